@@ -106,7 +106,7 @@ gen-man: programs ## maintenance: regenerate the man pages from --help and the c
 
 DEB := $(BUILD)/deb
 # What belongs to the source: what git knows, or all of an unpacked archive.
-SOURCE_FILES = $(if $(wildcard .git),git ls-files -z,find . -path ./build -prune -o -type f -print0)
+SOURCE_FILES = $(if $(wildcard .git),git ls-files -z,find . -path ./build -prune -o -type f ! -name $(notdir $(IMAGE_KEY)) -print0)
 # The project has no mail host.
 NO_MAIL := bogus-mail-host,bogus-mail-host-in-debian-changelog
 

@@ -127,7 +127,7 @@ struct yk_options {
     uint32_t minutes;
     int role; /* its place in yk_roles, from 1 */
 
-    bool box_serves, box_admin, box_prepares, box_settings;
+    bool box_serves, box_admin, box_prepares, box_checks, box_settings;
 
     /* agent */
     bool commission;

@@ -6,6 +6,7 @@
 
 #include "base/descriptors.h"
 #include "box/admin.h"
+#include "box/nodes/image.h"
 #include "box/notice.h"
 #include "box/service.h"
 #include "command/print.h"
@@ -48,7 +49,8 @@ static bool export_settings(struct yk_refusal *why)
 
 static bool run_part(const struct yk_options *options, struct yk_refusal *why)
 {
-    if (options->box_serves + options->box_admin + options->box_prepares + options->box_settings >
+    if (options->box_serves + options->box_admin + options->box_prepares + options->box_checks +
+            options->box_settings >
         1) {
         return yk_refuse(why, YK_EXIT_USAGE, "box: use one option at a time");
     }
@@ -63,6 +65,7 @@ static bool run_part(const struct yk_options *options, struct yk_refusal *why)
         return true;
     }
     return options->box_prepares   ? yk_box_admin_prepare(why)
+           : options->box_checks   ? yk_box_image_check_service(why)
            : options->box_settings ? export_settings(why)
                                    : print_status(why);
 }

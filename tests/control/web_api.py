@@ -90,7 +90,7 @@ def go_well_and_badly(control, boss):
             *((boss, method, path, None, 404) for method, path in each_call() if "nothing" in path and method != "PUT"),
             *((boss, *call.split(), None, 404) for call in ("PUT /screens/nothing", "PUT /sources/nothing", "PATCH /state", "GET /")),
             *((boss, "PUT", path, None, 404)
-              for path in ("/boxes/a/nodes/b", "/sources/sat/files", "/sources/sat/files/a", "/sources/sat/uploads/a?offset=0")),
+              for path in ("/boxes/a/nodes/b", "/boxes/a/uploads/b?offset=0", "/sources/sat/files", "/sources/sat/files/a", "/sources/sat/uploads/a?offset=0")),
             (anna, "DELETE", "/session", None, 200)):
         client.call(method, path, body, status)
     password = {"password": "the owner's own"}
@@ -139,7 +139,7 @@ def test_the_document_has_the_calls_and_members_that_the_core_takes(lab):
     rows = re.findall(r'{"([A-Z]+)", "/?(.*?)"', (api.OPENAPI.parent / "core/api.c").read_text())
     equal({(method, "/" + path.replace("#", "nothing")) for method, path in rows} - set(each_call()), {("POST", "/link")}, "root's own")
     for call, operation in zip(each_call(), api.OPERATIONS.values()):
-        if operation["operationId"] == "putPiece":  # its members are in the query
+        if operation["operationId"] in ("putPiece", "putUpdatePiece"):  # its members are in the query
             call, operation = (call[0], call[1] + "?surplus=1"), {"parameters": operation["parameters"]}
         names = (operation["requestBody"]["content"]["application/json"]["schema"]["properties"] if "requestBody" in operation
                  else [parameter["name"] for parameter in operation.get("parameters", [{"name": "none"}])])

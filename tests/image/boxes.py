@@ -94,18 +94,15 @@ def connect(desk: Host, address: str, port: int) -> str:
 
 def check_copy(lab: Lab, desk: Host, admin: Admin, original: Pc, old_code: str) -> None:
     """A copy of an adopted disk, with a fixed address and an SSH key, in another PC."""
-    key = lab.dir / "key"
-    command(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "test", "-f", key])
     copy = Pc(lab, "copy", 3, original.disk)
-    copy.write_settings(f"address = {FIXED}/24\r\nssh_key = {key.with_suffix('.pub').read_text()}")
+    copy.allow_login(f"address = {FIXED}/24\r\n")
     code = read_code(copy.start(), FIXED)
     true(code != old_code, "the copy has the original's code")
     admin.adopt(code, "Patio", "1 new box")
     wait_words(copy, "idle", "Patio", "No source")
 
     def ssh(script: str) -> str:
-        return desk.run(["ssh", "-F", "none", "-i", key, "-o", "BatchMode=yes", "-o", "IdentitiesOnly=yes", "-o", "StrictHostKeyChecking=no",
-                         "-o", "UserKnownHostsFile=/dev/null", f"root@{FIXED}", script]).strip()
+        return copy.ssh(desk, FIXED, script)
 
     memory = dict(re.findall(r"(\w+): +(\d+) kB", ssh("cat /proc/meminfo")))
     used = (int(memory["MemTotal"]) - int(memory["MemAvailable"])) * 1024

@@ -12,7 +12,7 @@ from collections.abc import Callable
 from typing import TypeVar
 
 import case
-from lab import PATIENCE, ROOT, Lab, Process, command, wait_for
+from lab import PATIENCE, ROOT, Host, Lab, Process, command, wait_for
 from tv import Picture
 
 IMAGE = ROOT / "build/image/yoke.img"
@@ -43,7 +43,7 @@ def need_image() -> None:
 class Pc:
     """`number` selects the MAC address. `disk` is copied to the PC's USB stick."""
 
-    def __init__(self, lab: Lab, name: str, number: int, disk: pathlib.Path = IMAGE, clock: str = "utc") -> None:
+    def __init__(self, lab: Lab, name: str, number: int, disk: pathlib.Path = IMAGE, clock: str = "utc", is_slowed: bool = True) -> None:
         need_image()
         for program in ("qemu-system-x86_64", "tesseract", "ffmpeg", "mcopy", "faketime"):
             case.need_program(program)
@@ -51,6 +51,7 @@ class Pc:
             if not path.exists():
                 raise case.Skip(f"{path} does not exist")
         self.lab, self.name, self.clock = lab, name, clock
+        self.env, self.key = SLOW_CLOCKS if is_slowed else {}, lab.dir / f"{name}.key"
         self.mac, self.tap = f"52:54:00:00:00:{number:02x}", f"tap{number}"
         self.disk, self.serial = RESULTS / f"{name}.img", RESULTS / f"{name}.log"
         self.variables, self.monitor, self.sound = (lab.dir / f"{name}.{kind}" for kind in ("vars", "qmp", "wav"))
@@ -65,8 +66,15 @@ class Pc:
         command(["ip", "tuntap", "add", self.tap, "mode", "tap"])
         command(["ip", "link", "set", self.tap, "master", "br0", "up"])
 
-    def write_settings(self, text: str) -> None:
+    def allow_login(self, settings: str) -> None:
+        """Writes yoke.txt, with these lines and an SSH key."""
+        command(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "test", "-f", self.key])
+        text = f"{settings}ssh_key = {self.key.with_suffix('.key.pub').read_text()}"
         command(["mcopy", "-o", "-i", f"{self.disk}@@1M", "-", "::yoke.txt"], input=text)
+
+    def ssh(self, desk: Host, address: str, script: str) -> str:
+        return desk.run(["ssh", "-F", "none", "-i", self.key, "-o", "BatchMode=yes", "-o", "IdentitiesOnly=yes", "-o", "StrictHostKeyChecking=no",
+                         "-o", "UserKnownHostsFile=/dev/null", f"root@{address}", script]).strip()
 
     def start(self) -> "Pc":
         self.monitor.unlink(missing_ok=True)
@@ -84,9 +92,14 @@ class Pc:
             "-device", "VGA,xres=1280,yres=720", "-device", "virtio-rng-pci",
             "-audiodev", f"wav,id=sound,path={self.sound}", "-device", "intel-hda", "-device", "hda-output,audiodev=sound",
             "-chardev", f"file,id=log,append=on,path={self.serial}", "-serial", "chardev:log",
-            "-qmp", f"unix:{self.monitor},server=on,wait=off"], self.lab.dir / f"{self.name}.log", SLOW_CLOCKS))
+            "-qmp", f"unix:{self.monitor},server=on,wait=off"], self.lab.dir / f"{self.name}.log", self.env))
         self.wait("starts", self.monitor.exists)
         return self
+
+    def follow_restart(self) -> None:
+        """qemu exits when the PC restarts."""
+        wait_for(f"{self.name} restarts", lambda: not self.qemu.running(), LIMIT_S, lambda: f"see {self.serial}")
+        self.start()
 
     def cut_power(self) -> None:
         self.qemu.kill()
@@ -94,8 +107,9 @@ class Pc:
     def log(self) -> str:
         return self.serial.read_text(errors="replace")
 
-    def wait(self, what: str, check: Callable[[], T | None]) -> T:
+    def wait(self, what: str, check: Callable[[], T | None], pause_s: float = 0) -> T:
         def while_running() -> T | None:
+            time.sleep(pause_s)
             case.true(self.qemu.running(), f"{self.name} has stopped or restarted; see {self.serial}")
             return check()
         return wait_for(f"{self.name} {what}", while_running, LIMIT_S, lambda: f"see {RESULTS}")

@@ -56,7 +56,9 @@ bool yk_content_check(const struct yk_content_store *store, int error)
 bool yk_content_fail_unknown(const struct yk_content_store *store)
 {
     return yk_box_fail(store->reply, YK_BOX_UNKNOWN, "file",
-                       "this file was removed or replaced; check the list and try again");
+                       store->is_for_update
+                           ? "someone else is updating this box; wait until that has finished"
+                           : "this file was removed or replaced; check the list and try again");
 }
 
 struct yk_content_item *yk_content_find(struct yk_content_list *list, const char *id)
@@ -279,8 +281,11 @@ struct yk_content_store *yk_content_open(const char *node, struct yk_box_reply *
     }
     snprintf(store->folder, sizeof store->folder, YK_CONTENT_FOLDER "/%s", node);
     store->reply = reply;
+    store->is_for_update = strcmp(node, YK_BOX_UPDATE_NODE) == 0;
     store->fd = is_name ? open(store->folder, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC) : -1;
-    if (store->fd < 0 && (!is_name || errno == ENOENT)) {
+    if (store->fd < 0 && store->is_for_update && errno == ENOENT) {
+        yk_box_fail(reply, YK_BOX_FAILED, NULL, YK_CONTENT_USE_APT);
+    } else if (store->fd < 0 && (!is_name || errno == ENOENT)) {
         yk_box_fail(reply, YK_BOX_UNKNOWN, "node",
                     "%s: not a source of images and videos on this box; choose another source",
                     node);

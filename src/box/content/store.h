@@ -10,6 +10,7 @@
 #define YK_CONTENT_STAMP_MAX 128
 #define YK_CONTENT_ID_LENGTH 16
 #define YK_CONTENT_PATH_SIZE 160
+#define YK_CONTENT_USE_APT "this box is a Debian host; update it with apt"
 
 /* A file or an unfinished upload. */
 struct yk_content_item {
@@ -38,7 +39,8 @@ struct yk_content_list {
 
 struct yk_content_store {
     char folder[sizeof YK_CONTENT_FOLDER "/" + YK_ID_MAX];
-    int fd; /* of the folder, locked */
+    int fd;             /* of the folder, locked */
+    bool is_for_update; /* holds one upload, which is never published: root takes it */
     struct yk_content_list files, uploads;
     struct yk_box_reply *reply; /* gets all errors */
 };

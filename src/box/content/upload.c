@@ -154,6 +154,11 @@ bool yk_upload_begin(struct yk_content_store *store, const char *name, json_int_
                             strcmp(upload->stamp, stamp) != 0)) {
         upload++;
     }
+    if (upload == end && store->is_for_update && store->uploads.count > 0) {
+        upload = end = store->uploads.items;
+        unlink(YK_CONTENT_PATH(store, upload, PARTIAL));
+        store->uploads.count = 0;
+    }
     if (upload == end &&
         (!check_limits(store, name, bytes) || !create(store, name, bytes, stamp))) {
         return false;
@@ -315,7 +320,8 @@ bool yk_upload_put(struct yk_content_store *store, const char *id, json_int_t of
         return yk_content_check(store, errno);
     }
 
-    bool good = append(store, upload, fd, piece) && (end < file.bytes || finish(store, &file));
+    bool good = append(store, upload, fd, piece) &&
+                (end < file.bytes || store->is_for_update || finish(store, &file));
 
     close(fd);
     return good && reply_with_progress(store, &file, end);

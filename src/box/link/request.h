@@ -9,7 +9,8 @@
 #include "box/link/message.h"
 #include "core/wire/types.h"
 
-#define YK_BOX_LINE_MAX 8192 /* bytes of the state, or of a reply without a result */
+#define YK_BOX_LINE_MAX 8192         /* bytes of the state, or of a reply without a result */
+#define YK_BOX_UPDATE_NODE "@update" /* the `node` that an update file is uploaded to */
 #define YK_BOX_TOKEN_SIZE 600
 #define YK_BOX_MAC_SIZE sizeof "52:54:00:12:34:56"
 
@@ -32,6 +33,8 @@ enum yk_box_verb {
     YK_BOX_KEY,
     YK_BOX_REPORT,
     YK_BOX_REBOOT,
+    YK_BOX_UPDATE,
+    YK_BOX_RESET,
     /* The network service executes those for content: */
     YK_BOX_FILES,
     YK_BOX_UPLOAD,

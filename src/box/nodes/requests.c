@@ -10,6 +10,7 @@
 #include "box/nodes/command.h"
 #include "box/nodes/edit.h"
 #include "box/nodes/hardware.h"
+#include "box/nodes/image.h"
 #include "box/nodes/media.h"
 #include "box/nodes/rack.h"
 #include "box/nodes/site_key.h"
@@ -24,12 +25,13 @@ static bool describe(struct yk_box_reply *reply)
 
     (void)statvfs(YK_BOX_MEDIA_PATH(""), &disk);
     reply->result = json_pack(
-        "{s:s, s:I, s:I, s:b, s:b, s:o, s:o, s:o, s:o, s:o}", "version", YK_VERSION, "free_bytes",
-        (json_int_t)disk.f_bavail * (json_int_t)disk.f_frsize, "total_bytes",
+        "{s:s, s:I, s:I, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o*}", "version", YK_VERSION,
+        "free_bytes", (json_int_t)disk.f_bavail * (json_int_t)disk.f_frsize, "total_bytes",
         (json_int_t)disk.f_blocks * (json_int_t)disk.f_frsize, "can_encode", yk_box_can_encode(),
         "has_cec", yk_file_is_there(YK_CEC_DEVICE), "capture_devices", yk_box_capture_devices(),
         "sound_inputs", yk_box_sound_inputs(), "sound_outputs", yk_box_sound_outputs(),
-        "usb_devices", yk_box_usb_devices(), "nodes", yk_box_node_list());
+        "usb_devices", yk_box_usb_devices(), "nodes", yk_box_node_list(), "image",
+        yk_box_image_describe());
     return true;
 }
 
@@ -174,6 +176,11 @@ bool yk_box_nodes_execute(const char *box, const struct yk_box_request *request,
         return has_no_arguments(request, reply) && report(reply);
     case YK_BOX_REBOOT:
         return has_no_arguments(request, reply) && restart(reply);
+    case YK_BOX_UPDATE:
+        return yk_box_image_update(request->arguments, reply);
+    case YK_BOX_RESET:
+        return has_no_arguments(request, reply) && yk_box_image_request_reset(reply) &&
+               restart(reply);
     default:
         return yk_box_fail(reply, YK_BOX_INVALID, NULL, "request: not one for root");
     }

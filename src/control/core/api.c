@@ -139,6 +139,10 @@ static const struct {
     {{"POST", "/boxes/#/import", TO_BOX, "appliances:x"}, YK_BOX_IMPORT},
     {{"POST", "/boxes/#/report", TO_BOX, ""}, YK_BOX_REPORT},
     {{"POST", "/boxes/#/restart", TO_BOX, ""}, YK_BOX_REBOOT},
+    {{"POST", "/boxes/#/uploads", TO_BOX, "name:x bytes:x stamp:x"}, YK_BOX_UPLOAD},
+    {{"PUT", "/boxes/#/uploads/#", TO_BOX, "offset:s"}, YK_BOX_PUT},
+    {{"POST", "/boxes/#/update", TO_BOX, "file:x"}, YK_BOX_UPDATE},
+    {{"POST", "/boxes/#/reset", TO_BOX, ""}, YK_BOX_RESET},
     {{"GET", "/sources/#/files", TO_SOURCE, ""}, YK_BOX_FILES},
     {{"PUT", "/sources/#/files", TO_SOURCE, "revision:x order:x"}, YK_BOX_ARRANGE},
     {{"PUT", "/sources/#/files/#", TO_SOURCE, "seconds:x last_day:sn"}, YK_BOX_EDIT},
@@ -212,7 +216,9 @@ bool yk_control_may_upload(struct yk_control *control, const struct yk_caller *c
     struct yk_call call = {.rights = yk_rights_of(control, yk_control_account_of(control, caller))};
 
     return !caller->is_read_only && find_row(&call, "PUT", path) &&
-           yk_manages_content(&call.rights, call.name);
+           (yk_manages_content(&call.rights, call.name) ||
+            (call.rights.rank == YK_RANK_ADMIN && call.rights.rooms == NULL &&
+             yk_text_is(yk_box_of(control, call.name), call.name)));
 }
 
 struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_control_input *input)

@@ -10,6 +10,28 @@
 #define REVIEW_INTERVAL (500 * YK_MS)
 #define ASK_INTERVAL (20 * YK_SECOND) /* for a node that its box has not listed */
 
+static bool read_offset(struct yk_call *call, json_t *arguments)
+{
+    const char *text = yk_text_of(arguments, "offset");
+    size_t digits = text != NULL ? strspn(text, "0123456789") : 0;
+
+    if (digits == 0 || digits > OFFSET_DIGITS_MAX || text[digits] != 0) {
+        return yk_call_refuse(call, YK_ERROR_SYNTAX,
+                              "offset: invalid value \"%s\"; expected the number of bytes that "
+                              "the box has received",
+                              text != NULL ? text : "");
+    }
+    json_object_set_new(arguments, "offset", json_integer(strtoll(text, NULL, 10)));
+    return true;
+}
+
+/* The caller may have had no permission yet when its piece began. */
+static bool check_piece(struct yk_call *call)
+{
+    return call->verb != YK_BOX_PUT || call->piece != NULL ||
+           yk_call_refuse(call, YK_ERROR_WAIT, "the piece was not read; send it again");
+}
+
 void yk_forward_to_box(struct yk_call *call)
 {
     if (!yk_text_is(yk_box_of(call->control, call->name), call->name)) {
@@ -21,9 +43,16 @@ void yk_forward_to_box(struct yk_call *call)
     json_t *arguments = json_copy(call->body);
 
     if (call->item[0] != 0) {
-        json_object_set_new(arguments, "node", json_string(call->item));
+        json_object_set_new(arguments, call->verb == YK_BOX_PUT ? "file" : "node",
+                            json_string(call->item));
     }
-    yk_box_queue_add(call, call->name, arguments);
+    if (yk_box_is_content(call->verb)) {
+        json_object_set_new(arguments, "node", json_string(YK_BOX_UPDATE_NODE));
+    }
+    if (call->verb != YK_BOX_PUT || (read_offset(call, arguments) && check_piece(call))) {
+        yk_box_queue_add(call, call->name, json_incref(arguments));
+    }
+    json_decref(arguments);
 }
 
 static bool add_until(struct yk_call *call, json_t *arguments)
@@ -45,27 +74,10 @@ static bool add_until(struct yk_call *call, json_t *arguments)
     return true;
 }
 
-static bool read_offset(struct yk_call *call, json_t *arguments)
-{
-    const char *text = yk_text_of(arguments, "offset");
-    size_t digits = text != NULL ? strspn(text, "0123456789") : 0;
-
-    if (digits == 0 || digits > OFFSET_DIGITS_MAX || text[digits] != 0) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX,
-                              "offset: invalid value \"%s\"; expected the number of bytes that "
-                              "the box has received",
-                              text != NULL ? text : "");
-    }
-    json_object_set_new(arguments, "offset", json_integer(strtoll(text, NULL, 10)));
-    return true;
-}
-
 static bool check_content(struct yk_call *call)
 {
     if (yk_manages_content(&call->rights, call->name)) {
-        /* The caller may have had no permission yet when its piece began. */
-        return call->verb != YK_BOX_PUT || call->piece != NULL ||
-               yk_call_refuse(call, YK_ERROR_WAIT, "the piece was not read; send it again");
+        return check_piece(call);
     }
     if (call->rights.rank == YK_RANK_ADMIN && call->rights.rooms == NULL) {
         return yk_call_refuse(call, YK_ERROR_UNKNOWN,

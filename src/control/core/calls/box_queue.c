@@ -19,6 +19,8 @@ static const struct verb {
     [YK_BOX_REMOVE] = {CHANGES, "remove", "removed", "a source"},
     [YK_BOX_IMPORT] = {CHANGES, "import", "imported", "appliances"},
     [YK_BOX_REBOOT] = {QUICK, "restart", "restarted", "the system"},
+    [YK_BOX_UPDATE] = {CHANGES, "start", "started", "an update"},
+    [YK_BOX_RESET] = {CHANGES, "start", "started", "a factory reset"},
     [YK_BOX_SCAN] = {SURVEYS, "scan", "scanned", "a range"},
     [YK_BOX_REPORT] = {SURVEYS, "create", "created", "a report"},
     [YK_BOX_UPLOAD] = {QUICK, "upload", NULL, "a file"},
@@ -66,7 +68,8 @@ static json_t *summarize(const struct yk_control *control, const struct yk_box_o
     const struct verb *verb = &verbs[request->verb];
     const char *id = yk_text_of(request->arguments, "node");
     const char *node = yk_text_is(id, request->box) ? "the screen" : name_of(control, id);
-    const char *const objects[] = {order->is_for_source ? yk_text_of(result, "name") : node,
+    const char *const objects[] = {yk_box_is_content(request->verb) ? yk_text_of(result, "name")
+                                                                    : node,
                                    yk_text_of(request->arguments, "name"),
                                    yk_text_of(request->arguments, "range"), verb->object};
     const char *const *object = objects;
@@ -163,7 +166,14 @@ static void succeed(struct yk_control *control, struct yk_box_order *order,
         yk_box_node_set_deleted(control, request->box, yk_text_of(request->arguments, "node"),
                                 order->who);
     }
-    if (json_is_array(json_object_get(result, "nodes"))) {
+    if (request->verb == YK_BOX_RESET) {
+        for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
+            yk_box_node_set_deleted(control, request->box, yk_device_id(*at), order->who);
+        }
+    }
+    /* A box lists its nodes until it restarts for its reset. */
+    if (json_is_array(json_object_get(result, "nodes")) &&
+        !yk_box_node_is_deleted(control, request->box)) {
         yk_box_nodes_learn(control, request->box, order->job.addresses[0],
                            json_object_get(result, "nodes"));
     }

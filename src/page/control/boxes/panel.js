@@ -44,6 +44,7 @@ const boxPanel = (() => {
   function factsOf(description, node) {
     const facts = node.id === shown.box ? {
       Version: description.version,
+      ...boxUpdates.facts(description.image),
       "Free space": `${bytesText(description.free_bytes)} of ${bytesText(description.total_bytes)}`,
       "Sound output": node.sound_output === "auto" ? "Automatic" : hardwareName(description.sound_outputs, node.sound_output),
       "Display control": DISPLAY_CONTROLS[node.power],
@@ -85,8 +86,11 @@ const boxPanel = (() => {
     log: iconButton("log", "Show log", showLog),
     report: iconButton("download", "Download report", () => boxMaintenance.downloadReport(shown.box)),
     restart: iconButton("power", "Restart", () => boxMaintenance.restart(shown.box)),
+    update: iconButton("upload", "Update", boxUpdates.open),
+    reset: iconButton("trash", "Factory reset", () => askToResetBox(shown.box, shown.description.image)),
+    problem: make("p", "form-warning"),
   };
-  nest(root, view.title, view.status, view.facts, buttonRow(view.retry, view.change, view.log, view.report, view.restart), view.owner, view.nodesTitle, view.nodes);
+  nest(root, view.title, view.status, view.facts, view.problem, buttonRow(view.retry, view.change, view.log, view.report, view.restart, view.update, view.reset), view.owner, view.nodesTitle, view.nodes);
 
   function renderDescription() {
     const { box, device, description } = shown;
@@ -105,6 +109,9 @@ const boxPanel = (() => {
     setHidden(view.change, !isBox || !node); // a source has it in the panel's footer
     setHidden(view.log, !node);
     [view.report, view.restart].forEach((action) => setHidden(action, !isBox || !description?.nodes));
+    [view.update, view.reset].forEach((action) => setHidden(action, !isBox || !description?.image));
+    setText(view.problem, sentence(description?.image?.problem ?? ""));
+    setHidden(view.problem, !isBox || !description?.image?.problem);
     root.disabled = !mayOperate();
   }
 

@@ -29,16 +29,19 @@ const contentUploads = (() => {
   /** @param {string} sourceId */
   const of = (sourceId) => [...uploads].filter((upload) => upload.sourceId === sourceId);
 
-  /** @param {Upload} upload */
-  async function sendPiece(upload) {
-    const { sourceId, file, id, offset, pieceBytes } = upload;
+  /** @type {(sourceId: string, file: File) => Upload} */
+  const create = (sourceId, file) => ({ sourceId, file, state: "queued", id: null, offset: 0, pieceBytes: PIECE.firstBytes, bytesPerSecond: 0, problem: "" });
+
+  /** @type {(upload: Upload, path: string) => Promise<any>} */
+  async function sendPiece(upload, path) {
+    const { file, id, offset, pieceBytes } = upload;
     const start = performance.now();
     // Read first: fetch() would report an unreadable file as a network error.
     const piece = await file.slice(offset, offset + pieceBytes).arrayBuffer().catch(() => /** @type {ArrayBuffer} */ (null));
     if (!piece) {
       return pageError("it is a folder, or it was changed or moved during the upload. Choose the file again");
     }
-    const answer = await api("PUT", `${contentPath(sourceId, "uploads", id)}?offset=${offset}`, piece, PIECE.limitMs);
+    const answer = await api("PUT", `${path}/${encodeURIComponent(id)}?offset=${offset}`, piece, PIECE.limitMs);
     const rate = answer.error ? 0 : 1000 * piece.byteLength / Math.max(1, performance.now() - start);
     upload.bytesPerSecond = upload.bytesPerSecond ? 0.8 * upload.bytesPerSecond + 0.2 * rate : rate;
     upload.pieceBytes = Math.round(Math.max(PIECE.leastBytes, Math.min(rate, 2 * pieceBytes, PIECE.mostBytes)));
@@ -48,10 +51,11 @@ const contentUploads = (() => {
   /**
    * Creates the upload on the box, or learns where it continues.
    * @param {Upload} upload
+   * @param {string} path
    */
-  async function begin(upload) {
+  async function begin(upload, path) {
     const { name, size, lastModified } = upload.file;
-    const answer = await api("POST", contentPath(upload.sourceId, "uploads"), { name, bytes: size, stamp: String(lastModified) });
+    const answer = await api("POST", path, { name, bytes: size, stamp: String(lastModified) });
     upload.id = answer.id ?? upload.id;
     return answer;
   }
@@ -70,12 +74,18 @@ const contentUploads = (() => {
   /**
    * An unanswered piece is repeated. If it had arrived, the box reports a conflict, or that the file is complete.
    * @param {Upload} upload
+   * @param {string} path of the uploads, in the API
    */
+  async function advance(upload, path) {
+    const sent = upload.id && await sendPiece(upload, path);
+    return sent && sent.reason !== "conflict" ? sent : begin(upload, path);
+  }
+
+  /** @param {Upload} upload */
   async function run(upload) {
     const name = nameText(upload.file.name);
     while (isActive(upload)) {
-      const sent = upload.id && await sendPiece(upload);
-      const answer = sent && sent.reason !== "conflict" ? sent : await begin(upload);
+      const answer = await advance(upload, contentPath(upload.sourceId, "uploads"));
       wantBatch();
       if (answer.done) {
         if (!frame.said?.offers.length) { // keep a switch's Undo
@@ -123,8 +133,7 @@ const contentUploads = (() => {
     if (namesakes.some((other) => isActive(other) && other.file.size === file.size && other.file.lastModified === file.lastModified)) {
       return;
     }
-    /** @type {Upload} */
-    const upload = { sourceId, file, state: "queued", id: null, offset: 0, pieceBytes: PIECE.firstBytes, bytesPerSecond: 0, problem: "" };
+    const upload = create(sourceId, file);
     namesakes.filter(({ state }) => state === "failed").forEach(cancel);
     uploads.add(upload);
     queues.set(sourceId, Promise.resolve(queues.get(sourceId)).then(() => run(upload)));
@@ -143,5 +152,5 @@ const contentUploads = (() => {
       event.returnValue = true; // for Chrome before 119
     }
   });
-  return { of, add, cancel, badge };
+  return { of, add, cancel, badge, create, advance, TEMPORARY_ERRORS };
 })();

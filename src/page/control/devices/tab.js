@@ -38,6 +38,7 @@
       { may: () => true, element: button("Identify all screens", () => identify([])) },
       { may: isAdmin, element: button("Set several screens", setSeveralScreens) },
       { may: maySetUp, element: button("Reorder sources", () => askForOrder("Reorder sources", "sources", sourceList())) },
+      { may: () => adoptedBoxes().length > 0, element: button("Update boxes", () => boxUpdates.open()) },
     ];
     const menu = moreMenu("More actions", ...view.tools.map((/** @type {{element: HTMLElement}} */ tool) => tool.element));
     menu.classList.add("device-tools");

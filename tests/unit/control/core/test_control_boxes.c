@@ -112,6 +112,10 @@ START_TEST(a_grant_opens_one_sources_files_and_nothing_else)
                                          {"POST", "/scan"},
                                          {"POST", "/import"},
                                          {"POST", "/report"},
+                                         {"POST", "/uploads"},
+                                         {"PUT", "/uploads/f"},
+                                         {"POST", "/update"},
+                                         {"POST", "/reset"},
                                          {"POST", "/restart"}};
     static const char *const accounts[] = {"marc", "anna", "chef"};
 
@@ -126,6 +130,7 @@ START_TEST(a_grant_opens_one_sources_files_and_nothing_else)
             ANSWER(bar_call("%s %s /boxes/" BOX "%s", caller.account, box[i][0], box[i][1]),
                    "403 forbidden");
         }
+        ck_assert(!yk_control_may_upload(bar.control, &caller, "/boxes/" BOX "/uploads/f"));
         ck_assert_uint_eq(job_count, 1);
         ck_assert(yk_control_may_upload(bar.control, &caller, "/sources/" MENU "/uploads/f") ==
                   is_granted);
@@ -258,6 +263,21 @@ START_TEST(a_deleted_source_leaves_without_an_alert)
         strstr(trace_members(trace_get("root GET /log", "rows"), "what"), "problem"));
 }
 
+START_TEST(the_devices_of_a_reset_box_leave_without_an_alert)
+{
+    open_site();
+    CALL(SWITCH("root", "tv-1", MENU), "tv-1>" MENU " saved");
+    forward("root POST /boxes/" BOX "/reset", "{}");
+    bar_pass(5 * YK_SECOND);
+    bar_stop(MENU);
+    bar_stop(BOX);
+    bar_pass(2 * YK_ALERT_AFTER_DEFAULT_S * YK_SECOND);
+    CALL("root GET /boxes/" BOX, "404 unknown");
+    SHOWS("tv-1", "");
+    ck_assert_ptr_null(
+        strstr(trace_members(trace_get("root GET /log", "rows"), "what"), "problem"));
+}
+
 START_TEST(a_box_is_forgotten_with_its_last_device)
 {
     open_site();
@@ -281,6 +301,7 @@ int main(void)
                                   changes_are_logged_once_and_without_their_settings,
                                   a_last_day_ends_in_the_sites_time_zone,
                                   a_deleted_source_leaves_without_an_alert,
+                                  the_devices_of_a_reset_box_leave_without_an_alert,
                                   a_box_is_forgotten_with_its_last_device,
                                   NULL};
 

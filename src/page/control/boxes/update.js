@@ -1,0 +1,124 @@
+// update.js - sends an update file to one box after another, and waits until each runs it.
+
+/** @typedef {{version: string, built: string, state: "idle" | "installing" | "restarting" | "checking", problem: string | null, has_control: boolean}} BoxImage */
+
+const boxUpdates = (() => {
+  /** @typedef {{box: string, chosen: HTMLInputElement, status: HTMLElement, image?: BoxImage}} Row */
+
+  const POLL_MS = 2000;
+  const RETRIES = 30;
+  const SILENCE_MINUTES = 15; // a box returns to its old version after 10
+  const STATES = { idle: "", installing: "Installing", restarting: "Restarting", checking: "Checking the new version" };
+
+  /** @type {HTMLDialogElement | null} the dialog of the update in progress, also while it is closed */
+  let running = null;
+
+  const pause = () => new Promise((resolve) => { setTimeout(resolve, POLL_MS); });
+
+  /** @param {BoxImage} image */
+  function ageText({ built }) {
+    const days = Math.floor((Date.now() - Date.parse(built)) / 86400000);
+    return days > 0 ? count(days, "day") + " ago" : "Today";
+  }
+
+  /** @param {BoxImage} [image] */
+  const facts = (image) => image ? { Version: image.version, "Image built": ageText(image), Update: STATES[image.state] } : { Updates: "With apt, on the host" };
+
+  /** @type {(row: Row, file: File) => Promise<FormAnswer>} */
+  async function send({ box, status }, file) {
+    const upload = contentUploads.create("", file);
+    for (let failures = 0; ;) {
+      setText(status, `Uploading, ${Math.floor(100 * upload.offset / file.size)} %`);
+      const answer = await contentUploads.advance(upload, pathOf("boxes", box) + "/uploads");
+      if (answer.done) {
+        return askBox("POST", box, "/update", { file: upload.id });
+      } else if (!answer.error) {
+        [upload.offset, failures] = [answer.offset, 0];
+      } else if (contentUploads.TEMPORARY_ERRORS.has(answer.error) && ++failures < RETRIES) {
+        await pause();
+      } else {
+        return answer;
+      }
+    }
+  }
+
+  /** @type {(row: Row) => Promise<FormAnswer>} */
+  async function awaitIdle(row) {
+    for (let heard = performance.now(); performance.now() - heard < SILENCE_MINUTES * 60000; await pause()) {
+      const answer = await askBox("GET", row.box);
+      row.image = answer.image;
+      if (answer.error ? model.status === "signed-out" || answer.error === "unknown" : row.image?.state === "idle") {
+        return answer;
+      }
+      heard = row.image ? performance.now() : heard;
+      setText(row.status, row.image ? STATES[row.image.state] : "Waiting for the box");
+    }
+    return pageError(`the box has not responded for ${SILENCE_MINUTES} minutes; unplug it and plug it in again, which also undoes a failed update`);
+  }
+
+  /** @type {(row: Row, file: File, version: string) => Promise<FormAnswer>} */
+  async function updateOne(row, file, version) {
+    let answer = await awaitIdle(row);
+    if (answer.error || natural(row.image.version, version) >= 0) {
+      setText(row.status, "Already has " + plain(row.image?.version ?? ""));
+      return answer;
+    }
+    answer = await send(row, file);
+    answer = answer.error ? answer : await awaitIdle(row);
+    setText(row.status, "Updated to " + version);
+    return answer.error || row.image.version === version ? answer : pageError(row.image.problem ?? "someone else has installed another update");
+  }
+
+  /** @type {(row: Row, answer: FormAnswer) => FormAnswer} */
+  function stopAt({ box, status }, { text }) {
+    setText(status, "Failed");
+    return pageError(`Stopped at ${screenName(box)}. ${sentence(text)}`);
+  }
+
+  /** @type {(rows: Row[], file: File) => Promise<FormAnswer>} */
+  async function updateAll(rows, file) {
+    const version = /^yoke-update \d+\n([\d.-]+)\n/.exec(await file.slice(0, 100).text().catch(() => ""))?.[1];
+    if (!version || rows.length === 0) {
+      return pageError(version ? "choose at least one box" : "this is not an update; choose a file named yoke-VERSION.update");
+    }
+    for (const row of rows) {
+      const answer = await askBox("GET", row.box);
+      if (answer.error) {
+        return stopAt(row, answer);
+      }
+      row.image = answer.image;
+      setText(row.status, row.image ? "Queued" : "Debian host: update it with apt");
+    }
+    for (const row of rows.filter(({ image }) => image).sort((a, b) => Number(a.image.has_control) - Number(b.image.has_control))) {
+      const answer = await updateOne(row, file, version);
+      boxPanel.reload();
+      if (answer.error) {
+        rows.filter(({ status }) => status.textContent === "Queued").forEach(({ status }) => setText(status, "Not updated"));
+        return stopAt(row, answer);
+      }
+    }
+    say("Update finished", "", "good");
+    return { keepsOpen: true };
+  }
+
+  function open() {
+    if (running) {
+      document.body.appendChild(running).showModal();
+      return;
+    }
+    const chooser = inputOf({ type: "file", required: true, id: "update-file" });
+    const rows = [...adoptedBoxes()].sort((a, b) => natural(a.name, b.name)).map(({ id }) =>
+      ({ box: id, chosen: checkbox(!isBoxOffline(id)), status: make("span", "quiet", isBoxOffline(id) ? "Offline" : "") }));
+    const list = checkGroup("Boxes", ...rows.map(({ box, chosen, status }) => nest(make("div", "box-update"), labelled(screenName(box), chosen), status)));
+    const hint = make("p", "", "The boxes restart one at a time, with the control server's box last. Keep this page open until all have finished.");
+    const dialog = openBoxDialog("Update boxes", [hint, labelled("Update file", chooser), list], "Update", async () => {
+      [running, list.disabled, chooser.disabled] = [dialog, true, true];
+      const answer = await updateAll(rows.filter(({ chosen }) => chosen.checked), chooser.files[0]);
+      [running, list.disabled, chooser.disabled] = [null, false, false];
+      return answer;
+    });
+  }
+
+  addEventListener("beforeunload", (event) => running && event.preventDefault());
+  return { open, facts };
+})();

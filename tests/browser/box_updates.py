@@ -1,0 +1,54 @@
+"""An admin updates two boxes with one file, and resets one."""
+
+from box_host import BoxHost
+from case import equal, true
+from image_host import NEW, OLD, Builder, ImageHost
+from lab import Lab
+from venue import Person, Venue
+
+PROBLEM = "dialog form > .form-problem"
+SUBMIT = ".form-dialog form > .toolbar > :last-child"
+
+
+def update_with(admin: Person, lab: Lab, name: str, data: bytes) -> None:
+    (lab.dir / name).write_bytes(data)
+    chooser, = admin.run("return byId('update-file')").values()
+    admin.command("POST", f"/element/{chooser}/value", {"text": str(lab.dir / name)})
+    admin.press(SUBMIT)
+
+
+def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
+    venue, builder = Venue(lab, {}, []), Builder(lab)
+    attic, bar = (ImageHost(BoxHost(lab, name).boot(), builder) for name in ("attic", "bar"))
+    for box in (attic.box, bar.box):
+        venue.control.call("POST", "/boxes", {"code": box.code, "name": box.host.name.title(), "address": box.host.address})
+    (attic.root / "etc/systemd/system/multi-user.target.wants/yoke-control.service").touch()
+    with venue.page("admin") as admin:
+        admin.tab("devices/" + attic.box.id)
+        admin.wait_text(".box-panel", f"Version {OLD} Image built")
+        admin.press("Update")
+        update_with(admin, lab, "yoke.img", bytes(1000))
+        admin.wait_text(PROBLEM, "This is not an update")
+        update_with(admin, lab, "cut.update", builder.build()[:-1])
+        admin.wait_text(PROBLEM, "Stopped at Bar. The file has")
+        admin.wait_text("dialog", "Attic Not updated Bar Failed")
+
+        update_with(admin, lab, "yoke.update", builder.build())
+        for host, version in ((bar, NEW), (attic, OLD)):
+            host.install()
+            host.boot(version)
+        admin.wait_text(PROBLEM, f"Stopped at Attic. The update to {NEW} did not start")
+        admin.wait_text(".box-panel", "returned to its previous version")
+        admin.audit("a failed update")
+        admin.press(SUBMIT)
+        attic.install()
+        attic.boot(NEW)
+        admin.wait_text("dialog", f"Attic Updated to {NEW} Bar Already has {NEW}")
+        admin.keys("Escape")
+
+        admin.press("Factory reset")
+        admin.wait_text("dialog", "This box runs the control server")
+        equal(admin.run("return document.querySelector('dialog form').checkValidity()"), False, "the form's validity without consent")
+        admin.click("dialog input")
+        admin.does(SUBMIT, answer="Resetting Attic")
+        true((attic.root / "boot/efi/reset").exists(), "no reset was requested")

@@ -1,0 +1,129 @@
+"""Updates and a factory reset of one PC. Its control server runs on this host, so its clocks run at full speed."""
+
+import os
+import pathlib
+import shutil
+
+import api
+import updates
+from avahi import start_bus
+from case import equal, true
+from control import Control
+from lab import NET_PREFIX, ROOT, Lab, command
+from pc import IMAGE, LIMIT_S, Pc
+from tv import BRIGHT, Picture
+
+ADDRESS, CODE = f"{NET_PREFIX}50", "7KQ2-M9XD-4TFB"
+KEY = pathlib.Path(os.environ.get("IMAGE_KEY", ROOT / "update-key.pem"))
+MAGENTA = b"\xff\0\xff"
+DROP_INS = "/etc/systemd/system/yoke-agent@.service.d"
+
+
+class Site:
+    def __init__(self, lab: Lab) -> None:
+        self.lab, self.pc = lab, Pc(lab, "updated", 1, is_slowed=False)
+        self.pc.allow_login(f"address = {ADDRESS}/24\ncode = {CODE}\n")
+        self.pc.start()
+        self.control = Control(lab.host("office"), http={})
+        start_bus(self.control.host)
+        self.client = api.Client(self.control.host, api.token(self.control.start()))
+        self.parts = lab.dir / "parts"
+        self.parts.mkdir()
+        lab.on_close(lambda: shutil.rmtree(self.parts))
+        self.old = updates.unpack(next(IMAGE.parent.glob("yoke-*.update")).read_bytes(), self.parts)
+        release, built = self.old.split("-")
+        self.new = f"{release}-{int(built) + 1}"
+        self.entry = (self.parts / "conf").read_text().replace(self.old, self.new)
+        self.good = self.rebuild()
+        self.box: updates.Updater
+
+    def rebuild(self) -> bytes:
+        """The image's own update, with the next version."""
+        tree, root = self.parts / "tree", self.parts / "root"
+        command(["unsquashfs", "-quiet", "-dest", tree, root])
+        release = tree / "usr/lib/os-release"
+        release.write_text(release.read_text().replace(self.old, self.new))
+        shutil.rmtree(tree / "usr/lib/firmware")  # less to send
+        command(["mksquashfs", tree, root, "-noappend", "-quiet", "-comp", "zstd", "-Xcompression-level", "1"])
+        return self.pack(self.entry)
+
+    def pack(self, entry: str) -> bytes:
+        (self.parts / "conf").write_text(entry)
+        return updates.pack(self.parts, KEY, self.new)
+
+    def ssh(self, script: str) -> str:
+        return self.pc.ssh(self.control.host, ADDRESS, script)
+
+    def wait_menu(self, name: str) -> None:
+        self.pc.wait_tv(name, lambda tv: tv.pixels.translate(BRIGHT).count(MAGENTA.translate(BRIGHT) * 2) > tv.width * tv.height / 4)
+
+    def install(self, update: bytes, restarts: int) -> updates.Json:
+        self.ssh(f"systemctl stop 'yoke-agent@{self.box.box}-*'")  # until the restart: emulated video would slow the update
+        self.box.update(update)
+        for _ in range(restarts):
+            self.pc.follow_restart()
+        return self.pc.wait("has finished the update", self.box.image, pause_s=10)
+
+
+def adopt(site: Site) -> None:
+    site.pc.wait_tv("code", lambda tv: tv.code() == CODE)
+    site.client.call("POST", "/boxes", {"code": CODE, "name": "Bar TV", "address": ADDRESS})
+    site.box = updates.Updater(site.client, site.client.call("GET", "/state")["boxes"]["adopted"][0]["id"])
+
+
+def show_a_menu(site: Site) -> None:
+    menu = Picture(b"P6\n320 180\n255\n" + MAGENTA * 320 * 180, site.lab.dir / "menu.png")
+    menu.save()
+    data = menu.path.read_bytes()
+    source = site.box.call("POST", "/nodes", {"type": "files", "name": "Menu", "size": "320x180"})["node"]
+    site.ssh(f"yoke change {source} --frame-rate 2 || [ $? = 75 ]")  # leaves the emulated processor to the update
+    file = site.client.call("POST", f"/sources/{source}/uploads", {"name": "menu.png", "bytes": len(data), "stamp": "1"})["id"]
+    site.client.call("PUT", f"/sources/{source}/uploads/{file}?offset=0", data, Content_Type="application/octet-stream")
+    site.control.switch([site.box.box], source)
+    site.wait_menu("menu")
+
+
+def roll_back(site: Site, entry: str, cause: str) -> None:
+    (site.parts / "root").write_bytes(b"no file system\n\n" * 65536)
+    image = site.install(site.pack(entry), restarts=2)
+    true(image["version"] == site.old and f"{site.new} did not start" in image["problem"], image)
+    true(cause in site.pc.log(), f"the console does not have {cause!r}")
+    site.wait_menu("menu-after-rollback")
+
+
+def install_a_damaged_root(site: Site) -> None:
+    roll_back(site, site.entry, "Rebooting automatically due to panic")
+
+
+def install_a_failing_agent(site: Site) -> None:
+    """The entry boots the old root, which saves sending one."""
+    site.ssh(f"mkdir -p {DROP_INS}; printf '[Service]\\nRestart=no\\nExecStartPre=+grep -qv broken /proc/cmdline\\n' >{DROP_INS}/test.conf")
+    roll_back(site, site.entry.replace(f"PARTLABEL=yoke_{site.new}", f"PARTLABEL=yoke_{site.old} broken"), "has failed with version")
+    site.ssh(f"rm {DROP_INS}/test.conf")
+
+
+def install_a_good_update(site: Site) -> None:
+    """It has the version of the failed ones, as a second attempt would."""
+    image = site.install(site.good, restarts=1)
+    equal((image["version"], image["problem"]), (site.new, None), "version and problem")
+    site.wait_menu("menu-after-update")
+    equal(site.ssh("ls /boot/efi/loader/entries").split(), [f"yoke_{site.old}.conf", f"yoke_{site.new}.conf"], "the loader entries")
+
+
+def reset(site: Site) -> None:
+    site.box.call("POST", "/reset")
+    site.pc.follow_restart()
+    site.pc.wait("has left the site", lambda: not site.control.devices())
+    true(site.pc.wait_tv("code-after-reset", Picture.code) != CODE, "the box has its old code")
+    equal(site.ssh("find /etc/yoke /var/lib/yoke-media -type f; find /boot/efi -iname 'reset*'; systemctl --failed --no-legend"), "",
+          "remaining files and failed units")
+    true(site.new in site.ssh("cat /etc/os-release"), "the reset has undone the update")
+
+
+def test_a_box_survives_bad_updates_takes_a_good_one_and_is_reset(lab: Lab) -> None:
+    site = Site(lab)
+    for step in (adopt, show_a_menu, install_a_damaged_root, install_a_failing_agent, install_a_good_update, reset):
+        step(site)
+
+
+test_a_box_survives_bad_updates_takes_a_good_one_and_is_reset.limit_s = 4 * LIMIT_S
