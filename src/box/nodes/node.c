@@ -111,7 +111,8 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
     }
     if (input.kind->type == YK_SOURCE_FILE && was_made_by_a_box(node->id.text) &&
         strcmp(input.source + strlen(input.kind->prefix), YK_BOX_MEDIA_PATH(node->id.text)) == 0) {
-        show(node, "seconds", copy(driver, "seconds"));
+        yk_encoder_settings_set_defaults(&input);
+        show(node, "seconds", json_integer(input.seconds));
         return YK_BOX_NODE_FILES;
     }
     if (strncmp(input.source, YK_BOX_CAPTURE_PREFIX, strlen(YK_BOX_CAPTURE_PREFIX)) == 0) {
