@@ -77,7 +77,8 @@ def upload_and_resume(menu: Menu, admin: Person) -> None:
     admin.wait_text(".upload", "drinks.pdf Not added. Unsupported format (PDF)")
     admin.wait_text(".upload", "tour.mp4 74 % Paused")
     admin.wait("thumbnails", lambda: len(admin.texts(".file-picture img")) == 2)
-    admin.wait_text("#tab-content .detail", "B free of")
+    for fact in ("2 files in a loop of 20 s", "B free of"):
+        admin.wait_text("#tab-content .detail", fact)
     take_shot(admin, "content-uploads")
     admin.audit("uploads")
 
@@ -120,6 +121,8 @@ def manage_on_a_phone(menu: Menu, chef: Person) -> None:
         for kind, place in (("touchStart", chef.find(f"Move {name}")), ("touchMove", chef.find(f"Move {to}"))):
             chef.devtools("Input.dispatchTouchEvent", type=kind, touchPoints=[place])
 
+    chef.wait_text("#sources", "Adverts")
+    true("Menu" not in chef.text("#sources"), "another room's source is not offered for switching")
     chef.tab(f"content/{menu.other}")
     chef.wait_text(".notice", "That source is not available")
     equal(chef.run("return [...document.querySelectorAll('#pages a, #tools-content .segments button')].map((e) => e.textContent)"),
@@ -160,6 +163,7 @@ def test_an_admin_uploads_files_and_lets_staff_manage_them(lab: Lab) -> None:
         person.wait_text("tr", "Chef Staff, manages Menu")
         person.tab(f"content/{menu.id}")
         edit_and_cancel(menu, person)
+        menu.venue.put("rooms", "Kitchen", sources=[menu.id])
         person.open(link)
         person.wait("itself as Chef", lambda: person.run("return model.me?.account") == "Chef")
         person.resize(SIZES[2])

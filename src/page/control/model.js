@@ -169,8 +169,11 @@ const maySwitch = () => model.status === "live" && hasRole("staff");
 const mayOperate = () => model.status === "live" && hasRole("operator"); // lock, identify, edit presets
 const lockedOut = (screen) => Boolean(screen.lock) && screen.lock.by !== model.me.account;
 
+// A source of another room, which this account sees because it manages its files.
+const isOnlyManaged = (source) => Boolean(source.content) && !hasAllRooms() && !source.everywhere && !ordered().sourcesInRooms.has(source.id);
+
 function isOffered(screen, source) {
-  return !ordered().sourcesInRooms.has(source.id) || Boolean(model.rooms.get(screen.room)?.sources?.includes(source.id));
+  return (!ordered().sourcesInRooms.has(source.id) && !isOnlyManaged(source)) || Boolean(model.rooms.get(screen.room)?.sources?.includes(source.id));
 }
 
 /**
