@@ -18,10 +18,10 @@ BOXES = """return [...document.querySelectorAll(arguments[0] + " .week-block:not
 def field(person: Person, label: str) -> str:
     """A selector for the field with this label in the open dialog."""
     person.wait(f"the field {label}", lambda: person.run(
-        "document.querySelector('[data-field]')?.removeAttribute('data-field');"
+        "document.querySelector('dialog [data-field]')?.removeAttribute('data-field');"
         "return [...document.querySelectorAll('dialog :is(input, select)')]"
         ".find((e) => (e.getAttribute('aria-label') ?? e.labels[0]?.firstChild.data) === arguments[0])?.toggleAttribute('data-field')", label))
-    return "[data-field]"
+    return ".form-dialog [data-field]"
 
 
 def fill(person: Person, label: str, value: str) -> None:
