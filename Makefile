@@ -78,6 +78,8 @@ objects = $(patsubst src/%.c,$(BUILD)/%.o,$(call sources,$(1)))
 ARCHIVES := $(foreach folder,$(ARCHIVED),$(BUILD)/lib$(folder).a)
 # One way down: each archive needs only those after it.
 LIBS = $(foreach name,command monitor config diagnosis display drivers net media service core base,$(BUILD)/lib$(name).a)
+# A box's codes and requests without TLS, for the tests that link control's core alone.
+BOX_REQUEST_OBJECTS = $(filter-out %/link.o,$(call objects,box/link))
 
 include src/page/page.mk
 include src/preview/preview.mk

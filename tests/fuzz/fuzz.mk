@@ -21,9 +21,9 @@ $(FUZZ_TARGETS:%=fuzz-%): fuzz-%:
 
 # What single targets link besides the common archives.
 fuzz_programs = $(foreach target,$(1),$(BUILD)/fuzzers/$(target) $(BUILD)/corpus/$(target))
-$(call fuzz_programs,api line videohub): $(BUILD)/corpus/control/site.o $(BUILD)/tests/unit/control_rig.o $(BUILD)/box/link/code.o $(BUILD)/libcontrol.a
+$(call fuzz_programs,api line videohub): $(BUILD)/corpus/control/site.o $(BUILD)/tests/unit/control_rig.o $(BOX_REQUEST_OBJECTS) $(BUILD)/libcontrol.a
 $(call fuzz_programs,line videohub): $(BUILD)/corpus/control/session.o
-$(call fuzz_programs,box_request box_settings): $(addprefix $(BUILD)/box/,settings.o state.o wired.o link/arguments.o link/code.o link/members.o link/message.o link/request.o)
+$(call fuzz_programs,box_request box_settings): $(addprefix $(BUILD)/box/,settings.o state.o wired.o) $(BOX_REQUEST_OBJECTS)
 $(call fuzz_programs,invitation): $(BUILD)/cli/token.o
 $(call fuzz_programs,sheet): $(addprefix $(BUILD)/setup/,roster.o sheet.o sheet_text.o cell.o address.o)
 $(call fuzz_programs,capture): $(BUILD)/snooper/capture_read.o $(BUILD)/snooper/capture_blocks.o
