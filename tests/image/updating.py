@@ -127,3 +127,4 @@ def test_a_box_survives_bad_updates_takes_a_good_one_and_is_reset(lab: Lab) -> N
 
 
 test_a_box_survives_bad_updates_takes_a_good_one_and_is_reset.limit_s = 4 * LIMIT_S
+test_a_box_survives_bad_updates_takes_a_good_one_and_is_reset.alone = True  # needs a whole processor
