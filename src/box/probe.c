@@ -74,7 +74,7 @@ static pid_t start(const char *program, const struct job *job, int socket)
         return child;
     }
     (void)!write(open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC), "1000", 4);
-    setpriority(PRIO_PROCESS, 0, NICENESS);
+    setpriority(PRIO_PROCESS, 0, NICENESS); /* yoke-box.service refuses this, and sets Nice= */
     prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0);
     if (dup2(job->source != NULL ? socket : job->file, STDIN_FILENO) >= 0 &&
         dup2(socket, STDOUT_FILENO) >= 0 && (geteuid() != 0 || leave_root(user)) &&
