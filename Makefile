@@ -57,7 +57,7 @@ $(BUILD)/snooper/capture_%.o: TIME_BITS =
 PKG_CFLAGS = $(shell pkg-config --cflags-only-I $(PKGS) $(FOLDER_PKGS))
 $(BUILD)/control/%.o: FOLDER_PKGS = avahi-client libcrypt sqlite3
 $(BUILD)/drivers/jap/%.o $(BUILD)/webhook/%.o: FOLDER_PKGS = libcurl
-$(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-xfixes xcb-shm libavdevice libavfilter lcms2 gnutls libass
+$(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter lcms2 gnutls libass
 $(BUILD)/http/%.o: FOLDER_PKGS = libmicrohttpd
 $(BUILD)/media/%.o: FOLDER_PKGS = libseccomp
 $(BUILD)/net/mdns.o: FOLDER_PKGS = avahi-client
@@ -202,7 +202,7 @@ ifeq ($(STAY),1)
 else
 	$(Q)tools/deps demo
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
-	$(Q)! pkg-config --exists mpv xcb-dpms xcb-randr alsa xcb-xfixes xcb-shm libavdevice libavfilter || ! test -e /usr/include/libyuv.h || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
+	$(Q)! pkg-config --exists mpv xcb-dpms xcb-randr alsa xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter || ! test -e /usr/include/libyuv.h || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
 	$(Q)BUILD=$(BUILD) tools/demo
 endif
 
@@ -325,7 +325,7 @@ endef
 
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
 $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass jansson libcrypto zlib libseccomp srt gnutls) -lyuv -lm
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass jansson libcrypto zlib libseccomp srt gnutls) -lyuv -lm
 
 $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))

@@ -133,6 +133,14 @@ static bool read_certificate(struct yk_encoder_settings *settings, const struct 
                      input->place, YK_SHOWN(input->value));
 }
 
+static bool read_encrypt(struct yk_encoder_settings *settings, const struct input *input)
+{
+    settings->is_encrypted = json_is_true(input->value);
+    return json_is_boolean(input->value) ||
+           yk_refuse(input->why, YK_EXIT_CONFIG, "%s: invalid value %s; use true or false",
+                     input->place, YK_SHOWN(input->value));
+}
+
 static const struct member {
     const char *name;
     bool (*read)(struct yk_encoder_settings *settings, const struct input *input);
@@ -142,6 +150,7 @@ static const struct member {
     {"size", read_size, ALL_TYPES, ""},
     {"frame_rate", read_frame_rate, ALL_TYPES, ""},
     {"kbits_per_s", read_bit_rate, ALL_TYPES, ""},
+    {"encrypt", read_encrypt, ALL_TYPES, ""},
     {"max_pixels", read_max_pixels, TYPE(FILE) | TYPE(NETWORK), "a file or a network stream"},
     {"seconds", read_seconds, TYPE(FILE) | TYPE(NETWORK),
      "a folder (file:/PATH) or a snapshot URL"},

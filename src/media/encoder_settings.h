@@ -44,6 +44,7 @@ struct yk_encoder_settings {
     int program;      /* MPEG-TS program number; 0: the first one with video */
     char language[4]; /* of the preferred audio track, ISO 639; "": the main track */
     char certificate[YK_TLS_FINGERPRINT_SIZE]; /* the only one to trust; "": those of known CAs */
+    bool is_encrypted;
 };
 
 /* The exact rate that a number stands for, such as 30000/1001 for 29.97; 0 if it is not allowed. */

@@ -117,3 +117,11 @@ uint8_t yk_media_ttl(struct yk_slice media)
     }
     return (uint8_t)ttl;
 }
+
+bool yk_media_is_sealed(struct yk_slice media)
+{
+    struct yk_json json;
+
+    return yk_json_index_object(&json, media, YK_DEPTH_MAX).size > 0 &&
+           yk_json_member(&json, 0, "seal") != 0;
+}

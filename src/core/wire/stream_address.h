@@ -34,3 +34,5 @@ bool yk_stream_address_equal(const struct yk_stream_address *a, const struct yk_
 bool yk_stream_selections_differ(struct yk_slice a, struct yk_slice b);
 /* The member "ttl" of media (canonical JSON); 0 when it is absent or not from 1 to 255. */
 uint8_t yk_media_ttl(struct yk_slice media);
+/* True if media (canonical JSON) have the member "seal", valid or not: the stream is encrypted. */
+bool yk_media_is_sealed(struct yk_slice media);

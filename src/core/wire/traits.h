@@ -10,7 +10,8 @@
 /* Kinds of media that a screen can decode. */
 enum yk_format {
     YK_FORMAT_CHANNEL = 1 << 0, /* a Just Add Power channel */
-    YK_FORMAT_STREAM = 1 << 1   /* an MPEG transport stream */
+    YK_FORMAT_STREAM = 1 << 1,  /* an MPEG transport stream */
+    YK_FORMAT_SEALED = 1 << 2   /* an encrypted one */
 };
 typedef uint8_t yk_formats;
 

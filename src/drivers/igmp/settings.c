@@ -101,6 +101,9 @@ static void append_options(json_t *command, const struct yk_encoder_settings *en
     if (encoder->certificate[0] != 0) {
         json_array_append_new(command, json_sprintf("certificate=%s", encoder->certificate));
     }
+    if (encoder->is_encrypted) {
+        json_array_append_new(command, json_string("key=-"));
+    }
     if (encoder->language[0] != 0) {
         json_array_append_new(command, json_sprintf("language=%s", encoder->language));
     }
@@ -164,10 +167,11 @@ const char **yk_igmp_settings_argv(const struct yk_igmp_settings *settings,
 bool yk_igmp_settings_parse(struct yk_igmp_settings *settings, const json_t *config,
                             struct yk_refusal *why)
 {
-    static const char *const known[] = {
-        "type",        "interface",    "command", "player",  "words",      "logo",
-        "blank_after", "audio_output", "source",  "size",    "frame_rate", "kbits_per_s",
-        "max_pixels",  "seconds",      "audio",   "program", "language",   "certificate"};
+    static const char *const known[] = {"type",       "interface",   "command",     "player",
+                                        "words",      "logo",        "blank_after", "audio_output",
+                                        "source",     "size",        "frame_rate",  "kbits_per_s",
+                                        "max_pixels", "seconds",     "audio",       "program",
+                                        "language",   "certificate", "encrypt"};
     const json_t *command = json_object_get(config, "command");
 
     memset(settings, 0, sizeof *settings);
