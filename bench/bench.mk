@@ -47,6 +47,12 @@ bench-usb-link: ## benchmark: compare the encrypted USB link with plain TCP, wit
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) bench/usb-link $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS))
 
+.PHONY: bench-encryption
+bench-encryption: ## benchmark: measure the CPU time that encrypted video adds [ROUNDS=4]
+	$(Q)tools/deps bench-media
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
+	$(Q)BUILD=$(BUILD) bench/encryption $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS))
+
 bench-upload: encoder ## benchmark: compare an upload to a box with curl and nginx [MB=1000 ROUNDS=3]
 	$(Q)tools/deps bench-upload
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs

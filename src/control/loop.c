@@ -503,6 +503,7 @@ bool yk_control_run(const struct yk_control_config *config, struct yk_auth *auth
            auth->key.set ? auth->key.fingerprint : "none", config->database);
     open_alerting(&service, &config->alerts);
     open_boxes(&service, &config->shared, auth);
+    service.previews.auth = auth;
     yk_preview_client_open(&service.previews);
     set_zone(&service);
     on_network(&service);

@@ -211,7 +211,8 @@ static bool make_request(const struct yk_preview_client *client, const struct yk
                          "a preview needs the transmitter's IPv4 address; set it as driver.host");
     }
     if (!yk_igmp_media_read(&media, yk_peer_text(source).media, client->group->network->group,
-                            why)) {
+                            why) ||
+        (media.seal[0] != 0 && !yk_seal_derive(&media.key, media.seal, client->auth, why))) {
         return false;
     }
     *request = yk_preview_of_stream(

@@ -7,11 +7,12 @@
 #include "control/surface.h"
 #include "net/group.h"
 
-/* Zeroed, except the first three members. */
+/* Zeroed, except the first four members. */
 struct yk_preview_client {
     const struct yk_preview_config *config;
     struct yk_surfaces *surfaces; /* for the loop and the core */
     const struct yk_group *group;
+    const struct yk_auth *auth;
 
     struct yk_preview_cache cache;
     uv_timer_t timer;

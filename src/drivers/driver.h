@@ -113,7 +113,7 @@ struct yk_driver_ops {
     bool (*check_media)(void *self, struct yk_slice media, struct yk_refusal *why);
 
     /* For a producer's driver that makes its media itself: returns the longest media that it can
-     * announce. The member is NULL in drivers whose media are configured. */
+     * announce. The member or its result is NULL if the configured media are announced. */
     const char *(*longest_media)(void *self);
 
     /* True when the configuration cannot work without a site key. NULL: it never needs one. */

@@ -81,7 +81,9 @@ int main(int argc, char **argv)
     source.output = yk_output_new(source.sender);
     if (source.output == NULL) {
         yk_fail_encoding(&failure, AVERROR(ENOMEM));
-    } else if (source.sender != NULL) {
+    } else if (source.sender != NULL &&
+               (!settings.is_encrypted ||
+                yk_sender_encrypt(source.sender, STDIN_FILENO, &failure))) {
         run(&source, &failure);
     }
     yk_status_failed(&failure);

@@ -12,6 +12,7 @@
 
 #include "encoder/compat.h"
 #include "encoder/dvb_subtitles.h"
+#include "media/cipher.h"
 #include "media/pacer.h"
 #include "media/packer.h"
 
@@ -35,6 +36,8 @@ struct yk_sender {
     struct yk_marker marker;
     struct yk_packer packer;
     struct yk_pacer pacer;
+    struct yk_sealer sealer;
+    pid_t sealing_process;
     int sent, error;       /* for the current packet: datagrams, and errno of a failed send */
     int64_t failing_since; /* 0 while datagrams get out */
     int64_t next_warning_at;
@@ -62,6 +65,37 @@ static void send_datagram(void *context, struct yk_slice datagram)
         sender->sent++;
     }
     yk_pacer_sent(&sender->pacer, datagram.size, now, av_gettime_relative());
+}
+
+static void send_sealed(void *context, struct yk_slice datagram)
+{
+    struct yk_sender *sender = context;
+    uint8_t sealed[YK_SEALED_MAX];
+    struct yk_failure failure;
+    size_t size;
+
+    assert(getpid() == sender->sealing_process); /* a forked copy would repeat nonces */
+    size = yk_cipher_seal(&sender->sealer, sealed, datagram);
+    if (size == 0) {
+        yk_fail(&failure, YK_FAULT_PROCESS_FAILED,
+                "cannot encrypt: out of memory or nonces; restarting");
+        yk_status_failed(&failure);
+        _exit(YK_EXIT_NOT_YET);
+    }
+    send_datagram(sender, (struct yk_slice){sealed, size});
+}
+
+bool yk_sender_encrypt(struct yk_sender *sender, int input, struct yk_failure *failure)
+{
+    sender->packer.send = send_sealed;
+    sender->sealing_process = getpid();
+    if (recv(input, &sender->sealer, sizeof sender->sealer, MSG_TRUNC) != sizeof sender->sealer) {
+        return yk_fail(failure, YK_FAULT_PROCESS_FAILED,
+                       "cannot encrypt: no key from the agent; restart the agent");
+    }
+    return yk_cipher_load() ||
+           yk_fail(failure, YK_FAULT_PROCESS_FAILED,
+                   "cannot encrypt: OpenSSL has no ChaCha20-Poly1305; check openssl.cnf");
 }
 
 struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr interface, int ttl,

@@ -19,6 +19,9 @@ struct yk_sender;
  * NULL and `failure` on an error. */
 struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr interface, int ttl,
                                  struct yk_failure *failure);
+/* Encrypts all datagrams, with the key and counters in the next packet of the socket `input`. Reading
+ * uses that packet up, so no other sender can get the same counters. Call it outside the sandbox. */
+bool yk_sender_encrypt(struct yk_sender *sender, int input, struct yk_failure *failure);
 void yk_sender_close(struct yk_sender *sender);
 
 /* The time at which a newly opened source starts, in microseconds: av_gettime_relative(), or just

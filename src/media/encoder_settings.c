@@ -109,6 +109,10 @@ static bool skip_prefix(const char **text, const char *prefix)
 
 static bool read_option(struct yk_encoder_settings *settings, const char *text)
 {
+    if (strcmp(text, YK_ENCODER_KEY_ON_INPUT) == 0) {
+        settings->is_encrypted = true;
+        return true;
+    }
     if (skip_prefix(&text, "max_pixels=")) {
         return read_positive(&settings->max_pixels, text);
     }

@@ -3,8 +3,9 @@
  *   yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS SIZE FRAME-RATE KBITS-PER-S [NAME=VALUE]...
  *
  * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is max_pixels, seconds, audio, program,
- * language, certificate or ttl.
- * If SOURCE is "-", the first packet on standard input holds it, which keeps a password out of ps. */
+ * language, certificate, ttl or key.
+ * If SOURCE is "-", the first packet on standard input holds it, which keeps a password out of ps.
+ * With "key=-", the next packet is a struct yk_sealer, and the stream is encrypted. */
 #pragma once
 
 #include <netinet/in.h>
@@ -16,7 +17,8 @@
 #define YK_ENCODER_USAGE                                                                 \
     "usage: yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS WIDTHxHEIGHT FRAME-RATE "   \
     "KBITS-PER-S [max_pixels=N] [seconds=N] [audio=DEVICE] [program=N] [language=CODE] " \
-    "[certificate=SHA256] [ttl=N]\n"
+    "[certificate=SHA256] [ttl=N] [key=-]\n"
+#define YK_ENCODER_KEY_ON_INPUT "key=-"
 #define YK_ENCODER_AUTO "auto"
 #define YK_ENCODER_SOURCE_ON_INPUT "-"
 

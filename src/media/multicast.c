@@ -111,6 +111,20 @@ static void read_hold(struct yk_igmp_media *media, const struct yk_json *index)
     }
 }
 
+/* Ignoring an invalid seal would make a screen accept plain datagrams. */
+static bool read_seal(struct yk_igmp_media *media, const struct yk_json *index,
+                      struct yk_refusal *why)
+{
+    size_t token = yk_json_member(index, 0, "seal");
+
+    return token == 0 ||
+           (yk_announced_string(media->seal, sizeof media->seal, index, token) &&
+            yk_seal_is_valid(media->seal)) ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "media.seal: %s is an unknown form of encryption; upgrade this host",
+                     YK_ANNOUNCED(index, token));
+}
+
 bool yk_igmp_media_read(struct yk_igmp_media *media, struct yk_slice json, const uint8_t control[4],
                         struct yk_refusal *why)
 {
@@ -134,7 +148,7 @@ bool yk_igmp_media_read(struct yk_igmp_media *media, struct yk_slice json, const
         warn_if_present(media, &index, "ttl", "an integer from 1 to 255");
     }
     yk_append(media->text, sizeof media->text, "@", "%s:%u", group, media->port);
-    return true;
+    return read_seal(media, &index, why);
 }
 
 bool yk_igmp_media_equal(const struct yk_igmp_media *a, const struct yk_igmp_media *b)
@@ -142,5 +156,5 @@ bool yk_igmp_media_equal(const struct yk_igmp_media *a, const struct yk_igmp_med
     return a->group.s_addr == b->group.s_addr && a->port == b->port &&
            a->sender.s_addr == b->sender.s_addr && a->program == b->program &&
            strcmp(a->language, b->language) == 0 && a->has_hold == b->has_hold &&
-           a->hold_ms == b->hold_ms;
+           a->hold_ms == b->hold_ms && strcmp(a->seal, b->seal) == 0;
 }

@@ -1,5 +1,5 @@
 /* multicast.h - reads what an igmp producer announces: {"group": "239.10.0.5", "port": 5004},
- * optionally with "sender", "program", "language", "hold_ms" and "ttl". */
+ * optionally with "sender", "program", "language", "hold_ms", "ttl" and "seal". */
 #pragma once
 
 #include <netinet/in.h>
@@ -7,6 +7,7 @@
 #include "base/refusal.h"
 #include "core/wire/types.h"
 #include "media/language.h"
+#include "media/seal.h"
 
 #define YK_IGMP_MEDIA_TEXT_MAX 40 /* "255.255.255.255@255.255.255.255:65535", terminated */
 
@@ -19,14 +20,16 @@ struct yk_igmp_media {
     char language[YK_LANGUAGE_MAX];    /* "": the main audio track */
     bool has_hold;                     /* false: the player's default for the stream */
     uint16_t hold_ms;
-    uint8_t ttl; /* to send with; 1 unless stated */
+    uint8_t ttl;              /* to send with; 1 unless stated */
+    char seal[YK_SEAL_SIZE];  /* "": the stream is not encrypted */
+    struct yk_stream_key key; /* not read: the caller derives it from the seal */
     /* About an invalid optional member. It is ignored, since older files may use its name freely. */
     char warning[192];
 };
 
 /* Reads announced media (canonical JSON object; size 0 is null), which may be hostile. Ignores
  * unknown members. False and `why`, with the member's path ("media.group"), when group or port
- * is missing, or when the group is not multicast, is link-local or is `control`. */
+ * is missing, the seal is invalid, or the group is not multicast, is link-local or is `control`. */
 bool yk_igmp_media_read(struct yk_igmp_media *media, struct yk_slice json, const uint8_t control[4],
                         struct yk_refusal *why);
 

@@ -16,6 +16,7 @@ struct head {
     uint32_t id;
 };
 
+/* The key of an encrypted stream follows it. */
 struct request_packet {
     struct head head;
     struct in_addr address, sender;
@@ -56,7 +57,8 @@ struct yk_preview_request yk_preview_of_stream(uint32_t id, const struct yk_igmp
                                          .address = media->group,
                                          .port = media->port,
                                          .sender = media->sender,
-                                         .program = media->program};
+                                         .program = media->program,
+                                         .key = media->key};
 
     memcpy(request.interface, interface, strnlen(interface, sizeof request.interface - 1));
     return request;
@@ -85,14 +87,16 @@ size_t yk_preview_request_write(const struct yk_preview_request *request,
 
     memcpy(packet.interface, request->interface, sizeof packet.interface);
     memcpy(out, &packet, sizeof packet);
-    return sizeof packet;
+    memcpy(out + sizeof packet, request->key.bytes, sizeof request->key.bytes);
+    return sizeof packet + (request->key.is_set ? sizeof request->key.bytes : 0);
 }
 
 bool yk_preview_request_read(struct yk_preview_request *request, struct yk_slice packet)
 {
     struct request_packet read;
+    bool has_key = packet.size == sizeof read + sizeof request->key.bytes;
 
-    if (packet.size != sizeof read) {
+    if (packet.size != sizeof read && !has_key) {
         return false;
     }
     memcpy(&read, packet.data, sizeof read);
@@ -101,7 +105,9 @@ bool yk_preview_request_read(struct yk_preview_request *request, struct yk_slice
                                            .address = read.address,
                                            .port = read.port,
                                            .sender = read.sender,
-                                           .program = read.program};
+                                           .program = read.program,
+                                           .key.is_set = has_key};
+    memcpy(request->key.bytes, packet.data + sizeof read, packet.size - sizeof read);
     memcpy(request->interface, read.interface, sizeof read.interface);
     return read.head.version == VERSION &&
            (read.head.type == YK_PREVIEW_STREAM || read.head.type == YK_PREVIEW_PULL) &&

@@ -16,7 +16,7 @@
 #define YK_PREVIEW_HEIGHT 180
 #define YK_PREVIEW_JPEG_MAX 65536
 #define YK_PREVIEW_REASON_MAX 200 /* bytes, terminated */
-#define YK_PREVIEW_REQUEST_MAX 64
+#define YK_PREVIEW_REQUEST_MAX 96
 #define YK_PREVIEW_ANSWER_MAX (16 + YK_PREVIEW_JPEG_MAX)
 #define YK_PREVIEW_PENDING_MAX 512              /* unanswered requests; further ones are "busy" */
 #define YK_PREVIEW_ANSWER_TIME (45 * YK_SECOND) /* every request is answered within this */
@@ -38,6 +38,7 @@ struct yk_preview_request {
     struct in_addr sender;       /* 0: any */
     uint16_t program;            /* 0: the first one with video */
     char interface[IF_NAMESIZE]; /* "": the routing table decides */
+    struct yk_stream_key key;
 };
 
 enum yk_preview_result {

@@ -4,6 +4,8 @@
 
 #include "core/wire/json.h"
 
+#define PLAY_WITH_KEY "decrypt"
+
 static const char *const orders[YK_SCREEN_ORDER_END] = {
     [YK_SCREEN_PLAY] = "play",     [YK_SCREEN_STOP] = "stop",       [YK_SCREEN_TEXT] = "text",
     [YK_SCREEN_OUTPUT] = "output", [YK_SCREEN_MESSAGE] = "message", [YK_SCREEN_NOTICE] = "notice"};
@@ -53,10 +55,16 @@ static void write_play(struct yk_json_writer *writer, uint64_t generation,
     if (selection->has_hold) {
         write_number(writer, "hold_ms", selection->hold_ms);
     }
+    if (selection->key.is_set) {
+        char key[YK_STREAM_KEY_TEXT_SIZE];
+
+        yk_stream_key_format(key, &selection->key);
+        write_text(writer, "key", key);
+    }
     if (selection->language[0] != '\0') {
         write_text(writer, "language", selection->language);
     }
-    write_text(writer, "order", orders[YK_SCREEN_PLAY]);
+    write_text(writer, "order", selection->key.is_set ? PLAY_WITH_KEY : orders[YK_SCREEN_PLAY]);
     if (selection->program != 0) {
         write_number(writer, "program", selection->program);
     }
@@ -187,6 +195,14 @@ static bool read_tile(struct yk_screen_selection *selection, const struct yk_jso
            selection->bezel.width <= YK_BEZEL_MAX && selection->bezel.height <= YK_BEZEL_MAX;
 }
 
+static bool read_key(struct yk_stream_key *key, const struct yk_json *json)
+{
+    char text[2 * YK_STREAM_KEY_TEXT_SIZE]; /* a longer text must not be cut to a valid one */
+
+    read_text(json, "key", text, sizeof text);
+    return yk_stream_key_parse(key, text);
+}
+
 bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice message)
 {
     struct yk_json json;
@@ -202,6 +218,9 @@ bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice m
         if (strcmp(word, orders[order]) == 0) {
             request->order = order;
         }
+    }
+    if (strcmp(word, PLAY_WITH_KEY) == 0 && read_key(&request->selection.key, &json)) {
+        request->order = YK_SCREEN_PLAY;
     }
     if (request->order == YK_SCREEN_OUTPUT) {
         return read_output(&request->output, &json);

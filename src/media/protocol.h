@@ -9,6 +9,8 @@
  *   {"generation":7,"hold_ms":200,"order":"play"}    the same, with the source's hold
  *   {"bezel_height":20,"bezel_width":12,"column":2,"columns":2,"generation":7,"order":"play","row":1,"rows":2}
  *                                                the same, as one tile of a video wall; since revision 2
+ *   {"generation":7,"key":"<64 hex digits>","order":"decrypt"}    like "play", for an encrypted stream; since revision 4.
+ *                                                An older player refuses this name, and so shows no plain datagrams
  *   {"order":"stop"}                             show no stream: the screen is not paired
  *   {"large":1,"ms":2000,"order":"text","text":"Lobby"}    write this over whatever is seen
  *   {"blank":0,"mute":0,"order":"output","rotate":90,"volume":40}    for this and all later streams; since revision 1
@@ -32,6 +34,7 @@
 #include "core/wire/tile.h"
 #include "core/wire/types.h"
 #include "media/playback.h"
+#include "media/seal.h"
 
 #define YK_SCREEN_DIRECTORY "/run/yoke-screen"
 #define YK_SCREEN_MESSAGE_MAX YK_FRAME_MAX
@@ -43,7 +46,8 @@
 #define YK_SCREEN_REVISION_OUTPUT 1  /* the first that knows YK_SCREEN_OUTPUT */
 #define YK_SCREEN_REVISION_TILE 2    /* the first that shows a tile */
 #define YK_SCREEN_REVISION_MESSAGE 3 /* the first that shows messages and captions */
-#define YK_SCREEN_REVISION 3
+#define YK_SCREEN_REVISION_DECRYPT 4 /* the first that decrypts */
+#define YK_SCREEN_REVISION 4
 #define YK_SCREEN_VOLUME_MAX 100
 
 enum yk_screen_order {
@@ -71,6 +75,7 @@ struct yk_screen_selection {
     uint16_t hold_ms;
     struct yk_tile tile;   /* zeroed: the whole picture */
     struct yk_bezel bezel; /* zeroed without a tile */
+    struct yk_stream_key key;
 };
 
 struct yk_screen_request {

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "media/cipher.h"
 #include "media/protocol.h"
 #include "media/sandbox.h"
 #include "preview/picture.h"
@@ -72,6 +73,10 @@ static _Noreturn void run(struct yk_preview_request request, unsigned mbits_per_
     keep_only(pipe);
     limit_resources();
     yk_preview_prepare_libraries();
+    if (request.key.is_set && !yk_cipher_load()) {
+        yk_preview_give_up(YK_PREVIEW_FAILED,
+                           "OpenSSL has no ChaCha20-Poly1305; check openssl.cnf");
+    }
     socket = is_stream ? yk_preview_join(&request) : yk_preview_connect(&request);
     if (!yk_sandbox_calls(YK_SANDBOX_PREVIEW, &why)) {
         yk_preview_give_up(YK_PREVIEW_FAILED, "%s", why.text);
@@ -100,6 +105,7 @@ bool yk_preview_child_start(struct yk_preview_child *child,
         run(copy, mbits_per_s, ends[1], service);
     }
     error = errno;
+    explicit_bzero(&copy, sizeof copy);
     close(ends[1]);
     if (pid < 0) {
         close(ends[0]);

@@ -188,6 +188,9 @@ static bool read_requests(struct service *service, int client)
                         &(struct yk_preview_answer){
                             .id = request.id, .result = YK_PREVIEW_BUSY, .reason = BUSY});
         }
+        /* The children for other sources inherit this stack. */
+        explicit_bzero(packet, sizeof packet);
+        explicit_bzero(&request, sizeof request);
     }
     return true;
 }

@@ -102,10 +102,10 @@ static void handle_picture(struct watch *watch, AVFrame *frame)
 static void check_fault(const struct watch *watch, yk_time now)
 {
     struct yk_screen_facts facts = {0};
-    const struct yk_fault_info *fault = yk_fault_info(watch->receiver.fault);
 
     yk_receiver_report(&watch->receiver, &facts, watch->started_at, now);
     if (facts.cause[0] != '\0') {
+        const struct yk_fault_info *fault = yk_fault_info(yk_fault_parse(yk_slice_of(facts.cause)));
         bool has_detail = facts.cause_detail[0] != '\0';
 
         yk_preview_give_up(YK_PREVIEW_NO_PICTURE, "%s%s%s%s; %s", fault->detail,
@@ -150,8 +150,9 @@ void yk_preview_watch(const struct yk_preview_request *request, int socket, unsi
     watch->request = request;
     watch->mbits_per_s = mbits_per_s;
     watch->started_at = watch->heard_at = yk_now();
-    yk_receiver_start(&watch->receiver,
-                      (struct yk_preferences){.selection.program = request->program});
+    yk_receiver_start(
+        &watch->receiver,
+        (struct yk_preferences){.selection = {.program = request->program, .key = request->key}});
     for (;;) {
         AVFrame *picture = NULL;
         yk_time now;
@@ -162,7 +163,7 @@ void yk_preview_watch(const struct yk_preview_request *request, int socket, unsi
         yk_preview_progress(watch->bytes);
         check_rate(watch, now);
         check_time(watch, is_behind, now);
-        if (watch->receiver.fault != YK_FAULT_NONE) {
+        if (watch->receiver.fault != YK_FAULT_NONE || watch->receiver.decryption.rejected > 0) {
             check_fault(watch, now);
         }
         is_behind = !watch->receiver.remux.wants_restart &&

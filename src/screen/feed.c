@@ -12,6 +12,7 @@
 
 void yk_feed_init(struct yk_feed *feed)
 {
+    (void)yk_cipher_load(); /* plain streams play without it */
     pthread_mutex_init(&feed->lock, NULL);
     pthread_cond_init(&feed->changed, NULL);
     feed->stream = feed->canceled = feed->latest = 0;

@@ -15,6 +15,7 @@ struct yk_feed {
     struct yk_receiver receiver;
 };
 
+/* Call this before the sandbox. */
 void yk_feed_init(struct yk_feed *feed);
 /* Ends the stream and starts one of another group. */
 void yk_feed_start(struct yk_feed *feed, struct yk_preferences preferences);

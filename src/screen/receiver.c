@@ -149,6 +149,7 @@ void yk_receiver_start(struct yk_receiver *receiver, struct yk_preferences prefe
 {
     memset(receiver, 0, offsetof(struct yk_receiver, framing));
     receiver->selector.preferences = preferences;
+    yk_decryption_start(&receiver->decryption, &preferences.selection.key);
     yk_receiver_cut_sender(receiver);
 }
 
@@ -227,6 +228,13 @@ static bool conclude(struct yk_receiver *receiver)
 bool yk_receiver_handle(struct yk_receiver *receiver, struct yk_address from,
                         struct yk_slice datagram, yk_time now)
 {
+    if (!yk_decryption_handle(&receiver->decryption, &from, &datagram, now)) {
+        if (receiver->sender.port != 0 && !is_same(from, receiver->sender)) {
+            receiver->other = from;
+            receiver->other_at = now;
+        }
+        return false;
+    }
     if (!admit(receiver, from, datagram, now)) {
         return false;
     }
@@ -333,6 +341,7 @@ void yk_receiver_report(const struct yk_receiver *receiver, struct yk_screen_fac
     facts->waiting_ms = receiver->closed_at != 0 ? (now - receiver->closed_at) / YK_MS : 0;
     facts->frame_rate = interval > 1 ? 1 : interval > 0 ? (uint64_t)(1 / interval + 0.5) : 0;
     report_cause(receiver, facts);
+    yk_decryption_report(&receiver->decryption, facts, now);
     write_sender(facts->sender, sizeof facts->sender, receiver->sender);
     if (receiver->other.port != 0 && now - receiver->other_at < OTHER_MEMORY) {
         write_sender(facts->second_sender, sizeof facts->second_sender, receiver->other);

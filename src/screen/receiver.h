@@ -1,9 +1,11 @@
 /* receiver.h - turns the datagrams of a multicast group into single-program transport streams that
  * start with a keyframe. Does no I/O and has no clock. Accepts any bytes. The stages are in ts/:
  *
- *   one sender -> rtp, repair -> reorder -> framing -> pids, tables -> selector -> timing, remux */
+ *   decryption -> one sender -> rtp, repair -> reorder -> framing -> pids, tables
+ *   -> selector -> timing, remux */
 #pragma once
 
+#include "screen/ts/decryption.h"
 #include "screen/ts/remux.h"
 #include "screen/ts/repair.h"
 #include "screen/ts/timing.h"
@@ -30,6 +32,7 @@ struct yk_receiver {
     yk_time fault_at;
 
     struct yk_framing framing;
+    struct yk_decryption decryption;
     struct yk_selector selector;
     struct yk_timing timing;
     struct yk_reorder reorder;

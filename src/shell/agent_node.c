@@ -7,12 +7,15 @@
 void yk_agent_node_options(struct yk_node_options *options, const struct yk_config *config,
                            const struct yk_auth *auth)
 {
+    bool makes_media = config->driver->longest_media != NULL &&
+                       config->driver->longest_media(config->driver_self) != NULL;
+
     *options = (struct yk_node_options){
         .id = config->id,
         .name = yk_slice_of(config->name),
         .role = config->site.role,
         .kind = config->site.kind,
-        .media = {config->media, config->driver->longest_media == NULL ? config->media_size : 0},
+        .media = {config->media, makes_media ? 0 : config->media_size},
         .auth = auth,
         .tracked = config->tracked,
         .start_spread = YK_START_SPREAD,

@@ -19,11 +19,11 @@ from settings import ID, LETTERS, change, send
 Announcement = dict[str, Any]
 
 
-def encode(lab: Lab, group: str, colour: str) -> Agent:
+def encode(lab: Lab, group: str, colour: str, **members: object) -> Agent:
     """yoke's own encoder, which sends a keyframe only every 5 s unless it is asked."""
     need_encoder()
     film = make_picture(lab.dir / f"{colour}.ts", colour, seconds=2)
-    encoder: Agent = case.encoder(lab, colour, media={"group": group, "port": PORT}, driver=source(f"file:{film}"))
+    encoder: Agent = case.encoder(lab, colour, media={"group": group, "port": PORT}, driver=source(f"file:{film}", **members))
     encoder.wait_state("active")
     return encoder
 
@@ -62,10 +62,10 @@ class Venue:
         return max(later - earlier for earlier, later in zip(moves, moves[1:], strict=False))
 
 
-def test_a_lost_stream_is_replaced_and_returns(lab: Lab) -> None:
+def test_a_lost_stream_is_replaced_and_returns(lab: Lab, **members: object) -> None:
     case.need_program("nft")
-    encode(lab, RED, "red")
-    encode(lab, BLUE, "blue")
+    encode(lab, RED, "red", **members)
+    encode(lab, BLUE, "blue", **members)
     venue = Venue(lab)
     case.pair(venue.decoder, ID, "red")
     start = venue.eye.wait("red")

@@ -16,15 +16,15 @@ DRIVER = {"type": "igmp", "interface": "eth0", "player": "screen"}
 REPAIR_MATCH = "@th,96,40 0x796f6b6502"
 
 
-def start_encoder(lab):
+def start_encoder(lab, **members):
     need_encoder()
     film = make_picture(lab.dir / "red.ts", "red", "-vf", "noise=alls=20:allf=t", seconds=2)
-    encoder = case.encoder(lab, media=MEDIA, driver=source(f"file:{film}", kbits_per_s=4000))
+    encoder = case.encoder(lab, media=MEDIA, driver=source(f"file:{film}", kbits_per_s=4000, **members))
     encoder.wait_state("active")
 
 
-def start_screen(lab):
-    start_encoder(lab)
+def start_screen(lab, **members):
+    start_encoder(lab, **members)
     screen = Screen(lab, has_agent=True)
     decoder = case.decoder(lab, "screen-1", screen.host, driver=DRIVER)
     case.pair(decoder, "screen-1", "enc")
@@ -41,8 +41,8 @@ def wait_stream(decoder, what, check):
     return decoder.wait_status(what, lambda status: check(status["self"]["stream"]))["self"]
 
 
-def test_lost_datagrams_are_repaired_and_counted(lab):
-    screen, decoder = start_screen(lab)
+def test_lost_datagrams_are_repaired_and_counted(lab, **members):
+    screen, decoder = start_screen(lab, **members)
     drop(screen.host, "numgen inc mod 50 == 49")
     found = wait_stream(decoder, "many repairs", lambda stream: stream["repaired_packets"] > 200)
     case.equal((found["stream"]["lost_packets"], found["stream"]["decoder_errors"]), (0, 0), "unrepaired loss, decoder errors")
@@ -79,16 +79,20 @@ def test_a_screen_with_a_bad_cable_causes_few_keyframes(lab):
     case.true(keys.times[7] - keys.times[0] > 9, f"keyframes at {[round(at - keys.times[0], 1) for at in keys.times]}")
 
 
-def test_the_player_of_9424c83_shows_the_stream(lab):
-    start_encoder(lab)
+def old_screen(lab, commit, **options):
     unpacked = lab.dir / "release"
-    release = next(folder.name for folder in history.recorded() if folder.name.startswith("9424c83"))
+    release = next(folder.name for folder in history.recorded() if folder.name.startswith(commit))
     command(["dpkg-deb", "-x", next(history.build(release).glob("yoke-screen_*.deb")), unpacked])
 
     class OldScreen(Screen):
         programs = next(unpacked.rglob("yoke-player.so")).parent
 
-    screen = OldScreen(lab)
+    return OldScreen(lab, **options)
+
+
+def test_the_player_of_9424c83_shows_the_stream(lab):
+    start_encoder(lab)
+    screen = old_screen(lab, "9424c83")
     screen.play(RED)
     screen.eye.wait("red")
     # With its own release's encoder too, this player can miss the first keyframe and count errors until the next one.

@@ -8,7 +8,7 @@ import signal
 import socket
 import subprocess
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 import case
 from agent import Agent
@@ -167,9 +167,9 @@ class Wall:
         pathlib.Path(PICTURES, f"{name}.ppm").write_bytes(f"P6\n{width} {height}\n255\n".encode() + pixels)
 
 
-def test_four_screens_show_one_picture_and_never_black(lab: Lab) -> None:
+def test_four_screens_show_one_picture_and_never_black(lab: Lab, start_source: Callable[[Lab, str], object] = send) -> None:
     for name in GROUPS:
-        send(lab, name)
+        start_source(lab, name)
     wall, whole, quarters = Wall(lab), [WHOLE] * 4, tiles(2, 2)
     steps = [("first", whole), ("first", quarters), ("second", quarters), ("second", whole), ("first", quarters), ("second", whole)]
     start = None

@@ -160,7 +160,8 @@ bool yk_igmp_encoder_restart_soon(struct yk_igmp_encoder *encoder)
            uv_timer_start(&encoder->timer, on_restart, RESTART_MS, 0) == 0;
 }
 
-int yk_igmp_encoder_connect(struct yk_igmp_encoder *encoder, const char *url)
+int yk_igmp_encoder_connect(struct yk_igmp_encoder *encoder, const char *url,
+                            const struct yk_sealer *sealer)
 {
     uv_poll_t *connection = malloc(sizeof *connection);
     int ends[2], error;
@@ -171,7 +172,8 @@ int yk_igmp_encoder_connect(struct yk_igmp_encoder *encoder, const char *url)
         free(connection);
         return -1;
     }
-    error = url != NULL && send(ends[0], url, strlen(url), MSG_DONTWAIT) < 0
+    error = (url != NULL && send(ends[0], url, strlen(url), MSG_DONTWAIT) < 0) ||
+                    (sealer != NULL && send(ends[0], sealer, sizeof *sealer, MSG_DONTWAIT) < 0)
                 ? -errno
                 : yk_poll_open(encoder->timer.loop, connection, ends[0], encoder, on_report);
     if (error != 0) {

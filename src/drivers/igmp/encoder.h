@@ -7,6 +7,7 @@
 
 #include "drivers/igmp/settings.h"
 #include "media/encoder_status.h"
+#include "media/seal.h"
 
 struct yk_igmp_encoder;
 
@@ -31,8 +32,10 @@ const struct yk_encoder_problem *yk_igmp_encoder_failure(const struct yk_igmp_en
 bool yk_igmp_encoder_restart_soon(struct yk_igmp_encoder *encoder);
 
 /* Makes a connection for an encoder that is about to be started. Returns its standard input, to be
- * closed when it has started; -1 and errno on an error. `url`, unless NULL, is its first packet. */
-int yk_igmp_encoder_connect(struct yk_igmp_encoder *encoder, const char *url);
+ * closed when it has started; -1 and errno on an error. Its first packets are `url` and `sealer`,
+ * each unless NULL. */
+int yk_igmp_encoder_connect(struct yk_igmp_encoder *encoder, const char *url,
+                            const struct yk_sealer *sealer);
 /* Asks for a key frame. */
 void yk_igmp_encoder_refresh(struct yk_igmp_encoder *encoder);
 

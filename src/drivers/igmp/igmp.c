@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/interface.h"
+#include "core/wire/stream_address.h"
 #include "drivers/igmp/igmp_internal.h"
 
 /* Longest time from detach to its report: the end of the process, and a margin for a busy
@@ -57,7 +58,27 @@ static bool check_media(void *context, struct yk_slice media, struct yk_refusal 
 {
     struct yk_igmp *self = context;
 
-    return yk_igmp_media_read(&self->media, media, self->control_group, why);
+    if (yk_media_is_sealed(media)) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "media.seal: only the agent sets it; remove it, and use driver.encrypt");
+    }
+    return yk_igmp_media_read(&self->media, media, self->control_group, why) &&
+           (!self->settings.encoder.is_encrypted ||
+            yk_igmp_sealing_init(&self->sealing, media, why));
+}
+
+static bool needs_key(void *context)
+{
+    const struct yk_igmp *self = context;
+
+    return self->settings.encoder.is_encrypted;
+}
+
+static const char *longest_media(void *context)
+{
+    const struct yk_igmp *self = context;
+
+    return self->settings.encoder.is_encrypted ? self->sealing.media : NULL;
 }
 
 static void picture_damaged(void *context)
@@ -100,6 +121,21 @@ static void source_changed(struct yk_igmp *self)
     }
 }
 
+/* Sets `failure` and `fault` if the media cannot be used. */
+static bool read_media(struct yk_igmp *self, struct yk_igmp_media *media, struct yk_slice json)
+{
+    if (self->settings.encoder.is_encrypted) {
+        *media = self->media; /* the node has only what this driver announces */
+        return true;
+    }
+    self->fault = YK_FAULT_BAD_MEDIA;
+    if (!yk_igmp_media_read(media, json, self->control_group, &self->failure)) {
+        return false;
+    }
+    self->fault = YK_FAULT_CANNOT_DECRYPT;
+    return yk_igmp_sealing_unlock(self, media, &self->failure);
+}
+
 static void attach(void *context, uint64_t generation, struct yk_slice json)
 {
     struct yk_igmp *self = context;
@@ -107,8 +143,7 @@ static void attach(void *context, uint64_t generation, struct yk_slice json)
 
     self->generation = generation;
     self->failure.text[0] = 0;
-    if (!yk_igmp_media_read(&media, json, self->control_group, &self->failure)) {
-        self->fault = YK_FAULT_BAD_MEDIA;
+    if (!read_media(self, &media, json)) {
         self->wanted = false;
         yk_igmp_release_route(self);
         yk_igmp_report_state(self);
@@ -218,6 +253,9 @@ static void describe(void *context, struct yk_driver_traits *out)
     if (yk_igmp_screen_revision(self->screen) >= YK_SCREEN_REVISION_MESSAGE) {
         out->traits.can |= YK_SETTING_BIT(YK_SETTING_CAPTIONS) | YK_SETTING_BIT(YK_SETTING_MESSAGE);
     }
+    if (yk_igmp_screen_revision(self->screen) >= YK_SCREEN_REVISION_DECRYPT) {
+        out->traits.decodes |= YK_FORMAT_SEALED;
+    }
     yk_igmp_standby_describe(self->standby, out);
 }
 
@@ -297,6 +335,8 @@ const struct yk_driver_ops yk_driver_igmp = {
     .stop_limit_ms = STOP_LIMIT_MS,
     .parse = parse,
     .check_media = check_media,
+    .longest_media = longest_media,
+    .needs_key = needs_key,
     .open = open_driver,
     .attach = attach,
     .detach = detach,

@@ -8,6 +8,7 @@
 #include "drivers/igmp/encoder.h"
 #include "drivers/igmp/membership.h"
 #include "drivers/igmp/screen.h"
+#include "drivers/igmp/sealing.h"
 #include "drivers/igmp/settings.h"
 #include "drivers/igmp/standby.h"
 #include "media/multicast.h"
@@ -15,6 +16,7 @@
 struct yk_igmp {
     struct yk_igmp_settings settings;
     struct yk_driver_env env;
+    struct yk_igmp_sealing sealing;
     uint8_t control_group[4];
     enum yk_role role;
     bool interface_given; /* false: the control network's interface is used */

@@ -114,7 +114,12 @@ static bool start_process(struct yk_igmp *self, const char *const argv[])
     struct yk_spawn_how how = YK_SPAWN_STREAM;
 
     if (self->encoder != NULL) {
-        how.input = yk_igmp_encoder_connect(self->encoder, yk_igmp_settings_url(&self->settings));
+        bool is_encrypted = self->settings.encoder.is_encrypted;
+        struct yk_sealer sealer =
+            is_encrypted ? yk_igmp_sealing_next_run(self) : (struct yk_sealer){0};
+
+        how.input = yk_igmp_encoder_connect(self->encoder, yk_igmp_settings_url(&self->settings),
+                                            is_encrypted ? &sealer : NULL);
         if (how.input < 0) {
             return yk_refuse(
                 &self->failure, YK_EXIT_INTERNAL,
@@ -173,8 +178,17 @@ static bool ensure_process(struct yk_igmp *self)
 
 void yk_igmp_converge(struct yk_igmp *self)
 {
-    bool has_network = !yk_igmp_needs_interface(self) || ensure_interface(self);
+    bool has_network;
 
+    if (yk_igmp_sealing_is_due(self)) {
+        end_process(self); /* it has the old key */
+        if (!yk_igmp_sealing_renew(self)) {
+            self->fault = YK_FAULT_PROCESS_FAILED;
+            yk_igmp_report_state(self);
+            return;
+        }
+    }
+    has_network = !yk_igmp_needs_interface(self) || ensure_interface(self);
     if (has_network && was_unplugged(self)) {
         /* The kernel reports a group only for the first socket that joins it, so the membership
          * and the process must both leave it first. */
@@ -196,8 +210,8 @@ void yk_igmp_converge(struct yk_igmp *self)
 
 bool yk_igmp_needs_repair(struct yk_igmp *self)
 {
-    return self->lacks_network || !yk_igmp_renew(&self->membership) ||
-           (self->failure.text[0] == 0 && was_unplugged(self));
+    return self->lacks_network || yk_igmp_sealing_is_due(self) ||
+           !yk_igmp_renew(&self->membership) || (self->failure.text[0] == 0 && was_unplugged(self));
 }
 
 static void process_overdue(struct yk_igmp *self)

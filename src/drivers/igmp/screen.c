@@ -1,5 +1,6 @@
 #include "drivers/igmp/screen.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -74,8 +75,11 @@ static struct yk_igmp_stream stream_of(int socket, const struct yk_igmp_media *m
     struct yk_igmp_stream stream = {.socket = socket};
 
     if (socket >= 0) {
-        stream.selection = (struct yk_screen_selection){
-            .program = media->program, .has_hold = media->has_hold, .hold_ms = media->hold_ms};
+        assert(media->key.is_set == (media->seal[0] != '\0'));
+        stream.selection = (struct yk_screen_selection){.program = media->program,
+                                                        .has_hold = media->has_hold,
+                                                        .hold_ms = media->hold_ms,
+                                                        .key = media->key};
         memcpy(stream.selection.language, media->language, sizeof media->language);
     }
     return stream;

@@ -22,9 +22,10 @@ static enum yk_fault append_problem(char text[YK_REFUSAL_MAX], enum yk_playback_
 /* A player may report only faults of the stream. A code from a newer player is ignored. */
 static enum yk_fault reported_cause(const struct yk_screen_facts *facts)
 {
-    const yk_faults allowed = YK_FAULTS(
-        YK_FAULT_UNSUPPORTED_PAYLOAD, YK_FAULT_EMPTY_STREAM, YK_FAULT_PROGRAM_MISSING,
-        YK_FAULT_SCRAMBLED, YK_FAULT_NO_VIDEO, YK_FAULT_DECODER_TOO_SLOW, YK_FAULT_PACKET_LOSS);
+    const yk_faults allowed =
+        YK_FAULTS(YK_FAULT_UNSUPPORTED_PAYLOAD, YK_FAULT_EMPTY_STREAM, YK_FAULT_PROGRAM_MISSING,
+                  YK_FAULT_SCRAMBLED, YK_FAULT_NO_VIDEO, YK_FAULT_DECODER_TOO_SLOW,
+                  YK_FAULT_PACKET_LOSS, YK_FAULT_DECRYPTION_FAILED);
     enum yk_fault fault = yk_fault_parse(yk_slice_of(facts->cause));
 
     return yk_faults_has(allowed, fault) ? fault : YK_FAULT_NONE;
@@ -93,6 +94,13 @@ bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults
                  "no player at %s (%s); start yoke screen (under systemd: systemctl restart "
                  "yoke-screen@%s)",
                  screen->address.sun_path, strerror(screen->error), screen->node.text);
+        return false;
+    }
+    if (yk_igmp_screen_stream(screen)->selection.key.is_set &&
+        screen->revision < YK_SCREEN_REVISION_DECRYPT) {
+        *faults = YK_FAULTS(YK_FAULT_CANNOT_DECRYPT);
+        snprintf(text, YK_REFUSAL_MAX,
+                 "the player is too old to decrypt; upgrade yoke-screen and restart it");
         return false;
     }
     if (explain_stream(screen, faults, text)) {

@@ -102,7 +102,7 @@ static void append_options(json_t *command, const struct yk_encoder_settings *en
         json_array_append_new(command, json_sprintf("certificate=%s", encoder->certificate));
     }
     if (encoder->is_encrypted) {
-        json_array_append_new(command, json_string("key=-"));
+        json_array_append_new(command, json_string(YK_ENCODER_KEY_ON_INPUT));
     }
     if (encoder->language[0] != 0) {
         json_array_append_new(command, json_sprintf("language=%s", encoder->language));

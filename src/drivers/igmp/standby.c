@@ -239,6 +239,24 @@ static void step(uv_timer_t *timer)
 
 /* ---- the driver's calls */
 
+/* If at most the seal has changed, as in a key rotation, the fallback plays on with the new key. */
+static bool keep_playing(struct yk_igmp_standby *standby, const struct yk_igmp_media *media)
+{
+    struct yk_igmp_media resealed = standby->media;
+    bool has_new_seal = strcmp(resealed.seal, media->seal) != 0;
+
+    memcpy(resealed.seal, media->seal, sizeof resealed.seal);
+    if (!yk_igmp_media_equal(&resealed, media)) {
+        return false;
+    }
+    standby->media = *media;
+    if (has_new_seal && standby->applied == YK_FAILOVER_FALLBACK) {
+        play_fallback(standby);
+        standby->driver->env.request_key_frame(standby->driver->env.host);
+    }
+    return true;
+}
+
 void yk_igmp_standby_set(struct yk_igmp_standby *standby, struct yk_slice json)
 {
     struct yk_igmp *driver = standby->driver;
@@ -246,12 +264,13 @@ void yk_igmp_standby_set(struct yk_igmp_standby *standby, struct yk_slice json)
     struct yk_igmp_media media = {0};
     struct yk_refusal why;
     enum fallback fallback = json.size == 0 ? FALLBACK_NONE
-                             : yk_igmp_media_read(&media, json, driver->control_group, &why)
+                             : yk_igmp_media_read(&media, json, driver->control_group, &why) &&
+                                     yk_igmp_sealing_unlock(driver, &media, &why)
                                  ? FALLBACK_USABLE
                                  : FALLBACK_UNUSABLE;
 
     if (fallback == standby->fallback &&
-        (fallback != FALLBACK_USABLE || yk_igmp_media_equal(&media, &standby->media))) {
+        (fallback != FALLBACK_USABLE || keep_playing(standby, &media))) {
         return;
     }
     if (fallback == FALLBACK_UNUSABLE) {

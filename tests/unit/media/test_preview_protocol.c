@@ -14,7 +14,7 @@ START_TEST(a_request_is_read_back_and_only_whole)
     size_t size = yk_preview_request_write(&sent, packet);
 
     ck_assert(yk_preview_request_read(&read, (struct yk_slice){packet, size}));
-    ck_assert_mem_eq(&read, &sent, sizeof read);
+    ck_assert_mem_eq(&read, &sent, offsetof(struct yk_preview_request, key) + sizeof read.key);
     ck_assert_str_eq(read.interface, "a-name-that-is-");
     ck_assert(!yk_preview_request_read(&read, (struct yk_slice){packet, size - 1}));
     for (size_t i = 0; i < 3; i++) {
@@ -24,6 +24,10 @@ START_TEST(a_request_is_read_back_and_only_whole)
         packet[version_kind_terminator[i]] = 9;
         ck_assert(!yk_preview_request_read(&read, (struct yk_slice){packet, size}));
     }
+    sent.key = (struct yk_stream_key){.is_set = true, .bytes = {1, [YK_DIGEST_SIZE - 1] = 2}};
+    size = yk_preview_request_write(&sent, packet);
+    ck_assert(yk_preview_request_read(&read, (struct yk_slice){packet, size}));
+    ck_assert_mem_eq(&read.key, &sent.key, sizeof read.key);
 }
 END_TEST
 
