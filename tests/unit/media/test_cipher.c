@@ -90,7 +90,7 @@ END_TEST
 
 START_TEST(an_invalid_seal_or_key_is_never_taken_for_a_plain_stream)
 {
-    static const char *const values[] = {"null", "true", "\"\"", "\"0123abcd\"", "\"" SEAL "0\""};
+    static const char *const values[] = {"null", "true", "\"\"", "\"0123abcd\"", ("\"" SEAL "0\"")};
     struct yk_screen_request request;
     struct yk_igmp_media media;
     char text[200];

@@ -61,7 +61,7 @@ START_TEST(it_sends_while_it_reports_that)
     int process;
 
     open_encoder();
-    process = yk_igmp_encoder_connect(encoder, NULL);
+    process = yk_igmp_encoder_connect(encoder, NULL, NULL);
     ck_assert_int_ge(process, 0);
     ck_assert(!yk_igmp_encoder_status(encoder)->is_sending);
     ck_assert_int_eq(send(process, "", 1, 0), 1);
@@ -82,7 +82,7 @@ START_TEST(a_fault_is_reported_and_cleared_by_a_running_encoder)
     struct yk_encoder_link link;
 
     open_encoder();
-    yk_encoder_link_init(&link, yk_igmp_encoder_connect(encoder, NULL));
+    yk_encoder_link_init(&link, yk_igmp_encoder_connect(encoder, NULL, NULL));
     yk_encoder_link_report(&link, &failed);
     wait_for_change();
     ck_assert_str_eq(yk_igmp_encoder_failure(encoder)->detail, "T\xc3\xbcr??.mp4");
@@ -103,7 +103,7 @@ START_TEST(the_last_fault_survives_an_exit_with_unread_requests)
     struct yk_encoder_link link;
 
     open_encoder();
-    yk_encoder_link_init(&link, yk_igmp_encoder_connect(encoder, NULL));
+    yk_encoder_link_init(&link, yk_igmp_encoder_connect(encoder, NULL, NULL));
     yk_igmp_encoder_refresh(encoder);
     yk_encoder_link_report(&link, &failed);
     close(link.socket);
@@ -123,8 +123,8 @@ START_TEST(a_request_reaches_the_process_that_was_started_last)
 
     open_encoder();
     yk_igmp_encoder_refresh(encoder); /* nobody is there */
-    former = yk_igmp_encoder_connect(encoder, NULL);
-    process = yk_igmp_encoder_connect(encoder, NULL);
+    former = yk_igmp_encoder_connect(encoder, NULL, NULL);
+    process = yk_igmp_encoder_connect(encoder, NULL, NULL);
     yk_igmp_encoder_refresh(encoder);
     ck_assert_int_eq(recv(process, &request, 1, 0), 1);
     ck_assert_int_eq(recv(former, &request, 1, 0), 0);
@@ -140,7 +140,7 @@ START_TEST(a_process_that_reads_nothing_holds_nobody_up)
     int process;
 
     open_encoder();
-    process = yk_igmp_encoder_connect(encoder, NULL);
+    process = yk_igmp_encoder_connect(encoder, NULL, NULL);
     for (int i = 0; i < 1000000; i++) {
         yk_igmp_encoder_refresh(encoder);
     }
