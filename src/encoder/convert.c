@@ -230,6 +230,7 @@ int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height,
                enum AVColorSpace matrix)
 {
     struct orientation orientation = orientation_of(frame);
+    struct yk_size content = yk_convert_content_size(frame, width, height);
     char chain[YK_FILTER_CHAIN_MAX] = "";
     int result;
 
@@ -238,7 +239,10 @@ int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height,
                                                   : fit(frame, width, height),
                            matrix == bt601->tag ? bt601 : bt709);
     add_orientation(chain, orientation);
-    ADD(chain, "pad=%d:%d:(ow-iw)/2:(oh-ih)/2,setfield=prog,format=yuv420p", width, height);
+    if (content.width != width || content.height != height) { /* it copies even without bars */
+        ADD(chain, "pad=%d:%d:(ow-iw)/2:(oh-ih)/2", width, height);
+    }
+    ADD(chain, "setfield=prog,format=yuv420p");
     frame->colorspace = AVCOL_SPC_UNSPECIFIED; /* the scaler rejects some, and the chain has it */
     result = yk_filter_apply(filter, chain, frame);
     if (result >= 0) {

@@ -1,12 +1,14 @@
 #include "encoder/output.h"
 
 #include <assert.h>
+#include <libavutil/intreadwrite.h>
 #include <libavutil/opt.h>
 #include <math.h>
 #include <pthread.h>
 #include <stdlib.h>
 
 #include "encoder/audio.h"
+#include "encoder/cadence.h"
 #include "encoder/closed_captions.h"
 #include "encoder/compat.h"
 #include "encoder/convert.h"
@@ -15,8 +17,8 @@
 
 #define KEYFRAME_PERIOD_S 5 /* unless one is requested */
 #define FAST_FRAME_RATE 30
-#define RATE_TERM_MAX 100000 /* of the frame rate as a fraction */
-#define QUANTIZER_MIN 12     /* below it, x264 keeps refining a still image with no visible gain */
+#define RATE_TERM_MAX 100000             /* of the frame rate as a fraction */
+#define SKIP_OFFSET ((AVRational){1, 5}) /* of the range of quantizers */
 
 /* What the frames have shown so far, for format.follows_frames. */
 struct observed {
@@ -38,6 +40,7 @@ struct yk_output {
     AVFrame *last;  /* the last frame sent; empty before the first */
     AVPacket *packet;
     int64_t next_frame_at, next_keyframe_at;
+    struct yk_cadence cadence;
 };
 
 struct yk_output *yk_output_new(struct yk_sender *sender)
@@ -123,7 +126,7 @@ static int open_encoder(struct yk_output *output)
     encoder->time_base = AV_TIME_BASE_Q;
     encoder->gop_size = (int)lround(KEYFRAME_PERIOD_S * video->frame_rate);
     encoder->max_b_frames = 0;
-    encoder->qmin = QUANTIZER_MIN;
+    encoder->qmin = YK_QUANTIZER_MIN;
     /* A small buffer keeps keyframes from becoming bursts that a switch would drop. */
     encoder->bit_rate = encoder->rc_max_rate = video->kbits_per_s * INT64_C(1000);
     encoder->rc_buffer_size = video->kbits_per_s * 1000 / 4;
@@ -154,6 +157,8 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
     pthread_mutex_lock(&output->lock);
     release(output);
     output->format = *format;
+    output->cadence =
+        (struct yk_cadence){.video = &output->format.video, .is_immediate = marker.hold_ms == 0};
     result = video == NULL ? AVERROR(ENOMEM) : open_encoder(output);
     if (result >= 0) {
         result = avcodec_parameters_from_context(video, output->encoder);
@@ -213,45 +218,84 @@ static int follow(struct yk_output *output, const AVFrame *frame)
 }
 
 /* The content's own rate is an estimate, and must not cost frames when it is too low. */
-static double rate_limit(const struct yk_video_format *video)
+static int64_t shortest_period(const struct yk_video_format *video)
 {
-    return video->has_own_rate ? YK_RATE_TOLERANCE * fmax(video->frame_rate, YK_FRAME_RATE_DEFAULT)
-                               : video->frame_rate;
+    double rate = video->has_own_rate
+                      ? YK_RATE_TOLERANCE * fmax(video->frame_rate, YK_FRAME_RATE_DEFAULT)
+                      : video->frame_rate;
+
+    return (int64_t)(AV_TIME_BASE / rate);
 }
 
 /* Limits the average rate, but lets a frame be early by most of a period to allow for jitter. */
-static bool admit(struct yk_output *output, int64_t pts)
+int64_t yk_output_ready_at(const struct yk_output *output)
 {
-    int64_t period = (int64_t)(AV_TIME_BASE / rate_limit(&output->format.video));
-
-    if (pts < output->next_frame_at - period * 3 / 4) {
-        return false;
-    }
-    output->next_frame_at = FFMAX(output->next_frame_at, pts) + period;
-    return true;
+    return output->next_frame_at - shortest_period(&output->format.video) * 3 / 4;
 }
 
-static int send_last(struct yk_output *output, int64_t pts)
+static int fill_audio(struct yk_output *output, int64_t pts)
 {
-    bool is_keyframe =
-        yk_status_wants_keyframe() || yk_dvb_wants_keyframe() || pts >= output->next_keyframe_at;
+    return output->audio == NULL ? 0
+                                 : yk_audio_fill(output->audio, pts - output->format.audio_wait_us);
+}
+
+/* With a coarser quantizer, x264 skips all blocks without a search, in two thirds of the time. */
+static void set_skipping(AVFrame *frame, bool is_skipping)
+{
+    AVRegionOfInterest all = {.self_size = sizeof all,
+                              .bottom = frame->height,
+                              .right = frame->width,
+                              .qoffset = SKIP_OFFSET};
+    AVFrameSideData *side;
+
+    av_frame_remove_side_data(frame, AV_FRAME_DATA_REGIONS_OF_INTEREST);
+    side = is_skipping
+               ? av_frame_new_side_data(frame, AV_FRAME_DATA_REGIONS_OF_INTEREST, sizeof all)
+               : NULL;
+    if (side != NULL) {
+        memcpy(side->data, &all, sizeof all);
+    }
+}
+
+static int quantizer_of(const AVPacket *packet)
+{
+    const uint8_t *stats = av_packet_get_side_data(packet, AV_PKT_DATA_QUALITY_STATS, NULL);
+
+    return stats == NULL ? INT_MAX : (int)(AV_RL32(stats) / FF_QP2LAMBDA);
+}
+
+static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
+{
+    bool is_keyframe = pts >= output->next_keyframe_at;
     int result;
 
+    if (yk_status_wants_keyframe() || yk_dvb_wants_keyframe()) {
+        is_keyframe = true;
+        reason = YK_FRAME_REQUEST;
+    } else if (reason == YK_FRAME_REPEAT && is_keyframe) {
+        reason = YK_FRAME_REFRESH;
+    } else if (reason == YK_FRAME_REPEAT && !yk_cadence_is_due(&output->cadence, pts)) {
+        return fill_audio(output, pts);
+    }
+    output->next_frame_at =
+        FFMAX(output->next_frame_at, pts) + shortest_period(&output->format.video);
     output->last->pts = pts;
     output->last->pict_type = is_keyframe ? AV_PICTURE_TYPE_I : AV_PICTURE_TYPE_NONE;
+    set_skipping(output->last, reason == YK_FRAME_REPEAT && output->cadence.is_sharp);
     yk_closed_captions_attach(output->last);
     result = avcodec_send_frame(output->encoder, output->last);
     while (result >= 0 && (result = avcodec_receive_packet(output->encoder, output->packet)) >= 0) {
         if ((output->packet->flags & AV_PKT_FLAG_KEY) != 0) {
             output->next_keyframe_at = pts + KEYFRAME_PERIOD_S * (int64_t)AV_TIME_BASE;
         }
+        yk_cadence_sent(&output->cadence, reason, output->packet->size,
+                        quantizer_of(output->packet), pts);
         result = yk_sender_write(output->sender, YK_TRACK_VIDEO, output->packet);
     }
-    if (result != AVERROR(EAGAIN)) {
-        return result;
+    if (yk_cadence_is_slow(&output->cadence)) {
+        yk_sender_pause(output->sender);
     }
-    return output->audio == NULL ? 0
-                                 : yk_audio_fill(output->audio, pts - output->format.audio_wait_us);
+    return result == AVERROR(EAGAIN) ? fill_audio(output, pts) : result;
 }
 
 /* Consumes output->frame. */
@@ -260,7 +304,7 @@ static int send_frame(struct yk_output *output)
     AVFrame *frame = output->frame;
     int result;
 
-    if (!admit(output, frame->pts)) {
+    if (frame->pts < yk_output_ready_at(output)) {
         av_frame_unref(frame);
         return 0;
     }
@@ -271,7 +315,7 @@ static int send_frame(struct yk_output *output)
     }
     av_frame_unref(output->last);
     av_frame_move_ref(output->last, frame);
-    return send_last(output, output->last->pts);
+    return send_last(output, output->last->pts, YK_FRAME_CHANGE);
 }
 
 static int send_video(struct yk_output *output, const AVFrame *frame)
@@ -306,14 +350,26 @@ int yk_output_video(struct yk_output *output, const AVFrame *frame)
     return result;
 }
 
-int yk_output_repeat(struct yk_output *output, int64_t pts)
+static int send_again(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
 {
     int result;
 
     pthread_mutex_lock(&output->lock);
-    result = output->last->buf[0] != NULL && admit(output, pts) ? send_last(output, pts) : 0;
+    result = output->last->buf[0] != NULL && pts >= yk_output_ready_at(output)
+                 ? send_last(output, pts, reason)
+                 : 0;
     pthread_mutex_unlock(&output->lock);
     return result;
+}
+
+int yk_output_repeat(struct yk_output *output, int64_t pts)
+{
+    return send_again(output, pts, YK_FRAME_CHANGE);
+}
+
+int yk_output_rest(struct yk_output *output, int64_t pts)
+{
+    return send_again(output, pts, YK_FRAME_REPEAT);
 }
 
 int yk_output_audio(struct yk_output *output, const AVFrame *frame)

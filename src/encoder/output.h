@@ -41,5 +41,9 @@ void yk_output_stop(struct yk_output *output);
 int yk_output_video(struct yk_output *output, const AVFrame *frame);
 /* Sends the previous frame again, if there is one. */
 int yk_output_repeat(struct yk_output *output, int64_t pts);
+/* The same for a still picture, at a lower rate (cadence.h). Call it at least once per period. */
+int yk_output_rest(struct yk_output *output, int64_t pts);
+/* The lowest pts that would not be dropped. Only for the thread that sends video. */
+int64_t yk_output_ready_at(const struct yk_output *output);
 /* Sends audio; see yk_audio_write. Ignored unless the format has audio. */
 int yk_output_audio(struct yk_output *output, const AVFrame *frame);

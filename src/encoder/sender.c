@@ -345,3 +345,8 @@ int yk_sender_write(struct yk_sender *sender, enum yk_track track, AVPacket *pac
     }
     return FFMIN(result, 0);
 }
+
+void yk_sender_pause(struct yk_sender *sender)
+{
+    yk_packer_flush(&sender->packer, packer_now() + 2 * YK_BLOCK_TIME);
+}

@@ -36,3 +36,5 @@ int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
  * and is reported to the agent. Exits the process
  * if the host keeps rejecting all datagrams. */
 int yk_sender_write(struct yk_sender *sender, enum yk_track track, AVPacket *packet);
+/* Call this after a video packet if the next one is far off. Sends the pending repair data. */
+void yk_sender_pause(struct yk_sender *sender);

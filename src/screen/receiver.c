@@ -296,7 +296,7 @@ struct yk_supply yk_receiver_supply(const struct yk_receiver *receiver, yk_time 
         .is_disturbed = now - receiver->disturbed_at < DISTURBANCE_MEMORY,
         .is_timed = remux->is_open && !remux->has_jumped && timing->clock.count > 0,
         .is_immediate = yk_timing_is_immediate(timing),
-        .video_ready = timing->video_ready,
+        .video_ready = yk_timing_ready(timing, now),
         .due = yk_timing_position(timing, now)};
 }
 

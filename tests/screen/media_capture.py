@@ -192,14 +192,14 @@ def test_video_does_not_wait_for_a_missing_audio_device(lab):
 
 
 class Desktop:
-    def __init__(self, lab, depth=24):
+    def __init__(self, lab, depth=24, options=()):
         need_encoder()
         for program in ("xsetroot", "xrandr"):
             case.need_program(program)
         make_displays_private()
         self.host = lab.host(f"desk{len(lab.hosts)}")
         self.server = self.host.spawn(self.host.name, ["Xvfb", "-displayfd", 1, "-ac", "-noreset", "-nolisten", "tcp",
-                                                       "-screen", 0, f"{WIDTH}x{HEIGHT}x{depth}"])
+                                                       "-screen", 0, f"{WIDTH}x{HEIGHT}x{depth}", *options])
         self.display = ":" + wait_for("the X server", lambda: re.search(r"^\d+$", self.server.log(), re.MULTILINE))[0]
         self.run("xsetroot", "-solid", "#00bf00")
 

@@ -12,7 +12,9 @@
 struct desktop {
     struct yk_grabber grabber;
     struct yk_audio_input *audio;
-    AVFrame *frame;
+    int64_t period;
+    struct yk_load load;
+    int64_t missed, next_count_at; /* for `load` */
 };
 
 static const char *cause_of(int error)
@@ -55,7 +57,6 @@ static bool fail(struct yk_source *source, int error, struct yk_failure *failure
     failure->needs_restart = true;
     yk_audio_input_close(desktop->audio);
     yk_grabber_close(&desktop->grabber);
-    av_frame_free(&desktop->frame);
     free(desktop);
     source->state = NULL;
     return false;
@@ -71,8 +72,8 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
     }
     source->state = desktop;
     signal(SIGPIPE, SIG_IGN); /* XCB may write to a server that has just exited */
-    desktop->frame = av_frame_alloc();
-    error = desktop->frame == NULL ? AVERROR(ENOMEM) : yk_grabber_open(&desktop->grabber);
+    desktop->period = (int64_t)(AV_TIME_BASE / source->settings->frame_rate);
+    error = yk_grabber_open(&desktop->grabber);
     if (error < 0) {
         return fail(source, error, failure);
     }
@@ -80,27 +81,44 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
     return true;
 }
 
+/* A period in which a frame could have been sent counts as a frame. */
+static void count_load(struct desktop *desktop, int64_t due, double frame_rate)
+{
+    int64_t now = av_gettime_relative(), period = desktop->period;
+
+    desktop->missed += av_clip64(now - due - period, 0, AV_TIME_BASE);
+    if (now >= desktop->next_count_at) {
+        yk_load_count_live(&desktop->load, (int)(desktop->missed / period), frame_rate, "desktop");
+        desktop->missed %= period;
+        desktop->next_count_at = FFMAX(desktop->next_count_at + period, now);
+    }
+}
+
+/* Drawing wakes the loop at once. The pointer and keyframe requests are polled twice per period. */
 static void run(struct yk_source *source, struct yk_failure *failure)
 {
     struct desktop *desktop = source->state;
-    int64_t period = (int64_t)(AV_TIME_BASE / source->settings->frame_rate);
-    struct yk_load load = {0};
+    struct yk_grabber *grabber = &desktop->grabber;
     int error = yk_audio_input_start_output(source);
-    int64_t due = av_gettime_relative(), late, missed = 0;
+    int64_t due = av_gettime_relative(), earliest = due, now;
+    enum yk_grab grab;
 
     while (error >= 0) {
-        yk_sleep_until(due);
-        av_frame_unref(desktop->frame);
-        error = yk_grabber_read(&desktop->grabber, desktop->frame);
+        yk_sleep_until(earliest);
+        yk_grabber_wait(grabber, due);
+        now = av_gettime_relative();
+        due = FFMIN(due, now);
+        error = yk_grabber_read(grabber, &grab);
         if (error == 0) {
-            desktop->frame->pts = due;
-            error = yk_output_video(source->output, desktop->frame);
+            grabber->picture.frame->pts = now;
+            error = grab == YK_GRAB_CHANGED
+                        ? yk_output_video(source->output, grabber->picture.frame)
+                        : yk_output_rest(source->output, now);
         }
-        late = FFMAX(av_gettime_relative() - due - period, 0);
-        due += period + late; /* a frame is never older than it need be */
-        missed += FFMIN(late, AV_TIME_BASE);
-        yk_load_count_live(&load, (int)(missed / period), source->settings->frame_rate, "desktop");
-        missed %= period;
+        count_load(desktop, due, source->settings->frame_rate);
+        earliest = FFMAX(yk_output_ready_at(source->output),
+                         grab == YK_GRAB_REDRAWN ? due + desktop->period : 0);
+        due = FFMAX3(due + desktop->period / 2, earliest, av_gettime_relative());
     }
     fail(source, error, failure);
 }

@@ -3,7 +3,8 @@
 #include <errno.h>
 #include <libavutil/imgutils.h>
 #include <libavutil/pixdesc.h>
-#include <libyuv/convert.h>
+#include <libavutil/time.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
@@ -15,7 +16,12 @@
 #define ATTEMPTS 5 /* a read fails if the screen shrinks after its size was queried */
 /* The sandbox forbids attaching more later. Only the pages that are used take memory. */
 #define SHARED_SIZE ((size_t)YK_VIDEO_MEGAPIXELS_MAX * 1000000 * 4)
-#define ALIGNMENT 64
+#define SCAN_PERIOD_US 1000000
+#define XFIXES_REGIONS 2 /* the version that has them */
+
+struct rows {
+    int top, bottom; /* none unless top < bottom */
+};
 
 static const struct {
     uint8_t depth, bits_per_pixel;
@@ -44,30 +50,44 @@ static enum AVPixelFormat format_of(const xcb_setup_t *setup, uint8_t depth)
     return AV_PIX_FMT_NONE;
 }
 
-static bool enable_xfixes(xcb_connection_t *connection)
+static bool has_extension(xcb_connection_t *connection, xcb_extension_t *id)
 {
-    const xcb_query_extension_reply_t *extension =
-        xcb_get_extension_data(connection, &xcb_xfixes_id);
+    const xcb_query_extension_reply_t *extension = xcb_get_extension_data(connection, id);
 
-    if (extension == NULL || !extension->present) {
-        return false;
+    return extension != NULL && extension->present;
+}
+
+/* An extension works only after its version was queried. The server sends one event for any number
+ * of changes between two reads. */
+static void enable_extensions(struct yk_grabber *grabber)
+{
+    xcb_connection_t *connection = grabber->connection;
+
+    if (!has_extension(connection, &xcb_xfixes_id)) {
+        return;
     }
-    free(xcb_xfixes_query_version_reply(connection, xcb_xfixes_query_version(connection, 1, 0),
-                                        NULL));
-    return true;
+    xcb_discard_reply(connection, xcb_xfixes_query_version(connection, XFIXES_REGIONS, 0).sequence);
+    grabber->draws_pointer = av_pix_fmt_desc_get(grabber->format)->comp[0].depth == 8;
+    if (has_extension(connection, &xcb_damage_id)) {
+        xcb_discard_reply(connection, xcb_damage_query_version(connection, 1, 0).sequence);
+        grabber->region = xcb_generate_id(connection);
+        grabber->damage = xcb_generate_id(connection);
+        xcb_xfixes_create_region(connection, grabber->region, 0, NULL);
+        xcb_damage_create(connection, grabber->damage, grabber->screen->root,
+                          XCB_DAMAGE_REPORT_LEVEL_NON_EMPTY);
+    }
 }
 
 /* MIT-SHM 1.2 takes a descriptor, which only a local connection can pass. */
 static bool can_share(xcb_connection_t *connection)
 {
-    const xcb_query_extension_reply_t *extension = xcb_get_extension_data(connection, &xcb_shm_id);
     xcb_shm_query_version_reply_t *version;
     int family = 0;
     bool is_supported;
 
     getsockopt(xcb_get_file_descriptor(connection), SOL_SOCKET, SO_DOMAIN, &family,
                &(socklen_t){sizeof family});
-    if (family != AF_UNIX || extension == NULL || !extension->present) {
+    if (family != AF_UNIX || !has_extension(connection, &xcb_shm_id)) {
         return false;
     }
     version = xcb_shm_query_version_reply(connection, xcb_shm_query_version(connection), NULL);
@@ -138,8 +158,7 @@ int yk_grabber_open(struct yk_grabber *grabber)
     if (grabber->format == AV_PIX_FMT_NONE) {
         return AVERROR(ENOTSUP);
     }
-    grabber->draws_pointer = av_pix_fmt_desc_get(grabber->format)->comp[0].depth == 8 &&
-                             enable_xfixes(grabber->connection);
+    enable_extensions(grabber);
     share_memory(grabber);
     return 0;
 }
@@ -151,18 +170,18 @@ void yk_grabber_close(struct yk_grabber *grabber)
         munmap(grabber->shared, SHARED_SIZE);
     }
     free(grabber->cursor);
-    av_buffer_pool_uninit(&grabber->pool);
+    yk_desktop_picture_free(&grabber->picture);
     *grabber = (struct yk_grabber){.connection = NULL};
 }
 
 /* ---- the pointer */
 
-/* The cursor's pixels are premultiplied ARGB. */
-static void blend(AVFrame *frame, const xcb_xfixes_get_cursor_image_reply_t *cursor)
+/* The cursor's pixels are premultiplied ARGB. `frame` begins at `first_row` of the screen. */
+static void blend(AVFrame *frame, int first_row, const xcb_xfixes_get_cursor_image_reply_t *cursor)
 {
     const AVComponentDescriptor *rgb = av_pix_fmt_desc_get(frame->format)->comp;
     const uint32_t *pixels = xcb_xfixes_get_cursor_image_cursor_image(cursor);
-    int left = cursor->x - cursor->xhot, top = cursor->y - cursor->yhot;
+    int left = cursor->x - cursor->xhot, top = cursor->y - cursor->yhot - first_row;
 
     for (ptrdiff_t y = FFMAX(top, 0); y < FFMIN(top + cursor->height, frame->height); y++) {
         for (ptrdiff_t x = FFMAX(left, 0); x < FFMIN(left + cursor->width, frame->width); x++) {
@@ -198,133 +217,161 @@ static xcb_xfixes_get_cursor_image_reply_t *read_pointer(const struct yk_grabber
     return cursor;
 }
 
-/* ---- the screen */
+/* ---- changes */
 
-/* Also reads the pointer, in the same round trip, so that no wait follows the pixels. */
-static int read_size(struct yk_grabber *grabber, AVFrame *frame)
+static void add_rows(struct rows *rows, int top, int count)
+{
+    if (count > 0) {
+        *rows = (struct rows){FFMIN(rows->top, top), FFMAX(rows->bottom, top + count)};
+    }
+}
+
+static void follow_pointer(struct yk_grabber *grabber, struct rows *rows)
+{
+    xcb_xfixes_get_cursor_image_reply_t *old = grabber->cursor, *new = read_pointer(grabber);
+    bool is_same = old != NULL && new != NULL && old->x == new->x && old->y == new->y &&
+                   old->cursor_serial == new->cursor_serial;
+
+    if (!is_same && old != NULL) {
+        add_rows(rows, old->y - old->yhot, old->height);
+    }
+    if (!is_same && new != NULL) {
+        add_rows(rows, new->y - new->yhot, new->height);
+    }
+    free(old);
+    grabber->cursor = new;
+}
+
+/* Reads size, damage and pointer in one round trip, so that no wait follows the pixels. */
+static int read_changes(struct yk_grabber *grabber, struct rows *rows)
 {
     xcb_connection_t *connection = grabber->connection;
     xcb_get_geometry_cookie_t request = xcb_get_geometry(connection, grabber->screen->root);
+    xcb_xfixes_fetch_region_cookie_t fetch = {0};
+    xcb_xfixes_fetch_region_reply_t *damage = NULL;
     xcb_get_geometry_reply_t *size;
+    int error = AVERROR(EACCES);
 
-    free(grabber->cursor);
-    grabber->cursor = grabber->draws_pointer ? read_pointer(grabber) : NULL;
+    if (grabber->damage != XCB_NONE) {
+        xcb_damage_subtract(connection, grabber->damage, XCB_NONE, grabber->region);
+        fetch = xcb_xfixes_fetch_region(connection, grabber->region);
+    }
+    if (grabber->draws_pointer) {
+        follow_pointer(grabber, rows);
+    }
+    if (grabber->damage != XCB_NONE) {
+        damage = xcb_xfixes_fetch_region_reply(connection, fetch, NULL);
+    }
     size = xcb_get_geometry_reply(connection, request, NULL);
-    if (size == NULL) {
-        return AVERROR(EACCES);
+    if (size != NULL) {
+        error = (int64_t)size->width * size->height > YK_VIDEO_MEGAPIXELS_MAX * INT64_C(1000000)
+                    ? AVERROR(EFBIG)
+                    : yk_desktop_picture_resize(&grabber->picture, grabber->format, size->width,
+                                                size->height);
     }
-    frame->width = size->width;
-    frame->height = size->height;
+    if (damage == NULL || grabber->picture.is_empty) {
+        add_rows(rows, 0, UINT16_MAX);
+    } else {
+        add_rows(rows, damage->extents.y, damage->extents.height);
+    }
+    free(damage);
     free(size);
-    return (int64_t)frame->width * frame->height > YK_VIDEO_MEGAPIXELS_MAX * INT64_C(1000000)
-               ? AVERROR(EFBIG)
-               : 0;
+    return error;
 }
 
-/* libyuv is eight times as fast as FFmpeg's scaler, but has only the BT.601 matrix. */
-static int convert(struct yk_grabber *grabber, const AVFrame *screen, AVFrame *frame)
+void yk_grabber_wait(struct yk_grabber *grabber, int64_t until)
 {
-    int size = av_image_get_buffer_size(AV_PIX_FMT_YUV420P, frame->width, frame->height, ALIGNMENT);
+    struct pollfd server = {.fd = xcb_get_file_descriptor(grabber->connection), .events = POLLIN};
+    xcb_generic_event_t *event = xcb_poll_for_queued_event(grabber->connection);
 
-    if (size < 0) {
-        return size;
+    if (event == NULL) {
+        poll(&server, 1, (int)((FFMAX(until - av_gettime_relative(), 0) + 999) / 1000));
     }
-    if (grabber->pool_size != (size_t)size) {
-        av_buffer_pool_uninit(&grabber->pool);
-        grabber->pool_size = (size_t)size;
-        grabber->pool = av_buffer_pool_init(grabber->pool_size + ALIGNMENT, NULL);
-    }
-    if (grabber->pool == NULL || (frame->buf[0] = av_buffer_pool_get(grabber->pool)) == NULL) {
-        return AVERROR(ENOMEM);
-    }
-    frame->format = AV_PIX_FMT_YUV420P;
-    frame->colorspace = AVCOL_SPC_BT470BG;
-    frame->color_range = AVCOL_RANGE_MPEG;
-    av_image_fill_arrays(frame->data, frame->linesize, frame->buf[0]->data, frame->format,
-                         frame->width, frame->height, ALIGNMENT);
-    ARGBToI420(screen->data[0], screen->linesize[0], frame->data[0], frame->linesize[0],
-               frame->data[1], frame->linesize[1], frame->data[2], frame->linesize[2], frame->width,
-               frame->height);
-    return 0;
+    do {
+        free(event);
+    } while ((event = xcb_poll_for_event(grabber->connection)) != NULL);
 }
 
-static int copy(const AVFrame *screen, AVFrame *frame)
-{
-    int error;
+/* ---- pixels */
 
-    frame->format = screen->format;
-    frame->colorspace = AVCOL_SPC_RGB;
-    frame->color_range = AVCOL_RANGE_JPEG;
-    error = av_frame_get_buffer(frame, 0);
-    return error < 0 ? error : av_frame_copy(frame, screen);
-}
-
-/* Draws the pointer into `pixels`, and fills the frame, whose size is set. */
-static int use_pixels(struct yk_grabber *grabber, uint8_t *pixels, int64_t size, AVFrame *frame)
+/* Draws the pointer into `pixels`. Returns 1 if they change the picture. */
+static int use_pixels(struct yk_grabber *grabber, uint8_t *pixels, int64_t size, struct rows rows)
 {
     AVFrame screen = {.data = {pixels},
-                      .linesize = {frame->height > 0 ? (int)(size / frame->height) : 0},
+                      .linesize = {(int)(size / (rows.bottom - rows.top))},
                       .format = grabber->format,
-                      .width = frame->width,
-                      .height = frame->height};
+                      .width = grabber->picture.frame->width,
+                      .height = rows.bottom - rows.top};
 
-    if (screen.linesize[0] < av_image_get_linesize(grabber->format, frame->width, 0)) {
+    if (screen.linesize[0] < av_image_get_linesize(grabber->format, screen.width, 0)) {
         return AVERROR(EACCES);
     }
     if (grabber->cursor != NULL) {
-        blend(&screen, grabber->cursor);
+        blend(&screen, rows.top, grabber->cursor);
     }
-    return grabber->format == AV_PIX_FMT_BGR0 ? convert(grabber, &screen, frame)
-                                              : copy(&screen, frame);
+    return yk_desktop_picture_update(&grabber->picture, &screen, rows.top);
 }
 
-static int read_pixels(struct yk_grabber *grabber, AVFrame *frame)
+/* Reads pairs of rows, which share their chroma. Returns 1 if they change the picture. */
+static int read_pixels(struct yk_grabber *grabber, struct rows wanted)
 {
     xcb_connection_t *connection = grabber->connection;
-    uint16_t width = (uint16_t)frame->width, height = (uint16_t)frame->height;
+    const AVFrame *frame = grabber->picture.frame;
+    struct rows rows = {FFMAX(wanted.top, 0) & ~1, FFMIN(FFALIGN(wanted.bottom, 2), frame->height)};
+    uint16_t width = (uint16_t)frame->width, height = (uint16_t)(rows.bottom - rows.top);
     xcb_window_t root = grabber->screen->root;
-    int error = AVERROR(EACCES);
+    int result = AVERROR(EACCES);
 
+    if (rows.top >= rows.bottom) {
+        return 0;
+    }
     if (grabber->shared != NULL) {
         xcb_shm_get_image_reply_t *image = xcb_shm_get_image_reply(
             connection,
-            xcb_shm_get_image(connection, root, 0, 0, width, height, UINT32_MAX,
+            xcb_shm_get_image(connection, root, 0, (int16_t)rows.top, width, height, UINT32_MAX,
                               XCB_IMAGE_FORMAT_Z_PIXMAP, grabber->segment, 0),
             NULL);
 
         if (image != NULL && image->size <= SHARED_SIZE) {
-            error = use_pixels(grabber, grabber->shared, image->size, frame);
+            result = use_pixels(grabber, grabber->shared, image->size, rows);
         }
         free(image);
     } else {
         xcb_get_image_reply_t *image =
             xcb_get_image_reply(connection,
-                                xcb_get_image(connection, XCB_IMAGE_FORMAT_Z_PIXMAP, root, 0, 0,
-                                              width, height, UINT32_MAX),
+                                xcb_get_image(connection, XCB_IMAGE_FORMAT_Z_PIXMAP, root, 0,
+                                              (int16_t)rows.top, width, height, UINT32_MAX),
                                 NULL);
 
         if (image != NULL) {
-            error = use_pixels(grabber, xcb_get_image_data(image), xcb_get_image_data_length(image),
-                               frame);
+            result = use_pixels(grabber, xcb_get_image_data(image),
+                                xcb_get_image_data_length(image), rows);
         }
         free(image);
     }
-    return error;
+    return result;
 }
 
-int yk_grabber_read(struct yk_grabber *grabber, AVFrame *frame)
+int yk_grabber_read(struct yk_grabber *grabber, enum yk_grab *grab)
 {
-    xcb_generic_event_t *event;
-    int error = AVERROR(EACCES);
+    int64_t now = av_gettime_relative();
+    bool is_polling = now < grabber->polls_until;
+    bool scans = is_polling || now >= grabber->next_scan_at;
+    struct rows reported = {UINT16_MAX, 0}, all = {0, UINT16_MAX};
+    int result = AVERROR(EACCES);
 
-    frame->sample_aspect_ratio = av_make_q(1, 1);
-    for (int i = 0; i < ATTEMPTS && error == AVERROR(EACCES); i++) {
-        error = read_size(grabber, frame);
-        error = error < 0 ? error : read_pixels(grabber, frame);
+    for (int i = 0; i < ATTEMPTS && result == AVERROR(EACCES); i++) {
+        result = read_changes(grabber, &reported);
+        result = result < 0 ? result : read_pixels(grabber, scans ? all : reported);
     }
-    /* Every client receives some events, such as keyboard changes. */
-    while ((event = xcb_poll_for_queued_event(grabber->connection)) != NULL) {
-        free(event);
+    if (scans) {
+        grabber->next_scan_at = now + SCAN_PERIOD_US;
     }
-    return xcb_connection_has_error(grabber->connection) ? AVERROR(ECONNRESET) : error;
+    if (result > 0 && reported.top >= reported.bottom) {
+        grabber->polls_until = now + SCAN_PERIOD_US;
+    }
+    *grab = result > 0                                     ? YK_GRAB_CHANGED
+            : is_polling || reported.top < reported.bottom ? YK_GRAB_REDRAWN
+                                                           : YK_GRAB_IDLE;
+    return xcb_connection_has_error(grabber->connection) ? AVERROR(ECONNRESET) : FFMIN(result, 0);
 }

@@ -1,9 +1,10 @@
-/* The source "file:PATH": plays a file or folder in a loop, each clip at a constant frame rate. */
+/* The source "file:PATH": plays a file or folder in a loop, each video at a constant frame rate. */
 #include <errno.h>
 #include <libavutil/time.h>
 #include <math.h>
 #include <string.h>
 
+#include "encoder/cadence.h"
 #include "encoder/file/file_error.h"
 #include "encoder/file/playlist.h"
 #include "encoder/load.h"
@@ -184,6 +185,14 @@ static int follow_clip(struct player *player, int64_t time)
     return result;
 }
 
+/* The full rate resumes before the next file, so that all screens change to it together. */
+static bool may_rest(const struct player *player, int64_t time)
+{
+    int64_t left = av_sat_add64(player->audio_start, yk_clip_end(player->clip)) - time;
+
+    return yk_clip_is_still(player->clip) && (!player->state.has_next || left > YK_SETTLE_US);
+}
+
 /* Decodes while there is time, and sends when the tick is due. */
 static int play_tick(struct player *player)
 {
@@ -208,7 +217,9 @@ static int play_tick(struct player *player)
     is_new = player->frame->buf[0] != NULL;
     player->frame->pts = time;
     yk_sleep_until(time);
-    return is_new ? yk_output_video(output, player->frame) : yk_output_repeat(output, time);
+    return is_new                   ? yk_output_video(output, player->frame)
+           : may_rest(player, time) ? yk_output_rest(output, time)
+                                    : yk_output_repeat(output, time);
 }
 
 /* ---- the loop */

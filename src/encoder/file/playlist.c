@@ -344,6 +344,7 @@ void yk_playlist_state(struct yk_playlist *playlist, struct yk_playlist_state *s
 {
     pthread_mutex_lock(&playlist->lock);
     *state = playlist->state;
+    state->has_next = playlist->next != NULL;
     pthread_mutex_unlock(&playlist->lock);
 }
 

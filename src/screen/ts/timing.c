@@ -6,16 +6,27 @@
 #define AUDIO_MARGIN_S 0.035 /* for decoding and the sound card */
 #define HELD_MARGIN_S 0.015  /* for decoding in hardware */
 #define PARSER_MAX_S 0.5     /* slides are shown as soon as they can be */
+#define MOTION_MAX_S 0.05    /* between frames */
 
 static double held_time(const struct yk_timing *timing, const struct yk_pid *pid)
 {
     return timing->held_frames * yk_pid_interval(pid);
 }
 
-/* From the arrival of a frame's data until the decoder returns it. */
-static double decoding_time(const struct yk_timing *timing, const struct yk_pid *pid)
+/* yoke's encoder slows down for a still picture, but follows each change with frames at the full
+ * rate. Only repeats are late then, and they must not raise the hold. */
+static void see_interval(struct yk_timing *timing, double interval)
 {
-    double time = held_time(timing, pid) + HELD_MARGIN_S;
+    if (!timing->marker.sends_key_frames || interval < MOTION_MAX_S ||
+        timing->motion_interval == 0 || interval < timing->motion_interval) {
+        timing->motion_interval = interval;
+    }
+}
+
+/* From the arrival of a frame's data until the decoder returns it. */
+static double decoding_time(const struct yk_timing *timing)
+{
+    double time = timing->held_frames * timing->motion_interval + HELD_MARGIN_S;
 
     return time < VIDEO_MARGIN_S ? VIDEO_MARGIN_S : time < PARSER_MAX_S ? time : PARSER_MAX_S;
 }
@@ -37,14 +48,15 @@ static void handle_video(struct yk_timing *timing, const uint8_t *packet, bool h
     }
     if (ts_get_unitstart(packet)) {
         yk_clock_frame(&timing->clock, pid->timestamp, at);
+        see_interval(timing, yk_pid_interval(pid));
     }
     if (is_whole) {
-        yk_clock_limit(&timing->clock, pid->timestamp - decoding_time(timing, pid), at);
+        yk_clock_limit(&timing->clock, pid->timestamp - decoding_time(timing), at);
     } else if (ts_get_unitstart(packet)) {
         parsing = (YK_PARSER_FRAMES - timing->has_marker) * yk_pid_interval(pid);
         timing->video_ready = pid->timestamp - parsing - held_time(timing, pid);
         parsing = parsing < PARSER_MAX_S ? parsing : PARSER_MAX_S;
-        yk_clock_limit(&timing->clock, pid->timestamp - parsing - decoding_time(timing, pid), at);
+        yk_clock_limit(&timing->clock, pid->timestamp - parsing - decoding_time(timing), at);
     }
 }
 
@@ -104,6 +116,18 @@ bool yk_timing_is_immediate(const struct yk_timing *timing)
 double yk_timing_hold(const struct yk_timing *timing)
 {
     return yk_timing_is_immediate(timing) ? 0 : yk_clock_hold(&timing->clock, wanted_hold(timing));
+}
+
+/* With frames further apart than the hold, a late player has no later frame to catch up with. But
+ * it could have shown the newest one when that arrived. */
+double yk_timing_ready(const struct yk_timing *timing, yk_time now)
+{
+    const struct yk_pid *pid = yk_pids_find(timing->selector->pids, timing->video);
+    double waited = (double)(int64_t)(now - pid->stamped_real) / YK_SECOND - VIDEO_MARGIN_S;
+    bool has_waited =
+        timing->marker.has_whole_frames && !yk_timing_is_immediate(timing) && waited > 0;
+
+    return timing->video_ready + (has_waited ? waited : 0);
 }
 
 double yk_timing_position(const struct yk_timing *timing, yk_time now)

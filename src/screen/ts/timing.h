@@ -20,8 +20,9 @@ struct yk_timing {
     uint16_t video;  /* the PID that the clock follows */
     bool has_marker; /* the sender is yoke's encoder */
     struct yk_marker marker;
-    unsigned held_frames; /* that the decoder returns only when later ones arrive */
-    double video_ready;   /* the newest timestamp that the player has all data for */
+    unsigned held_frames;   /* that the decoder returns only when later ones arrive */
+    double video_ready;     /* the newest timestamp that the player has all data for */
+    double motion_interval; /* between frames, apart from the repeats of a still picture */
 };
 
 /* Handles an unscrambled packet of any PID, after pids.h. */
@@ -32,5 +33,7 @@ void yk_timing_mark(struct yk_timing *timing, struct yk_marker marker);
 bool yk_timing_is_immediate(const struct yk_timing *timing);
 /* Seconds from the arrival of a frame to its display. */
 double yk_timing_hold(const struct yk_timing *timing);
+/* How far the player could be by now. */
+double yk_timing_ready(const struct yk_timing *timing, yk_time now);
 /* The timestamp that is due. */
 double yk_timing_position(const struct yk_timing *timing, yk_time now);

@@ -227,6 +227,47 @@ START_TEST(late_audio_raises_even_a_hold_of_zero)
 }
 END_TEST
 
+static void play_encoder(unsigned frames, unsigned interval_ms)
+{
+    uint8_t packet[YK_TS_SIZE];
+
+    yk_marker_write(packet, (struct yk_marker){
+                                .has_whole_frames = true, .sends_key_frames = true, .hold_ms = 85});
+    mux_send((struct yk_slice){packet, sizeof packet});
+    for (unsigned i = 0; i < frames; i++) {
+        mux.now += (interval_ms - 40) * YK_MS;
+        mux_play(40);
+        mux_send((struct yk_slice){packet, sizeof packet});
+    }
+}
+
+START_TEST(a_still_picture_does_not_raise_the_hold_of_a_copying_decoder)
+{
+    for (unsigned interval_ms = 40; interval_ms <= 100; interval_ms += 60) {
+        start(false);
+        play_encoder(1, interval_ms);
+        mux.receiver.timing.held_frames = 2;
+        play_encoder(50, interval_ms);
+        expect_hold(2 * interval_ms + 15);
+        play_encoder(100, 200);
+        expect_hold(2 * interval_ms + 15);
+    }
+}
+END_TEST
+
+START_TEST(a_late_player_may_catch_up_between_the_frames_of_a_still_picture)
+{
+    double newest;
+
+    start(false);
+    play_encoder(20, 200);
+    newest = supply().video_ready;
+    mux.now += 150 * YK_MS;
+    ck_assert_double_gt(yk_timestamp_diff(supply().due, newest), 0.06);
+    ck_assert_double_gt(yk_timestamp_diff(supply().video_ready, supply().due), 0);
+}
+END_TEST
+
 START_TEST(the_clock_restarts_when_timestamps_jump)
 {
     static const yk_time jumps[] = {YK_HOUR, (yk_time)0 - YK_HOUR, (yk_time)0 - 5 * YK_SECOND};
@@ -258,6 +299,8 @@ int main(void)
                                   the_hold_comes_from_the_source_or_the_marker_or_a_default,
                                   a_tile_always_has_a_hold_whatever_its_audio,
                                   late_audio_raises_even_a_hold_of_zero,
+                                  a_still_picture_does_not_raise_the_hold_of_a_copying_decoder,
+                                  a_late_player_may_catch_up_between_the_frames_of_a_still_picture,
                                   the_clock_restarts_when_timestamps_jump,
                                   NULL};
 

@@ -1,0 +1,51 @@
+#include "encoder/cadence.h"
+
+#define FLUSH_FRAMES 2 /* that parsers and copying decoders hold back */
+/* Screens judge their backlog by the median of 16 intervals. Without this step, one that holds
+ * frames back would consider itself too slow for live video. */
+#define STEP_FRAMES 8
+#define STEP_US (YK_REST_US / 2)
+#define DETAIL_SHARE 0.125     /* of a frame's bit budget; a larger frame leaves detail to add */
+#define SHARPEN_MAX_US 2000000 /* noise may never stop taking bits */
+
+void yk_cadence_sent(struct yk_cadence *cadence, enum yk_frame_reason reason, int bytes,
+                     int quantizer, int64_t time)
+{
+    double budget = cadence->video->kbits_per_s * 1000.0 / 8 / cadence->video->frame_rate;
+
+    cadence->reason = reason;
+    cadence->sent_at = time;
+    if (reason == YK_FRAME_REQUEST || (reason == YK_FRAME_CHANGE && !cadence->is_immediate)) {
+        cadence->settled_at = time + YK_SETTLE_US;
+    }
+    if (reason != YK_FRAME_REPEAT) {
+        cadence->sharpens_until = time + SHARPEN_MAX_US;
+        cadence->is_sharp = false;
+    }
+    cadence->is_sharp |= quantizer <= YK_QUANTIZER_MIN && bytes < DETAIL_SHARE * budget;
+    if (reason != YK_FRAME_REPEAT || time < cadence->settled_at ||
+        (!cadence->is_sharp && time < cadence->sharpens_until)) {
+        cadence->idle_frames = 0;
+    } else if (cadence->idle_frames < FLUSH_FRAMES + STEP_FRAMES) {
+        cadence->idle_frames++;
+    }
+}
+
+bool yk_cadence_is_slow(const struct yk_cadence *cadence)
+{
+    return cadence->idle_frames >= FLUSH_FRAMES;
+}
+
+bool yk_cadence_is_due(const struct yk_cadence *cadence, int64_t time)
+{
+    int64_t period = (int64_t)(1000000 / cadence->video->frame_rate), gap = period;
+
+    if (yk_cadence_is_slow(cadence)) {
+        gap = cadence->is_immediate && cadence->idle_frames < FLUSH_FRAMES + STEP_FRAMES
+                  ? STEP_US
+                  : YK_REST_US;
+    } else if (cadence->is_immediate && cadence->reason == YK_FRAME_CHANGE && period < STEP_US) {
+        gap += period / 2; /* or it would delay the next frame of a video in a window */
+    }
+    return time - cadence->sent_at >= (gap > period ? gap : period) - period / 4;
+}
