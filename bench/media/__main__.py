@@ -3,6 +3,9 @@
 Prints `name key=value` lines and applies no thresholds. The parts:
 
   latency   desktop to screen at 720p30 and 720p60, CPU time and SSIM, for yoke and for GStreamer
+  typing    the same at 1080p30, for a still desktop with four small changes a second
+  moving    the same at 1080p30, for a desktop that scrolls
+  image     CPU time for a still image at 1080p30, beside release 0.2.0, which is built once from the git history
   sync      skew of three screens, wire-to-screen delay, lip sync and audio dropouts, for several senders
   wall      skew of a 2x2 video wall, with and without sound
   loss      time with a damaged picture at 0.1 % and 1 % loss, repair overhead and the largest burst
@@ -17,22 +20,22 @@ import argparse
 import pathlib
 import sys
 
-sys.path[:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("bench", "tests/lib")]
+sys.path[:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("bench", "tests/lib", "tests/upgrade")]
 sys.dont_write_bytecode = True
 
 import lab
 from case import Skip
 from figures import describe_machine, say
-from media import latency, loss, studio, switching, sync, wall
+from media import image, latency, loss, studio, switching, sync, wall
 
-PARTS = {"latency": latency.run, "sync": sync.run, "wall": wall.run, "loss": loss.run, "cable": loss.run_bad_cable,
-         "switch": switching.run}
+PARTS = {"latency": latency.run, "typing": latency.run_typing, "moving": latency.run_moving, "image": image.run,
+         "sync": sync.run, "wall": wall.run, "loss": loss.run, "cable": loss.run_bad_cable, "switch": switching.run}
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="bench/media", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("parts", metavar="PART", nargs="*", help="default: all")
-    parser.add_argument("--rounds", type=int, default=3, help="default: 3; a round of all parts takes under 3 minutes")
+    parser.add_argument("--rounds", type=int, default=3, help="default: 3; a round of all parts takes about 4 minutes")
     options = parser.parse_args()
     for part in options.parts:
         if part not in PARTS:

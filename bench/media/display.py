@@ -22,6 +22,7 @@ class Size:
         return f"{self.width}x{self.height}"
 
 
+FULL_HD = Size(1920, 1080)
 HD = Size(1280, 720)
 SMALL = Size(640, 360)
 

@@ -11,7 +11,7 @@ import screen
 from figures import say
 from lab import Host
 from media import quality, tap
-from media.display import HD, Display, Sighting
+from media.display import FULL_HD, HD, Display, Sighting, Size
 from media.studio import GROUP, KEYFRAME_PERIOD_S, Studio, processes_of
 from media.summary import median, p95
 from rest import cpu_s
@@ -35,8 +35,12 @@ class Round:
         return self.source_cpu_pct + self.screen_cpu_pct
 
 
+def default_kbits_per_s(size: Size, rate: int) -> int:
+    return 200 + size.width * size.height * rate // 7300
+
+
 def start_yoke(studio: Studio, desktop: Display, rate: int) -> Display:
-    studio.add_desktop_source(desktop, frame_rate=rate)
+    studio.add_desktop_source(desktop, size=str(studio.size), frame_rate=rate)
     display = studio.add_screen()
     studio.wait_for_stream()
     studio.show(display, desktop.host)
@@ -45,7 +49,7 @@ def start_yoke(studio: Studio, desktop: Display, rate: int) -> Display:
 
 def start_gstreamer(studio: Studio, desktop: Display, rate: int) -> Display:
     """x264's settings, the bit rate and the color matrix are yoke-encoder's. Nothing is queued or waits for a clock."""
-    kbits_per_s = 200 + HD.width * HD.height * rate // 7300
+    kbits_per_s = default_kbits_per_s(studio.size, rate)
     udp = f"port={screen.PORT} multicast-iface=eth0"
     receiver = [f"udpsrc address={GROUP} {udp} buffer-size={4 << 20}",
                 "application/x-rtp,media=video,clock-rate=90000,encoding-name=H264", "rtph264depay", "video/x-h264,alignment=au",
@@ -87,9 +91,9 @@ def latencies_ms(sightings: list[Sighting], painted_at: list[float]) -> list[flo
             for number in range(previous.number + 1, current.number + 1)]
 
 
-def measure(pipeline: Pipeline, rate: int) -> Round:
-    with Studio(HD) as studio:
-        painter = studio.add_desktop()
+def measure(pipeline: Pipeline, size: Size, rate: int, is_typing: bool) -> Round:
+    with Studio(size) as studio:
+        painter = studio.add_desktop(is_typing)
         display = pipeline(studio, painter.display, rate)
         studio.watch(SETTLE_S)
         meters = CpuMeter(painter.display.host), CpuMeter(display.host)
@@ -112,13 +116,27 @@ def report(name: str, rounds: list[Round]) -> None:
         **quality.figures([value for one in rounds for value in one.ssim]))
 
 
-def run(rounds: int) -> None:
+def compare(part: str, rounds: int, size: Size, rate: int, is_typing: bool = False) -> None:
     case.need_program("gst-launch-1.0")
+    pairs = [(measure(start_yoke, size, rate, is_typing), measure(start_gstreamer, size, rate, is_typing)) for _ in range(rounds)]
+    name = f"{part}.{size.height}p{rate}"
+    report(f"{name}.yoke", [yoke for yoke, _ in pairs])
+    report(f"{name}.gstreamer", [gstreamer for _, gstreamer in pairs])
+    ratios = [median(yoke.latencies_ms) / median(gstreamer.latencies_ms) for yoke, gstreamer in pairs]
+    say(f"{name}.ratio", latency=median(ratios), latency_min=min(ratios), latency_max=max(ratios),
+        p95=median([p95(yoke.latencies_ms) / p95(gstreamer.latencies_ms) for yoke, gstreamer in pairs]),
+        cpu=median([yoke.cpu_pct() / gstreamer.cpu_pct() for yoke, gstreamer in pairs]),
+        source_cpu=median([yoke.source_cpu_pct / gstreamer.source_cpu_pct for yoke, gstreamer in pairs]))
+
+
+def run(rounds: int) -> None:
     for rate in RATES:
-        pairs = [(measure(start_yoke, rate), measure(start_gstreamer, rate)) for _ in range(rounds)]
-        name = f"latency.720p{rate}"
-        report(f"{name}.yoke", [yoke for yoke, _ in pairs])
-        report(f"{name}.gstreamer", [gstreamer for _, gstreamer in pairs])
-        ratios = [median(yoke.latencies_ms) / median(gstreamer.latencies_ms) for yoke, gstreamer in pairs]
-        say(f"{name}.ratio", latency=median(ratios), latency_min=min(ratios), latency_max=max(ratios),
-            cpu=median([yoke.cpu_pct() / gstreamer.cpu_pct() for yoke, gstreamer in pairs]))
+        compare("latency", rounds, HD, rate)
+
+
+def run_typing(rounds: int) -> None:
+    compare("typing", rounds, FULL_HD, 30, is_typing=True)
+
+
+def run_moving(rounds: int) -> None:
+    compare("moving", rounds, FULL_HD, 30)

@@ -12,18 +12,20 @@ from media.display import Display
 
 STAMP_INTERVAL_S = 0.002
 STAMPS_PER_SCROLL = 8
+KEYSTROKE_GAP_S = (0.1, 0.4)
 SCROLL_STEPS = (3, -2, 5, -7)  # pixels, for each column
 DEPTH = 24
 WHITE = 0xffffff
 
 
 class Painter:
-    """The picture depends only on the stamp's number, so any of them can be painted again."""
+    """The picture depends only on the stamp's number, so any of them can be painted again. While typing, only the stamp changes."""
 
-    def __init__(self, display: Display) -> None:
+    def __init__(self, display: Display, is_typing: bool) -> None:
         self.display = display
         self.painted_at: list[float] = []  # by number
         self._due = 0.0
+        self._typist = random.Random(0) if is_typing else None
         self._width, self._height = display.dimensions.width, display.dimensions.height - stamp.HEIGHT
         self._xlib = ctypes.CDLL("libX11.so.6")
         self._xlib.XOpenDisplay.restype = ctypes.c_void_p
@@ -73,7 +75,7 @@ class Painter:
         cell = self._width // stamp.CELLS
         self._xlib.XGrabServer(self._connection)  # no capture sees half of it
         if scrolls:
-            self._scroll(number)
+            self._scroll(0 if self._typist else number)
         self._fill(self._window, 0, (0, self._height, self._width, stamp.HEIGHT))
         self._fill(self._window, WHITE, *((index * cell, self._height, cell, stamp.HEIGHT)
                                           for index, level in enumerate(stamp.encode(number)) if level))
@@ -83,9 +85,9 @@ class Painter:
     def tick(self) -> None:
         """Paints the next number if it is due."""
         if (now := time.monotonic()) >= self._due:
-            self._due = (now // STAMP_INTERVAL_S + 1) * STAMP_INTERVAL_S
+            self._due = now + self._typist.uniform(*KEYSTROKE_GAP_S) if self._typist else (now // STAMP_INTERVAL_S + 1) * STAMP_INTERVAL_S
             number = len(self.painted_at)
-            self._paint(number, number % STAMPS_PER_SCROLL == 0)
+            self._paint(number, number == 0 if self._typist else number % STAMPS_PER_SCROLL == 0)
             self.painted_at.append(time.monotonic())
 
     def original(self, number: int) -> bytes:

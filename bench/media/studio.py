@@ -85,8 +85,8 @@ class Studio(Lab):
     def __enter__(self) -> "Studio":
         return self
 
-    def add_desktop(self) -> Painter:
-        self.painter = Painter(Display(self, "desktop", self.size))
+    def add_desktop(self, is_typing: bool = False) -> Painter:
+        self.painter = Painter(Display(self, "desktop", self.size), is_typing)
         return self.painter
 
     def add_display(self) -> Display:
