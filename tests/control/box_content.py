@@ -112,6 +112,18 @@ def check_full_disk(box: BoxHost, menu: FileSource, adverts: FileSource) -> None
     resize_disk(box, 276 * MIB)
 
 
+def check_large_file(box: BoxHost, menu: FileSource) -> None:
+    """A hole stands for the first 4 GiB."""
+    resize_disk(box, 5000 * MIB)
+    file = menu.begin("long", 2**32 + 9)["id"]
+    menu.put(file, 0, b"x")
+    os.truncate(next(menu.folder.glob(f".{file}*")), 2**32 + 1)
+    equal(menu.put(file, 1, b"x", 409)["reason"], "conflict", "an offset that is equal in its low 32 bits")
+    equal([menu.put(file, 2**32 + 1, b"x")["offset"], menu.begin("long", 2**32 + 9)["offset"]], [2**32 + 2] * 2, "the offset")
+    menu.call("DELETE", f"/files/{file}")
+    resize_disk(box, 276 * MIB)
+
+
 def check_power_cut(box: BoxHost, menu: FileSource) -> None:
     film, old, image = (menu.begin(name, size)["id"] for name, size in (("film", len(VIDEO)), ("old", 9), ("image", len(JPEG))))
     for offset in (0, 1000):
@@ -136,6 +148,11 @@ def check_power_cut(box: BoxHost, menu: FileSource) -> None:
     menu.upload("film", VIDEO)
     true([(menu.folder / row["file"]).read_bytes() for row in playlist(menu)] == [JPEG, VIDEO], "both files are intact")
 
+    menu.begin("lost", 9)
+    (menu.folder / ".uploads.json").write_bytes(bytes(100))
+    menu.upload("image", JPEG)
+    equal((len(playlist(menu)), leftovers(menu)), (2, set()), "the folder after its list of uploads was damaged")
+
     (menu.folder / ".playlist.json").write_text("{")
     true("damaged" in menu.begin("new", 1, status=409)["text"] and (menu.folder / film).exists(), "a damaged list deletes nothing")
 
@@ -145,6 +162,7 @@ def test_files_survive_bad_input_a_full_disk_and_a_power_cut(lab: Lab) -> None:
     check_editing(menu)
     check_refusals(menu)
     adverts = check_parallel_requests(box, menu)
+    check_large_file(box, menu)
     check_full_disk(box, menu, adverts)
     equal((leftovers(menu), "Problem" in box.notice()), (set(), False), "the folder and the TV")
     assert box.service is not None

@@ -197,6 +197,10 @@ static bool load(struct yk_content_store *store, struct yk_content_list *list, c
     bool good = read_list(list, document);
 
     json_decref(document);
+    if (!good && list == &store->uploads) {
+        list->count = 0; /* they can be sent again */
+        return true;
+    }
     return good || yk_box_fail(store->reply, YK_BOX_FAILED, NULL,
                                "this source's list of files is damaged or from a newer release; "
                                "remove the source and add it again");
