@@ -1,4 +1,4 @@
-// maintenance.js - a node's log, and a box's report and restart.
+// maintenance.js - a node's log, and a box's report, restart and factory reset.
 const boxMaintenance = {
   /** @type {(box: string, device: Device) => void} */
   showLog(box, device) {
@@ -33,11 +33,26 @@ const boxMaintenance = {
   /** @param {string} box */
   restart(box) {
     const hint = make("p", "", "Its screen and its sources stop until the box has started again. If it runs the control server, so does this page.");
-    openBoxDialog(`Restart ${screenName(box)}?`, [hint], "Restart", async (showProgress) => {
+    this.confirm(box, "/restart", [hint], { title: "Restart", action: "Restart", started: "Restarting" });
+  },
+
+  /** @type {(box: string, image: BoxImage) => void} */
+  reset(box, image) {
+    const parts = [make("p", "", "This erases the box's sources, uploaded files and settings, and removes its devices from the site. Its TV then shows a new code. This cannot be undone.")];
+    if (image.has_control) {
+      parts.push(make("p", "form-warning", "This box runs the control server. The reset also erases all rooms, presets, schedules and accounts, and this page stops working. The other boxes keep playing, but cannot be managed. Download a backup first."),
+        labelled("Erase the whole site", inputOf({ type: "checkbox", required: true })));
+    }
+    this.confirm(box, "/reset", parts, { title: "Reset", action: "Erase and reset", started: "Resetting" });
+  },
+
+  /** @type {(box: string, path: string, parts: HTMLElement[], words: Record<"title" | "action" | "started", string>) => void} */
+  confirm(box, path, parts, { title, action, started }) {
+    openBoxDialog(`${title} ${screenName(box)}?`, parts, action, async (showProgress) => {
       showProgress("Contacting the box.");
-      const answer = await askBox("POST", box, "/restart", {});
+      const answer = await askBox("POST", box, path, {});
       if (!answer.error) {
-        say("Restarting " + screenName(box), "", "good");
+        say(`${started} ${screenName(box)}`, "", "good");
       }
       return answer;
     }, "danger");

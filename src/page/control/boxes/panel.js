@@ -87,7 +87,7 @@ const boxPanel = (() => {
     report: iconButton("download", "Download report", () => boxMaintenance.downloadReport(shown.box)),
     restart: iconButton("power", "Restart", () => boxMaintenance.restart(shown.box)),
     update: iconButton("upload", "Update", boxUpdates.open),
-    reset: iconButton("trash", "Factory reset", () => askToResetBox(shown.box, shown.description.image)),
+    reset: iconButton("trash", "Factory reset", () => boxMaintenance.reset(shown.box, shown.description.image)),
     problem: make("p", "form-warning"),
   };
   nest(root, view.title, view.status, view.facts, view.problem, buttonRow(view.retry, view.change, view.log, view.report, view.restart, view.update, view.reset), view.owner, view.nodesTitle, view.nodes);
