@@ -270,6 +270,9 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
                                                 const struct yk_control_input *input)
 {
     clear_effects(control);
+    if (control->now < control->heard_at && input->now >= control->heard_at) {
+        control->revision++; /* views now show silent devices as offline */
+    }
     control->now = input->now > control->now ? input->now : control->now;
     on_input(control, input);
     yk_devices_review(control);

@@ -119,6 +119,9 @@ static struct reason reason_of(const struct yk_control *control, const struct yk
     const json_t *problem = yk_record(control, PROBLEMS, yk_device_id(source));
     uint32_t series = yk_control_preview_source(control, yk_device_id(source)).series;
 
+    if (barrier_of(control, source) == OFFLINE && yk_is_awaited(control, &source->entry.id)) {
+        return barriers[NO_BARRIER];
+    }
     return series != 0 && yk_integer_of(problem, "series") == series
                ? (struct reason){yk_text_of(problem, "reason"), yk_text_of(problem, "text")}
                : barriers[barrier_of(control, source)];

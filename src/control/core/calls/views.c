@@ -72,6 +72,11 @@ static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
     if (yk_is_removed(rights->control, yk_device_id(device))) {
         return (struct yk_node_verdict){0};
     }
+    if (yk_is_awaited(rights->control, &verdict.node)) { /* the look stays */
+        verdict.fault = verdict.is_inherited ? YK_FAULT_SOURCE_NOT_READY : YK_FAULT_NOT_READY;
+        strcpy(why, "the control server is still discovering devices");
+        return verdict;
+    }
     if (peer == NULL) {
         if (!yk_clock_explain(rights->control, &device->entry.id, why, YK_TROUBLE_MAX)) {
             strcpy(why, "offline");

@@ -30,6 +30,17 @@ static enum yk_off off_while_offline(const struct yk_control *control,
                : YK_OFF_NO;
 }
 
+bool yk_is_awaited(const struct yk_control *control, const struct yk_id *id)
+{
+    if (control->now >= control->heard_at || id->size == 0) {
+        return false;
+    }
+
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, id);
+
+    return peer == NULL || (peer->presence == YK_PRESENCE_LOST && !yk_peer_is_silenced(peer));
+}
+
 struct yk_node_verdict yk_device_verdict(const struct yk_control *control,
                                          const struct yk_device *device)
 {

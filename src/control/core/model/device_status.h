@@ -4,6 +4,9 @@
 
 #include "control/core/model/devices.h"
 
+/* True while a silent node may just not have announced itself yet, so that it must not be called
+ * offline: shortly after the start, and after the network's return. */
+bool yk_is_awaited(const struct yk_control *control, const struct yk_id *id);
 /* Like yk_verdict_of, but also for a device that was not heard since the start. */
 struct yk_node_verdict yk_device_verdict(const struct yk_control *control,
                                          const struct yk_device *device);

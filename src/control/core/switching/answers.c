@@ -229,8 +229,11 @@ static void note_state(struct yk_control *control, struct yk_device *screen,
                screen->sent->result != result && screen->sent->result != YK_RESULT_ERROR) {
         struct yk_node_verdict verdict = yk_verdict_of(&control->observer.site.peers, peer);
 
-        /* Accounts of any room may read the log. */
-        yk_verdict_text_anonymous(trouble, &control->observer.site, peer, &verdict, control->now);
+        if (!yk_is_awaited(control, &verdict.node)) {
+            /* Accounts of any room may read the log. */
+            yk_verdict_text_anonymous(trouble, &control->observer.site, peer, &verdict,
+                                      control->now);
+        }
         yk_switch_decide(screen->sent, result, NULL, yk_text_value(trouble));
     }
 }

@@ -70,7 +70,8 @@ void yk_result_add_source_verdict(const struct yk_switch_line *line, json_t *res
             ? yk_verdict_make(YK_FAULT_SOURCE_OFFLINE, id, YK_ROLE_PRODUCER)
             : yk_verdict_from_source(peer);
 
-    if (line->set != NULL || !is_acknowledged(line) || verdict.fault == YK_FAULT_NONE) {
+    if (line->set != NULL || !is_acknowledged(line) || verdict.fault == YK_FAULT_NONE ||
+        yk_is_awaited(control, id)) {
         return;
     }
     json_object_set_new(result, "verdict", yk_verdict_value(&verdict));
