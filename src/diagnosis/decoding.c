@@ -1,6 +1,7 @@
 #include "diagnosis/decoding.h"
 
 #include "core/wire/json.h"
+#include "core/wire/stream_address.h"
 
 yk_formats yk_formats_of(const struct yk_peer *source)
 {
@@ -11,25 +12,37 @@ yk_formats yk_formats_of(const struct yk_peer *source)
         json.tokens[0].type != YK_JSON_OBJECT || yk_json_member(&json, 0, "group") == 0) {
         return 0;
     }
+    if (yk_media_is_sealed(yk_peer_text(source).media)) {
+        return YK_FORMAT_SEALED;
+    }
     return (yk_json_member(&json, 0, "channel") != 0 ? YK_FORMAT_CHANNEL : 0) |
            (yk_json_member(&json, 0, "port") != 0 ? YK_FORMAT_STREAM : 0);
 }
 
 bool yk_formats_fit(yk_formats decodes, yk_formats source)
 {
-    return decodes == 0 || source == 0 || (decodes & source) != 0;
+    return (decodes == 0 && source != YK_FORMAT_SEALED) || source == 0 || (decodes & source) != 0;
 }
 
 bool yk_can_decode(const struct yk_peer *screen, const struct yk_peer *source)
 {
-    return screen == NULL || screen->traits.decodes == 0 ||
+    return screen == NULL || screen->kind == YK_KIND_USB ||
            yk_formats_fit(screen->traits.decodes, yk_formats_of(source));
+}
+
+bool yk_lacks_decryption(const struct yk_peer *screen, const struct yk_peer *source)
+{
+    return (screen->traits.decodes & (YK_FORMAT_SEALED | YK_FORMAT_CHANNEL)) == 0 &&
+           screen->kind == YK_KIND_HDMI && yk_formats_of(source) == YK_FORMAT_SEALED;
 }
 
 const char *yk_decoding_refusal(yk_formats decodes, yk_formats source)
 {
     if (yk_formats_fit(decodes, source)) {
         return NULL;
+    }
+    if (source == YK_FORMAT_SEALED && decodes != YK_FORMAT_CHANNEL) {
+        return "the source is encrypted, so the screen needs yoke's own player, 0.3.0 or later";
     }
     return source == YK_FORMAT_CHANNEL
                ? "only a Just Add Power receiver can show a Just Add Power transmitter"

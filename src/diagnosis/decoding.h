@@ -1,4 +1,5 @@
-/* decoding.h - whether a screen can decode a source. What is not known is allowed. */
+/* decoding.h - whether a screen can decode a source. What is not known is allowed, but a screen
+ * must announce that it can decrypt. */
 #pragma once
 
 #include "core/site/peers.h"
@@ -11,5 +12,7 @@ yk_formats yk_formats_of(const struct yk_peer *source);
 bool yk_formats_fit(yk_formats decodes, yk_formats source);
 /* Either may be NULL. */
 bool yk_can_decode(const struct yk_peer *screen, const struct yk_peer *source);
+/* True when only the encryption of `source`, which may be NULL, keeps the screen from showing it. */
+bool yk_lacks_decryption(const struct yk_peer *screen, const struct yk_peer *source);
 /* Why the formats do not fit, in a sentence without names; NULL when they do. */
 const char *yk_decoding_refusal(yk_formats decodes, yk_formats source);

@@ -62,12 +62,6 @@ static void write_usbip(char *out, const struct yk_json *json, const size_t *val
     }
 }
 
-static void write_usb_tls(char *out, const struct yk_json *json, const size_t *values)
-{
-    write_usbip(out, json, values);
-    yk_append(out, YK_MEDIA_TEXT_MAX, " ", "(encrypted)");
-}
-
 /* Values are printed as announced, valid or not. */
 static const struct shape shapes[] = {
     {2, {"group", "port"}, {YK_JSON_STRING, YK_JSON_INTEGER}, write_igmp},
@@ -76,7 +70,7 @@ static const struct shape shapes[] = {
     {3,
      {"busids", "host", "tls_port"},
      {YK_JSON_ARRAY, YK_JSON_STRING, YK_JSON_INTEGER},
-     write_usb_tls},
+     write_usbip},
 };
 
 static bool has_shape(const struct yk_json *json, const struct shape *shape, size_t *values)
@@ -99,6 +93,9 @@ void yk_media_brief(char out[YK_MEDIA_TEXT_MAX], struct yk_slice media)
     for (size_t i = 0; known && i < sizeof shapes / sizeof shapes[0]; i++) {
         if (has_shape(&json, &shapes[i], values)) {
             shapes[i].write(out, &json, values);
+            if (yk_media_is_encrypted(media) || yk_media_is_sealed(media)) {
+                yk_append(out, YK_MEDIA_TEXT_MAX, " ", "(encrypted)");
+            }
             return;
         }
     }

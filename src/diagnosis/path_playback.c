@@ -216,6 +216,9 @@ static bool check_querier(struct yk_walk *walk)
 
 bool yk_walk_playback(struct yk_walk *walk)
 {
+    if (walk->checks->verdict.fault == YK_FAULT_CANNOT_DECRYPT) { /* whatever the driver reports */
+        return check_picture(walk);
+    }
     return (waits_for_stream(walk) || check_driver(walk)) && check_stream(walk) &&
            check_picture(walk) && check_playback(walk, "sound", YK_PLAYBACK_SOUND) &&
            check_playback(walk, "decoding", YK_PLAYBACK_DECODING) && check_querier(walk);

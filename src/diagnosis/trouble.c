@@ -222,7 +222,8 @@ static bool describe_unmentioned(char *out, const struct yk_peers *peers,
     const struct yk_fault_info *info = yk_fault_info(fault);
     char label[YK_LABEL_MAX];
 
-    if (fault == YK_FAULT_BAD_MEDIA && !yk_can_decode(peer, source)) {
+    if ((fault == YK_FAULT_BAD_MEDIA || fault == YK_FAULT_CANNOT_DECRYPT) &&
+        !yk_can_decode(peer, source)) {
         snprintf(out, YK_TROUBLE_MAX, "cannot decode %s: %s",
                  yk_label(label, peers, &peer->pairing.producer),
                  yk_decoding_refusal(peer->traits.decodes, yk_formats_of(source)));

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/refusal.h"
+#include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
 #include "diagnosis/usb.h"
@@ -239,6 +240,9 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
     } else if (!yk_can_reach(source, screen) && source->kind == screen->kind) {
         /* An old agent joins the group anyway, and may report another source's picture as active. */
         verdict = yk_verdict_make(YK_FAULT_OTHER_NETWORK, &screen->entry.id, screen->role);
+    } else if (verdict.fault == YK_FAULT_NONE && yk_lacks_decryption(screen, source)) {
+        /* An old agent blames the stream, or reports its external player as active. */
+        verdict = yk_verdict_make(YK_FAULT_CANNOT_DECRYPT, &screen->entry.id, screen->role);
     }
     if (verdict.fault != YK_FAULT_NONE &&
         !yk_faults_any(yk_faults_common(yk_faults_of(screen), BROKEN_SCREEN))) {

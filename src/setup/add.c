@@ -116,12 +116,13 @@ static bool check_appliance(struct adding *adding, struct yk_refusal *why)
     return good;
 }
 
-static bool check_usb(struct adding *adding, struct yk_refusal *why)
+static bool check_key_and_usb(struct adding *adding, struct yk_refusal *why)
 {
     const struct yk_access *access = &adding->context->access;
 
-    return yk_usb_host_fit(&adding->draft, adding->options, &access->network,
-                           !access->open || yk_plan_begins_site(&adding->plan), why);
+    return yk_draft_check_key(adding->options, !access->open || yk_plan_begins_site(&adding->plan),
+                              why) &&
+           yk_usb_host_fit(&adding->draft, adding->options, &access->network, why);
 }
 
 static bool make_plan(struct adding *adding, struct yk_refusal *why)
@@ -170,7 +171,7 @@ static bool prepare(struct adding *adding, struct yk_refusal *why)
         return false;
     }
     adding->context = yk_survey_open(adding->draft.document, &adding->plan, adding->options, why);
-    return adding->context != NULL && check_usb(adding, why) &&
+    return adding->context != NULL && check_key_and_usb(adding, why) &&
            yk_survey_site(adding->context, why) && check_appliance(adding, why) &&
            yk_survey_fit(adding->context, &adding->draft, why) && check_draft(adding, why) &&
            yk_placements_check_room(&adding->room, &adding->config, adding->draft.room, why) &&

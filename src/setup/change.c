@@ -187,8 +187,8 @@ static bool prepare(struct changing *changing, struct yk_refusal *why)
            yk_survey_check_host(&(struct yk_options){.no_service = true}, why) &&
            yk_inventory_lock(why) && open_node(changing, why) &&
            yk_draft_change(draft, options, why) && yk_power_draft(draft, options, why) &&
-           yk_usb_host_fit(draft, options, &changing->context->access.network,
-                           !changing->context->access.open, why) &&
+           yk_draft_check_key(options, !changing->context->access.open, why) &&
+           yk_usb_host_fit(draft, options, &changing->context->access.network, why) &&
            check_draft(changing, why) &&
            yk_placements_check_room(&changing->room, &changing->config, draft->room, why);
 }

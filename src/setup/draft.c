@@ -201,7 +201,7 @@ static const struct recipe {
     [YK_ADD_SOURCE] =
         {"producer", "hdmi", "igmp",
          "--from --stream --display --size --frame-rate --seconds --audio --program --language "
-         "--certificate --ttl",
+         "--certificate --ttl --encrypt",
          make_source},
     [YK_ADD_USB_PORT] = {"consumer", "usb", "usbip", "", make_usb_port},
     [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", "--device --socket --encrypt",
@@ -331,6 +331,14 @@ bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options, str
     draft->driver = json_object_get(draft->document, "driver");
     return (name == NULL || yk_answer_store(draft->node, "name", name, why)) &&
            recipe->make(draft, options, why);
+}
+
+bool yk_draft_check_key(const struct yk_options *options, bool has_key, struct yk_refusal *why)
+{
+    return !options->encrypt || has_key ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "--encrypt: this site has no key; create one with \"yoke keygen FILE\" and "
+                     "set \"psk_file\" on every host");
 }
 
 /* ---- existing nodes */

@@ -42,3 +42,5 @@ static inline json_t *yk_draft_before(const struct yk_draft *draft, const char *
 {
     return json_object_get(json_object_get(draft->before, object), member);
 }
+/* Refuses --encrypt in a site without a key. */
+bool yk_draft_check_key(const struct yk_options *options, bool has_key, struct yk_refusal *why);

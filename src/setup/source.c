@@ -272,9 +272,9 @@ static void drop(json_t *object, const char *member)
 /* Removes the members that only made sense for the former input. */
 static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settings)
 {
-    static const char *const members[] = {"size",       "frame_rate", "kbits_per_s",
-                                          "max_pixels", "seconds",    "audio",
-                                          "program",    "language",   "certificate"};
+    static const char *const members[] = {"size",        "frame_rate", "kbits_per_s", "max_pixels",
+                                          "seconds",     "audio",      "program",     "language",
+                                          "certificate", "encrypt"};
     struct yk_refusal ignored;
 
     for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
@@ -357,6 +357,22 @@ static bool set_ttl(struct yk_draft *draft, const char *text, struct yk_refusal 
     return true;
 }
 
+static bool set_encryption(struct yk_draft *draft, const struct yk_options *options,
+                           bool is_external, struct yk_refusal *why)
+{
+    if (options->encrypt && is_external) {
+        return yk_refuse(
+            why, YK_EXIT_USAGE,
+            "--encrypt: requires --from; only yoke's own encoder can encrypt a stream");
+    }
+    if (options->encrypt) {
+        json_object_set_new(draft->driver, "encrypt", json_true());
+    } else if (yk_option_is_reset(options, "--encrypt")) {
+        json_object_del(draft->driver, "encrypt");
+    }
+    return true;
+}
+
 bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
                      struct yk_refusal *why)
 {
@@ -375,6 +391,9 @@ bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
         return false;
     }
     if (options->ttl != NULL && !set_ttl(draft, options->ttl, why)) {
+        return false;
+    }
+    if (!set_encryption(draft, options, is_external, why)) {
         return false;
     }
     if (is_external) {

@@ -272,16 +272,10 @@ static void warn_of_daemons(void)
     globfree(&units);
 }
 
-static bool check_encrypted(const struct host *host, bool has_key, bool is_new)
+static bool check_encrypted(const struct host *host, bool is_new)
 {
     const struct source *plain = find_other(host, false);
 
-    if (!has_key) {
-        return yk_refuse(
-            host->why, YK_EXIT_CONFIG,
-            "--encrypt: this site has no key; create one with \"yoke keygen FILE\" and "
-            "set \"psk_file\" on every host");
-    }
     if (!is_new) { /* one of several sources has to be the first */
         if (plain != NULL) {
             yk_print_error("warning: this source exports nothing until you also " HOW_TO_ENCRYPT,
@@ -315,8 +309,7 @@ static bool check_plain(const struct host *host)
 }
 
 /* The source keeps its port. The caller has locked the inventory. */
-static bool fit_change(struct host *host, struct yk_draft *draft, const struct yk_options *options,
-                       bool has_key)
+static bool fit_change(struct host *host, struct yk_draft *draft, const struct yk_options *options)
 {
     bool was_encrypted = json_is_true(yk_draft_before(draft, "driver", "encrypt"));
     struct yk_refusal ignored;
@@ -331,11 +324,11 @@ static bool fit_change(struct host *host, struct yk_draft *draft, const struct y
     json_object_del(draft->driver, was_encrypted ? "encrypt" : "usbipd");
     json_object_set_new(draft->driver, was_encrypted ? "usbipd" : "encrypt", json_true());
     yk_usb_host_warn_plain(draft);
-    return was_encrypted ? check_plain(host) : check_encrypted(host, has_key, false);
+    return was_encrypted ? check_plain(host) : check_encrypted(host, false);
 }
 
 bool yk_usb_host_fit(struct yk_draft *draft, const struct yk_options *options,
-                     const struct yk_network *network, bool has_key, struct yk_refusal *why)
+                     const struct yk_network *network, struct yk_refusal *why)
 {
     struct host host = {.network = network, .why = why};
     bool good;
@@ -346,10 +339,10 @@ bool yk_usb_host_fit(struct yk_draft *draft, const struct yk_options *options,
     good = read_settings(&host.added, draft->driver, why) &&
            (draft->before != NULL || yk_inventory_lock(why)) && load_others(&host, draft->file);
     if (good && draft->before != NULL) {
-        good = fit_change(&host, draft, options, has_key);
+        good = fit_change(&host, draft, options);
     } else if (good) {
         good = check_devices(&host) &&
-               (options->encrypt ? check_encrypted(&host, has_key, true) : check_plain(&host));
+               (options->encrypt ? check_encrypted(&host, true) : check_plain(&host));
         json_object_update_new(draft->driver,
                                json_pack("{s:b, s:i}", options->encrypt ? "encrypt" : "usbipd",
                                          true, "port", find_port(&host)));

@@ -111,6 +111,7 @@ static void print_json(const struct yk_stream *stream, struct yk_timestamp at, c
     yk_line_unsigned(&line, "longest_gap_ms", yk_meter_longest(meter, at.now) / YK_MS);
     yk_line_unsigned(&line, "not_counted", lost_of(stream));
     yk_line_name(&line, "problem", stream->problem);
+    yk_line_bool(&line, "encrypted", stream->is_encrypted);
     yk_line_close(&line, stdout);
 }
 
@@ -126,6 +127,6 @@ void yk_stream_print(const struct yk_stream *stream, bool json, struct yk_timest
     yk_clock_text(clock, at);
     snprintf(slot, sizeof slot, stream->target.port != 0 ? "%s:%u" : "%s",
              group_text(group, stream), stream->target.port);
-    yk_print(stdout, "%s  %-16s  %-21s  %-10s  %s", clock, stream->id.text, slot,
-             yk_stream_name(stream), words);
+    yk_print(stdout, "%s  %-16s  %-21s  %-10s  %s%s", clock, stream->id.text, slot,
+             yk_stream_name(stream), words, stream->is_encrypted ? " (encrypted)" : "");
 }

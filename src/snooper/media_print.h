@@ -8,6 +8,7 @@
 struct yk_stream {
     struct yk_id id; /* empty: this entry is free */
     struct yk_stream_address target;
+    bool is_encrypted; /* as announced */
     struct yk_stream_socket socket;
     struct yk_meter meter;
     struct yk_meter_rates rates;  /* the rates in the last report */

@@ -143,20 +143,21 @@ static void print_full(struct output *output, const struct yk_id *id)
     }
 }
 
-static void begin(struct output *output, const struct yk_snoop *snoop, const struct yk_id *id,
+static void begin(struct output *output, const struct yk_snoop *snoop, const struct yk_frame *frame,
                   const struct yk_stream_address *target, enum yk_stream_media media,
                   struct yk_timestamp at)
 {
     struct yk_stream *stream = find_slot(output, snoop);
 
     if (stream == NULL) {
-        print_full(output, id);
+        print_full(output, &frame->origin);
         return;
     }
     if (stream->id.size > 0) {
         leave(output, snoop, stream, at, "the source is offline and the group limit was reached");
     }
-    stream->id = *id;
+    stream->id = frame->origin;
+    stream->is_encrypted = yk_media_is_sealed(frame->as.ann.media);
     stream->target = *target;
     if (media == YK_STREAM_GROUP) {
         join(output, snoop, stream, at);
@@ -230,14 +231,15 @@ static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timesta
         yk_stream_target_read(&target, received->frame.as.ann.media, snoop->access.network.group);
     stream = find(output, &received->frame.origin);
     if (stream != NULL &&
-        (media == YK_STREAM_NO_GROUP || !yk_stream_address_equal(&stream->target, &target))) {
+        (media == YK_STREAM_NO_GROUP || !yk_stream_address_equal(&stream->target, &target) ||
+         stream->is_encrypted != yk_media_is_sealed(received->frame.as.ann.media))) {
         leave(output, snoop, stream, at,
               media == YK_STREAM_NO_GROUP ? "the source no longer announces a group"
                                           : "the source's media changed");
         stream = NULL;
     }
     if (stream == NULL && media != YK_STREAM_NO_GROUP) {
-        begin(output, snoop, &received->frame.origin, &target, media, at);
+        begin(output, snoop, &received->frame, &target, media, at);
     } else if (stream != NULL && stream->socket.fd < 0 && media == YK_STREAM_GROUP) {
         join(output, snoop, stream, at);
     }

@@ -36,7 +36,9 @@ def add_a_camera_and_correct_its_password(admin, box):
     admin.wait_text(PROBLEM, "Address: ")
     wait_focus(admin, "url")
     admin.chord("Control", "a")
-    admin.keys("rtsps://127.0.0.1/stream1", "Enter")
+    admin.keys("rtsps://127.0.0.1/stream1")
+    admin.press(field("encrypt"))
+    admin.press(SUBMIT)
     admin.press("Trust this certificate")
     admin.wait_text(".box-trial", "No picture Wrong or missing user name or password")
     true("rtsps:" not in node_files(box), "trying saves nothing")
@@ -54,6 +56,7 @@ def add_a_camera_and_correct_its_password(admin, box):
     admin.keys("Enter")
     admin.wait_answer(f"Changed {CAMERA}")
     true("rtsps://viewer:newsecret@127.0.0.1/stream1" in node_files(box), "only the password has changed")
+    true('"encrypt": true' in node_files(box), "the source is encrypted")
 
 
 def maintain_the_box(venue, admin, box):

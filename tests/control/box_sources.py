@@ -115,7 +115,7 @@ def refuse_bad_arguments(admin: Admin) -> None:
     before, screen = admin.files(), f"/nodes/{admin.box.id}"
     for kind, field, values in (
             ("test", "name", (None, " ", "a\nb", "x" * 65, 7)), ("test", "type", ("desktop", "screen", None)),
-            ("test", "size", ("huge", "641x360")), ("test", "url", (CAMERA,)),
+            ("test", "size", ("huge", "641x360")), ("test", "url", (CAMERA,)), ("test", "encrypt", ("yes",)), ("usb", "encrypt", (False,)),
             ("stream", "url", (None, "file:/etc/yoke/site.psk", "test", "--help", "rtsp://a:99999", CAMERA + "/x" * 1024)),
             ("files", "seconds", (0, "8")), ("files", "kept", (admin.box.id,)),
             ("capture", "device", (None, "null", "../etc/passwd")), ("capture", "sound_input", ("file:x",)),
@@ -155,6 +155,7 @@ def test_only_valid_settings_and_listed_devices_are_accepted(lab):
     equal(admin.call("POST", "/try", {"type": "capture", "device": CARD}, 409)["field"], "device", "a try of a card in use")
     (box.host.root / "dev/video0").unlink()
     equal(admin.change(card, device=CARD, size=None)["size"], None, "a change while the card is unplugged")
+    equal([admin.change(card, encrypt=value)["encrypt"] for value in (True, False)], [True, False], "encryption")
     keys = admin.add("Keys", "usb", devices=["1-1"])
     equal((admin.change(keys, devices=["1-1", "1-2"])["devices"], admin.driver(keys)["encrypt"]), (["1-1", "1-2"], True), "USB")
 

@@ -43,7 +43,7 @@ def is_rate_of_one(line):
 def test_presence_and_rates_of_a_stream_are_told(lab):
     monitor, host = watch(lab), lab.host("enc")
     producer(lab, host)
-    joined = monitor.wait("joined", is_stream("joined", state="waiting"))
+    joined = monitor.wait("joined", is_stream("joined", state="waiting", encrypted=False))
     equal((joined["group"], joined["port"]), (case.MEDIA["group"], case.MEDIA["port"]), "target")
     true(case.MEDIA["group"] in monitor.host.memberships(), "it is a member")
     stream(host)
@@ -55,6 +55,13 @@ def test_presence_and_rates_of_a_stream_are_told(lab):
     true(all(line["type"] == "media" for line in lines), "nothing else is told")
     last = lines[-1]
     equal((last["what"], last["bytes"]), ("left", last["packets"] * PAYLOAD), "the sum")
+
+
+def test_an_encrypted_stream_is_marked_and_measured(lab):
+    monitor, host = watch(lab), lab.host("enc")
+    producer(lab, host, media={**case.MEDIA, "seal": f"{0:08}-{0:032}"})
+    stream(host)
+    monitor.wait("the first packet", is_stream("present", encrypted=True))
 
 
 def test_a_gap_is_told_when_it_begins_and_when_it_is_over(lab):

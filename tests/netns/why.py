@@ -54,6 +54,16 @@ def test_media_with_an_extra_member_keep_their_address(lab):
     broken(dec, "dec", "media", "two sources send to 239.10.0.5:5004")
 
 
+def test_tools_explain_a_screen_that_cannot_decrypt(lab):
+    dec = case.decoder(lab)
+    exits(dec.yoke("pair", "dec", "enc"), 0, "pair with a source that is not known yet")
+    case.encoder(lab, media={**case.MEDIA, "seal": f"{0:08}-{0:032}"})
+    dec.wait_state("active")
+    true("239.10.0.5:5004 (encrypted)" in exits(dec.yoke("list"), 0, "list").out, "the source's media")
+    broken(dec, "dec", "picture", "the source is encrypted", "key rotation")
+    case.refused(dec.yoke("pair", "dec", "enc"), 1, "the source is encrypted", "own player")
+
+
 def test_a_picture_that_comes_is_whole(lab):
     lab.stop_querying()  # the switch would ask some time
     _, dec, _ = igmp.streams_up(lab)

@@ -95,6 +95,19 @@ def test_a_source_changes_its_kind_and_keeps_the_rest(lab: Lab) -> None:
     equal((host.changed("--reset", "from")["driver"], host.drop_ins()), ({"type": "igmp"}, set()), "an external stream")
 
 
+def test_only_our_encoder_in_a_site_with_a_key_encrypts(lab: Lab) -> None:
+    host = Host(lab)
+    host.configure("producer", {"type": "igmp"}, media=MEDIA)
+    refused(host.change("--encrypt"), 64, "requires --from")
+    refused(host.yoke("add", "source", "b", "--stream", "239.10.7.8:5004", "--encrypt"), 64, "requires --from")
+    for words, is_encrypted in (("--from test --encrypt", True), ("--size 640x360", True), ("--from desktop --display :3", True),
+                                ("--reset encrypt", None), ("--encrypt", True)):
+        equal(host.changed(*words.split())["driver"].get("encrypt"), is_encrypted, words)
+    true('"encrypt" does not apply' in exits(host.change("--reset", "from"), 0, "an external stream").err, "a warning")
+    host.write("site.json", {"network": {"interface": "eth0"}})
+    refused(host.change("--from", "test", "--encrypt"), 78, "no key")
+
+
 def test_a_running_screen_keeps_its_route_and_changes_its_projector(lab: Lab) -> None:
     host = Host(lab)
     Projector(host.host, Model(PASSWORD))

@@ -54,6 +54,11 @@ static void set_source(struct line *line, const struct yk_box_form *form)
     set(line, "audio", form->sound_input.text);
     set(line, "seconds", form->seconds.is_given ? seconds : NULL);
     set(line, "device", form->devices.is_given ? devices : NULL);
+    if (form->encrypt.number != 0) {
+        line->command.argv[line->words++] = "--encrypt";
+    } else if (form->encrypt.is_given) {
+        set(line, "encrypt", "");
+    }
 }
 
 static void set_screen(struct line *line, const struct yk_box_form *form)
@@ -147,6 +152,7 @@ bool yk_box_add(const char *box, struct yk_box_form *form, struct yk_box_reply *
 bool yk_box_change(const struct yk_box_form *form, struct yk_box_reply *reply)
 {
     struct line line = {.command.argv = {"yoke", "change", form->stored.id.text}, .words = 3};
+    size_t bare = line.words;
 
     if (form->stored.type == YK_BOX_NODE_SCREEN) {
         set_screen(&line, form);
@@ -154,7 +160,7 @@ bool yk_box_change(const struct yk_box_form *form, struct yk_box_reply *reply)
         set_source(&line, form);
     }
     set(&line, "reset", line.resets[0] != '\0' ? line.resets : NULL);
-    return (line.count == 0 || save(&line, reply)) && finish(form->stored.id.text, reply);
+    return (line.words == bare || save(&line, reply)) && finish(form->stored.id.text, reply);
 }
 
 bool yk_box_remove(const char *box, const struct yk_box_node *node, struct yk_box_reply *reply)

@@ -17,6 +17,7 @@
 #define INVALID(field, ...) yk_box_fail(reply, YK_BOX_INVALID, field, field ": " __VA_ARGS__)
 #define TYPE(name) (1U << YK_BOX_NODE_##name)
 #define VERB(name) (1U << YK_BOX_##name)
+#define VIDEO (TYPE(STREAM) | TYPE(FILES) | TYPE(CAPTURE) | TYPE(TEST))
 #define ANY (~0U)
 #define COUNT (sizeof fields / sizeof *fields)
 
@@ -34,7 +35,8 @@ static const struct field {
     {TEXT(user, 256), TYPE(STREAM), ANY, NULL},
     {TEXT(password, 256), TYPE(STREAM), ANY, NULL},
     {TEXT(certificate, 128), TYPE(STREAM), ANY, NULL},
-    {TEXT(size, 16), TYPE(STREAM) | TYPE(FILES) | TYPE(CAPTURE) | TYPE(TEST), ANY, NULL},
+    {TEXT(size, 16), VIDEO, ANY, NULL},
+    {ARGUMENT(encrypt, BOOLEAN, 0, 1), VIDEO, ANY, NULL},
     {ARGUMENT(seconds, INTEGER, 1, 86400), TYPE(FILES), ANY, NULL},
     {TEXT(device, 256), TYPE(CAPTURE), ANY, yk_box_capture_devices},
     {TEXT(sound_input, 127), TYPE(CAPTURE), ANY, yk_box_sound_inputs},

@@ -101,6 +101,7 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
     memcpy(node->source, input.source, sizeof node->source);
     memcpy(node->fingerprint, input.certificate, sizeof node->fingerprint);
     show(node, "size", copy(driver, "size"));
+    show(node, "encrypt", json_boolean(input.is_encrypted));
     if (input.kind->type == YK_SOURCE_NETWORK) {
         size_t scheme = strlen(input.kind->prefix);
 

@@ -120,7 +120,7 @@ static const struct yk_api_row rows[] = {
 /* The box checks the values. */
 #define SOURCE                                                                                 \
     "type:x url:x user:x password:x certificate:x seconds:x device:x sound_input:x devices:x " \
-    "size:x"
+    "size:x encrypt:x"
 #define SCREEN "sound_output:x power:x power_host:x power_password:x power_input:x"
 #define TO_BOX YK_RANK_ADMIN, MEMORY, yk_forward_to_box, NULL
 #define TO_SOURCE YK_RANK_VIEWER, MEMORY, yk_forward_to_source, NULL

@@ -193,15 +193,18 @@ function isOutOfReach(screen, source) {
   return !isAmbiguous && Boolean(isUnheard || (source.routed === false && source.network !== screen.network));
 }
 
+/** @param {{id: string, formats?: string[] | null} | undefined} source */
+const isEncrypted = (source) => Boolean(source?.formats?.includes("sealed"));
+
 /**
- * Why the screen cannot play the source, as the API names it. Formats that are not announced fit all others.
+ * Why the screen cannot play the source, as the API names it. Formats that are not announced fit all unencrypted ones.
  * @param {DeviceInNetwork & {decodes?: string[] | null}} screen
  * @param {string | null | undefined} sourceId
  * @returns {"other-network" | "cannot-decode" | null}
  */
 function playObstacle(screen, sourceId) {
   const source = model.sources.get(sourceId);
-  const { decodes } = screen;
+  const decodes = screen.decodes ?? (isEncrypted(source) ? [] : null);
   if (source && isOutOfReach(screen, source)) {
     return "other-network";
   }

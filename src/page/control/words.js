@@ -148,8 +148,11 @@ function refusalText(line) {
     return "locked by " + lockText(line);
   case "kind-mismatch":
     return screen?.kind === "usb" ? "requires a USB source" : "requires a video source";
-  case "cannot-decode":
-    return "cannot decode " + sourceName(line.set?.fallback ?? line.source);
+  case "cannot-decode": {
+    const source = line.set?.fallback ?? line.source;
+    return isEncrypted(model.sources.get(source)) && !screen?.device
+      ? `cannot decrypt ${sourceName(source)} without yoke's own player, 0.3.0 or later` : "cannot decode " + sourceName(source);
+  }
   case "other-network":
     return `cannot receive ${sourceName(line.set?.fallback ?? line.source)} from another network`;
   case "several-ports":

@@ -65,6 +65,16 @@ const NODE_TYPES = (() => {
   const note = (/** @type {string} */ words) => ({ root: make("p", "quiet", words), read: () => ({}) });
   const size = (/** @type {Stored} */ stored) => choice(stored, "size", "Picture size", () => SIZES, "");
 
+  /** @type {(fieldsOf: (stored: Stored) => NodeFields) => (stored: Stored) => NodeFields} */
+  const withEncryption = (fieldsOf) => (stored) => {
+    const [fields, box] = [fieldsOf(stored), forMember("encrypt", checkbox(Boolean(stored.encrypt)))];
+    const hint = note("Only this site's screens can show it. They need yoke's own player, 0.3.0 or later.");
+    setHidden(hint.root, !box.checked);
+    box.addEventListener("input", () => setHidden(hint.root, !box.checked));
+    const read = () => box.checked === Boolean(stored.encrypt) ? {} : { encrypt: box.checked };
+    return { ...fields, ...rows(fields, { root: labelled("Encrypt the video sent to screens", box), read }, hint) };
+  };
+
   /** @param {Stored} stored */
   function stream(stored) {
     const address = text({}, "url", "Address", { inputMode: "url", required: !stored.id, placeholder: stored.id ? `Unchanged (${plain(stored.host)})` : "rtsp://10.0.5.30/stream1" });
@@ -110,13 +120,13 @@ const NODE_TYPES = (() => {
   }
 
   return {
-    stream: { title: "Camera or stream", fields: stream, isTried: true,
+    stream: { title: "Camera or stream", fields: withEncryption(stream), isTried: true,
       adding: { icon: "camera", hint: "Enter its address and login", heading: "Add a camera or stream", example: "Front door" } },
-    files: { title: "Images and videos", fields: files,
+    files: { title: "Images and videos", fields: withEncryption(files),
       adding: { icon: "image", hint: "Upload files to play in a loop", heading: "Add images and videos", example: "Menu board" } },
-    capture: { title: "Capture card", fields: capture, isTried: true, needs: "capture_devices",
+    capture: { title: "Capture card", fields: withEncryption(capture), isTried: true, needs: "capture_devices",
       adding: { icon: "capture", hint: "Use an HDMI input on a box", heading: "Add a capture card", example: "Satellite 1" } },
-    test: { title: "Test pattern", fields: size,
+    test: { title: "Test pattern", fields: withEncryption(size),
       adding: { icon: "grid", hint: "Check screens and the network", heading: "Add a test pattern", example: "Test" } },
     usb: { title: "USB device", fields: usb, needs: "usb_devices",
       adding: { icon: "usb", hint: "Share a device on a box", heading: "Add a USB device", example: "Keyboard" } },

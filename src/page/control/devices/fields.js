@@ -104,7 +104,8 @@ const DEVICE_FIELDS = (() => {
     preview: { label: "Preview", applies: (source) => isPicture(source) && hasPreviews() && maySetUp(), note: previewNote,
       ...choice(() => PREVIEW_CHOICES, (source) => source.preview, choosePreview) },
   };
-  const facts = [fact("ID", ({ id }) => id), fact("Controlled from", ({ device, host }) => device && host ? host : ""), fact("Network", ({ subnet }) => subnet ?? "")];
+  const facts = [fact("ID", ({ id }) => id), fact("Controlled from", ({ device, host }) => device && host ? host : ""), fact("Network", ({ subnet }) => subnet ?? ""),
+    fact("Video", (device) => isEncrypted(device) ? "Encrypted" : "")];
 
   return {
     screens: {

@@ -6,6 +6,8 @@
 #define CHANNEL(number) "{\"channel\":" #number ",\"group\":\"239.92.0." #number "\"}"
 #define RESULTS(call, member, wanted) \
     ck_assert_str_eq(trace_members(trace_get(call, "results"), member), wanted)
+#define NEEDS_PLAYER \
+    "the source is encrypted, so the screen needs yoke's own player, 0.3.0 or later"
 #define DEVICES(items) "root PUT /devices {'devices':[" items "]}"
 #define SCREEN(id, more) "{'id':'" id "','role':'screen'," more "}"
 
@@ -93,6 +95,73 @@ START_TEST(formats_are_remembered_while_both_are_offline)
     RESULTS(SWITCH("anna", "tv-1", "pc"), "text",
             "cannot show PC: a Just Add Power receiver can show only Just Add Power transmitters");
     CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat waiting");
+}
+END_TEST
+
+START_TEST(an_encrypted_source_goes_only_to_screens_that_announce_decryption)
+{
+    open_rack();
+    CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc saved");
+    bar_node("pc")->media = "{\"group\":\"239.10.0.5\",\"port\":5004,\"seal\":\"x\"}";
+    bar_power("pc", true);
+    bar_pass(15 * YK_SECOND);
+    STATE("anna", "screens", "look", "ok failed ok");
+    STATE("anna", "screens", "why", "- cannot decode pc \"PC\": " NEEDS_PLAYER " -");
+    CALL(SWITCH("anna", "*", "pc"),
+         "tv-1>pc cannot-decode, tv-2>pc cannot-decode, tv-10>pc cannot-decode");
+    CALL("root PUT /salvos/pc {'lines':[{'screen':'tv-2','source':'pc','set':{'fallback':'pc'}}]}",
+         "ok");
+    CALL("root POST /salvos/pc/run {'partial':true}",
+         "tv-2>pc cannot-decode, tv-2 fallback=pc cannot-decode");
+    bar_node("tv-2")->traits.decodes |= YK_FORMAT_SEALED;
+    bar_describe("tv-2");
+    bar_pass(5 * YK_SECOND);
+    STATE("anna", "screens", "look", "ok ok ok");
+    bar_power("pc", false);
+    bar_control(true);
+    bar_pass(10 * YK_SECOND);
+    RESULTS(SWITCH("anna", "tv-10", "pc"), "text", "cannot show PC: " NEEDS_PLAYER);
+    CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc saved");
+}
+END_TEST
+
+static bool says_offline(const char *call, const char *member)
+{
+    char *text = json_dumps(trace_get(call, member), 0);
+    bool is_found = strstr(text, "offline") != NULL;
+
+    free(text);
+    return is_found;
+}
+
+static void expect_offline(bool is_offline)
+{
+    ck_assert(says_offline(SWITCH("anna", "tv-2", "pc"), "results") == is_offline);
+    bar_pass(YK_SECOND);
+    ck_assert(says_offline("root GET /state", "screens") == is_offline);
+    ck_assert(says_offline("root GET /state", "sources") == is_offline);
+}
+
+START_TEST(nothing_is_called_offline_before_it_had_time_to_announce_itself)
+{
+    open_rack();
+    bar_power("pc", false);
+    bar_node("tv-2")->driver = YK_REPORT_PENDING;
+    bar_control(true);
+    expect_offline(false);
+    ck_assert(!says_offline("root GET /log", "rows"));
+    bar_pass(YK_LISTEN_TIME);
+    expect_offline(true);
+
+    bar_power("pc", true);
+    bar_pass(5 * YK_SECOND);
+    bar_power("pc", false);
+    bar_step((struct yk_control_input){.kind = YK_CONTROL_NETWORK, .as.network_problem = "down"});
+    bar_pass(2 * YK_PEER_TIMEOUT);
+    bar_step((struct yk_control_input){.kind = YK_CONTROL_NETWORK, .as.network_problem = ""});
+    expect_offline(false);
+    bar_pass(YK_LISTEN_TIME);
+    expect_offline(true);
 }
 END_TEST
 
@@ -353,6 +422,8 @@ int main(void)
     const TTest *const tests[] = {
         no_path_sends_a_source_that_a_screen_cannot_decode,
         formats_are_remembered_while_both_are_offline,
+        an_encrypted_source_goes_only_to_screens_that_announce_decryption,
+        nothing_is_called_offline_before_it_had_time_to_announce_itself,
         nothing_goes_back_to_a_channel_that_yoke_did_not_set,
         that_holds_for_a_follower_and_for_an_older_agent,
         an_unplugged_receiver_is_waiting_and_keeps_its_route_on_panels,
