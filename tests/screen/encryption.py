@@ -14,18 +14,26 @@ import time
 import agent
 import case
 import fallback
+import networks
 import repair
 import wall
 from agent import Agent
 from control import Control
 from defaults import DRIVER
 from encoding import MEDIA, child_of, need_encoder, source
-from lab import TOOL_LIMIT_S, Lab, command, wait_for
+from lab import TOOL_LIMIT_S, Host, Lab, command, wait_for
 from preview import Picture, Service
 from screen import BLUE, PORT, RED, Screen, Source, join, make_picture
 from settings import ID, change
 
 RUN = 1 << 40  # counters of one encoder process
+
+
+def open_sender(host: Host) -> socket.socket:
+    with host.entered():
+        sender = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+    sender.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton(host.address))
+    return sender
 
 
 class Tap:
@@ -48,9 +56,7 @@ class Tap:
         return self.datagrams[:count]
 
     def send(self, datagrams: list[bytes], until: threading.Event) -> None:
-        with self.host.entered():
-            sender = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-        sender.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton(self.host.address))
+        sender = open_sender(self.host)
         for datagram in itertools.takewhile(lambda _: not until.wait(0.002), itertools.cycle(datagrams)):
             sender.sendto(datagram, (RED, PORT))
 
@@ -234,6 +240,27 @@ def test_the_control_server_previews_an_encrypted_source(lab: Lab) -> None:
         return body if response.status == 200 else b""
 
     Picture(wait_for("a preview", fetch, explain=control.process.log)).expect(10, 100, (255, 0, 0), "the first bar", tolerance=40)
+
+
+def test_a_screen_in_another_network_gets_each_seal_through_the_relays(lab: Lab) -> None:
+    """A thread stands in for the multicast router."""
+    def route(stream: socket.socket, sender: socket.socket) -> None:
+        while True:
+            sender.sendto(stream.recv(65536), (RED, PORT))
+
+    campus = networks.open_campus(lab, ("centre", "hall-1"))
+    campus.start_relays()
+    centre, hall = campus["centre"], campus["hall-1"]
+    threading.Thread(target=route, args=[join(centre.host("inlet"), RED), open_sender(hall.host("outlet"))], daemon=True).start()
+    encoder = case.encoder(lab, "bars", centre.host("bars"), media=MEDIA | {"ttl": 4}, driver=source("test", encrypt=True))
+    screen, decoder = networks.start_screen(lab, hall)
+    decoder.wait_hears("bars")
+    case.pair(decoder, decoder.id, "bars")
+    encoder.kill()
+    decoder.wait_state("pending")
+    encoder.start()
+    decoder.wait_state("active")
+    networks.wait_test_picture(screen)
 
 
 def test_bad_configurations_are_refused(lab: Lab) -> None:
