@@ -168,7 +168,8 @@ static void serve(void *owner)
     yk_box_peer_serve(&((struct connection *)owner)->peer);
 }
 
-/* The error of a management request can quote its arguments, so only the reason is logged. Each verb has its own rate limit, so the pieces of an upload hide nothing. */
+/* The error of a management request can quote its arguments, so only the reason is logged.
+ * Only strangers are rate limited. */
 static void log_request(const struct yk_box_peer *peer)
 {
     const struct yk_box_reply *reply = &peer->reply;
@@ -179,10 +180,11 @@ static void log_request(const struct yk_box_peer *peer)
     if (!peer->has_proved) {
         yk_log(YK_LOG_INFO, "%s has not proved the code or the box key", address);
     } else if (reply->error[0] == '\0') {
-        yk_log_kind(YK_LOG_INFO, verb, "%s from %s: done", verb, address);
+        yk_log_kind(YK_LOG_INFO, NULL, "%s from %s: done", verb, address);
     } else {
-        yk_log(YK_LOG_WARNING, "%s from %s: %s", verb, address,
-               yk_box_is_management(peer->verb) ? yk_box_reason_name(reply->reason) : reply->error);
+        yk_log_kind(YK_LOG_WARNING, NULL, "%s from %s: %s", verb, address,
+                    yk_box_is_management(peer->verb) ? yk_box_reason_name(reply->reason)
+                                                     : reply->error);
     }
 }
 

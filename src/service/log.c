@@ -179,6 +179,10 @@ __attribute__((format(printf, 4, 0))) static void log_list(const struct yk_log_s
     if (!is_wanted(source, level) || vsnprintf(text, sizeof text, format, arguments) < 0) {
         return;
     }
+    if (kind == NULL) {
+        write_entry(source, level, text, 0);
+        return;
+    }
     if (strcmp(kind, "%s") == 0) {
         kind = text;
     }

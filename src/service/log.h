@@ -23,7 +23,7 @@ void yk_log_set_level(enum yk_log_level level);
  * and events of the same kind, are rate limited (log_limit.h). */
 __attribute__((format(printf, 2, 3))) void yk_log(enum yk_log_level level, const char *format, ...);
 /* The same for text from another source, such as a driver or a command; `kind` identifies that
- * source for the rate limit. */
+ * source for the rate limit. NULL: the entry is never suppressed. */
 __attribute__((format(printf, 3, 4))) void yk_log_kind(enum yk_log_level level, const char *kind,
                                                        const char *format, ...);
 
