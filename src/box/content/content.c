@@ -52,7 +52,7 @@ static json_t *read_default_seconds(const struct yk_content_store *store)
 /* `name` is that of the changed file, or NULL. */
 static bool reply_with_list(const struct yk_content_store *store, const char *name)
 {
-    struct yk_upload_space space = yk_upload_space(store);
+    struct yk_upload_space space = yk_upload_space();
     json_t *files = json_array(), *uploads = json_array();
 
     for (size_t i = 0; i < store->files.count; i++) {

@@ -44,11 +44,11 @@ json_int_t yk_upload_offset(const struct yk_content_item *upload)
     return MIN(upload->size, limit);
 }
 
-static struct yk_upload_space measure(const struct yk_content_store *store, json_int_t pending)
+static struct yk_upload_space measure(json_int_t pending)
 {
     struct statvfs disk = {0};
 
-    fstatvfs(store->fd, &disk);
+    statvfs(YK_CONTENT_FOLDER, &disk);
 
     json_int_t block = (json_int_t)disk.f_frsize;
 
@@ -57,9 +57,9 @@ static struct yk_upload_space measure(const struct yk_content_store *store, json
         (json_int_t)disk.f_blocks * block};
 }
 
-struct yk_upload_space yk_upload_space(const struct yk_content_store *store)
+struct yk_upload_space yk_upload_space(void)
 {
-    return measure(store, yk_content_pending_bytes());
+    return measure(yk_content_pending_bytes());
 }
 
 /* Returns the file that an upload replaces, or the end of the list. NULL if that is full. */
@@ -107,7 +107,7 @@ static bool check_limits(struct yk_content_store *store, const char *name, json_
 /* Once the empty part exists, other sources count it. */
 static bool reserve(const struct yk_content_store *store, const struct yk_content_item *upload)
 {
-    json_int_t space = yk_upload_space(store).free;
+    json_int_t space = yk_upload_space().free;
 
     if (upload->bytes > space) {
         return yk_box_fail(store->reply, YK_BOX_FULL, NULL,
@@ -256,7 +256,7 @@ static bool append(struct yk_content_store *store, struct yk_content_item *uploa
     }
     if (!yk_content_check(store,
                           upload->size == offset || ftruncate(fd, offset) == 0 ? 0 : errno) ||
-        !yk_content_check(store, measure(store, 0).free < end - offset
+        !yk_content_check(store, measure(0).free < end - offset
                                      ? ENOSPC
                                      : yk_file_write_all(fd, piece.bytes, piece.size))) {
         return false;

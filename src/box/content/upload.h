@@ -9,7 +9,7 @@ struct yk_upload_space {
     json_int_t free, total; /* `free` is without the reserve and what unfinished uploads need */
 };
 
-struct yk_upload_space yk_upload_space(const struct yk_content_store *store);
+struct yk_upload_space yk_upload_space(void);
 /* Where the next piece must start. */
 json_int_t yk_upload_offset(const struct yk_content_item *upload);
 

@@ -3,15 +3,14 @@
 #include <assert.h>
 #include <openssl/evp.h>
 #include <string.h>
-#include <sys/statvfs.h>
 
 #include "base/file.h"
+#include "box/content/upload.h"
 #include "box/nodes/cleanup.h"
 #include "box/nodes/command.h"
 #include "box/nodes/edit.h"
 #include "box/nodes/hardware.h"
 #include "box/nodes/image.h"
-#include "box/nodes/media.h"
 #include "box/nodes/rack.h"
 #include "box/nodes/site_key.h"
 #include "box/probe.h"
@@ -21,13 +20,11 @@
 
 static bool describe(struct yk_box_reply *reply)
 {
-    struct statvfs disk = {0};
+    struct yk_upload_space space = yk_upload_space();
 
-    (void)statvfs(YK_BOX_MEDIA_PATH(""), &disk);
     reply->result = json_pack(
         "{s:s, s:I, s:I, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o*}", "version", YK_VERSION,
-        "free_bytes", (json_int_t)disk.f_bavail * (json_int_t)disk.f_frsize, "total_bytes",
-        (json_int_t)disk.f_blocks * (json_int_t)disk.f_frsize, "can_encode", yk_box_can_encode(),
+        "free_bytes", space.free, "total_bytes", space.total, "can_encode", yk_box_can_encode(),
         "has_cec", yk_file_is_there(YK_CEC_DEVICE), "capture_devices", yk_box_capture_devices(),
         "sound_inputs", yk_box_sound_inputs(), "sound_outputs", yk_box_sound_outputs(),
         "usb_devices", yk_box_usb_devices(), "nodes", yk_box_node_list(), "image",
