@@ -129,16 +129,18 @@ bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *wh
 
 void yk_box_sync(void)
 {
-    static const char *const folders[] = {YK_SITE_FOLDER, "/etc/systemd/system", YK_STATE_DIRECTORY,
+    static const char *const folders[] = {"/etc/systemd/system", YK_SITE_FOLDER, YK_STATE_DIRECTORY,
                                           YK_BOX_STATE_FOLDER, YK_CONTENT_FOLDER};
+    struct stat last = {0}, facts = {0};
 
     for (size_t i = 0; i < sizeof folders / sizeof *folders; i++) {
         int fd = open(folders[i], O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
         if (fd >= 0) {
-            if (syncfs(fd) != 0) {
+            if ((fstat(fd, &facts) != 0 || facts.st_dev != last.st_dev) && syncfs(fd) != 0) {
                 yk_log(YK_LOG_WARNING, "%s: cannot sync: %s", folders[i], strerror(errno));
             }
+            last = facts;
             close(fd);
         }
     }

@@ -169,11 +169,8 @@ static bool run(struct yk_probe *probe, const struct job *job)
     int ends[2];
 
     memset(probe, 0, sizeof *probe);
-    if (!yk_module_path(program, sizeof program, "yoke-encoder", &why) ||
-        access(program, X_OK) != 0) {
-        return yk_encoder_problem_set(
-            &probe->fault, YK_FAULT_PROCESS_FAILED,
-            "this box has no encoder; use another box, or install the package yoke-encoder");
+    if (!yk_module_path(program, sizeof program, "yoke-encoder", &why)) {
+        return fail_to_start(probe, why.text);
     }
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
         return fail_to_start(probe, strerror(errno));

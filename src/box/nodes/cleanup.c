@@ -30,6 +30,7 @@ bool yk_box_cleanup_note(enum yk_box_cleanup what, json_t *ids, struct yk_box_re
     return good || yk_box_explain(reply, why.text, YK_BOX_REMEDY);
 }
 
+/* The changes must reach the disk before the note goes, and its removal before the reply. */
 void yk_box_cleanup_cancel(void)
 {
     yk_box_sync();

@@ -78,12 +78,13 @@ static void set_screen(struct line *line, const struct yk_box_form *form)
     }
 }
 
-/* Both commands print to standard output only once the node is saved. It need not work yet: its
- * folder may be empty, or its camera off. */
-static bool save(struct line *line, struct yk_box_reply *reply)
+/* A saved node need not work yet: its camera may be off. That exit status is also used for
+ * temporary failures, so the output must begin with `done`. */
+static bool save(struct line *line, const char *done, struct yk_box_reply *reply)
 {
     bool is_saved = yk_box_command_run(&line->command, reply) ||
-                    (line->command.status == YK_EXIT_NOT_YET && line->command.output[0] != '\0');
+                    (line->command.status == YK_EXIT_NOT_YET &&
+                     strncmp(line->command.output, done, strlen(done)) == 0);
 
     yk_box_command_free(&line->command);
     if (is_saved) {
@@ -138,7 +139,8 @@ bool yk_box_add(const char *box, struct yk_box_form *form, struct yk_box_reply *
     set(&line, "name", form->name.text);
     set_source(&line, form);
     line.command.argv[line.words] = is_usb ? "--encrypt" : NULL;
-    if ((!has_files || yk_box_media_provide(id.text, kept, reply)) && save(&line, reply)) {
+    if ((!has_files || yk_box_media_provide(id.text, kept, reply)) &&
+        save(&line, "added: ", reply)) {
         return finish(id.text, reply);
     }
     if (kept != NULL) {
@@ -160,7 +162,8 @@ bool yk_box_change(const struct yk_box_form *form, struct yk_box_reply *reply)
         set_source(&line, form);
     }
     set(&line, "reset", line.resets[0] != '\0' ? line.resets : NULL);
-    return (line.words == bare || save(&line, reply)) && finish(form->stored.id.text, reply);
+    return (line.words == bare || save(&line, "changed: ", reply)) &&
+           finish(form->stored.id.text, reply);
 }
 
 bool yk_box_remove(const char *box, const struct yk_box_node *node, struct yk_box_reply *reply)
