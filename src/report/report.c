@@ -110,7 +110,8 @@ static void describe_host(void)
     COMMAND("TVs with sound", "grep", "-r", "--include=eld*", "monitor_name", "/proc/asound");
     FILES("USB", "/sys/bus/usb/devices/*-*/{product,idVendor,idProduct}");
     FILES("Network", "/sys/class/net/*/{device/uevent,speed}");
-    COMMAND("Addresses", "ip", "-4", "-brief", "address");
+    COMMAND("Addresses", "hostname", "--all-ip-addresses"); /* iproute2 may be missing */
+    COMMAND("Interfaces", "ip", "-4", "-brief", "address");
     COMMAND("Disks", "df", "-h", "/", YK_STATE_DIRECTORY);
 }
 

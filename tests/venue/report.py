@@ -74,12 +74,13 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
     journal = [hall.log(), server.log(), FORMER, *HARMLESS, *(f"saw {secret} here" for secret in secrets),
                f"rtsp://a:zq9{' ' * 5000}@camera", ""]
     (box.host.root / "run/journal").write_bytes("\n".join(journal).encode() + b"\x1b[2J\xff\n")
-    install(box, journalctl="cat /run/journal")
+    install(box, journalctl="cat /run/journal", ip="exit 127")
 
     text = exits(box.yoke("report", env={"PATH": f"/run/bin:{os.environ['PATH']}"}), 0, "report").out
     hall.end()
     equal([line for line in text.splitlines() if "zq9" in line.lower() or any(secret in line for secret in secrets)], [], "leaks")
-    for fact in (*HARMLESS, os.uname().release, "MemTotal", 'display.type: "pjlink"', "driver.source: rtsp://10.0.5.30/...",
+    for fact in (*HARMLESS, os.uname().release, "MemTotal", f"Addresses\n    {box.host.address}",
+                 'display.type: "pjlink"', "driver.source: rtsp://10.0.5.30/...",
                  "not valid JSON", "yoke why hall", "display: off", "not tested: switching", "admin sign-in link", r"\x1b[2J\xff"):
         true(fact in text, f"{fact!r} is missing: {text}")
     equal(projector.commands, [], "commands to the projector")
