@@ -45,7 +45,7 @@ def add_a_camera_and_correct_its_password(admin, box):
     admin.audit("a camera that refuses the login")
     admin.does("Add anyway", answer=f"Done Added {CAMERA}")
 
-    admin.press("Change the login")
+    admin.activate("Change the login")
     wait_focus(admin, "password")
     admin.keys("newsecre", "Enter")
     admin.wait_text(SUBMIT, "Save")
@@ -61,21 +61,24 @@ def add_a_camera_and_correct_its_password(admin, box):
 
 def maintain_the_box(venue, admin, box):
     projector = Projector(box.host)
-    admin.press("Runs on Bar TV")
+    admin.activate("Runs on Bar TV")
     admin.wait_text(".box-panel", f"On this box {CAMERA} Camera or stream")
-    admin.press("Change")
+    admin.activate("Change")
     choose(admin, "PJLink projector", field("power"))
     admin.keys("Tab", projector.address, "Enter")
     admin.wait_text(".box-panel", "Display control PJLink projector")
     admin.audit("a box's panel")
     admin.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(venue.lab.dir))
-    admin.does("Download report", SUBMIT, answer="Done Report ready")
+    admin.activate("Download report")
+    admin.does(SUBMIT, answer="Done Report ready")
     report = venue.lab.dir / f"yoke-report-{box.id}.txt"
     wait_for("the report", lambda: report.exists() and box.id in report.read_text())
 
 
 def remove_the_camera(admin, box):
-    admin.does(".box-panel .wall-members a", "More actions for this device", "Remove", SUBMIT, answer=f"Done Removed {CAMERA}")
+    admin.activate(".box-panel .wall-members a")
+    admin.wait_text(".box-panel", "Stored on the box")
+    admin.does("More actions for this device", "Remove", SUBMIT, answer=f"Done Removed {CAMERA}")
     admin.wait("no source", lambda: admin.run("return model.sources.size") == 0)
     true("newsecret" not in node_files(box), "the login is deleted")
 

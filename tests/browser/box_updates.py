@@ -26,7 +26,7 @@ def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
     with venue.page("admin") as admin:
         admin.tab("devices/" + attic.box.id)
         admin.wait_text(".box-panel", f"Version {OLD} Image built")
-        admin.press("Update")
+        admin.activate("Update")
         update_with(admin, lab, "yoke.img", bytes(1000))
         admin.wait_text(PROBLEM, "This is not an update")
         update_with(admin, lab, "cut.update", builder.build()[:-1])
@@ -46,7 +46,7 @@ def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
         admin.wait_text("dialog", f"Attic Updated to {NEW} Bar Already has {NEW}")
         admin.keys("Escape")
 
-        admin.press("Factory reset")
+        admin.activate("Factory reset")
         admin.wait_text("dialog", "This box runs the control server")
         equal(admin.run("return document.querySelector('dialog form').checkValidity()"), False, "the form's validity without consent")
         admin.click("dialog input")

@@ -55,6 +55,7 @@ class Menu:
         self.call("POST", "/boxes", {"code": self.box.code, "name": "TV 1", "room": "Bar", "address": self.box.host.address})
         self.id, self.other = (self.call("POST", f"/boxes/{self.box.id}/nodes", {"type": "files", "name": name})["node"]
                                for name in ("Menu", "Adverts"))
+        self.venue.control.wait_heard(self.id, self.other)
         self.path = f"/sources/{self.id}/files"
 
     def file(self, name: str, data: bytes) -> pathlib.Path:
@@ -67,6 +68,7 @@ class Menu:
 
     def wait_order(self, person: Person, *names: str) -> None:
         person.wait(f"{names}, as the box has them", lambda: self.stored("name") == person.run(NAMES) == list(names))
+        person.run("return lastEdit.then(() => null)")  # its toast could cover the next control
 
 
 def upload_and_resume(menu: Menu, admin: Person) -> None:
@@ -96,6 +98,7 @@ def upload_and_resume(menu: Menu, admin: Person) -> None:
 
 
 def edit_and_cancel(menu: Menu, admin: Person) -> None:
+    menu.wait_order(admin, MARKUP, "lunch.png", "tour.mp4")
     admin.run(LOSSY_NETWORK, "request")
     choose_files(admin, menu.file("mistake.mp4", VIDEO))
     admin.wait_text(".upload", "Paused")
@@ -142,7 +145,7 @@ def manage_on_a_phone(menu: Menu, chef: Person) -> None:
 
     menu.box.cut_power()
     choose_files(chef, menu.file("dinner.png", IMAGE))
-    chef.press("More time for lunch.png")
+    chef.run("document.querySelector('[aria-label^=\"More time\"]').click()")  # a refresh may have disabled it already
     chef.wait_text(".notice", "Cannot load the files")
     chef.wait_text(".upload", "dinner.png 0 % Paused")
     take_shot(chef, "content-phone-offline")

@@ -142,6 +142,12 @@ class Person(Browser):
         for kind, place in (("Pressed", start), *([("Moved", end)] if to else []), ("Released", end)):
             self.devtools("Input.dispatchMouseEvent", type=f"mouse{kind}", button="left", clickCount=nth, modifiers=8 * shift, **place)
 
+    def activate(self, what):
+        """Finds and clicks in one step, for a control that a notice or a late response can move at any time."""
+        self.wait(f"{what}, to click", lambda: self.run(
+            f"const place = (function () {{{FIND}}})(arguments[0]);"
+            "if (place) document.elementFromPoint(place.x, place.y).closest('button, a').click(); return place", what))
+
     def tap(self, what):
         """With a finger. A stalled machine makes a long press of it, which is no click: then again."""
         def is_clicked():

@@ -3,7 +3,6 @@
 import concurrent.futures
 import json
 import os
-import threading
 
 import api
 from api import Client
@@ -82,13 +81,7 @@ def check_refusals(menu: FileSource) -> None:
 
 def check_parallel_requests(box: BoxHost, menu: FileSource) -> FileSource:
     """Two writers send the same pieces while root is stuck in adding a source, which is returned."""
-    stuck, released = threading.Event(), threading.Event()
-
-    def hold(_: str) -> None:
-        stuck.set()
-        released.wait(2 * DEADLINE_S)
-    box.systemd.before_command = hold
-    with concurrent.futures.ThreadPoolExecutor(3) as pool:
+    with concurrent.futures.ThreadPoolExecutor(3) as pool, box.systemd.held() as stuck:
         adding = pool.submit(FileSource, menu.client, box, "Adverts")
         true(stuck.wait(DEADLINE_S), "root runs systemctl")
         file = menu.begin("film", len(VIDEO))["id"]
@@ -96,13 +89,13 @@ def check_parallel_requests(box: BoxHost, menu: FileSource) -> FileSource:
             writers = [pool.submit(menu.put, file, begin, VIDEO[begin:end], None) for _ in range(2)]
             equal({writer.result().get("reason") or writer.result()["done"] for writer in writers}, outcomes, "two writers")
         true((menu.folder / file).read_bytes() == VIDEO and not adding.done(), "the file is complete before root is")
-        released.set()
     return adding.result()
 
 
 def check_full_disk(box: BoxHost, menu: FileSource, adverts: FileSource) -> None:
     part = adverts.begin("large", 10 * MIB)["id"]
     equal(menu.begin("large", 10 * MIB, status=409)["reason"], "full", "space that another source's upload needs")
+    equal(menu.client.call("GET", f"/boxes/{box.id}")["free_bytes"], menu.listing()["free_bytes"], "the free space of box and source")
     resize_disk(box, 256 * MIB)
     equal(adverts.put(part, 0, b"x", 409)["reason"], "full", "a disk that has filled up since")
     disk = os.statvfs(menu.folder)
@@ -122,6 +115,17 @@ def check_large_file(box: BoxHost, menu: FileSource) -> None:
     equal([menu.put(file, 2**32 + 1, b"x")["offset"], menu.begin("long", 2**32 + 9)["offset"]], [2**32 + 2] * 2, "the offset")
     menu.call("DELETE", f"/files/{file}")
     resize_disk(box, 276 * MIB)
+
+
+def check_log(box: BoxHost, menu: FileSource) -> None:
+    service, file, burst = box.service, playlist(menu)[0]["file"], 30
+    assert service is not None
+    for _ in range(burst):
+        menu.call("GET", f"/files/{file}/picture")
+        menu.call("GET", f"/files/{'0' * 16}/picture", status=404)
+    wait_for("every request is logged", lambda: service.log().count("thumbnail from") > 2 * burst, explain=service.log)
+    log = service.log().replace(box.id, "")  # it can begin with "box-rf"
+    true(not any(name in log for name in NAMES), f"requests are logged without arguments: {log}")
 
 
 def check_power_cut(box: BoxHost, menu: FileSource) -> None:
@@ -165,7 +169,5 @@ def test_files_survive_bad_input_a_full_disk_and_a_power_cut(lab: Lab) -> None:
     check_large_file(box, menu)
     check_full_disk(box, menu, adverts)
     equal((leftovers(menu), "Problem" in box.notice()), (set(), False), "the folder and the TV")
-    assert box.service is not None
-    log = box.service.log()
-    true("arrange from" in log and not any(name in log for name in NAMES), f"requests are logged without arguments: {log}")
+    check_log(box, menu)
     check_power_cut(box, adverts)

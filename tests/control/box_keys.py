@@ -62,6 +62,8 @@ class Venue:
         self.sign_in()
         self.adopt(self.office)
         self.adopt(self.bar)
+        self.source = f"{self.office.id}-test"
+        self.wait_heard(self.source)
         self.switches = 0
 
     def client(self) -> Client:
@@ -75,12 +77,14 @@ class Venue:
         return self.admin.call("POST", "/boxes", {"code": box.code, "name": box.host.name.title(), "address": box.host.address}, status)
 
     def wait_heard(self, node: str, is_heard: bool = True) -> None:
-        wait_for(f"{node} is heard: {is_heard}", lambda: any(
-            screen["id"] == node and (screen["look"] != "unreached") == is_heard for screen in self.admin.call("GET", "/state")["screens"]))
+        def is_so() -> bool:
+            state = self.admin.call("GET", "/state")
+            return any(one["id"] == node and (one["look"] != "unreached") == is_heard for one in state["screens"] + state["sources"])
+        wait_for(f"{node} is heard: {is_heard}", is_so)
 
     def switch(self) -> None:
         self.switches += 1
-        source = f"{self.office.id}-test" if self.switches % 2 else None
+        source = self.source if self.switches % 2 else None
         answer = self.admin.call("POST", "/switch", {"screens": [self.office.id, self.bar.id], "source": source, "timeout_ms": 20000})
         equal([line["outcome"] for line in answer["results"]], ["saved"] * 2, f"switch {self.switches}")
 
@@ -108,9 +112,10 @@ def test_a_removed_box_is_locked_out_and_no_switch_is_lost(lab: Lab) -> None:
     admin.call("PUT", f"/screens/{stolen.id}", {"number": None})
     equal([path for box in (office, bar) for path in box.etc.glob("next.psk")], [], "keys after refusals")
 
-    admin.call("POST", "/key-rotation")
-    admin.call("POST", "/key-rotation", None, 429)
-    true("being replaced" in venue.adopt(spare, 429)["text"], "adoption meanwhile")
+    with bar.systemd.held():
+        admin.call("POST", "/key-rotation")
+        admin.call("POST", "/key-rotation", None, 429)
+        true("being replaced" in venue.adopt(spare, 429)["text"], "adoption meanwhile")
     equal(outcome(admin, venue.switch), "done", "the outcome")
     venue.adopt(spare)
     new = key_of(office)
@@ -148,8 +153,8 @@ def test_power_cuts_leave_a_working_site(lab: Lab) -> None:
     office.boot()
     venue.sign_in()
     equal(outcome(venue.admin), "the control server was restarted", "the message")
-    for box in (office, bar):
-        venue.wait_heard(box.id)
+    for node in (office.id, bar.id, venue.source):
+        venue.wait_heard(node)
     expect(venue.admin, "done", venue.switch)
     equal(key_of(bar), key_of(office), "the keys")
     equal(len(seen | {key_of(bar)}), 4, "each attempt has its own key")

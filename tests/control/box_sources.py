@@ -4,7 +4,6 @@ import base64
 import json
 import re
 import shutil
-import threading
 import urllib.parse
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -158,6 +157,8 @@ def test_only_valid_settings_and_listed_devices_are_accepted(lab):
     equal([admin.change(card, encrypt=value)["encrypt"] for value in (True, False)], [True, False], "encryption")
     keys = admin.add("Keys", "usb", devices=["1-1"])
     equal((admin.change(keys, devices=["1-1", "1-2"])["devices"], admin.driver(keys)["encrypt"]), (["1-1", "1-2"], True), "USB")
+    (box.host.root / "sys/bus/usb/devices/1-1/driver").symlink_to("../usbip-host")
+    admin.refuse("POST", "/nodes", {"name": "More keys", "type": "usb", "devices": ["1-1"]}, "invalid", "devices")
 
     (box.media / "mine").mkdir()
     exits(box.yoke("add", "source", "mine", "--from", "file:/var/lib/yoke-media/mine", "--no-service"), 0, "add")
@@ -189,6 +190,11 @@ def test_passwords_can_be_corrected_and_appear_nowhere(lab):
     settings = {"url": f" {CAMERA}/Planted2?token=Planted3 ", "user": "Planted4", "password": "Planted5wrong"}
     equal(admin.call("POST", "/try", {"type": "stream", **settings})["fault"], "login-refused", "the first try")
     door = admin.add("Door", "stream", **settings)
+    admin.change(door, size="640x360")
+    admin.box.systemd.before_command = lambda line: "out of order" if line.startswith("restart") else None
+    admin.refuse("PUT", f"/nodes/{door}", {"size": "320x180"}, "failed")
+    admin.box.systemd.before_command = lambda _: None
+    equal(admin.driver(door)["size"], "640x360", "a source that does not work is saved, unless its restart fails")
     tried = admin.call("POST", "/try", {"node": door, "password": password})
     equal(base64.b64decode(tried["picture"]), fake_encoder.JPEG, "the picture")
     view = admin.change(door, password=password)
@@ -217,25 +223,18 @@ def test_passwords_can_be_corrected_and_appear_nowhere(lab):
 
 def race_two_admins(admin: Admin, node: str) -> None:
     """Reading goes on during a change, and a second change waits and then finds its revision stale."""
-    revision, has_begun, may_end = admin.nodes()[node]["revision"], threading.Event(), threading.Event()
-
-    def hold(_: str) -> None:
-        has_begun.set()
-        may_end.wait()
-    admin.box.systemd.before_command = hold
-    with ThreadPoolExecutor() as pool:
-        try:
-            first = pool.submit(admin.change, node, revision=revision, seconds=5)
-            true(has_begun.wait(DEADLINE_S), "the first change begins")
-            true(node in admin.nodes(), "the nodes during a change")
-            second = pool.submit(admin.refuse, "PUT", f"/nodes/{node}", {"revision": revision, "seconds": 6}, "conflict")
-        finally:
-            may_end.set()
+    revision = admin.nodes()[node]["revision"]
+    with ThreadPoolExecutor() as pool, admin.box.systemd.held() as has_begun:
+        first = pool.submit(admin.change, node, revision=revision, seconds=5)
+        true(has_begun.wait(DEADLINE_S), "the first change begins")
+        true(node in admin.nodes(), "the nodes during a change")
+        second = pool.submit(admin.refuse, "PUT", f"/nodes/{node}", {"revision": revision, "seconds": 6}, "conflict")
     true("somebody else" in second.result(), "the second admin's error")
     equal((first.result()["seconds"], admin.driver(node)["seconds"]), (5, 5), "the first admin's change")
 
 
-def import_rack(admin: Admin, rack: Rack) -> None:
+def import_rack(admin: Admin, rack: Rack) -> Json:
+    """Returns the scan's row of the appliance that stays."""
     rack.encoder(channel=1, name="Sky")
     rack.decoder(channel=1, name="Patio")
     for text in ("-h", "10.78.0.0/8", 5):
@@ -259,6 +258,8 @@ def import_rack(admin: Admin, rack: Rack) -> None:
     again = admin.call("POST", "/scan", {"range": "10.78.0.0/29"})["appliances"]
     equal(admin.call("POST", "/import", {"appliances": again})["imported"], [source, screen], "a repeated import")
     true(screen not in admin.call("DELETE", f"/nodes/{screen['id']}")["nodes"], "a removed appliance")
+    admin.control.wait_heard(source["id"])
+    return sky
 
 
 def boot_as_copy(box: BoxHost) -> None:

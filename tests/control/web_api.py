@@ -53,9 +53,9 @@ def go_well_and_badly(control, boss):
             *((boss, "DELETE", f"/alerts/{channel}", None, status) for channel in ("webhook", "mail") for status in (200, 404)),
             (boss, "PUT", "/accounts/owner", {"role": "admin", "password": "the owner's own"}, 200),
             (boss, "POST", "/box-file", None, 200),
-            (boss, "POST", "/key-rotation", None, 200),
             (boss, "POST", "/boxes", {"code": "7KQ2-M9XD-4TFB", "replaces": "nothing"}, 404),
             (boss, "POST", "/boxes", {"code": "7KQ2-M9XD-4TFB", "name": "Lobby"}, 409),
+            (boss, "POST", "/key-rotation", None, 200),  # adoptions are refused until it ends
             (boss, "PUT", "/silences/sat", {"minutes": 5, "reason": "new dish"}, 200),
             (boss, "PUT", "/silences/nothing", {}, 404),
             (boss, "GET", "/alerts", None, 200),

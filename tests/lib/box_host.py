@@ -10,6 +10,7 @@ import pathlib
 import shutil
 import signal
 import socket
+import threading
 
 import agent
 import fake_encoder
@@ -81,6 +82,7 @@ class BoxHost:
         self.service: Process | None = None
         self._admin: Process | None = None
         self._boots = 0
+        self._cutting = threading.Lock()
         self._install(self.programs)
         if encoder is not None:
             self._install_encoder(encoder)
@@ -129,7 +131,8 @@ class BoxHost:
 
     def boot(self) -> "BoxHost":
         """Starts the units in their order, and waits until the service knows the box's state."""
-        self._boots += 1
+        with self._cutting:  # a client notices a cut before the thread that makes it has finished
+            self._boots += 1
         prepared = self.yoke("box", "--prepare")
         assert prepared.exit == 0, prepared
         self.systemd.start_enabled()
@@ -145,6 +148,10 @@ class BoxHost:
 
     def cut_power(self) -> None:
         """Kills everything. It may be called from `systemd.before_command`, which should then return an error."""
+        with self._cutting:
+            self._kill_all()
+
+    def _kill_all(self) -> None:
         for process in (self.service, self._admin):
             if process is not None and process.running():
                 os.killpg(process.pid, signal.SIGKILL)

@@ -10,7 +10,7 @@ import signal
 import socket
 import sys
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 import agent
 from box import Box
@@ -88,11 +88,27 @@ class FakeSystemd:
             self.units[name] = Unit(self.box, name)
         return self.units[name]
 
+    @contextlib.contextmanager
+    def held(self) -> Iterator[threading.Event]:
+        """Commands wait until the block ends. The event is set once one is waiting."""
+        is_waiting, may_run = threading.Event(), threading.Event()
+
+        def hold(_: str) -> None:
+            is_waiting.set()
+            may_run.wait()
+        self.before_command = hold
+        try:
+            yield is_waiting
+        finally:
+            may_run.set()
+
     def _serve(self) -> None:
         with self._listener, contextlib.suppress(OSError):
             while True:
                 with self._listener.accept()[0] as client:
                     line = client.recv(4096).decode()
+                    if not line:  # the caller was killed before it could send
+                        continue
                     self.commands.append(line)
                     error = self.before_command(line) or self._run(*line.split())
                     with contextlib.suppress(OSError):  # the test may have killed the caller

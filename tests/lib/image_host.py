@@ -1,5 +1,6 @@
 """Gives a BoxHost the image's real update script, with stand-ins for systemd-sysupdate and the boot loader."""
 
+import contextlib
 import pathlib
 import subprocess
 
@@ -15,6 +16,15 @@ TOOLS = {
                          'cp "yoke_$2.root" /boot/root && cp "yoke_$2.conf" "/boot/efi/loader/entries/yoke_$2+1-0.conf"',
     "systemd-run": 'echo "$*" >>/run/commands.log',
 }
+
+
+def _status_readers() -> set[pathlib.Path]:
+    found = set()
+    for process in pathlib.Path("/proc").iterdir():
+        with contextlib.suppress(OSError):
+            if process.name.isdigit() and f"{SCRIPT}\0status".encode() in (process / "cmdline").read_bytes():
+                found.add(process)
+    return found
 
 
 class Builder:
@@ -58,6 +68,8 @@ class ImageHost:
         release = self.box.etc.with_name("os-release.new")
         release.write_text(f"IMAGE_VERSION={version}\n")
         release.rename(release.with_suffix(""))
+        readers = _status_readers()  # they would combine the old version with the new state
+        wait_for("the old system's scripts have ended", lambda: not readers or not readers & _status_readers())
         if is_good:
             (self.entries / f"yoke_{version}+1-0.conf").unlink(missing_ok=True)
             (self.entries / f"yoke_{version}.conf").touch()
