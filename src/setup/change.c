@@ -44,10 +44,10 @@ static bool open_node(struct changing *changing, struct yk_refusal *why)
     }
     snprintf(draft->file, sizeof draft->file, YK_SITE_FOLDER "/%s.json", draft->id);
     if (!yk_file_is_there(draft->file)) {
-        return yk_refuse(
-            why, YK_EXIT_USAGE,
-            "%s: no such node on this host; run the command on the node's host (see \"yoke list\")",
-            draft->id);
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "%s: no such node on this host; give its ID, and run the command on the "
+                         "node's host (see \"yoke list\")",
+                         draft->id);
     }
     if (!yk_node_file_open(&changing->file, draft->file, why)) {
         return false;

@@ -92,10 +92,11 @@ static bool make_plan(struct yk_plan *plan, const char *id, struct yk_refusal *w
     if (yk_file_is_there(in_folder)) {
         forget_in_folder(plan, in_folder, id);
     }
-    return plan->count > 0 || yk_refuse(why, YK_EXIT_USAGE,
-                                        "%s: no such node on this host; run the command on the "
-                                        "node's host (see \"yoke list\")",
-                                        id);
+    return plan->count > 0 ||
+           yk_refuse(why, YK_EXIT_USAGE,
+                     "%s: no such node on this host; give its ID, and run the command on the "
+                     "node's host (see \"yoke list\")",
+                     id);
 }
 
 bool yk_remove_node(const char *id, bool is_dry_run, struct yk_refusal *why)

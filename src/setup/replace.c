@@ -50,13 +50,13 @@ static bool find_node(struct replacing *replacing, const struct yk_peers *peers,
     node = replacing->node = yk_inventory_find_id(&replacing->inventory, id);
     if (node == NULL) {
         node = yk_inventory_find_name(&replacing->inventory, id);
-        return node != NULL
-                   ? yk_refuse(why, YK_EXIT_USAGE, "%.80s: not a node ID; did you mean %s?", id,
-                               node->id.text)
-                   : yk_refuse(why, YK_EXIT_USAGE,
-                               "%.80s: no such node on this host; run the command on the node's "
-                               "host (see \"yoke list\")",
-                               id);
+        return node != NULL ? yk_refuse(why, YK_EXIT_USAGE,
+                                        "%.80s: not a node ID; did you mean %s?", id, node->id.text)
+                            : yk_refuse(why, YK_EXIT_USAGE,
+                                        "%.80s: no such node on this host; give its ID, and run "
+                                        "the command on the node's "
+                                        "host (see \"yoke list\")",
+                                        id);
     }
     node->is_excluded = true;
     return node->file != NULL && yk_node_file_open(&replacing->file, node->file, why) &&
