@@ -338,3 +338,10 @@ json_t *yk_row_new(struct yk_control *control, json_t *who, const char *what)
     json_object_update(row, who);
     return row;
 }
+
+void yk_row_publish(struct yk_control *control, json_t *row)
+{
+    yk_clock_annotate(control, row);
+    yk_control_log(control, row);
+    json_array_append_new(control->new_rows, row);
+}

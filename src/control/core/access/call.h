@@ -119,3 +119,5 @@ json_t *yk_call_edit(struct yk_call *call, const char *table, const char *key);
 
 /* Returns a new row for the log, with a new request and no lines. `who` is as in a call. */
 json_t *yk_row_new(struct yk_control *control, json_t *who, const char *what);
+/* Takes over a finished row, saves it soon and sends it to the event streams. */
+void yk_row_publish(struct yk_control *control, json_t *row);

@@ -173,9 +173,7 @@ static void log_test(struct yk_control *control, struct yk_alert_queue *queue)
     }
     json_object_set_new(row, "summary", json_sprintf("sent a test alert: %s", results));
     json_object_set(row, "test", json_true());
-    yk_clock_annotate(control, row);
-    yk_control_log(control, row);
-    json_array_append_new(control->new_rows, row);
+    yk_row_publish(control, row);
     yk_control_is_due(control, control->save_at);
 }
 

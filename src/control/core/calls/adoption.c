@@ -78,9 +78,7 @@ static void log_failure(struct yk_control *control, json_t *summary)
     json_t *row = new_row(control, summary);
 
     json_object_set(row, "failed", json_true());
-    yk_clock_annotate(control, row);
-    yk_control_log(control, row);
-    json_array_append_new(control->new_rows, row);
+    yk_row_publish(control, row);
 }
 
 /* Returns a call with which to respond. */

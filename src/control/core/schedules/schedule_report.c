@@ -38,9 +38,7 @@ void yk_report_not_run(struct yk_control *control, const struct yk_schedule *sch
     json_t *row = yk_row_new(control, members, "schedule");
 
     json_object_set(last, "request", json_object_get(row, "request"));
-    yk_clock_annotate(control, row);
-    yk_control_log(control, row);
-    json_array_append_new(control->new_rows, row);
+    yk_row_publish(control, row);
     yk_control_emit(control, YK_CONTROL_NOTE, summary);
     json_decref(members);
 }

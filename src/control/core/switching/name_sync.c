@@ -83,9 +83,7 @@ void yk_name_log(struct yk_control *control, const struct yk_device *device, jso
                                           json_sprintf("device %s: name", yk_device_id(device)),
                                           "action", "updated", "renamed", "from", earlier, "to",
                                           yk_device_name(device)));
-    yk_clock_annotate(control, row);
-    yk_control_log(control, row);
-    json_array_append_new(control->new_rows, row);
+    yk_row_publish(control, row);
     json_decref(who);
 }
 
