@@ -15,7 +15,7 @@ from week_view import fill
 IMAGE = b"\x89PNG, for the stand-in encoder"
 VIDEO = b"\0\0\0\x18ftyp" + random.Random(1).randbytes(700_000)  # two pieces
 MARKUP = "<img src=x>.png"
-NAMES = "return [...document.querySelectorAll('.file:not(.upload) .cut')].map((e) => e.textContent)"
+NAMES = "return [...document.querySelectorAll('.file:not(.upload) .file-words b')].map((e) => e.textContent)"
 # Records each piece's offset. While `loses` is "request" or "response", that half of every piece but the first is lost.
 LOSSY_NETWORK = """Object.assign(window, {loses: arguments[0], offsets: []});
 const send = window.realFetch ??= fetch;
@@ -86,6 +86,7 @@ def upload_and_resume(menu: Menu, admin: Person) -> None:
 
     admin.command("POST", "/refresh")
     admin.wait_text(".upload", "tour.mp4 74 % Not finished")
+    admin.wait_text("#hint", "1 file not added")
     admin.run(LOSSY_NETWORK, "response")
     choose_files(admin, video)
     admin.wait_text(".upload", "Paused")
@@ -108,8 +109,8 @@ def edit_and_cancel(menu: Menu, admin: Person) -> None:
     admin.run("document.querySelector('.file-handle').focus()")
     admin.keys("Down", "Down")
     menu.wait_order(admin, MARKUP, "lunch.png", "tour.mp4")
-    write(admin, "[aria-label='Seconds for lunch.png']", "soon", "Enter")
-    admin.wait_answer("Not saved")
+    write(admin, "[aria-label='Seconds for lunch.png']", "0", "Enter")
+    admin.wait_answer("86400")
     write(admin, "[aria-label='Seconds for lunch.png']", "17", "Enter")
     admin.press("More time for lunch.png")
     with dialog(admin, "No last day: lunch.png"):
@@ -161,16 +162,24 @@ def test_an_admin_uploads_files_and_lets_staff_manage_them(lab: Lab) -> None:
         person.tab(f"content/{menu.id}")
         upload_and_resume(menu, person)
         with dialog(person, ("Chef", "Edit")):
-            person.press("Menu")
+            press(person, "Menu", "Bar")
             take_shot(person, "content-grant")
-        person.wait_text("tr", "Chef Staff, manages Menu")
+        person.wait_text("tr", "Chef Staff, manages Menu None")
+        menu.venue.put("accounts", "Chef", rooms=["Bar"])
         person.tab(f"content/{menu.id}")
         edit_and_cancel(menu, person)
+        person.does("Show on screens", f"#rooms [data-screen='{menu.box.id}']", answer="Menu")
+        wait_for("the switch", lambda: menu.venue.control.devices()[menu.box.id]["shows"] == menu.id)
         menu.venue.put("rooms", "Kitchen", sources=[menu.id])
         person.open(link)
         person.wait("itself as Chef", lambda: person.run("return model.me?.account") == "Chef")
         person.resize(SIZES[2])
         person.set_theme("dark")
         manage_on_a_phone(menu, person)
+        menu.venue.put("accounts", "Chef", rooms=[])
+        person.wait("no screens", lambda: person.run("return model.screens.size") == 0)
+        person.run("location.hash = ''")
+        person.settle()
+        true(person.text("#tab-content"), "an account without rooms starts with its files")
         menu.venue.put("accounts", "Chef", content=[])
         person.wait("no Content tab", lambda: person.text("#tab-content") is None)

@@ -53,7 +53,8 @@ const boxNodes = (() => {
     if (answer.error) {
       return answer;
     }
-    for (let waited = 0; waited < LISTED_WITHIN_MS && !model.sources.get(answer.node)?.box; waited += POLL_MS) {
+    const isKnown = () => model.sources.get(answer.node)?.[source.type === "files" ? "content" : "box"]; // `content` can arrive later
+    for (let waited = 0; waited < LISTED_WITHIN_MS && !isKnown(); waited += POLL_MS) {
       await new Promise((resolve) => { setTimeout(resolve, POLL_MS); });
     }
     const listed = model.sources.get(answer.node);
@@ -69,13 +70,15 @@ const boxNodes = (() => {
     const type = NODE_TYPES[typeId];
     const [name, box, fields] = [forMember("name", newNameInput("For example, " + type.adding.example)), boxSelect(), type.fields({})];
     const settings = () => ({ type: typeId, ...fields.read() });
+    const check = hardwareCheck(type, box, fields);
     /** @type {HTMLDialogElement} */
     const dialog = openForm(type, {
       title: type.adding.heading, action: "Add", trust: fields.trust,
-      parts: [nest(make("div", "field-row"), labelled("Name", name), labelled("Box", box)), fields.root, hardwareCheck(type, box, fields)],
+      parts: [nest(make("div", "field-row box-identity"), labelled("Name", name), labelled("Box", box)), fields.root, check],
       input: () => [box.value, settings()],
       save: (showProgress) => create(dialog, box.value, { name: name.value.trim(), ...settings() }, showProgress),
     });
+    dialog.addEventListener("submit", () => setText(check.firstElementChild, "")); // the response replaces the warning
   }
 
   /** @type {(box: string, kept: BoxNode) => void} */

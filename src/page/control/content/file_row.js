@@ -48,8 +48,8 @@ const fileRow = (() => {
   /** @type {(playlist: Playlist, file: ContentFile) => HTMLElement} */
   function secondsStepper(playlist, file) {
     const name = nameText(file.name);
-    // The box refuses text that is not a number, and names the range.
-    const input = savingField(inputOf({ inputMode: "numeric" }), (/** @type {any} */ text) => playlist.edit(file, { seconds: text === "" ? null : Number(text) || text }));
+    // The server checks the value.
+    const input = savingField(inputOf({ inputMode: "numeric" }), (/** @type {any} */ text) => playlist.edit(file, { seconds: text === "" ? null : /^\d{1,9}$/.test(text) ? Number(text) : text }));
     /** @param {number} direction */
     const step = (direction) => {
       const round = direction > 0 ? Math.floor : Math.ceil;
@@ -57,7 +57,7 @@ const fileRow = (() => {
       input.dispatchEvent(new Event("change"));
     };
     input.setAttribute("aria-label", "Seconds for " + name);
-    return nest(make("div", "file-seconds file-stepper"),
+    return nest(make("div", "file-seconds file-stepper"), make("small", "", "seconds"),
       iconButton("minus", "Less time for " + name, () => step(-1), "icon"), input, iconButton("plus", "More time for " + name, () => step(1), "icon"));
   }
 
@@ -66,11 +66,10 @@ const fileRow = (() => {
     const row = make("li", "file");
     const isVideo = file.kind === "video";
     const facts = [capitalised(file.kind), `${file.width} \u00d7 ${file.height}`, bytesText(file.bytes)].join(" \u00b7 ");
-    const [picture, name, place] = [nest(make("span", "file-picture"), glyph(file.kind)), make("b", "cut"), make("span", "file-place")];
+    const [picture, name, place] = [nest(make("span", "file-picture"), glyph(file.kind)), make("b", "", nameText(file.name)), make("span", "file-place")];
     const day = button("", () => askForLastDay(playlist, row.file), "plain file-day");
     const seconds = !isVideo ? secondsStepper(playlist, file)
       : nest(make("div", "file-seconds"), make("b", "", file.duration_ms ? runningTimeText(playlist.secondsOf(file)) : ""), make("small", "", "Whole video"));
-    setCutText(name, nameText(file.name));
     loadThumbnail(picture, "api/v1" + contentPath(playlist.sourceId, "files", file.id, "picture"));
     row.parts = { place, day, input: seconds.querySelector("input") };
     return nest(row, reorderHandle(playlist, file), place, picture, nest(make("div", "file-words"), name, make("small", "", facts)),

@@ -3,10 +3,16 @@ const contentPanel = (() => {
   /** @type {Record<string, any>} */
   const view = {};
 
+  function showOnScreens() {
+    location.hash = "screens";
+    selectSource(view.sourceId);
+  }
+
   function build() {
     const panel = detailPanel({ label: "Playing now", close: () => {} });
     Object.assign(view, { panel, picture: createPicture(), loop: make("p", "quiet"), heading: make("h3"), screens: make("p", "quiet"),
-      meter: contentMeter("Used space"), free: make("p", "quiet"), settings: nest(make("a", "button"), glyph("settings"), "Source settings") });
+      meter: contentMeter("Used space"), free: make("p", "quiet"), settings: make("a", "button", "Source settings") });
+    view.show = button("Show on screens", showOnScreens, "content-show");
     view.space = nest(make("div"), make("h3", "", "Space on the box"), view.meter, view.free);
     setText(panel.title, "Playing now");
     nest(panel.body, view.picture, view.loop, view.heading, view.screens, view.space);
@@ -31,6 +37,10 @@ const contentPanel = (() => {
     setText(view.loop, listing ? loopText(playlist) : "");
     setText(view.heading, ids.length > 0 ? "On " + count(ids.length, "screen") : hasAllRooms() ? "Not on any screen" : "Not on any of your screens");
     setText(view.screens, ids.length > 0 ? screensText(ids) : "");
+    view.sourceId = sourceId;
+    setParent(view.show, NARROW.matches ? byId("tab-content") : view.panel.footer, null);
+    setUsable(view.show, maySwitch());
+    setHidden(view.show, !hasRole("staff") || !screenList().some((screen) => canShow(screen, model.sources.get(sourceId))));
     setHidden(view.space, !listing);
     setHidden(view.settings, !address);
     setAttribute(view.settings, "href", address);
@@ -38,7 +48,9 @@ const contentPanel = (() => {
     if (listing) {
       setAttribute(view.meter, "value", 1 - listing.free_bytes / Math.max(listing.total_bytes, 1));
       setText(view.free, `${bytesText(listing.free_bytes)} free of ${bytesText(listing.total_bytes)}`);
-      setHint(NARROW.matches ? `${view.loop.textContent} \u00b7 ${view.free.textContent}` : "");
+      const missing = uploadRow.viewsOf(playlist).filter(({ state }) => state === "partial" || state === "failed").length;
+      const summary = NARROW.matches ? `${view.loop.textContent} \u00b7 ${view.free.textContent}` : "";
+      setHint(missing > 0 ? `${count(missing, "file")} not added; see the end of the list.` : summary);
     }
   }
 

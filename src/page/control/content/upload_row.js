@@ -48,10 +48,8 @@ const uploadRow = (() => {
   function create({ name, end }) {
     const parts = { picture: make("span", "file-picture"), percent: make("b", "file-percent"), meter: contentMeter("Upload of " + nameText(name)),
       status: make("small"), close: iconButton("close", "", end, "icon file-remove") };
-    const title = make("b", "cut");
-    setCutText(title, nameText(name));
     return nest(Object.assign(make("li", "file upload"), { parts }), parts.picture,
-      nest(make("div", "file-words"), nest(make("p"), title, parts.percent), parts.meter, parts.status), parts.close);
+      nest(make("div", "file-words"), nest(make("p"), make("b", "", nameText(name)), parts.percent), parts.meter, parts.status), parts.close);
   }
 
   /** @type {(row: HTMLElement & {parts: Record<string, HTMLElement>}, view: UploadView) => void} */

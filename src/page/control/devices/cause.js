@@ -13,7 +13,8 @@ function diagnosisText(device) {
   const onBox = boxRemedy(device, code);
   const adviceAt = Math.max(report.indexOf("; " + remedy), report.indexOf("; check "), onBox ? report.search(/; (correct|copy|run) /) : -1);
   const [cause, advice] = adviceAt < 0 ? [report, remedy] : [report.slice(0, adviceAt), report.slice(adviceAt + 2)];
-  const named = cause.replace(/^(\S+): (?=cannot |has |is )/, (start, address) => address === device.device ? `the ${applianceText(device)} ` : start);
+  const pathless = device.content ? cause.replace(/^\/\S+: /, "") : cause;
+  const named = pathless.replace(/^(\S+): (?=cannot |has |is )/, (start, address) => address === device.device ? `the ${applianceText(device)} ` : start);
   const timed = named.replace(/last seen [^;]+ ago; last state: \w+/, () => "last seen " + timeText(since));
   return `${sentence(since && timed === named ? `${named} (since ${timeText(since)})` : timed)} ${isServerClockWrong() && device.replaceable ? offlineAdvice() : sentence(onBox?.text ?? advice)}`;
 }

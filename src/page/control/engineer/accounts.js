@@ -68,7 +68,7 @@
     const group = checkGroup("Can manage the images and videos of", ...[...grants].map(([id, box]) => labelled(sourceName(id), box)));
     const content = () => grants.size > 0 && { content: [...grants.keys()].filter((id) => grants.get(id).checked) };
     openDialog(title, [...fields, labelled("Role", role), picker.root, grants.size > 0 ? nest(make("div"), group) : ""], "Save",
-      () => picker.picked()?.length === 0 ? pageError("select at least one room") : save({ role: role.value, rooms: picker.picked(), ...content() }));
+      () => picker.picked()?.length === 0 && !content().content?.length ? pageError("select at least one room") : save({ role: role.value, rooms: picker.picked(), ...content() }));
   }
 
   function create(isPanel) {
