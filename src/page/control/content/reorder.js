@@ -13,10 +13,9 @@ const reorderHandle = (() => {
     const list = row.parentElement;
     const from = playlist.indexOf(file);
     let y = press.clientY;
-    const follow = () => {
-      const rows = [...list.children].slice(0, playlist.files.length - 1);
-      playlist.move(file, rows.filter((other) => other.getBoundingClientRect().bottom < y).length);
-    };
+    // Measured once, or rows of different heights would swap back and forth.
+    const edges = [...list.children].slice(0, playlist.files.length - 1).map((other) => other.getBoundingClientRect().bottom + list.scrollTop);
+    const follow = () => playlist.move(file, edges.filter((edge) => edge < y + list.scrollTop).length);
     const timer = setInterval(() => {
       const { top, bottom } = list.getBoundingClientRect();
       const direction = Number(y > bottom - SCROLL.edgePx) - Number(y < top + SCROLL.edgePx);
