@@ -1,6 +1,7 @@
 #include "encoder/output.h"
 
 #include <assert.h>
+#include <libavcodec/bsf.h>
 #include <libavutil/intreadwrite.h>
 #include <libavutil/opt.h>
 #include <math.h>
@@ -264,6 +265,36 @@ static int quantizer_of(const AVPacket *packet)
     return stats == NULL ? INT_MAX : (int)(AV_RL32(stats) / FF_QP2LAMBDA);
 }
 
+/* FFmpeg probes five seconds of frames at the stated rate, so ffplay would wait half a minute for a
+ * still picture without audio. x264's own mode for variable rates delays each frame. */
+static int declare_variable_rate(AVPacket *keyframe)
+{
+    AVBSFContext *filter = NULL;
+    int result = av_bsf_list_parse_str("h264_metadata=tick_rate=180000", &filter);
+
+    if (result >= 0) {
+        filter->par_in->codec_id = AV_CODEC_ID_H264;
+        result = av_bsf_init(filter);
+    }
+    result = result < 0 ? result : av_bsf_send_packet(filter, keyframe);
+    result = result < 0 ? result : av_bsf_receive_packet(filter, keyframe);
+    av_bsf_free(&filter);
+    return result;
+}
+
+static int send_packet(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
+{
+    AVPacket *packet = output->packet;
+    int result = 0;
+
+    yk_cadence_sent(&output->cadence, reason, packet->size, quantizer_of(packet), pts);
+    if ((packet->flags & AV_PKT_FLAG_KEY) != 0) {
+        output->next_keyframe_at = pts + KEYFRAME_PERIOD_S * (int64_t)AV_TIME_BASE;
+        result = output->format.has_variable_rate ? declare_variable_rate(packet) : 0;
+    }
+    return result < 0 ? result : yk_sender_write(output->sender, YK_TRACK_VIDEO, packet);
+}
+
 static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
 {
     bool is_keyframe = pts >= output->next_keyframe_at;
@@ -285,12 +316,7 @@ static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason
     yk_closed_captions_attach(output->last);
     result = avcodec_send_frame(output->encoder, output->last);
     while (result >= 0 && (result = avcodec_receive_packet(output->encoder, output->packet)) >= 0) {
-        if ((output->packet->flags & AV_PKT_FLAG_KEY) != 0) {
-            output->next_keyframe_at = pts + KEYFRAME_PERIOD_S * (int64_t)AV_TIME_BASE;
-        }
-        yk_cadence_sent(&output->cadence, reason, output->packet->size,
-                        quantizer_of(output->packet), pts);
-        result = yk_sender_write(output->sender, YK_TRACK_VIDEO, output->packet);
+        result = send_packet(output, pts, reason);
     }
     if (yk_cadence_is_slow(&output->cadence)) {
         yk_sender_pause(output->sender);

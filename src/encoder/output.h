@@ -18,7 +18,8 @@ struct yk_output_format {
     const struct yk_encoder_settings *follows_frames;
     bool has_own_shape; /* see struct yk_marker */
     bool has_audio;
-    bool is_live;  /* somebody waits for each frame, as opposed to a file */
+    bool has_variable_rate; /* the headers then state no frame rate */
+    bool is_live;           /* somebody waits for each frame, as opposed to a file */
     bool is_bt601; /* encode with that matrix, which the frames have already; otherwise BT.709 */
     int64_t audio_wait_us; /* audio that lags the video by more is replaced with silence */
 };

@@ -24,6 +24,7 @@ struct yk_output_format yk_source_format(const struct yk_source *source)
         .video = yk_video_format_choose(settings, NULL),
         .follows_frames = settings->kind->type == YK_SOURCE_NETWORK ? settings : NULL,
         .has_own_shape = yk_encoder_follows_content(settings) && !settings->has_size,
+        .has_variable_rate = settings->kind->type == YK_SOURCE_DESKTOP,
         .is_live =
             settings->kind->type == YK_SOURCE_DESKTOP || settings->kind->type == YK_SOURCE_CAPTURE,
         .is_bt601 = settings->kind->type == YK_SOURCE_DESKTOP};

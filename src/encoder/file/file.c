@@ -91,6 +91,7 @@ static bool needs_audio(const struct player *player)
 static int start_output(struct player *player)
 {
     player->format.has_audio = needs_audio(player);
+    player->format.has_variable_rate = !player->state.is_folder && yk_clip_is_still(player->clip);
     return yk_output_start(player->source->output, &player->format);
 }
 
