@@ -38,7 +38,7 @@ def test_only_a_change_to_the_current_item_ends_it(lab: Lab) -> None:
         source.wait_colour("red")
         save(folder, "white", {"file": "red", "name": "Renamed"}, "lime", {"file": "missing", "name": "Café.png"})
         source.wait_status("sending", "skipped Café.png: ")
-        case.equal([colour for colour, _ in source.colours(len(source.times) / 10 + 1)], ["red"], "after reordering")
+        case.equal([colour for colour, _ in source.colours(source.times[-1] - source.times[0] + 1)], ["red"], "after reordering")
         save(folder, "white", "blue", "lime", "yellow")
         source.wait_colour("blue")  # replaced
         save(folder, "white", "lime", "yellow")
