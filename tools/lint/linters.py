@@ -20,7 +20,7 @@ from toolchain import BUILD, HERE, NODE_MODULES
 C_FLAGS = ["-xc", "-std=c17", "-Isrc", "-Itests", "-Ibench", "-D_GNU_SOURCE=", "-DYK_BUILD_TIME=1",
            *(f'-DYK_{name}="lint"' for name in ("VERSION", "COMMIT", "LIBEXECDIR", "SHAREDIR", "PAGE_FOLDER"))]
 # Folders that scripts add to sys.path.
-PYTHON_PATH = ["tests/lib", "tests/browser", "tests/lab", "tests/netns", "tests/vectors"]
+PYTHON_PATH = ["tests/lib", "tests/browser", "tests/lab", "tests/netns", "tests/vectors", "tests/upgrade"]
 # The static analyzer follows 225,000 steps per function by default, which takes three quarters of the time of a run.
 QUICK_ANALYSIS = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=10000"] if os.environ.get("LINT_QUICK") else []
 PAGE_LOCK = threading.Lock()
