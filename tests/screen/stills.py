@@ -20,6 +20,7 @@ from encoding import child_of, need_encoder
 from file_source import FileSource
 from lab import ROOT, Lab, command, wait_for
 from media_capture import GREEN, HEIGHT, WIDTH, Desktop, Encoder
+from previews import Rig
 from repair import DRIVER, drop, wait_stream
 from screen import PORT, RED, USER, Screen, time_stamp
 from timing import FrameEnds, start_encoder
@@ -205,6 +206,13 @@ def test_a_resting_screen_repairs_loss_and_notices_a_frozen_encoder(lab: Lab) ->
     case.within(time.monotonic() - stopped_at, 4.5, "from the freeze to the report")
     with contextlib.suppress(ProcessLookupError):
         os.kill(process, signal.SIGCONT)
+
+
+def test_a_resting_image_has_a_preview(lab: Lab) -> None:
+    rig, ends = Rig(lab), FrameEnds(lab.host("tap"))
+    start_encoder(lab, f"file:{make_slides(lab)}/red.png")
+    wait_rest(lambda: [at for at, _ in ends.frames])
+    rig.client.picture(rig.client.ask(RED, PORT), "a preview").expect(100, 100, (255, 0, 0), "the image")
 
 
 def watch_two_releases(lab: Lab, change_to: Callable[[str], None]) -> None:
