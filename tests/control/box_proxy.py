@@ -1,6 +1,7 @@
 """How the control server passes uploads on to a real box."""
 
 import concurrent.futures
+import http.client
 import json
 import random
 import ssl
@@ -15,6 +16,14 @@ from web_network import make_certificate, with_tls
 
 PIECE = random.Random(1).randbytes(4 << 20)
 RAW = {"Content_Type": "application/octet-stream"}
+
+
+def stall(client: Client, path: str) -> http.client.HTTPConnection:
+    """Returns once the server has given the piece a place. It serves connections in no fixed order."""
+    connection = client.send("PUT", f"/api/v1{path}", None, Content_Length=str(len(PIECE)), Expect="100-continue", **RAW)
+    true(connection.sock.recv(100).startswith(b"HTTP/1.1 100 "), "the server asks for the body")
+    connection.sock.sendall(b"x")
+    return connection
 
 
 def test_pieces_need_permission_and_wait_their_turn(lab: Lab) -> None:
@@ -47,7 +56,7 @@ def test_pieces_need_permission_and_wait_their_turn(lab: Lab) -> None:
     true("4 MiB" in chef.call("PUT", first, PIECE + b"x", 413, **RAW)["text"], "the limit is stated")
 
     # Two stalled pieces fill the account's share. Its others wait, but not those of another account.
-    stalled = [chef.send("PUT", f"/api/v1{first}", b"x", Content_Length=str(len(PIECE)), **RAW) for _ in range(2)]
+    stalled = [stall(chef, first) for _ in range(2)]
     waiting = chef.send("PUT", f"/api/v1{small}", b"x", **RAW)
     with concurrent.futures.ThreadPoolExecutor() as pool:
         sent = [pool.submit(chef.call, "PUT", path, PIECE, **RAW) for path in others]
