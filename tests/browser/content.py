@@ -20,7 +20,7 @@ NAMES = "return [...document.querySelectorAll('.file:not(.upload) .file-words b'
 LOSSY_NETWORK = """Object.assign(window, {loses: arguments[0], offsets: []});
 const send = window.realFetch ??= fetch;
 window.fetch = async (url, options) => {
-  const offset = Number(url.split('?offset=')[1]), lost = offset > 0 && loses;
+  const offset = Number(url.split('offset=')[1]), lost = offset > 0 && loses;
   if (offset >= 0) offsets.push(offset);
   const response = lost !== 'request' && await send(url, options);
   if (lost) throw new TypeError('Failed to fetch');

@@ -68,6 +68,13 @@ def test_pieces_need_permission_and_wait_their_turn(lab: Lab) -> None:
     equal(json.load(waiting.getresponse())["offset"], 1, "the short piece that waited")
     equal(sum(path.read_bytes().startswith(PIECE) for path in box.media.rglob("*") if path.is_file()), 1 + len(others), "intact pieces")
     equal(chef.call("PUT", first, b"x", 409, **RAW)["reason"], "conflict", "a repeated piece")
+
+    # The next piece that waits reports what became of those that did not.
+    at = small.removesuffix("0")
+    equal([chef.call("PUT", f"{at}{offset}&wait=0", b"ab", **RAW)["offset"] for offset in (1, 3, 9)], [3, 5, 11], "unconfirmed offsets")
+    true("has 5 bytes" in chef.call("PUT", f"{at}11", b"x", 409, **RAW)["text"], "the gap is reported")
+    true("expected 0 or 1" in chef.call("PUT", f"{at}5&wait=no", b"x", 400, **RAW)["text"], "the values are named")
+
     thumbnails = [chef.send("GET", f"/api/v1{source}/files/{uploads[0]}/picture?v={number}") for number in range(50)]
     equal({json.load(one.getresponse())["reason"] for one in thumbnails}, {"unknown"}, "the box's replies to a burst")
 

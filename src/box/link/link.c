@@ -16,6 +16,7 @@
 
 #define CODE_IDENTITY "code:" /* followed by the salt in hex */
 #define KEY_IDENTITY "key"
+#define CIPHERS "TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256" /* the faster on PCs first */
 #define SALT_BYTES 16
 #define READ_AHEAD_BYTES 131072
 #define SCRYPT_N 32768
@@ -131,9 +132,9 @@ static SSL *open_tls(int fd, bool is_box, const void *owner)
 
     SSL_CTX_free(context);
     if (tls == NULL || SSL_set_min_proto_version(tls, TLS1_3_VERSION) != 1 ||
-        SSL_set_ciphersuites(tls, "TLS_CHACHA20_POLY1305_SHA256") != 1 ||
-        SSL_set1_groups_list(tls, "X25519") != 1 || SSL_set_num_tickets(tls, 0) != 1 ||
-        SSL_set_fd(tls, fd) != 1 || SSL_set_app_data(tls, owner) != 1) {
+        SSL_set_ciphersuites(tls, CIPHERS) != 1 || SSL_set1_groups_list(tls, "X25519") != 1 ||
+        SSL_set_num_tickets(tls, 0) != 1 || SSL_set_fd(tls, fd) != 1 ||
+        SSL_set_app_data(tls, owner) != 1) {
         SSL_free(tls);
         return NULL;
     }

@@ -140,7 +140,7 @@ static const struct {
     {{"POST", "/boxes/#/report", TO_BOX, ""}, YK_BOX_REPORT},
     {{"POST", "/boxes/#/restart", TO_BOX, ""}, YK_BOX_REBOOT},
     {{"POST", "/boxes/#/uploads", TO_BOX, "name:x bytes:x stamp:x"}, YK_BOX_UPLOAD},
-    {{"PUT", "/boxes/#/uploads/#", TO_BOX, "offset:s"}, YK_BOX_PUT},
+    {{"PUT", "/boxes/#/uploads/#", TO_BOX, "offset:s wait:s"}, YK_BOX_PUT},
     {{"POST", "/boxes/#/update", TO_BOX, "file:x"}, YK_BOX_UPDATE},
     {{"POST", "/boxes/#/reset", TO_BOX, ""}, YK_BOX_RESET},
     {{"GET", "/sources/#/files", TO_SOURCE, ""}, YK_BOX_FILES},
@@ -149,7 +149,7 @@ static const struct {
     {{"DELETE", "/sources/#/files/#", TO_SOURCE, ""}, YK_BOX_DELETE},
     {{"GET", "/sources/#/files/#/picture", TO_SOURCE, "v:s"}, YK_BOX_THUMBNAIL},
     {{"POST", "/sources/#/uploads", TO_SOURCE, "name:x bytes:x stamp:x"}, YK_BOX_UPLOAD},
-    {{"PUT", "/sources/#/uploads/#", TO_SOURCE, "offset:s"}, YK_BOX_PUT},
+    {{"PUT", "/sources/#/uploads/#", TO_SOURCE, "offset:s wait:s"}, YK_BOX_PUT},
 };
 
 /* Reads a part of the path without its escapes. Returns what follows; NULL: it is no name. */

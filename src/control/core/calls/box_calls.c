@@ -10,9 +10,10 @@
 #define REVIEW_INTERVAL (500 * YK_MS)
 #define ASK_INTERVAL (20 * YK_SECOND) /* for a node that its box has not listed */
 
-static bool read_offset(struct yk_call *call, json_t *arguments)
+static bool read_piece_query(struct yk_call *call, json_t *arguments)
 {
     const char *text = yk_text_of(arguments, "offset");
+    const char *wait = yk_text_of(arguments, "wait");
     size_t digits = text != NULL ? strspn(text, "0123456789") : 0;
 
     if (digits == 0 || digits > OFFSET_DIGITS_MAX || text[digits] != 0) {
@@ -21,6 +22,11 @@ static bool read_offset(struct yk_call *call, json_t *arguments)
                               "the box has received",
                               text != NULL ? text : "");
     }
+    if (wait != NULL && !yk_text_is(wait, "0") && !yk_text_is(wait, "1")) {
+        return yk_call_refuse(call, YK_ERROR_SYNTAX, "wait: invalid value \"%s\"; expected 0 or 1",
+                              wait);
+    }
+    json_object_del(arguments, "wait"); /* is for the queue */
     json_object_set_new(arguments, "offset", json_integer(strtoll(text, NULL, 10)));
     return true;
 }
@@ -49,7 +55,7 @@ void yk_forward_to_box(struct yk_call *call)
     if (yk_box_is_content(call->verb)) {
         json_object_set_new(arguments, "node", json_string(YK_BOX_UPDATE_NODE));
     }
-    if (call->verb != YK_BOX_PUT || (read_offset(call, arguments) && check_piece(call))) {
+    if (call->verb != YK_BOX_PUT || (read_piece_query(call, arguments) && check_piece(call))) {
         yk_box_queue_add(call, call->name, json_incref(arguments));
     }
     json_decref(arguments);
@@ -97,7 +103,7 @@ void yk_forward_to_source(struct yk_call *call)
     json_object_del(arguments, "v"); /* only makes a thumbnail's URL unique */
     json_object_update_new(arguments, json_pack("{s:s, s:s*}", "node", call->name, "file",
                                                 call->item[0] != 0 ? call->item : NULL));
-    if (check_content(call) && (call->verb != YK_BOX_PUT || read_offset(call, arguments)) &&
+    if (check_content(call) && (call->verb != YK_BOX_PUT || read_piece_query(call, arguments)) &&
         add_until(call, arguments)) {
         yk_box_queue_add(call, yk_box_of(call->control, call->name), json_incref(arguments));
     }

@@ -48,6 +48,7 @@ struct yk_box_order {
     uint64_t ticket;
     json_t *who;
     bool is_for_source;
+    bool answers_early; /* when it starts, so that the next piece arrives meanwhile */
     yk_time deadline;
 };
 
@@ -134,7 +135,7 @@ static void refuse(struct yk_control *control, struct yk_box_order *order, const
     while (known->name != NULL && !yk_text_is(known->name, reason)) {
         known++;
     }
-    if (verbs[verb].action != NULL &&
+    if (verbs[verb].action != NULL && !order->answers_early &&
         !(known->is_temporary && (verb == YK_BOX_UPLOAD || verb == YK_BOX_PUT))) {
         log_order(control, order, NULL, text);
     }
@@ -213,6 +214,17 @@ static void refuse_offline(struct yk_control *control, struct yk_box_order *orde
 
 /* ---- lanes */
 
+static void answer_early(struct yk_control *control, struct yk_box_order *order)
+{
+    const struct yk_box_job *job = &order->job;
+    json_int_t end = json_integer_value(json_object_get(job->request.arguments, "offset")) +
+                     (json_int_t)job->piece->payload.size;
+
+    yk_call_answer(&(struct yk_call){.control = control, .ticket = order->ticket}, "box",
+                   json_pack("{s:I, s:b}", "offset", end, "done", false));
+    order->ticket = 0;
+}
+
 static void start_waiting(struct yk_control *control, enum lane lane)
 {
     json_t *busy = json_object(); /* its keys are boxes */
@@ -235,6 +247,9 @@ static void start_waiting(struct yk_control *control, enum lane lane)
             yk_append(job->addresses[job->count++], INET_ADDRSTRLEN, "", "%s",
                       yk_box_address(control, job->request.box));
             yk_control_emit(control, YK_CONTROL_BOX_JOB, NULL)->box_job = job;
+            if (at->answers_early) {
+                answer_early(control, at);
+            }
         }
     }
     json_decref(busy);
@@ -255,6 +270,8 @@ void yk_box_queue_add(struct yk_call *call, const char *box, json_t *arguments)
                                   .ticket = call->ticket,
                                   .who = json_incref(call->who),
                                   .is_for_source = !yk_text_is(call->name, box),
+                                  .answers_early = call->verb == YK_BOX_PUT &&
+                                                   yk_text_is(yk_text_of(call->body, "wait"), "0"),
                                   .deadline = control->now + WAIT_LIMIT};
     yk_append((*end)->job.request.box, YK_BOX_ID_SIZE, "", "%s", box);
     yk_control_is_due(control, (*end)->deadline);

@@ -6,7 +6,8 @@
  * @property {File} file
  * @property {"queued" | "sending" | "retrying" | "failed" | "cancelled" | "done"} state
  * @property {string | null} id the box's, once it has accepted the upload
- * @property {number} offset bytes that the box has confirmed
+ * @property {number} offset of the next piece
+ * @property {number} streak pieces sent since the last error
  * @property {number} pieceBytes
  * @property {number} bytesPerSecond 0 until it is measured
  * @property {string} problem
@@ -15,6 +16,7 @@
 const contentUploads = (() => {
   // A piece should take about a second on any link, because progress is known only between pieces.
   const PIECE = { leastBytes: 64 * 1024, firstBytes: 512 * 1024, mostBytes: 4 * 1024 * 1024, limitMs: 90000 };
+  const CONFIRM_EVERY = 16; // other pieces do not wait for the box, so both hops work at once
   const RETRY_MS = 2000;
   const TEMPORARY_ERRORS = new Map([["no-answer", "No connection to the server."], ["box-offline", "The box is offline."], ["wait", "The box is busy."]]);
 
@@ -30,7 +32,7 @@ const contentUploads = (() => {
   const of = (sourceId) => [...uploads].filter((upload) => upload.sourceId === sourceId);
 
   /** @type {(sourceId: string, file: File) => Upload} */
-  const create = (sourceId, file) => ({ sourceId, file, state: "queued", id: null, offset: 0, pieceBytes: PIECE.firstBytes, bytesPerSecond: 0, problem: "" });
+  const create = (sourceId, file) => ({ sourceId, file, state: "queued", id: null, offset: 0, streak: 0, pieceBytes: PIECE.firstBytes, bytesPerSecond: 0, problem: "" });
 
   /** @type {(upload: Upload, path: string) => Promise<any>} */
   async function sendPiece(upload, path) {
@@ -41,7 +43,9 @@ const contentUploads = (() => {
     if (!piece) {
       return pageError("it is a folder, or it was changed or moved during the upload. Choose the file again");
     }
-    const answer = await api("PUT", `${path}/${encodeURIComponent(id)}?offset=${offset}`, piece, PIECE.limitMs);
+    const waits = upload.streak % CONFIRM_EVERY === 0 || offset + pieceBytes >= file.size;
+    const answer = await api("PUT", `${path}/${encodeURIComponent(id)}?wait=${Number(waits)}&offset=${offset}`, piece, PIECE.limitMs);
+    upload.streak = answer.error ? 0 : upload.streak + 1;
     const rate = answer.error ? 0 : 1000 * piece.byteLength / Math.max(1, performance.now() - start);
     upload.bytesPerSecond = upload.bytesPerSecond ? 0.8 * upload.bytesPerSecond + 0.2 * rate : rate;
     upload.pieceBytes = Math.round(Math.max(PIECE.leastBytes, Math.min(rate, 2 * pieceBytes, PIECE.mostBytes)));
