@@ -72,7 +72,8 @@ def fail_to_install(admin: Updater, host: ImageHost, good: bytes) -> None:
 
     admin.update(good)
     says(admin.update(good, 409), "being updated")
-    says(admin.call("POST", "/reset", status=409), "being updated")
+    for path in ("/reset", "/restart"):
+        says(admin.call("POST", path, status=409), "being updated")
     host.boot(OLD)
     has_problem(admin, "was interrupted")
     true(not (host.root / "boot/root").exists() and "--no-block reboot" not in host.box.systemd.commands, "a failed update was installed")
@@ -114,5 +115,6 @@ def test_a_box_takes_only_intact_newer_updates_and_leaves_after_a_reset(lab: Lab
     for unit in list(box.systemd.units.values()):
         unit.stop()
     wait_for("the box has left", lambda: not control.devices() and not control.call("GET", "/state")["boxes"]["adopted"])
-    equal({"uploaded yoke.update on Bar TV", "could not start an update on Bar TV", "started a factory reset on Bar TV"}
-          - {row.get("summary") for row in control.call("GET", "/log")["rows"]}, set(), "missing log entries")
+    equal({"uploaded yoke.update on Bar TV", "could not start an update on Bar TV", "started a factory reset on Bar TV",
+           "could not update Bar TV", "updated Bar TV"}
+          - {row.get("summary") for row in admin.client.call("GET", "/log?limit=1000")["rows"]}, set(), "missing log entries")

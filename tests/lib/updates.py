@@ -36,7 +36,7 @@ class Updater:
 
     def image(self, state: str = "idle") -> Json | None:
         """None unless the box responds and is in this state."""
-        image = self.call("GET", "", status=None).get("image")
+        image = self.call("GET", "/update", status=None).get("image")
         return image if image and image["state"] == state else None
 
     def begin(self, data: bytes, status: int = 200) -> Json:

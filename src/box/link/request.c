@@ -31,6 +31,7 @@ static const char *const verb_names[YK_BOX_VERB_END] = {
     [YK_BOX_KEY] = "key",
     [YK_BOX_REPORT] = "report",
     [YK_BOX_REBOOT] = "reboot",
+    [YK_BOX_IMAGE] = "image",
     [YK_BOX_UPDATE] = "update",
     [YK_BOX_RESET] = "reset",
     [YK_BOX_FILES] = "files",

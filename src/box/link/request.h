@@ -33,6 +33,7 @@ enum yk_box_verb {
     YK_BOX_KEY,
     YK_BOX_REPORT,
     YK_BOX_REBOOT,
+    YK_BOX_IMAGE,
     YK_BOX_UPDATE,
     YK_BOX_RESET,
     /* The network service executes those for content: */

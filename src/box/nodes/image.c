@@ -52,6 +52,11 @@ bool yk_box_image_update(const json_t *arguments, struct yk_box_reply *reply)
            run_script("begin", file.text, reply);
 }
 
+bool yk_box_image_require_idle(struct yk_box_reply *reply)
+{
+    return !yk_file_is_there(SCRIPT) || run_script("require-idle", NULL, reply);
+}
+
 bool yk_box_image_request_reset(struct yk_box_reply *reply)
 {
     struct yk_refusal why;
@@ -60,7 +65,7 @@ bool yk_box_image_request_reset(struct yk_box_reply *reply)
         return yk_box_fail(reply, YK_BOX_FAILED, NULL,
                            "a Debian host has no factory reset; purge yoke's packages with apt");
     }
-    return run_script("require-idle", NULL, reply) &&
+    return yk_box_image_require_idle(reply) &&
            ((YK_BOX_RUN(&why, "touch", RESET_FILE) && YK_BOX_RUN(&why, "sync", "-f", RESET_FILE)) ||
             yk_box_explain(reply, why.text, "write the image to the box's disk again"));
 }

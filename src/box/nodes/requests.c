@@ -143,7 +143,7 @@ static bool has_no_arguments(const struct yk_box_request *request, struct yk_box
 bool yk_box_nodes_only_reads(enum yk_box_verb verb)
 {
     return verb == YK_BOX_DESCRIBE || verb == YK_BOX_TRY || verb == YK_BOX_LOG ||
-           verb == YK_BOX_SCAN || verb == YK_BOX_REPORT;
+           verb == YK_BOX_SCAN || verb == YK_BOX_REPORT || verb == YK_BOX_IMAGE;
 }
 
 bool yk_box_nodes_execute(const char *box, const struct yk_box_request *request,
@@ -172,7 +172,11 @@ bool yk_box_nodes_execute(const char *box, const struct yk_box_request *request,
     case YK_BOX_REPORT:
         return has_no_arguments(request, reply) && report(reply);
     case YK_BOX_REBOOT:
-        return has_no_arguments(request, reply) && restart(reply);
+        return has_no_arguments(request, reply) && yk_box_image_require_idle(reply) &&
+               restart(reply);
+    case YK_BOX_IMAGE:
+        reply->result = json_pack("{s:o*}", "image", yk_box_image_describe());
+        return has_no_arguments(request, reply);
     case YK_BOX_UPDATE:
         return yk_box_image_update(request->arguments, reply);
     case YK_BOX_RESET:

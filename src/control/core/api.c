@@ -130,6 +130,7 @@ static const struct {
     enum yk_box_verb verb;
 } forwarded[] = {
     {{"GET", "/boxes/#", TO_BOX, ""}, YK_BOX_DESCRIBE},
+    {{"GET", "/boxes/#/update", TO_BOX, ""}, YK_BOX_IMAGE},
     {{"POST", "/boxes/#/try", TO_BOX, SOURCE " node:x name:x revision:x"}, YK_BOX_TRY},
     {{"POST", "/boxes/#/nodes", TO_BOX, SOURCE " name:x kept:x"}, YK_BOX_ADD},
     {{"PUT", "/boxes/#/nodes/#", TO_BOX, SOURCE " revision:x " SCREEN}, YK_BOX_CHANGE},

@@ -5,6 +5,8 @@
 
 #define LANE_JOBS_MAX 8             /* on all boxes together */
 #define WAIT_LIMIT (60 * YK_SECOND) /* for the lane */
+#define UPDATE_POLL_INTERVAL (30 * YK_SECOND)
+#define UPDATE_LIMIT_MS (60 * YK_MINUTE_MS) /* a box has 45 to install, and 10 for its check */
 
 enum lane { QUICK, THUMBNAILS, PIECES, CHANGES, SURVEYS };
 
@@ -19,6 +21,7 @@ static const struct verb {
     [YK_BOX_REMOVE] = {CHANGES, "remove", "removed", "a source"},
     [YK_BOX_IMPORT] = {CHANGES, "import", "imported", "appliances"},
     [YK_BOX_REBOOT] = {QUICK, "restart", "restarted", "the system"},
+    [YK_BOX_IMAGE] = {.lane = CHANGES}, /* so that no reply predates a started update */
     [YK_BOX_UPDATE] = {CHANGES, "start", "started", "an update"},
     [YK_BOX_RESET] = {CHANGES, "start", "started", "a factory reset"},
     [YK_BOX_SCAN] = {SURVEYS, "scan", "scanned", "a range"},
@@ -93,20 +96,42 @@ static void log_order(struct yk_control *control, const struct yk_box_order *ord
     struct yk_id node =
         yk_id_from(yk_text_of(request->verb == YK_BOX_ADD ? result : request->arguments, "node"));
     json_t *row = yk_row_new(control, order->who, "box");
-    char text[YK_REFUSAL_MAX] = "";
 
     json_object_update_new(row, json_pack("{s:s, s:s, s:s*, s:o}", "box", request->box, "action",
                                           yk_box_verb_name(request->verb), "node",
                                           node.size > 0 ? node.text : NULL, "summary",
                                           summarize(control, order, result)));
-    if (cause != NULL) {
-        yk_append(text, sizeof text, "", "%s", cause);
-        json_object_update_new(
-            row, json_pack("{s:b, s:o}", "failed", true, "text", yk_text_value(text)));
+    yk_box_log(control, row, cause);
+}
+
+/* ---- the site's one update, which outlasts its request and even this server */
+
+static const char *updating_box(const struct yk_control *control)
+{
+    return json_object_iter_key(json_object_iter(yk_records(control, YK_BOX_UPDATE_TABLE)));
+}
+
+static void end_update(struct yk_control *control, const char *box, const char *problem)
+{
+    const json_t *record = json_object_get(yk_records(control, YK_BOX_UPDATE_TABLE), box);
+    json_t *row = yk_row_new(control, json_object_get(record, "who"), "box");
+    const char *words = problem != NULL ? "could not update " : "updated ";
+
+    json_object_update_new(row, json_pack("{s:s, s:s, s:s+}", "box", box, "action", "update",
+                                          "summary", words, yk_box_name(control, box)));
+    yk_box_log(control, row, problem);
+    yk_record_drop(control, YK_BOX_UPDATE_TABLE, box);
+}
+
+static void poll_update(struct yk_control *control, const char *box)
+{
+    if (yk_box_of(control, box) == NULL || yk_record(control, YK_BOX_UPDATE_TABLE, box) == NULL) {
+        end_update(control, box, "the box has not reported the result; check its version");
+    } else if (yk_control_is_due(control, control->ask_update_at)) {
+        control->ask_update_at = control->now + UPDATE_POLL_INTERVAL;
+        yk_box_queue_add(&(struct yk_call){.control = control, .verb = YK_BOX_IMAGE}, box,
+                         json_object());
     }
-    yk_clock_annotate(control, row);
-    yk_control_log(control, row);
-    json_array_append_new(control->new_rows, row);
 }
 
 /* ---- responses */
@@ -152,6 +177,7 @@ static void succeed(struct yk_control *control, struct yk_box_order *order,
     static const char *const reserved[] = {"v", "type", "token", "me"};
     const struct yk_box_request *request = &order->job.request;
     struct yk_call call = {.control = control, .ticket = order->ticket};
+    const json_t *image = json_object_get(reply->result, "image");
     json_t *result = json_object();
 
     json_object_update(result, reply->result);
@@ -167,7 +193,16 @@ static void succeed(struct yk_control *control, struct yk_box_order *order,
         yk_box_node_set_deleted(control, request->box, yk_text_of(request->arguments, "node"),
                                 order->who);
     }
-    if (request->verb == YK_BOX_RESET) {
+    if (request->verb == YK_BOX_UPDATE) {
+        json_object_set_new(
+            yk_records(control, YK_BOX_UPDATE_TABLE), request->box,
+            yk_record_limit(control, json_pack("{s:O*}", "who", order->who), UPDATE_LIMIT_MS));
+        yk_record_save(control, YK_BOX_UPDATE_TABLE, request->box);
+        control->ask_update_at = control->now + UPDATE_POLL_INTERVAL;
+    } else if (request->verb == YK_BOX_IMAGE && yk_text_is(updating_box(control), request->box) &&
+               yk_text_is(yk_text_of(image, "state"), "idle")) {
+        end_update(control, request->box, yk_text_of(image, "problem"));
+    } else if (request->verb == YK_BOX_RESET) {
         for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
             yk_box_node_set_deleted(control, request->box, yk_device_id(*at), order->who);
         }
@@ -259,9 +294,11 @@ void yk_box_queue_add(struct yk_call *call, const char *box, json_t *arguments)
 {
     struct yk_control *control = call->control;
     struct yk_box_order **end = &control->box_orders;
+    const char *updating = updating_box(control);
 
     assert(call->verb != 0 && !control->is_stopping);
     while (*end != NULL) {
+        updating = (*end)->job.request.verb == YK_BOX_UPDATE ? (*end)->job.request.box : updating;
         end = &(*end)->next;
     }
     *end = yk_allocate(sizeof **end);
@@ -276,6 +313,14 @@ void yk_box_queue_add(struct yk_call *call, const char *box, json_t *arguments)
     yk_append((*end)->job.request.box, YK_BOX_ID_SIZE, "", "%s", box);
     yk_control_is_due(control, (*end)->deadline);
     call->ticket = 0;
+    if (call->verb == YK_BOX_UPDATE && updating != NULL && !yk_text_is(updating, box)) {
+        char text[YK_REFUSAL_MAX] = "";
+
+        yk_append(text, sizeof text, "",
+                  "the box %s is being updated; wait until that has finished",
+                  yk_box_name(control, updating));
+        refuse(control, *end, "conflict", NULL, text);
+    }
     start_waiting(control, verbs[call->verb].lane);
 }
 
@@ -320,6 +365,9 @@ void yk_box_queue_job_ended(struct yk_control *control, const struct yk_box_resu
 
 void yk_box_queue_expire(struct yk_control *control)
 {
+    if (updating_box(control) != NULL && !control->is_stopping) {
+        poll_update(control, updating_box(control));
+    }
     for (struct yk_box_order *at = control->box_orders, *next = NULL; at != NULL; at = next) {
         next = at->next;
         if (control->is_stopping) {

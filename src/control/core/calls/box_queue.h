@@ -11,6 +11,7 @@
 void yk_box_queue_add(struct yk_call *call, const char *box, json_t *arguments);
 bool yk_box_queue_is_idle(const struct yk_control *control, const char *box);
 void yk_box_queue_job_ended(struct yk_control *control, const struct yk_box_results *results);
-/* Refuses what has waited too long. To be called in each step, before yk_saving_advance. */
+/* Refuses what has waited too long, and polls a running update. To be called in each step, before
+ * yk_saving_advance. */
 void yk_box_queue_expire(struct yk_control *control);
 void yk_box_queue_free(struct yk_control *control);

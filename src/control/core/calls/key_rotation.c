@@ -62,13 +62,7 @@ static void finish(struct yk_control *control, const char *problem)
     json_t *row = new_row(control, yk_record(control, YK_KEY_ROTATION, "who"),
                           is_done ? "replaced the site key" : "could not replace the site key");
 
-    if (!is_done) {
-        json_object_update_new(
-            row, json_pack("{s:b, s:o}", "failed", true, "text", yk_text_value(problem)));
-    }
-    yk_clock_annotate(control, row);
-    yk_control_log(control, row);
-    json_array_append_new(control->new_rows, row);
+    yk_box_log(control, row, is_done ? NULL : problem);
     set_status(control, json_pack("{s:s, s:o, s:I}", "state", is_done ? "done" : "failed", "text",
                                   yk_text_value(problem), "ended_ms", yk_control_wall_ms(control)));
     yk_key_rotation_free(control);

@@ -3,6 +3,7 @@
  *   boxes          ID: name, address, adopted, code_digest (until its adoption is complete)
  *   box_secrets    site: secret, from which each box's key is derived
  *   key_rotation   status: of the last one, as in the API; who: started it
+ *   box_update     ID: who, until_ms; at most one
  *   box_discovery  discovery: waiting, problem; never saved */
 #pragma once
 
@@ -13,10 +14,13 @@
 #define YK_BOX_SECRETS "box_secrets"
 #define YK_BOX_SECRET_RECORD "site"
 #define YK_KEY_ROTATION "key_rotation"
+#define YK_BOX_UPDATE_TABLE "box_update"
 #define YK_BOX_DISCOVERY "box_discovery"
 #define YK_BOX_DISCOVERY_RECORD "discovery"
 
 void yk_boxes_set_discovery(struct yk_control *control, const struct yk_box_discovery *discovery);
+/* Logs the row, and takes it over. `cause` is NULL for a success. */
+void yk_box_log(struct yk_control *control, json_t *row, const char *cause);
 
 /* Returns "" if the site has no valid secret. */
 struct yk_box_key yk_boxes_secret(const struct yk_control *control);

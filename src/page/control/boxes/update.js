@@ -45,7 +45,7 @@ const boxUpdates = (() => {
   /** @type {(row: Row) => Promise<FormAnswer>} */
   async function awaitIdle(row) {
     for (let heard = performance.now(); performance.now() - heard < SILENCE_MINUTES * 60000; await pause()) {
-      const answer = await askBox("GET", row.box);
+      const answer = await askBox("GET", row.box, "/update");
       row.image = answer.image;
       if (answer.error ? model.status === "signed-out" || answer.error === "unknown" : row.image?.state === "idle") {
         return answer;
@@ -82,7 +82,7 @@ const boxUpdates = (() => {
       return pageError(version ? "choose at least one box" : "this is not an update; choose a file named yoke-VERSION.update");
     }
     for (const row of rows) {
-      const answer = await askBox("GET", row.box);
+      const answer = await askBox("GET", row.box, "/update");
       if (answer.error) {
         return stopAt(row, answer);
       }

@@ -114,6 +114,7 @@ START_TEST(a_grant_opens_one_sources_files_and_nothing_else)
                                          {"POST", "/report"},
                                          {"POST", "/uploads"},
                                          {"PUT", "/uploads/f"},
+                                         {"GET", "/update"},
                                          {"POST", "/update"},
                                          {"POST", "/reset"},
                                          {"POST", "/restart"}};
@@ -293,6 +294,41 @@ START_TEST(a_box_is_forgotten_with_its_last_device)
     ck_assert_str_eq(ADOPTED, OTHER);
 }
 
+START_TEST(one_box_is_updated_at_a_time_and_the_outcome_is_logged)
+{
+    open_site();
+    CALL("root PUT /screens/" BOX " {'name':'Patio'}", "ok");
+
+    uint64_t first = bar_call("root POST /boxes/" BOX "/update");
+
+    CALL("root POST /boxes/" OTHER "/update", "409 box-refused");
+    reply("{}");
+    ANSWER(first, "ok");
+    forward("root GET /boxes/" BOX "/update", "{'image':{'state':'restarting'}}");
+    forward("root GET /boxes/" OTHER "/update", "{'image':{'state':'idle'}}");
+    bar_pass(YK_SECOND);
+    bar_control(false); /* it runs on that box */
+    job_count = 0;
+    bar_control(true);
+    bar_pass(10 * YK_SECOND);
+    end_job(0, (struct yk_box_result){.outcome = YK_BOX_UNREACHABLE});
+    CALL("root POST /boxes/" OTHER "/update", "409 box-refused");
+    bar_pass(30 * YK_SECOND);
+    ck_assert_int_eq(jobs[1].request.verb, YK_BOX_IMAGE);
+    reply("{'image':{'state':'idle','problem':'did not start'}}");
+    LOGGED("could not update Patio");
+    ck_assert_pstr_eq(yk_text_of(NEWEST_ROW("root"), "text"), "did not start");
+
+    forward("root POST /boxes/" OTHER "/update", "{}"); /* and never returns */
+    bar_pass(3540 * YK_SECOND);
+    CALL("root POST /boxes/" BOX "/update", "409 box-refused");
+    bar_pass(90 * YK_SECOND);
+    LOGGED("could not update " OTHER);
+    forward("root POST /boxes/" BOX "/update", "{}");
+    forward("root GET /boxes/" BOX "/update", "{'image':{'state':'idle','problem':null}}");
+    LOGGED("updated Patio");
+}
+
 int main(void)
 {
     const TTest *const tests[] = {a_grant_opens_one_sources_files_and_nothing_else,
@@ -303,6 +339,7 @@ int main(void)
                                   a_deleted_source_leaves_without_an_alert,
                                   the_devices_of_a_reset_box_leave_without_an_alert,
                                   a_box_is_forgotten_with_its_last_device,
+                                  one_box_is_updated_at_a_time_and_the_outcome_is_logged,
                                   NULL};
 
     return suite_main("control boxes", tests);
