@@ -272,10 +272,14 @@ def boot_as_copy(box: BoxHost) -> None:
 @early
 def test_a_rack_is_imported_completely_or_not_at_all(lab):
     admin = Admin(lab)
-    import_rack(admin, Rack(lab.host("rack")))
+    sky = import_rack(admin, Rack(lab.host("rack")))
     starts = admin.box.systemd.unit(FOLDER_UNIT).starts
     boot_as_copy(admin.box)
     equal((list(admin.box.etc.iterdir()), admin.box.systemd.unit(FOLDER_UNIT).starts), ([], starts), "a copy of the disk")
+
+    admin.adopt("New TV")
+    true("Sky on Bar TV" in admin.refuse("POST", "/import", {"appliances": [sky]}, "conflict", "appliances.0"), "the first host")
+    equal(len(admin.call("POST", "/import", {"appliances": [{**sky, "force": True}]})["imported"]), 1, "moved appliances")
 
 
 @early

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "control/core/calls/box_queue.h"
+#include "control/core/model/hosts.h"
 #include "control/core/schedules/calendar.h"
 #include "control/core/switching/replacing.h"
 
@@ -38,6 +39,50 @@ static bool check_piece(struct yk_call *call)
            yk_call_refuse(call, YK_ERROR_WAIT, "the piece was not read; send it again");
 }
 
+/* True if another host in the box's network has this device. */
+static bool is_foreign(const struct yk_control *control, const char *box,
+                       const struct yk_device *device)
+{
+    const struct yk_device *own = yk_box_device(control, box, NULL);
+    const char *id = yk_device_id(device), *owner = yk_box_of(control, id);
+
+    return !yk_is_removed(control, id) &&
+           (own == NULL || own->place.network == device->place.network) &&
+           !(owner != NULL ? yk_text_is(owner, box)
+                           : yk_text_is(yk_host_of(control, id), yk_box_address(control, box)));
+}
+
+/* The box refuses the appliances of hosts that it hears. Only this server remembers the others. */
+static bool check_import(struct yk_call *call)
+{
+    struct yk_control *control = call->control;
+    const json_t *rows = json_object_get(call->body, "appliances");
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const char *host = yk_text_of(json_array_get(rows, i), "host");
+        struct yk_device **at = yk_devices_in_order(control);
+
+        while (*at != NULL && !(yk_text_is((*at)->traits.device, host) && host[0] != 0 &&
+                                is_foreign(control, call->name, *at))) {
+            at++;
+        }
+        if (*at != NULL && !yk_flag_of(json_array_get(rows, i), "force")) {
+            const char *owner = yk_box_of(control, yk_device_id(*at));
+            json_t *text = json_sprintf(
+                "%s is already %s on %s; remove it there first, or take it over if that host is "
+                "off and will not return",
+                host, yk_device_name(*at),
+                owner != NULL ? yk_box_name(control, owner) : "another host");
+
+            yk_call_refuse_with(call, YK_ERROR_BOX_REFUSED,
+                                json_pack("{s:s, s:o, s:o}", "reason", "conflict", "text", text,
+                                          "field", json_sprintf("appliances.%zu", i)));
+            return false;
+        }
+    }
+    return true;
+}
+
 void yk_forward_to_box(struct yk_call *call)
 {
     if (!yk_text_is(yk_box_of(call->control, call->name), call->name)) {
@@ -55,7 +100,8 @@ void yk_forward_to_box(struct yk_call *call)
     if (yk_box_is_content(call->verb)) {
         json_object_set_new(arguments, "node", json_string(YK_BOX_UPDATE_NODE));
     }
-    if (call->verb != YK_BOX_PUT || (read_piece_query(call, arguments) && check_piece(call))) {
+    if (call->verb == YK_BOX_PUT ? read_piece_query(call, arguments) && check_piece(call)
+                                 : check_import(call)) {
         yk_box_queue_add(call, call->name, json_incref(arguments));
     }
     json_decref(arguments);

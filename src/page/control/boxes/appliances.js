@@ -28,12 +28,10 @@ const boxAppliances = (() => {
     return row;
   }
 
-  /** @type {(box: string, row: ReviewRow) => HTMLElement[]} */
-  function cellsOf(box, { appliance, chosen, name, room, role }) {
-    const known = appliance.added && (model.screens.get(appliance.id) ?? model.sources.get(appliance.id));
+  /** @type {(row: ReviewRow) => HTMLElement[]} */
+  function cellsOf({ appliance, chosen, name, room, role }) {
     const facts = [appliance.model, appliance.channel !== null && "channel " + appliance.channel, appliance.added && "already added"].filter(Boolean).join(" \u00b7 ");
     const device = nest(make("div"), appliance.role ? role.selectedOptions[0].text : role, make("small", "", plain(facts)),
-      known && known.box !== box ? make("p", "form-warning", "Another host controls it. Import it only if that host will not return.") : "",
       appliance.problem ? make("p", "form-warning", sentence("it " + appliance.problem)) : "");
     return [labelled(plain(appliance.host), chosen), device, name, room];
   }
@@ -47,10 +45,10 @@ const boxAppliances = (() => {
     return devices.length > 0 ? api("PUT", "/devices", { devices }) : {};
   }
 
-  /** @type {(box: string, rows: ReviewRow[]) => Promise<FormAnswer>} */
-  async function importRows(box, rows) {
+  /** @type {(box: string, rows: ReviewRow[], isForced: boolean) => Promise<FormAnswer>} */
+  async function importRows(box, rows, isForced) {
     const appliances = rows.map(({ appliance: { id, host, mac, added, name: known }, name, role }) =>
-      ({ id, host, mac, added, name: added ? known : name.value.trim() || null, role: role.value || null }));
+      ({ id, host, mac, added, name: added ? known : name.value.trim() || null, role: role.value || null, force: isForced }));
     const answer = await askBox("POST", box, "/import", { appliances });
     if (answer.error) {
       return { ...answer, field: appliances[answer.field?.split(".")[1]]?.host };
@@ -68,12 +66,16 @@ const boxAppliances = (() => {
     const picked = () => rows.filter(({ chosen }) => chosen.checked);
     const table = listTable("Appliances", ["Address", "Device", "Name", "Room"]);
     const rooms = setOptions(Object.assign(make("datalist"), { id: "appliance-rooms" }), idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, ""]));
-    const all = checkbox();
+    const [all, isForced] = [checkbox(), checkbox()];
+    const consent = Object.assign(labelled("Take over: the former host is off and will not return", isForced), { hidden: true });
     const hint = make("p", "quiet", "Appliances that have a problem, or were added before, are not selected. Importing one again updates its address.");
-    table.body.append(...rows.map((row) => table.row(...cellsOf(box, row))));
-    const dialog = openBoxDialog("Import appliances", [hint, labelled(`All ${rows.length} found`, all), table.root, rooms], "Import", async (showProgress) => {
+    table.body.append(...rows.map((row) => table.row(...cellsOf(row))));
+    const dialog = openBoxDialog("Import appliances", [hint, labelled(`All ${rows.length} found`, all), table.root, consent, rooms], "Import", async (showProgress) => {
       showProgress("Importing. This can take a few minutes.");
-      return picked().length > 0 ? importRows(box, picked()) : pageError("select at least one appliance");
+      /** @type {FormAnswer & {reason?: string}} */
+      const answer = picked().length > 0 ? await importRows(box, picked(), isForced.checked) : pageError("select at least one appliance");
+      consent.hidden &&= answer.reason !== "conflict";
+      return answer;
     });
     function render() {
       all.checked = picked().length === rows.length;
