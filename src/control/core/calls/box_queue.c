@@ -57,6 +57,18 @@ struct yk_box_order {
 
 /* ---- the log */
 
+void yk_box_log(struct yk_control *control, json_t *row, const char *cause)
+{
+    char text[2 * YK_REFUSAL_MAX] = "";
+
+    if (cause != NULL) {
+        yk_append(text, sizeof text, "", "%s", cause);
+        json_object_update_new(
+            row, json_pack("{s:b, s:o}", "failed", true, "text", yk_text_value(text)));
+    }
+    yk_row_publish(control, row);
+}
+
 static const char *name_of(const struct yk_control *control, const char *node)
 {
     const struct yk_device *device = yk_device_find(control, node);

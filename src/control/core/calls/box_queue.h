@@ -15,3 +15,6 @@ void yk_box_queue_job_ended(struct yk_control *control, const struct yk_box_resu
  * yk_saving_advance. */
 void yk_box_queue_expire(struct yk_control *control);
 void yk_box_queue_free(struct yk_control *control);
+
+/* Logs the row, and takes it over. `cause` is NULL for a success. */
+void yk_box_log(struct yk_control *control, json_t *row, const char *cause);

@@ -4,6 +4,7 @@
 
 #include "box/link/key_round.h"
 #include "control/core/calls/adoption.h"
+#include "control/core/calls/box_queue.h"
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/hosts.h"
 

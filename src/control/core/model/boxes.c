@@ -55,17 +55,3 @@ const char *yk_boxes_find_unfinished(const struct yk_control *control,
     json_decref(digest);
     return found;
 }
-
-void yk_box_log(struct yk_control *control, json_t *row, const char *cause)
-{
-    char text[2 * YK_REFUSAL_MAX] = "";
-
-    if (cause != NULL) {
-        yk_append(text, sizeof text, "", "%s", cause);
-        json_object_update_new(
-            row, json_pack("{s:b, s:o}", "failed", true, "text", yk_text_value(text)));
-    }
-    yk_clock_annotate(control, row);
-    yk_control_log(control, row);
-    json_array_append_new(control->new_rows, row);
-}

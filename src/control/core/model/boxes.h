@@ -19,8 +19,6 @@
 #define YK_BOX_DISCOVERY_RECORD "discovery"
 
 void yk_boxes_set_discovery(struct yk_control *control, const struct yk_box_discovery *discovery);
-/* Logs the row, and takes it over. `cause` is NULL for a success. */
-void yk_box_log(struct yk_control *control, json_t *row, const char *cause);
 
 /* Returns "" if the site has no valid secret. */
 struct yk_box_key yk_boxes_secret(const struct yk_control *control);
