@@ -26,6 +26,13 @@ window.fetch = async (url, options) => {
   if (lost) throw new TypeError('Failed to fetch');
   return response;
 }"""
+# Answers the first unconfirmed piece as the server would, but does not send it.
+LOSE_UNCONFIRMED_PIECE = """window.hasLost = false;
+window.fetch = async (url, options) => {
+  if (hasLost || !url.includes('wait=0')) return realFetch(url, options);
+  hasLost = true;
+  return Response.json({offset: Number(url.split('offset=')[1]) + options.body.byteLength, done: false});
+}"""
 
 
 def choose_files(person: Person, *paths: pathlib.Path) -> None:
@@ -120,6 +127,21 @@ def edit_and_cancel(menu: Menu, admin: Person) -> None:
     wait_for("the cancelled part is deleted", lambda: not menu.stored("id", "uploads"))
 
 
+def drop_a_folder_and_lose_a_piece(menu: Menu, admin: Person) -> None:
+    video, folder = VIDEO * 3, menu.venue.lab.dir / "Photos"
+    folder.mkdir()
+    admin.run(LOSE_UNCONFIRMED_PIECE)
+    drop_files(admin, folder, menu.file("tour.mp4", video))
+    admin.wait_text(".upload", "Photos Not added")
+    wait_for("the video is replaced", lambda: len(video) in menu.stored("bytes"))
+    true(admin.run("return hasLost"), "a piece was lost")
+    true((menu.box.media / menu.id / str(menu.stored("id")[-1])).read_bytes() == video, "the box has the video intact")
+    wait_for("the folder leaves no part", lambda: not menu.stored("id", "uploads"))
+    admin.wait("one failure", lambda: admin.run("return contentUploads.badge()") == "1 failed")
+    admin.command("POST", "/refresh")
+    menu.wait_order(admin, MARKUP, "lunch.png", "tour.mp4")
+
+
 def manage_on_a_phone(menu: Menu, chef: Person) -> None:
     def drag(name: str, to: str) -> None:
         for kind, place in (("touchStart", chef.find(f"Move {name}")), ("touchMove", chef.find(f"Move {to}"))):
@@ -168,6 +190,7 @@ def test_an_admin_uploads_files_and_lets_staff_manage_them(lab: Lab) -> None:
         menu.venue.put("accounts", "Chef", rooms=["Bar"])
         person.tab(f"content/{menu.id}")
         edit_and_cancel(menu, person)
+        drop_a_folder_and_lose_a_piece(menu, person)
         person.hold_timers(person.run("return SOURCE_FIRST_MS"))
         person.press("Show on screens")
         person.wait_text("#sources [aria-pressed=true]", "Menu")

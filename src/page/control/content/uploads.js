@@ -106,7 +106,8 @@ const contentUploads = (() => {
         say("Not added: " + name, upload.problem, "bad");
       }
     }
-    if (upload.state === "cancelled" && upload.id) {
+    const isEmptyFailure = upload.state === "failed" && upload.offset === 0; // a folder, for example
+    if ((upload.state === "cancelled" || isEmptyFailure) && upload.id) {
       await discardPart(upload);
     }
     await contentTab.reload(upload.sourceId);
