@@ -26,10 +26,10 @@ window.fetch = async (url, options) => {
   if (lost) throw new TypeError('Failed to fetch');
   return response;
 }"""
-# Answers the first unconfirmed piece as the server would, but does not send it.
+# Answers each unconfirmed piece as the server would, but does not send it.
 LOSE_UNCONFIRMED_PIECE = """window.hasLost = false;
 window.fetch = async (url, options) => {
-  if (hasLost || !url.includes('wait=0')) return realFetch(url, options);
+  if (!url.includes('wait=0')) return realFetch(url, options);
   hasLost = true;
   return Response.json({offset: Number(url.split('offset=')[1]) + options.body.byteLength, done: false});
 }"""
@@ -204,6 +204,6 @@ def test_an_admin_uploads_files_and_lets_staff_manage_them(lab: Lab) -> None:
         person.wait("no screens", lambda: person.run("return model.screens.size") == 0)
         person.run("location.hash = ''")
         person.settle()
-        true(person.text("#tab-content"), "an account without rooms starts with its files")
+        person.wait("the files, for an account without rooms", lambda: person.text("#tab-content"))
         menu.venue.put("accounts", "Chef", content=[])
         person.wait("no Content tab", lambda: person.text("#tab-content") is None)

@@ -7,7 +7,8 @@
  * @property {"queued" | "sending" | "retrying" | "failed" | "cancelled" | "done"} state
  * @property {string | null} id the box's, once it has accepted the upload
  * @property {number} offset of the next piece
- * @property {number} streak pieces sent since the last error
+ * @property {number} pieces sent so far
+ * @property {boolean} confirmsAll after an error, whose cause may have been in an unconfirmed piece
  * @property {number} pieceBytes
  * @property {number} bytesPerSecond 0 until it is measured
  * @property {string} problem
@@ -32,7 +33,7 @@ const contentUploads = (() => {
   const of = (sourceId) => [...uploads].filter((upload) => upload.sourceId === sourceId);
 
   /** @type {(sourceId: string, file: File) => Upload} */
-  const create = (sourceId, file) => ({ sourceId, file, state: "queued", id: null, offset: 0, streak: 0, pieceBytes: PIECE.firstBytes, bytesPerSecond: 0, problem: "" });
+  const create = (sourceId, file) => ({ sourceId, file, state: "queued", id: null, offset: 0, pieces: 0, confirmsAll: false, pieceBytes: PIECE.firstBytes, bytesPerSecond: 0, problem: "" });
 
   /** @type {(upload: Upload, path: string) => Promise<any>} */
   async function sendPiece(upload, path) {
@@ -43,9 +44,10 @@ const contentUploads = (() => {
     if (!piece) {
       return pageError("it is a folder, or it was changed or moved during the upload. Choose the file again");
     }
-    const waits = upload.streak % CONFIRM_EVERY === 0 || offset + pieceBytes >= file.size;
+    const waits = upload.confirmsAll || upload.pieces % CONFIRM_EVERY === 0 || offset + pieceBytes >= file.size;
     const answer = await api("PUT", `${path}/${encodeURIComponent(id)}?wait=${Number(waits)}&offset=${offset}`, piece, PIECE.limitMs);
-    upload.streak = answer.error ? 0 : upload.streak + 1;
+    upload.pieces++;
+    upload.confirmsAll ||= Boolean(answer.error);
     const rate = answer.error ? 0 : 1000 * piece.byteLength / Math.max(1, performance.now() - start);
     upload.bytesPerSecond = upload.bytesPerSecond ? 0.8 * upload.bytesPerSecond + 0.2 * rate : rate;
     upload.pieceBytes = Math.round(Math.max(PIECE.leastBytes, Math.min(rate, 2 * pieceBytes, PIECE.mostBytes)));
