@@ -145,7 +145,7 @@ def test_other_hosts_see_a_full_card_and_its_source_keeps_playing(lab):
     enc.stop()
     enc.start(env=clock.env)
     case.pair(dec, "dec", "enc")
-    shell(enc.host, f"mount -t tmpfs -o size=4k,mode=0700 tmpfs {enc.state_dir}; head -c 4096 /dev/zero >{enc.state_dir}/filler")
+    shell(enc.host, f"mount -t tmpfs -o size=64k,mode=0700 tmpfs {enc.state_dir}; head -c 65536 /dev/zero >{enc.state_dir}/filler")
     fifo = clock.set(1)  # a step of the clock causes a save
     lab.on_close(lambda: os.close(fifo))
     wait_verdict(dec, "enc", UNSAVED)
