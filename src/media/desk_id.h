@@ -1,0 +1,36 @@
+/* desk_id.h - the rule that ties the nodes of a desk or a computer together by their IDs. Desk D is
+ * the screen D and the USB source D-input. Computer C is the video source C and the USB port C-input. */
+#pragma once
+
+#include "core/wire/types.h"
+
+#define YK_INPUT_SUFFIX "-input"
+#define YK_INPUT_SUFFIX_SIZE (sizeof YK_INPUT_SUFFIX - 1)
+/* Bytes of the ID of a desk or a computer. */
+#define YK_DESK_ID_MAX (YK_ID_MAX - YK_INPUT_SUFFIX_SIZE)
+
+/* "pc-1" gives "pc-1-input". The result is "none" if `video` is "none" or too long. */
+static inline struct yk_id yk_input_id(const struct yk_id *video)
+{
+    struct yk_id input = {0};
+
+    if (video->size > 0 && video->size <= YK_DESK_ID_MAX) {
+        input = *video;
+        memcpy(input.text + input.size, YK_INPUT_SUFFIX, YK_INPUT_SUFFIX_SIZE);
+        input.size = (uint8_t)(video->size + YK_INPUT_SUFFIX_SIZE);
+    }
+    return input;
+}
+
+/* "pc-1-input" gives "pc-1". The result is "none" if `input` lacks the suffix. */
+static inline struct yk_id yk_video_id(const struct yk_id *input)
+{
+    struct yk_id video = {0};
+
+    if (input->size > YK_INPUT_SUFFIX_SIZE &&
+        strcmp(input->text + input->size - YK_INPUT_SUFFIX_SIZE, YK_INPUT_SUFFIX) == 0) {
+        video.size = (uint8_t)(input->size - YK_INPUT_SUFFIX_SIZE);
+        memcpy(video.text, input->text, video.size);
+    }
+    return video;
+}
