@@ -46,6 +46,16 @@ struct yk_driver_credentials {
     const char *source;         /* ID of the producer that a consumer is paired with; "": none */
 };
 
+#define YK_HOTKEY_NEXT 0 /* in place of a computer's number */
+
+/* Where a desk's input may go. A port also has to be paired with the desk to receive any. */
+enum yk_input_gate {
+    YK_GATE_CLOSED, /* nowhere: it is discarded; the state after `open` */
+    YK_GATE_HOLD,   /* nowhere yet: it is kept for one port, for a limited time */
+    YK_GATE_OPEN,   /* to one port, including what was kept for it */
+    YK_GATE_ANY     /* to the port that asked first, as with any USB source */
+};
+
 /* What the shell provides to a driver between open and closed. */
 struct yk_driver_env {
     struct yk_driver_facts site;
@@ -73,6 +83,10 @@ struct yk_driver_env {
     /* For a driver with `probe`: checks the appliance that has answered at the node's address. Not
      * to be called from `open`. */
     struct yk_identity_result (*check_device)(void *host, struct yk_identity seen);
+    /* A desk's hotkey has selected a computer: its position in `computers`, from 1, or
+     * YK_HOTKEY_NEXT. The shell calls `gate_input` before it returns, unless the input is to stay
+     * where it is. */
+    void (*hotkey)(void *host, unsigned number);
     /* Writes one line to the local log. */
     __attribute__((format(printf, 3, 4))) void (*log)(void *host, enum yk_log_level level,
                                                       const char *format, ...);
@@ -155,6 +169,13 @@ struct yk_driver_ops {
     /* Switches the display ON or OFF through the appliance, as soon as that responds, but not after
      * `expires_at` (uv_hrtime). UNSET withdraws the command. `describe` reports a failure. */
     void (*set_power)(void *self, enum yk_power power, yk_time expires_at);
+    /* The next two are NULL except in a desk's input driver. */
+    /* Returns the number of computers on the desk's list, which may be 0, and their IDs. These are
+     * valid from `parse` to `free`. */
+    size_t (*computers)(void *self, const struct yk_id **ids);
+    /* `port` is the node ID for HOLD and OPEN, and otherwise ignored. A port that loses the input
+     * has all keys released. Repeating a call changes nothing. Calls nothing in `env`. */
+    void (*gate_input)(void *self, enum yk_input_gate gate, const char *port);
     /* Releases everything (child processes, groups, handles), then calls `closed`. */
     void (*close)(void *self, void (*closed)(void *host));
     void (*free)(void *self);
