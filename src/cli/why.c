@@ -14,6 +14,7 @@
 #include "command/access.h"
 #include "command/print.h"
 #include "command/verbs.h"
+#include "diagnosis/desk.h"
 #include "diagnosis/path.h"
 
 /* The state of one run; `facts` points into it. */
@@ -48,7 +49,8 @@ static bool received_both(const struct run *run)
             has_announced(run, yk_peers_find(peers, &consumer->pairing.producer)));
 }
 
-/* A problem may affect other screens, so all nodes are needed to count them, or to check a wall. */
+/* A problem may affect other screens, so all nodes are needed to count them, or to check a wall
+ * or a desk. */
 static bool knows_enough(const struct run *run)
 {
     const struct yk_peers *peers = &run->context->observer->site.peers;
@@ -61,7 +63,7 @@ static bool knows_enough(const struct run *run)
     verdict = yk_verdict_of(peers, peer);
     return run->context->is_complete ||
            (peer->role == YK_ROLE_CONSUMER && !yk_verdict_is_problem(&verdict) &&
-            !yk_tile_is_set(yk_peer_tile(peer)));
+            !yk_tile_is_set(yk_peer_tile(peer)) && yk_desk_of(peers, peer).state == YK_DESK_NONE);
 }
 
 /* Finds the node that `word` means: an id, known or not, or a name that exactly one node has.
@@ -280,7 +282,8 @@ const struct yk_verb yk_verb_why = {
              "says if the TV is off, muted, showing its fallback or in an incomplete wall.\n"
              "\n"
              "Given a source instead, it checks the source's connection, input and media, and\n"
-             "counts the screens that are paired with it.\n"
+             "counts the screens that are paired with it. For a desk, it also says which\n"
+             "computer has the keyboard.\n"
              "\n"
              "Checks that cannot run on this host are marked \"?\". Run the command on the\n"
              "screen's host for the most complete result. It queries local agents, listens for\n"

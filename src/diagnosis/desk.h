@@ -7,7 +7,7 @@
 
 enum yk_desk_state {
     YK_DESK_NONE,        /* the screen is not a desk's */
-    YK_DESK_NO_KEYBOARD, /* it shows nothing, or a source whose port is unknown or unpaired */
+    YK_DESK_NO_KEYBOARD, /* it shows no computer, or one whose port nobody has */
     YK_DESK_CONNECTING,
     YK_DESK_CONNECTED,
     YK_DESK_WATCHING, /* another desk has the computer; this is not a problem */
@@ -29,10 +29,17 @@ struct yk_desk {
 struct yk_desk yk_desk_of(const struct yk_peers *peers, const struct yk_peer *screen);
 /* The screen of the desk whose USB source this is; NULL for any other node, and for NULL. */
 const struct yk_peer *yk_desk_screen(const struct yk_peers *peers, const struct yk_peer *input);
+/* The same by the ID rule alone. */
+const struct yk_peer *yk_desk_screen_by_id(const struct yk_peers *peers, const struct yk_id *input);
 /* The USB port of the computer with this video source, live or not; NULL: none is known. */
 const struct yk_peer *yk_desk_port(const struct yk_peers *peers, const struct yk_id *computer);
-/* The live USB source other than `input` that the port is paired with; NULL: there is none. */
-const struct yk_peer *yk_desk_holder(const struct yk_peers *peers, const struct yk_peer *port,
-                                     const struct yk_id *input);
+/* True when the port is live and paired with a source other than `input` that we or the port hear. */
+bool yk_desk_port_is_busy(const struct yk_peers *peers, const struct yk_peer *port,
+                          const struct yk_id *input);
+
+#define YK_DESK_NOTICE_MAX (YK_NAME_BYTES_MAX + 64)
+/* Writes the line that tells the person at the desk why typing has no effect, or "". */
+void yk_desk_notice(char out[YK_DESK_NOTICE_MAX], const struct yk_peers *peers,
+                    const struct yk_desk *desk);
 /* "", "no-keyboard", "connecting", "connected", "watching" or "fault". */
 const char *yk_desk_state_name(enum yk_desk_state state);

@@ -62,6 +62,14 @@ static void write_usbip(char *out, const struct yk_json *json, const size_t *val
     }
 }
 
+static void write_input(char *out, const struct yk_json *json, const size_t *values)
+{
+    struct yk_slice host = yk_json_raw_string(json, values[0]);
+
+    snprintf(out, YK_MEDIA_TEXT_MAX, "%.*s: keyboard and mouse (encrypted)", size_of(host),
+             start_of(host));
+}
+
 /* Values are printed as announced, valid or not. */
 static const struct shape shapes[] = {
     {2, {"group", "port"}, {YK_JSON_STRING, YK_JSON_INTEGER}, write_igmp},
@@ -71,6 +79,7 @@ static const struct shape shapes[] = {
      {"busids", "host", "tls_port"},
      {YK_JSON_ARRAY, YK_JSON_STRING, YK_JSON_INTEGER},
      write_usbip},
+    {2, {"host", "input_port"}, {YK_JSON_STRING, YK_JSON_INTEGER}, write_input},
 };
 
 static bool has_shape(const struct yk_json *json, const struct shape *shape, size_t *values)
@@ -100,6 +109,14 @@ void yk_media_brief(char out[YK_MEDIA_TEXT_MAX], struct yk_slice media)
         }
     }
     yk_plain(out, YK_MEDIA_TEXT_MAX, media);
+}
+
+bool yk_media_is_input(struct yk_slice media)
+{
+    struct yk_json json;
+
+    return yk_json_index_canonical(&json, media) && json.tokens[0].type == YK_JSON_OBJECT &&
+           yk_json_member(&json, 0, "input_port") != 0;
 }
 
 bool yk_media_is_encrypted(struct yk_slice media)

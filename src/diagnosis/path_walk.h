@@ -32,3 +32,5 @@ void yk_walk_unit_command(const struct yk_walk *walk, const struct yk_peer *peer
 
 /* Adds a check if the consumer is part of a video wall. Always returns true. */
 bool yk_walk_wall(struct yk_walk *walk);
+/* Adds a check if the node is a desk's screen or its input. */
+bool yk_walk_desk(struct yk_walk *walk);

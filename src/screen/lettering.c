@@ -11,6 +11,7 @@
 #define READABLE 32 /* letters of this size can be read from 10 m on a screen of 50 inches */
 #define ONE_LINE_MIN 42
 #define SMALL_PRINT 24
+#define EDGE_SIZE 18 /* read from a desk */
 #define SMALLEST 8
 #define NARROWEST 200       /* percent of the letters' size */
 #define MONOSPACED_WIDTH 53 /* the same */
@@ -230,6 +231,21 @@ static void write_headline(char *out, const char *text, const struct area *area,
     }
 }
 
+/* Writes one small line at the middle of the edge that the viewer sees at the top. */
+static void write_at_edge(char *out, const char *text, const struct area *area, unsigned width)
+{
+    const unsigned inset = EDGE_SIZE * 3 / 4; /* half the height of the line's box */
+    const unsigned x[] = {width / 2, width - inset, width / 2, inset};
+    const unsigned y[] = {inset, HEIGHT / 2, HEIGHT - inset, HEIGHT / 2};
+    const unsigned turns = area->rotate / 90 % 4;
+    unsigned size = EDGE_SIZE;
+
+    out += sprintf(out, "{\\pos(%u,%u)}", x[turns], y[turns]);
+    while (!fits(out, text, area, size, size, true) && size > SMALLEST) {
+        size--;
+    }
+}
+
 void yk_lettering_write(char out[YK_LETTERING_MAX], const char *text, double aspect,
                         uint16_t rotate, bool is_large)
 {
@@ -243,6 +259,10 @@ void yk_lettering_write(char out[YK_LETTERING_MAX], const char *text, double asp
 
     if (gap == NULL) {
         write_headline(out, text, area, is_large);
+        return;
+    }
+    if (gap == text) {
+        write_at_edge(out, gap + strlen(YK_SCREEN_SMALL_PRINT), area, (unsigned)upright.width);
         return;
     }
     snprintf(headline, sizeof headline, "%.*s", (int)(gap - text), text);

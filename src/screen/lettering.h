@@ -13,7 +13,8 @@
 #define YK_LETTERING_NOTICE_MAX (6 * YK_SCREEN_NOTICE_MAX + 64 * YK_NOTICE_LINES_MAX + 512)
 
 /* Writes `text` (UTF-8) as an event of ASS subtitles, for a screen that is 720 units high and
- * `aspect` times as wide, turned clockwise by `rotate` degrees. A large text fills the screen. */
+ * `aspect` times as wide, turned clockwise by `rotate` degrees. A large text fills the screen.
+ * Small print without a headline goes to the top edge, so that the picture stays visible. */
 void yk_lettering_write(char out[YK_LETTERING_MAX], const char *text, double aspect,
                         uint16_t rotate, bool is_large);
 /* Writes a message as two events, on a line each: an opaque band along the edge that the viewer

@@ -1,4 +1,5 @@
 /* Creates, opens and closes one node of an agent. */
+#include <stdlib.h>
 #include <sys/mman.h>
 
 #include "base/handle.h"
@@ -117,12 +118,14 @@ bool yk_agent_node_open(struct yk_agent_node *node, struct yk_refusal *why)
     node->silence.data = node;
     yk_agent_words_open(node);
     yk_saver_init(&node->saver, config->state_file, node, yk_agent_saved);
-    if (!yk_driver_host_open(&node->host, config->driver, config->driver_self, &config->site, loop,
+    if (!yk_agent_desk_open(node, why) ||
+        !yk_driver_host_open(&node->host, config->driver, config->driver_self, &config->site, loop,
                              &node->log, node, yk_agent_reported, why)) {
         return false;
     }
     node->host.each_port = each_port;
     node->host.credentials = credentials;
+    node->host.hotkey = yk_agent_desk_hotkey;
     yk_agent_identity_open(node);
     yk_agent_settings_open(node, yk_agent_pump);
     return true;
@@ -133,6 +136,7 @@ void yk_agent_node_close(struct yk_agent_node *node)
     yk_handle_close(&node->timer);
     yk_handle_close(&node->silence);
     yk_handle_close(&node->words_due);
+    yk_agent_desk_close(node);
     yk_agent_display_close(node);
     yk_hook_close(&node->hook);
 }
@@ -140,5 +144,6 @@ void yk_agent_node_close(struct yk_agent_node *node)
 void yk_agent_node_free(struct yk_agent_node *node)
 {
     yk_reload_fini(&node->reload);
+    free(node->desk);
     munmap(node, node->size);
 }

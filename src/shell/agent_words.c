@@ -2,8 +2,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "diagnosis/desk.h"
 #include "diagnosis/label.h"
 #include "diagnosis/path.h"
+#include "media/protocol.h"
 #include "shell/agent_internal.h"
 
 #define LOOK_MS 500
@@ -72,17 +74,32 @@ static void write_name(struct yk_agent_node *node, const char *name)
     }
 }
 
+static void keyboard_notice(char out[YK_DESK_NOTICE_MAX], const struct yk_node_view *view)
+{
+    const struct yk_peer self = {.entry.id = view->options->id,
+                                 .presence = YK_PRESENCE_LIVE,
+                                 .role = view->options->role,
+                                 .kind = view->options->kind,
+                                 .traits = *view->traits,
+                                 .pairing = *view->pairing};
+    const struct yk_desk desk = yk_desk_of(view->peers, &self);
+
+    yk_desk_notice(out, view->peers, &desk);
+}
+
 static void write_words(struct yk_agent_node *node)
 {
-    char text[YK_NAME_BYTES_MAX + 16];
+    char notice[YK_DESK_NOTICE_MAX], text[YK_SCREEN_TEXT_MAX + 1];
     struct yk_node_view view;
     enum yk_topic topic;
     const char *name;
 
     yk_node_view(node->core, &view);
+    keyboard_notice(notice, &view);
+    node->words.has_keyboard_notice = notice[0] != '\0';
     topic = yk_words_choose(&node->words, &view, uv_hrtime());
     name = view.settings->name[0] != '\0' ? view.settings->name : node->config->name;
-    if (topic == node->words.topic && topic != YK_TOPIC_TROUBLE &&
+    if (topic == node->words.topic && topic != YK_TOPIC_TROUBLE && topic != YK_TOPIC_KEYBOARD &&
         node->words.name_stamp == view.settings->stamps[YK_SETTING_NAME] &&
         (topic != YK_TOPIC_NAME || node->words.is_identified)) {
         return; /* the driver has it */
@@ -98,6 +115,10 @@ static void write_words(struct yk_agent_node *node)
         break;
     case YK_TOPIC_TROUBLE:
         write_trouble(node, &view);
+        break;
+    case YK_TOPIC_KEYBOARD:
+        snprintf(text, sizeof text, YK_SCREEN_SMALL_PRINT "%s", notice);
+        yk_driver_host_say(&node->host, text, false);
         break;
     case YK_TOPIC_NO_SOURCE:
         snprintf(text, sizeof text, "%s\nNo source", name);

@@ -70,6 +70,15 @@ static void on_power_done(void *host_)
     host->power_done(host->owner);
 }
 
+static void on_hotkey(void *host_, unsigned number)
+{
+    struct yk_driver_host *host = host_;
+
+    if (host->hotkey != NULL && !host->closing) {
+        host->hotkey(host->owner, number);
+    }
+}
+
 static void each_port(void *host_, yk_driver_port_found *found, void *context)
 {
     struct yk_driver_host *host = host_;
@@ -133,6 +142,7 @@ bool yk_driver_host_open(struct yk_driver_host *host, const struct yk_driver_ops
                                 .each_port = each_port,
                                 .credentials = credentials,
                                 .check_device = check_device,
+                                .hotkey = on_hotkey,
                                 .log = log_line};
     int error;
 

@@ -23,8 +23,10 @@ bool yk_node_check_fit(const struct yk_config *config, const struct yk_auth *aut
     if (!auth->key.set && config->driver->needs_key != NULL &&
         config->driver->needs_key(config->driver_self)) {
         return yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "%s: driver.encrypt: needs a site key; set psk_file, or remove \"encrypt\"", path);
+            why, YK_EXIT_CONFIG, "%s: %s", path,
+            strcmp(config->driver->name, "input") == 0
+                ? "driver.type: \"input\" needs a site key; set psk_file"
+                : "driver.encrypt: needs a site key; set psk_file, or remove \"encrypt\"");
     }
     yk_agent_node_options(&options, config, auth);
     if (longest != NULL) {

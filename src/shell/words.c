@@ -43,5 +43,8 @@ enum yk_topic yk_words_choose(struct yk_words *words, const struct yk_node_view 
     if (view->pairing->producer.size == 0) {
         return words->has_logo ? YK_TOPIC_NOTHING : YK_TOPIC_NO_SOURCE;
     }
-    return missing >= YK_WORDS_DELAY && !words->has_fallback ? YK_TOPIC_TROUBLE : YK_TOPIC_NOTHING;
+    if (missing >= YK_WORDS_DELAY && !words->has_fallback) {
+        return YK_TOPIC_TROUBLE;
+    }
+    return words->has_keyboard_notice ? YK_TOPIC_KEYBOARD : YK_TOPIC_NOTHING;
 }

@@ -12,7 +12,8 @@ enum yk_topic {
     YK_TOPIC_NOTHING = 1, /* the picture, or the logo, stands alone */
     YK_TOPIC_NAME,        /* in large letters */
     YK_TOPIC_TROUBLE,
-    YK_TOPIC_NO_SOURCE
+    YK_TOPIC_NO_SOURCE,
+    YK_TOPIC_KEYBOARD /* why a desk cannot type, in small type at the picture's edge */
 };
 
 struct yk_words {
@@ -20,6 +21,7 @@ struct yk_words {
     bool is_quiet;             /* only YK_TOPIC_NAME is wanted (driver.words) */
     bool has_logo;             /* it stands for YK_TOPIC_NO_SOURCE (driver.logo) */
     bool has_fallback;         /* it comes in place of YK_TOPIC_TROUBLE */
+    bool has_keyboard_notice;  /* there is a text for YK_TOPIC_KEYBOARD */
     yk_time identify_until;    /* 0: nobody looks for this node */
     bool is_identified;        /* the screen shows the name, and the core was told */
     enum yk_topic topic;       /* of the last text */

@@ -1,0 +1,146 @@
+#include "diagnosis/desk.h"
+
+#include <stdio.h>
+
+#include "diagnosis/label.h"
+#include "diagnosis/media.h"
+#include "diagnosis/usb.h"
+
+static bool is_node(const struct yk_peer *peer, enum yk_role role, enum yk_kind kind)
+{
+    return peer != NULL && peer->role == role && peer->kind == kind;
+}
+
+/* A source that has failed or stopped may have no media, so then its ID has to suffice. */
+static bool is_input(const struct yk_peer *peer)
+{
+    return is_node(peer, YK_ROLE_PRODUCER, YK_KIND_USB) &&
+           (peer->has_media ? yk_media_is_input(yk_peer_text(peer).media) : !yk_usb_is_empty(peer));
+}
+
+static const struct yk_peer *find_input_node(const struct yk_peers *peers,
+                                             const struct yk_id *video)
+{
+    struct yk_id id = yk_input_id(video);
+
+    return id.size > 0 ? yk_peers_find(peers, &id) : NULL;
+}
+
+const struct yk_peer *yk_desk_screen_by_id(const struct yk_peers *peers, const struct yk_id *input)
+{
+    struct yk_id id = yk_video_id(input);
+    const struct yk_peer *screen = id.size > 0 ? yk_peers_find(peers, &id) : NULL;
+
+    return is_node(screen, YK_ROLE_CONSUMER, YK_KIND_HDMI) ? screen : NULL;
+}
+
+const struct yk_peer *yk_desk_screen(const struct yk_peers *peers, const struct yk_peer *input)
+{
+    return is_input(input) ? yk_desk_screen_by_id(peers, &input->entry.id) : NULL;
+}
+
+const struct yk_peer *yk_desk_port(const struct yk_peers *peers, const struct yk_id *computer)
+{
+    const struct yk_peer *port = find_input_node(peers, computer);
+
+    return is_node(port, YK_ROLE_CONSUMER, YK_KIND_USB) ? port : NULL;
+}
+
+bool yk_desk_port_is_busy(const struct yk_peers *peers, const struct yk_peer *port,
+                          const struct yk_id *input)
+{
+    const struct yk_id *holder = &port->pairing.producer;
+
+    return port->presence == YK_PRESENCE_LIVE && holder->size > 0 && !yk_id_equal(holder, input) &&
+           (yk_peers_is_live(peers, holder) ||
+            !yk_faults_has(port->faults, YK_FAULT_SOURCE_UNREACHABLE));
+}
+
+/* Stores the verdict on `peer`, unless it is healthy or only waits for its connection. */
+static bool note_fault(struct yk_desk *desk, const struct yk_peers *peers,
+                       const struct yk_peer *peer)
+{
+    struct yk_node_verdict verdict = yk_verdict_of(peers, peer);
+
+    if (verdict.fault == YK_FAULT_NONE || verdict.fault == YK_FAULT_NOT_READY ||
+        verdict.fault == YK_FAULT_USB_NOT_ATTACHED || verdict.fault == YK_FAULT_USB_IN_USE) {
+        return false;
+    }
+    desk->verdict = verdict;
+    return true;
+}
+
+static enum yk_desk_state find_state(struct yk_desk *desk, const struct yk_peers *peers,
+                                     const struct yk_peer *screen)
+{
+    const struct yk_id *input = &desk->input->entry.id;
+    const struct yk_peer *port = desk->port;
+
+    if (note_fault(desk, peers, desk->input)) {
+        return YK_DESK_FAULT;
+    }
+    if (port == NULL || screen->presence != YK_PRESENCE_LIVE || screen->traits.showing.size > 0) {
+        return YK_DESK_NO_KEYBOARD;
+    }
+    if (yk_desk_port_is_busy(peers, port, input)) {
+        const struct yk_peer *other = yk_desk_screen_by_id(peers, &port->pairing.producer);
+
+        desk->holder = other != NULL ? other->entry.id : port->pairing.producer;
+        return YK_DESK_WATCHING;
+    }
+    if (port->presence == YK_PRESENCE_LIVE && !yk_id_equal(&port->pairing.producer, input)) {
+        return YK_DESK_NO_KEYBOARD;
+    }
+    if (note_fault(desk, peers, port)) {
+        return YK_DESK_FAULT;
+    }
+    return port->state == YK_STATE_ACTIVE ? YK_DESK_CONNECTED : YK_DESK_CONNECTING;
+}
+
+struct yk_desk yk_desk_of(const struct yk_peers *peers, const struct yk_peer *screen)
+{
+    const struct yk_peer *input = is_node(screen, YK_ROLE_CONSUMER, YK_KIND_HDMI)
+                                      ? find_input_node(peers, &screen->entry.id)
+                                      : NULL;
+    struct yk_desk desk = {.state = YK_DESK_NONE};
+
+    if (is_input(input)) {
+        desk.input = input;
+        desk.computer = screen->pairing.producer;
+        desk.port = yk_desk_port(peers, &desk.computer);
+        desk.state = find_state(&desk, peers, screen);
+    }
+    return desk;
+}
+
+void yk_desk_notice(char out[YK_DESK_NOTICE_MAX], const struct yk_peers *peers,
+                    const struct yk_desk *desk)
+{
+    char name[YK_NAME_BYTES_MAX + 1] = "";
+
+    out[0] = '\0';
+    if (desk->state == YK_DESK_WATCHING) {
+        const struct yk_peer *holder = yk_peers_find(peers, &desk->holder);
+
+        if (holder != NULL) {
+            yk_plain(name, sizeof name, yk_peer_text(holder).name);
+        }
+        snprintf(out, YK_DESK_NOTICE_MAX, "View only: %s has the keyboard",
+                 name[0] != '\0' ? name : desk->holder.text);
+    } else if (desk->state == YK_DESK_FAULT && desk->port != NULL) {
+        snprintf(out, YK_DESK_NOTICE_MAX, "Keyboard problem at %s: %s", desk->verdict.node.text,
+                 yk_fault_info(desk->verdict.fault)->label);
+    }
+}
+
+const char *yk_desk_state_name(enum yk_desk_state state)
+{
+    static const char *const names[] = {[YK_DESK_NONE] = "",
+                                        [YK_DESK_NO_KEYBOARD] = "no-keyboard",
+                                        [YK_DESK_CONNECTING] = "connecting",
+                                        [YK_DESK_CONNECTED] = "connected",
+                                        [YK_DESK_WATCHING] = "watching",
+                                        [YK_DESK_FAULT] = "fault"};
+
+    return names[state];
+}
