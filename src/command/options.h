@@ -80,6 +80,8 @@ enum yk_topology_form {
     YK_TOPOLOGY_JSON
 };
 
+enum yk_add_output { YK_ADD_OUTPUT_DEFAULT, YK_ADD_OUTPUT_UINPUT, YK_ADD_OUTPUT_GADGET };
+
 /* The values of all options. Strings point into the command line. */
 struct yk_options {
     const char *config;        /* NULL: not given */
@@ -112,7 +114,8 @@ struct yk_options {
     /* add and change; NULL: not given */
     const char *name, *from, *stream, *display, *devices, *host, *power, *input;
     const char *size, *frame_rate, *seconds, *audio, *program, *language, *certificate, *ttl;
-    const char *csv, *room, *sockets, *reset;
+    const char *csv, *room, *sockets, *reset, *computers, *hotkey;
+    enum yk_add_output output;
     bool no_service, video_wall, preview, encrypt;
 
     /* control, and the verbs that call it; NULL and 0: not given */
@@ -169,6 +172,8 @@ enum yk_add_kind {
     YK_ADD_SOURCE,
     YK_ADD_USB_PORT,
     YK_ADD_USB_DEVICE,
+    YK_ADD_DESK,
+    YK_ADD_COMPUTER,
     YK_ADD_APPLIANCE
 };
 extern const struct yk_choice yk_add_kinds[];
