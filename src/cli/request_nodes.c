@@ -98,14 +98,14 @@ bool yk_request_is_last_chance(const struct yk_request *operation, yk_time now)
     return operation->options.is_complete || now >= operation->learn_until;
 }
 
-/* True when the consumer decodes only some media, and nothing tells yet what the producer sends:
- * neither its announcement, nor a screen of the same kind that shows it. */
+/* True when nothing tells yet whether the screen can decode what the producer sends: neither its
+ * announcement, nor a screen of the same kind that shows it. */
 static bool is_format_open(const struct yk_request *operation)
 {
     const struct yk_peers *peers = &operation->observer->site.peers;
     const struct yk_peer *consumer = yk_peers_find(peers, &operation->consumer.id), *peer = NULL;
 
-    if (consumer == NULL || consumer->traits.decodes == 0 ||
+    if (consumer == NULL || consumer->kind == YK_KIND_USB ||
         yk_peers_find(peers, &operation->producer.id) != NULL) {
         return false;
     }

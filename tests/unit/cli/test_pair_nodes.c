@@ -34,6 +34,18 @@ START_TEST(a_source_that_cannot_be_decoded_is_waited_for_and_never_sent)
 }
 END_TEST
 
+START_TEST(an_external_player_waits_for_a_source_that_may_be_encrypted)
+{
+    cli_rig_init(&pair.rig);
+    cli_hear(&pair.rig, screen_of("dec-1", 0, "sky"));
+    cli_hear(&pair.rig, screen_of("dec-2", YK_FORMAT_STREAM | YK_FORMAT_SEALED, "enc-1"));
+    pair_start_pair("dec-1", "enc-1");
+    ck_assert_int_eq(pair_next(), YK_WANT_WAIT);
+    pair_hear(cli_producer("enc-1", "Lobby", YK_KIND_HDMI, PAIR_MEDIA));
+    ck_assert_int_eq(pair_next(), YK_WANT_SEND);
+}
+END_TEST
+
 START_TEST(a_source_that_a_screen_of_the_same_kind_shows_is_not_waited_for)
 {
     cli_rig_init(&pair.rig);
@@ -352,6 +364,7 @@ int main(void)
     const TTest *const tests[] = {
         known_nodes_need_no_listening,
         a_source_that_cannot_be_decoded_is_waited_for_and_never_sent,
+        an_external_player_waits_for_a_source_that_may_be_encrypted,
         a_source_that_a_screen_of_the_same_kind_shows_is_not_waited_for,
         an_announcement_heard_ends_the_listening,
         a_consumer_not_heard_still_gets_the_intent,
