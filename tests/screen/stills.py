@@ -127,6 +127,23 @@ def test_a_change_that_the_server_does_not_report_is_found(lab: Lab) -> None:
         encoder.wait_bars("the change", colors=[WHITE] * 4)
 
 
+def test_unreported_changes_keep_their_rate_while_the_pointer_moves(lab: Lab) -> None:
+    desktop = Desktop(lab, options=("-fbdir", lab.dir))
+    client, levels, size = Client(desktop), itertools.cycle(range(0, 250, 5)), 4 * WIDTH * 40
+    with desktop.start() as encoder, open(lab.dir / "Xvfb_screen0", "r+b") as file:
+        pixels = mmap.mmap(file.fileno(), 0)
+
+        def changes_in_every_frame() -> bool:
+            for level in itertools.islice(levels, 100):
+                pixels[-size:] = bytes([level]) * size
+                client.point(level, 10)
+                time.sleep(0.02)
+            seen = bars.frames(encoder.recording())[::-3 * bars.WIDTH * bars.HEIGHT]  # each one's last pixel
+            return "cccc" in "".join("c" if abs(a - b) > 10 else "-" for a, b in itertools.pairwise(seen))
+
+        wait_for("four changed frames in a row", changes_in_every_frame)
+
+
 def test_a_thousand_changes_a_second_keep_the_frame_rate(lab: Lab) -> None:
     desktop = Desktop(lab)
     client = Client(desktop)

@@ -352,23 +352,40 @@ static int read_pixels(struct yk_grabber *grabber, struct rows wanted)
     return result;
 }
 
+/* Reads all rows but the reported ones. Returns 1 if they change the picture. */
+static int scan(struct yk_grabber *grabber, struct rows reported)
+{
+    int above = read_pixels(grabber, (struct rows){0, reported.top & ~1});
+
+    if (above < 0 || reported.top >= reported.bottom) {
+        return above;
+    }
+
+    int below = read_pixels(grabber, (struct rows){FFALIGN(reported.bottom, 2), UINT16_MAX});
+
+    return below != 0 ? below : above;
+}
+
 int yk_grabber_read(struct yk_grabber *grabber, enum yk_grab *grab)
 {
     int64_t now = av_gettime_relative();
     bool is_polling = now < grabber->polls_until;
-    bool scans = is_polling || now >= grabber->next_scan_at;
-    struct rows reported = {UINT16_MAX, 0}, all = {0, UINT16_MAX};
+    struct rows reported = {UINT16_MAX, 0};
     int result = AVERROR(EACCES);
 
     for (int i = 0; i < ATTEMPTS && result == AVERROR(EACCES); i++) {
         result = read_changes(grabber, &reported);
-        result = result < 0 ? result : read_pixels(grabber, scans ? all : reported);
+        result = result < 0 ? result : read_pixels(grabber, reported);
     }
-    if (scans) {
+    if (result >= 0 && (is_polling || now >= grabber->next_scan_at)) {
+        int found = scan(grabber, reported);
+
         grabber->next_scan_at = now + SCAN_PERIOD_US;
-    }
-    if (result > 0 && reported.top >= reported.bottom) {
-        grabber->polls_until = now + SCAN_PERIOD_US;
+        if (found > 0) {
+            grabber->polls_until = now + SCAN_PERIOD_US;
+        }
+        /* After a failure, some rows may have changed. The next read finds the new size. */
+        result |= found != 0;
     }
     *grab = result > 0                                     ? YK_GRAB_CHANGED
             : is_polling || reported.top < reported.bottom ? YK_GRAB_REDRAWN

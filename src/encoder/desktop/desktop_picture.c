@@ -71,7 +71,7 @@ static bool matches_strip(const struct yk_desktop_picture *picture, int top, int
     for (int plane = 0; frame->data[plane] != NULL; plane++) {
         size_t size = (size_t)av_image_get_linesize(frame->format, frame->width, plane);
 
-        for (int y = 0; y < count; y++) {
+        for (int y = 0; y < count; y += plane == 0 ? 1 : 2) {
             if (memcmp(row_of(frame, plane, top + y), row_of(strip, plane, y), size) != 0) {
                 return false;
             }
