@@ -57,16 +57,20 @@ static bool check_import(struct yk_call *call)
 {
     struct yk_control *control = call->control;
     const json_t *rows = json_object_get(call->body, "appliances");
+    struct yk_device **devices = yk_devices_in_order(control);
 
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const char *host = yk_text_of(json_array_get(rows, i), "host");
-        struct yk_device **at = yk_devices_in_order(control);
+        struct yk_device **at = devices;
 
+        if (yk_flag_of(json_array_get(rows, i), "force")) {
+            continue;
+        }
         while (*at != NULL && !(yk_text_is((*at)->traits.device, host) && host[0] != 0 &&
                                 is_foreign(control, call->name, *at))) {
             at++;
         }
-        if (*at != NULL && !yk_flag_of(json_array_get(rows, i), "force")) {
+        if (*at != NULL) {
             const char *owner = yk_box_of(control, yk_device_id(*at));
             json_t *text = json_sprintf(
                 "%s is already %s on %s; remove it there first, or take it over if that host is "
@@ -101,7 +105,7 @@ void yk_forward_to_box(struct yk_call *call)
         json_object_set_new(arguments, "node", json_string(YK_BOX_UPDATE_NODE));
     }
     if (call->verb == YK_BOX_PUT ? read_piece_query(call, arguments) && check_piece(call)
-                                 : check_import(call)) {
+                                 : call->verb != YK_BOX_IMPORT || check_import(call)) {
         yk_box_queue_add(call, call->name, json_incref(arguments));
     }
     json_decref(arguments);
