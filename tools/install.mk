@@ -86,7 +86,7 @@ install-manuals:
 	    install -D -m 644 "$$page" '$(DESTDIR)$(MANDIR)'/man"$${page##*.}/$${page##*/}" || exit; \
 	done
 	$(Q)ln -sf yoke-pair.1 '$(DESTDIR)$(MANDIR)/man1/yoke-unpair.1'
-	$(Q)for verb in undo preset salvo lock log account schedule alert adopt previews; do ln -sf yoke-switch.1 '$(DESTDIR)$(MANDIR)'/man1/yoke-$$verb.1 || exit; done
+	$(Q)for verb in undo preset salvo lock link unlink log account schedule alert adopt previews; do ln -sf yoke-switch.1 '$(DESTDIR)$(MANDIR)'/man1/yoke-$$verb.1 || exit; done
 
 # The layout is that of the source tree, so that relative links work.
 install-docs:

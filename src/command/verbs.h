@@ -30,6 +30,8 @@ extern const struct yk_verb yk_verb_undo;
 extern const struct yk_verb yk_verb_preset;
 extern const struct yk_verb yk_verb_salvo;
 extern const struct yk_verb yk_verb_lock;
+extern const struct yk_verb yk_verb_link;
+extern const struct yk_verb yk_verb_unlink;
 extern const struct yk_verb yk_verb_log;
 extern const struct yk_verb yk_verb_account;
 extern const struct yk_verb yk_verb_schedule;

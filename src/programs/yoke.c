@@ -39,13 +39,14 @@ static const struct yk_verb verb_complete = {
 };
 
 static const struct yk_verb *const verbs[] = {
-    &yk_verb_scan,    &yk_verb_add,     &yk_verb_change,   &yk_verb_adopt,    &yk_verb_replace,
-    &yk_verb_remove,  &yk_verb_invite,  &yk_verb_join,     &yk_verb_pair,     &yk_verb_unpair,
-    &yk_verb_set,     &yk_verb_list,    &yk_verb_why,      &yk_verb_identify, &yk_verb_snoop,
-    &yk_verb_switch,  &yk_verb_undo,    &yk_verb_preset,   &yk_verb_salvo,    &yk_verb_lock,
-    &yk_verb_log,     &yk_verb_account, &yk_verb_schedule, &yk_verb_alert,    &yk_verb_previews,
-    &yk_verb_control, &yk_verb_agent,   &yk_verb_screen,   &yk_verb_relay,    &yk_verb_box,
-    &yk_verb_keygen,  &yk_verb_report,  &yk_verb_version,  &verb_complete,
+    &yk_verb_scan,   &yk_verb_add,      &yk_verb_change,  &yk_verb_adopt,    &yk_verb_replace,
+    &yk_verb_remove, &yk_verb_invite,   &yk_verb_join,    &yk_verb_pair,     &yk_verb_unpair,
+    &yk_verb_set,    &yk_verb_list,     &yk_verb_why,     &yk_verb_identify, &yk_verb_snoop,
+    &yk_verb_switch, &yk_verb_undo,     &yk_verb_preset,  &yk_verb_salvo,    &yk_verb_lock,
+    &yk_verb_link,   &yk_verb_unlink,   &yk_verb_log,     &yk_verb_account,  &yk_verb_schedule,
+    &yk_verb_alert,  &yk_verb_previews, &yk_verb_control, &yk_verb_agent,    &yk_verb_screen,
+    &yk_verb_relay,  &yk_verb_box,      &yk_verb_keygen,  &yk_verb_report,   &yk_verb_version,
+    &verb_complete,
 };
 #define VERB_COUNT (sizeof verbs / sizeof verbs[0])
 

@@ -4,7 +4,8 @@ import socket
 
 import case
 from case import equal, true
-from panel import TELNET_OPTIONS, Site
+from crowd import Crowd
+from panel import ROUTING, TELNET_OPTIONS, Site
 
 
 def converse(line, *pairs):
@@ -89,3 +90,14 @@ def test_answers_come_in_the_order_asked_and_followers_follow(lab):
     line = site.line().send("ROUTE 1 2\nROUTE 2 3\n")
     true(line.next() in ('ERR unanswered "tv-1"', 'ERR waiting "tv-1"'), "a screen without power")
     equal(line.next(), "OK ROUTE 2 3", "the next one")
+
+
+def test_panels_refuse_an_encrypted_source_for_a_screen_that_cannot_decrypt(lab):
+    site = Site(lab, screens=1, desks=1)
+    Crowd(lab.host("rack")).add("safe", "producer", "Safe", media={"group": "239.10.0.5", "port": 5004, "seal": "x"})
+    site.control.wait_heard("safe")
+    site.call("PUT", "/sources/safe", {"number": 4})
+    reply = site.line().ask("ROUTE tv-1 safe")
+    true(reply.startswith("ERR ") and "the source is encrypted" in reply, reply)
+    site.hub().request(ROUTING, "0 4").until(f"{ROUTING}\n0 0")
+    equal(site.saved(), [0], "the screen's source")

@@ -3,6 +3,7 @@ tests/unit/control/core/test_control_moves.c."""
 
 import case
 from case import equal, exits, true
+from control import Control
 from crowd import Crowd
 from lab import wait_for
 from panel import Site
@@ -56,3 +57,25 @@ def test_why_and_list_name_the_holder_and_advise_an_upgrade(lab):
     for port, texts in advice.items():
         done = exits(desk.yoke("why", port), 1, f"why {port}")
         equal([done.out.count(text) for text in texts], [1, 1], done.out)
+
+
+def test_linked_devices_follow_a_desk(lab):
+    control, crowd = Control(lab.host("office")).start(), Crowd(lab.host("rack"))
+    crowd.add("desk", "consumer", "Front desk")
+    crowd.add("keys", "producer", "Keys", "usb")
+    for computer in ("pc-1", "pc-2"):
+        crowd.add(computer, "producer", computer)
+        crowd.add(f"{computer}-usb", "consumer", f"{computer}-usb", "usb")
+    control.wait_heard(*crowd.nodes)
+    equal(exits(control.yoke("link", "Keys", "Front desk"), 0, "a link by names").out, "keys is linked to desk\n", "its result")
+    for words, error in ((("keys", "nope"), "nope: no such"), (("nope", "desk"), "nope: no such"), (("pc-1-usb", "nope"), "nope: no such"),
+                         (("pc-1-usb", "desk"), "a USB port to a video source")):
+        done = exits(control.yoke("link", *words), 1, f"link {words}")
+        true(error in done.err, repr(done))
+    for computer in ("pc-1", "pc-2"):
+        exits(control.yoke("link", f"{computer}-usb", computer), 0, "a port's link")
+        done = exits(control.yoke("switch", "desk", "--to", computer), 0, "a switch")
+    equal(done.out, "saved: desk to pc-2\nsaved: pc-1-usb releases keys\nsaved: pc-2-usb follows to keys\n", "its results")
+    wait_for("the desk's state", lambda: control.devices()["desk"]["desk"]["computer"] == "pc-2")
+    equal(exits(control.yoke("unlink", "keys"), 0, "unlink").out, "keys is not linked\n", "its result")
+    equal(control.yoke("switch", "desk", "--to", "pc-1").out, "saved: desk to pc-1\n", "a switch without the link")

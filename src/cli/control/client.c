@@ -158,6 +158,36 @@ void yk_client_print_dependents(const json_t *answer)
     }
 }
 
+static json_t *put_in(const char *list, const char *word, json_t *body, struct yk_refusal *why)
+{
+    char path[YK_CLIENT_PATH_MAX] = "";
+
+    yk_client_append(path, list, word);
+    return yk_client_ask("PUT", path, json_incref(body), why);
+}
+
+/* A device in the body can be unknown too. The text begins with the word that is. */
+static bool is_unknown(const json_t *answer, const char *word)
+{
+    const char *text = yk_client_text(answer, "text", "");
+
+    return strcmp(yk_client_text(answer, "error", ""), "unknown") == 0 &&
+           strncmp(text, word, strlen(word)) == 0 && strchr(": ", text[strlen(word)]) != NULL;
+}
+
+json_t *yk_client_put_device(const char *word, json_t *body, struct yk_refusal *why)
+{
+    json_t *screen = put_in("/screens/", word, body, why);
+    json_t *source = strcmp(yk_client_text(screen, "error", ""), "unknown") == 0
+                         ? put_in("/sources/", word, body, why)
+                         : NULL;
+    bool is_source = source != NULL && !is_unknown(source, word);
+
+    json_decref(body);
+    json_decref(is_source ? screen : source);
+    return is_source ? source : screen;
+}
+
 int yk_client_status(const json_t *answer, const struct yk_refusal *why)
 {
     const char *error = yk_client_text(answer, "error", NULL);

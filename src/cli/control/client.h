@@ -23,6 +23,8 @@ json_t *yk_client_ask(const char *method, const char *path, json_t *body, struct
  * and sets the exit `status`. */
 json_t *yk_client_call(const struct yk_options *options, const char *method, const char *path,
                        json_t *body, int *status);
+/* Like yk_client_ask, for a change of the screen, or else the source, that `word` names. */
+json_t *yk_client_put_device(const char *word, json_t *body, struct yk_refusal *why);
 /* Returns the exit status for what yk_client_ask gave, and prints an error. */
 int yk_client_status(const json_t *answer, const struct yk_refusal *why);
 void yk_client_print_json(const json_t *value);

@@ -109,21 +109,14 @@ static int show(const struct yk_set_words *words, bool is_json)
 /* Returns the new view of the screen or source, or NULL after an error. */
 static json_t *put_name(const char *word, const char *name, int *status)
 {
-    static const char *const lists[] = {"/screens/", "/sources/"};
-    json_t *answers[2] = {NULL, NULL}, *answer;
     struct yk_refusal why;
+    json_t *answer = yk_client_put_device(word, json_pack("{s:s}", "name", name), &why);
 
-    for (size_t i = 0; i == 0 || (i == 1 && has_text(answers[0], "error", "unknown")); i++) {
-        char path[YK_CLIENT_PATH_MAX] = "";
-
-        yk_client_append(path, lists[i], word);
-        answers[i] = yk_client_ask("PUT", path, json_pack("{s:s}", "name", name), &why);
-    }
-    answer = answers[answers[1] != NULL && !has_text(answers[1], "error", "unknown")];
     *status = yk_client_status(answer, &why);
-    answer = *status == YK_EXIT_OK ? json_incref(answer) : NULL;
-    json_decref(answers[0]);
-    json_decref(answers[1]);
+    if (*status != YK_EXIT_OK) {
+        json_decref(answer);
+        return NULL;
+    }
     return answer;
 }
 

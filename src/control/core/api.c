@@ -104,7 +104,7 @@ static const struct yk_api_row rows[] = {
      "layout:s screens:l name:s create:b"},
     {"DELETE", "/walls/#", YK_RANK_OPERATOR, STORE, yk_delete_wall, YK_WALLS, ""},
     {"PUT", "/screens/#", YK_RANK_OPERATOR, STORE, yk_put_screen, "devices",
-     SETTINGS " follows:sn"},
+     SETTINGS " follows:sn belongs:sn"},
     {"PUT", "/sources/#", YK_RANK_STAFF, STORE, yk_put_source, "devices",
      SETTINGS " belongs:sn everywhere:b preview:bn"},
     {"GET", "/sources/#/preview", YK_RANK_VIEWER, MEMORY, yk_get_preview, "devices", ""},

@@ -3,6 +3,7 @@
 #include "control/core/access/names.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/views.h"
+#include "control/core/model/desks.h"
 #include "control/core/schedules/conflicts.h"
 #include "control/core/switching/preset_notes.h"
 #include "control/core/switching/setting_lines.h"
@@ -84,7 +85,8 @@ static bool set_wall(struct yk_call *call, json_t *salvo)
     return good;
 }
 
-/* An appliance that yoke has never tuned is recorded without a source: "none" would darken it. */
+/* An appliance that yoke has never tuned is recorded without a source: "none" would darken it. So
+ * is a computer's port, which would otherwise be taken from the desk that uses it at the time. */
 static bool record_lines(struct yk_call *call, json_t *salvo, const json_t *words)
 {
     json_t *screens = yk_call_screens(call, words, YK_KIND_HDMI), *lines, *value;
@@ -97,7 +99,8 @@ static bool record_lines(struct yk_call *call, json_t *salvo, const json_t *word
     json_object_foreach (screens, id, value) {
         const struct yk_device *screen = yk_device_find(call->control, id);
         const struct yk_position *shown = &screen->position;
-        json_t *source = yk_is_foreign_route(call->control, screen, shown, &shown->source)
+        json_t *source = yk_is_foreign_route(call->control, screen, shown, &shown->source) ||
+                                 yk_desk_owner(call->control, screen) != NULL
                              ? NULL
                              : yk_text_value(shown->source.text);
         json_t *set =
@@ -115,7 +118,8 @@ static bool record_lines(struct yk_call *call, json_t *salvo, const json_t *word
                ? yk_check_walls(call, lines,
                                 "record all screens of a complete wall, or none of them")
                : yk_call_refuse(call, YK_ERROR_SYNTAX,
-                                "nothing to record; switch these screens to a source first");
+                                "nothing to record; switch these screens to a source first, "
+                                "and name a desk's screen instead of a computer's port");
 }
 
 static bool check_keeper(struct yk_call *call, const json_t *salvo)

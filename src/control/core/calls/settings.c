@@ -2,6 +2,7 @@
 #include "control/core/access/name_check.h"
 #include "control/core/access/names.h"
 #include "control/core/calls/handlers.h"
+#include "control/core/model/desks.h"
 #include "control/core/switching/colours.h"
 #include "control/core/switching/name_sync.h"
 #include "control/core/switching/replacing.h"
@@ -134,28 +135,71 @@ static bool check_follows(struct yk_call *call, const struct yk_device *device,
                yk_device_id(device));
 }
 
+/* A USB source can belong to either role. An ID comes before a name, and a source before a screen. */
+static enum yk_role owner_role(const struct yk_call *call, const struct yk_device *device,
+                               const char *word)
+{
+    const struct yk_device *found = yk_device_find(call->control, word);
+
+    for (int pass = 0; pass < 2 && found == NULL && device->role == YK_ROLE_PRODUCER; pass++) {
+        json_t *problem = NULL;
+
+        found = yk_name_device(&call->rights, word, pass == 0 ? YK_ROLE_PRODUCER : YK_ROLE_CONSUMER,
+                               &problem);
+        json_decref(problem);
+    }
+    return found != NULL && yk_sees_device(&call->rights, found) ? found->role : YK_ROLE_PRODUCER;
+}
+
+/* A port takes one source, so the node that had this link before loses it. */
+static bool take_link(struct yk_call *call, const struct yk_device *device,
+                      const struct yk_device *owner, const json_t *id)
+{
+    const struct yk_device *holder =
+        owner->role == device->role ? find_other(call, device, "belongs", id)
+                                    : yk_desk_part(call->control, owner, yk_usb_class_of(device));
+
+    if (device->kind != YK_KIND_USB || owner->kind != YK_KIND_HDMI ||
+        (device->role == YK_ROLE_CONSUMER && owner->role == YK_ROLE_CONSUMER)) {
+        return yk_call_refuse(call, YK_ERROR_KIND_MISMATCH,
+                              "%s cannot be linked to %s; link a USB source to a screen or a video "
+                              "source, or a USB port to a video source",
+                              yk_device_id(device), yk_device_id(owner));
+    }
+    if (owner->role != device->role && !yk_desk_fits(device, owner)) {
+        return yk_call_refuse(call, YK_ERROR_KIND_MISMATCH,
+                              "%s cannot be linked to %s; link an input node to the %s with the "
+                              "same ID, without \"-input\"",
+                              yk_device_id(device), yk_device_id(owner), yk_role_word(owner->role));
+    }
+    if (holder != NULL && holder != device) {
+        set(call, holder, "belongs", NULL);
+    }
+    return true;
+}
+
 static bool set_link(struct yk_call *call, const struct yk_device *device, const char *member)
 {
-    const char *word = yk_text_of(call->body, member);
-    const struct yk_device *other = word != NULL ? yk_call_device(call, word, device->role) : NULL,
-                           *holder;
+    bool follows = yk_text_is(member, "follows");
+    const char *word = yk_text_of(call->body, member), *opposite = follows ? "belongs" : "follows";
+    const struct yk_device *other =
+        word != NULL
+            ? yk_call_device(call, word, follows ? device->role : owner_role(call, device, word))
+            : NULL;
     json_t *id = yk_text_value(yk_device_id(other));
 
     set(call, device, member, id);
     if (other == NULL) {
         return word == NULL;
     }
-    if (device->role == YK_ROLE_CONSUMER) {
-        return check_follows(call, device, other);
+    if (yk_text_of(call->body, opposite) != NULL) {
+        return yk_call_refuse(
+            call, YK_ERROR_SYNTAX,
+            "%s: \"follows\" cannot be combined with \"belongs\"; set one of them",
+            yk_device_id(device));
     }
-    if ((holder = find_other(call, device, member, id)) != NULL) { /* a port takes one source */
-        set(call, holder, member, NULL);
-    }
-    return (device->kind == YK_KIND_USB && other->kind == YK_KIND_HDMI) ||
-           yk_call_refuse(
-               call, YK_ERROR_KIND_MISMATCH,
-               "%s: \"belongs\" must be set on a USB source and must name an HDMI source",
-               yk_device_id(device));
+    set(call, device, opposite, NULL);
+    return follows ? check_follows(call, device, other) : take_link(call, device, other, id);
 }
 
 /* ---- the calls */

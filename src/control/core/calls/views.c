@@ -1,6 +1,7 @@
 #include "control/core/calls/views.h"
 
 #include "base/natural.h"
+#include "control/core/calls/link_view.h"
 #include "control/core/calls/preset_view.h"
 #include "control/core/calls/previews.h"
 #include "control/core/calls/problem_rows.h"
@@ -131,15 +132,6 @@ static json_t *view_asked(const struct yk_control *control, const struct yk_devi
                      seconds_ago(control, control->now + YK_INTENT_CACHE_TTL - asked->until));
 }
 
-/* The id in a member of the settings, unless that device is another account's. */
-static const char *linked(const struct yk_rights *rights, const struct yk_device *device,
-                          const char *member)
-{
-    const char *id = yk_text_of(device->settings, member);
-
-    return yk_sees_device(rights, yk_device_find(rights->control, id)) ? id : NULL;
-}
-
 static json_t *view_warnings(const struct yk_peer *peer)
 {
     json_t *warnings = json_array();
@@ -195,7 +187,6 @@ static void add_source(json_t *view, const struct yk_rights *rights, const struc
     const struct yk_control *control = rights->control;
     const json_t *settings = device->settings;
 
-    json_object_set_new(view, "belongs", yk_text_value(linked(rights, device, "belongs")));
     if (device->kind == YK_KIND_USB) {
         json_object_set_new(view, "max_screens", json_integer(1));
     }
@@ -221,13 +212,11 @@ static void add_screen(json_t *view, const struct yk_rights *rights, const struc
     json_object_set_new(view, "identified",
                         device->identified_ms != 0 ? json_real((double)device->identified_ms / 1000)
                                                    : json_null());
-    json_object_update_new(view,
-                           json_pack("{s:s?, s:s?, s:o, s:o, s:o?, s:o?}", "room", device->room,
-                                     "follows", linked(rights, device, "follows"), "shows",
-                                     yk_text_value(device->position.source.text), "before",
-                                     yk_text_value(device->position.before.text), "asked",
-                                     view_asked(control, device), "lock",
-                                     lock != NULL ? yk_lock_view(control, lock) : NULL));
+    json_object_update_new(view, json_pack("{s:s?, s:o, s:o, s:o?, s:o?}", "room", device->room,
+                                           "shows", yk_text_value(device->position.source.text),
+                                           "before", yk_text_value(device->position.before.text),
+                                           "asked", view_asked(control, device), "lock",
+                                           lock != NULL ? yk_lock_view(control, lock) : NULL));
     json_object_update_new(view,
                            json_pack("{s:o?, s:o?}", "tile", yk_tile_value(device->position.tile),
                                      "before_tile", yk_tile_value(device->position.before_tile)));
@@ -269,6 +258,7 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     json_object_update_new(view, view_traits(rights, device));
     yk_device_place_view(device, view);
     yk_hearing_view(control, device, view);
+    yk_link_view(rights, device, view);
     if (device->role == YK_ROLE_CONSUMER) {
         add_screen(view, rights, device, &verdict);
     } else {

@@ -5,6 +5,7 @@
 #include "base/natural.h"
 #include "control/core/model/device_place.h"
 #include "diagnosis/label.h"
+#include "diagnosis/media.h"
 
 #define REVIEW_INTERVAL (100 * YK_MS)
 
@@ -39,10 +40,11 @@ static int by_name(const void *a, const void *b)
     return order != 0 ? order : yk_natural_compare(yk_device_id(*left), yk_device_id(*right));
 }
 
-/* The screen that a screen follows, or the source that a source belongs to; NULL: none. */
-static const char *link_of(const struct yk_device *device)
+const char *yk_device_link(const struct yk_device *device)
 {
-    return yk_text_of(device->settings, device->role == YK_ROLE_CONSUMER ? "follows" : "belongs");
+    const char *leader = yk_text_of(device->settings, "follows");
+
+    return leader != NULL ? leader : yk_text_of(device->settings, "belongs");
 }
 
 /* Fills the lists for which yk_devices_index has made keys. */
@@ -55,8 +57,8 @@ static void list_linked(struct yk_control *control)
         json_array_clear(list);
     }
     for (struct yk_device **at = control->order; *at != NULL; at++) {
-        if (link_of(*at) != NULL) {
-            json_array_append_new(json_object_get(control->linked, link_of(*at)),
+        if (yk_device_link(*at) != NULL) {
+            json_array_append_new(json_object_get(control->linked, yk_device_link(*at)),
                                   json_string(yk_device_id(*at)));
         }
     }
@@ -113,8 +115,8 @@ void yk_devices_index(struct yk_control *control)
          at = yk_table_next(&control->devices, at)) {
         at->settings = yk_record(control, "settings", yk_device_id(at));
         at->room = NULL;
-        if (link_of(at) != NULL) {
-            json_object_set_new(control->linked, link_of(at), json_array());
+        if (yk_device_link(at) != NULL) {
+            json_object_set_new(control->linked, yk_device_link(at), json_array());
         }
     }
     json_object_foreach (yk_records(control, "rooms"), name, room) {
@@ -289,6 +291,9 @@ json_t *yk_device_write(const struct yk_control *control, const struct yk_device
     if (device->announced_alias[0] != 0) {
         json_object_set_new(record, "alias", json_string(device->announced_alias));
     }
+    if (device->is_input) {
+        json_object_set(record, "input", json_true());
+    }
     yk_device_place_write(device, record);
     return record;
 }
@@ -340,6 +345,8 @@ void yk_device_read(struct yk_control *control, const char *id, const json_t *re
         yk_plain(device->announced_alias, sizeof device->announced_alias,
                  slice_of(record, "alias"));
         read_traits(device, json_object_get(record, "traits"));
+        device->is_input = yk_flag_of(record, "input");
+        control->has_input_source |= device->is_input;
         yk_device_place_read(control, device, record);
     }
     yk_setting_state_read(control, &device->setting_state, json_object_get(record, "settings"));
@@ -374,12 +381,25 @@ static bool review_fault(struct yk_control *control, struct yk_device *device)
     return true;
 }
 
+static void review_input(struct yk_control *control, struct yk_device *device)
+{
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
+
+    if (device->kind == YK_KIND_USB && peer != NULL && peer->has_media &&
+        device->is_input != yk_media_is_input(yk_peer_text(peer).media)) {
+        device->is_input = !device->is_input;
+        control->has_input_source |= device->is_input;
+        yk_device_changed(control, device);
+    }
+}
+
 void yk_device_heard_change(struct yk_control *control, const struct yk_id *id)
 {
     struct yk_device *device = yk_table_find(&control->devices, id);
 
     if (device != NULL) {
         review_fault(control, device);
+        review_input(control, device);
     }
     control->has_stale_faults = true;
     yk_record_show(control, "devices", id->text);

@@ -50,6 +50,7 @@ struct yk_device {
     bool has_traits; /* false: it was not heard since control keeps them */
     struct yk_traits traits;
     yk_formats formats; /* that a screen decodes, or a source sends; 0: not known */
+    bool is_input;      /* a USB source with the input driver */
     struct yk_place place;
     uint8_t host[4]; /* see hosts.h; zero: not known */
     struct yk_setting_state setting_state;
@@ -80,9 +81,11 @@ struct yk_device *yk_device_find(const struct yk_control *control, const char *i
 struct yk_device *yk_device_add(struct yk_control *control, const struct yk_id *id);
 /* All devices in the natural order of their names, then NULL. Valid until one changes. */
 struct yk_device **yk_devices_in_order(struct yk_control *control);
-/* The IDs of the devices that follow this screen or belong to this source, in the same order and
+/* The IDs of the devices that follow this one or belong to it, in the same order and
  * valid as long; NULL: there are none. */
 const json_t *yk_devices_linked(struct yk_control *control, const char *id);
+/* The ID of the device that it follows or belongs to; NULL: none. */
+const char *yk_device_link(const struct yk_device *device);
 /* To be called after settings or rooms have changed. */
 void yk_devices_index(struct yk_control *control);
 /* Saves the device soon. */

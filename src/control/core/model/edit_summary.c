@@ -21,7 +21,7 @@ static const char *term_for(const char *word)
         {"time_zone", "time zone"},
         {"token", "sign-in link"},
         {"follows", "followed screen"},
-        {"belongs", "linked source"},
+        {"belongs", "link"},
         {"everywhere", "rooms"},
         {"replaces", "replaces another device"},
     };

@@ -4,6 +4,7 @@
 
 #include "base/name.h"
 #include "base/pattern.h"
+#include "control/core/model/desks.h"
 
 static const char *const rank_names[] = {NULL, "viewer", "staff", "operator", "admin"};
 
@@ -71,7 +72,11 @@ static bool is_offered_in(const struct yk_rights *rights, const char *room,
 bool yk_is_offered(const struct yk_rights *rights, const struct yk_device *screen,
                    const struct yk_device *source)
 {
-    return source == NULL || is_offered_in(rights, screen->room, source);
+    /* A computer's port need not be in the rooms of the desks that use it. */
+    bool is_linked = rights->rooms == NULL && yk_desk_link(rights->control, screen) != NULL &&
+                     yk_desk_link(rights->control, source) != NULL;
+
+    return source == NULL || is_linked || is_offered_in(rights, screen->room, source);
 }
 
 bool yk_sees_device(const struct yk_rights *rights, const struct yk_device *device)

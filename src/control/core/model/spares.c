@@ -1,6 +1,7 @@
 /* The unsaved table "spares" is a cache: {all: {revision, at, ids, fitting: {CLASS: ids}}}. */
 #include "control/core/model/spares.h"
 
+#include "control/core/model/desks.h"
 #include "control/core/model/wall_record.h"
 #include "core/wire/adopted.h"
 #include "diagnosis/decoding.h"
@@ -60,7 +61,8 @@ static json_t *find_spares(const struct yk_control *control)
 
     for (struct yk_device *at = yk_table_oldest(&control->devices); at != NULL;
          at = yk_table_next(&control->devices, at)) {
-        if (at->room == NULL && is_unused(at, used) && !yk_is_replaceable(control, at)) {
+        if (at->room == NULL && is_unused(at, used) && yk_desk_owner(control, at) == NULL &&
+            !yk_is_replaceable(control, at)) {
             json_array_append_new(at->position.source.size == 0 ? idle : others,
                                   json_string(yk_device_id(at)));
         }

@@ -68,6 +68,7 @@ struct yk_control {
     uint64_t last_serial;     /* given to a device */
     struct yk_device **order; /* see yk_devices_in_order */
     bool is_ordered;
+    bool has_input_source;    /* one was loaded or heard in this run */
     json_t *linked;           /* {ID: [ID]}: see yk_devices_linked */
     uint64_t revision;        /* see yk_control_revision */
     uint64_t walls_revision;  /* at the last yk_walls_review */

@@ -1,5 +1,6 @@
 #include "control/core/switching/moves.h"
 
+#include "control/core/model/desks.h"
 #include "control/core/switching/goal.h"
 
 #define RELEASE_WAIT YK_SECOND /* a holder that does not respond delays a move by this much */
@@ -53,11 +54,13 @@ static const struct yk_device *leader_of(const struct yk_control *control,
 bool yk_move_may_release(const struct yk_switch *request, const struct yk_device *port)
 {
     struct yk_rights rights = yk_rights_of(request->control, request->account);
+    const struct yk_device *source = yk_device_find(request->control, port->position.source.text);
 
     return request->account == NULL ||
            (rights.rank >= YK_RANK_STAFF &&
             (yk_sees_device(&rights, port) ||
-             yk_sees_device(&rights, leader_of(request->control, port))));
+             yk_sees_device(&rights, leader_of(request->control, port)) ||
+             yk_sees_device(&rights, yk_desk_link(request->control, source))));
 }
 
 /* ---- admission */
@@ -103,8 +106,8 @@ static bool admit_alone(struct yk_switch_line *line)
 static bool follows_alike(const struct yk_switch_line *line, const struct yk_device *holder)
 {
     const struct yk_control *control = line->of->control;
-    const struct yk_switch_line *ours =
-        yk_switch_find(line->of, leader_of(control, yk_device_find(control, line->screen.text)));
+    const struct yk_device *own = leader_of(control, yk_device_find(control, line->screen.text));
+    const struct yk_switch_line *ours = own != NULL ? yk_switch_find(line->of, own) : NULL;
     const struct yk_device *leader = leader_of(control, holder);
     const struct yk_switch_line *theirs = leader != NULL ? yk_switch_find(line->of, leader) : NULL;
 

@@ -9,8 +9,8 @@
 struct yk_device *yk_move_next_holder(const struct yk_switch_line *line, struct yk_device *after);
 /* True when the request has a line of its own that will switch this port. */
 bool yk_move_is_switching(const struct yk_switch *request, const struct yk_device *port);
-/* True when the request's account may unpair this port: it sees the port or the screen that the
- * port follows. */
+/* True when the request's account may unpair this port: it sees the port, the screen that the port
+ * follows, or the desk whose source it has. */
 bool yk_move_may_release(const struct yk_switch *request, const struct yk_device *port);
 
 /* Refuses an open line whose source the request also gives to another port, or whose holder may not

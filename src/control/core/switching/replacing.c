@@ -93,9 +93,8 @@ static void hand_over_walls(struct yk_call *call, const char *gone, const char *
 static void hand_over_links(struct yk_call *call, const struct yk_device *gone,
                             const char *successor)
 {
-    const char *link = gone->role == YK_ROLE_CONSUMER ? "follows" : "belongs";
-
     for (struct yk_device **at = yk_devices_in_order(call->control); *at != NULL; at++) {
+        const char *link = yk_text_of((*at)->settings, "follows") != NULL ? "follows" : "belongs";
         const char *linked = yk_text_of((*at)->settings, link);
         bool is_to_gone = yk_text_is(linked, yk_device_id(gone));
 

@@ -2,6 +2,7 @@
 
 #include "control/core/model/author.h"
 #include "control/core/model/tiles.h"
+#include "control/core/switching/desk_moves.h"
 #include "control/core/switching/moves.h"
 #include "control/core/switching/setting_sender.h"
 #include "core/site/resend.h"
@@ -187,7 +188,7 @@ bool yk_route_may_leave(struct yk_switch_line *line, const struct yk_device *scr
 {
     struct yk_rights rights = yk_route_rights(line);
 
-    if (yk_switch_admit(line, &rights) && line->of->undoes != 0 &&
+    if (yk_switch_admit(line, &rights) && line->of->undoes != 0 && !line->follows_desk &&
         yk_is_switched_since(line->of, screen)) {
         yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
                          json_string("overridden by a later switch"));
@@ -410,7 +411,7 @@ void yk_route_follow(const struct yk_switch_line *leader)
         struct yk_position before;
         const json_t *way;
 
-        if (follower->role != YK_ROLE_CONSUMER || has_its_line(leader, follower) ||
+        if (yk_text_of(follower->settings, "follows") == NULL || has_its_line(leader, follower) ||
             shares_wall(leader, follower)) {
             continue;
         }
@@ -422,4 +423,5 @@ void yk_route_follow(const struct yk_switch_line *leader)
         line->wanted = line->restores ? before : line->wanted;
         yk_route_submit(line);
     }
+    yk_desks_follow(leader, yk_route_submit);
 }

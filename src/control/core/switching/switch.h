@@ -46,7 +46,8 @@ struct yk_switch_line {
     struct yk_position wanted; /* only its source and tile, until it is submitted or `restores` */
     bool restores;             /* an undo: `wanted` is as it was once */
     bool is_named, is_follower;
-    bool is_release;        /* it unpairs a port because another line takes its USB source */
+    bool follows_desk;      /* a follower of desk_moves.h */
+    bool is_release;        /* it unpairs a port because its USB source or its desk moves on */
     bool goes_back;         /* to the previous source */
     bool is_before_unknown; /* see yk_is_foreign_route */
     unsigned wall;       /* equal for the lines of one video wall; 0: none. See yk_admit_walls. */

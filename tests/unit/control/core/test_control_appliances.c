@@ -117,6 +117,10 @@ START_TEST(an_encrypted_source_goes_only_to_screens_that_announce_decryption)
     bar_describe("tv-2");
     bar_pass(5 * YK_SECOND);
     STATE("anna", "screens", "look", "ok ok ok");
+    trace_sent();
+    CALL("anna POST /switch {'screens':['tv-2','tv-10'],'source':'pc','wall':'1x2','partial':true}",
+         "tv-2>pc wall, tv-10>pc cannot-decode");
+    SENT("");
     bar_power("pc", false);
     bar_control(true);
     bar_pass(10 * YK_SECOND);
