@@ -3,7 +3,8 @@
 /**
  * `picture` is the source whose preview to draw. Without one, the box shows `icon`, `label` and `detail`.
  * @typedef {{severity: "red" | "amber" | "off" | null, label: string, detail: string, icon: string | null, picture: string | null}} DeviceState
- * @typedef {{id: string | null, kind?: string, look: string, note?: string | null, removed?: boolean, verdict?: FaultyDevice["verdict"] | null}} SiteSource
+ * @typedef {{id: string | null, kind?: string, look: string, note?: string | null, removed?: boolean, desk_part?: boolean,
+ *   verdict?: FaultyDevice["verdict"] | null}} SiteSource
  * @typedef {HTMLElement & {frame?: HTMLElement}} PictureBox
  */
 
@@ -30,7 +31,8 @@ function fallbackCause({ shows, verdict }) {
  */
 function degradedText(screen) {
   const warning = settingWarnings(screen).find(({ code }) => !MODEL_WARNINGS.includes(code));
-  return faultOf(screen) ? screen.verdict.label : warning?.label ?? "";
+  const desk = deskWords(screen);
+  return faultOf(screen) ? screen.verdict.label : warning?.label ?? (desk?.isWarning ? desk.text : "");
 }
 
 /**

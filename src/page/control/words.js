@@ -125,6 +125,7 @@ function sentencesOf(screen) {
     !awaitsPicture(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : tvStateOf(screen) ? "Source:" : "Showing"} ${sourceName(shows)}.`),
     wallSentence(screen),
     faultText(screen),
+    screen.desk && deskWords(screen).text + ".",
     ...settingSentences(screen),
     lock && `Locked by ${lockText(lock)}${lock.reason ? ": " + nameText(lock.reason) : ""}.`,
   ].filter(Boolean).join(" ");
@@ -138,7 +139,7 @@ function refusalText(line) {
   if (line.holder) {
     return `${sourceName(line.source)} is in use at ${screenName(line.holder)}` + (line.outcome === "locked" ? ", locked by " + lockText(line) : "");
   }
-  if (line.released && ["waiting", "unanswered"].includes(line.outcome)) {
+  if (line.released && ["waiting", "unanswered", "superseded"].includes(line.outcome)) {
     return null; // the move goes on without this port
   }
   switch (line.outcome === "refused" ? line.reason : line.outcome) {

@@ -69,8 +69,8 @@ function screenEntry(screen) {
   const place = wallOf(screen.id)?.name ? wallPlaceText(screen.id) : screen.device ? "receiver" : screen.box === screen.id && "box";
   return {
     key: screen.id, table: "screens", group: isVideo ? "screens" : "usb", device: screen, name: nameText(screen.name),
-    kind: isVideo ? "Screen" + (place ? " \u00b7 " + place : "") : "USB port",
-    room: nameText(screen.room ?? ""), address: addressOf(screen), state: withDetail(screen, screenState(screen), soundText(screen)),
+    kind: isVideo ? (screen.desk ? "Desk" : "Screen") + (place ? " \u00b7 " + place : "") : "USB port",
+    room: nameText(screen.room ?? ""), address: addressOf(screen), state: withDetail(screen, screenState(screen), deskWords(screen)?.text ?? soundText(screen)),
   };
 }
 

@@ -69,8 +69,33 @@ const DEVICE_FIELDS = (() => {
   /** @type {(screen: Device, follows: string | null) => unknown} */
   const follow = (screen, follows) => putDevice(screen, { follows }, `${deviceName(screen)} ${follows ? "now follows " + screenName(follows) : "no longer follows a screen"}.`);
 
-  /** @type {(source: Device, belongs: string | null) => unknown} */
-  const link = (source, belongs) => putDevice(source, { belongs }, `${deviceName(source)} is ${belongs ? "linked to " + sourceName(belongs) : "no longer linked"}.`);
+  /** @param {string} id */
+  const ownerName = (id) => model.screens.has(id) ? "screen " + screenName(id) : sourceName(id);
+
+  /** @type {(node: Device, belongs: string | null) => unknown} */
+  const link = (node, belongs) => putDevice(node, { belongs }, `${deviceName(node)} is ${belongs ? "linked to " + ownerName(belongs) : "no longer linked"}.`);
+
+  /**
+   * Those on the node's own host come first.
+   * @param {Device} node
+   * @returns {Device[]}
+   */
+  const ownersFor = (node) => [...(tableOf(node) === "sources" ? screenList() : []), ...sourceList()].filter(isPicture)
+    .sort((a, b) => Number(sharesHost(node, b)) - Number(sharesHost(node, a)));
+
+  /** @type {(a: Device, b: Device) => boolean} */
+  const sharesHost = (a, b) => Boolean(a.host) && a.host === b.host && a.subnet === b.subnet && !b.device;
+
+  /** @param {Device} node */
+  function linkNote(node) {
+    if (node.belongs) {
+      return tableOf(node) === "screens" ? "Gets the USB devices of a desk that shows that source."
+        : model.screens.has(node.belongs) ? "Goes to the computer that this screen shows." : "A port that follows a screen with that source gets this device.";
+    }
+    const near = ownersFor(node).filter((other) => sharesHost(node, other));
+    return node.desk_part ? "No link is needed for the computers on a desk's list."
+      : near.length > 0 ? `On the same host: ${fewText(idsOf(near).map(ownerName))}.` : "Link a desk's devices to its screen, and a computer's port to its source.";
+  }
 
   /** @type {(source: Device, preview: boolean | null) => unknown} */
   const choosePreview = (source, preview) =>
@@ -99,8 +124,8 @@ const DEVICE_FIELDS = (() => {
     follows: { label: "Follows", applies: maySetUp, ...choice((screen) => named("None", leadersFor(screen), screenName), (screen) => screen.follows, follow),
       note: (screen) => isPicture(screen) ? "Switches together with that screen." : "Gets the USB device that is linked to that screen's source." },
     offered: { label: "Available in", applies: maySetUp, ...opener((source) => offeredText(roomsOffering(source)), askForRooms) },
-    linked: { label: "Linked to", applies: (source) => !isPicture(source) && maySetUp(), note: () => "A port that follows a screen with that source gets this device.",
-      ...choice(() => named("None", idsOf(sourceList().filter(isPicture)), sourceName), (source) => source.belongs, link) },
+    linked: { label: "Linked to", applies: (node) => !isPicture(node) && maySetUp(), note: linkNote,
+      ...choice((node) => named("None", idsOf(ownersFor(node)), (id) => model.screens.has(id) ? "Screen: " + screenName(id) : sourceName(id)), (node) => node.belongs, link) },
     preview: { label: "Preview", applies: (source) => isPicture(source) && hasPreviews() && maySetUp(), note: previewNote,
       ...choice(() => PREVIEW_CHOICES, (source) => source.preview, choosePreview) },
   };
@@ -109,7 +134,7 @@ const DEVICE_FIELDS = (() => {
 
   return {
     screens: {
-      main: [fields.name, fields.room, adminSetting("Fallback", "fallback", (screen) => fallbackChoices([screen])),
+      main: [fields.name, fields.room, fields.linked, adminSetting("Fallback", "fallback", (screen) => fallbackChoices([screen])),
         { ...toggle("Automatic power", "power", "auto", null), note: (screen) => settingOf(screen, "power") === "auto" ? "Until somebody presses On or Off." : "" }],
       title: "Rotation, sound and advanced",
       advanced: [adminSetting("Rotation", "rotate", () => ROTATIONS), fields.volume, toggle("Mute", "mute", true, false),

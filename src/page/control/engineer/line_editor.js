@@ -59,9 +59,10 @@ function leftOutText(screens, { source, set = {} }) {
  * @returns {HTMLSelectElement}
  */
 function sourceField(line) {
+  const sources = sourceList().filter((/** @type {SiteSource} */ source) => !source.desk_part || source.id === line?.source);
   /** @type {[Target, string][]} */
   const targets = [[{ current: true }, "Each screen's current source"], [{}, "No change"],
-    ...[...idsOf(sourceList()), null].map((source) => /** @type {[Target, string]} */ ([{ source }, sourceName(source)])), [{ previous: true }, "Previous source"]];
+    ...[...idsOf(sources), null].map((source) => /** @type {[Target, string]} */ ([{ source }, sourceName(source)])), [{ previous: true }, "Previous source"]];
   const select = selectOf(targets.map(([target, text]) => [JSON.stringify(target), text]), line && JSON.stringify({ ...routeOf(line), tile: undefined }));
   select.required = true;
   return select;

@@ -266,7 +266,8 @@ function buildRoomList() {
  * @param {string[]} ids
  */
 function goToScreens(ids) {
-  const known = ids.filter((id) => model.screens.has(id)).flatMap((id) => wallOf(id) && isOneTile(wallOf(id)) ? wallIds(wallOf(id)) : id);
+  const known = ids.filter((id) => model.screens.has(id) && !model.screens.get(id).desk_part)
+    .flatMap((id) => wallOf(id) && isOneTile(wallOf(id)) ? wallIds(wallOf(id)) : id);
   location.hash = "screens";
   renderFrame();
   if (known.length > 0) {

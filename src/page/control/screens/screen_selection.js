@@ -29,10 +29,10 @@ const selectedScreens = () => [...selection.screens].map((id) => model.screens.g
 const idsOf = (objects) => objects.map((object) => object.id);
 
 /**
- * A USB port that follows a screen is switched with it, and needs no tile.
+ * A USB port that follows a screen or is part of a computer is switched with a screen, and needs no tile.
  * @param {ScreenView} screen
  */
-const hasTile = (screen) => isPicture(screen) || !screen.follows;
+const hasTile = (screen) => isPicture(screen) || !(screen.follows || screen.desk_part);
 
 /**
  * The screens that sources and actions apply to. An account's only screen needs no selection.

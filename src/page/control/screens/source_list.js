@@ -61,7 +61,8 @@ function sourceUseText(source, screens) {
  * @param {ScreenView[]} screens
  */
 function renderSourceList(list, screens) {
-  const sources = [...sourceList().filter((/** @type {SiteSource} */ source) => isPicture(source) ? !isOnlyManaged(source) : screens.some(({ kind }) => kind === source.kind)), NO_SOURCE];
+  const sources = [...sourceList().filter((/** @type {SiteSource} */ source) => isPicture(source) ? !isOnlyManaged(source)
+    : !source.desk_part && screens.some(({ kind }) => kind === source.kind)), NO_SOURCE];
   const users = groupBy(screens, (/** @type {ScreenView} */ screen) => screen.showing ?? screen.shows);
   const waiting = groupBy(screens.filter((screen) => screen.showing), (/** @type {ScreenView} */ screen) => screen.shows);
   const targets = targetScreens();

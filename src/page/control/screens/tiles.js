@@ -3,7 +3,7 @@
 /**
  * @typedef {HTMLElement & {ids: string[], findBy: string, screen?: ScreenView, marking?: number,
  *   picture?: PictureBox, marks?: HTMLElement, caption?: HTMLElement, seams?: HTMLElement}} TileButton a blank one has no parts
- * @typedef {{kind: "warning" | "message" | "lock" | "note", icon: string, text: string}} TileMark
+ * @typedef {{kind: "warning" | "message" | "lock" | "note" | "desk" | "desk mark-warning", icon: string, text: string}} TileMark
  */
 
 /** @param {ScreenView} screen */
@@ -30,7 +30,7 @@ function addTileParts(tile) {
 const createTile = () => addTileParts(createBlankTile());
 
 /**
- * What lies on the picture: the reason for amber, a message, a lock, a place in a wall.
+ * What lies on the picture: the reason for amber, a message, a lock, a place in a wall, a desk's keyboard.
  * @param {ScreenView[]} screens
  * @param {DeviceState} state
  * @returns {TileMark[]}
@@ -38,6 +38,8 @@ const createTile = () => addTileParts(createBlankTile());
 function tileMarks(screens, state) {
   const lock = screens.find((screen) => screen.lock)?.lock;
   const message = screens.find((screen) => screen.settings.message)?.settings.message;
+  const atDesk = screens.find((screen) => screen.desk);
+  const desk = atDesk && deskWords(atDesk);
   const warning = state.severity === "amber" && (state.picture || state.label === "No source") && state.detail;
   const [{ tile }] = screens;
   const note = !warning && !message && state.picture && (settingWarnings(screens[0])[0]?.label ?? (screens.length === 1 && tile && "Wall: " + tileText(tile)));
@@ -46,7 +48,8 @@ function tileMarks(screens, state) {
     { kind: "lock", icon: "locked", text: lock && nameText(lock.by) },
     { kind: "note", icon: "alert", text: note },
     { kind: "message", icon: "message", text: message && nameText(message.text) },
-    { kind: "warning", icon: "warning", text: warning },
+    { kind: "warning", icon: "warning", text: warning !== desk?.text && warning },
+    { kind: desk?.isWarning ? "desk mark-warning" : "desk", icon: atDesk?.desk.devices, text: (state.picture || warning) && desk?.label },
   ];
   return marks.filter(({ text }) => text);
 }

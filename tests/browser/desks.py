@@ -1,0 +1,50 @@
+"""A desk is one tile. The nodes are simulated; test_control_desks.c has the rules."""
+
+from case import equal
+from device_panel import choose_setting, open_device
+from lab import Lab
+from venue import SIZES, Venue
+
+FIRST, SECOND, THIRD = (f"[data-screen=office-desk-{number}]" for number in (1, 2, 3))
+IDS = "return [...document.querySelectorAll(arguments[0])].map((e) => e.dataset.screen ?? e.dataset.source)"
+
+
+def office(lab: Lab) -> Venue:
+    """Two desks have the input driver. The third has a USB source that is not linked yet."""
+    venue = Venue(lab, {"Office": ["Desk 1", "Desk 2", "Desk 3"]}, ["Booking PC", "Edit PC"], real=False)
+    for number in (1, 2):
+        venue.crowd.add(f"office-desk-{number}-input", "producer", f"Keyboard {number}", "usb",
+                        media={"host": f"10.0.0.{number}", "input_port": 9758})
+    venue.crowd.add("booking-pc-input", "consumer", "Booking input", "usb")
+    venue.crowd.add("edit-usb", "consumer", "Edit port", "usb")
+    venue.crowd.add("tablet", "producer", "Tablet", "usb")
+    venue.crowd.add("payroll", "producer", "Payroll", media={"group": "239.10.0.5", "port": 5004, "seal": "x"})
+    venue.control.wait_heard(*venue.crowd.nodes)
+    venue.put("screens", "edit-usb", belongs="edit-pc")
+    venue.control.switch(["office-desk-1", "office-desk-2"], "booking-pc")
+    venue.control.switch(["booking-pc-input"], "office-desk-1-input")
+    return venue
+
+
+def test_a_desk_is_one_tile_that_names_its_computer(lab: Lab) -> None:
+    venue = office(lab)
+    with venue.page("admin", "admin", size=SIZES[2]) as admin:
+        open_device(admin, "payroll", advanced=True)
+        admin.wait_text("[data-field=Video]", "Encrypted")
+        open_device(admin, "tablet")
+        choose_setting(admin, "Linked to", "Screen: Office Desk 3")
+        admin.wait_answer("Tablet is linked to screen Office Desk 3")
+        admin.tab("screens")
+        venue.control.switch(["office-desk-3"], "edit-pc")
+        for tile, text in ((FIRST, "Booking PC"), (SECOND, "View only: Desk 1 has it"), (THIRD, "Edit PC")):
+            admin.wait_text(f"{tile} .mark-desk", text)
+        equal(admin.run(IDS, "#rooms .tile, #sources .source"),
+              ["office-desk-1", "office-desk-2", "office-desk-3", "booking-pc", "edit-pc", "payroll", ""], "tiles and sources")
+        equal(admin.text("#problems summary"), None, "problems while a desk watches")
+
+        venue.crowd.stop("tablet")
+        admin.wait_text(f"{THIRD}[data-tone=amber] .mark-warning", "USB: Offline")
+        admin.switch("payroll", "office-desk-1", answer="cannot decrypt Payroll without yoke's own player, 0.3.0 or later")
+        equal(admin.run("const e = document.querySelector('.toast small'); return [e.scrollWidth - e.clientWidth, e.scrollHeight - e.clientHeight]"),
+              [0, 0], "the part of a long toast that is cut off")
+        admin.audit("desks", axe=False)
