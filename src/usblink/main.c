@@ -1,6 +1,6 @@
-/* yoke-usb-link: carries one USB/IP import over TLS. An agent starts it with the descriptors of
- * link_wire.h. It gives up root and all but those descriptors before it reads from the network,
- * and never has the site key. */
+/* yoke-usb-link: carries one USB/IP import, or a desk's input, over TLS. An agent starts it with
+ * the descriptors of link_wire.h. It gives up root and all but those descriptors before it reads
+ * from the network, and never has the site key. */
 #include <fcntl.h>
 #include <grp.h>
 #include <netinet/in.h>

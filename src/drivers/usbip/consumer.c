@@ -377,6 +377,7 @@ static void attach(void *context, uint64_t generation, struct yk_slice json)
 
     self->refused.text[0] = 0;
     (void)yk_usbip_media_read(&media, json, &self->refused); /* refused media are empty */
+    self->refused_as = media.is_input ? YK_FAULT_WRONG_USB_DRIVER : YK_FAULT_BAD_MEDIA;
     want(self, generation, &media);
 }
 

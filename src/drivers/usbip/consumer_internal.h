@@ -16,6 +16,7 @@ struct consumer {
     char boot_id[YK_USBIP_BOOT_ID_MAX + 1];
     struct yk_refusal trouble; /* why the journal cannot be used; text "": it was read */
     struct yk_refusal refused; /* why the media cannot be used; text "": they can */
+    enum yk_fault refused_as;
     struct yk_usbip_reconciler reconciler;
     struct yk_usbip_seen seen; /* of the last scan */
     struct yk_usbip_upkeep upkeep;

@@ -6,7 +6,7 @@
 static void report(struct consumer *self, enum yk_report status, const char text[YK_USBIP_TEXT_MAX])
 {
     yk_faults faults = status == YK_REPORT_ERROR && self->refused.text[0] != 0
-                           ? YK_FAULTS(YK_FAULT_BAD_MEDIA)
+                           ? YK_FAULTS(self->refused_as)
                            : yk_usbip_verdict_faults(&self->reconciler, status);
 
     self->answered = true;

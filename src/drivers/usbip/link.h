@@ -36,7 +36,7 @@ struct yk_links {
     uv_loop_t *loop;
     bool is_source;
     void *owner;
-    /* The owner gives link->kernel to the kernel now, or never. */
+    /* The owner gives link->kernel to the kernel or duplicates it now, or never. */
     void (*established)(void *owner, struct yk_link *link);
     /* The last event of a link that was not stopped; link->stage says how far it came. */
     void (*ended)(void *owner, struct yk_link *link, enum yk_link_end end);

@@ -144,31 +144,40 @@ void yk_link_port_cancel(struct yk_link_port *port)
     }
 }
 
-bool yk_link_port_attach(struct yk_link_port *port, const struct yk_usbip_target *target,
-                         struct yk_usbip_outcome *outcome)
+struct yk_link *yk_link_connect(struct yk_links *links, const struct yk_driver_env *env,
+                                const struct yk_usbip_target *target, struct yk_refusal *why)
 {
-    const struct yk_driver_credentials ours = port->env->credentials(port->env->host);
+    const struct yk_driver_credentials ours = env->credentials(env->host);
     const struct sockaddr_in address = {.sin_family = AF_INET,
                                         .sin_port = htons(target->port),
                                         .sin_addr.s_addr = inet_addr(target->host)};
     struct yk_link_request request = {0};
-    struct yk_refusal why;
     int network;
 
-    assert(port->attaching == NULL);
-    port->target = *target;
-    snprintf(request.port, sizeof request.port, "%s", port->env->site.node_id);
+    snprintf(request.port, sizeof request.port, "%s", env->site.node_id);
     snprintf(request.source, sizeof request.source, "%s", ours.source);
     snprintf(request.busid, sizeof request.busid, "%s", target->busid);
     if (!ours.auth->key.set) {
-        yk_refuse(&why, YK_EXIT_CONFIG, "the source is encrypted; give this node the site key");
-    } else if ((network = yk_connect(&address, NULL, NULL)) < 0) {
-        yk_refuse(&why, YK_EXIT_CONFIG, "cannot connect: %s; check this host's network",
-                  strerror(errno));
-    } else {
-        port->attaching =
-            yk_link_start(&port->links, network, target->host, ours.auth, &request, &why);
+        yk_refuse(why, YK_EXIT_CONFIG, "the source is encrypted; give this node the site key");
+        return NULL;
     }
+    network = yk_connect(&address, NULL, NULL);
+    if (network < 0) {
+        yk_refuse(why, YK_EXIT_CONFIG, "cannot connect: %s; check this host's network",
+                  strerror(errno));
+        return NULL;
+    }
+    return yk_link_start(links, network, target->host, ours.auth, &request, why);
+}
+
+bool yk_link_port_attach(struct yk_link_port *port, const struct yk_usbip_target *target,
+                         struct yk_usbip_outcome *outcome)
+{
+    struct yk_refusal why;
+
+    assert(port->attaching == NULL);
+    port->target = *target;
+    port->attaching = yk_link_connect(&port->links, port->env, target, &why);
     if (port->attaching == NULL) {
         yk_usbip_outcome_link(outcome, target, why.text, false);
     }

@@ -1,24 +1,11 @@
 #include "drivers/usbip/link_source.h"
 
-#include <arpa/inet.h>
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
-#include "base/handle.h"
-#include "base/listen.h"
 #include "drivers/usbip/binder_sysfs.h"
 #include "drivers/usbip/sysfs.h"
-
-#define BACKLOG 128
-/* Processes of handshakes, including those that were stopped and have not exited. */
-#define UNFINISHED_MAX (2 * YK_LINK_HANDSHAKES_MAX)
-
-/* ---- requests */
 
 static enum yk_link_speed read_speed(const char *devices, const char *busid)
 {
@@ -39,7 +26,8 @@ static enum yk_link_speed read_speed(const char *devices, const char *busid)
 /* A source serves one port at a time. Otherwise a waiting port could win a new keyboard. */
 static bool has_other_holder(const struct yk_link_source *source, const char *port)
 {
-    for (const struct yk_link *link = source->links.newest; link != NULL; link = link->next) {
+    for (const struct yk_link *link = source->listener.links.newest; link != NULL;
+         link = link->next) {
         if (link->stage == YK_LINK_ESTABLISHED && link->reply.answer == YK_LINK_GRANTED &&
             strcmp(link->request.port, port) != 0) {
             return true;
@@ -118,89 +106,6 @@ static void on_ended(void *owner, struct yk_link *link, enum yk_link_end end)
     }
 }
 
-/* ---- connections */
-
-/* Stops an old handshake if a limit is reached. False when there is still no room. */
-static bool make_room(struct yk_link_source *source, const char *address)
-{
-    struct yk_link *oldest = NULL, *oldest_of_host = NULL, *replaced = NULL;
-    unsigned unfinished = 0, count = 0, count_of_host = 0;
-
-    for (struct yk_link *link = source->links.newest; link != NULL; link = link->next) {
-        unfinished += link->stage != YK_LINK_ESTABLISHED ? 1 : 0;
-        if (link->stage == YK_LINK_HANDSHAKE) {
-            oldest = link;
-            count++;
-            if (strcmp(link->address, address) == 0) {
-                oldest_of_host = link;
-                count_of_host++;
-            }
-        }
-    }
-    if (unfinished >= UNFINISHED_MAX) {
-        return false;
-    }
-    if (count_of_host >= YK_LINK_HANDSHAKES_PER_HOST) {
-        replaced = oldest_of_host;
-    } else if (count >= YK_LINK_HANDSHAKES_MAX) {
-        replaced = oldest;
-    }
-    if (replaced != NULL) {
-        source->env->log(source->env->host, YK_LOG_WARNING,
-                         "closed a connection from %s: too many unfinished handshakes",
-                         replaced->address);
-        yk_link_stop(replaced);
-    }
-    return true;
-}
-
-static void on_connection(uv_poll_t *poll, int status, int events)
-{
-    struct yk_link_source *source = poll->data;
-    const struct yk_auth *auth = source->env->credentials(source->env->host).auth;
-    struct sockaddr_in peer = {0};
-    socklen_t size = sizeof peer;
-    int fd = accept4(source->listener, (struct sockaddr *)&peer, &size, SOCK_CLOEXEC), unread = 0;
-    char address[INET_ADDRSTRLEN];
-    struct yk_refusal why;
-
-    (void)status;
-    (void)events;
-    if (fd < 0) {
-        return;
-    }
-    inet_ntop(AF_INET, &peer.sin_addr, address, sizeof address);
-    if (ioctl(fd, FIONREAD, &unread) != 0 || unread == 0) {
-        source->env->log(source->env->host, YK_LOG_WARNING, "closed an idle connection from %s",
-                         address);
-        close(fd);
-    } else if (!auth->key.set || !make_room(source, address)) {
-        close(fd);
-    } else if (yk_link_start(&source->links, fd, address, auth, NULL, &why) == NULL) {
-        source->env->log(source->env->host, YK_LOG_ERROR, "%s", why.text);
-    }
-}
-
-/* The kernel holds a connection back until it sends, so an idle one costs no process. Returns 0 or
- * an errno. */
-static int start_listening(struct yk_link_source *source, uint16_t port)
-{
-    static const struct yk_listen_options options = {.backlog = BACKLOG,
-                                                     .defer_s = YK_LINK_HANDSHAKE_MS / 1000};
-    int fd = yk_listen_with(&(struct yk_endpoint){.port = port}, &options), error;
-
-    if (fd < 0) {
-        return errno;
-    }
-    error = -yk_poll_open(source->env->loop, &source->poll, fd, source, on_connection);
-    if (error == 0) {
-        source->listener = fd;
-    } else {
-        close(fd);
-    }
-    return error;
-}
-
 pid_t yk_usbip_find_usbipd(const struct yk_usbip_paths *paths)
 {
     DIR *processes = yk_sysfs_list("%s", paths->proc);
@@ -221,7 +126,6 @@ pid_t yk_usbip_find_usbipd(const struct yk_usbip_paths *paths)
 bool yk_link_source_check(struct yk_link_source *source, uint16_t port)
 {
     pid_t usbipd = yk_usbip_find_usbipd(source->paths);
-    int error;
 
     source->obstacle.text[0] = 0;
     if (!source->env->credentials(source->env->host).auth->key.set) {
@@ -234,36 +138,21 @@ bool yk_link_source_check(struct yk_link_source *source, uint16_t port)
                          "not exported; stop it",
                          (long)usbipd);
     }
-    error = source->listener < 0 ? start_listening(source, port) : 0;
-    return error == 0 || yk_refuse(&source->obstacle, YK_EXIT_CONFIG,
-                                   "cannot listen on TCP port %u: %s; see \"ss -ltnp\", or set "
-                                   "driver.port",
-                                   port, strerror(error));
+    return yk_link_listen(&source->listener, port, &source->obstacle);
 }
 
 void yk_link_source_open(struct yk_link_source *source, const struct yk_driver_env *env,
                          const struct yk_usbip_paths *paths, struct yk_usbip_binder *binder,
                          void *owner, void (*changed)(void *owner))
 {
-    *source = (struct yk_link_source){.env = env,
-                                      .paths = paths,
-                                      .binder = binder,
-                                      .owner = owner,
-                                      .changed = changed,
-                                      .listener = -1};
-    source->links = (struct yk_links){.loop = env->loop,
-                                      .is_source = true,
-                                      .owner = source,
-                                      .established = on_established,
-                                      .ended = on_ended};
+    *source = (struct yk_link_source){
+        .env = env, .paths = paths, .binder = binder, .owner = owner, .changed = changed};
+    yk_link_listener_init(
+        &source->listener, env,
+        (struct yk_links){.owner = source, .established = on_established, .ended = on_ended});
 }
 
 void yk_link_source_close(struct yk_link_source *source)
 {
-    yk_links_close(&source->links);
-    if (source->listener >= 0) {
-        yk_handle_close(&source->poll);
-        close(source->listener);
-        source->listener = -1;
-    }
+    yk_link_listener_close(&source->listener);
 }

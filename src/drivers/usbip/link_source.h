@@ -5,11 +5,8 @@
 
 #include "drivers/driver.h"
 #include "drivers/usbip/binder.h"
-#include "drivers/usbip/link.h"
+#include "drivers/usbip/link_listener.h"
 #include "drivers/usbip/places.h"
-
-#define YK_LINK_HANDSHAKES_MAX 8      /* at a time; a further one replaces the oldest */
-#define YK_LINK_HANDSHAKES_PER_HOST 2 /* likewise, so that one host cannot displace the others */
 
 struct yk_link_source {
     const struct yk_driver_env *env;
@@ -17,9 +14,7 @@ struct yk_link_source {
     struct yk_usbip_binder *binder;
     void *owner;
     void (*changed)(void *owner); /* a link was granted or has ended */
-    struct yk_links links;
-    int listener; /* -1: none */
-    uv_poll_t poll;
+    struct yk_link_listener listener;
     struct yk_refusal obstacle; /* why no device may be bound; text "": there is none */
 };
 

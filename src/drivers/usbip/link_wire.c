@@ -18,7 +18,8 @@ bool yk_link_request_is_valid(const struct yk_link_request *request)
 
     return yk_id_parse(&id, field_text(request->port, sizeof request->port)) &&
            yk_id_parse(&id, field_text(request->source, sizeof request->source)) &&
-           yk_usbip_busid_parse(busid, field_text(request->busid, sizeof request->busid));
+           (strncmp(request->busid, YK_LINK_INPUT, sizeof request->busid) == 0 ||
+            yk_usbip_busid_parse(busid, field_text(request->busid, sizeof request->busid)));
 }
 
 bool yk_link_reply_is_valid(const struct yk_link_reply *reply)

@@ -13,6 +13,7 @@
 #define YK_LINK_ID_FIELD (YK_ID_MAX + 1) /* bytes of a node ID with its padding */
 #define YK_LINK_REQUEST_SIZE (4 + 2 * YK_LINK_ID_FIELD + YK_USBIP_BUSID_MAX + 1)
 #define YK_LINK_REPLY_SIZE 10
+#define YK_LINK_INPUT "input" /* in place of a bus ID: a desk's keyboard and mouse */
 
 struct yk_link_request {
     char port[YK_LINK_ID_FIELD], source[YK_LINK_ID_FIELD]; /* node IDs */

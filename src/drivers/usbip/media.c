@@ -125,6 +125,12 @@ bool yk_usbip_media_read(struct yk_usbip_media *media, struct yk_slice json, str
     if (!yk_announced_index(&index, json)) {
         return yk_refuse(why, YK_EXIT_CONFIG, "media: not an object; example: " EXAMPLE);
     }
+    media->is_input = yk_json_member(&index, 0, "input_port") != 0;
+    if (media->is_input) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "media.input_port: the source is a desk, but this port uses the usbip "
+                         "driver; pair the desk with a computer's input port");
+    }
     media->is_encrypted = yk_json_member(&index, 0, "tls_port") != 0;
     ok = read_host(&site, &index, why) &&
          read_port(&site, &index, media->is_encrypted ? "tls_port" : "port", why) &&
@@ -133,6 +139,22 @@ bool yk_usbip_media_read(struct yk_usbip_media *media, struct yk_slice json, str
         media->count = 0;
     }
     return ok;
+}
+
+enum yk_fault yk_usbip_media_read_input(struct yk_usbip_target *desk, struct yk_slice json,
+                                        struct yk_refusal *why)
+{
+    struct yk_json index;
+
+    if (!yk_announced_index(&index, json) || yk_json_member(&index, 0, "input_port") == 0) {
+        yk_refuse(why, YK_EXIT_CONFIG,
+                  "the source is not a desk, but this port uses the input driver; pair the source "
+                  "with a USB/IP port");
+        return YK_FAULT_WRONG_USB_DRIVER;
+    }
+    return read_host(desk, &index, why) && read_port(desk, &index, "input_port", why)
+               ? YK_FAULT_NONE
+               : YK_FAULT_BAD_MEDIA;
 }
 
 bool yk_usbip_media_has(const struct yk_usbip_media *media, const struct yk_usbip_target *target)

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/refusal.h"
+#include "core/wire/fault.h"
 #include "drivers/usbip/record.h"
 
 #define YK_USBIP_BUSIDS_MAX 16 /* in one set; usbip-host's table holds so many */
@@ -10,6 +11,7 @@
 
 struct yk_usbip_media {
     bool is_encrypted; /* "tls_port" was announced in place of "port" */
+    bool is_input;     /* refused because they are a desk's */
     size_t count;      /* 0: no devices */
     struct yk_usbip_target targets[YK_USBIP_BUSIDS_MAX];
 };
@@ -20,6 +22,11 @@ struct yk_usbip_media {
  * busids that are missing, invalid, duplicate or more than 16. */
 bool yk_usbip_media_read(struct yk_usbip_media *media, struct yk_slice json,
                          struct yk_refusal *why);
+
+/* Likewise reads the host and port that a desk announces: {"host": "10.0.5.3", "input_port": 9758}.
+ * Returns NONE, or the fault and `why`. */
+enum yk_fault yk_usbip_media_read_input(struct yk_usbip_target *desk, struct yk_slice json,
+                                        struct yk_refusal *why);
 
 bool yk_usbip_media_has(const struct yk_usbip_media *media, const struct yk_usbip_target *target);
 

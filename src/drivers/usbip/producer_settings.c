@@ -166,8 +166,7 @@ static bool parse_boolean(bool *out, const json_t *config, const char *name, str
     return true;
 }
 
-static bool parse_host(struct yk_usbip_settings *settings, const json_t *config,
-                       struct yk_refusal *why)
+bool yk_usbip_settings_host(char out[INET_ADDRSTRLEN], const json_t *config, struct yk_refusal *why)
 {
     const char *host = "";
 
@@ -180,7 +179,7 @@ static bool parse_host(struct yk_usbip_settings *settings, const json_t *config,
                                    "that other hosts can reach, or omit the setting",
                          host);
     }
-    snprintf(settings->host, sizeof settings->host, "%.*s", INET_ADDRSTRLEN - 1, host);
+    snprintf(out, INET_ADDRSTRLEN, "%.*s", INET_ADDRSTRLEN - 1, host);
     return true;
 }
 
@@ -197,7 +196,7 @@ bool yk_usbip_settings_parse(struct yk_usbip_settings *settings, const json_t *c
         !parse_boolean(&settings->encrypt, config, "encrypt", why) ||
         !parse_boolean(&settings->usbipd, config, "usbipd", why) ||
         !parse_boolean(&settings->reclaim, config, "reclaim", why) ||
-        !parse_host(settings, config, why) ||
+        !yk_usbip_settings_host(settings->host, config, why) ||
         !yk_member_integer(config, JSON_PATH, "port", 1, UINT16_MAX, &port, why) ||
         !yk_usbip_journal_path(settings->journal_file, sizeof settings->journal_file, config, site,
                                why)) {
