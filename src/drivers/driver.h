@@ -198,5 +198,5 @@ struct yk_driver_ops {
  * there is none or its module cannot be loaded. */
 const struct yk_driver_ops *yk_driver_find(const char *name, enum yk_role role,
                                            struct yk_refusal *why);
-/* Returns the names of all drivers, for messages: "igmp, jap, null, usbip". */
+/* Returns the names of all drivers, for messages: "igmp, input, jap, null, usbip". */
 const char *yk_driver_names(void);

@@ -6,6 +6,7 @@
 #include "base/module.h"
 #include "base/nearest.h"
 #include "drivers/igmp/igmp.h"
+#include "drivers/input/input.h"
 #include "drivers/null/null.h"
 #include "drivers/usbip/usbip.h"
 
@@ -15,6 +16,7 @@ static const struct {
     const char *name;
     const struct yk_driver_ops *producer, *consumer; /* NULL: loaded from the module of that name */
 } drivers[] = {{"igmp", &yk_driver_igmp, &yk_driver_igmp},
+               {"input", &yk_driver_input_desk, &yk_driver_input_computer},
                {"jap", NULL, NULL},
                {"null", &yk_driver_null, &yk_driver_null},
                {"usbip", &yk_driver_usbip_producer, &yk_driver_usbip_consumer}};

@@ -1,0 +1,236 @@
+#include "drivers/input/devices.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <sys/inotify.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/handle.h"
+#include "drivers/usbip/sysfs.h"
+
+const char *yk_input_folder = "/dev/input";
+
+static bool has_list(const struct yk_input_devices *devices)
+{
+    return devices->settings->device_count > 0;
+}
+
+static void note_fault(struct yk_input_devices *devices, enum yk_fault fault, const char *path,
+                       const char *cause, const char *remedy)
+{
+    struct yk_input_inventory *inventory = &devices->inventory;
+
+    if (inventory->fault == YK_FAULT_NONE) {
+        inventory->fault = fault;
+        yk_append(inventory->detail, sizeof inventory->detail, "", "%.120s: %s; %s", path, cause,
+                  remedy);
+    }
+}
+
+static void note_error(struct yk_input_devices *devices, const char *path, int error)
+{
+    if (error == EBUSY) {
+        note_fault(devices, YK_FAULT_KEYBOARD_FAILED, path, "another desk or program has taken it",
+                   "stop that, or set driver.devices");
+    } else if (error != ENOENT && error != ENODEV && error != ENXIO) {
+        note_fault(devices, YK_FAULT_KEYBOARD_FAILED, path, strerror(error),
+                   "the agent needs the group input and the drop-in desk.conf");
+    } else if (has_list(devices)) {
+        note_fault(devices, YK_FAULT_NO_KEYBOARD, path, "not found",
+                   "plug it in, or correct driver.devices");
+    }
+}
+
+static void count(struct yk_input_devices *devices, enum yk_evdev_kind kind)
+{
+    devices->inventory.count++;
+    devices->inventory.keyboards += kind == YK_EVDEV_KEYBOARD ? 1 : 0;
+}
+
+static bool is_known(const struct yk_input_devices *devices, ino_t inode)
+{
+    for (size_t i = 0; i < YK_INPUT_DEVICES_MAX; i++) {
+        if (devices->slots[i].device != NULL && devices->slots[i].inode == inode) {
+            return true;
+        }
+    }
+    for (size_t i = 0; i < YK_INPUT_IGNORED_MAX; i++) {
+        if (devices->ignored[i] == inode) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* True when the device now owns `fd`. */
+static bool take(struct yk_input_devices *devices, const char *path, int fd, ino_t inode,
+                 enum yk_evdev_kind kind)
+{
+    struct yk_evdev *device = yk_evdev_open(devices->env->loop, fd, kind, &devices->sink);
+    size_t slot = 0;
+
+    if (device == NULL) {
+        note_error(devices, path, errno);
+        return false;
+    }
+    while (devices->slots[slot].device != NULL) {
+        slot++;
+    }
+    devices->slots[slot].device = device;
+    devices->slots[slot].inode = inode;
+    count(devices, kind);
+    yk_evdev_set_leds(device, devices->leds);
+    devices->env->log(devices->env->host, YK_LOG_INFO, "reading %s", path);
+    return true;
+}
+
+static void examine(struct yk_input_devices *devices, const char *path)
+{
+    struct stat file = {0};
+    enum yk_evdev_kind kind;
+    int fd;
+
+    if (stat(path, &file) == 0 && is_known(devices, file.st_ino)) {
+        return;
+    }
+    fd = open(path, O_RDWR | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+    if (fd < 0) {
+        note_error(devices, path, errno);
+        return;
+    }
+    (void)fstat(fd, &file);
+    kind = yk_evdev_classify(fd);
+    if (!has_list(devices) && kind != YK_EVDEV_KEYBOARD && kind != YK_EVDEV_MOUSE) {
+        devices->ignored[devices->ignored_count++ % YK_INPUT_IGNORED_MAX] = file.st_ino;
+    } else if (kind == YK_EVDEV_INVALID || kind == YK_EVDEV_OURS) {
+        note_fault(devices, YK_FAULT_KEYBOARD_FAILED, path,
+                   kind == YK_EVDEV_OURS ? "is yoke's own virtual device"
+                                         : "is not an event device",
+                   "correct driver.devices");
+    } else if (devices->inventory.count == YK_INPUT_DEVICES_MAX) {
+        note_fault(devices, YK_FAULT_KEYBOARD_FAILED, path, "too many input devices",
+                   "unplug some, or set driver.devices");
+    } else if (!devices->is_reading) {
+        count(devices, kind);
+    } else if (take(devices, path, fd, file.st_ino, kind)) {
+        return;
+    }
+    close(fd);
+}
+
+static void examine_all(struct yk_input_devices *devices)
+{
+    DIR *folder = has_list(devices) ? NULL : yk_sysfs_list("%s", yk_input_folder);
+    struct yk_input_inventory *inventory = &devices->inventory;
+    char path[PATH_MAX];
+
+    for (size_t i = 0; i < devices->settings->device_count; i++) {
+        examine(devices, devices->settings->devices[i]);
+    }
+    for (const char *name; (name = yk_sysfs_next(&folder)) != NULL;) {
+        if (strncmp(name, "event", strlen("event")) == 0) {
+            snprintf(path, sizeof path, "%s/%s", yk_input_folder, name);
+            examine(devices, path);
+        }
+    }
+    if (!has_list(devices) && inventory->keyboards == 0) {
+        note_fault(devices, YK_FAULT_NO_KEYBOARD, yk_input_folder, "no keyboard found",
+                   "plug one in");
+    }
+    if (inventory->fault == YK_FAULT_NONE) {
+        snprintf(inventory->detail, sizeof inventory->detail, "%zu input device%s, encrypted",
+                 inventory->count, inventory->count == 1 ? "" : "s");
+    }
+}
+
+static void on_folder_changed(uv_poll_t *poll, int status, int events)
+{
+    struct yk_input_devices *devices = poll->data;
+    char changes[4096];
+
+    (void)status;
+    (void)events;
+    if (read(devices->watch, changes, sizeof changes) > 0 && devices->is_reading) {
+        yk_input_devices_scan(devices);
+    }
+}
+
+/* Without the watch, the next scan finds a new device. The folder exists only while it has one. */
+static void watch_folder(struct yk_input_devices *devices)
+{
+    if (!yk_handle_is_open(&devices->poll)) {
+        devices->watch = inotify_init1(IN_CLOEXEC);
+        if (devices->watch < 0) {
+            return;
+        }
+        if (yk_poll_open(devices->env->loop, &devices->poll, devices->watch, devices,
+                         on_folder_changed) != 0) {
+            close(devices->watch);
+            return;
+        }
+    }
+    /* udev grants access after the kernel has created the device. */
+    (void)inotify_add_watch(devices->watch, yk_input_folder, IN_CREATE | IN_ATTRIB);
+}
+
+/* Closes the devices that are gone or no longer wanted, and counts the others. */
+static void prune(struct yk_input_devices *devices)
+{
+    devices->inventory = (struct yk_input_inventory){0};
+    for (size_t i = 0; i < YK_INPUT_DEVICES_MAX; i++) {
+        struct yk_evdev *device = devices->slots[i].device;
+
+        if (device != NULL && (device->is_gone || !devices->is_reading)) {
+            devices->slots[i].device = NULL;
+            yk_evdev_close(device);
+        } else if (device != NULL) {
+            count(devices, device->kind);
+        }
+    }
+}
+
+void yk_input_devices_scan(struct yk_input_devices *devices)
+{
+    devices->is_reading = true;
+    if (!has_list(devices)) {
+        watch_folder(devices);
+    }
+    prune(devices);
+    examine_all(devices);
+}
+
+void yk_input_devices_set_leds(struct yk_input_devices *devices, uint8_t leds)
+{
+    for (size_t i = 0; leds != devices->leds && i < YK_INPUT_DEVICES_MAX; i++) {
+        if (devices->slots[i].device != NULL) {
+            yk_evdev_set_leds(devices->slots[i].device, leds);
+        }
+    }
+    devices->leds = leds;
+}
+
+void yk_input_devices_release(struct yk_input_devices *devices)
+{
+    devices->is_reading = false;
+    prune(devices);
+}
+
+void yk_input_devices_close(struct yk_input_devices *devices)
+{
+    yk_input_devices_release(devices);
+    if (yk_handle_is_open(&devices->poll)) {
+        yk_handle_close(&devices->poll);
+        close(devices->watch);
+    }
+}
+
+struct yk_input_inventory yk_input_devices_survey(const struct yk_input_desk_settings *settings)
+{
+    struct yk_input_devices devices = {.settings = settings};
+
+    examine_all(&devices);
+    return devices.inventory;
+}

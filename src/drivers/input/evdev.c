@@ -1,0 +1,175 @@
+#include "drivers/input/evdev.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "drivers/input/clock.h"
+#include "drivers/input/message.h"
+#include "drivers/input/output.h"
+
+#define EVENTS_PER_READ 256
+
+struct bitmap {
+    unsigned long words[KEY_CNT / LONG_BIT];
+};
+
+static bool has(const struct bitmap *bitmap, unsigned bit)
+{
+    return (bitmap->words[bit / LONG_BIT] >> bit % LONG_BIT & 1) != 0;
+}
+
+enum yk_evdev_kind yk_evdev_classify(int fd)
+{
+    struct bitmap keys = {0}, axes = {0};
+    struct input_id id = {0};
+    char phys[sizeof YK_INPUT_OUTPUT_PHYS] = "";
+
+    if (ioctl(fd, EVIOCGID, &id) < 0 || ioctl(fd, EVIOCGBIT(EV_KEY, sizeof keys), &keys) < 0 ||
+        ioctl(fd, EVIOCGBIT(EV_REL, sizeof axes), &axes) < 0) {
+        return YK_EVDEV_INVALID;
+    }
+    (void)ioctl(fd, EVIOCGPHYS(sizeof phys - 1), phys); /* fails if the device has none */
+    if (strcmp(phys, YK_INPUT_OUTPUT_PHYS) == 0) {
+        return YK_EVDEV_OURS;
+    }
+    if (id.bustype == BUS_CEC) {
+        return YK_EVDEV_OTHER;
+    }
+    if ((has(&keys, KEY_A) && has(&keys, KEY_Z)) ||
+        (has(&keys, KEY_KP1) && has(&keys, KEY_KPENTER))) {
+        return YK_EVDEV_KEYBOARD;
+    }
+    return has(&axes, REL_X) && has(&keys, BTN_LEFT) ? YK_EVDEV_MOUSE : YK_EVDEV_OTHER;
+}
+
+static void set_key(struct yk_evdev *device, unsigned code, bool is_down)
+{
+    struct yk_evdev_sink *sink = device->sink;
+
+    if (device->is_down[code] != is_down) {
+        device->is_down[code] = is_down;
+        if (is_down ? sink->holders[code]++ == 0 : --sink->holders[code] == 0) {
+            sink->key(sink->owner, code, is_down);
+        }
+    }
+}
+
+static void set_keys(struct yk_evdev *device, const struct bitmap *down)
+{
+    for (unsigned code = 0; code < KEY_CNT; code++) {
+        set_key(device, code, has(down, code));
+    }
+}
+
+static void flush_motion(const struct yk_evdev *device, struct yk_input_state *moved)
+{
+    if (yk_input_has_motion(moved)) {
+        device->sink->move(device->sink->owner, moved->motion);
+        *moved = (struct yk_input_state){0};
+    }
+}
+
+static void handle_event(struct yk_evdev *device, const struct input_event *event,
+                         struct yk_input_state *moved, yk_time now)
+{
+    static const unsigned axes[YK_INPUT_AXES] = {REL_X, REL_Y, REL_WHEEL, REL_HWHEEL};
+    yk_time at =
+        (yk_time)event->input_event_sec * YK_SECOND + (yk_time)event->input_event_usec * 1000;
+    bool is_late = now > at + YK_INPUT_AGE_MAX; /* the screen may have been switched since */
+    bool is_key = event->type == EV_KEY && event->code < KEY_CNT && event->value != 2; /* repeat */
+
+    if (is_key && event->value != 0 && is_late) {
+        device->sink->discarded(device->sink->owner);
+    } else if (is_key) {
+        flush_motion(device, moved);
+        set_key(device, event->code, event->value != 0);
+    } else if (event->type == EV_REL && !is_late) {
+        for (enum yk_input_axis axis = 0; axis < YK_INPUT_AXES; axis++) {
+            if (event->code == axes[axis]) {
+                yk_input_move(moved, axis, event->value);
+            }
+        }
+    } else if (event->type == EV_SYN && event->code == SYN_DROPPED) {
+        device->needs_sync = true;
+        if (device->kind == YK_EVDEV_KEYBOARD) {
+            device->sink->discarded(device->sink->owner);
+        }
+    }
+}
+
+static void on_readable(uv_poll_t *poll, int status, int ready)
+{
+    struct yk_evdev *device = poll->data;
+    struct input_event events[EVENTS_PER_READ];
+    struct yk_input_state moved = {0};
+    struct bitmap down = {0};
+    yk_time now = yk_input_now();
+    ssize_t size = status < 0 ? 0 : read(device->fd, events, sizeof events);
+
+    (void)ready;
+    if (size == 0 || (size < 0 && errno != EAGAIN && errno != EINTR)) {
+        device->is_gone = true;
+        uv_poll_stop(poll);
+        set_keys(device, &down);
+    }
+    for (ssize_t i = 0; i < size / (ssize_t)sizeof *events; i++) {
+        handle_event(device, &events[i], &moved, now);
+    }
+    flush_motion(device, &moved);
+    /* This must follow the events already read: it removes their releases from the kernel's queue. */
+    if (device->needs_sync) {
+        device->needs_sync = false;
+        (void)ioctl(device->fd, EVIOCGKEY(sizeof down), &down); /* a failure releases all keys */
+        set_keys(device, &down);
+    }
+}
+
+struct yk_evdev *yk_evdev_open(uv_loop_t *loop, int fd, enum yk_evdev_kind kind,
+                               struct yk_evdev_sink *sink)
+{
+    struct yk_evdev *device;
+    int error;
+
+    if (ioctl(fd, EVIOCSCLOCKID, &(int){YK_INPUT_CLOCK}) < 0 || ioctl(fd, EVIOCGRAB, 1UL) < 0) {
+        return NULL;
+    }
+    device = malloc(sizeof *device);
+    if (device == NULL) {
+        return NULL;
+    }
+    *device = (struct yk_evdev){.sink = sink, .kind = kind, .fd = fd};
+    error = uv_poll_init(loop, &device->poll, fd);
+    if (error != 0) {
+        free(device);
+        errno = -error;
+        return NULL;
+    }
+    device->poll.data = device;
+    (void)uv_poll_start(&device->poll, UV_READABLE, on_readable);
+    return device;
+}
+
+void yk_evdev_set_leds(const struct yk_evdev *device, uint8_t leds)
+{
+    struct input_event events[YK_INPUT_LEDS + 1] = {0}; /* the last is SYN_REPORT */
+
+    for (uint16_t led = 0; led < YK_INPUT_LEDS; led++) {
+        events[led] = (struct input_event){.type = EV_LED, .code = led, .value = leds >> led & 1};
+    }
+    (void)!write(device->fd, events, sizeof events); /* the next read reports an unplugged device */
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    free(handle->data);
+}
+
+void yk_evdev_close(struct yk_evdev *device)
+{
+    set_keys(device, &(struct bitmap){0});
+    uv_close((uv_handle_t *)&device->poll, on_closed);
+    close(device->fd);
+}
