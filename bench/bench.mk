@@ -42,6 +42,12 @@ bench-usb: ## benchmark: compare encrypted with plain USB/IP in virtual machines
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) bench/usb $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS)) $(addprefix --kernel ,$(DEBIAN))
 
+.PHONY: bench-desk
+bench-desk: ## benchmark: compare a desk's switch and keys with USB/IP in virtual machines [ROUNDS=3 DEBIAN=13]
+	$(Q)tools/deps lab
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
+	$(Q)BUILD=$(BUILD) bench/desk $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS)) $(addprefix --kernel ,$(DEBIAN))
+
 bench-usb-link: ## benchmark: compare the encrypted USB link with plain TCP, without emulation [ROUNDS=5]
 	$(Q)tools/deps check
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs

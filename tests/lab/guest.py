@@ -27,6 +27,7 @@ MEMORY_MIB = 256
 DISK_MIB = 16
 STICK_MIB = 64
 WIRE = "239.77.0.1:7700"  # group and port of the Ethernet
+EVENT_PORT = "/dev/vport0p2"
 
 # What can be in a socket. Socket N of a guest is busid 1-N; that of a storage device, which is
 # SuperSpeed, is 2-N; "1.2" is socket 2 of the hub in socket 1.
@@ -89,6 +90,7 @@ class Guest:
         self.modules = list(modules)
         self.process = None
         self.machine = self.shell = None  # lines: qemu's monitor, and the guest's command server
+        self.events = None  # a line from the guest's EVENT_PORT
         self.asked = 0
         self.answers = {}  # of requests not waited for yet
         self.sockets = {}  # socket -> qemu's name of what is in it
@@ -122,6 +124,8 @@ class Guest:
                    "-mon", "chardev=machine,mode=control",
                    "-chardev", f"socket,id=shell,fd={self.shell.far_end.fileno()}",
                    "-device", "virtio-serial-pci", "-device", "virtserialport,chardev=shell",
+                   "-chardev", f"socket,id=events,fd={self.events.far_end.fileno()}",
+                   "-device", "virtserialport,chardev=events",
                    "-netdev", f"socket,id=wire,mcast={WIRE},localaddr=127.0.0.1",
                    "-device", f"virtio-net-pci,id=card,netdev=wire,romfile=,mac=52:54:00:77:00:{number:02x}",
                    "-drive", f"if=virtio,format=raw,file={self.disk}",
@@ -135,10 +139,11 @@ class Guest:
     def power_on(self):
         """Starts it and does not wait: boot() does both."""
         self.machine, self.shell = Line(f"{self.name} (qemu)"), Line(self.name)
+        self.events = Line(self.name)
         self.answers, self.sockets = {}, {}
         self.held, self.has_firewall = set(), False
         self.boots += 1
-        ends = [self.machine.far_end, self.shell.far_end]
+        ends = [self.machine.far_end, self.shell.far_end, self.events.far_end]
         with open(self.folder / f"{self.name}.qemu.log", "ab") as log:
             self.process = subprocess.Popen(
                 ["setpriv", "--pdeathsig", "KILL", *self._command()], stdin=subprocess.DEVNULL,
@@ -165,6 +170,7 @@ class Guest:
         self.process = None
         self.machine.close()
         self.shell.close()
+        self.events.close()
 
     def cut_power(self):
         """What was not synchronised to the disk is lost."""
@@ -317,6 +323,14 @@ class Guest:
     def release(self, key):
         self.held.remove(key)
         self._key(key, False)
+
+    def move(self, x, y):
+        """Moves the emulated mouse."""
+        self._monitor("input-send-event", events=[
+            {"type": "rel", "data": {"axis": axis, "value": value}} for axis, value in (("x", x), ("y", y))])
+
+    def button(self, name, down):
+        self._monitor("input-send-event", events=[{"type": "btn", "data": {"down": down, "button": name}}])
 
     @contextlib.contextmanager
     def capture(self):

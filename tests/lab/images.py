@@ -10,6 +10,7 @@ import lab
 from debian import HOST_RELEASE
 
 PROGRAMS = ["yoke", "yoke-add", "yoke-agent", "yoke-control", "yoke-usb-link", "yoke-http.so"]
+INSTRUMENTS = ["fake_input", "watch_input"]  # C files here
 
 
 def folder(release):
@@ -17,9 +18,17 @@ def folder(release):
     return lab.BUILD / ("lab" if release == HOST_RELEASE else f"lab/debian{release}")
 
 
+def compile_instrument(name):
+    program = lab.BUILD / "lab" / name
+    program.parent.mkdir(parents=True, exist_ok=True)
+    lab.command(["cc", "-O2", "-D_GNU_SOURCE", "-o", str(program), str(pathlib.Path(__file__).with_name(f"{name}.c"))])
+    return program
+
+
 def build(release):
+    programs = [*(lab.BUILD / name for name in PROGRAMS), *map(compile_instrument, INSTRUMENTS)]
     done = subprocess.run([pathlib.Path(__file__).with_name("build"), "--kernel", str(release), folder(release),
-                           *(lab.BUILD / name for name in PROGRAMS)], capture_output=True, text=True, check=False)
+                           *programs], capture_output=True, text=True, check=False)
     if done.returncode != 0:
         sys.exit(f"tests/lab/build: exit {done.returncode}: {done.stderr.strip()}; "
                  f"\"tools/deps lab\" and \"make programs\" make what it needs")

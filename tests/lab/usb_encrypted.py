@@ -30,11 +30,11 @@ def request(source, busid):
     return b"YUL1" + b"tester".ljust(65, b"\0") + source.encode().ljust(65, b"\0") + busid.encode().ljust(32, b"\0")
 
 
-def ask(building, message, key=agent.KEY, identity=None, options=""):
+def ask(building, message, key=agent.KEY, identity=None, options="", port=3240):
     """Returns what the source answers inside TLS before it closes the connection."""
     building.attic.write("/tmp/request", message)
     answer = building.attic.run(
-        f"openssl s_client -quiet -connect {building.desk.address}:3240 -psk {secret_of(key)} "
+        f"openssl s_client -quiet -connect {building.desk.address}:{port} -psk {secret_of(key)} "
         f"-psk_identity {identity or identity_of(key)} {options} </tmp/request | base64")
     return base64.b64decode(answer)
 
