@@ -23,11 +23,12 @@ static void set_polled(struct yk_input_output *output, enum yk_output_device dev
         return; /* firmware and text consoles ignore the mouse */
     }
     if (is_polled) {
-        yk_output_set_fault(&output->status, YK_FAULT_NONE, "");
+        yk_input_output_set_fault(&output->status, YK_FAULT_NONE, "");
     } else {
-        yk_output_set_fault(&output->status, YK_FAULT_COMPUTER_ASLEEP,
-                            "the computer does not read its USB keyboard; wake it or switch it on, "
-                            "and check the USB cable");
+        yk_input_output_set_fault(
+            &output->status, YK_FAULT_COMPUTER_ASLEEP,
+            "the computer does not read its USB keyboard; wake it or switch it on, "
+            "and check the USB cable");
     }
 }
 
@@ -57,7 +58,7 @@ static void write_report(struct yk_input_output *output, enum yk_output_device d
     }
     endpoint->is_pending = true;
     endpoint->pending_ticks = 0;
-    yk_output_watch(output, device, UV_READABLE | UV_WRITABLE);
+    yk_input_output_watch(output, device, UV_READABLE | UV_WRITABLE);
 }
 
 static void probe(struct yk_input_output *output, enum yk_output_device device)
@@ -113,7 +114,7 @@ static void ready(struct yk_input_output *output, enum yk_output_device device, 
     }
     if ((events & UV_WRITABLE) != 0) {
         output->gadget.endpoints[device].is_pending = false;
-        yk_output_watch(output, device, UV_READABLE);
+        yk_input_output_watch(output, device, UV_READABLE);
         probe(output, device);
     }
 }
@@ -139,7 +140,7 @@ static bool tick(struct yk_input_output *output)
         stop_input(output);
     }
     gadget->bus = bus;
-    yk_output_tick_in(output, TICK_MS);
+    yk_input_output_tick_in(output, TICK_MS);
     return !must_reconnect;
 }
 
@@ -147,7 +148,7 @@ static bool create(struct yk_input_output *output, struct yk_refusal *why)
 {
     output->gadget = (struct yk_gadget){.bus = YK_GADGET_DOWN};
     stop_input(output);
-    yk_output_tick_in(output, TICK_MS);
+    yk_input_output_tick_in(output, TICK_MS);
     return yk_gadget_create(&output->gadget.config, output->node_id, output->settings.controller,
                             output->fds, why);
 }
@@ -157,7 +158,7 @@ static void destroy(struct yk_input_output *output)
     yk_gadget_remove(&output->gadget.config);
 }
 
-const struct yk_output_backend yk_output_gadget = {
+const struct yk_input_output_backend yk_input_output_gadget = {
     .fault = YK_FAULT_NO_USB_GADGET,
     .survey = yk_gadget_survey,
     .create = create,

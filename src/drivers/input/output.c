@@ -9,13 +9,13 @@
 #define RETRY_MS 2000
 #define RECONNECT_MS 250 /* long enough for a USB host to notice the gap */
 
-static const struct yk_output_backend *const backends[] = {
-    [YK_INPUT_UINPUT] = &yk_output_uinput,
-    [YK_INPUT_GADGET] = &yk_output_gadget,
+static const struct yk_input_output_backend *const backends[] = {
+    [YK_INPUT_UINPUT] = &yk_input_output_uinput,
+    [YK_INPUT_GADGET] = &yk_input_output_gadget,
 };
 
-void yk_output_set_fault(struct yk_input_output_status *status, enum yk_fault fault,
-                         const char *detail)
+void yk_input_output_set_fault(struct yk_input_output_status *status, enum yk_fault fault,
+                               const char *detail)
 {
     status->fault = fault;
     snprintf(status->detail, sizeof status->detail, "%.*s", (int)sizeof status->detail - 1, detail);
@@ -66,8 +66,8 @@ static void remove_devices(struct yk_input_output *output)
 static void fail(struct yk_input_output *output, const char *detail)
 {
     remove_devices(output);
-    yk_output_set_fault(&output->status, output->backend->fault, detail);
-    yk_output_tick_in(output, RETRY_MS);
+    yk_input_output_set_fault(&output->status, output->backend->fault, detail);
+    yk_input_output_tick_in(output, RETRY_MS);
 }
 
 static void create_devices(struct yk_input_output *output)
@@ -75,10 +75,10 @@ static void create_devices(struct yk_input_output *output)
     struct yk_refusal why;
 
     if (output->handles > 1) { /* the previous polls are still closing */
-        yk_output_tick_in(output, RECONNECT_MS);
+        yk_input_output_tick_in(output, RECONNECT_MS);
         return;
     }
-    yk_output_set_fault(&output->status, YK_FAULT_NONE, "");
+    yk_input_output_set_fault(&output->status, YK_FAULT_NONE, "");
     if (!output->backend->survey(&output->settings, &why) ||
         !output->backend->create(output, &why)) {
         fail(output, why.text);
@@ -91,7 +91,7 @@ static void create_devices(struct yk_input_output *output)
         }
         output->polls[device].data = output;
         output->handles++;
-        yk_output_watch(output, device, UV_READABLE);
+        yk_input_output_watch(output, device, UV_READABLE);
     }
     output->has_devices = true;
 }
@@ -117,7 +117,7 @@ static void on_ready(uv_poll_t *poll, int error, int events)
     tell_owner(output);
 }
 
-void yk_output_watch(struct yk_input_output *output, enum yk_output_device device, int events)
+void yk_input_output_watch(struct yk_input_output *output, enum yk_output_device device, int events)
 {
     uv_poll_start(&output->polls[device], events, on_ready);
 }
@@ -132,12 +132,12 @@ static void on_timer(uv_timer_t *timer)
         drain(output);
     } else {
         remove_devices(output);
-        yk_output_tick_in(output, RECONNECT_MS);
+        yk_input_output_tick_in(output, RECONNECT_MS);
     }
     tell_owner(output);
 }
 
-void yk_output_tick_in(struct yk_input_output *output, unsigned ms)
+void yk_input_output_tick_in(struct yk_input_output *output, unsigned ms)
 {
     uv_timer_start(&output->timer, on_timer, ms, 0);
 }
@@ -198,11 +198,11 @@ void yk_input_output_close(struct yk_input_output *output, void (*closed)(void *
 void yk_input_output_survey(const struct yk_input_output_settings *settings,
                             struct yk_input_output_status *status)
 {
-    const struct yk_output_backend *backend = backends[settings->kind];
+    const struct yk_input_output_backend *backend = backends[settings->kind];
     struct yk_refusal why;
 
     *status = (struct yk_input_output_status){0};
     if (!backend->survey(settings, &why)) {
-        yk_output_set_fault(status, backend->fault, why.text);
+        yk_input_output_set_fault(status, backend->fault, why.text);
     }
 }

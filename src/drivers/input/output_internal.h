@@ -26,7 +26,7 @@ struct yk_gadget {
 };
 
 struct yk_input_output {
-    const struct yk_output_backend *backend;
+    const struct yk_input_output_backend *backend;
     struct yk_input_output_settings settings;
     char node_id[YK_ID_MAX + 1];
     struct yk_input_output_status status, told;
@@ -44,7 +44,7 @@ struct yk_input_output {
     struct yk_input_queue queue;
 };
 
-struct yk_output_backend {
+struct yk_input_output_backend {
     enum yk_fault fault; /* when there are no devices */
     bool (*survey)(const struct yk_input_output_settings *settings, struct yk_refusal *why);
     /* Opens `fds`. output.c closes them and calls `destroy`, also after a failure. */
@@ -58,10 +58,11 @@ struct yk_output_backend {
     bool (*tick)(struct yk_input_output *output);
 };
 
-extern const struct yk_output_backend yk_output_uinput, yk_output_gadget;
+extern const struct yk_input_output_backend yk_input_output_uinput, yk_input_output_gadget;
 
 /* Sets the libuv events for `ready`. At first, that is UV_READABLE. */
-void yk_output_watch(struct yk_input_output *output, enum yk_output_device device, int events);
-void yk_output_tick_in(struct yk_input_output *output, unsigned ms);
-void yk_output_set_fault(struct yk_input_output_status *status, enum yk_fault fault,
-                         const char *detail);
+void yk_input_output_watch(struct yk_input_output *output, enum yk_output_device device,
+                           int events);
+void yk_input_output_tick_in(struct yk_input_output *output, unsigned ms);
+void yk_input_output_set_fault(struct yk_input_output_status *status, enum yk_fault fault,
+                               const char *detail);

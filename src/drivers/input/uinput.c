@@ -123,7 +123,7 @@ static bool fits_burst(struct yk_input_output *output)
         uinput->burst_began += elapsed;
         uinput->burst = 0;
     } else if (uinput->burst == BURST_MAX) {
-        yk_output_tick_in(output, BURST_MS - (unsigned)elapsed);
+        yk_input_output_tick_in(output, BURST_MS - (unsigned)elapsed);
         return false;
     }
     uinput->burst++;
@@ -169,7 +169,7 @@ static void read_leds(struct yk_input_output *output, enum yk_output_device devi
     }
 }
 
-const struct yk_output_backend yk_output_uinput = {
+const struct yk_input_output_backend yk_input_output_uinput = {
     .fault = YK_FAULT_NO_UINPUT,
     .survey = survey,
     .create = create,
