@@ -352,7 +352,7 @@ $(UNIT_SOURCES:%.c=$(BUILD)/%.o): HARDEN = -fstack-protector-strong
 TEST_LINKER := $(if $(SAN)$(IS_CLANG),,$(if $(wildcard /usr/bin/$(MACHINE)-ld.gold),$(if $(filter x86_64-%,$(MACHINE)),-fuse-ld=gold)))
 $(foreach test,$(UNIT_SOURCES:.c=),$(eval $(BUILD)/tests/$(notdir $(test)): $(BUILD)/$(test).o))
 # An agent looks for this program in its own folder.
-$(BUILD)/tests/test_usbip_link: $(BUILD)/tests/yoke-usb-link
+$(BUILD)/tests/test_usbip_link $(BUILD)/tests/test_input_driver: $(BUILD)/tests/yoke-usb-link
 $(BUILD)/tests/yoke-usb-link: $(BUILD)/yoke-usb-link
 	$(Q)install -D $< $@
 # These parts of the encoder need no FFmpeg, and have unit tests.

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-enum { AT_TYPE = 0, AT_TOKEN = 1, AT_BITS = 9, AT_KEYS = 10, AT_MOTION = 42 };
+enum { AT_TYPE = 0, AT_TOKEN = 1, AT_BITS = 9, AT_KEYS = 10, AT_RECEIVED = 10, AT_MOTION = 42 };
 _Static_assert(AT_MOTION + 2 * YK_INPUT_AXES == YK_INPUT_MESSAGE_SIZE, "motion comes last");
 
 static void write_number(uint8_t *out, size_t size, uint64_t value)
@@ -27,10 +27,14 @@ void yk_input_message_write(uint8_t out[YK_INPUT_MESSAGE_SIZE],
 {
     out[AT_TYPE] = (uint8_t)message->type;
     write_number(out + AT_TOKEN, 8, message->token);
-    out[AT_BITS] = message->type == YK_INPUT_CLAIM ? message->leds : message->state.buttons;
+    out[AT_BITS] = message->state.buttons;
     memcpy(out + AT_KEYS, message->state.keys, sizeof message->state.keys);
     for (size_t axis = 0; axis < YK_INPUT_AXES; axis++) {
         write_number(out + AT_MOTION + 2 * axis, 2, (uint16_t)message->state.motion[axis]);
+    }
+    if (message->type == YK_INPUT_CLAIM) {
+        out[AT_BITS] = message->leds;
+        write_number(out + AT_RECEIVED, 2, message->received);
     }
 }
 
@@ -44,8 +48,9 @@ bool yk_input_message_parse(struct yk_input_message *message,
     switch (message->type) {
     case YK_INPUT_CLAIM:
         message->leds = bytes[AT_BITS];
+        message->received = (uint16_t)read_number(bytes + AT_RECEIVED, 2);
         return message->leds >> YK_INPUT_LEDS == 0 &&
-               memcmp(bytes + AT_KEYS, zeros, sizeof zeros) == 0;
+               memcmp(bytes + AT_RECEIVED + 2, zeros, sizeof zeros - 2) == 0;
     case YK_INPUT_YIELD:
     case YK_INPUT_WAIT:
         return bytes[AT_BITS] == 0 && memcmp(bytes + AT_KEYS, zeros, sizeof zeros) == 0;

@@ -21,6 +21,7 @@ struct yk_input_message {
     enum yk_input_message_type type;
     yk_time token;               /* the port's clock; a desk echoes the newest */
     uint8_t leds;                /* of a claim */
+    uint16_t received;           /* of a claim: reports on this connection; wraps */
     struct yk_input_state state; /* of a report */
 };
 

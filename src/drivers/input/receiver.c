@@ -12,9 +12,10 @@ static void send_message(struct yk_input_receiver *receiver, enum yk_input_messa
 {
     receiver->sent = now > receiver->sent ? now : receiver->sent + 1;
     receiver->reports = 0;
-    receiver->send(
-        receiver->owner,
-        &(struct yk_input_message){.type = type, .token = receiver->sent, .leds = receiver->leds});
+    receiver->send(receiver->owner, &(struct yk_input_message){.type = type,
+                                                               .token = receiver->sent,
+                                                               .leds = receiver->leds,
+                                                               .received = receiver->received});
 }
 
 /* Releases all keys, and enters `stage` if there is still a claim. */
@@ -48,6 +49,7 @@ void yk_input_receiver_yield(struct yk_input_receiver *receiver, yk_time now)
 void yk_input_receiver_reset(struct yk_input_receiver *receiver)
 {
     stop_input(receiver, YK_STAGE_IDLE);
+    receiver->received = 0;
 }
 
 void yk_input_receiver_tick(struct yk_input_receiver *receiver, yk_time now)
@@ -66,6 +68,9 @@ bool yk_input_receiver_receive(struct yk_input_receiver *receiver,
     if ((message->type != YK_INPUT_REPORT && message->type != YK_INPUT_WAIT) ||
         message->token > receiver->sent) {
         return false;
+    }
+    if (message->type == YK_INPUT_REPORT) {
+        receiver->received++;
     }
     if (receiver->stage == YK_STAGE_IDLE || message->token < receiver->echoed) {
         return true; /* of an earlier claim */

@@ -20,9 +20,10 @@ struct yk_input_receiver {
     void (*release)(void *owner); /* all keys and buttons */
     uint8_t leds;                 /* set by the owner, for the next heartbeat */
     enum yk_input_stage stage;
-    yk_time sent;     /* the newest token */
-    yk_time echoed;   /* the newest that has returned, or the first of this claim */
-    unsigned reports; /* since the last heartbeat */
+    yk_time sent;      /* the newest token */
+    yk_time echoed;    /* the newest that has returned, or the first of this claim */
+    unsigned reports;  /* since the last heartbeat */
+    uint16_t received; /* reports on this connection, including discarded ones */
 };
 
 void yk_input_receiver_claim(struct yk_input_receiver *receiver, yk_time now);

@@ -2,7 +2,8 @@
 
 #include <assert.h>
 
-#define CREDIT_MAX (2 * YK_INPUT_REPORTS_PER_CLAIM)
+/* Motion waits while this many reports are unconfirmed. */
+#define WINDOW (2 * YK_INPUT_REPORTS_PER_CLAIM)
 
 static bool has_destination(const struct yk_input_sender *sender)
 {
@@ -28,7 +29,7 @@ static void send_report(struct yk_input_sender *sender, const struct yk_input_st
     const struct yk_input_message report = {
         .type = YK_INPUT_REPORT, .token = sender->holder->token, .state = *state};
 
-    sender->credit -= sender->credit > 0 ? 1 : 0;
+    sender->holder->sent++;
     sender->send(sender->holder->connection, &report);
 }
 
@@ -64,7 +65,6 @@ static void grant(struct yk_input_sender *sender, struct yk_input_port *port, yk
     assert(sender->queue.count == 0 || yk_id_equal(&port->id, &sender->allowed));
     sender->holder = port;
     sender->hold_until = 0;
-    sender->credit = CREDIT_MAX;
     for (; sender->queue.count > 0; yk_input_queue_pop(&sender->queue)) {
         send_report(sender, yk_input_queue_peek(&sender->queue));
     }
@@ -148,10 +148,9 @@ bool yk_input_sender_receive(struct yk_input_sender *sender, struct yk_input_por
     port->heard_at = now;
     port->token = message->token;
     port->leds = message->leds;
+    port->received = message->received;
     yk_input_sender_tick(sender, now); /* answers a port that gains or loses the input */
     if (was_holder && sender->holder == port) {
-        sender->credit += YK_INPUT_REPORTS_PER_CLAIM;
-        sender->credit = sender->credit < CREDIT_MAX ? sender->credit : CREDIT_MAX;
         emit(sender, now);
     } else if (!was_holder && sender->holder != port) {
         send_wait(sender, port);
@@ -185,7 +184,8 @@ void yk_input_sender_move(struct yk_input_sender *sender, const int16_t motion[Y
     for (enum yk_input_axis axis = 0; axis < YK_INPUT_AXES; axis++) {
         yk_input_move(&sender->state, axis, motion[axis]);
     }
-    if (sender->holder == NULL || sender->credit > 0) {
+    if (sender->holder == NULL ||
+        (uint16_t)(sender->holder->sent - sender->holder->received) < WINDOW) {
         emit(sender, now);
     }
 }

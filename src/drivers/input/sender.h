@@ -14,6 +14,7 @@ struct yk_input_port {
     bool is_claiming;
     yk_time heard_at, token;
     uint8_t leds;
+    uint16_t sent, received; /* reports; both wrap */
 };
 
 /* Zeroed, with `send` set, it is ready, and its gate is closed. */
@@ -26,7 +27,6 @@ struct yk_input_sender {
     struct yk_input_port *holder; /* receives the input; NULL: none */
     /* Keys that were pressed for the current destination, and motion that is not sent yet. */
     struct yk_input_state state;
-    unsigned credit;    /* reports until motion has to wait for the holder's next claim */
     yk_time hold_until; /* input is queued for `allowed` until then; 0: it is not */
     struct yk_input_queue queue;
     yk_time discarded_at; /* when the queue last expired or overflowed; 0: never */
