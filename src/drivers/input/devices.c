@@ -66,7 +66,7 @@ static bool is_known(const struct yk_input_devices *devices, ino_t inode)
 }
 
 /* True when the device now owns `fd`. */
-static bool take(struct yk_input_devices *devices, const char *path, int fd, ino_t inode,
+static bool grab(struct yk_input_devices *devices, const char *path, int fd, ino_t inode,
                  enum yk_evdev_kind kind)
 {
     struct yk_evdev *device = yk_evdev_open(devices->env->loop, fd, kind, &devices->sink);
@@ -115,7 +115,7 @@ static void examine(struct yk_input_devices *devices, const char *path)
                    "unplug some, or set driver.devices");
     } else if (!devices->is_reading) {
         count(devices, kind);
-    } else if (take(devices, path, fd, file.st_ino, kind)) {
+    } else if (grab(devices, path, fd, file.st_ino, kind)) {
         return;
     }
     close(fd);
