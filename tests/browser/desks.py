@@ -48,3 +48,5 @@ def test_a_desk_is_one_tile_that_names_its_computer(lab: Lab) -> None:
         equal(admin.run("const e = document.querySelector('.toast small'); return [e.scrollWidth - e.clientWidth, e.scrollHeight - e.clientHeight]"),
               [0, 0], "the part of a long toast that is cut off")
         admin.audit("desks", axe=False)
+        open_device(admin, "office-desk-3")
+        admin.wait_text(".device-panel", "USB devices: Offline (Tablet)")

@@ -1,4 +1,4 @@
-"""A desk of screen and USB port: one switch of control brings picture, keyboard and mouse of one computer."""
+"""A USB port follows a screen: one switch brings a source's picture and the devices plugged in at that source."""
 
 import json
 

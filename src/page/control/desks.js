@@ -27,7 +27,7 @@ function deskWords({ desk }) {
   case "connecting":
     return { label: "Connecting", text: devices + ": connecting" };
   case "watching":
-    return { label: neighbour ? `View only: ${shortName(neighbour)} has it` : "View only", text: `View only: ${holder} is using this computer` };
+    return { label: neighbour ? `View only: ${shortName(neighbour)} has it` : "View only", text: `View only: in use at ${holder}` };
   case "fault":
     return { label: `${short}: ${desk.verdict.label}`, text: `${devices}: ${desk.verdict.label} (${nameOf(desk.verdict.node)})`, isWarning: true };
   default:

@@ -96,6 +96,7 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
   setText(source, captionText(lead, state));
   setHidden(mark, !state.picture || state.label === "Fallback" || Boolean(askedOf(lead)));
   setStyle(mark, "--colour", colourOf(state.picture));
+  tile.classList.toggle("desk", Boolean(lead.desk));
   tile.classList.toggle("asked", Boolean(askedOf(lead)));
   tile.classList.toggle("source-fault", Boolean(lead.verdict) && lead.verdict.node !== lead.id);
   tile.classList.toggle("fallback", state.label === "Fallback");
