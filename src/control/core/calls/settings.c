@@ -152,8 +152,8 @@ static enum yk_role owner_role(const struct yk_call *call, const struct yk_devic
 }
 
 /* A port takes one source, so the node that had this link before loses it. */
-static bool take_link(struct yk_call *call, const struct yk_device *device,
-                      const struct yk_device *owner, const json_t *id)
+static bool assign_owner(struct yk_call *call, const struct yk_device *device,
+                         const struct yk_device *owner, const json_t *id)
 {
     const struct yk_device *holder =
         owner->role == device->role ? find_other(call, device, "belongs", id)
@@ -199,7 +199,7 @@ static bool set_link(struct yk_call *call, const struct yk_device *device, const
             yk_device_id(device));
     }
     set(call, device, opposite, NULL);
-    return follows ? check_follows(call, device, other) : take_link(call, device, other, id);
+    return follows ? check_follows(call, device, other) : assign_owner(call, device, other, id);
 }
 
 /* ---- the calls */

@@ -23,8 +23,9 @@ static bool shows(const struct yk_device *desk, const struct yk_device *computer
 /* ---- who may use a computer */
 
 /* The port's source, unless it is offline, is this desk's, or was left behind by another desk. */
-static const struct yk_device *rival_at(const struct yk_control *control,
-                                        const struct yk_device *desk, const struct yk_device *port)
+static const struct yk_device *occupant_at(const struct yk_control *control,
+                                           const struct yk_device *desk,
+                                           const struct yk_device *port)
 {
     const struct yk_device *source = goal_of(control, port);
     const struct yk_device *owner = yk_desk_owner(control, source);
@@ -41,19 +42,20 @@ const struct yk_device *yk_desk_obstacle(struct yk_control *control, const struc
 {
     const struct yk_device *computer = yk_desk_owner(control, port);
     const struct yk_device *input = yk_desk_part(control, computer, YK_USB_INPUT);
-    const struct yk_device *rival = rival_at(control, desk, port);
+    const struct yk_device *occupant = occupant_at(control, desk, port);
 
     if (yk_desk_owner(control, goal_of(control, input)) == desk) {
         /* A desk whose keyboard has lost the computer gives up the other port too. */
-        return yk_desk_part(control, yk_desk_owner(control, rival), YK_USB_INPUT) != NULL ? NULL
-                                                                                          : rival;
+        return yk_desk_part(control, yk_desk_owner(control, occupant), YK_USB_INPUT) != NULL
+                   ? NULL
+                   : occupant;
     }
-    if (rival != NULL) {
-        return rival;
+    if (occupant != NULL) {
+        return occupant;
     }
-    rival = rival_at(control, desk,
-                     port == input ? yk_desk_part(control, computer, YK_USB_DEVICES) : input);
-    return yk_desk_owner(control, rival) != NULL ? rival : NULL;
+    occupant = occupant_at(control, desk,
+                           port == input ? yk_desk_part(control, computer, YK_USB_DEVICES) : input);
+    return yk_desk_owner(control, occupant) != NULL ? occupant : NULL;
 }
 
 /* ---- lines */
@@ -117,7 +119,7 @@ static void leave_others(struct move *move, const struct yk_device *desk,
     }
 }
 
-static void take_ports(struct move *move, const struct yk_device *desk,
+static void pair_ports(struct move *move, const struct yk_device *desk,
                        const struct yk_device *computer)
 {
     struct yk_control *control = move->control;
@@ -133,7 +135,7 @@ static void take_ports(struct move *move, const struct yk_device *desk,
         bool is_unanswered = port->sent != NULL && port->sent->result == YK_RESULT_UNANSWERED;
 
         if (source != NULL ? goal_of(control, port) != source || is_unanswered
-                           : rival_at(control, desk, port) != NULL) {
+                           : occupant_at(control, desk, port) != NULL) {
             pair(move, port, source);
         }
     }
@@ -158,7 +160,7 @@ static void follow_port(struct move *move, const struct yk_switch_line *cause,
         if (shows(*at, computer) && goal_of(control, *at) == computer &&
             yk_device_is_live(control, *at) && (*at)->traits.showing.size == 0 &&
             (source != NULL ? *at == yk_desk_owner(control, source) : *at != previous)) {
-            take_ports(move, *at, computer);
+            pair_ports(move, *at, computer);
         }
     }
 }
@@ -176,6 +178,6 @@ void yk_desks_follow(const struct yk_switch_line *cause, void (*submit)(struct y
 
         move.request = cause->of;
         leave_others(&move, node, computer);
-        take_ports(&move, node, computer);
+        pair_ports(&move, node, computer);
     }
 }
