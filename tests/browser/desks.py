@@ -49,4 +49,4 @@ def test_a_desk_is_one_tile_that_names_its_computer(lab: Lab) -> None:
               [0, 0], "the part of a long toast that is cut off")
         admin.audit("desks", axe=False)
         open_device(admin, "office-desk-3")
-        admin.wait_text(".device-panel", "USB devices: Offline (Tablet)")
+        admin.wait_text(".device-panel", "Go to Tablet")

@@ -55,6 +55,20 @@ function wallCause(wall) {
 }
 
 /**
+ * @param {Device} screen
+ * @returns {Omit<Cause, "severity">}
+ */
+function deskCause(screen) {
+  const { verdict } = screen.desk;
+  const node = model.screens.get(verdict?.node) ?? model.sources.get(verdict?.node);
+  return {
+    title: deskWords(screen).text,
+    text: verdict ? sentence(verdict.detail) : "Switch this screen again. If that computer's USB port is locked, unlock it first.",
+    link: node && { text: "Go to " + deviceName(node), href: deviceHref(node.id) },
+  };
+}
+
+/**
  * Null if there is nothing to explain. It has the device's colour, and none if the device is off or works.
  * @param {DeviceEntry} entry
  * @returns {Cause | null}
@@ -70,6 +84,9 @@ function entryCause(entry) {
   }
   if (faultOf(device) && device.verdict) {
     return { severity, ...faultCause(device) };
+  }
+  if (deskWords(device)?.isWarning) {
+    return { severity, ...deskCause(device) };
   }
   const warnings = /** @type {FaultyDevice["verdict"][]} */ (device.warnings);
   return warnings.length === 0 ? null
