@@ -121,6 +121,7 @@ static const struct yk_api_row rows[] = {
 #define SOURCE                                                                                 \
     "type:x url:x user:x password:x certificate:x seconds:x device:x sound_input:x devices:x " \
     "size:x encrypt:x"
+#define DESK " computers:x hotkey:x"
 #define SCREEN "sound_output:x power:x power_host:x power_password:x power_input:x"
 #define TO_BOX YK_RANK_ADMIN, MEMORY, yk_forward_to_box, NULL
 #define TO_SOURCE YK_RANK_VIEWER, MEMORY, yk_forward_to_source, NULL
@@ -132,8 +133,8 @@ static const struct {
     {{"GET", "/boxes/#", TO_BOX, ""}, YK_BOX_DESCRIBE},
     {{"GET", "/boxes/#/update", TO_BOX, ""}, YK_BOX_IMAGE},
     {{"POST", "/boxes/#/try", TO_BOX, SOURCE " node:x name:x revision:x"}, YK_BOX_TRY},
-    {{"POST", "/boxes/#/nodes", TO_BOX, SOURCE " name:x kept:x"}, YK_BOX_ADD},
-    {{"PUT", "/boxes/#/nodes/#", TO_BOX, SOURCE " revision:x " SCREEN}, YK_BOX_CHANGE},
+    {{"POST", "/boxes/#/nodes", TO_BOX, SOURCE DESK " name:x kept:x picture:x"}, YK_BOX_ADD},
+    {{"PUT", "/boxes/#/nodes/#", TO_BOX, SOURCE DESK " revision:x " SCREEN}, YK_BOX_CHANGE},
     {{"DELETE", "/boxes/#/nodes/#", TO_BOX, ""}, YK_BOX_REMOVE},
     {{"GET", "/boxes/#/nodes/#/log", TO_BOX, ""}, YK_BOX_LOG},
     {{"POST", "/boxes/#/scan", TO_BOX, "range:x"}, YK_BOX_SCAN},
