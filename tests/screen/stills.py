@@ -134,9 +134,10 @@ def test_unreported_changes_keep_their_rate_while_the_pointer_moves(lab: Lab) ->
         pixels = mmap.mmap(file.fileno(), 0)
 
         def changes_in_every_frame() -> bool:
-            for level in itertools.islice(levels, 100):
-                pixels[-size:] = bytes([level]) * size
+            for step, level in enumerate(itertools.islice(levels, 200)):
                 client.point(level, 10)
+                if 10 < step < 140:  # no scan may find a change while the pointer rests
+                    pixels[-size:] = bytes([level]) * size
                 time.sleep(0.02)
             seen = bars.frames(encoder.recording())[::-3 * bars.WIDTH * bars.HEIGHT]  # each one's last pixel
             return "cccc" in "".join("c" if abs(a - b) > 10 else "-" for a, b in itertools.pairwise(seen))
