@@ -130,6 +130,10 @@ void yk_desk_notice(char out[YK_DESK_NOTICE_MAX], const struct yk_peers *peers,
     } else if (desk->state == YK_DESK_FAULT && desk->port != NULL) {
         snprintf(out, YK_DESK_NOTICE_MAX, "Keyboard problem at %s: %s", desk->verdict.node.text,
                  yk_fault_info(desk->verdict.fault)->label);
+    } else if (desk->state == YK_DESK_NO_KEYBOARD && desk->port != NULL &&
+               desk->port->pairing.producer.size == 0) {
+        snprintf(out, YK_DESK_NOTICE_MAX, "View only: %s is not on this desk's list",
+                 desk->computer.text);
     }
 }
 

@@ -38,7 +38,8 @@ bool yk_desk_port_is_busy(const struct yk_peers *peers, const struct yk_peer *po
                           const struct yk_id *input);
 
 #define YK_DESK_NOTICE_MAX (YK_NAME_BYTES_MAX + 64)
-/* Writes the line that tells the person at the desk why typing has no effect, or "". */
+/* Writes the line that tells the person at the desk why typing has no effect, or "". Except while
+ * watching, it is true only if it lasts: a desk needs a moment to connect. */
 void yk_desk_notice(char out[YK_DESK_NOTICE_MAX], const struct yk_peers *peers,
                     const struct yk_desk *desk);
 /* "", "no-keyboard", "connecting", "connected", "watching" or "fault". */

@@ -22,8 +22,8 @@ static bool explain_no_keyboard(struct yk_walk *walk, const struct yk_peer *scre
     if (desk->port == NULL) {
         return yk_walk_ok(walk, CHECK, "not connected: the screen shows no known computer");
     }
-    snprintf(next, sizeof next, "yoke pair %s %s%s", desk->port->entry.id.text,
-             desk->input->entry.id.text, options);
+    snprintf(next, sizeof next, "on the desk: yoke change %s --computers LIST",
+             screen->entry.id.text);
     return yk_walk_unchecked(walk, CHECK, next,
                              "not connected: check that %s is on the desk's list of computers",
                              desk->computer.text);

@@ -74,7 +74,8 @@ static void write_name(struct yk_agent_node *node, const char *name)
     }
 }
 
-static void keyboard_notice(char out[YK_DESK_NOTICE_MAX], const struct yk_node_view *view)
+static void keyboard_notice(char out[YK_DESK_NOTICE_MAX], struct yk_words *words,
+                            const struct yk_node_view *view)
 {
     const struct yk_peer self = {.entry.id = view->options->id,
                                  .presence = YK_PRESENCE_LIVE,
@@ -85,6 +86,8 @@ static void keyboard_notice(char out[YK_DESK_NOTICE_MAX], const struct yk_node_v
     const struct yk_desk desk = yk_desk_of(view->peers, &self);
 
     yk_desk_notice(out, view->peers, &desk);
+    words->has_keyboard_notice = out[0] != '\0';
+    words->is_watching = desk.state == YK_DESK_WATCHING;
 }
 
 static void write_words(struct yk_agent_node *node)
@@ -95,8 +98,7 @@ static void write_words(struct yk_agent_node *node)
     const char *name;
 
     yk_node_view(node->core, &view);
-    keyboard_notice(notice, &view);
-    node->words.has_keyboard_notice = notice[0] != '\0';
+    keyboard_notice(notice, &node->words, &view);
     topic = yk_words_choose(&node->words, &view, uv_hrtime());
     name = view.settings->name[0] != '\0' ? view.settings->name : node->config->name;
     if (topic == node->words.topic && topic != YK_TOPIC_TROUBLE && topic != YK_TOPIC_KEYBOARD &&

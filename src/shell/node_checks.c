@@ -25,7 +25,7 @@ bool yk_node_check_fit(const struct yk_config *config, const struct yk_auth *aut
         return yk_refuse(
             why, YK_EXIT_CONFIG, "%s: %s", path,
             strcmp(config->driver->name, "input") == 0
-                ? "driver.type: \"input\" needs a site key; set psk_file"
+                ? "driver.type: \"input\" is always encrypted, and needs a site key; set psk_file"
                 : "driver.encrypt: needs a site key; set psk_file, or remove \"encrypt\"");
     }
     yk_agent_node_options(&options, config, auth);

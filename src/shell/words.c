@@ -30,9 +30,22 @@ static yk_time missing_for(struct yk_words *words, const struct yk_node_view *vi
     return words->missing_since == 0 ? 0 : now - words->missing_since;
 }
 
+static bool is_keyboard_notice_due(struct yk_words *words, yk_time now)
+{
+    if (!words->has_keyboard_notice || words->is_watching) {
+        words->notice_since = 0;
+        return words->has_keyboard_notice;
+    }
+    if (words->notice_since == 0) {
+        words->notice_since = now;
+    }
+    return now >= words->notice_since + YK_WORDS_DELAY;
+}
+
 enum yk_topic yk_words_choose(struct yk_words *words, const struct yk_node_view *view, yk_time now)
 {
     yk_time missing = missing_for(words, view, now);
+    bool has_notice = is_keyboard_notice_due(words, now);
 
     if (now < words->identify_until) {
         return YK_TOPIC_NAME;
@@ -46,5 +59,5 @@ enum yk_topic yk_words_choose(struct yk_words *words, const struct yk_node_view 
     if (missing >= YK_WORDS_DELAY && !words->has_fallback) {
         return YK_TOPIC_TROUBLE;
     }
-    return words->has_keyboard_notice ? YK_TOPIC_KEYBOARD : YK_TOPIC_NOTHING;
+    return has_notice ? YK_TOPIC_KEYBOARD : YK_TOPIC_NOTHING;
 }

@@ -22,6 +22,8 @@ struct yk_words {
     bool has_logo;             /* it stands for YK_TOPIC_NO_SOURCE (driver.logo) */
     bool has_fallback;         /* it comes in place of YK_TOPIC_TROUBLE */
     bool has_keyboard_notice;  /* there is a text for YK_TOPIC_KEYBOARD */
+    bool is_watching;          /* that text is shown without delay */
+    yk_time notice_since;      /* of any other such text; 0: there is none */
     yk_time identify_until;    /* 0: nobody looks for this node */
     bool is_identified;        /* the screen shows the name, and the core was told */
     enum yk_topic topic;       /* of the last text */

@@ -120,3 +120,29 @@ def test_a_screen_shows_its_name_to_whoever_asks(lab):
     screen.eye.wait_ink(lambda ink: ink > LETTERS)
     screen.eye.wait_ink(lambda ink: ink == 0)
     screen.eye.wait("black")
+
+
+class DeskScreen(Screen):
+    size = "1280x720"  # for legible small print
+
+
+def test_a_watching_desk_says_so_at_the_edge_of_the_picture(lab):
+    need_everything()
+    source = Source(lab, RED, make_picture(lab.dir / "red.ts", "red"))
+    screen = DeskScreen(lab, has_agent=True)
+    case.encoder(lab, "pc", source.host, media={"group": RED, "port": PORT})
+    port = case.decoder(lab, "pc-input", source.host, kind="usb")
+    decoder = case.decoder(lab, ID, screen.host, driver=DRIVER)
+    for number, desk in enumerate((ID, "other"), 1):
+        case.encoder(lab, f"{desk}-input", screen.host, kind="usb", name=f"Desk {number}", media={"host": "10.0.0.1", "input_port": number})
+
+    def ink_at_top():
+        band = screen.eye.picture()[:screen.eye.height // 25 * screen.eye.line]
+        return sum(min(band[at:at + 3]) > 200 for at in range(0, len(band), 4))
+
+    case.pair(port, "pc-input", "other-input")
+    case.pair(decoder, ID, "pc")
+    wait_for("the notice above the picture", lambda: ink_at_top() > LETTERS and screen.eye.colour(screen.eye.height // 20) == "red")
+    screen.eye.wait_ink(lambda ink: ink == 0)
+    case.pair(port, "pc-input", f"{ID}-input")
+    wait_for("the notice goes", lambda: ink_at_top() == 0)

@@ -217,6 +217,20 @@ START_TEST(the_longest_notices_fit_into_the_buffer)
 }
 END_TEST
 
+START_TEST(small_print_alone_is_one_line_at_the_viewers_top_edge)
+{
+    static const char *const places[] = {"pos(640,13)", "pos(1267,360)", "pos(640,707)",
+                                         "pos(13,360)"};
+
+    for (unsigned turns = 0; turns < 4; turns++) {
+        yk_lettering_write(out, YK_SCREEN_SMALL_PRINT "View only: Desk 1 has the keyboard", WIDE,
+                           (uint16_t)(90 * turns), false);
+        ck_assert_ptr_nonnull(strstr(out, places[turns]));
+        ck_assert_uint_eq(count_lines(out), 1);
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_short_text_has_letters_of_a_twelfth_of_the_height,
@@ -233,6 +247,7 @@ int main(void)
                                   the_longest_texts_fit_into_the_buffer,
                                   a_notice_has_a_large_code_and_no_tags_of_its_own,
                                   the_longest_notices_fit_into_the_buffer,
+                                  small_print_alone_is_one_line_at_the_viewers_top_edge,
                                   NULL};
 
     return suite_main("screen lettering", tests);

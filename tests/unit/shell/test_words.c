@@ -128,6 +128,21 @@ START_TEST(a_screen_without_words_shows_only_its_name)
 }
 END_TEST
 
+START_TEST(a_missing_picture_comes_before_the_keyboard)
+{
+    begin("{\"player\": \"screen\"}");
+    words.has_keyboard_notice = words.is_watching = true;
+    pair(2);
+    ck_assert_int_eq(after(0), YK_TOPIC_KEYBOARD);
+    ck_assert_int_eq(after(3), YK_TOPIC_TROUBLE);
+    view.is_attached = true;
+    ck_assert_int_eq(after(4), YK_TOPIC_KEYBOARD);
+    words.is_watching = false; /* the desk may be about to connect */
+    ck_assert_int_eq(after(5), YK_TOPIC_NOTHING);
+    ck_assert_int_eq(after(8), YK_TOPIC_KEYBOARD);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -139,6 +154,7 @@ int main(void)
         whoever_looks_for_a_screen_comes_first,
         a_driver_without_a_screen_is_told_only_the_name,
         a_screen_without_words_shows_only_its_name,
+        a_missing_picture_comes_before_the_keyboard,
         NULL,
     };
 

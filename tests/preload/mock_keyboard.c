@@ -1,0 +1,17 @@
+/* Lets a FIFO stand in for an event device: every evdev request succeeds. */
+#define _GNU_SOURCE
+#include <stdarg.h>
+#include <sys/ioctl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+int ioctl(int fd, unsigned long request, ...)
+{
+    va_list arguments;
+    void *argument;
+
+    va_start(arguments, request);
+    argument = va_arg(arguments, void *);
+    va_end(arguments);
+    return _IOC_TYPE(request) == 'E' ? 0 : (int)syscall(SYS_ioctl, fd, request, argument);
+}

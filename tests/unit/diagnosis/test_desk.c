@@ -1,0 +1,126 @@
+#include "diagnosis/desk.h"
+#include "diagnosis/path.h"
+#include "lib/suite.h"
+#include "unit/cli_rig.h"
+
+#define INPUT_MEDIA(host) "{\"host\":\"10.0.0." #host "\",\"input_port\":3241}"
+
+static struct cli_rig rig;
+static struct yk_path_checks checks;
+
+static void hear_port(const char *source, enum yk_state state, enum yk_fault fault)
+{
+    struct yk_frame frame = cli_consumer("pc-input", "", state, source, 1, "op");
+
+    frame.as.ann.kind = YK_KIND_USB;
+    frame.as.ann.has_faults = true;
+    frame.as.ann.faults = YK_FAULTS(fault);
+    cli_hear(&rig, frame);
+}
+
+static void begin(void)
+{
+    cli_rig_fini(&rig);
+    cli_rig_init(&rig);
+    cli_hear(&rig, cli_producer("pc", "", YK_KIND_HDMI, "{\"channel\":7}"));
+    cli_hear(&rig, cli_consumer("a", "", YK_STATE_ACTIVE, "pc", 1, "op"));
+    cli_hear(&rig, cli_consumer("b", "Desk B", YK_STATE_ACTIVE, "pc", 1, "op"));
+    cli_hear(&rig, cli_producer("a-input", "", YK_KIND_USB, INPUT_MEDIA(1)));
+    cli_hear(&rig, cli_producer("b-input", "", YK_KIND_USB, INPUT_MEDIA(2)));
+}
+
+/* Checks desk A's state, the line on its screen, and a part of the last check of `yoke why`. */
+static void expect(const char *state, const char *notice, const char *why)
+{
+    static const struct yk_findings host;
+    const struct yk_path_facts facts = {.site = &rig.observer.site,
+                                        .consumer = cli_id("a"),
+                                        .host = &host,
+                                        .key = "",
+                                        .network = "",
+                                        .options = "",
+                                        .now = rig.now,
+                                        .arrival = YK_ARRIVAL_ELSEWHERE};
+    const struct yk_peers *peers = &rig.observer.site.peers;
+    const struct yk_desk desk = yk_desk_of(peers, yk_peers_find(peers, &facts.consumer));
+    char text[YK_DESK_NOTICE_MAX];
+
+    ck_assert_str_eq(yk_desk_state_name(desk.state), state);
+    yk_desk_notice(text, peers, &desk);
+    ck_assert_str_eq(text, notice);
+    ck_assert(yk_path_check(&checks, &facts) == (desk.state != YK_DESK_FAULT));
+    ck_assert_ptr_nonnull(strstr(checks.checks[checks.count - 1].text, why));
+}
+
+START_TEST(the_id_rule_works_both_ways_up_to_the_longest_id)
+{
+    struct yk_id video = {.size = YK_DESK_ID_MAX};
+    struct yk_id input;
+
+    memset(video.text, 'x', video.size);
+    input = yk_input_id(&video);
+    ck_assert_uint_eq(input.size, YK_ID_MAX);
+    ck_assert_uint_eq(yk_input_id(&input).size, 0);
+    ck_assert_uint_eq(yk_video_id(&video).size, 0);
+    input = yk_video_id(&input);
+    ck_assert_mem_eq(&input, &video, sizeof video);
+}
+END_TEST
+
+START_TEST(the_state_follows_the_port)
+{
+    begin();
+    expect("no-keyboard", "", "no known computer");
+    hear_port(NULL, YK_STATE_IDLE, YK_FAULT_NONE);
+    expect("no-keyboard", "View only: pc is not on this desk's list", "list of computers");
+    hear_port("a-input", YK_STATE_PENDING, YK_FAULT_USB_NOT_ATTACHED);
+    expect("connecting", "", "connecting to pc");
+    hear_port("a-input", YK_STATE_ACTIVE, YK_FAULT_NONE);
+    expect("connected", "", "connected to pc");
+}
+END_TEST
+
+START_TEST(a_desk_watches_while_anyone_hears_the_holder)
+{
+    begin();
+    hear_port("b-input", YK_STATE_ACTIVE, YK_FAULT_NONE);
+    expect("watching", "View only: Desk B has the keyboard", "view only: b \"Desk B\"");
+    cli_hear(&rig, cli_bye("b-input"));
+    expect("watching", "View only: Desk B has the keyboard", "view only");
+    hear_port("b-input", YK_STATE_PENDING, YK_FAULT_SOURCE_UNREACHABLE);
+    expect("no-keyboard", "", "not connected");
+}
+END_TEST
+
+START_TEST(a_fault_names_its_node)
+{
+    begin();
+    hear_port("a-input", YK_STATE_ERROR, YK_FAULT_NO_UINPUT);
+    expect("fault", "Keyboard problem at pc-input: No input device", "[no-uinput]");
+    cli_hear(&rig, cli_bye("pc-input"));
+    expect("fault", "Keyboard problem at pc-input: Offline", "pc-input: ");
+    cli_hear(&rig, cli_bye("a-input"));
+    expect("fault", "Keyboard problem at a-input: Offline", "a-input: ");
+}
+END_TEST
+
+START_TEST(a_usbip_source_with_a_matching_id_makes_no_desk)
+{
+    begin();
+    cli_hear(&rig, cli_producer("a-input", "", YK_KIND_USB,
+                                "{\"busids\":[\"1-1\"],\"host\":\"10.0.0.1\",\"port\":3240}"));
+    expect("", "", "");
+    ck_assert_str_ne(checks.checks[checks.count - 1].name, "keyboard");
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        the_id_rule_works_both_ways_up_to_the_longest_id, the_state_follows_the_port,
+        a_desk_watches_while_anyone_hears_the_holder,     a_fault_names_its_node,
+        a_usbip_source_with_a_matching_id_makes_no_desk,  NULL,
+    };
+
+    return suite_main("desk", tests);
+}
