@@ -4,18 +4,17 @@
 
 #include "diagnosis/label.h"
 #include "diagnosis/media.h"
-#include "diagnosis/usb.h"
 
 static bool is_node(const struct yk_peer *peer, enum yk_role role, enum yk_kind kind)
 {
     return peer != NULL && peer->role == role && peer->kind == kind;
 }
 
-/* A source that has failed or stopped may have no media, so then its ID has to suffice. */
+/* The ID is not enough: a USB/IP source may have the same suffix. */
 static bool is_input(const struct yk_peer *peer)
 {
     return is_node(peer, YK_ROLE_PRODUCER, YK_KIND_USB) &&
-           (peer->has_media ? yk_media_is_input(yk_peer_text(peer).media) : !yk_usb_is_empty(peer));
+           yk_media_is_input(yk_peer_text(peer).media);
 }
 
 static const struct yk_peer *find_input_node(const struct yk_peers *peers,

@@ -100,3 +100,12 @@ def test_the_hotkey_works_with_a_new_site_key(lab: Lab) -> None:
     desk.press("2")
     desk.wait_has(two)
     one.wait_state("idle")
+
+
+def test_why_names_a_stopped_input_node(lab: Lab) -> None:
+    computers(lab)
+    desk = Desk(lab, "desk")
+    desk.press("1")
+    desk.screen.wait_state("active")
+    desk.input.stop()
+    desk.wait_why("next: yoke why desk-input")

@@ -110,6 +110,9 @@ START_TEST(a_usbip_source_with_a_matching_id_makes_no_desk)
     cli_hear(&rig, cli_producer("a-input", "", YK_KIND_USB,
                                 "{\"busids\":[\"1-1\"],\"host\":\"10.0.0.1\",\"port\":3240}"));
     expect("", "", "");
+    cli_hear(&rig, cli_producer("a-input", "", YK_KIND_USB, NULL));
+    cli_hear(&rig, cli_bye("a-input"));
+    expect("", "", "");
     ck_assert_str_ne(checks.checks[checks.count - 1].name, "keyboard");
 }
 END_TEST
