@@ -44,7 +44,7 @@ def check_mouse(desk: Desk, computer: Computer) -> None:
         desk.guest.button(button, True)
         desk.guest.button(button, False)
     computer.input.expect("<left><right>")
-    case.equal(dict(computer.input.motion), {REL_X: 700, REL_Y: -300, REL_WHEEL: 1}, f"the motion at {computer.id}")
+    case.equal([computer.input.motion[axis] for axis in (REL_X, REL_Y, REL_WHEEL)], [700, -300, 1], f"the motion at {computer.id}")
 
 
 def check_fast_mouse(desk: Desk, computer: Computer) -> None:

@@ -61,9 +61,9 @@ def test_an_unplugged_keyboard_releases_its_keys(building: Building) -> None:
             guest.unplug("1")
             computer.input.expect("<shift>")
             wait_fault(desk.input, "no-keyboard")
-            guest.release("shift")
             guest.plug("1", KEYBOARD)
             desk.input.wait_me("has a keyboard", lambda me: "no-keyboard" not in me["faults"])
+            guest.release("shift")
             desk.check_types_at(computer)
     guest.run(f"echo -n serio0 >{PS2_DRIVER}/bind")
 

@@ -21,7 +21,7 @@ KEY_GAP_S = 0.04  # qemu's keyboard buffers only 16 changes
 def load_modules(guest: Guest, output: str) -> None:
     guest.run(f"modprobe -a {MODULES[output]}")
     if output == "gadget":
-        guest.run(f"mountpoint -q {CONFIGFS} || mount -t configfs none {CONFIGFS}")
+        guest.run(f"grep -q configfs /proc/mounts || mount -t configfs none {CONFIGFS}")
 
 
 def wait_fault(node: Node, code: str) -> None:

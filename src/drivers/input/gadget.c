@@ -4,6 +4,7 @@
  * withdraws it. So an endpoint gets input only after the computer has fetched some empty reports,
  * the probes. Those also release any key that was down when the computer stopped polling. */
 #include <assert.h>
+#include <poll.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -119,6 +120,12 @@ static void ready(struct yk_input_output *output, enum yk_output_device device, 
     }
 }
 
+/* Only for an endpoint without a pending report. Not every controller shows this in sysfs. */
+static bool is_unplugged(int fd)
+{
+    return poll(&(struct pollfd){.fd = fd, .events = POLLOUT}, 1, 0) == 0;
+}
+
 static bool tick(struct yk_input_output *output)
 {
     struct yk_gadget *gadget = &output->gadget;
@@ -131,12 +138,13 @@ static bool tick(struct yk_input_output *output)
         if (endpoint->is_pending && ++endpoint->pending_ticks == STALL_TICKS) {
             set_polled(output, device, false);
             must_reconnect = must_reconnect || endpoint->until_flushed > 0;
-        }
-        if (bus == YK_GADGET_UP) {
+        } else if (!endpoint->is_pending && is_unplugged(output->fds[device])) {
+            set_polled(output, device, false);
+        } else if (bus == YK_GADGET_AWAKE) {
             probe(output, device);
         }
     }
-    if (must_reconnect || (bus == YK_GADGET_DOWN && gadget->bus == YK_GADGET_UP)) {
+    if (must_reconnect || (bus == YK_GADGET_SUSPENDED && gadget->bus == YK_GADGET_AWAKE)) {
         stop_input(output);
     }
     gadget->bus = bus;
@@ -146,7 +154,7 @@ static bool tick(struct yk_input_output *output)
 
 static bool create(struct yk_input_output *output, struct yk_refusal *why)
 {
-    output->gadget = (struct yk_gadget){.bus = YK_GADGET_DOWN};
+    output->gadget = (struct yk_gadget){0};
     stop_input(output);
     yk_input_output_tick_in(output, TICK_MS);
     return yk_gadget_create(&output->gadget.config, output->node_id, output->settings.controller,

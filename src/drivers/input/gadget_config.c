@@ -201,10 +201,6 @@ enum yk_gadget_bus yk_gadget_bus(const struct yk_gadget_config *config)
     if (!yk_sysfs_line(text, sizeof text, CONTROLLERS "/%s/function", config->controller)) {
         return YK_GADGET_UNBOUND;
     }
-    yk_sysfs_line(text, sizeof text, CONTROLLERS "/%s/state", config->controller);
-    if (strcmp(text, "configured") != 0) {
-        return YK_GADGET_DOWN;
-    }
     yk_sysfs_line(text, sizeof text, "%s", config->suspended);
-    return text[0] == '1' ? YK_GADGET_DOWN : YK_GADGET_UP;
+    return text[0] == '1' ? YK_GADGET_SUSPENDED : YK_GADGET_AWAKE;
 }

@@ -11,8 +11,8 @@ struct yk_gadget_config {
 };
 
 enum yk_gadget_bus {
-    YK_GADGET_DOWN, /* unplugged, not configured yet, or suspended */
-    YK_GADGET_UP,
+    YK_GADGET_AWAKE, /* or unplugged */
+    YK_GADGET_SUSPENDED,
     YK_GADGET_UNBOUND /* the gadget has lost its controller */
 };
 
