@@ -14,13 +14,6 @@ static const struct yk_input_output_backend *const backends[] = {
     [YK_INPUT_GADGET] = &yk_input_output_gadget,
 };
 
-void yk_input_output_set_fault(struct yk_input_output_status *status, enum yk_fault fault,
-                               const char *detail)
-{
-    status->fault = fault;
-    snprintf(status->detail, sizeof status->detail, "%.*s", (int)sizeof status->detail - 1, detail);
-}
-
 static void tell_owner(struct yk_input_output *output)
 {
     const struct yk_input_output_status *now = &output->status, *told = &output->told;
@@ -117,11 +110,6 @@ static void on_ready(uv_poll_t *poll, int error, int events)
     tell_owner(output);
 }
 
-void yk_input_output_watch(struct yk_input_output *output, enum yk_output_device device, int events)
-{
-    uv_poll_start(&output->polls[device], events, on_ready);
-}
-
 static void on_timer(uv_timer_t *timer)
 {
     struct yk_input_output *output = timer->data;
@@ -135,11 +123,6 @@ static void on_timer(uv_timer_t *timer)
         yk_input_output_tick_in(output, RECONNECT_MS);
     }
     tell_owner(output);
-}
-
-void yk_input_output_tick_in(struct yk_input_output *output, unsigned ms)
-{
-    uv_timer_start(&output->timer, on_timer, ms, 0);
 }
 
 struct yk_input_output *yk_input_output_open(uv_loop_t *loop,
@@ -160,6 +143,8 @@ struct yk_input_output *yk_input_output_open(uv_loop_t *loop,
     output->fds[YK_OUTPUT_KEYBOARD] = output->fds[YK_OUTPUT_MOUSE] = -1;
     uv_timer_init(loop, &output->timer);
     output->timer.data = output;
+    output->on_ready = on_ready;
+    output->on_timer = on_timer;
     output->handles = 1;
     create_devices(output);
     output->told = output->status;

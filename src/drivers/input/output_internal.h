@@ -1,6 +1,8 @@
 /* output_internal.h - what output.c shares with its two backends, uinput.c and gadget.c. */
 #pragma once
 
+#include <stdio.h>
+
 #include "drivers/input/gadget_config.h"
 #include "drivers/input/output.h"
 
@@ -35,7 +37,9 @@ struct yk_input_output {
     bool has_devices;
     int fds[YK_OUTPUT_DEVICES]; /* -1: not open */
     uv_poll_t polls[YK_OUTPUT_DEVICES];
+    uv_poll_cb on_ready;
     uv_timer_t timer;
+    uv_timer_cb on_timer;
     unsigned handles; /* not closed yet */
     union {
         struct yk_uinput uinput;
@@ -61,8 +65,20 @@ struct yk_input_output_backend {
 extern const struct yk_input_output_backend yk_input_output_uinput, yk_input_output_gadget;
 
 /* Sets the libuv events for `ready`. At first, that is UV_READABLE. */
-void yk_input_output_watch(struct yk_input_output *output, enum yk_output_device device,
-                           int events);
-void yk_input_output_tick_in(struct yk_input_output *output, unsigned ms);
-void yk_input_output_set_fault(struct yk_input_output_status *status, enum yk_fault fault,
-                               const char *detail);
+static inline void yk_input_output_watch(struct yk_input_output *output,
+                                         enum yk_output_device device, int events)
+{
+    uv_poll_start(&output->polls[device], events, output->on_ready);
+}
+
+static inline void yk_input_output_tick_in(struct yk_input_output *output, unsigned ms)
+{
+    uv_timer_start(&output->timer, output->on_timer, ms, 0);
+}
+
+static inline void yk_input_output_set_fault(struct yk_input_output_status *status,
+                                             enum yk_fault fault, const char *detail)
+{
+    status->fault = fault;
+    snprintf(status->detail, sizeof status->detail, "%.*s", (int)sizeof status->detail - 1, detail);
+}
