@@ -76,8 +76,8 @@ def test_a_desk_catches_up_after_a_power_cut_and_unpairs_a_returning_port(lab: L
     desk = Desk(lab, "desk")
     desk.press("1")
     desk.wait_has(one)
+    desk.input.kill()  # first, so that it repeats no request to a dead port
     one.kill()
-    desk.input.kill()
     case.pair(desk.screen, "desk", "pc-2")
     desk.input.start(env=ENV)
     desk.wait_has(two)

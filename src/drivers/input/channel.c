@@ -12,7 +12,7 @@ struct yk_input_channel {
     struct yk_input_channel_events events;
     int fd;
     uv_poll_t poll;
-    char fingerprints[2][YK_FINGERPRINT_SIZE]; /* of the site keys at its start; "": none */
+    char fingerprints[2][YK_FINGERPRINT_SIZE]; /* its link's */
     size_t in_size, out_size;
     uint8_t in[64 * YK_INPUT_MESSAGE_SIZE];
     uint8_t out[(YK_INPUT_QUEUE_MAX + 64) * YK_INPUT_MESSAGE_SIZE];
@@ -110,7 +110,6 @@ bool yk_input_channel_has_retired_key(const struct yk_input_channel *channel,
 }
 
 struct yk_input_channel *yk_input_channel_open(const struct yk_link *link,
-                                               const struct yk_auth *auth,
                                                struct yk_input_channel_events events)
 {
     struct yk_input_channel *channel = calloc(1, sizeof *channel);
@@ -119,8 +118,7 @@ struct yk_input_channel *yk_input_channel_open(const struct yk_link *link,
         return NULL;
     }
     channel->events = events;
-    strcpy(channel->fingerprints[0], fingerprint_of(&auth->key));
-    strcpy(channel->fingerprints[1], fingerprint_of(&auth->next));
+    memcpy(channel->fingerprints, link->fingerprints, sizeof channel->fingerprints);
     channel->fd = fcntl(link->kernel, F_DUPFD_CLOEXEC, 0);
     if (channel->fd < 0 ||
         yk_poll_open(link->links->loop, &channel->poll, channel->fd, channel, on_ready) != 0) {

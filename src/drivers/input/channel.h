@@ -16,7 +16,6 @@ struct yk_input_channel_events {
 
 /* Call it from the link's `established`. NULL without memory or descriptors. */
 struct yk_input_channel *yk_input_channel_open(const struct yk_link *link,
-                                               const struct yk_auth *auth,
                                                struct yk_input_channel_events events);
 /* Never blocks or calls back. A peer that does not read loses the channel. */
 void yk_input_channel_send(struct yk_input_channel *channel,

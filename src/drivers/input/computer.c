@@ -176,9 +176,8 @@ static void on_established(void *owner, struct yk_link *link)
                        : "the desk refused the connection; check its log");
         return;
     }
-    self->channel =
-        yk_input_channel_open(link, self->env.credentials(self->env.host).auth,
-                              (struct yk_input_channel_events){self, on_message, on_channel_ended});
+    self->channel = yk_input_channel_open(
+        link, (struct yk_input_channel_events){self, on_message, on_channel_ended});
     if (self->channel == NULL) {
         fail(self, "out of memory or file descriptors; check the agent's limits");
         return;

@@ -139,9 +139,8 @@ static enum yk_link_answer admit(struct desk *self, const struct yk_link *link)
     disconnect(self, port);
     peer = &self->peers[port - self->sender.ports];
     *peer = (struct peer){self, port};
-    channel =
-        yk_input_channel_open(link, self->env.credentials(self->env.host).auth,
-                              (struct yk_input_channel_events){peer, on_message, on_channel_ended});
+    channel = yk_input_channel_open(
+        link, (struct yk_input_channel_events){peer, on_message, on_channel_ended});
     if (channel == NULL) {
         return YK_LINK_KERNEL_REFUSED;
     }

@@ -57,8 +57,19 @@ static void set_key(struct yk_evdev *device, unsigned code, bool is_down)
     }
 }
 
+/* Releases come first, then modifiers and possible hotkeys, so that no false combination arises. */
 static void set_keys(struct yk_evdev *device, const struct bitmap *down)
 {
+    static const uint8_t modifiers[] = {KEY_LEFTSHIFT, KEY_RIGHTSHIFT, KEY_LEFTALT,  KEY_RIGHTALT,
+                                        KEY_LEFTMETA,  KEY_RIGHTMETA,  KEY_LEFTCTRL, KEY_RIGHTCTRL,
+                                        KEY_CAPSLOCK,  KEY_SCROLLLOCK, KEY_COMPOSE};
+
+    for (unsigned code = 0; code < KEY_CNT; code++) {
+        set_key(device, code, device->is_down[code] && has(down, code));
+    }
+    for (size_t i = 0; i < sizeof modifiers; i++) {
+        set_key(device, modifiers[i], has(down, modifiers[i]));
+    }
     for (unsigned code = 0; code < KEY_CNT; code++) {
         set_key(device, code, has(down, code));
     }
@@ -80,8 +91,10 @@ static void handle_event(struct yk_evdev *device, const struct input_event *even
         (yk_time)event->input_event_sec * YK_SECOND + (yk_time)event->input_event_usec * 1000;
     bool is_late = now > at + YK_INPUT_AGE_MAX; /* the screen may have been switched since */
     bool is_key = event->type == EV_KEY && event->code < KEY_CNT && event->value != 2; /* repeat */
+    /* The dropped events may have included a change of a modifier or the hotkey. */
+    bool is_ambiguous = device->needs_sync && event->code < YK_INPUT_KEYS;
 
-    if (is_key && event->value != 0 && is_late) {
+    if (is_key && event->value != 0 && (is_late || is_ambiguous)) {
         device->sink->discarded(device->sink->owner);
     } else if (is_key) {
         flush_motion(device, moved);

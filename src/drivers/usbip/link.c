@@ -253,6 +253,8 @@ struct yk_link *yk_link_start(struct yk_links *links, int network, const char *a
                                  .handles = 1};
         links->newest = link;
         snprintf(link->address, sizeof link->address, "%s", address);
+        strcpy(link->fingerprints[0], auth->key.fingerprint);
+        strcpy(link->fingerprints[1], auth->next.set ? auth->next.fingerprint : "");
         uv_timer_init(links->loop, &link->limit);
         link->limit.data = link;
         uv_timer_start(&link->limit, on_limit, YK_LINK_HANDSHAKE_MS, 0);

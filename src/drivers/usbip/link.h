@@ -26,6 +26,7 @@ struct yk_link {
     struct yk_link_reply reply;     /* valid at a port once it is established */
     int kernel;                     /* the socket for the kernel; open during `established` */
     int control;
+    char fingerprints[2][YK_FINGERPRINT_SIZE]; /* of the site keys at its start; "": none */
     uv_process_t process;
     uv_poll_t poll;
     uv_timer_t limit;

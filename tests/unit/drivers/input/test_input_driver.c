@@ -45,6 +45,7 @@ static char media[128];
 static unsigned log_lines, closed_count;
 static yk_time deadline;
 static time_t seconds = 100;
+static unsigned long held_keys = 1UL << KEY_LEFTCTRL;
 static struct {
     uint16_t bus;
     const char *phys;
@@ -89,7 +90,7 @@ int ioctl(int fd, unsigned long request, ...)
     } else if (request == EVIOCGBIT(EV_KEY, _IOC_SIZE(request))) {
         memset(out, 0xff, _IOC_SIZE(request));
     } else if (request == EVIOCGKEY(_IOC_SIZE(request))) {
-        *(unsigned long *)out = 1UL << KEY_LEFTCTRL;
+        *(unsigned long *)out = held_keys;
     } else if (request == EVIOCGRAB && next_device.is_taken) {
         errno = EBUSY;
         return -1;
@@ -364,6 +365,35 @@ START_TEST(dropped_and_late_events_leave_the_true_state)
 }
 END_TEST
 
+START_TEST(dropped_events_cause_no_false_hotkey_or_combination)
+{
+    int keyboard = plug("event0");
+
+    start();
+    held_keys |= 1UL << KEY_2;
+    TYPE(keyboard, KEY_RIGHTCTRL);
+    emit(keyboard, EV_SYN, SYN_DROPPED, 0, 0);
+    TYPE(keyboard, KEY_2);
+    WAIT(is_down(&one, KEY_2) || two.status == YK_REPORT_ACTIVE);
+    ck_assert_str_eq(one.output.presses, "97 29 3");
+    finish();
+}
+END_TEST
+
+START_TEST(a_site_key_removed_during_the_handshake_ends_the_link)
+{
+    start();
+    yk_auth_init(&auth, yk_slice_of("key"), yk_slice_of("old"));
+    on_hotkey(&desk, 2);
+    yk_auth_init(&auth, yk_slice_of("key"), yk_slice_of(""));
+    WAIT(two.status == YK_REPORT_ACTIVE);
+    ck_assert(has_fault(&two, YK_FAULT_USB_NOT_ATTACHED));
+    WAIT(two.status == YK_REPORT_ACTIVE);
+    ck_assert(!has_fault(&two, YK_FAULT_USB_NOT_ATTACHED));
+    finish();
+}
+END_TEST
+
 START_TEST(a_removed_site_key_or_a_stopped_desk_ends_the_link)
 {
     int keyboard = plug("event0");
@@ -448,6 +478,8 @@ int main(void)
         keys_follow_the_hotkey_and_a_return_needs_no_new_connection,
         only_free_keyboards_are_taken,
         dropped_and_late_events_leave_the_true_state,
+        dropped_events_cause_no_false_hotkey_or_combination,
+        a_site_key_removed_during_the_handshake_ends_the_link,
         a_removed_site_key_or_a_stopped_desk_ends_the_link,
         faults_are_named_and_leave_the_working_port_alone,
         bad_settings_are_refused_with_their_place,
