@@ -84,6 +84,12 @@ static bool read_bit_rate(struct yk_encoder_settings *settings, const struct inp
 
 static bool read_seconds(struct yk_encoder_settings *settings, const struct input *input)
 {
+    if (settings->kind != NULL && settings->kind->type == YK_SOURCE_NETWORK &&
+        strncmp(settings->kind->prefix, "http", 4) != 0) {
+        return yk_refuse(input->why, YK_EXIT_CONFIG,
+                         "%s: applies only to a folder or a snapshot URL, not to %s; remove it",
+                         input->place, settings->kind->prefix);
+    }
     return read_integer(&settings->seconds, 1, 24 * 60 * 60, input);
 }
 

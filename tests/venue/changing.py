@@ -83,7 +83,7 @@ def test_a_source_changes_its_kind_and_keeps_the_rest(lab: Lab) -> None:
     for words, said in (("", "no option"), ("--size 3x3", "invalid size"), ("--power cec", "does not apply"),
                         ("--reset frame", '"frame"'), ("--reset stream", "default"), ("--audio hw:1", "applies only"),
                         ("--size 640x360 --reset size", "omit one"), ("--from -", "unknown"),
-                        ("--stream rtp://239.10.1.1:5004", "not RTP")):
+                        ("--seconds 5", "not to rtsp://"), ("--stream rtp://239.10.1.1:5004", "not RTP")):
         refused(host.change(*words.split()), 64, said)
     refused(host.yoke("change", "b", "--name", "B"), 64, "no such node")
     true("unchanged" in exits(host.change("--size", "640x360"), 0, "the same size").out, "nothing to do")
