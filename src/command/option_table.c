@@ -153,6 +153,11 @@ static bool set_sockets(struct yk_options *options, const char *value, struct yk
     return set_list(&options->sockets, "--socket", value, why);
 }
 
+static bool set_computers(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    return set_list(&options->computers, "--computers", value, why);
+}
+
 static bool set_reset(struct yk_options *options, const char *value, struct yk_refusal *why)
 {
     return set_list(&options->reset, "--reset", value, why);
@@ -206,7 +211,10 @@ const struct yk_choice yk_roles[] = {
 const struct yk_choice yk_add_kinds[] = {
     {"screen", YK_ADD_SCREEN},       {"source", YK_ADD_SOURCE},
     {"usb-port", YK_ADD_USB_PORT},   {"usb-device", YK_ADD_USB_DEVICE},
+    {"desk", YK_ADD_DESK},           {"computer", YK_ADD_COMPUTER},
     {"appliance", YK_ADD_APPLIANCE}, {NULL, 0}};
+static const struct yk_choice outputs[] = {
+    {"uinput", YK_ADD_OUTPUT_UINPUT}, {"gadget", YK_ADD_OUTPUT_GADGET}, {NULL, 0}};
 static const struct yk_choice log_levels[] = {{"error", YK_LOG_ERROR},
                                               {"warning", YK_LOG_WARNING},
                                               {"info", YK_LOG_INFO},
@@ -315,6 +323,12 @@ static const struct yk_option rows[] = {
      SET(YK_VALUE_TEXT, set_sockets)},
     {YK_TAKES_NODE, "--encrypt", NULL, "source, usb-device: encrypt for hosts with the site key",
      FLAG(encrypt)},
+    {YK_TAKES_NODE, "--computers", "LIST",
+     "desk: comma-separated IDs, in the order of their hotkeys", SET(YK_VALUE_TEXT, set_computers)},
+    {YK_TAKES_NODE, "--hotkey", "KEY", "desk: key to hold, such as caps-lock (default: right-ctrl)",
+     TEXT(hotkey)},
+    {YK_TAKES_ADD, "--output", "HOW", "computer: uinput (default for the desktop) or gadget",
+     CHOICE(output, outputs)},
     {YK_TAKES_ADD, "--host", "ADDRESS", "appliance: IPv4 address", TEXT(host)},
     {YK_TAKES_ADD, "--video-wall", NULL, "appliance: let yoke set the receiver's video wall layout",
      FLAG(video_wall)},

@@ -108,7 +108,7 @@ static void describe_host(void)
           "/sys/class/{drm/renderD*/device/uevent,video4linux/*/name}");
     COMMAND("Sound", "cat", "/proc/asound/cards", "/proc/asound/pcm");
     COMMAND("TVs with sound", "grep", "-r", "--include=eld*", "monitor_name", "/proc/asound");
-    FILES("USB", "/sys/bus/usb/devices/*-*/{product,idVendor,idProduct}");
+    FILES("USB", "/sys/bus/usb/devices/*-*/{product,idVendor,idProduct}", "/sys/class/udc/*/state");
     FILES("Network", "/sys/class/net/*/{device/uevent,speed}");
     COMMAND("Addresses", "hostname", "--all-ip-addresses"); /* iproute2 may be missing */
     COMMAND("Interfaces", "ip", "-4", "-brief", "address");

@@ -10,6 +10,7 @@
 #include "setup/address.h"
 #include "setup/adopt.h"
 #include "setup/await.h"
+#include "setup/desk.h"
 #include "setup/node_file.h"
 #include "setup/placement.h"
 #include "setup/power.h"
@@ -20,24 +21,34 @@
 
 #define FILE_TEXT_MAX (2 * YK_PATH_MAX)
 
+struct new_node {
+    struct yk_draft draft;
+    struct yk_config config;    /* the draft, as its agent will read it */
+    const struct yk_peer *peer; /* once it is heard */
+};
+
 struct adding {
     const struct yk_options *options;
-    struct yk_draft draft;
+    struct new_node node;
+    struct new_node video; /* the screen or source of a desk or computer, if that is new too */
     struct yk_plan plan;
     struct yk_context *context;
-    struct yk_config config;    /* the draft, as its agent will read it */
-    const struct yk_peer *peer; /* the node, once it is heard */
-    struct yk_pairing pairing;  /* what a receiver shows already */
+    struct yk_pairing pairing; /* what a receiver shows already */
     struct yk_placements room;
 };
 
+static bool has_video(const struct adding *adding)
+{
+    return adding->video.draft.document != NULL;
+}
+
 /* ---- before anything is changed */
 
-static bool check_draft(struct adding *adding, struct yk_refusal *why)
+static bool check_draft(struct new_node *node, struct yk_refusal *why)
 {
-    struct yk_config *config = &adding->config;
+    struct yk_config *config = &node->config;
 
-    if (!yk_config_parse(config, json_deep_copy(adding->draft.document), adding->draft.file,
+    if (!yk_config_parse(config, json_deep_copy(node->draft.document), node->draft.file,
                          YK_SITE_FILE, why)) {
         return false;
     }
@@ -83,7 +94,7 @@ static bool check_identity(const struct yk_probe *device, const struct yk_invent
 static bool check_channel(struct adding *adding, const struct yk_inventory *inventory,
                           struct yk_refusal *why)
 {
-    const struct yk_probe *device = &adding->draft.appliance;
+    const struct yk_probe *device = &adding->node.draft.appliance;
     const struct yk_known_node *source = yk_inventory_find_channel(inventory, device->channel);
     struct yk_id id;
 
@@ -91,7 +102,7 @@ static bool check_channel(struct adding *adding, const struct yk_inventory *inve
         return true;
     }
     if (device->role == YK_ROLE_CONSUMER) {
-        yk_id_parse(&id, yk_slice_of(adding->draft.id));
+        yk_id_parse(&id, yk_slice_of(adding->node.draft.id));
         return yk_adopt_pairing(&adding->pairing, adding->context, &id, &source->id, why);
     }
     return source->is_offline ||
@@ -105,11 +116,11 @@ static bool check_channel(struct adding *adding, const struct yk_inventory *inve
 static bool check_appliance(struct adding *adding, struct yk_refusal *why)
 {
     struct yk_inventory inventory = {0};
-    bool good = adding->draft.appliance.role == YK_ROLE_NONE ||
+    bool good = adding->node.draft.appliance.role == YK_ROLE_NONE ||
                 (yk_inventory_lock(why) &&
                  yk_inventory_load(&inventory, &adding->context->observer->site.peers, why) &&
-                 check_address(&adding->draft, &inventory, why) &&
-                 check_identity(&adding->draft.appliance, &inventory, why) &&
+                 check_address(&adding->node.draft, &inventory, why) &&
+                 check_identity(&adding->node.draft.appliance, &inventory, why) &&
                  check_channel(adding, &inventory, why));
 
     yk_inventory_free(&inventory);
@@ -120,14 +131,14 @@ static bool check_key_and_usb(struct adding *adding, struct yk_refusal *why)
 {
     const struct yk_access *access = &adding->context->access;
 
-    return yk_draft_check_key(adding->options, !access->open || yk_plan_begins_site(&adding->plan),
-                              why) &&
-           yk_usb_host_fit(&adding->draft, adding->options, &access->network, why);
+    return yk_draft_check_key(&adding->node.draft, adding->options,
+                              !access->open || yk_plan_begins_site(&adding->plan), why) &&
+           yk_usb_host_fit(&adding->node.draft, adding->options, &access->network, why);
 }
 
-static bool make_plan(struct adding *adding, struct yk_refusal *why)
+static bool make_plan(struct adding *adding, const struct new_node *node, struct yk_refusal *why)
 {
-    const struct yk_draft *draft = &adding->draft;
+    const struct yk_draft *draft = &node->draft;
     char text[FILE_TEXT_MAX];
     /* What a device calls itself must not control the terminal. */
     size_t flags = YK_NODE_FILE_DUMP | (adding->options->dry_run ? JSON_ENSURE_ASCII : 0);
@@ -145,10 +156,10 @@ static bool make_plan(struct adding *adding, struct yk_refusal *why)
     strcpy(text + size, "\n");
     yk_power_plan(&adding->plan, draft);
     yk_plan_add(&adding->plan, has_url ? YK_STEP_SECRET : YK_STEP_FILE, text, "%s", draft->file);
-    yk_plan_add(&adding->plan, YK_STEP_STATE, draft->file, "%s", adding->config.state_file)
-        ->pairing = adding->pairing;
+    yk_plan_add(&adding->plan, YK_STEP_STATE, draft->file, "%s", node->config.state_file)->pairing =
+        adding->pairing;
     if (draft->appliance.role != YK_ROLE_NONE) {
-        yk_plan_add_record(&adding->plan, draft->id, adding->config.state_file,
+        yk_plan_add_record(&adding->plan, draft->id, node->config.state_file,
                            (struct yk_identity){draft->appliance.role, draft->appliance.parsed_mac},
                            NULL);
     }
@@ -158,24 +169,50 @@ static bool make_plan(struct adding *adding, struct yk_refusal *why)
     return true;
 }
 
+static bool plan_node(struct adding *adding, struct new_node *node, struct yk_refusal *why)
+{
+    return yk_survey_fit(adding->context, &node->draft, why) && check_draft(node, why) &&
+           make_plan(adding, node, why);
+}
+
+static bool plan_video(struct adding *adding, struct yk_refusal *why)
+{
+    return adding->node.draft.video_id.size == 0 ||
+           (yk_desk_complete(&adding->node.draft, &adding->video.draft,
+                             &adding->context->observer->site.peers, adding->options, why) &&
+            (!has_video(adding) || plan_node(adding, &adding->video, why)));
+}
+
+/* Comes before the agent starts, because this terminal may then lose its keyboard. */
+static void warn_of_desk(const struct adding *adding)
+{
+    yk_desk_warn_unknown(&adding->node.draft, &adding->context->observer->site.peers);
+    yk_print_error("warning: the desk takes over all keyboards and mice of this host; to get them "
+                   "back, run \"yoke remove %s\" over SSH",
+                   adding->node.draft.id);
+}
+
 static bool prepare(struct adding *adding, struct yk_refusal *why)
 {
     if (!yk_survey_check_host(adding->options, why) ||
-        !yk_draft_make(&adding->draft, adding->options, why)) {
+        !yk_draft_make(&adding->node.draft, adding->options, why)) {
         return false;
     }
-    if (!yk_power_draft(&adding->draft, adding->options, why)) {
+    if (adding->node.draft.video_id.size == 0 &&
+        !yk_power_draft(&adding->node.draft, adding->options, why)) {
         return false;
     }
-    if (!adding->options->no_service && !yk_service_check_units(&adding->draft.service, why)) {
+    if (!adding->options->no_service && !yk_service_check_units(&adding->node.draft.service, why)) {
         return false;
     }
-    adding->context = yk_survey_open(adding->draft.document, &adding->plan, adding->options, why);
+    adding->context =
+        yk_survey_open(adding->node.draft.document, &adding->plan, adding->options, why);
     return adding->context != NULL && check_key_and_usb(adding, why) &&
            yk_survey_site(adding->context, why) && check_appliance(adding, why) &&
-           yk_survey_fit(adding->context, &adding->draft, why) && check_draft(adding, why) &&
-           yk_placements_check_room(&adding->room, &adding->config, adding->draft.room, why) &&
-           make_plan(adding, why);
+           plan_video(adding, why) && plan_node(adding, &adding->node, why) &&
+           yk_placements_check_room(
+               &adding->room, has_video(adding) ? &adding->video.config : &adding->node.config,
+               adding->node.draft.room, why);
 }
 
 /* ---- afterwards */
@@ -183,26 +220,35 @@ static bool prepare(struct adding *adding, struct yk_refusal *why)
 static void on_frame(void *owner, const struct yk_frame *frame, yk_time now)
 {
     struct adding *adding = owner;
+    struct new_node *node =
+        yk_id_equal(&frame->origin, &adding->video.config.id) ? &adding->video : &adding->node;
 
     (void)now;
-    if (frame->type == YK_TYPE_ANN && yk_id_equal(&frame->origin, &adding->config.id)) {
-        adding->peer = yk_peers_find(&adding->context->observer->site.peers, &frame->origin);
+    if (frame->type == YK_TYPE_ANN && yk_id_equal(&frame->origin, &node->config.id)) {
+        node->peer = yk_peers_find(&adding->context->observer->site.peers, &frame->origin);
     }
 }
 
-static bool wait_for_node(struct adding *adding, struct yk_refusal *why)
+static bool wait_for_node(struct adding *adding, const struct new_node *node,
+                          struct yk_refusal *why)
 {
     yk_time until = yk_now() + YK_ONLINE_LIMIT;
 
-    yk_peers_pin(&adding->context->observer->site.peers, &adding->config.id);
-    yk_progress("%s: started; waiting until it is ready", adding->draft.id);
-    while (yk_await_is_starting(adding->peer) && yk_now() < until && yk_plan_may_go_on(why)) {
+    yk_progress("%s: started; waiting until it is ready", node->draft.id);
+    while (yk_await_is_starting(node->peer) && yk_now() < until && yk_plan_may_go_on(why)) {
         yk_context_listen(adding->context, until, adding, on_frame);
     }
     return yk_plan_may_go_on(why) &&
-           (adding->peer != NULL ||
+           (node->peer != NULL ||
             yk_refuse(why, YK_EXIT_UNANSWERED, "%s: did not come online and was removed; %s",
-                      adding->draft.id, yk_await_explain(adding->context, &adding->config.id)));
+                      node->draft.id, yk_await_explain(adding->context, &node->config.id)));
+}
+
+static bool wait_for_nodes(struct adding *adding, struct yk_refusal *why)
+{
+    yk_peers_pin(&adding->context->observer->site.peers, &adding->node.config.id);
+    return wait_for_node(adding, &adding->node, why) &&
+           (!has_video(adding) || wait_for_node(adding, &adding->video, why));
 }
 
 /* Returns the node to suggest for a pairing; NULL: there is none. A screen that shows something is
@@ -214,9 +260,10 @@ static const char *find_partner(const struct adding *adding)
     while ((peer = yk_peers_next_live(&adding->context->observer->site.peers, peer)) != NULL) {
         bool is_screen = peer->role == YK_ROLE_CONSUMER;
 
-        if (peer->kind == adding->peer->kind && peer->role != adding->peer->role &&
+        if (peer->kind == adding->node.peer->kind && peer->role != adding->node.peer->role &&
             peer->pairing.producer.size == 0 &&
-            yk_can_decode(is_screen ? peer : adding->peer, is_screen ? adding->peer : peer)) {
+            yk_can_decode(is_screen ? peer : adding->node.peer,
+                          is_screen ? adding->node.peer : peer)) {
             return peer->entry.id.text;
         }
     }
@@ -225,18 +272,26 @@ static const char *find_partner(const struct adding *adding)
 
 static void print_next(const struct adding *adding)
 {
-    const struct yk_draft *draft = &adding->draft;
+    const struct yk_draft *draft = &adding->node.draft;
     const char *partner = find_partner(adding);
+    const struct yk_service *service =
+        has_video(adding) ? &adding->video.draft.service : &draft->service;
 
-    if (draft->service.display != NULL) {
+    if (service->display != NULL) {
         yk_print(
             stdout,
             "next, in a terminal of the desktop %s and in its autostart: xhost +si:localuser:%s",
-            draft->service.display, draft->service.has_screen ? "yoke-screen" : "yoke");
+            service->display, service->has_screen ? "yoke-screen" : "yoke");
     }
     if (yk_plan_begins_site(&adding->plan)) {
         yk_print(stdout, "next, for each other host: yoke invite");
-    } else if (adding->peer->role == YK_ROLE_CONSUMER) {
+    } else if (draft->kind == YK_ADD_DESK) {
+        yk_print(stdout, "next, at the desk: hold %s and press 1",
+                 adding->options->hotkey != NULL ? adding->options->hotkey : "Right Ctrl");
+    } else if (draft->kind == YK_ADD_COMPUTER) {
+        yk_print(stdout, "next, on a desk's host: yoke add desk ID --computers %s",
+                 draft->video_id.text);
+    } else if (adding->node.peer->role == YK_ROLE_CONSUMER) {
         yk_print(stdout, "next: yoke pair %s %s", draft->id, partner != NULL ? partner : "SOURCE");
     } else {
         yk_print(stdout, "next: yoke pair %s %s", partner != NULL ? partner : "SCREEN", draft->id);
@@ -268,7 +323,7 @@ static void print_next_without_service(const struct yk_draft *draft)
 
 static void adopt_routes(struct adding *adding)
 {
-    const struct yk_draft *draft = &adding->draft;
+    const struct yk_draft *draft = &adding->node.draft;
 
     if (draft->appliance.role == YK_ROLE_PRODUCER) {
         yk_adopt_waiting(adding->context);
@@ -279,23 +334,31 @@ static void adopt_routes(struct adding *adding)
     }
 }
 
+static bool report(const struct adding *adding, const struct new_node *node)
+{
+    if (adding->options->no_service) {
+        yk_print(stdout, "added: %s (not started)", node->draft.id);
+        return true;
+    }
+    return yk_await_report(adding->context, node->peer, "added",
+                           adding->pairing.producer.size > 0) == YK_EXIT_OK;
+}
+
 static int finish(struct adding *adding)
 {
-    int status = YK_EXIT_OK;
+    bool works = !has_video(adding) || report(adding, &adding->video);
 
-    if (adding->options->no_service) {
-        yk_print(stdout, "added: %s (not started)", adding->draft.id);
-    } else {
-        status = yk_await_report(adding->context, adding->peer, "added",
-                                 adding->pairing.producer.size > 0);
-    }
+    works = report(adding, &adding->node) && works;
     adopt_routes(adding);
     if (adding->options->no_service) {
-        print_next_without_service(&adding->draft);
+        if (has_video(adding)) {
+            print_next_without_service(&adding->video.draft);
+        }
+        print_next_without_service(&adding->node.draft);
     } else if (adding->pairing.producer.size == 0) {
         print_next(adding);
     }
-    return yk_placements_save_room(&adding->room) ? status : YK_EXIT_NOT_YET;
+    return yk_placements_save_room(&adding->room) && works ? YK_EXIT_OK : YK_EXIT_NOT_YET;
 }
 
 static int add(struct adding *adding)
@@ -305,13 +368,16 @@ static int add(struct adding *adding)
     struct yk_refusal why;
     bool good = prepare(adding, &why);
 
+    if (good && adding->node.draft.kind == YK_ADD_DESK) {
+        warn_of_desk(adding);
+    }
     if (good && options->dry_run) {
         yk_plan_print(plan);
-        yk_usb_host_warn_plain(&adding->draft);
+        yk_usb_host_warn_plain(&adding->node.draft);
         return YK_EXIT_OK;
     }
     if (!good || !yk_plan_run(plan, &why) || !yk_survey_load_new_key(adding->context, plan, &why) ||
-        (!options->no_service && !wait_for_node(adding, &why))) {
+        (!options->no_service && !wait_for_nodes(adding, &why))) {
         yk_print_error("%s", why.text);
         yk_plan_undo(plan);
         return (int)why.exit;
@@ -320,7 +386,7 @@ static int add(struct adding *adding)
         yk_print(stdout, "new site: key %s, %s", plan->site.fingerprint,
                  yk_access_network(&plan->site.network));
     }
-    yk_usb_host_warn_plain(&adding->draft);
+    yk_usb_host_warn_plain(&adding->node.draft);
     return finish(adding);
 }
 
@@ -332,12 +398,14 @@ int yk_add(const struct yk_options *options)
     yk_guard_process();
     adding.options = options;
     status = add(&adding);
-    yk_config_fini(&adding.config);
+    yk_config_fini(&adding.node.config);
+    yk_config_fini(&adding.video.config);
     yk_placements_free(&adding.room);
     yk_plan_free(&adding.plan);
     if (adding.context != NULL) {
         yk_context_close(adding.context);
     }
-    json_decref(adding.draft.document);
+    json_decref(adding.node.draft.document);
+    json_decref(adding.video.draft.document);
     return status;
 }

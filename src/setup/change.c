@@ -7,8 +7,11 @@
 #include "config/folder.h"
 #include "config/guard.h"
 #include "setup/await.h"
+#include "setup/desk.h"
+#include "setup/input_file.h"
 #include "setup/inventory.h"
 #include "setup/node_file.h"
+#include "setup/option_list.h"
 #include "setup/placement.h"
 #include "setup/power.h"
 #include "setup/setup.h"
@@ -22,6 +25,7 @@ struct changing {
     const struct yk_options *options;
     struct yk_node_file file; /* owns the draft's document */
     struct yk_draft draft;
+    struct yk_id input; /* is changed instead of the screen that was named, unless it is "none" */
     struct yk_config config; /* the draft, as its agent will read it */
     struct yk_context *context;
     struct yk_placements room;
@@ -31,6 +35,28 @@ struct changing {
     bool leaves_player;     /* it needs a restart, but systemd does not run it */
     bool is_managed;        /* systemd restarts the node */
 };
+
+/* A desk's list and hotkey are in its input node. One command changes one file. */
+static bool choose_node(struct changing *changing, struct yk_refusal *why)
+{
+    struct yk_draft *draft = &changing->draft;
+    struct yk_options others = *changing->options;
+
+    if (others.computers == NULL && !yk_option_is_reset(&others, "--computers") &&
+        others.hotkey == NULL && !yk_option_is_reset(&others, "--hotkey")) {
+        return true;
+    }
+    changing->input = yk_input_file_find(draft->id);
+    if (changing->input.size == 0) {
+        return true;
+    }
+    draft->id = changing->input.text;
+    others.computers = others.hotkey = NULL;
+    return (yk_draft_first_option(&others) == NULL && !yk_option_is_reset(&others, "--name")) ||
+           yk_refuse(
+               why, YK_EXIT_USAGE,
+               "--computers and --hotkey cannot be combined with other options; use two commands");
+}
 
 static bool open_node(struct changing *changing, struct yk_refusal *why)
 {
@@ -72,6 +98,7 @@ static bool check_draft(struct changing *changing, struct yk_refusal *why)
     json_t *after = json_deep_copy(announced.document);
     const struct yk_options *options = changing->options;
     bool concerns_site = options->name != NULL || options->stream != NULL ||
+                         options->computers != NULL ||
                          (announced.source == NULL && differs(announced.before, after, "media"));
 
     yk_config_resolve_paths(announced.file, after, NULL);
@@ -83,6 +110,7 @@ static bool check_draft(struct changing *changing, struct yk_refusal *why)
     announced.id = changing->config.id.text; /* "node.id" may differ from the file's name */
     if (concerns_site) {
         yk_survey_learn(changing->context);
+        yk_desk_warn_unknown(&announced, &changing->context->observer->site.peers);
     }
     return !concerns_site || yk_survey_fit(changing->context, &announced, why);
 }
@@ -124,7 +152,7 @@ static bool plan_files(struct changing *changing)
 {
     struct yk_draft *draft = &changing->draft;
     struct yk_plan *plan = &changing->plan;
-    struct yk_service before = {.drop_in = draft->service.module != NULL     ? "usbip"
+    struct yk_service before = {.drop_in = draft->service.module != NULL ? draft->service.drop_in
                                            : yk_source_before(draft) != NULL ? "stream"
                                                                              : NULL,
                                 .has_cec = needs_cec(draft->before)};
@@ -185,9 +213,9 @@ static bool prepare(struct changing *changing, struct yk_refusal *why)
     }
     return yk_service_check_id(draft->id, why) &&
            yk_survey_check_host(&(struct yk_options){.no_service = true}, why) &&
-           yk_inventory_lock(why) && open_node(changing, why) &&
+           yk_inventory_lock(why) && choose_node(changing, why) && open_node(changing, why) &&
            yk_draft_change(draft, options, why) && yk_power_draft(draft, options, why) &&
-           yk_draft_check_key(options, !changing->context->access.open, why) &&
+           yk_draft_check_key(draft, options, !changing->context->access.open, why) &&
            yk_usb_host_fit(draft, options, &changing->context->access.network, why) &&
            check_draft(changing, why) &&
            yk_placements_check_room(&changing->room, &changing->config, draft->room, why);

@@ -9,14 +9,16 @@
 #include "base/redact.h"
 #include "config/folder.h"
 #include "media/audio_output.h"
+#include "media/desk_id.h"
 #include "setup/appliance.h"
 #include "setup/ask.h"
 #include "setup/cell.h"
+#include "setup/desk.h"
 #include "setup/option_list.h"
 #include "setup/source.h"
 #include "setup/usb.h"
 
-#define KINDS "screen, source, usb-port, usb-device or appliance"
+#define KINDS "screen, source, usb-port, usb-device, desk, computer or appliance"
 #define X_SOCKETS "/tmp/.X11-unix/X"
 #define DISPLAY_MAX 16
 
@@ -191,21 +193,24 @@ static bool make_appliance(struct yk_draft *draft, const struct yk_options *opti
 
 /* ---- all kinds */
 
+#define SCREEN_OPTIONS "--display --audio --power --input"
+#define DESK_OPTIONS "--computers --hotkey"
+#define SOURCE_OPTIONS                                                                      \
+    "--from --stream --display --size --frame-rate --seconds --audio --program --language " \
+    "--certificate --ttl --encrypt"
+
 static const struct recipe {
     const char *role, *kind, *driver;
     const char *options; /* which it takes of those in find_option_outside */
     bool (*make)(struct yk_draft *draft, const struct yk_options *options, struct yk_refusal *why);
 } recipes[] = {
-    [YK_ADD_SCREEN] = {"consumer", "hdmi", "igmp", "--display --audio --power --input",
-                       make_screen},
-    [YK_ADD_SOURCE] =
-        {"producer", "hdmi", "igmp",
-         "--from --stream --display --size --frame-rate --seconds --audio --program --language "
-         "--certificate --ttl --encrypt",
-         make_source},
+    [YK_ADD_SCREEN] = {"consumer", "hdmi", "igmp", SCREEN_OPTIONS, make_screen},
+    [YK_ADD_SOURCE] = {"producer", "hdmi", "igmp", SOURCE_OPTIONS, make_source},
     [YK_ADD_USB_PORT] = {"consumer", "usb", "usbip", "", make_usb_port},
     [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", "--device --socket --encrypt",
                            make_usb_device},
+    [YK_ADD_DESK] = {"producer", "usb", "input", SCREEN_OPTIONS " " DESK_OPTIONS, yk_desk_draft},
+    [YK_ADD_COMPUTER] = {"consumer", "usb", "input", SOURCE_OPTIONS " --output", NULL},
     [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", "--host --preview --video-wall",
                           make_appliance},
 };
@@ -213,25 +218,29 @@ static const struct recipe {
 /* Returns the first option that was given and is not in `allowed`, or is also reset; NULL: there is none. */
 static const char *find_option_outside(const char *allowed, const struct yk_options *options)
 {
-    const char *const given[][2] = {{"--from", options->from},
-                                    {"--stream", options->stream},
-                                    {"--size", options->size},
-                                    {"--frame-rate", options->frame_rate},
-                                    {"--seconds", options->seconds},
-                                    {"--audio", options->audio},
-                                    {"--program", options->program},
-                                    {"--language", options->language},
-                                    {"--display", options->display},
-                                    {"--device", options->devices},
-                                    {"--socket", options->sockets},
-                                    {"--encrypt", options->encrypt ? "" : NULL},
-                                    {"--host", options->host},
-                                    {"--power", options->power},
-                                    {"--input", options->input},
-                                    {"--certificate", options->certificate},
-                                    {"--ttl", options->ttl},
-                                    {"--preview", options->preview ? "" : NULL},
-                                    {"--video-wall", options->video_wall ? "" : NULL}};
+    const char *const given[][2] = {
+        {"--from", options->from},
+        {"--stream", options->stream},
+        {"--size", options->size},
+        {"--frame-rate", options->frame_rate},
+        {"--seconds", options->seconds},
+        {"--audio", options->audio},
+        {"--program", options->program},
+        {"--language", options->language},
+        {"--display", options->display},
+        {"--device", options->devices},
+        {"--socket", options->sockets},
+        {"--encrypt", options->encrypt ? "" : NULL},
+        {"--computers", options->computers},
+        {"--hotkey", options->hotkey},
+        {"--output", options->output != YK_ADD_OUTPUT_DEFAULT ? "" : NULL},
+        {"--host", options->host},
+        {"--power", options->power},
+        {"--input", options->input},
+        {"--certificate", options->certificate},
+        {"--ttl", options->ttl},
+        {"--preview", options->preview ? "" : NULL},
+        {"--video-wall", options->video_wall ? "" : NULL}};
 
     for (size_t i = 0; i < sizeof given / sizeof *given; i++) {
         if (given[i][1] != NULL &&
@@ -298,6 +307,16 @@ static bool choose_id(struct yk_draft *draft, const struct yk_options *options,
                         "the ID after the kind, such as lobby-1", yk_service_check_id, why)) {
         return false;
     }
+    if (draft->kind == YK_ADD_DESK || draft->kind == YK_ADD_COMPUTER) {
+        yk_id_parse(&draft->video_id, yk_slice_of(draft->id));
+        draft->input_id = yk_input_id(&draft->video_id);
+        if (draft->input_id.size == 0) {
+            return yk_refuse(why, YK_EXIT_USAGE,
+                             "%s: too long for a desk or computer; use at most %zu characters",
+                             draft->id, YK_DESK_ID_MAX);
+        }
+        draft->id = draft->input_id.text;
+    }
     snprintf(draft->file, sizeof draft->file, YK_SITE_FOLDER "/%s.json", draft->id);
     snprintf(in_folder, sizeof in_folder, YK_APPLIANCE_FOLDER "/%s.json", draft->id);
     return (!yk_file_is_there(draft->file) && !yk_file_is_there(in_folder)) ||
@@ -319,10 +338,15 @@ bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options, str
     const struct recipe *recipe = choose_recipe(options, why);
     const char *name = options->name;
 
+    if (recipe == NULL) {
+        return false;
+    }
+    draft->kind = (enum yk_add_kind)(recipe - recipes);
     /* A person who typed the id knows the command, and did not want a name. */
-    if (recipe == NULL || !read_room(draft, options->room, why) ||
-        !choose_id(draft, options, why) ||
-        (options->words[1] == NULL && !yk_ask(&name, "Display name", draft->id, "--name", why))) {
+    if (!read_room(draft, options->room, why) || !choose_id(draft, options, why) ||
+        (options->words[1] == NULL &&
+         !yk_ask(&name, "Display name", draft->video_id.size > 0 ? draft->video_id.text : draft->id,
+                 "--name", why))) {
         return false;
     }
     draft->document = json_pack("{s:{s:s, s:s}, s:{s:s}}", "node", "role", recipe->role, "kind",
@@ -330,15 +354,17 @@ bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options, str
     draft->node = json_object_get(draft->document, "node");
     draft->driver = json_object_get(draft->document, "driver");
     return (name == NULL || yk_answer_store(draft->node, "name", name, why)) &&
-           recipe->make(draft, options, why);
+           (recipe->make == NULL || recipe->make(draft, options, why));
 }
 
-bool yk_draft_check_key(const struct yk_options *options, bool has_key, struct yk_refusal *why)
+bool yk_draft_check_key(const struct yk_draft *draft, const struct yk_options *options,
+                        bool has_key, struct yk_refusal *why)
 {
-    return !options->encrypt || has_key ||
+    return (!options->encrypt && draft->input_id.size == 0) || has_key ||
            yk_refuse(why, YK_EXIT_CONFIG,
-                     "--encrypt: this site has no key; create one with \"yoke keygen FILE\" and "
-                     "set \"psk_file\" on every host");
+                     "%s: this site has no key; create one with \"yoke keygen FILE\" and "
+                     "set \"psk_file\" on every host",
+                     options->encrypt ? "--encrypt" : "keyboard input is always encrypted");
 }
 
 /* ---- existing nodes */
@@ -356,7 +382,10 @@ static struct recipe recipe_of(const struct yk_draft *draft)
     bool is_screen =
         has_text(draft->node, "role", "consumer") && has_text(draft->node, "kind", "hdmi");
 
-    for (const struct recipe *recipe = recipes; recipe < &recipes[YK_ADD_APPLIANCE]; recipe++) {
+    if (has_text(draft->node, "role", "producer") && has_text(draft->driver, "type", "input")) {
+        return (struct recipe){.options = DESK_OPTIONS, .make = yk_desk_draft};
+    }
+    for (const struct recipe *recipe = recipes; recipe <= &recipes[YK_ADD_USB_DEVICE]; recipe++) {
         if (has_text(draft->node, "role", recipe->role) &&
             has_text(draft->driver, "type", recipe->driver) &&
             is_screen == has_text(draft->driver, "player", "screen")) {

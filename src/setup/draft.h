@@ -9,6 +9,10 @@
 
 struct yk_draft {
     const char *id;
+    enum yk_add_kind kind; /* of a new node */
+    /* A new desk or computer is drafted as its input node, which yk_desk_complete finishes. For
+     * other kinds, both are "none". */
+    struct yk_id video_id, input_id;
     char file[YK_PATH_MAX];
     json_t *document;      /* of the file; the caller releases it, also after a failure */
     json_t *node, *driver; /* its members */
@@ -42,5 +46,6 @@ static inline json_t *yk_draft_before(const struct yk_draft *draft, const char *
 {
     return json_object_get(json_object_get(draft->before, object), member);
 }
-/* Refuses --encrypt in a site without a key. */
-bool yk_draft_check_key(const struct yk_options *options, bool has_key, struct yk_refusal *why);
+/* Refuses --encrypt, a desk and a computer in a site without a key. */
+bool yk_draft_check_key(const struct yk_draft *draft, const struct yk_options *options,
+                        bool has_key, struct yk_refusal *why);

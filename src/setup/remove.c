@@ -9,6 +9,7 @@
 #include "config/folder.h"
 #include "config/store.h"
 #include "setup/import_marker.h"
+#include "setup/input_file.h"
 #include "setup/inventory.h"
 #include "setup/memory.h"
 #include "setup/power.h"
@@ -143,6 +144,30 @@ static size_t count_screens(const struct yk_options *options, const char *source
     return count;
 }
 
+static bool remove_and_report(const char *id, bool is_dry_run, struct yk_refusal *why)
+{
+    bool good = yk_remove_node(id, is_dry_run, why);
+
+    if (good && !is_dry_run) {
+        yk_print(stdout, "removed: %s; this host remains in the site", id);
+    }
+    return good;
+}
+
+/* The screen or source of an input node may run on another host. */
+static bool remove_with_input(const char *id, bool is_dry_run, struct yk_refusal *why)
+{
+    struct yk_id input = yk_input_file_find(id);
+    struct yk_plan plan = {0};
+    bool is_local = make_plan(&plan, id, why);
+
+    yk_plan_free(&plan);
+    if (input.size > 0 && !remove_and_report(input.text, is_dry_run, why)) {
+        return false;
+    }
+    return is_local ? remove_and_report(id, is_dry_run, why) : input.size > 0;
+}
+
 static int run_remove(const struct yk_options *options)
 {
     const char *id = options->words[0];
@@ -155,7 +180,7 @@ static int run_remove(const struct yk_options *options)
         return YK_EXIT_USAGE;
     }
     if (!yk_service_check_id(id, &why) || !yk_site_file_check(YK_SITE_FOLDER, &why) ||
-        !yk_inventory_lock(&why) || !yk_remove_node(id, options->dry_run, &why)) {
+        !yk_inventory_lock(&why) || !remove_with_input(id, options->dry_run, &why)) {
         yk_print_error("%s", why.text);
         return (int)why.exit;
     }
@@ -165,7 +190,6 @@ static int run_remove(const struct yk_options *options)
                        screens, screens == 1 ? " is" : "s are", id);
     }
     if (!options->dry_run) {
-        yk_print(stdout, "removed: %s; this host remains in the site", id);
         puts("next: if the site has a control server, remove the node in its Devices tab, or it "
              "stays listed");
     }
@@ -183,6 +207,9 @@ const struct yk_verb yk_verb_remove = {
              "For one day, other hosts list the node as offline and restore its pairing to\n"
              "a new node with the same ID. Its settings are not restored. The control server\n"
              "raises no alert. If this host is a copy, the original node is not affected.\n"
+             "\n"
+             "For a desk or a computer, this host's node ID-input is removed too. Name that\n"
+             "node instead to keep the screen or source.\n"
              "\n"
              "For a node in /etc/yoke/appliances, the agent of that folder is restarted. All\n"
              "appliances keep their picture, including the one that is removed.\n",

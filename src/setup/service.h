@@ -5,7 +5,7 @@
 
 /* What a node needs besides the plain unit of its agent. NULL: nothing of that kind. */
 struct yk_service {
-    const char *drop_in; /* one that is installed: "stream" or "usbip" */
+    const char *drop_in; /* one that is installed, such as "stream" */
     const char *module;  /* of the kernel, with "_" for "-" */
     const char *display; /* the X server of its player, or else of its encoder */
     bool sets_display;   /* in a change: `display` replaces the node's, even if it is NULL */

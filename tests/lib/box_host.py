@@ -28,6 +28,7 @@ PROGRAMS_IF_BUILT = ("yoke-change", "yoke-report", "yoke-scan", "yoke-usb-link",
 FAKE_ENCODER = pathlib.Path(fake_encoder.__file__)
 # The tests must never set the clock: these only record their arguments, and the service loses the capability.
 CLOCK_TOOL = '#!/bin/sh\necho "${0##*/} $*" >>/run/clock.log\n[ "${0##*/}" != chronyc ]\n'
+CARD = "v4l/by-path/usb-0:1:1.0-video-index0"
 WITHOUT_CLOCK = ["setpriv", "--bounding-set=-sys_time"]
 
 
@@ -79,6 +80,7 @@ class BoxHost:
         self.programs = lab.agent_dir / "box-programs"
         self.settings_file = self.host.root / "boot/yoke.txt"
         self.chrony_file = self.etc.parent / "chrony/conf.d/yoke-box.conf"
+        self.controller = self.host.root / "sys/class/udc/test.0"
         self.service: Process | None = None
         self._admin: Process | None = None
         self._boots = 0
@@ -122,6 +124,22 @@ class BoxHost:
             shutil.copytree("/etc/alternatives", self.etc.parent / "alternatives", symlinks=True)
         self.programs.parent.chmod(0o711)  # a probe does not run as root
         self.host.run(["mount", "--bind", self.programs, BUILD])  # this host's agents look for it beside themselves
+
+    def isolate_devices(self) -> None:
+        """Hides this machine's devices and modules, so that no agent takes its keyboard. Adds an inert `controller`."""
+        self.host.run(["sh", "-ec", """
+            mkdir /run/dev; mount --rbind /dev /run/dev; mount -t tmpfs -o mode=755 tmpfs /dev
+            for name in null zero random urandom fd; do ln -s /run/dev/$name /dev; done
+            mkdir /dev/shm; mount --rbind /run/dev/shm /dev/shm
+            mount -t tmpfs tmpfs /sys
+            for name in modprobe usbip; do cp /bin/true /run/bin/$name; done"""])
+        self.controller.mkdir(parents=True)
+
+    def plug_in_card(self) -> None:
+        """Adds a capture card. Call it after isolate_devices() and before boot()."""
+        self.host.run(["sh", "-ec", f"test -d /run/dev; mkdir -p /dev/v4l/by-path; touch /dev/video0; ln -s ../../video0 /dev/{CARD}"])
+        self.env["LD_PRELOAD"] = shutil.copy(BUILD / "tests/preload/mock_camera.so", self.programs)
+        self.env["ASAN_OPTIONS"] += ":verify_asan_link_order=0"
 
     def yoke(self, *words: str) -> agent.Result:
         return agent.Result(self.host.call([*WITHOUT_CLOCK, self._yoke, *words], env=self.env), 0)

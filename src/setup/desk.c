@@ -1,0 +1,207 @@
+#include "setup/desk.h"
+
+#include "command/print.h"
+#include "config/config_site.h"
+#include "diagnosis/desk.h"
+#include "drivers/input/controller.h"
+#include "drivers/input/settings.h"
+#include "setup/ask.h"
+#include "setup/input_file.h"
+#include "setup/inventory.h"
+#include "setup/option_list.h"
+#include "setup/power.h"
+
+#define SEPARATORS ", \t"
+#define NAME_SUFFIX " keyboard"
+
+/* ---- desks */
+
+static bool set_list(struct yk_draft *input, const struct yk_options *options,
+                     struct yk_refusal *why)
+{
+    const char *rest = options->computers;
+
+    if (yk_option_is_reset(options, "--computers")) {
+        json_object_del(input->driver, "computers");
+    }
+    if (input->before != NULL && rest == NULL) {
+        return true;
+    }
+    if (!yk_ask(&rest, "Computers (comma-separated IDs)", NULL,
+                "the desk's computers, such as --computers pc-1,pc-2", why)) {
+        return false;
+    }
+
+    json_t *list = json_array();
+
+    json_object_set_new(input->driver, "computers", list);
+    for (rest += strspn(rest, SEPARATORS); *rest != '\0'; rest += strspn(rest, SEPARATORS)) {
+        json_array_append_new(list, json_stringn_nocheck(rest, strcspn(rest, SEPARATORS)));
+        rest += strcspn(rest, SEPARATORS);
+    }
+    if (!yk_input_computers_check(list, "--computers", why)) {
+        why->exit = YK_EXIT_USAGE;
+        return false;
+    }
+    return json_array_size(list) > 0 ||
+           yk_refuse(why, YK_EXIT_USAGE, "--computers: the list is empty; name at least one");
+}
+
+bool yk_desk_draft(struct yk_draft *input, const struct yk_options *options, struct yk_refusal *why)
+{
+    input->service = (struct yk_service){.drop_in = "desk", .module = "evdev"};
+    if (yk_option_is_reset(options, "--hotkey")) {
+        json_object_del(input->driver, "hotkey");
+    }
+    return set_list(input, options, why) &&
+           (options->hotkey == NULL ||
+            yk_answer_store(input->driver, "hotkey", options->hotkey, why));
+}
+
+void yk_desk_warn_unknown(const struct yk_draft *input, const struct yk_peers *peers)
+{
+    const json_t *list = json_object_get(input->driver, "computers");
+
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const char *text = json_string_value(json_array_get(list, i));
+        struct yk_id id;
+
+        if (yk_id_parse(&id, yk_slice_of(text)) && yk_desk_port(peers, &id) == NULL) {
+            yk_print_error("warning: --computers: %s is not a known computer; check its ID, or run "
+                           "\"yoke add computer %s\" on its host",
+                           text, text);
+        }
+    }
+}
+
+static bool check_only_desk(const struct yk_inventory *inventory, struct yk_refusal *why)
+{
+    for (size_t i = 0; i < inventory->count; i++) {
+        const struct yk_known_node *node = &inventory->nodes[i];
+
+        if (node->file != NULL && node->role == YK_ROLE_PRODUCER && yk_input_file_is(node->file)) {
+            return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                             "%s: already uses this host's keyboards; remove it first",
+                             node->id.text);
+        }
+    }
+    return true;
+}
+
+/* ---- computers */
+
+static bool is_own_desktop(const struct yk_draft *video, const struct yk_known_node *existing)
+{
+    json_t *root = existing != NULL && existing->file != NULL
+                       ? yk_config_read(existing->file, &(struct yk_refusal){0})
+                       : json_incref(video->document);
+    const char *from =
+        json_string_value(json_object_get(json_object_get(root, "driver"), "source"));
+    bool is_desktop = from != NULL && strcmp(from, "desktop") == 0;
+
+    json_decref(root);
+    return is_desktop;
+}
+
+static bool set_output(struct yk_draft *input, bool is_gadget, struct yk_refusal *why)
+{
+    const char *output = is_gadget ? "gadget" : "uinput";
+
+    if (is_gadget && !yk_gadget_has_controller()) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "add: this host has no USB device controller, so it cannot act as a "
+                         "keyboard; enable one (Raspberry Pi: dtoverlay=dwc2), or use --output "
+                         "uinput if this host is the computer");
+    }
+    input->service =
+        (struct yk_service){.drop_in = output, .module = is_gadget ? "usb_f_hid" : "uinput"};
+    return yk_answer_store(input->driver, "output", output, why);
+}
+
+/* ---- the screen or source */
+
+/* Returns the command line of "yoke add screen" or "yoke add source". */
+static struct yk_options video_options(const struct yk_draft *input, struct yk_options options)
+{
+    options.words[0] = input->kind == YK_ADD_DESK ? "screen" : "source";
+    options.words[1] = input->video_id.text;
+    options.computers = options.hotkey = NULL;
+    options.output = YK_ADD_OUTPUT_DEFAULT;
+    options.name = json_string_value(json_object_get(input->node, "name"));
+    return options;
+}
+
+/* Without a name, or with one that would be too long, the node is listed by its ID. */
+static void derive_name(struct yk_draft *input, const char *name)
+{
+    if (name != NULL && name[0] != '\0' && strcmp(name, input->video_id.text) != 0 &&
+        strlen(name) + strlen(NAME_SUFFIX) <= YK_NAME_MAX) {
+        json_object_set_new(input->node, "name", json_sprintf("%s" NAME_SUFFIX, name));
+    } else {
+        json_object_del(input->node, "name");
+    }
+}
+
+static bool draft_video(struct yk_draft *input, struct yk_draft *video, struct yk_options *options,
+                        struct yk_refusal *why)
+{
+    if (input->kind == YK_ADD_COMPUTER && (options->from != NULL || options->stream == NULL)) {
+        options->from = options->from != NULL ? options->from : "desktop";
+        options->encrypt = true;
+    }
+    if (!yk_draft_make(video, options, why) || !yk_power_draft(video, options, why)) {
+        return false;
+    }
+    json_object_update_missing(video->document, input->document); /* the network and the key */
+    derive_name(input, options->name);
+    return options->no_service || yk_service_check_units(&video->service, why);
+}
+
+static bool use_existing(struct yk_draft *input, const struct yk_known_node *node,
+                         const struct yk_peer *peer, struct yk_options *options,
+                         struct yk_refusal *why)
+{
+    if (node->role != (input->kind == YK_ADD_DESK ? YK_ROLE_CONSUMER : YK_ROLE_PRODUCER) ||
+        (peer != NULL && peer->kind == YK_KIND_USB)) {
+        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                         "%s: exists, and is not a video %s; choose another ID",
+                         YK_KNOWN_LABEL(node), options->words[0]);
+    }
+    if (options->name == NULL) {
+        derive_name(input, node->new_name[0] != '\0' ? node->new_name : node->name);
+    }
+    options->name = options->room = NULL; /* these apply to the input node */
+    if (yk_draft_first_option(options) != NULL) {
+        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                         "%s: the %s %s already exists; omit the option to use it, or choose "
+                         "another ID",
+                         yk_draft_first_option(options), options->words[0], YK_KNOWN_LABEL(node));
+    }
+    yk_print_error("using the existing %s %s", options->words[0], YK_KNOWN_LABEL(node));
+    return true;
+}
+
+bool yk_desk_complete(struct yk_draft *input, struct yk_draft *video, const struct yk_peers *peers,
+                      const struct yk_options *options, struct yk_refusal *why)
+{
+    struct yk_options of_video = video_options(input, *options);
+    struct yk_inventory inventory = {0};
+    bool good = yk_inventory_lock(why) && yk_inventory_load(&inventory, peers, why) &&
+                (input->kind != YK_ADD_DESK || check_only_desk(&inventory, why));
+    const struct yk_known_node *node = yk_inventory_find_id(&inventory, input->video_id.text);
+
+    if (node != NULL && !node->is_offline) {
+        good = good && use_existing(input, node, yk_peers_find(peers, &node->id), &of_video, why);
+    } else {
+        good = good && draft_video(input, video, &of_video, why);
+    }
+    if (good && input->kind == YK_ADD_COMPUTER) {
+        good = set_output(input,
+                          options->output == YK_ADD_OUTPUT_DEFAULT
+                              ? !is_own_desktop(video, node)
+                              : options->output == YK_ADD_OUTPUT_GADGET,
+                          why);
+    }
+    yk_inventory_free(&inventory);
+    return good;
+}

@@ -1,0 +1,87 @@
+"""yoke add, change and remove for desks and computers, on a host without input devices.
+
+tests/booted passes a key through them.
+"""
+
+import json
+import shutil
+from typing import Any
+
+import agent
+from box import Box
+from box_host import FAKE_ENCODER, BoxHost
+from case import equal, exits, refused, true
+from lab import Lab
+
+
+class Host(BoxHost):
+    def __init__(self, lab: Lab) -> None:
+        super().__init__(lab, encoder=FAKE_ENCODER)
+        self.isolate_devices()
+        exits(self.yoke("keygen", "--interface", "eth0"), 0, "keygen")
+        self.box.node("tv", "consumer").commission().start()
+
+    def run(self, line: str) -> agent.Result:
+        return self.yoke(*line.split())
+
+    def config(self, node: str) -> dict[str, Any]:
+        return dict(json.loads((self.etc / f"{node}.json").read_text()))
+
+    def files(self) -> set[str]:
+        return {str(path) for path in (*self.etc.parent.rglob("*"), *self.box.state.glob("*.json"))}
+
+
+def test_a_desk_is_added_whole_or_not_at_all(lab: Lab) -> None:
+    host = Host(lab)
+    before = host.files()
+    for words, said in (("d", "--computers"), ("d --computers ,", "empty"), ("d --computers a,a", "twice"), ("d --computers a/b", "a/b"),
+                        ("d --computers a --from test", "no such option"), ("d" * 59 + " --computers a", "58")):
+        refused(host.run(f"add desk {words}"), 64, said)
+    refused(host.run("add desk tv --computers a --audio hw:1"), 73, "already exists")
+    host.systemd.before_command = lambda line: "planted failure" if line.startswith("enable") and "-input" in line else None
+    for node in ("d", "tv"):
+        true("planted failure" in exits(host.run(f"add desk {node} --computers a"), 78, "a failed start").err, "its cause")
+    host.systemd.before_command = lambda _: None
+    equal(host.files(), before, "the files after failures")
+
+    added = exits(host.yoke("add", "desk", "d", "--computers", "a, b", "--name", "Edit"), 0, "add")
+    true("takes over all keyboards" in added.err and "b is not a known computer" in added.err, added)
+    equal(host.config("d-input"), {"node": {"role": "producer", "kind": "usb", "name": "Edit keyboard"},
+                                   "driver": {"type": "input", "computers": ["a", "b"]}}, "the input node")
+    equal(host.config("d")["node"]["name"], "Edit", "the screen's name")
+    refused(host.run("add desk tv --computers a"), 73, "already uses this host's keyboards")
+    refused(host.run("change d --computers b --name Other"), 64, "two commands")
+    refused(host.run("change tv --computers b"), 64, "does not apply")
+    refused(host.run("change d --hotkey f13"), 78, "f13", "caps-lock")
+    exits(host.run("change d --computers b,a --hotkey menu"), 0, "change")
+    equal(host.config("d-input")["driver"], {"type": "input", "computers": ["b", "a"], "hotkey": "menu"}, "the change")
+    exits(host.run("remove d"), 0, "remove")
+    equal(host.files(), before, "the files after the removal")
+
+
+def test_a_computers_output_suits_its_picture(lab: Lab) -> None:
+    host = Host(lab)
+    before = host.files()
+    for words, output, is_encrypted in (("", "uinput", True), ("--from capture:/dev/null", "gadget", True),
+                                        ("--from test --output uinput", "uinput", True), ("--stream 239.10.7.7:5004", "gadget", False)):
+        script = exits(host.run(f"add computer pc --dry-run {words}"), 0, words).out
+        true(f'"output": "{output}"' in script and f"/{output}.conf" in script, script)
+        equal('"encrypt": true' in script, is_encrypted, f"encryption with {words}")
+    refused(host.run("add computer tv"), 73, "not a video source")
+
+    rack = Box(lab, "rack")
+    for name in ("site.json", "site.psk"):
+        shutil.copy(host.etc / name, rack.etc)
+    rack.node("tx", "producer", media={"n": 1}).commission().start()
+    exits(host.run("pair tv tx --wait active --timeout 60"), 0, "the source is known")
+    exits(host.run("add computer tx --no-service"), 0, "a source on another host")
+    equal((host.config("tx-input")["driver"]["output"], (host.etc / "tx.json").exists()), ("gadget", False), "what is added")
+    exits(host.run("remove tx"), 0, "remove")
+    shutil.rmtree(host.controller)
+    refused(host.run("add computer pc --from test"), 78, "no USB device controller")
+    equal(host.files(), before, "the files")
+
+    host.box.node("tv-input", "consumer")
+    true("tv-input" not in exits(host.run("remove tv --dry-run"), 0, "remove").out, "a node with another driver is kept")
+    host.box.write("site.json", {"network": {"interface": "eth0"}})
+    true("always encrypted" in exits(host.run("add computer pc"), 78, "a site without a key").err, "its cause")
