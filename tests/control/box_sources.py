@@ -3,7 +3,6 @@
 import base64
 import json
 import re
-import shutil
 import urllib.parse
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -14,16 +13,15 @@ import api
 import fake_encoder
 from appliance_rack import Rack
 from avahi import start_bus
-from box_host import FAKE_ENCODER, BoxHost
+from box_host import CARD, FAKE_ENCODER, BoxHost
 from case import early, equal, exits, true
 from control import Control
 from fake_systemd import FOLDER_UNIT
-from lab import BUILD, DEADLINE_S, Lab, wait_for
+from lab import DEADLINE_S, Lab, wait_for
 from projector import Model, Projector
 
 Json = dict[str, Any]
 CAMERA = "rtsp://127.0.0.1:8554"
-CARD = "v4l/by-path/usb-0:1:1.0-video-index0"
 RECORDER = '#!/bin/sh\necho "${0##*/} $*" >>/run/commands.log\n'
 # Prints the output of the units that its arguments name, or of all.
 JOURNALCTL = """#!/bin/sh
@@ -35,14 +33,8 @@ echo "a command of the user printed rtsp://me:Planted0@camera/"
 
 def plug_in_hardware(box: BoxHost) -> None:
     """A capture card and two USB devices, in the box's own mount namespace."""
-    box.host.run(["sh", "-ec", f"""
-        mkdir /run/dev; mount --rbind /dev /run/dev; mount -t tmpfs -o mode=755 tmpfs /dev
-        for name in null zero random urandom fd; do ln -s /run/dev/$name /dev; done
-        mkdir -p /dev/shm /dev/v4l/by-path; mount --rbind /run/dev/shm /dev/shm
-        touch /dev/video0; ln -s ../../video0 /dev/{CARD}
-        mount -t tmpfs tmpfs /sys/bus"""])
-    box.env["LD_PRELOAD"] = shutil.copy(BUILD / "tests/preload/mock_camera.so", box.programs)
-    box.env["ASAN_OPTIONS"] += ":verify_asan_link_order=0"
+    box.isolate_devices()
+    box.plug_in_card()
     for port in (1, 2):
         folder = box.host.root / f"sys/bus/usb/devices/1-{port}"
         folder.mkdir(parents=True)
@@ -118,6 +110,8 @@ def refuse_bad_arguments(admin: Admin) -> None:
             ("stream", "url", (None, "file:/etc/yoke/site.psk", "test", "--help", "rtsp://a:99999", CAMERA + "/x" * 1024)),
             ("files", "seconds", (0, "8")), ("files", "kept", (admin.box.id,)),
             ("capture", "device", (None, "null", "../etc/passwd")), ("capture", "sound_input", ("file:x",)),
+            ("desk", "computers", (None, [], [1], ["a,b"], ["a", "a"])), ("stream", "seconds", (5,)),
+            ("computer", "picture", ("gone", "--help", admin.box.id)), ("computer", "device", (None,)),
             ("usb", "devices", ([], ["1-9"], [1], ["1-1,1-2"]))):
         for value in values:
             admin.refuse("POST", "/nodes", {"name": "New", "type": kind, field: value}, "invalid", field)
@@ -169,6 +163,26 @@ def test_only_valid_settings_and_listed_devices_are_accepted(lab):
     true((box.media / "mine").exists() and "mine" not in admin.nodes(), "an administrator's folder stays")
     admin.call("POST", "/restart")
     equal((box.host.root / "run/commands.log").read_text().count("systemctl reboot"), 1, "restarts")
+
+
+@early
+def test_a_failed_desk_or_computer_leaves_its_screen_or_source(lab):
+    admin = Admin(lab, plug_in_hardware)
+    desk = {"type": "desk", "computers": ["pc"]}
+    before = admin.files()
+    admin.cut_power_at("enable", "POST", "/nodes", desk)
+    equal(admin.files(), before, "the box after a power cut")
+    port, card = admin.add("Port", "usb_port"), admin.add("PC", "capture", device=CARD)
+    for body in (desk, {"type": "computer", "picture": card}):
+        admin.call("POST", "/nodes", body)
+        admin.refuse("POST", "/nodes", body, "conflict")
+    kept = {admin.box.id: "screen", f"{admin.box.id}-input": "desk", port: "usb_port"}
+    equal({key: node["type"] for key, node in admin.nodes().items()}, {**kept, card: "capture", f"{card}-input": "computer"}, "the nodes")
+    wait_for("the server lists them", lambda: len(admin.control.devices()) == len(admin.nodes()))
+    admin.call("DELETE", f"/nodes/{card}")
+    wait_for("both nodes of the computer are gone", lambda: set(admin.control.devices()) == set(kept))
+    admin.box.controller.rmdir()
+    true("no USB device port" in admin.refuse("POST", "/nodes", {"type": "computer", "name": "PC", "device": CARD}, "failed"), "the cause")
 
 
 def trust_certificate(admin: Admin, node: str) -> None:

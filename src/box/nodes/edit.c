@@ -6,10 +6,12 @@
 #include "box/nodes/cleanup.h"
 #include "box/nodes/command.h"
 #include "box/nodes/media.h"
+#include "drivers/input/settings.h"
 #include "media/audio_output.h"
+#include "media/desk_id.h"
 
 #define OPTIONS_MAX 6
-#define VALUE_MAX 640
+#define VALUE_MAX (YK_INPUT_COMPUTERS_MAX * (YK_ID_MAX + 1))
 
 /* A command line. Each value is joined to its option, so that it cannot be read as another. */
 struct line {
@@ -31,10 +33,20 @@ static void set(struct line *line, const char *option, const char *value)
     }
 }
 
+static void set_list(struct line *line, const char *option, const struct yk_box_value *list)
+{
+    char text[VALUE_MAX] = "";
+
+    for (size_t i = 0; i < json_array_size(list->array); i++) {
+        yk_append(text, sizeof text, ",", "%s", json_string_value(json_array_get(list->array, i)));
+    }
+    set(line, option, list->is_given ? text : NULL);
+}
+
 /* The input goes through standard input, where other users cannot see a password. */
 static void set_source(struct line *line, const struct yk_box_form *form)
 {
-    char seconds[24] = "", devices[VALUE_MAX] = "";
+    char seconds[24] = "";
 
     if (strcmp(form->source, form->stored.source) != 0) {
         set(line, "from", "-");
@@ -46,15 +58,14 @@ static void set_source(struct line *line, const struct yk_box_form *form)
     if (form->seconds.number != 0) {
         snprintf(seconds, sizeof seconds, "%d", (int)form->seconds.number);
     }
-    for (size_t i = 0; i < json_array_size(form->devices.array); i++) {
-        yk_append(devices, sizeof devices, ",", "%s",
-                  json_string_value(json_array_get(form->devices.array, i)));
-    }
     set(line, "size", form->size.text);
     set(line, "audio", form->sound_input.text);
     set(line, "seconds", form->seconds.is_given ? seconds : NULL);
-    set(line, "device", form->devices.is_given ? devices : NULL);
-    if (form->encrypt.number != 0) {
+    set_list(line, "device", &form->devices);
+    set_list(line, "computers", &form->computers);
+    set(line, "hotkey", form->hotkey.text);
+    if (form->encrypt.number != 0 ||
+        (form->stored.type == YK_BOX_NODE_USB && form->stored.view == NULL)) {
         line->command.argv[line->words++] = "--encrypt";
     } else if (form->encrypt.is_given) {
         set(line, "encrypt", "");
@@ -120,16 +131,38 @@ static bool check_kept(const char *id, struct yk_box_reply *reply)
                                     "kept: \"%s\" is in use; choose a node of the type kept", id));
 }
 
+/* The node must be new, because the cleanup after a failure removes it. */
+static bool choose_input_id(struct yk_id *id, const char *video, struct yk_box_reply *reply)
+{
+    if (!yk_id_parse(id, yk_slice_of(video)) || id->size > YK_DESK_ID_MAX) {
+        return yk_box_fail(reply, YK_BOX_INVALID, "picture",
+                           "picture: its ID is too long; choose another source");
+    }
+    *id = yk_input_id(id);
+    return !yk_box_has_node(id->text) ||
+           yk_box_fail(reply, YK_BOX_CONFLICT, NULL,
+                       "this %s; change or remove its keyboard under Devices",
+                       yk_box_id_is_valid(video) ? "box is already a desk"
+                                                 : "source is already a computer");
+}
+
 bool yk_box_add(const char *box, struct yk_box_form *form, struct yk_box_reply *reply)
 {
-    bool is_usb = form->stored.type == YK_BOX_NODE_USB;
+    static const char *const kinds[YK_BOX_NODE_SCREEN] = {[YK_BOX_NODE_USB] = "usb-device",
+                                                          [YK_BOX_NODE_USB_PORT] = "usb-port",
+                                                          [YK_BOX_NODE_DESK] = "desk",
+                                                          [YK_BOX_NODE_COMPUTER] = "computer"};
+    const char *kind = form->stored.type < YK_BOX_NODE_USB ? "source" : kinds[form->stored.type];
+    const char *existing = form->stored.type == YK_BOX_NODE_DESK ? box : form->picture.text;
     bool has_files = form->stored.type == YK_BOX_NODE_FILES;
     const char *kept = form->kept.text;
     struct yk_id id;
-    struct line line = {.command.argv = {"yoke", "add", is_usb ? "usb-device" : "source", id.text},
-                        .words = 4};
+    struct line line = {
+        .command.argv = {"yoke", "add", kind, existing != NULL ? existing : id.text}, .words = 4};
 
-    if ((kept != NULL && !check_kept(kept, reply)) || !yk_box_node_make_id(&id, box, reply) ||
+    if ((kept != NULL && !check_kept(kept, reply)) ||
+        !(existing != NULL ? choose_input_id(&id, existing, reply)
+                           : yk_box_node_make_id(&id, box, reply)) ||
         !yk_box_cleanup_note(YK_BOX_CLEANUP_NODE, json_pack("[s]", id.text), reply)) {
         return false;
     }
@@ -138,7 +171,6 @@ bool yk_box_add(const char *box, struct yk_box_form *form, struct yk_box_reply *
     }
     set(&line, "name", form->name.text);
     set_source(&line, form);
-    line.command.argv[line.words] = is_usb ? "--encrypt" : NULL;
     if ((!has_files || yk_box_media_provide(id.text, kept, reply)) &&
         save(&line, "added: ", reply)) {
         return finish(id.text, reply);

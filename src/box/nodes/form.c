@@ -9,6 +9,8 @@
 #include "box/nodes/login.h"
 #include "display/pjlink_auth.h"
 #include "display/settings.h"
+#include "drivers/input/controller.h"
+#include "drivers/input/settings.h"
 #include "media/encoder_config.h"
 
 #define ARGUMENT(name, type, ...) \
@@ -35,12 +37,15 @@ static const struct field {
     {TEXT(user, 256), TYPE(STREAM), ANY, NULL},
     {TEXT(password, 256), TYPE(STREAM), ANY, NULL},
     {TEXT(certificate, 128), TYPE(STREAM), ANY, NULL},
-    {TEXT(size, 16), VIDEO, ANY, NULL},
+    {TEXT(size, 16), VIDEO | TYPE(COMPUTER), ANY, NULL},
     {ARGUMENT(encrypt, BOOLEAN, 0, 1), VIDEO, ANY, NULL},
     {ARGUMENT(seconds, INTEGER, 1, 86400), TYPE(FILES), ANY, NULL},
-    {TEXT(device, 256), TYPE(CAPTURE), ANY, yk_box_capture_devices},
-    {TEXT(sound_input, 127), TYPE(CAPTURE), ANY, yk_box_sound_inputs},
+    {TEXT(device, 256), TYPE(CAPTURE) | TYPE(COMPUTER), ANY, yk_box_capture_devices},
+    {TEXT(sound_input, 127), TYPE(CAPTURE) | TYPE(COMPUTER), ANY, yk_box_sound_inputs},
     {ARGUMENT(devices, ARRAY, 0, YK_BOX_USB_DEVICES_MAX), TYPE(USB), ANY, yk_box_usb_devices},
+    {ARGUMENT(computers, ARRAY, 0, YK_INPUT_COMPUTERS_MAX), TYPE(DESK), ANY, NULL},
+    {TEXT(hotkey, 16), TYPE(DESK), ANY, NULL},
+    {TEXT(picture, YK_ID_MAX), TYPE(COMPUTER), VERB(ADD), NULL},
     {TEXT(sound_output, 127), TYPE(SCREEN), ANY, yk_box_sound_outputs},
     {TEXT(power, 16), TYPE(SCREEN), ANY, NULL},
     {TEXT(power_host, 64), TYPE(SCREEN), ANY, NULL},
@@ -87,7 +92,8 @@ static bool check_field(struct yk_box_form *form, const struct field *field,
     const json_t *stored = json_object_get(form->stored.view, name);
     struct yk_box_value *value = (void *)((char *)form + field->argument.offset);
 
-    if (!value->is_given || json_equal(stored, json_object_get(request->arguments, name))) {
+    if (!value->is_given || (value == &form->picture && value->text == NULL) ||
+        json_equal(stored, json_object_get(request->arguments, name))) {
         *value = (struct yk_box_value){0};
         return true;
     }
@@ -110,7 +116,7 @@ static bool read_stored(struct yk_box_form *form, struct yk_box_reply *reply)
     if (!yk_box_node_read(node, form->node.text != NULL ? form->node.text : "", reply)) {
         return false;
     }
-    if (node->type > YK_BOX_NODE_SCREEN) {
+    if (node->type > YK_BOX_NODE_SCREEN || node->type == YK_BOX_NODE_COMPUTER) {
         return INVALID("node", "has no settings that the web UI can change");
     }
     if (form->type.text != NULL && strcmp(form->type.text, yk_box_node_types[node->type]) != 0) {
@@ -129,13 +135,17 @@ static bool read_type(struct yk_box_form *form, struct yk_box_reply *reply)
             return true;
         }
     }
-    return INVALID("type", "use stream, files, capture, test or usb");
+    return INVALID("type", "use stream, files, capture, test, usb, usb_port, desk or computer");
 }
 
-static bool check_name(const char *name, struct yk_box_reply *reply)
+static bool check_name(const struct yk_box_form *form, struct yk_box_reply *reply)
 {
+    const char *name = YK_BOX_FORM_TEXT(form, name);
     size_t count = 0;
 
+    if (!form->name.is_given && (form->stored.type == YK_BOX_NODE_DESK || form->picture.is_given)) {
+        return true; /* it is named after its screen or source */
+    }
     for (const char *at = name; *at != '\0'; at++) {
         count += (*at & 0xc0) != 0x80;
     }
@@ -211,6 +221,43 @@ static bool resolve_capture(struct yk_box_form *form, struct yk_box_reply *reply
     return is_free;
 }
 
+static bool check_list(const struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    struct yk_refusal why;
+
+    if (json_array_size(form->computers.array) == 0) {
+        return (!form->computers.is_given && form->stored.view != NULL) ||
+               INVALID("computers", "choose at least one");
+    }
+    return yk_input_computers_check(form->computers.array, "computers", &why) ||
+           yk_box_fail(reply, YK_BOX_INVALID, "computers", "%s", why.text);
+}
+
+static bool resolve_computer(struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    struct yk_box_node source;
+
+    if (!yk_gadget_has_controller()) {
+        return yk_box_fail(
+            reply, YK_BOX_FAILED, NULL,
+            "this box has no USB device port, so it cannot act as a keyboard; choose another box");
+    }
+    if (!form->picture.is_given) {
+        return resolve_capture(form, reply);
+    }
+    if (form->device.is_given || form->sound_input.is_given || form->size.is_given) {
+        return INVALID("picture",
+                       "that source keeps its settings; omit device, sound_input and size");
+    }
+
+    bool is_source = yk_box_node_read(&source, form->picture.text, &(struct yk_box_reply){0}) &&
+                     (source.type < YK_BOX_NODE_USB ||
+                      strcmp(yk_box_text_of(source.view, "role"), "source") == 0);
+
+    json_decref(source.view);
+    return is_source || INVALID("picture", "choose a video source that runs on this box");
+}
+
 static bool check_power(const struct yk_box_form *form, struct yk_box_reply *reply)
 {
     const char *power = YK_BOX_FORM_TEXT(form, power), *host = YK_BOX_FORM_TEXT(form, power_host);
@@ -245,6 +292,10 @@ static bool resolve(struct yk_box_form *form, struct yk_box_reply *reply)
         return json_array_size(form->devices.array) > 0 ||
                (!form->devices.is_given && form->stored.view != NULL) ||
                INVALID("devices", "choose at least one");
+    case YK_BOX_NODE_DESK:
+        return check_list(form, reply);
+    case YK_BOX_NODE_COMPUTER:
+        return resolve_computer(form, reply);
     case YK_BOX_NODE_SCREEN:
         return check_power(form, reply);
     default:
@@ -270,11 +321,11 @@ bool yk_box_form_read(struct yk_box_form *form, const struct yk_box_request *req
     for (size_t i = 0; i < COUNT && good; i++) {
         good = check_field(form, &fields[i], request, reply);
     }
-    return good &&
-           (request->verb != YK_BOX_ADD || check_name(YK_BOX_FORM_TEXT(form, name), reply)) &&
+    return good && (request->verb != YK_BOX_ADD || check_name(form, reply)) &&
            check_size(form, json_object_get(request->arguments, "size"), reply) &&
            resolve(form, reply) &&
-           (form->stored.type >= YK_BOX_NODE_USB || yk_box_can_encode() ||
+           ((form->stored.type >= YK_BOX_NODE_USB && form->source[0] == '\0') ||
+            yk_box_can_encode() ||
             yk_box_fail(reply, YK_BOX_FAILED, NULL,
                         "this host lacks the package yoke-encoder; choose another box"));
 }

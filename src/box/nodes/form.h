@@ -12,6 +12,7 @@ struct yk_box_form {
     struct yk_box_value node, revision, name, type, kept;
     struct yk_box_value url, user, password, certificate;
     struct yk_box_value size, seconds, device, sound_input, devices, encrypt;
+    struct yk_box_value computers, hotkey, picture;
     struct yk_box_value sound_output, power, power_host, power_password, power_input;
 
     struct yk_box_node stored; /* of a new node, only the type; the caller frees the view */

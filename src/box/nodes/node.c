@@ -13,7 +13,8 @@
 #include "media/audio_output.h"
 #include "media/encoder_config.h"
 
-const char *const yk_box_node_types[] = {"stream", "files",     "capture", "test", "usb",
+const char *const yk_box_node_types[] = {"stream", "files",     "capture", "test",
+                                         "usb",    "usb_port",  "desk",    "computer",
                                          "screen", "appliance", "other",   "kept"};
 
 const char *yk_box_text_of(const json_t *object, const char *member)
@@ -129,12 +130,25 @@ static enum yk_box_node_type read_document(struct yk_box_node *node, const json_
     const json_t *driver = json_object_get(document, "driver");
     const json_t *exports = json_object_get(driver, "busids");
     const char *role = yk_box_text_of(json_object_get(document, "node"), "role");
+    const char *type = yk_box_text_of(driver, "type");
+    bool is_producer = strcmp(role, "producer") == 0;
 
     show(node, "name", copy(json_object_get(document, "node"), "name"));
-    if (strcmp(yk_box_text_of(driver, "type"), "jap") == 0) {
+    if (strcmp(type, "jap") == 0) {
         show(node, "host", address_of(driver));
-        show(node, "role", json_string(strcmp(role, "producer") == 0 ? "source" : "screen"));
+        show(node, "role", json_string(is_producer ? "source" : "screen"));
         return YK_BOX_NODE_APPLIANCE;
+    }
+    if (strcmp(type, "input") == 0 && is_producer) {
+        show(node, "computers", copy(driver, "computers"));
+        show(node, "hotkey", copy(driver, "hotkey"));
+        return YK_BOX_NODE_DESK;
+    }
+    if (strcmp(type, "input") == 0) {
+        return YK_BOX_NODE_COMPUTER;
+    }
+    if (strcmp(type, "usbip") == 0 && !is_producer) {
+        return YK_BOX_NODE_USB_PORT;
     }
     if (strcmp(yk_box_text_of(driver, "player"), "screen") == 0) {
         return read_screen(node, driver, json_object_get(document, "display"));

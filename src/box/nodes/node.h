@@ -11,6 +11,9 @@ enum yk_box_node_type {
     YK_BOX_NODE_CAPTURE,
     YK_BOX_NODE_TEST,
     YK_BOX_NODE_USB,
+    YK_BOX_NODE_USB_PORT,
+    YK_BOX_NODE_DESK, /* this and the next: the input node */
+    YK_BOX_NODE_COMPUTER,
     YK_BOX_NODE_SCREEN,    /* from here on, `add` does not take the type */
     YK_BOX_NODE_APPLIANCE, /* from here on, a node has no settings */
     YK_BOX_NODE_OTHER,

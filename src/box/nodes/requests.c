@@ -16,6 +16,7 @@
 #include "box/probe.h"
 #include "config/folder.h"
 #include "display/settings.h"
+#include "drivers/input/controller.h"
 #include "report/filter.h"
 
 static bool describe(struct yk_box_reply *reply)
@@ -23,12 +24,12 @@ static bool describe(struct yk_box_reply *reply)
     struct yk_upload_space space = yk_upload_space();
 
     reply->result = json_pack(
-        "{s:s, s:I, s:I, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o*}", "version", YK_VERSION,
+        "{s:s, s:I, s:I, s:b, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o*}", "version", YK_VERSION,
         "free_bytes", space.free, "total_bytes", space.total, "can_encode", yk_box_can_encode(),
-        "has_cec", yk_file_is_there(YK_CEC_DEVICE), "capture_devices", yk_box_capture_devices(),
-        "sound_inputs", yk_box_sound_inputs(), "sound_outputs", yk_box_sound_outputs(),
-        "usb_devices", yk_box_usb_devices(), "nodes", yk_box_node_list(), "image",
-        yk_box_image_describe());
+        "has_cec", yk_file_is_there(YK_CEC_DEVICE), "has_usb_controller",
+        yk_gadget_has_controller(), "capture_devices", yk_box_capture_devices(), "sound_inputs",
+        yk_box_sound_inputs(), "sound_outputs", yk_box_sound_outputs(), "usb_devices",
+        yk_box_usb_devices(), "nodes", yk_box_node_list(), "image", yk_box_image_describe());
     return true;
 }
 

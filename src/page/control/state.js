@@ -32,7 +32,7 @@ function fallbackCause({ shows, verdict }) {
 function degradedText(screen) {
   const warning = settingWarnings(screen).find(({ code }) => !MODEL_WARNINGS.includes(code));
   const desk = deskWords(screen);
-  return faultOf(screen) ? screen.verdict.label : warning?.label ?? (desk?.isWarning ? desk.text : "");
+  return faultOf(screen) ? screen.verdict.label : warning?.label ?? (desk?.isWarning ? screen.desk.verdict?.label ?? desk.text : "");
 }
 
 /**

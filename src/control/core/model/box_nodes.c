@@ -1,6 +1,7 @@
 #include "control/core/model/box_nodes.h"
 
 #include "control/core/model/hosts.h"
+#include "diagnosis/desk.h"
 
 #define NODES_MAX 1024 /* of one box */
 
@@ -135,8 +136,7 @@ void yk_box_nodes_learn(struct yk_control *control, const char *box, const char 
     json_decref(listed);
 }
 
-void yk_box_node_set_deleted(struct yk_control *control, const char *box, const char *node,
-                             json_t *who)
+static void set_deleted(struct yk_control *control, const char *box, const char *node, json_t *who)
 {
     const struct yk_device *device = yk_device_find(control, node);
 
@@ -144,6 +144,19 @@ void yk_box_node_set_deleted(struct yk_control *control, const char *box, const 
         put_node(control, node, json_pack("{s:s, s:O}", "box", box, "deleted", who));
         yk_host_set_removed(control, device, true);
     }
+}
+
+/* A box removes an input node together with its screen or source. */
+void yk_box_node_set_deleted(struct yk_control *control, const char *box, const char *node,
+                             json_t *who)
+{
+    struct yk_id video = yk_id_from(node), input = yk_input_id(&video);
+    const char *type = yk_text_of(yk_record(control, YK_BOX_NODES, input.text), "type");
+
+    if (yk_text_is(type, "computer") || yk_text_is(type, "desk")) {
+        set_deleted(control, box, input.text, who);
+    }
+    set_deleted(control, box, node, who);
 }
 
 bool yk_box_node_is_deleted(const struct yk_control *control, const char *node)

@@ -12,7 +12,7 @@ function addMenu() {
   }), glyph(icon), nest(make("span", "", title), make("small", "", hint)));
 
   const items = [item("box", "Box", "Enter the code that its TV shows", boxAdoption.open),
-    ...Object.entries(NODE_TYPES).filter(([, type]) => type.adding).map(([id, { title, adding }]) => item(adding.icon, title, adding.hint, () => boxNodes.add(id))),
+    ...Object.entries(NODE_TYPES).filter(([, type]) => type.adding).map(([id, { title, adding }]) => item(adding.icon, adding.title ?? title, adding.hint, () => boxNodes.add(id))),
     item("scan", "Appliances", "Scan for transmitters and receivers", boxAppliances.scan)];
   const menu = nest(make("details", "popup add-menu"), summary, nest(make("div", "card menu-items"), ...items));
   [first, summary].forEach((control) => control.setAttribute("aria-label", control.title)); // a narrow window shows only the icon

@@ -11,7 +11,10 @@ const boxNodes = (() => {
     if (box.error) {
       return sentence(box.text);
     }
-    if (type !== NODE_TYPES.usb && !box.can_encode) {
+    if (type === NODE_TYPES.computer && !box.has_usb_controller) {
+      return "This box has no USB device port, so it cannot act as a keyboard. Choose another box.";
+    }
+    if (!type.isUsb && !box.can_encode) {
       return "This box cannot send video, because yoke-encoder is not installed. Choose another box.";
     }
     return box[type.needs]?.length === 0 ? "No such device is connected to this box. Plug it in, or choose another box." : "";
@@ -44,24 +47,24 @@ const boxNodes = (() => {
   }
 
   /**
-   * Adds a source, and opens it once the server has heard it.
-   * @type {(dialog: HTMLDialogElement, box: string, source: {type: string, name: string, kept?: string}, showProgress: (text: string) => void) => Promise<FormAnswer>}
+   * Adds a node, and opens it once the server has heard it.
+   * @type {(dialog: HTMLDialogElement, box: string, source: {type: string, name?: string, kept?: string}, showProgress: (text: string) => void) => Promise<FormAnswer>}
    */
   async function create(dialog, box, source, showProgress) {
-    showProgress("Adding the source.");
+    showProgress("Adding.");
     const answer = await askBox("POST", box, "/nodes", source);
     if (answer.error) {
       return answer;
     }
-    const isKnown = () => model.sources.get(answer.node)?.[source.type === "files" ? "content" : "box"]; // `content` can arrive later
+    const isKnown = () => boxNodeDevice(answer.node)?.[source.type === "files" ? "content" : "box"]; // `content` can arrive later
     for (let waited = 0; waited < LISTED_WITHIN_MS && !isKnown(); waited += POLL_MS) {
       await new Promise((resolve) => { setTimeout(resolve, POLL_MS); });
     }
-    const listed = model.sources.get(answer.node);
+    const listed = boxNodeDevice(answer.node);
     if (dialog.open && listed) {
       location.hash = listed.content ? contentHref(listed.id) : deviceHref(listed.id);
     }
-    say("Added " + nameText(source.name), listed ? `It runs on ${screenName(box)}.` : "It will be listed once it is online.", "good");
+    say("Added " + boxNodeName({ id: answer.node, name: source.name }), listed ? `It runs on ${screenName(box)}.` : "It will be listed once it is online.", "good");
     return answer;
   }
 
@@ -74,9 +77,9 @@ const boxNodes = (() => {
     /** @type {HTMLDialogElement} */
     const dialog = openForm(type, {
       title: type.adding.heading, action: "Add", trust: fields.trust,
-      parts: [nest(make("div", "field-row box-identity"), labelled("Name", name), labelled("Box", box)), fields.root, check],
+      parts: [nest(make("div", "field-row box-identity"), type.adding.example ? labelled("Name", name) : "", labelled("Box", box)), fields.root, check],
       input: () => [box.value, settings()],
-      save: (showProgress) => create(dialog, box.value, { name: name.value.trim(), ...settings() }, showProgress),
+      save: (showProgress) => create(dialog, box.value, { name: name.isConnected ? name.value.trim() : undefined, ...settings() }, showProgress),
     });
     dialog.addEventListener("submit", () => setText(check.firstElementChild, "")); // the response replaces the warning
   }
@@ -118,7 +121,7 @@ const boxNodes = (() => {
   /** @type {(box: string, node: {id: string, name: string}, hasFiles: boolean) => void} */
   function remove(box, node, hasFiles) {
     const name = boxNodeName(node);
-    const device = model.sources.get(node.id) ?? model.screens.get(node.id);
+    const device = boxNodeDevice(node.id);
     const lines = [`This removes it from ${screenName(box)}${hasFiles ? " and deletes its images and videos" : ""}. You cannot undo this.`, device && deviceDialogs.usageText(device)];
     openBoxDialog(`Remove ${name}?`, lines.filter(Boolean).map((line) => make("p", "", line)), "Remove", async (showProgress) => {
       showProgress("Removing.");
@@ -137,8 +140,11 @@ const boxNodes = (() => {
   return { add, restore, change, remove };
 })();
 
+/** @type {(id: string) => Device | undefined} */
+const boxNodeDevice = (id) => model.sources.get(id) ?? model.screens.get(id);
+
 /**
  * A box knows only the name that a node was added with.
  * @param {{id: string, name: string}} node
  */
-const boxNodeName = (node) => nameText((model.sources.get(node.id) ?? model.screens.get(node.id) ?? node).name ?? node.id);
+const boxNodeName = (node) => nameText((boxNodeDevice(node.id) ?? node).name ?? node.id);

@@ -9,8 +9,9 @@
  * @typedef {object} NodeType
  * @property {string} title
  * @property {(stored: Partial<BoxNode>) => NodeFields} [fields]
- * @property {{icon: string, hint: string, heading: string, example: string}} [adding]
+ * @property {{title?: string, icon: string, hint: string, heading: string, example?: string}} [adding] without an example, no name is asked for
  * @property {boolean} [isTried] its input is tried before it is saved
+ * @property {boolean} [isUsb] it needs no encoder
  * @property {"capture_devices" | "usb_devices"} [needs]
  */
 
@@ -19,6 +20,7 @@ const NODE_TYPES = (() => {
   /** @typedef {NodeFields & {control: HTMLInputElement | HTMLSelectElement}} Field */
   /** @typedef {Partial<BoxNode>} Stored */
 
+  const HOTKEYS = [["", "Right Ctrl"], ["right-alt", "Right Alt"], ["caps-lock", "Caps Lock"], ["scroll-lock", "Scroll Lock"], ["menu", "Menu"]];
   const SIZES = [["", "Automatic"], ...["1280x720", "1920x1080", "3840x2160"].map((size) => [size, size.replace("x", " \u00d7 ")]),
     ...["720x1280", "1080x1920"].map((size) => [size, size.replace("x", " \u00d7 ") + " (portrait)"])];
 
@@ -108,6 +110,19 @@ const NODE_TYPES = (() => {
   }
 
   /** @param {Stored} stored */
+  const desk = (stored) => rows(computerList(stored.computers ?? []), choice(stored, "hotkey", "Hotkey", () => HOTKEYS, ""),
+    note((stored.id ? "" : "The desk takes over all keyboards and mice on this box. ") + "Hold the hotkey and press a number to select that computer. This ignores locks and rooms."));
+
+  function computer() {
+    const picture = choice({}, "picture", "Picture", (box) => [["", "New source from a capture card"],
+      ...box.nodes.filter(({ type, role }) => NODE_TYPES[type]?.isTried || role === "source").map((node) => [node.id, boxNodeName(node)])]);
+    const source = rows(text({}, "name", "Name", { placeholder: "For example, Edit PC", autocapitalize: "sentences" }), capture({}));
+    const update = () => setHidden(source.root, picture.control.value !== "");
+    picture.control.addEventListener("change", update);
+    return rows(picture, source, { ...note("Connect the box's USB device port to the computer. The box acts as its keyboard and mouse."), offer: update });
+  }
+
+  /** @param {Stored} stored */
   function screen(stored) {
     const power = choice(stored, "power", "Display control", (box) => Object.entries(DISPLAY_CONTROLS)
       .filter(([id]) => id !== "other" || stored.power === id).map(([id, name]) => [id, id === "cec" && !box.has_cec ? name + " (no adapter found)" : name]));
@@ -128,8 +143,14 @@ const NODE_TYPES = (() => {
       adding: { icon: "capture", hint: "Use an HDMI input on a box", heading: "Add a capture card", example: "Satellite 1" } },
     test: { title: "Test pattern", fields: withEncryption(size),
       adding: { icon: "grid", hint: "Check screens and the network", heading: "Add a test pattern", example: "Test" } },
-    usb: { title: "USB device", fields: usb, needs: "usb_devices",
+    usb: { title: "USB device", fields: usb, isUsb: true, needs: "usb_devices",
       adding: { icon: "usb", hint: "Share a device on a box", heading: "Add a USB device", example: "Keyboard" } },
+    usb_port: { title: "USB port", fields: () => note("Shared USB devices that you switch to this port appear on this box."), isUsb: true,
+      adding: { icon: "usb", hint: "Use shared devices on a box", heading: "Add a USB port", example: "Office PC" } },
+    computer: { title: "Computer's keyboard", fields: computer, isUsb: true,
+      adding: { title: "Computer", icon: "computer", hint: "Connect one for use at desks", heading: "Add a computer" } },
+    desk: { title: "Desk's keyboard", fields: desk, isUsb: true,
+      adding: { title: "Desk", icon: "keyboard", hint: "Control computers from a box", heading: "Add a desk" } },
     screen: { title: "Screen", fields: screen },
     appliance: { title: "Appliance" },
     kept: { title: "Files of a former source" },

@@ -54,6 +54,7 @@ const boxPanel = (() => {
       Login: node.has_login && "Stored on the box",
       Card: hardwareName(description.capture_devices, node.device),
       Devices: node.devices?.map((/** @type {string} */ id) => hardwareName(description.usb_devices, id)).join(", "),
+      ...Object.fromEntries((node.computers ?? []).map((/** @type {string} */ id, /** @type {number} */ index) => [`Computer ${index + 1}`, computerName(id)])),
       "Seconds per image": node.seconds,
       "Picture size": node.size?.replace("x", " \u00d7 "),
     };
@@ -99,7 +100,7 @@ const boxPanel = (() => {
     const node = description && shownNode(description);
     const facts = node ? factsOf(description, node) : [];
     const others = isBox && node ? description.nodes.filter((other) => other !== node).sort((a, b) => natural(boxNodeName(a), boxNodeName(b))) : [];
-    setText(view.title, isBox || device.device ? "Box" : "Input");
+    setText(view.title, isBox || device.device || model.screens.has(device.id) ? "Box" : "Input");
     setText(view.status, node ? "" : !description ? "Contacting the box." : description.error ? sentence(description.text) : "The box no longer has this device.");
     setParts(view.facts, JSON.stringify(facts), () => facts.map(([label, value]) => settingRow(label, value)));
     setParts(view.owner, owner + screenName(box), () => owner ? [textLink("Runs on " + screenName(box), owner)] : []);
@@ -116,7 +117,7 @@ const boxPanel = (() => {
   }
 
   /**
-   * The box is asked again when it goes offline or returns, and when it gains or loses a source.
+   * The box is asked again when it goes offline or returns, and when it gains or loses a node.
    * @param {Device} [device]
    */
   function render(device) {
@@ -126,7 +127,7 @@ const boxPanel = (() => {
       shown = null;
       return;
     }
-    const signature = [device.id, isBoxOffline(box), sourceList().filter((/** @type {Device} */ source) => source.box === box).length].join();
+    const signature = [device.id, isBoxOffline(box), [...screenList(), ...sourceList()].filter((/** @type {Device} */ other) => other.box === box).length].join();
     if (signature !== shown?.signature) {
       shown = { box, device, signature, request: null, description: shown?.device.id === device.id ? shown.description : undefined };
       reload();

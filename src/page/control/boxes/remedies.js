@@ -35,7 +35,7 @@ const boxRemedy = (() => {
     [["wrong-device"], "scan for appliances again, and import those whose address has changed"],
     [["fallback-failed"], "check the fallback source, or choose another one"],
     [["hwdec-no-device", "hwdec-denied", "hwdec-failed", "hwdec-hung"], "if the picture stutters, restart the box or use a smaller source"],
-    [["player-missing", "player-failed", "process-failed", "driver-failed", "device-refused", "sound-denied", "no-picture", "not-ready"], "if this persists, restart the box", log],
+    [["player-missing", "player-failed", "process-failed", "driver-failed", "device-refused", "no-uinput", "sound-denied", "no-picture", "not-ready"], "if this persists, restart the box", log],
   ];
 
   return (device, code) => {

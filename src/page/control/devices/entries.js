@@ -85,7 +85,7 @@ function sourceEntry(source, users) {
   const usage = users === 0 ? "Not in use" : "On " + count(users, isVideo ? "screen" : "port");
   return {
     key: source.id, table: "sources", group: isVideo ? "sources" : "usb", device: source, name: nameText(source.name),
-    kind: isVideo ? "Source" + (source.device ? " \u00b7 transmitter" : model.screens.has(source.box) ? " \u00b7 runs on " + screenName(source.box) : "") : "USB device",
+    kind: isVideo ? "Source" + (source.device ? " \u00b7 transmitter" : model.screens.has(source.box) ? " \u00b7 on " + screenName(source.box) : "") : "USB device",
     room: source.everywhere ? "All" : offeredText(roomsOffering(source)), address: addressOf(source), state: state.severity ? state : { ...state, label: usage },
   };
 }
