@@ -3,6 +3,7 @@
 import hmac
 import itertools
 import json
+import math
 import os
 import pathlib
 import signal
@@ -14,6 +15,7 @@ import time
 import agent
 import case
 import fallback
+import file_source
 import networks
 import repair
 import wall
@@ -25,6 +27,7 @@ from lab import TOOL_LIMIT_S, Host, Lab, command, wait_for
 from preview import Picture, Service
 from screen import BLUE, PORT, RED, Screen, Source, join, make_picture
 from settings import ID, change
+from stills import REST_RATE
 
 RUN = 1 << 40  # counters of one encoder process
 
@@ -94,17 +97,43 @@ def reload(node: Agent) -> None:
     wait_for("the reload", lambda: node.process.log().count("configuration reloaded") > count, explain=node.process.log)
 
 
+def replace_image(lab: Lab, colour: str) -> pathlib.Path:
+    part: pathlib.Path = lab.dir / "menu.part"
+    part.write_bytes(file_source.image(colour))
+    return part.replace(lab.dir / "menu.png")
+
+
+def encode_image(lab: Lab) -> Agent:
+    need_encoder()
+    driver = source(f"file:{replace_image(lab, 'red')}", frame_rate=30, encrypt=True)
+    encoder: Agent = case.encoder(lab, "menu", media=MEDIA, driver=driver)
+    encoder.wait_state("active")
+    return encoder
+
+
+def key_rounds(lab: Lab, node: Agent) -> list[dict[str, str]]:
+    old, new = str(node.key_file), str(agent.key_file(lab.agent_dir, b"another key\n", "new.psk"))
+    return [{"psk_file": old, "psk_file_next": new}, {"psk_file": new, "psk_file_next": old}, {"psk_file": new}]
+
+
+def set_keys(node: Agent, keys: dict[str, str]) -> None:
+    node.config.pop("psk_file_next", None)
+    node.config |= keys
+    reload(node)
+
+
+def wait_new_key(encoder: Agent, old_seal: str) -> None:
+    wait_for("a seal of the new key", lambda: seal_of(encoder)[:8] != old_seal[:8])
+
+
 def rotate(lab: Lab, *nodes: Agent) -> None:
     """All three rounds. The first node is the source, which is the first to use the new key."""
-    old, new, seal = nodes[0].key_file, agent.key_file(lab.agent_dir, b"another key\n", "new.psk"), seal_of(nodes[0])
-    for first, second in ((old, new), (new, old), (new, None)):
+    seal = seal_of(nodes[0])
+    for number, keys in enumerate(key_rounds(lab, nodes[0])):
         for node in nodes:
-            node.config |= {"psk_file": str(first), "psk_file_next": str(second)}
-            if second is None:
-                del node.config["psk_file_next"]
-            reload(node)
-            if first == new:
-                wait_for("a seal of the new key", lambda: seal_of(nodes[0])[:8] != seal[:8])
+            set_keys(node, keys)
+            if number > 0:
+                wait_new_key(nodes[0], seal)
 
 
 def test_ffprobe_finds_video_only_in_a_plain_capture(lab: Lab) -> None:
@@ -118,6 +147,22 @@ def test_ffprobe_finds_video_only_in_a_plain_capture(lab: Lab) -> None:
 
 def test_lost_datagrams_are_repaired(lab: Lab) -> None:
     repair.test_lost_datagrams_are_repaired_and_counted(lab, encrypt=True)
+
+
+def test_a_still_image_rests_is_repaired_and_changes(lab: Lab) -> None:
+    screen = Screen(lab, has_agent=True)
+    decoder = case.decoder(lab, ID, screen.host, driver=DRIVER)
+    case.true(seal_of(encode_image(lab)), "a seal")
+    case.pair(decoder, ID, "menu")
+    start = screen.eye.wait("red")
+    repair.wait_stream(decoder, "the low rate", lambda stream: stream["frame_rate"] == REST_RATE)
+    repair.drop(screen.host, "numgen inc mod 7 == 6")
+    stream = repair.wait_stream(decoder, "repairs", lambda stream: stream["repaired_packets"] > 20)["stream"]
+    case.equal((stream["lost_packets"], stream["decoder_errors"]), (0, 0), "loss, decoder errors")
+    screen.host.run(["nft", "flush ruleset"])
+    replace_image(lab, "blue")
+    screen.eye.wait("blue")
+    case.equal(screen.eye.seen_since(start), ["red", "blue"], "colours")
 
 
 def test_a_wall_switches_between_encrypted_sources(lab: Lab) -> None:
@@ -228,18 +273,36 @@ def test_screens_that_cannot_decrypt_say_so(lab: Lab) -> None:
     wait_fault(decoder, "unsupported-payload")
 
 
-def test_the_control_server_previews_an_encrypted_source(lab: Lab) -> None:
-    need_encoder()
-    office = lab.host("office")
-    control = Control(office).start({"YOKE_PREVIEW_SOCKET": str(Service(office).path)})
-    case.encoder(lab, "bars", media=MEDIA, driver=source("test", size="640x360", encrypt=True)).wait_state("active")
+def test_the_control_server_renews_previews_during_a_key_rotation(lab: Lab) -> None:
+    """The server restarts to load keys, which empties its cache. Without a restart, a new colour proves a new preview."""
+    encoder, office = encode_image(lab), lab.host("office")
+    env = {"YOKE_PREVIEW_SOCKET": str(Service(office).path)}
+    control = Control(office, previews={"seconds": 2})
+    config, seal = json.loads(control.config_file.read_text()), seal_of(encoder)
 
-    def fetch() -> bytes:
-        response = control.send("GET", "/sources/bars/preview").getresponse()
-        body: bytes = response.read()
-        return body if response.status == 200 else b""
+    def start_control(keys: dict[str, str]) -> None:
+        control.config_file.write_text(json.dumps(config | keys))
+        control.start(env)
 
-    Picture(wait_for("a preview", fetch, explain=control.process.log)).expect(10, 100, (255, 0, 0), "the first bar", tolerance=40)
+    def shows(colour: tuple[int, int, int]) -> bool:
+        response = control.send("GET", "/sources/menu/preview").getresponse()
+        body = response.read()
+        return response.status == 200 and math.dist(Picture(body).pixels[:3], colour) < 40
+
+    accept, sign, finish = key_rounds(lab, encoder)
+    set_keys(encoder, accept)
+    start_control(accept)
+    wait_for("a preview with the old key", lambda: shows((255, 0, 0)), explain=control.process.log)
+
+    set_keys(encoder, sign)
+    wait_new_key(encoder, seal)
+    replace_image(lab, "blue")
+    wait_for("a preview with the server's second key", lambda: shows((0, 0, 255)), explain=control.process.log)
+
+    control.process.end()
+    set_keys(encoder, finish)
+    start_control(finish)
+    wait_for("a preview with the new key alone", lambda: shows((0, 0, 255)), explain=control.process.log)
 
 
 def test_a_screen_in_another_network_gets_each_seal_through_the_relays(lab: Lab) -> None:
