@@ -131,7 +131,7 @@ def test_keystrokes_are_in_no_log_and_no_capture(building: Building) -> None:
             traffic = capture.read_bytes()
             case.true(traffic.count(b"\x17\x03\x03") >= len(secret), "the capture has the TLS records")
             case.true(chord not in traffic and secret.encode() not in traffic, "the capture has no keys")
-            for node, before in zip((desk.input, computer.port), logs):
+            for node, before in zip((desk.input, computer.port), logs, strict=True):
                 added = node.log().removeprefix(before)
                 case.true(secret not in added and added.count("\n") < len(secret) / 2, f"{node.id} logs no keys: {added}")
 

@@ -14,7 +14,7 @@ from usb_encrypted import ask, request
 from usb_port import says
 
 GADGET = "/sys/devices/platform/dummy_hcd.0/usb*/*-1"  # as the computer sees it
-CONTROLLER = "/sys/class/udc/dummy_udc.0"
+SOCKET = "/sys/devices/platform/dummy_hcd.0/usb*/*-0:1.0/*-port1"
 PS2_DRIVER = "/sys/bus/serio/drivers/atkbd"
 AGE_MAX_S = 1  # of a report that a port still accepts
 
@@ -137,13 +137,13 @@ def test_a_computer_that_does_not_poll_gets_no_old_keys(building: Building) -> N
         desk.check_types_at(board, "c")
 
         hold_shift(desk, board)
-        set_attribute(board, f"{CONTROLLER}/soft_connect", "disconnect")
+        set_attribute(board, f"{SOCKET}/disable", "1")
         wait_fault(board.port, "computer-asleep")
         board.input.expect("<shift>")
         desk.guest.release("shift")
         desk.type("lost")
         time.sleep(AGE_MAX_S)
-        set_attribute(board, f"{CONTROLLER}/soft_connect", "connect")
+        set_attribute(board, f"{SOCKET}/disable", "0")
         desk.check_types_at(board, "d")
 
         usages = re.findall(r" C Ii:.* 8 = ....(?!00)(..)", guest.read("/run/usbmon"))
