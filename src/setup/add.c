@@ -11,6 +11,7 @@
 #include "setup/adopt.h"
 #include "setup/await.h"
 #include "setup/desk.h"
+#include "setup/desk_options.h"
 #include "setup/node_file.h"
 #include "setup/placement.h"
 #include "setup/power.h"

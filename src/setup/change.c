@@ -7,7 +7,7 @@
 #include "config/folder.h"
 #include "config/guard.h"
 #include "setup/await.h"
-#include "setup/desk.h"
+#include "setup/desk_options.h"
 #include "setup/input_file.h"
 #include "setup/inventory.h"
 #include "setup/node_file.h"

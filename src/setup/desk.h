@@ -4,12 +4,7 @@
 #include "core/site/peers.h"
 #include "setup/draft.h"
 
-/* Applies --computers and --hotkey to the input node of a desk. */
-bool yk_desk_draft(struct yk_draft *input, const struct yk_options *options,
-                   struct yk_refusal *why);
 /* Completes a new input node once the site is known. Drafts `video` too, unless that node has a file
  * on this host or is online elsewhere; its document then stays NULL. */
 bool yk_desk_complete(struct yk_draft *input, struct yk_draft *video, const struct yk_peers *peers,
                       const struct yk_options *options, struct yk_refusal *why);
-/* Warns of each listed computer that the site does not know. */
-void yk_desk_warn_unknown(const struct yk_draft *input, const struct yk_peers *peers);

@@ -13,7 +13,7 @@
 #include "setup/appliance.h"
 #include "setup/ask.h"
 #include "setup/cell.h"
-#include "setup/desk.h"
+#include "setup/desk_options.h"
 #include "setup/option_list.h"
 #include "setup/source.h"
 #include "setup/usb.h"
