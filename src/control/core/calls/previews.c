@@ -41,7 +41,7 @@ static const struct reason barriers[] = {
     [PRIVATE] = {"private", "the source shows a desktop; an admin can turn its preview on"},
     [OLD_AGENT] = {"old-agent", "the source may be a desktop, and its agent is too old to say; "
                                 "upgrade it, or have an admin turn its preview on"},
-    [FAULT] = {"fault", "the source has a fault"},
+    [FAULT] = {"fault", "the source is starting or has a fault"},
 };
 
 static const struct yk_peer *peer_of(const struct yk_control *control,
