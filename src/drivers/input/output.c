@@ -14,13 +14,13 @@ static const struct yk_input_output_backend *const backends[] = {
     [YK_INPUT_GADGET] = &yk_input_output_gadget,
 };
 
-static void tell_owner(struct yk_input_output *output)
+static void publish_status(struct yk_input_output *output)
 {
-    const struct yk_input_output_status *now = &output->status, *told = &output->told;
+    const struct yk_input_output_status *now = &output->status, *published = &output->published;
 
-    if (now->fault != told->fault || now->leds != told->leds ||
-        strcmp(now->detail, told->detail) != 0) {
-        output->told = *now;
+    if (now->fault != published->fault || now->leds != published->leds ||
+        strcmp(now->detail, published->detail) != 0) {
+        output->published = *now;
         output->changed(output->owner);
     }
 }
@@ -107,7 +107,7 @@ static void on_ready(uv_poll_t *poll, int error, int events)
         output->backend->ready(output, (enum yk_output_device)(poll - output->polls), events);
         drain(output);
     }
-    tell_owner(output);
+    publish_status(output);
 }
 
 static void on_timer(uv_timer_t *timer)
@@ -122,7 +122,7 @@ static void on_timer(uv_timer_t *timer)
         remove_devices(output);
         yk_input_output_tick_in(output, RECONNECT_MS);
     }
-    tell_owner(output);
+    publish_status(output);
 }
 
 struct yk_input_output *yk_input_output_open(uv_loop_t *loop,
@@ -147,13 +147,13 @@ struct yk_input_output *yk_input_output_open(uv_loop_t *loop,
     output->on_timer = on_timer;
     output->handles = 1;
     create_devices(output);
-    output->told = output->status;
+    output->published = output->status;
     return output;
 }
 
 const struct yk_input_output_status *yk_input_output_status(const struct yk_input_output *output)
 {
-    return &output->told;
+    return &output->published;
 }
 
 void yk_input_output_send(struct yk_input_output *output, const struct yk_input_state *state)

@@ -31,7 +31,7 @@ struct yk_input_output {
     const struct yk_input_output_backend *backend;
     struct yk_input_output_settings settings;
     char node_id[YK_ID_MAX + 1];
-    struct yk_input_output_status status, told;
+    struct yk_input_output_status status, published;
     void (*changed)(void *owner), (*closed)(void *owner);
     void *owner;
     bool has_devices;
