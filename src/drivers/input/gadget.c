@@ -88,7 +88,7 @@ static bool present(struct yk_input_output *output, struct yk_input_state *state
         }
     }
     for (enum yk_output_device device = 0; device < YK_OUTPUT_DEVICES; device++) {
-        struct yk_gadget_report report = yk_gadget_report_take(device, state);
+        struct yk_gadget_report report = yk_gadget_report_next(device, state);
 
         if (device == YK_OUTPUT_MOUSE && yk_input_has_motion(state)) {
             report.bytes[0] = endpoints[device].last.bytes[0]; /* click at the end of the move */

@@ -96,7 +96,7 @@ static struct yk_gadget_report mouse_report(struct yk_input_state *state)
     return report;
 }
 
-struct yk_gadget_report yk_gadget_report_take(enum yk_output_device device,
+struct yk_gadget_report yk_gadget_report_next(enum yk_output_device device,
                                               struct yk_input_state *state)
 {
     return device == YK_OUTPUT_KEYBOARD ? keyboard_report(state) : mouse_report(state);

@@ -21,5 +21,5 @@ struct yk_gadget_report {
 };
 
 /* The mouse's report takes as much motion out of `state` as it can hold. */
-struct yk_gadget_report yk_gadget_report_take(enum yk_output_device device,
+struct yk_gadget_report yk_gadget_report_next(enum yk_output_device device,
                                               struct yk_input_state *state);

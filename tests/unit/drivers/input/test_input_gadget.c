@@ -10,7 +10,7 @@ static void press(struct yk_input_state *state, unsigned code)
 
 static void expect(enum yk_output_device device, struct yk_input_state *state, const char *bytes)
 {
-    const struct yk_gadget_report report = yk_gadget_report_take(device, state);
+    const struct yk_gadget_report report = yk_gadget_report_next(device, state);
 
     ck_assert_mem_eq(report.bytes, bytes, yk_gadget_functions[device].report_size);
 }
