@@ -13,7 +13,7 @@ class Mutant(NamedTuple):
 CONTROL_MUTANTS = [
     # permissions
     Mutant("every-room-is-allowed", "model/rights.c", "rights->rooms == NULL || yk_list_has(rights->rooms, room)", "true"),
-    Mutant("every-source-is-offered", "model/rights.c", "source == NULL || is_offered_in(rights, screen->room, source)", "true"),
+    Mutant("every-source-is-offered", "model/rights.c", "is_offered_in(rights, screen->room, source)", "true"),
     Mutant("every-preset-is-visible", "model/rights.c", "rights->rooms == NULL || is_within(rights, salvo, true)", "true"),
     Mutant("room-operator-edits-patterns", "model/rights.c", "is_within(rights, salvo, false)", "is_within(rights, salvo, true)"),
     Mutant("operator-edits-rooms", "api.c", '"PUT", "/rooms/#", YK_RANK_ADMIN', '"PUT", "/rooms/#", YK_RANK_OPERATOR'),

@@ -18,7 +18,7 @@ from readers import restore
 from webclient import CONTROL_PORT, WebClient
 
 SNOOPER_PORT = 9760
-SAMPLE_VALUES = {"--group": "239.1.2.3", "--interface": "eth0", "--http-name": "host.example", "--mpv": "a=b",
+SAMPLE_VALUES = {"add --output": "uinput", "--group": "239.1.2.3", "--interface": "eth0", "--http-name": "host.example", "--mpv": "a=b",
                  "--wall": "2x2", "alert --for": "16m"}
 # Commands that need no running node. `yoke pair` with an unknown producer is left out: see CHANGELOG.md.
 OFFLINE_COMMANDS = (
