@@ -204,10 +204,17 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
     equal(start_site(laptop, box, box.code)[1], {"link": f"https://{box.host.address}:9755/"}, "the code once there is a password")
     true("site of its own" in Site(lab).offer(box)["error"], "another site cannot adopt it")
 
+    def has_new_certificate():
+        """The server restarts twice: for the address, and then for the certificate."""
+        try:
+            client().connect().close()
+        except OSError:
+            return False
+        return True
     box.host.change_address("10.77.0.99")
-    wait_for("the server has moved", lambda: box.systemd.commands[-1] == f"restart {CONTROL_UNIT}" and box.listens(9755))
+    wait_for("the server has moved", has_new_certificate)
     client().sign_in(name="admin", password="correct horse battery")
-    true("https://10.77.0.99\n" in box.notice(), box.notice())
+    wait_for("the new address on the TV", lambda: "https://10.77.0.99\n" in box.notice(), explain=box.notice)
 
     box.cut_power()
     set_mac(box, "52:54:00:00:00:99")
