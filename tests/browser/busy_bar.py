@@ -51,12 +51,14 @@ def delay_one_room(venue, anna):
 
 
 def name_the_day(anna):
-    """On a phone, with a run whose day began or begins in so many hours."""
-    for hours, status, wanted in ((-1, "on-time", "runs at 10:30"), (1, "on-time", "tomorrow at 10:30"), (1, "skipped", "is skipped tomorrow")):
-        equal(anna.run("""const times = {time: serverNow() + 12 * 3600, time_local: "2030-01-05 10:30", today_from: serverNow() + arguments[0] * 3600};
+    """On a phone, with a run whose day began or begins in so many hours. The date and time are among the widest."""
+    for hours, status, wanted in ((-1, "on-time", "runs at 04:00"), (1, "on-time", "tomorrow at 04:00"), (48, "on-time", "30 May at 04:00"),
+                                  (-1, "skipped", "skipped at 04:00"), (1, "skipped", "skipped tomorrow"), (48, "skipped", "skipped 30 May")):
+        equal(anna.run("""const from = serverNow() + arguments[0] * 3600, times = {time: from + 4 * 3600, time_local: "2030-05-30 04:00", today_from: from};
                           model.upcoming = {runs: [{...model.upcoming.runs[0], ...times, status: arguments[1]}]};
                           renderFrame();
-                          return document.querySelector("#next-run .run-title").lastChild.textContent""", hours, status), wanted, "the next run")
+                          const [name, when] = document.querySelector("#next-run .run-title").children;
+                          return [when.textContent, name.scrollWidth - name.clientWidth]""", hours, status), [wanted, 0], "the next run, and what its name loses")
 
 
 def test_staff_are_not_misled(lab):

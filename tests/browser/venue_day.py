@@ -101,6 +101,7 @@ def test_staff_delay_a_closing_that_belongs_to_the_evening_before(lab: Lab) -> N
         equal([(run["status"], len(run["screens"])) for run in venue.control.call("GET", "/schedules/Close")["deferred"]], [("delayed", 12)], "the delay")
         anna.wait_text("dialog", "01:30 Delayed by Anna")
         anna.does("Skip", answer="Close is skipped once")
+        anna.wait_text("#next-run", "Close skipped 2 Jan")
         anna.audit("the next runs")
         anna.does("Undo skip", answer="01:30")
         anna.does("Undo delay", answer="01:00")

@@ -29,12 +29,12 @@ function runTimeText(run) {
 }
 
 /**
- * A phone has no room for a weekday beside a date, nor for both a verb and a time.
+ * A phone has no room for a weekday beside a date, nor for a verb, a day and a time together.
  * @param {UpcomingRun} run
  */
 function shortRunTitle(run) {
-  const when = runTimeText(run).replace(/^on \w+/, "on");
-  return run.status === "skipped" ? "is skipped " + when.split(" at ")[0] : when;
+  const when = runTimeText(run).replace(/^on \w+ /, "");
+  return run.status === "skipped" ? "skipped " + when.split(" at ")[0] : isRunToday(run) ? "runs " + when : when;
 }
 
 /** @param {UpcomingRun} run */
@@ -196,7 +196,7 @@ function renderNextRun() {
   bar.classList.toggle("soon", isSoon);
   bar.firstElementChild.classList.toggle("subtitle-button", PHONE.matches);
   if (run) {
-    setRunWords(bar, { ...runWords(run), ...(PHONE.matches && !isRunToday(run) && { title: shortRunTitle(run) }), detail });
+    setRunWords(bar, { ...runWords(run), ...(PHONE.matches && { title: shortRunTitle(run) }), detail });
   } else {
     setRunWords(bar, { name: "", title: ran, detail: "" });
   }
