@@ -163,7 +163,7 @@ soak: screen ## test: run random simulations, fuzzers and slow tests [MINUTES=60
 
 browser: ## test: test the web UI and the monitoring page in Chromium
 	$(Q)tools/deps browser
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run
 
 pictures: ## test: take and check screenshots of the web UI, in build/pictures
