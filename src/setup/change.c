@@ -46,7 +46,9 @@ static bool choose_node(struct changing *changing, struct yk_refusal *why)
         others.hotkey == NULL && !yk_option_is_reset(&others, "--hotkey")) {
         return true;
     }
-    changing->input = yk_input_file_find(draft->id);
+    if (!yk_input_file_find(&changing->input, draft->id, why)) {
+        return false;
+    }
     if (changing->input.size == 0) {
         return true;
     }

@@ -1,24 +1,36 @@
 #include "setup/input_file.h"
 
+#include "base/file.h"
 #include "config/config_site.h"
 #include "config/site_file.h"
 
-bool yk_input_file_is(const char *path)
+static bool read_is_input(bool *is_input, const char *path, struct yk_refusal *why)
 {
-    json_t *root = yk_config_read(path, &(struct yk_refusal){0});
+    json_t *root = yk_config_read(path, why);
     const char *type = json_string_value(json_object_get(json_object_get(root, "driver"), "type"));
-    bool is_input = type != NULL && strcmp(type, "input") == 0;
+    bool is_readable = root != NULL;
 
+    *is_input = type != NULL && strcmp(type, "input") == 0;
     json_decref(root);
-    return is_input;
+    return is_readable;
 }
 
-struct yk_id yk_input_file_find(const char *video)
+bool yk_input_file_is(const char *path)
+{
+    bool is_input;
+
+    return read_is_input(&is_input, path, &(struct yk_refusal){0}) && is_input;
+}
+
+bool yk_input_file_find(struct yk_id *input, const char *video, struct yk_refusal *why)
 {
     struct yk_id none = {0}, id = none;
     char path[YK_PATH_MAX];
+    bool is_input = false, good;
 
     id = yk_id_parse(&id, yk_slice_of(video)) ? yk_input_id(&id) : none;
     snprintf(path, sizeof path, YK_SITE_FOLDER "/%s.json", id.text);
-    return id.size > 0 && yk_input_file_is(path) ? id : none;
+    good = id.size == 0 || !yk_file_is_there(path) || read_is_input(&is_input, path, why);
+    *input = is_input ? id : none;
+    return good;
 }

@@ -157,11 +157,17 @@ static bool remove_and_report(const char *id, bool is_dry_run, struct yk_refusal
 /* The screen or source of an input node may run on another host. */
 static bool remove_with_input(const char *id, bool is_dry_run, struct yk_refusal *why)
 {
-    struct yk_id input = yk_input_file_find(id);
+    struct yk_refusal damage;
+    struct yk_id input;
     struct yk_plan plan = {0};
     bool is_local = make_plan(&plan, id, why);
 
     yk_plan_free(&plan);
+    if (!yk_input_file_find(&input, id, &damage)) {
+        yk_print_error("warning: %s", damage.text);
+        yk_print_error("warning: that node is kept; to remove it, run \"yoke remove %s-input\"",
+                       id);
+    }
     if (input.size > 0 && !remove_and_report(input.text, is_dry_run, why)) {
         return false;
     }

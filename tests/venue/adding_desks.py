@@ -59,6 +59,18 @@ def test_a_desk_is_added_whole_or_not_at_all(lab: Lab) -> None:
     equal(host.files(), before, "the files after the removal")
 
 
+def test_a_damaged_input_file_is_named(lab: Lab) -> None:
+    host = Host(lab)
+    before = host.files()
+    exits(host.run("add desk d --computers a"), 0, "add")
+    (host.etc / "d-input.json").write_text('{"driver": {"type": "input",')
+    refused(host.run("change d --computers b"), 78, "d-input.json")
+    warning = exits(host.run("remove d"), 0, "remove").err
+    true("d-input.json" in warning and '"yoke remove d-input"' in warning, warning)
+    exits(host.run("remove d-input"), 0, "the remedy")
+    equal(host.files(), before, "the files after the removal")
+
+
 def test_a_computers_output_suits_its_picture(lab: Lab) -> None:
     host = Host(lab)
     before = host.files()
