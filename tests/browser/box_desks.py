@@ -4,7 +4,7 @@ import json
 
 from box_host import FAKE_ENCODER, BoxHost
 from box_sources import PROBLEM, SUBMIT, add, field
-from case import equal
+from case import equal, true
 from engineer import choose, write
 from venue import SIZES, Venue
 
@@ -50,6 +50,9 @@ def test_an_admin_sets_up_a_desk_without_a_shell(lab):
         admin.tab("devices")
         computer = add_a_computer(admin, box)
         add_a_desk(admin)
+        summaries = {row.get("summary") for row in venue.control.call("GET", "/log")["rows"]}
+        names = ("Bar TV keyboard", f"{box.id}-input")  # the ID, if the answer overtook the first announcement
+        true(summaries & {f"added {name} on Bar TV" for name in names}, summaries)
         admin.resize(SIZES[2])
         admin.activate("Change")
         admin.press("Remove News")
