@@ -15,7 +15,7 @@ from fake_previews import FakePreviews
 from installation import PASSWORD, PATIENT, TELEMETRY_PORT, Installation
 from lab import ROOT, wait_for
 from probes import add_command, add_events, add_lines, add_route
-from venue import AGENTS, RECEIVERS, SCAN_RANGE, TRANSMITTERS, WEBHOOK_PORT, Venue, restore_venue, wait_look
+from venue import AGENTS, RECEIVERS, SCAN_RANGE, TRANSMITTERS, WEBHOOK_PORT, Venue, devices_of, restore_venue, wait_look
 from webclient import CONTROL_PORT, WebClient
 from webhook import Webhook
 
@@ -75,6 +75,8 @@ def running_venue(lab):
     views = {"control": lambda: admin.call("GET", "/state?all"), "folder": box.folder.status} | {node: box.agents[node].status for node in AGENTS}
     for name, view in views.items():
         wait_for(f"{name} sees the settled venue", lambda view=view: is_settled(view()), explain=view)
+    wait_for("control has finished discovery and calls news offline", lambda: devices_of(admin)["news"]["verdict"]["code"] == "offline",
+             explain=lambda: devices_of(admin)["news"])
     return box, admin
 
 
