@@ -14,10 +14,11 @@ from node import KEY_FILE, WAIT_S
 from office import NULL, Computer, Desk, office
 from watcher import REL_WHEEL, REL_X, REL_Y, name_of
 
-# Linux's codes of the keys that HID's keyboard page has, and of eight buttons.
+# Linux's codes of the keys that HID's keyboard page has.
 HID_KEYS = [*range(1, 84), *range(85, 101), *range(102, 112), *range(113, 118), 119, *range(121, 139),
-            *range(183, 195), *range(272, 280)]
+            *range(183, 195)]
 LOCK_KEYS = [58, 69, 70]
+BUTTONS = [*range(272, 280)]
 
 
 @contextlib.contextmanager
@@ -94,9 +95,9 @@ def test_all_keys_the_mouse_and_the_leds_work(building: Building) -> None:
         for computer, other in ((linux, board), (board, linux)):
             desk.select(computer)
             check_mouse(desk, computer)
-            keys = HID_KEYS + LOCK_KEYS
-            with fake_input(desk, "keys " + " ".join(map(str, keys))):
-                computer.input.expect("".join(map(name_of, keys)))
+            for keys in (HID_KEYS + LOCK_KEYS, BUTTONS):  # a program reads two devices in any order
+                with fake_input(desk, "keys " + " ".join(map(str, keys))):
+                    computer.input.expect("".join(map(name_of, keys)))
             desk.chord("caps_lock")
             wait_caps_lock(desk, True)
             desk.select(other)
