@@ -4,7 +4,7 @@
 #include "diagnosis/decoding.h"
 #include "diagnosis/desk.h"
 
-enum cause { BY_NETWORK, BY_HOTKEY };
+enum cause { BY_NETWORK, BY_SWITCH, BY_HOTKEY }; /* BY_SWITCH: the screen has a new source */
 
 /* Returns `peer` if it is live and the only node with its ID, else NULL. */
 static const struct yk_peer *usable(const struct yk_peer *peer)
@@ -65,11 +65,15 @@ static void claim_port(struct yk_desk_switch *desk, const struct yk_peer *port, 
     const struct yk_id holder = newest_source(desk, port);
     const bool is_being_claimed = holder.size > 0 && !yk_id_equal(&holder, &port->pairing.producer);
     const yk_time delay = holder.size > 0 ? YK_DESK_RESTART_GRACE : YK_DESK_GRACE;
+    /* If the switch also assigns this port, its request has our counter and wins the tie. */
+    const bool is_immediate =
+        cause == BY_HOTKEY || (cause == BY_SWITCH && port->pairing.producer.size == 0 &&
+                               yk_id_equal(&desk->shown, &desk->target));
 
     if (is_being_claimed ||
         (holder.size > 0 && yk_desk_port_is_busy(desk->requests.peers, port, &desk->input))) {
         desk->free_since = 0;
-    } else if (cause == BY_HOTKEY || has_waited(desk, &desk->free_since, delay, now)) {
+    } else if (is_immediate || has_waited(desk, &desk->free_since, delay, now)) {
         yk_desk_requests_add(&desk->requests, port, &desk->input, now);
         desk->free_since = 0;
     }
@@ -122,19 +126,19 @@ static void follow_screen(struct yk_desk_switch *desk, const struct yk_peer *scr
 {
     const struct yk_id target = newest_source(desk, screen);
     const struct yk_peer *port = usable(yk_desk_port(desk->requests.peers, &target));
-    const bool has_switched =
-        cause == BY_HOTKEY || !yk_id_equal(&desk->shown, &screen->pairing.producer);
 
     if (!yk_id_equal(&target, &desk->target)) {
         desk->hotkey_at = desk->free_since = 0;
     }
     if (cause == BY_HOTKEY) {
         desk->hotkey_at = now;
+    } else if (!yk_id_equal(&desk->shown, &screen->pairing.producer)) {
+        cause = BY_SWITCH;
     }
     desk->shown = screen->pairing.producer;
     desk->target = target;
     claim_port(desk, port, cause, now);
-    release_ports(desk, has_switched ? 0 : YK_DESK_GRACE, now);
+    release_ports(desk, cause == BY_NETWORK ? YK_DESK_GRACE : 0, now);
     desk->gate = gate_for(desk, screen, port, now);
 }
 

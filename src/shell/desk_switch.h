@@ -5,7 +5,7 @@
 #include "drivers/driver.h"
 #include "shell/desk_requests.h"
 
-/* Whoever switches the screen or a port may be about to switch the other one too. */
+/* Whoever switches a port may be about to switch the screen too, or to pair the port again. */
 #define YK_DESK_GRACE (500 * YK_MS)
 /* A desk keeps its computer while one of its two agents is offline for less than this. */
 #define YK_DESK_RESTART_GRACE (5 * YK_SECOND)

@@ -272,12 +272,25 @@ START_TEST(another_switch_stops_input_at_once_and_keeps_none_for_the_next_comput
     pair(A, "pc-2");
     yk_desk_switch_update(&desks[A].state, now);
     ck_assert(is_closed(A));
-    run(2 * STEP_MS);
-    ck_assert(is_paired(PORT_1, "") && is_paired(PORT_2, ""));
-    run(400);
+    run(STEP_MS);
     ck_assert(is_closed(A));
     run(STEP_MS);
-    ck_assert(has_port(A, PORT_2));
+    ck_assert(is_paired(PORT_1, "") && has_port(A, PORT_2));
+}
+END_TEST
+
+START_TEST(a_late_request_of_the_same_switch_decides_who_gets_the_port)
+{
+    begin();
+    pair(A, "pc-2");
+    pair(B, "pc-2");
+    run(3 * STEP_MS);
+
+    const size_t watcher = has_port(A, PORT_2) ? B : A;
+
+    deliver(&(struct yk_intent){
+        YK_OP_PAIR, cli_id("pc-2-input"), cli_id(input_ids[watcher]), {1, cli_id("control-1")}});
+    ck_assert(stays_quiet() && has_port(watcher, PORT_2));
 }
 END_TEST
 
@@ -479,6 +492,7 @@ int main(void)
         a_second_desk_watches_until_the_first_leaves_or_is_replaced,
         a_race_has_one_winner_even_if_the_desks_do_not_hear_each_other,
         the_control_server_wins_a_tie,
+        a_late_request_of_the_same_switch_decides_who_gets_the_port,
         a_desk_keeps_its_computer_over_a_restart_but_not_over_a_power_cut,
         without_its_screen_a_desk_sends_no_input_and_soon_releases_its_computer,
         a_port_that_returns_with_an_old_pairing_gets_no_input_and_is_unpaired,
