@@ -103,7 +103,8 @@ UNIT_SOURCES := $(sort $(shell find tests/unit -name 'test_*.c'))
 UNIT_TESTS := $(patsubst %.c,$(BUILD)/tests/%,$(notdir $(UNIT_SOURCES)))
 UNIT_RIG := $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/unit/*.c))
 TEST_MODULES := $(patsubst tests/modules/%.c,$(BUILD)/tests/modules/%.so,$(wildcard tests/modules/*.c))
-TEST_MODULES += $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildcard tests/preload/*.c))
+TEST_PRELOADS := $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildcard tests/preload/*.c))
+TEST_MODULES += $(TEST_PRELOADS)
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
@@ -133,7 +134,7 @@ encoder: ## build: build the encoder (installs FFmpeg's libraries first)
 
 screen-test: screen encoder preview deb ## test: test playback with real video on an X server
 	$(Q)tools/deps screen-test
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES)) $(BUILD)/tests/probe_input
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(TEST_PRELOADS) $(BUILD)/tests/probe_input
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run
 
 check: ## test: run the unit, vector and network tests, and print the totals
@@ -163,7 +164,7 @@ soak: screen ## test: run random simulations, fuzzers and slow tests [MINUTES=60
 
 browser: ## test: test the web UI and the monitoring page in Chromium
 	$(Q)tools/deps browser
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules $(TEST_PRELOADS)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run
 
 pictures: ## test: take and check screenshots of the web UI, in build/pictures
@@ -179,13 +180,13 @@ $(BUILD)/browser/node_modules $(BUILD)/pjlink/node_modules:
 
 control-test: ## test: test the control server's API and panel protocols with third-party clients
 	$(Q)tools/deps control-test
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(TEST_PRELOADS)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/control/run
 
 venue-test: ## test: test appliance racks, screen settings, displays, schedules and alerts with real programs
 	$(Q)tools/deps control-test
 	$(Q)tools/deps venue-test
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/pjlink/node_modules $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/pjlink/node_modules $(TEST_PRELOADS)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/venue/run
 
 relay-test: ## test: test relays between routed networks with mosquitto; TESTS=basics runs the quick ones
