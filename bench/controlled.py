@@ -21,6 +21,7 @@ from timing import spawn
 SCREENS = 60
 NODES = 1000
 STREAMS = 256
+WARM_UP_S = 16  # control is busier for 15 s after it has numbered new nodes
 
 
 def click(args):
@@ -119,6 +120,7 @@ def at_rest(args):
         announce(lab.host("crowd"), key, NODES)
         wait_for("all have numbers", lambda: sum(bool(device["number"]) for device in running.devices().values()) == NODES)
         streams = [running.send("GET", "/events").getresponse() for _ in range(STREAMS)]
+        time.sleep(WARM_UP_S)
         for _ in range(args.rounds):
             before = {name: cpu_s(process.pid) for name, process in processes.items()}
             time.sleep(WINDOW_S)  # what is measured is what they do meanwhile
