@@ -9,6 +9,17 @@
 /* Bytes of the ID of a desk or a computer. */
 #define YK_DESK_ID_MAX (YK_ID_MAX - YK_INPUT_SUFFIX_SIZE)
 
+/* Of two versions with one counter, the greater author wins. With these prefixes, a release loses to
+ * another desk's claim, and both lose to the control server ("control-") and the tools ("op-"). */
+#define YK_DESK_UNPAIR_AUTHOR "agent-drop-"
+#define YK_DESK_PAIR_AUTHOR "agent-take-"
+
+static inline bool yk_is_desk_author(const struct yk_id *author)
+{
+    return strncmp(author->text, YK_DESK_PAIR_AUTHOR, strlen(YK_DESK_PAIR_AUTHOR)) == 0 ||
+           strncmp(author->text, YK_DESK_UNPAIR_AUTHOR, strlen(YK_DESK_UNPAIR_AUTHOR)) == 0;
+}
+
 /* "pc-1" gives "pc-1-input". The result is "none" if `video` is "none" or too long. */
 static inline struct yk_id yk_input_id(const struct yk_id *video)
 {

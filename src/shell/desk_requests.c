@@ -5,11 +5,7 @@
 
 #include "core/site/operations.h"
 #include "core/site/resend.h"
-
-/* Of two versions with one counter, the greater author wins. With these prefixes, a release loses to
- * another desk's claim, and both lose to the control server ("control-") and the tools ("op-"). */
-#define UNPAIR_AUTHOR "agent-drop"
-#define PAIR_AUTHOR "agent-take"
+#include "media/desk_id.h"
 
 static bool is_for(const struct yk_desk_request *request, const struct yk_peer *consumer)
 {
@@ -75,7 +71,7 @@ static struct yk_id new_author(struct yk_desk_requests *requests, const char *pr
 
     yk_hash(parts, digest);
     memcpy(&suffix, digest, sizeof suffix);
-    snprintf(text, sizeof text, "%s-%016" PRIx64, prefix, suffix);
+    snprintf(text, sizeof text, "%s%016" PRIx64, prefix, suffix);
     yk_id_parse(&author, yk_slice_of(text));
     return author;
 }
@@ -96,7 +92,8 @@ void yk_desk_requests_add(struct yk_desk_requests *requests, const struct yk_pee
         intent.producer = *producer;
     }
     intent.version.n = known + 1;
-    intent.version.author = new_author(requests, producer != NULL ? PAIR_AUTHOR : UNPAIR_AUTHOR);
+    intent.version.author =
+        new_author(requests, producer != NULL ? YK_DESK_PAIR_AUTHOR : YK_DESK_UNPAIR_AUTHOR);
     requests->list[slot_of(requests, consumer)] =
         (struct yk_desk_request){.intent = intent,
                                  .expires_at = now + YK_OPERATION_TIMEOUT,

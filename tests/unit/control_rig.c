@@ -207,14 +207,19 @@ void bar_set(const char *id, enum yk_setting key, const char *value)
 
 void bar_pair(const char *screen, const char *source)
 {
+    bar_pair_as("op-", screen, source);
+}
+
+void bar_pair_as(const char *prefix, const char *screen, const char *source)
+{
     static unsigned count;
     const struct bar_node *node = bar_node(screen);
     uint64_t saved = node->disk.pairing.version.n, sent = last_sent[node - bar.nodes].n;
     struct yk_frame frame = {.type = YK_TYPE_INTENT};
-    char author[16];
+    char author[YK_ID_MAX + 1];
 
-    snprintf(author, sizeof author, "op-%08x", ++count);
-    frame.as.intent = (struct yk_intent){YK_OP_PAIR,
+    snprintf(author, sizeof author, "%s%08x", prefix, ++count);
+    frame.as.intent = (struct yk_intent){source != NULL ? YK_OP_PAIR : YK_OP_UNPAIR,
                                          yk_id_from(screen),
                                          yk_id_from(source),
                                          {(saved > sent ? saved : sent) + 1, yk_id_from(author)}};

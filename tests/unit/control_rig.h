@@ -81,6 +81,8 @@ void bar_power(const char *id, bool on);
 void bar_stop(const char *id);
 /* Sends an intent as `yoke pair` does, from the origin cli-desk. */
 void bar_pair(const char *screen, const char *source);
+/* The same, with an author that starts with `prefix`. A `source` of NULL unpairs. */
+void bar_pair_as(const char *prefix, const char *screen, const char *source);
 
 /* Sends one setting as `yoke set` does. */
 void bar_set(const char *id, enum yk_setting key, const char *value);

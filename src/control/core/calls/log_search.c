@@ -201,6 +201,7 @@ static void scan_head(struct search *search, const json_t *row)
     if (sender != NULL) {
         scan(search, sender);
         scan(search, strncmp(sender, "cli-", strlen("cli-")) == 0 ? "command line" : NULL);
+        scan(search, strncmp(sender, "desk-", strlen("desk-")) == 0 ? "keyboard of" : NULL);
     }
     if (search->presets == NULL || json_object_get(search->presets, preset) != NULL) {
         scan(search, preset);

@@ -18,6 +18,7 @@
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
 #include "diagnosis/trouble.h"
+#include "media/desk_id.h"
 
 #define NUMBER_DELAY (10 * YK_SECOND) /* what is first heard within it is numbered together */
 
@@ -116,12 +117,19 @@ static void log_foreign(struct yk_control *control, struct yk_device *screen,
         operation != NULL && operation->from.network == YK_OWN_NETWORK ? operation->from.ip : NULL;
     const struct yk_position wanted = {.source = pairing->producer,
                                        .tile = yk_tile_heard(control, screen, &pairing->version)};
+    const bool is_locked = yk_lock_against(control, screen, NULL) != NULL;
+    /* A desk's keyboard follows its screen, whose switch has the log entry. Without a sender, the
+     * line shares its request with no other. */
+    const bool is_implied =
+        screen->kind == YK_KIND_USB && yk_is_desk_author(&pairing->version.author) && !is_locked;
     struct yk_switch_line *line = add_heard(
         control, screen, &wanted,
-        json_pack("{s:s, s:s, s:o?}", "surface", "network", "sender", sender, "address",
+        json_pack("{s:s, s:s?, s:o?}", "surface", "network", "sender", is_implied ? NULL : sender,
+                  "address",
                   ip != NULL ? json_sprintf("%u.%u.%u.%u", ip[0], ip[1], ip[2], ip[3]) : NULL));
 
-    if (yk_lock_against(control, screen, NULL) != NULL) {
+    line->of->is_implied = is_implied;
+    if (is_locked) {
         json_object_set(line->of->row, "past_lock", json_true());
     }
     screen->position = yk_position_after(&screen->position, &screen->position, &wanted, line->of);

@@ -482,7 +482,7 @@ static void publish(struct yk_switch *request)
 {
     struct yk_control *control = request->control;
     json_t *row = json_copy(request->row);
-    bool is_logged = !request->is_dry && !request->is_continued;
+    bool is_logged = !request->is_dry && !request->is_continued && !request->is_implied;
 
     json_object_set_new(row, "lines", yk_switch_results(request, true));
     request->report_at = YK_TIME_NEVER;

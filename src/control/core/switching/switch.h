@@ -78,6 +78,7 @@ struct yk_switch {
     bool is_part;      /* of a preset: its answer leaves out the followers in other rooms */
     bool is_revised;   /* see yk_switch_revised */
     bool is_continued; /* a later step of the same slider has taken over its row */
+    bool is_implied;   /* by another log entry, so it has none */
     json_t *spared;    /* {SCREEN: true} of those that it must not change; may be NULL */
     json_t *
         left_out; /* {SCREEN: true}: a preset gives them a source, but at another time; may be NULL */

@@ -209,11 +209,45 @@ START_TEST(usb_devices_go_with_a_keyboard_that_switches_itself)
     bar_pair("b", "x");
     DESKS("root", "keyboard connected x, keyboard watching a");
     SENT("x-usb>a-usb");
-    bar_pair("x-input", "b-input");
+    bar_pair_as("agent-take-", "x-input", "b-input");
     DESKS("anna", "keyboard watching");
     SENT("x-usb>b-usb");
     trace_switch_off("b-usb");
     DESKS("root", "keyboard watching b, usb fault");
+}
+END_TEST
+
+static size_t port_log_size(void)
+{
+    const json_t *rows, *row, *line;
+    size_t count = 0, i, j;
+
+    SETTLE();
+    rows = trace_get("root GET /log", "rows");
+    json_array_foreach (rows, i, row) {
+        json_array_foreach (json_object_get(row, "lines"), j, line) {
+            count += yk_text_is(yk_text_of(line, "screen"), "x-input");
+        }
+    }
+    return count;
+}
+
+START_TEST(a_keyboard_that_follows_its_screen_is_logged_only_past_a_lock)
+{
+    open_with_keyboards();
+    bar_pair_as("agent-take-", "x-input", "a-input");
+    bar_pair_as("agent-take-", "a", "x");
+    ck_assert_uint_eq(port_log_size(), 0);
+    ck_assert_ptr_nonnull(yk_text_of(NEWEST_ROW("anna"), "sender"));
+    DESKS("anna", "keyboard connected x");
+    bar_pair_as("agent-drop-", "x-input", NULL);
+    ck_assert_uint_eq(port_log_size(), 0);
+    bar_pair("x-input", "a-input");
+    ck_assert_uint_eq(port_log_size(), 1);
+    CALL("marc PUT /locks {'screens':['x-input']}", "ok");
+    bar_pair_as("agent-drop-", "x-input", NULL);
+    SETTLE();
+    ck_assert(yk_flag_of(NEWEST_ROW("root"), "past_lock"));
 }
 END_TEST
 
@@ -267,6 +301,7 @@ int main(void)
         a_node_has_one_link_of_a_fitting_kind,
         usb_devices_go_with_a_keyboard_that_switches_itself,
         control_pairs_a_keyboard_only_if_both_ends_are_linked,
+        a_keyboard_that_follows_its_screen_is_logged_only_past_a_lock,
         an_id_alone_makes_no_desk,
         NULL,
     };
