@@ -176,6 +176,8 @@ def test_a_failed_desk_or_computer_leaves_its_screen_or_source(lab):
     for body in (desk, {"type": "computer", "picture": card}):
         admin.call("POST", "/nodes", body)
         admin.refuse("POST", "/nodes", body, "conflict")
+        summaries = [row.get("summary") for row in admin.control.call("GET", "/log")["rows"]]
+        true(f"could not add a {body['type']} on Bar TV" in summaries, summaries)
     kept = {admin.box.id: "screen", f"{admin.box.id}-input": "desk", port: "usb_port"}
     equal({key: node["type"] for key, node in admin.nodes().items()}, {**kept, card: "capture", f"{card}-input": "computer"}, "the nodes")
     wait_for("the server lists them", lambda: len(admin.control.devices()) == len(admin.nodes()))

@@ -84,10 +84,15 @@ static json_t *summarize(const struct yk_control *control, const struct yk_box_o
     const struct verb *verb = &verbs[request->verb];
     const char *id = yk_text_of(request->arguments, "node");
     const char *node = yk_text_is(id, request->box) ? "the screen" : name_of(control, id);
-    const char *const objects[] = {
-        yk_box_is_content(request->verb) ? yk_text_of(result, "name") : node,
-        yk_text_of(request->arguments, "name"), yk_text_of(request->arguments, "range"),
-        name_of(control, yk_text_of(result, "node")), verb->object};
+    const char *type = yk_text_of(request->arguments, "type");
+    const char *const objects[] = {yk_box_is_content(request->verb) ? yk_text_of(result, "name")
+                                                                    : node,
+                                   yk_text_of(request->arguments, "name"),
+                                   yk_text_of(request->arguments, "range"),
+                                   name_of(control, yk_text_of(result, "node")),
+                                   yk_text_is(type, "desk") ? "a desk" : NULL,
+                                   yk_text_is(type, "computer") ? "a computer" : NULL,
+                                   verb->object};
     const char *const *object = objects;
     char text[YK_REFUSAL_MAX] = "";
 
