@@ -14,7 +14,6 @@
 #include "command/access.h"
 #include "command/print.h"
 #include "command/verbs.h"
-#include "diagnosis/desk.h"
 #include "diagnosis/path.h"
 
 /* The state of one run; `facts` points into it. */
@@ -50,20 +49,10 @@ static bool received_both(const struct run *run)
 }
 
 /* A problem may affect other screens, so all nodes are needed to count them, or to check a wall
- * or a desk. */
+ * or find a desk's input node. */
 static bool knows_enough(const struct run *run)
 {
-    const struct yk_peers *peers = &run->context->observer->site.peers;
-    const struct yk_peer *peer = yk_peers_find(peers, &run->facts.consumer);
-    struct yk_node_verdict verdict;
-
-    if (!run->is_exact || !received_both(run)) {
-        return false;
-    }
-    verdict = yk_verdict_of(peers, peer);
-    return run->context->is_complete ||
-           (peer->role == YK_ROLE_CONSUMER && !yk_verdict_is_problem(&verdict) &&
-            !yk_tile_is_set(yk_peer_tile(peer)) && yk_desk_of(peers, peer).state == YK_DESK_NONE);
+    return run->is_exact && received_both(run) && run->context->is_complete;
 }
 
 /* Finds the node that `word` means: an id, known or not, or a name that exactly one node has.

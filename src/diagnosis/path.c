@@ -518,18 +518,20 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
         !check_received(&walk, consumer, &facts->consumer, "heard") || !check_key(&walk) ||
         !check_one_sender(&walk, consumer) || !yk_walk_relayed_clock(&walk) ||
         !check_clock(&walk)) {
-        return false;
+        return yk_walk_desk_after_failure(&walk);
     }
     if (checks->is_of_source) {
         return check_own_health(&walk) && check_media(&walk) && check_screens(&walk) &&
                yk_walk_desk(&walk);
     }
-    return check_notes(&walk) && yk_walk_wall(&walk) && check_version(&walk) &&
-           check_device(&walk) && check_paired(&walk) && check_producer(&walk) &&
-           yk_walk_reach(&walk) && check_source(&walk) && check_media(&walk) &&
-           ((yk_usb_is_empty(walk.producer) && checks->verdict.fault == YK_FAULT_NONE) ||
-            yk_walk_playback(&walk)) &&
-           yk_walk_desk(&walk);
+
+    bool has_passed = check_notes(&walk) && yk_walk_wall(&walk) && check_version(&walk) &&
+                      check_device(&walk) && check_paired(&walk) && check_producer(&walk) &&
+                      yk_walk_reach(&walk) && check_source(&walk) && check_media(&walk) &&
+                      ((yk_usb_is_empty(walk.producer) && checks->verdict.fault == YK_FAULT_NONE) ||
+                       yk_walk_playback(&walk));
+
+    return has_passed ? yk_walk_desk(&walk) : yk_walk_desk_after_failure(&walk);
 }
 
 void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks,

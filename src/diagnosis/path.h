@@ -10,7 +10,7 @@
 #define YK_CHECK_NEXT_MAX 512 /* bytes of a command to run next */
 enum yk_verdict {
     YK_CHECK_OK = 1,
-    YK_CHECK_BROKEN,   /* the check failed; it is always the last one */
+    YK_CHECK_BROKEN,   /* the check failed; it is the last one, except for a desk's keyboard */
     YK_CHECK_UNCHECKED /* the answer cannot be found on this host, or is a warning */
 };
 

@@ -15,9 +15,9 @@ static bool explain_no_keyboard(struct yk_walk *walk, const struct yk_peer *scre
 
     if (screen->presence != YK_PRESENCE_LIVE || screen->traits.showing.size > 0) {
         snprintf(next, sizeof next, "yoke why %s%s", screen->entry.id.text, options);
-        return yk_walk_unchecked(walk, CHECK, next, "not connected: the screen %s",
-                                 screen->presence != YK_PRESENCE_LIVE ? "is offline"
-                                                                      : "shows its fallback");
+        return yk_walk_unchecked(
+            walk, CHECK, walk->checks->is_of_source ? next : "", "not connected: the screen %s",
+            screen->presence != YK_PRESENCE_LIVE ? "is offline" : "shows its fallback");
     }
     if (desk->port == NULL) {
         return yk_walk_ok(walk, CHECK, "not connected: the screen shows no known computer");
@@ -59,4 +59,18 @@ bool yk_walk_desk(struct yk_walk *walk)
                               fault->detail, fault->code);
     }
     return true;
+}
+
+bool yk_walk_desk_after_failure(struct yk_walk *walk)
+{
+    struct yk_path_checks *checks = walk->checks;
+
+    /* A host with a problem of its own cannot judge other nodes. */
+    if (!checks->is_of_source && !checks->is_host_at_fault) {
+        const struct yk_check failed = checks->checks[--checks->count];
+
+        yk_walk_desk(walk);
+        checks->checks[checks->count++] = failed;
+    }
+    return false;
 }

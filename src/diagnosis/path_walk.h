@@ -34,3 +34,5 @@ void yk_walk_unit_command(const struct yk_walk *walk, const struct yk_peer *peer
 bool yk_walk_wall(struct yk_walk *walk);
 /* Adds a check if the node is a desk's screen or its input. */
 bool yk_walk_desk(struct yk_walk *walk);
+/* Inserts that check for a desk's screen before the failed one, which stays last. Returns false. */
+bool yk_walk_desk_after_failure(struct yk_walk *walk);

@@ -29,8 +29,7 @@ static void begin(void)
     cli_hear(&rig, cli_producer("b-input", "", YK_KIND_USB, INPUT_MEDIA(2)));
 }
 
-/* Checks desk A's state, the line on its screen, and a part of the last check of `yoke why`. */
-static void expect(const char *state, const char *notice, const char *why)
+static bool check_path(void)
 {
     static const struct yk_findings host;
     const struct yk_path_facts facts = {.site = &rig.observer.site,
@@ -41,14 +40,22 @@ static void expect(const char *state, const char *notice, const char *why)
                                         .options = "",
                                         .now = rig.now,
                                         .arrival = YK_ARRIVAL_ELSEWHERE};
+
+    return yk_path_check(&checks, &facts);
+}
+
+/* Checks desk A's state, the line on its screen, and a part of the last check of `yoke why`. */
+static void expect(const char *state, const char *notice, const char *why)
+{
+    const struct yk_id screen = cli_id("a");
     const struct yk_peers *peers = &rig.observer.site.peers;
-    const struct yk_desk desk = yk_desk_of(peers, yk_peers_find(peers, &facts.consumer));
+    const struct yk_desk desk = yk_desk_of(peers, yk_peers_find(peers, &screen));
     char text[YK_DESK_NOTICE_MAX];
 
     ck_assert_str_eq(yk_desk_state_name(desk.state), state);
     yk_desk_notice(text, peers, &desk);
     ck_assert_str_eq(text, notice);
-    ck_assert(yk_path_check(&checks, &facts) == (desk.state != YK_DESK_FAULT));
+    ck_assert(check_path() == (desk.state != YK_DESK_FAULT));
     ck_assert_ptr_nonnull(strstr(checks.checks[checks.count - 1].text, why));
 }
 
@@ -104,6 +111,17 @@ START_TEST(a_fault_names_its_node)
 }
 END_TEST
 
+START_TEST(a_picture_fault_does_not_hide_the_keyboard)
+{
+    begin();
+    hear_port("a-input", YK_STATE_ACTIVE, YK_FAULT_NONE);
+    cli_hear(&rig, cli_bye("pc"));
+    ck_assert(!check_path());
+    ck_assert_str_eq(checks.checks[checks.count - 2].text, "connected to pc");
+    ck_assert_int_eq(checks.checks[checks.count - 1].verdict, YK_CHECK_BROKEN);
+}
+END_TEST
+
 START_TEST(a_usbip_source_with_a_matching_id_makes_no_desk)
 {
     begin();
@@ -120,9 +138,13 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {
-        the_id_rule_works_both_ways_up_to_the_longest_id, the_state_follows_the_port,
-        a_desk_watches_while_anyone_hears_the_holder,     a_fault_names_its_node,
-        a_usbip_source_with_a_matching_id_makes_no_desk,  NULL,
+        the_id_rule_works_both_ways_up_to_the_longest_id,
+        the_state_follows_the_port,
+        a_desk_watches_while_anyone_hears_the_holder,
+        a_fault_names_its_node,
+        a_usbip_source_with_a_matching_id_makes_no_desk,
+        a_picture_fault_does_not_hide_the_keyboard,
+        NULL,
     };
 
     return suite_main("desk", tests);
