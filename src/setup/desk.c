@@ -16,8 +16,12 @@ static bool check_only_desk(const struct yk_inventory *inventory, struct yk_refu
 {
     for (size_t i = 0; i < inventory->count; i++) {
         const struct yk_known_node *node = &inventory->nodes[i];
+        const struct yk_id video = yk_video_id(&node->id);
 
-        if (node->file != NULL && node->role == YK_ROLE_PRODUCER && yk_input_file_is(node->file)) {
+        if (!yk_input_file_find(&(struct yk_id){0}, video.text, why)) {
+            return false; /* the unreadable file may be a desk's */
+        }
+        if (node->file != NULL && yk_input_file_is_desk(node->file)) {
             return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                              "%s: already uses this host's keyboards; remove it first",
                              node->id.text);

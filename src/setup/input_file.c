@@ -4,22 +4,31 @@
 #include "config/config_site.h"
 #include "config/site_file.h"
 
+static bool has_text(const json_t *root, const char *object, const char *member, const char *wanted)
+{
+    const char *text = json_string_value(json_object_get(json_object_get(root, object), member));
+
+    return text != NULL && strcmp(text, wanted) == 0;
+}
+
 static bool read_is_input(bool *is_input, const char *path, struct yk_refusal *why)
 {
     json_t *root = yk_config_read(path, why);
-    const char *type = json_string_value(json_object_get(json_object_get(root, "driver"), "type"));
     bool is_readable = root != NULL;
 
-    *is_input = type != NULL && strcmp(type, "input") == 0;
+    *is_input = has_text(root, "driver", "type", "input");
     json_decref(root);
     return is_readable;
 }
 
-bool yk_input_file_is(const char *path)
+bool yk_input_file_is_desk(const char *path)
 {
-    bool is_input;
+    json_t *root = yk_config_read(path, &(struct yk_refusal){0});
+    bool is_desk =
+        has_text(root, "driver", "type", "input") && has_text(root, "node", "role", "producer");
 
-    return read_is_input(&is_input, path, &(struct yk_refusal){0}) && is_input;
+    json_decref(root);
+    return is_desk;
 }
 
 bool yk_input_file_find(struct yk_id *input, const char *video, struct yk_refusal *why)

@@ -3,11 +3,13 @@
 
 #include "base/owner.h"
 #include "cli/local.h"
+#include "cli/pair.h"
 #include "command/print.h"
 #include "config/config_defaults.h"
 #include "config/config_site.h"
 #include "config/folder.h"
 #include "config/store.h"
+#include "diagnosis/media.h"
 #include "setup/import_marker.h"
 #include "setup/input_file.h"
 #include "setup/inventory.h"
@@ -75,12 +77,18 @@ static void forget_in_folder(struct yk_plan *plan, const char *file, const char 
     }
 }
 
+static const char *node_file(char file[YK_PATH_MAX], const char *folder, const char *id)
+{
+    snprintf(file, YK_PATH_MAX, "%s/%s.json", folder, id);
+    return file;
+}
+
 static bool make_plan(struct yk_plan *plan, const char *id, struct yk_refusal *why)
 {
     char file[YK_PATH_MAX], in_folder[YK_PATH_MAX];
 
-    snprintf(file, sizeof file, YK_SITE_FOLDER "/%s.json", id);
-    snprintf(in_folder, sizeof in_folder, YK_APPLIANCE_FOLDER "/%s.json", id);
+    node_file(file, YK_SITE_FOLDER, id);
+    node_file(in_folder, YK_APPLIANCE_FOLDER, id);
     if (yk_file_is_there(file) || yk_service_is_enabled(id)) {
         yk_service_remove(plan, id);
         yk_power_plan_removal(plan, id, NULL);
@@ -122,84 +130,158 @@ bool yk_remove_node(const char *id, bool is_dry_run, struct yk_refusal *why)
     return good;
 }
 
-/* Asks the agents of this host, so it must run before they are stopped. */
-static size_t count_screens(const struct yk_options *options, const char *source)
+/* Asks the agents of this host, so it must run before they are stopped. May return NULL. */
+static struct yk_context *learn_site(const struct yk_options *options)
 {
     struct yk_refusal ignored;
     struct yk_context *context = yk_context_open(options, &ignored);
-    const struct yk_peer *peer = NULL;
-    struct yk_local *local;
-    size_t count = 0;
 
-    if (context == NULL) {
-        return 0;
+    if (context != NULL) {
+        struct yk_local *local = yk_array_new(1, sizeof *local);
+
+        yk_local_learn(local, context);
+        free(local);
     }
-    local = yk_array_new(1, sizeof *local);
-    yk_local_learn(local, context);
-    while ((peer = yk_peers_next(&context->observer->site.peers, peer)) != NULL) {
-        count += strcmp(peer->pairing.producer.text, source) == 0;
-    }
-    free(local);
-    yk_context_close(context);
-    return count;
+    return context;
 }
 
-static bool remove_and_report(const char *id, bool is_dry_run, struct yk_refusal *why)
+static void warn_of_consumers(const struct yk_peers *peers, const struct yk_id *source)
 {
-    bool good = yk_remove_node(id, is_dry_run, why);
+    const struct yk_peer *peer = NULL;
+    const char *noun = NULL;
+    size_t count = 0;
 
-    if (good && !is_dry_run) {
-        yk_print(stdout, "removed: %s; this host remains in the site", id);
+    while ((peer = yk_peers_next(peers, peer)) != NULL) {
+        if (yk_id_equal(&peer->pairing.producer, source)) {
+            noun = peer->kind == YK_KIND_USB ? "USB port" : "screen";
+            count++;
+        }
     }
-    return good;
+    if (count > 0) {
+        yk_print_error("warning: %zu %s%s still paired with %s; choose another source with "
+                       "\"yoke pair\"",
+                       count, noun, count == 1 ? " is" : "s are", source->text);
+    }
+}
+
+static void unpair_port(const struct yk_context *site, const char *port, bool is_dry_run)
+{
+    const struct yk_options options = {.words = {port},
+                                       .word_count = 1,
+                                       .timeout = YK_TIMEOUT_DEFAULT,
+                                       .network = site->access.network,
+                                       .interface_given = true};
+
+    if (is_dry_run) {
+        yk_print(stdout, "yoke unpair %s", port);
+    } else if (yk_pair_run(&options, YK_OP_UNPAIR) != YK_EXIT_OK) {
+        yk_print_error("warning: the USB port %s may still be paired with this desk; when it is "
+                       "online, run \"yoke unpair %s\"",
+                       port, port);
+    }
+}
+
+/* The desk's agent must have stopped, or it would pair the port again. */
+static void free_ports(struct yk_context *site, const struct yk_id *input, bool is_dry_run)
+{
+    const struct yk_peers *peers = &site->observer->site.peers;
+    const struct yk_peer *peer;
+
+    if (site->joined != 0 || yk_context_join(site, &(struct yk_refusal){0})) {
+        while (yk_now() < site->joined + YK_LISTEN_TIME) {
+            yk_context_listen(site, site->joined + YK_LISTEN_TIME, NULL, NULL);
+        }
+        peer = yk_peers_find(peers, input);
+        if (!is_dry_run && peer != NULL && peer->last_ann >= site->joined) {
+            return; /* this host was a copy, and the original keeps its computer */
+        }
+    }
+    for (peer = NULL; (peer = yk_peers_next(peers, peer)) != NULL;) {
+        if (yk_id_equal(&peer->pairing.producer, input)) {
+            unpair_port(site, peer->entry.id.text, is_dry_run);
+        }
+    }
+}
+
+/* The announcement identifies a desk whose file is damaged. */
+static bool is_desk_input(const struct yk_peers *peers, const struct yk_id *id)
+{
+    const struct yk_peer *peer = yk_peers_find(peers, id);
+    char file[YK_PATH_MAX];
+
+    return yk_input_file_is_desk(node_file(file, YK_SITE_FOLDER, id->text)) ||
+           (peer != NULL && yk_media_is_input(yk_peer_text(peer).media));
+}
+
+static bool remove_and_report(struct yk_context *site, const struct yk_id *id, bool is_dry_run,
+                              struct yk_refusal *why)
+{
+    bool is_desk = site != NULL && is_desk_input(&site->observer->site.peers, id);
+
+    if (!yk_remove_node(id->text, is_dry_run, why)) {
+        return false;
+    }
+    if (!is_dry_run) {
+        yk_print(stdout, "removed: %s; this host remains in the site", id->text);
+    }
+    if (is_desk) {
+        free_ports(site, id, is_dry_run);
+    } else if (site != NULL) {
+        warn_of_consumers(&site->observer->site.peers, id);
+    }
+    return true;
+}
+
+static bool is_local(const char *id)
+{
+    char file[YK_PATH_MAX];
+
+    return yk_file_is_there(node_file(file, YK_SITE_FOLDER, id)) || yk_service_is_enabled(id) ||
+           yk_file_is_there(node_file(file, YK_APPLIANCE_FOLDER, id));
 }
 
 /* The screen or source of an input node may run on another host. */
-static bool remove_with_input(const char *id, bool is_dry_run, struct yk_refusal *why)
+static bool remove_with_input(struct yk_context *site, const char *id, bool is_dry_run,
+                              struct yk_refusal *why)
 {
     struct yk_refusal damage;
-    struct yk_id input;
-    struct yk_plan plan = {0};
-    bool is_local = make_plan(&plan, id, why);
+    struct yk_id node, input;
 
-    yk_plan_free(&plan);
+    yk_id_parse(&node, yk_slice_of(id));
     if (!yk_input_file_find(&input, id, &damage)) {
         yk_print_error("warning: %s", damage.text);
         yk_print_error("warning: that node is kept; to remove it, run \"yoke remove %s-input\"",
                        id);
     }
-    if (input.size > 0 && !remove_and_report(input.text, is_dry_run, why)) {
+    if (input.size > 0 && !remove_and_report(site, &input, is_dry_run, why)) {
         return false;
     }
-    return is_local ? remove_and_report(id, is_dry_run, why) : input.size > 0;
+    return (input.size > 0 && !is_local(id)) || remove_and_report(site, &node, is_dry_run, why);
 }
 
 static int run_remove(const struct yk_options *options)
 {
     const char *id = options->words[0];
-    size_t screens = count_screens(options, id);
+    struct yk_context *site = learn_site(options);
     struct yk_refusal why;
+    int status = YK_EXIT_OK;
 
     if (strcmp(id, "relay") == 0 && yk_site_file_is_relay(YK_SITE_FOLDER "/relay.json")) {
         yk_print_error(
             "relay: not a node; to stop the relay, run \"systemctl disable --now yoke-relay\"");
-        return YK_EXIT_USAGE;
-    }
-    if (!yk_service_check_id(id, &why) || !yk_site_file_check(YK_SITE_FOLDER, &why) ||
-        !yk_inventory_lock(&why) || !remove_with_input(id, options->dry_run, &why)) {
+        status = YK_EXIT_USAGE;
+    } else if (!yk_service_check_id(id, &why) || !yk_site_file_check(YK_SITE_FOLDER, &why) ||
+               !yk_inventory_lock(&why) || !remove_with_input(site, id, options->dry_run, &why)) {
         yk_print_error("%s", why.text);
-        return (int)why.exit;
-    }
-    if (screens > 0) {
-        yk_print_error("warning: %zu screen%s still paired with %s; choose another source with "
-                       "\"yoke pair\"",
-                       screens, screens == 1 ? " is" : "s are", id);
-    }
-    if (!options->dry_run) {
+        status = (int)why.exit;
+    } else if (!options->dry_run) {
         puts("next: if the site has a control server, remove the node in its Devices tab, or it "
              "stays listed");
     }
-    return YK_EXIT_OK;
+    if (site != NULL) {
+        yk_context_close(site);
+    }
+    return status;
 }
 
 const struct yk_verb yk_verb_remove = {
@@ -215,7 +297,7 @@ const struct yk_verb yk_verb_remove = {
              "raises no alert. If this host is a copy, the original node is not affected.\n"
              "\n"
              "For a desk or a computer, this host's node ID-input is removed too. Name that\n"
-             "node instead to keep the screen or source.\n"
+             "node instead to keep the screen or source. A desk frees its computer's port.\n"
              "\n"
              "For a node in /etc/yoke/appliances, the agent of that folder is restarted. All\n"
              "appliances keep their picture, including the one that is removed.\n",

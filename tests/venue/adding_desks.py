@@ -4,14 +4,16 @@ tests/booted passes a key through them.
 """
 
 import json
+import re
 import shutil
+import time
 from typing import Any
 
 import agent
 from box import Box
 from box_host import FAKE_ENCODER, BoxHost
 from case import equal, exits, refused, true
-from lab import Lab
+from lab import Lab, wait_for
 
 
 class Host(BoxHost):
@@ -19,13 +21,19 @@ class Host(BoxHost):
         super().__init__(lab, encoder=FAKE_ENCODER)
         self.isolate_devices()
         exits(self.yoke("keygen", "--interface", "eth0"), 0, "keygen")
-        self.box.node("tv", "consumer").commission().start()
+        self.tv = self.box.node("tv", "consumer").commission().start()
 
     def run(self, line: str) -> agent.Result:
         return self.yoke(*line.split())
 
     def config(self, node: str) -> dict[str, Any]:
         return dict(json.loads((self.etc / f"{node}.json").read_text()))
+
+    def neighbor(self, name: str) -> Box:
+        box = Box(self.host.lab, name)
+        for file in ("site.json", "site.psk"):
+            shutil.copy(self.etc / file, box.etc)
+        return box
 
     def files(self) -> set[str]:
         return {str(path) for path in (*self.etc.parent.rglob("*"), *self.box.state.glob("*.json"))}
@@ -59,12 +67,68 @@ def test_a_desk_is_added_whole_or_not_at_all(lab: Lab) -> None:
     equal(host.files(), before, "the files after the removal")
 
 
+def start_computer(host: Host) -> agent.Agent:
+    """Returns its port. The screen tv shows it."""
+    rack = host.neighbor("rack")
+    rack.node("pc", "producer", media={"n": 1}).commission().start()
+    exits(host.run("pair tv pc --wait active --timeout 60"), 0, "pair")
+    return rack.node("pc-input", "consumer", node={"role": "consumer", "kind": "usb"}).commission().start()
+
+
+def test_a_removed_desk_frees_its_computer(lab: Lab) -> None:
+    host = Host(lab)
+    port = start_computer(host)
+    exits(host.run("add desk d --computers pc"), 0, "add")
+    exits(host.run("pair d pc --timeout 60"), 0, "pair")
+    port.wait_shows("d-input")
+    pairing = port.saved()["pairing"]
+    true("\nyoke unpair pc-input\n" in exits(host.run("remove d --dry-run"), 0, "a dry run").out, "the script")
+    equal(port.saved()["pairing"], pairing, "the port after a dry run")
+    exits(host.run("remove d"), 0, "remove")
+    port.wait_state("idle")
+
+    exits(host.run("add desk tv --computers pc"), 0, "add")
+    port.wait_shows("tv-input")
+    wait_for("the desk hears of that", lambda: re.search(r"\npc-input .* tv-input", host.run("list").out))
+    port.stop()
+    true('"yoke unpair pc-input"' in exits(host.run("remove tv-input"), 0, "remove").err, "the remedy for an offline port")
+
+
+def test_a_port_stays_paired_while_its_desk_runs(lab: Lab) -> None:
+    host = Host(lab)
+    port, copy = start_computer(host), host.neighbor("copy")
+    exits(host.run("add desk tv --computers pc --no-service"), 0, "add")
+    desk = host.box.node("tv-input", "producer", **host.config("tv-input")).start()
+    port.wait_shows("tv-input")
+    pairing = port.saved()["pairing"]
+    exits(host.run("remove tv-input"), 75, "a manually started agent")
+    copy.write("tv-input.json", host.config("tv-input"))
+    exits(copy.yoke("remove", "tv-input"), 0, "removing a copy")
+    equal(port.saved()["pairing"], pairing, "the port")
+    desk.stop()
+    host.tv.stop()
+    exits(host.run("remove tv-input"), 0, "remove, with no agent to ask")
+    port.wait_state("idle")
+
+
+def test_why_waits_for_the_keyboard_on_a_host_without_agents(lab: Lab) -> None:
+    host = Host(lab)
+    start_computer(host)
+    exits(host.run("add desk tv --computers pc"), 0, "add")
+    laptop = host.neighbor("laptop")
+    started = time.monotonic()
+    laptop.yoke("why", "tv")
+    true(time.monotonic() - started >= 2.6, "it listens until every node has announced itself")
+    wait_for("the keyboard's check", lambda: "keyboard" in laptop.yoke("why", "tv").out)
+
+
 def test_a_damaged_input_file_is_named(lab: Lab) -> None:
     host = Host(lab)
     before = host.files()
     exits(host.run("add desk d --computers a"), 0, "add")
     (host.etc / "d-input.json").write_text('{"driver": {"type": "input",')
     refused(host.run("change d --computers b"), 78, "d-input.json")
+    refused(host.run("add desk tv --computers a"), 78, "d-input.json")
     warning = exits(host.run("remove d"), 0, "remove").err
     true("d-input.json" in warning and '"yoke remove d-input"' in warning, warning)
     exits(host.run("remove d-input"), 0, "the remedy")
@@ -81,10 +145,7 @@ def test_a_computers_output_suits_its_picture(lab: Lab) -> None:
         equal('"encrypt": true' in script, is_encrypted, f"encryption with {words}")
     refused(host.run("add computer tv"), 73, "not a video source")
 
-    rack = Box(lab, "rack")
-    for name in ("site.json", "site.psk"):
-        shutil.copy(host.etc / name, rack.etc)
-    rack.node("tx", "producer", media={"n": 1}).commission().start()
+    host.neighbor("rack").node("tx", "producer", media={"n": 1}).commission().start()
     exits(host.run("pair tv tx --wait active --timeout 60"), 0, "the source is known")
     exits(host.run("add computer tx --no-service"), 0, "a source on another host")
     equal((host.config("tx-input")["driver"]["output"], (host.etc / "tx.json").exists()), ("gadget", False), "what is added")
