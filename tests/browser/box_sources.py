@@ -9,7 +9,7 @@ from projector import Projector
 from venue import SIZES, Venue
 
 PROBLEM = "dialog form > .form-problem"
-SUBMIT = ".form-dialog form > .toolbar > :last-child"
+SUBMIT = ".form-dialog[open] form > .toolbar > :last-child"  # a closed dialog stays until the next frame
 CAMERA = "<b>Door</b>"
 
 

@@ -48,7 +48,7 @@ def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
 
         admin.activate("Factory reset")
         admin.wait_text("dialog", "This box runs the control server")
-        equal(admin.run("return document.querySelector('dialog form').checkValidity()"), False, "the form's validity without consent")
+        equal(admin.run("return document.querySelector('dialog[open] form').checkValidity()"), False, "the form's validity without consent")
         admin.press("Erase the whole site")
         admin.does(SUBMIT, answer="Resetting Attic")
         true((attic.root / "boot/efi/reset").exists(), "no reset was requested")
