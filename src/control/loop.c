@@ -498,9 +498,6 @@ bool yk_control_run(const struct yk_control_config *config, struct yk_auth *auth
         .path = config->database, .log_days = config->log_days, .log_rows = config->log_rows};
     service.backups.database = config->database;
     yk_notify_open(&service.notify, &service.loop);
-    yk_notify_ready(&service.notify);
-    yk_log(YK_LOG_INFO, "control server has started: key %s, database %s",
-           auth->key.set ? auth->key.fingerprint : "none", config->database);
     open_alerting(&service, &config->alerts);
     open_boxes(&service, &config->shared, auth);
     service.previews.auth = auth;
@@ -511,6 +508,9 @@ bool yk_control_run(const struct yk_control_config *config, struct yk_auth *auth
     yk_panels_add(&service.surfaces, service.core, &config->videohub, &yk_dialect_videohub);
     yk_panels_add(&service.surfaces, service.core, &config->line, &yk_dialect_line);
     yk_surfaces_start(&service.surfaces);
+    yk_notify_ready(&service.notify);
+    yk_log(YK_LOG_INFO, "control server has started: key %s, database %s",
+           auth->key.set ? auth->key.fingerprint : "none", config->database);
     uv_run(&service.loop, UV_RUN_DEFAULT);
     close_all(&service);
     return true;

@@ -67,7 +67,7 @@ def test_a_download_restores_on_another_host(lab):
     spare = Control(lab.host("spare"))
     spare.database.write_bytes(content)
     spare.database.chmod(0o600)
-    spare.start().process.wait_log("http: listening")
+    true("http: listening" in spare.start().process.log().partition("has started")[0], "the port opens before the server reports its start")
     owner = Client(spare.host).sign_in(name="owner", **PASSWORD)
     equal((read_setup(owner), owner.call("GET", "/state")["notes"]), (setup, []), "the setup, and notes")
     equal(time.gmtime(setup["/schedules/closing"]["next"])[:4], (YEAR, 12, 31, 14), "the exception's time in Tokyo, in UTC")

@@ -151,7 +151,7 @@ def test_power_cuts_leave_a_working_site(lab: Lab) -> None:
     office.cut_power()
     seen.add(key_of(office, "next.psk"))
     office.boot()
-    wait_for("the web UI listens", lambda: office.listens(9755))  # the server reports its start first
+    wait_for("the web UI listens", lambda: office.listens(9755))
     venue.sign_in()
     equal(outcome(venue.admin), "the control server was restarted", "the message")
     for node in (office.id, bar.id, venue.source):
