@@ -31,7 +31,8 @@ static bool send_copies(struct yk_context *context, const struct yk_id *node,
     struct yk_transmitter transmitter;
     uint8_t detail[YK_FRAME_MAX];
 
-    if (!yk_transmitter_init(&transmitter, context, why) || !yk_context_join(context, why)) {
+    if (!yk_transmitter_init(&transmitter, context, why) ||
+        (context->joined == 0 && !yk_context_join(context, why))) {
         return false;
     }
     frame.as.evt.detail = yk_node_event_write(node, NULL, detail);

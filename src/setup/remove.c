@@ -201,6 +201,10 @@ static void free_ports(struct yk_context *site, const struct yk_id *input, bool 
             unpair_port(site, peer->entry.id.text, is_dry_run);
         }
     }
+    if (!is_dry_run && site->joined != 0) {
+        yk_removal_notice_send(site,
+                               input); /* a port ignores it while it is paired with the desk */
+    }
 }
 
 /* The announcement identifies a desk whose file is damaged. */

@@ -86,6 +86,7 @@ def test_a_removed_desk_frees_its_computer(lab: Lab) -> None:
     equal(port.saved()["pairing"], pairing, "the port after a dry run")
     exits(host.run("remove d"), 0, "remove")
     port.wait_state("idle")
+    wait_for("the port forgets the desk", lambda: "d-input" not in [node["id"] for node in port.status()["nodes"]])
 
     exits(host.run("add desk tv --computers pc"), 0, "add")
     port.wait_shows("tv-input")
