@@ -108,9 +108,9 @@ static void confirm_ours(struct yk_control *control, struct yk_device *screen)
     }
 }
 
-static void log_foreign(struct yk_control *control, struct yk_device *screen,
-                        const struct yk_pairing *pairing, const struct yk_operation *operation,
-                        const char *sender)
+static struct yk_switch_line *log_foreign(struct yk_control *control, struct yk_device *screen,
+                                          const struct yk_pairing *pairing,
+                                          const struct yk_operation *operation, const char *sender)
 {
     /* The address of a relay says nothing about who switched. */
     const uint8_t *ip =
@@ -133,9 +133,7 @@ static void log_foreign(struct yk_control *control, struct yk_device *screen,
         json_object_set(line->of->row, "past_lock", json_true());
     }
     screen->position = yk_position_after(&screen->position, &screen->position, &wanted, line->of);
-    if (screen->is_heard || operation != NULL) { /* else it was made before our start */
-        yk_route_follow(line);
-    }
+    return line;
 }
 
 /* A higher version than ours governs. One that we could not know of is no answer to the request. */
@@ -162,6 +160,7 @@ static void confirm(struct yk_control *control, struct yk_device *screen,
     const struct yk_operation *operation = find_operation(control, screen, &pairing->version);
     const char *sender = operation != NULL ? operation->sender.text : pairing->version.author.text;
     int order = yk_version_compare(&pairing->version, &screen->asked.version);
+    const struct yk_switch_line *line = NULL;
 
     if (yk_version_compare(&pairing->version, &screen->foreign.version) >= 0) {
         screen->foreign.version.n = 0;
@@ -179,10 +178,14 @@ static void confirm(struct yk_control *control, struct yk_device *screen,
                                      .tile = yk_tile_heard(control, screen, &pairing->version),
                                      .request = yk_control_next_request(control)});
     } else {
-        log_foreign(control, screen, pairing, operation, sender);
+        line = log_foreign(control, screen, pairing, operation, sender);
     }
     if (order >= 0) {
         give_way(control, screen, sender, operation != NULL);
+    }
+    /* Last, because it may switch this port again. Nothing follows a switch from before our start. */
+    if (line != NULL && (screen->is_heard || operation != NULL)) {
+        yk_route_follow(line);
     }
 }
 

@@ -1,6 +1,7 @@
 #include "control/core/switching/desk_moves.h"
 
 #include "control/core/model/device_status.h"
+#include "control/core/model/hosts.h"
 #include "control/core/switching/goal.h"
 
 struct move {
@@ -100,7 +101,9 @@ linked_part(struct yk_control *control, const struct yk_device *owner, enum yk_u
 {
     const struct yk_device *node = yk_desk_part(control, owner, usb_class);
 
-    return yk_desk_link(control, node) != NULL ? node : NULL;
+    return yk_desk_link(control, node) != NULL && !yk_is_removed(control, yk_device_id(node))
+               ? node
+               : NULL;
 }
 
 static void leave_others(struct move *move, const struct yk_device *desk,

@@ -1,4 +1,5 @@
 /* A desk's USB devices follow its screen (docs/reference/switching.md#desks). */
+#include "control/core/model/hosts.h"
 #include "unit/schedule_trace.h"
 
 #define DESKS(who, wanted) ck_assert_str_eq(desks(who " GET /state"), wanted)
@@ -99,6 +100,30 @@ START_TEST(a_second_desk_watches_until_the_first_leaves)
     trace_switch_off("b-usb");
     CALL(SWITCH("anna", "a", "x"), "a>x saved, x-usb>a-usb saved");
     DESKS("root", "usb connected x, usb fault");
+}
+END_TEST
+
+START_TEST(a_port_that_another_tool_frees_goes_to_the_watcher)
+{
+    open_office();
+    CALL(SWITCH("marc", "b", "x"), "b>x saved");
+    bar_pair("x-usb", NULL);
+    DESKS("root", "usb watching b, usb connected x");
+    ck_assert_str_eq(
+        yk_text_of(json_array_get(json_object_get(NEWEST_ROW("root"), "lines"), 0), "outcome"),
+        "active");
+}
+END_TEST
+
+START_TEST(a_node_that_was_removed_from_its_host_is_not_paired)
+{
+    open_office();
+    bar_stop("b-usb");
+    yk_host_set_removed(bar.control, yk_device_find(bar.control, "b-usb"), true);
+    CALL(SWITCH("marc", "b", "y"), "b>y saved");
+    bar_stop("y-usb");
+    yk_host_set_removed(bar.control, yk_device_find(bar.control, "y-usb"), true);
+    CALL(SWITCH("anna", "a", "y"), "a>y saved, x-usb> saved");
 }
 END_TEST
 
@@ -292,6 +317,8 @@ int main(void)
     const TTest *const tests[] = {
         the_previous_port_is_unpaired_first,
         a_second_desk_watches_until_the_first_leaves,
+        a_port_that_another_tool_frees_goes_to_the_watcher,
+        a_node_that_was_removed_from_its_host_is_not_paired,
         a_schedule_swaps_two_desks,
         presets_record_no_port_but_may_assign_one,
         a_locked_port_stays_as_it_is,
