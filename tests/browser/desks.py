@@ -7,6 +7,18 @@ from venue import SIZES, Venue
 
 FIRST, SECOND, THIRD = (f"[data-screen=office-desk-{number}]" for number in (1, 2, 3))
 IDS = "return [...document.querySelectorAll(arguments[0])].map((e) => e.dataset.screen ?? e.dataset.source)"
+# A device's severity right after a change and 3 s later, by a clock that stands still.
+SEVERITIES = """
+    const [what, id, change] = arguments, table = model[what + "s"], real = table.get(id);
+    const severityAt = (ms) => { performance.now = () => ms; return deviceSeverity(table.get(id)); };
+    table.set(id, { ...real, look: "ok", asked: null, switchedAt: undefined });
+    performance.now = () => 0;
+    handleChange(what, { ...real, asked: null, ...change });
+    const severities = [0, 3000].map(severityAt);
+    delete performance.now;
+    handleChange(what, real);
+    return severities;
+"""
 
 
 def office(lab: Lab) -> Venue:
@@ -41,9 +53,19 @@ def test_a_desk_is_one_tile_that_names_its_computer(lab: Lab) -> None:
         equal(admin.run(IDS, "#rooms .tile, #sources .source"),
               ["office-desk-1", "office-desk-2", "office-desk-3", "booking-pc", "edit-pc", "payroll", ""], "tiles and sources")
         equal(admin.text("#problems summary"), None, "problems while a desk watches")
+        equal(admin.run(SEVERITIES, "screen", "booking-pc-input", {"look": "nostream"}), [None, "amber"], "a port that its desk leaves")
+        for what, device in (("screen", "office-desk-1"), ("source", "booking-pc")):
+            equal(admin.run(SEVERITIES, what, device, {"look": "unreached", "discovering": True}), [None, None], f"a {what} that is not heard yet")
+        lines = [{"screen": "office-desk-1", "outcome": "locked", "by": "Marc", "until": 0}, {"screen": "office-desk-2", "outcome": "active"},
+                 {"screen": "edit-usb", "outcome": "active", "follower": True}, {"screen": "booking-pc-input", "outcome": "saved", "released": True}]
+        equal(admin.run("return failureHeading(arguments[0])", lines), "1 of 2 switched", "the heading with ports that followed")
+        equal(admin.run("return deviceDialogs.usageText(model.sources.get('office-desk-1-input'))"),
+              "Keyboard 1 is connected to Booking input.", "the use of a keyboard")
 
         venue.crowd.stop("tablet")
         admin.wait_text(f"{THIRD}[data-tone=amber] .mark-warning", "USB: Offline")
+        venue.crowd.stop("booking-pc")
+        admin.wait_text(f"{FIRST}[data-tone=red] .mark-desk", "Booking PC")
         admin.switch("payroll", "office-desk-1", answer="cannot decrypt Payroll without yoke's own player, 0.3.0 or later")
         equal(admin.run("const e = document.querySelector('.toast small'); return [e.scrollWidth - e.clientWidth, e.scrollHeight - e.clientHeight]"),
               [0, 0], "the part of a long toast that is cut off")

@@ -196,6 +196,15 @@ def test_two_people_share_the_screens(lab):
         case.pair(venue.agents["terrace-tv-1"], "terrace-tv-1", "satellite-3")
         anna.wait_text("#bars", "Terrace TV 1: lock bypassed at HH:MM (command line on")
         anna.does("Revert", answer="Undone Terrace TV 1: Satellite 1")
+        for number in (2, 3):
+            source = f"satellite-{number}"
+            case.pair(venue.agents["terrace-tv-1"], "terrace-tv-1", source)
+            anna.wait("the bypass", lambda: anna.run("return frame.passedLocks.at(-1).lines[0].source") == source)
+            anna.wait_text(tv(1, "terrace"), f"Satellite {number}")
+        anna.run("wantRender()")
+        anna.settle()
+        equal(anna.text("#bars").count("lock bypassed"), 1, "banners after two switches")
+        anna.does("Revert", answer="Satellite 1 on 1 screen Terrace TV 1: Satellite 1")
         anna.does(tv(1, "terrace"), "Lock", "Unlock", answer="Unlocked Terrace TV 1")
         venue.control.call("DELETE", "/locks/terrace-tv-2?reason=closing")
         anna.wait_notice("Terrace TV 2: root removed Anna's lock: closing")

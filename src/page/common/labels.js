@@ -69,11 +69,12 @@ const deviceCountText = (sources, screens) => [sources > 0 && count(sources, "so
 /**
  * "command line on desk" for the origin cli-desk-0123456789abcdef.
  * @param {string} sender
+ * @param {(id: string) => string} nameOf names a desk's screen
  * @returns {string}
  */
-function senderText(sender) {
+function senderText(sender, nameOf = plain) {
   const desk = sender.match(/^(?:desk-(.*)|agent-take|agent-drop)-[0-9a-f]{16}$/);
-  if (desk) return desk[1] ? "keyboard of " + desk[1] : "a desk's keyboard";
+  if (desk) return desk[1] ? "keyboard of " + nameOf(desk[1]) : "a desk's keyboard";
   const [, program, host] = sender.match(/^(cli|control)-(?:(.*)-)?[0-9a-f]{16}$/) ?? [];
   return program ? (program === "cli" ? "command line" : "control server") + (host ? " on " + host : "") : plain(sender);
 }

@@ -15,7 +15,7 @@ const frame = {
   wantsSignIn: false,
   said: null, // see toast.js
   hint: "",
-  passedLocks: [], // rows of the log
+  passedLocks: [], // rows of the log; one that continues earlier switches has their first row in `first`
   read: new Set(), // bars that were closed: their text, or their request
 };
 
@@ -143,11 +143,38 @@ function noteBar(note) {
   return note.id !== ids[0] || frame.read.has(whole) ? [] : { text: whole, actions: { Close: () => frame.read.add(whole) } };
 }
 
+const directLines = (row) => row.lines.filter((line) => !line.follower && !line.released);
+const bypassKey = (row) => directLines(row).map((line) => [line.screen, ...Object.keys(line.set ?? {})].join()).sort().join(" ");
+
+// Undo takes back only the last of several switches, but the lock protected the source before the first.
+function revertBypass(row) {
+  const isCurrent = directLines(row).every((line) => model.screens.get(line.screen)?.shows === line.source);
+  return isCurrent && row.first && bypassKey(row.first) === bypassKey(row)
+    ? switchLines(directLines(row.first).map(({ screen, before }) => ({ screen, source: before }))) : undo(row.request);
+}
+
+// Whether `row` switches on from the sources of an open bar, which has only sources to restore.
+function continuesBypass(row, older) {
+  return !frame.read.has(older.request) && directLines(older).every((line) => !line.set && !line.before_tile && !line.before_unknown &&
+    row.lines.some(({ screen, before }) => screen === line.screen && before === line.source));
+}
+
+// A newer row for the same screens replaces the older one. The stream repeats a row when its outcome changes.
+function notePassedLock(row) {
+  const known = frame.passedLocks.find((other) => other.request === row.request);
+  const rival = frame.passedLocks.find((other) => other !== known && bypassKey(other) === bypassKey(row));
+  if (!rival || rival.request < row.request) {
+    const first = rival && continuesBypass(row, rival) ? rival.first ?? rival : known?.first;
+    frame.passedLocks = [...frame.passedLocks.filter((other) => other !== known && other !== rival), { ...row, first }].slice(-PASSED_LOCKS_MAX);
+  }
+}
+
 function passedLockBar(row) {
   const Close = () => frame.read.add(row.request);
-  const putBack = () => { Close(); undo(row.request); };
+  const putBack = () => { Close(); revertBypass(row); };
   return frame.read.has(row.request) ? [] : {
-    text: `${screensText(row.lines.map((line) => line.screen))}: lock bypassed at ${timeText(row.time, true)} (${senderText(row.sender)}).`,
+    request: row.request,
+    text: `${screensText(row.lines.map((line) => line.screen))}: lock bypassed at ${timeText(row.time, true)} (${senderText(row.sender, screenName)}).`,
     isUrgent: true,
     actions: maySwitch() ? { Revert: putBack, Close } : { Close },
   };
@@ -155,14 +182,14 @@ function passedLockBar(row) {
 
 onChange((what, row) => {
   if (what === "switch" && row.past_lock) {
-    frame.passedLocks = [...frame.passedLocks.filter((other) => other.request !== row.request), row].slice(-PASSED_LOCKS_MAX);
+    notePassedLock(row);
   }
 });
 
 function renderBars(list, bars) {
   const create = ({ text, isGrave, actions = {} }) => nest(make("p", isGrave ? "alert covers grave" : "alert covers"),
     make("span", "", text), ...Object.entries(actions).map(([label, act]) => button(label, act)));
-  setRows(list, bars, (bar) => bar.text, create, () => {});
+  setRows(list, bars, (bar) => [bar.request, bar.text].join(), create, () => {});
 }
 
 // ---- head and tabs

@@ -54,7 +54,9 @@ function handleState(state) {
 function handleScreen(screen, old) {
   const now = performance.now();
   screen.askedAt = old.asked ? old.askedAt : now;
-  screen.switchedAt = screen.shows === old.shows && isSameTile(screen.tile, old.tile) && !old.asked ? old.switchedAt : now;
+  // A desk stops its input before it unpairs the port, so that port's switch begins when it is detached.
+  const isBeingLeft = screen.desk_part && old.look === "ok" && screen.look === "nostream";
+  screen.switchedAt = screen.shows === old.shows && isSameTile(screen.tile, old.tile) && !old.asked && !isBeingLeft ? old.switchedAt : now;
   if (screen.shows !== old.shows) {
     if (now - model.switchedAt > QUIET_MS) {
       wantRender();
@@ -236,5 +238,5 @@ function askedOf(screen) {
 
 // Its look when something is wrong, or null.
 function faultOf(screen) {
-  return screen.look === "ok" || awaitsPicture(screen) ? null : screen.look;
+  return screen.look === "ok" || screen.discovering || awaitsPicture(screen) ? null : screen.look;
 }

@@ -75,7 +75,7 @@ function sourceState(source) {
     return { ...HEALTHY, severity: "off", label: "Removed", icon: "nosource" };
   }
   const severity = deviceSeverity(source);
-  if (source.look === "ok") {
+  if (!faultOf(source)) {
     return { ...HEALTHY, label: "Online", picture: source.id };
   }
   const hasPicture = source.look === "broken";

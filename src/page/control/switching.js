@@ -50,7 +50,8 @@ function reportDark(dark, undoOffer) {
 
 // The heading for results of which some have failed. It counts screens, and sources before settings.
 function failureHeading(lines) {
-  const routes = lines.filter((line) => !isSettingResult(line));
+  const isPortThatFollowed = (line) => (line.released || (line.follower && model.screens.get(line.screen)?.kind !== "hdmi")) && !refusalText(line);
+  const routes = lines.filter((line) => !isSettingResult(line) && !isPortThatFollowed(line));
   const [counted, verb] = routes.length > 0 ? [routes, "switched"] : [lines, "changed"];
   const screens = [...groupBy(counted, (line) => line.screen).values()];
   const done = screens.filter((own) => !own.some(refusalText)).length;

@@ -111,7 +111,7 @@
     const severity = severityOfOutcome(outcome);
     const source = !op ? "" : " \u2192 " + sourceTitle(producer);
     const account = sender && monitor.host.authorOf?.(operation);
-    const who = account ? ", requested by " + nameText(account) : sender ? ` (${senderText(sender)})` : "";
+    const who = account ? ", requested by " + nameText(account) : sender ? ` (${senderText(sender, monitor.titleOf)})` : "";
     renderRow(row, severity, SEVERITY_GLYPHS[severity], monitor.titleOf(consumer) + source,
       `${outcomeText(operation)} ${monitor.duration(settled)} ago${who}`);
   }

@@ -15,6 +15,8 @@
 #define DIGITS "0123456789"
 #define CACHE_MAX 8192
 #define DEVICE_EDIT "device "
+#define DESK_SENDER "desk-"   /* followed by the ID of its screen and the suffix */
+#define SENDER_SUFFIX_SIZE 17 /* a hyphen and 16 hexadecimal digits */
 
 typedef uint32_t term_set; /* one bit for each term */
 _Static_assert(YK_SEARCH_TERMS_MAX < 32, "a term_set holds all terms");
@@ -187,6 +189,19 @@ static void scan_edit(struct search *search, const json_t *row, const char *text
     }
 }
 
+static void scan_sender(struct search *search, const char *sender)
+{
+    scan(search, sender);
+    scan(search, strncmp(sender, "cli-", strlen("cli-")) == 0 ? "command line" : NULL);
+    if (strncmp(sender, DESK_SENDER, strlen(DESK_SENDER)) == 0) {
+        const char *id = sender + strlen(DESK_SENDER);
+        size_t size = strlen(id) > SENDER_SUFFIX_SIZE ? strlen(id) - SENDER_SUFFIX_SIZE : 0;
+
+        scan(search, "keyboard of");
+        scan(search, yk_text_of(json_object_getn(search->labels, id, size), "name"));
+    }
+}
+
 static void scan_head(struct search *search, const json_t *row)
 {
     const char *preset = yk_text_of(row, "salvo");
@@ -199,9 +214,7 @@ static void scan_head(struct search *search, const json_t *row)
     scan_keyword(search, yk_text_of(row, "surface"));
     scan_keyword(search, yk_text_of(row, "what"));
     if (sender != NULL) {
-        scan(search, sender);
-        scan(search, strncmp(sender, "cli-", strlen("cli-")) == 0 ? "command line" : NULL);
-        scan(search, strncmp(sender, "desk-", strlen("desk-")) == 0 ? "keyboard of" : NULL);
+        scan_sender(search, sender);
     }
     if (search->presets == NULL || json_object_get(search->presets, preset) != NULL) {
         scan(search, preset);

@@ -246,6 +246,9 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     if (yk_is_removed(control, yk_device_id(device))) {
         json_object_set(view, "removed", json_true());
     }
+    if (yk_is_awaited(control, &verdict.node)) {
+        json_object_set(view, "discovering", json_true());
+    }
     if (rights->rank >= YK_RANK_OPERATOR) {
         json_object_set_new(view, "host", yk_text_value(yk_host_of(control, yk_device_id(device))));
     }

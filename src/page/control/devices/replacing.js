@@ -28,7 +28,7 @@ const deviceDialogs = (() => {
     /** @type {{name: string, lines: Line[]}[]} */
     const presets = salvoList().filter((/** @type {{lines: Line[]}} */ { lines }) => lines.some((line) => line[member] === device.id));
     const uses = [device.room && "is in " + nameText(device.room), device.shows && "is set to " + sourceName(device.shows),
-      viewers.length > 0 && "is on " + count(viewers.length, "screen"),
+      viewers.length > 0 && (isPicture(device) ? "is on " + count(viewers.length, "screen") : "is connected to " + screensText(idsOf(viewers))),
       presets.length > 0 && `is used by ${fewText(presets.map(({ name }) => nameText(name)))}`].filter(Boolean);
     return uses.length > 0 ? `${nameText(device.name)} ${uses.join(" and ")}.${advice}` : "";
   }

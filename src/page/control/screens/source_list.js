@@ -20,7 +20,7 @@ function createSourceButton(id, onPress) {
  * @param {SiteSource} source
  */
 function sourceRemark(source) {
-  if (source.look !== "ok" || source.removed) {
+  if (faultOf(source) || source.removed) {
     return sourceState(source).label;
   }
   const status = previewStatus(source.id);

@@ -29,6 +29,9 @@ function addTileParts(tile) {
 
 const createTile = () => addTileParts(createBlankTile());
 
+/** @type {(screen: ScreenView | undefined, state: DeviceState) => boolean} */
+const hasOnlyKeyboard = (screen, state) => state.severity === "red" && screen?.desk?.state === "connected" && screen.look !== "unreached";
+
 /**
  * What lies on the picture: the reason for amber, a message, a lock, a place in a wall, a desk's keyboard.
  * @param {ScreenView[]} screens
@@ -49,7 +52,7 @@ function tileMarks(screens, state) {
     { kind: "note", icon: "alert", text: note },
     { kind: "message", icon: "message", text: message && nameText(message.text) },
     { kind: "warning", icon: "warning", text: warning !== desk?.text && warning },
-    { kind: desk?.isWarning ? "desk mark-warning" : "desk", icon: atDesk?.desk.devices, text: (state.picture || warning) && desk?.label },
+    { kind: desk?.isWarning ? "desk mark-warning" : "desk", icon: atDesk?.desk.devices, text: (state.picture || warning || hasOnlyKeyboard(atDesk, state)) && desk?.label },
   ];
   return marks.filter(({ text }) => text);
 }
@@ -97,6 +100,7 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
   setHidden(mark, !state.picture || state.label === "Fallback" || Boolean(askedOf(lead)));
   setStyle(mark, "--colour", colourOf(state.picture));
   tile.classList.toggle("desk", Boolean(lead.desk));
+  tile.classList.toggle("only-keyboard", hasOnlyKeyboard(lead, state));
   tile.classList.toggle("asked", Boolean(askedOf(lead)));
   tile.classList.toggle("source-fault", Boolean(lead.verdict) && lead.verdict.node !== lead.id);
   tile.classList.toggle("fallback", state.label === "Fallback");

@@ -144,6 +144,10 @@ static void expect_offline(bool is_offline)
     bar_pass(YK_SECOND);
     ck_assert(says_offline("root GET /state", "screens") == is_offline);
     ck_assert(says_offline("root GET /state", "sources") == is_offline);
+
+    const char *flags = trace_members(trace_get("root GET /state", "sources"), "discovering");
+
+    ck_assert((strstr(flags, "true") == NULL) == is_offline);
 }
 
 START_TEST(nothing_is_called_offline_before_it_had_time_to_announce_itself)

@@ -56,6 +56,9 @@ START_TEST(current_names_and_displayed_words_are_found)
     FINDS("root", "ran preset", "8");
     FINDS("root", "created preset", "7");
     FINDS("root", "updated source sky", "9");
+    json_array_insert_new(json_object_get(bar.disk, "log"), 0,
+                          json_pack("{s:s}", "sender", "desk-tv-10-0123456789abcdef"));
+    FINDS("root", "keyboard of Bar TV 10", "10");
 }
 END_TEST
 
