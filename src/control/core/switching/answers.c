@@ -15,10 +15,10 @@
 #include "control/core/switching/setting_watch.h"
 #include "core/wire/node_event.h"
 #include "diagnosis/decoding.h"
+#include "diagnosis/desk.h"
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
 #include "diagnosis/trouble.h"
-#include "media/desk_id.h"
 
 #define NUMBER_DELAY (10 * YK_SECOND) /* what is first heard within it is numbered together */
 
