@@ -304,7 +304,7 @@ class Guest:
         """Waits until the socket is empty for qemu; the guest's kernel sees it a moment later."""
         name = self.sockets.pop(place)
         self._monitor("device_del", id=name)
-        wait_for(f"{self.name}: {name} is out", lambda: name not in json.dumps(
+        wait_for(f"{self.name}: {name} is out", lambda: json.dumps(name) not in json.dumps(
             self._monitor("qom-list", path="/machine/peripheral")))
 
     def press(self, key):
