@@ -56,6 +56,7 @@ def test_a_desk_is_one_tile_that_names_its_computer(lab: Lab) -> None:
         equal(admin.run(SEVERITIES, "screen", "booking-pc-input", {"look": "nostream"}), [None, "amber"], "a port that its desk leaves")
         for what, device in (("screen", "office-desk-1"), ("source", "booking-pc")):
             equal(admin.run(SEVERITIES, what, device, {"look": "unreached", "discovering": True}), [None, None], f"a {what} that is not heard yet")
+            equal(admin.run(f"return {what}State({{ ...model.{what}s.get(arguments[0]), discovering: true }}).label", device), "Checking", "its label")
         lines = [{"screen": "office-desk-1", "outcome": "locked", "by": "Marc", "until": 0}, {"screen": "office-desk-2", "outcome": "active"},
                  {"screen": "edit-usb", "outcome": "active", "follower": True}, {"screen": "booking-pc-input", "outcome": "saved", "released": True}]
         equal(admin.run("return failureHeading(arguments[0])", lines), "1 of 2 switched", "the heading with ports that followed")

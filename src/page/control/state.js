@@ -3,13 +3,15 @@
 /**
  * `picture` is the source whose preview to draw. Without one, the box shows `icon`, `label` and `detail`.
  * @typedef {{severity: "red" | "amber" | "off" | null, label: string, detail: string, icon: string | null, picture: string | null}} DeviceState
- * @typedef {{id: string | null, kind?: string, look: string, note?: string | null, removed?: boolean, desk_part?: boolean,
+ * @typedef {{id: string | null, kind?: string, look: string, note?: string | null, removed?: boolean, discovering?: boolean, desk_part?: boolean,
  *   verdict?: FaultyDevice["verdict"] | null}} SiteSource
  * @typedef {HTMLElement & {frame?: HTMLElement}} PictureBox
  */
 
 /** @type {DeviceState} */
 const HEALTHY = { severity: null, label: "", detail: "", icon: null, picture: null };
+/** @type {DeviceState} */
+const DISCOVERING = { ...HEALTHY, label: "Checking", icon: "unknown" };
 
 /** @param {ScreenView} screen */
 const faultLabel = ({ verdict }) => verdict.label === "Offline" ? "Screen offline" : verdict.label;
@@ -51,6 +53,9 @@ function screenState(screen) {
   if (isOnFallback(screen)) {
     return { severity: "amber", label: "Fallback", detail: fallbackCause(screen), icon: "warning", picture: screen.showing };
   }
+  if (screen.discovering) {
+    return DISCOVERING;
+  }
   if (lacksPicture(screen)) {
     return { ...HEALTHY, severity: "red", label: "No picture", detail: screen.verdict.label === "No picture" ? "" : faultLabel(screen), icon: "nopicture" };
   }
@@ -74,8 +79,11 @@ function sourceState(source) {
   if (source.removed) {
     return { ...HEALTHY, severity: "off", label: "Removed", icon: "nosource" };
   }
+  if (source.discovering) {
+    return DISCOVERING;
+  }
   const severity = deviceSeverity(source);
-  if (!faultOf(source)) {
+  if (source.look === "ok") {
     return { ...HEALTHY, label: "Online", picture: source.id };
   }
   const hasPicture = source.look === "broken";

@@ -20,7 +20,7 @@ function createSourceButton(id, onPress) {
  * @param {SiteSource} source
  */
 function sourceRemark(source) {
-  if (faultOf(source) || source.removed) {
+  if (source.look !== "ok" || source.removed) {
     return sourceState(source).label;
   }
   const status = previewStatus(source.id);
