@@ -85,7 +85,9 @@ class Building:
             if guest.is_on():
                 try:
                     guest.resume()
-                    show(f"files of {guest.name}", guest.call("tail -n +1 /run/*.log /run/vhci_hcd/*", 20).out)
+                    for file in guest.call("tail -n +1 /run/*.log /run/vhci_hcd/*", 20).out.split("\n==> "):
+                        title, _, text = file.partition("\n")
+                        show(f"{guest.name}: {title.strip('<=> ')}", text)
                     show(f"kernel of {guest.name}", guest.call("dmesg", 20).out)
                 except LabError as error:
                     parts.append(f"{guest.name} says nothing: {error}")

@@ -4,12 +4,14 @@ pc-1 has uinput. pc-2 has the gadget, and dummy_hcd makes its guest both the boa
 """
 
 import contextlib
+import re
 import time
 from collections.abc import Iterator
 
 from building import Building
 from guest import Guest
-from node import Node
+from lab import wait_for
+from node import WAIT_S, Node
 from watcher import Watcher
 
 NULL = {"type": "null"}
@@ -56,7 +58,13 @@ class Desk:
 
     def wait_ready(self) -> None:
         self.input.wait_state("active")
-        self.input.wait_hears(self.id, "pc-1", "pc-1-input", "pc-2", "pc-2-input")
+        wanted = {self.id, "pc-1", "pc-1-input", "pc-2", "pc-2-input"}
+        self.input.wait_hears(self.input.id, *wanted)
+
+        def heard() -> set[str]:
+            """From the log of this run, because `yoke list` also knows what the screen's agent has heard."""
+            return set(re.findall(r'peer-new .*"node":"(.*?)"', self.input.log().rpartition(" info yoke ")[2]))
+        wait_for(f"{self.input.id} hears all nodes", lambda: heard() >= wanted, WAIT_S, heard)
 
     def chord(self, *keys: str) -> None:
         """Presses qemu's keys in order, and releases them in reverse."""

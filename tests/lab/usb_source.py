@@ -139,9 +139,11 @@ def test_a_socket_covers_both_of_its_buses_and_overlapping_sources_share_nothing
 def test_a_crashed_computer_frees_its_device_and_another_programs_import_stays(building):
     devices, seat = usb.room(building, "1-1", "1-2")
     seat.pair("devices")
+    # An import that begins while the seat still enumerates its devices could be one of them, and would protect it.
+    building.screen.wait_for("the serial port is ready", "test -e /dev/ttyUSB0")
+    second = waiting_port(building)
     usb.bind_by_hand(building, building.desk, "1-3.1")
     usb.import_by_hand(building, building.attic, building.desk, "1-3.1")
-    second = waiting_port(building)
     building.screen.cut_power()
     second.wait_state("active", LONG_S)
     devices.wait_log("seat at 10.77.0.2 is unreachable")
