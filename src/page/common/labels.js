@@ -73,7 +73,7 @@ const deviceCountText = (sources, screens) => [sources > 0 && count(sources, "so
  * @returns {string}
  */
 function senderText(sender, nameOf = plain) {
-  const desk = sender.match(/^(?:desk-(.*)|agent-take|agent-drop)-[0-9a-f]{16}$/);
+  const desk = sender.match(/^(?:desk-(.*)|agent-[a-z]+)-[0-9a-f]{16}$/);
   if (desk) return desk[1] ? "keyboard of " + nameOf(desk[1]) : "a desk's keyboard";
   const [, program, host] = sender.match(/^(cli|control)-(?:(.*)-)?[0-9a-f]{16}$/) ?? [];
   return program ? (program === "cli" ? "command line" : "control server") + (host ? " on " + host : "") : plain(sender);

@@ -162,10 +162,10 @@ function continuesBypass(row, older) {
 // A newer row for the same screens replaces the older one. The stream repeats a row when its outcome changes.
 function notePassedLock(row) {
   const known = frame.passedLocks.find((other) => other.request === row.request);
-  const rival = frame.passedLocks.find((other) => other !== known && bypassKey(other) === bypassKey(row));
-  if (!rival || rival.request < row.request) {
-    const first = rival && continuesBypass(row, rival) ? rival.first ?? rival : known?.first;
-    frame.passedLocks = [...frame.passedLocks.filter((other) => other !== known && other !== rival), { ...row, first }].slice(-PASSED_LOCKS_MAX);
+  const earlier = frame.passedLocks.find((other) => other !== known && bypassKey(other) === bypassKey(row));
+  if (!earlier || earlier.request < row.request) {
+    const first = earlier && continuesBypass(row, earlier) ? earlier.first ?? earlier : known?.first;
+    frame.passedLocks = [...frame.passedLocks.filter((other) => other !== known && other !== earlier), { ...row, first }].slice(-PASSED_LOCKS_MAX);
   }
 }
 
