@@ -2,6 +2,7 @@
 
 import functools
 import itertools
+import math
 import os
 import pathlib
 import re
@@ -21,6 +22,15 @@ BRIGHT = bytes(value > 127 for value in range(256))
 
 def runs(flags: Iterable[bool]) -> list[range]:
     return [range(*match.span()) for match in re.finditer(b"\1+", bytes(flags))]
+
+
+def split_letters(columns: list[range], height: int) -> list[range]:
+    """Wide letters such as R and W touch. No single letter is as wide as the line is high."""
+    letters = []
+    for run in columns:
+        count = min(len(run), math.ceil(len(run) / (0.85 * height)))
+        letters += [run[len(run) * part // count:len(run) * (part + 1) // count] for part in range(count)]
+    return letters
 
 
 class Picture:
@@ -47,7 +57,7 @@ class Picture:
         rows = [row[1::3].translate(BRIGHT) for row in self.rows()]
         line = [rows[y] for y in max(runs(1 in row for row in rows), key=len, default=[])]
         shapes = []
-        for columns in runs(map(any, zip(*line, strict=True))):
+        for columns in split_letters(runs(map(any, zip(*line, strict=True))), len(line)):
             letter = [part for row in line if 1 in (part := row[columns.start:columns.stop])]
             shapes.append([letter[int((y + 0.5) * len(letter) / GRID)][int((x + 0.5) * len(columns) / GRID)]
                            for y, x in itertools.product(range(GRID), repeat=2)])
