@@ -46,8 +46,12 @@ bool yk_context_join(struct yk_context *context, struct yk_refusal *why)
     struct in_addr address;
     int ifindex;
 
+    if (context->joined != 0) {
+        return true;
+    }
     if (!yk_access_find_interface(&context->access, &ifindex, &address, why) ||
-        !yk_socket_open(&context->socket, &context->access.network, why)) {
+        (context->socket.fd < 0 &&
+         !yk_socket_open(&context->socket, &context->access.network, why))) {
         return false;
     }
     if (!yk_socket_join(&context->socket, ifindex, address)) {

@@ -29,7 +29,7 @@ struct yk_context {
 struct yk_context *yk_context_open(const struct yk_options *options, struct yk_refusal *why);
 void yk_context_close(struct yk_context *context);
 
-/* Opens the socket and joins the group. Returns false and fills `why` on an error. */
+/* Opens the socket and joins the group, unless that is done. Fills `why` on an error. */
 bool yk_context_join(struct yk_context *context, struct yk_refusal *why);
 
 /* Waits until a datagram arrives or the time `until` is reached. Records each accepted frame

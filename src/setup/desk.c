@@ -16,12 +16,13 @@ static bool check_only_desk(const struct yk_inventory *inventory, struct yk_refu
 {
     for (size_t i = 0; i < inventory->count; i++) {
         const struct yk_known_node *node = &inventory->nodes[i];
-        const struct yk_id video = yk_video_id(&node->id);
+        const enum yk_input_file kind =
+            node->file != NULL ? yk_input_file_read(node->file, why) : YK_INPUT_FILE_OTHER;
 
-        if (!yk_input_file_find(&(struct yk_id){0}, video.text, why)) {
-            return false; /* the unreadable file may be a desk's */
+        if (kind == YK_INPUT_FILE_UNREADABLE && yk_video_id(&node->id).size > 0) {
+            return false; /* it may be a desk's */
         }
-        if (node->file != NULL && yk_input_file_is_desk(node->file)) {
+        if (kind == YK_INPUT_FILE_DESK) {
             return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                              "%s: already uses this host's keyboards; remove it first",
                              node->id.text);

@@ -4,8 +4,15 @@
 #include "base/refusal.h"
 #include "media/desk_id.h"
 
-/* True when this node file describes a source with the driver "input". */
-bool yk_input_file_is_desk(const char *path);
+enum yk_input_file {
+    YK_INPUT_FILE_UNREADABLE,
+    YK_INPUT_FILE_OTHER, /* a node with another driver */
+    YK_INPUT_FILE_DESK,
+    YK_INPUT_FILE_COMPUTER,
+};
+
+/* Classifies a node file. Fills `why` if it is unreadable. */
+enum yk_input_file yk_input_file_read(const char *path, struct yk_refusal *why);
 /* Stores the ID of the local input node that belongs to this screen or source, or "none". Fails if
  * a file has that node's name but cannot be read. */
 bool yk_input_file_find(struct yk_id *input, const char *video, struct yk_refusal *why);

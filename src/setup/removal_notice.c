@@ -18,7 +18,7 @@ struct yk_context *yk_removal_notice_open(const char *id)
     if (context != NULL) {
         struct yk_local *local = yk_array_new(1, sizeof *local);
 
-        yk_local_learn(local, context); /* for the interface */
+        yk_local_learn(local, context);
         free(local);
     }
     return context;
@@ -31,8 +31,7 @@ static bool send_copies(struct yk_context *context, const struct yk_id *node,
     struct yk_transmitter transmitter;
     uint8_t detail[YK_FRAME_MAX];
 
-    if (!yk_transmitter_init(&transmitter, context, why) ||
-        (context->joined == 0 && !yk_context_join(context, why))) {
+    if (!yk_transmitter_init(&transmitter, context, why) || !yk_context_join(context, why)) {
         return false;
     }
     frame.as.evt.detail = yk_node_event_write(node, NULL, detail);

@@ -3,8 +3,8 @@
 
 #include "cli/context.h"
 
-/* Finds the network and key of the node, which may still be running. Returns NULL if this host has
- * none; otherwise the caller closes the context. */
+/* Finds the node's network, key and peers. It asks this host's agents, so call it before they stop.
+ * Returns NULL if this host has no network or key; otherwise the caller closes the context. */
 struct yk_context *yk_removal_notice_open(const char *id);
 /* A failure is printed as a warning. */
 void yk_removal_notice_send(struct yk_context *context, const struct yk_id *node);

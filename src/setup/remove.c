@@ -2,7 +2,6 @@
 #include "setup/remove.h"
 
 #include "base/owner.h"
-#include "cli/local.h"
 #include "cli/pair.h"
 #include "command/print.h"
 #include "config/config_defaults.h"
@@ -13,7 +12,6 @@
 #include "setup/import_marker.h"
 #include "setup/input_file.h"
 #include "setup/inventory.h"
-#include "setup/memory.h"
 #include "setup/power.h"
 #include "setup/removal_notice.h"
 #include "setup/service.h"
@@ -108,14 +106,14 @@ static bool make_plan(struct yk_plan *plan, const char *id, struct yk_refusal *w
                      id);
 }
 
-bool yk_remove_node(const char *id, bool is_dry_run, struct yk_refusal *why)
+/* Sends no notice if `site` is NULL. */
+static bool remove_node(struct yk_context *site, const char *id, bool is_dry_run,
+                        struct yk_refusal *why)
 {
     struct yk_plan plan = {0};
-    bool good = make_plan(&plan, id, why);
-    struct yk_context *site = good && !is_dry_run ? yk_removal_notice_open(id) : NULL;
+    bool good = make_plan(&plan, id, why) && (is_dry_run || yk_plan_run(&plan, why));
     struct yk_id node;
 
-    good = good && (is_dry_run || yk_plan_run(&plan, why));
     if (!good) {
         yk_plan_undo(&plan);
     } else if (is_dry_run) {
@@ -123,26 +121,19 @@ bool yk_remove_node(const char *id, bool is_dry_run, struct yk_refusal *why)
     } else if (site != NULL && yk_id_parse(&node, yk_slice_of(id))) {
         yk_removal_notice_send(site, &node);
     }
-    if (site != NULL) {
-        yk_context_close(site);
-    }
     yk_plan_free(&plan);
     return good;
 }
 
-/* Asks the agents of this host, so it must run before they are stopped. May return NULL. */
-static struct yk_context *learn_site(const struct yk_options *options)
+bool yk_remove_node(const char *id, bool is_dry_run, struct yk_refusal *why)
 {
-    struct yk_refusal ignored;
-    struct yk_context *context = yk_context_open(options, &ignored);
+    struct yk_context *site = yk_removal_notice_open(id);
+    bool good = remove_node(site, id, is_dry_run, why);
 
-    if (context != NULL) {
-        struct yk_local *local = yk_array_new(1, sizeof *local);
-
-        yk_local_learn(local, context);
-        free(local);
+    if (site != NULL) {
+        yk_context_close(site);
     }
-    return context;
+    return good;
 }
 
 static void warn_of_consumers(const struct yk_peers *peers, const struct yk_id *source)
@@ -173,6 +164,7 @@ static void unpair_port(const struct yk_context *site, const char *port, bool is
                                        .interface_given = true};
 
     if (is_dry_run) {
+        puts("# skip the next line if this host is a copy of a running desk");
         yk_print(stdout, "yoke unpair %s", port);
     } else if (yk_pair_run(&options, YK_OP_UNPAIR) != YK_EXIT_OK) {
         yk_print_error("warning: the USB port %s may still be paired with this desk; when it is "
@@ -187,23 +179,28 @@ static void free_ports(struct yk_context *site, const struct yk_id *input, bool 
     const struct yk_peers *peers = &site->observer->site.peers;
     const struct yk_peer *peer;
 
-    if (site->joined != 0 || yk_context_join(site, &(struct yk_refusal){0})) {
-        while (yk_now() < site->joined + YK_LISTEN_TIME) {
-            yk_context_listen(site, site->joined + YK_LISTEN_TIME, NULL, NULL);
-        }
-        peer = yk_peers_find(peers, input);
-        if (!is_dry_run && peer != NULL && peer->last_ann >= site->joined) {
-            return; /* this host was a copy, and the original keeps its computer */
-        }
+    if (!yk_context_join(site, &(struct yk_refusal){0})) {
+        yk_print_error("warning: a computer may still be paired with %s; on another host, find its "
+                       "USB port with \"yoke list\", and free it with \"yoke unpair\"",
+                       input->text);
+        return;
+    }
+    while (yk_now() < site->joined + YK_LISTEN_TIME) {
+        yk_context_listen(site, site->joined + YK_LISTEN_TIME, NULL, NULL);
+    }
+    peer = yk_peers_find(peers, input);
+    if (!is_dry_run && peer != NULL && peer->last_ann >= site->joined) {
+        return; /* this host was a copy, and the original keeps its computer */
     }
     for (peer = NULL; (peer = yk_peers_next(peers, peer)) != NULL;) {
         if (yk_id_equal(&peer->pairing.producer, input)) {
             unpair_port(site, peer->entry.id.text, is_dry_run);
         }
     }
-    if (!is_dry_run && site->joined != 0) {
-        yk_removal_notice_send(site,
-                               input); /* a port ignores it while it is paired with the desk */
+    /* The first notice keeps the control server from pairing the ports again, but they ignore it
+     * while they are paired with the desk. */
+    if (!is_dry_run) {
+        yk_removal_notice_send(site, input);
     }
 }
 
@@ -213,7 +210,8 @@ static bool is_desk_input(const struct yk_peers *peers, const struct yk_id *id)
     const struct yk_peer *peer = yk_peers_find(peers, id);
     char file[YK_PATH_MAX];
 
-    return yk_input_file_is_desk(node_file(file, YK_SITE_FOLDER, id->text)) ||
+    node_file(file, YK_SITE_FOLDER, id->text);
+    return yk_input_file_read(file, &(struct yk_refusal){0}) == YK_INPUT_FILE_DESK ||
            (peer != NULL && yk_media_is_input(yk_peer_text(peer).media));
 }
 
@@ -222,7 +220,7 @@ static bool remove_and_report(struct yk_context *site, const struct yk_id *id, b
 {
     bool is_desk = site != NULL && is_desk_input(&site->observer->site.peers, id);
 
-    if (!yk_remove_node(id->text, is_dry_run, why)) {
+    if (!remove_node(site, id->text, is_dry_run, why)) {
         return false;
     }
     if (!is_dry_run) {
@@ -238,10 +236,11 @@ static bool remove_and_report(struct yk_context *site, const struct yk_id *id, b
 
 static bool is_local(const char *id)
 {
-    char file[YK_PATH_MAX];
+    struct yk_plan plan = {0};
+    bool exists = make_plan(&plan, id, &(struct yk_refusal){0});
 
-    return yk_file_is_there(node_file(file, YK_SITE_FOLDER, id)) || yk_service_is_enabled(id) ||
-           yk_file_is_there(node_file(file, YK_APPLIANCE_FOLDER, id));
+    yk_plan_free(&plan);
+    return exists;
 }
 
 /* The screen or source of an input node may run on another host. */
@@ -266,7 +265,7 @@ static bool remove_with_input(struct yk_context *site, const char *id, bool is_d
 static int run_remove(const struct yk_options *options)
 {
     const char *id = options->words[0];
-    struct yk_context *site = learn_site(options);
+    struct yk_context *site = yk_removal_notice_open(id);
     struct yk_refusal why;
     int status = YK_EXIT_OK;
 
