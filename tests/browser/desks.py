@@ -73,3 +73,10 @@ def test_a_desk_is_one_tile_that_names_its_computer(lab: Lab) -> None:
         admin.audit("desks", axe=False)
         open_device(admin, "office-desk-3")
         admin.wait_text(".device-panel", "Go to Tablet")
+        admin.tab("grid")
+        admin.wait_text("#tab-grid thead", "Booking PC Offline")
+        admin.run("const get = model.sources.get.bind(model.sources);"
+                  "model.sources.get = (id) => id === 'booking-pc' ? { ...get(id), discovering: true } : get(id)")
+        admin.tab("screens")
+        admin.tab("grid")
+        admin.wait_text("#tab-grid thead", "Booking PC Checking")

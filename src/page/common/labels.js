@@ -73,8 +73,9 @@ const deviceCountText = (sources, screens) => [sources > 0 && count(sources, "so
  * @returns {string}
  */
 function senderText(sender, nameOf = plain) {
-  const desk = sender.match(/^(?:desk-(.*)|agent-[a-z]+)-[0-9a-f]{16}$/);
-  if (desk) return desk[1] ? "keyboard of " + nameOf(desk[1]) : "a desk's keyboard";
-  const [, program, host] = sender.match(/^(cli|control)-(?:(.*)-)?[0-9a-f]{16}$/) ?? [];
+  const name = sender.match(/^(.*)-[0-9a-f]{16}$/)?.[1] ?? "";
+  if (name.startsWith("desk-")) return "keyboard of " + nameOf(name.slice("desk-".length));
+  if (name === "agent-take" || name === "agent-drop") return "a desk's keyboard";
+  const [, program, host] = name.match(/^(cli|control)(?:-(.*))?$/) ?? [];
   return program ? (program === "cli" ? "command line" : "control server") + (host ? " on " + host : "") : plain(sender);
 }

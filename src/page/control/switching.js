@@ -87,7 +87,7 @@ const HEADING_MAX = 24; // characters that fit in the toast
 
 // "Volume 40 on 3 screens"
 function successHeading(lines) {
-  const asked = lines.filter((line) => isApplied(line) && !line.follower && !line.released);
+  const asked = directLines({ lines }).filter(isApplied);
   const changes = new Set(asked.map((line) => isSettingResult(line) ? settingsText(line.set) : lineSourceName(line)));
   const screens = count(new Set(asked.map((line) => line.screen)).size, "screen");
   const isSetting = asked.every(isSettingResult);
