@@ -1,5 +1,7 @@
 """The Devices tab: its list, a device's panel, and who sees what."""
 
+import datetime
+
 import case
 import sites
 from case import equal, true
@@ -7,6 +9,7 @@ from device_panel import PANEL, choose_setting, field, listed, open_device
 from engineer import choose, dialog, press, wait_device, wait_shows, write
 from venue import SIZES, Venue
 
+STARTED = datetime.date.today()  # a run may cross midnight
 LONG = "W" * 30 + " <b>&amp; " + "x" * 24
 FOCUSED = "return document.activeElement.dataset.device"
 FIELDS = "return [...document.querySelectorAll('[data-field]')].map((e) => e.dataset.field)"
@@ -58,16 +61,23 @@ def check_search(venue, admin):
     admin.wait("all devices of that host", lambda: len(listed(admin)) == 6)
 
 
+def check_outage(admin, prefix, cause):
+    admin.wait_text(".outages li", f"HH:MM {cause}")
+    text = " ".join(" ".join(admin.texts(".outages li")).split())
+    days = ["Today"] if datetime.date.today() == STARTED else ["Today", STARTED.strftime("%a")]
+    true(any(f"{prefix} {day} " in text for day in days), f"the day in {text!r}")
+
+
 def check_cause(admin):
     open_device(admin, "bar-tv-1")
     admin.wait_text(".notice[data-tone=amber]", "Racing offline: showing News Racing: Agent stopped; last seen HH:MM. Check its power and network cable")
-    admin.wait_text(".outages li", "Today HH:MM Racing offline")
+    check_outage(admin, "Degraded", "Racing offline")
     admin.wait_text(".outages li", "so far")
     equal(admin.texts(".outages .unseen"), ["Degraded"], "the outage of a screen on its fallback")
     admin.audit("a screen on its fallback")
     admin.press("Go to Racing")
     admin.wait_text(".notice[data-tone=red]", "Offline")
-    admin.wait_text(".outages li", "No picture Today HH:MM Source offline")
+    check_outage(admin, "No picture", "Source offline")
     open_device(admin, "news")
     admin.wait_text(PANEL, "Recent outages None in the log")
 
