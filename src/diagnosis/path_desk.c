@@ -1,4 +1,5 @@
 /* The check of a path that concerns a desk's keyboard and mouse. */
+#include <assert.h>
 #include <stdio.h>
 
 #include "diagnosis/desk.h"
@@ -65,6 +66,7 @@ bool yk_walk_desk_after_failure(struct yk_walk *walk)
 {
     struct yk_path_checks *checks = walk->checks;
 
+    assert(checks->count > 0);
     /* A host with a problem of its own cannot judge other nodes. */
     if (!checks->is_of_source && !checks->is_host_at_fault) {
         const struct yk_check failed = checks->checks[--checks->count];

@@ -9,6 +9,9 @@
 /* Bytes of the ID of a desk or a computer. */
 #define YK_DESK_ID_MAX (YK_ID_MAX - YK_INPUT_SUFFIX_SIZE)
 
+/* A desk's requests come from this prefix, the ID of its screen, and a random suffix. */
+#define YK_DESK_ORIGIN "desk-"
+
 /* Of two versions with one counter, the greater author wins. With these prefixes, a release loses to
  * another desk's claim, and both lose to the control server ("control-") and the tools ("op-"). */
 #define YK_DESK_UNPAIR_AUTHOR "agent-drop-"

@@ -127,8 +127,8 @@ bool yk_agent_desk_open(struct yk_agent_node *node, struct yk_refusal *why)
         !yk_random(desk->state.requests.secret, sizeof desk->state.requests.secret, why)) {
         return false;
     }
-    snprintf(origin, sizeof origin, "desk-%.42s-%016" PRIx64, yk_video_id(&config->id).text,
-             random);
+    snprintf(origin, sizeof origin, YK_DESK_ORIGIN "%.42s-%016" PRIx64,
+             yk_video_id(&config->id).text, random);
     yk_id_parse(&desk->origin, yk_slice_of(origin));
     yk_node_view(node->core, &view);
     desk->state.input = config->id;

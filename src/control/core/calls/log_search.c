@@ -11,11 +11,11 @@
 #include "base/name.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/edit_summary.h"
+#include "diagnosis/desk.h"
 
 #define DIGITS "0123456789"
 #define CACHE_MAX 8192
 #define DEVICE_EDIT "device "
-#define DESK_SENDER "desk-"   /* followed by the ID of its screen and the suffix */
 #define SENDER_SUFFIX_SIZE 17 /* a hyphen and 16 hexadecimal digits */
 
 typedef uint32_t term_set; /* one bit for each term */
@@ -193,8 +193,8 @@ static void scan_sender(struct search *search, const char *sender)
 {
     scan(search, sender);
     scan(search, strncmp(sender, "cli-", strlen("cli-")) == 0 ? "command line" : NULL);
-    if (strncmp(sender, DESK_SENDER, strlen(DESK_SENDER)) == 0) {
-        const char *id = sender + strlen(DESK_SENDER);
+    if (strncmp(sender, YK_DESK_ORIGIN, strlen(YK_DESK_ORIGIN)) == 0) {
+        const char *id = sender + strlen(YK_DESK_ORIGIN);
         size_t size = strlen(id) > SENDER_SUFFIX_SIZE ? strlen(id) - SENDER_SUFFIX_SIZE : 0;
 
         scan(search, "keyboard of");
