@@ -67,6 +67,8 @@ def check_refusals(menu: FileSource) -> None:
     for data, words in ((b"%PDF-1.7", "PDF"), (b"crash", "crashed")):
         error = menu.upload(NAMES[0], data, 409)
         equal((error["reason"], words in error["text"]), ("unplayable", True), error)
+    wait_for("the log names the file", lambda: any((row.get("summary") or "").startswith(f"could not upload {NAMES[0]} on ")
+                                                   for row in menu.client.call("GET", "/log")["rows"]))
     for name, size, reason in (("x" * 256, 1, "invalid"), ("a\nb", 1, "invalid"), ("a", 0, "unplayable"), ("a", 21 * MIB, "full"),
                                ("a", 8 * 10**9 + 1, "too-large"), ("a", 2**63 - 1, "too-large")):
         equal(menu.begin(name, size, status=None).get("reason"), reason, (name, size))

@@ -228,6 +228,7 @@ static bool finish(struct yk_content_store *store, struct yk_content_item *file)
         return yk_box_fail(store->reply, YK_BOX_FAILED, NULL, "%s", probe.fault.detail);
     }
     unlink(part);
+    snprintf(store->reply->name, sizeof store->reply->name, "%s", file->name);
     return yk_box_fail(store->reply, YK_BOX_UNPLAYABLE, NULL, "%s", probe.fault.detail);
 }
 

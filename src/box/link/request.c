@@ -85,13 +85,10 @@ static const struct yk_box_member request_members[] = {
 
 #define MEMBER(...) YK_BOX_MEMBER(struct yk_box_reply, __VA_ARGS__, 0)
 static const struct yk_box_member reply_members[] = {
-    MEMBER("error", error, yk_box_is_one_line),
-    MEMBER("box", box, yk_box_id_is_valid),
-    MEMBER("mac", mac, yk_box_is_one_line),
-    MEMBER("version", version, yk_box_is_one_line),
-    MEMBER("link", link, yk_box_is_one_line),
-    MEMBER("field", field, NULL),
-    {0},
+    MEMBER("error", error, yk_box_is_one_line), MEMBER("box", box, yk_box_id_is_valid),
+    MEMBER("mac", mac, yk_box_is_one_line),     MEMBER("version", version, yk_box_is_one_line),
+    MEMBER("link", link, yk_box_is_one_line),   MEMBER("field", field, NULL),
+    MEMBER("name", name, yk_box_is_one_line),   {0},
 };
 
 const char *yk_box_verb_name(enum yk_box_verb verb)

@@ -83,6 +83,7 @@ struct yk_box_reply {
     char error[YK_REFUSAL_MAX]; /* "": success */
     enum yk_box_reason reason;
     char field[64];           /* the argument that the error is about, or "" */
+    char name[256];           /* of an unplayable file, or "" */
     char box[YK_BOX_ID_SIZE]; /* this and the next two: hello */
     char mac[YK_BOX_MAC_SIZE];
     char version[32];

@@ -372,6 +372,9 @@ void yk_box_queue_job_ended(struct yk_control *control, const struct yk_box_resu
     } else if (result->outcome == YK_BOX_DONE) {
         succeed(control, order, reply);
     } else if (result->outcome == YK_BOX_REFUSED) {
+        if (reply->name[0] != 0) { /* for the log: a piece has only its file's ID */
+            json_object_set_new(order->job.request.arguments, "name", yk_text_value(reply->name));
+        }
         refuse(control, order, yk_box_reason_name(reply->reason),
                reply->field[0] != 0 ? reply->field : NULL, reply->error);
     } else {
