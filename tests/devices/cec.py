@@ -45,4 +45,10 @@ def with_the_drop_in_the_tv_is_switched_and_other_devices_stay_closed(guest: Gue
     case.equal(opened, "cec1", "devices that the service may open")
 
 
-TESTS = (without_the_drop_in_the_log_names_it, with_the_drop_in_the_tv_is_switched_and_other_devices_stay_closed)
+def the_report_names_the_adapter(guest: Guest) -> None:
+    report = guest.run("yoke report")
+    case.true("/dev/cec1: driver vivid, physical address 1000" in report and "no screen uses CEC" not in report, report)
+
+
+TESTS = (without_the_drop_in_the_log_names_it, with_the_drop_in_the_tv_is_switched_and_other_devices_stay_closed,
+         the_report_names_the_adapter)

@@ -17,6 +17,9 @@ ADDRESS, CODE = f"{NET_PREFIX}50", "7KQ2-M9XD-4TFB"
 KEY = pathlib.Path(os.environ.get("IMAGE_KEY", ROOT / "update-key.pem"))
 MAGENTA = b"\xff\0\xff"
 DROP_INS = "/etc/systemd/system/yoke-agent@.service.d"
+# Resets the PC, without a shutdown, once an update has written a megabyte to its partition.
+CUT = """until pid=$(pidof -s systemd-import) && grep -qE "^wchar: [0-9]{7}" /proc/$pid/io; do sleep 0.1; done
+kill -STOP $pid; systemctl reboot --force --force"""
 
 
 class Site:
@@ -83,6 +86,21 @@ def show_a_menu(site: Site) -> None:
     site.wait_menu("menu")
 
 
+def choose_the_sound_card(site: Site) -> None:
+    outputs = [output["id"] for output in site.box.call("GET", "")["sound_outputs"]]
+    equal(outputs, ["plughw:CARD=Intel,DEV=0"], "the sound outputs")
+    screen, = site.box.call("PUT", f"/nodes/{site.box.box}", {"sound_output": outputs[0]})["nodes"]
+    equal(screen["sound_output"], outputs[0], "the screen's output")
+
+
+def interrupt_an_installation(site: Site) -> None:
+    site.ssh(f"echo '{CUT}' >/run/cut; systemd-run sh /run/cut")
+    (site.parts / "root").write_bytes(b"x" * (48 << 20))
+    image = site.install(site.pack(site.entry), restarts=1)
+    true(image["version"] == site.old and f"{site.new} was interrupted" in image["problem"], image)
+    site.wait_menu("menu-after-interruption")
+
+
 def roll_back(site: Site, entry: str, cause: str) -> None:
     (site.parts / "root").write_bytes(b"no file system\n\n" * 65536)
     image = site.install(site.pack(entry), restarts=2)
@@ -122,7 +140,8 @@ def reset(site: Site) -> None:
 
 def test_a_box_survives_bad_updates_takes_a_good_one_and_is_reset(lab: Lab) -> None:
     site = Site(lab)
-    for step in (adopt, show_a_menu, install_a_damaged_root, install_a_failing_agent, install_a_good_update, reset):
+    for step in (adopt, choose_the_sound_card, show_a_menu, interrupt_an_installation, install_a_damaged_root,
+                 install_a_failing_agent, install_a_good_update, reset):
         step(site)
 
 
