@@ -2,7 +2,7 @@
 
 from appliance_rack import Rack
 from box_host import FAKE_ENCODER, BoxHost
-from case import equal, true
+from case import equal, exits, true
 from engineer import choose, write
 from lab import wait_for
 from projector import Projector
@@ -124,3 +124,18 @@ def test_an_admin_manages_a_box_without_a_shell(lab):
         admin.tab("devices/" + box.id)
         admin.wait_text(".detail .notice", "Check the box's power and network cable")
         admin.wait_text(".box-panel", "Check again")
+
+
+def test_a_desktop_that_was_added_in_a_shell_can_be_encrypted(lab):
+    venue, box = Venue(lab, {}, []), BoxHost(lab, encoder=FAKE_ENCODER).boot()
+    venue.control.call("POST", "/boxes", {"code": box.code, "name": "Bar TV", "address": box.host.address})
+    exits(box.yoke("add", "source", "lectern", "--from", "desktop", "--display", ":7"), 0, "add")
+    venue.control.wait_heard("lectern")
+    with venue.page("admin") as admin:
+        admin.tab("devices/lectern")
+        admin.wait_text(".box-panel", "Configured manually")
+        admin.activate("Change")
+        admin.press(field("encrypt"))
+        admin.audit("a desktop's form")
+        admin.does(SUBMIT, answer="Changed lectern")
+        true('"encrypt": true' in node_files(box), "the source is encrypted")

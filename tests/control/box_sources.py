@@ -105,7 +105,7 @@ class Admin:
 def refuse_bad_arguments(admin: Admin) -> None:
     before, screen = admin.files(), f"/nodes/{admin.box.id}"
     for kind, field, values in (
-            ("test", "name", (None, " ", "a\nb", "x" * 65, 7)), ("test", "type", ("desktop", "screen", None)),
+            ("test", "name", (None, " ", "a\nb", "x" * 65, 7)), ("test", "type", ("desktop", "screen", "manual", None)),
             ("test", "size", ("huge", "641x360")), ("test", "url", (CAMERA,)), ("test", "encrypt", ("yes",)), ("usb", "encrypt", (False,)),
             ("stream", "url", (None, "file:/etc/yoke/site.psk", "test", "--help", "rtsp://a:99999", CAMERA + "/x" * 1024)),
             ("files", "seconds", (0, "8")), ("files", "kept", (admin.box.id,)),
@@ -157,12 +157,26 @@ def test_only_valid_settings_and_listed_devices_are_accepted(lab):
     (box.media / "mine").mkdir()
     exits(box.yoke("add", "source", "mine", "--from", "file:/var/lib/yoke-media/mine", "--no-service"), 0, "add")
     mine = admin.nodes()["mine"]
-    true(mine["type"] == "other" and "/" not in json.dumps(mine), mine)
-    admin.refuse("PUT", "/nodes/mine", {"seconds": 5}, "invalid", "node")
+    true(mine["type"] == "manual" and "/" not in json.dumps(mine), mine)
+    admin.refuse("PUT", "/nodes/mine", {"seconds": 5}, "invalid", "seconds")
+    admin.refuse("POST", "/try", {"node": "mine"}, "invalid", "type")
     admin.call("DELETE", "/nodes/mine")
     true((box.media / "mine").exists() and "mine" not in admin.nodes(), "an administrator's folder stays")
     admin.call("POST", "/restart")
     equal((box.host.root / "run/commands.log").read_text().count("systemctl reboot"), 1, "restarts")
+
+
+def test_the_server_follows_what_a_shell_adds_and_changes(lab):
+    admin = Admin(lab)
+    box, menu = admin.box, admin.add("Menu", "files")
+    exits(box.yoke("add", "source", "lectern", "--from", "desktop", "--display", ":7", "--encrypt"), 0, "add")
+    wait_for("the server knows its box", lambda: admin.control.devices().get("lectern", {}).get("box") == box.id)
+    before = admin.driver("lectern"), admin.files()
+    equal([admin.change("lectern", encrypt=value)["encrypt"] for value in (False, True)], [False, True], "encryption")
+    equal((admin.driver("lectern"), admin.files()), before, "the desktop and its drop-ins")
+
+    exits(box.yoke("change", menu, "--seconds", "3"), 0, "change")
+    equal((admin.nodes()[menu]["seconds"], admin.control.call("GET", f"/sources/{menu}/files")["default_seconds"]), (3, 3), "the duration")
 
 
 @early

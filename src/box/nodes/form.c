@@ -38,7 +38,7 @@ static const struct field {
     {TEXT(password, 256), TYPE(STREAM), ANY, NULL},
     {TEXT(certificate, 128), TYPE(STREAM), ANY, NULL},
     {TEXT(size, 16), VIDEO | TYPE(COMPUTER), ANY, NULL},
-    {ARGUMENT(encrypt, BOOLEAN, 0, 1), VIDEO, ANY, NULL},
+    {ARGUMENT(encrypt, BOOLEAN, 0, 1), VIDEO | TYPE(MANUAL), ANY, NULL},
     {ARGUMENT(seconds, INTEGER, 1, 86400), TYPE(FILES), ANY, NULL},
     {TEXT(device, 256), TYPE(CAPTURE) | TYPE(COMPUTER), ANY, yk_box_capture_devices},
     {TEXT(sound_input, 127), TYPE(CAPTURE) | TYPE(COMPUTER), ANY, yk_box_sound_inputs},
@@ -116,7 +116,7 @@ static bool read_stored(struct yk_box_form *form, struct yk_box_reply *reply)
     if (!yk_box_node_read(node, form->node.text != NULL ? form->node.text : "", reply)) {
         return false;
     }
-    if (node->type > YK_BOX_NODE_SCREEN || node->type == YK_BOX_NODE_COMPUTER) {
+    if (node->type >= YK_BOX_NODE_APPLIANCE || node->type == YK_BOX_NODE_COMPUTER) {
         return INVALID("node", "has no settings that the web UI can change");
     }
     if (form->type.text != NULL && strcmp(form->type.text, yk_box_node_types[node->type]) != 0) {

@@ -13,9 +13,9 @@
 #include "media/audio_output.h"
 #include "media/encoder_config.h"
 
-const char *const yk_box_node_types[] = {"stream", "files",     "capture", "test",
-                                         "usb",    "usb_port",  "desk",    "computer",
-                                         "screen", "appliance", "other",   "kept"};
+const char *const yk_box_node_types[] = {"stream",    "files", "capture",  "test",   "usb",
+                                         "usb_port",  "desk",  "computer", "screen", "manual",
+                                         "appliance", "other", "kept"};
 
 const char *yk_box_text_of(const json_t *object, const char *member)
 {
@@ -122,7 +122,7 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
         show(node, "sound_input", copy(driver, "audio"));
         return YK_BOX_NODE_CAPTURE;
     }
-    return input.kind->type == YK_SOURCE_TEST ? YK_BOX_NODE_TEST : YK_BOX_NODE_OTHER;
+    return input.kind->type == YK_SOURCE_TEST ? YK_BOX_NODE_TEST : YK_BOX_NODE_MANUAL;
 }
 
 static enum yk_box_node_type read_document(struct yk_box_node *node, const json_t *document)

@@ -15,6 +15,7 @@ enum yk_box_node_type {
     YK_BOX_NODE_DESK, /* this and the next: the input node */
     YK_BOX_NODE_COMPUTER,
     YK_BOX_NODE_SCREEN,    /* from here on, `add` does not take the type */
+    YK_BOX_NODE_MANUAL,    /* a video source whose input only a shell can set */
     YK_BOX_NODE_APPLIANCE, /* from here on, a node has no settings */
     YK_BOX_NODE_OTHER,
     YK_BOX_NODE_KEPT /* a media folder without a node */

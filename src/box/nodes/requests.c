@@ -11,6 +11,7 @@
 #include "box/nodes/edit.h"
 #include "box/nodes/hardware.h"
 #include "box/nodes/image.h"
+#include "box/nodes/media.h"
 #include "box/nodes/rack.h"
 #include "box/nodes/site_key.h"
 #include "box/probe.h"
@@ -19,17 +20,31 @@
 #include "drivers/input/controller.h"
 #include "report/filter.h"
 
+/* `yoke change` in a shell does not update a source's label. */
+static void refresh_labels(const json_t *nodes)
+{
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        const json_t *view = json_array_get(nodes, i);
+
+        if (strcmp(yk_box_text_of(view, "type"), yk_box_node_types[YK_BOX_NODE_FILES]) == 0) {
+            yk_box_media_write_label(yk_box_text_of(view, "id"), view);
+        }
+    }
+}
+
 static bool describe(struct yk_box_reply *reply)
 {
     struct yk_upload_space space = yk_upload_space();
+    json_t *nodes = yk_box_node_list();
 
+    refresh_labels(nodes);
     reply->result = json_pack(
         "{s:s, s:I, s:I, s:b, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o*}", "version", YK_VERSION,
         "free_bytes", space.free, "total_bytes", space.total, "can_encode", yk_box_can_encode(),
         "has_cec", yk_file_is_there(YK_CEC_DEVICE), "has_usb_controller",
         yk_gadget_has_controller(), "capture_devices", yk_box_capture_devices(), "sound_inputs",
         yk_box_sound_inputs(), "sound_outputs", yk_box_sound_outputs(), "usb_devices",
-        yk_box_usb_devices(), "nodes", yk_box_node_list(), "image", yk_box_image_describe());
+        yk_box_usb_devices(), "nodes", nodes, "image", yk_box_image_describe());
     return true;
 }
 
@@ -39,7 +54,8 @@ static bool try_input(const struct yk_box_form *form, struct yk_box_reply *reply
     static unsigned char picture[EVP_ENCODE_LENGTH(YK_PROBE_JPEG_MAX)];
     const char *size = YK_BOX_FORM_TEXT(form, size);
 
-    if (form->stored.type == YK_BOX_NODE_FILES || form->source[0] == '\0') {
+    if (form->stored.type == YK_BOX_NODE_FILES || form->stored.type == YK_BOX_NODE_MANUAL ||
+        form->source[0] == '\0') {
         return yk_box_fail(reply, YK_BOX_INVALID, "type",
                            "type: only stream, capture and test can be tried");
     }

@@ -185,6 +185,20 @@ static struct yk_call *remove_device(struct yk_control *control, const struct yk
     return NULL;
 }
 
+/* Returns a new object that maps the address of each adopted box to its ID. */
+static json_t *boxes_by_address(const struct yk_control *control)
+{
+    json_t *list = yk_boxes_adopted(control), *boxes = json_object();
+
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *box = json_array_get(list, i);
+
+        json_object_set(boxes, yk_text_of(box, "address"), json_object_get(box, "id"));
+    }
+    json_decref(list);
+    return boxes;
+}
+
 struct yk_call *yk_box_nodes_review(struct yk_control *control)
 {
     struct yk_call *call = NULL;
@@ -196,12 +210,19 @@ struct yk_call *yk_box_nodes_review(struct yk_control *control)
     }
     control->boxes_revision = control->revision;
     control->boxes_review_at = control->now + REVIEW_INTERVAL;
+
+    json_t *boxes = boxes_by_address(control);
+
     for (struct yk_device *at = yk_table_oldest(&control->devices); at != NULL && call == NULL;
          at = yk_table_next(&control->devices, at)) {
         const char *id = yk_device_id(at);
         const char *box = yk_box_of(control, id);
         bool is_live = yk_device_is_live(control, at);
 
+        /* A node that was added in a shell. Its box may never list it, so it is asked only once. */
+        if (is_live && box == NULL && at->ask_box_at == 0) {
+            box = json_string_value(json_object_get(boxes, yk_host_of(control, id)));
+        }
         if (!is_live && yk_box_node_is_deleted(control, id)) {
             control->boxes_revision = 0;
             call = remove_device(control, at);
@@ -215,5 +236,6 @@ struct yk_call *yk_box_nodes_review(struct yk_control *control)
             }
         }
     }
+    json_decref(boxes);
     return call;
 }

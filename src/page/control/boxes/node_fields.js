@@ -152,6 +152,7 @@ const NODE_TYPES = (() => {
     desk: { title: "Desk's keyboard", fields: desk, isUsb: true,
       adding: { title: "Desk", icon: "keyboard", hint: "Control computers from a box", heading: "Add a desk" } },
     screen: { title: "Screen", fields: screen },
+    manual: { title: "Configured manually", fields: withEncryption(() => note("Its input can be changed only in a shell on the box.")) },
     appliance: { title: "Appliance" },
     kept: { title: "Files of a former source" },
     other: { title: "Configured manually" },
