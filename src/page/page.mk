@@ -3,7 +3,7 @@
 COMMON_SCRIPTS := $(addprefix common/,dom.js icons.js labels.js theme.js press_guard.js)
 COMMON_STYLES := $(addprefix common/,base.css controls.css frame.css)
 
-CONTROL_SCRIPTS := $(COMMON_SCRIPTS) $(addprefix control/,model.js words.js settings.js severity.js message.js faults.js desks.js server.js frame.js navigation.js components.js toast.js clock.js problems.js switching.js identify.js)
+CONTROL_SCRIPTS := $(COMMON_SCRIPTS) $(addprefix control/,model.js words.js settings.js severity.js message.js faults.js desks.js server.js frame.js navigation.js forms.js lines.js components.js toast.js clock.js problems.js switching.js identify.js)
 CONTROL_STYLES := $(COMMON_STYLES) control/navigation.css control/components.css
 
 # Screens
@@ -20,8 +20,8 @@ CONTROL_SCRIPTS += $(addprefix control/,video_wall.js wall_arranger.js screens/w
 CONTROL_STYLES += control/video_wall.css
 
 # Grid, Salvos, Log, Set up
-CONTROL_SCRIPTS += $(addprefix control/engineer/,forms.js lines.js line_editor.js grid.js log_problems.js log.js order.js settings_tab.js settings_rows.js rooms.js links.js passwords.js accounts.js time_zone.js site.js first_visit.js alert_destinations.js alerts.js backup.js)
-CONTROL_STYLES += $(addprefix control/engineer/,forms.css settings.css grid.css log.css)
+CONTROL_SCRIPTS += $(addprefix control/engineer/,line_editor.js grid.js log_problems.js log.js order.js settings_tab.js settings_rows.js rooms.js links.js passwords.js accounts.js time_zone.js site.js first_visit.js alert_destinations.js alerts.js backup.js)
+CONTROL_STYLES += control/forms.css $(addprefix control/engineer/,settings.css grid.css log.css)
 # Of Debian's package node-qrcode-generator. tools/deps checks that it exists.
 export QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js
 

@@ -107,6 +107,9 @@ function handleChange(what, object) {
 
 // ---- order
 
+/** @type {(objects: readonly {id?: string}[]) => string[]} */
+const idsOf = (objects) => objects.map((object) => object.id);
+
 // key -> its items, both in the order of the list.
 function groupBy(list, keyOf) {
   const groups = new Map();

@@ -1,25 +1,6 @@
 // wall_lines.js - video walls in the preset editor.
 
 /**
- * Gives the settings of a wall's screens lines of their own, so that the wall stays one row.
- * @param {Line[]} lines
- * @returns {Line[]}
- */
-function splitWallLines(lines) {
-  return lines.flatMap(({ set, ...route }) => !set ? [route] : route.tile ? [route, { screen: route.screen, set }] : [{ ...route, set }]);
-}
-
-/**
- * Equal for the lines of one wall. As on the server, the second line with some tile belongs to the second wall.
- * @param {Line} line
- * @param {Line[]} lines
- */
-function wallKeyOf(line, lines) {
-  const alike = lines.filter((other) => other.source === line.source && isSameTile(other.tile, line.tile));
-  return JSON.stringify([line.source, layoutText(line.tile), alike.indexOf(line)]);
-}
-
-/**
  * A picture of which screen goes where.
  * @param {Line[]} lines of one wall
  */

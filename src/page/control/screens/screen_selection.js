@@ -25,9 +25,6 @@ const hasSelection = () => selection.screens.size > 0 || isSourceFirst();
 /** @type {() => ScreenView[]} */
 const selectedScreens = () => [...selection.screens].map((id) => model.screens.get(id)).filter(Boolean);
 
-/** @type {(objects: readonly {id?: string}[]) => string[]} */
-const idsOf = (objects) => objects.map((object) => object.id);
-
 /**
  * A USB port that follows a screen or is part of a computer is switched with a screen, and needs no tile.
  * @param {ScreenView} screen

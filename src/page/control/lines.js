@@ -29,6 +29,25 @@ const routeOf = (line) => line.previous ? { previous: true } : hasRoute(line) ? 
 // Equal for lines that do the same.
 const actionOf = (line) => JSON.stringify([routeOf(line), settingsText(line.set ?? {})]);
 
+/**
+ * Gives the settings of a wall's screens lines of their own, so that the wall stays one row.
+ * @param {Line[]} lines
+ * @returns {Line[]}
+ */
+function splitWallLines(lines) {
+  return lines.flatMap(({ set, ...route }) => !set ? [route] : route.tile ? [route, { screen: route.screen, set }] : [{ ...route, set }]);
+}
+
+/**
+ * Equal for the lines of one wall. As on the server, the second line with some tile belongs to the second wall.
+ * @param {Line} line
+ * @param {Line[]} lines
+ */
+function wallKeyOf(line, lines) {
+  const alike = lines.filter((other) => other.source === line.source && isSameTile(other.tile, line.tile));
+  return JSON.stringify([line.source, layoutText(line.tile), alike.indexOf(line)]);
+}
+
 // As the editor shows a salvo: {key, lines, ids, title, also}. Screens of one room with the same action share a row.
 // `also` are screens that have a source of their own, but get this row's settings.
 function rowsOfSalvo(salvo) {
