@@ -7,6 +7,7 @@ and imports, so reformatting and changed include paths make no difference.
 
 import collections
 import dataclasses
+import functools
 import io
 import re
 import subprocess
@@ -32,7 +33,10 @@ class Candidate:
 
     path: str
     text: str
-    code: collections.Counter[Shingle]
+
+    @functools.cached_property
+    def code(self) -> collections.Counter[Shingle]:
+        return shingles(self.path, self.text)
 
 
 def is_available(commit: str) -> bool:
@@ -77,7 +81,7 @@ def first_versions(commit: str, blobs: dict[str, str]) -> dict[str, str]:
     return first
 
 
-def moved_files(old: dict[str, str], current: dict[str, str], candidates: list[Candidate]) -> set[str]:
+def moved_files(old: dict[str, str], current: dict[str, str], candidates: list[Candidate], wanted: set[str]) -> set[str]:
     deleted = [text for path, text in old.items() if path not in current]
     removed: collections.Counter[Shingle] = collections.Counter()
     for path, text in old.items():
@@ -87,9 +91,9 @@ def moved_files(old: dict[str, str], current: dict[str, str], candidates: list[C
     def moved_share(candidate: Candidate) -> float:
         return 1 if candidate.text in deleted else (candidate.code & removed).total() / max(candidate.code.total(), 1)
 
-    candidates = [candidate for candidate in candidates if moved_share(candidate) > 0.5]
-    if not candidates:
+    if not any(moved_share(candidate) > 0.5 for candidate in candidates if candidate.path in wanted):
         return set()
+    candidates = [candidate for candidate in candidates if moved_share(candidate) > 0.5]
     files_with = collections.Counter(shingle for path, text in old.items() for shingle in shingles(path, text)
                                      if shingle in removed)
     moved = set()
@@ -107,11 +111,14 @@ def moved_files(old: dict[str, str], current: dict[str, str], candidates: list[C
     return moved
 
 
-def exempt_files(commit: str, current: dict[str, str]) -> set[str]:
+def exempt_files(commit: str, current: dict[str, str], wanted: set[str]) -> set[str]:
+    """Those of the wanted files that are exempt. Finding moved code takes seconds, so it is avoided where possible."""
     tree = decode(git("ls-tree", "-r", "-z", commit))
     blobs = {path: blob for blob, path in re.findall(r"blob (\w+)\t([^\0]+)", tree)}
     old = read_blobs(blobs)
+    if wanted <= old.keys():
+        return wanted
     added = {path: text for path, text in current.items() if path not in old}
     first = read_blobs({path: blob for path, blob in first_versions(commit, blobs).items() if path in added})
-    candidates = [Candidate(path, text, shingles(path, text)) for path, text in sorted(added.items() | first.items())]
-    return (old.keys() & current.keys()) | moved_files(old, current, candidates)
+    candidates = [Candidate(path, text) for path, text in sorted(added.items() | first.items())]
+    return wanted & (old.keys() | moved_files(old, current, candidates, wanted))

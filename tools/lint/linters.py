@@ -1,4 +1,4 @@
-"""Runs each linter on one file of the current directory. Each returns its findings, or "" if there are none."""
+"""Runs each linter on files of the current directory. Each returns its findings, or "" if there are none."""
 
 import dataclasses
 import functools
@@ -12,15 +12,14 @@ import tempfile
 import threading
 from collections.abc import Callable
 
+import inputs
 import toolchain
 from sources import SUFFIXES, Language
 from toolchain import BUILD, HERE, NODE_MODULES
 
 # The Makefile's include paths, and placeholders for the macros that it defines.
-C_FLAGS = ["-xc", "-std=c17", "-Isrc", "-Itests", "-Ibench", "-D_GNU_SOURCE=", "-DYK_BUILD_TIME=1",
+C_FLAGS = ["-xc", "-std=c17", *(f"-I{folder}" for folder in inputs.INCLUDE_PATH), "-D_GNU_SOURCE=", "-DYK_BUILD_TIME=1",
            *(f'-DYK_{name}="lint"' for name in ("VERSION", "COMMIT", "LIBEXECDIR", "SHAREDIR", "PAGE_FOLDER"))]
-# Folders that scripts add to sys.path.
-PYTHON_PATH = ["tests/lib", "tests/browser", "tests/lab", "tests/netns", "tests/vectors", "tests/upgrade"]
 # The static analyzer follows 225,000 steps per function by default, which takes three quarters of the time of a run.
 QUICK_ANALYSIS = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=10000"] if os.environ.get("LINT_QUICK") else []
 PAGE_LOCK = threading.Lock()
@@ -34,26 +33,39 @@ def findings(argv: list[str], stdin: bytes = b"", **environment: str) -> str:
     return done.stdout.decode(errors="replace").strip() or f"{argv[0]}: exit {done.returncode}"
 
 
-def clang_tidy(program: str, path: pathlib.Path) -> str:
+def absolute(paths: list[str]) -> list[str]:
+    return [os.path.abspath(path) for path in paths]
+
+
+def clang_tidy(program: str, paths: list[str]) -> str:
     # There is no header filter: a new header is checked as a translation unit of its own.
-    return findings([program, "--quiet", f"--config-file={HERE / 'clang-tidy.yaml'}", str(path.absolute()), "--",
+    return findings([program, "--quiet", f"--config-file={HERE / 'clang-tidy.yaml'}", *absolute(paths), "--",
                      *C_FLAGS, *QUICK_ANALYSIS], GLIBC_TUNABLES="glibc.malloc.hugetlb=1")  # huge pages speed up the analyzer
 
 
-def ruff(program: str, path: pathlib.Path) -> str:
-    return findings([program, "check", "--quiet", "--no-cache", "--config", str(HERE / "ruff.toml"), "--", str(path)])
+def ruff(program: str, paths: list[str]) -> str:
+    return findings([program, "check", "--quiet", "--no-cache", "--config", str(HERE / "ruff.toml"), "--", *paths])
 
 
-def mypy(program: str, path: pathlib.Path) -> str:
+def mypy(program: str, paths: list[str]) -> str:
+    """The files are in one folder, whose modules they can import."""
     return findings([program, "--config-file", str(HERE / "mypy.ini"), "--cache-dir", str(BUILD / "mypy"),
-                     "--no-error-summary", str(path.absolute())],
-                    MYPYPATH=os.pathsep.join([str(path.parent), *PYTHON_PATH]))
+                     "--no-error-summary", "--scripts-are-modules", *absolute(paths)],
+                    MYPYPATH=os.pathsep.join([os.path.dirname(paths[0]) or ".", *inputs.PYTHON_PATH]))
 
 
-def eslint(program: str, path: pathlib.Path) -> str:
-    name = str(path) if path.suffix in SUFFIXES else f"{path}.js"
-    return findings([program, "--config", str(HERE / "eslint.config.cjs"), "--max-warnings=0", "--stdin",
-                     f"--stdin-filename={name}"], path.read_bytes(), NODE_PATH=str(NODE_MODULES))
+def has_suffix(path: str) -> bool:
+    return pathlib.Path(path).suffix in SUFFIXES
+
+
+def eslint(program: str, paths: list[str]) -> str:
+    argv = [program, "--config", str(HERE / "eslint.config.cjs"), "--max-warnings=0"]
+    if has_suffix(paths[0]):
+        return findings([*argv, "--", *paths], NODE_PATH=str(NODE_MODULES))
+    # ESLint ignores a file without a suffix.
+    [path] = paths
+    return findings([*argv, "--stdin", f"--stdin-filename={path}.js"], pathlib.Path(path).read_bytes(),
+                    NODE_PATH=str(NODE_MODULES))
 
 
 def run_tsc(program: str, files: list[pathlib.Path], options: dict[str, object]) -> str:
@@ -88,7 +100,8 @@ def tsc_script(program: str, path: pathlib.Path) -> str:
         return run_tsc(program, [checked], options).replace(os.path.relpath(checked), str(path))
 
 
-def tsc(program: str, path: pathlib.Path) -> str:
+def tsc(program: str, paths: list[str]) -> str:
+    [path] = map(pathlib.Path, paths)
     if path.is_relative_to("src/page"):
         with PAGE_LOCK:
             output = tsc_page(program)
@@ -104,16 +117,21 @@ class Linter:
     name: str
     language: Language
     find: Callable[[], str]
-    check: Callable[[str, pathlib.Path], str]
+    check: Callable[[str, list[str]], str]
+    inputs: Callable[[str], set[str]] = inputs.itself
+    # Files with the same batch name are checked by one process.
+    batch_name: Callable[[str], str] = lambda path: path
     checks_tests: bool = True
     is_parallel: bool = True
 
 
 LINTERS = [
-    Linter("clang-tidy", Language.C, lambda: toolchain.system("clang-tidy"), clang_tidy),
-    Linter("ruff", Language.PYTHON, toolchain.ruff, ruff),
+    Linter("clang-tidy", Language.C, lambda: toolchain.system("clang-tidy"), clang_tidy, inputs.with_headers),
+    Linter("ruff", Language.PYTHON, toolchain.ruff, ruff, batch_name=lambda _: ""),
     # Runs of mypy share a cache.
-    Linter("mypy", Language.PYTHON, lambda: toolchain.system("mypy"), mypy, checks_tests=False, is_parallel=False),
-    Linter("eslint", Language.JAVASCRIPT, lambda: toolchain.npm("eslint"), eslint),
-    Linter("tsc", Language.JAVASCRIPT, lambda: toolchain.npm("tsc"), tsc, checks_tests=False),
+    Linter("mypy", Language.PYTHON, lambda: toolchain.system("mypy"), mypy, inputs.with_modules,
+           batch_name=os.path.dirname, checks_tests=False, is_parallel=False),
+    Linter("eslint", Language.JAVASCRIPT, lambda: toolchain.npm("eslint"), eslint,
+           batch_name=lambda path: "" if has_suffix(path) else path),
+    Linter("tsc", Language.JAVASCRIPT, lambda: toolchain.npm("tsc"), tsc, inputs.with_scripts, checks_tests=False),
 ]

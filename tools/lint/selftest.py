@@ -13,7 +13,7 @@ import toolchain
 
 # A Git hook's variables and the user's configuration must not reach the temporary repository.
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")} | {
-    "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1"}
+    "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1", "YOKE_CACHE": ""}
 
 BOILERPLATE = 'import sys\n\nif __name__ == "__main__":\n    sys.exit(main(sys.argv[1:]))\n'
 ENUM = "enum level { LEVEL_ERROR, LEVEL_WARNING, LEVEL_INFO };\n"
@@ -108,6 +108,31 @@ def expect(output: str, *parts: str) -> str:
     return f"expected {missing} in:\n{output}".replace("\n", "\n    ") if missing else ""
 
 
+def cache_tests(folder: pathlib.Path) -> Iterator[tuple[str, str]]:
+    root, copy = folder / "first", folder / "second"
+    write(root, {"src/ratio.c": '#include "outer.h"\nint ratio(int n) { return n / divisor(); }\n',
+                 "src/outer.h": '#include "deep/inner.h"\n',
+                 "src/deep/inner.h": "static inline int divisor(void) { return 1; }\n",
+                 "src/other.c": "int other(void) { return 1; }\n"})
+    git(root, "init")
+    git(root, "commit", "--allow-empty", "-m", "Baseline")
+    git(root, "add", ".")
+    git(root, "commit", "-m", "Add")
+    shutil.copytree(root, copy)
+
+    def cached(checkout: pathlib.Path, *arguments: str, quick: str = "1") -> str:
+        return lint(checkout, *arguments, YOKE_CACHE=str(folder / "cache"), LINT_QUICK=quick)
+
+    yield "an empty cache has no results", expect(cached(root, "src/ratio.c"), "ok   clang-tidy src/ratio.c\n")
+    yield "checkouts share the cache", expect(cached(copy, "src/ratio.c"), "ok   clang-tidy src/ratio.c (cached)")
+    yield "a changed option invalidates the cache", expect(cached(root, "src/ratio.c", quick=""), "src/ratio.c\n1 passed")
+    write(root, {"src/deep/inner.h": "static inline int divisor(void) { return 0; }\n"})
+    yield "a changed header invalidates the cache", expect(cached(root, "src/ratio.c"), "core.DivideZero", "exit 1")
+    output = cached(root, "--since=HEAD")
+    yield "a failure is not cached", expect(output, "FAIL clang-tidy src/ratio.c")
+    yield "--since checks a changed header and its users", expect(output, "src/outer.h", "\n2 passed, 1 failed")
+
+
 def run() -> Iterator[tuple[str, str]]:
     """Yields the name of each test and what went wrong, or "" if it passed."""
     with tempfile.TemporaryDirectory() as folder:
@@ -133,3 +158,4 @@ def run() -> Iterator[tuple[str, str]]:
         shutil.rmtree(shallow / ".git")
         yield "a tarball is reported", expect(lint(shallow), "use a full clone", "1 skipped\nexit 0")
         yield "named files need no history", expect(lint(shallow, "src/bad.c"), "FAIL clang-tidy src/bad.c", "exit 1")
+        yield from cache_tests(pathlib.Path(folder))

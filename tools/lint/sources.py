@@ -1,6 +1,8 @@
 """Finds the source files of the repository in the current directory."""
 
 import enum
+import functools
+import glob
 import pathlib
 import re
 import subprocess
@@ -35,8 +37,25 @@ def language(path: str, text: str) -> Language | None:
     return SUFFIXES.get(pathlib.Path(path).suffix)
 
 
+@functools.cache
+def files() -> list[str]:
+    """Includes files that are not committed yet. Without a repository, all files."""
+    try:
+        paths = decode(git("ls-files", "-z", "--cached", "--others", "--exclude-standard")).split("\0")
+    except subprocess.CalledProcessError:
+        paths = []
+    paths = [path for path in paths if path] or glob.glob("**", recursive=True)
+    return [path for path in paths if pathlib.Path(path).is_file() and not pathlib.Path(path).is_symlink()]
+
+
+@functools.cache
 def working_tree() -> dict[str, str]:
-    """The text of each source file by path, including files that are not committed yet."""
-    paths = decode(git("ls-files", "-z", "--cached", "--others", "--exclude-standard")).split("\0")
-    texts = {path: read(path) for path in paths if pathlib.Path(path).is_file() and not pathlib.Path(path).is_symlink()}
+    """The text of each source file by path."""
+    texts = {path: read(path) for path in files()}
     return {path: text for path, text in texts.items() if language(path, text)}
+
+
+def changed_since(commit: str) -> set[str]:
+    """The paths that differ from the commit, including files that are not committed yet."""
+    return set(decode(git("diff", "--name-only", "--no-renames", "-z", commit, "--") +
+                      git("ls-files", "-z", "--others", "--exclude-standard")).split("\0")[:-1])
