@@ -2,6 +2,7 @@
  * desk's media. */
 #include "drivers/input/receiver.h"
 #include "drivers/input/sender.h"
+#include "drivers/input/settings.h"
 #include "drivers/usbip/media.h"
 #include "fuzz.h"
 
@@ -37,11 +38,11 @@ static void release(void *owner)
 
 static void check_media(struct yk_slice json)
 {
-    struct yk_usbip_target desk = {0};
+    struct yk_link_endpoint desk = {0};
     struct yk_usbip_media media;
     struct yk_refusal why;
 
-    if (yk_usbip_media_read_input(&desk, json, &why) == YK_FAULT_NONE) {
+    if (yk_input_media_read(&desk, json, &why) == YK_FAULT_NONE) {
         FUZZ_CHECK(yk_usbip_host_is_valid(desk.host) && desk.port != 0, "the address is valid");
         FUZZ_CHECK(!yk_usbip_media_read(&media, json, &why), "no media suit both drivers");
     }

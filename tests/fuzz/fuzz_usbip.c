@@ -7,6 +7,7 @@
 
 #include "drivers/usbip/binder_journal.h"
 #include "drivers/usbip/binder_sysfs.h"
+#include "drivers/usbip/endpoint.h"
 #include "drivers/usbip/journal.h"
 #include "drivers/usbip/link_wire.h"
 #include "drivers/usbip/list.h"

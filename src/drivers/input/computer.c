@@ -8,8 +8,6 @@
 #include "drivers/input/input.h"
 #include "drivers/input/receiver.h"
 #include "drivers/input/settings.h"
-#include "drivers/usbip/link_port.h"
-#include "drivers/usbip/media.h"
 
 /* After this much silence, a new connection is faster than TCP's retransmissions. */
 #define RECONNECT_TIME (3 * YK_SECOND)
@@ -21,7 +19,7 @@ struct computer {
     uint64_t generation;
     bool is_attached;
     struct yk_id desk; /* the current or last one, and its address */
-    struct yk_usbip_target target;
+    struct yk_link_endpoint target;
     struct yk_links links;
     struct yk_link *handshake; /* at most one of these two is set */
     struct yk_input_channel *channel;
@@ -115,7 +113,8 @@ static void reconnect(struct computer *self)
 {
     disconnect(self);
     if (self->is_attached) {
-        self->handshake = yk_link_connect(&self->links, &self->env, &self->target, &self->why);
+        self->handshake = yk_link_connect(&self->links, &self->env, self->target.host,
+                                          self->target.port, YK_LINK_INPUT, &self->why);
         self->fault = self->handshake != NULL ? YK_FAULT_NONE : YK_FAULT_INPUT_LINK_FAILED;
     }
     report(self);
@@ -247,15 +246,15 @@ static void poll_driver(void *context)
 static void attach(void *context, uint64_t generation, struct yk_slice media)
 {
     struct computer *self = context;
-    struct yk_usbip_target target = {.busid = YK_LINK_INPUT};
+    struct yk_link_endpoint target = {0};
     struct yk_id desk;
 
     self->generation = generation;
     self->is_attached = true;
-    self->fault = yk_usbip_media_read_input(&target, media, &self->why);
+    self->fault = yk_input_media_read(&target, media, &self->why);
     (void)yk_id_parse(&desk, yk_slice_of(self->env.credentials(self->env.host).source));
     if (self->fault != YK_FAULT_NONE || !yk_id_equal(&desk, &self->desk) ||
-        !yk_usbip_target_equal(&target, &self->target)) {
+        strcmp(target.host, self->target.host) != 0 || target.port != self->target.port) {
         disconnect(self);
     }
     self->desk = desk;

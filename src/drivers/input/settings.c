@@ -4,7 +4,6 @@
 #include <stdio.h>
 
 #include "base/members.h"
-#include "drivers/usbip/producer_settings.h"
 #include "media/desk_id.h"
 
 struct choice {
@@ -175,4 +174,19 @@ bool yk_input_output_settings_parse(struct yk_input_output_settings *settings, c
     settings->kind = kind;
     strcpy(settings->controller, controller);
     return true;
+}
+
+enum yk_fault yk_input_media_read(struct yk_link_endpoint *desk, struct yk_slice json,
+                                  struct yk_refusal *why)
+{
+    struct yk_json index;
+
+    if (!yk_announced_index(&index, json) || yk_json_member(&index, 0, "input_port") == 0) {
+        yk_refuse(why, YK_EXIT_CONFIG,
+                  "the source is not a desk, but this port uses the input driver; pair the source "
+                  "with a USB/IP port");
+        return YK_FAULT_WRONG_USB_DRIVER;
+    }
+    return yk_link_endpoint_read(desk, &index, "input_port", why) ? YK_FAULT_NONE
+                                                                  : YK_FAULT_BAD_MEDIA;
 }

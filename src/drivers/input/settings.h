@@ -5,6 +5,7 @@
 
 #include "drivers/driver.h"
 #include "drivers/input/output.h"
+#include "drivers/usbip/endpoint.h"
 
 #define YK_INPUT_TCP_PORT 9758
 #define YK_INPUT_COMPUTERS_MAX 32
@@ -29,3 +30,8 @@ bool yk_input_desk_settings_parse(struct yk_input_desk_settings *settings, const
                                   const struct yk_driver_facts *site, struct yk_refusal *why);
 bool yk_input_output_settings_parse(struct yk_input_output_settings *settings, const json_t *config,
                                     const struct yk_driver_facts *site, struct yk_refusal *why);
+
+/* Reads what a desk announces: {"host": "10.0.5.3", "input_port": 9758}. Returns NONE, or the fault
+ * and `why`. */
+enum yk_fault yk_input_media_read(struct yk_link_endpoint *desk, struct yk_slice json,
+                                  struct yk_refusal *why);

@@ -1,8 +1,6 @@
 #include "drivers/usbip/link_port.h"
 
-#include <arpa/inet.h>
 #include <assert.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
@@ -12,8 +10,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/connect.h"
 #include "base/handle.h"
+#include "drivers/usbip/endpoint.h"
 #include "drivers/usbip/status.h"
 #include "drivers/usbip/sysfs.h"
 
@@ -144,32 +142,6 @@ void yk_link_port_cancel(struct yk_link_port *port)
     }
 }
 
-struct yk_link *yk_link_connect(struct yk_links *links, const struct yk_driver_env *env,
-                                const struct yk_usbip_target *target, struct yk_refusal *why)
-{
-    const struct yk_driver_credentials ours = env->credentials(env->host);
-    const struct sockaddr_in address = {.sin_family = AF_INET,
-                                        .sin_port = htons(target->port),
-                                        .sin_addr.s_addr = inet_addr(target->host)};
-    struct yk_link_request request = {0};
-    int network;
-
-    snprintf(request.port, sizeof request.port, "%s", env->site.node_id);
-    snprintf(request.source, sizeof request.source, "%s", ours.source);
-    snprintf(request.busid, sizeof request.busid, "%s", target->busid);
-    if (!ours.auth->key.set) {
-        yk_refuse(why, YK_EXIT_CONFIG, "the source is encrypted; give this node the site key");
-        return NULL;
-    }
-    network = yk_connect(&address, NULL, NULL);
-    if (network < 0) {
-        yk_refuse(why, YK_EXIT_CONFIG, "cannot connect: %s; check this host's network",
-                  strerror(errno));
-        return NULL;
-    }
-    return yk_link_start(links, network, target->host, ours.auth, &request, why);
-}
-
 bool yk_link_port_attach(struct yk_link_port *port, const struct yk_usbip_target *target,
                          struct yk_usbip_outcome *outcome)
 {
@@ -177,7 +149,8 @@ bool yk_link_port_attach(struct yk_link_port *port, const struct yk_usbip_target
 
     assert(port->attaching == NULL);
     port->target = *target;
-    port->attaching = yk_link_connect(&port->links, port->env, target, &why);
+    port->attaching =
+        yk_link_connect(&port->links, port->env, target->host, target->port, target->busid, &why);
     if (port->attaching == NULL) {
         yk_usbip_outcome_link(outcome, target, why.text, false);
     }

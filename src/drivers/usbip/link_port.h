@@ -30,7 +30,3 @@ bool yk_link_port_attach(struct yk_link_port *port, const struct yk_usbip_target
 void yk_link_port_cancel(struct yk_link_port *port);
 /* `port` must stay valid until the loop has closed its handles. */
 void yk_link_port_close(struct yk_link_port *port);
-
-/* Starts a link to the source that the node is paired with. NULL and `why` on an error. */
-struct yk_link *yk_link_connect(struct yk_links *links, const struct yk_driver_env *env,
-                                const struct yk_usbip_target *target, struct yk_refusal *why);

@@ -1,67 +1,18 @@
 #include "drivers/usbip/media.h"
 
-#include <arpa/inet.h>
 #include <stdio.h>
 
-#include "media/announced.h"
+#include "drivers/usbip/endpoint.h"
 
 #define EXAMPLE "{\"busids\": [\"1-1\"], \"host\": \"10.0.5.3\", \"port\": 3240}"
 
-bool yk_usbip_host_is_valid(const char *text)
-{
-    struct in_addr address;
-    char again[INET_ADDRSTRLEN];
-    uint32_t value;
-
-    if (inet_pton(AF_INET, text, &address) != 1) {
-        return false;
-    }
-    inet_ntop(AF_INET, &address, again, sizeof again);
-    value = ntohl(address.s_addr);
-    return strcmp(text, again) == 0 && value >> 24 != 0 && value >> 28 < 0xe;
-}
-
-static bool read_host(struct yk_usbip_target *target, const struct yk_json *json,
-                      struct yk_refusal *why)
-{
-    size_t token = yk_json_member(json, 0, "host");
-
-    if (token == 0) {
-        return yk_member_missing("media", "host", "the source's IPv4 address", why);
-    }
-    if (!yk_announced_string(target->host, INET_ADDRSTRLEN, json, token) ||
-        !yk_usbip_host_is_valid(target->host)) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.host: %s is not a unicast IPv4 address; the source must announce "
-                         "one such as \"10.0.5.3\"",
-                         YK_ANNOUNCED(json, token));
-    }
-    return true;
-}
-
-static bool read_port(struct yk_usbip_target *target, const struct yk_json *json, const char *name,
-                      struct yk_refusal *why)
-{
-    size_t token = yk_json_member(json, 0, name);
-
-    if (token == 0) {
-        return yk_member_missing("media", "port", "the TCP port of usbipd, such as 3240", why);
-    }
-    if (!yk_announced_port(&target->port, json, token)) {
-        return yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "media.%s: %s is not a port; the source must announce an integer from 1 to 65535", name,
-            YK_ANNOUNCED(json, token));
-    }
-    return true;
-}
-
-static bool read_busid(struct yk_usbip_media *media, const struct yk_usbip_target *site,
+static bool read_busid(struct yk_usbip_media *media, const struct yk_link_endpoint *site,
                        const struct yk_json *json, size_t token, struct yk_refusal *why)
 {
-    struct yk_usbip_target target = *site;
+    struct yk_usbip_target target = {.port = site->port};
     char text[YK_USBIP_BUSID_MAX + 1];
 
+    snprintf(target.host, sizeof target.host, "%s", site->host);
     if (!yk_announced_string(text, sizeof text, json, token) ||
         !yk_usbip_busid_parse(target.busid, yk_slice_of(text))) {
         return yk_refuse(
@@ -85,7 +36,7 @@ static bool read_busid(struct yk_usbip_media *media, const struct yk_usbip_targe
     return true;
 }
 
-static bool read_busids(struct yk_usbip_media *media, const struct yk_usbip_target *site,
+static bool read_busids(struct yk_usbip_media *media, const struct yk_link_endpoint *site,
                         const struct yk_json *json, struct yk_refusal *why)
 {
     size_t token = yk_json_member(json, 0, "busids");
@@ -116,12 +67,11 @@ static bool read_busids(struct yk_usbip_media *media, const struct yk_usbip_targ
 
 bool yk_usbip_media_read(struct yk_usbip_media *media, struct yk_slice json, struct yk_refusal *why)
 {
-    struct yk_usbip_target site;
+    struct yk_link_endpoint site;
     struct yk_json index;
     bool ok;
 
     memset(media, 0, sizeof *media);
-    memset(&site, 0, sizeof site);
     if (!yk_announced_index(&index, json)) {
         return yk_refuse(why, YK_EXIT_CONFIG, "media: not an object; example: " EXAMPLE);
     }
@@ -132,29 +82,12 @@ bool yk_usbip_media_read(struct yk_usbip_media *media, struct yk_slice json, str
                          "driver; pair the desk with a computer's input port");
     }
     media->is_encrypted = yk_json_member(&index, 0, "tls_port") != 0;
-    ok = read_host(&site, &index, why) &&
-         read_port(&site, &index, media->is_encrypted ? "tls_port" : "port", why) &&
+    ok = yk_link_endpoint_read(&site, &index, media->is_encrypted ? "tls_port" : "port", why) &&
          read_busids(media, &site, &index, why);
     if (!ok) {
         media->count = 0;
     }
     return ok;
-}
-
-enum yk_fault yk_usbip_media_read_input(struct yk_usbip_target *desk, struct yk_slice json,
-                                        struct yk_refusal *why)
-{
-    struct yk_json index;
-
-    if (!yk_announced_index(&index, json) || yk_json_member(&index, 0, "input_port") == 0) {
-        yk_refuse(why, YK_EXIT_CONFIG,
-                  "the source is not a desk, but this port uses the input driver; pair the source "
-                  "with a USB/IP port");
-        return YK_FAULT_WRONG_USB_DRIVER;
-    }
-    return read_host(desk, &index, why) && read_port(desk, &index, "input_port", why)
-               ? YK_FAULT_NONE
-               : YK_FAULT_BAD_MEDIA;
 }
 
 bool yk_usbip_media_has(const struct yk_usbip_media *media, const struct yk_usbip_target *target)

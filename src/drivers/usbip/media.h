@@ -3,7 +3,6 @@
 #pragma once
 
 #include "base/refusal.h"
-#include "core/wire/fault.h"
 #include "drivers/usbip/record.h"
 
 #define YK_USBIP_BUSIDS_MAX 16 /* in one set; usbip-host's table holds so many */
@@ -23,12 +22,4 @@ struct yk_usbip_media {
 bool yk_usbip_media_read(struct yk_usbip_media *media, struct yk_slice json,
                          struct yk_refusal *why);
 
-/* Likewise reads the host and port that a desk announces: {"host": "10.0.5.3", "input_port": 9758}.
- * Returns NONE, or the fault and `why`. */
-enum yk_fault yk_usbip_media_read_input(struct yk_usbip_target *desk, struct yk_slice json,
-                                        struct yk_refusal *why);
-
 bool yk_usbip_media_has(const struct yk_usbip_media *media, const struct yk_usbip_target *target);
-
-/* True for a unicast IPv4 address in its normal dotted form. */
-bool yk_usbip_host_is_valid(const char *text);

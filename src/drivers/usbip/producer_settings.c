@@ -4,6 +4,7 @@
 
 #include "base/members.h"
 #include "drivers/usbip/device_id.h"
+#include "drivers/usbip/endpoint.h"
 #include "drivers/usbip/usbip.h"
 
 #define JSON_PATH "driver"
@@ -163,23 +164,6 @@ static bool parse_boolean(bool *out, const json_t *config, const char *name, str
                          JSON_PATH ".%s: %s is not a boolean; use true or false", name,
                          YK_SHOWN(value));
     }
-    return true;
-}
-
-bool yk_usbip_settings_host(char out[INET_ADDRSTRLEN], const json_t *config, struct yk_refusal *why)
-{
-    const char *host = "";
-
-    if (!yk_member_string(config, JSON_PATH, "host", YK_JSON_PATH_MAX, &host, why)) {
-        return false;
-    }
-    if (host[0] != 0 && !yk_usbip_host_is_valid(host)) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH ".host: \"%.64s\" is not a unicast IPv4 address; use an address "
-                                   "that other hosts can reach, or omit the setting",
-                         host);
-    }
-    snprintf(out, INET_ADDRSTRLEN, "%.*s", INET_ADDRSTRLEN - 1, host);
     return true;
 }
 

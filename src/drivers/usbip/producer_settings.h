@@ -36,6 +36,3 @@ bool yk_usbip_settings_parse(struct yk_usbip_settings *settings, const json_t *c
  * them. */
 bool yk_usbip_settings_media(struct yk_usbip_settings *settings, struct yk_slice media,
                              struct yk_refusal *why);
-/* Reads driver.host; "" if it is absent. */
-bool yk_usbip_settings_host(char out[INET_ADDRSTRLEN], const json_t *config,
-                            struct yk_refusal *why);
