@@ -2,9 +2,9 @@
 #pragma once
 
 #include "config/config.h"
-#include "control/alerting.h"
+#include "control/alerts/alerting.h"
 #include "control/panels/settings.h"
-#include "control/preview_config.h"
+#include "control/previews/preview_config.h"
 
 #define YK_DATABASE_FOLDER "/var/lib/yoke-control"
 #define YK_DATABASE_USUAL YK_DATABASE_FOLDER "/control.db"

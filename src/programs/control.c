@@ -15,9 +15,9 @@
 #include "control/authority.h"
 #include "control/core/control.h"
 #include "control/core/model/values.h"
+#include "control/database/store.h"
 #include "control/loop.h"
 #include "control/start/start.h"
-#include "control/store.h"
 #include "control/web.h"
 #include "service/log.h"
 

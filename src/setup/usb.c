@@ -4,8 +4,8 @@
 #include <strings.h>
 
 #include "command/print.h"
-#include "drivers/usbip/binder_sysfs.h"
-#include "drivers/usbip/device_id.h"
+#include "drivers/usbip/source/binder_sysfs.h"
+#include "drivers/usbip/source/device_id.h"
 #include "setup/ask.h"
 #include "setup/memory.h"
 #include "setup/usb_socket.h"

@@ -4,14 +4,14 @@
 #include <netinet/in.h>
 #include <unistd.h>
 
+#include "base/sysfs.h"
 #include "command/print.h"
 #include "config/config_site.h"
-#include "drivers/usbip/binder_sysfs.h"
-#include "drivers/usbip/in_use.h"
-#include "drivers/usbip/link_source.h"
-#include "drivers/usbip/producer_settings.h"
-#include "drivers/usbip/sockets.h"
-#include "drivers/usbip/sysfs.h"
+#include "drivers/usbip/source/binder_sysfs.h"
+#include "drivers/usbip/source/in_use.h"
+#include "drivers/usbip/source/link_source.h"
+#include "drivers/usbip/source/producer_settings.h"
+#include "drivers/usbip/source/sockets.h"
 #include "setup/inventory.h"
 #include "setup/memory.h"
 #include "setup/option_list.h"

@@ -3,10 +3,10 @@
 #include <dirent.h>
 #include <stdlib.h>
 
+#include "base/sysfs.h"
 #include "command/print.h"
-#include "drivers/usbip/binder_sysfs.h"
-#include "drivers/usbip/sockets.h"
-#include "drivers/usbip/sysfs.h"
+#include "drivers/usbip/source/binder_sysfs.h"
+#include "drivers/usbip/source/sockets.h"
 
 /* A root hub or an external one. */
 struct hub {

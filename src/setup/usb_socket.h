@@ -5,7 +5,7 @@
 #include <stdbool.h>
 
 #include "base/refusal.h"
-#include "drivers/usbip/binder.h"
+#include "drivers/usbip/source/binder.h"
 
 /* Marks a socket among the devices of an answer at the terminal. */
 #define YK_USB_SOCKET_PREFIX "socket:"

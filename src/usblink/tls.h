@@ -4,7 +4,7 @@
 
 #include <openssl/ssl.h>
 
-#include "drivers/usbip/link_wire.h"
+#include "drivers/link/link_wire.h"
 
 /* Prepares the connection without reading from it. `setup` is borrowed until the handshake ends. */
 SSL *yk_link_tls_new(struct yk_link_setup *setup);

@@ -5,13 +5,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "drivers/usbip/binder_journal.h"
-#include "drivers/usbip/binder_sysfs.h"
-#include "drivers/usbip/endpoint.h"
-#include "drivers/usbip/journal.h"
-#include "drivers/usbip/link_wire.h"
+#include "drivers/link/endpoint.h"
+#include "drivers/link/link_wire.h"
 #include "drivers/usbip/list.h"
 #include "drivers/usbip/outcome.h"
+#include "drivers/usbip/port/journal.h"
+#include "drivers/usbip/source/binder_journal.h"
+#include "drivers/usbip/source/binder_sysfs.h"
 #include "fuzz/promises.h"
 
 #define BOOT_ID "01234567-89ab-cdef-0123-456789abcdef"

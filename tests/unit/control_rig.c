@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "control/alert_config.h"
+#include "control/alerts/alert_config.h"
 #include "control/core/model/setting_values.h"
 #include "control_disk.h"
 

@@ -3,7 +3,7 @@
  * knows who made which import. */
 #pragma once
 
-#include "drivers/usbip/reconcile.h"
+#include "drivers/usbip/port/reconcile.h"
 
 #define WORLD_PORTS 6
 #define WORLD_DEVICES 3

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "drivers/usbip/binder_journal.h"
-#include "drivers/usbip/journal.h"
+#include "drivers/usbip/port/journal.h"
+#include "drivers/usbip/source/binder_journal.h"
 
 #define BOOT_ID "00000000-1111-4222-8333-444444444444"
 

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "base/escape.h"
-#include "drivers/usbip/binder_sysfs.h"
+#include "drivers/usbip/source/binder_sysfs.h"
 #include "screen/hdmi.h"
 
 #define TEXT_MAX 128

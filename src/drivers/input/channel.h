@@ -2,7 +2,7 @@
 #pragma once
 
 #include "drivers/input/message.h"
-#include "drivers/usbip/link.h"
+#include "drivers/link/link.h"
 
 struct yk_input_channel;
 

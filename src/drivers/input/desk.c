@@ -11,7 +11,7 @@
 #include "drivers/input/hotkey.h"
 #include "drivers/input/input.h"
 #include "drivers/input/sender.h"
-#include "drivers/usbip/link_listener.h"
+#include "drivers/link/link_listener.h"
 
 #define LONGEST_MEDIA "{\"host\":\"255.255.255.255\",\"input_port\":65535}"
 #define WARNING_TIME (60 * YK_SECOND)

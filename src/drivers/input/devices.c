@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "base/handle.h"
-#include "drivers/usbip/sysfs.h"
+#include "base/sysfs.h"
 
 const char *yk_input_folder = "/dev/input";
 

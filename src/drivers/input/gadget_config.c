@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "drivers/usbip/sysfs.h"
+#include "base/sysfs.h"
 
 #define GADGETS "/sys/kernel/config/usb_gadget"
 #define CONTROLLERS "/sys/class/udc"

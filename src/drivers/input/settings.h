@@ -5,7 +5,7 @@
 
 #include "drivers/driver.h"
 #include "drivers/input/output.h"
-#include "drivers/usbip/endpoint.h"
+#include "drivers/link/endpoint.h"
 
 #define YK_INPUT_TCP_PORT 9758
 #define YK_INPUT_COMPUTERS_MAX 32

@@ -2,7 +2,7 @@
  * host. Devices that are already imported are not listed. */
 #pragma once
 
-#include "drivers/usbip/busid.h"
+#include "drivers/link/busid.h"
 
 /* True when the busid is listed. Other lines and truncated lines are ignored. */
 bool yk_usbip_list_has(struct yk_slice output, const char *busid);

@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "drivers/usbip/endpoint.h"
+#include "drivers/link/endpoint.h"
 
 #define EXAMPLE "{\"busids\": [\"1-1\"], \"host\": \"10.0.5.3\", \"port\": 3240}"
 

@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
-#include "drivers/usbip/sysfs.h"
+#include "base/sysfs.h"
 
 #define DEV_PREFIX "/dev/"
 

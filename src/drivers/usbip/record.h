@@ -2,7 +2,7 @@
  * BUSID\n", with the arguments as they were given. */
 #pragma once
 
-#include "drivers/usbip/busid.h"
+#include "drivers/link/busid.h"
 
 #define YK_USBIP_RECORD_MAX 99 /* bytes with the newline; the tool cuts longer ones */
 #define YK_USBIP_HOST_MAX (YK_USBIP_RECORD_MAX - 6) /* at least " 1 1-1" follows; without newline */

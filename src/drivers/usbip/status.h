@@ -2,7 +2,7 @@
  * vhci-hcd prints them. */
 #pragma once
 
-#include "drivers/usbip/busid.h"
+#include "drivers/link/busid.h"
 
 enum yk_usbip_state {
     YK_USBIP_FREE = 4,

@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "control/alerting.h"
+#include "control/alerts/alerting.h"
+#include "control/alerts/mail_message.h"
 #include "control/core/alerts/alert_text.h"
-#include "control/mail_message.h"
 #include "lib/suite.h"
 
 #define HAS(text, part) ck_assert_msg(strstr(text, part) != NULL, "%s is not in %s", part, text)

@@ -1,4 +1,4 @@
-#include "control/log_clock.h"
+#include "control/database/log_clock.h"
 #include "lib/suite.h"
 
 #define START_MS INT64_C(1800000000000)

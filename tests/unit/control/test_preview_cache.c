@@ -1,8 +1,8 @@
 /* When control asks the preview service, and which pictures it keeps; and the configuration. */
-#include "control/preview_cache.h"
+#include "control/previews/preview_cache.h"
 
 #include "control/core/model/values.h"
-#include "control/preview_config.h"
+#include "control/previews/preview_config.h"
 #include "lib/suite.h"
 
 #define START (1000 * YK_SECOND)

@@ -1,5 +1,5 @@
 /* previews.h - which sources have a preview, and who may see it (docs/control/previews.md).
- * The pictures themselves are the shell's, in control/preview_cache.h. */
+ * The pictures themselves are the shell's, in control/previews/preview_cache.h. */
 #pragma once
 
 #include "control/core/access/call.h"

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "core/node/rng.h"
-#include "drivers/usbip/binder_journal.h"
+#include "drivers/usbip/source/binder_journal.h"
 #include "lib/suite.h"
 
 #define NODE "devices"

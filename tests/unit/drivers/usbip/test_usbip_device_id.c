@@ -1,4 +1,4 @@
-#include "drivers/usbip/device_id.h"
+#include "drivers/usbip/source/device_id.h"
 #include "lib/suite.h"
 
 START_TEST(each_usual_form_gives_the_same_id)

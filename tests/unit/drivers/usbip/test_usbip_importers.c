@@ -5,8 +5,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "drivers/usbip/importers.h"
 #include "drivers/usbip/outcome.h"
+#include "drivers/usbip/source/importers.h"
 #include "lib/suite.h"
 #include "unit/files.h"
 

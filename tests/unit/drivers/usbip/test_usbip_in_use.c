@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "drivers/usbip/in_use.h"
 #include "drivers/usbip/mounts.h"
+#include "drivers/usbip/source/in_use.h"
 #include "lib/suite.h"
 #include "unit/files.h"
 

@@ -6,7 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "drivers/usbip/link.h"
+#include "drivers/link/link.h"
 #include "drivers/usbip/media.h"
 #include "lib/suite.h"
 

@@ -6,10 +6,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "drivers/usbip/binder_sysfs.h"
-#include "drivers/usbip/pin.h"
-#include "drivers/usbip/producer_settings.h"
-#include "drivers/usbip/sockets.h"
+#include "drivers/usbip/source/binder_sysfs.h"
+#include "drivers/usbip/source/pin.h"
+#include "drivers/usbip/source/producer_settings.h"
+#include "drivers/usbip/source/sockets.h"
 #include "drivers/usbip/usbip.h"
 #include "lib/suite.h"
 #include "unit/driver_rig.h"

@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "drivers/usbip/claim.h"
-#include "drivers/usbip/reconcile.h"
+#include "drivers/usbip/port/claim.h"
+#include "drivers/usbip/port/reconcile.h"
 #include "lib/suite.h"
 
 #define T0 (100 * YK_SECOND)

@@ -10,8 +10,8 @@
 
 #include "base/owner.h"
 #include "base/saver.h"
-#include "drivers/usbip/journal.h"
-#include "drivers/usbip/lock.h"
+#include "drivers/usbip/port/journal.h"
+#include "drivers/usbip/port/lock.h"
 #include "drivers/usbip/tool.h"
 #include "lib/suite.h"
 #include "unit/files.h"

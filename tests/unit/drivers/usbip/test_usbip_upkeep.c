@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "drivers/usbip/host_watch.h"
+#include "drivers/usbip/port/host_watch.h"
 #include "lib/suite.h"
 #include "unit/files.h"
 #include "unit/usbip_rig.h"

@@ -1,0 +1,95 @@
+#include "control/database/store_sql.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "command/place.h"
+#include "control/core/model/values.h"
+#include "control/database/backup.h"
+
+bool yk_sql_refuse(struct yk_sql_session *session, const char *cause, const char *remedy)
+{
+    if (session->is_good) {
+        session->is_good = yk_refuse(session->why, YK_EXIT_CONFIG, "database %s: %s; %s",
+                                     session->store->path, cause, remedy);
+    }
+    return false;
+}
+
+void yk_sql_leave_alone(struct yk_sql_session *session, const char *cause, const char *remedy)
+{
+    if (session->is_good) {
+        yk_sql_refuse(session, cause, remedy);
+        session->store->damage = *session->why;
+    }
+}
+
+void yk_sql_report_damage(struct yk_sql_session *session, const char *cause)
+{
+    char advice[YK_REFUSAL_MAX];
+
+    if (session->is_good) {
+        yk_backups_advise(session->store->path, advice);
+        yk_sql_leave_alone(session, cause, advice);
+    }
+}
+
+bool yk_sql_check(struct yk_sql_session *session, int code)
+{
+    if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB ||
+        code == SQLITE_ERROR) { /* the last: a table is missing */
+        yk_sql_report_damage(session, "file is damaged (left unmodified)");
+    } else if (code == SQLITE_BUSY) {
+        yk_sql_refuse(session, "locked by another process", "stop that process");
+    } else if (code == SQLITE_CANTOPEN) {
+        yk_sql_refuse(session, strerror(sqlite3_system_errno(session->db)),
+                      "restore the file or its directory (retrying)");
+    } else if (code != SQLITE_OK && code != SQLITE_ROW && code != SQLITE_DONE) {
+        yk_sql_refuse(session, sqlite3_errstr(code), "check disk space and permissions (retrying)");
+    }
+    return session->is_good;
+}
+
+bool yk_sql_run(struct yk_sql_session *session, const char *sql)
+{
+    return session->is_good &&
+           yk_sql_check(session, sqlite3_exec(session->db, sql, NULL, NULL, NULL));
+}
+
+sqlite3_stmt *yk_sql_prepare(struct yk_sql_session *session, const char *sql,
+                             const json_t *argument)
+{
+    sqlite3_stmt *statement = NULL;
+
+    if (session->is_good &&
+        yk_sql_check(session, sqlite3_prepare_v2(session->db, sql, -1, &statement, NULL)) &&
+        argument != NULL) {
+        yk_sql_check(session, sqlite3_bind_text(statement, 1, json_dumps(argument, YK_CONTROL_DUMP),
+                                                -1, free));
+    }
+    return statement;
+}
+
+bool yk_sql_next_row(struct yk_sql_session *session, sqlite3_stmt *statement)
+{
+    int code = session->is_good ? sqlite3_step(statement) : SQLITE_DONE;
+
+    return yk_sql_check(session, code) && code == SQLITE_ROW;
+}
+
+int64_t yk_sql_ask(struct yk_sql_session *session, const char *sql, const json_t *argument)
+{
+    sqlite3_stmt *statement = yk_sql_prepare(session, sql, argument);
+    int64_t number = yk_sql_next_row(session, statement) ? sqlite3_column_int64(statement, 0) : 0;
+
+    sqlite3_finalize(statement);
+    return number;
+}
+
+json_t *yk_sql_object_in(struct yk_sql_session *session, sqlite3_stmt *statement, int column)
+{
+    json_t *object = json_loads((const char *)sqlite3_column_text(statement, column), 0, NULL);
+
+    yk_sql_check(session, json_is_object(object) ? SQLITE_OK : SQLITE_CORRUPT);
+    return object;
+}

@@ -1,0 +1,246 @@
+#include "drivers/usbip/port/upkeep.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "base/handle.h"
+#include "base/sysfs.h"
+#include "drivers/usbip/port/claim.h"
+#include "drivers/usbip/port/errand.h"
+
+#define KEY_UP_MS 5000 /* the manual's limit for releasing a held key */
+#define DETACH_MS 500  /* allowed for the detach and the kernel's key-up */
+#define WAKE_AGAIN (2 * YK_SECOND)
+#define MOUNTS_AGAIN (2 * YK_SECOND) /* for the mounts that our own table lacks (mounts.h) */
+_Static_assert(YK_USBIP_UNREACHABLE_MS + DETACH_MS <= KEY_UP_MS, "keys are released in time");
+
+/* Frees a port directly through sysfs. The tool refuses all ports when one is in an unexpected
+ * state, and accepts only port numbers of 8 bits. */
+static void detach_port(struct yk_usbip_upkeep *upkeep, unsigned port)
+{
+    char path[PATH_MAX], text[16];
+    int error;
+
+    snprintf(path, sizeof path, "%s/detach", upkeep->paths->vhci);
+    snprintf(text, sizeof text, "%u", port);
+    error = yk_sysfs_write(text, "%s", path);
+    if (error != 0) {
+        upkeep->env->log(upkeep->env->host, YK_LOG_WARNING, "%s: port %u: %s", path, port,
+                         strerror(error));
+    }
+}
+
+static struct yk_usbip_chore *find_chore(struct yk_usbip_upkeep *upkeep,
+                                         enum yk_usbip_chore_kind kind, unsigned port)
+{
+    for (size_t i = 0; i < YK_USBIP_CHORES_MAX; i++) {
+        if (upkeep->chores[i].kind == kind && upkeep->chores[i].port == port) {
+            return &upkeep->chores[i];
+        }
+    }
+    return NULL;
+}
+
+static struct yk_usbip_chore *find_free_chore(struct yk_usbip_upkeep *upkeep)
+{
+    return find_chore(upkeep, 0, 0);
+}
+
+static void start_flush(struct yk_usbip_upkeep *upkeep, struct yk_usbip_entry *entry,
+                        const struct yk_usbip_port *port)
+{
+    struct yk_usbip_chore *chore = find_free_chore(upkeep);
+    int errand = -1;
+
+    errno = EAGAIN;
+    if (chore != NULL) {
+        errand = yk_usbip_flush_start(port->status.local, upkeep->paths, entry->now.mount);
+    }
+    if (errand < 0) {
+        yk_usbip_flushed(upkeep->reconciler, entry->port, entry->now.flush_since, errno);
+        return;
+    }
+    *chore =
+        (struct yk_usbip_chore){YK_USBIP_CHORE_FLUSH, errand, entry->port, entry->now.flush_since};
+}
+
+void yk_usbip_upkeep_perform(struct yk_usbip_upkeep *upkeep, const struct yk_usbip_action *action,
+                             const struct yk_usbip_seen *seen)
+{
+    if (action->what == YK_USBIP_FLUSH) {
+        start_flush(upkeep, action->entry, yk_usbip_seen_port(seen, action->port));
+    } else {
+        detach_port(upkeep, action->port);
+    }
+}
+
+/* The write resumes a suspended device, and waits for it. */
+static int forbid_suspend(const void *path)
+{
+    return yk_sysfs_write("on", "%s", (const char *)path);
+}
+
+static void wake(struct yk_usbip_upkeep *upkeep, struct yk_usbip_entry *entry,
+                 const struct yk_usbip_port *port)
+{
+    struct yk_usbip_chore *chore = find_free_chore(upkeep);
+    char path[PATH_MAX];
+    yk_time now = uv_hrtime();
+    int errand;
+
+    if (chore == NULL || now < entry->now.wake_due ||
+        find_chore(upkeep, YK_USBIP_CHORE_WAKE, entry->port) != NULL) {
+        return;
+    }
+    entry->now.wake_due = now + WAKE_AGAIN;
+    snprintf(path, sizeof path, "%s/%s/power/control", upkeep->paths->devices, port->status.local);
+    errand = yk_usbip_errand_start(forbid_suspend, path);
+    if (errand >= 0) {
+        *chore = (struct yk_usbip_chore){YK_USBIP_CHORE_WAKE, errand, entry->port, now};
+        upkeep->env->log(
+            upkeep->env->host, YK_LOG_INFO,
+            "%s: setting %s to \"on\": an imported device cannot wake from autosuspend",
+            entry->target.busid, path);
+    }
+}
+
+bool yk_usbip_upkeep_is_unreachable(const struct yk_usbip_upkeep *upkeep,
+                                    const struct yk_usbip_target *target)
+{
+    const struct sockaddr_in *address = &upkeep->watch.address;
+
+    return upkeep->watch.is_unreachable && address->sin_port == htons(target->port) &&
+           address->sin_addr.s_addr == inet_addr(target->host);
+}
+
+void yk_usbip_upkeep_collect(struct yk_usbip_upkeep *upkeep)
+{
+    struct yk_usbip_journal *journal = &upkeep->reconciler->journal;
+
+    for (size_t i = 0; i < YK_USBIP_CHORES_MAX; i++) {
+        struct yk_usbip_chore *chore = &upkeep->chores[i];
+        int error;
+
+        if (chore->kind == 0 || !yk_usbip_errand_collect(&chore->errand, &error)) {
+            continue;
+        }
+        if (chore->kind == YK_USBIP_CHORE_FLUSH) {
+            yk_usbip_flushed(upkeep->reconciler, chore->port, chore->since, error);
+        } else if (error != 0) {
+            upkeep->env->log(upkeep->env->host, YK_LOG_WARNING,
+                             "port %u: cannot disable autosuspend: %s; make /sys writable for the "
+                             "agent",
+                             chore->port, strerror(error));
+        }
+        *chore = (struct yk_usbip_chore){0};
+    }
+    for (size_t i = 0; i < journal->count; i++) {
+        journal->entries[i].now.is_cut_off =
+            yk_usbip_upkeep_is_unreachable(upkeep, &journal->entries[i].target);
+    }
+}
+
+static void on_mounts_changed(uv_poll_t *poll, int status, int events)
+{
+    struct yk_usbip_upkeep *upkeep = poll->data;
+
+    (void)status;
+    (void)events;
+    upkeep->mounts_due = 0;
+    upkeep->changed(upkeep->owner);
+}
+
+/* A lost disk's mount cannot be looked up afterwards. If this fails, mounts are noticed later. */
+static void open_mount_table(struct yk_usbip_upkeep *upkeep)
+{
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof path, "%s/self/mountinfo", upkeep->paths->proc);
+    upkeep->mount_table = open(path, O_RDONLY | O_CLOEXEC);
+    if (upkeep->mount_table >= 0 &&
+        uv_poll_init(upkeep->env->loop, &upkeep->mount_poll, upkeep->mount_table) != 0) {
+        close(upkeep->mount_table);
+        upkeep->mount_table = -1;
+    }
+    upkeep->mount_poll.data = upkeep;
+}
+
+static void watch_mounts(struct yk_usbip_upkeep *upkeep, bool is_on)
+{
+    if (!yk_handle_is_open(&upkeep->mount_poll)) {
+        return;
+    }
+    if (!is_on) {
+        uv_poll_stop(&upkeep->mount_poll);
+    } else if (uv_is_active((uv_handle_t *)&upkeep->mount_poll) == 0) {
+        uv_poll_start(&upkeep->mount_poll, UV_PRIORITIZED, on_mounts_changed);
+    }
+}
+
+void yk_usbip_upkeep_tend(struct yk_usbip_upkeep *upkeep, const struct yk_usbip_seen *seen,
+                          const struct yk_usbip_target *slow)
+{
+    struct yk_usbip_journal *journal = &upkeep->reconciler->journal;
+    const struct yk_usbip_target *watched = slow;
+    yk_time now = uv_hrtime();
+    bool are_mounts_due = now >= upkeep->mounts_due;
+
+    for (size_t i = 0; i < journal->count; i++) {
+        struct yk_usbip_entry *entry = &journal->entries[i];
+        const struct yk_usbip_port *port = yk_usbip_seen_port(seen, entry->port);
+
+        if (!yk_usbip_is_imported(entry) || yk_usbip_claim(entry, port) != YK_USBIP_OURS) {
+            continue;
+        }
+        if (port->has_hid || entry->now.flush == YK_USBIP_FLUSHING) {
+            watched = &entry->target;
+        }
+        if (are_mounts_due && entry->now.flush == YK_USBIP_UNFLUSHED) {
+            yk_usbip_mount_update(port->status.local, upkeep->paths, entry->now.mount);
+            upkeep->mounts_due = now + MOUNTS_AGAIN;
+        }
+        if (port->may_suspend && entry->now.asked == 0) {
+            wake(upkeep, entry, port);
+        }
+    }
+    watch_mounts(upkeep, journal->count > 0);
+    yk_usbip_host_watch_set(&upkeep->watch, watched);
+}
+
+bool yk_usbip_upkeep_open(struct yk_usbip_upkeep *upkeep, const struct yk_driver_env *env,
+                          const struct yk_usbip_paths *paths,
+                          struct yk_usbip_reconciler *reconciler, void *owner,
+                          void (*changed)(void *owner), struct yk_refusal *why)
+{
+    int error;
+
+    *upkeep = (struct yk_usbip_upkeep){
+        .env = env, .paths = paths, .reconciler = reconciler, .owner = owner, .changed = changed};
+    error = yk_usbip_host_watch_open(&upkeep->watch, env->loop, owner, changed);
+    if (error == 0) {
+        open_mount_table(upkeep);
+    }
+    return error == 0 ||
+           yk_refuse(why, YK_EXIT_NOT_YET,
+                     "driver usbip: cannot create an epoll descriptor: %s; raise the limit of open "
+                     "files",
+                     strerror(error));
+}
+
+void yk_usbip_upkeep_close(struct yk_usbip_upkeep *upkeep)
+{
+    for (size_t i = 0; i < YK_USBIP_CHORES_MAX; i++) {
+        if (upkeep->chores[i].kind != 0) {
+            close(upkeep->chores[i].errand);
+        }
+    }
+    if (upkeep->mount_table >= 0) {
+        yk_handle_close(&upkeep->mount_poll);
+        close(upkeep->mount_table);
+    }
+    yk_usbip_host_watch_close(&upkeep->watch);
+}

@@ -1,0 +1,54 @@
+#include "drivers/usbip/source/pin.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/sysfs.h"
+
+static unsigned long read_devnum(const char *busid, const char *folder, const char *devices)
+{
+    char text[16];
+
+    yk_sysfs_line(text, sizeof text, "%s/%s/%s/devnum", devices, busid, folder);
+    return strtoul(text, NULL, 10);
+}
+
+static int open_node(const char *busid, unsigned long devnum, const char *dev)
+{
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof path, "%s/bus/usb/%03lu/%03lu", dev, strtoul(busid, NULL, 10), devnum);
+    return open(path, O_RDONLY | O_CLOEXEC);
+}
+
+bool yk_usbip_pin_hold(struct yk_usbip_pin *pin, const char *busid, uint32_t devnum,
+                       const struct yk_usbip_paths *paths)
+{
+    yk_usbip_pin_release(pin);
+    pin->hub = open_node(busid, read_devnum(busid, "..", paths->devices), paths->dev);
+    if (pin->hub < 0) {
+        return false;
+    }
+    pin->device = open_node(busid, devnum, paths->dev);
+    if (pin->device < 0) {
+        close(pin->hub);
+        return false;
+    }
+    pin->is_held = true;
+    if (read_devnum(busid, ".", paths->devices) != devnum) { /* replugged meanwhile */
+        yk_usbip_pin_release(pin);
+    }
+    return pin->is_held;
+}
+
+void yk_usbip_pin_release(struct yk_usbip_pin *pin)
+{
+    if (pin->is_held) {
+        close(pin->device);
+        close(pin->hub);
+    }
+    *pin = (struct yk_usbip_pin){0};
+}
