@@ -246,8 +246,8 @@ void yk_box_admin_serve(FILE *in, FILE *out)
     struct yk_refusal why;
 
     if (!yk_box_request_receive(in, &request, &why) ||
-        !(yk_box_nodes_only_reads(request.verb) ? yk_box_state_read(&state, &why)
-                                                : open_state(&state, &why)) ||
+        !(yk_box_root_only_reads(request.verb) ? yk_box_state_read(&state, &why)
+                                               : open_state(&state, &why)) ||
         !check(&state, &request, &why) || !execute(&state, &request, &reply, &why)) {
         memcpy(reply.error, why.text, sizeof reply.error);
     }

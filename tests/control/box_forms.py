@@ -1,4 +1,4 @@
-"""What a real box makes of each node type and field.
+"""What a real box makes of each node type and field of box/link/form.def.
 
 Each line of box_forms.jsonl has a request, and what release 0.3.0 made of it: the command, the node's file and the
 node in `describe`, or the refusal. To record a new line, write its `request` and run the test with RECORD=1.
@@ -7,12 +7,19 @@ node in `describe`, or the refusal. To record a new line, write its `request` an
 import json
 import os
 import pathlib
+import re
 
+import api
 from box_sources import Admin, Json, plug_in_hardware
 from case import early, equal, exits
+from lab import ROOT
 from projector import Model, Projector
 
 RECORDING = pathlib.Path(__file__).with_suffix(".jsonl")
+ROWS = [re.split(r", +", row) for row in re.findall(r"^ +X\((.*?)\) *(?:/\*.*)?\\?$", (ROOT / "src/box/link/form.def").read_text(), re.MULTILINE)]
+TYPES = {row[1].strip('"'): row for row in ROWS if row[0].isupper()}
+FIELDS = {row[0]: row for row in ROWS if row[0].islower()}
+TRY, ADD, CHANGE = 4, 5, 6  # columns of both
 SPY = '#!/bin/sh\necho "$*" >/run/command\nexec {yoke} "$@"\n'
 # /proc cannot get a new entry, so it is replaced with links to the real one.
 SOUND_CARD = """
@@ -69,3 +76,16 @@ def test_commands_files_and_views_equal_their_recordings(lab):
         return
     for got, expected in zip(seen, recorded, strict=True):
         equal(got, expected, "the recording")
+    equal({field for line in recorded for field in line["request"][2] or ()}, set(FIELDS), "the recorded fields")
+    equal({line["view"]["type"] for line in recorded if "view" in line},
+          {name for name, row in TYPES.items() if "1" in (row[ADD], row[CHANGE])}, "the recorded types")
+
+
+def test_openapi_has_the_fields_and_types_of_the_table(_lab):
+    kinds = {"TEXT": "string", "INTEGER": "integer", "BOOLEAN": "boolean", "ARRAY": "array"}
+    for route, column in ((("POST", "/boxes/{id}/try"), TRY), (("POST", "/boxes/{id}/nodes"), ADD), (("PUT", "/boxes/{id}/nodes/{node}"), CHANGE)):
+        members = api.OPERATIONS[route]["requestBody"]["content"]["application/json"]["schema"]["properties"]
+        equal({name: member["type"][0] if isinstance(member["type"], list) else member["type"] for name, member in members.items()},
+              {name: kinds[row[1]] for name, row in FIELDS.items() if row[column] == "1"}, f"the fields of {route}")
+        equal([word for word in re.findall(r"\w+", members["type"]["description"]) if word in TYPES],
+              [name for name, row in TYPES.items() if row[column] == "1"], f"the types of {route}")

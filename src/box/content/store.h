@@ -6,7 +6,6 @@
 
 #define YK_CONTENT_FOLDER "/var/lib/yoke-media"
 #define YK_CONTENT_FILES_MAX 200
-#define YK_CONTENT_NAME_MAX 255
 #define YK_CONTENT_STAMP_MAX 128
 #define YK_CONTENT_ID_LENGTH 16
 #define YK_CONTENT_PATH_SIZE 160

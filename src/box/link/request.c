@@ -13,47 +13,16 @@
 #define BIT(verb) (1U << (verb))
 #define ADOPT BIT(YK_BOX_ADOPT)
 #define HAS_TIME (ADOPT | BIT(YK_BOX_START_SITE))
+#define VERB(NAME, name, group) [YK_BOX_##NAME] = {name, group},
+#define REASON(NAME, name) [YK_BOX_##NAME] = (name),
 
-static const char *const verb_names[YK_BOX_VERB_END] = {
-    [YK_BOX_HELLO] = "hello",
-    [YK_BOX_ADOPT] = "adopt",
-    [YK_BOX_CONFIRM] = "confirm",
-    [YK_BOX_REFRESH] = "refresh",
-    [YK_BOX_START_SITE] = "start-site",
-    [YK_BOX_DESCRIBE] = "describe",
-    [YK_BOX_TRY] = "try",
-    [YK_BOX_ADD] = "add",
-    [YK_BOX_CHANGE] = "change",
-    [YK_BOX_REMOVE] = "remove",
-    [YK_BOX_LOG] = "log",
-    [YK_BOX_SCAN] = "scan",
-    [YK_BOX_IMPORT] = "import",
-    [YK_BOX_KEY] = "key",
-    [YK_BOX_REPORT] = "report",
-    [YK_BOX_REBOOT] = "reboot",
-    [YK_BOX_IMAGE] = "image",
-    [YK_BOX_UPDATE] = "update",
-    [YK_BOX_RESET] = "reset",
-    [YK_BOX_FILES] = "files",
-    [YK_BOX_UPLOAD] = "upload",
-    [YK_BOX_PUT] = "put",
-    [YK_BOX_ARRANGE] = "arrange",
-    [YK_BOX_EDIT] = "edit",
-    [YK_BOX_DELETE] = "delete",
-    [YK_BOX_THUMBNAIL] = "thumbnail",
-};
+static const struct {
+    const char *name;
+    enum { SETUP, READ, WRITE, CONTENT } group;
+} verbs[YK_BOX_VERB_END] = {YK_BOX_VERBS(VERB)};
 _Static_assert(YK_BOX_VERB_END <= 32, "each verb needs a bit");
 
-static const char *const reason_names[YK_BOX_REASON_END] = {
-    [YK_BOX_FAILED] = "failed",
-    [YK_BOX_INVALID] = "invalid",
-    [YK_BOX_UNKNOWN] = "unknown",
-    [YK_BOX_CONFLICT] = "conflict",
-    [YK_BOX_FULL] = "full",
-    [YK_BOX_TOO_LARGE] = "too-large",
-    [YK_BOX_UNPLAYABLE] = "unplayable",
-    [YK_BOX_BUSY] = "busy",
-};
+static const char *const reason_names[] = {YK_BOX_REASONS(REASON)};
 
 static bool is_word(const char *text)
 {
@@ -93,8 +62,23 @@ static const struct yk_box_member reply_members[] = {
 
 const char *yk_box_verb_name(enum yk_box_verb verb)
 {
-    assert(verb >= YK_BOX_HELLO && verb < YK_BOX_VERB_END);
-    return verb_names[verb];
+    assert(verb != YK_BOX_NO_VERB && verb < YK_BOX_VERB_END);
+    return verbs[verb].name;
+}
+
+bool yk_box_is_management(enum yk_box_verb verb)
+{
+    return verbs[verb].group != SETUP;
+}
+
+bool yk_box_is_content(enum yk_box_verb verb)
+{
+    return verbs[verb].group == CONTENT;
+}
+
+bool yk_box_root_only_reads(enum yk_box_verb verb)
+{
+    return verbs[verb].group == READ;
 }
 
 const char *yk_box_reason_name(enum yk_box_reason reason)
@@ -119,8 +103,9 @@ static bool read_verb(struct yk_box_request *request, const json_t *object, stru
 {
     const char *name = json_string_value(json_object_get(object, "request"));
 
-    for (enum yk_box_verb verb = YK_BOX_HELLO; name != NULL && verb < YK_BOX_VERB_END; verb++) {
-        if (strcmp(name, verb_names[verb]) == 0) {
+    for (enum yk_box_verb verb = YK_BOX_NO_VERB + 1; name != NULL && verb < YK_BOX_VERB_END;
+         verb++) {
+        if (strcmp(name, verbs[verb].name) == 0) {
             request->verb = verb;
             return true;
         }

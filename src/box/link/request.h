@@ -11,54 +11,54 @@
 
 #define YK_BOX_LINE_MAX 8192         /* bytes of the state, or of a reply without a result */
 #define YK_BOX_UPDATE_NODE "@update" /* the `node` that an update file is uploaded to */
+#define YK_CONTENT_NAME_MAX 255      /* bytes of an uploaded file's name */
 #define YK_BOX_TOKEN_SIZE 600
 #define YK_BOX_MAC_SIZE sizeof "52:54:00:12:34:56"
 
-enum yk_box_verb {
-    YK_BOX_HELLO = 1, /* with the code or the box key: who are you? */
-    YK_BOX_ADOPT,     /* with the code: set the clock, join the site and save the box key */
-    YK_BOX_CONFIRM,   /* with the box key: add the screen and drop the code */
-    /* These two come only from the box's own network service. */
-    YK_BOX_REFRESH,    /* bring the host in line with the saved state */
-    YK_BOX_START_SITE, /* with the code */
-    /* Management requests need the box key and an adopted box. Root executes these: */
-    YK_BOX_DESCRIBE,
-    YK_BOX_TRY,
-    YK_BOX_ADD,
-    YK_BOX_CHANGE,
-    YK_BOX_REMOVE,
-    YK_BOX_LOG,
-    YK_BOX_SCAN,
-    YK_BOX_IMPORT,
-    YK_BOX_KEY,
-    YK_BOX_REPORT,
-    YK_BOX_REBOOT,
-    YK_BOX_IMAGE,
-    YK_BOX_UPDATE,
-    YK_BOX_RESET,
-    /* The network service executes those for content: */
-    YK_BOX_FILES,
-    YK_BOX_UPLOAD,
-    YK_BOX_PUT,
-    YK_BOX_ARRANGE,
-    YK_BOX_EDIT,
-    YK_BOX_DELETE,
-    YK_BOX_THUMBNAIL,
-    YK_BOX_VERB_END
-};
+/* NAME, name, group. All but SETUP are management requests, which need the box key and an adopted
+ * box. Root executes READ and WRITE, and the network service CONTENT. */
+#define YK_BOX_VERBS(X)                                                                          \
+    X(HELLO, "hello", SETUP) /* with the code or the box key: who are you? */                    \
+    X(ADOPT, "adopt", SETUP) /* with the code: set the clock, join the site, save the box key */ \
+    X(CONFIRM, "confirm", SETUP) /* with the box key: add the screen and drop the code */        \
+    X(REFRESH, "refresh", SETUP) /* from the box itself: make the host match the saved state */  \
+    X(START_SITE, "start-site", SETUP) /* from the box itself, with the code */                  \
+    X(DESCRIBE, "describe", READ)                                                                \
+    X(TRY, "try", READ)                                                                          \
+    X(ADD, "add", WRITE)                                                                         \
+    X(CHANGE, "change", WRITE)                                                                   \
+    X(REMOVE, "remove", WRITE)                                                                   \
+    X(LOG, "log", READ)                                                                          \
+    X(SCAN, "scan", READ)                                                                        \
+    X(IMPORT, "import", WRITE)                                                                   \
+    X(KEY, "key", WRITE)                                                                         \
+    X(REPORT, "report", READ)                                                                    \
+    X(REBOOT, "reboot", WRITE)                                                                   \
+    X(IMAGE, "image", READ)                                                                      \
+    X(UPDATE, "update", WRITE)                                                                   \
+    X(RESET, "reset", WRITE)                                                                     \
+    X(FILES, "files", CONTENT)                                                                   \
+    X(UPLOAD, "upload", CONTENT)                                                                 \
+    X(PUT, "put", CONTENT)                                                                       \
+    X(ARRANGE, "arrange", CONTENT)                                                               \
+    X(EDIT, "edit", CONTENT)                                                                     \
+    X(DELETE, "delete", CONTENT)                                                                 \
+    X(THUMBNAIL, "thumbnail", CONTENT)
 
 /* Why a request was refused. */
-enum yk_box_reason {
-    YK_BOX_FAILED, /* none of the others */
-    YK_BOX_INVALID,
-    YK_BOX_UNKNOWN,
-    YK_BOX_CONFLICT,
-    YK_BOX_FULL,
-    YK_BOX_TOO_LARGE,
-    YK_BOX_UNPLAYABLE,
-    YK_BOX_BUSY,
-    YK_BOX_REASON_END
-};
+#define YK_BOX_REASONS(X)                        \
+    X(FAILED, "failed") /* none of the others */ \
+    X(INVALID, "invalid")                        \
+    X(UNKNOWN, "unknown")                        \
+    X(CONFLICT, "conflict")                      \
+    X(FULL, "full")                              \
+    X(TOO_LARGE, "too-large")                    \
+    X(UNPLAYABLE, "unplayable")                  \
+    X(BUSY, "busy")
+
+#define YK_BOX_ENUM(NAME, ...) YK_BOX_##NAME,
+enum yk_box_verb { YK_BOX_NO_VERB, YK_BOX_VERBS(YK_BOX_ENUM) YK_BOX_VERB_END };
+enum yk_box_reason { YK_BOX_REASONS(YK_BOX_ENUM) YK_BOX_REASON_END };
 
 /* Zero what a verb does not take. */
 struct yk_box_request {
@@ -82,9 +82,9 @@ struct yk_box_request {
 struct yk_box_reply {
     char error[YK_REFUSAL_MAX]; /* "": success */
     enum yk_box_reason reason;
-    char field[64];           /* the argument that the error is about, or "" */
-    char name[256];           /* of an unplayable file, or "" */
-    char box[YK_BOX_ID_SIZE]; /* this and the next two: hello */
+    char field[64];                     /* the argument that the error is about, or "" */
+    char name[YK_CONTENT_NAME_MAX + 1]; /* of an unplayable file, or "" */
+    char box[YK_BOX_ID_SIZE];           /* this and the next two: hello */
     char mac[YK_BOX_MAC_SIZE];
     char version[32];
     char link[512];                /* start-site: where the browser goes next */
@@ -94,16 +94,9 @@ struct yk_box_reply {
 
 const char *yk_box_verb_name(enum yk_box_verb verb);
 const char *yk_box_reason_name(enum yk_box_reason reason);
-
-static inline bool yk_box_is_management(enum yk_box_verb verb)
-{
-    return verb >= YK_BOX_DESCRIBE;
-}
-
-static inline bool yk_box_is_content(enum yk_box_verb verb)
-{
-    return verb >= YK_BOX_FILES;
-}
+bool yk_box_is_management(enum yk_box_verb verb);
+bool yk_box_is_content(enum yk_box_verb verb);
+bool yk_box_root_only_reads(enum yk_box_verb verb); /* so it needs no lock on the state */
 
 /* Texts must be valid UTF-8; the receiver refuses what is sent otherwise. */
 bool yk_box_request_send(FILE *out, const struct yk_box_request *request);

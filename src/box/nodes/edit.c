@@ -7,11 +7,12 @@
 #include "box/nodes/command.h"
 #include "box/nodes/media.h"
 #include "drivers/input/settings.h"
-#include "media/audio_output.h"
 #include "media/desk_id.h"
 
 #define OPTIONS_MAX 6
 #define VALUE_MAX (YK_INPUT_COMPUTERS_MAX * (YK_ID_MAX + 1))
+#define SET_FIELD(name, type, max, types, try, add, change, option, member) \
+    set_field(line, option, YK_BOX_##type, &form->name);
 
 /* A command line. Each value is joined to its option, so that it cannot be read as another. */
 struct line {
@@ -21,32 +22,47 @@ struct line {
     char resets[64];
 };
 
+/* `value` is NULL for a flag. */
+static void add_option(struct line *line, const char *option, const char *value)
+{
+    assert(line->count < OPTIONS_MAX);
+    snprintf(line->options[line->count], sizeof *line->options, "--%s%s%s", option,
+             value != NULL ? "=" : "", value != NULL ? value : "");
+    line->command.argv[line->words++] = line->options[line->count++];
+}
+
 /* NULL leaves the option out, and "" resets it. */
 static void set(struct line *line, const char *option, const char *value)
 {
     if (value != NULL && value[0] == '\0') {
         yk_append(line->resets, sizeof line->resets, ",", "%s", option);
     } else if (value != NULL) {
-        assert(line->count < OPTIONS_MAX);
-        yk_append(line->options[line->count], sizeof *line->options, "", "--%s=%s", option, value);
-        line->command.argv[line->words++] = line->options[line->count++];
+        add_option(line, option, value);
     }
 }
 
-static void set_list(struct line *line, const char *option, const struct yk_box_value *list)
+static void set_field(struct line *line, const char *option, enum yk_box_type type,
+                      const struct yk_box_value *value)
 {
     char text[VALUE_MAX] = "";
 
-    for (size_t i = 0; i < json_array_size(list->array); i++) {
-        yk_append(text, sizeof text, ",", "%s", json_string_value(json_array_get(list->array, i)));
+    for (size_t i = 0; i < json_array_size(value->array); i++) {
+        yk_append(text, sizeof text, ",", "%s", json_string_value(json_array_get(value->array, i)));
     }
-    set(line, option, list->is_given ? text : NULL);
+    if (value->number != 0) {
+        snprintf(text, sizeof text, "%d", (int)value->number);
+    }
+    if (type == YK_BOX_BOOLEAN && value->number != 0) {
+        add_option(line, option, NULL);
+    } else if (option != NULL && value->is_given) {
+        set(line, option, type == YK_BOX_TEXT ? value->text : text);
+    }
 }
 
-/* The input goes through standard input, where other users cannot see a password. */
-static void set_source(struct line *line, const struct yk_box_form *form)
+/* Input and password go through standard input, where other users cannot see them. */
+static void set_form(struct line *line, const struct yk_box_form *form)
 {
-    char seconds[24] = "";
+    char projector[VALUE_MAX];
 
     if (strcmp(form->source, form->stored.source) != 0) {
         set(line, "from", "-");
@@ -55,29 +71,7 @@ static void set_source(struct line *line, const struct yk_box_form *form)
     if (strcmp(form->fingerprint, form->stored.fingerprint) != 0) {
         set(line, "certificate", form->fingerprint);
     }
-    if (form->seconds.number != 0) {
-        snprintf(seconds, sizeof seconds, "%d", (int)form->seconds.number);
-    }
-    set(line, "size", form->size.text);
-    set(line, "audio", form->sound_input.text);
-    set(line, "seconds", form->seconds.is_given ? seconds : NULL);
-    set_list(line, "device", &form->devices);
-    set_list(line, "computers", &form->computers);
-    set(line, "hotkey", form->hotkey.text);
-    if (form->encrypt.number != 0 ||
-        (form->stored.type == YK_BOX_NODE_USB && form->stored.view == NULL)) {
-        line->command.argv[line->words++] = "--encrypt";
-    } else if (form->encrypt.is_given) {
-        set(line, "encrypt", "");
-    }
-}
-
-static void set_screen(struct line *line, const struct yk_box_form *form)
-{
-    const char *output = form->sound_output.text;
-    char projector[VALUE_MAX];
-
-    set(line, "audio", output != NULL && output[0] == '\0' ? YK_AUDIO_OUTPUT_TV : output);
+    YK_BOX_FIELDS(SET_FIELD)
     if (strcmp(YK_BOX_FORM_TEXT(form, power), "pjlink") != 0) {
         set(line, "power", form->power.text);
     } else if (form->power_host.is_given || form->power_password.is_given ||
@@ -148,11 +142,7 @@ static bool choose_input_id(struct yk_id *id, const char *video, struct yk_box_r
 
 bool yk_box_add(const char *box, struct yk_box_form *form, struct yk_box_reply *reply)
 {
-    static const char *const kinds[YK_BOX_NODE_SCREEN] = {[YK_BOX_NODE_USB] = "usb-device",
-                                                          [YK_BOX_NODE_USB_PORT] = "usb-port",
-                                                          [YK_BOX_NODE_DESK] = "desk",
-                                                          [YK_BOX_NODE_COMPUTER] = "computer"};
-    const char *kind = form->stored.type < YK_BOX_NODE_USB ? "source" : kinds[form->stored.type];
+    const char *kind = yk_box_node_types[form->stored.type].kind;
     const char *existing = form->stored.type == YK_BOX_NODE_DESK ? box : form->picture.text;
     bool has_files = form->stored.type == YK_BOX_NODE_FILES;
     const char *kept = form->kept.text;
@@ -169,8 +159,7 @@ bool yk_box_add(const char *box, struct yk_box_form *form, struct yk_box_reply *
     if (has_files) {
         snprintf(form->source, sizeof form->source, "file:%s", YK_BOX_MEDIA_PATH(id.text));
     }
-    set(&line, "name", form->name.text);
-    set_source(&line, form);
+    set_form(&line, form);
     if ((!has_files || yk_box_media_provide(id.text, kept, reply)) &&
         save(&line, "added: ", reply)) {
         return finish(id.text, reply);
@@ -188,11 +177,7 @@ bool yk_box_change(const struct yk_box_form *form, struct yk_box_reply *reply)
     struct line line = {.command.argv = {"yoke", "change", form->stored.id.text}, .words = 3};
     size_t bare = line.words;
 
-    if (form->stored.type == YK_BOX_NODE_SCREEN) {
-        set_screen(&line, form);
-    } else {
-        set_source(&line, form);
-    }
+    set_form(&line, form);
     set(&line, "reset", line.resets[0] != '\0' ? line.resets : NULL);
     return (line.words == bare || save(&line, "changed: ", reply)) &&
            finish(form->stored.id.text, reply);

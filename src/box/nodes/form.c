@@ -11,47 +11,14 @@
 #include "display/settings.h"
 #include "drivers/input/controller.h"
 #include "drivers/input/settings.h"
+#include "media/audio_output.h"
 #include "media/encoder_config.h"
 
-#define ARGUMENT(name, type, ...) \
-    YK_BOX_ARGUMENT(struct yk_box_form, name, type, OPTIONAL, __VA_ARGS__)
-#define TEXT(name, max) ARGUMENT(name, TEXT, 0, max)
 #define INVALID(field, ...) yk_box_fail(reply, YK_BOX_INVALID, field, field ": " __VA_ARGS__)
-#define TYPE(name) (1U << YK_BOX_NODE_##name)
-#define VERB(name) (1U << YK_BOX_##name)
-#define VIDEO (TYPE(STREAM) | TYPE(FILES) | TYPE(CAPTURE) | TYPE(TEST))
-#define ANY (~0U)
-#define COUNT (sizeof fields / sizeof *fields)
+#define ARGUMENT(name, type, max, ...) \
+    YK_BOX_ARGUMENT(struct yk_box_form, name, type, OPTIONAL, YK_BOX_##type == YK_BOX_INTEGER, max),
 
-static const struct field {
-    struct yk_box_argument argument;
-    unsigned types, verbs;
-    json_t *(*list)(void); /* of the devices that it may name; NULL: it names none */
-} fields[] = {
-    {TEXT(node, YK_ID_MAX), ANY, ~VERB(ADD), NULL},
-    {TEXT(revision, 64), ANY, ~VERB(ADD), NULL},
-    {TEXT(name, YK_NAME_BYTES_MAX), ANY, ~VERB(CHANGE), NULL},
-    {TEXT(type, 16), ANY, ANY, NULL},
-    {TEXT(kept, YK_ID_MAX), TYPE(FILES), VERB(ADD), NULL},
-    {TEXT(url, 2048), TYPE(STREAM), ANY, NULL},
-    {TEXT(user, 256), TYPE(STREAM), ANY, NULL},
-    {TEXT(password, 256), TYPE(STREAM), ANY, NULL},
-    {TEXT(certificate, 128), TYPE(STREAM), ANY, NULL},
-    {TEXT(size, 16), VIDEO | TYPE(COMPUTER), ANY, NULL},
-    {ARGUMENT(encrypt, BOOLEAN, 0, 1), VIDEO | TYPE(MANUAL), ANY, NULL},
-    {ARGUMENT(seconds, INTEGER, 1, 86400), TYPE(FILES), ANY, NULL},
-    {TEXT(device, 256), TYPE(CAPTURE) | TYPE(COMPUTER), ANY, yk_box_capture_devices},
-    {TEXT(sound_input, 127), TYPE(CAPTURE) | TYPE(COMPUTER), ANY, yk_box_sound_inputs},
-    {ARGUMENT(devices, ARRAY, 0, YK_BOX_USB_DEVICES_MAX), TYPE(USB), ANY, yk_box_usb_devices},
-    {ARGUMENT(computers, ARRAY, 0, YK_INPUT_COMPUTERS_MAX), TYPE(DESK), ANY, NULL},
-    {TEXT(hotkey, 16), TYPE(DESK), ANY, NULL},
-    {TEXT(picture, YK_ID_MAX), TYPE(COMPUTER), VERB(ADD), NULL},
-    {TEXT(sound_output, 127), TYPE(SCREEN), ANY, yk_box_sound_outputs},
-    {TEXT(power, 16), TYPE(SCREEN), ANY, NULL},
-    {TEXT(power_host, 64), TYPE(SCREEN), ANY, NULL},
-    {TEXT(power_password, YK_PJLINK_PASSWORD_MAX), TYPE(SCREEN), ANY, NULL},
-    {TEXT(power_input, 16), TYPE(SCREEN), ANY, NULL},
-};
+static const struct yk_box_argument fields[] = {YK_BOX_FIELDS(ARGUMENT){0}};
 
 /* Finds the element that is `text`, or whose `member` is. */
 static const json_t *find(const json_t *list, const char *member, const char *text)
@@ -67,10 +34,16 @@ static const json_t *find(const json_t *list, const char *member, const char *te
     return NULL;
 }
 
-static bool check_listed(const struct field *field, const struct yk_box_value *value,
-                         const json_t *stored, struct yk_box_reply *reply)
+/* A field that names hardware must name what is connected, or what the node has already. */
+static bool check_listed(const struct yk_box_form *form, const char *name,
+                         const struct yk_box_value *value, struct yk_box_reply *reply)
 {
-    json_t *list = field->list();
+    const json_t *stored = json_object_get(form->stored.view, name);
+    json_t *list = value == &form->device         ? yk_box_capture_devices()
+                   : value == &form->sound_input  ? yk_box_sound_inputs()
+                   : value == &form->sound_output ? yk_box_sound_outputs()
+                   : value == &form->devices      ? yk_box_usb_devices()
+                                                  : NULL;
     bool is_listed = value->text[0] == '\0' || find(list, "id", value->text) != NULL;
 
     for (size_t i = 0; i < json_array_size(value->array); i++) {
@@ -79,18 +52,18 @@ static bool check_listed(const struct field *field, const struct yk_box_value *v
         is_listed = is_listed && (find(list, "id", id) != NULL || find(stored, "id", id) != NULL);
     }
     json_decref(list);
-    return is_listed || yk_box_fail(reply, YK_BOX_INVALID, field->argument.name,
-                                    "%s: not connected to this box; plug it in, and choose it from "
-                                    "the list",
-                                    field->argument.name);
+    return list == NULL || is_listed ||
+           yk_box_fail(reply, YK_BOX_INVALID, name,
+                       "%s: not connected to this box; plug it in, and choose it from the list",
+                       name);
 }
 
-static bool check_field(struct yk_box_form *form, const struct field *field,
+static bool check_field(struct yk_box_form *form, size_t field,
                         const struct yk_box_request *request, struct yk_box_reply *reply)
 {
-    const char *name = field->argument.name;
+    const char *name = fields[field].name;
     const json_t *stored = json_object_get(form->stored.view, name);
-    struct yk_box_value *value = (void *)((char *)form + field->argument.offset);
+    struct yk_box_value *value = (void *)((char *)form + fields[field].offset);
 
     if (!value->is_given || (value == &form->picture && value->text == NULL) ||
         json_equal(stored, json_object_get(request->arguments, name))) {
@@ -100,13 +73,13 @@ static bool check_field(struct yk_box_form *form, const struct field *field,
     if (value->text == NULL || (value == &form->sound_output && strcmp(value->text, "auto") == 0)) {
         value->text = "";
     }
-    if ((field->types & (1U << form->stored.type)) == 0 ||
-        (field->verbs & (1U << request->verb)) == 0) {
+    if (!yk_box_node_takes(form->stored.type, field, request->verb)) {
         return yk_box_fail(reply, YK_BOX_INVALID, name,
                            "%s: \"%s\" does not take it for the type \"%s\"; remove it", name,
-                           yk_box_verb_name(request->verb), yk_box_node_types[form->stored.type]);
+                           yk_box_verb_name(request->verb),
+                           yk_box_node_types[form->stored.type].name);
     }
-    return field->list == NULL || check_listed(field, value, stored, reply);
+    return check_listed(form, name, value, reply);
 }
 
 static bool read_stored(struct yk_box_form *form, struct yk_box_reply *reply)
@@ -116,10 +89,11 @@ static bool read_stored(struct yk_box_form *form, struct yk_box_reply *reply)
     if (!yk_box_node_read(node, form->node.text != NULL ? form->node.text : "", reply)) {
         return false;
     }
-    if (node->type >= YK_BOX_NODE_APPLIANCE || node->type == YK_BOX_NODE_COMPUTER) {
+    if (!yk_box_node_types[node->type].can_change) {
         return INVALID("node", "has no settings that the web UI can change");
     }
-    if (form->type.text != NULL && strcmp(form->type.text, yk_box_node_types[node->type]) != 0) {
+    if (form->type.text != NULL &&
+        strcmp(form->type.text, yk_box_node_types[node->type].name) != 0) {
         return INVALID("type", "cannot be changed; add a new source instead");
     }
     return form->revision.text == NULL ||
@@ -130,12 +104,21 @@ static bool read_stored(struct yk_box_form *form, struct yk_box_reply *reply)
 
 static bool read_type(struct yk_box_form *form, struct yk_box_reply *reply)
 {
-    for (; form->type.text != NULL && form->stored.type < YK_BOX_NODE_SCREEN; form->stored.type++) {
-        if (strcmp(form->type.text, yk_box_node_types[form->stored.type]) == 0) {
+    char others[128] = "";
+    const char *given = form->type.text != NULL ? form->type.text : "", *last = "";
+
+    for (; form->stored.type != YK_BOX_NODE_END; form->stored.type++) {
+        const struct yk_box_node_info *type = &yk_box_node_types[form->stored.type];
+
+        if (type->can_add && strcmp(given, type->name) == 0) {
             return true;
         }
+        if (type->can_add) {
+            yk_append(others, sizeof others, ", ", "%s", last);
+            last = type->name;
+        }
     }
-    return INVALID("type", "use stream, files, capture, test, usb, usb_port, desk or computer");
+    return INVALID("type", "use %s or %s", others, last);
 }
 
 static bool check_name(const struct yk_box_form *form, struct yk_box_reply *reply)
@@ -251,7 +234,7 @@ static bool resolve_computer(struct yk_box_form *form, struct yk_box_reply *repl
     }
 
     bool is_source = yk_box_node_read(&source, form->picture.text, &(struct yk_box_reply){0}) &&
-                     (source.type < YK_BOX_NODE_USB ||
+                     (yk_box_node_types[source.type].is_video ||
                       strcmp(yk_box_text_of(source.view, "role"), "source") == 0);
 
     json_decref(source.view);
@@ -289,6 +272,9 @@ static bool resolve(struct yk_box_form *form, struct yk_box_reply *reply)
         strcpy(form->source, "test");
         return true;
     case YK_BOX_NODE_USB:
+        if (form->stored.view == NULL) { /* a new source is always encrypted */
+            form->encrypt = (struct yk_box_value){.is_given = true, .number = 1};
+        }
         return json_array_size(form->devices.array) > 0 ||
                (!form->devices.is_given && form->stored.view != NULL) ||
                INVALID("devices", "choose at least one");
@@ -297,6 +283,9 @@ static bool resolve(struct yk_box_form *form, struct yk_box_reply *reply)
     case YK_BOX_NODE_COMPUTER:
         return resolve_computer(form, reply);
     case YK_BOX_NODE_SCREEN:
+        if (form->sound_output.is_given && form->sound_output.text[0] == '\0') {
+            form->sound_output.text = YK_AUDIO_OUTPUT_TV;
+        }
         return check_power(form, reply);
     default:
         return true;
@@ -306,25 +295,20 @@ static bool resolve(struct yk_box_form *form, struct yk_box_reply *reply)
 bool yk_box_form_read(struct yk_box_form *form, const struct yk_box_request *request,
                       struct yk_box_reply *reply)
 {
-    struct yk_box_argument table[COUNT + 1] = {0};
-
     *form = (struct yk_box_form){0};
-    for (size_t i = 0; i < COUNT; i++) {
-        table[i] = fields[i].argument;
-    }
 
     bool good =
-        yk_box_arguments_read(form, table, request->arguments, reply) &&
+        yk_box_arguments_read(form, fields, request->arguments, reply) &&
         (form->node.text != NULL || request->verb == YK_BOX_CHANGE ? read_stored(form, reply)
                                                                    : read_type(form, reply));
 
-    for (size_t i = 0; i < COUNT && good; i++) {
-        good = check_field(form, &fields[i], request, reply);
+    for (size_t i = 0; fields[i].name != NULL && good; i++) {
+        good = check_field(form, i, request, reply);
     }
     return good && (request->verb != YK_BOX_ADD || check_name(form, reply)) &&
            check_size(form, json_object_get(request->arguments, "size"), reply) &&
            resolve(form, reply) &&
-           ((form->stored.type >= YK_BOX_NODE_USB && form->source[0] == '\0') ||
+           ((!yk_box_node_types[form->stored.type].is_video && form->source[0] == '\0') ||
             yk_box_can_encode() ||
             yk_box_fail(reply, YK_BOX_FAILED, NULL,
                         "this host lacks the package yoke-encoder; choose another box"));

@@ -13,9 +13,28 @@
 #include "media/audio_output.h"
 #include "media/encoder_config.h"
 
-const char *const yk_box_node_types[] = {"stream",    "files", "capture",  "test",   "usb",
-                                         "usb_port",  "desk",  "computer", "screen", "manual",
-                                         "appliance", "other", "kept"};
+#define IS(NAME) (1U << YK_BOX_NODE_##NAME)
+#define VIDEO IS(END) /* a bit that no type has */
+#define ANY (~0U)
+#define PATH 1
+#define TYPE(NAME, ...) {__VA_ARGS__},
+#define FIELD(name, type, max, types, try, add, change, option, member) \
+    {#name, member, YK_BOX_##type, types,                               \
+     (try) << YK_BOX_TRY | (add) << YK_BOX_ADD | (change) << YK_BOX_CHANGE},
+
+const struct yk_box_node_info yk_box_node_types[] = {YK_BOX_NODE_TYPES(TYPE)};
+
+static const struct field {
+    const char *name, *member;
+    enum yk_box_type type;
+    unsigned types, verbs;
+} fields[] = {YK_BOX_FIELDS(FIELD)};
+
+bool yk_box_node_takes(enum yk_box_node_type type, size_t field, enum yk_box_verb verb)
+{
+    return (fields[field].types & (1U << type | (yk_box_node_types[type].is_video ? VIDEO : 0))) &&
+           (fields[field].verbs & 1U << verb);
+}
 
 const char *yk_box_text_of(const json_t *object, const char *member)
 {
@@ -101,8 +120,7 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
     }
     memcpy(node->source, input.source, sizeof node->source);
     memcpy(node->fingerprint, input.certificate, sizeof node->fingerprint);
-    show(node, "size", copy(driver, "size"));
-    show(node, "encrypt", json_boolean(input.is_encrypted));
+    show(node, "size", copy(driver, "size")); /* also where the form cannot change it */
     if (input.kind->type == YK_SOURCE_NETWORK) {
         size_t scheme = strlen(input.kind->prefix);
 
@@ -119,7 +137,6 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
     }
     if (strncmp(input.source, YK_BOX_CAPTURE_PREFIX, strlen(YK_BOX_CAPTURE_PREFIX)) == 0) {
         show(node, "device", json_string(input.source + strlen(YK_BOX_CAPTURE_PREFIX)));
-        show(node, "sound_input", copy(driver, "audio"));
         return YK_BOX_NODE_CAPTURE;
     }
     return input.kind->type == YK_SOURCE_TEST ? YK_BOX_NODE_TEST : YK_BOX_NODE_MANUAL;
@@ -139,13 +156,8 @@ static enum yk_box_node_type read_document(struct yk_box_node *node, const json_
         show(node, "role", json_string(is_producer ? "source" : "screen"));
         return YK_BOX_NODE_APPLIANCE;
     }
-    if (strcmp(type, "input") == 0 && is_producer) {
-        show(node, "computers", copy(driver, "computers"));
-        show(node, "hotkey", copy(driver, "hotkey"));
-        return YK_BOX_NODE_DESK;
-    }
     if (strcmp(type, "input") == 0) {
-        return YK_BOX_NODE_COMPUTER;
+        return is_producer ? YK_BOX_NODE_DESK : YK_BOX_NODE_COMPUTER;
     }
     if (strcmp(type, "usbip") == 0 && !is_producer) {
         return YK_BOX_NODE_USB_PORT;
@@ -156,6 +168,19 @@ static enum yk_box_node_type read_document(struct yk_box_node *node, const json_
     return exports != NULL && json_object_get(driver, "sockets") == NULL
                ? read_usb(node, exports)
                : read_source(node, driver);
+}
+
+static void show_fields(struct yk_box_node *node, const json_t *driver)
+{
+    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
+        if (fields[i].member != NULL && yk_box_node_types[node->type].can_change &&
+            yk_box_node_takes(node->type, i, YK_BOX_CHANGE)) {
+            json_t *value = copy(driver, fields[i].member);
+
+            show(node, fields[i].name,
+                 value == NULL && fields[i].type == YK_BOX_BOOLEAN ? json_false() : value);
+        }
+    }
 }
 
 /* The revision is no hash of the content, which would allow guessing a password. */
@@ -173,6 +198,7 @@ static bool read_file(struct yk_box_node *node, const char *folder)
 
     node->view = json_object();
     node->type = read_document(node, document);
+    show_fields(node, json_object_get(document, "driver"));
     show(node, "revision",
          json_sprintf("%jx-%jx-%lx", (uintmax_t)facts.st_ino, (uintmax_t)facts.st_mtim.tv_sec,
                       (unsigned long)facts.st_mtim.tv_nsec));
@@ -197,7 +223,7 @@ bool yk_box_node_read(struct yk_box_node *node, const char *id, struct yk_box_re
                            "\"%s\" is not on this box, or was removed; reload the page", id);
     }
     show(node, "id", json_string(id));
-    show(node, "type", json_string(yk_box_node_types[node->type]));
+    show(node, "type", json_string(yk_box_node_types[node->type].name));
     if (yk_box_text_of(node->view, "name")[0] == '\0') {
         show(node, "name", json_string(id));
     }

@@ -1,27 +1,21 @@
 /* node.h - reads the nodes of this host from their files. */
 #pragma once
 
-#include "box/link/request.h"
+#include "box/link/arguments.h"
+#include "box/link/form.def"
 #include "media/fingerprint.h"
 #include "media/url.h"
 
-enum yk_box_node_type {
-    YK_BOX_NODE_STREAM,
-    YK_BOX_NODE_FILES,
-    YK_BOX_NODE_CAPTURE,
-    YK_BOX_NODE_TEST,
-    YK_BOX_NODE_USB,
-    YK_BOX_NODE_USB_PORT,
-    YK_BOX_NODE_DESK, /* this and the next: the input node */
-    YK_BOX_NODE_COMPUTER,
-    YK_BOX_NODE_SCREEN,    /* from here on, `add` does not take the type */
-    YK_BOX_NODE_MANUAL,    /* a video source whose input only a shell can set */
-    YK_BOX_NODE_APPLIANCE, /* from here on, a node has no settings */
-    YK_BOX_NODE_OTHER,
-    YK_BOX_NODE_KEPT /* a media folder without a node */
-};
+#define YK_BOX_NODE_ENUM(NAME, ...) YK_BOX_NODE_##NAME,
+enum yk_box_node_type { YK_BOX_NODE_TYPES(YK_BOX_NODE_ENUM) YK_BOX_NODE_END };
 
-extern const char *const yk_box_node_types[];
+extern const struct yk_box_node_info {
+    const char *name, *kind;
+    bool is_video, can_try, can_add, can_change;
+} yk_box_node_types[YK_BOX_NODE_END];
+
+/* `field` is the index of a row of YK_BOX_FIELDS. */
+bool yk_box_node_takes(enum yk_box_node_type type, size_t field, enum yk_box_verb verb);
 
 struct yk_box_node {
     struct yk_id id;

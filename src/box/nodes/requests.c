@@ -26,7 +26,7 @@ static void refresh_labels(const json_t *nodes)
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const json_t *view = json_array_get(nodes, i);
 
-        if (strcmp(yk_box_text_of(view, "type"), yk_box_node_types[YK_BOX_NODE_FILES]) == 0) {
+        if (strcmp(yk_box_text_of(view, "type"), yk_box_node_types[YK_BOX_NODE_FILES].name) == 0) {
             yk_box_media_write_label(yk_box_text_of(view, "id"), view);
         }
     }
@@ -54,8 +54,7 @@ static bool try_input(const struct yk_box_form *form, struct yk_box_reply *reply
     static unsigned char picture[EVP_ENCODE_LENGTH(YK_PROBE_JPEG_MAX)];
     const char *size = YK_BOX_FORM_TEXT(form, size);
 
-    if (form->stored.type == YK_BOX_NODE_FILES || form->stored.type == YK_BOX_NODE_MANUAL ||
-        form->source[0] == '\0') {
+    if (!yk_box_node_types[form->stored.type].can_try || form->source[0] == '\0') {
         return yk_box_fail(reply, YK_BOX_INVALID, "type",
                            "type: only stream, capture and test can be tried");
     }
@@ -157,17 +156,11 @@ static bool has_no_arguments(const struct yk_box_request *request, struct yk_box
     return yk_box_arguments_read(NULL, &(struct yk_box_argument){0}, request->arguments, reply);
 }
 
-bool yk_box_nodes_only_reads(enum yk_box_verb verb)
-{
-    return verb == YK_BOX_DESCRIBE || verb == YK_BOX_TRY || verb == YK_BOX_LOG ||
-           verb == YK_BOX_SCAN || verb == YK_BOX_REPORT || verb == YK_BOX_IMAGE;
-}
-
 bool yk_box_nodes_execute(const char *box, const struct yk_box_request *request,
                           struct yk_box_reply *reply)
 {
     assert(yk_box_id_is_valid(box));
-    if (!yk_box_nodes_only_reads(request->verb)) {
+    if (!yk_box_root_only_reads(request->verb)) {
         yk_box_cleanup_run(); /* systemd may have ended the last request */
     }
     switch (request->verb) {

@@ -3,8 +3,6 @@
 
 #include "box/link/request.h"
 
-/* True for those that run without the state's lock. */
-bool yk_box_nodes_only_reads(enum yk_box_verb verb);
 /* The caller has checked the key. `box` is the box's ID. */
 bool yk_box_nodes_execute(const char *box, const struct yk_box_request *request,
                           struct yk_box_reply *reply);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/name.h"
+#include "box/link/form.def"
 #include "control/core/access/names.h"
 #include "control/core/access/sessions.h"
 #include "control/core/alerts/alerts.h"
@@ -117,12 +118,13 @@ static const struct yk_api_row rows[] = {
     {"DELETE", "/accounts/#", YK_RANK_ADMIN, STORE, yk_delete_account, "accounts", ""},
 };
 
-/* The box checks the values. */
-#define SOURCE                                                                                 \
-    "type:x url:x user:x password:x certificate:x seconds:x device:x sound_input:x devices:x " \
-    "size:x encrypt:x"
-#define DESK " computers:x hotkey:x"
-#define SCREEN "sound_output:x power:x power_host:x power_password:x power_input:x"
+/* A member for each field that the request takes in its body. The box checks the values. */
+#define MEMBER_1(name) #name ":x "
+#define MEMBER_0(name)
+#define MEMBER_PATH(name)
+#define TRY(name, type, max, types, try, ...) MEMBER_##try(name)
+#define ADD(name, type, max, types, try, add, ...) MEMBER_##add(name)
+#define CHANGE(name, type, max, types, try, add, change, ...) MEMBER_##change(name)
 #define TO_BOX YK_RANK_ADMIN, MEMORY, yk_forward_to_box, NULL
 #define TO_SOURCE YK_RANK_VIEWER, MEMORY, yk_forward_to_source, NULL
 
@@ -132,9 +134,9 @@ static const struct {
 } forwarded[] = {
     {{"GET", "/boxes/#", TO_BOX, ""}, YK_BOX_DESCRIBE},
     {{"GET", "/boxes/#/update", TO_BOX, ""}, YK_BOX_IMAGE},
-    {{"POST", "/boxes/#/try", TO_BOX, SOURCE " node:x name:x revision:x"}, YK_BOX_TRY},
-    {{"POST", "/boxes/#/nodes", TO_BOX, SOURCE DESK " name:x kept:x picture:x"}, YK_BOX_ADD},
-    {{"PUT", "/boxes/#/nodes/#", TO_BOX, SOURCE DESK " revision:x " SCREEN}, YK_BOX_CHANGE},
+    {{"POST", "/boxes/#/try", TO_BOX, YK_BOX_FIELDS(TRY)}, YK_BOX_TRY},
+    {{"POST", "/boxes/#/nodes", TO_BOX, YK_BOX_FIELDS(ADD)}, YK_BOX_ADD},
+    {{"PUT", "/boxes/#/nodes/#", TO_BOX, YK_BOX_FIELDS(CHANGE)}, YK_BOX_CHANGE},
     {{"DELETE", "/boxes/#/nodes/#", TO_BOX, ""}, YK_BOX_REMOVE},
     {{"GET", "/boxes/#/nodes/#/log", TO_BOX, ""}, YK_BOX_LOG},
     {{"POST", "/boxes/#/scan", TO_BOX, "range:x"}, YK_BOX_SCAN},
