@@ -211,7 +211,7 @@ struct yk_call *yk_box_nodes_review(struct yk_control *control)
     control->boxes_revision = control->revision;
     control->boxes_review_at = control->now + REVIEW_INTERVAL;
 
-    json_t *boxes = boxes_by_address(control);
+    json_t *boxes = NULL; /* by address; most reviews do not need it */
 
     for (struct yk_device *at = yk_table_oldest(&control->devices); at != NULL && call == NULL;
          at = yk_table_next(&control->devices, at)) {
@@ -221,6 +221,7 @@ struct yk_call *yk_box_nodes_review(struct yk_control *control)
 
         /* A node that was added in a shell. Its box may never list it, so it is asked only once. */
         if (is_live && box == NULL && at->ask_box_at == 0) {
+            boxes = boxes != NULL ? boxes : boxes_by_address(control);
             box = json_string_value(json_object_get(boxes, yk_host_of(control, id)));
         }
         if (!is_live && yk_box_node_is_deleted(control, id)) {
