@@ -1,5 +1,6 @@
 #include "base/file.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -31,10 +32,10 @@ static const char *kind_of(mode_t mode)
 
 /* Checks the type before opening the file: to open a device can have effects, and a
  * socket cannot be opened. */
-static bool check_kind(const char *path, bool links, char cause[YK_CAUSE_MAX])
+static bool check_kind(int at, const char *path, bool links, char cause[YK_CAUSE_MAX])
 {
     struct stat facts;
-    int failed = links ? stat(path, &facts) : lstat(path, &facts);
+    int failed = fstatat(at, path, &facts, links ? 0 : AT_SYMLINK_NOFOLLOW);
 
     if (failed) {
         snprintf(cause, YK_CAUSE_MAX, "%s", errno == ENOENT ? "does not exist" : strerror(errno));
@@ -94,25 +95,37 @@ static bool read_open(int fd, uint8_t *out, size_t capacity, size_t *size, struc
     }
 }
 
-bool yk_file_read(const char *path, bool links, uint8_t *out, size_t capacity, size_t *size,
-                  struct stat *facts, char cause[YK_CAUSE_MAX])
+static void close_keeping_errno(int fd)
 {
-    int fd, error;
+    int error = errno;
+
+    close(fd);
+    errno = error;
+}
+
+static bool read_at(int at, const char *path, bool links, uint8_t *out, size_t capacity,
+                    size_t *size, struct stat *facts, char cause[YK_CAUSE_MAX])
+{
+    int fd;
     bool ok;
 
-    if (!check_kind(path, links, cause)) {
+    if (!check_kind(at, path, links, cause)) {
         return false;
     }
-    fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOCTTY | (links ? 0 : O_NOFOLLOW));
+    fd = openat(at, path, O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOCTTY | (links ? 0 : O_NOFOLLOW));
     if (fd < 0) {
         snprintf(cause, YK_CAUSE_MAX, "cannot be opened: %s", strerror(errno));
         return false;
     }
     ok = read_open(fd, out, capacity, size, facts, cause);
-    error = errno;
-    close(fd);
-    errno = error;
+    close_keeping_errno(fd);
     return ok;
+}
+
+bool yk_file_read(const char *path, bool links, uint8_t *out, size_t capacity, size_t *size,
+                  struct stat *facts, char cause[YK_CAUSE_MAX])
+{
+    return read_at(AT_FDCWD, path, links, out, capacity, size, facts, cause);
 }
 
 bool yk_file_directory(const char *path, char *out, size_t capacity)
@@ -234,6 +247,79 @@ int yk_file_open_directory(const char *path, int flags)
         at = next;
     }
     return at;
+}
+
+int yk_file_open_guarded(const char *path, int flags)
+{
+    int at = yk_file_open_directory(path, O_PATH), fd = -1;
+
+    if (at >= 0) {
+        fd = openat(at, yk_file_base(path), flags | yk_file_nofollow(at) | O_CLOEXEC);
+        close_keeping_errno(at);
+    }
+    return fd;
+}
+
+int yk_file_remove_guarded(const char *path)
+{
+    int at = yk_file_open_directory(path, O_PATH), result = -1;
+
+    if (at >= 0) {
+        result = unlinkat(at, yk_file_base(path), 0);
+        if (result != 0 && errno == EISDIR) {
+            result = unlinkat(at, yk_file_base(path), AT_REMOVEDIR);
+        }
+        close_keeping_errno(at);
+    }
+    return result;
+}
+
+static void *open_listing(const char *path)
+{
+    int fd = yk_file_open_guarded(path, O_RDONLY | O_DIRECTORY);
+    DIR *listing = fd >= 0 ? fdopendir(fd) : NULL;
+
+    if (fd >= 0 && listing == NULL) {
+        close_keeping_errno(fd);
+    }
+    return listing;
+}
+
+static struct dirent *read_listing(void *listing)
+{
+    return readdir(listing);
+}
+
+static void close_listing(void *listing)
+{
+    closedir(listing);
+}
+
+void yk_file_glob_guarded(const char *pattern, glob_t *found)
+{
+    *found = (glob_t){.gl_opendir = open_listing,
+                      .gl_readdir = read_listing,
+                      .gl_closedir = close_listing,
+                      .gl_lstat = lstat,
+                      .gl_stat = stat};
+    (void)glob(pattern, GLOB_BRACE | GLOB_ALTDIRFUNC, NULL, found);
+}
+
+bool yk_file_read_guarded(const char *path, uint8_t *out, size_t capacity, size_t *size,
+                          struct stat *facts, char cause[YK_CAUSE_MAX])
+{
+    int at = yk_file_open_directory(path, O_PATH);
+
+    if (at < 0) {
+        snprintf(cause, YK_CAUSE_MAX, "its directory cannot be opened: %s", strerror(errno));
+        return false;
+    }
+
+    bool ok = read_at(at, yk_file_base(path), yk_file_nofollow(at) == 0, out, capacity, size, facts,
+                      cause);
+
+    close_keeping_errno(at);
+    return ok;
 }
 
 enum yk_exit yk_file_exit(int error, enum yk_exit final)

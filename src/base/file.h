@@ -2,6 +2,7 @@
  * write files safely as root. */
 #pragma once
 
+#include <glob.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -45,11 +46,19 @@ bool yk_file_is_program(const char *name);
 const char *yk_file_base(const char *path);
 
 /* O_NOFOLLOW if root runs and another user may create links in the open directory; otherwise 0. It
- * prevents that user from redirecting what root writes. */
+ * prevents that user from redirecting what root reads or writes. */
 int yk_file_nofollow(int directory_fd);
 /* Opens the directory part of `path` with `flags`. Follows links only where yk_file_nofollow allows
  * it; otherwise the error is ENOTDIR. Gives a descriptor, or -1 and errno. */
 int yk_file_open_directory(const char *path, int flags);
+
+/* For root in other users' directories: open(2), remove(3), yk_file_read, and glob(3) with braces.
+ * In each part of the path, they follow a link only where yk_file_nofollow allows it. */
+int yk_file_open_guarded(const char *path, int flags);
+int yk_file_remove_guarded(const char *path);
+void yk_file_glob_guarded(const char *pattern, glob_t *found);
+bool yk_file_read_guarded(const char *path, uint8_t *out, size_t capacity, size_t *size,
+                          struct stat *facts, char cause[YK_CAUSE_MAX]);
 
 /* If root runs, gives a file that we created to the owner of the directory. Both descriptors may be
  * opened with O_PATH. Gives 0 or an errno. */

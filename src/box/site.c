@@ -10,6 +10,31 @@
 #include "config/folder.h"
 #include "config/site_file.h"
 
+bool yk_box_site_read(const char *path, json_t **document, struct stat *facts,
+                      struct yk_refusal *why)
+{
+    static char text[YK_CONFIG_FILE_MAX]; /* root's part of a box has one thread */
+    char cause[YK_CAUSE_MAX];
+    size_t size = 0;
+
+    *facts = (struct stat){0};
+
+    bool good = yk_file_read_guarded(path, (uint8_t *)text, sizeof text, &size, facts, cause) &&
+                yk_file_is_safe(path, facts, S_IWGRP | S_IWOTH, cause);
+
+    *document = good ? json_loadb(text, size, 0, NULL) : NULL;
+    return good || yk_refuse(why, YK_EXIT_UNSAFE, "%s: %.*s; have that edit undone", path,
+                             (int)strcspn(cause, ";"), cause);
+}
+
+static json_t *read_site(void)
+{
+    json_t *site = NULL;
+
+    yk_box_site_read(YK_SITE_FILE, &site, &(struct stat){0}, &(struct yk_refusal){0});
+    return site;
+}
+
 bool yk_box_site_has_files(void)
 {
     return yk_file_is_there(YK_SITE_FILE) || yk_file_is_there(YK_SITE_KEY);
@@ -46,7 +71,7 @@ void yk_box_site_leave(void)
 
 void yk_box_site_interface(char out[IF_NAMESIZE], const char *otherwise)
 {
-    json_t *site = json_load_file(YK_SITE_FILE, 0, NULL);
+    json_t *site = read_site();
     const char *name =
         json_string_value(json_object_get(json_object_get(site, "network"), "interface"));
 
@@ -67,7 +92,7 @@ bool yk_box_site_repair_interface(const char *name, struct yk_refusal *why)
         return true;
     }
 
-    json_t *site = json_load_file(YK_SITE_FILE, 0, NULL);
+    json_t *site = read_site();
     bool is_changed = json_object_set_new(json_object_get(site, "network"), "interface",
                                           json_string(name)) == 0 &&
                       json_dumpb(site, text, sizeof text - 1, JSON_INDENT(2)) < sizeof text - 1;

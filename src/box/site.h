@@ -1,12 +1,20 @@
 /* site.h - a box's site key and site.json. For root. */
 #pragma once
 
+#include <jansson.h>
 #include <net/if.h>
 #include <stdbool.h>
+#include <sys/stat.h>
 
 #include "base/refusal.h"
 
 #define YK_BOX_NEXT_KEY "/etc/yoke/next.psk" /* the second key, during a rotation */
+
+/* Reads a JSON file below /etc/yoke, which another user may own. Refuses that user's links, and what
+ * an agent would refuse for its kind, size, owner or mode. `document` is NULL then, and also if the
+ * JSON is not valid. `facts` is set for any regular file that could be opened, and else zeroed. */
+bool yk_box_site_read(const char *path, json_t **document, struct stat *facts,
+                      struct yk_refusal *why);
 
 /* True if one of the two exists. */
 bool yk_box_site_has_files(void);

@@ -8,6 +8,7 @@
 
 #include "base/file.h"
 #include "base/natural.h"
+#include "base/owner.h"
 #include "config/config.h"
 
 #define IGNORED_NAMES_MAX 3
@@ -51,9 +52,12 @@ static bool add(struct yk_folder_list *list, const char *folder, const char *nam
 bool yk_folder_list(struct yk_folder_list *list, const char *folder, struct yk_refusal *why)
 {
     struct dirent **entries;
-    int count = scandir(folder, &entries, is_visible, by_name);
+    int count;
     bool good;
 
+    yk_owner_begin(); /* the folder may be that user's link */
+    count = scandir(folder, &entries, is_visible, by_name);
+    yk_owner_end();
     memset(list, 0, sizeof *list);
     if (count < 0) {
         return yk_refuse(why, yk_file_exit(errno, YK_EXIT_CONFIG), "%s: cannot be read: %s; %s",

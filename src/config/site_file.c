@@ -179,10 +179,12 @@ static bool check_nodes(const struct writing *writing, struct yk_refusal *why)
     bool good = true;
 
     snprintf(pattern, sizeof pattern, "%s/*.json", writing->site->folder);
+    yk_owner_begin();
     glob(pattern, 0, NULL, &found);
     snprintf(pattern, sizeof pattern, "%s/%s/*.json", writing->site->folder,
              yk_file_base(YK_APPLIANCE_FOLDER));
     glob(pattern, GLOB_APPEND, NULL, &found);
+    yk_owner_end();
     for (size_t i = 0; i < found.gl_pathc && good; i++) {
         good = check_node(writing, found.gl_pathv[i], why);
     }

@@ -1,11 +1,11 @@
 #include "report/files.h"
 
 #include <fcntl.h>
-#include <glob.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/members.h"
 #include "config/config_paths.h"
 
@@ -31,7 +31,7 @@ size_t yk_report_each_file(const char *pattern, void (*visit)(const char *path))
     glob_t found = {0};
     size_t count = 0;
 
-    glob(pattern, GLOB_BRACE, NULL, &found);
+    yk_file_glob_guarded(pattern, &found);
     while (count < found.gl_pathc) {
         visit(found.gl_pathv[count++]);
     }
@@ -41,7 +41,13 @@ size_t yk_report_each_file(const char *pattern, void (*visit)(const char *path))
 
 json_t *yk_report_load(const char *path)
 {
-    const char *text = yk_report_read(path);
+    static char text[YK_CONFIG_FILE_MAX + 1];
+    size_t size = 0;
+
+    yk_file_read_guarded(path, (uint8_t *)text, sizeof text - 1, &size, &(struct stat){0},
+                         (char[YK_CAUSE_MAX]){0});
+    text[size] = '\0';
+
     json_t *root = json_loads(text + strspn(text, "\xef\xbb\xbf"), 0, NULL); /* a byte order mark */
 
     yk_config_resolve_paths(path, root, NULL);

@@ -207,7 +207,7 @@ static bool was_made(const char *path, int error, struct yk_refusal *why)
 /* A folder stays while somebody's own files are in it. */
 static bool remove_path(const char *path, struct yk_refusal *why)
 {
-    return remove(path) == 0 || errno == ENOENT || errno == ENOTEMPTY ||
+    return yk_file_remove_guarded(path) == 0 || errno == ENOENT || errno == ENOTEMPTY ||
            yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s: cannot remove: %s; remove it manually", path,
                      strerror(errno));
 }
@@ -215,7 +215,7 @@ static bool remove_path(const char *path, struct yk_refusal *why)
 /* Uses a descriptor, because the folder's owner could put a link in the file's place. */
 static int set_access(const char *path, uid_t owner, gid_t group, mode_t mode)
 {
-    int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    int fd = yk_file_open_guarded(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
     int error = fd >= 0 && fchown(fd, owner, group) == 0 && fchmod(fd, mode) == 0 ? 0 : errno;
 
     if (fd >= 0) {

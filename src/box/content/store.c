@@ -106,7 +106,7 @@ json_int_t yk_content_pending_bytes(void)
 
     glob(YK_CONTENT_FOLDER "/*/.*-*.part", GLOB_NOSORT, NULL, &parts);
     for (size_t i = 0; i < parts.gl_pathc; i++) {
-        if (stat(parts.gl_pathv[i], &facts) == 0) {
+        if (lstat(parts.gl_pathv[i], &facts) == 0 && S_ISREG(facts.st_mode)) {
             pending += strtoll(strrchr(parts.gl_pathv[i], '-') + 1, NULL, 10) - facts.st_size;
         }
     }

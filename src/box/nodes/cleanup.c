@@ -1,6 +1,5 @@
 #include "box/nodes/cleanup.h"
 
-#include <glob.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -45,9 +44,9 @@ static void delete_files(const char *folder, const char *id)
     glob_t found = {0};
 
     snprintf(pattern, sizeof pattern, "%s/{.,}%s.json*", folder, id);
-    (void)glob(pattern, GLOB_BRACE, NULL, &found);
+    yk_file_glob_guarded(pattern, &found);
     for (size_t i = 0; i < found.gl_pathc; i++) {
-        unlink(found.gl_pathv[i]);
+        yk_file_remove_guarded(found.gl_pathv[i]);
     }
     globfree(&found);
 }

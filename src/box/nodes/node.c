@@ -1,6 +1,5 @@
 #include "box/nodes/node.h"
 
-#include <glob.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -8,6 +7,7 @@
 #include "box/nodes/hardware.h"
 #include "box/nodes/login.h"
 #include "box/nodes/media.h"
+#include "box/site.h"
 #include "config/folder.h"
 #include "config/site_file.h"
 #include "media/audio_output.h"
@@ -188,14 +188,14 @@ static bool read_file(struct yk_box_node *node, const char *folder)
 {
     char path[YK_PATH_MAX];
     struct stat facts;
+    json_t *document = NULL; /* a regular file that cannot be used is listed as "other" */
 
     snprintf(path, sizeof path, "%s/%s.json", folder, node->id.text);
-    if (stat(path, &facts) != 0 || !S_ISREG(facts.st_mode) || yk_site_file_is_relay(path)) {
+    yk_box_site_read(path, &document, &facts, &(struct yk_refusal){0});
+    if (!S_ISREG(facts.st_mode) || yk_site_file_is_relay(path)) {
+        json_decref(document);
         return false;
     }
-
-    json_t *document = json_load_file(path, 0, NULL);
-
     node->view = json_object();
     node->type = read_document(node, document);
     show_fields(node, json_object_get(document, "driver"));
@@ -235,7 +235,7 @@ static void list_matches(json_t *list, const char *pattern, bool are_kept)
     struct yk_box_node node;
     glob_t found = {0};
 
-    (void)glob(pattern, 0, NULL, &found);
+    yk_file_glob_guarded(pattern, &found);
     for (size_t i = 0; i < found.gl_pathc; i++) {
         char *path = found.gl_pathv[i];
 

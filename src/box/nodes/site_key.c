@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -31,8 +30,12 @@ static bool has_key(const char *path, const char *fingerprint)
     uint8_t key[YK_KEY_MAX];
     size_t size = 0;
     struct yk_auth auth = {0};
+    struct stat facts;
+    char cause[YK_CAUSE_MAX];
 
-    if (yk_key_read(path, key, &size, (char[YK_REFUSAL_MAX]){0}, &(struct yk_refusal){0})) {
+    if (yk_file_read_guarded(path, key, sizeof key, &size, &facts, cause) &&
+        yk_file_is_safe(path, &facts, S_IRWXG | S_IRWXO, cause) && size > 0) {
+        size -= key[size - 1] == '\n';
         yk_auth_init(&auth, (struct yk_slice){key, size}, (struct yk_slice){NULL, 0});
     }
 
@@ -46,7 +49,12 @@ static bool has_key(const char *path, const char *fingerprint)
 /* A service keeps its old key if its file names one, or cannot be reloaded. */
 static bool check_file(const char *path, struct yk_refusal *why)
 {
-    json_t *file = json_load_file(path, 0, NULL);
+    json_t *file = NULL;
+
+    if (!yk_box_site_read(path, &file, &(struct stat){0}, why)) {
+        return false;
+    }
+
     const char *next = yk_box_text_of(file, "psk_file_next");
     bool needs_check = file == NULL || (json_object_get(file, "node") != NULL &&
                                         strstr(path, YK_APPLIANCE_FOLDER "/") == NULL);
@@ -68,7 +76,7 @@ static bool check_files(struct yk_refusal *why)
     glob_t found = {0};
     bool good = true;
 
-    glob("{" YK_SITE_FOLDER "," YK_APPLIANCE_FOLDER "}/*.json", GLOB_BRACE, NULL, &found);
+    yk_file_glob_guarded("{" YK_SITE_FOLDER "," YK_APPLIANCE_FOLDER "}/*.json", &found);
     for (size_t i = 0; i < found.gl_pathc && good; i++) {
         good = check_file(found.gl_pathv[i], why);
     }
@@ -97,8 +105,11 @@ static bool set_credential(bool is_used, struct yk_refusal *why)
 
 static bool use_second_key(bool is_used, struct yk_refusal *why)
 {
-    json_t *site = json_load_file(YK_SITE_FILE, 0, NULL);
+    json_t *site = NULL;
 
+    if (!yk_box_site_read(YK_SITE_FILE, &site, &(struct stat){0}, why)) {
+        return false;
+    }
     json_object_del(site, "psk_file_next");
     if (is_used) {
         json_object_set_new(site, "psk_file_next", json_string(YK_BOX_NEXT_KEY));
