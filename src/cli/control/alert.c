@@ -122,7 +122,7 @@ const struct yk_verb yk_verb_alert = {
     .about = "Lists the problems that the control server has reported to its webhook and that\n"
              "have not ended. Set up alerts in the web UI, or in /etc/yoke/control.json.\n"
              "A silenced problem raises no alert until the silence ends. Requires an admin\n"
-             "account.\n",
+             "account with all rooms.\n",
     .exit_statuses = "  0   success\n"
                      "  1   request rejected, alerts are off, or the webhook fails\n"
                      "  64  invalid command line\n"

@@ -28,10 +28,10 @@
     title: "Backup",
     build: (/** @type {HTMLElement} */ root) => nest(root,
       settingsSection("Backup", "Download a copy after you change the setup, and keep it away from the server.",
-        settingsRow("Control server's database", "The file is not encrypted, and contains alert secrets and password hashes. Store it safely.",
+        settingsRow("Control server's database", "The file is not encrypted, and contains alert secrets, password hashes and the keys to every box. Store it safely.",
           iconButton("download", "Download backup", askForPassword, "primary"))),
       settingsSection("What it holds", "",
-        settingsRow("Included", "Accounts, rooms, device names, walls, presets, schedules, locks, the log, and the site and alert settings that were made here."),
+        settingsRow("Included", "Accounts, rooms, device names, walls, presets, schedules, locks, the log, the keys to every box, and the site and alert settings that were made here."),
         settingsRow("Not included", "The site key, certificates, control.json, each device's own configuration, images and videos. Back up each host for those."),
         settingsRow("To restore", "Copy the file to the server, and follow \u201cRestore the control server\u201d under \u201cBackup and recovery\u201d in the manual."))),
   });
