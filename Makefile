@@ -254,15 +254,17 @@ check-layers: programs ## test: check for layering violations and dependency cyc
 	$(Q)tests/check-layers
 	$(Q)tests/check-cycles $(BUILD)
 
-gen: ## maintenance: regenerate the dissector, the table of powers of ten and the fault codes in the manual
+gen: ## maintenance: regenerate the dissector, the table of powers of ten, the manual's fault codes and the page's defaults
 	$(Q)tools/gen-protocol
 	$(Q)tools/gen-powers
 	$(Q)tools/gen-faults
+	$(Q)tools/gen-settings
 
 check-gen: ## test: check that the generated files are up to date
 	$(Q)tools/gen-protocol --check
 	$(Q)tools/gen-powers --check
 	$(Q)tools/gen-faults --check
+	$(Q)tools/gen-settings --check
 
 # CORE_CFLAGS is for tests/cover, which instruments only the core.
 $(call objects,core): ALL_CFLAGS += $(CORE_OPT) $(CORE_CFLAGS)

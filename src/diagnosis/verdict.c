@@ -323,7 +323,7 @@ const char *yk_off_name(enum yk_off off)
 struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct yk_peer *peer)
 {
     struct yk_node_verdict verdict = find_fault(peers, peer);
-    const struct yk_peer_settings *settings = &peer->settings;
+    const struct yk_setting_values *settings = &peer->settings;
     yk_setting_set in_effect = settings->has_value & peer->traits.can;
 
     verdict = located(verdict, yk_id_equal(&verdict.node, &peer->entry.id)

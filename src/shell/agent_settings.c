@@ -68,8 +68,7 @@ static void set_output(struct yk_agent_node *node, const struct yk_settings *in_
 {
     struct yk_presentation *last = &node->settings.output;
     struct yk_presentation output = {
-        .volume = yk_setting_in(in_effect->has_value, YK_SETTING_VOLUME) ? in_effect->volume
-                                                                         : YK_VOLUME_MAX,
+        .volume = (uint8_t)yk_setting_number(in_effect, YK_SETTING_VOLUME),
         .is_muted = in_effect->mute,
         .has_captions = in_effect->captions,
         .rotate = in_effect->rotate,

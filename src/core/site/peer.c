@@ -35,8 +35,7 @@ static size_t message_offset(const struct yk_peer *peer)
 
 static struct yk_message load_message(const struct yk_peer *peer)
 {
-    struct yk_message message = {.end = peer->settings.message_end,
-                                 .style = peer->settings.message_style};
+    struct yk_message message = {.end = peer->message_end, .style = peer->message_style};
 
     memcpy(message.text, peer->text + message_offset(peer), peer->message_size);
     return message;
@@ -52,8 +51,8 @@ static void store_message(struct yk_peer *peer, struct yk_message message)
         peer->settings.stamps[YK_SETTING_MESSAGE] = 0;
         peer->settings.has_value &= (yk_setting_set)~YK_SETTING_BIT(YK_SETTING_MESSAGE);
     }
-    peer->settings.message_end = message.end;
-    peer->settings.message_style = message.style;
+    peer->message_end = message.end;
+    peer->message_style = message.style;
     peer->message_size = append(peer, &used, yk_slice_of(message.text));
 }
 
@@ -98,21 +97,9 @@ const uint8_t *yk_peer_twin_host(const struct yk_peer *peer)
 
 struct yk_settings yk_peer_settings(const struct yk_peer *peer)
 {
-    const struct yk_peer_settings *kept = &peer->settings;
-    struct yk_settings settings = {.tile_version = kept->tile_version,
-                                   .tile = kept->tile,
-                                   .bezel = kept->bezel,
-                                   .power = kept->power,
-                                   .rotate = kept->rotate,
-                                   .volume = kept->volume,
-                                   .mute = kept->mute,
-                                   .captions = kept->captions,
-                                   .has_value = kept->has_value,
-                                   .fallback = kept->fallback,
-                                   .message = load_message(peer)};
+    struct yk_settings settings = {.values = peer->settings, .message = load_message(peer)};
 
-    memcpy(settings.stamps, kept->stamps, sizeof settings.stamps);
-    if (yk_setting_in(kept->has_value, YK_SETTING_NAME)) {
+    if (yk_setting_in(settings.has_value, YK_SETTING_NAME)) {
         assert(peer->name_size <= YK_NAME_BYTES_MAX);
         memcpy(settings.name, yk_peer_text(peer).name.data, peer->name_size);
     }
@@ -129,16 +116,6 @@ struct yk_tile yk_peer_tile(const struct yk_peer *peer)
 
 void yk_peer_set_settings(struct yk_peer *peer, const struct yk_settings *settings)
 {
-    peer->settings = (struct yk_peer_settings){.tile_version = settings->tile_version,
-                                               .tile = settings->tile,
-                                               .bezel = settings->bezel,
-                                               .power = settings->power,
-                                               .rotate = settings->rotate,
-                                               .volume = settings->volume,
-                                               .mute = settings->mute,
-                                               .captions = settings->captions,
-                                               .has_value = settings->has_value,
-                                               .fallback = settings->fallback};
-    memcpy(peer->settings.stamps, settings->stamps, sizeof settings->stamps);
+    peer->settings = settings->values;
     store_message(peer, settings->message);
 }

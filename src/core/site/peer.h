@@ -22,22 +22,6 @@ enum yk_presence {
     YK_PRESENCE_GONE      /* sent a bye */
 };
 
-/* A struct yk_settings without the texts of name and message, which are in the peer's `text`. */
-struct yk_peer_settings {
-    uint64_t stamps[YK_SETTING_END];
-    struct yk_version_tag tile_version;
-    struct yk_tile tile;
-    struct yk_bezel bezel;
-    enum yk_power power;
-    uint16_t rotate;
-    uint8_t volume;
-    bool mute, captions;
-    yk_setting_set has_value;
-    struct yk_id fallback;
-    enum yk_message_style message_style;
-    int64_t message_end;
-};
-
 /* Every announcement has at least this many bytes beside its texts and media. */
 #define YK_ANN_OVERHEAD_MIN 144
 
@@ -64,9 +48,11 @@ struct yk_peer {
     yk_time state_since;   /* when it first announced this state for this pairing */
     yk_time showing_since; /* when traits.showing last changed; 0: never */
     struct yk_traits traits;
-    struct yk_peer_settings settings; /* saved by the peer, as announced */
-    struct yk_pairing pairing;        /* only for consumers */
-    struct yk_stream_address stream;  /* from its media */
+    struct yk_setting_values settings; /* saved by the peer, as announced */
+    int64_t message_end;
+    enum yk_message_style message_style;
+    struct yk_pairing pairing;       /* only for consumers */
+    struct yk_stream_address stream; /* from its media */
     struct yk_peer_link links[YK_PEER_INDEXES];
     /* parts of `text`, in this order */
     uint16_t media_size, name_size, alias_size, err_size, evidence_size, message_size;

@@ -26,7 +26,7 @@ static bool is_word(const char *text, const char *word)
 bool yk_setting_parse_typed(struct yk_settings *settings, enum yk_setting key, const char *text)
 {
     struct yk_slice value = yk_slice_of(text);
-    enum yk_setting like = key == YK_SETTING_CAPTIONS ? YK_SETTING_MUTE : key;
+    enum yk_setting like = yk_setting_type(key) == YK_SWITCH_SETTING ? YK_SETTING_MUTE : key;
 
     if (key == YK_SETTING_VOLUME && value.size > 1 && text[value.size - 1] == '%') {
         value.size--;

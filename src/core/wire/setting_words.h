@@ -3,7 +3,7 @@
 
 #include "core/wire/settings.h"
 
-/* Like yk_setting_parse, but power, mute and captions may have any case or a common synonym ("Standby",
+/* Like yk_setting_parse, but power and switches may have any case or a common synonym ("Standby",
  * "yes"), and a volume may end in "%". */
 YK_MUST_USE bool yk_setting_parse_typed(struct yk_settings *settings, enum yk_setting key,
                                         const char *text);

@@ -9,25 +9,107 @@ _Static_assert(sizeof "'banner:99999999999:'" + YK_MESSAGE_TEXT_MAX + YK_MESSAGE
                    VALUE_MAX,
                "a message is not longer than a name");
 
-enum value_type { TEXT, NUMBER, SWITCH };
+/* ---- keys of type TEXT. A parser gets a text that is not empty, and zeroed settings. */
 
-static const struct {
-    const char *name;
-    enum value_type type;
-    const char *values;
-} keys_table[YK_SETTING_END] = {
-    [YK_SETTING_BEZEL] = {"bezel", TEXT, "two whole numbers from 0 to 250, such as 12,20"},
-    [YK_SETTING_CAPTIONS] = {"captions", SWITCH, "on or off"},
-    [YK_SETTING_FALLBACK] = {"fallback", TEXT, "the ID of a source"},
-    [YK_SETTING_MESSAGE] = {"message", TEXT, "one line of up to 160 bytes"},
-    [YK_SETTING_MUTE] = {"mute", SWITCH, "on or off"},
-    [YK_SETTING_NAME] = {"name", TEXT, "1 to 64 characters, without control characters"},
-    [YK_SETTING_POWER] = {"power", TEXT, "on, off or auto"},
-    [YK_SETTING_ROTATE] = {"rotate", NUMBER, "0, 90, 180 or 270"},
-    [YK_SETTING_TILE] = {"tile", TEXT, "a place in a video wall, with its pairing version"},
-    [YK_SETTING_VOLUME] = {"volume", NUMBER, "a whole number from 0 to 100"},
-};
 static const char *const power_names[] = {"", "on", "off", "auto"};
+
+static bool is_word(struct yk_slice text, const char *word)
+{
+    return yk_slice_equal(text, yk_slice_of(word));
+}
+
+static bool parse_bezel(struct yk_settings *settings, struct yk_slice text)
+{
+    return yk_bezel_parse(text, &settings->bezel);
+}
+
+static void format_bezel(const struct yk_settings *settings, char *out)
+{
+    snprintf(out, YK_SETTING_TEXT_MAX, "%d,%d", settings->bezel.width, settings->bezel.height);
+}
+
+static bool parse_fallback(struct yk_settings *settings, struct yk_slice text)
+{
+    return yk_id_parse(&settings->fallback, text);
+}
+
+static void format_fallback(const struct yk_settings *settings, char *out)
+{
+    snprintf(out, YK_SETTING_TEXT_MAX, "%s", settings->fallback.text);
+}
+
+static bool parse_message(struct yk_settings *settings, struct yk_slice text)
+{
+    return yk_message_parse(text, &settings->message);
+}
+
+static void format_message(const struct yk_settings *settings, char *out)
+{
+    yk_message_format(out, YK_SETTING_TEXT_MAX, &settings->message);
+}
+
+static bool parse_name(struct yk_settings *settings, struct yk_slice text)
+{
+    size_t points;
+
+    if (!yk_text_is_one_line(text, &points) || points > YK_NAME_MAX) {
+        return false;
+    }
+    memcpy(settings->name, text.data, text.size);
+    return true;
+}
+
+static void format_name(const struct yk_settings *settings, char *out)
+{
+    snprintf(out, YK_SETTING_TEXT_MAX, "%s", settings->name);
+}
+
+static bool parse_power(struct yk_settings *settings, struct yk_slice text)
+{
+    for (enum yk_power power = YK_POWER_ON; power <= YK_POWER_AUTO; power++) {
+        settings->power = is_word(text, power_names[power]) ? power : settings->power;
+    }
+    return settings->power != YK_POWER_UNSET;
+}
+
+static void format_power(const struct yk_settings *settings, char *out)
+{
+    snprintf(out, YK_SETTING_TEXT_MAX, "%s", power_names[settings->power]);
+}
+
+static bool parse_tile(struct yk_settings *settings, struct yk_slice text)
+{
+    return yk_tile_parse(text, &settings->tile, &settings->tile_version);
+}
+
+static void format_tile(const struct yk_settings *settings, char *out)
+{
+    yk_tile_format(out, YK_SETTING_TEXT_MAX, settings->tile, settings->tile_version);
+}
+
+/* ---- the table */
+
+#define SWITCH(is_on) .unset = (is_on)
+#define NUMBER(first, last, by, usual) .min = (first), .max = (last), .step = (by), .unset = (usual)
+#define TEXT(parser, formatter) .parse = (parser), .format = (formatter)
+
+static const struct row {
+    const char *name, *values;
+    enum yk_setting_type type;
+    size_t offset, size; /* of its member */
+    uint16_t min, max, step, unset;
+    bool (*parse)(struct yk_settings *settings, struct yk_slice text);
+    void (*format)(const struct yk_settings *settings, char *out);
+} keys_table[YK_SETTING_END] = {
+#define YK_SETTING(KEY, name, role, values, help, type, ...) \
+    {#name,                                                  \
+     values,                                                 \
+     YK_##type##_SETTING,                                    \
+     offsetof(struct yk_settings, name),                     \
+     sizeof(((struct yk_settings *)NULL)->name),             \
+     type(__VA_ARGS__)},
+#include "core/wire/settings.def"
+};
 
 const char *yk_setting_name(enum yk_setting key)
 {
@@ -41,9 +123,21 @@ const char *yk_setting_values(enum yk_setting key)
     return keys_table[key].values;
 }
 
-static bool is_word(struct yk_slice text, const char *word)
+enum yk_setting_type yk_setting_type(enum yk_setting key)
 {
-    return yk_slice_equal(text, yk_slice_of(word));
+    assert(key < YK_SETTING_END);
+    return keys_table[key].type;
+}
+
+unsigned yk_setting_number(const struct yk_settings *settings, enum yk_setting key)
+{
+    const struct row *row = &keys_table[key];
+    const void *member = (const char *)settings + row->offset;
+
+    if (!yk_setting_in(settings->has_value, key)) {
+        return row->unset;
+    }
+    return row->type == YK_SWITCH_SETTING ? *(const bool *)member : *(const uint16_t *)member;
 }
 
 enum yk_setting yk_setting_find(struct yk_slice name)
@@ -63,27 +157,10 @@ void yk_setting_copy(struct yk_settings *to, const struct yk_settings *from, enu
     assert(key < YK_SETTING_END);
     to->stamps[key] = from->stamps[key];
     to->has_value = (yk_setting_set)((to->has_value & ~bit) | (from->has_value & bit));
-    if (key == YK_SETTING_BEZEL) {
-        to->bezel = from->bezel;
-    } else if (key == YK_SETTING_CAPTIONS) {
-        to->captions = from->captions;
-    } else if (key == YK_SETTING_MESSAGE) {
-        to->message = from->message;
-    } else if (key == YK_SETTING_FALLBACK) {
-        to->fallback = from->fallback;
-    } else if (key == YK_SETTING_MUTE) {
-        to->mute = from->mute;
-    } else if (key == YK_SETTING_NAME) {
-        memmove(to->name, from->name, sizeof to->name);
-    } else if (key == YK_SETTING_POWER) {
-        to->power = from->power;
-    } else if (key == YK_SETTING_ROTATE) {
-        to->rotate = from->rotate;
-    } else if (key == YK_SETTING_TILE) {
-        to->tile = from->tile;
+    memmove((char *)to + keys_table[key].offset, (const char *)from + keys_table[key].offset,
+            keys_table[key].size);
+    if (key == YK_SETTING_TILE) {
         to->tile_version = from->tile_version;
-    } else {
-        to->volume = from->volume;
     }
 }
 
@@ -142,58 +219,25 @@ static bool parse_number(struct yk_slice text, unsigned most, unsigned *number)
     return *number <= most;
 }
 
-static bool parse_name(struct yk_slice text, char name[YK_NAME_BYTES_MAX + 1])
-{
-    size_t points;
-
-    if (!yk_text_is_one_line(text, &points) || points > YK_NAME_MAX) {
-        return false;
-    }
-    memcpy(name, text.data, text.size);
-    return true;
-}
-
 /* `text` is not empty, and the key's member is zero. */
 static bool parse_value(struct yk_settings *settings, enum yk_setting key, struct yk_slice text)
 {
+    const struct row *row = &keys_table[key];
+    void *member = (char *)settings + row->offset;
     unsigned number;
 
-    if (key == YK_SETTING_BEZEL) {
-        return yk_bezel_parse(text, &settings->bezel);
+    if (row->type == YK_TEXT_SETTING) {
+        return row->parse(settings, text);
     }
-    if (key == YK_SETTING_TILE) {
-        return yk_tile_parse(text, &settings->tile, &settings->tile_version);
-    }
-    if (key == YK_SETTING_FALLBACK) {
-        return yk_id_parse(&settings->fallback, text);
-    }
-    if (key == YK_SETTING_MESSAGE) {
-        return yk_message_parse(text, &settings->message);
-    }
-    if (keys_table[key].type == SWITCH) {
-        *(key == YK_SETTING_MUTE ? &settings->mute : &settings->captions) = is_word(text, "on");
+    if (row->type == YK_SWITCH_SETTING) {
+        *(bool *)member = is_word(text, "on");
         return is_word(text, "on") || is_word(text, "off");
     }
-    if (key == YK_SETTING_NAME) {
-        return parse_name(text, settings->name);
-    }
-    if (key == YK_SETTING_POWER) {
-        for (enum yk_power power = YK_POWER_ON; power <= YK_POWER_AUTO; power++) {
-            settings->power = is_word(text, power_names[power]) ? power : settings->power;
-        }
-        return settings->power != YK_POWER_UNSET;
-    }
-    if (key == YK_SETTING_ROTATE) {
-        bool is_valid = parse_number(text, 270, &number) && number % 90 == 0;
-
-        settings->rotate = (uint16_t)number;
-        return is_valid;
-    }
-    if (!parse_number(text, YK_VOLUME_MAX, &number)) {
+    if (!parse_number(text, row->max, &number)) {
         return false;
     }
-    settings->volume = (uint8_t)number;
-    return true;
+    *(uint16_t *)member = (uint16_t)number;
+    return number >= row->min && (number - row->min) % row->step == 0;
 }
 
 bool yk_setting_parse(struct yk_settings *settings, enum yk_setting key, struct yk_slice text)
@@ -210,32 +254,17 @@ bool yk_setting_parse(struct yk_settings *settings, enum yk_setting key, struct 
     return true;
 }
 
-static bool is_on(const struct yk_settings *settings, enum yk_setting key)
-{
-    return key == YK_SETTING_MUTE ? settings->mute : settings->captions;
-}
-
 const char *yk_setting_format(const struct yk_settings *settings, enum yk_setting key,
                               char out[YK_SETTING_TEXT_MAX])
 {
     if (!yk_setting_in(settings->has_value, key)) {
         out[0] = '\0';
-    } else if (key == YK_SETTING_BEZEL) {
-        snprintf(out, YK_SETTING_TEXT_MAX, "%d,%d", settings->bezel.width, settings->bezel.height);
-    } else if (key == YK_SETTING_TILE) {
-        yk_tile_format(out, YK_SETTING_TEXT_MAX, settings->tile, settings->tile_version);
-    } else if (key == YK_SETTING_MESSAGE) {
-        yk_message_format(out, YK_SETTING_TEXT_MAX, &settings->message);
-    } else if (keys_table[key].type == NUMBER) {
-        snprintf(out, YK_SETTING_TEXT_MAX, "%d",
-                 key == YK_SETTING_ROTATE ? settings->rotate : settings->volume);
+    } else if (keys_table[key].type == YK_TEXT_SETTING) {
+        keys_table[key].format(settings, out);
+    } else if (keys_table[key].type == YK_NUMBER_SETTING) {
+        snprintf(out, YK_SETTING_TEXT_MAX, "%u", yk_setting_number(settings, key));
     } else {
-        snprintf(out, YK_SETTING_TEXT_MAX, "%s",
-                 key == YK_SETTING_FALLBACK ? settings->fallback.text
-                 : key == YK_SETTING_NAME   ? settings->name
-                 : key == YK_SETTING_POWER  ? power_names[settings->power]
-                 : is_on(settings, key)     ? "on"
-                                            : "off");
+        snprintf(out, YK_SETTING_TEXT_MAX, "%s", yk_setting_number(settings, key) ? "on" : "off");
     }
     return out;
 }
@@ -271,10 +300,10 @@ void yk_setting_write(struct yk_json_writer *writer, const struct yk_settings *s
 
     if (!yk_setting_in(settings->has_value, key)) {
         yk_json_raw(writer, yk_slice_of("null"));
-    } else if (keys_table[key].type == SWITCH) {
-        yk_json_raw(writer, yk_slice_of(is_on(settings, key) ? "true" : "false"));
-    } else if (keys_table[key].type == NUMBER) {
-        yk_json_unsigned(writer, key == YK_SETTING_ROTATE ? settings->rotate : settings->volume);
+    } else if (keys_table[key].type == YK_SWITCH_SETTING) {
+        yk_json_raw(writer, yk_slice_of(yk_setting_number(settings, key) ? "true" : "false"));
+    } else if (keys_table[key].type == YK_NUMBER_SETTING) {
+        yk_json_unsigned(writer, yk_setting_number(settings, key));
     } else {
         yk_json_string(writer, yk_slice_of(yk_setting_format(settings, key, text)));
     }
@@ -302,19 +331,19 @@ void yk_settings_write(struct yk_json_writer *writer, const struct yk_settings *
 }
 
 /* Converts a value to the text that yk_setting_parse reads. Empty: it has the wrong type. */
-static struct yk_slice value_text(const struct yk_json *json, size_t token, enum value_type type,
-                                  uint8_t buffer[VALUE_MAX])
+static struct yk_slice value_text(const struct yk_json *json, size_t token,
+                                  enum yk_setting_type type, uint8_t buffer[VALUE_MAX])
 {
     enum yk_json_type found = json->tokens[token].type;
     struct yk_slice encoded = yk_json_encoded(json, token);
 
-    if (type == SWITCH && (found == YK_JSON_TRUE || found == YK_JSON_FALSE)) {
+    if (type == YK_SWITCH_SETTING && (found == YK_JSON_TRUE || found == YK_JSON_FALSE)) {
         return yk_slice_of(found == YK_JSON_TRUE ? "on" : "off");
     }
-    if (type == NUMBER && found == YK_JSON_INTEGER) {
+    if (type == YK_NUMBER_SETTING && found == YK_JSON_INTEGER) {
         return encoded;
     }
-    if (type == TEXT && found == YK_JSON_STRING && encoded.size <= VALUE_MAX) {
+    if (type == YK_TEXT_SETTING && found == YK_JSON_STRING && encoded.size <= VALUE_MAX) {
         return (struct yk_slice){buffer, yk_json_unescape(yk_json_raw_string(json, token), buffer)};
     }
     return (struct yk_slice){NULL, 0};

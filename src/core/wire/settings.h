@@ -6,18 +6,9 @@
 #include "core/wire/message.h"
 #include "core/wire/tile.h"
 
-/* In the order of their names, which is the canonical order of the members. */
 enum yk_setting {
-    YK_SETTING_BEZEL,
-    YK_SETTING_CAPTIONS,
-    YK_SETTING_FALLBACK,
-    YK_SETTING_MESSAGE,
-    YK_SETTING_MUTE,
-    YK_SETTING_NAME,
-    YK_SETTING_POWER,
-    YK_SETTING_ROTATE,
-    YK_SETTING_TILE,
-    YK_SETTING_VOLUME,
+#define YK_SETTING(KEY, ...) YK_SETTING_##KEY,
+#include "core/wire/settings.def"
     YK_SETTING_END
 };
 typedef uint16_t yk_setting_set;
@@ -27,24 +18,25 @@ _Static_assert(YK_SETTING_END < 16, "a bit for each key");
 /* The keys that people set by name; a tile is set by a switch. */
 #define YK_SETTINGS_TYPED ((yk_setting_set)(YK_SETTINGS_ALL & ~YK_SETTING_BIT(YK_SETTING_TILE)))
 
-#define YK_STAMP_MAX ((UINT64_C(1) << 53) - 1) /* exact in every JSON library */
-#define YK_VOLUME_MAX 100
+#define YK_STAMP_MAX ((UINT64_C(1) << 53) - 1)      /* exact in every JSON library */
 #define YK_SETTING_TEXT_MAX (YK_NAME_BYTES_MAX + 1) /* a formatted value, with its terminator */
 
+enum yk_setting_type { YK_TEXT_SETTING, YK_NUMBER_SETTING, YK_SWITCH_SETTING };
 enum yk_power { YK_POWER_UNSET, YK_POWER_ON, YK_POWER_OFF, YK_POWER_AUTO };
+
+/* The settings without name and message, which a peer stores in less room. */
+struct yk_setting_values {
+#include "core/wire/setting_members.def"
+};
 
 /* A zeroed struct has no settings. The member of a key without a value is zero. */
 struct yk_settings {
-    uint64_t stamps[YK_SETTING_END];    /* 0: never written; a reset keeps its stamp */
-    struct yk_version_tag tile_version; /* the pairing that `tile` belongs to */
-    struct yk_tile tile;
-    struct yk_bezel bezel;
-    enum yk_power power;
-    uint16_t rotate; /* degrees clockwise */
-    uint8_t volume;
-    bool mute, captions;
-    yk_setting_set has_value; /* a key that is not in it has its default */
-    struct yk_id fallback;
+    union { /* the same members, by name or as a whole */
+        struct {
+#include "core/wire/setting_members.def"
+        };
+        struct yk_setting_values values;
+    };
     char name[YK_NAME_BYTES_MAX + 1];
     struct yk_message message;
 };
@@ -59,6 +51,9 @@ const char *yk_setting_name(enum yk_setting key);
 enum yk_setting yk_setting_find(struct yk_slice name);
 /* The valid values, for messages: "a whole number from 0 to 100". */
 const char *yk_setting_values(enum yk_setting key);
+enum yk_setting_type yk_setting_type(enum yk_setting key);
+/* The value of a number or a switch (0 or 1), or its default. */
+unsigned yk_setting_number(const struct yk_settings *settings, enum yk_setting key);
 
 /* Sets a value from text such as "off" or "40"; "" resets it. Leaves the stamp alone. False, and
  * nothing is changed, when the value is not valid. */

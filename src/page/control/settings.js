@@ -1,7 +1,7 @@
 // settings.js - a screen's settings and the state of its TV, as values and as text.
 
 /**
- * @typedef {"power" | "volume" | "mute" | "rotate" | "fallback" | "bezel" | "captions" | "message"} SettingKey
+ * @typedef {keyof Settings} SettingKey
  * @typedef {{power?: string, volume?: number, mute?: boolean, rotate?: number, fallback?: string, bezel?: string,
  *   captions?: boolean, message?: Message}} Settings null resets a key
  * @typedef {{id: string, name: string, kind: string, look: string, shows: string | null, can: string[], decodes: string[] | null,
@@ -12,9 +12,18 @@
  * @typedef {{screen: string, source?: string | null, tile?: Tile, previous?: boolean, set?: Settings}} Line
  */
 
-/** @type {Required<Settings>} */
-const SETTING_DEFAULTS = { power: null, volume: 100, mute: false, rotate: 0, fallback: null, bezel: null, captions: false, message: null };
-const SETTING_KEYS = /** @type {SettingKey[]} */ (Object.keys(SETTING_DEFAULTS));
+/** @type {{[Key in SettingKey]: (value: Settings[Key]) => string}} in the order in which they are listed */
+const SETTING_TEXTS = {
+  power: (power) => "power " + (power === "auto" ? "automatic" : power ?? "manual"),
+  volume: (volume) => `volume ${volume}`,
+  mute: (mute) => mute ? "muted" : "not muted",
+  rotate: (rotate) => rotate ? `rotated ${rotate}\u00b0` : "not rotated",
+  fallback: (fallback) => fallback ? "fallback " + sourceName(fallback) : "no fallback",
+  bezel: (bezel) => bezel ? "bezel " + bezelText(bezel) : "no bezel",
+  captions: (captions) => captions ? "captions on" : "captions off",
+  message: (message) => messageText(message),
+};
+const SETTING_KEYS = /** @type {SettingKey[]} */ (Object.keys(SETTING_TEXTS));
 // These last as long as the receiver, so they give way to a tile's other notes.
 const MODEL_WARNINGS = ["power-unsupported", "rotate-unsupported"];
 const SETTING_WARNINGS = ["settings-not-saved", "rotate-failed", "fallback-failed", "no-osd", ...MODEL_WARNINGS];
@@ -49,20 +58,7 @@ const bezelText = (bezel) => bezelPercents(bezel).map((percent) => percent + "%"
  * "power on, volume 40, not muted"
  * @param {Settings} set
  */
-function settingsText(set) {
-  const { power, volume, mute, rotate, fallback, bezel, captions, message } = set;
-  const texts = {
-    power: "power " + (power === "auto" ? "automatic" : power ?? "manual"),
-    volume: `volume ${volume ?? SETTING_DEFAULTS.volume}`,
-    mute: mute ? "muted" : "not muted",
-    rotate: rotate ? `rotated ${rotate}\u00b0` : "not rotated",
-    fallback: fallback ? "fallback " + sourceName(fallback) : "no fallback",
-    bezel: bezel ? "bezel " + bezelText(bezel) : "no bezel",
-    captions: captions ? "captions on" : "captions off",
-    message: messageText(message),
-  };
-  return SETTING_KEYS.filter((key) => key in set).map((key) => texts[key]).join(", ");
-}
+const settingsText = (set) => SETTING_KEYS.filter((key) => key in set).map((key) => SETTING_TEXTS[key](set[key] ?? SETTING_DEFAULTS[key])).join(", ");
 
 // ---- the TV
 

@@ -6,16 +6,6 @@
 #include "control/core/model/message_values.h"
 #include "core/wire/setting_words.h"
 
-static bool is_number(enum yk_setting key)
-{
-    return key == YK_SETTING_VOLUME || key == YK_SETTING_ROTATE;
-}
-
-static bool is_switch(enum yk_setting key)
-{
-    return key == YK_SETTING_MUTE || key == YK_SETTING_CAPTIONS;
-}
-
 json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key)
 {
     char text[YK_SETTING_TEXT_MAX];
@@ -26,11 +16,12 @@ json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key
     if (key == YK_SETTING_MESSAGE) {
         return yk_message_value(&settings->message);
     }
-    if (is_number(key)) {
-        return json_integer(key == YK_SETTING_VOLUME ? settings->volume : settings->rotate);
+    if (yk_setting_type(key) == YK_TEXT_SETTING) {
+        return yk_text_value(yk_setting_format(settings, key, text));
     }
-    yk_setting_format(settings, key, text);
-    return is_switch(key) ? json_boolean(yk_text_is(text, "on")) : yk_text_value(text);
+    return yk_setting_type(key) == YK_NUMBER_SETTING
+               ? json_integer(yk_setting_number(settings, key))
+               : json_boolean(yk_setting_number(settings, key));
 }
 
 static bool message_from_value(struct yk_settings *settings, const json_t *value)
@@ -54,9 +45,9 @@ bool yk_setting_from_value(struct yk_settings *settings, enum yk_setting key, co
     if (key == YK_SETTING_MESSAGE) {
         return message_from_value(settings, value);
     }
-    if (json_is_boolean(value) && is_switch(key)) {
+    if (json_is_boolean(value) && yk_setting_type(key) == YK_SWITCH_SETTING) {
         text = json_is_true(value) ? "on" : "off";
-    } else if (json_is_integer(value) && is_number(key)) {
+    } else if (json_is_integer(value) && yk_setting_type(key) == YK_NUMBER_SETTING) {
         snprintf(digits, sizeof digits, "%" JSON_INTEGER_FORMAT, json_integer_value(value));
         text = digits;
     }

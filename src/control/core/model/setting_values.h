@@ -8,13 +8,19 @@
     for (enum yk_setting key = 0; (key) < YK_SETTING_END; (key)++) \
         if (yk_setting_in(keys, key))
 
-/* The keys that a line can set; a name is set on its device. */
-#define YK_LINE_SETTINGS ((yk_setting_set)(YK_SETTINGS_TYPED & ~YK_SETTING_BIT(YK_SETTING_NAME)))
-/* Those that need no admin. */
-#define YK_STAFF_SETTINGS                                                                       \
-    ((yk_setting_set)(YK_SETTING_BIT(YK_SETTING_POWER) | YK_SETTING_BIT(YK_SETTING_MUTE) |      \
-                      YK_SETTING_BIT(YK_SETTING_VOLUME) | YK_SETTING_BIT(YK_SETTING_CAPTIONS) | \
-                      YK_SETTING_BIT(YK_SETTING_MESSAGE)))
+/* The keys that a line can set, and those of them that need no admin. */
+enum { YK_SET_BY_STAFF, YK_SET_BY_ADMIN, YK_SET_BY_NOBODY };
+enum {
+#define YK_SETTING(KEY, name, role, ...) \
+    (YK_SET_BY_##role != YK_SET_BY_NOBODY) << YK_SETTING_##KEY |
+    YK_LINE_SETTINGS =
+#include "core/wire/settings.def"
+        0,
+#define YK_SETTING(KEY, name, role, ...) (YK_SET_BY_##role == YK_SET_BY_STAFF) << YK_SETTING_##KEY |
+    YK_STAFF_SETTINGS =
+#include "core/wire/settings.def"
+        0
+};
 
 /* Returns a new value; null stands for the default. */
 json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key);
@@ -31,7 +37,7 @@ json_t *yk_settings_value(const struct yk_settings *settings, yk_setting_set key
 yk_setting_set yk_settings_from_value(struct yk_settings *settings, const json_t *object);
 
 /* Writes "mute, volume" and returns `out`. */
-#define YK_SETTING_NAMES_MAX 96
+#define YK_SETTING_NAMES_MAX (YK_SETTING_END * 16)
 const char *yk_setting_names(char out[YK_SETTING_NAMES_MAX], yk_setting_set keys);
 /* Return a new list of names, and read one. No formats are null. */
 json_t *yk_keys_value(yk_setting_set keys);

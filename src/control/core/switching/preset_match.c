@@ -24,16 +24,13 @@ static bool has_route(const struct yk_control *control, const struct yk_device *
            !yk_is_foreign_route(control, screen, position, &position->source);
 }
 
-/* Makes an unset value equal to the same value when it is set. */
+/* Makes an unset power or bezel equal to the same value when it is set. */
 static void fill_defaults(struct yk_settings *values)
 {
-    if (!yk_setting_in(values->has_value, YK_SETTING_VOLUME)) {
-        values->volume = YK_VOLUME_MAX;
-    }
     if (values->power == YK_POWER_UNSET) {
         values->power = YK_POWER_ON;
     }
-    values->has_value = YK_SETTINGS_ALL;
+    values->has_value |= YK_SETTING_BIT(YK_SETTING_POWER) | YK_SETTING_BIT(YK_SETTING_BEZEL);
 }
 
 static bool has_message(const struct yk_control *control, const struct yk_message *shown,
@@ -62,7 +59,9 @@ static bool has_setting(const struct yk_control *control, const struct yk_settin
     bool is_valid = yk_setting_from_value(&wanted, key, value);
 
     fill_defaults(&wanted);
-    return is_valid && yk_setting_is_same(shown, &wanted, key);
+    return is_valid && (yk_setting_type(key) == YK_TEXT_SETTING
+                            ? yk_setting_is_same(shown, &wanted, key)
+                            : yk_setting_number(shown, key) == yk_setting_number(&wanted, key));
 }
 
 /* Unsupported settings do not count, but the TV of a receiver that refuses power stays on. */
