@@ -87,6 +87,7 @@ include tests/fuzz/fuzz.mk
 include tests/sim/sim.mk
 include tests/scale/scale.mk
 include tests/pauses/pauses.mk
+include tests/stages/stages.mk
 include bench/bench.mk
 -include bench/media.mk
 include tools/install.mk
@@ -135,7 +136,7 @@ encoder: ## build: build the encoder (installs FFmpeg's libraries first)
 screen-test: screen encoder preview deb ## test: test playback with real video on an X server
 	$(Q)tools/deps screen-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(TEST_PRELOADS) $(BUILD)/tests/probe_input
-	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run $(TESTS)
 
 check: ## test: run the unit, vector and network tests, and print the totals
 	$(Q)tools/deps check
@@ -153,7 +154,7 @@ check-quick: ## test: run only the source checks and the unit tests
 check-run: programs tests
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run $(STAGES)
 
-check-all: ## test: run all suites, including virtual machines, ARM, mutants, Debian 12 and 13 (over an hour)
+check-all: ## test: run all suites, including virtual machines, ARM, mutants, Debian 12 and 13 (several hours)
 	$(Q)tests/all --long
 
 soak: screen ## test: run random simulations, fuzzers and slow tests [MINUTES=60, at least 11]
@@ -165,12 +166,12 @@ soak: screen ## test: run random simulations, fuzzers and slow tests [MINUTES=60
 browser: ## test: test the web UI and the monitoring page in Chromium
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules $(TEST_PRELOADS)
-	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run $(TESTS)
 
 pictures: ## test: take and check screenshots of the web UI, in build/pictures
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/browser/node_modules
-	$(Q)BUILD=$(BUILD) tests/browser/pictures
+	$(Q)BUILD=$(BUILD) tests/browser/pictures $(TESTS)
 
 $(BUILD)/browser/node_modules: tests/browser/package.json tests/browser/package-lock.json
 $(BUILD)/pjlink/node_modules: tests/venue/pjlink/package.json tests/venue/pjlink/package-lock.json
@@ -181,13 +182,13 @@ $(BUILD)/browser/node_modules $(BUILD)/pjlink/node_modules:
 control-test: ## test: test the control server's API and panel protocols with third-party clients
 	$(Q)tools/deps control-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(TEST_PRELOADS)
-	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/control/run
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/control/run $(TESTS)
 
 venue-test: ## test: test appliance racks, screen settings, displays, schedules and alerts with real programs
 	$(Q)tools/deps control-test
 	$(Q)tools/deps venue-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/pjlink/node_modules $(TEST_PRELOADS)
-	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/venue/run
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/venue/run $(TESTS)
 
 relay-test: ## test: test relays between routed networks with mosquitto; TESTS=basics runs the quick ones
 	$(Q)tools/deps relay-test
@@ -216,7 +217,7 @@ readme-pictures: ## maintenance: take the README's pictures from the site of `ma
 lab: ## test: test USB/IP, CEC, link loss and power cuts in virtual machines, on Debian's kernels [DEBIAN="12 13"]
 	$(Q)tools/deps lab
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
-	$(Q)BUILD=$(BUILD) tests/lab/run $(addprefix --kernel ,$(or $(DEBIAN),12 13))
+	$(Q)BUILD=$(BUILD) tests/lab/run $(addprefix --kernel ,$(or $(DEBIAN),12 13)) $(TESTS)
 
 debian-test: screen ## test: build, test and play in bare Debian roots, with default options [DEBIAN="12 13"]
 	$(Q)tools/deps screen-test

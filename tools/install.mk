@@ -133,7 +133,7 @@ package-test: deb ## test: install, upgrade, remove and purge the packages in a 
 booted-test: deb ## test: test crashes, the watchdog, upgrades, reloads and reboots on a booted Debian system
 	$(Q)tools/deps lab
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
-	$(Q)tests/booted/run
+	$(Q)tests/booted/run $(TESTS)
 
 .PHONY: cross
 

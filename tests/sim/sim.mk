@@ -59,7 +59,7 @@ $(SIM_FOLDER): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/sim/folder/*.c)) $(B
 
 mutants: ## test: run mutation tests on the core and on control's core
 	$(Q)tools/deps check
-	$(Q)tests/mutants/run
+	$(Q)tests/mutants/run $(TESTS)
 
 .PHONY: sim-same cover
 

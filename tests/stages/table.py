@@ -1,0 +1,149 @@
+"""The stages of tests/all, in the order in which they start. stage.py describes the columns.
+
+A stage also depends on the modules that its `sources` import, and on each file whose path is a string in them,
+such as a page of the manual. A path in no row, such as the Makefile, selects all stages.
+"""
+
+from typing import Any
+
+from stage import Stage
+
+CORE = "src/base/* src/core/*"
+# The pages are embedded in the programs, but their scripts and styles matter only to a browser.
+CODE = "src/* !src/page/*.js !src/page/*.css"
+RIGS = "tests/lib/* tests/preload/* tests/modules/*"
+UNIT = "tests/unit/* tests/lib/suite.h tests/modules/* tests/preload/*"
+SIM = f"{CORE} src/control/core/* src/diagnosis/* src/box/link/* src/shell/filter.* tests/sim/* tests/unit/control_rig.*"
+INSTALLED = "debian/* systemd/* completions/*"
+UPGRADE = f"{CODE} {RIGS} {INSTALLED} image/* tests/upgrade/*"
+SAN = "SAN=address,undefined"
+JOBS = '-j "$(nproc)"'
+PROGRAMS = "programs $(TEST_MODULES) $(TEST_TOOLS)"
+
+STORED = "upgrade/promises"  # reads what the released drivers stored
+# For a change to these paths, --since runs only the test files whose path or text matches the expression.
+FOCUS = {
+    "src/drivers/igmp/*": f"{STORED}|igmp",
+    "src/drivers/input/*": rf'{STORED}|"input"|drivers/input|desk_|_desk',
+    "src/drivers/jap/*": rf"{STORED}|\bjap|_jap|appliance",
+    "src/drivers/usbip/*": rf"{STORED}|usbip|import usb\b",
+    "src/page/box/*": "adopt|first.box|start a site",
+    "src/page/control/boxes/*": r"every_tab|box_|_box|import box|adopt",
+    "src/page/control/content/*": r"every_tab|\bContent\b|upload",
+    "src/page/control/devices/*": r"every_tab|\bDevices\b",
+    "src/page/control/presets/*": "every_tab|[Pp]reset",
+    "src/page/control/schedules/*": "every_tab|[Ss]chedule",
+    "src/page/monitor/*": "every_tab|[Mm]onitor",
+}
+
+
+def check(name: str, paths: str, step: str = "", packages: str = "check", **more: Any) -> Stage:
+    """A step of `make check`."""
+    tests = " -- {tests}" if more.pop("takes_tests", "lister" in more) else ""
+    return Stage(name, f"tests/run {step or name}{tests}", packages, paths, group="check", **more)
+
+
+def suite(folder: str, has_pauses: bool = True) -> dict[str, Any]:
+    """The columns for a folder of Python tests."""
+    return {"lister": f"{folder}/run --list", "sources": f"{folder}/*.py !{folder}/*/*", "has_pauses": has_pauses}
+
+
+def lab(release: int) -> Stage:
+    return Stage(f"lab-{release}", f"make lab DEBIAN={release} TESTS='{{tests}}'", "lab", f"{CODE} {RIGS} systemd/* tests/lab/*",
+                 long=True, group="lab", **suite("tests/lab", has_pauses=False))
+
+
+CONTROL = f"{CODE} {RIGS} systemd/* image/* tests/control/*"
+VENUE = f"{CODE} {RIGS} systemd/* tests/venue/*"
+RELAY = f"{CODE} {RIGS} tests/relay/* tests/upgrade/*"
+BROWSER = f"src/* {RIGS} systemd/* image/* tests/browser/* tools/demo*"
+
+# Stages that run side by side must not install packages, or build the same files.
+STAGES = [
+    Stage("prepare", "make screen", "screen", long=True, is_setup=True),
+    Stage("debian", "tests/debian/run $(for text in {tests}; do echo --only $text; done) 13 12", "screen-test",
+          "tests/debian/*", scans="* !docs/* !CHANGELOG.md !CONTRIBUTING.md", long=True, goals="screen", nice=0),
+    Stage("mutants", "make mutants TESTS='{tests}'", "check", f"{SIM} {UNIT} tests/mutants/*", long=True,
+          lister="tests/mutants/run --list", nice=19),
+    Stage("same-traces", "make sim-same", "check fuzz", f"{CORE} tests/sim/*", long=True, nice=19),
+    # The other stages spend much of their time waiting, which the linters use.
+    Stage("lint", "make lint", "lint", "tools/lint/*", scans="* !*.md !*.css !*.png !*.svg !docs/man/*",
+          incremental="make lint SINCE={since}", nice=19, builds_nothing=True),
+    Stage("format", "make check-format", "format", scans="*.c *.h",
+          incremental="clang-format --dry-run -Werror {changed} </dev/null"),
+    Stage("scripts", "git grep -lE '^#!.*[/ ](ba|da)?sh$' | xargs shellcheck", "ci", ".ci/*",
+          scans="* !src/* !*.md !*.py !*.c !*.h !*.png !*.svg !docs/man/*"),
+    Stage("build", f"make {JOBS} programs tests", "check", is_setup=True),
+
+    # These use virtual time, so they can run while the other steps wait.
+    check("scale", f"{CORE} tests/scale/* tests/sim/*", goals="$(SCALE)", nice=5, shares_session=True),
+    check("sim", SIM, goals="$(SIM) $(SIM_CONTROL) $(SIM_FOLDER)", nice=5, shares_session=True),
+    check("check-pure", "src/core/* src/control/core/* tests/check-pure tests/*.allow"),
+    check("layers", "tests/check-words tests/check-layers tests/check-cycles", scans="src/*", goals="programs"),
+    check("gen", "src/core/wire/* src/net/network.h tools/gen-* tools/dissector.lua docs/wireshark/* docs/protocol.md "
+          "docs/reference/fault-codes.md", scans="src/*.def src/page/*settings*"),
+    check("man", f"{CODE} tools/gen-man docs/man/* docs/reference/configuration.md", goals="programs"),
+    check("docs", "*.md docs/* LICENSE tests/check-docs", scans="*", packages="docs"),
+    check("protocol", "tests/check-protocol", scans="*", packages="docs"),
+    check("silent", f"{CODE} tests/check-silent", goals="programs"),
+    check("mutant-texts", "src/core/* src/control/core/* tests/mutants/*", step="mutants"),
+    check("makefile", "tests/makefile/* tools/compile-commands debian/changelog CHANGELOG.md docs/install/packages.md",
+          scans="*.mk src/programs/*", goals="programs", takes_tests=True),
+    check("stages", "tests/stages/* tests/all docs/testing.md", packages="ci", takes_tests=True, nice=19, builds_nothing=True),
+    check("unit", f"{CODE} {UNIT}", sources="tests/unit/*/test_*.c", lister="tests/run --list-unit",
+          goals="programs $(TEST_MODULES) $(or $(addprefix $(BUILD)/tests/,{tests}),$(UNIT_TESTS))"),
+    check("corpus", f"{CODE} tests/fuzz/* tests/unit/control_rig.*", sources="tests/fuzz/fuzz_*.c", takes_tests=True,
+          goals="$(or $(addprefix $(BUILD)/corpus/,$(patsubst fuzz_%,%,{tests})),$(CORPUS_PROGRAMS))"),
+    check("bench", f"{CODE} !src/drivers/* bench/* tests/lib/* tests/preload/*", goals=f"{PROGRAMS} $(BENCH_PROGRAMS)"),
+    check("vectors", f"{CORE} tests/vectors/* tests/lib/* docs/protocol.md", goals="$(BUILD)/tests/verdict"),
+    check("wireshark", "docs/wireshark/* tests/wireshark/* tests/vectors/* tests/lib/*", packages="ci"),
+    check("systemd", "systemd/* tests/systemd/* docs/install/systemd.md"),
+    check("upgrade", UPGRADE, packages="ci", goals=f"{PROGRAMS} $(BUILD)/tests/journals", **suite("tests/upgrade")),
+    check("netns", f"{CODE} {RIGS} {INSTALLED} tests/netns/* tests/vectors/*", packages="ci", goals=PROGRAMS,
+          **suite("tests/netns")),
+
+    Stage("browser", "make browser TESTS='{tests}'", "browser", BROWSER, **suite("tests/browser"), nice=0,
+          waits_for="scale sim"),
+    Stage("control", "make control-test TESTS='{tests}'", "control-test", CONTROL, **suite("tests/control")),
+    Stage("venue", "make venue-test TESTS='{tests}'", "control-test venue-test", VENUE, **suite("tests/venue")),
+    Stage("relay-basics", "make relay-test TESTS='{tests}'", "relay-test", RELAY, default="basics", **suite("tests/relay")),
+    Stage("demo", "make demo", "demo", f"{CODE} tests/lib/* tools/demo*", sources="tools/demo"),
+
+    Stage("deb", "make deb", "deb", f"src/* {INSTALLED}", scans="*.md docs/*", long=True, output="build/deb",
+          waits_for="browser lint stages"),
+    # -o deb: reuse the packages of the stage "deb".
+    Stage("package", "make -o deb package-test", "docs", f"{CODE} {INSTALLED} tests/package/* tests/lib/* tests/check-docs",
+          scans="*.md docs/*", long=True, needs="deb"),
+    Stage("build-instrumented", f"make {JOBS} {SAN} programs tests", "check", long=True, is_setup=True),
+    Stage("cover", "make cover", "check", f"{SIM} {UNIT} tests/cover*", long=True),
+    Stage("check-instrumented", f"make {SAN} check STAGES='{{tests}}'", "ci", scans="*", long=True),
+    Stage("control-instrumented", f"make {SAN} control-test TESTS='{{tests}}'", "control-test", CONTROL, long=True,
+          **suite("tests/control", has_pauses=False)),
+    Stage("venue-instrumented", f"make {SAN} venue-test TESTS='{{tests}}'", "control-test venue-test", VENUE, long=True,
+          **suite("tests/venue", has_pauses=False)),
+    Stage("relay-instrumented", f"make {SAN} relay-test TESTS='{{tests}}'", "relay-test", RELAY, long=True,
+          default="basics broker", **suite("tests/relay", has_pauses=False)),
+    Stage("pauses", "make pauses TESTS='{tests}'", "ci control-test venue-test relay-test",
+          f"{CONTROL} {VENUE} {RELAY} {INSTALLED} tests/netns/* tests/pauses/*", scans="docs/*", long=True),
+    lab(12),
+    lab(13),
+    Stage("booted", "make -o deb booted-test TESTS='{tests}'", "lab", f"{CODE} {INSTALLED} tests/booted/* tests/lab/* tests/lib/*",
+          long=True, needs="deb", nice=5),
+    Stage("model", "make model", "model", "docs/model/* !*.md", long=True, nice=10),
+    Stage("cross", "tests/cross/run {tests}", "cross", f"{CODE} {UNIT} tests/cross/* tests/lib/*", long=True,
+          default="arm64 armhf", nice=5),
+    Stage("screen", "make -o deb screen-test TESTS='{tests}'", "screen-test",
+          f"src/* {RIGS} {INSTALLED} image/* tests/screen/* tests/lab/* tests/netns/*.c tests/upgrade/releases/* tools/demo*",
+          long=True, needs="deb", **suite("tests/screen")),
+    Stage("pictures", "make pictures TESTS='{tests}'", "browser", BROWSER, long=True),
+    Stage("upgrade-packages", "tests/upgrade/packages $(for version in {tests}; do echo --from $version; done)", "deb screen-test",
+          UPGRADE, long=True, goals="programs", needs="deb"),
+    Stage("mixed-site", "tests/upgrade/mixed/run {tests}", "deb screen-test", UPGRADE, long=True, goals=f"screen {PROGRAMS}",
+          **suite("tests/upgrade/mixed")),
+    Stage("relay", "make relay-test TESTS='{tests}'", "relay-test", RELAY, long=True, **suite("tests/relay")),
+    Stage("sandbox-on-armhf", "make devices-armhf", "devices-armhf",
+          f"{CORE} src/media/* src/screen/* src/encoder/* systemd/* tests/devices/* tests/cross/* tests/lab/* tests/lib/*", long=True),
+    # Alone, because its emulated boxes need both processors.
+    Stage("image", "make image-test TESTS='{tests}'", "image-test", f"src/* {RIGS} {INSTALLED} image/* tests/image/*",
+          long=True, **suite("tests/image", has_pauses=False), waits_for="*"),
+]
