@@ -7,7 +7,7 @@ import time
 
 import lab as lab_module
 import peer
-from lab import BUILD, DEADLINE_S, LabError, wait_for
+from lab import BUILD, DEADLINE_S, LabError, waiter
 
 YOKE = BUILD / "yoke"
 KEY = b"a site key for tests only"
@@ -136,12 +136,8 @@ class Agent:
         return self
 
     def wait_started(self, timeout=DEADLINE_S):
-        def up():
-            if not self.process.running():
-                raise LabError(f"{self.id}: ended with {self.process.wait()} instead of starting: "
-                               f"{self.process.log()[-2000:]}")
-            return " started" in self.process.log() and self.try_status()
-        return wait_for(f"{self.id} has started and serves its status", up, timeout)
+        return self.process.wait_until(f"{self.id} has started and serves its status",
+                                       lambda: " started" in self.process.log() and self.try_status(), timeout)
 
     def try_status(self):
         """What its status socket says now, or None."""
@@ -170,7 +166,7 @@ class Agent:
         def look():
             last[0] = self.try_status()
             return last[0] if last[0] is not None and predicate(last[0]) else None
-        return wait_for(f"{self.id}: {what}", look, timeout, lambda: f"last status {last[0]}")
+        return waiter(self.process)(f"{self.id}: {what}", look, timeout, lambda: f"last status {last[0]}")
 
     def wait_state(self, state, timeout=DEADLINE_S):
         return self.wait_status(f"state {state}", lambda s: s["self"]["state"] == state, timeout)

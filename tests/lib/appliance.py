@@ -428,8 +428,7 @@ class Second:
         name = f"second{len(host.lab.processes)}"
         self._process = host.spawn(name, ["python3", program, "--bind", host.address, "--channel",
                                           channel, "--role", role, "--model", model, "--status", status])
-        line = lab.wait_for("the device's port", lambda: re.search(r"^port (\d+)$",
-                                                                   self._process.log(), re.M))
+        line = self._process.wait_until("the device's port", lambda: re.search(r"^port (\d+)$", self._process.log(), re.M))
         self.port = int(line.group(1))
 
     def restart(self, seconds, channel):

@@ -11,6 +11,7 @@ import shutil
 import signal
 import socket
 import threading
+from collections.abc import Sequence
 
 import agent
 import fake_encoder
@@ -18,7 +19,7 @@ from avahi import start_bus
 from box import Box
 from control import Control
 from fake_systemd import CONTROL_UNIT, FOLDER_UNIT, FakeSystemd, Unit
-from lab import BUILD, Lab, Process, wait_for
+from lab import BUILD, Lab, Process
 
 PORT = 9757
 NOTICE_UNIT = "yoke-box-notice.service"
@@ -147,8 +148,10 @@ class BoxHost:
     def _spawn(self, name: str, argv: list[object]) -> Process:
         return self.host.spawn(f"{self.host.name}-{name}.{self._boots}", ["setsid", *WITHOUT_CLOCK, *argv], self.env)
 
-    def boot(self) -> "BoxHost":
-        """Starts the units in their order, and waits until the service knows the box's state."""
+    def boot(self, through: Sequence[object] = ()) -> "BoxHost":
+        """Starts the units in their order, and waits until the service knows the box's state.
+
+        `through` is a command that runs the service, such as a tracer."""
         with self._cutting:  # a client notices a cut before the thread that makes it has finished
             self._boots += 1
         prepared = self.yoke("box", "--prepare")
@@ -159,9 +162,9 @@ class BoxHost:
         self._admin = self._spawn("admin", ["systemd-socket-activate", "--inetd", "--accept", f"--listen={admin_socket}",
                                             *variables, self._yoke, "box", "--admin"])
         self._admin.wait_log("Listening")
-        self.service = self._spawn("service", [self._yoke, "box", "--serve"])
-        wait_for(f"{self.host.name} has started", lambda: "This box is" in self.notice().replace("This box is starting", "")
-                 or "Adoption" in self.notice(), explain=self.service.log)
+        self.service = self._spawn("service", [*through, self._yoke, "box", "--serve"])
+        self.service.wait_until(f"{self.host.name} has started", lambda: "Adoption" in self.notice()
+                                or "This box is" in self.notice().replace("This box is starting", ""), explain=self.service.log)
         return self
 
     def cut_power(self) -> None:

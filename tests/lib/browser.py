@@ -48,7 +48,7 @@ class Browser:
         self.driver = host.spawn(f"chromedriver-{len(lab.processes)}",
                                  ["chromedriver", "--port=0", "--log-level=WARNING"],
                                  {"HOME": str(lab.dir)})
-        port = lab_module.wait_for("chromedriver listens", lambda: re.search(
+        port = self.driver.wait_until("chromedriver listens", lambda: re.search(
             r"started successfully on port (\d+)", self.driver.log()), explain=self.driver.log)
         self.port = int(port[1])
         self.connection = None

@@ -208,8 +208,24 @@ class Process:
         self.signal(signal.SIGTERM)
         return self.wait()
 
+    def wait_until(self, what, check, timeout=DEADLINE_S, explain=None):
+        """Like wait_for, but fails at once if the program exits first."""
+        def check_while_running():
+            status = self.popen.poll()  # before the check, which then sees all that the program did
+            value = check()
+            if not value and status is not None:
+                raise LabError(f"{self.name} exited with status {status} while waiting for: {what}\n{self.log()[-2000:]}")
+            return value
+        return wait_for(what, check_while_running, timeout, explain)
+
     def wait_log(self, text, timeout=DEADLINE_S):
-        return wait_for(f'"{text}" in the log of {self.name}', lambda: text in self.log(), timeout)
+        return self.wait_until(f'"{text}" in the log of {self.name}', lambda: text in self.log(), timeout)
+
+
+def waiter(process):
+    """Returns process.wait_until, or wait_for if there is no process or the test has already seen it exit. Something
+    else, such as a service manager, may then run the program."""
+    return process.wait_until if process and process.popen.returncode is None else wait_for
 
 
 class Host:
@@ -348,7 +364,7 @@ class Host:
         """Like spawn, but returns only when the program has joined the multicast group."""
         before = self.memberships().get(group, 0)
         process = self.spawn(name, argv)
-        wait_for(f"{name} listens", lambda: self.memberships().get(group, 0) > before, explain=process.log)
+        process.wait_until(f"{name} listens", lambda: self.memberships().get(group, 0) > before, explain=process.log)
         return process
 
     def wait_read(self, port):

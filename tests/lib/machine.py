@@ -92,10 +92,10 @@ class Machine:
         self.init = None
         host.lab.on_close(self.cut_power)
         children = pathlib.Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children")
-        self.init = wait_for("process 1", lambda: children.read_text().strip())
+        self.init = self.process.wait_until("process 1", lambda: children.read_text().strip())
         self.root = pathlib.Path(f"/proc/{self.init}/root")
-        wait_for("systemd", (self.root / "run/systemd/private").exists)
-        wait_for("the boot", lambda: self.type("systemctl is-active multi-user.target").exit == 0)
+        self.process.wait_until("systemd", (self.root / "run/systemd/private").exists)
+        self.process.wait_until("the boot", lambda: self.type("systemctl is-active multi-user.target").exit == 0)
 
     def inside(self, line, user=0):
         return ["nsenter", "--all", "-t", self.init, "-S", str(user), "-G", str(user), *ENV,

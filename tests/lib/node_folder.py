@@ -8,7 +8,7 @@ from typing import Any
 
 import agent
 import appliance
-from lab import DEADLINE_S, Host, Process, wait_for
+from lab import DEADLINE_S, Host, Process, waiter
 
 Json = dict[str, Any]
 
@@ -89,8 +89,8 @@ class Folder:
         return {node["id"]: node for node in [status["self"], *status["nodes"]] if node["id"] in running} if status else {}
 
     def wait(self, what: str, is_so: Callable[[dict[str, Json]], object]) -> None:
-        wait_for(f"{self.id}: {what}", lambda: (nodes := self.nodes()) and is_so(nodes),
-                 explain=lambda: str({name: (node["state"], node["err"]) for name, node in self.nodes().items()})[:2000])
+        waiter(self.process)(f"{self.id}: {what}", lambda: (nodes := self.nodes()) and is_so(nodes),
+                             explain=lambda: str({name: (node["state"], node["err"]) for name, node in self.nodes().items()})[:2000])
 
     def wait_active(self, *ids: str) -> None:
         self.wait(f"active: {ids[:5]}", lambda nodes: all(nodes.get(one, {}).get("state") == "active" for one in ids))

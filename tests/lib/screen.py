@@ -301,7 +301,7 @@ class Screen:
         """As the agent."""
         path = self.host.root / FOLDER / f"{self.node}.sock"
         self.socket = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        wait_for(f"{path} is served", lambda: self.socket.connect_ex(str(path)) == 0, explain=self.process.log)
+        self.process.wait_until(f"{path} is served", lambda: self.socket.connect_ex(str(path)) == 0, explain=self.process.log)
         threading.Thread(target=self.listen, args=[self.socket], daemon=True).start()
 
     def listen(self, connection):
@@ -342,8 +342,8 @@ class Screen:
 
     def wait_fact(self, what, check, timeout=DEADLINE_S):
         start = time.monotonic()
-        return wait_for(what, lambda: next((f for f in reversed(self.facts) if f["at"] >= start and check(f)), None),
-                        timeout, lambda: f"{self.fact()}\n{self.process.log()}")
+        return self.process.wait_until(what, lambda: next((f for f in reversed(self.facts) if f["at"] >= start and check(f)), None),
+                                       timeout, lambda: f"{self.fact()}\n{self.process.log()}")
 
     def player(self):
         """The process id of the player itself."""
