@@ -58,14 +58,25 @@ class Control:
         """screen -> outcome. A busy machine gets more time than usual."""
         return outcomes(self.call("POST", "/switch", {"screens": screens, "source": source, "partial": True, "timeout_ms": 60000, **more}))
 
-    def devices(self):
+    def _devices_now(self):
         state = self.call("GET", "/state")
         return {device["id"]: device for device in state["screens"] + state["sources"]}
 
+    def devices(self):
+        """With their final verdicts: waits while a restarted server is still discovering one of them.
+
+        start() does not wait for that, because it takes 2.6 s if a known device is offline. A server that knows no
+        device delays every call until then."""
+        def discovered():
+            devices = self._devices_now()
+            return not any(device.get("discovering") for device in devices.values()) and [devices]
+        return wait_for(f"{self.id} has finished discovery", discovered)[0]
+
     def wait_heard(self, *ids, heard=True):
         def is_so():
-            devices = self.devices()
-            return all(one in devices and (devices[one]["look"] != "unreached") == heard for one in ids)
+            devices = self._devices_now()
+            return all(one in devices and not devices[one].get("discovering") and (devices[one]["look"] != "unreached") == heard
+                       for one in ids)
         wait_for(f"{self.id}: heard is {heard} of {ids[:5]}", is_so)
 
     def link(self, account, role, rooms=None):
