@@ -17,7 +17,7 @@ import agent
 import layout_audit
 import text_audit
 from browser import KEYS, Browser, BrowserError
-from case import equal
+from case import Failure, equal
 from control import Control
 from crowd import Crowd
 from lab import BUILD
@@ -33,7 +33,9 @@ for (const e of document.querySelectorAll(isSelector ? what : "button, a, summar
   e.scrollIntoView({block: "nearest", inline: "nearest"});
   const box = e.getBoundingClientRect(), x = box.x + box.width / 2, y = box.y + box.height / 2;
   const hit = document.elementFromPoint(x, y);
-  if (e.contains(hit)) return {x, y, delay: pressGuardDelay(hit, x, y)};
+  if (!e.contains(hit)) continue;
+  window.foundElement = e;
+  return {x, y, delay: pressGuardDelay(hit, x, y)};
 }"""
 # The same place, once the page has drawn what it knows and the press guard has ended there.
 FIND_READY = f"""const find = () => (function () {{{FIND}}})(arguments[0]), before = find();
@@ -42,6 +44,29 @@ return before && pause(Math.max(25, Math.min(Math.ceil(before.delay) + 1, 399)))
   const {{x, y, delay}} = find() ?? {{}};
   return delay === 0 && x === before.x && y === before.y && {{x, y}};
 }})"""
+# Follows the next press until it reaches the element that was found. The layout can move at any time, so a press that
+# lands elsewhere is cancelled. These listeners do not see a press that the page's press guard ignores.
+WATCH_PRESS = """const [, isDrag] = arguments, wanted = foundElement, watching = new AbortController();
+const lastType = isDrag || wanted.matches("select") ? "pointerdown" : "click";
+let miss = "no element";
+for (const type of ["pointerdown", "mousedown", "click"]) {
+  addEventListener(type, (event) => {
+    if (!wanted.contains(event.target)) {
+      miss = event.target.cloneNode().outerHTML;
+      event.preventDefault();
+      event.stopImmediatePropagation();
+    } else if (type === lastType) {
+      miss = null;
+      watching.abort();
+    }
+  }, {capture: true, signal: watching.signal});
+}
+window.endPress = () => { watching.abort(); return miss; }"""
+FIND_TO_PRESS = f"""return (function () {{{FIND_READY}}})(arguments[0])?.then((place) => {{
+  if (place) {{ {WATCH_PRESS} }}
+  return place;
+}})"""
+PRESS_ATTEMPTS = 5
 
 
 def id_of(*names):
@@ -136,11 +161,20 @@ class Person(Browser):
         return self.wait(f"{what}, usable", lambda: self.run(FIND_READY, what))
 
     def press(self, what, to=None, shift=False, nth=1):
-        """With the mouse; `to`: it is dragged there; `nth`: 2 is the second half of a double click."""
-        start = self.find(what)
-        end = self.find(to) if to else start
-        for kind, place in (("Pressed", start), *([("Moved", end)] if to else []), ("Released", end)):
-            self.devtools("Input.dispatchMouseEvent", type=f"mouse{kind}", button="left", clickCount=nth, modifiers=8 * shift, **place)
+        """With the mouse; `to`: it is dragged there; `nth`: 2 is the second half of a double click.
+
+        A press that misses the element is repeated. One that loads another page counts as a hit."""
+        misses = []
+        while len(misses) < PRESS_ATTEMPTS:
+            start = self.wait(f"{what}, usable", lambda: self.run(FIND_TO_PRESS, what, bool(to)))
+            end = self.find(to) if to else start
+            for kind, place in (("Pressed", start), *([("Moved", end)] if to else []), ("Released", end)):
+                self.devtools("Input.dispatchMouseEvent", type=f"mouse{kind}", button="left", clickCount=nth, modifiers=8 * shift, **place)
+            miss, = self.wait("the result of the press", lambda: self.run("return [window.endPress?.() ?? null]"))
+            if miss is None:
+                return
+            misses.append(miss)
+        raise Failure(f"{what} did not get the click; the attempts went to: {misses}")
 
     def activate(self, what):
         """Finds and clicks in one step, for a control that a notice or a late response can move at any time."""
