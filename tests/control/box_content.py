@@ -7,9 +7,10 @@ import os
 import api
 from api import Client
 from box_host import BoxHost, adopted_box
-from case import equal, true
+from case import equal, need_plain_build, need_program, true
 from fake_encoder import JPEG
 from lab import DEADLINE_S, Lab, wait_for
+from syscalls import first, traced_calls
 from uploads import FileSource, Json
 
 MIB = 1 << 20
@@ -173,3 +174,25 @@ def test_files_survive_bad_input_a_full_disk_and_a_power_cut(lab: Lab) -> None:
     equal((leftovers(menu), "Problem" in box.notice()), (set(), False), "the folder and the TV")
     check_log(box, menu)
     check_power_cut(box, adverts)
+
+
+def test_a_piece_is_synced_before_a_list_refers_to_it(lab: Lab) -> None:
+    """Killing the service cannot show this, because the page cache survives."""
+    need_program("strace")
+    need_plain_build("strace")
+    box, menu = start(lab)
+    trace = lab.dir / "trace"
+    box.cut_power()
+    box.boot(through=["strace", "-f", "-y", "-o", trace, "-e", "trace=write,fsync,fdatasync,/^link,/^rename"])
+    file = menu.begin("image", len(JPEG))["id"]
+    menu.put(file, 0, JPEG[:2])
+    true(menu.put(file, 2, JPEG[2:])["done"], "the upload is complete")
+    calls, part, kept = traced_calls(trace), f"/.{file}-{len(JPEG)}.part>", 0
+    box.cut_power()  # otherwise the tracer's child counts as a stray process
+
+    for piece, listing in (("first", ".uploads.json"), ("last", ".playlist.json")):
+        wrote = first(calls, kept, f"write of the {piece} piece", lambda call, args: call == "write" and part in args)
+        synced = first(calls, wrote, f"sync of the {piece} piece", lambda call, args: call.endswith("sync") and part in args)
+        listed = first(calls, wrote, f"new {listing}", lambda call, args, listing=listing: call.startswith("rename") and f'{listing}"' in args)
+        true(synced < listed, f"{listing} is replaced (call {listed}) before the {piece} piece is synced (call {synced})")
+        kept = first(calls, listed, "fsync of the folder", lambda call, args: call == "fsync" and f"/{menu.id}>" in args)

@@ -9,24 +9,7 @@ import agent
 import case
 from case import equal, exits, true
 from lab import BUILD, DEADLINE_S, wait_for
-
-CALL = re.compile(r"^\d+\s+(?P<name>\w+)\((?P<args>.*)")
-
-
-def traced_calls(path):
-    """(name, arguments) of the calls in a trace, in the order they began."""
-    calls = []
-    for line in path.read_text(errors="replace").splitlines():
-        if match := CALL.match(line):
-            calls.append((match["name"], match["args"]))
-    return calls
-
-
-def first(calls, begin, what, accept):
-    for number in range(begin, len(calls)):
-        if accept(*calls[number]):
-            return number
-    raise case.Failure(f"no {what} after call {begin} of {len(calls)}")
+from syscalls import first, traced_calls
 
 
 def test_the_ack_is_sent_after_write_fsync_rename_and_directory_fsync(lab):
