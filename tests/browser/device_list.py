@@ -1,6 +1,7 @@
 """The Devices tab: its list, a device's panel, and who sees what."""
 
 import datetime
+import re
 
 import case
 import sites
@@ -9,7 +10,7 @@ from device_panel import PANEL, choose_setting, field, listed, open_device
 from engineer import choose, dialog, press, wait_device, wait_shows, write
 from venue import SIZES, Venue
 
-STARTED = datetime.date.today()  # a run may cross midnight
+STARTED = datetime.datetime.now(datetime.UTC).date()  # in the site's time zone; a run may cross midnight
 LONG = "W" * 30 + " <b>&amp; " + "x" * 24
 FOCUSED = "return document.activeElement.dataset.device"
 FIELDS = "return [...document.querySelectorAll('[data-field]')].map((e) => e.dataset.field)"
@@ -62,10 +63,11 @@ def check_search(venue, admin):
 
 
 def check_outage(admin, prefix, cause):
-    admin.wait_text(".outages li", f"HH:MM {cause}")
-    text = " ".join(" ".join(admin.texts(".outages li")).split())
-    days = ["Today"] if datetime.date.today() == STARTED else ["Today", STARTED.strftime("%a")]
-    true(any(f"{prefix} {day} " in text for day in days), f"the day in {text!r}")
+    def has_row():
+        rows = [" ".join(row.split()) for row in admin.texts(".outages li")]
+        days = "Today" if datetime.datetime.now(datetime.UTC).date() == STARTED else f"(Today|{STARTED:%a})"
+        return any(re.match(rf"{prefix} {days} \d\d:\d\d {cause}", row) for row in rows)
+    admin.wait(f"{prefix}, the day and {cause!r} in one row", has_row)
 
 
 def check_cause(admin):
