@@ -17,9 +17,10 @@ ADDRESS, CODE = f"{NET_PREFIX}50", "7KQ2-M9XD-4TFB"
 KEY = pathlib.Path(os.environ.get("IMAGE_KEY", ROOT / "update-key.pem"))
 MAGENTA = b"\xff\0\xff"
 DROP_INS = "/etc/systemd/system/yoke-agent@.service.d"
-# Resets the PC, without a shutdown, once an update has written a megabyte to its partition.
-CUT = """until pid=$(pidof -s systemd-import) && grep -qE "^wchar: [0-9]{7}" /proc/$pid/io; do sleep 0.1; done
-kill -STOP $pid; systemctl reboot --force --force"""
+HELD = "the test holds the update"
+# Stops an update once it has written a megabyte to its partition. The report is repeated, because a kernel message can split it.
+HOLD = f"""until pid=$(pidof -s systemd-import) && grep -qE "^wchar: [0-9]{{7}}" /proc/$pid/io; do sleep 0.1; done
+kill -STOP $pid && while true; do echo {HELD} >/dev/console; sleep 1; done"""
 
 
 class Site:
@@ -60,9 +61,11 @@ class Site:
     def wait_menu(self, name: str) -> None:
         self.pc.wait_tv(name, lambda tv: tv.pixels.translate(BRIGHT).count(MAGENTA.translate(BRIGHT) * 2) > tv.width * tv.height / 4)
 
-    def install(self, update: bytes, restarts: int) -> updates.Json:
+    def begin(self, update: bytes) -> None:
         self.ssh(f"systemctl stop 'yoke-agent@{self.box.box}-*'")  # until the restart: emulated video would slow the update
         self.box.update(update)
+
+    def finish(self, restarts: int) -> updates.Json:
         for _ in range(restarts):
             self.pc.follow_restart()
         return self.pc.wait("has finished the update", self.box.image, pause_s=10)
@@ -94,16 +97,21 @@ def choose_the_sound_card(site: Site) -> None:
 
 
 def interrupt_an_installation(site: Site) -> None:
-    site.ssh(f"echo '{CUT}' >/run/cut; systemd-run sh /run/cut")
+    """Killing qemu loses all that the box has not synced, as a power cut does."""
+    site.ssh(f"echo '{HOLD}' >/run/hold; systemd-run sh /run/hold")
     (site.parts / "root").write_bytes(b"x" * (48 << 20))
-    image = site.install(site.pack(site.entry), restarts=1)
+    site.begin(site.pack(site.entry))
+    site.pc.wait("is writing the partition", lambda: HELD in site.pc.log(), pause_s=0.5)
+    site.pc.cut_power()
+    image = site.finish(restarts=1)
     true(image["version"] == site.old and f"{site.new} was interrupted" in image["problem"], image)
     site.wait_menu("menu-after-interruption")
 
 
 def roll_back(site: Site, entry: str, cause: str) -> None:
     (site.parts / "root").write_bytes(b"no file system\n\n" * 65536)
-    image = site.install(site.pack(entry), restarts=2)
+    site.begin(site.pack(entry))
+    image = site.finish(restarts=2)
     true(image["version"] == site.old and f"{site.new} did not start" in image["problem"], image)
     true(cause in site.pc.log(), f"the console does not have {cause!r}")
     site.wait_menu("menu-after-rollback")
@@ -122,7 +130,8 @@ def install_a_failing_agent(site: Site) -> None:
 
 def install_a_good_update(site: Site) -> None:
     """It has the version of the failed ones, as a second attempt would."""
-    image = site.install(site.good, restarts=1)
+    site.begin(site.good)
+    image = site.finish(restarts=1)
     equal((image["version"], image["problem"]), (site.new, None), "version and problem")
     site.wait_menu("menu-after-update")
     equal(site.ssh("ls /boot/efi/loader/entries").split(), [f"yoke_{site.old}.conf", f"yoke_{site.new}.conf"], "the loader entries")
