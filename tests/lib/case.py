@@ -32,6 +32,12 @@ def alone(test):
     return test
 
 
+def light(test):
+    """Marks a screen test that may run beside others: it uses little CPU, and asserts nothing about frames in real time."""
+    test.light = True
+    return test
+
+
 def early(test):
     """Marks a test that waits for long: it starts first, so that the run does not end waiting for it."""
     test.early = True

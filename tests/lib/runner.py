@@ -10,9 +10,11 @@ import concurrent.futures
 import importlib
 import os
 import pathlib
+import signal
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import traceback
 
@@ -63,7 +65,7 @@ def run_one(name):
 
 
 def run_apart(folder, name):
-    """Starts one test as a process; gives its name, status, output and seconds."""
+    """Starts one test as a process; gives its name, status, output, seconds and CPU seconds."""
     start = time.monotonic()
     limit_s = getattr(tests_of(name.split(".")[0])[name], "limit_s", TEST_LIMIT_S)
     argv = ["setpriv", "--pdeathsig", "KILL", *lab.unshare_command(), sys.executable,
@@ -73,22 +75,26 @@ def run_apart(folder, name):
             subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                              stderr=subprocess.STDOUT, text=True, errors="replace",
                              env={**os.environ, "TMPDIR": files}) as process:
-        try:
-            output, _ = process.communicate(timeout=limit_s)
-            status = process.returncode
-        except subprocess.TimeoutExpired:
-            process.kill()  # its hosts and programs end with it
-            output, _ = process.communicate()
-            status, output = 1, f"{output}\nnot done after {limit_s} s"
-    return name, status, output.strip(), time.monotonic() - start
+        watchdog = threading.Timer(limit_s, os.kill, [process.pid, signal.SIGKILL])  # its hosts and programs end with it
+        watchdog.daemon = True
+        watchdog.start()
+        output = process.stdout.read()
+        watchdog.cancel()
+        _, ending, usage = os.wait4(process.pid, 0)  # the usage includes the programs that the test has collected
+        status = process.returncode = os.waitstatus_to_exitcode(ending)
+    seconds = time.monotonic() - start
+    if seconds >= limit_s:
+        status, output = 1, f"{output}\nnot done after {limit_s} s"
+    return name, status, output.strip(), seconds, usage.ru_utime + usage.ru_stime
 
 
-def report(name, status, output, seconds):
+def report(name, status, output, seconds, cpu_s=None):
     word = {0: "ok  ", SKIPPED: "skip"}.get(status, "FAIL")
+    times = f"{seconds:.1f} s" if cpu_s is None else f"{seconds:.1f} s, CPU {cpu_s:.1f} s"
     if word == "FAIL":
-        print(f"{output}\nFAIL {name} ({seconds:.1f} s)", flush=True)
+        print(f"{output}\nFAIL {name} ({times})", flush=True)
     else:
-        print(f"{word} {name} ({seconds:.1f} s){': ' + output if output else ''}", flush=True)
+        print(f"{word} {name} ({times}){': ' + output if output else ''}", flush=True)
     return word
 
 
@@ -97,7 +103,7 @@ def is_named(folder, test, name):
     return name == theme or (not (folder / f"{name}.py").exists() and name in test)
 
 
-def run_all(folder, names, workers):
+def run_all(folder, names, workers, only_light):
     tests = all_tests(folder)
     chosen = [t for t in tests if not names or any(is_named(folder, t, n) for n in names)]
     if not chosen:
@@ -109,7 +115,7 @@ def run_all(folder, names, workers):
         return 0
     else:
         lab.enter()
-    together = [t for t in chosen if not getattr(tests[t], "alone", False)]
+    together = [t for t in chosen if not getattr(tests[t], "alone", only_light and not getattr(tests[t], "light", False))]
     together.sort(key=lambda t: not getattr(tests[t], "early", False))
     words = []
     with concurrent.futures.ThreadPoolExecutor(workers) as pool:
@@ -123,8 +129,9 @@ def run_all(folder, names, workers):
     return 1 if failed else 0
 
 
-def main(program, workers):
-    """The whole of a program `run` beside the tests; `workers`: how many at a time."""
+def main(program, workers, only_light=False):
+    """The whole of a program `run` beside the tests; `workers`: how many at a time. With `only_light`, a test runs alone
+    unless it is marked with case.light."""
     folder = pathlib.Path(program).resolve().parent
     parser = argparse.ArgumentParser(description=__doc__, prog=program,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -138,4 +145,4 @@ def main(program, workers):
     if args.list:
         print("\n".join(all_tests(folder)))
         return 0
-    return run_all(folder, args.names, args.workers)
+    return run_all(folder, args.names, args.workers, only_light)
