@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/atomic.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "command/place.h"
@@ -179,10 +180,21 @@ bool yk_certificate_check_host(const struct yk_certificate *certificate,
 
 /* ---- making */
 
+/* This file exists while yk_certificate_make writes the others. */
+static const char *marker_path(char out[YK_PATH_MAX + 16], const struct yk_web_config *config)
+{
+    snprintf(out, YK_PATH_MAX + 16, "%s.unfinished", config->certificate);
+    return out;
+}
+
 bool yk_certificate_has_files(const struct yk_web_config *config)
 {
+    static struct yk_certificate found; /* too large for the stack */
     char folder[YK_PATH_MAX], path[YK_PATH_MAX + 16], key_path[YK_PATH_MAX + 16];
 
+    if (yk_file_is_there(marker_path(path, config))) {
+        return yk_certificate_load(&found, config, &(struct yk_refusal){0});
+    }
     yk_file_directory(config->certificate, folder, sizeof folder);
     snprintf(path, sizeof path, "%s/authority.crt", folder);
     snprintf(key_path, sizeof key_path, "%s/authority.key", folder);
@@ -399,7 +411,7 @@ bool yk_certificate_check_clock(int64_t built_s, int64_t ahead_ms, struct yk_ref
 bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *why)
 {
     struct pair authority = {NULL, NULL}, page = {NULL, NULL};
-    char folder[YK_PATH_MAX], names[LIST_MAX];
+    char folder[YK_PATH_MAX], marker[YK_PATH_MAX + 16], names[LIST_MAX];
     const char *const extensions[] = {"basicConstraints",
                                       "critical,CA:FALSE",
                                       "keyUsage",
@@ -422,12 +434,15 @@ bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *
     yk_file_directory(config->certificate, folder, sizeof folder);
     umask(0022);
     mkdir(folder, 0755);
+    yk_atomic_write(marker_path(marker, config), "", 0, YK_ATOMIC_CREATE_PUBLIC,
+                    &(const char *){0});
     list_names(names, config, false);
     good = get_authority(&authority, config, folder, why) &&
            make_pair(&page, &authority, PAGE_DAYS, extensions, why) &&
            write_pem(config->key, 0640, &page, why) &&
            write_pem(config->certificate, 0644, &page, why);
     if (good) {
+        unlink(marker);
         yk_print(stdout, "%s: issued for %s, valid for %d days.", config->certificate, names,
                  PAGE_DAYS);
         yk_print(stdout,

@@ -35,7 +35,8 @@ bool yk_certificate_check_host(const struct yk_certificate *certificate,
 /* Writes the host that links name: the first of http.names, or else an address. */
 const char *yk_web_host(char out[YK_HOST_MAX + 1], const struct yk_web_config *config);
 
-/* True when a file exists that yk_certificate_make may replace. */
+/* True when a file exists that yk_certificate_make may replace, unless an interrupted call of that
+ * has left the certificate unusable. */
 bool yk_certificate_has_files(const struct yk_web_config *config);
 /* Writes a new certificate and key to the configured files, and an authority beside them unless
  * there is one for the same names and addresses. Prints what it has done. False and `why` on an

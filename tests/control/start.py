@@ -89,6 +89,26 @@ def test_a_refusal_names_its_cause_and_changes_nothing(lab):
     refused(start(server), 78, "systemd does not manage this host")
 
 
+def test_a_half_written_certificate_is_replaced_and_a_complete_one_is_kept(lab):
+    server = Installer(lab)
+    folder = server.box.etc.parent / "yoke-control"
+    server.succeed("control", "--start")
+    first = files(server)
+    (folder / "page.crt").unlink()
+    (folder / "page.crt").mkdir()  # stops a renewal after it has replaced the key
+    refused_renewal = server.yoke("control", "--make-certificate")
+    true(refused_renewal.exit == 73 and (folder / "page.key").read_bytes() != first["page.key"], refused_renewal)
+    (folder / "page.crt").rmdir()
+    (folder / "page.crt").write_bytes(first["page.crt"])
+
+    server.succeed("control", "--start")
+    second = files(server)
+    equal({name for name in second if second[name] != first.get(name)}, {"page.crt", "page.key"}, "the replaced files")
+    (folder / "page.crt.unfinished").touch()
+    server.succeed("control", "--start")
+    equal((folder / "page.key").read_bytes(), second["page.key"], "a key that fits its certificate")
+
+
 def test_errors_name_the_originals_of_credentials(lab):
     host, folder = lab.host("office"), lab.agent_dir / "credentials"
     folder.mkdir()

@@ -1,5 +1,6 @@
 /* start.h - `yoke control --start`: runs the server as a service, with TLS on the site's interface
- * (docs/control/setup.md). It never changes control.json, nor a certificate or key that exists. */
+ * (docs/control/setup.md). It never changes control.json, nor a certificate or key that exists,
+ * unless its own interrupted run left them unusable. */
 #pragma once
 
 #include <stdbool.h>
