@@ -1,20 +1,59 @@
 #include "base/refusal.h"
 
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
 
+/* The remedy is found by its words in the format, so a value with a semicolon stays in the cause. */
+void yk_vrefuse(struct yk_refusal *why, enum yk_exit exit, const char *format, va_list arguments)
+{
+    const char *words = strstr(format, "; ") != NULL ? strstr(format, "; ") : "; ";
+    struct yk_refusal made = {.exit = exit};
+
+    vsnprintf(made.text, sizeof made.text, format, arguments);
+
+    const char *end = memmem(made.text, strlen(made.text), words, strcspn(words, "%"));
+
+    made.cause_size = end != NULL ? (size_t)(end - made.text) : strlen(made.text);
+    made.remedy = made.cause_size + (end != NULL ? strlen("; ") : 0);
+    *why = made;
+}
+
 _Bool yk_refuse(struct yk_refusal *why, enum yk_exit exit, const char *format, ...)
 {
     va_list arguments;
 
-    why->exit = exit;
     va_start(arguments, format);
-    vsnprintf(why->text, sizeof why->text, format, arguments);
+    yk_vrefuse(why, exit, format, arguments);
     va_end(arguments);
+    return 0;
+}
+
+_Bool yk_blame(struct yk_refusal *why, enum yk_refusal_reason reason, const char *option)
+{
+    size_t size = option != NULL ? strlen(option) : 0;
+
+    if (size > 0 && strncmp(why->text + why->cause, option, size) == 0 &&
+        why->text[why->cause + size] == ':') {
+        why->cause += size + strlen(": ");
+        why->cause_size -= size + strlen(": ");
+    }
+    why->reason = reason;
+    why->option = option;
+    return 0;
+}
+
+_Bool yk_blame_errno(struct yk_refusal *why, int error)
+{
+    why->reason = error == ENOSPC ? YK_REFUSED_FULL : why->reason;
+    return 0;
+}
+
+_Bool yk_mark_plain(struct yk_refusal *why)
+{
+    why->has_plain_remedy = 1;
     return 0;
 }
 

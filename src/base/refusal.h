@@ -2,6 +2,7 @@
  * text and an exit status. */
 #pragma once
 
+#include <stdarg.h>
 #include <stddef.h>
 
 #define YK_REFUSAL_MAX 1024 /* enough for a path, a value and a remedy */
@@ -20,15 +21,34 @@ enum yk_exit {
     YK_EXIT_CONFIG = 78       /* configuration, key or state is wrong, missing or corrupt */
 };
 
+enum yk_refusal_reason {
+    YK_REFUSED_FAILED,
+    YK_REFUSED_INVALID,
+    YK_REFUSED_CONFLICT,
+    YK_REFUSED_FULL
+};
+
 struct yk_refusal {
     enum yk_exit exit;
     char text[YK_REFUSAL_MAX]; /* "thing: cause; next step", without a newline, always terminated */
+    /* For other programs, which must not take `text` apart: */
+    size_t cause, cause_size, remedy; /* offsets in `text` */
+    enum yk_refusal_reason reason;
+    const char *option;     /* the option, column or member with the value; a literal, or NULL */
+    size_t row;             /* of a spreadsheet; 0: none */
+    _Bool has_plain_remedy; /* it names no command, option or file */
 };
 
 /* Fills `why` and gives false, so that a check can end with `return yk_refuse(...)`. Text that does
  * not fit is cut. `why` must not be NULL. */
 __attribute__((format(printf, 3, 4))) _Bool yk_refuse(struct yk_refusal *why, enum yk_exit exit,
                                                       const char *format, ...);
+__attribute__((format(printf, 3, 0))) void yk_vrefuse(struct yk_refusal *why, enum yk_exit exit,
+                                                      const char *format, va_list arguments);
+/* These complete a refusal, and return false too. "OPTION: " is not part of the cause. */
+_Bool yk_blame(struct yk_refusal *why, enum yk_refusal_reason reason, const char *option);
+_Bool yk_blame_errno(struct yk_refusal *why, int error);
+_Bool yk_mark_plain(struct yk_refusal *why);
 
 /* Adds to a terminated text in `capacity` bytes, after `between` unless the text is empty. What
  * does not fit is cut. */

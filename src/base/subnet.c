@@ -6,6 +6,7 @@
 
 #define BLANKS " \t\r\n"
 #define ADDRESS_BITS 32
+#define SCAN_PREFIX_MIN 22
 
 /* Copies `size` bytes without the blanks around them. False: they do not fit. */
 static bool copy_trimmed(char out[INET_ADDRSTRLEN], const char *text, size_t size)
@@ -77,6 +78,26 @@ bool yk_subnet_parse(struct yk_subnet *subnet, const char *text, const char *pla
     }
     *subnet = (struct yk_subnet){.network = address, .mask = mask};
     return true;
+}
+
+static bool check_scan(struct yk_subnet subnet, const char *text, struct yk_refusal *why)
+{
+    if (__builtin_popcount(subnet.mask) < SCAN_PREFIX_MIN) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "scan: %s is larger than a /%d; scan only the part that has appliances",
+                         text, SCAN_PREFIX_MIN);
+    }
+    return ((subnet.network & IN_CLASSA_NET) != 0 && subnet.network < INADDR_UNSPEC_GROUP) ||
+           yk_refuse(why, YK_EXIT_USAGE,
+                     "scan: %s is not a unicast range; use the devices' own addresses, such as "
+                     "10.0.5.0/24",
+                     text);
+}
+
+bool yk_subnet_parse_scan(struct yk_subnet *subnet, const char *text, struct yk_refusal *why)
+{
+    return (yk_subnet_parse(subnet, text, "scan", why) && check_scan(*subnet, text, why)) ||
+           yk_blame(why, YK_REFUSED_INVALID, "scan");
 }
 
 bool yk_subnet_contains(struct yk_subnet subnet, struct in_addr address)

@@ -16,4 +16,6 @@ struct yk_subnet {
  * "10.0.9.21/24", which may mean a host or its network. `place` names the value in a refusal. */
 bool yk_subnet_parse(struct yk_subnet *subnet, const char *text, const char *place,
                      struct yk_refusal *why);
+/* The same for the range of `yoke scan`. The remedy of a refusal is plain. */
+bool yk_subnet_parse_scan(struct yk_subnet *subnet, const char *text, struct yk_refusal *why);
 bool yk_subnet_contains(struct yk_subnet subnet, struct in_addr address);

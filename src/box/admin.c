@@ -113,8 +113,8 @@ static bool join(const struct yk_box_state *state, const struct yk_box_request *
                  struct yk_refusal *why)
 {
     char interface[IF_NAMESIZE];
-    struct yk_box_command command = {.argv = {"yoke", "join", "--interface", interface},
-                                     .input = request->token};
+    struct yk_run command = {.argv = {"yoke", "join", "--interface", interface},
+                             .input = request->token};
     /* With site.json in place, `yoke join` creates nothing, so its status 73 means another site. */
     bool has_own_site = state->site == YK_BOX_SITE_STARTED && yk_file_is_there(YK_SITE_FILE);
 

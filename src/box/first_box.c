@@ -13,8 +13,7 @@
 #include "cli/control/client.h"
 #include "config/site_file.h"
 
-#define CERTIFICATE_FOLDER "/etc/yoke-control"
-#define LISTEN_FILE CERTIFICATE_FOLDER "/listen"
+#define LISTEN_FILE "/etc/yoke-control/listen"
 #define STARTING_FILE YK_BOX_STATE_FOLDER "/starting" /* exists while start_control is unfinished */
 
 /* ---- the control server's address */
@@ -32,28 +31,11 @@ static bool has_lost_address(struct in_addr *served)
     return inet_pton(AF_INET, text, served) == 1 && !yk_wired_is_local(text);
 }
 
-/* `yoke control --start` replaces no certificate file, so those of an interrupted run would stop
- * it for good. An authority that has not issued a certificate yet is trusted by nobody. */
-static void repair_certificate(void)
-{
-    if (yk_file_is_there(CERTIFICATE_FOLDER "/page.crt")) {
-        YK_BOX_RUN(&(struct yk_refusal){0}, "yoke", "control", "--make-certificate");
-    } else {
-        unlink(CERTIFICATE_FOLDER "/page.key");
-        unlink(CERTIFICATE_FOLDER "/authority.crt");
-        unlink(CERTIFICATE_FOLDER "/authority.key");
-    }
-}
-
 /* For a new address, the certificate is renewed, and the server restarted to load it. */
 static bool start_control(struct yk_refusal *why)
 {
-    bool was_interrupted = yk_file_is_there(STARTING_FILE);
-    bool renews = was_interrupted || has_lost_address(&(struct in_addr){0});
+    bool renews = yk_file_is_there(STARTING_FILE) || has_lost_address(&(struct in_addr){0});
 
-    if (was_interrupted) {
-        repair_certificate();
-    }
     if (!yk_box_write_file(STARTING_FILE, "", why) ||
         !YK_BOX_RUN(why, "yoke", "control", "--start") ||
         (renews && (!YK_BOX_RUN(why, "yoke", "control", "--make-certificate") ||
@@ -154,14 +136,12 @@ bool yk_first_box_check_owner(struct yk_refusal *why)
 /* The code is on a TV, so once the site has an owner, it leads only to the sign-in page. */
 static bool write_link(struct yk_box_reply *reply, struct yk_refusal *why)
 {
-    struct yk_box_command link = {.argv = {"yoke", "control", "--link"}};
+    struct yk_run link = {.argv = {"yoke", "control", "--link"}};
 
     if (!yk_box_run(&link, why)) {
         return false;
     }
-    if (find_owner() != OWNER_NONE) {
-        link.output[strcspn(link.output, "#")] = '\0';
-    }
+    link.output[strcspn(link.output, find_owner() != OWNER_NONE ? "#\n" : "\n")] = '\0';
     yk_append(reply->link, sizeof reply->link, "", "%s", link.output);
     return true;
 }

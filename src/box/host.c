@@ -3,12 +3,9 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -20,99 +17,23 @@
 #include "config/site_file.h"
 #include "service/log.h"
 
-#define STREAM_MAX (768 * 1024) /* leaves room for JSON's escapes in a reply */
+#define COMMAND_LIMIT_S 180 /* systemd ends a request after this time */
 #define CLOCK_TOLERANCE_S 10
 #define CHRONY_FOLDER "/etc/chrony/conf.d"
 
-/* ---- commands. Their standard streams are files in memory, so none can block. */
-
-static void read_line(char out[YK_REFUSAL_MAX], int fd, bool is_last)
+bool yk_box_run(struct yk_run *command, struct yk_refusal *why)
 {
-    char text[4 * YK_REFUSAL_MAX];
-    off_t begin = is_last ? lseek(fd, 0, SEEK_END) - (off_t)(sizeof text - 1) : 0;
-    ssize_t size = pread(fd, text, sizeof text - 1, begin > 0 ? begin : 0);
-    char *rest = NULL;
+    const char *message = command->failure.text;
 
-    text[size > 0 ? size : 0] = '\0';
-    out[0] = '\0';
-    for (char *line = strtok_r(text, "\r\n\t", &rest); line != NULL && (is_last || out[0] == '\0');
-         line = strtok_r(NULL, "\r\n\t", &rest)) {
-        snprintf(out, YK_REFUSAL_MAX, "%s", line + (strncmp(line, "yoke: ", 6) == 0 ? 6 : 0));
-    }
-}
-
-static char *read_stream(int fd)
-{
-    char *text = calloc(1, STREAM_MAX + 1);
-
-    if (text == NULL) {
-        abort();
-    }
-    if (pread(fd, text, STREAM_MAX, 0) < 0) {
-        text[0] = '\0';
-    }
-    return text;
-}
-
-/* Returns 0 or an errno. */
-static int run_with(struct yk_box_command *command, const int fds[3])
-{
-    const char *input = command->input != NULL ? command->input : "";
-    posix_spawn_file_actions_t actions;
-    pid_t child = 0;
-    int status = 0;
-
-    if (fds[0] < 0 || fds[1] < 0 || fds[2] < 0 || pwrite(fds[0], input, strlen(input), 0) < 0) {
-        return errno;
-    }
-    posix_spawn_file_actions_init(&actions);
-    for (int i = 0; i < 3; i++) {
-        posix_spawn_file_actions_adddup2(&actions, fds[i], i);
-    }
-
-    int error = posix_spawnp(&child, command->argv[0], &actions, NULL,
-                             (char *const *)(void *)command->argv, environ);
-
-    posix_spawn_file_actions_destroy(&actions);
-    if (error == 0 && TEMP_FAILURE_RETRY(waitpid(child, &status, 0)) == child &&
-        WIFEXITED(status)) {
-        command->status = WEXITSTATUS(status);
-    }
-    return error;
-}
-
-bool yk_box_run(struct yk_box_command *command, struct yk_refusal *why)
-{
-    int fds[3];
-    char *message = command->message;
-
-    for (int i = 0; i < 3; i++) {
-        fds[i] = memfd_create("command", MFD_CLOEXEC);
-    }
-    command->status = -1;
-
-    int error = run_with(command, fds);
-
-    read_line(command->output, fds[1], false);
-    read_line(message, fds[2], true);
-    if (command->keeps_streams) {
-        command->out = read_stream(fds[1]);
-        command->errors = read_stream(fds[2]);
-    }
-    for (int i = 0; i < 3; i++) {
-        close(fds[i]);
-    }
-    if (command->status == 0) {
+    if (yk_run(command, COMMAND_LIMIT_S)) {
         return true;
     }
-    if (error != 0 || message[0] == '\0') {
-        snprintf(message, sizeof command->message, "%s",
-                 error != 0 ? strerror(error) : "no message");
-    }
+    message += strncmp(message, "yoke: ", 6) == 0 ? 6 : 0;
     yk_log(YK_LOG_INFO, "%s %s: status %d: %s", command->argv[0], command->argv[1], command->status,
            message);
     return yk_refuse(why, YK_EXIT_CONFIG, "\"%s %s\" failed on the box: %.*s", command->argv[0],
-                     command->argv[1], (int)strcspn(message, ";"), message);
+                     command->argv[1], (int)strcspn(message, ";"), message) ||
+           yk_blame(why, command->failure.reason, NULL);
 }
 
 bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *why)
@@ -124,7 +45,8 @@ bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *wh
 
     return error == 0 ||
            yk_refuse(why, yk_file_exit(error, YK_EXIT_CANNOT_MAKE), "%s: cannot write: %s; %s",
-                     path, strerror(error), yk_file_remedy(error, "check its directory"));
+                     path, strerror(error), yk_file_remedy(error, "check its directory")) ||
+           yk_blame_errno(why, error);
 }
 
 void yk_box_sync(void)
@@ -167,9 +89,8 @@ bool yk_box_has_node(const char *id)
 bool yk_box_add_node(const char *id, const char *name, const char *from, struct yk_refusal *why)
 {
     /* A small picture leaves the CPU to the box's screen. */
-    struct yk_box_command add = {.argv = {"yoke", "add", from != NULL ? "source" : "screen", id,
-                                          "--name", name, from != NULL ? "--from" : NULL, from,
-                                          "--size=640x360"}};
+    struct yk_run add = {.argv = {"yoke", "add", from != NULL ? "source" : "screen", id, "--name",
+                                  name, from != NULL ? "--from" : NULL, from, "--size=640x360"}};
 
     return yk_box_run(&add, why) || (add.status == YK_EXIT_NOT_YET && yk_box_has_node(id));
 }

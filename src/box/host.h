@@ -5,25 +5,15 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/refusal.h"
+#include "base/run.h"
 
 #define YK_BOX_CONTROL_UNIT "yoke-control.service"
 #define YK_BOX_NOTICE_UNIT "yoke-box-notice.service"
 
-struct yk_box_command {
-    const char *argv[16];
-    const char *input;            /* for standard input; NULL: none */
-    char output[YK_REFUSAL_MAX];  /* gets the first line of standard output */
-    char message[YK_REFUSAL_MAX]; /* gets the last line of standard error */
-    int status;                   /* gets the exit status; -1: there is none */
-    bool keeps_streams;           /* the next two get the streams' text, which the caller frees */
-    char *out, *errors;
-};
-
 /* Runs the command to its end. If it fails, the last line of its standard error is logged. `why`
  * gets that line without its remedy, which is for a person with a shell. */
-bool yk_box_run(struct yk_box_command *command, struct yk_refusal *why);
-#define YK_BOX_RUN(why, ...) yk_box_run(&(struct yk_box_command){.argv = {__VA_ARGS__}}, why)
+bool yk_box_run(struct yk_run *command, struct yk_refusal *why);
+#define YK_BOX_RUN(why, ...) yk_box_run(&(struct yk_run){.argv = {__VA_ARGS__}}, why)
 
 /* Creates or replaces a file that everybody may read, completely or not at all. */
 bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *why);

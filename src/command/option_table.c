@@ -475,6 +475,7 @@ static const struct yk_option rows[] = {
     {YK_TAKES_NETWORK, "--psk-file", "FILE", "site key file (default: from /etc/yoke/site.json)",
      FILE_NAME(psk_file)},
     {YK_TAKES_JSON, "--json", NULL, "print one JSON object per line", FLAG(json)},
+    {YK_TAKES_RESULT, "--json", NULL, "print the result as JSON: saved, or why not", FLAG(json)},
     {0, "--help", NULL, "show this help", FLAG(help)},
 };
 #define ROW_COUNT (sizeof rows / sizeof rows[0])

@@ -9,6 +9,7 @@
 #include "base/redact.h"
 #include "command/output.h"
 #include "command/print.h"
+#include "command/result.h"
 
 #define DEFAULTS                                                                                   \
     (struct yk_options)                                                                            \
@@ -280,7 +281,9 @@ int yk_verb_main(const struct yk_verb *verb, int count, char *const *arguments)
     if (options.help) {
         print_help(verb);
     } else {
-        status = verb->run(&options);
+        status = options.json && (verb->takes & YK_TAKES_RESULT) != 0
+                     ? yk_result_run(&options, verb->run)
+                     : verb->run(&options);
     }
     return yk_output_finish(status);
 }

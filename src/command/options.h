@@ -49,6 +49,7 @@ enum yk_takes {
     YK_TAKES_BOX = 1 << 25,
     YK_TAKES_ADOPT = 1 << 26,
     YK_TAKES_CHANGE = 1 << 27,
+    YK_TAKES_RESULT = 1 << 28,                     /* --json of add, change and remove */
     YK_TAKES_NODE = YK_TAKES_ADD | YK_TAKES_CHANGE /* for the options that both have */
 };
 

@@ -7,7 +7,7 @@ const struct yk_verb yk_verb_add = {
     .words = "KIND ID",
     .word_values = {YK_VALUE_ADD_KIND, YK_VALUE_TEXT},
     .needs_none = true,
-    .takes = YK_TAKES_ADD | YK_TAKES_DRY_RUN | YK_TAKES_INTERFACE,
+    .takes = YK_TAKES_ADD | YK_TAKES_DRY_RUN | YK_TAKES_RESULT | YK_TAKES_INTERFACE,
     .summary = "create and start a node on this host",
     .about = "Creates a node's configuration, enables and starts its service, waits until it\n"
              "is online, and prints the next steps. Must be run as root. On a terminal, it\n"
@@ -83,7 +83,7 @@ const struct yk_verb yk_verb_change = {
     .program = "yoke-change",
     .words = "ID",
     .word_values = {YK_VALUE_OWN_NODE},
-    .takes = YK_TAKES_CHANGE | YK_TAKES_DRY_RUN,
+    .takes = YK_TAKES_CHANGE | YK_TAKES_DRY_RUN | YK_TAKES_RESULT,
     .summary = "change the options of a local node",
     .about = "Changes the given options of a screen, source or USB node, and restarts it. The\n"
              "node keeps its ID, multicast group, routes and all other settings. Must be run\n"
@@ -218,7 +218,8 @@ const struct yk_verb yk_verb_control = {
              "--start, as root, runs it as a service instead, with TLS on port 9755 of the\n"
              "site's interface. It creates a certificate if there is none, and prints the admin\n"
              "link and how to trust the certificate. It is safe to repeat: it restarts the\n"
-             "server, and never changes control.json or an existing certificate or key.\n",
+             "server, and never changes control.json or an existing certificate or key,\n"
+             "unless an interruption left the ones that yoke was creating unusable.\n",
     .exit_statuses =
         "  0   success\n"
         "  1   --link, --start: the request for a link was rejected\n"

@@ -211,10 +211,11 @@ bool yk_statefile_commission(const char *path, struct yk_refusal *why)
                          path);
     }
     if (error != 0) {
-        return yk_refuse(
-            why, YK_EXIT_CANNOT_MAKE,
-            "state_file %s: %s: %s; its directory must exist, be writable and have free space",
-            path, step, strerror(error));
+        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                         "state_file %s: %s: %s; its directory must exist, be writable and have "
+                         "free space",
+                         path, step, strerror(error)) ||
+               yk_blame_errno(why, error);
     }
     return true;
 }

@@ -92,7 +92,8 @@ static bool parse_host(struct yk_endpoint *at, const json_t *display, struct yk_
            yk_refuse(why, YK_EXIT_CONFIG,
                      PLACE ".host: %s is not a unicast IPv4 address; use the projector's address "
                            "without a port, such as \"10.0.5.9\"",
-                     YK_SHOWN(json_object_get(display, "host")));
+                     YK_SHOWN(json_object_get(display, "host"))) ||
+           yk_blame(why, YK_REFUSED_INVALID, PLACE ".host");
 }
 
 /* The type of input from 1 to 6, then its number. Class 2 also has the numbers A to Z. */
@@ -113,7 +114,8 @@ static bool parse_input(char input[3], const json_t *value, struct yk_refusal *w
         return yk_refuse(why, YK_EXIT_CONFIG,
                          PLACE ".input: %s is not a PJLink input; use its two-character code, such "
                                "as \"31\" or \"32\" for HDMI",
-                         YK_SHOWN(value));
+                         YK_SHOWN(value)) ||
+               yk_blame(why, YK_REFUSED_INVALID, PLACE ".input");
     }
     input[0] = text[0];
     input[1] = (char)toupper((unsigned char)text[1]);

@@ -130,7 +130,8 @@ static bool read_certificate(struct yk_encoder_settings *settings, const struct 
         strncmp(settings->source, "srt:", 4) == 0) {
         return yk_refuse(input->why, YK_EXIT_CONFIG,
                          "%s: \"%s\" does not use TLS; use rtsps://, rtmps:// or https://",
-                         input->place, YK_URL_REDACTED(settings->source));
+                         input->place, YK_URL_REDACTED(settings->source)) ||
+               yk_mark_plain(input->why);
     }
     return yk_fingerprint_parse(settings->certificate, input->text) ||
            yk_refuse(input->why, YK_EXIT_CONFIG,
@@ -186,7 +187,8 @@ bool yk_encoder_config_source(struct yk_encoder_settings *settings, const char *
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "%s: yoke does not listen for RTMP; name the server to play from, or let "
                          "the sender push to srt://:PORT",
-                         place);
+                         place) ||
+               yk_mark_plain(why);
     }
     if (settings->kind == NULL) {
         snprintf(quoted, sizeof quoted, "\"%s\"", YK_REDACTED(source));

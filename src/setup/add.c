@@ -5,6 +5,7 @@
 
 #include "base/redact.h"
 #include "command/print.h"
+#include "command/result.h"
 #include "config/guard.h"
 #include "diagnosis/decoding.h"
 #include "setup/address.h"
@@ -379,7 +380,7 @@ static int add(struct adding *adding)
     }
     if (!good || !yk_plan_run(plan, &why) || !yk_survey_load_new_key(adding->context, plan, &why) ||
         (!options->no_service && !wait_for_nodes(adding, &why))) {
-        yk_print_error("%s", why.text);
+        yk_result_refuse(&why);
         yk_plan_undo(plan);
         return (int)why.exit;
     }

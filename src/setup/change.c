@@ -2,14 +2,18 @@
  * replaces the node's file decides whether a power cut leaves the old node or the new one. */
 #include <string.h>
 
+#include "base/source_label.h"
 #include "command/print.h"
+#include "command/result.h"
 #include "config/config_site.h"
 #include "config/folder.h"
 #include "config/guard.h"
+#include "media/encoder_config.h"
 #include "setup/await.h"
 #include "setup/desk_options.h"
 #include "setup/input_file.h"
 #include "setup/inventory.h"
+#include "setup/memory.h"
 #include "setup/node_file.h"
 #include "setup/option_list.h"
 #include "setup/placement.h"
@@ -127,6 +131,32 @@ static bool needs_cec(const json_t *document)
            json_object_get(json_object_get(document, "driver"), "command") == NULL;
 }
 
+static char *label_of(const json_t *document)
+{
+    struct yk_encoder_settings input = {0};
+    json_t *label = json_copy(json_object_get(document, "node")); /* has the name */
+    char *text = yk_checked(calloc(1, YK_SOURCE_LABEL_MAX));
+
+    yk_encoder_config_read(&input, json_object_get(document, "driver"), &(struct yk_refusal){0});
+    yk_encoder_settings_set_defaults(&input);
+    json_object_set_new(label, "seconds", json_integer(input.seconds));
+    json_dumpb(label, text, YK_SOURCE_LABEL_MAX - sizeof "\n", JSON_COMPACT);
+    json_decref(label);
+    return strcat(text, "\n");
+}
+
+/* The label is not read: a box's network service can write in its folder. */
+static void plan_label(struct yk_plan *plan, const struct yk_draft *draft)
+{
+    char path[YK_PATH_MAX], *text = label_of(draft->document);
+
+    snprintf(path, sizeof path, YK_CONTENT_FOLDER "/%s" YK_SOURCE_LABEL, draft->id);
+    if (yk_file_is_there(path)) {
+        yk_plan_add(plan, YK_STEP_EDIT, text, "%s", path)->before = label_of(draft->before);
+    }
+    free(text);
+}
+
 static void plan_file(struct changing *changing)
 {
     const struct yk_draft *draft = &changing->draft;
@@ -143,6 +173,7 @@ static void plan_file(struct changing *changing)
     }
     yk_power_plan(&changing->plan, draft);
     yk_node_file_save(&changing->file, &changing->plan);
+    plan_label(&changing->plan, draft);
     if (differs(draft->before, draft->document, "display")) {
         yk_power_plan_removal(&changing->cleanup, draft->id,
                               json_object_get(draft->document, "display"));
@@ -257,8 +288,7 @@ static int apply(struct changing *changing)
         (changing->is_managed &&
          !yk_await_online(changing->context, &changing->config.id, 1, since, &why))) {
         yk_plan_undo(&changing->plan);
-        yk_print_error("%s", why.text);
-        return (int)why.exit;
+        return yk_result_refuse(&why);
     }
     if (!yk_plan_run(&changing->cleanup, &why)) {
         yk_print_error("warning: %s", why.text);
@@ -285,8 +315,7 @@ int yk_change(const struct yk_options *options)
     changing.options = options;
     changing.draft.id = options->words[0];
     if (!prepare(&changing, &why)) {
-        yk_print_error("%s", why.text);
-        status = (int)why.exit;
+        status = yk_result_refuse(&why);
     } else if (options->dry_run) {
         make_plan(&changing);
         yk_plan_print(&changing.plan);

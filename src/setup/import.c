@@ -1,5 +1,6 @@
 /* add --csv: checks every row of a spreadsheet, then adds and updates all appliances or none. */
 #include "command/print.h"
+#include "command/result.h"
 #include "config/folder.h"
 #include "config/guard.h"
 #include "setup/address.h"
@@ -46,6 +47,11 @@ static bool read_roster(struct yk_import *import, struct yk_refusal *why)
     bool is_usable = text != NULL && yk_roster_parse(&import->roster, text, file, why);
 
     free(text);
+    for (size_t i = 0; import->options->json && i < import->roster.count; i++) {
+        struct yk_roster_row *row = &import->roster.rows[i]; /* a box's user sees no row numbers */
+
+        snprintf(row->place, sizeof row->place, "at %s", YK_ADDRESS_TEXT(&row->address));
+    }
     if (is_usable && import->roster.ignored[0] != '\0') {
         yk_print_error("%s: ignoring unknown columns: %s", file, import->roster.ignored);
     }
@@ -157,6 +163,9 @@ static bool prepare(struct yk_import *import, struct yk_placements *placements,
                       survey(import, why) && check_rows(import, placements, why) &&
                       check_placements(import, placements, why);
 
+    if (roster->error_count > 0) {
+        yk_result_record(&roster->first);
+    }
     for (size_t i = 0; i < roster->error_count; i++) {
         yk_print_error("%s: %s", file, roster->errors[i].text);
     }
@@ -362,7 +371,7 @@ static int run_import(struct yk_import *import, struct yk_placements *placements
     struct yk_refusal why;
 
     if (!prepare(import, placements, &why) || (!is_dry_run && !run_plan(import, &why))) {
-        yk_print_error("%s", why.text);
+        yk_result_refuse(&why);
         yk_plan_undo(&import->plan);
         return (int)why.exit;
     }

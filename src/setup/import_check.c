@@ -130,16 +130,17 @@ static void check_device(struct yk_import_item *item, struct yk_roster *roster,
     const char *address = YK_ADDRESS_TEXT(&row->address);
 
     if (probe->outcome != YK_PROBE_USABLE && !keeps_address(item)) {
-        yk_roster_refuse(roster, row, YK_FIELD_HOST, "%s %s", address, probe->problem);
+        yk_roster_refuse(roster, row, YK_FIELD_HOST, "%s %s", address, probe->problem)
+            ->has_plain_remedy = probe->outcome != YK_PROBE_UNUSABLE || probe->role != YK_ROLE_NONE;
         return;
     }
     if (probe->problem[0] != '\0') {
         yk_print_error("warning: row %zu: %s %s", row->line, address, probe->problem);
     }
     if (probe->outcome == YK_PROBE_USABLE && item->node != NULL && probe->role != item->role) {
-        yk_roster_refuse(
+        yk_mark_plain(yk_roster_refuse(
             roster, row, YK_FIELD_HOST, "%s is a %s, but %s is a %s; check the address", address,
-            yk_appliance_noun(probe->role), row->id.text, yk_appliance_role_word(item->role));
+            yk_appliance_noun(probe->role), row->id.text, yk_appliance_role_word(item->role)));
         return;
     }
     if (probe->outcome == YK_PROBE_USABLE) {
@@ -149,9 +150,10 @@ static void check_device(struct yk_import_item *item, struct yk_roster *roster,
         item->is_role_assumed = probe->is_role_assumed;
     }
     if (row->role != YK_ROLE_NONE && row->role != item->role) {
-        yk_roster_refuse(roster, row, YK_FIELD_ROLE,
-                         "%s is a %s, so it cannot be a %s; correct the role or the address",
-                         address, yk_appliance_noun(item->role), yk_appliance_role_word(row->role));
+        yk_mark_plain(yk_roster_refuse(
+            roster, row, YK_FIELD_ROLE,
+            "%s is a %s, so it cannot be a %s; correct the role or the address", address,
+            yk_appliance_noun(item->role), yk_appliance_role_word(row->role)));
     } else {
         check_channel(item, roster);
     }
@@ -251,10 +253,11 @@ static bool check_identity(const struct yk_import_item *items, size_t at, struct
         return false;
     }
     if (is_outdated && is_mac_listed(roster, mac)) {
-        yk_roster_refuse(roster, row, YK_FIELD_HOST,
-                         "%s has the MAC address %s, which is in another row; correct the "
-                         "addresses, or scan again",
-                         address, YK_MAC_TEXT(mac));
+        yk_mark_plain(
+            yk_roster_refuse(roster, row, YK_FIELD_HOST,
+                             "%s has the MAC address %s, which is in another row; correct the "
+                             "addresses, or scan again",
+                             address, YK_MAC_TEXT(mac)));
         return false;
     }
     if (is_outdated) {
@@ -299,23 +302,22 @@ static void compare_names(struct yk_roster *roster, const struct yk_import_item 
                           const struct keys *keys, size_t at, size_t other)
 {
     const struct yk_roster_row *row = items[at].row;
-    size_t line = items[other].row->line;
+    const char *place = items[other].row->place;
 
     if (is_same_key(keys[at].id, keys[other].id)) {
         if (other < at) {
-            yk_roster_refuse(roster, row, YK_FIELD_ID, "%s is also in row %zu; use each ID once",
-                             row->id.text, line);
+            yk_roster_refuse(roster, row, YK_FIELD_ID, "%s is also %s; use each ID once",
+                             row->id.text, place);
         }
     } else if (is_same_key(keys[at].name, keys[other].id)) {
-        yk_roster_refuse(roster, row, YK_FIELD_NAME,
-                         "\"%s\" is the ID in row %zu; choose another name", final_name(&items[at]),
-                         line);
+        yk_roster_refuse(roster, row, YK_FIELD_NAME, "\"%s\" is the ID %s; choose another name",
+                         final_name(&items[at]), place);
     } else if (other < at && is_same_key(keys[at].name, keys[other].name) &&
                !may_share_name(&items[at], &items[other])) {
         yk_roster_refuse(roster, row, YK_FIELD_NAME,
-                         "\"%s\" is also the name in row %zu; only screens in different rooms can "
+                         "\"%s\" is also the name %s; only screens in different rooms can "
                          "share a name",
-                         final_name(&items[at]), line);
+                         final_name(&items[at]), place);
     }
 }
 
@@ -332,16 +334,17 @@ static void compare_devices(struct yk_roster *roster, const struct yk_import_ite
     size_t line = earlier->row->line;
 
     if (yk_address_equal(&row->address, &earlier->row->address)) {
-        yk_roster_refuse(roster, row, YK_FIELD_HOST, "%s is also in row %zu; list each device once",
-                         YK_ADDRESS_TEXT(&row->address), line);
+        yk_mark_plain(yk_roster_refuse(roster, row, YK_FIELD_HOST,
+                                       "%s is also %s; list each device once",
+                                       YK_ADDRESS_TEXT(&row->address), earlier->row->place));
     } else if (item->role == YK_ROLE_PRODUCER && earlier->role == YK_ROLE_PRODUCER &&
                item->channel == earlier->channel) {
         yk_roster_refuse(
             roster, row, YK_FIELD_CHANNEL,
-            "the transmitter in row %zu also uses channel %d; change one in its web "
+            "the transmitter %s also uses channel %d; change one in its web "
             "interface, or if one replaces the other, keep one row with the old ID and "
             "the new address",
-            line, item->channel);
+            earlier->row->place, item->channel);
     }
     if (yk_mac_matches(item->device.mac, earlier->device.mac) &&
         !yk_address_equal(&row->address, &earlier->row->address)) {

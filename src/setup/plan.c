@@ -10,14 +10,13 @@
 
 #include "base/atomic.h"
 #include "base/owner.h"
-#include "base/process.h"
+#include "base/run.h"
 #include "command/print.h"
 #include "config/store.h"
 #include "drivers/identity_file.h"
 #include "setup/memory.h"
 
-#define COMMAND_WORDS_MAX 8
-#define COMMAND_LIMIT_MS 120000 /* systemd itself gives up on a start after 90 s */
+#define COMMAND_LIMIT_S 120 /* systemd itself gives up on a start after 90 s */
 
 static volatile sig_atomic_t is_interrupted;
 
@@ -134,49 +133,18 @@ void yk_plan_print(const struct yk_plan *plan)
 
 /* ---- commands */
 
-struct command {
-    const char *line;
-    struct yk_process *process;
-    struct yk_refusal *why;
-    bool has_worked;
-};
-
-static void on_command(void *owner, enum yk_process_event event, const char *text)
-{
-    struct command *command = owner;
-
-    if (event == YK_PROCESS_OVERDUE) {
-        yk_process_abandon(command->process);
-    } else if (event == YK_PROCESS_ENDED) {
-        const struct yk_process_end *end = yk_process_end(command->process);
-
-        command->has_worked =
-            (end->way == YK_PROCESS_EXITED && end->number == 0) ||
-            yk_refuse(command->why, YK_EXIT_CONFIG, "\"%s\" failed; %s", command->line,
-                      end->last_line[0] != 0 ? end->last_line : text);
-    }
-}
-
 static bool run_one(const char *line, struct yk_refusal *why)
 {
-    const struct yk_spawn_how how = {.keep = -1, .leaves = true, .limit_ms = COMMAND_LIMIT_MS};
-    struct command command = {.line = line, .why = why};
-    const char *argv[COMMAND_WORDS_MAX + 1] = {NULL};
+    struct yk_run run = {.is_detached = true};
     char words[2 * YK_PATH_MAX], *rest = words;
-    uv_loop_t loop;
 
     snprintf(words, sizeof words, "%s", line);
-    for (size_t i = 0; i < COMMAND_WORDS_MAX; i++) {
-        argv[i] = strsep(&rest, " ");
+    for (size_t i = 0; i < YK_RUN_WORDS_MAX; i++) {
+        run.argv[i] = strsep(&rest, " ");
     }
-    if (uv_loop_init(&loop) != 0) {
-        return yk_refuse(why, YK_EXIT_INTERNAL,
-                         "event loop: initialization failed; check memory and the open file limit");
-    }
-    command.process = yk_process_start(&loop, argv, &how, &command, on_command, why);
-    uv_run(&loop, UV_RUN_DEFAULT);
-    uv_loop_close(&loop);
-    return command.has_worked;
+    return yk_run(&run, COMMAND_LIMIT_S) ||
+           yk_refuse(why, YK_EXIT_CONFIG, "\"%s\" failed; %.200s", line, run.failure.text) ||
+           yk_blame(why, run.failure.reason, NULL);
 }
 
 static bool run_command(const char *line, struct yk_refusal *why)
@@ -198,10 +166,12 @@ static bool run_command(const char *line, struct yk_refusal *why)
 
 static bool was_made(const char *path, int error, struct yk_refusal *why)
 {
-    return error == 0 || yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                                   "%s: cannot create: %s; check that the directory exists, is "
-                                   "writable and has free space",
-                                   path, strerror(error));
+    return error == 0 ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "%s: cannot create: %s; check that the directory exists, is "
+                     "writable and has free space",
+                     path, strerror(error)) ||
+           yk_blame_errno(why, error);
 }
 
 /* A folder stays while somebody's own files are in it. */
@@ -267,10 +237,12 @@ static bool edit_file(const char *path, const char *text, struct yk_refusal *why
     const char *part;
     int error = yk_atomic_write(path, text, strlen(text), YK_ATOMIC_EDIT, &part);
 
-    return error == 0 || yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                                   "%s: cannot be changed: %s: %s; check that it is a regular file "
-                                   "on a writable disk with free space",
-                                   path, part, strerror(error));
+    return error == 0 ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "%s: cannot be changed: %s: %s; check that it is a regular file "
+                     "on a writable disk with free space",
+                     path, part, strerror(error)) ||
+           yk_blame_errno(why, error);
 }
 
 /* Uses a descriptor, because the folder's owner could put a link in its place. */

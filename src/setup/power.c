@@ -72,9 +72,16 @@ static json_t *member_of(const char *text)
                : NULL;
 }
 
+static bool blame_power(struct yk_refusal *why)
+{
+    return yk_blame(why, YK_REFUSED_INVALID, "--power");
+}
+
 static bool refuse_result(const struct yk_display_result *result, struct yk_refusal *why)
 {
-    return yk_refuse(why, YK_EXIT_CONFIG, "--power: %s", result->text);
+    yk_refuse(why, YK_EXIT_CONFIG, "--power: %s", result->text);
+    why->has_plain_remedy = result->fault == YK_FAULT_DISPLAY_UNREACHABLE;
+    return false;
 }
 
 /* A TV in standby may not respond, so that is only a warning. */
@@ -142,7 +149,8 @@ static bool find_password(struct yk_draft *draft, struct yk_display_settings *se
     }
     return yk_refuse(why, YK_EXIT_CONFIG,
                      "--power: the projector rejects the password; look it up in the projector's "
-                     "network menu");
+                     "network menu") ||
+           yk_mark_plain(why);
 }
 
 static bool check_pjlink(struct yk_draft *draft, struct yk_display_settings *settings,
@@ -211,7 +219,8 @@ bool yk_power_draft(struct yk_draft *draft, const struct yk_options *options,
         return yk_refuse(why, YK_EXIT_USAGE,
                          "--power: \"%.*s%s\" is invalid; use cec, cec:DEVICE, none or "
                          "pjlink:ADDRESS[:PORT] (a password is asked for separately)",
-                         shown, options->power, options->power[shown] != 0 ? ":..." : "");
+                         shown, options->power, options->power[shown] != 0 ? ":..." : "") ||
+               blame_power(why) || yk_mark_plain(why);
     }
     if (options->input != NULL && json_object_get(display, "host") == NULL) {
         json_decref(display);
@@ -234,11 +243,15 @@ bool yk_power_draft(struct yk_draft *draft, const struct yk_options *options,
         return true; /* the display may be unplugged just now */
     }
     if (!yk_display_settings_parse(&settings, display, &invalid)) {
-        return yk_refuse(why, YK_EXIT_USAGE, "--power: %.900s", invalid.text);
+        yk_refuse(why, YK_EXIT_USAGE, "--power: %.900s", invalid.text);
+        why->has_plain_remedy = json_object_get(display, "host") != NULL;
+        return blame_power(why) ||
+               (invalid.option != NULL && yk_blame(why, invalid.reason, invalid.option));
     }
-    return settings.type == YK_DISPLAY_BY_CEC
-               ? check_cec(draft, &settings, why)
-               : check_pjlink(draft, &settings, options->dry_run, why);
+    return (settings.type == YK_DISPLAY_BY_CEC
+                ? check_cec(draft, &settings, why)
+                : check_pjlink(draft, &settings, options->dry_run, why)) ||
+           blame_power(why);
 }
 
 void yk_power_plan(struct yk_plan *plan, const struct yk_draft *draft)

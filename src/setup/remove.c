@@ -4,6 +4,7 @@
 #include "base/owner.h"
 #include "cli/pair.h"
 #include "command/print.h"
+#include "command/result.h"
 #include "config/config_defaults.h"
 #include "config/config_site.h"
 #include "config/folder.h"
@@ -236,11 +237,10 @@ static bool remove_and_report(struct yk_context *site, const struct yk_id *id, b
 
 static bool is_local(const char *id)
 {
-    struct yk_plan plan = {0};
-    bool exists = make_plan(&plan, id, &(struct yk_refusal){0});
+    char file[YK_PATH_MAX];
 
-    yk_plan_free(&plan);
-    return exists;
+    return yk_file_is_there(node_file(file, YK_SITE_FOLDER, id)) ||
+           yk_file_is_there(node_file(file, YK_APPLIANCE_FOLDER, id)) || yk_service_is_enabled(id);
 }
 
 /* The screen or source of an input node may run on another host. */
@@ -270,13 +270,13 @@ static int run_remove(const struct yk_options *options)
     int status = YK_EXIT_OK;
 
     if (strcmp(id, "relay") == 0 && yk_site_file_is_relay(YK_SITE_FOLDER "/relay.json")) {
-        yk_print_error(
+        yk_refuse(
+            &why, YK_EXIT_USAGE,
             "relay: not a node; to stop the relay, run \"systemctl disable --now yoke-relay\"");
-        status = YK_EXIT_USAGE;
+        status = yk_result_refuse(&why);
     } else if (!yk_service_check_id(id, &why) || !yk_site_file_check(YK_SITE_FOLDER, &why) ||
                !yk_inventory_lock(&why) || !remove_with_input(site, id, options->dry_run, &why)) {
-        yk_print_error("%s", why.text);
-        status = (int)why.exit;
+        status = yk_result_refuse(&why);
     } else if (!options->dry_run) {
         puts("next: if the site has a control server, remove the node in its Devices tab, or it "
              "stays listed");
@@ -291,7 +291,7 @@ const struct yk_verb yk_verb_remove = {
     .name = "remove",
     .words = "ID",
     .word_values = {YK_VALUE_OWN_NODE},
-    .takes = YK_TAKES_DRY_RUN,
+    .takes = YK_TAKES_DRY_RUN | YK_TAKES_RESULT,
     .summary = "stop a local node and remove its files",
     .about = "Reverts \"yoke add\": stops and disables the node's services, and removes its\n"
              "configuration and state. The site key and your own drop-ins are kept.\n"

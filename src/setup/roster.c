@@ -33,8 +33,8 @@ static void append_letters(char *text, size_t capacity, size_t column)
 }
 
 /* `column` counts from 1, and is 0 for one that the file lacks. `header` may be NULL. */
-static void add_error(struct yk_roster *roster, size_t line, size_t column, const char *header,
-                      const char *cause)
+static struct yk_refusal *add_error(struct yk_roster *roster, size_t line, size_t column,
+                                    const char *header, const char *cause)
 {
     size_t at = roster->error_count;
     char text[2 * YK_REFUSAL_MAX];
@@ -43,7 +43,7 @@ static void add_error(struct yk_roster *roster, size_t line, size_t column, cons
         const struct yk_roster_error *before = &roster->errors[at - 1];
 
         if (before->line == line && before->column == column && column != 0) {
-            return;
+            return &roster->later;
         }
         if (before->line < line || (before->line == line && before->column <= column)) {
             break;
@@ -59,18 +59,29 @@ static void add_error(struct yk_roster *roster, size_t line, size_t column, cons
     memmove(roster->errors + at + 1, roster->errors + at,
             (roster->error_count++ - at) * sizeof *roster->errors);
     roster->errors[at] = (struct yk_roster_error){line, column, yk_checked(strdup(text))};
+    if (at > 0) {
+        return &roster->later;
+    }
+    yk_refuse(&roster->first, YK_EXIT_CONFIG, "%s", cause);
+    roster->first.reason = YK_REFUSED_INVALID;
+    roster->first.option = header;
+    roster->first.row = line;
+    return &roster->first;
 }
 
-void yk_roster_refuse(struct yk_roster *roster, const struct yk_roster_row *row,
-                      enum yk_field field, const char *format, ...)
+struct yk_refusal *yk_roster_refuse(struct yk_roster *roster, const struct yk_roster_row *row,
+                                    enum yk_field field, const char *format, ...)
 {
-    char cause[YK_REFUSAL_MAX];
+    struct yk_refusal why, *added;
     va_list arguments;
 
     va_start(arguments, format);
-    vsnprintf(cause, sizeof cause, format, arguments);
+    yk_vrefuse(&why, YK_EXIT_CONFIG, format, arguments);
     va_end(arguments);
-    add_error(roster, row->line, roster->columns[field], yk_field_names[field], cause);
+    added = add_error(roster, row->line, roster->columns[field], yk_field_names[field], why.text);
+    added->cause_size = why.cause_size;
+    added->remedy = why.remedy;
+    return added;
 }
 
 /* ---- the header */
@@ -259,6 +270,7 @@ static void read_row(struct yk_roster *roster, const struct yk_sheet_row *cells)
     roster->rows = yk_array_grow(roster->rows, roster->count, sizeof *roster->rows);
     row = &roster->rows[roster->count++];
     row->line = cells->number;
+    snprintf(row->place, sizeof row->place, "in row %zu", row->line);
     row->channel = YK_NO_CHANNEL;
     if (roster->mac_column != 0) {
         row->mac = yk_mac_parse(yk_slice_of(yk_sheet_cell(cells, roster->mac_column - 1)));
@@ -268,8 +280,8 @@ static void read_row(struct yk_roster *roster, const struct yk_sheet_row *cells)
         const char *problem = cell[0] != '\0' ? read_cell(row, field, cell) : NULL;
 
         if (problem != NULL) {
-            yk_roster_refuse(roster, row, field, "\"%.*s\" %s", SHOWN_MAX, YK_REDACTED(cell),
-                             problem);
+            yk_mark_plain(yk_roster_refuse(roster, row, field, "\"%.*s\" %s", SHOWN_MAX,
+                                           YK_REDACTED(cell), problem));
         } else if (cell[0] == '\0' && (field == YK_FIELD_ID || field == YK_FIELD_HOST)) {
             yk_roster_refuse(roster, row, field, "is empty; enter %s, or remove the row",
                              field == YK_FIELD_ID ? "an ID such as bar-1" : "the device's address");

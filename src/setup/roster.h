@@ -25,7 +25,8 @@ extern const char *const yk_field_names[YK_FIELD_END];
 
 /* A cell that is empty or invalid leaves its member zeroed, and the channel YK_NO_CHANNEL. */
 struct yk_roster_row {
-    size_t line; /* the row's number in the spreadsheet */
+    size_t line;    /* the row's number in the spreadsheet */
+    char place[32]; /* how the errors of other rows name it: "in row 3" */
     struct yk_id id;
     char name[YK_NAME_BYTES_MAX + 1], room[YK_NAME_BYTES_MAX + 1];
     struct yk_endpoint address;
@@ -47,6 +48,8 @@ struct yk_roster {
     size_t count, error_count;
     struct yk_roster_row *rows;
     struct yk_roster_error *errors; /* ordered by row and column, at most one per cell */
+    struct yk_refusal first,
+        later; /* the first error, without row and column in its text; any other */
 };
 
 /* Reads text as yk_sheet_text_decode returns it. Errors in cells are collected in `roster`. False
@@ -55,8 +58,7 @@ bool yk_roster_parse(struct yk_roster *roster, const char *text, const char *fil
                      struct yk_refusal *why);
 void yk_roster_free(struct yk_roster *roster);
 
-/* Records an error in a cell, unless that has one already. */
-__attribute__((format(printf, 4, 5))) void yk_roster_refuse(struct yk_roster *roster,
-                                                            const struct yk_roster_row *row,
-                                                            enum yk_field field, const char *format,
-                                                            ...);
+/* Records an error in a cell, unless that has one already. Returns it for yk_mark_plain. */
+__attribute__((format(printf, 4, 5))) struct yk_refusal *
+yk_roster_refuse(struct yk_roster *roster, const struct yk_roster_row *row, enum yk_field field,
+                 const char *format, ...);

@@ -9,7 +9,6 @@
 #include "setup/scan_list.h"
 #include "setup/setup.h"
 
-#define PREFIX_MIN 22
 #define OTHERS_SHOWN_MAX 10
 
 struct range {
@@ -28,28 +27,17 @@ static struct yk_endpoint address_at(struct range range, size_t index)
 
 static bool parse_range(struct range *range, const char *text, struct yk_refusal *why)
 {
-    struct yk_endpoint first;
     struct yk_subnet subnet;
 
-    if (!yk_subnet_parse(&subnet, text, "scan", why)) {
+    if (!yk_subnet_parse_scan(&subnet, text, why)) {
         why->exit = YK_EXIT_USAGE;
         return false;
-    }
-    if (__builtin_popcount(subnet.mask) < PREFIX_MIN) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "scan: %s is larger than a /%d; scan only the part that has appliances",
-                         text, PREFIX_MIN);
     }
     *range = (struct range){subnet.network, (size_t)~subnet.mask + 1};
     if (range->count > 2) { /* without the network and broadcast addresses */
         *range = (struct range){range->first + 1, range->count - 2};
     }
-    first = address_at(*range, 0);
-    return yk_address_is_unicast(&first) ||
-           yk_refuse(why, YK_EXIT_USAGE,
-                     "scan: %s is not a unicast range; use the devices' own addresses, such as "
-                     "10.0.5.0/24",
-                     text);
+    return true;
 }
 
 /* One of them may be an appliance that is hung, needs a login, or has no API. */

@@ -31,10 +31,10 @@ struct setting {
     bool selects_in_stream; /* also applies to an external stream */
 };
 
-static bool as_usage_error(struct yk_refusal *why)
+static bool as_usage_error(const char *option, struct yk_refusal *why)
 {
     why->exit = YK_EXIT_USAGE;
-    return false;
+    return yk_blame(why, YK_REFUSED_INVALID, option);
 }
 
 static json_t *media_of(struct yk_draft *draft)
@@ -120,7 +120,8 @@ static bool check_path(const struct yk_source_kind *kind, const char *path, stru
     if (access(path, F_OK) != 0) {
         return yk_refuse(why, YK_EXIT_CONFIG, "--from: %s: %s; %s", path, strerror(errno),
                          kind->type == YK_SOURCE_FILE ? "check the path"
-                                                      : "connect the device or check the path");
+                                                      : "connect the device or check the path") ||
+               yk_mark_plain(why);
     }
     if (hidden_folder(path) != NULL) {
         return yk_refuse(
@@ -145,10 +146,11 @@ static bool check_input(const char *from, struct yk_refusal *why)
                          stream.group, stream.port);
     }
     if (!yk_encoder_config_source(&settings, from, "--from", why)) {
-        return as_usage_error(why);
+        return as_usage_error("--from", why);
     }
     return !settings.kind->has_path ||
-           check_path(settings.kind, yk_source_kind_path(settings.kind, from), why);
+           check_path(settings.kind, yk_source_kind_path(settings.kind, from), why) ||
+           yk_blame(why, YK_REFUSED_INVALID, "--from");
 }
 
 /* Drops the blanks that are often copied with a URL. Returns any other input as it is. */
@@ -220,7 +222,7 @@ static bool apply(json_t *object, struct yk_encoder_settings *settings,
     value = value_of(setting->value);
     if (!yk_encoder_config_member(settings, setting->member, value, setting->option, why)) {
         json_decref(value);
-        return as_usage_error(why);
+        return as_usage_error(setting->option, why);
     }
     json_object_set_new(object, setting->member, value);
     return true;

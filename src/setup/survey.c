@@ -250,7 +250,8 @@ static bool check_names(const struct yk_peers *peers, const struct yk_peer *self
             return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                              "%s: node already exists at %s; choose another %s",
                              yk_label(label, peers, &peer->entry.id), YK_HOST_TEXT(peer),
-                             has_id ? "ID" : "--name");
+                             has_id ? "ID" : "--name") ||
+                   yk_blame(why, YK_REFUSED_CONFLICT, has_id ? "ID" : "--name");
         }
     }
     if (name != NULL && yk_id_parse(&id, yk_slice_of(draft->id))) {

@@ -143,8 +143,9 @@ static bool add_device(json_t *chosen, const char *word, struct yk_refusal *why)
     yk_usbip_devices_each(yk_usbip_paths->devices, &search, compare);
     if (search.count == 0) {
         entry = find_stored(json_object_get(chosen, "stored"), &search);
-        return entry != NULL ? json_object_set(json_object_get(chosen, "busids"), word, entry) == 0
-                             : refuse_absent(&search, why);
+        return entry != NULL
+                   ? json_object_set(json_object_get(chosen, "busids"), word, entry) == 0
+                   : refuse_absent(&search, why) || yk_blame(why, YK_REFUSED_INVALID, "--device");
     }
     if (search.count > 1) {
         return yk_refuse(

@@ -182,7 +182,8 @@ static bool check_use(const struct host *host, const char *busid, bool is_named)
     }
     if (is_named) {
         return yk_refuse(host->why, YK_EXIT_CONFIG,
-                         "--device: this host needs the device in %s: %s", busid, use);
+                         "--device: this host needs the device in %s: %s", busid, use) ||
+               yk_blame(host->why, YK_REFUSED_INVALID, "--device");
     }
     yk_print_error("warning: --socket: the device in %s is not exported while %s", busid, use);
     return true;
@@ -199,6 +200,7 @@ static void check_device(void *owner, const char *busid, const struct yk_usbip_d
                                       "--device: the device in %s is already exported; remove the "
                                       "node that uses it, or run \"usbip unbind -b %s\"",
                                       busid, busid);
+        yk_blame(host->why, YK_REFUSED_INVALID, "--device");
     }
     if (!host->is_refused && (is_named || has_in_socket(&host->added, busid))) {
         host->is_refused = !check_sharing(host, busid, device) || !check_use(host, busid, is_named);

@@ -5,11 +5,24 @@ import re
 from collections.abc import Iterator
 
 from appliance_rack import Rack
+from box_host import BoxHost
 from box_sources import CAMERA, Admin, Json, plug_in_hardware
 from case import early, equal
 from projector import Model, Projector
 
 RECORDED = pathlib.Path(__file__).with_suffix(".txt").read_text().splitlines()
+# Runs the real program. While /run/reword exists, it replaces every sentence with a misleading one.
+REWORDING = """#!/usr/bin/python3 -IS
+import json, os, subprocess, sys
+argv = [sys.argv[0] + ".real", *sys.argv[1:]]
+if not os.path.exists("/run/reword"):
+    os.execv(argv[0], argv)
+done = subprocess.run(argv, capture_output=True)
+words = "--from: standard input: row 2: No space left on device; use --name"
+print(json.dumps({key: words if key in ("cause", "remedy") else value for key, value in json.loads(done.stdout).items()}))
+print(words, file=sys.stderr)
+sys.exit(done.returncode)
+"""
 
 
 def refused_requests(admin: Admin, rack: Rack) -> Iterator[tuple[str, str, Json]]:
@@ -41,12 +54,26 @@ def refused_requests(admin: Admin, rack: Rack) -> Iterator[tuple[str, str, Json]
     yield "POST", "/nodes", {"name": "New", "type": "test"}
 
 
-def collect(lab, admin: Admin) -> list[str]:
-    errors = [admin.call(*request, None) for request in refused_requests(admin, Rack(lab.host("rack")))]
-    return [re.sub(r"box-[\w-]+", "ID", f"{error.get('reason')} | {error.get('field', '')} | {error.get('text')}") for error in errors]
+def install_rewording(box: BoxHost) -> None:
+    plug_in_hardware(box)
+    for program in (box.programs / "yoke-add", box.programs / "yoke-change"):
+        program.rename(f"{program}.real")
+        program.write_text(REWORDING)
+        program.chmod(0o755)
 
 
 @early
-def test_reason_field_and_text_are_as_recorded(lab):
-    lines = collect(lab, Admin(lab, plug_in_hardware))
+def test_refusals_are_as_recorded_and_do_not_depend_on_wording(lab):
+    admin = Admin(lab, install_rewording)
+    reword, lines = admin.box.host.root / "run/reword", []
+    reword.touch()
+    door = admin.add("Door", "stream", url=CAMERA, user="me", password="wrong")  # saved, with the exit status 75
+    equal(admin.change(door, size="640x360")["size"], "640x360", "a source that does not work yet")
+    for request in refused_requests(admin, Rack(lab.host("rack"))):
+        reword.touch()
+        reworded = admin.call(*request, None)
+        reword.unlink()
+        error = admin.call(*request, None)
+        equal((reworded["reason"], reworded.get("field")), (error["reason"], error.get("field")), f"{request}, reworded")
+        lines.append(re.sub(r"box-[\w-]+", "ID", f"{error['reason']} | {error.get('field', '')} | {error['text']}"))
     equal(lines, RECORDED, "the refusals")

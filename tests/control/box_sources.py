@@ -176,7 +176,12 @@ def test_the_server_follows_what_a_shell_adds_and_changes(lab):
     equal((admin.driver("lectern"), admin.files()), before, "the desktop and its drop-ins")
 
     exits(box.yoke("change", menu, "--seconds", "3"), 0, "change")
-    equal((admin.nodes()[menu]["seconds"], admin.control.call("GET", f"/sources/{menu}/files")["default_seconds"]), (3, 3), "the duration")
+    equal((admin.control.call("GET", f"/sources/{menu}/files")["default_seconds"], admin.nodes()[menu]["seconds"]), (3, 3), "the duration")
+    box.systemd.before_command = lambda line: "out of order" if line.startswith("restart") else None
+    exits(box.yoke("change", menu, "--reset", "seconds"), 78, "a change that fails")
+    equal(admin.control.call("GET", f"/sources/{menu}/files")["default_seconds"], 3, "the duration after the rollback")
+    (box.media / menu / ".source").unlink()
+    true(menu in admin.nodes() and not (box.media / menu / ".source").exists(), "listing the nodes writes no label")
 
 
 @early

@@ -187,7 +187,7 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
     box.systemd.before_command = lambda line: "power cut" if CONTROL_UNIT in line else None
     equal(start_site(laptop, box, box.code)[0], 409, "an interrupted start")
     key = (box.etc / "site.psk").read_bytes()
-    (box.etc.parent / "yoke-control/page.crt").unlink()  # as if the power had failed earlier still
+    (box.etc.parent / "yoke-control/page.crt").rename(box.etc.parent / "yoke-control/page.crt.unfinished")  # an earlier power cut
     box.systemd.before_command = lambda _: None
     link = start_site(laptop, box, box.code.lower().replace("-", " "))[1]["link"]
     equal((box.etc / "site.psk").read_bytes(), key, "the key after the step was repeated")

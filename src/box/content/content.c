@@ -40,7 +40,7 @@ static json_t *read_default_seconds(const struct yk_content_store *store)
 {
     char path[YK_CONTENT_PATH_SIZE];
 
-    snprintf(path, sizeof path, "%s/.source", store->folder);
+    snprintf(path, sizeof path, "%s" YK_SOURCE_LABEL, store->folder);
 
     json_t *source = json_load_file(path, 0, NULL);
     json_int_t seconds = json_integer_value(json_object_get(source, "seconds"));

@@ -2,9 +2,9 @@
  * that neither names is deleted, so a change can be interrupted anywhere. */
 #pragma once
 
+#include "base/source_label.h"
 #include "box/link/request.h"
 
-#define YK_CONTENT_FOLDER "/var/lib/yoke-media"
 #define YK_CONTENT_FILES_MAX 200
 #define YK_CONTENT_STAMP_MAX 128
 #define YK_CONTENT_ID_LENGTH 16

@@ -21,12 +21,13 @@ bool yk_box_cleanup_note(enum yk_box_cleanup what, json_t *ids, struct yk_box_re
 {
     json_t *note = json_pack("{s:o}", members[what], ids);
     char *text = json_dumps(note, 0);
-    struct yk_refusal why = {.text = "out of memory"};
-    bool good = text != NULL && yk_box_write_file(NOTE_FILE, text, &why);
+    struct yk_refusal why;
+    bool good = text != NULL ? yk_box_write_file(NOTE_FILE, text, &why)
+                             : yk_refuse(&why, YK_EXIT_INTERNAL, "out of memory");
 
     free(text);
     json_decref(note);
-    return good || yk_box_explain(reply, why.text, YK_BOX_REMEDY);
+    return good || yk_box_explain(reply, &why, YK_BOX_REMEDY);
 }
 
 /* The changes must reach the disk before the note goes, and its removal before the reply. */

@@ -1,73 +1,76 @@
 #include "box/nodes/command.h"
 
-#include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
-/* An import has rooms only in a shell. */
-static bool needs_shell(const char *text)
-{
-    static const char *const signs[] = {"yoke ",  "--",    " /",  "run \"",
-                                        "option", "input", " ID", "rooms"};
-    bool found = false;
+#include "box/nodes/node.h"
 
-    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
-        found = found || strstr(text, signs[i]) != NULL;
-    }
-    return found;
+#define DISK_FULL "the box's disk is full; delete some uploads"
+
+/* The form's field for each option, and the remedy if the command's needs a shell. */
+static const struct place {
+    const char *option, *field, *remedy;
+} places[] = {
+    {"--from", "url", "check the address"},
+    {"--certificate", "certificate", "use an address with TLS"},
+    {"--device", "devices", "choose another device"},
+    {"display.input", "power_input", "use a PJLink input code, such as 31"},
+    {"display.host", "power_host", "use an IPv4 address, such as 10.0.5.9"},
+    {"--power", "power", "check the CEC adapter, or the projector's address and password"},
+    {"name", NULL, "choose another name"}, /* the column of an import */
+    {NULL, NULL, "leave it out, or correct the device and scan again"},
+};
+
+bool yk_box_explain(struct yk_box_reply *reply, const struct yk_refusal *why, const char *remedy)
+{
+    return why->reason == YK_REFUSED_FULL
+               ? yk_box_fail(reply, YK_BOX_FULL, NULL, DISK_FULL)
+               : yk_box_fail(reply, YK_BOX_FAILED, NULL, "%.*s; %s", (int)why->cause_size,
+                             why->text + why->cause, remedy);
 }
 
-bool yk_box_explain(struct yk_box_reply *reply, const char *message, const char *remedy)
-{
-    static const struct {
-        const char *prefix, *field, *remedy;
-    } places[] = {
-        {"--from: ", "url", "check the address"},
-        {"--certificate: ", "certificate", "use an address with TLS"},
-        {"--device: ", "devices", "choose another device"},
-        {"--power: display.input: ", "power_input", "use a PJLink input code, such as 31"},
-        {"--power: display.host: ", "power_host", "use an IPv4 address, such as 10.0.5.9"},
-        {"--power: ", "power", "check the CEC adapter, or the projector's address and password"},
-        {"scan: ", "range", "use a range such as 10.0.5.0/24"},
-    };
-    const char *field = NULL;
-
-    for (size_t i = 0; i < sizeof places / sizeof *places && field == NULL; i++) {
-        if (strncmp(message, places[i].prefix, strlen(places[i].prefix)) == 0) {
-            message += strlen(places[i].prefix);
-            field = places[i].field;
-            remedy = places[i].remedy;
-        }
-    }
-
-    int cause = (int)strcspn(message, ";");
-    const char *own = message + cause + strspn(message + cause, "; ");
-
-    if (strstr(own, "--name") != NULL) {
-        return yk_box_fail(reply, YK_BOX_CONFLICT, "name",
-                           "another screen or source has this name; choose another");
-    }
-    if (strstr(message, strerror(ENOSPC)) != NULL) {
-        return yk_box_fail(reply, YK_BOX_FULL, NULL, "the box's disk is full; delete some uploads");
-    }
-    return yk_box_fail(reply, field != NULL ? YK_BOX_INVALID : YK_BOX_FAILED, field, "%.*s; %s",
-                       cause, message, own[0] == '\0' || needs_shell(own) ? remedy : own);
-}
-
-bool yk_box_command_run(struct yk_box_command *command, struct yk_box_reply *reply)
+bool yk_box_command_run(struct yk_run *command, struct yk_box_reply *reply)
 {
     struct yk_refusal why;
 
-    command->keeps_streams = true;
-    if (yk_box_run(command, &why)) {
-        return true;
-    }
-    yk_box_explain(reply, command->message, YK_BOX_REMEDY);
-    return reply->reason == YK_BOX_FAILED && yk_box_explain(reply, why.text, YK_BOX_REMEDY);
+    return yk_box_run(command, &why) || yk_box_explain(reply, &why, YK_BOX_REMEDY);
 }
 
-void yk_box_command_free(struct yk_box_command *command)
+static bool explain_result(struct yk_box_reply *reply, const json_t *result, const char *verb)
 {
-    free(command->out);
-    free(command->errors);
+    const char *reason = yk_box_text_of(result, "reason"), *cause = yk_box_text_of(result, "cause");
+    const char *option = yk_box_text_of(result, "option");
+    const struct place *place = places;
+
+    while (place->option != NULL && strcmp(place->option, option) != 0) {
+        place++;
+    }
+    if (strcmp(reason, "full") == 0) {
+        return yk_box_fail(reply, YK_BOX_FULL, NULL, DISK_FULL);
+    }
+    if (strcmp(reason, "conflict") == 0 && strcmp(option, "--name") == 0) {
+        return yk_box_fail(reply, YK_BOX_CONFLICT, "name",
+                           "another screen or source has this name; choose another");
+    }
+    if (place->field == NULL && json_object_get(result, "row") == NULL) {
+        return yk_box_fail(reply, YK_BOX_FAILED, NULL,
+                           "\"yoke %s\" failed on the box: %s; " YK_BOX_REMEDY, verb, cause);
+    }
+    return yk_box_fail(reply, YK_BOX_INVALID, place->field, "%s; %s", cause,
+                       json_is_false(json_object_get(result, "needs_shell"))
+                           ? yk_box_text_of(result, "remedy")
+                           : place->remedy);
+}
+
+bool yk_box_save(struct yk_run *command, size_t *row, struct yk_box_reply *reply)
+{
+    struct yk_refusal why;
+    bool has_worked = yk_box_run(command, &why);
+    json_t *result = json_loads(command->output, 0, NULL);
+    bool is_saved = result == NULL ? has_worked || yk_box_explain(reply, &why, YK_BOX_REMEDY)
+                                   : json_is_true(json_object_get(result, "saved")) ||
+                                         explain_result(reply, result, command->argv[1]);
+
+    *row = (size_t)json_integer_value(json_object_get(result, "row"));
+    json_decref(result);
+    return is_saved;
 }

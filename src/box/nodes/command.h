@@ -1,4 +1,4 @@
-/* command.h - runs a yoke command for a request, and rewords its error for the web UI. */
+/* command.h - runs a command for a request, and turns its refusal into one for the web UI. */
 #pragma once
 
 #include "box/host.h"
@@ -6,9 +6,9 @@
 
 #define YK_BOX_REMEDY "try again, or restart the box"
 
-/* Fails `reply` with a command's "[OPTION: ]cause; remedy". The option becomes the field, and a
- * remedy that needs a shell is replaced with `remedy`. tests/control/box_sources.py pins the words. */
-bool yk_box_explain(struct yk_box_reply *reply, const char *message, const char *remedy);
-/* Keeps the command's streams. If it fails, explains its last message. */
-bool yk_box_command_run(struct yk_box_command *command, struct yk_box_reply *reply);
-void yk_box_command_free(struct yk_box_command *command);
+/* Fails `reply` with the cause of `why`. `remedy` replaces one that may need a shell. */
+bool yk_box_explain(struct yk_box_reply *reply, const struct yk_refusal *why, const char *remedy);
+bool yk_box_command_run(struct yk_run *command, struct yk_box_reply *reply);
+/* Runs `yoke add`, `change` or `remove`, whose words include --json. A saved node need not work yet:
+ * its camera may be off. `row` gets the row of an import that was refused, or 0. */
+bool yk_box_save(struct yk_run *command, size_t *row, struct yk_box_reply *reply);

@@ -16,7 +16,7 @@
 
 /* A command line. Each value is joined to its option, so that it cannot be read as another. */
 struct line {
-    struct yk_box_command command;
+    struct yk_run command;
     size_t words, count;
     char options[OPTIONS_MAX][32 + VALUE_MAX];
     char resets[64];
@@ -83,33 +83,18 @@ static void set_form(struct line *line, const struct yk_box_form *form)
     }
 }
 
-/* A saved node need not work yet: its camera may be off. That exit status is also used for
- * temporary failures, so the output must begin with `done`. */
-static bool save(struct line *line, const char *done, struct yk_box_reply *reply)
-{
-    bool is_saved = yk_box_command_run(&line->command, reply) ||
-                    (line->command.status == YK_EXIT_NOT_YET &&
-                     strncmp(line->command.output, done, strlen(done)) == 0);
-
-    yk_box_command_free(&line->command);
-    if (is_saved) {
-        yk_box_reply_clear(reply);
-    }
-    return is_saved;
-}
-
-static bool finish(const char *id, struct yk_box_reply *reply)
+static bool finish(const char *id, bool needs_label, struct yk_box_reply *reply)
 {
     struct yk_box_node node;
 
-    yk_box_cleanup_cancel();
     if (!yk_box_node_read(&node, id, reply)) {
         return false;
     }
-    if (node.type == YK_BOX_NODE_FILES) {
+    if (needs_label) {
         yk_box_media_write_label(id, node.view);
     }
     json_decref(node.view);
+    yk_box_cleanup_cancel();
     reply->result = json_pack("{s:s, s:o}", "node", id, "nodes", yk_box_node_list());
     return true;
 }
@@ -148,7 +133,8 @@ bool yk_box_add(const char *box, struct yk_box_form *form, struct yk_box_reply *
     const char *kept = form->kept.text;
     struct yk_id id;
     struct line line = {
-        .command.argv = {"yoke", "add", kind, existing != NULL ? existing : id.text}, .words = 4};
+        .command.argv = {"yoke", "add", kind, existing != NULL ? existing : id.text, "--json"},
+        .words = 5};
 
     if ((kept != NULL && !check_kept(kept, reply)) ||
         !(existing != NULL ? choose_input_id(&id, existing, reply)
@@ -161,8 +147,8 @@ bool yk_box_add(const char *box, struct yk_box_form *form, struct yk_box_reply *
     }
     set_form(&line, form);
     if ((!has_files || yk_box_media_provide(id.text, kept, reply)) &&
-        save(&line, "added: ", reply)) {
-        return finish(id.text, reply);
+        yk_box_save(&line.command, &(size_t){0}, reply)) {
+        return finish(id.text, has_files, reply);
     }
     if (kept != NULL) {
         yk_box_media_provide(kept, id.text, &(struct yk_box_reply){0});
@@ -174,13 +160,14 @@ bool yk_box_add(const char *box, struct yk_box_form *form, struct yk_box_reply *
 /* `yoke change` replaces the node's file in one step, so a power cut needs no note. */
 bool yk_box_change(const struct yk_box_form *form, struct yk_box_reply *reply)
 {
-    struct line line = {.command.argv = {"yoke", "change", form->stored.id.text}, .words = 3};
+    struct line line = {.command.argv = {"yoke", "change", form->stored.id.text, "--json"},
+                        .words = 4};
     size_t bare = line.words;
 
     set_form(&line, form);
     set(&line, "reset", line.resets[0] != '\0' ? line.resets : NULL);
-    return (line.words == bare || save(&line, "changed: ", reply)) &&
-           finish(form->stored.id.text, reply);
+    return (line.words == bare || yk_box_save(&line.command, &(size_t){0}, reply)) &&
+           finish(form->stored.id.text, false, reply);
 }
 
 bool yk_box_remove(const char *box, const struct yk_box_node *node, struct yk_box_reply *reply)
@@ -190,6 +177,7 @@ bool yk_box_remove(const char *box, const struct yk_box_node *node, struct yk_bo
     enum yk_box_cleanup what = has_media             ? YK_BOX_CLEANUP_NODE_AND_MEDIA
                                : yk_box_has_node(id) ? YK_BOX_CLEANUP_NODE
                                                      : YK_BOX_CLEANUP_APPLIANCES;
+    struct yk_run command = {.argv = {"yoke", "remove", id, "--json"}};
     struct yk_refusal why;
 
     if (strcmp(id, box) == 0) {
@@ -198,10 +186,11 @@ bool yk_box_remove(const char *box, const struct yk_box_node *node, struct yk_bo
     /* A disk that is too full for the note must not prevent the removal that frees it. */
     yk_box_cleanup_note(what, json_pack("[s]", id), &(struct yk_box_reply){0});
 
-    bool good = (node->type == YK_BOX_NODE_KEPT || YK_BOX_RUN(&why, "yoke", "remove", id)) &&
-                (!has_media || yk_box_media_delete(id, &why));
+    bool good =
+        (node->type == YK_BOX_NODE_KEPT || yk_box_save(&command, &(size_t){0}, reply)) &&
+        (!has_media || yk_box_media_delete(id, &why) || yk_box_explain(reply, &why, YK_BOX_REMEDY));
 
     yk_box_cleanup_cancel();
     reply->result = good ? json_pack("{s:o}", "nodes", yk_box_node_list()) : NULL;
-    return good || yk_box_explain(reply, why.text, YK_BOX_REMEDY);
+    return good;
 }

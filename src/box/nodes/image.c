@@ -16,21 +16,21 @@
 
 static bool run_script(const char *command, const char *argument, struct yk_box_reply *reply)
 {
-    struct yk_box_command script = {.argv = {SCRIPT, command, argument}};
+    struct yk_run script = {.argv = {SCRIPT, command, argument}};
 
     if (yk_box_run(&script, &(struct yk_refusal){0})) {
         return true;
     }
     if (script.status != EX_DATAERR && script.status != EX_TEMPFAIL) {
-        return yk_box_explain(reply, script.message, YK_BOX_REMEDY);
+        return yk_box_explain(reply, &script.failure, YK_BOX_REMEDY);
     }
     return yk_box_fail(reply, script.status == EX_DATAERR ? YK_BOX_INVALID : YK_BOX_CONFLICT, NULL,
-                       "%s", script.message);
+                       "%s", script.failure.text);
 }
 
 json_t *yk_box_image_describe(void)
 {
-    struct yk_box_command script = {.argv = {SCRIPT, "status"}};
+    struct yk_run script = {.argv = {SCRIPT, "status"}};
 
     return yk_file_is_there(SCRIPT) && yk_box_run(&script, &(struct yk_refusal){0})
                ? json_loads(script.output, 0, NULL)
@@ -67,7 +67,7 @@ bool yk_box_image_request_reset(struct yk_box_reply *reply)
     }
     return yk_box_image_require_idle(reply) &&
            ((YK_BOX_RUN(&why, "touch", RESET_FILE) && YK_BOX_RUN(&why, "sync", "-f", RESET_FILE)) ||
-            yk_box_explain(reply, why.text, "write the image to the box's disk again"));
+            yk_box_explain(reply, &why, "write the image to the box's disk again"));
 }
 
 bool yk_box_image_check_service(struct yk_refusal *why)

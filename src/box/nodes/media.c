@@ -11,8 +11,7 @@
 #include "box/host.h"
 #include "service/log.h"
 
-#define LABEL_PATH(id) yk_box_media_path((char[YK_BOX_MEDIA_PATH_MAX]){0}, id, "/.source")
-#define LABEL_MAX 2048
+#define LABEL_PATH(id) yk_box_media_path((char[YK_BOX_MEDIA_PATH_MAX]){0}, id, YK_SOURCE_LABEL)
 
 const char *yk_box_media_path(char out[YK_BOX_MEDIA_PATH_MAX], const char *id, const char *rest)
 {
@@ -53,36 +52,28 @@ bool yk_box_media_delete(const char *id, struct yk_refusal *why)
            YK_BOX_RUN(why, "flock", "--wait=60", path, "rm", "-rf", "--one-file-system", path);
 }
 
-/* Returns `out`, which is empty if there is no label. */
-static const char *read_label(char out[LABEL_MAX], const char *id)
-{
-    memset(out, 0, LABEL_MAX);
-    yk_file_read(LABEL_PATH(id), false, (uint8_t *)out, LABEL_MAX - 1, &(size_t){0},
-                 &(struct stat){0}, (char[YK_CAUSE_MAX]){0});
-    return out;
-}
-
 void yk_box_media_write_label(const char *id, const json_t *view)
 {
-    char text[LABEL_MAX] = "", stored[LABEL_MAX];
+    char text[YK_SOURCE_LABEL_MAX] = "";
     struct yk_refusal why;
 
     json_dumpb(view, text, sizeof text - 1, JSON_COMPACT);
-    if (strcmp(text, read_label(stored, id)) != 0 &&
-        !yk_box_write_file(LABEL_PATH(id), text, &why)) {
+    if (!yk_box_write_file(LABEL_PATH(id), text, &why)) {
         yk_log(YK_LOG_WARNING, "%s", why.text);
     }
 }
 
 json_t *yk_box_media_read_label(const char *id)
 {
-    char text[LABEL_MAX];
+    char text[YK_SOURCE_LABEL_MAX] = "";
 
     if (!yk_file_is_there(YK_BOX_MEDIA_PATH(id))) {
         return NULL;
     }
+    yk_file_read(LABEL_PATH(id), false, (uint8_t *)text, sizeof text - 1, &(size_t){0},
+                 &(struct stat){0}, (char[YK_CAUSE_MAX]){0});
 
-    json_t *label = json_loads(read_label(text, id), 0, NULL);
+    json_t *label = json_loads(text, 0, NULL);
     json_t *view = json_pack("{s:O?}", "name", json_object_get(label, "name"));
 
     json_decref(label);

@@ -11,7 +11,7 @@ const char *yk_box_media_path(char out[YK_BOX_MEDIA_PATH_MAX], const char *id, c
 bool yk_box_media_provide(const char *id, const char *old_id, struct yk_box_reply *reply);
 bool yk_box_media_delete(const char *id, struct yk_refusal *why);
 
-/* A label is the source's view, for the network service and for when the node is gone. */
+/* Creates the label of a new source (base/source_label.h). */
 void yk_box_media_write_label(const char *id, const json_t *view);
 /* Returns a new object with the label's name; NULL if there is no such folder. */
 json_t *yk_box_media_read_label(const char *id);

@@ -10,7 +10,6 @@
 #include "box/nodes/node.h"
 
 #define ROWS_MAX 256
-#define ROW_ERROR "standard input: row "
 #define FIRST_ROW 2 /* after the header */
 
 bool yk_box_scan(const json_t *arguments, struct yk_box_reply *reply)
@@ -23,22 +22,21 @@ bool yk_box_scan(const json_t *arguments, struct yk_box_reply *reply)
     if (!yk_box_arguments_read(&range, table, arguments, reply)) {
         return false;
     }
-    if (!yk_subnet_parse(&(struct yk_subnet){0}, range.text, "scan", &why)) {
-        return yk_box_explain(reply, why.text, YK_BOX_REMEDY);
+    if (!yk_subnet_parse_scan(&(struct yk_subnet){0}, range.text, &why)) {
+        return yk_box_fail(reply, YK_BOX_INVALID, "range", "%s", why.text + why.cause);
     }
 
-    struct yk_box_command scan = {.argv = {"yoke", "scan", "--json", range.text}};
+    struct yk_run scan = {.argv = {"yoke", "scan", "--json", range.text}};
     bool good = yk_box_command_run(&scan, reply) || scan.status == YK_EXIT_UNANSWERED;
 
     if (good) {
         json_t *rows = json_array();
 
-        for (char *rest = scan.out; rest != NULL;) {
+        for (char *rest = scan.output; rest != NULL;) {
             json_array_append_new(rows, json_loads(strsep(&rest, "\n"), 0, NULL));
         }
         *reply = (struct yk_box_reply){.result = json_pack("{s:o}", "appliances", rows)};
     }
-    yk_box_command_free(&scan);
     return good;
 }
 
@@ -116,38 +114,6 @@ static bool blame_row(struct yk_box_reply *reply, size_t index)
     return false;
 }
 
-/* Explains the first "row 3, column B (name): cause", with hosts in place of row numbers. */
-static void explain_row(struct yk_box_reply *reply, const char *errors, const struct row *rows,
-                        size_t count)
-{
-    const char *at = strstr(errors, ROW_ERROR);
-    char text[YK_REFUSAL_MAX] = "", *end = NULL;
-    size_t index = at != NULL ? strtoul(at + strlen(ROW_ERROR), &end, 10) - FIRST_ROW : count;
-
-    if (index >= count) {
-        return;
-    }
-
-    bool is_name = memmem(end, strcspn(end, ":"), "(name)", strlen("(name)")) != NULL;
-
-    yk_append(text, sizeof text, "", "%s", rows[index].host.text);
-    for (at = end + strcspn(end, ":"); *at != '\0' && *at != '\n';) {
-        size_t other =
-            strncmp(at, "in row ", 7) == 0 ? strtoul(at + 7, &end, 10) - FIRST_ROW : count;
-
-        if (other < count) {
-            yk_append(text, sizeof text, "", "at %s", rows[other].host.text);
-            at = end;
-        } else {
-            yk_append(text, sizeof text, "", "%c", *at++);
-        }
-    }
-    yk_box_explain(reply, text,
-                   is_name ? "choose another name"
-                           : "leave it out, or correct the device and scan again");
-    blame_row(reply, index);
-}
-
 static json_t *list_imported(const struct row *rows, size_t count)
 {
     json_t *list = json_array();
@@ -163,20 +129,23 @@ static json_t *list_imported(const struct row *rows, size_t count)
 static bool import_rows(const struct row *rows, size_t count, struct yk_box_reply *reply)
 {
     char *sheet = make_sheet(rows, count);
-    struct yk_box_command add = {.argv = {"yoke", "add", "--csv=-", "--preview"}, .input = sheet};
-    bool good = yk_box_command_run(&add, reply);
+    struct yk_run add = {.argv = {"yoke", "add", "--csv=-", "--preview", "--json"}, .input = sheet};
+    size_t row = 0;
+    bool good = yk_box_save(&add, &row, reply);
 
     if (good) {
         reply->result = json_pack("{s:o, s:o}", "imported", list_imported(rows, count), "nodes",
                                   yk_box_node_list());
-    } else {
-        explain_row(reply, add.errors, rows, count);
+    } else if (row >= FIRST_ROW && row - FIRST_ROW < count) {
+        const char *text = strdupa(reply->error);
+
+        yk_box_fail(reply, YK_BOX_INVALID, NULL, "%s: %s", rows[row - FIRST_ROW].host.text, text);
+        blame_row(reply, row - FIRST_ROW);
     }
     if (add.status < 0) { /* it was killed, and could not undo its steps */
         yk_box_cleanup_run();
     }
     yk_box_cleanup_cancel();
-    yk_box_command_free(&add);
     free(sheet);
     return good;
 }

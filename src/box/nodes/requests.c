@@ -11,7 +11,6 @@
 #include "box/nodes/edit.h"
 #include "box/nodes/hardware.h"
 #include "box/nodes/image.h"
-#include "box/nodes/media.h"
 #include "box/nodes/rack.h"
 #include "box/nodes/site_key.h"
 #include "box/probe.h"
@@ -20,31 +19,17 @@
 #include "drivers/input/controller.h"
 #include "report/filter.h"
 
-/* `yoke change` in a shell does not update a source's label. */
-static void refresh_labels(const json_t *nodes)
-{
-    for (size_t i = 0; i < json_array_size(nodes); i++) {
-        const json_t *view = json_array_get(nodes, i);
-
-        if (strcmp(yk_box_text_of(view, "type"), yk_box_node_types[YK_BOX_NODE_FILES].name) == 0) {
-            yk_box_media_write_label(yk_box_text_of(view, "id"), view);
-        }
-    }
-}
-
 static bool describe(struct yk_box_reply *reply)
 {
     struct yk_upload_space space = yk_upload_space();
-    json_t *nodes = yk_box_node_list();
 
-    refresh_labels(nodes);
     reply->result = json_pack(
         "{s:s, s:I, s:I, s:b, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o*}", "version", YK_VERSION,
         "free_bytes", space.free, "total_bytes", space.total, "can_encode", yk_box_can_encode(),
         "has_cec", yk_file_is_there(YK_CEC_DEVICE), "has_usb_controller",
         yk_gadget_has_controller(), "capture_devices", yk_box_capture_devices(), "sound_inputs",
         yk_box_sound_inputs(), "sound_outputs", yk_box_sound_outputs(), "usb_devices",
-        yk_box_usb_devices(), "nodes", nodes, "image", yk_box_image_describe());
+        yk_box_usb_devices(), "nodes", yk_box_node_list(), "image", yk_box_image_describe());
     return true;
 }
 
@@ -78,8 +63,8 @@ static bool try_input(const struct yk_box_form *form, struct yk_box_reply *reply
 static bool read_log(const struct yk_box_node *node, struct yk_box_reply *reply)
 {
     char agent[2 * YK_ID_MAX] = "--unit=" YK_APPLIANCE_UNIT, player[2 * YK_ID_MAX];
-    struct yk_box_command journal = {.argv = {"journalctl", "--quiet", "--no-hostname",
-                                              "--output=short-iso", "--lines=200", agent, player}};
+    struct yk_run journal = {.argv = {"journalctl", "--quiet", "--no-hostname",
+                                      "--output=short-iso", "--lines=200", agent, player}};
 
     if (node->type != YK_BOX_NODE_APPLIANCE || yk_box_has_node(node->id.text)) {
         snprintf(agent, sizeof agent, "--unit=yoke-agent@%s.service", node->id.text);
@@ -90,26 +75,23 @@ static bool read_log(const struct yk_box_node *node, struct yk_box_reply *reply)
         char safe[YK_FILTER_LINE_MAX];
 
         yk_filter_open();
-        for (char *rest = journal.out; rest != NULL && *rest != '\0';) {
+        for (char *rest = journal.output; rest != NULL && *rest != '\0';) {
             json_array_append_new(lines, json_string(yk_filter_line(safe, strsep(&rest, "\n"))));
         }
         yk_filter_close();
         reply->result = json_pack("{s:o}", "lines", lines);
     }
-    yk_box_command_free(&journal);
     return reply->result != NULL;
 }
 
 static bool report(struct yk_box_reply *reply)
 {
-    struct yk_box_command command = {.argv = {"yoke", "report"}};
+    struct yk_run command = {.argv = {"yoke", "report"}};
 
-    if (yk_box_command_run(&command, reply) &&
-        (reply->result = json_pack("{s:s}", "text", command.out)) == NULL) {
-        yk_box_explain(reply, "the report is not valid text", YK_BOX_REMEDY);
-    }
-    yk_box_command_free(&command);
-    return reply->result != NULL;
+    return yk_box_command_run(&command, reply) &&
+           ((reply->result = json_pack("{s:s}", "text", command.output)) != NULL ||
+            yk_box_fail(reply, YK_BOX_FAILED, NULL,
+                        "the report is not valid text; " YK_BOX_REMEDY));
 }
 
 /* The delay lets the reply reach the browser, even if the control server runs on this box. */
@@ -119,7 +101,7 @@ static bool restart(struct yk_box_reply *reply)
 
     return YK_BOX_RUN(&why, "systemd-run", "--on-active=3", "--timer-property=AccuracySec=100ms",
                       "systemctl", "reboot") ||
-           yk_box_explain(reply, why.text, "unplug the box, and plug it in again");
+           yk_box_explain(reply, &why, "unplug the box, and plug it in again");
 }
 
 static bool execute_form(const char *box, const struct yk_box_request *request,

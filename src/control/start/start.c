@@ -1,12 +1,10 @@
 #include "control/start/start.h"
 
-#include <errno.h>
-#include <spawn.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/run.h"
 #include "cli/control/client.h"
 #include "command/print.h"
 #include "config/site_file.h"
@@ -16,6 +14,7 @@
 #include "control/web.h"
 
 #define UNIT "yoke-control.service"
+#define SYSTEMCTL_LIMIT_S 240 /* systemd allows 90 s each for the stop and the start */
 #define JOURNAL "see \"journalctl -u yoke-control -n 20\""
 
 static bool check_host(struct yk_refusal *why)
@@ -45,17 +44,13 @@ static bool check_site(const struct yk_control_config *config, struct yk_refusal
 
 static bool systemctl(const char *verb, struct yk_refusal *why)
 {
-    char *const argv[] = {(char[]){"systemctl"}, strdupa(verb), (char[]){"--quiet"}, (char[]){UNIT},
-                          NULL};
-    pid_t child = 0;
-    int status = 0;
-    int error = posix_spawnp(&child, argv[0], NULL, NULL, argv, environ);
+    struct yk_run run = {.argv = {"systemctl", verb, "--quiet", UNIT}, .shares_stderr = true};
 
-    if (error != 0) {
+    if (!yk_run(&run, SYSTEMCTL_LIMIT_S) && run.error != 0) {
         return yk_refuse(why, YK_EXIT_CONFIG, "systemctl: cannot run: %s; check PATH",
-                         strerror(error));
+                         strerror(run.error));
     }
-    return (TEMP_FAILURE_RETRY(waitpid(child, &status, 0)) == child && status == 0) ||
+    return run.status == 0 ||
            yk_refuse(why, YK_EXIT_CONFIG, "\"systemctl %s " UNIT "\" failed; " JOURNAL, verb);
 }
 
