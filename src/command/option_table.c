@@ -278,7 +278,7 @@ static const struct yk_option rows[] = {
      "join and measure the streams of all sources, or of one", SET(YK_VALUE_PRODUCER, set_media)},
     {YK_TAKES_SNOOP, "--record", "FILE", "record received frames to a new pcap file",
      FILE_NAME(record)},
-    {YK_TAKES_SNOOP, "--read", "FILE", "read a capture file (pcap, pcapng) instead of the network",
+    {YK_TAKES_SNOOP, "--read", "FILE", "read a pcap or pcapng capture (-: standard input)",
      FILE_NAME(read)},
     {YK_TAKES_SNOOP, "--tracked", "NODES", "maximum nodes to track, 16 to 65536 (default: 4096)",
      SET(YK_VALUE_TEXT, set_tracked)},

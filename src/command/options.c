@@ -110,6 +110,9 @@ static bool set(struct yk_options *options, const struct yk_option *option, cons
         *(bool *)member = true;
         return true;
     }
+    if (member == &options->read) {
+        options->replaced_read = options->read;
+    }
     *(const char **)member = value;
     return value[0] != '\0' || option->value != YK_VALUE_FILE || refuse_empty(option->name, why);
 }

@@ -153,6 +153,7 @@ struct yk_options {
     enum yk_topology_form topology;
     const char *record; /* path of the capture file to write; NULL: none */
     const char *read;   /* path of the capture file to read instead of the network; NULL: none */
+    const char *replaced_read; /* the value of an earlier --read; NULL: none */
     bool media;
     const char *producer; /* producer that --media names, by id or human name; NULL: all */
     bool top;

@@ -22,11 +22,12 @@ static const struct yk_output *const outputs[] = {
 };
 #define OUTPUT_COUNT (sizeof outputs / sizeof outputs[0])
 
-/* Receives from the network or reads a capture. Sets `at` to the time of the last datagram. */
+/* Receives from the network or reads a capture. Sets `at` to the time of its end. */
 static bool receive_and_show(struct yk_snoop *snoop, const struct yk_options *options,
                              struct yk_timestamp *at, struct yk_refusal *why)
 {
     bool is_capture = options->read != NULL;
+    const volatile sig_atomic_t *interrupted = is_capture ? yk_playback_catch_signals() : NULL;
     bool good;
 
     *at = is_capture ? yk_playback_start() : yk_live_now();
@@ -36,8 +37,8 @@ static bool receive_and_show(struct yk_snoop *snoop, const struct yk_options *op
     if (!yk_silence_seal(options->http, why)) {
         return false;
     }
-    if (!is_capture && !(options->top && isatty(STDOUT_FILENO) == 1)) {
-        yk_stdout_open(); /* a capture can wait for a slow reader; ncurses draws the screen */
+    if (!(options->top && isatty(STDOUT_FILENO) == 1)) { /* ncurses draws the screen */
+        yk_stdout_open(interrupted);
     }
     if (!yk_snoop_open(snoop, options, outputs, OUTPUT_COUNT, *at, why)) {
         return false;
@@ -64,6 +65,11 @@ static int run(const struct yk_options *options)
     if (options->rules) {
         yk_check_list(options->json);
         return YK_EXIT_OK;
+    }
+    if (options->replaced_read != NULL) {
+        yk_print_error("--read: %s is ignored, because only the last file is read; join captures "
+                       "with mergecap",
+                       options->replaced_read);
     }
     /* yk_verb_main reports an error of standard output. */
     if (!receive_and_show(&snoop, options, &at, &why) && !ferror(stdout)) {

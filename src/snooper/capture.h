@@ -55,33 +55,60 @@ struct yk_capture_counts {
     uint64_t tunnelled;
 };
 
+/* A longer gap between two packets is a jump of the capture's clock. It counts as
+ * YK_CAPTURE_JUMP_TIME, so that the nodes go offline but are not forgotten. */
+#define YK_CAPTURE_JUMP YK_PEER_FORGET
+#define YK_CAPTURE_JUMP_TIME YK_HOUR
+/* A step back of the capture's clock; smaller ones are differences between interfaces. */
+#define YK_CAPTURE_STEP YK_SECOND
+
+struct yk_capture_step {
+    uint64_t packet; /* the number of the first packet after it; 0: there was no step */
+    yk_time size;
+};
+
+/* The time of the last packet of any kind. Zero before the first datagram. */
+struct yk_capture_clock {
+    yk_time now; /* as in struct yk_captured */
+    int64_t unix_ns;
+    struct yk_capture_step back, ahead; /* the first step back, and the first jump */
+};
+
 /* One datagram; its bytes are valid until the next call. */
 struct yk_captured {
     struct yk_datagram datagram;
     yk_time now; /* time by the capture's clock; it starts at one second and never goes back */
     /* The Unix time that belongs to `now`. `stepped`: this is the first datagram, or the
-     * capture's clock went back by a second or more. `now` continues then, so the observer needs
-     * the new `wall`. */
+     * capture's clock has stepped since the last one, so `wall` has changed. */
     struct yk_wall wall;
     bool stepped;
 };
 
 enum yk_capture_result {
     YK_CAPTURE_DATAGRAM = 1, /* a datagram was read */
-    YK_CAPTURE_END,          /* the file ends as it should */
+    YK_CAPTURE_END,          /* the file ends as it should, or `wait` has ended the reading */
     /* The rest cannot be read and `why` is filled; all before it was returned. */
     YK_CAPTURE_BROKEN
 };
 
+/* Called before each read from `fd`, also for the file's header. Returns true when `fd` is
+ * readable, or false to end the reading. */
+struct yk_capture_wait {
+    bool (*until_readable)(void *owner, int fd);
+    void *owner;
+};
+
 /* Opens a pcap or pcapng file ("-": standard input) with link type Ethernet (VLAN tags allowed),
  * Linux cooked (v1 and v2) or raw IP. Returns NULL and fills `why` (exit status 78) when it
- * cannot be opened or is another kind of file. */
+ * cannot be opened or is another kind of file. `wait` may be NULL: reads block then. */
 struct yk_capture_reader *yk_capture_open(const char *path, struct yk_capture_group group,
+                                          const struct yk_capture_wait *wait,
                                           struct yk_refusal *why);
 /* Reads the next datagram to the group and port. */
 YK_MUST_USE enum yk_capture_result yk_capture_next(struct yk_capture_reader *reader,
                                                    struct yk_captured *captured,
                                                    struct yk_refusal *why);
 const struct yk_capture_counts *yk_capture_counts(const struct yk_capture_reader *reader);
+const struct yk_capture_clock *yk_capture_clock(const struct yk_capture_reader *reader);
 /* Closes and frees; `reader` may be NULL. */
 void yk_capture_close(struct yk_capture_reader *reader);

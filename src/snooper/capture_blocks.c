@@ -211,6 +211,6 @@ bool yk_blocks_next(struct yk_blocks *blocks, struct yk_block_packet *packet, co
             return true;
         }
     }
-    *error = got > 0 ? "truncated block" : NULL;
+    *error = ferror(blocks->file) ? "read error" : got > 0 ? "truncated block" : NULL;
     return false;
 }

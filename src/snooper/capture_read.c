@@ -1,9 +1,12 @@
 /* Reads captures. Each layer checks that the bytes it reads were captured, and that the packet
  * is for our group. */
 #include <errno.h>
+#include <fcntl.h>
 #include <pcap/pcap.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "core/wire/relay_port.h"
 #include "snooper/capture.h"
@@ -15,8 +18,7 @@
 
 #define START YK_SECOND /* the time `now` of the first datagram */
 #define TIME_MAX ((yk_time)INT64_MAX)
-/* A step back of the capture's clock; smaller ones are differences between interfaces. */
-#define STEP ((int64_t)YK_SECOND)
+#define STEP ((int64_t)YK_CAPTURE_STEP)
 
 #define ETHERNET_HEADER 14
 #define COOKED_HEADER 16
@@ -34,7 +36,12 @@
 #define TYPE_SERVICE_VLAN 0x88a8
 #define TYPE_OLD_SERVICE_VLAN 0x9100
 
+enum input { INPUT_OPEN, INPUT_STOPPED /* by `wait` */, INPUT_PIPE_CLOSED };
+
 struct yk_capture_reader {
+    int fd;
+    enum input input;
+    struct yk_capture_wait wait;
     FILE *file;               /* NULL: `handle` owns it */
     pcap_t *handle;           /* either `handle` or `blocks` reads the file */
     struct yk_blocks *blocks; /* for pcapng files */
@@ -42,8 +49,9 @@ struct yk_capture_reader {
     struct yk_capture_group group;
     struct yk_capture_counts counts;
     int link; /* link type of the last packet */
-    bool started;
-    yk_time now;
+    struct yk_capture_clock clock;
+    int64_t latest_ns;   /* the highest timestamp so far */
+    bool stepped;        /* since the last datagram */
     struct yk_wall wall; /* the relation of `now` and the capture's clock */
     char path[YK_PATH_MAX];
 };
@@ -73,12 +81,55 @@ static bool refuse_file(const struct yk_capture_reader *reader, const char *reas
                      reader->path, reason);
 }
 
+static ssize_t read_input(void *cookie, char *bytes, size_t capacity)
+{
+    struct yk_capture_reader *reader = cookie;
+    const struct yk_capture_wait *wait = &reader->wait;
+    struct stat facts;
+    ssize_t size;
+
+    do {
+        if (reader->input == INPUT_STOPPED ||
+            (wait->until_readable != NULL && !wait->until_readable(wait->owner, reader->fd))) {
+            reader->input = INPUT_STOPPED;
+            return 0;
+        }
+        size = read(reader->fd, bytes, capacity);
+    } while (size < 0 && (errno == EINTR || errno == EAGAIN));
+    if (size == 0 && fstat(reader->fd, &facts) == 0 &&
+        (S_ISFIFO(facts.st_mode) || S_ISSOCK(facts.st_mode))) {
+        reader->input = INPUT_PIPE_CLOSED;
+    }
+    return size;
+}
+
+static bool refuse_pipe(const struct yk_capture_reader *reader, struct yk_refusal *why)
+{
+    unsigned long long packets = reader->counts.packets;
+
+    if (packets == 0) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: truncated: the pipe was closed before the first packet was complete; "
+                         "check the program that writes to it",
+                         reader->path);
+    }
+    return yk_refuse(why, YK_EXIT_CONFIG,
+                     "%s: truncated after packet %llu: the pipe was closed in the middle of a "
+                     "packet; earlier packets were read",
+                     reader->path, packets);
+}
+
 static bool open_file(struct yk_capture_reader *reader, struct yk_refusal *why)
 {
     char error[PCAP_ERRBUF_SIZE] = "";
+    /* Without O_NONBLOCK, opening a FIFO would wait for its writer. */
+    int flags = O_RDONLY | O_CLOEXEC | (reader->wait.until_readable != NULL ? O_NONBLOCK : 0);
     int first;
 
-    reader->file = strcmp(reader->path, "-") == 0 ? stdin : fopen(reader->path, "rbe");
+    reader->fd = strcmp(reader->path, "-") == 0 ? dup(STDIN_FILENO) : open(reader->path, flags);
+    if (reader->fd >= 0) {
+        reader->file = fopencookie(reader, "r", (cookie_io_functions_t){.read = read_input});
+    }
     if (reader->file == NULL) {
         return refuse_file(reader, strerror(errno), why);
     }
@@ -97,7 +148,9 @@ static bool open_file(struct yk_capture_reader *reader, struct yk_refusal *why)
     reader->handle =
         pcap_fopen_offline_with_tstamp_precision(reader->file, PCAP_TSTAMP_PRECISION_NANO, error);
     if (reader->handle == NULL) {
-        return refuse_file(reader, error, why);
+        return reader->input == INPUT_STOPPED ||
+               (reader->input == INPUT_PIPE_CLOSED ? refuse_pipe(reader, why)
+                                                   : refuse_file(reader, error, why));
     }
     reader->file = NULL;
     reader->link = pcap_datalink(reader->handle);
@@ -105,6 +158,7 @@ static bool open_file(struct yk_capture_reader *reader, struct yk_refusal *why)
 }
 
 struct yk_capture_reader *yk_capture_open(const char *path, struct yk_capture_group group,
+                                          const struct yk_capture_wait *wait,
                                           struct yk_refusal *why)
 {
     struct yk_capture_reader *reader = calloc(1, sizeof *reader);
@@ -114,7 +168,9 @@ struct yk_capture_reader *yk_capture_open(const char *path, struct yk_capture_gr
         return NULL;
     }
     reader->group = group;
-    reader->now = START;
+    if (wait != NULL) {
+        reader->wait = *wait;
+    }
     snprintf(reader->path, sizeof reader->path, "%s", path);
     if (!open_file(reader, why)) {
         yk_capture_close(reader);
@@ -235,26 +291,43 @@ static enum part read_packet(struct yk_capture_reader *reader, struct yk_slice p
     return read_ip(&reader->group, packet, datagram);
 }
 
-/* Converts the capture's time to `now`, which never goes back. The clocks of its interfaces may
- * differ a little: `now` stays the same then. After a larger step back `now` continues from
- * where it was. */
-static void convert_time(struct yk_capture_reader *reader, int64_t unix_ns,
-                         struct yk_captured *captured)
+static void note_step(struct yk_capture_step *step, uint64_t packet, int64_t size)
 {
-    int64_t ahead = unix_ns - reader->wall.unix_ns; /* cannot overflow: neither is negative */
-    int64_t passed = (int64_t)(reader->now - reader->wall.at);
-
-    captured->stepped = !reader->started || ahead <= passed - STEP;
-    if (captured->stepped) {
-        reader->wall = (struct yk_wall){unix_ns, reader->now};
-        reader->started = true;
-    } else if (ahead > passed) {
-        yk_time then = reader->wall.at + (uint64_t)ahead;
-
-        reader->now = then < TIME_MAX ? then : TIME_MAX;
+    if (step->packet == 0) {
+        *step = (struct yk_capture_step){packet, (yk_time)size};
     }
-    captured->now = reader->now;
-    captured->wall = reader->wall;
+}
+
+/* Moves the clock to a packet's timestamp. `now` never goes back: it stays the same for a slightly
+ * earlier packet, and continues from where it was after a larger step back. */
+static void advance_clock(struct yk_capture_reader *reader, int64_t unix_ns)
+{
+    struct yk_capture_clock *clock = &reader->clock;
+    int64_t ahead = unix_ns - clock->unix_ns; /* cannot overflow: neither is negative */
+    int64_t passed = ahead;
+
+    if (clock->now == 0) {
+        passed = START;
+    } else if (ahead <= -STEP) {
+        note_step(&clock->back, reader->counts.packets, -ahead);
+        passed = 0;
+    } else if (ahead <= 0) {
+        return;
+    } else if (ahead >= STEP && unix_ns > reader->latest_ns - STEP) {
+        /* When the clock returns from a step back, the time between is not counted again. */
+        passed = unix_ns > reader->latest_ns ? unix_ns - reader->latest_ns : 0;
+    }
+    if (passed >= (int64_t)YK_CAPTURE_JUMP) {
+        note_step(&clock->ahead, reader->counts.packets, ahead);
+        passed = YK_CAPTURE_JUMP_TIME;
+    }
+    clock->now = (yk_time)passed < TIME_MAX - clock->now ? clock->now + (yk_time)passed : TIME_MAX;
+    clock->unix_ns = unix_ns;
+    reader->latest_ns = unix_ns > reader->latest_ns ? unix_ns : reader->latest_ns;
+    if (passed != ahead || reader->wall.at == 0) {
+        reader->wall = (struct yk_wall){unix_ns, clock->now};
+        reader->stepped = true;
+    }
 }
 
 /* Returns Unix time in nanoseconds; the file may contain any value for both arguments. */
@@ -306,18 +379,25 @@ enum yk_capture_result yk_capture_next(struct yk_capture_reader *reader,
                                        struct yk_captured *captured, struct yk_refusal *why)
 {
     struct yk_block_packet packet;
-    const char *error;
+    const char *error = NULL;
 
-    while (next_packet(reader, &packet, &error)) {
+    while (reader->input != INPUT_STOPPED && next_packet(reader, &packet, &error)) {
         enum part part = read_packet(reader, packet.bytes, &captured->datagram);
 
         reader->counts.packets++;
         reader->unreadable += !is_link_known(reader->link);
         reader->counts.fragments += part == FRAGMENT;
         reader->counts.cut += part == CUT;
+        /* pcapng's simple packets have no timestamp. */
+        if (part == WHOLE || (reader->counts.datagrams > 0 && packet.seconds != 0)) {
+            advance_clock(reader, unix_time(packet.seconds, packet.ns));
+        }
         if (part == WHOLE) {
             reader->counts.datagrams++;
-            convert_time(reader, unix_time(packet.seconds, packet.ns), captured);
+            captured->now = reader->clock.now;
+            captured->wall = reader->wall;
+            captured->stepped = reader->stepped;
+            reader->stepped = false;
             return YK_CAPTURE_DATAGRAM;
         }
     }
@@ -325,8 +405,12 @@ enum yk_capture_result yk_capture_next(struct yk_capture_reader *reader,
         refuse_link(reader, why);
         return YK_CAPTURE_BROKEN;
     }
-    if (error == NULL) {
+    if (error == NULL || reader->input == INPUT_STOPPED) {
         return YK_CAPTURE_END;
+    }
+    if (reader->input == INPUT_PIPE_CLOSED) {
+        refuse_pipe(reader, why);
+        return YK_CAPTURE_BROKEN;
     }
     yk_refuse(why, YK_EXIT_CONFIG, "%s: corrupt after packet %llu: %s; earlier packets were read",
               reader->path, (unsigned long long)reader->counts.packets, error);
@@ -338,6 +422,11 @@ const struct yk_capture_counts *yk_capture_counts(const struct yk_capture_reader
     return &reader->counts;
 }
 
+const struct yk_capture_clock *yk_capture_clock(const struct yk_capture_reader *reader)
+{
+    return &reader->clock;
+}
+
 void yk_capture_close(struct yk_capture_reader *reader)
 {
     if (reader == NULL) {
@@ -346,8 +435,11 @@ void yk_capture_close(struct yk_capture_reader *reader)
     if (reader->handle != NULL) {
         pcap_close(reader->handle);
     }
-    if (reader->file != NULL && reader->file != stdin) {
+    if (reader->file != NULL) {
         fclose(reader->file);
+    }
+    if (reader->fd >= 0) {
+        close(reader->fd);
     }
     yk_blocks_close(reader->blocks);
     free(reader);

@@ -14,6 +14,7 @@
 struct output {
     struct yk_conformance check;
     void *memory;
+    unsigned restarts; /* those of the snooper that were handled */
 };
 
 static bool is_wanted(const struct yk_options *options)
@@ -33,6 +34,7 @@ static bool open_output(void *self, const struct yk_snoop *snoop, struct yk_refu
     }
     yk_conformance_init(&output->check, output->memory, tracked, seed, &snoop->access.auth,
                         snoop->observer->now);
+    output->check.copies = snoop->options->read != NULL ? &snoop->copies : NULL;
     return true;
 }
 
@@ -81,16 +83,22 @@ static void print_json(const struct yk_violation *violation, struct yk_timestamp
 static void print(const struct output *output, const struct yk_snoop *snoop, struct yk_timestamp at)
 {
     for (size_t i = 0; i < output->check.count; i++) {
+        const struct yk_violation *violation = &output->check.violations[i];
+        struct yk_timestamp then = {at.now - violation->age, at.unix_ns - (int64_t)violation->age};
+
         if (snoop->options->json) {
-            print_json(&output->check.violations[i], at);
+            print_json(violation, then);
         } else {
-            print_line(&output->check.violations[i], at);
+            print_line(violation, then);
         }
     }
 }
 
 static void pass_time(struct output *output, const struct yk_snoop *snoop, struct yk_timestamp at)
 {
+    if (snoop->ended || snoop->feed == YK_FEED_STALLED) {
+        yk_conformance_release(&output->check);
+    }
     while (yk_conformance_deadline(&output->check) <= at.now) {
         yk_conformance_tick(&output->check, snoop->observer, at.now);
         print(output, snoop, at);
@@ -102,6 +110,10 @@ static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timesta
 {
     struct output *output = self;
 
+    if (output->restarts != snoop->restarts) {
+        output->restarts = snoop->restarts;
+        yk_conformance_restart(&output->check, at.now);
+    }
     yk_conformance_receive(&output->check, snoop->observer, received);
     if (snoop->surplus == 0 || snoop->options->json) {
         print(output, snoop, at);
@@ -109,6 +121,14 @@ static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timesta
         yk_print(stdout, YK_SNOOP_SURPLUS);
     }
     pass_time(output, snoop, at);
+}
+
+static bool flush(void *self, const struct yk_snoop *snoop, struct yk_refusal *why)
+{
+    if (snoop->ended || snoop->feed != YK_FEED_FLOWING) {
+        pass_time(self, snoop, snoop->passed);
+    }
+    return yk_snoop_flush_output(self, snoop, why);
 }
 
 /* ---- the totals */
@@ -182,6 +202,12 @@ static enum yk_exit close_output(void *self, const struct yk_snoop *snoop, struc
         } else {
             sum_line(output, snoop);
         }
+        if (snoop->reception.received == 0) {
+            yk_print_error("--check: nothing was checked, because no frames to %s were received; "
+                           "check --group, --port and %s",
+                           yk_access_network(&snoop->access.network),
+                           snoop->options->read != NULL ? "the capture" : "--interface");
+        }
         status = output->check.totals[YK_RULE_NONE] > 0 ? YK_EXIT_NO : YK_EXIT_OK;
     }
     free(output->memory);
@@ -193,7 +219,7 @@ const struct yk_output yk_output_check = {
     .size = sizeof(struct output),
     .open = open_output,
     .received = on_frame,
-    .flush = yk_snoop_flush_output,
+    .flush = flush,
     .close = close_output,
 };
 

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 
+#include "base/clock.h"
 #include "command/print.h"
 #include "snooper/top_screen.h"
 
@@ -23,6 +24,7 @@ struct output {
     void *memory;
     bool screen; /* a terminal is drawn on; else pages are printed one after the other */
     yk_time due;
+    yk_time follow_at; /* for a capture from a pipe: the next drawing, by this host's clock */
     size_t scroll;
     unsigned ends;
 };
@@ -30,6 +32,11 @@ struct output {
 static bool is_wanted(const struct yk_options *options)
 {
     return options->top;
+}
+
+static yk_time interval_of(const struct output *output)
+{
+    return output->screen ? REDRAW_EVERY : PRINT_EVERY;
 }
 
 static bool open_output(void *self, const struct yk_snoop *snoop, struct yk_refusal *why)
@@ -43,6 +50,7 @@ static bool open_output(void *self, const struct yk_snoop *snoop, struct yk_refu
     }
     yk_rates_init(&output->top.rates, output->memory, table->capacity, table->seed);
     output->screen = yk_screen_open();
+    output->follow_at = yk_now() + interval_of(output);
     return true;
 }
 
@@ -110,7 +118,7 @@ static bool ready(void *self, const struct yk_snoop *snoop, struct yk_timestamp 
         }
         scroll(output, key);
     }
-    output->due = 0; /* redraws at once after a key */
+    output->due = output->follow_at = 0; /* redraws at once after a key */
     return true;
 }
 
@@ -162,19 +170,29 @@ static yk_time deadline(const void *self)
     return ((const struct output *)self)->due;
 }
 
+static bool is_due(const struct output *output, const struct yk_snoop *snoop)
+{
+    if (snoop->options->read == NULL) {
+        return snoop->passed.now >= output->due;
+    }
+    /* A file is read too fast to watch: only its end is drawn. */
+    return snoop->ended || (snoop->feed != YK_FEED_FLOWING && yk_now() >= output->follow_at);
+}
+
 static bool flush(void *self, const struct yk_snoop *snoop, struct yk_refusal *why)
 {
     struct output *output = self;
     struct yk_timestamp at = snoop->passed;
 
     yk_rates_pass(&output->top.rates, at.now);
-    if (snoop->options->read != NULL ? !snoop->ended : at.now < output->due) {
-        return true; /* a capture is read too fast to watch: only its end is drawn */
+    if (!is_due(output, snoop)) {
+        return true;
     }
     if (!draw(output, snoop, at)) {
         return yk_refuse(why, YK_EXIT_INTERNAL, "out of memory");
     }
-    output->due = at.now + (output->screen ? REDRAW_EVERY : PRINT_EVERY);
+    output->due = at.now + interval_of(output);
+    output->follow_at = yk_now() + interval_of(output);
     return yk_snoop_flush_output(self, snoop, why);
 }
 

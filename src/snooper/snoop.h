@@ -4,6 +4,7 @@
 
 #include "command/access.h"
 #include "monitor/reception.h"
+#include "snooper/conformance/copies.h"
 #include "snooper/options.h"
 
 #define YK_OUTPUTS_MAX 8
@@ -27,8 +28,8 @@ struct yk_output {
     /* Returns when `flush` has to be called at the latest. */
     yk_time (*deadline)(const void *self);
     /* Returns a descriptor to watch; -1: none. `ready` is called when it is readable and returns
-     * false when the user wants to quit. While a capture is read neither is called, only after
-     * it. */
+     * false when the user wants to quit. While a capture is read, they are called only when
+     * its pipe is empty. */
     int (*descriptor)(const void *self);
     bool (*ready)(void *self, const struct yk_snoop *snoop, struct yk_timestamp at);
     /* Called at the end, after each successful `open`: writes what is left and returns the exit
@@ -48,6 +49,13 @@ struct yk_open_output {
 #define YK_SNOOP_SURPLUS \
     "too many dropped frames to display; all are counted, and --json shows them"
 
+/* The state of a capture that arrives through a pipe. */
+enum yk_feed {
+    YK_FEED_FLOWING, /* also for a file, and for the network */
+    YK_FEED_WAITING, /* the pipe is empty */
+    YK_FEED_STALLED  /* it has been empty for a while */
+};
+
 struct yk_snoop {
     const struct yk_options *options;
     struct yk_access access; /* network and keys */
@@ -65,6 +73,10 @@ struct yk_snoop {
     yk_time notices_due;
     uint32_t reported; /* bits of the causes that were printed and still exist (diagnosis.h) */
     yk_time diagnosed_at;
+    enum yk_feed feed;
+    struct yk_copies copies; /* of a capture */
+    bool copies_reported;
+    unsigned restarts;     /* calls of yk_snoop_restart */
     bool ended;            /* the capture was read to its end */
     bool over;             /* an output has failed: the snooper has to end */
     struct yk_refusal why; /* the reason for `over` */
@@ -86,6 +98,8 @@ enum yk_exit yk_snoop_close(struct yk_snoop *snoop, struct yk_timestamp at);
 /* Handles a received datagram. */
 void yk_snoop_receive(struct yk_snoop *snoop, const struct yk_datagram *datagram,
                       struct yk_timestamp at);
+/* Forgets all sequence numbers, because the following frames do not continue the earlier ones. */
+void yk_snoop_restart(struct yk_snoop *snoop);
 /* Handles the passing of time up to `at`: reports what was due, each with the time at which it
  * was due, and flushes the outputs. To be called after each batch and at yk_snoop_deadline. */
 void yk_snoop_pass(struct yk_snoop *snoop, struct yk_timestamp at);

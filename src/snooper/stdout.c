@@ -27,6 +27,7 @@ struct bytes {
 
 static struct {
     FILE *stream;
+    const volatile sig_atomic_t *interrupted;
     uv_mutex_t lock;
     uv_cond_t changed;
     uv_thread_t thread;
@@ -114,7 +115,8 @@ static void wait_for_reader(void)
     while (!is_done() && !output.is_stuck) {
         uint64_t now = uv_hrtime();
 
-        if (output.is_ending && output.written != written) {
+        if ((output.is_ending && output.written != written) ||
+            (output.interrupted != NULL && *output.interrupted == 0)) {
             written = output.written;
             since = now;
         }
@@ -181,13 +183,14 @@ static ssize_t hand_over(void *unused, const char *text, size_t size)
     return error == 0 ? (ssize_t)size : 0; /* for fopencookie 0 is an error */
 }
 
-void yk_stdout_open(void)
+void yk_stdout_open(const volatile sig_atomic_t *interrupted)
 {
     const cookie_io_functions_t functions = {.write = hand_over};
 
     if (uv_mutex_init(&output.lock) != 0 || uv_cond_init(&output.changed) != 0) {
         return;
     }
+    output.interrupted = interrupted;
     output.stream = fopencookie(NULL, "w", functions);
     if (output.stream == NULL || setvbuf(output.stream, NULL, _IOFBF, BUFFER) != 0 ||
         !start_thread()) {

@@ -53,7 +53,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
     FUZZ_CHECK(fd >= 0 && write(fd, data, size) == (ssize_t)size, "the input can be stored");
     (void)snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
-    reader = yk_capture_open(path, group, &why);
+    reader = yk_capture_open(path, group, NULL, &why);
     if (reader != NULL) {
         read_all(reader, (struct yk_slice){data, size}, path);
     } else {

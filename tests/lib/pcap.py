@@ -29,3 +29,14 @@ def pcap(packets, link=RAW, order="<", magic=0xA1B2C3D4, snap=65535):
         out.append(struct.pack(order + "IIII", seconds, int((when - seconds) * 1e6), len(kept),
                                len(packet)) + kept)
     return b"".join(out)
+
+
+def pcapng(packets):
+    """The same as a pcapng file."""
+    def block(kind, body):
+        body += bytes(-len(body) % 4)
+        length = struct.pack("<I", len(body) + 12)
+        return struct.pack("<I", kind) + length + body + length
+    out = [block(0x0A0D0D0A, struct.pack("<IHHq", 0x1A2B3C4D, 1, 0, -1)), block(1, struct.pack("<HHI", RAW, 0, 0))]
+    out += [block(6, struct.pack("<5I", 0, *divmod(int(when * 10**6), 2**32), len(packet), len(packet)) + packet) for when, packet in packets]
+    return b"".join(out)

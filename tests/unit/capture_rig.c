@@ -97,7 +97,7 @@ void capture_put_raw(uint32_t seconds, uint32_t us, const char *text)
 void capture_open_file(void)
 {
     capture.reader = yk_capture_open(files_write("c.pcap", capture.file, capture.used, 0600),
-                                     capture_group, &capture.why);
+                                     capture_group, NULL, &capture.why);
     ck_assert_msg(capture.reader != NULL, "%s", capture.why.text);
 }
 

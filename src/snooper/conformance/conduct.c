@@ -39,7 +39,7 @@ bool yk_rule_seq_back(struct yk_rule_context *context)
     const struct yk_frame *frame = &context->received->frame;
 
     return is_stale_here(context) && frame->seq < context->sender->seq &&
-           frame->ts_ms >= context->sender->ts_ms &&
+           frame->ts_ms > context->sender->ts_ms &&
            yk_rule_report(context, "seq %llu after %llu", (unsigned long long)frame->seq,
                           (unsigned long long)context->sender->seq);
 }

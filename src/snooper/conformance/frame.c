@@ -134,8 +134,8 @@ bool yk_rule_future(struct yk_rule_context *context)
     uint64_t clock = yk_wall_at(&context->observer->site.receiver.wall, context->received->now);
     uint64_t seq = context->received->frame.seq;
 
-    return context->received->verdict == YK_DROP_STALE && seq > clock &&
-           seq - clock > YK_SEQ_FUTURE &&
+    return context->received->verdict == YK_DROP_STALE &&
+           yk_receiver_is_ahead(&context->observer->site.receiver, seq, context->received->now) &&
            yk_rule_report(context, "seq is %llu s ahead",
                           (unsigned long long)((seq - clock) / YK_SECOND));
 }

@@ -24,7 +24,7 @@ static void expect_broken(const char *word)
 
 static void expect_not_opened(const char *path, const char *word)
 {
-    ck_assert_ptr_null(yk_capture_open(path, capture_group, &capture.why));
+    ck_assert_ptr_null(yk_capture_open(path, capture_group, NULL, &capture.why));
     ck_assert_msg(strstr(capture.why.text, word) != NULL && strchr(capture.why.text, ';') != NULL,
                   "%s", capture.why.text);
     ck_assert_int_eq(capture.why.exit, YK_EXIT_CONFIG);
@@ -49,7 +49,7 @@ START_TEST(what_is_written_is_read_back)
     ck_assert_int_eq(stat(path, &status), 0);
     ck_assert_uint_eq(status.st_mode & 0777, 0600);
 
-    capture.reader = yk_capture_open(path, capture_group, &capture.why);
+    capture.reader = yk_capture_open(path, capture_group, NULL, &capture.why);
     ck_assert_ptr_nonnull(capture.reader);
     capture_expect("{}");
     ck_assert_mem_eq(capture.got.datagram.from.ip, small.from.ip, 4);
@@ -330,7 +330,7 @@ START_TEST(of_a_truncated_file_what_could_be_read_is_given)
     capture_put_raw(2, 0, "second");
     for (size_t size = whole + 1; size < capture.used; size++) {
         capture.reader = yk_capture_open(files_write("c.pcap", capture.file, size, 0600),
-                                         capture_group, &capture.why);
+                                         capture_group, NULL, &capture.why);
         ck_assert_ptr_nonnull(capture.reader);
         capture_expect("first");
         expect_broken("corrupt after packet 1");
@@ -383,7 +383,7 @@ START_TEST(an_enormous_file_takes_no_memory)
     }
     ck_assert_int_eq(fclose(out), 0);
     getrusage(RUSAGE_SELF, &before);
-    capture.reader = yk_capture_open(files_path("big.pcap"), capture_group, &capture.why);
+    capture.reader = yk_capture_open(files_path("big.pcap"), capture_group, NULL, &capture.why);
     while (yk_capture_next(capture.reader, &capture.got, &capture.why) == YK_CAPTURE_DATAGRAM) {
         count++;
     }

@@ -159,7 +159,7 @@ START_TEST(a_damaged_file_is_read_up_to_the_damage)
         enum yk_capture_result wanted = size == whole ? YK_CAPTURE_END : YK_CAPTURE_BROKEN;
 
         capture.reader = yk_capture_open(files_write("c.pcapng", capture.file, size, 0600),
-                                         capture_group, &capture.why);
+                                         capture_group, NULL, &capture.why);
         ck_assert_ptr_nonnull(capture.reader);
         if (size >= whole) {
             capture_expect("first");
@@ -174,7 +174,7 @@ START_TEST(a_damaged_file_is_read_up_to_the_damage)
 
         capture.file[at] = 0xff;
         capture.reader = yk_capture_open(files_write("c.pcapng", capture.file, whole, 0600),
-                                         capture_group, &capture.why);
+                                         capture_group, NULL, &capture.why);
         while (capture.reader != NULL &&
                yk_capture_next(capture.reader, &capture.got, &capture.why) == YK_CAPTURE_DATAGRAM) {
         }
