@@ -24,14 +24,15 @@ static void on_datagram(void *owner, const struct yk_datagram *datagram)
     }
 }
 
-static void on_message(void *owner, const struct yk_id *network, struct yk_slice payload)
+static void on_message(void *owner, const struct yk_id *network, struct yk_slice payload,
+                       const char *receives)
 {
     struct check *check = owner;
     struct yk_relay *relay = &check->relay;
     const struct yk_id *own = &relay->settings->name;
 
     check->has_echo |= yk_slice_equal(payload, yk_slice_of(relay->heartbeat));
-    if (yk_networks_receive(&relay->networks, own, network, payload, yk_now()) ==
+    if (yk_networks_receive(&relay->networks, own, network, payload, receives, yk_now()) ==
         YK_HEARTBEAT_NONE) {
         yk_relay_admit(relay, yk_id_equal(network, own) ? NULL : network, payload);
     }
@@ -113,7 +114,9 @@ static void report_networks(struct check *check)
             FAIL("relays", "two relays are named %s; stop or rename one", name);
         }
         if (!is_own && one->receives_us && is_heard) {
-            PASS("hear", "%s, in both directions", name);
+            if (!yk_network_misses_us(one, check->up_since)) {
+                PASS("hear", "%s, in both directions", name);
+            }
         } else if (!is_own && one->receives_us) {
             FAIL("hear", "%s hears %s, but is not heard here; add it to \"hear\"", name,
                  settings->name.text);
@@ -136,8 +139,10 @@ static void report_frames(struct check *check)
 
         /* While this network's relay runs, its frames are seen twice. */
         if (text != NULL && kind != YK_RELAY_TWINS && kind != YK_RELAY_REPEATED) {
-            FAIL(kind == YK_RELAY_ONE_WAY || kind == YK_RELAY_SILENT ? "hear" : "frames", "%s",
-                 text);
+            bool is_hearing =
+                kind == YK_RELAY_ONE_WAY || kind == YK_RELAY_UNDELIVERED || kind == YK_RELAY_SILENT;
+
+            FAIL(is_hearing ? "hear" : "frames", "%s", text);
         }
     }
     for (const struct yk_gate_origin *one = yk_table_oldest(table); one != NULL;

@@ -22,6 +22,7 @@
 #define ATTEMPT_INTERVAL (500 * YK_MS)
 #define REFUSED_INTERVAL (5 * YK_SECOND)
 #define LOOK_UP_INTERVAL (5 * YK_SECOND)
+#define RECEIVES "receives"
 #define TICK_MS 100
 #define KEEP_ALIVE_S 10
 #define BACKLOG_MAX (256 * 1024)
@@ -80,10 +81,20 @@ static void enter(struct yk_link *link, enum yk_link_stage stage)
 
 static int send_heartbeat(struct yk_link *link)
 {
+    mosquitto_property *properties = NULL;
+    int result;
+
+    if (link->receives[0] != 0) {
+        mosquitto_property_add_string_pair(&properties, MQTT_PROP_USER_PROPERTY, RECEIVES,
+                                           link->receives);
+    }
     link->heartbeat_at = yk_now() + HEARTBEAT_INTERVAL;
     link->deadline = yk_now() + ACK_TIME;
-    return mosquitto_publish(link->client, &link->heartbeat_id, link->topic,
-                             (int)strlen(link->heartbeat), link->heartbeat, 1, false);
+    result =
+        mosquitto_publish_v5(link->client, &link->heartbeat_id, link->topic,
+                             (int)strlen(link->heartbeat), link->heartbeat, 1, false, properties);
+    mosquitto_property_free_all(&properties);
+    return result;
 }
 
 /* ---- the library's callbacks. A call that fails here leaves the stage to time out. */
@@ -152,18 +163,25 @@ static void on_publish(struct mosquitto *client, void *owner, int id, int reason
 }
 
 static void on_message(struct mosquitto *client, void *owner,
-                       const struct mosquitto_message *message)
+                       const struct mosquitto_message *message,
+                       const mosquitto_property *properties)
 {
     struct yk_link *link = owner;
     size_t size = strlen(link->settings->topic) + 1;
     struct yk_id network;
+    char *name = NULL, *value = NULL;
 
     (void)client;
     link->received++;
     if (!message->retain && strncmp(message->topic, link->topic, size) == 0 &&
         yk_id_parse(&network, yk_slice_of(message->topic + size))) {
+        mosquitto_property_read_string_pair(properties, MQTT_PROP_USER_PROPERTY, &name, &value,
+                                            false);
         link->callbacks.message(link->owner, &network,
-                                (struct yk_slice){message->payload, (size_t)message->payloadlen});
+                                (struct yk_slice){message->payload, (size_t)message->payloadlen},
+                                name != NULL && strcmp(name, RECEIVES) == 0 ? value : NULL);
+        free(name);
+        free(value);
     }
 }
 
@@ -286,7 +304,7 @@ static int configure(struct yk_link *link)
     mosquitto_connect_callback_set(client, on_connect);
     mosquitto_subscribe_callback_set(client, on_subscribe);
     mosquitto_publish_v5_callback_set(client, on_publish);
-    mosquitto_message_callback_set(client, on_message);
+    mosquitto_message_v5_callback_set(client, on_message);
     /* Only the blocking call takes properties. Without a host it stores them and returns. */
     mosquitto_connect_bind_v5(client, NULL, 0, 0, NULL, properties);
     mosquitto_property_free_all(&properties);

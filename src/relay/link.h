@@ -22,8 +22,10 @@ enum yk_link_stage {
 };
 
 struct yk_link_callbacks {
-    /* A message on the topic of `network`. Must not call the link. */
-    void (*message)(void *owner, const struct yk_id *network, struct yk_slice payload);
+    /* A message on the topic of `network`. `receives` is its user property of that name, or NULL.
+     * Must not call the link. */
+    void (*message)(void *owner, const struct yk_id *network, struct yk_slice payload,
+                    const char *receives);
     /* The link is up, or an attempt or the connection has failed. Must not call the link. */
     void (*changed)(void *owner);
     /* False defers reading: messages then wait in the TCP connection. */
@@ -37,6 +39,7 @@ struct yk_link {
     const struct yk_relay_settings *settings;
     const char *client_id;
     const char *heartbeat;  /* published every second; the broker has to acknowledge it */
+    const char *receives;   /* the heartbeat's user property of that name; "": none */
     bool subscribes_to_all; /* all networks, and its own messages too */
     void *owner;
     struct yk_link_callbacks callbacks;

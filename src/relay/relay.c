@@ -62,6 +62,7 @@ bool yk_relay_open(struct yk_relay *relay, const char *path, bool is_check,
                                    .settings = relay->settings,
                                    .client_id = relay->client_id,
                                    .heartbeat = relay->heartbeat,
+                                   .receives = relay->receives,
                                    .subscribes_to_all = is_check,
                                    .owner = relay,
                                    .callbacks = callbacks};

@@ -20,6 +20,7 @@ struct yk_relay {
     char instance[17]; /* random, for each process */
     char client_id[YK_ID_MAX + 32];
     char heartbeat[YK_HEARTBEAT_MAX];
+    char receives[YK_RECEIVES_MAX];
 };
 
 /* Loads the settings and starts to connect and to listen. The callbacks get `relay` as their owner.

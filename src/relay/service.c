@@ -58,12 +58,14 @@ static void on_datagram(void *owner, const struct yk_datagram *datagram)
     }
 }
 
-static void on_message(void *owner, const struct yk_id *network, struct yk_slice payload)
+static void on_message(void *owner, const struct yk_id *network, struct yk_slice payload,
+                       const char *receives)
 {
     struct service *service = owner;
     struct yk_relay *relay = &service->relay;
     const struct yk_id *own = &relay->settings->name;
-    enum yk_heartbeat kind = yk_networks_receive(&relay->networks, own, network, payload, yk_now());
+    enum yk_heartbeat kind =
+        yk_networks_receive(&relay->networks, own, network, payload, receives, yk_now());
     int error;
 
     if (yk_id_equal(network, own)) {
@@ -157,6 +159,7 @@ static void on_review(uv_timer_t *timer)
              service->delivered);
     yk_notify_status_text(&service->notify, problem != NULL ? problem : line, now);
     describe_network(service, now);
+    yk_networks_report(&relay->networks, &relay->settings->name, now, relay->receives);
     yk_replay_expire(&relay->gate.receiver.replay, now, EXPIRED_AT_ONCE);
     yk_log_flush(now);
 }

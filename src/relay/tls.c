@@ -53,6 +53,8 @@ static bool trust(SSL_CTX *tls, const char *ca_file, struct yk_refusal *why)
                          "there, readable by user yoke",
                          ca_file, strerror(errno));
     }
+    /* The file may hold an issuing authority without its root. */
+    X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(tls), X509_V_FLAG_PARTIAL_CHAIN);
     return (S_ISREG(facts.st_mode) && SSL_CTX_load_verify_file(tls, ca_file) == 1) ||
            yk_refuse(why, YK_EXIT_CONFIG,
                      "broker.ca_file: %s: contains no certificate; use PEM format, which begins "

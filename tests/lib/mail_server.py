@@ -26,7 +26,7 @@ class MailServer:
             raise case.Skip("python3-aiosmtpd is not installed; run tools/deps venue-test")
         self.folder = host.lab.dir / f"mail-{host.name}"
         self.folder.mkdir()
-        self.certificate = servers.make_certificate(self.folder / "server.crt", name)
+        self.certificate, _ = servers.make_issued_certificate(self.folder / "server.crt", name)  # the issuer, without its root
         self.password_file = host.lab.agent_dir / "mail.password"
         self.password_file.write_text(f"{PASSWORD}\r\n", encoding="utf-8-sig")  # as Notepad saves it
         self.password_file.chmod(0o600)

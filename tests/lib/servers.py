@@ -107,6 +107,17 @@ def make_certificate(path, name):
     return path
 
 
+def make_issued_certificate(path, name):
+    """A certificate from an issuing authority under a root. The file has the chain; returns the issuer's and the root's."""
+    issuer, root = path.with_name("issuer.crt"), make_certificate(path.with_name("root.crt"), "root")
+    for made, signer, extensions in ((issuer, root, []), (path, issuer, [f"subjectAltName=DNS:{name}", "basicConstraints=CA:FALSE"])):
+        command(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={made.stem}",
+                 "-CA", signer, "-CAkey", signer.with_suffix(".key"), *(word for one in extensions for word in ("-addext", one)),
+                 "-keyout", made.with_suffix(".key"), "-out", made])
+    path.write_text(path.read_text() + issuer.read_text())
+    return issuer, root
+
+
 def start_dns(host, name):
     """A name server on the host's loopback interface. It knows one name, given in wire format, as 127.0.0.1."""
     def serve():

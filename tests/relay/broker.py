@@ -1,5 +1,6 @@
 """A broker that is gone, slow, restarted or misconfigured."""
 
+import re
 import signal
 import socket
 import ssl
@@ -8,6 +9,7 @@ import threading
 import agent
 import case
 import peer
+import servers
 import wire
 from campus import BROKER_NAME, BROKER_PORT, TOPIC, Campus, Relay, make_certificate, memory_kib
 from case import equal, exits, true
@@ -55,6 +57,38 @@ def test_certificate_problems_are_named(lab):
     del without_authority.config["broker"]["ca_file"]
     without_authority.write_config()
     is_named(without_authority, "certificate", "certificate rejected")
+
+
+def test_the_issuing_authority_or_its_root_is_trusted(lab):
+    campus = Campus(lab, TWO)
+    issuer, root = servers.make_issued_certificate(campus.broker.ca_file, BROKER_NAME)
+    campus.broker.restart()
+    for name, authority in zip(TWO, (issuer, root), strict=True):
+        Relay(campus[name], broker={"ca_file": str(authority)}).start()
+    other, _ = servers.make_issued_certificate(lab.agent_dir / "other.crt", BROKER_NAME)
+    is_named(Relay(campus["centre"], broker={"ca_file": str(other)}), "certificate", "certificate rejected")
+
+
+def test_a_relay_that_may_not_read_is_reported_by_the_others(lab):
+    campus = Campus(lab, (*TWO, "hall-2", "old"))
+    acl = campus.broker.acl_file.read_text()
+    campus.broker.acl_file.write_text(f"pattern readwrite {TOPIC}/%u\n" + "".join(
+        f"user {name}\ntopic read {TOPIC}/+\n" for name in ("centre", "hall-2")))
+    campus.broker.restart()
+    # Release 0.3.0 sends heartbeats without "receives".
+    campus.broker.host.spawn("old", [*campus.broker.client("mosquitto_pub", "old"), "-t", f"{TOPIC}/old", "-m", "relay 0123456789abcdef",
+                                     "--repeat", "1000", "--repeat-delay", "1"])
+    hall, deaf = Relay(campus["hall-2"], hear=["centre"]).start(), Relay(campus["hall-1"]).start()
+    centre = Relay(campus["centre"])
+
+    def results():
+        return sorted(re.findall(r"^(\w+) +hear .*?(hall-\d|old)", centre.check().out, re.MULTILINE))
+    wait_for("--check, before the relay runs", lambda: results() == [("FAIL", "hall-1"), ("ok", "hall-2"), ("ok", "old")], explain=results)
+    centre.start().wait_problem(f"centre is not heard by hall-1: the broker delivers nothing from here; allow the account there to read {TOPIC}/centre")
+    equal([relay.process.log().count("is not heard") for relay in (centre, hall, deaf)], [1, 0, 0], "warnings")
+    campus.broker.acl_file.write_text(acl)
+    campus.broker.process.signal(signal.SIGHUP)
+    centre.wait_status("connected, hears 3 networks")
 
 
 def test_account_problems_are_named_and_a_reload_fixes_them(lab):
