@@ -128,6 +128,7 @@ void yk_context_diagnose(struct yk_context *context, struct yk_findings *finding
                                    .interface = context->access.network.interface,
                                    .network_problem = "",
                                    .receive_error = context->socket.read_error,
+                                   .blocked = yk_socket_blocked(&context->socket),
                                    .send_failure = "",
                                    .save_failure = "",
                                    .filtered = yk_path_filter_recent(&context->path_filter, now)};
@@ -147,6 +148,9 @@ void yk_context_explain_silence(struct yk_context *context)
     bool is_explained = false;
     char duration[YK_DURATION_MAX];
 
+    if (context->is_isolated) {
+        return;
+    }
     yk_context_diagnose(context, &findings);
     for (size_t i = 0; i < findings.count; i++) {
         if (yk_cause_explains_silence(findings.list[i].cause)) {

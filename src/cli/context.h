@@ -22,6 +22,7 @@ struct yk_context {
     /* Fingerprint of the other key that a local agent uses with our group; "": unknown. */
     char other_key[YK_FINGERPRINT_SIZE];
     bool has_other_key; /* a local agent uses our group with another key */
+    bool is_isolated;   /* yk_local_print_isolation has printed a cause */
 };
 
 /* Reads the configuration and the key; opens no socket yet. Prints a warning on standard error

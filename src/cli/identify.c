@@ -275,6 +275,7 @@ static int identify(struct run *run, struct yk_refusal *why)
         return (int)why->exit;
     }
     yk_local_learn(&local, run->context);
+    yk_local_print_isolation(&local, run->context);
     if (!yk_context_join(run->context, why)) {
         return (int)why->exit;
     }
@@ -292,7 +293,7 @@ static int identify(struct run *run, struct yk_refusal *why)
         return YK_EXIT_OK;
     }
     explain(run);
-    yk_local_print_findings(&local);
+    yk_local_print_findings(&local, run->context);
     return YK_EXIT_UNANSWERED;
 }
 

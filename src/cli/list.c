@@ -135,6 +135,8 @@ static bool list(struct yk_context *context, const struct yk_options *options,
         }
         yk_print_error("%s", why->text); /* the list still shows what the agents know */
     }
+    yk_local_learn_after_silence(local, context);
+    yk_local_print_isolation(local, context);
     if (!print_roster(context, local, options->json, why)) {
         return false;
     }
@@ -142,7 +144,7 @@ static bool list(struct yk_context *context, const struct yk_options *options,
         yk_local_print_versions(local, stdout);
         fflush(stdout);
     }
-    yk_local_print_findings(local);
+    yk_local_print_findings(local, context);
     if (!options->json) {
         print_missing_stream(context, options, local);
     }

@@ -364,3 +364,11 @@ void yk_local_learn(struct yk_local *local, struct yk_context *context)
     }
     context->is_complete = local->agents > 0 && local->up_longest >= YK_LISTEN_TIME;
 }
+
+void yk_local_learn_after_silence(struct yk_local *local, struct yk_context *context)
+{
+    if (local->agents > 0 && context->joined != 0 && context->accepted == 0 &&
+        !context->is_complete) {
+        yk_local_learn(local, context);
+    }
+}

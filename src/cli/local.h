@@ -59,9 +59,14 @@ const struct yk_stream_seen *yk_local_stream_of(const struct yk_local *local,
                                                 const struct yk_id *node);
 /* Prints one line with the yoke versions that the agents run. */
 void yk_local_print_versions(const struct yk_local *local, FILE *out);
-/* Prints the findings on standard error, except that the site has no key, which the tool has
- * printed itself. */
-void yk_local_print_findings(const struct yk_local *local);
+/* Asks the agents again if the tool has listened and received nothing: they may know why by now. */
+void yk_local_learn_after_silence(struct yk_local *local, struct yk_context *context);
+/* Prints what cuts this host off from the site, as its agents or the tool itself see it. Call it
+ * before any statement about other nodes. Only the first call that finds a cause prints. */
+void yk_local_print_isolation(const struct yk_local *local, struct yk_context *context);
+/* Prints the findings on standard error, except for what the tool has already printed: a missing
+ * site key, and the cause of this host's isolation. */
+void yk_local_print_findings(const struct yk_local *local, const struct yk_context *context);
 /* Fills `findings` with those of one agent. */
 void yk_local_findings_of(const struct yk_local *local, const struct yk_id *agent,
                           struct yk_findings *findings);

@@ -95,10 +95,34 @@ static void print_finding(const struct yk_local *local, size_t index)
     }
 }
 
-void yk_local_print_findings(const struct yk_local *local)
+void yk_local_print_isolation(const struct yk_local *local, struct yk_context *context)
+{
+    struct yk_findings own;
+
+    if (context->is_isolated) {
+        return;
+    }
+    for (size_t i = 0; i < local->finding_count; i++) {
+        if (yk_cause_isolates_host(local->findings[i].finding.cause)) {
+            print_finding(local, i);
+            context->is_isolated = true;
+        }
+    }
+    yk_context_diagnose(context, &own);
+    for (size_t i = 0; i < own.count && !context->is_isolated; i++) {
+        if (yk_cause_isolates_host(own.list[i].cause)) {
+            yk_print_error("%s", own.list[i].text);
+            context->is_isolated = true;
+        }
+    }
+}
+
+void yk_local_print_findings(const struct yk_local *local, const struct yk_context *context)
 {
     for (size_t i = 0; i < local->finding_count; i++) {
-        if (local->findings[i].finding.cause != YK_CAUSE_OPEN) {
+        enum yk_cause cause = local->findings[i].finding.cause;
+
+        if (cause != YK_CAUSE_OPEN && !(context->is_isolated && yk_cause_isolates_host(cause))) {
             print_finding(local, i);
         }
     }

@@ -387,6 +387,7 @@ static bool prepare(struct run *run, struct yk_refusal *why)
         return false;
     }
     yk_local_learn(&run->local, run->context);
+    yk_local_print_isolation(&run->local, run->context);
     return yk_context_join(run->context, why) && find_screens(run, why) &&
            (!is_wall(run) || yk_screens_check_layout(&run->screens, run->options, why)) &&
            start_requests(run, why);
@@ -466,11 +467,12 @@ static int run_prepared(struct run *run, struct yk_refusal *why)
         }
         return (int)why->exit;
     }
+    yk_local_print_isolation(&run->local, run->context);
     status = explain(run);
     if (status != YK_EXIT_OK && status != YK_EXIT_USAGE) {
         /* The cause may be a problem that the agents of this host report by now. */
         yk_local_learn(&run->local, run->context);
-        yk_local_print_findings(&run->local);
+        yk_local_print_findings(&run->local, run->context);
     }
     return status;
 }

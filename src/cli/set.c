@@ -256,6 +256,7 @@ static int set(struct run *run, struct yk_refusal *why)
         return (int)why->exit;
     }
     yk_local_learn(&run->local, run->context);
+    yk_local_print_isolation(&run->local, run->context);
     if (!yk_context_join(run->context, why)) {
         return (int)why->exit;
     }

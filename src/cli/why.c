@@ -202,12 +202,14 @@ static int walk(struct run *run, const struct yk_options *options, struct yk_ref
         yk_print_error("%s", why->text);
         return (int)why->exit;
     }
+    yk_local_learn_after_silence(&run->local, run->context);
     if (run->facts.consumer.size == 0) {
+        yk_local_print_isolation(&run->local, run->context);
         return unknown_word(run, options->words[0]);
     }
     if (nobody_answers(run)) {
         yk_print_error("no nodes found");
-        yk_local_print_findings(&run->local); /* of an agent that hangs */
+        yk_local_print_findings(&run->local, run->context); /* of an agent that hangs */
         yk_context_explain_silence(run->context);
         return YK_EXIT_UNANSWERED;
     }

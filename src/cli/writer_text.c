@@ -171,6 +171,10 @@ static void print_problems(FILE *out, const struct yk_roster *roster)
     if (count == 0) {
         return;
     }
+    if (roster->context->is_isolated) {
+        yk_print(out, "check this host first: it is cut off, so this list may be wrong");
+        return;
+    }
     yk_print(out, "%zu problem%s, %s affected", count, count == 1 ? "" : "s",
              yk_consumers_text(text, screens, ports));
     for (size_t i = 0; i < problems->count; i++) {

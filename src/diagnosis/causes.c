@@ -35,6 +35,12 @@ const char *yk_cause_ended(enum yk_cause cause)
     return endings[cause];
 }
 
+bool yk_cause_isolates_host(enum yk_cause cause)
+{
+    return cause == YK_CAUSE_NETWORK || cause == YK_CAUSE_LOOPBACK || cause == YK_CAUSE_RECEIVING ||
+           cause == YK_CAUSE_SENDING;
+}
+
 bool yk_cause_explains_silence(enum yk_cause cause)
 {
     return (cause >= YK_CAUSE_NETWORK && cause <= YK_CAUSE_RECEIVING) ||

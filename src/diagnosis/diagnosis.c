@@ -59,6 +59,13 @@ static void check_network(struct yk_findings *findings, const struct yk_evidence
                "receiving on %s failed: %s; this node cannot see other nodes; check for sandbox, "
                "SELinux or AppArmor denials (\"journalctl -k\")",
                evidence->interface, strerror(evidence->receive_error));
+    } else if (evidence->blocked.port != 0) {
+        const uint8_t *group = evidence->blocked.ip;
+
+        report(findings, YK_CAUSE_RECEIVING, NULL,
+               "this host's firewall drops incoming control traffic, so other nodes appear "
+               "offline; allow IGMP, and UDP to %u.%u.%u.%u port %u (\"nft list ruleset\")",
+               group[0], group[1], group[2], group[3], evidence->blocked.port);
     }
     if (evidence->send_failure[0] != '\0') {
         report(findings, YK_CAUSE_SENDING, NULL,
@@ -334,7 +341,7 @@ static void check_hearing(struct yk_findings *findings, const struct yk_evidence
     bool is_heard = evidence->site->peers.live_count > 0;
 
     if (evidence->network_problem[0] != '\0' || evidence->receive_error != 0 ||
-        (!is_heard && explain_drops(findings, evidence))) {
+        evidence->blocked.port != 0 || (!is_heard && explain_drops(findings, evidence))) {
         return;
     }
     if (evidence->filtered > 0) {

@@ -44,7 +44,9 @@ struct yk_evidence {
     const char *network_problem; /* why the group is not joined or has no carrier; "" */
     bool is_loopback;            /* the group is joined on loopback, although no option said so */
     const char *send_failure;    /* why the last frame could not be sent; "": it was sent */
-    int receive_error;        /* errno of the last read from the control group; 0: it succeeded */
+    int receive_error; /* errno of the last read from the control group; 0: it succeeded */
+    struct yk_address
+        blocked;              /* the group, if this host's firewall drops it; port 0: it does not */
     const char *save_failure; /* why the last save failed; "": it succeeded */
     const char *state_file;
     yk_time saving_for; /* how long the save in progress has taken; 0: there is none */
@@ -103,6 +105,8 @@ const char *yk_cause_name(enum yk_cause cause);
 enum yk_cause yk_cause_parse(const char *name);
 /* The text to log when a cause has ended. */
 const char *yk_cause_ended(enum yk_cause cause);
+/* True for causes on this host that cut it off from all other nodes, in either direction. */
+bool yk_cause_isolates_host(enum yk_cause cause);
 /* True for causes that can prevent this host from receiving some or all nodes. */
 bool yk_cause_explains_silence(enum yk_cause cause);
 

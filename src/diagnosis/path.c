@@ -490,8 +490,7 @@ static yk_faults warnings_of(const struct yk_peer *peer)
 /* Problems that prevent this host's node from sending or receiving, whatever other nodes do. */
 static bool is_own_fault(enum yk_cause cause)
 {
-    return cause == YK_CAUSE_AGENT || cause == YK_CAUSE_NETWORK || cause == YK_CAUSE_LOOPBACK ||
-           cause == YK_CAUSE_RECEIVING || cause == YK_CAUSE_SENDING || cause == YK_CAUSE_NUMBERS ||
+    return cause == YK_CAUSE_AGENT || yk_cause_isolates_host(cause) || cause == YK_CAUSE_NUMBERS ||
            cause == YK_CAUSE_ID_CONFLICT || cause == YK_CAUSE_CLOCK_AHEAD;
 }
 

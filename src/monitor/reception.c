@@ -8,6 +8,7 @@ void yk_reception_update(struct yk_reception *reception, const struct yk_join *j
     reception->kernel_drops = join->socket->kernel_drops;
     reception->receive_buffer = join->socket->granted;
     reception->receive_error = join->socket->read_error;
+    reception->blocked = yk_socket_blocked(join->socket);
     reception->network_problem = join->problem;
     reception->is_loopback = join->is_loopback;
 }
@@ -24,6 +25,7 @@ void yk_reception_diagnose(const struct yk_reception *reception, const struct yk
                                    .network_problem = reception->network_problem,
                                    .is_loopback = reception->is_loopback,
                                    .receive_error = reception->receive_error,
+                                   .blocked = reception->blocked,
                                    .send_failure = "",
                                    .save_failure = "",
                                    .filtered = reception->filtered,

@@ -13,12 +13,13 @@ struct yk_timestamp {
 
 struct yk_reception {
     const struct yk_network *network;
-    yk_time listening_since; /* 0: a capture is read */
-    uint64_t received;       /* datagrams */
-    uint64_t kernel_drops;   /* datagrams that the kernel dropped before we read them */
-    uint64_t filtered;       /* packets that the kernel's reverse path filter dropped recently */
-    int receive_buffer;      /* bytes of the socket's receive buffer; 0: a capture is read */
-    int receive_error;       /* errno of the last read; 0: it succeeded */
+    yk_time listening_since;   /* 0: a capture is read */
+    uint64_t received;         /* datagrams */
+    uint64_t kernel_drops;     /* datagrams that the kernel dropped before we read them */
+    uint64_t filtered;         /* packets that the kernel's reverse path filter dropped recently */
+    int receive_buffer;        /* bytes of the socket's receive buffer; 0: a capture is read */
+    int receive_error;         /* errno of the last read; 0: it succeeded */
+    struct yk_address blocked; /* see yk_socket_blocked */
     /* Why the group is not joined or that the cable is unplugged; "": all is well. */
     const char *network_problem;
     bool is_loopback;

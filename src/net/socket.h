@@ -42,7 +42,9 @@ struct yk_socket {
     struct sockaddr_in group;
     int joined_ifindex; /* 0: not joined */
     struct in_addr joined_address;
-    bool is_absent; /* joined, but left for a moment by yk_socket_refresh */
+    bool is_absent;         /* joined, but left for a moment by yk_socket_refresh */
+    uint64_t unechoed;      /* datagrams sent since one was last received */
+    yk_time unechoed_since; /* when the first of them was sent */
     struct yk_datagram batch[YK_SOCKET_BATCH];
     struct yk_rx_ring ring;
     uint8_t buffers[YK_SOCKET_BATCH][YK_FRAME_MAX + 1];
@@ -73,6 +75,10 @@ bool yk_socket_is_unheard(const struct yk_socket *socket, int64_t wall_ns);
 /* Reads up to YK_SOCKET_BATCH datagrams into `batch` and returns their number. 0 means that none
  * waits, or that `read_error` has the reason why reading failed. */
 size_t yk_socket_read(struct yk_socket *socket);
+
+/* The kernel loops every sent datagram back. If neither those nor any others arrive, this host's
+ * firewall drops them. Returns the group and port in that case, and otherwise port 0. */
+struct yk_address yk_socket_blocked(const struct yk_socket *socket);
 
 /* Replaces the socket by a new one with the same descriptor, joined to the same group. False
  * when that fails; the old one then stays. */

@@ -2,15 +2,18 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <stddef.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "core/site/refresh.h"
 #include "core/wire/relay_port.h"
 #include "net/socket.h"
 
+#define ECHO_TIMEOUT (2 * YK_SECOND)
 #define TTL 1 /* docs/protocol.md#transport */
 /* The longest time between two looks at the wall clock: it may have been set. */
 #define REFRESH_LOOK (5 * YK_SECOND)
@@ -162,6 +165,7 @@ void yk_socket_leave(struct yk_socket *socket_)
         setsockopt(socket_->fd, IPPROTO_IP, IP_DROP_MEMBERSHIP, &request, sizeof request);
         socket_->joined_ifindex = 0;
         socket_->is_absent = false;
+        socket_->unechoed = 0;
     }
 }
 
@@ -230,5 +234,23 @@ size_t yk_socket_read(struct yk_socket *socket_)
                               read_control(socket_, &message->msg_hdr));
         set_lengths(&message->msg_hdr);
     }
-    return count > 0 ? (size_t)count : 0;
+    if (count <= 0) {
+        return 0;
+    }
+    socket_->unechoed = 0;
+    return (size_t)count;
+}
+
+struct yk_address yk_socket_blocked(const struct yk_socket *socket_)
+{
+    struct pollfd fd = {.fd = socket_->fd, .events = POLLIN};
+    struct yk_address group = {.port = 0};
+
+    /* A process that was paused has not read its datagrams yet. */
+    if (socket_->unechoed > 1 && yk_now() >= socket_->unechoed_since + ECHO_TIMEOUT &&
+        poll(&fd, 1, 0) == 0) {
+        memcpy(group.ip, &socket_->group.sin_addr, sizeof group.ip);
+        group.port = ntohs(socket_->group.sin_port);
+    }
+    return group;
 }

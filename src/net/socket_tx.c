@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <sys/socket.h>
 
+#include "base/clock.h"
 #include "net/socket.h"
 
 int yk_socket_send(struct yk_socket *socket_, struct yk_slice bytes)
@@ -20,5 +21,11 @@ int yk_socket_send(struct yk_socket *socket_, struct yk_slice bytes)
     do {
         sent = sendmsg(socket_->fd, &message, MSG_DONTWAIT | MSG_NOSIGNAL);
     } while (sent < 0 && errno == EINTR);
-    return sent < 0 ? errno : 0;
+    if (sent < 0) {
+        return errno;
+    }
+    if (!socket_->is_absent && socket_->unechoed++ == 0) {
+        socket_->unechoed_since = yk_now();
+    }
+    return 0;
 }

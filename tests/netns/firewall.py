@@ -1,0 +1,70 @@
+"""A cause on this host is named before anything is said about other nodes."""
+
+import signal
+import time
+
+import agent
+import case
+from case import equal, exits, true
+from lab import wait_for
+
+CAUSE = "this host's firewall drops incoming control traffic"
+
+
+def close_firewall(host):
+    """As ufw and firewalld do by default."""
+    case.need_program("nft")
+    host.run(["nft", "add table inet fw; add chain inet fw in { type filter hook input priority 0; policy drop; }; "
+                     "add rule inet fw in iif lo accept"])
+
+
+def names_firewall_once(result):
+    printed = result.err + result.out
+    equal(printed.count(CAUSE), 1, f"the cause is named once: {result!r}")
+    true(f"{agent.GROUP} port {agent.PORT}" in printed, f"group and port: {result!r}")
+    true("check enc" not in printed and "ping" not in printed, f"the source is not blamed: {result!r}")
+    return printed.splitlines()
+
+
+def test_the_tools_name_the_firewall_first(lab):
+    enc, dec = case.encoder(lab), case.decoder(lab)
+    case.wait_both(enc, dec)
+    case.pair(dec, "dec", "enc")
+    close_firewall(dec.host)
+    dec.process.wait_log(CAUSE)
+    dec.wait_status("the source seems offline", lambda status: status["self"]["state"] == "pending")
+    for arguments, status in ((["why", "dec"], 1), (["list"], 0), (["pair", "dec", "enc", "--timeout", "1"], 69),
+                              (["why", "A name"], 64)):
+        lines = names_firewall_once(exits(dec.yoke(*arguments), status, arguments[0]))
+        true(CAUSE in lines[0], f"yoke {arguments[0]} begins with the cause: {lines}")
+    names_firewall_once(exits(dec.yoke("why", "enc"), 1, "why of the source"))
+    true(CAUSE not in enc.process.log(), "the source's own host is fine")
+
+    dec.host.run(["nft", "delete table inet fw"])
+    dec.process.wait_log("receiving works again")
+    dec.wait_status("the picture is back", lambda status: status["self"]["state"] == "active")
+    exits(dec.yoke("why", "dec"), 0, "why")
+
+
+def test_a_new_screen_and_a_host_without_an_agent(lab):
+    enc, screen, laptop = case.encoder(lab), lab.host("dec"), lab.host("laptop")
+    close_firewall(screen)
+    close_firewall(laptop)
+    dec = case.decoder(lab, host=screen)
+    names_firewall_once(exits(agent.yoke(laptop, "pair", "dec", "enc", "--interface", "eth0", "--psk-file", enc.key_file,
+                                         "--timeout", "8"), 69, "pair"))
+    dec.process.wait_log(CAUSE)
+    true(CAUSE in names_firewall_once(exits(dec.yoke("why", "dec"), 1, "why"))[0], "why begins with the cause")
+
+
+def test_an_agent_that_is_alone_or_paused_suspects_no_firewall(lab):
+    observer = case.observe(lab)
+    dec = case.decoder(lab)
+    observer.wait("two announcements", "ann", "dec", count=2)
+    dec.process.signal(signal.SIGSTOP)
+    wait_for("it is paused", dec.process.is_stopped)
+    time.sleep(2.5)  # longer than the agent waits for its own frames
+    start = observer.mark()
+    dec.process.signal(signal.SIGCONT)
+    observer.wait("two more announcements", "ann", "dec", since=start, count=2)
+    true(CAUSE not in dec.process.log(), dec.process.log())
