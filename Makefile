@@ -27,8 +27,8 @@ BUILD_TIME ?= $(or $(SOURCE_DATE_EPOCH),$(shell git log -1 --format=%ct 2>/dev/n
 MACHINE := $(shell $(CC) -dumpmachine 2>/dev/null)
 IS_CLANG := $(findstring clang,$(shell $(CC) --version 2>/dev/null))
 
-# A program needs only those that it calls (--as-needed): the agent loads no utf8proc.
-PKGS = libuv jansson libcrypto libutf8proc zlib
+# The libraries of the agent and the tools. A program loads only those that it calls (--as-needed).
+PKGS = libuv jansson libcrypto libutf8proc
 WARN = -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla -Wundef \
        -Wformat=2 -Wwrite-strings -Wpointer-arith -Wnull-dereference -Wimplicit-fallthrough \
        $(if $(filter 1,$(WERROR)),-Werror)
@@ -59,11 +59,13 @@ $(BUILD)/control/%.o: FOLDER_PKGS = avahi-client libcrypt sqlite3
 $(BUILD)/drivers/jap/%.o $(BUILD)/webhook/%.o: FOLDER_PKGS = libcurl
 $(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter lcms2 gnutls libass
 $(BUILD)/http/%.o: FOLDER_PKGS = libmicrohttpd
-$(BUILD)/media/%.o: FOLDER_PKGS = libseccomp
+$(BUILD)/media/erasure.o: FOLDER_PKGS = zlib
+$(BUILD)/media/sandbox.o: FOLDER_PKGS = libseccomp
 $(BUILD)/net/mdns.o: FOLDER_PKGS = avahi-client
 $(BUILD)/relay/%.o: FOLDER_PKGS = libmosquitto libssl
 $(BUILD)/snooper/%.o: FOLDER_PKGS = libpcap libseccomp ncursesw
-PKG_LIBS = $(shell pkg-config --libs $(PKGS))
+COMMON_PKG_LIBS = $(shell pkg-config --libs $(PKGS))
+PKG_LIBS = $(COMMON_PKG_LIBS) $(shell pkg-config --libs zlib)
 # What only the snooper links; its objects are in no other program.
 SNOOP_LIBS = $(shell pkg-config --libs libpcap libseccomp ncursesw)
 # libcsv has no pkg-config file.
@@ -75,9 +77,12 @@ PLAYER_SOURCES := $(addprefix src/screen/,check.c desktop.c hotplug.c loader.c l
 $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o): FOLDER_PKGS = alsa mpv xcb-dpms xcb-randr
 sources = $(filter-out $(PLAYER_SOURCES),$(sort $(shell find src/$(1) -name '*.c')))
 objects = $(patsubst src/%.c,$(BUILD)/%.o,$(call sources,$(1)))
-ARCHIVES := $(foreach folder,$(ARCHIVED),$(BUILD)/lib$(folder).a)
+# These need more libraries than PKGS. They are in libextra.a instead of their folder's archive.
+EXTRA_OBJECTS := $(call objects,drivers/jap) $(patsubst %,$(BUILD)/%.o,media/erasure media/packer media/sandbox net/mdns setup/cell setup/sheet)
+ARCHIVES := $(foreach folder,$(ARCHIVED) extra,$(BUILD)/lib$(folder).a)
 # One way down: each archive needs only those after it.
-LIBS = $(foreach name,command monitor config diagnosis display drivers net media service core base,$(BUILD)/lib$(name).a)
+COMMON_LIBS = $(foreach name,command monitor config diagnosis display drivers net media service core base,$(BUILD)/lib$(name).a)
+LIBS = $(BUILD)/libextra.a $(COMMON_LIBS)
 # A box's codes and requests without TLS, for the tests that link control's core alone.
 BOX_REQUEST_OBJECTS = $(filter-out %/link.o,$(call objects,box/link))
 
@@ -96,7 +101,9 @@ include tools/lint/lint.mk
 include tests/upgrade/upgrade.mk
 
 SETUP_PROGRAMS := $(BUILD)/yoke-add $(BUILD)/yoke-change $(BUILD)/yoke-replace $(BUILD)/yoke-scan
-PROGRAMS := $(BUILD)/yoke $(SETUP_PROGRAMS) $(BUILD)/yoke-agent $(BUILD)/yoke-box $(BUILD)/yoke-control $(BUILD)/yoke-relay $(BUILD)/yoke-snoop $(BUILD)/yoke-screen $(BUILD)/yoke-usb-link
+# The agent starts yoke-usb-link for encrypted USB and for desks.
+AGENT_PROGRAMS := $(BUILD)/yoke-agent $(BUILD)/yoke-snoop $(BUILD)/yoke-usb-link
+PROGRAMS := $(BUILD)/yoke $(AGENT_PROGRAMS) $(SETUP_PROGRAMS) $(BUILD)/yoke-box $(BUILD)/yoke-control $(BUILD)/yoke-relay $(BUILD)/yoke-screen
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
 MODULES := $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so $(BUILD)/yoke-webhook.so
 # tests/unit mirrors src; its top folder has the rigs. The programs share one folder, so names are unique.
@@ -109,12 +116,12 @@ TEST_MODULES += $(TEST_PRELOADS)
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
-.PHONY: all programs encoder screen screen-test tests test-programs deps check check-quick check-run check-all soak browser pictures control-test venue-test relay-test demo lab debian-test devices-test devices-armhf format check-format check-pure check-layers gen check-gen model clean help
+.PHONY: all agent agent-programs programs encoder screen screen-test tests test-programs deps check check-quick check-run check-all soak browser pictures control-test venue-test relay-test demo lab debian-test devices-test devices-armhf format check-format check-pure check-layers gen check-gen model clean help
 .DEFAULT_GOAL := all
 .SECONDARY:
 
 # Each of these starts a make that builds the programs, so they run in turn. That make is parallel.
-ifneq ($(filter all screen encoder screen-test devices-test bench-scenarios,$(MAKECMDGOALS)),)
+ifneq ($(filter all agent screen encoder screen-test devices-test bench-scenarios,$(MAKECMDGOALS)),)
 .NOTPARALLEL:
 endif
 
@@ -122,6 +129,11 @@ all: ## build: build the programs (installs missing packages first, unless YOKE_
 	$(Q)tools/deps build
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 
+agent: ## build: build only the agent, the tools and the snooper
+	$(Q)tools/deps agent
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) agent-programs
+
+agent-programs: $(BUILD)/yoke $(AGENT_PROGRAMS)
 programs: $(PROGRAMS) $(MODULES)
 tests: $(UNIT_TESTS) $(TEST_MODULES) $(TEST_TOOLS) $(CORPUS_PROGRAMS) $(SIM) $(SIM_CONTROL) $(SCALE) $(BENCH_PROGRAMS)
 
@@ -277,11 +289,13 @@ $(BUILD)/%.o: src/%.c VERSION
 	$(Q)$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -MMD -MP -c -o $@ $<
 
 define archive
-$(BUILD)/lib$(1).a: $(if $(filter core,$(1)),$(BUILD)/core.o,$(call objects,$(1)))
+$(BUILD)/lib$(1).a: $(2)
 	@rm -f $$@
 	$(Q)$(AR) rcs $$@ $$^
 endef
-$(foreach folder,$(ARCHIVED),$(eval $(call archive,$(folder))))
+$(foreach folder,$(filter-out core,$(ARCHIVED)),$(eval $(call archive,$(folder),$(filter-out $(EXTRA_OBJECTS),$(call objects,$(folder))))))
+$(eval $(call archive,core,$(BUILD)/core.o))
+$(eval $(call archive,extra,$(EXTRA_OBJECTS)))
 
 # What a build is told besides its sources: what knows it is built again when it changes.
 .PHONY: force
@@ -292,14 +306,14 @@ $(BUILD)/programs/commit.o: ALL_CPPFLAGS += -DYK_COMMIT='"$(COMMIT)"' -DYK_BUILD
 $(BUILD)/setup/service.o: ALL_CPPFLAGS += -DYK_SHAREDIR='"$(SHAREDIR)"'
 $(BUILD)/programs/commit.o $(BUILD)/programs/yoke.o $(BUILD)/setup/service.o: $(BUILD)/facts
 
-$(BUILD)/yoke: $(BUILD)/programs/yoke.o $(BUILD)/programs/commit.o $(call objects,report) $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
+$(BUILD)/yoke: $(BUILD)/programs/yoke.o $(BUILD)/programs/commit.o $(call objects,report) $(BUILD)/libsetup.a $(BUILD)/libcli.a $(COMMON_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(COMMON_PKG_LIBS)
 
 $(SETUP_PROGRAMS): $(BUILD)/yoke-%: $(BUILD)/programs/%.o $(BUILD)/programs/commit.o $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(SETUP_LIBS)
 
-$(BUILD)/yoke-agent: $(BUILD)/programs/agent.o $(BUILD)/programs/commit.o $(BUILD)/libshell.a $(LIBS)
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
+$(BUILD)/yoke-agent: $(BUILD)/programs/agent.o $(BUILD)/programs/commit.o $(BUILD)/libshell.a $(COMMON_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(COMMON_PKG_LIBS)
 
 $(BUILD)/yoke-control: $(BUILD)/programs/control.o $(BUILD)/programs/commit.o $(BUILD)/libcontrol.a $(BUILD)/libbox.a $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs avahi-client libcrypt libssl sqlite3)
@@ -310,25 +324,25 @@ $(BUILD)/yoke-box: $(BUILD)/programs/box.o $(BUILD)/programs/commit.o $(BUILD)/r
 $(BUILD)/yoke-relay: $(BUILD)/programs/relay.o $(BUILD)/programs/commit.o $(call objects,relay) $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs libmosquitto libssl)
 
-$(BUILD)/yoke-usb-link: $(call objects,usblink) $(LIBS)
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libssl libseccomp) $(PKG_LIBS)
+$(BUILD)/yoke-usb-link: $(call objects,usblink) $(BUILD)/media/sandbox.o $(COMMON_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libssl libseccomp) $(COMMON_PKG_LIBS)
 
 $(BUILD)/yoke-screen: $(BUILD)/programs/screen.o $(BUILD)/programs/commit.o $(BUILD)/libscreen.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
 # The map says which of our objects are in it: tests/check-silent looks into each.
-$(BUILD)/yoke-snoop: $(BUILD)/programs/snoop.o $(BUILD)/programs/commit.o $(BUILD)/libsnooper.a $(LIBS)
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -Wl,-Map,$@.map -o $@ $^ $(PKG_LIBS) $(SNOOP_LIBS)
+$(BUILD)/yoke-snoop: $(BUILD)/programs/snoop.o $(BUILD)/programs/commit.o $(BUILD)/libsnooper.a $(COMMON_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -Wl,-Map,$@.map -o $@ $^ $(COMMON_PKG_LIBS) $(SNOOP_LIBS)
 
 # module NAME,FOLDER below src,PACKAGES: yoke-NAME.so. Of the archives it gets copies of its own of what
 # it uses; what it shows is yk_module alone.
 define module
-$(BUILD)/yoke-$(1).so: $(call objects,$(2)) $(BUILD)/libdrivers.a $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
+$(BUILD)/yoke-$(1).so: $(call objects,$(2)) $(BUILD)/libextra.a $(BUILD)/libdrivers.a $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
 	$(Q)$(CC) $(ALL_CFLAGS) $(MODULE_LDFLAGS) -Wl,-Map,$$@.map -o $$@ $$(filter %.o,$$^) $$(filter %.a,$$^) $$(PKG_LIBS) $$(shell pkg-config --libs $(3))
 endef
 
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
-$(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
+$(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libextra.a $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass jansson libcrypto zlib libseccomp srt gnutls) -lyuv -lm
 
 $(eval $(call module,http,http,libmicrohttpd))

@@ -20,17 +20,23 @@ MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL) docs/man/yoke-box.8 d
 UNITS := systemd/yoke-agent@.service systemd/yoke-appliances.service systemd/yoke-snoop.service
 BOX_UNITS := $(wildcard systemd/yoke-box*)
 DROP_INS := $(wildcard systemd/drop-ins/*.conf)
+INSTALL_STEPS = $(if $(DESTDIR),,tools/install-steps '$(BINDIR)' '$(UNITDIR)' '$(SYSUSERSDIR)' '$(TMPFILESDIR)')
 
-.PHONY: install install-box install-control install-relay install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
+.PHONY: install install-agent install-agent-programs install-box install-control install-relay install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
 
 # Screen, encoder and previews go where they were built.
 install: install-control install-relay install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen install-box) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) $(if $(wildcard $(BUILD)/yoke-preview),install-preview) ## build: install to PREFIX (default: /usr/local), under DESTDIR if set
-	$(Q)$(if $(DESTDIR),,tools/install-steps '$(BINDIR)' '$(UNITDIR)' '$(SYSUSERSDIR)' '$(TMPFILESDIR)')
+	$(Q)$(INSTALL_STEPS)
 
-install-programs: programs
-	$(Q)install -d '$(DESTDIR)$(BINDIR)' '$(DESTDIR)$(LIBEXECDIR)'
-	$(Q)install $(BUILD)/yoke '$(DESTDIR)$(BINDIR)'
-	$(Q)install $(SETUP_PROGRAMS) $(BUILD)/yoke-agent $(BUILD)/yoke-snoop $(BUILD)/yoke-usb-link '$(DESTDIR)$(LIBEXECDIR)'
+install-agent: install-agent-programs install-units install-manuals install-completions ## build: install only the agent, the tools and the snooper
+	$(Q)$(INSTALL_STEPS)
+
+install-agent-programs: agent-programs
+	$(Q)install -D -t '$(DESTDIR)$(BINDIR)' $(BUILD)/yoke
+	$(Q)install -D -t '$(DESTDIR)$(LIBEXECDIR)' $(AGENT_PROGRAMS)
+
+install-programs: programs install-agent-programs
+	$(Q)install $(SETUP_PROGRAMS) '$(DESTDIR)$(LIBEXECDIR)'
 	$(Q)$(if $(MODULES),install -m 644 $(MODULES) '$(DESTDIR)$(LIBEXECDIR)')
 
 install-screen: programs $(BUILD)/yoke-player.so

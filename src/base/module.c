@@ -35,8 +35,10 @@ static _Bool is_cut_short(const char *path)
 static const void *refuse_load(const char *path, struct yk_refusal *why)
 {
     if (access(path, F_OK) != 0) {
-        yk_refuse(why, YK_EXIT_NOT_YET, "%s: %s; install this module from yoke " YK_VERSION, path,
-                  strerror(errno));
+        yk_refuse(why, YK_EXIT_NOT_YET,
+                  "%s: %s; install this module from yoke " YK_VERSION " (\"%s\" builds it)", path,
+                  strerror(errno),
+                  strstr(path, "/yoke-player.so") != NULL ? "make screen" : "make");
     } else {
         yk_refuse(why, YK_EXIT_NOT_YET,
                   "%s: cannot be loaded: %s; install the missing library, or reinstall the module",

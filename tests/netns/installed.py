@@ -9,7 +9,7 @@ from lab import ROOT, command
 def test_what_make_install_writes_works_and_is_written_by_root_alone(lab):
     made = lab.dir / "root"
     # The programs as they are: to link them again would take them away from the other tests.
-    command(["make", "-C", str(ROOT), "-o", "programs", "install", f"DESTDIR={made}",
+    command(["make", "-C", str(ROOT), "-o", "programs", "-o", "agent-programs", "install", f"DESTDIR={made}",
              f"SAN={os.environ.get('SAN', '')}"])
     modes_are_right(made)
     strays = [str(p.relative_to(made)) for p in made.rglob("*")

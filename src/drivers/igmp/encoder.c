@@ -204,8 +204,8 @@ void yk_igmp_encoder_survey(const struct yk_igmp_settings *settings, void (*note
 
     yk_owner_begin();
     if (access(program, X_OK) != 0) {
-        snprintf(line, sizeof line, "driver.source: %s: %s; install the package yoke-encoder",
-                 program, strerror(errno));
+        snprintf(line, sizeof line, "driver.source: %s: %s; " YK_IGMP_INSTALL_ENCODER, program,
+                 strerror(errno));
     } else if (kind->type == YK_SOURCE_NETWORK) {
         snprintf(line, sizeof line, "driver.source: \"%s\" is a valid URL (connection not tested)",
                  YK_URL_REDACTED(source));

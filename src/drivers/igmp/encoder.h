@@ -9,6 +9,8 @@
 #include "media/encoder_status.h"
 #include "media/seal.h"
 
+#define YK_IGMP_INSTALL_ENCODER "install the package yoke-encoder, or run \"make encoder\""
+
 struct yk_igmp_encoder;
 
 /* `changed` is called from the loop when the answer of one of the next three functions has changed.

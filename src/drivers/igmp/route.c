@@ -253,7 +253,7 @@ static void process_ended(struct yk_igmp *self, const char *how)
         self->fault = YK_FAULT_PROCESS_FAILED;
         yk_refuse(&self->failure, YK_EXIT_CONFIG, "%s%s", how,
                   started                 ? ""
-                  : self->encoder != NULL ? "; install the package yoke-encoder"
+                  : self->encoder != NULL ? "; " YK_IGMP_INSTALL_ENCODER
                                           : "; install it, or correct driver.command");
         yk_igmp_report_state(self);
     }

@@ -162,7 +162,7 @@ START_TEST(a_host_without_the_encoder_says_which_package_is_missing)
     yk_driver_igmp.refresh(rig.self); /* nobody is there */
     rig_wait(&rig, YK_REPORT_ERROR);
     igmp_expect_detail(&rig, "cannot start \"yoke-encoder\": No such file or directory; install "
-                             "the package yoke-encoder");
+                             "the package yoke-encoder, or run \"make encoder\"");
     rig_close(&rig);
 }
 END_TEST
