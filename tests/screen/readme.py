@@ -75,7 +75,7 @@ def follow_first_room(lab, release):
     case.true("by signal" not in log, f"the player crashed: {log}")
     if os.environ.get("PICTURES"):  # for a person to look at
         screen.eye.save(f"{os.environ['PICTURES']}/first-room-debian-{release}.png")
-    for name, _, line, _ in manual.session("README.md")[len(commands()):]:
+    for name, _, line, _ in manual.session("README.md", "Next steps"):
         machines[name].run(line)
     for one in machines.values():
         one.cut_power()

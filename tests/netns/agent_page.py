@@ -1,0 +1,86 @@
+"""The agent's page and the README's first pairing, followed as written, from a prefix that has only the agent."""
+
+import os
+import re
+
+import agent
+import case
+import manual
+import peer
+from case import equal, true
+from lab import ROOT, command, wait_for
+
+PAGE = "docs/install/agent.md"
+
+
+def install(lab):
+    """Returns the directory of `yoke`. The programs are not linked again, because other tests use them."""
+    prefix = lab.dir / "prefix"
+    printed = command(["make", "-s", "-C", str(ROOT), "-o", "agent-programs", "install-agent", f"PREFIX={prefix}",
+                       f"SAN={os.environ.get('SAN', '')}"])
+    true("/etc/yoke" in printed and "/var/lib/yoke" in printed, f"the default directories are named: {printed}")
+    equal(sorted(path.name for path in prefix.glob("libexec/yoke/*")), ["yoke-agent", "yoke-snoop", "yoke-usb-link"], "programs")
+    # This `yoke` was built for the default prefix, but also looks for its programs in its own directory.
+    return (prefix / "bin/yoke").rename(prefix / "libexec/yoke/yoke").parent
+
+
+def lines_without_figures(text):
+    return [" ".join(re.sub(r"cli-\S+|\S*\d\S*( m?s\b)?", "N", line).split()) for line in text.splitlines()]
+
+
+def follow(lab, session):
+    case.need_program("ffmpeg")
+    case.need_program("ffplay")
+    host, home = lab.host("desktop"), lab.dir / "home"
+    home.mkdir()
+    env = {**agent.SANITIZER_ENV, "HOME": str(home), "PATH": f"{install(lab)}:{os.environ['PATH']}",
+           "SDL_VIDEODRIVER": "dummy", "SDL_AUDIODRIVER": "dummy"}
+    done = host.call(["sh", "-ec", manual.blocks(PAGE, "Write two node files")[0]], env)
+    equal(done.returncode, 0, done.stderr)
+    background = []
+    for _, _, line, shown in session:
+        argv = ["sh", "-c", f"cd ~/yoke-nodes && exec {line.removesuffix(' &')}"]
+        if line.endswith(" &"):
+            background.append(host.spawn(f"job-{len(background)}", argv, env))
+            background[-1].wait_until(f"{line} listens", lambda: host.memberships("lo").get(agent.GROUP) == len(background))
+            continue
+
+        def prints_what_is_shown(argv=argv, shown=shown):
+            peer.wait_for_listeners(agent.REQUEST_S)
+            done = host.call(argv, env)
+            equal(done.returncode, 0, f"{argv[-1]}: {done.stdout}{done.stderr}")
+            return set(lines_without_figures(shown)) <= set(lines_without_figures(done.stdout + done.stderr))
+        if "snoop" in line:  # it may have heard the nodes later than `yoke pair` did
+            wait_for(f"{line} prints {shown}", prints_what_is_shown)
+        else:
+            true(prints_what_is_shown(), f"{line} prints {shown}")
+    log = (home / "yoke-nodes/tv.log").read_text()
+    true("receiving the stream" in log and "exited" not in log, log)
+    for process in background:
+        equal(process.end(), 0, "exit status")
+
+
+def test_the_page_leads_to_a_pairing(lab):
+    follow(lab, manual.session(PAGE))
+
+
+def test_the_readme_leads_to_a_pairing(lab):
+    follow(lab, manual.session("README.md", "Run the agent alone"))
+
+
+def test_what_is_absent_names_its_target(lab):
+    host, yoke = lab.host("desktop"), install(lab) / "yoke"
+    host.run(["mount", "-t", "tmpfs", "tmpfs", "/usr/local"])  # hides an installed yoke
+
+    def node(node_id, role, driver, **options):
+        return ["agent", "--check", "--config", agent.Agent(host, node_id, role, driver=driver, **options).commission().config_file]
+
+    for arguments, target in (
+            (["add"], "make"), (["control"], "make"), (["screen"], "make screen"),
+            (["snoop", "--interface", "eth0", "--http", "0", "--for", "0.1"], "make"),
+            (node("rx", "consumer", {"type": "jap", "host": "10.0.0.9"}), "make"),
+            (node("cam", "producer", {"type": "igmp", "source": "test"}, media={"group": "239.10.0.1", "port": 5004}),
+             "make encoder")):
+        done = host.call([yoke, *arguments], agent.SANITIZER_ENV)
+        printed = done.stdout + done.stderr
+        true(f'"{target}"' in printed, f"yoke {arguments[0]} names {target}: {printed}")
