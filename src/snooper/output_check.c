@@ -34,7 +34,7 @@ static bool open_output(void *self, const struct yk_snoop *snoop, struct yk_refu
     }
     yk_conformance_init(&output->check, output->memory, tracked, seed, &snoop->access.auth,
                         snoop->observer->now);
-    output->check.copies = snoop->options->read != NULL ? &snoop->copies : NULL;
+    output->check.is_of_capture = snoop->options->read != NULL;
     return true;
 }
 
@@ -83,22 +83,16 @@ static void print_json(const struct yk_violation *violation, struct yk_timestamp
 static void print(const struct output *output, const struct yk_snoop *snoop, struct yk_timestamp at)
 {
     for (size_t i = 0; i < output->check.count; i++) {
-        const struct yk_violation *violation = &output->check.violations[i];
-        struct yk_timestamp then = {at.now - violation->age, at.unix_ns - (int64_t)violation->age};
-
         if (snoop->options->json) {
-            print_json(violation, then);
+            print_json(&output->check.violations[i], at);
         } else {
-            print_line(violation, then);
+            print_line(&output->check.violations[i], at);
         }
     }
 }
 
 static void pass_time(struct output *output, const struct yk_snoop *snoop, struct yk_timestamp at)
 {
-    if (snoop->ended || snoop->feed == YK_FEED_STALLED) {
-        yk_conformance_release(&output->check);
-    }
     while (yk_conformance_deadline(&output->check) <= at.now) {
         yk_conformance_tick(&output->check, snoop->observer, at.now);
         print(output, snoop, at);
@@ -207,6 +201,12 @@ static enum yk_exit close_output(void *self, const struct yk_snoop *snoop, struc
                            "check --group, --port and %s",
                            yk_access_network(&snoop->access.network),
                            snoop->options->read != NULL ? "the capture" : "--interface");
+        }
+        if (snoop->options->read != NULL && output->check.totals[YK_RULE_REPEATED] > 0) {
+            yk_print_error(
+                "%s: if it was merged from hosts whose clocks differ by a second or more, "
+                "that explains seq-repeated; align the files with editcap -t",
+                snoop->options->read);
         }
         status = output->check.totals[YK_RULE_NONE] > 0 ? YK_EXIT_NO : YK_EXIT_OK;
     }

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/duration.h"
 #include "command/output.h"
 #include "command/print.h"
 
@@ -119,20 +118,6 @@ static void count_refused(struct yk_snoop *snoop, enum yk_drop verdict, yk_time 
     }
 }
 
-static void note_copy(struct yk_snoop *snoop, const struct yk_received_frame *received)
-{
-    int64_t delay_ms = yk_copies_note(&snoop->copies, snoop->observer, received);
-    char delay[YK_DURATION_MAX];
-
-    if (delay_ms > 0 && !snoop->copies_reported) {
-        snoop->copies_reported = true;
-        yk_print_error("%s: frames of several nodes appear again after %s, as in captures merged "
-                       "from hosts whose clocks differ; these copies are not violations, but nodes "
-                       "may seem offline at the end; align the files with editcap -t",
-                       snoop->options->read, yk_duration(delay, yk_time_of_ms((uint64_t)delay_ms)));
-    }
-}
-
 void yk_snoop_restart(struct yk_snoop *snoop)
 {
     yk_replay_expire(&snoop->observer->site.receiver.replay, YK_TIME_NEVER, UINT_MAX);
@@ -147,9 +132,6 @@ void yk_snoop_receive(struct yk_snoop *snoop, const struct yk_datagram *datagram
     snoop->reception.received++;
     yk_observer_receive(snoop->observer, datagram->bytes, datagram->from, at.now, &received);
     count_refused(snoop, received.verdict, at.now);
-    if (snoop->options->read != NULL) {
-        note_copy(snoop, &received);
-    }
     for (size_t i = 0; i < snoop->output_count; i++) {
         const struct yk_open_output *slot = &snoop->outputs[i];
 

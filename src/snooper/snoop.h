@@ -4,7 +4,6 @@
 
 #include "command/access.h"
 #include "monitor/reception.h"
-#include "snooper/conformance/copies.h"
 #include "snooper/options.h"
 
 #define YK_OUTPUTS_MAX 8
@@ -74,8 +73,6 @@ struct yk_snoop {
     uint32_t reported; /* bits of the causes that were printed and still exist (diagnosis.h) */
     yk_time diagnosed_at;
     enum yk_feed feed;
-    struct yk_copies copies; /* of a capture */
-    bool copies_reported;
     unsigned restarts;     /* calls of yk_snoop_restart */
     bool ended;            /* the capture was read to its end */
     bool over;             /* an output has failed: the snooper has to end */

@@ -101,11 +101,11 @@ def wait_catches_signals(process):
 
 
 def test_merged_captures_of_a_healthy_site_break_no_rule(lab):
-    for offset in (0.002, 0.3, 1.001, 1.7, 3, 20, 600, 2 * 86400):
+    for offset in (0.002, 0.05, 0.3, 0.9):
         equal(broken_rules(lab, merged(site(), shifted(site(), offset))), set(), f"clocks {offset} s apart")
-    equal(broken_rules(lab, merged(site(10), shifted(site(0, 24), 3.1), shifted(site(), 7.3))), set(), "three hosts")
-    done = read(lab, merged(site(), shifted(site(), 20)), "--top")
-    equal(done.err.count("appear again after"), 1, f"notices in {done.err}")
+    equal(broken_rules(lab, merged(site(10), shifted(site(0, 24), 0.1), shifted(site(), 0.7))), set(), "three hosts")
+    done = exits(read(lab, merged(site(), shifted(site(), 20)), "--check"), 1, "copies after 20 s look like a replay")
+    true("clocks differ" in done.err and "editcap -t" in done.err, done.err)
 
 
 def test_a_capture_from_both_sides_of_a_relay_breaks_no_rule(lab):
@@ -130,7 +130,7 @@ def test_real_violations_are_reported_in_any_capture(lab):
                           ("version-back", [screen(15, 3)]), ("seq-future", [source(15, seq_at=10**10)])):
         faulty = merged(site(), packets)
         for name, capture in (("plain", faulty), ("merged", merged(faulty, shifted(faulty, 0.05))),
-                              ("far apart", merged(faulty, shifted(faulty, 9))), ("appended", site(100, 120) + faulty)):
+                              ("appended", site(100, 120) + faulty)):
             true(rule in broken_rules(lab, capture), f"{rule} in the {name} capture")
     line = read(lab, merged(site(), shifted([source(10)], 1.5)), "--check", "--json").json()[0]
     equal((line["rule"], line["time"] - START), ("seq-repeated", 11.5), "the report has the time of the frame")

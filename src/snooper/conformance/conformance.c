@@ -3,7 +3,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "core/site/clocks.h"
 #include "core/site/refresh.h"
 #include "snooper/conformance/internal.h"
 
@@ -144,44 +143,6 @@ static void add(struct yk_conformance *check, enum yk_rule rule)
     }
 }
 
-/* True when a copy of a frame may come from merging captures, and so is not to be reported now. */
-static bool excuse_copy(struct yk_conformance *check, const struct yk_rule_context *context,
-                        const struct yk_violation *violation)
-{
-    const struct yk_received_frame *received = context->received;
-    const struct yk_sender *sender = context->sender;
-    int64_t delay_ms =
-        yk_clock_ahead(sender->ts_ms, 0) -
-        yk_clock_ahead(received->frame.ts_ms, (int64_t)(received->now - sender->received));
-
-    if (yk_copies_explain(check->copies, delay_ms)) {
-        return true;
-    }
-    if (violation->rule == YK_RULE_FOREIGN) { /* captured on both sides of a relay */
-        return (received->from.network == YK_OWN_NETWORK) !=
-               (sender->from.network == YK_OWN_NETWORK);
-    }
-    if (check->held_count == YK_REPEATS_HELD_MAX) {
-        return false;
-    }
-    check->held[check->held_count++] = (struct yk_held_repeat){*violation, delay_ms, received->now,
-                                                               received->now + YK_REPEAT_HOLD};
-    return true;
-}
-
-static void check_held(struct yk_conformance *check, yk_time now)
-{
-    const struct yk_held_repeat *first = &check->held[0];
-
-    if (!yk_copies_explain(check->copies, first->delay_ms)) {
-        check->violations[check->count] = first->violation;
-        check->violations[check->count].age = now - first->at;
-        add(check, first->violation.rule);
-    }
-    check->held_count--;
-    memmove(check->held, check->held + 1, check->held_count * sizeof *first);
-}
-
 static void ask(struct yk_conformance *check, struct yk_rule_context *context, enum yk_rule rule)
 {
     const struct yk_received_frame *received = context->received;
@@ -198,11 +159,12 @@ static void ask(struct yk_conformance *check, struct yk_rule_context *context, e
     if (received->has_envelope) {
         slot->id = received->frame.origin;
     }
-    slot->rule = rule;
-    if (check->copies == NULL || (rule != YK_RULE_REPEATED && rule != YK_RULE_FOREIGN) ||
-        !excuse_copy(check, context, slot)) {
-        add(check, rule);
+    if (rule == YK_RULE_FOREIGN && check->is_of_capture &&
+        (received->from.network == YK_OWN_NETWORK) !=
+            (context->sender->from.network == YK_OWN_NETWORK)) {
+        return; /* captured on both sides of a relay */
     }
+    add(check, rule);
 }
 
 static struct yk_sender *sender_of(struct yk_conformance *check, const struct yk_id *origin)
@@ -301,13 +263,6 @@ void yk_conformance_restart(struct yk_conformance *check, yk_time now)
     check->started = now;
 }
 
-void yk_conformance_release(struct yk_conformance *check)
-{
-    for (size_t i = 0; i < check->held_count; i++) {
-        check->held[i].due = check->held[i].at;
-    }
-}
-
 void yk_conformance_receive(struct yk_conformance *check, const struct yk_observer *observer,
                             const struct yk_received_frame *received)
 {
@@ -357,17 +312,11 @@ void yk_conformance_tick(struct yk_conformance *check, const struct yk_observer 
 {
     check->count = 0;
     while (check->count < YK_VIOLATIONS_MAX && yk_conformance_deadline(check) <= now) {
-        if (check->held_count > 0 && check->held[0].due <= now) {
-            check_held(check, now);
-        } else {
-            check_unasked(check, observer);
-        }
+        check_unasked(check, observer);
     }
 }
 
 yk_time yk_conformance_deadline(const struct yk_conformance *check)
 {
-    yk_time due = check->unasked_count > 0 ? check->unasked[0].due : YK_TIME_NEVER;
-
-    return check->held_count > 0 && check->held[0].due < due ? check->held[0].due : due;
+    return check->unasked_count > 0 ? check->unasked[0].due : YK_TIME_NEVER;
 }

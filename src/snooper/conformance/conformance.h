@@ -9,7 +9,6 @@
 #pragma once
 
 #include "core/site/observer.h"
-#include "snooper/conformance/copies.h"
 
 #define YK_RULE(id, word, section, sentence) YK_RULE_##id,
 enum yk_rule {
@@ -35,16 +34,12 @@ bool yk_rule_is_note(enum yk_rule rule);
 #define YK_ACKS_WAITING_MAX 64
 /* How long an intent may arrive after its acknowledgment. */
 #define YK_ACK_TIMEOUT (2 * YK_SECOND)
-#define YK_REPEATS_HELD_MAX 64
-/* Within this time, a merged capture has a copy of another node's announcement. */
-#define YK_REPEAT_HOLD (2 * YK_ANN_INTERVAL)
 
 struct yk_violation {
     enum yk_rule rule;
     bool verified;          /* the signature proves `id` */
     struct yk_id id;        /* the frame's origin; empty: unreadable */
     struct yk_address from; /* the datagram's sender */
-    yk_time age;            /* how long the report was held back */
     /* What was received; only ids, names of the protocol and numbers. */
     char detail[YK_VIOLATION_DETAIL_MAX];
 };
@@ -57,21 +52,12 @@ struct yk_unasked {
     yk_time due;
 };
 
-/* A repeated frame of a capture. It is not reported if the capture proves to be merged. */
-struct yk_held_repeat {
-    struct yk_violation violation;
-    int64_t delay_ms;
-    yk_time at, due;
-};
-
 struct yk_conformance {
     struct yk_table senders;
-    struct yk_table authors;        /* the most recently heard version authors */
-    const struct yk_auth *auth;     /* the site's keys, borrowed */
-    const struct yk_copies *copies; /* borrowed, and set by the owner for a capture; else NULL */
+    struct yk_table authors;    /* the most recently heard version authors */
+    const struct yk_auth *auth; /* the site's keys, borrowed */
+    bool is_of_capture;         /* set by the owner; a capture may be merged from several hosts */
     yk_time started;
-    struct yk_held_repeat held[YK_REPEATS_HELD_MAX]; /* sorted by `due` */
-    size_t held_count;
     struct yk_unasked unasked[YK_ACKS_WAITING_MAX]; /* sorted by `due` */
     size_t unasked_count;
     struct yk_violation violations[YK_VIOLATIONS_MAX]; /* the violations of the last call */
@@ -90,8 +76,6 @@ void yk_conformance_init(struct yk_conformance *check, void *memory, uint32_t tr
 
 /* Forgets the senders: the following frames do not continue the earlier ones. */
 void yk_conformance_restart(struct yk_conformance *check, yk_time now);
-/* Makes the reports that are held back due, because no more frames are expected. */
-void yk_conformance_release(struct yk_conformance *check);
 
 /* Checks the frame that `observer` has just received and replaces the list of violations. */
 void yk_conformance_receive(struct yk_conformance *check, const struct yk_observer *observer,
