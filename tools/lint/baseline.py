@@ -24,7 +24,7 @@ TOKEN = r"""("(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|\w+|\S)"""
 PYTHON_TOKENS = re.compile(r'#.*|^"""[\s\S]*?"""|^(?:import|from) .*|' + TOKEN, re.MULTILINE)
 C_AND_JS_TOKENS = re.compile(r'//.*|/\*[\s\S]*?\*/|^(?:#include|#pragma|#!|"use strict").*|' + TOKEN, re.MULTILINE)
 
-Shingle = tuple[str, ...]
+Shingle = int  # the hash of its tokens
 
 
 @dataclasses.dataclass
@@ -34,7 +34,7 @@ class Candidate:
     path: str
     text: str
 
-    @functools.cached_property
+    @property
     def code(self) -> collections.Counter[Shingle]:
         return shingles(self.path, self.text)
 
@@ -48,10 +48,11 @@ def is_available(commit: str) -> bool:
         return False
 
 
+@functools.cache
 def shingles(path: str, text: str) -> collections.Counter[Shingle]:
     pattern = PYTHON_TOKENS if language(path, text) is Language.PYTHON else C_AND_JS_TOKENS
-    tokens = [token for token in pattern.findall(text) if token]
-    return collections.Counter(zip(*(tokens[start:] for start in range(SHINGLE_TOKENS)), strict=False))
+    tokens = list(filter(None, pattern.findall(text)))
+    return collections.Counter(map(hash, zip(*(tokens[start:] for start in range(SHINGLE_TOKENS)), strict=False)))
 
 
 def read_blobs(blobs: dict[str, str]) -> dict[str, str]:
@@ -89,13 +90,16 @@ def moved_files(old: dict[str, str], current: dict[str, str], candidates: list[C
             removed.update(shingles(path, text) - shingles(path, current.get(path, "")))
 
     def moved_share(candidate: Candidate) -> float:
-        return 1 if candidate.text in deleted else (candidate.code & removed).total() / max(candidate.code.total(), 1)
+        if candidate.text in deleted:
+            return 1
+        code = candidate.code
+        return sum(min(code[each], removed[each]) for each in code.keys() & removed.keys()) / max(code.total(), 1)
 
     if not any(moved_share(candidate) > 0.5 for candidate in candidates if candidate.path in wanted):
         return set()
     candidates = [candidate for candidate in candidates if moved_share(candidate) > 0.5]
-    files_with = collections.Counter(shingle for path, text in old.items() for shingle in shingles(path, text)
-                                     if shingle in removed)
+    files_with = collections.Counter(shingle for path, text in old.items()
+                                     for shingle in shingles(path, text).keys() & removed.keys())
     moved = set()
     # Removed code exempts only one file: the best match.
     for candidate in sorted(candidates, key=lambda each: (-moved_share(each), -each.code.total(), each.path)):

@@ -47,4 +47,6 @@ def with_modules(path: str) -> set[str]:
 
 
 def with_scripts(path: str) -> set[str]:
-    return {path} | files_below(("src/page/" if path.startswith("src/page/") else "",), (".js", ".cjs", ".mjs"))
+    suffixes = (".js", ".cjs", ".mjs")
+    page = files_below(("src/page/",), suffixes)
+    return {path} | (page if path in page else files_below(("",), suffixes) - page)
