@@ -160,6 +160,7 @@ class Job:
             with contextlib.suppress(OSError):
                 os.setpriority(os.PRIO_PGRP, self.process.pid, 0)
         self.follower.join()
+        assert self.process.returncode is not None, f"cannot follow the output of {self.stage.name}"
         if self.is_background and self.lines:
             print("\n".join(self.lines), flush=True)
         status = self.process.returncode
@@ -178,5 +179,8 @@ class Job:
             for pid in with_descendants(self.process.pid):
                 with contextlib.suppress(OSError):
                     os.kill(pid, signal.SIGTERM)
+            if self.has_session:
+                with contextlib.suppress(OSError):
+                    os.killpg(self.process.pid, signal.SIGTERM)
         if self.follower.is_alive():
-            self.follower.join(5)  # it records the last results
+            self.follower.join(60)  # it records the last results

@@ -19,10 +19,12 @@ UPGRADE = f"{CODE} {RIGS} {INSTALLED} image/* tests/upgrade/*"
 SAN = "SAN=address,undefined"
 JOBS = '-j "$(nproc)"'
 PROGRAMS = "programs $(TEST_MODULES) $(TEST_TOOLS)"
+UPGRADE_PROGRAMS = f"{PROGRAMS} $(patsubst tests/upgrade/%.c,$(BUILD)/tests/%,$(wildcard tests/upgrade/*.c))"
 
 STORED = "upgrade/promises"  # reads what the released drivers stored
 # For a change to these paths, --since runs only the test files whose path or text matches the expression.
 FOCUS = {
+    "docs/man/*": "docs/man",
     "src/drivers/igmp/*": f"{STORED}|igmp",
     "src/drivers/input/*": rf'{STORED}|"input"|drivers/input|desk_|_desk',
     "src/drivers/jap/*": rf"{STORED}|\bjap|_jap|appliance",
@@ -62,12 +64,12 @@ BROWSER = f"src/* {RIGS} systemd/* image/* tests/browser/* tools/demo*"
 STAGES = [
     Stage("prepare", "make screen", "screen", long=True, is_setup=True),
     Stage("debian", "tests/debian/run $(for text in {tests}; do echo --only $text; done) 13 12", "screen-test",
-          "tests/debian/*", scans="* !docs/* !CHANGELOG.md !CONTRIBUTING.md", long=True, goals="screen", nice=0),
+          "tests/debian/*", scans="*", long=True, goals="screen", nice=0),
     Stage("mutants", "make mutants TESTS='{tests}'", "check", f"{SIM} {UNIT} tests/mutants/*", long=True,
           lister="tests/mutants/run --list", nice=19),
     Stage("same-traces", "make sim-same", "check fuzz", f"{CORE} tests/sim/*", long=True, nice=19),
     # The other stages spend much of their time waiting, which the linters use.
-    Stage("lint", "make lint", "lint", "tools/lint/*", scans="* !*.md !*.css !*.png !*.svg !docs/man/*",
+    Stage("lint", "make lint", "lint", "tools/lint/* tests/check-*layers", scans="* !*.md !*.css !*.png !*.svg !docs/man/*",
           incremental="make lint SINCE={since}", nice=19, builds_nothing=True),
     Stage("format", "make check-format", "format", scans="*.c *.h",
           incremental="clang-format --dry-run -Werror {changed} </dev/null"),
@@ -81,7 +83,7 @@ STAGES = [
     check("check-pure", "src/core/* src/control/core/* tests/check-pure tests/*.allow"),
     check("layers", "tests/check-words tests/check-layers tests/check-cycles", scans="src/*", goals="programs"),
     check("gen", "src/core/wire/* src/net/network.h tools/gen-* tools/dissector.lua docs/wireshark/* docs/protocol.md "
-          "docs/reference/fault-codes.md", scans="src/*.def src/page/*settings*"),
+          "docs/reference/fault-codes.md", scans="src/*.def src/page/*setting*"),
     check("man", f"{CODE} tools/gen-man docs/man/* docs/reference/configuration.md", goals="programs"),
     check("docs", "*.md docs/* LICENSE tests/check-docs", scans="*", packages="docs"),
     check("protocol", "tests/check-protocol", scans="*", packages="docs"),
@@ -98,8 +100,8 @@ STAGES = [
     check("vectors", f"{CORE} tests/vectors/* tests/lib/* docs/protocol.md", goals="$(BUILD)/tests/verdict"),
     check("wireshark", "docs/wireshark/* tests/wireshark/* tests/vectors/* tests/lib/*", packages="ci"),
     check("systemd", "systemd/* tests/systemd/* docs/install/systemd.md"),
-    check("upgrade", UPGRADE, packages="ci", goals=f"{PROGRAMS} $(BUILD)/tests/journals", **suite("tests/upgrade")),
-    check("netns", f"{CODE} {RIGS} {INSTALLED} tests/netns/* tests/vectors/*", packages="ci", goals=PROGRAMS,
+    check("upgrade", UPGRADE, packages="ci", goals=UPGRADE_PROGRAMS, **suite("tests/upgrade")),
+    check("netns", f"{CODE} {RIGS} {INSTALLED} docs/man/* tests/netns/* tests/vectors/*", packages="ci", goals=PROGRAMS,
           **suite("tests/netns")),
 
     Stage("browser", "make browser TESTS='{tests}'", "browser", BROWSER, **suite("tests/browser"), nice=0,
@@ -137,8 +139,8 @@ STAGES = [
           long=True, needs="deb", **suite("tests/screen")),
     Stage("pictures", "make pictures TESTS='{tests}'", "browser", BROWSER, long=True),
     Stage("upgrade-packages", "tests/upgrade/packages $(for version in {tests}; do echo --from $version; done)", "deb screen-test",
-          UPGRADE, long=True, goals="programs", needs="deb"),
-    Stage("mixed-site", "tests/upgrade/mixed/run {tests}", "deb screen-test", UPGRADE, long=True, goals=f"screen {PROGRAMS}",
+          UPGRADE, long=True, goals=UPGRADE_PROGRAMS, needs="deb"),
+    Stage("mixed-site", "tests/upgrade/mixed/run {tests}", "deb screen-test", UPGRADE, long=True, goals=UPGRADE_PROGRAMS,
           **suite("tests/upgrade/mixed")),
     Stage("relay", "make relay-test TESTS='{tests}'", "relay-test", RELAY, long=True, **suite("tests/relay")),
     Stage("sandbox-on-armhf", "make devices-armhf", "devices-armhf",

@@ -86,11 +86,12 @@ def inputs(stage: Stage) -> set[str]:
     return {path for path in files() if path in read or matches(stage.paths, path) or matches(stage.scans, path)}
 
 
-def change_time(path: str) -> int | None:
+def stamp(path: str) -> tuple[int, int] | None:
     try:
-        return os.stat(path).st_ctime_ns
+        status = os.stat(path)
     except FileNotFoundError:
         return None
+    return status.st_ctime_ns, status.st_size
 
 
 def digest(path: str) -> str:
@@ -101,7 +102,7 @@ class Snapshot:
     """The files when the run started. A late stage may test programs that an early one built from them."""
 
     def __init__(self, stages: list[Stage], used: list[Stage]) -> None:
-        self.times = {path: change_time(path) for path in files()}
+        self.stamps = {path: stamp(path) for path in files()}
         self.digests = {path: digest(path) for path in files()}
         common = {path for path in files() if is_in_no_row(stages, path)}
         self.inputs = {stage.name: sorted(common | inputs(stage)) for stage in used}
@@ -110,4 +111,4 @@ class Snapshot:
         return hashlib.sha256(repr([(path, self.digests[path]) for path in self.inputs.get(stage.name, [])]).encode()).hexdigest()
 
     def is_current(self, stage: Stage) -> bool:
-        return all(change_time(path) == self.times[path] for path in self.inputs.get(stage.name, []))
+        return all(stamp(path) == self.stamps[path] for path in self.inputs.get(stage.name, []))
