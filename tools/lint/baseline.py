@@ -51,7 +51,7 @@ def is_available(commit: str) -> bool:
 @functools.cache
 def shingles(path: str, text: str) -> collections.Counter[Shingle]:
     pattern = PYTHON_TOKENS if language(path, text) is Language.PYTHON else C_AND_JS_TOKENS
-    tokens = list(filter(None, pattern.findall(text)))
+    tokens: list[str] = list(filter(None, pattern.findall(text)))
     return collections.Counter(map(hash, zip(*(tokens[start:] for start in range(SHINGLE_TOKENS)), strict=False)))
 
 

@@ -50,8 +50,14 @@ def ruff(program: str, paths: list[str]) -> str:
 def mypy(program: str, paths: list[str]) -> str:
     """The files are in one folder, whose modules they can import."""
     return findings([program, "--config-file", str(HERE / "mypy.ini"), "--cache-dir", str(BUILD / "mypy"),
-                     "--no-error-summary", "--scripts-are-modules", *absolute(paths)],
+                     "--no-error-summary", *(["--scripts-are-modules"] if paths[1:] else []), *absolute(paths)],
                     MYPYPATH=os.pathsep.join([os.path.dirname(paths[0]) or ".", *inputs.PYTHON_PATH]))
+
+
+def mypy_batch(path: str) -> str:
+    """In a batch, a script is a module. One that would hide a module of the same name is checked alone."""
+    folder, name = os.path.split(path)
+    return path if any(os.path.exists(os.path.join(each, f"{name}.py")) for each in [folder, *inputs.PYTHON_PATH]) else folder
 
 
 def has_suffix(path: str) -> bool:
@@ -130,7 +136,7 @@ LINTERS = [
     Linter("ruff", Language.PYTHON, toolchain.ruff, ruff, batch_name=lambda _: ""),
     # Runs of mypy share a cache.
     Linter("mypy", Language.PYTHON, lambda: toolchain.system("mypy"), mypy, inputs.with_modules,
-           batch_name=os.path.dirname, checks_tests=False, is_parallel=False),
+           batch_name=mypy_batch, checks_tests=False, is_parallel=False),
     Linter("eslint", Language.JAVASCRIPT, lambda: toolchain.npm("eslint"), eslint,
            batch_name=lambda path: "" if has_suffix(path) else path),
     Linter("tsc", Language.JAVASCRIPT, lambda: toolchain.npm("tsc"), tsc, inputs.with_scripts, checks_tests=False),
