@@ -113,21 +113,6 @@ function statusBars() {
   return model.status === "signed-out" ? [{ isGrave: true, text: "Signed out. Showing the last known state.", actions }] : [];
 }
 
-// In place of the server's note, which is worded for the shell too. Staff can do nothing about a schedule.
-function scheduleBars() {
-  const troubled = scheduleList().filter((schedule) => schedule.problem && schedule.may_edit);
-  if (troubled.length === 0) {
-    return [];
-  }
-  const names = fewText(troubled.map(({ name }) => nameText(name)));
-  const text = troubled.length === 1 ? `Schedule ${names}: ${plain(troubled[0].problem)}.` : `These schedules are delayed or cannot run: ${names}.`;
-  const Show = () => {
-    location.hash = "schedules";
-    schedulesTab.isColumnOpen = true; // this week may have no run of it
-  };
-  return frame.read.has(text) ? [] : [{ text, actions: { Show, Close: () => frame.read.add(text) } }];
-}
-
 function noteBar(note) {
   if (note.what === "schedules") {
     return [];
@@ -244,7 +229,7 @@ function renderFrame() {
   const tabs = model.me && !signsIn ? allowedTabs() : [];
   const home = tabs.find(({ id }) => id === "content" && model.me.rooms?.length === 0) ?? tabs[0];
   const wanted = tabs.find((tab) => "#" + tab.id === location.hash.split("/")[0]) || home || null;
-  const bars = signsIn ? [] : [...statusBars(), ...clockBars(), ...model.notes.flatMap(noteBar), ...scheduleBars(), ...frame.passedLocks.flatMap(passedLockBar)];
+  const bars = signsIn ? [] : [...statusBars(), ...clockBars(), ...model.notes.flatMap(noteBar), ...frame.tabs.flatMap((tab) => tab.bars?.() ?? []), ...frame.passedLocks.flatMap(passedLockBar)];
   const isOnTop = (bar) => bar.isGrave || bar.isUrgent;
   setAttribute(document.body, "data-status", model.status);
   setHidden(byId("head"), !wanted);

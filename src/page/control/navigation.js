@@ -20,6 +20,10 @@ const STAFF_TABS = ["screens", "content"];
  * @property {(event: KeyboardEvent) => void} [key]
  * @property {boolean} [hidesTitle] the top bar has the site's name instead
  * @property {() => HTMLElement} [toastArea] replaces the foot of the page
+ * @property {() => object[]} [bars] shown above every tab
+ * @property {() => string[]} [previewSources] the sources whose pictures it draws itself
+ * @property {(id: string) => string} [deviceHref] the address of a device's panel
+ * @property {(ids: string[]) => void} [goToScreens] opens the tab with these screens selected
  */
 
 /** @type {Map<string, string>} */
@@ -63,8 +67,8 @@ function allowedTabs() {
  * @param {string | undefined} id
  */
 function deviceAddress(id) {
-  const isListed = (model.screens.has(id) || model.sources.has(id)) && allowedTabs().some((tab) => tab.id === "devices");
-  return isListed ? deviceHref(id) : null;
+  const isKnown = model.screens.has(id) || model.sources.has(id);
+  return (isKnown && allowedTabs().find((tab) => tab.deviceHref)?.deviceHref(id)) || null;
 }
 
 /** @param {Tab[]} tabs */

@@ -202,7 +202,8 @@ async function loadPreview(id) {
 // The source in view that has been due for longest. A time far ahead means that the clock was set back.
 function duePreview() {
   const now = Date.now();
-  const ids = new Set([...previews.frames.values()].filter(({ isInView }) => isInView).map(({ sourceId }) => sourceId).concat(presetMapSources()));
+  const ids = new Set([...previews.frames.values()].filter(({ isInView }) => isInView).map(({ sourceId }) => sourceId)
+    .concat(frame.tabs.flatMap((tab) => tab.previewSources?.() ?? [])));
   const dueAt = (/** @type {string} */ id) => previewOf(id).dueAt;
   return [...ids].filter((id) => previewOf(id) && (dueAt(id) <= now || dueAt(id) > now + PREVIEW_POLL_MAX_MS)).sort((a, b) => dueAt(a) - dueAt(b))[0];
 }

@@ -55,7 +55,7 @@ function describeProblem(group) {
 function makeProblemRow() {
   const row = make("div", "problem");
   const link = nest(make("a", "button icon"), glyph("right"));
-  return nest(row, onPressOf(nest(make("button"), glyph("warning"), make("b"), make("span", "quiet")), () => goToScreens(row.screens)), link);
+  return nest(row, onPressOf(nest(make("button"), glyph("warning"), make("b"), make("span", "quiet")), () => frame.tabs.find((tab) => tab.goToScreens).goToScreens(row.screens)), link);
 }
 
 /** @param {string[]} ids */

@@ -82,5 +82,5 @@
     nest(root, nest(make("div", "preset-columns"), list, view.details.root, empty));
   }
 
-  addTab({ id: "salvos", title: "Presets", build, render });
+  addTab({ id: "salvos", title: "Presets", previewSources: presetMapSources, build, render });
 }

@@ -145,8 +145,23 @@ function buildSchedulesTab(root, { tools }) {
   };
 }
 
+// In place of the server's note, which is worded for the shell too. Staff can do nothing about a schedule.
+function scheduleBars() {
+  const troubled = scheduleList().filter((schedule) => schedule.problem && schedule.may_edit);
+  if (troubled.length === 0) {
+    return [];
+  }
+  const names = fewText(troubled.map(({ name }) => nameText(name)));
+  const text = troubled.length === 1 ? `Schedule ${names}: ${plain(troubled[0].problem)}.` : `These schedules are delayed or cannot run: ${names}.`;
+  const Show = () => {
+    location.hash = "schedules";
+    schedulesTab.isColumnOpen = true; // this week may have no run of it
+  };
+  return frame.read.has(text) ? [] : [{ text, actions: { Show, Close: () => frame.read.add(text) } }];
+}
+
 redirect("salvos/schedules", "schedules");
-addTab({ id: "schedules", title: "Schedules", build: buildSchedulesTab, render: () => schedulesTab.render(),
+addTab({ id: "schedules", title: "Schedules", build: buildSchedulesTab, render: () => schedulesTab.render(), bars: scheduleBars,
   show() {
     schedulesTab.loaded = null;
     document.body.classList.add("has-week");

@@ -89,6 +89,7 @@ const PHONE = matchMedia("(max-width: 700px)");
     title: "Screens",
     hidesTitle: true,
     toastArea: () => parts.toastArea,
+    goToScreens,
     build,
     render,
     /** @param {KeyboardEvent} event */
