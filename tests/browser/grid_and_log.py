@@ -66,6 +66,12 @@ def test_the_log_is_searched_to_its_end_and_puts_back(lab):
         anna.wait_answer("Undone Bar TV 1: News")
         wait_shows(venue, "news", "bar-tv-1")
 
+        venue.control.switch(["bar-tv-10"], "satellite")
+        venue.control.switch(["bar-tv-1"], "satellite")
+        anna.wait("the new row that matches", lambda: len(anna.texts("#tab-log tbody tr")) == 3 and
+                  "Bar TV 1 Satellite" in " ".join(anna.texts("#tab-log tbody tr")[0].split()))
+        true(any("q=root%20tv%201&after=" in url for url in anna.requested()), "the server searches the new rows")
+
         write(anna, "[type=search]", " ")
         anna.press("Failures only")
         anna.wait_text("#hint", "No matching entries")

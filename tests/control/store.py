@@ -124,6 +124,7 @@ def test_an_older_database_is_copied_and_the_log_keeps_its_size(lab):
     first = control.call("GET", "/log?limit=3")
     rest = control.call("GET", f"/log?before={first['before']}&account=root")
     equal(([row["text"].split()[1] for row in first["rows"] + rest["rows"]], rest["before"]), (["r8:", "r7:", "r6:", "r5:", "r4:"], None), "rows")
+    equal(control.call("GET", f"/log?after={first['rows'][2]['request']}")["rows"], first["rows"][:2], "the newest rows")
     sql(control.database, "UPDATE log SET time = time - 90000")
     control.call("DELETE", "/rooms/r0")
     equal((len(control.call("GET", "/log")["rows"]), control.call("GET", "/log?account=anna")["rows"]), (1, []), "after a day")

@@ -52,7 +52,7 @@ static const struct yk_api_row rows[] = {
     {"GET", "metrics", YK_RANK_VIEWER, MEMORY, yk_get_metrics, NULL, ""}, /* not below /api/v1 */
     {"GET", "/events", YK_RANK_VIEWER, MEMORY, yk_get_events, NULL, "after:s"},
     {"GET", "/log", YK_RANK_VIEWER, STORE, yk_get_log, NULL,
-     "screen:s account:s since:s before:s limit:s q:s failed:s problems:s source:s"},
+     "screen:s account:s since:s before:s after:s limit:s q:s failed:s problems:s source:s"},
     {"POST", "/switch", YK_RANK_STAFF, MEMORY, yk_post_switch, NULL,
      "lines:a screens:l source:sn wall:s split:b previous:b set:o " HOW},
     {"POST", "/undo", YK_RANK_STAFF, MEMORY, yk_post_undo, NULL,

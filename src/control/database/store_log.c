@@ -153,8 +153,8 @@ static const char query_sql[] =
     "(SELECT value FROM json_each(?1, '$.sources')))))) "
     "AND (time >= coalesce(?1 ->> 'since', 0) OR (place < 0 AND "
     "coalesce(value ->> '$.problem.ended', 9e18) >= ?1 ->> 'since')) THEN value END FROM log "
-    "WHERE request BETWEEN coalesce(?1 ->> 'request', 0) AND coalesce(?1 ->> 'request', (?1 ->> "
-    "'before') - 1, 9e18) ORDER BY request DESC";
+    "WHERE request BETWEEN coalesce(?1 ->> 'request', (?1 ->> 'after') + 1, 0) "
+    "AND coalesce(?1 ->> 'request', (?1 ->> 'before') - 1, 9e18) ORDER BY request DESC";
 
 json_t *yk_store_log_search(struct yk_sql_session *session, json_t *query)
 {

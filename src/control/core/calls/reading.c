@@ -283,8 +283,8 @@ void yk_get_log(struct yk_call *call)
     call->query = json_pack("{s:i, s:s*}", "limit", ROWS_DEFAULT, "account",
                             account != NULL ? yk_name_account(call->control, account) : NULL);
     if (read_number(call, "limit", 1, YK_LIST_MAX) && read_since(call) &&
-        read_number(call, "before", 0, NUMBER_MAX) && choose_screens(call) && read_problems(call) &&
-        read_search(call)) {
+        read_number(call, "before", 0, NUMBER_MAX) && read_number(call, "after", 0, NUMBER_MAX) &&
+        choose_screens(call) && read_problems(call) && read_search(call)) {
         call->then = answer_log;
     }
 }

@@ -1,4 +1,4 @@
-// log.js - the tab Log. The server searches the log; new entries from the event stream are matched here.
+// log.js - the tab Log. The server decides what a search finds, also among new entries.
 {
   const ROWS_STEP = 100; // that are shown at first, and added by "Load more"
   const ROWS_MAX = 2000;
@@ -11,7 +11,8 @@
   const FILTERS = [{ id: "all", title: "All entries" }, { id: "failed", title: "Failures only" }, { id: "problems", title: "Outages only" }];
 
   const view = { filter: "all" };
-  // {matches, onlyFailed, rows: request -> row, limit, hasMore, isReading, problem}; null while the tab is hidden.
+  // {query, rows: request -> row, limit, hasMore, isReading, problem, after, streamed}; null while the tab is hidden.
+  // The server has yet to be asked about the requests above `after`. `streamed` has the rows that arrive during a call.
   let search = null;
   let shown = []; // the rows on the page
   let timer = 0;
@@ -32,24 +33,16 @@
 
   // ---- searching
 
-  function wordsOf(row) {
-    const ofLine = (line) => [line.screen, screenName(line.screen), !line.set && line.source, isSwitch(row) ? loggedChangeText(line) : line.text];
-    return foldName([whoOf(row), userText(row), whereOf(row), row.address, row.what, titleOf(row), row.text, ...row.lines.flatMap(ofLine), ...problemWords(row.problem)].join("\n"));
+  function currentQuery() {
+    const words = view.words.value.trim();
+    return { ...(words && { q: words }), ...(view.filter !== "all" && { [view.filter]: true }) };
   }
 
-  // All words have to be in a row. A number belongs to the word before it, and "TV 1" does not find TV 10.
-  function matcher() {
-    const [onlyFailed, onlyProblems] = [view.filter === "failed", view.filter === "problems"];
-    const terms = foldName(view.words.value).trim().replace(/\s+/g, " ").split(/ (?!\d+(?: |$))/).filter(Boolean)
-      .map((term) => new RegExp(term.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\d$/, "$&(?!\\d)"), "i"));
-    return (row) => (!onlyFailed || hasFailed(row)) && (!onlyProblems || row.problem) && terms.every((term) => term.test(wordsOf(row)));
-  }
+  const passesFilter = ({ failed, problems }, row) => (!failed || hasFailed(row)) && (!problems || row.problem);
 
   // Gives pages of matching rows to handle(rows), newest first, while it returns true. Resolves to the last answer.
   // The server limits the time of each call, so a page can be short or empty although older rows match.
-  async function readLog(wanted, handle) {
-    const words = view.words.value.trim();
-    const filter = { ...(words && { q: words }), ...(view.filter !== "all" && { [view.filter]: true }) };
+  async function readLog(filter, wanted, handle) {
     let answer = {};
     do {
       const query = Object.entries({ ...filter, limit: Math.min(wanted(), READ_ROWS), ...(answer.before && { before: answer.before }) });
@@ -66,15 +59,29 @@
     }
   }
 
-  async function find(limit = ROWS_STEP) {
-    clearTimeout(timer);
-    const mine = search = { matches: matcher(), onlyFailed: view.filter === "failed", rows: new Map(), limit, isReading: true, streamed: new Map() };
-    wantRender();
-    const answer = await readLog(() => limit + 1 - mine.rows.size, (rows) => {
-      keep(mine, rows.map((row) => mine.streamed.get(row.request) ?? row).filter((row) => !mine.onlyFailed || hasFailed(row))); // the stream's are newer
-      return mine === search && !mine.hasMore;
+  async function load(mine) {
+    const { after } = mine;
+    let wanted = mine.limit + 1;
+    Object.assign(mine, { after: Infinity, streamed: new Map() });
+    const answer = await readLog({ ...mine.query, ...(after > 0 && { after }) }, () => wanted, (rows) => {
+      const found = rows.map((row) => mine.streamed.get(row.request) ?? row).filter((row) => passesFilter(mine.query, row)); // the stream's are newer
+      keep(mine, found);
+      wanted -= found.length;
+      return mine === search && wanted > 0;
     });
-    Object.assign(mine, { isReading: false, isFresh: true, problem: answer.error && answer.text });
+    Object.assign(mine, { isFresh: mine.isFresh || mine.isReading, isReading: false, streamed: null, problem: answer.error && answer.text });
+    if (answer.error) {
+      mine.after = Math.min(mine.after, after); // tried again with the next new row
+    } else if (mine === search && mine.after < Infinity) {
+      load(mine);
+    }
+    wantRender();
+  }
+
+  function find(limit = ROWS_STEP) {
+    clearTimeout(timer);
+    search = { query: currentQuery(), rows: new Map(), limit, isReading: true, after: 0 };
+    load(search);
     wantRender();
   }
 
@@ -82,14 +89,17 @@
     if (search && what === "state") {
       find(search.limit);
     } else if (search && what === "switch") {
+      search.streamed?.set(row.request, row);
       // A row that the server has found stays, unless it was listed for a failure that is gone.
-      if (search.rows.has(row.request) ? !search.onlyFailed || hasFailed(row) : search.matches(row)) {
+      if (!passesFilter(search.query, row)) {
+        search.rows.delete(row.request);
+      } else if (!search.query.q || search.rows.has(row.request)) {
         keep(search, [row]);
       } else {
-        search.rows.delete(row.request);
-      }
-      if (search.isReading) {
-        search.streamed.set(row.request, row);
+        search.after = Math.min(search.after, row.request - 1);
+        if (!search.streamed) {
+          load(search);
+        }
       }
     }
   });
@@ -111,7 +121,7 @@
   async function saveCsv() {
     const lines = [];
     say("Loading the log", "", "busy");
-    const answer = await readLog(() => READ_ROWS, (rows) => {
+    const answer = await readLog(currentQuery(), () => READ_ROWS, (rows) => {
       rows.forEach((row) => lines.push(...csvLinesOf(row)));
       return lines.length < CSV_LINES_MAX;
     });

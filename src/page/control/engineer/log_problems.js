@@ -49,15 +49,6 @@ function isStillDark({ ended, nodes, screens }) {
 }
 
 /**
- * What a search finds it by.
- * @param {LoggedProblem} [problem]
- * @returns {string[]}
- */
-function problemWords(problem) {
-  return problem ? [problem.code, problem.detail, ...[...problem.nodes, ...problem.screens].flatMap(({ id, name, role }) => [id, name, role === "screen" ? screenName(id) : ""])] : [];
-}
-
-/**
  * A line of the export for each screen.
  * @param {{summary: string, problem: LoggedProblem}} row
  */
