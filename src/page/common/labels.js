@@ -1,10 +1,15 @@
 // labels.js - how both pages describe problems and protocol values.
 
+/** @param {string} text */
+const straightened = (text) => text.replace(/[\u00b4\u02b9\u02bb\u02bc\u2018-\u201b\u2032\u2039\u203a]/g, "'")
+  .replace(/[\u00ab\u00bb\u02ba\u201c-\u201f\u2033\u301d-\u301f]/g, '"').replace(/[\u2010-\u2015\u2212\u2e3a\u2e3b]/g, "-");
+
 /**
- * Approximates the server's rule for comparing names, for searches in the page.
+ * The key by which names are compared, as yk_name_fold. Going through upper case expands a sharp s and gives a dotless i its dot.
  * @param {string} text
  */
-const foldName = (text) => text.normalize("NFKC").toLowerCase().replace(/[\u2018-\u201b]/g, "'").replace(/[\u201c-\u201f]/g, '"').replace(/[\u2010-\u2015\u2212]/g, "-");
+const foldName = (text) => straightened(straightened(text.normalize("NFD")).normalize("NFKD")).replace(/\p{Default_Ignorable_Code_Point}/gu, "")
+  .toLowerCase().toUpperCase().toLowerCase().replace(/\u03c2/g, "\u03c3").replace(/i\u0307+/g, "i").replace(/[\s\u0085]+/g, " ").trim().normalize("NFC");
 
 const REJECTION_TEXTS = new Map([
   ["superseded", "overridden by a later switch"],

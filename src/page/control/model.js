@@ -178,7 +178,8 @@ const lockedOut = (screen) => Boolean(screen.lock) && screen.lock.by !== model.m
 const isOnlyManaged = (source) => Boolean(source.content) && !hasAllRooms() && !source.everywhere && !ordered().sourcesInRooms.has(source.id);
 
 function isOffered(screen, source) {
-  return (!ordered().sourcesInRooms.has(source.id) && !isOnlyManaged(source)) || Boolean(model.rooms.get(screen.room)?.sources?.includes(source.id));
+  const areLinked = hasAllRooms() && Boolean(screen.belongs && source.belongs); // a computer's port need not be in a desk's room
+  return areLinked || (!ordered().sourcesInRooms.has(source.id) && !isOnlyManaged(source)) || Boolean(model.rooms.get(screen.room)?.sources?.includes(source.id));
 }
 
 /**

@@ -83,7 +83,7 @@
   // ---- all of them
 
   function isWanted(node) {
-    const text = foldName(find.value.trim());
+    const text = foldName(find.value);
     return (!only.checked || node.isTrouble) &&
       [node.id, node.title, node.address, node.source && monitor.titleOf(node.source)].some((one) => one && foldName(one).includes(text));
   }

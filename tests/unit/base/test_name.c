@@ -1,4 +1,5 @@
 /* The rule for names: examples, and seeded properties. NAME_SEED=N tries another seed. */
+#include <jansson.h>
 #include <utf8proc.h>
 
 #include "base/name.h"
@@ -186,6 +187,22 @@ START_TEST(invisible_names_and_dot_segments_are_refused)
 }
 END_TEST
 
+START_TEST(keys_are_those_that_the_page_is_tested_with)
+{
+    json_t *cases = json_load_file("tests/browser/rules.json", 0, NULL), *expected;
+    const char *text;
+
+    ck_assert_uint_gt(json_object_size(json_object_get(cases, "keys")), 0);
+    json_object_foreach (json_object_get(cases, "keys"), text, expected) {
+        char *key = yk_name_fold(text);
+
+        ck_assert_str_eq(key, json_string_value(expected));
+        free(key);
+    }
+    json_decref(cases);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -194,6 +211,7 @@ int main(void)
         any_text_equals_its_key_and_its_normal_forms,
         wildcards_stand_for_characters,
         invisible_names_and_dot_segments_are_refused,
+        keys_are_those_that_the_page_is_tested_with,
         NULL,
     };
 

@@ -137,9 +137,9 @@ const byProblemThenName = (a, b) => problemRank(a) - problemRank(b) || natural(a
  * @returns {(entry: DeviceEntry) => boolean}
  */
 function entryMatcher(search) {
-  const words = foldName(search).trim().split(/\s+(?!\d+(?:\s|$))/).filter(Boolean); // "tv 1" is one word
+  const words = foldName(search).split(/\s+(?!\d+(?:\s|$))/).filter(Boolean); // "tv 1" is one word
   return ({ key, name, kind, room, address, device }) => {
-    const text = words.length > 0 ? foldName([key, name, kind, room, address, device?.host, device?.alias, device?.note].join("\n")) : "";
+    const text = words.length > 0 ? foldName([key, name, kind, room, address, device?.host, device?.alias, device?.note].join("\0")) : "";
     return words.every((word) => text.includes(word));
   };
 }

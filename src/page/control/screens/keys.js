@@ -53,7 +53,7 @@ function findByTyping(event, elements = F6_REGIONS.map(byId).flatMap(buttonsIn))
   }
   Object.assign(typing, { text: (typing.text + foldName(event.key)).slice(-64), at: event.timeStamp });
   const [, letters, digits] = typing.text.match(/^(\D*)(\d*)$/);
-  const found = elements.filter(({ findBy }) => findBy && foldName(findBy).replace(/[ \u2068]/g, "").startsWith(letters) &&
+  const found = elements.filter(({ findBy }) => findBy && foldName(findBy).replaceAll(" ", "").startsWith(letters) &&
     (!digits || findBy.match(/\d+/g)?.some((number) => Number(number) === Number(digits))));
   const from = typing.from || event.target;
   const near = (selector) => found.find((element) => from.closest(selector)?.contains(element));
