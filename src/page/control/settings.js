@@ -54,11 +54,14 @@ const bezelPercents = (bezel) => (bezel ?? "0,0").split(",").map((perMille) => N
 /** @param {string} bezel */
 const bezelText = (bezel) => bezelPercents(bezel).map((percent) => percent + "%").join(" \u00d7 ");
 
+/** @type {<Key extends SettingKey>(key: Key, set: Settings) => string} */
+const settingText = (key, set) => SETTING_TEXTS[key](set[key] ?? SETTING_DEFAULTS[key]);
+
 /**
  * "power on, volume 40, not muted"
  * @param {Settings} set
  */
-const settingsText = (set) => SETTING_KEYS.filter((key) => key in set).map((key) => SETTING_TEXTS[key](set[key] ?? SETTING_DEFAULTS[key])).join(", ");
+const settingsText = (set) => SETTING_KEYS.filter((key) => key in set).map((key) => settingText(key, set)).join(", ");
 
 // ---- the TV
 
