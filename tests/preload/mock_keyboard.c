@@ -1,4 +1,4 @@
-/* Lets a FIFO stand in for an event device: every evdev request succeeds. */
+/* Lets a FIFO stand in for an event device or for /dev/uinput: all their requests succeed. */
 #define _GNU_SOURCE
 #include <stdarg.h>
 #include <sys/ioctl.h>
@@ -13,5 +13,8 @@ int ioctl(int fd, unsigned long request, ...)
     va_start(arguments, request);
     argument = va_arg(arguments, void *);
     va_end(arguments);
-    return _IOC_TYPE(request) == 'E' ? 0 : (int)syscall(SYS_ioctl, fd, request, argument);
+    if (_IOC_TYPE(request) == 'E' || _IOC_TYPE(request) == 'U') {
+        return 0;
+    }
+    return (int)syscall(SYS_ioctl, fd, request, argument);
 }

@@ -60,6 +60,10 @@ class Surface:
     def missing_from(self, other):
         return [f"{subject}: {item}" for subject, items in self.items.items() for item in sorted(items) if not other.offers(subject, item)]
 
+    def subtract(self, other):
+        for subject, items in self.items.items():
+            items.difference_update([item for item in items if other.offers(subject, item)])
+
     def text(self):
         lines = []
         for subject, items in self.items.items():
@@ -68,4 +72,4 @@ class Surface:
             words = "  ".join(item.replace(" ", "\0") for item in sorted(items - implied))
             wrapped = textwrap.wrap(words, 120, break_long_words=False, break_on_hyphens=False)
             lines += [subject, *("    " + line.replace("\0", " ") for line in wrapped)] if wrapped else []
-        return "\n".join(lines) + "\n"
+        return "".join(f"{line}\n" for line in lines)

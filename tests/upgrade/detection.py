@@ -1,10 +1,14 @@
 """The checks do notice a loss: each test damages a copy of a release."""
 
 import contextlib
+import json
 import shutil
 import sqlite3
 
 import history
+import hotel_probes
+import hotel_readers
+import links
 import probes
 import readers
 import venue_network
@@ -99,6 +103,63 @@ def test_a_lost_member_metric_or_panel_reply_is_reported(lab):
         replace(release / "surface/venue_api.txt", old, new)
     equal([line.rpartition(": ")[2] for line in lost_items(lab, [release], venue_probes.venue_api)],
           ["yoke_nodes_stopped gauge", "results[].held_by:string", "DONE SET hall power off"], "reported")
+
+
+def test_lost_walls_boxes_outages_and_silences_are_reported(lab):
+    release = copy_release(lab, "0.3.0")
+    delete_records(release / "hotel/office", "kind IN ('walls', 'boxes', 'key_rotation', 'silences', 'schedule_deferrals', 'alert_destinations')")
+    with contextlib.closing(sqlite3.connect(release / "hotel/office" / DATABASE)) as database, database:
+        database.execute("DELETE FROM log")
+    outage = next(iter(json.loads((release / "values/hotel_control.json").read_text())["outages"]))
+    expect_losses(lab, release, hotel_readers.hotel_control, "/walls/0/name", "/boxes/adopted", "/boxes/key_rotation", "/silences",
+                  "/schedules/0/deferred", "/destinations/mail", f"/outages/{outage}")
+
+
+def test_lost_files_of_a_box_are_reported(lab):
+    release = copy_release(lab, "0.3.0")
+    files = release / "hotel/bar"
+    (files / "var/lib/yoke-box/unfinished.json").unlink()
+    for name in ("last-update", "update-units"):
+        (files / "var/lib/yoke-image" / name).write_text("")
+    (files / "etc/yoke/next.psk").write_text("d4" * 32)
+    replace(next(files.glob("var/lib/yoke-media/*/.playlist.json")), '"seconds"', '"ignored"')
+    expect_losses(lab, release, hotel_readers.hotel_box, "/listed", "/old version/has_problem", "/checked units/yoke-appliances.service",
+                  "/second key/refused", "/files/0/seconds")
+
+
+def test_lost_appliance_identities_are_reported(lab):
+    release = copy_release(lab, "0.3.0")
+    for path in release.glob("venue/files/var/lib/yoke/*.device"):
+        path.unlink()
+    expect_losses(lab, release, hotel_readers.appliance_identities, "/bar-1/mac", "/bar-2/found", "/cellar/mac")
+
+
+def test_a_lost_list_of_other_hosts_devices_is_reported(lab):
+    release = copy_release(lab, "0.3.0")
+    (release / "hotel/office/var/lib/yoke/remote-devices").unlink()
+    expect_losses(lab, release, hotel_readers.remote_devices, "/mac")
+
+
+def test_another_stream_key_and_another_partition_layout_are_reported(lab):
+    release = copy_release(lab, "0.3.0")
+    seal = json.loads((release / "stream.json").read_text())["media"]["seal"]
+    replace(release / "stream.json", seal, f"{seal[:9]}{'0' * 32}")
+    expect_losses(lab, release, links.encrypted_stream, "/datagrams/0", "/datagrams/7")
+    for old, new in {"yoke-box 805": "yoke-box 806", "Label=yoke-data": "Label=data", "yoke-update 1": "yoke-update 0"}.items():
+        replace(release / "surface/image_layout.txt", old, new)
+    equal([line.rpartition(": ")[2] for line in lost_items(lab, [release], hotel_probes.image_layout)],
+          ["Label=data", "u yoke-box 806", "yoke-update 0"], "reported")
+
+
+def test_a_reply_may_gain_members_but_a_request_no_arguments(_lab):
+    def exchange(arguments, result):
+        surface = Surface()
+        links.add_exchange(surface, "key", {"request": "log", "arguments": arguments}, {"result": result})
+        return surface
+    old = Surface(exchange({"node": "a"}, {"lines": []}).text())
+    equal(old.missing_from(exchange({"node": "b"}, {"lines": [], "more": True})), [], "a new member")
+    true("with the key: log(node:string): reply.result.lines:array" in old.missing_from(exchange({"node": "b", "limit": 1}, {"lines": []})),
+         "a new argument is reported")
 
 
 def test_members_may_be_added_but_not_renamed_or_retyped(_lab):

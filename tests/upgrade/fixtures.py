@@ -39,12 +39,16 @@ HANDWRITTEN = {
 }
 
 
-def add_nodes(lab, box):
-    """One node of each kind that `yoke add` knows, and the handwritten ones."""
-    device = box.host.root / "sys/bus/usb/devices/1-1"
+def plug_in_keyboard(host):
+    device = host.root / "sys/bus/usb/devices/1-1"
     device.mkdir(parents=True)
     for name, text in {"devnum": "2", "idVendor": "046d", "idProduct": "c31c", "serial": "A1"}.items():
         (device / name).write_text(f"{text}\n")
+
+
+def add_nodes(lab, box):
+    """One node of each kind that `yoke add` knows, and the handwritten ones."""
+    plug_in_keyboard(box.host)
     (box.host.root / "run/usbip").touch(0o755)
     box.env["PATH"] = f"/run:{os.environ['PATH']}"
     encoder = appliance.Appliance(lab.host("appliance"), role="encoder", channel=1001, port=80)

@@ -1,6 +1,7 @@
 """The recorded releases, and their packages as built from git history."""
 
 import fcntl
+import os
 import pathlib
 import shutil
 import subprocess
@@ -12,7 +13,7 @@ from lab import ROOT, command
 
 RELEASES = pathlib.Path(__file__).resolve().parent / "releases"
 CACHE = ROOT / "build/releases"
-COMMITS = {"0.1.0": "9424c83", "0.2.0": "0511038b"}  # oldest first
+COMMITS = {"0.1.0": "9424c83", "0.2.0": "0511038b", "0.3.0": "c2f19f27"}  # oldest first
 
 
 def folder(version):
@@ -25,8 +26,32 @@ def recorded(since="0.1.0"):
     return [folder(version) for version in versions[versions.index(since):]]
 
 
+def unpack(commit, target):
+    """Lays out a release's programs and static libraries like a build folder, and returns its `yoke`."""
+    target.mkdir(exist_ok=True)
+    if checkout := _checkout_of(commit):
+        files = [*checkout.glob("build/yoke*"), *checkout.glob("build/*.a")]
+    else:
+        for package in build(commit).glob("*.deb"):
+            command(["dpkg-deb", "-x", package, target])
+        files = [target / "usr/bin/yoke", *target.glob("usr/libexec/yoke/*"), *build(commit).glob("*.a")]
+    for path in files:
+        shutil.copy(path, target)
+    return target / "yoke"
+
+
+def _checkout_of(commit):
+    """The built checkout that YOKE_RELEASE_CHECKOUT names, if it is of this commit."""
+    name = os.environ.get("YOKE_RELEASE_CHECKOUT")
+    if not name or not command(["git", "-C", name, "rev-parse", "HEAD"]).startswith(commit):
+        return None
+    case.equal(command(["git", "-C", name, "status", "--porcelain", "--untracked-files=no"]), "", f"changes in {name}")
+    case.true(pathlib.Path(name, "build/yoke").exists(), f"{name} is not built; run make there")
+    return pathlib.Path(name).resolve()
+
+
 def build(commit):
-    """Returns a cached folder with the release's packages, static libraries and src/."""
+    """Returns a cached folder with the release's packages and static libraries."""
     CACHE.mkdir(parents=True, exist_ok=True)
     with open(CACHE / f"{commit}.lock", "w", encoding="ascii") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # tests that run side by side wait for one build
@@ -51,7 +76,7 @@ def _build(commit):
         machine.run(["env", "-C", work / "yoke", *machine.ENV, f"COMMIT={found.stdout.strip()}",
                      "DEB_BUILD_OPTIONS=noautodbgsym", "DEB_CFLAGS_APPEND=-w", "dpkg-buildpackage", "-b", "-us", "-uc"],
                     f"building the packages of {commit}")
-        shutil.copytree(work / "yoke/src", result / "src")
+        result.mkdir()
         for path in (*work.glob("*.deb"), *work.glob("yoke/build/*.a")):
             shutil.copy(path, result)
         result.rename(CACHE / commit)

@@ -14,7 +14,7 @@ import web
 from compare import Surface, members, stable
 from installation import NODES, PASSWORD, PATIENT, TELEMETRY_PORT, Installation, populate, start_site, wait_online
 from lab import wait_for
-from readers import restore
+from readers import restore, without_problems
 from webclient import CONTROL_PORT, WebClient
 
 SNOOPER_PORT = 9760
@@ -65,6 +65,8 @@ def add_command(surface, box, line):
     result = box.attempt(line)
     surface.add(f"yoke {line}", f"exit {result.exit}")
     for value in result.json() if "json" in line.replace("--", "").split() else ():
+        if value.get("what") == "problem" and "--problems" not in line:
+            continue
         # On a busy machine these may be null, so their types are not recorded.
         surface.add_json(f"yoke {line}", value | dict.fromkeys(value.keys() & {"state", "reason", "next"}))
 
@@ -108,11 +110,14 @@ def tools(lab):
 
 
 def add_route(surface, server, client, method, target, body=None):
-    subject = f"{server}: {method} {target}" + (f" {json.dumps(body)}" if body else "")
-    response = client.request(method, target, body)
-    kind, text = response.headers.get_content_type(), response.read().decode(errors="replace")
+    add_answer(surface, f"{server}: {method} {target}" + (f" {json.dumps(body)}" if body else ""), client.request(method, target, body))
+
+
+def add_answer(surface, subject, response):
+    """Returns its JSON object, or an empty one."""
+    kind, text, answer = response.headers.get_content_type(), response.read().decode(errors="replace"), {}
     surface.add(subject, f"status {response.status}", kind)
-    if target == "/metrics":
+    if subject.endswith(" /metrics"):
         surface.add(subject, *re.findall(r"^# TYPE (.*)", text, re.MULTILINE))
         for name, labels in re.findall(r"^(\w+){(.*)}", text, re.MULTILINE):
             surface.add(subject, *(f"{name}{{{label}}}" for label in re.findall(r'(\w+)="', labels)))
@@ -121,7 +126,10 @@ def add_route(surface, server, client, method, target, body=None):
         # Which events are the newest depends on timing. The recording covers their details.
         if "events" in answer:
             answer["events"] = stable(answer["events"], {"detail", "node", "operation"})
+        if answer.get("type") == "log" and "problems=true" not in subject:
+            answer["rows"] = without_problems(answer["rows"])
         surface.add(subject, *members(answer), *(f"{name}={answer[name]}" for name in ("v", "type", "error") if name in answer))
+    return answer
 
 
 def add_events(surface, server, stream, wanted):

@@ -15,19 +15,18 @@ def lost_values(lab, release, reader):
 
 
 def lost_items(lab, releases, probe):
-    """Runs the probe once for all releases."""
-    current, lost = probe(lab), []
-    for release in releases:
-        expected = Surface(catalog.surface_file(release, probe).read_text(encoding="utf-8"))
-        case.true(expected.items, f"{release.name}: no surface is recorded for {probe.__name__}")
-        lost += [f"{release.name}: {item}" for item in expected.missing_from(current)]
-    return lost
+    """Runs the probe once for all releases. Only the first must have items, because a later one may have added none."""
+    recorded = {release.name: Surface(catalog.surface_file(release, probe).read_text(encoding="utf-8")) for release in releases}
+    case.true(recorded[releases[0].name].items, f"{releases[0].name}: no surface is recorded for {probe.__name__}")
+    current = probe(lab)
+    return [f"{name}: {item}" for name, expected in recorded.items() for item in expected.missing_from(current)]
 
 
 def make_test(find_losses, recorded, observer):
     def test(lab):
         lost = find_losses(lab, recorded, observer)
-        case.true(not lost, "\n".join(["lost since the release (see docs/testing.md#upgrade-tests):", *lost]))
+        case.true(not lost, "\n".join(["lost since the release (see tests/upgrade/README.md):", *lost]))
+    test.early = getattr(observer, "early", False)
     return test
 
 

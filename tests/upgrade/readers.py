@@ -13,7 +13,7 @@ from installation import NODES, PATIENT, Installation, wait_online
 from lab import BUILD, wait_for
 
 # The control server derives these members when it is asked. The probes cover their names.
-DERIVED = {"verdict", "problem_group", "preview_status", "summary", "replaceable", "spares"}
+DERIVED = {"verdict", "problem_group", "preview_status", "summary", "replaceable", "spares", "discovering"}
 
 
 def context_of(release):
@@ -75,6 +75,11 @@ def recording(lab, release):
     return {"frames": [stable(line, {"text"}) for line in lines if line["type"] == "frame"]}
 
 
+def without_problems(rows):
+    """On a slow machine, the server has time to log a node that is offline or failing."""
+    return [row for row in rows if row["what"] != "problem"]
+
+
 def control_records(box, context):
     admin = box.client(token=context["token"])
     wait_for("the panel ports open", lambda: [one["open"] for one in admin.call("GET", "/state")["surfaces"]].count(True) >= 2)
@@ -89,8 +94,8 @@ def control_records(box, context):
     hub.until("END PRELUDE:")
     return stable(values | {"videohub": pick(hub.device, "Model name", "Friendly name", "Unique ID"),
                             "accounts": admin.call("GET", "/accounts")["accounts"],
-                            "log": admin.call("GET", "/log?limit=100")["rows"],
-                            "log of tv-2": {"requests": [row["request"] for row in admin.call("GET", "/log?screen=tv-2")["rows"]]}}, DERIVED)
+                            "log": without_problems(admin.call("GET", "/log?limit=100")["rows"]),
+                            "log of tv-2": {"requests": [row["request"] for row in without_problems(admin.call("GET", "/log?screen=tv-2")["rows"])]}}, DERIVED)
 
 
 def control(lab, release):

@@ -1,7 +1,9 @@
-# The helper program of tests/upgrade/run.
+# The helper programs of tests/upgrade/run.
 
-tests: $(BUILD)/tests/journals
+UPGRADE_HELPERS := $(BUILD)/tests/journals $(BUILD)/tests/streams
 
-$(BUILD)/tests/journals: tests/upgrade/journals.c $(ARCHIVES)
+tests: $(UPGRADE_HELPERS)
+
+$(UPGRADE_HELPERS): $(BUILD)/tests/%: tests/upgrade/%.c $(ARCHIVES)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -MMD -MP $(ALL_LDFLAGS) -o $@ $< $(LIBS) $(PKG_LIBS)

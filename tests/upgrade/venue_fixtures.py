@@ -137,11 +137,11 @@ def raise_alert(box, admin):
 
 def lose_receivers(box, admin):
     """One is replaced, and a power command waits for the other."""
+    wait_look(admin, "ok", "left", "right", "sat", "sky-1", "spare", "cellar", "patio")
     for node in ("cellar", "patio"):
         box.devices[node].close()
-    wait_look(admin, "ok", "left", "right", "sat", "sky-1", "spare")
     wait_for("both are offline", lambda: all(devices_of(admin)[node]["replaceable"] for node in ("cellar", "patio")))
-    admin.call("PUT", "/screens/spare", {"replaces": "cellar"})
+    wait_for("the replacement", lambda: admin.request("PUT", "/api/v1/screens/spare", {"replaces": "cellar"}).status == 200)
     box.run("set patio power=on --timeout 60")
     mark = box.host.root / "run/yoke/patio.display"
     wait_for("the command is queued", lambda: mark.exists() and json.loads(mark.read_text())["expires_at"])
@@ -160,6 +160,7 @@ def write(lab, release):
     add_nodes(box)
     add_fallback(box)
     box.start_control()
+    box.run("account desk --role operator")  # the panels' ports would raise alerts without it
     add_appliances(box)
     box.start_nodes()
     for node in KIOSKS:

@@ -114,7 +114,8 @@ def venue_api(lab):
     stream = web.Stream(box.host, CONTROL_PORT, headers=["Host: localhost", f"Authorization: Bearer {admin.token}"])
     add_route(surface, "venue", admin, "GET", "/metrics")
     add_route(surface, "folder", WebClient(box.host, TELEMETRY_PORT), "GET", "/metrics")
-    surface.add_json("folder: status socket", stable(box.folder.status(), {"heard", "retry_ms"}))
+    # Findings come and go with time.
+    surface.add_json("folder: status socket", stable(box.folder.status(), {"heard", "retry_ms"}) | {"findings": [], "warnings": []})
     for method, path, body in CALLS:
         add_route(surface, "venue", admin, method, f"/api/v1{path}", body)
     add_events(surface, "venue", stream, ("schedule", "site"))

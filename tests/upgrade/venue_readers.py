@@ -9,7 +9,7 @@ from compare import differences, members, stable
 from fixtures import DATABASE
 from installation import CONTROL, PATIENT
 from lab import wait_for
-from readers import DERIVED, node_values, pick
+from readers import DERIVED, node_values, pick, without_problems
 from venue import WEBHOOK_PORT, Venue, devices_of, restore_venue, wait_look
 from webhook import Webhook
 
@@ -80,7 +80,7 @@ def venue_spreadsheets(lab, release):
 def venue_records(admin):
     values = pick(admin.call("GET", "/state"), "site", "rooms", "screens", "sources", "salvos", "schedules")
     del values["site"]["time"]
-    values |= {"accounts": admin.call("GET", "/accounts")["accounts"], "log": admin.call("GET", "/log?limit=200")["rows"]}
+    values |= {"accounts": admin.call("GET", "/accounts")["accounts"], "log": without_problems(admin.call("GET", "/log?limit=200")["rows"])}
     values["previews"] = pick(values["sources"][0]["preview_status"], "seconds")
     return stable(values, {*DERIVED, "problem"}) | pick(admin.call("GET", "/alerts"), "alerts", "queued")
 

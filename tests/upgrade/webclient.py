@@ -21,12 +21,13 @@ class WebClient:
             return None
 
     def request(self, method, target, body=None):
-        """Returns the unread response."""
-        headers = {"Content-Type": "application/json", "Origin": f"http://127.0.0.1:{self.port}",
+        """Returns the unread response. A body of bytes is a piece of an upload."""
+        is_piece = isinstance(body, bytes)
+        headers = {"Content-Type": "application/octet-stream" if is_piece else "application/json", "Origin": f"http://127.0.0.1:{self.port}",
                    "Authorization": self.token and f"Bearer {self.token}", "Cookie": self.cookie}
         connection = http.client.HTTPConnection("127.0.0.1", self.port)
         connection.sock = wait_for(f"port {self.port} is open", self.try_connect)
-        connection.request(method, target, None if body is None else json.dumps(body),
+        connection.request(method, target, body if body is None or is_piece else json.dumps(body),
                            {name: value for name, value in headers.items() if value})
         return connection.getresponse()
 

@@ -1,21 +1,25 @@
 """Nodes and tools of release 9424c83 in a site that uses settings."""
 
+import functools
 import json
 
 import agent
 import case
 import history
 from case import equal, exits, true
-from lab import command, wait_for
+from lab import wait_for
 
 
 def released_yoke(lab, version="0.1.0"):
-    built = history.build(history.COMMITS[version])
-    for package in (*built.glob("yoke_*.deb"), *built.glob("yoke-relay_*.deb"), *built.glob("yoke-control_*.deb")):
-        command(["dpkg-deb", "-x", package, lab.dir / "release"])
-    programs = next((lab.dir / "release").rglob("yoke-agent")).parent
-    command(["cp", "--remove-destination", lab.dir / "release/usr/bin/yoke", programs / "released"])
-    return programs / "released"
+    return history.unpack(history.COMMITS[version], lab.dir / version)
+
+
+def repeat_for_later_releases(module):
+    """Each test of the module has a parameter `version`. This adds a test for each release after its default."""
+    versions = list(history.COMMITS)
+    for name, test in [(name, test) for name, test in module.items() if name.startswith("test_")]:
+        for version in versions[versions.index(test.__defaults__[0]) + 1:]:
+            module[f"{name}_with_{history.COMMITS[version]}"] = functools.update_wrapper(functools.partial(test, version=version), test)
 
 
 def start_with(program, node):
