@@ -1,10 +1,10 @@
-"""Programs of release 0.2.0 and of this build use settings, video walls and relays together."""
+"""Programs of each release since 0.2.0 and of this build use settings, video walls and relays together."""
 
 import agent
 import case
 from campus import ROUTED_MEDIA, Campus, Relay
 from case import equal, exits, true
-from old_nodes import released_yoke, start_with
+from old_nodes import released_yoke, repeat_for_later_releases, start_with
 
 
 def run_tool(program, node, *words):
@@ -17,13 +17,13 @@ def expect_no_drops(*nodes):
         equal({reason: count for reason, count in case.drops(node).items() if reason != "dup" and count}, {}, f"drops of {node.id}")
 
 
-def test_both_tools_set_up_a_wall_of_old_and_new_screens(lab):
-    old_yoke = released_yoke(lab, "0.2.0")
+def test_both_tools_set_up_a_wall_of_old_and_new_screens(lab, version="0.2.0"):
+    old_yoke = released_yoke(lab, version)
     old = start_with(old_yoke, case.decoder(lab, "old", start=False))
     source, new = case.encoder(lab, "source"), case.decoder(lab, "new")
     for first, second in ((source, old), (source, new), (old, new)):
         case.wait_both(first, second)
-    equal(old.status()["version"], "0.2.0", "the old agent's version")
+    equal(old.status()["version"], version, "the old agent's version")
 
     for program, host, layout, tiles, volume in ((old_yoke, old, "1x2", [[1, 2, 1, 1], [1, 2, 1, 2]], 40),
                                                  (agent.YOKE, new, "2x1", [[2, 1, 1, 1], [2, 1, 2, 1]], 70)):
@@ -35,8 +35,8 @@ def test_both_tools_set_up_a_wall_of_old_and_new_screens(lab):
     expect_no_drops(source, old, new)
 
 
-def test_an_old_agent_restores_settings_to_a_new_screen(lab):
-    old = start_with(released_yoke(lab, "0.2.0"), case.encoder(lab, "old", start=False))
+def test_an_old_agent_restores_settings_to_a_new_screen(lab, version="0.2.0"):
+    old = start_with(released_yoke(lab, version), case.encoder(lab, "old", start=False))
     screen = case.decoder(lab, "screen")
     case.wait_both(old, screen)
     screen.stop()
@@ -44,8 +44,8 @@ def test_an_old_agent_restores_settings_to_a_new_screen(lab):
     screen.start().wait_status("has the setting", lambda status: status["self"]["settings"].get("rotate", [0, None])[1] == 90)
 
 
-def test_an_old_and_a_new_relay_join_their_networks(lab):
-    old_yoke = released_yoke(lab, "0.2.0")
+def test_an_old_and_a_new_relay_join_their_networks(lab, version="0.2.0"):
+    old_yoke = released_yoke(lab, version)
     campus = Campus(lab, ("centre", "hall-1"))
     relays = [Relay(campus["centre"], hear=["hall-1"]).start(), start_with(old_yoke, Relay(campus["hall-1"], hear=["centre"]))]
     new = case.decoder(lab, "new", campus["hall-1"].host("new"))
@@ -60,3 +60,6 @@ def test_an_old_and_a_new_relay_join_their_networks(lab):
     for relay in relays:
         relay.wait_status("connected, hears 1 network;")
     expect_no_drops(source, old, new)
+
+
+repeat_for_later_releases(globals())
