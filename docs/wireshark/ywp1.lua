@@ -84,6 +84,7 @@ local MEMBERS = {
   { "/body/state", "ann.state", "State", words.state },
   { "/body/err", "ann.err", "Error" },
   { "/body/faults", "ann.faults", "Fault codes" },
+  { "/body/warnings", "ann.warnings", "Warning codes" },
   { "/body/key_frame", "ann.key_frame", "Keyframe requested" },
   { "/body/media", "ann.media", "Media" },
   { "/body/driver_status/detail", "ann.driver_status", "Driver's evidence" },

@@ -86,13 +86,14 @@ void yk_encoder_link_report(struct yk_encoder_link *link, const struct yk_encode
     }
 }
 
-static bool read_problem(struct yk_encoder_problem *problem, char **lines)
+static bool read_problem(struct yk_encoder_problem *problem, char **lines,
+                         enum yk_fault (*parse)(struct yk_slice code))
 {
     const char *code = strsep(lines, "\n");
     const char *detail = strsep(lines, "\n");
 
     if (detail != NULL && strcmp(code, yk_fault_info(YK_FAULT_NONE)->code) != 0) {
-        enum yk_fault fault = yk_fault_parse(yk_slice_of(code));
+        enum yk_fault fault = parse(yk_slice_of(code));
 
         yk_encoder_problem_set(problem, fault, "%s",
                                detail[0] != '\0' ? detail : yk_fault_info(fault)->detail);
@@ -113,5 +114,6 @@ bool yk_encoder_status_read(struct yk_encoder_status *status, struct yk_slice pa
     }
     memcpy(text, packet.data, packet.size);
     status->is_sending = strcmp(strsep(&lines, "\n"), "sending") == 0;
-    return read_problem(&status->fault, &lines) && read_problem(&status->warning, &lines);
+    return read_problem(&status->fault, &lines, yk_fault_parse) &&
+           read_problem(&status->warning, &lines, yk_warning_parse);
 }

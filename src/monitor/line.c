@@ -205,7 +205,7 @@ void yk_line_node_as(struct yk_json_writer *line, const struct yk_peer *peer,
     yk_json_key(line, "media");
     yk_json_raw(line, peer->has_media ? text->media : null_json);
     driver_status(line, peer->has_evidence, text->evidence);
-    yk_faults_write(line, yk_faults_of(peer));
+    yk_faults_write(line, "faults", yk_faults_of(peer));
     yk_line_bool(line, "live", peer->presence == YK_PRESENCE_LIVE);
     yk_line_unsigned(line, "age_ms", (now - peer->last_ann) / YK_MS);
     yk_line_name(line, "address", address);

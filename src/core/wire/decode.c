@@ -32,6 +32,7 @@ enum ann {
     ANN_PARTIAL,
     ANN_SHOWING,
     ANN_STATE,
+    ANN_WARNINGS,
     ANN_COUNT
 };
 static const char *const ann_names[] = {"address",   "alias",
@@ -45,7 +46,8 @@ static const char *const ann_names[] = {"address",   "alias",
                                         "pairing",   "preview",
                                         "private",   "role",
                                         "settings",  "settings_partial",
-                                        "showing",   "state"};
+                                        "showing",   "state",
+                                        "warnings"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -237,19 +239,18 @@ static void read_evidence(struct yk_decoder *decoder, size_t status, struct yk_a
 }
 
 /* Optional too: anything but an array counts as absent. */
-static void read_faults(const struct yk_decoder *decoder, size_t array, struct yk_ann *ann)
+static bool read_codes(const struct yk_decoder *decoder, size_t array,
+                       enum yk_fault (*parse)(struct yk_slice code), yk_faults *faults)
 {
     const struct yk_json_token *tokens = decoder->json.tokens;
 
-    ann->has_faults = is(decoder, array, YK_JSON_ARRAY);
-    if (!ann->has_faults) {
-        return;
+    if (!is(decoder, array, YK_JSON_ARRAY)) {
+        return false;
     }
     for (size_t code = array + 1; code < tokens[array].next; code = tokens[code].next) {
-        enum yk_fault fault = yk_fault_parse(word(decoder, code));
-
-        yk_faults_add(&ann->faults, fault);
+        yk_faults_add(faults, parse(word(decoder, code)));
     }
+    return true;
 }
 
 static bool name_fits(struct yk_slice name)
@@ -376,7 +377,8 @@ bool yk_ann_read(struct yk_decoder *decoder, size_t object, struct yk_ann *ann)
         return false;
     }
     read_evidence(decoder, members[ANN_STATUS], ann);
-    read_faults(decoder, members[ANN_FAULTS], ann);
+    ann->has_faults = read_codes(decoder, members[ANN_FAULTS], yk_fault_parse, &ann->faults);
+    read_codes(decoder, members[ANN_WARNINGS], yk_warning_parse, &ann->faults);
     ann->wants_key_frame =
         ann->role == YK_ROLE_CONSUMER && is(decoder, members[ANN_KEY_FRAME], YK_JSON_TRUE);
     if (!read_name(decoder, members[ANN_NAME], ann)) {

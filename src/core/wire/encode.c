@@ -117,6 +117,7 @@ static void write_settings(struct yk_json_writer *writer, const struct yk_ann *a
 void yk_ann_write(struct yk_json_writer *writer, const struct yk_ann *ann)
 {
     bool consumer = ann->role == YK_ROLE_CONSUMER;
+    yk_faults faults = ann->faults, warnings = yk_faults_split(&faults);
 
     write_traits(writer, ann);
     if (ann->has_evidence) {
@@ -133,7 +134,7 @@ void yk_ann_write(struct yk_json_writer *writer, const struct yk_ann *ann)
         write_null(writer, "err");
     }
     if (ann->has_faults) {
-        yk_faults_write(writer, ann->faults);
+        yk_faults_write(writer, "faults", faults);
     }
     if (ann->wants_key_frame) {
         yk_json_key(writer, "key_frame");
@@ -160,6 +161,9 @@ void yk_ann_write(struct yk_json_writer *writer, const struct yk_ann *ann)
     write_name(writer, "role", yk_role_name(ann->role));
     write_settings(writer, ann);
     write_name(writer, "state", yk_state_name(ann->state));
+    if (ann->has_faults && yk_faults_any(warnings)) {
+        yk_faults_write(writer, "warnings", warnings);
+    }
 }
 
 static void write_intent(struct yk_json_writer *writer, const struct yk_intent *intent)

@@ -3,9 +3,9 @@
 #include "core/wire/json.h"
 
 static const struct yk_fault_info table[YK_FAULT_END] = {
-    {"ok", YK_BLAME_NODE, YK_IMPACT_NONE, "", "", ""},
-#define YK_FAULT(NAME, code, owner, impact, label, detail, remedy) \
-    {code, YK_BLAME_##owner, YK_IMPACT_##impact, label, detail, remedy},
+    {"ok", YK_BLAME_NODE, YK_IMPACT_NONE, "", "", "", ""},
+#define YK_FAULT(NAME, code, owner, impact, ...) \
+    {code, YK_BLAME_##owner, YK_IMPACT_##impact, __VA_ARGS__},
 #include "core/wire/faults.def"
 #undef YK_FAULT
 };
@@ -23,6 +23,13 @@ enum yk_fault yk_fault_parse(struct yk_slice code)
         }
     }
     return YK_FAULT_UNKNOWN;
+}
+
+enum yk_fault yk_warning_parse(struct yk_slice code)
+{
+    enum yk_fault fault = yk_fault_parse(code);
+
+    return table[fault].impact == YK_IMPACT_NONE ? fault : YK_FAULT_UNKNOWN_WARNING;
 }
 
 #define WORD(fault) ((unsigned)(fault) / 64)
@@ -81,9 +88,20 @@ enum yk_fault yk_faults_next(yk_faults *faults)
     return YK_FAULT_NONE;
 }
 
-void yk_faults_write(struct yk_json_writer *writer, yk_faults faults)
+yk_faults yk_faults_split(yk_faults *faults)
 {
-    yk_json_key(writer, "faults");
+    yk_faults taken = YK_NO_FAULTS;
+
+    for (enum yk_fault fault = YK_FAULT_FIRST_IN_WARNINGS; fault < YK_FAULT_END; fault++) {
+        taken.words[WORD(fault)] |= faults->words[WORD(fault)] & BIT(fault);
+        faults->words[WORD(fault)] &= ~BIT(fault);
+    }
+    return taken;
+}
+
+void yk_faults_write(struct yk_json_writer *writer, const char *key, yk_faults faults)
+{
+    yk_json_key(writer, key);
     yk_json_open(writer, '[');
     while (yk_faults_any(faults)) {
         yk_json_string(writer, yk_slice_of(table[yk_faults_next(&faults)].code));

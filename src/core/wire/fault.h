@@ -37,15 +37,20 @@ struct yk_fault_info {
     enum yk_fault_owner owner;
     enum yk_impact impact;
     const char *label, *detail, *remedy;
+    const char *box_remedy; /* "": `remedy` needs no shell; diagnosis/remedy.h chooses */
 };
 
 /* The rows before this one are only concluded by observers, and never announced. */
 #define YK_FAULT_FIRST_ANNOUNCED YK_FAULT_WRONG_SOURCE
+/* This row and those after it are warnings that are announced in `warnings`, not in `faults`. */
+#define YK_FAULT_FIRST_IN_WARNINGS YK_FAULT_UNKNOWN_WARNING
 
 /* The row of a fault; for YK_FAULT_NONE its code is "ok". */
 const struct yk_fault_info *yk_fault_info(enum yk_fault fault);
 /* Returns YK_FAULT_UNKNOWN for a code that is not an announced fault of the table. */
 enum yk_fault yk_fault_parse(struct yk_slice code);
+/* Returns YK_FAULT_UNKNOWN_WARNING for a code that is not a warning of the table. */
+enum yk_fault yk_warning_parse(struct yk_slice code);
 
 /* A set of announced faults; all zeros is the empty set. Bit positions are never stored or sent. */
 typedef struct {
@@ -68,5 +73,7 @@ yk_faults yk_faults_merge(yk_faults a, yk_faults b);
 yk_faults yk_faults_common(yk_faults a, yk_faults b);
 /* Removes and returns the first fault of a set; YK_FAULT_NONE when it is empty. */
 enum yk_fault yk_faults_next(yk_faults *faults);
-/* Writes the member "faults", an array of codes. */
-void yk_faults_write(struct yk_json_writer *writer, yk_faults faults);
+/* Removes and returns those that are announced in `warnings`. */
+yk_faults yk_faults_split(yk_faults *faults);
+/* Writes a member that is an array of codes. */
+void yk_faults_write(struct yk_json_writer *writer, const char *key, yk_faults faults);
