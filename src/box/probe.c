@@ -88,17 +88,18 @@ static pid_t start(const char *program, const struct job *job, int socket)
 /* The encoder has parsed media, so its result is not trusted. */
 static void read_result(struct yk_probe *probe, const char *packet, size_t size)
 {
-    const char *end = memchr(packet, '\n', size), *fault, *cause, *certificate = "";
+    const char *end = memchr(packet, '\n', size), *fault, *cause, *remedy = "", *certificate = "";
     size_t line = end == NULL ? size : (size_t)(end + 1 - packet);
     json_t *result = json_loadb(packet, line, 0, NULL);
     int is_image;
 
-    if (json_unpack(result, "{s:s, s:s, s?s}", "fault", &fault, "cause", &cause, "certificate",
-                    &certificate) == 0) {
+    if (json_unpack(result, "{s:s, s:s, s?s, s?s}", "fault", &fault, "cause", &cause, "remedy",
+                    &remedy, "certificate", &certificate) == 0) {
         if (!yk_fingerprint_parse(probe->certificate, certificate)) {
             probe->certificate[0] = '\0';
         }
-        yk_encoder_problem_set(&probe->fault, yk_fault_parse(yk_slice_of(fault)), "%s", cause);
+        yk_encoder_problem_set(&probe->fault, yk_fault_parse(yk_slice_of(fault)), "%s%s%s", cause,
+                               remedy[0] != '\0' ? "; " : "", remedy);
     } else if (json_unpack(result, "{s:b, s:i, s:i, s:i}", "is_image", &is_image, "width",
                            &probe->width, "height", &probe->height, "duration_ms",
                            &probe->duration_ms) == 0 &&

@@ -124,8 +124,8 @@ static void warn(const struct yk_audio_input *input, int error)
         cause = "device not found";
         remedy = "plug it in, or choose one from \"arecord -L\"";
     }
-    yk_fail(&warning, YK_FAULT_AUDIO_INPUT_FAILED, "audio device \"%s\": %s; %s", input->name,
-            cause, remedy);
+    yk_fail(&warning, YK_FAULT_AUDIO_INPUT_FAILED, remedy, "audio device \"%s\": %s", input->name,
+            cause);
     yk_status_warn(&warning);
 }
 
@@ -234,8 +234,8 @@ static struct yk_audio_input *start_thread(struct yk_source *source)
         av_frame_free(&input->frame);
         free(input);
     }
-    yk_fail(&warning, YK_FAULT_AUDIO_INPUT_FAILED,
-            "cannot start the audio thread; check the service's memory and task limits");
+    yk_fail(&warning, YK_FAULT_AUDIO_INPUT_FAILED, "check the service's memory and task limits",
+            "cannot start the audio thread");
     yk_status_warn(&warning);
     return NULL;
 }

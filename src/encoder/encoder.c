@@ -49,13 +49,14 @@ static _Noreturn void probe(const char *size, const char *certificate)
     struct yk_failure failure = {.fault = YK_FAULT_NONE};
 
     if (!yk_encoder_settings_read_probe(&settings, size, certificate, STDIN_FILENO)) {
-        yk_probe_refuse(YK_FAULT_INPUT_FAILED,
-                        "invalid address or picture size; use an RTSP, RTMP, SRT or HTTP address");
+        yk_fail(&failure, YK_FAULT_INPUT_FAILED, "use an RTSP, RTMP, SRT or HTTP address",
+                "invalid address or picture size");
+        yk_probe_refuse(&failure);
     }
     source.path = yk_source_kind_path(settings.kind, settings.source);
     yk_probe_attach(&source);
     run(&source, &failure);
-    yk_probe_refuse(failure.fault, failure.text);
+    yk_probe_refuse(&failure);
 }
 
 int main(int argc, char **argv)

@@ -33,10 +33,8 @@ void yk_load_count_live(struct yk_load *load, int dropped, double frame_rate, co
 
     yk_load_count(load, dropped, frame_rate);
     if (load->is_too_slow != was_too_slow) {
-        yk_fail(&overload, YK_FAULT_SOURCE_TOO_SLOW,
-                "%s: this host is too slow to encode every frame; lower driver.size or "
-                "driver.frame_rate",
-                input);
+        yk_fail(&overload, YK_FAULT_SOURCE_TOO_SLOW, "lower driver.size or driver.frame_rate",
+                "%s: this host is too slow to encode every frame", input);
         yk_status_overload(load->is_too_slow ? &overload : NULL);
     }
 }

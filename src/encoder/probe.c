@@ -9,32 +9,11 @@
 #include "media/probe.h"
 
 #define START_TIMEOUT_US 6000000 /* for a camera or card that is still starting */
-#define BEFORE_FINGERPRINT "driver.certificate to "
 #define QUANTIZER_BEST 3
 #define QUANTIZER_WORST 31
 #define TO_JPEG_COLOURS                                                            \
     "scale=in_color_matrix=bt709:flags=accurate_rnd+full_chroma_int,format=rgb24," \
     "scale=out_color_matrix=bt601:out_range=pc,format=yuvj420p"
-
-/* A remedy that contains these words needs a shell, or does not suit an upload. */
-static const struct {
-    const char *words, *replacement;
-} remedies[] = {
-    {"correct the login", "correct the login"},
-    {BEFORE_FINGERPRINT,
-     "check the address, and trust the certificate only if the device is yours"},
-    {"yoke add", "use the channel's HLS, RTSP, RTMP or SRT address"},
-    {"-movflags", "upload the file instead"},
-    {"(ls ", "plug it in, or choose another one"},
-    {"(fuser ", "remove the source that uses it, or choose another one"},
-    {"(v4l2-ctl ", "choose another one"},
-    {"(dmesg)", "plug it in again, or restart the box"},
-    {"group video", "plug it in again, or restart the box"},
-    {"port, or lower", "check the cable, try another USB port, or choose a smaller picture size"},
-    {"driver.size", "choose a smaller picture size"},
-    {"wait for the copy", "export or download it again"},
-    {"copy it again", "export it again as MP4, JPEG or PNG"},
-};
 
 static int64_t started_at;
 
@@ -50,31 +29,27 @@ static void print(json_t *result, uint8_t *jpeg, size_t size)
     }
 }
 
-static void print_fault(enum yk_fault fault, const char *cause)
+static void print_fault(const struct yk_failure *failure)
 {
-    const char *end = strstr(cause, "; "), *old = end != NULL ? end + 2 : cause, *remedy = old;
-    const char *offer = strstr(old, BEFORE_FINGERPRINT);
-
-    for (size_t i = 0; i < FF_ARRAY_ELEMS(remedies) && remedy == old; i++) {
-        remedy = strstr(old, remedies[i].words) != NULL ? remedies[i].replacement : old;
-    }
-    print(json_pack("{s:s, s:s#+, s:s}", "fault", yk_fault_info(fault)->code, "cause", cause,
-                    (int)(old - cause), remedy, "certificate",
-                    offer != NULL ? offer + strlen(BEFORE_FINGERPRINT) : ""),
+    print(json_pack("{s:s, s:s, s:s*, s:s}", "fault", yk_fault_info(failure->fault)->code, "cause",
+                    failure->cause, "remedy",
+                    failure->box_remedy != NULL ? failure->box_remedy : failure->remedy,
+                    "certificate", failure->certificate),
           NULL, 0);
 }
 
-void yk_probe_refuse(enum yk_fault fault, const char *cause)
+void yk_probe_refuse(const struct yk_failure *failure)
 {
-    print_fault(fault, cause);
+    print_fault(failure);
     _exit(YK_EXIT_NO);
 }
 
 static void require(int result)
 {
     if (result < 0) {
-        yk_probe_refuse(YK_FAULT_PROCESS_FAILED,
-                        "cannot make a preview; try again, or restart the box");
+        yk_probe_refuse(&(struct yk_failure){.fault = YK_FAULT_PROCESS_FAILED,
+                                             .cause = "cannot make a preview",
+                                             .remedy = "try again, or restart the box"});
     }
 }
 
@@ -122,9 +97,9 @@ static void on_failure(const struct yk_failure *failure)
         failure->fault == YK_FAULT_NO_SIGNAL || failure->fault == YK_FAULT_SERVER_STALLED;
 
     if (!may_pass || av_gettime_relative() - started_at > START_TIMEOUT_US) {
-        yk_probe_refuse(failure->fault, failure->text);
+        yk_probe_refuse(failure);
     }
-    print_fault(failure->fault, failure->text);
+    print_fault(failure);
 }
 
 void yk_probe_attach(struct yk_source *source)

@@ -13,7 +13,7 @@ struct yk_probe_facts {
 
 /* `frame` comes from yk_convert. */
 _Noreturn void yk_probe_accept(AVFrame *frame, struct yk_probe_facts facts);
-_Noreturn void yk_probe_refuse(enum yk_fault fault, const char *cause);
+_Noreturn void yk_probe_refuse(const struct yk_failure *failure);
 /* Makes the source's first frame or failure the result. */
 void yk_probe_attach(struct yk_source *source);
 /* Probes the file on standard input. */

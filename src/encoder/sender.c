@@ -45,10 +45,10 @@ struct yk_sender {
 
 static void describe_error(struct yk_failure *failure, int error)
 {
-    yk_fail(failure, YK_FAULT_PROCESS_FAILED, "cannot send to the multicast group: %s; %s",
-            strerror(error),
+    yk_fail(failure, YK_FAULT_PROCESS_FAILED,
             error == EPERM ? "allow the stream in this host's firewall"
-                           : "check the interface with \"ip address\"");
+                           : "check the interface with \"ip address\"",
+            "cannot send to the multicast group: %s", strerror(error));
 }
 
 static void send_datagram(void *context, struct yk_slice datagram)
@@ -77,8 +77,8 @@ static void send_sealed(void *context, struct yk_slice datagram)
     assert(getpid() == sender->sealing_process); /* a forked copy would repeat nonces */
     size = yk_cipher_seal(&sender->sealer, sealed, datagram);
     if (size == 0) {
-        yk_fail(&failure, YK_FAULT_PROCESS_FAILED,
-                "cannot encrypt: out of memory or nonces; restarting");
+        yk_fail(&failure, YK_FAULT_PROCESS_FAILED, "restarting",
+                "cannot encrypt: out of memory or nonces");
         yk_status_failed(&failure);
         _exit(YK_EXIT_NOT_YET);
     }
@@ -90,12 +90,11 @@ bool yk_sender_encrypt(struct yk_sender *sender, int input, struct yk_failure *f
     sender->packer.send = send_sealed;
     sender->sealing_process = getpid();
     if (recv(input, &sender->sealer, sizeof sender->sealer, MSG_TRUNC) != sizeof sender->sealer) {
-        return yk_fail(failure, YK_FAULT_PROCESS_FAILED,
-                       "cannot encrypt: no key from the agent; restart the agent");
+        return yk_fail(failure, YK_FAULT_PROCESS_FAILED, "restart the agent",
+                       "cannot encrypt: no key from the agent");
     }
-    return yk_cipher_load() ||
-           yk_fail(failure, YK_FAULT_PROCESS_FAILED,
-                   "cannot encrypt: OpenSSL has no ChaCha20-Poly1305; check openssl.cnf");
+    return yk_cipher_load() || yk_fail(failure, YK_FAULT_PROCESS_FAILED, "check openssl.cnf",
+                                       "cannot encrypt: OpenSSL has no ChaCha20-Poly1305");
 }
 
 struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr interface, int ttl,
@@ -196,7 +195,7 @@ static void handle_send_error(struct yk_sender *sender)
         _exit(YK_EXIT_NOT_YET);
     }
     if (now >= sender->next_warning_at) {
-        fprintf(stderr, "%s\n", failure.text);
+        fprintf(stderr, "%s\n", yk_failure_describe(&failure).detail);
         sender->next_warning_at = now + WARNING_PERIOD_US;
     }
 }

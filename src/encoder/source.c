@@ -32,10 +32,14 @@ struct yk_output_format yk_source_format(const struct yk_source *source)
 
 bool yk_fail_encoding(struct yk_failure *failure, int error)
 {
-    return yk_fail(
-        failure, YK_FAULT_PROCESS_FAILED, "cannot encode the stream: %s; %s", av_err2str(error),
-        error == AVERROR(ENOMEM) ? "free some memory, or lower driver.size"
-                                 : "check that FFmpeg's libraries include x264 and zimg");
+    bool lacks_memory = error == AVERROR(ENOMEM);
+
+    yk_fail(failure, YK_FAULT_PROCESS_FAILED,
+            lacks_memory ? "free some memory, or lower driver.size"
+                         : "check that FFmpeg's libraries include x264 and zimg",
+            "cannot encode the stream: %s", av_err2str(error));
+    failure->box_remedy = lacks_memory ? "choose a smaller picture size" : "update the box";
+    return false;
 }
 
 void yk_sleep_until(int64_t time)

@@ -7,8 +7,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "media/encoder_status.h"
-
 #define REPORT_PERIOD_US 900000 /* so that every frame is reported at one frame per second */
 
 static struct {
@@ -20,16 +18,35 @@ static struct {
     void (*on_failure)(const struct yk_failure *failure);
 } agent = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
-bool yk_fail(struct yk_failure *failure, enum yk_fault fault, const char *format, ...)
+bool yk_fail(struct yk_failure *failure, enum yk_fault fault, const char *remedy,
+             const char *format, ...)
 {
     va_list arguments;
 
-    failure->fault = fault;
-    failure->needs_restart = false;
+    *failure = (struct yk_failure){.fault = fault, .remedy = remedy};
     va_start(arguments, format);
-    vsnprintf(failure->text, sizeof failure->text, format, arguments);
+    vsnprintf(failure->cause, sizeof failure->cause, format, arguments);
     va_end(arguments);
     return false;
+}
+
+bool yk_fail_as(struct yk_failure *failure, const char *thing, const struct yk_failure_type *type)
+{
+    yk_fail(failure, type->fault, type->remedy, "%s: %s", thing, type->cause);
+    failure->box_remedy = type->box_remedy;
+    return false;
+}
+
+struct yk_encoder_problem yk_failure_describe(const struct yk_failure *failure)
+{
+    struct yk_encoder_problem problem;
+
+    yk_encoder_problem_set(&problem, failure->fault, "%s%s%s%s%s", failure->cause,
+                           failure->remedy != NULL ? "; " : "",
+                           failure->remedy != NULL ? failure->remedy : "",
+                           failure->certificate[0] != '\0' ? ", or set driver.certificate to " : "",
+                           failure->certificate);
+    return problem;
 }
 
 void yk_status_init(void)
@@ -69,7 +86,7 @@ void yk_status_failed(const struct yk_failure *failure)
     pthread_mutex_lock(&agent.lock);
     agent.is_sending = false;
     agent.concerns[YK_CONCERN_OVERLOAD] = (struct yk_encoder_problem){.code = YK_FAULT_NONE};
-    yk_encoder_problem_set(&agent.failure, failure->fault, "%s", failure->text);
+    agent.failure = yk_failure_describe(failure);
     report();
     pthread_mutex_unlock(&agent.lock);
 }
@@ -79,7 +96,7 @@ void yk_status_set(enum yk_concern concern, const struct yk_failure *problem)
     struct yk_encoder_problem clean = {.code = YK_FAULT_NONE};
 
     if (problem != NULL) {
-        yk_encoder_problem_set(&clean, problem->fault, "%s", problem->text);
+        clean = yk_failure_describe(problem);
     }
     pthread_mutex_lock(&agent.lock);
     if (!yk_encoder_problem_equal(&agent.concerns[concern], &clean)) {

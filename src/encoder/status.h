@@ -4,12 +4,16 @@
 #include <stdbool.h>
 
 #include "base/refusal.h"
-#include "core/wire/fault.h"
+#include "media/encoder_status.h"
+#include "media/fingerprint.h"
 
 struct yk_failure {
     enum yk_fault fault;
-    char text[YK_REFUSAL_MAX]; /* "thing: cause; remedy" */
-    bool needs_restart;        /* a retry inside the sandbox cannot succeed, so the encoder exits */
+    char cause[YK_REFUSAL_MAX]; /* "thing: cause" */
+    /* String constants. A box has no shell; its remedy is NULL if the other suits it. */
+    const char *remedy, *box_remedy;
+    char certificate[YK_TLS_FINGERPRINT_SIZE]; /* a rejected one that the user may trust, or "" */
+    bool needs_restart; /* a retry inside the sandbox cannot succeed, so the encoder exits */
 };
 
 /* Problems that do not stop the video, and come and go independently. The agent gets the first
@@ -25,9 +29,19 @@ enum yk_concern {
     YK_CONCERN_COUNT
 };
 
-/* Fills `failure`, with needs_restart false. Always returns false. */
-__attribute__((format(printf, 3, 4))) bool yk_fail(struct yk_failure *failure, enum yk_fault fault,
-                                                   const char *format, ...);
+/* A row of a table of failures. */
+struct yk_failure_type {
+    enum yk_fault fault;
+    const char *cause, *remedy, *box_remedy;
+};
+
+/* Fills `failure`; `format` gives the cause, and the other members are cleared. Returns false. */
+__attribute__((format(printf, 4, 5))) bool yk_fail(struct yk_failure *failure, enum yk_fault fault,
+                                                   const char *remedy, const char *format, ...);
+/* The same from a row, with `thing` before its cause. */
+bool yk_fail_as(struct yk_failure *failure, const char *thing, const struct yk_failure_type *type);
+/* The fault, with "thing: cause; remedy" as the node announces it. */
+struct yk_encoder_problem yk_failure_describe(const struct yk_failure *failure);
 
 /* Call this once, before entering the sandbox. */
 void yk_status_init(void);

@@ -4,8 +4,9 @@
  *   yoke-encoder --probe-file NAME            standard input is the file; NAME gives its extension
  *
  * Each write to standard output is a result that replaces the previous one: a JSON line with
- * "fault", "cause" and "certificate" (the fingerprint of a rejected one, or ""), or one with
- * "is_image", "width", "height" and "duration_ms" that a JPEG follows. The caller limits the time. */
+ * "fault", "cause", "remedy" (which needs no shell) and "certificate" (the fingerprint of a rejected
+ * one, or ""), or one with "is_image", "width", "height" and "duration_ms" that a JPEG follows. The
+ * caller limits the time. */
 #pragma once
 
 #define YK_PROBE_INPUT "--probe"

@@ -40,7 +40,8 @@ def accept(width: int, height: int, *, is_image: bool = False, duration_ms: int 
 
 
 def refuse(fault: str, cause: str, certificate: str = "") -> None:
-    os.write(1, json.dumps({"fault": fault, "cause": cause, "certificate": certificate}).encode() + b"\n")
+    cause, _, remedy = cause.partition("; ")
+    os.write(1, json.dumps({"fault": fault, "cause": cause, "remedy": remedy, "certificate": certificate}).encode() + b"\n")
 
 
 def probe_file(head: bytes) -> None:

@@ -37,48 +37,63 @@ struct session {
 
 static const struct cause {
     int error;
-    enum yk_fault fault;
-    const char *text;
+    struct yk_failure_type type;
 } causes[] = {
-    {AVERROR(ENOLINK), YK_FAULT_NO_SIGNAL,
-     "no input signal; check the cable and the connected device"},
-    {AVERROR(ENOLCK), YK_FAULT_NO_SIGNAL,
-     "the input signal is unstable; check the cable, or lower the connected device's resolution"},
-    {AVERROR(ERANGE), YK_FAULT_NO_SIGNAL,
-     "the input signal is out of range; lower the connected device's resolution or refresh rate"},
-    {AVERROR(ETIME), YK_FAULT_NO_SIGNAL,
-     "no frames are received; check the cable and the connected device"},
-    {AVERROR_INVALIDDATA, YK_FAULT_INPUT_FAILED,
-     "all frames are damaged; check the cable, try another USB port, or lower driver.size"},
-    {AVERROR(ENOENT), YK_FAULT_INPUT_FAILED,
-     "device not found; plug it in, or choose another one (ls /dev/video*)"},
-    {AVERROR(ENODEV), YK_FAULT_INPUT_FAILED, "device was unplugged; plug it in again"},
-    {AVERROR(ESTALE), YK_FAULT_INPUT_FAILED, "device was plugged in; restarting the encoder"},
-    {AVERROR(EACCES), YK_FAULT_INPUT_FAILED,
-     "permission denied; add the agent's user to the group video, and restart the agent"},
-    {AVERROR(EBUSY), YK_FAULT_INPUT_FAILED,
-     "device is busy; stop the program that is using it (fuser -v /dev/video*)"},
-    {AVERROR(ENOTTY), YK_FAULT_INPUT_FAILED,
-     "not a video capture device; choose another one (v4l2-ctl --list-devices)"},
-    {AVERROR(ENOSPC), YK_FAULT_INPUT_FAILED,
-     "not enough USB bandwidth; use a port on another controller, or lower driver.size"},
-    {AVERROR_DECODER_NOT_FOUND, YK_FAULT_INPUT_FAILED,
-     "no supported pixel format; use a device with YUV, RGB, MJPEG or H.264 output"},
-    {AVERROR(EFBIG), YK_FAULT_PICTURE_TOO_LARGE,
-     "the video exceeds " AV_STRINGIFY(
-         YK_VIDEO_MEGAPIXELS_MAX) " megapixels; lower its resolution"},
+    {AVERROR(ENOLINK),
+     {YK_FAULT_NO_SIGNAL, .cause = "no input signal", "check the cable and the connected device"}},
+    {AVERROR(ENOLCK),
+     {YK_FAULT_NO_SIGNAL, .cause = "the input signal is unstable",
+      "check the cable, or lower the connected device's resolution"}},
+    {AVERROR(ERANGE),
+     {YK_FAULT_NO_SIGNAL, .cause = "the input signal is out of range",
+      "lower the connected device's resolution or refresh rate"}},
+    {AVERROR(ETIME),
+     {YK_FAULT_NO_SIGNAL, .cause = "no frames are received",
+      "check the cable and the connected device"}},
+    {AVERROR_INVALIDDATA,
+     {YK_FAULT_INPUT_FAILED, .cause = "all frames are damaged",
+      "check the cable, try another USB port, or lower driver.size",
+      "check the cable, try another USB port, or choose a smaller picture size"}},
+    {AVERROR(ENOENT),
+     {YK_FAULT_INPUT_FAILED, .cause = "device not found",
+      "plug it in, or choose another one (ls /dev/video*)", "plug it in, or choose another one"}},
+    {AVERROR(ENODEV), {YK_FAULT_INPUT_FAILED, .cause = "device was unplugged", "plug it in again"}},
+    {AVERROR(ESTALE),
+     {YK_FAULT_INPUT_FAILED, .cause = "device was plugged in", "restarting the encoder"}},
+    {AVERROR(EACCES),
+     {YK_FAULT_INPUT_FAILED, .cause = "permission denied",
+      "add the agent's user to the group video, and restart the agent",
+      "plug it in again, or restart the box"}},
+    {AVERROR(EBUSY),
+     {YK_FAULT_INPUT_FAILED, .cause = "device is busy",
+      "stop the program that is using it (fuser -v /dev/video*)",
+      "remove the source that uses it, or choose another one"}},
+    {AVERROR(ENOTTY),
+     {YK_FAULT_INPUT_FAILED, .cause = "not a video capture device",
+      "choose another one (v4l2-ctl --list-devices)", "choose another one"}},
+    {AVERROR(ENOSPC),
+     {YK_FAULT_INPUT_FAILED, .cause = "not enough USB bandwidth",
+      "use a port on another controller, or lower driver.size", "choose a smaller picture size"}},
+    {AVERROR_DECODER_NOT_FOUND,
+     {YK_FAULT_INPUT_FAILED, .cause = "no supported pixel format",
+      "use a device with YUV, RGB, MJPEG or H.264 output"}},
+    {AVERROR(EFBIG),
+     {YK_FAULT_PICTURE_TOO_LARGE,
+      .cause = "the video exceeds " AV_STRINGIFY(YK_VIDEO_MEGAPIXELS_MAX) " megapixels",
+      "lower its resolution"}},
 };
 
 static void describe(struct yk_failure *failure, const char *path, int error)
 {
     for (size_t i = 0; i < FF_ARRAY_ELEMS(causes); i++) {
         if (causes[i].error == error) {
-            yk_fail(failure, causes[i].fault, "%s: %s", path, causes[i].text);
+            yk_fail_as(failure, path, &causes[i].type);
             return;
         }
     }
-    yk_fail(failure, YK_FAULT_INPUT_FAILED,
-            "%s: cannot capture video: %s; check the kernel log (dmesg)", path, av_err2str(error));
+    yk_fail(failure, YK_FAULT_INPUT_FAILED, "check the kernel log (dmesg)",
+            "%s: cannot capture video: %s", path, av_err2str(error));
+    failure->box_remedy = "plug it in again, or restart the box";
 }
 
 /* Landlock rules belong to inodes, so only a new process can open a device plugged in later. */

@@ -17,40 +17,49 @@ struct desktop {
     int64_t missed, next_count_at; /* for `load` */
 };
 
-static const char *cause_of(int error)
+static const struct {
+    int error;
+    struct yk_failure_type type;
+} causes[] = {
+    {AVERROR(ECONNREFUSED),
+     {YK_FAULT_INPUT_FAILED, .cause = "the X server is not running or denies access",
+      "in a terminal on that desktop, run: xhost +si:localuser:yoke"}},
+    {AVERROR(ECONNRESET),
+     {YK_FAULT_INPUT_FAILED, .cause = "the X server closed the connection",
+      "log in to the desktop again"}},
+    {AVERROR(EACCES),
+     {YK_FAULT_INPUT_FAILED, .cause = "cannot read the screen",
+      "Wayland desktops are not supported, so log in to an X11 session"}},
+    {AVERROR(ENOTSUP),
+     {YK_FAULT_INPUT_FAILED, .cause = "unsupported color depth", "set the X server to 24 bits"}},
+    {AVERROR(EFBIG),
+     {YK_FAULT_PICTURE_TOO_LARGE,
+      .cause = "the screen exceeds " AV_STRINGIFY(YK_VIDEO_MEGAPIXELS_MAX) " megapixels",
+      "lower its resolution"}},
+};
+
+static const struct yk_failure_type *type_of(int error)
 {
-    switch (error) {
-    case AVERROR(ECONNREFUSED):
-        return "the X server is not running or denies access; in a terminal on that desktop, run: "
-               "xhost +si:localuser:yoke";
-    case AVERROR(ECONNRESET):
-        return "the X server closed the connection; log in to the desktop again";
-    case AVERROR(EACCES):
-        return "cannot read the screen; Wayland desktops are not supported, so log in to an X11 "
-               "session";
-    case AVERROR(ENOTSUP):
-        return "unsupported color depth; set the X server to 24 bits";
-    case AVERROR(EFBIG):
-        return "the screen exceeds " AV_STRINGIFY(
-            YK_VIDEO_MEGAPIXELS_MAX) " megapixels; lower its resolution";
-    default:
-        return NULL;
+    for (size_t i = 0; i < FF_ARRAY_ELEMS(causes); i++) {
+        if (causes[i].error == error) {
+            return &causes[i].type;
+        }
     }
+    return NULL;
 }
 
 /* Frees the state and ends the encoder, because the sandbox forbids a new connection. */
 static bool fail(struct yk_source *source, int error, struct yk_failure *failure)
 {
     struct desktop *desktop = source->state;
-    const char *display = getenv("DISPLAY"), *cause = cause_of(error);
+    const char *display = getenv("DISPLAY");
+    const struct yk_failure_type *type = type_of(error);
 
     if (display == NULL) {
-        yk_fail(failure, YK_FAULT_INPUT_FAILED,
-                "desktop: DISPLAY is not set; add Environment=DISPLAY=:0 to the agent's service");
-    } else if (cause != NULL) {
-        yk_fail(failure,
-                error == AVERROR(EFBIG) ? YK_FAULT_PICTURE_TOO_LARGE : YK_FAULT_INPUT_FAILED,
-                "desktop %.40s: %s", display, cause);
+        yk_fail(failure, YK_FAULT_INPUT_FAILED, "add Environment=DISPLAY=:0 to the agent's service",
+                "desktop: DISPLAY is not set");
+    } else if (type != NULL) {
+        yk_fail(failure, type->fault, type->remedy, "desktop %.40s: %s", display, type->cause);
     } else {
         yk_fail_encoding(failure, error);
     }

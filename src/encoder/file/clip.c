@@ -314,11 +314,14 @@ bool yk_clip_audio_failed(const struct yk_clip *clip, struct yk_failure *warning
     if (!has_failed(&clip->audio) || clip->audio.result == YK_ERROR_CHANGED) {
         return false;
     }
+
+    bool is_missing =
+        clip->audio.result == AVERROR_STREAM_NOT_FOUND || clip->audio.result == YK_ERROR_ENCRYPTED;
+
     yk_fail_at(warning, YK_FAULT_AUDIO_INPUT_FAILED, clip->path,
-               clip->audio.result == AVERROR_STREAM_NOT_FOUND ||
-                       clip->audio.result == YK_ERROR_ENCRYPTED
-                   ? "the audio track is empty, encrypted or scrambled; remove or replace it"
-                   : "the audio track is damaged or unsupported; convert it to AAC");
+               is_missing ? "the audio track is empty, encrypted or scrambled"
+                          : "the audio track is damaged or unsupported",
+               is_missing ? "remove or replace it" : "convert it to AAC");
     return true;
 }
 

@@ -133,22 +133,24 @@ bool yk_clip_subtitles_failed(const struct yk_clip_subtitles *subtitles, const c
                               struct yk_failure *warning)
 {
     const AVStream *optional = subtitles->tracks.unsupported;
-    const char *trouble = subtitles->forced != NULL ? yk_forced_trouble(subtitles->forced) : NULL;
+    const char *remedy = NULL;
+    const char *trouble =
+        subtitles->forced != NULL ? yk_forced_trouble(subtitles->forced, &remedy) : NULL;
     char cause[YK_REFUSAL_MAX];
 
     if (subtitles->forced_track != NULL && subtitles->forced == NULL) {
-        trouble = "the format of its forced subtitles is not supported; convert them to SRT";
+        trouble = "the format of its forced subtitles is not supported";
+        remedy = "convert them to SRT";
     }
     if (trouble == NULL && optional != NULL && !yk_is_forced_track(optional) &&
         subtitles->tracks.dvb.count == 0 && !subtitles->has_captions) {
-        snprintf(cause, sizeof cause,
-                 "screens cannot show its %s subtitles as captions; mark the track as forced to "
-                 "show it on all screens, or remove it",
+        snprintf(cause, sizeof cause, "screens cannot show its %s subtitles as captions",
                  avcodec_get_name(optional->codecpar->codec_id));
         trouble = cause;
+        remedy = "mark the track as forced to show it on all screens, or remove it";
     }
     if (trouble != NULL) {
-        yk_fail_at(warning, YK_FAULT_SUBTITLES_UNSUPPORTED, path, trouble);
+        yk_fail_at(warning, YK_FAULT_SUBTITLES_UNSUPPORTED, path, trouble, remedy);
     }
     return trouble != NULL;
 }

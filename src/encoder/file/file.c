@@ -42,9 +42,8 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
         source->state = yk_playlist_start(&broker, source->settings);
     }
     return source->state != NULL ||
-           yk_fail(failure, YK_FAULT_PROCESS_FAILED,
-                   "cannot start the file reader: %s; check the service's task and memory limits",
-                   strerror(errno));
+           yk_fail(failure, YK_FAULT_PROCESS_FAILED, "check the service's task and memory limits",
+                   "cannot start the file reader: %s", strerror(errno));
 }
 
 /* ---- pacing */
@@ -230,12 +229,12 @@ static void describe_overload(const struct player *player, struct yk_failure *ov
 {
     if (player->clip_load.is_too_slow && !yk_clip_is_still(player->clip)) {
         yk_fail_at(overload, YK_FAULT_SOURCE_TOO_SLOW, yk_clip_path(player->clip),
-                   "this host is too slow to play it in real time; scale it down, or lower "
-                   "driver.size or driver.frame_rate");
+                   "this host is too slow to play it in real time",
+                   "scale it down, or lower driver.size or driver.frame_rate");
     } else {
         yk_fail(overload, YK_FAULT_SOURCE_TOO_SLOW,
-                "this host is too slow to encode every frame; stop other programs, or lower "
-                "driver.size or driver.frame_rate");
+                "stop other programs, or lower driver.size or driver.frame_rate",
+                "this host is too slow to encode every frame");
     }
 }
 
@@ -266,9 +265,9 @@ static void report_damage(struct player *player)
     if (!player->damage.is_damaged) {
         yk_status_set(YK_CONCERN_PICTURE, NULL);
     } else if (tally.bad_frames > 0) {
-        yk_fail_at(
-            &fault, YK_FAULT_PICTURE_DAMAGED, yk_clip_path(player->clip),
-            "the video is damaged and the picture garbled; copy the file again, or replace it");
+        yk_fail_at(&fault, YK_FAULT_PICTURE_DAMAGED, yk_clip_path(player->clip),
+                   "the video is damaged and the picture garbled",
+                   "copy the file again, or replace it");
         yk_status_set(YK_CONCERN_PICTURE, &fault);
     }
 }

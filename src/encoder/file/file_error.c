@@ -11,42 +11,51 @@
 
 static const struct {
     int error;
-    enum yk_fault fault;
-    const char *cause;
+    struct yk_failure_type type;
 } causes[] = {
-    {AVERROR(ENOENT), YK_FAULT_FILE_UNREADABLE,
-     "No such file or directory; copy a video or image there, or correct the path"},
-    {AVERROR(EACCES), YK_FAULT_FILE_UNREADABLE,
-     "Permission denied; make it readable by the agent's user"},
-    {AVERROR(E2BIG), YK_FAULT_FILE_UNREADABLE,
-     "the folder has more than " AV_STRINGIFY(YK_LISTING_MAX) " files; remove some"},
-    {AVERROR(EFBIG), YK_FAULT_PICTURE_TOO_LARGE,
-     "the image file exceeds " AV_STRINGIFY(YK_IMAGE_MIB_MAX) " MiB; scale it down"},
-    {AVERROR(ENOMEM), YK_FAULT_FILE_UNREADABLE, "out of memory; scale it down"},
-    {AVERROR_STREAM_NOT_FOUND, YK_FAULT_NO_VIDEO,
-     "the file contains no video; use a video, an image, or audio with cover art"},
-    {AVERROR_DECODER_NOT_FOUND, YK_FAULT_FILE_UNREADABLE,
-     "unsupported video codec; convert it to H.264"},
-    {YK_ERROR_INCOMPLETE, YK_FAULT_FILE_UNREADABLE,
-     "the file is incomplete; wait for the copy to finish, or copy it again"},
-    {YK_ERROR_CHANGED, YK_FAULT_FILE_UNREADABLE,
-     "the file is still being written; wait for the copy to finish"},
-    {YK_ERROR_ENCRYPTED, YK_FAULT_ENCRYPTED,
-     "the file is encrypted (DRM); ask its supplier for an unencrypted copy"},
-    {YK_ERROR_SCRAMBLED, YK_FAULT_SCRAMBLED, "the recording is scrambled; use an unencrypted one"},
-    {YK_ERROR_TILED, YK_FAULT_FILE_UNREADABLE,
-     "tiled HEIF and AVIF images are not supported; convert it to JPEG"},
+    {AVERROR(ENOENT),
+     {YK_FAULT_FILE_UNREADABLE, .cause = "No such file or directory",
+      "copy a video or image there, or correct the path"}},
+    {AVERROR(EACCES),
+     {YK_FAULT_FILE_UNREADABLE, .cause = "Permission denied",
+      "make it readable by the agent's user"}},
+    {AVERROR(E2BIG),
+     {YK_FAULT_FILE_UNREADABLE,
+      .cause = "the folder has more than " AV_STRINGIFY(YK_LISTING_MAX) " files", "remove some"}},
+    {AVERROR(EFBIG),
+     {YK_FAULT_PICTURE_TOO_LARGE,
+      .cause = "the image file exceeds " AV_STRINGIFY(YK_IMAGE_MIB_MAX) " MiB", "scale it down"}},
+    {AVERROR(ENOMEM), {YK_FAULT_FILE_UNREADABLE, .cause = "out of memory", "scale it down"}},
+    {AVERROR_STREAM_NOT_FOUND,
+     {YK_FAULT_NO_VIDEO, .cause = "the file contains no video",
+      "use a video, an image, or audio with cover art"}},
+    {AVERROR_DECODER_NOT_FOUND,
+     {YK_FAULT_FILE_UNREADABLE, .cause = "unsupported video codec", "convert it to H.264"}},
+    {YK_ERROR_INCOMPLETE,
+     {YK_FAULT_FILE_UNREADABLE, .cause = "the file is incomplete",
+      "wait for the copy to finish, or copy it again", "export or download it again"}},
+    {YK_ERROR_CHANGED,
+     {YK_FAULT_FILE_UNREADABLE, .cause = "the file is still being written",
+      "wait for the copy to finish", "export or download it again"}},
+    {YK_ERROR_ENCRYPTED,
+     {YK_FAULT_ENCRYPTED, .cause = "the file is encrypted (DRM)",
+      "ask its supplier for an unencrypted copy"}},
+    {YK_ERROR_SCRAMBLED,
+     {YK_FAULT_SCRAMBLED, .cause = "the recording is scrambled", "use an unencrypted one"}},
+    {YK_ERROR_TILED,
+     {YK_FAULT_FILE_UNREADABLE, .cause = "tiled HEIF and AVIF images are not supported",
+      "convert it to JPEG"}},
 };
 
 void yk_fail_at(struct yk_failure *failure, enum yk_fault fault, const char *path,
-                const char *cause)
+                const char *cause, const char *remedy)
 {
     const char *shown = path;
 
     while (strlen(shown) > PATH_SHOWN_MAX || (*shown & 0xc0) == 0x80) {
         shown++;
     }
-    yk_fail(failure, fault, "%s%s: %s", shown == path ? "" : "...", shown, cause);
+    yk_fail(failure, fault, remedy, "%s%s: %s", shown == path ? "" : "...", shown, cause);
 }
 
 /* Decoders also return EINVAL and -1 for bad data. libav's own codes are four letters. */
@@ -57,19 +66,24 @@ static bool is_system_error(int error)
 
 void yk_fail_file(struct yk_failure *failure, const char *path, int error)
 {
-    char cause[CAUSE_MAX] = "the file is incomplete, damaged or in an unsupported format; copy it "
-                            "again, or convert it to MP4, JPEG or PNG";
-
     for (size_t i = 0; i < FF_ARRAY_ELEMS(causes); i++) {
+        const struct yk_failure_type *type = &causes[i].type;
+
         if (causes[i].error == error) {
-            yk_fail_at(failure, causes[i].fault, path, causes[i].cause);
+            yk_fail_at(failure, type->fault, path, type->cause, type->remedy);
+            failure->box_remedy = type->box_remedy;
             return;
         }
     }
     if (is_system_error(error)) {
-        snprintf(cause, sizeof cause, "%s; check the file and its disk", av_err2str(error));
+        yk_fail_at(failure, YK_FAULT_FILE_UNREADABLE, path, av_err2str(error),
+                   "check the file and its disk");
+    } else {
+        yk_fail_at(failure, YK_FAULT_FILE_UNREADABLE, path,
+                   "the file is incomplete, damaged or in an unsupported format",
+                   "copy it again, or convert it to MP4, JPEG or PNG");
+        failure->box_remedy = "export it again as MP4, JPEG or PNG";
     }
-    yk_fail_at(failure, YK_FAULT_FILE_UNREADABLE, path, cause);
     failure->needs_restart = error == AVERROR(EPIPE); /* the broker has exited */
 }
 
@@ -106,9 +120,8 @@ bool yk_oversize_found(struct yk_failure *failure, const char *path)
     if (oversize.width == 0 || oversize.height == 0) {
         return false;
     }
-    snprintf(cause, sizeof cause,
-             "%ux%u exceeds the limit of %d megapixels (video: %d); scale it down", oversize.width,
-             oversize.height, YK_IMAGE_MEGAPIXELS_MAX, YK_VIDEO_MEGAPIXELS_MAX);
-    yk_fail_at(failure, YK_FAULT_PICTURE_TOO_LARGE, path, cause);
+    snprintf(cause, sizeof cause, "%ux%u exceeds the limit of %d megapixels (video: %d)",
+             oversize.width, oversize.height, YK_IMAGE_MEGAPIXELS_MAX, YK_VIDEO_MEGAPIXELS_MAX);
+    yk_fail_at(failure, YK_FAULT_PICTURE_TOO_LARGE, path, cause, "scale it down");
     return true;
 }

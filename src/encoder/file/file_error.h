@@ -5,7 +5,7 @@
 
 /* Fills `failure` with "PATH: cause". Shortens a long path, so that the cause is not cut off. */
 void yk_fail_at(struct yk_failure *failure, enum yk_fault fault, const char *path,
-                const char *cause);
+                const char *cause, const char *remedy);
 /* The same for an error of libav or of container.h. */
 void yk_fail_file(struct yk_failure *failure, const char *path, int error);
 

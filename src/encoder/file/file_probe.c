@@ -30,5 +30,9 @@ void yk_file_probe(const char *name)
             yk_probe_accept(frame, facts);
         }
     }
-    yk_probe_refuse(failure.fault, failure.text + strlen(path) + strlen(": "));
+
+    const char *pathless = failure.cause + strlen(path) + strlen(": ");
+
+    memmove(failure.cause, pathless, strlen(pathless) + 1);
+    yk_probe_refuse(&failure);
 }

@@ -246,15 +246,15 @@ void yk_forced_add(struct yk_forced *forced, struct yk_cue *cue)
     }
 }
 
-const char *yk_forced_trouble(const struct yk_forced *forced)
+const char *yk_forced_trouble(const struct yk_forced *forced, const char **remedy)
 {
     if (forced->lacks_font) {
-        return "no font on this host has the characters of its forced subtitles; install one, such "
-               "as fonts-noto-core or fonts-noto-cjk";
+        *remedy = "install one, such as fonts-noto-core or fonts-noto-cjk";
+        return "no font on this host has the characters of its forced subtitles";
     }
-    return forced->is_damaged && forced->draws_all
-               ? "its forced subtitles are damaged or not UTF-8; replace the track"
-               : NULL;
+    *remedy = "replace the track";
+    return forced->is_damaged && forced->draws_all ? "its forced subtitles are damaged or not UTF-8"
+                                                   : NULL;
 }
 
 /* ---- drawing */

@@ -25,5 +25,5 @@ void yk_forced_add(struct yk_forced *forced, struct yk_cue *cue);
  * the subtitles, and stays empty if they have not changed either. `aspect` is that of the picture
  * between the frame's bars. */
 void yk_forced_draw(struct yk_forced *forced, int64_t time, double aspect, AVFrame *frame);
-/* "cause; remedy" if subtitles are missing so far, otherwise NULL. */
-const char *yk_forced_trouble(const struct yk_forced *forced);
+/* The cause, and `remedy`, if subtitles are missing so far; otherwise NULL. */
+const char *yk_forced_trouble(const struct yk_forced *forced, const char **remedy);

@@ -69,12 +69,12 @@ static void explain_open_error(struct yk_playlist *playlist, const struct yk_fil
     int error = errno;
 
     if (file->info.st_mode != 0 && !S_ISREG(file->info.st_mode)) {
-        yk_fail_at(failure, YK_FAULT_FILE_UNREADABLE, shown,
-                   "not a regular file; use a video, an image or a folder");
+        yk_fail_at(failure, YK_FAULT_FILE_UNREADABLE, shown, "not a regular file",
+                   "use a video, an image or a folder");
     } else if (error == EACCES && access(path, R_OK) == 0) {
-        yk_fail_at(failure, YK_FAULT_FILE_UNREADABLE, shown,
-                   "blocked by the sandbox; keep media in a folder of its own, apart from the key, "
-                   "state and configuration");
+        yk_fail_at(
+            failure, YK_FAULT_FILE_UNREADABLE, shown, "blocked by the sandbox",
+            "keep media in a folder of its own, apart from the key, state and configuration");
         failure->needs_restart = true;
     } else {
         yk_fail_file(failure, shown, AVERROR(error));
@@ -230,23 +230,22 @@ static void describe_files(const struct yk_playlist *playlist, struct yk_playlis
     if (listing->damage.fault != YK_FAULT_NONE) {
         state->failure = listing->damage;
     } else if (listing->has_playlist && expired == listing->count) {
-        yk_fail(
-            &state->failure, YK_FAULT_FOLDER_EMPTY,
-            expired == 0
-                ? "the playlist is empty; add an image or a video"
-                : "all files in the playlist have expired; add a new one, or set a later last day");
+        yk_fail(&state->failure, YK_FAULT_FOLDER_EMPTY,
+                expired == 0 ? "add an image or a video" : "add a new one, or set a later last day",
+                expired == 0 ? "the playlist is empty" : "all files in the playlist have expired");
     } else if (listing->count == 0) {
-        yk_fail_at(
-            &state->failure, YK_FAULT_FOLDER_EMPTY, playlist->broker.path,
-            "the folder is empty; copy videos or images into it (subfolders are not played)");
+        yk_fail_at(&state->failure, YK_FAULT_FOLDER_EMPTY, playlist->broker.path,
+                   "the folder is empty",
+                   "copy videos or images into it (subfolders are not played)");
     } else if (first != NULL && !listing->is_folder) {
         state->failure = *first;
     } else if (first != NULL && bad + expired == listing->count) {
-        yk_fail(&state->failure, YK_FAULT_FOLDER_EMPTY, "no playable file: %s%s", first->text,
-                others);
+        yk_fail(&state->failure, YK_FAULT_FOLDER_EMPTY, NULL, "no playable file: %s%s",
+                yk_failure_describe(first).detail, others);
         state->failure.needs_restart = first->needs_restart;
     } else if (first != NULL) {
-        yk_fail(&state->skipped, YK_FAULT_FILE_SKIPPED, "skipped %s%s", first->text, others);
+        yk_fail(&state->skipped, YK_FAULT_FILE_SKIPPED, NULL, "skipped %s%s",
+                yk_failure_describe(first).detail, others);
     }
 }
 

@@ -13,9 +13,9 @@
 #define UNTIL_MAX 300000000000 /* after the year 9999; rejects milliseconds */
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
-#define DAMAGE(listing, format, ...)                      \
-    yk_fail(&(listing)->damage, YK_FAULT_FILE_UNREADABLE, \
-            YK_PLAYLIST_NAME ": " format "; correct or delete the playlist", __VA_ARGS__)
+#define DAMAGE(listing, format, ...)                                                        \
+    yk_fail(&(listing)->damage, YK_FAULT_FILE_UNREADABLE, "correct or delete the playlist", \
+            YK_PLAYLIST_NAME ": " format, __VA_ARGS__)
 
 static bool is_optional_integer(const json_t *value, json_int_t max)
 {

@@ -12,17 +12,24 @@
 #define TS_SCRAMBLED 0x80 /* in the fourth byte */
 #define SCRAMBLED_PACKETS_MIN 8
 
-#define UNSUPPORTED(format, remedy) "unsupported format (" format "); " remedy
+#define UNSUPPORTED(format, remedy)               \
+    {                                             \
+        "unsupported format (" format ")", remedy \
+    }
 #define HEIF UNSUPPORTED("HEIC/HEIF", "convert it to JPEG")
+
+struct format {
+    const char *cause, *remedy;
+};
 
 static const struct {
     const char *start; /* "?" matches any byte */
-    const char *cause;
+    struct format format;
 } signatures[] = {
     {"????ftyphe", HEIF},
     {"????ftypmif1", HEIF},
     {"????ftypmsf1", HEIF},
-    {"????ftypavi", "FFmpeg cannot decode this AVIF image; convert it to JPEG"},
+    {"????ftypavi", {"FFmpeg cannot decode this AVIF image", "convert it to JPEG"}},
     {"%PDF-", UNSUPPORTED("PDF", "export its pages as PNG")},
     {"PK\3\4", UNSUPPORTED("ZIP archive or office document", "unpack it, or export it as PNG")},
     {"\xd0\xcf\x11\xe0", UNSUPPORTED("office document", "export it as PNG or MP4")},
@@ -69,22 +76,22 @@ static bool is_scrambled(const uint8_t *head, size_t size, size_t packet_size)
     return false;
 }
 
-static const char *unsupported_format(const uint8_t *head, size_t size, const char *path)
+static struct format unsupported_format(const uint8_t *head, size_t size, const char *path)
 {
     for (size_t i = 0; i < FF_ARRAY_ELEMS(signatures); i++) {
         if (starts_with(head, size, signatures[i].start)) {
-            return signatures[i].cause;
+            return signatures[i].format;
         }
     }
     if (is_animated_webp(head, size)) {
-        return UNSUPPORTED("animated WebP", "convert it to MP4 or GIF");
+        return (struct format)UNSUPPORTED("animated WebP", "convert it to MP4 or GIF");
     }
     if (av_match_ext(path, "arw,cr2,cr3,dng,nef,orf,pef,raf,rw2")) { /* most look like TIFF */
-        return UNSUPPORTED("camera raw", "convert it to JPEG");
+        return (struct format)UNSUPPORTED("camera raw", "convert it to JPEG");
     }
     return is_text(head, size) && !av_match_ext(path, "svg")
-               ? UNSUPPORTED("text or playlist", "use a video or an image")
-               : NULL;
+               ? (struct format)UNSUPPORTED("text or playlist", "use a video or an image")
+               : (struct format){0};
 }
 
 bool yk_signature_explain(int fd, const char *path, struct yk_failure *failure)
@@ -92,7 +99,7 @@ bool yk_signature_explain(int fd, const char *path, struct yk_failure *failure)
     uint8_t head[HEAD_SIZE];
     ssize_t count = pread(fd, head, sizeof head, 0);
     size_t size = (size_t)count;
-    const char *cause;
+    struct format format;
 
     if (count <= 0) {
         return false;
@@ -102,9 +109,9 @@ bool yk_signature_explain(int fd, const char *path, struct yk_failure *failure)
         yk_fail_file(failure, path, YK_ERROR_SCRAMBLED);
         return true;
     }
-    cause = unsupported_format(head, size, path);
-    if (cause != NULL) {
-        yk_fail_at(failure, YK_FAULT_FILE_UNREADABLE, path, cause);
+    format = unsupported_format(head, size, path);
+    if (format.cause != NULL) {
+        yk_fail_at(failure, YK_FAULT_FILE_UNREADABLE, path, format.cause, format.remedy);
     }
-    return cause != NULL;
+    return format.cause != NULL;
 }

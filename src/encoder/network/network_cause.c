@@ -178,185 +178,190 @@ void yk_clues_reset(void)
 
 /* ---- messages */
 
-#define USE_STREAM "; use the stream's HLS, RTSP, RTMP or SRT address"
-#define USE_MD5 ", which is not supported; set its digest algorithm to MD5 only"
+#define USE_STREAM "use the stream's HLS, RTSP, RTMP or SRT address"
+#define USE_MD5 "set its digest algorithm to MD5 only"
 
-static const struct {
-    enum yk_fault fault;
-    const char *text;
-} causes[] = {
-    [YK_CAUSE_UNKNOWN_HOST] =
-        {YK_FAULT_SERVER_UNREACHABLE,
-         "cannot resolve the host name; check the URL and this host's DNS settings"},
-    [YK_CAUSE_NO_ANSWER] = {YK_FAULT_SERVER_UNREACHABLE,
-                            "connection timed out; check the address, the port and the firewall"},
-    [YK_CAUSE_REFUSED] = {YK_FAULT_SERVER_UNREACHABLE,
-                          "connection refused; check the port and that the server is running"},
-    [YK_CAUSE_NO_ROUTE] = {YK_FAULT_SERVER_UNREACHABLE,
-                           "no route to host; check the address and the network connection"},
-    [YK_CAUSE_PORT_IN_USE] =
-        {YK_FAULT_INPUT_FAILED,
-         "cannot listen on this address; use a local address and a free port above 1023"},
-    [YK_CAUSE_NO_CALLER] =
-        {YK_FAULT_NO_SIGNAL,
-         "waiting for an SRT caller; start the sender and allow the UDP port in the firewall"},
-    [YK_CAUSE_CLOSED] =
-        {YK_FAULT_SERVER_UNREACHABLE,
-         "the server closed the connection; check its log and its connection limit"},
-    [YK_CAUSE_CLOSED_AT_START] = {YK_FAULT_SERVER_UNREACHABLE,
-                                  "the server closed the connection; check the URL's protocol, "
-                                  "port and path, and the server's connection limit"},
+static const struct yk_failure_type causes[] = {
+    [YK_CAUSE_UNKNOWN_HOST] = {YK_FAULT_SERVER_UNREACHABLE, .cause = "cannot resolve the host name",
+                               "check the URL and this host's DNS settings"},
+    [YK_CAUSE_NO_ANSWER] = {YK_FAULT_SERVER_UNREACHABLE, .cause = "connection timed out",
+                            "check the address, the port and the firewall"},
+    [YK_CAUSE_REFUSED] = {YK_FAULT_SERVER_UNREACHABLE, .cause = "connection refused",
+                          "check the port and that the server is running"},
+    [YK_CAUSE_NO_ROUTE] = {YK_FAULT_SERVER_UNREACHABLE, .cause = "no route to host",
+                           "check the address and the network connection"},
+    [YK_CAUSE_PORT_IN_USE] = {YK_FAULT_INPUT_FAILED, .cause = "cannot listen on this address",
+                              "use a local address and a free port above 1023"},
+    [YK_CAUSE_NO_CALLER] = {YK_FAULT_NO_SIGNAL, .cause = "waiting for an SRT caller",
+                            "start the sender and allow the UDP port in the firewall"},
+    [YK_CAUSE_CLOSED] = {YK_FAULT_SERVER_UNREACHABLE, .cause = "the server closed the connection",
+                         "check its log and its connection limit"},
+    [YK_CAUSE_CLOSED_AT_START] =
+        {YK_FAULT_SERVER_UNREACHABLE, .cause = "the server closed the connection",
+         "check the URL's protocol, port and path, and the server's connection limit"},
     [YK_CAUSE_GONE] = {YK_FAULT_SERVER_UNREACHABLE,
-                       "the server no longer provides the stream; check the camera or sender"},
-    [YK_CAUSE_STALLED] =
-        {YK_FAULT_SERVER_STALLED,
-         "the server stalled and sends no video; check the server and the network"},
-    [YK_CAUSE_NOT_STARTED] =
-        {YK_FAULT_SERVER_STALLED,
-         "no video received yet; if this persists, check the server and its keyframe interval"},
-    [YK_CAUSE_UNTRUSTED] =
-        {YK_FAULT_SERVER_ERROR,
-         "the TLS certificate is untrusted or expired; check this host's date and the CA"},
-    [YK_CAUSE_WRONG_NAME] =
-        {YK_FAULT_SERVER_ERROR,
-         "the TLS certificate does not match the host name; use a name that it lists"},
-    [YK_CAUSE_OTHER_CERTIFICATE] =
-        {YK_FAULT_SERVER_ERROR,
-         "the TLS certificate is not the trusted one; find out why it has changed"},
-    [YK_CAUSE_TLS] = {YK_FAULT_SERVER_ERROR,
-                      "the TLS connection failed; check that this port uses TLS"},
-    [YK_CAUSE_TLS_LIBRARY] = {YK_FAULT_INPUT_FAILED,
-                              "cannot check the TLS certificate; install FFmpeg libraries that use "
-                              "GnuTLS, such as Debian's"},
+                       .cause = "the server no longer provides the stream",
+                       "check the camera or sender"},
+    [YK_CAUSE_STALLED] = {YK_FAULT_SERVER_STALLED, .cause = "the server stalled and sends no video",
+                          "check the server and the network"},
+    [YK_CAUSE_NOT_STARTED] = {YK_FAULT_SERVER_STALLED, .cause = "no video received yet",
+                              "if this persists, check the server and its keyframe interval"},
+    [YK_CAUSE_UNTRUSTED] = {YK_FAULT_SERVER_ERROR,
+                            .cause = "the TLS certificate is untrusted or expired",
+                            "check this host's date and the CA"},
+    [YK_CAUSE_WRONG_NAME] = {YK_FAULT_SERVER_ERROR,
+                             .cause = "the TLS certificate does not match the host name",
+                             "use a name that it lists"},
+    [YK_CAUSE_OTHER_CERTIFICATE] = {YK_FAULT_SERVER_ERROR,
+                                    .cause = "the TLS certificate is not the trusted one",
+                                    "find out why it has changed"},
+    [YK_CAUSE_TLS] = {YK_FAULT_SERVER_ERROR, .cause = "the TLS connection failed",
+                      "check that this port uses TLS"},
+    [YK_CAUSE_TLS_LIBRARY] = {YK_FAULT_INPUT_FAILED, .cause = "cannot check the TLS certificate",
+                              "install FFmpeg libraries that use GnuTLS, such as Debian's"},
     [YK_CAUSE_DIGEST_SHA256] = {YK_FAULT_LOGIN_REFUSED,
-                                "the server asks for a SHA-256 digest" USE_MD5},
+                                .cause =
+                                    "the server asks for a SHA-256 digest, which is not supported",
+                                USE_MD5},
     [YK_CAUSE_DIGEST_SHA512] = {YK_FAULT_LOGIN_REFUSED,
-                                "the server asks for a SHA-512 digest" USE_MD5},
-    [YK_CAUSE_DIGEST_OTHER] = {YK_FAULT_LOGIN_REFUSED,
-                               "the server asks for an unknown kind of digest" USE_MD5},
-    [YK_CAUSE_LOGIN_METHOD] = {YK_FAULT_LOGIN_REFUSED,
-                               "the server asks for a login method that is not supported, such as "
-                               "Bearer or NTLM; enable Basic or MD5 Digest authentication"},
-    [YK_CAUSE_RTMP_LOGIN] =
+                                .cause =
+                                    "the server asks for a SHA-512 digest, which is not supported",
+                                USE_MD5},
+    [YK_CAUSE_DIGEST_OTHER] =
         {YK_FAULT_LOGIN_REFUSED,
-         "wrong or missing user name or password; correct the login in the URL"},
+         .cause = "the server asks for an unknown kind of digest, which is not supported", USE_MD5},
+    [YK_CAUSE_LOGIN_METHOD] =
+        {YK_FAULT_LOGIN_REFUSED,
+         .cause =
+             "the server asks for a login method that is not supported, such as Bearer or NTLM",
+         "enable Basic or MD5 Digest authentication"},
+    [YK_CAUSE_RTMP_LOGIN] = {YK_FAULT_LOGIN_REFUSED,
+                             .cause = "wrong or missing user name or password",
+                             "correct the login in the URL", "correct the login"},
     [YK_CAUSE_RTMP_SILENT] = {YK_FAULT_SERVER_STALLED,
-                              "the server sends nothing for this stream; check the stream key, and "
-                              "that the sender is publishing"},
+                              .cause = "the server sends nothing for this stream",
+                              "check the stream key, and that the sender is publishing"},
     [YK_CAUSE_RTMP_REJECTED] = {YK_FAULT_SERVER_ERROR,
-                                "the server refused to play the stream; check the application and "
-                                "the stream key in the URL"},
-    [YK_CAUSE_PASSPHRASE] = {YK_FAULT_LOGIN_REFUSED,
-                             "wrong SRT passphrase; use the same passphrase on both ends"},
-    [YK_CAUSE_PASSPHRASE_LENGTH] =
-        {YK_FAULT_LOGIN_REFUSED,
-         "invalid SRT passphrase; use 10 to 79 characters, and write & as %26"},
-    [YK_CAUSE_ENCRYPTION] =
-        {YK_FAULT_LOGIN_REFUSED,
-         "only one end has an SRT passphrase; use the same passphrase on both ends"},
-    [YK_CAUSE_REJECTED] = {YK_FAULT_SERVER_ERROR, "the server rejected the connection; check the "
-                                                  "stream ID and the server's connection limit"},
-    [YK_CAUSE_FORBIDDEN_URL] = {YK_FAULT_SERVER_ERROR,
-                                "the server refers to a local file or a protocol that is not "
-                                "allowed; correct its playlist or redirect"},
+                                .cause = "the server refused to play the stream",
+                                "check the application and the stream key in the URL"},
+    [YK_CAUSE_PASSPHRASE] = {YK_FAULT_LOGIN_REFUSED, .cause = "wrong SRT passphrase",
+                             "use the same passphrase on both ends"},
+    [YK_CAUSE_PASSPHRASE_LENGTH] = {YK_FAULT_LOGIN_REFUSED, .cause = "invalid SRT passphrase",
+                                    "use 10 to 79 characters, and write & as %26"},
+    [YK_CAUSE_ENCRYPTION] = {YK_FAULT_LOGIN_REFUSED, .cause = "only one end has an SRT passphrase",
+                             "use the same passphrase on both ends"},
+    [YK_CAUSE_REJECTED] = {YK_FAULT_SERVER_ERROR, .cause = "the server rejected the connection",
+                           "check the stream ID and the server's connection limit"},
+    [YK_CAUSE_FORBIDDEN_URL] =
+        {YK_FAULT_SERVER_ERROR,
+         .cause = "the server refers to a local file or a protocol that is not allowed",
+         "correct its playlist or redirect"},
     [YK_CAUSE_FORMAT] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
-                         "the response is not a supported stream; check that the URL names the "
-                         "stream itself"},
-    [YK_CAUSE_NOT_RTSP] = {YK_FAULT_SERVER_ERROR,
-                           "this port answers in HTTP, not RTSP; use the RTSP port, usually 554"},
+                         .cause = "the response is not a supported stream",
+                         "check that the URL names the stream itself"},
+    [YK_CAUSE_NOT_RTSP] = {YK_FAULT_SERVER_ERROR, .cause = "this port answers in HTTP, not RTSP",
+                           "use the RTSP port, usually 554"},
     [YK_CAUSE_WEB_PAGE] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
-                           "this is a web page, such as a player or a login form" USE_STREAM},
-    [YK_CAUSE_DATA] =
-        {YK_FAULT_UNSUPPORTED_PAYLOAD,
-         "the response is JSON or XML data, not video; check the path and the login in the URL"},
-    [YK_CAUSE_PDF] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
-                      "PDF is not supported; export the page as PNG or JPEG"},
-    [YK_CAUSE_DASH] = {YK_FAULT_UNSUPPORTED_PAYLOAD, "MPEG-DASH is not supported" USE_STREAM},
+                           .cause = "this is a web page, such as a player or a login form",
+                           USE_STREAM},
+    [YK_CAUSE_DATA] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                       .cause = "the response is JSON or XML data, not video",
+                       "check the path and the login in the URL"},
+    [YK_CAUSE_PDF] = {YK_FAULT_UNSUPPORTED_PAYLOAD, .cause = "PDF is not supported",
+                      "export the page as PNG or JPEG"},
+    [YK_CAUSE_DASH] = {YK_FAULT_UNSUPPORTED_PAYLOAD, .cause = "MPEG-DASH is not supported",
+                       USE_STREAM},
     [YK_CAUSE_SMOOTH_STREAMING] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
-                                   "Smooth Streaming is not supported" USE_STREAM},
+                                   .cause = "Smooth Streaming is not supported", USE_STREAM},
     [YK_CAUSE_WEBRTC] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
-                         "WebRTC (WHEP, WHIP) is not supported" USE_STREAM},
-    [YK_CAUSE_SDP] = {YK_FAULT_UNSUPPORTED_PAYLOAD, "SDP files are not supported" USE_STREAM},
-    [YK_CAUSE_IMAGE_FORMAT] =
-        {YK_FAULT_UNSUPPORTED_PAYLOAD,
-         "GIF, TIFF and SVG images are not supported from a URL; use JPEG, PNG, WebP or BMP"},
+                         .cause = "WebRTC (WHEP, WHIP) is not supported", USE_STREAM},
+    [YK_CAUSE_SDP] = {YK_FAULT_UNSUPPORTED_PAYLOAD, .cause = "SDP files are not supported",
+                      USE_STREAM},
+    [YK_CAUSE_IMAGE_FORMAT] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                               .cause = "GIF, TIFF and SVG images are not supported from a URL",
+                               "use JPEG, PNG, WebP or BMP"},
     [YK_CAUSE_CHANNEL_LIST] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
-                               "this playlist is a list of several channels; open it in a text "
-                               "editor and use the address of one channel"},
-    [YK_CAUSE_EMPTY_LIST] = {YK_FAULT_EMPTY_STREAM,
-                             "this playlist is empty; check the server's channels"},
-    [YK_CAUSE_NESTED_LIST] =
+                               .cause = "this playlist is a list of several channels",
+                               "open it in a text editor and use the address of one channel"},
+    [YK_CAUSE_EMPTY_LIST] = {YK_FAULT_EMPTY_STREAM, .cause = "this playlist is empty",
+                             "check the server's channels"},
+    [YK_CAUSE_NESTED_LIST] = {YK_FAULT_SERVER_ERROR,
+                              .cause = "this playlist leads only to more playlists",
+                              "use the address of the stream itself"},
+    [YK_CAUSE_MULTICAST_ENTRY] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                                  .cause = "this playlist names a UDP or RTP stream",
+                                  "add that address with yoke add source --stream",
+                                  "use the channel's HLS, RTSP, RTMP or SRT address"},
+    [YK_CAUSE_FORBIDDEN_ENTRY] =
         {YK_FAULT_SERVER_ERROR,
-         "this playlist leads only to more playlists; use the address of the stream itself"},
-    [YK_CAUSE_MULTICAST_ENTRY] =
-        {YK_FAULT_UNSUPPORTED_PAYLOAD,
-         "this playlist names a UDP or RTP stream; add that address with yoke add source --stream"},
-    [YK_CAUSE_FORBIDDEN_ENTRY] = {YK_FAULT_SERVER_ERROR,
-                                  "this playlist names a local file or a protocol that is not "
-                                  "allowed; its entry must be a valid HTTP, RTSP or RTMP URL"},
+         .cause = "this playlist names a local file or a protocol that is not allowed",
+         "its entry must be a valid HTTP, RTSP or RTMP URL"},
     [YK_CAUSE_NEEDS_RANGES] = {YK_FAULT_SERVER_ERROR,
-                               "this MP4 file needs range requests, which the server lacks; enable "
-                               "them, or remux it with -movflags faststart"},
+                               .cause =
+                                   "this MP4 file needs range requests, which the server lacks",
+                               "enable them, or remux it with -movflags faststart",
+                               "upload the file instead"},
     [YK_CAUSE_BAD_SEGMENT] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
-                              "the playlist's segments are damaged or cannot be decrypted; check "
-                              "the server (DRM is not supported)"},
-    [YK_CAUSE_OVERSIZED] =
-        {YK_FAULT_SERVER_ERROR,
-         "a playlist, image or frame exceeds the memory limit; check the server"},
-    [YK_CAUSE_EMPTY] = {YK_FAULT_EMPTY_STREAM, "the stream is empty; check the server's input"},
-    [YK_CAUSE_NO_VIDEO] = {YK_FAULT_NO_VIDEO,
-                           "the stream has no video; check the URL and the program"},
-    [YK_CAUSE_SILENT_VIDEO] = {YK_FAULT_NO_VIDEO,
-                               "no video arrives on the video track; check the server's input, and "
-                               "that the channel is not scrambled"},
-    [YK_CAUSE_SCRAMBLED] = {YK_FAULT_SCRAMBLED,
-                            "the video is scrambled; descramble it at the sender"},
+                              .cause = "the playlist's segments are damaged or cannot be decrypted",
+                              "check the server (DRM is not supported)"},
+    [YK_CAUSE_OVERSIZED] = {YK_FAULT_SERVER_ERROR,
+                            .cause = "a playlist, image or frame exceeds the memory limit",
+                            "check the server"},
+    [YK_CAUSE_EMPTY] = {YK_FAULT_EMPTY_STREAM, .cause = "the stream is empty",
+                        "check the server's input"},
+    [YK_CAUSE_NO_VIDEO] = {YK_FAULT_NO_VIDEO, .cause = "the stream has no video",
+                           "check the URL and the program"},
+    [YK_CAUSE_SILENT_VIDEO] = {YK_FAULT_NO_VIDEO, .cause = "no video arrives on the video track",
+                               "check the server's input, and that the channel is not scrambled"},
+    [YK_CAUSE_SCRAMBLED] = {YK_FAULT_SCRAMBLED, .cause = "the video is scrambled",
+                            "descramble it at the sender"},
     [YK_CAUSE_DRM] = {YK_FAULT_ENCRYPTED,
-                      "the video is encrypted (DRM), or its key is wrong; ask the provider for an "
-                      "unencrypted stream, or HLS with AES-128"},
+                      .cause = "the video is encrypted (DRM), or its key is wrong",
+                      "ask the provider for an unencrypted stream, or HLS with AES-128"},
     [YK_CAUSE_ENCRYPTED_AUDIO] = {YK_FAULT_AUDIO_INPUT_FAILED,
-                                  "the audio is encrypted or scrambled; use an unencrypted stream"},
+                                  .cause = "the audio is encrypted or scrambled",
+                                  "use an unencrypted stream"},
     [YK_CAUSE_DAMAGED] = {YK_FAULT_PICTURE_DAMAGED,
-                          "the video is damaged and the picture garbled; check the sender and the "
-                          "network, and that the stream is not encrypted"},
+                          .cause = "the video is damaged and the picture garbled",
+                          "check the sender and the network, and that the stream is not encrypted"},
     [YK_CAUSE_SLOW_INPUT] = {YK_FAULT_INPUT_TOO_SLOW,
-                             "the stream arrives too slowly, so the picture pauses; check the "
-                             "connection, or lower the stream's bit rate"},
-    [YK_CAUSE_TRICKLE] = {YK_FAULT_SERVER_STALLED,
-                          "the stream arrives too slowly to play; check the connection, or lower "
-                          "the stream's bit rate"},
-    [YK_CAUSE_LOWER_VARIANT] = {YK_FAULT_REDUCED_QUALITY,
-                                "playing a lower variant, because the connection is too slow for "
-                                "the best one; check the connection"},
+                             .cause = "the stream arrives too slowly, so the picture pauses",
+                             "check the connection, or lower the stream's bit rate"},
+    [YK_CAUSE_TRICKLE] = {YK_FAULT_SERVER_STALLED, .cause = "the stream arrives too slowly to play",
+                          "check the connection, or lower the stream's bit rate"},
+    [YK_CAUSE_LOWER_VARIANT] =
+        {YK_FAULT_REDUCED_QUALITY,
+         .cause = "playing a lower variant, because the connection is too slow for the best one",
+         "check the connection"},
     [YK_CAUSE_NEW_MAP] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
-                          "the playlist changes its initialization segment (EXT-X-MAP); use a "
-                          "stream with a single one, or with TS segments"},
-    [YK_CAUSE_NO_KEYFRAME] =
-        {YK_FAULT_UNSUPPORTED_PAYLOAD,
-         "the video has no usable keyframe; set the sender's keyframe interval to 1 or 2 s"},
-    [YK_CAUSE_UNDECODABLE] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
-                              "cannot decode the video; set the sender to H.264 or HEVC"},
-    [YK_CAUSE_TOO_LARGE] =
-        {YK_FAULT_PICTURE_TOO_LARGE,
-         "the video exceeds the limit of " AV_STRINGIFY(
-             YK_VIDEO_MEGAPIXELS_MAX) " megapixels; lower the sender's resolution"},
-    [YK_CAUSE_TOO_SLOW] = {YK_FAULT_SOURCE_TOO_SLOW,
-                           "cannot transcode in real time; use a smaller stream, or H.264 or HEVC "
-                           "without a size or rate setting"},
-    [YK_CAUSE_BAD_AUDIO] = {YK_FAULT_AUDIO_INPUT_FAILED,
-                            "cannot decode the audio; set the sender to AAC or G.711"},
+                          .cause = "the playlist changes its initialization segment (EXT-X-MAP)",
+                          "use a stream with a single one, or with TS segments"},
+    [YK_CAUSE_NO_KEYFRAME] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                              .cause = "the video has no usable keyframe",
+                              "set the sender's keyframe interval to 1 or 2 s"},
+    [YK_CAUSE_UNDECODABLE] = {YK_FAULT_UNSUPPORTED_PAYLOAD, .cause = "cannot decode the video",
+                              "set the sender to H.264 or HEVC"},
+    [YK_CAUSE_TOO_LARGE] = {YK_FAULT_PICTURE_TOO_LARGE,
+                            .cause = "the video exceeds the limit of " AV_STRINGIFY(
+                                YK_VIDEO_MEGAPIXELS_MAX) " megapixels",
+                            "lower the sender's resolution"},
+    [YK_CAUSE_TOO_SLOW] = {YK_FAULT_SOURCE_TOO_SLOW, .cause = "cannot transcode in real time",
+                           "use a smaller stream, or H.264 or HEVC without a size or rate setting"},
+    [YK_CAUSE_BAD_AUDIO] = {YK_FAULT_AUDIO_INPUT_FAILED, .cause = "cannot decode the audio",
+                            "set the sender to AAC or G.711"},
 };
 
 bool yk_cause_fail(struct yk_failure *failure, const char *url, enum yk_cause cause)
 {
-    assert(causes[cause].text != NULL);
+    assert(causes[cause].cause != NULL);
+    yk_fail_as(failure, YK_URL_REDACTED(url), &causes[cause]);
     if (cause == YK_CAUSE_UNTRUSTED || cause == YK_CAUSE_WRONG_NAME ||
         cause == YK_CAUSE_OTHER_CERTIFICATE) {
-        return yk_fail(failure, causes[cause].fault, "%s: %s, or set driver.certificate to %s",
-                       YK_URL_REDACTED(url), causes[cause].text, yk_clues.certificate);
+        memcpy(failure->certificate, yk_clues.certificate, sizeof failure->certificate);
+        failure->box_remedy =
+            "check the address, and trust the certificate only if the device is yours";
     }
-    return yk_fail(failure, causes[cause].fault, "%s: %s", YK_URL_REDACTED(url),
-                   causes[cause].text);
+    return false;
 }
 
 void yk_cause_report(enum yk_concern concern, const char *url, enum yk_cause cause)
@@ -378,8 +383,9 @@ bool yk_cause_fail_status(struct yk_failure *failure, const char *url, int statu
     }
     if (yk_clues.has_played && !is_segment &&
         (status == 404 || status == 410 || status == 454 || status / 100 == 5)) {
-        return yk_fail(failure, causes[YK_CAUSE_GONE].fault, "%s: status %d: %s",
-                       YK_URL_REDACTED(url), status, causes[YK_CAUSE_GONE].text);
+        return yk_fail(failure, causes[YK_CAUSE_GONE].fault, causes[YK_CAUSE_GONE].remedy,
+                       "%s: status %d: %s", YK_URL_REDACTED(url), status,
+                       causes[YK_CAUSE_GONE].cause);
     }
     if (status == 401) {
         cause = "wrong or missing user name or password";
@@ -391,14 +397,16 @@ bool yk_cause_fail_status(struct yk_failure *failure, const char *url, int statu
         cause = "not found";
         remedy = is_segment ? "check the server" : "check the path in the URL";
     }
-    return yk_fail(failure,
-                   status == 401 || status == 403 ? YK_FAULT_LOGIN_REFUSED : YK_FAULT_SERVER_ERROR,
-                   "%s: %s%s (status %d); %s", YK_URL_REDACTED(url),
-                   is_segment ? "playlist entry: " : "", cause, status, remedy);
+    yk_fail(failure,
+            status == 401 || status == 403 ? YK_FAULT_LOGIN_REFUSED : YK_FAULT_SERVER_ERROR, remedy,
+            "%s: %s%s (status %d)", YK_URL_REDACTED(url), is_segment ? "playlist entry: " : "",
+            cause, status);
+    failure->box_remedy = status == 401 ? "correct the login" : NULL;
+    return false;
 }
 
 bool yk_cause_fail_error(struct yk_failure *failure, const char *url, int libav_error)
 {
-    return yk_fail(failure, YK_FAULT_INPUT_FAILED, "%s: %s; check the URL and its options",
+    return yk_fail(failure, YK_FAULT_INPUT_FAILED, "check the URL and its options", "%s: %s",
                    YK_URL_REDACTED(url), av_err2str(libav_error));
 }

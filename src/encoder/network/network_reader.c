@@ -290,9 +290,9 @@ static bool play(struct reader *reader, struct yk_failure *failure)
         return yk_cause_fail(failure, settings->source, connection->verdict);
     }
     if (settings->program != 0 && yk_select_lacks_program(&connection->selection)) {
-        return yk_fail(failure, YK_FAULT_PROGRAM_MISSING,
-                       "%s: the stream has no program %d; correct or remove driver.program",
-                       YK_URL_REDACTED(settings->source), settings->program);
+        return yk_fail(failure, YK_FAULT_PROGRAM_MISSING, "correct or remove driver.program",
+                       "%s: the stream has no program %d", YK_URL_REDACTED(settings->source),
+                       settings->program);
     }
     cause = find_cause(connection);
     if ((cause == YK_CAUSE_NONE || yk_upstream_is_finished(&connection->input)) &&

@@ -35,11 +35,12 @@ static void report(const struct yk_subtitle_tracks *tracks, const char *url)
         yk_status_set(YK_CONCERN_SUBTITLES, NULL);
         return;
     }
-    yk_fail(&warning, YK_FAULT_SUBTITLES_UNSUPPORTED, "%s: its %s subtitles cannot be shown; %s",
-            YK_URL_REDACTED(url), avcodec_get_name(lost->codecpar->codec_id),
+    yk_fail(&warning, YK_FAULT_SUBTITLES_UNSUPPORTED,
             yk_is_forced_track(lost)
                 ? "copy the file to this host, and use it as a file: source"
-                : "for captions, have the server send DVB subtitles or CEA-608");
+                : "for captions, have the server send DVB subtitles or CEA-608",
+            "%s: its %s subtitles cannot be shown", YK_URL_REDACTED(url),
+            avcodec_get_name(lost->codecpar->codec_id));
     yk_status_set(YK_CONCERN_SUBTITLES, &warning);
 }
 
