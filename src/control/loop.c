@@ -4,10 +4,12 @@
 #include <malloc.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/handle.h"
 #include "base/owner.h"
 #include "base/time_zone.h"
 #include "base/work.h"
+#include "config/site_file.h"
 #include "control/boxes/browser.h"
 #include "control/boxes/worker.h"
 #include "control/core/model/values.h"
@@ -76,11 +78,12 @@ static void step(void *owner, struct yk_control_input *input);
 
 /* ---- effects */
 
-static void warn(struct service *service, const char *what, const char *text)
+static void warn(struct service *service, const char *what, const struct yk_refusal *why)
 {
     if (!service->has_stopped) {
-        step(service,
-             &(struct yk_control_input){.kind = YK_CONTROL_WARNING, .as.warning = {what, text}});
+        step(service, &(struct yk_control_input){.kind = YK_CONTROL_WARNING,
+                                                 .cause_size = why->cause_size,
+                                                 .as.warning = {what, why->text}});
     }
 }
 
@@ -97,7 +100,7 @@ static void check_time_zone(struct service *service, const char *place)
     struct yk_refusal why;
     bool is_known = name[0] == 0 || yk_time_zone_check(name, YK_TIME_ZONE_LIST, place, &why);
 
-    warn(service, "time-zone", is_known ? "" : why.text);
+    warn(service, "time-zone", is_known ? &(struct yk_refusal){0} : &why);
 }
 
 static void back_up(void *owner)
@@ -116,7 +119,7 @@ static void on_backed_up(void *owner)
     struct yk_refusal problem = service->backup_problem; /* the step may begin the next backup */
 
     service->is_backing_up = false;
-    warn(service, "backup", problem.text);
+    warn(service, "backup", &problem);
 }
 
 static void back_up_if_due(struct service *service, yk_time now)
@@ -145,11 +148,12 @@ static void on_job_done(void *owner)
     struct yk_refusal problem = service->problem; /* the step may begin the next job */
     json_t *result = service->result;
     bool is_unconfirmed = yk_clock_read(service->core).verdict == YK_CLOCK_UNKNOWN;
-    char jump[YK_REFUSAL_MAX];
+    struct yk_refusal jump = {0};
 
-    yk_log_clock_describe(jump, sizeof jump, is_unconfirmed ? service->store.clock_jump_ms : 0);
-    warn(service, YK_NOTE_CLOCK_JUMP, jump);
-    warn(service, "new-database", service->store.warning);
+    yk_log_clock_describe(jump.text, sizeof jump.text,
+                          is_unconfirmed ? service->store.clock_jump_ms : 0);
+    warn(service, YK_NOTE_CLOCK_JUMP, &jump);
+    warn(service, "new-database", &service->store.warning);
     service->is_database_good = problem.text[0] == 0;
     if (service->is_database_good &&
         yk_zone_file_choose(&service->zone_file, yk_control_time_zone(service->core, result))) {
@@ -157,6 +161,7 @@ static void on_job_done(void *owner)
         check_time_zone(service, "Settings > Site");
     }
     step(service, &(struct yk_control_input){.kind = YK_CONTROL_STORED,
+                                             .cause_size = problem.cause_size,
                                              .as.stored = {problem.text, result}});
     json_decref(result);
 }
@@ -416,7 +421,7 @@ static void open_alerting(struct service *service, const struct yk_alert_config 
     service->alerting = (struct yk_alerting){
         .config = config, .loop = &service->loop, .owner = service, .posted = on_posted};
     if (!yk_alerting_load(&service->alerting, &why)) {
-        warn(service, "alerts", why.text);
+        warn(service, "alerts", &why);
     }
 }
 
@@ -468,6 +473,7 @@ bool yk_control_run(const struct yk_control_config *config, struct yk_auth *auth
                                          .site = json_object_get(config->document, "site"),
                                          .tracked = YK_TRACKED_DEFAULT,
                                          .read_destination = yk_alert_destination_read,
+                                         .is_on_box = yk_file_is_there(YK_BOX_STATE_FOLDER),
                                          .alert_after = config->alerts.after,
                                          .alert_waits_for_screen = config->alerts.waits_for_screen};
 

@@ -27,6 +27,11 @@ static struct yk_problem_label problem_group(const void *core,
     return yk_control_problem_group(core, verdict);
 }
 
+static void locate(const void *core, struct yk_node_verdict *verdict)
+{
+    yk_control_locate(core, verdict);
+}
+
 bool yk_monitoring_open(struct yk_monitoring *monitoring, uv_loop_t *loop,
                         const struct yk_control *core, struct yk_group *group,
                         struct yk_refusal *why)
@@ -41,6 +46,7 @@ bool yk_monitoring_open(struct yk_monitoring *monitoring, uv_loop_t *loop,
                                              .program = "yoke-control",
                                              .commit = yk_build_commit,
                                              .problem_group = problem_group,
+                                             .locate = locate,
                                              .context = core,
                                              .started = {yk_now(), yk_wall_now()}};
     monitoring->timer.data = monitoring;

@@ -57,20 +57,21 @@ void yk_surface_step(struct yk_surface *surface, struct yk_control_input *input)
     surface->all->step(surface->all->owner, input);
 }
 
-void yk_surface_report(struct yk_surface *surface, const char *problem)
+void yk_surface_report(struct yk_surface *surface, const struct yk_refusal *problem)
 {
     char listen[YK_ENDPOINT_TEXT_MAX];
-    bool is_open = problem[0] == 0;
+    bool is_open = problem->text[0] == 0;
     json_t *facts =
         json_pack("{s:s, s:s, s:b, s:b, s:o}", "name", surface->name, "listen",
                   yk_endpoint_text(listen, &surface->endpoint), "read_only", surface->is_read_only,
-                  "open", is_open, "why", yk_text_value(problem));
+                  "open", is_open, "why", yk_text_value(problem->text));
 
     if (is_open && !surface->is_open) {
         yk_log_kind(YK_LOG_INFO, "surface", "%s: listening on %s", surface->name, listen);
     }
     surface->is_open = is_open;
-    yk_surface_step(surface,
-                    &(struct yk_control_input){.kind = YK_CONTROL_SURFACE, .as.surface = facts});
+    yk_surface_step(surface, &(struct yk_control_input){.kind = YK_CONTROL_SURFACE,
+                                                        .cause_size = problem->cause_size,
+                                                        .as.surface = facts});
     json_decref(facts);
 }

@@ -57,4 +57,4 @@ uint64_t yk_surface_ticket(struct yk_surface *surface);
  * returns. */
 void yk_surface_step(struct yk_surface *surface, struct yk_control_input *input);
 /* Says that the surface is open (`problem` is ""), or why it is not. */
-void yk_surface_report(struct yk_surface *surface, const char *problem);
+void yk_surface_report(struct yk_surface *surface, const struct yk_refusal *problem);

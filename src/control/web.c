@@ -192,9 +192,10 @@ static void set_origin(struct web *web)
     write_origin(web->origin, config->has_tls || names_proxy, host);
 }
 
-static void warn(struct web *web, const char *what, const char *text)
+static void warn(struct web *web, const char *what, const char *text, size_t cause_size)
 {
     yk_surface_step(&web->server.surface, &(struct yk_control_input){.kind = YK_CONTROL_WARNING,
+                                                                     .cause_size = cause_size,
                                                                      .as.warning = {what, text}});
 }
 
@@ -272,7 +273,7 @@ static void open_web(struct yk_surface *surface)
                                    "http: out of file descriptors; raise the open file limit")) &&
            yk_server_listen(&web->server, content, copy, &why);
     set_origin(web);
-    yk_surface_report(surface, good ? "" : why.text);
+    yk_surface_report(surface, good ? &(struct yk_refusal){0} : &why);
     if (good) {
         web->server.check(&web->server);
     }
@@ -290,12 +291,13 @@ static void check_web(struct yk_server *server)
     if (web->config->has_tls && yk_certificate_is_renewed(&web->certificate, web->config, &why)) {
         server->surface.is_open = false; /* so it is opened again */
     }
-    warn(web, "certificate", why.text);
+    warn(web, "certificate", why.text, why.cause_size);
     warn(web, "plain",
          web->config->is_plain
              ? "the web UI is not encrypted, so anyone on this network can read passwords "
                "and tokens; run \"yoke control --make-certificate\" and remove http.plain"
-             : "");
+             : "",
+         0);
     if (web->link_ticket == 0) {
         ask_for_link(web);
     }

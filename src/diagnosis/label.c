@@ -4,6 +4,9 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "media/desk_id.h"
+
+#define SUFFIX_DIGITS 16
 
 const char *yk_plain(char *out, size_t capacity, struct yk_slice text)
 {
@@ -49,4 +52,32 @@ const char *yk_label(char *out, const struct yk_peers *peers, const struct yk_id
         }
     }
     return out;
+}
+
+struct yk_origin_parts yk_origin_parse(const char *id)
+{
+    static const struct {
+        const char *prefix, *program;
+    } programs[] = {{"cli-", "cli"},
+                    {"control-", "control"},
+                    {YK_DESK_ORIGIN, "desk"},
+                    {YK_DESK_PAIR_AUTHOR, "desk"},
+                    {YK_DESK_UNPAIR_AUTHOR, "desk"}};
+    size_t size = id != NULL ? strlen(id) : 0;
+    struct yk_origin_parts sender = {0};
+
+    if (size <= SUFFIX_DIGITS || id[size - SUFFIX_DIGITS - 1] != '-' ||
+        strspn(id + size - SUFFIX_DIGITS, "0123456789abcdef") != SUFFIX_DIGITS) {
+        return sender;
+    }
+    for (size_t i = 0; i < sizeof programs / sizeof *programs; i++) {
+        size_t start = strlen(programs[i].prefix), end = size - SUFFIX_DIGITS - 1;
+
+        if (strncmp(id, programs[i].prefix, start) == 0) {
+            sender.program = programs[i].program;
+            snprintf(sender.name, sizeof sender.name, "%.*s", (int)(end > start ? end - start : 0),
+                     id + start);
+        }
+    }
+    return sender;
 }

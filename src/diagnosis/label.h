@@ -14,3 +14,12 @@ const char *yk_plain(char *out, size_t capacity, struct yk_slice text);
 /* Writes a node's id and name, like dec-1 "Room 3 left", or the id alone if there is no name. `out`
  * needs YK_LABEL_MAX bytes and is returned. */
 const char *yk_label(char *out, const struct yk_peers *peers, const struct yk_id *id);
+
+/* What an origin or an author's ID says about its program. */
+struct yk_origin_parts {
+    const char *program;      /* "cli", "control" or "desk"; NULL: none of them */
+    char name[YK_ID_MAX + 1]; /* of the host, or the ID of a desk's screen; may be "" */
+};
+
+/* `id` may be NULL. */
+struct yk_origin_parts yk_origin_parse(const char *id);

@@ -1,21 +1,10 @@
 #include "diagnosis/path_playback.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "base/duration.h"
 #include "diagnosis/label.h"
 #include "diagnosis/media.h"
-
-/* Cuts "CAUSE; REMEDY" to its cause, because the remedy gets a line of its own. */
-static void drop_remedy(char *text, const char *remedy)
-{
-    char *found = strstr(text, remedy);
-
-    if (found != NULL && found - text > 2 && strncmp(found - 2, "; ", 2) == 0) {
-        found[-2] = '\0';
-    }
-}
 
 static bool check_driver(struct yk_walk *walk)
 {
@@ -25,6 +14,7 @@ static bool check_driver(struct yk_walk *walk)
     const struct yk_node_verdict *verdict = &walk->checks->verdict;
     bool is_explained =
         verdict->fault == YK_FAULT_PORT_OUTDATED || verdict->fault == YK_FAULT_USB_IN_USE;
+    struct yk_trouble trouble = {0};
     struct yk_peer_text own;
 
     own = yk_peer_text(walk->consumer);
@@ -32,7 +22,7 @@ static bool check_driver(struct yk_walk *walk)
         yk_plain(text, sizeof text, own.evidence);
         return yk_walk_ok(walk, "driver", "active%s%s", text[0] != '\0' ? ": " : "", text);
     }
-    yk_trouble_of(text, facts->site, walk->consumer, facts->now);
+    yk_trouble_describe(&trouble, facts->site, walk->consumer, verdict, facts->now, true);
     if (facts->retry_ms >= 0) {
         snprintf(retry, sizeof retry, "; retrying in %s",
                  yk_duration(in, yk_time_of_ms((uint64_t)facts->retry_ms)));
@@ -49,9 +39,8 @@ static bool check_driver(struct yk_walk *walk)
     if (verdict->owner == YK_BLAME_SOURCE || is_explained) {
         snprintf(next, sizeof next, "%s", yk_verdict_remedy(verdict).text);
     }
-    if (is_explained) {
-        drop_remedy(text, next);
-    }
+    yk_plain(text, sizeof text,
+             is_explained ? yk_trouble_cause(&trouble) : yk_slice_of(trouble.text));
     return yk_walk_broken(walk, "driver", next, "%s: %s%s", yk_state_name(walk->consumer->state),
                           text, retry);
 }

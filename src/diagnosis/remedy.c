@@ -5,6 +5,13 @@
 
 #define PLACEHOLDER "@ID"
 
+const char *yk_remedy_choose(enum yk_fault fault, bool is_on_box)
+{
+    const struct yk_fault_info *info = yk_fault_info(fault);
+
+    return is_on_box && info->box_remedy[0] != '\0' ? info->box_remedy : info->remedy;
+}
+
 struct yk_remedy yk_remedy_fill(const char *general, const char *id, bool is_appliance)
 {
     const char *agent = is_appliance ? strstr(general, "yoke-agent" PLACEHOLDER) : NULL;

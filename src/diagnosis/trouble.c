@@ -1,12 +1,14 @@
 #include "diagnosis/trouble.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/duration.h"
 #include "base/refusal.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
+#include "diagnosis/report.h"
 #include "diagnosis/usb.h"
 
 const char *yk_presence_name(const struct yk_peer *peer)
@@ -74,43 +76,106 @@ const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site 
     return out;
 }
 
-static bool silent(char *out, const struct yk_site *site, const struct yk_peer *peer, yk_time now)
-{
-    const struct yk_refused *refused = yk_site_refused(site, &peer->entry.id, now);
-    char age[32];
+/* ---- one node's trouble */
 
-    if (refused != NULL) {
-        yk_refused_text(out, site, refused);
-        return true;
+struct writer {
+    struct yk_trouble *out;
+    const struct yk_site *site;
+    const struct yk_node_verdict *verdict;
+    yk_time now;
+};
+
+#define PUT(writer, ...) yk_append((writer)->out->text, YK_TROUBLE_MAX, ": ", __VA_ARGS__)
+#define ADD(writer, ...) yk_append((writer)->out->text, YK_TROUBLE_MAX, "; ", __VA_ARGS__)
+
+static void advise(const struct writer *writer, const char *remedy)
+{
+    ADD(writer, "%s", "");
+    writer->out->remedy_at = strlen(writer->out->text);
+    yk_append(writer->out->text, YK_TROUBLE_MAX, "", "%s", remedy);
+}
+
+/* Adds a hint that needs a shell, and precedes the general remedy. */
+static void hint(const struct writer *writer, const char *text)
+{
+    if (yk_verdict_replaces_advice(writer->verdict)) {
+        advise(writer, yk_verdict_remedy(writer->verdict).text);
+    } else {
+        ADD(writer, "%s", text);
     }
-    snprintf(out, YK_TROUBLE_MAX, "%s %s ago; last state: %s",
-             peer->presence == YK_PRESENCE_GONE ? "agent stopped; last seen" : "last seen",
-             yk_duration(age, now - peer->last_ann), yk_state_name(peer->state));
+}
+
+/* Adds a text that the node announces. False if it is empty. */
+static bool quote(const struct writer *writer, const struct yk_peer *peer,
+                  struct yk_slice announced)
+{
+    struct yk_trouble *out = writer->out;
+    char text[YK_TROUBLE_MAX];
+
+    if (yk_plain(text, sizeof text, announced)[0] == '\0') {
+        return false;
+    }
+
+    struct yk_report_parts parts = yk_report_split(text, peer->traits.device, writer->verdict);
+    size_t hidden = writer->verdict->is_on_box && !parts.is_about_appliance ? parts.cause_at : 0;
+
+    if (out->text[0] == '\0') {
+        out->cause_at = parts.cause_at - hidden;
+        out->is_about_appliance = parts.is_about_appliance;
+    }
+    PUT(writer, "%.*s", (int)(parts.cause_end - hidden), text + hidden);
+    if (yk_verdict_replaces_advice(writer->verdict)) {
+        advise(writer, yk_verdict_remedy(writer->verdict).text);
+    } else if (text[parts.cause_end] != '\0') {
+        advise(writer, text + parts.cause_end + strlen("; "));
+    }
     return true;
 }
 
+static void describe_silence(const struct writer *writer, const struct yk_peer *peer)
+{
+    const struct yk_refused *refused = yk_site_refused(writer->site, &peer->entry.id, writer->now);
+    enum yk_fault fault = writer->verdict->fault;
+    char age[32];
+
+    if (refused != NULL) {
+        yk_refused_text(writer->out->text, writer->site, refused);
+        return;
+    }
+
+    bool is_wider = fault == YK_FAULT_HOST_DOWN || yk_is_cut_off(fault);
+
+    PUT(writer, "%s %s ago; last state: %s%s",
+        peer->presence == YK_PRESENCE_GONE ? "agent stopped; last seen" : "last seen",
+        yk_duration(age, writer->now - peer->last_ann), yk_state_name(peer->state),
+        is_wider ? "; " : "");
+    writer->out->is_silent = true;
+    writer->out->cause_at = strlen(writer->out->text);
+    yk_append(writer->out->text, YK_TROUBLE_MAX, "", "%s",
+              is_wider ? yk_fault_info(fault)->detail : "");
+}
+
 /* Describes what is wrong with the producer that a consumer waits for. False when nothing is. */
-static bool producer_missing(char *out, const struct yk_peers *peers, const struct yk_peer *peer,
-                             yk_time now)
+static bool producer_missing(const struct writer *writer, const struct yk_peer *peer)
 {
     const struct yk_id *id = &peer->pairing.producer;
-    const struct yk_peer *producer = yk_peers_find(peers, id);
+    const struct yk_peer *producer = yk_peers_find(&writer->site->peers, id);
     char label[YK_LABEL_MAX], age[32];
 
-    yk_label(label, peers, id);
+    yk_label(label, &writer->site->peers, id);
     if (producer == NULL) {
-        snprintf(out, YK_TROUBLE_MAX, "%s is offline", label);
+        PUT(writer, "%s is offline", label);
     } else if (producer->presence != YK_PRESENCE_LIVE) {
-        snprintf(out, YK_TROUBLE_MAX, "%s was last seen %s ago", label,
-                 yk_duration(age, now - producer->last_ann));
+        PUT(writer, "%s was last seen %s ago", label,
+            yk_duration(age, writer->now - producer->last_ann));
+        writer->out->cause_at = strlen(writer->out->text);
     } else if (producer->role != YK_ROLE_PRODUCER) {
-        snprintf(out, YK_TROUBLE_MAX, "%s is a %s, not a source", label,
-                 yk_consumer_noun(producer));
+        PUT(writer, "%s is a %s, not a source", label, yk_consumer_noun(producer));
     } else if (producer->kind != peer->kind) {
-        snprintf(out, YK_TROUBLE_MAX, "%s is %s, but this device is %s", label,
-                 yk_kind_name(producer->kind), yk_kind_name(peer->kind));
+        PUT(writer, "%s is %s, but this device is %s", label, yk_kind_name(producer->kind),
+            yk_kind_name(peer->kind));
     } else if (!producer->has_media) {
-        snprintf(out, YK_TROUBLE_MAX, "%s announces no media", label);
+        PUT(writer, "%s announces no media", label);
     } else {
         return false;
     }
@@ -119,8 +184,9 @@ static bool producer_missing(char *out, const struct yk_peers *peers, const stru
 
 /* True when two producers send to the same group. Reported for both producers and for the
  * consumers paired with them. */
-static bool is_mixed(char *out, const struct yk_peers *peers, const struct yk_peer *peer)
+static bool is_mixed(const struct writer *writer, const struct yk_peer *peer)
 {
+    const struct yk_peers *peers = &writer->site->peers;
     const struct yk_peer *producer =
         peer->role == YK_ROLE_PRODUCER ? peer : yk_peers_find(peers, &peer->pairing.producer);
     const struct yk_peer *other =
@@ -131,72 +197,61 @@ static bool is_mixed(char *out, const struct yk_peers *peers, const struct yk_pe
         return false;
     }
     if (producer == peer) {
-        snprintf(out, YK_TROUBLE_MAX, "%s announces the same media; give one of them another group",
-                 other->entry.id.text);
+        PUT(writer, "%s announces the same media", other->entry.id.text);
     } else {
-        snprintf(out, YK_TROUBLE_MAX,
-                 "%s and %s announce the same media, so this screen receives both; give one of "
-                 "them another group",
-                 producer->entry.id.text, other->entry.id.text);
+        PUT(writer, "%s and %s announce the same media, so this screen receives both",
+            producer->entry.id.text, other->entry.id.text);
     }
+    hint(writer, "give one of them another group");
     return true;
 }
 
-static bool describe_own(char *out, const struct yk_site *site, const struct yk_peer *peer,
-                         yk_time now)
+static bool describe_own(const struct writer *writer, const struct yk_peer *peer)
 {
-    const struct yk_peers *peers = &site->peers;
     bool paired = peer->role == YK_ROLE_CONSUMER && peer->pairing.producer.size > 0;
     struct yk_peer_text text;
 
     if (peer->presence != YK_PRESENCE_LIVE) {
-        return silent(out, site, peer, now);
+        describe_silence(writer, peer);
+        return true;
     }
     text = yk_peer_text(peer);
     /* The consumer's own text comes first; a consumer of yoke that waits always has one
      * (describe_wait in core/node/consumer.c). */
-    if (peer->has_err && text.err.size > 0) {
-        yk_plain(out, YK_TROUBLE_MAX, text.err);
-        return true;
-    }
-    if (is_mixed(out, peers, peer)) {
+    if ((peer->has_err && quote(writer, peer, text.err)) || is_mixed(writer, peer)) {
         return true;
     }
     if (peer->state != YK_STATE_PENDING && peer->state != YK_STATE_ERROR) {
         return false;
     }
-    if (paired && producer_missing(out, peers, peer, now)) {
+    if ((paired && producer_missing(writer, peer)) ||
+        (peer->has_evidence && quote(writer, peer, text.evidence))) {
         return true;
     }
-    if (peer->has_evidence && text.evidence.size > 0) {
-        yk_plain(out, YK_TROUBLE_MAX, text.evidence);
-    } else if (peer->state == YK_STATE_ERROR) {
-        snprintf(out, YK_TROUBLE_MAX, "it failed and will be retried; check its log");
+    if (peer->state == YK_STATE_ERROR) {
+        PUT(writer, "it failed and will be retried");
+        advise(writer, "check its log");
     } else if (paired) {
-        snprintf(out, YK_TROUBLE_MAX, "it has not confirmed playback yet");
+        PUT(writer, "it has not confirmed playback yet");
     } else if (peer->role == YK_ROLE_CONSUMER) {
-        snprintf(out, YK_TROUBLE_MAX, "it has not stopped yet");
+        PUT(writer, "it has not stopped yet");
     } else {
-        snprintf(out, YK_TROUBLE_MAX, "it is not ready yet");
+        PUT(writer, "it is not ready yet");
     }
     return true;
 }
 
-static void describe_source(char *out, const struct yk_site *site, const struct yk_peer *source,
-                            yk_time now)
+static void describe_source(const struct writer *writer, const struct yk_peer *source)
 {
-    char label[YK_LABEL_MAX], reason[YK_TROUBLE_MAX];
+    char label[YK_LABEL_MAX];
     bool works = source->state == YK_STATE_ACTIVE || yk_usb_is_partial(source);
 
-    if (!describe_own(reason, site, source, now)) {
-        yk_plain(reason, sizeof reason, yk_peer_text(source).evidence);
-    }
-    snprintf(out, YK_TROUBLE_MAX, "source %s %s", yk_label(label, &site->peers, &source->entry.id),
-             source->state == YK_STATE_PENDING ? "is not ready"
-             : works                           ? "is degraded"
-                                               : "has failed");
-    if (reason[0] != '\0') {
-        yk_append(out, YK_TROUBLE_MAX, ": ", "%s", reason);
+    PUT(writer, "source %s %s", yk_label(label, &writer->site->peers, &source->entry.id),
+        source->state == YK_STATE_PENDING ? "is not ready"
+        : works                           ? "is degraded"
+                                          : "has failed");
+    if (!describe_own(writer, source)) {
+        quote(writer, source, yk_peer_text(source).evidence);
     }
 }
 
@@ -215,24 +270,23 @@ static const struct yk_peer *find_device_owner(const struct yk_peers *peers,
 }
 
 /* The node's own text is about its route, so it may not mention this fault. False when it does. */
-static bool describe_unmentioned(char *out, const struct yk_peers *peers,
-                                 const struct yk_peer *peer, enum yk_fault fault)
+static bool describe_unmentioned(const struct writer *writer, const struct yk_peer *peer)
 {
+    const struct yk_peers *peers = &writer->site->peers;
     const struct yk_peer *source = yk_peers_find(peers, &peer->pairing.producer);
+    enum yk_fault fault = writer->verdict->fault;
     const struct yk_fault_info *info = yk_fault_info(fault);
     char label[YK_LABEL_MAX];
 
     if ((fault == YK_FAULT_BAD_MEDIA || fault == YK_FAULT_CANNOT_DECRYPT) &&
         !yk_can_decode(peer, source)) {
-        snprintf(out, YK_TROUBLE_MAX, "cannot decode %s: %s",
-                 yk_label(label, peers, &peer->pairing.producer),
-                 yk_decoding_refusal(peer->traits.decodes, yk_formats_of(source)));
+        PUT(writer, "cannot decode %s: %s", yk_label(label, peers, &peer->pairing.producer),
+            yk_decoding_refusal(peer->traits.decodes, yk_formats_of(source)));
         return true;
     }
-    if (fault == YK_FAULT_OTHER_NETWORK) {
-        snprintf(out, YK_TROUBLE_MAX, "cannot show %s: %s",
-                 yk_label(label, peers, &peer->pairing.producer),
-                 yk_reach_refusal(yk_formats_of(source)));
+    if (fault == YK_FAULT_OTHER_NETWORK && !writer->verdict->is_on_box) {
+        PUT(writer, "cannot show %s: %s", yk_label(label, peers, &peer->pairing.producer),
+            yk_reach_refusal(yk_formats_of(source)));
         return true;
     }
     if (yk_faults_has(YK_DEVICE_FAULTS, fault) && peer->state != YK_STATE_ERROR &&
@@ -240,77 +294,101 @@ static bool describe_unmentioned(char *out, const struct yk_peers *peers,
         const struct yk_peer *owner =
             fault == YK_FAULT_WRONG_DEVICE ? find_device_owner(peers, peer) : NULL;
 
-        snprintf(out, YK_TROUBLE_MAX, "%s: %s%s; %s", peer->traits.device,
-                 owner != NULL ? "is the device of " : info->detail,
-                 owner != NULL ? owner->entry.id.text : "", yk_peer_remedy(peer, fault).text);
-        return true;
+        PUT(writer, "%s: %s%s", peer->traits.device,
+            owner != NULL ? "is the device of " : info->detail,
+            owner != NULL ? owner->entry.id.text : "");
+        writer->out->is_about_appliance = owner != NULL;
+        writer->out->cause_at = owner != NULL ? strlen(peer->traits.device) + strlen(": ") : 0;
+    } else if (yk_faults_has(YK_DISPLAY_FAULTS, fault) || fault == YK_FAULT_PORT_OUTDATED ||
+               fault == YK_FAULT_USB_IN_USE || fault == YK_FAULT_STATE_NOT_SAVED ||
+               fault == YK_FAULT_OTHER_NETWORK) {
+        PUT(writer, "%s", info->detail);
+    } else {
+        return false;
     }
-    if (yk_faults_has(YK_DISPLAY_FAULTS, fault) || fault == YK_FAULT_PORT_OUTDATED ||
-        fault == YK_FAULT_USB_IN_USE || fault == YK_FAULT_STATE_NOT_SAVED) {
-        snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, yk_peer_remedy(peer, fault).text);
-        return true;
-    }
-    return false;
+    advise(writer, yk_verdict_remedy(writer->verdict).text);
+    return true;
 }
 
-static void describe_twins(char *out, const struct yk_peer *twin, bool is_inherited)
+static void describe_twins(const struct writer *writer, const struct yk_peer *twin)
 {
-    snprintf(out, YK_TROUBLE_MAX,
-             "two devices use %s%s, at %s and at %s; change the ID of one, then restart the other",
-             is_inherited ? "the ID of the source " : "this ID",
-             is_inherited ? twin->entry.id.text : "", YK_HOST_TEXT(twin), YK_TWIN_TEXT(twin));
+    bool is_inherited = writer->verdict->is_inherited;
+
+    PUT(writer, "two devices use %s%s, at %s and at %s",
+        is_inherited ? "the ID of the source " : "this ID", is_inherited ? twin->entry.id.text : "",
+        YK_HOST_TEXT(twin), YK_TWIN_TEXT(twin));
+    hint(writer, "change the ID of one, then restart the other");
 }
 
-bool yk_verdict_text_anonymous(char *out, const struct yk_site *site, const struct yk_peer *peer,
-                               const struct yk_node_verdict *verdict, yk_time now)
+static void describe(const struct writer *writer, const struct yk_peer *peer)
 {
-    const struct yk_peer *source = yk_peers_find(&site->peers, &verdict->node);
-    const struct yk_fault_info *info = yk_fault_info(verdict->fault);
+    const struct yk_node_verdict *verdict = writer->verdict;
+    const struct yk_peer *source = yk_peers_find(&writer->site->peers, &verdict->node);
+
+    if (!verdict->is_inherited && describe_unmentioned(writer, peer)) {
+        return;
+    }
+    if (verdict->fault == YK_FAULT_DUPLICATE_ID) {
+        describe_twins(writer, verdict->is_inherited ? source : peer);
+    } else if (verdict->is_inherited && verdict->fault != YK_FAULT_SOURCE_OFFLINE) {
+        describe_source(writer, source);
+    } else if (describe_own(writer, peer)) {
+        return;
+    } else if (verdict->is_inherited) {
+        producer_missing(writer, peer);
+    } else if (!quote(writer, peer, yk_peer_text(peer).evidence)) {
+        PUT(writer, "%s", yk_fault_info(verdict->fault)->detail);
+        advise(writer, yk_verdict_remedy(verdict).text);
+    }
+}
+
+bool yk_trouble_describe(struct yk_trouble *trouble, const struct yk_site *site,
+                         const struct yk_peer *peer, const struct yk_node_verdict *verdict,
+                         yk_time now, bool names_holder)
+{
+    const struct writer writer = {trouble, site, verdict, now};
+    bool may_be_held =
+        verdict->fault == YK_FAULT_USB_IN_USE || verdict->fault == YK_FAULT_USB_FAILED;
+    const struct yk_peer *holder = names_holder && may_be_held && !verdict->is_inherited
+                                       ? yk_usb_holder(&site->peers, peer)
+                                       : NULL;
+    char label[YK_LABEL_MAX];
 
     if (verdict->fault == YK_FAULT_NONE) {
         return false;
     }
-    if (!verdict->is_inherited && describe_unmentioned(out, &site->peers, peer, verdict->fault)) {
+    if (holder != NULL && verdict->fault == YK_FAULT_USB_IN_USE) {
+        PUT(&writer, "the USB source is in use at %s",
+            yk_label(label, &site->peers, &holder->entry.id));
+        advise(&writer, yk_verdict_remedy(verdict).text);
         return true;
     }
-    if (verdict->fault == YK_FAULT_DUPLICATE_ID) {
-        describe_twins(out, verdict->is_inherited ? source : peer, verdict->is_inherited);
-    } else if (verdict->is_inherited && verdict->fault != YK_FAULT_SOURCE_OFFLINE) {
-        describe_source(out, site, source, now);
-    } else if (describe_own(out, site, peer, now)) {
-        if ((verdict->fault == YK_FAULT_HOST_DOWN || yk_is_cut_off(verdict->fault)) &&
-            yk_site_refused(site, &peer->entry.id, now) == NULL) {
-            yk_append(out, YK_TROUBLE_MAX, "; ", "%s", info->detail);
-        }
-    } else if (verdict->is_inherited) {
-        producer_missing(out, &site->peers, peer, now);
-    } else if (yk_plain(out, YK_TROUBLE_MAX, yk_peer_text(peer).evidence)[0] == '\0') {
-        snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, yk_verdict_remedy(verdict).text);
+    describe(&writer, peer);
+    if (holder != NULL) {
+        ADD(&writer, "%s%s is also paired with this source and may hold it",
+            yk_label(label, &site->peers, &holder->entry.id),
+            holder->presence == YK_PRESENCE_LIVE ? "" : ", which is offline,");
     }
     return true;
+}
+
+struct yk_slice yk_trouble_cause(const struct yk_trouble *trouble)
+{
+    size_t end = trouble->remedy_at > 0 ? trouble->remedy_at - strlen("; ") : strlen(trouble->text);
+
+    return (struct yk_slice){(const uint8_t *)trouble->text + trouble->cause_at,
+                             end > trouble->cause_at ? end - trouble->cause_at : 0};
 }
 
 bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer *peer,
                      const struct yk_node_verdict *verdict, yk_time now)
 {
-    bool may_be_held =
-        verdict->fault == YK_FAULT_USB_IN_USE || verdict->fault == YK_FAULT_USB_FAILED;
-    const struct yk_peer *holder =
-        may_be_held && !verdict->is_inherited ? yk_usb_holder(&site->peers, peer) : NULL;
-    bool has_text = yk_verdict_text_anonymous(out, site, peer, verdict, now);
-    char label[YK_LABEL_MAX];
+    struct yk_trouble trouble = {0};
 
-    if (holder == NULL) {
-        return has_text;
+    if (!yk_trouble_describe(&trouble, site, peer, verdict, now, true)) {
+        return false;
     }
-    yk_label(label, &site->peers, &holder->entry.id);
-    if (verdict->fault == YK_FAULT_USB_IN_USE) {
-        snprintf(out, YK_TROUBLE_MAX, "the USB source is in use at %s; %s", label,
-                 yk_verdict_remedy(verdict).text);
-    } else {
-        yk_append(out, YK_TROUBLE_MAX, "; ", "%s%s is also paired with this source and may hold it",
-                  label, holder->presence == YK_PRESENCE_LIVE ? "" : ", which is offline,");
-    }
+    memcpy(out, trouble.text, strlen(trouble.text) + 1);
     return true;
 }
 

@@ -7,6 +7,15 @@
 
 #define YK_TROUBLE_MAX 2048 /* an error text from a frame, and our text around it */
 
+/* One line, not escaped, and where its parts are. All zeros is empty. */
+struct yk_trouble {
+    char text[YK_TROUBLE_MAX];
+    size_t cause_at;         /* an age, or a place that the reader does not need, is before it */
+    size_t remedy_at;        /* after the cause and "; "; 0: the text has no remedy */
+    bool is_silent;          /* the text begins with the time since the last announcement */
+    bool is_about_appliance; /* the cause is a predicate, such as "has no input signal" */
+};
+
 /* The announced state of a live node; "lost" or "gone" for any other. */
 const char *yk_presence_name(const struct yk_peer *peer);
 /* The same for people: "offline" for a node that is lost or gone, or whose appliance is down. */
@@ -25,9 +34,13 @@ bool yk_trouble_of(char *out, const struct yk_site *site, const struct yk_peer *
 /* The same, for a caller that already has the verdict. */
 bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer *peer,
                      const struct yk_node_verdict *verdict, yk_time now);
-/* The same, without naming another port that holds the node's USB source. */
-bool yk_verdict_text_anonymous(char *out, const struct yk_site *site, const struct yk_peer *peer,
-                               const struct yk_node_verdict *verdict, yk_time now);
+/* The same with its parts, into an empty `trouble`. It names another port that holds the node's USB
+ * source only with `names_holder`. */
+bool yk_trouble_describe(struct yk_trouble *trouble, const struct yk_site *site,
+                         const struct yk_peer *peer, const struct yk_node_verdict *verdict,
+                         yk_time now, bool names_holder);
+/* The text without age and remedy; may be empty. */
+struct yk_slice yk_trouble_cause(const struct yk_trouble *trouble);
 /* Writes cause and remedy when an active screen announces that it lacks the feature. False when it
  * does not. */
 bool yk_playback_warning(char out[YK_PLAYBACK_TEXT_MAX], const struct yk_peer *peer,

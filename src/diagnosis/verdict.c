@@ -11,8 +11,8 @@
 /* No source causes these, and no other source would give such a screen a picture. */
 #define BROKEN_SCREEN yk_faults_merge(YK_FAULTS(YK_FAULT_PLAYER_MISSING), YK_DEVICE_FAULTS)
 
-/* COMPATIBILITY: agents up to 9424c83 announce no codes. Only this function and usb.c match a
- * node's sentences. These are that release's: never update or extend them. */
+/* COMPATIBILITY: agents up to 9424c83 announce no codes. Only this function and usb.c derive
+ * a fault from a node's sentences. These are that release's: never update or extend them. */
 static yk_faults faults_of_9424c83(const struct yk_peer *peer)
 {
     static const struct {
@@ -71,7 +71,8 @@ static enum yk_fault fault_of_state(const struct yk_peer *peer)
 
 yk_faults yk_faults_of(const struct yk_peer *peer)
 {
-    yk_faults faults = peer->has_faults ? peer->faults : faults_of_9424c83(peer);
+    yk_faults faults =
+        peer->has_faults ? peer->faults : yk_faults_merge(peer->faults, faults_of_9424c83(peer));
     enum yk_fault fault = worst(faults);
 
     if (fault == YK_FAULT_NONE ||
@@ -85,6 +86,17 @@ bool yk_same_host(const struct yk_peer *a, const struct yk_peer *b)
 {
     return yk_peer_host(a)[0] != 0 && memcmp(yk_peer_host(a), yk_peer_host(b), 4) == 0 &&
            yk_peer_place(a).network == yk_peer_place(b).network;
+}
+
+const char *yk_fault_offline(enum yk_fault fault)
+{
+    static const char *const subjects[YK_FAULT_END] = {
+        [YK_FAULT_HOST_DOWN] = "device",          [YK_FAULT_OFFLINE] = "device",
+        [YK_FAULT_DEVICE_OFFLINE] = "device",     [YK_FAULT_SOURCE_OFFLINE] = "source",
+        [YK_FAULT_SERVER_UNREACHABLE] = "source", [YK_FAULT_SERVER_STALLED] = "source",
+        [YK_FAULT_INPUT_LINK_FAILED] = "keyboard"};
+
+    return subjects[fault];
 }
 
 bool yk_is_cut_off(enum yk_fault fault)
@@ -363,8 +375,8 @@ const char *yk_fault_owner_name(enum yk_fault_owner owner)
 struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict)
 {
     enum yk_fault fault = verdict->fault;
-    struct yk_remedy remedy =
-        yk_remedy_fill(yk_fault_info(fault)->remedy, verdict->node.text, verdict->is_appliance);
+    struct yk_remedy remedy = yk_remedy_fill(yk_remedy_choose(fault, verdict->is_on_box),
+                                             verdict->node.text, verdict->is_appliance);
 
     if (verdict->is_relayed && (fault == YK_FAULT_OFFLINE || fault == YK_FAULT_HOST_DOWN ||
                                 fault == YK_FAULT_SOURCE_OFFLINE)) {
@@ -375,6 +387,11 @@ struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict)
                   "if they are in two networks, each relay must hear the other");
     }
     return remedy;
+}
+
+bool yk_verdict_replaces_advice(const struct yk_node_verdict *verdict)
+{
+    return verdict->is_on_box && yk_fault_info(verdict->fault)->box_remedy[0] != '\0';
 }
 
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict)

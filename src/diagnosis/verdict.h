@@ -9,12 +9,13 @@
 enum yk_off { YK_OFF_NO, YK_OFF_BY_SETTING, YK_OFF_BY_REMOTE };
 
 struct yk_node_verdict {
-    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next seven members are zero */
+    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next eight members are zero */
     enum yk_impact impact;
     enum yk_fault_owner owner; /* never YK_BLAME_NODE for a fault */
     struct yk_id node;         /* where to look: the node itself or its source */
     bool is_inherited;         /* it follows from the source's state, not from the node's own */
     bool is_appliance;         /* `node` is known to be one */
+    bool is_on_box;            /* `node` runs on a box; only the control server knows and sets it */
     bool is_relayed;           /* `node` is known to be in another network */
     bool is_source_unplugged;  /* it is inherited from an appliance that does not respond */
     /* These three describe a screen with or without a fault. */
@@ -62,10 +63,14 @@ struct yk_node_verdict yk_verdict_from_source(const struct yk_peer *source);
 struct yk_node_verdict yk_verdict_make(enum yk_fault fault, const struct yk_id *node,
                                        enum yk_role role);
 struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict);
+/* True if that remedy takes the place of any other advice, which may need a shell. */
+bool yk_verdict_replaces_advice(const struct yk_node_verdict *verdict);
 /* The values are valid as long as `verdict` is. */
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict);
 const char *yk_fault_owner_name(enum yk_fault_owner owner);
 
+/* What a fault reports as offline: "device", "source" or "keyboard"; NULL: nothing. */
+const char *yk_fault_offline(enum yk_fault fault);
 /* True for the verdicts on a node whose whole network is out of reach. */
 bool yk_is_cut_off(enum yk_fault fault);
 /* True when both nodes are known to run at one address in one network. */

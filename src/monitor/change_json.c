@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "diagnosis/label.h"
 #include "monitor/line.h"
 
 /* Unix time in seconds with microseconds. Written as digits, as a double would round it. */
@@ -17,6 +18,19 @@ void yk_timestamp_json(struct yk_json_writer *line, struct yk_timestamp at)
     yk_json_raw(line, yk_slice_of(text));
 }
 
+static void write_sent_by(struct yk_json_writer *line, const struct yk_id *origin)
+{
+    struct yk_origin_parts sender = yk_origin_parse(origin->text);
+
+    if (sender.program != NULL) {
+        yk_json_key(line, "sent_by");
+        yk_json_open(line, '{');
+        yk_line_name(line, "program", sender.program);
+        yk_line_name(line, "name", sender.name);
+        yk_json_close(line, '}');
+    }
+}
+
 void yk_operation_members(struct yk_json_writer *line, const struct yk_operation *operation,
                           yk_time now)
 {
@@ -27,6 +41,7 @@ void yk_operation_members(struct yk_json_writer *line, const struct yk_operation
     yk_line_name(line, "outcome", yk_operation_outcome_name(operation->outcome));
     yk_line_name(line, "reason", yk_reason_name(operation->reason));
     yk_line_name(line, "sender", operation->sender.text);
+    write_sent_by(line, &operation->sender);
     yk_line_unsigned(line, "intents", operation->intents);
     if (operation->asked == 0) { /* only its acknowledgment was received */
         yk_line_null(line, "age_ms");
@@ -83,6 +98,7 @@ void yk_change_members(struct yk_json_writer *line, const struct yk_observer *ob
     yk_timestamp_json(line, at);
     yk_line_text(line, "what", true, yk_change_name(change));
     yk_line_name(line, "id", change->id.text);
+    write_sent_by(line, &change->id);
     yk_line_bool(line, "said", change->kind == YK_CHANGE_EVENT);
     write_detail(line, observer, change);
 }

@@ -175,6 +175,11 @@ static void write_node(const struct yk_http_view *view, struct yk_json_writer *l
     const struct yk_observer *observer = view->observer;
     char trouble[YK_TROUBLE_MAX], brief[YK_MEDIA_TEXT_MAX] = "";
     struct yk_node_verdict verdict = yk_verdict_of(&observer->site.peers, peer);
+
+    if (view->locate != NULL) {
+        view->locate(view->context, &verdict);
+    }
+
     bool troubled = yk_verdict_text(trouble, &observer->site, peer, &verdict, view->at.now);
 
     yk_json_open(line, '{');

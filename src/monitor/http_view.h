@@ -32,6 +32,8 @@ struct yk_http_view {
     /* For a program that knows more nodes than `observer`; NULL: the view groups the verdicts. */
     struct yk_problem_label (*problem_group)(const void *context,
                                              const struct yk_node_verdict *verdict);
+    /* For a program that knows which nodes run on boxes; may be NULL. */
+    void (*locate)(const void *context, struct yk_node_verdict *verdict);
     const void *context;
     struct yk_timestamp started, at; /* `at`: the time for which documents are written */
     void *memory;                    /* of `rates` */

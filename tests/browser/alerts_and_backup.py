@@ -36,6 +36,8 @@ def test_an_admin_sets_and_tests_alerts(lab):
     with venue.page("owner", "admin") as admin:
         admin.tab("setup/alerts")
         admin.wait_text("#tab-setup", "Alerts are off")
+        admin.does("#tab-setup [role=switch]", answer="Unused sources are ignored.")
+        wait_for("the setting", lambda: venue.control.call("GET", "/state")["site"]["wait_for_screen"])
         admin.press("Add webhook")
         fill(admin, URL=f"chat.example/{SECRET}")
         admin.press("Save")

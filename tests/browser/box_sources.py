@@ -5,6 +5,7 @@ from box_host import FAKE_ENCODER, BoxHost
 from case import equal, exits, true
 from engineer import choose, write
 from lab import wait_for
+from networks import keep
 from projector import Projector
 from venue import SIZES, Venue
 
@@ -44,6 +45,13 @@ def add_a_camera_and_correct_its_password(admin, box):
     true("rtsps:" not in node_files(box), "trying saves nothing")
     admin.audit("a camera that refuses the login")
     admin.does("Add anyway", answer=f"Done Added {CAMERA}")
+
+    admin.wait_text(".device-panel", "Correct the username or password")
+    keep(admin, "box-fault-panel")
+    admin.press("1 problem")
+    admin.wait_text(".problem", "(status 401); correct the username or password")
+    keep(admin, "box-fault-problem")
+    admin.keys("Escape")
 
     admin.activate("Change the login")
     wait_focus(admin, "password")

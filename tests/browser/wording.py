@@ -179,7 +179,8 @@ def test_every_log_action_reads_as_a_sentence(lab):
                      "Saved preset Match: screens and sources, confirmation", "Deleted room Patio", "Saved device old-tv: order"):
             anna.wait_text(".listing", text)
         equal(anna.run("return [-36000, 90, 400 * 86400].map(clockErrorText)"), ["10 hours behind", "90 seconds ahead", "400 days ahead"], "clock errors")
-        equal(anna.run("return ['desk-desk-1', 'agent-take', 'agent-other'].map((name) => senderText(name + '-0123456789abcdef'))"),
+        senders = [{"program": "desk", "name": "desk-1"}, {"program": "desk", "name": None}, None]
+        equal(anna.run("return arguments[0].map((by) => senderText({ sender: 'agent-other-0123456789abcdef', sent_by: by }, plain))", senders),
               ["keyboard of desk-1", "a desk's keyboard", "agent-other-0123456789abcdef"], "the senders of a hotkey")
         line = {"screen": "bar-tv-1", "source": None, "before": None, "source_hidden": True, "outcome": "forbidden", "text": "not available"}
         anna.run("handleChange('switch', arguments[0])", {"request": 2 ** 50, "time": 0, "what": "switch", "account": "Marc", "lines": [line], "clock_ahead_ms": -36e6})

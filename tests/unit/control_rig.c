@@ -308,6 +308,7 @@ static void end_job(void)
     json_decref(job);
     job = NULL;
     bar_step((struct yk_control_input){.kind = YK_CONTROL_STORED,
+                                       .cause_size = strcspn(bar.disk_problem, ";"),
                                        .as.stored = {bar.disk_problem, result}});
     json_decref(result);
 }
@@ -358,6 +359,7 @@ void bar_control(bool on)
         .problem_secret = {(uint8_t)seed, (uint8_t)(seed >> 8)},
         .wall = {control_wall_ns(), bar.now},
         .read_destination = yk_alert_destination_read,
+        .is_on_box = bar.is_on_box,
         .alert_after = bar.alert_after,
         .alert_waits_for_screen = bar.waits_for_screen,
         .has_channel = {[YK_CHANNEL_WEBHOOK] = bar.alert_after != 0 && !bar.lacks_webhook,

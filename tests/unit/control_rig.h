@@ -39,6 +39,7 @@ struct bar {
     int64_t clock_ahead_ns;     /* of control's host */
     yk_time alert_after;        /* for the next start of control */
     bool waits_for_screen;      /* likewise */
+    bool is_on_box;             /* likewise */
     const struct yk_zone *zone; /* likewise; NULL: UTC */
     json_t *site;               /* likewise, as in control.json; borrowed */
     struct dice dice;

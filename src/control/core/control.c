@@ -14,6 +14,7 @@
 #include "control/core/calls/views.h"
 #include "control/core/model/boxes.h"
 #include "control/core/model/networks.h"
+#include "control/core/model/notes.h"
 #include "control/core/saving.h"
 #include "control/core/schedules/scheduler.h"
 #include "control/core/schedules/scheduler_state.h"
@@ -60,10 +61,13 @@ struct yk_control *yk_control_new(const struct yk_control_options *options)
     yk_auth_init(&control->problem_secret,
                  (struct yk_slice){options->problem_secret, sizeof options->problem_secret},
                  (struct yk_slice){NULL, 0});
-    control->site = json_pack("{s:s?, s:s?}", "name", yk_text_of(options->site, "name"),
-                              "time_zone", yk_text_of(options->site, "time_zone"));
+    control->site = json_pack("{s:s?, s:s?, s:b}", "name", yk_text_of(options->site, "name"),
+                              "time_zone", yk_text_of(options->site, "time_zone"),
+                              "wait_for_screen", options->alert_waits_for_screen);
+    control->is_on_box = options->is_on_box;
     control->time_zones = options->time_zones;
     control->notes = json_pack("{s:s*}", "open", options->auth->key.set ? NULL : YK_CONTROL_OPEN);
+    control->cause_sizes = json_object();
     control->records = json_pack("{s:{s:{}}}", YK_SITE_TABLE, YK_SITE_RECORD);
     control->unsaved = json_object();
     control->outcomes = json_object();
@@ -94,8 +98,9 @@ static void clear_effects(struct yk_control *control)
 
 void yk_control_free(struct yk_control *control)
 {
-    json_t *const values[] = {control->site, control->notes, control->records, control->unsaved,
-                              control->rows, control->job,   control->changed, control->new_rows};
+    json_t *const values[] = {control->site,    control->notes,   control->cause_sizes,
+                              control->records, control->unsaved, control->rows,
+                              control->job,     control->changed, control->new_rows};
 
     clear_effects(control);
     for (struct yk_switch *request; (request = control->switches) != NULL;
@@ -182,14 +187,14 @@ static void on_network(struct yk_control *control, const char *problem)
     yk_control_note(control, "network", problem);
 }
 
-static void on_surface(struct yk_control *control, json_t *facts)
+static void on_surface(struct yk_control *control, json_t *facts, size_t cause_size)
 {
     const char *name = yk_text_of(facts, "name"), *why = yk_text_of(facts, "why");
 
     if (!json_equal(facts, yk_record(control, "surfaces", name))) {
         json_object_set(yk_records(control, "surfaces"), name, facts);
         yk_record_show(control, "surfaces", name);
-        yk_control_note(control, name, why != NULL ? why : "");
+        yk_note_set(control, name, why != NULL ? why : "", cause_size);
     }
 }
 
@@ -219,10 +224,10 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
         on_network(control, input->as.network_problem);
         break;
     case YK_CONTROL_SURFACE:
-        on_surface(control, input->as.surface);
+        on_surface(control, input->as.surface, input->cause_size);
         break;
     case YK_CONTROL_WARNING:
-        yk_control_note(control, input->as.warning.what, input->as.warning.text);
+        yk_note_set(control, input->as.warning.what, input->as.warning.text, input->cause_size);
         break;
     case YK_CONTROL_HASHED:
         yk_password_hashed(control, input->as.hash);
@@ -234,6 +239,7 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
         yk_events_unwatch(control, input->as.account);
         break;
     case YK_CONTROL_STORED:
+        yk_note_set(control, "database", input->as.stored.problem, input->cause_size);
         yk_saving_ended(control, input->as.stored.problem, input->as.stored.result);
         break;
     case YK_CONTROL_POSTED:

@@ -55,6 +55,7 @@ struct yk_control_options {
     /* Checks a destination from the API, without I/O. Returns a new view, or NULL and `why`. */
     json_t *(*read_destination)(enum yk_channel channel, const json_t *record,
                                 struct yk_refusal *why);
+    bool is_on_box;              /* its host has no shell */
     bool alert_waits_for_screen; /* an offline source counts only while a screen needs it */
 
     uint8_t problem_secret[YK_PROBLEM_SECRET_SIZE]; /* random at each start */
@@ -112,6 +113,7 @@ enum yk_control_input_kind {
 struct yk_control_input {
     enum yk_control_input_kind kind;
     yk_time now;
+    size_t cause_size; /* in the text of a warning, a failed job or a surface; 0: all of it */
     union {
         struct {
             struct yk_slice bytes;
@@ -205,6 +207,8 @@ const char *yk_control_time_zone(const struct yk_control *control, const json_t 
 
 /* What it has heard of the site. */
 const struct yk_observer *yk_control_observer(const struct yk_control *control);
+/* Sets `is_on_box`, which selects the verdict's remedy. */
+void yk_control_locate(const struct yk_control *control, struct yk_node_verdict *verdict);
 /* The `problem_group` of a node with this verdict, for both APIs. */
 struct yk_problem_label yk_control_problem_group(const struct yk_control *control,
                                                  const struct yk_node_verdict *verdict);

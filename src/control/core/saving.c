@@ -6,6 +6,7 @@
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/key_rotation.h"
 #include "control/core/model/hosts.h"
+#include "control/core/model/notes.h"
 #include "control/core/model/record_types.h"
 #include "control/core/schedules/scheduler.h"
 #include "control/core/switching/answers.h"
@@ -186,7 +187,6 @@ static void serve(struct yk_call *call, const char *problem, json_t *result)
 
 void yk_saving_ended(struct yk_control *control, const char *problem, json_t *result)
 {
-    yk_control_note(control, "database", problem);
     if (problem[0] != 0) {
         save_again(control);
     } else if (!control->is_loaded) {
@@ -279,9 +279,9 @@ void yk_saving_advance(struct yk_control *control)
     bool has_hung = control->job != NULL && yk_control_is_due(control, control->job_at + SLOW);
 
     if (has_hung) {
-        yk_control_note(
-            control, "database",
-            "database: the disk is not responding (switching still works); check \"dmesg\"");
+        yk_note_advise(control, "database",
+                       "database: the disk is not responding (switching still works)",
+                       "check \"dmesg\"");
         open_up(control);
     }
     for (struct yk_call **at = &control->calls, *call; (call = *at) != NULL;) {

@@ -312,20 +312,20 @@ void yk_backups_advise(const char *database, char advice[YK_REFUSAL_MAX])
               written);
 }
 
-void yk_backups_preserve(const char *database, char warning[YK_REFUSAL_MAX])
+void yk_backups_preserve(const char *database, struct yk_refusal *warning)
 {
     char backup[NAME_MAX_BYTES];
     char kept[NAME_MAX_BYTES];
     unsigned number = 1;
 
-    warning[0] = 0;
+    warning->text[0] = 0;
     if (!find_intact(backup, database)) {
         return;
     }
     while (yk_file_is_there(name_of(kept, database, "previous", number))) {
         number++;
     }
-    yk_append(warning, YK_REFUSAL_MAX, "",
+    yk_refuse(warning, YK_EXIT_OK,
               "database %s was missing, so a new one was created; to recover the previous data, "
               "stop yoke-control and restore the backup %s; otherwise restart it to clear this "
               "warning",

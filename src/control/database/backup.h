@@ -31,4 +31,4 @@ void yk_backups_advise(const char *database, char advice[YK_REFUSAL_MAX]);
 
 /* For a database that is about to be created: moves the newest intact backup out of the rotation,
  * and writes a warning that names it; "" if there is no backup. */
-void yk_backups_preserve(const char *database, char warning[YK_REFUSAL_MAX]);
+void yk_backups_preserve(const char *database, struct yk_refusal *warning);

@@ -127,7 +127,7 @@ static bool create(struct yk_store *store, struct yk_refusal *why)
             &session, strerror(error),
             "check that its directory exists, is writable and has free space (retrying)");
     }
-    yk_backups_preserve(store->path, store->warning);
+    yk_backups_preserve(store->path, &store->warning);
     return true;
 }
 

@@ -16,7 +16,7 @@ struct yk_store {
     struct yk_clock_reading now;   /* to be set before each job */
     int64_t saved_at_ms;           /* monotonic time of the load or the last save */
     int64_t clock_jump_ms;         /* that log retention does not trust yet; 0: none */
-    char warning[YK_REFUSAL_MAX];  /* the database was missing although it had backups; "": no */
+    struct yk_refusal warning;     /* the database was missing although it had backups; "": no */
     /* Random numbers that our last write, and the last try, put into the file. A file with another
      * one is not what we have in memory. */
     int64_t stamp, tried_stamp;

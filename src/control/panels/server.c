@@ -109,7 +109,7 @@ static void report_shortage(struct server *server, int error)
               "%s: cannot accept connections: %s; check memory and the open file limit",
               server->panels.surface.name, strerror(error));
     stop_listening(server);
-    yk_surface_report(&server->panels.surface, why.text);
+    yk_surface_report(&server->panels.surface, &why);
 }
 
 static void on_connection(uv_poll_t *poll, int status, int events)
@@ -144,7 +144,7 @@ static void start_listening(struct server *server)
         if (errno == EADDRINUSE && dialect->if_held != NULL) {
             yk_append(why.text, sizeof why.text, " ", "(%s)", dialect->if_held);
         }
-        yk_surface_report(surface, why.text);
+        yk_surface_report(surface, &why);
         return;
     }
     listener = yk_allocate(sizeof *listener);
@@ -162,7 +162,7 @@ static void start_listening(struct server *server)
         yk_label_clean(name, sizeof name, server->panels.settings->site, "yoke");
         server->mdns = yk_mdns_start(name, "_blackmagic._tcp", "class=Videohub", surface->endpoint);
     }
-    yk_surface_report(surface, "");
+    yk_surface_report(surface, &(struct yk_refusal){0});
 }
 
 static void open_server(struct yk_surface *surface)
@@ -191,7 +191,7 @@ static void open_server(struct yk_surface *surface)
         break;
     }
     disconnect_all(server);
-    yk_surface_report(surface, why.text);
+    yk_surface_report(surface, &why);
 }
 
 /* ---- turns */

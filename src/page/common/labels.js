@@ -73,14 +73,12 @@ const deviceCountText = (sources, screens) => [sources > 0 && count(sources, "so
 
 /**
  * "command line on desk" for the origin cli-desk-0123456789abcdef.
- * @param {string} sender
+ * @param {{sender: string, sent_by?: {program: "cli" | "control" | "desk", name: string | null}}} record
  * @param {(id: string) => string} nameOf names a desk's screen
  * @returns {string}
  */
-function senderText(sender, nameOf = plain) {
-  const name = sender.match(/^(.*)-[0-9a-f]{16}$/)?.[1] ?? "";
-  if (name.startsWith("desk-")) return "keyboard of " + nameOf(name.slice("desk-".length));
-  if (name === "agent-take" || name === "agent-drop") return "a desk's keyboard";
-  const [, program, host] = name.match(/^(cli|control)(?:-(.*))?$/) ?? [];
-  return program ? (program === "cli" ? "command line" : "control server") + (host ? " on " + host : "") : plain(sender);
+function senderText({ sender, sent_by: by }, nameOf) {
+  if (!by) return plain(sender);
+  if (by.program === "desk") return by.name ? "keyboard of " + nameOf(by.name) : "a desk's keyboard";
+  return (by.program === "cli" ? "command line" : "control server") + (by.name ? " on " + by.name : "");
 }

@@ -164,7 +164,7 @@ function roomPicker(legend, names) {
 
 // ---- dialogs
 
-/** @typedef {{error?: string, text?: string, field?: string, keepsOpen?: boolean}} FormAnswer */
+/** @typedef {{error?: string, text?: string, field?: string, detail?: string, prompt?: string, keepsOpen?: boolean}} FormAnswer */
 
 /**
  * Marks the field for a member of a request, so that an error about that member leads to it.
@@ -185,12 +185,10 @@ const memberField = (dialog, member = "") => dialog.querySelector(`[data-member=
  * @param {HTMLElement} dialog
  * @param {FormAnswer} answer
  */
-function showFormError(dialog, { text, field: named }) {
-  const member = named ?? text.match(/^\w+/)?.[0];
+function showFormError(dialog, { text, field: member, detail, prompt }) {
   const field = memberField(dialog, member);
   const label = field?.closest(".field, fieldset")?.firstChild.textContent;
-  const worded = label ? text.replace(/^(\w+): (missing; )?/, (start, word, missing) => word !== member ? start : missing ? "" : label + ": ") : text;
-  setText(dialog.querySelector("form > .form-problem"), sentence(worded));
+  setText(dialog.querySelector("form > .form-problem"), sentence(prompt ?? (label && detail ? `${label}: ${detail}` : text)));
   field?.closest("details")?.setAttribute("open", "");
   (field?.querySelector("input") ?? field)?.focus();
 }

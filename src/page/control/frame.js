@@ -159,7 +159,7 @@ function passedLockBar(row) {
   const putBack = () => { Close(); revertBypass(row); };
   return frame.read.has(row.request) ? [] : {
     request: row.request,
-    text: `${screensText(row.lines.map((line) => line.screen))}: lock bypassed at ${timeText(row.time, true)} (${senderText(row.sender, screenName)}).`,
+    text: `${screensText(row.lines.map((line) => line.screen))}: lock bypassed at ${timeText(row.time, true)} (${senderText(row, screenName)}).`,
     isUrgent: true,
     actions: maySwitch() ? { Revert: putBack, Close } : { Close },
   };

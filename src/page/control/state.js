@@ -14,7 +14,7 @@ const HEALTHY = { severity: null, label: "", detail: "", icon: null, picture: nu
 const DISCOVERING = { ...HEALTHY, label: "Checking", icon: "unknown" };
 
 /** @param {ScreenView} screen */
-const faultLabel = ({ verdict }) => verdict.label === "Offline" ? "Screen offline" : verdict.label;
+const faultLabel = ({ verdict }) => verdict.offline === "device" ? "Screen offline" : verdict.label;
 
 /**
  * "Racing offline"
@@ -24,7 +24,7 @@ function fallbackCause({ shows, verdict }) {
   if (shows === null || !verdict) {
     return shows === null ? "No source" : sourceName(shows) + " interrupted";
   }
-  return verdict.label === "Source offline" ? sourceName(shows) + " offline" : `${sourceName(shows)}: ${verdict.label}`;
+  return verdict.offline === "source" ? sourceName(shows) + " offline" : `${sourceName(shows)}: ${verdict.label}`;
 }
 
 /**
@@ -57,7 +57,7 @@ function screenState(screen) {
     return DISCOVERING;
   }
   if (lacksPicture(screen)) {
-    return { ...HEALTHY, severity: "red", label: "No picture", detail: screen.verdict.label === "No picture" ? "" : faultLabel(screen), icon: "nopicture" };
+    return { ...HEALTHY, severity: "red", label: "No picture", detail: screen.verdict.code === "no-picture" ? "" : faultLabel(screen), icon: "nopicture" };
   }
   if (fault && (!isPicture(screen) || isOff(screen))) {
     return { ...HEALTHY, severity: "amber", label: screen.verdict.label, icon: "warning" };

@@ -42,7 +42,7 @@ const unseenLines = (lines) => lines.filter((line) => isApplied(line) && line.of
 function reportDark(dark, undoOffer) {
   const [{ source, verdict }] = dark;
   const sources = new Set(dark.map((line) => line.source)).size;
-  const state = verdict.label === "Source offline" ? "is offline" : verdict.code === "no-signal" ? "has no signal" : "has a fault";
+  const state = verdict.offline === "source" ? "is offline" : verdict.code === "no-signal" ? "has no signal" : "has a fault";
   return sources === 1
     ? say(verdict.label, `${linesText(dark)}\nSwitched, but ${sourceName(source)} ${state}.`, "bad", undoOffer)
     : say(`${sources} sources not working`, linesText(dark), "bad", undoOffer);

@@ -43,7 +43,7 @@ const monitor = {
   monitor.notes = () => (monitor.state?.notes || []).filter((note) => !monitor.host.showsNote(note))
     .map((note) => ({ ...note, isGrave: SILENCE_NOTES.includes(note.what) }));
 
-  monitor.titleOf = (id) => monitor.nodes.get(id)?.title ?? senderText(id, monitor.titleOf);
+  monitor.titleOf = (id) => monitor.nodes.get(id)?.title ?? plain(id);
 
   monitor.troubled = () => [...monitor.nodes.values()].filter((node) => node.isTrouble).sort((a, b) => a.rank - b.rank);
 

@@ -111,7 +111,7 @@
     const severity = severityOfOutcome(outcome);
     const source = !op ? "" : " \u2192 " + sourceTitle(producer);
     const account = sender && monitor.host.authorOf?.(operation);
-    const who = account ? ", requested by " + nameText(account) : sender ? ` (${senderText(sender, monitor.titleOf)})` : "";
+    const who = account ? ", requested by " + nameText(account) : sender ? ` (${senderText(operation, monitor.titleOf)})` : "";
     renderRow(row, severity, SEVERITY_GLYPHS[severity], monitor.titleOf(consumer) + source,
       `${outcomeText(operation)} ${monitor.duration(settled)} ago${who}`);
   }
@@ -139,7 +139,7 @@
     setRows(events.list, [...all].reverse(), (event) => event.event, () => make("li", "monitor-row"), (row, event) => {
       const [severity, text] = describeEvent(event);
       row.time ??= monitor.host.timeText(event.time);
-      renderRow(row, severity, SEVERITY_GLYPHS[severity], monitor.titleOf(event.id), row.time + " " + text);
+      renderRow(row, severity, SEVERITY_GLYPHS[severity], event.sent_by ? senderText({ ...event, sender: event.id }, monitor.titleOf) : monitor.titleOf(event.id), row.time + " " + text);
     });
   }
 

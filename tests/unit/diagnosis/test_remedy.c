@@ -1,6 +1,7 @@
 #include <string.h>
 
-#include "diagnosis/verdict.h"
+#include "diagnosis/label.h"
+#include "diagnosis/report.h"
 #include "lib/suite.h"
 
 START_TEST(a_remedy_names_the_unit_of_the_node)
@@ -57,12 +58,67 @@ START_TEST(the_verdict_on_an_appliance_names_the_shared_unit)
 }
 END_TEST
 
+START_TEST(a_report_is_split_at_its_advice)
+{
+    static const struct {
+        const char *text;
+        enum yk_fault fault;
+        bool is_on_box;
+        const char *cause;
+        bool is_about_appliance;
+    } cases[] = {
+        {"a; b; check c; check d", YK_FAULT_DRIVER_FAILED, false, "a; b", false},
+        {"a; scale it down", YK_FAULT_PICTURE_TOO_LARGE, false, "a", false},
+        {"/x: a; run b", YK_FAULT_DRIVER_FAILED, false, "/x: a; run b", false},
+        {"/x y: a; run b", YK_FAULT_DRIVER_FAILED, true, "a", false},
+        {"/x", YK_FAULT_DRIVER_FAILED, true, "/x", false},
+        {"a; lower its resolution", YK_FAULT_NO_SIGNAL, true, "a; lower its resolution", false},
+        {"10.0.5.1: has no signal; check it", YK_FAULT_NO_SIGNAL, false, "has no signal", true},
+        {"10.0.5.11: has no signal", YK_FAULT_NO_SIGNAL, false, "10.0.5.11: has no signal", false},
+        {"10.0.5.1: no route", YK_FAULT_DEVICE_OFFLINE, false, "10.0.5.1: no route", false},
+    };
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct yk_node_verdict verdict = {.fault = cases[i].fault, .is_on_box = cases[i].is_on_box};
+        struct yk_report_parts parts = yk_report_split(cases[i].text, "10.0.5.1", &verdict);
+
+        ck_assert_uint_eq(parts.cause_end - parts.cause_at, strlen(cases[i].cause));
+        ck_assert_mem_eq(cases[i].text + parts.cause_at, cases[i].cause, strlen(cases[i].cause));
+        ck_assert(parts.is_about_appliance == cases[i].is_about_appliance);
+    }
+}
+END_TEST
+
+START_TEST(a_sender_is_known_by_its_prefix_and_its_random_suffix)
+{
+    static const char *const cases[][3] = {
+        {"desk-desk-1-0123456789abcdef", "desk", "desk-1"},
+        {"agent-take-0123456789abcdef", "desk", ""},
+        {"cli-0123456789abcdef", "cli", ""},
+        {"control-bar-0123456789abcdef", "control", "bar"},
+        {"agent-other-0123456789abcdef", NULL, ""},
+        {"desk-1-0123456789abcdeg", NULL, ""},
+        {"desk-1", NULL, ""},
+        {NULL, NULL, ""},
+    };
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct yk_origin_parts sender = yk_origin_parse(cases[i][0]);
+
+        ck_assert_pstr_eq(sender.program, cases[i][1]);
+        ck_assert_str_eq(sender.name, cases[i][2]);
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
         a_remedy_names_the_unit_of_the_node,
         every_remedy_fits_with_the_longest_id_and_keeps_no_placeholder,
         the_verdict_on_an_appliance_names_the_shared_unit,
+        a_report_is_split_at_its_advice,
+        a_sender_is_known_by_its_prefix_and_its_random_suffix,
         NULL,
     };
 

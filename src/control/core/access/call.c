@@ -6,6 +6,7 @@
 #include "base/members.h"
 #include "base/utf8.h"
 #include "control/core/model/name_index.h"
+#include "control/core/model/notes.h"
 
 #define STRING_MAX 1024 /* bytes */
 #define PLACE_SIZE 48   /* of an item in the body */
@@ -89,12 +90,31 @@ void yk_call_answer(struct yk_call *call, const char *type, json_t *more)
     answer(call, 200, yk_document_of(type, more));
 }
 
+struct yk_call *yk_call_about(struct yk_call *call, const char *field)
+{
+    call->field = field;
+    return call;
+}
+
+/* A form puts its own label before the text. NULL: the text does not begin with the field. */
+static const char *without_field(const char *text, const char *field)
+{
+    size_t size = field != NULL ? strlen(field) : 0;
+
+    return size > 0 && text != NULL && strncmp(text, field, size) == 0 &&
+                   strncmp(text + size, ": ", 2) == 0
+               ? text + size + 2
+               : NULL;
+}
+
 bool yk_call_refuse_with(struct yk_call *call, enum yk_error error, json_t *more)
 {
     json_t *document = yk_document_of("error", json_pack("{s:s}", "error", errors[error].word));
 
     json_object_update_new(document, more);
     json_object_set_new(document, "field", json_string(call->field));
+    json_object_set_new(document, "detail",
+                        json_string(without_field(yk_text_of(document, "text"), call->field)));
     if (call->refusal != NULL && *call->refusal == NULL) {
         *call->refusal = json_incref(json_object_get(document, "text"));
         call->ticket = 0;
@@ -116,12 +136,18 @@ bool yk_call_refuse(struct yk_call *call, enum yk_error error, const char *forma
                                          error == YK_ERROR_UNKNOWN ? json_array() : NULL));
 }
 
+bool yk_call_lacks_shell(const struct yk_call *call)
+{
+    return call->is_remote || (call->control->is_on_box && !call->is_local_user);
+}
+
 bool yk_call_refuse_database(struct yk_call *call)
 {
     return yk_call_refuse(
         call, YK_ERROR_DATABASE, "%s",
-        yk_text_of(call->who, "account") != NULL
-            ? yk_text_of(call->control->notes, "database")
+        yk_text_of(call->who, "account") != NULL ? yk_note_get(call->control, "database").text
+        : call->control->is_on_box
+            ? "cannot sign in: the database is unavailable; " YK_SERVER_BOX_REMEDY
             : "cannot sign in: the database is unavailable; see \"journalctl -u yoke-control\"");
 }
 
@@ -147,10 +173,18 @@ bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank)
                               "an admin can run: yoke account %s --rename %s",
                               account, json_string_value(similar), account);
     }
-    return yk_call_refuse(
-        call, YK_ERROR_FORBIDDEN, "%s %s; an admin can run: yoke account %s --role %s", account,
-        call->rights.rank == YK_RANK_NONE ? "has no account" : "does not have permission", account,
-        rank == YK_RANK_ADMIN ? "admin --rooms '*'" : "operator");
+
+    const char *cause =
+        call->rights.rank == YK_RANK_NONE ? "has no account" : "does not have permission";
+
+    if (yk_call_lacks_shell(call)) {
+        return yk_call_refuse(
+            call, YK_ERROR_FORBIDDEN, "%s %s; an admin can make it %s under Settings > Accounts",
+            account, cause, rank == YK_RANK_ADMIN ? "an admin of all rooms" : "an operator");
+    }
+    return yk_call_refuse(call, YK_ERROR_FORBIDDEN,
+                          "%s %s; an admin can run: yoke account %s --role %s", account, cause,
+                          account, rank == YK_RANK_ADMIN ? "admin --rooms '*'" : "operator");
 }
 
 static bool has_type(const json_t *value, char type)
@@ -187,6 +221,7 @@ static bool refuse_value(struct yk_call *call, const char *place, const char *me
     const json_t *item;
     size_t i;
 
+    yk_call_about(call, place[0] == 0 ? member : NULL);
     if (json_array_size(value) > YK_LIST_MAX && (types[0] == 'l' || types[0] == 'a')) {
         return yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s: %zu items are too many; expected %s",
                               place, member, json_array_size(value), type_name(types[0]));
@@ -289,7 +324,7 @@ bool yk_call_check_text(struct yk_call *call, const char *what, const char *text
                point != 0x2028 && point != 0x2029;
     }
     return text == NULL || good ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX,
+           yk_call_refuse(yk_call_about(call, what), YK_ERROR_SYNTAX,
                           "%s: \"%s\" is invalid; use 1 to %zu characters on one line, without "
                           "leading or trailing spaces",
                           what, text, most);

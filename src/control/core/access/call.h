@@ -87,6 +87,10 @@ void yk_call_answer(struct yk_call *call, const char *type, json_t *more);
 /* Answers with an error, and returns false. Nothing that the call has put counts. */
 __attribute__((format(printf, 3, 4))) bool yk_call_refuse(struct yk_call *call, enum yk_error error,
                                                           const char *format, ...);
+/* Sets the member that a refusal is about. Its text may begin with "MEMBER: ". Returns `call`. */
+struct yk_call *yk_call_about(struct yk_call *call, const char *field);
+/* True if a remedy for this caller must name the web UI, not a command. */
+bool yk_call_lacks_shell(const struct yk_call *call);
 /* The same with the text and further members in `more`, which it owns. */
 bool yk_call_refuse_with(struct yk_call *call, enum yk_error error, json_t *more);
 /* The same with what is wrong with the database now. */

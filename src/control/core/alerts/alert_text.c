@@ -45,6 +45,7 @@ static const char *list_names(char out[NAMES_SIZE], const json_t *nodes)
 /* What all nodes of a report have in common; NULL: they differ. */
 struct common {
     const char *code, *detail, *remedy, *host;
+    const char *on_box; /* the first node that runs on a box, or NULL; it selects the remedy */
 };
 
 static const char *shared(const char *a, const char *b)
@@ -52,22 +53,35 @@ static const char *shared(const char *a, const char *b)
     return yk_text_is(a, b) ? a : NULL;
 }
 
+static const char *find_on_box(const struct yk_control *control,
+                               const struct yk_problem_report *report)
+{
+    for (size_t i = 0; i < report->count; i++) {
+        if (yk_box_of(control, yk_problem_key(report->members[i])) != NULL) {
+            return yk_problem_key(report->members[i]);
+        }
+    }
+    return NULL;
+}
+
 static struct common find_common(const struct yk_control *control,
                                  const struct yk_problem_report *report)
 {
     struct common all = {0};
+    const char *on_box = find_on_box(control, report);
 
     for (size_t i = 0; i < report->count; i++) {
         const struct yk_finding *found = &report->members[i]->found;
         const struct yk_fault_info *info = yk_fault_info(found->fault);
+        const char *remedy = yk_remedy_choose(found->fault, on_box != NULL);
         const char *host = found->is_offline && !yk_is_cut_off(found->fault)
                                ? yk_host_of(control, yk_problem_key(report->members[i]))
                                : NULL;
 
         all = i == 0
-                  ? (struct common){info->code, info->detail, info->remedy, host}
+                  ? (struct common){info->code, info->detail, remedy, host, on_box}
                   : (struct common){shared(all.code, info->code), shared(all.detail, info->detail),
-                                    shared(all.remedy, info->remedy), shared(all.host, host)};
+                                    shared(all.remedy, remedy), shared(all.host, host), on_box};
     }
     return all;
 }
@@ -78,18 +92,23 @@ static json_t *cause_of(const char *code, const char *summary, const char *remed
                      "remedy", remedy, "host", host);
 }
 
-/* Writes the remedy for the first of the nodes, with its unit and where to find it. */
+/* Writes the remedy for one of the nodes, with its unit and where to find it. */
 static const char *write_remedy(char out[YK_REFUSAL_MAX], const struct yk_control *control,
-                                const char *general, const json_t *nodes)
+                                struct common all, const json_t *nodes)
 {
-    const char *id = yk_text_of(json_array_get(nodes, 0), "id");
+    const char *id = all.on_box != NULL ? all.on_box : yk_text_of(json_array_get(nodes, 0), "id");
     const struct yk_device *device = yk_device_find(control, id);
     const char *appliance = device != NULL ? device->traits.device : "";
     const char *host = yk_host_of(control, id);
 
     out[0] = 0;
-    yk_append(out, YK_REFUSAL_MAX, "", "%s (%s",
-              yk_remedy_fill(general, id, appliance[0] != 0).text, id);
+    yk_append(out, YK_REFUSAL_MAX, "", "%s (",
+              yk_remedy_fill(all.remedy, id, appliance[0] != 0).text);
+    if (all.on_box != NULL && device != NULL) {
+        yk_append(out, YK_REFUSAL_MAX, "", "open Devices in the web UI and select %s; ",
+                  yk_device_name(device));
+    }
+    yk_append(out, YK_REFUSAL_MAX, "", "%s", id);
     if (appliance[0] != 0) {
         yk_append(out, YK_REFUSAL_MAX, " ", "at %s", appliance);
     }
@@ -98,10 +117,6 @@ static const char *write_remedy(char out[YK_REFUSAL_MAX], const struct yk_contro
     }
     yk_append(out, YK_REFUSAL_MAX, "", "%s)",
               json_array_size(nodes) > 1 ? "; the same for the others" : "");
-    if (yk_box_of(control, id) != NULL) {
-        yk_append(out, YK_REFUSAL_MAX, "; ",
-                  "on a box without a shell, open Devices in the web UI");
-    }
     return out;
 }
 
@@ -131,7 +146,8 @@ static json_t *describe_cut(const struct yk_control *control,
         yk_append(summary, sizeof summary, "", "a network is cut off");
     }
     yk_append(summary, sizeof summary, ", ", "with %s", list_names(names, nodes));
-    return cause_of(yk_fault_info(fault)->code, summary, yk_fault_info(fault)->remedy, NULL);
+    return cause_of(yk_fault_info(fault)->code, summary,
+                    yk_remedy_choose(fault, find_on_box(control, report) != NULL), NULL);
 }
 
 static bool is_host_offline(struct yk_control *control, const char *id)
@@ -144,7 +160,7 @@ static bool is_host_offline(struct yk_control *control, const char *id)
 /* Returns a new object with code, summary, remedy and host. */
 static json_t *describe_cause(struct yk_control *control, struct common all, const json_t *nodes)
 {
-    const char *host = all.host, *code = all.code, *detail = all.detail, *general = all.remedy;
+    const char *host = all.host, *code = all.code, *detail = all.detail;
     const json_t *node = json_array_get(nodes, 0);
     size_t count = json_array_size(nodes);
     char summary[SUMMARY_SIZE] = "";
@@ -157,14 +173,15 @@ static json_t *describe_cause(struct yk_control *control, struct common all, con
         yk_append(summary, sizeof summary, "", "%s %s%s%s: %s", yk_text_of(node, "role"),
                   yk_text_of(node, "name"), room != NULL ? " in " : "", room != NULL ? room : "",
                   host != NULL ? "offline" : detail);
-        return cause_of(code, summary, write_remedy(remedy, control, general, nodes), host);
+        return cause_of(code, summary, write_remedy(remedy, control, all, nodes), host);
     }
     list_names(names, nodes);
     if (host != NULL && is_host_offline(control, yk_text_of(node, "id"))) {
         const struct yk_fault_info *info = yk_fault_info(YK_FAULT_HOST_DOWN);
 
         yk_append(summary, sizeof summary, "", "host %s is offline, with %s", host, names);
-        return cause_of(info->code, summary, info->remedy, host);
+        return cause_of(info->code, summary,
+                        yk_remedy_choose(YK_FAULT_HOST_DOWN, all.on_box != NULL), host);
     }
     if (control->observer.site.peers.live_count == 0 &&
         !yk_text_is(code, yk_fault_info(YK_FAULT_STATE_NOT_SAVED)->code)) {
@@ -175,9 +192,11 @@ static json_t *describe_cause(struct yk_control *control, struct common all, con
     }
     yk_append(summary, sizeof summary, "", "%zu devices (%s): %s", count, names,
               detail != NULL ? detail : "several faults");
-    return cause_of(
-        code != NULL ? code : "several", summary,
-        general != NULL ? write_remedy(remedy, control, general, nodes) : "run yoke list", host);
+    return cause_of(code != NULL ? code : "several", summary,
+                    all.remedy != NULL   ? write_remedy(remedy, control, all, nodes)
+                    : all.on_box != NULL ? "open Devices in the web UI"
+                                         : "run yoke list",
+                    host);
 }
 
 static json_t *describe_nodes(struct yk_control *control, const struct yk_problem_report *report)

@@ -18,7 +18,6 @@
     "/etc/yoke/control.json"
 
 struct yk_alerts {
-    bool waits_for_screen;
     uint64_t revision; /* of the core at the last survey */
     bool is_timing;    /* something will be due without a further change */
     bool is_restored;  /* from the database */
@@ -134,7 +133,6 @@ struct yk_alerts *yk_alerts_new(const struct yk_control_options *options)
     yk_time after =
         options->alert_after != 0 ? options->alert_after : YK_ALERT_AFTER_DEFAULT_S * YK_SECOND;
 
-    alerts->waits_for_screen = options->alert_waits_for_screen;
     alerts->is_timing = true;
     alerts->entries = yk_problem_log_reports(after);
     alerts->open = (struct yk_reports){.outlet = YK_OUTLET_ALERTS,
@@ -195,7 +193,7 @@ static void survey(struct yk_control *control)
     struct yk_tracker *tracker = &alerts->tracker;
 
     yk_tracker_begin(tracker);
-    yk_survey_nodes(control, tracker, alerts->waits_for_screen);
+    yk_survey_nodes(control, tracker, yk_waits_for_screen(control));
     yk_survey_walls(control, tracker);
     yk_survey_server(control, tracker);
     yk_tracker_end(tracker, control->now);

@@ -106,6 +106,8 @@ static void add_impact(const struct yk_control *control, const struct yk_problem
         const struct yk_fault_info *info = yk_fault_info(report->members[i]->found.fault);
 
         json_object_set_new(item, "label", json_string(info->label));
+        json_object_set_new(item, "offline",
+                            json_string(yk_fault_offline(report->members[i]->found.fault)));
         is_degraded &= info->impact == YK_IMPACT_DEGRADED || info->impact == YK_IMPACT_NONE;
     }
     json_array_foreach (json_object_get(problem, "screens"), i, item) {

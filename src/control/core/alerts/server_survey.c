@@ -1,6 +1,5 @@
-#include <string.h>
-
 #include "control/core/alerts/survey.h"
+#include "control/core/model/notes.h"
 #include "control/core/schedules/schedule.h"
 
 #define KEY_SIZE 96
@@ -49,29 +48,29 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
 
 /* ---- notes */
 
-/* A note has the form "CAUSE; REMEDY". */
-static void survey_note(struct yk_control *control, struct yk_tracker *tracker, const char *note,
+static void survey_note(struct yk_control *control, struct yk_tracker *tracker, const char *word,
                         const char *code)
 {
-    const char *text = yk_text_of(control->notes, note);
+    struct yk_server_note note = yk_note_get(control, word);
     char key[KEY_SIZE] = "";
 
-    if (text == NULL) {
+    if (note.text == NULL) {
         return;
     }
-    yk_append(key, sizeof key, "", "server %s", note);
+    yk_append(key, sizeof key, "", "server %s", word);
 
     /* Database and backups share a disk. */
     bool is_excused =
-        yk_text_is(note, "backup") && json_object_get(control->notes, "database") != NULL;
+        yk_text_is(word, "backup") && json_object_get(control->notes, "database") != NULL;
     struct yk_finding *finding = yk_tracker_note(
         tracker, key, YK_SUBJECT_SERVER, is_excused ? YK_PROBLEM_EXCUSED : YK_PROBLEM_FAILING);
-    const char *end = strstr(text, "; ");
+    const char *general =
+        control->is_on_box ? YK_SERVER_BOX_REMEDY : "see \"journalctl -u yoke-control\"";
 
     finding->code = code;
-    finding->summary = json_sprintf("control server: %.*s",
-                                    (int)(end != NULL ? (size_t)(end - text) : strlen(text)), text);
-    finding->remedy = json_string(end != NULL ? end + 2 : "see \"journalctl -u yoke-control\"");
+    finding->summary = json_sprintf("control server: %.*s", (int)note.cause_size, note.text);
+    finding->remedy =
+        json_string(note.text[note.cause_size] != 0 ? note.text + note.cause_size + 2 : general);
 }
 
 /* Not among these: "open" and "plain", which the site has chosen; "network", "log" and "schedules",

@@ -154,10 +154,11 @@ void yk_put_silence(struct yk_call *call)
         return;
     }
     if ((record = resolve(call)) == NULL) {
-        yk_call_refuse(call, YK_ERROR_UNKNOWN,
-                       "\"%s\" is neither an open alert nor one device; use an ID from \"yoke "
-                       "alert\" or \"yoke list\"",
-                       call->name);
+        yk_call_refuse(call, YK_ERROR_UNKNOWN, "\"%s\" is neither an open alert nor one device; %s",
+                       call->name,
+                       yk_call_lacks_shell(call)
+                           ? "choose one under Settings > Alerts"
+                           : "use an ID from \"yoke alert\" or \"yoke list\"");
         return;
     }
     if (!check_room(call)) {
@@ -181,8 +182,9 @@ void yk_delete_silence(struct yk_call *call)
     const json_t *record = yk_record(call->control, SILENCES, call->name);
 
     if (record == NULL) {
-        yk_call_refuse(call, YK_ERROR_UNKNOWN,
-                       "\"%s\" is not silenced; \"yoke alert\" lists the silences", call->name);
+        yk_call_refuse(call, YK_ERROR_UNKNOWN, "\"%s\" is not silenced; %s lists the silences",
+                       call->name,
+                       yk_call_lacks_shell(call) ? "Settings > Alerts" : "\"yoke alert\"");
         return;
     }
     keep(call, NULL, json_sprintf("ended the silence: %s", yk_text_of(record, "summary")));

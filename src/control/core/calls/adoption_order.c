@@ -7,6 +7,8 @@
 
 #define FIRST_MULTICAST_BYTE 224
 
+#define ENTER_NAME "enter a name for the new screen"
+
 static bool read_code(struct yk_adoption_order *order, struct yk_call *call)
 {
     const char *text = yk_text_of(call->body, "code");
@@ -99,8 +101,9 @@ static bool read_name(struct yk_adoption_order *order, struct yk_call *call, con
         .role = YK_ROLE_CONSUMER, .room = room == NULL && order->room[0] != 0 ? order->room : room};
 
     if (text == NULL && gone == NULL) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX,
-                              "name: missing; enter a name for the new screen");
+        return yk_call_refuse_with(
+            call, YK_ERROR_SYNTAX,
+            json_pack("{s:s, s:s}", "text", "name: missing; " ENTER_NAME, "prompt", ENTER_NAME));
     }
     if (text == NULL || (own != NULL && yk_text_is(text, yk_device_name(own)))) {
         yk_append(order->name, sizeof order->name, "", "%s",
@@ -120,12 +123,6 @@ static bool read_name(struct yk_adoption_order *order, struct yk_call *call, con
     return name != NULL;
 }
 
-static struct yk_call *about(struct yk_call *call, const char *field)
-{
-    call->field = field;
-    return call;
-}
-
 bool yk_adoption_order_read(struct yk_adoption_order *order, struct yk_call *call)
 {
     const char *address = yk_text_of(call->body, "address");
@@ -133,9 +130,9 @@ bool yk_adoption_order_read(struct yk_adoption_order *order, struct yk_call *cal
     const char *replaces = yk_text_of(call->body, "replaces");
 
     *order = (struct yk_adoption_order){0};
-    return read_code(order, about(call, "code")) &&
-           (address == NULL || read_address(order, about(call, "address"), address)) &&
-           (room == NULL || read_room(order, about(call, "room"), room)) &&
-           (replaces == NULL || read_replaces(order, about(call, "replaces"), replaces)) &&
-           read_name(order, about(call, "name"), yk_text_of(call->body, "name"));
+    return read_code(order, yk_call_about(call, "code")) &&
+           (address == NULL || read_address(order, yk_call_about(call, "address"), address)) &&
+           (room == NULL || read_room(order, yk_call_about(call, "room"), room)) &&
+           (replaces == NULL || read_replaces(order, yk_call_about(call, "replaces"), replaces)) &&
+           read_name(order, yk_call_about(call, "name"), yk_text_of(call->body, "name"));
 }

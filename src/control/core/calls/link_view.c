@@ -2,6 +2,7 @@
 
 #include "control/core/model/device_status.h"
 #include "control/core/model/hosts.h"
+#include "control/core/model/verdicts.h"
 #include "control/core/switching/desk_moves.h"
 #include "control/core/switching/goal.h"
 #include "diagnosis/desk.h"
@@ -115,7 +116,8 @@ static json_t *view_desk(const struct yk_rights *rights, const struct yk_device 
         is_usb && is_elsewhere(desk, screen) ? "elsewhere" : yk_desk_state_name(desk->state),
         "computer", visible(rights, desk->state == YK_DESK_CONNECTED ? desk->computer.text : NULL),
         "holder", visible(rights, desk->state == YK_DESK_WATCHING ? desk->holder.text : NULL),
-        "verdict", desk->state == YK_DESK_FAULT ? yk_verdict_value(&desk->verdict) : NULL);
+        "verdict",
+        desk->state == YK_DESK_FAULT ? yk_verdict_value(rights->control, desk->verdict) : NULL);
 }
 
 void yk_link_view(const struct yk_rights *rights, const struct yk_device *device, json_t *view)

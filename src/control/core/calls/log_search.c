@@ -11,12 +11,11 @@
 #include "base/name.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/edit_summary.h"
-#include "diagnosis/desk.h"
+#include "diagnosis/label.h"
 
 #define DIGITS "0123456789"
 #define CACHE_MAX 8192
 #define DEVICE_EDIT "device "
-#define SENDER_SUFFIX_SIZE 17 /* a hyphen and 16 hexadecimal digits */
 
 typedef uint32_t term_set; /* one bit for each term */
 _Static_assert(YK_SEARCH_TERMS_MAX < 32, "a term_set holds all terms");
@@ -189,16 +188,15 @@ static void scan_edit(struct search *search, const json_t *row, const char *text
     }
 }
 
-static void scan_sender(struct search *search, const char *sender)
+static void scan_sender(struct search *search, const char *id)
 {
-    scan(search, sender);
-    scan(search, strncmp(sender, "cli-", strlen("cli-")) == 0 ? "command line" : NULL);
-    if (strncmp(sender, YK_DESK_ORIGIN, strlen(YK_DESK_ORIGIN)) == 0) {
-        const char *id = sender + strlen(YK_DESK_ORIGIN);
-        size_t size = strlen(id) > SENDER_SUFFIX_SIZE ? strlen(id) - SENDER_SUFFIX_SIZE : 0;
+    struct yk_origin_parts sender = yk_origin_parse(id);
 
+    scan(search, id);
+    scan(search, strncmp(id, "cli-", strlen("cli-")) == 0 ? "command line" : NULL);
+    if (yk_text_is(sender.program, "desk") && sender.name[0] != 0) {
         scan(search, "keyboard of");
-        scan(search, yk_text_of(json_object_getn(search->labels, id, size), "name"));
+        scan(search, yk_text_of(json_object_get(search->labels, sender.name), "name"));
     }
 }
 

@@ -1,6 +1,7 @@
 #include "control/core/calls/previews.h"
 
 #include "control/core/access/names.h"
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/device_status.h"
 
 #define PROBLEMS "preview_problems"
@@ -133,6 +134,13 @@ json_t *yk_preview_status(const struct yk_control *control, const struct yk_devi
     struct reason reason = reason_of(control, source);
     unsigned seconds = control->previews.seconds;
 
+    if (control->is_on_box && yk_text_is(reason.code, "no-service")) {
+        reason.text =
+            "the preview service does not work; if this persists, restart the control server's box";
+    } else if (yk_text_is(reason.code, barriers[APPLIANCE_OFF].code) &&
+               yk_box_of(control, yk_device_id(source)) != NULL) {
+        reason.text = "the transmitter does not offer a preview";
+    }
     return json_pack("{s:o?, s:o?, s:s?, s:s?}", "seconds",
                      seconds != 0 ? json_integer(seconds) : NULL, "series",
                      series != 0 ? json_integer(series) : NULL, "reason", reason.code, "text",

@@ -51,13 +51,25 @@ static bool set_time_zone(struct yk_call *call, json_t *record, const char *name
                            name));
 }
 
+static bool set_wait(struct yk_call *call, json_t *record, json_t *value)
+{
+    json_object_set(record, "wait_for_screen", value);
+    return !yk_flag_of(call->control->site, "wait_for_screen") ||
+           yk_call_refuse(
+               call, YK_ERROR_FORBIDDEN,
+               "wait_for_screen: set by alerts.wait_for_screen in /etc/yoke/control.json; "
+               "remove it there, then restart yoke-control");
+}
+
 void yk_put_site(struct yk_call *call)
 {
     json_t *record = yk_call_edit(call, YK_SITE_TABLE, YK_SITE_RECORD);
     const json_t *name = json_object_get(call->body, "name");
     const json_t *time_zone = json_object_get(call->body, "time_zone");
+    json_t *wait = json_object_get(call->body, "wait_for_screen");
 
     if ((name != NULL && !set_name(call, record, json_string_value(name))) ||
+        (wait != NULL && !set_wait(call, record, wait)) ||
         (time_zone != NULL && !set_time_zone(call, record, json_string_value(time_zone)))) {
         return;
     }

@@ -9,21 +9,6 @@ static void add_bytes(json_int_t *sum, const void *bytes, size_t size)
     *sum = yk_checksum(*sum, (struct yk_slice){bytes, size});
 }
 
-/* An age is the two words before " ago", as in "last seen 6.5 s ago". */
-static void add_explanation(struct yk_view_digest *digest, const char *text)
-{
-    for (const char *end; (end = strstr(text, " ago")) != NULL; text = end + 1) {
-        const char *age = end;
-
-        for (int blanks = 0; age > text && blanks < 2;) {
-            blanks += *--age == ' ';
-        }
-        add_bytes(&digest->facts, text, (size_t)(age - text));
-        add_bytes(&digest->clocks, age, (size_t)(end - age));
-    }
-    add_bytes(&digest->facts, text, strlen(text));
-}
-
 static void add_value(struct yk_view_digest *digest, const char *name, json_t *value)
 {
     const char kind = (char)json_typeof(value);
@@ -45,10 +30,9 @@ static void add_value(struct yk_view_digest *digest, const char *name, json_t *v
 
         add_bytes(strcmp(name, "left_ms") == 0 ? &digest->clocks : &digest->facts, &number,
                   sizeof number);
-    } else if (json_is_string(value) && strcmp(name, "why") == 0) {
-        add_explanation(digest, json_string_value(value));
     } else if (json_is_string(value)) {
-        add_bytes(&digest->facts, json_string_value(value), json_string_length(value));
+        add_bytes(strcmp(name, "why") == 0 ? &digest->clocks : &digest->facts,
+                  json_string_value(value), json_string_length(value));
     }
     add_bytes(&digest->facts, "", 1); /* marks the end */
 }

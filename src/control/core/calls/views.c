@@ -11,9 +11,11 @@
 #include "control/core/model/edit_summary.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/networks.h"
+#include "control/core/model/notes.h"
 #include "control/core/model/record_types.h"
 #include "control/core/model/spares.h"
 #include "control/core/model/tiles.h"
+#include "control/core/model/verdicts.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/schedules/schedule_view.h"
 #include "control/core/schedules/scheduler_state.h"
@@ -65,8 +67,9 @@ static bool sees_holder(const struct yk_rights *rights, const struct yk_peer *po
 /* Returns the verdict on a device, and writes why it is not healthy. */
 static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
                                          const struct yk_device *device, const struct yk_peer *peer,
-                                         char why[YK_TROUBLE_MAX])
+                                         struct yk_trouble *trouble)
 {
+    char *why = trouble->text;
     const struct yk_site *site = &rights->control->observer.site;
     struct yk_node_verdict verdict = yk_device_verdict(rights->control, device);
 
@@ -81,6 +84,7 @@ static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
     if (peer == NULL) {
         if (!yk_clock_explain(rights->control, &device->entry.id, why, YK_TROUBLE_MAX)) {
             strcpy(why, "offline");
+            trouble->cause_at = strlen(why);
         }
         return verdict;
     }
@@ -97,12 +101,25 @@ static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
         !yk_sees_device(rights, yk_device_find(rights->control, verdict.node.text))) {
         /* The name and the error text of another room's source are not for this account. */
         yk_append(why, YK_TROUBLE_MAX, "", "%s", yk_fault_info(verdict.fault)->detail);
-    } else if (!sees_holder(rights, peer)) {
-        yk_verdict_text_anonymous(why, site, peer, &verdict, rights->control->now);
     } else {
-        yk_verdict_text(why, site, peer, &verdict, rights->control->now);
+        yk_control_locate(rights->control, &verdict);
+        yk_trouble_describe(trouble, site, peer, &verdict, rights->control->now,
+                            sees_holder(rights, peer));
     }
     return verdict;
+}
+
+/* The parts of `why`, without its ages. */
+static json_t *view_diagnosis(const struct yk_trouble *trouble, const struct yk_peer *peer)
+{
+    char cause[YK_TROUBLE_MAX];
+    const char *remedy = trouble->remedy_at > 0 ? trouble->text + trouble->remedy_at : "";
+
+    yk_plain(cause, sizeof cause, yk_trouble_cause(trouble));
+    return json_pack("{s:o, s:o, s:b, s:s?}", "cause", yk_text_value(cause), "remedy",
+                     yk_text_value(remedy), "about_appliance", trouble->is_about_appliance,
+                     "presence",
+                     trouble->is_silent && peer != NULL ? yk_presence_name(peer) : NULL);
 }
 
 /* A picture breaks, or a source fails, while the screen stays active. */
@@ -132,7 +149,7 @@ static json_t *view_asked(const struct yk_control *control, const struct yk_devi
                      seconds_ago(control, control->now + YK_INTENT_CACHE_TTL - asked->until));
 }
 
-static json_t *view_warnings(const struct yk_peer *peer)
+static json_t *view_warnings(const struct yk_control *control, const struct yk_peer *peer)
 {
     json_t *warnings = json_array();
     bool is_live = peer != NULL && peer->presence == YK_PRESENCE_LIVE;
@@ -142,7 +159,7 @@ static json_t *view_warnings(const struct yk_peer *peer)
             yk_verdict_make(yk_faults_next(&faults), &peer->entry.id, peer->role);
 
         if (warning.fault != YK_FAULT_NONE && warning.impact == YK_IMPACT_NONE) {
-            json_array_append_new(warnings, yk_verdict_value(&warning));
+            json_array_append_new(warnings, yk_verdict_value(control, warning));
         }
     }
     return warnings;
@@ -227,8 +244,8 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     const struct yk_control *control = rights->control;
     const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
     const json_t *settings = device->settings;
-    char why[YK_TROUBLE_MAX] = "";
-    struct yk_node_verdict verdict = verdict_of(rights, device, peer, why);
+    struct yk_trouble trouble = {0};
+    struct yk_node_verdict verdict = verdict_of(rights, device, peer, &trouble);
     json_t *since =
         peer == NULL
             ? NULL
@@ -238,7 +255,7 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
                   "name", yk_device_name(device), "number", json_object_get(settings, "number"),
                   "place", json_object_get(settings, "place"), "note",
                   json_object_get(settings, "note"), "kind", yk_kind_name(device->kind), "look",
-                  looks[verdict.impact], "why", yk_text_value(why), "since", since);
+                  looks[verdict.impact], "why", yk_text_value(trouble.text), "since", since);
 
     if (yk_device_alias(device)[0] != 0) {
         json_object_set_new(view, "alias", json_string(yk_device_alias(device)));
@@ -253,11 +270,14 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
         json_object_set_new(view, "host", yk_text_value(yk_host_of(control, yk_device_id(device))));
     }
     json_object_set_new(view, "box", json_string(yk_box_of(control, yk_device_id(device))));
-    json_object_set_new(view, "verdict", yk_verdict_value(&verdict));
+    json_object_set_new(view, "verdict", yk_verdict_value(control, verdict));
+    if (verdict.fault != YK_FAULT_NONE) {
+        json_object_set_new(view, "diagnosis", view_diagnosis(&trouble, peer));
+    }
     json_object_set_new(view, "problem_group",
                         yk_text_value(yk_control_problem_group(control, &verdict).text));
     json_object_set_new(view, "faults", view_faults(peer));
-    json_object_set_new(view, "warnings", view_warnings(peer));
+    json_object_set_new(view, "warnings", view_warnings(control, peer));
     json_object_update_new(view, view_traits(rights, device));
     yk_device_place_view(device, view);
     yk_hearing_view(control, device, view);
@@ -272,6 +292,12 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
 
 /* ---- all tables */
 
+bool yk_waits_for_screen(const struct yk_control *control)
+{
+    return yk_flag_of(control->site, "wait_for_screen") ||
+           yk_flag_of(yk_record(control, YK_SITE_TABLE, YK_SITE_RECORD), "wait_for_screen");
+}
+
 json_t *yk_site_settings(const struct yk_control *control)
 {
     json_t *view = json_copy(control->site), *fixed = json_array();
@@ -280,6 +306,10 @@ json_t *yk_site_settings(const struct yk_control *control)
     if (yk_text_of(control->site, "time_zone") != NULL) {
         json_object_set(view, "time_zone", json_object_get(control->site, "time_zone"));
         json_array_append_new(fixed, json_string("time_zone"));
+    }
+    if (yk_flag_of(control->site, "wait_for_screen")) {
+        json_object_set(view, "wait_for_screen", json_true());
+        json_array_append_new(fixed, json_string("wait_for_screen"));
     }
     json_object_set_new(view, "fixed", fixed);
     json_object_set_new(view, "schedule_time_zone",
@@ -444,8 +474,22 @@ static json_t *view_line(const struct yk_rights *rights, json_t *line)
     return line;
 }
 
+/* Returns a new row, with the parts of its sender's ID. */
+static json_t *with_sender(json_t *row, struct yk_origin_parts sender)
+{
+    json_t *view = json_copy(row);
+
+    if (sender.program != NULL) {
+        json_object_set_new(
+            view, "sent_by",
+            json_pack("{s:s, s:o}", "program", sender.program, "name", yk_text_value(sender.name)));
+    }
+    return view;
+}
+
 json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
 {
+    struct yk_origin_parts sender = yk_origin_parse(yk_text_of(row, "sender"));
     json_t *view, *lines, *line;
     size_t i;
 
@@ -455,10 +499,10 @@ json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
     if (rights->rooms == NULL) {
         json_t *summary = yk_edit_summary(rights->control, row);
 
-        if (summary == NULL) {
+        if (summary == NULL && sender.program == NULL) {
             return json_incref(row);
         }
-        view = json_copy(row);
+        view = with_sender(row, sender);
         json_object_set_new(view, "summary", summary);
         return view;
     }
@@ -468,7 +512,7 @@ json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
             json_array_append_new(lines, view_line(rights, line));
         }
     }
-    view = json_array_size(lines) > 0 ? json_copy(row) : NULL;
+    view = json_array_size(lines) > 0 ? with_sender(row, sender) : NULL;
     json_object_set_new(view, "lines", lines);
     if (yk_view_type(rights, "salvos", yk_text_of(row, "salvo")) == NULL) {
         json_object_del(view, "salvo");
@@ -489,7 +533,7 @@ static json_t *view_note(const struct yk_rights *rights, const char *key, json_t
         return json_sprintf("%.*s; ask an admin to check them",
                             (int)strcspn(json_string_value(text), ":"), json_string_value(text));
     }
-    return json_incref(text);
+    return json_string(yk_note_get(rights->control, key).text);
 }
 
 json_t *yk_view_notes(const struct yk_rights *rights)

@@ -19,3 +19,5 @@ json_t *yk_view_notes(const struct yk_rights *rights);
 #define YK_SITE_RECORD "settings" /* the key of its only record */
 /* Returns a new object with the site's `name` and `time_zone` in effect. */
 json_t *yk_site_settings(const struct yk_control *control);
+/* True if an offline source counts only while a screen needs it. */
+bool yk_waits_for_screen(const struct yk_control *control);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/duration.h"
+#include "control/core/model/notes.h"
 #include "control/core/model/state.h"
 
 #define REVIEW_INTERVAL YK_SECOND
@@ -21,7 +22,7 @@ static void describe(char *out, size_t capacity, int64_t ahead_ms)
 {
     char distance[YK_DURATION_MAX];
 
-    snprintf(out, capacity, "the control server's clock is %s %s the devices' clocks%s; " REMEDY,
+    snprintf(out, capacity, "the control server's clock is %s %s the devices' clocks%s",
              yk_duration(distance, yk_clock_distance(ahead_ms)),
              ahead_ms > 0 ? "ahead of" : "behind",
              blocks_frames(ahead_ms) ? ", so they may ignore it" : "");
@@ -42,7 +43,7 @@ static void report(struct yk_control *control, int64_t ahead_ms)
     if (ahead_ms != 0) {
         describe(text, sizeof text, ahead_ms);
     }
-    yk_control_note(control, YK_NOTE_CLOCK, text);
+    yk_note_advise(control, YK_NOTE_CLOCK, text, REMEDY);
 }
 
 static int compare_differences(const void *a, const void *b)
@@ -184,6 +185,7 @@ bool yk_clock_explain(const struct yk_control *control, const struct yk_id *node
 
     if (control->clocks.verdict == YK_CLOCK_DISPUTED && blocks_frames(control->clocks.ahead_ms)) {
         describe(out, capacity, control->clocks.ahead_ms);
+        yk_append(out, capacity, "; ", REMEDY);
         return true;
     }
     if (is_ahead || is_behind) {

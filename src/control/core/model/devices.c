@@ -4,6 +4,7 @@
 
 #include "base/natural.h"
 #include "control/core/model/device_place.h"
+#include "control/core/model/notes.h"
 #include "diagnosis/label.h"
 #include "diagnosis/media.h"
 
@@ -24,11 +25,8 @@ struct yk_device *yk_device_add(struct yk_control *control, const struct yk_id *
         device->serial = ++control->last_serial;
     }
     control->is_ordered = false;
-    yk_control_note(
-        control, "full",
-        device != NULL
-            ? ""
-            : "node limit reached, ignoring new nodes; remove unused devices in the Devices tab");
+    yk_note_advise(control, "full", device != NULL ? "" : "node limit reached, ignoring new nodes",
+                   "remove unused devices in the Devices tab");
     return device;
 }
 
@@ -432,20 +430,4 @@ void yk_control_observed(struct yk_control *control)
             yk_device_heard_change(control, &change->id);
         }
     }
-}
-
-json_t *yk_verdict_value(const struct yk_node_verdict *verdict)
-{
-    struct yk_verdict_members members;
-    json_t *view;
-
-    if (verdict->fault == YK_FAULT_NONE) {
-        return json_null();
-    }
-    yk_verdict_members(&members, verdict);
-    view = json_object();
-    for (size_t i = 0; i < YK_VERDICT_MEMBERS; i++) {
-        json_object_set_new(view, members.list[i].name, json_string(members.list[i].value));
-    }
-    return view;
 }

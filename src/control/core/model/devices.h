@@ -123,5 +123,3 @@ void yk_device_heard_change(struct yk_control *control, const struct yk_id *id);
 void yk_devices_review(struct yk_control *control);
 /* Passes on the changes that the last call of the observer has reported. */
 void yk_control_observed(struct yk_control *control);
-/* A verdict as the API shows it: JSON null when healthy. */
-json_t *yk_verdict_value(const struct yk_node_verdict *verdict);

@@ -19,6 +19,7 @@ static const char *term_for(const char *word)
         {"by_room", "rooms can run their part"},
         {"place", "order"},
         {"time_zone", "time zone"},
+        {"wait_for_screen", "alerts for unused sources"},
         {"token", "sign-in link"},
         {"follows", "followed screen"},
         {"belongs", "link"},

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "control/core/model/notes.h"
 #include "diagnosis/location.h"
 
 static struct yk_stated_network *find(const struct yk_control *control, uint16_t number)
@@ -32,11 +33,10 @@ static void review_note(struct yk_control *control)
     }
     if (other != NULL) {
         yk_append(text, sizeof text, "",
-                  "screens in the network %s cannot be switched, because it does not hear %s; add "
-                  "that name to \"hear\" in its relay.json",
+                  "screens in the network %s cannot be switched, because it does not hear %s",
                   other->name.text, own->name.text);
     }
-    yk_control_note(control, "one-way", text);
+    yk_note_advise(control, "one-way", text, "add that name to \"hear\" in its relay.json");
 }
 
 static void publish(struct yk_control *control)

@@ -62,6 +62,7 @@ struct yk_control {
     json_t *site;
     const char *time_zones; /* as in the options */
     json_t *notes;          /* {WORD: text}: what is wrong now */
+    json_t *cause_sizes;    /* of the notes; see notes.h */
 
     json_t *records; /* {TABLE: {KEY: record}}, except devices */
     struct yk_table devices;
@@ -100,6 +101,7 @@ struct yk_control {
 
     /* See saving.h. */
     bool is_loaded, is_stopping;
+    bool is_on_box;  /* as in the options */
     yk_time open_at; /* calls wait until then; YK_TIME_NEVER: for the first load */
     json_t *unsaved; /* {TABLE: {KEY: true}} */
     json_t *rows;    /* of the log that are not saved, by request */

@@ -13,7 +13,8 @@ static struct yk_past_run read_run(const json_t *value, bool may_be_running)
 {
     struct yk_past_run run = {
         .time_ms = (json_int_t)(json_number_value(json_object_get(value, "time")) * 1000),
-        .text = yk_text_of(value, "text")};
+        .text = yk_text_of(value, "text"),
+        .count = json_object_get(value, "count")};
 
     for (enum yk_run_result result = YK_RUN_RUNNING; result <= YK_RUN_MISSED; result++) {
         if (yk_text_is(yk_text_of(value, "result"), yk_run_result_name(result))) {
@@ -87,8 +88,9 @@ static void add(struct yk_control *control, json_int_t serial, yk_local_time due
     }
     yk_object_make_room(past, YK_HISTORY_RUNS);
     json_object_set_new(past, YK_KEY_OF(due),
-                        json_pack("{s:f, s:s, s:s*}", "time", (double)run.time_ms / 1000, "result",
-                                  yk_run_result_name(run.result), "text", run.text));
+                        json_pack("{s:f, s:s, s:s*, s:O*}", "time", (double)run.time_ms / 1000,
+                                  "result", yk_run_result_name(run.result), "text", run.text,
+                                  "count", run.count));
 }
 
 void yk_history_keep_last(struct yk_control *control, json_int_t serial)

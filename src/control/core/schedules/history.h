@@ -1,7 +1,7 @@
 /* history.h - what became of a schedule's recent runs, for the week view. The log has all of them.
  *
  * They are in the schedule's record in schedule_runs: the newest as `last`, and the others as
- * `past`, {DUE: {time, result, text}}; DUE is a yk_local_time. */
+ * `past`, {DUE: {time, result, text, count}}; DUE is a yk_local_time. */
 #pragma once
 
 #include "control/core/schedules/schedule.h"
@@ -15,6 +15,7 @@ struct yk_past_run {
     enum yk_run_result result;
     json_int_t time_ms; /* when it started, or was given up */
     const char *text;   /* may be NULL */
+    json_t *count;      /* {done, total} of its screens; may be NULL */
 };
 
 struct yk_past_run yk_history_at(const struct yk_control *control, json_int_t serial,

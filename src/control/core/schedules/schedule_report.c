@@ -162,7 +162,7 @@ static struct tally count_fates(const json_t *results)
     return tally;
 }
 
-static enum yk_run_result summarize(const json_t *results, char text[YK_REFUSAL_MAX])
+static enum yk_run_result summarize(struct tally tally, char text[YK_REFUSAL_MAX])
 {
     static const char *const words[FATES] = {[DEFERRED] = "delayed or skipped on request",
                                              [LATER] = "left to a later run",
@@ -176,7 +176,6 @@ static enum yk_run_result summarize(const json_t *results, char text[YK_REFUSAL_
                                              [FORBIDDEN] = "not allowed",
                                              [REFUSED] = "refused",
                                              [UNCONFIRMED] = "not confirmed by the device"};
-    struct tally tally = count_fates(results);
     size_t left = tally.screens[LACKING] + tally.screens[DEFERRED] + tally.screens[LATER] +
                   tally.screens[ENDED];
     const char *separator = "; ";
@@ -234,7 +233,8 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
     }
 
     char text[YK_REFUSAL_MAX] = "";
-    enum yk_run_result result = summarize(json_object_get(answer, "results"), text);
+    struct tally tally = count_fates(json_object_get(answer, "results"));
+    enum yk_run_result result = summarize(tally, text);
     struct yk_schedule schedule = yk_schedule_read(control, name);
     json_t *last = json_object_get(yk_schedule_save_progress(control, &schedule), "last");
 
@@ -242,9 +242,11 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
         result != YK_RUN_FAILED) {
         return; /* see yk_report_started */
     }
-    json_object_update_new(
-        last, json_pack("{s:O, s:s, s:o}", "request", json_object_get(answer, "request"), "result",
-                        yk_run_result_name(result), "text", yk_text_value(text)));
+    json_object_update_new(last, json_pack("{s:O, s:s, s:o, s:{s:I, s:I}}", "request",
+                                           json_object_get(answer, "request"), "result",
+                                           yk_run_result_name(result), "text", yk_text_value(text),
+                                           "count", "done", (json_int_t)tally.screens[DONE],
+                                           "total", (json_int_t)tally.total));
     yk_record_show(control, YK_SCHEDULES, name);
     /* The journal is then the only place that keeps it. */
     if (json_object_get(control->notes, "database") != NULL) {

@@ -24,6 +24,7 @@ struct run {
     yk_local_time time;  /* when it runs, or has */
     const char *status;
     json_t *text;          /* owned; may be NULL */
+    json_t *count;         /* as in struct yk_past_run */
     const char *exception; /* the name of the date that adds or skips it; NULL: none */
     bool takes_effect;
     bool is_partly_deferred;
@@ -111,6 +112,7 @@ static void set_result(const struct week *week, const struct subject *subject, s
     }
     run->status = yk_run_result_name(past.result);
     run->text = past.text != NULL ? json_string(past.text) : NULL;
+    run->count = past.count;
     run->takes_effect = yk_past_run_has_effect(past);
     if (run->takes_effect && past.time_ms >= yk_zone_instant(week->zone, run->due) + YK_MINUTE_MS) {
         run->time = yk_zone_local(week->zone, past.time_ms);
@@ -339,13 +341,15 @@ static json_t *view_run(const struct week *week, const struct day *day, const st
     yk_local_time midnight = day->evening * YK_DAY_MINUTES;
 
     return json_pack(
-        "{s:s, s:s, s:s?, s:s, s:s, s:I, s:o?, s:s, s:O?, s:s?, s:b}", "schedule", run->entry->name,
-        "title", yk_schedule_title(week->rights->control, run->entry->name), "salvo",
+        "{s:s, s:s, s:s?, s:s, s:s, s:I, s:o?, s:s, s:O?, s:s?, s:b, s:O*}", "schedule",
+        run->entry->name, "title", yk_schedule_title(week->rights->control, run->entry->name),
+        "salvo",
         yk_schedule_is_visible(week->rights, run->entry->name) ? yk_text_of(record, "salvo") : NULL,
         "due_local", YK_LOCAL_TEXT(run->due), "time_local", YK_LOCAL_TEXT(run->time), "minute",
         (json_int_t)(run->place - midnight), "until",
         end != NULL ? json_integer(end->place - midnight) : NULL, "status", run->status, "text",
-        run->text, "exception", run->exception, "partly_deferred", run->is_partly_deferred);
+        run->text, "exception", run->exception, "partly_deferred", run->is_partly_deferred, "count",
+        run->count);
 }
 
 static json_t *view_day(const struct week *week, const struct day *day)

@@ -4,6 +4,7 @@
 
 #include "control/core/model/author.h"
 #include "control/core/model/device_status.h"
+#include "control/core/model/notes.h"
 #include "control/core/model/outages.h"
 #include "control/core/model/tiles.h"
 #include "control/core/switching/colours.h"
@@ -230,7 +231,7 @@ static void note_state(struct yk_control *control, struct yk_device *screen,
                        const struct yk_peer *peer)
 {
     enum yk_result result = peer->state == YK_STATE_PENDING ? YK_RESULT_PENDING : YK_RESULT_ERROR;
-    char trouble[YK_TROUBLE_MAX] = "";
+    struct yk_trouble trouble = {0};
 
     if (peer->state == (screen->position.source.size > 0 ? YK_STATE_ACTIVE : YK_STATE_IDLE) &&
         !yk_tile_is_unconfirmed(control, screen)) {
@@ -242,10 +243,11 @@ static void note_state(struct yk_control *control, struct yk_device *screen,
 
         if (!yk_is_awaited(control, &verdict.node)) {
             /* Accounts of any room may read the log. */
-            yk_verdict_text_anonymous(trouble, &control->observer.site, peer, &verdict,
-                                      control->now);
+            yk_control_locate(control, &verdict);
+            yk_trouble_describe(&trouble, &control->observer.site, peer, &verdict, control->now,
+                                false);
         }
-        yk_switch_decide(screen->sent, result, NULL, yk_text_value(trouble));
+        yk_switch_decide(screen->sent, result, NULL, yk_text_value(trouble.text));
     }
 }
 
@@ -465,11 +467,9 @@ static void note_other_control(struct yk_control *control, const struct yk_frame
     if (strncmp(frame->origin.text, "control-", strlen("control-")) == 0 &&
         !yk_id_equal(&frame->origin, &control->observer.site.self) &&
         !yk_author_is_ours(control, screen, &frame->as.intent.version)) {
-        snprintf(text, sizeof text,
-                 "another control server is switching screens: %s at %s; locks are not "
-                 "shared, so stop one of them",
+        snprintf(text, sizeof text, "another control server is switching screens: %s at %s",
                  frame->origin.text, YK_SENDER_TEXT(from));
-        yk_control_note(control, "other-control", text);
+        yk_note_advise(control, "other-control", text, "locks are not shared, so stop one of them");
     }
 }
 

@@ -2,6 +2,7 @@
 
 #include "control/core/model/author.h"
 #include "control/core/model/tiles.h"
+#include "control/core/model/verdicts.h"
 #include "control/core/switching/desk_moves.h"
 #include "control/core/switching/moves.h"
 #include "control/core/switching/setting_sender.h"
@@ -237,7 +238,7 @@ static void decide_unanswered(const struct yk_control *control, struct yk_switch
 
     if (peer != NULL && yk_faults_has(peer->faults, YK_FAULT_STATE_NOT_SAVED)) {
         yk_switch_decide(line, YK_RESULT_UNANSWERED, info->code,
-                         json_sprintf("%s; %s", info->detail, info->remedy));
+                         yk_fault_text(control, peer, YK_FAULT_STATE_NOT_SAVED));
     } else {
         yk_switch_decide(line, YK_RESULT_UNANSWERED, NULL, json_string("no response yet"));
     }

@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "control/core/model/device_status.h"
+#include "control/core/model/verdicts.h"
 #include "control/core/switching/setting_lines.h"
 #include "control/core/switching/setting_undo.h"
 #include "control/core/switching/setting_watch.h"
@@ -99,10 +100,8 @@ static void decide_unanswered(const struct yk_control *control, struct yk_switch
         peer != NULL && yk_faults_has(yk_faults_of(peer), YK_FAULT_SETTINGS_NOT_SAVED);
 
     yk_switch_decide(line, YK_RESULT_UNANSWERED, is_unsaved ? info->code : NULL,
-                     is_unsaved
-                         ? json_sprintf("%s; %s", info->detail,
-                                        yk_peer_remedy(peer, YK_FAULT_SETTINGS_NOT_SAVED).text)
-                         : json_string("no response yet"));
+                     is_unsaved ? yk_fault_text(control, peer, YK_FAULT_SETTINGS_NOT_SAVED)
+                                : json_string("no response yet"));
 }
 
 /* Returns true while a line has no result. */

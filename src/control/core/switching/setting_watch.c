@@ -66,7 +66,7 @@ static enum yk_fault review_fault(struct yk_switch_line *line, const struct yk_d
         line->set->fault = fault;
         json_decref(line->more);
         line->more = json_object();
-        yk_result_add_screen_fault(line->more, screen, fault);
+        yk_result_add_screen_fault(line->of->control, line->more, screen, fault);
         yk_switch_revised(line->of);
     }
     return fault;

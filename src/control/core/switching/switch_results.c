@@ -1,6 +1,7 @@
 #include "control/core/switching/switch_results.h"
 
 #include "control/core/model/device_status.h"
+#include "control/core/model/verdicts.h"
 
 const char *yk_result_name(enum yk_result result)
 {
@@ -48,13 +49,14 @@ static void add_unconfirmed(const struct yk_switch_line *line, json_t *result)
     }
 }
 
-void yk_result_add_screen_fault(json_t *result, const struct yk_device *screen, enum yk_fault fault)
+void yk_result_add_screen_fault(const struct yk_control *control, json_t *result,
+                                const struct yk_device *screen, enum yk_fault fault)
 {
     struct yk_node_verdict verdict = yk_verdict_make(fault, &screen->entry.id, screen->role);
 
     if (fault != YK_FAULT_NONE) {
         verdict.is_appliance = screen->traits.device[0] != 0;
-        json_object_set_new(result, "verdict", yk_verdict_value(&verdict));
+        json_object_set_new(result, "verdict", yk_verdict_value(control, verdict));
         json_object_set_new(result, "text", describe_fault(screen, fault));
     }
 }
@@ -74,7 +76,7 @@ void yk_result_add_source_verdict(const struct yk_switch_line *line, json_t *res
         yk_is_awaited(control, id)) {
         return;
     }
-    json_object_set_new(result, "verdict", yk_verdict_value(&verdict));
+    json_object_set_new(result, "verdict", yk_verdict_value(control, verdict));
     if (source != NULL) {
         bool is_unplugged = source->is_unplugged && verdict.fault == YK_FAULT_SOURCE_FAILED;
 
@@ -132,7 +134,8 @@ json_t *yk_switch_results(const struct yk_switch *request, bool has_open)
 }
 
 /* The agent has saved the change, but nothing happens until its appliance is back. */
-static void report_unplugged(const struct yk_device *screen, json_t *result)
+static void report_unplugged(const struct yk_control *control, const struct yk_device *screen,
+                             json_t *result)
 {
     struct yk_node_verdict verdict =
         yk_verdict_make(YK_FAULT_DEVICE_OFFLINE, &screen->entry.id, screen->role);
@@ -141,7 +144,8 @@ static void report_unplugged(const struct yk_device *screen, json_t *result)
     json_object_update_new(
         result,
         json_pack("{s:s, s:s, s:o, s:o}", "outcome", yk_result_name(YK_RESULT_WAITING), "reason",
-                  yk_fault_info(verdict.fault)->code, "verdict", yk_verdict_value(&verdict), "text",
+                  yk_fault_info(verdict.fault)->code, "verdict", yk_verdict_value(control, verdict),
+                  "text",
                   json_sprintf("the device%s%s is offline; the change applies when it reconnects",
                                address[0] != 0 ? " at " : "", address)));
 }
@@ -187,7 +191,7 @@ static void report_screen(const struct yk_switch_line *line, const struct yk_dev
     if (line->set != NULL) {
         yk_faults_add(&faults, line->set->fault);
     }
-    yk_result_add_screen_fault(result, screen, yk_faults_next(&faults));
+    yk_result_add_screen_fault(control, result, screen, yk_faults_next(&faults));
     if (off != YK_OFF_NO) {
         json_object_set_new(result, "off", json_string(yk_off_name(off)));
     }
@@ -216,7 +220,7 @@ json_t *yk_switch_answer_results(const struct yk_switch *request)
         }
         yk_result_add_source_verdict(line, result);
         if (is_acknowledged(line) && screen != NULL && screen->is_unplugged) {
-            report_unplugged(screen, result);
+            report_unplugged(line->of->control, screen, result);
         } else if (is_acknowledged(line) && screen != NULL) {
             report_screen(line, screen, powered, result);
         }

@@ -13,5 +13,5 @@ json_t *yk_switch_answer_results(const struct yk_switch *request);
  * and a `text` that names the source. */
 void yk_result_add_source_verdict(const struct yk_switch_line *line, json_t *result);
 /* Gives a result the verdict and text of a screen's own fault, unless that is YK_FAULT_NONE. */
-void yk_result_add_screen_fault(json_t *result, const struct yk_device *screen,
-                                enum yk_fault fault);
+void yk_result_add_screen_fault(const struct yk_control *control, json_t *result,
+                                const struct yk_device *screen, enum yk_fault fault);

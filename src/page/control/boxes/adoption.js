@@ -73,9 +73,10 @@ const boxAdoption = (() => {
   }
 
   /** @param {Adoption} failure */
-  function reportFailure({ error, text, reason, field }) {
+  function reportFailure(failure) {
+    const { error, text, reason, field } = failure;
     if (dialog.open) {
-      showFormError(dialog, { text, field: reason === "wrong-code" ? "code" : field });
+      showFormError(dialog, { ...failure, field: reason === "wrong-code" ? "code" : field });
     } else {
       say(error === "no-answer" ? "Adoption not confirmed" : "Box not adopted", sentence(text), "bad", RETRY);
     }

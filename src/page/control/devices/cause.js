@@ -4,27 +4,22 @@
 
 /**
  * The server's cause and remedy as two sentences. Advice in the device's own report is more exact than the general remedy.
- * An age would grow stale, so it becomes a time.
  * @param {Device} device one with a verdict
  */
 function diagnosisText(device) {
-  const { why, since, verdict: { code, detail, remedy } } = device;
-  const report = why === null || why === "offline" ? detail : why;
-  const onBox = boxRemedy(device, code);
-  const adviceAt = Math.max(report.indexOf("; " + remedy), report.indexOf("; check "), onBox ? report.search(/; (correct|copy|run) /) : -1);
-  const [cause, advice] = adviceAt < 0 ? [report, remedy] : [report.slice(0, adviceAt), report.slice(adviceAt + 2)];
-  const pathless = device.content ? cause.replace(/^\/\S+: /, "") : cause;
-  const named = pathless.replace(/^(\S+): (?=cannot |has |is )/, (start, address) => address === device.device ? `the ${applianceText(device)} ` : start);
-  const timed = named.replace(/last seen [^;]+ ago; last state: \w+/, () => "last seen " + timeText(since));
-  return `${sentence(since && timed === named ? `${named} (since ${timeText(since)})` : timed)} ${isServerClockWrong() && device.replaceable ? offlineAdvice() : sentence(onBox?.text ?? advice)}`;
+  const { since, verdict, diagnosis: { cause, remedy, presence, about_appliance: isAboutAppliance } } = device;
+  const stated = isAboutAppliance ? `the ${applianceText(device)} ${cause}` : cause ?? verdict.detail;
+  const timed = presence ? [presence === "gone" && "agent stopped", "last seen " + timeText(since), cause].filter(Boolean).join("; ")
+    : since ? `${stated} (since ${timeText(since)})` : stated;
+  return `${sentence(timed)} ${isServerClockWrong() && device.replaceable ? offlineAdvice() : sentence(remedy ?? verdict.remedy)}`;
 }
 
 /**
  * "Racing offline" or "Tennis: no signal"
  * @param {string} subject
- * @param {string} label of a fault
+ * @param {{label?: string, offline?: string}} fault
  */
-const subjectFaultText = (subject, label) => /offline$/i.test(label) ? subject + " offline" : `${subject}: ${label.replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase())}`;
+const subjectFaultText = (subject, { label, offline }) => offline ? subject + " offline" : `${subject}: ${label.replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase())}`;
 
 /**
  * A fault that a screen has from its source is explained by the source's own diagnosis, if this account sees it.
@@ -33,11 +28,11 @@ const subjectFaultText = (subject, label) => /offline$/i.test(label) ? subject +
  */
 function faultCause(device) {
   const source = device.verdict.node !== device.id && model.sources.get(device.verdict.node);
-  const fault = source?.verdict ? subjectFaultText(deviceName(source), source.verdict.label) : device.verdict.label;
+  const fault = source?.verdict ? subjectFaultText(deviceName(source), source.verdict) : device.verdict.label;
   return {
-    title: device.showing ? `${fault}${fault.includes(":") ? ";" : ":"} showing ${sourceName(device.showing)}` : fault,
+    title: device.showing ? `${fault}${source?.verdict && !source.verdict.offline ? ";" : ":"} showing ${sourceName(device.showing)}` : fault,
     text: source?.verdict ? `${deviceName(source)}: ${diagnosisText(source)}` : diagnosisText(device),
-    link: source ? { text: "Go to " + deviceName(source), href: deviceHref(source.id) } : boxRemedy(device, device.verdict.code)?.link,
+    link: source ? { text: "Go to " + deviceName(source), href: deviceHref(source.id) } : remedyLink(device, device.verdict.code),
   };
 }
 
@@ -90,6 +85,6 @@ function entryCause(entry) {
   }
   const warnings = /** @type {FaultyDevice["verdict"][]} */ (device.warnings);
   return warnings.length === 0 ? null
-    : { severity, title: fewText(warnings.map(({ label }) => label)), link: warnings.map(({ code }) => boxRemedy(device, code)?.link).find(Boolean),
-      text: warnings.map(({ code, detail, remedy }) => `${sentence(detail)} ${sentence(boxRemedy(device, code)?.text ?? remedy)}`).join("\n") };
+    : { severity, title: fewText(warnings.map(({ label }) => label)), link: warnings.map(({ code }) => remedyLink(device, code)).find(Boolean),
+      text: warnings.map(({ detail, remedy }) => `${sentence(detail)} ${sentence(remedy)}`).join("\n") };
 }

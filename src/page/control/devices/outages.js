@@ -1,7 +1,7 @@
 // outages.js - the recent outages of the device whose panel is open, from the log.
 const deviceOutages = (() => {
   /** @typedef {{request: number, problem: Omit<LoggedProblem, "nodes" | "screens"> & {degraded?: boolean, nodes: OutageDevice[], screens: OutageDevice[]}}} OutageRow */
-  /** @typedef {LoggedDevice & {label?: string, fallback?: boolean}} OutageDevice */
+  /** @typedef {LoggedDevice & {label?: string, offline?: string, fallback?: boolean}} OutageDevice */
 
   const SHOWN_MAX = 5;
   const REQUESTS_MAX = 4; // the server ends each search of a long log early
@@ -60,9 +60,9 @@ const deviceOutages = (() => {
     if (blamed.length === 0 || !blamed[0].label) {
       return sentence(detail).slice(0, -1);
     }
-    const [{ id, name, role, label }] = blamed;
+    const [{ id, name, role, label, offline }] = blamed;
     const subject = blamed.length > 1 ? count(blamed.length, role) : id === key ? (role === "screen" ? "Screen" : "Source") : nameText(name);
-    return id === key && !/offline$/i.test(label) ? label : subjectFaultText(subject, label);
+    return id === key && !offline ? label : subjectFaultText(subject, blamed[0]);
   }
 
   /** @type {(item: HTMLElement, row: OutageRow) => void} */

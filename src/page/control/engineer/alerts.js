@@ -56,15 +56,23 @@
       () => save(`Silenced for ${duration.selectedOptions[0].text}.`, "PUT", id ?? device.value, { minutes: Number(duration.value), reason: reason.value.trim() }));
   }
 
+  const waits = savingField(switchInput(), (/** @type {boolean} */ isOn) =>
+    saveEdit(isOn ? "Unused sources are ignored." : "Unused sources raise alerts.", () => api("PUT", "/site", { wait_for_screen: isOn })));
+  const waitRow = settingsRow("Ignore unused sources", "An offline source counts only while a TV that is on shows it. For sources that are off at night.", waits);
+
   setupParts.push({
     step: 8,
     id: "alerts",
     title: "Alerts",
     build(/** @type {HTMLElement} */ root) {
       destinations = alertDestinationsSection(load);
-      nest(root, destinations.root);
+      nest(root, destinations.root, settingsSection("What raises an alert", "", waitRow));
     },
-    render: () => destinations.render(status.destinations, status.configured ? status.problem : null),
+    render() {
+      destinations.render(status.destinations, status.configured ? status.problem : null);
+      setField(waits, Boolean(model.site.wait_for_screen));
+      setFixed(waitRow, model.site.fixed?.includes("wait_for_screen") ? "alerts.wait_for_screen" : null);
+    },
     hint: () => !status.configured ? ["Alerts are off", "Add a webhook or mail to turn them on. The log records problems either way."] : [status.alerts.length > 0 ? count(status.alerts.length, "open alert") : "No open alerts", "Silence a problem that you know of, or a device before you work on it."],
     load,
     columns: ["Problem", "Since", "Silenced", ""],

@@ -25,7 +25,7 @@
   const loggedChangeText = (/** @type {Line} */ line) => line.tile ? `${lineSourceName(line)} as a ${layoutText(line.tile)} video wall` : changeText(line);
   const whoOf = (row) => row.account ?? row.sender ?? "yoke";
   const whereOf = (row) => row.panel ?? (row.schedule && row.surface === "schedule" ? "schedule " + row.schedule : [SURFACES[row.surface], row.address].filter(Boolean).join(", "));
-  const userText = (row) => row.sender && !row.account ? senderText(row.sender, screenName) : nameText(whoOf(row));
+  const userText = (row) => row.sender && !row.account ? senderText(row, screenName) : nameText(whoOf(row));
   const titleOf = (row) => ["edit", "deferral", "problem", "silence", "alerts", "backup", "adoption", "box"].includes(row.what) ? capitalised(plain(row.summary))
     : { salvo: (row.salvo ? "Ran preset " + nameText(row.salvo) : "Ran a preset") + (row.late || row.delayed ? `, due at ${timeText(row.due)}` : ""),
       schedule: row.due && `Run due at ${timeText(row.due)}`, switch: row.lines.every(isSettingResult) ? "Settings" : "Switch", undo: "Undo", lock: "Lock", unlock: "Unlock" }[row.what];

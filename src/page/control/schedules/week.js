@@ -16,7 +16,7 @@ const BLOCK_HEIGHTS = { forName: 66, forPicture: 112, forTwoLines: 146 };
  * @returns {{text: string, icon: string | null, isWarning: boolean}}
  */
 function blockState({ run, isContinued }) {
-  const { schedule: name, status, text, due_local: due, time_local: time, partly_deferred: isPartlyDeferred } = run;
+  const { schedule: name, status, count: screens, due_local: due, time_local: time, partly_deferred: isPartlyDeferred } = run;
   if (isContinued) {
     return { text: "Since " + dateParts(time).weekday, icon: null, isWarning: false };
   }
@@ -28,7 +28,7 @@ function blockState({ run, isContinued }) {
     return warning(schedule.problem ? "Problem" : "Conflict");
   }
   if (["partial", "failed", "missed", "waiting"].includes(status)) {
-    return warning(status === "partial" && text?.match(/^\d+ of \d+/)?.[0] || RUN_STATUS_WORDS[status]);
+    return warning(status === "partial" && screens ? `${screens.done} of ${screens.total}` : RUN_STATUS_WORDS[status]);
   }
   const words = ["skipped", "running", "delayed"].includes(status) ? RUN_STATUS_WORDS[status] : null;
   return { text: words ?? (isPartlyDeferred ? `${clock} in part` : clock), icon: status === "ok" ? "done" : null, isWarning: false };

@@ -7,7 +7,7 @@
  *   exception_dates: Record<string, {name: string, times: string[]}>, may_edit: boolean, next_local: string | null,
  *   problem: string | null, last: {due_local: string, result: string, text: string} | null}} Schedule
  * @typedef {{schedule: string, title: string, salvo: string | null, due_local: string, time_local: string, minute: number, until: number | null,
- *   status: string, text: string | null, exception: string | null, partly_deferred: boolean}} WeekRun
+ *   status: string, text: string | null, exception: string | null, partly_deferred: boolean, count?: {done: number, total: number}}} WeekRun
  * @typedef {{date: string, exception: string | null, clock_change: number, runs: WeekRun[], continued: WeekRun[], omitted: number}} WeekDay
  * @typedef {{today: string, minute: number, earliest: string, days: WeekDay[]}} Week
  * @typedef {{schedule: string, title: string, salvo: string, usual: string[], times: string[] | null, added: boolean, may_edit: boolean}} ExceptionPart

@@ -55,7 +55,8 @@ static void flap(const char *id, int times, yk_time down, yk_time up)
 
 static void warn(const char *what, const char *text)
 {
-    bar_step((struct yk_control_input){.kind = YK_CONTROL_WARNING, .as.warning = {what, text}});
+    bar_step((struct yk_control_input){
+        .kind = YK_CONTROL_WARNING, .cause_size = strcspn(text, ";"), .as.warning = {what, text}});
 }
 
 /* ---- the log */

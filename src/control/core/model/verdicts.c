@@ -1,0 +1,39 @@
+#include "control/core/model/verdicts.h"
+
+#include "control/core/model/box_nodes.h"
+
+void yk_control_locate(const struct yk_control *control, struct yk_node_verdict *verdict)
+{
+    verdict->is_on_box =
+        verdict->fault != YK_FAULT_NONE && yk_box_of(control, verdict->node.text) != NULL;
+}
+
+json_t *yk_verdict_value(const struct yk_control *control, struct yk_node_verdict verdict)
+{
+    struct yk_verdict_members members;
+
+    if (verdict.fault == YK_FAULT_NONE) {
+        return json_null();
+    }
+
+    json_t *view = json_object();
+    enum yk_fault worded = verdict.is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE : verdict.fault;
+
+    yk_control_locate(control, &verdict);
+    yk_verdict_members(&members, &verdict);
+    for (size_t i = 0; i < YK_VERDICT_MEMBERS; i++) {
+        json_object_set_new(view, members.list[i].name, json_string(members.list[i].value));
+    }
+    json_object_set_new(view, "offline", json_string(yk_fault_offline(worded)));
+    return view;
+}
+
+json_t *yk_fault_text(const struct yk_control *control, const struct yk_peer *peer,
+                      enum yk_fault fault)
+{
+    const char *id = peer->entry.id.text;
+    const char *general = yk_remedy_choose(fault, yk_box_of(control, id) != NULL);
+
+    return json_sprintf("%s; %s", yk_fault_info(fault)->detail,
+                        yk_remedy_fill(general, id, peer->traits.device[0] != 0).text);
+}

@@ -1,0 +1,11 @@
+/* verdicts.h - verdicts and remedies as the API shows them: for a node on a box, without a shell.
+ * It implements yk_control_locate. */
+#pragma once
+
+#include "control/core/model/state.h"
+
+/* JSON null when healthy. */
+json_t *yk_verdict_value(const struct yk_control *control, struct yk_node_verdict verdict);
+/* Returns a new string "DETAIL; REMEDY" for a fault of this node itself. */
+json_t *yk_fault_text(const struct yk_control *control, const struct yk_peer *peer,
+                      enum yk_fault fault);
