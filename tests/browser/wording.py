@@ -186,7 +186,8 @@ def test_every_log_action_reads_as_a_sentence(lab):
         anna.run("handleChange('switch', arguments[0])", {"request": 2 ** 50, "time": 0, "what": "switch", "account": "Marc", "lines": [line], "clock_ahead_ms": -36e6})
         anna.wait_text(".listing", "Server clock 10 hours behind Marc Switch Bar TV 1 A source of another room")
         anna.run("handleChange('switch', arguments[0])",
-                 {"request": 2 ** 50 - 1, "time": 0, "what": "switch", "sender": "desk-bar-tv-2-0123456789abcdef", "lines": [line]})
+                 {"request": 2 ** 50 - 1, "time": 0, "what": "switch", "sender": "desk-bar-tv-2-0123456789abcdef", "lines": [line],
+                  "sent_by": {"program": "desk", "name": "bar-tv-2"}})
         anna.wait_text(".listing", "keyboard of Bar Window")
         scheduled = {"time": 0, "account": "Marc", "surface": "schedule", "schedule": "Open", "salvo": "Open", "due": anna.run("return serverNow()")}
         line = {"screen": "bar-tv-1", "source": "news", "before": "news", "outcome": "superseded", "text": "changed since the scheduled time"}
