@@ -8,6 +8,7 @@ from file_source import FileSource, ffmpeg, image, solid
 from lab import BUILD, Lab
 
 
+@case.light
 def test_only_complete_and_playable_uploads_change_the_picture(lab: Lab) -> None:
     if not (BUILD / "yoke-encoder").exists():
         raise case.Skip("yoke-encoder is not built; run make encoder")

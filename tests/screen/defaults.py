@@ -69,12 +69,14 @@ def test_the_picture_moves_without_a_gpu_or_a_sound_card(lab):
     case.equal((log.count("no audio ("), log.count("no hardware decoding (")), (1, 1), f"warnings in:\n{log}")
 
 
+@case.light
 def test_xhost_is_not_advised_when_the_server_accepts_the_user(lab):
     done = IdleScreen(lab).check("vo=drm")
     case.equal((done.returncode, "xhost" in done.stderr), (69, False), done.stderr)
     expect(done.stderr, "no video output works")
 
 
+@case.light
 def test_text_stands_in_a_dark_box(lab):
     send_red(lab)
     screen = Screen(lab)
@@ -91,12 +93,14 @@ def test_text_stands_in_a_dark_box(lab):
     wait_for("no red beside or between the letters", has_box)
 
 
+@case.light
 def test_scaling_is_cheap(lab):
     screen = IdleScreen(lab)
     for name, value in (("scale", "bilinear"), ("sigmoid-upscaling", "no"), ("correct-downscaling", "no")):
         case.equal(effective(screen, name), value, name)
 
 
+@case.light
 def test_no_script_is_loaded(lab):
     screen = IdleScreen(lab)
     debug = ("terminal=yes", "msg-level=all=debug")
@@ -158,6 +162,7 @@ def test_a_v4l2_decoder_is_tried_and_its_failure_leaves_the_picture(lab):
     case.equal((facts["decoder"], facts["decoding"]), ("software", "failed"), "decoding")
 
 
+@case.light
 def test_check_names_cause_and_remedy(lab):
     screen = IdleScreen(lab)
     expect(check(screen), "sound: none", "no audio (no sound card); connect", "no hardware decoding (no device); load")
@@ -202,6 +207,7 @@ def test_status_list_and_why_warn_while_the_screen_stays_active(lab):
     wait_for("why warns on both hosts and exits 0", lambda: why_warns(decoder) and why_warns(encoder))
 
 
+@case.light
 def test_working_sound_and_chosen_software_decoding_are_no_problems(lab):
     """ALSA's null device stands in for a card."""
     screen = Screen(lab, has_agent=True, options=["audio-device=alsa/null", "hwdec=no"])

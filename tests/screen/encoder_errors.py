@@ -13,6 +13,7 @@ def start_encoder(host, name, env=None):
     return host.spawn("encoder", [BUILD / "yoke-encoder", name, RED, PORT, host.address, "160x90", 10, 200], env)
 
 
+@case.light
 def test_a_firewall_that_drops_the_stream_is_reported(lab):
     need_encoder()
     case.need_program("nft")
@@ -26,6 +27,7 @@ def test_a_firewall_that_drops_the_stream_is_reported(lab):
     encoder.wait_state("active")
 
 
+@case.light
 def test_a_link_that_is_down_is_logged_once_and_waited_for(lab):
     need_encoder()
     keys = Keys(lab.host("tap"), RED)
@@ -41,6 +43,7 @@ def test_a_link_that_is_down_is_logged_once_and_waited_for(lab):
     case.equal(encoder.log().count("cannot send to"), 1, "warnings")
 
 
+@case.light
 def test_a_wayland_desktop_is_named(lab):
     need_encoder()
     case.need_program("weston")
@@ -60,6 +63,7 @@ def test_a_wayland_desktop_is_named(lab):
     case.true("Wayland desktops are not supported" in encoder.log() and "xhost" not in encoder.log(), encoder.log())
 
 
+@case.light
 def test_an_unreachable_x_server_is_not_taken_for_wayland(lab):
     need_encoder()
     make_displays_private()
@@ -68,6 +72,7 @@ def test_an_unreachable_x_server_is_not_taken_for_wayland(lab):
     case.true("xhost" in encoder.log() and "Wayland" not in encoder.log(), encoder.log())
 
 
+@case.light
 def test_the_advice_without_landlock_fits_the_cause(lab):
     need_encoder()
     case.need_program("strace")

@@ -114,6 +114,7 @@ def test_sound_goes_to_a_tv_that_is_connected_later_and_follows_it(lab):
     case.equal(starts(screen), 1, "starts")
 
 
+@case.light
 def test_a_screen_without_the_setting_keeps_its_output(lab):
     send_red(lab)
     screen = SoundScreen(lab)
@@ -151,6 +152,7 @@ def test_a_busy_or_failing_device_is_retried_while_the_picture_goes_on(lab):
     case.equal(screen.process.log().count("no audio (device busy)"), 1, "lines in the log")
 
 
+@case.light
 def test_the_warning_ends_when_the_first_sound_card_appears(lab):
     screen = SoundScreen(lab, has_agent=True)
     Screen.start(screen)
@@ -223,6 +225,7 @@ def test_the_hold_covers_the_frames_of_a_copying_decoder(lab):
     screen.eye.wait_moving()
 
 
+@case.light
 def test_a_raspberry_pi_5_has_no_warning_about_decoding(lab):
     send_red(lab)
     screen = IdleScreen(lab)
@@ -235,6 +238,7 @@ def test_a_raspberry_pi_5_has_no_warning_about_decoding(lab):
     case.true("no hardware decoding" not in screen.process.log(), screen.process.log())
 
 
+@case.light
 def test_nvidias_driver_gets_what_it_needs_to_start(lab):
     screen = IdleScreen(lab, {"LD_LIBRARY_PATH": "/dev/dri"})
     shutil.copy(library("libcuda"), add_device(screen, "dri/libcuda.so.1", 0o755))  # the sandbox may read this folder
@@ -313,6 +317,7 @@ def test_a_tv_that_xorg_has_not_switched_on_gets_a_picture(lab):
     expect(screen.process.log(), "the displays have changed")
 
 
+@case.light
 def test_a_desktop_keeps_its_outputs_and_check_names_its_settings(lab):
     screen = XorgScreen(lab)
     screen.options += ["--mpv", "vo=x11"]
@@ -333,6 +338,7 @@ def test_a_desktop_keeps_its_outputs_and_check_names_its_settings(lab):
     x11.XCloseDisplay(server)
 
 
+@case.light
 def test_the_dedicated_server_is_not_mistaken_for_a_desktop(lab):
     done = IdleScreen(lab).check(display=":7")
     case.equal((done.returncode, "journalctl -u yoke-x" in done.stderr, "xhost" in done.stderr), (69, True, False), done.stderr)

@@ -75,6 +75,7 @@ def colour_of(relay):
     return pixel.index(max(pixel))
 
 
+@case.light
 def test_rtsps_plays_with_a_known_authority_or_a_trusted_certificate(lab):
     need_encoder()
     clip = ffmpeg(f"{VIDEO} -t 2 {H264}", lab.dir / "clip.ts")
@@ -93,6 +94,7 @@ def test_rtsps_plays_with_a_known_authority_or_a_trusted_certificate(lab):
     Relay(host, url.replace("127.0.0.1", "localhost")).expect_copy_of(clip)
 
 
+@case.light
 def test_a_server_with_a_wrong_certificate_receives_nothing(lab):
     need_encoder()
     host, received = lab.host("enc"), []
@@ -109,6 +111,7 @@ def test_a_server_with_a_wrong_certificate_receives_nothing(lab):
     wait_for("a request to the trusted server", lambda: b"OPTIONS" in b"".join(received))
 
 
+@case.light
 def test_yoke_add_takes_the_new_addresses_and_a_certificate(lab):
     box, certificate = make_box(lab), make_certificate(lab.dir / "camera.pem", "localhost")
     for name, url, *options in (("file", f"rtsps://{LOGIN}@camera/1", "--certificate", str(certificate)), ("key", "rtmp://server/live/s3cret"),
@@ -220,6 +223,7 @@ def test_a_snapshot_is_refreshed_also_from_a_slow_camera_with_its_own_certificat
     relay.wait_fault("server-unreachable", "status 503")
 
 
+@case.light
 def test_a_playlist_with_one_channel_plays_and_keeps_the_login_on_its_host(lab):
     def private(request):
         if request.headers["Authorization"] == BASIC:
@@ -251,6 +255,7 @@ def test_a_playlist_with_one_channel_plays_and_keeps_the_login_on_its_host(lab):
     case.equal(set(logins), {None}, "logins sent to another server")
 
 
+@case.light
 def test_what_is_not_supported_is_named(lab):
     def digest(protocol, *algorithms):
         headers = [f'WWW-Authenticate: Digest realm="camera", nonce="1", algorithm={name}' for name in algorithms]
@@ -274,6 +279,7 @@ def test_what_is_not_supported_is_named(lab):
         f"http://{LOGIN}@127.0.0.1:{digest('HTTP/1.1', 'SHA-256')}/": ("login-refused", "SHA-256")})
 
 
+@case.light
 def test_a_camera_that_stops_is_offline_throughout(lab):
     need_encoder()
     host = lab.host("enc")

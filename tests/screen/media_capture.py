@@ -170,6 +170,7 @@ def test_deinterlacing_keeps_the_aspect_ratio(lab):
             encoder.wait_bars(f"{height} lines", aspect=4 / 3)
 
 
+@case.light
 def test_device_failures_are_named_and_recovered_from(lab):
     camera = Camera(lab)
     with Encoder(camera.host, "capture:/dev/null", {}) as encoder:
@@ -229,6 +230,7 @@ def test_desktops_of_other_depths_keep_their_colors(lab):
             encoder.wait_bars(f"depth {depth}", colors=[GREEN] * 4)
 
 
+@case.light
 def test_the_pointer_is_drawn(lab):
     desktop, square = Desktop(lab), lab.dir / "square.xbm"
     square.write_text("#define s_width 32\n#define s_height 32\n#define s_x_hot 16\n#define s_y_hot 16\n"

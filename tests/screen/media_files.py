@@ -159,6 +159,7 @@ def test_changes_to_a_folder_are_picked_up(lab):
         source.wait_status("waiting", "folder-empty")
 
 
+@case.light
 def test_half_copied_files_are_named(lab):
     pattern = "-f lavfi -i testsrc2=s=160x90:d=2"
     for name, arguments in {"a.mp4": X264, "faststart.mp4": f"{X264} -movflags faststart", "a.mkv": X264, "a.avi": "",
@@ -179,6 +180,7 @@ def test_half_copied_files_are_named(lab):
         source.wait_status("waiting", "file-unreadable", "incomplete")
 
 
+@case.light
 def test_bad_input_is_named_until_it_is_replaced(lab):
     path, png = lab.dir / "input", image("red")
     header = b"IHDR" + struct.pack(">II", 12000, 9000) + png[24:29]
@@ -203,6 +205,7 @@ def test_bad_input_is_named_until_it_is_replaced(lab):
         source.wait_healthy()
 
 
+@case.light
 def test_unsupported_formats_are_named(lab):
     path = lab.dir / "input"
     with FileSource(path) as source:
@@ -219,6 +222,7 @@ def packets_of(arguments):
     return [((data[at + 1] & 0x1f) << 8 | data[at + 2], data[at:at + 188]) for at in range(0, len(data), 188)]
 
 
+@case.light
 def test_scrambled_and_missing_tracks_of_a_recording_are_named(lab):
     path, packets = lab.dir / "a.ts", packets_of(f"{solid('red', 2)} {tone(2)}")
     scrambled = b"".join(packet[:3] + b"\x90" + bytes(range(184)) if pid == 0x100 else packet for pid, packet in packets)
@@ -230,6 +234,7 @@ def test_scrambled_and_missing_tracks_of_a_recording_are_named(lab):
             source.wait_status(*words)
 
 
+@case.light
 def test_a_recording_plays_its_first_program(lab):
     packets = packets_of(f"{solid('red')} {solid('blue')} -map 0 -map 1 -program st=0 -program st=1")
     case.equal([pid for pid, _ in packets[2:4]], [0x1000, 0x1001], "PIDs of the PMTs")

@@ -117,6 +117,7 @@ def test_a_new_initialization_segment_is_followed_live_and_reported_on_demand(la
     case.true(len(vod.video) > 3 * RATE, "repeating the same map is not a change")
 
 
+@case.light
 def test_scrambled_video_is_named_over_http_and_srt(lab):
     def scramble(packet):
         start = 5 + packet[4] if packet[3] & 0x20 else 4
@@ -171,6 +172,7 @@ def test_programs_and_tracks_of_a_transport_stream_are_selected(lab):
     expect_faults(host, {f"{url} program=1": ("no-video",), f"{url} program=9": ("program-missing", "9"), f"{web.url}/blind.ts": ("no-video",)})
 
 
+@case.light
 def test_the_main_audio_wins_over_a_description_in_the_preferred_language(lab):
     host, web = start(lab)
     ffmpeg(f"{VIDEO} {AUDIO} -t 3 -map 0 -map 1 -map 1 -map 1 {H264} -c:a mp2 -b:a 64k -ar:1 24000 -ar:3 32000 -disposition:1 visual_impaired "
@@ -179,6 +181,7 @@ def test_the_main_audio_wins_over_a_description_in_the_preferred_language(lab):
     case.equal([relay.tracks()[1] for relay in relays], ["mp2 48000", "mp2 32000"], "audio tracks")
 
 
+@case.light
 def test_video_is_transcoded_if_only_its_container_has_the_aspect_ratio(lab):
     host, web = start(lab)
     coded = ffmpeg(f"{VIDEO} -t 2 {H264} -aspect 4:3 -movflags faststart", lab.dir / "coded.mp4")
@@ -187,6 +190,7 @@ def test_video_is_transcoded_if_only_its_container_has_the_aspect_ratio(lab):
     case.equal([relay.tracks() for relay in relays], [["h264 160"], ["h264 180"]], "tracks")
 
 
+@case.light
 def test_an_mp4_file_that_needs_range_requests_is_named(lab):
     host, web = start(lab)
     ffmpeg(f"{VIDEO} -t 4 {H264} -qp 0", lab.dir / "index-last.mp4")
@@ -212,6 +216,7 @@ def test_other_codecs_are_transcoded(lab):
     mpeg2.expect_audio()
 
 
+@case.light
 def test_certificates_are_verified_for_playlists_segments_and_keys(lab):
     host, plain = start(lab)
     certificates = [make_certificate(lab.dir / f"{i}.pem", name) for i, name in enumerate(("localhost", "other.test", "localhost"))]
@@ -233,6 +238,7 @@ def test_certificates_are_verified_for_playlists_segments_and_keys(lab):
     case.equal(untrusted.paths + misnamed.paths, [], "requests to servers with a bad certificate")
 
 
+@case.light
 def test_the_login_is_used_for_the_playlist_and_its_segments(lab):
     def serve(request):
         if request.headers["Authorization"] == f"Basic {base64.b64encode(login.encode()).decode()}":
@@ -246,6 +252,7 @@ def test_the_login_is_used_for_the_playlist_and_its_segments(lab):
     Relay(host, f"http://{login}@127.0.0.1:{web.server_port}/list.m3u8").expect_copy_of(clip)
 
 
+@case.light
 def test_a_playlist_cannot_open_local_files(lab):
     host, web = start(lab)
     clip = ffmpeg(f"{VIDEO} -t 1 {H264}", lab.dir / "clip.ts")
@@ -257,6 +264,7 @@ def test_a_playlist_cannot_open_local_files(lab):
                          f"{web.url}/list": ("unsupported-payload",)})
 
 
+@case.light
 def test_the_sandbox_allows_only_outgoing_connections(lab):
     host, web = start(lab)
     case.need_plain_build("a preloaded library")
@@ -267,6 +275,7 @@ def test_the_sandbox_allows_only_outgoing_connections(lab):
                {"tcp": "allowed", "udp": "allowed", **dict.fromkeys(("listen", "unix", "netlink", "raw", "file", "exec"), "denied")}, "results")
 
 
+@case.light
 def test_failures_are_named(lab):
     host, web = start(lab, {"/private": lambda request: request.stream([], 401, WWW_Authenticate='Basic realm="x"'),
                             "/stall": lambda request: request.rfile.read(),
@@ -292,6 +301,7 @@ def test_failures_are_named(lab):
         f"{web.url}/stall": ("server-stalled",)})
 
 
+@case.light
 def test_names_are_resolved_and_a_new_resolver_file_causes_a_restart(lab):
     host, web = start(lab)
     ffmpeg(f"{VIDEO} -t 1 {H264}", lab.dir / "clip.ts")

@@ -161,12 +161,14 @@ def test_any_name_and_extension_is_accepted(lab):
     expect(write(lab.dir / "motion-photo.jpg", card(lab.dir / "card.jpg", "-q:v 2").read_bytes() + gain_map + video))
 
 
+@case.light
 def test_svg_is_rendered(lab):
     svg = b'<svg xmlns="http://www.w3.org/2000/svg" width="96" height="54"><rect width="96" height="54" fill="red"/><text y="12">Menu</text></svg>'
     for name, data in {"bare.svg": svg, "declared.svg": b'<?xml version="1.0"?>\n' + svg}.items():
         case.equal(colour_name(pixel(shown(write(lab.dir / name, data)), 0.5, 0.5)), "red", name)
 
 
+@case.light
 def test_a_still_image_is_read_once(lab):
     with FileSource(card(lab.dir / "card.bmp"), "seconds=1") as source:
         source.recording()

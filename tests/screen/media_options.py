@@ -42,6 +42,7 @@ def process_list():
     return text.decode(errors="replace")
 
 
+@case.light
 def test_options_become_settings(lab):
     box = make_box(lab)
     exits(box.yoke(*ADD, "tv", "--stream", "rtp://10.0.0.9@232.1.2.3:1234", "--program", "2", "--language", "DE"), 0, "add")
@@ -58,6 +59,7 @@ def test_options_become_settings(lab):
     true("--frame-rate" in box.yoke("complete", "--", "add", "source", "a", "--").out, "completion")
 
 
+@case.light
 def test_a_terminal_is_prompted_for_the_settings(lab):
     box = make_box(lab)
     ours, theirs = os.openpty()
@@ -101,6 +103,7 @@ def test_a_password_is_shown_nowhere(lab):
     equal([output for output in outputs if secret in repr(output)], [], "outputs with the password")
 
 
+@case.light
 def test_a_screen_gets_the_cause_from_a_waiting_encoder(lab):
     need_encoder()
     folder = lab.dir / "ads"

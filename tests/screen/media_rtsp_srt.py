@@ -105,6 +105,7 @@ def test_srt_reconnects_as_caller_and_as_listener(lab):
         relay.expect_continuous(0.25)
 
 
+@case.light
 def test_srt_failures_are_named(lab):
     need_encoder()
     clip = ffmpeg(f"{VIDEO} -t 1 {H264}", lab.dir / "clip.ts")

@@ -106,6 +106,7 @@ def test_a_message_without_video_ends_also_without_its_agent(lab):
     case.true("other" not in eye.seen_since(ended + 0.1), "the message stays away")
 
 
+@case.light
 def test_each_screen_of_a_wall_shows_the_whole_message(lab):
     send(lab, RED, "red")
     screen = Screen(lab)

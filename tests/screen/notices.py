@@ -54,6 +54,7 @@ class NoticeScreen(Screen):
             self.eye.save(pathlib.Path(os.environ["YOKE_SHOTS"]) / f"{name}.png")
 
 
+@case.light
 def test_a_notice_follows_its_file(lab):
     screen = NoticeScreen(lab)
     screen.wait_starting()
@@ -71,6 +72,7 @@ def test_a_notice_follows_its_file(lab):
     case.equal(list((screen.host.root / FOLDER).iterdir()), [], "sockets for an agent")
 
 
+@case.light
 def test_a_notice_outlasts_its_player_and_its_display(lab):
     screen = NoticeScreen(lab)
     screen.write(f"# {CODE}\n")
@@ -106,6 +108,7 @@ def test_a_notice_fits_a_portrait_screen(lab):
     expect_centred(lab, "540x960")
 
 
+@case.light
 def test_a_notice_excludes_a_configuration(lab):
     screen = NoticeScreen(lab)
     screen.wait_starting()

@@ -31,6 +31,7 @@ def test_the_list_gives_order_and_times(lab: Lab) -> None:
         source.wait_healthy()
 
 
+@case.light
 def test_only_a_change_to_the_current_item_ends_it(lab: Lab) -> None:
     folder = make_folder(lab, "red", "lime", "blue", "white", "yellow")
     save(folder, "red", "white")
@@ -52,6 +53,7 @@ def test_only_a_change_to_the_current_item_ends_it(lab: Lab) -> None:
         case.equal([colour for colour, _ in source.colours()], ["red", "blue", "lime", "yellow", "white"], "all that was shown")
 
 
+@case.light
 def test_a_list_with_nothing_to_play_names_the_cause(lab: Lab) -> None:
     folder = make_folder(lab, "red")
     (folder / "0001").write_bytes(b"%PDF-1.7")

@@ -10,6 +10,7 @@ from preview import Picture, Service
 from screen import PORT
 
 
+@case.light
 def test_a_picture_is_taken_only_while_somebody_asks(lab):
     office = lab.host("office")
     service = Service(office)

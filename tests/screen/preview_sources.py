@@ -23,6 +23,7 @@ def pull_commands(box):
     return [json.loads(request.body) for request in box.requests if request.path == "/command/imagepull"]
 
 
+@case.light
 def test_a_transmitter_is_previewed_without_its_stream(lab):
     service = Service(lab.host("control"))
     server, rack = Installer(lab), Rack(lab.host("rack"))
@@ -47,6 +48,7 @@ def test_a_transmitter_is_previewed_without_its_stream(lab):
     wait_for("image pull after a restart", lambda: len(pull_commands(sky)) == 2)
 
 
+@case.light
 def test_bad_images_and_responses(lab):
     rack = lab.host("rack")
     client = Client(Service(lab.host("control")).path)
@@ -77,6 +79,7 @@ def test_bad_images_and_responses(lab):
     case.equal([request.path for request in redirecting.requests], ["/pull.bmp"], "requests to the device that redirects")
 
 
+@case.light
 def test_a_desktop_has_no_preview_until_enabled(lab):
     host = lab.host("server")
     service = Service(host)

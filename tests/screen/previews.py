@@ -93,6 +93,7 @@ def test_foreign_formats_keep_shape_and_colours(lab):
     rig.service.wait_idle()
 
 
+@case.light
 def test_transports_and_programs(lab):
     rig = Rig(lab)
     stream = encode(f"{halves()} {X264} -g 10")
@@ -117,6 +118,7 @@ def test_intra_refresh_is_complete(lab):
     rig.client.picture(asked["HEVC"], "HEVC").expect(140, 2, LEFT, "HEVC", tolerance=60)
 
 
+@case.light
 def test_damaged_keyframe_is_not_shown(lab):
     rig = Rig(lab)
     stream = encode(f"{halves(more=',noise=alls=4')} {X264} -qp 16 -g 10")
@@ -139,6 +141,7 @@ def test_own_encoder_with_loss(lab):
     case.equal(rig.service.groups(), set(), "groups after the answer")
 
 
+@case.light
 def test_reasons_for_no_picture(lab):
     rig = Rig(lab)
     video = encode(f"{halves()} {X264} -g 1000", 15)
@@ -166,6 +169,7 @@ def test_flood_is_left(lab):
     case.equal(rig.service.groups(), set(), "groups after the answer")
 
 
+@case.light
 def test_joins_are_limited_and_end_with_the_client(lab):
     rig = Rig(lab, "--joins", "3")
     case.equal((rig.service.groups(), rig.service.children()), (set(), []), "groups and children before a request")
@@ -185,6 +189,7 @@ def test_joins_are_limited_and_end_with_the_client(lab):
     wait_for("no group after the service was killed", lambda: not rig.service.groups())
 
 
+@case.light
 def test_activated_service_exits_after_its_client(lab):
     need_service()
     with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as listener:
@@ -198,6 +203,7 @@ def test_activated_service_exits_after_its_client(lab):
     case.equal(service.wait(), 0, "exit status")
 
 
+@case.light
 def test_bad_options_and_sockets_are_refused(lab):
     running = Service(lab.host("control"))
     for words, status, said in ((["--mbits", "0"], 64, '"0"; use an integer from 1 to 10000'), (["--joins=6x"], 64, '"6x"'),
@@ -208,6 +214,7 @@ def test_bad_options_and_sockets_are_refused(lab):
     case.true(running.path.exists(), "the running service keeps its socket")
 
 
+@case.light
 def test_broken_decoders_are_contained(lab):
     case.need_plain_build("a preloaded library")
     rig = Rig(lab, env={"LD_PRELOAD": str(BUILD / "tests/preload/exploit_preview.so")})

@@ -41,6 +41,7 @@ class Prober:
         case.true(all(abs(a - b) <= 6 for a, b in zip(mean, colour, strict=True)), f"colour {tuple(mean)}, wanted {colour}")
 
 
+@case.light
 def test_a_file_gives_its_facts_or_a_cause(lab: Lab) -> None:
     prober = Prober(lab)
     menu = ffmpeg(f"-f lavfi -i color=0x{bytes(ORANGE).hex()}:s=1080x1920,format=rgb24 -frames:v 1 -c:v png -f image2pipe")
@@ -64,6 +65,7 @@ def test_a_file_gives_its_facts_or_a_cause(lab: Lab) -> None:
     case.true(prober.file(ffmpeg("-f lavfi -i sine=d=1 -f wav")).startswith("no-video"), "audio alone")
 
 
+@case.light
 def test_a_stream_gives_a_picture_or_a_cause_and_no_local_file(lab: Lab) -> None:
     prober, camera = Prober(lab), lab.host("camera")
     clip = ffmpeg(f"{VIDEO} -t 20 -vf drawbox=c=blue:t=fill {H264}", lab.agent_dir / "clip.ts")
@@ -94,6 +96,7 @@ def test_a_stream_gives_a_picture_or_a_cause_and_no_local_file(lab: Lab) -> None
         case.true(words in found, f"{source}: {found}")
 
 
+@case.light
 def test_a_capture_card_gives_a_picture_or_a_cause(lab: Lab) -> None:
     camera = Camera(lab)
     prober = Prober(lab, camera.host)
@@ -107,6 +110,7 @@ def test_a_capture_card_gives_a_picture_or_a_cause(lab: Lab) -> None:
     prober.expect_picture("320x180", bars.BARS[3])
 
 
+@case.light
 def test_a_probe_is_confined_and_always_ends(lab: Lab) -> None:
     prober = Prober(lab)
     with prober.host.entered():

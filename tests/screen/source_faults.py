@@ -12,6 +12,7 @@ from servers import H264, VIDEO, ffmpeg
 from webhook import DIRECT, Webhook
 
 
+@case.light
 def test_faults_and_warnings_reach_every_surface(lab):
     need_encoder()
     (lab.dir / "text.srt").write_text("1\n00:00:00,000 --> 00:00:01,000\nHello\n")

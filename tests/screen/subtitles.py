@@ -96,6 +96,7 @@ def test_forced_bitmaps_keep_their_place_between_bars(lab):
             case.equal(sent_pages(source.recording()), [], f"{path.name}: subtitles that screens would show twice")
 
 
+@case.light
 def test_forced_subtitles_follow_the_audio_language(lab):
     tracks = [blu_ray(lab.dir / f"{box[0]}.sup", (WIDTH, HEIGHT), box, 0, 3) for box in (LOW, HIGH)]
     path = ffmpeg(f"{colour('blue')} -f lavfi -i sine=d=3 -i {tracks[0]} -i {tracks[1]} -map 0 -map 1 -map 2 -map 3 {X264} -c:s copy -disposition:s forced "
@@ -311,6 +312,7 @@ def test_captions_turn_with_opengl(lab):
     turn(lab, "vo=gpu", "gpu-sw=yes")
 
 
+@case.light
 def test_a_wall_shows_captions_once_across_its_tiles(lab):
     Source(lab, BLUE, two_languages(lab))
     screen = Screen(lab)

@@ -170,6 +170,7 @@ def test_time_stamps_that_begin_again_are_not_seen(lab):
     case.equal((found["starts"], found["lost"], screen.eye.seen_since(start)), (1, 0, ["red"]), "starts, losses, and what was seen")
 
 
+@case.light
 def test_a_kernel_without_landlock_shows_the_picture_and_says_so(lab):
     case.need_plain_build("a preloaded library")
     red_and_blue(lab)
@@ -193,6 +194,7 @@ def test_a_stream_in_rtp_is_one_too(lab):
     case.equal(screen.fact()["lost"], 0, "what was lost")
 
 
+@case.light
 def test_a_screen_that_comes_back_is_used_again(lab):
     red_and_blue(lab)
     screen = Screen(lab)
@@ -205,11 +207,13 @@ def test_a_screen_that_comes_back_is_used_again(lab):
     screen.wait_fact("there is a picture again", lambda facts: facts["picture_ms"] > 0 and facts["still_ms"] < 1000)
 
 
+@case.light
 def test_a_player_without_a_display_says_what_to_set(lab):
     screen = Screen(lab, {"DISPLAY": ""}, has_agent=True)
     screen.process.wait_log("set DISPLAY=:0 in /etc/default/yoke-screen")
 
 
+@case.light
 def test_a_check_says_what_is_used(lab):
     screen = Screen(lab)
     sound, decoder, output = screen.check().stdout.splitlines()
@@ -220,6 +224,7 @@ def test_a_check_says_what_is_used(lab):
     case.equal((done.returncode, "not running, or access denied" in done.stderr), (69, True), done.stderr)
 
 
+@case.light
 def test_a_second_player_and_a_missing_folder_are_told_apart(lab):
     screen = Screen(lab)
     folder = screen.host.root / FOLDER
@@ -242,6 +247,7 @@ with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as client:
 """
 
 
+@case.light
 def test_nobody_else_can_connect(lab):
     """Strangers in the queue would keep the agent out."""
     screen = Screen(lab)
@@ -260,6 +266,7 @@ def test_no_other_user_of_the_host_paints_the_picture(lab):
     case.equal((paint_over(screen.player()), screen.eye.seen_since(start)), (0, ["red"]), "pictures that another user gets at, and what was seen")
 
 
+@case.light
 def test_a_sender_without_pictures_does_not_keep_the_encoder_out(lab):
     need_everything()
     screen, rogue = Screen(lab), lab.host("rogue")

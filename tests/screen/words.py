@@ -33,6 +33,7 @@ def test_words_stand_over_any_picture_and_go_with_the_agent(lab):
     screen.eye.wait_ink(lambda ink: ink == 0)
 
 
+@case.light
 def test_a_screen_without_a_source_shows_its_logo(lab):
     need_everything()
     logo = lab.dir / "logo.png"
@@ -47,6 +48,7 @@ def test_a_screen_without_a_source_shows_its_logo(lab):
     screen.eye.wait("plain")
 
 
+@case.light
 def test_an_output_that_nobody_needs_is_dark_until_the_next_picture(lab):
     """Xvfb has no output that can be switched off, so this sees only the black picture."""
     need_everything()
@@ -92,6 +94,7 @@ def test_an_agent_writes_why_there_is_no_picture(lab):
     case.equal(screen.eye.ink(), 0, "ink of a screen without words")
 
 
+@case.light
 def test_a_dead_host_with_two_sources_is_no_missing_querier(lab):
     need_everything()
     source = Source(lab, RED, make_picture(lab.dir / "red.ts", "red"))
