@@ -1,5 +1,6 @@
 """The third example site, which uses what 0.3.0 added: boxes, uploads, desks, named walls, outages and silences."""
 
+import functools
 import hashlib
 import json
 import shutil
@@ -94,6 +95,7 @@ def restore_hotel(lab, release):
     return hotel, hotel.office.client(token=context["token"])
 
 
+@functools.cache
 def key_from_code(code, identity):
     salt = bytes.fromhex(identity.removeprefix("code:"))
     return hashlib.scrypt(code.replace("-", "").encode(), salt=salt, n=2**15, r=8, p=1, maxmem=2**26, dklen=32)

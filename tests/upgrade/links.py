@@ -118,6 +118,18 @@ def tap_box(hotel, box):
     return tls_tap.Tap(host, hotel.rack.host, (address, PORT), key_of)
 
 
+def add_adoption(surface, office, box):
+    """The proxy runs scrypt too, so on a busy machine the server can give up on the handshake."""
+    line, results = f"adopt {CODE} --name 'Bar TV' --room Bar --address {box.host.address} --json", []
+
+    def adopt():
+        results.append(office.attempt(line))
+        return results[-1].exit == 0
+    wait_for("the adoption", adopt, 2 * DEADLINE_S, lambda: repr(results[-1]))
+    surface.add(f"yoke {line}", "exit 0")
+    surface.add_json(f"yoke {line}", results[-1].json()[0])
+
+
 def add_key_rounds(surface, host, box):
     """A server sends these only if its own host is a box."""
     old, new = fingerprint(site_key(box)), fingerprint(NEXT_KEY)
@@ -146,7 +158,7 @@ def manage_box(hotel, box):
     office.run("keygen")
     office.start_control()
     client = BoxClient(surface, office.client(token=office.run("account boss --role admin --token --json").json()[0]["token"]), box=box.id)
-    add_command(surface, office, f"adopt {CODE} --name 'Bar TV' --room Bar --address {box.host.address} --json")
+    add_adoption(surface, office, box)
     for call in BOX_CALLS:
         client.add(*call)
     client.add("POST", "/key-rotation", {})
