@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{id: string, look: string, why: string | null, since: number | null, device: string | null,
- *   verdict: {code: string, node: string, label: string, detail: string, remedy: string, offline?: "device" | "source" | "keyboard"}}} FaultyDevice
+ *   verdict: {code: string, node: string, label: string, detail: string, remedy: string}, diagnosis?: {offline?: string}}} FaultyDevice
  */
 
 const offlineAdvice = () => isServerClockWrong() ? "The server's clock is wrong; correct that first." : "Check its power and network cable.";
@@ -61,7 +61,7 @@ function faultText(screen) {
   if (!faultOf(screen)) {
     return "";
   }
-  const { code, node, label, offline } = screen.verdict;
+  const { code, node, label } = screen.verdict;
   const source = model.sources.get(screen.shows);
   const sourceAdvice = source?.verdict ? adviceText(source) : reportText(screen);
   switch (code) {
@@ -70,7 +70,7 @@ function faultText(screen) {
   case "source-offline":
     return offlineText(screen.shows);
   case "source-failed":
-    return `${offline ? offlineText(screen.shows) : sourceName(screen.shows) + " has failed."} ${sourceAdvice}`;
+    return `${screen.diagnosis?.offline ? offlineText(screen.shows) : sourceName(screen.shows) + " has failed."} ${sourceAdvice}`;
   case "no-stream":
     return `${label}${sinceText(screen)}. The stream from ${sourceName(screen.shows)} is not reaching this screen.`;
   default:

@@ -8,7 +8,7 @@
  *   settings: Settings, asked_settings: Settings, display: string | null, off: string | null, showing: string | null, tile: Tile | null,
  *   room: string | null, note: string | null, before: string | null, follows: string | null, removed?: boolean, discovering?: boolean, faults: string[],
  *   verdict: FaultyDevice["verdict"] | null, lock: {by: string, until: number} | null, desk?: Desk, desk_part?: boolean,
- *   warnings: {code: string, label: string, detail: string}[]}} ScreenView
+ *   warnings: {code: string, label: string, detail: string}[], diagnosis?: {offline?: string}}} ScreenView
  * @typedef {{screen: string, source?: string | null, tile?: Tile, previous?: boolean, set?: Settings}} Line
  */
 

@@ -14,17 +14,17 @@ const HEALTHY = { severity: null, label: "", detail: "", icon: null, picture: nu
 const DISCOVERING = { ...HEALTHY, label: "Checking", icon: "unknown" };
 
 /** @param {ScreenView} screen */
-const faultLabel = ({ verdict }) => verdict.offline === "device" ? "Screen offline" : verdict.label;
+const faultLabel = ({ verdict, diagnosis }) => diagnosis?.offline === "device" ? "Screen offline" : verdict.label;
 
 /**
  * "Racing offline"
  * @param {ScreenView} screen
  */
-function fallbackCause({ shows, verdict }) {
+function fallbackCause({ shows, verdict, diagnosis }) {
   if (shows === null || !verdict) {
     return shows === null ? "No source" : sourceName(shows) + " interrupted";
   }
-  return verdict.offline === "source" ? sourceName(shows) + " offline" : `${sourceName(shows)}: ${verdict.label}`;
+  return diagnosis?.offline === "source" ? sourceName(shows) + " offline" : `${sourceName(shows)}: ${verdict.label}`;
 }
 
 /**

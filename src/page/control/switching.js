@@ -40,9 +40,9 @@ const unseenLines = (lines) => lines.filter((line) => isApplied(line) && line.of
 
 // Lists only the screens without a picture, so that the warning fits in the toast.
 function reportDark(dark, undoOffer) {
-  const [{ source, verdict }] = dark;
+  const [{ source, verdict, offline }] = dark;
   const sources = new Set(dark.map((line) => line.source)).size;
-  const state = verdict.offline === "source" ? "is offline" : verdict.code === "no-signal" ? "has no signal" : "has a fault";
+  const state = offline === "source" ? "is offline" : verdict.code === "no-signal" ? "has no signal" : "has a fault";
   return sources === 1
     ? say(verdict.label, `${linesText(dark)}\nSwitched, but ${sourceName(source)} ${state}.`, "bad", undoOffer)
     : say(`${sources} sources not working`, linesText(dark), "bad", undoOffer);

@@ -110,15 +110,16 @@ static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
 }
 
 /* The parts of `why`, without its ages. */
-static json_t *view_diagnosis(const struct yk_trouble *trouble, const struct yk_peer *peer)
+static json_t *view_diagnosis(const struct yk_trouble *trouble, const struct yk_peer *peer,
+                              const struct yk_node_verdict *verdict)
 {
     char cause[YK_TROUBLE_MAX];
     const char *remedy = trouble->remedy_at > 0 ? trouble->text + trouble->remedy_at : "";
 
     yk_plain(cause, sizeof cause, yk_trouble_cause(trouble));
-    return json_pack("{s:o, s:o, s:b, s:s?}", "cause", yk_text_value(cause), "remedy",
-                     yk_text_value(remedy), "about_appliance", trouble->is_about_appliance,
-                     "presence",
+    return json_pack("{s:s*, s:o, s:o, s:b, s:s?}", "offline", yk_verdict_offline(verdict), "cause",
+                     yk_text_value(cause), "remedy", yk_text_value(remedy), "about_appliance",
+                     trouble->is_about_appliance, "presence",
                      trouble->is_silent && peer != NULL ? yk_presence_name(peer) : NULL);
 }
 
@@ -272,7 +273,7 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     json_object_set_new(view, "box", json_string(yk_box_of(control, yk_device_id(device))));
     json_object_set_new(view, "verdict", yk_verdict_value(control, verdict));
     if (verdict.fault != YK_FAULT_NONE) {
-        json_object_set_new(view, "diagnosis", view_diagnosis(&trouble, peer));
+        json_object_set_new(view, "diagnosis", view_diagnosis(&trouble, peer, &verdict));
     }
     json_object_set_new(view, "problem_group",
                         yk_text_value(yk_control_problem_group(control, &verdict).text));

@@ -17,15 +17,19 @@ json_t *yk_verdict_value(const struct yk_control *control, struct yk_node_verdic
     }
 
     json_t *view = json_object();
-    enum yk_fault worded = verdict.is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE : verdict.fault;
 
     yk_control_locate(control, &verdict);
     yk_verdict_members(&members, &verdict);
     for (size_t i = 0; i < YK_VERDICT_MEMBERS; i++) {
         json_object_set_new(view, members.list[i].name, json_string(members.list[i].value));
     }
-    json_object_set_new(view, "offline", json_string(yk_fault_offline(worded)));
     return view;
+}
+
+const char *yk_verdict_offline(const struct yk_node_verdict *verdict)
+{
+    return yk_fault_offline(verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE
+                                                         : verdict->fault);
 }
 
 json_t *yk_fault_text(const struct yk_control *control, const struct yk_peer *peer,

@@ -6,6 +6,8 @@
 
 /* JSON null when healthy. */
 json_t *yk_verdict_value(const struct yk_control *control, struct yk_node_verdict verdict);
+/* What its label reports as offline; see yk_fault_offline. */
+const char *yk_verdict_offline(const struct yk_node_verdict *verdict);
 /* Returns a new string "DETAIL; REMEDY" for a fault of this node itself. */
 json_t *yk_fault_text(const struct yk_control *control, const struct yk_peer *peer,
                       enum yk_fault fault);

@@ -77,6 +77,7 @@ void yk_result_add_source_verdict(const struct yk_switch_line *line, json_t *res
         return;
     }
     json_object_set_new(result, "verdict", yk_verdict_value(control, verdict));
+    json_object_set_new(result, "offline", json_string(yk_verdict_offline(&verdict)));
     if (source != NULL) {
         bool is_unplugged = source->is_unplugged && verdict.fault == YK_FAULT_SOURCE_FAILED;
 

@@ -28,9 +28,9 @@ const subjectFaultText = (subject, { label, offline }) => offline ? subject + " 
  */
 function faultCause(device) {
   const source = device.verdict.node !== device.id && model.sources.get(device.verdict.node);
-  const fault = source?.verdict ? subjectFaultText(deviceName(source), source.verdict) : device.verdict.label;
+  const fault = source?.verdict ? subjectFaultText(deviceName(source), { ...source.verdict, ...source.diagnosis }) : device.verdict.label;
   return {
-    title: device.showing ? `${fault}${source?.verdict && !source.verdict.offline ? ";" : ":"} showing ${sourceName(device.showing)}` : fault,
+    title: device.showing ? `${fault}${source?.verdict && !source.diagnosis.offline ? ";" : ":"} showing ${sourceName(device.showing)}` : fault,
     text: source?.verdict ? `${deviceName(source)}: ${diagnosisText(source)}` : diagnosisText(device),
     link: source ? { text: "Go to " + deviceName(source), href: deviceHref(source.id) } : remedyLink(device, device.verdict.code),
   };

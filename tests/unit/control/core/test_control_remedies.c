@@ -161,7 +161,7 @@ START_TEST(an_offline_box_needs_no_shell)
 
     ck_assert_pstr_eq(part_of(screen, "diagnosis", "presence"), "lost");
     ck_assert_ptr_null(part_of(screen, "diagnosis", "cause"));
-    ck_assert_pstr_eq(part_of(screen, "verdict", "offline"), "device");
+    ck_assert_pstr_eq(part_of(screen, "diagnosis", "offline"), "device");
     expect_no_shell(part_of(screen, "verdict", "remedy"));
 }
 END_TEST
