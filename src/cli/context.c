@@ -175,3 +175,9 @@ void yk_context_explain_silence(struct yk_context *context)
                        yk_duration(duration, listened));
     }
 }
+
+void yk_context_explain_send_error(const struct yk_context *context, int error)
+{
+    yk_print_error("cannot send to %s: %s; check %s", yk_context_network(context), strerror(error),
+                   error == EPERM ? "this host's firewall" : "the cable and --interface");
+}

@@ -46,3 +46,5 @@ const char *yk_context_network(const struct yk_context *context);
 void yk_context_diagnose(struct yk_context *context, struct yk_findings *findings);
 /* Prints the likely cause and the next step when no frame was received. */
 void yk_context_explain_silence(struct yk_context *context);
+/* Prints why a frame could not be sent; `error` is an errno. */
+void yk_context_explain_send_error(const struct yk_context *context, int error);

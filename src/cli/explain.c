@@ -272,8 +272,7 @@ static void explain_unanswered(const struct yk_request *operation, struct yk_con
     char age[32];
 
     if (send_error != 0) {
-        yk_print_error("cannot send to %s: %s; check the cable and --interface",
-                       yk_context_network(context), strerror(send_error));
+        yk_context_explain_send_error(context, send_error);
     } else if (peer != NULL && peer->presence != YK_PRESENCE_GONE &&
                yk_faults_has(peer->faults, YK_FAULT_STATE_NOT_SAVED)) {
         const struct yk_fault_info *info = yk_fault_info(YK_FAULT_STATE_NOT_SAVED);

@@ -243,8 +243,7 @@ static void explain(const struct run *run)
         [YK_UNSHOWN_UNSUPPORTED] = "did not show the name: the receiver model cannot show text"};
 
     if (run->transmitter.error != 0) {
-        yk_print_error("cannot send to %s: %s; check the cable and --interface",
-                       yk_context_network(run->context), strerror(run->transmitter.error));
+        yk_context_explain_send_error(run->context, run->transmitter.error);
         return;
     }
     if (run->screens.count == 0) {

@@ -367,8 +367,7 @@ void yk_local_learn(struct yk_local *local, struct yk_context *context)
 
 void yk_local_learn_after_silence(struct yk_local *local, struct yk_context *context)
 {
-    if (local->agents > 0 && context->joined != 0 && context->accepted == 0 &&
-        !context->is_complete) {
+    if (local->agents > 0 && context->joined != 0 && context->accepted == 0) {
         yk_local_learn(local, context);
     }
 }

@@ -259,8 +259,7 @@ int yk_set_print_results(struct yk_context *context, const struct yk_set_request
         worst = worst == YK_EXIT_NO || status == YK_EXIT_OK ? worst : status;
     }
     if (send_error != 0 && worst != YK_EXIT_OK) {
-        yk_print_error("cannot send to %s: %s; check the cable and --interface",
-                       yk_context_network(context), strerror(send_error));
+        yk_context_explain_send_error(context, send_error);
     }
     return worst;
 }

@@ -64,7 +64,8 @@ static void check_network(struct yk_findings *findings, const struct yk_evidence
 
         report(findings, YK_CAUSE_RECEIVING, NULL,
                "this host's firewall drops incoming control traffic, so other nodes appear "
-               "offline; allow IGMP, and UDP to %u.%u.%u.%u port %u (\"nft list ruleset\")",
+               "offline; allow IGMP, UDP to %u.%u.%u.%u port %u, and the sources' streams (\"nft "
+               "list ruleset\")",
                group[0], group[1], group[2], group[3], evidence->blocked.port);
     }
     if (evidence->send_failure[0] != '\0') {

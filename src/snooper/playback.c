@@ -91,6 +91,7 @@ static void follow_clock(struct playback *playback)
         if (playback->is_time_over) {
             return;
         }
+        print_steps(playback, clock);
         if (at->unix_ns != clock->unix_ns) { /* what was due before a step keeps its time */
             yk_snoop_pass(playback->snoop, *at);
         }

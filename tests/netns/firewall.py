@@ -57,6 +57,14 @@ def test_a_new_screen_and_a_host_without_an_agent(lab):
     true(CAUSE in names_firewall_once(exits(dec.yoke("why", "dec"), 1, "why"))[0], "why begins with the cause")
 
 
+def test_a_firewall_that_blocks_sending(lab):
+    case.need_program("nft")
+    enc, laptop = case.encoder(lab), lab.host("laptop")
+    laptop.run(["nft", "add table inet fw; add chain inet fw out { type filter hook output priority 0; policy drop; }"])
+    result = agent.yoke(laptop, "pair", "dec", "enc", "--interface", "eth0", "--psk-file", enc.key_file, "--timeout", "4")
+    true("check this host's firewall" in exits(result, 69, "pair").err, result)
+
+
 def test_an_agent_that_is_alone_or_paused_suspects_no_firewall(lab):
     observer = case.observe(lab)
     dec = case.decoder(lab)
