@@ -78,7 +78,7 @@ $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o): FOLDER_PKGS = alsa mpv xcb-dpms xcb-rand
 sources = $(filter-out $(PLAYER_SOURCES),$(sort $(shell find src/$(1) -name '*.c')))
 objects = $(patsubst src/%.c,$(BUILD)/%.o,$(call sources,$(1)))
 # These need more libraries than PKGS. They are in libextra.a instead of their folder's archive.
-EXTRA_OBJECTS := $(call objects,drivers/jap) $(patsubst %,$(BUILD)/%.o,media/erasure media/packer media/sandbox net/mdns setup/cell setup/sheet)
+EXTRA_OBJECTS := $(call objects,drivers/jap) $(patsubst %,$(BUILD)/%.o,media/erasure media/packer media/sandbox net/mdns)
 ARCHIVES := $(foreach folder,$(ARCHIVED) extra,$(BUILD)/lib$(folder).a)
 # One way down: each archive needs only those after it.
 COMMON_LIBS = $(foreach name,command monitor config diagnosis display drivers net media service core base,$(BUILD)/lib$(name).a)
@@ -296,6 +296,8 @@ endef
 $(foreach folder,$(filter-out core,$(ARCHIVED)),$(eval $(call archive,$(folder),$(filter-out $(EXTRA_OBJECTS),$(call objects,$(folder))))))
 $(eval $(call archive,core,$(BUILD)/core.o))
 $(eval $(call archive,extra,$(EXTRA_OBJECTS)))
+# yoke itself reads no spreadsheets, so it is built without libcsv.
+$(eval $(call archive,setup-nocsv,$(filter-out %/cell.o %/sheet.o,$(call objects,setup))))
 
 # What a build is told besides its sources: what knows it is built again when it changes.
 .PHONY: force
@@ -306,7 +308,7 @@ $(BUILD)/programs/commit.o: ALL_CPPFLAGS += -DYK_COMMIT='"$(COMMIT)"' -DYK_BUILD
 $(BUILD)/setup/service.o: ALL_CPPFLAGS += -DYK_SHAREDIR='"$(SHAREDIR)"'
 $(BUILD)/programs/commit.o $(BUILD)/programs/yoke.o $(BUILD)/setup/service.o: $(BUILD)/facts
 
-$(BUILD)/yoke: $(BUILD)/programs/yoke.o $(BUILD)/programs/commit.o $(call objects,report) $(BUILD)/libsetup.a $(BUILD)/libcli.a $(COMMON_LIBS)
+$(BUILD)/yoke: $(BUILD)/programs/yoke.o $(BUILD)/programs/commit.o $(call objects,report) $(BUILD)/libsetup-nocsv.a $(BUILD)/libcli.a $(COMMON_LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(COMMON_PKG_LIBS)
 
 $(SETUP_PROGRAMS): $(BUILD)/yoke-%: $(BUILD)/programs/%.o $(BUILD)/programs/commit.o $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
