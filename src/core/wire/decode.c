@@ -239,8 +239,8 @@ static void read_evidence(struct yk_decoder *decoder, size_t status, struct yk_a
 }
 
 /* Optional too: anything but an array counts as absent. */
-static bool read_codes(const struct yk_decoder *decoder, size_t array,
-                       enum yk_fault (*parse)(struct yk_slice code), yk_faults *faults)
+static bool read_codes(const struct yk_decoder *decoder, size_t array, bool are_warnings,
+                       yk_faults *faults)
 {
     const struct yk_json_token *tokens = decoder->json.tokens;
 
@@ -248,7 +248,9 @@ static bool read_codes(const struct yk_decoder *decoder, size_t array,
         return false;
     }
     for (size_t code = array + 1; code < tokens[array].next; code = tokens[code].next) {
-        yk_faults_add(faults, parse(word(decoder, code)));
+        struct yk_slice text = word(decoder, code);
+
+        yk_faults_add(faults, are_warnings ? yk_warning_parse(text) : yk_fault_parse(text));
     }
     return true;
 }
@@ -377,8 +379,8 @@ bool yk_ann_read(struct yk_decoder *decoder, size_t object, struct yk_ann *ann)
         return false;
     }
     read_evidence(decoder, members[ANN_STATUS], ann);
-    ann->has_faults = read_codes(decoder, members[ANN_FAULTS], yk_fault_parse, &ann->faults);
-    read_codes(decoder, members[ANN_WARNINGS], yk_warning_parse, &ann->faults);
+    ann->has_faults = read_codes(decoder, members[ANN_FAULTS], false, &ann->faults);
+    read_codes(decoder, members[ANN_WARNINGS], true, &ann->faults);
     ann->wants_key_frame =
         ann->role == YK_ROLE_CONSUMER && is(decoder, members[ANN_KEY_FRAME], YK_JSON_TRUE);
     if (!read_name(decoder, members[ANN_NAME], ann)) {
