@@ -58,7 +58,10 @@ def running_site(lab):
     box = Installation(lab)
     box.run("keygen")
     admin = start_site(box)
-    return box, admin, populate(box, admin)
+    anna = populate(box, admin)
+    # Releases that give their sources a colour do so after a delay.
+    wait_for("the sources' colours", lambda: all(one.get("colour", 0) is not None for one in admin.call("GET", "/state")["sources"]))
+    return box, admin, anna
 
 
 def add_command(surface, box, line):
