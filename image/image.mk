@@ -12,6 +12,7 @@ image: ## build: build the disk image and update file for boxes, in build/image;
 	$(Q)$(SOURCE_FILES) | COMMIT=$(COMMIT) image/build build/image $(IMAGE_LEVEL) '$(IMAGE_KEY)'
 
 image-test: ## test: boot the disk image in virtual machines, and adopt them with a browser
-	$(Q)tools/deps image-test
+	$(Q)tools/deps build image-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)! image/build --check 2>/dev/null || $(MAKE) --no-print-directory image
 	$(Q)IMAGE_KEY='$(abspath $(IMAGE_KEY))' tests/image/run $(TESTS)
