@@ -156,7 +156,7 @@ function correctLines(row) {
   const isPartOf = (part, line) => line.set ? Boolean(part.set) && Object.keys(part.set).every((key) => key in line.set) : !part.set;
   lastSwitch.lines = lastSwitch.lines.flatMap((line) => {
     const parts = newer.get(line.screen)?.filter((part) => isPartOf(part, line)) ?? [];
-    return (parts.length > 0 ? parts : [line]).map((part) => ({ verdict: line.verdict, off: line.off, ...part }));
+    return (parts.length > 0 ? parts : [line]).map((part) => ({ verdict: line.verdict, offline: line.offline, off: line.off, ...part }));
   });
 }
 
