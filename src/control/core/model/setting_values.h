@@ -10,6 +10,7 @@
 
 /* The keys that a line can set, and those of them that need no admin. */
 enum { YK_SET_BY_STAFF, YK_SET_BY_ADMIN, YK_SET_BY_NOBODY };
+// NOLINTBEGIN(bugprone-macro-parentheses): each row continues one expression
 enum {
 #define YK_SETTING(KEY, name, role, ...) \
     (YK_SET_BY_##role != YK_SET_BY_NOBODY) << YK_SETTING_##KEY |
@@ -21,6 +22,7 @@ enum {
 #include "core/wire/settings.def"
         0
 };
+// NOLINTEND(bugprone-macro-parentheses)
 
 /* Returns a new value; null stands for the default. */
 json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key);
