@@ -61,21 +61,19 @@ END_TEST
 START_TEST(a_report_is_split_at_its_advice)
 {
     static const struct {
-        const char *text;
+        const char *text, *cause;
         enum yk_fault fault;
-        bool is_on_box;
-        const char *cause;
-        bool is_about_appliance;
+        bool is_on_box, is_about_appliance;
     } cases[] = {
-        {"a; b; check c; check d", YK_FAULT_DRIVER_FAILED, false, "a; b", false},
-        {"a; scale it down", YK_FAULT_PICTURE_TOO_LARGE, false, "a", false},
-        {"/x: a; run b", YK_FAULT_DRIVER_FAILED, false, "/x: a; run b", false},
-        {"/x y: a; run b", YK_FAULT_DRIVER_FAILED, true, "a", false},
-        {"/x", YK_FAULT_DRIVER_FAILED, true, "/x", false},
-        {"a; lower its resolution", YK_FAULT_NO_SIGNAL, true, "a; lower its resolution", false},
-        {"10.0.5.1: has no signal; check it", YK_FAULT_NO_SIGNAL, false, "has no signal", true},
-        {"10.0.5.11: has no signal", YK_FAULT_NO_SIGNAL, false, "10.0.5.11: has no signal", false},
-        {"10.0.5.1: no route", YK_FAULT_DEVICE_OFFLINE, false, "10.0.5.1: no route", false},
+        {"a; b; check c; check d", "a; b", YK_FAULT_DRIVER_FAILED, false, false},
+        {"a; scale it down", "a", YK_FAULT_PICTURE_TOO_LARGE, false, false},
+        {"/x: a; run b", "/x: a; run b", YK_FAULT_DRIVER_FAILED, false, false},
+        {"/x y: a; run b", "a", YK_FAULT_DRIVER_FAILED, true, false},
+        {"/x", "/x", YK_FAULT_DRIVER_FAILED, true, false},
+        {"a; lower its resolution", "a; lower its resolution", YK_FAULT_NO_SIGNAL, true, false},
+        {"10.0.5.1: has no signal; check it", "has no signal", YK_FAULT_NO_SIGNAL, false, true},
+        {"10.0.5.11: has no signal", "10.0.5.11: has no signal", YK_FAULT_NO_SIGNAL, false, false},
+        {"10.0.5.1: no route", "10.0.5.1: no route", YK_FAULT_DEVICE_OFFLINE, false, false},
     };
 
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
