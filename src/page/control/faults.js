@@ -1,7 +1,7 @@
 // faults.js - faults as sentences, with this site's names and times and the address of the box to check.
 
 /**
- * @typedef {{id: string, look: string, why: string | null, since: number | null, device: string | null,
+ * @typedef {{id: string, look: string, why: string | null, since: number | null, device: string | null, box?: string | null,
  *   verdict: {code: string, node: string, label: string, detail: string, remedy: string}, diagnosis?: {offline?: string}}} FaultyDevice
  */
 
