@@ -116,7 +116,7 @@ TEST_MODULES += $(TEST_PRELOADS)
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
-.PHONY: all agent agent-programs programs encoder screen screen-test tests test-programs deps check check-quick check-run check-all soak browser pictures control-test venue-test relay-test demo lab debian-test devices-test devices-armhf format check-format check-pure check-layers gen check-gen model clean help
+.PHONY: all agent agent-programs programs encoder screen screen-test tests test-programs deps check check-quick check-run check-all soak browser pictures control-test recovery-test venue-test relay-test demo lab debian-test devices-test devices-armhf format check-format check-pure check-layers gen check-gen model clean help
 .DEFAULT_GOAL := all
 .SECONDARY:
 
@@ -195,6 +195,11 @@ control-test: ## test: test the control server's API and panel protocols with th
 	$(Q)tools/deps control-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(TEST_PRELOADS)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/control/run $(TESTS)
+
+recovery-test: ## test: break sites of boxes, and recover them without a shell
+	$(Q)tools/deps control-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(TEST_PRELOADS)
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/recovery/run $(TESTS)
 
 venue-test: ## test: test appliance racks, screen settings, displays, schedules and alerts with real programs
 	$(Q)tools/deps control-test
