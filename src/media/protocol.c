@@ -8,7 +8,10 @@
 
 static const char *const orders[YK_SCREEN_ORDER_END] = {
     [YK_SCREEN_PLAY] = "play",     [YK_SCREEN_STOP] = "stop",       [YK_SCREEN_TEXT] = "text",
-    [YK_SCREEN_OUTPUT] = "output", [YK_SCREEN_MESSAGE] = "message", [YK_SCREEN_NOTICE] = "notice"};
+    [YK_SCREEN_OUTPUT] = "output", [YK_SCREEN_MESSAGE] = "message", [YK_SCREEN_NOTICE] = "notice",
+    [YK_SCREEN_MODE] = "mode",     [YK_SCREEN_PROBE] = "probe"};
+static const char *const tv_states[YK_TV_STATE_END] = {
+    [YK_TV_UNKNOWN] = "unknown", [YK_TV_ABSENT] = "absent", [YK_TV_CONNECTED] = "connected"};
 
 static size_t finish(struct yk_json_writer *writer)
 {
@@ -89,6 +92,9 @@ size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t 
         write_number(&writer, "ms", request->ms);
         write_text(&writer, "order", orders[request->order]);
         write_text(&writer, "text", request->text);
+    } else if (request->order == YK_SCREEN_MODE) {
+        write_text(&writer, "mode", request->mode);
+        write_text(&writer, "order", orders[YK_SCREEN_MODE]);
     } else {
         write_text(&writer, "order", orders[request->order]);
     }
@@ -129,6 +135,21 @@ size_t yk_screen_facts_write(const struct yk_screen_facts *facts, uint8_t *out)
         fitted.trouble[strlen(fitted.trouble) / 2] = '\0';
     }
     return size;
+}
+
+size_t yk_screen_tv_write(const struct yk_screen_tv *tv, uint8_t *out)
+{
+    struct yk_json_writer writer;
+
+    yk_json_writer_init(&writer, out, YK_SCREEN_MESSAGE_MAX);
+    yk_json_open(&writer, '{');
+    write_text(&writer, "mode", tv->mode);
+    write_number(&writer, "mode_missing", tv->is_mode_missing);
+    write_text(&writer, "modes", tv->modes);
+    write_text(&writer, "name", tv->name);
+    write_text(&writer, "port", tv->port);
+    write_text(&writer, "tv", tv_states[tv->state]);
+    return finish(&writer);
 }
 
 /* What is absent, or of another type, is 0 or "". */
@@ -236,25 +257,54 @@ bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice m
     request->ms = ms < UINT32_MAX ? (uint32_t)ms : UINT32_MAX;
     request->large = read_number(&json, "large") != 0;
     read_text(&json, "text", request->text, sizeof request->text);
+    read_text(&json, "mode", request->mode, sizeof request->mode);
     return request->order != 0 && program <= UINT16_MAX && read_tile(&request->selection, &json);
+}
+
+static void read_fact(const struct yk_json *json, const char *name, char *out, size_t capacity)
+{
+    char text[YK_SCREEN_MESSAGE_MAX]; /* of a player that somebody may have taken over */
+
+    read_text(json, name, text, sizeof text);
+    yk_screen_fact_set(out, capacity, text);
 }
 
 bool yk_screen_facts_read(struct yk_screen_facts *facts, struct yk_slice message)
 {
     struct yk_json json;
-    char text[YK_SCREEN_MESSAGE_MAX]; /* of a player that somebody may have taken over */
 
     memset(facts, 0, sizeof *facts);
     if (!is_object(&json, message)) {
         return false;
     }
 #define NUMBER(name) facts->name = read_number(&json, #name);
-#define TEXT(name, size)                        \
-    read_text(&json, #name, text, sizeof text); \
-    yk_screen_fact_set(facts->name, sizeof facts->name, text);
+#define TEXT(name, size) read_fact(&json, #name, facts->name, sizeof facts->name);
     YK_SCREEN_FACTS(NUMBER, TEXT)
 #undef NUMBER
 #undef TEXT
+    return true;
+}
+
+bool yk_screen_tv_read(struct yk_screen_tv *tv, struct yk_slice message)
+{
+    struct yk_json json;
+    char word[16];
+
+    if (!is_object(&json, message) || yk_json_member(&json, 0, "tv") == 0) {
+        return false;
+    }
+    memset(tv, 0, sizeof *tv);
+    read_text(&json, "tv", word, sizeof word);
+    for (enum yk_tv_state state = YK_TV_ABSENT; state < YK_TV_STATE_END; state++) {
+        if (strcmp(word, tv_states[state]) == 0) {
+            tv->state = state;
+        }
+    }
+    read_fact(&json, "mode", tv->mode, sizeof tv->mode);
+    read_fact(&json, "modes", tv->modes, sizeof tv->modes);
+    read_fact(&json, "name", tv->name, sizeof tv->name);
+    read_fact(&json, "port", tv->port, sizeof tv->port);
+    tv->is_mode_missing = read_number(&json, "mode_missing") != 0;
     return true;
 }
 

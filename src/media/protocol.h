@@ -16,7 +16,12 @@
  *   {"blank":0,"mute":0,"order":"output","rotate":90,"volume":40}    for this and all later streams; since revision 1
  *   {"blank":0,"captions":1,"mute":0,"order":"output","rotate":0,"volume":40}    with captions; since revision 3
  *   {"large":0,"ms":600000,"order":"message","text":"Last orders"}    a banner, or if large the full screen; since revision 3
+ *   {"mode":"1920x1080@50","order":"mode"}       the TV's mode, or "" to let the player choose; since revision 5
+ *   {"order":"probe"}                            make the kernel read the TVs again; only from the parent to its player
  *   {"order":"notice"}                           with a file that holds the text; only from the parent to its player
+ *
+ * The player answers each "mode" with a TV report (struct yk_screen_tv), and sends another after each change. An
+ * agent that sends no "mode" gets none: it would take them for facts.
  *
  * The agent joins and leaves the group. It passes a UDP socket that is bound to group and port, with
  * IP_MULTICAST_ALL off and a large SO_RCVBUF, and shut down for writing. To leave, the agent uses
@@ -47,8 +52,12 @@
 #define YK_SCREEN_REVISION_TILE 2    /* the first that shows a tile */
 #define YK_SCREEN_REVISION_MESSAGE 3 /* the first that shows messages and captions */
 #define YK_SCREEN_REVISION_DECRYPT 4 /* the first that decrypts */
-#define YK_SCREEN_REVISION 4
+#define YK_SCREEN_REVISION_TV 5      /* the first that knows YK_SCREEN_MODE */
+#define YK_SCREEN_REVISION 5
 #define YK_SCREEN_VOLUME_MAX 100
+/* Bytes of a mode's name, terminated: "1920x1080@60", or "1920x1080i@50" if it is interlaced. The
+ * rate is rounded to whole hertz. */
+#define YK_SCREEN_MODE_SIZE 20
 
 enum yk_screen_order {
     YK_SCREEN_PLAY = 1,
@@ -57,6 +66,8 @@ enum yk_screen_order {
     YK_SCREEN_OUTPUT,
     YK_SCREEN_MESSAGE,
     YK_SCREEN_NOTICE,
+    YK_SCREEN_MODE,
+    YK_SCREEN_PROBE,
     YK_SCREEN_ORDER_END
 };
 
@@ -86,6 +97,25 @@ struct yk_screen_request {
     uint32_t ms;                          /* TEXT, MESSAGE: how long; 0: until the next one */
     bool large;                           /* TEXT: to be read from far away; MESSAGE: full screen */
     struct yk_screen_output output;       /* OUTPUT */
+    char mode[YK_SCREEN_MODE_SIZE];       /* MODE */
+};
+
+enum yk_tv_state {
+    YK_TV_UNKNOWN, /* a display server owns the outputs, or there is no graphics card */
+    YK_TV_ABSENT,
+    YK_TV_CONNECTED,
+    YK_TV_STATE_END
+};
+
+/* The TV report. Texts are printable ASCII, and "" unless a TV is connected. */
+struct yk_screen_tv {
+    enum yk_tv_state state;
+    char port[24];                  /* the kernel's name: "HDMI-A-1" */
+    char name[14];                  /* from the EDID; "": none */
+    char mode[YK_SCREEN_MODE_SIZE]; /* that the port sends; "": the player does not draw yet */
+    char modes
+        [640]; /* the progressive ones, largest first, with a space between; "": mpv's option decides */
+    bool is_mode_missing; /* the TV lacks the ordered mode, so the player has chosen one */
 };
 
 /* The facts, in the order of the message. All but `output`, `revision`, `starts` and `trouble` are
@@ -140,6 +170,10 @@ void yk_screen_request_set_end(struct yk_screen_request *request, yk_time until,
 /* Return false when the message is not valid. Texts that are too long are cut. */
 bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice message);
 bool yk_screen_facts_read(struct yk_screen_facts *facts, struct yk_slice message);
+size_t yk_screen_tv_write(const struct yk_screen_tv *tv, uint8_t *out);
+/* Returns false, and leaves `tv` unchanged, when the message is not a TV report. Try this before
+ * yk_screen_facts_read. */
+bool yk_screen_tv_read(struct yk_screen_tv *tv, struct yk_slice message);
 /* Copies the first line of a text into a fact, with "?" for each byte that is not printable
  * ASCII. */
 void yk_screen_fact_set(char *out, size_t capacity, const char *text);

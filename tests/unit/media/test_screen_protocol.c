@@ -128,6 +128,27 @@ START_TEST(the_longest_facts_fit)
 }
 END_TEST
 
+START_TEST(a_mode_is_ordered_and_the_longest_tv_report_is_read_back)
+{
+    struct yk_screen_request request = {.order = YK_SCREEN_MODE, .mode = "1920x1080@50"};
+    struct yk_screen_tv tv = {YK_TV_CONNECTED, "HDMI-A-1", "<b>\"TV\"</b>\\\\", "1920x1080i@50",
+                              .is_mode_missing = true},
+                        read;
+    size_t size = yk_screen_request_write(&request, message);
+
+    is_message(size, "{\"mode\":\"1920x1080@50\",\"order\":\"mode\"}");
+    ck_assert(yk_screen_request_read(&request, (struct yk_slice){message, size}));
+    ck_assert_str_eq(request.mode, "1920x1080@50");
+
+    memset(tv.modes, '1', sizeof tv.modes - 1);
+    ck_assert(
+        yk_screen_tv_read(&read, (struct yk_slice){message, yk_screen_tv_write(&tv, message)}));
+    ck_assert_mem_eq(&read, &tv, sizeof tv);
+    size = yk_screen_facts_write(&(struct yk_screen_facts){0}, message);
+    ck_assert(!yk_screen_tv_read(&read, (struct yk_slice){message, size}));
+}
+END_TEST
+
 START_TEST(a_fact_is_plain_text)
 {
     char fact[8];
@@ -182,6 +203,7 @@ int main(void)
                                   a_tile_is_read_back_unless_it_is_out_of_range,
                                   facts_are_read_as_they_were_written,
                                   the_longest_facts_fit,
+                                  a_mode_is_ordered_and_the_longest_tv_report_is_read_back,
                                   a_fact_is_plain_text,
                                   a_descriptor_comes_with_its_message_and_others_do_not,
                                   the_descriptor_of_an_empty_message_is_closed,
