@@ -218,6 +218,9 @@ static bool execute(struct yk_box_state *state, const struct yk_box_request *req
         return adopt(state, request, why);
     case YK_BOX_CONFIRM:
         return confirm(state, why);
+    case YK_BOX_REKEY:
+        state->key = request->key;
+        return yk_box_state_save(state, why);
     case YK_BOX_START_SITE:
         return yk_first_box_start(state, request, reply, why);
     default:

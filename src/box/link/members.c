@@ -39,7 +39,7 @@ void yk_box_members_write(json_t *object, const struct yk_box_member *table, con
 }
 
 bool yk_box_members_read(void *values, const struct yk_box_member *table, const json_t *object,
-                         unsigned kind, const char *place, struct yk_refusal *why)
+                         uint64_t kind, const char *place, struct yk_refusal *why)
 {
     if (!json_is_object(object)) {
         return yk_refuse(why, YK_EXIT_CONFIG, "%s: not a JSON object", place);

@@ -10,7 +10,7 @@
 #include "box/link/members.h"
 
 #define TIME_MAX_S INT64_C(4102444800) /* the year 2100 */
-#define BIT(verb) (1U << (verb))
+#define BIT(verb) (UINT64_C(1) << (verb))
 #define ADOPT BIT(YK_BOX_ADOPT)
 #define HAS_TIME (ADOPT | BIT(YK_BOX_START_SITE))
 #define VERB(NAME, name, group) [YK_BOX_##NAME] = {name, group},
@@ -20,7 +20,7 @@ static const struct {
     const char *name;
     enum { SETUP, READ, WRITE, CONTENT } group;
 } verbs[YK_BOX_VERB_END] = {YK_BOX_VERBS(VERB)};
-_Static_assert(YK_BOX_VERB_END <= 32, "each verb needs a bit");
+_Static_assert(YK_BOX_VERB_END <= 64, "each verb needs a bit");
 
 static const char *const reason_names[] = {YK_BOX_REASONS(REASON)};
 
@@ -44,7 +44,7 @@ static const struct yk_box_member request_members[] = {
     MEMBER("box", box, yk_box_id_is_valid, ADOPT | BIT(YK_BOX_CONFIRM)),
     MEMBER("token", token, is_word, ADOPT),
     MEMBER("name", name, yk_box_is_one_line, ADOPT),
-    MEMBER("key", key.hex, yk_box_key_is_valid, ADOPT),
+    MEMBER("key", key.hex, yk_box_key_is_valid, ADOPT | BIT(YK_BOX_REKEY)),
     MEMBER("proof", origin.proof, is_word, 0),
     MEMBER("interface", origin.interface, yk_box_is_one_line, 0),
     MEMBER("address", origin.address, is_address, 0),

@@ -32,6 +32,7 @@
     X(SCAN, "scan", READ)                                                                        \
     X(IMPORT, "import", WRITE)                                                                   \
     X(KEY, "key", WRITE)                                                                         \
+    X(REKEY, "rekey", WRITE)                                                                     \
     X(REPORT, "report", READ)                                                                    \
     X(REBOOT, "reboot", WRITE)                                                                   \
     X(IMAGE, "image", READ)                                                                      \
@@ -66,7 +67,7 @@ struct yk_box_request {
     char box[YK_BOX_ID_SIZE];         /* adopt, confirm: the ID from `hello` */
     char token[YK_BOX_TOKEN_SIZE];    /* adopt: as from `yoke invite` */
     char name[YK_NAME_BYTES_MAX + 1]; /* adopt: of the screen */
-    struct yk_box_key key;            /* adopt */
+    struct yk_box_key key;            /* adopt, rekey */
     int64_t time_s;                   /* adopt, start-site: Unix time */
     json_t *arguments;                /* management; NULL: none */
     struct yk_box_payload payload;    /* put */

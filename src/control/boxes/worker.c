@@ -68,11 +68,23 @@ static bool make_token(const struct yk_box_task *task, char text[YK_TOKEN_MAX],
                      task->access.psk_file);
 }
 
+static bool derive_proof(struct yk_box_task *task, const struct yk_box_key *secret,
+                         struct yk_refusal *why)
+{
+    struct yk_box_key key;
+    bool good = yk_box_key_derive(&key, secret, task->job.request.box, why);
+
+    if (good) {
+        yk_box_secret_from_key(&task->proof, &key);
+    }
+    explicit_bzero(&key, sizeof key);
+    return good;
+}
+
 static bool prepare(struct yk_box_task *task, struct yk_refusal *why)
 {
     struct yk_box_job *job = &task->job;
     struct yk_box_request *request = &job->request;
-    struct yk_box_key key;
     char token[YK_TOKEN_MAX];
     bool good = true;
 
@@ -83,6 +95,8 @@ static bool prepare(struct yk_box_task *task, struct yk_refusal *why)
         request->time_s = yk_wall_now() / (int64_t)YK_SECOND;
         good = make_token(task, request->token, why) &&
                yk_box_key_derive(&request->key, &job->secret, request->box, why);
+    } else if (request->verb == YK_BOX_REKEY) {
+        good = yk_box_key_derive(&request->key, &job->secret, request->box, why);
     }
     if (!good || job->count == 0) {
         return good;
@@ -90,12 +104,7 @@ static bool prepare(struct yk_box_task *task, struct yk_refusal *why)
     if (job->code.text[0] != 0) {
         return yk_box_secret_from_code(&task->proof, &job->code, why);
     }
-    good = yk_box_key_derive(&key, &job->secret, request->box, why);
-    if (good) {
-        yk_box_secret_from_key(&task->proof, &key);
-    }
-    explicit_bzero(&key, sizeof key);
-    return good;
+    return derive_proof(task, job->old_secret.hex[0] != 0 ? &job->old_secret : &job->secret, why);
 }
 
 static void call_peer(void *owner)
@@ -149,6 +158,12 @@ static void *run(void *owner)
 
     if (prepare(task, &why)) {
         call_peers(task);
+        /* The reply to `rekey` can be lost after the box has saved its new key. */
+        if (task->job.old_secret.hex[0] != 0 &&
+            task->results.peers[0].outcome == YK_BOX_WRONG_SECRET &&
+            derive_proof(task, &task->job.secret, &why)) {
+            call_peers(task);
+        }
     } else {
         memcpy(task->results.problem, why.text, sizeof why.text);
     }

@@ -294,10 +294,7 @@ static void start_waiting(struct yk_control *control, enum lane lane)
             json_object_get(busy, job->request.box) == NULL) {
             assert(job->number == 0);
             json_object_set(busy, job->request.box, json_true());
-            job->number = ++control->last_box_job;
-            job->secret = yk_boxes_secret(control);
-            yk_append(job->addresses[job->count++], INET_ADDRSTRLEN, "", "%s",
-                      yk_box_address(control, job->request.box));
+            yk_box_job_aim(control, job);
             yk_control_emit(control, YK_CONTROL_BOX_JOB, NULL)->box_job = job;
             if (at->answers_early) {
                 answer_early(control, at);

@@ -24,6 +24,7 @@ struct yk_box_job {
     struct yk_box_request request; /* without token, key and time, which the sender adds */
     struct yk_box_code code;       /* to prove; "": the key of `request.box` */
     struct yk_box_key secret;      /* from which box keys are derived; "" for hello */
+    struct yk_box_key old_secret;  /* to try first, for a box that is not yet locked; "": none */
     size_t count;
     char addresses[YK_BOX_JOB_PEERS_MAX][INET_ADDRSTRLEN];
 };

@@ -65,6 +65,19 @@ const char *yk_box_name(const struct yk_control *control, const char *box)
     return screen != NULL ? yk_device_name(screen) : box; /* a replacement has taken its name */
 }
 
+void yk_box_job_aim(struct yk_control *control, struct yk_box_job *job)
+{
+    const char *box = job->request.box;
+
+    job->number = ++control->last_box_job;
+    job->secret = yk_boxes_secret(control);
+    if (box[0] != 0) {
+        job->old_secret = yk_box_old_secret(control, box);
+        yk_append(job->addresses[job->count++], INET_ADDRSTRLEN, "", "%s",
+                  yk_box_address(control, box));
+    }
+}
+
 json_t *yk_boxes_adopted(const struct yk_control *control)
 {
     json_t *list = json_array();

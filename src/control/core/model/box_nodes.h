@@ -19,6 +19,8 @@ const struct yk_device *yk_box_device(const struct yk_control *control, const ch
 /* Where the box was last heard. */
 const char *yk_box_address(const struct yk_control *control, const char *box);
 const char *yk_box_name(const struct yk_control *control, const char *box);
+/* Gives the job a number, and the address and secrets of `request.box`. */
+void yk_box_job_aim(struct yk_control *control, struct yk_box_job *job);
 /* Returns a new list of the adopted boxes. */
 json_t *yk_boxes_adopted(const struct yk_control *control);
 

@@ -14,16 +14,25 @@ void yk_boxes_set_discovery(struct yk_control *control, const struct yk_box_disc
     yk_record_show(control, YK_BOX_DISCOVERY, YK_BOX_DISCOVERY_RECORD);
 }
 
-struct yk_box_key yk_boxes_secret(const struct yk_control *control)
+static struct yk_box_key read_secret(const json_t *record, const char *member)
 {
-    const char *text =
-        yk_text_of(yk_record(control, YK_BOX_SECRETS, YK_BOX_SECRET_RECORD), "secret");
+    const char *text = yk_text_of(record, member);
     struct yk_box_key secret = {""};
 
     if (text != NULL && yk_box_key_is_valid(text)) {
         memcpy(secret.hex, text, sizeof secret.hex);
     }
     return secret;
+}
+
+struct yk_box_key yk_boxes_secret(const struct yk_control *control)
+{
+    return read_secret(yk_record(control, YK_BOX_SECRETS, YK_BOX_SECRET_RECORD), "secret");
+}
+
+struct yk_box_key yk_box_old_secret(const struct yk_control *control, const char *box)
+{
+    return read_secret(yk_record(control, YK_BOXES, box), "old_secret");
 }
 
 json_t *yk_boxes_code_digest(const struct yk_box_key *secret, const struct yk_box_code *code)

@@ -1,6 +1,7 @@
 /* boxes.h - the records of boxes. No view shows a digest or the secret.
  *
- *   boxes          ID: name, address, adopted, code_digest (until its adoption is complete)
+ *   boxes          ID: name, address, adopted, code_digest (until its adoption is complete),
+ *                  old_secret (after the secret was replaced, until the box has its new key)
  *   box_secrets    site: secret, from which each box's key is derived
  *   key_rotation   status: of the last one, as in the API; who: started it
  *   box_update     ID: who, until_ms; at most one
@@ -22,6 +23,8 @@ void yk_boxes_set_discovery(struct yk_control *control, const struct yk_box_disc
 
 /* Returns "" if the site has no valid secret. */
 struct yk_box_key yk_boxes_secret(const struct yk_control *control);
+/* Returns "" unless the box may still have a key from an earlier secret. */
+struct yk_box_key yk_box_old_secret(const struct yk_control *control, const char *box);
 /* Returns a new string that recognizes the code, but does not reveal it. */
 json_t *yk_boxes_code_digest(const struct yk_box_key *secret, const struct yk_box_code *code);
 /* The ID of the box whose adoption with this code is not complete; NULL: there is none. */
