@@ -162,6 +162,22 @@ static void on_publish(struct mosquitto *client, void *owner, int id, int reason
     }
 }
 
+/* Returns a new string, or NULL. A broker can add user properties of its own. */
+static char *read_receives(const mosquitto_property *at)
+{
+    char *found = NULL;
+
+    for (; at != NULL && found == NULL; at = mosquitto_property_next(at)) {
+        char *name = NULL, *value = NULL;
+
+        at = mosquitto_property_read_string_pair(at, MQTT_PROP_USER_PROPERTY, &name, &value, false);
+        found = name != NULL && strcmp(name, RECEIVES) == 0 ? strdup(value) : NULL;
+        free(name);
+        free(value);
+    }
+    return found;
+}
+
 static void on_message(struct mosquitto *client, void *owner,
                        const struct mosquitto_message *message,
                        const mosquitto_property *properties)
@@ -169,19 +185,17 @@ static void on_message(struct mosquitto *client, void *owner,
     struct yk_link *link = owner;
     size_t size = strlen(link->settings->topic) + 1;
     struct yk_id network;
-    char *name = NULL, *value = NULL;
 
     (void)client;
     link->received++;
     if (!message->retain && strncmp(message->topic, link->topic, size) == 0 &&
         yk_id_parse(&network, yk_slice_of(message->topic + size))) {
-        mosquitto_property_read_string_pair(properties, MQTT_PROP_USER_PROPERTY, &name, &value,
-                                            false);
+        char *receives = read_receives(properties);
+
         link->callbacks.message(link->owner, &network,
                                 (struct yk_slice){message->payload, (size_t)message->payloadlen},
-                                name != NULL && strcmp(name, RECEIVES) == 0 ? value : NULL);
-        free(name);
-        free(value);
+                                receives);
+        free(receives);
     }
 }
 
