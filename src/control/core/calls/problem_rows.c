@@ -36,9 +36,27 @@ static json_t *summarize(const json_t *problem, const json_t *visible)
                       : json_sprintf("%zu devices: %s", count, detail);
 }
 
+/* Release 0.3.0 did not store this member. */
+static void add_offline(const json_t *problem)
+{
+    json_t *node = NULL;
+    size_t i = 0;
+
+    json_array_foreach (json_object_get(problem, "nodes"), i, node) {
+        const char *code = yk_text_of(node, "code");
+        const char *subject =
+            code != NULL ? yk_fault_offline(yk_fault_parse(yk_slice_of(code))) : NULL;
+
+        if (subject != NULL && json_object_get(node, "offline") == NULL) {
+            json_object_set_new(node, "offline", json_string(subject));
+        }
+    }
+}
+
 /* Summary, remedy and host can name devices and addresses of other rooms. */
 json_t *yk_problem_row_view(const struct yk_rights *rights, json_t *row)
 {
+    add_offline(json_object_get(row, "problem"));
     if (rights->rooms == NULL) {
         return json_incref(row);
     }

@@ -9,12 +9,30 @@ static json_t *past_of(const struct yk_control *control, json_int_t serial)
     return json_object_get(yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(serial)), "past");
 }
 
-static struct yk_past_run read_run(const json_t *value, bool may_be_running)
+/* Releases up to 0.3.0 stored the count only as the start of the text, "15 of 18". */
+static json_t *count_of(json_t *value)
+{
+    const char *text = yk_text_of(value, "text");
+    char *end = NULL;
+
+    if (json_object_get(value, "count") == NULL && text != NULL) {
+        json_int_t done = strtoll(text, &end, 10);
+
+        if (end > text && strncmp(end, " of ", 4) == 0) {
+            json_object_set_new(
+                value, "count",
+                json_pack("{s:I, s:I}", "done", done, "total", strtoll(end + 4, NULL, 10)));
+        }
+    }
+    return json_object_get(value, "count");
+}
+
+static struct yk_past_run read_run(json_t *value, bool may_be_running)
 {
     struct yk_past_run run = {
         .time_ms = (json_int_t)(json_number_value(json_object_get(value, "time")) * 1000),
         .text = yk_text_of(value, "text"),
-        .count = json_object_get(value, "count")};
+        .count = count_of(value)};
 
     for (enum yk_run_result result = YK_RUN_RUNNING; result <= YK_RUN_MISSED; result++) {
         if (yk_text_is(yk_text_of(value, "result"), yk_run_result_name(result))) {

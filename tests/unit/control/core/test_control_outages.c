@@ -368,6 +368,26 @@ START_TEST(a_group_reveals_nothing_of_another_room)
 }
 END_TEST
 
+START_TEST(an_outage_that_was_stored_without_offline_gets_it)
+{
+    open_site(AFTER);
+    bar_power("tv-2", false);
+    pass(NOTICED);
+
+    const json_t *log = json_object_get(bar.disk, "log");
+    const json_t *stored = json_object_get(json_array_get(log, 0), "problem");
+
+    ck_assert_int_eq(
+        json_object_del(json_array_get(json_object_get(stored, "nodes"), 0), "offline"), 0);
+
+    const json_t *rows = json_object_get(bar_wait(bar_call("root GET /log")), "rows");
+    const json_t *problem = json_object_get(json_array_get(rows, 0), "problem");
+
+    ck_assert_str_eq(yk_text_of(json_array_get(json_object_get(problem, "nodes"), 0), "offline"),
+                     "device");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {list_alerts_and_api_agree_on_each_outage,
@@ -377,6 +397,7 @@ int main(void)
                                   a_removed_source_leaves_its_host,
                                   saved_addresses_are_corrected_when_they_are_loaded,
                                   a_group_reveals_nothing_of_another_room,
+                                  an_outage_that_was_stored_without_offline_gets_it,
                                   NULL};
 
     return suite_main("control outages", tests);

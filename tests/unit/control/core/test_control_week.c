@@ -467,10 +467,31 @@ START_TEST(another_time_zone_neither_repeats_nor_loses_a_run)
 }
 END_TEST
 
+START_TEST(a_run_that_was_stored_without_a_count_gets_it)
+{
+    open_venue();
+    trace_reach("2027-01-15T10:00Z");
+    trace_switch_off("tv-10");
+    trace_reach("2027-01-16T02:00Z");
+
+    json_t *last = yk_schedule_last(bar.control, yk_schedule_read(bar.control, "close").serial);
+    json_t *count = json_deep_copy(json_object_get(last, "count"));
+
+    ck_assert_int_eq(json_object_del(last, "count"), 0);
+
+    const json_t *run = json_array_get(json_object_get(day_of("marc GET /week", FRI), "runs"), 1);
+
+    ck_assert_int_lt(yk_integer_of(count, "done"), yk_integer_of(count, "total"));
+    ck_assert(json_equal(json_object_get(run, "count"), count));
+    json_decref(count);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
         a_week_has_results_and_plans_under_their_evenings,
+        a_run_that_was_stored_without_a_count_gets_it,
         a_week_follows_the_clock_changes,
         a_full_day_says_how_many_runs_it_leaves_out,
         each_room_has_its_own_week_and_last_run,
