@@ -8,6 +8,7 @@
 #include "box/host.h"
 #include "box/nodes/cleanup.h"
 #include "box/nodes/requests.h"
+#include "box/rescue.h"
 #include "box/site.h"
 #include "config/site_file.h"
 #include "service/log.h"
@@ -102,8 +103,9 @@ static bool refresh_waiting(struct yk_box_state *state, struct yk_refusal *why)
 
 static bool refresh(struct yk_box_state *state, struct yk_refusal *why)
 {
-    bool good = state->stage == YK_BOX_ADOPTED ? yk_box_settings_drop_code(why)
-                                               : refresh_waiting(state, why);
+    bool good = yk_box_rescue_take(state, why) &&
+                (state->stage == YK_BOX_ADOPTED ? yk_box_settings_drop_code(why)
+                                                : refresh_waiting(state, why));
 
     return (state->site != YK_BOX_SITE_STARTED || yk_first_box_follow_address(state, why)) && good;
 }
@@ -168,13 +170,13 @@ static bool confirm(struct yk_box_state *state, struct yk_refusal *why)
         return true;
     }
     adopted.stage = YK_BOX_ADOPTED;
-    adopted.code = (struct yk_box_code){0};
+    adopted.code = adopted.rescue = (struct yk_box_code){0};
 
     bool good = remove_unconfirmed_screen(state, why) && show_notice(false, why) &&
                 yk_box_add_node(state->id, state->name, NULL, why);
 
     yk_box_sync();
-    good = good && yk_box_state_save(&adopted, why);
+    good = good && yk_box_rescue_exclude(state, why) && yk_box_state_save(&adopted, why);
     if (good) {
         *state = adopted;
     }
@@ -193,8 +195,10 @@ static bool check(const struct yk_box_state *state, const struct yk_box_request 
     if (request->verb == YK_BOX_REFRESH) {
         return true;
     }
-    if (!yk_box_proof_matches(request->origin.proof,
-                              needs_key ? state->key.hex : state->code.text)) {
+    if (request->verb == YK_BOX_START_SITE
+            ? !yk_box_state_opens_page(state, request->origin.proof)
+            : !yk_box_proof_matches(request->origin.proof,
+                                    needs_key ? state->key.hex : state->code.text)) {
         return yk_refuse(why, YK_EXIT_NO, "%s: needs the box's %s; adopt the box again",
                          yk_box_verb_name(request->verb), needs_key ? "key" : "code");
     }

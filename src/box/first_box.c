@@ -9,6 +9,7 @@
 #include "base/file.h"
 #include "base/interface.h"
 #include "box/host.h"
+#include "box/rescue.h"
 #include "box/site.h"
 #include "cli/control/client.h"
 #include "config/site_file.h"
@@ -133,11 +134,35 @@ bool yk_first_box_check_owner(struct yk_refusal *why)
                      "in again; reload the web UI, and set one");
 }
 
-/* The code is on a TV, so once the site has an owner, it leads only to the sign-in page. */
-static bool write_link(struct yk_box_reply *reply, struct yk_refusal *why)
+/* The control server logs this link, and raises an alert. */
+static bool write_rescue_link(struct yk_box_reply *reply, struct yk_refusal *why)
+{
+    json_t *answer =
+        yk_client_ask("POST", "/link", json_pack("{s:b}", "rescue", true), &(struct yk_refusal){0});
+
+    yk_append(reply->link, sizeof reply->link, "", "%s", yk_client_text(answer, "link", ""));
+    json_decref(answer);
+    return reply->link[0] != '\0' ||
+           yk_refuse(why, YK_EXIT_NOT_YET,
+                     "The control server is not ready. Try the same code again in a minute. If "
+                     "this persists, continue the site from a backup.");
+}
+
+/* The adoption code is on a TV, so once the site has an owner, it leads only to the sign-in page. */
+static bool write_link(struct yk_box_state *state, const struct yk_box_request *request,
+                       struct yk_box_reply *reply, struct yk_refusal *why)
 {
     struct yk_run link = {.argv = {"yoke", "control", "--link"}};
 
+    if (yk_box_rescue_is_proof(state, request)) {
+        struct yk_box_reply granted = {0};
+
+        if (!write_rescue_link(&granted, why) || !yk_box_rescue_end(state, why)) {
+            return false;
+        }
+        *reply = granted;
+        return true;
+    }
     if (!yk_box_run(&link, why)) {
         return false;
     }
@@ -151,8 +176,9 @@ bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request 
 {
     struct yk_wired wired;
 
-    if (state->site == YK_BOX_SITE_STARTED && find_owner() == OWNER_EXISTS) {
-        return write_link(reply, why);
+    if (state->stage == YK_BOX_ADOPTED ||
+        (state->site == YK_BOX_SITE_STARTED && find_owner() == OWNER_EXISTS)) {
+        return write_link(state, request, reply, why);
     }
     if (!check_start(state, request, why)) {
         return false;
@@ -162,14 +188,14 @@ bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request 
     state->stage = YK_BOX_WAITING;
     state->site = YK_BOX_SITE_STARTED;
     state->key = (struct yk_box_key){0};
-    if (!yk_box_state_save(state, why) || !yk_box_set_clock(request->time_s, why) ||
-        !yk_box_configure_time(wired.address, why) ||
+    if (!yk_box_rescue_exclude(state, why) || !yk_box_state_save(state, why) ||
+        !yk_box_set_clock(request->time_s, why) || !yk_box_configure_time(wired.address, why) ||
         !provide_site(request->origin.interface, why) || !start_control(why) ||
         !provide_test_source(state, why)) {
         return false;
     }
     yk_box_sync();
-    return write_link(reply, why);
+    return write_link(state, request, reply, why);
 }
 
 bool yk_first_box_suspend(struct yk_refusal *why)

@@ -30,7 +30,9 @@ static void write_steps(char *out, const struct yk_box_state *state, const struc
     LINE("%s", state->stage == YK_BOX_ADOPTING
                    ? "Adoption has not finished. If this stays, adopt the box again."
                    : "This box is waiting for adoption");
-    LINE("# %s", yk_box_code_format((char[YK_BOX_CODE_TEXT_SIZE]){0}, &state->code));
+    LINE("# %s", yk_box_proof_matches(state->code.text, state->rescue.text)
+                     ? "Code: see yoke.txt"
+                     : yk_box_code_format((char[YK_BOX_CODE_TEXT_SIZE]){0}, &state->code));
     LINE("In yoke's web UI, open Devices and enter this code.");
     if (fingerprint[0] != '\0' && wired->state >= YK_WIRED_LINK_LOCAL) {
         LINE("\n%s Open https://%s",

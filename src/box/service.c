@@ -65,7 +65,7 @@ static void update_offer(struct service *service, const struct yk_box_state *sta
     bool has_page = is_waiting || state->site == YK_BOX_SITE_STARTED;
     struct yk_refusal why;
 
-    service->page.leads_to_web_ui = !is_waiting;
+    service->page.leads_to_web_ui = !is_waiting && state->rescue.text[0] == '\0';
     if (!has_page) {
         yk_setup_page_close(&service->page);
     } else if (service->page.identity.key[0] == '\0' &&

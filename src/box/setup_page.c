@@ -97,7 +97,7 @@ static bool read_request(struct yk_setup_page *page, struct yk_http_request *cal
     memcpy(request->origin.interface, wired.name, sizeof request->origin.interface);
     inet_ntop(AF_INET, &(struct in_addr){htonl(caller->client)}, request->origin.address,
               sizeof request->origin.address);
-    return yk_box_proof_matches(code.text, state.code.text) ||
+    return yk_box_state_opens_page(&state, code.text) ||
            yk_refuse(why, YK_EXIT_NO,
                      "This is not the box's code. Compare it with the one on its TV or in its "
                      "yoke.txt.");

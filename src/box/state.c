@@ -33,8 +33,15 @@ static const struct yk_box_member members[] = {
     MEMBER("name", name, NULL, ~IN(WAITING)),
     MEMBER("code", code.text, is_code, ~IN(ADOPTED)),
     MEMBER("key", key.hex, yk_box_key_is_valid, ~IN(WAITING)),
+    MEMBER("rescue", rescue.text, is_code, 0),
     {0},
 };
+
+bool yk_box_state_opens_page(const struct yk_box_state *state, const char *code)
+{
+    return yk_box_proof_matches(code, state->code.text) ||
+           yk_box_proof_matches(code, state->rescue.text);
+}
 
 void yk_box_state_find_wired(struct yk_wired *wired, const struct yk_box_state *state)
 {

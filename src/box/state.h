@@ -25,8 +25,12 @@ struct yk_box_state {
     char mac[YK_BOX_MAC_SIZE];
     char name[YK_NAME_BYTES_MAX + 1];
     struct yk_box_code code;
+    struct yk_box_code rescue; /* see rescue.h; never shown */
     struct yk_box_key key;
 };
+
+/* True for a code that the setup page accepts. */
+bool yk_box_state_opens_page(const struct yk_box_state *state, const char *code);
 
 /* Describes the interface that the box uses for its site, or else the best one. */
 void yk_box_state_find_wired(struct yk_wired *wired, const struct yk_box_state *state);

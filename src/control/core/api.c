@@ -47,7 +47,7 @@ static const struct yk_api_row rows[] = {
     {"POST", "/session", YK_RANK_NONE, STORE, yk_post_session, NULL,
      "name:s password:s token:s panel:sn"},
     {"DELETE", "/session", YK_RANK_VIEWER, STORE, yk_delete_session, NULL, ""},
-    {"POST", "/link", YK_RANK_ADMIN, STORE, yk_post_link, NULL, "first:b"},
+    {"POST", "/link", YK_RANK_ADMIN, STORE, yk_post_link, NULL, "first:b rescue:b"},
     {"GET", "/state", YK_RANK_VIEWER, MEMORY, yk_get_state, NULL, "all:s"},
     {"GET", "metrics", YK_RANK_VIEWER, MEMORY, yk_get_metrics, NULL, ""}, /* not below /api/v1 */
     {"GET", "/events", YK_RANK_VIEWER, MEMORY, yk_get_events, NULL, "after:s"},

@@ -10,6 +10,7 @@
 #define SESSIONS_MAX 256            /* of an account */
 #define LINK_TIME (3600 * YK_SECOND)
 #define LINKS_MAX 8
+#define RESCUE_MS (60 * YK_MINUTE_MS) /* as long as its link */
 
 const char *yk_secret_digest(char out[YK_DIGEST_TEXT], const char *kind, const char *secret)
 {
@@ -127,14 +128,17 @@ json_t *yk_session_view(const struct yk_call *call)
 {
     struct yk_rights rights = yk_rights_of(call->control, yk_text_of(call->who, "account"));
     const json_t *account = yk_record(call->control, "accounts", rights.account);
+    bool is_rescued = !yk_session_needs_old_password(call) && call->is_remote &&
+                      !call->is_read_only &&
+                      yk_record(call->control, YK_RESCUES, YK_RESCUE_RECORD) != NULL;
 
-    return json_pack("{s:s, s:s, s:O?, s:s?, s:b, s:b, s:b, s:b}", "account", rights.account,
+    return json_pack("{s:s, s:s, s:O?, s:s?, s:b, s:b, s:b, s:b, s:o*}", "account", rights.account,
                      "role", yk_rank_name(call->is_read_only ? YK_RANK_VIEWER : rights.rank),
                      "rooms", rights.rooms, "panel", yk_text_of(call->who, "panel"), "lasts",
                      yk_flag_of(yk_record(call->control, "sessions", call->digest), "lasts"),
                      "has_password", yk_text_of(account, "password") != NULL, "needs_old_password",
                      yk_session_needs_old_password(call), "first_visit",
-                     is_first_visit(call, account));
+                     is_first_visit(call, account), "rescued", is_rescued ? json_true() : NULL);
 }
 
 void yk_sessions_end(struct yk_call *call, const char *account)
@@ -154,10 +158,35 @@ void yk_sessions_end(struct yk_call *call, const char *account)
 
 /* ---- links */
 
+/* Logs that somebody has become admin without a password, and raises the alert. */
+static void note_rescue(struct yk_call *call, const char *means)
+{
+    json_t *summary = json_sprintf("%s was used to sign in as admin", means);
+
+    call->row = yk_row_new(call->control, call->who, "edit");
+    json_object_set(call->row, "summary", summary);
+    yk_call_put(call, YK_RESCUES, YK_RESCUE_RECORD,
+                yk_record_limit(call->control,
+                                json_pack("{s:o, s:O}", "summary", summary, "request",
+                                          json_object_get(call->row, "request")),
+                                RESCUE_MS));
+}
+
+static void answer_link(struct yk_call *call, json_t *result)
+{
+    json_t *links = yk_records(call->control, "links");
+    char digest[YK_DIGEST_TEXT];
+
+    (void)result;
+    yk_object_make_room(links, LINKS_MAX);
+    json_object_set_new(links, yk_secret_digest(digest, "token", call->secret),
+                        json_integer((json_int_t)(call->control->now + LINK_TIME)));
+    yk_call_answer(call, "link", json_pack("{s:s}", "token", call->secret));
+}
+
 void yk_post_link(struct yk_call *call)
 {
-    json_t *links = yk_records(call->control, "links"), *account;
-    char digest[YK_DIGEST_TEXT];
+    json_t *account;
     const char *name;
 
     if (!yk_text_is(call->rights.account, YK_CONTROL_ROOT)) {
@@ -172,10 +201,12 @@ void yk_post_link(struct yk_call *call)
             return;
         }
     }
-    yk_object_make_room(links, LINKS_MAX);
-    json_object_set_new(links, yk_secret_digest(digest, "token", call->secret),
-                        json_integer((json_int_t)(call->control->now + LINK_TIME)));
-    yk_call_answer(call, "link", json_pack("{s:s}", "token", call->secret));
+    if (yk_flag_of(call->body, "rescue")) {
+        note_rescue(call, "a new code in yoke.txt");
+        call->then = answer_link;
+    } else {
+        answer_link(call, NULL);
+    }
 }
 
 /* An account of that name with fewer rights is replaced: its secrets must not become an admin's. */

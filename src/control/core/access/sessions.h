@@ -6,6 +6,10 @@
 
 #define YK_FIRST_ADMIN "admin" /* the account that a link signs in */
 
+/* For an hour after a code has signed in an admin: summary, request. */
+#define YK_RESCUES "rescues"
+#define YK_RESCUE_RECORD "last"
+
 /* Writes the digest of a secret, and returns `out`. The `kind` keeps one from passing for another. */
 const char *yk_secret_digest(char out[YK_DIGEST_TEXT], const char *kind, const char *secret);
 /* The same for the caller's token, or else its session; "" when it has neither. */

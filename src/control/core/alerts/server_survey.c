@@ -1,3 +1,4 @@
+#include "control/core/access/sessions.h"
 #include "control/core/alerts/survey.h"
 #include "control/core/model/notes.h"
 #include "control/core/schedules/schedule.h"
@@ -85,6 +86,27 @@ static const struct {
     {"one-way", "server-not-heard"},
 };
 
+/* Each use has its own key, so that a second one is reported too. */
+static void survey_rescue(struct yk_control *control, struct yk_tracker *tracker)
+{
+    const json_t *record = yk_record(control, YK_RESCUES, YK_RESCUE_RECORD);
+    char key[KEY_SIZE] = "";
+
+    if (record == NULL) {
+        return;
+    }
+    yk_append(key, sizeof key, "", "rescue %" JSON_INTEGER_FORMAT,
+              yk_integer_of(record, "request"));
+
+    struct yk_finding *finding =
+        yk_tracker_note(tracker, key, YK_SUBJECT_SERVER, YK_PROBLEM_FAILING);
+
+    finding->code = "server-rescue";
+    finding->summary = json_sprintf("control server: %s", yk_text_of(record, "summary"));
+    finding->remedy = json_string("if that was not you, change the admin passwords, make a new "
+                                  "recovery code, and check who can reach the first box");
+}
+
 void yk_survey_server(struct yk_control *control, struct yk_tracker *tracker)
 {
     const char *name = NULL;
@@ -93,6 +115,7 @@ void yk_survey_server(struct yk_control *control, struct yk_tracker *tracker)
     for (size_t i = 0; i < sizeof notes / sizeof *notes; i++) {
         survey_note(control, tracker, notes[i].note, notes[i].code);
     }
+    survey_rescue(control, tracker);
     json_object_foreach (yk_records(control, "surfaces"), name, record) {
         survey_note(control, tracker, name, "server-port");
     }

@@ -38,6 +38,7 @@ const struct yk_record_type yk_record_types[] = {
     {"box_update", .is_saved = true},
     {"box_secrets", .is_saved = true},
     {"key_rotation", .is_saved = true},
+    {"rescues", .is_saved = true, .expires = true},
     {"links", .is_saved = false},
     {"tries", .is_saved = false},
     {"names", .is_saved = false},

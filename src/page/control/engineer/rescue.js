@@ -1,0 +1,22 @@
+// rescue.js - "Forgot your password?", and the new password of an admin who has signed in with a code.
+{
+  let hasAsked = false;
+
+  function askForNewPassword() {
+    const password = passwordFields();
+    const account = inputOf({ value: model.me.account, autocomplete: "username", hidden: true }); // for password managers
+    const hint = make("p", "", `A code signs you in only once. From now on, sign in as ${nameText(model.me.account)} with this password.`);
+    openDialog("Choose a new password", [hint, account, ...password.parts], "Save password",
+      () => password.check() ?? putOwnPassword(model.me.account, { password: password.value() }));
+  }
+
+  // After "Cancel", it returns with the next load of the page.
+  onChange((/** @type {string} */ what) => {
+    if (what === "state" && model.me.rescued && !model.me.first_visit && !hasAsked) {
+      hasAsked = true;
+      askForNewPassword();
+    }
+  });
+
+  byId("setup-link").setAttribute("href", `https://${location.hostname}/`);
+}
