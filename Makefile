@@ -63,6 +63,7 @@ $(BUILD)/media/erasure.o: FOLDER_PKGS = zlib
 $(BUILD)/media/sandbox.o: FOLDER_PKGS = libseccomp
 $(BUILD)/net/mdns.o: FOLDER_PKGS = avahi-client
 $(BUILD)/relay/%.o: FOLDER_PKGS = libmosquitto libssl
+$(BUILD)/screen/kms.o: FOLDER_PKGS = libdrm zlib
 $(BUILD)/snooper/%.o: FOLDER_PKGS = libpcap libseccomp ncursesw
 COMMON_PKG_LIBS = $(shell pkg-config --libs $(PKGS))
 PKG_LIBS = $(COMMON_PKG_LIBS) $(shell pkg-config --libs zlib)
@@ -335,7 +336,7 @@ $(BUILD)/yoke-usb-link: $(call objects,usblink) $(BUILD)/media/sandbox.o $(COMMO
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libssl libseccomp) $(COMMON_PKG_LIBS)
 
 $(BUILD)/yoke-screen: $(BUILD)/programs/screen.o $(BUILD)/programs/commit.o $(BUILD)/libscreen.a $(LIBS)
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs libdrm)
 
 # The map says which of our objects are in it: tests/check-silent looks into each.
 $(BUILD)/yoke-snoop: $(BUILD)/programs/snoop.o $(BUILD)/programs/commit.o $(BUILD)/libsnooper.a $(COMMON_LIBS)
@@ -355,7 +356,7 @@ $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libextra.a $(BUILD)/libm
 $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))
 $(eval $(call module,webhook,webhook,libcurl))
-$(eval $(call module,player,screen,alsa mpv libseccomp xcb xcb-dpms xcb-randr))
+$(eval $(call module,player,screen,alsa libdrm mpv libseccomp xcb xcb-dpms xcb-randr))
 $(BUILD)/yoke-player.so: $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o)
 
 $(BUILD)/tests/modules/%.so: tests/modules/%.c VERSION

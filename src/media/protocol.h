@@ -113,8 +113,9 @@ struct yk_screen_tv {
     char port[24];                  /* the kernel's name: "HDMI-A-1" */
     char name[14];                  /* from the EDID; "": none */
     char mode[YK_SCREEN_MODE_SIZE]; /* that the port sends; "": the player does not draw yet */
-    char modes
-        [640]; /* the progressive ones, largest first, with a space between; "": mpv's option decides */
+    /* The progressive ones with a space between, largest first, and those of the TV's shape before
+     * the others. "": mpv's option decides. */
+    char modes[640];
     bool is_mode_missing; /* the TV lacks the ordered mode, so the player has chosen one */
 };
 

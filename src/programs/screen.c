@@ -25,6 +25,7 @@
 
 static int player_socket = -1; /* -1: this is the parent */
 static char **our_arguments;
+static struct yk_cable cable;
 
 /* The player gets the parent's options after the number of its socket. */
 static int run_parent(const struct yk_id *node, const char *notice)
@@ -40,8 +41,8 @@ static int run_parent(const struct yk_id *node, const char *notice)
     while (*our_arguments != NULL && count < ARGUMENTS_MAX - 1) {
         arguments[count++] = *our_arguments++;
     }
-    return notice != NULL ? yk_parent_run_notice(notice, arguments)
-                          : yk_parent_run(node, arguments);
+    return notice != NULL ? yk_parent_run_notice(notice, arguments, &cable)
+                          : yk_parent_run(node, arguments, &cable);
 }
 
 struct config {
@@ -115,6 +116,7 @@ static int run_player(const struct yk_options *options, const struct config *con
     if (!options->check) {
         return player->run(player_socket, &given);
     }
+    yk_cable_prepare(&cable);
     status = player->check(&given, &why);
     if (status != YK_EXIT_OK) {
         yk_print_error("%s", why.text);
@@ -137,6 +139,7 @@ static int run(const struct yk_options *options)
     struct yk_refusal why = {.text = ""};
     static struct config config;
 
+    yk_cable_init(&cable, options->mpv, options->mpv_count);
     if (options->audio != NULL &&
         !yk_audio_output_check(options->audio, "--audio", YK_EXIT_USAGE, &why)) {
         yk_print_error("%s", why.text);

@@ -54,6 +54,13 @@ void yk_feed_tick(struct yk_feed *feed, yk_time now)
     wake_and_unlock(feed);
 }
 
+void yk_feed_discard(struct yk_feed *feed)
+{
+    pthread_mutex_lock(&feed->lock);
+    feed->receiver.remux.read = feed->receiver.remux.written;
+    pthread_mutex_unlock(&feed->lock);
+}
+
 void yk_feed_set_held_frames(struct yk_feed *feed, unsigned frames)
 {
     pthread_mutex_lock(&feed->lock);

@@ -26,6 +26,8 @@ void yk_feed_cut(struct yk_feed *feed);
 void yk_feed_receive(struct yk_feed *feed, int socket);
 /* Call this several times a second. Another stream may begin. */
 void yk_feed_tick(struct yk_feed *feed, yk_time now);
+/* Drops what the reader would get, if there is none. */
+void yk_feed_discard(struct yk_feed *feed);
 /* The number of frames that the decoder holds back. Repeat this: a new sender resets it. */
 void yk_feed_set_held_frames(struct yk_feed *feed, unsigned frames);
 void yk_feed_recover(struct yk_feed *feed, struct yk_recovery recovery);

@@ -52,6 +52,11 @@ struct parent {
     yk_time message_until;
     struct yk_notice notice; /* path NULL: none */
     bool has_sent_notice;    /* its current text, to the current player */
+    struct yk_cable *cable;
+    bool wants_tv;        /* the agent has asked for TV reports */
+    struct order sent_tv; /* the last of them */
+    bool is_starting;     /* the player may not have opened its output yet */
+    bool has_no_output;   /* the last player ended for that reason */
     uint64_t generation, starts;
     unsigned missed_heartbeats, allowed_heartbeats;
     uint64_t started_at; /* seconds */
@@ -177,6 +182,7 @@ static void start_player(struct parent *parent)
     }
     snprintf(number, sizeof number, "%d", ends[1]);
     parent->arguments[2] = number;
+    yk_cable_prepare(parent->cable);
     parent->pid = fork_player(parent->arguments, ends[1]);
     close(ends[1]);
     if (parent->pid < 0) {
@@ -185,6 +191,7 @@ static void start_player(struct parent *parent)
     }
     parent->player = ends[0];
     parent->starts++;
+    parent->is_starting = true;
     parent->has_sent_notice = false;
     parent->missed_heartbeats = 0;
     parent->allowed_heartbeats = STARTING_HEARTBEATS;
@@ -236,14 +243,27 @@ static int end_player(struct parent *parent, bool hangs)
         memcpy(facts.trouble, parent->trouble, sizeof facts.trouble);
     }
     report_to_agent(parent, &facts);
+    parent->has_no_output = WIFEXITED(status) && WEXITSTATUS(status) == YK_EXIT_UNANSWERED;
     return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+}
+
+static void start_player_or_explain(struct parent *parent)
+{
+    struct yk_screen_facts facts = {.generation = parent->generation};
+
+    if (!parent->has_no_output || yk_cable_claim_restart(parent->cable, yk_now())) {
+        start_player(parent);
+    } else { /* for an agent that connects meanwhile */
+        memcpy(facts.trouble, parent->trouble, sizeof facts.trouble);
+        report_to_agent(parent, &facts);
+    }
 }
 
 /* Returns false when the connection has ended. */
 static bool receive_from_player(struct parent *parent)
 {
     uint8_t message[YK_SCREEN_MESSAGE_MAX];
-    struct yk_screen_facts facts;
+    struct yk_screen_facts facts = {0};
     ssize_t size = yk_screen_receive(parent->player, message, NULL);
 
     if (size <= 0) {
@@ -254,6 +274,7 @@ static bool receive_from_player(struct parent *parent)
     if (size > 2 && yk_screen_facts_read(&facts, (struct yk_slice){message, (size_t)size})) {
         report_to_agent(parent, &facts);
     }
+    parent->is_starting &= facts.trouble[0] != '\0'; /* a complaint may precede the window */
     return true;
 }
 
@@ -270,9 +291,15 @@ static void handle_order(struct parent *parent, struct yk_slice message, int str
     struct yk_screen_request request;
 
     if (!yk_screen_request_read(&request, message) || request.order == YK_SCREEN_NOTICE ||
-        (request.order == YK_SCREEN_PLAY) != (stream >= 0)) {
+        request.order == YK_SCREEN_PROBE || (request.order == YK_SCREEN_PLAY) != (stream >= 0)) {
         print_error("agent: invalid request; install matching versions of yoke and yoke-screen");
         close_if_open(&stream);
+        return;
+    }
+    if (request.order == YK_SCREEN_MODE) {
+        yk_cable_want(parent->cable, request.mode);
+        parent->wants_tv = true;
+        parent->sent_tv.size = 0;
         return;
     }
     if (request.order == YK_SCREEN_TEXT) {
@@ -303,6 +330,7 @@ static void lose_agent(struct parent *parent)
     uint8_t message[YK_SCREEN_MESSAGE_MAX];
 
     close_if_open(&parent->agent);
+    parent->wants_tv = false;
     handle_order(parent, (struct yk_slice){message, yk_screen_request_write(&nothing, message)},
                  -1);
 }
@@ -432,6 +460,39 @@ static void follow_notice(struct parent *parent)
     }
 }
 
+static void report_tv(struct parent *parent)
+{
+    uint8_t message[YK_SCREEN_MESSAGE_MAX];
+    struct yk_slice report = {message, yk_screen_tv_write(&parent->cable->tv, message)};
+
+    if (!yk_slice_equal(report, (struct yk_slice){parent->sent_tv.message, parent->sent_tv.size}) &&
+        yk_screen_send(parent->agent, report, -1)) {
+        keep(&parent->sent_tv, report);
+    }
+}
+
+static void follow_cable(struct parent *parent)
+{
+    struct yk_cable_advice advice = yk_cable_turn(parent->cable, parent->player >= 0, yk_now());
+    char text[YK_REFUSAL_MAX];
+    struct order order;
+
+    if (advice.must_restart) {
+        snprintf(text, sizeof text, "%s: new TV, mode or link; restarting the player",
+                 parent->cable->tv.port);
+        print_error(text);
+        parent->trouble[0] = '\0'; /* so that it is logged again */
+        kill_player(parent->pid, &(int){0});
+        close_if_open(&parent->player);
+        report_to_agent(parent, &(struct yk_screen_facts){.generation = parent->generation});
+        start_player(parent);
+    } else if (advice.must_probe && parent->player >= 0) {
+        order.size = yk_screen_request_write(&(struct yk_screen_request){.order = YK_SCREEN_PROBE},
+                                             order.message);
+        repeat(parent, &order, -1);
+    }
+}
+
 /* Returns the player's exit status if another start cannot help, otherwise 0. */
 static int turn(struct parent *parent)
 {
@@ -456,7 +517,13 @@ static int turn(struct parent *parent)
     }
     if (parent->player < 0 && yk_now() / YK_SECOND - parent->started_at >= START_PERIOD_S) {
         parent->started_at = yk_now() / YK_SECOND;
-        start_player(parent);
+        start_player_or_explain(parent);
+    }
+    if (parent->player < 0 || !parent->is_starting) {
+        follow_cable(parent);
+    }
+    if (parent->wants_tv) {
+        report_tv(parent);
     }
     if (parent->notice.path != NULL) {
         follow_notice(parent);
@@ -489,9 +556,10 @@ static int supervise(struct parent *parent)
     return status;
 }
 
-int yk_parent_run(const struct yk_id *node, const char **arguments)
+int yk_parent_run(const struct yk_id *node, const char **arguments, struct yk_cable *cable)
 {
-    struct parent parent = {.arguments = arguments, .agent = -1, .player = -1, .stream = -1};
+    struct parent parent = {
+        .arguments = arguments, .cable = cable, .agent = -1, .player = -1, .stream = -1};
     struct sockaddr_un address;
     struct yk_refusal why;
     int status;
@@ -506,9 +574,10 @@ int yk_parent_run(const struct yk_id *node, const char **arguments)
     return status;
 }
 
-int yk_parent_run_notice(const char *path, const char **arguments)
+int yk_parent_run_notice(const char *path, const char **arguments, struct yk_cable *cable)
 {
     struct parent parent = {.arguments = arguments,
+                            .cable = cable,
                             .listener = -1,
                             .agent = -1,
                             .player = -1,

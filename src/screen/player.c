@@ -12,10 +12,12 @@
 #include "base/module.h"
 #include "media/alsa.h"
 #include "media/sandbox.h"
+#include "screen/cable.h"
 #include "screen/check.h"
 #include "screen/damage.h"
 #include "screen/devices.h"
 #include "screen/hotplug.h"
+#include "screen/kms.h"
 #include "screen/logo.h"
 #include "screen/notice.h"
 #include "screen/output.h"
@@ -47,6 +49,7 @@ struct player {
     struct yk_hotplug hotplug;
     enum yk_frame_state frame;
     bool is_blank;
+    bool is_unplugged; /* there is no TV, and so no mpv */
 };
 
 /* ---- orders */
@@ -75,7 +78,9 @@ static void play(struct player *player, const struct yk_screen_request *request,
     player->damage = (struct yk_damage){0};
     yk_decoder_guard_switch(&player->picture.guard);
     yk_feed_start(&player->feed, preferences);
-    if (stream < 0) {
+    if (player->is_unplugged) {
+        player->picture.is_seen = false;
+    } else if (stream < 0) {
         yk_picture_stop(&player->picture, player->ordered_at);
     } /* otherwise the loop notices the new stream */
 }
@@ -111,6 +116,10 @@ static bool obey(struct player *player)
     }
     if (request.order == YK_SCREEN_STOP) {
         play(player, &request, -1);
+    } else if (player->is_unplugged) {
+        /* The parent keeps the other orders for the next player. */
+    } else if (request.order == YK_SCREEN_PROBE) {
+        yk_kms_probe_own_card();
     } else if (request.order == YK_SCREEN_TEXT) {
         yk_overlay_write(&player->picture.overlay, &request, yk_now());
     } else if (request.order == YK_SCREEN_MESSAGE) {
@@ -400,6 +409,37 @@ static int go_on(struct player *player)
     return YK_EXIT_OK;
 }
 
+/* Without a TV nothing is decoded, and a frame counts as shown when it arrives. */
+static int go_on_unplugged(struct player *player)
+{
+    struct yk_picture *picture = &player->picture;
+    struct yk_screen_facts facts;
+    uint64_t frames = 0;
+    yk_time due = yk_now();
+
+    player->is_unplugged = picture->is_audio_disabled = true;
+    picture->wake = -1;
+    while (turn(player, due)) {
+        yk_time at = yk_now();
+        struct yk_supply supply = yk_feed_supply(&player->feed, at);
+
+        yk_feed_discard(&player->feed);
+        if (supply.is_open && supply.frames != frames) {
+            picture->is_seen = true;
+            picture->seen_at = picture->moved_at = at;
+        }
+        frames = supply.frames;
+        if (at >= due) {
+            due = at + YK_PLAYER_HEARTBEAT;
+            yk_feed_tick(&player->feed, at);
+            gather(player, &facts, at);
+            facts.delay_ms = facts.hold_ms = 0;
+            report(player, &facts, at);
+        }
+    }
+    return YK_EXIT_OK;
+}
+
 static bool restrict_files(struct yk_refusal *why)
 {
     struct yk_decoders decoders;
@@ -422,6 +462,11 @@ static int run(int control, const struct yk_player_options *options)
     logo = yk_logo_open(control, options->logo);
     is_logo_plain = yk_logo_is_plain(logo);
     files_are_shut = restrict_files(&files);
+    if (yk_cable_is_unplugged()) {
+        return yk_sandbox_memory(&why) && yk_sandbox_calls(YK_SANDBOX_PLAYER, &why)
+                   ? go_on_unplugged(&player)
+                   : yk_restart_complain(control, &why);
+    }
     yk_output_open(&player.output, options->blank_after, yk_now());
     yk_hotplug_open(&player.hotplug);
     if (!yk_sandbox_memory(&why) ||

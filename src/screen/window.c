@@ -9,14 +9,15 @@
 #include <xcb/xcb.h>
 
 #include "media/language.h"
+#include "screen/cable.h"
 #include "screen/captions.h"
+#include "screen/kms.h"
 
 #define QUOTED(number) #number
 #define TEXT_OF(number) QUOTED(number)
 #define TIMEOUT_S 10.0
 #define CONNECT_ATTEMPTS 3
 #define CONNECT_PAUSE_US 100000
-#define DESCRIPTORS_MAX 256
 #define OWN_DISPLAY ":7" /* of yoke-x.service */
 
 static const char *const our_options[] = {
@@ -119,6 +120,7 @@ static bool has_given_up(const mpv_event *event)
 static bool wait_for_window(mpv_handle *mpv, struct yk_refusal *why)
 {
     const mpv_event *event;
+    struct yk_cable_target target;
 
     mpv_observe_property(mpv, 0, "vo-configured", MPV_FORMAT_FLAG);
     do {
@@ -138,9 +140,30 @@ static bool wait_for_window(mpv_handle *mpv, struct yk_refusal *why)
                          "--mpv vo=x11; see mpv(1)",
                          getenv("DISPLAY"));
     }
+    if (yk_cable_read_target(&target)) {
+        return yk_refuse(
+            why, YK_EXIT_UNANSWERED,
+            "%s: a TV is connected, but the graphics card shows no picture; its driver "
+            "may lack atomic mode-setting, another program may use it, or an option may be wrong",
+            target.port);
+    }
     return yk_refuse(why, YK_EXIT_UNANSWERED,
                      "DISPLAY is not set and no DRM output is available to this user; connect a "
                      "TV, or set DISPLAY=:0 in /etc/default/yoke-screen and restart the service");
+}
+
+/* mpv would also take "1920x1080@60" for an interlaced mode, so it gets an index. */
+static void set_port(mpv_handle *mpv)
+{
+    struct yk_cable_target target;
+
+    if (yk_cable_read_target(&target)) {
+        mpv_set_option_string(mpv, "drm-device", target.card);
+        mpv_set_option_string(mpv, "drm-connector", target.port);
+        mpv_set_option_string(mpv, "drm-mode", target.mode);
+        /* With 3, the default, a frame appears only when the next one is drawn. */
+        mpv_set_option_string(mpv, "swapchain-depth", "2");
+    }
 }
 
 /* `output` is for the option "vo"; NULL: as in our options. */
@@ -156,6 +179,7 @@ static mpv_handle *open_window(const char *output, const char *const *options, s
     }
     if (is_open) {
         mpv_set_option_string(mpv, "hwdec", decoding_methods(has_v4l2));
+        set_port(mpv);
     }
     if (is_open && output != NULL) {
         mpv_set_option_string(mpv, "vo", output);
@@ -181,14 +205,8 @@ static mpv_handle *open_window(const char *output, const char *const *options, s
  * may draw on it. */
 static void close_cards(void)
 {
-    static const char card[] = "/dev/dri/";
-    char link[32], path[sizeof card] = "";
-
-    for (int fd = STDERR_FILENO + 1; fd < DESCRIPTORS_MAX; fd++) {
-        snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
-        if (readlink(link, path, sizeof card - 1) == sizeof card - 1 && strcmp(path, card) == 0) {
-            close(fd);
-        }
+    for (int fd = STDERR_FILENO; (fd = yk_kms_find_descriptor("/dev/dri/", fd)) >= 0;) {
+        close(fd);
     }
 }
 
