@@ -28,6 +28,13 @@ void yk_igmp_report(struct yk_igmp *self, enum yk_report status, yk_faults fault
     self->env.report(self->env.host, self->generation, status, faults, detail);
 }
 
+/* Multicast loops back without a carrier, so a source still reaches a screen on its own host. */
+static bool plays_without_carrier(const struct yk_igmp *self)
+{
+    return self->screen != NULL && !yk_igmp_standby_is_in_use(self->standby) &&
+           yk_igmp_screen_shows(self->screen, &(yk_faults){0}, (char[YK_REFUSAL_MAX]){0});
+}
+
 /* Checks interface and membership in the kernel. */
 static bool is_attached(struct yk_igmp *self, struct yk_refusal *why)
 {
@@ -46,6 +53,7 @@ static bool is_attached(struct yk_igmp *self, struct yk_refusal *why)
         return false;
     }
     return (yk_carrier_read(&carrier, self->at.index) && carrier.up) ||
+           plays_without_carrier(self) ||
            yk_refuse(why, YK_EXIT_CONFIG, "interface \"%s\": no carrier; check cable and switch",
                      self->at.name);
 }
