@@ -1,24 +1,39 @@
 #include "box/self_signed.h"
 
 #include <openssl/pem.h>
-#include <openssl/x509.h>
+#include <openssl/x509v3.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #define FINGERPRINT_BYTES 12 /* too many to forge, and few enough to compare */
 
-/* The box's clock may be years off, so the dates do not depend on it. */
+static bool add_extension(X509 *certificate, int kind, const char *value)
+{
+    X509_EXTENSION *extension = X509V3_EXT_conf_nid(NULL, NULL, kind, value);
+    bool good = extension != NULL && X509_add_ext(certificate, extension, -1);
+
+    X509_EXTENSION_free(extension);
+    return good;
+}
+
+/* The box's clock may be years off, so the dates do not depend on it. Apple requires both
+ * extensions, and allows more than 825 days only from a start before July 2019. */
 static bool fill(X509 *certificate, EVP_PKEY *key, const char *name)
 {
     X509_NAME *subject = X509_get_subject_name(certificate);
+    char alternative[128];
 
+    snprintf(alternative, sizeof alternative, "DNS:%s", name);
     return X509_set_version(certificate, X509_VERSION_3) &&
            ASN1_INTEGER_set_uint64(X509_get_serialNumber(certificate),
                                    (uint64_t)arc4random() << 31 | arc4random()) &&
-           ASN1_TIME_set_string_X509(X509_getm_notBefore(certificate), "20200101000000Z") &&
+           ASN1_TIME_set_string_X509(X509_getm_notBefore(certificate), "20190101000000Z") &&
            ASN1_TIME_set_string_X509(X509_getm_notAfter(certificate), "20991231000000Z") &&
            X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC, (const uint8_t *)name, -1, -1,
                                       0) &&
            X509_set_issuer_name(certificate, subject) && X509_set_pubkey(certificate, key) &&
+           add_extension(certificate, NID_ext_key_usage, "serverAuth") &&
+           add_extension(certificate, NID_subject_alt_name, alternative) &&
            X509_sign(certificate, key, EVP_sha256()) > 0;
 }
 
