@@ -10,8 +10,13 @@
 #include "base/utf8.h"
 
 #define LINE_SIZE 1200
-#define DNS_MAX 3
-#define BASE64 "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/="
+#define SERVERS_MAX 3
+#define NAME_LENGTH_MAX 253
+#define ALPHANUMERIC "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
+#define BASE64 ALPHANUMERIC "+/="
+/* An Ed25519 public key in base64: a fixed header of 12 bytes, and 32 bytes (RFC 8410). */
+#define ED25519_PREFIX "MCowBQYDK2VwAyEA"
+#define ED25519_DIGITS 59
 
 /* ---- characters. All values are ASCII, so each character is read as its nearest ASCII one. */
 
@@ -153,24 +158,66 @@ static bool set_gateway(struct yk_box_settings *settings, char *value, const cha
     return true;
 }
 
-static bool set_dns(struct yk_box_settings *settings, char *value, const char *place,
-                    struct yk_refusal *why)
+/* A mistyped address must not pass as a name. */
+static bool check_host(const char *value, const char *place, struct yk_refusal *why)
+{
+    if (value[strspn(value, "0123456789.")] == '\0') {
+        return check_address(value, place, why);
+    }
+    return (isalnum(value[0]) && value[strspn(value, ALPHANUMERIC "-.")] == '\0' &&
+            strlen(value) <= NAME_LENGTH_MAX) ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "%s: \"%.40s\" is not a host name or an IPv4 address, such as 10.0.9.1", place,
+                     value);
+}
+
+static bool set_servers(char *list, size_t size, char *value,
+                        bool (*check)(const char *, const char *, struct yk_refusal *),
+                        const char *place, struct yk_refusal *why)
 {
     char *rest = NULL;
     unsigned count = 0;
-    char list[sizeof settings->dns] = "";
 
     for (char *word = strtok_r(value, " ,", &rest); word != NULL;
          word = strtok_r(NULL, " ,", &rest)) {
-        if (++count > DNS_MAX) {
-            return yk_refuse(why, YK_EXIT_CONFIG, "%s: list at most %d addresses", place, DNS_MAX);
-        }
-        if (!check_address(word, place, why)) {
+        bool fits =
+            ++count <= SERVERS_MAX ||
+            yk_refuse(why, YK_EXIT_CONFIG, "%s: list at most %d addresses", place, SERVERS_MAX);
+
+        if (!fits || !check(word, place, why)) {
+            list[0] = '\0';
             return false;
         }
-        yk_append(list, sizeof list, " ", "%s", word);
+        yk_append(list, size, " ", "%s", word);
     }
-    memcpy(settings->dns, list, sizeof list);
+    return true;
+}
+
+static bool set_dns(struct yk_box_settings *settings, char *value, const char *place,
+                    struct yk_refusal *why)
+{
+    return set_servers(settings->dns, sizeof settings->dns, value, check_address, place, why);
+}
+
+static bool set_ntp(struct yk_box_settings *settings, char *value, const char *place,
+                    struct yk_refusal *why)
+{
+    return set_servers(settings->ntp, sizeof settings->ntp, value, check_host, place, why);
+}
+
+/* The value is not repeated in the error: it may be the private key. */
+static bool set_update_key(struct yk_box_settings *settings, char *value, const char *place,
+                           struct yk_refusal *why)
+{
+    if (strncmp(value, ED25519_PREFIX, strlen(ED25519_PREFIX)) != 0 ||
+        strspn(value, ALPHANUMERIC "+/") != ED25519_DIGITS ||
+        strcmp(value + ED25519_DIGITS, "=") != 0) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: not a public key for updates; paste the whole line of "
+                         "update-key.txt, which is beside the update file",
+                         place);
+    }
+    yk_append(settings->update_key, sizeof settings->update_key, "", "%s", value);
     return true;
 }
 
@@ -205,6 +252,8 @@ static const struct key {
     {"address", offsetof(struct yk_box_settings, address), set_address},
     {"gateway", offsetof(struct yk_box_settings, gateway), set_gateway},
     {"dns", offsetof(struct yk_box_settings, dns), set_dns},
+    {"ntp", offsetof(struct yk_box_settings, ntp), set_ntp},
+    {"update_key", offsetof(struct yk_box_settings, update_key), set_update_key},
     {"ssh_key", offsetof(struct yk_box_settings, ssh_key), set_ssh_key},
 };
 
@@ -235,10 +284,11 @@ static bool parse_line(struct yk_box_settings *settings, char *line, unsigned nu
                     ? keys[i].set(settings, value, place, why)
                     : yk_refuse(why, YK_EXIT_CONFIG, "%s: set twice; remove one line", place));
     }
-    return yk_refuse(why, YK_EXIT_CONFIG,
-                     "yoke.txt, line %u: expected code, address, gateway, dns or ssh_key, then "
-                     "\"=\" and a value; save the file as plain text",
-                     number);
+    return yk_refuse(
+        why, YK_EXIT_CONFIG,
+        "yoke.txt, line %u: expected code, address, gateway, dns, ntp, update_key or ssh_key, then "
+        "\"=\" and a value; save the file as plain text",
+        number);
 }
 
 bool yk_box_settings_parse(struct yk_box_settings *settings, const uint8_t *file, size_t size,

@@ -14,6 +14,8 @@ struct yk_box_settings {
     char address[sizeof "255.255.255.255/32"];
     char gateway[INET_ADDRSTRLEN];
     char dns[3 * INET_ADDRSTRLEN]; /* separated by spaces */
+    char ntp[3 * 256];             /* names or addresses, separated by spaces */
+    char update_key[64];           /* an Ed25519 public key: the one line of its PEM file */
     char ssh_key[1024];            /* type and key, without the comment */
 
     size_t code_begin, code_end; /* the code's line in the file, in bytes */

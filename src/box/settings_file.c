@@ -70,7 +70,8 @@ bool yk_box_settings_drop_code(struct yk_refusal *why)
 
 bool yk_box_settings_export(const struct yk_box_settings *settings, struct yk_refusal *why)
 {
-    char network[256] = "";
+    char network[256 + sizeof settings->ntp] = "";
+    char pem[64 + sizeof settings->update_key] = "";
     char keys[sizeof settings->ssh_key + 1] = "";
 
     if (settings->address[0] != '\0') {
@@ -83,9 +84,16 @@ bool yk_box_settings_export(const struct yk_box_settings *settings, struct yk_re
     if (settings->dns[0] != '\0') {
         yk_append(network, sizeof network, "", "[Network]\nDNS=%s\n", settings->dns);
     }
+    if (settings->ntp[0] != '\0') {
+        yk_append(network, sizeof network, "", "[Network]\nNTP=%s\n", settings->ntp);
+    }
+    yk_append(pem, sizeof pem, "", "-----BEGIN PUBLIC KEY-----\n%s\n-----END PUBLIC KEY-----\n",
+              settings->update_key);
     yk_append(keys, sizeof keys, "", "%s\n", settings->ssh_key);
     (void)mkdir(YK_BOX_RUN_FOLDER, 0755); /* a failure shows below */
     return yk_box_write_file(YK_BOX_RUN_FOLDER "/network.conf", network, why) &&
+           (settings->update_key[0] == '\0' ||
+            yk_box_write_file(YK_BOX_RUN_FOLDER "/update-key.pem", pem, why)) &&
            (settings->ssh_key[0] == '\0' ||
             yk_box_write_file(YK_BOX_RUN_FOLDER "/authorized_keys", keys, why));
 }

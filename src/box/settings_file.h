@@ -9,5 +9,5 @@
 bool yk_box_settings_load(struct yk_box_settings *settings, struct yk_refusal *why);
 /* Removes the code from the file, if it has one. */
 bool yk_box_settings_drop_code(struct yk_refusal *why);
-/* Writes the files that the image's systemd-networkd and sshd read. */
+/* Writes the files that the image's scripts and sshd read. */
 bool yk_box_settings_export(const struct yk_box_settings *settings, struct yk_refusal *why);

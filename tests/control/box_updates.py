@@ -29,7 +29,8 @@ def refuse_bad_files(admin: Updater, builder: Builder, stranger: Builder) -> Non
         says(admin.update(data, 400), words)
     says(admin.call("POST", "/update", {"file": "../x"}, 400), "ID of an upload")
     says(admin.call("POST", "/update", {"file": "0" * 16}, 409), "send the file again")
-    equal(admin.image(), {"version": OLD, "built": "2026-03-01", "state": "idle", "problem": None, "has_control": False}, "the image")
+    equal(admin.image(), {"version": OLD, "built": "2026-03-01", "state": "idle", "problem": None, "has_control": False,
+                          "key_fingerprint": builder.fingerprint()}, "the image")
 
 
 def resume_and_displace(admin: Updater, host: ImageHost, good: bytes) -> None:

@@ -38,10 +38,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     FUZZ_CHECK(yk_box_settings_parse(&settings, data, size, &why) ||
                    strncmp(why.text, "yoke.txt", 8) == 0,
                "a refusal names the file");
-    FUZZ_CHECK(
-        has_only(settings.address, "0123456789./") && has_only(settings.gateway, "0123456789.") &&
-            has_only(settings.dns, "0123456789. ") && strpbrk(settings.ssh_key, "\r\n\",") == NULL,
-        "no value can add a line or an option to a configuration");
+    FUZZ_CHECK(has_only(settings.address, "0123456789./") &&
+                   has_only(settings.gateway, "0123456789.") &&
+                   has_only(settings.dns, "0123456789. ") &&
+                   strpbrk(settings.ssh_key, "\r\n\",") == NULL &&
+                   strpbrk(settings.ntp, "\r\n\"\\") == NULL &&
+                   strpbrk(settings.update_key, "\r\n -") == NULL,
+               "no value can add a line or an option to a configuration");
     if (settings.code.text[0] != '\0') {
         FUZZ_CHECK(strlen(settings.code.text) == YK_BOX_CODE_LENGTH, "a code is whole");
         check_erasing(&settings, data, size);

@@ -1,6 +1,8 @@
 """Gives a BoxHost the image's real update script, with stand-ins for systemd-sysupdate and the boot loader."""
 
+import base64
 import contextlib
+import hashlib
 import pathlib
 import subprocess
 
@@ -35,6 +37,13 @@ class Builder:
         command(["openssl", "genpkey", "-algorithm", "ed25519", "-out", self.key])
         for part in updates.PARTS:
             (self.folder / part).write_text(part * 50_000)
+
+    def public_key(self) -> str:
+        """As yoke.txt takes it."""
+        return command(["openssl", "pkey", "-in", self.key, "-pubout"]).splitlines()[1]
+
+    def fingerprint(self) -> str:
+        return hashlib.sha256(base64.b64decode(self.public_key())).hexdigest()[:16]
 
     def build(self, version: str = NEW) -> bytes:
         return updates.pack(self.folder, self.key, version)

@@ -3,6 +3,8 @@
 #include "box/settings.h"
 #include "lib/suite.h"
 
+#define UPDATE_KEY "MCowBQYDK2VwAyEAGb9ECWmEzf6FQbrBZ9w7lshQhqowtrbLDFw4rXAxZuE="
+
 static struct yk_box_settings settings;
 static struct yk_refusal why;
 
@@ -35,10 +37,13 @@ END_TEST
 START_TEST(every_key_is_read)
 {
     ck_assert(parse("address = 10.0.9.5 / 24\nGateway = 10.0.9.1\ndns = 10.0.9.1, 9.9.9.9\n"
+                    "NTP: ntp1.example.org, 10.0.9.1\nupdate key = \"" UPDATE_KEY "\"\n"
                     "ssh-key = ssh-ed25519 AAAAC3Nz+/= J\xc3\xbcrgen's laptop: #2\n"));
     ck_assert_str_eq(settings.address, "10.0.9.5/24");
     ck_assert_str_eq(settings.gateway, "10.0.9.1");
     ck_assert_str_eq(settings.dns, "10.0.9.1 9.9.9.9");
+    ck_assert_str_eq(settings.ntp, "ntp1.example.org 10.0.9.1");
+    ck_assert_str_eq(settings.update_key, UPDATE_KEY);
     ck_assert_str_eq(settings.ssh_key, "ssh-ed25519 AAAAC3Nz+/=");
 }
 END_TEST
@@ -52,6 +57,12 @@ START_TEST(a_bad_line_is_named_and_the_others_count)
         {"address = 010.0.9.5/24", "prefix length"},
         {"gateway = 10.0.9.1", "needs a fixed address"},
         {"dns = 10.0.9.1, router", "line 2: dns: \"router\""},
+        {"ntp = 10.0.9.1 10.0.9", "line 2: ntp: \"10.0.9\" is not an IPv4 address"},
+        {"ntp = ntp://time.example.org", "is not a host name"},
+        {"ntp = a b c d", "at most 3"},
+        {"update_key = MCowBQYDK2VwAyEA7KQ2", "line 2: update_key: not a public key"},
+        {"update_key = MC4CAQAwBQYDK2VwBCIEI7KQ2", "line 2: update_key: not a public key"},
+        {"update_key = " UPDATE_KEY "=", "line 2: update_key: not a public key"},
         {"ssh_key = command=reboot ssh-ed25519 AAAA", "not a public key"},
         {"ssh_key = -----BEGIN OPENSSH PRIVATE KEY-----", "not a public key"},
         {"code = 7KQ2-M9XD-4TFC", "line 2: code: set twice"},
@@ -69,6 +80,8 @@ START_TEST(a_bad_line_is_named_and_the_others_count)
         ck_assert_str_eq(settings.code.text, "7KQ2M9XD4TFB");
         ck_assert_str_eq(settings.address, "");
         ck_assert_str_eq(settings.dns, "");
+        ck_assert_str_eq(settings.ntp, "");
+        ck_assert_str_eq(settings.update_key, "");
         ck_assert_str_eq(settings.ssh_key, "");
     }
     ck_assert(!parse("code = 7KQ2-M9XD-4TF"));

@@ -1,6 +1,6 @@
 // update.js - sends an update file to one box after another, and waits until each runs it.
 
-/** @typedef {{version: string, built: string, state: "idle" | "installing" | "restarting" | "checking", problem: string | null, has_control: boolean}} BoxImage */
+/** @typedef {{version: string, built: string, state: "idle" | "installing" | "restarting" | "checking", problem: string | null, has_control: boolean, key_fingerprint?: string}} BoxImage */
 
 const boxUpdates = (() => {
   /** @typedef {{box: string, chosen: HTMLInputElement, status: HTMLElement, image?: BoxImage}} Row */
@@ -22,7 +22,7 @@ const boxUpdates = (() => {
   }
 
   /** @param {BoxImage} [image] */
-  const facts = (image) => image ? { Version: image.version, "Image built": ageText(image), Update: STATES[image.state] } : { Updates: "With apt, on the host" };
+  const facts = (image) => image ? { Version: image.version, "Image built": ageText(image), "Update key": image.key_fingerprint, Update: STATES[image.state] } : { Updates: "With apt, on the host" };
 
   /** @type {(row: Row, file: File) => Promise<FormAnswer>} */
   async function send({ box, status }, file) {
@@ -110,7 +110,7 @@ const boxUpdates = (() => {
     const rows = [...adoptedBoxes()].sort((a, b) => natural(a.name, b.name)).map(({ id }) =>
       ({ box: id, chosen: checkbox(!isBoxOffline(id)), status: make("span", "quiet", isBoxOffline(id) ? "Offline" : "") }));
     const list = checkGroup("Boxes", ...rows.map(({ box, chosen, status }) => nest(make("div", "box-update"), labelled(screenName(box), chosen), status)));
-    const hint = make("p", "", "The boxes restart one at a time, with the control server's box last. Keep this page open until all have finished.");
+    const hint = make("p", "", "This browser sends the whole file to each box in turn, and waits while that box restarts. The control server's box is last. Allow several minutes for each box. Keep this page open, and this device awake and plugged in, until all have finished.");
     const dialog = openBoxDialog("Update boxes", [hint, labelled("Update file", chooser), list], "Update", async () => {
       [running, list.disabled, chooser.disabled] = [dialog, true, true];
       const answer = await updateAll(rows.filter(({ chosen }) => chosen.checked), chooser.files[0]);
