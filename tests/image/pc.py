@@ -15,7 +15,7 @@ import case
 from lab import PATIENCE, ROOT, Host, Lab, Process, command, wait_for
 from tv import Picture
 
-IMAGE = ROOT / "build/image/yoke.img"
+IMAGE = pathlib.Path(os.environ.get("YOKE_IMAGE", ROOT / "build/image/yoke.img"))
 RESULTS = ROOT / "build/image/test"
 FIRMWARE = pathlib.Path("/usr/share/OVMF/OVMF_CODE_4M.ms.fd")
 MICROSOFT_KEYS = FIRMWARE.with_name("OVMF_VARS_4M.ms.fd")
@@ -55,8 +55,11 @@ class Pc:
         self.mac, self.tap = f"52:54:00:00:00:{number:02x}", f"tap{number}"
         self.disk, self.serial = RESULTS / f"{name}.img", RESULTS / f"{name}.log"
         self.variables, self.monitor, self.sound = (lab.dir / f"{name}.{kind}" for kind in ("vars", "qmp", "wav"))
+        self.video = ["-device", "VGA,xres=1280,yres=720"]  # these and the next two apply at the next start
+        self.devices: list[str] = []
+        self.kernel_options = KERNEL_OPTIONS
         self.qemu: Process
-        RESULTS.mkdir(exist_ok=True)
+        RESULTS.mkdir(parents=True, exist_ok=True)
         for old in RESULTS.glob(f"{name}[-.]*"):
             old.unlink()
         lab.on_close(self.disk.unlink)
@@ -84,12 +87,12 @@ class Pc:
             "-machine", "q35,smm=on", *(["-accel", "kvm", "-cpu", "host"] if HAS_KVM else ["-accel", "tcg", "-cpu", "Nehalem"]),
             "-rtc", f"base={self.clock}", "-global", "driver=cfi.pflash01,property=secure,value=on",
             "-drive", f"if=pflash,format=raw,readonly=on,file={FIRMWARE}", "-drive", f"if=pflash,format=raw,file={self.variables}",
-            "-smbios", f"type=11,value=io.systemd.boot.kernel-cmdline-extra={KERNEL_OPTIONS}",
+            "-smbios", f"type=11,value=io.systemd.boot.kernel-cmdline-extra={self.kernel_options}",
             "-drive", f"if=none,id=disk,format=raw,cache=unsafe,file={self.disk}",
             "-device", "qemu-xhci", "-device", "usb-storage,drive=disk,bootindex=0",
             "-netdev", f"tap,id=wire,ifname={self.tap},script=no,downscript=no",
             "-device", f"virtio-net-pci,netdev=wire,mac={self.mac},romfile=",
-            "-device", "VGA,xres=1280,yres=720", "-device", "virtio-rng-pci",
+            *self.video, *self.devices, "-device", "virtio-rng-pci",
             "-audiodev", f"wav,id=sound,path={self.sound}", "-device", "intel-hda", "-device", "hda-output,audiodev=sound",
             "-chardev", f"file,id=log,append=on,path={self.serial}", "-serial", "chardev:log",
             "-qmp", f"unix:{self.monitor},server=on,wait=off"], self.lab.dir / f"{self.name}.log", self.env))
@@ -114,14 +117,21 @@ class Pc:
             return check()
         return wait_for(f"{self.name} {what}", while_running, LIMIT_S, lambda: f"see {RESULTS}")
 
-    def photograph(self, name: str) -> Picture:
-        raw = self.lab.dir / "screen.ppm"
+    def _order(self, order: str, **arguments: object) -> None:
         with socket.socket(socket.AF_UNIX) as monitor:
             monitor.connect(str(self.monitor))
             replies = (reply for reply in map(json.loads, monitor.makefile()) if "return" in reply or "error" in reply)
-            for request in ({"execute": "qmp_capabilities"}, {"execute": "screendump", "arguments": {"filename": str(raw)}}):
+            for request in ({"execute": "qmp_capabilities"}, {"execute": order, "arguments": arguments}):
                 monitor.sendall(json.dumps(request).encode())
                 case.equal(next(replies), {"return": {}}, f"the reply to {request}")
+
+    def set_link(self, is_up: bool) -> None:
+        """Plugs or unplugs the network cable."""
+        self._order("set_link", name="wire", up=is_up)
+
+    def photograph(self, name: str) -> Picture:
+        raw = self.lab.dir / "screen.ppm"
+        self._order("screendump", filename=str(raw))
         return Picture(raw.read_bytes(), RESULTS / f"{self.name}-{name}.png")
 
     def wait_tv(self, name: str, check: Callable[[Picture], T | None]) -> T:
