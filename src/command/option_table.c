@@ -364,7 +364,7 @@ static const struct yk_option rows[] = {
      FLAG(box_prepares)},
     {YK_TAKES_BOX, "--check", NULL, "after an update: test whether the service responds",
      FLAG(box_checks)},
-    {YK_TAKES_BOX, "--settings", NULL, "at boot: export the address and SSH key of yoke.txt",
+    {YK_TAKES_BOX, "--settings", NULL, "at boot: export the network settings and keys of yoke.txt",
      FLAG(box_settings)},
     {YK_TAKES_RELAY, "--config", "FILE", "configuration file (default: /etc/yoke/relay.json)",
      FILE_NAME(config)},
