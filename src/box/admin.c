@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "box/clock.h"
 #include "box/first_box.h"
 #include "box/host.h"
 #include "box/nodes/cleanup.h"
@@ -227,6 +228,9 @@ static bool execute(struct yk_box_state *state, const struct yk_box_request *req
         return yk_box_state_save(state, why);
     case YK_BOX_START_SITE:
         return yk_first_box_start(state, request, reply, why);
+    case YK_BOX_TIME:
+        return yk_box_time_execute(request, reply) ||
+               yk_refuse(why, YK_EXIT_NO, "%s", reply->error);
     default:
         return yk_box_nodes_execute(state->id, request, reply) ||
                yk_refuse(why, YK_EXIT_NO, "%s", reply->error);

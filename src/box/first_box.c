@@ -8,6 +8,7 @@
 #include "base/build.h"
 #include "base/file.h"
 #include "base/interface.h"
+#include "box/clock.h"
 #include "box/host.h"
 #include "box/rescue.h"
 #include "box/site.h"

@@ -2,11 +2,9 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/atomic.h"
@@ -18,8 +16,6 @@
 #include "service/log.h"
 
 #define COMMAND_LIMIT_S 180 /* systemd ends a request after this time */
-#define CLOCK_TOLERANCE_S 10
-#define CHRONY_FOLDER "/etc/chrony/conf.d"
 
 bool yk_box_run(struct yk_run *command, struct yk_refusal *why)
 {
@@ -103,39 +99,4 @@ bool yk_box_remove_node(const char *id, struct yk_refusal *why)
 bool yk_box_remove_copied_node(const char *id, struct yk_refusal *why)
 {
     return !yk_box_has_node(id) || YK_BOX_RUN(why, "unshare", "--net", "yoke", "remove", id);
-}
-
-/* ---- time */
-
-bool yk_box_set_clock(int64_t time_s, struct yk_refusal *why)
-{
-    struct yk_refusal ignored;
-    char text[32];
-
-    if (llabs(time_s - time(NULL)) <= CLOCK_TOLERANCE_S ||
-        YK_BOX_RUN(&ignored, "chronyc", "waitsync", "1", "10")) {
-        return true;
-    }
-    snprintf(text, sizeof text, "@%" PRId64, time_s);
-    if (!YK_BOX_RUN(why, "date", "-s", text)) {
-        return false;
-    }
-    YK_BOX_RUN(&ignored, "hwclock", "--systohc"); /* many boards have no such clock */
-    return true;
-}
-
-bool yk_box_configure_time(const char *server, struct yk_refusal *why)
-{
-    char text[256] = "# Written by yoke-box.\n";
-
-    if (!yk_file_is_there(CHRONY_FOLDER)) {
-        return true;
-    }
-    if (server != NULL && yk_wired_is_local(server)) { /* its own clock is the last resort */
-        yk_append(text, sizeof text, "", "local stratum 10\nallow\n");
-    } else if (server != NULL) {
-        yk_append(text, sizeof text, "", "server %s iburst prefer\n", server);
-    }
-    return yk_box_write_file(CHRONY_FOLDER "/yoke-box.conf", text, why) &&
-           YK_BOX_RUN(why, "systemctl", "try-restart", "--no-block", "chrony.service");
 }

@@ -31,9 +31,3 @@ bool yk_box_add_node(const char *id, const char *name, const char *from, struct 
 bool yk_box_remove_node(const char *id, struct yk_refusal *why);
 /* The same on a copied disk, without telling the site: the ID is the original's. */
 bool yk_box_remove_copied_node(const char *id, struct yk_refusal *why);
-
-/* Sets the clock, unless it agrees or NTP has set it. */
-bool yk_box_set_clock(int64_t time_s, struct yk_refusal *why);
-/* Makes the host at `server` chrony's time source, if chrony is installed. If that is this host, it
- * serves time instead. NULL undoes either. */
-bool yk_box_configure_time(const char *server, struct yk_refusal *why);

@@ -44,7 +44,6 @@ static void execute(struct yk_box_peer *peer, const struct yk_box_request *reque
     case YK_BOX_HELLO:
         memcpy(reply->box, state->id, sizeof reply->box);
         memcpy(reply->mac, state->mac, sizeof reply->mac);
-        yk_append(reply->version, sizeof reply->version, "", YK_VERSION);
         break;
     case YK_BOX_ADOPT:
     case YK_BOX_CONFIRM:
@@ -75,6 +74,7 @@ void yk_box_peer_serve(void *owner)
     } else if (peer->has_proved) {
         memcpy(peer->reply.error, why.text, sizeof peer->reply.error);
     }
+    memcpy(peer->reply.version, YK_VERSION, sizeof YK_VERSION);
     yk_box_request_clear(&request);
     yk_box_session_end(&session, peer->has_proved ? &peer->reply : NULL);
 }

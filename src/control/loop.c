@@ -151,7 +151,8 @@ static void on_job_done(void *owner)
     struct yk_refusal jump = {0};
 
     yk_log_clock_describe(jump.text, sizeof jump.text,
-                          is_unconfirmed ? service->store.clock_jump_ms : 0);
+                          is_unconfirmed ? service->store.clock_jump_ms : 0,
+                          yk_file_is_there(YK_BOX_STATE_FOLDER));
     warn(service, YK_NOTE_CLOCK_JUMP, &jump);
     warn(service, "new-database", &service->store.warning);
     service->is_database_good = problem.text[0] == 0;

@@ -6,6 +6,7 @@
 #include "core/site/peers.h"
 
 #define YK_REMEDY_MAX 320
+#define YK_CLOCK_BOX_REMEDY "press \"Use this device's time\" under Settings > Site"
 
 struct yk_remedy {
     char text[YK_REMEDY_MAX];

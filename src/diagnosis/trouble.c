@@ -138,6 +138,17 @@ static void describe_silence(const struct writer *writer, const struct yk_peer *
     enum yk_fault fault = writer->verdict->fault;
     char age[32];
 
+    if (refused != NULL && writer->verdict->is_on_box &&
+        (refused->why == YK_REFUSED_AHEAD || refused->why == YK_REFUSED_HIGH)) {
+        PUT(writer, "its clock is or was over an hour ahead, so its messages are dropped");
+        advise(writer, YK_CLOCK_BOX_REMEDY);
+        return;
+    }
+    if (refused != NULL && writer->verdict->is_on_box && refused->why == YK_REFUSED_LOW) {
+        PUT(writer, "its sequence numbers went backwards, so its messages are dropped");
+        advise(writer, YK_CLOCK_BOX_REMEDY ", then restart all boxes");
+        return;
+    }
     if (refused != NULL) {
         yk_refused_text(writer->out->text, writer->site, refused);
         return;

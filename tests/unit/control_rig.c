@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "control/alerts/alert_config.h"
+#include "control/core/calls/box_errands.h"
 #include "control/core/model/setting_values.h"
 #include "control_disk.h"
 
@@ -287,6 +288,11 @@ void bar_step(struct yk_control_input input)
         } else if (effect->kind == YK_CONTROL_HASH) {
             assert(hash == NULL);
             hash = json_sprintf("hash of %s", yk_text_of(effect->json, "password"));
+        } else if (effect->kind == YK_CONTROL_BOX_JOB &&
+                   yk_box_job_is_errand(bar.control, effect->box_job->number)) {
+            if (bar.on_box_errand != NULL) {
+                bar.on_box_errand(effect->box_job);
+            }
         } else if (effect->kind == YK_CONTROL_BOX_JOB && effect->box_job->number != 0) {
             bar.on_box_request(effect->box_job);
         } else if (effect->kind == YK_CONTROL_BOX_JOB) {

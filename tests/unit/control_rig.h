@@ -66,6 +66,7 @@ struct bar {
     /* Changes the results, in which all boxes are unreachable. */
     void (*on_box_job)(const struct yk_box_job *job, struct yk_box_results *results);
     void (*on_box_request)(const struct yk_box_job *job); /* management; the test ends the job */
+    void (*on_box_errand)(const struct yk_box_job *job);  /* the same; NULL: it never ends */
     void (*on_post)(json_t *message);                     /* to the webhook; borrowed */
     void (*on_mail)(json_t *message); /* NULL: the next start of control has no mail */
     bool lacks_webhook;               /* for the next start of control */

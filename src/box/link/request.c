@@ -9,7 +9,6 @@
 
 #include "box/link/members.h"
 
-#define TIME_MAX_S INT64_C(4102444800) /* the year 2100 */
 #define BIT(verb) (UINT64_C(1) << (verb))
 #define ADOPT BIT(YK_BOX_ADOPT)
 #define HAS_TIME (ADOPT | BIT(YK_BOX_START_SITE))
@@ -120,7 +119,7 @@ static bool read_time(struct yk_box_request *request, const json_t *object, stru
         return true;
     }
     request->time_s = json_integer_value(json_object_get(object, "time"));
-    return (request->time_s > 0 && request->time_s < TIME_MAX_S) ||
+    return (request->time_s > 0 && request->time_s < YK_BOX_TIME_MAX_S) ||
            yk_refuse(why, YK_EXIT_CONFIG,
                      "request: \"time\" is missing or not valid; check the sender's clock");
 }

@@ -12,6 +12,7 @@
 #define YK_BOX_LINE_MAX 8192         /* bytes of the state, or of a reply without a result */
 #define YK_BOX_UPDATE_NODE "@update" /* the `node` that an update file is uploaded to */
 #define YK_CONTENT_NAME_MAX 255      /* bytes of an uploaded file's name */
+#define YK_BOX_TIME_MAX_S INT64_C(4102444800) /* the year 2100 */
 #define YK_BOX_TOKEN_SIZE 600
 #define YK_BOX_MAC_SIZE sizeof "52:54:00:12:34:56"
 
@@ -38,6 +39,7 @@
     X(IMAGE, "image", READ)                                                                      \
     X(UPDATE, "update", WRITE)                                                                   \
     X(RESET, "reset", WRITE)                                                                     \
+    X(TIME, "time", WRITE)                                                                       \
     X(FILES, "files", CONTENT)                                                                   \
     X(UPLOAD, "upload", CONTENT)                                                                 \
     X(PUT, "put", CONTENT)                                                                       \
@@ -85,13 +87,20 @@ struct yk_box_reply {
     enum yk_box_reason reason;
     char field[64];                     /* the argument that the error is about, or "" */
     char name[YK_CONTENT_NAME_MAX + 1]; /* of an unplayable file, or "" */
-    char box[YK_BOX_ID_SIZE];           /* this and the next two: hello */
+    char box[YK_BOX_ID_SIZE];           /* this and the next: hello */
     char mac[YK_BOX_MAC_SIZE];
-    char version[32];
+    char version[32];              /* hello; since 0.4.0, every reply */
     char link[512];                /* start-site: where the browser goes next */
     json_t *result;                /* management: an object, or NULL */
     struct yk_box_payload payload; /* thumbnail */
 };
+
+/* Whether a refusal means "update this box". Only for requests that are new in 0.4.0: older
+ * releases refuse them without their version. */
+static inline bool yk_box_is_outdated(const struct yk_box_reply *refusal)
+{
+    return refusal->version[0] == '\0';
+}
 
 const char *yk_box_verb_name(enum yk_box_verb verb);
 const char *yk_box_reason_name(enum yk_box_reason reason);

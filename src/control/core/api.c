@@ -19,6 +19,7 @@
 #include "control/core/calls/key_rotation.h"
 #include "control/core/calls/previews.h"
 #include "control/core/calls/schedule_calls.h"
+#include "control/core/calls/site_clock.h"
 #include "control/core/calls/site_settings.h"
 #include "control/core/calls/views.h"
 #include "control/core/calls/wall_calls.h"
@@ -93,6 +94,7 @@ static const struct yk_api_row rows[] = {
     {"POST", "/boxes", YK_RANK_ADMIN, STORE, yk_post_box, NULL,
      "code:x name:sn address:sn room:sn replaces:sn"},
     {"POST", "/key-rotation", YK_RANK_ADMIN, STORE, yk_post_key_rotation, NULL, ""},
+    {"POST", "/clock", YK_RANK_ADMIN, MEMORY, yk_post_clock, NULL, "time:i dry:b"},
     {"POST", "/box-file", YK_RANK_ADMIN, MEMORY, yk_post_box_file, NULL, ""},
     {"PUT", "/silences/#", YK_RANK_ADMIN, STORE, yk_put_silence, NULL, "minutes:i reason:sn"},
     {"DELETE", "/silences/#", YK_RANK_ADMIN, STORE, yk_delete_silence, NULL, ""},

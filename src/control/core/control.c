@@ -7,10 +7,12 @@
 #include "control/core/alerts/destinations.h"
 #include "control/core/api.h"
 #include "control/core/calls/adoption.h"
+#include "control/core/calls/box_errands.h"
 #include "control/core/calls/box_queue.h"
 #include "control/core/calls/events.h"
 #include "control/core/calls/key_rotation.h"
 #include "control/core/calls/previews.h"
+#include "control/core/calls/site_clock.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/boxes.h"
 #include "control/core/model/networks.h"
@@ -22,6 +24,12 @@
 #include "control/core/switching/route.h"
 #include "control/core/switching/wall_states.h"
 #include "core/wire/times.h"
+
+/* In the order in which a box gets them. */
+static const struct yk_box_errand *const errands[] = {
+    &yk_time_errand,
+    NULL,
+};
 
 /* The numbers of an origin cannot go back with the clock, and those from the future are dropped
  * (docs/protocol.md#sequence-numbers). A new origin begins at the clock. */
@@ -81,6 +89,7 @@ struct yk_control *yk_control_new(const struct yk_control_options *options)
     control->alerts = yk_alerts_new(options);
     yk_destinations_init(control, options);
     control->adoption = yk_adoption_new();
+    control->site_clock = yk_site_clock_new();
     yk_boxes_set_discovery(control, &(struct yk_box_discovery){0});
     return control;
 }
@@ -120,6 +129,8 @@ void yk_control_free(struct yk_control *control)
     json_decref(control->linked);
     yk_adoption_free(control->adoption);
     yk_box_queue_free(control);
+    yk_box_errands_free(control);
+    yk_site_clock_free(control->site_clock);
     yk_key_rotation_free(control);
     yk_alerts_free(control->alerts);
     yk_destinations_free(control);
@@ -262,6 +273,8 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
     case YK_CONTROL_BOX_RESULTS:
         if (input->as.box_results->number == 0) {
             yk_adoption_job_ended(control, input->as.box_results);
+        } else if (yk_box_job_is_errand(control, input->as.box_results->number)) {
+            yk_box_errands_job_ended(control, input->as.box_results);
         } else if (!yk_key_rotation_job_ended(control, input->as.box_results)) {
             yk_box_queue_job_ended(control, input->as.box_results);
         }
@@ -286,6 +299,8 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
     yk_alerts_advance(control);
     yk_adoption_advance(control);
     yk_key_rotation_advance(control);
+    yk_site_clock_advance(control);
+    yk_box_errands_advance(control, errands);
     yk_box_queue_expire(control);
     yk_saving_advance(control);
     yk_scheduler_collect(control);

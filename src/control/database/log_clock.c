@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/duration.h"
+#include "diagnosis/remedy.h"
 
 #define TOLERANCE_MS (INT64_C(3600) * 1000) /* smaller steps are corrections, or reboots */
 #define SUSPICIOUS_MS (30 * YK_DAY_MS)      /* shorter gaps are ordinary downtime */
@@ -69,7 +70,7 @@ int64_t yk_log_clock_cutoff(const struct yk_log_clock *clock, const struct yk_cl
                : earlier(clock->trusted, now->wall_ms) - days * YK_DAY_MS;
 }
 
-void yk_log_clock_describe(char *out, size_t capacity, int64_t jump_ms)
+void yk_log_clock_describe(char *out, size_t capacity, int64_t jump_ms, bool is_on_box)
 {
     char distance[YK_DURATION_MAX];
 
@@ -77,8 +78,9 @@ void yk_log_clock_describe(char *out, size_t capacity, int64_t jump_ms)
     if (jump_ms != 0) {
         snprintf(out, capacity,
                  "the control server's clock has jumped %s by %s; old log entries are kept for "
-                 "now; if the date is wrong, set it (\"timedatectl\")",
+                 "now; if the date is wrong, %s",
                  jump_ms > 0 ? "forward" : "back",
-                 yk_duration(distance, yk_clock_distance(jump_ms)));
+                 yk_duration(distance, yk_clock_distance(jump_ms)),
+                 is_on_box ? YK_CLOCK_BOX_REMEDY : "set it (\"timedatectl\")");
     }
 }

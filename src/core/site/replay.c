@@ -55,6 +55,16 @@ enum yk_drop yk_replay_check(struct yk_replay *replay, const struct yk_id *origi
     return YK_DROP_NONE;
 }
 
+void yk_replay_forget_above(struct yk_replay *replay, uint64_t seq)
+{
+    for (struct yk_seen *seen = yk_table_oldest(&replay->table), *next; seen != NULL; seen = next) {
+        next = yk_table_next(&replay->table, seen);
+        if (seen->seq > seq) {
+            yk_table_remove(&replay->table, seen);
+        }
+    }
+}
+
 yk_time yk_replay_expire(struct yk_replay *replay, yk_time now, unsigned most)
 {
     struct yk_seen *seen = yk_table_oldest(&replay->table);

@@ -22,6 +22,9 @@ void yk_replay_pin(struct yk_replay *replay, const struct yk_id *origin);
 YK_MUST_USE enum yk_drop yk_replay_check(struct yk_replay *replay, const struct yk_id *origin,
                                          uint64_t seq, const struct yk_digest *digest, yk_time now);
 
+/* Removes the senders whose number is higher. Only an operator may decide that. */
+void yk_replay_forget_above(struct yk_replay *replay, uint64_t seq);
+
 /* Removes at most `most` senders without an accepted frame for YK_PEER_FORGET. Gives the time of
  * the next call that is needed. */
 yk_time yk_replay_expire(struct yk_replay *replay, yk_time now, unsigned most);

@@ -83,7 +83,7 @@ static const struct {
     {"backup", "server-backup"},     {"certificate", "server-certificate"},
     {YK_NOTE_CLOCK, "server-clock"}, {"time-zone", "server-clock"},
     {"full", "server-node-limit"},   {"other-control", "server-duplicate"},
-    {"one-way", "server-not-heard"},
+    {"one-way", "server-not-heard"}, {YK_NOTE_BOX_CLOCK, "server-clock"},
 };
 
 /* Each use has its own key, so that a second one is reported too. */

@@ -4,14 +4,21 @@
 #include <stdlib.h>
 
 #include "base/duration.h"
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/notes.h"
-#include "control/core/model/state.h"
+#include "diagnosis/remedy.h"
 
 #define REVIEW_INTERVAL YK_SECOND
 /* Each node announces itself within this time. Until then, frames that were queued during a pause
  * can dispute a correct clock, and a node on the server's own host can confirm a wrong one. */
 #define SETTLE_TIME YK_LISTEN_TIME
-#define REMEDY "set the time on its host (\"timedatectl\"), or on the devices if they are wrong"
+
+static const char *server_remedy(const struct yk_control *control)
+{
+    return control->is_on_box
+               ? YK_CLOCK_BOX_REMEDY
+               : "set the time on its host (\"timedatectl\"), or on the devices if they are wrong";
+}
 
 static bool blocks_frames(int64_t ahead_ms)
 {
@@ -43,7 +50,7 @@ static void report(struct yk_control *control, int64_t ahead_ms)
     if (ahead_ms != 0) {
         describe(text, sizeof text, ahead_ms);
     }
-    yk_note_advise(control, YK_NOTE_CLOCK, text, REMEDY);
+    yk_note_advise(control, YK_NOTE_CLOCK, text, server_remedy(control));
 }
 
 static int compare_differences(const void *a, const void *b)
@@ -185,14 +192,17 @@ bool yk_clock_explain(const struct yk_control *control, const struct yk_id *node
 
     if (control->clocks.verdict == YK_CLOCK_DISPUTED && blocks_frames(control->clocks.ahead_ms)) {
         describe(out, capacity, control->clocks.ahead_ms);
-        yk_append(out, capacity, "; ", REMEDY);
+        yk_append(out, capacity, "; ", "%s", server_remedy(control));
         return true;
     }
-    if (is_ahead || is_behind) {
-        snprintf(out, capacity,
-                 "its clock is over an hour %s the control server's; set the time on its host "
-                 "(\"timedatectl\")",
-                 is_ahead ? "ahead of" : "behind");
+
+    bool is_on_box = yk_box_of(control, node->text) != NULL;
+    bool was_ahead = is_on_box && refused != NULL && refused->why == YK_REFUSED_HIGH;
+
+    if (is_ahead || is_behind || was_ahead) {
+        snprintf(out, capacity, "its clock %s over an hour %s the control server's; %s",
+                 was_ahead ? "was" : "is", is_ahead || was_ahead ? "ahead of" : "behind",
+                 is_on_box ? YK_CLOCK_BOX_REMEDY : "set the time on its host (\"timedatectl\")");
     }
-    return is_ahead || is_behind;
+    return is_ahead || is_behind || was_ahead;
 }

@@ -33,6 +33,7 @@ struct yk_clock_reading {
 };
 
 #define YK_NOTE_CLOCK "clock"
+#define YK_NOTE_BOX_CLOCK "box-clock"
 #define YK_NOTE_CLOCK_JUMP "clock-jump" /* shown only while the verdict is unknown */
 
 static inline bool yk_clock_is_confirmed(const struct yk_node_clocks *clocks, yk_time now)

@@ -94,6 +94,9 @@ struct yk_control {
     struct yk_adoption *adoption;
     struct yk_key_rotation *key_rotation; /* NULL: none is running */
     struct yk_box_order *box_orders;      /* oldest first; see box_queue.h */
+    struct yk_errand_box *errand_boxes;   /* see box_errands.h */
+    yk_time errands_review_at;
+    struct yk_site_clock *site_clock;
     uint64_t last_box_job;
     uint64_t boxes_revision; /* at the last yk_box_nodes_review; 0: it has left work */
     yk_time boxes_review_at; /* the earliest next one */

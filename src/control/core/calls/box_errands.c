@@ -1,0 +1,185 @@
+#include "control/core/calls/box_errands.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "core/wire/times.h"
+
+#define JOBS_MAX 8
+#define ERRANDS_MAX 8
+#define REVIEW_INTERVAL YK_SECOND
+#define PAUSE_MIN (2 * YK_SECOND)
+#define SILENT_PAUSE_MAX (30 * YK_SECOND) /* a box can be reachable while its nodes are not heard */
+#define REFUSED_PAUSE_MAX (3600 * YK_SECOND)
+
+struct yk_errand_box {
+    struct yk_errand_box *next;
+    char id[YK_BOX_ID_SIZE];
+    char address[INET_ADDRSTRLEN];
+    bool is_live;
+    const struct yk_box_errand *const *errands;
+    struct attempt {
+        yk_time at; /* YK_TIME_NEVER: not due */
+        yk_time pause;
+    } attempts[ERRANDS_MAX];
+    size_t running;        /* index of the job's errand */
+    struct yk_box_job job; /* number 0: none */
+};
+
+static struct yk_errand_box *find_or_add(struct yk_control *control, const char *id)
+{
+    struct yk_errand_box **at = &control->errand_boxes;
+
+    while (*at != NULL && !yk_text_is((*at)->id, id)) {
+        at = &(*at)->next;
+    }
+    if (*at == NULL) {
+        *at = yk_allocate(sizeof **at);
+        yk_append((*at)->id, sizeof(*at)->id, "", "%s", id);
+    }
+    return *at;
+}
+
+static void clear_job(struct yk_box_job *job)
+{
+    json_decref(job->request.arguments);
+    yk_piece_drop(job->piece);
+    *job = (struct yk_box_job){0};
+}
+
+static void notice_return(struct yk_control *control, struct yk_errand_box *box)
+{
+    const struct yk_device *device = yk_box_device(control, box->id, NULL);
+    const char *address = yk_box_address(control, box->id);
+    bool is_live = device != NULL && yk_device_is_live(control, device);
+
+    if ((is_live && !box->is_live) || !yk_text_is(address, box->address)) {
+        memset(box->attempts, 0, sizeof box->attempts);
+    }
+    box->is_live = is_live;
+    snprintf(box->address, sizeof box->address, "%s", address);
+}
+
+static bool begin_job(struct yk_control *control, struct yk_errand_box *box)
+{
+    struct yk_box_job *job = &box->job;
+
+    for (size_t i = 0; box->errands[i] != NULL; i++) {
+        assert(i < ERRANDS_MAX);
+        if (box->attempts[i].at > control->now) {
+            continue;
+        }
+        box->attempts[i].at = YK_TIME_NEVER;
+        memcpy(job->request.box, box->id, sizeof box->id);
+        yk_box_job_aim(control, job);
+        if (box->errands[i]->prepare(control, job)) {
+            box->running = i;
+            yk_control_emit(control, YK_CONTROL_BOX_JOB, NULL)->box_job = job;
+            return true;
+        }
+        clear_job(job);
+    }
+    return false;
+}
+
+/* Until `heard_at`, a box's stored address may be old. */
+void yk_box_errands_advance(struct yk_control *control, const struct yk_box_errand *const *errands)
+{
+    json_t *records = yk_records(control, YK_BOXES), *record = NULL;
+    const char *id = NULL;
+    size_t running = 0;
+
+    if (json_object_size(records) == 0 || !control->is_loaded || control->is_stopping ||
+        !yk_control_is_due(control, control->heard_at) ||
+        !yk_control_is_due(control, control->errands_review_at)) {
+        return;
+    }
+    control->errands_review_at = control->now + REVIEW_INTERVAL;
+    yk_control_is_due(control, control->errands_review_at);
+    for (const struct yk_errand_box *box = control->errand_boxes; box != NULL; box = box->next) {
+        running += box->job.number != 0;
+    }
+    json_object_foreach (records, id, record) {
+        if (yk_flag_of(record, "adopted") && yk_box_id_is_valid(id)) {
+            struct yk_errand_box *box = find_or_add(control, id);
+
+            box->errands = errands;
+            notice_return(control, box);
+            running += running < JOBS_MAX && box->job.number == 0 && begin_job(control, box);
+        }
+    }
+}
+
+void yk_box_errand_want(struct yk_control *control, const struct yk_box_errand *errand,
+                        const char *box)
+{
+    for (struct yk_errand_box *at = control->errand_boxes; at != NULL; at = at->next) {
+        for (size_t i = 0; at->errands[i] != NULL; i++) {
+            if (at->errands[i] == errand && (box == NULL || yk_text_is(at->id, box))) {
+                at->attempts[i] = (struct attempt){0};
+            }
+        }
+    }
+    control->errands_review_at = control->due = control->now;
+}
+
+static struct yk_errand_box *find_job(const struct yk_control *control, uint64_t number)
+{
+    struct yk_errand_box *box = control->errand_boxes;
+
+    while (box != NULL && box->job.number != number) {
+        box = box->next;
+    }
+    return box;
+}
+
+bool yk_box_job_is_errand(const struct yk_control *control, uint64_t number)
+{
+    return number != 0 && find_job(control, number) != NULL;
+}
+
+static enum yk_errand_outcome judge(const struct yk_box_result *result)
+{
+    if (result->outcome != YK_BOX_REFUSED) {
+        return result->outcome == YK_BOX_DONE ? YK_ERRAND_DONE : YK_ERRAND_SILENT;
+    }
+    return yk_box_is_outdated(&result->reply) ? YK_ERRAND_OUTDATED : YK_ERRAND_REFUSED;
+}
+
+void yk_box_errands_job_ended(struct yk_control *control, const struct yk_box_results *results)
+{
+    struct yk_errand_box *box = find_job(control, results->number);
+
+    assert(box != NULL);
+
+    struct attempt *attempt = &box->attempts[box->running];
+    struct yk_box_result result = results->peers[0];
+
+    if (results->problem[0] != 0) {
+        result.outcome = YK_BOX_UNREACHABLE;
+        memcpy(result.reply.error, results->problem, sizeof result.reply.error);
+    }
+
+    enum yk_errand_outcome outcome = judge(&result);
+
+    attempt->pause =
+        outcome == YK_ERRAND_DONE ? 0
+        : outcome == YK_ERRAND_OUTDATED
+            ? REFUSED_PAUSE_MAX
+            : yk_earlier(2 * attempt->pause + PAUSE_MIN,
+                         outcome == YK_ERRAND_SILENT ? SILENT_PAUSE_MAX : REFUSED_PAUSE_MAX);
+    if (outcome != YK_ERRAND_DONE) {
+        attempt->at = yk_earlier(attempt->at, control->now + attempt->pause);
+    }
+    box->errands[box->running]->ended(control, &box->job, outcome, &result.reply);
+    clear_job(&box->job);
+    control->errands_review_at = control->now;
+}
+
+void yk_box_errands_free(struct yk_control *control)
+{
+    for (struct yk_errand_box *box; (box = control->errand_boxes) != NULL; free(box)) {
+        control->errand_boxes = box->next;
+        clear_job(&box->job);
+    }
+}
