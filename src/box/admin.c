@@ -10,6 +10,7 @@
 #include "box/nodes/cleanup.h"
 #include "box/nodes/requests.h"
 #include "box/rescue.h"
+#include "box/restore.h"
 #include "box/site.h"
 #include "config/site_file.h"
 #include "service/log.h"
@@ -196,7 +197,8 @@ static bool check(const struct yk_box_state *state, const struct yk_box_request 
     if (request->verb == YK_BOX_REFRESH) {
         return true;
     }
-    if (request->verb == YK_BOX_START_SITE
+    if (request->verb == YK_BOX_START_SITE || request->verb == YK_BOX_BACKUP ||
+                request->verb == YK_BOX_RESTORE
             ? !yk_box_state_opens_page(state, request->origin.proof)
             : !yk_box_proof_matches(request->origin.proof,
                                     needs_key ? state->key.hex : state->code.text)) {
@@ -231,6 +233,12 @@ static bool execute(struct yk_box_state *state, const struct yk_box_request *req
     case YK_BOX_TIME:
         return yk_box_time_execute(request, reply) ||
                yk_refuse(why, YK_EXIT_NO, "%s", reply->error);
+    case YK_BOX_BACKUP:
+        return yk_box_restore_receive(request, why);
+    case YK_BOX_RESTORE:
+        return yk_box_restore(state, request, reply, why);
+    case YK_BOX_INVITE:
+        return yk_box_invite(reply, why);
     default:
         return yk_box_nodes_execute(state->id, request, reply) ||
                yk_refuse(why, YK_EXIT_NO, "%s", reply->error);

@@ -51,6 +51,8 @@ static void execute(struct yk_box_peer *peer, const struct yk_box_request *reque
         break;
     case YK_BOX_REFRESH:
     case YK_BOX_START_SITE:
+    case YK_BOX_BACKUP:
+    case YK_BOX_RESTORE:
         yk_append(reply->error, sizeof reply->error, "", "request: not accepted on this port");
         break;
     default:

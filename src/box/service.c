@@ -50,13 +50,28 @@ struct service {
     yk_time sweep_at; /* YK_TIME_NEVER: it is running */
     struct yk_work sweep_work;
 
-    bool is_announced;
+    const char *announced; /* the mDNS type, or NULL */
     struct yk_mdns *mdns;
     struct yk_setup_page page;
     char notice[YK_BOX_NOTICE_MAX];
 };
 
 /* ---- what the box shows */
+
+static void announce(struct service *service, const char *id, bool is_waiting)
+{
+    const char *type = is_waiting ? YK_BOX_SERVICE_TYPE : YK_BOX_ADOPTED_TYPE;
+
+    if (service->announced != NULL && strcmp(type, service->announced) == 0) {
+        return;
+    }
+    yk_mdns_stop(service->mdns);
+    service->mdns = yk_mdns_start(id, type, NULL, (struct yk_endpoint){.port = YK_BOX_PORT});
+    service->announced = type;
+    if (is_waiting) {
+        yk_log(YK_LOG_INFO, "%s is waiting for adoption; \"yoke box\" prints its code", id);
+    }
+}
 
 /* People remember the address that the first box's TV has shown, so it keeps leading somewhere. */
 static void update_offer(struct service *service, const struct yk_box_state *state)
@@ -72,14 +87,9 @@ static void update_offer(struct service *service, const struct yk_box_state *sta
                !yk_setup_page_open(&service->page, state->id, &why)) {
         yk_log(YK_LOG_WARNING, "%s", why.text);
     }
-    if (is_waiting && !service->is_announced) {
-        service->mdns = yk_mdns_start(state->id, YK_BOX_SERVICE_TYPE, NULL,
-                                      (struct yk_endpoint){.port = YK_BOX_PORT});
-        yk_log(YK_LOG_INFO, "%s is waiting for adoption; \"yoke box\" prints its code", state->id);
-    } else if (!is_waiting && service->is_announced) {
-        yk_mdns_stop(service->mdns);
+    if (state->id[0] != '\0') {
+        announce(service, state->id, is_waiting);
     }
-    service->is_announced = is_waiting;
 }
 
 static void update(struct service *service)

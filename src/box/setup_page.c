@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/document.h"
@@ -11,10 +12,12 @@
 #include "base/listen.h"
 #include "base/module.h"
 #include "box/admin_client.h"
+#include "box/link/restore_files.h"
 #include "page/embed.h"
 #include "service/log.h"
 
 #define BODY_MAX 1024
+#define BEARER "Bearer "
 #define WEB_UI_PORT ":9755"
 
 YK_PAGE_EMBED(html, "index.html");
@@ -29,7 +32,7 @@ static const struct yk_http_file files[] = {
     {"/icon.svg", "image/svg+xml", page_icon, page_icon_end},
 };
 
-/* ---- POST /start, with `code` and `time` */
+/* ---- POST /start and PUT /backup */
 
 static void answer(struct yk_setup_page *page, struct yk_http_request *caller, unsigned status,
                    const struct yk_box_reply *reply)
@@ -37,7 +40,17 @@ static void answer(struct yk_setup_page *page, struct yk_http_request *caller, u
     char line[YK_BOX_LINE_MAX];
 
     yk_box_reply_write(line, reply);
-    page->secure.table->answer(caller, status, "application/json", line, NULL);
+
+    json_t *object = json_loads(line, 0, NULL);
+
+    json_object_update(object, reply->result);
+
+    char *text = json_dumps(object, JSON_COMPACT);
+
+    page->secure.table->answer(caller, status, "application/json", text != NULL ? text : line,
+                               NULL);
+    free(text);
+    json_decref(object);
 }
 
 static void refuse(struct yk_setup_page *page, struct yk_http_request *caller, unsigned status,
@@ -49,58 +62,123 @@ static void refuse(struct yk_setup_page *page, struct yk_http_request *caller, u
     answer(page, caller, status, &reply);
 }
 
-static void start_site(void *owner)
+static void call_root(void *owner)
 {
     struct yk_setup_page *page = owner;
 
     yk_box_admin_call(&page->request, &page->reply);
 }
 
-static void on_site_started(void *owner)
+static void on_root_replied(void *owner)
 {
     struct yk_setup_page *page = owner;
     const char *error = page->reply.error;
 
-    yk_log(error[0] == '\0' ? YK_LOG_INFO : YK_LOG_WARNING, "start-site from %s: %s",
-           page->request.origin.address, error[0] == '\0' ? "done" : error);
+    yk_log(error[0] == '\0' ? YK_LOG_INFO : YK_LOG_WARNING, "%s from %s: %s",
+           yk_box_verb_name(page->request.verb), page->request.origin.address,
+           error[0] == '\0' ? "done" : error);
     page->is_busy = false;
     if (page->caller != NULL) {
         answer(page, page->caller, error[0] == '\0' ? 200 : 409, &page->reply);
     }
+    yk_box_request_clear(&page->request);
+    yk_box_reply_clear(&page->reply);
 }
 
 /* Root checks the code too; this check keeps strangers from starting its processes. */
-static bool read_request(struct yk_setup_page *page, struct yk_http_request *caller,
-                         struct yk_refusal *why)
+static bool read_code(struct yk_box_origin *origin, const char *text, struct yk_refusal *why)
 {
-    json_t *body = caller->size > 0 && caller->size <= BODY_MAX
-                       ? yk_document_parse(caller->body, caller->size, &(json_error_t){0})
-                       : NULL;
-    const char *text = json_string_value(json_object_get(body, "code"));
-    struct yk_box_request *request = &page->request;
     struct yk_box_state state = yk_box_admin_state();
-    const char *host = page->secure.table->header(caller, "Host", NULL);
-    struct yk_wired wired;
     struct yk_box_code code;
-    bool good = yk_box_code_parse(&code, text != NULL ? text : "", "Code", why);
 
-    *request = (struct yk_box_request){.verb = YK_BOX_START_SITE,
-                                       .time_s = json_integer_value(json_object_get(body, "time"))};
-    json_decref(body);
-    if (!good) {
+    if (!yk_box_code_parse(&code, text != NULL ? text : "", "Code", why)) {
         return false;
     }
-    memcpy(request->origin.proof, code.text, sizeof code.text);
-    if (host == NULL || !yk_wired_find(&wired, host)) {
-        wired = *page->wired;
-    }
-    memcpy(request->origin.interface, wired.name, sizeof request->origin.interface);
-    inet_ntop(AF_INET, &(struct in_addr){htonl(caller->client)}, request->origin.address,
-              sizeof request->origin.address);
+    memcpy(origin->proof, code.text, sizeof code.text);
     return yk_box_state_opens_page(&state, code.text) ||
            yk_refuse(why, YK_EXIT_NO,
                      "This is not the box's code. Compare it with the one on its TV or in its "
                      "yoke.txt.");
+}
+
+static bool read_bearer(const struct yk_setup_page *page, struct yk_http_request *caller,
+                        struct yk_box_origin *origin, struct yk_refusal *why)
+{
+    const char *header = page->secure.table->header(caller, "Authorization", NULL);
+    bool is_bearer = header != NULL && strncasecmp(header, BEARER, strlen(BEARER)) == 0;
+
+    return read_code(origin, is_bearer ? header + strlen(BEARER) : NULL, why);
+}
+
+/* A restore takes the other members of the body as its arguments. */
+static bool read_start(struct yk_box_request *request, const struct yk_http_request *caller,
+                       struct yk_refusal *why)
+{
+    json_t *body = caller->size > 0 && caller->size <= BODY_MAX
+                       ? yk_document_parse(caller->body, caller->size, &(json_error_t){0})
+                       : NULL;
+    bool good = read_code(&request->origin, json_string_value(json_object_get(body, "code")), why);
+
+    request->verb = YK_BOX_START_SITE;
+    request->time_s = json_integer_value(json_object_get(body, "time"));
+    if (json_is_true(json_object_get(body, "restore"))) {
+        request->verb = YK_BOX_RESTORE;
+        request->arguments = json_incref(body);
+        json_object_del(body, "code");
+    }
+    json_decref(body);
+    return good;
+}
+
+static void read_offset(void *owner, const char *name, const char *value)
+{
+    if (strcmp(name, "offset") == 0 && value != NULL && value[0] != '\0' &&
+        value[strspn(value, "0123456789")] == '\0') {
+        *(json_int_t *)owner = strtoll(value, NULL, 10);
+    }
+}
+
+/* The piece is copied, because the caller may leave. */
+static bool read_piece(struct yk_setup_page *page, struct yk_http_request *caller,
+                       struct yk_refusal *why)
+{
+    struct yk_box_request *request = &page->request;
+    json_int_t offset = -1;
+
+    page->secure.table->query(caller, &offset, read_offset);
+    if (!read_bearer(page, caller, &request->origin, why)) {
+        return false;
+    }
+    if (offset < 0 || caller->size == 0 || caller->size > caller->body_max) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "Send the backup in pieces of 1 byte to 1 MiB, each with its offset.");
+    }
+    request->verb = YK_BOX_BACKUP;
+    request->arguments = json_pack("{s:I}", "offset", offset);
+    request->payload = (struct yk_box_payload){yk_new(caller->size, why), caller->size};
+    if (request->payload.bytes != NULL) {
+        memcpy(request->payload.bytes, caller->body, caller->size);
+    }
+    return request->payload.bytes != NULL;
+}
+
+static void observe(struct yk_setup_page *page, struct yk_http_request *caller)
+{
+    struct yk_box_origin *origin = &page->request.origin;
+    const char *host = page->secure.table->header(caller, "Host", NULL);
+    struct yk_wired wired;
+
+    if (host == NULL || !yk_wired_find(&wired, host)) {
+        wired = *page->wired;
+    }
+    memcpy(origin->interface, wired.name, sizeof origin->interface);
+    inet_ntop(AF_INET, &(struct in_addr){htonl(caller->client)}, origin->address,
+              sizeof origin->address);
+}
+
+static bool is_route(const struct yk_http_request *caller, const char *method, const char *path)
+{
+    return strcmp(caller->method, method) == 0 && strcmp(caller->path, path) == 0;
 }
 
 static void redirect(void *owner, struct yk_http_request *caller)
@@ -116,27 +194,37 @@ static void redirect(void *owner, struct yk_http_request *caller)
 
 static void on_begin(void *owner, struct yk_http_request *caller)
 {
+    struct yk_setup_page *page = owner;
+
     caller->body_max = BODY_MAX;
-    if (((struct yk_setup_page *)owner)->leads_to_web_ui) {
+    if (page->leads_to_web_ui) {
         redirect(owner, caller);
+    } else if (is_route(caller, "PUT", "/backup") &&
+               read_bearer(page, caller, &(struct yk_box_origin){0}, &(struct yk_refusal){0})) {
+        caller->body_max = YK_RESTORE_PIECE_MAX;
+        caller->pace = YK_HTTP_STEADY;
     }
 }
 
 static void on_call(void *owner, struct yk_http_request *caller)
 {
     struct yk_setup_page *page = owner;
+    bool is_piece = is_route(caller, "PUT", "/backup");
     struct yk_refusal why;
 
-    if (strcmp(caller->method, "POST") != 0 || strcmp(caller->path, "/start") != 0) {
+    if (!is_piece && !is_route(caller, "POST", "/start")) {
         refuse(page, caller, 404, "not found");
     } else if (page->is_busy) {
         refuse(page, caller, 429, "The box is starting a site. Wait a minute, and try again.");
-    } else if (!read_request(page, caller, &why)) {
+    } else if (is_piece ? !read_piece(page, caller, &why)
+                        : !read_start(&page->request, caller, &why)) {
+        yk_box_request_clear(&page->request);
         refuse(page, caller, 400, why.text);
     } else {
+        observe(page, caller);
         page->is_busy = true;
         page->caller = caller;
-        yk_work_begin(&page->work, page->loop, page, start_site, on_site_started);
+        yk_work_begin(&page->work, page->loop, page, call_root, on_root_replied);
     }
 }
 

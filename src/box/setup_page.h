@@ -1,4 +1,4 @@
-/* setup_page.h - the page at https://ADDRESS of a waiting box, which starts a new site. */
+/* setup_page.h - the page at https://ADDRESS of a waiting box, which starts or continues a site. */
 #pragma once
 
 #include <uv.h>

@@ -357,6 +357,8 @@ static const struct yk_option rows[] = {
      FLAG(link)},
     {YK_TAKES_CONTROL, "--make-certificate", NULL, "create or renew the TLS certificate and exit",
      FLAG(make_certificate)},
+    {YK_TAKES_CONTROL, "--restore", NULL, "for a box's setup page: check and prepare a backup",
+     FLAG(restores)},
     {YK_TAKES_BOX, "--serve", NULL, "run the network service", FLAG(box_serves)},
     {YK_TAKES_BOX, "--admin", NULL, "execute one of its requests from standard input",
      FLAG(box_admin)},

@@ -17,6 +17,7 @@
 #include "control/core/model/values.h"
 #include "control/database/store.h"
 #include "control/loop.h"
+#include "control/restore/restore.h"
 #include "control/start/start.h"
 #include "control/web.h"
 #include "service/log.h"
@@ -109,11 +110,16 @@ static int run(const struct yk_options *options)
     struct yk_refusal why;
     bool good;
 
-    if ((options->backup != NULL) + options->link + options->make_certificate + options->starts >
+    if ((options->backup != NULL) + options->link + options->make_certificate + options->starts +
+                options->restores >
             1 ||
         (options->starts ? options->config != NULL : options->web_listen != NULL)) {
         return yk_client_usage(
             "no options, --start [--listen ADDR:PORT], --backup FILE, --link, --make-certificate");
+    }
+    if (options->restores) {
+        yk_restore_serve(stdin, stdout);
+        return YK_EXIT_OK;
     }
     if (options->link) {
         return print_link(options);

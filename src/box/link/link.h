@@ -8,7 +8,8 @@
 #include "box/link/request.h"
 
 #define YK_BOX_PORT 9757
-#define YK_BOX_SERVICE_TYPE "_yoke-box._tcp" /* a waiting box announces it, under its ID */
+#define YK_BOX_SERVICE_TYPE "_yoke-box._tcp"     /* a waiting box announces it, under its ID */
+#define YK_BOX_ADOPTED_TYPE "_yoke-adopted._tcp" /* and an adopted one this, for a restore */
 
 #define YK_BOX_CONNECT_LIMIT (3 * YK_SECOND)
 #define YK_BOX_HANDSHAKE_LIMIT (15 * YK_SECOND)   /* for the handshake and hello */

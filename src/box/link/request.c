@@ -11,7 +11,7 @@
 
 #define BIT(verb) (UINT64_C(1) << (verb))
 #define ADOPT BIT(YK_BOX_ADOPT)
-#define HAS_TIME (ADOPT | BIT(YK_BOX_START_SITE))
+#define HAS_TIME (ADOPT | BIT(YK_BOX_START_SITE) | BIT(YK_BOX_RESTORE))
 #define VERB(NAME, name, group) [YK_BOX_##NAME] = {name, group},
 #define REASON(NAME, name) [YK_BOX_##NAME] = (name),
 
@@ -140,6 +140,7 @@ bool yk_box_request_receive(FILE *in, struct yk_box_request *request, struct yk_
         yk_box_members_read(request, request_members, object, BIT(request->verb), "request", why) &&
         read_time(request, object, why) &&
         (request->payload.size == 0 || request->verb == YK_BOX_PUT ||
+         request->verb == YK_BOX_BACKUP ||
          yk_refuse(why, YK_EXIT_CONFIG, "request: only \"put\" takes a payload"));
 
     json_decref(object);
@@ -207,7 +208,7 @@ bool yk_box_reply_receive(FILE *in, enum yk_box_verb verb, struct yk_box_reply *
     if (!yk_box_members_read(reply, reply_members, object, 0, "reply", &why)) {
         yk_box_fail(reply, YK_BOX_FAILED, NULL, "%s", why.text);
     }
-    if (reply->error[0] == '\0' && yk_box_is_management(verb)) {
+    if (reply->error[0] == '\0' && (yk_box_is_management(verb) || verb == YK_BOX_RESTORE)) {
         reply->result = json_is_object(result) ? json_incref(result) : NULL;
         reply->payload = payload;
     } else {

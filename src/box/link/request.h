@@ -24,6 +24,9 @@
     X(CONFIRM, "confirm", SETUP) /* with the box key: add the screen and drop the code */        \
     X(REFRESH, "refresh", SETUP) /* from the box itself: make the host match the saved state */  \
     X(START_SITE, "start-site", SETUP) /* from the box itself, with the code */                  \
+    X(BACKUP, "backup", SETUP)         /* likewise: a piece of the backup to restore */          \
+    X(RESTORE, "restore", SETUP)       /* likewise */                                            \
+    X(INVITE, "invite", READ)                                                                    \
     X(DESCRIBE, "describe", READ)                                                                \
     X(TRY, "try", READ)                                                                          \
     X(ADD, "add", WRITE)                                                                         \

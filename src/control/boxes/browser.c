@@ -127,7 +127,7 @@ static void add_service(struct session *session, AvahiClient *client, AvahiIfInd
     yk_append(service->name, sizeof service->name, "", "%s", name);
     memcpy(service->box.id, id, sizeof service->box.id);
     service->resolver = avahi_service_resolver_new(client, interface, AVAHI_PROTO_INET, name,
-                                                   YK_BOX_SERVICE_TYPE, domain, AVAHI_PROTO_INET,
+                                                   session->browser->type, domain, AVAHI_PROTO_INET,
                                                    AVAHI_LOOKUP_NO_TXT, on_resolved, service);
 }
 
@@ -159,7 +159,7 @@ static void on_client(AvahiClient *client, AvahiClientState state, void *owner)
     } else if (state != AVAHI_CLIENT_CONNECTING && !session->is_browsing) {
         session->is_browsing =
             avahi_service_browser_new(client, AVAHI_IF_UNSPEC, AVAHI_PROTO_INET,
-                                      YK_BOX_SERVICE_TYPE, NULL, 0, on_service, session) != NULL;
+                                      session->browser->type, NULL, 0, on_service, session) != NULL;
         session->has_failed = !session->is_browsing;
     }
 }
@@ -211,6 +211,9 @@ static void on_woken(uv_async_t *woken)
 
 void yk_box_browser_open(struct yk_box_browser *browser, uv_loop_t *loop)
 {
+    if (browser->type == NULL) {
+        browser->type = YK_BOX_SERVICE_TYPE;
+    }
     yk_box_threads_open(&browser->threads, loop, browser, on_woken);
     if (!yk_box_thread_start(run, browser)) {
         browser->newest.problem = NO_THREAD;

@@ -1,13 +1,14 @@
-/* browser.h - asks avahi-daemon which boxes are waiting for adoption. Avahi's calls can block, so
+/* browser.h - asks avahi-daemon which boxes announce a service type. Avahi's calls can block, so
  * they run in a thread. It opens no network socket, and logs nothing. */
 #pragma once
 
 #include "control/boxes/threads.h"
 #include "control/core/model/box_job.h"
 
-/* Needs static storage, because the thread can outlive the loop. The owner fills the first two
+/* Needs static storage, because the thread can outlive the loop. The owner fills the first three
  * members. */
 struct yk_box_browser {
+    const char *type; /* NULL: that of waiting boxes */
     void *owner;
     void (*changed)(void *owner, const struct yk_box_discovery *discovery); /* called on the loop */
 

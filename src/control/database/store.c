@@ -45,6 +45,7 @@ static struct yk_sql_session open_session(struct yk_store *store, struct yk_refu
         sqlite3_busy_timeout(session.db, BUSY_MS);
     }
     if (yk_sql_ask(&session, "PRAGMA user_version", NULL) > VERSION) {
+        store->is_newer = true;
         yk_sql_leave_alone(&session, "created by a newer version of yoke (left unmodified)",
                            "install that version again");
     }

@@ -21,6 +21,7 @@ struct yk_store {
      * one is not what we have in memory. */
     int64_t stamp, tried_stamp;
     struct yk_refusal damage; /* once found, the file is not touched again; text "": none */
+    bool is_newer;            /* that is why */
 };
 
 /* Does a job of the core (core/control.h), and returns its new result or NULL. `why` gets the

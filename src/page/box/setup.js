@@ -1,32 +1,112 @@
-// setup.js - the page of a waiting box: sends the code and this device's time, and follows the link.
+// setup.js - the page of a waiting box: starts or continues a site, and follows the link.
 
 /**
- * @param {string} code
- * @returns {Promise<{link?: string, error?: string}>}
+ * @typedef {object} SetupReply
+ * @property {string} [link]
+ * @property {string} [error]
+ * @property {number} [backup_ms] this and the rest: what a check of the backup has found
+ * @property {string | null} [site]
+ * @property {string[]} [found]
+ * @property {string[]} [missing]
+ * @property {string} [question] the member that says yes to `warning`
+ * @property {string} [warning]
  */
-async function requestNewSite(code) {
+
+const PIECE_BYTES = 1 << 20;
+
+/** @type {SetupReply | null} the check of what the form holds now */
+let checkedBackup = null;
+
+/** @param {string} id */
+const setupPart = (id) => /** @type {HTMLInputElement} */ (document.getElementById(id));
+
+/**
+ * @param {string} path
+ * @param {RequestInit} options
+ * @returns {Promise<SetupReply>}
+ */
+async function askBox(path, options) {
   try {
-    const response = await fetch("start", { method: "POST", body: JSON.stringify({ code, time: Math.round(Date.now() / 1000) }) });
-    return await response.json();
+    return await (await fetch(path, options)).json();
   } catch {
     return { error: "The box did not respond. Check its TV for its address, reload this page and try again." };
   }
 }
 
-/** @param {Event} event */
-async function submitNewSite(event) {
-  const [code, button] = ["code", "start"].map((id) => /** @type {HTMLInputElement} */ (document.getElementById(id)));
-  const [progress, problem] = ["progress", "problem"].map((id) => /** @type {HTMLElement} */ (document.getElementById(id)));
-  event.preventDefault();
-  button.disabled = true;
-  progress.textContent = "Starting the site. This can take a minute.";
-  problem.textContent = "";
-  const reply = await requestNewSite(code.value);
-  progress.textContent = "";
-  problem.textContent = reply.error ?? "";
-  button.disabled = false;
-  if (reply.link) location.assign(reply.link);
-  else code.focus();
+/**
+ * @param {string} progress
+ * @param {object} members
+ */
+function postStart(progress, members = {}) {
+  setupPart("progress").textContent = progress + " This can take a minute.";
+  return askBox("start", { method: "POST", body: JSON.stringify({ code: setupPart("code").value, time: Math.round(Date.now() / 1000), ...members }) });
 }
 
-document.getElementById("start-form")?.addEventListener("submit", submitNewSite);
+/** @returns {Promise<SetupReply>} */
+async function uploadBackup() {
+  const file = setupPart("backup").files?.[0];
+  const headers = { Authorization: "Bearer " + setupPart("code").value.replace(/[^a-z0-9]/gi, "") };
+  if (!file?.size) return { error: file ? "This file is empty. Choose another backup." : "Choose the backup file." };
+  for (let offset = 0; offset < file.size; offset += PIECE_BYTES) {
+    setupPart("progress").textContent = `Sending the backup: ${Math.round(100 * offset / file.size)}%`;
+    const reply = await askBox(`backup?offset=${offset}`, { method: "PUT", headers, body: file.slice(offset, offset + PIECE_BYTES) });
+    if (reply.error) return reply;
+  }
+  return {};
+}
+
+/** @returns {object} the members of a request that say where the database comes from */
+const restoreSource = () => ({ restore: true, automatic: setupPart("source").value === "automatic" });
+
+/** @returns {Promise<SetupReply>} */
+async function checkBackup() {
+  const sent = setupPart("source").value === "file" ? await uploadBackup() : {};
+  return sent.error ? sent : postStart("Checking the backup, and looking for its boxes.", { ...restoreSource(), check: true });
+}
+
+/** @param {SetupReply} check */
+function summaryOf({ site, backup_ms = 0, found = [], missing = [], warning }) {
+  const date = new Date(backup_ms).toLocaleString([], { dateStyle: "long", timeStyle: "short" });
+  return [
+    [`Backup ${site ? `of ${site} ` : ""}from ${date}. Later changes are lost, and accounts that were removed since then return.`],
+    [found.length > 0 ? `Boxes found: ${found.join(", ")}.` : ""],
+    [missing.length > 0 ? `Not found: ${missing.join(", ")}. The old first box should be the only one.` : ""],
+    [warning, "amber"],
+  ].filter(([text]) => text).map(([textContent, className = ""]) => Object.assign(document.createElement("p"), { textContent, className }));
+}
+
+function renderSetup() {
+  const mode = setupPart("mode-continue").checked ? "continue" : "start";
+  for (const part of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll("[data-mode], [data-source]"))) {
+    part.hidden = part.dataset.mode ? part.dataset.mode !== mode : mode === "start" || part.dataset.source !== setupPart("source").value;
+  }
+  setupPart("summary").replaceChildren(...(checkedBackup ? summaryOf(checkedBackup) : []));
+  setupPart("start").textContent = mode === "start" ? "Start the site" : !checkedBackup ? "Check the backup"
+    : checkedBackup.question ? "Continue with a new site key" : "Continue the site";
+}
+
+function forgetCheck() {
+  checkedBackup = null;
+  renderSetup();
+}
+
+/** @param {Event} event */
+async function submitSetup(event) {
+  const [choices, button] = ["choices", "start"].map(setupPart);
+  event.preventDefault();
+  choices.disabled = button.disabled = true;
+  setupPart("problem").textContent = "";
+  const reply = await (setupPart("mode-start").checked ? postStart("Starting the site.") : !checkedBackup ? checkBackup()
+    : postStart("Continuing the site.", { ...restoreSource(), ...(checkedBackup.question && { [checkedBackup.question]: true }) }));
+  setupPart("progress").textContent = "";
+  setupPart("problem").textContent = reply.error ?? "";
+  choices.disabled = button.disabled = false;
+  checkedBackup = reply.backup_ms === undefined ? null : reply;
+  renderSetup();
+  if (reply.link) location.assign(reply.link);
+  else setupPart(reply.error ? "code" : "start").focus();
+}
+
+setupPart("start-form").addEventListener("submit", submitSetup);
+setupPart("start-form").addEventListener("input", forgetCheck);
+renderSetup();

@@ -5,6 +5,7 @@
  *   box_secrets    site: secret, from which each box's key is derived
  *   key_rotation   status: of the last one, as in the API; who: started it
  *   box_update     ID: who, until_ms; at most one
+ *   continued      site: time_ms, backup_ms, box, old_box; of the last restore on a box
  *   box_discovery  discovery: waiting, problem; never saved */
 #pragma once
 
@@ -16,6 +17,8 @@
 #define YK_BOX_SECRET_RECORD "site"
 #define YK_KEY_ROTATION "key_rotation"
 #define YK_BOX_UPDATE_TABLE "box_update"
+#define YK_CONTINUED "continued"
+#define YK_CONTINUED_RECORD "site"
 #define YK_BOX_DISCOVERY "box_discovery"
 #define YK_BOX_DISCOVERY_RECORD "discovery"
 

@@ -39,6 +39,7 @@ const struct yk_record_type yk_record_types[] = {
     {"box_secrets", .is_saved = true},
     {"key_rotation", .is_saved = true},
     {"rescues", .is_saved = true, .expires = true},
+    {"continued", .is_saved = true},
     {"links", .is_saved = false},
     {"tries", .is_saved = false},
     {"names", .is_saved = false},

@@ -1,0 +1,172 @@
+#include "box/restore.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/build.h"
+#include "base/file.h"
+#include "box/first_box.h"
+#include "box/host.h"
+#include "box/link/restore_files.h"
+#include "box/site.h"
+
+bool yk_box_invite(struct yk_box_reply *reply, struct yk_refusal *why)
+{
+    /* Named, so that a second key from an interrupted rotation is no obstacle. */
+    struct yk_run invite = {.argv = {"yoke", "invite", "--psk-file", YK_SITE_KEY}};
+
+    if (!yk_box_run(&invite, why)) {
+        return false;
+    }
+    reply->result = json_pack("{s:s%}", "token", invite.output, strcspn(invite.output, "\n"));
+    return true;
+}
+
+bool yk_box_restore_receive(const struct yk_box_request *request, struct yk_refusal *why)
+{
+    json_int_t offset = json_integer_value(json_object_get(request->arguments, "offset"));
+
+    if (offset < 0 || offset > YK_RESTORE_MAX - (json_int_t)request->payload.size) {
+        unlink(YK_RESTORE_UPLOAD);
+        return yk_refuse(why, YK_EXIT_NO,
+                         "This file is larger than %d MiB, so it is not a backup. Choose another.",
+                         YK_RESTORE_MAX >> 20);
+    }
+
+    int fd = open(YK_RESTORE_UPLOAD, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    off_t size = lseek(fd, 0, SEEK_END);
+    int error = fd < 0 || (offset <= size && ftruncate(fd, offset) != 0) ? errno : 0;
+
+    if (error == 0 && offset <= size) {
+        error = yk_file_write_all(fd, request->payload.bytes, request->payload.size);
+    }
+    close(fd);
+    if (error != 0) {
+        unlink(YK_RESTORE_UPLOAD);
+        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                         "The box cannot store the backup: %s. Use a box with a larger disk.",
+                         strerror(error));
+    }
+    return offset <= size ||
+           yk_refuse(why, YK_EXIT_NO,
+                     "The upload was interrupted: the box has %lld bytes, not %lld. Try again.",
+                     (long long)size, (long long)offset);
+}
+
+/* A box that has a site already keeps its clock: its code may be on a TV. */
+static bool prepare(const struct yk_box_state *state, const struct yk_box_request *request,
+                    struct yk_refusal *why)
+{
+    if (request->time_s < yk_build_time) {
+        return yk_refuse(why, YK_EXIT_NOT_YET,
+                         "This device's clock is wrong, and the site would take its time from it. "
+                         "Set the date, and try again.");
+    }
+    if (state->site == YK_BOX_SITE_FOREIGN && yk_box_site_has_files()) {
+        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                         "An administrator has joined this host to a site. Use a new box.");
+    }
+    return state->site == YK_BOX_SITE_STARTED || yk_box_set_clock(request->time_s, why);
+}
+
+/* Sets the reply's result, which holds the token unless this is a check. */
+static bool examine(const struct yk_box_state *state, const struct yk_box_request *request,
+                    struct yk_box_reply *reply, struct yk_refusal *why)
+{
+    json_t *order = json_pack("{s:s, s:s, s:b}", "box", state->id, "interface",
+                              request->origin.interface, "adopted", state->stage == YK_BOX_ADOPTED);
+
+    json_object_update_missing(order, request->arguments);
+
+    char *input = json_dumps(order, 0);
+    struct yk_run helper = {.argv = {"yoke", "control", "--restore"}, .input = input};
+    const char *error = "The box could not read this backup. Choose another.", *question = "";
+
+    if (yk_box_run(&helper, why) && (reply->result = json_loads(helper.output, 0, NULL)) != NULL) {
+        error = NULL;
+        json_unpack(reply->result, "{s?s, s?s}", "error", &error, "question", &question);
+    }
+    free(input);
+    json_decref(order);
+    if (error != NULL) {
+        yk_box_fail(reply, YK_BOX_FAILED, question, "%s", error);
+    }
+    return error == NULL || yk_refuse(why, YK_EXIT_NO, "%s", reply->error);
+}
+
+/* The database that was there is kept. None of these calls follows a link. */
+static bool install(struct yk_refusal *why)
+{
+    char kept[sizeof YK_RESTORE_DATABASE + 32];
+    unsigned number = 0;
+
+    if (!yk_file_is_there(YK_RESTORE_STAGED)) {
+        return true;
+    }
+    do {
+        snprintf(kept, sizeof kept, YK_RESTORE_DATABASE ".replaced-%u", ++number);
+    } while (yk_file_is_there(kept));
+
+    bool good = link(YK_RESTORE_DATABASE, kept) == 0 || errno == ENOENT;
+
+    yk_append(kept, sizeof kept, "", "-journal");
+    good = good && (rename(YK_RESTORE_DATABASE "-journal", kept) == 0 || errno == ENOENT) &&
+           rename(YK_RESTORE_STAGED, YK_RESTORE_DATABASE) == 0;
+    if (!good) {
+        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                         "The box cannot install the backup: %s. Use another box.",
+                         strerror(errno));
+    }
+    sync();
+    return true;
+}
+
+/* The database comes before the key: without its owner, the box's code alone would open the site. */
+static bool take_over(struct yk_box_state *state, const struct yk_box_request *request,
+                      const char *token, struct yk_refusal *why)
+{
+    struct yk_run join = {.argv = {"yoke", "join", "--interface", request->origin.interface},
+                          .input = token};
+    char test[YK_ID_MAX];
+
+    snprintf(test, sizeof test, "%s-test", state->id); /* from a site that was started by mistake */
+    if (!yk_first_box_suspend(why) || !yk_box_remove_node(test, why)) {
+        return false;
+    }
+    yk_box_site_leave();
+    state->stage = YK_BOX_WAITING;
+    state->site = YK_BOX_SITE_STARTED;
+    return yk_box_state_save(state, why) && install(why) &&
+           (token == NULL || yk_box_run(&join, why));
+}
+
+static bool repair(struct yk_refusal *why)
+{
+    return YK_BOX_RUN(why, "systemctl", "stop", YK_BOX_CONTROL_UNIT) && install(why) &&
+           YK_BOX_RUN(why, "systemctl", "start", YK_BOX_CONTROL_UNIT);
+}
+
+bool yk_box_restore(struct yk_box_state *state, const struct yk_box_request *request,
+                    struct yk_box_reply *reply, struct yk_refusal *why)
+{
+    if (!prepare(state, request, why) || !examine(state, request, reply, why)) {
+        return false;
+    }
+    if (json_is_true(json_object_get(request->arguments, "check"))) {
+        return true;
+    }
+
+    const char *token = json_string_value(json_object_get(reply->result, "token"));
+    bool good =
+        state->stage == YK_BOX_ADOPTED ? repair(why) : take_over(state, request, token, why);
+
+    yk_box_reply_clear(reply); /* the token must not reach the browser */
+    if (!good || !yk_first_box_start(state, request, reply, why)) {
+        return false;
+    }
+    unlink(YK_RESTORE_UPLOAD);
+    return true;
+}

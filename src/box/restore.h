@@ -1,0 +1,13 @@
+/* restore.h - root's part of "Continue a site". It never reads the backup; `yoke control --restore`
+ * does (control/restore/restore.h). */
+#pragma once
+
+#include "box/state.h"
+
+/* Stores one piece of the backup. Offset 0 begins a new one. */
+bool yk_box_restore_receive(const struct yk_box_request *request, struct yk_refusal *why);
+/* Safe to repeat, also after a power cut. */
+bool yk_box_restore(struct yk_box_state *state, const struct yk_box_request *request,
+                    struct yk_box_reply *reply, struct yk_refusal *why);
+/* The other boxes' part: replies with the token of this box's site. */
+bool yk_box_invite(struct yk_box_reply *reply, struct yk_refusal *why);

@@ -1,0 +1,178 @@
+#include "control/restore/archive.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "base/clock.h"
+#include "control/core/model/boxes.h"
+
+#define FOREVER_DAYS 36500 /* the server prunes the log by its own settings */
+#define FOREVER_ROWS 100000000
+
+/* The start of an SQLite file (sqlite.org/fileformat.html), in network byte order. */
+struct header {
+    char magic[16];
+    uint16_t page_size; /* 1: 65536 */
+    uint8_t unused[10];
+    uint32_t pages;
+};
+
+/* SQLite itself can miss that the end of the last page is gone. */
+static bool check_size(const char *path, struct yk_refusal *why)
+{
+    FILE *file = fopen(path, "rbe");
+    struct header header = {0};
+    struct stat facts = {0};
+
+    if (file != NULL) {
+        (void)!fread(&header, 1, sizeof header, file);
+        (void)fstat(fileno(file), &facts);
+        fclose(file);
+    }
+
+    int64_t page_size = ntohs(header.page_size) == 1 ? 65536 : ntohs(header.page_size);
+
+    if (memcmp(header.magic, "SQLite format 3", sizeof header.magic) != 0) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "This file is not a backup of yoke. Choose the .db file that was "
+                         "downloaded under Settings > Backup.");
+    }
+    return facts.st_size >= page_size * ntohl(header.pages) ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "This backup is incomplete: it has %lld of %lld bytes. Choose another copy.",
+                     (long long)facts.st_size, (long long)(page_size * ntohl(header.pages)));
+}
+
+bool yk_archive_open(struct yk_archive *archive, const char *path, struct yk_refusal *why)
+{
+    *archive = (struct yk_archive){
+        .store = {.path = path, .log_days = FOREVER_DAYS, .log_rows = FOREVER_ROWS}};
+
+    json_t *job = json_pack("{s:b}", "load", true);
+    json_t *result = yk_store_do(&archive->store, job, why);
+    bool good = check_size(path, why);
+
+    if (good && result != NULL) {
+        archive->records = json_incref(json_object_get(result, "records"));
+        archive->time_ms = yk_integer_of(result, "last"); /* requests are numbered by time */
+    } else if (good) {
+        good = yk_refuse(why, YK_EXIT_CONFIG, "%s",
+                         archive->store.is_newer
+                             ? "This backup is from a newer version than this box's, " YK_VERSION
+                               ". Write the newer image to this box's disk, and try again."
+                             : "This backup is damaged, or is not one of yoke. Choose another.");
+    }
+    json_decref(result);
+    json_decref(job);
+    return good;
+}
+
+json_t *yk_archive_record(const struct yk_archive *archive, const char *table, const char *key)
+{
+    return json_object_get(json_object_get(archive->records, table), key);
+}
+
+bool yk_archive_has_owner(const struct yk_archive *archive)
+{
+    const char *name;
+    json_t *account;
+
+    json_object_foreach (json_object_get(archive->records, "accounts"), name, account) {
+        if (yk_text_is(yk_text_of(account, "role"), "admin") &&
+            !json_is_array(json_object_get(account, "rooms")) &&
+            (yk_text_of(account, "password") != NULL || yk_text_of(account, "token") != NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct yk_box_key yk_archive_secret(const struct yk_archive *archive)
+{
+    const char *text =
+        yk_text_of(yk_archive_record(archive, YK_BOX_SECRETS, YK_BOX_SECRET_RECORD), "secret");
+    struct yk_box_key secret = {""};
+
+    if (text != NULL && yk_box_key_is_valid(text)) {
+        memcpy(secret.hex, text, sizeof secret.hex);
+    }
+    return secret;
+}
+
+/* ---- reviving */
+
+static void drop_pending_switches(json_t *device)
+{
+    const char *key;
+    json_t *setting;
+
+    json_object_del(device, "asked");
+    json_object_del(device, "foreign");
+    json_object_foreach (json_object_get(device, "settings"), key, setting) {
+        json_object_del(setting, "asked");
+    }
+}
+
+static json_t *end_unfinished(const struct yk_archive *archive, json_int_t now_ms)
+{
+    static const char *const ended[] = {"sessions",    "undo",       "schedule_deferrals",
+                                        "alert_queue", "mail_queue", YK_BOX_UPDATE_TABLE};
+    json_t *devices = json_object_get(archive->records, "devices");
+    json_t *schedules = json_object_get(archive->records, "schedules");
+    json_t *changes = json_pack("{s:O*, s:O*}", "devices", devices, "schedules", schedules);
+    const char *key;
+    json_t *record;
+
+    for (size_t i = 0; i < sizeof ended / sizeof *ended; i++) {
+        json_object_foreach (json_object_get(archive->records, ended[i]), key, record) {
+            json_object_set(yk_object_in(changes, ended[i]), key, json_null());
+        }
+    }
+    json_object_foreach (devices, key, record) {
+        drop_pending_switches(record);
+    }
+    json_object_foreach (schedules, key, record) { /* earlier occurrences do not count */
+        json_object_set_new(record, "from_ms", json_integer(now_ms));
+    }
+    return changes;
+}
+
+static json_t *new_row(const struct yk_archive *archive, const char *box, json_int_t now_ms)
+{
+    char date[32] = "";
+    struct tm utc = {0};
+
+    gmtime_r(&(time_t){(time_t)(archive->time_ms / 1000)}, &utc);
+    strftime(date, sizeof date, "%F %R UTC", &utc);
+    return json_pack("{s:f, s:n, s:n, s:n, s:n, s:s, s:I, s:[], s:b, s:n, s:o}", "time",
+                     (double)now_ms / 1000, "account", "panel", "surface", "address", "what",
+                     "backup", "request", now_ms > archive->time_ms ? now_ms : archive->time_ms + 1,
+                     "lines", "past_lock", false, "sender", "summary",
+                     json_sprintf("continued the site on %s from the backup of %s", box, date));
+}
+
+bool yk_archive_revive(struct yk_archive *archive, json_t *boxes, const char *box,
+                       const char *old_box, struct yk_refusal *why)
+{
+    json_int_t now_ms = yk_wall_now() / (int64_t)YK_MS;
+    json_t *changes = end_unfinished(archive, now_ms);
+
+    json_object_set(changes, YK_BOXES, boxes);
+    json_object_set_new(yk_object_in(changes, YK_CONTINUED), YK_CONTINUED_RECORD,
+                        json_pack("{s:I, s:I, s:s, s:s?}", "time_ms", now_ms, "backup_ms",
+                                  archive->time_ms, "box", box, "old_box", old_box));
+
+    json_t *job = json_pack("{s:o, s:{s:o}}", "records", changes, "log", "row",
+                            new_row(archive, box, now_ms));
+
+    archive->store.now.wall_ms = now_ms;
+    yk_store_do(&archive->store, job, why);
+    json_decref(job);
+    return why->text[0] == '\0' ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "The backup cannot be prepared: it is damaged, or this box's disk is full. "
+                     "Choose another backup, or use another box.");
+}

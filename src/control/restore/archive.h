@@ -1,0 +1,23 @@
+/* archive.h - a backup as a restore sees it: checked, and then prepared for its new server. */
+#pragma once
+
+#include "box/link/code.h"
+#include "control/database/store.h"
+
+struct yk_archive {
+    struct yk_store store;
+    json_t *records;    /* {TABLE: {KEY: record}}; NULL: it could not be opened */
+    json_int_t time_ms; /* of its last change */
+};
+
+/* Opens a database that exists, and changes nothing. A refusal is for the setup page. */
+bool yk_archive_open(struct yk_archive *archive, const char *path, struct yk_refusal *why);
+json_t *yk_archive_record(const struct yk_archive *archive, const char *table, const char *key);
+/* True if an admin of all rooms can sign in. */
+bool yk_archive_has_owner(const struct yk_archive *archive);
+/* Returns "" if it has none. */
+struct yk_box_key yk_archive_secret(const struct yk_archive *archive);
+/* Ends its sessions and all that it had not finished, adds `boxes` {ID: record}, and notes that
+ * `box` has continued the site in place of `old_box`, which may be NULL. */
+bool yk_archive_revive(struct yk_archive *archive, json_t *boxes, const char *box,
+                       const char *old_box, struct yk_refusal *why);

@@ -1,0 +1,429 @@
+#include "control/restore/restore.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <pwd.h>
+#include <string.h>
+#include <sys/sendfile.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "base/owner.h"
+#include "box/link/restore_files.h"
+#include "config/guard.h"
+#include "control/core/model/boxes.h"
+#include "control/restore/archive.h"
+#include "control/restore/canvass.h"
+
+struct order {
+    const char *box, *interface; /* this box's */
+    bool is_adopted;             /* so it has its site's key, and only the database is missing */
+    bool only_checks, is_automatic;
+    bool may_be_alone, may_rekey; /* the owner's answers */
+};
+
+struct restore {
+    struct order order;
+    int upload;
+    struct yk_archive present, backup;
+    struct yk_box_search search;
+    struct yk_ballot ballots[YK_SEARCH_MAX], winner;
+    size_t count; /* of the ballots that were cast */
+    bool has_heard_other_site;
+    enum yk_vote vote;
+    json_t *outcome;
+};
+
+static struct order read_order(const json_t *object)
+{
+    return (struct order){.box = yk_text_of(object, "box"),
+                          .interface = yk_text_of(object, "interface"),
+                          .is_adopted = yk_flag_of(object, "adopted"),
+                          .only_checks = yk_flag_of(object, "check"),
+                          .is_automatic = yk_flag_of(object, "automatic"),
+                          .may_be_alone = yk_flag_of(object, "alone"),
+                          .may_rekey = yk_flag_of(object, "rekey")};
+}
+
+/* Without that user, the server cannot run as it either. */
+static bool drop_privileges(struct yk_refusal *why)
+{
+    const struct passwd *user = getpwnam("yoke-control");
+    bool good = user == NULL || yk_owner_set(user->pw_uid) == YK_OWNER_GOOD;
+
+    if (mkdir(YK_RESTORE_FOLDER, 0700) == 0 || errno == EEXIST) {
+        yk_owner_give(YK_RESTORE_FOLDER);
+    }
+    good = good && yk_owner_become();
+    yk_guard_process();
+    return good ||
+           yk_refuse(why, YK_EXIT_INTERNAL,
+                     "The box cannot check backups (%s). Write the image again.", strerror(errno));
+}
+
+/* ---- the backup */
+
+static void unstage(void)
+{
+    unlink(YK_RESTORE_STAGED);
+    unlink(YK_RESTORE_STAGED "-journal");
+}
+
+static bool stage(int from, struct yk_refusal *why)
+{
+    int to = open(YK_RESTORE_STAGED, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    ssize_t sent = to;
+
+    while (sent > 0) {
+        sent = sendfile(to, from, NULL, YK_RESTORE_MAX);
+    }
+
+    bool good = (sent == 0 && fsync(to) == 0) ||
+                yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                          "The box cannot store the backup: %s. Use a box with a larger disk.",
+                          strerror(errno));
+
+    close(to);
+    return good;
+}
+
+/* Returns the descriptor of the newest one that has an owner, or -1. */
+static int open_automatic(void)
+{
+    glob_t found = {0};
+    const char *newest = "";
+    json_int_t newest_ms = -1;
+
+    yk_file_glob_guarded(YK_RESTORE_DATABASE ".{backup,previous}-[1-9]", &found);
+    for (size_t i = 0; i < found.gl_pathc; i++) {
+        struct yk_archive archive;
+
+        if (yk_archive_open(&archive, found.gl_pathv[i], &(struct yk_refusal){0}) &&
+            yk_archive_has_owner(&archive) && archive.time_ms > newest_ms) {
+            newest = found.gl_pathv[i];
+            newest_ms = archive.time_ms;
+        }
+        json_decref(archive.records);
+    }
+
+    int fd = open(newest, O_RDONLY | O_CLOEXEC);
+
+    globfree(&found);
+    return fd;
+}
+
+/* Leaves a database at YK_RESTORE_STAGED. */
+static bool obtain(const struct restore *restore, struct yk_refusal *why)
+{
+    const struct order *order = &restore->order;
+    int from = order->is_automatic ? open_automatic() : restore->upload;
+
+    return from >= 0 ? stage(from, why)
+                     : yk_refuse(why, YK_EXIT_NO, "%s",
+                                 order->is_automatic
+                                     ? "This box has no intact automatic backup. Choose a file."
+                                     : "The box has not received a backup. Choose the file again.");
+}
+
+static bool open_backup(struct restore *restore, struct yk_refusal *why)
+{
+    return yk_archive_open(&restore->backup, YK_RESTORE_STAGED, why) &&
+           (yk_archive_has_owner(&restore->backup) ||
+            yk_refuse(why, YK_EXIT_NO,
+                      "No admin of this backup has a password, so nobody could sign in. Choose a "
+                      "later backup."));
+}
+
+/* True if a restore of this backup was interrupted after it had installed the database. */
+static bool is_installed(const struct restore *restore)
+{
+    const json_t *record = yk_archive_record(&restore->present, YK_CONTINUED, YK_CONTINUED_RECORD);
+
+    return yk_text_is(yk_text_of(record, "box"), restore->order.box) &&
+           yk_integer_of(record, "backup_ms") == restore->backup.time_ms &&
+           strcmp(yk_archive_secret(&restore->present).hex,
+                  yk_archive_secret(&restore->backup).hex) == 0;
+}
+
+/* A database that is only busy or unreadable for the moment may have an owner. */
+static bool check_vacant(struct restore *restore, struct yk_refusal *why)
+{
+    struct yk_archive *present = &restore->present;
+
+    if (yk_file_is_there(YK_RESTORE_DATABASE) &&
+        !yk_archive_open(present, YK_RESTORE_DATABASE, why) &&
+        present->store.damage.text[0] == '\0') {
+        return yk_refuse(why, YK_EXIT_NOT_YET,
+                         "This box cannot read its own database at the moment. Switch it off and "
+                         "on, and try again.");
+    }
+    return !yk_archive_has_owner(present) ||
+           (!restore->order.is_automatic && is_installed(restore)) ||
+           yk_refuse(
+               why, YK_EXIT_NO,
+               "This box already has a site with an owner, which a restore would destroy. "
+               "To open it, choose Start a new site. To restore the backup, use another box.");
+}
+
+/* ---- the boxes */
+
+static bool is_listed(const struct restore *restore, const char *id)
+{
+    return yk_flag_of(yk_archive_record(&restore->backup, YK_BOXES, id), "adopted");
+}
+
+static const struct yk_ballot *find_ballot(const struct restore *restore, const char *id)
+{
+    for (size_t i = 0; i < restore->count; i++) {
+        if (strcmp(restore->ballots[i].box.id, id) == 0) {
+            return &restore->ballots[i];
+        }
+    }
+    return NULL;
+}
+
+static bool is_member(const struct restore *restore, const struct yk_ballot *ballot)
+{
+    return ballot != NULL && restore->vote == YK_VOTE_WON &&
+           yk_ballot_agrees(ballot, &restore->winner);
+}
+
+/* After a key rotation, a box that the backup does not list may be the one that it locked out. */
+static void hold_vote(struct restore *restore)
+{
+    const struct yk_archive *backup = &restore->backup;
+    struct yk_box_search *search = &restore->search;
+    struct yk_box_key secret = yk_archive_secret(backup);
+    bool has_rotated = yk_archive_record(backup, YK_KEY_ROTATION, "status") != NULL;
+    const char *id;
+    json_t *record;
+    size_t count = 0;
+
+    json_object_foreach (json_object_get(backup->records, YK_BOXES), id, record) {
+        yk_box_search_add(search, id,
+                          yk_text_of(yk_archive_record(backup, "hosts", id), "address"));
+        yk_box_search_add(search, id, yk_text_of(record, "address"));
+    }
+    for (size_t i = 0; secret.hex[0] != '\0' && i < search->count; i++) {
+        struct yk_ballot *ballot = &restore->ballots[count];
+
+        ballot->box = search->boxes[i];
+        ballot->may_vote = restore->order.is_adopted
+                               ? strcmp(ballot->box.id, restore->order.box) == 0
+                               : !has_rotated || is_listed(restore, ballot->box.id);
+        count += yk_box_key_derive(&ballot->key, &secret, ballot->box.id, &(struct yk_refusal){0});
+    }
+    yk_canvass_ask(restore->ballots, count);
+    for (size_t i = 0; i < count; i++) {
+        restore->has_heard_other_site |= restore->ballots[i].kind == YK_BALLOT_OTHER_SITE;
+    }
+    restore->count = yk_ballots_keep_cast(restore->ballots, count);
+    yk_canvass_reunite(restore->ballots, restore->count, &secret);
+    restore->vote = yk_vote_count(restore->ballots, restore->count, &restore->winner);
+    for (size_t i = 0; restore->order.is_adopted && i < restore->count; i++) {
+        restore->ballots[i].may_vote =
+            !has_rotated || is_listed(restore, restore->ballots[i].box.id);
+    }
+}
+
+static const char *name_of(const struct restore *restore, const char *id)
+{
+    const char *name = yk_text_of(yk_archive_record(&restore->backup, "devices", id), "name");
+
+    return name != NULL ? name : id;
+}
+
+static bool check_vote(const struct restore *restore, struct yk_refusal *why)
+{
+    char voters[YK_REFUSAL_MAX / 2] = "";
+
+    for (const struct yk_ballot *at = restore->ballots; at < restore->ballots + restore->count;
+         at++) {
+        if (at->serves_web_ui && strcmp(at->box.id, restore->order.box) != 0 &&
+            (at->may_vote || is_member(restore, at))) {
+            return yk_refuse(why, YK_EXIT_NO,
+                             "The site's control server still runs on %s, at https://%s:9755. Use "
+                             "that one, or switch that box off and try again.",
+                             name_of(restore, at->box.id), at->box.address);
+        }
+        yk_append(voters, sizeof voters, ", ", "%s at %s has key %s", name_of(restore, at->box.id),
+                  at->box.address, at->fingerprint);
+    }
+    if (restore->order.is_adopted && restore->vote != YK_VOTE_WON) {
+        return yk_refuse(why, YK_EXIT_NO,
+                         "This backup is from another site, or from before this box's key was "
+                         "made. Choose a later backup of this site.");
+    }
+    return restore->vote != YK_VOTE_TIED ||
+           yk_refuse(why, YK_EXIT_NO,
+                     "The boxes disagree about the site key: %s. Switch on the site's other boxes, "
+                     "or switch off a box that was removed from it, and try again.",
+                     voters);
+}
+
+/* A check returns the question; a restore needs its answer. */
+static bool check_answers(const struct restore *restore, struct yk_refusal *why)
+{
+    const struct order *order = &restore->order;
+    const char *question = "alone";
+
+    if (restore->vote == YK_VOTE_EMPTY && !order->may_be_alone) {
+        yk_refuse(why, YK_EXIT_NO,
+                  "%s Continuing makes a new site key, which is right only if the site had no "
+                  "other box: any other would have to be reset, and lose its uploads.",
+                  restore->has_heard_other_site || restore->count > 0
+                      ? "The boxes on this network do not belong to this backup. It is from "
+                        "another site, or too old. Choose another if you can."
+                      : "No box of this site responds. Switch them on, connect this box to their "
+                        "network, and check again.");
+    } else if (restore->winner.kind == YK_BALLOT_FINGERPRINT && !order->may_rekey) {
+        question = "rekey";
+        yk_refuse(why, YK_EXIT_NO,
+                  "The boxes run yoke 0.3.0, which cannot pass on the site key, so continuing "
+                  "gives them a new one. Switch all boxes on first: one that misses this must be "
+                  "reset. Hosts that are not boxes must then join the site again.");
+    } else {
+        return true;
+    }
+    json_object_update_new(restore->outcome,
+                           json_pack("{s:s, s:s}", "question", question, "warning", why->text));
+    return order->only_checks;
+}
+
+static void summarize(const struct restore *restore)
+{
+    json_t *found = json_array(), *missing = json_array(), *record;
+    const char *id;
+
+    for (size_t i = 0; i < restore->count; i++) {
+        if (is_member(restore, &restore->ballots[i])) {
+            json_array_append_new(found, json_string(name_of(restore, restore->ballots[i].box.id)));
+        }
+    }
+    json_object_foreach (json_object_get(restore->backup.records, YK_BOXES), id, record) {
+        if (is_listed(restore, id) && !is_member(restore, find_ballot(restore, id))) {
+            json_array_append_new(missing, json_string(name_of(restore, id)));
+        }
+    }
+    json_object_update_new(
+        restore->outcome,
+        json_pack("{s:I, s:s?, s:o, s:o}", "backup_ms", restore->backup.time_ms, "site",
+                  yk_text_of(yk_archive_record(&restore->backup, "sites", "settings"), "name"),
+                  "found", found, "missing", missing));
+}
+
+/* The backup does not say where it was made. That box is silent now, and it has either continued
+ * the site itself or had the test pattern. NULL: it cannot be told. */
+static const char *find_old_box(const struct restore *restore)
+{
+    const struct yk_archive *backup = &restore->backup;
+    const char *last =
+        yk_text_of(yk_archive_record(backup, YK_CONTINUED, YK_CONTINUED_RECORD), "box");
+    const char *id, *silent = NULL;
+    json_t *record;
+    size_t count = 0;
+
+    json_object_foreach (json_object_get(backup->records, YK_BOXES), id, record) {
+        char test[YK_ID_MAX + 1];
+
+        if (!is_listed(restore, id) || find_ballot(restore, id) != NULL) {
+            continue;
+        }
+        snprintf(test, sizeof test, "%s-test", id);
+        if (last != NULL ? yk_text_is(id, last)
+                         : yk_archive_record(backup, "devices", test) != NULL) {
+            return id;
+        }
+        silent = id;
+        count++;
+    }
+    return count == 1 ? silent : NULL;
+}
+
+static bool revive(struct restore *restore, struct yk_refusal *why)
+{
+    const struct order *order = &restore->order;
+    json_t *added = json_object();
+
+    for (size_t i = 0; i < restore->count; i++) {
+        const struct yk_waiting_box *box = &restore->ballots[i].box;
+
+        if (!is_listed(restore, box->id) && is_member(restore, &restore->ballots[i])) {
+            json_object_set_new(added, box->id,
+                                json_pack("{s:s, s:s, s:b}", "name", box->id, "address",
+                                          box->address, "adopted", true));
+        }
+    }
+
+    bool good = yk_archive_revive(&restore->backup, added, order->box,
+                                  order->is_adopted ? order->box : find_old_box(restore), why);
+
+    json_decref(added);
+    return good;
+}
+
+static bool settle_key(struct restore *restore, struct yk_refusal *why)
+{
+    struct yk_box_key secret = yk_archive_secret(&restore->backup);
+    char token[YK_TOKEN_MAX];
+
+    if (restore->vote == YK_VOTE_EMPTY || restore->order.is_adopted) {
+        return true;
+    }
+    if (restore->winner.kind == YK_BALLOT_TOKEN) {
+        yk_canvass_align(restore->ballots, restore->count, &restore->winner);
+    } else if (!yk_canvass_rekey(restore->ballots, restore->count, &restore->winner, &secret,
+                                 why)) {
+        return false;
+    }
+    yk_token_write(&restore->winner.token, token);
+    json_object_set_new(restore->outcome, "token", json_string(token));
+    return true;
+}
+
+static bool run(struct restore *restore, struct yk_refusal *why)
+{
+    const struct order *order = &restore->order;
+
+    if (order->is_adopted) {
+        yk_box_search_add(&restore->search, order->box, "127.0.0.1");
+    }
+    yk_box_search_listen(&restore->search, order->interface);
+    if (!obtain(restore, why) || !open_backup(restore, why) || !check_vacant(restore, why)) {
+        return false;
+    }
+    hold_vote(restore);
+    summarize(restore);
+    return check_vote(restore, why) && check_answers(restore, why) &&
+           (order->only_checks || (revive(restore, why) && settle_key(restore, why)));
+}
+
+void yk_restore_serve(FILE *in, FILE *out)
+{
+    static struct restore restore; /* too large for the stack; this function runs once */
+    struct yk_refusal why = {.text = "The order names no box."};
+
+    restore.upload = open(YK_RESTORE_UPLOAD, O_RDONLY | O_CLOEXEC);
+    restore.outcome = json_object();
+
+    bool may_write = drop_privileges(&why);
+    json_t *order = json_loadf(in, 0, NULL);
+
+    restore.order = read_order(order);
+    if (may_write) {
+        unstage();
+    }
+
+    bool good = may_write && restore.order.box != NULL && restore.order.interface != NULL &&
+                run(&restore, &why);
+
+    if (may_write &&
+        (!good || restore.order.only_checks || yk_archive_has_owner(&restore.present))) {
+        unstage();
+    }
+    if (!good) {
+        json_object_set_new(restore.outcome, "error", yk_text_value(why.text));
+    }
+    json_dumpf(restore.outcome, out, JSON_COMPACT);
+    json_decref(order);
+}
