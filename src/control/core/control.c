@@ -15,6 +15,7 @@
 #include "control/core/calls/site_clock.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/boxes.h"
+#include "control/core/model/continued.h"
 #include "control/core/model/networks.h"
 #include "control/core/model/notes.h"
 #include "control/core/saving.h"
@@ -295,6 +296,7 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
     control->now = input->now > control->now ? input->now : control->now;
     on_input(control, input);
     yk_devices_review(control);
+    yk_continued_review(control);
     yk_scheduler_advance(control);
     yk_alerts_advance(control);
     yk_adoption_advance(control);

@@ -26,6 +26,7 @@ struct restore {
     struct order order;
     int upload;
     struct yk_archive present, backup;
+    bool is_installed; /* by an earlier attempt, which was then interrupted */
     struct yk_box_search search;
     struct yk_ballot ballots[YK_SEARCH_MAX], winner;
     size_t count; /* of the ballots that were cast */
@@ -134,8 +135,7 @@ static bool open_backup(struct restore *restore, struct yk_refusal *why)
                       "later backup."));
 }
 
-/* True if a restore of this backup was interrupted after it had installed the database. */
-static bool is_installed(const struct restore *restore)
+static bool is_from_same_backup(const struct restore *restore)
 {
     const json_t *record = yk_archive_record(&restore->present, YK_CONTINUED, YK_CONTINUED_RECORD);
 
@@ -145,7 +145,8 @@ static bool is_installed(const struct restore *restore)
                   yk_archive_secret(&restore->backup).hex) == 0;
 }
 
-/* A database that is only busy or unreadable for the moment may have an owner. */
+/* A database that is only unreadable for the moment may have an owner. One that does not know its
+ * adopted box was created when the site's was missing. */
 static bool check_vacant(struct restore *restore, struct yk_refusal *why)
 {
     struct yk_archive *present = &restore->present;
@@ -157,8 +158,10 @@ static bool check_vacant(struct restore *restore, struct yk_refusal *why)
                          "This box cannot read its own database at the moment. Switch it off and "
                          "on, and try again.");
     }
-    return !yk_archive_has_owner(present) ||
-           (!restore->order.is_automatic && is_installed(restore)) ||
+    restore->is_installed = is_from_same_backup(restore);
+    return restore->is_installed || !yk_archive_has_owner(present) ||
+           (restore->order.is_adopted &&
+            yk_archive_record(present, YK_BOXES, restore->order.box) == NULL) ||
            yk_refuse(
                why, YK_EXIT_NO,
                "This box already has a site with an owner, which a restore would destroy. "
@@ -417,8 +420,7 @@ void yk_restore_serve(FILE *in, FILE *out)
     bool good = may_write && restore.order.box != NULL && restore.order.interface != NULL &&
                 run(&restore, &why);
 
-    if (may_write &&
-        (!good || restore.order.only_checks || yk_archive_has_owner(&restore.present))) {
+    if (may_write && (!good || restore.order.only_checks || restore.is_installed)) {
         unstage();
     }
     if (!good) {

@@ -147,7 +147,7 @@ bool yk_call_refuse_database(struct yk_call *call)
         call, YK_ERROR_DATABASE, "%s",
         yk_text_of(call->who, "account") != NULL ? yk_note_get(call->control, "database").text
         : call->control->is_on_box
-            ? "cannot sign in: the database is unavailable; " YK_SERVER_BOX_REMEDY
+            ? "cannot sign in: the database is unavailable; " YK_DATABASE_BOX_REMEDY
             : "cannot sign in: the database is unavailable; see \"journalctl -u yoke-control\"");
 }
 

@@ -1,5 +1,6 @@
 #include "control/core/access/sessions.h"
 #include "control/core/alerts/survey.h"
+#include "control/core/model/continued.h"
 #include "control/core/model/notes.h"
 #include "control/core/schedules/schedule.h"
 
@@ -79,11 +80,12 @@ static void survey_note(struct yk_control *control, struct yk_tracker *tracker, 
 static const struct {
     const char *note, *code;
 } notes[] = {
-    {"database", "server-database"}, {"new-database", "server-database"},
-    {"backup", "server-backup"},     {"certificate", "server-certificate"},
-    {YK_NOTE_CLOCK, "server-clock"}, {"time-zone", "server-clock"},
-    {"full", "server-node-limit"},   {"other-control", "server-duplicate"},
-    {"one-way", "server-not-heard"}, {YK_NOTE_BOX_CLOCK, "server-clock"},
+    {"database", "server-database"},       {"new-database", "server-database"},
+    {"backup", "server-backup"},           {"certificate", "server-certificate"},
+    {YK_NOTE_CLOCK, "server-clock"},       {"time-zone", "server-clock"},
+    {"full", "server-node-limit"},         {"other-control", "server-duplicate"},
+    {YK_NOTE_OLD_BOX, "server-duplicate"}, {"one-way", "server-not-heard"},
+    {YK_NOTE_BOX_CLOCK, "server-clock"},
 };
 
 /* Each use has its own key, so that a second one is reported too. */

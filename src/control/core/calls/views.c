@@ -364,6 +364,8 @@ json_t *yk_view(const struct yk_rights *rights, const char *table, const char *k
     case YK_VIEW_AS_BOXES:
         record = json_copy(record);
         json_object_set_new(record, "adopted", yk_boxes_adopted(rights->control));
+        json_object_set(record, "continued",
+                        yk_record(rights->control, YK_CONTINUED, YK_CONTINUED_RECORD));
         json_object_set(record, "key_rotation",
                         yk_record(rights->control, YK_KEY_ROTATION, "status"));
         return with_key(type, key, record);

@@ -30,10 +30,11 @@ struct yk_server_note yk_note_get(const struct yk_control *control, const char *
         const char *word;
         struct yk_server_note note;
     } on_box[] = {
-        {"database", NOTE("the database cannot be read or written", YK_SERVER_BOX_REMEDY)},
+        {"database", NOTE("the database cannot be read or written", YK_DATABASE_BOX_REMEDY)},
+        {"backup", NOTE("the automatic backup cannot be written", YK_SERVER_BOX_REMEDY)},
         {"new-database",
-         NOTE("the database was missing, so a new one was created",
-              "set up the site again, and restart the control server's box to clear this warning")},
+         NOTE("the database of the control server's box was missing, so a new one was created",
+              "to get the site back, " YK_CONTINUE_REMEDY)},
     };
     const char *text = yk_text_of(control->notes, word);
     size_t size = (size_t)yk_integer_of(control->cause_sizes, word);

@@ -8,6 +8,12 @@
     "switch the control server's box off and on; if this persists, delete some of its uploads, " \
     "or have its disk checked"
 
+#define YK_CONTINUE_REMEDY \
+    "write a new code to that box's yoke.txt, and choose Continue a site on its setup page"
+#define YK_DATABASE_BOX_REMEDY                                                                   \
+    "switch the control server's box off and on; if this persists, delete some of its uploads, " \
+    "or " YK_CONTINUE_REMEDY
+
 struct yk_server_note {
     const char *text;  /* NULL: there is no such note */
     size_t cause_size; /* "; " and the remedy follow, unless the text ends there */

@@ -132,8 +132,12 @@ const boxAdoption = (() => {
     render();
   }
 
-  /** @param {string} screen the ID of an offline screen */
-  function openToReplace(screen) {
+  /**
+   * @param {string} screen the ID of an offline screen
+   * @param {string} [at] the new box's address
+   */
+  function openToReplace(screen, at) {
+    address.value = at ?? address.value;
     open();
     replaces.value = screen;
     render();

@@ -114,5 +114,5 @@
   }
 
   ["screens", "sources", "displays", "previews"].forEach((part) => redirect("setup/" + part, "devices"));
-  addTab({ id: "devices", title: "Devices", may: () => hasRole("operator"), badge: () => waitingBadge(), deviceHref, build, render, hide });
+  addTab({ id: "devices", title: "Devices", may: () => hasRole("operator"), badge: () => waitingBadge(), bars: () => continuedBars(), deviceHref, build, render, hide });
 }

@@ -1,0 +1,31 @@
+// continued.js - what remains to be done after a site was continued on a new box.
+
+const CONTINUED_ADVICE_MS = 7 * 24 * 3600 * 1000;
+
+/** @typedef {{time_ms: number, backup_ms: number, box: string, old_box: string | null}} Continued */
+
+/** @param {Continued} continued */
+function adoptThisBox({ box, old_box }) {
+  const offline = adoptedBoxes().map(({ id }) => id).filter((id) => model.screens.get(id)?.replaceable);
+  const isFound = waitingBoxes().some(({ id }) => id === box);
+  boxAdoption.openToReplace(old_box ?? (offline.length === 1 ? offline[0] : ""), isFound || !/^[\d.]+$/.test(location.hostname) ? "" : location.hostname);
+}
+
+/** @returns {object[]} bars, as in frame.js */
+function continuedBars() {
+  /** @type {Continued | undefined} */
+  const continued = maySetUp() && model.boxes?.continued;
+  if (!continued) {
+    return [];
+  }
+  if (!adoptedBoxes().some(({ id }) => id === continued.box)) {
+    const old = model.screens.has(continued.old_box) ? screenName(continued.old_box) : "the old first box";
+    const text = `The site now runs on a new box. Adopt it in place of ${old}, with the code on its TV.`;
+    const isUrgent = !frame.read.has(text);
+    return [{ text, isUrgent, actions: { "Adopt this box": () => adoptThisBox(continued), ...(isUrgent && { Later: () => frame.read.add(text) }) } }];
+  }
+  const text = `The site was restored from the backup of ${formatTime(continued.backup_ms / 1000, { dateStyle: "medium", timeStyle: "short" })}. Check its accounts. Each tablet needs a new sign-in link` +
+    (continued.box === continued.old_box ? "." : ", and this box's certificate authority.");
+  const isRecent = serverNow() * 1000 < continued.time_ms + CONTINUED_ADVICE_MS;
+  return isRecent && !frame.read.has(text) ? [{ text, actions: { Close: () => frame.read.add(text) } }] : [];
+}
