@@ -8,6 +8,7 @@
 
 #include "base/build.h"
 #include "base/file.h"
+#include "box/clock.h"
 #include "box/first_box.h"
 #include "box/host.h"
 #include "box/link/restore_files.h"
