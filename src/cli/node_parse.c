@@ -87,7 +87,7 @@ static bool index_object(struct yk_decoder *decoder, const json_t *object)
 static void parse_traits_and_settings(struct yk_ann *ann, const json_t *object)
 {
     static const char *const names[] = {"can",       "decodes", "device",  "display", "mac",
-                                        "mac_found", "preview", "private", "showing"};
+                                        "mac_found", "preview", "private", "showing", "tv"};
     json_t *traits = json_object();
     struct yk_decoder decoder;
 

@@ -293,6 +293,27 @@ static bool check_version(struct yk_walk *walk)
            yk_walk_ok(walk, "saved", "version %" PRIu64 ", the latest known", own->n);
 }
 
+/* Names the TV and the modes to choose from, if the screen announces them. */
+static bool check_tv(struct yk_walk *walk)
+{
+    const struct yk_tv *tv = &walk->consumer->traits.tv;
+    const struct yk_mode chosen = walk->consumer->settings.mode;
+    char modes[YK_TV_MODES_MAX * YK_MODE_TEXT_MAX] = "", how[64] = "";
+
+    if (walk->consumer->presence != YK_PRESENCE_LIVE || !yk_tv_is_set(tv)) {
+        return true;
+    }
+    if (yk_mode_is_set(chosen)) {
+        snprintf(how, sizeof how, " (mode=%s)", YK_MODE_TEXT(chosen));
+    }
+    yk_walk_ok(walk, "tv", "%s at %s, %s%s", tv->name[0] != '\0' ? tv->name : "a TV without a name",
+               tv->port, yk_mode_is_set(tv->mode) ? YK_MODE_TEXT(tv->mode) : "no mode yet", how);
+    for (size_t i = 0; i < tv->mode_count; i++) {
+        yk_append(modes, sizeof modes, " ", "%s", YK_MODE_TEXT(tv->modes[i]));
+    }
+    return tv->mode_count == 0 || yk_walk_ok(walk, "modes", "%s", modes);
+}
+
 /* Comes before the route's checks, so that it is shown whichever of them fails. */
 static bool check_notes(struct yk_walk *walk)
 {
@@ -524,9 +545,10 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
                yk_walk_desk(&walk);
     }
 
-    bool has_passed = check_notes(&walk) && yk_walk_wall(&walk) && check_version(&walk) &&
-                      check_device(&walk) && check_paired(&walk) && check_producer(&walk) &&
-                      yk_walk_reach(&walk) && check_source(&walk) && check_media(&walk) &&
+    bool has_passed = check_tv(&walk) && check_notes(&walk) && yk_walk_wall(&walk) &&
+                      check_version(&walk) && check_device(&walk) && check_paired(&walk) &&
+                      check_producer(&walk) && yk_walk_reach(&walk) && check_source(&walk) &&
+                      check_media(&walk) &&
                       ((yk_usb_is_empty(walk.producer) && checks->verdict.fault == YK_FAULT_NONE) ||
                        yk_walk_playback(&walk));
 

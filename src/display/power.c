@@ -271,7 +271,9 @@ static enum yk_display_request choose(struct yk_power_machine *machine, yk_time 
     if (attempt->phase == YK_POWER_WATCHING || !is_command_due(machine, now)) {
         return YK_REQUEST_READ;
     }
-    attempt->commands++;
+    if (attempt->commands++ == 0 && attempt->target == YK_POWER_ON) {
+        attempt->switched_on_at = now;
+    }
     attempt->commanded_at = now;
     attempt->is_last_accepted = false;
     return attempt->target == YK_POWER_ON ? YK_REQUEST_ON : YK_REQUEST_OFF;

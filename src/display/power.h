@@ -67,6 +67,7 @@ struct yk_power_attempt {
     enum yk_power target; /* ON or OFF; UNSET before the first attempt */
     enum yk_power_phase phase;
     yk_time started_at, commanded_at;
+    yk_time switched_on_at; /* its first command, if that was "on"; otherwise 0 */
     yk_time trusted_at;     /* until then, readings may still reflect the previous attempt */
     yk_time starting_until; /* until then, the input may be selected again */
     unsigned commands, accepted, selections;

@@ -98,8 +98,9 @@ struct yk_driver_traits {
     bool has_fallback;       /* it will replace a missing picture, as far as the driver knows */
     bool is_on_fallback;     /* the player has been given the media of `stand_by` */
     yk_faults faults;        /* that do not affect the route, and so are in no report */
-    uint32_t uptime_s;       /* of its device; UINT32_MAX: the device does not tell */
-    yk_time uptime_at;       /* when that was read (uv_hrtime); 0: never */
+    bool lacks_tv;     /* it knows that none is connected; `traits.tv` describes one that is */
+    uint32_t uptime_s; /* of its device; UINT32_MAX: the device does not tell */
+    yk_time uptime_at; /* when that was read (uv_hrtime); 0: never */
 };
 
 /* How a screen presents its picture and sound. */
@@ -110,7 +111,8 @@ struct yk_presentation {
     bool has_rotate;     /* `rotate` was set, and is not just the default */
     struct yk_tile tile; /* the one in force; zeroed: the whole picture */
     struct yk_bezel bezel;
-    bool has_bezel; /* like `has_rotate` */
+    bool has_bezel;      /* like `has_rotate` */
+    struct yk_mode mode; /* zeroed: the player chooses */
 };
 
 struct yk_driver_ops {

@@ -137,6 +137,7 @@ static void optional_traits(struct yk_json_writer *line, const struct yk_traits 
     if (yk_mac_is_set(traits->mac_found)) {
         yk_line_name(line, "mac_found", YK_MAC_TEXT(traits->mac_found));
     }
+    yk_tv_write(line, &traits->tv);
     if (traits->is_private) {
         yk_line_bool(line, "private", true);
     }

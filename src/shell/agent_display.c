@@ -16,6 +16,7 @@ struct yk_display_control {
     uv_timer_t timer; /* first: its close frees the struct */
     struct yk_agent_node *node;
     struct yk_power_machine machine;
+    enum yk_display_type type;
     const struct yk_display_ops *ops;
     void *self; /* NULL while nothing may touch the display */
     struct yk_mark_store *marks;
@@ -176,6 +177,7 @@ static void reconnect(struct yk_display_control *control)
     const struct yk_display_settings settings = settings_of(control->node);
 
     disconnect(control);
+    control->type = settings.type;
     control->ops = yk_display_ops_of(&settings);
     control->cause[0] = 0;
     yk_power_connect(&control->machine, yk_display_can_read(&settings), uv_hrtime());
@@ -219,6 +221,7 @@ static void follow(struct yk_agent_node *node, const struct yk_settings *setting
                                          pairing->version.n, pairing->producer.size > 0};
     struct yk_agent_display *display = &node->display;
 
+    display->is_paired = order.is_paired;
     if (display->is_open && display->control == NULL && order.power != YK_POWER_UNSET) {
         bool is_stored = order.stamp == node->settings.loaded.stamps[YK_SETTING_POWER];
 
@@ -287,7 +290,7 @@ void yk_agent_display_update(struct yk_agent_node *node, const struct yk_node_vi
             : 0;
 }
 
-void yk_agent_display_observe(struct yk_agent_node *node, const struct yk_driver_traits *driver)
+static void observe_power(struct yk_agent_node *node, const struct yk_driver_traits *driver)
 {
     struct yk_display_control *control = node->display.control;
     struct yk_power_mark before;
@@ -310,6 +313,27 @@ void yk_agent_display_observe(struct yk_agent_node *node, const struct yk_driver
         settle(control);
     } else if (before.failure != control->machine.mark.failure) {
         settle(control);
+    }
+}
+
+/* Needs no timer, because each announcement leads here. */
+void yk_agent_display_observe(struct yk_agent_node *node, const struct yk_driver_traits *driver)
+{
+    struct yk_agent_display *display = &node->display;
+    struct yk_tv_sight sight = {.is_connected = yk_tv_is_set(&driver->traits.tv),
+                                .is_absent = driver->lacks_tv,
+                                .is_paired = display->is_paired};
+    bool was_missing = yk_faults_has(display->faults, YK_FAULT_DISPLAY_MISSING);
+
+    observe_power(node, driver);
+    if (display->control != NULL) {
+        sight.control = display->control->type;
+        sight.power = &display->control->machine;
+    }
+    display->faults = yk_tv_watch_update(&display->watch, &sight, uv_hrtime());
+    if (!was_missing && yk_faults_has(display->faults, YK_FAULT_DISPLAY_MISSING)) {
+        yk_log_from(&node->log, YK_LOG_WARNING, "display: %s",
+                    yk_fault_info(YK_FAULT_DISPLAY_MISSING)->detail);
     }
 }
 
@@ -349,7 +373,5 @@ void yk_agent_display_describe(const struct yk_agent_node *node, struct yk_drive
                out->traits.display == YK_DISPLAY_NONE) {
         out->traits.display = YK_DISPLAY_UNKNOWN;
     }
-    if (control != NULL) {
-        yk_faults_add(&out->faults, yk_power_fault(&control->machine));
-    }
+    out->faults = yk_faults_merge(out->faults, node->display.faults);
 }

@@ -60,7 +60,7 @@ static bool is_same_output(const struct yk_presentation *a, const struct yk_pres
            a->rotate == b->rotate && a->has_rotate == b->has_rotate &&
            yk_tile_equal(a->tile, b->tile) && a->bezel.width == b->bezel.width &&
            a->bezel.height == b->bezel.height && a->has_bezel == b->has_bezel &&
-           a->has_captions == b->has_captions;
+           a->has_captions == b->has_captions && yk_mode_equal(a->mode, b->mode);
 }
 
 static void set_output(struct yk_agent_node *node, const struct yk_settings *in_effect,
@@ -76,6 +76,7 @@ static void set_output(struct yk_agent_node *node, const struct yk_settings *in_
         .tile = node->settings.wall.tile,
         .bezel = in_effect->bezel,
         .has_bezel = yk_setting_in(in_effect->has_value, YK_SETTING_BEZEL),
+        .mode = in_effect->mode,
     };
 
     yk_agent_display_adjust(node, &output);

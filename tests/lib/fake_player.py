@@ -23,6 +23,14 @@ class Player:
         self.generation = order["generation"]
         self.stream = socket.socket(fileno=descriptors[0])
 
+    def wait_order(self, name):
+        order = {}
+        while order.get("order") != name:
+            order = json.loads(self.agent.recv(4096))
+        return order
+
     def say(self, **facts):
-        facts = {"datagrams": 1, "generation": self.generation, **facts}
-        self.agent.send(json.dumps(facts, sort_keys=True, separators=(",", ":")).encode())
+        self.tell(**{"datagrams": 1, "generation": self.generation, **facts})
+
+    def tell(self, **message):
+        self.agent.send(json.dumps(message, sort_keys=True, separators=(",", ":")).encode())

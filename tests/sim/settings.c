@@ -121,6 +121,7 @@ static const char *draw_value(struct dice *dice, enum yk_setting key,
         /* These never end; a screen's own reset has no author that the laws could name. */
         [YK_SETTING_MESSAGE] = {"banner:99999999999:Last orders", "full:99999999999:\"",
                                 LONGEST_MESSAGE},
+        [YK_SETTING_MODE] = {"1920x1080@50", "1280x720@60", "16384x16384i@999"},
         [YK_SETTING_MUTE] = {"on", "off", "on"},
         [YK_SETTING_NAME] = {"Bar \"1\"", NULL, NULL},
         [YK_SETTING_POWER] = {"on", "off", "auto"},

@@ -18,6 +18,7 @@ static inline struct yk_settings fullest_settings(void)
         [YK_SETTING_CAPTIONS] = "off",
         [YK_SETTING_FALLBACK] = FULLEST_ID,
         [YK_SETTING_MESSAGE] = FULLEST_MESSAGE,
+        [YK_SETTING_MODE] = "16384x16384i@999",
         [YK_SETTING_MUTE] = "off",
         [YK_SETTING_NAME] = FULLEST_4(FULLEST_4(FULLEST_4("\xf0\x9f\x93\xba"))),
         [YK_SETTING_POWER] = "auto",

@@ -67,11 +67,26 @@ static void list_in_turns(struct yk_frame *frame, struct yk_extras *extras,
 
 /* What a full frame gives up, in this order. yk_node_fits reserves no room for any of it, so that
  * media that fill the frame remain valid. */
-enum optional { DEVICE, DISPLAY, ADDRESS, SHOWING, ERR_TEXT, DECODES, FAULTS, PRIVACY };
+enum optional {
+    TV_MODES,
+    TV,
+    DEVICE,
+    DISPLAY,
+    ADDRESS,
+    SHOWING,
+    ERR_TEXT,
+    DECODES,
+    FAULTS,
+    PRIVACY
+};
 
 static void drop(struct yk_ann *ann, enum optional what)
 {
-    if (what == DEVICE) {
+    if (what == TV_MODES) {
+        ann->traits.tv.mode_count = 0;
+    } else if (what == TV) {
+        ann->traits.tv = (struct yk_tv){0};
+    } else if (what == DEVICE) {
         ann->traits.device[0] = '\0';
         ann->traits.preview_port = 0;
         ann->traits.mac = ann->traits.mac_found = (struct yk_mac){0};
@@ -99,7 +114,7 @@ static void drop_optional(struct yk_frame *frame, const struct yk_outbox *outbox
     struct yk_ann *ann = &frame->as.ann;
     size_t err_size = ann->err.size;
 
-    for (enum optional what = DEVICE; what <= PRIVACY && !fits(frame, outbox); what++) {
+    for (enum optional what = TV_MODES; what <= PRIVACY && !fits(frame, outbox); what++) {
         drop(ann, what);
     }
     ann->err.size = err_size;
@@ -109,7 +124,7 @@ static void drop_optional(struct yk_frame *frame, const struct yk_outbox *outbox
  * would not fit anyway. */
 static bool has_room_for_alias(struct yk_frame frame, const struct yk_outbox *outbox)
 {
-    for (enum optional what = DEVICE; what <= ERR_TEXT; what++) {
+    for (enum optional what = TV_MODES; what <= ERR_TEXT; what++) {
         drop(&frame.as.ann, what);
     }
     return fits(&frame, outbox);

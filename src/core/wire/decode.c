@@ -32,6 +32,7 @@ enum ann {
     ANN_PARTIAL,
     ANN_SHOWING,
     ANN_STATE,
+    ANN_TV,
     ANN_WARNINGS,
     ANN_COUNT
 };
@@ -47,7 +48,7 @@ static const char *const ann_names[] = {"address",   "alias",
                                         "private",   "role",
                                         "settings",  "settings_partial",
                                         "showing",   "state",
-                                        "warnings"};
+                                        "tv",        "warnings"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -346,6 +347,9 @@ static void read_traits(const struct yk_decoder *decoder, const size_t members[A
     traits->mac = yk_mac_parse(word(decoder, members[ANN_MAC]));
     traits->mac_found = yk_mac_parse(word(decoder, members[ANN_MAC_FOUND]));
     yk_id_parse(&traits->showing, word(decoder, members[ANN_SHOWING]));
+    if (members[ANN_TV] != 0) {
+        yk_tv_read(&decoder->json, members[ANN_TV], &traits->tv);
+    }
 }
 
 void yk_frame_read_traits(const struct yk_decoder *decoder, struct yk_traits *traits)

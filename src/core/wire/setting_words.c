@@ -10,6 +10,7 @@ static const struct {
     {YK_SETTING_MUTE, "1", "on"},       {YK_SETTING_MUTE, "0", "off"},
     {YK_SETTING_POWER, "on", "on"},     {YK_SETTING_POWER, "off", "off"},
     {YK_SETTING_POWER, "auto", "auto"}, {YK_SETTING_POWER, "standby", "off"},
+    {YK_SETTING_MODE, "auto", ""},
 };
 
 /* Ignores the case of `text`; `word` is in lower case. */

@@ -48,6 +48,16 @@ static void format_message(const struct yk_settings *settings, char *out)
     yk_message_format(out, YK_SETTING_TEXT_MAX, &settings->message);
 }
 
+static bool parse_mode(struct yk_settings *settings, struct yk_slice text)
+{
+    return yk_mode_parse(text, &settings->mode);
+}
+
+static void format_mode(const struct yk_settings *settings, char *out)
+{
+    yk_mode_format(out, settings->mode);
+}
+
 static bool parse_name(struct yk_settings *settings, struct yk_slice text)
 {
     size_t points;

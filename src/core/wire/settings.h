@@ -4,6 +4,7 @@
 
 #include "core/wire/json.h"
 #include "core/wire/message.h"
+#include "core/wire/mode.h"
 #include "core/wire/tile.h"
 
 enum yk_setting {

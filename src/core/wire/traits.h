@@ -4,6 +4,7 @@
 
 #include "core/wire/mac.h"
 #include "core/wire/settings.h"
+#include "core/wire/tv.h"
 
 #define YK_DEVICE_MAX 47 /* bytes of a device's address; a longer one is not announced */
 
@@ -45,6 +46,7 @@ struct yk_traits {
     char device[YK_DEVICE_MAX + 1];
     struct yk_mac mac;       /* of the node's own appliance */
     struct yk_mac mac_found; /* of another device that answers at its address */
+    struct yk_tv tv;
 };
 
 /* "" for YK_DISPLAY_NONE. */

@@ -256,6 +256,7 @@ static void describe(void *context, struct yk_driver_traits *out)
     if (yk_igmp_screen_revision(self->screen) >= YK_SCREEN_REVISION_DECRYPT) {
         out->traits.decodes |= YK_FORMAT_SEALED;
     }
+    yk_igmp_screen_describe_tv(self->screen, out);
     yk_igmp_standby_describe(self->standby, out);
 }
 
@@ -272,6 +273,7 @@ static void set_output(void *context, const struct yk_presentation *output)
                                                         .is_blank = output->is_blank,
                                                         .has_captions = output->has_captions,
                                                         .rotate = output->rotate});
+    yk_igmp_screen_set_mode(self->screen, output->mode);
     if (yk_igmp_screen_set_tile(self->screen, output->tile, output->bezel)) {
         yk_igmp_report_state(self); /* a screen that is pending gets a key frame */
     }

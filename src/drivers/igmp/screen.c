@@ -35,6 +35,7 @@ static void disconnect(struct yk_igmp_screen *screen, int error)
     }
     screen->error = error;
     memset(&screen->facts, 0, sizeof screen->facts);
+    memset(&screen->tv, 0, sizeof screen->tv);
     screen->facts_at = 0;
 }
 
@@ -189,6 +190,27 @@ void yk_igmp_screen_show_message(struct yk_igmp_screen *screen, const struct yk_
     send_message(screen);
 }
 
+/* Waits for the revision too. The player reports its TV only after this order. */
+static void send_mode(struct yk_igmp_screen *screen)
+{
+    struct yk_screen_request request = {.order = YK_SCREEN_MODE};
+
+    _Static_assert(sizeof request.mode >= YK_MODE_TEXT_MAX, "room for any mode");
+    if (screen->facts_at != 0 && screen->revision >= YK_SCREEN_REVISION_TV) {
+        yk_mode_format(request.mode, screen->mode);
+        send_request(screen, &request, -1);
+    }
+}
+
+void yk_igmp_screen_set_mode(struct yk_igmp_screen *screen, struct yk_mode mode)
+{
+    if (!yk_mode_equal(mode, screen->mode)) {
+        screen->mode = mode;
+        screen->tv.is_mode_missing = false; /* that was about the previous one */
+        send_mode(screen);
+    }
+}
+
 bool yk_igmp_screen_set_tile(struct yk_igmp_screen *screen, struct yk_tile tile,
                              struct yk_bezel bezel)
 {
@@ -295,6 +317,7 @@ static void handle_facts(struct yk_igmp_screen *screen, const struct yk_screen_f
         screen->revision = facts->revision;
         send_output(screen);
         send_message(screen);
+        send_mode(screen);
     }
     if (screen->revision != revision) {
         screen->changed(screen->owner);
@@ -310,7 +333,10 @@ static void on_facts(uv_poll_t *connection, int status, int events)
 
     (void)status;
     (void)events;
-    if (size > 0 && yk_screen_facts_read(&facts, (struct yk_slice){message, (size_t)size})) {
+    /* The TV is announced within 2 s. Calling `changed` would send a frame for each flap. */
+    if (size > 0 && yk_screen_tv_read(&screen->tv, (struct yk_slice){message, (size_t)size})) {
+        screen->has_display_server = screen->tv.state == YK_TV_UNKNOWN;
+    } else if (size > 0 && yk_screen_facts_read(&facts, (struct yk_slice){message, (size_t)size})) {
         handle_facts(screen, &facts);
     } else if (size == 0 || (size < 0 && errno != EAGAIN)) {
         disconnect(screen, size == 0 ? ECONNRESET : errno);

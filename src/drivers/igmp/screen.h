@@ -9,11 +9,13 @@
 #include "base/refusal.h"
 #include "core/wire/fault.h"
 #include "core/wire/message.h"
+#include "core/wire/mode.h"
 #include "media/multicast.h"
 #include "media/protocol.h"
 #include "media/reception.h"
 #include "media/stream.h"
 
+struct yk_driver_traits;
 struct yk_igmp_screen;
 
 /* What has become of the stream that the player was given last. */
@@ -48,6 +50,8 @@ void yk_igmp_screen_divert(struct yk_igmp_screen *screen, int socket,
 
 /* Applies from now on, also when the player comes later. */
 void yk_igmp_screen_set_output(struct yk_igmp_screen *screen, struct yk_screen_output output);
+/* Likewise. With a zeroed mode, the player chooses. */
+void yk_igmp_screen_set_mode(struct yk_igmp_screen *screen, struct yk_mode mode);
 /* Shows the message until `until` (uv_hrtime), also when the player comes later. */
 void yk_igmp_screen_show_message(struct yk_igmp_screen *screen, const struct yk_message *message,
                                  yk_time until);
@@ -66,5 +70,7 @@ bool yk_igmp_screen_say(struct yk_igmp_screen *screen, const char *text, bool is
 bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults,
                           char text[YK_REFUSAL_MAX]);
 struct yk_igmp_progress yk_igmp_screen_progress(const struct yk_igmp_screen *screen);
+/* Adds the TV that the player reports, the setting `mode`, and its warning. */
+void yk_igmp_screen_describe_tv(const struct yk_igmp_screen *screen, struct yk_driver_traits *out);
 /* Fills in what the player measures of the stream that it was given. */
 void yk_igmp_screen_see(const struct yk_igmp_screen *screen, struct yk_stream_seen *stream);

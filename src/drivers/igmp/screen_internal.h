@@ -27,9 +27,12 @@ struct yk_igmp_screen {
     struct yk_screen_request output;        /* order 0: not set yet */
     struct yk_screen_request message;       /* likewise */
     yk_time message_until;
-    struct yk_tile tile;   /* of the source; the fallback is shown whole */
-    struct yk_bezel bezel; /* zeroed without a tile */
-    uint64_t revision;     /* of the last player that reported; ours until then */
+    struct yk_tile tile;     /* of the source; the fallback is shown whole */
+    struct yk_bezel bezel;   /* zeroed without a tile */
+    uint64_t revision;       /* of the last player that reported; ours until then */
+    struct yk_mode mode;     /* as chosen */
+    bool has_display_server; /* the last player that reported cannot set a mode */
+    struct yk_screen_tv tv;
     struct yk_screen_facts facts;
     uint64_t facts_at;                                  /* loop time in ms */
     struct yk_screen_facts counted;                     /* at the end of the last period */

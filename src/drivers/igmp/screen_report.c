@@ -2,11 +2,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "drivers/driver.h"
 #include "drivers/igmp/arrival.h"
 #include "drivers/igmp/screen_internal.h"
 
-#define STILL_MS 3000 /* without a new picture, until the picture counts as frozen */
-#define LOSS_STEP 5   /* percent; rounded, so that the reported text rarely changes */
+#define STILL_MS 3000         /* without a new picture, until the picture counts as frozen */
+#define OFFERED_LINES_MIN 720 /* smaller modes can be set, but are not announced */
+#define LOSS_STEP 5           /* percent; rounded, so that the reported text rarely changes */
 
 static enum yk_fault append_problem(char text[YK_REFUSAL_MAX], enum yk_playback_feature feature,
                                     const char *state)
@@ -57,7 +59,9 @@ static yk_faults describe_picture(const struct yk_igmp_screen *screen, char text
 {
     const struct yk_screen_facts *facts = &screen->facts;
     yk_faults faults = YK_NO_FAULTS;
-    int used = facts->width == 0
+    int used = screen->tv.state == YK_TV_ABSENT
+                   ? snprintf(text, YK_REFUSAL_MAX, "receiving video, no TV connected")
+               : facts->width == 0
                    ? snprintf(text, YK_REFUSAL_MAX, "playing video")
                    : snprintf(text, YK_REFUSAL_MAX, "playing %s video at %ux%u", facts->codec,
                               (unsigned)facts->width, (unsigned)facts->height);
@@ -164,6 +168,45 @@ void yk_igmp_screen_see(const struct yk_igmp_screen *screen, struct yk_stream_se
     yk_playback_describe(stream->decoder_problem, YK_PLAYBACK_DECODING,
                          yk_playback_parse(facts->decoding));
     yk_playback_describe(stream->sound_problem, YK_PLAYBACK_SOUND, yk_playback_parse(facts->sound));
+}
+
+static void add_modes(struct yk_tv *tv, const char *names, bool is_16_9)
+{
+    while (*names != '\0') {
+        size_t size = strcspn(names, " ");
+        struct yk_mode mode;
+
+        if (yk_mode_parse((struct yk_slice){(const uint8_t *)names, size}, &mode) &&
+            mode.height >= OFFERED_LINES_MIN && (mode.width * 9 == mode.height * 16) == is_16_9) {
+            yk_tv_add_mode(tv, mode);
+        }
+        names += size + (names[size] == ' ');
+    }
+}
+
+void yk_igmp_screen_describe_tv(const struct yk_igmp_screen *screen, struct yk_driver_traits *out)
+{
+    const struct yk_screen_tv *report = &screen->tv;
+    struct yk_tv *tv = &out->traits.tv;
+    bool is_overruled;
+
+    if (screen->revision >= YK_SCREEN_REVISION_TV && !screen->has_display_server) {
+        out->traits.can |= YK_SETTING_BIT(YK_SETTING_MODE);
+    }
+    out->lacks_tv = report->state == YK_TV_ABSENT;
+    if (report->state != YK_TV_CONNECTED) {
+        return;
+    }
+    yk_tv_set_texts(tv, yk_slice_of(report->port), yk_slice_of(report->name));
+    yk_mode_parse(yk_slice_of(report->mode), &tv->mode);
+    add_modes(tv, report->modes, true); /* first, in case that there is no room for all */
+    add_modes(tv, report->modes, false);
+    /* A player with mpv's own option lists no modes. */
+    is_overruled = report->modes[0] == '\0' && yk_mode_is_set(tv->mode) &&
+                   !yk_mode_equal(tv->mode, screen->mode);
+    if (yk_mode_is_set(screen->mode) && (report->is_mode_missing || is_overruled)) {
+        yk_faults_add(&out->faults, YK_FAULT_MODE_UNAVAILABLE);
+    }
 }
 
 struct yk_igmp_progress yk_igmp_screen_progress(const struct yk_igmp_screen *screen)

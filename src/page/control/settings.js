@@ -2,13 +2,14 @@
 
 /**
  * @typedef {keyof Settings} SettingKey
- * @typedef {{power?: string, volume?: number, mute?: boolean, rotate?: number, fallback?: string, bezel?: string,
+ * @typedef {{power?: string, volume?: number, mute?: boolean, rotate?: number, mode?: string, fallback?: string, bezel?: string,
  *   captions?: boolean, message?: Message}} Settings null resets a key
  * @typedef {{id: string, name: string, kind: string, look: string, shows: string | null, can: string[], decodes: string[] | null,
  *   settings: Settings, asked_settings: Settings, display: string | null, off: string | null, showing: string | null, tile: Tile | null,
  *   room: string | null, note: string | null, before: string | null, follows: string | null, removed?: boolean, discovering?: boolean, faults: string[],
  *   verdict: FaultyDevice["verdict"] | null, lock: {by: string, until: number} | null, desk?: Desk, desk_part?: boolean,
- *   warnings: {code: string, label: string, detail: string}[], diagnosis?: {offline?: string}}} ScreenView
+ *   warnings: {code: string, label: string, detail: string}[], diagnosis?: {offline?: string},
+ *   tv?: {port: string, name: string | null, mode: string | null, modes: string[]}}} ScreenView
  * @typedef {{screen: string, source?: string | null, tile?: Tile, previous?: boolean, set?: Settings}} Line
  */
 
@@ -18,6 +19,7 @@ const SETTING_TEXTS = {
   volume: (volume) => `volume ${volume}`,
   mute: (mute) => mute ? "muted" : "not muted",
   rotate: (rotate) => rotate ? `rotated ${rotate}\u00b0` : "not rotated",
+  mode: (mode) => "video mode " + (mode ? modeText(mode) : "automatic"),
   fallback: (fallback) => fallback ? "fallback " + sourceName(fallback) : "no fallback",
   bezel: (bezel) => bezel ? "bezel " + bezelText(bezel) : "no bezel",
   captions: (captions) => captions ? "captions on" : "captions off",
@@ -26,7 +28,7 @@ const SETTING_TEXTS = {
 const SETTING_KEYS = /** @type {SettingKey[]} */ (Object.keys(SETTING_TEXTS));
 // These last as long as the receiver, so they give way to a tile's other notes.
 const MODEL_WARNINGS = ["power-unsupported", "rotate-unsupported"];
-const SETTING_WARNINGS = ["settings-not-saved", "rotate-failed", "fallback-failed", "no-osd", ...MODEL_WARNINGS];
+const SETTING_WARNINGS = ["no-tv", "mode-unavailable", "settings-not-saved", "rotate-failed", "fallback-failed", "no-osd", ...MODEL_WARNINGS];
 
 /**
  * The newest value, whether or not the screen has confirmed it.
@@ -53,6 +55,9 @@ const bezelPercents = (bezel) => (bezel ?? "0,0").split(",").map((perMille) => N
 
 /** @param {string} bezel */
 const bezelText = (bezel) => bezelPercents(bezel).map((percent) => percent + "%").join(" \u00d7 ");
+
+/** @param {string} mode such as "1920x1080@50" */
+const modeText = (mode) => mode.replace("x", " \u00d7 ").replace("@", ", ") + " Hz";
 
 /** @type {<Key extends SettingKey>(key: Key, set: Settings) => string} */
 const settingText = (key, set) => SETTING_TEXTS[key](set[key] ?? SETTING_DEFAULTS[key]);

@@ -43,7 +43,7 @@ START_TEST(errors_have_the_argument_and_the_remedy)
         {"tv", "tile=", NULL, "use yoke pair with --wall"},
         {"tv", "volme=4", NULL, "volme=4: unknown setting; did you mean volume?"},
         {"tv", "input=4", NULL,
-         "use one of bezel, captions, fallback, message, mute, name, power, rotate, volume"},
+         "use one of bezel, captions, fallback, message, mode, mute, name, power, rotate, volume"},
         {"tv", "mute=on", "mute=off", "mute=off: mute is given twice"},
         {"tv", "volume", "40", "write a setting as volume=VALUE"},
         {"power=off", "tv", NULL, "the screens come first"},

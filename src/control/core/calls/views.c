@@ -175,6 +175,17 @@ static yk_setting_set without_ended(const struct yk_control *control,
                : YK_SETTINGS_ALL ^ (settings->has_value & YK_SETTING_BIT(YK_SETTING_MESSAGE));
 }
 
+static json_t *view_tv(const struct yk_tv *tv)
+{
+    json_t *modes = json_array();
+
+    for (size_t i = 0; i < tv->mode_count; i++) {
+        json_array_append_new(modes, json_string(YK_MODE_TEXT(tv->modes[i])));
+    }
+    return json_pack("{s:s, s:o, s:o, s:o}", "port", tv->port, "name", yk_text_value(tv->name),
+                     "mode", yk_text_value(YK_MODE_TEXT(tv->mode)), "modes", modes);
+}
+
 static json_t *view_traits(const struct yk_rights *rights, const struct yk_device *device)
 {
     const struct yk_setting_state *state = &device->setting_state;
@@ -196,6 +207,9 @@ static json_t *view_traits(const struct yk_rights *rights, const struct yk_devic
                       yk_settings_value(&state->confirmed, saved & YK_LINE_SETTINGS), "display",
                       yk_text_value(is_live ? yk_display_name(device->traits.display) : ""),
                       "showing", yk_text_value(is_live ? device->traits.showing.text : "")));
+        if (is_live && yk_tv_is_set(&device->traits.tv)) {
+            json_object_set_new(view, "tv", view_tv(&device->traits.tv));
+        }
     }
     return view;
 }

@@ -109,6 +109,12 @@ const DEVICE_FIELDS = (() => {
     return previewOf(id)?.picture && !staleText(id) ? `Updated every ${seconds} s, for everybody who sees the source.` : "Waiting for a picture.";
   }
 
+  /**
+   * A chosen mode stays in the list while the TV is away or lacks it.
+   * @param {Device} screen
+   */
+  const modeChoices = (screen) => named("Automatic", [...new Set([...screen.tv?.modes ?? [], settingOf(screen, "mode")])].filter(Boolean), modeText);
+
   /** @type {Record<string, DeviceField>} */
   const fields = {
     name: { label: "Name", applies: maySetUp, ...text(() => ({ placeholder: "Unnamed" }), (device) => isUnnamed(device) ? "" : device.name, renameDevice) },
@@ -121,6 +127,8 @@ const DEVICE_FIELDS = (() => {
       ...text(() => ({ inputMode: "numeric", maxLength: 3 }), (screen) => String(settingOf(screen, "volume")), setVolume) },
     bezel: { label: "Bezel", key: "bezel", applies: (screen) => isPicture(screen) && isAdmin(),
       ...opener((screen) => settingOf(screen, "bezel") ? bezelText(settingOf(screen, "bezel")) : "None", (screen) => askForBezel(screen)) },
+    tv: { ...fact("TV", ({ tv }) => tv ? [tv.name, tv.port].filter(Boolean).join(" \u00b7 ") : ""), note: ({ tv }) => tv.mode ? `Runs at ${modeText(tv.mode)}.` : "" },
+    mode: { ...adminSetting("Video mode", "mode", modeChoices), applies: (screen) => canSet(screen, "mode") && isAdmin() },
     follows: { label: "Follows", applies: maySetUp, ...choice((screen) => named("None", leadersFor(screen), screenName), (screen) => screen.follows, follow),
       note: (screen) => isPicture(screen) ? "Switches together with that screen." : "Gets the USB device that is linked to that screen's source." },
     offered: { label: "Available in", applies: maySetUp, ...opener((source) => offeredText(roomsOffering(source)), askForRooms) },
@@ -135,7 +143,8 @@ const DEVICE_FIELDS = (() => {
   return {
     screens: {
       main: [fields.name, fields.room, fields.linked, adminSetting("Fallback", "fallback", (screen) => fallbackChoices([screen])),
-        { ...toggle("Automatic power", "power", "auto", null), note: (screen) => settingOf(screen, "power") === "auto" ? "Until somebody presses On or Off." : "" }],
+        { ...toggle("Automatic power", "power", "auto", null), note: (screen) => settingOf(screen, "power") === "auto" ? "Until somebody presses On or Off." : "" },
+        fields.tv, fields.mode],
       title: "Rotation, sound and advanced",
       advanced: [adminSetting("Rotation", "rotate", () => ROTATIONS), fields.volume, toggle("Mute", "mute", true, false),
         toggle("Captions", "captions", true, false), fields.bezel, fields.note, fields.number, fields.follows, ...facts],

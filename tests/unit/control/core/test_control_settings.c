@@ -101,6 +101,8 @@ START_TEST(roles_rooms_and_locks_apply)
          "409 locked, tv-2 volume=1 locked");
     CALL("sam POST /switch {'screens':['tv-1'],'set':{'volume':1,'rotate':90}}",
          "403 forbidden, tv-1 rotate=90 forbidden");
+    CALL("sam POST /switch {'screens':['tv-1'],'set':{'mode':'1280x720@50'}}",
+         "403 forbidden, tv-1 mode=1280x720@50 forbidden");
     ck_assert_uint_eq(bar.set_events, 0);
     CALL(SET("sam", "tv-1','tv-2", "'volume':1,'rotate':90"),
          "tv-1 volume=1 saved, tv-2 rotate=90 volume=1 locked, tv-1 rotate=90 forbidden");
@@ -123,8 +125,8 @@ START_TEST(a_screen_that_cannot_says_so_and_still_switches)
     LAST_TEXT("- - - its version of yoke has no settings; upgrade it does not support volume");
     STATE("anna", "screens", "can",
           "[\"power\"] [] "
-          "[\"bezel\",\"captions\",\"fallback\",\"message\",\"mute\",\"name\",\"power\",\"rotate\","
-          "\"tile\",\"volume\"]");
+          "[\"bezel\",\"captions\",\"fallback\",\"message\",\"mode\",\"mute\",\"name\",\"power\","
+          "\"rotate\",\"tile\",\"volume\"]");
 }
 END_TEST
 

@@ -180,12 +180,14 @@ END_TEST
 static void start_widest(void)
 {
     static char name[YK_NAME_MAX + 1];
-    struct yk_traits traits = {.can = YK_SETTINGS_ALL,
-                               .display = YK_DISPLAY_CHANGING,
-                               .decodes = YK_FORMAT_CHANNEL | YK_FORMAT_STREAM,
-                               .showing = {64, X_64},
-                               .address = {{255, 255, 255, 255}, 32},
-                               .device = X_16 X_16 "xxxxxxxxxxxxxxx"};
+    struct yk_traits traits = {
+        .can = YK_SETTINGS_ALL,
+        .display = YK_DISPLAY_CHANGING,
+        .decodes = YK_FORMAT_CHANNEL | YK_FORMAT_STREAM,
+        .showing = {64, X_64},
+        .address = {{255, 255, 255, 255}, 32},
+        .device = X_16 X_16 "xxxxxxxxxxxxxxx",
+        .tv = {"HDMI-A-1", "SAMSUNG", {3840, 2160, 60}, 1, {{1920, 1080, 50}}}};
 
     rig_init(&rig, YK_ROLE_CONSUMER);
     memset(name, 1, YK_NAME_MAX);
@@ -197,6 +199,7 @@ static void start_widest(void)
                                         .fallback = {64, X_64},
                                         .rotate = 270,
                                         .bezel = {250, 250},
+                                        .mode = {16384, 16384, 999, true},
                                         .tile = {16, 16, 16, 16},
                                         .tile_version = {YK_INT_MAX, UINT32_MAX},
                                         .volume = 100};

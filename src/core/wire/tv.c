@@ -1,0 +1,139 @@
+#include "core/wire/tv.h"
+
+#include <string.h>
+
+static void set_text(char *out, size_t capacity, struct yk_slice text)
+{
+    memset(out, 0, capacity);
+    for (size_t i = 0; i < text.size && i < capacity - 1; i++) {
+        out[i] = (char)(text.data[i] >= ' ' && text.data[i] <= '~' ? text.data[i] : '?');
+    }
+}
+
+void yk_tv_set_texts(struct yk_tv *tv, struct yk_slice port, struct yk_slice name)
+{
+    set_text(tv->port, sizeof tv->port, port);
+    set_text(tv->name, sizeof tv->name, name);
+}
+
+static bool is_same_size(struct yk_mode a, struct yk_mode b)
+{
+    return a.width == b.width && a.height == b.height;
+}
+
+void yk_tv_add_mode(struct yk_tv *tv, struct yk_mode mode)
+{
+    size_t at = tv->mode_count;
+
+    for (size_t i = 0; i < tv->mode_count; i++) {
+        if (yk_mode_equal(tv->modes[i], mode)) {
+            return;
+        }
+        at = is_same_size(tv->modes[i], mode) ? i + 1 : at;
+    }
+    if (yk_mode_is_set(mode) && !mode.is_interlaced && tv->mode_count < YK_TV_MODES_MAX) {
+        memmove(tv->modes + at + 1, tv->modes + at, (tv->mode_count++ - at) * sizeof mode);
+        tv->modes[at] = mode;
+    }
+}
+
+bool yk_tv_equal(const struct yk_tv *a, const struct yk_tv *b)
+{
+    for (size_t i = 0; i < a->mode_count; i++) {
+        if (!yk_mode_equal(a->modes[i], b->modes[i])) {
+            return false;
+        }
+    }
+    return yk_slice_equal(yk_slice_of(a->port), yk_slice_of(b->port)) &&
+           yk_slice_equal(yk_slice_of(a->name), yk_slice_of(b->name)) &&
+           yk_mode_equal(a->mode, b->mode) && a->mode_count == b->mode_count;
+}
+
+static void write_text(struct yk_json_writer *writer, const char *key, const char *text)
+{
+    if (text[0] != '\0') {
+        yk_json_key(writer, key);
+        yk_json_string(writer, yk_slice_of(text));
+    }
+}
+
+/* One array [WIDTH, HEIGHT, HZ, ...] per size, which takes far less of a frame than texts. */
+static void write_modes(struct yk_json_writer *writer, const struct yk_tv *tv)
+{
+    yk_json_key(writer, "modes");
+    yk_json_open(writer, '[');
+    for (size_t i = 0; i < tv->mode_count;) {
+        const struct yk_mode first = tv->modes[i];
+
+        yk_json_open(writer, '[');
+        yk_json_unsigned(writer, first.width);
+        yk_json_unsigned(writer, first.height);
+        for (; i < tv->mode_count && is_same_size(tv->modes[i], first); i++) {
+            yk_json_unsigned(writer, tv->modes[i].hz);
+        }
+        yk_json_close(writer, ']');
+    }
+    yk_json_close(writer, ']');
+}
+
+void yk_tv_write(struct yk_json_writer *writer, const struct yk_tv *tv)
+{
+    if (yk_tv_is_set(tv)) {
+        yk_json_key(writer, "tv");
+        yk_json_open(writer, '{');
+        write_text(writer, "mode", YK_MODE_TEXT(tv->mode));
+        if (tv->mode_count > 0) {
+            write_modes(writer, tv);
+        }
+        write_text(writer, "name", tv->name);
+        write_text(writer, "port", tv->port);
+        yk_json_close(writer, '}');
+    }
+}
+
+#define ENCODED_MAX 96 /* bytes of a text in JSON; a longer one counts as absent */
+
+static struct yk_slice read_text(const struct yk_json *json, size_t object, const char *key,
+                                 uint8_t out[ENCODED_MAX])
+{
+    size_t token = yk_json_member(json, object, key);
+
+    if (token == 0 || json->tokens[token].type != YK_JSON_STRING ||
+        yk_json_encoded(json, token).size > ENCODED_MAX) {
+        return (struct yk_slice){NULL, 0};
+    }
+    return (struct yk_slice){out, yk_json_unescape(yk_json_raw_string(json, token), out)};
+}
+
+static void read_size(const struct yk_json *json, size_t array, struct yk_tv *tv)
+{
+    uint64_t numbers[3]; /* width, height and the latest rate */
+
+    for (size_t i = 0; array + 1 + i < json->tokens[array].next &&
+                       yk_json_get_uint(json, array + 1 + i, &numbers[i < 2 ? i : 2]);
+         i++) {
+        if (i >= 2) {
+            yk_tv_add_mode(tv, yk_mode_make(numbers[0], numbers[1], numbers[2]));
+        }
+    }
+}
+
+void yk_tv_read(const struct yk_json *json, size_t object, struct yk_tv *tv)
+{
+    uint8_t first[ENCODED_MAX], second[ENCODED_MAX];
+    struct yk_slice port;
+    size_t modes;
+
+    if (json->tokens[object].type != YK_JSON_OBJECT ||
+        (port = read_text(json, object, "port", first)).size == 0) {
+        return;
+    }
+    yk_tv_set_texts(tv, port, read_text(json, object, "name", second));
+    yk_mode_parse(read_text(json, object, "mode", first), &tv->mode);
+    modes = yk_json_member(json, object, "modes");
+    if (modes != 0 && json->tokens[modes].type == YK_JSON_ARRAY) {
+        for (size_t i = modes + 1; i < json->tokens[modes].next; i = json->tokens[i].next) {
+            read_size(json, i, tv);
+        }
+    }
+}

@@ -1,0 +1,44 @@
+#include "display/tv_watch.h"
+
+/* By the setting, or by a remote control. */
+static bool is_meant_off(const struct yk_power_machine *power)
+{
+    return yk_power_is_off(power) ||
+           (power->attempt.has_reacted && power->reading == YK_READING_OFF);
+}
+
+/* CEC needs the cable, so its silence adds nothing, except that switching on has failed. */
+static enum yk_fault power_fault(const struct yk_tv_sight *sight)
+{
+    const struct yk_power_attempt *attempt = &sight->power->attempt;
+    enum yk_fault fault = yk_power_fault(sight->power);
+    bool is_standby = sight->is_absent && sight->control == YK_DISPLAY_BY_CEC &&
+                      (attempt->target != YK_POWER_ON || attempt->has_reacted);
+
+    return fault == YK_FAULT_DISPLAY_UNREACHABLE && is_standby ? YK_FAULT_NONE : fault;
+}
+
+yk_faults yk_tv_watch_update(struct yk_tv_watch *watch, const struct yk_tv_sight *sight,
+                             yk_time now)
+{
+    static const struct yk_power_attempt none;
+    const struct yk_power_attempt *attempt = sight->power != NULL ? &sight->power->attempt : &none;
+    bool is_off = sight->power != NULL && is_meant_off(sight->power);
+    yk_faults faults = sight->power != NULL ? YK_FAULTS(power_fault(sight)) : YK_NO_FAULTS;
+
+    /* Without display control, power=on only ends the blanking: it switches no TV on. */
+    if (sight->is_connected || is_off || attempt->target != YK_POWER_ON ||
+        sight->control == YK_DISPLAY_BY_DRIVER) {
+        watch->awaited_since = 0;
+    } else if (watch->awaited_since == 0 && attempt->switched_on_at != watch->last_switch) {
+        watch->awaited_since = attempt->switched_on_at;
+    }
+    watch->last_switch = attempt->switched_on_at;
+    if (sight->is_absent && sight->is_paired && !is_off) {
+        yk_faults_add(&faults, YK_FAULT_NO_TV);
+        if (watch->awaited_since != 0 && now >= watch->awaited_since + YK_TV_WAIT) {
+            yk_faults_add(&faults, YK_FAULT_DISPLAY_MISSING);
+        }
+    }
+    return faults;
+}
