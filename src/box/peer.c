@@ -6,6 +6,7 @@
 #include "base/interface.h"
 #include "box/admin_client.h"
 #include "box/content/content.h"
+#include "box/content/lost.h"
 #include "box/link/link.h"
 
 static void observe(struct yk_box_origin *origin, const struct yk_box_peer *peer, const char *proof)
@@ -32,6 +33,11 @@ static void manage(const struct yk_box_request *request, const struct yk_box_sta
         yk_content_serve(request, reply);
     } else {
         yk_box_admin_call(request, reply);
+        if (request->verb == YK_BOX_EXPORT) {
+            yk_lost_export(reply);
+        } else if (request->verb == YK_BOX_RECREATE) {
+            yk_lost_expect(request->arguments, reply);
+        }
     }
 }
 

@@ -11,6 +11,7 @@
 #include "control/boxes/box_file.h"
 #include "control/core/model/values.h"
 #include "control/database/backup_answer.h"
+#include "control/file_answer.h"
 #include "control/pieces.h"
 #include "control/previews/preview_answer.h"
 #include "control/share.h"
@@ -223,7 +224,9 @@ static void send_answer(struct yk_exchange *exchange, const struct yk_control_ef
     if (token != NULL) {
         json_object_set_new(answer, "link", json_sprintf(YK_CONTROL_LINK, exchange->origin, token));
     }
-    if (yk_text_is(yk_text_of(answer, "type"), "metrics")) {
+    if (exchange->file_size != 0 || yk_text_is(yk_text_of(answer, "type"), "download")) {
+        yk_file_answer(exchange, answer);
+    } else if (yk_text_is(yk_text_of(answer, "type"), "metrics")) {
         send_monitoring(exchange, NULL);
     } else if (yk_text_is(yk_text_of(answer, "type"), "preview")) {
         yk_preview_answer(exchange, answer);
@@ -482,6 +485,7 @@ bool yk_server_listen(struct yk_server *server, struct yk_http_content content, 
     content.begin = begin_request;
     content.call = make_call;
     content.end = end_request;
+    content.next_part = yk_file_answer_continue;
     content.stream_read = read_stream;
     content.connections_max = YK_SERVER_CONNECTIONS;
     server->table = yk_module_table(YK_HTTP_MODULE, sizeof *server->table, why);

@@ -94,6 +94,8 @@ struct yk_http_content {
     void (*begin)(void *owner, struct yk_http_request *request);
     void (*call)(void *owner, struct yk_http_request *request);
     void (*end)(void *owner, struct yk_http_request *request);
+    /* The client has read all parts of `answer_parts` so far. Calls `add_part`, now or later. */
+    void (*next_part)(void *owner, struct yk_http_request *request);
     unsigned connections_max;      /* 0: YK_HTTP_CONNECTIONS_MAX */
     const char *certificate, *key; /* PEM; NULL: no TLS */
     /* The CA certificate that signed `certificate`, as PEM; NULL: none. Anybody may download it
@@ -151,4 +153,10 @@ struct yk_http_table {
      * take any time, as long as it keeps reading. */
     void (*answer_file)(struct yk_http_request *request, const char *type, int fd,
                         const char *const header[2]);
+    /* The same with `size` bytes that follow in parts. */
+    void (*answer_parts)(struct yk_http_request *request, const char *type, uint64_t size,
+                         const char *const header[2]);
+    /* Copies the first part, or one that `next_part` has asked for. An empty one cuts the
+     * connection, so that the client sees an incomplete answer. */
+    void (*add_part)(struct yk_http_request *request, const void *bytes, size_t size);
 };

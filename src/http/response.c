@@ -144,6 +144,62 @@ void response_answer_file(struct yk_http_request *request, const char *type, int
     connection_enter(connection, ANSWERED);
 }
 
+static ssize_t read_part(void *owner, uint64_t position, char *out, size_t capacity)
+{
+    struct connection *connection = owner;
+    const struct yk_http_content *content = &connection->http->content;
+    struct yk_http_request *request = &connection->request;
+
+    (void)position;
+    if (!connection->is_cut && connection->part_sent == request->size) {
+        content->next_part(content->owner, request);
+    }
+    if (connection->is_cut) {
+        return MHD_CONTENT_READER_END_WITH_ERROR;
+    }
+
+    size_t left = request->size - connection->part_sent, size = left < capacity ? left : capacity;
+
+    memcpy(out, request->body + connection->part_sent, size);
+    connection->part_sent += size;
+    if (size > 0) {
+        connection_enter(connection, ANSWERED);
+    } else {
+        connection_suspend(connection);
+    }
+    return (ssize_t)size;
+}
+
+void response_answer_parts(struct yk_http_request *request, const char *type, uint64_t size,
+                           const char *const header[2])
+{
+    struct connection *connection = (struct connection *)request;
+
+    connection->status = MHD_HTTP_OK;
+    connection->response = response_finish(
+        MHD_create_response_from_callback(size, FILE_BLOCK, read_part, connection, NULL), type);
+    if (connection->response != NULL) {
+        MHD_add_response_header(connection->response, header[0], header[1]);
+        MHD_add_response_header(connection->response, "X-Accel-Buffering", "no");
+    }
+}
+
+void response_add_part(struct yk_http_request *request, const void *bytes, size_t size)
+{
+    struct connection *connection = (struct connection *)request;
+
+    free(request->body);
+    request->body = size > 0 && connection->response != NULL ? malloc(size) : NULL;
+    if (request->body == NULL) {
+        connection_cut(connection);
+        return;
+    }
+    memcpy(request->body, bytes, size);
+    request->size = size;
+    connection->part_sent = 0;
+    connection_enter(connection, ANSWERED);
+}
+
 void response_refuse(struct connection *connection, unsigned status, const char *text)
 {
     static const char *const allow[] = {"Allow", "GET, HEAD"}, *const retry[] = {"Retry-After",

@@ -2,17 +2,15 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "base/file.h"
+#include "box/content/lost.h"
 #include "box/content/upload.h"
 #include "box/link/arguments.h"
-
-/* The encoder would refuse a playlist with larger values. */
-#define SECONDS_MAX 86400
-#define UNTIL_MAX 300000000000
 
 struct arguments {
     struct yk_box_value node, file, name, bytes, stamp, offset, revision, order, seconds, last_day,
@@ -50,10 +48,10 @@ static json_t *read_default_seconds(const struct yk_content_store *store)
 }
 
 /* `name` is that of the changed file, or NULL. */
-static bool reply_with_list(const struct yk_content_store *store, const char *name)
+static bool reply_with_list(struct yk_content_store *store, const char *name)
 {
     struct yk_upload_space space = yk_upload_space();
-    json_t *files = json_array(), *uploads = json_array();
+    json_t *files = json_array(), *uploads = json_array(), *lost = json_array();
 
     for (size_t i = 0; i < store->files.count; i++) {
         json_array_append_new(files, describe_file(&store->files.items[i]));
@@ -65,10 +63,15 @@ static bool reply_with_list(const struct yk_content_store *store, const char *na
                                                  upload->name, "bytes", upload->bytes, "offset",
                                                  yk_upload_offset(upload)));
     }
+    for (size_t i = 0; i < store->lost.count; i++) {
+        if (yk_lost_is_missing(store, &store->lost.items[i])) {
+            json_array_append_new(lost, describe_file(&store->lost.items[i]));
+        }
+    }
     store->reply->result = json_pack(
-        "{s:o, s:o, s:I, s:I, s:I, s:I, s:i, s:o, s:s*}", "files", files, "uploads", uploads,
-        "revision", store->files.revision, "free_bytes", space.free, "total_bytes", space.total,
-        "file_bytes_max", YK_UPLOAD_BYTES_MAX, "piece_bytes", (int)YK_BOX_PIECE_MAX,
+        "{s:o, s:o, s:o, s:I, s:I, s:I, s:I, s:i, s:o, s:s*}", "files", files, "uploads", uploads,
+        "lost", lost, "revision", store->files.revision, "free_bytes", space.free, "total_bytes",
+        space.total, "file_bytes_max", YK_UPLOAD_BYTES_MAX, "piece_bytes", (int)YK_BOX_PIECE_MAX,
         "default_seconds", read_default_seconds(store), "name", name);
     return true;
 }
@@ -171,7 +174,12 @@ static bool delete_item(struct yk_content_store *store, const struct arguments *
     bool is_upload = yk_content_find(&store->uploads, given->file.text) != NULL;
     struct yk_content_list *list = is_upload ? &store->uploads : &store->files;
     struct yk_content_item *listed = yk_content_find(list, given->file.text);
+    struct yk_content_item *lost = yk_content_find(&store->lost, given->file.text);
 
+    if (listed == NULL && lost != NULL) {
+        lost->is_settled = true;
+        return yk_content_save(store, &store->lost) && reply_with_list(store, lost->name);
+    }
     if (listed == NULL) {
         return yk_content_fail_unknown(store);
     }
@@ -200,6 +208,35 @@ static bool read_thumbnail(struct yk_content_store *store, const struct argument
            yk_content_check(store, errno);
 }
 
+/* A file never changes under its ID, so its pieces fit together. */
+static bool read_piece(struct yk_content_store *store, const struct arguments *given)
+{
+    const struct yk_content_item *file = yk_content_find(&store->files, given->file.text);
+    struct yk_box_payload *piece = &store->reply->payload;
+
+    if (file == NULL) {
+        return yk_content_fail_unknown(store);
+    }
+    if (given->offset.number >= file->bytes) {
+        return yk_box_fail(store->reply, YK_BOX_INVALID, "offset",
+                           "offset: the file has only %lld bytes; use a smaller one", file->bytes);
+    }
+    piece->bytes = malloc(YK_BOX_MESSAGE_MAX);
+
+    int fd = open(YK_CONTENT_PATH(store, file, PUBLISHED), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+    ssize_t size = fd >= 0 && piece->bytes != NULL
+                       ? pread(fd, piece->bytes, YK_BOX_MESSAGE_MAX, given->offset.number)
+                       : -1;
+    int error = size > 0 ? 0 : size == 0 ? EIO : errno;
+
+    if (fd >= 0) {
+        close(fd);
+    }
+    piece->size = size > 0 ? (size_t)size : 0;
+    store->reply->result = json_pack("{s:s, s:I}", "name", file->name, "bytes", file->bytes);
+    return yk_content_check(store, error);
+}
+
 #define ARGUMENT(...) YK_BOX_ARGUMENT(struct arguments, __VA_ARGS__)
 #define NODE_ID ARGUMENT(node, TEXT, REQUIRED, 1, YK_ID_MAX)
 #define FILE_ID ARGUMENT(file, TEXT, REQUIRED, 1, YK_CONTENT_ID_LENGTH)
@@ -218,10 +255,12 @@ static const struct handler {
                         {NODE_ID, NUMBER(revision),
                          ARGUMENT(order, ARRAY, REQUIRED, 0, YK_CONTENT_FILES_MAX)}},
     [YK_BOX_EDIT] = {edit,
-                     {NODE_ID, FILE_ID, ARGUMENT(seconds, INTEGER, OPTIONAL, 1, SECONDS_MAX),
+                     {NODE_ID, FILE_ID,
+                      ARGUMENT(seconds, INTEGER, OPTIONAL, 1, YK_CONTENT_SECONDS_MAX),
                       ARGUMENT(last_day, TEXT, OPTIONAL, 1, 10),
-                      ARGUMENT(until, INTEGER, OPTIONAL, 1, UNTIL_MAX)}},
+                      ARGUMENT(until, INTEGER, OPTIONAL, 1, YK_CONTENT_UNTIL_MAX)}},
     [YK_BOX_DELETE] = {delete_item, {NODE_ID, FILE_ID}},
+    [YK_BOX_DOWNLOAD] = {read_piece, {NODE_ID, FILE_ID, NUMBER(offset)}},
     [YK_BOX_THUMBNAIL] = {read_thumbnail, {NODE_ID, FILE_ID}},
 };
 

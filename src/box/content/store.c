@@ -31,9 +31,8 @@ static const struct yk_box_member texts[] = {
 
 #define NUMBER(field) YK_BOX_MEMBER(struct yk_content_item, #field, field, NULL, 0)
 static const struct yk_box_member numbers[] = {
-    NUMBER(bytes),       NUMBER(width),   NUMBER(height),
-    NUMBER(duration_ms), NUMBER(seconds), NUMBER(until),
-    NUMBER(synced),      NUMBER(writer),  {0},
+    NUMBER(bytes), NUMBER(width),  NUMBER(height), NUMBER(duration_ms), NUMBER(seconds),
+    NUMBER(until), NUMBER(synced), NUMBER(writer), NUMBER(is_settled),  {0},
 };
 
 static json_int_t *number_of(struct yk_content_item *item, const struct yk_box_member *number)
@@ -163,7 +162,7 @@ void yk_content_sweep_all(void)
 
 /* ---- the lists */
 
-static bool read_list(struct yk_content_list *list, const json_t *document)
+bool yk_content_list_read(struct yk_content_list *list, const json_t *document)
 {
     const json_t *rows = json_object_get(document, "files");
     bool good = json_integer_value(json_object_get(document, "v")) == FORMAT &&
@@ -194,10 +193,10 @@ static bool load(struct yk_content_store *store, struct yk_content_list *list, c
     }
 
     json_t *document = json_load_file(path, 0, NULL);
-    bool good = read_list(list, document);
+    bool good = yk_content_list_read(list, document);
 
     json_decref(document);
-    if (!good && list == &store->uploads) {
+    if (!good && list != &store->files) {
         list->count = 0; /* they can be sent again */
         return true;
     }
@@ -206,10 +205,9 @@ static bool load(struct yk_content_store *store, struct yk_content_list *list, c
                                "remove the source and add it again");
 }
 
-bool yk_content_save(struct yk_content_store *store, struct yk_content_list *list)
+json_t *yk_content_list_write(struct yk_content_list *list)
 {
     json_t *rows = json_array();
-    char path[YK_CONTENT_PATH_SIZE];
 
     for (struct yk_content_item *item = list->items; item < list->items + list->count; item++) {
         json_t *row = json_object();
@@ -222,10 +220,17 @@ bool yk_content_save(struct yk_content_store *store, struct yk_content_list *lis
         }
         json_array_append_new(rows, row);
     }
-    snprintf(path, sizeof path, "%s/%s", store->folder, list->file_name);
+    return json_pack("{s:i, s:I, s:o}", "v", FORMAT, "revision", list->revision, "files", rows);
+}
 
-    json_t *document =
-        json_pack("{s:i, s:I, s:o}", "v", FORMAT, "revision", ++list->revision, "files", rows);
+bool yk_content_save(struct yk_content_store *store, struct yk_content_list *list)
+{
+    char path[YK_CONTENT_PATH_SIZE];
+
+    snprintf(path, sizeof path, "%s/%s", store->folder, list->file_name);
+    list->revision++;
+
+    json_t *document = yk_content_list_write(list);
     char *text = json_dumps(document, JSON_COMPACT);
     /* Both modes let the encoder read the list. The folder's mode keeps others out. */
     enum yk_atomic_mode mode = yk_file_is_there(path) ? YK_ATOMIC_EDIT : YK_ATOMIC_CREATE_PUBLIC;
@@ -262,7 +267,8 @@ bool yk_content_lock(struct yk_content_store *store)
 {
     if (!yk_content_check(store, TEMP_FAILURE_RETRY(flock(store->fd, LOCK_EX)) == 0 ? 0 : errno) ||
         !load(store, &store->files, ".playlist.json") ||
-        !load(store, &store->uploads, ".uploads.json")) {
+        !load(store, &store->uploads, ".uploads.json") ||
+        !load(store, &store->lost, ".lost.json")) {
         return false;
     }
     drop_ended_uploads(store);

@@ -1,5 +1,5 @@
-/* store.h - a source's folder of uploaded files. Its two lists are replaced atomically, and a file
- * that neither names is deleted, so a change can be interrupted anywhere. */
+/* store.h - a source's folder of uploaded files. Its lists are replaced atomically, and a file
+ * that none names is deleted, so a change can be interrupted anywhere. */
 #pragma once
 
 #include "base/source_label.h"
@@ -9,6 +9,9 @@
 #define YK_CONTENT_STAMP_MAX 128
 #define YK_CONTENT_ID_LENGTH 16
 #define YK_CONTENT_PATH_SIZE 160
+/* The encoder would refuse a playlist with larger values. */
+#define YK_CONTENT_SECONDS_MAX 86400
+#define YK_CONTENT_UNTIL_MAX 300000000000
 #define YK_CONTENT_USE_APT "this box is a Debian host; update it with apt"
 
 /* A file or an unfinished upload. */
@@ -21,6 +24,7 @@ struct yk_content_item {
     char kind[sizeof "image"];
     char last_day[sizeof "2030-12-31"];
     json_int_t width, height, duration_ms, seconds, until;
+    json_int_t is_settled; /* a lost file was uploaded again, or given up */
 
     /* An upload. */
     char stamp[YK_CONTENT_STAMP_MAX + 1];
@@ -41,7 +45,8 @@ struct yk_content_store {
     int fd;             /* of the folder, locked */
     bool is_for_update; /* holds one upload, which is never published: root takes it */
     struct yk_content_list files, uploads;
-    struct yk_box_reply *reply; /* gets all errors */
+    struct yk_content_list lost; /* see lost.h */
+    struct yk_box_reply *reply;  /* gets all errors */
 };
 
 enum yk_content_form { YK_CONTENT_PUBLISHED, YK_CONTENT_PARTIAL, YK_CONTENT_THUMBNAIL };
@@ -54,6 +59,9 @@ void yk_content_unlock(struct yk_content_store *store);
 bool yk_content_lock(struct yk_content_store *store);
 /* Writes one list with a new revision, and deletes the files that are no longer listed. */
 bool yk_content_save(struct yk_content_store *store, struct yk_content_list *list);
+/* A list as it is saved. The first returns a new object, and the second needs an empty list. */
+json_t *yk_content_list_write(struct yk_content_list *list);
+bool yk_content_list_read(struct yk_content_list *list, const json_t *document);
 /* Deletes abandoned uploads and unlisted files of all sources. */
 void yk_content_sweep_all(void);
 

@@ -11,6 +11,7 @@
 
 #include "base/atomic.h"
 #include "base/file.h"
+#include "box/content/lost.h"
 #include "box/probe.h"
 
 #define UPLOADS_MAX 16
@@ -181,16 +182,19 @@ static bool publish(struct yk_content_store *store, struct yk_content_item *file
     if (upload == NULL || place == NULL) {
         return upload == NULL && yk_content_fail_unknown(store);
     }
-    if (place == store->files.items + store->files.count) {
-        *place = (struct yk_content_item){0};
-        store->files.count++;
-    }
+
+    bool is_new = place == store->files.items + store->files.count;
+
+    place = is_new ? yk_lost_make_place(store, file->name) : place;
+
+    bool was_lost = is_new && place->name[0] != '\0';
+
     snprintf(file->kind, sizeof file->kind, "%s", probe->is_image ? "image" : "video");
     file->width = probe->width;
     file->height = probe->height;
     file->duration_ms = probe->duration_ms;
     file->seconds = probe->is_image ? place->seconds : 0;
-    if (!yk_content_has_expired(place)) {
+    if (was_lost || !yk_content_has_expired(place)) {
         memcpy(file->last_day, place->last_day, sizeof file->last_day);
         file->until = place->until;
     }
@@ -203,7 +207,8 @@ static bool publish(struct yk_content_store *store, struct yk_content_item *file
            yk_content_check(store, yk_atomic_write(YK_CONTENT_PATH(store, file, THUMBNAIL),
                                                    probe->jpeg, probe->jpeg_size, YK_ATOMIC_REPLACE,
                                                    &(const char *){0})) &&
-           yk_content_save(store, &store->files);
+           yk_content_save(store, &store->files) &&
+           (!was_lost || yk_content_save(store, &store->lost));
 }
 
 /* If the check itself fails, the upload stays, so that it need not be sent again. */

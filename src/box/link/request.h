@@ -43,6 +43,9 @@
     X(UPDATE, "update", WRITE)                                                                   \
     X(RESET, "reset", WRITE)                                                                     \
     X(TIME, "time", WRITE)                                                                       \
+    X(EXPORT, "export", READ)                                                                    \
+    X(RECREATE, "recreate", WRITE)                                                               \
+    X(DOWNLOAD, "download", CONTENT)                                                             \
     X(FILES, "files", CONTENT)                                                                   \
     X(UPLOAD, "upload", CONTENT)                                                                 \
     X(PUT, "put", CONTENT)                                                                       \
@@ -95,7 +98,7 @@ struct yk_box_reply {
     char version[32];              /* hello; since 0.4.0, every reply */
     char link[512];                /* start-site: where the browser goes next */
     json_t *result;                /* management: an object, or NULL */
-    struct yk_box_payload payload; /* thumbnail */
+    struct yk_box_payload payload; /* thumbnail, download */
 };
 
 /* Whether a refusal means "update this box". Only for requests that are new in 0.4.0: older

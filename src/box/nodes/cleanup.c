@@ -1,13 +1,16 @@
 #include "box/nodes/cleanup.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/atomic.h"
 #include "base/file.h"
 #include "box/nodes/command.h"
 #include "box/nodes/media.h"
 #include "box/nodes/node.h"
+#include "box/site.h"
 #include "box/state.h"
 #include "config/folder.h"
 #include "config/site_file.h"
@@ -99,6 +102,33 @@ void yk_box_cleanup_run(void)
     }
 }
 
+void yk_box_cleanup_kept(const char *id)
+{
+    delete_files(YK_BOX_KEPT_FOLDER, id);
+}
+
+static bool keep_stream(const char *id, struct yk_refusal *why)
+{
+    char path[YK_PATH_MAX];
+    json_t *document = NULL;
+
+    snprintf(path, sizeof path, YK_SITE_FOLDER "/%s.json", id);
+    yk_box_site_read(path, &document, &(struct stat){0}, why);
+    snprintf(path, sizeof path, YK_BOX_KEPT_FOLDER "/%s.json", id);
+    (void)mkdir(YK_BOX_KEPT_FOLDER, 0700);
+
+    char *text = json_dumps(document, 0);
+    int error = text != NULL ? yk_atomic_write(path, text, strlen(text), YK_ATOMIC_REPLACE,
+                                               &(const char *){0})
+                             : ENOMEM;
+
+    free(text);
+    json_decref(document);
+    yk_box_sync();
+    return error == 0 || yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                                   "%s: cannot write: %s; restart the box", path, strerror(error));
+}
+
 bool yk_box_cleanup_copy(const char *original, struct yk_refusal *why)
 {
     json_t *nodes = yk_box_node_list(), *appliances = json_array();
@@ -106,13 +136,15 @@ bool yk_box_cleanup_copy(const char *original, struct yk_refusal *why)
 
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const char *id = yk_box_text_of(json_array_get(nodes, i), "id");
+        const char *type = yk_box_text_of(json_array_get(nodes, i), "type");
 
         if (strncmp(id, original, strlen(original)) != 0) {
             continue;
         }
         if (yk_box_has_node(id)) {
-            good = yk_box_remove_copied_node(id, why) && good;
-        } else if (!yk_file_is_there(YK_BOX_MEDIA_PATH(id))) {
+            good = (strcmp(type, "stream") != 0 || keep_stream(id, why)) &&
+                   yk_box_remove_copied_node(id, why) && good;
+        } else if (strcmp(type, "kept") != 0) {
             json_array_append_new(appliances, json_string(id));
         }
     }

@@ -17,6 +17,8 @@ void yk_box_cleanup_cancel(void);
 /* Does what is noted, if anything. */
 void yk_box_cleanup_run(void);
 
-/* Removes the nodes that were added on the box `original`, without telling the site. Uploads are
- * kept. */
+/* Removes the nodes that were added on the box `original`, without telling the site. Uploads and
+ * streams are kept. */
 bool yk_box_cleanup_copy(const char *original, struct yk_refusal *why);
+/* Deletes a kept stream, if there is one. */
+void yk_box_cleanup_kept(const char *id);

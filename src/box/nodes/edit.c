@@ -83,7 +83,7 @@ static void set_form(struct line *line, const struct yk_box_form *form)
     }
 }
 
-static bool finish(const char *id, bool needs_label, struct yk_box_reply *reply)
+static bool finish(const char *id, bool needs_label, const char *kept, struct yk_box_reply *reply)
 {
     struct yk_box_node node;
 
@@ -95,19 +95,11 @@ static bool finish(const char *id, bool needs_label, struct yk_box_reply *reply)
     }
     json_decref(node.view);
     yk_box_cleanup_cancel();
+    if (kept != NULL) {
+        yk_box_cleanup_kept(kept);
+    }
     reply->result = json_pack("{s:s, s:o}", "node", id, "nodes", yk_box_node_list());
     return true;
-}
-
-static bool check_kept(const char *id, struct yk_box_reply *reply)
-{
-    struct yk_box_node node;
-    bool is_known = yk_box_node_read(&node, id, reply);
-
-    json_decref(node.view);
-    return is_known && (node.type == YK_BOX_NODE_KEPT ||
-                        yk_box_fail(reply, YK_BOX_INVALID, "kept",
-                                    "kept: \"%s\" is in use; choose a node of the type kept", id));
 }
 
 /* The node must be new, because the cleanup after a failure removes it. */
@@ -131,14 +123,13 @@ bool yk_box_add(const char *box, struct yk_box_form *form, struct yk_box_reply *
     const char *existing = form->stored.type == YK_BOX_NODE_DESK ? box : form->picture.text;
     bool has_files = form->stored.type == YK_BOX_NODE_FILES;
     const char *kept = form->kept.text;
-    struct yk_id id;
+    struct yk_id id = form->id;
     struct line line = {
         .command.argv = {"yoke", "add", kind, existing != NULL ? existing : id.text, "--json"},
         .words = 5};
 
-    if ((kept != NULL && !check_kept(kept, reply)) ||
-        !(existing != NULL ? choose_input_id(&id, existing, reply)
-                           : yk_box_node_make_id(&id, box, reply)) ||
+    if (!(existing != NULL ? choose_input_id(&id, existing, reply)
+                           : id.size > 0 || yk_box_node_make_id(&id, box, reply)) ||
         !yk_box_cleanup_note(YK_BOX_CLEANUP_NODE, json_pack("[s]", id.text), reply)) {
         return false;
     }
@@ -148,9 +139,9 @@ bool yk_box_add(const char *box, struct yk_box_form *form, struct yk_box_reply *
     set_form(&line, form);
     if ((!has_files || yk_box_media_provide(id.text, kept, reply)) &&
         yk_box_save(&line.command, &(size_t){0}, reply)) {
-        return finish(id.text, has_files, reply);
+        return finish(id.text, has_files, kept, reply);
     }
-    if (kept != NULL) {
+    if (has_files && kept != NULL) {
         yk_box_media_provide(kept, id.text, &(struct yk_box_reply){0});
     }
     yk_box_cleanup_run();
@@ -167,7 +158,7 @@ bool yk_box_change(const struct yk_box_form *form, struct yk_box_reply *reply)
     set_form(&line, form);
     set(&line, "reset", line.resets[0] != '\0' ? line.resets : NULL);
     return (line.words == bare || yk_box_save(&line.command, &(size_t){0}, reply)) &&
-           finish(form->stored.id.text, false, reply);
+           finish(form->stored.id.text, false, NULL, reply);
 }
 
 bool yk_box_remove(const char *box, const struct yk_box_node *node, struct yk_box_reply *reply)
@@ -190,6 +181,7 @@ bool yk_box_remove(const char *box, const struct yk_box_node *node, struct yk_bo
         (node->type == YK_BOX_NODE_KEPT || yk_box_save(&command, &(size_t){0}, reply)) &&
         (!has_media || yk_box_media_delete(id, &why) || yk_box_explain(reply, &why, YK_BOX_REMEDY));
 
+    yk_box_cleanup_kept(id);
     yk_box_cleanup_cancel();
     reply->result = good ? json_pack("{s:o}", "nodes", yk_box_node_list()) : NULL;
     return good;

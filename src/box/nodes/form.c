@@ -148,6 +148,33 @@ static bool check_size(const struct yk_box_form *form, const json_t *size,
            yk_box_fail(reply, YK_BOX_INVALID, "size", "%s", why.text);
 }
 
+/* A kept stream supplies the address, and stays encrypted. */
+static bool resolve_kept(struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    struct yk_box_node kept;
+
+    if (!form->kept.is_given) {
+        return true;
+    }
+    if (!yk_box_node_read(&kept, form->kept.text, reply)) {
+        return false;
+    }
+    if (!form->encrypt.is_given && json_is_true(json_object_get(kept.view, "encrypt"))) {
+        form->encrypt = (struct yk_box_value){.is_given = true, .number = 1};
+    }
+    json_decref(kept.view);
+    if (kept.type != YK_BOX_NODE_KEPT) {
+        return INVALID("kept", "\"%s\" is in use; choose a node of the type kept", kept.id.text);
+    }
+    if (!form->url.is_given) {
+        memcpy(form->source, kept.source, sizeof form->source);
+        memcpy(form->fingerprint, kept.fingerprint, sizeof form->fingerprint);
+    }
+    return (kept.source[0] != '\0') == (form->stored.type == YK_BOX_NODE_STREAM) ||
+           INVALID("kept", "restore it with the type %s",
+                   kept.source[0] != '\0' ? "stream" : "files");
+}
+
 static bool resolve_stream(struct yk_box_form *form, struct yk_box_reply *reply)
 {
     char typed[YK_URL_MAX], url[YK_URL_MAX];
@@ -265,7 +292,10 @@ static bool resolve(struct yk_box_form *form, struct yk_box_reply *reply)
     memcpy(form->source, form->stored.source, sizeof form->source);
     switch (form->stored.type) {
     case YK_BOX_NODE_STREAM:
-        return resolve_stream(form, reply) && resolve_certificate(form, reply);
+        return resolve_kept(form, reply) && resolve_stream(form, reply) &&
+               resolve_certificate(form, reply);
+    case YK_BOX_NODE_FILES:
+        return resolve_kept(form, reply);
     case YK_BOX_NODE_CAPTURE:
         return resolve_capture(form, reply);
     case YK_BOX_NODE_TEST:

@@ -10,6 +10,7 @@
 struct yk_box_form {
     YK_BOX_FIELDS(YK_BOX_FORM_VALUE)
     struct yk_box_node stored; /* of a new node, only the type; the caller frees the view */
+    struct yk_id id;           /* of a new node; "none": a random one */
     char source[YK_URL_MAX];   /* the resulting "driver.source"; "" for new files, or none */
     char fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* the resulting "driver.certificate" */
 };

@@ -1,12 +1,14 @@
 #include "box/nodes/login.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/refusal.h"
 #include "core/wire/types.h"
 
 #define JOINED_MAX (2 * YK_URL_MAX)
+#define TOKEN_MIN 16 /* letters and digits in a row */
 
 struct parts {
     struct yk_slice scheme, user, password, host;
@@ -37,6 +39,29 @@ static struct parts split(const char *at)
 bool yk_box_url_has_login(const char *url)
 {
     return split(url).user.size + split(url).password.size > 0;
+}
+
+bool yk_box_url_without_secrets(char out[YK_URL_MAX], const char *url)
+{
+    char normal[YK_URL_MAX];
+    size_t run = 0;
+
+    if (!yk_url_normalize(normal, url) || strstr(YK_URL_REDACTED(url), "://...") != NULL) {
+        return false;
+    }
+
+    struct parts parts = split(normal);
+    const char *host = (const char *)parts.host.data, *end = host + strcspn(host, "?#");
+
+    for (const char *at = host + parts.host.size; at < end; at++) {
+        run = isalnum((unsigned char)*at) ? run + 1 : 0;
+        if (run == TOKEN_MIN || (run == 0 && strchr("/._-", *at) == NULL)) {
+            return false;
+        }
+    }
+    snprintf(out, YK_URL_MAX, "%.*s//%.*s", (int)parts.scheme.size, normal, (int)(end - host),
+             host);
+    return true;
 }
 
 static void append(char url[JOINED_MAX], const char *plain, struct yk_slice otherwise,

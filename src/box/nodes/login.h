@@ -3,6 +3,10 @@
 
 #include "media/url.h"
 
+/* Writes the URL without login, query and fragment. Accepts any text. False if the rest may still
+ * hold a secret: the host is ambiguous, or the path looks like parameters or a token. */
+bool yk_box_url_without_secrets(char out[YK_URL_MAX], const char *url);
+
 bool yk_box_url_has_login(const char *url);
 /* Writes `url` with this user and password, which are plain text. NULL keeps that of `url`, or else
  * that of `stored` if scheme, host and port are the same. `stored` may be "". An empty user removes

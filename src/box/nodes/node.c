@@ -8,6 +8,7 @@
 #include "box/nodes/login.h"
 #include "box/nodes/media.h"
 #include "box/site.h"
+#include "box/state.h"
 #include "config/folder.h"
 #include "config/site_file.h"
 #include "media/audio_output.h"
@@ -208,8 +209,10 @@ static bool read_file(struct yk_box_node *node, const char *folder)
 
 static bool read_kept(struct yk_box_node *node)
 {
+    if (was_made_by_a_box(node->id.text) && !read_file(node, YK_BOX_KEPT_FOLDER)) {
+        node->view = yk_box_media_read_label(node->id.text);
+    }
     node->type = YK_BOX_NODE_KEPT;
-    node->view = was_made_by_a_box(node->id.text) ? yk_box_media_read_label(node->id.text) : NULL;
     return node->view != NULL;
 }
 
@@ -256,5 +259,6 @@ json_t *yk_box_node_list(void)
     list_matches(list, YK_SITE_FOLDER "/*.json", false);
     list_matches(list, YK_APPLIANCE_FOLDER "/*.json", false);
     list_matches(list, YK_BOX_MEDIA_PATH("*"), true);
+    list_matches(list, YK_BOX_KEPT_FOLDER "/*.json", true);
     return list;
 }

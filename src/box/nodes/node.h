@@ -6,6 +6,9 @@
 #include "media/fingerprint.h"
 #include "media/url.h"
 
+/* Has the node files of a moved disk's streams, which only root may read. */
+#define YK_BOX_KEPT_FOLDER YK_BOX_STATE_FOLDER "/kept"
+
 #define YK_BOX_NODE_ENUM(NAME, ...) YK_BOX_NODE_##NAME,
 enum yk_box_node_type { YK_BOX_NODE_TYPES(YK_BOX_NODE_ENUM) YK_BOX_NODE_END };
 

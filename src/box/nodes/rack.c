@@ -175,3 +175,16 @@ bool yk_box_import(const char *box, const json_t *arguments, struct yk_box_reply
     return yk_box_cleanup_note(YK_BOX_CLEANUP_APPLIANCES, new_ids, reply) &&
            import_rows(rows, json_array_size(list.array), reply);
 }
+
+bool yk_box_import_as(const char *box, const struct yk_id *id, const json_t *object,
+                      struct yk_box_reply *reply)
+{
+    struct row row;
+
+    if (!read_row(&row, object, box, reply)) {
+        return false;
+    }
+    row.node = *id;
+    return yk_box_cleanup_note(YK_BOX_CLEANUP_APPLIANCES, json_pack("[s]", id->text), reply) &&
+           import_rows(&row, 1, reply);
+}

@@ -9,6 +9,7 @@
 #include "box/nodes/cleanup.h"
 #include "box/nodes/command.h"
 #include "box/nodes/edit.h"
+#include "box/nodes/export.h"
 #include "box/nodes/hardware.h"
 #include "box/nodes/image.h"
 #include "box/nodes/rack.h"
@@ -161,6 +162,10 @@ bool yk_box_nodes_execute(const char *box, const struct yk_box_request *request,
         return yk_box_key_round(request, reply);
     case YK_BOX_DESCRIBE:
         return has_no_arguments(request, reply) && describe(reply);
+    case YK_BOX_EXPORT:
+        return has_no_arguments(request, reply) && yk_box_export(reply);
+    case YK_BOX_RECREATE:
+        return yk_box_recreate(box, request->arguments, reply);
     case YK_BOX_REPORT:
         return has_no_arguments(request, reply) && report(reply);
     case YK_BOX_REBOOT:

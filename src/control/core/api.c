@@ -12,6 +12,7 @@
 #include "control/core/calls/adoption.h"
 #include "control/core/calls/backup_call.h"
 #include "control/core/calls/box_calls.h"
+#include "control/core/calls/box_replacement.h"
 #include "control/core/calls/deferral_calls.h"
 #include "control/core/calls/events.h"
 #include "control/core/calls/exception_calls.h"
@@ -95,6 +96,11 @@ static const struct yk_api_row rows[] = {
      "code:x name:sn address:sn room:sn replaces:sn"},
     {"POST", "/key-rotation", YK_RANK_ADMIN, STORE, yk_post_key_rotation, NULL, ""},
     {"POST", "/clock", YK_RANK_ADMIN, MEMORY, yk_post_clock, NULL, "time:i dry:b"},
+    {"GET", "/boxes/#/replacement", YK_RANK_ADMIN, MEMORY, yk_get_replacement, NULL, ""},
+    {"POST", "/boxes/#/replacement", YK_RANK_ADMIN, MEMORY, yk_post_replacement, NULL,
+     "node:s settings:x"},
+    {"DELETE", "/boxes/#/replacement", YK_RANK_ADMIN, STORE, yk_delete_replacement, NULL, ""},
+    {"POST", "/boxes/#/return", YK_RANK_ADMIN, STORE, yk_post_box_return, NULL, ""},
     {"POST", "/box-file", YK_RANK_ADMIN, MEMORY, yk_post_box_file, NULL, ""},
     {"PUT", "/silences/#", YK_RANK_ADMIN, STORE, yk_put_silence, NULL, "minutes:i reason:sn"},
     {"DELETE", "/silences/#", YK_RANK_ADMIN, STORE, yk_delete_silence, NULL, ""},
@@ -155,6 +161,7 @@ static const struct {
     {{"PUT", "/sources/#/files/#", TO_SOURCE, "seconds:x last_day:sn"}, YK_BOX_EDIT},
     {{"DELETE", "/sources/#/files/#", TO_SOURCE, ""}, YK_BOX_DELETE},
     {{"GET", "/sources/#/files/#/picture", TO_SOURCE, "v:s"}, YK_BOX_THUMBNAIL},
+    {{"GET", "/sources/#/files/#/download", TO_SOURCE, "offset:s"}, YK_BOX_DOWNLOAD},
     {{"POST", "/sources/#/uploads", TO_SOURCE, "name:x bytes:x stamp:x"}, YK_BOX_UPLOAD},
     {{"PUT", "/sources/#/uploads/#", TO_SOURCE, "offset:s wait:s"}, YK_BOX_PUT},
 };

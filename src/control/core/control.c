@@ -8,7 +8,9 @@
 #include "control/core/api.h"
 #include "control/core/calls/adoption.h"
 #include "control/core/calls/box_errands.h"
+#include "control/core/calls/box_export.h"
 #include "control/core/calls/box_queue.h"
+#include "control/core/calls/box_replacement.h"
 #include "control/core/calls/events.h"
 #include "control/core/calls/key_rotation.h"
 #include "control/core/calls/previews.h"
@@ -29,6 +31,9 @@
 /* In the order in which a box gets them. */
 static const struct yk_box_errand *const errands[] = {
     &yk_time_errand,
+    &yk_export_errand,
+    &yk_describe_errand,
+    &yk_replacement_errand,
     NULL,
 };
 

@@ -31,11 +31,37 @@ START_TEST(only_the_same_server_inherits_the_login)
 }
 END_TEST
 
+START_TEST(an_exported_address_has_no_secret)
+{
+    static const char *const cases[][2] = {
+        {STORED, "rtsp://camera/main"},
+        {"RTSP://me:a/b?c@10.0.5.9:554/h264Preview_01_main",
+         "rtsp://10.0.5.9:554/h264Preview_01_main"},
+        {"srt://camera:9000?passphrase=secret", "srt://camera:9000"},
+        {"https://cdn.example/live/index.m3u8?token=1#secret",
+         "https://cdn.example/live/index.m3u8"},
+        {"rtsp://camera/user=me&password=secret", "refused"},
+        {"rtsp://camera/user%3Dme", "refused"},
+        {"http://camera/live;session", "refused"},
+        {"rtsps://camera:7441/Ab3dEf6hIj9lMn2p?enableSrtp", "refused"},
+        {"rtsp://me.too:1234/secret@camera/main", "refused"},
+        {"me:secret@camera", "refused"},
+        {"", "refused"}};
+    char out[YK_URL_MAX];
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        ck_assert_str_eq(yk_box_url_without_secrets(out, cases[i][0]) ? out : "refused",
+                         cases[i][1]);
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
         user_and_password_change_separately,
         only_the_same_server_inherits_the_login,
+        an_exported_address_has_no_secret,
         NULL,
     };
 

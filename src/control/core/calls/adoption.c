@@ -6,7 +6,7 @@
 #include "control/core/calls/adoption_search.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/views.h"
-#include "control/core/model/name_index.h"
+#include "control/core/model/box_nodes.h"
 
 #define TIME_LIMIT (200 * YK_SECOND)  /* for all stages; clients wait 4 minutes */
 #define SCREEN_LIMIT (15 * YK_SECOND) /* from the confirmation until the screen is heard */
@@ -154,29 +154,6 @@ static void begin_job(struct yk_control *control, enum stage stage)
     yk_control_emit(control, YK_CONTROL_BOX_JOB, NULL)->box_job = &adoption->job;
 }
 
-static bool has_live_device(const struct yk_control *control, const json_t *ids)
-{
-    for (size_t i = 0; i < json_array_size(ids); i++) {
-        if (yk_device_is_live(control,
-                              yk_device_find(control, json_string_value(json_array_get(ids, i))))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* A screen may share its name with a source, or with a screen of another room. But `yoke add` on
- * the box refuses the name of any live node, so such a name is set when the screen exists. */
-static const char *first_name(struct yk_control *control)
-{
-    const char *name = control->adoption->order.name;
-
-    return has_live_device(control, yk_index_device_names(control, name)) ||
-                   has_live_device(control, yk_index_device_ids(control, name))
-               ? control->adoption->box.id
-               : name;
-}
-
 static void send_request(struct yk_control *control, enum stage stage)
 {
     struct yk_adoption *adoption = control->adoption;
@@ -189,7 +166,8 @@ static void send_request(struct yk_control *control, enum stage stage)
     memcpy(job->request.box, adoption->box.id, sizeof adoption->box.id);
     if (stage == SENDING) {
         job->code = adoption->order.code;
-        yk_append(job->request.name, sizeof job->request.name, "", "%s", first_name(control));
+        yk_append(job->request.name, sizeof job->request.name, "", "%s",
+                  yk_box_first_name(control, adoption->order.name, adoption->box.id));
     }
     begin_job(control, stage);
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "control/core/calls/box_queue.h"
+#include "control/core/calls/box_replacement.h"
 #include "control/core/model/hosts.h"
 #include "control/core/schedules/calendar.h"
 #include "control/core/switching/replacing.h"
@@ -20,8 +21,10 @@ static bool read_piece_query(struct yk_call *call, json_t *arguments)
     if (digits == 0 || digits > OFFSET_DIGITS_MAX || text[digits] != 0) {
         return yk_call_refuse(call, YK_ERROR_SYNTAX,
                               "offset: invalid value \"%s\"; expected the number of bytes that "
-                              "the box has received",
-                              text != NULL ? text : "");
+                              "%s",
+                              text != NULL ? text : "",
+                              call->verb == YK_BOX_PUT ? "the box has received"
+                                                       : "you already have");
     }
     if (wait != NULL && !yk_text_is(wait, "0") && !yk_text_is(wait, "1")) {
         return yk_call_refuse(call, YK_ERROR_SYNTAX, "wait: invalid value \"%s\"; expected 0 or 1",
@@ -148,15 +151,49 @@ static bool check_content(struct yk_call *call)
 void yk_forward_to_source(struct yk_call *call)
 {
     json_t *arguments = json_copy(call->body);
+    bool has_offset = call->verb == YK_BOX_PUT || call->verb == YK_BOX_DOWNLOAD;
 
     json_object_del(arguments, "v"); /* only makes a thumbnail's URL unique */
     json_object_update_new(arguments, json_pack("{s:s, s:s*}", "node", call->name, "file",
                                                 call->item[0] != 0 ? call->item : NULL));
-    if (check_content(call) && (call->verb != YK_BOX_PUT || read_piece_query(call, arguments)) &&
+    if (call->verb == YK_BOX_DOWNLOAD) {
+        json_object_update_missing_new(arguments, json_pack("{s:s}", "offset", "0"));
+    }
+    if (check_content(call) && (!has_offset || read_piece_query(call, arguments)) &&
         add_until(call, arguments)) {
         yk_box_queue_add(call, yk_box_of(call->control, call->name), json_incref(arguments));
     }
     json_decref(arguments);
+}
+
+static void answer_returned(struct yk_call *call, json_t *result)
+{
+    (void)result;
+    yk_call_answer(call, "box", NULL);
+}
+
+/* Never automatic: a box that was replaced or removed may be stolen, and must get no new key. */
+void yk_post_box_return(struct yk_call *call)
+{
+    struct yk_control *control = call->control;
+
+    if (!yk_box_has_returned(control, call->name)) {
+        yk_call_refuse(call, YK_ERROR_UNKNOWN,
+                       "%s: no former box with this ID is online; check its power and network",
+                       call->name);
+        return;
+    }
+    if (control->key_rotation != NULL) {
+        yk_call_refuse(call, YK_ERROR_WAIT,
+                       "the site key is being replaced; try again when that has finished");
+        return;
+    }
+    yk_call_put(call, YK_BOXES, call->name,
+                json_pack("{s:s, s:s?, s:b}", "name", yk_box_name(control, call->name), "address",
+                          yk_host_of(control, call->name), "adopted", true));
+    call->row = yk_row_new(control, call->who, "adoption");
+    json_object_set_new(call->row, "summary", json_sprintf("adopted %s again", call->name));
+    call->then = answer_returned;
 }
 
 /* ---- the core's own calls */
@@ -209,6 +246,7 @@ struct yk_call *yk_box_nodes_review(struct yk_control *control)
     }
     control->boxes_revision = control->revision;
     control->boxes_review_at = control->now + REVIEW_INTERVAL;
+    call = yk_replacement_review(control);
 
     json_t *boxes = NULL; /* by address; most reviews do not need it */
 

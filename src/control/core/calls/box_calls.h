@@ -7,6 +7,8 @@
 /* The handlers below /boxes/ID and /sources/ID. */
 void yk_forward_to_box(struct yk_call *call);
 void yk_forward_to_source(struct yk_call *call);
+/* Manages a former box again; see yk_box_has_returned. */
+void yk_post_box_return(struct yk_call *call);
 
 /* To be called when the store is free. Asks boxes about nodes of unknown type. Returns a new call
  * that removes the device of a deleted node, or NULL. */

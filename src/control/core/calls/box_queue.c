@@ -3,6 +3,8 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "control/core/calls/box_export.h"
+
 #define LANE_JOBS_MAX 8             /* on all boxes together */
 #define WAIT_LIMIT (60 * YK_SECOND) /* for the lane */
 #define UPDATE_POLL_INTERVAL (30 * YK_SECOND)
@@ -31,6 +33,8 @@ static const struct verb {
     [YK_BOX_ARRANGE] = {QUICK, "reorder", "reordered", "the files"},
     [YK_BOX_EDIT] = {QUICK, "change", "changed", "a file"},
     [YK_BOX_DELETE] = {QUICK, "delete", "deleted", "a file"},
+    [YK_BOX_DOWNLOAD] = {.lane = PIECES},
+    [YK_BOX_RECREATE] = {CHANGES, "restore", "restored", "a source"},
     [YK_BOX_THUMBNAIL] = {.lane = THUMBNAILS},
 };
 
@@ -195,6 +199,7 @@ static void succeed(struct yk_control *control, struct yk_box_order *order,
     const struct yk_box_request *request = &order->job.request;
     struct yk_call call = {.control = control, .ticket = order->ticket};
     const json_t *image = json_object_get(reply->result, "image");
+    bool has_payload = request->verb == YK_BOX_THUMBNAIL || request->verb == YK_BOX_DOWNLOAD;
     json_t *result = json_object();
 
     json_object_update(result, reply->result);
@@ -224,19 +229,17 @@ static void succeed(struct yk_control *control, struct yk_box_order *order,
             yk_box_node_set_deleted(control, request->box, yk_device_id(*at), order->who);
         }
     }
-    /* A box lists its nodes until it restarts for its reset. */
-    if (json_is_array(json_object_get(result, "nodes")) &&
-        !yk_box_node_is_deleted(control, request->box)) {
-        yk_box_nodes_learn(control, request->box, order->job.addresses[0],
-                           json_object_get(result, "nodes"));
+    yk_box_export_note(control, &order->job, result);
+    if (request->verb == YK_BOX_DOWNLOAD) {
+        json_object_set(result, "offset", json_object_get(request->arguments, "offset"));
     }
-    if (request->verb == YK_BOX_THUMBNAIL) {
+    if (has_payload) {
         json_object_set_new(
-            result, "jpeg",
+            result, request->verb == YK_BOX_THUMBNAIL ? "jpeg" : "data",
             json_stringn_nocheck(reply->payload.size > 0 ? (const char *)reply->payload.bytes : "",
                                  reply->payload.size));
     }
-    yk_call_answer(&call, request->verb == YK_BOX_THUMBNAIL ? "thumbnail" : "box", result);
+    yk_call_answer(&call, has_payload ? yk_box_verb_name(request->verb) : "box", result);
     drop(control, order);
 }
 

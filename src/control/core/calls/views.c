@@ -9,6 +9,7 @@
 #include "control/core/model/device_place.h"
 #include "control/core/model/device_status.h"
 #include "control/core/model/edit_summary.h"
+#include "control/core/model/heirs.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/networks.h"
 #include "control/core/model/notes.h"
@@ -380,6 +381,8 @@ json_t *yk_view(const struct yk_rights *rights, const char *table, const char *k
         json_object_set_new(record, "adopted", yk_boxes_adopted(rights->control));
         json_object_set(record, "continued",
                         yk_record(rights->control, YK_CONTINUED, YK_CONTINUED_RECORD));
+        json_object_set_new(record, "returned", yk_boxes_returned(rights->control));
+        json_object_set_new(record, "replacements", yk_heirs_summary(rights->control));
         json_object_set(record, "key_rotation",
                         yk_record(rights->control, YK_KEY_ROTATION, "status"));
         return with_key(type, key, record);

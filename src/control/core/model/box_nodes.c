@@ -1,6 +1,7 @@
 #include "control/core/model/box_nodes.h"
 
 #include "control/core/model/hosts.h"
+#include "control/core/model/name_index.h"
 #include "diagnosis/desk.h"
 
 #define NODES_MAX 1024 /* of one box */
@@ -78,6 +79,25 @@ void yk_box_job_aim(struct yk_control *control, struct yk_box_job *job)
     }
 }
 
+static bool has_live_device(const struct yk_control *control, const json_t *ids)
+{
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        if (yk_device_is_live(control,
+                              yk_device_find(control, json_string_value(json_array_get(ids, i))))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *yk_box_first_name(struct yk_control *control, const char *name, const char *id)
+{
+    return has_live_device(control, yk_index_device_names(control, name)) ||
+                   has_live_device(control, yk_index_device_ids(control, name))
+               ? id
+               : name;
+}
+
 json_t *yk_boxes_adopted(const struct yk_control *control)
 {
     json_t *list = json_array();
@@ -89,6 +109,27 @@ json_t *yk_boxes_adopted(const struct yk_control *control)
             json_array_append_new(list, json_pack("{s:s, s:s, s:s}", "id", id, "name",
                                                   yk_box_name(control, id), "address",
                                                   yk_box_address(control, id)));
+        }
+    }
+    return list;
+}
+
+bool yk_box_has_returned(const struct yk_control *control, const char *box)
+{
+    const struct yk_device *screen = yk_box_id_is_valid(box) ? yk_device_find(control, box) : NULL;
+
+    return screen != NULL && yk_device_is_live(control, screen) &&
+           yk_record(control, YK_BOXES, box) == NULL && yk_boxes_secret(control).hex[0] != 0;
+}
+
+json_t *yk_boxes_returned(const struct yk_control *control)
+{
+    json_t *list = json_array();
+
+    for (const struct yk_device *at = yk_table_oldest(&control->devices); at != NULL;
+         at = yk_table_next(&control->devices, at)) {
+        if (yk_box_has_returned(control, yk_device_id(at))) {
+            json_array_append_new(list, json_string(yk_device_id(at)));
         }
     }
     return list;
@@ -136,7 +177,11 @@ void yk_box_nodes_learn(struct yk_control *control, const char *box, const char 
         /* Also the folder of a source that is being added or removed is listed as "kept". */
         if (!yk_text_is(type.text, "kept") && may_claim(control, box, address, id.text)) {
             json_object_set(listed, id.text, json_true());
-            put_node(control, id.text, json_pack("{s:s, s:s}", "box", box, "type", type.text));
+            record = json_pack("{s:s, s:s}", "box", box, "type", type.text);
+            if (!yk_box_node_is_deleted(control, id.text)) {
+                json_object_update_missing(record, yk_record(control, YK_BOX_NODES, id.text));
+            }
+            put_node(control, id.text, record);
         }
     }
     /* A list can be older than the reply that has added a node. */
@@ -147,6 +192,28 @@ void yk_box_nodes_learn(struct yk_control *control, const char *box, const char 
         }
     }
     json_decref(listed);
+}
+
+bool yk_box_nodes_keep_exports(struct yk_control *control, const char *box, const json_t *nodes,
+                               bool is_export)
+{
+    bool has_saved = false;
+
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        json_t *node = json_array_get(nodes, i);
+        json_t *record = yk_record(control, YK_BOX_NODES, yk_text_of(node, "id"));
+        const char *saved = yk_text_of(json_object_get(record, "export"), "revision");
+        const char *revision = yk_text_of(node, "revision");
+
+        if (yk_text_is(yk_text_of(record, "box"), box) && revision != NULL &&
+            (is_export || !yk_text_is(saved, revision))) {
+            record = json_copy(record);
+            json_object_set_new(record, "export", json_deep_copy(node));
+            put_node(control, yk_text_of(node, "id"), record);
+            has_saved = true;
+        }
+    }
+    return has_saved;
 }
 
 static void set_deleted(struct yk_control *control, const char *box, const char *node, json_t *who)

@@ -3,7 +3,8 @@
  * An ID that begins with a box's ID belongs to that box alone. A box gets any other ID by listing
  * it, if that node is heard from the box's address and no other box has it.
  *
- *   box_nodes  ID: box, type (as the box lists it), deleted (by whom, until its device is removed) */
+ *   box_nodes  ID: box, type (as the box lists it), deleted (by whom, until its device is removed),
+ *              export (to make it again), computers (that a desk's box has yet to be told) */
 #pragma once
 
 #include "control/core/model/boxes.h"
@@ -21,12 +22,23 @@ const char *yk_box_address(const struct yk_control *control, const char *box);
 const char *yk_box_name(const struct yk_control *control, const char *box);
 /* Gives the job a number, and the address and secrets of `request.box`. */
 void yk_box_job_aim(struct yk_control *control, struct yk_box_job *job);
+/* A screen may share its name with a source, or with a screen of another room. But `yoke add` on a
+ * box refuses the name of any live node. So this returns `id` then, and the name is set later. */
+const char *yk_box_first_name(struct yk_control *control, const char *name, const char *id);
 /* Returns a new list of the adopted boxes. */
 json_t *yk_boxes_adopted(const struct yk_control *control);
+/* True if the screen of a box is online although the box is not adopted, or being adopted. */
+bool yk_box_has_returned(const struct yk_control *control, const char *box);
+/* Returns a new list of their IDs. */
+json_t *yk_boxes_returned(const struct yk_control *control);
 
 /* Records the `nodes` of a reply from `address`. */
 void yk_box_nodes_learn(struct yk_control *control, const char *box, const char *address,
                         const json_t *nodes);
+/* Saves the `nodes` of a reply as their exports. Unless it is the reply to `export`, which says more,
+ * only those that have changed are saved. Returns true if any was. */
+bool yk_box_nodes_keep_exports(struct yk_control *control, const char *box, const json_t *nodes,
+                               bool is_export);
 /* Notes that the box has removed a node on request. */
 void yk_box_node_set_deleted(struct yk_control *control, const char *box, const char *node,
                              json_t *who);

@@ -35,6 +35,7 @@ const struct yk_record_type yk_record_types[] = {
     {"hosts", .is_saved = true, .is_part_of_device = true},
     {"boxes", .is_saved = true},
     {"box_nodes", .is_saved = true, .is_part_of_device = true},
+    {"heirs", .is_saved = true},
     {"box_update", .is_saved = true},
     {"box_secrets", .is_saved = true},
     {"key_rotation", .is_saved = true},

@@ -100,6 +100,7 @@ struct yk_control {
     uint64_t last_box_job;
     uint64_t boxes_revision; /* at the last yk_box_nodes_review; 0: it has left work */
     yk_time boxes_review_at; /* the earliest next one */
+    bool has_work_for_boxes; /* heirs or desks; see yk_replacement_review */
     yk_time ask_update_at;   /* the next poll of a box that is being updated */
 
     /* See saving.h. */

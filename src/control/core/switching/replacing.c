@@ -3,6 +3,7 @@
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/spares.h"
 #include "control/core/model/wall_record.h"
+#include "control/core/switching/box_heirs.h"
 #include "control/core/switching/name_sync.h"
 #include "control/core/switching/route.h"
 #include "control/core/switching/switching.h"
@@ -154,6 +155,7 @@ static void hand_over_place(struct yk_call *call, const struct yk_device *gone,
     }
     hand_over_presets(call, gone, yk_device_id(successor));
     hand_over_walls(call, id, yk_device_id(successor));
+    yk_hand_over_to_boxes(call, id, yk_device_id(successor));
 }
 
 /* ---- routes and settings */
@@ -213,6 +215,7 @@ void yk_hand_over_finish(struct yk_call *call)
                           ? yk_run_own(call->control, call->who, call->panel, 0, &run)
                           : NULL;
 
+    call->control->has_work_for_boxes |= call->lines != NULL;
     if (problem != NULL) {
         yk_control_emit(call->control, YK_CONTROL_NOTE,
                         json_sprintf("%s: routes and settings were not transferred: %s", call->name,

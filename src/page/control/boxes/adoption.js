@@ -70,6 +70,9 @@ const boxAdoption = (() => {
       location.hash = deviceHref(id);
     }
     dialog.close();
+    if (!problem) {
+      boxReplacement.openIfAny(id);
+    }
   }
 
   /** @param {Adoption} failure */
@@ -109,7 +112,7 @@ const boxAdoption = (() => {
     setOptions(rooms, idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, ""]));
     renderReplaces();
     return [nest(make("div", "field-row"), labelled("Name", name), labelled("Room", room), rooms),
-      ...(screenList().length > 0 ? [labelled("Replaces", replaces), make("p", "quiet", "A box can take over the name, room, presets and source of a screen that is offline.")] : [])];
+      ...(screenList().length > 0 ? [labelled("Replaces", replaces), make("p", "quiet", "A box can take over the name, room, presets and source of a screen that is offline. If that was a box, its sources and appliances follow.")] : [])];
   }
 
   function foldedParts() {

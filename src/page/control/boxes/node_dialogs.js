@@ -48,7 +48,7 @@ const boxNodes = (() => {
 
   /**
    * Adds a node, and opens it once the server has heard it.
-   * @type {(dialog: HTMLDialogElement, box: string, source: {type: string, name?: string, kept?: string}, showProgress: (text: string) => void) => Promise<FormAnswer>}
+   * @type {(dialog: HTMLDialogElement, box: string, source: {type: string, name?: string, kept?: string, size?: string}, showProgress: (text: string) => void) => Promise<FormAnswer>}
    */
   async function create(dialog, box, source, showProgress) {
     showProgress("Adding.");
@@ -87,10 +87,11 @@ const boxNodes = (() => {
   /** @type {(box: string, kept: BoxNode) => void} */
   function restore(box, kept) {
     const name = forMember("name", newNameInput("", kept.name));
-    const hint = make("p", "", "These files were uploaded before the disk was moved or copied. They become a new source.");
+    const hint = make("p", "", kept.host ? "This camera or stream was set aside when the disk was moved or copied. It becomes a new source, with its login."
+      : "These files were uploaded before the disk was moved or copied. They become a new source.");
     /** @type {HTMLDialogElement} */
     const dialog = openBoxDialog("Restore " + boxNodeName(kept), [hint, labelled("Name", name)], "Restore",
-      (showProgress) => create(dialog, box, { type: "files", name: name.value.trim(), kept: kept.id }, showProgress));
+      (showProgress) => create(dialog, box, { type: kept.host ? "stream" : "files", name: name.value.trim(), kept: kept.id, size: kept.size }, showProgress));
   }
 
   /** @type {(box: string, description: BoxDescription, node: BoxNode, focusedMember?: string) => void} */
@@ -137,7 +138,7 @@ const boxNodes = (() => {
     }, "danger");
   }
 
-  return { add, restore, change, remove };
+  return { openForm, add, restore, change, remove };
 })();
 
 /** @type {(id: string) => Device | undefined} */

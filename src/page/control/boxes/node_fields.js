@@ -154,7 +154,7 @@ const NODE_TYPES = (() => {
     screen: { title: "Screen", fields: screen },
     manual: { title: "Configured manually", fields: withEncryption(() => note("Its input can be changed only in a shell on the box.")) },
     appliance: { title: "Appliance" },
-    kept: { title: "Files of a former source" },
+    kept: { title: "From a moved disk" },
     other: { title: "Configured manually" },
   };
 })();

@@ -74,7 +74,7 @@ const boxPanel = (() => {
       return Object.assign(nest(make("a"), Object.assign(make("span", "cut", name), { title: name }), make("span", "cut", title), glyph("right")), { href: deviceHref(node.id) });
     }
     return settingRow(name, buttonRow(node.type === "kept" ? button("Restore", () => boxNodes.restore(shown.box, node), "link") : "",
-      iconButton("trash", "Remove " + name, () => boxNodes.remove(shown.box, node, ["kept", "files"].includes(node.type)), "icon")), title);
+      iconButton("trash", "Remove " + name, () => boxNodes.remove(shown.box, node, ["kept", "files"].includes(node.type) && !node.host), "icon")), title);
   }
 
   const view = {

@@ -45,6 +45,18 @@ const fileRow = (() => {
     openDialog(`Remove ${nameText(file.name)}?`, [make("p", "", text)], "Remove", () => playlist.remove(file), "danger");
   }
 
+  /**
+   * The browser fetches it, because a video may not fit into memory. A box that lists no lost files is too old.
+   * @type {(playlist: Playlist, file: ContentFile) => void}
+   */
+  function download(playlist, file) {
+    if (playlist.listing.lost) {
+      Object.assign(make("a"), { href: "api/v1" + contentPath(playlist.sourceId, "files", file.id, "download"), download: file.name }).click();
+    } else {
+      say("Cannot download " + nameText(file.name), "The box's version is too old. An admin can update it under Devices.", "bad");
+    }
+  }
+
   /** @type {(playlist: Playlist, file: ContentFile) => HTMLElement} */
   function secondsStepper(playlist, file) {
     const name = nameText(file.name);
@@ -73,7 +85,8 @@ const fileRow = (() => {
     loadThumbnail(picture, "api/v1" + contentPath(playlist.sourceId, "files", file.id, "picture"));
     row.parts = { place, day, input: seconds.querySelector("input") };
     return nest(row, reorderHandle(playlist, file), place, picture, nest(make("div", "file-words"), name, make("small", "", facts)),
-      nest(make("div", "file-times"), seconds, day), iconButton("trash", "Remove " + nameText(file.name), () => askToRemove(playlist, row.file), "icon file-remove"));
+      nest(make("div", "file-times"), seconds, day), iconButton("download", "Download " + nameText(file.name), () => download(playlist, file), "icon file-download"),
+      iconButton("trash", "Remove " + nameText(file.name), () => askToRemove(playlist, row.file), "icon file-remove"));
   }
 
   /** @type {(row: FileRow, playlist: Playlist, file: ContentFile, index: number) => void} */

@@ -4,7 +4,7 @@
  * @typedef {{id: string, name: string, kind: "image" | "video", bytes: number, width: number, height: number,
  *   duration_ms: number | null, seconds: number | null, last_day: string | null, expired: boolean}} ContentFile
  * @typedef {{id: string, name: string, bytes: number, offset: number}} PartialFile
- * @typedef {{files: ContentFile[], uploads: PartialFile[], revision: number, default_seconds?: number, free_bytes: number, total_bytes: number}} Listing
+ * @typedef {{files: ContentFile[], uploads: PartialFile[], lost?: ContentFile[], revision: number, default_seconds?: number, free_bytes: number, total_bytes: number}} Listing
  */
 
 /** @param {string} sourceId */

@@ -34,7 +34,7 @@ const contentTab = (() => {
       upload(chooser.files);
       chooser.value = "";
     });
-    Object.assign(view, { sources: segments("Sources", "pills"), notice: noticeBox(), list: make("ol", "file-list"), empty: make("p", "device-none quiet") });
+    Object.assign(view, { sources: segments("Sources", "pills"), notice: noticeBox(), lost: noticeBox(), list: make("ol", "file-list"), empty: make("p", "device-none quiet") });
     view.head = nest(make("div", "file-head"), ...["Order", "File", "Seconds", "Last day"].map((title) => make("span", "", title)));
     view.drop = nest(button("", () => chooser.click(), "plain file-drop"), glyph("upload"),
       nest(make("span"), make("b", "", "Drop images and videos here"), make("small", "", "Each file joins the loop when its upload is complete. It replaces a file of the same name.")));
@@ -42,7 +42,8 @@ const contentTab = (() => {
     view.list.setAttribute("aria-label", "Files");
     view.list.tabIndex = 0; // it scrolls
     nest(tools, view.sources, iconButton("upload", "Upload", () => chooser.click(), "primary"), chooser);
-    nest(root, view.notice, nest(make("div", "card device-card"), view.head, view.list, view.empty), view.drop, contentPanel.build());
+    view.lost.classList.add("lost-files");
+    nest(root, view.notice, view.lost, nest(make("div", "card device-card"), view.head, view.list, view.empty), view.drop, contentPanel.build());
     /** @type {const} */ (["dragover", "dragleave", "drop"]).forEach((type) => addEventListener(type, handleDrag));
   }
 
@@ -78,6 +79,17 @@ const contentTab = (() => {
     setText(view.empty, playlist.listing ? "No files yet. Select Upload to add images and videos." : playlist.problem ? "" : "Loading the files.");
   }
 
+  function askToForgetLost() {
+    const shown = playlist;
+    openDialog("Forget the lost files?", [make("p", "", "Their names, order and times are discarded.")], "Forget", async () => {
+      let answer = {};
+      for (const file of shown.listing.lost) {
+        answer = await shown.remove(file);
+      }
+      return answer;
+    }, "danger");
+  }
+
   function render() {
     const sources = contentSources();
     const sourceId = [addressPart(), view.sourceId].find((id) => model.sources.get(id)?.content) ?? sources[0].id;
@@ -90,6 +102,9 @@ const contentTab = (() => {
     } else {
       setNotice(view.notice, "amber", playlist.problem && "Cannot load the files", playlist.problem);
     }
+    const lost = (playlist.listing?.lost ?? []).map(({ name }) => nameText(name));
+    setNotice(view.lost, "amber", lost.length > 0 && `${count(lost.length, "file was", "files were")} lost with the old box`,
+      `Upload with the same name to get order and times back: ${lost.join(", ")}`, { text: "Forget them", act: askToForgetLost });
     renderList();
     contentPanel.render(playlist);
   }

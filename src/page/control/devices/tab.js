@@ -33,6 +33,7 @@
     view.naming = button("", () => setNaming(!view.isNaming), "raised");
     view.add = addMenu();
     view.waiting = waitingBanner();
+    view.replacement = boxReplacement.banner();
     view.tools = [
       { may: maySetUp, element: button("Edit names and numbers", () => setNaming(true)) },
       { may: () => true, element: button("Identify all screens", () => identify([])) },
@@ -45,7 +46,7 @@
     view.filters = segments("Filter devices");
     view.empty = make("p", "device-none quiet");
     nest(tools, view.naming, view.search.root, ...view.add.parts, menu);
-    nest(root, nest(make("div", "card device-card"), view.filters, view.empty, deviceList.build(), deviceNaming.build()), view.waiting.root, devicePanel.build());
+    nest(root, nest(make("div", "card device-card"), view.filters, view.empty, deviceList.build(), deviceNaming.build()), view.replacement.root, view.waiting.root, devicePanel.build());
   }
 
   /** @param {DeviceEntry[]} all */
@@ -56,6 +57,7 @@
     setHidden(view.naming, !view.isNaming && (unnamed === 0 || !maySetUp() || PHONE.matches));
     view.add.render();
     view.waiting.render();
+    view.replacement.render();
     for (const { may, element } of view.tools) {
       setHidden(element, !may());
       setUsable(element, mayOperate());

@@ -28,7 +28,7 @@
     title: "Backup",
     build: (/** @type {HTMLElement} */ root) => nest(root,
       settingsSection("Backup", "Download a copy after you change the setup, and keep it away from the server.",
-        settingsRow("Control server's database", "The file is not encrypted, and contains alert secrets, password hashes and the keys to every box. Store it safely.",
+        settingsRow("Control server's database", "The file is not encrypted, and contains alert secrets, password hashes, the keys to every box and the paths of streams, which can hold a token. Store it safely.",
           iconButton("download", "Download backup", askForPassword, "primary"))),
       settingsSection("What it holds", "",
         settingsRow("Included", "Accounts, rooms, device names, walls, presets, schedules, locks, the log, the keys to every box, and the site and alert settings that were made here."),

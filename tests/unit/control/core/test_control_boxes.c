@@ -101,6 +101,7 @@ START_TEST(a_grant_opens_one_sources_files_and_nothing_else)
                                           " PUT" FILES "/f",
                                           " DELETE" FILES "/f",
                                           " GET" FILES "/f/picture",
+                                          " GET" FILES "/f/download",
                                           " POST /sources/" MENU "/uploads",
                                           PIECE};
     static const char *const box[][2] = {{"GET", ""},
@@ -117,6 +118,10 @@ START_TEST(a_grant_opens_one_sources_files_and_nothing_else)
                                          {"GET", "/update"},
                                          {"POST", "/update"},
                                          {"POST", "/reset"},
+                                         {"GET", "/replacement"},
+                                         {"POST", "/replacement"},
+                                         {"DELETE", "/replacement"},
+                                         {"POST", "/return"},
                                          {"POST", "/restart"}};
     static const char *const accounts[] = {"marc", "anna", "chef"};
 

@@ -1,0 +1,193 @@
+#include "box/nodes/export.h"
+
+#include <string.h>
+
+#include "box/nodes/edit.h"
+#include "box/nodes/login.h"
+#include "box/nodes/rack.h"
+#include "media/desk_id.h"
+
+#define FIELD_NAME(name, ...) #name,
+
+static const char *const fields[] = {YK_BOX_FIELDS(FIELD_NAME)};
+/* On another PC, the same port may have another device. The others name nodes of the old box. */
+static const char *const local_fields[] = {"device",   "devices", "node",
+                                           "revision", "kept",    "picture"};
+
+/* What to tell the owner if a node's export lacks the field. */
+static const struct requirement {
+    const char *field, *text;
+} requirements[YK_BOX_NODE_END] = {
+    [YK_BOX_NODE_STREAM] = {"url", "its address was not saved; enter it again"},
+    [YK_BOX_NODE_CAPTURE] = {"device", "connect its capture card to this box, and choose it"},
+    [YK_BOX_NODE_USB] = {"devices", "connect its USB devices to this box, and choose them"},
+    [YK_BOX_NODE_DESK] = {"computers", "its computers were not saved; choose them again"},
+    [YK_BOX_NODE_COMPUTER] = {"picture", "it returns together with the computer's video source"},
+};
+
+bool yk_box_export(struct yk_box_reply *reply)
+{
+    json_t *nodes = yk_box_node_list();
+    struct yk_box_node node;
+    char url[YK_URL_MAX];
+
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        json_t *view = json_array_get(nodes, i);
+
+        if (yk_box_node_read(&node, yk_box_text_of(view, "id"), &(struct yk_box_reply){0}) &&
+            node.type == YK_BOX_NODE_STREAM && yk_box_url_without_secrets(url, node.source)) {
+            json_object_update_new(
+                view, json_pack("{s:s, s:b, s:s*}", "url", url, "has_query",
+                                strchr(node.source, '?') != NULL, "certificate",
+                                node.fingerprint[0] != '\0' ? node.fingerprint : NULL));
+        }
+        json_decref(node.view);
+    }
+    reply->result = json_pack("{s:o}", "nodes", nodes);
+    return true;
+}
+
+/* ---- recreate */
+
+struct order {
+    const char *box, *former, *name;
+    struct yk_id id;
+    enum yk_box_node_type type;
+    enum yk_box_verb verb; /* that it amounts to */
+    json_t *export;
+    json_t *settings; /* from an admin, or NULL; they take precedence */
+};
+
+/* YK_BOX_NODE_END: there is no such node. */
+static enum yk_box_node_type type_of(const char *id)
+{
+    struct yk_box_node node;
+    bool is_known = yk_box_node_read(&node, id, &(struct yk_box_reply){0});
+
+    json_decref(node.view);
+    return is_known ? node.type : YK_BOX_NODE_END;
+}
+
+static json_t *make_arguments(const struct order *order)
+{
+    json_t *arguments = json_object();
+    /* After a power cut, a kept folder may have the new ID already. */
+    const char *kept = type_of(order->id.text) == YK_BOX_NODE_KEPT ? order->id.text : order->former;
+    struct yk_id video = yk_video_id(&order->id);
+
+    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
+        json_t *value = json_object_get(order->export, fields[i]);
+
+        if (yk_box_node_takes(order->type, i, order->verb) && !json_is_null(value)) {
+            json_object_set(arguments, fields[i], value);
+        }
+    }
+    for (size_t i = 0; i < sizeof local_fields / sizeof *local_fields; i++) {
+        json_object_del(arguments, local_fields[i]);
+    }
+    if (type_of(kept) == YK_BOX_NODE_KEPT) {
+        json_object_del(arguments, "url");
+        json_object_set_new(arguments, "kept", json_string(kept));
+    }
+    if (json_object_get(arguments, "url") == NULL || json_object_get(order->settings, "url")) {
+        json_object_del(arguments, "certificate"); /* it belongs to the exported address */
+    }
+    if (order->type == YK_BOX_NODE_COMPUTER && type_of(video.text) != YK_BOX_NODE_END) {
+        json_object_set_new(arguments, "picture", json_string(video.text));
+    }
+    if (json_object_get(order->settings, "power") != NULL) { /* it is no longer a projector */
+        json_object_del(arguments, "power_host");
+        json_object_del(arguments, "power_input");
+    }
+    json_object_update_new(arguments, order->verb == YK_BOX_ADD
+                                          ? json_pack("{s:s}", "name", order->name)
+                                          : json_pack("{s:s}", "node", order->box));
+    json_object_update(arguments, order->settings);
+    return arguments;
+}
+
+static bool submit_form(const struct order *order, struct yk_box_reply *reply)
+{
+    const struct requirement *required = &requirements[order->type];
+    struct yk_box_request request = {.verb = order->verb, .arguments = make_arguments(order)};
+    struct yk_box_form form = {0};
+    bool good = (required->field == NULL || json_object_get(request.arguments, required->field) ||
+                 json_object_get(request.arguments, "kept") ||
+                 yk_box_fail(reply, YK_BOX_INVALID, required->field, "%s", required->text)) &&
+                yk_box_form_read(&form, &request, reply);
+
+    form.id = order->id;
+    good = good && (order->verb == YK_BOX_ADD ? yk_box_add(order->box, &form, reply)
+                                              : yk_box_change(&form, reply));
+    json_decref(form.stored.view);
+    json_decref(request.arguments);
+    return good;
+}
+
+static bool create(const struct order *order, struct yk_box_reply *reply)
+{
+    if (order->verb == YK_BOX_ADD && type_of(order->id.text) == order->type) {
+        return true;
+    }
+    /* The cleanup after a failure would remove that node. */
+    if (order->verb == YK_BOX_ADD && type_of(order->id.text) < YK_BOX_NODE_KEPT) {
+        return yk_box_fail(reply, YK_BOX_CONFLICT, NULL,
+                           "%s is another kind of device; remove it, and try again",
+                           order->id.text);
+    }
+    if (order->type == YK_BOX_NODE_APPLIANCE) {
+        json_object_del(order->export, "id");
+        json_object_set_new(order->export, "name", json_string(order->name));
+        return yk_box_import_as(order->box, &order->id, order->export, reply);
+    }
+    return yk_box_node_types[order->type].can_add || order->verb == YK_BOX_CHANGE
+               ? submit_form(order, reply)
+               : yk_box_fail(reply, YK_BOX_FAILED, NULL,
+                             "the web UI did not set it up; add a new device, and replace this "
+                             "one with it");
+}
+
+static bool has_lost(const struct order *order, const struct yk_box_node *node, const char *flag)
+{
+    return json_is_true(json_object_get(order->export, flag)) &&
+           !json_is_true(json_object_get(node->view, flag));
+}
+
+/* The field that the new node lacks, or NULL. */
+static const char *find_need(const struct order *order, const struct yk_box_node *node)
+{
+    return json_object_size(order->settings) > 0                                     ? NULL
+           : has_lost(order, node, "has_query") && strchr(node->source, '?') == NULL ? "url"
+           : has_lost(order, node, "has_login")                                      ? "password"
+           : has_lost(order, node, "has_power_password") ? "power_password"
+                                                         : NULL;
+}
+
+bool yk_box_recreate(const char *box, json_t *arguments, struct yk_box_reply *reply)
+{
+    struct order order = {.box = box};
+    struct yk_box_node node;
+    const char *id = NULL, *type = NULL;
+
+    if (json_unpack(arguments, "{s:s, s:s, s:s, s:o, s?o}", "id", &id, "node", &order.former,
+                    "name", &order.name, "export", &order.export, "settings",
+                    &order.settings) != 0 ||
+        json_unpack(order.export, "{s:s}", "type", &type) != 0 ||
+        !yk_id_parse(&order.id, yk_slice_of(id)) || strncmp(id, box, strlen(box)) != 0) {
+        return yk_box_fail(reply, YK_BOX_INVALID, NULL,
+                           "arguments: expected node, name, export, and an id of this box");
+    }
+    while (order.type < YK_BOX_NODE_OTHER &&
+           strcmp(yk_box_node_types[order.type].name, type) != 0) {
+        order.type++;
+    }
+    order.verb = strcmp(id, box) == 0 ? YK_BOX_CHANGE : YK_BOX_ADD;
+    if (!create(&order, reply) || !yk_box_node_read(&node, id, reply)) {
+        return false;
+    }
+    json_decref(reply->result);
+    reply->result = json_pack("{s:s, s:s?, s:o}", "node", id, "needs", find_need(&order, &node),
+                              "nodes", yk_box_node_list());
+    json_decref(node.view);
+    return true;
+}

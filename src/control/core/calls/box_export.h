@@ -1,0 +1,11 @@
+/* box_export.h - keeps each node's export current, so that its box can be replaced when it is dead. */
+#pragma once
+
+#include "control/core/calls/box_errands.h"
+
+/* The second is for boxes of 0.3.0, whose `describe` has all but addresses and files. */
+extern const struct yk_box_errand yk_export_errand, yk_describe_errand;
+
+/* Records what any successful request tells about the box's nodes. */
+void yk_box_export_note(struct yk_control *control, const struct yk_box_job *job,
+                        const json_t *result);

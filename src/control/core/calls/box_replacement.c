@@ -1,0 +1,276 @@
+#include "control/core/calls/box_replacement.h"
+
+#include "control/core/calls/box_export.h"
+#include "control/core/calls/box_queue.h"
+#include "control/core/calls/handlers.h"
+#include "control/core/model/heirs.h"
+
+#define STILL_ONLINE "it is still online on the old box; turn that box off, then try again"
+
+static bool is_still_online(const struct yk_control *control, const struct yk_heir *heir)
+{
+    const struct yk_device *former = yk_device_find(control, heir->former);
+
+    return !yk_text_is(heir->id, heir->box) && yk_device_is_live(control, former);
+}
+
+static const char *name_of(const struct yk_control *control, const struct yk_heir *heir)
+{
+    bool is_handed_over = heir->state == YK_HEIR_RESTORED || yk_text_is(heir->id, heir->box);
+
+    return yk_device_name(yk_device_find(control, is_handed_over ? heir->id : heir->former));
+}
+
+/* Returns a new object. Without an export, the device's announcements are all that is known. */
+static json_t *export_of(const struct yk_control *control, const struct yk_heir *heir)
+{
+    const struct yk_device *former = yk_device_find(control, heir->former);
+    json_t *export = json_pack("{s:s}", "type", heir->type);
+
+    json_object_update_missing(export, heir->export);
+    json_object_update_missing(
+        export, json_object_get(yk_record(control, YK_BOX_NODES, heir->former), "export"));
+    if (former != NULL && former->formats == YK_FORMAT_SEALED) {
+        json_object_set(export, "encrypt", json_true());
+    }
+    if (yk_text_is(heir->type, "test")) { /* as on the first box */
+        json_object_update_missing_new(export, json_pack("{s:s}", "size", "640x360"));
+    } else if (former != NULL && yk_text_is(heir->type, "appliance")) {
+        json_object_update_missing_new(export,
+                                       json_pack("{s:s, s:s}", "host", former->traits.device,
+                                                 "role", yk_role_word(former->role)));
+    }
+    return export;
+}
+
+static json_t *make_arguments(struct yk_control *control, const struct yk_heir *heir,
+                              json_t *settings)
+{
+    return json_pack("{s:s, s:s, s:s, s:o, s:O*}", "node", heir->former, "id", heir->id, "name",
+                     yk_box_first_name(control, name_of(control, heir), heir->id), "export",
+                     export_of(control, heir), "settings", settings);
+}
+
+static void fail(struct yk_control *control, struct yk_heir *heir, const char *cause)
+{
+    json_t *row = yk_row_new(control, heir->who, "box");
+
+    json_object_update_new(
+        row, json_pack("{s:s, s:s, s:o}", "box", heir->box, "action", "recreate", "summary",
+                       json_sprintf("could not restore %s on %s", name_of(control, heir),
+                                    yk_box_name(control, heir->box))));
+    yk_box_log(control, row, cause);
+    yk_heir_set(control, heir, YK_HEIR_FAILED, cause);
+}
+
+/* ---- the errand */
+
+/* Sources come first, so that a receiver finds the transmitter that it is tuned to. */
+static bool find_queued(struct yk_heir *heir, struct yk_control *control, const char *box)
+{
+    for (int pass = 0; pass < 2; pass++) {
+        for (*heir = (struct yk_heir){0}; yk_heir_next(heir, control, box);) {
+            const struct yk_device *former = yk_device_find(control, heir->former);
+
+            if (heir->state == YK_HEIR_QUEUED && is_still_online(control, heir)) {
+                fail(control, heir, STILL_ONLINE);
+            } else if (heir->state == YK_HEIR_QUEUED &&
+                       (pass > 0 || former == NULL || former->role == YK_ROLE_PRODUCER)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool prepare(struct yk_control *control, struct yk_box_job *job)
+{
+    struct yk_heir heir;
+    const char *id = NULL;
+    json_t *record = NULL;
+
+    if (find_queued(&heir, control, job->request.box)) {
+        job->request.verb = YK_BOX_RECREATE;
+        job->request.arguments = make_arguments(control, &heir, NULL);
+        return true;
+    }
+    json_object_foreach (yk_records(control, YK_BOX_NODES), id, record) {
+        json_t *computers = json_object_get(record, "computers");
+
+        if (computers != NULL && yk_text_is(yk_text_of(record, "box"), job->request.box)) {
+            job->request.verb = YK_BOX_CHANGE;
+            job->request.arguments = json_pack("{s:s, s:O}", "node", id, "computers", computers);
+            return true;
+        }
+    }
+    return false;
+}
+
+static void ended(struct yk_control *control, const struct yk_box_job *job,
+                  enum yk_errand_outcome outcome, const struct yk_box_reply *reply)
+{
+    const char *node = yk_text_of(job->request.arguments, "node");
+    json_t *desk = yk_record(control, YK_BOX_NODES, node);
+    struct yk_heir heir;
+
+    if (outcome == YK_ERRAND_DONE) {
+        if (job->request.verb == YK_BOX_CHANGE &&
+            json_equal(json_object_get(desk, "computers"),
+                       json_object_get(job->request.arguments, "computers"))) {
+            json_object_del(desk, "computers");
+            yk_record_save(control, YK_BOX_NODES, node);
+        }
+        yk_box_export_note(control, job, reply->result);
+    } else if (job->request.verb == YK_BOX_CHANGE || !yk_heir_read(&heir, control, node) ||
+               heir.state != YK_HEIR_QUEUED || !yk_text_is(heir.box, job->request.box)) {
+        return;
+    } else if (outcome == YK_ERRAND_REFUSED) {
+        fail(control, &heir, reply->error);
+    } else {
+        yk_heir_set(control, &heir, YK_HEIR_QUEUED,
+                    outcome == YK_ERRAND_OUTDATED
+                        ? "the new box's version is too old; update it, and this will continue"
+                        : "the new box is not responding; check its power and network");
+        return;
+    }
+    yk_box_errand_want(control, &yk_replacement_errand, job->request.box);
+}
+
+const struct yk_box_errand yk_replacement_errand = {prepare, ended};
+
+/* ---- handing over */
+
+static struct yk_call *hand_over(struct yk_control *control, struct yk_heir *heir)
+{
+    struct yk_call *call = yk_allocate(sizeof *call);
+    json_t *refusal = NULL;
+
+    *call = (struct yk_call){.control = control,
+                             .refusal = &refusal,
+                             .who = json_incref(heir->who),
+                             .rights = yk_rights_of(control, YK_CONTROL_ROOT),
+                             .table = "devices",
+                             .body = json_pack("{s:s}", "replaces", heir->former)};
+    yk_append(call->name, sizeof call->name, "", "%s", heir->id);
+    (yk_device_find(control, heir->id)->role == YK_ROLE_PRODUCER ? yk_put_source
+                                                                 : yk_put_screen)(call);
+    call->refusal = NULL;
+    if (refusal != NULL) {
+        fail(control, heir,
+             is_still_online(control, heir) ? STILL_ONLINE : json_string_value(refusal));
+        json_decref(refusal);
+        yk_call_free(call);
+        return NULL;
+    }
+    heir->state = YK_HEIR_RESTORED;
+    yk_call_put(call, YK_HEIRS, heir->former, yk_heir_write(heir));
+    return call;
+}
+
+struct yk_call *yk_replacement_review(struct yk_control *control)
+{
+    struct yk_call *call = NULL;
+    struct yk_heir heir;
+    const char *former = NULL;
+    json_t *record = NULL;
+    void *next = NULL;
+
+    if (control->has_work_for_boxes) {
+        control->has_work_for_boxes = false;
+        yk_box_errand_want(control, &yk_replacement_errand, NULL);
+    }
+    json_object_foreach_safe (yk_records(control, YK_HEIRS), next, former, record) {
+        if (!yk_heir_read(&heir, control, former)) {
+            yk_record_drop(control, YK_HEIRS, former);
+        } else if (call == NULL && heir.state == YK_HEIR_ADDED &&
+                   control->now >= control->heard_at && yk_device_find(control, heir.id) != NULL) {
+            call = hand_over(control, &heir);
+        }
+    }
+    return call;
+}
+
+/* ---- calls */
+
+static bool check_box(struct yk_call *call)
+{
+    return yk_text_is(yk_box_of(call->control, call->name), call->name) ||
+           yk_call_refuse(call, YK_ERROR_UNKNOWN,
+                          "%s: no adopted box has this ID; adopt it under Devices", call->name);
+}
+
+static void answer_list(struct yk_call *call, json_t *result)
+{
+    json_t *nodes = json_array();
+
+    (void)result;
+    for (struct yk_heir heir = {0}; yk_heir_next(&heir, call->control, call->name);) {
+        json_t *view = yk_heir_write(&heir), *export = export_of(call->control, &heir);
+
+        json_object_del(view, "who");
+        json_object_del(export, "playlist");
+        json_object_update_new(view, json_pack("{s:s, s:s, s:o}", "former", heir.former, "name",
+                                               name_of(call->control, &heir), "export", export));
+        json_array_append_new(nodes, view);
+    }
+    yk_call_answer(call, "replacement", json_pack("{s:o}", "nodes", nodes));
+}
+
+void yk_get_replacement(struct yk_call *call)
+{
+    if (check_box(call)) {
+        answer_list(call, NULL);
+    }
+}
+
+/* The settings may hold a login, so they go straight to the box. */
+static void send_settings(struct yk_call *call, const char *former, json_t *settings)
+{
+    struct yk_heir heir;
+
+    if (!yk_heir_read(&heir, call->control, former) || !yk_text_is(heir.box, call->name) ||
+        heir.state != YK_HEIR_FAILED) {
+        yk_call_refuse(yk_call_about(call, "node"), YK_ERROR_UNKNOWN,
+                       "node: no node with this former ID has failed on this box; reload the list");
+    } else if (!json_is_object(settings)) {
+        yk_call_refuse(yk_call_about(call, "settings"), YK_ERROR_SYNTAX,
+                       "settings: expected an object with the fields that the node lacks");
+    } else if (is_still_online(call->control, &heir)) {
+        yk_call_refuse(call, YK_ERROR_IN_USE, STILL_ONLINE);
+    } else {
+        call->verb = YK_BOX_RECREATE;
+        yk_box_queue_add(call, call->name, make_arguments(call->control, &heir, settings));
+    }
+}
+
+void yk_post_replacement(struct yk_call *call)
+{
+    if (!check_box(call)) {
+        return;
+    }
+    if (json_object_size(call->body) > 0) {
+        send_settings(call, yk_text_of(call->body, "node"),
+                      json_object_get(call->body, "settings"));
+        return;
+    }
+    for (struct yk_heir heir = {0}; yk_heir_next(&heir, call->control, call->name);) {
+        if (heir.state == YK_HEIR_FAILED) {
+            yk_heir_set(call->control, &heir, YK_HEIR_QUEUED, NULL);
+        }
+    }
+    answer_list(call, NULL);
+}
+
+void yk_delete_replacement(struct yk_call *call)
+{
+    if (!check_box(call)) {
+        return;
+    }
+    for (struct yk_heir heir = {0}; yk_heir_next(&heir, call->control, call->name);) {
+        if (heir.state == YK_HEIR_RESTORED ||
+            (heir.state == YK_HEIR_FAILED && yk_text_is(heir.id, heir.box))) {
+            yk_call_put(call, YK_HEIRS, heir.former, NULL);
+        }
+    }
+    call->then = answer_list;
+}

@@ -1,0 +1,311 @@
+"""A box dies, and a new one is adopted in its place."""
+
+import contextlib
+import http.client
+import json
+import os
+import sqlite3
+import threading
+import urllib.parse
+
+import api
+from appliance_rack import Rack
+from avahi import start_bus
+from box_host import CARD, FAKE_ENCODER, BoxHost
+from box_sources import boot_as_copy, plug_in_hardware
+from case import equal, exits, true
+from control import Control
+from fake_encoder import JPEG
+from lab import DEADLINE_S, wait_for
+from projector import Model, Projector
+from uploads import FileSource
+
+CAMERA = "rtsp://127.0.0.1:8554"
+
+
+class Site:
+    def __init__(self, lab):
+        self.lab = lab
+        self.control = Control(lab.host("office"), http={})
+        start_bus(self.control.host)
+        self.control.start()
+        self.client = api.Client(self.control.host, api.token(self.control))
+        self.call = self.client.call
+
+    def box(self, name, has_hardware=False):
+        box = BoxHost(self.lab, name, encoder=FAKE_ENCODER)
+        if has_hardware:
+            plug_in_hardware(box)
+        return box.boot()
+
+    def adopt(self, box, **place):
+        equal(self.control.call("POST", "/boxes", {"code": box.code, "address": box.host.address, **place})["problem"], None, "the adoption")
+        return box
+
+    def add(self, box, name, kind, **settings):
+        node = self.call("POST", f"/boxes/{box.id}/nodes", {"type": kind, **({"name": name} if name else {}), **settings})["node"]
+        self.control.wait_heard(node)
+        return node
+
+    def stored(self, table):
+        with contextlib.closing(sqlite3.connect(f"file:{self.control.database}?mode=ro", uri=True, timeout=DEADLINE_S)) as database:
+            return {key: json.loads(value) for key, value in database.execute("SELECT key, value FROM records WHERE kind = ?", (table,))}
+
+    def wait_saved(self, node, is_saved=bool):
+        wait_for(f"the export of {node}", lambda: is_saved(self.stored("box_nodes").get(node, {}).get("export", {})))
+
+    def switch_off(self, box):
+        box.cut_power()
+        self.control.wait_heard(*(node for node in self.control.devices() if node.startswith(box.id)), heard=False)
+
+    def heirs(self, box):
+        return {node["name"]: node for node in self.call("GET", f"/boxes/{box.id}/replacement")["nodes"]}
+
+    def settled(self, box):
+        """Name -> (state, what it needs), once nothing is left to do."""
+        for count in range(len(self.heirs(box))):  # each gets its own time limit
+            wait_for(f"{count + 1} nodes", lambda count=count: sum(heir["state"] in ("restored", "failed") for heir in self.heirs(box).values()) > count)
+        return {name: (heir["state"], heir["needs"]) for name, heir in self.heirs(box).items()}
+
+    def set_up(self, box, former, status=200, **settings):
+        return self.call("POST", f"/boxes/{box.id}/replacement", {"node": former, "settings": settings}, status)
+
+
+def driver(box, node):
+    return json.loads((box.etc / f"{node}.json").read_text())["driver"]
+
+
+def heir(node, box):
+    return box.id + node[len(box.id):]
+
+
+def listed(export):
+    return [file["name"] for file in export.get("playlist", {}).get("files", [])]
+
+
+def test_a_new_box_gets_the_sources_their_places_and_the_names_of_lost_files(lab):
+    site = Site(lab)
+    bar, spare = site.adopt(site.box("bar"), name="Bar TV", room="Bar"), site.box("spare")
+    door = site.add(bar, "Door", "stream", url=f"{CAMERA}/door", user="Planted1", password="Planted2", size="640x360", encrypt=True)
+    menu = FileSource(site.client, bar)
+    files = {name: menu.upload(name, JPEG)["id"] for name in ("a.jpg", "<b>.jpg", "c.jpg")}
+    menu.call("PUT", f"/files/{files['a.jpg']}", {"seconds": 7, "last_day": "2020-01-01"})
+    site.control.wait_heard(menu.id)
+    site.call("PUT", f"/sources/{door}", {"name": "Bar TV"})  # a source may have the name of a screen
+    site.call("PUT", "/rooms/Bar", {"sources": [door, menu.id]})
+    site.call("PUT", "/accounts/chef", {"role": "viewer", "content": [menu.id]})
+    site.call("PUT", "/salvos/Open", {"lines": [{"screen": bar.id, "source": door, "set": {"fallback": menu.id}}]})
+    equal(site.control.switch([bar.id], menu.id), {bar.id: "saved"}, "the switch")
+    site.wait_saved(menu.id, lambda export: len(listed(export)) == 3 and export["playlist"]["files"][0].get("seconds"))
+    site.wait_saved(door, lambda export: export.get("url"))
+    site.switch_off(bar)
+
+    site.adopt(spare, replaces=bar.id)
+    equal(site.settled(spare), {"Bar TV": ("restored", "password"), "Menu": ("restored", None)}, "the report")
+    door, menu.id = heir(door, spare), heir(menu.id, spare)
+    equal(set(site.control.devices()), {spare.id, door, menu.id}, "the devices")
+    equal({key: driver(spare, door)[key] for key in ("source", "size", "encrypt")}, {"source": f"{CAMERA}/door", "size": "640x360", "encrypt": True}, "the camera")
+    equal(site.call("GET", "/salvos/Open")["lines"], [{"screen": spare.id, "source": door, "set": {"fallback": menu.id}}], "the preset")
+    state = site.call("GET", "/state")
+    equal((set(state["rooms"][0]["sources"]), [box["id"] for box in state["boxes"]["adopted"]]), ({door, menu.id}, [spare.id]), "room and boxes")
+    equal(site.stored("accounts")["chef"]["content"], [menu.id], "the right to manage the files")
+    wait_for("the TV's source", lambda: site.control.devices()[spare.id]["shows"] == menu.id)
+
+    equal([file["name"] for file in menu.listing()["lost"]], list(files), "the lost files")
+    for name in ("c.jpg", "new.jpg", "a.jpg"):
+        menu.upload(name, JPEG)
+    equal([(file["name"], file["seconds"], file["expired"]) for file in menu.listing()["files"]],
+          [("a.jpg", 7, True), ("c.jpg", None, False), ("new.jpg", None, False)], "order and times")
+    site.wait_saved(menu.id, lambda export: listed(export) == ["a.jpg", "<b>.jpg", "c.jpg", "new.jpg"])
+    equal(menu.call("DELETE", f"/files/{files['<b>.jpg']}")["lost"], [], "a lost file that is given up")
+    site.call("PUT", f"/boxes/{spare.id}/nodes/{door}", {"user": "Planted1", "password": "Planted2"})
+    equal(site.call("GET", "/state")["boxes"]["replacements"], [{"box": spare.id, "restored": 2, "running": 0, "open": 0}], "the summary")
+    equal(site.call("DELETE", f"/boxes/{spare.id}/replacement")["nodes"], [], "the cleared list")
+    true(not any(b"Planted" in file.read_bytes() for file in site.control.folder.iterdir()), "the database has no login")
+
+
+def test_every_type_of_node_returns_or_says_what_it_lacks(lab):
+    site = Site(lab)
+    bar, spare, desk = (site.box(name, has_hardware=True) for name in ("bar", "spare", "desk"))
+    site.adopt(bar, name="Bar TV")
+    site.adopt(desk, name="Desk")
+    for box in (bar, spare):
+        Projector(box.host, Model(password="Planted1"))
+    site.call("PUT", f"/boxes/{bar.id}/nodes/{bar.id}", {"power": "pjlink", "power_host": "127.0.0.1", "power_password": "Planted1", "power_input": "32"})
+    test, keys = site.add(bar, "Test", "test", size="1280x720"), site.add(bar, "Keys", "usb", devices=["1-1"])
+    site.add(bar, "Port", "usb_port")
+    site.add(bar, "Query", "stream", url=f"{CAMERA}/live?token=Planted2")
+    token = site.add(bar, "Token", "stream", url=f"{CAMERA}/user=me&password=Planted3")
+    computer = site.add(bar, "PC", "computer", device=CARD).removesuffix("-input")
+    site.add(bar, None, "desk", computers=[test, computer], hotkey="menu")
+    other_desk = site.add(desk, None, "desk", computers=[computer, "elsewhere"])
+    exits(bar.yoke("add", "source", "lectern", "--from", "desktop", "--display", ":7"), 0, "add")
+    exits(bar.yoke("add", "source", "yard", "--from", f"{CAMERA}/yard"), 0, "add")
+    site.wait_saved("yard", lambda export: export.get("url"))
+    site.switch_off(bar)
+    site.control.wait_heard("yard", "lectern", heard=False)
+
+    site.adopt(spare, replaces=bar.id)
+    restored, failed = ("restored", None), ("failed", None)
+    equal(site.settled(spare), {"Bar TV": failed, "Test": restored, "Keys": failed, "Port": restored, "Query": ("restored", "url"), "Token": failed, "PC": failed,
+                                "PC keyboard": failed, "Bar TV keyboard": restored, "lectern": failed, "yard": restored}, "the report")
+    true("capture card" in site.heirs(spare)["PC"]["cause"], site.heirs(spare))
+    equal(site.set_up(spare, keys, 400, devices=["1-9"])["field"], "devices", "a device that is not connected")
+    equal(site.set_up(spare, test, 404)["field"], "node", "a node that is back")
+    site.set_up(spare, keys, devices=["1-2"])
+    site.set_up(spare, token, url=f"{CAMERA}/user=me&password=Planted3")
+    site.set_up(spare, computer, device=CARD)
+    site.set_up(spare, bar.id, power_password="Planted1")
+    equal({name for name, (state, _) in site.settled(spare).items() if state != "restored"}, {"lectern"}, "what only a shell can add")
+    wait_for("both desks", lambda: (driver(desk, other_desk)["computers"], driver(spare, f"{spare.id}-input")["computers"])
+             == ([heir(computer, spare), "elsewhere"], [heir(test, spare), heir(computer, spare)]))
+    nodes = {node["id"]: node for node in site.call("GET", f"/boxes/{spare.id}")["nodes"]}
+    equal((nodes[spare.id]["power_input"], nodes[heir(test, spare)]["size"], nodes[heir(computer, spare)]["encrypt"], nodes[f"{spare.id}-input"]["hotkey"]),
+          ("32", "1280x720", True, "menu"), "the settings")
+    true(not any(b"Planted" in file.read_bytes() for file in site.control.folder.iterdir()), "the database has no secret")
+
+
+def test_a_rack_is_taken_over_and_the_old_box_can_be_managed_when_it_returns(lab):
+    site = Site(lab)
+    bar, spare = site.adopt(site.box("bar"), name="Bar TV"), site.box("spare")
+    rack = Rack(lab.host("rack"))
+    left, right = rack.decoder(channel=1, name="Left"), rack.decoder(channel=1, name="Right")
+    rack.encoder(channel=1, name="Sky")
+    rows = site.call("POST", f"/boxes/{bar.id}/scan", {"range": "10.78.0.0/29"})["appliances"]
+    ids = [node["id"] for node in site.call("POST", f"/boxes/{bar.id}/import", {"appliances": rows})["imported"]]
+    site.control.wait_heard(*ids)
+    site.call("PUT", "/rooms/Terrace", {"screens": ids[:2]})
+    site.switch_off(bar)
+    right.give_up_address()
+
+    site.adopt(spare, replaces=bar.id)
+    equal(site.settled(spare), {"Sky": ("restored", None), "Left": ("restored", None), "Right": ("failed", None)}, "a TV that is unplugged")
+    right.take_address(right.address)
+    site.call("POST", f"/boxes/{spare.id}/replacement", {})
+    equal(site.settled(spare)["Right"], ("restored", None), "the second attempt")
+    new = [heir(node, spare) for node in ids]
+    equal(site.stored("rooms")["Terrace"]["screens"], new[:2], "the room")
+    wait_for("the routes", lambda: [site.control.devices()[node]["shows"] for node in new[:2]] == [new[2]] * 2)
+    equal((left.channel, right.channel), (1, 1), "the TVs' channels")
+
+    site.call("POST", f"/boxes/{bar.id}/return", None, 404)
+    bar.boot()
+    wait_for("the notice", lambda: site.call("GET", "/state")["boxes"]["returned"] == [bar.id])
+    site.call("GET", f"/boxes/{bar.id}", None, 404)
+    site.call("POST", f"/boxes/{bar.id}/return")
+    site.call("DELETE", f"/boxes/{bar.id}/nodes/{ids[0]}")
+    equal(site.stored("rooms")["Terrace"]["screens"], new[:2], "the room after the return")
+
+
+def test_it_continues_after_power_cuts_and_on_a_second_replacement(lab):
+    site = Site(lab)
+    bar, spare, third = site.adopt(site.box("bar"), name="Bar TV"), site.box("spare"), site.box("third")
+    door = site.add(bar, "Door", "stream", url=f"{CAMERA}/door", user="me", password="secret")
+    menu = FileSource(site.client, bar)
+    menu.upload("a.jpg", JPEG)
+    token = site.add(bar, "Token", "stream", url=f"{CAMERA}/0123456789abcdef")
+    site.wait_saved(menu.id, listed)
+    site.call("PUT", "/salvos/Open", {"lines": [{"screen": bar.id, "source": token}]})
+    site.switch_off(bar)
+    is_cut = threading.Event()
+
+    def cut(line):
+        if not line.startswith("enable") or heir(menu.id, spare) not in line:
+            return None
+        site.control.process.kill()
+        spare.cut_power()
+        is_cut.set()
+        return "power cut"
+    spare.systemd.before_command = cut
+    site.adopt(spare, replaces=bar.id)
+    true(is_cut.wait(2 * DEADLINE_S), "the power cut")
+    spare.systemd.before_command = lambda _: None
+    site.control.start()
+    spare.boot()
+    expected = {"Door": ("restored", "password"), "Menu": ("restored", None), "Token": ("failed", None)}
+    equal(site.settled(spare), expected, "after the power cut")
+    equal(len(site.call("GET", f"/boxes/{spare.id}")["nodes"]), 3, "nothing is there twice")
+    site.wait_saved(heir(menu.id, spare), listed)
+    site.wait_saved(heir(door, spare), lambda export: export.get("url"))
+    site.switch_off(spare)
+
+    site.adopt(third, name="Spare")  # Replace also works between adopted boxes
+    site.call("PUT", f"/screens/{third.id}", {"replaces": spare.id})
+    equal(site.settled(third), expected, "the second replacement")
+    site.set_up(third, token, url=f"{CAMERA}/0123456789abcdef")
+    site.settled(third)
+    equal(site.call("GET", "/salvos/Open")["lines"], [{"screen": third.id, "source": heir(token, third)}], "the preset")
+    equal([file["name"] for file in site.call("GET", f"/sources/{heir(menu.id, third)}/files")["lost"]], ["a.jpg"], "the lost files")
+    equal([box["id"] for box in site.call("GET", "/state")["boxes"]["adopted"]], [third.id], "the adopted boxes")
+
+
+def test_a_database_of_0_3_0_has_only_names_and_types(lab):
+    site = Site(lab)
+    bar, spare = site.adopt(site.box("bar"), name="Bar TV"), site.box("spare")
+    site.add(bar, "Door", "stream", url=f"{CAMERA}/door")
+    site.add(bar, "Test pattern", "test")
+    menu = site.add(bar, "Menu", "files", encrypt=True)
+    site.wait_saved(menu)
+    site.switch_off(bar)
+    site.control.process.kill()
+    with contextlib.closing(sqlite3.connect(site.control.database)) as database, database:
+        database.execute("UPDATE records SET value = json_remove(value, '$.export') WHERE kind = 'box_nodes'")
+    site.control.start().devices()
+
+    site.adopt(spare, replaces=bar.id)
+    equal(site.settled(spare), {"Bar TV": ("restored", "power"), "Door": ("failed", None), "Test pattern": ("restored", None), "Menu": ("restored", None)}, "the report")
+    true("address was not saved" in site.heirs(spare)["Door"]["cause"], site.heirs(spare))
+    equal(driver(spare, heir(menu, spare)).get("encrypt"), True, "an encrypted source stays so")
+
+
+def test_a_moved_disk_keeps_its_cameras_and_files(lab):
+    site = Site(lab)
+    box = site.adopt(site.box("bar"), name="Bar TV")
+    old, url = box.id, "rtsp://me:secret@127.0.0.1/door?token=1"
+    door, menu = site.add(box, "Door", "stream", url=url, encrypt=True), FileSource(site.client, box)
+    yard, shed = (site.add(box, name, "stream", url=url, encrypt=True) for name in ("Yard", "Shed"))
+    menu.upload("a.jpg", JPEG)
+    site.wait_saved(menu.id, listed)
+    site.switch_off(box)
+    boot_as_copy(box)
+    for node in (yard, shed):
+        site.call("PUT", f"/sources/{node}", {"number": None})
+
+    site.adopt(box, replaces=old)
+    equal(site.settled(box), {"Door": ("restored", None), "Menu": ("restored", None)}, "the report")
+    equal(driver(box, heir(door, box))["source"], url, "the camera's address")
+    menu.id = heir(menu.id, box)
+    equal(([file["name"] for file in menu.listing()["files"]], menu.listing()["lost"]), (["a.jpg"], []), "the files")
+    nodes = site.call("GET", f"/boxes/{box.id}")["nodes"]
+    true({node["id"] for node in nodes if node["type"] == "kept"} == {yard, shed} and "secret" not in json.dumps(nodes), nodes)
+    equal(site.call("POST", f"/boxes/{box.id}/nodes", {"type": "files", "name": "Yard", "kept": yard}, 400)["field"], "kept", "the wrong type")
+    restored = driver(box, site.add(box, "Yard", "stream", kept=yard))
+    equal((restored["source"], restored["encrypt"]), (url, True), "a camera that is restored by hand")
+    site.call("DELETE", f"/boxes/{box.id}/nodes/{shed}")
+    equal(list((box.state_file.parent / "kept").iterdir()), [], "the cameras that are set aside")
+
+
+def test_a_file_is_downloaded_in_pieces_for_as_long_as_that_is_allowed(lab):
+    site = Site(lab)
+    box = site.adopt(site.box("bar"), name="Bar TV")
+    menu, name, data = FileSource(site.client, box), 'Menü "1"; a=b\\%41.jpg', JPEG + os.urandom(40 << 20)
+    path = f"/sources/{menu.id}/files/{menu.upload(name, data)['id']}/download"
+    chef = api.Client(site.control.host, api.token(site.control, "chef", "viewer"))
+    chef.call("GET", path, None, 403)
+    site.call("PUT", "/accounts/chef", {"content": [menu.id]})
+    true(chef.call("GET", path) == data, "the file")
+    value = chef.response.headers["Content-Disposition"].removeprefix("attachment; filename*=UTF-8''")
+    true(urllib.parse.unquote(value) == name and not set(value) & set('"; \\'), value)
+    true(chef.call("GET", f"{path}?offset={len(data) - 5}") == data[-5:], "the end of the file")
+    for query in ("-1", "x", len(data)):
+        chef.call("GET", f"{path}?offset={query}", None, 400)
+    chef.call("GET", f"/sources/{menu.id}/files/0123456789abcdef/download", None, 404)
+    chef.send("GET", f"/api/v1{path}").getresponse().close()  # a client that leaves
+
+    for client, interrupt in ((chef, lambda: site.call("PUT", "/accounts/chef", {"content": []})), (site.client, box.cut_power)):
+        response = client.send("GET", f"/api/v1{path}").getresponse()
+        equal(response.read(len(JPEG)), JPEG, "the start")
+        interrupt()
+        with contextlib.suppress(http.client.IncompleteRead, ConnectionError):
+            true(False, f"a complete download of {len(response.read())} bytes")
+    site.call("GET", path, None, 503)
