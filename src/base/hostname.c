@@ -50,6 +50,19 @@ bool yk_hostnames_add(struct yk_hostnames *names, const char *name, const char *
     return true;
 }
 
+bool yk_hostname_local(char out[YK_HOSTNAME_MAX + 1])
+{
+    char own[HOST_NAME_MAX + 1] = "";
+
+    (void)gethostname(own, sizeof own); /* a failure leaves it empty */
+    own[strcspn(own, ".")] = '\0';
+    for (char *at = own; *at != '\0'; at++) {
+        *at = lower(*at);
+    }
+    snprintf(out, YK_HOSTNAME_MAX + 1, "%s.local", own);
+    return own[0] != '\0' && own[strspn(own, LETTERS)] == '\0' && strchr(own, '_') == NULL;
+}
+
 bool yk_hostname_is_own(const char *name)
 {
     char own[HOST_NAME_MAX + 1], local[sizeof own + sizeof ".local"];

@@ -26,6 +26,8 @@ bool yk_hostnames_add(struct yk_hostnames *names, const char *name, const char *
 bool yk_hostname_equal(const char *a, const char *b);
 /* True for this host's name as it is now: short, in full, or in multicast DNS. */
 bool yk_hostname_is_own(const char *name);
+/* Writes this host's name in multicast DNS, such as "yoke-3fa2c1.local". False if it has none. */
+bool yk_hostname_local(char out[YK_HOSTNAME_MAX + 1]);
 /* True when `asked`, `size` bytes of a host and perhaps a port, is an address, localhost or one of
  * `names` (NULL: none). `host` gets it without the port, fit to be shown. */
 bool yk_hostnames_allow(const struct yk_hostnames *names, const char *asked, size_t size,

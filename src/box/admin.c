@@ -7,8 +7,10 @@
 #include "box/clock.h"
 #include "box/first_box.h"
 #include "box/host.h"
+#include "box/link/arguments.h"
 #include "box/nodes/cleanup.h"
 #include "box/nodes/requests.h"
+#include "box/port.h"
 #include "box/rescue.h"
 #include "box/restore.h"
 #include "box/site.h"
@@ -75,6 +77,9 @@ bool yk_box_admin_prepare(struct yk_refusal *why)
         return forget_original(&state, why);
     }
     yk_box_cleanup_run();
+    if (state.site == YK_BOX_SITE_STARTED) {
+        yk_first_box_mark(why); /* for a site of 0.3.0; `refresh` reports a failure */
+    }
     return (state.site == YK_BOX_SITE_FOREIGN || yk_box_site_repair_interface(wired.name, why)) &&
            remove_unconfirmed_screen(&state, why);
 }
@@ -109,7 +114,8 @@ static bool refresh(struct yk_box_state *state, struct yk_refusal *why)
                 (state->stage == YK_BOX_ADOPTED ? yk_box_settings_drop_code(why)
                                                 : refresh_waiting(state, why));
 
-    return (state->site != YK_BOX_SITE_STARTED || yk_first_box_follow_address(state, why)) && good;
+    good &= yk_box_follow_port(state, why);
+    return (state->site != YK_BOX_SITE_STARTED || yk_first_box_refresh(state, why)) && good;
 }
 
 /* The token goes through standard input, where other users cannot see it. */
@@ -239,6 +245,10 @@ static bool execute(struct yk_box_state *state, const struct yk_box_request *req
         return yk_box_restore(state, request, reply, why);
     case YK_BOX_INVITE:
         return yk_box_invite(reply, why);
+    case YK_BOX_AUTHORITY:
+        return yk_box_arguments_read(NULL, &(struct yk_box_argument){0}, request->arguments, reply)
+                   ? yk_first_box_replace_authority(state, why)
+                   : yk_refuse(why, YK_EXIT_NO, "%s", reply->error);
     default:
         return yk_box_nodes_execute(state->id, request, reply) ||
                yk_refuse(why, YK_EXIT_NO, "%s", reply->error);

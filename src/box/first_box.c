@@ -1,69 +1,84 @@
 #include "box/first_box.h"
 
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/build.h"
 #include "base/file.h"
-#include "base/interface.h"
 #include "box/clock.h"
 #include "box/host.h"
 #include "box/rescue.h"
 #include "box/site.h"
+#include "box/web_ui.h"
 #include "cli/control/client.h"
+#include "config/first_box_files.h"
 #include "config/site_file.h"
 
-#define LISTEN_FILE "/etc/yoke-control/listen"
-#define STARTING_FILE YK_BOX_STATE_FOLDER "/starting" /* exists while start_control is unfinished */
+/* ---- the web UI */
 
-/* ---- the control server's address */
-
-/* True if the web UI has an address, which `served` gets, and this host does not have it. */
-static bool has_lost_address(struct in_addr *served)
+bool yk_first_box_mark(struct yk_refusal *why)
 {
-    char text[64] = "";
-    char cause[YK_CAUSE_MAX];
-    size_t size = 0;
+    char folder[YK_PATH_MAX];
 
-    yk_file_read(LISTEN_FILE, false, (uint8_t *)text, sizeof text - 1, &size, &(struct stat){0},
-                 cause);
-    text[strcspn(text, ":")] = '\0';
-    return inet_pton(AF_INET, text, served) == 1 && !yk_wired_is_local(text);
+    yk_file_directory(YK_FIRST_BOX_FILE, folder, sizeof folder);
+    (void)mkdir(folder, 0755); /* a failure shows below */
+    return yk_file_is_there(YK_FIRST_BOX_FILE) || yk_box_write_file(YK_FIRST_BOX_FILE, "", why);
 }
 
-/* For a new address, the certificate is renewed, and the server restarted to load it. */
-static bool start_control(struct yk_refusal *why)
+static bool renew_certificate(struct yk_refusal *why)
 {
-    bool renews = yk_file_is_there(STARTING_FILE) || has_lost_address(&(struct in_addr){0});
+    return YK_BOX_RUN(why, "yoke", "control", "--renew-certificate");
+}
 
-    if (!yk_box_write_file(STARTING_FILE, "", why) ||
-        !YK_BOX_RUN(why, "yoke", "control", "--start") ||
-        (renews && (!YK_BOX_RUN(why, "yoke", "control", "--make-certificate") ||
-                    !YK_BOX_RUN(why, "systemctl", "restart", YK_BOX_CONTROL_UNIT)))) {
+/* A disk that continues its site may have an unfit certificate. If it stays so, `refresh` says why. */
+bool yk_first_box_start_control(struct yk_refusal *why)
+{
+    if (!yk_first_box_mark(why)) {
         return false;
     }
-    yk_box_sync();
-    unlink(STARTING_FILE);
-    return true;
+    renew_certificate(why);
+    return YK_BOX_RUN(why, "yoke", "control", "--start");
 }
 
-/* A link-local address may only mean that the DHCP server boots more slowly than the box. Moving
- * there and back would replace the authority that tablets trust. */
-bool yk_first_box_follow_address(const struct yk_box_state *state, struct yk_refusal *why)
+static bool write_words(const struct yk_box_state *state, struct yk_refusal *why)
 {
-    struct in_addr served = {0};
+    char name[YK_HOSTNAME_MAX + 1], text[2 * YK_HOSTNAME_MAX] = "";
     struct yk_wired wired;
 
-    if (!yk_box_site_has_control() ||
-        (!has_lost_address(&served) && !yk_file_is_there(STARTING_FILE))) {
+    yk_box_state_find_wired(&wired, state);
+    if (wired.address[0] == '\0') {
+        return true; /* the same address will probably return, and is then no news */
+    }
+    yk_append(text, sizeof text, "", "Web UI: https://%s" YK_WEB_UI_PORT, wired.address);
+    if (yk_web_ui_name(name)) {
+        yk_append(text, sizeof text, " or ", "https://%s" YK_WEB_UI_PORT, name);
+    }
+    return yk_box_write_file(YK_FIRST_BOX_WORDS_FILE, text, why);
+}
+
+bool yk_first_box_refresh(const struct yk_box_state *state, struct yk_refusal *why)
+{
+    if (!yk_box_site_has_control()) {
         return true;
     }
-    yk_box_state_find_wired(&wired, state);
-    return wired.state <
-               (yk_address_is_link_local(served) ? YK_WIRED_LINK_LOCAL : YK_WIRED_CONNECTED) ||
-           start_control(why);
+
+    /* Only a Debian host is upgraded without a boot, which would have marked it. */
+    bool good = (yk_file_is_there(YK_FIRST_BOX_FILE) ||
+                 (yk_first_box_mark(why) &&
+                  YK_BOX_RUN(why, "systemctl", "try-restart", YK_BOX_CONTROL_UNIT))) &&
+                renew_certificate(why);
+
+    return write_words(state, why) && good;
+}
+
+bool yk_first_box_replace_authority(const struct yk_box_state *state, struct yk_refusal *why)
+{
+    if (state->site != YK_BOX_SITE_STARTED || !yk_box_site_has_control()) {
+        return yk_refuse(why, YK_EXIT_NO,
+                         "this box has not started the site; choose the one that has");
+    }
+    return YK_BOX_RUN(why, "yoke", "control", "--new-authority") && write_words(state, why);
 }
 
 /* ---- starting */
@@ -87,8 +102,14 @@ static bool check_start(const struct yk_box_state *state, const struct yk_box_re
 
 static bool provide_site(const char *interface, struct yk_refusal *why)
 {
+    char old[IF_NAMESIZE];
+    struct yk_wired wired;
+
     if (yk_file_is_there(YK_SITE_FILE)) {
-        return yk_box_site_repair_interface(interface, why);
+        yk_box_site_interface(old, interface);
+        return yk_wired_find(&wired, old) && wired.state == YK_WIRED_NO_CARRIER
+                   ? yk_box_site_set_interface(interface, why)
+                   : yk_box_site_repair_interface(interface, why);
     }
     yk_box_site_leave(); /* a power cut may have left the key alone */
     return YK_BOX_RUN(why, "yoke", "keygen", "--interface", interface);
@@ -191,7 +212,7 @@ bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request 
     state->key = (struct yk_box_key){0};
     if (!yk_box_rescue_exclude(state, why) || !yk_box_state_save(state, why) ||
         !yk_box_set_clock(request->time_s, why) || !yk_box_configure_time(wired.address, why) ||
-        !provide_site(request->origin.interface, why) || !start_control(why) ||
+        !provide_site(request->origin.interface, why) || !yk_first_box_start_control(why) ||
         !provide_test_source(state, why)) {
         return false;
     }

@@ -9,8 +9,14 @@ bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request 
                         struct yk_box_reply *reply, struct yk_refusal *why);
 /* Refuses while the code is the only way into the box's own site. */
 bool yk_first_box_check_owner(struct yk_refusal *why);
-/* Moves the web UI and its certificate to the box's address, if that has changed. */
-bool yk_first_box_follow_address(const struct yk_box_state *state, struct yk_refusal *why);
+/* Makes the control server follow the box's addresses from its next start, and gives it a name. */
+bool yk_first_box_mark(struct yk_refusal *why);
+/* Starts and enables the control server, with an authority and a certificate. Safe to repeat. */
+bool yk_first_box_start_control(struct yk_refusal *why);
+/* Renews the certificate if that is due, and tells the TV where the web UI is. */
+bool yk_first_box_refresh(const struct yk_box_state *state, struct yk_refusal *why);
+/* Makes an authority for the box's name and current address. */
+bool yk_first_box_replace_authority(const struct yk_box_state *state, struct yk_refusal *why);
 /* Stops the control server, on a copied disk. Keeps key and database,
  * because this may be the only copy of them. */
 bool yk_first_box_suspend(struct yk_refusal *why);

@@ -17,11 +17,13 @@
 #include "box/setup_page.h"
 #include "net/mdns.h"
 #include "service/log.h"
+#include "service/wall.h"
 
 #define PEERS_MAX 24
 #define PEERS_OF_ADDRESS_MAX 8 /* so that one stuck host cannot take all */
 #define TICK_MS 1000
 #define SWEEP_INTERVAL (3600 * YK_SECOND)
+#define REFRESH_INTERVAL (24 * 3600 * YK_SECOND) /* for the certificate */
 #define RETRY_TIME (10 * YK_SECOND)
 #define RETRY_DOUBLINGS_MAX 8 /* about 43 minutes */
 
@@ -40,9 +42,11 @@ struct service {
 
     struct yk_wired wired;
     bool is_refreshing;
-    yk_time refresh_at; /* YK_TIME_NEVER: only when the network changes */
+    yk_time refresh_at; /* YK_TIME_NEVER: it is running */
     unsigned retry_doublings;
     struct yk_wired refreshed_for;
+    unsigned refreshed_cables;
+    struct yk_wall_watch wall;
     struct yk_work refresh_work;
     struct yk_box_reply refresh_reply; /* the thread's, while it runs */
     char host_problem[YK_REFUSAL_MAX], adoption_problem[YK_REFUSAL_MAX];
@@ -133,10 +137,19 @@ static void on_refreshed(void *owner)
     }
     memcpy(service->host_problem, error, sizeof service->host_problem);
     service->is_refreshing = false;
-    if (error[0] != '\0' && service->refresh_at == YK_TIME_NEVER) {
-        service->refresh_at = yk_now() + (RETRY_TIME << service->retry_doublings);
+    if (service->refresh_at == YK_TIME_NEVER) {
+        service->refresh_at = yk_now() + (error[0] != '\0' ? RETRY_TIME << service->retry_doublings
+                                                           : REFRESH_INTERVAL);
     }
     update(service);
+}
+
+static void on_clock_stepped(void *owner)
+{
+    struct service *service = owner;
+
+    service->refresh_at = 0;
+    service->retry_doublings = 0;
 }
 
 static void sweep(void *owner)
@@ -154,13 +167,16 @@ static void on_tick(uv_timer_t *timer)
 {
     struct service *service = timer->data;
     struct yk_box_state state = yk_box_admin_state();
+    unsigned cables = yk_wired_count_cables(&(struct yk_wired){0});
 
     yk_box_state_find_wired(&service->wired, &state);
-    if (!service->is_refreshing && (yk_now() >= service->refresh_at ||
-                                    !yk_wired_equal(&service->wired, &service->refreshed_for))) {
+    if (!service->is_refreshing &&
+        (yk_now() >= service->refresh_at || cables != service->refreshed_cables ||
+         !yk_wired_equal(&service->wired, &service->refreshed_for))) {
         service->is_refreshing = true;
         service->refresh_at = YK_TIME_NEVER;
         service->refreshed_for = service->wired;
+        service->refreshed_cables = cables;
         yk_work_begin(&service->refresh_work, &service->loop, service, refresh, on_refreshed);
     }
     if (yk_now() >= service->sweep_at) {
@@ -266,6 +282,7 @@ bool yk_box_service_run(struct yk_refusal *why)
     service.page = (struct yk_setup_page){.loop = &service.loop, .wired = &service.wired};
     service.tick.data = &service;
     if (uv_loop_init(&service.loop) != 0 || uv_timer_init(&service.loop, &service.tick) != 0 ||
+        yk_wall_open(&service.wall, &service.loop, &service, on_clock_stepped) != 0 ||
         yk_poll_open(&service.loop, &service.listener, service.fd, &service, on_connection) != 0) {
         return yk_refuse(why, YK_EXIT_NOT_YET,
                          "cannot create event loop; check the open file limit");

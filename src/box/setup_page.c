@@ -13,12 +13,12 @@
 #include "base/module.h"
 #include "box/admin_client.h"
 #include "box/link/restore_files.h"
+#include "box/web_ui.h"
 #include "page/embed.h"
 #include "service/log.h"
 
 #define BODY_MAX 1024
 #define BEARER "Bearer "
-#define WEB_UI_PORT ":9755"
 
 YK_PAGE_EMBED(html, "index.html");
 YK_PAGE_EMBED(css, "page.css");
@@ -184,10 +184,12 @@ static bool is_route(const struct yk_http_request *caller, const char *method, c
 static void redirect(void *owner, struct yk_http_request *caller)
 {
     struct yk_setup_page *page = owner;
-    char location[64] = "";
+    const char *asked = page->secure.table->header(caller, "Host", NULL);
+    char location[2 * YK_HOSTNAME_MAX] = "";
 
-    yk_append(location, sizeof location, "", "https://%s%s/", page->wired->address,
-              page->leads_to_web_ui ? WEB_UI_PORT : "");
+    yk_append(location, sizeof location, "", "https://%s%s/",
+              yk_web_ui_host(asked, page->wired->address),
+              page->leads_to_web_ui ? YK_WEB_UI_PORT : "");
     page->secure.table->answer(caller, 307, "text/plain", location,
                                (const char *[]){"Location", location});
 }

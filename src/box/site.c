@@ -5,8 +5,10 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/hostname.h"
 #include "base/interface.h"
 #include "box/host.h"
+#include "box/state.h"
 #include "config/folder.h"
 #include "config/site_file.h"
 
@@ -82,16 +84,9 @@ void yk_box_site_interface(char out[IF_NAMESIZE], const char *otherwise)
     json_decref(site);
 }
 
-bool yk_box_site_repair_interface(const char *name, struct yk_refusal *why)
+bool yk_box_site_set_interface(const char *name, struct yk_refusal *why)
 {
-    char old[IF_NAMESIZE];
     char text[4096] = "";
-
-    yk_box_site_interface(old, name);
-    if (name[0] == '\0' || old[strspn(old, "0123456789.")] == '\0' || if_nametoindex(old) != 0) {
-        return true;
-    }
-
     json_t *site = read_site();
     bool is_changed = json_object_set_new(json_object_get(site, "network"), "interface",
                                           json_string(name)) == 0 &&
@@ -99,4 +94,26 @@ bool yk_box_site_repair_interface(const char *name, struct yk_refusal *why)
 
     json_decref(site);
     return !is_changed || yk_box_write_file(YK_SITE_FILE, text, why);
+}
+
+bool yk_box_site_repair_interface(const char *name, struct yk_refusal *why)
+{
+    char old[IF_NAMESIZE];
+
+    yk_box_site_interface(old, name);
+    return name[0] == '\0' || old[strspn(old, "0123456789.")] == '\0' || if_nametoindex(old) != 0 ||
+           yk_box_site_set_interface(name, why);
+}
+
+json_t *yk_box_site_describe_host(void)
+{
+    char name[YK_HOSTNAME_MAX + 1];
+    struct yk_box_state state;
+    struct yk_wired wired;
+
+    yk_box_state_read(&state, &(struct yk_refusal){0}); /* the request's check has read it too */
+    yk_box_state_find_wired(&wired, &state);
+    return json_pack("{s:s*, s:s*, s:b}", "host_name", yk_hostname_local(name) ? name : NULL, "mac",
+                     wired.mac[0] != '\0' ? wired.mac : NULL, "runs_control",
+                     yk_box_site_has_control());
 }

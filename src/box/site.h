@@ -21,11 +21,14 @@ bool yk_box_site_has_files(void);
 bool yk_box_site_has_nodes(void);
 /* True if the control server is enabled on this host. */
 bool yk_box_site_has_control(void);
+/* Returns the members `host_name`, `mac` and `runs_control` of a description. */
+json_t *yk_box_site_describe_host(void);
 /* Removes both files, unless a node or the control server of this host uses them. */
 void yk_box_site_leave(void);
 
 /* Writes network.interface of site.json, or `otherwise` if there is no such file. */
 void yk_box_site_interface(char out[IF_NAMESIZE], const char *otherwise);
+bool yk_box_site_set_interface(const char *name, struct yk_refusal *why);
 /* Makes `name` the site's interface, if site.json names one that this host does not have. Names
  * change with the PC, and when a card is added. */
 bool yk_box_site_repair_interface(const char *name, struct yk_refusal *why);

@@ -30,6 +30,7 @@ static bool is_code(const char *text)
 static const struct yk_box_member members[] = {
     MEMBER("id", id, yk_box_id_is_valid, ~0U),
     MEMBER("mac", mac, NULL, 0),
+    MEMBER("port", port, NULL, 0),
     MEMBER("name", name, NULL, ~IN(WAITING)),
     MEMBER("code", code.text, is_code, ~IN(ADOPTED)),
     MEMBER("key", key.hex, yk_box_key_is_valid, ~IN(WAITING)),
@@ -47,7 +48,7 @@ void yk_box_state_find_wired(struct yk_wired *wired, const struct yk_box_state *
 {
     bool has_chosen = state->stage == YK_BOX_ADOPTED || state->site == YK_BOX_SITE_STARTED;
 
-    if (!has_chosen || !yk_wired_find(wired, state->mac)) {
+    if (!has_chosen || !(yk_wired_find(wired, state->port) || yk_wired_find(wired, state->mac))) {
         yk_wired_find(wired, NULL);
     }
 }

@@ -23,6 +23,7 @@ struct yk_box_state {
     enum yk_box_site site;
     char id[YK_BOX_ID_SIZE]; /* "": nothing is known yet */
     char mac[YK_BOX_MAC_SIZE];
+    char port[IF_NAMESIZE]; /* the interface that the cable has moved to; "": that of `mac` */
     char name[YK_NAME_BYTES_MAX + 1];
     struct yk_box_code code;
     struct yk_box_code rescue; /* see rescue.h; never shown */

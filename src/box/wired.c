@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/file.h"
 #include "base/interface.h"
 #include "config/config.h"
 
@@ -92,6 +93,43 @@ bool yk_wired_find(struct yk_wired *wired, const char *key)
         wired->mac[0] = '\0';
     }
     return wired->state != YK_WIRED_MISSING;
+}
+
+static bool has_attribute(const char *interface, const char *attribute)
+{
+    char path[64];
+
+    snprintf(path, sizeof path, "/sys/class/net/%s/%s", interface, attribute);
+    return yk_file_is_there(path);
+}
+
+static bool is_port(const char *name)
+{
+    return !has_attribute(name, "wireless") &&
+           (has_attribute(name, "device") || !has_attribute(name, "."));
+}
+
+unsigned yk_wired_count_cables(struct yk_wired *last)
+{
+    struct ifaddrs *list = NULL;
+    unsigned count = 0;
+
+    *last = (struct yk_wired){0};
+    if (getifaddrs(&list) != 0) {
+        return 0;
+    }
+    for (const struct ifaddrs *entry = list; entry != NULL; entry = entry->ifa_next) {
+        struct yk_wired found = {0};
+
+        if ((entry->ifa_flags & IFF_RUNNING) != 0 && read_mac(found.mac, entry) &&
+            is_port(entry->ifa_name)) {
+            read_state(&found, entry);
+            *last = found;
+            count++;
+        }
+    }
+    freeifaddrs(list);
+    return count;
 }
 
 bool yk_wired_equal(const struct yk_wired *a, const struct yk_wired *b)

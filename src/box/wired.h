@@ -23,6 +23,9 @@ struct yk_wired {
  * describes the best connected one, and among equals the one with the route to the site. False if
  * there is none. */
 bool yk_wired_find(struct yk_wired *wired, const char *key);
+/* Counts the ports that have a link, and describes the last. Wi-Fi and virtual interfaces are no
+ * ports. */
+unsigned yk_wired_count_cables(struct yk_wired *last);
 bool yk_wired_equal(const struct yk_wired *a, const struct yk_wired *b);
 /* True when the text is an IPv4 address of this host. */
 bool yk_wired_is_local(const char *address);

@@ -12,13 +12,16 @@
 #include "base/atomic.h"
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/interface.h"
 #include "command/place.h"
 #include "command/print.h"
 
 #define DAY_S 86400
 #define AUTHORITY_DAYS 3653
 #define PAGE_DAYS 800
+#define RENEWAL_DAYS 60
 #define WARNING_DAYS 30
+#define AUTHORITY_NAME "/CN=yoke control authority "
 #define LIST_MAX 8192 /* all names and addresses, as OpenSSL reads them */
 #define RENEW "run \"yoke control --make-certificate\" as root"
 
@@ -34,12 +37,25 @@ static void free_pair(struct pair *pair)
     *pair = (struct pair){NULL, NULL};
 }
 
+/* False unless this is a first box, and its site's interface has an address. */
+static bool find_followed_address(struct in_addr *address, const struct yk_web_config *config)
+{
+    return config->follows != NULL &&
+           yk_interface_for_group(config->follows->interface, config->follows->group, &(int){0},
+                                  address);
+}
+
 size_t yk_web_addresses(const struct yk_web_config *config, uint8_t out[YK_WEB_ADDRESSES_MAX][4])
 {
     bool is_any = memcmp(config->listen.ip, (uint8_t[4]){0}, 4) == 0;
     struct ifaddrs *all;
+    struct in_addr followed;
     size_t count = 0;
 
+    if (find_followed_address(&followed, config)) {
+        memcpy(out[0], &followed, 4);
+        return 1;
+    }
     if (is_any && getifaddrs(&all) == 0) {
         for (struct ifaddrs *at = all; at != NULL && count + 1 < YK_WEB_ADDRESSES_MAX;
              at = at->ifa_next) {
@@ -58,7 +74,7 @@ const char *yk_web_host(char out[YK_HOST_MAX + 1], const struct yk_web_config *c
 {
     uint8_t addresses[YK_WEB_ADDRESSES_MAX][4];
 
-    if (config->names.count > 0) {
+    if (config->names.count > 0 && config->names.names[0] != config->own_name) {
         snprintf(out, YK_HOST_MAX + 1, "%s", config->names.names[0]);
         return out;
     }
@@ -92,6 +108,24 @@ static time_t time_of(const ASN1_TIME *time)
     return timegm(&parts);
 }
 
+/* Returns the first certificate of the text, or NULL. */
+static X509 *parse_leaf(const char *pem)
+{
+    BIO *in = BIO_new_mem_buf(pem, -1);
+    X509 *leaf = PEM_read_bio_X509(in, NULL, NULL, (char[]){0});
+
+    BIO_free(in);
+    return leaf;
+}
+
+static bool is_built_in(const X509 *leaf)
+{
+    char issuer[sizeof AUTHORITY_NAME + 64] = "";
+
+    X509_NAME_oneline(X509_get_issuer_name(leaf), issuer, sizeof issuer);
+    return strncmp(issuer, AUTHORITY_NAME, strlen(AUTHORITY_NAME)) == 0;
+}
+
 /* The caller frees `pair` in both cases. */
 static bool read_pair(struct pair *pair, struct yk_certificate *texts, const char *path,
                       const char *key_path, struct yk_refusal *why)
@@ -121,6 +155,7 @@ static bool read_pair(struct pair *pair, struct yk_certificate *texts, const cha
     }
     texts->begins = time_of(X509_get0_notBefore(pair->certificate));
     texts->ends = time_of(X509_get0_notAfter(pair->certificate));
+    texts->is_built_in = is_built_in(pair->certificate);
     return true;
 }
 
@@ -162,17 +197,22 @@ bool yk_certificate_is_renewed(const struct yk_certificate *served,
                      DATE_OF(is_early ? served->begins : served->ends), DATE_OF(now));
 }
 
+bool yk_certificate_covers(const struct yk_certificate *certificate, const char *host)
+{
+    X509 *leaf = parse_leaf(certificate->chain);
+    bool good = leaf != NULL && (X509_check_ip_asc(leaf, host, 0) == 1 ||
+                                 X509_check_host(leaf, host, 0, 0, NULL) == 1);
+
+    X509_free(leaf);
+    return good;
+}
+
 bool yk_certificate_check_host(const struct yk_certificate *certificate,
                                const struct yk_web_config *config, struct yk_refusal *why)
 {
-    BIO *chain = BIO_new_mem_buf(certificate->chain, -1);
-    X509 *leaf = PEM_read_bio_X509(chain, NULL, NULL, (char[]){0});
     char host[YK_HOST_MAX + 1];
-    bool good = X509_check_ip_asc(leaf, yk_web_host(host, config), 0) == 1 ||
-                X509_check_host(leaf, host, 0, 0, NULL) == 1;
+    bool good = yk_certificate_covers(certificate, yk_web_host(host, config));
 
-    X509_free(leaf);
-    BIO_free(chain);
     return good || yk_refuse(why, YK_EXIT_CONFIG,
                              "%s: not issued for %s, so browsers reject it; replace it, or " RENEW,
                              config->certificate, host);
@@ -202,30 +242,31 @@ bool yk_certificate_has_files(const struct yk_web_config *config)
            yk_file_is_there(path) || yk_file_is_there(key_path);
 }
 
-/* Writes names and addresses. An authority is free in a kind of name that its constraints leave
- * out, so without a name they get one that nobody has. */
-static void list_names(char out[LIST_MAX], const struct yk_web_config *config, bool as_constraints)
+/* An authority is free in a kind of name that its constraints leave out, so without a name they get
+ * one that nobody has. */
+static void list_constraints(char out[LIST_MAX], const struct yk_web_config *config)
 {
-    const char *prefix = as_constraints ? "permitted;" : "";
     uint8_t addresses[YK_WEB_ADDRESSES_MAX][4];
     size_t count = yk_web_addresses(config, addresses);
     char text[INET_ADDRSTRLEN];
 
-    strcpy(out, !as_constraints           ? ""
-                : config->names.count > 0 ? "critical"
-                                          : "critical,permitted;DNS:invalid");
+    strcpy(out, config->names.count > 0 ? "critical" : "critical,permitted;DNS:invalid");
     for (size_t i = 0; i < config->names.count; i++) {
         const char *name = config->names.names[i];
         bool is_address = inet_pton(AF_INET, name, text) == 1;
 
-        yk_append(out, LIST_MAX, ",", "%s%s:%s%s", prefix, is_address ? "IP" : "DNS", name,
-                  is_address && as_constraints ? "/255.255.255.255,permitted;DNS:invalid" : "");
+        yk_append(out, LIST_MAX, ",", "permitted;%s:%s%s", is_address ? "IP" : "DNS", name,
+                  is_address ? "/255.255.255.255,permitted;DNS:invalid" : "");
     }
     for (size_t i = 0; i < count; i++) {
-        yk_append(out, LIST_MAX, ",", "%sIP:%s%s", prefix,
-                  inet_ntop(AF_INET, addresses[i], text, sizeof text),
-                  as_constraints ? "/255.255.255.255" : "");
+        yk_append(out, LIST_MAX, ",", "permitted;IP:%s/255.255.255.255",
+                  inet_ntop(AF_INET, addresses[i], text, sizeof text));
     }
+}
+
+static uint64_t draw_serial(void)
+{
+    return (uint64_t)arc4random() << 31 | arc4random();
 }
 
 /* `extensions` has names and values in turn, up to a NULL. An authority is its own `issuer`. It
@@ -234,7 +275,7 @@ static bool make_pair(struct pair *pair, const struct pair *issuer, int days,
                       const char *const *extensions, struct yk_refusal *why)
 {
     X509 *made = pair->certificate = X509_new();
-    uint64_t serial = (uint64_t)arc4random() << 31 | arc4random();
+    uint64_t serial = draw_serial();
     X509V3_CTX context;
     char name[64];
     bool good;
@@ -292,26 +333,163 @@ static bool write_pem(const char *path, mode_t mode, const struct pair *pair,
     return good;
 }
 
-/* True when the authority in these files is ours and has these constraints. */
-static bool read_authority(struct pair *pair, const char *path, const char *key_path,
-                           const char *constraints)
+/* ---- authorities */
+
+/* A first box sets one aside when its address changes, because that address may return. */
+enum slot { IN_USE, WITHOUT_NAME, WITH_NAME, SLOT_END };
+
+struct paths {
+    char certificate[YK_PATH_MAX + 32], key[YK_PATH_MAX + 32];
+};
+
+static struct paths paths_of(const struct yk_web_config *config, enum slot slot)
 {
-    X509_EXTENSION *wanted = X509V3_EXT_conf(NULL, NULL, "nameConstraints", constraints), *found;
+    static const char *const stems[] = {"authority", "authority-address", "authority-name"};
+    char folder[YK_PATH_MAX];
+    struct paths paths;
+
+    yk_file_directory(config->certificate, folder, sizeof folder);
+    snprintf(paths.certificate, sizeof paths.certificate, "%s/%s.crt", folder, stems[slot]);
+    snprintf(paths.key, sizeof paths.key, "%s/%s.key", folder, stems[slot]);
+    return paths;
+}
+
+/* True when the slot has an authority that is ours. The caller frees `pair` in both cases. */
+static bool read_authority(struct pair *pair, const struct yk_web_config *config, enum slot slot)
+{
+    struct paths paths = paths_of(config, slot);
     struct yk_certificate texts;
-    struct yk_refusal why;
     struct stat facts;
+
+    free_pair(pair);
+    return lstat(paths.key, &facts) == 0 && facts.st_uid == geteuid() &&
+           read_pair(pair, &texts, paths.certificate, paths.key, &(struct yk_refusal){0});
+}
+
+static bool write_authority(const struct pair *pair, const struct yk_web_config *config,
+                            enum slot slot, struct yk_refusal *why)
+{
+    struct paths paths = paths_of(config, slot);
+
+    return write_pem(paths.key, 0600, pair, why) && write_pem(paths.certificate, 0644, pair, why);
+}
+
+static bool has_constraints(const X509 *authority, const char *constraints)
+{
+    X509_EXTENSION *wanted = X509V3_EXT_conf(NULL, NULL, "nameConstraints", constraints);
+    X509_EXTENSION *found =
+        X509_get_ext(authority, X509_get_ext_by_NID(authority, NID_name_constraints, -1));
     bool good =
-        wanted != NULL && lstat(key_path, &facts) == 0 && facts.st_uid == geteuid() &&
-        read_pair(pair, &texts, path, key_path, &why) &&
-        (found = X509_get_ext(pair->certificate,
-                              X509_get_ext_by_NID(pair->certificate, NID_name_constraints, -1))) &&
+        wanted != NULL && found != NULL &&
         ASN1_STRING_cmp(X509_EXTENSION_get_data(wanted), X509_EXTENSION_get_data(found)) == 0;
 
     X509_EXTENSION_free(wanted);
-    if (!good) {
-        free_pair(pair);
-    }
     return good;
+}
+
+/* What an authority may sign for. */
+struct scope {
+    char list[LIST_MAX]; /* names and addresses, as OpenSSL reads them */
+    bool has_name;
+    bool has_own_address; /* one that this host has now, and that is not link-local */
+};
+
+static struct scope scope_of(const X509 *authority)
+{
+    NAME_CONSTRAINTS *constraints = X509_get_ext_d2i(authority, NID_name_constraints, NULL, NULL);
+    STACK_OF(GENERAL_SUBTREE) *permitted =
+        constraints != NULL ? constraints->permittedSubtrees : NULL;
+    struct scope scope = {.list = ""};
+
+    for (int i = 0; i < sk_GENERAL_SUBTREE_num(permitted); i++) {
+        int type = 0;
+        const ASN1_STRING *value =
+            GENERAL_NAME_get0_value(sk_GENERAL_SUBTREE_value(permitted, i)->base, &type);
+        char text[YK_HOSTNAME_MAX + 1] = "";
+        struct in_addr address;
+
+        if (type == GEN_IPADD && ASN1_STRING_length(value) == 2 * sizeof address) {
+            memcpy(&address, ASN1_STRING_get0_data(value), sizeof address); /* a mask follows */
+            yk_append(scope.list, LIST_MAX, ",", "IP:%s",
+                      inet_ntop(AF_INET, &address, text, sizeof text));
+            scope.has_own_address |= !yk_address_is_link_local(address) &&
+                                     yk_interface_in(address, 32, (char[IF_NAMESIZE]){0});
+        } else if (type == GEN_DNS) {
+            yk_append(text, sizeof text, "", "%.*s", ASN1_STRING_length(value),
+                      (const char *)ASN1_STRING_get0_data(value));
+            if (strcmp(text, "invalid") != 0) {
+                yk_append(scope.list, LIST_MAX, ",", "DNS:%s", text);
+                scope.has_name = true;
+            }
+        }
+    }
+    NAME_CONSTRAINTS_free(constraints);
+    return scope;
+}
+
+/* Reads the authority that tablets can use now, and returns its slot; SLOT_END: there is none. One
+ * without a name, as 0.3.0 made it, is of no use once a first box has another routable address. */
+static enum slot find_authority(struct pair *pair, const struct yk_web_config *config)
+{
+    struct in_addr address;
+    bool is_routable =
+        find_followed_address(&address, config) && !yk_address_is_link_local(address);
+
+    for (size_t i = 0; i < SLOT_END; i++) {
+        enum slot slot = (const enum slot[]){WITHOUT_NAME, IN_USE, WITH_NAME}[i];
+
+        if (read_authority(pair, config, slot)) {
+            struct scope scope = scope_of(pair->certificate);
+
+            if (scope.has_name || scope.has_own_address || (slot == IN_USE && !is_routable)) {
+                return slot;
+            }
+        }
+    }
+    return SLOT_END;
+}
+
+static bool set_authority_aside(const struct yk_web_config *config, struct yk_refusal *why)
+{
+    struct pair pair = {NULL, NULL};
+    bool good =
+        !read_authority(&pair, config, IN_USE) ||
+        write_authority(&pair, config,
+                        scope_of(pair.certificate).has_name ? WITH_NAME : WITHOUT_NAME, why);
+
+    free_pair(&pair);
+    return good;
+}
+
+static void drop_spare_authorities(const struct yk_web_config *config)
+{
+    for (enum slot slot = WITHOUT_NAME; slot < SLOT_END; slot++) {
+        struct paths paths = paths_of(config, slot);
+
+        unlink(paths.key);
+        unlink(paths.certificate);
+    }
+}
+
+static bool has_unfit_dates(const X509 *certificate)
+{
+    return time(NULL) < time_of(X509_get0_notBefore(certificate)) ||
+           time_of(X509_get0_notAfter(certificate)) - time(NULL) < (time_t)RENEWAL_DAYS * DAY_S;
+}
+
+/* Name and key stay, so tablets that have the earlier copy accept what this one signs. No wrong
+ * clock, now or at its creation, can then cost them their authority. */
+static bool extend_authority(const struct pair *pair, struct yk_refusal *why)
+{
+    X509 *authority = pair->certificate;
+    bool is_early = time(NULL) < time_of(X509_get0_notBefore(authority));
+
+    return (X509_time_adj_ex(is_early ? X509_getm_notBefore(authority)
+                                      : X509_getm_notAfter(authority),
+                             is_early ? -1 : AUTHORITY_DAYS, 0, NULL) != NULL &&
+            ASN1_INTEGER_set_uint64(X509_get_serialNumber(authority), draw_serial()) &&
+            X509_sign(authority, pair->key, EVP_sha256()) > 0) ||
+           yk_refuse(why, YK_EXIT_INTERNAL, "OpenSSL failed to extend the CA; try again");
 }
 
 /* True when the authority is valid for as long as a new page certificate. */
@@ -356,10 +534,10 @@ static void print_new_authority(const char *path, bool is_replacement)
     }
 }
 
-static bool get_authority(struct pair *pair, const struct yk_web_config *config, const char *folder,
-                          struct yk_refusal *why)
+static bool make_authority(struct pair *pair, const struct yk_web_config *config,
+                           struct yk_refusal *why)
 {
-    char path[YK_PATH_MAX + 16], key_path[YK_PATH_MAX + 16], constraints[LIST_MAX];
+    char constraints[LIST_MAX];
     const char *const extensions[] = {"basicConstraints",
                                       "critical,CA:TRUE,pathlen:0",
                                       "keyUsage",
@@ -371,25 +549,71 @@ static bool get_authority(struct pair *pair, const struct yk_web_config *config,
                                       "nameConstraints",
                                       constraints,
                                       NULL};
-    bool had_one;
+    struct paths paths = paths_of(config, IN_USE);
+    bool had_one = yk_file_is_there(paths.certificate);
 
-    snprintf(path, sizeof path, "%s/authority.crt", folder);
-    snprintf(key_path, sizeof key_path, "%s/authority.key", folder);
-    list_names(constraints, config, true);
-    if (read_authority(pair, path, key_path, constraints) && covers_page(pair)) {
-        yk_print(stdout, "%s: CA certificate unchanged; tablets that trust it need no update.",
-                 path);
-        return true;
-    }
-    had_one = yk_file_is_there(path);
-    if ((pair->certificate != NULL && !retire_authority(pair, path, key_path, why)) ||
-        !make_pair(pair, pair, AUTHORITY_DAYS, extensions, why) ||
-        !write_pem(key_path, 0600, pair, why) || !write_pem(path, 0644, pair, why)) {
+    free_pair(pair);
+    list_constraints(constraints, config);
+    if (!make_pair(pair, pair, AUTHORITY_DAYS, extensions, why) ||
+        !write_authority(pair, config, IN_USE, why)) {
         return false;
     }
-    print_new_authority(path, had_one);
+    print_new_authority(paths.certificate, had_one);
     return true;
 }
+
+static bool print_kept_authority(const struct yk_web_config *config)
+{
+    struct paths paths = paths_of(config, IN_USE);
+
+    yk_print(stdout, "%s: CA certificate unchanged; tablets that trust it need no update.",
+             paths.certificate);
+    return true;
+}
+
+static bool get_new_authority(struct pair *pair, const struct yk_web_config *config,
+                              struct yk_refusal *why)
+{
+    drop_spare_authorities(config);
+    return make_authority(pair, config, why);
+}
+
+/* For exactly the configured names and addresses. */
+static bool get_exact_authority(struct pair *pair, const struct yk_web_config *config,
+                                struct yk_refusal *why)
+{
+    struct paths paths = paths_of(config, IN_USE);
+    char constraints[LIST_MAX];
+
+    list_constraints(constraints, config);
+    if (!read_authority(pair, config, IN_USE) || !has_constraints(pair->certificate, constraints)) {
+        return get_new_authority(pair, config, why);
+    }
+    return covers_page(pair) ? print_kept_authority(config)
+                             : retire_authority(pair, paths.certificate, paths.key, why) &&
+                                   get_new_authority(pair, config, why);
+}
+
+static bool get_usable_authority(struct pair *pair, const struct yk_web_config *config,
+                                 struct yk_refusal *why)
+{
+    enum slot slot = find_authority(pair, config);
+
+    if (slot != IN_USE && !set_authority_aside(config, why)) {
+        return false;
+    }
+    if (slot == SLOT_END) {
+        return make_authority(pair, config, why);
+    }
+    if (has_unfit_dates(pair->certificate)) {
+        return extend_authority(pair, why) && write_authority(pair, config, slot, why) &&
+               write_authority(pair, config, IN_USE, why);
+    }
+    return slot == IN_USE ? print_kept_authority(config)
+                          : write_authority(pair, config, IN_USE, why);
+}
+
+/* ---- the page's certificate */
 
 bool yk_certificate_check_clock(int64_t built_s, int64_t ahead_ms, struct yk_refusal *why)
 {
@@ -408,7 +632,11 @@ bool yk_certificate_check_clock(int64_t built_s, int64_t ahead_ms, struct yk_ref
                      DATE_OF(now), DATE_OF(now - (time_t)(ahead_ms / 1000)));
 }
 
-bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *why)
+/* It names all that its authority permits, so it is valid again when a lost address returns. */
+static bool issue(const struct yk_web_config *config,
+                  bool (*get_authority)(struct pair *, const struct yk_web_config *,
+                                        struct yk_refusal *),
+                  struct yk_refusal *why)
 {
     struct pair authority = {NULL, NULL}, page = {NULL, NULL};
     char folder[YK_PATH_MAX], marker[YK_PATH_MAX + 16], names[LIST_MAX];
@@ -436,9 +664,11 @@ bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *
     mkdir(folder, 0755);
     yk_atomic_write(marker_path(marker, config), "", 0, YK_ATOMIC_CREATE_PUBLIC,
                     &(const char *){0});
-    list_names(names, config, false);
-    good = get_authority(&authority, config, folder, why) &&
-           make_pair(&page, &authority, PAGE_DAYS, extensions, why) &&
+    good = get_authority(&authority, config, why);
+    if (good) {
+        strcpy(names, scope_of(authority.certificate).list);
+    }
+    good = good && make_pair(&page, &authority, PAGE_DAYS, extensions, why) &&
            write_pem(config->key, 0640, &page, why) &&
            write_pem(config->certificate, 0644, &page, why);
     if (good) {
@@ -453,4 +683,90 @@ bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *
     free_pair(&authority);
     free_pair(&page);
     return good;
+}
+
+/* True unless http.names has one that the certificate lacks. */
+static bool covers_configured_names(const struct yk_web_config *config)
+{
+    static struct yk_certificate found; /* too large for the stack */
+    bool good = true;
+
+    found.chain[0] = 0;
+    read_pem(found.chain, config->certificate, &(struct yk_refusal){0});
+    for (size_t i = 0; i < config->names.count; i++) {
+        good &= config->names.names[i] == config->own_name ||
+                yk_certificate_covers(&found, config->names.names[i]);
+    }
+    return good;
+}
+
+bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *why)
+{
+    bool keeps = config->follows != NULL && covers_configured_names(config);
+
+    return issue(config, keeps ? get_usable_authority : get_exact_authority, why);
+}
+
+/* ---- renewing */
+
+enum maker { UNREADABLE, BUILT_IN, FOREIGN };
+
+static enum maker find_maker(const struct yk_web_config *config)
+{
+    char pem[YK_PEM_MAX];
+    X509 *leaf =
+        read_pem(pem, config->certificate, &(struct yk_refusal){0}) ? parse_leaf(pem) : NULL;
+    enum maker maker = leaf == NULL ? UNREADABLE : is_built_in(leaf) ? BUILT_IN : FOREIGN;
+
+    X509_free(leaf);
+    return maker;
+}
+
+bool yk_certificate_is_due(const struct yk_web_config *config)
+{
+    static struct yk_certificate texts; /* too large for the stack */
+    struct pair authority = {NULL, NULL}, page = {NULL, NULL};
+    enum maker maker = config->has_tls ? find_maker(config) : FOREIGN;
+
+    if (maker != BUILT_IN) { /* nobody could repair a first box's damaged file */
+        return maker == UNREADABLE && config->follows != NULL &&
+               strcmp(config->certificate, YK_USUAL_CERTIFICATE) == 0;
+    }
+
+    /* If the authority's key is lost, tablets can use the certificate until it ends. */
+    bool is_fit =
+        !yk_file_is_there(marker_path((char[YK_PATH_MAX + 16]){0}, config)) &&
+        read_pair(&page, &texts, config->certificate, config->key, &(struct yk_refusal){0}) &&
+        !has_unfit_dates(page.certificate) &&
+        (find_authority(&authority, config) != SLOT_END
+             ? X509_verify(page.certificate, authority.key) == 1 &&
+                   !has_unfit_dates(authority.certificate)
+             : !read_authority(&authority, config, IN_USE));
+
+    free_pair(&authority);
+    free_pair(&page);
+    return !is_fit;
+}
+
+bool yk_certificate_renew(const struct yk_web_config *config, struct yk_refusal *why)
+{
+    const char *const paths[] = {config->key, config->certificate};
+    char kept[YK_PATH_MAX + 16];
+
+    /* They may be an administrator's, in a format that the server cannot read. */
+    for (size_t i = 0; i < 2 && find_maker(config) == UNREADABLE; i++) {
+        snprintf(kept, sizeof kept, "%s.damaged", paths[i]);
+        (void)rename(paths[i], kept); /* it may be missing */
+    }
+    return issue(config, get_usable_authority, why);
+}
+
+bool yk_certificate_replace_authority(const struct yk_web_config *config, struct yk_refusal *why)
+{
+    return find_maker(config) == BUILT_IN
+               ? issue(config, get_new_authority, why)
+               : yk_refuse(why, YK_EXIT_CONFIG,
+                           "the web UI does not use the built-in certificate, so nothing was "
+                           "changed; to replace %s with one, " RENEW,
+                           config->certificate);
 }

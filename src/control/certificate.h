@@ -12,6 +12,7 @@
 struct yk_certificate {
     char chain[YK_PEM_MAX], key[YK_PEM_MAX]; /* PEM */
     time_t begins, ends;
+    bool is_built_in; /* yk_certificate_make has made it */
 };
 
 /* Writes the addresses at which the page is reached, one at least, and returns their number. */
@@ -32,6 +33,8 @@ bool yk_certificate_check_clock(int64_t built_s, int64_t ahead_ms, struct yk_ref
 /* False and `why` unless the certificate is for the host that links name. */
 bool yk_certificate_check_host(const struct yk_certificate *certificate,
                                const struct yk_web_config *config, struct yk_refusal *why);
+/* True when the certificate is for this name or address. */
+bool yk_certificate_covers(const struct yk_certificate *certificate, const char *host);
 /* Writes the host that links name: the first of http.names, or else an address. */
 const char *yk_web_host(char out[YK_HOST_MAX + 1], const struct yk_web_config *config);
 
@@ -39,6 +42,13 @@ const char *yk_web_host(char out[YK_HOST_MAX + 1], const struct yk_web_config *c
  * has left the certificate unusable. */
 bool yk_certificate_has_files(const struct yk_web_config *config);
 /* Writes a new certificate and key to the configured files, and an authority beside them unless
- * there is one for the same names and addresses. Prints what it has done. False and `why` on an
- * error. */
+ * there is one for the same names and addresses. A first box keeps any authority that is still of
+ * use. Prints what it has done. False and `why` on an error. */
 bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *why);
+/* The same, but keeps any authority that is still of use on every host. */
+bool yk_certificate_renew(const struct yk_web_config *config, struct yk_refusal *why);
+/* The same, but with a new authority. Refuses if the certificate is not built in. */
+bool yk_certificate_replace_authority(const struct yk_web_config *config, struct yk_refusal *why);
+/* True when the built-in certificate is damaged, is not valid yet, ends within 60 days, or is not
+ * from the authority that yk_certificate_renew would use. */
+bool yk_certificate_is_due(const struct yk_web_config *config);

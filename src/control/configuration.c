@@ -10,8 +10,8 @@
 #include "base/file.h"
 #include "base/members.h"
 #include "config/config_site.h"
+#include "config/first_box_files.h"
 
-#define USUAL_CERTIFICATE YK_CERTIFICATE_FOLDER "/page.crt"
 #define HANDED_IN 3 /* the first descriptor that systemd passes */
 #define COUNT(list) (sizeof(list) / sizeof *(list))
 
@@ -106,7 +106,7 @@ static bool read_web(struct yk_web_config *web, const json_t *http, struct yk_re
     web->is_plain = web->is_plain && is_bare;
     web->has_tls = certificate != NULL || (is_bare && !web->is_plain);
     web->has_proxy = proxy != NULL;
-    strcpy(web->certificate, certificate != NULL ? certificate : USUAL_CERTIFICATE);
+    strcpy(web->certificate, certificate != NULL ? certificate : YK_USUAL_CERTIFICATE);
     strcpy(web->key, key != NULL ? key : YK_CERTIFICATE_FOLDER "/page.key");
     return proxy == NULL || inet_pton(AF_INET, proxy, web->proxy) == 1 ||
            yk_refuse(why, YK_EXIT_CONFIG,
@@ -115,18 +115,36 @@ static bool read_web(struct yk_web_config *web, const json_t *http, struct yk_re
                      proxy);
 }
 
+/* An administrator's http.listen, http.proxy or http.plain takes precedence. */
+static void follow_box(struct yk_control_config *config)
+{
+    struct yk_web_config *web = &config->web;
+
+    if (web->listen_from == YK_ADDRESS_SAVED && web->listener < 0 && web->has_tls &&
+        !web->has_proxy && yk_file_is_there(YK_FIRST_BOX_FILE)) {
+        web->follows = &config->shared.network;
+        if (web->names.count < YK_HOSTNAMES_MAX && yk_hostname_local(web->own_name)) {
+            web->names.names[web->names.count++] = web->own_name;
+        }
+    }
+}
+
 bool yk_control_config_move_web(struct yk_control_config *config, const struct yk_endpoint *listen,
                                 struct yk_refusal *why)
 {
     config->web = (struct yk_web_config){.listen = *listen, .listen_from = YK_ADDRESS_SAVED};
-    return read_web(&config->web, json_object_get(config->document, "http"), why);
+    if (!read_web(&config->web, json_object_get(config->document, "http"), why)) {
+        return false;
+    }
+    follow_box(config);
+    return true;
 }
 
 bool yk_web_config_check(const struct yk_web_config *web, struct yk_refusal *why)
 {
     char listen[YK_ENDPOINT_TEXT_MAX];
 
-    return !web->has_tls || strcmp(web->certificate, USUAL_CERTIFICATE) != 0 ||
+    return !web->has_tls || strcmp(web->certificate, YK_USUAL_CERTIFICATE) != 0 ||
            yk_file_is_there(YK_CERTIFICATE_FOLDER) ||
            yk_refuse(
                why, YK_EXIT_CONFIG,
@@ -200,6 +218,7 @@ bool yk_control_config_load(struct yk_control_config *config, const char *path,
     if (!read_members(config, config->document, why)) {
         return yk_config_refuse_in(path != NULL ? path : YK_CONTROL_FILE, why);
     }
+    follow_box(config);
     if (config->database[0] == 0) {
         strcpy(config->database, YK_DATABASE_USUAL);
     }

@@ -9,6 +9,7 @@
 #define YK_DATABASE_FOLDER "/var/lib/yoke-control"
 #define YK_DATABASE_USUAL YK_DATABASE_FOLDER "/control.db"
 #define YK_CERTIFICATE_FOLDER "/etc/yoke-control" /* the service cannot read /etc/yoke */
+#define YK_USUAL_CERTIFICATE YK_CERTIFICATE_FOLDER "/page.crt"
 #define YK_CONTROL_FILE "/etc/yoke/control.json"
 #define YK_LISTEN_FILE YK_CERTIFICATE_FOLDER "/listen" /* `yoke control --start` writes it */
 
@@ -25,6 +26,10 @@ struct yk_web_config {
     bool has_tls, has_proxy;
     bool is_plain; /* beyond loopback, with neither */
     bool is_read_only;
+    /* On a first box, the site's network; else NULL. The server then listens on all addresses, and
+     * the last of `names` may be `own_name`. */
+    const struct yk_network *follows;
+    char own_name[YK_HOSTNAME_MAX + 1];
 };
 
 struct yk_control_config {

@@ -279,6 +279,29 @@ static void open_web(struct yk_surface *surface)
     }
 }
 
+/* A first box's address changes while the server runs. */
+static void follow_address(struct web *web)
+{
+    struct yk_surface *surface = &web->server.surface;
+    const struct yk_hostnames *names = &web->config->names;
+    uint8_t addresses[YK_WEB_ADDRESSES_MAX][4];
+    char address[INET_ADDRSTRLEN];
+
+    yk_web_addresses(web->config, addresses);
+    inet_ntop(AF_INET, addresses[0], address, sizeof address);
+    set_origin(web);
+    json_decref(surface->hosts);
+    surface->hosts = json_array();
+    for (size_t i = 0; i <= names->count; i++) {
+        const char *host = i < names->count ? names->names[i] : address;
+
+        json_array_append_new(surface->hosts,
+                              json_pack("{s:s, s:b}", "host", host, "certified",
+                                        yk_certificate_covers(&web->certificate, host)));
+    }
+    yk_surface_report(surface, &(struct yk_refusal){0});
+}
+
 /* A renewed certificate is served without a restart; a damaged one replaces nothing. */
 static void check_web(struct yk_server *server)
 {
@@ -288,8 +311,17 @@ static void check_web(struct yk_server *server)
     if (!server->surface.is_open) {
         return;
     }
+    if (web->config->follows != NULL) {
+        follow_address(web);
+    }
     if (web->config->has_tls && yk_certificate_is_renewed(&web->certificate, web->config, &why)) {
         server->surface.is_open = false; /* so it is opened again */
+    }
+    if (why.text[0] != 0 && web->config->follows != NULL && web->certificate.is_built_in) {
+        why.text[why.cause + why.cause_size] = 0;
+        yk_append(why.text, sizeof why.text, "; ",
+                  "its box renews it once all clocks agree, so correct the site's time, or else "
+                  "restart that box");
     }
     warn(web, "certificate", why.text, why.cause_size);
     warn(web, "plain",
@@ -306,6 +338,7 @@ static void check_web(struct yk_server *server)
 static void close_web(struct yk_surface *surface)
 {
     close(((struct web *)surface)->listener);
+    json_decref(surface->hosts);
     yk_server_close(surface);
 }
 
@@ -325,6 +358,9 @@ const char *yk_web_add(struct yk_surfaces *all, struct yk_monitoring *monitoring
                                      .monitoring = monitoring,
                                      .identify = identify,
                                      .check = check_web};
+    if (config->follows != NULL) {
+        web->server.surface.endpoint = (struct yk_endpoint){.port = config->listen.port};
+    }
     yk_server_add(all, &web->server);
     return web->origin;
 }

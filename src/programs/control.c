@@ -88,15 +88,25 @@ static int print_link(const struct yk_options *options)
 }
 
 /* A running server knows how this host's clock compares with the nodes'. */
-static bool make_certificate(const struct yk_control_config *config, struct yk_refusal *why)
+static bool make_certificate(const struct yk_control_config *config,
+                             const struct yk_options *options, struct yk_refusal *why)
 {
     static struct yk_certificate made; /* too large for the stack */
+
+    if (options->renew_certificate && !yk_certificate_is_due(&config->web)) {
+        puts("No built-in certificate is due for renewal.");
+        return true;
+    }
+
     json_t *state = yk_client_ask("GET", "/state", NULL, why);
     json_int_t ahead_ms = yk_integer_of(json_object_get(state, "site"), "clock_ahead_ms");
 
     json_decref(state);
     if (!yk_certificate_check_clock(yk_build_time, ahead_ms, why) ||
-        !yk_certificate_make(&config->web, why) || !yk_certificate_load(&made, &config->web, why)) {
+        !(options->renew_certificate ? yk_certificate_renew(&config->web, why)
+          : options->new_authority   ? yk_certificate_replace_authority(&config->web, why)
+                                     : yk_certificate_make(&config->web, why)) ||
+        !yk_certificate_load(&made, &config->web, why)) {
         return false;
     }
     puts("If you changed the configuration, run: systemctl restart yoke-control");
@@ -108,14 +118,15 @@ static int run(const struct yk_options *options)
 {
     static struct yk_control_config config; /* too large for the stack */
     struct yk_refusal why;
+    int makes = options->make_certificate + options->renew_certificate + options->new_authority;
     bool good;
 
-    if ((options->backup != NULL) + options->link + options->make_certificate + options->starts +
-                options->restores >
+    if ((options->backup != NULL) + options->link + makes + options->starts + options->restores >
             1 ||
         (options->starts ? options->config != NULL : options->web_listen != NULL)) {
         return yk_client_usage(
-            "no options, --start [--listen ADDR:PORT], --backup FILE, --link, --make-certificate");
+            "no options, --start [--listen ADDR:PORT], --backup FILE, --link, --make-certificate, "
+            "--renew-certificate, --new-authority");
     }
     if (options->restores) {
         yk_restore_serve(stdin, stdout);
@@ -128,8 +139,8 @@ static int run(const struct yk_options *options)
                            : yk_control_config_load(&config, options->config, &why) &&
                                  (options->backup != NULL
                                       ? yk_store_back_up(config.database, options->backup, &why)
-                                  : options->make_certificate ? make_certificate(&config, &why)
-                                                              : serve(&config, &why));
+                                  : makes > 0 ? make_certificate(&config, options, &why)
+                                              : serve(&config, &why));
     json_decref(config.document);
     if (!good) {
         warn(why.text);

@@ -2,6 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/file.h"
+#include "config/first_box_files.h"
 #include "diagnosis/desk.h"
 #include "diagnosis/label.h"
 #include "diagnosis/path.h"
@@ -45,6 +47,32 @@ static void check_path(struct yk_agent_node *node, struct yk_path_checks *checks
     yk_path_check(checks, &path);
 }
 
+/* On a first box, adds a line of small print with the web UI's address. */
+static void say(struct yk_agent_node *node, const char *words)
+{
+    char text[YK_SCREEN_TEXT_MAX + 1] = "";
+
+    yk_append(text, sizeof text, "", "%s", words);
+    if (node->words.shows_web_ui &&
+        strlen(text) + strlen(YK_SCREEN_SMALL_PRINT) + strlen(node->words.web_ui) < sizeof text) {
+        strcat(text, strstr(text, YK_SCREEN_SMALL_PRINT) != NULL ? "\n" : YK_SCREEN_SMALL_PRINT);
+        strcat(text, node->words.web_ui);
+    }
+    yk_driver_host_say(&node->host, text, false);
+}
+
+static bool is_web_ui_due(struct yk_words *words, enum yk_topic topic)
+{
+    char line[YK_WORDS_WEB_UI_MAX], cause[YK_CAUSE_MAX];
+    size_t size = 0;
+    bool has_line =
+        words->has_player && yk_file_read(YK_FIRST_BOX_WORDS_FILE, false, (uint8_t *)line,
+                                          sizeof line - 1, &size, &(struct stat){0}, cause);
+
+    line[has_line ? size : 0] = '\0';
+    return yk_words_add_web_ui(words, topic, line, uv_hrtime());
+}
+
 /* Says what is broken. The driver ignores a text that it already shows. */
 static void write_trouble(struct yk_agent_node *node, const struct yk_node_view *view)
 {
@@ -57,7 +85,7 @@ static void write_trouble(struct yk_agent_node *node, const struct yk_node_view 
         yk_plain(name, sizeof name, yk_peer_text(producer).name);
     }
     yk_path_notice(text, &checks, name[0] != '\0' ? name : view->pairing->producer.text);
-    yk_driver_host_say(&node->host, text, false);
+    say(node, text);
 }
 
 /* The id is there too: the screen's fonts may lack the letters of the name. */
@@ -101,16 +129,21 @@ static void write_words(struct yk_agent_node *node)
     keyboard_notice(notice, &node->words, &view);
     topic = yk_words_choose(&node->words, &view, uv_hrtime());
     name = view.settings->name[0] != '\0' ? view.settings->name : node->config->name;
-    if (topic == node->words.topic && topic != YK_TOPIC_TROUBLE && topic != YK_TOPIC_KEYBOARD &&
+
+    bool shows_web_ui = is_web_ui_due(&node->words, topic);
+
+    if (topic == node->words.topic && shows_web_ui == node->words.shows_web_ui &&
+        topic != YK_TOPIC_TROUBLE && topic != YK_TOPIC_KEYBOARD &&
         node->words.name_stamp == view.settings->stamps[YK_SETTING_NAME] &&
         (topic != YK_TOPIC_NAME || node->words.is_identified)) {
         return; /* the driver has it */
     }
     node->words.topic = topic;
+    node->words.shows_web_ui = shows_web_ui;
     node->words.name_stamp = view.settings->stamps[YK_SETTING_NAME];
     switch (topic) {
     case YK_TOPIC_NOTHING:
-        yk_driver_host_say(&node->host, "", false);
+        say(node, "");
         break;
     case YK_TOPIC_NAME:
         write_name(node, name);
@@ -124,7 +157,7 @@ static void write_words(struct yk_agent_node *node)
         break;
     case YK_TOPIC_NO_SOURCE:
         snprintf(text, sizeof text, "%s\nNo source", name);
-        yk_driver_host_say(&node->host, text, false);
+        say(node, text);
         break;
     }
 }

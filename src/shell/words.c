@@ -1,5 +1,8 @@
 #include "shell/words.h"
 
+#include <stdio.h>
+#include <string.h>
+
 #include "media/screen_settings.h"
 
 /* For so long the last picture stands before its player says that it does. */
@@ -60,4 +63,17 @@ enum yk_topic yk_words_choose(struct yk_words *words, const struct yk_node_view 
         return YK_TOPIC_TROUBLE;
     }
     return has_notice ? YK_TOPIC_KEYBOARD : YK_TOPIC_NOTHING;
+}
+
+bool yk_words_add_web_ui(struct yk_words *words, enum yk_topic topic, const char *line, yk_time now)
+{
+    if (strcmp(line, words->web_ui) != 0) {
+        snprintf(words->web_ui, sizeof words->web_ui, "%s", line);
+        words->web_ui_until = now + YK_WORDS_NEWS_TIME;
+        words->topic = 0; /* the driver needs a new text */
+    }
+    return line[0] != '\0' && !words->is_quiet &&
+           (topic == YK_TOPIC_NO_SOURCE ||
+            (now < words->web_ui_until &&
+             (topic == YK_TOPIC_NOTHING || topic == YK_TOPIC_TROUBLE)));
 }

@@ -194,9 +194,11 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
     true("local stratum" in box.chrony_file.read_text(), "the box serves its time")
     true((box.etc / f"{box.id}-test.json").exists(), "a new site has a test pattern")
 
-    def client():
-        authority = (box.etc.parent / "yoke-control/authority.crt").read_text()
-        return Client(laptop, address=box.host.address, tls=ssl.create_default_context(cadata=authority))
+    tablet = ssl.create_default_context(cadata=(box.etc.parent / "yoke-control/authority.crt").read_text())
+
+    def client(by_address=True):
+        tablet.check_hostname = by_address  # the authority stays, and is for the first address
+        return Client(laptop, address=box.host.address, tls=tablet)
     admin = client().sign_in(token=re.fullmatch(rf"https://{box.host.address}:9755/#token=(\w+)", link)[1])
     adopt = ("adopt", box.code, "--name", "Bar", "--address", box.host.address)
     true("no admin has a password" in exits(box.yoke(*adopt), 1, "adoption without a password").err, "the reason")
@@ -204,16 +206,8 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
     equal(start_site(laptop, box, box.code)[1], {"link": f"https://{box.host.address}:9755/"}, "the code once there is a password")
     true("site of its own" in Site(lab).offer(box)["error"], "another site cannot adopt it")
 
-    def has_new_certificate():
-        """The server restarts twice: for the address, and then for the certificate."""
-        try:
-            client().connect().close()
-        except OSError:
-            return False
-        return True
     box.host.change_address("10.77.0.99")
-    wait_for("the server has moved", has_new_certificate)
-    client().sign_in(name="admin", password="correct horse battery")
+    client(by_address=False).sign_in(name="admin", password="correct horse battery")
     wait_for("the new address on the TV", lambda: "https://10.77.0.99\n" in box.notice(), explain=box.notice)
 
     box.cut_power()
@@ -222,7 +216,7 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
     equal((box.listens(9755), (box.etc / "site.psk").read_bytes()), (False, key), "the disk in another PC")
     equal(start_site(laptop, box, box.code)[1], {"link": "https://10.77.0.99:9755/"}, "its site continues")
     equal(list(box.etc.glob("*-test.json")), [], "test patterns of a site that continues")
-    client().sign_in(name="admin", password="correct horse battery")
+    client(by_address=False).sign_in(name="admin", password="correct horse battery")
 
     exits(box.yoke("adopt", box.code, "--name", "Bar", "--address", box.host.address), 0, "adoption of the first box")
     for scheme in ("http", "https"):

@@ -46,6 +46,7 @@
     X(EXPORT, "export", READ)                                                                    \
     X(RECREATE, "recreate", WRITE)                                                               \
     X(DOWNLOAD, "download", CONTENT)                                                             \
+    X(AUTHORITY, "authority", WRITE)                                                             \
     X(FILES, "files", CONTENT)                                                                   \
     X(UPLOAD, "upload", CONTENT)                                                                 \
     X(PUT, "put", CONTENT)                                                                       \

@@ -15,6 +15,7 @@
 #include "box/nodes/rack.h"
 #include "box/nodes/site_key.h"
 #include "box/probe.h"
+#include "box/site.h"
 #include "config/folder.h"
 #include "display/settings.h"
 #include "drivers/input/controller.h"
@@ -31,6 +32,7 @@ static bool describe(struct yk_box_reply *reply)
         yk_gadget_has_controller(), "capture_devices", yk_box_capture_devices(), "sound_inputs",
         yk_box_sound_inputs(), "sound_outputs", yk_box_sound_outputs(), "usb_devices",
         yk_box_usb_devices(), "nodes", yk_box_node_list(), "image", yk_box_image_describe());
+    json_object_update_new(reply->result, yk_box_site_describe_host());
     return true;
 }
 

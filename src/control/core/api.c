@@ -156,6 +156,7 @@ static const struct {
     {{"PUT", "/boxes/#/uploads/#", TO_BOX, "offset:s wait:s"}, YK_BOX_PUT},
     {{"POST", "/boxes/#/update", TO_BOX, "file:x"}, YK_BOX_UPDATE},
     {{"POST", "/boxes/#/reset", TO_BOX, ""}, YK_BOX_RESET},
+    {{"POST", "/boxes/#/authority", TO_BOX, ""}, YK_BOX_AUTHORITY},
     {{"GET", "/sources/#/files", TO_SOURCE, ""}, YK_BOX_FILES},
     {{"PUT", "/sources/#/files", TO_SOURCE, "revision:x order:x"}, YK_BOX_ARRANGE},
     {{"PUT", "/sources/#/files/#", TO_SOURCE, "seconds:x last_day:sn"}, YK_BOX_EDIT},

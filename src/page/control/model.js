@@ -244,3 +244,6 @@ function askedOf(screen) {
 function faultOf(screen) {
   return screen.look === "ok" || screen.discovering || awaitsPicture(screen) ? null : screen.look;
 }
+
+/** @returns {{host: string, certified: boolean}[]} a first box's names, and then its address; none on another host */
+const webHosts = () => model.surfaces.find(({ name }) => name === "http")?.hosts ?? [];

@@ -143,6 +143,26 @@ START_TEST(a_missing_picture_comes_before_the_keyboard)
 }
 END_TEST
 
+static bool has_web_ui(enum yk_topic topic, const char *line, unsigned seconds)
+{
+    return yk_words_add_web_ui(&words, topic, line, START + seconds * YK_SECOND);
+}
+
+START_TEST(the_web_uis_address_covers_a_picture_only_while_it_is_new)
+{
+    begin("{\"player\": \"screen\"}");
+    ck_assert(!has_web_ui(YK_TOPIC_NO_SOURCE, "", 0));
+    ck_assert(has_web_ui(YK_TOPIC_NOTHING, "old", 10));
+    ck_assert(has_web_ui(YK_TOPIC_TROUBLE, "old", 69));
+    ck_assert(!has_web_ui(YK_TOPIC_NAME, "old", 69));
+    ck_assert(!has_web_ui(YK_TOPIC_NOTHING, "old", 70));
+    ck_assert(has_web_ui(YK_TOPIC_NO_SOURCE, "old", 1000));
+    ck_assert(has_web_ui(YK_TOPIC_NOTHING, "new", 1001));
+    begin("{\"player\": \"screen\", \"words\": false}");
+    ck_assert(!has_web_ui(YK_TOPIC_NOTHING, "new", 0));
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -155,6 +175,7 @@ int main(void)
         a_driver_without_a_screen_is_told_only_the_name,
         a_screen_without_words_shows_only_its_name,
         a_missing_picture_comes_before_the_keyboard,
+        the_web_uis_address_covers_a_picture_only_while_it_is_new,
         NULL,
     };
 

@@ -26,6 +26,7 @@ static const struct verb {
     [YK_BOX_IMAGE] = {.lane = CHANGES}, /* so that no reply predates a started update */
     [YK_BOX_UPDATE] = {CHANGES, "start", "started", "an update"},
     [YK_BOX_RESET] = {CHANGES, "start", "started", "a factory reset"},
+    [YK_BOX_AUTHORITY] = {CHANGES, "replace", "replaced", "the certificate authority"},
     [YK_BOX_SCAN] = {SURVEYS, "scan", "scanned", "a range"},
     [YK_BOX_REPORT] = {SURVEYS, "create", "created", "a report"},
     [YK_BOX_UPLOAD] = {QUICK, "upload", NULL, "a file"},

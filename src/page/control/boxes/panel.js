@@ -43,6 +43,9 @@ const boxPanel = (() => {
   /** @type {(description: BoxDescription, node: BoxNode) => string[][]} */
   function factsOf(description, node) {
     const facts = node.id === shown.box ? {
+      "Control server": description.runs_control && "Runs on this box",
+      "Host name": description.host_name,
+      "MAC address": description.mac,
       Version: description.version,
       ...boxUpdates.facts(description.image),
       "Free space": `${bytesText(description.free_bytes)} of ${bytesText(description.total_bytes)}`,
@@ -88,10 +91,11 @@ const boxPanel = (() => {
     report: iconButton("download", "Download report", () => boxMaintenance.downloadReport(shown.box)),
     restart: iconButton("power", "Restart", () => boxMaintenance.restart(shown.box)),
     update: iconButton("upload", "Update", boxUpdates.open),
+    authority: iconButton("locked", "New authority", () => boxAuthority.confirm(shown.box)),
     reset: iconButton("trash", "Factory reset", () => boxMaintenance.reset(shown.box, shown.description.image)),
     problem: make("p", "form-warning"),
   };
-  nest(root, view.title, view.status, view.facts, view.problem, buttonRow(view.retry, view.change, view.log, view.report, view.restart, view.update, view.reset), view.owner, view.nodesTitle, view.nodes);
+  nest(root, view.title, view.status, view.facts, view.problem, buttonRow(view.retry, view.change, view.log, view.report, view.restart, view.update, view.authority, view.reset), view.owner, view.nodesTitle, view.nodes);
 
   function renderDescription() {
     const { box, device, description } = shown;
@@ -111,6 +115,7 @@ const boxPanel = (() => {
     setHidden(view.log, !node);
     [view.report, view.restart].forEach((action) => setHidden(action, !isBox || !description?.nodes));
     [view.update, view.reset].forEach((action) => setHidden(action, !isBox || !description?.image));
+    setHidden(view.authority, !isBox || !description?.runs_control || webHosts().length === 0);
     setText(view.problem, sentence(description?.image?.problem ?? ""));
     setHidden(view.problem, !isBox || !description?.image?.problem);
     root.disabled = !mayOperate();

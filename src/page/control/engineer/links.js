@@ -50,14 +50,11 @@ function authoritySection(link, fingerprint) {
     nest(make("p", "quiet"), "Check that its SHA-256 fingerprint is ", make("span", "fingerprint", fingerprint)));
 }
 
-/**
- * The page's own address is known to work, also behind a proxy; through an SSH tunnel the server knows better.
- * @param {{name: string, token: string, link: string}} account
- */
-async function showLink({ name, token, link: serversLink }) {
-  const isLocal = (/** @type {string} */ address) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(address).hostname);
-  const link = isLocal(location.href) ? serversLink : `${location.origin}${location.pathname}#token=${token}`;
-  const fingerprint = location.protocol === "https:" ? await fetchAuthorityFingerprint() : null;
+/** @param {string} address */
+const isLoopbackAddress = (address) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(address).hostname);
+
+/** @type {(link: string, fingerprint: string | null) => (HTMLElement | string)[]} */
+function linkSteps(link, fingerprint) {
   const text = make("p", "link-text", link);
   const copy = button("Copy link", () => {
     getSelection()?.selectAllChildren(text);
@@ -65,7 +62,29 @@ async function showLink({ name, token, link: serversLink }) {
   });
   const warning = "A tablet cannot reach this address. Run \"yoke control --start\" on the server, then create a new link.";
   const signIn = nest(make("section", "link-step"), fingerprint ? make("h3", "", "2. Sign in") : "",
-    isLocal(link) ? make("p", "form-problem", warning) : "", qrPicture(link, "QR code of the sign-in link"), text, nest(make("div", "toolbar"), copy),
+    isLoopbackAddress(link) ? make("p", "form-problem", warning) : "", qrPicture(link, "QR code of the sign-in link"), text, nest(make("div", "toolbar"), copy),
     make("p", "", "Scan the code to sign the tablet in permanently. The link is shown only once; treat it like a password. To test it here, use a private window."));
-  openDialog("Sign-in link for " + nameText(name), [nest(make("div", "link-steps"), fingerprint ? authoritySection(link, fingerprint) : "", signIn)]);
+  return [fingerprint ? authoritySection(link, fingerprint) : "", signIn];
+}
+
+/**
+ * The page's own address is known to work, also behind a proxy; through an SSH tunnel the server knows better.
+ * A first box offers each host that its certificate has.
+ * @param {{name: string, token: string, link: string}} account
+ */
+async function showLink({ name, token, link: serversLink }) {
+  const link = new URL(isLoopbackAddress(location.href) ? serversLink : `${location.origin}${location.pathname}#token=${token}`);
+  const fingerprint = location.protocol === "https:" ? await fetchAuthorityFingerprint() : null;
+  const hosts = webHosts().filter(({ certified }) => certified).map(({ host }) => host);
+  const choices = hosts.includes(link.hostname) ? hosts : [...hosts, link.hostname];
+  const hintOf = (/** @type {string} */ host) => !hosts.includes(host) ? "not in the certificate" : /^[\d.]+$/.test(host) ? "also for older Android" : "survives a new router";
+  const select = selectOf(choices.map((host) => [host, `${plain(host)} (${hintOf(host)})`]), hosts.includes(link.hostname) ? link.hostname : choices[0]);
+  const steps = make("div", "link-steps");
+  function renderSteps() {
+    link.hostname = select.value;
+    steps.replaceChildren(...linkSteps(link.href, fingerprint));
+  }
+  select.addEventListener("change", renderSteps);
+  renderSteps();
+  openDialog("Sign-in link for " + nameText(name), [choices.length > 1 ? labelled("Link to", select) : "", steps]);
 }
