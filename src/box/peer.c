@@ -7,6 +7,7 @@
 #include "box/admin_client.h"
 #include "box/content/content.h"
 #include "box/content/lost.h"
+#include "box/kept_copy.h"
 #include "box/link/link.h"
 
 static void observe(struct yk_box_origin *origin, const struct yk_box_peer *peer, const char *proof)
@@ -29,6 +30,10 @@ static void manage(const struct yk_box_request *request, const struct yk_box_sta
         yk_box_fail(reply, YK_BOX_FAILED, NULL,
                     "%s: needs an adopted box and its key; adopt the box first",
                     yk_box_verb_name(request->verb));
+    } else if (request->verb == YK_BOX_KEEP) {
+        yk_kept_copy_keep(request, state->site == YK_BOX_SITE_STARTED, reply);
+    } else if (request->verb == YK_BOX_FETCH) {
+        yk_box_fail(reply, YK_BOX_FAILED, NULL, "fetch: needs the PSK of the sealed copy");
     } else if (yk_box_is_content(request->verb)) {
         yk_content_serve(request, reply);
     } else {
@@ -74,11 +79,21 @@ void yk_box_peer_serve(void *owner)
     struct yk_box_request request = {0};
     struct yk_refusal why;
 
+    if (state.stage == YK_BOX_ADOPTED) {
+        session.copy_psk = yk_kept_copy_psk();
+    }
     peer->has_proved = yk_box_session_begin(&session);
     if (peer->has_proved && yk_box_request_receive(session.stream.file, &request, &why)) {
         peer->verb = request.verb;
         observe(&request.origin, peer, session.proof);
-        execute(peer, &request, &state);
+        if (session.proof != session.copy_psk.hex) {
+            execute(peer, &request, &state);
+        } else if (request.verb == YK_BOX_FETCH) {
+            yk_kept_copy_fetch(&peer->reply);
+        } else {
+            peer->verb = YK_BOX_NO_VERB;
+            yk_box_fail(&peer->reply, YK_BOX_FAILED, NULL, "request: this PSK allows only fetch");
+        }
     } else if (peer->has_proved) {
         memcpy(peer->reply.error, why.text, sizeof peer->reply.error);
     }

@@ -429,8 +429,11 @@ static void open_alerting(struct service *service, const struct yk_alert_config 
 static void open_boxes(struct service *service, const struct yk_config *config,
                        struct yk_auth *auth)
 {
-    service->box_worker = (struct yk_box_worker){
-        .config = config, .auth = auth, .owner = service, .done = on_box_results};
+    service->box_worker = (struct yk_box_worker){.config = config,
+                                                 .auth = auth,
+                                                 .database = service->store.path,
+                                                 .owner = service,
+                                                 .done = on_box_results};
     service->box_browser = (struct yk_box_browser){.owner = service, .changed = on_box_discovery};
     yk_box_worker_open(&service->box_worker, &service->loop);
     yk_box_browser_open(&service->box_browser, &service->loop);

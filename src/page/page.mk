@@ -20,7 +20,7 @@ CONTROL_SCRIPTS += $(addprefix control/,video_wall.js wall_arranger.js screens/w
 CONTROL_STYLES += control/video_wall.css
 
 # Grid, Salvos, Log, Set up
-CONTROL_SCRIPTS += $(addprefix control/engineer/,line_editor.js grid.js log_problems.js log.js order.js settings_tab.js settings_rows.js rooms.js links.js passwords.js accounts.js time_zone.js site.js first_visit.js rescue.js alert_destinations.js alerts.js backup.js)
+CONTROL_SCRIPTS += $(addprefix control/engineer/,line_editor.js grid.js log_problems.js log.js order.js settings_tab.js settings_rows.js rooms.js links.js passwords.js accounts.js time_zone.js site.js recovery_code.js first_visit.js rescue.js alert_destinations.js alerts.js backup.js)
 CONTROL_STYLES += control/forms.css $(addprefix control/engineer/,settings.css grid.css log.css)
 # Of Debian's package node-qrcode-generator. tools/deps checks that it exists.
 export QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js

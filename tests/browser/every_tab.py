@@ -39,7 +39,8 @@ def views(admin, go):
     admin.wait_text("dialog", "Welcome to yoke")
     yield "first-visit"
     use(admin, "New password", "my secret", "Tab", "my secret", "Enter")
-    admin.wait_answer("You are set up")
+    admin.press("I have saved it")
+    admin.wait("no dialog", lambda: admin.text("dialog") is None)
     addresses = admin.run(ADDRESSES)
     true({"screens", "schedules", "monitoring", "setup/site", "setup/backup"} <= set(addresses), f"an admin's tabs: {addresses}")
     for address in (*addresses, PANEL):

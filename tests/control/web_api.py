@@ -94,7 +94,9 @@ def go_well_and_badly(control, boss):
             (anna, "DELETE", "/session", None, 200)):
         client.call(method, path, body, status)
     password = {"password": "the owner's own"}
-    true(Client(control.host).sign_in(name="owner", **password).call("POST", "/backup", password).startswith(b"SQLite"), "a backup")
+    owner = Client(control.host).sign_in(name="owner", **password)
+    true(owner.call("POST", "/backup", password).startswith(b"SQLite"), "a backup")
+    owner.call("PUT", "/recovery-code", {"code": owner.call("POST", "/recovery-code", password)["code"]})
     true("line 1, column 18: extra comma" in boss.call("POST", "/switch", '{"screens": ["a",]}', 400)["text"], "place and cause")
 
 

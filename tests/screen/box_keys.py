@@ -49,9 +49,10 @@ def test_an_owner_replaces_the_site_key(lab: Lab) -> None:
     with Person(lab, lab.host("laptop"), *SIZES[0]) as owner:
         owner.devtools("Security.setIgnoreCertificateErrors", ignore=True)
         owner.open(re.findall(r"http\S+#token=\S+", started)[0])
-        with dialog(owner, "Site name", "Finish setup"):
+        with dialog(owner, "Site name", "I have saved it"):
             owner.keys("Harbour")
             write(owner, ".first-visit [type=password]", "the owner's secret", "Tab", "the owner's secret")
+            owner.press("Finish setup")
         owner.tab("setup/key")
         bar.run("mount --bind /etc/yoke/site.psk /etc/yoke/site.psk")  # a mount point cannot be renamed
         rotate(owner, "Not finished. The box Bar failed")

@@ -141,9 +141,10 @@ def test_an_owner_adds_a_camera_and_schedules_a_menu(lab: Lab) -> None:
         owner.devtools("Security.setIgnoreCertificateErrors", ignore=True)
         owner.devtools("Emulation.setTimezoneOverride", timezoneId="UTC")
         owner.open(re.findall(r"http\S+#token=\S+", started)[0])
-        with dialog(owner, "Site name", "Finish setup"):
+        with dialog(owner, "Site name", "I have saved it"):
             owner.keys("Harbour")
             write(owner, ".first-visit [type=password]", "the owner's secret", "Tab", "the owner's secret")
+            owner.press("Finish setup")
         owner.tab("devices")
         with dialog(owner, "Enter code", "#adopt-submit"):
             owner.keys(code, "Tab", "Bar TV")

@@ -47,8 +47,19 @@ bool yk_box_code_make(struct yk_box_code *code, struct yk_refusal *why)
            yk_box_code_parse(code, text, "code", why);
 }
 
+char yk_box_code_letter(uint8_t random)
+{
+    return (char)toupper(alphabet[random % 32]);
+}
+
 bool yk_box_code_parse(struct yk_box_code *code, const char *text, const char *place,
                        struct yk_refusal *why)
+{
+    return yk_box_code_read(code->text, YK_BOX_CODE_LENGTH, text, place, why);
+}
+
+bool yk_box_code_read(char *out, size_t wanted, const char *text, const char *place,
+                      struct yk_refusal *why)
 {
     char clean[256];
     size_t length = 0;
@@ -69,13 +80,13 @@ bool yk_box_code_parse(struct yk_box_code *code, const char *text, const char *p
         }
         *letter = (char)toupper(*letter);
     }
-    if (length != YK_BOX_CODE_LENGTH) {
+    if (length != wanted) {
         return yk_refuse(why, YK_EXIT_USAGE,
-                         "%s: has %zu letters and digits instead of %d; enter all three groups of "
+                         "%s: has %zu letters and digits instead of %zu; enter all %s groups of "
                          "four",
-                         place, length, YK_BOX_CODE_LENGTH);
+                         place, length, wanted, wanted == YK_BOX_CODE_LENGTH ? "three" : "six");
     }
-    memcpy(code->text, clean, sizeof code->text);
+    memcpy(out, clean, wanted + 1);
     return true;
 }
 

@@ -31,6 +31,10 @@ bool yk_box_code_make(struct yk_box_code *code, struct yk_refusal *why);
  * YK_EXIT_USAGE, and does not repeat the code. */
 bool yk_box_code_parse(struct yk_box_code *code, const char *text, const char *place,
                        struct yk_refusal *why);
+/* The same for a code of `wanted` characters, which is 12 or 24. */
+bool yk_box_code_read(char *out, size_t wanted, const char *text, const char *place,
+                      struct yk_refusal *why);
+char yk_box_code_letter(uint8_t random);
 /* Writes the code in groups of four, and returns `out`. */
 const char *yk_box_code_format(char out[YK_BOX_CODE_TEXT_SIZE], const struct yk_box_code *code);
 

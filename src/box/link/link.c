@@ -16,6 +16,7 @@
 
 #define CODE_IDENTITY "code:" /* followed by the salt in hex */
 #define KEY_IDENTITY "key"
+#define COPY_IDENTITY "copy"
 #define CIPHERS "TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256" /* the faster on PCs first */
 #define SALT_BYTES 16
 #define READ_AHEAD_BYTES 131072
@@ -69,6 +70,12 @@ void yk_box_secret_from_key(struct yk_box_secret *secret, const struct yk_box_ke
     read_hex(secret->psk, sizeof secret->psk, key->hex);
 }
 
+void yk_box_secret_for_copy(struct yk_box_secret *secret, const struct yk_box_key *psk)
+{
+    yk_box_secret_from_key(secret, psk);
+    memcpy(secret->identity, COPY_IDENTITY, sizeof COPY_IDENTITY);
+}
+
 static unsigned offer_secret(SSL *tls, const char *hint, char *identity, unsigned identity_max,
                              unsigned char *psk, unsigned psk_max)
 {
@@ -89,6 +96,10 @@ static const char *find_proof(const struct yk_box_session *session, const char *
 
     if (strcmp(identity, KEY_IDENTITY) == 0) {
         return read_hex(psk, YK_BOX_KEY_BYTES, session->key.hex) ? session->key.hex : NULL;
+    }
+    if (strcmp(identity, COPY_IDENTITY) == 0) {
+        return read_hex(psk, YK_BOX_KEY_BYTES, session->copy_psk.hex) ? session->copy_psk.hex
+                                                                      : NULL;
     }
     return strncmp(identity, CODE_IDENTITY, strlen(CODE_IDENTITY)) == 0 &&
                    session->code.text[0] != '\0' &&

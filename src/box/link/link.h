@@ -28,6 +28,7 @@ struct yk_box_secret {
 bool yk_box_secret_from_code(struct yk_box_secret *secret, const struct yk_box_code *code,
                              struct yk_refusal *why);
 void yk_box_secret_from_key(struct yk_box_secret *secret, const struct yk_box_key *key);
+void yk_box_secret_for_copy(struct yk_box_secret *secret, const struct yk_box_key *psk);
 
 enum yk_box_outcome {
     YK_BOX_DONE = 1,
@@ -56,7 +57,8 @@ struct yk_box_session {
     int fd;                  /* does not block; set by the caller, who also closes it */
     struct yk_box_code code; /* this and `key` are accepted; set by the caller */
     struct yk_box_key key;
-    const char *proof; /* after the handshake: the text of one of the two */
+    struct yk_box_key copy_psk; /* accepted too, but only for `fetch` */
+    const char *proof;          /* after the handshake: points to the text of one of the three */
     struct yk_box_secret secret;
     struct yk_box_stream stream;
 };

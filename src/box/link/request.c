@@ -140,7 +140,7 @@ bool yk_box_request_receive(FILE *in, struct yk_box_request *request, struct yk_
         yk_box_members_read(request, request_members, object, BIT(request->verb), "request", why) &&
         read_time(request, object, why) &&
         (request->payload.size == 0 || request->verb == YK_BOX_PUT ||
-         request->verb == YK_BOX_BACKUP ||
+         request->verb == YK_BOX_BACKUP || request->verb == YK_BOX_KEEP ||
          yk_refuse(why, YK_EXIT_CONFIG, "request: only \"put\" takes a payload"));
 
     json_decref(object);
@@ -194,7 +194,8 @@ bool yk_box_reply_receive(FILE *in, enum yk_box_verb verb, struct yk_box_reply *
 {
     struct yk_box_payload payload;
     struct yk_refusal why;
-    json_t *object = yk_box_message_receive(in, &payload, YK_BOX_MESSAGE_MAX);
+    json_t *object = yk_box_message_receive(
+        in, &payload, verb == YK_BOX_FETCH ? YK_BOX_PIECE_MAX : YK_BOX_MESSAGE_MAX);
     json_t *result = json_object_get(object, "result");
     const char *reason = json_string_value(json_object_get(object, "reason"));
     bool has_arrived = object != NULL;

@@ -47,6 +47,8 @@
     X(RECREATE, "recreate", WRITE)                                                               \
     X(DOWNLOAD, "download", CONTENT)                                                             \
     X(AUTHORITY, "authority", WRITE)                                                             \
+    X(KEEP, "keep", CONTENT)   /* store a sealed copy */                                         \
+    X(FETCH, "fetch", CONTENT) /* with the PSK of that copy */                                   \
     X(FILES, "files", CONTENT)                                                                   \
     X(UPLOAD, "upload", CONTENT)                                                                 \
     X(PUT, "put", CONTENT)                                                                       \

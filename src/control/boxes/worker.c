@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "cli/invitation.h"
+#include "control/boxes/sealing.h"
 #include "control/core/model/state.h"
 
 _Static_assert(YK_CONTROL_PIECE_MAX == YK_BOX_PIECE_MAX, "a box accepts any piece");
@@ -95,6 +96,8 @@ static bool prepare(struct yk_box_task *task, struct yk_refusal *why)
         request->time_s = yk_wall_now() / (int64_t)YK_SECOND;
         good = make_token(task, request->token, why) &&
                yk_box_key_derive(&request->key, &job->secret, request->box, why);
+    } else if (request->verb == YK_BOX_KEEP) {
+        good = yk_sealing_fill(request, task->worker->database, why);
     } else if (request->verb == YK_BOX_REKEY) {
         good = yk_box_key_derive(&request->key, &job->secret, request->box, why);
     }
@@ -190,6 +193,9 @@ static void on_ended(uv_async_t *ended)
             yk_box_reply_clear(&task->results.peers[i].reply);
         }
         json_decref(task->job.request.arguments);
+        if (task->job.request.verb == YK_BOX_KEEP) {
+            free(task->job.request.payload.bytes);
+        }
         yk_piece_drop(task->job.piece);
         explicit_bzero(task, sizeof *task);
         free(task);

@@ -6,11 +6,12 @@
 #include "control/boxes/threads.h"
 #include "control/core/model/box_job.h"
 
-/* Needs static storage, because the thread can outlive the loop. The owner fills the first four
+/* Needs static storage, because the thread can outlive the loop. The owner fills the first five
  * members. */
 struct yk_box_worker {
     const struct yk_config *config; /* the site's network and key file */
     struct yk_auth *auth;           /* a key rotation changes it */
+    const char *database;
     void *owner;
     void (*done)(void *owner, const struct yk_box_results *results); /* called on the loop */
 

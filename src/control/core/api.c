@@ -5,6 +5,7 @@
 #include "base/name.h"
 #include "box/link/form.def"
 #include "control/core/access/names.h"
+#include "control/core/access/recovery_code.h"
 #include "control/core/access/sessions.h"
 #include "control/core/alerts/alerts.h"
 #include "control/core/alerts/destinations.h"
@@ -47,7 +48,7 @@ struct yk_api_row {
 
 static const struct yk_api_row rows[] = {
     {"POST", "/session", YK_RANK_NONE, STORE, yk_post_session, NULL,
-     "name:s password:s token:s panel:sn"},
+     "name:s password:s token:s recovery_code:x panel:sn"},
     {"DELETE", "/session", YK_RANK_VIEWER, STORE, yk_delete_session, NULL, ""},
     {"POST", "/link", YK_RANK_ADMIN, STORE, yk_post_link, NULL, "first:b rescue:b"},
     {"GET", "/state", YK_RANK_VIEWER, MEMORY, yk_get_state, NULL, "all:s"},
@@ -92,6 +93,8 @@ static const struct yk_api_row rows[] = {
      "host:x port:in tls:sn user:sn password:x from:s to:l"},
     {"DELETE", "/alerts/mail", YK_RANK_ADMIN, STORE, yk_delete_mail, NULL, ""},
     {"POST", "/backup", YK_RANK_ADMIN, STORE, yk_post_backup, NULL, "password:x"},
+    {"POST", "/recovery-code", YK_RANK_ADMIN, STORE, yk_post_recovery_code, NULL, "password:x"},
+    {"PUT", "/recovery-code", YK_RANK_ADMIN, STORE, yk_put_recovery_code, NULL, "code:x"},
     {"POST", "/boxes", YK_RANK_ADMIN, STORE, yk_post_box, NULL,
      "code:x name:sn address:sn room:sn replaces:sn"},
     {"POST", "/key-rotation", YK_RANK_ADMIN, STORE, yk_post_key_rotation, NULL, ""},

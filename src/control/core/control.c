@@ -14,6 +14,7 @@
 #include "control/core/calls/events.h"
 #include "control/core/calls/key_rotation.h"
 #include "control/core/calls/previews.h"
+#include "control/core/calls/sealed_copies.h"
 #include "control/core/calls/site_clock.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/boxes.h"
@@ -34,6 +35,7 @@ static const struct yk_box_errand *const errands[] = {
     &yk_export_errand,
     &yk_describe_errand,
     &yk_replacement_errand,
+    &yk_keep_errand,
     NULL,
 };
 
@@ -309,6 +311,7 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
     yk_site_clock_advance(control);
     yk_box_errands_advance(control, errands);
     yk_box_queue_expire(control);
+    yk_sealed_copies_advance(control);
     yk_saving_advance(control);
     yk_scheduler_collect(control);
     yk_alerts_post(control);

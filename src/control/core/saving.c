@@ -5,6 +5,7 @@
 #include "control/core/calls/box_calls.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/key_rotation.h"
+#include "control/core/calls/sealed_copies.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/notes.h"
 #include "control/core/model/record_types.h"
@@ -191,6 +192,8 @@ void yk_saving_ended(struct yk_control *control, const char *problem, json_t *re
         save_again(control);
     } else if (!control->is_loaded) {
         load(control, result);
+    } else {
+        yk_sealed_copies_saved(control, json_object_get(control->job, "records"));
     }
     open_up(control);
     if (control->served != NULL) {

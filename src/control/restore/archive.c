@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "control/core/model/boxes.h"
+#include "control/core/model/recovery.h"
 
 #define FOREVER_DAYS 36500 /* the server prunes the log by its own settings */
 #define FOREVER_ROWS 100000000
@@ -58,6 +59,10 @@ bool yk_archive_open(struct yk_archive *archive, const char *path, struct yk_ref
     if (good && result != NULL) {
         archive->records = json_incref(json_object_get(result, "records"));
         archive->time_ms = yk_integer_of(result, "last"); /* requests are numbered by time */
+        if (archive->time_ms == 0) {                      /* a sealed copy has no log */
+            archive->time_ms = yk_integer_of(
+                yk_archive_record(archive, YK_RECOVERY_COPY, YK_RECOVERY_SEALED), "time_ms");
+        }
     } else if (good) {
         good = yk_refuse(why, YK_EXIT_CONFIG, "%s",
                          archive->store.is_newer

@@ -14,10 +14,12 @@
 #include "control/core/model/boxes.h"
 #include "control/restore/archive.h"
 #include "control/restore/canvass.h"
+#include "control/restore/copies.h"
 
 struct order {
     const char *box, *interface; /* this box's */
     bool is_adopted;             /* so it has its site's key, and only the database is missing */
+    const char *recovery_code;   /* NULL: the backup is a file */
     bool only_checks, is_automatic;
     bool may_be_alone, may_rekey; /* the owner's answers */
 };
@@ -40,6 +42,7 @@ static struct order read_order(const json_t *object)
     return (struct order){.box = yk_text_of(object, "box"),
                           .interface = yk_text_of(object, "interface"),
                           .is_adopted = yk_flag_of(object, "adopted"),
+                          .recovery_code = yk_text_of(object, "recovery_code"),
                           .only_checks = yk_flag_of(object, "check"),
                           .is_automatic = yk_flag_of(object, "automatic"),
                           .may_be_alone = yk_flag_of(object, "alone"),
@@ -117,6 +120,12 @@ static int open_automatic(void)
 static bool obtain(const struct restore *restore, struct yk_refusal *why)
 {
     const struct order *order = &restore->order;
+
+    if (order->recovery_code != NULL) {
+        return yk_copies_fetch(order->recovery_code, &restore->search, YK_RESTORE_STAGED,
+                               restore->outcome, why);
+    }
+
     int from = order->is_automatic ? open_automatic() : restore->upload;
 
     return from >= 0 ? stage(from, why)

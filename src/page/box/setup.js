@@ -10,6 +10,7 @@
  * @property {string[]} [missing]
  * @property {string} [question] the member that says yes to `warning`
  * @property {string} [warning]
+ * @property {string | null} [remark] about sealed copies that were passed over
  */
 
 const PIECE_BYTES = 1 << 20;
@@ -56,7 +57,8 @@ async function uploadBackup() {
 }
 
 /** @returns {object} the members of a request that say where the database comes from */
-const restoreSource = () => ({ restore: true, automatic: setupPart("source").value === "automatic" });
+const restoreSource = () => ({ restore: true, automatic: setupPart("source").value === "automatic",
+  ...(setupPart("source").value === "recovery-code" && { recovery_code: setupPart("recovery-code").value }) });
 
 /** @returns {Promise<SetupReply>} */
 async function checkBackup() {
@@ -65,12 +67,13 @@ async function checkBackup() {
 }
 
 /** @param {SetupReply} check */
-function summaryOf({ site, backup_ms = 0, found = [], missing = [], warning }) {
+function summaryOf({ site, backup_ms = 0, found = [], missing = [], remark, warning }) {
   const date = new Date(backup_ms).toLocaleString([], { dateStyle: "long", timeStyle: "short" });
   return [
     [`Backup ${site ? `of ${site} ` : ""}from ${date}. Later changes are lost, and accounts that were removed since then return.`],
     [found.length > 0 ? `Boxes found: ${found.join(", ")}.` : ""],
     [missing.length > 0 ? `Not found: ${missing.join(", ")}. The old first box should be the only one.` : ""],
+    [remark],
     [warning, "amber"],
   ].filter(([text]) => text).map(([textContent, className = ""]) => Object.assign(document.createElement("p"), { textContent, className }));
 }

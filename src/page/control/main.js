@@ -1,12 +1,12 @@
 // main.js - signing in and out, and the start.
 
 // `wrong` is what to say when the server does not know the caller.
-async function signIn(body, wrong) {
-  setText(byId("sign-in-problem"), "");
+async function signIn(body, wrong, problem = byId("sign-in-problem")) {
+  setText(problem, "");
   const answer = await api("POST", "/session", body);
   if (answer.error) {
     const wait = `Too many attempts. Try again in ${count(Number(answer.retryAfter), "second")}.`;
-    setText(byId("sign-in-problem"), { "sign-in": wrong, wait }[answer.error] || sentence(answer.text));
+    setText(problem, { "sign-in": wrong, wait }[answer.error] || sentence(answer.field === "recovery_code" ? "Recovery code: " + answer.detail : answer.text));
   } else if (model.me) {
     location.reload(); // nothing of the account before stays in the page
   } else {
@@ -59,6 +59,12 @@ function startPage() {
   buildThemeChoice();
   byId("sign-out").addEventListener("click", pressSignOut);
   listenToForm(byId("sign-in").firstElementChild);
+  byId("recovery-form").addEventListener("submit", async (event) => {
+    event.preventDefault();
+    if (!(await signIn({ recovery_code: event.target.elements.code.value }, "", byId("recovery-problem"))).error) {
+      event.target.reset();
+    }
+  });
   addEventListener("hashchange", followLink);
   addEventListener("resize", wantRender);
   addEventListener("click", ({ target }) => closePopups(target.closest("a, button") ? null : target.closest(".popup")));

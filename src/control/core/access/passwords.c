@@ -86,6 +86,13 @@ static bool count_try(struct yk_call *call, const char *address, const char *nam
     return true;
 }
 
+bool yk_password_count_try(struct yk_call *call, const char *name)
+{
+    const char *address = yk_text_of(call->who, "address");
+
+    return count_try(call, address != NULL ? address : "socket", name);
+}
+
 struct hashing {
     const char *member; /* of the body, with the password */
     const char *account;

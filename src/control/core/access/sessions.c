@@ -3,6 +3,7 @@
 #include "base/paste.h"
 #include "control/core/access/names.h"
 #include "control/core/access/passwords.h"
+#include "control/core/access/recovery_code.h"
 #include "core/wire/hash.h"
 
 #define IDLE_MS (12 * 60 * YK_MINUTE_MS)
@@ -210,22 +211,40 @@ void yk_post_link(struct yk_call *call)
 }
 
 /* An account of that name with fewer rights is replaced: its secrets must not become an admin's. */
-static const char *admit_by_link(struct yk_call *call, const char *digest)
+static const char *provide_admin(struct yk_call *call)
 {
     const char *admin = yk_name_account(call->control, YK_FIRST_ADMIN);
 
-    if ((yk_time)yk_integer_of(yk_records(call->control, "links"), digest) <= call->control->now) {
-        yk_call_refuse(call, YK_ERROR_SIGN_IN,
-                       "this link or token is no longer valid; ask an admin for a new one");
-        return NULL;
-    }
-    yk_call_put(call, "links", digest, NULL);
     if (!has_site(call->control, admin)) {
         admin = YK_FIRST_ADMIN; /* a look-alike keeps its credentials and its rights */
         yk_sessions_end(call, admin);
         yk_call_put(call, "accounts", admin,
                     json_pack("{s:s, s:b}", "role", "admin", "by_link", true));
     }
+    return admin;
+}
+
+static const char *admit_by_link(struct yk_call *call, const char *digest)
+{
+    if ((yk_time)yk_integer_of(yk_records(call->control, "links"), digest) <= call->control->now) {
+        yk_call_refuse(call, YK_ERROR_SIGN_IN,
+                       "this link or token is no longer valid; ask an admin for a new one");
+        return NULL;
+    }
+    yk_call_put(call, "links", digest, NULL);
+    return provide_admin(call);
+}
+
+static const char *admit_by_recovery_code(struct yk_call *call)
+{
+    if (!yk_recovery_use(call)) {
+        return NULL;
+    }
+
+    const char *admin = provide_admin(call);
+
+    json_object_set_new(call->who, "account", json_string(admin));
+    note_rescue(call, "the recovery code");
     return admin;
 }
 
@@ -271,14 +290,16 @@ void yk_post_session(struct yk_call *call)
     const char *token = yk_text_of(call->body, "token"), *name = yk_text_of(call->body, "name"),
                *panel = yk_text_of(call->body, "panel"), *account = NULL;
     bool has_password = yk_text_of(call->body, "password") != NULL, lasts = panel != NULL;
-    bool is_by_link = false;
+    bool has_code = json_object_get(call->body, "recovery_code") != NULL, is_by_link = has_code;
     char digest[YK_DIGEST_TEXT];
     json_t *session;
 
-    if ((token == NULL) != has_password || (name != NULL) != has_password) {
+    if ((token != NULL) + has_password + has_code != 1 || (name != NULL) != has_password) {
         yk_call_refuse(call, YK_ERROR_SYNTAX, "either name and password, or token, is required");
     } else if (!yk_call_check_text(call, "panel", panel, YK_NAME_MAX)) {
         return;
+    } else if (has_code) {
+        account = admit_by_recovery_code(call);
     } else if (has_password) {
         name = yk_name_account(call->control, name);
         account = yk_password_check(call, name) ? name : NULL;

@@ -1,6 +1,7 @@
 #include "control/core/calls/backup_call.h"
 
 #include "control/core/access/passwords.h"
+#include "control/core/model/recovery.h"
 
 static void permit(struct yk_call *call, json_t *result)
 {
@@ -14,6 +15,8 @@ void yk_post_backup(struct yk_call *call)
     if (yk_password_confirm(call)) {
         call->row = yk_row_new(call->control, call->who, "backup");
         json_object_set_new(call->row, "summary", json_string("requested a backup download"));
+        yk_call_put(call, YK_RECOVERY_COPY, YK_RECOVERY_DOWNLOAD,
+                    json_pack("{s:I}", "time_ms", yk_control_wall_ms(call->control)));
         call->then = permit;
     }
 }

@@ -156,11 +156,10 @@ void yk_box_errands_job_ended(struct yk_control *control, const struct yk_box_re
     struct yk_box_result result = results->peers[0];
 
     if (results->problem[0] != 0) {
-        result.outcome = YK_BOX_UNREACHABLE;
         memcpy(result.reply.error, results->problem, sizeof result.reply.error);
     }
 
-    enum yk_errand_outcome outcome = judge(&result);
+    enum yk_errand_outcome outcome = results->problem[0] != 0 ? YK_ERRAND_REFUSED : judge(&result);
 
     attempt->pause =
         outcome == YK_ERRAND_DONE ? 0

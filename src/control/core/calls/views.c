@@ -14,6 +14,7 @@
 #include "control/core/model/networks.h"
 #include "control/core/model/notes.h"
 #include "control/core/model/record_types.h"
+#include "control/core/model/recovery.h"
 #include "control/core/model/spares.h"
 #include "control/core/model/tiles.h"
 #include "control/core/model/verdicts.h"
@@ -383,6 +384,7 @@ json_t *yk_view(const struct yk_rights *rights, const char *table, const char *k
                         yk_record(rights->control, YK_CONTINUED, YK_CONTINUED_RECORD));
         json_object_set_new(record, "returned", yk_boxes_returned(rights->control));
         json_object_set_new(record, "replacements", yk_heirs_summary(rights->control));
+        json_object_set_new(record, "recovery", yk_recovery_view(rights->control));
         json_object_set(record, "key_rotation",
                         yk_record(rights->control, YK_KEY_ROTATION, "status"));
         return with_key(type, key, record);

@@ -97,6 +97,11 @@ struct yk_control {
     struct yk_errand_box *errand_boxes;   /* see box_errands.h */
     yk_time errands_review_at;
     struct yk_site_clock *site_clock;
+    struct yk_sealing { /* see sealed_copies.h */
+        yk_time due_at; /* of the next copy; at first 0, as the last run may have left an edit */
+        json_int_t counter;      /* the last that this run has saved; 0: none */
+        json_int_t highest_seen; /* on a box */
+    } sealing;
     uint64_t last_box_job;
     uint64_t boxes_revision; /* at the last yk_box_nodes_review; 0: it has left work */
     yk_time boxes_review_at; /* the earliest next one */

@@ -38,6 +38,7 @@
     if (!answer.error) {
       writeDraft(null);
       say("You are set up", `Next time, sign in as ${nameText(model.me.account)}.`, "good");
+      await recoveryCode.makeNew(password); // if that fails, Settings still offers one
     }
     return answer;
   }

@@ -2,12 +2,21 @@
 {
   let hasAsked = false;
 
+  /** @param {string} password */
+  async function save(password) {
+    const needsCode = model.boxes?.recovery.state !== "ready";
+    const answer = await putOwnPassword(model.me.account, { password });
+    if (!answer.error && needsCode) {
+      await recoveryCode.makeNew(password);
+    }
+    return answer;
+  }
+
   function askForNewPassword() {
     const password = passwordFields();
     const account = inputOf({ value: model.me.account, autocomplete: "username", hidden: true }); // for password managers
     const hint = make("p", "", `A code signs you in only once. From now on, sign in as ${nameText(model.me.account)} with this password.`);
-    openDialog("Choose a new password", [hint, account, ...password.parts], "Save password",
-      () => password.check() ?? putOwnPassword(model.me.account, { password: password.value() }));
+    openDialog("Choose a new password", [hint, account, ...password.parts], "Save password", () => password.check() ?? save(password.value()));
   }
 
   // After "Cancel", it returns with the next load of the page.

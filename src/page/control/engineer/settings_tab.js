@@ -82,6 +82,7 @@ const setupParts = [];
     may: () => isAdmin() && hasAllRooms(),
     build: (/** @type {HTMLElement} */ root) => nest(root, nest(make("div", "card settings-card"), chooser, content)),
     render,
+    bars: () => recoveryCode.bars(),
     show: () => setupParts.forEach((part) => part.load?.()),
   });
 }

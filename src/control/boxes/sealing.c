@@ -1,0 +1,115 @@
+#include "control/boxes/sealing.h"
+
+#include <sqlite3.h>
+#include <stdio.h>
+
+#include "base/owner.h"
+#include "box/link/sealed.h"
+#include "control/core/model/recovery.h"
+
+#define BUSY_MS 2000
+
+/* Gives the statements that fill the empty main database. A restore would end what is left out. */
+#define PLAN                                                                                \
+    "SELECT group_concat(sql, ';') || '; INSERT INTO main.stamp SELECT * FROM live.stamp; " \
+    "INSERT INTO main.records SELECT * FROM live.records WHERE kind NOT IN (''sessions'', " \
+    "''undo'', ''alert_queue'', ''mail_queue'')' FROM live.sqlite_schema"
+#define MEMBER(table, key, member) \
+    "SELECT value ->> '" member "' FROM main.records WHERE kind = '" table "' AND key = '" key "'"
+
+struct snapshot {
+    sqlite3 *db;
+    int code; /* of the first error */
+};
+
+/* Returns the first value of one statement, or "", to be freed with sqlite3_free. */
+static char *ask(struct snapshot *snapshot, const char *sql)
+{
+    sqlite3_stmt *statement = NULL;
+
+    if (snapshot->code == SQLITE_OK) {
+        snapshot->code = sqlite3_prepare_v2(snapshot->db, sql, -1, &statement, NULL);
+    }
+
+    bool has_row = statement != NULL && sqlite3_step(statement) == SQLITE_ROW;
+    char *text = sqlite3_mprintf("%s", has_row ? sqlite3_column_text(statement, 0) : NULL);
+
+    if (statement != NULL) {
+        snapshot->code = sqlite3_finalize(statement);
+    }
+    return text;
+}
+
+/* Frees `sql`. */
+static void run(struct snapshot *snapshot, char *sql)
+{
+    if (snapshot->code == SQLITE_OK) {
+        snapshot->code =
+            sql != NULL ? sqlite3_exec(snapshot->db, sql, NULL, NULL, NULL) : SQLITE_NOMEM;
+    }
+    sqlite3_free(sql);
+}
+
+static struct snapshot take_snapshot(const char *database)
+{
+    struct snapshot snapshot = {0};
+
+    snapshot.code = sqlite3_open_v2(":memory:", &snapshot.db, SQLITE_OPEN_READWRITE, NULL);
+    sqlite3_busy_timeout(snapshot.db, BUSY_MS);
+    run(&snapshot, sqlite3_mprintf("ATTACH %Q AS live; BEGIN", database));
+    run(&snapshot, ask(&snapshot, PLAN));
+    run(&snapshot, sqlite3_mprintf("PRAGMA application_id = %z; PRAGMA user_version = %z; COMMIT",
+                                   ask(&snapshot, "PRAGMA live.application_id"),
+                                   ask(&snapshot, "PRAGMA live.user_version")));
+    return snapshot;
+}
+
+static bool seal(struct yk_box_request *request, sqlite3 *db, const struct yk_box_key *key,
+                 int64_t counter, struct yk_refusal *why)
+{
+    sqlite3_int64 size = 0;
+    uint8_t *bytes = sqlite3_serialize(db, "main", &size, 0);
+    bool good = false;
+
+    if (bytes == NULL) {
+        yk_refuse(why, YK_EXIT_NOT_YET, "cannot copy the database: out of memory");
+    } else if ((size_t)size > YK_SEALED_MAX - YK_SEALED_OVERHEAD) {
+        yk_refuse(why, YK_EXIT_NO,
+                  "the database has %lld KiB without its log, and a copy must be below %zu KiB; "
+                  "download backups instead",
+                  size / 1024, YK_SEALED_MAX / 1024);
+    } else {
+        request->payload =
+            yk_sealed_make(key, counter, (struct yk_box_payload){bytes, (size_t)size});
+        request->arguments = json_pack("{s:s}", "psk", yk_sealed_psk(key).hex);
+        good = true;
+    }
+    sqlite3_free(bytes);
+    return good;
+}
+
+bool yk_sealing_fill(struct yk_box_request *request, const char *database, struct yk_refusal *why)
+{
+    struct yk_box_key key = {""};
+
+    yk_owner_begin();
+
+    struct snapshot snapshot = take_snapshot(database);
+    char *hex = ask(&snapshot, MEMBER(YK_RECOVERY, YK_RECOVERY_CODE, "key"));
+    char *number = ask(&snapshot, MEMBER(YK_RECOVERY_COPY, YK_RECOVERY_SEALED, "counter"));
+    int64_t counter = number != NULL ? strtoll(number, NULL, 10) : 0;
+    bool good = snapshot.code == SQLITE_OK && hex != NULL && counter > 0;
+
+    yk_owner_end();
+    if (!good) {
+        yk_refuse(why, YK_EXIT_NOT_YET, "cannot copy the database: %s",
+                  sqlite3_errstr(snapshot.code != SQLITE_OK ? snapshot.code : SQLITE_CORRUPT));
+    } else if (yk_box_key_is_valid(hex)) {
+        memcpy(key.hex, hex, sizeof key.hex);
+        good = seal(request, snapshot.db, &key, counter, why);
+    }
+    sqlite3_free(hex);
+    sqlite3_free(number);
+    sqlite3_close(snapshot.db);
+    return good;
+}

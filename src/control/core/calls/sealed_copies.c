@@ -1,0 +1,134 @@
+#include "control/core/calls/sealed_copies.h"
+
+#include "control/core/model/recovery.h"
+#include "core/wire/times.h"
+
+#define DELAY (30 * YK_SECOND)      /* from an edit to its copy, which takes later ones along */
+#define LEAP_MAX (INT64_C(1) << 32) /* of the counter, on one box's word */
+
+/* These change while nobody edits the site, or do not matter to a restore. */
+static const char *const passing_tables[] = {"devices",
+                                             "undo",
+                                             "sessions",
+                                             "locks",
+                                             "notices",
+                                             "schedule_runs",
+                                             "alerts",
+                                             "problems",
+                                             "problem_clock",
+                                             "alert_queue",
+                                             "mail_queue",
+                                             "rescues",
+                                             YK_RECOVERY_COPY,
+                                             YK_RECOVERY_DRAFTS,
+                                             NULL};
+
+static bool has_edits(json_t *records)
+{
+    const char *table = NULL;
+    json_t *keys = NULL;
+
+    json_object_foreach (records, table, keys) {
+        const char *const *passing = passing_tables;
+
+        while (*passing != NULL && !yk_text_is(*passing, table)) {
+            passing++;
+        }
+        if (*passing == NULL && json_object_size(keys) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void yk_sealed_copies_saved(struct yk_control *control, json_t *records)
+{
+    struct yk_sealing *sealing = &control->sealing;
+    const json_t *sealed =
+        json_object_get(json_object_get(records, YK_RECOVERY_COPY), YK_RECOVERY_SEALED);
+
+    if (sealed != NULL) {
+        sealing->counter = yk_integer_of(sealed, "counter");
+        yk_box_errand_want(control, &yk_keep_errand, NULL);
+    }
+    if (json_object_get(records, YK_RECOVERY) != NULL) {
+        sealing->due_at = control->now;
+    } else if (has_edits(records)) {
+        sealing->due_at = yk_earlier(sealing->due_at, control->now + DELAY);
+    }
+}
+
+/* A restored database has an old counter. The clock, as a lower bound, then puts it above the copies
+ * on boxes that are off; if the clock is wrong, the boxes that respond do. */
+void yk_sealed_copies_advance(struct yk_control *control)
+{
+    struct yk_sealing *sealing = &control->sealing;
+
+    if (control->is_stopping || yk_recovery_state(control) == YK_RECOVERY_NONE ||
+        !yk_control_is_due(control, sealing->due_at)) {
+        return;
+    }
+
+    json_int_t now_ms = yk_control_wall_ms(control);
+    json_int_t last =
+        yk_integer_of(yk_record(control, YK_RECOVERY_COPY, YK_RECOVERY_SEALED), "counter");
+
+    last = sealing->highest_seen > last ? sealing->highest_seen : last;
+    json_object_set_new(yk_records(control, YK_RECOVERY_COPY), YK_RECOVERY_SEALED,
+                        json_pack("{s:I, s:I}", "counter",
+                                  now_ms / 1000 > last ? now_ms / 1000 : last + 1, "time_ms",
+                                  now_ms));
+    yk_record_save(control, YK_RECOVERY_COPY, YK_RECOVERY_SEALED);
+    sealing->due_at = YK_TIME_NEVER;
+}
+
+/* ---- the errand */
+
+static json_t *holder_of(struct yk_control *control, const struct yk_box_job *job)
+{
+    return yk_object_in(yk_records(control, YK_RECOVERY_HOLDERS), job->request.box);
+}
+
+static bool prepare(struct yk_control *control, struct yk_box_job *job)
+{
+    job->request.verb = YK_BOX_KEEP;
+    json_object_set_new(holder_of(control, job), "asked", json_integer(control->sealing.counter));
+    return control->sealing.counter != 0;
+}
+
+/* A higher counter does no harm, so the claim needs no proof. It is bounded, and counts once for
+ * each box in each run, so that no box can exhaust the counter or keep the server sealing. */
+static void pass_claim(struct yk_sealing *sealing, json_int_t claimed, yk_time now)
+{
+    if (claimed >= sealing->counter && claimed > sealing->highest_seen) {
+        sealing->highest_seen =
+            claimed - sealing->counter < LEAP_MAX ? claimed : sealing->counter + LEAP_MAX;
+        sealing->due_at = now;
+    }
+}
+
+static void ended(struct yk_control *control, const struct yk_box_job *job,
+                  enum yk_errand_outcome outcome, const struct yk_box_reply *reply)
+{
+    const char *const problems[] = {
+        [YK_ERRAND_DONE] = NULL,
+        [YK_ERRAND_SILENT] = "it does not respond; check its power and network",
+        [YK_ERRAND_OUTDATED] = "its release cannot keep a copy; update it",
+        [YK_ERRAND_REFUSED] = reply->error};
+    json_t *holder = holder_of(control, job);
+
+    if (outcome == YK_ERRAND_DONE) {
+        if (yk_integer_of(holder, "held") == 0) {
+            pass_claim(&control->sealing, yk_integer_of(reply->result, "previous"), control->now);
+        }
+        json_object_set(holder, "held", json_object_get(holder, "asked"));
+        json_object_set(holder, "runs_control",
+                        json_boolean(yk_flag_of(reply->result, "runs_control")));
+    }
+    json_object_set_new(holder, "problem", yk_text_value(problems[outcome]));
+    json_object_set(holder, "is_unable",
+                    json_boolean(outcome == YK_ERRAND_OUTDATED || outcome == YK_ERRAND_REFUSED));
+    yk_record_show(control, YK_BOX_DISCOVERY, YK_BOX_DISCOVERY_RECORD);
+}
+
+const struct yk_box_errand yk_keep_errand = {prepare, ended};

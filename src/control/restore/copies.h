@@ -1,0 +1,9 @@
+/* copies.h - gets the site's database from its boxes, with only the recovery code. */
+#pragma once
+
+#include "control/restore/search.h"
+
+/* Writes the newest sealed copy that opens to the new file `path`. The member `remark` of `outcome`
+ * names the boxes whose copies were passed over. */
+bool yk_copies_fetch(const char *recovery_code, const struct yk_box_search *search,
+                     const char *path, json_t *outcome, struct yk_refusal *why);
