@@ -323,7 +323,6 @@ void yk_agent_display_observe(struct yk_agent_node *node, const struct yk_driver
     struct yk_tv_sight sight = {.is_connected = yk_tv_is_set(&driver->traits.tv),
                                 .is_absent = driver->lacks_tv,
                                 .is_paired = display->is_paired};
-    bool was_missing = yk_faults_has(display->faults, YK_FAULT_DISPLAY_MISSING);
 
     observe_power(node, driver);
     if (display->control != NULL) {
@@ -331,10 +330,6 @@ void yk_agent_display_observe(struct yk_agent_node *node, const struct yk_driver
         sight.power = &display->control->machine;
     }
     display->faults = yk_tv_watch_update(&display->watch, &sight, uv_hrtime());
-    if (!was_missing && yk_faults_has(display->faults, YK_FAULT_DISPLAY_MISSING)) {
-        yk_log_from(&node->log, YK_LOG_WARNING, "display: %s",
-                    yk_fault_info(YK_FAULT_DISPLAY_MISSING)->detail);
-    }
 }
 
 /* This begins before a value is saved, so the announcement that confirms it already tells its

@@ -5,7 +5,7 @@ from case import equal, exits
 from device_panel import PANEL, choose_setting, field, open_device
 from fake_player import Player
 from lab import wait_for
-from venue import SIZES, Venue
+from venue import Venue
 
 NAME = '<b>"TV\x1b&'
 TV = {"tv": "connected", "port": "HDMI-A-1", "name": NAME, "mode": "1920x1080@60",

@@ -16,24 +16,10 @@ void yk_tv_set_texts(struct yk_tv *tv, struct yk_slice port, struct yk_slice nam
     set_text(tv->name, sizeof tv->name, name);
 }
 
-static bool is_same_size(struct yk_mode a, struct yk_mode b)
-{
-    return a.width == b.width && a.height == b.height;
-}
-
 void yk_tv_add_mode(struct yk_tv *tv, struct yk_mode mode)
 {
-    size_t at = tv->mode_count;
-
-    for (size_t i = 0; i < tv->mode_count; i++) {
-        if (yk_mode_equal(tv->modes[i], mode)) {
-            return;
-        }
-        at = is_same_size(tv->modes[i], mode) ? i + 1 : at;
-    }
     if (yk_mode_is_set(mode) && !mode.is_interlaced && tv->mode_count < YK_TV_MODES_MAX) {
-        memmove(tv->modes + at + 1, tv->modes + at, (tv->mode_count++ - at) * sizeof mode);
-        tv->modes[at] = mode;
+        tv->modes[tv->mode_count++] = mode;
     }
 }
 
@@ -57,7 +43,7 @@ static void write_text(struct yk_json_writer *writer, const char *key, const cha
     }
 }
 
-/* One array [WIDTH, HEIGHT, HZ, ...] per size, which takes far less of a frame than texts. */
+/* One array [WIDTH, HEIGHT, HZ, ...] per run of a size: texts would crowd the frame. */
 static void write_modes(struct yk_json_writer *writer, const struct yk_tv *tv)
 {
     yk_json_key(writer, "modes");
@@ -68,7 +54,9 @@ static void write_modes(struct yk_json_writer *writer, const struct yk_tv *tv)
         yk_json_open(writer, '[');
         yk_json_unsigned(writer, first.width);
         yk_json_unsigned(writer, first.height);
-        for (; i < tv->mode_count && is_same_size(tv->modes[i], first); i++) {
+        for (; i < tv->mode_count && tv->modes[i].width == first.width &&
+               tv->modes[i].height == first.height;
+             i++) {
             yk_json_unsigned(writer, tv->modes[i].hz);
         }
         yk_json_close(writer, ']');

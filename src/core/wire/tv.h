@@ -14,7 +14,7 @@ struct yk_tv {
     char name[YK_TV_NAME_MAX + 1]; /* "": the TV does not tell */
     struct yk_mode mode;           /* in use; zeroed: not known */
     uint16_t mode_count;
-    struct yk_mode modes[YK_TV_MODES_MAX]; /* those of the same size are neighbours */
+    struct yk_mode modes[YK_TV_MODES_MAX];
 };
 
 static inline bool yk_tv_is_set(const struct yk_tv *tv)
@@ -24,7 +24,7 @@ static inline bool yk_tv_is_set(const struct yk_tv *tv)
 
 /* Cuts texts that are too long, and replaces each byte that is not printable ASCII with "?". */
 void yk_tv_set_texts(struct yk_tv *tv, struct yk_slice port, struct yk_slice name);
-/* Ignores a mode that is zeroed, interlaced or listed already, or for which there is no room. */
+/* Ignores a mode that is zeroed or interlaced, or for which there is no room. */
 void yk_tv_add_mode(struct yk_tv *tv, struct yk_mode mode);
 bool yk_tv_equal(const struct yk_tv *a, const struct yk_tv *b);
 

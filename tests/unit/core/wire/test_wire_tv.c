@@ -44,7 +44,7 @@ END_TEST
 START_TEST(what_is_not_valid_is_skipped_and_the_rest_counts)
 {
     static const char *const cases[][2] = {
-        {"{\"mode\":\"1x2@3\",\"modes\":[[1,2,3],[4,5,6],[1,2,7,3]],\"name\":\"\\\"<b>\",\"port\":"
+        {"{\"mode\":\"1x2@3\",\"modes\":[[1,2,3],[1,2,7],[4,5,6]],\"name\":\"\\\"<b>\",\"port\":"
          "\"A\"}",
          "{\"tv\":{\"mode\":\"1x2@3\",\"modes\":[[1,2,3,7],[4,5,6]],\"name\":\"\\\"<b>\",\"port\":"
          "\"A\"}}"},
