@@ -229,7 +229,7 @@ function renderFrame() {
   const tabs = model.me && !signsIn ? allowedTabs() : [];
   const home = tabs.find(({ id }) => id === "content" && model.me.rooms?.length === 0) ?? tabs[0];
   const wanted = tabs.find((tab) => "#" + tab.id === location.hash.split("/")[0]) || home || null;
-  const bars = signsIn ? [] : [...statusBars(), ...clockBars(), ...model.notes.flatMap(noteBar), ...frame.tabs.flatMap((tab) => tab.bars?.() ?? []), ...frame.passedLocks.flatMap(passedLockBar)];
+  const bars = signsIn ? [] : [...statusBars(), ...clockBars(), ...model.notes.flatMap(noteBar), ...(model.me ? frame.tabs : []).flatMap((tab) => tab.bars?.() ?? []), ...frame.passedLocks.flatMap(passedLockBar)];
   const isOnTop = (bar) => bar.isGrave || bar.isUrgent;
   setAttribute(document.body, "data-status", model.status);
   setHidden(byId("head"), !wanted);
