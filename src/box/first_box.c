@@ -83,8 +83,8 @@ bool yk_first_box_replace_authority(const struct yk_box_state *state, struct yk_
 
 /* ---- starting */
 
-static bool check_start(const struct yk_box_state *state, const struct yk_box_request *request,
-                        struct yk_refusal *why)
+bool yk_first_box_check_start(const struct yk_box_state *state,
+                              const struct yk_box_request *request, struct yk_refusal *why)
 {
     if (request->time_s < yk_build_time) {
         return yk_refuse(why, YK_EXIT_NOT_YET,
@@ -202,7 +202,7 @@ bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request 
         (state->site == YK_BOX_SITE_STARTED && find_owner() == OWNER_EXISTS)) {
         return write_link(state, request, reply, why);
     }
-    if (!check_start(state, request, why)) {
+    if (!yk_first_box_check_start(state, request, why)) {
         return false;
     }
     yk_wired_find(&wired, request->origin.interface);

@@ -3,6 +3,9 @@
 
 #include "box/state.h"
 
+/* Refuses a browser with a wrong date, and a host that an administrator has joined to a site. */
+bool yk_first_box_check_start(const struct yk_box_state *state,
+                              const struct yk_box_request *request, struct yk_refusal *why);
 /* Safe to repeat, also after a power cut. Writes where the browser goes next to `reply`. The box
  * stays waiting: its admin adopts it like any other. */
 bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request *request,

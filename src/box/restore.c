@@ -6,7 +6,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/build.h"
 #include "base/file.h"
 #include "box/clock.h"
 #include "box/first_box.h"
@@ -37,40 +36,20 @@ bool yk_box_restore_receive(const struct yk_box_request *request, struct yk_refu
                          YK_RESTORE_MAX >> 20);
     }
 
-    int fd = open(YK_RESTORE_UPLOAD, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-    off_t size = lseek(fd, 0, SEEK_END);
-    int error = fd < 0 || (offset <= size && ftruncate(fd, offset) != 0) ? errno : 0;
+    int fd =
+        open(YK_RESTORE_UPLOAD, O_WRONLY | O_CREAT | O_CLOEXEC | (offset == 0 ? O_TRUNC : 0), 0600);
+    int error = fd < 0 || lseek(fd, offset, SEEK_SET) < 0
+                    ? errno
+                    : yk_file_write_all(fd, request->payload.bytes, request->payload.size);
 
-    if (error == 0 && offset <= size) {
-        error = yk_file_write_all(fd, request->payload.bytes, request->payload.size);
-    }
     close(fd);
     if (error != 0) {
         unlink(YK_RESTORE_UPLOAD);
-        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                         "The box cannot store the backup: %s. Use a box with a larger disk.",
-                         strerror(error));
     }
-    return offset <= size ||
-           yk_refuse(why, YK_EXIT_NO,
-                     "The upload was interrupted: the box has %lld bytes, not %lld. Try again.",
-                     (long long)size, (long long)offset);
-}
-
-/* A box that has a site already keeps its clock: its code may be on a TV. */
-static bool prepare(const struct yk_box_state *state, const struct yk_box_request *request,
-                    struct yk_refusal *why)
-{
-    if (request->time_s < yk_build_time) {
-        return yk_refuse(why, YK_EXIT_NOT_YET,
-                         "This device's clock is wrong, and the site would take its time from it. "
-                         "Set the date, and try again.");
-    }
-    if (state->site == YK_BOX_SITE_FOREIGN && yk_box_site_has_files()) {
-        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                         "An administrator has joined this host to a site. Use a new box.");
-    }
-    return state->site == YK_BOX_SITE_STARTED || yk_box_set_clock(request->time_s, why);
+    return error == 0 ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "The box cannot store the backup: %s. Use a box with a larger disk.",
+                     strerror(error));
 }
 
 /* Sets the reply's result, which holds the token unless this is a check. */
@@ -153,7 +132,10 @@ static bool repair(struct yk_refusal *why)
 bool yk_box_restore(struct yk_box_state *state, const struct yk_box_request *request,
                     struct yk_box_reply *reply, struct yk_refusal *why)
 {
-    if (!prepare(state, request, why) || !examine(state, request, reply, why)) {
+    /* A box that has a site already keeps its clock: its code may be on a TV. */
+    if (!yk_first_box_check_start(state, request, why) ||
+        (state->site != YK_BOX_SITE_STARTED && !yk_box_set_clock(request->time_s, why)) ||
+        !examine(state, request, reply, why)) {
         return false;
     }
     if (json_is_true(json_object_get(request->arguments, "check"))) {

@@ -28,7 +28,7 @@ def edited(lab, backup, script):
 
 
 def rotate_key(owner):
-    owner.api.call("POST", "/key-rotation", {})
+    owner.api.call("POST", "/key-rotation")
     wait_for("the rotation has ended", lambda: owner.state()["boxes"]["key_rotation"]["state"] != "running")
     equal(owner.state()["boxes"]["key_rotation"]["state"], "done", "the rotation")
 
@@ -83,11 +83,11 @@ def test_bad_files_are_refused_and_can_be_followed_by_a_good_one(lab):
     expect_refusal(owner.put(spare, backup, code=RESCUE_CODE), "not the box's code")
     expect_refusal(owner.start(spare, code=RESCUE_CODE, restore=True), "not the box's code")
     for piece, offset, words in ((bytes(PIECE + 1), 0, "1 MiB"), (b"", 0, "1 MiB"), (b"x", -1, "offset"), (b"x", "", "offset"),
-                                 (b"x", 5, "interrupted"), (b"x", 512 << 20, "larger than"), (b"x", 10**30, "larger than")):
+                                 (b"x", 512 << 20, "larger than"), (b"x", 10**30, "larger than")):
         expect_refusal(owner.put(spare, piece, offset), words)
     for file, words in ((b"PK\3\4" * 999, "not a backup"), (backup[:-1], "incomplete"), (backup[:4096] + bytes(len(backup) - 4096), "damaged"),
                         (edited(lab, backup, "PRAGMA user_version = 99"), "newer version"),
-                        (edited(lab, backup, "PRAGMA application_id = 7"), "not one of yoke"),
+                        (edited(lab, backup, "PRAGMA application_id = 7"), "not a backup"),
                         (edited(lab, backup, "DELETE FROM records WHERE kind = 'accounts'"), "nobody could sign in")):
         expect_refusal(owner.restore(spare, file), words)
     other_site = RECORDED.read_bytes()
@@ -125,7 +125,6 @@ def test_a_backup_of_0_3_0_needs_consent_without_boxes_and_resumes_nothing(lab):
         equal(ask("SELECT kind FROM records WHERE kind IN ('sessions', 'undo', 'schedule_deferrals', 'box_update') OR value ->> 'asked' IS NOT NULL"),
               [], "what was unfinished")
         true(ask("SELECT min(value ->> 'from_ms') FROM records WHERE kind = 'schedules'")[0][0] >= began * 1000, "no schedule catches up")
-    true("continued the site" in spare.yoke("log").out, "the log")
 
 
 def test_a_locked_out_box_does_not_come_back(lab):
@@ -134,7 +133,7 @@ def test_a_locked_out_box_does_not_come_back(lab):
     before = owner.download()
     destroy(stolen)
     wait_for("it is offline", lambda: any(one["id"] == stolen.id and one["look"] == "unreached" for one in owner.state()["screens"]))
-    owner.api.call("DELETE", f"/screens/{stolen.id}")
+    owner.api.call("PUT", f"/screens/{stolen.id}", {"number": None})  # removes it
     rotate_key(owner)
     after = owner.download()
     destroy(office)

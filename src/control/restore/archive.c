@@ -1,51 +1,14 @@
 #include "control/restore/archive.h"
 
-#include <arpa/inet.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 
 #include "base/clock.h"
 #include "control/core/model/boxes.h"
 #include "control/core/model/recovery.h"
 
+#define PAGE_BYTES 4096    /* SQLite can miss that the end of the last page is gone */
 #define FOREVER_DAYS 36500 /* the server prunes the log by its own settings */
 #define FOREVER_ROWS 100000000
-
-/* The start of an SQLite file (sqlite.org/fileformat.html), in network byte order. */
-struct header {
-    char magic[16];
-    uint16_t page_size; /* 1: 65536 */
-    uint8_t unused[10];
-    uint32_t pages;
-};
-
-/* SQLite itself can miss that the end of the last page is gone. */
-static bool check_size(const char *path, struct yk_refusal *why)
-{
-    FILE *file = fopen(path, "rbe");
-    struct header header = {0};
-    struct stat facts = {0};
-
-    if (file != NULL) {
-        (void)!fread(&header, 1, sizeof header, file);
-        (void)fstat(fileno(file), &facts);
-        fclose(file);
-    }
-
-    int64_t page_size = ntohs(header.page_size) == 1 ? 65536 : ntohs(header.page_size);
-
-    if (memcmp(header.magic, "SQLite format 3", sizeof header.magic) != 0) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "This file is not a backup of yoke. Choose the .db file that was "
-                         "downloaded under Settings > Backup.");
-    }
-    return facts.st_size >= page_size * ntohl(header.pages) ||
-           yk_refuse(why, YK_EXIT_CONFIG,
-                     "This backup is incomplete: it has %lld of %lld bytes. Choose another copy.",
-                     (long long)facts.st_size, (long long)(page_size * ntohl(header.pages)));
-}
 
 bool yk_archive_open(struct yk_archive *archive, const char *path, struct yk_refusal *why)
 {
@@ -54,21 +17,23 @@ bool yk_archive_open(struct yk_archive *archive, const char *path, struct yk_ref
 
     json_t *job = json_pack("{s:b}", "load", true);
     json_t *result = yk_store_do(&archive->store, job, why);
-    bool good = check_size(path, why);
+    struct stat facts;
+    bool good = result != NULL && stat(path, &facts) == 0 && facts.st_size % PAGE_BYTES == 0;
 
-    if (good && result != NULL) {
+    if (good) {
         archive->records = json_incref(json_object_get(result, "records"));
         archive->time_ms = yk_integer_of(result, "last"); /* requests are numbered by time */
         if (archive->time_ms == 0) {                      /* a sealed copy has no log */
             archive->time_ms = yk_integer_of(
                 yk_archive_record(archive, YK_RECOVERY_COPY, YK_RECOVERY_SEALED), "time_ms");
         }
-    } else if (good) {
-        good = yk_refuse(why, YK_EXIT_CONFIG, "%s",
-                         archive->store.is_newer
-                             ? "This backup is from a newer version than this box's, " YK_VERSION
-                               ". Write the newer image to this box's disk, and try again."
-                             : "This backup is damaged, or is not one of yoke. Choose another.");
+    } else {
+        yk_refuse(why, YK_EXIT_CONFIG, "%s",
+                  archive->store.is_newer
+                      ? "This backup is from a newer version than this box's, " YK_VERSION
+                        ". Write the newer image to this box's disk, and try again."
+                      : "This file is incomplete, damaged, or not a backup of yoke. Choose another "
+                        "file from Settings > Backup.");
     }
     json_decref(result);
     json_decref(job);
@@ -97,14 +62,8 @@ bool yk_archive_has_owner(const struct yk_archive *archive)
 
 struct yk_box_key yk_archive_secret(const struct yk_archive *archive)
 {
-    const char *text =
-        yk_text_of(yk_archive_record(archive, YK_BOX_SECRETS, YK_BOX_SECRET_RECORD), "secret");
-    struct yk_box_key secret = {""};
-
-    if (text != NULL && yk_box_key_is_valid(text)) {
-        memcpy(secret.hex, text, sizeof secret.hex);
-    }
-    return secret;
+    return yk_box_secret_read(yk_archive_record(archive, YK_BOX_SECRETS, YK_BOX_SECRET_RECORD),
+                              "secret");
 }
 
 /* ---- reviving */
@@ -145,20 +104,6 @@ static json_t *end_unfinished(const struct yk_archive *archive, json_int_t now_m
     return changes;
 }
 
-static json_t *new_row(const struct yk_archive *archive, const char *box, json_int_t now_ms)
-{
-    char date[32] = "";
-    struct tm utc = {0};
-
-    gmtime_r(&(time_t){(time_t)(archive->time_ms / 1000)}, &utc);
-    strftime(date, sizeof date, "%F %R UTC", &utc);
-    return json_pack("{s:f, s:n, s:n, s:n, s:n, s:s, s:I, s:[], s:b, s:n, s:o}", "time",
-                     (double)now_ms / 1000, "account", "panel", "surface", "address", "what",
-                     "backup", "request", now_ms > archive->time_ms ? now_ms : archive->time_ms + 1,
-                     "lines", "past_lock", false, "sender", "summary",
-                     json_sprintf("continued the site on %s from the backup of %s", box, date));
-}
-
 bool yk_archive_revive(struct yk_archive *archive, json_t *boxes, const char *box,
                        const char *old_box, struct yk_refusal *why)
 {
@@ -170,8 +115,7 @@ bool yk_archive_revive(struct yk_archive *archive, json_t *boxes, const char *bo
                         json_pack("{s:I, s:I, s:s, s:s?}", "time_ms", now_ms, "backup_ms",
                                   archive->time_ms, "box", box, "old_box", old_box));
 
-    json_t *job = json_pack("{s:o, s:{s:o}}", "records", changes, "log", "row",
-                            new_row(archive, box, now_ms));
+    json_t *job = json_pack("{s:o}", "records", changes);
 
     archive->store.now.wall_ms = now_ms;
     yk_store_do(&archive->store, job, why);

@@ -2,7 +2,6 @@
 
 #include <arpa/inet.h>
 #include <poll.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -132,74 +131,52 @@ void yk_canvass_reunite(struct yk_ballot *ballots, size_t count, const struct yk
 }
 
 struct round {
-    struct yk_ballot to, signer, next; /* `next`: for YK_ROUND_ACCEPT */
-    enum yk_key_round round;
-    bool is_done;
+    struct yk_ballot to, next;
+    enum yk_key_round due;
 };
 
+/* A box that an earlier attempt has changed refuses the first round, but not the others. */
 static void send_round(void *item)
 {
     struct round *round = item;
-    const char *key = round->round == YK_ROUND_ACCEPT ? (char *)round->next.token.key : NULL;
+    bool is_first = round->due == YK_ROUND_ACCEPT;
+    json_t *arguments =
+        json_pack("{s:s, s:s, s:s*}", "round", yk_key_round_name(round->due), "fingerprint",
+                  is_first ? round->to.fingerprint : round->next.fingerprint, "key",
+                  is_first ? (char *)round->next.token.key : NULL);
     struct yk_box_reply reply;
 
-    round->is_done =
-        call_box(&round->to, YK_BOX_KEY,
-                 json_pack("{s:s, s:s, s:s*}", "round", yk_key_round_name(round->round),
-                           "fingerprint", round->signer.fingerprint, "key", key),
-                 &reply) == YK_BOX_DONE;
+    if (call_box(&round->to, YK_BOX_KEY, arguments, &reply) == YK_BOX_DONE ||
+        (is_first && reply.reason == YK_BOX_CONFLICT)) {
+        round->due++;
+    }
     yk_box_reply_clear(&reply);
-}
-
-/* Sends `model` to the boxes that agree with `winner`, or to the other voters. Returns the box that
- * has failed, or one without an ID. */
-static struct yk_waiting_box send_rounds(const struct yk_ballot *ballots, size_t count,
-                                         const struct yk_ballot *winner, bool to_agreeing,
-                                         struct round model)
-{
-    struct round *rounds = yk_allocate((count + 1) * sizeof *rounds);
-    struct yk_waiting_box failed = {0};
-    size_t chosen = 0;
-
-    for (const struct yk_ballot *at = ballots; at < ballots + count; at++) {
-        if (at->may_vote && yk_ballot_agrees(at, winner) == to_agreeing) {
-            model.to = *at;
-            rounds[chosen++] = model;
-        }
-    }
-    yk_box_search_each(chosen, sizeof *rounds, rounds, send_round);
-    for (size_t i = 0; i < chosen; i++) {
-        failed = rounds[i].is_done ? failed : rounds[i].to.box;
-    }
-    free(rounds);
-    return failed;
 }
 
 bool yk_canvass_rekey(const struct yk_ballot *ballots, size_t count, struct yk_ballot *winner,
                       const struct yk_box_key *secret, struct yk_refusal *why)
 {
+    static struct round rounds[YK_SEARCH_MAX]; /* too large for the stack */
     struct yk_ballot next = successor_of(winner, secret);
-    /* A box that an earlier attempt has changed refuses the first round, but not the second. */
-    const struct round rounds[] = {{.round = YK_ROUND_ACCEPT, .signer = *winner, .next = next},
-                                   {.round = YK_ROUND_SIGN, .signer = next},
-                                   {.round = YK_ROUND_DROP, .signer = next}};
+    size_t chosen = 0;
 
-    for (size_t i = 0; i < sizeof rounds / sizeof *rounds; i++) {
-        struct yk_waiting_box failed = send_rounds(ballots, count, winner, true, rounds[i]);
-
-        if (failed.id[0] != '\0' && rounds[i].round != YK_ROUND_ACCEPT) {
-            return yk_refuse(why, YK_EXIT_NOT_YET,
-                             "The box %s at %s did not take the new site key. Switch it off and "
-                             "on, and try again.",
-                             failed.id, failed.address);
+    for (size_t i = 0; i < count; i++) {
+        if (yk_ballot_agrees(&ballots[i], winner)) {
+            rounds[chosen++] = (struct round){ballots[i], next, YK_ROUND_ACCEPT};
+        }
+    }
+    for (enum yk_key_round round = YK_ROUND_ACCEPT; round < YK_ROUND_END; round++) {
+        yk_box_search_each(chosen, sizeof *rounds, rounds, send_round);
+        for (const struct round *at = rounds; at < rounds + chosen; at++) {
+            if (at->due == round) {
+                return yk_refuse(
+                    why, YK_EXIT_NOT_YET,
+                    "The box %s at %s did not take the new site key. Switch it off and "
+                    "on, and try again.",
+                    at->to.box.id, at->to.box.address);
+            }
         }
     }
     *winner = next;
     return true;
-}
-
-void yk_canvass_align(const struct yk_ballot *ballots, size_t count, const struct yk_ballot *winner)
-{
-    send_rounds(ballots, count, winner, false,
-                (struct round){.round = YK_ROUND_SIGN, .signer = *winner});
 }

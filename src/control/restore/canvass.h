@@ -10,7 +10,3 @@ void yk_canvass_reunite(struct yk_ballot *ballots, size_t count, const struct yk
 /* Gives the boxes that agree with `winner`, which has no token, a new key, and `winner` its token. */
 bool yk_canvass_rekey(const struct yk_ballot *ballots, size_t count, struct yk_ballot *winner,
                       const struct yk_box_key *secret, struct yk_refusal *why);
-/* Makes the other boxes sign with the winning key, if an interrupted rotation has left it there as
- * their second. It gives no box a key. */
-void yk_canvass_align(const struct yk_ballot *ballots, size_t count,
-                      const struct yk_ballot *winner);

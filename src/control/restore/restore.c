@@ -220,9 +220,7 @@ static void hold_vote(struct restore *restore)
         struct yk_ballot *ballot = &restore->ballots[count];
 
         ballot->box = search->boxes[i];
-        ballot->may_vote = restore->order.is_adopted
-                               ? strcmp(ballot->box.id, restore->order.box) == 0
-                               : !has_rotated || is_listed(restore, ballot->box.id);
+        ballot->may_vote = !has_rotated || is_listed(restore, ballot->box.id);
         count += yk_box_key_derive(&ballot->key, &secret, ballot->box.id, &(struct yk_refusal){0});
     }
     yk_canvass_ask(restore->ballots, count);
@@ -231,11 +229,12 @@ static void hold_vote(struct restore *restore)
     }
     restore->count = yk_ballots_keep_cast(restore->ballots, count);
     yk_canvass_reunite(restore->ballots, restore->count, &secret);
-    restore->vote = yk_vote_count(restore->ballots, restore->count, &restore->winner);
-    for (size_t i = 0; restore->order.is_adopted && i < restore->count; i++) {
-        restore->ballots[i].may_vote =
-            !has_rotated || is_listed(restore, restore->ballots[i].box.id);
-    }
+
+    const struct yk_ballot *own = find_ballot(restore, restore->order.box);
+
+    restore->vote = restore->order.is_adopted /* then only its own key counts */
+                        ? yk_vote_count(own, own != NULL, &restore->winner)
+                        : yk_vote_count(restore->ballots, restore->count, &restore->winner);
 }
 
 static const char *name_of(const struct restore *restore, const char *id)
@@ -382,10 +381,8 @@ static bool settle_key(struct restore *restore, struct yk_refusal *why)
     if (restore->vote == YK_VOTE_EMPTY || restore->order.is_adopted) {
         return true;
     }
-    if (restore->winner.kind == YK_BALLOT_TOKEN) {
-        yk_canvass_align(restore->ballots, restore->count, &restore->winner);
-    } else if (!yk_canvass_rekey(restore->ballots, restore->count, &restore->winner, &secret,
-                                 why)) {
+    if (restore->winner.kind != YK_BALLOT_TOKEN &&
+        !yk_canvass_rekey(restore->ballots, restore->count, &restore->winner, &secret, why)) {
         return false;
     }
     yk_token_write(&restore->winner.token, token);

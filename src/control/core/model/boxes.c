@@ -14,7 +14,7 @@ void yk_boxes_set_discovery(struct yk_control *control, const struct yk_box_disc
     yk_record_show(control, YK_BOX_DISCOVERY, YK_BOX_DISCOVERY_RECORD);
 }
 
-static struct yk_box_key read_secret(const json_t *record, const char *member)
+struct yk_box_key yk_box_secret_read(const json_t *record, const char *member)
 {
     const char *text = yk_text_of(record, member);
     struct yk_box_key secret = {""};
@@ -27,12 +27,12 @@ static struct yk_box_key read_secret(const json_t *record, const char *member)
 
 struct yk_box_key yk_boxes_secret(const struct yk_control *control)
 {
-    return read_secret(yk_record(control, YK_BOX_SECRETS, YK_BOX_SECRET_RECORD), "secret");
+    return yk_box_secret_read(yk_record(control, YK_BOX_SECRETS, YK_BOX_SECRET_RECORD), "secret");
 }
 
 struct yk_box_key yk_box_old_secret(const struct yk_control *control, const char *box)
 {
-    return read_secret(yk_record(control, YK_BOXES, box), "old_secret");
+    return yk_box_secret_read(yk_record(control, YK_BOXES, box), "old_secret");
 }
 
 json_t *yk_boxes_code_digest(const struct yk_box_key *secret, const struct yk_box_code *code)

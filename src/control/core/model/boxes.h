@@ -24,6 +24,8 @@
 
 void yk_boxes_set_discovery(struct yk_control *control, const struct yk_box_discovery *discovery);
 
+/* Returns "" if the member is not a valid secret. */
+struct yk_box_key yk_box_secret_read(const json_t *record, const char *member);
 /* Returns "" if the site has no valid secret. */
 struct yk_box_key yk_boxes_secret(const struct yk_control *control);
 /* Returns "" unless the box may still have a key from an earlier secret. */

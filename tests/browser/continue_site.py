@@ -1,0 +1,38 @@
+"""An owner continues a site from the setup page of a new box."""
+
+from browser import ELEMENT
+from case import equal
+from continuing import PASSWORD, Owner, destroy, new_box
+from venue import Person
+
+
+def test_a_backup_continues_the_site_and_the_new_box_replaces_the_old_one(lab):
+    office, spare = new_box(lab, "office"), new_box(lab, "spare")
+    owner = Owner(lab, office)
+    backup = lab.dir / "backup.db"
+    backup.write_bytes(owner.download())
+    destroy(office)
+    with Person(lab, owner.laptop) as person:
+        person.devtools("Security.setIgnoreCertificateErrors", ignore=True)
+        person.open(f"https://{spare.host.address}/")
+        person.click("#mode-continue")
+        person.click("#code")
+        person.keys(spare.code, "Enter")
+        person.wait_text("#problem", "Choose the backup file")
+        chooser = person.command("POST", "/element", {"using": "css selector", "value": "#backup"})
+        person.command("POST", f"/element/{chooser[ELEMENT]}/value", {"text": str(backup)})
+        person.click("#start")
+        person.wait_text("#summary", "Not found: Office")
+        equal(person.text("#start"), "Continue with a new site key", "the button")
+        person.click("#start")
+
+        person.wait("the sign-in page", lambda: person.text("#sign-in"))
+        person.keys("admin", "Tab", PASSWORD, "Enter")
+        person.wait_text(".alert", "Adopt it in place of Office")
+        person.wait("that Office can be replaced", lambda: person.run("return model.screens.get(arguments[0]).replaceable", office.id))
+        person.press("Adopt this box")
+        person.wait("Office under Replaces", lambda: person.run("return byId('adopt-replaces')?.value") == office.id)
+        person.click("#adopt-code")
+        person.keys(spare.code, "Enter")
+        person.wait("the advice on tablets", lambda: "Each tablet" in person.run("return byId('notices').textContent"))
+        equal(person.run("return model.screens.get(arguments[0]).name", spare.id), "Office", "the new screen's name")
