@@ -23,6 +23,8 @@ def test_a_backup_continues_the_site_and_the_new_box_replaces_the_old_one(lab):
         person.command("POST", f"/element/{chooser[ELEMENT]}/value", {"text": str(backup)})
         person.click("#start")
         person.wait_text("#summary", "Not found: Office")
+        person.click("#again")
+        person.wait_text("#summary", "No box of this site responds")
         equal(person.text("#start"), "Continue with a new site key", "the button")
         person.click("#start")
 

@@ -84,6 +84,7 @@ function renderSetup() {
     part.hidden = part.dataset.mode ? part.dataset.mode !== mode : mode === "start" || part.dataset.source !== setupPart("source").value;
   }
   setupPart("summary").replaceChildren(...(checkedBackup ? summaryOf(checkedBackup) : []));
+  setupPart("again").hidden = !checkedBackup;
   setupPart("start").textContent = mode === "start" ? "Start the site" : !checkedBackup ? "Check the backup"
     : checkedBackup.question ? "Continue with a new site key" : "Continue the site";
 }
@@ -97,7 +98,7 @@ function forgetCheck() {
 async function submitSetup(event) {
   const [choices, button] = ["choices", "start"].map(setupPart);
   event.preventDefault();
-  choices.disabled = button.disabled = true;
+  choices.disabled = button.disabled = setupPart("again").hidden = true;
   setupPart("problem").textContent = "";
   const reply = await (setupPart("mode-start").checked ? postStart("Starting the site.") : !checkedBackup ? checkBackup()
     : postStart("Continuing the site.", { ...restoreSource(), ...(checkedBackup.question && { [checkedBackup.question]: true }) }));
@@ -112,4 +113,5 @@ async function submitSetup(event) {
 
 setupPart("start-form").addEventListener("submit", submitSetup);
 setupPart("start-form").addEventListener("input", forgetCheck);
+setupPart("again").addEventListener("click", (event) => { forgetCheck(); submitSetup(event); });
 renderSetup();

@@ -9,7 +9,7 @@
     "or have its disk checked"
 
 #define YK_CONTINUE_REMEDY \
-    "write a new code to that box's yoke.txt, and choose Continue a site on its setup page"
+    "use Continue a site, as the manual describes under When something breaks"
 #define YK_DATABASE_BOX_REMEDY                                                                   \
     "switch the control server's box off and on; if this persists, delete some of its uploads, " \
     "or " YK_CONTINUE_REMEDY

@@ -20,7 +20,7 @@ function continuedBars() {
   }
   if (!adoptedBoxes().some(({ id }) => id === continued.box)) {
     const old = model.screens.has(continued.old_box) ? screenName(continued.old_box) : "the old first box";
-    const text = `The site now runs on a new box. Adopt it in place of ${old}, with the code on its TV.`;
+    const text = `The site runs on a new box. Adopt it in place of ${old}.`;
     const isUrgent = !frame.read.has(text);
     return [{ text, isUrgent, actions: { "Adopt this box": () => adoptThisBox(continued), ...(isUrgent && { Later: () => frame.read.add(text) }) } }];
   }
