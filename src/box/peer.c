@@ -97,7 +97,9 @@ void yk_box_peer_serve(void *owner)
     } else if (peer->has_proved) {
         memcpy(peer->reply.error, why.text, sizeof peer->reply.error);
     }
-    memcpy(peer->reply.version, YK_VERSION, sizeof YK_VERSION);
+    if (peer->verb == YK_BOX_HELLO || peer->reply.error[0] != '\0') {
+        memcpy(peer->reply.version, YK_VERSION, sizeof YK_VERSION);
+    }
     yk_box_request_clear(&request);
     yk_box_session_end(&session, peer->has_proved ? &peer->reply : NULL);
 }

@@ -53,9 +53,9 @@ def fail_at(box: BoxHost, step: int, action: Callable[[], object]) -> None:
 class Venue:
     """The box Office, which runs the control server and a source, and the box Bar."""
 
-    def __init__(self, lab: Lab) -> None:
+    def __init__(self, lab: Lab, host: type[BoxHost] = BoxHost) -> None:
         self.laptop = lab.host("laptop")
-        self.office, self.bar = BoxHost(lab, "office", encoder=FAKE_ENCODER).boot(), BoxHost(lab, "bar").boot()
+        self.office, self.bar = host(lab, "office", encoder=FAKE_ENCODER).boot(), host(lab, "bar").boot()
         link = start_site(self.laptop, self.office, self.office.code)[1]["link"]
         self.admin = self.client().sign_in(token=link.split("#token=")[1])
         self.admin.call("PUT", "/accounts/admin", {"password": PASSWORD})

@@ -53,6 +53,8 @@ def go_well_and_badly(control, boss):
             *((boss, "DELETE", f"/alerts/{channel}", None, status) for channel in ("webhook", "mail") for status in (200, 404)),
             (boss, "PUT", "/accounts/owner", {"role": "admin", "password": "the owner's own"}, 200),
             (boss, "POST", "/box-file", None, 200),
+            (boss, "POST", "/clock", {"time": 2_000_000_000, "dry": True}, 200),
+            (boss, "POST", "/clock", {"time": 1}, 409),
             (boss, "POST", "/boxes", {"code": "7KQ2-M9XD-4TFB", "replaces": "nothing"}, 404),
             (boss, "POST", "/boxes", {"code": "7KQ2-M9XD-4TFB", "name": "Lobby"}, 409),
             (boss, "POST", "/key-rotation", None, 200),  # adoptions are refused until it ends

@@ -10,6 +10,7 @@ import pathlib
 import shutil
 import signal
 import socket
+import sys
 import threading
 from collections.abc import Sequence
 
@@ -29,6 +30,20 @@ PROGRAMS_IF_BUILT = ("yoke-change", "yoke-report", "yoke-scan", "yoke-usb-link",
 FAKE_ENCODER = pathlib.Path(fake_encoder.__file__)
 # The tests must never set the clock: these only record their arguments, and the service loses the capability.
 CLOCK_TOOL = '#!/bin/sh\necho "${0##*/} $*" >>/run/clock.log\n[ "${0##*/}" != chronyc ]\n'
+# On a host with tests/preload/clock.c at /run/clock, `date -s` moves that clock.
+DATE_TOOL = f'''#!/bin/sh
+[ "$1" = -s ] || exec /bin/date "$@"
+echo "date $*" >>/run/clock.log
+[ ! -e /run/clock ] || exec env -u LD_PRELOAD {sys.executable} -ISc '
+import struct, sys, time
+with open("/run/clock", "r+b") as clock:
+    clock.write(struct.pack("q", int(sys.argv[1][1:]) * 10**9 - time.time_ns()))
+with open("/run/clock.set", "r+b", buffering=0) as fifo:
+    for _ in range(25):  # each reader takes all that it finds
+        fifo.write(bytes([1] * 512))
+        time.sleep(0.02)
+' "$2"
+'''
 CARD = "v4l/by-path/usb-0:1:1.0-video-index0"
 WITHOUT_CLOCK = ["setpriv", "--bounding-set=-sys_time"]
 
@@ -115,7 +130,7 @@ class BoxHost:
             (run / name).mkdir()
         (run / "clock.log").touch()
         for name in ("date", "hwclock", "chronyc"):
-            (run / "bin" / name).write_text(CLOCK_TOOL)
+            (run / "bin" / name).write_text(DATE_TOOL if name == "date" else CLOCK_TOOL)
             (run / "bin" / name).chmod(0o755)
 
     def _install_encoder(self, encoder: pathlib.Path) -> None:

@@ -98,7 +98,7 @@ struct yk_box_reply {
     char name[YK_CONTENT_NAME_MAX + 1]; /* of an unplayable file, or "" */
     char box[YK_BOX_ID_SIZE];           /* this and the next: hello */
     char mac[YK_BOX_MAC_SIZE];
-    char version[32];              /* hello; since 0.4.0, every reply */
+    char version[32];              /* hello; since 0.4.0, any refusal */
     char link[512];                /* start-site: where the browser goes next */
     json_t *result;                /* management: an object, or NULL */
     struct yk_box_payload payload; /* thumbnail, download */

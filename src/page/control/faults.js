@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{id: string, look: string, why: string | null, since: number | null, device: string | null, box?: string | null,
- *   verdict: {code: string, node: string, label: string, detail: string, remedy: string}, diagnosis?: {offline?: string}}} FaultyDevice
+ *   verdict: {code: string, node: string, label: string, detail: string, remedy: string}, diagnosis?: {offline?: string, remedy?: string | null}}} FaultyDevice
  */
 
 const offlineAdvice = () => isServerClockWrong() ? "The server's clock is wrong; correct that first." : "Check its power and network cable.";
@@ -31,6 +31,9 @@ function adviceText(device) {
   }
   if (code === "other-network") {
     return cause;
+  }
+  if (device.box && device.diagnosis?.remedy && ["offline", "host-down"].includes(code)) {
+    return sentence(device.diagnosis.remedy);
   }
   if (!device.device) {
     return ["offline", "host-down"].includes(code) ? offlineAdvice() : cause;

@@ -119,8 +119,9 @@ function noteBar(note) {
   }
   if (note.what !== "lock-ended") {
     // Without a network or with a wrong clock, every device appears offline.
-    const isUrgent = ["network", "clock"].includes(note.what) && !frame.read.has(note.what);
-    return { text: sentence(note.text), isUrgent, actions: isUrgent ? { Close: () => frame.read.add(note.what) } : {} };
+    const isUrgent = ["network", "clock", "box-clock"].includes(note.what) && !frame.read.has(note.what);
+    const remedies = ["clock", "box-clock", "clock-jump"].includes(note.what) ? clockActions() : {};
+    return { text: sentence(note.text), isUrgent, actions: { ...remedies, ...(isUrgent && { Close: () => frame.read.add(note.what) }) } };
   }
   const text = plain(note.text);
   const ids = model.notes.filter((other) => other.text === note.text).map((other) => other.id);

@@ -26,7 +26,7 @@ function describeOutage({ key, id, own, affected }) {
   if (!own) { // the sources belong to other rooms
     return { id: key, title: `Several sources (${count(screens.length, "screen")})`, text: faultText(affected[0]) + impact, screens };
   }
-  const check = own.box || own.verdict.code === "host-down" ? sentence(own.verdict.remedy) : "Check that the host is on and connected, and that its agents are running.";
+  const check = own.box || own.verdict.code === "host-down" ? sentence((own.box && own.diagnosis?.remedy) || own.verdict.remedy) : "Check that the host is on and connected, and that its agents are running.";
   const advice = isServerClockWrong() ? offlineAdvice() : check;
   const title = `Host of ${model.screens.has(id) ? screenName(id) : sourceName(id)} (${deviceCountText(devices.length - screens.length, screens.length)})`;
   return { id: key, title, text: `${own.verdict.label}${sinceText(own)}. ${advice}${impact}`, screens };

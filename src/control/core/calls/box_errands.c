@@ -8,6 +8,7 @@
 #define JOBS_MAX 8
 #define ERRANDS_MAX 8
 #define REVIEW_INTERVAL YK_SECOND
+#define REVIEW_DELAY_MAX (4 * YK_SECOND)
 #define PAUSE_MIN (2 * YK_SECOND)
 #define SILENT_PAUSE_MAX (30 * YK_SECOND) /* a box can be reachable while its nodes are not heard */
 #define REFUSED_PAUSE_MAX (3600 * YK_SECOND)
@@ -82,6 +83,17 @@ static bool begin_job(struct yk_control *control, struct yk_errand_box *box)
     return false;
 }
 
+bool yk_box_review_is_due(struct yk_control *control, yk_time *at)
+{
+    bool is_due = control->now >= *at;
+
+    if (is_due) {
+        *at = control->now + REVIEW_INTERVAL;
+    }
+    yk_control_is_due(control, *at + REVIEW_DELAY_MAX);
+    return is_due;
+}
+
 /* Until `heard_at`, a box's stored address may be old. */
 void yk_box_errands_advance(struct yk_control *control, const struct yk_box_errand *const *errands)
 {
@@ -91,11 +103,9 @@ void yk_box_errands_advance(struct yk_control *control, const struct yk_box_erra
 
     if (json_object_size(records) == 0 || !control->is_loaded || control->is_stopping ||
         !yk_control_is_due(control, control->heard_at) ||
-        !yk_control_is_due(control, control->errands_review_at)) {
+        !yk_box_review_is_due(control, &control->errands_review_at)) {
         return;
     }
-    control->errands_review_at = control->now + REVIEW_INTERVAL;
-    yk_control_is_due(control, control->errands_review_at);
     for (const struct yk_errand_box *box = control->errand_boxes; box != NULL; box = box->next) {
         running += box->job.number != 0;
     }

@@ -27,6 +27,9 @@ struct yk_box_errand {
 void yk_box_errand_want(struct yk_control *control, const struct yk_box_errand *errand,
                         const char *box);
 
+/* True about once a second, and then advances `at`. A busy site needs no extra ticks for that. */
+bool yk_box_review_is_due(struct yk_control *control, yk_time *at);
+
 /* To be called in each step, with the same list, which ends with NULL. */
 void yk_box_errands_advance(struct yk_control *control, const struct yk_box_errand *const *errands);
 bool yk_box_job_is_errand(const struct yk_control *control, uint64_t number);

@@ -7,7 +7,6 @@
 #include "control/core/model/notes.h"
 #include "diagnosis/remedy.h"
 
-#define REVIEW_INTERVAL YK_SECOND
 #define TROUBLE_INTERVAL (20 * YK_SECOND) /* between requests to a box whose time is in doubt */
 #define QUIET_INTERVAL (600 * YK_SECOND)  /* a host that is not a box can change its address too */
 #define AGREES_S 60
@@ -44,7 +43,7 @@ struct yk_site_clock {
     yk_time review_at;
     int64_t borrowed_zero_s;
     struct setting {
-        enum { IDLE, FINDING_FIRST, SETTING_FIRST, SETTING_OTHERS } phase;
+        enum { IDLE, FINDING_FIRST, SETTING_FIRST, SETTING_OTHERS, RESTARTING } phase;
         uint64_t ticket;
         json_t *who;
         int64_t zero_s, step_s;
@@ -254,10 +253,6 @@ static void finish(struct yk_control *control, const char *problem)
             add_name(control, box->was_recommissioned ? lowered : missed, box->id);
         }
     }
-    for (struct box_clock *box = site->boxes; box != NULL; box = box->next) {
-        box->order = NO_ORDER;
-        box->needs_restart = !box->was_recommissioned && (box->needs_restart || lowered[0] != 0);
-    }
     yk_append(summary, sizeof summary, "", "%sset the site's time",
               problem != NULL ? "could not " : "");
     if (llabs(setting->step_s) > AGREES_S) {
@@ -270,8 +265,6 @@ static void finish(struct yk_control *control, const char *problem)
     }
     if (lowered[0] != 0) {
         yk_append(summary, sizeof summary, ", ", "and recommissioned the nodes of %s", lowered);
-        yk_replay_forget_above(&control->observer.site.receiver.replay,
-                               (uint64_t)time_s * YK_SECOND + YK_SEQ_FUTURE);
     }
     log_action(control, setting->who, summary, problem);
     if (problem != NULL) {
@@ -295,6 +288,29 @@ static bool has_open_orders(const struct yk_site_clock *site)
     return box != NULL;
 }
 
+/* Whoever has accepted the high numbers would drop the lowered ones. */
+static void forget_high_numbers(struct yk_control *control)
+{
+    struct yk_site_clock *site = control->site_clock;
+    bool were_lowered = false;
+
+    for (const struct box_clock *box = site->boxes; box != NULL; box = box->next) {
+        were_lowered |= box->was_recommissioned;
+    }
+    if (!were_lowered) {
+        return;
+    }
+    yk_replay_forget_above(&control->observer.site.receiver.replay,
+                           (uint64_t)time_now(control, site->setting.zero_s) * YK_SECOND +
+                               YK_SEQ_FUTURE);
+    for (struct box_clock *box = site->boxes; box != NULL; box = box->next) {
+        box->needs_restart = !box->was_recommissioned;
+        if (box->needs_restart && box->is_heard) {
+            give_order(control, box, RESTART);
+        }
+    }
+}
+
 /* The first box goes first, or chrony would bring its old time back to the others. */
 static void advance_setting(struct yk_control *control)
 {
@@ -302,11 +318,11 @@ static void advance_setting(struct yk_control *control)
     struct setting *setting = &site->setting;
     struct box_clock *first = find_first(control);
 
-    if (has_open_orders(site)) {
-        return;
-    }
-    if (setting->phase == SETTING_OTHERS) {
+    if (setting->phase == RESTARTING) {
         finish(control, NULL);
+    } else if (setting->phase == SETTING_OTHERS) {
+        setting->phase = RESTARTING;
+        forget_high_numbers(control);
     } else if (first != NULL && setting->phase == FINDING_FIRST) {
         setting->phase = SETTING_FIRST;
         give_order(control, first, SET);
@@ -428,14 +444,14 @@ void yk_site_clock_advance(struct yk_control *control)
         finish(control, "the control server is shutting down; try again when it is back");
     }
     if (control->is_stopping || (site->boxes == NULL && site->setting.phase == IDLE) ||
-        !yk_control_is_due(control, site->review_at)) {
+        !yk_box_review_is_due(control, &site->review_at)) {
         return;
     }
-    site->review_at = control->now + REVIEW_INTERVAL;
-    yk_control_is_due(control, site->review_at);
     list_boxes(control);
-    if (site->setting.phase != IDLE) {
+    while (site->setting.phase != IDLE && !has_open_orders(site)) {
         advance_setting(control);
+    }
+    if (site->setting.phase != IDLE) {
         return;
     }
     for (struct box_clock *box = site->boxes; box != NULL; box = box->next) {

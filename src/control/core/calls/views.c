@@ -24,6 +24,7 @@
 #include "control/core/schedules/upcoming.h"
 #include "control/core/switching/route.h"
 #include "diagnosis/label.h"
+#include "diagnosis/remedy.h"
 #include "diagnosis/trouble.h"
 #include "diagnosis/usb.h"
 
@@ -87,6 +88,8 @@ static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
         if (!yk_clock_explain(rights->control, &device->entry.id, why, YK_TROUBLE_MAX)) {
             strcpy(why, "offline");
             trouble->cause_at = strlen(why);
+        } else if (strstr(why, YK_CLOCK_BOX_REMEDY) != NULL) {
+            trouble->remedy_at = strlen(why) - strlen(YK_CLOCK_BOX_REMEDY);
         }
         return verdict;
     }

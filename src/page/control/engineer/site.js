@@ -16,19 +16,21 @@
   const zone = make("span", "settings-value");
   const change = button("Change", askForTimeZone);
   const zoneRow = settingsRow("Time zone", "", zone, change);
+  const timeRow = settingsRow("Time", "Sets the clocks of all boxes, if no time server does.", button(USE_OWN_TIME, askToSetSiteTime));
   change.setAttribute("aria-label", "Change the time zone");
 
   setupParts.push({
     step: 1,
     id: "site",
     title: "Site",
-    build: (root) => nest(root, settingsSection("Name and time", "", settingsRow("Site name", "Shown on every page and in alerts.", name), zoneRow)),
+    build: (root) => nest(root, settingsSection("Name and time", "", settingsRow("Site name", "Shown on every page and in alerts.", name), zoneRow, timeRow)),
     render() {
       const { time_zone: chosen, schedule_time_zone: inForce } = model.site;
       setField(name, model.site.name ?? "");
       setText(zone, plain(chosen ?? `${inForce} (the server's)`));
       setRowHint(zoneRow, chosen ? "For schedules, messages and the log." : "For schedules and messages. Until you choose one, each browser shows its own time.");
       setFixed(zoneRow, isTimeZoneFixed() ? "site.time_zone" : null);
+      setHidden(timeRow, !canSetSiteTime());
       setHidden(change, isTimeZoneFixed());
     },
   });

@@ -1,0 +1,169 @@
+/* Errands, by the example of `time`. The test replies for the boxes. */
+#include "control/core/model/state.h"
+#include "unit/schedule_trace.h"
+
+#define FIRST "box-00000001"
+#define OTHER "box-00000002"
+
+static struct fake_box {
+    enum { CURRENT, OFF, OLD } state;
+    bool is_first, is_restored;
+    json_int_t ahead_s;
+    unsigned requests, times;
+    uint64_t job;
+} boxes[2];
+
+static json_int_t wall_s(void)
+{
+    return yk_control_wall_ms(bar.control) / 1000;
+}
+
+static void on_errand(const struct yk_box_job *job)
+{
+    struct fake_box *box = &boxes[yk_text_is(job->request.box, OTHER)];
+
+    ck_assert_uint_eq(box->job, 0);
+    box->job = job->number;
+    box->requests += job->request.verb == YK_BOX_TIME;
+    if (box->state == CURRENT && json_object_get(job->request.arguments, "time") != NULL) {
+        box->times++;
+        box->is_restored = false;
+    }
+}
+
+static void reply(struct fake_box *box)
+{
+    static struct yk_box_results results;
+    json_t *result = json_pack("{s:I, s:b, s:b}", "time", wall_s() + box->ahead_s, "is_first",
+                               box->is_first, "is_restored", box->is_restored);
+
+    results.number = box->job;
+    results.peers[0] =
+        box->state == CURRENT
+            ? (struct yk_box_result){YK_BOX_DONE, {.result = result}}
+            : (struct yk_box_result){box->state == OLD ? YK_BOX_REFUSED : YK_BOX_UNREACHABLE,
+                                     {.error = "any text"}};
+    box->job = 0;
+    bar_step((struct yk_control_input){.kind = YK_CONTROL_BOX_RESULTS, .as.box_results = &results});
+    json_decref(result);
+}
+
+static void pass(unsigned seconds)
+{
+    for (unsigned i = 0; i < 2 * seconds; i++) {
+        bar_pass(YK_SECOND / 2);
+        for (struct fake_box *box = boxes; box < boxes + 2; box++) {
+            if (box->job != 0) {
+                reply(box);
+            }
+        }
+    }
+}
+
+static void open_site(struct fake_box first, struct fake_box other)
+{
+    bar_open(1);
+    bar_control(false);
+    json_object_set_new(bar.disk, "records",
+                        json_pack("{s:{s:{s:b, s:s}, s:{s:b, s:s}}}", "boxes", FIRST, "adopted",
+                                  true, "address", "10.0.1.1", OTHER, "adopted", true, "address",
+                                  "10.0.1.2"));
+    boxes[0] = first;
+    boxes[1] = other;
+    bar.on_box_errand = on_errand;
+    bar.alert_after = 60 * YK_SECOND;
+    bar_control(true);
+    bar.control->is_on_box = first.is_first;
+    pass(15);
+}
+
+static uint64_t press(json_int_t ahead_s)
+{
+    uint64_t ticket =
+        bar_call("root POST /clock {'time':%" JSON_INTEGER_FORMAT "}", wall_s() + ahead_s);
+
+    pass(5);
+    return ticket;
+}
+
+START_TEST(an_errand_is_repeated_until_the_box_replies)
+{
+    open_site((struct fake_box){.is_first = true}, (struct fake_box){.state = OFF});
+    pass(120);
+    ck_assert_uint_eq(boxes[0].requests, 1);
+    ck_assert(boxes[1].requests > 4 && boxes[1].requests < 10);
+
+    unsigned before = boxes[1].requests;
+
+    boxes[1].state = CURRENT;
+    pass(120);
+    ck_assert_uint_eq(boxes[1].requests, before + 1);
+}
+
+START_TEST(an_old_box_is_left_alone_and_named)
+{
+    open_site((struct fake_box){.is_first = true}, (struct fake_box){.state = OLD});
+    pass(120);
+    ck_assert_uint_eq(boxes[1].requests, 1);
+
+    uint64_t ticket = press(0);
+
+    ANSWER(ticket, "ok");
+    ck_assert_pstr_eq(
+        yk_text_of(json_array_get(json_object_get(bar_wait(ticket), "boxes"), 1), "problem"),
+        "the box's release is too old; update it");
+}
+
+START_TEST(no_box_gets_a_time_that_the_server_cannot_take)
+{
+    open_site((struct fake_box){0}, (struct fake_box){0});
+    CALL("marc POST /clock {'time':1}", "403 forbidden");
+    CALL("root POST /clock {}", "400 syntax");
+    CALL("root POST /clock {'time':1800000000000}", "400 syntax");
+    ANSWER(press(3600), "409 box-refused");
+    ck_assert_uint_eq(boxes[0].times + boxes[1].times, 0);
+    ANSWER(press(0), "ok");
+    ck_assert_uint_eq(boxes[0].times + boxes[1].times, 2);
+}
+
+START_TEST(a_restored_time_yields_only_to_a_plausible_clock)
+{
+    static const struct {
+        struct fake_box other;
+        unsigned times;
+    } rows[] = {{{.ahead_s = 36000}, 1},
+                {{.ahead_s = 36000, .is_restored = true}, 0},
+                {{.ahead_s = -36000}, 0},
+                {{.ahead_s = 30000000}, 0}};
+
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        open_site((struct fake_box){.is_first = true, .is_restored = true}, rows[i].other);
+        ck_assert_uint_eq(boxes[0].times, rows[i].times);
+        ck_assert_int_eq(json_object_get(bar.control->notes, YK_NOTE_BOX_CLOCK) == NULL,
+                         rows[i].times);
+    }
+}
+
+START_TEST(a_restored_time_raises_an_alert_that_names_the_button)
+{
+    open_site((struct fake_box){.is_first = true, .is_restored = true},
+              (struct fake_box){.state = OFF});
+    pass(300);
+
+    char *alerts = json_dumps(bar_wait(bar_call("root GET /alerts")), 0);
+
+    ck_assert_msg(strstr(alerts, "Use this device's time") != NULL, "%s", alerts);
+    free(alerts);
+}
+
+int main(void)
+{
+    const TTest *const tests[] = {an_errand_is_repeated_until_the_box_replies,
+                                  an_old_box_is_left_alone_and_named,
+                                  no_box_gets_a_time_that_the_server_cannot_take,
+                                  a_restored_time_yields_only_to_a_plausible_clock,
+                                  a_restored_time_raises_an_alert_that_names_the_button,
+                                  NULL};
+
+    return suite_main("control site clock", tests);
+}
