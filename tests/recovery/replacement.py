@@ -14,6 +14,7 @@ from avahi import start_bus
 from box_host import CARD, FAKE_ENCODER, BoxHost
 from box_sources import boot_as_copy, plug_in_hardware
 from case import equal, exits, true
+from continuing import Owner, destroy
 from control import Control
 from fake_encoder import JPEG
 from lab import DEADLINE_S, wait_for
@@ -231,7 +232,7 @@ def test_it_continues_after_power_cuts_and_on_a_second_replacement(lab):
 
     site.adopt(third, name="Spare")  # Replace also works between adopted boxes
     site.call("PUT", f"/screens/{third.id}", {"replaces": spare.id})
-    equal(site.settled(third), expected, "the second replacement")
+    equal(site.settled(third), {**expected, "Door": ("restored", None)}, "the second replacement")
     site.set_up(third, token, url=f"{CAMERA}/0123456789abcdef")
     site.settled(third)
     equal(site.call("GET", "/salvos/Open")["lines"], [{"screen": third.id, "source": heir(token, third)}], "the preset")
@@ -256,6 +257,25 @@ def test_a_database_of_0_3_0_has_only_names_and_types(lab):
     equal(site.settled(spare), {"Bar TV": ("restored", "power"), "Door": ("failed", None), "Test pattern": ("restored", None), "Menu": ("restored", None)}, "the report")
     true("address was not saved" in site.heirs(spare)["Door"]["cause"], site.heirs(spare))
     equal(driver(spare, heir(menu, spare)).get("encrypt"), True, "an encrypted source stays so")
+
+
+def test_the_first_box_is_replaced_after_a_restore(lab):
+    office, spare = (BoxHost(lab, name, encoder=FAKE_ENCODER).boot() for name in ("office", "spare"))
+    owner = Owner(lab, office)
+    door = owner.api.call("POST", f"/boxes/{office.id}/nodes", {"type": "stream", "name": "Door", "url": f"{CAMERA}/door"})["node"]
+    wait_for("the camera", lambda: any(source["id"] == door for source in owner.state()["sources"]))
+    owner.api.call("PUT", "/salvos/Open", {"lines": [{"screen": office.id, "source": door}]})
+    backup = wait_for("the export", lambda: f"{CAMERA}/door".encode() in (file := owner.download()) and file)
+    destroy(office)
+
+    equal(owner.restore(spare, backup, alone=True).get("error"), None, "the restore")
+    owner.sign_in(spare)
+    wait_for("Office can be replaced", lambda: any(screen.get("replaceable") for screen in owner.state()["screens"]))
+    owner.adopt(spare, replaces=office.id)
+    for count in (1, 2):
+        wait_for(f"{count} sources", lambda count=count: owner.state()["boxes"]["replacements"][0]["restored"] >= count)
+    equal({source["name"]: source["id"] for source in owner.state()["sources"]}, {"Door": heir(door, spare), "Test pattern": f"{spare.id}-test"}, "the sources")
+    equal(owner.api.call("GET", "/salvos/Open")["lines"], [{"screen": spare.id, "source": heir(door, spare)}], "the preset")
 
 
 def test_a_moved_disk_keeps_its_cameras_and_files(lab):

@@ -31,12 +31,7 @@
 
 /* In the order in which a box gets them. */
 static const struct yk_box_errand *const errands[] = {
-    &yk_time_errand,
-    &yk_export_errand,
-    &yk_describe_errand,
-    &yk_replacement_errand,
-    &yk_keep_errand,
-    NULL,
+    &yk_time_errand, &yk_export_errand, &yk_replacement_errand, &yk_keep_errand, NULL,
 };
 
 /* The numbers of an origin cannot go back with the clock, and those from the future are dropped

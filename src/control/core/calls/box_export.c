@@ -23,17 +23,11 @@ void yk_box_export_note(struct yk_control *control, const struct yk_box_job *job
     yk_heirs_note(control, &job->request, result);
 }
 
-static bool prepare_export(struct yk_control *control, struct yk_box_job *job)
+static bool prepare(struct yk_control *control, struct yk_box_job *job)
 {
     (void)control;
     job->request.verb = YK_BOX_EXPORT;
     return true;
-}
-
-static bool prepare_describe(struct yk_control *control, struct yk_box_job *job)
-{
-    job->request.verb = YK_BOX_DESCRIBE;
-    return json_object_get(yk_record(control, YK_BOX_NODES, job->request.box), "export") == NULL;
 }
 
 static void ended(struct yk_control *control, const struct yk_box_job *job,
@@ -44,5 +38,4 @@ static void ended(struct yk_control *control, const struct yk_box_job *job,
     }
 }
 
-const struct yk_box_errand yk_export_errand = {prepare_export, ended};
-const struct yk_box_errand yk_describe_errand = {prepare_describe, ended};
+const struct yk_box_errand yk_export_errand = {prepare, ended};

@@ -3,8 +3,7 @@
 
 #include "control/core/calls/box_errands.h"
 
-/* The second is for boxes of 0.3.0, whose `describe` has all but addresses and files. */
-extern const struct yk_box_errand yk_export_errand, yk_describe_errand;
+extern const struct yk_box_errand yk_export_errand;
 
 /* Records what any successful request tells about the box's nodes. */
 void yk_box_export_note(struct yk_control *control, const struct yk_box_job *job,

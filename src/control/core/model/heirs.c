@@ -66,7 +66,7 @@ static void note_added(struct yk_control *control, const char *former, const jso
     struct yk_heir heir;
 
     if (yk_heir_read(&heir, control, former) && heir.state != YK_HEIR_RESTORED) {
-        heir.needs = heir.needs != NULL ? heir.needs : yk_text_of(result, "needs");
+        heir.needs = yk_text_of(result, "needs");
         yk_heir_set(control, &heir,
                     yk_text_is(heir.id, heir.box) ? YK_HEIR_RESTORED : YK_HEIR_ADDED, NULL);
     }

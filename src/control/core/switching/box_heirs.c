@@ -32,19 +32,6 @@ static void put_heir(struct yk_call *call, struct yk_heir heir, const char *box)
     yk_call_put(call, YK_HEIRS, heir.former, yk_heir_write(&heir));
 }
 
-/* What the owner has not supplied since an earlier replacement. */
-static const char *need_of(const struct yk_control *control, const char *box, const char *id)
-{
-    struct yk_heir heir = {0};
-
-    while (yk_heir_next(&heir, control, box)) {
-        if (yk_text_is(heir.id, id) && heir.needs != NULL) {
-            return heir.needs;
-        }
-    }
-    return NULL;
-}
-
 static void put_screen_heir(struct yk_call *call, const char *old, const char *box)
 {
     json_t *export = json_object_get(yk_record(call->control, YK_BOX_NODES, old), "export");
@@ -73,10 +60,7 @@ static void put_heirs(struct yk_call *call, const char *old, const char *box)
 
         if (type != NULL && yk_text_is(yk_text_of(record, "box"), old) && !yk_text_is(id, old) &&
             !yk_is_removed(control, id)) {
-            put_heir(
-                call,
-                (struct yk_heir){.former = id, .type = type, .needs = need_of(control, old, id)},
-                box);
+            put_heir(call, (struct yk_heir){.former = id, .type = type}, box);
         }
     }
     put_screen_heir(call, old, box);
