@@ -157,17 +157,19 @@ bool yk_first_box_check_owner(struct yk_refusal *why)
 }
 
 /* The control server logs this link, and raises an alert. */
-static bool write_rescue_link(struct yk_box_reply *reply, struct yk_refusal *why)
+static bool write_rescue_link(struct yk_box_state *state, struct yk_box_reply *reply,
+                              struct yk_refusal *why)
 {
-    json_t *answer =
-        yk_client_ask("POST", "/link", json_pack("{s:b}", "rescue", true), &(struct yk_refusal){0});
+    json_t *answer = yk_client_ask("POST", "/link", json_pack("{s:b}", "rescue", true), why);
+    const char *link = yk_client_text(answer, "link", NULL);
+    bool good = link != NULL ? yk_box_rescue_end(state, why)
+                             : yk_refuse(why, YK_EXIT_NOT_YET,
+                                         "The control server is not ready. Try the same code again "
+                                         "in a minute. If this persists, choose Continue a site.");
 
-    yk_append(reply->link, sizeof reply->link, "", "%s", yk_client_text(answer, "link", ""));
+    yk_append(reply->link, sizeof reply->link, "", "%s", good ? link : "");
     json_decref(answer);
-    return reply->link[0] != '\0' ||
-           yk_refuse(why, YK_EXIT_NOT_YET,
-                     "The control server is not ready. Try the same code again in a minute. If "
-                     "this persists, continue the site from a backup.");
+    return good;
 }
 
 /* The adoption code is on a TV, so once the site has an owner, it leads only to the sign-in page. */
@@ -177,13 +179,7 @@ static bool write_link(struct yk_box_state *state, const struct yk_box_request *
     struct yk_run link = {.argv = {"yoke", "control", "--link"}};
 
     if (yk_box_rescue_is_proof(state, request)) {
-        struct yk_box_reply granted = {0};
-
-        if (!write_rescue_link(&granted, why) || !yk_box_rescue_end(state, why)) {
-            return false;
-        }
-        *reply = granted;
-        return true;
+        return write_rescue_link(state, reply, why);
     }
     if (!yk_box_run(&link, why)) {
         return false;

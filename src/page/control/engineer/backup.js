@@ -32,7 +32,7 @@
         settingsRow("Control server's database", "The file is not encrypted, and contains alert secrets, password hashes, the keys to every box and the paths of streams, which can hold a token. Store it safely.",
           iconButton("download", "Download backup", askForPassword, "primary"))),
       recoveryCode.section(),
-      settingsSection("What it holds", "",
+      settingsSection("What a backup holds", "",
         settingsRow("Included", "Accounts, rooms, device names, walls, presets, schedules, locks, the log, the keys to every box, and the site and alert settings that were made here."),
         settingsRow("Not included", "The site key, certificates, control.json, each device's own configuration, images and videos. Boxes keep those on their own disks; back up any other host."),
         settingsRow("To restore", "Start a new box, and choose \u201cContinue a site\u201d on its setup page. For a server that is not a box, follow \u201cRestore the control server\u201d under \u201cBackup and recovery\u201d in the manual."))),

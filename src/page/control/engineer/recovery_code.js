@@ -21,14 +21,14 @@ const recoveryCode = (() => {
   function show(code) {
     const confirm = () => api("PUT", "/recovery-code", { code });
     // A printed code must work, even if the dialog is then just closed.
-    const print = async () => {
+    const printButton = button("Print", async () => {
       const answer = await confirm();
       if (answer.error) {
         showFormError(dialog, answer);
       } else {
         window.print();
       }
-    };
+    });
     const dialog = openDialog("Your recovery code", [
       make("p", "", `For ${model.site.name ? nameText(model.site.name) : "the yoke site"} at ${location.host}, made on ${dateText(Date.now())}.`),
       make("p", "recovery-code", code),
@@ -36,12 +36,14 @@ const recoveryCode = (() => {
       make("p", "", "If the first box is dead, start a new one, open the address on its TV, and choose \u201cContinue a site\u201d. " +
         "That needs a second box; for a site of one box, also download backups under Settings > Backup."),
       make("p", "", "Anyone on your network who has this code can take over the site, so lock it away. It is shown only now."),
-      hasKey() ? make("p", "", "Keep the old code until Settings > Backup says that the boxes hold the newest copy.") : "",
+      make("p", "quiet not-printed", "It works once you press \u201cPrint\u201d or \u201cI have saved it\u201d." +
+        (hasKey() ? " Keep the old code until Settings > Backup says that the boxes hold the newest copy." : "")),
     ], "I have saved it", confirm);
     dialog.classList.add("recovery-sheet");
     document.body.classList.add("shows-recovery-code");
     dialog.addEventListener("close", () => document.body.classList.remove("shows-recovery-code"));
-    dialog.querySelector(".toolbar > .button").after(button("Print", print));
+    dialog.querySelector(".toolbar > .button").after(printButton);
+    printButton.focus();
   }
 
   /**
@@ -67,7 +69,7 @@ const recoveryCode = (() => {
   function copiesText({ holders, missing, is_current, needs_backup }) {
     const total = holders + missing.length;
     const problems = missing.filter(({ problem }) => problem).map(({ name, problem }) => `${nameText(name)}: ${plain(problem)}.`);
-    return [`${holders} of ${count(total, "box holds", "boxes hold")} the newest copy.`, ...problems.slice(0, 5),
+    return [total > 0 ? `${holders} of ${count(total, "box holds", "boxes hold")} the newest copy.` : "", ...problems.slice(0, 5),
       total > 0 && !is_current && problems.length === 0 ? "The last changes follow within a minute." : "",
       needs_backup ? "No copy would outlive the server's disk, so download backups." : ""].filter(Boolean).join(" ");
   }
