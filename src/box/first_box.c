@@ -26,18 +26,13 @@ bool yk_first_box_mark(struct yk_refusal *why)
     return yk_file_is_there(YK_FIRST_BOX_FILE) || yk_box_write_file(YK_FIRST_BOX_FILE, "", why);
 }
 
-static bool renew_certificate(struct yk_refusal *why)
-{
-    return YK_BOX_RUN(why, "yoke", "control", "--renew-certificate");
-}
-
 /* A disk that continues its site may have an unfit certificate. If it stays so, `refresh` says why. */
-bool yk_first_box_start_control(struct yk_refusal *why)
+static bool start_control(struct yk_refusal *why)
 {
     if (!yk_first_box_mark(why)) {
         return false;
     }
-    renew_certificate(why);
+    YK_BOX_RUN(why, "yoke", "control", "--renew-certificate");
     return YK_BOX_RUN(why, "yoke", "control", "--start");
 }
 
@@ -67,7 +62,7 @@ bool yk_first_box_refresh(const struct yk_box_state *state, struct yk_refusal *w
     bool good = (yk_file_is_there(YK_FIRST_BOX_FILE) ||
                  (yk_first_box_mark(why) &&
                   YK_BOX_RUN(why, "systemctl", "try-restart", YK_BOX_CONTROL_UNIT))) &&
-                renew_certificate(why);
+                YK_BOX_RUN(why, "yoke", "control", "--renew-certificate");
 
     return write_words(state, why) && good;
 }
@@ -208,7 +203,7 @@ bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request 
     state->key = (struct yk_box_key){0};
     if (!yk_box_rescue_exclude(state, why) || !yk_box_state_save(state, why) ||
         !yk_box_set_clock(request->time_s, why) || !yk_box_configure_time(wired.address, why) ||
-        !provide_site(request->origin.interface, why) || !yk_first_box_start_control(why) ||
+        !provide_site(request->origin.interface, why) || !start_control(why) ||
         !provide_test_source(state, why)) {
         return false;
     }

@@ -14,8 +14,6 @@ bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request 
 bool yk_first_box_check_owner(struct yk_refusal *why);
 /* Makes the control server follow the box's addresses from its next start, and gives it a name. */
 bool yk_first_box_mark(struct yk_refusal *why);
-/* Starts and enables the control server, with an authority and a certificate. Safe to repeat. */
-bool yk_first_box_start_control(struct yk_refusal *why);
 /* Renews the certificate if that is due, and tells the TV where the web UI is. */
 bool yk_first_box_refresh(const struct yk_box_state *state, struct yk_refusal *why);
 /* Makes an authority for the box's name and current address. */

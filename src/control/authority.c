@@ -9,37 +9,28 @@
 
 #define FILE_NAME "/authority.crt"
 
-static X509 *parse_certificate(const void *pem, size_t size)
-{
-    BIO *in = BIO_new_mem_buf(pem, (int)size);
-    X509 *certificate = in != NULL ? PEM_read_bio_X509(in, NULL, NULL, (char[]){0}) : NULL;
-
-    BIO_free(in);
-    return certificate;
-}
-
 static X509 *read_authority(const struct yk_web_config *config)
 {
     char folder[YK_PATH_MAX];
     char path[YK_PATH_MAX + sizeof FILE_NAME];
     char cause[YK_CAUSE_MAX];
-    uint8_t pem[YK_PEM_MAX];
+    char pem[YK_PEM_MAX] = "";
     struct stat facts;
     size_t size = 0;
 
     if (!yk_file_directory(config->certificate, folder, sizeof folder) ||
         snprintf(path, sizeof path, "%s" FILE_NAME, folder) < 0 ||
-        !yk_file_read(path, true, pem, sizeof pem, &size, &facts, cause)) {
+        !yk_file_read(path, true, (uint8_t *)pem, sizeof pem - 1, &size, &facts, cause)) {
         return NULL;
     }
-    return parse_certificate(pem, size);
+    return yk_certificate_parse(pem);
 }
 
 void yk_authority_load(char out[YK_PEM_MAX], const struct yk_web_config *config,
                        const struct yk_certificate *served)
 {
     X509 *authority = read_authority(config);
-    X509 *leaf = parse_certificate(served->chain, strlen(served->chain));
+    X509 *leaf = yk_certificate_parse(served->chain);
     BIO *pem = BIO_new(BIO_s_mem());
     int size = 0;
 
@@ -58,7 +49,7 @@ void yk_authority_load(char out[YK_PEM_MAX], const struct yk_web_config *config,
 /* In the form that the web UI and tablets show. */
 static void print_fingerprint(const char *pem)
 {
-    X509 *authority = parse_certificate(pem, strlen(pem));
+    X509 *authority = yk_certificate_parse(pem);
     uint8_t digest[EVP_MAX_MD_SIZE];
     char text[3 * EVP_MAX_MD_SIZE] = "";
     unsigned size = 0;

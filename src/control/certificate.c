@@ -70,11 +70,16 @@ size_t yk_web_addresses(const struct yk_web_config *config, uint8_t out[YK_WEB_A
     return count + 1;
 }
 
+static bool has_configured_names(const struct yk_web_config *config)
+{
+    return config->names.count > 0 && config->names.names[0] != config->own_name;
+}
+
 const char *yk_web_host(char out[YK_HOST_MAX + 1], const struct yk_web_config *config)
 {
     uint8_t addresses[YK_WEB_ADDRESSES_MAX][4];
 
-    if (config->names.count > 0 && config->names.names[0] != config->own_name) {
+    if (has_configured_names(config)) {
         snprintf(out, YK_HOST_MAX + 1, "%s", config->names.names[0]);
         return out;
     }
@@ -108,8 +113,7 @@ static time_t time_of(const ASN1_TIME *time)
     return timegm(&parts);
 }
 
-/* Returns the first certificate of the text, or NULL. */
-static X509 *parse_leaf(const char *pem)
+X509 *yk_certificate_parse(const char *pem)
 {
     BIO *in = BIO_new_mem_buf(pem, -1);
     X509 *leaf = PEM_read_bio_X509(in, NULL, NULL, (char[]){0});
@@ -199,7 +203,7 @@ bool yk_certificate_is_renewed(const struct yk_certificate *served,
 
 bool yk_certificate_covers(const struct yk_certificate *certificate, const char *host)
 {
-    X509 *leaf = parse_leaf(certificate->chain);
+    X509 *leaf = yk_certificate_parse(certificate->chain);
     bool good = leaf != NULL && (X509_check_ip_asc(leaf, host, 0) == 1 ||
                                  X509_check_host(leaf, host, 0, 0, NULL) == 1);
 
@@ -685,24 +689,9 @@ static bool issue(const struct yk_web_config *config,
     return good;
 }
 
-/* True unless http.names has one that the certificate lacks. */
-static bool covers_configured_names(const struct yk_web_config *config)
-{
-    static struct yk_certificate found; /* too large for the stack */
-    bool good = true;
-
-    found.chain[0] = 0;
-    read_pem(found.chain, config->certificate, &(struct yk_refusal){0});
-    for (size_t i = 0; i < config->names.count; i++) {
-        good &= config->names.names[i] == config->own_name ||
-                yk_certificate_covers(&found, config->names.names[i]);
-    }
-    return good;
-}
-
 bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *why)
 {
-    bool keeps = config->follows != NULL && covers_configured_names(config);
+    bool keeps = config->follows != NULL && !has_configured_names(config);
 
     return issue(config, keeps ? get_usable_authority : get_exact_authority, why);
 }
@@ -714,8 +703,9 @@ enum maker { UNREADABLE, BUILT_IN, FOREIGN };
 static enum maker find_maker(const struct yk_web_config *config)
 {
     char pem[YK_PEM_MAX];
-    X509 *leaf =
-        read_pem(pem, config->certificate, &(struct yk_refusal){0}) ? parse_leaf(pem) : NULL;
+    X509 *leaf = read_pem(pem, config->certificate, &(struct yk_refusal){0})
+                     ? yk_certificate_parse(pem)
+                     : NULL;
     enum maker maker = leaf == NULL ? UNREADABLE : is_built_in(leaf) ? BUILT_IN : FOREIGN;
 
     X509_free(leaf);

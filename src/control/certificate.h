@@ -2,6 +2,7 @@
  * (docs/control/tls-and-proxies.md). */
 #pragma once
 
+#include <openssl/types.h>
 #include <time.h>
 
 #include "control/configuration.h"
@@ -18,6 +19,8 @@ struct yk_certificate {
 /* Writes the addresses at which the page is reached, one at least, and returns their number. */
 size_t yk_web_addresses(const struct yk_web_config *config, uint8_t out[YK_WEB_ADDRESSES_MAX][4]);
 
+/* Returns the first certificate of the text, or NULL. */
+X509 *yk_certificate_parse(const char *pem);
 /* Reads the configured files. False and `why` unless they are a certificate and its key. */
 bool yk_certificate_load(struct yk_certificate *certificate, const struct yk_web_config *config,
                          struct yk_refusal *why);

@@ -123,7 +123,7 @@ static void follow_box(struct yk_control_config *config)
     if (web->listen_from == YK_ADDRESS_SAVED && web->listener < 0 && web->has_tls &&
         !web->has_proxy && yk_file_is_there(YK_FIRST_BOX_FILE)) {
         web->follows = &config->shared.network;
-        if (web->names.count < YK_HOSTNAMES_MAX && yk_hostname_local(web->own_name)) {
+        if (web->names.count == 0 && yk_hostname_local(web->own_name)) {
             web->names.names[web->names.count++] = web->own_name;
         }
     }

@@ -27,7 +27,7 @@ struct yk_web_config {
     bool is_plain; /* beyond loopback, with neither */
     bool is_read_only;
     /* On a first box, the site's network; else NULL. The server then listens on all addresses, and
-     * the last of `names` may be `own_name`. */
+     * without http.names, `names` has `own_name`. */
     const struct yk_network *follows;
     char own_name[YK_HOSTNAME_MAX + 1];
 };

@@ -13,7 +13,7 @@ import time
 import agent
 from api import PORT, Client
 from box_host import FAKE_ENCODER, BoxHost
-from boxes import start_site
+from boxes import set_mac, start_site
 from case import equal, exits, true
 from clock import Clock
 from fake_player import Player
@@ -311,3 +311,16 @@ def test_a_second_network_and_an_admins_choice_do_not_keep_a_box_from_its_site(l
     equal(ports.refresh(), "eth2", "an administrator's interface")
     ports.pull("eth0")
     equal(ports.refresh(), "eth2", "an administrator's interface without a link")
+
+
+def test_a_first_box_continues_in_a_pc_whose_cable_is_in_another_port(lab):
+    site = Site(lab)
+    first, authority = site.first, site.authority()
+    first.cut_power()
+    set_mac(first, "52:54:00:00:00:99")
+    ports = Ports(first)
+    ports.pull("eth0")
+    ports.plug("eth1", "10.77.0.50")
+    first.boot()
+    equal((start_site(site.laptop, first, first.code)[1], ports.used()), ({"link": f"https://10.77.0.50:{PORT}/"}, "eth1"), "link and interface")
+    true(site.accepts(authority, NAME), "tablets that use the name")
