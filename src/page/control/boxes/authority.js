@@ -21,7 +21,7 @@ const boxAuthority = {
     const [hosts, host] = [webHosts(), location.hostname];
     const box = adoptedBoxes().find(({ address }) => address === hosts.at(-1)?.host);
     const other = hosts.find(({ certified }) => certified);
-    const text = `Tablets show a warning at ${host}, because the certificate is not for it. ${other ? `Use https://${plain(other.host)}:${location.port}, or make` : "Make"} a new authority.`;
+    const text = `Tablets show a warning at ${host}. ${other ? `Use ${plain(other.host)}, or make` : "Make"} a new authority.`;
     const isUncertified = hosts.some((known) => known.host === host && !known.certified) && !host.startsWith("169.254.");
     return box && isUncertified && !frame.read.has(text) ? [{ text, actions: { "New authority": () => this.confirm(box.id), Close: () => frame.read.add(text) } }] : [];
   },
