@@ -115,7 +115,7 @@ bool yk_cable_claim_restart(struct yk_cable *cable, yk_time now)
 struct yk_cable_advice yk_cable_turn(struct yk_cable *cable, bool has_player, yk_time now)
 {
     struct yk_cable_advice advice = {0};
-    uint32_t before = cable->ports.hash;
+    uint64_t before = cable->ports.events;
     char target[YK_CABLE_TARGET_SIZE];
     const struct yk_port *port;
     bool is_suited;
@@ -127,7 +127,7 @@ struct yk_cable_advice yk_cable_turn(struct yk_cable *cable, bool has_player, yk
     yk_kms_survey(&cable->ports, cable->card, cable->port, false);
     port = yk_ports_choose(&cable->ports, cable->has_had_tv);
     advice.must_probe =
-        cable->ports.hash != before ||
+        cable->ports.events != before ||
         (now >= cable->probe_at && (port == NULL || (yk_port_is_tv(port) && !port->has_edid)));
     if (advice.must_probe) {
         cable->probe_at = now + PROBE_PERIOD;

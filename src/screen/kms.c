@@ -5,10 +5,10 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 #include <xf86drm.h>
 #include <xf86drmMode.h>
-#include <zlib.h>
 
 #define CARDS "/dev/dri/card"
 #define DESCRIPTORS_MAX 256
@@ -61,22 +61,19 @@ static struct yk_port_mode current_mode(int card, const drmModeConnector *connec
     return mode;
 }
 
-static void read_edid(struct yk_ports *ports, struct yk_port *port, int card, uint32_t id)
+static void read_edid(struct yk_port *port, int card, uint32_t id)
 {
     drmModePropertyBlobRes *edid = drmModeGetPropertyBlob(card, id);
 
     if (edid != NULL) {
         yk_port_read_edid(port, (struct yk_slice){edid->data, edid->length});
-        ports->hash = (uint32_t)crc32(ports->hash, edid->data, edid->length);
     }
     drmModeFreePropertyBlob(edid);
 }
 
-static void add_port(struct yk_ports *ports, struct yk_port *port, int card,
-                     const drmModeConnector *connector, bool must_probe)
+static void read_port(struct yk_port *port, int card, const drmModeConnector *connector,
+                      bool must_probe)
 {
-    ports->count++;
-    ports->hash = (uint32_t)crc32(ports->hash, (const uint8_t *)port->name, sizeof port->name);
     port->kind = kind_of(connector->connector_type);
     port->current = current_mode(card, connector);
     for (int i = 0; i < connector->count_modes && i < YK_PORT_MODES_MAX; i++) {
@@ -87,7 +84,7 @@ static void add_port(struct yk_ports *ports, struct yk_port *port, int card,
         const char *name = property != NULL ? property->name : "";
 
         if (strcmp(name, "EDID") == 0) {
-            read_edid(ports, port, card, (uint32_t)connector->prop_values[i]);
+            read_edid(port, card, (uint32_t)connector->prop_values[i]);
         } else if (strcmp(name, "link-status") == 0 &&
                    connector->prop_values[i] == DRM_MODE_LINK_STATUS_BAD) {
             /* The status stays bad until the master resets it, and mpv never does. */
@@ -129,7 +126,8 @@ static void survey_card(struct yk_ports *ports, const char *path, const char *on
         if (type != NULL && (only == NULL || strcmp(only, port->name) == 0)) {
             ports->has_card = true;
             if (connector->connection == DRM_MODE_CONNECTED) {
-                add_port(ports, port, card, connector, must_probe);
+                read_port(port, card, connector, must_probe);
+                ports->count++;
             }
         }
         drmModeFreeConnector(connector);
@@ -138,12 +136,25 @@ static void survey_card(struct yk_ports *ports, const char *path, const char *on
     close(card);
 }
 
+/* Tells that something was plugged in. The service may not open the socket that has the events. */
+static uint64_t count_events(void)
+{
+    char text[32] = "";
+    int file = open("/sys/kernel/uevent_seqnum", O_RDONLY | O_CLOEXEC);
+
+    if (file >= 0) {
+        (void)!read(file, text, sizeof text - 1);
+        close(file);
+    }
+    return strtoull(text, NULL, 10);
+}
+
 void yk_kms_survey(struct yk_ports *ports, const char *card, const char *port, bool must_probe)
 {
     glob_t found = {0};
 
     ports->has_card = false;
-    ports->hash = 0;
+    ports->events = count_events();
     ports->count = 0;
     (void)glob(card != NULL ? card : CARDS "[0-9]*", 0, NULL, &found);
     for (size_t i = 0; i < found.gl_pathc; i++) {
@@ -166,18 +177,21 @@ int yk_kms_find_descriptor(const char *start, int after)
     return -1;
 }
 
-static atomic_bool is_probing;
+static atomic_uint probe_requests; /* 0: the thread does not run */
 
 static void *probe(void *unused)
 {
     int card = yk_kms_find_descriptor(CARDS, STDERR_FILENO);
-    drmModeRes *resources = card >= 0 ? drmModeGetResources(card) : NULL;
+    unsigned requests = probe_requests;
 
-    for (int i = 0; resources != NULL && i < resources->count_connectors; i++) {
-        drmModeFreeConnector(drmModeGetConnector(card, resources->connectors[i]));
-    }
-    drmModeFreeResources(resources);
-    is_probing = false;
+    do {
+        drmModeRes *resources = card >= 0 ? drmModeGetResources(card) : NULL;
+
+        for (int i = 0; resources != NULL && i < resources->count_connectors; i++) {
+            drmModeFreeConnector(drmModeGetConnector(card, resources->connectors[i]));
+        }
+        drmModeFreeResources(resources);
+    } while (!atomic_compare_exchange_strong(&probe_requests, &requests, 0));
     return unused;
 }
 
@@ -185,8 +199,8 @@ void yk_kms_probe_own_card(void)
 {
     pthread_t thread;
 
-    if (!atomic_exchange(&is_probing, true) &&
+    if (probe_requests++ == 0 &&
         (pthread_create(&thread, NULL, probe, NULL) != 0 || pthread_detach(thread) != 0)) {
-        is_probing = false;
+        probe_requests = 0;
     }
 }

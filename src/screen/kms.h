@@ -1,8 +1,8 @@
 /* kms.h - reads the video ports from the kernel.
  *
- * The kernel notices by itself that a cable was plugged in, but reads the TV's modes only in a probe,
- * and only the card's master can cause one. The master is whoever opened the card first. So do not
- * call yk_kms_survey while mpv is starting. */
+ * The kernel announces that a cable was moved, but some drivers update the port's status, and all
+ * update its modes, only in a probe. Only the card's master can cause one: whoever opened the card first. So
+ * do not call yk_kms_survey while mpv is starting. */
 #pragma once
 
 #include "screen/ports.h"

@@ -28,8 +28,8 @@ struct yk_port {
 };
 
 struct yk_ports {
-    bool has_card; /* with video ports, and this user may open it */
-    uint32_t hash; /* of the names and EDIDs */
+    bool has_card;   /* with video ports, and this user may open it */
+    uint64_t events; /* how many the kernel has announced, for devices of any kind */
     size_t count;
     struct yk_port ports[YK_PORTS_MAX];
 };

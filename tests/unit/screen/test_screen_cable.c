@@ -1,4 +1,4 @@
-/* With a stand-in for the kernel, which learns a TV's modes only in a probe. */
+/* With a stand-in for the kernel, which learns what is connected only in a probe. */
 #include <stdlib.h>
 
 #include "lib/suite.h"
@@ -24,8 +24,7 @@ void yk_kms_survey(struct yk_ports *ports, const char *card, const char *port, b
     (void)must_probe; /* has no effect while a player is the master */
     *ports = known;
     ports->has_card = true;
-    ports->count = plugged.count;
-    ports->hash = plugged.hash;
+    ports->events = plugged.events;
 }
 
 static void plug(const char *name, struct yk_port_mode mode)
@@ -40,12 +39,13 @@ static void plug(const char *name, struct yk_port_mode mode)
     port->modes[1].millihertz = 50000;
     strcpy(port->name, name);
     plugged.count = 1;
-    plugged.hash = (uint32_t)name[strlen(name) - 1];
+    plugged.events++;
 }
 
 static void unplug(void)
 {
-    plugged.hash = plugged.count = 0;
+    plugged.count = 0;
+    plugged.events++;
 }
 
 static void start_player(void)
@@ -121,6 +121,7 @@ START_TEST(a_late_edid_and_a_failed_link_restart_the_player)
     pass(60);
     is_target("DP-1", "0", 0);
     plug("DP-1", full);
+    plugged.events--; /* nothing announces it */
     pass(6);
     ck_assert_str_eq(cable.tv.mode, "1920x1080@60");
     pass(10);
