@@ -227,6 +227,9 @@ static void on_served(void *owner)
             service->refresh_at = 0; /* root may have been interrupted halfway */
         }
     }
+    if (peer->verb == YK_BOX_REKEY && peer->reply.error[0] != '\0') {
+        service->refresh_at = 0; /* root may have saved the new key */
+    }
     yk_box_reply_clear(&peer->reply);
     close(peer->fd);
     connection->service = NULL;

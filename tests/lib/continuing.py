@@ -47,6 +47,11 @@ class Owner:
         answer = self.api.call("POST", "/boxes", {"code": box.code, "address": box.host.address, **(more or {"name": box.host.name.title()})})
         true(answer["screen"], answer)
 
+    def replace(self, old: BoxHost, box: BoxHost) -> None:
+        """A server that has just started cannot tell yet that `old` is offline."""
+        body = {"code": box.code, "address": box.host.address, "replaces": old.id}
+        wait_for(f"{old.host.name} is replaced", lambda: self.api.call("POST", "/boxes", body, None).get("screen"))
+
     def download(self) -> bytes:
         return self.api.call("POST", "/backup", {"password": PASSWORD})
 

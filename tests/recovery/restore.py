@@ -62,8 +62,7 @@ def test_a_new_box_continues_the_site_in_another_subnet(lab):
     for box in (bar, patio):
         owner.expect_managed(box)
     equal([owner.state()["boxes"]["continued"][member] for member in ("box", "old_box")], [spare.id, office.id], "the record")
-    wait_for("Office can be replaced", lambda: any(one["id"] == office.id and one.get("replaceable") for one in owner.state()["screens"]))
-    owner.adopt(spare, replaces=office.id)
+    owner.replace(office, spare)
 
     office.host.plug()
     office.host.change_address("10.88.0.30")

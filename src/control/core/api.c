@@ -97,7 +97,7 @@ static const struct yk_api_row rows[] = {
     {"PUT", "/recovery-code", YK_RANK_ADMIN, STORE, yk_put_recovery_code, NULL, "code:x"},
     {"POST", "/boxes", YK_RANK_ADMIN, STORE, yk_post_box, NULL,
      "code:x name:sn address:sn room:sn replaces:sn"},
-    {"POST", "/key-rotation", YK_RANK_ADMIN, STORE, yk_post_key_rotation, NULL, ""},
+    {"POST", "/key-rotation", YK_RANK_ADMIN, STORE, yk_post_key_rotation, NULL, "lost:b"},
     {"POST", "/clock", YK_RANK_ADMIN, MEMORY, yk_post_clock, NULL, "time:i dry:b"},
     {"GET", "/boxes/#/replacement", YK_RANK_ADMIN, MEMORY, yk_get_replacement, NULL, ""},
     {"POST", "/boxes/#/replacement", YK_RANK_ADMIN, MEMORY, yk_post_replacement, NULL,

@@ -9,6 +9,7 @@
 #include "control/core/calls/adoption.h"
 #include "control/core/calls/box_errands.h"
 #include "control/core/calls/box_export.h"
+#include "control/core/calls/box_lock.h"
 #include "control/core/calls/box_queue.h"
 #include "control/core/calls/box_replacement.h"
 #include "control/core/calls/events.h"
@@ -31,7 +32,8 @@
 
 /* In the order in which a box gets them. */
 static const struct yk_box_errand *const errands[] = {
-    &yk_time_errand, &yk_export_errand, &yk_replacement_errand, &yk_keep_errand, NULL,
+    &yk_lock_errand,        &yk_time_errand, &yk_export_errand,
+    &yk_replacement_errand, &yk_keep_errand, NULL,
 };
 
 /* The numbers of an origin cannot go back with the clock, and those from the future are dropped

@@ -4,6 +4,7 @@
 
 #include "box/link/key_round.h"
 #include "control/core/calls/adoption.h"
+#include "control/core/calls/box_lock.h"
 #include "control/core/calls/box_queue.h"
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/hosts.h"
@@ -74,7 +75,8 @@ static void finish(struct yk_control *control, const char *problem)
 static bool is_without_box(const struct yk_control *control, const struct yk_device *device)
 {
     return yk_box_of(control, yk_device_id(device)) == NULL &&
-           !yk_is_removed(control, yk_device_id(device));
+           !yk_is_removed(control, yk_device_id(device)) &&
+           !yk_is_on_lost_box(control, yk_device_id(device));
 }
 
 /* A restored backup can list a box that was stolen and locked out. That one cannot be heard. */
@@ -99,7 +101,8 @@ static bool is_behind(const struct yk_control *control, const struct yk_device *
     const struct yk_site *site = &control->observer.site;
     const struct yk_peer *peer = yk_peers_find(&site->peers, &device->entry.id);
 
-    return peer != NULL && yk_device_is_live(control, device) && !is_without_box(control, device) &&
+    return peer != NULL && yk_device_is_live(control, device) &&
+           yk_box_of(control, yk_device_id(device)) != NULL &&
            (peer->last_ann <= control->key_rotation->listens_since ||
             !yk_text_is(peer->key, site->receiver.auth->key.fingerprint));
 }
@@ -156,14 +159,9 @@ static void begin_job(struct yk_control *control, struct yk_key_rotation *rotati
     while (job->number != 0) {
         job++;
     }
-    *job = (struct yk_box_job){.number = ++control->last_box_job,
-                               .request = {.verb = YK_BOX_KEY, .arguments = rotation->arguments},
-                               .secret = yk_boxes_secret(control)};
-    if (box != NULL) {
-        yk_append(job->request.box, YK_BOX_ID_SIZE, "", "%s", box);
-        yk_append(job->addresses[job->count++], INET_ADDRSTRLEN, "", "%s",
-                  yk_box_address(control, box));
-    }
+    *job = (struct yk_box_job){.request = {.verb = YK_BOX_KEY, .arguments = rotation->arguments}};
+    yk_append(job->request.box, YK_BOX_ID_SIZE, "", "%s", box != NULL ? box : "");
+    yk_box_job_aim(control, job);
     rotation->running++;
     yk_control_emit(control, YK_CONTROL_BOX_JOB, NULL)->box_job = job;
 }
@@ -228,6 +226,19 @@ static bool have_nodes_followed(struct yk_control *control, struct yk_key_rotati
     return yk_control_is_due(control, rotation->poll_at);
 }
 
+/* Whoever has a box's old key could ask it for the new site key. */
+static void await_locks(struct yk_control *control, struct yk_key_rotation *rotation)
+{
+    enum yk_lock_progress locks = yk_box_lock_progress(control);
+
+    if (locks == YK_LOCK_DONE) {
+        begin_step(control, rotation, CHECK);
+    } else if (locks == YK_LOCK_STALLED) {
+        FAIL(rotation, "some boxes are not yet locked; turn them on, update them, or remove all "
+                       "devices of a box that is gone");
+    }
+}
+
 void yk_key_rotation_advance(struct yk_control *control)
 {
     struct yk_key_rotation *rotation = control->key_rotation;
@@ -237,7 +248,7 @@ void yk_key_rotation_advance(struct yk_control *control)
         return;
     }
     if (rotation->phase == STARTING && yk_control_is_due(control, control->heard_at)) {
-        begin_step(control, rotation, CHECK);
+        await_locks(control, rotation);
     } else if (rotation->phase == LISTENING && have_nodes_followed(control, rotation)) {
         is_done = rotation->step == DROP;
         if (!is_done) {
@@ -305,20 +316,27 @@ static void start(struct yk_call *call, json_t *result)
     }
     control->key_rotation = yk_allocate(sizeof *control->key_rotation);
     control->key_rotation->boxes = boxes;
+    yk_box_lock_begin(control);
     yk_record_show(control, YK_BOX_DISCOVERY, YK_BOX_DISCOVERY_RECORD);
     yk_call_answer(call, "key-rotation", NULL);
 }
 
 void yk_post_key_rotation(struct yk_call *call)
 {
+    bool is_lost = yk_flag_of(call->body, "lost");
+
     if (call->control->key_rotation != NULL || yk_adoption_is_running(call->control)) {
         yk_call_refuse(call, YK_ERROR_WAIT,
                        "a key rotation or an adoption is running; wait until it has finished");
         return;
     }
+    if (is_lost) {
+        yk_box_lock_put(call);
+    }
     yk_call_put(call, YK_KEY_ROTATION, "status", progress(CHECK));
     yk_call_put(call, YK_KEY_ROTATION, "who", json_copy(call->who));
-    call->row = new_row(call->control, call->who, "began to replace the site key");
+    call->row = new_row(call->control, call->who,
+                        is_lost ? "began to replace all keys" : "began to replace the site key");
     call->then = start;
 }
 

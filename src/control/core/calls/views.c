@@ -390,6 +390,7 @@ json_t *yk_view(const struct yk_rights *rights, const char *table, const char *k
         json_object_set_new(record, "recovery", yk_recovery_view(rights->control));
         json_object_set(record, "key_rotation",
                         yk_record(rights->control, YK_KEY_ROTATION, "status"));
+        json_object_set(record, "lost", yk_record(rights->control, YK_KEY_ROTATION, "lost"));
         return with_key(type, key, record);
     case YK_VIEW_AS_STORED:
         break;

@@ -106,9 +106,10 @@ json_t *yk_boxes_adopted(const struct yk_control *control)
 
     json_object_foreach (yk_records(control, YK_BOXES), id, record) {
         if (yk_flag_of(record, "adopted")) {
-            json_array_append_new(list, json_pack("{s:s, s:s, s:s}", "id", id, "name",
+            json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:s*}", "id", id, "name",
                                                   yk_box_name(control, id), "address",
-                                                  yk_box_address(control, id)));
+                                                  yk_box_address(control, id), "unlocked",
+                                                  yk_text_of(record, "unlocked")));
         }
     }
     return list;

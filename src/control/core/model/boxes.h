@@ -1,9 +1,11 @@
 /* boxes.h - the records of boxes. No view shows a digest or the secret.
  *
  *   boxes          ID: name, address, adopted, code_digest (until its adoption is complete),
- *                  old_secret (after the secret was replaced, until the box has its new key)
+ *                  old_secret (after the secret was replaced, until the box has its new key),
+ *                  unlocked (why it has not got it)
  *   box_secrets    site: secret, from which each box's key is derived
- *   key_rotation   status: of the last one, as in the API; who: started it
+ *   key_rotation   status: of the last one, as in the API; who: started it;
+ *                  lost: time_ms, box; of the last one that replaced the secret
  *   box_update     ID: who, until_ms; at most one
  *   continued      site: time_ms, backup_ms, box, old_box; of the last restore on a box
  *   box_discovery  discovery: waiting, problem; never saved */

@@ -1,7 +1,7 @@
 // requests.js - the adopted boxes, requests to them, and the dialog that waits for one.
 
 /**
- * @typedef {{id: string, name: string, address: string}} AdoptedBox
+ * @typedef {{id: string, name: string, address: string, unlocked?: string}} AdoptedBox
  * @typedef {{id: string, name: string}} BoxHardware
  * @typedef {{id: string, name: string, type: string, revision: string} & Record<string, any>} BoxNode with the settings of its type
  * @typedef {FormAnswer & {version: string, free_bytes: number, total_bytes: number, can_encode: boolean, has_cec: boolean, has_usb_controller: boolean, nodes: BoxNode[], image?: BoxImage,

@@ -1,0 +1,23 @@
+/* box_lock.h - replaces the secret from which all box keys derive, after the first box, a backup or
+ * the recovery code was lost. A box is locked once it has its new key. */
+#pragma once
+
+#include "control/core/access/call.h"
+#include "control/core/calls/box_errands.h"
+
+extern const struct yk_box_errand yk_lock_errand;
+
+enum yk_lock_progress {
+    YK_LOCK_DONE,    /* all boxes are locked */
+    YK_LOCK_RUNNING, /* a box has not been asked yet */
+    YK_LOCK_STALLED  /* the remaining boxes have failed, and will be asked again */
+};
+
+/* Puts a new secret among the call's changes, unless an earlier replacement is unfinished. After
+ * a restore, the old first box is no longer adopted. */
+void yk_box_lock_put(struct yk_call *call);
+/* True for a node of that box. It stays listed until it is replaced, and gets no key. */
+bool yk_is_on_lost_box(const struct yk_control *control, const char *node);
+/* Asks all boxes that are not locked now. */
+void yk_box_lock_begin(struct yk_control *control);
+enum yk_lock_progress yk_box_lock_progress(const struct yk_control *control);
