@@ -43,12 +43,12 @@ static void add_offline(const json_t *problem)
     size_t i = 0;
 
     json_array_foreach (json_object_get(problem, "nodes"), i, node) {
-        const char *code = yk_text_of(node, "code");
-        const char *subject =
-            code != NULL ? yk_fault_offline(yk_fault_parse(yk_slice_of(code))) : NULL;
-
-        if (subject != NULL && json_object_get(node, "offline") == NULL) {
-            json_object_set_new(node, "offline", json_string(subject));
+        for (enum yk_fault fault = YK_FAULT_NONE;
+             fault < YK_FAULT_END && json_object_get(node, "offline") == NULL; fault++) {
+            if (yk_fault_offline(fault) != NULL &&
+                yk_text_is(yk_text_of(node, "code"), yk_fault_info(fault)->code)) {
+                json_object_set_new(node, "offline", json_string(yk_fault_offline(fault)));
+            }
         }
     }
 }
