@@ -1,4 +1,5 @@
 /* The recovery code, and when the boxes get sealed copies. */
+#include "control/core/model/boxes.h"
 #include "control/core/model/recovery.h"
 #include "unit/alert_trace.h"
 
@@ -38,6 +39,9 @@ static void end_errand(void)
     results = (struct yk_box_results){.number = box.job};
     box.job = 0;
     *result = (struct yk_box_result){YK_BOX_REFUSED, {.error = "request: not known"}};
+    if (box.verb == YK_BOX_REKEY && !box.is_outdated) {
+        *result = (struct yk_box_result){.outcome = YK_BOX_DONE};
+    }
     if (box.verb == YK_BOX_KEEP && !box.is_outdated) {
         *result = (struct yk_box_result){
             YK_BOX_DONE,
@@ -224,6 +228,36 @@ START_TEST(a_site_without_another_holder_is_reminded_to_download_a_backup)
 }
 END_TEST
 
+START_TEST(a_box_of_0_3_0_keeps_its_old_key_and_is_named_until_it_is_updated)
+{
+    static const char old[] = "5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a";
+
+    open_with_box();
+    json_object_set_new(on_disk(YK_BOX_SECRETS), "site", json_pack("{s:s}", "secret", old));
+    json_object_set_new(on_disk("box_nodes"), "tv-1", json_pack("{s:s}", "box", BOX));
+    restart();
+    make_code();
+    box.is_outdated = true;
+    for (int press = 0; press < 2; press++) {
+        CALL("boss POST /key-rotation {'lost':true}", "ok");
+        run(5);
+
+        const json_t *boxes = trace_get("boss GET /state", "boxes");
+
+        ck_assert_str_eq(
+            yk_text_of(json_array_get(json_object_get(boxes, "adopted"), 0), "unlocked"),
+            "outdated");
+        ck_assert_str_eq(yk_text_of(json_object_get(boxes, "key_rotation"), "state"), "failed");
+        ck_assert_str_eq(yk_text_of(status(), "state"), "discarded");
+        ck_assert_str_eq(yk_box_old_secret(bar.control, BOX).hex, old);
+        ck_assert_str_ne(yk_boxes_secret(bar.control).hex, old);
+    }
+    box.is_outdated = false;
+    restart();
+    ck_assert_str_eq(yk_box_old_secret(bar.control, BOX).hex, "");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -232,6 +266,7 @@ int main(void)
         edits_are_sealed_and_switches_are_not,
         the_counter_passes_that_of_a_newer_copy_and_no_box_can_exhaust_it,
         a_site_without_another_holder_is_reminded_to_download_a_backup,
+        a_box_of_0_3_0_keeps_its_old_key_and_is_named_until_it_is_updated,
         NULL,
     };
 
