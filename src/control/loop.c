@@ -21,6 +21,7 @@
 #include "control/previews/preview_client.h"
 #include "control/web.h"
 #include "control/zone_file.h"
+#include "diagnosis/remedy.h"
 #include "net/group.h"
 #include "service/log.h"
 #include "service/notify.h"
@@ -150,9 +151,9 @@ static void on_job_done(void *owner)
     bool is_unconfirmed = yk_clock_read(service->core).verdict == YK_CLOCK_UNKNOWN;
     struct yk_refusal jump = {0};
 
-    yk_log_clock_describe(jump.text, sizeof jump.text,
-                          is_unconfirmed ? service->store.clock_jump_ms : 0,
-                          yk_file_is_there(YK_BOX_STATE_FOLDER));
+    yk_log_clock_describe(
+        jump.text, sizeof jump.text, is_unconfirmed ? service->store.clock_jump_ms : 0,
+        yk_file_is_there(YK_BOX_STATE_FOLDER) ? YK_CLOCK_BOX_REMEDY : "set it (\"timedatectl\")");
     warn(service, YK_NOTE_CLOCK_JUMP, &jump);
     warn(service, "new-database", &service->store.warning);
     service->is_database_good = problem.text[0] == 0;

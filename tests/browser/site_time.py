@@ -23,15 +23,3 @@ def test_the_button_names_the_boxes_and_recommissions(lab: Lab) -> None:
         admin.audit("the dialog")
         admin.press("Set the time")
         wait_for("Bar is back", lambda: venue.control.call("GET", "/state")["screens"][0]["look"] != "unreached")
-
-
-    import pathlib
-    if name == "bar":
-        time.sleep(8)
-        admin.run("problemPopup.open = true; wantRender()")
-    for size in ((1180, 820), (390, 800)):
-        admin.resize(size)
-        time.sleep(1)
-        admin.picture(pathlib.Path(f"/tmp/clock-{name}-{size[0]}.png"))
-    admin.run("problemPopup.open = false")
-    admin.resize((1180, 820))

@@ -35,11 +35,11 @@ DATE_TOOL = f'''#!/bin/sh
 [ "$1" = -s ] || exec /bin/date "$@"
 echo "date $*" >>/run/clock.log
 [ ! -e /run/clock ] || exec env -u LD_PRELOAD {sys.executable} -ISc '
-import struct, sys, time
+import glob, struct, sys, time
 with open("/run/clock", "r+b") as clock:
     clock.write(struct.pack("q", int(sys.argv[1][1:]) * 10**9 - time.time_ns()))
-with open("/run/clock.set", "r+b", buffering=0) as fifo:
-    for _ in range(25):  # each reader takes all that it finds
+for name in glob.glob("/run/clock.watchers/*") or ["/run/clock.set"] * 25:  # its readers compete for the bytes
+    with open(name, "r+b", buffering=0) as fifo:
         fifo.write(bytes([1] * 512))
         time.sleep(0.02)
 ' "$2"

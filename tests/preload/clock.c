@@ -1,13 +1,14 @@
 /* clock.so - clocks that a test sets, for a program under LD_PRELOAD. $YOKE_TEST_CLOCK names a file of two
  * numbers of 64 bits, in nanoseconds: how far the wall clock and the monotonic one are ahead of the
  * machine's. Beside it, FILE.set is a FIFO: eight bytes in it wake who watches the wall clock for being
- * set, as the kernel does. */
+ * set, as the kernel does. If the folder FILE.watchers exists, each process has its own FIFO there. */
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
@@ -88,7 +89,10 @@ int timerfd_create(clockid_t clock, int flags)
     if (clock != CLOCK_REALTIME) {
         return (int)syscall(SYS_timerfd_create, clock, flags);
     }
-    snprintf(name, sizeof name, "%s.set", path);
+    snprintf(name, sizeof name, "%s.watchers/%d", path, (int)getpid());
+    if (mkfifo(name, 0600) != 0) {
+        snprintf(name, sizeof name, "%s.set", path);
+    }
     return open(name, O_RDWR | O_NONBLOCK | O_CLOEXEC);
 }
 

@@ -24,7 +24,8 @@ class ClockBox(BoxHost):
         super().__init__(*args, **options)
         (self.host.root / "run/clock").write_bytes(bytes(16))
         os.mkfifo(self.host.root / "run/clock.set")
-        os.chmod(self.host.root / "run/clock.set", 0o666)
+        (self.host.root / "run/clock.watchers").mkdir()
+        (self.host.root / "run/clock.watchers").chmod(0o777)
         self.saved_time = self.box.state.parent / "yoke-image/clock"
         self.saved_time.parent.mkdir()
         (self.etc.parent / "os-release").write_text(f"IMAGE_VERSION=0.4.0-{time.strftime('%Y%m%d%H%M%S', time.gmtime(time.time() - 30 * 86400))}\n")

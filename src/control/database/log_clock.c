@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "base/duration.h"
-#include "diagnosis/remedy.h"
 
 #define TOLERANCE_MS (INT64_C(3600) * 1000) /* smaller steps are corrections, or reboots */
 #define SUSPICIOUS_MS (30 * YK_DAY_MS)      /* shorter gaps are ordinary downtime */
@@ -70,7 +69,7 @@ int64_t yk_log_clock_cutoff(const struct yk_log_clock *clock, const struct yk_cl
                : earlier(clock->trusted, now->wall_ms) - days * YK_DAY_MS;
 }
 
-void yk_log_clock_describe(char *out, size_t capacity, int64_t jump_ms, bool is_on_box)
+void yk_log_clock_describe(char *out, size_t capacity, int64_t jump_ms, const char *remedy)
 {
     char distance[YK_DURATION_MAX];
 
@@ -80,7 +79,6 @@ void yk_log_clock_describe(char *out, size_t capacity, int64_t jump_ms, bool is_
                  "the control server's clock has jumped %s by %s; old log entries are kept for "
                  "now; if the date is wrong, %s",
                  jump_ms > 0 ? "forward" : "back",
-                 yk_duration(distance, yk_clock_distance(jump_ms)),
-                 is_on_box ? YK_CLOCK_BOX_REMEDY : "set it (\"timedatectl\")");
+                 yk_duration(distance, yk_clock_distance(jump_ms)), remedy);
     }
 }

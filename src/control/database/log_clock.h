@@ -26,4 +26,4 @@ void yk_log_clock_advance(struct yk_log_clock *clock, const struct yk_clock_read
 int64_t yk_log_clock_cutoff(const struct yk_log_clock *clock, const struct yk_clock_reading *now,
                             int64_t days);
 /* Writes the note about `jump`, or "" if there is none. */
-void yk_log_clock_describe(char *out, size_t capacity, int64_t jump_ms, bool is_on_box);
+void yk_log_clock_describe(char *out, size_t capacity, int64_t jump_ms, const char *remedy);
