@@ -389,6 +389,7 @@ $(BUILD)/tests/test_video_format: $(BUILD)/encoder/video_format.o $(BUILD)/encod
 $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o: FOLDER_PKGS =
 $(BUILD)/tests/test_dvb_segments: $(BUILD)/encoder/dvb_segments.o
 $(BUILD)/encoder/dvb_segments.o: FOLDER_PKGS =
+$(BUILD)/tests/test_control_sealing: private PKG_LIBS += $(shell pkg-config --libs sqlite3)
 $(UNIT_TESTS): $(UNIT_RIG) $(ARCHIVES)
 	$(Q)$(CC) $(ALL_CFLAGS) $(TEST_LINKER) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(foreach name,setup control box snooper cli shell screen,$(BUILD)/lib$(name).a) $(LIBS) $(PKG_LIBS) $(SETUP_LIBS) $(SNOOP_LIBS) $(shell pkg-config --libs check)
 

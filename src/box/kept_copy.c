@@ -46,7 +46,7 @@ static int store(const char *psk, struct yk_box_payload sealed)
 {
     static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
     uint8_t *bytes = malloc(PSK_BYTES + sealed.size);
-    size_t size = sealed.size > 0 ? PSK_BYTES + sealed.size : 0;
+    size_t size = psk != NULL ? PSK_BYTES + sealed.size : 0;
     const char *step = NULL;
 
     if (bytes == NULL) {
