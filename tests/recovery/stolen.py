@@ -97,3 +97,26 @@ def test_a_box_whose_reply_was_lost_is_locked_after_a_power_cut(lab):
     owner.expect_managed(bar)
     wait_for("Bar is locked", lambda: not unlocked(owner))
     true("old_secret" not in str(records_of(office.box.state.parent)["boxes", office.id]) + str(owner.state()), "the old secret is gone")
+
+
+def test_a_box_that_the_backup_does_not_list_is_locked_when_it_is_adopted_again(lab):
+    office, bar, late, spare = (new_box(lab, name) for name in ("office", "bar", "late", "spare"))
+    owner = Owner(lab, office, bar)
+    backup = owner.download()
+    owner.adopt(late)
+    old = late.state()["key"]
+    destroy(late)
+    destroy(office)
+    equal(owner.restore(spare, backup).get("error"), None, "the restore's error")
+    owner.sign_in(spare)
+    owner.replace(office, spare)
+    late.host.plug()
+    late.boot()
+    wait_for("the box is heard", lambda: late.id in owner.state()["boxes"]["returned"])
+    owner.api.call("POST", "/key-rotation", {"lost": True})
+    true("would be cut off: Late" in outcome(owner.api), "the outcome")
+    owner.api.call("POST", f"/boxes/{late.id}/return")
+    owner.api.call("POST", "/key-rotation")
+    equal(outcome(owner.api), "done", "the second outcome")
+    true(late.state()["key"] != old, "it has a new box key")
+    owner.expect_managed(late)

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "control/core/calls/box_lock.h"
 #include "control/core/calls/box_queue.h"
 #include "control/core/calls/box_replacement.h"
 #include "control/core/model/hosts.h"
@@ -169,6 +170,7 @@ void yk_forward_to_source(struct yk_call *call)
 static void answer_returned(struct yk_call *call, json_t *result)
 {
     (void)result;
+    yk_box_errand_want(call->control, &yk_lock_errand, call->name);
     yk_call_answer(call, "box", NULL);
 }
 
@@ -191,6 +193,7 @@ void yk_post_box_return(struct yk_call *call)
     yk_call_put(call, YK_BOXES, call->name,
                 json_pack("{s:s, s:s?, s:b}", "name", yk_box_name(control, call->name), "address",
                           yk_host_of(control, call->name), "adopted", true));
+    yk_box_lock_suspect(control, yk_call_edit(call, YK_BOXES, call->name));
     call->row = yk_row_new(control, call->who, "adoption");
     json_object_set_new(call->row, "summary", json_sprintf("adopted %s again", call->name));
     call->then = answer_returned;

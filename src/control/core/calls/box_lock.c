@@ -4,6 +4,8 @@
 
 #include "control/core/access/recovery_code.h"
 
+#define PREVIOUS "previous"
+
 static bool is_unlocked(const struct yk_control *control, const char *box)
 {
     return yk_box_old_secret(control, box).hex[0] != 0;
@@ -41,7 +43,7 @@ static json_t *new_secret(const struct yk_call *call)
 
 /* The recovery code ends in the same transaction. The lost disk has the sealing key, so one more
  * sealed copy would reveal the new secret. */
-void yk_box_lock_put(struct yk_call *call)
+bool yk_box_lock_put(struct yk_call *call)
 {
     struct yk_control *control = call->control;
     const json_t *continued = yk_record(control, YK_CONTINUED, YK_CONTINUED_RECORD);
@@ -49,13 +51,15 @@ void yk_box_lock_put(struct yk_call *call)
     struct yk_box_key old = yk_boxes_secret(control);
     json_t *record = NULL;
 
+    if (yk_box_lock_progress(control) != YK_LOCK_DONE) { /* they could have a third key */
+        return yk_call_refuse(call, YK_ERROR_IN_USE,
+                              "the last replacement of all keys is unfinished; first turn on, "
+                              "update or remove the boxes that are not yet locked");
+    }
     if (old_box != NULL && !yk_text_is(old_box, yk_text_of(continued, "box"))) {
         yk_call_put(call, YK_BOXES, old_box, NULL);
     } else {
         old_box = NULL;
-    }
-    if (yk_box_lock_progress(control) != YK_LOCK_DONE) {
-        return;
     }
     json_object_foreach (yk_records(control, YK_BOXES), box, record) {
         /* A box without a device cannot be removed, so it gets no key. */
@@ -68,7 +72,15 @@ void yk_box_lock_put(struct yk_call *call)
     yk_call_put(call, YK_BOX_SECRETS, YK_BOX_SECRET_RECORD, new_secret(call));
     yk_call_put(call, YK_KEY_ROTATION, "lost",
                 json_pack("{s:I, s:s*}", "time_ms", yk_control_wall_ms(control), "box", old_box));
+    yk_call_put(call, YK_BOX_SECRETS, PREVIOUS, json_pack("{s:s}", "secret", old.hex));
     yk_recovery_discard(call);
+    return true;
+}
+
+void yk_box_lock_suspect(const struct yk_control *control, json_t *record)
+{
+    json_object_set(record, "old_secret",
+                    json_object_get(yk_record(control, YK_BOX_SECRETS, PREVIOUS), "secret"));
 }
 
 bool yk_is_on_lost_box(const struct yk_control *control, const char *node)

@@ -13,11 +13,13 @@ enum yk_lock_progress {
     YK_LOCK_STALLED  /* the remaining boxes have failed, and will be asked again */
 };
 
-/* Puts a new secret among the call's changes, unless an earlier replacement is unfinished. After
- * a restore, the old first box is no longer adopted. */
-void yk_box_lock_put(struct yk_call *call);
+/* Puts a new secret among the call's changes. After a restore, the old first box is no longer
+ * adopted. False: the call was refused. */
+bool yk_box_lock_put(struct yk_call *call);
 /* True for a node of that box. It stays listed until it is replaced, and gets no key. */
 bool yk_is_on_lost_box(const struct yk_control *control, const char *node);
+/* Notes in the new record of a box that it may have missed the last replacement. */
+void yk_box_lock_suspect(const struct yk_control *control, json_t *record);
 /* Asks all boxes that are not locked now. */
 void yk_box_lock_begin(struct yk_control *control);
 enum yk_lock_progress yk_box_lock_progress(const struct yk_control *control);

@@ -330,8 +330,8 @@ void yk_post_key_rotation(struct yk_call *call)
                        "a key rotation or an adoption is running; wait until it has finished");
         return;
     }
-    if (is_lost) {
-        yk_box_lock_put(call);
+    if (is_lost && !yk_box_lock_put(call)) {
+        return;
     }
     yk_call_put(call, YK_KEY_ROTATION, "status", progress(CHECK));
     yk_call_put(call, YK_KEY_ROTATION, "who", json_copy(call->who));

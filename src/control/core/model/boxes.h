@@ -3,7 +3,7 @@
  *   boxes          ID: name, address, adopted, code_digest (until its adoption is complete),
  *                  old_secret (after the secret was replaced, until the box has its new key),
  *                  unlocked (why it has not got it)
- *   box_secrets    site: secret, from which each box's key is derived
+ *   box_secrets    site: secret, from which each box's key is derived; previous: secret
  *   key_rotation   status: of the last one, as in the API; who: started it;
  *                  lost: time_ms, box; of the last one that replaced the secret
  *   box_update     ID: who, until_ms; at most one

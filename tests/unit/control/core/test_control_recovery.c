@@ -239,7 +239,7 @@ START_TEST(a_box_of_0_3_0_keeps_its_old_key_and_is_named_until_it_is_updated)
     make_code();
     box.is_outdated = true;
     for (int press = 0; press < 2; press++) {
-        CALL("boss POST /key-rotation {'lost':true}", "ok");
+        CALL("boss POST /key-rotation {'lost':true}", press == 0 ? "ok" : "409 in-use");
         run(5);
 
         const json_t *boxes = trace_get("boss GET /state", "boxes");
