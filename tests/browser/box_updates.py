@@ -26,6 +26,7 @@ def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
     with venue.page("admin") as admin:
         admin.tab("devices/" + attic.box.id)
         admin.wait_text(".box-panel", f"Version {OLD} Image built")
+        admin.wait_text(".box-panel", f"Update key {builder.fingerprint()}")
         admin.activate("Update")
         update_with(admin, lab, "yoke.img", bytes(1000))
         admin.wait_text(PROBLEM, "This is not an update")
