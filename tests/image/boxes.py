@@ -8,13 +8,12 @@ import socket
 import subprocess
 from collections.abc import Iterator
 
-import case
 from case import equal, true
-from engineer import write
 from lab import NET_PREFIX, Host, Lab, command
+from owner import Owner
 from pc import IMAGE, LIMIT_S, RESULTS, SLOWDOWN, Pc, need_image
+from router import serve_dhcp
 from tv import Picture
-from venue import Person
 
 COMPRESSED_MAX_BYTES = 600_000_000
 IDLE_MEMORY_MAX_BYTES = 400_000_000
@@ -25,37 +24,13 @@ BOX_QUERY = b"\0\0\0\0\0\1\0\0\0\0\0\0\x09_yoke-box\x04_tcp\x05local\0\0\x0c\0\1
 SLOW_TIMERS = f"{{const real = setTimeout; setTimeout = (act, ms, ...more) => real(act, ms < 1000 ? ms : ms * {SLOWDOWN}, ...more)}}"
 
 
-class Admin(Person):
+class Admin(Owner):
+    def __enter__(self) -> "Admin":
+        self.devtools("Page.addScriptToEvaluateOnNewDocument", source=SLOW_TIMERS)
+        return self
+
     def wait(self, what: str, check: object, *_: float) -> object:
         return super().wait(what, check, LIMIT_S)
-
-    def start_site(self, address: str, code: str) -> None:
-        self.devtools("Security.setIgnoreCertificateErrors", ignore=True)
-        self.devtools("Page.addScriptToEvaluateOnNewDocument", source=SLOW_TIMERS)
-        self.open(f"https://{address}/")
-        self.click("#code")
-        self.keys(code, "Enter")
-        self.wait("the result", lambda: self.text("dialog") or self.text("#problem"))
-        true(not self.text("#problem"), f"the site was not started: {self.text('#problem')}")
-        self.wait_text("dialog", "Welcome to yoke")
-        write(self, "Site name", "The Crown")
-        write(self, "New password", "a long secret", "Tab", "a long secret", "Enter")
-        self.wait("no dialog", lambda: self.text("dialog") is None)
-
-    def adopt(self, code: str, name: str, waiting: str) -> None:
-        self.tab("devices")
-        self.wait_text(".waiting-boxes", waiting)
-        self.press("Enter code")
-        write(self, "#adopt-code", code)
-        write(self, "#adopt-name", name, "Enter")
-        self.wait("the result", lambda: self.text("dialog") is None or self.text("dialog form > .form-problem"))
-        equal(self.text("dialog form > .form-problem"), None, f"the problem with adopting {name}")
-
-    def show(self, source: str, screen: str) -> None:
-        self.tab("screens")
-        self.wait_status("live")
-        self.press(screen)
-        self.press(source)
 
 
 @contextlib.contextmanager
@@ -65,12 +40,6 @@ def browse(lab: Lab, desk: Host) -> Iterator[Admin]:
             yield admin
         finally:
             admin.picture(RESULTS / "browser.png")
-
-
-def serve_dhcp(desk: Host, leases: dict[str, str]) -> None:
-    case.need_program("dnsmasq")
-    desk.spawn("dnsmasq", ["dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--port=0", "--leasefile-ro", "--no-ping",
-                           f"--dhcp-range={NET_PREFIX}0,static", *(f"--dhcp-host={mac},{address}" for mac, address in leases.items())])
 
 
 def read_code(pc: Pc, address: str) -> str:

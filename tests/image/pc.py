@@ -75,9 +75,15 @@ class Pc:
         text = f"{settings}ssh_key = {self.key.with_suffix('.key.pub').read_text()}"
         command(["mcopy", "-o", "-i", f"{self.disk}@@1M", "-", "::yoke.txt"], input=text)
 
+    def _ssh_to(self, address: str) -> list[object]:
+        return ["ssh", "-F", "none", "-i", self.key, "-o", "BatchMode=yes", "-o", "IdentitiesOnly=yes", "-o", "StrictHostKeyChecking=no",
+                "-o", "UserKnownHostsFile=/dev/null", f"root@{address}"]
+
     def ssh(self, desk: Host, address: str, script: str) -> str:
-        return desk.run(["ssh", "-F", "none", "-i", self.key, "-o", "BatchMode=yes", "-o", "IdentitiesOnly=yes", "-o", "StrictHostKeyChecking=no",
-                         "-o", "UserKnownHostsFile=/dev/null", f"root@{address}", script]).strip()
+        return desk.run([*self._ssh_to(address), script]).strip()
+
+    def has_login(self, desk: Host, address: str) -> bool:
+        return desk.call([*self._ssh_to(address), "true"], timeout=LIMIT_S).returncode == 0
 
     def start(self) -> "Pc":
         self.monitor.unlink(missing_ok=True)

@@ -18,6 +18,7 @@ CODE_LETTERS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ-"
 GRID = 24  # letters are compared at this many points in each direction
 TEST_PATTERN_BARS = [(1, 0, 0), (0, 1, 0), (1, 1, 0), (0, 0, 1), (1, 0, 1), (0, 1, 1)]
 BRIGHT = bytes(value > 127 for value in range(256))
+MAGENTA = b"\xff\0\xff"
 
 
 def runs(flags: Iterable[bool]) -> list[range]:
@@ -69,6 +70,9 @@ class Picture:
         text = "".join(min(known, key=lambda letter: sum(map(int.__xor__, shape, known[letter]))) for shape in self.largest_letters())
         return text if re.fullmatch(r"\w{4}-\w{4}-\w{4}", text) else None
 
+    def is_magenta(self) -> bool:
+        return self.pixels.translate(BRIGHT).count(MAGENTA.translate(BRIGHT) * 2) > self.width * self.height / 4
+
     def is_test_pattern(self) -> bool:
         """Shapes move over the bars, so most rows of each must have its color."""
         rows = self.rows()
@@ -77,6 +81,11 @@ class Picture:
             if sum(row[at:at + 3].translate(BRIGHT) == bytes(color) for row in rows) < len(rows) / 2:
                 return False
         return True
+
+
+def make_magenta(path: pathlib.Path) -> pathlib.Path:
+    Picture(b"P6\n320 180\n255\n" + MAGENTA * 320 * 180, path).save()
+    return path
 
 
 @functools.cache

@@ -1,21 +1,17 @@
-"""Updates and a factory reset of one PC. Its control server runs on this host, so its clocks run at full speed."""
+"""Updates and a factory reset of one PC."""
 
 import os
 import pathlib
 import shutil
 
-import api
 import updates
-from avahi import start_bus
 from case import equal, true
-from control import Control
-from lab import NET_PREFIX, ROOT, Lab, command
-from pc import IMAGE, LIMIT_S, Pc
-from tv import BRIGHT, Picture
+from lab import ROOT, Lab, command
+from one_box import CODE, OneBox, adopt, show_a_menu
+from pc import IMAGE, LIMIT_S
+from tv import Picture
 
-ADDRESS, CODE = f"{NET_PREFIX}50", "7KQ2-M9XD-4TFB"
 KEY = pathlib.Path(os.environ.get("IMAGE_KEY", ROOT / "update-key.pem"))
-MAGENTA = b"\xff\0\xff"
 DROP_INS = "/etc/systemd/system/yoke-agent@.service.d"
 HELD = "the test holds the update"
 # Stops an update once it has written a megabyte to its partition. The report is repeated, because a kernel message can split it.
@@ -23,14 +19,10 @@ HOLD = f"""until pid=$(pidof -s systemd-import) && grep -qE "^wchar: [0-9]{{7}}"
 kill -STOP $pid && while true; do echo {HELD} >/dev/console; sleep 1; done"""
 
 
-class Site:
+class Site(OneBox):
     def __init__(self, lab: Lab) -> None:
-        self.lab, self.pc = lab, Pc(lab, "updated", 1, is_slowed=False)
-        self.pc.allow_login(f"address = {ADDRESS}/24\ncode = {CODE}\n")
-        self.pc.start()
-        self.control = Control(lab.host("office"), http={})
-        start_bus(self.control.host)
-        self.client = api.Client(self.control.host, api.token(self.control.start()))
+        super().__init__(lab, "updated")
+        self.start()
         self.parts = lab.dir / "parts"
         self.parts.mkdir()
         lab.on_close(lambda: shutil.rmtree(self.parts))
@@ -39,7 +31,6 @@ class Site:
         self.new = f"{release}-{int(built) + 1}"
         self.entry = (self.parts / "conf").read_text().replace(self.old, self.new)
         self.good = self.rebuild()
-        self.box: updates.Updater
 
     def rebuild(self) -> bytes:
         """The image's own update, with the next version."""
@@ -55,12 +46,6 @@ class Site:
         (self.parts / "conf").write_text(entry)
         return updates.pack(self.parts, KEY, self.new)
 
-    def ssh(self, script: str) -> str:
-        return self.pc.ssh(self.control.host, ADDRESS, script)
-
-    def wait_menu(self, name: str) -> None:
-        self.pc.wait_tv(name, lambda tv: tv.pixels.translate(BRIGHT).count(MAGENTA.translate(BRIGHT) * 2) > tv.width * tv.height / 4)
-
     def begin(self, update: bytes) -> None:
         self.ssh(f"systemctl stop 'yoke-agent@{self.box.box}-*'")  # until the restart: emulated video would slow the update
         self.box.update(update)
@@ -71,22 +56,8 @@ class Site:
         return self.pc.wait("has finished the update", self.box.image, pause_s=10)
 
 
-def adopt(site: Site) -> None:
+def show_the_code(site: Site) -> None:
     site.pc.wait_tv("code", lambda tv: tv.code() == CODE)
-    site.client.call("POST", "/boxes", {"code": CODE, "name": "Bar TV", "address": ADDRESS})
-    site.box = updates.Updater(site.client, site.client.call("GET", "/state")["boxes"]["adopted"][0]["id"])
-
-
-def show_a_menu(site: Site) -> None:
-    menu = Picture(b"P6\n320 180\n255\n" + MAGENTA * 320 * 180, site.lab.dir / "menu.png")
-    menu.save()
-    data = menu.path.read_bytes()
-    source = site.box.call("POST", "/nodes", {"type": "files", "name": "Menu", "size": "320x180"})["node"]
-    site.ssh(f"yoke change {source} --frame-rate 2 || [ $? = 75 ]")  # leaves the emulated processor to the update
-    file = site.client.call("POST", f"/sources/{source}/uploads", {"name": "menu.png", "bytes": len(data), "stamp": "1"})["id"]
-    site.client.call("PUT", f"/sources/{source}/uploads/{file}?offset=0", data, Content_Type="application/octet-stream")
-    site.control.switch([site.box.box], source)
-    site.wait_menu("menu")
 
 
 def choose_the_sound_card(site: Site) -> None:
@@ -149,7 +120,7 @@ def reset(site: Site) -> None:
 
 def test_a_box_survives_bad_updates_takes_a_good_one_and_is_reset(lab: Lab) -> None:
     site = Site(lab)
-    for step in (adopt, choose_the_sound_card, show_a_menu, interrupt_an_installation, install_a_damaged_root,
+    for step in (show_the_code, adopt, choose_the_sound_card, show_a_menu, interrupt_an_installation, install_a_damaged_root,
                  install_a_failing_agent, install_a_good_update, reset):
         step(site)
 

@@ -146,6 +146,6 @@ STAGES = [
     Stage("sandbox-on-armhf", "make devices-armhf", "devices-armhf",
           f"{CORE} src/media/* src/screen/* src/encoder/* systemd/* tests/devices/* tests/cross/* tests/lab/* tests/lib/*", long=True),
     # Alone, because its emulated boxes need both processors.
-    Stage("image", "make image-test TESTS='{tests}'", "image-test", f"src/* {RIGS} {INSTALLED} image/* tests/image/*",
+    Stage("image", "make image-test TESTS='{tests}'", "image-test", f"src/* {RIGS} {INSTALLED} image/* tests/image/* tests/browser/*.py",
           long=True, **suite("tests/image", has_pauses=False), waits_for="*"),
 ]
