@@ -11,7 +11,8 @@
 #include "core/wire/auth.h"
 
 #define WEB_UI_PORT 9755
-#define SIGNS_WITH "signs with " /* in the report of 0.3.0, its only way to name its key */
+/* In the report of 0.3.0, which has no other way to name its key. */
+#define SIGNS_WITH "ok      key       signs with "
 
 static struct in_addr address_of(const struct yk_ballot *ballot)
 {
