@@ -41,7 +41,7 @@ function clockBars() {
 /** @typedef {{id: string, name: string, recommission: boolean, problem: string | null}} BoxClock */
 
 const USE_OWN_TIME = "Use this device's time";
-const canSetSiteTime = () => isAdmin() && model.boxes?.adopted.length > 0;
+const canSetSiteTime = () => Boolean(model.me) && isAdmin() && model.boxes?.adopted.length > 0;
 
 /** @param {BoxClock} box */
 function boxClockRow({ name, recommission, problem }) {
