@@ -175,7 +175,7 @@ onChange((what, row) => {
 function renderBars(list, bars) {
   const create = ({ text, isGrave, actions = {} }) => nest(make("p", isGrave ? "alert covers grave" : "alert covers"),
     make("span", "", text), ...Object.entries(actions).map(([label, act]) => button(label, act)));
-  setRows(list, bars, (bar) => [bar.request, bar.text].join(), create, () => {});
+  setRows(list, bars, (bar) => [bar.request, bar.text, ...Object.keys(bar.actions ?? {})].join(), create, () => {});
 }
 
 // ---- head and tabs
