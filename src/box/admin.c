@@ -235,7 +235,7 @@ static bool execute(struct yk_box_state *state, const struct yk_box_request *req
         state->key = request->key;
         return yk_box_state_save(state, why);
     case YK_BOX_START_SITE:
-        return yk_first_box_start(state, request, reply, why);
+        return yk_box_restore_check_finished(why) && yk_first_box_start(state, request, reply, why);
     case YK_BOX_TIME:
         return yk_box_time_execute(request, reply) ||
                yk_refuse(why, YK_EXIT_NO, "%s", reply->error);

@@ -13,6 +13,14 @@
 #include "box/link/restore_files.h"
 #include "box/site.h"
 
+#define JOINING_FILE YK_BOX_STATE_FOLDER "/joining" /* the database may be here without its key */
+
+bool yk_box_restore_check_finished(struct yk_refusal *why)
+{
+    return !yk_file_is_there(JOINING_FILE) ||
+           yk_refuse(why, YK_EXIT_NO, "A restore was interrupted. Choose Continue a site again.");
+}
+
 bool yk_box_invite(struct yk_box_reply *reply, struct yk_refusal *why)
 {
     /* Named, so that a second key from an interrupted rotation is no obstacle. */
@@ -119,8 +127,12 @@ static bool take_over(struct yk_box_state *state, const struct yk_box_request *r
     yk_box_site_leave();
     state->stage = YK_BOX_WAITING;
     state->site = YK_BOX_SITE_STARTED;
-    return yk_box_state_save(state, why) && install(why) &&
-           (token == NULL || yk_box_run(&join, why));
+    if (!yk_box_state_save(state, why) || !yk_box_write_file(JOINING_FILE, "", why) ||
+        !install(why) || (token != NULL && !yk_box_run(&join, why))) {
+        return false;
+    }
+    unlink(JOINING_FILE);
+    return true;
 }
 
 static bool repair(struct yk_refusal *why)

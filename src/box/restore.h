@@ -9,5 +9,7 @@ bool yk_box_restore_receive(const struct yk_box_request *request, struct yk_refu
 /* Safe to repeat, also after a power cut. */
 bool yk_box_restore(struct yk_box_state *state, const struct yk_box_request *request,
                     struct yk_box_reply *reply, struct yk_refusal *why);
+/* Refuses while a plain start would give a restored site the wrong key. */
+bool yk_box_restore_check_finished(struct yk_refusal *why);
 /* The other boxes' part: replies with the token of this box's site. */
 bool yk_box_invite(struct yk_box_reply *reply, struct yk_refusal *why);

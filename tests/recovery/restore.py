@@ -178,6 +178,22 @@ def test_a_power_cut_at_each_step_lets_nobody_in_and_can_be_repeated(lab):
     owner.expect_managed(bar)
 
 
+def test_an_unfinished_join_blocks_a_plain_start_and_an_old_box_key_still_votes(lab):
+    office, bar, spare = (new_box(lab, name) for name in ("office", "bar", "spare"))
+    owner = Owner(lab, office, bar)
+    backup = edited(lab, owner.download(), f"""
+        UPDATE records SET value = json_set(value, '$.old_secret', (SELECT value ->> 'secret' FROM records WHERE kind = 'box_secrets'))
+        WHERE kind = 'boxes'; UPDATE records SET value = json_set(value, '$.secret', '{"ab" * 32}') WHERE kind = 'box_secrets'""")
+    destroy(office)
+    obstacle = spare.etc / "site.psk"
+    spare.systemd.before_command = lambda line: obstacle.mkdir() if line.startswith("disable") else None
+    expect_refusal(owner.restore(spare, backup), "yoke join")
+    spare.systemd.before_command = lambda _: None
+    obstacle.rmdir()
+    expect_refusal(owner.start(spare), "Continue a site again")
+    equal((owner.start(spare, restore=True).get("error"), site_key(spare)), (None, site_key(bar)), "the error and the key")
+
+
 def test_a_first_box_restores_its_damaged_database(lab):
     office, bar = new_box(lab, "office"), new_box(lab, "bar")
     owner = Owner(lab, office, bar)

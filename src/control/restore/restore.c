@@ -216,12 +216,19 @@ static void hold_vote(struct restore *restore)
                           yk_text_of(yk_archive_record(backup, "hosts", id), "address"));
         yk_box_search_add(search, id, yk_text_of(record, "address"));
     }
-    for (size_t i = 0; secret.hex[0] != '\0' && i < search->count; i++) {
-        struct yk_ballot *ballot = &restore->ballots[count];
+    for (const struct yk_waiting_box *box = search->boxes; box < search->boxes + search->count;
+         box++) {
+        /* The second is for a box that had not been given its new key yet. */
+        const struct yk_box_key secrets[] = {
+            secret, yk_box_secret_read(yk_archive_record(backup, YK_BOXES, box->id), "old_secret")};
 
-        ballot->box = search->boxes[i];
-        ballot->may_vote = !has_rotated || is_listed(restore, ballot->box.id);
-        count += yk_box_key_derive(&ballot->key, &secret, ballot->box.id, &(struct yk_refusal){0});
+        for (size_t i = 0; i < 2 && secrets[i].hex[0] != '\0' && count < YK_SEARCH_MAX; i++) {
+            struct yk_ballot *ballot = &restore->ballots[count];
+
+            ballot->box = *box;
+            ballot->may_vote = !has_rotated || is_listed(restore, box->id);
+            count += yk_box_key_derive(&ballot->key, &secrets[i], box->id, &(struct yk_refusal){0});
+        }
     }
     yk_canvass_ask(restore->ballots, count);
     for (size_t i = 0; i < count; i++) {
@@ -253,9 +260,9 @@ static bool check_vote(const struct restore *restore, struct yk_refusal *why)
         if (at->serves_web_ui && strcmp(at->box.id, restore->order.box) != 0 &&
             (at->may_vote || is_member(restore, at))) {
             return yk_refuse(why, YK_EXIT_NO,
-                             "The site's control server still runs on %s, at https://%s:9755. Use "
-                             "that one, or switch that box off and try again.",
-                             name_of(restore, at->box.id), at->box.address);
+                             "The site's control server still runs on %s. Use that one, or switch "
+                             "that box off and try again.",
+                             name_of(restore, at->box.id));
         }
         yk_append(voters, sizeof voters, ", ", "%s at %s has key %s", name_of(restore, at->box.id),
                   at->box.address, at->fingerprint);

@@ -26,7 +26,7 @@ const setupPart = (id) => /** @type {HTMLInputElement} */ (document.getElementBy
  * @param {RequestInit} options
  * @returns {Promise<SetupReply>}
  */
-async function askBox(path, options) {
+async function askSetup(path, options) {
   try {
     return await (await fetch(path, options)).json();
   } catch {
@@ -40,7 +40,7 @@ async function askBox(path, options) {
  */
 function postStart(progress, members = {}) {
   setupPart("progress").textContent = progress + " This can take a minute.";
-  return askBox("start", { method: "POST", body: JSON.stringify({ code: setupPart("code").value, time: Math.round(Date.now() / 1000), ...members }) });
+  return askSetup("start", { method: "POST", body: JSON.stringify({ code: setupPart("code").value, time: Math.round(Date.now() / 1000), ...members }) });
 }
 
 /** @returns {Promise<SetupReply>} */
@@ -50,7 +50,7 @@ async function uploadBackup() {
   if (!file?.size) return { error: file ? "This file is empty. Choose another backup." : "Choose the backup file." };
   for (let offset = 0; offset < file.size; offset += PIECE_BYTES) {
     setupPart("progress").textContent = `Sending the backup: ${Math.round(100 * offset / file.size)}%`;
-    const reply = await askBox(`backup?offset=${offset}`, { method: "PUT", headers, body: file.slice(offset, offset + PIECE_BYTES) });
+    const reply = await askSetup(`backup?offset=${offset}`, { method: "PUT", headers, body: file.slice(offset, offset + PIECE_BYTES) });
     if (reply.error) return reply;
   }
   return {};
