@@ -38,3 +38,8 @@ def test_a_backup_continues_the_site_and_the_new_box_replaces_the_old_one(lab):
         person.keys(spare.code, "Enter")
         person.wait("the advice on tablets", lambda: "Each tablet" in person.run("return byId('notices').textContent"))
         equal(person.run("return model.screens.get(arguments[0]).name", spare.id), "Office", "the new screen's name")
+
+        person.run("replaceAllKeys()")
+        person.press("Replace all keys")
+        person.wait("the end", lambda: "All keys were replaced" in person.run("return byId('notices').textContent"))
+        equal("lost or stolen" in person.run("return byId('notices').textContent"), False, "the offer afterwards")

@@ -85,12 +85,14 @@ function renderSetup() {
   }
   setupPart("summary").replaceChildren(...(checkedBackup ? summaryOf(checkedBackup) : []));
   setupPart("again").hidden = !checkedBackup;
+  setupPart("start").classList.toggle("primary", !checkedBackup?.question);
   setupPart("start").textContent = mode === "start" ? "Start the site" : !checkedBackup ? "Check the backup"
     : checkedBackup.question ? "Continue with a new site key" : "Continue the site";
 }
 
 function forgetCheck() {
   checkedBackup = null;
+  setupPart("problem").textContent = "";
   renderSetup();
 }
 

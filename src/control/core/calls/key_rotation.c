@@ -61,9 +61,14 @@ static json_t *progress(enum step step)
 static void finish(struct yk_control *control, const char *problem)
 {
     bool is_done = problem[0] == 0;
+    json_t *lost = yk_record(control, YK_KEY_ROTATION, "lost");
     json_t *row = new_row(control, yk_record(control, YK_KEY_ROTATION, "who"),
                           is_done ? "replaced the site key" : "could not replace the site key");
 
+    if (is_done && lost != NULL && json_object_get(lost, "done_ms") == NULL) {
+        json_object_set_new(lost, "done_ms", json_integer(yk_control_wall_ms(control)));
+        yk_record_save(control, YK_KEY_ROTATION, "lost");
+    }
     yk_box_log(control, row, is_done ? NULL : problem);
     set_status(control, json_pack("{s:s, s:o, s:I}", "state", is_done ? "done" : "failed", "text",
                                   yk_text_value(problem), "ended_ms", yk_control_wall_ms(control)));
@@ -234,8 +239,8 @@ static void await_locks(struct yk_control *control, struct yk_key_rotation *rota
     if (locks == YK_LOCK_DONE) {
         begin_step(control, rotation, CHECK);
     } else if (locks == YK_LOCK_STALLED) {
-        FAIL(rotation, "some boxes are not yet locked; turn them on, update them, or remove all "
-                       "devices of a box that is gone");
+        FAIL(rotation, "some boxes were not yet locked; they must be on and up to date, or have "
+                       "all their devices removed");
     }
 }
 

@@ -5,7 +5,7 @@
  *                  unlocked (why it has not got it)
  *   box_secrets    site: secret, from which each box's key is derived; previous: secret
  *   key_rotation   status: of the last one, as in the API; who: started it;
- *                  lost: time_ms, box; of the last one that replaced the secret
+ *                  lost: time_ms, box, done_ms; of the last one that replaced the secret
  *   box_update     ID: who, until_ms; at most one
  *   continued      site: time_ms, backup_ms, box, old_box; of the last restore on a box
  *   box_discovery  discovery: waiting, problem; never saved */

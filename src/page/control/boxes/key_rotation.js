@@ -3,35 +3,50 @@
 function replaceAllKeys() {
   openDialog("Replace all keys?", [
     make("p", "", "Do this if the first box, a backup or the recovery code is lost or stolen. Every box listed under Devices gets new keys, so remove a lost one first. Screens keep playing."),
-    make("p", "", "All older backups and the recovery code stop working. Make a new code and download a backup right afterwards.")],
+    make("p", "", "All older backups and the recovery code stop working.")],
   "Replace all keys", () => api("POST", "/key-rotation", { lost: true }), "danger");
+}
+
+/** @returns {string} how far the last replacement of all keys has come; "": there was none */
+function lostKeysText() {
+  /** @type {Record<string, string>} */
+  const CAUSES = { offline: "offline", outdated: "needs an update", failed: "cannot save its key" };
+  const { lost, key_rotation: rotation } = (maySetUp() && model.boxes) || {};
+  const open = adoptedBoxes().filter(({ unlocked }) => unlocked).map(({ name, unlocked }) => `${nameText(name)} (${CAUSES[unlocked] ?? unlocked})`);
+  if (!lost) {
+    return "";
+  }
+  if (lost.done_ms) {
+    return `All keys were replaced on ${formatTime(lost.done_ms / 1000, { dateStyle: "medium" })}. Download a new backup, and give every account a new password or sign-in link. ` +
+      "Change the mail password, the webhook and the lost box's camera passwords. On tablets, remove its certificate authority.";
+  }
+  return rotation?.state === "running" ? "Replacing all keys."
+    : open.length > 0 ? `The lost keys still work. Not yet locked: ${open.join(", ")}.` : "The lost site key still works. Finish with Replace site key.";
+}
+
+/** @returns {object[]} bars, as in frame.js */
+function lostKeysBars() {
+  const [text, done] = [lostKeysText(), model.boxes?.lost?.done_ms];
+  const close = () => frame.read.add(text);
+  if (!text || (done && (frame.read.has(text) || serverNow() * 1000 > done + CONTINUED_ADVICE_MS))) {
+    return [];
+  }
+  return [{ text, isUrgent: !done && !frame.read.has(text), actions: done ? { Close: close } : { "Site key": () => { location.hash = "setup/key"; close(); } } }];
 }
 
 {
   /** @typedef {{state: "running" | "done" | "failed", step?: number, steps?: number, text?: string, ended_ms?: number}} KeyRotation */
-
-  const dateText = (/** @type {number} */ ms) => new Date(ms).toLocaleDateString(undefined, { dateStyle: "long" });
 
   function confirm() {
     openDialog("Replace the site key?", [make("p", "", "Every box listed under Devices gets the new key, and must be on. Any other host loses access to the site. Screens keep playing.")],
       "Replace", () => api("POST", "/key-rotation", {}));
   }
 
-  function lostText() {
-    /** @type {Record<string, string>} */
-    const CAUSES = { offline: "offline", outdated: "needs an update", failed: "cannot save its key; read its log" };
-    const open = adoptedBoxes().filter(({ unlocked }) => unlocked).map(({ name, unlocked }) => `${nameText(name)} (${CAUSES[unlocked] ?? unlocked})`);
-    const time = model.boxes?.lost?.time_ms;
-    return open.length > 0 ? `Not yet locked: ${open.join(", ")}. The lost keys still work there.`
-      : time ? `Begun on ${dateText(time)}. Give every account a new password or sign-in link, and change the mail password and webhook. On tablets, remove the old box's certificate authority.`
-      : "The first box's disk, a backup and the recovery code each give access to every box.";
-  }
-
   /** @param {KeyRotation} [rotation] */
   function statusText(rotation) {
     switch (rotation?.state) {
       case "running": return `Replacing the key: step ${rotation.step} of ${rotation.steps}. You can leave this page.`;
-      case "done": return `Replaced on ${dateText(rotation.ended_ms)}. The old key no longer works.`;
+      case "done": return `Replaced on ${new Date(rotation.ended_ms).toLocaleDateString(undefined, { dateStyle: "long" })}. The old key no longer works.`;
       case "failed": return `Not finished. ${sentence(rotation.text)} The old key may still work, so press Replace site key again.`;
       default: return "If a box is gone, first remove its screen and sources under Devices.";
     }
@@ -57,8 +72,8 @@ function replaceAllKeys() {
       const rotation = model.boxes?.key_rotation;
       setText(status, statusText(rotation));
       status.classList.toggle("amber", rotation?.state === "failed");
-      setText(lostStatus, lostText());
-      lostStatus.classList.toggle("amber", adoptedBoxes().some(({ unlocked }) => unlocked));
+      setText(lostStatus, lostKeysText() || "The first box's disk, a backup and the recovery code each give access to every box.");
+      lostStatus.classList.toggle("amber", Boolean(model.boxes?.lost && !model.boxes.lost.done_ms));
       [replace, replaceAll].forEach((one) => setUsable(one, rotation?.state !== "running"));
     },
   });

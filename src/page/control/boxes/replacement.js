@@ -112,7 +112,7 @@ const boxReplacement = (() => {
       const answer = await askBox("POST", box, "/replacement", {});
       return answer.error && showFormError(dialog, answer);
     }), { hidden: true });
-    const hint = make("p", "quiet", "Each device keeps its name, rooms and presets. This continues if you close the page. Done clears the restored ones from this list.");
+    const hint = make("p", "quiet", "Each device keeps its name, rooms and presets. This continues if you close the page. Done removes the devices that have returned from this list, even if they lack a login or files.");
     const dialog = openDialog("Replacement of " + screenName(box), [hint, list], "Done", () => askBox("DELETE", box, "/replacement"));
     dialog.classList.add("replacement");
     setText(dialog.querySelector("form > .toolbar > .button"), "Close");

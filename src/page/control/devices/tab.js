@@ -116,5 +116,5 @@
   }
 
   ["screens", "sources", "displays", "previews"].forEach((part) => redirect("setup/" + part, "devices"));
-  addTab({ id: "devices", title: "Devices", may: () => hasRole("operator"), badge: () => waitingBadge(), bars: () => [...continuedBars(), ...boxAuthority.bars()], deviceHref, build, render, hide });
+  addTab({ id: "devices", title: "Devices", may: () => hasRole("operator"), badge: () => waitingBadge(), bars: () => [...continuedBars(), ...lostKeysBars(), ...boxAuthority.bars()], deviceHref, build, render, hide });
 }
