@@ -62,6 +62,7 @@ def test_a_new_box_continues_the_site_in_another_subnet(lab):
     for box in (bar, patio):
         owner.expect_managed(box)
     equal([owner.state()["boxes"]["continued"][member] for member in ("box", "old_box")], [spare.id, office.id], "the record")
+    true(f"restored the site on {spare.id}" in str(owner.api.call("GET", "/log")), "the log")
     owner.replace(office, spare)
 
     office.host.plug()

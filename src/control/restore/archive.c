@@ -104,6 +104,15 @@ static json_t *end_unfinished(const struct yk_archive *archive, json_int_t now_m
     return changes;
 }
 
+static json_t *new_row(const struct yk_archive *archive, const char *box, json_int_t now_ms)
+{
+    return json_pack("{s:f, s:n, s:n, s:n, s:n, s:s, s:I, s:[], s:b, s:n, s:s+}", "time",
+                     (double)now_ms / 1000, "account", "panel", "surface", "address", "what",
+                     "backup", "request", now_ms > archive->time_ms ? now_ms : archive->time_ms + 1,
+                     "lines", "past_lock", false, "sender", "summary", "restored the site on ",
+                     box);
+}
+
 bool yk_archive_revive(struct yk_archive *archive, json_t *boxes, const char *box,
                        const char *old_box, struct yk_refusal *why)
 {
@@ -115,7 +124,8 @@ bool yk_archive_revive(struct yk_archive *archive, json_t *boxes, const char *bo
                         json_pack("{s:I, s:I, s:s, s:s?}", "time_ms", now_ms, "backup_ms",
                                   archive->time_ms, "box", box, "old_box", old_box));
 
-    json_t *job = json_pack("{s:o}", "records", changes);
+    json_t *job = json_pack("{s:o, s:{s:o}}", "records", changes, "log", "row",
+                            new_row(archive, box, now_ms));
 
     archive->store.now.wall_ms = now_ms;
     yk_store_do(&archive->store, job, why);
