@@ -110,7 +110,7 @@ static bool refresh_waiting(struct yk_box_state *state, struct yk_refusal *why)
 
 static bool refresh(struct yk_box_state *state, struct yk_refusal *why)
 {
-    bool good = yk_box_rescue_take(state, why) &&
+    bool good = yk_box_rescue_load(state, why) &&
                 (state->stage == YK_BOX_ADOPTED ? yk_box_settings_drop_code(why)
                                                 : refresh_waiting(state, why));
 

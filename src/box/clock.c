@@ -92,7 +92,7 @@ bool yk_box_configure_time(const char *server, struct yk_refusal *why)
 
 /* Another box may be synchronized to a wrong first box, so it takes any time. On the first box,
  * chrony would undo the step. */
-static bool take_time(int64_t time_s, bool is_first, struct yk_box_reply *reply)
+static bool apply_time(int64_t time_s, bool is_first, struct yk_box_reply *reply)
 {
     struct yk_refusal why;
 
@@ -125,7 +125,7 @@ bool yk_box_time_execute(const struct yk_box_request *request, struct yk_box_rep
     bool is_first = yk_wired_is_local(request->origin.address);
 
     if (!yk_box_arguments_read(&given, table, request->arguments, reply) ||
-        (given.time.number != 0 && !take_time(given.time.number, is_first, reply))) {
+        (given.time.number != 0 && !apply_time(given.time.number, is_first, reply))) {
         return false;
     }
     if (yk_file_is_there(RESTORED_FILE) && is_synchronized()) {

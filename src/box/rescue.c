@@ -22,7 +22,7 @@ static bool mark_used(const struct yk_box_code *code, struct yk_refusal *why)
     return code->text[0] == '\0' || yk_box_write_file(USED_PATH(code), "", why);
 }
 
-bool yk_box_rescue_take(struct yk_box_state *state, struct yk_refusal *why)
+bool yk_box_rescue_load(struct yk_box_state *state, struct yk_refusal *why)
 {
     struct yk_box_settings settings;
 

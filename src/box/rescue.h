@@ -4,7 +4,7 @@
 #include "box/state.h"
 
 /* Saves that code as `state->rescue`, unless the box has used it before. */
-bool yk_box_rescue_take(struct yk_box_state *state, struct yk_refusal *why);
+bool yk_box_rescue_load(struct yk_box_state *state, struct yk_refusal *why);
 bool yk_box_rescue_is_proof(const struct yk_box_state *state, const struct yk_box_request *request);
 /* Ends the rescue code for good, and saves the state. */
 bool yk_box_rescue_end(struct yk_box_state *state, struct yk_refusal *why);

@@ -113,8 +113,8 @@ static bool install(struct yk_refusal *why)
 }
 
 /* The database comes before the key: without its owner, the box's code alone would open the site. */
-static bool take_over(struct yk_box_state *state, const struct yk_box_request *request,
-                      const char *token, struct yk_refusal *why)
+static bool continue_site(struct yk_box_state *state, const struct yk_box_request *request,
+                          const char *token, struct yk_refusal *why)
 {
     struct yk_run join = {.argv = {"yoke", "join", "--interface", request->origin.interface},
                           .input = token};
@@ -156,7 +156,7 @@ bool yk_box_restore(struct yk_box_state *state, const struct yk_box_request *req
 
     const char *token = json_string_value(json_object_get(reply->result, "token"));
     bool good =
-        state->stage == YK_BOX_ADOPTED ? repair(why) : take_over(state, request, token, why);
+        state->stage == YK_BOX_ADOPTED ? repair(why) : continue_site(state, request, token, why);
 
     yk_box_reply_clear(reply); /* the token must not reach the browser */
     if (!good || !yk_first_box_start(state, request, reply, why)) {

@@ -15,7 +15,7 @@ struct yk_tv_watch {
     yk_time awaited_since; /* the first of them since a TV was last seen or switched off; 0: none */
 };
 
-struct yk_tv_sight {
+struct yk_tv_facts {
     bool is_connected, is_absent; /* neither: the player cannot tell */
     bool is_paired;
     enum yk_display_type control;
@@ -24,5 +24,5 @@ struct yk_tv_sight {
 
 /* Returns the display's faults and warnings, including that of yk_power_fault. Call it after each
  * change, and every few seconds. */
-yk_faults yk_tv_watch_update(struct yk_tv_watch *watch, const struct yk_tv_sight *sight,
+yk_faults yk_tv_watch_update(struct yk_tv_watch *watch, const struct yk_tv_facts *facts,
                              yk_time now);

@@ -320,16 +320,16 @@ static void observe_power(struct yk_agent_node *node, const struct yk_driver_tra
 void yk_agent_display_observe(struct yk_agent_node *node, const struct yk_driver_traits *driver)
 {
     struct yk_agent_display *display = &node->display;
-    struct yk_tv_sight sight = {.is_connected = yk_tv_is_set(&driver->traits.tv),
+    struct yk_tv_facts facts = {.is_connected = yk_tv_is_set(&driver->traits.tv),
                                 .is_absent = driver->lacks_tv,
                                 .is_paired = display->is_paired};
 
     observe_power(node, driver);
     if (display->control != NULL) {
-        sight.control = display->control->type;
-        sight.power = &display->control->machine;
+        facts.control = display->control->type;
+        facts.power = &display->control->machine;
     }
-    display->faults = yk_tv_watch_update(&display->watch, &sight, uv_hrtime());
+    display->faults = yk_tv_watch_update(&display->watch, &facts, uv_hrtime());
 }
 
 /* This begins before a value is saved, so the announcement that confirms it already tells its

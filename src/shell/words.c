@@ -69,7 +69,7 @@ bool yk_words_add_web_ui(struct yk_words *words, enum yk_topic topic, const char
 {
     if (strcmp(line, words->web_ui) != 0) {
         snprintf(words->web_ui, sizeof words->web_ui, "%s", line);
-        words->web_ui_until = now + YK_WORDS_NEWS_TIME;
+        words->web_ui_until = now + YK_WORDS_CHANGE_TIME;
         words->topic = 0; /* the driver needs a new text */
     }
     return line[0] != '\0' && !words->is_quiet &&

@@ -8,7 +8,7 @@
 
 #define YK_WORDS_DELAY (3 * YK_SECOND) /* without a picture, until the screen says why */
 
-#define YK_WORDS_NEWS_TIME (60 * YK_SECOND) /* for a new address of the web UI */
+#define YK_WORDS_CHANGE_TIME (60 * YK_SECOND) /* for a new address of the web UI */
 #define YK_WORDS_WEB_UI_MAX 160
 
 enum yk_topic {

@@ -50,7 +50,7 @@ static void run(struct snapshot *snapshot, char *sql)
     sqlite3_free(sql);
 }
 
-static struct snapshot take_snapshot(const char *database)
+static struct snapshot make_snapshot(const char *database)
 {
     struct snapshot snapshot = {0};
 
@@ -94,7 +94,7 @@ bool yk_sealing_fill(struct yk_box_request *request, const char *database, struc
 
     yk_owner_begin();
 
-    struct snapshot snapshot = take_snapshot(database);
+    struct snapshot snapshot = make_snapshot(database);
     char *hex = ask(&snapshot, MEMBER(YK_RECOVERY, YK_RECOVERY_CODE, "key"));
     char *number = ask(&snapshot, MEMBER(YK_RECOVERY_COPY, YK_RECOVERY_SEALED, "counter"));
     int64_t counter = number != NULL ? strtoll(number, NULL, 10) : 0;

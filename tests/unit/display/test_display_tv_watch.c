@@ -13,21 +13,21 @@
 
 static struct power_rig rig;
 static struct yk_tv_watch watch;
-static struct yk_tv_sight sight;
+static struct yk_tv_facts facts;
 
 /* A paired screen without a TV. */
 static void start(enum yk_display_type control)
 {
     power_rig_open(&rig, (struct power_model){0}, control != YK_DISPLAY_BY_DRIVER, 1);
     watch = (struct yk_tv_watch){0};
-    sight = (struct yk_tv_sight){
+    facts = (struct yk_tv_facts){
         .is_absent = true, .is_paired = true, .control = control, .power = &rig.machine};
 }
 
 static void plug(bool is_connected)
 {
-    sight.is_connected = is_connected;
-    sight.is_absent = !is_connected;
+    facts.is_connected = is_connected;
+    facts.is_absent = !is_connected;
 }
 
 static yk_faults run(yk_time duration)
@@ -36,7 +36,7 @@ static yk_faults run(yk_time duration)
 
     for (yk_time passed = 0; passed < duration; passed += YK_SECOND) {
         power_rig_run(&rig, YK_SECOND);
-        faults = yk_tv_watch_update(&watch, &sight, rig.now);
+        faults = yk_tv_watch_update(&watch, &facts, rig.now);
     }
     return faults;
 }
@@ -54,9 +54,9 @@ static bool stays(yk_time duration, yk_faults faults)
 START_TEST(a_missing_tv_alone_is_a_warning_and_only_while_paired)
 {
     start(YK_DISPLAY_BY_DRIVER);
-    sight.power = NULL;
+    facts.power = NULL;
     STAYS(YK_HOUR, WARNING);
-    sight.is_paired = false;
+    facts.is_paired = false;
     STAYS(YK_HOUR, NOTHING);
 }
 END_TEST
@@ -100,9 +100,9 @@ START_TEST(a_tv_that_leaves_cec_too_is_in_standby_unless_switching_on_fails)
     plug(false);
     rig.model.broken = YK_FAULT_DISPLAY_UNREACHABLE;
     STAYS(YK_HOUR, WARNING);
-    sight.control = YK_DISPLAY_BY_PJLINK; /* which does not need the cable */
+    facts.control = YK_DISPLAY_BY_PJLINK; /* which does not need the cable */
     STAYS(YK_SECOND, YK_FAULTS(YK_FAULT_NO_TV, YK_FAULT_DISPLAY_UNREACHABLE));
-    sight.control = YK_DISPLAY_BY_CEC;
+    facts.control = YK_DISPLAY_BY_CEC;
     power_rig_set(&rig, YK_POWER_OFF);
     STAYS(YK_HOUR, NOTHING);
     power_rig_set(&rig, YK_POWER_ON);
@@ -130,11 +130,11 @@ START_TEST(no_alert_without_display_control_a_source_or_knowledge_of_the_port)
     STAYS(YK_HOUR, NOTHING);
 
     start(YK_DISPLAY_BY_COMMAND);
-    sight.is_paired = false;
+    facts.is_paired = false;
     power_rig_set(&rig, YK_POWER_ON);
     STAYS(YK_HOUR, NOTHING);
-    sight.is_paired = true;
-    sight.is_absent = false;
+    facts.is_paired = true;
+    facts.is_absent = false;
     STAYS(YK_HOUR, NOTHING);
 }
 END_TEST

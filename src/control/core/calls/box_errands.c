@@ -148,7 +148,7 @@ bool yk_box_job_is_errand(const struct yk_control *control, uint64_t number)
     return number != 0 && find_job(control, number) != NULL;
 }
 
-static enum yk_errand_outcome judge(const struct yk_box_result *result)
+static enum yk_errand_outcome outcome_of(const struct yk_box_result *result)
 {
     if (result->outcome != YK_BOX_REFUSED) {
         return result->outcome == YK_BOX_DONE ? YK_ERRAND_DONE : YK_ERRAND_SILENT;
@@ -169,7 +169,8 @@ void yk_box_errands_job_ended(struct yk_control *control, const struct yk_box_re
         memcpy(result.reply.error, results->problem, sizeof result.reply.error);
     }
 
-    enum yk_errand_outcome outcome = results->problem[0] != 0 ? YK_ERRAND_REFUSED : judge(&result);
+    enum yk_errand_outcome outcome =
+        results->problem[0] != 0 ? YK_ERRAND_REFUSED : outcome_of(&result);
 
     attempt->pause =
         outcome == YK_ERRAND_DONE ? 0

@@ -31,7 +31,7 @@ static json_int_t copy_number(const struct yk_control *control, const char *key,
 }
 
 /* Moves the boxes that hold the newest copy out of `boxes`, and returns how many those are. */
-static size_t take_holders(const struct yk_control *control, json_t *boxes, bool *has_other_disk)
+static size_t remove_holders(const struct yk_control *control, json_t *boxes, bool *has_other_disk)
 {
     json_int_t counter = copy_number(control, YK_RECOVERY_SEALED, "counter");
     size_t count = 0;
@@ -57,7 +57,7 @@ json_t *yk_recovery_view(const struct yk_control *control)
     bool has_key = state == YK_RECOVERY_READY || state == YK_RECOVERY_USED, has_other_disk = false;
     json_t *missing = yk_boxes_adopted(control);
     bool has_boxes = json_array_size(missing) > 0;
-    size_t holders = has_key ? take_holders(control, missing, &has_other_disk) : 0;
+    size_t holders = has_key ? remove_holders(control, missing, &has_other_disk) : 0;
     bool needs_backup = has_key && !has_other_disk;
     const char *notice = states[state].notice;
 
