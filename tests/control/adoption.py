@@ -13,7 +13,7 @@ from collections.abc import Callable
 import agent
 import api
 import case
-from api import Client, until
+from api import Client
 from avahi import need_avahi, start_avahi, start_bus
 from box_host import PORT, BoxHost
 from case import equal, exits, refused, true
@@ -78,7 +78,8 @@ def test_a_discovered_box_is_adopted_by_its_code_and_no_secret_is_shown(lab: Lab
     boss = Client(control.host, api.token(control))
     stream = boss.call("GET", "/events")
     start_avahi(control.host)
-    until(stream, boxes={"id": "discovery", "waiting": [], "problem": None, "adopted": []})
+    empty = {"id": "discovery", "waiting": [], "problem": None, "adopted": []}
+    next(event for event in stream if empty.items() <= event.get("boxes", {}).items())
     refused(control.yoke("adopt", CODE, "--name", "Lobby"), 1, "no box is waiting")
     boot_announced(control, box, other)
     true(f"{box.id}  {box.host.address}\n" in control.yoke("adopt").out, "the list")
