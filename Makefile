@@ -198,8 +198,8 @@ control-test: ## test: test the control server's API and panel protocols with th
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/control/run $(TESTS)
 
 recovery-test: ## test: break sites of boxes, and recover them without a shell
-	$(Q)tools/deps control-test
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(TEST_PRELOADS)
+	$(Q)tools/deps control-test browser
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(TEST_PRELOADS) $(if $(if $(TESTS),$(filter page_% drill%,$(TESTS)),all),$(BUILD)/browser/node_modules)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/recovery/run $(TESTS)
 
 venue-test: ## test: test appliance racks, screen settings, displays, schedules and alerts with real programs

@@ -56,7 +56,7 @@ def lab(release: int) -> Stage:
 
 
 CONTROL = f"{CODE} {RIGS} systemd/* image/* tests/control/*"
-RECOVERY = f"{CONTROL} tests/recovery/* tests/upgrade/releases/*"
+RECOVERY = f"src/* {RIGS} systemd/* image/* tests/recovery/* tests/upgrade/releases/*"
 RECOVERY_BASICS = "replacement.a_new_box_gets stolen.nothing_on surroundings.a_tablet"
 VENUE = f"{CODE} {RIGS} systemd/* tests/venue/*"
 RELAY = f"{CODE} {RIGS} tests/relay/* tests/upgrade/*"
@@ -109,7 +109,7 @@ STAGES = [
     Stage("browser", "make browser TESTS='{tests}'", "browser", BROWSER, **suite("tests/browser"), nice=0,
           waits_for="scale sim"),
     # In the background, because it mostly waits for boxes to start and to fall silent.
-    Stage("recovery-basics", "make recovery-test TESTS='{tests}'", "control-test", RECOVERY, default=RECOVERY_BASICS,
+    Stage("recovery-basics", "make recovery-test TESTS='{tests}'", "control-test browser", RECOVERY, default=RECOVERY_BASICS,
           **suite("tests/recovery"), nice=0),
     Stage("control", "make control-test TESTS='{tests}'", "control-test", CONTROL, **suite("tests/control")),
     Stage("venue", "make venue-test TESTS='{tests}'", "control-test venue-test", VENUE, **suite("tests/venue")),
@@ -126,7 +126,7 @@ STAGES = [
     Stage("check-instrumented", f"make {SAN} check STAGES='{{tests}}'", "ci", scans="*", long=True),
     Stage("control-instrumented", f"make {SAN} control-test TESTS='{{tests}}'", "control-test", CONTROL, long=True,
           **suite("tests/control", has_pauses=False)),
-    Stage("recovery-instrumented", f"make {SAN} recovery-test TESTS='{{tests}}'", "control-test", RECOVERY, long=True,
+    Stage("recovery-instrumented", f"make {SAN} recovery-test TESTS='{{tests}}'", "control-test browser", RECOVERY, long=True,
           **suite("tests/recovery", has_pauses=False)),
     Stage("venue-instrumented", f"make {SAN} venue-test TESTS='{{tests}}'", "control-test venue-test", VENUE, long=True,
           **suite("tests/venue", has_pauses=False)),
@@ -150,7 +150,7 @@ STAGES = [
     Stage("mixed-site", "tests/upgrade/mixed/run {tests}", "deb screen-test", UPGRADE, long=True, goals=UPGRADE_PROGRAMS,
           **suite("tests/upgrade/mixed")),
     Stage("relay", "make relay-test TESTS='{tests}'", "relay-test", RELAY, long=True, **suite("tests/relay")),
-    Stage("recovery", "make recovery-test TESTS='{tests}'", "control-test", RECOVERY, long=True, **suite("tests/recovery")),
+    Stage("recovery", "make recovery-test TESTS='{tests}'", "control-test browser", RECOVERY, long=True, **suite("tests/recovery")),
     Stage("sandbox-on-armhf", "make devices-armhf", "devices-armhf",
           f"{CORE} src/media/* src/screen/* src/encoder/* systemd/* tests/devices/* tests/cross/* tests/lab/* tests/lib/*", long=True),
     # Alone, because its emulated boxes need both processors.

@@ -27,6 +27,7 @@ def test_the_page_offers_a_new_authority_after_a_move(lab):
         admin.devtools("Security.setIgnoreCertificateErrors", ignore=True)
         admin.open(link)
         admin.wait_status("live")
+        admin.wait("that the box is heard at its new address", lambda: admin.run("return model.screens.get(arguments[0]).host", box.id) == MOVED)
         admin.tab(f"devices/{box.id}")
         admin.wait_text(".box-panel", "Control server Runs on this box Host name")
         admin.wait_text(".box-panel", box.state()["mac"])
