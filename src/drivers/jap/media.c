@@ -64,22 +64,36 @@ static bool check_pair(const struct yk_jap_media *media, const char *encoded,
                      encoded);
 }
 
-static bool read_channel(struct yk_jap_media *media, const struct yk_json *json,
-                         struct yk_refusal *why)
+/* If the member is absent, `out` keeps its value. */
+static bool read_number(uint16_t *out, const struct yk_json *json, const char *name,
+                        struct yk_refusal *why)
 {
-    size_t token = yk_json_member(json, 0, "channel");
+    size_t token = yk_json_member(json, 0, name);
     uint64_t channel;
 
     if (token == 0) {
-        return yk_member_missing("media", "channel", "the encoder's channel, such as 7", why);
+        return true;
     }
     if (!yk_json_get_uint(json, token, &channel) || channel > YK_JAP_CHANNEL_MAX) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.channel: %s is not a channel; use an integer from 0 to %d",
+                         "media.%s: %s is not a channel; use an integer from 0 to %d", name,
                          YK_ANNOUNCED(json, token), YK_JAP_CHANNEL_MAX);
     }
-    media->channel = (uint16_t)channel;
+    *out = (uint16_t)channel;
     return true;
+}
+
+static bool read_channels(struct yk_jap_media *media, const struct yk_json *json,
+                          struct yk_refusal *why)
+{
+    if (yk_json_member(json, 0, "channel") == 0) {
+        return yk_member_missing("media", "channel", "the encoder's channel, such as 7", why);
+    }
+    if (!read_number(&media->channel, json, "channel", why)) {
+        return false;
+    }
+    media->audio_channel = media->channel;
+    return read_number(&media->audio_channel, json, "audio_channel", why);
 }
 
 /* Reads the group; `text` gets it as it was written. */
@@ -112,7 +126,7 @@ static bool read_media(struct yk_jap_media *media, char group[INET_ADDRSTRLEN],
             why, YK_EXIT_CONFIG,
             "media: not an object; example: {\"channel\": 7, \"group\": \"239.92.0.7\"}");
     }
-    if (!read_channel(media, &index, why) || !read_group(media, group, &index, control, why)) {
+    if (!read_channels(media, &index, why) || !read_group(media, group, &index, control, why)) {
         return false;
     }
     snprintf(media->text, sizeof media->text, "channel %u (%u.%u.%u.%u)", media->channel,

@@ -10,6 +10,7 @@
 
 struct yk_jap_media {
     uint16_t channel;
+    uint16_t audio_channel; /* used in Flexible mode; by default `channel` */
     uint8_t group[4];
     char text[YK_JAP_MEDIA_TEXT_MAX]; /* "channel 7 (239.92.0.7)" */
 };

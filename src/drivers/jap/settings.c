@@ -39,6 +39,21 @@ static bool parse_host(struct yk_jap_settings *settings, const json_t *config,
     return true;
 }
 
+static bool parse_mode(enum yk_jap_mode *mode, const json_t *config, struct yk_refusal *why)
+{
+    const json_t *member = json_object_get(config, "mode");
+    const char *name = json_is_string(member) ? json_string_value(member) : "";
+
+    *mode = strcmp(name, "unified") == 0    ? YK_JAP_UNIFIED
+            : strcmp(name, "flexible") == 0 ? YK_JAP_FLEXIBLE
+                                            : YK_JAP_MODE_AUTO;
+    return member == NULL || *mode != YK_JAP_MODE_AUTO ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     JSON_PATH ".mode: %s is not a mode; use \"unified\" or \"flexible\", or "
+                               "remove it to have the mode detected",
+                     YK_SHOWN(member));
+}
+
 /* Refuses a screen's member on a source. */
 static bool is_absent(const json_t *config, const char *name, struct yk_refusal *why)
 {
@@ -52,13 +67,16 @@ static bool is_absent(const json_t *config, const char *name, struct yk_refusal 
 bool yk_jap_settings_parse(struct yk_jap_settings *settings, const json_t *config,
                            enum yk_role role, struct yk_refusal *why)
 {
-    static const char *const known[] = {"type",       "host", "port",    "park_channel",
-                                        "hdmi_input", "wall", "preview", "select_before_off"};
+    static const char *const known[] = {
+        "type",       "host",         "port",    "park_channel",
+        "hdmi_input", "wall",         "preview", "select_before_off",
+        "mode",       "analog_volume"};
     json_int_t port = YK_JAP_PORT, park = YK_JAP_PARK_CHANNEL, input = 1;
 
     memset(settings, 0, sizeof *settings);
     if (!yk_members_check(config, JSON_PATH, known, sizeof known / sizeof known[0], why) ||
-        !parse_host(settings, config, why) ||
+        !parse_host(settings, config, why) || !parse_mode(&settings->mode, config, why) ||
+        !yk_member_boolean(config, JSON_PATH, "analog_volume", &settings->has_volume, why) ||
         !yk_member_integer(config, JSON_PATH, "port", 1, UINT16_MAX, &port, why) ||
         !yk_member_integer(config, JSON_PATH, "park_channel", 0, YK_JAP_CHANNEL_MAX, &park, why) ||
         !yk_member_integer(config, JSON_PATH, "hdmi_input", 0, HDMI_INPUT_MAX, &input, why) ||
@@ -70,7 +88,8 @@ bool yk_jap_settings_parse(struct yk_jap_settings *settings, const json_t *confi
     }
     if (role == YK_ROLE_PRODUCER &&
         !(is_absent(config, "park_channel", why) && is_absent(config, "hdmi_input", why) &&
-          is_absent(config, "wall", why) && is_absent(config, "select_before_off", why))) {
+          is_absent(config, "wall", why) && is_absent(config, "select_before_off", why) &&
+          is_absent(config, "analog_volume", why))) {
         return false;
     }
     if (role == YK_ROLE_CONSUMER && settings->has_preview) {

@@ -11,12 +11,20 @@
 #define YK_JAP_PORT 80
 #define YK_JAP_PARK_CHANNEL 9999 /* by default; normally no encoder uses it */
 
+enum yk_jap_mode {
+    YK_JAP_MODE_AUTO, /* not configured */
+    YK_JAP_UNIFIED,   /* one channel, switched with command/channel */
+    YK_JAP_FLEXIBLE   /* a channel for each service, switched with command/cli */
+};
+
 struct yk_jap_settings {
     char host[INET_ADDRSTRLEN]; /* an IPv4 address, so that switching needs no name resolution */
     uint16_t port;
     uint16_t park_channel; /* used by consumers */
     uint8_t hdmi_input;    /* the TV's input that a decoder is plugged into; 0: never select one */
+    enum yk_jap_mode mode;
     bool selects_before_off;
+    bool has_volume;  /* yoke sets the volume of the decoder's analog output */
     bool has_walls;   /* yoke sets the decoder's video wall layout */
     bool has_preview; /* yoke keeps the encoder's image pull running */
 };
