@@ -87,7 +87,7 @@ STAGES = [
     check("gen", "src/core/wire/* src/net/network.h tools/gen-* tools/dissector.lua docs/wireshark/* docs/protocol.md "
           "docs/reference/fault-codes.md", scans="src/*.def src/page/*setting*"),
     check("man", f"{CODE} tools/gen-man docs/man/* docs/reference/configuration.md", goals="programs"),
-    check("docs", "*.md docs/* LICENSE tests/check-docs", scans="*", packages="docs"),
+    check("docs", "*.md docs/* LICENSE tests/check-docs tests/check-openapi", scans="*", packages="docs"),
     check("protocol", "tests/check-protocol", scans="*", packages="docs"),
     check("silent", f"{CODE} tests/check-silent", goals="programs"),
     check("mutant-texts", "src/core/* src/control/core/* tests/mutants/*", step="mutants"),

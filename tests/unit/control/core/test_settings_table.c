@@ -104,14 +104,26 @@ END_TEST
 
 /* ---- OpenAPI */
 
+/* Returns the values that a schema and its alternatives list. */
+static json_t *listed_values(const json_t *property)
+{
+    json_t *list = json_array(), *alternative;
+    size_t i;
+
+    json_array_extend(list, json_object_get(property, "enum"));
+    json_array_foreach (json_object_get(property, "anyOf"), i, alternative) {
+        json_array_extend(list, json_object_get(alternative, "enum"));
+    }
+    return list;
+}
+
 /* A number is described by its limits, or by a list of all its values. */
-static void check_number(enum yk_setting key, const json_t *property)
+static void check_number(enum yk_setting key, const json_t *property, const json_t *list)
 {
     const struct row *row = &rows[key];
-    const json_t *list = json_object_get(property, "enum");
     unsigned next = row->min;
 
-    if (list == NULL) {
+    if (json_array_size(list) == 0) {
         ck_assert_msg(row->step == 1 && yk_list_has(json_object_get(property, "type"), "integer"),
                       "%s", yk_setting_name(key));
         ck_assert_int_eq(json_integer_value(json_object_get(property, "minimum")), row->min);
@@ -133,19 +145,20 @@ static void check_schema(const json_t *schema, yk_setting_set keys)
         const char *name = yk_setting_name(key);
         const json_t *property = json_object_get(properties, name);
         const json_t *types = json_object_get(property, "type");
-        const json_t *list = json_object_get(property, "enum");
+        json_t *list = listed_values(property);
 
         ck_assert_msg(property != NULL, OPENAPI " lacks the setting %s", name);
         ck_assert_msg(yk_list_has(types, "boolean") == (yk_setting_type(key) == YK_SWITCH_SETTING),
                       "%s has another type", name);
         if (yk_setting_type(key) == YK_NUMBER_SETTING) {
-            check_number(key, property);
+            check_number(key, property, list);
         } else {
             ck_assert_msg(!yk_list_has(types, "integer"), "%s is not a number", name);
         }
         for (size_t i = 0; i < json_array_size(list); i++) {
             ck_assert_msg(is_valid(key, json_incref(json_array_get(list, i))), "%s", name);
         }
+        json_decref(list);
         count++;
     }
     ck_assert_uint_eq(json_object_size(properties), count);
