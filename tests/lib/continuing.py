@@ -48,9 +48,8 @@ class Owner:
         true(answer["screen"], answer)
 
     def replace(self, old: BoxHost, box: BoxHost) -> None:
-        """A server that has just started cannot tell yet that `old` is offline."""
-        body = {"code": box.code, "address": box.host.address, "replaces": old.id}
-        wait_for(f"{old.host.name} is replaced", lambda: self.api.call("POST", "/boxes", body, None).get("screen"))
+        wait_for(f"{old.host.name} can be replaced", lambda: any(one["id"] == old.id and one["replaceable"] for one in self.state()["screens"]))
+        self.api.call("POST", "/boxes", {"code": box.code, "address": box.host.address, "replaces": old.id})
 
     def download(self) -> bytes:
         return self.api.call("POST", "/backup", {"password": PASSWORD})

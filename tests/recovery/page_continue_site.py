@@ -36,12 +36,7 @@ def test_a_backup_continues_the_site_and_the_new_box_replaces_the_old_one(lab):
         person.wait("Office under Replaces", lambda: person.run("return byId('adopt-replaces')?.value") == office.id)
         person.click("#adopt-code")
         person.keys(spare.code, "Enter")
-
-        def is_adopted():
-            if "may still be online" in (person.text("dialog form > .form-problem") or ""):  # the server has only just started
-                person.press("#adopt-submit")
-            return "Each tablet" in person.run("return byId('notices').textContent")
-        person.wait("the advice on tablets", is_adopted)
+        person.wait("the advice on tablets", lambda: "Each tablet" in person.run("return byId('notices').textContent"))
         equal(person.run("return model.screens.get(arguments[0]).name", spare.id), "Office", "the new screen's name")
 
         person.run("replaceAllKeys()")

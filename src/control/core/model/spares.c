@@ -8,9 +8,14 @@
 
 #define REUSE_TIME (250 * YK_MS)
 
-bool yk_is_replaceable(const struct yk_control *control, const struct yk_device *device)
+static bool is_missing(const struct yk_control *control, const struct yk_device *device)
 {
     return device->is_unplugged || !yk_device_is_live(control, device);
+}
+
+bool yk_is_replaceable(const struct yk_control *control, const struct yk_device *device)
+{
+    return is_missing(control, device) && control->now >= control->heard_at;
 }
 
 /* Returns a new object whose keys are the devices that a preset or a wall names, and the sources
@@ -62,7 +67,7 @@ static json_t *find_spares(const struct yk_control *control)
     for (struct yk_device *at = yk_table_oldest(&control->devices); at != NULL;
          at = yk_table_next(&control->devices, at)) {
         if (at->room == NULL && is_unused(at, used) && yk_desk_owner(control, at) == NULL &&
-            !yk_is_replaceable(control, at)) {
+            !is_missing(control, at)) {
             json_array_append_new(at->position.source.size == 0 ? idle : others,
                                   json_string(yk_device_id(at)));
         }

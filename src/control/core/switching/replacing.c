@@ -226,8 +226,7 @@ void yk_hand_over_finish(struct yk_call *call)
 
 bool yk_check_offline(struct yk_call *call, const struct yk_device *device)
 {
-    return (yk_is_replaceable(call->control, device) &&
-            call->control->now >= call->control->heard_at) ||
+    return yk_is_replaceable(call->control, device) ||
            yk_call_refuse(
                call, YK_ERROR_SYNTAX,
                "%s may still be online; turn it off and wait until it is shown as offline",

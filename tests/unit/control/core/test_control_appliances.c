@@ -302,6 +302,19 @@ START_TEST(a_spare_transmitter_gets_the_screens_of_the_dead_one)
 }
 END_TEST
 
+START_TEST(nothing_is_replaceable_until_a_new_server_has_listened)
+{
+    open_rack();
+    trace_switch_off("tv-1");
+    bar_control(true);
+    STATE("anna", "screens", "replaceable", "false false false");
+    CALL("root PUT /screens/patio {'replaces':'tv-1'}", "400 syntax");
+    bar_pass(YK_LISTEN_TIME);
+    STATE("anna", "screens", "replaceable", "true false false");
+    CALL("root PUT /screens/patio {'replaces':'tv-1'}", "ok");
+}
+END_TEST
+
 START_TEST(a_stream_learns_of_a_new_spare)
 {
     const json_t *screen;
@@ -438,6 +451,7 @@ int main(void)
         the_answer_names_a_failed_transmitter,
         a_spare_receiver_gets_all_that_the_dead_one_had,
         a_spare_transmitter_gets_the_screens_of_the_dead_one,
+        nothing_is_replaceable_until_a_new_server_has_listened,
         a_stream_learns_of_a_new_spare,
         an_import_sets_rooms_and_numbers_and_can_be_repeated,
         an_import_lists_all_problems_and_changes_nothing,
