@@ -27,11 +27,6 @@ struct yk_box_state yk_box_admin_state(void)
     return state;
 }
 
-static bool changes_state(enum yk_box_verb verb)
-{
-    return !yk_box_is_management(verb) || verb == YK_BOX_REKEY;
-}
-
 /* The unit limits the other end's time. The states of parallel calls could arrive out of order. */
 static void exchange(FILE *admin, const struct yk_box_request *request, struct yk_box_reply *reply)
 {
@@ -40,7 +35,7 @@ static void exchange(FILE *admin, const struct yk_box_request *request, struct y
     if (!yk_box_request_send(admin, request) ||
         !yk_box_reply_receive(admin, request->verb, reply)) {
         yk_box_fail(reply, YK_BOX_FAILED, NULL, "the box was interrupted; try again");
-    } else if (fgets(line, sizeof line, admin) != NULL && changes_state(request->verb)) {
+    } else if (fgets(line, sizeof line, admin) != NULL && yk_box_changes_state(request->verb)) {
         pthread_mutex_lock(&copying);
         yk_box_state_parse(&last_state, line, strlen(line), &(struct yk_refusal){0});
         pthread_mutex_unlock(&copying);
@@ -68,7 +63,7 @@ static void call(const struct yk_box_request *request, struct yk_box_reply *repl
 void yk_box_admin_call(const struct yk_box_request *request, struct yk_box_reply *reply)
 {
     *reply = (struct yk_box_reply){0};
-    if (changes_state(request->verb)) {
+    if (yk_box_changes_state(request->verb)) {
         pthread_mutex_lock(&calling);
         call(request, reply);
         pthread_mutex_unlock(&calling);

@@ -84,9 +84,9 @@ bool yk_box_has_node(const char *id)
 
 bool yk_box_add_node(const char *id, const char *name, const char *from, struct yk_refusal *why)
 {
-    /* A small picture leaves the CPU to the box's screen. */
     struct yk_run add = {.argv = {"yoke", "add", from != NULL ? "source" : "screen", id, "--name",
-                                  name, from != NULL ? "--from" : NULL, from, "--size=640x360"}};
+                                  name, from != NULL ? "--from" : NULL, from, "--size",
+                                  YK_BOX_TEST_SIZE}};
 
     return yk_box_run(&add, why) || (add.status == YK_EXIT_NOT_YET && yk_box_has_node(id));
 }

@@ -223,12 +223,9 @@ static void on_served(void *owner)
     log_request(peer);
     if (peer->verb != 0 && !yk_box_is_management(peer->verb)) {
         memcpy(service->adoption_problem, peer->reply.error, sizeof service->adoption_problem);
-        if (peer->reply.error[0] != '\0') {
-            service->refresh_at = 0; /* root may have been interrupted halfway */
-        }
     }
-    if (peer->verb == YK_BOX_REKEY && peer->reply.error[0] != '\0') {
-        service->refresh_at = 0; /* root may have saved the new key */
+    if (yk_box_changes_state(peer->verb) && peer->reply.error[0] != '\0') {
+        service->refresh_at = 0; /* root may have been interrupted halfway */
     }
     yk_box_reply_clear(&peer->reply);
     close(peer->fd);

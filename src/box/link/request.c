@@ -65,6 +65,11 @@ const char *yk_box_verb_name(enum yk_box_verb verb)
     return verbs[verb].name;
 }
 
+bool yk_box_changes_state(enum yk_box_verb verb)
+{
+    return verb != YK_BOX_NO_VERB && (!yk_box_is_management(verb) || verb == YK_BOX_REKEY);
+}
+
 bool yk_box_is_management(enum yk_box_verb verb)
 {
     return verbs[verb].group != SETUP;

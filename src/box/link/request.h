@@ -13,6 +13,7 @@
 #define YK_BOX_UPDATE_NODE "@update" /* the `node` that an update file is uploaded to */
 #define YK_CONTENT_NAME_MAX 255      /* bytes of an uploaded file's name */
 #define YK_BOX_TIME_MAX_S INT64_C(4102444800) /* the year 2100 */
+#define YK_BOX_TEST_SIZE "640x360" /* of the test pattern: leaves the CPU to the box's screen */
 #define YK_BOX_TOKEN_SIZE 600
 #define YK_BOX_MAC_SIZE sizeof "52:54:00:12:34:56"
 
@@ -114,6 +115,8 @@ static inline bool yk_box_is_outdated(const struct yk_box_reply *refusal)
 const char *yk_box_verb_name(enum yk_box_verb verb);
 const char *yk_box_reason_name(enum yk_box_reason reason);
 bool yk_box_is_management(enum yk_box_verb verb);
+/* Whether root may change the box's saved state for it. */
+bool yk_box_changes_state(enum yk_box_verb verb);
 bool yk_box_is_content(enum yk_box_verb verb);
 bool yk_box_root_only_reads(enum yk_box_verb verb); /* so it needs no lock on the state */
 

@@ -164,14 +164,16 @@ void yk_box_errands_job_ended(struct yk_control *control, const struct yk_box_re
 
     struct attempt *attempt = &box->attempts[box->running];
     struct yk_box_result result = results->peers[0];
-
-    if (results->problem[0] != 0) {
-        memcpy(result.reply.error, results->problem, sizeof result.reply.error);
-    }
-
     enum yk_errand_outcome outcome =
         results->problem[0] != 0 ? YK_ERRAND_REFUSED : outcome_of(&result);
+    const char *problem =
+        outcome == YK_ERRAND_SILENT     ? "the box does not respond; check its power and network"
+        : outcome == YK_ERRAND_OUTDATED ? "the box's release is too old; update it"
+                                        : results->problem;
 
+    if (problem[0] != 0) {
+        snprintf(result.reply.error, sizeof result.reply.error, "%s", problem);
+    }
     attempt->pause =
         outcome == YK_ERRAND_DONE ? 0
         : outcome == YK_ERRAND_OUTDATED

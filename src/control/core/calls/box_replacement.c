@@ -33,8 +33,8 @@ static json_t *export_of(const struct yk_control *control, const struct yk_heir 
     if (former != NULL && former->formats == YK_FORMAT_SEALED) {
         json_object_set(export, "encrypt", json_true());
     }
-    if (yk_text_is(heir->type, "test")) { /* as on the first box */
-        json_object_update_missing_new(export, json_pack("{s:s}", "size", "640x360"));
+    if (yk_text_is(heir->type, "test")) {
+        json_object_update_missing_new(export, json_pack("{s:s}", "size", YK_BOX_TEST_SIZE));
     } else if (former != NULL && yk_text_is(heir->type, "appliance")) {
         json_object_update_missing_new(export,
                                        json_pack("{s:s, s:s}", "host", former->traits.device,
@@ -127,10 +127,7 @@ static void ended(struct yk_control *control, const struct yk_box_job *job,
     } else if (outcome == YK_ERRAND_REFUSED) {
         fail(control, &heir, reply->error);
     } else {
-        yk_heir_set(control, &heir, YK_HEIR_QUEUED,
-                    outcome == YK_ERRAND_OUTDATED
-                        ? "the new box's version is too old; update it, and this will continue"
-                        : "the new box is not responding; check its power and network");
+        yk_heir_set(control, &heir, YK_HEIR_QUEUED, reply->error);
         return;
     }
     yk_box_errand_want(control, &yk_replacement_errand, job->request.box);

@@ -199,10 +199,7 @@ static void ended(struct yk_control *control, const struct yk_box_job *job,
 
     box->is_heard = outcome == YK_ERRAND_DONE;
     box->is_outdated = outcome == YK_ERRAND_OUTDATED;
-    snprintf(box->problem, sizeof box->problem, "%s",
-             outcome == YK_ERRAND_SILENT ? "the box does not respond; check its power and network"
-             : box->is_outdated          ? "the box's release is too old; update it"
-                                         : reply->error);
+    snprintf(box->problem, sizeof box->problem, "%s", reply->error);
     if (box->is_heard) {
         read_result(control, box, job->addresses[0], reply->result);
     }
