@@ -5,15 +5,11 @@
 
 #include "base/owner.h"
 #include "box/link/sealed.h"
+#include "control/core/model/record_types.h"
 #include "control/core/model/recovery.h"
 
 #define BUSY_MS 2000
 
-/* Gives the statements that fill the empty main database. A restore would end what is left out. */
-#define PLAN                                                                                \
-    "SELECT group_concat(sql, ';') || '; INSERT INTO main.stamp SELECT * FROM live.stamp; " \
-    "INSERT INTO main.records SELECT * FROM live.records WHERE kind NOT IN (''sessions'', " \
-    "''undo'', ''alert_queue'', ''mail_queue'')' FROM live.sqlite_schema"
 #define MEMBER(table, key, member) \
     "SELECT value ->> '" member "' FROM main.records WHERE kind = '" table "' AND key = '" key "'"
 
@@ -50,6 +46,20 @@ static void run(struct snapshot *snapshot, char *sql)
     sqlite3_free(sql);
 }
 
+static char *copying_statements(void)
+{
+    sqlite3_str *sql = sqlite3_str_new(NULL);
+
+    sqlite3_str_appendall(sql, "INSERT INTO main.stamp SELECT * FROM live.stamp; "
+                               "INSERT INTO main.records SELECT * FROM live.records WHERE true");
+    for (const struct yk_record_type *type = yk_record_types; type->table != NULL; type++) {
+        if (type->ends_at_restore) {
+            sqlite3_str_appendf(sql, " AND kind != %Q", type->table);
+        }
+    }
+    return sqlite3_str_finish(sql);
+}
+
 static struct snapshot make_snapshot(const char *database)
 {
     struct snapshot snapshot = {0};
@@ -57,7 +67,8 @@ static struct snapshot make_snapshot(const char *database)
     snapshot.code = sqlite3_open_v2(":memory:", &snapshot.db, SQLITE_OPEN_READWRITE, NULL);
     sqlite3_busy_timeout(snapshot.db, BUSY_MS);
     run(&snapshot, sqlite3_mprintf("ATTACH %Q AS live; BEGIN", database));
-    run(&snapshot, ask(&snapshot, PLAN));
+    run(&snapshot, ask(&snapshot, "SELECT group_concat(sql, ';') FROM live.sqlite_schema"));
+    run(&snapshot, copying_statements());
     run(&snapshot, sqlite3_mprintf("PRAGMA application_id = %z; PRAGMA user_version = %z; COMMIT",
                                    ask(&snapshot, "PRAGMA live.application_id"),
                                    ask(&snapshot, "PRAGMA live.user_version")));

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "control/core/model/boxes.h"
+#include "control/core/model/record_types.h"
 #include "control/core/model/recovery.h"
 
 #define PAGE_BYTES 4096    /* SQLite can miss that the end of the last page is gone */
@@ -82,17 +83,18 @@ static void drop_pending_switches(json_t *device)
 
 static json_t *end_unfinished(const struct yk_archive *archive, json_int_t now_ms)
 {
-    static const char *const ended[] = {"sessions",    "undo",       "schedule_deferrals",
-                                        "alert_queue", "mail_queue", YK_BOX_UPDATE_TABLE};
     json_t *devices = json_object_get(archive->records, "devices");
     json_t *schedules = json_object_get(archive->records, "schedules");
     json_t *changes = json_pack("{s:O*, s:O*}", "devices", devices, "schedules", schedules);
     const char *key;
     json_t *record;
 
-    for (size_t i = 0; i < sizeof ended / sizeof *ended; i++) {
-        json_object_foreach (json_object_get(archive->records, ended[i]), key, record) {
-            json_object_set(yk_object_in(changes, ended[i]), key, json_null());
+    for (const struct yk_record_type *type = yk_record_types; type->table != NULL; type++) {
+        json_t *ended =
+            type->ends_at_restore ? json_object_get(archive->records, type->table) : NULL;
+
+        json_object_foreach (ended, key, record) {
+            json_object_set(yk_object_in(changes, type->table), key, json_null());
         }
     }
     json_object_foreach (devices, key, record) {

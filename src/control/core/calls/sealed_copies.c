@@ -1,27 +1,11 @@
 #include "control/core/calls/sealed_copies.h"
 
+#include "control/core/model/record_types.h"
 #include "control/core/model/recovery.h"
 #include "core/wire/times.h"
 
 #define DELAY (30 * YK_SECOND)      /* from an edit to its copy, which takes later ones along */
 #define LEAP_MAX (INT64_C(1) << 32) /* of the counter, on one box's word */
-
-/* These change while nobody edits the site, or do not matter to a restore. */
-static const char *const passing_tables[] = {"devices",
-                                             "undo",
-                                             "sessions",
-                                             "locks",
-                                             "notices",
-                                             "schedule_runs",
-                                             "alerts",
-                                             "problems",
-                                             "problem_clock",
-                                             "alert_queue",
-                                             "mail_queue",
-                                             "rescues",
-                                             YK_RECOVERY_COPY,
-                                             YK_RECOVERY_DRAFTS,
-                                             NULL};
 
 static bool has_edits(json_t *records)
 {
@@ -29,12 +13,7 @@ static bool has_edits(json_t *records)
     json_t *keys = NULL;
 
     json_object_foreach (records, table, keys) {
-        const char *const *passing = passing_tables;
-
-        while (*passing != NULL && !yk_text_is(*passing, table)) {
-            passing++;
-        }
-        if (*passing == NULL && json_object_size(keys) > 0) {
+        if (!yk_record_type_of(table)->is_routine && json_object_size(keys) > 0) {
             return true;
         }
     }
@@ -110,11 +89,6 @@ static void pass_claim(struct yk_sealing *sealing, json_int_t claimed, yk_time n
 static void ended(struct yk_control *control, const struct yk_box_job *job,
                   enum yk_errand_outcome outcome, const struct yk_box_reply *reply)
 {
-    const char *const problems[] = {
-        [YK_ERRAND_DONE] = NULL,
-        [YK_ERRAND_SILENT] = "it does not respond; check its power and network",
-        [YK_ERRAND_OUTDATED] = "its release cannot keep a copy; update it",
-        [YK_ERRAND_REFUSED] = reply->error};
     json_t *holder = holder_of(control, job);
 
     if (outcome == YK_ERRAND_DONE) {
@@ -125,7 +99,8 @@ static void ended(struct yk_control *control, const struct yk_box_job *job,
         json_object_set(holder, "runs_control",
                         json_boolean(yk_flag_of(reply->result, "runs_control")));
     }
-    json_object_set_new(holder, "problem", yk_text_value(problems[outcome]));
+    json_object_set_new(holder, "problem",
+                        yk_text_value(outcome != YK_ERRAND_DONE ? reply->error : NULL));
     json_object_set(holder, "is_unable",
                     json_boolean(outcome == YK_ERRAND_OUTDATED || outcome == YK_ERRAND_REFUSED));
     yk_record_show(control, YK_BOX_DISCOVERY, YK_BOX_DISCOVERY_RECORD);

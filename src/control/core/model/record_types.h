@@ -40,6 +40,8 @@ struct yk_record_type {
     bool expires;           /* at its "until_ms" */
     bool is_device;         /* kept as a struct yk_device, not as JSON */
     bool is_part_of_device; /* the view of the device with the same key includes it */
+    bool is_routine;        /* changes without an edit, so a change causes no sealed copy */
+    bool ends_at_restore;   /* work in progress; a sealed copy leaves it out */
     bool changes_rights;    /* a change can alter what an account sees */
 };
 

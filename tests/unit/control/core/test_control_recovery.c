@@ -183,6 +183,12 @@ START_TEST(edits_are_sealed_and_switches_are_not)
     restart();
     ck_assert_uint_eq(box.copies, 3);
     ck_assert(yk_flag_of(status(), "is_current"));
+
+    CALL("root PUT /screens/tv-1 {'name':'By the door'}", "ok");
+    run(40);
+    CALL("root PUT /screens/tv-1 {'note':'Loose cable'}", "ok");
+    run(40);
+    ck_assert_uint_eq(box.copies, 5);
 }
 END_TEST
 
@@ -213,7 +219,7 @@ START_TEST(a_site_without_another_holder_is_reminded_to_download_a_backup)
     run(5);
     ck_assert_int_eq(yk_integer_of(status(), "holders"), 0);
     ck_assert_str_eq(trace_members(json_object_get(status(), "missing"), "problem"),
-                     "its release cannot keep a copy; update it");
+                     "the box's release is too old; update it");
     ck_assert(yk_flag_of(status(), "needs_backup"));
 
     box.is_outdated = false;
