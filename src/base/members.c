@@ -1,5 +1,6 @@
 #include "base/members.h"
 
+#include <float.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -29,10 +30,22 @@ size_t yk_json_path_enter(char json_path[YK_JSON_PATH_MAX], const char *name, si
     return before;
 }
 
+/* Returns enough digits to tell 57.99999999999999 from 58, and no more. */
+static int digits_for(double number)
+{
+    char text[YK_SHOWN_MAX];
+    int digits = SHOWN_DIGITS - 1;
+
+    do {
+        snprintf(text, sizeof text, "%.*g", ++digits, number);
+    } while (digits < DBL_DECIMAL_DIG && strtod(text, NULL) != number);
+    return digits;
+}
+
 const char *yk_shown(char out[YK_SHOWN_MAX], const json_t *value)
 {
     char *text = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_ENSURE_ASCII |
-                                       JSON_REAL_PRECISION(SHOWN_DIGITS));
+                                       JSON_REAL_PRECISION(digits_for(json_real_value(value))));
 
     if (text == NULL) {
         snprintf(out, YK_SHOWN_MAX, "value");

@@ -7,6 +7,7 @@
 #include "core/wire/json.h"
 
 #define PLACE "request body"
+#define EXACT_MAX 0x1p53 /* a double holds every integer up to this */
 
 static const char *cause_of(const json_error_t *error)
 {
@@ -25,6 +26,28 @@ static const char *cause_of(const json_error_t *error)
     }
 }
 
+/* JSON Schema counts 40.0 as an integer, and no call takes a fraction. Returns a new reference to
+ * `value`, or to the integer that replaces it. */
+static json_t *with_integers(json_t *value)
+{
+    double number = json_real_value(value);
+    const char *key;
+    json_t *item;
+    size_t i;
+
+    if (json_is_real(value) && number >= -EXACT_MAX && number <= EXACT_MAX &&
+        number == (double)(json_int_t)number) {
+        return json_integer((json_int_t)number);
+    }
+    json_array_foreach (value, i, item) {
+        json_array_set_new(value, i, with_integers(item));
+    }
+    json_object_foreach (value, key, item) {
+        json_object_iter_set_new(value, json_object_key_to_iter(key), with_integers(item));
+    }
+    return json_incref(value);
+}
+
 static json_t *parse(const char *text, size_t size, struct yk_refusal *why)
 {
     struct yk_slice bytes = {(const uint8_t *)text, size};
@@ -32,6 +55,7 @@ static json_t *parse(const char *text, size_t size, struct yk_refusal *why)
     json_t *body = yk_document_parse(text, size, &error);
 
     if (body != NULL) {
+        json_decref(with_integers(body)); /* in place: a body is an object or a list */
         return body;
     }
     /* The advice of yk_config_refuse_slip on encodings is for files. */

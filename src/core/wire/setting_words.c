@@ -24,6 +24,19 @@ static bool is_word(const char *text, const char *word)
     return *text == 0;
 }
 
+struct yk_slice yk_without_zero_fraction(struct yk_slice number)
+{
+    size_t size = number.size;
+
+    while (size > 0 && number.data[size - 1] == '0') {
+        size--;
+    }
+    if (size > 1 && size < number.size && number.data[size - 1] == '.') {
+        number.size = size - 1;
+    }
+    return number;
+}
+
 bool yk_setting_parse_typed(struct yk_settings *settings, enum yk_setting key, const char *text)
 {
     struct yk_slice value = yk_slice_of(text);
@@ -31,6 +44,9 @@ bool yk_setting_parse_typed(struct yk_settings *settings, enum yk_setting key, c
 
     if (key == YK_SETTING_VOLUME && value.size > 1 && text[value.size - 1] == '%') {
         value.size--;
+    }
+    if (yk_setting_type(key) == YK_NUMBER_SETTING) {
+        value = yk_without_zero_fraction(value);
     }
     for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
         if (words[i].key == like && is_word(text, words[i].typed)) {

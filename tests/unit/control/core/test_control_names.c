@@ -1,4 +1,5 @@
 /* Names in the API: how they are found, which new ones are refused, and what stays hidden. */
+#include "base/members.h"
 #include "control/body.h"
 #include "control/core/matrix.h"
 #include "unit/control_trace.h"
@@ -258,6 +259,19 @@ START_TEST(a_hidden_source_in_the_log_differs_from_none)
 }
 END_TEST
 
+START_TEST(a_number_with_a_zero_fraction_is_an_integer)
+{
+    static const char given[] = "{\"a\":40.0,\"b\":[{\"c\":-2e3},40.5,1e300,\"1.0\"]}";
+    struct yk_refusal why;
+    json_t *body = yk_body_parse(given, strlen(given), &why), *almost = json_real(0.58 * 100);
+
+    ck_assert_str_eq(YK_SHOWN(body), "{\"a\":40,\"b\":[{\"c\":-2000},40.5,1e300,\"1.0\"]}");
+    ck_assert_str_eq(YK_SHOWN(almost), "57.99999999999999");
+    json_decref(body);
+    json_decref(almost);
+}
+END_TEST
+
 START_TEST(a_mistake_in_a_body_has_its_place_and_cause)
 {
     static const char *const bodies[][2] = {
@@ -313,6 +327,7 @@ int main(void)
         named_screens_leave_their_rooms,
         a_panel_has_no_numbers_for_other_rooms,
         a_hidden_source_in_the_log_differs_from_none,
+        a_number_with_a_zero_fraction_is_an_integer,
         a_mistake_in_a_body_has_its_place_and_cause,
         NULL,
     };
