@@ -26,11 +26,13 @@ def test_each_verb_and_each_error(lab):
     converse(line, ("PING", "PONG"), ("ROUTE 3 2\r", "OK ROUTE 3 2"), ("STATUS 3", "STATUS 3 2"), ("\n route\t03  00 ", "OK ROUTE 3 0"),
              (r'ROUTE "tv 55\"" SAT', r'OK ROUTE "tv 55\"" SAT'), ("STATUS tv-3", "STATUS 3 1"))
     equal(watcher.until("* STATUS 3 1"), ["* STATUS 3 2", "* STATUS 3 0", "* STATUS 3 1"], "the changes")
-    converse(line, ('SALVO "day / night"', 'OK SALVO "day / night"'), ("LOCK 3 30", "OK LOCK 3 30"), ("UNLOCK 3", "OK UNLOCK 3"),
+    converse(line, ('SALVO "day / night"', 'OK SALVO "day / night"'), ("LOCK 3 30", "OK LOCK 3 30"),
+             ("LOCK 3 30.0", "OK LOCK 3 30.0"), ("SET 3 volume 40.0", "OK SET 3 volume 40.0"), ("SET 3 volume 40.5", "ERR syntax "),
+             ("UNLOCK 3", "OK UNLOCK 3"),
              ('ROUTE "2" 1', "ERR kind-mismatch "), ("9*1!", "E01"), ("1*9!", "E12"), ("1*0!", "E12"), (f"1*{2**32 + 1}!", "E12"),
              *((asked, "ERR unknown ") for asked in ("ROUTE 9 1", "ROUTE 0 1", "ROUTE 1 9", 'ROUTE 1 "0"', f"ROUTE {2**64 + 1} 1", "STATUS 4",
                                                      "STATUS \x1b", "SALVO none", "SALVO " + "ü" * 500, "STATUS " + "ü" * 500, "UNLOCK 3")),
-             *((asked, "ERR syntax ") for asked in ("ROUTE 1", "ROUTE 1 2 3", 'SALVO "a', 'SALVO "a"b', "LOCK 1 0", "LOCK 1 x", "ROUTE 1 1\0", "1*!", "HELP")))
+             *((asked, "ERR syntax ") for asked in ("ROUTE 1", "ROUTE 1 2 3", 'SALVO "a', 'SALVO "a"b', "LOCK 1 0", "LOCK 1 x", "LOCK 1 1.5", "ROUTE 1 1\0", "1*!", "HELP")))
     watcher.wait_routes([3, 3, 3])
     equal(site.saved(), [3, 3, 3], "the screens")
     site.call("PUT", "/locks", {"screens": ["tv-2"], "minutes": 12})
@@ -86,6 +88,14 @@ def test_answers_come_in_the_order_asked_and_followers_follow(lab):
           'ERR syntax "last request ignored because it has no line ending; terminate it with LF"\r\n', "the answers")
     site.control.process.wait_log("no line ending")
     equal(site.saved(), [1, 2, 2], "the screens")
+    driver = site.line()
+    for other in ("Q", "2!", "1*2%", "1.", "PING\r\nQQ", "3*1*1!"):
+        equal(driver.send(f"{other}2*2!").until("Out2 In2 All")[-2:], ["E10", "Out2 In2 All"], f"a tie after {other}")
+    equal(driver.send("Q" * 1022 + "02*2!").until("Out2 In2 All"), ["E10", "Out2 In2 All"], "a tie after a night of polling")
+    for start, end, wanted in (("set 1 message 3*1!", "", "OK SET 1 message 3*1!"), ('SET 1 message "Table 3*1!', ' is ready"', "OK SET "),
+                               ('SETT 1 message "Table 3*1!', '"', "ERR syntax "), ("\x1b+Q3*1!", "3*2!", "ERR syntax ")):
+        converse(driver.send(start), (end, wanted))
+    equal(site.saved(), [1, 2, 2], "the screens after text that contains a tie")
     site.screens[0].kill()
     line = site.line().send("ROUTE 1 2\nROUTE 2 3\n")
     true(line.next() in ('ERR unanswered "tv-1"', 'ERR waiting "tv-1"'), "a screen without power")

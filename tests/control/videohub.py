@@ -2,6 +2,7 @@
 
 import pathlib
 import re
+import signal
 import socket
 import struct
 import time
@@ -70,6 +71,11 @@ def test_the_dump_and_the_answer_to_each_kind_of_block(lab):
         time.sleep(0.002)
     hub.wait_routes([0, 3, 0])
     equal(site.saved(), [0, 3, 0], "the screens")
+    site.call("PUT", "/screens/tv-2", {"follows": "tv-1"})
+    site.screens[1].process.signal(signal.SIGSTOP)
+    equal(hub.ask(ROUTING, "0 1"), ["0 1"], "a route whose follower is slow")
+    site.screens[1].process.signal(signal.SIGCONT)
+    equal(hub.next(), f"{ROUTING}\n1 1", "each route is reported once")
 
 
 def test_pyatem_switches_and_sees_switches_and_refusals(lab):

@@ -134,8 +134,9 @@ void yk_panel_input_add(struct yk_panel_input *input, const uint8_t *bytes, size
     }
 }
 
-static void consume(struct yk_panel_input *input, size_t count)
+void yk_panel_input_drop(struct yk_panel_input *input, size_t count)
 {
+    assert(count <= input->size);
     input->size -= count;
     memmove(input->text, input->text + count, input->size + 1);
 }
@@ -146,10 +147,10 @@ static void skip_rest_of_ending(struct yk_panel_input *input)
     size_t returns = strspn(input->text, "\r");
 
     if (input->ending == '\r' && input->text[returns] == '\n') {
-        consume(input, returns + 1);
+        yk_panel_input_drop(input, returns + 1);
         input->ending = 0;
     } else if (input->ending == '\n' && returns > 0) {
-        consume(input, 1);
+        yk_panel_input_drop(input, 1);
         input->ending = 0;
     }
 }
@@ -172,7 +173,7 @@ bool yk_panel_input_line(struct yk_panel_input *input, const char *ends,
     line[size] = 0;
     input->ending = input->text[end];
     input->has_begun = true;
-    consume(input, end + 1);
+    yk_panel_input_drop(input, end + 1);
     return true;
 }
 

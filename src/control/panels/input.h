@@ -36,5 +36,7 @@ bool yk_panel_input_line(struct yk_panel_input *input, const char *ends,
                          char line[YK_PANEL_LINE_MAX]);
 /* True if only blanks and line endings are unread. */
 bool yk_panel_input_is_blank(const struct yk_panel_input *input);
+/* Drops the first `count` bytes of the unread text. */
+void yk_panel_input_drop(struct yk_panel_input *input, size_t count);
 /* Drops the unread text. */
 void yk_panel_input_clear(struct yk_panel_input *input);

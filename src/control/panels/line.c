@@ -7,9 +7,11 @@
 #include "base/escape.h"
 #include "control/core/model/values.h"
 #include "control/panels/panel.h"
+#include "core/wire/setting_words.h"
 
 #define DIGITS "0123456789"
 #define BLANKS " \t"
+#define EXTRON_POLLS "!%&$QINSqins" /* the last characters of Extron's common queries */
 #define WORDS_MAX 4
 #define TEXT_MAX 512 /* bytes of an error's text */
 #define NAMES_MAX 80 /* bytes of names in it, after which the others are only counted */
@@ -293,13 +295,15 @@ static void run_salvo(const struct command *command)
 static void run_lock(const struct command *command)
 {
     const char *screen = resolve(command, 1, YK_ROLE_CONSUMER);
-    const struct word *minutes = &command->words[2];
+    const char *minutes = command->words[2].text;
+    size_t size = yk_without_zero_fraction(yk_slice_of(minutes)).size;
+    bool is_number = size > 0 && strspn(minutes, DIGITS) == size;
 
     if (screen != NULL) {
         yk_panel_call(command->panel, request_of(command, "LOCK"), "PUT", "/locks", NULL,
                       json_pack("{s:[s], s:o*}", "screens", screen, "minutes",
-                                minutes->is_number ? json_integer(strtoll(minutes->text, NULL, 10))
-                                : command->count > 2 ? json_string(minutes->text)
+                                is_number            ? json_integer(strtoll(minutes, NULL, 10))
+                                : command->count > 2 ? json_string(minutes)
                                                      : NULL));
     }
 }
@@ -430,6 +434,44 @@ static bool is_tie(const char *input)
     return sscanf(input, " %*[0-9]*%*[0-9]!%n", &size) == 0 && size > 0;
 }
 
+static bool begins_with_verb(const char *text)
+{
+    size_t size = strcspn(text, BLANKS);
+
+    for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++) {
+        if (size == strlen(verbs[i].name) && strncasecmp(text, verbs[i].name, size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Most other Extron commands have no line end either. Returns their size once a tie follows them,
+ * or once a driver's polling has filled the input; otherwise 0. A tie in quotes, in an Escape
+ * command or after a third number is part of something else. */
+static size_t find_unsupported(const struct yk_panel_input *input)
+{
+    const char *text = input->text;
+    size_t start = strspn(text, BLANKS "\r\n"), end = start + strcspn(text + start, "\r\n\"\x1b");
+    bool is_full = yk_panel_input_room(input) == 0 &&
+                   start + strspn(text + start, DIGITS "*" EXTRON_POLLS) == input->size;
+    size_t size = 0;
+
+    if (begins_with_verb(text + start)) {
+        return 0;
+    }
+    for (size_t at = start + 1; at < end; at++) {
+        if (strchr(DIGITS "*", text[at - 1]) != NULL) {
+            continue;
+        }
+        if (isdigit((unsigned char)text[at]) && is_tie(text + at)) {
+            return at;
+        }
+        size = is_full ? at : 0;
+    }
+    return size;
+}
+
 static void run_tie(struct yk_panel *panel, char *text)
 {
     unsigned long input = strtoul(text, &text, 10), number = strtoul(text + 1, NULL, 10);
@@ -450,9 +492,15 @@ static void run_tie(struct yk_panel *panel, char *text)
 static bool read_request(struct yk_panel *panel)
 {
     char text[YK_PANEL_LINE_MAX];
+    size_t unsupported;
 
     if (is_tie(panel->input.text) && yk_panel_line(panel, "!", text)) {
         run_tie(panel, text);
+        return true;
+    }
+    if ((unsupported = find_unsupported(&panel->input)) > 0) {
+        yk_panel_input_drop(&panel->input, unsupported);
+        reply(panel, json_string("E10"));
         return true;
     }
     while (yk_panel_line(panel, "\r\n", text)) {

@@ -155,15 +155,28 @@ static void write_due(struct yk_panel *panel)
 
 /* ---- requests */
 
-/* Whatever came of a request, all panels get its outputs as they are now. */
+/* It owns `outputs`. */
+static json_t *request_of(const struct yk_panel *panel, enum yk_column column, json_t *outputs)
+{
+    return json_pack("{s:i, s:o, s:I}", "column", column, "outputs", outputs, "began",
+                     (json_int_t)panel->panels->matrix.clock);
+}
+
+/* Whatever came of a request, all panels get its outputs as they are now, but only once: Companion
+ * takes the last route but one for the previous route. */
 static void answered(struct yk_panel *panel, size_t index, const json_t *answer)
 {
     const json_t *request = json_array_get(panel->requests, index), *output;
+    enum yk_column column = (enum yk_column)yk_integer_of(request, "column");
+    struct yk_matrix *matrix = &panel->panels->matrix;
     size_t i;
 
     json_array_foreach (json_object_get(request, "outputs"), i, output) {
-        yk_matrix_touch(&panel->panels->matrix, (enum yk_column)yk_integer_of(request, "column"),
-                        (unsigned)json_integer_value(output));
+        unsigned place = (unsigned)json_integer_value(output);
+
+        if (matrix->cells[column][place].changed <= (uint64_t)yk_integer_of(request, "began")) {
+            yk_matrix_touch(matrix, column, place);
+        }
     }
     if (yk_text_of(answer, "error") != NULL) { /* neither the protocol nor control's log says why */
         yk_log(YK_LOG_INFO, "videohub: refused a request from %s: %s", panel->address,
@@ -194,9 +207,9 @@ static void request_routes(struct videohub *hub)
         }
     }
     if (json_array_size(lines) > 0) {
-        yk_panel_call(
-            &hub->panel, json_pack("{s:i, s:O}", "column", YK_COLUMN_ROUTES, "outputs", outputs),
-            "POST", "/switch", NULL, json_pack("{s:O, s:b}", "lines", lines, "partial", true));
+        yk_panel_call(&hub->panel, request_of(&hub->panel, YK_COLUMN_ROUTES, json_incref(outputs)),
+                      "POST", "/switch", NULL,
+                      json_pack("{s:O, s:b}", "lines", lines, "partial", true));
     }
     json_decref(lines);
     json_decref(outputs);
@@ -211,7 +224,7 @@ static void request_lock(struct yk_panel *panel, unsigned output, int letter)
         yk_matrix_touch(&panel->panels->matrix, YK_COLUMN_LOCKS, output);
         return;
     }
-    request = json_pack("{s:i, s:[i]}", "column", YK_COLUMN_LOCKS, "outputs", output);
+    request = request_of(panel, YK_COLUMN_LOCKS, json_pack("[i]", output));
     if (letter == 'O') {
         yk_panel_call(panel, request, "PUT", "/locks", NULL,
                       json_pack("{s:[s], s:i}", "screens", screen, "minutes", LOCK_MINUTES));
