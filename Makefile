@@ -188,7 +188,8 @@ pictures: ## test: take and check screenshots of the web UI, in build/pictures
 
 $(BUILD)/browser/node_modules: tests/browser/package.json tests/browser/package-lock.json
 $(BUILD)/pjlink/node_modules: tests/venue/pjlink/package.json tests/venue/pjlink/package-lock.json
-$(BUILD)/browser/node_modules $(BUILD)/pjlink/node_modules:
+$(BUILD)/clients/node_modules: tests/clients/package.json tests/clients/package-lock.json
+$(BUILD)/browser/node_modules $(BUILD)/pjlink/node_modules $(BUILD)/clients/node_modules:
 	@mkdir -p $(@D)
 	$(Q)cp $^ $(@D) && cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error
 
@@ -196,6 +197,12 @@ control-test: ## test: test the control server's API and panel protocols with th
 	$(Q)tools/deps control-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(TEST_PRELOADS)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/control/run $(TESTS)
+
+.PHONY: clients-test
+clients-test: ## test: generate a TypeScript client from the OpenAPI document, and run it against the control server
+	$(Q)tools/deps clients-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/clients/node_modules
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/clients/run $(TESTS)
 
 recovery-test: ## test: break sites of boxes, and recover them without a shell
 	$(Q)tools/deps control-test browser

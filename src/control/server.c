@@ -328,7 +328,7 @@ static const char *path_for_core(const char *path)
 {
     return strncmp(path, YK_CONTROL_API "/", sizeof YK_CONTROL_API) == 0
                ? path + strlen(YK_CONTROL_API)
-           : yk_text_is(path, YK_METRICS_PATH) ? "metrics"
+           : yk_text_is(path, YK_METRICS_PATH) ? path
                                                : "";
 }
 

@@ -12,6 +12,7 @@ from api import PORT, Client
 from case import equal, exits, refused, true
 from fake_systemd import CONTROL_UNIT
 from installer import Installer
+from lab import ROOT
 
 
 def start(server, *options):
@@ -39,6 +40,10 @@ def test_one_command_serves_the_site_with_tls_and_can_be_repeated(lab):
     token = re.search(rf"https://{address}:{PORT}/#token=(\w+)", said.out)[1]
     laptop = Client(lab.host("laptop"), address=address, tls=ssl.create_default_context(cadata=authority))
     true(laptop.sign_in(token=token).call("GET", "/state")["me"]["first_visit"], "the link begins the first visit")
+    example = re.search(r"^    API=.*?/state$", (ROOT / "docs/reference/control-api.md").read_text(), re.M | re.S)[0].replace("10.0.9.5", address)
+    token = re.search(r"once\): (\w+)", server.succeed("account", "bridge", "--role", "operator", "--token").out)[1]
+    said = server.host.call(["sh", "-c", example], {"TOKEN": token, "no_proxy": "*"})
+    true('"type":"state"' in said.stdout, f"the first example of the API reference: {said}")
 
     server.host.run(["ip", "address", "add", "10.99.0.5/24", "dev", "eth0"])
     for options in (("--listen", "10.99.0.5:9800"), ()):

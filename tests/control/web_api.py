@@ -69,7 +69,7 @@ def go_well_and_badly(control, boss):
             (boss, "POST", "/salvos/a%2Fb/run", {"partial": True, **PATIENT}, 200),
             (boss, "DELETE", "/locks/tv", None, 400),
             (boss, "DELETE", "/locks/tv?reason=closing%20time", None, 200),
-            (boss, "PUT", "/locks", {"screens": ["tv"]}, 200),
+            (boss, "PUT", "/locks", {"screens": ["tv"], "minutes": 30.0}, 200),
             (anna, "DELETE", "/locks/tv", None, 409),
             (boss, "PUT", "/rooms/Den", {"screens": ["seat"]}, 200),
             *((boss, "PUT", "/walls/Main", {"layout": "1x2", "screens": ["tv", other]}, status)
@@ -186,7 +186,7 @@ def test_no_state_is_older_than_what_256_streams_were_told(lab):
 def test_the_lines_of_the_guide_do_what_it_says(lab):
     control = api.bar(lab)
     guide = (api.OPENAPI.parents[2] / "docs/reference/control-api.md").read_text()
-    start = re.search(r"^    (API=.*)", guide, re.M)[1]
+    start = re.search(r"^    (API=.*)", guide, re.M)[1].replace("https://10.0.9.5", "http://127.0.0.1")  # start.py uses TLS
     lines = re.findall(r"^    # .*: (.*)\n    (curl .*)", guide, re.M)
     env = {"TOKEN": re.search(r"once\): (\w+)", control.yoke("account", "bridge", "--role", "operator", "--token").out)[1], "no_proxy": "*"}
     equal(len(lines), 10, "lines")

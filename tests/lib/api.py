@@ -2,12 +2,13 @@
 
 import http.client
 import json
-import pathlib
 import re
 import socket
 import sys
 
 import case
+import contract
+from contract import OPENAPI
 from control import Control
 from lab import DEADLINE_S
 
@@ -15,7 +16,6 @@ sys.path.append("/usr/lib/python3/dist-packages")  # Debian's, also where python
 import jsonschema  # noqa: E402
 
 PORT = 9755
-OPENAPI = pathlib.Path(__file__).resolve().parents[2] / "src/control/openapi.json"
 # For clients the document allows more members; the server may have none that it does not name.
 DOCUMENT = json.loads(OPENAPI.read_text(), object_hook=lambda part: {**part, "additionalProperties": False} if "properties" in part else part)
 OPERATIONS = {(method.upper(), path): operation for path, item in DOCUMENT["paths"].items()
@@ -24,6 +24,12 @@ OPERATIONS = {(method.upper(), path): operation for path, item in DOCUMENT["path
 
 def hold(value, schema):
     jsonschema.Draft202012Validator({**schema, "components": DOCUMENT["components"]}).validate(value)
+    return value
+
+
+def received(text, schema):
+    value = hold(json.loads(text), schema)
+    contract.check(value, schema)
     return value
 
 
@@ -83,13 +89,13 @@ class Client:
             described = OPERATIONS[key]["responses"][str(response.status)]
             Client.seen.add((*key, response.status))
         if response.status != 200:
-            error = hold(json.loads(answer), named("Error"))
+            error = received(answer, named("Error"))
             case.true(error["error"] in DOCUMENT["components"]["responses"][str(response.status)]["description"], error)
             return error
         if isinstance(body, dict):
             hold(body, OPERATIONS[key]["requestBody"]["content"]["application/json"]["schema"])
         schema = described["content"][kind]["schema"]
-        return hold(json.loads(answer), schema) if kind == "application/json" else answer
+        return received(answer, schema) if kind == "application/json" else answer
 
     def sign_in(self, **body):
         """From now on it calls as the page does."""
@@ -104,7 +110,7 @@ def events(response):
     beats = 0
     for line in response:
         if line.startswith(b"data: "):
-            event = hold(json.loads(line[6:]), named("Event"))
+            event = received(line[6:], named("Event"))
             beats = beats + 1 if event["type"] == "beat" else 0
             case.true(beats < DEADLINE_S, "the stream has only beats")
             yield event

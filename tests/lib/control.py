@@ -9,6 +9,7 @@ import urllib.parse
 
 import agent
 import case
+import contract
 from lab import DEADLINE_S, wait_for
 
 SOCKET = "run/yoke-control/api.sock"
@@ -52,6 +53,8 @@ class Control:
         response = self.send(method, path, body).getresponse()
         answer = json.loads(response.read())
         case.true(status in (None, response.status), f"{method} {path}: {response.status} {answer}")
+        if contract.is_enforced:
+            contract.check_response(method, path, response.status, answer)
         return answer
 
     def switch(self, screens, source, **more):

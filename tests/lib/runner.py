@@ -23,6 +23,7 @@ sys.pycache_prefix = str(pathlib.Path(__file__).resolve().parents[2] / os.enviro
 sys.dont_write_bytecode = False
 
 import case
+import contract
 import lab
 
 SKIPPED = 77  # exit status of one test
@@ -47,6 +48,7 @@ def all_tests(folder):
 def run_one(name):
     """In a process of its own: runs the test and gives its exit status."""
     test = tests_of(name.split(".")[0])[name]
+    contract.is_enforced = True
     lab.enter()
     # Agents save with fsync: on a busy disk it takes seconds, and then they are rightly silent.
     lab.command(["mount", "-t", "tmpfs", "-o", "mode=0755", "tmpfs", tempfile.gettempdir()])

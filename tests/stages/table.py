@@ -151,6 +151,8 @@ STAGES = [
           **suite("tests/upgrade/mixed")),
     Stage("relay", "make relay-test TESTS='{tests}'", "relay-test", RELAY, long=True, **suite("tests/relay")),
     Stage("recovery", "make recovery-test TESTS='{tests}'", "control-test browser", RECOVERY, long=True, **suite("tests/recovery")),
+    Stage("clients", "make clients-test TESTS='{tests}'", "clients-test", f"{CODE} {RIGS} tests/clients/*", long=True,
+          **suite("tests/clients", has_pauses=False)),
     Stage("sandbox-on-armhf", "make devices-armhf", "devices-armhf",
           f"{CORE} src/media/* src/screen/* src/encoder/* systemd/* tests/devices/* tests/cross/* tests/lab/* tests/lib/*", long=True),
     # Alone, because its emulated boxes need both processors.

@@ -52,7 +52,7 @@ static const struct yk_api_row rows[] = {
     {"DELETE", "/session", YK_RANK_VIEWER, STORE, yk_delete_session, NULL, ""},
     {"POST", "/link", YK_RANK_ADMIN, STORE, yk_post_link, NULL, "first:b rescue:b"},
     {"GET", "/state", YK_RANK_VIEWER, MEMORY, yk_get_state, NULL, "all:s"},
-    {"GET", "metrics", YK_RANK_VIEWER, MEMORY, yk_get_metrics, NULL, ""}, /* not below /api/v1 */
+    {"GET", "/metrics", YK_RANK_VIEWER, MEMORY, yk_get_metrics, NULL, ""}, /* also at the root */
     {"GET", "/events", YK_RANK_VIEWER, MEMORY, yk_get_events, NULL, "after:s"},
     {"GET", "/log", YK_RANK_VIEWER, STORE, yk_get_log, NULL,
      "screen:s account:s since:s before:s after:s limit:s q:s failed:s problems:s source:s"},
