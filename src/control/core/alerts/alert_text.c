@@ -242,13 +242,29 @@ json_t *yk_alert_describe(struct yk_control *control, const struct yk_problem_re
     return alert;
 }
 
+/* Unlike yk_fault_parse, this knows the faults that only observers conclude. */
+static enum yk_fault fault_of(const json_t *node)
+{
+    enum yk_fault fault = YK_FAULT_NONE + 1;
+
+    while (fault < YK_FAULT_END &&
+           !yk_text_is(yk_text_of(node, "code"), yk_fault_info(fault)->code)) {
+        fault++;
+    }
+    return fault < YK_FAULT_END ? fault : YK_FAULT_UNKNOWN;
+}
+
 json_t *yk_alert_keys(const json_t *alert)
 {
     const json_t *nodes = json_object_get(alert, "nodes");
     json_t *keys = json_pack("[O*]", json_object_get(alert, "subject"));
 
     for (size_t i = 0; i < json_array_size(nodes); i++) {
-        json_array_append(keys, json_object_get(json_array_get(nodes, i), "id"));
+        const json_t *node = json_array_get(nodes, i);
+        const char *id = yk_text_of(node, "id");
+
+        json_array_append_new(keys,
+                              id != NULL ? json_string(YK_NODE_KEY(id, fault_of(node))) : NULL);
     }
     return keys;
 }

@@ -53,8 +53,9 @@ static enum yk_problem_state state_of(const struct yk_control *control,
 static void note_verdict(struct yk_control *control, struct yk_tracker *tracker,
                          const struct yk_device *device, const struct yk_node_verdict *verdict)
 {
-    struct yk_finding *finding = yk_tracker_note(tracker, verdict->node.text, YK_SUBJECT_NODE,
-                                                 state_of(control, tracker, device, verdict));
+    struct yk_finding *finding =
+        yk_tracker_note(tracker, YK_NODE_KEY(verdict->node.text, verdict->fault), YK_SUBJECT_NODE,
+                        state_of(control, tracker, device, verdict));
 
     /* The node's own verdict is more exact than what its screens conclude. */
     if (yk_id_equal(&verdict->node, &device->entry.id)) {
@@ -88,9 +89,21 @@ static void note_disk(struct yk_control *control, struct yk_tracker *tracker,
     if (yk_faults_has(peer->faults, fault)) {
         struct yk_node_verdict disk = yk_verdict_make(fault, &device->entry.id, device->role);
 
-        set_cause(
-            yk_tracker_note(tracker, yk_device_id(device), YK_SUBJECT_NODE, YK_PROBLEM_FAILING),
-            device, &disk);
+        set_cause(yk_tracker_note(tracker, YK_NODE_KEY(yk_device_id(device), fault),
+                                  YK_SUBJECT_NODE, YK_PROBLEM_FAILING),
+                  device, &disk);
+    }
+}
+
+/* A source of images is empty until its first upload. */
+static void excuse_empty_sources(const struct yk_tracker *tracker)
+{
+    for (size_t i = 0; i < tracker->count; i++) {
+        struct yk_finding *finding = &tracker->list[i]->found;
+
+        if (finding->fault == YK_FAULT_FOLDER_EMPTY && json_array_size(finding->screens) == 0) {
+            finding->state = YK_PROBLEM_EXCUSED;
+        }
     }
 }
 
@@ -119,6 +132,7 @@ void yk_survey_nodes(struct yk_control *control, struct yk_tracker *tracker, boo
         }
         note_disk(control, tracker, *at, &verdict);
     }
+    excuse_empty_sources(tracker);
     if (waits_for_screen) {
         mark_unneeded(control, tracker);
     }

@@ -97,7 +97,7 @@ json_t *yk_report_remaining(const struct yk_problem_report *report)
 
     for (size_t i = 0; i < report->count; i++) {
         if (report->members[i]->state != YK_PROBLEM_RECOVERED) {
-            json_array_append(keys, report->members[i]->key);
+            json_array_append_new(keys, json_string(yk_problem_key(report->members[i])));
         }
     }
     return keys;
@@ -164,10 +164,15 @@ static void review_open(struct yk_control *control, struct yk_reports *reports)
 
 /* ---- starts */
 
-/* The log has an entry for each run of a schedule already. */
-static bool is_candidate(const struct yk_tracked *problem, enum yk_outlet outlet)
+/* The log has an entry for each run of a schedule already. A minor problem waits until the report
+ * of the major one has ended, so that a node that alternates between them is reported once. */
+static bool is_candidate(const struct yk_tracker *tracker, const struct yk_tracked *problem,
+                         enum yk_outlet outlet)
 {
+    const struct yk_tracked *major = yk_problem_major(tracker, problem);
+
     return problem->state == YK_PROBLEM_FAILING && !problem->is_reported[outlet] &&
+           (major == NULL || !major->is_reported[outlet]) &&
            (outlet == YK_OUTLET_LOG ? problem->found.subject != YK_SUBJECT_SCHEDULE
                                     : !problem->is_silenced);
 }
@@ -278,7 +283,7 @@ static void open_due(struct yk_control *control, struct yk_reports *reports,
     size_t count = 0;
 
     for (size_t i = 0; i < tracker->count; i++) {
-        if (is_candidate(tracker->list[i], reports->outlet)) {
+        if (is_candidate(tracker, tracker->list[i], reports->outlet)) {
             candidates[count++] = tracker->list[i];
         }
     }
@@ -302,9 +307,10 @@ static void open_due(struct yk_control *control, struct yk_reports *reports,
     free(candidates);
 }
 
-static bool is_timing(const struct yk_tracked *problem, enum yk_outlet outlet)
+static bool is_timing(const struct yk_tracker *tracker, const struct yk_tracked *problem,
+                      enum yk_outlet outlet)
 {
-    if (is_candidate(problem, outlet)) {
+    if (is_candidate(tracker, problem, outlet)) {
         return outlet == YK_OUTLET_LOG || !problem->found.is_unneeded;
     }
     return problem->state == YK_PROBLEM_SETTLING ||
@@ -317,7 +323,7 @@ bool yk_reports_review(struct yk_control *control, struct yk_reports *reports,
     review_open(control, reports);
     open_due(control, reports, tracker);
     for (size_t i = 0; i < tracker->count; i++) {
-        if (is_timing(tracker->list[i], reports->outlet)) {
+        if (is_timing(tracker, tracker->list[i], reports->outlet)) {
             return true;
         }
     }

@@ -16,9 +16,14 @@
 void yk_silences_apply(const struct yk_control *control, struct yk_tracker *tracker)
 {
     const char *id = NULL;
-    json_t *record = NULL, *key = NULL;
+    json_t *silenced = json_object(), *record = NULL, *key = NULL;
     size_t n = 0;
 
+    json_object_foreach (yk_records(control, SILENCES), id, record) {
+        json_array_foreach (json_object_get(yk_record(control, SILENCES, id), "problems"), n, key) {
+            json_object_set(silenced, json_string_value(key), json_true());
+        }
+    }
     for (size_t i = 0; i < tracker->count; i++) {
         struct yk_tracked *problem = tracker->list[i];
 
@@ -26,17 +31,11 @@ void yk_silences_apply(const struct yk_control *control, struct yk_tracker *trac
         if (problem->is_silenced && problem->state == YK_PROBLEM_RECOVERED) {
             problem->tallies[YK_OUTLET_ALERTS] = (struct yk_tally){0};
         }
-        problem->is_silenced = false;
+        /* A node's ID also covers its minor problem. */
+        problem->is_silenced = yk_flag_of(silenced, json_string_value(problem->key)) ||
+                               yk_flag_of(silenced, yk_problem_key(problem));
     }
-    json_object_foreach (yk_records(control, SILENCES), id, record) {
-        json_array_foreach (json_object_get(yk_record(control, SILENCES, id), "problems"), n, key) {
-            struct yk_tracked *problem = yk_problem_find(tracker, json_string_value(key));
-
-            if (problem != NULL) {
-                problem->is_silenced = true;
-            }
-        }
-    }
+    json_decref(silenced);
 }
 
 static json_t *view_silence(const char *id, const json_t *record)

@@ -20,7 +20,8 @@ static void clear_finding(struct yk_finding *finding)
 static void put(struct yk_tracker *tracker, size_t place, struct yk_tracked *problem)
 {
     tracker->list[place] = problem;
-    json_object_set_new(tracker->places, yk_problem_key(problem), json_integer((json_int_t)place));
+    json_object_set_new(tracker->places, json_string_value(problem->key),
+                        json_integer((json_int_t)place));
 }
 
 /* The last problem takes its place. */
@@ -29,7 +30,7 @@ static void forget(struct yk_tracker *tracker, size_t place)
     struct yk_tracked *problem = tracker->list[place];
 
     put(tracker, place, tracker->list[--tracker->count]);
-    json_object_del(tracker->places, yk_problem_key(problem));
+    json_object_del(tracker->places, json_string_value(problem->key));
     clear_finding(&problem->found);
     json_decref(problem->key);
     free(problem);
@@ -44,9 +45,30 @@ void yk_tracker_free(struct yk_tracker *tracker)
     json_decref(tracker->places);
 }
 
+const char *yk_node_key(char out[YK_NODE_KEY_SIZE], const char *id, enum yk_fault fault)
+{
+    enum yk_impact impact = yk_fault_info(fault)->impact;
+    bool leaves_picture = impact == YK_IMPACT_DEGRADED || impact == YK_IMPACT_NONE;
+
+    out[0] = 0;
+    yk_append(out, YK_NODE_KEY_SIZE, "", "%s%s", leaves_picture ? YK_MINOR_PREFIX : "", id);
+    return out;
+}
+
+static bool is_minor(const struct yk_tracked *problem)
+{
+    return strncmp(json_string_value(problem->key), YK_MINOR_PREFIX, strlen(YK_MINOR_PREFIX)) == 0;
+}
+
 const char *yk_problem_key(const struct yk_tracked *problem)
 {
-    return json_string_value(problem->key);
+    return json_string_value(problem->key) + (is_minor(problem) ? strlen(YK_MINOR_PREFIX) : 0);
+}
+
+const struct yk_tracked *yk_problem_major(const struct yk_tracker *tracker,
+                                          const struct yk_tracked *problem)
+{
+    return is_minor(problem) ? yk_problem_find(tracker, yk_problem_key(problem)) : NULL;
 }
 
 struct yk_tracked *yk_problem_find(const struct yk_tracker *tracker, const char *key)
@@ -178,6 +200,16 @@ static bool is_worth_keeping(const struct yk_tracked *problem, yk_time now)
 
 void yk_tracker_end(struct yk_tracker *tracker, yk_time now)
 {
+    /* While a node has a major fault, nobody knows whether its minor one was repaired. */
+    for (size_t i = 0; i < tracker->count; i++) {
+        struct yk_tracked *problem = tracker->list[i];
+        const struct yk_tracked *major = yk_problem_major(tracker, problem);
+
+        if (major != NULL && major->found.state != YK_PROBLEM_RECOVERED &&
+            problem->found.state == YK_PROBLEM_RECOVERED && is_unrepaired(problem->state)) {
+            problem->found.state = YK_PROBLEM_EXCUSED;
+        }
+    }
     for (size_t i = tracker->count; i-- > 0;) {
         advance(tracker, tracker->list[i], now);
         if (!is_worth_keeping(tracker->list[i], now)) {

@@ -2,7 +2,10 @@
  *
  * A survey says what is wrong now. The tracker turns successive surveys into failures with a
  * duration, and remembers a problem for a while after its end, so that brief failures add up. All
- * times are monotonic. */
+ * times are monotonic.
+ *
+ * A node has up to two problems: a minor one for faults that leave a picture, and a major one for
+ * all others. So reports and silences of the minor one do not hide the major one. */
 #pragma once
 
 #include "control/core/model/devices.h"
@@ -48,7 +51,7 @@ struct yk_tally {
 };
 
 struct yk_tracked {
-    json_t *key; /* a node's ID, or a string with a space for other subjects */
+    json_t *key; /* a YK_NODE_KEY, or another string with a space for other subjects */
     struct yk_finding found;
     enum yk_problem_state state;
     yk_time failed_at, recovered_at; /* most recently */
@@ -72,6 +75,15 @@ struct yk_tracker {
 void yk_tracker_init(struct yk_tracker *tracker, yk_time settle_time);
 void yk_tracker_free(struct yk_tracker *tracker);
 
+/* The key of the problem that this fault of a node belongs to. That of the major one is the ID. */
+#define YK_MINOR_PREFIX "minor "
+#define YK_NODE_KEY_SIZE (sizeof YK_MINOR_PREFIX + YK_ID_MAX)
+#define YK_NODE_KEY(id, fault) yk_node_key((char[YK_NODE_KEY_SIZE]){0}, id, fault)
+const char *yk_node_key(char out[YK_NODE_KEY_SIZE], const char *id, enum yk_fault fault);
+/* For a minor problem, the major one of its node; otherwise, or if that is not tracked, NULL. */
+const struct yk_tracked *yk_problem_major(const struct yk_tracker *tracker,
+                                          const struct yk_tracked *problem);
+/* Its key; for both problems of a node, the node's ID. */
 const char *yk_problem_key(const struct yk_tracked *problem);
 /* NULL: it is not tracked. */
 struct yk_tracked *yk_problem_find(const struct yk_tracker *tracker, const char *key);

@@ -294,6 +294,112 @@ START_TEST(normal_actions_raise_and_log_nothing)
 }
 END_TEST
 
+/* ---- a problem that gets worse */
+
+/* Restarts the node with this fault; YK_FAULT_NONE: healthy. */
+static void start_with(const char *id, enum yk_fault fault)
+{
+    bar_stop(id);
+    bar_node(id)->driver = fault != YK_FAULT_NONE ? YK_REPORT_ERROR : 0;
+    bar_node(id)->fault = fault;
+    bar_node(id)->evidence = "it is broken";
+    bar_power(id, true);
+}
+
+static void open_with_minor_alert(void)
+{
+    open_site();
+    start_with("tv-1", YK_FAULT_PACKET_LOSS);
+    pass(NOTICED);
+    POSTED("problem packet-loss tv-1 / tv-1");
+}
+
+static void silence_first_alert(void)
+{
+    json_int_t id = yk_integer_of(json_array_get(trace_get("root GET /alerts", "alerts"), 0), "id");
+
+    ANSWER(bar_call("root PUT /silences/%lld", (long long)id), "ok");
+}
+
+START_TEST(a_silenced_minor_fault_hides_no_outage_also_across_a_restart)
+{
+    open_with_minor_alert();
+    silence_first_alert();
+    trace_restart();
+    for (int outages = 0; outages < 2; outages++) {
+        bar_stop("tv-1");
+        pass(NOTICED);
+        POSTED("problem offline tv-1 / tv-1");
+        trace_restart();
+        pass(NOTICED);
+        POSTED("");
+        bar_power("tv-1", true);
+        pass(NOTICED);
+        POSTED("resolved offline tv-1 / tv-1");
+    }
+    ENTRIES("root", "packet-loss tv-1 / tv-1 open, offline tv-1 / tv-1 ended, "
+                    "offline tv-1 / tv-1 ended");
+    start_with("tv-1", YK_FAULT_NONE);
+    pass(NOTICED);
+    POSTED("resolved packet-loss tv-1 / tv-1");
+}
+END_TEST
+
+START_TEST(a_minor_fault_joins_the_one_alert_of_its_dead_host)
+{
+    open_with_minor_alert();
+    power_tvs(false);
+    pass(NOTICED);
+    POSTED("problem host-down tv-1 tv-2 tv-10 / tv-1 tv-2 tv-10");
+}
+END_TEST
+
+START_TEST(a_fault_that_flaps_between_minor_and_major_alerts_once)
+{
+    open_with_minor_alert();
+    flap("tv-1", 6, 15 * YK_SECOND, 5 * YK_SECOND);
+    POSTED("problem offline tv-1 / tv-1");
+    open_site();
+    bar_stop("tv-1");
+    pass(NOTICED);
+    for (int i = 0; i < 6; i++) {
+        start_with("tv-1", YK_FAULT_PACKET_LOSS);
+        pass(5 * YK_SECOND);
+        start_with("tv-1", YK_FAULT_PLAYER_FAILED);
+        pass(5 * YK_SECOND);
+    }
+    POSTED("problem offline tv-1 / tv-1");
+}
+END_TEST
+
+START_TEST(a_silenced_device_has_neither_kind_of_alert)
+{
+    open_site();
+    CALL("root PUT /silences/tv-1", "ok");
+    start_with("tv-1", YK_FAULT_PACKET_LOSS);
+    pass(NOTICED);
+    bar_stop("tv-1");
+    pass(NOTICED);
+    POSTED("");
+}
+END_TEST
+
+START_TEST(an_empty_source_is_no_problem_until_a_screen_shows_it)
+{
+    open_site();
+    start_with("news", YK_FAULT_FOLDER_EMPTY);
+    pass(2 * NOTICED);
+    POSTED("");
+    ENTRIES("root", "");
+    CALL(SWITCH("anna", "tv-1", "news"), "tv-1>news saved");
+    pass(AFTER / 2);
+    POSTED("");
+    pass(NOTICED);
+    POSTED("problem folder-empty news / tv-1");
+    ENTRIES("root", "folder-empty news / tv-1 open");
+}
+END_TEST
+
 /* ---- what else needs a person */
 
 START_TEST(a_failed_schedule_is_an_alert_until_it_runs_or_is_disabled)
@@ -517,6 +623,11 @@ int main(void)
         brief_failures_add_up_to_one_alert_and_one_entry,
         a_returning_source_is_no_failure_of_its_screens,
         normal_actions_raise_and_log_nothing,
+        a_silenced_minor_fault_hides_no_outage_also_across_a_restart,
+        a_minor_fault_joins_the_one_alert_of_its_dead_host,
+        a_fault_that_flaps_between_minor_and_major_alerts_once,
+        a_silenced_device_has_neither_kind_of_alert,
+        an_empty_source_is_no_problem_until_a_screen_shows_it,
         a_failed_schedule_is_an_alert_until_it_runs_or_is_disabled,
         a_database_that_fails_is_one_alert_also_if_it_never_opened,
         a_problem_that_is_found_again_before_the_database_opens_is_not_open_twice,
