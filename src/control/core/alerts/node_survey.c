@@ -64,6 +64,7 @@ static void note_verdict(struct yk_control *control, struct yk_tracker *tracker,
     } else if (finding->fault == YK_FAULT_NONE) {
         set_cause(finding, NULL, verdict);
     }
+    finding->is_shown |= device->role == YK_ROLE_CONSUMER;
     if (yk_verdict_is_problem(verdict) && device->role == YK_ROLE_CONSUMER) {
         json_array_append_new(finding->screens, json_string(yk_device_id(device)));
     }
@@ -96,13 +97,13 @@ static void note_disk(struct yk_control *control, struct yk_tracker *tracker,
 }
 
 /* A source of images is empty until its first upload. */
-static void excuse_empty_sources(const struct yk_tracker *tracker)
+static void ignore_empty_sources(const struct yk_tracker *tracker)
 {
     for (size_t i = 0; i < tracker->count; i++) {
         struct yk_finding *finding = &tracker->list[i]->found;
 
-        if (finding->fault == YK_FAULT_FOLDER_EMPTY && json_array_size(finding->screens) == 0) {
-            finding->state = YK_PROBLEM_EXCUSED;
+        if (finding->fault == YK_FAULT_FOLDER_EMPTY && !finding->is_shown) {
+            finding->state = YK_PROBLEM_RECOVERED;
         }
     }
 }
@@ -132,7 +133,7 @@ void yk_survey_nodes(struct yk_control *control, struct yk_tracker *tracker, boo
         }
         note_disk(control, tracker, *at, &verdict);
     }
-    excuse_empty_sources(tracker);
+    ignore_empty_sources(tracker);
     if (waits_for_screen) {
         mark_unneeded(control, tracker);
     }
