@@ -62,6 +62,7 @@ def go_well_and_badly(control, boss):
             (boss, "PUT", "/silences/nothing", {}, 404),
             (boss, "GET", "/alerts", None, 200),
             (boss, "DELETE", "/silences/sat", None, 200),
+            (boss, "POST", "/impact", {"edits": [{"method": "DELETE", "path": "/salvos/a%2Fb"}]}, 200),
             (anna, "POST", "/identify", {}, 200),
             (anna, "PUT", "/locks", {"screens": ["tv"], "reason": "the final"}, 200),
             (boss, "PUT", "/locks", {"screens": ["tv"]}, 409),

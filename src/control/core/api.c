@@ -18,6 +18,7 @@
 #include "control/core/calls/events.h"
 #include "control/core/calls/exception_calls.h"
 #include "control/core/calls/handlers.h"
+#include "control/core/calls/impact.h"
 #include "control/core/calls/key_rotation.h"
 #include "control/core/calls/previews.h"
 #include "control/core/calls/schedule_calls.h"
@@ -45,6 +46,8 @@ struct yk_api_row {
     const char *table; /* of the name */
     const char *form;  /* of the body, see yk_call_check */
 };
+
+static void post_impact(struct yk_call *call);
 
 static const struct yk_api_row rows[] = {
     {"POST", "/session", YK_RANK_NONE, STORE, yk_post_session, NULL,
@@ -107,6 +110,7 @@ static const struct yk_api_row rows[] = {
     {"POST", "/box-file", YK_RANK_ADMIN, MEMORY, yk_post_box_file, NULL, ""},
     {"PUT", "/silences/#", YK_RANK_ADMIN, STORE, yk_put_silence, NULL, "minutes:i reason:sn"},
     {"DELETE", "/silences/#", YK_RANK_ADMIN, STORE, yk_delete_silence, NULL, ""},
+    {"POST", "/impact", YK_RANK_OPERATOR, STORE, post_impact, NULL, "edits:a"},
     {"GET", "/rooms/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "rooms", ""},
     {"PUT", "/rooms/#", YK_RANK_ADMIN, STORE, yk_put_room, "rooms",
      "screens:l sources:l place:in name:s create:b"},
@@ -355,4 +359,26 @@ void yk_api_handle(struct yk_call *call)
         yk_walls_review(call->control);
         call->api->handle(call);
     }
+}
+
+static void rehearse(struct yk_call *edit, const char *method, const char *path)
+{
+    bool is_known = !yk_text_is(method, "GET") && find_row(edit, method, path);
+
+    if (is_known && (edit->verb == YK_BOX_REMOVE || edit->verb == YK_BOX_RESET)) {
+        yk_api_admit(edit);
+    } else if (is_known && edit->table != NULL && edit->api->needs == STORE &&
+               !yk_text_is(edit->table, "schedules")) {
+        yk_api_handle(edit);
+    } else {
+        yk_call_refuse(
+            edit, YK_ERROR_UNKNOWN,
+            "%s %s cannot be checked; use an edit of a device, room, wall, preset or account",
+            method, path);
+    }
+}
+
+static void post_impact(struct yk_call *call)
+{
+    yk_impact_answer(call, rehearse);
 }

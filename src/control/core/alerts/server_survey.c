@@ -14,38 +14,73 @@ static bool has_result(const json_t *last, enum yk_run_result result)
     return yk_text_is(yk_text_of(last, "result"), yk_run_result_name(result));
 }
 
-/* A partial run is no failure: its screens were locked, changed by hand, or have problems of their
- * own. */
+static const char *text_or_unknown(const char *text)
+{
+    return text != NULL ? text : "?";
+}
+
+static struct yk_finding *note_run(struct yk_tracker *tracker, const char *key, bool is_failing,
+                                   json_t *summary, json_t *remedy)
+{
+    struct yk_finding *finding = yk_tracker_note(
+        tracker, key, YK_SUBJECT_SCHEDULE, is_failing ? YK_PROBLEM_FAILING : YK_PROBLEM_EXCUSED);
+
+    finding->code = "schedule-failed";
+    finding->summary = summary;
+    finding->remedy = remedy;
+    return finding;
+}
+
+/* A partial run is a failure only if it was incomplete. Otherwise its screens were locked, changed
+ * by hand, or have problems of their own. */
 static void survey_schedule(struct yk_control *control, struct yk_tracker *tracker,
                             const char *name, json_int_t serial)
 {
-    const json_t *last =
-        json_object_get(yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(serial)), "last");
+    const json_t *progress = yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(serial));
+    const json_t *last = json_object_get(progress, "last");
+    const json_t *incomplete = json_object_get(progress, "incomplete");
     bool is_running = has_result(last, YK_RUN_RUNNING);
+    bool has_failed = has_result(last, YK_RUN_FAILED) || has_result(last, YK_RUN_MISSED);
+    bool was_locked =
+        json_equal(json_object_get(progress, "locked_run"), json_object_get(last, "request"));
     char key[KEY_SIZE] = "";
 
-    if (!is_running && !has_result(last, YK_RUN_FAILED) && !has_result(last, YK_RUN_MISSED)) {
+    if (!is_running && !has_failed && incomplete == NULL) {
         return;
     }
 
     struct yk_schedule schedule = yk_schedule_read(control, name);
     double ran_ms = json_real_value(json_object_get(last, "time")) * 1000;
+    const char *due = text_or_unknown(yk_text_of(last, "due_local"));
+    const char *text = text_or_unknown(yk_text_of(last, "text"));
+    const char *preset = text_or_unknown(schedule.salvo), *screen = NULL;
+    json_t *value = NULL;
 
     if (!schedule.is_enabled || (yk_schedule_next(control, &schedule) == YK_LOCAL_NEVER &&
                                  (double)(yk_control_wall_ms(control) - LAST_RUN_MS) > ran_ms)) {
         return;
     }
     yk_append(key, sizeof key, "", "schedule %" JSON_INTEGER_FORMAT, serial);
+    if (is_running || has_failed) {
+        note_run(tracker, key, has_failed && !was_locked,
+                 json_sprintf("schedule %s failed at %s: %s", name, due, text),
+                 json_sprintf("run the preset %s by hand if it is still needed", preset));
+    }
+    if (incomplete == NULL) {
+        return;
+    }
+    yk_append(key, sizeof key, " ", "%" JSON_INTEGER_FORMAT, yk_integer_of(incomplete, "since"));
 
-    struct yk_finding *finding = yk_tracker_note(
-        tracker, key, YK_SUBJECT_SCHEDULE, is_running ? YK_PROBLEM_EXCUSED : YK_PROBLEM_FAILING);
-    const char *due = yk_text_of(last, "due_local"), *text = yk_text_of(last, "text");
+    struct yk_finding *finding = note_run(
+        tracker, key, has_result(last, YK_RUN_PARTIAL),
+        json_sprintf("schedule %s was incomplete at %s: %s", name, due, text),
+        json_sprintf("correct the preset %s, and run it by hand if it is still needed", preset));
 
-    finding->code = "schedule-failed";
-    finding->summary = json_sprintf("schedule %s failed at %s: %s", name, due != NULL ? due : "?",
-                                    text != NULL ? text : "?");
-    finding->remedy = json_sprintf("run the preset %s by hand if it is still needed",
-                                   schedule.salvo != NULL ? schedule.salvo : "?");
+    json_object_foreach (json_object_get(incomplete, "screens"), screen, value) {
+        if (yk_device_find(control, screen) != NULL) {
+            json_array_append_new(finding->screens, json_string(screen));
+        }
+    }
 }
 
 /* ---- notes */

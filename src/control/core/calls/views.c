@@ -19,6 +19,7 @@
 #include "control/core/model/tiles.h"
 #include "control/core/model/verdicts.h"
 #include "control/core/model/wall_record.h"
+#include "control/core/schedules/schedule_problem.h"
 #include "control/core/schedules/schedule_view.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/upcoming.h"

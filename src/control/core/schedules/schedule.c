@@ -9,7 +9,6 @@
 #include "control/core/switching/preset_run.h"
 
 #define HOUR_MS (60 * YK_MINUTE_MS)
-#define NOTE_NAMES_MAX 4
 #define ZONE_REACH_MS ((26 + YK_CATCH_UP_HOURS) * HOUR_MS) /* zones are up to 26 h apart */
 
 const char *yk_run_result_name(enum yk_run_result result)
@@ -263,39 +262,11 @@ struct yk_switch *yk_schedule_plan(struct yk_control *control, const struct yk_s
     json_t *obstacle = yk_schedule_obstacle(control, schedule);
     json_t *who = yk_schedule_caller(schedule);
     struct yk_switch *plan =
-        obstacle == NULL ? yk_preset_plan(control, schedule->salvo, who) : NULL;
+        obstacle == NULL ? yk_preset_plan(control, schedule->salvo, who, false) : NULL;
 
     json_decref(who);
     json_decref(obstacle);
     return plan;
-}
-
-json_t *yk_schedule_problem(struct yk_control *control, const struct yk_schedule *schedule)
-{
-    const struct yk_zone *zone = yk_scheduler_zone(control);
-    yk_local_time next = yk_schedule_next(control, schedule);
-    json_int_t wall_ms = yk_control_wall_ms(control);
-
-    if (next == YK_LOCAL_NEVER) {
-        return NULL;
-    }
-    if (zone->count == 0) {
-        return json_sprintf("unknown time zone %s; correct %s, or install tzdata", zone->name,
-                            yk_text_of(control->site, "time_zone") != NULL
-                                ? "site.time_zone"
-                                : "it in Settings > Site");
-    }
-    if (schedule->from_ms > wall_ms + HOUR_MS) {
-        return json_sprintf("the server's clock is earlier than when this was saved (%s); set the "
-                            "clock or, if it is right, save the schedule again",
-                            YK_LOCAL_TEXT(yk_zone_reached(zone, schedule->from_ms)));
-    }
-
-    json_t *obstacle = yk_schedule_obstacle(control, schedule);
-
-    return obstacle == NULL && yk_zone_instant(zone, next) <= wall_ms
-               ? json_string(yk_scheduler_delay(control))
-               : obstacle;
 }
 
 /* ---- in the API */
@@ -314,30 +285,4 @@ json_t *yk_schedules_using(const struct yk_call *call)
         }
     }
     return names;
-}
-
-json_t *yk_schedules_note(const struct yk_rights *rights)
-{
-    char text[YK_REFUSAL_MAX] = "";
-    const char *name = NULL;
-    json_t *record = NULL;
-    size_t count = 0;
-
-    json_object_foreach (yk_records(rights->control, YK_SCHEDULES), name, record) {
-        struct yk_schedule schedule = yk_schedule_read(rights->control, name);
-        json_t *problem = yk_may_edit_schedule(rights, record)
-                              ? yk_schedule_problem(rights->control, &schedule)
-                              : NULL;
-
-        if (problem != NULL && ++count == 1) {
-            yk_append(text, sizeof text, "", "schedule %s: %s", name, json_string_value(problem));
-        } else if (problem != NULL && count <= NOTE_NAMES_MAX) {
-            yk_append(text, sizeof text, count == 2 ? "; also check " : ", ", "%s", name);
-        }
-        json_decref(problem);
-    }
-    if (count > NOTE_NAMES_MAX) {
-        yk_append(text, sizeof text, " ", "and %zu more", count - NOTE_NAMES_MAX);
-    }
-    return count > 0 ? yk_text_value(text) : NULL;
 }

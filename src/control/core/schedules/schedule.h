@@ -4,7 +4,9 @@
  *                  and from_ms: when its timing was set or it was enabled; earlier occurrences do
  *                  not count; exception_dates and added: see exception_dates.h
  *   schedule_runs  SERIAL: handled (spans of local time, valid for this from_ms), last,
- *                  past: see history.h
+ *                  past: see history.h; incomplete: the `screens` that the last run was refused
+ *                  for, and the request `since` which no further screen was;
+ *                  locked_run: the request of a run that failed only because of locks
  *
  * People edit the first and the scheduler the second, so neither overwrites the other. */
 #pragma once
@@ -69,11 +71,6 @@ json_t *yk_schedule_obstacle(struct yk_control *control, const struct yk_schedul
 json_t *yk_schedule_caller(const struct yk_schedule *schedule);
 /* Returns the switch that a run would make now, to be freed; NULL: it cannot run. */
 struct yk_switch *yk_schedule_plan(struct yk_control *control, const struct yk_schedule *schedule);
-/* Like yk_schedule_obstacle, but also for what only delays it; NULL if it is disabled or over. */
-json_t *yk_schedule_problem(struct yk_control *control, const struct yk_schedule *schedule);
 
 /* Returns a new list of the schedules that depend on the call's preset or account; NULL: none. */
 json_t *yk_schedules_using(const struct yk_call *call);
-/* Returns a new sentence about the schedules that have a problem and that the account may edit;
- * NULL: there are none. */
-json_t *yk_schedules_note(const struct yk_rights *rights);

@@ -1,8 +1,11 @@
 #include "control/core/schedules/schedule_report.h"
 
 #include <stdlib.h>
+#include <string.h>
 
+#include "control/core/access/names.h"
 #include "control/core/schedules/history.h"
+#include "control/core/schedules/schedule_problem.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/later_runs.h"
 #include "control/core/switching/setting_lines.h"
@@ -95,8 +98,10 @@ struct tally {
     size_t total, screens[FATES];
     bool has_effect;     /* something was saved, will be, or was left alone on purpose */
     const char *refusal; /* the first one's text; borrowed */
+    int refusal_size;    /* without a suggested name, which may be another room's */
     size_t lacking;      /* screens that skipped a setting, whatever else became of them */
     yk_setting_set lacked;
+    json_t *refused; /* {SCREEN: true}; those that are not allowed too */
 };
 
 static enum fate fate_of(const json_t *result)
@@ -129,18 +134,47 @@ static enum fate fate_of(const json_t *result)
     return REFUSED;
 }
 
-static struct tally count_fates(const json_t *results)
+/* Returns a new list of the screens that a result stands for. The line of a room or a pattern has
+ * only one result if its source is gone; it does not include the screens that are `routed`. */
+static json_t *screens_of(const struct yk_rights *rights, const json_t *result,
+                          const json_t *routed)
 {
-    struct tally tally = {0};
-    json_t *screens = json_object();
+    const char *word = yk_text_of(result, "screen");
+
+    if (yk_room_in(word) == NULL && !yk_is_pattern(word)) {
+        return json_pack("[s]", word);
+    }
+
+    json_t *problem = NULL, *ids = yk_name_screens(rights, word, YK_KIND_HDMI, &problem);
+
+    for (size_t i = json_array_size(ids); i-- > 0;) {
+        if (json_object_get(routed, json_string_value(json_array_get(ids, i))) != NULL) {
+            json_array_remove(ids, i);
+        }
+    }
+    json_decref(problem);
+    return ids;
+}
+
+static struct tally count_fates(const struct yk_rights *rights, const json_t *results)
+{
+    struct tally tally = {.refused = json_object()};
+    json_t *screens = json_object(), *routed = json_object();
     const char *screen = NULL;
     json_t *item = NULL;
     size_t i = 0;
 
     json_array_foreach (results, i, item) {
-        enum fate fate = fate_of(item);
+        if (json_object_get(item, "set") == NULL) {
+            json_object_set_new(routed, yk_text_of(item, "screen"), json_integer(fate_of(item)));
+        }
+    }
+    json_array_foreach (results, i, item) {
+        const char *blocker = yk_text_of(item, "blocked_by"); /* another screen of its wall */
+        enum fate fate =
+            blocker != NULL && yk_integer_of(routed, blocker) == LOCKED ? LOCKED : fate_of(item);
+        json_t *ids = screens_of(rights, item, routed);
 
-        screen = yk_text_of(item, "screen");
         tally.has_effect = tally.has_effect || (fate >= LATER && fate <= FAULTY);
         if (fate == LACKING) {
             tally.lacking++;
@@ -148,17 +182,29 @@ static struct tally count_fates(const json_t *results)
                 yk_settings_from_value(&(struct yk_settings){0}, json_object_get(item, "set"));
         }
         if (fate == REFUSED && tally.refusal == NULL) {
+            bool is_unknown =
+                yk_text_is(yk_text_of(item, "reason"), yk_error_name(YK_ERROR_UNKNOWN));
+
             tally.refusal = yk_text_of(item, "text");
+            tally.refusal_size =
+                tally.refusal != NULL ? (int)strcspn(tally.refusal, is_unknown ? ";" : "") : 0;
         }
-        if (fate >= yk_integer_of(screens, screen)) {
-            json_object_set_new(screens, screen, json_integer(fate));
+        for (size_t n = 0; (screen = json_string_value(json_array_get(ids, n))) != NULL; n++) {
+            if (fate >= yk_integer_of(screens, screen)) {
+                json_object_set_new(screens, screen, json_integer(fate));
+            }
+            if (fate >= FORBIDDEN) {
+                json_object_set(tally.refused, screen, json_true());
+            }
         }
+        json_decref(ids);
     }
     json_object_foreach (screens, screen, item) {
         tally.screens[json_integer_value(item)]++;
         tally.total++;
     }
     json_decref(screens);
+    json_decref(routed);
     return tally;
 }
 
@@ -190,7 +236,7 @@ static enum yk_run_result summarize(struct tally tally, char text[YK_REFUSAL_MAX
         }
     }
     if (tally.refusal != NULL) {
-        yk_append(text, YK_REFUSAL_MAX, " ", "(%s)", tally.refusal);
+        yk_append(text, YK_REFUSAL_MAX, " ", "(%.*s)", tally.refusal_size, tally.refusal);
     }
     if (tally.lacking > 0) {
         yk_append(text, YK_REFUSAL_MAX, "; ", "skipped on %zu without support: %s", tally.lacking,
@@ -223,6 +269,21 @@ static const char *name_of(const struct yk_control *control, json_int_t serial,
     return NULL;
 }
 
+/* A run that is refused for a further screen is a new problem. */
+static void set_incomplete(json_t *progress, json_t *refused, json_t *request)
+{
+    json_t *old = json_object_get(progress, "incomplete"), *value = NULL;
+    bool is_new = old == NULL;
+    const char *screen = NULL;
+
+    json_object_foreach (refused, screen, value) {
+        is_new = is_new || !yk_flag_of(json_object_get(old, "screens"), screen);
+    }
+    json_object_set_new(progress, "incomplete",
+                        json_pack("{s:O, s:O}", "screens", refused, "since",
+                                  is_new ? request : json_object_get(old, "since")));
+}
+
 void yk_report_result(struct yk_control *control, json_int_t serial, const char *old_name,
                       const json_t *answer)
 {
@@ -233,13 +294,32 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
     }
 
     char text[YK_REFUSAL_MAX] = "";
-    struct tally tally = count_fates(json_object_get(answer, "results"));
-    enum yk_run_result result = summarize(tally, text);
     struct yk_schedule schedule = yk_schedule_read(control, name);
-    json_t *last = json_object_get(yk_schedule_save_progress(control, &schedule), "last");
+    struct yk_rights rights = yk_rights_of(control, schedule.owner);
+    struct tally tally = count_fates(&rights, json_object_get(answer, "results"));
+    enum yk_run_result result = summarize(tally, text);
+    json_t *progress = yk_schedule_save_progress(control, &schedule);
+    json_t *last = json_object_get(progress, "last");
+    bool is_last = yk_integer_of(last, "request") == yk_integer_of(answer, "request");
+    bool has_run = result == YK_RUN_OK || result == YK_RUN_PARTIAL;
+    bool is_refused = json_object_size(tally.refused) > 0;
 
-    if (yk_integer_of(last, "request") != yk_integer_of(answer, "request") &&
-        result != YK_RUN_FAILED) {
+    /* A flaw has no refused screen if, for example, a room is empty. */
+    if (has_run && (is_refused || yk_schedule_flaw(control, &schedule) != NULL)) {
+        result = YK_RUN_PARTIAL;
+        if (!is_refused && tally.refusal == NULL) {
+            yk_append(text, sizeof text, "; ", "its preset cannot run completely");
+        }
+        set_incomplete(progress, tally.refused, json_object_get(answer, "request"));
+    } else if (has_run && is_last) {
+        json_object_del(progress, "incomplete");
+    }
+    if (result == YK_RUN_FAILED && !is_refused && tally.screens[LOCKED] > 0 &&
+        tally.screens[UNANSWERED] == 0) {
+        json_object_set(progress, "locked_run", json_object_get(answer, "request"));
+    }
+    json_decref(tally.refused);
+    if (!is_last && result != YK_RUN_FAILED && !is_refused) {
         return; /* see yk_report_started */
     }
     json_object_update_new(last, json_pack("{s:O, s:s, s:o, s:{s:I, s:I}}", "request",

@@ -2,6 +2,7 @@
 
 #include "control/core/schedules/conflicts.h"
 #include "control/core/schedules/history.h"
+#include "control/core/schedules/schedule_problem.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/upcoming.h"
 
@@ -35,7 +36,7 @@ json_t *yk_schedule_view(const struct yk_rights *rights, const char *name)
         schedule.owner, "may_edit", yk_may_edit_schedule(rights, record), "time_zone",
         yk_text_value(zone->name), "next", has_next ? json_real((double)next_ms / 1000) : NULL,
         "next_local", has_next ? YK_LOCAL_TEXT(yk_zone_reached(zone, next_ms)) : NULL, "problem",
-        yk_schedule_problem(control, &schedule), "last",
+        yk_schedule_problem(rights, &schedule), "last",
         yk_sees_schedule(rights, record) ? view_last(control, schedule.serial) : NULL);
 
     json_object_update_new(view, json_pack("{s:s?, s:o, s:o, s:o}", "night_until",

@@ -21,6 +21,7 @@ struct yk_scheduler *yk_scheduler_new(void)
 
     scheduler->zone = (struct yk_zone){.name = "UTC", .count = 1};
     scheduler->heard_since = YK_TIME_NEVER;
+    scheduler->flaws = json_object();
     return scheduler;
 }
 
@@ -28,6 +29,7 @@ void yk_scheduler_free(struct yk_scheduler *scheduler)
 {
     yk_agenda_clear(&scheduler->agenda);
     yk_timetable_clear(&scheduler->timetable);
+    json_decref(scheduler->flaws);
     free(scheduler);
 }
 
@@ -47,6 +49,10 @@ void yk_scheduler_edited(struct yk_control *control, const char *table)
         if (yk_text_is(table, inputs[i])) {
             yk_scheduler_wake(control);
         }
+    }
+    if (yk_text_is(table, "accounts") || yk_text_is(table, "rooms") ||
+        yk_text_is(table, "settings")) {
+        json_object_clear(control->scheduler->flaws);
     }
     if (yk_text_is(table, YK_DEFERRALS)) { /* somebody waits for the button to change */
         yk_record_show(control, YK_UPCOMING, YK_UPCOMING_RECORD);

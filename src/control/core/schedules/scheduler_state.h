@@ -12,6 +12,8 @@ struct yk_scheduler {
     struct yk_timeline timeline;
     struct yk_timetable timetable;
     struct yk_agenda agenda;
+    json_t *flaws;            /* {OWNER: {PRESET: {record, text}}}: a cache, see yk_schedule_flaw */
+    json_int_t flaws_devices; /* the timetable's `devices` for which that is valid */
     yk_time review_at;
     yk_time heard_since; /* some node, without a break; YK_TIME_NEVER: none is heard */
     json_int_t running;  /* the serial of the schedule whose answer is awaited; 0: none */

@@ -23,9 +23,13 @@ static json_int_t checksum_devices(struct yk_control *control)
 
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
         const struct yk_device *device = *at;
-        const uint64_t facts[] = {device->serial,     device->role,
-                                  device->kind,       device->has_traits,
-                                  device->traits.can, yk_is_removed(control, yk_device_id(device))};
+        const uint64_t facts[] = {device->serial,
+                                  device->role,
+                                  device->kind,
+                                  device->has_traits,
+                                  device->traits.can,
+                                  device->formats,
+                                  yk_is_removed(control, yk_device_id(device))};
 
         sum = yk_checksum(sum, (struct yk_slice){(const uint8_t *)facts, sizeof facts});
         sum = yk_checksum(sum, yk_slice_of(yk_device_name(device)));

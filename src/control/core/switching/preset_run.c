@@ -37,10 +37,11 @@ json_t *yk_preset_run(struct yk_control *control, const struct yk_preset_run *ru
     return problem;
 }
 
-struct yk_switch *yk_preset_plan(struct yk_control *control, const char *preset, json_t *who)
+struct yk_switch *yk_preset_plan(struct yk_control *control, const char *preset, json_t *who,
+                                 bool passes_locks)
 {
     json_t *lines = lines_of(control, preset, who);
-    struct yk_switch *plan = yk_plan_own(control, who, lines);
+    struct yk_switch *plan = yk_plan_own(control, who, lines, passes_locks);
 
     json_decref(lines);
     return plan;

@@ -418,7 +418,8 @@ json_t *yk_run_own(struct yk_control *control, json_t *who, json_int_t panel, ui
     return refusal;
 }
 
-struct yk_switch *yk_plan_own(struct yk_control *control, json_t *who, const json_t *lines)
+struct yk_switch *yk_plan_own(struct yk_control *control, json_t *who, const json_t *lines,
+                              bool passes_locks)
 {
     json_int_t last_request = control->last_request;
     json_t *refusal = NULL;
@@ -433,6 +434,7 @@ struct yk_switch *yk_plan_own(struct yk_control *control, json_t *who, const jso
 
     control->last_request = last_request; /* a plan is no request */
     making.request->is_preset = true;
+    making.request->passes_locks = passes_locks;
     if (yk_check_lines(&call, lines) && add_lines(&making, lines)) {
         yk_admit_walls(making.request, YK_WALL_STORED);
         return making.request;

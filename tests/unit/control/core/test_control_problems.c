@@ -299,7 +299,7 @@ END_TEST
 /* Restarts the node with this fault; YK_FAULT_NONE: healthy. */
 static void start_with(const char *id, enum yk_fault fault)
 {
-    bar_stop(id);
+    bar_power(id, false);
     bar_node(id)->driver = fault != YK_FAULT_NONE ? YK_REPORT_ERROR : 0;
     bar_node(id)->fault = fault;
     bar_node(id)->evidence = "it is broken";
@@ -334,7 +334,7 @@ START_TEST(a_silenced_minor_fault_hides_no_outage_also_across_a_restart)
         pass(NOTICED);
         POSTED("");
         bar_power("tv-1", true);
-        pass(NOTICED);
+        pass(ENDED);
         POSTED("resolved offline tv-1 / tv-1");
     }
     ENTRIES("root", "packet-loss tv-1 / tv-1 open, offline tv-1 / tv-1 ended, "

@@ -1,0 +1,327 @@
+#include "control/core/calls/impact.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "control/core/access/visibility.h"
+#include "control/core/model/box_nodes.h"
+#include "control/core/model/wall_record.h"
+#include "control/core/schedules/schedule.h"
+#include "control/core/switching/preset_check.h"
+
+#define EDITS_MAX 257 /* one for each room, and one for a source */
+
+struct rehearsal {
+    struct yk_control after;        /* shares all that an edit only reads */
+    const struct yk_rights *rights; /* of the caller, in the original */
+    json_t *removed;                /* {ID: true} of the devices that get no successor */
+    json_t *edited;                 /* {NAME: true} of the presets that the edits name */
+    bool changes_devices;           /* or their rooms and names, and so perhaps any preset */
+    json_t *dependents;
+    json_int_t hidden;
+};
+
+/* ---- the copy */
+
+static void copy_control(struct yk_control *copy, const struct yk_control *control)
+{
+    uint32_t capacity = control->devices.count + 1;
+    const char *table = NULL;
+    json_t *records = NULL;
+
+    *copy = *control;
+    copy->records = json_object();
+    json_object_foreach (control->records, table, records) {
+        json_object_set_new(copy->records, table, json_copy(records));
+    }
+    copy->memory = yk_allocate(yk_table_memory(capacity, sizeof(struct yk_device)));
+    yk_table_init(&copy->devices, copy->memory, capacity, sizeof(struct yk_device),
+                  control->devices.seed);
+    for (const struct yk_device *at = yk_table_oldest(&control->devices); at != NULL;
+         at = yk_table_next(&control->devices, at)) {
+        struct yk_device *device = yk_table_add(&copy->devices, &at->entry.id);
+        struct yk_entry entry = device->entry;
+
+        *device = *at;
+        device->entry = entry;
+    }
+    copy->order = yk_allocate(capacity * sizeof(struct yk_device *));
+    copy->linked = json_object();
+    copy->effects = NULL;
+    copy->effects_end = &copy->effects;
+}
+
+static void free_copy(struct yk_control *copy)
+{
+    assert(copy->effects == NULL); /* a handler has none before its changes are saved */
+    json_decref(copy->records);
+    json_decref(copy->linked);
+    free(copy->memory);
+    free(copy->order);
+}
+
+/* Drops the caches among the records. */
+static void index_copy(struct yk_control *copy)
+{
+    json_object_del(copy->records, "names");
+    json_object_del(copy->records, "spares");
+    yk_devices_index(copy);
+}
+
+/* A box's devices are removed once it has deleted them. */
+static void remove_from_box(struct yk_call *edit)
+{
+    for (struct yk_device **at = yk_devices_in_order(edit->control); *at != NULL; at++) {
+        if (yk_text_is(yk_box_of(edit->control, yk_device_id(*at)), edit->name) &&
+            (edit->verb == YK_BOX_RESET || yk_text_is(yk_device_id(*at), edit->item))) {
+            yk_call_put(edit, "devices", yk_device_id(*at), NULL);
+        }
+    }
+}
+
+static void apply(struct rehearsal *rehearsal, const struct yk_call *edit)
+{
+    struct yk_control *after = &rehearsal->after;
+    const char *table = NULL, *key = NULL;
+    json_t *records = NULL, *record = NULL;
+
+    if (yk_text_is(edit->table, "salvos")) {
+        json_object_set(rehearsal->edited, edit->name, json_true());
+    } else if (!yk_text_is(edit->table, "accounts") && !yk_text_is(edit->table, YK_WALLS)) {
+        rehearsal->changes_devices = true;
+    }
+    json_object_foreach (edit->changes, table, records) {
+        json_object_foreach (records, key, record) {
+            if (!json_is_null(record)) {
+                json_object_set(yk_records(after, table), key, record);
+            } else if (!yk_text_is(table, "devices")) {
+                json_object_del(yk_records(after, table), key);
+            } else {
+                yk_table_remove(&after->devices, yk_device_find(after, key));
+                json_object_set(rehearsal->removed, key,
+                                json_boolean(json_object_get(edit->body, "replaces") == NULL));
+            }
+        }
+    }
+}
+
+/* Returns a new string if the edit would be refused. */
+static json_t *rehearse(struct rehearsal *rehearsal, json_t *who, const json_t *given,
+                        void (*handle)(struct yk_call *edit, const char *method, const char *path))
+{
+    struct yk_call *edit = yk_allocate(sizeof *edit);
+    json_t *body = json_object_get(given, "body"), *refusal = NULL;
+
+    *edit = (struct yk_call){.control = &rehearsal->after,
+                             .who = json_incref(who),
+                             .body = body != NULL ? json_incref(body) : json_object(),
+                             .is_local_user = true, /* its account is known */
+                             .refusal = &refusal};
+    yk_call_omit(edit, "password"); /* hashing it is an effect */
+    handle(edit, yk_text_of(given, "method"), yk_text_of(given, "path"));
+    if (refusal == NULL && edit->verb != 0) {
+        remove_from_box(edit);
+    }
+    if (refusal == NULL) {
+        apply(rehearsal, edit);
+        index_copy(&rehearsal->after);
+    }
+    yk_call_free(edit);
+    return refusal;
+}
+
+/* ---- the differences */
+
+/* `name` is NULL for what the account does not see. */
+static void add(struct rehearsal *rehearsal, const char *type, const char *name, size_t lost,
+                size_t total)
+{
+    if (name == NULL) {
+        rehearsal->hidden++;
+        return;
+    }
+    json_array_append_new(rehearsal->dependents,
+                          json_pack("{s:s, s:s, s:i, s:i}", "type", type, "name", name, "lost",
+                                    (int)lost, "total", (int)total));
+}
+
+/* Returns a new object, as yk_preset_check fills it. */
+static json_t *work_of(struct yk_control *control, const char *table, const char *name)
+{
+    json_t *work = json_object();
+
+    if (yk_text_is(table, YK_SCHEDULES)) {
+        struct yk_schedule schedule = yk_schedule_read(control, name);
+        json_t *obstacle = yk_schedule_obstacle(control, &schedule);
+
+        json_decref(obstacle != NULL
+                        ? obstacle
+                        : yk_preset_check(control, schedule.salvo, schedule.owner, work));
+    } else {
+        json_decref(yk_preset_check(control, name, YK_CONTROL_ROOT, work));
+    }
+    return work;
+}
+
+/* A removed screen is no loss unless a line still names it. */
+static void compare_work(struct rehearsal *rehearsal, const char *type, const char *table,
+                         const char *name)
+{
+    const struct yk_rights *rights = rehearsal->rights;
+    json_t *before = work_of(rights->control, table, name), *bits = NULL;
+    json_t *after = work_of(&rehearsal->after, table, name);
+    size_t lost = 0, total = 0;
+    bool has_loss = false;
+    const char *id = NULL;
+
+    json_object_foreach (before, id, bits) {
+        bool is_seen = yk_sees_device(rights, yk_device_find(rights->control, id));
+        bool is_lost =
+            (json_integer_value(bits) & ~yk_integer_of(after, id)) != 0 &&
+            (yk_device_find(&rehearsal->after, id) != NULL || json_object_get(after, id) != NULL);
+
+        has_loss = has_loss || is_lost;
+        lost += is_seen && is_lost;
+        total += is_seen && json_integer_value(bits) != 0;
+    }
+    if (has_loss) {
+        add(rehearsal, type, lost > 0 && yk_view_type(rights, table, name) != NULL ? name : NULL,
+            lost, total);
+    }
+    json_decref(before);
+    json_decref(after);
+}
+
+static bool has_changed(const struct rehearsal *rehearsal, const char *table, const char *key)
+{
+    return yk_record(rehearsal->rights->control, table, key) !=
+           yk_record(&rehearsal->after, table, key);
+}
+
+static void compare_presets(struct rehearsal *rehearsal)
+{
+    const struct yk_control *control = rehearsal->rights->control;
+    const char *name = NULL;
+    json_t *record = NULL;
+
+    json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
+        struct yk_schedule schedule = yk_schedule_read(control, name);
+        bool is_over =
+            schedule.is_enabled && yk_schedule_next(control, &schedule) == YK_LOCAL_NEVER;
+
+        if (!is_over &&
+            (rehearsal->changes_devices || has_changed(rehearsal, "salvos", schedule.salvo) ||
+             has_changed(rehearsal, "accounts", schedule.owner))) {
+            compare_work(rehearsal, "schedule", YK_SCHEDULES, name);
+        }
+    }
+    json_object_foreach (yk_records(control, "salvos"), name, record) {
+        if ((rehearsal->changes_devices || has_changed(rehearsal, "salvos", name)) &&
+            !yk_flag_of(rehearsal->edited, name) &&
+            yk_record(&rehearsal->after, "salvos", name) != NULL) {
+            compare_work(rehearsal, "salvo", "salvos", name);
+        }
+    }
+}
+
+static size_t count_gaps(const struct yk_control *control, const json_t *wall)
+{
+    size_t gaps = 0;
+
+    for (unsigned cell = 0; cell < yk_wall_cells(wall); cell++) {
+        gaps += yk_wall_screen(control, wall, cell) == NULL;
+    }
+    return gaps;
+}
+
+static void compare_walls(struct rehearsal *rehearsal)
+{
+    const struct yk_rights *rights = rehearsal->rights;
+    const char *name = NULL;
+    json_t *wall = NULL;
+
+    json_object_foreach (yk_records(rights->control, YK_WALLS), name, wall) {
+        size_t before = count_gaps(rights->control, wall);
+        size_t after = count_gaps(&rehearsal->after, yk_record(&rehearsal->after, YK_WALLS, name));
+
+        if (after > before) {
+            add(rehearsal, "wall", yk_sees_wall(rights, wall) ? name : NULL, after - before,
+                yk_wall_cells(wall) - before);
+        }
+    }
+}
+
+static void compare_devices(struct rehearsal *rehearsal)
+{
+    for (struct yk_device **at = yk_devices_in_order(rehearsal->rights->control); *at != NULL;
+         at++) {
+        struct yk_settings settings = yk_settings_goal(&(*at)->setting_state);
+        const char *const uses[][2] = {{"screen", (*at)->position.source.text},
+                                       {"fallback", settings.fallback.text},
+                                       {"link", yk_device_link(*at)}};
+
+        for (size_t i = 0; i < sizeof uses / sizeof *uses; i++) {
+            if (uses[i][1] != NULL && yk_flag_of(rehearsal->removed, uses[i][1]) &&
+                yk_device_find(&rehearsal->after, yk_device_id(*at)) != NULL) {
+                add(rehearsal, uses[i][0],
+                    yk_sees_device(rehearsal->rights, *at) ? yk_device_name(*at) : NULL, 1, 1);
+            }
+        }
+    }
+}
+
+/* ---- the call */
+
+static bool check_edits(struct yk_call *call, const json_t *edits)
+{
+    json_t *edit = NULL;
+    size_t i = 0;
+
+    json_array_foreach (edits, i, edit) {
+        if (!yk_call_check_item(call, "edits", i, edit, "method:s path:s body:o")) {
+            return false;
+        }
+        if (yk_text_of(edit, "method") == NULL || yk_text_of(edit, "path") == NULL) {
+            return yk_call_refuse(call, YK_ERROR_SYNTAX,
+                                  "edits[%zu]: requires \"method\" and \"path\"", i);
+        }
+    }
+    return (i > 0 && i <= EDITS_MAX) ||
+           yk_call_refuse(call, YK_ERROR_SYNTAX, "edits: has %zu items; give 1 to %d", i,
+                          EDITS_MAX);
+}
+
+void yk_impact_answer(struct yk_call *call,
+                      void (*handle)(struct yk_call *edit, const char *method, const char *path))
+{
+    const json_t *edits = json_object_get(call->body, "edits");
+    json_t *refusal = NULL;
+
+    if (!check_edits(call, edits)) {
+        return;
+    }
+
+    struct rehearsal *rehearsal = yk_allocate(sizeof *rehearsal);
+
+    rehearsal->rights = &call->rights;
+    rehearsal->removed = json_object();
+    rehearsal->edited = json_object();
+    rehearsal->dependents = json_array();
+    copy_control(&rehearsal->after, call->control);
+    index_copy(&rehearsal->after);
+    for (size_t i = 0; i < json_array_size(edits) && refusal == NULL; i++) {
+        refusal = rehearse(rehearsal, call->who, json_array_get(edits, i), handle);
+    }
+    if (refusal == NULL) {
+        compare_presets(rehearsal);
+        compare_walls(rehearsal);
+        compare_devices(rehearsal);
+    }
+    yk_call_answer(call, "impact",
+                   json_pack("{s:o, s:I, s:o?}", "dependents", rehearsal->dependents, "hidden",
+                             rehearsal->hidden, "refusal", refusal));
+    free_copy(&rehearsal->after);
+    json_decref(rehearsal->removed);
+    json_decref(rehearsal->edited);
+    free(rehearsal);
+}

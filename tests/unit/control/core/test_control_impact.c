@@ -1,0 +1,290 @@
+/* An edit names what it will break; a schedule that it has broken says so, and its run alerts. */
+#include "control/core/model/state.h"
+#include "unit/alert_trace.h"
+
+/* "TYPE NAME LOST/TOTAL" for each dependent, then what is hidden or refused. */
+#define IMPACT(who, edits, wanted) ck_assert_str_eq(impact(who, edits), wanted)
+#define PUT(path, body) "{'method':'PUT','path':'" path "','body':" body "}"
+#define DELETE(path) "{'method':'DELETE','path':'" path "'}"
+#define REMOVE(path) PUT(path, "{'number':null}")
+#define PROBLEM(who) json_string_value(trace_get(who " GET /schedules/open", "problem"))
+
+static const char *impact(const char *who, const char *edits)
+{
+    static char text[1024];
+    json_t *before = json_deep_copy(trace_get("root GET /state", "screens"));
+    json_int_t request = bar.control->last_request;
+    const json_t *answer = bar_wait(bar_call("%s POST /impact {'edits':[%s]}", who, edits)), *item;
+    size_t i;
+
+    ck_assert_msg(json_object_get(answer, "dependents") != NULL, "%s", yk_text_of(answer, "text"));
+    text[0] = 0;
+    json_array_foreach (json_object_get(answer, "dependents"), i, item) {
+        yk_append(text, sizeof text, ", ", "%s %s %d/%d", yk_text_of(item, "type"),
+                  yk_text_of(item, "name"), (int)yk_integer_of(item, "lost"),
+                  (int)yk_integer_of(item, "total"));
+    }
+    if (yk_integer_of(answer, "hidden") > 0) {
+        yk_append(text, sizeof text, ", ", "%d hidden", (int)yk_integer_of(answer, "hidden"));
+    }
+    if (yk_text_of(answer, "refusal") != NULL) {
+        yk_append(text, sizeof text, ", ", "refused: %s", yk_text_of(answer, "refusal"));
+    }
+    ck_assert_int_eq(bar.control->last_request, request);
+    ck_assert_uint_eq(json_array_size(before),
+                      json_array_size(trace_get("root GET /state", "screens")));
+    json_decref(before);
+    return text;
+}
+
+static void schedule(const char *who, const char *lines)
+{
+    ANSWER(bar_call("root PUT /salvos/Open {'lines':[%s]}", lines), "ok");
+    ANSWER(bar_call("%s PUT /schedules/open "
+                    "{'salvo':'Open','times':['10:00','11:00','12:00','13:00']," DAILY "}",
+                    who),
+           "ok");
+}
+
+/* Open turns all screens on, and gives news to the Bar and pc to the patio. */
+static void open_scheduled(void)
+{
+    open_site();
+    schedule("marc", "{'screen':'room:Bar','source':'news'},{'screen':'patio','source':'pc'},"
+                     "{'screen':'*','set':{'power':'on'}}");
+    ck_assert_ptr_null(PROBLEM("root"));
+}
+
+static void remove_device(const char *table, const char *id)
+{
+    bar_stop(id);
+    pass(YK_SECOND);
+    ANSWER(bar_call("root PUT /%s/%s {'number':null}", table, id), "ok");
+}
+
+static void run_at(const char *utc)
+{
+    trace_reach(utc);
+    pass(NOTICED);
+}
+
+/* ---- before the edit */
+
+START_TEST(a_source_has_presets_schedules_viewers_and_fallbacks)
+{
+    open_scheduled();
+    CALL("root PUT /salvos/Other {'lines':[{'screen':'*','source':'sat'}]}", "ok");
+    CALL("root PUT /salvos/Spare {'lines':[{'screen':'tv-1','set':{'fallback':'news'}}]}", "ok");
+    CALL(SWITCH("marc", "patio", "news"), "patio>news saved");
+    bar_wait(bar_call("root POST /switch {'screens':['tv-2'],'set':{'fallback':'news'}}"));
+    MENTIONS(impact("root", REMOVE("/sources/news")), "refused: news may still be online");
+    trace_switch_off("news");
+    IMPACT(
+        "root", REMOVE("/sources/news"),
+        "schedule open 3/4, salvo Open 3/4, salvo Spare 1/1, screen Patio 1/1, fallback TV 2 1/1");
+    IMPACT("root", PUT("/sources/pc", "{'replaces':'news'}"), "");
+    STATE("root", "sources", "id", "keys news pc sat");
+}
+END_TEST
+
+START_TEST(a_screen_has_walls_followers_and_the_lines_that_name_it)
+{
+    open_site();
+    CALL("root PUT /walls/Main {'layout':'1x2','screens':['tv-1','tv-2']}", "ok");
+    CALL("root PUT /screens/seat {'follows':'tv-2'}", "ok");
+    CALL("root PUT /salvos/All {'lines':[{'screen':'*','source':'sat'}]}", "ok");
+    schedule("marc", "{'screen':'Main','source':'news'},{'screen':'patio','source':'pc'}");
+    trace_switch_off("tv-2");
+    IMPACT("root", REMOVE("/screens/tv-2"),
+           "schedule open 2/3, salvo Open 2/3, wall Main 1/2, link Seat 1/1");
+    IMPACT("root", DELETE("/walls/Main"), "");
+}
+END_TEST
+
+START_TEST(rooms_presets_and_accounts_have_schedules)
+{
+    open_scheduled();
+    IMPACT("root", DELETE("/rooms/Bar"), "schedule open 3/4, salvo Open 3/4");
+    IMPACT("root", PUT("/rooms/Hall", "{'screens':['tv-1']}"), "schedule open 1/4, salvo Open 1/4");
+    IMPACT("root", PUT("/rooms/Bar", "{'sources':['pc']}"), "schedule open 1/4, salvo Open 1/4");
+    IMPACT("root",
+           PUT("/rooms/Bar", "{'sources':['pc']}") "," PUT("/sources/pc", "{'everywhere':true}"),
+           "");
+    IMPACT("root", PUT("/rooms/Bar", "{'name':'Pub'}"), "");
+    IMPACT("marc", DELETE("/salvos/Open"), "schedule open 4/4");
+    IMPACT("marc", PUT("/salvos/Open", "{'name':'Start'}"), "");
+    IMPACT("marc",
+           PUT("/salvos/Open", "{'lines':[{'screen':'tv-*','source':'sat','set':{'power':'on'}}]}"),
+           "schedule open 1/4");
+    IMPACT("root", DELETE("/accounts/marc"), "schedule open 4/4");
+    IMPACT("root", PUT("/accounts/marc", "{'role':'staff','password':'a long password'}"),
+           "schedule open 4/4");
+    IMPACT("root", PUT("/accounts/marc", "{'rooms':['Bar']}"), "schedule open 4/4");
+    IMPACT("root", PUT("/accounts/marc", "{'name':'marcus'}"), "");
+    IMPACT("root", DELETE("/accounts/anna"), "");
+    ck_assert_ptr_null(PROBLEM("root"));
+}
+END_TEST
+
+START_TEST(an_account_with_rooms_learns_no_other_names)
+{
+    open_site();
+    CALL("anna PUT /salvos/Open {'lines':[{'screen':'tv-1','source':'sat'}]}", "ok");
+    CALL("root PUT /walls/Main {'layout':'1x2','screens':['tv-1','tv-2']}", "ok");
+    MENTIONS(impact("anna", DELETE("/rooms/Bar")), "refused: anna does not have permission");
+
+    CALL("root PUT /salvos/Secret {'lines':[{'screen':'patio','source':'pc'}]}", "ok");
+    MENTIONS(impact("anna", DELETE("/salvos/Secret")), "refused: Secret: unknown preset");
+
+    /* Anna sees this preset and its schedule, but not the patio. */
+    schedule("root", "{'screen':'*','source':'news'}");
+    CALL("root PUT /rooms/Bar {'sources':['news']}", "ok");
+    MENTIONS(PROBLEM("marc"), "(Patio: news is not available in this room)");
+    ck_assert_str_eq(PROBLEM("anna"),
+                     "preset Open cannot run completely; ask an operator of all rooms");
+}
+END_TEST
+
+START_TEST(bad_requests_are_refused)
+{
+    open_site();
+    CALL("root POST /impact {}", "400 syntax");
+    CALL("root POST /impact {'edits':[7]}", "400 syntax");
+    CALL("root POST /impact {'edits':[{'method':'PUT'}]}", "400 syntax");
+    CALL("root PUT /accounts/sam {'role':'staff'}", "ok");
+    CALL("sam POST /impact {'edits':[" DELETE("/rooms/Bar") "]}", "403 forbidden");
+    MENTIONS(impact("root", DELETE("/rooms/Gone")), "refused: Gone: unknown room");
+    MENTIONS(impact("root", PUT("/rooms/Bar", "{'screens':3}")), "refused: screens");
+    MENTIONS(impact("root", DELETE("/rooms/Bar") "," DELETE("/rooms/Bar")),
+             "refused: Bar: unknown");
+    MENTIONS(impact("root", "{'method':'POST','path':'/salvos/Open/run'}"), "cannot be checked");
+    MENTIONS(impact("root", "{'method':'POST','path':'/impact'}"), "cannot be checked");
+    MENTIONS(impact("marc", "{'method':'POST','path':'/boxes/box-1/reset'}"), "permission");
+    STATE("root", "rooms", "name", "Bar");
+}
+END_TEST
+
+/* ---- after the edit */
+
+START_TEST(a_removed_source_is_a_problem_and_then_an_alert_that_counts_screens)
+{
+    open_scheduled();
+    remove_device("sources", "news");
+    ck_assert_str_eq(
+        PROBLEM("root"),
+        "preset Open cannot run completely (source news was removed); edit the preset");
+    STATE("marc", "notes", "what", "open schedules");
+    run_at("2027-01-15T10:00:00Z");
+    ck_assert_str_eq(LAST("open", "result"), "partial");
+    POSTED("problem schedule-failed  / tv-1 tv-2 tv-10");
+    MENTIONS(
+        last_text(),
+        "schedule open was incomplete at 2027-01-15 10:00: 1 of 4 screens; 3 refused "
+        "(news: no such source); affects 3 screens (TV 1, TV 2, TV 10); correct the preset Open");
+    trace_restart();
+    run_at("2027-01-15T11:00:00Z");
+    POSTED("");
+    schedule("marc", "{'screen':'room:Bar','source':'sat'}");
+    ck_assert_ptr_null(PROBLEM("root"));
+    run_at("2027-01-15T12:00:00Z");
+    POSTED("resolved schedule-failed  / tv-1 tv-2 tv-10");
+}
+END_TEST
+
+START_TEST(a_run_that_is_refused_for_more_screens_is_news)
+{
+    open_site();
+    schedule("marc", "{'screen':'tv-1','source':'news'},{'screen':'tv-2','source':'pc'},{'screen':'"
+                     "patio','source':'sat'}");
+    remove_device("sources", "pc");
+    run_at("2027-01-15T10:00:00Z");
+    POSTED("problem schedule-failed  / tv-2");
+    remove_device("sources", "news");
+    run_at("2027-01-15T11:00:00Z");
+    MENTIONS(list_posts(), "problem schedule-failed  / tv-1 tv-2");
+}
+END_TEST
+
+START_TEST(a_deleted_room_and_a_node_removed_from_its_host_are_problems)
+{
+    open_scheduled();
+    CALL("root DELETE /rooms/Bar", "ok");
+    MENTIONS(PROBLEM("root"), "(room Bar is empty, deleted or not accessible)");
+    run_at("2027-01-15T10:00:00Z");
+    POSTED("problem schedule-failed  / ");
+
+    open_site();
+    schedule("marc", "{'screen':'tv-1','source':'news'},{'screen':'tv-10','source':'news'}");
+    bar_stop("tv-10");
+    ck_assert_ptr_null(PROBLEM("root"));
+    receive_event(YK_EVENT_REMOVED, "tv-10", 1);
+    MENTIONS(PROBLEM("root"), "(screen tv-10 was removed)");
+}
+END_TEST
+
+START_TEST(a_part_whose_source_was_removed_is_incomplete)
+{
+    open_site();
+    CALL("root PUT /salvos/Open {'by_room':true,'lines':[{'screen':'patio','source':'sat'}]}",
+         "ok");
+    schedule("anna", "{'screen':'tv-1','source':'news'},{'screen':'tv-2','source':'pc'}");
+    remove_device("sources", "news");
+    MENTIONS(PROBLEM("anna"), "(one of its sources was removed)");
+    run_at("2027-01-15T10:00:00Z");
+    MENTIONS(last_text(), "1 of 1 screen; its preset cannot run completely");
+}
+END_TEST
+
+START_TEST(locks_are_no_failure_even_of_a_wall_or_of_all_screens)
+{
+    open_site();
+    CALL("root PUT /walls/Main {'layout':'1x2','screens':['tv-1','tv-2']}", "ok");
+    schedule("marc", "{'screen':'Main','source':'news'},{'screen':'patio','source':'pc'}");
+    CALL("anna PUT /locks {'screens':['tv-1'],'minutes':600}", "ok");
+    ck_assert_ptr_null(PROBLEM("root"));
+    run_at("2027-01-15T10:00:00Z");
+    ck_assert_str_eq(LAST("open", "text"), "1 of 3 screens; 2 locked");
+    CALL("marc PUT /locks {'screens':['patio'],'minutes':600}", "ok");
+    run_at("2027-01-15T11:00:00Z");
+    ck_assert_str_eq(LAST("open", "result"), "failed");
+    POSTED("");
+}
+END_TEST
+
+START_TEST(a_run_ends_in_order_when_its_room_and_source_are_removed_meanwhile)
+{
+    open_scheduled();
+    bar_stop("news");
+    bar_node("patio")->is_deaf = true;
+    trace_reach("2027-01-15T10:00:00Z");
+    ck_assert_str_eq(LAST("open", "result"), "running");
+    IMPACT("root", DELETE("/rooms/Bar"), "schedule open 3/4, salvo Open 3/4");
+    CALL("root PUT /sources/news {'number':null}", "ok");
+    CALL("root DELETE /rooms/Bar", "ok");
+    ck_assert_str_eq(LAST("open", "result"), "running");
+    pass(NOTICED);
+    ck_assert_str_eq(LAST("open", "result"), "partial");
+    MENTIONS(PROBLEM("root"), "source news was removed");
+    MENTIONS(list_posts(), "problem schedule-failed");
+    STATE("root", "sources", "id", "keys pc sat");
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        a_source_has_presets_schedules_viewers_and_fallbacks,
+        a_screen_has_walls_followers_and_the_lines_that_name_it,
+        rooms_presets_and_accounts_have_schedules,
+        an_account_with_rooms_learns_no_other_names,
+        bad_requests_are_refused,
+        a_removed_source_is_a_problem_and_then_an_alert_that_counts_screens,
+        a_run_that_is_refused_for_more_screens_is_news,
+        a_deleted_room_and_a_node_removed_from_its_host_are_problems,
+        a_part_whose_source_was_removed_is_incomplete,
+        locks_are_no_failure_even_of_a_wall_or_of_all_screens,
+        a_run_ends_in_order_when_its_room_and_source_are_removed_meanwhile,
+        NULL};
+
+    return suite_main("control impact", tests);
+}
