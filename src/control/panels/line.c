@@ -7,7 +7,6 @@
 #include "base/escape.h"
 #include "control/core/model/values.h"
 #include "control/panels/panel.h"
-#include "core/wire/setting_words.h"
 
 #define DIGITS "0123456789"
 #define BLANKS " \t"
@@ -296,8 +295,8 @@ static void run_lock(const struct command *command)
 {
     const char *screen = resolve(command, 1, YK_ROLE_CONSUMER);
     const char *minutes = command->words[2].text;
-    size_t size = yk_without_zero_fraction(yk_slice_of(minutes)).size;
-    bool is_number = size > 0 && strspn(minutes, DIGITS) == size;
+    const char *rest = minutes + strspn(minutes, DIGITS);
+    bool is_number = rest > minutes && (*rest == 0 || strcmp(rest, ".0") == 0);
 
     if (screen != NULL) {
         yk_panel_call(command->panel, request_of(command, "LOCK"), "PUT", "/locks", NULL,

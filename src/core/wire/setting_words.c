@@ -24,7 +24,8 @@ static bool is_word(const char *text, const char *word)
     return *text == 0;
 }
 
-struct yk_slice yk_without_zero_fraction(struct yk_slice number)
+/* Makes "40" of "40.0", which is how a slider of a home automation system writes it. */
+static struct yk_slice without_zero_fraction(struct yk_slice number)
 {
     size_t size = number.size;
 
@@ -46,7 +47,7 @@ bool yk_setting_parse_typed(struct yk_settings *settings, enum yk_setting key, c
         value.size--;
     }
     if (yk_setting_type(key) == YK_NUMBER_SETTING) {
-        value = yk_without_zero_fraction(value);
+        value = without_zero_fraction(value);
     }
     for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
         if (words[i].key == like && is_word(text, words[i].typed)) {

@@ -3,9 +3,6 @@
 
 #include "core/wire/settings.h"
 
-/* Makes "40" of "40.0", which is how a slider of a home automation system writes it. */
-struct yk_slice yk_without_zero_fraction(struct yk_slice number);
-
 /* Like yk_setting_parse, but power and switches may have any case or a common synonym ("Standby",
  * "yes"), a number may end in ".0", and a volume in "%". */
 YK_MUST_USE bool yk_setting_parse_typed(struct yk_settings *settings, enum yk_setting key,
