@@ -36,6 +36,7 @@ struct yk_driver_port {
     bool is_paired; /* with this producer */
     enum yk_state state;
     struct yk_slice error;
+    yk_faults faults;
 };
 /* `port` is valid during the call. */
 typedef void yk_driver_port_found(void *context, const struct yk_driver_port *port);
@@ -178,6 +179,9 @@ struct yk_driver_ops {
     /* `port` is the node ID for HOLD and OPEN, and otherwise ignored. A port that loses the input
      * has all keys released. Repeating a call changes nothing. Calls nothing in `env`. */
     void (*gate_input)(void *self, enum yk_input_gate gate, const char *port);
+    /* Called before a stop, while the node still announces and receives, until it returns true.
+     * The driver limits that time, and calls `changed` at its end. NULL: it needs none. */
+    bool (*withdraw)(void *self);
     /* Releases everything (child processes, groups, handles), then calls `closed`. */
     void (*close)(void *self, void (*closed)(void *host));
     void (*free)(void *self);

@@ -1,5 +1,5 @@
-/* change: applies options of "yoke add" to an existing node, and restarts it. The one step that
- * replaces the node's file decides whether a power cut leaves the old node or the new one. */
+/* change: applies options of "yoke add" to an existing node, and restarts or reloads it. The one
+ * step that replaces the node's file decides whether a power cut leaves the old node or the new one. */
 #include <string.h>
 
 #include "base/source_label.h"
@@ -36,6 +36,7 @@ struct changing {
     struct yk_plan plan;    /* empty: nothing changes */
     struct yk_plan cleanup; /* cannot be undone, so it runs after the node has come online */
     bool is_edited;         /* the file changes */
+    bool is_only_renamed;   /* which needs no restart */
     bool leaves_player;     /* it needs a restart, but systemd does not run it */
     bool is_managed;        /* systemd restarts the node */
 };
@@ -98,6 +99,18 @@ static bool differs(const json_t *before, const json_t *after, const char *membe
     return before != after && !json_equal(before, after);
 }
 
+static bool differs_only_in_name(const json_t *before, json_t *after)
+{
+    json_t *renamed = json_deep_copy(before);
+
+    json_object_set(renamed, "node", json_object_get(after, "node")); /* its other members stay */
+
+    bool is_equal = json_equal(renamed, after);
+
+    json_decref(renamed);
+    return is_equal && differs(before, after, "node");
+}
+
 static bool check_draft(struct changing *changing, struct yk_refusal *why)
 {
     struct yk_draft announced = changing->draft;
@@ -109,6 +122,7 @@ static bool check_draft(struct changing *changing, struct yk_refusal *why)
 
     yk_config_resolve_paths(announced.file, after, NULL);
     changing->is_edited = !json_equal(announced.before, after);
+    changing->is_only_renamed = differs_only_in_name(announced.before, after);
     if (!yk_config_parse(&changing->config, after, announced.file, YK_SITE_FILE, why) ||
         !yk_context_join(changing->context, why)) {
         return false;
@@ -203,6 +217,7 @@ static bool plan_files(struct changing *changing)
                yk_service_change(plan, draft->id, &before, &draft->service, YK_SERVICE_REVOKE);
     if (reloads) {
         yk_plan_add(plan, YK_STEP_RUN, "", RELOAD);
+        changing->is_only_renamed = false;
     }
     return reloads || changing->is_edited;
 }
@@ -232,7 +247,8 @@ static void make_plan(struct changing *changing)
         return;
     }
     while (count > 0) {
-        yk_service_end_change(&changing->plan, units[--count], "restart");
+        yk_service_end_change(&changing->plan, units[--count],
+                              changing->is_only_renamed ? "reload-or-restart" : "restart");
     }
 }
 
@@ -252,6 +268,27 @@ static bool prepare(struct changing *changing, struct yk_refusal *why)
            yk_usb_host_fit(draft, options, &changing->context->access.network, why) &&
            check_draft(changing, why) &&
            yk_placements_check_room(&changing->room, &changing->config, draft->room, why);
+}
+
+/* systemctl does not wait for a reload. A name that was set hides the configured one. */
+static bool await_name(struct changing *changing, struct yk_refusal *why)
+{
+    const struct yk_config *config = &changing->config;
+    const struct yk_peer *peer =
+        yk_peers_find(&changing->context->observer->site.peers, &config->id);
+    yk_time until = yk_now() + YK_ONLINE_LIMIT;
+
+    while (!yk_setting_in(peer->settings.has_value, YK_SETTING_NAME) &&
+           !yk_slice_equal(yk_peer_text(peer).name, yk_slice_of(config->name))) {
+        if (yk_now() >= until) {
+            return yk_refuse(why, YK_EXIT_UNANSWERED,
+                             "%s: did not accept the name, so the change was rolled back; see "
+                             "\"journalctl -u yoke-agent@%s\"",
+                             config->id.text, changing->draft.id);
+        }
+        yk_context_listen(changing->context, until, NULL, NULL);
+    }
+    return true;
 }
 
 static int report_running(struct changing *changing)
@@ -286,7 +323,8 @@ static int apply(struct changing *changing)
     }
     if (!yk_plan_run(&changing->plan, &why) ||
         (changing->is_managed &&
-         !yk_await_online(changing->context, &changing->config.id, 1, since, &why))) {
+         (!yk_await_online(changing->context, &changing->config.id, 1, since, &why) ||
+          (changing->is_only_renamed && !await_name(changing, &why))))) {
         yk_plan_undo(&changing->plan);
         return yk_result_refuse(&why);
     }

@@ -171,7 +171,7 @@ static void adopt(struct yk_agent_node *node, const struct yk_config *config)
     if (!yk_shared_config_check_keys(&args->folder->shared, config, &why)) {
         yk_log_from(&log, YK_LOG_WARNING, "%s; until then it uses their key", why.text);
     }
-    yk_reload_adopt(&node->reload, config->document, &log);
+    yk_reload_adopt(&node->reload, config, &log);
     yk_agent_display_reload(node, node->reload.in_force);
     if (!args->level_is_held) {
         node->log.level = config->log_level;

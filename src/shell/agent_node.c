@@ -88,7 +88,8 @@ static void each_port(void *owner, yk_driver_port_found *found, void *context)
                                           .is_live = peer->presence == YK_PRESENCE_LIVE,
                                           .is_paired = is_paired,
                                           .state = peer->state,
-                                          .error = yk_peer_text(peer).err};
+                                          .error = yk_peer_text(peer).err,
+                                          .faults = peer->faults};
 
             memcpy(port.address, yk_peer_host(peer), sizeof port.address);
             found(context, &port);

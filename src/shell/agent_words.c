@@ -128,7 +128,7 @@ static void write_words(struct yk_agent_node *node)
     yk_node_view(node->core, &view);
     keyboard_notice(notice, &node->words, &view);
     topic = yk_words_choose(&node->words, &view, uv_hrtime());
-    name = view.settings->name[0] != '\0' ? view.settings->name : node->config->name;
+    name = view.settings->name[0] != '\0' ? view.settings->name : node->reload.name;
 
     bool shows_web_ui = is_web_ui_due(&node->words, topic);
 

@@ -298,6 +298,12 @@ bool yk_driver_host_say(struct yk_driver_host *host, const char *text, bool is_l
     return host->ops->say != NULL && !host->closing && host->ops->say(host->self, text, is_large);
 }
 
+bool yk_driver_host_withdraw(struct yk_driver_host *host)
+{
+    host->is_withdrawing = host->ops->withdraw != NULL && !host->ops->withdraw(host->self);
+    return !host->is_withdrawing;
+}
+
 static void wake_closed(uv_handle_t *wake)
 {
     struct yk_driver_host *host = wake->data;
@@ -315,6 +321,7 @@ static void driver_closed(void *host_)
 void yk_driver_host_close(struct yk_driver_host *host, void (*closed)(void *owner))
 {
     host->closing = true;
+    host->is_withdrawing = false;
     host->closed = closed;
     host->ops->close(host->self, driver_closed);
 }

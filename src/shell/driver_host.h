@@ -27,6 +27,7 @@ struct yk_driver_host {
     void (*reported)(void *owner); /* a report or new media can be fetched */
     uv_async_t wake;               /* lets the loop deliver a report that was made inside a call */
     bool in_flight;                /* a call has not been answered yet */
+    bool is_withdrawing;           /* a stop waits for the driver's `withdraw` */
     bool closing;
     bool is_watched;     /* set by the owner while it will fetch a report without being called */
     uint64_t generation; /* of the driver's last call */
@@ -96,5 +97,7 @@ void yk_driver_host_refresh(struct yk_driver_host *host);
  * has no player that can show it now. */
 bool yk_driver_host_say(struct yk_driver_host *host, const char *text, bool is_large);
 
+/* True when the core may be told to stop. Otherwise ask again when `reported` is called. */
+bool yk_driver_host_withdraw(struct yk_driver_host *host);
 /* Drops waiting calls and closes the driver; `closed` is called later from the loop. */
 void yk_driver_host_close(struct yk_driver_host *host, void (*closed)(void *owner));

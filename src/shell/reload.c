@@ -7,7 +7,7 @@
 #include "base/members.h"
 #include "config/key.h"
 
-/* Top-level members whose changes take effect without a restart. */
+/* Top-level members whose changes take effect without a restart, as do those of node.name. */
 static const char *const live[] = {"psk_file", "psk_file_next", "log_level", "on_change",
                                    "display"};
 
@@ -32,6 +32,7 @@ void yk_reload_init(struct yk_reload *reload, const char *path, const struct yk_
     reload->path = path;
     reload->level_is_held = level_is_held;
     reload->in_force = json_deep_copy(config->document);
+    memcpy(reload->name, config->name, sizeof reload->name);
     fence_files(reload);
 }
 
@@ -66,7 +67,7 @@ static void compare(const struct yk_log_source *log, const char *json_path, cons
     json_t *member;
 
     yk_json_path(full, json_path, name);
-    if (json_equal(old, new)) {
+    if (json_equal(old, new) || strcmp(full, "node.name") == 0) {
         return;
     }
     if (json_path[0] != 0 || !json_is_object(old) || !json_is_object(new)) {
@@ -83,11 +84,14 @@ static void compare(const struct yk_log_source *log, const char *json_path, cons
     }
 }
 
-void yk_reload_adopt(struct yk_reload *reload, json_t *fresh, const struct yk_log_source *log)
+void yk_reload_adopt(struct yk_reload *reload, const struct yk_config *config,
+                     const struct yk_log_source *log)
 {
+    json_t *fresh = config->document, *member;
     const char *name;
-    json_t *member;
 
+    reload->is_renamed |= strcmp(reload->name, config->name) != 0;
+    memcpy(reload->name, config->name, sizeof reload->name);
     json_object_foreach (fresh, name, member) {
         if (!is_live(name)) {
             compare(log, "", name, json_object_get(reload->in_force, name), member);
@@ -149,7 +153,7 @@ static bool adopt(struct yk_reload *reload, struct yk_config *config, struct yk_
     if (!reload->level_is_held) {
         yk_log_set_level(config->log_level);
     }
-    yk_reload_adopt(reload, config->document, NULL);
+    yk_reload_adopt(reload, config, NULL);
     yk_reload_log_done(auth);
     return true;
 }

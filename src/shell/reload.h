@@ -10,6 +10,8 @@ struct yk_reload {
     const char *path;   /* path of the configuration, borrowed; NULL: no file to read */
     bool level_is_held; /* the command line sets the log level; the configuration's is ignored */
     json_t *in_force;   /* the configuration that is in effect */
+    char name[YK_NAME_BYTES_MAX + 1];
+    bool is_renamed; /* the core has not been given `name` yet */
 };
 
 void yk_reload_init(struct yk_reload *reload, const char *path, const struct yk_config *config,
@@ -22,6 +24,7 @@ bool yk_reload(struct yk_reload *reload, struct yk_auth *auth);
 
 /* The steps of yk_reload, for nodes that share their keys. */
 bool yk_reload_keys(const struct yk_config *config, struct yk_auth *auth, struct yk_refusal *why);
-/* Logs the changes in `fresh` that need a restart, and adopts the others. */
-void yk_reload_adopt(struct yk_reload *reload, json_t *fresh, const struct yk_log_source *log);
+/* Logs the changes in `config` that need a restart, and adopts the others. */
+void yk_reload_adopt(struct yk_reload *reload, const struct yk_config *config,
+                     const struct yk_log_source *log);
 void yk_reload_log_done(const struct yk_auth *auth);

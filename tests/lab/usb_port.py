@@ -135,12 +135,14 @@ def test_a_disk_that_its_source_cuts_off_is_named_if_it_was_mounted(building, **
     devices, seat = paired(building, STICK_ID, **driver)
     screen.wait_for("the stick is mounted", f"mount -t ext4 {find_disk(screen)} /mnt")
     screen.run("umount /mnt")
+    building.desk.run(f"usbip unbind -b {STICK_ID}")
     devices.stop()
     seat.wait_log("is free: the device was released")
     devices.start().wait_state("active")
     seat.wait_state("active", LONG_S)
     case.equal(seat.me()["faults"], [], "faults after the loss of a disk that was unmounted")
     with unwritten_file(building, "lost"):
+        building.desk.run(f"usbip unbind -b {STICK_ID}")
         devices.stop()
         seat.wait_log(f"{STICK_ID} was lost while mounted at /mnt")
         seat.wait_me("warns while the source is offline",

@@ -86,16 +86,16 @@ def test_a_broken_configuration_keeps_the_old_one_running(lab):
     reload(dec)
 
 
-def test_what_takes_a_restart_is_named_and_left(lab):
+def test_a_name_is_applied_and_what_takes_a_restart_is_named_and_left(lab):
     dec = case.decoder(lab, name="before")
-    change(dec, node={**dec.config["node"], "name": "after"}, limits={"tracked": 100})
+    change(dec, node={**dec.config["node"], "name": "after", "kind": "usb"}, limits={"tracked": 100})
     said = reload(dec)
-    for place in ("node.name", "limits"):
+    for place in ("node.kind", "limits"):
         case.true(f"{place}: changing" in said, f"{place} is not named: {said}")
-    case.true("node.id" not in said and "network" not in said, f"too much is named: {said}")
-    case.equal(dec.status()["self"]["name"], "before", "name")
+    case.true(not any(place in said for place in ("node.id", "node.name", "network")), f"too much is named: {said}")
+    case.equal([dec.status()["self"][member] for member in ("name", "kind")], ["after", "hdmi"], "name and kind")
     said = reload(dec)
-    case.true("node.name: changing" in said, "the second time it is not named any more")
+    case.true("node.kind: changing" in said, "the second time it is not named any more")
 
 
 def test_the_log_level_changes_while_the_agent_runs(lab):

@@ -158,6 +158,9 @@ static void say_input(struct world *world, const struct agent *agent, const stru
     case YK_INPUT_IDENTIFIED:
         trace_say(world, agent, "shows its name");
         break;
+    case YK_INPUT_NAME:
+        trace_say(world, agent, "has a new name");
+        break;
     case YK_INPUT_TRAITS:
         trace_say(world, agent, "has new traits");
         break;

@@ -122,6 +122,8 @@ def test_a_running_screen_keeps_its_route_and_changes_its_projector(lab: Lab) ->
     host.node("news", "producer", media={"n": 1}).commission().start()
     exits(host.yoke("pair", "a", "news"), 0, "pair")
     refused(host.change("--name", "News"), 73, "another --name")
+    true("Foyer" in exits(host.change("--name", "Foyer"), 0, "a new name").out, "the new name is announced")
+    equal(unit.starts, 1, "starts of the agent after a new name")
 
     first = host.changed("--name", "Hall", "--power", "pjlink:127.0.0.1", "--input", "32", given=PASSWORD)
     equal(host.changed("--power", "pjlink:127.0.0.1"), first, "without a new password")

@@ -171,6 +171,19 @@ static void set_media(struct yk_node *node, struct yk_slice media)
     node->announce_pending = true;
 }
 
+/* Ignores a name that fits no frame; at startup the shell refuses such a name. */
+static void set_name(struct yk_node *node, struct yk_slice name)
+{
+    struct yk_node_options options = node->options;
+
+    options.name = name;
+    if (yk_node_fits(&options, &(size_t){0})) {
+        node->configured_name = keep(node->name, sizeof node->name, name);
+        yk_node_update_extras(node);
+        node->announce_pending = true;
+    }
+}
+
 /* After a switch restarts, many hosts return at the same time, so each waits for a random time. */
 static void on_network_restored(struct yk_node *node)
 {
@@ -290,6 +303,9 @@ static void handle(struct yk_node *node, const struct yk_input *input)
         break;
     case YK_INPUT_MEDIA:
         set_media(node, input->as.media.bytes);
+        break;
+    case YK_INPUT_NAME:
+        set_name(node, input->as.name);
         break;
     case YK_INPUT_IDENTIFIED:
         yk_identify_shown(&node->identify, &node->outbox);

@@ -53,6 +53,7 @@ enum yk_input_kind {
     YK_INPUT_STOP,          /* orderly shutdown */
     YK_INPUT_RESUME,        /* the process was paused; comes before the late tick */
     YK_INPUT_TRAITS,        /* the traits to announce from now on; none before the first */
+    YK_INPUT_NAME,          /* the configured name has changed */
     YK_INPUT_SETTINGS_SAVED /* a save of the settings has ended */
 };
 
@@ -98,6 +99,7 @@ struct yk_input {
         struct {
             bool ok;
         } settings_saved;
+        struct yk_slice name; /* as in the options; borrowed for this call */
     } as;
 };
 

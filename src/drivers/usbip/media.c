@@ -82,6 +82,7 @@ bool yk_usbip_media_read(struct yk_usbip_media *media, struct yk_slice json, str
                          "driver; pair the desk with a computer's input port");
     }
     media->is_encrypted = yk_json_member(&index, 0, "tls_port") != 0;
+    media->is_withdrawn = yk_json_member(&index, 0, "withdrawn") != 0;
     ok = yk_link_endpoint_read(&site, &index, media->is_encrypted ? "tls_port" : "port", why) &&
          read_busids(media, &site, &index, why);
     if (!ok) {

@@ -11,6 +11,7 @@
 struct yk_usbip_media {
     bool is_encrypted; /* "tls_port" was announced in place of "port" */
     bool is_input;     /* refused because they are a desk's */
+    bool is_withdrawn; /* refused because the source stops, and lists no devices */
     size_t count;      /* 0: no devices */
     struct yk_usbip_target targets[YK_USBIP_BUSIDS_MAX];
 };

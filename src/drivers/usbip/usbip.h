@@ -9,9 +9,9 @@ extern const struct yk_driver_ops yk_driver_usbip_consumer;
 
 /* Ending a tool, waiting for its record, and freeing a port. */
 #define YK_USBIP_STOP_LIMIT_MS 9000
-/* A consumer flushes first. With the agent's own 2 s, the sum is below the unit's TimeoutStopSec. */
-#define YK_USBIP_STOP_FLUSH_MS 10000
-#define YK_USBIP_CONSUMER_STOP_LIMIT_MS (YK_USBIP_STOP_FLUSH_MS + 5000)
+/* A port's flush and detach, for which a source waits before it stops. With the limit above and the
+ * agent's own 2 s, the sum is below the unit's TimeoutStopSec. */
+#define YK_USBIP_WITHDRAW_MS 35000
 
 /* Returns zeroed memory for the `self` of a driver, or NULL and `why`: also when the node does not
  * carry USB. */

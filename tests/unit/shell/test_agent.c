@@ -367,6 +367,39 @@ START_TEST(a_second_signal_ends_without_goodbye)
 }
 END_TEST
 
+static _Atomic yk_time withdrawn_at;
+
+/* Takes longer than the rest of a stop may. */
+static bool withdraw_slowly(void *self)
+{
+    (void)self;
+    if (withdrawn_at == 0) {
+        withdrawn_at = uv_hrtime() + YK_STOP_LIMIT + YK_STOP_MARGIN;
+    }
+    return uv_hrtime() >= withdrawn_at;
+}
+
+static void stop_after_withdrawal(void *unused)
+{
+    struct yk_frame frame;
+
+    (void)unused;
+    on_event(YK_EVENT_STARTED);
+    kill(getpid(), SIGTERM);
+    on_event(YK_EVENT_STOPPING);
+    ck_assert(withdrawn_at != 0 && uv_hrtime() >= withdrawn_at);
+    ck_assert(on_output(YK_TYPE_BYE, &frame, PATIENCE_MS));
+    thread_ended = true;
+}
+
+START_TEST(a_withdrawal_precedes_the_stop_and_does_not_count_for_its_limit)
+{
+    driver = yk_driver_null;
+    driver.withdraw = withdraw_slowly;
+    run_with(stop_after_withdrawal);
+}
+END_TEST
+
 /* Keeps the loop from running for longer than a stop may take. */
 static void stand_still(void *self, uint64_t generation, enum yk_detach_reason reason)
 {
@@ -439,6 +472,7 @@ int main(void)
         failure_must_not_produce_an_applied_acknowledgment,
         a_fresh_reservation_is_saved_before_announcing,
         a_second_signal_ends_without_goodbye,
+        a_withdrawal_precedes_the_stop_and_does_not_count_for_its_limit,
         an_agent_that_got_no_time_to_run_still_stops_in_order,
         nothing_is_sent_while_the_group_is_left_for_a_moment,
         NULL,

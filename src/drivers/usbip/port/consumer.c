@@ -172,6 +172,7 @@ static void wait_ms(struct consumer *self, uint64_t ms)
 
 static void save(struct consumer *self)
 {
+    self->upkeep.has_unsaved_mounts = false;
     yk_saver_save(&self->saver, self->env.loop,
                   yk_usbip_journal_encode(&self->reconciler.journal, self->node_id, self->boot_id));
 }
@@ -275,6 +276,7 @@ static void run_actions(struct consumer *self)
     bool is_slow;
 
     yk_usbip_upkeep_collect(&self->upkeep);
+    self->reconciler.dirty |= self->upkeep.has_unsaved_mounts;
     for (unsigned i = 1; !is_idle(self) && run_action(self); i++) {
         if (i == ACTIONS_MAX) {
             wait_ms(self, YK_USBIP_SCAN / YK_MS);
@@ -386,10 +388,7 @@ static void detach(void *context, uint64_t generation, enum yk_detach_reason rea
     static const struct yk_usbip_media nothing;
     struct consumer *self = context;
 
-    if (reason == YK_DETACH_STOP) {
-        self->reconciler.flush_limit =
-            self->closed != NULL ? CLOSE_FLUSH_LIMIT : YK_USBIP_STOP_FLUSH_MS * YK_MS;
-    }
+    (void)reason;
     self->refused.text[0] = 0;
     self->link.loss[0] = 0;
     want(self, generation, &nothing);
@@ -419,13 +418,14 @@ static void close_driver(void *context, void (*closed)(void *host))
     struct consumer *self = context;
 
     self->closed = closed;
+    self->reconciler.flush_limit = CLOSE_FLUSH_LIMIT;
     self->close_by = uv_hrtime() + CLOSE_LIMIT_MS * YK_MS;
     detach(self, self->generation, YK_DETACH_STOP);
 }
 
 const struct yk_driver_ops yk_driver_usbip_consumer = {
     .name = "usbip",
-    .stop_limit_ms = YK_USBIP_CONSUMER_STOP_LIMIT_MS,
+    .stop_limit_ms = YK_USBIP_WITHDRAW_MS,
     .parse = parse,
     .survey = survey,
     .open = open_driver,

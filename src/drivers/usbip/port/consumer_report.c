@@ -25,6 +25,10 @@ void yk_usbip_consumer_report(struct consumer *self, bool again)
     }
     yk_usbip_expire_notice(&self->reconciler, uv_hrtime());
     status = yk_usbip_verdict(&self->reconciler, &self->seen, text);
+    if (self->reconciler.wanted.is_withdrawn && status == YK_REPORT_IDLE) {
+        status = YK_REPORT_PENDING;
+        yk_append(text, sizeof text, "; ", "the source is stopping");
+    }
     if (self->trouble.text[0] != 0 || (self->refused.text[0] != 0 && status == YK_REPORT_IDLE)) {
         const struct yk_refusal *why = self->trouble.text[0] != 0 ? &self->trouble : &self->refused;
 
@@ -34,7 +38,8 @@ void yk_usbip_consumer_report(struct consumer *self, bool again)
     if (status == YK_REPORT_ERROR && self->link.loss[0] != 0) {
         yk_append(text, sizeof text, "; ", "%s", self->link.loss);
     }
-    if (!again && self->reconciler.wanted.count == 0 && status == YK_REPORT_PENDING) {
+    if (!again && self->reconciler.wanted.count == 0 && !self->reconciler.wanted.is_withdrawn &&
+        status == YK_REPORT_PENDING) {
         return;
     }
     if (again || !self->answered || status != self->status || strcmp(text, self->text) != 0) {

@@ -85,34 +85,17 @@ static void name_mount(void *owner, const struct yk_usbip_mount *mount)
     }
 }
 
-/* False when the device has no disk; `mount` is then unchanged. */
-static bool survey(struct flush *flush, const char *busid, char mount[YK_USBIP_MOUNT_TEXT_MAX])
-{
-    yk_usbip_blocks_find(&flush->blocks, busid, flush->paths);
-    if (flush->blocks.count == 0) {
-        return false;
-    }
-    mount[0] = 0;
-    yk_usbip_mounts_each(&flush->blocks, flush->paths, mount, name_mount);
-    return true;
-}
-
-void yk_usbip_mount_update(const char *busid, const struct yk_usbip_paths *paths,
-                           char mount[YK_USBIP_MOUNT_TEXT_MAX])
-{
-    struct flush flush = {.paths = paths};
-
-    (void)survey(&flush, busid, mount);
-}
-
 int yk_usbip_flush_start(const char *busid, const struct yk_usbip_paths *paths,
                          char mount[YK_USBIP_MOUNT_TEXT_MAX])
 {
     struct flush flush = {.paths = paths};
 
-    if (!survey(&flush, busid, mount)) {
+    yk_usbip_blocks_find(&flush.blocks, busid, paths);
+    if (flush.blocks.count == 0) {
         errno = mount[0] != 0 ? ENODEV : 0;
         return -1;
     }
+    mount[0] = 0;
+    yk_usbip_mounts_each(&flush.blocks, paths, mount, name_mount);
     return yk_usbip_errand_start(run, &flush);
 }

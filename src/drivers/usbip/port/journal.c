@@ -49,6 +49,14 @@ char *yk_usbip_journal_encode(const struct yk_usbip_journal *journal, const char
     }
     root = json_pack("{s:i, s:s, s:s, s:o, s:o}", "v", YK_USBIP_JOURNAL_VERSION, "node", node_id,
                      "boot", boot_id, "before", before, "entries", entries);
+    for (size_t i = 0; ok && i < journal->mounted.count; i++) {
+        const struct yk_usbip_block *block = &journal->mounted.items[i];
+
+        ok =
+            (i > 0 || json_object_set_new(root, "mounted", json_array()) == 0) &&
+            json_array_append_new(json_object_get(root, "mounted"),
+                                  json_pack("[s, I]", block->name, (json_int_t)block->number)) == 0;
+    }
     if (ok && root != NULL) {
         text = json_dumps(root, JSON_COMPACT);
     }
@@ -114,6 +122,24 @@ static bool decode_before(struct yk_usbip_before *before, json_t *object)
     return true;
 }
 
+/* The list is missing when it is empty. */
+static bool decode_mounted(struct yk_usbip_blocks *mounted, const json_t *list)
+{
+    for (; mounted->count < json_array_size(list); mounted->count++) {
+        struct yk_usbip_block *block = &mounted->items[mounted->count];
+        const char *name;
+        json_int_t number;
+
+        if (mounted->count == YK_USBIP_BLOCKS_MAX ||
+            json_unpack(json_array_get(list, mounted->count), "[s, I]", &name, &number) != 0 ||
+            snprintf(block->name, sizeof block->name, "%s", name) >= (int)sizeof block->name) {
+            return false;
+        }
+        block->number = (dev_t)number;
+    }
+    return true;
+}
+
 static bool decode(void *into, const json_t *root)
 {
     struct yk_usbip_journal *journal = into;
@@ -138,7 +164,7 @@ static bool decode(void *into, const json_t *root)
     }
     journal->count = json_array_size(entries);
     journal->before_count = json_array_size(before);
-    return intents <= 1;
+    return intents <= 1 && decode_mounted(&journal->mounted, json_object_get(root, "mounted"));
 }
 
 static const struct yk_usbip_journal_form form = {

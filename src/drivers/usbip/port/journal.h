@@ -5,6 +5,7 @@
 
 #include "base/refusal.h"
 #include "drivers/usbip/media.h"
+#include "drivers/usbip/mounts.h"
 #include "drivers/usbip/port/flush.h"
 #include "drivers/usbip/seen.h"
 
@@ -70,6 +71,7 @@ struct yk_usbip_journal {
     struct yk_usbip_entry entries[YK_USBIP_ENTRIES_MAX];
     size_t before_count; /* the state of the ports before the planned attach */
     struct yk_usbip_before before[YK_USBIP_PORTS_MAX];
+    struct yk_usbip_blocks mounted; /* those of present and past imports that are mounted */
 };
 
 /* Returns the journal as text, which the caller frees; NULL without memory. */

@@ -40,6 +40,7 @@ void yk_usbip_conclude_flush(struct yk_usbip_reconciler *reconciler, struct yk_u
                     "%s was detached%s%s without a complete flush (%s); check its file system",
                     entry->target.busid, mount[0] != 0 ? " while mounted at " : "", mount, cause);
     } else if (mount[0] != 0) {
+        yk_usbip_note_dead_mount(reconciler, mount);
         give_notice(reconciler, YK_FAULT_USB_WAS_MOUNTED, now,
                     "%s was flushed and detached while mounted at %s; unmount it",
                     entry->target.busid, mount);
@@ -59,9 +60,24 @@ void yk_usbip_note_loss(struct yk_usbip_reconciler *reconciler, struct yk_usbip_
     }
 }
 
+void yk_usbip_note_dead_mount(struct yk_usbip_reconciler *reconciler, const char *mount)
+{
+    if (reconciler->notice.fault == YK_FAULT_USB_WAS_MOUNTED &&
+        strcmp(reconciler->dead_mount, mount) != 0) {
+        reconciler->notice.until = 0;
+    }
+    snprintf(reconciler->dead_mount, sizeof reconciler->dead_mount, "%s", mount);
+}
+
 void yk_usbip_expire_notice(struct yk_usbip_reconciler *reconciler, yk_time now)
 {
-    if (now >= reconciler->notice.until) {
-        reconciler->notice = (struct yk_usbip_notice){.fault = YK_FAULT_NONE};
+    if (now < reconciler->notice.until) {
+        return;
+    }
+    reconciler->notice = (struct yk_usbip_notice){.fault = YK_FAULT_NONE};
+    if (reconciler->dead_mount[0] != 0) {
+        give_notice(reconciler, YK_FAULT_USB_WAS_MOUNTED, now,
+                    "the disk at %s was detached, and writes to it are lost; unmount it",
+                    reconciler->dead_mount);
     }
 }

@@ -73,7 +73,8 @@ struct yk_usbip_reconciler {
     struct yk_usbip_media wanted;                        /* count 0: nothing is wanted */
     struct yk_usbip_device devices[YK_USBIP_BUSIDS_MAX]; /* in the order of `wanted` */
     struct yk_usbip_notice notice;
-    yk_time flush_limit; /* the driver shortens it for a stop */
+    char dead_mount[YK_USBIP_MOUNT_TEXT_MAX]; /* a mount point whose import has ended, or "" */
+    yk_time flush_limit;                      /* the driver shortens it when it is closed */
     struct yk_usbip_journal journal;
     bool dirty;                  /* the journal differs from its file */
     yk_time save_due;            /* earliest time */
@@ -126,6 +127,8 @@ void yk_usbip_flushed(struct yk_usbip_reconciler *reconciler, unsigned port, yk_
 void yk_usbip_no_lock(struct yk_usbip_reconciler *reconciler, const char *path, const char *cause);
 void yk_usbip_listed(struct yk_usbip_reconciler *reconciler, struct yk_slice output);
 
+/* `mount` is a mount point whose import has ended, or "". It has a notice until it is unmounted. */
+void yk_usbip_note_dead_mount(struct yk_usbip_reconciler *reconciler, const char *mount);
 void yk_usbip_expire_notice(struct yk_usbip_reconciler *reconciler, yk_time now);
 /* Returns the fault codes that belong to a status from yk_usbip_verdict. */
 yk_faults yk_usbip_verdict_faults(const struct yk_usbip_reconciler *reconciler,

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/escape.h"
 #include "base/handle.h"
 #include "base/sysfs.h"
 #include "drivers/usbip/port/claim.h"
@@ -76,6 +77,7 @@ void yk_usbip_upkeep_perform(struct yk_usbip_upkeep *upkeep, const struct yk_usb
     } else {
         detach_port(upkeep, action->port);
     }
+    upkeep->mounts_due = 0;
 }
 
 /* The write resumes a suspended device, and waits for it. */
@@ -181,13 +183,66 @@ static void watch_mounts(struct yk_usbip_upkeep *upkeep, bool is_on)
     }
 }
 
+struct mount_survey {
+    struct yk_usbip_blocks mounted;
+    char *first; /* receives the first new mount point, if it is "" */
+};
+
+static void note_mount(void *owner, const struct yk_usbip_mount *mount)
+{
+    struct mount_survey *survey = owner;
+
+    if (survey->mounted.count == YK_USBIP_BLOCKS_MAX ||
+        yk_usbip_blocks_numbered(&survey->mounted, mount->block->number) != NULL) {
+        return;
+    }
+    survey->mounted.items[survey->mounted.count++] = *mount->block;
+    if (survey->first[0] == 0) {
+        yk_escape(survey->first, YK_USBIP_MOUNT_TEXT_MAX, mount->path, strlen(mount->path));
+    }
+}
+
+/* Notes the imports' mounts, and those that have outlived an import. The kernel does not reuse a
+ * block device's number while it is mounted. */
+static void survey_mounts(struct yk_usbip_upkeep *upkeep, const struct yk_usbip_seen *seen)
+{
+    struct yk_usbip_journal *journal = &upkeep->reconciler->journal;
+    struct mount_survey survey = {0};
+    char dead[YK_USBIP_MOUNT_TEXT_MAX] = "";
+    struct yk_usbip_blocks blocks;
+
+    for (size_t i = 0; i < journal->count; i++) {
+        struct yk_usbip_entry *entry = &journal->entries[i];
+        const struct yk_usbip_port *port = yk_usbip_seen_port(seen, entry->port);
+
+        if (!yk_usbip_is_imported(entry) || yk_usbip_claim(entry, port) != YK_USBIP_OURS ||
+            entry->now.flush == YK_USBIP_CONCLUDED) {
+            continue;
+        }
+        yk_usbip_blocks_find(&blocks, port->status.local, upkeep->paths);
+        if (blocks.count > 0) { /* a disk that has gone keeps its mount point */
+            entry->now.mount[0] = 0;
+        }
+        survey.first = entry->now.mount;
+        upkeep->mounts_due = uv_hrtime() + MOUNTS_AGAIN;
+        yk_usbip_mounts_each(&blocks, upkeep->paths, &survey, note_mount);
+    }
+    survey.first = dead;
+    yk_usbip_mounts_each(&journal->mounted, upkeep->paths, &survey, note_mount);
+    upkeep->has_unsaved_mounts |= survey.mounted.count != journal->mounted.count;
+    for (size_t i = 0; i < survey.mounted.count; i++) {
+        upkeep->has_unsaved_mounts |=
+            yk_usbip_blocks_numbered(&journal->mounted, survey.mounted.items[i].number) == NULL;
+    }
+    journal->mounted = survey.mounted;
+    yk_usbip_note_dead_mount(upkeep->reconciler, dead);
+}
+
 void yk_usbip_upkeep_tend(struct yk_usbip_upkeep *upkeep, const struct yk_usbip_seen *seen,
                           const struct yk_usbip_target *slow)
 {
     struct yk_usbip_journal *journal = &upkeep->reconciler->journal;
     const struct yk_usbip_target *watched = slow;
-    yk_time now = uv_hrtime();
-    bool are_mounts_due = now >= upkeep->mounts_due;
 
     for (size_t i = 0; i < journal->count; i++) {
         struct yk_usbip_entry *entry = &journal->entries[i];
@@ -199,13 +254,13 @@ void yk_usbip_upkeep_tend(struct yk_usbip_upkeep *upkeep, const struct yk_usbip_
         if (port->has_hid || entry->now.flush == YK_USBIP_FLUSHING) {
             watched = &entry->target;
         }
-        if (are_mounts_due && entry->now.flush == YK_USBIP_UNFLUSHED) {
-            yk_usbip_mount_update(port->status.local, upkeep->paths, entry->now.mount);
-            upkeep->mounts_due = now + MOUNTS_AGAIN;
-        }
         if (port->may_suspend && entry->now.asked == 0) {
             wake(upkeep, entry, port);
         }
+    }
+    if (uv_hrtime() >= upkeep->mounts_due &&
+        (journal->count == 0 || seen->readiness != YK_USBIP_UNCLEAR)) {
+        survey_mounts(upkeep, seen);
     }
     watch_mounts(upkeep, journal->count > 0);
     yk_usbip_host_watch_set(&upkeep->watch, watched);

@@ -29,7 +29,8 @@ struct yk_usbip_upkeep {
     struct yk_usbip_chore chores[YK_USBIP_CHORES_MAX];
     int mount_table; /* -1: it is not watched */
     uv_poll_t mount_poll;
-    yk_time mounts_due; /* when the imports' mount points are read again */
+    yk_time mounts_due;      /* when the imports' mount points are read again */
+    bool has_unsaved_mounts; /* the journal's list of them has changed since a save began */
 };
 
 /* `changed` is called when the watched host has stopped answering, or the mount table has changed.

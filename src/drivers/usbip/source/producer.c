@@ -191,6 +191,10 @@ static void close_when_done(struct producer *self)
 static void drive(struct producer *self)
 {
     start_next_step(self);
+    if (self->stage == YK_USBIP_AWAITING_RELEASE || self->stage == YK_USBIP_AWAITING_RESULT) {
+        yk_usbip_producer_withdraw(self, uv_hrtime());
+        uv_timer_start(&self->again, on_settle_timer, SETTLE_MS, 0);
+    }
     if (self->binder.on && self->closed == NULL && !self->settings.encrypt) {
         yk_usbip_view_update(&self->view, self->env.loop, uv_hrtime());
     }
@@ -257,6 +261,7 @@ static void begin(struct producer *self, uint64_t generation, bool on)
     self->answered = false;
     load(self);
     if (!on) {
+        yk_usbip_producer_end_withdrawal(self);
         yk_usbip_daemon_stop(&self->daemon);
         yk_usbip_view_stop(&self->view);
     } else if (self->settings.usbipd) {
@@ -277,6 +282,17 @@ static void detach(void *context, uint64_t generation, enum yk_detach_reason rea
 {
     (void)reason;
     begin(context, generation, false);
+}
+
+static bool withdraw(void *context)
+{
+    struct producer *self = context;
+
+    if (self->stage == YK_USBIP_OFFERING) {
+        yk_usbip_producer_withdraw(self, uv_hrtime());
+        uv_timer_start(&self->again, on_settle_timer, 0, 0);
+    }
+    return self->stage == YK_USBIP_WITHDRAWN;
 }
 
 static void poll_driver(void *context)
@@ -410,6 +426,7 @@ const struct yk_driver_ops yk_driver_usbip_producer = {
     .detach = detach,
     .poll = poll_driver,
     .describe = describe,
+    .withdraw = withdraw,
     .close = close_driver,
     .free = free_driver,
 };

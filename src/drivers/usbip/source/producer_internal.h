@@ -1,4 +1,4 @@
-/* producer_internal.h - shared by producer.c and producer_report.c. */
+/* producer_internal.h - shared by producer.c, producer_report.c and producer_withdraw.c. */
 #pragma once
 
 #include <netinet/in.h>
@@ -10,6 +10,13 @@
 #include "drivers/usbip/source/pin.h"
 #include "drivers/usbip/source/producer_daemon.h"
 #include "drivers/usbip/source/producer_words.h"
+
+enum yk_usbip_producer_stage {
+    YK_USBIP_OFFERING,
+    YK_USBIP_AWAITING_RELEASE, /* a stop has withdrawn the devices, and a disk is still imported */
+    YK_USBIP_AWAITING_RESULT,  /* the port announces how its flush went */
+    YK_USBIP_WITHDRAWN         /* the devices may be unbound */
+};
 
 struct producer {
     struct yk_usbip_settings settings;
@@ -27,6 +34,8 @@ struct producer {
     struct yk_usbip_view view;
     struct yk_usbip_skipped skipped;
     struct yk_usbip_importers importers;
+    enum yk_usbip_producer_stage stage;
+    yk_time stage_until;
     struct yk_saver saver;
     struct {
         struct yk_work work;
@@ -42,7 +51,7 @@ struct producer {
     bool answered;         /* the call with this generation was answered by a report */
     enum yk_report status; /* the last report's status and text */
     char text[YK_USBIP_MESSAGE_MAX];
-    uv_timer_t again; /* the next scan while a device is being reset */
+    uv_timer_t again; /* the next scan during a reset or a withdrawal */
     uv_timer_t limit; /* limits the time of closing */
     unsigned handles; /* handles that are not closed yet */
     bool out_of_time;
@@ -54,5 +63,9 @@ bool yk_usbip_producer_address(const struct producer *self, struct in_addr *addr
 struct yk_usbip_facts yk_usbip_producer_facts(const struct producer *self, const char *host);
 /* True during a step or a save. */
 bool yk_usbip_producer_is_working(const struct producer *self);
+/* Begins or continues the withdrawal, and calls the environment's `changed` at its end. */
+void yk_usbip_producer_withdraw(struct producer *self, yk_time now);
+/* Call it before unbinding. Warns of the disks that are still imported. */
+void yk_usbip_producer_end_withdrawal(struct producer *self);
 /* Reports changes; with `again`, reports in any case. */
 void yk_usbip_producer_report(struct producer *self, bool again);

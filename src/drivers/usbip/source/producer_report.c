@@ -45,7 +45,12 @@ static void announce(struct producer *self, const struct yk_usbip_facts *facts)
 {
     char media[YK_FRAME_MAX] = "";
 
-    if (self->binder.on && facts->host[0] != 0 && self->view.other_listener == 0) {
+    if (self->stage != YK_USBIP_OFFERING) {
+        /* A port keeps its imports if there are no media. With this list, 0.3.0 releases them too. */
+        snprintf(media, sizeof media,
+                 "{\"busids\":[],\"host\":\"%s\",\"%s\":%u,\"withdrawn\":true}", facts->host,
+                 self->settings.encrypt ? "tls_port" : "port", self->settings.port);
+    } else if (self->binder.on && facts->host[0] != 0 && self->view.other_listener == 0) {
         yk_usbip_media_text(media, facts, false);
     }
     if (strcmp(media, self->media) != 0) {
@@ -102,6 +107,8 @@ void yk_usbip_producer_report(struct producer *self, bool again)
             status = YK_REPORT_PENDING;
             strcpy(text, "releasing the devices");
         }
+    } else if (self->stage != YK_USBIP_OFFERING) {
+        strcpy(text, "stopping; waiting for the port to flush its disks");
     } else {
         yk_usbip_problem_text(&facts, text, &waits);
         if (waits) {

@@ -8,6 +8,7 @@
 
 #include "drivers/usbip/source/binder_sysfs.h"
 #include "drivers/usbip/source/pin.h"
+#include "drivers/usbip/source/producer_internal.h"
 #include "drivers/usbip/source/producer_settings.h"
 #include "drivers/usbip/source/sockets.h"
 #include "drivers/usbip/usbip.h"
@@ -259,6 +260,8 @@ static char announced[YK_FRAME_MAX];
 static enum yk_report status;
 static char detail[YK_REFUSAL_MAX];
 static bool is_closed;
+static char logged[4096];
+static yk_faults port_faults; /* none: there is no port */
 
 static void on_announce(void *host, const char *media)
 {
@@ -277,11 +280,14 @@ static void on_report(void *host, uint64_t generation, enum yk_report now, yk_fa
     snprintf(detail, sizeof detail, "%s", text);
 }
 
-static void no_ports(void *host, yk_driver_port_found *found, void *context)
+static void each_port(void *host, yk_driver_port_found *found, void *context)
 {
+    struct yk_driver_port port = {.is_live = true, .is_paired = true, .faults = port_faults};
+
     (void)host;
-    (void)found;
-    (void)context;
+    if (yk_faults_any(port_faults) && yk_id_parse(&port.id, yk_slice_of("seat"))) {
+        found(context, &port);
+    }
 }
 
 static void on_changed(void *host)
@@ -292,9 +298,14 @@ static void on_changed(void *host)
 __attribute__((format(printf, 3, 4))) static void on_log(void *host, enum yk_log_level level,
                                                          const char *format, ...)
 {
+    size_t used = strlen(logged);
+    va_list arguments;
+
     (void)host;
     (void)level;
-    (void)format;
+    va_start(arguments, format);
+    vsnprintf(logged + used, sizeof logged - used, format, arguments);
+    va_end(arguments);
 }
 
 static void on_closed(void *host)
@@ -312,7 +323,7 @@ static void open_producer(const char *config)
                                       .loop = &loop,
                                       .report = on_report,
                                       .announce = on_announce,
-                                      .each_port = no_ports,
+                                      .each_port = each_port,
                                       .changed = on_changed,
                                       .log = on_log};
     json_t *json = json_loads(config, 0, NULL);
@@ -635,6 +646,108 @@ START_TEST(a_mounted_device_is_taken_only_after_it_was_unmounted)
 }
 END_TEST
 
+#define CLASS_HID "003"
+#define CLASS_STORAGE "010"
+
+/* The source has bound a device whose second interface has this class, in octal. */
+static void open_bound(const char *class, bool is_imported)
+{
+    char script[512];
+
+    make_tree();
+    snprintf(
+        script, sizeof script,
+        "printf '\\022\\001%%016d\\011\\002%%07d\\011\\004000\\003000\\011\\004000\\%s000' 0 0 0"
+        " >devices/1-1/descriptors",
+        class);
+    in_tree(script);
+    put("journal",
+        "{\"v\":1,\"node\":\"devices\",\"boot\":\"77fd1c4a-8925-4f12-9d5d-d26dc24f51aa\","
+        "\"held\":[{\"busid\":\"1-1\",\"hold\":2,\"entered\":true,\"devnum\":2}]}",
+        0600);
+    put("usbip", "#!/bin/sh\necho '        1-1: QEMU : Tablet (0627:0001)'\n", 0700);
+    put("devices/1-1/usbip_status", is_imported ? "2\n" : "1\n", 0600);
+    open_producer("{\"busids\":[\"1-1\"],\"host\":\"10.0.5.3\"}");
+    wait_report(YK_REPORT_ACTIVE, "");
+}
+
+static void begin_withdrawal(void)
+{
+    open_bound(CLASS_STORAGE, true);
+    ck_assert(!yk_driver_usbip_producer.withdraw(driver));
+    wait_report(YK_REPORT_PENDING, "stopping");
+    ck_assert_str_eq(announced,
+                     "{\"busids\":[],\"host\":\"10.0.5.3\",\"port\":3240,\"withdrawn\":true}");
+    yk_driver_usbip_producer.attach(driver, 2, (struct yk_slice){NULL, 0}); /* the core's retry */
+    ck_assert(!yk_driver_usbip_producer.withdraw(driver));
+    ck_assert_ptr_nonnull(strstr(announced, "withdrawn"));
+}
+
+static void finish_withdrawal(yk_faults faults)
+{
+    begin_withdrawal();
+    put("devices/1-1/usbip_status", "1\n", 0600);
+    port_faults = faults;
+    while (!yk_driver_usbip_producer.withdraw(driver)) {
+        uv_run(&loop, UV_RUN_ONCE);
+    }
+    close_producer();
+}
+
+START_TEST(a_stop_does_not_wait_for_a_disk_that_is_not_imported)
+{
+    open_bound(CLASS_STORAGE, false);
+    ck_assert(yk_driver_usbip_producer.withdraw(driver));
+    close_producer();
+    ck_assert_ptr_null(strstr(logged, "may be lost"));
+}
+END_TEST
+
+START_TEST(a_stop_does_not_wait_for_a_keyboard)
+{
+    open_bound(CLASS_HID, true);
+    ck_assert(yk_driver_usbip_producer.withdraw(driver));
+    close_producer();
+    ck_assert_ptr_null(strstr(logged, "may be lost"));
+}
+END_TEST
+
+START_TEST(a_stop_waits_until_the_port_has_detached_a_disk)
+{
+    finish_withdrawal(YK_NO_FAULTS);
+    ck_assert_ptr_null(strstr(logged, "may be lost"));
+}
+END_TEST
+
+START_TEST(a_stop_names_a_port_whose_flush_has_failed)
+{
+    finish_withdrawal(YK_FAULTS(YK_FAULT_USB_NOT_FLUSHED));
+    ck_assert_ptr_nonnull(strstr(logged, "seat could not flush a disk, so data may be lost"));
+}
+END_TEST
+
+START_TEST(a_stop_waits_longer_than_a_flush_and_warns_at_its_limit)
+{
+    const yk_time before = uv_hrtime();
+
+    begin_withdrawal();
+    yk_usbip_producer_withdraw(driver, before + 34 * YK_SECOND);
+    ck_assert(!yk_driver_usbip_producer.withdraw(driver));
+    yk_usbip_producer_withdraw(driver, uv_hrtime() + 35 * YK_SECOND);
+    ck_assert(yk_driver_usbip_producer.withdraw(driver));
+    close_producer();
+    ck_assert_ptr_nonnull(strstr(logged, "1-1: still imported, so unwritten data may be lost"));
+}
+END_TEST
+
+START_TEST(a_close_during_the_wait_warns)
+{
+    begin_withdrawal();
+    close_producer();
+    ck_assert_ptr_nonnull(strstr(logged, "1-1: still imported, so unwritten data may be lost"));
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -660,6 +773,12 @@ int main(void)
         sockets_export_sixteen_devices_and_a_new_one_displaces_none,
         an_empty_socket_is_no_fault_and_reserves_the_longest_media,
         a_mounted_device_is_taken_only_after_it_was_unmounted,
+        a_stop_does_not_wait_for_a_disk_that_is_not_imported,
+        a_stop_does_not_wait_for_a_keyboard,
+        a_stop_waits_until_the_port_has_detached_a_disk,
+        a_stop_names_a_port_whose_flush_has_failed,
+        a_stop_waits_longer_than_a_flush_and_warns_at_its_limit,
+        a_close_during_the_wait_warns,
         NULL,
     };
 

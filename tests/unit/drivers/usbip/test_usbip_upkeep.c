@@ -107,6 +107,55 @@ START_TEST(a_mounted_disk_is_flushed_and_named)
 }
 END_TEST
 
+START_TEST(a_source_that_withdraws_has_its_disk_flushed_and_is_no_error)
+{
+    start();
+    make_first_a_disk(false);
+    import_both();
+    rig_attach(&rig, "{\"busids\":[],\"host\":\"127.0.0.1\",\"port\":3240,\"withdrawn\":true}");
+    while (strstr(rig.detail, "the source is stopping") == NULL) {
+        ck_assert_int_eq(rig.status, YK_REPORT_PENDING);
+        rig_wait_report(&rig, 20);
+    }
+    ck_assert_int_eq(rig.status, YK_REPORT_PENDING);
+    usbip_expect_detail(&rig, "1-1 was flushed and detached");
+    ck_assert(usbip_port_state(0) == 4 && usbip_port_state(1) == 4);
+    import_both();
+    usbip_close(&rig);
+}
+END_TEST
+
+START_TEST(a_dead_mount_is_reported_across_restarts_until_it_is_unmounted)
+{
+    start();
+    make_first_a_disk(false);
+    import_both();
+    ck_assert(!yk_faults_any(rig.faults));
+    rig_detach(&rig, YK_DETACH_STOP);
+    rig_wait(&rig, YK_REPORT_IDLE);
+    ck_assert_int_eq(unlink(files_path("host/sys/class/block/sdz")), 0);
+    for (int restarts = 0; restarts < 2; restarts++) {
+        usbip_close(&rig);
+        usbip_open(&rig);
+        import_both();
+        usbip_expect_detail(&rig, "the disk at /proc was detached");
+        ck_assert(yk_faults_equal(rig.faults, YK_FAULTS(YK_FAULT_USB_WAS_MOUNTED)));
+    }
+    files_text("host/proc/self/mountinfo", "");
+    while (yk_faults_any(rig.faults)) {
+        rig_poll(&rig);
+        rig_wait_report(&rig, 20);
+    }
+    /* Another disk gets the same number. */
+    files_text("host/proc/self/mountinfo", "36 35 65:144 / /proc rw - vfat /dev/sdz rw\n");
+    usbip_close(&rig);
+    usbip_open(&rig);
+    import_both();
+    ck_assert(!yk_faults_any(rig.faults));
+    usbip_close(&rig);
+}
+END_TEST
+
 START_TEST(a_mounted_disk_that_the_source_cuts_off_is_named)
 {
     struct yk_driver_traits described = {0};
@@ -216,6 +265,8 @@ int main(void)
 {
     const TTest *const tests[] = {
         a_mounted_disk_is_flushed_and_named,
+        a_source_that_withdraws_has_its_disk_flushed_and_is_no_error,
+        a_dead_mount_is_reported_across_restarts_until_it_is_unmounted,
         a_mounted_disk_that_the_source_cuts_off_is_named,
         a_flush_that_hangs_blocks_neither_another_device_nor_the_exit,
         a_host_that_refuses_keeps_its_keyboard,
