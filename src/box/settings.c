@@ -291,6 +291,27 @@ static bool parse_line(struct yk_box_settings *settings, char *line, unsigned nu
         number);
 }
 
+/* The box could not reach a gateway outside its subnet. */
+static bool check_gateway(const struct yk_box_settings *settings, struct yk_refusal *why)
+{
+    char *prefix = strdupa(settings->address);
+    const char *address = strsep(&prefix, "/");
+
+    if (prefix == NULL) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "yoke.txt: gateway needs a fixed address; add a line such as "
+                         "\"address = 10.0.9.5/24\"");
+    }
+
+    uint32_t difference = ntohl(inet_addr(address) ^ inet_addr(settings->gateway));
+
+    return difference >> (32 - strtoul(prefix, NULL, 10)) == 0 ||
+           yk_refuse(
+               why, YK_EXIT_CONFIG,
+               "yoke.txt: gateway %s is outside the subnet of address %s; correct one of them",
+               settings->gateway, settings->address);
+}
+
 bool yk_box_settings_parse(struct yk_box_settings *settings, const uint8_t *file, size_t size,
                            struct yk_refusal *why)
 {
@@ -320,10 +341,7 @@ bool yk_box_settings_parse(struct yk_box_settings *settings, const uint8_t *file
             settings->code_end = end;
         }
     }
-    return good && (settings->address[0] != '\0' || settings->gateway[0] == '\0' ||
-                    yk_refuse(why, YK_EXIT_CONFIG,
-                              "yoke.txt: gateway needs a fixed address; add a line such as "
-                              "\"address = 10.0.9.5/24\""));
+    return good && (settings->gateway[0] == '\0' || check_gateway(settings, why));
 }
 
 void yk_box_settings_erase_code(const struct yk_box_settings *settings, uint8_t *file, size_t size)

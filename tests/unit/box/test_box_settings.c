@@ -84,6 +84,11 @@ START_TEST(a_bad_line_is_named_and_the_others_count)
         ck_assert_str_eq(settings.update_key, "");
         ck_assert_str_eq(settings.ssh_key, "");
     }
+    ck_assert(parse("gateway = 10.0.8.1\naddress = 10.0.9.5/23"));
+    ck_assert(!parse("gateway = 10.0.8.1\naddress = 10.0.9.5/24"));
+    ck_assert_ptr_nonnull(
+        strstr(why.text, "10.0.8.1 is outside the subnet of address 10.0.9.5/24"));
+    ck_assert_str_eq(settings.address, "10.0.9.5/24");
     ck_assert(!parse("code = 7KQ2-M9XD-4TF"));
     ck_assert_ptr_nonnull(strstr(why.text, "has 11 letters and digits"));
     ck_assert(!parse("code = 7KQ2-M9XD-4TFU"));
