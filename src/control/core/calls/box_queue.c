@@ -10,6 +10,10 @@
 #define UPDATE_POLL_INTERVAL (30 * YK_SECOND)
 #define UPDATE_LIMIT_MS (60 * YK_MINUTE_MS) /* a box has 45 to install, and 10 for its check */
 
+/* Boxes that their last piece did not reach. The next one is not answered early, or an upload to a
+ * box that is off would seem to progress. */
+#define LOST_PIECES "lost_pieces"
+
 enum lane { QUICK, THUMBNAILS, PIECES, CHANGES, SURVEYS };
 
 static const struct verb {
@@ -300,6 +304,7 @@ static void start_waiting(struct yk_control *control, enum lane lane)
             json_object_set(busy, job->request.box, json_true());
             yk_box_job_aim(control, job);
             yk_control_emit(control, YK_CONTROL_BOX_JOB, NULL)->box_job = job;
+            at->answers_early &= yk_record(control, LOST_PIECES, job->request.box) == NULL;
             if (at->answers_early) {
                 answer_early(control, at);
             }
@@ -368,6 +373,14 @@ void yk_box_queue_job_ended(struct yk_control *control, const struct yk_box_resu
 
     enum lane lane = verbs[order->job.request.verb].lane;
 
+    if (order->job.request.verb == YK_BOX_PUT) {
+        json_t *lost = yk_records(control, LOST_PIECES);
+
+        json_object_del(lost, order->job.request.box);
+        if (result->outcome != YK_BOX_DONE && result->outcome != YK_BOX_REFUSED) {
+            json_object_set(lost, order->job.request.box, json_true());
+        }
+    }
     if (results->problem[0] != 0) {
         refuse(control, order, "failed", NULL, results->problem);
     } else if (result->outcome == YK_BOX_DONE) {

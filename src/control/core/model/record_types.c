@@ -46,6 +46,7 @@ const struct yk_record_type yk_record_types[] = {
     {"recovery_copy", .is_saved = true, .is_routine = true},
     {"recovery_holders", .is_saved = false},
     {"links", .is_saved = false},
+    {"lost_pieces", .is_saved = false},
     {"tries", .is_saved = false},
     {"names", .is_saved = false},
     {"replaced", .is_saved = true},

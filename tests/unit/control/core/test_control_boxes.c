@@ -334,6 +334,24 @@ START_TEST(one_box_is_updated_at_a_time_and_the_outcome_is_logged)
     LOGGED("updated Patio");
 }
 
+START_TEST(after_a_piece_that_missed_its_box_the_next_is_not_answered_early)
+{
+    static const char *const unconfirmed =
+        "chef PUT /sources/" MENU "/uploads/f {'offset':'0','wait':'0'}";
+
+    open_site();
+    CALL(unconfirmed, "ok");
+    end_job(job_count - 1, (struct yk_box_result){.outcome = YK_BOX_UNREACHABLE});
+
+    uint64_t second = bar_call("%s", unconfirmed);
+
+    end_job(job_count - 1, (struct yk_box_result){.outcome = YK_BOX_UNREACHABLE});
+    ANSWER(second, "503 box-offline");
+    ck_assert_int_eq(yk_integer_of(forward(unconfirmed, "{'offset':7}"), "offset"), 7);
+    CALL(unconfirmed, "ok");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_grant_opens_one_sources_files_and_nothing_else,
@@ -345,6 +363,7 @@ int main(void)
                                   the_devices_of_a_reset_box_leave_without_an_alert,
                                   a_box_is_forgotten_with_its_last_device,
                                   one_box_is_updated_at_a_time_and_the_outcome_is_logged,
+                                  after_a_piece_that_missed_its_box_the_next_is_not_answered_early,
                                   NULL};
 
     return suite_main("control boxes", tests);
