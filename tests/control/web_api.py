@@ -34,6 +34,7 @@ def go_well_and_badly(control, boss):
             (anna, "POST", "/undo", PATIENT, 200),
             (anna, "PUT", "/schedules/open", {"salvo": "a/b", "days": ["mon"], "times": ["10:00"], "enabled": False}, 200),
             (anna, "PUT", "/schedules/open", {"salvo": "nothing"}, 404),
+            (anna, "PUT", "/schedules/open", {"expect": {"enabled": True}}, 409),
             (anna, "PUT", "/salvos/wall", {"screens": ["tv", "patio"], "source": "sat", "wall": "1x2"}, 200),
             (anna, "PUT", "/schedules/open", {"salvo": "wall", "date": str(datetime.date.today() + datetime.timedelta(9)), "enabled": True}, 200),
             *((anna, "POST", f"/schedules/open/{action}", body, status) for action in ("delay", "skip", "restore")
@@ -85,6 +86,8 @@ def go_well_and_badly(control, boss):
             (boss, "PUT", "/sources/sat", {"belongs": "news"}, 409),
             (boss, "PUT", "/accounts/den", {"role": "viewer", "token": True}, 200),
             (boss, "PUT", "/accounts/den", {"rooms": ["nothing"]}, 404),
+            *((boss, "PUT", path, {"expect": {"name": "Other"}}, 409)
+              for path in ("/salvos/wall", "/rooms/Den", "/accounts/den", "/site", "/alerts/webhook", "/alerts/mail", "/exceptions/2030-01-01")),
             (boss, "PUT", "/salvos/other", {"record": ["nothing"]}, 404),
             (boss, "GET", "/log?screen=nothing", None, 404),
             *((boss, *call.split(), {"screens": ["nothing"]}, 404) for call in ("POST /identify", "PUT /locks", "PUT /rooms/Den")),

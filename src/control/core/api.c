@@ -28,12 +28,14 @@
 #include "control/core/calls/wall_calls.h"
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/record_types.h"
+#include "control/core/precondition.h"
 #include "control/core/switching/switching.h"
 #include "control/core/switching/wall_states.h"
 
 #define HOW "partial:b dry:b timeout_ms:i"
 #define RUN "due_local:s screens:l"
-#define SETTINGS "name:sn place:in note:sn number:in replaces:s"
+#define RECORD "name:s create:b expect:o"
+#define SETTINGS "name:sn place:in note:sn number:in replaces:s expect:o"
 
 /* Whether a call is answered from memory, or waits for the store. */
 enum needs { MEMORY, STORE };
@@ -68,20 +70,19 @@ static const struct yk_api_row rows[] = {
     {"DELETE", "/locks/#", YK_RANK_OPERATOR, STORE, yk_delete_lock, NULL, "reason:s"},
     {"GET", "/salvos/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "salvos", ""},
     {"PUT", "/salvos/#", YK_RANK_OPERATOR, STORE, yk_put_salvo, "salvos",
-     "lines:a record:l screens:l source:s wall:s settings:b ask:b by_room:b name:s place:in "
-     "create:b"},
+     "lines:a record:l screens:l source:s wall:s settings:b ask:b by_room:b place:in " RECORD},
     {"DELETE", "/salvos/#", YK_RANK_OPERATOR, STORE, yk_delete_salvo, "salvos", ""},
     {"POST", "/salvos/#/run", YK_RANK_STAFF, MEMORY, yk_run_salvo, "salvos", HOW},
     {"GET", "/schedules", YK_RANK_VIEWER, MEMORY, yk_get_schedules, NULL, ""},
     {"GET", "/schedules/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "schedules", ""},
     {"PUT", "/schedules/#", YK_RANK_OPERATOR, STORE, yk_put_schedule, "schedules",
-     "salvo:s days:ln date:sn times:l night_until:sn except:ln enabled:b name:s create:b"},
+     "salvo:s days:ln date:sn times:l night_until:sn except:ln enabled:b " RECORD},
     {"DELETE", "/schedules/#", YK_RANK_OPERATOR, STORE, yk_delete_schedule, "schedules", ""},
     {"GET", "/week", YK_RANK_VIEWER, MEMORY, yk_get_week, NULL, "date:s room:s"},
     {"GET", "/exceptions", YK_RANK_VIEWER, MEMORY, yk_get_exceptions, NULL, ""},
     {"GET", "/exceptions/#", YK_RANK_VIEWER, MEMORY, yk_get_exception, NULL, ""},
     {"PUT", "/exceptions/#", YK_RANK_OPERATOR, STORE, yk_put_exception, NULL,
-     "name:s changes:a merge:b"},
+     "name:s changes:a merge:b expect:o"},
     {"DELETE", "/exceptions/#", YK_RANK_OPERATOR, STORE, yk_delete_exception, NULL, ""},
     {"GET", "/upcoming", YK_RANK_VIEWER, MEMORY, yk_get_upcoming, NULL, ""},
     {"POST", "/schedules/#/delay", YK_RANK_STAFF, STORE, yk_post_delay, NULL, "minutes:i " RUN},
@@ -90,10 +91,10 @@ static const struct yk_api_row rows[] = {
     {"GET", "/alerts", YK_RANK_ADMIN, MEMORY, yk_get_alerts, NULL, ""},
     {"POST", "/alerts/test", YK_RANK_ADMIN, MEMORY, yk_post_alert_test, NULL, "channel:s"},
     {"PUT", "/alerts/webhook", YK_RANK_ADMIN, STORE, yk_put_webhook, NULL,
-     "url:x format:x text_only:bn"},
+     "url:x format:x text_only:bn expect:o"},
     {"DELETE", "/alerts/webhook", YK_RANK_ADMIN, STORE, yk_delete_webhook, NULL, ""},
     {"PUT", "/alerts/mail", YK_RANK_ADMIN, STORE, yk_put_mail, NULL,
-     "host:x port:in tls:sn user:sn password:x from:s to:l"},
+     "host:x port:in tls:sn user:sn password:x from:s to:l expect:o"},
     {"DELETE", "/alerts/mail", YK_RANK_ADMIN, STORE, yk_delete_mail, NULL, ""},
     {"POST", "/backup", YK_RANK_ADMIN, STORE, yk_post_backup, NULL, "password:x"},
     {"POST", "/recovery-code", YK_RANK_ADMIN, STORE, yk_post_recovery_code, NULL, "password:x"},
@@ -113,11 +114,11 @@ static const struct yk_api_row rows[] = {
     {"POST", "/impact", YK_RANK_OPERATOR, STORE, post_impact, NULL, "edits:a"},
     {"GET", "/rooms/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "rooms", ""},
     {"PUT", "/rooms/#", YK_RANK_ADMIN, STORE, yk_put_room, "rooms",
-     "screens:l sources:l place:in name:s create:b"},
+     "screens:l sources:l place:in " RECORD},
     {"DELETE", "/rooms/#", YK_RANK_ADMIN, STORE, yk_delete_room, "rooms", ""},
     {"GET", "/walls/#", YK_RANK_VIEWER, MEMORY, yk_get_record, YK_WALLS, ""},
     {"PUT", "/walls/#", YK_RANK_OPERATOR, STORE, yk_put_wall, YK_WALLS,
-     "layout:s screens:l name:s create:b"},
+     "layout:s screens:l " RECORD},
     {"DELETE", "/walls/#", YK_RANK_OPERATOR, STORE, yk_delete_wall, YK_WALLS, ""},
     {"PUT", "/screens/#", YK_RANK_OPERATOR, STORE, yk_put_screen, "devices",
      SETTINGS " follows:sn belongs:sn"},
@@ -126,11 +127,11 @@ static const struct yk_api_row rows[] = {
     {"GET", "/sources/#/preview", YK_RANK_VIEWER, MEMORY, yk_get_preview, "devices", ""},
     {"PUT", "/devices", YK_RANK_ADMIN, STORE, yk_put_devices, NULL, "devices:a dry:b"},
     {"PUT", "/site", YK_RANK_ADMIN, STORE, yk_put_site, NULL,
-     "name:sn time_zone:sn wait_for_screen:b"},
+     "name:sn time_zone:sn wait_for_screen:b expect:o"},
     {"GET", "/accounts", YK_RANK_ADMIN, STORE, yk_get_accounts, NULL, ""},
     {"GET", "/accounts/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "accounts", ""},
     {"PUT", "/accounts/#", YK_RANK_VIEWER, STORE, yk_put_account, "accounts",
-     "role:s rooms:ln content:ln password:sn old_password:s token:b name:s create:b"},
+     "role:s rooms:ln content:ln password:sn old_password:s token:b " RECORD},
     {"DELETE", "/accounts/#", YK_RANK_ADMIN, STORE, yk_delete_account, "accounts", ""},
 };
 
@@ -357,7 +358,9 @@ void yk_api_handle(struct yk_call *call)
     if (yk_api_admit(call) && yk_call_check(call, call->body, call->api->form) &&
         find_record(call)) {
         yk_walls_review(call->control);
-        call->api->handle(call);
+        if (yk_precondition_check(call, call->api->path)) {
+            call->api->handle(call);
+        }
     }
 }
 

@@ -30,6 +30,7 @@ static const struct {
     [YK_ERROR_WALL] = {409, "wall"},
     [YK_ERROR_SEVERAL_PORTS] = {409, "several-ports"},
     [YK_ERROR_IN_USE] = {409, "in-use"},
+    [YK_ERROR_CHANGED] = {409, "changed"},
     [YK_ERROR_NOTHING_TO_UNDO] = {409, "nothing-to-undo"},
     [YK_ERROR_NOT_ADOPTED] = {409, "not-adopted"},
     [YK_ERROR_BOX_REFUSED] = {409, "box-refused"},
@@ -50,6 +51,7 @@ void yk_call_free(struct yk_call *call)
     json_decref(call->who);
     json_decref(call->body);
     json_decref(call->body_problem);
+    json_decref(call->expected);
     yk_piece_drop(call->piece);
     json_decref(call->hash);
     json_decref(call->checked_hash);

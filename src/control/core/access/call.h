@@ -21,6 +21,7 @@ struct yk_call {
     char renamed_from[YK_NAME_BYTES_MAX + 1]; /* see yk_rename; "": it was not renamed */
     json_t *body;
     json_t *body_problem;    /* a string that says why there is no `body` */
+    json_t *expected;        /* the body's `expect`; see precondition.h */
     bool creates;            /* the name must be new */
     unsigned patterns;       /* that it has named so far */
     struct yk_rights rights; /* as they are when a handler runs */
@@ -66,6 +67,7 @@ enum yk_error {
     YK_ERROR_WALL,
     YK_ERROR_SEVERAL_PORTS,
     YK_ERROR_IN_USE,
+    YK_ERROR_CHANGED,
     YK_ERROR_NOTHING_TO_UNDO,
     YK_ERROR_NOT_ADOPTED,
     YK_ERROR_BOX_REFUSED,

@@ -39,7 +39,7 @@ void yk_get_exceptions(struct yk_call *call)
     }
 }
 
-static bool find_date(struct yk_call *call, int64_t *evening)
+bool yk_find_exception_date(struct yk_call *call, int64_t *evening)
 {
     *evening = yk_date_parse(call->name);
     return *evening >= 0 ||
@@ -62,7 +62,7 @@ void yk_get_exception(struct yk_call *call)
 {
     if (!call->control->is_loaded) {
         yk_call_refuse_database(call);
-    } else if (find_date(call, &(int64_t){0})) {
+    } else if (yk_find_exception_date(call, &(int64_t){0})) {
         answer(call, NULL);
     }
 }
@@ -450,7 +450,7 @@ void yk_put_exception(struct yk_call *call)
 {
     struct edit edit = {.call = call, .wanted = json_object(), .created = json_object()};
 
-    if (find_date(call, &edit.evening) && check_date(&edit) && read_name(&edit) &&
+    if (yk_find_exception_date(call, &edit.evening) && check_date(&edit) && read_name(&edit) &&
         read_changes(&edit)) {
         keep(&edit, own_name(&edit) != NULL ? "updated" : "created");
     }
@@ -462,7 +462,7 @@ void yk_delete_exception(struct yk_call *call)
 {
     struct edit edit = {.call = call};
 
-    if (!find_date(call, &edit.evening)) {
+    if (!yk_find_exception_date(call, &edit.evening)) {
         return;
     }
     if (own_name(&edit) == NULL) {
