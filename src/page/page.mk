@@ -3,7 +3,7 @@
 COMMON_SCRIPTS := $(addprefix common/,dom.js icons.js labels.js theme.js press_guard.js)
 COMMON_STYLES := $(addprefix common/,base.css controls.css frame.css)
 
-CONTROL_SCRIPTS := $(COMMON_SCRIPTS) $(addprefix control/,model.js words.js setting_defaults.js settings.js severity.js message.js faults.js desks.js server.js frame.js navigation.js forms.js lines.js components.js toast.js clock.js problems.js switching.js identify.js)
+CONTROL_SCRIPTS := $(COMMON_SCRIPTS) $(addprefix control/,model.js words.js setting_defaults.js settings.js severity.js message.js faults.js desks.js server.js frame.js navigation.js forms.js conflicts.js lines.js components.js toast.js clock.js problems.js switching.js identify.js)
 CONTROL_STYLES := $(COMMON_STYLES) control/navigation.css control/components.css
 
 # Screens
@@ -45,7 +45,7 @@ CONTROL_SCRIPTS += $(addprefix control/schedules/,words.js editor.js exception_e
 CONTROL_STYLES += control/schedules/schedules.css
 
 # Content
-CONTROL_SCRIPTS += $(addprefix control/content/,playlist.js uploads.js reorder.js file_row.js upload_row.js panel.js tab.js)
+CONTROL_SCRIPTS += $(addprefix control/content/,playlist.js name_clash.js uploads.js reorder.js file_row.js upload_row.js panel.js tab.js)
 CONTROL_STYLES += control/content/content.css
 
 # Monitoring
@@ -53,7 +53,7 @@ MONITOR_SCRIPTS := $(addprefix monitor/,labels.js model.js nodes.js panels.js vi
 CONTROL_SCRIPTS += $(MONITOR_SCRIPTS) monitor/authors.js monitor/tab.js
 CONTROL_STYLES += monitor/monitor.css
 
-CONTROL_SCRIPTS += $(addprefix control/,notes.js sign_out.js main.js)
+CONTROL_SCRIPTS += $(addprefix control/,notes.js sign_out.js reload.js main.js)
 CONTROL_PAGE := $(addprefix $(BUILD)/page/control/,index.html page.css page.js icon.svg manifest.json openapi.json)
 
 $(BUILD)/page/control/page.js: $(addprefix src/page/,$(CONTROL_SCRIPTS)) $(QRCODE_JS)
@@ -63,7 +63,9 @@ $(BUILD)/page/control/manifest.json: src/page/control/manifest.json
 $(BUILD)/page/control/openapi.json: src/control/openapi.json
 $(BUILD)/page/control/icon.svg: src/page/common/icon.svg
 $(BUILD)/control/page.o: ALL_CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/control/"'
-$(BUILD)/control/page.o: $(CONTROL_PAGE)
+$(BUILD)/control/page.o: $(BUILD)/page/control/checksum
+$(BUILD)/page/control/checksum: $(CONTROL_PAGE)
+	$(Q)cat $^ | cksum >$@
 
 # `yoke snoop --http` serves Monitoring alone.
 SNOOPER_PAGE := $(addprefix $(BUILD)/page/snooper/,index.html page.css page.js icon.svg)

@@ -118,6 +118,25 @@ return JSON.parse(JSON.stringify([lists, model.site, model.surfaces, model.notes
   ["askedAt", "switchedAt", "time", "clock_ahead_ms", "left_ms", "number", "colour", "arrival"].includes(key) || value === "settings" ? undefined : value));"""
 
 
+def reload_after_an_upgrade(person):
+    """The page waits for a pause in its use, and then for its dialog."""
+    def look_again():
+        person.wait("that it waits", lambda: person.run("return held.length") > 0)
+        person.run("held.pop()()")
+
+    person.hold_timers(5000)
+    person.keys("Tab")
+    person.run("const real = fetch; window.fetch = (url, options) => url === 'page.checksum' ? new Response('newer') : real(url, options); connect()")
+    look_again()
+    person.run("editSourceNotes(); const now = Date.now; Date.now = () => now() + 61e3")
+    person.wait_status("live")
+    look_again()
+    person.wait("that it still waits", lambda: person.run("return held.length") > 0)
+    person.run("document.querySelector('dialog').close()")
+    person.wait("a new page", lambda: person.run("window.held?.at(-1)(); return !window.held"))
+    person.wait_status("live")
+
+
 def test_an_open_page_equals_a_reloaded_one_after_no_source(lab):
     venue = terrace(lab)
     with venue.page() as anna:
@@ -134,3 +153,4 @@ def test_an_open_page_equals_a_reloaded_one_after_no_source(lab):
         anna.open(anna.home + "?again")
         anna.wait_status("live")
         equal(before, anna.run(MODEL), "the model before and after a reload")
+        reload_after_an_upgrade(anna)

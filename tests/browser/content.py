@@ -56,8 +56,8 @@ def take_shot(person: Person, name: str) -> None:
 class Menu:
     """A site whose box has the sources Menu, which this stands for, and Adverts."""
 
-    def __init__(self, lab: Lab) -> None:
-        self.venue, self.box = Venue(lab, {}, []), BoxHost(lab, encoder=FAKE_ENCODER).boot()
+    def __init__(self, lab: Lab, **configuration: object) -> None:
+        self.venue, self.box = Venue(lab, {}, [], **configuration), BoxHost(lab, encoder=FAKE_ENCODER).boot()
         self.call = self.venue.control.call
         self.call("POST", "/boxes", {"code": self.box.code, "name": "TV 1", "room": "Bar", "address": self.box.host.address})
         self.id, self.other = (self.call("POST", f"/boxes/{self.box.id}/nodes", {"type": "files", "name": name})["node"]
@@ -132,6 +132,7 @@ def drop_a_folder_and_lose_a_piece(menu: Menu, admin: Person) -> None:
     folder.mkdir()
     admin.run(LOSE_UNCONFIRMED_PIECE)
     drop_files(admin, folder, menu.file("tour.mp4", video))
+    admin.press("Replace")
     admin.wait_text(".upload", "Photos Not added")
     wait_for("the video is replaced", lambda: len(video) in menu.stored("bytes"))
     true(admin.run("return hasLost"), "a piece was lost")
@@ -200,10 +201,11 @@ def test_an_admin_uploads_files_and_lets_staff_manage_them(lab: Lab) -> None:
         person.resize(SIZES[2])
         person.set_theme("dark")
         manage_on_a_phone(menu, person)
-        menu.venue.put("accounts", "Chef", rooms=[])
+        menu.venue.put("accounts", "Chef", role="viewer", rooms=[])
         person.wait("no screens", lambda: person.run("return model.screens.size") == 0)
         person.run("location.hash = ''")
         person.settle()
         person.wait("the files, for an account without rooms", lambda: person.text("#tab-content"))
+        equal(person.run("return byId('pages').textContent"), "Content", "its tabs")
         menu.venue.put("accounts", "Chef", content=[])
         person.wait("no Content tab", lambda: person.text("#tab-content") is None)

@@ -55,6 +55,10 @@ def test_an_operator_makes_a_wall_and_staff_switch_it_with_two_taps(lab):
         wait_tiles(anna, venue, [None] * 4)
         anna.does("Undo", answer="Undone")
         wait_tiles(anna, venue, swapped)
+        anna.tab("grid")
+        anna.wait_text("#tab-grid tbody", "Bar wall 2 \u00d7 2 screens TV 5")
+        anna.does("#tab-grid tbody tr:nth-child(2) td:nth-of-type(3)", answer="Bar wall: Music")
+        wait_tiles(anna, venue, swapped)
 
     with venue.page("Sam", "staff", size=SIZES[2]) as sam:
         sam.tap(MAIN)

@@ -34,7 +34,7 @@ function listTable(label, titles) {
 /** @type {Promise<any>} */
 let lastEdit = Promise.resolve();
 
-// Edits are sent one after the other, so each builds on the one before. Resolves to the answer of send().
+// Edits are sent one after the other, so each builds on the one before. Resolves to the answer of send(), which `text` may be a function of.
 /** @returns {Promise<any>} */
 function saveEdit(text, send) {
   const edit = lastEdit.then(send).then((answer) => {
@@ -43,18 +43,12 @@ function saveEdit(text, send) {
     } else if (answer.notes?.length > 0) {
       say("Saved with a warning", answer.notes.map((note) => sentence(note.text)).join("\n"), "waiting");
     } else {
-      say("Saved", text, "good");
+      say("Saved", typeof text === "function" ? text(answer) : text, "good");
     }
     return answer;
   });
   lastEdit = edit.catch(console.error);
   return edit;
-}
-
-// Sends change(record) for the record as it is now: the stream may not have brought the last edit yet.
-async function changeRecord(path, change) {
-  const record = await api("GET", path);
-  return record.error ? record : api("PUT", path, change(record));
 }
 
 // What the page itself refuses, in the form of the server's errors.
@@ -78,6 +72,22 @@ const nameInput = (properties) => inputOf({ maxLength: NAME_LENGTH_MAX, dir: "au
 const newNameInput = (placeholder, value = "") => nameInput({ placeholder, value, required: true, pattern: ".*\\S.*" });
 const checkbox = (checked = false) => inputOf({ type: "checkbox", checked });
 
+/**
+ * yoke shows 24-hour times, but a browser's time field may have AM and PM. There, it also says the time as yoke shows it.
+ * @param {HTMLInputElement} input
+ * @returns {HTMLElement}
+ */
+function withClockTime(input) {
+  if (!new Intl.DateTimeFormat([], { hour: "numeric" }).resolvedOptions().hour12) {
+    return input;
+  }
+  const clock = make("small", "quiet");
+  const update = () => setText(clock, input.value && "24 h: " + input.value);
+  input.addEventListener("input", update);
+  update();
+  return nest(make("span", "clock-field"), input, clock);
+}
+
 function labelled(text, field) {
   return field.type === "checkbox" ? nest(make("label", "check"), field, text) : nest(make("label", "field"), text, field);
 }
@@ -90,11 +100,14 @@ function setOptions(select, options) {
 
 const selectOf = (options, value = options[0][0]) => Object.assign(setOptions(make("select"), options), { value });
 
-// Calls save(value) when the field is changed. Escape drops what was typed.
+// Calls save(value) when the field is changed. Escape drops what was typed. If someone else has saved a text during the typing, it asks first.
 function savingField(field, save) {
   const endTyping = () => { field.isTyped = false; wantRender(); };
   field.saves = 0;
-  field.addEventListener("input", () => { field.isTyped = true; });
+  field.addEventListener("input", () => {
+    field.typedOver = field.isTyped ? field.typedOver : field.savedValue;
+    field.isTyped = true;
+  });
   field.addEventListener("blur", endTyping);
   field.addEventListener("keydown", ({ key }) => {
     if (key === "Escape") {
@@ -102,12 +115,25 @@ function savingField(field, save) {
       setField(field, field.savedValue);
     }
   });
-  field.addEventListener("change", async () => {
+  const saveValue = async (value) => {
     field.saves++;
-    endTyping();
-    await save(field.type === "checkbox" ? field.checked : field.value.trim());
+    field.sentValue = value;
+    const answer = await save(value);
     field.saves--;
     wantRender();
+    return answer;
+  };
+  field.addEventListener("change", () => {
+    const value = field.type === "checkbox" ? field.checked : field.value.trim();
+    const isText = field.isTyped && field.type === "text" && field.inputMode !== "numeric"; // a number also changes by a swap
+    endTyping();
+    if (isText && ![field.typedOver, field.sentValue, value].includes(field.savedValue)) {
+      const text = `Someone else has changed it to \u201c${nameText(field.savedValue)}\u201d while you were typing.`;
+      // Later, or the key that has ended the typing would press Cancel.
+      setTimeout(openDialog, 0, `Save \u201c${nameText(value)}\u201d?`, [make("p", "", text)], "Save anyway", () => saveValue(value));
+    } else {
+      saveValue(value);
+    }
   });
   return field;
 }
@@ -164,7 +190,7 @@ function roomPicker(legend, names) {
 
 // ---- dialogs
 
-/** @typedef {{error?: string, text?: string, field?: string, detail?: string, prompt?: string, keepsOpen?: boolean}} FormAnswer */
+/** @typedef {{error?: string, text?: string, field?: string, detail?: string, prompt?: string, action?: string, keepsOpen?: boolean}} FormAnswer */
 
 /**
  * Marks the field for a member of a request, so that an error about that member leads to it.
@@ -213,6 +239,10 @@ function openDialog(title, parts, action, submit, className = "primary") {
       setUsable(confirm, true);
       if (answer.error) {
         showFormError(dialog, answer);
+        if (answer.action) {
+          setText(confirm, answer.action);
+          guardControl(confirm);
+        }
       } else if (!answer.keepsOpen) {
         dialog.close();
       }

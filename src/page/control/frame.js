@@ -228,8 +228,7 @@ function renderFrame() {
   followRedirect();
   const signsIn = model.status === "signed-out" && (!model.me || frame.wantsSignIn);
   const tabs = model.me && !signsIn ? allowedTabs() : [];
-  const home = tabs.find(({ id }) => id === "content" && model.me.rooms?.length === 0) ?? tabs[0];
-  const wanted = tabs.find((tab) => "#" + tab.id === location.hash.split("/")[0]) || home || null;
+  const wanted = tabs.find((tab) => "#" + tab.id === location.hash.split("/")[0]) || tabs[0] || null;
   const bars = signsIn ? [] : [...statusBars(), ...clockBars(), ...model.notes.flatMap(noteBar), ...(model.me ? frame.tabs : []).flatMap((tab) => tab.bars?.() ?? []), ...frame.passedLocks.flatMap(passedLockBar)];
   const isOnTop = (bar) => bar.isGrave || bar.isUrgent;
   setAttribute(document.body, "data-status", model.status);

@@ -37,7 +37,7 @@ function messageFields(old) {
   const style = selectOf([["banner", "Banner"], ["full", "Full screen"]], old?.style ?? "banner");
   const end = selectOf([...MESSAGE_DURATIONS, ...other, ["until", "Until a time"]], old?.until ? "until" : seconds);
   const until = inputOf({ type: "time", value: old?.until ?? "" });
-  const untilField = labelled("Until", until);
+  const untilField = labelled("Until", withClockTime(until));
   const update = () => {
     until.required = end.value === "until";
     setHidden(untilField, !until.required);

@@ -58,8 +58,10 @@ function addressPart() {
 function allowedTabs() {
   /** @type {Tab[]} */
   const tabs = frame.tabs;
-  return tabs.filter((tab) => (model.me.role !== "staff" || STAFF_TABS.includes(tab.id)) && (!tab.may || tab.may(model.me)))
+  const allowed = tabs.filter((tab) => (model.me.role !== "staff" || STAFF_TABS.includes(tab.id)) && (!tab.may || tab.may(model.me)))
     .sort((a, b) => TAB_ORDER.indexOf(a.id) - TAB_ORDER.indexOf(b.id));
+  const content = allowed.find(({ id }) => id === "content");
+  return content && model.me.rooms?.length === 0 ? [content] : allowed;
 }
 
 /**

@@ -10,18 +10,19 @@ function renderSourceNotesButton() {
 }
 
 function editSourceNotes() {
-  /** @type {{id: string, saved: string, input: HTMLInputElement}[]} */
-  const fields = sourceList().map((/** @type {{id: string, note: string | null}} */ { id, note }) =>
-    ({ id, saved: note ?? "", input: nameInput({ maxLength: NOTE_LENGTH_MAX, value: note ?? "" }) }));
-  // Only edited fields are sent, so that notes changed elsewhere in the meantime are kept.
+  /** @type {{id: string, unedited: string | null, input: HTMLInputElement, send: () => Promise<any>}[]} */
+  const fields = sourceList().map((/** @type {{id: string, note: string | null}} */ { id, note }) => {
+    const input = nameInput({ maxLength: NOTE_LENGTH_MAX, value: note ?? "" });
+    return { id, unedited: note ?? "", input, send: recordSaver(pathOf("sources", id), { note }, () => ({ note: input.value.trim() || null }), { note: false }) };
+  });
   const saveChanged = async () => {
-    for (const field of fields.filter(({ saved, input }) => input.value.trim() !== saved)) {
-      const note = field.input.value.trim();
-      const answer = await api("PUT", pathOf("sources", field.id), { note });
+    for (const field of fields.filter(({ unedited, input }) => input.value.trim() !== unedited)) {
+      const answer = await field.send();
+      field.unedited = answer.error ? null : answer.note ?? "";
       if (answer.error) {
-        return answer;
+        field.input.focus();
+        return { ...answer, text: `${sourceName(field.id)}: ${answer.text}` };
       }
-      field.saved = note;
     }
     return {};
   };

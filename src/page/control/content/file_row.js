@@ -33,9 +33,14 @@ const fileRow = (() => {
    */
   function askForLastDay(playlist, file) {
     const day = inputOf({ type: "date", value: file.last_day ?? "", max: "9999-12-31" });
+    const editsOf = trackEdits(() => ({ last_day: day.value || null }), file);
     openDialog("Last day of " + nameText(file.name), [labelled("Last day", day), buttonRow(button("Clear date", () => { day.value = ""; })),
       make("p", "quiet", "The file plays until midnight at the end of this day, and then stays in the list. Without a date, it keeps playing.")],
-    "Save", () => playlist.edit(file, { last_day: day.value || null }));
+    "Save", async () => {
+      await playlist.load();
+      const edits = editsOf(playlist.files.find(({ id }) => id === file.id) ?? null);
+      return edits.error ? edits : playlist.edit(file, edits);
+    });
   }
 
   /** @type {(playlist: Playlist, file: ContentFile) => void} */

@@ -37,7 +37,7 @@ const contentTab = (() => {
     Object.assign(view, { sources: segments("Sources", "pills"), notice: noticeBox(), lost: noticeBox(), list: make("ol", "file-list"), empty: make("p", "device-none quiet") });
     view.head = nest(make("div", "file-head"), ...["Order", "File", "Seconds", "Last day"].map((title) => make("span", "", title)));
     view.drop = nest(button("", () => chooser.click(), "plain file-drop"), glyph("upload"),
-      nest(make("span"), make("b", "", "Drop images and videos here"), make("small", "", "Each file joins the loop when its upload is complete. It replaces a file of the same name.")));
+      nest(make("span"), make("b", "", "Drop images and videos here"), make("small", "", "Each file joins the loop when its upload is complete.")));
     view.notice.setAttribute("role", "status");
     view.list.setAttribute("aria-label", "Files");
     view.list.tabIndex = 0; // it scrolls

@@ -46,18 +46,19 @@ const uploadRow = (() => {
 
   /** @param {UploadView} view */
   function create({ name, end }) {
-    const parts = { picture: make("span", "file-picture"), percent: make("b", "file-percent"), meter: contentMeter("Upload of " + nameText(name)),
+    const parts = { picture: make("span", "file-picture"), title: make("b"), percent: make("b", "file-percent"), meter: contentMeter("Upload of " + nameText(name)),
       status: make("small"), close: iconButton("close", "", end, "icon file-remove") };
     return nest(Object.assign(make("li", "file upload"), { parts }), parts.picture,
-      nest(make("div", "file-words"), nest(make("p"), make("b", "", nameText(name)), parts.percent), parts.meter, parts.status), parts.close);
+      nest(make("div", "file-words"), nest(make("p"), parts.title, parts.percent), parts.meter, parts.status), parts.close);
   }
 
   /** @type {(row: HTMLElement & {parts: Record<string, HTMLElement>}, view: UploadView) => void} */
   function update(row, { name, bytes, offset, state, text }) {
-    const { picture, percent, meter, status, close } = row.parts;
+    const { picture, title, percent, meter, status, close } = row.parts;
     const hasFailed = state === "failed";
     const share = offset / Math.max(bytes, 1);
     setAttribute(row, "data-state", state);
+    setText(title, nameText(name));
     setParts(picture, hasFailed, () => [glyph(hasFailed ? "warning" : "upload")]);
     setText(percent, hasFailed ? "" : Math.floor(100 * share) + " %");
     setHidden(meter, hasFailed);

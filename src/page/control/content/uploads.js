@@ -12,6 +12,8 @@
  * @property {number} pieceBytes
  * @property {number} bytesPerSecond 0 until it is measured
  * @property {string} problem
+ * @property {string[]} [replaces] the IDs of the files and uploads that it may replace, once the box's list has been checked
+ * @property {ClashChoice} [choice] made in advance, for a name that is taken
  */
 
 const contentUploads = (() => {
@@ -87,11 +89,47 @@ const contentUploads = (() => {
     return sent && sent.reason !== "conflict" ? sent : begin(upload, path);
   }
 
+  /**
+   * Asks before the upload replaces anything. The box lists the upload by now, so of two at once, at least one sees the other.
+   * The last piece checks again, for a file that has arrived since. Resolves to null if the next piece may go.
+   * @param {Upload} upload
+   * @returns {Promise<any>}
+   */
+  async function settleName(upload) {
+    const { sourceId, file, id, offset, pieceBytes, replaces } = upload;
+    if (!id || (replaces && offset + pieceBytes < file.size)) {
+      return null;
+    }
+    const listing = await api("GET", contentPath(sourceId, "files"));
+    if (listing.error) {
+      return listing;
+    }
+    const namesakes = idsOf([...listing.files, ...replaces ? [] : listing.uploads].filter((other) => other.name === file.name && other.id !== id));
+    let choice = namesakes.every((other) => replaces?.includes(other)) ? "replace" : upload.choice;
+    if (!choice && isActive(upload)) {
+      const waiting = of(sourceId).filter((other) => other !== upload && other.state === "queued");
+      const given = await askAboutClash(upload, waiting.length > 0);
+      choice = given.choice;
+      waiting.forEach((other) => { other.choice = given.isForAll ? given.choice : other.choice; });
+    }
+    if (choice === "replace" && isActive(upload)) {
+      upload.replaces = [...replaces ?? [], ...namesakes];
+      return null;
+    }
+    if (choice === "keep" && isActive(upload)) {
+      await discardPart(upload);
+      Object.assign(upload, { file: withFreeName(file, listing), id: null, pieces: 0, replaces: undefined, choice });
+    } else {
+      cancel(upload);
+    }
+    return { offset: 0 };
+  }
+
   /** @param {Upload} upload */
   async function run(upload) {
-    const name = nameText(upload.file.name);
     while (isActive(upload)) {
-      const answer = await advance(upload, contentPath(upload.sourceId, "uploads"));
+      const answer = await settleName(upload) ?? await advance(upload, contentPath(upload.sourceId, "uploads"));
+      const name = nameText(upload.file.name);
       wantBatch();
       if (answer.done) {
         if (!frame.said?.offers.length) { // keep a switch's Undo

@@ -57,6 +57,11 @@ async function offerSource(id, rooms) {
 function askForRooms(source) {
   const picker = roomPicker("Available in", roomsOffering(source));
   const hint = make("p", "quiet", "Only screens in these rooms can show this source. If no room is selected, only accounts with access to all rooms can use it.");
-  openDialog(deviceName(source), [picker.root, hint], "Save",
-    () => saveEdit(`${deviceName(source)} is available in: ${offeredText(picker.picked())}.`, () => offerSource(source.id, picker.picked())));
+  const saved = () => model.sources.has(source.id) ? { rooms: roomsOffering(model.sources.get(source.id)) } : null;
+  const editsOf = trackEdits(() => ({ rooms: picker.picked() }), saved());
+  openDialog(deviceName(source), [picker.root, hint], "Save", () => {
+    const edits = editsOf(saved());
+    const { rooms } = { ...saved(), ...edits };
+    return edits.error ? edits : saveEdit(`${deviceName(source)} is available in: ${offeredText(rooms)}.`, () => "rooms" in edits ? offerSource(source.id, rooms) : {});
+  });
 }

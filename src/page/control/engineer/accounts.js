@@ -8,7 +8,7 @@
   let loads = 0;
 
   const isMine = (name) => name === model.me.account;
-  const put = (name, body, text) => saveEdit(text, () => api("PUT", pathOf("accounts", name), body));
+  const put = (name, body, text) => saveEdit(text, () => api("PUT", pathOf("accounts", name), { ...body, ...(!body.create && { expect: {} }) }));
 
   async function load() {
     const mine = ++loads;
@@ -60,7 +60,7 @@
 
   // ---- accounts
 
-  // Asks for role, rooms and the sources whose files it manages, then calls save({role, rooms, content}).
+  // Asks for role, rooms and the sources whose files it manages, then calls save(). Returns a function that reads the three.
   function askForRights(title, fields, account, save) {
     const role = selectOf(ROLES, account.role);
     const picker = roomPicker("Room access", account.rooms);
@@ -68,7 +68,8 @@
     const group = checkGroup("Can manage the images and videos of", ...[...grants].map(([id, box]) => labelled(sourceName(id), box)));
     const content = () => grants.size > 0 && { content: [...grants.keys()].filter((id) => grants.get(id).checked) };
     openDialog(title, [...fields, labelled("Role", role), picker.root, grants.size > 0 ? nest(make("div"), group) : ""], "Save",
-      () => picker.picked()?.length === 0 && !content().content?.length ? pageError("select at least one room") : save({ role: role.value, rooms: picker.picked(), ...content() }));
+      () => picker.picked()?.length === 0 && !content().content?.length ? pageError("select at least one room") : save());
+    return () => ({ role: role.value, rooms: picker.picked(), ...content() });
   }
 
   function create(isPanel) {
@@ -76,19 +77,17 @@
     const password = passwordFields();
     field.autocomplete = isPanel ? "off" : "username";
     const fields = [labelled(isPanel ? "Name" : "Username", field), ...(isPanel ? [] : password.parts)];
-    askForRights(isPanel ? "New tablet or panel" : "New user", fields, { role: isPanel ? "staff" : "operator", rooms: null }, (rights) => {
+    const rights = askForRights(isPanel ? "New tablet or panel" : "New user", fields, { role: isPanel ? "staff" : "operator", rooms: null }, () => {
       const name = field.value.trim();
-      const body = { ...rights, create: true };
+      const body = { ...rights(), create: true };
       return isPanel ? putWithLink(name, body) : password.check() ?? put(name, { ...body, password: password.value() }, `Created account ${nameText(name)}.`);
     });
   }
 
   function edit(old) {
     const field = newNameInput("", old);
-    askForRights("Edit " + nameText(old), [labelled("Name", field)], accounts.get(old), (rights) => {
-      const name = field.value.trim();
-      return put(old, { ...rights, ...(name !== old && { name }) }, `Updated account ${nameText(name)}.`);
-    });
+    const rights = askForRights("Edit " + nameText(old), [labelled("Name", field)], accounts.get(old), () => saveEdit(`Updated account ${nameText(field.value.trim())}.`, send));
+    const send = recordSaver(pathOf("accounts", old), accounts.get(old), () => ({ ...rights(), name: field.value.trim() }));
   }
 
   const lacksPassword = () => accounts.get(model.me.account)?.has_password === false && maySetOwnPassword();

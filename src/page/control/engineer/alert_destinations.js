@@ -5,7 +5,7 @@
  * @typedef {{host: string, format: string, text_only: boolean}} AlertWebhook
  * @typedef {{host: string, port: number, tls: string, user: string | null, has_password: boolean, from: string, to: string[]}} AlertMail
  * @typedef {{webhook: AlertWebhook | null, mail: AlertMail | null, fixed: AlertChannel[]}} AlertDestinations
- * @typedef {(body: object) => Promise<unknown>} SaveDestination
+ * @typedef {(read: () => Members) => () => Promise<unknown>} SaveDestination takes the form's members, and returns the function that saves it
  */
 
 const ALERT_TEST_LIMIT_MS = 30000; // the server gives up after 25 s
@@ -23,7 +23,7 @@ function askForWebhook(saved, save) {
   const url = inputOf({ inputMode: "url", autocapitalize: "off", spellcheck: false, required: !saved, placeholder: saved ? `Unchanged (${saved.host})` : "https://" });
   const hint = make("p", "quiet", "Copy the URL from the receiving service. It is a secret, so it is not shown again.");
   openDialog("Webhook", [labelled("Format", format), labelled("URL", url), hint], "Save",
-    () => save({ url: url.value.trim() || undefined, format: format.value === "text" ? "json" : format.value, text_only: format.value === "text" }));
+    save(() => ({ url: url.value.trim() || undefined, format: format.value === "text" ? "json" : format.value, text_only: format.value === "text" })));
 }
 
 /**
@@ -45,10 +45,10 @@ function askForMail(saved, save) {
   tls.addEventListener("change", () => { port.value = ""; });
   openDialog("Mail", [labelled("Server name", host), pair(labelled("Encryption", tls), labelled("Port", port)),
     pair(labelled("User name", user), labelled("Password", password)), make("p", "quiet", hint), labelled("Sender", from), labelled("Recipients", to)], "Save",
-  () => save({
+  save(() => ({
     host: host.value, tls: tls.value, port: port.value ? Number(port.value) : null, user: user.value.trim() || null,
-    password: password.value || undefined, from: from.value, to: to.value.split(/[,;]/).filter((/** @type {string} */ address) => address.trim()),
-  }));
+    password: password.value || undefined, from: from.value, to: to.value.split(/[,;]/).map((/** @type {string} */ address) => address.trim()).filter(Boolean),
+  })));
 }
 
 const ALERT_CHANNELS = {
@@ -74,13 +74,28 @@ function alertDestinationsSection(reload) {
   /** @type {{severity: "info" | "amber", title: string, text?: string, isRunning?: boolean} | null} */
   let lastTest = null;
 
-  /** @type {(channel: AlertChannel, verb: string, method: string, body?: object) => Promise<unknown>} */
-  const save = (channel, verb, method, body) => saveEdit(`${verb} ${ALERT_CHANNELS[channel].noun}.`, async () => {
-    const answer = await api(method, "/alerts/" + channel, body);
+  /** @type {(channel: AlertChannel, verb: string, send: () => Promise<any>) => Promise<unknown>} */
+  const save = (channel, verb, send) => saveEdit(`${verb} ${ALERT_CHANNELS[channel].noun}.`, async () => {
+    const answer = await send();
     lastTest = answer.error || lastTest?.isRunning ? lastTest : null;
     await reload();
     return answer;
   });
+
+  /**
+   * A secret is not shown, so the place that it belongs to stands for it.
+   * @param {AlertChannel} channel
+   */
+  function edit(channel) {
+    const opened = saved[channel];
+    /** @type {(destination: Members | null) => Members | null} */
+    const valuesOf = (destination) => destination?.host
+      ? { ...destination, url: destination.host, password: `the one of ${destination.user ?? "nobody"} at ${destination.host}:${destination.port}` } : null;
+    ALERT_CHANNELS[channel].ask(/** @type {never} */ (opened), (read) => {
+      const editsOf = trackEdits(read, valuesOf(opened));
+      return () => save(channel, "Saved", () => changeRecord("/alerts/" + channel, (current) => editsOf(valuesOf(current)), saved[channel] ?? {}));
+    });
+  }
 
   /** @param {AlertChannel} channel */
   async function test(channel) {
@@ -95,9 +110,9 @@ function alertDestinationsSection(reload) {
 
   const rows = /** @type {AlertChannel[]} */ (["webhook", "mail"]).map((channel) => alertDestinationRow(channel, {
     test: () => lastTest?.isRunning || test(channel),
-    edit: () => ALERT_CHANNELS[channel].ask(/** @type {never} */ (saved[channel]), (body) => save(channel, "Saved", "PUT", body)),
+    edit: () => edit(channel),
     remove: () => openDialog(`Remove ${ALERT_CHANNELS[channel].noun}?`, [make("p", "", "Alerts that have not been delivered there yet are dropped.")], "Remove",
-      () => save(channel, "Removed", "DELETE"), "danger"),
+      () => save(channel, "Removed", () => api("DELETE", "/alerts/" + channel)), "danger"),
   }));
   const result = nest(make("div", "alert-result"), notice);
   result.setAttribute("role", "status");

@@ -1,4 +1,4 @@
-// grid.js - the tab Grid: sources across, screens down. A room has a row too, which stands for its screens.
+// grid.js - the tab Grid: sources across, screens down. A room has a row too, which stands for its screens, and a joined wall has one row.
 {
   const OPEN_SCREENS_MAX = 30; // a larger site starts with its first room open
   const PAGE_ROWS = 10;
@@ -15,9 +15,9 @@
   const isOpen = (room) => opened.get(room.name) ?? (model.screens.size <= OPEN_SCREENS_MAX || room === roomList()[0]);
   const sourceAt = (cell) => columns[cell.cellIndex - 1];
 
-  // The screens that a cell switches. "No source" for a room leaves its USB ports alone.
-  function targetsOf({ screen, screens }, source) {
-    return areTooMany(screens, source) ? [] : screens.filter((one) => !misfitText(one, source) && (screen || source !== null || isPicture(one)));
+  // The screens that a cell switches. "No source" for a room leaves its USB ports alone, and a wall switches whole or not at all.
+  function targetsOf({ screen, screens, wall }, source) {
+    return areTooMany(screens, source) || (wall && screens.some((one) => misfitText(one, source))) ? [] : screens.filter((one) => !misfitText(one, source) && (screen || source !== null || isPicture(one)));
   }
 
   // ---- pressing
@@ -30,7 +30,7 @@
     if (!maySwitch()) {
       say("Not switched", model.me.role === "viewer" ? "This account cannot switch screens." : "Connection lost. Try again.", "bad");
     } else if (ids.length === 0) {
-      say("Not switched", `${row.name}: ${(!areTooMany(row.screens, source) && misfitText(row.screens[0], source)) || "switch its USB ports individually"}.`, "bad");
+      say("Not switched", `${row.name}: ${(!areTooMany(row.screens, source) && row.screens.map((one) => misfitText(one, source)).find(Boolean)) || "switch its USB ports individually"}.`, "bad");
     } else if (view.hold.checked) {
       const isHeld = ids.every((id) => held.get(id) === source);
       ids.forEach((id) => isHeld ? held.delete(id) : held.set(id, source));
@@ -132,7 +132,7 @@
     const added = coming.filter((screen) => screen.shows !== source).length;
     const isShown = showing.length > 0;
     const mark = coming.length > 0 ? "asked" : isShown && (SEVERITY_ICONS[severity] ?? "done");
-    const sums = row.screen ? "" : [showing.length, added && "+" + added].filter(Boolean).join(" ");
+    const sums = row.screen && [0, row.screens.length].includes(showing.length) ? "" : [showing.length, added && "+" + added].filter(Boolean).join(" ");
     const label = [sums, isShown && "current source", showing.find(hasProblem)?.verdict.label, severity === "off" && !isMixed && "off", mark === "asked" && "switch pending"].filter(Boolean).join(", ");
     setAttribute(cell, "class", (isShown ? "grid-set" : "") + (mark === "asked" ? " grid-asked" : "") + (isMixed ? " grid-mixed" : ""));
     setAttribute(cell, "data-tone", severity);
@@ -142,21 +142,22 @@
     setParts(cell, label + mark, () => mark ? [sums || glyph(mark)] : []);
   }
 
-  function renderRowHead(head, { room, screen, title }) {
+  function renderRowHead(head, { room, screen, wall, title }) {
     const fault = screen && hasProblem(screen);
     const name = make("span", "cut wraps");
     const note = make("span", "cut wraps");
     setCutText(name, screen ? title : `${title} (${room.screens.length})`);
     const remark = nest(make("small"), screen?.lock ? glyph("locked") : "", note);
-    setAttribute(remark, "data-tone", screen ? deviceSeverity(screen) : null);
-    setCutText(note, fault && !isOnFallback(screen) ? screen.verdict.label : screen?.lock ? nameText(screen.lock.by) : (screen && tvStateOf(screen)?.label) ?? "");
+    setAttribute(remark, "data-tone", wall && wallTrouble(wall) ? "amber" : screen ? deviceSeverity(screen) : null);
+    setCutText(note, (wall && wallTrouble(wall)) || (fault && !isOnFallback(screen) ? screen.verdict.label : screen?.lock ? nameText(screen.lock.by)
+      : (screen && tvStateOf(screen)?.label) ?? (wall ? wallShapeText(wall) : "")));
     setAttribute(head, "aria-expanded", screen ? null : isOpen(room));
     head.replaceChildren(nest(make("div"), screen ? "" : glyph(isOpen(room) ? "down" : "right"), name, remark));
   }
 
   // Only a row that has changed is drawn: there may be ten thousand cells.
   function renderRow(element, row) {
-    const signature = JSON.stringify([isOpen(row.room), row.screens.map((screen) =>
+    const signature = JSON.stringify([isOpen(row.room), row.wall, row.screens.map((screen) =>
       [screen.shows, deviceSeverity(screen), screen.verdict?.code, askedOf(screen), String(held.get(screen.id)), screen.lock?.by, tvStateOf(screen), screen.decodes, screen.network])]);
     if (element.signature !== signature || element.row.room !== row.room) {
       setRows(element, [undefined, ...columns], (source) => source,
@@ -178,9 +179,11 @@
   }
 
   function renderRoom(body, room) {
-    const rowOf = (screen) => ({ room, screen, screens: [screen], title: shortName(screen), name: screenName(screen.id) });
-    setRows(body, [{ room, screens: room.screens, title: room.title, name: room.title }, ...(isOpen(room) ? room.screens.map(rowOf) : [])],
-      (row) => row.screen?.id, (row) => make("tr", row.screen ? "" : "grid-room"), renderRow);
+    const rowOf = (one) => one.rows ? { room, wall: one, screen: wallLead(one), screens: wallScreens(one), title: wallName(one), name: wallName(one) }
+      : { room, screen: one, screens: [one], title: shortName(one), name: screenName(one.id) };
+    const rows = () => [...new Set(room.screens.map((screen) => wallOf(screen.id) && isOneTile(wallOf(screen.id)) ? wallOf(screen.id) : screen))].map(rowOf);
+    setRows(body, [{ room, screens: room.screens, title: room.title, name: room.title }, ...(isOpen(room) ? rows() : [])],
+      (row) => row.wall ? wallWord(row.wall) : row.screen?.id, (row) => make("tr", row.screen ? "" : "grid-room"), renderRow);
   }
 
   function renderColumnHead(head, id) {
@@ -251,5 +254,6 @@
       make("p", "quiet grid-keys", "Keyboard: arrows move, Enter switches, Space collapses a room, typing t7 finds TV 7, Escape clears the queue."));
   }
 
+  addEventListener("beforeunload", (event) => held.size > 0 && event.preventDefault());
   addTab({ id: "grid", title: "Grid", build, render, key, hide: dropHeld });
 }

@@ -4,7 +4,7 @@
 async function savePlaces(table, ids, placeAt) {
   for (const [index, id] of ids.entries()) {
     const place = placeAt(index);
-    const answer = model[table].has(id) && (model[table].get(id).place ?? null) !== place && await api("PUT", pathOf(table, id), { place });
+    const answer = model[table].has(id) && (model[table].get(id).place ?? null) !== place && await api("PUT", pathOf(table, id), { place, expect: {} });
     if (answer.error) {
       return answer;
     }
@@ -37,6 +37,10 @@ function askForOrder(title, table, given) {
   // What is in the order of its names needs no places: what comes later then falls into line.
   // Sources always need them, because they would otherwise be in the order of their arrival.
   const needsPlaces = () => table === "sources" || items.some((item, at) => item !== byName[at]);
-  openDialog(title, [buttonRow(button("Sort by name", () => show(byName))), list], "Save", () => saveEdit(`Reordered the ${noun}.`,
-    () => savePlaces(table, idsOf(items), (index) => needsPlaces() ? index + 1 : null)));
+  const savedOrder = () => ({ order: inOrder(new Map(given.map((item) => [item.id, model[table].get(item.id) ?? item]))).map(({ id }) => given.find((item) => item.id === id).name) });
+  const editsOf = trackEdits(() => ({ order: items.map(({ name }) => name) }), savedOrder(), {});
+  openDialog(title, [buttonRow(button("Sort by name", () => show(byName))), list], "Save", () => saveEdit(`Reordered the ${noun}.`, () => {
+    const edits = editsOf(savedOrder());
+    return edits.error ? edits : savePlaces(table, idsOf(items), (index) => needsPlaces() ? index + 1 : null);
+  }));
 }

@@ -19,7 +19,7 @@ function passwordFields() {
  * @param {string} name
  * @param {PasswordChange} body
  */
-const putPassword = (name, body) => saveEdit(`Changed the password for ${nameText(name)}.`, () => api("PUT", pathOf("accounts", name), body));
+const putPassword = (name, body) => saveEdit(`Changed the password for ${nameText(name)}.`, () => api("PUT", pathOf("accounts", name), { ...body, expect: {} }));
 
 /**
  * A new password ends all sessions of the account, so the page signs in again. A session that lasted goes on lasting.

@@ -7,11 +7,11 @@
     const field = newNameInput("Terrace", old);
     const picker = screenPicker(idsOf(screensIn(old)));
     const hint = make("p", "quiet", "Select the screens in this room. Screens selected from another room are moved.");
-    openDialog(old ? "Edit " + nameText(old) : "New room", [labelled("Name", field), hint, picker.root], "Save", () => {
-      const [name, screens] = [field.value.trim(), picker.picked()];
-      return saveEdit(`${nameText(name)} has ${count(screens.length, "screen")}.`,
-        () => api("PUT", pathOf("rooms", old ?? name), { screens, ...(old ? old !== name && { name } : { create: true }) }));
-    });
+    const name = () => field.value.trim();
+    const send = old ? recordSaver(pathOf("rooms", old), model.rooms.get(old), () => ({ screens: picker.picked(), name: name() }))
+      : () => api("PUT", pathOf("rooms", name()), { screens: picker.picked(), create: true });
+    openDialog(old ? "Edit " + nameText(old) : "New room", [labelled("Name", field), hint, picker.root], "Save",
+      () => saveEdit((room) => `${nameText(room.name)} has ${count(room.screens.length, "screen")}.`, send));
   }
 
   setupParts.push({

@@ -8,8 +8,10 @@
   function askForTimeZone() {
     const { parts, select } = timeZoneField(model.site.time_zone ?? browserTimeZone());
     const effect = make("p", "", "Schedules keep their times of day. If the change skips a run, it is caught up now; no run is repeated.");
+    // Without a saved zone, the browser's is only a suggestion, so it counts as edited.
+    const send = recordSaver("/site", model.site, () => ({ time_zone: select.value || null }), { time_zone: model.site.time_zone });
     openDialog("Change the time zone", [...parts, model.schedules.size > 0 ? effect : ""], "Save",
-      () => saveEdit(select.value ? `The time zone is ${select.value}.` : "The site uses the server's time zone.", () => api("PUT", "/site", { time_zone: select.value || null })));
+      () => saveEdit((/** @type {Members} */ site) => site.time_zone ? `The time zone is ${site.time_zone}.` : "The site uses the server's time zone.", send));
   }
 
   const name = savingField(nameInput({ placeholder: "Unnamed" }), saveName);

@@ -32,9 +32,9 @@ const isInPresetRow = (line, row) => Boolean(row?.lines.some((own) => own.screen
 /**
  * @param {string} text for the toast
  * @param {(preset: Preset) => object} change
+ * @param {{name?: string}} [chosen] a dialog keeps its own, because another preset opens if this one is deleted
  */
-function editPreset(text, change) {
-  const { chosen } = presetTab;
+function editPreset(text, change, chosen = presetTab.chosen) {
   presetTab.report = null;
   return saveEdit(text, () => changeRecord(pathOf("salvos", chosen.name), change));
 }
@@ -42,18 +42,22 @@ function editPreset(text, change) {
 /**
  * The server saves no line of a device that it has forgotten, so those go too.
  * @param {string} text
- * @param {(lines: Line[]) => Line[]} change
+ * @param {(lines: Line[]) => Line[] | FormAnswer} change
+ * @param {{name?: string}} [chosen]
  */
-function editPresetLines(text, change) {
+function editPresetLines(text, change, chosen) {
   const exists = (/** @type {Line} */ { screen, source }) => (namesSeveral(screen) || model.screens.has(screen)) && (!source || model.sources.has(source));
-  return editPreset(text, ({ lines }) => ({ lines: change(splitWallLines(lines)).filter(exists) }));
+  return editPreset(text, ({ lines }) => {
+    const changed = change(splitWallLines(lines));
+    return Array.isArray(changed) ? { lines: changed.filter(exists) } : changed;
+  }, chosen);
 }
 
 /** @param {string} name */
 function renamePreset(name) {
   const chosen = Object.assign(presetTab.chosen, { otherName: name });
   return saveEdit(`Renamed to ${nameText(name)}.`, async () => {
-    const answer = await api("PUT", pathOf("salvos", chosen.name), { name });
+    const answer = await api("PUT", pathOf("salvos", chosen.name), { name, expect: {} });
     Object.assign(chosen, { otherName: chosen.name }, !answer.error && { name: answer.name });
     return answer;
   });
@@ -78,10 +82,20 @@ function createPreset() {
  * @param {PresetRow | null} row null adds one
  */
 function changePresetRow(row) {
-  askForLine(row ? row.title : "Add screens", [], row, (ids, target) => editPresetLines("The change takes effect when you run the preset.", (lines) =>
-    !target.current && !target.tiles && !target.walls && row?.ids.length === ids.length && ids.every((id) => row.ids.includes(id) && canDecode(model.screens.get(id) ?? {}, target.source))
-      ? lines.map((line) => isInPresetRow(line, row) ? { screen: line.screen, ...target } : line)
-      : linesWith(lines.filter((line) => !isInPresetRow(line, row)), ids, target)));
+  const { chosen } = presetTab;
+  let seen = splitWallLines(openPreset().lines);
+  /** @type {(lines: Line[], others: Line[]) => Line[]} */
+  const without = (lines, others) => lines.filter((line) => !others.some((other) => other.screen === line.screen && actionOf(other) === actionOf(line)));
+  askForLine(row ? row.title : "Add screens", [], row, (ids, target) => editPresetLines("The change takes effect when you run the preset.", (lines) => {
+    const staysInPlace = !target.current && !target.tiles && !target.walls && row?.ids.length === ids.length && without(row.lines, lines).length === 0 &&
+      ids.every((id) => row.ids.includes(id) && canDecode(model.screens.get(id) ?? {}, target.source));
+    const changed = staysInPlace ? lines.map((line) => isInPresetRow(line, row) ? { screen: line.screen, ...target } : line)
+      : linesWith(lines.filter((line) => !isInPresetRow(line, row)), ids, target);
+    // What someone else has added and this edit would drop, or has removed from this row.
+    const disputed = [...without(without(lines, seen), splitWallLines(changed)), ...without(seen.filter((line) => isInPresetRow(line, row)), lines)];
+    seen = disputed.length > 0 ? lines : seen;
+    return disputed.length > 0 ? conflictError("what this preset does with " + (screensText([...new Set(disputed.flatMap(screensOfLine))]) || "these screens")) : changed;
+  }, chosen));
 }
 
 /** @param {PresetRow} row */
@@ -90,8 +104,16 @@ const removePresetRow = (row) => editPresetLines(`Removed ${row.title}.`, (lines
 function updatePresetFromCurrent() {
   const preset = openPreset();
   const fields = currentStateFields(presetScreens(preset), preset.lines.some((line) => line.set));
+  const { chosen } = presetTab;
+  let seen = preset.lines;
+  /** @type {(current: Preset, body: object) => object} */
+  const change = ({ lines }, body) => {
+    const isAsSeen = isSameValue(lines, seen);
+    seen = lines;
+    return isAsSeen ? body : conflictError("this preset");
+  };
   openDialog(`Update ${nameText(preset.name)} from current`, [make("p", "quiet", "Replaces this preset with what these screens show now, including walls."), ...fields.parts],
-    "Update", () => fields.save((body, ids) => editPreset(`Updated from ${screensText(ids)}.`, () => body)));
+    "Update", () => fields.save((body, ids) => editPreset(`Updated from ${screensText(ids)}.`, (current) => change(current, body), chosen)));
 }
 
 function deletePreset() {

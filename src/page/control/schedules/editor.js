@@ -17,7 +17,7 @@ function timeFields(times) {
   /** @param {string} value */
   const add = (value) => {
     const input = inputOf({ type: "time", value });
-    more.before(labelled(inputs().length === 0 ? "Time" : `Time ${inputs().length + 1}`, input));
+    more.before(labelled(inputs().length === 0 ? "Time" : `Time ${inputs().length + 1}`, withClockTime(input)));
     setUsable(more, inputs().length < SCHEDULE_TIMES_MAX);
     return input;
   };
@@ -152,14 +152,11 @@ function deleteFromDialog(text, ask) {
 /**
  * @param {Partial<Schedule>} old
  * @param {string} name
- * @param {{salvo: string, times: string[], days?: string[]}} fields
+ * @param {() => Promise<any>} send
  * @returns {Promise<{error?: string}>}
  */
-async function saveSchedule(old, name, fields) {
-  if (fields.times.length === 0 || fields.days?.length === 0) {
-    return pageError(fields.times.length === 0 ? "enter a time" : "select at least one day");
-  }
-  const answer = await api("PUT", pathOf("schedules", old.name ?? name), { ...fields, ...(old.name ? old.name !== name && { name } : { create: true }) });
+async function saveSchedule(old, name, send) {
+  const answer = await send();
   /** @type {Schedule["exception_dates"]} */
   const dates = answer.exception_dates ?? {};
   const skips = Object.keys(dates).filter((date) => !old.exception_dates?.[date]).sort().map((date) => nameText(dates[date].name));
@@ -189,11 +186,15 @@ function editSchedule(old, run) {
   [times.root, ...days.parts].forEach((part) => ["input", "change"].forEach((type) => part.addEventListener(type, updateNight)));
   updateNight();
   salvo.required = true;
+  const read = () => ({ salvo: salvo.value, ...days.value(), times: times.value(), night_until: night.value(), except: pauses.value() });
+  const name = () => nameField.value.trim() || (old.name === salvo.value ? old.name : freeScheduleName(salvo.value));
+  const send = old.name ? recordSaver(pathOf("schedules", old.name), old, () => ({ days: null, date: null, ...read(), name: name() }))
+    : () => api("PUT", pathOf("schedules", name()), { ...read(), create: true });
   openDialog(old.name ? "Edit schedule " + nameText(old.name) : "New schedule",
     [...scheduleFacts(model.schedules.get(old.name), run), nest(make("div", "field-row"), labelled("Preset", salvo), labelled("Name", nameField)),
       ...days.parts, times.root, night.root, pauses.root, hint, old.name ? remove : ""], "Save", () => {
-      const fields = { salvo: salvo.value, ...days.value(), times: times.value(), night_until: night.value(), except: pauses.value() };
-      return saveSchedule(old, nameField.value.trim() || (old.name === salvo.value ? old.name : freeScheduleName(salvo.value)), fields);
+      const missing = read().times.length === 0 ? "enter a time" : read().days?.length === 0 && "select at least one day";
+      return missing ? pageError(missing) : saveSchedule(old, name(), send);
     });
 }
 

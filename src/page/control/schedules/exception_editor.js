@@ -13,7 +13,7 @@ function eveningTimeField(label, time) {
   const input = inputOf({ type: "time", value: clock, required: true });
   const nextMorning = checkbox(isNextMorning || (clock !== "" && clock < DAWN)); // a closing that is moved past dawn
   const question = labelled("Next morning", nextMorning);
-  const root = nest(make("div", "evening-time"), input, question);
+  const root = nest(make("div", "evening-time"), withClockTime(input), question);
   const update = () => setHidden(question, input.value < DAWN || input.value >= "12:00");
   input.setAttribute("aria-label", label);
   input.addEventListener("input", update);
@@ -93,7 +93,7 @@ function addedRunFields(parts) {
 
 /**
  * @param {ExceptionDate} exception
- * @returns {{parts: (HTMLElement | string)[], value: () => object[]}}
+ * @returns {{parts: (HTMLElement | string)[], value: () => Record<string, string[]>}} the times under the names of exceptionValues()
  */
 function exceptionRunFields({ schedules }) {
   const own = schedules.filter((part) => part.may_edit);
@@ -105,9 +105,9 @@ function exceptionRunFields({ schedules }) {
     rows.length > 1 ? button("Skip all", () => rows.forEach((row) => row.skip()), "link") : "");
   const changes = () => usual.map(({ part, rows: its }) => ({ part, hasRows: its.length > 0, times: its.flatMap((row) => row.value()) }))
     .filter(({ part, hasRows, times }) => !hasRows || String(times) !== String(part.usual))
-    .map(({ part, times }) => ({ schedule: part.schedule, times }));
+    .map(({ part, times }) => ["schedule " + part.schedule, times]);
   return { parts: [heading, ...rows.map((row) => row.root), added.root, others.length > 0 ? make("p", "quiet", `Set for all rooms: ${exceptionText(others)}.`) : ""],
-    value: () => [...changes(), ...added.value()] };
+    value: () => Object.fromEntries([...changes(), ...added.value().map(({ salvo, times }) => ["preset " + salvo, times])]) };
 }
 
 /** @param {ExceptionDate} exception */
@@ -117,26 +117,39 @@ function confirmDeleteException({ date, name }) {
 }
 
 /**
+ * The date's name, and the times of each "schedule NAME" and "preset NAME" that this account may edit; null without any.
+ * @param {ExceptionDate} exception
+ * @returns {Members | null}
+ */
+function exceptionValues({ name, schedules }) {
+  const own = schedules.filter((part) => part.times && part.may_edit);
+  const runs = groupBy(own, (/** @type {ExceptionPart} */ part) => part.added ? "preset " + part.salvo : "schedule " + part.schedule);
+  return own.length > 0 ? { name, ...Object.fromEntries([...runs].map(([key, parts]) => [key, parts.flatMap((/** @type {ExceptionPart} */ part) => part.times)])) } : null;
+}
+
+/**
  * @param {string} date
- * @param {string} name
- * @param {object[]} changes
+ * @param {ReturnType<typeof trackEdits>} editsOf
  * @returns {Promise<{error?: string}>}
  */
-async function saveException(date, name, changes) {
-  if (changes.length === 0) {
-    return pageError("skip or move a run, or run another preset");
-  }
-  const answer = await api("PUT", pathOf("exceptions", date), { name, changes });
+async function saveException(date, editsOf) {
+  const answer = await changeRecord(pathOf("exceptions", date), (current) => {
+    const edits = editsOf(exceptionValues(current));
+    const { name, ...runs } = { ...exceptionValues(current), ...edits };
+    const changes = Object.entries(runs).filter(([, times]) => times)
+      .map(([key, times]) => ({ [key.startsWith("preset ") ? "salvo" : "schedule"]: key.slice(key.indexOf(" ") + 1), times }));
+    return edits.error ? edits : changes.length > 0 ? { name, changes } : pageError("skip or move a run, or run another preset");
+  });
   if (answer.notes?.length > 0) {
     say("Saved with a warning", answer.notes.map((/** @type {{text: string}} */ { text }) => sentence(text)).join("\n"), "waiting");
   } else if (!answer.error) {
-    say("Saved", `${nameText(name)}: ${exceptionText(answer.schedules.filter((/** @type {ExceptionPart} */ part) => part.times))}.`, "good");
+    say("Saved", `${nameText(answer.name)}: ${exceptionText(answer.schedules.filter((/** @type {ExceptionPart} */ part) => part.times))}.`, "good");
   }
   return answer;
 }
 
 /** @param {ExceptionDate} exception */
-const isOwnException = ({ schedules }) => schedules.some((part) => part.times && part.may_edit);
+const isOwnException = (exception) => exceptionValues(exception) !== null;
 
 /**
  * A new exception can be given another date, which brings that date's runs.
@@ -148,12 +161,17 @@ function editException(first, today) {
   const nameField = newNameInput("Christmas Eve", first.name ?? "");
   const date = inputOf({ type: "date", value: first.date, min: today, max: "9999-12-31", required: true, disabled: exists });
   const runs = make("div", "field-rows");
-  let shown = { date: first.date, ...exceptionRunFields(first) };
+  const formFor = (/** @type {ExceptionDate} */ exception) => {
+    const { parts, value } = exceptionRunFields(exception);
+    const saved = exceptionValues(exception);
+    return { date: exception.date, parts, editsOf: trackEdits(() => ({ ...value(), name: nameField.value.trim() }), saved, { ...value(), name: saved?.name }) };
+  };
+  let shown = formFor(first);
   const follow = async () => {
     const wanted = date.value;
     const answer = date.validity.valid && wanted !== shown.date ? await api("GET", pathOf("exceptions", wanted)) : null;
     if (answer && !answer.error && wanted === date.value && wanted !== shown.date) {
-      shown = { date: wanted, ...exceptionRunFields(answer) };
+      shown = formFor(answer);
       nameField.value ||= answer.name ?? "";
       runs.replaceChildren(...shown.parts);
     }
@@ -165,7 +183,7 @@ function editException(first, today) {
       make("p", "quiet", `${timeZoneText()} A time before ${DAWN} is in the night after this date.`),
       exists ? deleteFromDialog("Delete exception date", () => confirmDeleteException(first)) : ""], "Save", () => {
       if (shown.date === date.value) {
-        return saveException(shown.date, nameField.value.trim(), shown.value());
+        return saveException(shown.date, shown.editsOf);
       }
       follow();
       return pageError("the runs of that date have not loaded yet; check them, and save again");

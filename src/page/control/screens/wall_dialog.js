@@ -135,15 +135,26 @@ function openWallDialog(ids) {
 }
 
 /**
- * A wall that shows a source is switched again if its arrangement has changed.
+ * Layout and screens are one value, because they must fit each other.
  * @param {VideoWall} wall
- * @param {string} name
- * @param {Map<string, Tile> | null} tiles null: they stay
  */
-async function saveWall(wall, name, tiles) {
-  const body = tiles ? wallBodyOf(tiles) : {};
-  const saved = await saveEdit(`Saved ${nameText(name)}.`, () => wall.name === null
-    ? api("PUT", pathOf("walls", name), { create: true, ...body }) : api("PUT", pathOf("walls", wall.name), { name, ...body }));
+const wallValues = ({ name, rows, columns, screens }) => ({ name, arrangement: [`${rows}x${columns}`, ...screens] });
+
+/**
+ * A wall that shows a source is switched again if its arrangement was edited.
+ * @param {VideoWall} opened
+ * @param {ReturnType<typeof trackEdits>} editsOf
+ */
+async function saveWall(opened, editsOf) {
+  let wall = opened;
+  const change = (/** @type {VideoWall} */ current) => {
+    wall = current;
+    const { arrangement, ...edits } = editsOf(wall.name === null ? null : wallValues(wall));
+    return { ...edits, ...(arrangement && { layout: arrangement[0], screens: arrangement.slice(1) }) };
+  };
+  const create = (/** @type {Members} */ { name, ...body }) => api("PUT", pathOf("walls", name), { create: true, ...body });
+  const saved = await saveEdit((/** @type {VideoWall} */ { name }) => `Saved ${nameText(name)}.`,
+    () => wall.name === null ? create(change(wall)) : changeRecord(pathOf("walls", wall.name), change));
   const source = model.walls.get(wall.id)?.shows ?? wall.shows;
   if (!saved.error && source !== null && String([saved.rows, saved.screens]) !== String([wall.rows, wall.screens])) {
     const former = wallScreens(wall).filter((screen) => screen.tile && !saved.screens.includes(screen.id));
@@ -171,8 +182,10 @@ function editWall(wall) {
   screens.open = ids.length < wall.screens.length;
   picker.root.addEventListener("change", update);
   update();
+  const read = () => ({ name: name.value.trim(), arrangement: keepsGap() || !arranger.tiles() ? undefined : Object.values(wallBodyOf(arranger.tiles())).flat() });
+  const editsOf = trackEdits(read, wall.name === null ? null : wallValues(wall));
   openDialog(wall.name === null ? "Name wall" : "Edit wall", [labelled("Name", name), arranger.root, screens], "Save",
-    () => keepsGap() || arranger.tiles() ? saveWall(wall, name.value.trim(), keepsGap() ? null : arranger.tiles()) : pageError(noLayoutText(picker.picked().length)));
+    () => keepsGap() || arranger.tiles() ? saveWall(wall, editsOf) : pageError(noLayoutText(picker.picked().length)));
   const dialog = name.closest("dialog");
   dialog.classList.add("wall-dialog");
   if (wall.name !== null) {
