@@ -106,7 +106,8 @@ struct yk_driver_traits {
 
 /* How a screen presents its picture and sound. */
 struct yk_presentation {
-    uint8_t volume; /* 0 to 100 */
+    uint8_t volume;  /* 0 to 100 */
+    bool has_volume; /* like `has_rotate` */
     bool is_muted, is_blank, has_captions;
     uint16_t rotate;     /* degrees clockwise */
     bool has_rotate;     /* `rotate` was set, and is not just the default */

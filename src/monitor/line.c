@@ -138,6 +138,9 @@ static void optional_traits(struct yk_json_writer *line, const struct yk_traits 
         yk_line_name(line, "mac_found", YK_MAC_TEXT(traits->mac_found));
     }
     yk_tv_write(line, &traits->tv);
+    if (traits->has_volume) {
+        yk_line_unsigned(line, "volume", traits->volume);
+    }
     if (traits->is_private) {
         yk_line_bool(line, "private", true);
     }

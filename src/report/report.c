@@ -1,4 +1,4 @@
-/* report: describes this host for a bug report. The sections' limits add up to 54 s and 480 KiB. */
+/* report: describes this host for a bug report. The sections' limits add up to 58 s and 504 KiB. */
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -23,7 +23,8 @@
 static const char public_members[] =
     " id name role kind type player interface group port host sender channel ttl hold_ms size "
     "frame_rate max_pixels kbits_per_s seconds audio audio_output program language blank_after "
-    "device address input encrypt usbipd sockets listen time_zone log_level ";
+    "device address input encrypt usbipd sockets listen time_zone log_level mode "
+    "audio_channel analog_volume ";
 
 static void print_first_line(const char *path)
 {
@@ -84,6 +85,18 @@ static void diagnose_node(const char *path)
     }
 }
 
+static void query_appliance(const char *path)
+{
+    json_t *root = yk_report_load(path);
+    const char *type = "";
+
+    json_unpack(root, "{s:{s:s}}", "driver", "type", &type);
+    if (strcmp(type, "jap") == 0) {
+        COMMAND(path, "yoke", "agent", "--config", path, "--check", "--device");
+    }
+    json_decref(root);
+}
+
 static void describe_host(void)
 {
     yk_report_section("Versions", 4, 16);
@@ -134,11 +147,16 @@ static int run_report(const struct yk_options *options)
     COMMAND("Site", "yoke", "list");
     yk_report_each_file(YK_SITE_FOLDER "/*.json", diagnose_node);
 
+    yk_report_section("Appliances", 4, 24);
+    yk_report_each_file(YK_SITE_FOLDER "/{,appliances/}*.json", query_appliance);
+
     yk_report_section("Self-test", 22, 16);
     yk_report_self_test();
 
     yk_report_section("Logs, newest first", 10, 256);
     LOG("Agents", "--unit=yoke-agent@*", "--unit=yoke-appliances");
+    LOG("Appliances' answers to switches", "--unit=yoke-agent@*", "--unit=yoke-appliances",
+        "--grep=raw answer");
     LOG("Players", "--unit=yoke-screen@*", "--unit=yoke-x");
     LOG("Servers", "--unit=yoke-control", "--unit=yoke-preview", "--unit=yoke-relay");
     LOG("Box", "--unit=yoke-box", "--unit=yoke-box-*", "--unit=yoke-image-*");

@@ -46,7 +46,7 @@ void yk_appliance_assume_role(struct yk_probe *probe, enum yk_role role)
     }
     probe->role = role;
     probe->is_role_assumed = true;
-    probe->outcome = probe->channel != YK_NO_CHANNEL ? YK_PROBE_USABLE : YK_PROBE_UNUSABLE;
+    probe->outcome = yk_probe_outcome_of(probe);
 }
 
 bool yk_appliance_check_usable(struct yk_probe *probe, enum yk_role role, struct yk_refusal *why)
@@ -55,6 +55,12 @@ bool yk_appliance_check_usable(struct yk_probe *probe, enum yk_role role, struct
     if (probe->outcome != YK_PROBE_USABLE) {
         return yk_refuse(why, YK_EXIT_CONFIG, "--host: %s %s", YK_ADDRESS_TEXT(&probe->address),
                          probe->problem);
+    }
+    if (probe->role == YK_ROLE_PRODUCER && probe->channel == YK_NO_CHANNEL) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "--host: %s does not report its channel; enter that in the column "
+                         "\"channel\" for \"yoke add --csv\"",
+                         YK_ADDRESS_TEXT(&probe->address));
     }
     if (probe->problem[0] != '\0') {
         yk_print_error("warning: %s %s", YK_ADDRESS_TEXT(&probe->address), probe->problem);

@@ -89,7 +89,14 @@ static void check_channel(const struct yk_import_item *item, struct yk_roster *r
 {
     const struct yk_roster_row *row = item->row;
 
-    if (row->channel == YK_NO_CHANNEL || row->channel == item->channel) {
+    if (item->role == YK_ROLE_PRODUCER && item->channel == YK_NO_CHANNEL &&
+        item->device.role != YK_ROLE_NONE) {
+        yk_mark_plain(yk_roster_refuse(roster, row, YK_FIELD_CHANNEL,
+                                       "the transmitter does not report its channel; enter the "
+                                       "video channel from its web interface"));
+    }
+    if (row->channel == YK_NO_CHANNEL || row->channel == item->channel ||
+        item->channel == YK_NO_CHANNEL) {
         return;
     }
     if (item->role == YK_ROLE_PRODUCER) {
@@ -122,6 +129,19 @@ static const struct yk_known_node *find_owner(const struct yk_import_item *item,
     return NULL;
 }
 
+/* A transmitter that reports no channel has the row's, or keeps that of its node. */
+static int channel_of(const struct yk_import_item *item, const struct yk_probe *probe)
+{
+    if (probe->channel != YK_NO_CHANNEL || probe->role != YK_ROLE_PRODUCER) {
+        return probe->channel;
+    }
+    if (item->row->channel != YK_NO_CHANNEL) {
+        return item->row->channel;
+    }
+    return keeps_address(item) || yk_known_node_has_device(item->node, probe) ? item->channel
+                                                                              : YK_NO_CHANNEL;
+}
+
 /* One dead TV must not block changes to the others, so a known device need not respond. */
 static void check_device(struct yk_import_item *item, struct yk_roster *roster,
                          const struct yk_probe *probe)
@@ -145,7 +165,7 @@ static void check_device(struct yk_import_item *item, struct yk_roster *roster,
     }
     if (probe->outcome == YK_PROBE_USABLE) {
         item->role = probe->role;
-        item->channel = probe->channel;
+        item->channel = channel_of(item, probe);
         item->device = (struct yk_identity){probe->role, probe->parsed_mac};
         item->is_role_assumed = probe->is_role_assumed;
     }
@@ -475,7 +495,7 @@ const struct yk_id *yk_import_find_source(const struct yk_import_item *items, si
 {
     const struct yk_known_node *node = yk_inventory_find_channel(inventory, channel);
 
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < count && channel != YK_NO_CHANNEL; i++) {
         if (items[i].role == YK_ROLE_PRODUCER && items[i].channel == channel) {
             return &items[i].row->id;
         }

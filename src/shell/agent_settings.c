@@ -56,8 +56,8 @@ bool yk_agent_settings_next_input(struct yk_agent_node *node, struct yk_input *i
 
 static bool is_same_output(const struct yk_presentation *a, const struct yk_presentation *b)
 {
-    return a->volume == b->volume && a->is_muted == b->is_muted && a->is_blank == b->is_blank &&
-           a->rotate == b->rotate && a->has_rotate == b->has_rotate &&
+    return a->volume == b->volume && a->has_volume == b->has_volume && a->is_muted == b->is_muted &&
+           a->is_blank == b->is_blank && a->rotate == b->rotate && a->has_rotate == b->has_rotate &&
            yk_tile_equal(a->tile, b->tile) && a->bezel.width == b->bezel.width &&
            a->bezel.height == b->bezel.height && a->has_bezel == b->has_bezel &&
            a->has_captions == b->has_captions && yk_mode_equal(a->mode, b->mode);
@@ -69,6 +69,7 @@ static void set_output(struct yk_agent_node *node, const struct yk_settings *in_
     struct yk_presentation *last = &node->settings.output;
     struct yk_presentation output = {
         .volume = (uint8_t)yk_setting_number(in_effect, YK_SETTING_VOLUME),
+        .has_volume = yk_setting_in(in_effect->has_value, YK_SETTING_VOLUME),
         .is_muted = in_effect->mute,
         .has_captions = in_effect->captions,
         .rotate = in_effect->rotate,

@@ -161,7 +161,7 @@ static void check_history(const uint8_t *data, size_t size)
     struct world world = {.now = YK_SECOND, .read = -1};
 
     yk_jap_tuner_init(&world.tuner, size % 4 == 0 ? YK_ROLE_PRODUCER : YK_ROLE_CONSUMER, "box",
-                      size);
+                      YK_JAP_MODE_AUTO, size);
     for (size_t i = 0; i + 1 < size && i < HISTORY_MAX; i += 2) {
         switch (data[i] % 4) {
         case 0:

@@ -8,8 +8,8 @@ can be told to misbehave while it runs:
     box.trouble("silent", on="read")
     box.calm()
 
-A test may also set `status` (NO_SIGNAL), `name`, `mac`, `has_mode` and `flexible`, and read `tv`, `cec`, `osd`,
-`rotation`, `layout` and `bezel`. `lacks` names the FEATURES that this model refuses.
+A test may also set `status` (NO_SIGNAL), `name`, `mac`, `has_mode`, `flexible` (see Flexible) and `volume`, and read
+`audio`, `tv`, `cec`, `osd`, `rotation`, `layout` and `bezel`. `lacks` names the FEATURES that this model refuses.
 appliance_rack.py runs many devices.
 
 Another implementation of the same (Second, where there is one) has the same methods.
@@ -17,6 +17,7 @@ Another implementation of the same (Second, where there is one) has the same met
 
 import collections
 import contextlib
+import dataclasses
 import json
 import re
 import socket
@@ -131,16 +132,34 @@ LAG_S = 1.5
 ALL = (*SPOILT, *REFUSALS, *LIES, "dropped")
 
 
+@dataclasses.dataclass(frozen=True)
+class Flexible:
+    """Flexible mode. Known: `channel -v N` and `channel -a N` exist, command/channel is not supported, and the chip has
+    `lmparam`. No source shows a real device's answers, so EVERY VALUE BELOW IS A GUESS; the first is the likeliest."""
+
+    refusal: int | str = 400  # guess: command/channel answers 400, 404, "error" (with status 200), or "OK" without effect
+    reading: str = "video"  # guess: details/channel is the "video" channel, "stale", "null", "false" or "404"
+    answer: str = "output"  # guess: command/cli returns its "output" in data, "OK" always, "plain" text, or is "late"
+    channel: str = "runs"  # guess: command/cli "runs" `channel`, is "refused", says "not found", or runs it with "no audio"
+    lmparam: str = "prints"  # guess: it "prints" four digits, those with a "prompt", is "not found", or is "empty"
+    interrupts: bool = True  # guess: selecting the current channel again interrupts the picture; see `interruptions`
+
+
 class Appliance:
     """One device on a host; `restart` and `trouble` may come at any time."""
 
     def __init__(self, host, *, channel=0, role="decoder", model=None, firmware="B2.3.9",
                  status=None, port=0, system="multicast", address=None, name="box", flexible=False,
-                 lacks=(), has_mode=True):
+                 lacks=(), has_mode=True, audio=None, volume=None):
         self.host = host
         self.address = address or host.address
         self.name = name
-        self.flexible = flexible  # Flexible mode. True: no channel to read or set; "readable": only a switch fails
+        # True is the variant without any reading.
+        self.flexible = Flexible(404, "404", lmparam="not found") if flexible is True else flexible
+        self.audio = channel if audio is None else audio  # in Flexible mode; guess: a transmitter's may differ
+        self.stale = channel  # what a stale reading says
+        self.interruptions = 0
+        self.volume = volume  # of the analog output, 0 to 11; None: the model has none
         self.has_mode = has_mode  # its details say whether it is a receiver
         self.lacks = set(lacks)
         self.tv = None  # "on" or "off", after the first command
@@ -217,6 +236,11 @@ class Appliance:
         with self._lock:
             return [int(r.body) for r in self.requests if r.path == "/command/channel"]
 
+    def cli(self):
+        """The lines that its shell was given."""
+        with self._lock:
+            return [r.body.decode() for r in self.requests if r.path == "/command/cli"]
+
     def reads(self):
         """When its channel was read."""
         with self._lock:
@@ -245,7 +269,7 @@ class Appliance:
     def _come_back(self, channel):
         with self._lock:
             if not self._closing:
-                self.channel = channel
+                self.channel = self.audio = channel
                 self.image_pull = False
                 self._listener = self._listen(self.port)
 
@@ -331,6 +355,8 @@ class Appliance:
             status, body = REFUSALS[name](request.path)
         else:
             status, body = self._obey(request, name)
+        if request.path == "/command/cli" and self.flexible and self.flexible.answer == "late":
+            name = name or "late"
         if name in SPOILT:
             return SPOILT[name](status, body)
         more = [f"Location: http://{self.address}:{self.port}/elsewhere"] if status == 302 else []
@@ -338,10 +364,8 @@ class Appliance:
 
     def _obey(self, request, name):
         where = (request.method, request.path)
-        if self.flexible == "readable" and request.path == "/command/channel":
-            return 400, failure("Failed", request.path)
-        if self.flexible is True and request.path in ("/command/channel", "/details/channel"):
-            return 404, failure("Invalid URI", request.path)
+        if self.flexible and (answer := self._obey_flexibly(request)):
+            return answer
         if where == ("POST", "/command/channel"):
             if not re.fullmatch(rb"[0-9]{1,4}", request.body):
                 return 400, failure("Invalid value", request.path)
@@ -361,14 +385,49 @@ class Appliance:
             value = value[part]
         return 200, packed({"data": value})
 
+    def _obey_flexibly(self, request):
+        """None: as in Unified mode."""
+        mode, path = self.flexible, request.path
+        if path == "/command/channel":
+            return {400: (400, failure("Failed", path)), 404: (404, failure("Invalid URI", path)),
+                    "error": (200, failure("Failed", path)), "OK": (200, packed({"data": "OK"}))}[mode.refusal]
+        if path == "/details/channel" and mode.reading == "404":
+            return 404, failure("Invalid URI", path)
+        if path == "/details/channel" and mode.reading != "video":
+            return 200, packed({"data": {"stale": self.stale, "null": None, "false": False}[mode.reading]})
+        if path != "/command/cli":
+            return None
+        output = self._run(request.body.decode())
+        if output is None:
+            return 400, failure("Failed", path)
+        return 200, output.encode() if mode.answer == "plain" else packed({"data": "OK" if mode.answer == "OK" else output})
+
+    def _run(self, line):
+        """The output of a shell command; None: it is refused."""
+        mode, switch = self.flexible, re.fullmatch(r"channel -([va]) (0|[1-9][0-9]{0,3})", line)
+        if mode.channel == "refused" or (switch and switch[1] == "a" and mode.channel == "no audio"):
+            return None
+        if switch and mode.channel != "not found":
+            with self._lock:
+                self.interruptions += mode.interrupts and switch[1] == "v" and self.channel == int(switch[2])
+                setattr(self, "channel" if switch[1] == "v" else "audio", int(switch[2]))
+            return ""
+        if line == "lmparam g CH_SELECT_V" and mode.lmparam != "not found":
+            return {"prints": f"{self.channel:04}", "prompt": f"{self.channel:04}/usr/local/bin # ", "empty": ""}[mode.lmparam]
+        return f"sh: {line.split()[0]}: not found"
+
     def _command(self, request, name):
         """The commands of a decoder, other than its channel. A body is JSON or a bare word."""
         path = request.path
         if self.role != "decoder" or any(path.startswith(FEATURES[lacked]) for lacked in self.lacks):
             return 400, failure("Not supported", path, requires=["3G+AVP RX"])
+        if path == "/command/cli":  # a guess for Unified mode: `channel -v` does nothing
+            return 200, packed({"data": "OK"})
         value = request.body.decode() if request.body.isalpha() else json.loads(request.body)
         if name == "stuck":
             pass
+        elif path == "/command/audio/stereo/volume" and self.volume is not None and value in range(12):
+            self.volume = value
         elif path == "/command/cec/tv" and value in ("on", "off"):
             self.tv = value
             self.cec.append(value)
@@ -390,6 +449,7 @@ class Appliance:
         rotate = None if "rotate" in self.lacks else {"clockwise": self.rotation}
         layout = None if "layout" in self.lacks else dict(zip(LAYOUT_MEMBERS, self.layout))
         return {"details": {"channel": self._reading(), "device": self._describe(), "videowall": {"layout": layout},
+                            "audio": {"stereo": {"volume": self.volume}},
                             "imagepull": None if "pull" in self.lacks else self.image_pull},
                 "settings": {"system": {"mode": self.system}, "device": {"name": self.name},
                              "videowall": {"rotate": rotate}}}

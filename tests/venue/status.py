@@ -174,7 +174,7 @@ def test_a_refused_switch_names_flexible_mode(lab: Lab) -> None:
     host = lab.host("server")
     rack = Rack(lab.host("rack"))
     sources = {f"sky-{channel}": rack.encoder(channel=channel) for channel in (1, 2)}
-    tvs = {tv: rack.decoder(channel=1, flexible="readable") for tv in ("tv-1", "tv-2")}
+    tvs = {tv: rack.decoder(channel=1, flexible=appliance.Flexible(channel="refused")) for tv in ("tv-1", "tv-2")}
     at = start(host, {**sources, **tvs}, dict.fromkeys(tvs, "sky-1"))
     at.yoke("pair", "tv-1", "sky-2")
     at.yoke("unpair", "tv-2")

@@ -92,7 +92,7 @@ static void drop(struct yk_ann *ann, enum optional what)
         ann->traits.mac = ann->traits.mac_found = (struct yk_mac){0};
     } else if (what == DISPLAY) {
         ann->traits.display = YK_DISPLAY_NONE;
-        ann->traits.is_applying = false;
+        ann->traits.is_applying = ann->traits.has_volume = false;
     } else if (what == ADDRESS) {
         ann->traits.address = (struct yk_host_address){0};
     } else if (what == SHOWING) {

@@ -33,6 +33,7 @@ enum ann {
     ANN_SHOWING,
     ANN_STATE,
     ANN_TV,
+    ANN_VOLUME,
     ANN_WARNINGS,
     ANN_COUNT
 };
@@ -48,7 +49,8 @@ static const char *const ann_names[] = {"address",   "alias",
                                         "private",   "role",
                                         "settings",  "settings_partial",
                                         "showing",   "state",
-                                        "tv",        "warnings"};
+                                        "tv",        "volume",
+                                        "warnings"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -327,6 +329,7 @@ static void read_traits(const struct yk_decoder *decoder, const size_t members[A
 {
     const struct yk_json_token *tokens = decoder->json.tokens;
     size_t can = members[ANN_CAN], decodes = members[ANN_DECODES];
+    uint64_t volume = 0;
 
     for (size_t i = can + 1; is(decoder, can, YK_JSON_ARRAY) && i < tokens[can].next;
          i = tokens[i].next) {
@@ -343,6 +346,10 @@ static void read_traits(const struct yk_decoder *decoder, const size_t members[A
     traits->address = yk_host_address_parse(word(decoder, members[ANN_ADDRESS]));
     traits->preview_port = read_preview_port(decoder, members[ANN_PREVIEW]);
     traits->is_private = is(decoder, members[ANN_PRIVATE], YK_JSON_TRUE);
+    traits->has_volume = members[ANN_VOLUME] != 0 &&
+                         yk_json_get_uint(&decoder->json, members[ANN_VOLUME], &volume) &&
+                         volume <= 100;
+    traits->volume = traits->has_volume ? (uint8_t)volume : 0;
     yk_traits_set_device(traits, word(decoder, members[ANN_DEVICE]));
     traits->mac = yk_mac_parse(word(decoder, members[ANN_MAC]));
     traits->mac_found = yk_mac_parse(word(decoder, members[ANN_MAC_FOUND]));

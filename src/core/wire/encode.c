@@ -162,6 +162,10 @@ void yk_ann_write(struct yk_json_writer *writer, const struct yk_ann *ann)
     write_settings(writer, ann);
     write_name(writer, "state", yk_state_name(ann->state));
     yk_tv_write(writer, &ann->traits.tv);
+    if (ann->traits.has_volume) {
+        yk_json_key(writer, "volume");
+        yk_json_unsigned(writer, ann->traits.volume);
+    }
     if (ann->has_faults && yk_faults_any(warnings)) {
         yk_faults_write(writer, "warnings", warnings);
     }

@@ -76,8 +76,8 @@ bool yk_traits_equal(const struct yk_traits *a, const struct yk_traits *b)
 {
     return a->display == b->display && a->is_applying == b->is_applying &&
            a->decodes == b->decodes && a->can == b->can && a->preview_port == b->preview_port &&
-           a->is_private == b->is_private &&
-           memcmp(&a->address, &b->address, sizeof a->address) == 0 &&
+           a->is_private == b->is_private && a->has_volume == b->has_volume &&
+           a->volume == b->volume && memcmp(&a->address, &b->address, sizeof a->address) == 0 &&
            yk_id_equal(&a->showing, &b->showing) && yk_mac_equal(a->mac, b->mac) &&
            yk_mac_equal(a->mac_found, b->mac_found) && yk_tv_equal(&a->tv, &b->tv) &&
            yk_slice_equal(yk_slice_of(a->device), yk_slice_of(b->device));

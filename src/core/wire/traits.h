@@ -37,8 +37,10 @@ struct yk_traits {
     enum yk_display display;
     uint16_t preview_port; /* where `device` serves a picture of its input; 0: it does not */
     struct yk_host_address address;
-    bool is_private;      /* a source that shows somebody's desktop */
-    bool is_applying;     /* its device has yet to take or refuse `power` or `rotate` */
+    bool is_private;  /* a source that shows somebody's desktop */
+    bool is_applying; /* its device has yet to take or refuse `power` or `rotate` */
+    bool has_volume;
+    uint8_t volume;       /* as read from its device, where the setting does not tell; 0 to 100 */
     yk_formats decodes;   /* 0: not stated, so the screen is offered every source */
     yk_setting_set can;   /* 0: the node is too old for settings */
     struct yk_id showing; /* the fallback source, while the screen plays it */

@@ -15,7 +15,8 @@
 #include "drivers/jap/media.h"
 #include "drivers/jap/uptime.h"
 
-#define MODE_REMEDY "is it in Flexible mode? Use Unified mode"
+#define MODE_REMEDY "is it in Flexible mode? Set driver.mode to \"flexible\""
+#define CLI_REMEDY "Flexible mode needs this command; use Unified mode"
 
 void yk_jap_answer_fail(struct yk_jap_answer *answer, enum yk_jap_ask ask, enum yk_jap_fate fate,
                         const char *format, ...)
@@ -45,6 +46,9 @@ static const json_t *error_words(const json_t *error)
  * not documented, so any refusal names that mode. */
 static const char *remedy(enum yk_jap_ask ask, long status)
 {
+    if (yk_jap_is_cli(ask)) {
+        return CLI_REMEDY;
+    }
     if (ask == YK_JAP_ASK_SET || (ask == YK_JAP_ASK_CHANNEL && (status == 400 || status == 404))) {
         return MODE_REMEDY;
     }
@@ -271,6 +275,41 @@ static void read_pulling(struct yk_jap_answer *answer, const json_t *data)
     }
 }
 
+static void read_level(struct yk_jap_answer *answer, const json_t *data)
+{
+    json_int_t level = small_number(data);
+
+    if (level < 0 || level > YK_JAP_LEVEL_MAX) {
+        refuse_null(answer);
+    } else {
+        answer->level = (uint8_t)level;
+    }
+}
+
+/* A command's output comes with status 200 even if it has failed, and a prompt may follow it. */
+static void read_output(struct yk_jap_answer *answer, const char *text)
+{
+    static const char *const failures[] = {
+        "not found", "no such", "usage",  "invalid",     "unknown",       "illegal", "error",
+        "fail",      "denied",  "cannot", "unsupported", "not supported", "false"};
+    const char *digits = text + strspn(text, " \t\r\n\"");
+    size_t size = strspn(digits, "0123456789");
+    bool has_failed = answer->ask == YK_JAP_ASK_PARAMETER &&
+                      (size == 0 || size > 4 || strchr(" \t\r\n\"/", digits[size]) == NULL);
+
+    for (size_t i = 0; i < sizeof failures / sizeof *failures; i++) {
+        has_failed = has_failed || strcasestr(text, failures[i]) != NULL;
+    }
+    if (has_failed) {
+        json_t *output = json_string(text);
+
+        refuse(answer, 200, output);
+        json_decref(output);
+    } else if (answer->ask == YK_JAP_ASK_PARAMETER) {
+        answer->channel = (uint16_t)strtol(digits, NULL, 10);
+    }
+}
+
 static void read_confirmation(struct yk_jap_answer *answer, const json_t *data)
 {
     if (json_is_null(data) && answer->ask != YK_JAP_ASK_SET) {
@@ -307,7 +346,16 @@ static void read_data(struct yk_jap_answer *answer, const json_t *data)
     case YK_JAP_ASK_PULLING:
         read_pulling(answer, data);
         break;
+    case YK_JAP_ASK_LEVEL:
+        read_level(answer, data);
+        break;
+    case YK_JAP_ASK_VIDEO:
+    case YK_JAP_ASK_AUDIO:
+    case YK_JAP_ASK_PARAMETER:
+        read_output(answer, json_is_string(data) ? json_string_value(data) : YK_SHOWN(data));
+        break;
     case YK_JAP_ASK_SET:
+    case YK_JAP_ASK_VOLUME:
     case YK_JAP_ASK_PULL:
     case YK_JAP_ASK_POWER:
     case YK_JAP_ASK_CEC:
@@ -339,31 +387,50 @@ static void read_document(struct yk_jap_answer *answer, long status, const json_
     }
 }
 
-/* A device returns names in whatever encoding they were entered in. */
-static json_t *parse(struct yk_slice body)
+/* A device returns names in whatever encoding they were entered in. NULL without memory. */
+static char *decode(struct yk_slice body, size_t *size)
 {
-    char *text = malloc(YK_CHARSET_MAX(body.size));
-    json_error_t error;
-    json_t *document;
+    char *text = malloc(YK_CHARSET_MAX(body.size) + 1);
 
-    if (text == NULL) {
-        return NULL;
+    if (text != NULL) {
+        *size = yk_charset_to_utf8(text, (const char *)body.data, body.size);
+        text[*size] = '\0';
     }
-    document = yk_document_parse(text, yk_charset_to_utf8(text, (const char *)body.data, body.size),
-                                 &error);
-    free(text);
-    return document;
+    return text;
+}
+
+static void keep_raw(struct yk_jap_answer *answer, long status, struct yk_slice body)
+{
+    size_t used = (size_t)snprintf(answer->raw, sizeof answer->raw, "%ld ", status);
+
+    for (size_t i = 0; i < body.size && used + 1 < sizeof answer->raw; i++) {
+        answer->raw[used++] = body.data[i] < ' '   ? ' '
+                              : body.data[i] > '~' ? '?'
+                                                   : (char)body.data[i];
+    }
+}
+
+/* A login, a redirect, a busy device or an internal error says nothing about the mode. */
+static bool is_final(long status)
+{
+    return status == 200 || status == 501 ||
+           (status / 100 == 4 && status != 401 && status != 403 && status != 408 && status != 429);
 }
 
 void yk_jap_answer_read(struct yk_jap_answer *answer, enum yk_jap_ask ask, long status,
                         struct yk_slice body)
 {
-    json_t *document = parse(body);
+    size_t size = 0;
+    char *text = decode(body, &size);
+    json_error_t error;
+    json_t *document = text != NULL ? yk_document_parse(text, size, &error) : NULL;
 
     memset(answer, 0, sizeof *answer);
     answer->ask = ask;
     answer->fate = YK_JAP_ANSWERED;
-    if (document != NULL || status != 200) {
+    if (yk_jap_is_cli(ask) && status / 100 == 2 && text != NULL && !json_is_object(document)) {
+        read_output(answer, text);
+    } else if (document != NULL || status != 200) {
         read_document(answer, status, document);
     } else if (body.size == 0) {
         yk_jap_answer_fail(answer, ask, YK_JAP_INVALID,
@@ -372,5 +439,10 @@ void yk_jap_answer_read(struct yk_jap_answer *answer, enum yk_jap_ask ask, long 
         yk_jap_answer_fail(answer, ask, YK_JAP_INVALID,
                            "returned a response that is not JSON; is this the device's API?");
     }
+    /* A garbled answer to a command may come from a device that has obeyed. */
+    answer->is_declined = answer->fate != YK_JAP_ANSWERED && is_final(status) &&
+                          (ask != YK_JAP_ASK_SET || status != 200 || document != NULL);
+    keep_raw(answer, status, body);
     json_decref(document);
+    free(text);
 }

@@ -11,6 +11,7 @@
 #define YK_JAP_REASON_MAX 160  /* bytes of a reason, terminated */
 #define YK_JAP_WORD_MAX 80     /* bytes of a string from a device, as JSON in ASCII */
 #define YK_JAP_NAME_MAX 257    /* bytes of a device's name, terminated; a longer one is cut */
+#define YK_JAP_LEVEL_MAX 11    /* the highest volume of the analog output */
 #define YK_JAP_COMMAND_MAX 512 /* bytes of a command's body, terminated */
 
 /* The requests. */
@@ -22,7 +23,12 @@ enum yk_jap_ask {
     YK_JAP_ASK_ROTATION,   /* GET settings/videowall/rotate */
     YK_JAP_ASK_LAYOUT,     /* GET details/videowall/layout */
     YK_JAP_ASK_PULLING,    /* GET details/imagepull */
+    YK_JAP_ASK_LEVEL,      /* GET details/audio/stereo/volume */
     YK_JAP_ASK_SET,        /* POST command/channel; this and all that follow are commands */
+    YK_JAP_ASK_VIDEO,      /* POST command/cli: channel -v */
+    YK_JAP_ASK_AUDIO,      /* POST command/cli: channel -a */
+    YK_JAP_ASK_PARAMETER,  /* POST command/cli: lmparam, which only reads the video channel */
+    YK_JAP_ASK_VOLUME,     /* POST command/audio/stereo/volume */
     YK_JAP_ASK_POWER,      /* POST command/cec/tv */
     YK_JAP_ASK_CEC,        /* POST command/cec/bytes */
     YK_JAP_ASK_ROTATE,     /* POST command/videowall/rotate/clockwise */
@@ -32,6 +38,16 @@ enum yk_jap_ask {
     YK_JAP_ASK_OSD,        /* POST command/osd */
     YK_JAP_ASK_END
 };
+
+static inline bool yk_jap_is_cli(enum yk_jap_ask ask)
+{
+    return ask >= YK_JAP_ASK_VIDEO && ask <= YK_JAP_ASK_PARAMETER;
+}
+
+static inline bool yk_jap_is_switch(enum yk_jap_ask ask)
+{
+    return ask == YK_JAP_ASK_SET || ask == YK_JAP_ASK_VIDEO || ask == YK_JAP_ASK_AUDIO;
+}
 
 /* The result of a request. */
 enum yk_jap_fate {
@@ -63,11 +79,14 @@ struct yk_jap_answer {
     enum yk_jap_fate fate;
     char reason[YK_JAP_REASON_MAX]; /* valid UTF-8; "" when answered */
     bool is_unsupported;            /* REFUSED because this model or mode lacks the request */
-    bool is_pulling;                /* of ASK_PULLING: it serves /pull.bmp */
-    uint16_t rotation;              /* of ASK_ROTATION: degrees clockwise */
+    bool is_declined; /* a complete answer without the value, and not for a passing reason */
+    char raw[YK_JAP_REASON_MAX]; /* the status and the start of the body, in ASCII */
+    uint8_t level;               /* of ASK_LEVEL */
+    bool is_pulling;             /* of ASK_PULLING: it serves /pull.bmp */
+    uint16_t rotation;           /* of ASK_ROTATION: degrees clockwise */
     struct yk_tile tile; /* of ASK_LAYOUT; zeroed: the whole picture. It need not be valid. */
     char name[YK_JAP_NAME_MAX];   /* of ASK_NAME: valid UTF-8, not quoted; "" if it has none */
-    uint16_t channel;             /* of ASK_CHANNEL */
+    uint16_t channel;             /* of ASK_CHANNEL and ASK_PARAMETER */
     struct yk_jap_device device;  /* of ASK_DEVICE */
     char system[YK_JAP_WORD_MAX]; /* of ASK_SYSTEM */
 };

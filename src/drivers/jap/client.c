@@ -6,10 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "drivers/jap/media.h"
 #include "drivers/jap/transport.h"
 
 #define URL_MAX 96
-#define CHANNEL_TEXT_MAX 8
 #define READ_BYTES 2048L /* at a time; with the default, hundreds of requests take megabytes */
 /* What a person can do about an answer that is not understood. */
 #define IS_IT_THE_API "; is this the device's API?"
@@ -44,7 +44,12 @@ static const char *const paths[YK_JAP_ASK_END] = {
     [YK_JAP_ASK_ROTATION] = "settings/videowall/rotate",
     [YK_JAP_ASK_LAYOUT] = "details/videowall/layout",
     [YK_JAP_ASK_PULLING] = "details/imagepull",
+    [YK_JAP_ASK_LEVEL] = "details/audio/stereo/volume",
     [YK_JAP_ASK_SET] = "command/channel",
+    [YK_JAP_ASK_VIDEO] = "command/cli",
+    [YK_JAP_ASK_AUDIO] = "command/cli",
+    [YK_JAP_ASK_PARAMETER] = "command/cli",
+    [YK_JAP_ASK_VOLUME] = "command/audio/stereo/volume",
     [YK_JAP_ASK_POWER] = "command/cec/tv",
     [YK_JAP_ASK_CEC] = "command/cec/bytes",
     [YK_JAP_ASK_ROTATE] = "command/videowall/rotate/clockwise",
@@ -52,6 +57,13 @@ static const char *const paths[YK_JAP_ASK_END] = {
     [YK_JAP_ASK_BEZEL] = "command/videowall/bezel",
     [YK_JAP_ASK_PULL] = "command/imagepull",
     [YK_JAP_ASK_OSD] = "command/osd",
+};
+
+/* All that the device's shell is ever given, apart from a channel number. */
+static const char *const cli_lines[YK_JAP_ASK_END] = {
+    [YK_JAP_ASK_VIDEO] = "channel -v",
+    [YK_JAP_ASK_AUDIO] = "channel -a",
+    [YK_JAP_ASK_PARAMETER] = "lmparam g CH_SELECT_V",
 };
 
 /* ---- receiving an answer; a return value other than the size makes curl stop */
@@ -282,15 +294,7 @@ void yk_jap_client_allow_commands(struct yk_jap_client *client, yk_jap_may_comma
     client->may_command = may_command;
 }
 
-bool yk_jap_client_ask(struct yk_jap_client *client, enum yk_jap_ask ask, uint16_t channel)
-{
-    char body[CHANNEL_TEXT_MAX];
-
-    snprintf(body, sizeof body, "%u", channel);
-    return yk_jap_client_send(client, ask, body);
-}
-
-bool yk_jap_client_send(struct yk_jap_client *client, enum yk_jap_ask ask, const char *body)
+static bool submit(struct yk_jap_client *client, enum yk_jap_ask ask, const char *body)
 {
     if (!is_command(ask)) {
         return start(client, ask);
@@ -299,6 +303,30 @@ bool yk_jap_client_send(struct yk_jap_client *client, enum yk_jap_ask ask, const
     snprintf(client->command, sizeof client->command, "%s", body);
     client->held = ask;
     return start(client, YK_JAP_ASK_DEVICE);
+}
+
+bool yk_jap_client_ask(struct yk_jap_client *client, enum yk_jap_ask ask, uint16_t channel)
+{
+    char body[32];
+
+    assert(channel <= YK_JAP_CHANNEL_MAX);
+    if (yk_jap_is_cli(ask)) {
+        snprintf(body, sizeof body, "%s %u", cli_lines[ask], channel);
+    } else {
+        snprintf(body, sizeof body, "%u", channel);
+    }
+    return submit(client, ask, ask == YK_JAP_ASK_PARAMETER ? cli_lines[ask] : body);
+}
+
+bool yk_jap_client_send(struct yk_jap_client *client, enum yk_jap_ask ask, const char *body)
+{
+    assert(!yk_jap_is_cli(ask));
+    return submit(client, ask, body);
+}
+
+const char *yk_jap_request_name(enum yk_jap_ask ask)
+{
+    return yk_jap_is_cli(ask) ? cli_lines[ask] : paths[ask];
 }
 
 static void free_client(struct yk_jap_client *client)

@@ -29,11 +29,13 @@ yk_jap_client_open(uv_loop_t *loop, const char *host, uint16_t port, void *owner
 typedef bool yk_jap_may_command(void *owner, const struct yk_jap_device *device,
                                 enum yk_jap_ask command, const char *body);
 void yk_jap_client_allow_commands(struct yk_jap_client *client, yk_jap_may_command *may_command);
-/* Sends a request; none may be in progress. `channel` is used by YK_JAP_ASK_SET. False without
+/* Sends a request; none may be in progress. `channel` is used by a switch. False without
  * memory; nothing was sent then. */
 bool yk_jap_client_ask(struct yk_jap_client *client, enum yk_jap_ask ask, uint16_t channel);
-/* The same with any body, which is copied; a read ignores it. */
+/* The same with any body, which is copied; a read ignores it. Not for command/cli. */
 bool yk_jap_client_send(struct yk_jap_client *client, enum yk_jap_ask ask, const char *body);
+/* Such as "details/channel" or "channel -v". */
+const char *yk_jap_request_name(enum yk_jap_ask ask);
 /* Abandons the request in progress, without a call of `answered`. */
 void yk_jap_client_cancel(struct yk_jap_client *client);
 /* Cancels a request in progress. `closed` is called later from the loop; the client is then

@@ -9,6 +9,7 @@
 #include "media/preview.h"
 
 #define UNREACHED_PAUSE (2 * YK_SECOND)
+#define PERCENT 100
 #define PER_MILLE 1000u
 
 struct yk_jap_power_step {
@@ -30,7 +31,8 @@ static const struct yk_jap_power_step select_and_off[] = {
 
 void yk_jap_controls_init(struct yk_jap_controls *controls, uint8_t hdmi_input)
 {
-    *controls = (struct yk_jap_controls){.hdmi_input = hdmi_input};
+    *controls = (struct yk_jap_controls){
+        .hdmi_input = hdmi_input, .volume = YK_JAP_NO_VOLUME, .volume_read = YK_JAP_NO_VOLUME};
 }
 
 static void start(struct yk_jap_job *job, enum yk_jap_ask ask)
@@ -61,6 +63,31 @@ void yk_jap_controls_cancel_power(struct yk_jap_controls *controls)
 bool yk_jap_controls_is_power_pending(const struct yk_jap_controls *controls)
 {
     return controls->jobs[YK_JAP_POWER].progress == YK_JAP_WORKING && !controls->is_power_taken;
+}
+
+/* Only a volume of 0 is silent. */
+static int level_of(int volume)
+{
+    int level = (volume * YK_JAP_LEVEL_MAX + PERCENT / 2) / PERCENT;
+
+    return level == 0 && volume > 0 ? 1 : level;
+}
+
+static bool has_wrong_volume(const struct yk_jap_controls *controls)
+{
+    return controls->volume != YK_JAP_NO_VOLUME && controls->volume_read != YK_JAP_NO_VOLUME &&
+           level_of(controls->volume) != level_of(controls->volume_read);
+}
+
+void yk_jap_controls_volume(struct yk_jap_controls *controls, int volume)
+{
+    struct yk_jap_job *job = &controls->jobs[YK_JAP_VOLUME];
+
+    if (job->progress == YK_JAP_UNUSED || controls->volume != volume) {
+        controls->volume = volume;
+        controls->has_volume_failed &= controls->volume_read == YK_JAP_NO_VOLUME;
+        start(job, has_wrong_volume(controls) ? YK_JAP_ASK_VOLUME : YK_JAP_ASK_LEVEL);
+    }
 }
 
 void yk_jap_controls_rotate(struct yk_jap_controls *controls, uint16_t degrees)
@@ -200,6 +227,9 @@ static void write_body(char *body, const struct yk_jap_controls *controls, enum 
     case YK_JAP_ASK_CEC: /* Active Source, to all, with the input's physical address */
         snprintf(body, YK_JAP_COMMAND_MAX, "\"EF 82 %X0 00\"", controls->hdmi_input);
         break;
+    case YK_JAP_ASK_VOLUME:
+        snprintf(body, YK_JAP_COMMAND_MAX, "%d", level_of(controls->volume));
+        break;
     case YK_JAP_ASK_ROTATE:
         snprintf(body, YK_JAP_COMMAND_MAX, "%u", controls->degrees);
         break;
@@ -300,6 +330,34 @@ static void on_pull_success(struct yk_jap_job *job, const struct yk_jap_answer *
     }
 }
 
+/* Only the level that is read back counts. Attempts never end, but slow down when they fail. */
+static void on_volume(struct yk_jap_controls *controls, const struct yk_jap_answer *answer,
+                      yk_time now)
+{
+    struct yk_jap_job *job = &controls->jobs[YK_JAP_VOLUME];
+
+    job->ask = YK_JAP_ASK_LEVEL;
+    job->due = now + YK_SECOND;
+    if (answer->ask == YK_JAP_ASK_VOLUME) {
+        return;
+    }
+    if (answer->fate == YK_JAP_ANSWERED) {
+        controls->volume_read = (answer->level * PERCENT + YK_JAP_LEVEL_MAX / 2) / YK_JAP_LEVEL_MAX;
+    } else if (answer->is_unsupported) {
+        controls->volume_read = YK_JAP_NO_VOLUME;
+    }
+    bool is_right = answer->fate == YK_JAP_ANSWERED && !has_wrong_volume(controls);
+
+    job->failures = is_right ? 0 : job->failures + 1;
+    controls->has_volume_failed = answer->is_unsupported || job->failures >= YK_JAP_ATTEMPTS;
+    if (answer->fate == YK_JAP_ANSWERED && !is_right) {
+        job->ask = YK_JAP_ASK_VOLUME;
+    }
+    if (is_right || controls->has_volume_failed) {
+        job->due = now + YK_JAP_VOLUME_CHECK;
+    }
+}
+
 /* A device that has lost its layout has probably lost its bezel and rotation too. */
 static void note_layout(struct yk_jap_controls *controls, bool is_right, yk_time now)
 {
@@ -373,7 +431,9 @@ void yk_jap_controls_answer(struct yk_jap_controls *controls, const struct yk_ja
             continue;
         }
         job->is_asked = false;
-        if (answer->fate == YK_JAP_ANSWERED) {
+        if (i == YK_JAP_VOLUME && answer->fate != YK_JAP_UNSENT) {
+            on_volume(controls, answer, now);
+        } else if (answer->fate == YK_JAP_ANSWERED) {
             on_success(controls, job, answer, now);
         } else if (answer->fate == YK_JAP_UNSENT) {
             job->due = now + UNREACHED_PAUSE; /* until the tuner finds it offline, or it returns */
@@ -399,6 +459,9 @@ const char *yk_jap_control_name(enum yk_jap_ask ask)
         return "switching the TV";
     case YK_JAP_ASK_CEC:
         return "selecting the TV's input";
+    case YK_JAP_ASK_LEVEL:
+    case YK_JAP_ASK_VOLUME:
+        return "the analog output's volume";
     case YK_JAP_ASK_OSD:
         return "on-screen text";
     case YK_JAP_ASK_LAYOUT:

@@ -1,6 +1,6 @@
 /* controls.h - decides which requests a decoder gets apart from its channel: the TV's power and
- * input by CEC, rotation, its place in a video wall, and on-screen text; and an encoder: image pull.
- * Like the tuner it has no I/O and no clock. The caller asks for a request only while the tuner is
+ * input by CEC, analog volume, rotation, its place in a video wall, and on-screen text; and an
+ * encoder: image pull. Like the tuner it has no I/O and no clock. The caller asks for a request only while the tuner is
  * free. */
 #pragma once
 
@@ -17,11 +17,14 @@
 #define YK_JAP_PULL_CHECK (30 * YK_SECOND)
 #define YK_JAP_PULL_RETRY (300 * YK_SECOND)  /* after all attempts have failed */
 #define YK_JAP_LAYOUT_CHECK (15 * YK_SECOND) /* between reads of the layout in a wall */
+#define YK_JAP_VOLUME_CHECK (10 * YK_SECOND) /* between reads of the volume */
+#define YK_JAP_NO_VOLUME (-1)
 
 /* In the order of their priority. */
 enum yk_jap_control {
     YK_JAP_TEXT,
     YK_JAP_POWER,
+    YK_JAP_VOLUME, /* WORKING for as long as it is used */
     YK_JAP_BEZEL,
     YK_JAP_TILE,
     YK_JAP_ROTATE,
@@ -53,6 +56,8 @@ struct yk_jap_controls {
     bool is_power_taken; /* the device has accepted the first "on" or "off" */
     yk_time power_expires_at;
     const struct yk_jap_power_step *power_step; /* the one in progress */
+    int volume, volume_read; /* wanted and as last read: 0 to 100, or YK_JAP_NO_VOLUME */
+    bool has_volume_failed;  /* it cannot be read, or does not follow */
     uint16_t degrees;
     struct yk_tile tile;
     yk_time tile_seen_at; /* the last read that found `tile`; 0: the device may have another */
@@ -68,6 +73,8 @@ void yk_jap_controls_power(struct yk_jap_controls *controls, bool is_on, yk_time
 void yk_jap_controls_cancel_power(struct yk_jap_controls *controls);
 /* True until the device has taken that command, or it has failed. */
 bool yk_jap_controls_is_power_pending(const struct yk_jap_controls *controls);
+/* Keeps reading the analog output's volume, and corrects it unless that is YK_JAP_NO_VOLUME. */
+void yk_jap_controls_volume(struct yk_jap_controls *controls, int volume);
 /* The device saves its rotation, so it is written only if it reads back differently. The same
  * value again changes nothing. */
 void yk_jap_controls_rotate(struct yk_jap_controls *controls, uint16_t degrees);

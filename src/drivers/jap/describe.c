@@ -28,6 +28,9 @@ static yk_faults faults_of(const struct jap *self)
     if (progress_of(self, YK_JAP_TEXT) == YK_JAP_UNSUPPORTED && self->controls.text[0] != '\0') {
         yk_faults_add(&faults, YK_FAULT_NO_OSD);
     }
+    if (self->controls.has_volume_failed) {
+        yk_faults_add(&faults, YK_FAULT_VOLUME_FAILED);
+    }
     return faults;
 }
 
@@ -49,7 +52,26 @@ static yk_setting_set abilities_of(const struct jap *self)
         can |= YK_SETTING_BIT(YK_SETTING_TILE);
         can |= unless_refused(self, YK_JAP_BEZEL, YK_SETTING_BEZEL);
     }
+    if (self->controls.volume_read != YK_JAP_NO_VOLUME) {
+        can |= YK_SETTING_BIT(YK_SETTING_VOLUME);
+    }
     return can;
+}
+
+/* The reading is announced while it does not follow from the setting. */
+static void note_volume(struct jap *self)
+{
+    const struct yk_jap_controls *controls = &self->controls;
+    struct yk_traits *traits = &self->described.traits;
+    bool has_volume = controls->volume_read != YK_JAP_NO_VOLUME &&
+                      (controls->volume == YK_JAP_NO_VOLUME || controls->has_volume_failed);
+    uint8_t volume = has_volume ? (uint8_t)controls->volume_read : 0;
+
+    if (has_volume != traits->has_volume || volume != traits->volume) {
+        traits->has_volume = has_volume;
+        traits->volume = volume;
+        self->env.changed(self->env.host);
+    }
 }
 
 /* Another device's picture must not be shown under this source's name. */
@@ -93,6 +115,7 @@ void yk_jap_note_changes(struct jap *self)
     yk_faults faults = faults_of(self);
     yk_setting_set can = abilities_of(self);
 
+    note_volume(self);
     if (is_rotating(self) != self->described.traits.is_applying) {
         self->described.traits.is_applying = is_rotating(self);
         self->env.changed(self->env.host);

@@ -15,6 +15,8 @@ struct inspection {
     struct yk_jap_client *client;
     struct yk_jap_answer answer;
     bool done;
+    bool is_own; /* the device is the node's */
+    struct yk_mac mac;
 };
 
 static void answered(void *context, const struct yk_jap_answer *answer)
@@ -51,13 +53,14 @@ static bool find_owner(void *state_file, struct yk_mac mac, enum yk_owner_scope 
     return scope == YK_OWNERS_ALL && yk_identity_find_owner(state_file, mac, owner);
 }
 
-static bool check_identity(const struct yk_jap_device *device, const char *host,
+static bool check_identity(struct inspection *inspection, const char *host,
                            const struct yk_driver_facts *site, void (*warn)(const char *line),
                            struct yk_refusal *why)
 {
     char state_file[PATH_MAX], cause[YK_CAUSE_MAX], reason[YK_REPORT_DETAIL_MAX];
     struct yk_identity_checker checker = {
         .role = site->role, .find_owner = find_owner, .context = state_file};
+    const struct yk_jap_device *device = &inspection->answer.device;
     struct yk_identity_result result;
 
     snprintf(state_file, sizeof state_file, "%s", site->state_file);
@@ -68,7 +71,9 @@ static bool check_identity(const struct yk_jap_device *device, const char *host,
         warn(why->text);
     }
     result = yk_identity_check(&checker, yk_jap_identity_of(device), uv_hrtime());
-    if (yk_identity_allows_commands(result.verdict)) {
+    inspection->is_own = yk_identity_allows_commands(result.verdict);
+    inspection->mac = device->parsed_mac;
+    if (inspection->is_own) {
         return true;
     }
     yk_refuse(why, YK_EXIT_CONFIG, "driver.host: %s %s", host,
@@ -99,7 +104,7 @@ static bool inspect_device(struct inspection *inspection, const struct yk_jap_se
         snprintf(text, sizeof text, "driver.host: %s: %s", settings->host, warning);
         warn(text);
     }
-    return check_identity(device, settings->host, site, warn, why);
+    return check_identity(inspection, settings->host, site, warn, why);
 }
 
 /* A device that is not in multicast mode accepts channel commands, but they have no effect. */
@@ -119,13 +124,44 @@ static void inspect_system(struct inspection *inspection, const struct yk_jap_se
     }
 }
 
+static bool is_still_own(void *context, const struct yk_jap_device *device, enum yk_jap_ask command,
+                         const char *body)
+{
+    const struct inspection *inspection = context;
+
+    (void)command;
+    (void)body;
+    return inspection->is_own && yk_mac_equal(inspection->mac, device->parsed_mac);
+}
+
+static void print_raw(const struct yk_jap_answer *answer, void (*fact)(const char *line))
+{
+    char line[2 * YK_JAP_REASON_MAX];
+
+    if (answer->ask != YK_JAP_ASK_DEVICE && answer->raw[0] != 0) {
+        snprintf(line, sizeof line, "raw answer to %s: %s", yk_jap_request_name(answer->ask),
+                 answer->raw);
+        fact(line);
+    }
+}
+
 static bool inspect_channel(struct inspection *inspection, const struct yk_jap_settings *settings,
                             enum yk_role role, int announced, void (*fact)(const char *line),
                             struct yk_refusal *why)
 {
-    const struct yk_jap_answer *answer = ask(inspection, YK_JAP_ASK_CHANNEL);
+    const struct yk_jap_answer reading = *ask(inspection, YK_JAP_ASK_CHANNEL), *answer = &reading;
+    bool is_unreadable = answer->is_declined && settings->mode != YK_JAP_UNIFIED;
     char line[YK_JAP_REASON_MAX];
 
+    print_raw(answer, fact);
+    if (role == YK_ROLE_CONSUMER && (is_unreadable || settings->mode == YK_JAP_FLEXIBLE)) {
+        yk_jap_client_allow_commands(inspection->client, is_still_own);
+        print_raw(ask(inspection, YK_JAP_ASK_PARAMETER), fact);
+    }
+    if (is_unreadable) {
+        fact("channel: not reported, so the device seems to be in Flexible mode");
+        return true;
+    }
     if (answer->fate != YK_JAP_ANSWERED) {
         return yk_refuse(why, YK_EXIT_CONFIG, "driver.host: %s %s", settings->host, answer->reason);
     }
@@ -136,10 +172,6 @@ static bool inspect_channel(struct inspection *inspection, const struct yk_jap_s
         snprintf(line, sizeof line, "channel: %u", answer->channel);
     }
     fact(line);
-    if (role == YK_ROLE_CONSUMER) {
-        fact("Unified mode: not checked; a device in Flexible mode may show it only by refusing a "
-             "switch");
-    }
     return announced < 0 || announced == answer->channel ||
            yk_refuse(why, YK_EXIT_CONFIG,
                      "media.channel: %d is announced, but %s sends on %u; change one to match",

@@ -15,6 +15,7 @@
 #define STOP_LIMIT_MS 1000
 /* A request of the controls that takes longer than this is abandoned when a switch waits. */
 #define CONTROL_GRACE YK_SECOND
+#define RAW_LINES_MAX 2
 
 static void *parse(json_t *config, const struct yk_driver_facts *site, struct yk_refusal *why)
 {
@@ -217,9 +218,9 @@ static bool may_command(void *context, const struct yk_jap_device *device, enum 
     struct jap *self = context;
     bool is_allowed = yk_identity_allows_commands(check_device(self, device).verdict);
 
-    if (is_allowed && command == YK_JAP_ASK_SET) {
-        self->env.log(self->env.host, YK_LOG_INFO, "%s: set to channel %s", self->settings.host,
-                      body);
+    if (is_allowed && yk_jap_is_switch(command)) {
+        self->env.log(self->env.host, YK_LOG_INFO, "%s: set to %s%s", self->settings.host,
+                      command == YK_JAP_ASK_SET ? "channel " : "", body);
     }
     return is_allowed;
 }
@@ -244,11 +245,13 @@ static void device_answered(struct jap *self, const struct yk_jap_answer *answer
 static void control_answered(struct jap *self, const struct yk_jap_answer *answer)
 {
     const char *what = yk_jap_control_name(answer->ask);
+    bool is_known = self->controls.has_volume_failed &&
+                    (answer->ask == YK_JAP_ASK_LEVEL || answer->ask == YK_JAP_ASK_VOLUME);
 
-    if (answer->is_unsupported) {
+    if (answer->is_unsupported && !is_known) {
         self->env.log(self->env.host, YK_LOG_WARNING, "%s: this model does not support %s",
                       self->settings.host, what);
-    } else if (answer->fate != YK_JAP_ANSWERED) {
+    } else if (answer->fate != YK_JAP_ANSWERED && !is_known) {
         self->env.log(self->env.host, YK_LOG_WARNING, "%s: %s failed: it %s", self->settings.host,
                       what, answer->reason);
     }
@@ -256,11 +259,25 @@ static void control_answered(struct jap *self, const struct yk_jap_answer *answe
     yk_jap_controls_answer(&self->controls, answer, uv_hrtime());
 }
 
+/* For `yoke report`: the first answers in a switch show how a real device behaves. */
+static void log_raw(struct jap *self, const struct yk_jap_answer *answer)
+{
+    if (answer->ask != YK_JAP_ASK_DEVICE && answer->raw[0] != '\0' &&
+        self->tuner.step == YK_JAP_SETTLE_DOWN && self->tuner.method.mode != YK_JAP_UNIFIED &&
+        self->raw_lines[answer->ask] < RAW_LINES_MAX) {
+        self->raw_lines[answer->ask]++;
+        self->env.log(self->env.host, YK_LOG_INFO, "%s: raw answer to %s, for channel %u: %s",
+                      self->settings.host, yk_jap_request_name(answer->ask), self->tuner.want,
+                      answer->raw);
+    }
+}
+
 static void tuner_answered(struct jap *self, const struct yk_jap_answer *answer)
 {
     enum yk_fault health = self->tuner.health;
 
-    if (answer->ask == YK_JAP_ASK_SET && answer->fate != YK_JAP_ANSWERED) {
+    log_raw(self, answer);
+    if (yk_jap_is_switch(answer->ask) && answer->fate != YK_JAP_ANSWERED && !answer->is_declined) {
         self->env.log(self->env.host, YK_LOG_WARNING, "%s: %s; verifying its channel",
                       self->settings.host, answer->reason);
     }
@@ -312,7 +329,8 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
     if (!yk_random(&seed, sizeof seed, why)) {
         return false;
     }
-    yk_jap_tuner_init(&self->tuner, self->site.role, self->settings.host, seed);
+    yk_jap_tuner_init(&self->tuner, self->site.role, self->settings.host, self->settings.mode,
+                      seed);
     yk_jap_controls_init(&self->controls, self->settings.hdmi_input);
     self->controls.selects_before_off = self->settings.selects_before_off;
     if (self->settings.has_preview) {
@@ -413,6 +431,10 @@ static void set_output(void *context, const struct yk_presentation *output)
     if (self->site.role == YK_ROLE_CONSUMER && (output->has_rotate || is_reset)) {
         self->has_rotation = output->has_rotate;
         yk_jap_controls_rotate(&self->controls, output->rotate);
+    }
+    if (self->settings.has_volume) {
+        yk_jap_controls_volume(&self->controls,
+                               output->has_volume ? output->volume : YK_JAP_NO_VOLUME);
     }
     if (self->settings.has_walls) {
         yk_jap_controls_tile(&self->controls, output->tile);

@@ -24,6 +24,7 @@ struct jap {
     struct yk_jap_client *client;            /* from open to close */
     uv_timer_t timer;                        /* fires when the next request is due */
     char known_as[2 * YK_JAP_WORD_MAX + 16]; /* model and firmware, as last logged */
+    uint8_t raw_lines[YK_JAP_ASK_END];       /* answers that were logged */
     void (*closed)(void *host);
 };
 

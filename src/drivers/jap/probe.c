@@ -73,12 +73,14 @@ static void read_channel(struct yk_probe *probe, const struct yk_jap_answer *ans
             add_problem(probe, "sends on the channel to which unpaired receivers are tuned by "
                                "default; choose another in its web interface");
         }
-    } else if (!answer->is_unsupported) {
+    } else if (!answer->is_declined) {
         add_problem(probe, answer->reason);
     } else if (!probe->has_old_firmware) {
         probe->seems_flexible = true;
-        add_problem(probe, "seems to be in Flexible mode, but Unified mode is required; connect "
-                           "with telnet, enter \"channel mode basic\", and restart the device");
+        if (probe->role == YK_ROLE_PRODUCER) {
+            add_problem(probe, "does not report its channel, as in Flexible mode; take the video "
+                               "channel from its web interface");
+        }
     }
 }
 
@@ -120,9 +122,7 @@ static enum yk_jap_ask read_answer(struct yk_probe *probe, const struct yk_jap_a
     } else {
         snprintf(probe->name, sizeof probe->name, "%s", answer->name);
     }
-    probe->outcome = probe->role != YK_ROLE_NONE && probe->channel != YK_NO_CHANNEL
-                         ? YK_PROBE_USABLE
-                         : YK_PROBE_UNUSABLE;
+    probe->outcome = yk_probe_outcome_of(probe);
     return is_responsive ? next : YK_JAP_ASK_END;
 }
 

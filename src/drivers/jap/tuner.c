@@ -1,8 +1,11 @@
 #include "drivers/jap/tuner.h"
 
+#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+
+#include "drivers/jap/uptime.h"
 
 /* ---- reports, and the time of the next poll */
 
@@ -50,6 +53,9 @@ static void failed(struct yk_jap_tuner *tuner, enum yk_jap_fate fate, yk_time no
     if (tuner->lost) {
         tuner->known = false; /* the next answer may come from another device, or after a restart */
     }
+    if (fate == YK_JAP_UNSENT) {
+        yk_jap_method_forget(&tuner->method);
+    }
     tuner->status_polls = 0;
     tuner->dark_since = 0;
     watch(tuner, now);
@@ -70,20 +76,8 @@ set_health(struct yk_jap_tuner *tuner, enum yk_fault fault, const char *format, 
     }
 }
 
-/* Stores the goal with its description, "channel 7 (239.92.0.7)" or "park channel 9999". */
-static void describe_goal(struct yk_jap_tuner *tuner, enum yk_jap_goal goal, uint16_t channel,
-                          const char *text)
-{
-    if (tuner->want != channel) {
-        tuner->dark_since = 0;
-    }
-    tuner->goal = goal;
-    tuner->want = channel;
-    snprintf(tuner->what, sizeof tuner->what, "%s", text);
-}
-
 void yk_jap_tuner_init(struct yk_jap_tuner *tuner, enum yk_role role, const char *host,
-                       uint64_t seed)
+                       enum yk_jap_mode mode, uint64_t seed)
 {
     memset(tuner, 0, sizeof *tuner);
     tuner->role = role;
@@ -92,20 +86,31 @@ void yk_jap_tuner_init(struct yk_jap_tuner *tuner, enum yk_role role, const char
     tuner->goal = YK_JAP_LEAVE;
     tuner->step = YK_JAP_WATCH;
     tuner->status = YK_REPORT_IDLE;
+    yk_jap_method_init(&tuner->method, mode);
 }
 
 /* ---- goals */
+
+static void command(struct yk_jap_tuner *tuner, yk_time now)
+{
+    tuner->step = YK_JAP_SET;
+    tuner->due = now > tuner->hold ? now : tuner->hold;
+}
 
 static void begin(struct yk_jap_tuner *tuner, yk_time now)
 {
     tuner->step = YK_JAP_CHECK;
     tuner->due = now;
+    /* No reading can save these commands, because the audio channel is never read. */
+    if (tuner->role == YK_ROLE_CONSUMER && yk_jap_method_owes(&tuner->method) &&
+        tuner->method.reading != YK_JAP_UNTESTED) {
+        command(tuner, now);
+    }
 }
 
-/* True when work towards this goal is already in progress. */
-static bool is_under_way(const struct yk_jap_tuner *tuner, enum yk_jap_goal goal, uint16_t channel)
+static bool wants(const struct yk_jap_tuner *tuner, uint16_t channel, uint16_t audio)
 {
-    return tuner->goal == goal && tuner->want == channel && tuner->step != YK_JAP_WATCH;
+    return tuner->want == channel && tuner->want_audio == audio;
 }
 
 /* True when the last report was that of a device on its channel, with or without an input. */
@@ -122,27 +127,41 @@ static bool is_showing(const struct yk_jap_tuner *tuner)
            tuner->step == YK_JAP_WATCH && is_on_channel(tuner);
 }
 
-static void reset_drift(struct yk_jap_tuner *tuner, enum yk_jap_goal goal, uint16_t channel)
+/* Starts work towards a goal, unless that is in progress. `text` describes it. */
+static void set_goal(struct yk_jap_tuner *tuner, enum yk_jap_goal goal, uint16_t channel,
+                     uint16_t audio, const char *text, yk_time now)
 {
-    if (tuner->goal != goal || tuner->want != channel) {
+    bool is_new = tuner->goal != goal || !wants(tuner, channel, audio);
+
+    if (!wants(tuner, channel, audio)) {
+        tuner->dark_since = 0;
+        yk_jap_method_begin(&tuner->method);
+        /* Only a command shows whether the device has an audio channel of its own. */
+        tuner->check |= audio != channel && tuner->role == YK_ROLE_CONSUMER &&
+                        tuner->method.mode == YK_JAP_MODE_AUTO;
+    }
+    if (is_new) {
         tuner->left = 0;
         tuner->hold = 0;
     }
+    if (is_new || tuner->step == YK_JAP_WATCH) {
+        begin(tuner, now);
+    }
+    tuner->goal = goal;
+    tuner->want = channel;
+    tuner->want_audio = audio;
+    snprintf(tuner->what, sizeof tuner->what, "%s", text);
 }
 
 void yk_jap_tuner_tune(struct yk_jap_tuner *tuner, const struct yk_jap_media *media, yk_time now)
 {
-    bool same = tuner->goal == YK_JAP_TUNE && tuner->want == media->channel;
+    bool same = tuner->goal == YK_JAP_TUNE && wants(tuner, media->channel, media->audio_channel);
 
     if (same && is_on_channel(tuner)) {
         tuner->event_log = true;
         return;
     }
-    if (!is_under_way(tuner, YK_JAP_TUNE, media->channel)) {
-        reset_drift(tuner, YK_JAP_TUNE, media->channel);
-        begin(tuner, now);
-    }
-    describe_goal(tuner, YK_JAP_TUNE, media->channel, media->text);
+    set_goal(tuner, YK_JAP_TUNE, media->channel, media->audio_channel, media->text, now);
     if (tuner->status != YK_REPORT_PENDING || !same) {
         set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: requested %s", tuner->host,
                    tuner->what);
@@ -155,12 +174,8 @@ void yk_jap_tuner_park(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now
 {
     char text[YK_JAP_MEDIA_TEXT_MAX];
 
-    if (!is_under_way(tuner, YK_JAP_PARK, channel)) {
-        reset_drift(tuner, YK_JAP_PARK, channel);
-        begin(tuner, now);
-    }
     snprintf(text, sizeof text, "park channel %u", channel);
-    describe_goal(tuner, YK_JAP_PARK, channel, text);
+    set_goal(tuner, YK_JAP_PARK, channel, channel, text, now);
     set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: requested %s", tuner->host,
                tuner->what);
     tuner->event_log = false;
@@ -215,19 +230,25 @@ bool yk_jap_tuner_next(struct yk_jap_tuner *tuner, yk_time now, enum yk_jap_ask 
         *ask = YK_JAP_ASK_DEVICE;
         tuner->known = false; /* set again when its description is accepted */
     } else if (tuner->step == YK_JAP_SET) {
-        *ask = YK_JAP_ASK_SET;
+        *ask = yk_jap_method_command(&tuner->method);
+        *channel = *ask == YK_JAP_ASK_AUDIO ? tuner->want_audio : tuner->want;
         tuner->step = YK_JAP_SETTLE_DOWN;
-        tuner->set_reason[0] = 0;
     } else if ((is_showing(tuner) || tuner->goal == YK_JAP_LEAVE) && tuner->channel_polls == 0) {
         *ask = YK_JAP_ASK_DEVICE;
     } else {
-        *ask = YK_JAP_ASK_CHANNEL;
+        *ask =
+            tuner->goal == YK_JAP_LEAVE ? YK_JAP_ASK_CHANNEL : yk_jap_method_read(&tuner->method);
     }
     tuner->asked = *ask;
     return true;
 }
 
 /* ---- answers */
+
+static enum yk_fault warning_of(const struct yk_jap_tuner *tuner)
+{
+    return tuner->is_unconfirmed ? YK_FAULT_CHANNEL_UNCONFIRMED : YK_FAULT_NONE;
+}
 
 static void report_encoder(struct yk_jap_tuner *tuner, yk_time now)
 {
@@ -244,7 +265,7 @@ static void report_encoder(struct yk_jap_tuner *tuner, yk_time now)
         set_detail(tuner, YK_REPORT_ERROR, tuner->input,
                    "%s: is not sending (status %.60s); restart it", tuner->host, device->status);
     } else {
-        set_detail(tuner, YK_REPORT_ACTIVE, YK_FAULT_NONE, "encoder %s, %s, status %s",
+        set_detail(tuner, YK_REPORT_ACTIVE, warning_of(tuner), "encoder %s, %s, status %s",
                    device->model, tuner->what, device->status[0] != 0 ? device->status : "unknown");
     }
 }
@@ -257,13 +278,15 @@ static void report_decoder(struct yk_jap_tuner *tuner, yk_time now)
                    "and IGMP snooping, or restart it",
                    tuner->host, tuner->want, tuner->device.status);
     } else {
-        set_detail(tuner, YK_REPORT_ACTIVE, YK_FAULT_NONE, "%s, verified", tuner->what);
+        set_detail(tuner, YK_REPORT_ACTIVE, warning_of(tuner), "%s, %s", tuner->what,
+                   tuner->is_unconfirmed ? "unconfirmed" : "verified");
     }
 }
 
 static void arrived(struct yk_jap_tuner *tuner, yk_time now)
 {
     tuner->lost = tuner->check = tuner->is_retrying = false;
+    yk_jap_method_succeeded(&tuner->method);
     if (!is_on_channel(tuner)) {
         tuner->arrived = now;
         tuner->channel_polls = 1; /* its status may still be that of the last channel */
@@ -299,13 +322,42 @@ static void note_video(struct yk_jap_tuner *tuner, yk_time now)
     if (has_video && tuner->dark_since == 0 && tuner->channel_polls == 0 && !tuner->is_retrying) {
         watch(tuner, now);
     }
-    tuner->channel_polls = has_video ? YK_JAP_STATUS_EVERY - 1 : 1;
+    /* Without a reading, only the description shows a restart. */
+    tuner->channel_polls = has_video && !tuner->is_unconfirmed ? YK_JAP_STATUS_EVERY - 1 : 1;
     tuner->dark_since = has_video ? 0 : tuner->dark_since != 0 ? tuner->dark_since : now;
+}
+
+/* Flexible mode's commands are sent again to a spare, after a restart, and once more if the device
+ * was still starting then. */
+static void note_restart(struct yk_jap_tuner *tuner, const struct yk_jap_device *device,
+                         yk_time now)
+{
+    const struct yk_jap_device *last = &tuner->device;
+    bool is_spare =
+        yk_mac_is_set(last->parsed_mac) && !yk_mac_equal(last->parsed_mac, device->parsed_mac);
+    bool has_restarted =
+        (last->uptime_s != YK_JAP_UPTIME_UNKNOWN && device->uptime_s < last->uptime_s) ||
+        (tuner->is_booting && !device->is_starting);
+    bool was_flexible = tuner->method.mode == YK_JAP_FLEXIBLE;
+
+    tuner->is_booting = device->is_starting &&
+                        (tuner->is_booting || has_restarted || tuner->health != YK_FAULT_NONE);
+    if (is_spare) {
+        yk_jap_method_init(&tuner->method, tuner->method.setting);
+    } else if (has_restarted) {
+        yk_jap_method_forget(&tuner->method);
+    }
+    if ((is_spare || has_restarted) && was_flexible && tuner->goal != YK_JAP_LEAVE) {
+        begin(tuner, now);
+    }
 }
 
 /* The node's own device has described itself. Its channel is usually read next. */
 static void on_device(struct yk_jap_tuner *tuner, const struct yk_jap_device *device, yk_time now)
 {
+    if (tuner->role == YK_ROLE_CONSUMER) {
+        note_restart(tuner, device, now);
+    }
     tuner->device = *device;
     tuner->known = true;
     tuner->due = now;
@@ -350,46 +402,68 @@ static void drifted(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now)
     }
 }
 
-static void command(struct yk_jap_tuner *tuner, yk_time now)
+/* `channel` is the one that the device is thought to be on, or YK_JAP_UNREAD. */
+static void fail_switch(struct yk_jap_tuner *tuner, int channel, yk_time now)
 {
-    tuner->step = YK_JAP_SET;
-    tuner->due = now > tuner->hold ? now : tuner->hold;
-}
+    char found[32] = "did not confirm";
 
-/* The device has been switched and is still on another channel. */
-static void still_elsewhere(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now)
-{
-    if (now < tuner->settled) {
-        tuner->due = now + YK_JAP_READ_BACK;
-        return;
+    if (channel != YK_JAP_UNREAD) {
+        snprintf(found, sizeof found, "is on channel %d, not", channel);
     }
     if (tuner->set_reason[0] != 0) {
         set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_CHANNEL,
-                   "%s: is on channel %u, not %s; switching failed: it %s", tuner->host, channel,
-                   tuner->what, tuner->set_reason);
+                   "%s: %s %s; switching failed: it %s", tuner->host, found, tuner->what,
+                   tuner->set_reason);
     } else {
         set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_CHANNEL,
-                   "%s: is on channel %u, not %s, although it returned OK; check that it uses "
-                   "Unified mode, not VLAN switching",
-                   tuner->host, channel, tuner->what);
+                   "%s: %s %s, although it returned OK; %s", tuner->host, found, tuner->what,
+                   tuner->method.is_certain
+                       ? "check driver.mode, and that it does not use VLAN switching"
+                       : "if it is in Flexible mode, set driver.mode to \"flexible\"; otherwise "
+                         "check that it does not use VLAN switching");
     }
+    yk_jap_method_failed(&tuner->method);
     failed(tuner, YK_JAP_ANSWERED, now);
 }
 
-static void found_elsewhere(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now)
+/* The device has been switched, and no reading shows the new channel. */
+static void still_elsewhere(struct yk_jap_tuner *tuner, int channel, yk_time now)
+{
+    struct yk_jap_method *method = &tuner->method;
+
+    if (method->tries_parameter || (now < tuner->settled && !yk_jap_method_is_exhausted(method))) {
+        tuner->due = method->tries_parameter ? now : now + YK_JAP_READ_BACK;
+        return;
+    }
+    switch (yk_jap_method_conclude(method, tuner->want, tuner->set_reason[0] == 0)) {
+    case YK_JAP_TRY_FLEXIBLE:
+        command(tuner, now);
+        break;
+    case YK_JAP_ASSUME:
+        tuner->is_unconfirmed = true;
+        arrived(tuner, now);
+        break;
+    case YK_JAP_GIVE_UP:
+        fail_switch(
+            tuner, channel != YK_JAP_UNREAD || method->is_certain ? channel : method->channel, now);
+        break;
+    }
+}
+
+static void found_elsewhere(struct yk_jap_tuner *tuner, int channel, yk_time now)
 {
     if (tuner->role == YK_ROLE_PRODUCER) {
         set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_CHANNEL,
-                   "%s: sends on channel %u, but %s is announced; change one to match", tuner->host,
+                   "%s: sends on channel %d, but %s is announced; change one to match", tuner->host,
                    channel, tuner->what);
         failed(tuner, YK_JAP_ANSWERED, now);
         return;
     }
     switch (tuner->step) {
     case YK_JAP_WATCH:
-        if (is_on_channel(tuner)) {
-            drifted(tuner, channel, now);
-        } else if (tuner->lost) {
+        if (is_on_channel(tuner) && channel != YK_JAP_UNREAD) {
+            drifted(tuner, (uint16_t)channel, now);
+        } else if (tuner->lost || is_on_channel(tuner)) {
             command(tuner, now); /* it answers again */
         } else {
             watch(tuner, now);
@@ -405,13 +479,39 @@ static void found_elsewhere(struct yk_jap_tuner *tuner, uint16_t channel, yk_tim
     }
 }
 
-static void on_channel(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now)
+/* Returns the device's channel, or YK_JAP_UNREAD if the answer does not tell. An encoder is never
+ * switched, so its reading cannot be tested. */
+static int weigh(struct yk_jap_tuner *tuner, const struct yk_jap_answer *answer)
 {
-    bool is_there = channel == tuner->want && !(tuner->check && tuner->step == YK_JAP_CHECK);
-    bool is_unexpected =
-        tuner->step == YK_JAP_CHECK && channel != tuner->channel && !tuner->is_just_accepted;
+    int channel = answer->fate == YK_JAP_ANSWERED ? answer->channel : YK_JAP_UNREAD;
+    bool is_trusted = yk_jap_method_weigh(&tuner->method, answer->ask, channel,
+                                          tuner->goal != YK_JAP_LEAVE ? tuner->want : INT_MAX,
+                                          tuner->step == YK_JAP_SETTLE_DOWN);
 
-    tuner->channel = channel;
+    return is_trusted || tuner->role == YK_ROLE_PRODUCER ? channel : YK_JAP_UNREAD;
+}
+
+/* True when nothing is left to do for the goal. */
+static bool is_reached(const struct yk_jap_tuner *tuner, int channel)
+{
+    if (tuner->role == YK_ROLE_PRODUCER) {
+        return channel == tuner->want || channel == YK_JAP_UNREAD;
+    }
+    if (yk_jap_method_owes(&tuner->method) || (tuner->check && tuner->step == YK_JAP_CHECK)) {
+        return false;
+    }
+    return channel == tuner->want ||
+           (channel == YK_JAP_UNREAD && tuner->method.mode == YK_JAP_FLEXIBLE &&
+            tuner->method.reading == YK_JAP_UNREADABLE && tuner->step != YK_JAP_SETTLE_DOWN);
+}
+
+static void on_channel(struct yk_jap_tuner *tuner, const struct yk_jap_answer *answer, yk_time now)
+{
+    int last = tuner->method.channel, channel = weigh(tuner, answer);
+    bool is_there = is_reached(tuner, channel);
+    bool is_unexpected =
+        tuner->step == YK_JAP_CHECK && last != tuner->method.channel && !tuner->is_just_accepted;
+
     tuner->health = YK_FAULT_NONE;
     tuner->is_retrying = false;
     if (tuner->goal == YK_JAP_LEAVE) {
@@ -422,9 +522,27 @@ static void on_channel(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now
         tuner->known = false;
     } else if (is_there) {
         tuner->status_polls = YK_JAP_CHANNEL_EVERY - 1;
+        tuner->is_unconfirmed = channel == YK_JAP_UNREAD || tuner->method.lost == YK_JAP_ASK_AUDIO;
         arrived(tuner, now);
     } else {
         found_elsewhere(tuner, channel, now);
+    }
+}
+
+/* `channel -v` or `channel -a` was refused. The first is no news if the mode was only a guess. */
+static void on_cli_refusal(struct yk_jap_tuner *tuner, const struct yk_jap_answer *answer,
+                           yk_time now)
+{
+    if (answer->ask == YK_JAP_ASK_AUDIO) {
+        set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_CHANNEL,
+                   "%s: did not switch its audio to channel %u: it %s", tuner->host,
+                   tuner->want_audio, answer->reason);
+        failed(tuner, answer->fate, now);
+    } else if (tuner->method.is_certain) {
+        fail_switch(tuner, YK_JAP_UNREAD, now);
+    } else {
+        tuner->set_reason[0] = 0;
+        fail_switch(tuner, tuner->method.channel, now);
     }
 }
 
@@ -442,10 +560,19 @@ static void on_command(struct yk_jap_tuner *tuner, const struct yk_jap_answer *a
         return; /* the goal changed meanwhile */
     }
     tuner->settled = answer->fate == YK_JAP_REFUSED ? now : now + YK_JAP_SETTLE;
-    snprintf(tuner->set_reason, sizeof tuner->set_reason, "%s", answer->reason);
+    if (answer->ask != YK_JAP_ASK_AUDIO || tuner->method.lost == 0) {
+        snprintf(tuner->set_reason, sizeof tuner->set_reason, "%s", answer->reason);
+    }
     if (answer->fate == YK_JAP_UNSENT) {
         set_health(tuner, YK_FAULT_DEVICE_OFFLINE, "%s: %s", tuner->host, answer->reason);
         failed(tuner, answer->fate, now);
+        return;
+    }
+    yk_jap_method_commanded(&tuner->method, answer);
+    if (answer->fate == YK_JAP_REFUSED && answer->ask != YK_JAP_ASK_SET) {
+        on_cli_refusal(tuner, answer, now);
+    } else if (yk_jap_method_owes(&tuner->method)) {
+        tuner->step = YK_JAP_SET;
     }
 }
 
@@ -463,6 +590,9 @@ static void on_failure(struct yk_jap_tuner *tuner, const struct yk_jap_answer *a
         tuner->due = now + YK_JAP_READ_BACK;
         return;
     }
+    if (answer->ask == YK_JAP_ASK_DEVICE) {
+        yk_jap_method_forget(&tuner->method);
+    }
     set_health(tuner,
                answer->fate == YK_JAP_REFUSED ? YK_FAULT_DEVICE_REFUSED : YK_FAULT_DEVICE_OFFLINE,
                "%s: %s", tuner->host, answer->reason);
@@ -472,7 +602,7 @@ static void on_failure(struct yk_jap_tuner *tuner, const struct yk_jap_answer *a
 /* Ends a request that resulted in ASK_DEVICE. If it was for a switch, that is still to be sent. */
 static void end_description(struct yk_jap_tuner *tuner, bool is_accepted)
 {
-    if (tuner->asked == YK_JAP_ASK_SET && tuner->step == YK_JAP_SETTLE_DOWN) {
+    if (yk_jap_is_switch(tuner->asked) && tuner->step == YK_JAP_SETTLE_DOWN) {
         tuner->step = YK_JAP_SET;
     }
     tuner->asked = 0;
@@ -503,14 +633,14 @@ void yk_jap_tuner_answer(struct yk_jap_tuner *tuner, const struct yk_jap_answer 
     if (answer->fate == YK_JAP_ANSWERED || answer->fate == YK_JAP_REFUSED) {
         tuner->received = now;
     }
-    if (answer->ask == YK_JAP_ASK_SET) {
+    if (yk_jap_is_switch(answer->ask)) {
         on_command(tuner, answer, now);
-    } else if (answer->fate != YK_JAP_ANSWERED) {
+    } else if (answer->fate != YK_JAP_ANSWERED && !yk_jap_method_excuses(&tuner->method, answer)) {
         on_failure(tuner, answer, now);
     } else if (answer->ask == YK_JAP_ASK_DEVICE) {
         on_device(tuner, &answer->device, now);
     } else {
-        on_channel(tuner, answer->channel, now);
+        on_channel(tuner, answer, now);
     }
     tuner->is_just_accepted = answer->ask == YK_JAP_ASK_DEVICE && tuner->is_accepted;
 }

@@ -8,6 +8,7 @@
 #include "core/wire/types.h"
 #include "drivers/jap/answer.h"
 #include "drivers/jap/media.h"
+#include "drivers/jap/method.h"
 
 #define YK_JAP_POLL (5 * YK_SECOND)       /* between polls, plus or minus a quarter */
 #define YK_JAP_IDLE_POLL (10 * YK_SECOND) /* the same for a healthy decoder without a route */
@@ -46,7 +47,10 @@ struct yk_jap_tuner {
     const char *host; /* used in texts */
     uint64_t random;
     enum yk_jap_goal goal;
-    uint16_t want;
+    uint16_t want, want_audio;
+    struct yk_jap_method method;
+    bool is_unconfirmed;              /* no reading shows that it is on its channels */
+    bool is_booting;                  /* it has returned, and is still starting its services */
     char what[YK_JAP_MEDIA_TEXT_MAX]; /* "channel 7 (239.92.0.7)" */
     enum yk_jap_step step;
     yk_time due;
@@ -54,7 +58,6 @@ struct yk_jap_tuner {
     bool known;            /* the device was accepted, and contact was not lost since */
     bool is_accepted;      /* the last request for its description found the node's own device */
     bool is_just_accepted; /* and no other request has followed */
-    uint16_t channel;      /* as last read */
     yk_time received;      /* time of its last answer */
     struct yk_jap_device device;
     /* Why the device cannot be used, whatever the goal; it ends with the next complete poll. */
@@ -82,7 +85,7 @@ struct yk_jap_tuner {
 /* Initialises a tuner. `host` is borrowed and must outlive it. `seed` makes the poll times of
  * tuners differ. */
 void yk_jap_tuner_init(struct yk_jap_tuner *tuner, enum yk_role role, const char *host,
-                       uint64_t seed);
+                       enum yk_jap_mode mode, uint64_t seed);
 
 /* Set the goal; called at each attach and detach. The same goal again starts a new attempt if
  * the last one failed, and changes nothing if it is reached or in progress. */
@@ -92,7 +95,7 @@ void yk_jap_tuner_leave(struct yk_jap_tuner *tuner, yk_time now);
 /* Reports that the goal is impossible, for this reason. */
 void yk_jap_tuner_refuse(struct yk_jap_tuner *tuner, const char *reason, yk_time now);
 
-/* Returns true when `ask` must be sent now, for ASK_SET with `channel`. The caller passes the
+/* Returns true when `ask` must be sent now, for a switch with `channel`. The caller passes the
  * answer to yk_jap_tuner_answer. In place of any command, also one that is not the tuner's, that
  * may be the answer to the ASK_DEVICE which prevented it. */
 bool yk_jap_tuner_next(struct yk_jap_tuner *tuner, yk_time now, enum yk_jap_ask *ask,

@@ -197,8 +197,11 @@ static json_t *view_traits(const struct yk_rights *rights, const struct yk_devic
     const struct yk_setting_state *state = &device->setting_state;
     bool is_live = yk_device_is_live(rights->control, device);
     yk_setting_set asked = state->asked & without_ended(rights->control, &state->newest);
-    yk_setting_set saved =
-        state->confirmed.has_value & without_ended(rights->control, &state->confirmed);
+    struct yk_settings shown = state->confirmed;
+
+    yk_device_read_volume(device, &shown);
+
+    yk_setting_set saved = shown.has_value & without_ended(rights->control, &shown);
     json_t *view = json_pack(
         "{s:o, s:o, s:o, s:b, s:o, s:o}", "device", yk_text_value(device->traits.device), "can",
         yk_keys_value(device->traits.can), device->role == YK_ROLE_CONSUMER ? "decodes" : "formats",
@@ -208,11 +211,10 @@ static json_t *view_traits(const struct yk_rights *rights, const struct yk_devic
 
     if (device->role == YK_ROLE_CONSUMER) {
         json_object_update_new(
-            view,
-            json_pack("{s:o, s:o, s:o}", "settings",
-                      yk_settings_value(&state->confirmed, saved & YK_LINE_SETTINGS), "display",
-                      yk_text_value(is_live ? yk_display_name(device->traits.display) : ""),
-                      "showing", yk_text_value(is_live ? device->traits.showing.text : "")));
+            view, json_pack("{s:o, s:o, s:o}", "settings",
+                            yk_settings_value(&shown, saved & YK_LINE_SETTINGS), "display",
+                            yk_text_value(is_live ? yk_display_name(device->traits.display) : ""),
+                            "showing", yk_text_value(is_live ? device->traits.showing.text : "")));
         if (is_live && yk_tv_is_set(&device->traits.tv)) {
             json_object_set_new(view, "tv", view_tv(&device->traits.tv));
         }

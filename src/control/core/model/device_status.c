@@ -61,6 +61,14 @@ struct yk_node_verdict yk_device_verdict(const struct yk_control *control,
     return verdict;
 }
 
+void yk_device_read_volume(const struct yk_device *screen, struct yk_settings *values)
+{
+    if (screen->traits.has_volume) {
+        values->volume = screen->traits.volume;
+        values->has_value |= YK_SETTING_BIT(YK_SETTING_VOLUME);
+    }
+}
+
 void yk_device_read_back(const struct yk_control *control, const struct yk_device *screen,
                          struct yk_settings *values)
 {

@@ -14,6 +14,8 @@ struct yk_node_verdict yk_device_verdict(const struct yk_control *control,
  * remote control. `auto` stays. */
 void yk_device_read_back(const struct yk_control *control, const struct yk_device *screen,
                          struct yk_settings *values);
+/* Replaces the volume with the one that an appliance last reported, if it announces one. */
+void yk_device_read_volume(const struct yk_device *screen, struct yk_settings *values);
 /* Records the network that an announcement came from. */
 void yk_device_note_place(struct yk_control *control, struct yk_device *device,
                           const struct yk_peer *peer);

@@ -74,6 +74,7 @@ static bool has_settings(struct match *match, const struct yk_preset_target *tar
     yk_setting_set keys = target->keys & screen->traits.can;
 
     yk_device_read_back(match->control, screen, &shown);
+    yk_device_read_volume(screen, &shown);
     fill_defaults(&shown);
     if (screen->traits.device[0] != 0 && !yk_setting_in(screen->traits.can, YK_SETTING_POWER)) {
         shown.power = YK_POWER_ON;

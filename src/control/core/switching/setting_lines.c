@@ -295,13 +295,17 @@ json_t *yk_keep_settings(struct yk_call *call, const char *screen, const json_t 
 }
 
 /* A default is recorded as null, so that the preset resets a later change. Unset power would leave
- * a display off, so it is recorded as on. */
+ * a display off, so it is recorded as on. An appliance has no default volume. */
 json_t *yk_record_settings(const struct yk_control *control, const struct yk_device *screen)
 {
     struct yk_settings values = screen->setting_state.confirmed;
     yk_setting_set keys = screen->traits.can & RECORDED;
 
     yk_device_read_back(control, screen, &values);
+    yk_device_read_volume(screen, &values);
+    if (screen->traits.device[0] != 0 && !yk_setting_in(values.has_value, YK_SETTING_VOLUME)) {
+        keys &= (yk_setting_set)~YK_SETTING_BIT(YK_SETTING_VOLUME);
+    }
     if (values.power == YK_POWER_UNSET) {
         values.power = YK_POWER_ON;
         values.has_value |= YK_SETTING_BIT(YK_SETTING_POWER);

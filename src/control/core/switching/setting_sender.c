@@ -256,6 +256,9 @@ void yk_settings_submit(struct yk_switch_line *line)
     if (!yk_setting_in(state->asked, YK_SETTING_POWER)) {
         yk_device_read_back(control, screen, &set->earlier);
     }
+    if (!yk_setting_in(state->asked, YK_SETTING_VOLUME)) {
+        yk_device_read_volume(screen, &set->earlier);
+    }
     set->has_earlier = true;
     yk_settings_remember(line, state);
     YK_EACH_SETTING (key, set->keys) {

@@ -56,6 +56,7 @@ static void tune(unsigned channel)
 {
     struct yk_jap_media media = {
         .channel = (uint16_t)channel,
+        .audio_channel = (uint16_t)channel,
         .group = {239, 92, (uint8_t)(channel / 100), (uint8_t)(channel % 100)}};
 
     snprintf(media.text, sizeof media.text, "channel %u (239.92.%u.%u)", channel, channel / 100,
@@ -180,7 +181,7 @@ static void run(const struct row *rows, size_t count)
 static void start(enum yk_role role)
 {
     now = 1000 * YK_SECOND;
-    yk_jap_tuner_init(&tuner, role, HOST, 4711);
+    yk_jap_tuner_init(&tuner, role, HOST, YK_JAP_MODE_AUTO, 4711);
 }
 
 #define PENDING YK_REPORT_PENDING
@@ -291,8 +292,10 @@ static void never_settles(unsigned channel, const char *detail)
 
 START_TEST(an_ok_that_moves_nothing_is_an_error_with_both_channels)
 {
-    CONSUMER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
-             {CHANNEL, 3, SETS, 7, 0, NULL}, {OK, 0, ASKS_CHANNEL, 0, 0, NULL});
+    start(YK_ROLE_CONSUMER);
+    yk_jap_tuner_init(&tuner, YK_ROLE_CONSUMER, HOST, YK_JAP_UNIFIED, 4711);
+    THEN({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
+         {CHANNEL, 3, SETS, 7, 0, NULL}, {OK, 0, ASKS_CHANNEL, 0, 0, NULL});
     never_settles(3, HOST ": is on channel 3, not channel 7 (239.92.0.7), although it returned OK");
 }
 END_TEST
