@@ -20,6 +20,8 @@ from rest import cpu_s
 WINDOW_S = 5.0  # one poll of each device
 RESTART_S = 2.0  # RestartSec= of the unit
 SLOW_FSYNC_MS = 50
+MODES = {"unified": False, "flexible": appliance.Flexible(), "flexible-lmparam": appliance.Flexible(reading="stale"),
+         "flexible-unconfirmed": appliance.Flexible(reading="stale", lmparam="not found")}
 
 
 class Venue:
@@ -67,32 +69,33 @@ def at_rest(rounds: int, together: Process, separate: list[Process]) -> None:
         separate_pss_mib=sum(mib(one, "Pss", "smaps_rollup") for one in separate))
 
 
-def read_back_at(device: appliance.Appliance, since: float) -> float | None:
-    """When the device's channel was first read after a command."""
-    commands = [one.at for one in list(device.requests) if one.at > since and one.path == "/command/channel"]
-    return min((at for at in device.reads() if at > commands[-1]), default=None) if commands else None
+def read_back(device: appliance.Appliance, since: float) -> tuple[float, int] | None:
+    """When the device's channel was first read after its last command, and its requests until then."""
+    requests = [one for one in list(device.requests) if one.at > since]
+    commands = [at for at, one in enumerate(requests) if re.fullmatch(rb"channel -a \d+" if device.flexible else rb"\d+", one.body)]
+    return next(((one.at, at + 1) for at, one in enumerate(requests)
+                 if commands and at > commands[-1] and one.path != "/details/device"), None)
 
 
-def run_preset(control: Control, venue: Venue) -> float:
-    """Moves every screen to the next source. Returns the seconds until the last one was read back."""
+def run_preset(control: Control, venue: Venue) -> tuple[float, float]:
+    """Moves every screen to the next source. Returns the seconds until the last one was read back, and the usual requests for one."""
     channels = {screen: device.channel % len(venue.sources) + 1 for screen, device in venue.screens.items()}
     control.call("PUT", "/salvos/next", {"lines": [{"screen": screen, "source": f"sky-{to}"} for screen, to in channels.items()]})
     start, times = time.monotonic(), []
     control.call("POST", "/salvos/next/run", {"timeout_ms": 60000})
     for device in venue.screens.values():
-        times.append(wait_for("the read-back", lambda one=device: read_back_at(one, start)))
+        times.append(wait_for("the read-back", lambda one=device: read_back(one, start)))
     case.equal({screen: device.channel for screen, device in venue.screens.items()}, channels, "channels")
     venue.folder.wait_active(*venue.ids)
-    return float(max(times) - start)
+    return max(at for at, _ in times) - start, statistics.median(requests for _, requests in times)
 
 
 def presets(name: str, rounds: int, control: Control, venue: Venue, **more: float) -> None:
     process = venue.folder.process
     assert process
-    before, times = cpu_s(process.pid), []
-    for _ in range(rounds):
-        times.append(run_preset(control, venue))
-    say(name, screens=len(venue.screens), **more, s=statistics.median(times), most_s=max(times), wanted_s=3,
+    before = cpu_s(process.pid)
+    times, requests = zip(*(run_preset(control, venue) for _ in range(rounds)))
+    say(name, screens=len(venue.screens), **more, s=statistics.median(times), most_s=max(times), wanted_s=3, requests=statistics.median(requests),
         cpu_s=(cpu_s(process.pid) - before) / rounds, kernel_drops=venue.folder.status()["kernel_drops"])
 
 
@@ -158,6 +161,22 @@ def set_up_bar() -> None:
             add_s=added - scanned, channel_changes=sum(len(device.commands()) for device in devices.devices))
 
 
+def modes(rounds: int) -> None:
+    """One preset for 200 receivers in each mode, after one in which the agent has learned it."""
+    for name, mode in MODES.items():
+        with Lab() as lab:
+            folder, control = Folder(lab.host("server")), Control(lab.host("office"))
+            venue = Venue(folder, Rack(lab.host("rack")), 200, 40)
+            for device in venue.screens.values():
+                device.flexible = mode
+            folder.start()
+            folder.wait_active(*venue.ids)
+            control.start().wait_heard(*venue.ids)
+            run_preset(control, venue)
+            presets(f"rack-{name}", rounds, control, venue)
+
+
 def rack(args: argparse.Namespace) -> None:
     set_up_bar()
     large_venue(args.rounds)
+    modes(args.rounds)

@@ -122,8 +122,8 @@ const struct yk_verb yk_verb_scan = {
              "  yoke scan 10.0.5.0/24 >site.csv\n"
              "\n"
              "IDs and names come from the devices, or from their nodes on this host. Run it as\n"
-             "root to recognize a node's device at a new address. Old firmware, Flexible mode\n"
-             "(where it is visible) and transmitters that share a channel are reported on\n"
+             "root to recognize a node's device at a new address. Old firmware, and\n"
+             "transmitters that share a channel or do not report theirs, are reported on\n"
              "standard error and in the column \"problem\", with the remedy.\n",
     .exit_statuses = "  0   at least one appliance was found\n"
                      "  64  invalid command line or range\n"

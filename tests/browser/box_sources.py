@@ -94,7 +94,7 @@ def remove_the_camera(admin, box):
 def import_a_rack_on_a_phone(venue, admin, rack):
     rack.encoder(channel=1, name="Sky 1")
     receiver = rack.decoder(channel=1, name="Left")
-    rack.decoder(name="Odd", flexible=True)
+    rack.encoder(name="Odd", flexible=True)
     admin.resize(SIZES[2])
     admin.set_theme("dark")
     add(admin, "Appliances")

@@ -63,7 +63,7 @@ def test_a_scan_stays_in_its_range_and_flags_problems(lab: Lab) -> None:
     server = Installer(lab)
     rack = Rack(lab.host("rack"))
     rack.decoder(firmware="B1.2.1")
-    rack.decoder(flexible=True)
+    rack.encoder(flexible=True)
     rack.encoder(channel=9999)
     rack.encoder(channel=9999)
     redirecting, web_page = rack.decoder(), rack.decoder()
@@ -74,7 +74,7 @@ def test_a_scan_stays_in_its_range_and_flags_problems(lab: Lab) -> None:
     done = exits(server.yoke("scan", "10.78.0.0/29", "--json", env=proxy), 0, "scan")
     equal([(line["host"], line["old_firmware"], line["flexible"], line["channel"]) for line in done.json()],
           [("10.78.0.1", True, False, 0), ("10.78.0.2", False, True, None), ("10.78.0.3", False, False, 9999), ("10.78.0.4", False, False, 9999)], "devices")
-    for text in ("minimum is B2.1.0", "channel mode basic", "10.78.0.3 sends on the channel to which unpaired", "same channel as 10.78.0.4", "not listed: 10.78.0.6"):
+    for text in ("minimum is B2.1.0", "10.78.0.2 does not report its channel", "10.78.0.3 sends on the channel to which unpaired", "same channel as 10.78.0.4", "not listed: 10.78.0.6"):
         true(text in done.err, f"{text} in {done.err}")
     equal((broadcast.requests, outside.requests, len(redirecting.requests)), ([], [], 1), "requests that must not be sent")
     assert_only_read(rack)
@@ -99,14 +99,14 @@ def test_device_names_stay_text_and_come_back_unchanged(lab: Lab) -> None:
 
 def test_all_errors_are_reported_at_once_and_nothing_changes(lab: Lab) -> None:
     server, rack = small_bar(lab)
-    rack.decoder(flexible=True)
+    rack.encoder(flexible=True)
     rack.encoder(channel=1)
     before = server.snapshot()
     done = server.yoke("add", "--csv", server.write_sheet(
         "Site survey\n\nHost;ID;Role;Channel\n10.78.0.1;sky;tx;1\n10.78.0.2;news;tx;9\n10.78.0.3;bar 1\n10.78.0.4;bar-2;source\n"
         "10.78.0.5;bar-3\n10.78.0.6;copy\n10.78.0.99;off\nhttp://10.78.0.001/;SKY\n"))
     equal((done.exit, [line.split(": ")[2] for line in done.err.splitlines()]),
-          (78, ["row 5, column D (channel)", "row 6, column B (id)", "row 7, column C (role)", "row 8, column A (host)", "row 9, column D (channel)",
+          (78, ["row 5, column D (channel)", "row 6, column B (id)", "row 7, column C (role)", "row 8, column D (channel)", "row 9, column D (channel)",
                 "row 10, column A (host)", "row 11, column A (host)", "row 11, column B (id)", "row 11, column D (channel)",
                 "9 errors; nothing was changed"]), done.err)
     refused(server.yoke("add", "--csv", server.write_sheet(b"PK\3\4\0\0")), 78, ".xlsx", "save it as CSV")

@@ -5,6 +5,7 @@ import os
 import re
 
 import agent
+from appliance import Appliance
 from box import Box
 from case import equal, exits, true
 from lab import Lab
@@ -71,6 +72,8 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
     server.end()
     secrets = [re.findall(r"#token=(\w+)", server.log())[0], max(exits(box.yoke("invite"), 0, "invite").out.split(), key=len),
                (box.etc / "site.psk").read_text().strip(), PASSWORD, *plant_files(box)]
+    receiver = Appliance(box.host, flexible=True)
+    box.node("bar", "consumer", driver={"type": "jap", "host": receiver.address, "port": receiver.port}).commission()
     journal = [hall.log(), server.log(), FORMER, *HARMLESS, *(f"saw {secret} here" for secret in secrets),
                f"rtsp://a:zq9{' ' * 5000}@camera", ""]
     (box.host.root / "run/journal").write_bytes("\n".join(journal).encode() + b"\x1b[2J\xff\n")
@@ -81,7 +84,9 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
     equal([line for line in text.splitlines() if "zq9" in line.lower() or any(secret in line for secret in secrets)], [], "leaks")
     for fact in (*HARMLESS, os.uname().release, "MemTotal", f"Addresses\n    {box.host.address}",
                  'display.type: "pjlink"', "driver.source: rtsp://10.0.5.30/...",
-                 "not valid JSON", "yoke why hall", "display: off", "not tested: switching", "admin sign-in link", r"\x1b[2J\xff"):
+                 "not valid JSON", "yoke why hall", "display: off", "not tested: switching", "admin sign-in link",
+                 'raw answer to details/channel: 404 {"error":[{"details":"Invalid URI"', '200 {"data":"sh: lmparam: not found"}',
+                 r"\x1b[2J\xff"):
         true(fact in text, f"{fact!r} is missing: {text}")
     equal(projector.commands, [], "commands to the projector")
 

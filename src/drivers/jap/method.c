@@ -5,7 +5,7 @@ static bool is_flexible(const struct yk_jap_method *method)
     return method->mode == YK_JAP_FLEXIBLE;
 }
 
-static bool has_reading(const struct yk_jap_method *method)
+bool yk_jap_method_has_reading(const struct yk_jap_method *method)
 {
     return method->reading == YK_JAP_BY_DETAILS || method->reading == YK_JAP_BY_PARAMETER;
 }
@@ -36,7 +36,7 @@ void yk_jap_method_forget(struct yk_jap_method *method)
 {
     if (!is_flexible(method)) {
         method->mode = method->setting;
-        method->reading = has_reading(method) ? YK_JAP_UNTESTED : method->reading;
+        method->reading = yk_jap_method_has_reading(method) ? YK_JAP_UNTESTED : method->reading;
     } else if (method->setting == YK_JAP_MODE_AUTO && method->is_certain) {
         method->first = YK_JAP_ASK_SET; /* its refusal costs no time */
     }
@@ -108,7 +108,7 @@ enum yk_jap_ask yk_jap_method_read(const struct yk_jap_method *method)
 bool yk_jap_method_excuses(const struct yk_jap_method *method, const struct yk_jap_answer *answer)
 {
     if (answer->ask == YK_JAP_ASK_PARAMETER) {
-        return !has_reading(method) && answer->fate != YK_JAP_UNSENT;
+        return !yk_jap_method_has_reading(method) && answer->fate != YK_JAP_UNSENT;
     }
     return answer->ask == YK_JAP_ASK_CHANNEL && answer->is_declined &&
            (is_flexible(method)
@@ -132,8 +132,8 @@ bool yk_jap_method_weigh(struct yk_jap_method *method, enum yk_jap_ask ask, int 
         method->reading = YK_JAP_BY_DETAILS;
         method->mode = is_flexible(method) ? YK_JAP_FLEXIBLE : YK_JAP_UNIFIED;
     }
-    method->tries_parameter =
-        is_read_back && is_flexible(method) && !has_reading(method) && !method->lacks_parameter;
+    method->tries_parameter = is_read_back && is_flexible(method) &&
+                              !yk_jap_method_has_reading(method) && !method->lacks_parameter;
     return channel != YK_JAP_UNREAD &&
            (method->reading == YK_JAP_BY_DETAILS ||
             (method->reading == YK_JAP_UNTESTED && !is_flexible(method)));
@@ -148,25 +148,30 @@ bool yk_jap_method_is_exhausted(const struct yk_jap_method *method)
 
 /* ---- the end of a switch */
 
+/* A device whose reading is stuck on the wanted channel has got both kinds of command. */
+bool yk_jap_method_may_assume(const struct yk_jap_method *method, int want)
+{
+    return is_flexible(method) && method->reading == YK_JAP_UNREADABLE && method->lost == 0 &&
+           (method->is_certain || method->channel == want);
+}
+
 enum yk_jap_sequel yk_jap_method_conclude(struct yk_jap_method *method, int want, bool was_ok)
 {
     if (method->mode == YK_JAP_MODE_AUTO && (was_ok || method->is_certain)) {
         try_flexible(method);
         return YK_JAP_TRY_FLEXIBLE;
     }
-    if (!is_flexible(method) || has_reading(method)) {
+    if (!is_flexible(method) || yk_jap_method_has_reading(method)) {
         return YK_JAP_GIVE_UP;
     }
     method->reading = YK_JAP_UNREADABLE;
     method->lacks_parameter = true;
-    /* A device that is stuck on the wanted channel is right, whichever commands it obeys. */
-    return method->lost == 0 && (method->is_certain || method->channel == want) ? YK_JAP_ASSUME
-                                                                                : YK_JAP_GIVE_UP;
+    return yk_jap_method_may_assume(method, want) ? YK_JAP_ASSUME : YK_JAP_GIVE_UP;
 }
 
 void yk_jap_method_succeeded(struct yk_jap_method *method)
 {
-    if (is_flexible(method) && (method->is_certain || has_reading(method))) {
+    if (is_flexible(method) && (method->is_certain || yk_jap_method_has_reading(method))) {
         method->first = YK_JAP_ASK_VIDEO;
     }
 }

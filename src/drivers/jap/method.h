@@ -38,6 +38,7 @@ void yk_jap_method_forget(struct yk_jap_method *method);
 /* The request that switches or reads next. */
 enum yk_jap_ask yk_jap_method_command(const struct yk_jap_method *method);
 enum yk_jap_ask yk_jap_method_read(const struct yk_jap_method *method);
+bool yk_jap_method_has_reading(const struct yk_jap_method *method);
 /* True while the device cannot be on its channels, whatever is read. */
 bool yk_jap_method_owes(const struct yk_jap_method *method);
 
@@ -52,6 +53,8 @@ bool yk_jap_method_weigh(struct yk_jap_method *method, enum yk_jap_ask ask, int 
 /* True when reading back for longer cannot confirm a switch. */
 bool yk_jap_method_is_exhausted(const struct yk_jap_method *method);
 
+/* True when accepted commands are enough, because no reading can confirm them. */
+bool yk_jap_method_may_assume(const struct yk_jap_method *method, int want);
 /* What follows when no reading has confirmed a switch to `want`. */
 enum yk_jap_sequel { YK_JAP_TRY_FLEXIBLE = 1, YK_JAP_ASSUME, YK_JAP_GIVE_UP };
 enum yk_jap_sequel yk_jap_method_conclude(struct yk_jap_method *method, int want, bool was_ok);

@@ -102,8 +102,7 @@ static void begin(struct yk_jap_tuner *tuner, yk_time now)
     tuner->step = YK_JAP_CHECK;
     tuner->due = now;
     /* No reading can save these commands, because the audio channel is never read. */
-    if (tuner->role == YK_ROLE_CONSUMER && yk_jap_method_owes(&tuner->method) &&
-        tuner->method.reading != YK_JAP_UNTESTED) {
+    if (yk_jap_method_owes(&tuner->method) && yk_jap_method_has_reading(&tuner->method)) {
         command(tuner, now);
     }
 }
@@ -500,9 +499,8 @@ static bool is_reached(const struct yk_jap_tuner *tuner, int channel)
     if (yk_jap_method_owes(&tuner->method) || (tuner->check && tuner->step == YK_JAP_CHECK)) {
         return false;
     }
-    return channel == tuner->want ||
-           (channel == YK_JAP_UNREAD && tuner->method.mode == YK_JAP_FLEXIBLE &&
-            tuner->method.reading == YK_JAP_UNREADABLE && tuner->step != YK_JAP_SETTLE_DOWN);
+    return channel == tuner->want || (tuner->step != YK_JAP_SETTLE_DOWN &&
+                                      yk_jap_method_may_assume(&tuner->method, tuner->want));
 }
 
 static void on_channel(struct yk_jap_tuner *tuner, const struct yk_jap_answer *answer, yk_time now)

@@ -308,10 +308,20 @@ END_TEST
 START_TEST(traits_differ_in_every_member)
 {
     struct yk_traits each[] = {
-        {.can = 0},           {.display = YK_DISPLAY_ON}, {.decodes = YK_FORMAT_STREAM},
-        {.can = 1},           {.showing = {1, "a"}},      {.device = "a"},
-        {.preview_port = 80}, {.is_private = true},       {.address.prefix = 8},
-        {.mac = {{1}}},       {.mac_found = {{1}}},       {.is_applying = true},
+        {.can = 0},
+        {.display = YK_DISPLAY_ON},
+        {.decodes = YK_FORMAT_STREAM},
+        {.can = 1},
+        {.showing = {1, "a"}},
+        {.device = "a"},
+        {.preview_port = 80},
+        {.is_private = true},
+        {.address.prefix = 8},
+        {.mac = {{1}}},
+        {.mac_found = {{1}}},
+        {.is_applying = true},
+        {.has_volume = true},
+        {.volume = 1},
     };
 
     for (size_t i = 1; i < sizeof each / sizeof *each; i++) {

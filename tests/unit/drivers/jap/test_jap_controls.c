@@ -1,3 +1,4 @@
+#include <stdio.h>
 #include <string.h>
 
 #include "drivers/jap/controls.h"
@@ -342,9 +343,70 @@ START_TEST(image_pull_is_started_whenever_it_is_off)
 }
 END_TEST
 
+static void read_level(unsigned seconds, uint8_t level)
+{
+    expect(seconds, YK_JAP_ASK_LEVEL, "");
+    give((struct yk_jap_answer){.fate = YK_JAP_ANSWERED, .level = level});
+}
+
+static void write_level(unsigned seconds, const char *level)
+{
+    expect(seconds, YK_JAP_ASK_VOLUME, level);
+    succeed(0);
+}
+
+START_TEST(the_volume_is_only_read_until_it_is_set_and_is_then_kept)
+{
+    begin(1);
+    yk_jap_controls_volume(&controls, YK_JAP_NO_VOLUME);
+    for (uint8_t level = 0; level <= YK_JAP_LEVEL_MAX; level++) { /* a reading restores its level */
+        read_level(0, level);
+        yk_jap_controls_volume(&controls, controls.volume_read);
+        read_level(0, level);
+        ck_assert_uint_eq(yk_jap_controls_deadline(&controls), now + YK_JAP_VOLUME_CHECK);
+        yk_jap_controls_volume(&controls, YK_JAP_NO_VOLUME);
+    }
+    ck_assert_int_eq(controls.volume_read, 100);
+    yk_jap_controls_volume(&controls, 1);
+    write_level(0, "1");
+    read_level(1, 1);
+    read_level(10, 7); /* after a restart */
+    for (unsigned i = 1; i < YK_JAP_ATTEMPTS; i++) {
+        ck_assert(!controls.has_volume_failed);
+        write_level(1, "1");
+        read_level(1, 7);
+    }
+    ck_assert(controls.has_volume_failed);
+    write_level(10, "1");
+    read_level(1, 1);
+    ck_assert(!controls.has_volume_failed);
+}
+END_TEST
+
+START_TEST(a_volume_that_is_not_reported_is_never_written)
+{
+    static const char *const values[] = {"null", "false", "12", "-1", "\"loud\"", "5.5"};
+    struct yk_jap_answer answer;
+    char body[32];
+
+    for (size_t i = 0; i < sizeof values / sizeof *values; i++) {
+        begin(1);
+        yk_jap_controls_volume(&controls, 50);
+        expect(0, YK_JAP_ASK_LEVEL, "");
+        snprintf(body, sizeof body, "{\"data\":%s}", values[i]);
+        yk_jap_answer_read(&answer, asked, 200, yk_slice_of(body));
+        give(answer);
+        ck_assert(controls.has_volume_failed && controls.volume_read == YK_JAP_NO_VOLUME);
+        expect(10, YK_JAP_ASK_LEVEL, "");
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
+        the_volume_is_only_read_until_it_is_set_and_is_then_kept,
+        a_volume_that_is_not_reported_is_never_written,
         on_selects_the_input_twice_and_off_is_sent_twice,
         off_can_select_the_input_first_and_goes_on_if_that_is_refused,
         a_receiver_that_drops_out_gets_no_late_repeat,

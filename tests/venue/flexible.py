@@ -1,0 +1,105 @@
+"""A rack that mixes Unified and Flexible mode, from the scan to the report, and a receiver's analog volume.
+
+Each answer of a Flexible device is a guess (appliance.Flexible). tests/unit/drivers/jap/test_jap_method.c has all their
+combinations, and the cases that take long.
+"""
+
+import json
+import re
+
+from appliance import Flexible
+from appliance_rack import Rack
+from case import equal, exits, refused, true
+from control import Control, outcomes
+from installer import Installer, assert_only_read
+from lab import Lab, wait_for
+from node_folder import Folder
+
+UNIFIED_REQUESTS = 4  # of a switch in 0.3.0
+CONFIRMED, UNCONFIRMED, FAILED = ("active", []), ("active", ["channel-unconfirmed"]), ("error", ["wrong-channel"])
+RECEIVERS = {
+    "unified": (False, CONFIRMED),
+    "readable": (Flexible(answer="OK"), CONFIRMED),
+    "stale": (Flexible("error", "stale", "plain", lmparam="prompt"), CONFIRMED),
+    "null": (Flexible(404, "null"), CONFIRMED),
+    "false": (Flexible(400, "false", lmparam="empty"), UNCONFIRMED),
+    "blind": (True, UNCONFIRMED),
+    "deaf": (Flexible(channel="no audio"), FAILED),
+    "no-shell": (Flexible(channel="not found"), FAILED),
+}
+
+
+def test_a_mixed_rack_is_imported_and_switches(lab: Lab) -> None:
+    server = Installer(lab)
+    rack = Rack(lab.host("rack"))
+    senders = [rack.encoder(channel=1, name="sky"), rack.encoder(channel=1002, audio=2002, name="news", flexible=True)]
+    tvs = {name: rack.decoder(channel=1, name=name, flexible=mode) for name, (mode, _) in RECEIVERS.items()}
+    sheet = server.succeed("scan", "10.78.0.0/28").out
+    refused(server.yoke("add", "appliance", "news", "--host", senders[1].address), 78, "does not report its channel")
+    done = exits(server.yoke("add", "--csv", server.write_sheet(sheet)), 78, "an import without the channel")
+    true("row 3, column E (channel): the transmitter does not report" in done.err and "1 error" in done.err, done.err)
+    server.add_sheet(sheet.replace(f"{senders[1].address},source,,", f"{senders[1].address},source,1002,"), "--no-service")
+    news = server.config("news")
+    news["media"]["audio_channel"] = 2002
+    server.file("news").write_text(json.dumps(news))
+    true("0 added, 0 updated" in server.add_sheet(sheet).out, "a second import needs no channel")
+    server.wait_showing(dict.fromkeys(("unified", "readable", "stale"), "sky"))
+    assert_only_read(rack)
+
+    def switch(source: str, names: list[str]) -> None:
+        def results() -> dict[str, object]:
+            return {name: (node["state"], node["faults"]) for name, node in server.nodes().items()
+                    if name in names and node["pairing"]["producer"] == source}
+        for name in names:
+            server.succeed("pair", name, source)
+        wait_for(f"the results of a switch to {source}", lambda: results() == {name: RECEIVERS[name][1] for name in names}, explain=results)
+
+    switch("news", list(tvs))
+    working = [name for name, (_, result) in RECEIVERS.items() if result != FAILED]
+    equal({(tvs[name].channel, tvs[name].audio) for name in working[1:]}, {(1002, 2002)}, "video and audio")
+    equal(server.nodes()["news"]["faults"], ["channel-unconfirmed"], "the transmitter")
+    true("channel unconfirmed" in server.succeed("why", "blind").out, "why")
+
+    seen = {name: len(tvs[name].requests) for name in working}
+    switch("sky", working)
+    for name in working:
+        requests = tvs[name].requests[seen[name]:]
+        commands = [at for at, one in enumerate(requests) if re.fullmatch(rb"(channel -[va] )?1", one.body)]
+        equal(len(commands), 1 if name == "unified" else 2, f"commands to {name}")
+        # A poll may come before or after. The identity check is first, and one reading is last.
+        last = next(at for at, one in enumerate(requests) if at > commands[-1] and one.path != "/details/device")
+        true(last - commands[0] + 2 <= UNIFIED_REQUESTS + (-1 if name == "unified" else 2), f"{name}: {requests}")
+    for tv in tvs.values():
+        for before, request in zip(tv.requests, tv.requests[1:]):
+            if request.path == "/command/cli":
+                equal((before.path, request.headers["content-type"]), ("/details/device", "text/plain"), "a shell command")
+                true(re.fullmatch(rb"channel -[va] \d+|lmparam g CH_SELECT_V", request.body), request)
+    equal([device.cli() for device in (tvs["unified"], *senders)], [[], [], []], "shell text for other devices")
+    equal(sum(tvs[name].interruptions for name in (*working, "deaf")), 0, "repeated video commands")
+
+    said = server.succeed("agent", "--config", "/etc/yoke/appliances/null.json", "--check", "--device").out
+    true('details/channel: 200 {"data":null}' in said and 'CH_SELECT_V: 200 {"data":"0001"}' in said, said)
+
+
+def test_the_analog_volume_is_left_alone_until_it_is_enabled_and_set(lab: Lab) -> None:
+    folder, control = Folder(lab.host("server")), Control(lab.host("office"))
+    rack = Rack(lab.host("rack"))
+    tvs = {"amp": rack.decoder(volume=3), "off": rack.decoder(volume=3), "lacks": rack.decoder()}
+    for name, tv in tvs.items():
+        folder.add_screen(name, driver={"type": "jap", "host": tv.address, "analog_volume": name != "off"})
+    folder.start()
+    control.start().wait_heard(*tvs)
+    wait_for("the reading", lambda: control.devices()["amp"]["settings"].get("volume") == 27, explain=control.devices)
+    folder.wait("the warning", lambda nodes: nodes["lacks"]["faults"] == ["volume-failed"])
+    assert_only_read(rack)
+
+    control.call("PUT", "/salvos/quiet", {"record": True, "settings": True, "screens": ["*"]})
+    lines = control.call("GET", "/salvos/quiet")["lines"]
+    equal({line["screen"]: line["set"]["volume"] for line in lines if "volume" in line.get("set", {})}, {"amp": 27}, "what is recorded")
+    control.call("PUT", "/salvos/loud", {"lines": [{"screen": "*", "set": {"volume": 80}}]})
+    answer = control.call("POST", "/salvos/loud/run", {"timeout_ms": 60000})
+    equal(outcomes(answer), {"amp": "saved", "off": "skipped", "lacks": "skipped"}, "a preset")
+    wait_for("the level", lambda: tvs["amp"].volume == 9)
+    control.call("POST", "/undo", {"request": answer["request"]})
+    wait_for("the earlier level", lambda: tvs["amp"].volume == 3)
+    equal([request.path for request in tvs["off"].requests if "audio" in request.path], [], "requests without the setting")
