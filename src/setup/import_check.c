@@ -89,8 +89,7 @@ static void check_channel(const struct yk_import_item *item, struct yk_roster *r
 {
     const struct yk_roster_row *row = item->row;
 
-    if (item->role == YK_ROLE_PRODUCER && item->channel == YK_NO_CHANNEL &&
-        item->device.role != YK_ROLE_NONE) {
+    if (item->device.role == YK_ROLE_PRODUCER && item->channel == YK_NO_CHANNEL) {
         yk_mark_plain(yk_roster_refuse(roster, row, YK_FIELD_CHANNEL,
                                        "the transmitter does not report its channel; enter the "
                                        "video channel from its web interface"));

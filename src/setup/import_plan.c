@@ -46,8 +46,8 @@ static void apply_row(struct yk_import_change *change, const struct yk_import_it
         json_object_set_new(node, "name", json_string(name));
     }
     change->changes_address = yk_appliance_set_address(document, &item->row->address);
-    change->changes_channel = item->role == YK_ROLE_PRODUCER && item->channel != YK_NO_CHANNEL &&
-                              yk_appliance_set_channel(document, item->channel);
+    change->changes_channel =
+        item->role == YK_ROLE_PRODUCER && yk_appliance_set_channel(document, item->channel);
     change->changes_walls = item->role == YK_ROLE_CONSUMER && item->row->has_wall_cell &&
                             yk_appliance_set_walls(document, item->row->has_walls);
 }
@@ -129,7 +129,8 @@ void yk_import_draft(struct yk_import *import)
         bool is_valid;
 
         if ((item->place != YK_IMPORT_NEW && item->place != YK_IMPORT_LOCAL) ||
-            item->role == YK_ROLE_NONE || item->row->address.port == 0) {
+            item->role == YK_ROLE_NONE || item->row->address.port == 0 ||
+            (item->device.role == YK_ROLE_PRODUCER && item->channel == YK_NO_CHANNEL)) {
             continue;
         }
         is_valid = item->place == YK_IMPORT_NEW ? draft_new(change, item, import->site, &why)

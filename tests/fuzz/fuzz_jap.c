@@ -1,7 +1,7 @@
 /* jap - reads any bytes as a device's answer: the result is a value within its limits or a
  * reason for people; as media: a channel and its group; and as a sequence of calls and answers:
  * there is one request at a time, no command goes to a device that is not known to be a decoder,
- * and nothing is reported active that was not read back. */
+ * and nothing is reported active that was not read back, except with the warning. */
 #include <stdio.h>
 #include <string.h>
 
@@ -42,6 +42,7 @@ static void check_answer(const uint8_t *data, size_t size)
     FUZZ_CHECK(answer.fate != YK_JAP_UNSENT, "who answers was reached");
     FUZZ_CHECK(status == 200 || answer.fate == YK_JAP_REFUSED, "only 200 is a success");
     FUZZ_CHECK(answer.channel <= YK_JAP_CHANNEL_MAX, "a channel is in its bounds");
+    FUZZ_CHECK(is_printable(answer.raw, sizeof answer.raw), "a raw answer is printable");
     FUZZ_CHECK(is_printable(answer.reason, sizeof answer.reason), "a reason is printable");
     FUZZ_CHECK(is_printable(answer.device.mode, sizeof answer.device.mode) &&
                    is_printable(answer.device.model, sizeof answer.device.model) &&
@@ -88,7 +89,7 @@ static void ask(struct world *world)
     }
     FUZZ_CHECK(!world->waiting, "one question at a time");
     FUZZ_CHECK(asks >= YK_JAP_ASK_DEVICE && asks < YK_JAP_ASK_END, "a question is one of ours");
-    if (asks == YK_JAP_ASK_SET) {
+    if (asks >= YK_JAP_ASK_SET) {
         FUZZ_CHECK(world->tuner.role == YK_ROLE_CONSUMER, "an encoder is never commanded");
         FUZZ_CHECK(world->is_decoder, "only what says it is a decoder is commanded");
         FUZZ_CHECK(world->tuner.goal != YK_JAP_LEAVE && channel == world->tuner.want,
@@ -104,6 +105,7 @@ static void answer(struct world *world, unsigned value)
     struct yk_jap_answer answer = {.ask = world->asked,
                                    .fate = (enum yk_jap_fate)(1 + value / 64),
                                    .channel = (uint16_t)(value % 4),
+                                   .is_declined = value / 64 % 3 != 0 && value / 16 % 4 == 3,
                                    .device.kind = value % 8 == 0   ? YK_JAP_KIND_UNKNOWN
                                                   : value % 8 == 1 ? YK_JAP_ENCODER
                                                                    : YK_JAP_DECODER};
@@ -116,7 +118,7 @@ static void answer(struct world *world, unsigned value)
         snprintf(answer.reason, sizeof answer.reason, "no");
     } else if (answer.ask == YK_JAP_ASK_DEVICE) {
         world->is_decoder = answer.device.kind == YK_JAP_DECODER;
-    } else if (answer.ask == YK_JAP_ASK_CHANNEL) {
+    } else if (answer.ask == YK_JAP_ASK_CHANNEL || answer.ask == YK_JAP_ASK_PARAMETER) {
         world->read = answer.channel;
     }
     if (answer.fate != YK_JAP_ANSWERED || answer.ask != YK_JAP_ASK_DEVICE || world->is_decoder) {
@@ -130,7 +132,9 @@ static void answer(struct world *world, unsigned value)
 
 static void wish(struct world *world, unsigned value)
 {
-    struct yk_jap_media media = {.channel = (uint16_t)(value % 3), .text = "channel"};
+    struct yk_jap_media media = {.channel = (uint16_t)(value % 3),
+                                 .audio_channel = (uint16_t)(value % 3),
+                                 .text = "channel"};
 
     if (value < 40) {
         yk_jap_tuner_tune(&world->tuner, &media, world->now);
@@ -146,7 +150,8 @@ static void check_report(struct world *world)
     const struct yk_jap_tuner *tuner = &world->tuner;
 
     if (tuner->event_log && tuner->status == YK_REPORT_ACTIVE) {
-        FUZZ_CHECK(tuner->goal == YK_JAP_TUNE && world->read == tuner->want,
+        FUZZ_CHECK(tuner->goal == YK_JAP_TUNE &&
+                       (world->read == tuner->want || tuner->fault == YK_FAULT_CHANNEL_UNCONFIRMED),
                    "active is what was read back, last, of what is wanted");
     }
     FUZZ_CHECK(!tuner->event_log || is_printable(tuner->detail, sizeof tuner->detail),
@@ -161,7 +166,7 @@ static void check_history(const uint8_t *data, size_t size)
     struct world world = {.now = YK_SECOND, .read = -1};
 
     yk_jap_tuner_init(&world.tuner, size % 4 == 0 ? YK_ROLE_PRODUCER : YK_ROLE_CONSUMER, "box",
-                      YK_JAP_MODE_AUTO, size);
+                      (enum yk_jap_mode)(size % 3), size);
     for (size_t i = 0; i + 1 < size && i < HISTORY_MAX; i += 2) {
         switch (data[i] % 4) {
         case 0:

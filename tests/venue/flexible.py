@@ -21,8 +21,8 @@ RECEIVERS = {
     "unified": (False, CONFIRMED),
     "readable": (Flexible(answer="OK"), CONFIRMED),
     "stale": (Flexible("error", "stale", "plain", lmparam="prompt"), CONFIRMED),
-    "null": (Flexible(404, "null"), CONFIRMED),
-    "false": (Flexible(400, "false", lmparam="empty"), UNCONFIRMED),
+    "empty": (Flexible(404, "null"), CONFIRMED),
+    "unread": (Flexible(400, "false", lmparam="empty"), UNCONFIRMED),
     "blind": (True, UNCONFIRMED),
     "deaf": (Flexible(channel="no audio"), FAILED),
     "no-shell": (Flexible(channel="not found"), FAILED),
@@ -77,8 +77,9 @@ def test_a_mixed_rack_is_imported_and_switches(lab: Lab) -> None:
     equal([device.cli() for device in (tvs["unified"], *senders)], [[], [], []], "shell text for other devices")
     equal(sum(tvs[name].interruptions for name in (*working, "deaf")), 0, "repeated video commands")
 
-    said = server.succeed("agent", "--config", "/etc/yoke/appliances/null.json", "--check", "--device").out
+    said = server.succeed("agent", "--config", "/etc/yoke/appliances/empty.json", "--check", "--device").out
     true('details/channel: 200 {"data":null}' in said and 'CH_SELECT_V: 200 {"data":"0001"}' in said, said)
+    server.systemd.unit().process.wait_log('raw answer to command/channel, for channel 1002: 404 {"error":')  # yoke report has these
 
 
 def test_the_analog_volume_is_left_alone_until_it_is_enabled_and_set(lab: Lab) -> None:
@@ -93,7 +94,7 @@ def test_the_analog_volume_is_left_alone_until_it_is_enabled_and_set(lab: Lab) -
     folder.wait("the warning", lambda nodes: nodes["lacks"]["faults"] == ["volume-failed"])
     assert_only_read(rack)
 
-    control.call("PUT", "/salvos/quiet", {"record": True, "settings": True, "screens": ["*"]})
+    control.call("PUT", "/salvos/quiet", {"record": ["*"], "settings": True})
     lines = control.call("GET", "/salvos/quiet")["lines"]
     equal({line["screen"]: line["set"]["volume"] for line in lines if "volume" in line.get("set", {})}, {"amp": 27}, "what is recorded")
     control.call("PUT", "/salvos/loud", {"lines": [{"screen": "*", "set": {"volume": 80}}]})

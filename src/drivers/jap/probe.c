@@ -101,7 +101,8 @@ static void read_system(struct yk_probe *probe, const struct yk_jap_answer *answ
 /* Returns the next request; YK_JAP_ASK_END: the probe is finished. */
 static enum yk_jap_ask read_answer(struct yk_probe *probe, const struct yk_jap_answer *answer)
 {
-    bool is_responsive = answer->fate == YK_JAP_ANSWERED || answer->fate == YK_JAP_REFUSED;
+    bool is_responsive =
+        answer->fate == YK_JAP_ANSWERED || answer->fate == YK_JAP_REFUSED || answer->is_declined;
     enum yk_jap_ask next = YK_JAP_ASK_END;
 
     if (answer->ask == YK_JAP_ASK_DEVICE && answer->fate != YK_JAP_ANSWERED) {
