@@ -19,11 +19,14 @@ void yk_source_confine(enum yk_sandbox_role role, const char *const *paths)
 struct yk_output_format yk_source_format(const struct yk_source *source)
 {
     const struct yk_encoder_settings *settings = source->settings;
+    const bool follows_size = yk_encoder_follows_size(settings);
 
     return (struct yk_output_format){
         .video = yk_video_format_choose(settings, NULL),
-        .follows_frames = settings->kind->type == YK_SOURCE_NETWORK ? settings : NULL,
-        .has_own_shape = yk_encoder_follows_content(settings) && !settings->has_size,
+        .follows_frames =
+            settings->kind->type == YK_SOURCE_NETWORK || follows_size ? settings : NULL,
+        .has_own_shape =
+            follows_size || (yk_encoder_follows_content(settings) && !settings->has_size),
         .has_variable_rate = settings->kind->type == YK_SOURCE_DESKTOP,
         .is_live =
             settings->kind->type == YK_SOURCE_DESKTOP || settings->kind->type == YK_SOURCE_CAPTURE,

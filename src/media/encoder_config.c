@@ -11,7 +11,6 @@
 #include "media/language.h"
 
 #define SIDE_MAX 16384 /* x264's limit */
-#define PIXELS_MAX (3840 * 2160)
 #define TYPE(name) (1U << YK_SOURCE_##name)
 #define ALL_TYPES (~0U)
 
@@ -41,7 +40,7 @@ static bool is_valid_size(int width, int height)
     int longer = width > height ? width : height, shorter = width > height ? height : width;
 
     return shorter >= YK_SHORT_SIDE_MIN && longer >= YK_LONG_SIDE_MIN && longer <= SIDE_MAX &&
-           width * height <= PIXELS_MAX && width % 2 == 0 && height % 2 == 0;
+           width * height <= YK_PIXELS_MAX && width % 2 == 0 && height % 2 == 0;
 }
 
 static bool read_size(struct yk_encoder_settings *settings, const struct input *input)
@@ -62,7 +61,7 @@ static bool read_size(struct yk_encoder_settings *settings, const struct input *
 
 static bool read_max_pixels(struct yk_encoder_settings *settings, const struct input *input)
 {
-    return read_integer(&settings->max_pixels, YK_LONG_SIDE_MIN * YK_SHORT_SIDE_MIN, PIXELS_MAX,
+    return read_integer(&settings->max_pixels, YK_LONG_SIDE_MIN * YK_SHORT_SIDE_MIN, YK_PIXELS_MAX,
                         input);
 }
 
@@ -158,7 +157,8 @@ static const struct member {
     {"frame_rate", read_frame_rate, ALL_TYPES, ""},
     {"kbits_per_s", read_bit_rate, ALL_TYPES, ""},
     {"encrypt", read_encrypt, ALL_TYPES, ""},
-    {"max_pixels", read_max_pixels, TYPE(FILE) | TYPE(NETWORK), "a file or a network stream"},
+    {"max_pixels", read_max_pixels, ~TYPE(TEST),
+     "a file, a network stream, a capture device or the desktop"},
     {"seconds", read_seconds, TYPE(FILE) | TYPE(NETWORK),
      "a folder (file:/PATH) or a snapshot URL"},
     {"audio", read_audio, TYPE(CAPTURE) | TYPE(DESKTOP), "a capture device or the desktop"},

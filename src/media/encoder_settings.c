@@ -27,14 +27,24 @@ bool yk_encoder_follows_content(const struct yk_encoder_settings *settings)
     return settings->kind->type == YK_SOURCE_FILE || settings->kind->type == YK_SOURCE_NETWORK;
 }
 
+bool yk_encoder_follows_size(const struct yk_encoder_settings *settings)
+{
+    return settings->kind != NULL && !yk_encoder_follows_content(settings) &&
+           settings->max_pixels != 0 && !settings->has_size;
+}
+
 void yk_encoder_settings_set_defaults(struct yk_encoder_settings *settings)
 {
-    if (!settings->has_size) {
-        settings->width = YK_WIDTH_DEFAULT;
-        settings->height = YK_HEIGHT_DEFAULT;
+    const bool follows_size = yk_encoder_follows_size(settings);
+
+    if (!settings
+             ->has_size) { /* a card that does not tell its input's size is asked for this one */
+        settings->width = follows_size ? 1920 : YK_WIDTH_DEFAULT;
+        settings->height = follows_size ? 1080 : YK_HEIGHT_DEFAULT;
     }
     if (!settings->has_frame_rate) {
         settings->frame_rate = YK_FRAME_RATE_DEFAULT;
+        settings->has_frame_rate = follows_size; /* only the size is followed */
     }
     if (settings->seconds == 0) {
         settings->seconds =

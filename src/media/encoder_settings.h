@@ -24,6 +24,7 @@
 
 #define YK_WIDTH_DEFAULT 1280
 #define YK_HEIGHT_DEFAULT 720
+#define YK_PIXELS_MAX (3840 * 2160)
 #define YK_LONG_SIDE_MIN 160
 #define YK_SHORT_SIDE_MIN 90
 #define YK_FRAME_RATE_DEFAULT 30
@@ -53,6 +54,8 @@ struct yk_encoder_settings {
 double yk_encoder_frame_rate(double number);
 /* True for the kinds of source whose content has a size and rate of its own. */
 bool yk_encoder_follows_content(const struct yk_encoder_settings *settings);
+/* True for a desktop or capture card that is sent at its own size, as a computer's is. */
+bool yk_encoder_follows_size(const struct yk_encoder_settings *settings);
 /* Sets the size, frame rate and seconds that were not given. */
 void yk_encoder_settings_set_defaults(struct yk_encoder_settings *settings);
 /* Reads the command line, and the source from the socket `input` if it says so. Erases a URL from

@@ -7,6 +7,7 @@
 #include "setup/input_file.h"
 #include "setup/inventory.h"
 #include "setup/power.h"
+#include "setup/source.h"
 
 #define NAME_SUFFIX " keyboard"
 
@@ -95,6 +96,7 @@ static bool draft_video(struct yk_draft *input, struct yk_draft *video, struct y
     if (!yk_draft_make(video, options, why) || !yk_power_draft(video, options, why)) {
         return false;
     }
+    yk_source_use_own_size(video);
     json_object_update_missing(video->document, input->document); /* the network and the key */
     derive_name(input, options->name);
     return options->no_service || yk_service_check_units(&video->service, why);

@@ -15,6 +15,7 @@
 #include "media/stream_url.h"
 #include "media/url.h"
 #include "setup/ask.h"
+#include "setup/input_file.h"
 #include "setup/option_list.h"
 
 #define BLANKS " \t\r\n"
@@ -264,6 +265,26 @@ static bool keeps_type(const struct yk_draft *draft)
     return before != NULL && draft->source != NULL && before->type == draft->source->type;
 }
 
+static bool is_recorded(const struct yk_source_kind *kind)
+{
+    return kind != NULL && (kind->type == YK_SOURCE_CAPTURE || kind->type == YK_SOURCE_DESKTOP);
+}
+
+void yk_source_use_own_size(const struct yk_draft *draft)
+{
+    if (is_recorded(draft->source) && json_object_get(draft->driver, "size") == NULL) {
+        json_object_update_missing_new(draft->driver,
+                                       json_pack("{s:i}", "max_pixels", YK_PIXELS_MAX));
+    }
+}
+
+static bool is_computer(const struct yk_draft *draft)
+{
+    struct yk_id input;
+
+    return yk_input_file_find(&input, draft->id, &(struct yk_refusal){0}) && input.size > 0;
+}
+
 static void drop(json_t *object, const char *member)
 {
     if (json_object_del(object, member) == 0) {
@@ -291,6 +312,10 @@ static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settin
     if (!keeps_type(draft)) { /* it means one thing for a folder, and another for a URL */
         drop(draft->driver, "seconds");
     }
+    if (yk_source_before(draft) != NULL && settings.kind != NULL &&
+        is_recorded(yk_source_before(draft)) != is_recorded(settings.kind)) {
+        drop(draft->driver, "max_pixels");
+    }
     if (draft->before != NULL && yk_source_before(draft) == NULL && settings.kind != NULL) {
         drop(media_of(draft), "sender");
         drop(media_of(draft), "program");
@@ -306,7 +331,7 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
     bool prompts = draft->before == NULL && options->from == NULL && kind != NULL &&
                    kind->type != YK_SOURCE_TEST;
     bool has_images = prompts && is_folder(yk_source_kind_path(kind, settings->source));
-    bool records = prompts && (kind->type == YK_SOURCE_CAPTURE || kind->type == YK_SOURCE_DESKTOP);
+    bool records = prompts && is_recorded(kind);
     bool follows = kind != NULL && yk_encoder_follows_content(settings);
     char fingerprint[YK_TLS_FINGERPRINT_SIZE];
     bool has_file =
@@ -337,6 +362,9 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
     if (follows && !has_format(object) &&
         (!keeps_type(draft) || has_format(json_object_get(draft->before, "driver")))) {
         json_object_update_missing_new(object, json_pack("{s:i}", "max_pixels", NEW_SOURCE_PIXELS));
+    }
+    if (yk_option_is_reset(options, "--size") && is_computer(draft)) {
+        yk_source_use_own_size(draft);
     }
     /* One spelling per language, so that duplicate sources are recognized. */
     return is_valid && (options->language == NULL ||

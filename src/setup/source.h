@@ -7,6 +7,8 @@
  * prompt for the input, it prompts for those too. */
 bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
                      struct yk_refusal *why);
+/* Has a desktop or capture card without "size" sent at its own size. */
+void yk_source_use_own_size(const struct yk_draft *draft);
 /* Returns the kind of the input before a change; NULL: there was none. */
 const struct yk_source_kind *yk_source_before(const struct yk_draft *draft);
 /* Shortens the URL and says so, because the output of a dry run ends up in logs and bug reports. */

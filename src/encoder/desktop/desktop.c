@@ -23,7 +23,7 @@ static const struct {
 } causes[] = {
     {AVERROR(ECONNREFUSED),
      {YK_FAULT_INPUT_FAILED, .cause = "the X server is not running or denies access",
-      "in a terminal on that desktop, run: xhost +si:localuser:yoke"}},
+      "log in, and in a terminal on that desktop run: xhost +si:localuser:yoke"}},
     {AVERROR(ECONNRESET),
      {YK_FAULT_INPUT_FAILED, .cause = "the X server closed the connection",
       "log in to the desktop again"}},
@@ -86,6 +86,7 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
     if (error < 0) {
         return fail(source, error, failure);
     }
+    desktop->grabber.crops_to_even = yk_encoder_follows_size(source->settings);
     desktop->audio = yk_audio_input_confine(source, (const char *const[]){NULL});
     return true;
 }

@@ -264,10 +264,12 @@ static int read_changes(struct yk_grabber *grabber, struct rows *rows)
     }
     size = xcb_get_geometry_reply(connection, request, NULL);
     if (size != NULL) {
+        const int mask = grabber->crops_to_even ? ~1 : ~0;
+
         error = (int64_t)size->width * size->height > YK_VIDEO_MEGAPIXELS_MAX * INT64_C(1000000)
                     ? AVERROR(EFBIG)
-                    : yk_desktop_picture_resize(&grabber->picture, grabber->format, size->width,
-                                                size->height);
+                    : yk_desktop_picture_resize(&grabber->picture, grabber->format,
+                                                size->width & mask, size->height & mask);
     }
     if (damage == NULL || grabber->picture.is_empty) {
         add_rows(rows, 0, UINT16_MAX);

@@ -17,6 +17,7 @@ struct yk_grabber {
     const xcb_screen_t *screen;
     enum AVPixelFormat format;
     bool draws_pointer;
+    bool crops_to_even; /* set by the owner; H.264 needs even sides, and scaling would blur */
     xcb_xfixes_get_cursor_image_reply_t *cursor; /* for the current frame; NULL: none */
     uint8_t *shared;            /* memory that the server writes the screen to; NULL: it sends it */
     uint32_t segment;           /* the server's name for that memory */

@@ -150,6 +150,19 @@ START_TEST(the_meter_follows_only_lasting_changes)
 }
 END_TEST
 
+START_TEST(a_computer_keeps_its_size_and_an_existing_desktop_does_not_change)
+{
+    struct yk_encoder_settings settings = {.kind = yk_source_kind_of("desktop")};
+
+    ck_assert(!yk_encoder_follows_size(&settings));
+    settings.max_pixels = YK_PIXELS_MAX;
+    ck_assert(yk_encoder_follows_size(&settings));
+    EXPECT(settings, {{1366, 768, 7, false}, "1366x768 30"},
+           {{1080, 1920, 60, false}, "1080x1920 30"}, {{3440, 1440, 0, false}, "3440x1440 30"},
+           {{3840, 2160, 0, false}, "3840x2160 30"}, {{5120, 1440, 0, false}, "4096x1152 30"});
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_new_source_keeps_shape_and_rate_up_to_its_pixel_count,
@@ -159,6 +172,7 @@ int main(void)
                                   the_bit_rate_follows_size_and_rate,
                                   a_file_with_a_variable_rate_gets_room_for_its_fast_parts,
                                   the_meter_follows_only_lasting_changes,
+                                  a_computer_keeps_its_size_and_an_existing_desktop_does_not_change,
                                   NULL};
 
     return suite_main("video format", tests);
