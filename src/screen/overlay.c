@@ -7,9 +7,10 @@
 #include "screen/loader.h"
 #include "screen/window.h"
 
-/* An ASS event: a black rectangle, larger than any screen. */
+/* An ASS event: a black rectangle, 720 high like every screen and up to 8 times as wide. libass
+ * also renders what is outside the screen, which takes time. */
 #define DARKNESS \
-    "{\\an7\\pos(0,0)\\bord0\\shad0\\1c&H000000&\\p1}m -9 -9 l 9999 -9 l 9999 9999 l -9 9999\n"
+    "{\\an7\\pos(0,0)\\bord0\\shad0\\1c&H000000&\\p1}m -9 -9 l 5760 -9 l 5760 729 l -9 729\n"
 
 static bool shows_message(const struct yk_overlay *overlay)
 {
