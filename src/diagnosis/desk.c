@@ -1,9 +1,14 @@
 #include "diagnosis/desk.h"
 
+#include <ctype.h>
 #include <stdio.h>
 
 #include "diagnosis/label.h"
 #include "diagnosis/media.h"
+#include "media/announced.h"
+#include "media/protocol.h"
+
+#define GUIDE_NAME_MAX 26 /* bytes; nine such lines fit in a screen's text */
 
 static bool is_node(const struct yk_peer *peer, enum yk_role role, enum yk_kind kind)
 {
@@ -115,17 +120,12 @@ struct yk_desk yk_desk_of(const struct yk_peers *peers, const struct yk_peer *sc
 void yk_desk_notice(char out[YK_DESK_NOTICE_MAX], const struct yk_peers *peers,
                     const struct yk_desk *desk)
 {
-    char name[YK_NAME_BYTES_MAX + 1] = "";
+    char name[YK_NAME_BYTES_MAX + 1];
 
     out[0] = '\0';
     if (desk->state == YK_DESK_WATCHING) {
-        const struct yk_peer *holder = yk_peers_find(peers, &desk->holder);
-
-        if (holder != NULL) {
-            yk_plain(name, sizeof name, yk_peer_text(holder).name);
-        }
         snprintf(out, YK_DESK_NOTICE_MAX, "View only: %s has the keyboard",
-                 name[0] != '\0' ? name : desk->holder.text);
+                 yk_name_of(name, peers, &desk->holder));
     } else if (desk->state == YK_DESK_FAULT && desk->port != NULL) {
         snprintf(out, YK_DESK_NOTICE_MAX, "Keyboard problem at %s: %s", desk->verdict.node.text,
                  yk_fault_info(desk->verdict.fault)->label);
@@ -134,6 +134,38 @@ void yk_desk_notice(char out[YK_DESK_NOTICE_MAX], const struct yk_peers *peers,
         snprintf(out, YK_DESK_NOTICE_MAX, "View only: %s is not on this desk's list",
                  desk->computer.text);
     }
+}
+
+bool yk_desk_guide(char *out, size_t capacity, const struct yk_peers *peers,
+                   const struct yk_desk *desk)
+{
+    char key[16], name[YK_NAME_BYTES_MAX + 1];
+    struct yk_json media;
+    size_t list;
+
+    if (desk->input == NULL || desk->input->presence != YK_PRESENCE_LIVE ||
+        !yk_announced_index(&media, yk_peer_text(desk->input).media) ||
+        !yk_announced_string(key, sizeof key, &media, yk_json_member(&media, 0, "hotkey")) ||
+        (list = yk_json_member(&media, 0, "computers")) == 0 ||
+        media.tokens[list].next == list + 1) {
+        return false;
+    }
+    for (char *at = key; *at != '\0'; at++) { /* "right-ctrl" becomes "Right Ctrl" */
+        *at = (char)(*at == '-' ? ' ' : at == key || at[-1] == ' ' ? toupper((uint8_t)*at) : *at);
+    }
+    snprintf(out, capacity, "Hold %s and press a number" YK_SCREEN_SMALL_PRINT, key);
+    for (size_t number = 1; number <= YK_DESK_DIGITS && list + number < media.tokens[list].next;
+         number++) {
+        struct yk_id id;
+
+        if (yk_announced_string(name, sizeof name, &media, list + number) &&
+            yk_id_parse(&id, yk_slice_of(name))) {
+            name[yk_utf8_cut(yk_slice_of(yk_name_of(name, peers, &id)), GUIDE_NAME_MAX)] = '\0';
+            yk_append(out, capacity, number > 1 ? "\n" : "", "%zu: %s%s", number, name,
+                      yk_peers_is_live(peers, &id) ? "" : " (offline)");
+        }
+    }
+    return true;
 }
 
 const char *yk_desk_state_name(enum yk_desk_state state)

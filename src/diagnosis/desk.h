@@ -42,5 +42,8 @@ bool yk_desk_port_is_busy(const struct yk_peers *peers, const struct yk_peer *po
  * watching, it is true only if it lasts: a desk needs a moment to connect. */
 void yk_desk_notice(char out[YK_DESK_NOTICE_MAX], const struct yk_peers *peers,
                     const struct yk_desk *desk);
+/* Writes the text of an idle desk's screen: its hotkey and computers. False if it announces none. */
+bool yk_desk_guide(char *out, size_t capacity, const struct yk_peers *peers,
+                   const struct yk_desk *desk);
 /* "", "no-keyboard", "connecting", "connected", "watching" or "fault". */
 const char *yk_desk_state_name(enum yk_desk_state state);

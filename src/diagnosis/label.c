@@ -37,6 +37,16 @@ const char *yk_plain(char *out, size_t capacity, struct yk_slice text)
     return out;
 }
 
+const char *yk_name_of(char out[YK_NAME_BYTES_MAX + 1], const struct yk_peers *peers,
+                       const struct yk_id *id)
+{
+    const struct yk_peer *peer = yk_peers_find(peers, id);
+    const bool has_name = peer != NULL && peer->name_size > 0;
+
+    return yk_plain(out, YK_NAME_BYTES_MAX + 1,
+                    has_name ? yk_peer_text(peer).name : yk_slice_of(id->text));
+}
+
 const char *yk_label(char *out, const struct yk_peers *peers, const struct yk_id *id)
 {
     const struct yk_peer *peer = yk_peers_find(peers, id);

@@ -15,6 +15,10 @@ const char *yk_plain(char *out, size_t capacity, struct yk_slice text);
  * needs YK_LABEL_MAX bytes and is returned. */
 const char *yk_label(char *out, const struct yk_peers *peers, const struct yk_id *id);
 
+/* Writes a node's name, or its id if it has none or is not known, and returns `out`. */
+const char *yk_name_of(char out[YK_NAME_BYTES_MAX + 1], const struct yk_peers *peers,
+                       const struct yk_id *id);
+
 /* What an origin or an author's ID says about its program. */
 struct yk_origin_parts {
     const char *program;      /* "cli", "control" or "desk"; NULL: none of them */

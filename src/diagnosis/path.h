@@ -6,7 +6,7 @@
 #include "diagnosis/notes.h"
 #include "diagnosis/trouble.h"
 
-#define YK_PATH_CHECKS_MAX (23 + YK_NOTES_MAX)
+#define YK_PATH_CHECKS_MAX (25 + YK_NOTES_MAX)
 #define YK_CHECK_NEXT_MAX 512 /* bytes of a command to run next */
 enum yk_verdict {
     YK_CHECK_OK = 1,

@@ -2,6 +2,7 @@
 #include <assert.h>
 #include <stdio.h>
 
+#include "core/wire/report.h"
 #include "diagnosis/desk.h"
 #include "diagnosis/label.h"
 #include "diagnosis/path_walk.h"
@@ -30,6 +31,22 @@ static bool explain_no_keyboard(struct yk_walk *walk, const struct yk_peer *scre
                              desk->computer.text);
 }
 
+/* Of one of the two input nodes. Its evidence explains the first. */
+static void add_warnings(struct yk_walk *walk, const struct yk_peer *node)
+{
+    const yk_faults all = yk_faults_common(
+        node->faults, YK_FAULTS(YK_FAULT_INPUT_DISCARDED, YK_FAULT_POINTER_UNSUPPORTED));
+    const enum yk_fault first = yk_faults_next((yk_faults[]){all});
+    char text[YK_REPORT_DETAIL_MAX + 1];
+
+    if (first != YK_FAULT_NONE && node != walk->consumer) {
+        walk->checks->warnings = yk_faults_merge(walk->checks->warnings, all);
+        yk_walk_unchecked(walk, "warning", "", "%s: %s [%s]", node->entry.id.text,
+                          yk_plain(text, sizeof text, yk_peer_text(node).evidence),
+                          yk_fault_info(first)->code);
+    }
+}
+
 bool yk_walk_desk(struct yk_walk *walk)
 {
     const struct yk_peer *screen =
@@ -39,6 +56,12 @@ bool yk_walk_desk(struct yk_walk *walk)
     char next[YK_CHECK_NEXT_MAX];
     char label[YK_LABEL_MAX];
 
+    if (desk.state != YK_DESK_NONE && desk.state != YK_DESK_FAULT) {
+        add_warnings(walk, desk.input);
+    }
+    if (desk.state == YK_DESK_CONNECTED) {
+        add_warnings(walk, desk.port);
+    }
     switch (desk.state) {
     case YK_DESK_NONE:
         break;

@@ -100,6 +100,7 @@ struct yk_driver_traits {
     bool is_on_fallback;     /* the player has been given the media of `stand_by` */
     yk_faults faults;        /* that do not affect the route, and so are in no report */
     bool lacks_tv;     /* it knows that none is connected; `traits.tv` describes one that is */
+    bool is_computer;  /* desks type into this host, so the shell adds `traits.wake` */
     uint32_t uptime_s; /* of its device; UINT32_MAX: the device does not tell */
     yk_time uptime_at; /* when that was read (uv_hrtime); 0: never */
 };
@@ -109,6 +110,7 @@ struct yk_presentation {
     uint8_t volume;  /* 0 to 100 */
     bool has_volume; /* like `has_rotate` */
     bool is_muted, is_blank, has_captions;
+    bool is_dark;        /* the video is hidden, but not the texts */
     uint16_t rotate;     /* degrees clockwise */
     bool has_rotate;     /* `rotate` was set, and is not just the default */
     struct yk_tile tile; /* the one in force; zeroed: the whole picture */
@@ -177,7 +179,7 @@ struct yk_driver_ops {
     /* Returns the number of computers on the desk's list, which may be 0, and their IDs. These are
      * valid from `parse` to `free`. */
     size_t (*computers)(void *self, const struct yk_id **ids);
-    /* `port` is the node ID for HOLD and OPEN, and otherwise ignored. A port that loses the input
+    /* `port` is the ID of the selected computer's port, or "". A port that loses the input
      * has all keys released. Repeating a call changes nothing. Calls nothing in `env`. */
     void (*gate_input)(void *self, enum yk_input_gate gate, const char *port);
     /* Called before a stop, while the node still announces and receives, until it returns true.

@@ -8,6 +8,7 @@
 #define YK_INPUT_SUFFIX_SIZE (sizeof YK_INPUT_SUFFIX - 1)
 /* Bytes of the ID of a desk or a computer. */
 #define YK_DESK_ID_MAX (YK_ID_MAX - YK_INPUT_SUFFIX_SIZE)
+#define YK_DESK_DIGITS 9 /* the hotkey selects the first computers by number */
 
 /* A desk's requests come from this prefix, the ID of its screen, and a random suffix. */
 #define YK_DESK_ORIGIN "desk-"

@@ -37,6 +37,9 @@ static void write_output(struct yk_json_writer *writer, const struct yk_screen_o
     if (output->has_captions) {
         write_number(writer, "captions", 1);
     }
+    if (output->is_dark) {
+        write_number(writer, "dark", 1);
+    }
     write_number(writer, "mute", output->is_muted);
     write_text(writer, "order", orders[YK_SCREEN_OUTPUT]);
     write_number(writer, "rotate", output->rotate);
@@ -188,6 +191,7 @@ static bool read_output(struct yk_screen_output *output, const struct yk_json *j
     *output = (struct yk_screen_output){.volume = (uint8_t)volume,
                                         .is_muted = read_number(json, "mute") != 0,
                                         .is_blank = read_number(json, "blank") != 0,
+                                        .is_dark = read_number(json, "dark") != 0,
                                         .has_captions = read_number(json, "captions") != 0,
                                         .rotate = (uint16_t)rotate};
     return volume <= YK_SCREEN_VOLUME_MAX && rotate < 360 && rotate % 90 == 0;

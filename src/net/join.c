@@ -7,7 +7,22 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/link_info.h"
 #include "service/log.h"
+
+static struct yk_mac mac_of(int ifindex)
+{
+    union yk_link_info info;
+    const struct rtattr *address = yk_link_info_read(&info, (unsigned)ifindex)
+                                       ? yk_link_info_find(&info, NULL, IFLA_ADDRESS)
+                                       : NULL;
+    struct yk_mac mac = {0};
+
+    if (address != NULL && RTA_PAYLOAD(address) == sizeof mac) {
+        memcpy(&mac, RTA_DATA(address), sizeof mac);
+    }
+    return mac;
+}
 
 static void log_change(struct yk_join *join, enum yk_log_level level, const char *text)
 {
@@ -61,6 +76,7 @@ static bool join_now(struct yk_join *join, struct yk_refusal *why)
                          join->interface, strerror(errno));
     }
     join->prefix = (uint8_t)yk_interface_prefix(socket->joined_address);
+    join->mac = mac_of(socket->joined_ifindex);
     if (socket->joined_ifindex != was_ifindex) {
         /* The interface was created again under its old name: log the change. */
         join->logged[0] = 0;

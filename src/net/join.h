@@ -5,6 +5,7 @@
 
 #include <net/if.h>
 
+#include "core/wire/mac.h"
 #include "net/socket.h"
 #include "net/watch.h"
 
@@ -30,6 +31,7 @@ struct yk_join {
     /* The kernel chose the loopback interface: only this host can be reached. */
     bool is_loopback;
     uint8_t prefix;              /* of the socket's joined_address */
+    struct yk_mac mac;           /* of that interface; none unless it has six bytes */
     char logged[YK_REFUSAL_MAX]; /* the last line logged */
     /* Why the group is not joined or not reachable; "" without a problem. */
     char problem[YK_REFUSAL_MAX];

@@ -27,8 +27,9 @@
 #include "screen/window.h"
 
 #define FACTS_PERIOD YK_SECOND
-#define STILL_MS 1000     /* without a new picture: it stands still */
-#define STILL_MAX_MS 4000 /* the same while there is a second sender: it gets a chance */
+#define STILL_MS 1000            /* without a new picture: it stands still */
+#define STILL_MAX_MS 4000        /* the same while there is a second sender: it gets a chance */
+#define DARK_DELAY (200 * YK_MS) /* a faster switch does not flash black */
 #define LONG_FRAME_MS 500
 #define LONG_FRAME_MAX_MS 12000
 
@@ -49,6 +50,7 @@ struct player {
     struct yk_hotplug hotplug;
     enum yk_frame_state frame;
     bool is_blank;
+    yk_time dark_at;   /* 0: the agent does not want the video hidden */
     bool is_unplugged; /* there is no TV, and so no mpv */
 };
 
@@ -90,6 +92,9 @@ static void set_output(struct player *player, const struct yk_screen_output *out
     yk_picture_set_output(&player->picture, output);
     player->picture.view.has_captions = output->has_captions;
     player->is_blank = output->is_blank;
+    if (output->is_dark != (player->dark_at != 0)) {
+        player->dark_at = output->is_dark ? yk_now() + DARK_DELAY : 0;
+    }
     if (player->picture.overlay.cover != YK_COVER_IDLE) {
         yk_overlay_set_cover(&player->picture.overlay,
                              output->is_blank ? YK_COVER_BLANK : YK_COVER_NONE);
@@ -301,7 +306,7 @@ static void save_output(struct player *player, const struct yk_screen_facts *fac
                                                                                : YK_COVER_NONE);
 }
 
-static void hide_stale_frame(struct player *player, const struct yk_screen_facts *facts, yk_time at)
+static void check_frame(struct player *player, const struct yk_screen_facts *facts, yk_time at)
 {
     struct yk_picture *picture = &player->picture;
 
@@ -310,7 +315,13 @@ static void hide_stale_frame(struct player *player, const struct yk_screen_facts
     } else if (picture->is_seen) {
         player->frame = YK_FRAME_NONE;
     }
-    yk_overlay_set_stale(&picture->overlay, player->frame == YK_FRAME_STALE);
+}
+
+static void hide_video(struct player *player, yk_time at)
+{
+    const bool is_dark = player->dark_at != 0 && at >= player->dark_at;
+
+    yk_overlay_set_stale(&player->picture.overlay, is_dark || player->frame == YK_FRAME_STALE);
 }
 
 /* ---- the loop */
@@ -368,6 +379,7 @@ static bool turn(struct player *player, yk_time until)
     yk_time now = yk_now();
 
     until = deadline < until ? deadline : until;
+    until = now < player->dark_at && player->dark_at < until ? player->dark_at : until;
     poll(ready, sizeof ready / sizeof *ready, until > now ? (int)((until - now) / YK_MS) + 1 : 0);
     if (ready[2].revents != 0) {
         yk_feed_receive(&player->feed, player->stream);
@@ -390,6 +402,7 @@ static int go_on(struct player *player)
 
         player->picture.reports = (struct yk_picture_reports){0};
         if (at < due && !must_report) {
+            hide_video(player, at);
             continue;
         }
         due = at + YK_PLAYER_HEARTBEAT;
@@ -398,7 +411,8 @@ static int go_on(struct player *player)
         report(player, &facts, at);
         try_other_sender(player, &facts, at);
         save_output(player, &facts, at);
-        hide_stale_frame(player, &facts, at);
+        check_frame(player, &facts, at);
+        hide_video(player, at);
         if (!yk_picture_tick(&player->picture, at)) {
             return yk_restart_after_hang(player->control, &player->picture);
         }

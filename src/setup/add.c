@@ -8,6 +8,7 @@
 #include "command/result.h"
 #include "config/guard.h"
 #include "diagnosis/decoding.h"
+#include "drivers/input/devices.h"
 #include "setup/address.h"
 #include "setup/adopt.h"
 #include "setup/await.h"
@@ -22,6 +23,7 @@
 #include "setup/usb_host.h"
 
 #define FILE_TEXT_MAX (2 * YK_PATH_MAX)
+#define ALLOW_ENCODER "xhost +si:localuser:yoke"
 
 struct new_node {
     struct yk_draft draft;
@@ -188,6 +190,12 @@ static bool plan_video(struct adding *adding, struct yk_refusal *why)
 /* Comes before the agent starts, because this terminal may then lose its keyboard. */
 static void warn_of_desk(const struct adding *adding)
 {
+    const struct yk_input_inventory found =
+        yk_input_devices_survey(&(struct yk_input_desk_settings){0});
+
+    if (found.pointers[0] != '\0') {
+        yk_print_error("warning: %s", found.pointers);
+    }
     yk_desk_warn_unknown(&adding->node.draft, &adding->context->observer->site.peers);
     yk_print_error("warning: the desk takes over all keyboards and mice of this host; to get them "
                    "back, run \"yoke remove %s\" over SSH",
@@ -270,6 +278,19 @@ static const char *find_partner(const struct adding *adding)
         }
     }
     return NULL;
+}
+
+/* Only printed: it is the user's choice. LightDM shows no login screen if its script fails. */
+static void print_login_step(void)
+{
+    static const char step[] = "    %s: mkdir -p %s && (echo '%s'; echo '%s') >%s/50-yoke.conf";
+    const char *lightdm = "/etc/lightdm/lightdm.conf.d", *sddm = "/etc/sddm.conf.d";
+
+    yk_print(stdout, "optional, to show the login screen too, run one of these and reboot; without "
+                     "encryption, others on the network can watch it");
+    yk_print(stdout, step, "LightDM", lightdm, "[Seat:*]",
+             "display-setup-script=sh -c \"" ALLOW_ENCODER " || true\"", lightdm);
+    yk_print(stdout, step, "SDDM", sddm, "[X11]", "DisplayCommand=/usr/bin/" ALLOW_ENCODER, sddm);
 }
 
 static void print_next(const struct adding *adding)
@@ -359,6 +380,9 @@ static int finish(struct adding *adding)
         print_next_without_service(&adding->node.draft);
     } else if (adding->pairing.producer.size == 0) {
         print_next(adding);
+    }
+    if (adding->video.draft.source != NULL && adding->video.draft.source->needs_display) {
+        print_login_step();
     }
     return yk_placements_save_room(&adding->room) && works ? YK_EXIT_OK : YK_EXIT_NOT_YET;
 }

@@ -308,8 +308,8 @@ static bool write_record(const char *path, const char *text, struct yk_refusal *
 /* With the files that its agent has made beside it. */
 static bool remove_state(const char *state, struct yk_refusal *why)
 {
-    static const char *const endings[] = {YK_IDENTITY_SUFFIX, ".usbip", ".settings",
-                                          ".display",         ".lock",  ""};
+    static const char *const endings[] = {
+        YK_IDENTITY_SUFFIX, ".usbip", ".settings", ".display", ".wake", ".lock", ""};
     char path[YK_PATH_MAX + sizeof ".settings"];
     bool good = true;
 

@@ -74,6 +74,10 @@ void yk_agent_desk_update(struct yk_agent_node *node)
         return;
     }
     yk_node_view(node->core, &view);
+    for (size_t i = 0; i < node->desk->state.computer_count; i++) {
+        yk_desk_wake_learn(&node->wake, &node->agent->loop, view.peers,
+                           &node->desk->state.computers[i]);
+    }
     if (may_switch(node, &view)) {
         const yk_time now = uv_hrtime();
 
@@ -103,6 +107,7 @@ void yk_agent_desk_hotkey(void *owner, unsigned number)
     }
     if (refusal == NULL) {
         yk_log_from(&node->log, YK_LOG_INFO, "hotkey: selected %s", state->target.text);
+        yk_desk_wake_send(&node->wake, &node->agent->group.socket, view.peers, &state->target);
     } else {
         yk_log_from(&node->log, YK_LOG_WARNING, "hotkey ignored: %s; see yoke list", refusal);
     }
@@ -136,6 +141,7 @@ bool yk_agent_desk_open(struct yk_agent_node *node, struct yk_refusal *why)
         config->driver->computers(config->driver_self, &desk->state.computers);
     desk->state.requests.peers = view.peers;
     desk->state.requests.intents = view.intents;
+    yk_desk_wake_open(&node->wake, config->state_file, &node->log);
     uv_timer_init(&node->agent->loop, &desk->timer);
     desk->timer.data = node;
     return true;

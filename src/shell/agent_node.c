@@ -146,5 +146,6 @@ void yk_agent_node_free(struct yk_agent_node *node)
 {
     yk_reload_fini(&node->reload);
     free(node->desk);
+    json_decref(node->wake.macs);
     munmap(node, node->size);
 }

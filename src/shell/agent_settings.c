@@ -60,7 +60,8 @@ static bool is_same_output(const struct yk_presentation *a, const struct yk_pres
            a->is_blank == b->is_blank && a->rotate == b->rotate && a->has_rotate == b->has_rotate &&
            yk_tile_equal(a->tile, b->tile) && a->bezel.width == b->bezel.width &&
            a->bezel.height == b->bezel.height && a->has_bezel == b->has_bezel &&
-           a->has_captions == b->has_captions && yk_mode_equal(a->mode, b->mode);
+           a->has_captions == b->has_captions && a->is_dark == b->is_dark &&
+           yk_mode_equal(a->mode, b->mode);
 }
 
 static void set_output(struct yk_agent_node *node, const struct yk_settings *in_effect,
@@ -72,6 +73,7 @@ static void set_output(struct yk_agent_node *node, const struct yk_settings *in_
         .has_volume = yk_setting_in(in_effect->has_value, YK_SETTING_VOLUME),
         .is_muted = in_effect->mute,
         .has_captions = in_effect->captions,
+        .is_dark = node->words.is_dark,
         .rotate = in_effect->rotate,
         .has_rotate = yk_setting_in(in_effect->has_value, YK_SETTING_ROTATE),
         .tile = node->settings.wall.tile,
@@ -182,6 +184,7 @@ static void collect_traits(struct yk_agent_node *node, const struct yk_settings 
     now.traits.address = own_address(&node->agent->group);
     now.traits.mac = node->identity.checker.record.device.mac;
     now.traits.mac_found = node->identity.checker.found;
+    now.traits.wake = now.is_computer ? node->agent->group.join.mac : (struct yk_mac){0};
     node->words.has_fallback = now.has_fallback;
     if (now.is_on_fallback) {
         now.traits.showing = in_effect->fallback;
@@ -227,6 +230,7 @@ bool yk_agent_settings_apply(struct yk_agent_node *node)
     if (!yk_driver_host_is_switching(&node->host)) { /* or it would crop the old stream */
         update_tile(node, &view);
     }
+    yk_words_follow_picture(&node->words, &view);
     set_output(node, view.settings, false);
     show_message(node, &view);
     stand_by(node, &view);

@@ -78,13 +78,18 @@ static void write_trouble(struct yk_agent_node *node, const struct yk_node_view 
 {
     static struct yk_path_checks checks; /* too large for the stack */
     const struct yk_peer *producer = yk_peers_find(view->peers, &view->pairing->producer);
-    char name[YK_NAME_BYTES_MAX + 1] = "", text[YK_NOTICE_MAX];
+    char name[YK_NAME_BYTES_MAX + 1], cause[YK_REPORT_DETAIL_MAX + 1];
+    char text[YK_NOTICE_MAX + sizeof cause];
 
     check_path(node, &checks);
-    if (producer != NULL) {
-        yk_plain(name, sizeof name, yk_peer_text(producer).name);
+    yk_path_notice(text, &checks, yk_name_of(name, view->peers, &view->pairing->producer));
+    /* At a desk, "Input failed" would seem to be about the keyboard, and the user can act on the cause. */
+    if (node->words.is_desk && checks.verdict.fault == YK_FAULT_INPUT_FAILED && producer != NULL) {
+        snprintf(text, sizeof text, "%s: No picture" YK_SCREEN_SMALL_PRINT "%s", name,
+                 producer->traits.is_private
+                     ? yk_plain(cause, sizeof cause, yk_peer_text(producer).err)
+                     : yk_fault_info(YK_FAULT_INPUT_FAILED)->detail);
     }
-    yk_path_notice(text, &checks, name[0] != '\0' ? name : view->pairing->producer.text);
     say(node, text);
 }
 
@@ -102,8 +107,7 @@ static void write_name(struct yk_agent_node *node, const char *name)
     }
 }
 
-static void keyboard_notice(char out[YK_DESK_NOTICE_MAX], struct yk_words *words,
-                            const struct yk_node_view *view)
+static struct yk_desk own_desk(const struct yk_node_view *view)
 {
     const struct yk_peer self = {.entry.id = view->options->id,
                                  .presence = YK_PRESENCE_LIVE,
@@ -111,29 +115,31 @@ static void keyboard_notice(char out[YK_DESK_NOTICE_MAX], struct yk_words *words
                                  .kind = view->options->kind,
                                  .traits = *view->traits,
                                  .pairing = *view->pairing};
-    const struct yk_desk desk = yk_desk_of(view->peers, &self);
 
-    yk_desk_notice(out, view->peers, &desk);
-    words->has_keyboard_notice = out[0] != '\0';
-    words->is_watching = desk.state == YK_DESK_WATCHING;
+    return yk_desk_of(view->peers, &self);
 }
 
 static void write_words(struct yk_agent_node *node)
 {
     char notice[YK_DESK_NOTICE_MAX], text[YK_SCREEN_TEXT_MAX + 1];
     struct yk_node_view view;
+    struct yk_desk desk;
     enum yk_topic topic;
     const char *name;
 
     yk_node_view(node->core, &view);
-    keyboard_notice(notice, &node->words, &view);
+    desk = own_desk(&view);
+    yk_desk_notice(notice, view.peers, &desk);
+    node->words.is_desk = desk.state != YK_DESK_NONE;
+    node->words.has_keyboard_notice = notice[0] != '\0';
+    node->words.is_watching = desk.state == YK_DESK_WATCHING;
     topic = yk_words_choose(&node->words, &view, uv_hrtime());
     name = view.settings->name[0] != '\0' ? view.settings->name : node->reload.name;
 
     bool shows_web_ui = is_web_ui_due(&node->words, topic);
 
     if (topic == node->words.topic && shows_web_ui == node->words.shows_web_ui &&
-        topic != YK_TOPIC_TROUBLE && topic != YK_TOPIC_KEYBOARD &&
+        (topic == YK_TOPIC_NOTHING || topic == YK_TOPIC_NAME) &&
         node->words.name_stamp == view.settings->stamps[YK_SETTING_NAME] &&
         (topic != YK_TOPIC_NAME || node->words.is_identified)) {
         return; /* the driver has it */
@@ -155,8 +161,13 @@ static void write_words(struct yk_agent_node *node)
         snprintf(text, sizeof text, YK_SCREEN_SMALL_PRINT "%s", notice);
         yk_driver_host_say(&node->host, text, false);
         break;
+    case YK_TOPIC_SWITCHING:
+        say(node, yk_name_of(text, view.peers, &view.pairing->producer));
+        break;
     case YK_TOPIC_NO_SOURCE:
-        snprintf(text, sizeof text, "%s\nNo source", name);
+        if (!yk_desk_guide(text, sizeof text, view.peers, &desk)) {
+            snprintf(text, sizeof text, "%s\nNo source", name);
+        }
         say(node, text);
         break;
     }

@@ -6,7 +6,8 @@
 
 #include "core/node/node.h"
 
-#define YK_WORDS_DELAY (3 * YK_SECOND) /* without a picture, until the screen says why */
+#define YK_WORDS_DELAY (3 * YK_SECOND)    /* without a picture, until the screen says why */
+#define YK_WORDS_DARK_DELAY (400 * YK_MS) /* a faster switch of a desk needs no text */
 
 #define YK_WORDS_CHANGE_TIME (60 * YK_SECOND) /* for a new address of the web UI */
 #define YK_WORDS_WEB_UI_MAX 160
@@ -16,14 +17,18 @@ enum yk_topic {
     YK_TOPIC_NAME,        /* in large letters */
     YK_TOPIC_TROUBLE,
     YK_TOPIC_NO_SOURCE,
-    YK_TOPIC_KEYBOARD /* why a desk cannot type, in small type at the picture's edge */
+    YK_TOPIC_SWITCHING, /* the computer that a desk waits for */
+    YK_TOPIC_KEYBOARD   /* why a desk cannot type, in small type at the picture's edge */
 };
 
 struct yk_words {
-    bool has_player;                  /* other drivers show only YK_TOPIC_NAME, if anything */
-    bool is_quiet;                    /* only YK_TOPIC_NAME is wanted (driver.words) */
-    bool has_logo;                    /* it stands for YK_TOPIC_NO_SOURCE (driver.logo) */
-    bool has_fallback;                /* it comes in place of YK_TOPIC_TROUBLE */
+    bool has_player;   /* other drivers show only YK_TOPIC_NAME, if anything */
+    bool is_quiet;     /* only YK_TOPIC_NAME is wanted (driver.words) */
+    bool has_logo;     /* it stands for YK_TOPIC_NO_SOURCE (driver.logo) */
+    bool has_fallback; /* it comes in place of YK_TOPIC_TROUBLE */
+    bool is_desk;
+    bool is_dark;            /* the last picture is of a computer that no longer has the keyboard */
+    struct yk_version shown; /* of the last pairing that had a picture */
     bool has_keyboard_notice;         /* there is a text for YK_TOPIC_KEYBOARD */
     bool is_watching;                 /* that text is shown without delay */
     yk_time notice_since;             /* of any other such text; 0: there is none */
@@ -43,5 +48,7 @@ void yk_words_init(struct yk_words *words, const json_t *driver);
 /* Takes note of the line that says where the web UI is. True if it goes with the topic now. */
 bool yk_words_add_web_ui(struct yk_words *words, enum yk_topic topic, const char *line,
                          yk_time now);
+/* Sets `is_dark`. Call this after each change of the node. */
+void yk_words_follow_picture(struct yk_words *words, const struct yk_node_view *view);
 /* Chooses the topic. Call this at least once a second. */
 enum yk_topic yk_words_choose(struct yk_words *words, const struct yk_node_view *view, yk_time now);

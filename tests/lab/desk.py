@@ -70,6 +70,7 @@ def test_text_arrives_whole_on_both_sides_of_the_hotkey(building: Building) -> N
             after.input.expect("after")
             desk.wait_shows(after)
         desk.hotkey(9)  # not on the list
+        linux.input.expect(name_of(97) + name_of(10))
         desk.check_types_at(linux)
 
         for before, after in ((linux, board), (board, linux)):

@@ -118,8 +118,12 @@ def test_a_computer_that_does_not_poll_gets_no_old_keys(building: Building) -> N
         monitor = guest.spawn("usbmon", "cat /sys/kernel/debug/usb/usbmon/0u")
 
         set_polling(board, "1", False)  # like firmware
+        board.warnings.add("input-discarded")
+        desk.guest.button("left", True)
+        desk.guest.button("left", False)
         desk.guest.move(1000, 0)
         desk.check_types_at(board, "a")
+        wait_fault(board.port, "input-discarded")
 
         set_polling(board, "0", False)
         set_attribute(board, f"{GADGET}/power/control", "auto")

@@ -37,6 +37,7 @@ class Computer:
                                     log_level="info")
         self.port = building.node(guest, f"{self.id}-input", "consumer", {"type": "input", "output": output},
                                   log_level=log_level)
+        self.warnings: set[str] = set()  # that a test has caused, and that last a minute
         self.start()
 
     def start(self) -> None:
@@ -86,7 +87,7 @@ class Desk:
     def wait_has(self, computer: Computer) -> None:
         self.wait_shows(computer)
         computer.port.wait_me(f"receives from {self.id}", lambda me: (
-            me["pairing"]["producer"], me["state"], me["faults"]) == (self.input.id, "active", []))
+            me["pairing"]["producer"], me["state"], set(me["faults"]) - computer.warnings) == (self.input.id, "active", set()))
         computer.input.wait_devices(2)
 
     def select(self, computer: Computer) -> None:

@@ -1,13 +1,15 @@
 """A desk's switching, with real agents. Keyboards are FIFOs, and ports have the null driver: tests/lab delivers keys."""
 
+import json
 import os
 import signal
+import socket
 import struct
 import time
 
 import agent
 import case
-from lab import BUILD, Lab, wait_for
+from lab import BUILD, DEADLINE_S, Lab, wait_for
 from snoop_check import keeps_all, started
 
 EV_KEY, RIGHT_CTRL = 1, 97
@@ -26,11 +28,11 @@ class Desk:
         self.screen = case.decoder(lab, name)
         self.input = agent.Agent(self.screen.host, f"{name}-input", "producer", "usb", driver=driver).start(env=ENV)
 
-    def press(self, *keys: str) -> None:
+    def press(self, *keys: str, ports: tuple[str, ...] = ("pc-1-input", "pc-2-input")) -> None:
         """Presses these keys while the hotkey is held."""
         self.input.wait_state("active")
         case.wait_both(self.input, self.screen)
-        for port in ("pc-1-input", "pc-2-input"):
+        for port in ports:
             self.input.wait_hears(port)
         never_stale = int(time.clock_gettime(time.CLOCK_BOOTTIME)) + 3600
         changes = [(RIGHT_CTRL, 1), *((KEYS[key], down) for key in keys for down in (1, 0)), (RIGHT_CTRL, 0)]
@@ -100,6 +102,22 @@ def test_the_hotkey_works_with_a_new_site_key(lab: Lab) -> None:
     desk.press("2")
     desk.wait_has(two)
     one.wait_state("idle")
+
+
+def test_the_hotkey_wakes_a_computer_that_was_last_heard_before_a_restart(lab: Lab) -> None:
+    source = case.encoder(lab, "pc-1")
+    port = agent.Agent(source.host, "pc-1-input", "consumer", "usb", driver={"type": "input"}).start(env=ENV)
+    mac = json.loads(source.host.run(["ip", "-j", "link", "show", "eth0"]))[0]["address"]
+    desk = Desk(lab, "desk")
+    wait_for("the saved address", lambda: any(lab.agent_dir.rglob("*.wake")))
+    for node in (port, source, desk.input):
+        node.stop()
+    desk.input.start(env=ENV)
+    with source.host.entered(), socket.socket(type=socket.SOCK_DGRAM) as card:
+        card.bind(("", 9))
+        card.settimeout(DEADLINE_S)
+        desk.press("1", ports=())
+        case.equal(card.recv(200), b"\xff" * 6 + bytes.fromhex(mac.replace(":", "")) * 16, "the magic packet")
 
 
 def test_why_names_a_stopped_input_node(lab: Lab) -> None:

@@ -147,6 +147,7 @@ def test_a_computers_output_suits_its_picture(lab: Lab) -> None:
         script = exits(host.run(f"add computer pc --dry-run {words}"), 0, words).out
         true(f'"output": "{output}"' in script and f"/{output}.conf" in script, script)
         equal('"encrypt": true' in script, is_encrypted, f"encryption with {words}")
+        equal('"max_pixels": 8294400' in script, words in ("", "--from capture:/dev/null"), f"its own size with {words}")
     refused(host.run("add computer tv"), 73, "not a video source")
 
     host.neighbor("rack").node("tx", "producer", media={"n": 1}).commission().start()
@@ -154,6 +155,12 @@ def test_a_computers_output_suits_its_picture(lab: Lab) -> None:
     exits(host.run("add computer tx --no-service"), 0, "a source on another host")
     equal((host.config("tx-input")["driver"]["output"], (host.etc / "tx.json").exists()), ("gadget", False), "what is added")
     exits(host.run("remove tx"), 0, "remove")
+    added = exits(host.run("add computer pc --size 640x360 --no-service"), 0, "a desktop").out
+    true("lightdm.conf.d" in added and "sddm.conf.d" in added, added)
+    for words, pixels in (("--frame-rate 10", None), ("--reset size", 3840 * 2160), ("--from test", None)):
+        exits(host.run(f"change pc {words} --no-service"), 0, words)
+        equal(host.config("pc")["driver"].get("max_pixels"), pixels, f"max_pixels after {words}")
+    exits(host.run("remove pc"), 0, "remove")
     shutil.rmtree(host.controller)
     refused(host.run("add computer pc --from test"), 78, "no USB device controller")
     equal(host.files(), before, "the files")

@@ -89,7 +89,7 @@ static void drop(struct yk_ann *ann, enum optional what)
     } else if (what == DEVICE) {
         ann->traits.device[0] = '\0';
         ann->traits.preview_port = 0;
-        ann->traits.mac = ann->traits.mac_found = (struct yk_mac){0};
+        ann->traits.mac = ann->traits.mac_found = ann->traits.wake = (struct yk_mac){0};
     } else if (what == DISPLAY) {
         ann->traits.display = YK_DISPLAY_NONE;
         ann->traits.is_applying = ann->traits.has_volume = false;

@@ -34,6 +34,7 @@ enum ann {
     ANN_STATE,
     ANN_TV,
     ANN_VOLUME,
+    ANN_WAKE,
     ANN_WARNINGS,
     ANN_COUNT
 };
@@ -50,7 +51,7 @@ static const char *const ann_names[] = {"address",   "alias",
                                         "settings",  "settings_partial",
                                         "showing",   "state",
                                         "tv",        "volume",
-                                        "warnings"};
+                                        "wake",      "warnings"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -353,6 +354,7 @@ static void read_traits(const struct yk_decoder *decoder, const size_t members[A
     yk_traits_set_device(traits, word(decoder, members[ANN_DEVICE]));
     traits->mac = yk_mac_parse(word(decoder, members[ANN_MAC]));
     traits->mac_found = yk_mac_parse(word(decoder, members[ANN_MAC_FOUND]));
+    traits->wake = yk_mac_parse(word(decoder, members[ANN_WAKE]));
     yk_id_parse(&traits->showing, word(decoder, members[ANN_SHOWING]));
     if (members[ANN_TV] != 0) {
         yk_tv_read(&decoder->json, members[ANN_TV], &traits->tv);

@@ -166,6 +166,7 @@ void yk_ann_write(struct yk_json_writer *writer, const struct yk_ann *ann)
         yk_json_key(writer, "volume");
         yk_json_unsigned(writer, ann->traits.volume);
     }
+    write_mac(writer, "wake", ann->traits.wake);
     if (ann->has_faults && yk_faults_any(warnings)) {
         yk_faults_write(writer, "warnings", warnings);
     }

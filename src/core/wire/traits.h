@@ -48,6 +48,7 @@ struct yk_traits {
     char device[YK_DEVICE_MAX + 1];
     struct yk_mac mac;       /* of the node's own appliance */
     struct yk_mac mac_found; /* of another device that answers at its address */
+    struct yk_mac wake;      /* of its host, which a desk may wake (Wake-on-LAN) */
     struct yk_tv tv;
 };
 

@@ -271,6 +271,7 @@ static void set_output(void *context, const struct yk_presentation *output)
                               (struct yk_screen_output){.volume = output->volume,
                                                         .is_muted = output->is_muted,
                                                         .is_blank = output->is_blank,
+                                                        .is_dark = output->is_dark,
                                                         .has_captions = output->has_captions,
                                                         .rotate = output->rotate});
     yk_igmp_screen_set_mode(self->screen, output->mode);

@@ -45,7 +45,12 @@ static enum yk_fault output_failure(const struct computer *self)
 static void report_as(const struct computer *self, enum yk_report status, enum yk_fault fault,
                       const char *detail)
 {
-    self->env.report(self->env.host, self->generation, status, YK_FAULTS(fault), detail);
+    const struct yk_input_loss loss = yk_input_output_status(self->output)->loss;
+    const bool has_loss = self->is_attached && yk_input_loss_is_recent(loss, yk_input_now());
+
+    self->env.report(self->env.host, self->generation, status,
+                     YK_FAULTS(fault, has_loss ? YK_FAULT_INPUT_DISCARDED : YK_FAULT_NONE),
+                     has_loss && fault == YK_FAULT_NONE ? loss.text : detail);
 }
 
 static void report_link(const struct computer *self, enum yk_report status, enum yk_fault fault,
@@ -337,6 +342,13 @@ static void *parse(json_t *config, const struct yk_driver_facts *site, struct yk
     return self;
 }
 
+static void describe(void *context, struct yk_driver_traits *out)
+{
+    const struct computer *self = context;
+
+    out->is_computer = self->settings.kind == YK_INPUT_UINPUT;
+}
+
 static bool needs_key(void *context)
 {
     (void)context;
@@ -365,6 +377,7 @@ const struct yk_driver_ops yk_driver_input_computer = {
     .attach = attach,
     .detach = detach,
     .poll = poll_driver,
+    .describe = describe,
     .close = close_driver,
     .free = free,
 };

@@ -12,9 +12,10 @@
 #include "drivers/input/input.h"
 #include "drivers/input/sender.h"
 #include "drivers/link/link_listener.h"
+#include "media/desk_id.h"
 
-#define LONGEST_MEDIA "{\"host\":\"255.255.255.255\",\"input_port\":65535}"
-#define WARNING_TIME (60 * YK_SECOND)
+#define LIST_MAX 256 /* bytes of announced computers; this much fits beside any ID and name */
+#define MEDIA_MAX (LIST_MAX + 128)
 
 /* The owner of a port's channel. */
 struct peer {
@@ -27,7 +28,8 @@ struct desk {
     struct yk_driver_env env;
     uint64_t generation;
     bool is_attached;
-    char media[sizeof LONGEST_MEDIA]; /* as announced */
+    char media[MEDIA_MAX]; /* as announced */
+    char longest_media[MEDIA_MAX];
     struct yk_input_devices devices;
     struct yk_hotkey hotkey;
     struct yk_input_sender sender;
@@ -57,9 +59,7 @@ static void on_hotkey(void *owner, unsigned number)
 {
     struct desk *self = owner;
 
-    if (number <= self->settings.computer_count) {
-        self->env.hotkey(self->env.host, number);
-    }
+    self->env.hotkey(self->env.host, number);
 }
 
 static void on_motion(void *owner, const int16_t motion[YK_INPUT_AXES])
@@ -76,7 +76,9 @@ static void on_discarded(void *owner)
 {
     struct desk *self = owner;
 
-    self->sender.discarded_at = yk_input_now();
+    self->sender.loss = (struct yk_input_loss){
+        yk_input_now(),
+        "keys were read too late, and discarded; check the load on the desk's host"};
 }
 
 static void update_leds(struct desk *self)
@@ -185,11 +187,28 @@ static void announce(struct desk *self, const char *media)
     }
 }
 
+/* The desk's screen shows the hotkey and the computers that have a digit. */
+static const char *write_media(char out[MEDIA_MAX], const struct yk_input_desk_settings *settings,
+                               const char *host)
+{
+    char list[LIST_MAX] = "";
+
+    for (size_t i = 0; i < settings->computer_count && i < YK_DESK_DIGITS &&
+                       strlen(list) + settings->computers[i].size + sizeof ",\"\"" <= sizeof list;
+         i++) {
+        yk_append(list, sizeof list, ",", "\"%s\"", settings->computers[i].text);
+    }
+    snprintf(out, MEDIA_MAX,
+             "{\"computers\":[%s],\"host\":\"%s\",\"hotkey\":\"%s\",\"input_port\":%u}", list, host,
+             settings->hotkey_name, settings->port);
+    return out;
+}
+
 /* Listens, and announces where. */
 static bool offer(struct desk *self, struct yk_refusal *why)
 {
     const struct yk_driver_facts *site = &self->env.site;
-    char host[INET_ADDRSTRLEN], media[sizeof LONGEST_MEDIA];
+    char host[INET_ADDRSTRLEN], media[MEDIA_MAX];
     struct in_addr address;
     int ifindex;
 
@@ -207,9 +226,24 @@ static bool offer(struct desk *self, struct yk_refusal *why)
             why, YK_EXIT_CONFIG,
             "the control interface has no address; check the network, or set driver.host");
     }
-    snprintf(media, sizeof media, "{\"host\":\"%s\",\"input_port\":%u}", host, self->settings.port);
-    announce(self, media);
+    announce(self, write_media(media, &self->settings, host));
     return true;
+}
+
+/* The detail is that of the first fault. */
+static void report_active(const struct desk *self, yk_time now)
+{
+    const struct yk_input_inventory *found = &self->devices.inventory;
+    const bool has_loss = yk_input_loss_is_recent(self->sender.loss, now);
+    const bool has_pointers = found->pointers[0] != '\0';
+
+    self->env.report(self->env.host, self->generation, YK_REPORT_ACTIVE,
+                     YK_FAULTS(found->fault, has_loss ? YK_FAULT_INPUT_DISCARDED : YK_FAULT_NONE,
+                               has_pointers ? YK_FAULT_POINTER_UNSUPPORTED : YK_FAULT_NONE),
+                     found->fault != YK_FAULT_NONE ? found->detail
+                     : has_loss                    ? self->sender.loss.text
+                     : has_pointers                ? found->pointers
+                                                   : found->detail);
 }
 
 static void poll_driver(void *context)
@@ -219,7 +253,6 @@ static void poll_driver(void *context)
     const struct yk_auth *auth = env->credentials(env->host).auth;
     yk_time now = yk_input_now();
     struct yk_refusal why;
-    yk_faults faults;
 
     for (size_t i = 0; i < YK_INPUT_PORTS_MAX; i++) {
         struct yk_input_port *port = &self->sender.ports[i];
@@ -243,12 +276,7 @@ static void poll_driver(void *context)
                     YK_FAULTS(YK_FAULT_INPUT_LINK_FAILED), why.text);
         return;
     }
-    faults = YK_FAULTS(self->devices.inventory.fault);
-    if (self->sender.discarded_at != 0 && now < self->sender.discarded_at + WARNING_TIME) {
-        yk_faults_add(&faults, YK_FAULT_INPUT_DISCARDED);
-    }
-    env->report(env->host, self->generation, YK_REPORT_ACTIVE, faults,
-                self->devices.inventory.detail);
+    report_active(self, now);
 }
 
 static void attach(void *context, uint64_t generation, struct yk_slice media)
@@ -298,6 +326,7 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
         .sink = {.owner = self, .key = on_key, .move = on_motion, .discarded = on_discarded}};
     self->hotkey =
         (struct yk_hotkey){.code = self->settings.computer_count > 0 ? self->settings.hotkey : 0,
+                           .count = (unsigned)self->settings.computer_count,
                            .owner = self,
                            .pass = on_passed_key,
                            .select = on_hotkey};
@@ -350,8 +379,9 @@ static bool check_media(void *context, struct yk_slice media, struct yk_refusal 
 
 static const char *longest_media(void *context)
 {
-    (void)context;
-    return LONGEST_MEDIA;
+    struct desk *self = context;
+
+    return write_media(self->longest_media, &self->settings, "255.255.255.255");
 }
 
 static bool needs_key(void *context)

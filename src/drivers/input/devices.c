@@ -44,21 +44,52 @@ static void note_error(struct yk_input_devices *devices, const char *path, int e
     }
 }
 
-static void count(struct yk_input_devices *devices, enum yk_evdev_kind kind)
+static void note_pointer(struct yk_input_devices *devices, const struct yk_evdev_info *info)
 {
-    devices->inventory.count++;
-    devices->inventory.keyboards += kind == YK_EVDEV_KEYBOARD ? 1 : 0;
+    char *text = devices->inventory.pointers;
+
+    if (info->has_absolute_pointer) {
+        yk_append(text, sizeof devices->inventory.pointers, ", ", "%s\"%s\"",
+                  text[0] == '\0' ? "use a mouse: a desk ignores the touchpad, touchscreen or pen "
+                                  : "",
+                  info->name);
+    }
 }
 
-static bool is_known(const struct yk_input_devices *devices, ino_t inode)
+static void count(struct yk_input_devices *devices, const struct yk_evdev_info *info)
 {
-    for (size_t i = 0; i < YK_INPUT_DEVICES_MAX; i++) {
+    devices->inventory.count++;
+    devices->inventory.keyboards += info->kind == YK_EVDEV_KEYBOARD ? 1 : 0;
+    note_pointer(devices, info);
+}
+
+/* Keys that are not part of a keyboard or mouse, such as the power button, stay with the host. */
+static bool is_wanted(const struct yk_input_devices *devices, const struct yk_evdev_info *info)
+{
+    for (size_t i = 0; info->kind == YK_EVDEV_KEYS && i < YK_INPUT_OPEN_MAX; i++) {
+        const struct yk_evdev *device = devices->slots[i].device;
+
+        if (device != NULL && info->parent[0] != '\0' &&
+            strcmp(device->info.parent, info->parent) == 0) {
+            return true;
+        }
+    }
+    return has_list(devices) || info->kind == YK_EVDEV_KEYBOARD || info->kind == YK_EVDEV_MOUSE;
+}
+
+/* True if the device need not be opened, because it is open or still unwanted. */
+static bool recall(struct yk_input_devices *devices, ino_t inode)
+{
+    for (size_t i = 0; i < YK_INPUT_OPEN_MAX; i++) {
         if (devices->slots[i].device != NULL && devices->slots[i].inode == inode) {
             return true;
         }
     }
     for (size_t i = 0; i < YK_INPUT_IGNORED_MAX; i++) {
-        if (devices->ignored[i] == inode) {
+        const struct yk_input_ignored *ignored = &devices->ignored[i];
+
+        if (ignored->inode == inode && !is_wanted(devices, &ignored->info)) {
+            note_pointer(devices, &ignored->info);
             return true;
         }
     }
@@ -67,9 +98,9 @@ static bool is_known(const struct yk_input_devices *devices, ino_t inode)
 
 /* True when the device now owns `fd`. */
 static bool grab(struct yk_input_devices *devices, const char *path, int fd, ino_t inode,
-                 enum yk_evdev_kind kind)
+                 const struct yk_evdev_info *info)
 {
-    struct yk_evdev *device = yk_evdev_open(devices->env->loop, fd, kind, &devices->sink);
+    struct yk_evdev *device = yk_evdev_open(devices->env->loop, fd, info, &devices->sink);
     size_t slot = 0;
 
     if (device == NULL) {
@@ -81,7 +112,7 @@ static bool grab(struct yk_input_devices *devices, const char *path, int fd, ino
     }
     devices->slots[slot].device = device;
     devices->slots[slot].inode = inode;
-    count(devices, kind);
+    count(devices, info);
     yk_evdev_set_leds(device, devices->leds);
     devices->env->log(devices->env->host, YK_LOG_INFO, "reading %s", path);
     return true;
@@ -90,10 +121,10 @@ static bool grab(struct yk_input_devices *devices, const char *path, int fd, ino
 static void examine(struct yk_input_devices *devices, const char *path)
 {
     struct stat file = {0};
-    enum yk_evdev_kind kind;
+    struct yk_evdev_info info;
     int fd;
 
-    if (stat(path, &file) == 0 && is_known(devices, file.st_ino)) {
+    if (stat(path, &file) == 0 && recall(devices, file.st_ino)) {
         return;
     }
     fd = open(path, O_RDWR | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
@@ -102,20 +133,22 @@ static void examine(struct yk_input_devices *devices, const char *path)
         return;
     }
     (void)fstat(fd, &file);
-    kind = yk_evdev_classify(fd);
-    if (!has_list(devices) && kind != YK_EVDEV_KEYBOARD && kind != YK_EVDEV_MOUSE) {
-        devices->ignored[devices->ignored_count++ % YK_INPUT_IGNORED_MAX] = file.st_ino;
-    } else if (kind == YK_EVDEV_INVALID || kind == YK_EVDEV_OURS) {
+    info = yk_evdev_examine(fd);
+    if (!is_wanted(devices, &info)) {
+        devices->ignored[devices->ignored_count++ % YK_INPUT_IGNORED_MAX] =
+            (struct yk_input_ignored){file.st_ino, info};
+        note_pointer(devices, &info);
+    } else if (info.kind == YK_EVDEV_INVALID || info.kind == YK_EVDEV_OURS) {
         note_fault(devices, YK_FAULT_KEYBOARD_FAILED, path,
-                   kind == YK_EVDEV_OURS ? "is yoke's own virtual device"
-                                         : "is not an event device",
+                   info.kind == YK_EVDEV_OURS ? "is yoke's own virtual device"
+                                              : "is not an event device",
                    "correct driver.devices");
-    } else if (devices->inventory.count == YK_INPUT_DEVICES_MAX) {
+    } else if (devices->inventory.count == YK_INPUT_OPEN_MAX) {
         note_fault(devices, YK_FAULT_KEYBOARD_FAILED, path, "too many input devices",
                    "unplug some, or set driver.devices");
     } else if (!devices->is_reading) {
-        count(devices, kind);
-    } else if (grab(devices, path, fd, file.st_ino, kind)) {
+        count(devices, &info);
+    } else if (grab(devices, path, fd, file.st_ino, &info)) {
         return;
     }
     close(fd);
@@ -180,31 +213,36 @@ static void watch_folder(struct yk_input_devices *devices)
 static void prune(struct yk_input_devices *devices)
 {
     devices->inventory = (struct yk_input_inventory){0};
-    for (size_t i = 0; i < YK_INPUT_DEVICES_MAX; i++) {
+    for (size_t i = 0; i < YK_INPUT_OPEN_MAX; i++) {
         struct yk_evdev *device = devices->slots[i].device;
 
         if (device != NULL && (device->is_gone || !devices->is_reading)) {
             devices->slots[i].device = NULL;
             yk_evdev_close(device);
         } else if (device != NULL) {
-            count(devices, device->kind);
+            count(devices, &device->info);
         }
     }
 }
 
 void yk_input_devices_scan(struct yk_input_devices *devices)
 {
+    size_t before;
+
     devices->is_reading = true;
     if (!has_list(devices)) {
         watch_folder(devices);
     }
-    prune(devices);
-    examine_all(devices);
+    do { /* a keyboard's media keys may be listed before it */
+        prune(devices);
+        before = devices->inventory.count;
+        examine_all(devices);
+    } while (devices->inventory.count > before);
 }
 
 void yk_input_devices_set_leds(struct yk_input_devices *devices, uint8_t leds)
 {
-    for (size_t i = 0; leds != devices->leds && i < YK_INPUT_DEVICES_MAX; i++) {
+    for (size_t i = 0; leds != devices->leds && i < YK_INPUT_OPEN_MAX; i++) {
         if (devices->slots[i].device != NULL) {
             yk_evdev_set_leds(devices->slots[i].device, leds);
         }

@@ -6,6 +6,7 @@
 #include "drivers/input/evdev.h"
 #include "drivers/input/settings.h"
 
+#define YK_INPUT_OPEN_MAX 48
 #define YK_INPUT_IGNORED_MAX 64
 
 /* "/dev/input"; tests replace it. */
@@ -15,6 +16,7 @@ struct yk_input_inventory {
     size_t count, keyboards;
     enum yk_fault fault; /* the first one found */
     char detail[YK_REPORT_DETAIL_MAX + 1];
+    char pointers[YK_REPORT_DETAIL_MAX + 1]; /* a warning about unsupported ones, or "" */
 };
 
 /* Zeroed, with the first three members set, it has no device open. */
@@ -26,9 +28,12 @@ struct yk_input_devices {
     struct {
         struct yk_evdev *device; /* NULL: free */
         ino_t inode;
-    } slots[YK_INPUT_DEVICES_MAX];
+    } slots[YK_INPUT_OPEN_MAX];
     /* Other devices are opened only once, because closing one blocks for milliseconds. */
-    ino_t ignored[YK_INPUT_IGNORED_MAX];
+    struct yk_input_ignored {
+        ino_t inode;
+        struct yk_evdev_info info;
+    } ignored[YK_INPUT_IGNORED_MAX];
     size_t ignored_count;
     uint8_t leds;
     bool is_reading; /* between a scan and a release */

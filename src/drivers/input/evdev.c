@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
@@ -21,28 +22,50 @@ static bool has(const struct bitmap *bitmap, unsigned bit)
     return (bitmap->words[bit / LONG_BIT] >> bit % LONG_BIT & 1) != 0;
 }
 
-enum yk_evdev_kind yk_evdev_classify(int fd)
+static enum yk_evdev_kind kind_of(const struct bitmap *keys, const struct bitmap *relative)
 {
-    struct bitmap keys = {0}, axes = {0};
-    struct input_id id = {0};
-    char phys[sizeof YK_INPUT_OUTPUT_PHYS] = "";
-
-    if (ioctl(fd, EVIOCGID, &id) < 0 || ioctl(fd, EVIOCGBIT(EV_KEY, sizeof keys), &keys) < 0 ||
-        ioctl(fd, EVIOCGBIT(EV_REL, sizeof axes), &axes) < 0) {
-        return YK_EVDEV_INVALID;
-    }
-    (void)ioctl(fd, EVIOCGPHYS(sizeof phys - 1), phys); /* fails if the device has none */
-    if (strcmp(phys, YK_INPUT_OUTPUT_PHYS) == 0) {
-        return YK_EVDEV_OURS;
-    }
-    if (id.bustype == BUS_CEC) {
-        return YK_EVDEV_OTHER;
-    }
-    if ((has(&keys, KEY_A) && has(&keys, KEY_Z)) ||
-        (has(&keys, KEY_KP1) && has(&keys, KEY_KPENTER))) {
+    if ((has(keys, KEY_A) && has(keys, KEY_Z)) || (has(keys, KEY_KP1) && has(keys, KEY_KPENTER))) {
         return YK_EVDEV_KEYBOARD;
     }
-    return has(&axes, REL_X) && has(&keys, BTN_LEFT) ? YK_EVDEV_MOUSE : YK_EVDEV_OTHER;
+    if (has(relative, REL_X) && has(keys, BTN_LEFT)) {
+        return YK_EVDEV_MOUSE;
+    }
+    for (unsigned code = KEY_ESC; code < KEY_CNT; code++) {
+        if (has(keys, code) && (code < BTN_MISC || code >= KEY_OK)) {
+            return YK_EVDEV_KEYS;
+        }
+    }
+    return YK_EVDEV_OTHER;
+}
+
+struct yk_evdev_info yk_evdev_examine(int fd)
+{
+    struct yk_evdev_info info = {.kind = YK_EVDEV_INVALID};
+    struct bitmap keys = {0}, relative = {0}, absolute = {0};
+    struct input_id id = {0};
+    char phys[64] = "";
+
+    if (ioctl(fd, EVIOCGID, &id) < 0 || ioctl(fd, EVIOCGBIT(EV_KEY, sizeof keys), &keys) < 0 ||
+        ioctl(fd, EVIOCGBIT(EV_REL, sizeof relative), &relative) < 0 ||
+        ioctl(fd, EVIOCGBIT(EV_ABS, sizeof absolute), &absolute) < 0) {
+        return info;
+    }
+    (void)ioctl(fd, EVIOCGPHYS(sizeof phys - 1), phys); /* both fail if the device has none */
+    (void)ioctl(fd, EVIOCGNAME(sizeof info.name - 1), info.name);
+    for (char *at = info.name; *at != '\0'; at++) {
+        *at = *at >= ' ' && *at <= '~' ? *at : (char)'?';
+    }
+    if (phys[0] != '\0') { /* "usb-0000:00:14.0-2/input1", or a Bluetooth adapter's address */
+        snprintf(info.parent, sizeof info.parent, "%04x:%04x %.*s", id.vendor, id.product,
+                 (int)strcspn(phys, "/"), phys);
+    }
+    info.kind = strncmp(phys, YK_INPUT_OUTPUT_PHYS, strlen(YK_INPUT_OUTPUT_PHYS)) == 0
+                    ? YK_EVDEV_OURS
+                : id.bustype == BUS_CEC ? YK_EVDEV_OTHER
+                                        : kind_of(&keys, &relative);
+    info.has_absolute_pointer = has(&absolute, ABS_X) && !has(&relative, REL_X) &&
+                                (has(&keys, BTN_TOUCH) || has(&keys, BTN_LEFT));
+    return info;
 }
 
 static void set_key(struct yk_evdev *device, unsigned code, bool is_down)
@@ -107,7 +130,7 @@ static void handle_event(struct yk_evdev *device, const struct input_event *even
         }
     } else if (event->type == EV_SYN && event->code == SYN_DROPPED) {
         device->needs_sync = true;
-        if (device->kind == YK_EVDEV_KEYBOARD) {
+        if (device->info.kind == YK_EVDEV_KEYBOARD) {
             device->sink->discarded(device->sink->owner);
         }
     }
@@ -140,7 +163,7 @@ static void on_readable(uv_poll_t *poll, int status, int ready)
     }
 }
 
-struct yk_evdev *yk_evdev_open(uv_loop_t *loop, int fd, enum yk_evdev_kind kind,
+struct yk_evdev *yk_evdev_open(uv_loop_t *loop, int fd, const struct yk_evdev_info *info,
                                struct yk_evdev_sink *sink)
 {
     struct yk_evdev *device;
@@ -153,7 +176,7 @@ struct yk_evdev *yk_evdev_open(uv_loop_t *loop, int fd, enum yk_evdev_kind kind,
     if (device == NULL) {
         return NULL;
     }
-    *device = (struct yk_evdev){.sink = sink, .kind = kind, .fd = fd};
+    *device = (struct yk_evdev){.sink = sink, .info = *info, .fd = fd};
     error = uv_poll_init(loop, &device->poll, fd);
     if (error != 0) {
         free(device);

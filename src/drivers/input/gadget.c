@@ -12,9 +12,13 @@
 
 #define TICK_MS 250
 #define STALL_TICKS 8
-#define KERNEL_REPORTS 2 /* f_hid holds one, and a controller's FIFO may hold another */
+#define MOUSE_WAIT_MS 150 /* of keys, for the computer to fetch a mouse report */
+#define KERNEL_REPORTS 2  /* f_hid holds one, and a controller's FIFO may hold another */
 
 static const struct yk_gadget_report empty;
+static const char *const unread[YK_OUTPUT_DEVICES] = {
+    "keys were discarded: the computer did not read its USB keyboard; type them again",
+    "mouse input was discarded: the computer did not read its USB mouse; use the keyboard"};
 
 static void set_polled(struct yk_input_output *output, enum yk_output_device device, bool is_polled)
 {
@@ -58,6 +62,7 @@ static void write_report(struct yk_input_output *output, enum yk_output_device d
         endpoint->until_flushed--;
     }
     endpoint->is_pending = true;
+    endpoint->written_at = uv_now(output->timer.loop);
     endpoint->pending_ticks = 0;
     yk_input_output_watch(output, device, UV_READABLE | UV_WRITABLE);
 }
@@ -77,11 +82,32 @@ static void probe(struct yk_input_output *output, enum yk_output_device device)
     }
 }
 
+/* Linux stops polling a mouse when the last program closes it. */
+static void limit_wait_for_mouse(struct yk_input_output *output, struct yk_input_state *state)
+{
+    const struct yk_gadget_endpoint *endpoints = output->gadget.endpoints;
+    const struct yk_gadget_endpoint *mouse = &endpoints[YK_OUTPUT_MOUSE];
+    const struct yk_gadget_report keys = yk_gadget_report_next(YK_OUTPUT_KEYBOARD, state);
+    const uint64_t waited = uv_now(output->timer.loop) - mouse->written_at;
+
+    if (!mouse->is_polled || !mouse->is_pending ||
+        (memcmp(&keys, &endpoints[YK_OUTPUT_KEYBOARD].last, sizeof keys) == 0 &&
+         !yk_input_queue_changes_keys(&output->queue))) {
+        return;
+    }
+    if (waited >= MOUSE_WAIT_MS) {
+        set_polled(output, YK_OUTPUT_MOUSE, false);
+    } else {
+        yk_input_output_tick_in(output, MOUSE_WAIT_MS - (unsigned)waited);
+    }
+}
+
 /* Waits for both endpoints, which keeps keys and clicks in order. */
 static bool present(struct yk_input_output *output, struct yk_input_state *state)
 {
     const struct yk_gadget_endpoint *endpoints = output->gadget.endpoints;
 
+    limit_wait_for_mouse(output, state);
     for (enum yk_output_device device = 0; device < YK_OUTPUT_DEVICES; device++) {
         if (endpoints[device].is_polled && endpoints[device].is_pending) {
             return false;
@@ -96,11 +122,18 @@ static bool present(struct yk_input_output *output, struct yk_input_state *state
         if (memcmp(&report, &endpoints[device].last, sizeof report) == 0) {
             continue;
         }
+        if (!endpoints[device].is_polled && memcmp(&report, &empty, sizeof empty) != 0) {
+            yk_input_output_note_loss(output, unread[device]);
+        }
         if (endpoints[device].is_polled) {
             write_report(output, device, &report);
         } else {
             probe(output, device);
         }
+    }
+    if (yk_gadget_report_omits_key(state)) {
+        yk_input_output_note_loss(output, "a key was discarded: the USB keyboard has no media "
+                                          "keys, and holds six keys at a time");
     }
     return !endpoints[YK_OUTPUT_MOUSE].is_polled || !yk_input_has_motion(state);
 }
@@ -137,7 +170,11 @@ static bool tick(struct yk_input_output *output)
 
         if (endpoint->is_pending && ++endpoint->pending_ticks == STALL_TICKS) {
             set_polled(output, device, false);
-            must_reconnect = must_reconnect || endpoint->until_flushed > 0;
+            if (endpoint->until_flushed > 0) {
+                yk_input_output_note_loss(output, unread[device]);
+                /* A late click is less harmful than unplugging a keyboard that works. */
+                must_reconnect |= !gadget->endpoints[YK_OUTPUT_KEYBOARD].is_polled;
+            }
         } else if (!endpoint->is_pending && is_unplugged(output->fds[device])) {
             set_polled(output, device, false);
         } else if (bus == YK_GADGET_AWAKE) {

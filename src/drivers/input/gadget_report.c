@@ -83,6 +83,20 @@ static struct yk_gadget_report keyboard_report(const struct yk_input_state *stat
     return report;
 }
 
+bool yk_gadget_report_omits_key(const struct yk_input_state *state)
+{
+    const struct yk_gadget_report report = keyboard_report(state);
+    int omitted = -__builtin_popcount(report.bytes[0]);
+
+    for (size_t i = 0; i < sizeof state->keys; i++) {
+        omitted += __builtin_popcount(state->keys[i]);
+    }
+    for (size_t i = 0; i < SLOTS; i++) {
+        omitted -= report.bytes[FIRST_SLOT + i] > ERROR_ROLL_OVER;
+    }
+    return omitted > 0;
+}
+
 static struct yk_gadget_report mouse_report(struct yk_input_state *state)
 {
     struct yk_gadget_report report = {{state->buttons}};

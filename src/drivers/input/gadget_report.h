@@ -20,6 +20,8 @@ struct yk_gadget_report {
     uint8_t bytes[8];
 };
 
+/* True if the keyboard's report leaves out a key: one without a usage, or more than six. */
+bool yk_gadget_report_omits_key(const struct yk_input_state *state);
 /* The mouse's report takes as much motion out of `state` as it can hold. */
 struct yk_gadget_report yk_gadget_report_next(enum yk_output_device device,
                                               struct yk_input_state *state);

@@ -38,7 +38,8 @@ void yk_hotkey_key(struct yk_hotkey *hotkey, unsigned code, bool is_down)
         yk_hotkey_flush(hotkey);
         hotkey->stage = YK_HOTKEY_INACTIVE;
         hotkey->pass(hotkey->owner, code, false);
-    } else if (is_down && hotkey->stage != YK_HOTKEY_INACTIVE && find_number(code, &number)) {
+    } else if (is_down && hotkey->stage != YK_HOTKEY_INACTIVE && find_number(code, &number) &&
+               number <= hotkey->count) {
         hotkey->stage = YK_HOTKEY_USED;
         hotkey->select(hotkey->owner, number);
     } else {

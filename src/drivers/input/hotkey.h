@@ -11,11 +11,12 @@ enum yk_hotkey_stage {
 };
 
 struct yk_hotkey {
-    unsigned code; /* Linux's, of the held key; 0: there is no hotkey */
+    unsigned code;  /* Linux's, of the held key; 0: there is no hotkey */
+    unsigned count; /* of computers; a higher digit is an ordinary key */
     void *owner;
     /* Also gets the release of a key whose press it did not get. */
     void (*pass)(void *owner, unsigned code, bool is_down);
-    void (*select)(void *owner, unsigned number); /* 1 to 9, or YK_HOTKEY_NEXT */
+    void (*select)(void *owner, unsigned number); /* from 1, or YK_HOTKEY_NEXT */
     enum yk_hotkey_stage stage;
 };
 

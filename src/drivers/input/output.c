@@ -19,7 +19,7 @@ static void publish_status(struct yk_input_output *output)
     const struct yk_input_output_status *now = &output->status, *published = &output->published;
 
     if (now->fault != published->fault || now->leds != published->leds ||
-        strcmp(now->detail, published->detail) != 0) {
+        now->loss.at != published->loss.at || strcmp(now->detail, published->detail) != 0) {
         output->published = *now;
         output->changed(output->owner);
     }
@@ -163,6 +163,9 @@ void yk_input_output_send(struct yk_input_output *output, const struct yk_input_
     }
     /* The newest state always gets a place, so no key stays down. */
     while (!yk_input_queue_push(&output->queue, state)) {
+        yk_input_output_note_loss(
+            output,
+            "input came faster than the computer read it, and was discarded; type it again");
         yk_input_queue_clear(&output->queue);
     }
     drain(output);

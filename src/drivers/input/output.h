@@ -6,6 +6,7 @@
 
 #include "base/refusal.h"
 #include "core/wire/fault.h"
+#include "drivers/input/loss.h"
 
 #define YK_INPUT_CONTROLLER_MAX 64 /* with the terminator */
 /* The start of EVIOCGPHYS of the uinput devices, which a desk must not read. */
@@ -25,6 +26,7 @@ struct yk_input_output_status {
     enum yk_fault fault; /* NONE: the computer accepts input */
     char detail[256];    /* the fault's place, cause and remedy */
     uint8_t leds;        /* bit N is evdev's LED N: Num, Caps and Scroll Lock, Compose, Kana */
+    struct yk_input_loss loss;
 };
 
 /* Creates the devices. If that fails, the status has a fault, and the output keeps trying.

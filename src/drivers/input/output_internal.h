@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "drivers/input/clock.h"
 #include "drivers/input/gadget_config.h"
 #include "drivers/input/output.h"
 
@@ -16,6 +17,7 @@ struct yk_gadget_endpoint {
     struct yk_gadget_report last; /* without motion */
     bool is_polled;               /* the computer has fetched the probes, and so gets input */
     bool is_pending;              /* the kernel holds a report that the computer has not fetched */
+    uint64_t written_at;          /* uv_now */
     unsigned pending_ticks;
     unsigned probes_left;
     unsigned until_flushed; /* reports to write until the controller cannot hold a press */
@@ -74,6 +76,11 @@ static inline void yk_input_output_watch(struct yk_input_output *output,
 static inline void yk_input_output_tick_in(struct yk_input_output *output, unsigned ms)
 {
     uv_timer_start(&output->timer, output->on_timer, ms, 0);
+}
+
+static inline void yk_input_output_note_loss(struct yk_input_output *output, const char *text)
+{
+    output->status.loss = (struct yk_input_loss){yk_input_now(), text};
 }
 
 static inline void yk_input_output_set_fault(struct yk_input_output_status *status,

@@ -5,6 +5,11 @@
 /* Motion waits while this many reports are unconfirmed. */
 #define WINDOW (2 * YK_INPUT_REPORTS_PER_CLAIM)
 
+#define FN_KEY 0x1d0 /* KEY_FN, which only changes the codes of other keys */
+#define NOT_CONNECTED \
+    "input was discarded while the desk was not connected to the selected computer; type it again"
+#define NOT_CARRIED "a key or button was discarded: its code is not carried; use another one"
+
 static bool has_destination(const struct yk_input_sender *sender)
 {
     return sender->holder != NULL || sender->hold_until != 0;
@@ -36,15 +41,15 @@ static void send_report(struct yk_input_sender *sender, const struct yk_input_st
 static void forget_destination(struct yk_input_sender *sender)
 {
     sender->holder = NULL;
-    sender->hold_until = 0;
+    sender->hold_until = sender->pressed_at = 0;
     sender->state = (struct yk_input_state){0};
     yk_input_queue_clear(&sender->queue);
 }
 
 static void give_up_hold(struct yk_input_sender *sender, yk_time now)
 {
-    if (sender->queue.count > 0) {
-        sender->discarded_at = now;
+    if (sender->queue.count > 0 && sender->pressed_at != 0) {
+        sender->loss = (struct yk_input_loss){now, NOT_CONNECTED};
     }
     forget_destination(sender);
 }
@@ -74,6 +79,10 @@ static void grant(struct yk_input_sender *sender, struct yk_input_port *port, yk
 void yk_input_sender_tick(struct yk_input_sender *sender, yk_time now)
 {
     if (sender->holder != NULL && !may_receive(sender, sender->holder, now)) {
+        if (now > sender->holder->heard_at + YK_INPUT_AGE_MAX &&
+            sender->pressed_at > sender->holder->heard_at) {
+            sender->loss = (struct yk_input_loss){now, NOT_CONNECTED};
+        }
         send_wait(sender, sender->holder);
         forget_destination(sender);
     }
@@ -99,8 +108,9 @@ void yk_input_sender_gate(struct yk_input_sender *sender, enum yk_input_gate gat
     is_same_port = allowed.size > 0 && yk_id_equal(&allowed, &sender->allowed);
     starts_hold = gate == YK_GATE_HOLD && !(is_same_port && sender->gate == YK_GATE_HOLD);
     if (sender->holder == NULL && !is_same_port) {
-        forget_destination(sender);
+        give_up_hold(sender, now);
     }
+    sender->has_computer = gate != YK_GATE_ANY && port != NULL && port[0] != '\0';
     sender->gate = gate;
     sender->allowed = allowed;
     yk_input_sender_tick(sender, now);
@@ -167,9 +177,17 @@ void yk_input_sender_key(struct yk_input_sender *sender, unsigned code, bool is_
     uint8_t bit = (uint8_t)(1U << code % 8);
 
     yk_input_sender_tick(sender, now);
+    if (is_down && code != FN_KEY) {
+        if (!has_destination(sender) && sender->has_computer) {
+            sender->loss = (struct yk_input_loss){now, NOT_CONNECTED};
+        } else if (has_destination(sender) && !is_key && !is_button) {
+            sender->loss = (struct yk_input_loss){now, NOT_CARRIED};
+        }
+    }
     if (!(is_key || is_button) || !has_destination(sender) || ((*bits & bit) != 0) == is_down) {
         return;
     }
+    sender->pressed_at = is_down ? now : sender->pressed_at;
     if (yk_input_has_motion(&sender->state)) { /* a click must not overtake it */
         emit(sender, now);
     }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "drivers/driver.h"
+#include "drivers/input/loss.h"
 #include "drivers/input/message.h"
 
 #define YK_INPUT_PORTS_MAX 64
@@ -29,7 +30,9 @@ struct yk_input_sender {
     struct yk_input_state state;
     yk_time hold_until; /* input is queued for `allowed` until then; 0: it is not */
     struct yk_input_queue queue;
-    yk_time discarded_at; /* when the queue last expired or overflowed; 0: never */
+    bool has_computer;  /* one is selected, even if the gate is closed */
+    yk_time pressed_at; /* the last key or button for the current destination; 0: none */
+    struct yk_input_loss loss;
 };
 
 /* Returns the slot for a new connection: that of the same ID, a free one, or the one that has been
@@ -44,8 +47,8 @@ void yk_input_sender_gate(struct yk_input_sender *sender, enum yk_input_gate gat
 /* Applies the time limits, as every function with `now` does. */
 void yk_input_sender_tick(struct yk_input_sender *sender, yk_time now);
 
-/* `code` is Linux's, of a key or a button. Ignores one that is not carried, and the release of a key
- * that was not pressed for the current destination. */
+/* `code` is Linux's, of a key or a button. Ignores the release of a key that was not pressed for
+ * the current destination. */
 void yk_input_sender_key(struct yk_input_sender *sender, unsigned code, bool is_down, yk_time now);
 void yk_input_sender_move(struct yk_input_sender *sender, const int16_t motion[YK_INPUT_AXES],
                           yk_time now);

@@ -12,7 +12,7 @@ struct choice {
 };
 
 /* The first choice is the default. */
-static bool parse_choice(unsigned *out, const json_t *config, const char *member,
+static bool parse_choice(const struct choice **out, const json_t *config, const char *member,
                          const struct choice *choices, struct yk_refusal *why)
 {
     const json_t *value = json_object_get(config, member);
@@ -21,7 +21,7 @@ static bool parse_choice(unsigned *out, const json_t *config, const char *member
 
     for (; choices->name != NULL; choices++) {
         if (name != NULL && strcmp(name, choices->name) == 0) {
-            *out = choices->value;
+            *out = choices;
             return true;
         }
         yk_append(names, sizeof names, ", ", "%s", choices->name);
@@ -124,6 +124,7 @@ bool yk_input_desk_settings_parse(struct yk_input_desk_settings *settings, const
         {"right-meta", KEY_RIGHTMETA}, {"left-ctrl", KEY_LEFTCTRL},
         {"caps-lock", KEY_CAPSLOCK},   {"scroll-lock", KEY_SCROLLLOCK},
         {"menu", KEY_COMPOSE},         {NULL, 0}};
+    const struct choice *hotkey = hotkeys;
     json_int_t port = YK_INPUT_TCP_PORT;
     struct yk_id id;
 
@@ -131,11 +132,13 @@ bool yk_input_desk_settings_parse(struct yk_input_desk_settings *settings, const
         !yk_members_check(config, "driver", known, sizeof known / sizeof *known, why) ||
         !parse_computers(settings, json_object_get(config, "computers"), why) ||
         !parse_devices(settings, json_object_get(config, "devices"), why) ||
-        !parse_choice(&settings->hotkey, config, "hotkey", hotkeys, why) ||
+        !parse_choice(&hotkey, config, "hotkey", hotkeys, why) ||
         !yk_usbip_settings_host(settings->host, config, why) ||
         !yk_member_integer(config, "driver", "port", 1, UINT16_MAX, &port, why)) {
         return false;
     }
+    settings->hotkey = hotkey->value;
+    settings->hotkey_name = hotkey->name;
     settings->port = (uint16_t)port;
     (void)yk_id_parse(&id, yk_slice_of(site->node_id));
     return settings->computer_count == 0 || yk_video_id(&id).size > 0 ||
@@ -152,7 +155,7 @@ bool yk_input_output_settings_parse(struct yk_input_output_settings *settings, c
     static const struct choice outputs[] = {
         {"uinput", YK_INPUT_UINPUT}, {"gadget", YK_INPUT_GADGET}, {NULL, 0}};
     const char *controller = "";
-    unsigned kind = YK_INPUT_UINPUT;
+    const struct choice *kind = outputs;
 
     if (!check_kind(site, why) ||
         !yk_members_check(config, "driver", known, sizeof known / sizeof *known, why) ||
@@ -161,7 +164,7 @@ bool yk_input_output_settings_parse(struct yk_input_output_settings *settings, c
                           &controller, why)) {
         return false;
     }
-    if (controller[0] != 0 && kind != YK_INPUT_GADGET) {
+    if (controller[0] != 0 && kind->value != YK_INPUT_GADGET) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "driver.controller: only a gadget has one; remove it, or set "
                          "driver.output to \"gadget\"");
@@ -171,7 +174,7 @@ bool yk_input_output_settings_parse(struct yk_input_output_settings *settings, c
                          "driver.controller: %s is not a name; use one from \"ls /sys/class/udc\"",
                          YK_SHOWN(json_object_get(config, "controller")));
     }
-    settings->kind = kind;
+    settings->kind = kind->value;
     strcpy(settings->controller, controller);
     return true;
 }

@@ -18,6 +18,7 @@ struct yk_input_desk_settings {
     char devices[YK_INPUT_DEVICES_MAX][YK_INPUT_PATH_MAX];
     size_t device_count;        /* 0: all keyboards and mice */
     unsigned hotkey;            /* Linux's key code */
+    const char *hotkey_name;    /* as in the configuration */
     char host[INET_ADDRSTRLEN]; /* "": the control interface's address */
     uint16_t port;
 };

@@ -49,6 +49,16 @@ struct yk_input_state *yk_input_queue_peek(struct yk_input_queue *queue)
     return queue->count > 0 ? at(queue, 0) : NULL;
 }
 
+bool yk_input_queue_changes_keys(struct yk_input_queue *queue)
+{
+    for (size_t i = 1; i < queue->count; i++) {
+        if (memcmp(at(queue, 0)->keys, at(queue, i)->keys, sizeof queue->states->keys) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void yk_input_queue_pop(struct yk_input_queue *queue)
 {
     assert(queue->count > 0);

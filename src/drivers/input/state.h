@@ -43,5 +43,7 @@ struct yk_input_queue {
 bool yk_input_queue_push(struct yk_input_queue *queue, const struct yk_input_state *state);
 /* Returns the oldest state, or NULL. */
 struct yk_input_state *yk_input_queue_peek(struct yk_input_queue *queue);
+/* True when the states do not all have the same keys. Buttons do not count. */
+bool yk_input_queue_changes_keys(struct yk_input_queue *queue);
 void yk_input_queue_pop(struct yk_input_queue *queue);
 void yk_input_queue_clear(struct yk_input_queue *queue);

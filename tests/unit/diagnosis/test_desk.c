@@ -1,6 +1,7 @@
 #include "diagnosis/desk.h"
 #include "diagnosis/path.h"
 #include "lib/suite.h"
+#include "media/protocol.h"
 #include "unit/cli_rig.h"
 
 #define INPUT_MEDIA(host) "{\"host\":\"10.0.0." #host "\",\"input_port\":3241}"
@@ -135,6 +136,50 @@ START_TEST(a_usbip_source_with_a_matching_id_makes_no_desk)
 }
 END_TEST
 
+START_TEST(why_has_the_warnings_of_both_input_nodes)
+{
+    struct yk_frame input = cli_producer("a-input", "", YK_KIND_USB, INPUT_MEDIA(1));
+
+    begin();
+    input.as.ann.has_faults = input.as.ann.has_evidence = true;
+    input.as.ann.faults = YK_FAULTS(YK_FAULT_POINTER_UNSUPPORTED);
+    input.as.ann.evidence = yk_slice_of("Pad");
+    cli_hear(&rig, input);
+    hear_port("a-input", YK_STATE_ACTIVE, YK_FAULT_INPUT_DISCARDED);
+    expect("connected", "", "connected to pc");
+    ck_assert(yk_faults_equal(checks.warnings,
+                              YK_FAULTS(YK_FAULT_INPUT_DISCARDED, YK_FAULT_POINTER_UNSUPPORTED)));
+    ck_assert_str_eq(checks.checks[checks.count - 3].text, "a-input: Pad [pointer-unsupported]");
+}
+END_TEST
+
+static const char *guide_for(const char *media)
+{
+    static char text[YK_SCREEN_TEXT_MAX + 1];
+    const struct yk_id screen = cli_id("a");
+    const struct yk_peers *peers = &rig.observer.site.peers;
+    struct yk_desk desk;
+
+    cli_hear(&rig, cli_producer("a-input", "", YK_KIND_USB, media));
+    desk = yk_desk_of(peers, yk_peers_find(peers, &screen));
+    return yk_desk_guide(text, sizeof text, peers, &desk) ? text : "none";
+}
+
+#define GUIDE_FOR(list) \
+    guide_for("{\"computers\":" list ",\"hotkey\":\"caps-lock\",\"input_port\":1}")
+
+START_TEST(an_idle_desk_shows_its_hotkey_and_computers)
+{
+    begin();
+    cli_hear(&rig, cli_producer("pc", "Edit PC", YK_KIND_HDMI, "{\"channel\":7}"));
+    ck_assert_str_eq(GUIDE_FOR("[\"pc\",\"mac\"]"),
+                     "Hold Caps Lock and press a number\n\n1: Edit PC\n2: mac (offline)");
+    ck_assert_str_eq(GUIDE_FOR("[]"), "none");
+    ck_assert_str_eq(GUIDE_FOR("7"), "none");
+    ck_assert_str_eq(guide_for(INPUT_MEDIA(1)), "none");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -144,6 +189,8 @@ int main(void)
         a_fault_names_its_node,
         a_usbip_source_with_a_matching_id_makes_no_desk,
         a_picture_fault_does_not_hide_the_keyboard,
+        why_has_the_warnings_of_both_input_nodes,
+        an_idle_desk_shows_its_hotkey_and_computers,
         NULL,
     };
 

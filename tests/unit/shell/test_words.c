@@ -143,6 +143,34 @@ START_TEST(a_missing_picture_comes_before_the_keyboard)
 }
 END_TEST
 
+static bool is_dark(void)
+{
+    yk_words_follow_picture(&words, &view);
+    return words.is_dark;
+}
+
+START_TEST(a_desk_hides_the_previous_computer_until_the_next_has_a_picture)
+{
+    begin("{\"player\": \"screen\", \"logo\": \"/logo.png\"}");
+    pair(2);
+    ck_assert(!is_dark()); /* a TV keeps its picture */
+    words.is_desk = true;
+    ck_assert(is_dark());
+    ck_assert_int_eq(after(0), YK_TOPIC_NOTHING);
+    ck_assert_int_eq(after(0.5), YK_TOPIC_SWITCHING);
+    ck_assert_int_eq(after(3), YK_TOPIC_TROUBLE);
+    view.is_attached = true;
+    ck_assert(!is_dark());
+    view.is_attached = false; /* a frozen picture is still that computer's */
+    ck_assert(!is_dark());
+    pair(3);
+    ck_assert(is_dark());
+    pairing = (struct yk_pairing){.version.n = 4};
+    ck_assert(!is_dark());
+    ck_assert_int_eq(after(4), YK_TOPIC_NO_SOURCE);
+}
+END_TEST
+
 static bool has_web_ui(enum yk_topic topic, const char *line, unsigned seconds)
 {
     return yk_words_add_web_ui(&words, topic, line, START + seconds * YK_SECOND);
@@ -176,6 +204,7 @@ int main(void)
         a_screen_without_words_shows_only_its_name,
         a_missing_picture_comes_before_the_keyboard,
         the_web_uis_address_covers_a_picture_only_while_it_is_new,
+        a_desk_hides_the_previous_computer_until_the_next_has_a_picture,
         NULL,
     };
 

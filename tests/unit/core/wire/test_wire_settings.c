@@ -322,6 +322,7 @@ START_TEST(traits_differ_in_every_member)
         {.is_applying = true},
         {.has_volume = true},
         {.volume = 1},
+        {.wake = {{1}}},
     };
 
     for (size_t i = 1; i < sizeof each / sizeof *each; i++) {

@@ -2,6 +2,7 @@
  * FIFOs stand in for event devices, and this file replaces ioctl, the clock and the output. */
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <netinet/tcp.h>
 #include <stdarg.h>
 #include <sys/ioctl.h>
@@ -35,6 +36,7 @@ static struct node {
     void *self;
     enum yk_report status;
     yk_faults faults;
+    char detail[YK_REFUSAL_MAX];
     struct yk_input_output output;
 } desk, one, two;
 
@@ -51,6 +53,13 @@ static struct {
     const char *phys;
     bool is_taken;
 } next_device = {BUS_USB, "usb-1", false};
+/* Devices that are not full keyboards. */
+static struct part {
+    ino_t inode;
+    const char *phys;
+    unsigned key;
+    bool is_absolute, is_grabbed;
+} parts[4];
 
 /* ---- replacements */
 
@@ -72,9 +81,27 @@ int yk_listen_with(struct yk_endpoint *endpoint, const struct yk_listen_options 
     return listen(listener, options->backlog) == 0 ? listener : -1;
 }
 
+static int answer_as(struct part *part, unsigned long request, uint8_t *out)
+{
+    if (request == EVIOCGID) {
+        *(struct input_id *)(void *)out = (struct input_id){.bustype = BUS_USB};
+    } else if (request == EVIOCGPHYS(_IOC_SIZE(request))) {
+        strcpy((char *)out, part->phys);
+    } else if (request == EVIOCGNAME(_IOC_SIZE(request))) {
+        strcpy((char *)out, "Pad\033");
+    } else if (request == EVIOCGBIT(EV_KEY, _IOC_SIZE(request))) {
+        ((unsigned long *)(void *)out)[part->key / LONG_BIT] = 1UL << part->key % LONG_BIT;
+    } else if (request == EVIOCGBIT(EV_ABS, _IOC_SIZE(request))) {
+        *(unsigned long *)(void *)out = part->is_absolute ? 1UL << ABS_X : 0;
+    }
+    part->is_grabbed |= request == EVIOCGRAB;
+    return 0;
+}
+
 int ioctl(int fd, unsigned long request, ...)
 {
     va_list arguments;
+    struct stat file;
     void *out;
 
     va_start(arguments, request);
@@ -82,6 +109,11 @@ int ioctl(int fd, unsigned long request, ...)
     va_end(arguments);
     if (_IOC_TYPE(request) != 'E') {
         return (int)syscall(SYS_ioctl, fd, request, out);
+    }
+    for (size_t i = 0; fstat(fd, &file) == 0 && i < sizeof parts / sizeof *parts; i++) {
+        if (parts[i].inode == file.st_ino) {
+            return answer_as(&parts[i], request, out);
+        }
     }
     if (request == EVIOCGID) {
         *(struct input_id *)out = (struct input_id){.bustype = next_device.bus};
@@ -153,7 +185,7 @@ static void on_report(void *host, uint64_t generation, enum yk_report status, yk
     struct node *node = host;
 
     (void)generation;
-    (void)detail;
+    snprintf(node->detail, sizeof node->detail, "%s", detail);
     node->status = status;
     node->faults = faults;
 }
@@ -307,7 +339,7 @@ START_TEST(keys_follow_the_hotkey_and_a_return_needs_no_new_connection)
     TYPE(keyboard, 30, -30, KEY_RIGHTCTRL, KEY_3, -KEY_3, -KEY_RIGHTCTRL, 31);
     TYPE(keyboard, KEY_RIGHTCTRL, KEY_2, -KEY_2, -KEY_RIGHTCTRL, 32, -32, 33);
     WAIT(is_down(&two, 33) && one.status == YK_REPORT_IDLE);
-    ck_assert_str_eq(one.output.presses, "30 31");
+    ck_assert_str_eq(one.output.presses, "30 97 4 31"); /* there is no third computer */
     ck_assert_str_eq(two.output.presses, "32 33");
     ck_assert(!is_down(&one, 31));
     log_lines = 0;
@@ -315,7 +347,7 @@ START_TEST(keys_follow_the_hotkey_and_a_return_needs_no_new_connection)
     for (int i = 0; i < 100; i++) {
         TYPE(keyboard, 34, -34);
     }
-    WAIT(one.output.press_count == 102 && !is_down(&two, 33));
+    WAIT(one.output.press_count == 104 && !is_down(&two, 33));
     ck_assert_uint_eq(log_lines, 0);
     finish();
 }
@@ -340,6 +372,40 @@ START_TEST(only_free_keyboards_are_taken)
     ck_assert(!yk_faults_any(desk.faults));
     TYPE(plug("event3"), 30);
     WAIT(is_down(&one, 30));
+    finish();
+}
+END_TEST
+
+static int plug_part(size_t index, struct part part)
+{
+    const int fd = plug((char[]){'e', 'v', 'e', 'n', 't', (char)('1' + index), '\0'});
+    struct stat file;
+
+    ck_assert_int_eq(fstat(fd, &file), 0);
+    parts[index] = part;
+    parts[index].inode = file.st_ino;
+    return fd;
+}
+
+START_TEST(a_keyboard_brings_its_media_keys_and_a_touchpad_is_named)
+{
+    const int keys = plug_part(0, (struct part){.phys = "usb-1/input1", .key = KEY_PLAYPAUSE});
+
+    plug_part(1, (struct part){.phys = "usb-1.2/input0", .key = KEY_VOLUMEUP});
+    plug_part(2, (struct part){.phys = "", .key = KEY_POWER});
+    plug_part(3, (struct part){.phys = "usb-1/input2", .key = BTN_TOUCH, .is_absolute = true});
+    start();
+    ck_assert_ptr_nonnull(strstr(media, "{\"computers\":[\"one\",\"two\"],"));
+    ck_assert(!parts[0].is_grabbed);
+    next_device.phys = "usb-1/input0";
+    plug("event0");
+    ck_assert(has_fault(&desk, YK_FAULT_POINTER_UNSUPPORTED));
+    ck_assert_ptr_nonnull(strstr(desk.detail, "touchpad, touchscreen or pen \"Pad?\""));
+    TYPE(keys, KEY_PLAYPAUSE);
+    WAIT(is_down(&one, KEY_PLAYPAUSE));
+    ck_assert(!parts[1].is_grabbed && !parts[2].is_grabbed && !parts[3].is_grabbed);
+    ck_assert_int_eq(unlink(files_path("event4")), 0);
+    ck_assert(!has_fault(&desk, YK_FAULT_POINTER_UNSUPPORTED));
     finish();
 }
 END_TEST
@@ -439,6 +505,9 @@ START_TEST(faults_are_named_and_leave_the_working_port_alone)
     TYPE(keyboard, 30);
     WAIT(is_down(&one, 30));
     ck_assert_uint_eq(two.output.press_count, 0);
+    one.output.status = (struct yk_input_output_status){.loss = {yk_input_now(), "lost"}};
+    ck_assert(has_fault(&one, YK_FAULT_INPUT_DISCARDED) && one.status == YK_REPORT_ACTIVE);
+    ck_assert_str_eq(one.detail, "lost");
     finish();
 }
 END_TEST
@@ -477,6 +546,7 @@ int main(void)
     const TTest *const tests[] = {
         keys_follow_the_hotkey_and_a_return_needs_no_new_connection,
         only_free_keyboards_are_taken,
+        a_keyboard_brings_its_media_keys_and_a_touchpad_is_named,
         dropped_and_late_events_leave_the_true_state,
         dropped_events_cause_no_false_hotkey_or_combination,
         a_site_key_removed_during_the_handshake_ends_the_link,

@@ -221,7 +221,7 @@ START_TEST(kept_text_is_discarded_when_its_computer_does_not_get_it)
     type("later");
     give_to(one);
     expect_texts("", "");
-    ck_assert_uint_ne(sender.discarded_at, 0);
+    ck_assert(yk_input_loss_is_recent(sender.loss, now));
 }
 END_TEST
 
@@ -235,7 +235,7 @@ START_TEST(an_overflow_delivers_no_fragment)
     give_to(two);
     type("ok");
     expect_texts("", "ok");
-    ck_assert_uint_eq(sender.discarded_at, now);
+    ck_assert_uint_eq(sender.loss.at, now);
 }
 END_TEST
 
@@ -254,6 +254,43 @@ START_TEST(a_cut_releases_keys_and_discards_what_was_typed)
     settle();
     type("gain");
     expect_texts("again", "");
+}
+END_TEST
+
+/* Returns whether a loss was noted since the last call. */
+static bool pop_loss(void)
+{
+    const bool has_loss = sender.loss.text != NULL;
+
+    sender.loss.text = NULL;
+    return has_loss;
+}
+
+START_TEST(each_key_that_misses_the_selected_computer_is_noted)
+{
+    start();
+    type("arrives");
+    key(0x1d0, true); /* Fn */
+    pass(5 * YK_SECOND);
+    ck_assert(!pop_loss());
+    key(0x249, true); /* the emoji key */
+    ck_assert(pop_loss());
+    one->is_cut = true;
+    now += STEP;
+    type("cut");
+    pass(YK_INPUT_AGE_MAX + STEP);
+    yk_input_sender_tick(&sender, now);
+    ck_assert(pop_loss());
+    gate(YK_GATE_HOLD, two);
+    type("held");
+    ck_assert(!pop_loss());
+    gate(YK_GATE_CLOSED, two);
+    ck_assert(pop_loss());
+    type("busy");
+    ck_assert(pop_loss());
+    gate(YK_GATE_CLOSED, NULL);
+    type("idle");
+    ck_assert(!pop_loss());
 }
 END_TEST
 
@@ -410,6 +447,7 @@ int main(void)
         kept_text_is_discarded_when_its_computer_does_not_get_it,
         an_overflow_delivers_no_fragment,
         a_cut_releases_keys_and_discards_what_was_typed,
+        each_key_that_misses_the_selected_computer_is_noted,
         a_report_for_an_earlier_pairing_is_ignored,
         a_plain_source_serves_one_port_until_it_falls_silent,
         a_mouse_at_8000_reports_a_second_builds_no_backlog,

@@ -25,6 +25,7 @@ START_TEST(a_key_without_a_usage_is_left_out)
     press(&state, KEY_RIGHTALT);
     press(&state, KEY_DELETE);
     expect(YK_OUTPUT_KEYBOARD, &state, "\x41\0\x4c\0\0\0\0\0");
+    ck_assert(yk_gadget_report_omits_key(&state));
 }
 END_TEST
 
@@ -37,8 +38,10 @@ START_TEST(a_seventh_key_reports_rollover_and_keeps_the_modifiers)
         press(&state, code);
     }
     expect(YK_OUTPUT_KEYBOARD, &state, "\x02\0\x1e\x1f\x20\x21\x22\x23");
+    ck_assert(!yk_gadget_report_omits_key(&state));
     press(&state, KEY_7);
     expect(YK_OUTPUT_KEYBOARD, &state, "\x02\0\1\1\1\1\1\1");
+    ck_assert(yk_gadget_report_omits_key(&state));
 }
 END_TEST
 

@@ -9,6 +9,7 @@
 #define HOT KEY_RIGHTCTRL
 
 static char trace[128];
+static unsigned count = 9;
 
 static void pass(void *owner, unsigned code, bool is_down)
 {
@@ -30,7 +31,8 @@ static void select_computer(void *owner, unsigned number)
 
 static const char *result(const int *codes)
 {
-    struct yk_hotkey hotkey = {.code = HOT, .pass = pass, .select = select_computer};
+    struct yk_hotkey hotkey = {
+        .code = HOT, .count = count, .pass = pass, .select = select_computer};
 
     trace[0] = 0;
     for (; *codes != 0; codes++) {
@@ -63,12 +65,23 @@ START_TEST(the_keys_keep_their_other_uses)
 }
 END_TEST
 
+START_TEST(a_digit_beyond_the_list_is_an_ordinary_key)
+{
+    count = 2;
+    ck_assert_str_eq(RESULT(HOT, KEY_3, -KEY_3, -HOT), "+ctrl +key -key -ctrl");
+    ck_assert_str_eq(RESULT(HOT, KEY_KP7, -KEY_KP7, -HOT), "+ctrl +key -key -ctrl");
+    ck_assert_str_eq(RESULT(HOT, KEY_2, -KEY_2, KEY_SPACE, -KEY_SPACE, -HOT), "2 0");
+    count = 9;
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
         nothing_of_a_hotkey_is_passed_on,
         typing_may_overlap_a_hotkey,
         the_keys_keep_their_other_uses,
+        a_digit_beyond_the_list_is_an_ordinary_key,
         NULL,
     };
 
