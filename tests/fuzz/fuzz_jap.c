@@ -94,7 +94,7 @@ static void ask(struct world *world)
         FUZZ_CHECK(world->is_decoder, "only what says it is a decoder is commanded");
         FUZZ_CHECK(world->tuner.goal != YK_JAP_LEAVE && channel == world->tuner.want,
                    "it is commanded to what is wanted");
-        world->read = -1;
+        world->read = yk_jap_is_switch(asks) ? -1 : world->read;
     }
     world->waiting = true;
     world->asked = asks;

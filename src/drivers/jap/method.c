@@ -14,12 +14,12 @@ void yk_jap_method_init(struct yk_jap_method *method, enum yk_jap_mode setting)
 {
     *method = (struct yk_jap_method){.setting = setting, .mode = setting, .channel = YK_JAP_UNREAD};
     method->is_certain = is_flexible(method);
-    method->first = method->owed = is_flexible(method) ? YK_JAP_ASK_VIDEO : YK_JAP_ASK_SET;
+    method->first = method->pending = is_flexible(method) ? YK_JAP_ASK_VIDEO : YK_JAP_ASK_SET;
 }
 
 void yk_jap_method_begin(struct yk_jap_method *method)
 {
-    method->owed = method->first;
+    method->pending = method->first;
     method->lost = 0;
     method->has_repeated = method->tries_parameter = false;
 }
@@ -50,18 +50,18 @@ void yk_jap_method_forget(struct yk_jap_method *method)
 
 enum yk_jap_ask yk_jap_method_command(const struct yk_jap_method *method)
 {
-    return yk_jap_method_owes(method) ? method->owed : method->first;
+    return yk_jap_method_is_pending(method) ? method->pending : method->first;
 }
 
-bool yk_jap_method_owes(const struct yk_jap_method *method)
+bool yk_jap_method_is_pending(const struct yk_jap_method *method)
 {
-    return is_flexible(method) && method->owed != 0;
+    return is_flexible(method) && method->pending != 0;
 }
 
 static void try_flexible(struct yk_jap_method *method)
 {
     method->mode = YK_JAP_FLEXIBLE;
-    method->owed = YK_JAP_ASK_VIDEO;
+    method->pending = YK_JAP_ASK_VIDEO;
 }
 
 /* A device that has been switched in Unified mode has to fail once before it gets shell text. */
@@ -82,15 +82,15 @@ void yk_jap_method_commanded(struct yk_jap_method *method, const struct yk_jap_a
         on_set(method, answer);
     } else if (answer->fate == YK_JAP_REFUSED) {
         /* Selecting the video again may interrupt the picture. */
-        method->owed = method->lost != 0 ? method->lost : answer->ask;
+        method->pending = method->lost != 0 ? method->lost : answer->ask;
         method->lost = 0;
     } else {
         if (answer->fate == YK_JAP_INVALID && (method->lost == 0 || method->has_repeated)) {
             method->lost = answer->ask;
         }
-        method->owed = answer->ask == YK_JAP_ASK_VIDEO ? YK_JAP_ASK_AUDIO : 0;
-        if (method->owed == 0 && method->lost != 0 && !method->has_repeated) {
-            method->owed = method->lost;
+        method->pending = answer->ask == YK_JAP_ASK_VIDEO ? YK_JAP_ASK_AUDIO : 0;
+        if (method->pending == 0 && method->lost != 0 && !method->has_repeated) {
+            method->pending = method->lost;
             method->lost = 0;
             method->has_repeated = true;
         }

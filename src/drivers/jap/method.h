@@ -19,12 +19,12 @@ struct yk_jap_method {
     enum yk_jap_mode setting;
     enum yk_jap_mode mode; /* in use; FLEXIBLE from the first attempt with its commands */
     enum yk_jap_reading reading;
-    int channel;           /* as ASK_CHANNEL last read it, or YK_JAP_UNREAD */
-    enum yk_jap_ask first; /* a switch starts with ASK_SET or ASK_VIDEO */
-    enum yk_jap_ask owed;  /* FLEXIBLE: the next command of this switch; 0: all were sent */
-    enum yk_jap_ask lost;  /* the first that got no answer, or of a repeat the last; 0: none */
-    bool has_repeated;     /* they were sent again because of that */
-    bool is_certain;       /* it declines ASK_SET, or is set to FLEXIBLE */
+    int channel;             /* as ASK_CHANNEL last read it, or YK_JAP_UNREAD */
+    enum yk_jap_ask first;   /* a switch starts with ASK_SET or ASK_VIDEO */
+    enum yk_jap_ask pending; /* FLEXIBLE: the next command of this switch; 0: all were sent */
+    enum yk_jap_ask lost;    /* the first that got no answer, or of a repeat the last; 0: none */
+    bool has_repeated;       /* they were sent again because of that */
+    bool is_certain;         /* it declines ASK_SET, or is set to FLEXIBLE */
     bool lacks_parameter;
     bool tries_parameter; /* the next read tests ASK_PARAMETER */
 };
@@ -40,7 +40,7 @@ enum yk_jap_ask yk_jap_method_command(const struct yk_jap_method *method);
 enum yk_jap_ask yk_jap_method_read(const struct yk_jap_method *method);
 bool yk_jap_method_has_reading(const struct yk_jap_method *method);
 /* True while the device cannot be on its channels, whatever is read. */
-bool yk_jap_method_owes(const struct yk_jap_method *method);
+bool yk_jap_method_is_pending(const struct yk_jap_method *method);
 
 /* Takes the answer to a command that has reached the device. */
 void yk_jap_method_commanded(struct yk_jap_method *method, const struct yk_jap_answer *answer);

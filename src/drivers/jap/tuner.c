@@ -102,7 +102,7 @@ static void begin(struct yk_jap_tuner *tuner, yk_time now)
     tuner->step = YK_JAP_CHECK;
     tuner->due = now;
     /* No reading can save these commands, because the audio channel is never read. */
-    if (yk_jap_method_owes(&tuner->method) && yk_jap_method_has_reading(&tuner->method)) {
+    if (yk_jap_method_is_pending(&tuner->method) && yk_jap_method_has_reading(&tuner->method)) {
         command(tuner, now);
     }
 }
@@ -348,6 +348,10 @@ static void note_restart(struct yk_jap_tuner *tuner, const struct yk_jap_device 
     }
     if ((is_spare || has_restarted) && was_flexible && tuner->goal != YK_JAP_LEAVE) {
         begin(tuner, now);
+        if (is_on_channel(tuner)) {
+            set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: has restarted; requested %s",
+                       tuner->host, tuner->what);
+        }
     }
 }
 
@@ -496,7 +500,7 @@ static bool is_reached(const struct yk_jap_tuner *tuner, int channel)
     if (tuner->role == YK_ROLE_PRODUCER) {
         return channel == tuner->want || channel == YK_JAP_UNREAD;
     }
-    if (yk_jap_method_owes(&tuner->method) || (tuner->check && tuner->step == YK_JAP_CHECK)) {
+    if (yk_jap_method_is_pending(&tuner->method) || (tuner->check && tuner->step == YK_JAP_CHECK)) {
         return false;
     }
     return channel == tuner->want || (tuner->step != YK_JAP_SETTLE_DOWN &&
@@ -569,7 +573,7 @@ static void on_command(struct yk_jap_tuner *tuner, const struct yk_jap_answer *a
     yk_jap_method_commanded(&tuner->method, answer);
     if (answer->fate == YK_JAP_REFUSED && answer->ask != YK_JAP_ASK_SET) {
         on_cli_refusal(tuner, answer, now);
-    } else if (yk_jap_method_owes(&tuner->method)) {
+    } else if (yk_jap_method_is_pending(&tuner->method)) {
         tuner->step = YK_JAP_SET;
     }
 }
