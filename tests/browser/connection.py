@@ -18,7 +18,7 @@ def terrace(lab):
 
 def test_the_page_outlasts_its_server_and_a_night(lab):
     venue = terrace(lab)
-    with venue.page() as anna:
+    with venue.page(is_full=True) as anna:
         anna.run("window.realFetch = fetch; window.fetch = (...call) => call[0].endsWith('/switch') ?"
                  "new Promise((done) => { window.deliver = () => done(realFetch(call[0], {...call[1], signal: null})); }) : realFetch(...call)")
         anna.switch("music", "terrace-grill", answer="Switching 1 screen Terrace Grill: Music")  # on a slow network

@@ -19,7 +19,7 @@ class Visit:
     """A context manager. The demo has a session of its own, as in a terminal, and its files are in `scratch`."""
 
     def __init__(self, lab, size):
-        for program in ("ffmpeg", "Xvfb", "chromium", "chromedriver"):
+        for program in ("ffmpeg", "Xvfb", "chromium-headless-shell", "chromedriver"):
             case.need_program(program)
         for name in ("yoke-encoder", "yoke-player.so", "yoke-preview"):
             if not (BUILD / name).exists():

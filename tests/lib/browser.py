@@ -5,7 +5,7 @@
         browser.text("#announcement")
 
 It runs on a host of the lab, so it reaches what that host reaches and nothing else. Standard library
-only; Debian's chromium and chromium-driver have to be installed.
+only; Debian's chromium, chromium-headless-shell and chromium-driver have to be installed.
 """
 
 import base64
@@ -38,10 +38,12 @@ class BrowserError(Exception):
 
 
 class Browser:
-    """One window of one browser with an empty profile."""
+    """One window of one browser with an empty profile. Chromium's headless shell has the same engine and needs half
+    the processor time, but only the full browser hides a tab."""
 
-    def __init__(self, lab, host, width=1280, height=900):
-        for program in ("chromium", "chromedriver"):
+    def __init__(self, lab, host, width=1280, height=900, is_full=False):
+        binary = "chromium" if is_full else "chromium-headless-shell"
+        for program in (binary, "chromedriver"):
             case.need_program(program)
         self.host = host
         self.profile = lab.dir / f"profile-{len(lab.processes)}"
@@ -54,10 +56,10 @@ class Browser:
         self.connection = None
         self.session = None
         self.session = self.command("POST", "", {"capabilities": {"alwaysMatch": {
-            "browserName": "chrome",
+            "browserName": "chrome" if is_full else "chrome-headless-shell",
             "goog:loggingPrefs": {"browser": "ALL", "performance": "ALL"},
             "goog:chromeOptions": {
-                "binary": shutil.which("chromium"),
+                "binary": shutil.which(binary),
                 "args": [*FLAGS, f"--user-data-dir={self.profile}", f"--window-size={width},{height}"],
                 "perfLoggingPrefs": {"enableNetwork": True, "enablePage": False}}}}})["sessionId"]
         self.size(width, height)
