@@ -26,8 +26,10 @@ def check_fallback(venue: Venue, admin: Person) -> None:
 def check_tv_off(venue: Venue, admin: Person) -> None:
     admin.does(TILES[0], "Off", answer="Done Bar TV 1: power off")
     admin.wait_text(f"{TILES[0]}[data-tone=off]", "Off")
+    admin.does("[data-source=music]", answer="TV off Bar TV 1: Music Switched, but the TV is off.")
+    admin.audit("a TV that is off")  # may outlast the toast
+    admin.select(TVS[0])
     admin.does("[data-source=signage]", answer="TV off Bar TV 1: Signage Switched, but the TV is off.")
-    admin.audit("a TV that is off")
     admin.does("Turn on", answer="Done Bar TV 1: power on")
     wait_settings(venue, TVS[:1], power="on")
 
