@@ -256,8 +256,3 @@ function openDialog(title, parts, action, submit, className = "primary") {
   }
   return dialog;
 }
-
-function confirmDelete(table, name, consequence) {
-  openDialog(`Delete ${nameText(name)}?`, [make("p", "", consequence)], "Delete",
-    () => saveEdit(`Deleted ${nameText(name)}.`, () => api("DELETE", pathOf(table, name))), "danger");
-}

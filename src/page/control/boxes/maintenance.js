@@ -48,13 +48,19 @@ const boxMaintenance = {
 
   /** @type {(box: string, path: string, parts: HTMLElement[], words: Record<"title" | "action" | "started", string>) => void} */
   confirm(box, path, parts, { title, action, started }) {
-    openBoxDialog(`${title} ${screenName(box)}?`, parts, action, async (showProgress) => {
+    const heading = `${title} ${screenName(box)}?`;
+    const submit = async (/** @type {(text: string) => void} */ showProgress) => {
       showProgress("Contacting the box.");
       const answer = await askBox("POST", box, path, {});
       if (!answer.error) {
         say(`${started} ${screenName(box)}`, "", "good");
       }
       return answer;
-    }, "danger");
+    };
+    if (path === "/reset") {
+      confirmRemoval({ method: "POST", path: pathOf("boxes", box) + path }, heading, parts, action, submit, openBoxDialog);
+    } else {
+      openBoxDialog(heading, parts, action, submit, "danger");
+    }
   },
 };

@@ -122,9 +122,9 @@ const boxNodes = (() => {
   /** @type {(box: string, node: {id: string, name: string}, hasFiles: boolean) => void} */
   function remove(box, node, hasFiles) {
     const name = boxNodeName(node);
-    const device = boxNodeDevice(node.id);
-    const lines = [`This removes it from ${screenName(box)}${hasFiles ? " and deletes its images and videos" : ""}. You cannot undo this.`, device && deviceDialogs.usageText(device)];
-    openBoxDialog(`Remove ${name}?`, lines.filter(Boolean).map((line) => make("p", "", line)), "Remove", async (showProgress) => {
+    const edit = { method: "DELETE", path: pathOf("boxes", box) + pathOf("nodes", node.id) };
+    const hint = make("p", "", `This removes it from ${screenName(box)}${hasFiles ? " and deletes its images and videos" : ""}. You cannot undo this.`);
+    confirmRemoval(edit, `Remove ${name}?`, [hint], "Remove", async (showProgress) => {
       showProgress("Removing.");
       const answer = await askBox("DELETE", box, pathOf("nodes", node.id));
       if (!answer.error) {
@@ -135,7 +135,7 @@ const boxNodes = (() => {
       }
       boxPanel.reload();
       return answer;
-    }, "danger");
+    }, openBoxDialog);
   }
 
   return { openForm, add, restore, change, remove };

@@ -22,7 +22,7 @@ const deviceDialogs = (() => {
    * What depends on a device, or "". A working device can pass for a spare.
    * @param {Device} device
    */
-  function usageText(device, advice = "") {
+  function usageText(device) {
     const member = tableOf(device) === "screens" ? "screen" : "source";
     const viewers = screenList().filter((screen) => screen.shows === device.id);
     /** @type {{name: string, lines: Line[]}[]} */
@@ -30,7 +30,7 @@ const deviceDialogs = (() => {
     const uses = [device.room && "is in " + nameText(device.room), device.shows && "is set to " + sourceName(device.shows),
       viewers.length > 0 && (isPicture(device) ? "is on " + count(viewers.length, "screen") : "is connected to " + screensText(idsOf(viewers))),
       presets.length > 0 && `is used by ${fewText(presets.map(({ name }) => nameText(name)))}`].filter(Boolean);
-    return uses.length > 0 ? `${nameText(device.name)} ${uses.join(" and ")}.${advice}` : "";
+    return uses.length > 0 ? `${nameText(device.name)} ${uses.join(" and ")}. Make sure that it is a spare.` : "";
   }
 
   /**
@@ -72,8 +72,8 @@ const deviceDialogs = (() => {
     const hint = make("p", "", `The replacement takes over the name, number, room, presets, followers and ${table === "screens" ? "source" : "screens"} of ${gone.id}, and loses its own.${leftToDo(gone)}`);
     usage.setAttribute("role", "status");
     select.required = true;
-    select.addEventListener("change", () => setText(usage, model[table].has(select.value) ? usageText(model[table].get(select.value), " Make sure that it is a spare.") : ""));
-    const send = () => api("PUT", pathOf(table, select.value), { replaces: gone.id, ...(!isUnnamed(gone) && { name: gone.name }) });
+    select.addEventListener("change", () => setText(usage, model[table].has(select.value) ? usageText(model[table].get(select.value)) : ""));
+    const send = () => checkedPut(pathOf(table, select.value), { replaces: gone.id, ...(!isUnnamed(gone) && { name: gone.name }) });
     openDialog("Replace " + name, [hint, labelled("Replacement", select), usage, ...newBoxOffer(gone)], "Replace",
       () => thenShow(saveEdit(`Replaced ${name} with ${select.value}.${leftToDo(gone)}`, send), select.value), "danger");
   }
@@ -108,8 +108,10 @@ const deviceDialogs = (() => {
     }
     const name = deviceName(gone);
     const hint = make("p", "", `${gone.id} will no longer be listed, and its name, number and rooms are discarded. If it comes online again, it appears as a new device.${leftToDo(gone)}`);
-    openDialog(`Remove ${name}?`, [hint], "Remove", () => thenShow(putDevice(gone, { number: null }, `Removed ${name}.${leftToDo(gone)}`), ""), "danger");
+    const body = { number: null };
+    confirmRemoval({ method: "PUT", path: pathOf(tableOf(gone), gone.id), body }, `Remove ${name}?`, [hint], "Remove",
+      () => thenShow(putDevice(gone, body, `Removed ${name}.${leftToDo(gone)}`), ""));
   }
 
-  return { replace, remove, usageText };
+  return { replace, remove };
 })();

@@ -117,8 +117,5 @@ function updatePresetFromCurrent() {
 }
 
 function deletePreset() {
-  const { name } = openPreset();
-  const schedules = presetSchedules(name).map((schedule) => nameText(schedule.name));
-  confirmDelete("salvos", name, "Panels and timers will no longer be able to run this preset. No screens are switched." +
-    (schedules.length > 0 ? ` These schedules will stop working: ${fewText(schedules)}.` : ""));
+  confirmDelete("salvos", openPreset().name, "Panels and timers will no longer be able to run this preset. No screens are switched.");
 }

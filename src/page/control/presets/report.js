@@ -47,4 +47,5 @@ function presetReportView() {
  * @param {string} [suffix]
  * @returns {HTMLElement}
  */
-const presetSourceLabel = (id, suffix = "") => nest(make("span", "preset-source"), id === null ? "" : sourceMark(id), sourceName(id) + suffix);
+const presetSourceLabel = (id, suffix = "") => id !== null && !model.sources.has(id) ? make("span", "preset-source amber", `${sourceName(id)} (removed)${suffix}`)
+  : nest(make("span", "preset-source"), id === null ? "" : sourceMark(id), sourceName(id) + suffix);

@@ -152,7 +152,7 @@ function scheduleBars() {
     return [];
   }
   const names = fewText(troubled.map(({ name }) => nameText(name)));
-  const text = troubled.length === 1 ? `Schedule ${names}: ${plain(troubled[0].problem)}.` : `These schedules are delayed or cannot run: ${names}.`;
+  const text = troubled.length === 1 ? `Schedule ${names}: ${plain(troubled[0].problem)}.` : `These schedules have a problem: ${names}.`;
   const Show = () => {
     location.hash = "schedules";
     schedulesTab.isColumnOpen = true; // this week may have no run of it
