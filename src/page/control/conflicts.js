@@ -27,7 +27,7 @@ async function changeRecord(path, change, known) {
       return body;
     }
     const members = Object.keys(body).flatMap((member) => SHOWN_AS[member] ?? member);
-    const answer = await api("PUT", path, { ...body, expect: Object.fromEntries(members.map((member) => [member, record[member] ?? null])) });
+    const answer = await checkedPut(path, { ...body, expect: Object.fromEntries(members.map((member) => [member, record[member] ?? null])) });
     if (answer.error !== "changed" || attempt === SAVE_ATTEMPTS) {
       return answer;
     }

@@ -88,8 +88,8 @@ async function unlessItBreaks(edits, send) {
   return answer.error ? answer : isAgreed ? send() : pageError("nothing was changed");
 }
 
-/** The members of a room, wall, preset, account or device that others can depend on. */
-const DEPENDED_ON = ["screens", "sources", "lines", "record", "by_room", "role", "rooms", "replaces"];
+/** The members of a room, wall, preset, account or device that others can depend on. offerSource checks a room's sources. */
+const DEPENDED_ON = ["screens", "lines", "record", "by_room", "role", "rooms", "replaces"];
 
 /** @type {(path: string, body: object) => Promise<any>} */
 function checkedPut(path, body) {

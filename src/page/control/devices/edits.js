@@ -41,16 +41,21 @@ function moveScreen({ id, name }, room) {
  * @param {string} id
  * @param {string[] | null} rooms null: all
  */
-async function offerSource(id, rooms) {
-  for (const { name, sources } of rooms ? inOrder(model.rooms) : []) {
-    const isWanted = rooms.includes(name);
-    const change = (/** @type {{sources: string[]}} */ room) => ({ sources: room.sources.filter((other) => other !== id).concat(isWanted ? id : []) });
-    const answer = sources.includes(id) !== isWanted && await changeRecord(pathOf("rooms", name), change);
-    if (answer.error) {
-      return answer;
+function offerSource(id, rooms) {
+  /** @type {(room: {name: string, sources: string[]}) => object} */
+  const change = ({ name, sources }) => ({ sources: sources.filter((other) => other !== id).concat(rooms.includes(name) ? id : []) });
+  const changed = (rooms ? inOrder(model.rooms) : []).filter(({ name, sources }) => sources.includes(id) !== rooms.includes(name));
+  const last = { method: "PUT", path: pathOf("sources", id), body: { everywhere: rooms === null } };
+  // Only all steps together tell which rooms lose it.
+  return unlessItBreaks([...changed.map((room) => ({ method: "PUT", path: pathOf("rooms", room.name), body: change(room) })), last], async () => {
+    for (const { name } of changed) {
+      const answer = await changeRecord(pathOf("rooms", name), change);
+      if (answer.error) {
+        return answer;
+      }
     }
-  }
-  return api("PUT", pathOf("sources", id), { everywhere: rooms === null });
+    return api(last.method, last.path, last.body);
+  });
 }
 
 /** @param {Device} source */

@@ -9,7 +9,7 @@
     const hint = make("p", "quiet", "Select the screens in this room. Screens selected from another room are moved.");
     const name = () => field.value.trim();
     const send = old ? recordSaver(pathOf("rooms", old), model.rooms.get(old), () => ({ screens: picker.picked(), name: name() }))
-      : () => api("PUT", pathOf("rooms", name()), { screens: picker.picked(), create: true });
+      : () => checkedPut(pathOf("rooms", name()), { screens: picker.picked(), create: true });
     openDialog(old ? "Edit " + nameText(old) : "New room", [labelled("Name", field), hint, picker.root], "Save",
       () => saveEdit((room) => `${nameText(room.name)} has ${count(room.screens.length, "screen")}.`, send));
   }

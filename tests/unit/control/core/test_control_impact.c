@@ -12,7 +12,7 @@
 static const char *impact(const char *who, const char *edits)
 {
     static char text[1024];
-    json_t *before = json_deep_copy(trace_get("root GET /state", "screens"));
+    size_t devices = bar.control->devices.count;
     json_int_t request = bar.control->last_request;
     const json_t *answer = bar_wait(bar_call("%s POST /impact {'edits':[%s]}", who, edits)), *item;
     size_t i;
@@ -31,9 +31,7 @@ static const char *impact(const char *who, const char *edits)
         yk_append(text, sizeof text, ", ", "refused: %s", yk_text_of(answer, "refusal"));
     }
     ck_assert_int_eq(bar.control->last_request, request);
-    ck_assert_uint_eq(json_array_size(before),
-                      json_array_size(trace_get("root GET /state", "screens")));
-    json_decref(before);
+    ck_assert_uint_eq(bar.control->devices.count, devices);
     return text;
 }
 
@@ -68,6 +66,11 @@ static void run_at(const char *utc)
     pass(NOTICED);
 }
 
+static void ignore_request(const struct yk_box_job *job)
+{
+    (void)job;
+}
+
 /* ---- before the edit */
 
 START_TEST(a_source_has_presets_schedules_viewers_and_fallbacks)
@@ -98,6 +101,27 @@ START_TEST(a_screen_has_walls_followers_and_the_lines_that_name_it)
     IMPACT("root", REMOVE("/screens/tv-2"),
            "schedule open 2/3, salvo Open 2/3, wall Main 1/2, link Seat 1/1");
     IMPACT("root", DELETE("/walls/Main"), "");
+}
+END_TEST
+
+START_TEST(a_box_has_what_depends_on_its_devices)
+{
+    open_site();
+    bar_control(false);
+    bar_power("news", false);
+    bar_node("news")->id = "box-00000001-menu";
+    bar_power("box-00000001-menu", true);
+    json_object_set_new(json_object_get(bar.disk, "records"), "boxes",
+                        json_pack("{s:{s:b}}", "box-00000001", "adopted", true));
+    bar.on_box_request = ignore_request;
+    trace_restart();
+    schedule("marc",
+             "{'screen':'tv-1','source':'box-00000001-menu'},{'screen':'tv-2','source':'sat'}");
+    IMPACT("root", DELETE("/boxes/box-00000001/nodes/box-00000001-menu"),
+           "schedule open 1/2, salvo Open 1/2");
+    IMPACT("root", DELETE("/boxes/box-00000001/nodes/sat"), "");
+    IMPACT("root", "{'method':'POST','path':'/boxes/box-00000001/reset'}",
+           "schedule open 1/2, salvo Open 1/2");
 }
 END_TEST
 
@@ -275,6 +299,7 @@ int main(void)
     const TTest *const tests[] = {
         a_source_has_presets_schedules_viewers_and_fallbacks,
         a_screen_has_walls_followers_and_the_lines_that_name_it,
+        a_box_has_what_depends_on_its_devices,
         rooms_presets_and_accounts_have_schedules,
         an_account_with_rooms_learns_no_other_names,
         bad_requests_are_refused,
