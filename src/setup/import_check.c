@@ -89,11 +89,6 @@ static void check_channel(const struct yk_import_item *item, struct yk_roster *r
 {
     const struct yk_roster_row *row = item->row;
 
-    if (item->device.role == YK_ROLE_PRODUCER && item->channel == YK_NO_CHANNEL) {
-        yk_mark_plain(yk_roster_refuse(roster, row, YK_FIELD_CHANNEL,
-                                       "the transmitter does not report its channel; enter the "
-                                       "video channel from its web interface"));
-    }
     if (row->channel == YK_NO_CHANNEL || row->channel == item->channel ||
         item->channel == YK_NO_CHANNEL) {
         return;
@@ -151,6 +146,13 @@ static void check_device(struct yk_import_item *item, struct yk_roster *roster,
     if (probe->outcome != YK_PROBE_USABLE && !keeps_address(item)) {
         yk_roster_refuse(roster, row, YK_FIELD_HOST, "%s %s", address, probe->problem)
             ->has_plain_remedy = probe->outcome != YK_PROBE_UNUSABLE || probe->role != YK_ROLE_NONE;
+        return;
+    }
+    if (probe->outcome == YK_PROBE_USABLE && probe->role == YK_ROLE_PRODUCER &&
+        item->role != YK_ROLE_CONSUMER && channel_of(item, probe) == YK_NO_CHANNEL) {
+        yk_mark_plain(yk_roster_refuse(roster, row, YK_FIELD_CHANNEL,
+                                       "the transmitter does not report its channel; enter the "
+                                       "video channel from its web interface"));
         return;
     }
     if (probe->problem[0] != '\0') {

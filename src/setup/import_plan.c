@@ -129,8 +129,7 @@ void yk_import_draft(struct yk_import *import)
         bool is_valid;
 
         if ((item->place != YK_IMPORT_NEW && item->place != YK_IMPORT_LOCAL) ||
-            item->role == YK_ROLE_NONE || item->row->address.port == 0 ||
-            (item->device.role == YK_ROLE_PRODUCER && item->channel == YK_NO_CHANNEL)) {
+            item->role == YK_ROLE_NONE || item->row->address.port == 0) {
             continue;
         }
         is_valid = item->place == YK_IMPORT_NEW ? draft_new(change, item, import->site, &why)

@@ -348,6 +348,7 @@ static void note_restart(struct yk_jap_tuner *tuner, const struct yk_jap_device 
     }
     if ((is_spare || has_restarted) && was_flexible && tuner->goal != YK_JAP_LEAVE) {
         begin(tuner, now);
+        tuner->dark_since = 0;
         if (is_on_channel(tuner)) {
             set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: has restarted; requested %s",
                        tuner->host, tuner->what);
