@@ -94,9 +94,9 @@ def presets(name: str, rounds: int, control: Control, venue: Venue, **more: floa
     process = venue.folder.process
     assert process
     before = cpu_s(process.pid)
-    times, requests = zip(*(run_preset(control, venue) for _ in range(rounds)))
-    say(name, screens=len(venue.screens), **more, s=statistics.median(times), most_s=max(times), wanted_s=3, requests=statistics.median(requests),
-        cpu_s=(cpu_s(process.pid) - before) / rounds, kernel_drops=venue.folder.status()["kernel_drops"])
+    times, requests = zip(*(run_preset(control, venue) for _ in range(rounds)), strict=True)
+    say(name, screens=len(venue.screens), **more, s=statistics.median(times), most_s=max(times), wanted_s=3,
+        requests=statistics.median(requests), cpu_s=(cpu_s(process.pid) - before) / rounds, kernel_drops=venue.folder.status()["kernel_drops"])
 
 
 def restart(lab: Lab, venue: Venue) -> None:

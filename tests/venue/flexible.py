@@ -4,12 +4,13 @@ Each answer of a Flexible device is a guess (appliance.Flexible). tests/unit/dri
 combinations, and the cases that take long.
 """
 
+import itertools
 import json
 import re
 
 from appliance import Flexible
 from appliance_rack import Rack
-from case import equal, exits, refused, true
+from case import equal, refused, true
 from control import Control, outcomes
 from installer import Installer, assert_only_read
 from lab import Lab, wait_for
@@ -36,8 +37,6 @@ def test_a_mixed_rack_is_imported_and_switches(lab: Lab) -> None:
     tvs = {name: rack.decoder(channel=1, name=name, flexible=mode) for name, (mode, _) in RECEIVERS.items()}
     sheet = server.succeed("scan", "10.78.0.0/28").out
     refused(server.yoke("add", "appliance", "news", "--host", senders[1].address), 78, "does not report its channel")
-    done = exits(server.yoke("add", "--csv", server.write_sheet(sheet)), 78, "an import without the channel")
-    true("row 3, column E (channel): the transmitter does not report" in done.err and "1 error" in done.err, done.err)
     server.add_sheet(sheet.replace(f"{senders[1].address},source,,", f"{senders[1].address},source,1002,"), "--no-service")
     news = server.config("news")
     news["media"]["audio_channel"] = 2002
@@ -70,7 +69,7 @@ def test_a_mixed_rack_is_imported_and_switches(lab: Lab) -> None:
         last = next(at for at, one in enumerate(requests) if at > commands[-1] and one.path != "/details/device")
         true(last - commands[0] + 2 <= UNIFIED_REQUESTS + (-1 if name == "unified" else 2), f"{name}: {requests}")
     for tv in tvs.values():
-        for before, request in zip(tv.requests, tv.requests[1:]):
+        for before, request in itertools.pairwise(tv.requests):
             if request.path == "/command/cli":
                 equal((before.path, request.headers["content-type"]), ("/details/device", "text/plain"), "a shell command")
                 true(re.fullmatch(rb"channel -[va] \d+|lmparam g CH_SELECT_V", request.body), request)

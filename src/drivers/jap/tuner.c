@@ -264,8 +264,9 @@ static void report_encoder(struct yk_jap_tuner *tuner, yk_time now)
         set_detail(tuner, YK_REPORT_ERROR, tuner->input,
                    "%s: is not sending (status %.60s); restart it", tuner->host, device->status);
     } else {
-        set_detail(tuner, YK_REPORT_ACTIVE, warning_of(tuner), "encoder %s, %s, status %s",
-                   device->model, tuner->what, device->status[0] != 0 ? device->status : "unknown");
+        set_detail(tuner, YK_REPORT_ACTIVE, warning_of(tuner), "encoder %s, %s%s, status %s",
+                   device->model, tuner->what, tuner->is_unconfirmed ? " unconfirmed" : "",
+                   device->status[0] != 0 ? device->status : "unknown");
     }
 }
 
