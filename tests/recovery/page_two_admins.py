@@ -5,7 +5,7 @@ import datetime
 from case import equal
 from content import IMAGE, VIDEO, LOSSY_NETWORK, Menu, choose_files, take_shot
 from device_panel import field as device_field, open_device
-from engineer import choose, dialog, press, write
+from engineer import choose, dialog, write
 from lab import Lab, wait_for
 from venue import SIZES, Person
 from week_view import DAILY, field, fill
