@@ -133,6 +133,21 @@ static void back_up_if_due(struct service *service, yk_time now)
     }
 }
 
+/* The thread needs a copy of all that the core may change meanwhile. The records of devices, which
+ * can be thousands, were written for this job alone. */
+static json_t *copy_job(json_t *job)
+{
+    json_t *shallow = json_copy(job), *records = json_copy(json_object_get(job, "records")), *copy;
+
+    json_object_del(records, "devices");
+    json_object_set_new(shallow, "records", records);
+    copy = json_deep_copy(shallow);
+    json_object_set(json_object_get(copy, "records"), "devices",
+                    json_object_get(json_object_get(job, "records"), "devices"));
+    json_decref(shallow);
+    return copy;
+}
+
 static void do_job(void *owner)
 {
     struct service *service = owner;
@@ -259,7 +274,7 @@ static void perform(struct service *service, const struct yk_control_effect *eff
             begin_hashing(service, effect->json);
             break;
         case YK_CONTROL_STORE:
-            service->job = json_deep_copy(effect->json);
+            service->job = copy_job(effect->json);
             service->store.now = yk_clock_read(service->core);
             yk_work_begin(&service->work, &service->loop, service, do_job, on_job_done);
             break;

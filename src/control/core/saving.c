@@ -16,6 +16,7 @@
 
 #define RETRY_PAUSE (2 * YK_SECOND) /* after a job that failed */
 #define SLOW (10 * YK_SECOND)       /* a job that takes longer has hung */
+#define DELAY_DEVICES 500           /* each this many unsaved ones add the delay again */
 #define STRANGERS_MAX 256           /* waiting calls; half are kept for each address's first */
 
 /* ---- jobs */
@@ -253,6 +254,16 @@ static bool handle(struct yk_control *control, struct yk_call *call, bool has_hu
     return true;
 }
 
+/* A large switch takes longer, and each save before its end writes its screens once more. */
+static bool is_save_due(struct yk_control *control)
+{
+    size_t devices = json_object_size(json_object_get(control->unsaved, "devices"));
+
+    return control->save_at != YK_TIME_NEVER &&
+           (control->is_stopping ||
+            yk_control_is_due(control, control->save_at + devices / DELAY_DEVICES * YK_SAVE_DELAY));
+}
+
 static void begin_own_job(struct yk_control *control)
 {
     struct yk_call *call = yk_adoption_next_save(control);
@@ -267,8 +278,7 @@ static void begin_own_job(struct yk_control *control)
         call->control = control;
         yk_give_numbers(call);
         begin_save(control, call);
-    } else if (control->is_stopping ? control->save_at != YK_TIME_NEVER
-                                    : yk_control_is_due(control, control->save_at)) {
+    } else if (is_save_due(control)) {
         if (control->is_loaded) {
             begin_save(control, NULL);
         } else {

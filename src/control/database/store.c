@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <limits.h>
 #include <sqlite3.h>
+#include <stdlib.h>
 #include <sys/fsuid.h>
 #include <unistd.h>
 
@@ -191,7 +192,37 @@ static void check_stamp(struct yk_sql_session *session)
     }
 }
 
-static void save(struct yk_sql_session *session, const json_t *records, json_t *rows)
+/* A record that is null is deleted. */
+static void save_records(struct yk_sql_session *session, json_t *tables)
+{
+    sqlite3_stmt *put = yk_sql_prepare(session, "REPLACE INTO records VALUES (?1, ?2, ?3)", NULL);
+    sqlite3_stmt *drop =
+        yk_sql_prepare(session, "DELETE FROM records WHERE kind = ?1 AND key = ?2", NULL);
+    const char *table, *key;
+    json_t *records, *record;
+
+    json_object_foreach (tables, table, records) {
+        json_object_foreach (records, key, record) {
+            sqlite3_stmt *statement = json_is_object(record) ? put : drop;
+
+            if (!session->is_good) {
+                break;
+            }
+            yk_sql_check(session, sqlite3_bind_text(statement, 1, table, -1, SQLITE_STATIC));
+            yk_sql_check(session, sqlite3_bind_text(statement, 2, key, -1, SQLITE_STATIC));
+            if (statement == put) {
+                yk_sql_check(session, sqlite3_bind_text(put, 3, json_dumps(record, YK_CONTROL_DUMP),
+                                                        -1, free));
+            }
+            yk_sql_next_row(session, statement);
+            sqlite3_reset(statement);
+        }
+    }
+    sqlite3_finalize(put);
+    sqlite3_finalize(drop);
+}
+
+static void save(struct yk_sql_session *session, json_t *records, json_t *rows)
 {
     struct yk_store *store = session->store;
     struct yk_log_clock clock;
@@ -199,16 +230,7 @@ static void save(struct yk_sql_session *session, const json_t *records, json_t *
     yk_sql_run(session, "BEGIN IMMEDIATE");
     check_stamp(session);
     clock = yk_store_log_advance_clock(session);
-    yk_sql_ask(
-        session,
-        "DELETE FROM records WHERE (kind, key) IN (SELECT t.key, r.key FROM json_each(?1) t, "
-        "json_each(t.value) r)",
-        records);
-    yk_sql_ask(
-        session,
-        "INSERT INTO records SELECT t.key, r.key, r.value FROM json_each(?1) t, json_each(t.value) "
-        "r WHERE r.type = 'object'",
-        records);
+    save_records(session, records);
     yk_store_log_save(session, rows, &clock);
     if (yk_sql_run(session, "UPDATE stamp SET value = random()")) {
         store->tried_stamp = yk_sql_ask(session, "SELECT value FROM stamp", NULL);
@@ -222,7 +244,7 @@ static void save(struct yk_sql_session *session, const json_t *records, json_t *
 
 json_t *yk_store_do(struct yk_store *store, json_t *job, struct yk_refusal *why)
 {
-    const json_t *records = json_object_get(job, "records");
+    json_t *records = json_object_get(job, "records");
     json_t *rows = json_object_get(job, "log"), *query = json_object_get(job, "query");
     struct yk_refusal later;
     struct yk_sql_session session;

@@ -9,6 +9,9 @@
 #include "core/wire/times.h"
 
 #define STEP_VIEWS_MAX 2048 /* of changed records; the sweep finds the rest */
+#define BURST_VIEWS 512     /* in BURST_TIME; further devices join the backlog */
+#define BURST_TIME (100 * YK_MS)
+#define SURGE_PAUSE (50 * YK_MS) /* between slices of a backlog that is still growing */
 #define SLICE_VIEWS 64
 #define SLICE_PAUSE (10 * YK_MS)
 #define SWEEP_DELAY (50 * YK_MS) /* after a change, so that a switch is answered first */
@@ -35,6 +38,14 @@ struct sweep {
     uint64_t views;
 };
 
+struct surge {
+    json_t *backlog; /* {ID: true}: devices that have changed, but were not compared yet */
+    yk_time burst_end;
+    size_t burst_views;
+    yk_time sliced_at;
+    unsigned deferred; /* changes since then */
+};
+
 struct yk_events {
     json_t *audiences; /* {ACCOUNT: {streams, TABLE: {KEY: list of enum sent_field}}} */
     struct sweep sweep;
@@ -43,6 +54,7 @@ struct yk_events {
     yk_time rested_at;  /* no sweep begins earlier */
     yk_time clocks_due; /* the next sweep from then on compares all */
     uint64_t rendered;  /* views, since the start */
+    struct surge surge;
 };
 
 struct yk_events *yk_events_new(void)
@@ -50,12 +62,14 @@ struct yk_events *yk_events_new(void)
     struct yk_events *events = yk_allocate(sizeof *events);
 
     events->audiences = json_object();
+    events->surge.backlog = json_object();
     return events;
 }
 
 void yk_events_free(struct yk_events *events)
 {
     json_decref(events->audiences);
+    json_decref(events->surge.backlog);
     json_decref(events->sweep.keys);
     free(events);
 }
@@ -227,6 +241,7 @@ json_t *yk_events_watch(struct yk_call *call, json_t *state)
 
     if (json_object_size(events->audiences) == 0) {
         json_decref(events->sweep.keys);
+        json_object_clear(events->surge.backlog);
         events->sweep = (struct sweep){0};
         events->revision = control->revision;
         events->due = control->now + IDLE_MIN;
@@ -276,6 +291,36 @@ static bool changes_rights(const json_t *changed)
         }
     }
     return false;
+}
+
+/* A large switch changes each screen three times within moments. Rendering all that at once would
+ * block other calls, and overrun the feeds, whose readers would then fetch the whole state. A step
+ * with a log entry begins a new burst, so that a small request does not wait for the backlog. */
+static void defer_surge(struct yk_control *control)
+{
+    struct surge *surge = &control->events->surge;
+    json_t *devices = json_object_get(control->changed, "devices");
+    json_t *value = NULL;
+    const char *key = NULL;
+    void *next = NULL;
+
+    if (json_array_size(control->new_rows) > 0 ||
+        (control->now >= surge->burst_end && json_object_size(surge->backlog) == 0)) {
+        surge->burst_end = control->now + BURST_TIME;
+        surge->burst_views = 0;
+    }
+    if (json_object_size(devices) > BURST_VIEWS) {
+        surge->burst_views = BURST_VIEWS; /* most of them have to wait anyway */
+    }
+    json_object_foreach_safe (devices, next, key, value) {
+        if (surge->burst_views < BURST_VIEWS) {
+            surge->burst_views += json_object_size(control->events->audiences);
+        } else {
+            surge->deferred++;
+            json_object_set(surge->backlog, key, json_true());
+            json_object_del(devices, key);
+        }
+    }
 }
 
 static void send_changes(const struct yk_rights *rights, json_t *audience, uint64_t rendered_max)
@@ -331,6 +376,7 @@ void yk_events_send(struct yk_control *control)
             yk_control_emit(control, YK_CONTROL_SIGNED_OUT, json_string(key));
         }
     }
+    defer_surge(control);
     control->may_reuse_spares = true;
     json_object_foreach (events->audiences, key, value) {
         struct yk_rights rights = yk_rights_of(control, key);
@@ -371,25 +417,40 @@ static void begin_sweep(struct yk_control *control)
     enter_next_table(control);
 }
 
-static void sweep_next_key(struct yk_control *control)
+/* Compares the first of `keys` for all accounts, and removes it. False: there is none. */
+static bool compare_next(struct yk_control *control, const char *table, json_t *keys,
+                         enum comparison comparison)
 {
-    struct sweep *sweep = &control->events->sweep;
-    const char *key = json_object_iter_key(json_object_iter(sweep->keys));
+    const char *key = json_object_iter_key(json_object_iter(keys));
     const char *account = NULL;
     json_t *audience = NULL;
 
     if (key == NULL) {
-        enter_next_table(control);
-        return;
+        return false;
     }
     json_object_foreach (control->events->audiences, account, audience) {
         struct yk_rights rights = yk_rights_of(control, account);
 
         if (rights.rank != YK_RANK_NONE) {
-            compare(copy_of(&rights, audience, sweep->type->table), key, sweep->comparison);
+            compare(copy_of(&rights, audience, table), key, comparison);
         }
     }
-    json_object_del(sweep->keys, key);
+    json_object_del(keys, key);
+    return true;
+}
+
+static void send_backlog_slice(struct yk_control *control)
+{
+    struct yk_events *events = control->events;
+    uint64_t end = events->rendered + SLICE_VIEWS;
+
+    control->may_reuse_spares = true;
+    while (events->rendered < end && json_object_size(events->surge.backlog) > 0) {
+        compare_next(control, "devices", events->surge.backlog, COMPARE_FACTS);
+    }
+    control->may_reuse_spares = false;
+    events->surge.sliced_at = control->now;
+    events->surge.deferred = 0;
 }
 
 /* The pauses grow with the work, which bounds the share of CPU time on a site of any size. */
@@ -410,12 +471,19 @@ void yk_events_sweep(struct yk_control *control)
     if (control->now < yk_events_deadline(events)) {
         return;
     }
+    if (json_object_size(events->surge.backlog) > 0) {
+        send_backlog_slice(control);
+        return;
+    }
     if (events->sweep.type == NULL) {
         begin_sweep(control);
     }
     control->may_reuse_spares = true;
     while (events->sweep.type != NULL && events->rendered < before + SLICE_VIEWS) {
-        sweep_next_key(control);
+        if (!compare_next(control, events->sweep.type->table, events->sweep.keys,
+                          events->sweep.comparison)) {
+            enter_next_table(control);
+        }
     }
     control->may_reuse_spares = false;
     events->sweep.views += events->rendered - before;
@@ -427,5 +495,12 @@ void yk_events_sweep(struct yk_control *control)
 
 yk_time yk_events_deadline(const struct yk_events *events)
 {
-    return json_object_size(events->audiences) > 0 ? events->due : YK_TIME_NEVER;
+    const struct surge *surge = &events->surge;
+
+    if (json_object_size(events->audiences) == 0) {
+        return YK_TIME_NEVER;
+    }
+    return json_object_size(surge->backlog) == 0
+               ? events->due
+               : surge->sliced_at + (surge->deferred < SLICE_VIEWS ? SLICE_PAUSE : SURGE_PAUSE);
 }

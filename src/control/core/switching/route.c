@@ -117,7 +117,7 @@ void yk_route_author(struct yk_control *control, struct yk_device *screen)
     line->is_guessed = !yk_device_is_live(control, screen);
     line->superseded_at = 0;
     line->send_at = control->now;
-    line->pause = YK_RESEND_MIN;
+    line->pause = yk_switch_first_pause(line->of);
     frame = intent_of(control, screen); /* so that even a late acknowledgment has its meaning */
     yk_observer_learn(&control->observer, &frame, (struct yk_address){.port = 0}, "", control->now);
     yk_control_observed(control);

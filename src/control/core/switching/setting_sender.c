@@ -273,6 +273,9 @@ void yk_settings_submit(struct yk_switch_line *line)
     }
     set->open = set->keys;
     line->sent_at = control->now;
+    if (state->pause == YK_RESEND_MIN) {
+        state->pause = yk_switch_first_pause(request);
+    }
     yk_settings_advance(control, screen);
 }
 

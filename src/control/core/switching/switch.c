@@ -5,6 +5,7 @@
 #include "control/core/model/networks.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/switching/switch_results.h"
+#include "core/site/resend.h"
 #include "core/wire/times.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/location.h"
@@ -13,6 +14,7 @@
 #define SWITCHES_MAX 256           /* beyond these, the oldest one's row is no longer updated */
 #define REPORT_DELAY (100 * YK_MS) /* so that sixty screens make one change of a row */
 #define REPORT_LINES 128 /* a row is written whole, so each this many lines add the delay again */
+#define ANSWER_TIME (YK_MS / 8) /* that each line adds to the wait for all acknowledgments */
 #define TIMEOUT_DEFAULT (5 * YK_SECOND)
 #define UNDO_A_PANEL_MAX 20
 #define UNDO_MAX 2000
@@ -152,6 +154,13 @@ struct yk_switch_line *yk_switch_split(struct yk_switch_line *line, yk_setting_s
     }
     part->set->has_earlier = false;
     return part;
+}
+
+yk_time yk_switch_first_pause(const struct yk_switch *request)
+{
+    yk_time pause = yk_earlier(request->open * ANSWER_TIME, YK_RESEND_MAX);
+
+    return pause > YK_RESEND_MIN ? pause : YK_RESEND_MIN;
 }
 
 void yk_switch_hold(struct yk_switch_line **place, struct yk_switch_line *line)

@@ -141,6 +141,9 @@ struct yk_objection yk_source_objection(const struct yk_rights *rights,
 /* Decides that a line is forbidden, locked or has a source that does not fit, and returns false; or
  * true: it may go. Every line passes here just before it is sent. */
 bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights);
+/* The delay before a line's first retransmission. A large switch waits longer, because copies would
+ * only add to the queues in which its acknowledgments wait. */
+yk_time yk_switch_first_pause(const struct yk_switch *request);
 /* Makes a screen's `sent` or `queued` point to this line, or NULL. */
 void yk_switch_hold(struct yk_switch_line **place, struct yk_switch_line *line);
 

@@ -29,6 +29,8 @@ static struct site {
     bool is_saving;
     unsigned log_saves; /* jobs that had rows of the log */
     json_t *codes;      /* {CODE: how many events had a verdict with it} */
+    json_t *shown;      /* {ID: the source in its last event} */
+    unsigned intents, screen_events;
 } site;
 
 static void *count_allocation(size_t size)
@@ -45,6 +47,7 @@ static void obey(const json_t *bytes)
 
     ck_assert(yk_frame_read_envelope(&decoder, raw, YK_PATH_AUTO, &frame) == YK_DROP_NONE &&
               yk_frame_read_body(&decoder, &frame) && frame.type == YK_TYPE_INTENT);
+    site.intents++;
     site.pairings[strtoul(frame.as.intent.consumer.text + 1, NULL, 10)] =
         (struct yk_pairing){frame.as.intent.producer, frame.as.intent.version};
 }
@@ -54,9 +57,13 @@ static void step(struct yk_control_input input)
     input.now = site.now;
     for (const struct yk_control_effect *effect = yk_control_step(site.control, &input);
          effect != NULL; effect = effect->next) {
-        const char *code =
-            yk_text_of(json_object_get(json_object_get(effect->json, "screen"), "verdict"), "code");
+        const json_t *screen = json_object_get(effect->json, "screen");
+        const char *code = yk_text_of(json_object_get(screen, "verdict"), "code");
 
+        if (screen != NULL) {
+            site.screen_events++;
+            json_object_set(site.shown, yk_text_of(screen, "id"), json_object_get(screen, "shows"));
+        }
         site.is_saving |= effect->kind == YK_CONTROL_STORE;
         site.log_saves += effect->kind == YK_CONTROL_STORE &&
                           json_object_size(json_object_get(effect->json, "log")) > 0;
@@ -128,8 +135,7 @@ static void call(const char *method, const char *path, json_t *body)
     json_decref(body);
 }
 
-/* Returns how often the row of the switch was saved. */
-static unsigned measure(unsigned count, uint64_t work[PHASES])
+static void open_site(unsigned count)
 {
     const struct yk_control_options options = {
         .auth = &open_mode,
@@ -139,17 +145,37 @@ static unsigned measure(unsigned count, uint64_t work[PHASES])
         .wall = {EPOCH_NS, 0},
         .has_channel = {[YK_CHANNEL_WEBHOOK] = true}};
 
-    site =
-        (struct site){.control = yk_control_new(&options), .count = count, .codes = json_object()};
+    site = (struct site){.control = yk_control_new(&options),
+                         .count = count,
+                         .codes = json_object(),
+                         .shown = json_object()};
     call("GET", "/events", json_object());
     pass(2, true);
+}
+
+static void close_site(void)
+{
+    json_decref(site.codes);
+    json_decref(site.shown);
+    yk_control_free(site.control);
+}
+
+static void switch_all(void)
+{
+    call("POST", "/switch",
+         json_pack("{s:[s], s:o}", "screens", "*", "source", json_sprintf("n%u", site.count)));
+}
+
+/* Returns how often the row of the switch was saved. */
+static unsigned measure(unsigned count, uint64_t work[PHASES])
+{
+    open_site(count);
     allocations = 0;
     pass(7, false);
     work[START] = allocations;
 
     allocations = site.log_saves = 0;
-    call("POST", "/switch",
-         json_pack("{s:[s], s:o}", "screens", "*", "source", json_sprintf("n%u", count)));
+    switch_all();
     pass(2, false);
     work[SWITCH_ALL] = allocations;
     ck_assert_uint_gt(site.pairings[count - 1].producer.size, 0);
@@ -167,8 +193,7 @@ static unsigned measure(unsigned count, uint64_t work[PHASES])
     allocations = 0;
     pass(2, false);
     work[RETURN] = allocations;
-    json_decref(site.codes);
-    yk_control_free(site.control);
+    close_site();
     return row_saves;
 }
 
@@ -193,9 +218,49 @@ START_TEST(the_work_is_linear_in_the_nodes)
 }
 END_TEST
 
+static void tick_for(yk_time time)
+{
+    for (yk_time end = site.now + time; site.now < end; site.now += YK_MS) {
+        step((struct yk_control_input){.kind = YK_CONTROL_TICK});
+    }
+}
+
+START_TEST(a_large_switch_is_neither_repeated_nor_rendered_all_at_once)
+{
+    const char *id;
+    json_t *source;
+
+    open_site(MANY);
+    pass(7, false);
+    site.screen_events = 0;
+    switch_all();
+    tick_for(30 * YK_MS);
+    ck_assert_uint_eq(site.intents, MANY);
+    for (unsigned number = 0; number < MANY; number++) {
+        announce(number);
+    }
+    ck_assert_uint_lt(site.screen_events, 3 * MANY / 2);
+
+    /* A small request overtakes the backlog. */
+    call("POST", "/switch", json_pack("{s:[s], s:n}", "screens", "n0", "source"));
+    announce(0);
+    ck_assert(json_is_null(json_object_get(site.shown, "n0")));
+
+    tick_for(150 * YK_MS);
+    json_object_del(site.shown, "n0");
+    ck_assert_uint_eq(json_object_size(site.shown), MANY - 1);
+    json_object_foreach (site.shown, id, source) {
+        ck_assert_msg(json_is_string(source), "%s is not shown as switched", id);
+    }
+    close_site();
+}
+END_TEST
+
 int main(void)
 {
-    const TTest *const tests[] = {the_work_is_linear_in_the_nodes, NULL};
+    const TTest *const tests[] = {the_work_is_linear_in_the_nodes,
+                                  a_large_switch_is_neither_repeated_nor_rendered_all_at_once,
+                                  NULL};
 
     return suite_main("control growth", tests);
 }
