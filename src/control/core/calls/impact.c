@@ -302,6 +302,7 @@ void yk_impact_answer(struct yk_call *call,
     }
 
     struct rehearsal *rehearsal = yk_allocate(sizeof *rehearsal);
+    json_t *who = json_copy(call->who); /* an edit that renames the account changes it */
 
     rehearsal->rights = &call->rights;
     rehearsal->removed = json_object();
@@ -310,7 +311,7 @@ void yk_impact_answer(struct yk_call *call,
     copy_control(&rehearsal->after, call->control);
     index_copy(&rehearsal->after);
     for (size_t i = 0; i < json_array_size(edits) && refusal == NULL; i++) {
-        refusal = rehearse(rehearsal, call->who, json_array_get(edits, i), handle);
+        refusal = rehearse(rehearsal, who, json_array_get(edits, i), handle);
     }
     if (refusal == NULL) {
         compare_presets(rehearsal);
@@ -323,5 +324,6 @@ void yk_impact_answer(struct yk_call *call,
     free_copy(&rehearsal->after);
     json_decref(rehearsal->removed);
     json_decref(rehearsal->edited);
+    json_decref(who);
     free(rehearsal);
 }

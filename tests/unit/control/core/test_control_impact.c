@@ -146,6 +146,10 @@ START_TEST(rooms_presets_and_accounts_have_schedules)
     IMPACT("root", PUT("/accounts/marc", "{'rooms':['Bar']}"), "schedule open 4/4");
     IMPACT("root", PUT("/accounts/marc", "{'name':'marcus'}"), "");
     IMPACT("root", DELETE("/accounts/anna"), "");
+    CALL("root PUT /accounts/ada {'role':'admin'}", "ok");
+    IMPACT("ada", PUT("/accounts/ada", "{'name':'adele','token':true}") "," DELETE("/salvos/Open"),
+           "schedule open 4/4");
+    CALL("ada GET /accounts/ada", "ok");
     ck_assert_ptr_null(PROBLEM("root"));
 }
 END_TEST
