@@ -34,7 +34,7 @@ static json_t *view_target(struct yk_call *call, const char *route)
         return yk_find_exception_date(call, &date) ? yk_exception_view(&call->rights, date) : NULL;
     }
     if (call->table == NULL) {
-        return view_destination(call->control, strrchr(route, '/') + 1);
+        return view_destination(call->control, route + strlen("/alerts/"));
     }
     if (yk_text_is(call->table, "devices")) {
         enum yk_role role = yk_text_is(route, "/screens/#") ? YK_ROLE_CONSUMER : YK_ROLE_PRODUCER;
