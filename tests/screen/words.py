@@ -149,3 +149,21 @@ def test_a_watching_desk_says_so_at_the_edge_of_the_picture(lab):
     screen.eye.wait_ink(lambda ink: ink == 0)
     case.pair(port, "pc-input", f"{ID}-input")
     wait_for("the notice goes", lambda: ink_at_top() == 0)
+
+
+def test_a_desk_hides_the_previous_computer(lab):
+    need_everything()
+    source = Source(lab, RED, make_picture(lab.dir / "red.ts", "red"))
+    screen = Screen(lab, has_agent=True)
+    case.encoder(lab, "pc-1", source.host, media={"group": RED, "port": PORT})
+    case.encoder(lab, "pc-2", source.host, media={"group": RED, "port": PORT + 2})
+    keyboard = case.encoder(lab, f"{ID}-input", screen.host, kind="usb", media={"host": "10.0.0.1", "input_port": 1})
+    decoder = case.decoder(lab, ID, screen.host, driver=DRIVER)
+    case.wait_both(keyboard, decoder)
+    case.pair(decoder, ID, "pc-1")
+    screen.eye.wait("red")
+    case.pair(decoder, ID, "pc-2", wait="applied")
+    screen.eye.wait_ink(lambda ink: ink > LETTERS)
+    case.equal(screen.eye.colour(screen.eye.height - 2), "black", "the picture behind the first text")
+    case.pair(decoder, ID, "pc-1")
+    screen.eye.wait("red")

@@ -53,7 +53,7 @@ struct yk_evdev_info yk_evdev_examine(int fd)
     (void)ioctl(fd, EVIOCGPHYS(sizeof phys - 1), phys); /* both fail if the device has none */
     (void)ioctl(fd, EVIOCGNAME(sizeof info.name - 1), info.name);
     for (char *at = info.name; *at != '\0'; at++) {
-        *at = *at >= ' ' && *at <= '~' ? *at : (char)'?';
+        *at = (char)(*at >= ' ' && *at <= '~' ? *at : '?');
     }
     if (phys[0] != '\0') { /* "usb-0000:00:14.0-2/input1", or a Bluetooth adapter's address */
         snprintf(info.parent, sizeof info.parent, "%04x:%04x %.*s", id.vendor, id.product,
