@@ -2,7 +2,7 @@
 
 from case import equal, true
 from device_panel import PANEL, choose_setting, field, open_device
-from engineer import ROOMS, SOURCES, press, wait_device
+from engineer import ROOMS, SOURCES, press, wait_device, write
 from venue import Venue
 
 WARNING = "dialog .form-warning"
@@ -40,3 +40,9 @@ def test_an_edit_names_what_it_will_break(lab):
         admin.wait_notice("Schedule Morning: preset Open cannot run completely (source news was removed)")
         admin.tab("salvos")
         admin.wait_text(".listing", "news (removed)")
+
+        venue.put("salvos", "Left", lines=[{"screen": "Lef*", "source": "satellite"}])
+        open_device(admin, "terrace-left")
+        write(admin, field("Name"), "Garden", "Enter")
+        admin.wait_text(WARNING, "These presets will stop working: Left (completely).")
+        admin.does("Save anyway", answer="Renamed terrace-left to Garden")

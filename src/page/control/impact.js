@@ -25,6 +25,9 @@ const IMPACT_LINES = [
  */
 async function impactOf(edits) {
   const answer = await api("POST", "/impact", { edits });
+  if (answer.error === "database") {
+    return { warning: "" }; // a box can still be managed, and other edits fail by themselves
+  }
   if (answer.error) {
     return { ...answer, error: "impact" }; // unlike a save without a response, this has changed nothing
   }

@@ -9,8 +9,16 @@ const DEVICE_NUMBER_MAX = 9999;
  */
 const putDevice = (device, body, text) => saveEdit(text, () => api("PUT", pathOf(tableOf(device), device.id), body));
 
-/** @type {(device: Device, name: string) => Promise<object>} */
-const renameDevice = (device, name) => putDevice(device, { name }, name ? `Renamed ${device.id} to ${nameText(name)}.` : `Reset ${device.id} to its default name.`);
+/**
+ * A preset may select the device by a pattern of its name.
+ * @param {Device} device
+ * @param {string} name
+ */
+function renameDevice(device, name) {
+  const edit = { method: "PUT", path: pathOf(tableOf(device), device.id), body: { name } };
+  return saveEdit(name ? `Renamed ${device.id} to ${nameText(name)}.` : `Reset ${device.id} to its default name.`,
+    () => unlessItBreaks([edit], () => api(edit.method, edit.path, edit.body)));
+}
 
 /**
  * An empty field is not sent: for the server, no number means "remove this device".
