@@ -112,6 +112,9 @@ void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const str
         return;
     }
     add_power(notes, peer, verdict->off);
+    if (verdict->is_uncontrolled) {
+        add(notes, "warning", "the receiver stays on its last channel, but cannot be controlled");
+    }
     if (peer->presence != YK_PRESENCE_LIVE) {
         return;
     }

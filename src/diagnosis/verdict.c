@@ -332,6 +332,32 @@ const char *yk_off_name(enum yk_off off)
     return names[off];
 }
 
+/* An appliance stays on its channel without its agent. One that had failed before has still
+ * failed. A receiver's report about its source may be the first sign of the same outage. */
+static bool runs_without_agent(const struct yk_peer *peer)
+{
+    if (peer == NULL || peer->presence == YK_PRESENCE_LIVE || peer->traits.device[0] == '\0') {
+        return false;
+    }
+
+    enum yk_fault last = worst(peer->faults);
+
+    return last == YK_FAULT_SOURCE_UNREACHABLE || yk_fault_info(last)->impact <= YK_IMPACT_DEGRADED;
+}
+
+static bool is_uncontrolled(const struct yk_peers *peers, const struct yk_peer *peer,
+                            enum yk_fault fault)
+{
+    const struct yk_peer *source = yk_peers_find(peers, &peer->pairing.producer);
+
+    if (peer->presence == YK_PRESENCE_LIVE) {
+        return fault == YK_FAULT_SOURCE_OFFLINE && peer->traits.device[0] != '\0' &&
+               runs_without_agent(source);
+    }
+    return runs_without_agent(peer) &&
+           (runs_without_agent(source) || source_fault(source).impact <= YK_IMPACT_DEGRADED);
+}
+
 struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct yk_peer *peer)
 {
     struct yk_node_verdict verdict = find_fault(peers, peer);
@@ -341,6 +367,7 @@ struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct 
     verdict = located(verdict, yk_id_equal(&verdict.node, &peer->entry.id)
                                    ? peer
                                    : yk_peers_find(peers, &verdict.node));
+    verdict.is_uncontrolled = is_uncontrolled(peers, peer, verdict.fault);
     verdict.off = yk_off_of(peer);
     if (peer->presence == YK_PRESENCE_LIVE) {
         verdict.is_muted = (yk_setting_in(in_effect, YK_SETTING_MUTE) && settings->mute) ||
@@ -394,12 +421,26 @@ bool yk_verdict_replaces_advice(const struct yk_node_verdict *verdict)
     return verdict->is_on_box && yk_fault_info(verdict->fault)->box_remedy[0] != '\0';
 }
 
+/* The codes stay, because programs may test for them. */
+const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdict)
+{
+    static const struct yk_fault_info own = {
+        .label = "Cannot be controlled",
+        .detail = "the host that controls it is offline, but it stays on its last channel"};
+    static const struct yk_fault_info inherited = {
+        .label = "Source cannot be controlled",
+        .detail = "the host that controls its source is offline, but it stays on its last channel"};
+
+    if (verdict->is_uncontrolled && yk_fault_offline(verdict->fault) != NULL) {
+        return verdict->is_inherited ? &inherited : &own;
+    }
+    return yk_fault_info(verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE : verdict->fault);
+}
+
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict)
 {
     const struct yk_fault_info *info = yk_fault_info(verdict->fault);
-    /* Its code stays source-failed, which programs may test for. */
-    const struct yk_fault_info *words =
-        verdict->is_source_unplugged ? yk_fault_info(YK_FAULT_SOURCE_OFFLINE) : info;
+    const struct yk_fault_info *words = yk_verdict_words(verdict);
 
     *out = (struct yk_verdict_members){{{"code", info->code},
                                         {"owner", yk_fault_owner_name(verdict->owner)},

@@ -9,7 +9,7 @@
 enum yk_off { YK_OFF_NO, YK_OFF_BY_SETTING, YK_OFF_BY_REMOTE };
 
 struct yk_node_verdict {
-    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next eight members are zero */
+    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next nine members are zero */
     enum yk_impact impact;
     enum yk_fault_owner owner; /* never YK_BLAME_NODE for a fault */
     struct yk_id node;         /* where to look: the node itself or its source */
@@ -18,6 +18,8 @@ struct yk_node_verdict {
     bool is_on_box;            /* `node` runs on a box; only the control server knows and sets it */
     bool is_relayed;           /* `node` is known to be in another network */
     bool is_source_unplugged;  /* it is inherited from an appliance that does not respond */
+    /* `node` is an appliance that only lacks its agent, so its picture probably continues. */
+    bool is_uncontrolled;
     /* These three describe a screen with or without a fault. */
     enum yk_off off;
     bool is_muted;
@@ -65,6 +67,8 @@ struct yk_node_verdict yk_verdict_make(enum yk_fault fault, const struct yk_id *
 struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict);
 /* True if that remedy takes the place of any other advice, which may need a shell. */
 bool yk_verdict_replaces_advice(const struct yk_node_verdict *verdict);
+/* The label and detail for people, which can be more exact than those of its code. */
+const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdict);
 /* The values are valid as long as `verdict` is. */
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict);
 const char *yk_fault_owner_name(enum yk_fault_owner owner);

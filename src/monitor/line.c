@@ -82,6 +82,10 @@ void yk_line_verdict(struct yk_json_writer *line, struct yk_node_verdict verdict
     for (size_t i = 0; i < YK_VERDICT_MEMBERS; i++) {
         yk_line_name(line, members.list[i].name, members.list[i].value);
     }
+    if (verdict.is_uncontrolled) {
+        yk_json_key(line, "uncontrolled");
+        yk_json_raw(line, yk_slice_of("true"));
+    }
     yk_json_close(line, '}');
 }
 

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{id: string, look: string, why: string | null, since: number | null, device: string | null, box?: string | null,
- *   verdict: {code: string, node: string, label: string, detail: string, remedy: string}, diagnosis?: {offline?: string, remedy?: string | null}}} FaultyDevice
+ *   verdict: {code: string, node: string, label: string, detail: string, remedy: string, uncontrolled?: boolean}, diagnosis?: {offline?: string, remedy?: string | null}}} FaultyDevice
  */
 
 const offlineAdvice = () => isServerClockWrong() ? "The server's clock is wrong; correct that first." : "Check its power and network cable.";
@@ -71,7 +71,7 @@ function faultText(screen) {
   case "offline": case "host-down": case "network-cut-off": case "relay-down":
     return screen.asked ? `${label}${sinceText(screen)}. It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.` : deviceFaultText(screen);
   case "source-offline":
-    return offlineText(screen.shows);
+    return screen.verdict.uncontrolled ? `${label}${sinceText(source)}. ${sourceAdvice}` : offlineText(screen.shows);
   case "source-failed":
     return `${screen.diagnosis?.offline ? offlineText(screen.shows) : sourceName(screen.shows) + " has failed."} ${sourceAdvice}`;
   case "no-stream":

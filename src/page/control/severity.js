@@ -6,10 +6,16 @@
 const isOnFallback = (screen) => Boolean(screen.showing) && screen.look !== "unreached";
 
 /**
+ * An appliance goes on playing or sending while the host that controls it is offline.
+ * @param {ScreenView | SiteSource} device
+ */
+const isUncontrolled = (device) => Boolean(device.verdict?.uncontrolled);
+
+/**
  * With the look "broken", packets are being lost but a picture remains.
  * @param {ScreenView} screen
  */
-const lacksPicture = (screen) => isPicture(screen) && hasProblem(screen) && !isOnFallback(screen) && screen.look !== "broken";
+const lacksPicture = (screen) => isPicture(screen) && hasProblem(screen) && !isOnFallback(screen) && screen.look !== "broken" && !isUncontrolled(screen);
 
 /**
  * @param {ScreenView} screen
@@ -39,5 +45,5 @@ function deviceSeverity(device) {
   if ("shows" in device) {
     return screenSeverity(device);
   }
-  return !faultOf(device) ? null : device.look === "broken" || !isPicture(device) ? "amber" : "red";
+  return !faultOf(device) ? null : device.look === "broken" || isUncontrolled(device) || !isPicture(device) ? "amber" : "red";
 }

@@ -59,12 +59,13 @@ function screenState(screen) {
   if (lacksPicture(screen)) {
     return { ...HEALTHY, severity: "red", label: "No picture", detail: screen.verdict.code === "no-picture" ? "" : faultLabel(screen), icon: "nopicture" };
   }
-  if (fault && (!isPicture(screen) || isOff(screen))) {
+  // A receiver that was switched to a transmitter without an agent still shows an earlier source.
+  if (fault && (!isPicture(screen) || isOff(screen) || (isUncontrolled(screen) && screen.verdict.node !== screen.id))) {
     return { ...HEALTHY, severity: "amber", label: screen.verdict.label, icon: "warning" };
   }
   const asked = askedOf(screen);
   const detail = degradedText(screen);
-  const label = asked ? askedText(screen, asked) : screen.shows === null ? "No source" : "Showing " + sourceName(screen.shows);
+  const label = asked ? askedText(screen, asked) : screen.shows === null ? "No source" : (isUncontrolled(screen) ? "Last showed " : "Showing ") + sourceName(screen.shows);
   return { severity: detail ? "amber" : null, label, detail, icon: detail ? "warning" : null, picture: screen.shows };
 }
 

@@ -24,6 +24,7 @@ const monitor = {
     unheard: { word: "Offline", glyph: "nopicture", severity: "bad", isTrouble: true },
     pending: { word: "Waiting", glyph: "nopicture", severity: "bad", isTrouble: true },
     gone: { word: "Offline", glyph: "nopicture", severity: "bad", isTrouble: true },
+    uncontrolled: { word: "Cannot be controlled", glyph: "warning", severity: "waiting", isTrouble: true },
     disturbed: { word: "Duplicate ID", glyph: "warning", severity: "waiting", isTrouble: true },
     switching: { word: "Switching", glyph: "asked", severity: "neutral" },
     unknown: { word: "Unknown", glyph: "unknown", severity: "neutral" },
@@ -67,6 +68,9 @@ const monitor = {
     if (node.off) {
       return node.display === "off" ? "off" : "setoff";
     }
+    if (node.verdict?.uncontrolled) {
+      return "uncontrolled";
+    }
     if (node.presence !== "live") {
       return node.presence;
     }
@@ -84,7 +88,7 @@ const monitor = {
 
   function reasonOf(node) {
     if (node.presence === "unheard") {
-      return "not seen on this network; check its power and network cable";
+      return node.verdict?.uncontrolled ? node.verdict.detail : "not seen on this network; check its power and network cable";
     }
     if (node.trouble || node.also_at) {
       return plain(node.trouble || `two hosts use this ID: ${node.address} and ${node.also_at}`);

@@ -95,9 +95,10 @@
     setText(attention.aside, all.length > 0 ? shareText(ATTENTION_MAX, all.length) : monitor.verdict().text);
     setRows(attention.list, all.slice(0, ATTENTION_MAX), ({ key }) => key, () => make("button", "monitor-row"), (row, group) => {
       const node = group.own ?? group.affected[0];
+      const { severity, glyph: mark } = (node.look === "uncontrolled" && group.affected.find((other) => other.severity === "bad")) || node;
       const [title, impact] = describeGroup(group);
       setAttribute(row, "data-id", node.id);
-      renderRow(row, node.severity, node.glyph, title, `${node.word}: ${node.reason}${impact ? "\nAffected: " + impact : ""}`);
+      renderRow(row, severity, mark, title, `${node.word}: ${node.reason}${impact ? "\nAffected: " + impact : ""}`);
     });
   }
 
@@ -126,12 +127,13 @@
   }
 
   // [severity, text]. A node may say any word, also "operation".
-  function describeEvent({ what, said, detail, no_network: isOurs }) {
+  function describeEvent({ id, what, said, detail, no_network: isOurs }) {
     if (what === "operation" && !said) {
       return [severityOfOutcome(detail.outcome), outcomeText(detail) + (detail.op ? ": " + sourceTitle(detail.producer) : "")];
     }
     const words = eventText({ what, said, detail });
-    return isOurs ? ["neutral", "State unknown: the monitoring host is offline"] : [EVENT_SEVERITIES.get(what) || "neutral", words];
+    const lacksOnlyAgent = ["peer-lost", "node-gone"].includes(what) && !said && monitor.nodes.get(id)?.device;
+    return isOurs ? ["neutral", "State unknown: the monitoring host is offline"] : [lacksOnlyAgent ? "waiting" : EVENT_SEVERITIES.get(what) || "neutral", words];
   }
 
   function renderEvents(all) {

@@ -360,6 +360,65 @@ START_TEST(a_host_whose_agents_were_stopped_is_one_problem)
 }
 END_TEST
 
+static struct yk_frame appliance(struct yk_frame frame)
+{
+    strcpy(frame.as.ann.traits.device, "10.0.5.20");
+    return frame;
+}
+
+static void expect_words(const char *node, enum yk_fault fault, const char *label)
+{
+    struct yk_node_verdict found = verdict(node);
+
+    ck_assert_int_eq(found.fault, fault);
+    ck_assert(yk_verdict_is_problem(&found));
+    ck_assert_str_eq(yk_verdict_words(&found)->label, label);
+    ck_assert_int_eq(found.is_uncontrolled, strstr(label, "be controlled") != NULL);
+}
+
+START_TEST(appliances_without_their_agents_are_uncontrolled)
+{
+    cli_rig_init(&rig);
+    cli_hear(&rig, appliance(source()));
+    cli_hear(&rig, appliance(screen()));
+    cli_hear(&rig, cli_bye("sky"));
+    report(saying(appliance(screen()), YK_STATE_PENDING, ""), YK_FAULT_SOURCE_UNREACHABLE);
+    expect_words("sky", YK_FAULT_OFFLINE, "Cannot be controlled");
+    expect_words("tv", YK_FAULT_SOURCE_OFFLINE, "Source cannot be controlled");
+    cli_hear(&rig, cli_bye("tv"));
+    expect_words("tv", YK_FAULT_OFFLINE, "Cannot be controlled");
+
+    cli_hear(&rig, appliance(source()));
+    cli_hear(&rig, appliance(screen()));
+    rig.now += YK_PEER_TIMEOUT;
+    yk_peers_expire_all(&rig.observer.site.peers, rig.now);
+    expect_words("tv", YK_FAULT_HOST_DOWN, "Cannot be controlled");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_screen_that_is_known_to_be_dark_is_not_uncontrolled)
+{
+    begin();
+    cli_hear(&rig, cli_bye("tv")); /* its agent is its player */
+    expect_words("tv", YK_FAULT_OFFLINE, "Offline");
+
+    report(saying(appliance(screen()), YK_STATE_ERROR, ""), YK_FAULT_DEVICE_OFFLINE);
+    cli_hear(&rig, cli_bye("tv"));
+    expect_words("tv", YK_FAULT_OFFLINE, "Offline");
+
+    cli_hear(&rig, appliance(screen()));
+    cli_hear(&rig, cli_bye("tv"));
+    report(saying(appliance(source()), YK_STATE_ERROR, ""), YK_FAULT_NO_SIGNAL);
+    expect_words("tv", YK_FAULT_OFFLINE, "Offline");
+    cli_hear(&rig, cli_bye("sky"));
+    expect_words("tv", YK_FAULT_OFFLINE, "Offline");
+    cli_hear(&rig, appliance(screen()));
+    expect_words("tv", YK_FAULT_SOURCE_OFFLINE, "Source offline");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {rewording_a_sentence_changes_no_verdict,
@@ -372,6 +431,8 @@ int main(void)
                                   only_formats_that_are_known_to_differ_are_refused,
                                   a_host_that_is_down_is_one_problem,
                                   a_host_whose_agents_were_stopped_is_one_problem,
+                                  appliances_without_their_agents_are_uncontrolled,
+                                  a_screen_that_is_known_to_be_dark_is_not_uncontrolled,
                                   NULL};
 
     return suite_main("verdict", tests);

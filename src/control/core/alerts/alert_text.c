@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "control/core/model/box_nodes.h"
+#include "control/core/model/device_status.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/outages.h"
 #include "diagnosis/location.h"
@@ -15,11 +16,13 @@ json_t *yk_alert_node(const struct yk_control *control, const char *id)
 {
     const struct yk_device *device = yk_device_find(control, id);
     bool is_screen = device != NULL && device->role == YK_ROLE_CONSUMER;
+    bool is_uncontrolled = device != NULL && yk_device_verdict(control, device).is_uncontrolled;
 
-    return json_pack("{s:s, s:s, s:s, s:s*}", "id", id, "name",
+    return json_pack("{s:s, s:s, s:s, s:s*, s:o*}", "id", id, "name",
                      device != NULL ? yk_device_name(device) : id, "role",
                      yk_role_word(device != NULL ? device->role : YK_ROLE_PRODUCER), "room",
-                     is_screen ? device->room : NULL);
+                     is_screen ? device->room : NULL, "uncontrolled",
+                     is_uncontrolled ? json_true() : NULL);
 }
 
 /* Writes "TV 1, TV 2 and 3 more". */
@@ -279,6 +282,16 @@ static bool has_source(const json_t *nodes)
     return false;
 }
 
+static bool has_uncontrolled(const json_t *screens)
+{
+    for (size_t i = 0; i < json_array_size(screens); i++) {
+        if (yk_flag_of(json_array_get(screens, i), "uncontrolled")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void yk_alert_start_text(char out[YK_REFUSAL_MAX], const json_t *alert)
 {
     const json_t *screens = json_object_get(alert, "screens");
@@ -295,6 +308,9 @@ void yk_alert_start_text(char out[YK_REFUSAL_MAX], const json_t *alert)
     if (count > 0 && (json_array_size(nodes) == 0 || has_source(nodes))) {
         yk_append(out, YK_REFUSAL_MAX, "; ", "affects %zu screen%s (%s)", count,
                   count == 1 ? "" : "s", list_names(names, screens));
+    }
+    if (has_uncontrolled(screens)) {
+        yk_append(out, YK_REFUSAL_MAX, "; ", "receivers keep playing, but cannot be controlled");
     }
     yk_append(out, YK_REFUSAL_MAX, "; ", "%s", yk_text_of(alert, "remedy"));
 }

@@ -2,6 +2,7 @@
 
 #include "control/core/access/call.h"
 #include "control/core/alerts/alert_text.h"
+#include "control/core/model/verdicts.h"
 
 #define ENTRIES "problems"
 #define CLOCK "problem_clock"
@@ -103,11 +104,12 @@ static void add_impact(const struct yk_control *control, const struct yk_problem
     size_t i = 0;
 
     json_array_foreach (nodes, i, item) {
-        const struct yk_fault_info *info = yk_fault_info(report->members[i]->found.fault);
+        struct yk_node_verdict verdict = {.fault = report->members[i]->found.fault,
+                                          .is_uncontrolled = yk_flag_of(item, "uncontrolled")};
+        const struct yk_fault_info *info = yk_fault_info(verdict.fault);
 
-        json_object_set_new(item, "label", json_string(info->label));
-        json_object_set_new(item, "offline",
-                            json_string(yk_fault_offline(report->members[i]->found.fault)));
+        json_object_set_new(item, "label", json_string(yk_verdict_words(&verdict)->label));
+        json_object_set_new(item, "offline", json_string(yk_verdict_offline(&verdict)));
         is_degraded &= info->impact == YK_IMPACT_DEGRADED || info->impact == YK_IMPACT_NONE;
     }
     json_array_foreach (json_object_get(problem, "screens"), i, item) {

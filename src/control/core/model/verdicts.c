@@ -23,11 +23,15 @@ json_t *yk_verdict_value(const struct yk_control *control, struct yk_node_verdic
     for (size_t i = 0; i < YK_VERDICT_MEMBERS; i++) {
         json_object_set_new(view, members.list[i].name, json_string(members.list[i].value));
     }
+    json_object_set(view, "uncontrolled", verdict.is_uncontrolled ? json_true() : NULL);
     return view;
 }
 
 const char *yk_verdict_offline(const struct yk_node_verdict *verdict)
 {
+    if (verdict->is_uncontrolled) {
+        return NULL;
+    }
     return yk_fault_offline(verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE
                                                          : verdict->fault);
 }

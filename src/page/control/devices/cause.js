@@ -9,7 +9,7 @@
 function diagnosisText(device) {
   const { since, verdict, diagnosis: { cause, remedy, presence, about_appliance: isAboutAppliance } } = device;
   const stated = isAboutAppliance ? `the ${applianceText(device)} ${cause}` : cause ?? verdict.detail;
-  const timed = presence ? [presence === "gone" && "agent stopped", "last seen " + timeText(since), cause].filter(Boolean).join("; ")
+  const timed = verdict.uncontrolled ? verdict.detail + (since ? ` (since ${timeText(since)})` : "") : presence ? [presence === "gone" && "agent stopped", "last seen " + timeText(since), cause].filter(Boolean).join("; ")
     : since ? `${stated} (since ${timeText(since)})` : stated;
   return `${sentence(timed)} ${isServerClockWrong() && device.replaceable ? offlineAdvice() : sentence(remedy ?? verdict.remedy)}`;
 }

@@ -1,7 +1,7 @@
 // outages.js - the recent outages of the device whose panel is open, from the log.
 const deviceOutages = (() => {
   /** @typedef {{request: number, problem: Omit<LoggedProblem, "nodes" | "screens"> & {degraded?: boolean, nodes: OutageDevice[], screens: OutageDevice[]}}} OutageRow */
-  /** @typedef {LoggedDevice & {label?: string, offline?: string, fallback?: boolean}} OutageDevice */
+  /** @typedef {LoggedDevice & {label?: string, offline?: string, fallback?: boolean, uncontrolled?: boolean}} OutageDevice */
 
   const SHOWN_MAX = 5;
   const REQUESTS_MAX = 4; // the server ends each search of a long log early
@@ -67,10 +67,10 @@ const deviceOutages = (() => {
 
   /** @type {(item: HTMLElement, row: OutageRow) => void} */
   function updateItem(item, { problem }) {
-    const { began, ended, down, failures, degraded, screens } = problem;
+    const { began, ended, down, failures, degraded, nodes, screens } = problem;
     const [icon, start, cause, duration] = item.children;
-    const affected = screens.filter(({ id }) => loaded.ids.includes(id));
-    const hadPicture = degraded || (affected.length > 0 && affected.every(({ fallback }) => fallback));
+    const affected = [...screens, ...nodes.filter(({ role }) => role === "source")].filter(({ id }) => loaded.ids.includes(id));
+    const hadPicture = degraded || (affected.length > 0 && affected.every(({ fallback, uncontrolled }) => fallback || uncontrolled));
     setParts(icon, hadPicture ? "amber" : "red", () => [glyph(hadPicture ? "warning" : "nopicture"), make("span", "unseen", hadPicture ? "Degraded" : "No picture")]);
     setAttribute(icon, "class", hadPicture ? "amber" : "red");
     setText(start, startText(began));

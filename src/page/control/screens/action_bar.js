@@ -55,15 +55,16 @@ function showScreenDetails() {
 
 /** @param {ScreenView[]} screens */
 function renderSummary(screens) {
-  const totals = { playing: 0, degraded: 0, fallback: 0, dark: 0, off: 0, idle: 0 };
+  const totals = { playing: 0, degraded: 0, fallback: 0, uncontrolled: 0, dark: 0, off: 0, idle: 0 };
   for (const screen of screens.filter((one) => isPicture(one) && !one.discovering)) {
     const severity = deviceSeverity(screen);
-    const kind = severity === "red" ? "dark" : severity === "off" ? "off" : isOnFallback(screen) ? "fallback" : severity ? "degraded" : screen.shows === null ? "idle" : "playing";
+    const kind = severity === "red" ? "dark" : severity === "off" ? "off" : isOnFallback(screen) ? "fallback"
+      : isUncontrolled(screen) ? "uncontrolled" : severity ? "degraded" : screen.shows === null ? "idle" : "playing";
     totals[kind]++;
   }
   /** @type {[number, string, string, string | null][]} */
   const parts = [[totals.playing, "playing", "", null], [totals.degraded, "degraded", "amber", "warning"], [totals.fallback, "on fallback", "amber", "warning"],
-    [totals.dark, "without picture", "red", "nopicture"], [totals.off, "off", "", "power"], [totals.idle, "without source", "", null]];
+    [totals.uncontrolled, "cannot be controlled", "amber", "warning"], [totals.dark, "without picture", "red", "nopicture"], [totals.off, "off", "", "power"], [totals.idle, "without source", "", null]];
   setParts(actionBar.totals, JSON.stringify(totals), () => parts.filter(([number]) => number > 0)
     .map(([number, text, severity, icon]) => nest(make("span", severity), icon ? glyph(icon) : "", `${number} ${text} `)));
   setAttribute(actionBar.all, "aria-label", roomView.filter === undefined ? "Select all screens" : "Select all shown");

@@ -3,7 +3,7 @@
 /**
  * @typedef {HTMLElement & {ids: string[], findBy: string, screen?: ScreenView, marking?: number,
  *   picture?: PictureBox, marks?: HTMLElement, caption?: HTMLElement, seams?: HTMLElement}} TileButton a blank one has no parts
- * @typedef {{kind: "warning" | "message" | "lock" | "note" | "desk" | "desk mark-warning", icon: string, text: string}} TileMark
+ * @typedef {{kind: "warning" | "warning mark-long" | "message" | "lock" | "note" | "desk" | "desk mark-warning", icon: string, text: string}} TileMark
  */
 
 /** @param {ScreenView} screen */
@@ -51,7 +51,7 @@ function tileMarks(screens, state) {
     { kind: "lock", icon: "locked", text: lock && nameText(lock.by) },
     { kind: "note", icon: "alert", text: note },
     { kind: "message", icon: "message", text: message && nameText(message.text) },
-    { kind: "warning", icon: "warning", text: warning !== desk?.text && warning },
+    { kind: screens.some(isUncontrolled) ? "warning mark-long" : "warning", icon: "warning", text: warning !== desk?.text && warning },
     { kind: desk?.isWarning ? "desk mark-warning" : "desk", icon: atDesk?.desk.devices, text: (state.picture || warning || hasOnlyKeyboard(atDesk, state)) && desk?.label },
   ];
   return marks.filter(({ text }) => text);
