@@ -115,9 +115,9 @@ struct yk_options {
     /* add and change; NULL: not given */
     const char *name, *from, *stream, *display, *devices, *host, *power, *input;
     const char *size, *frame_rate, *seconds, *audio, *program, *language, *certificate, *ttl;
-    const char *csv, *room, *sockets, *reset, *computers, *hotkey;
+    const char *csv, *room, *sockets, *reset, *computers, *hotkey, *switching, *audio_channel;
     enum yk_add_output output;
-    bool no_service, video_wall, preview, encrypt;
+    bool no_service, video_wall, analog_volume, preview, encrypt;
 
     /* control, and the verbs that call it; NULL and 0: not given */
     const char *backup, *to, *reason, *screen, *search, *since, *rooms;

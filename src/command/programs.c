@@ -85,14 +85,15 @@ const struct yk_verb yk_verb_change = {
     .word_values = {YK_VALUE_OWN_NODE},
     .takes = YK_TAKES_CHANGE | YK_TAKES_DRY_RUN | YK_TAKES_RESULT,
     .summary = "change the options of a local node",
-    .about = "Changes the given options of a screen, source or USB node, and restarts it\n"
-             "unless only its name changes. The node keeps its ID, multicast group, routes and\n"
-             "all other settings. Must be run as root. All changes are rolled back if a step\n"
-             "fails.\n"
+    .about = "Changes the given options of a screen, source, appliance or USB node, and\n"
+             "restarts it unless only its name changes. The node keeps its ID, multicast\n"
+             "group, routes and all other settings. Must be run as root. All changes are\n"
+             "rolled back if a step fails.\n"
              "\n"
              "  yoke change camera-1 --from -\n"
              "  yoke change adverts --seconds 15 --reset size\n"
              "  yoke change pc-1 --reset encrypt\n"
+             "  yoke change tv-1 --video-wall\n"
              "  yoke change desk-1 --computers pc-2,pc-1,pc-3\n"
              "  yoke change bar-1 --power none --audio plughw:CARD=Device\n"
              "\n"

@@ -23,9 +23,9 @@ const char *yk_wall_remedy(const struct yk_peer *screen)
         return "is too old for video walls; upgrade yoke on its host";
     }
     if (screen->traits.decodes == YK_FORMAT_CHANNEL) {
-        return "video walls are not enabled for this receiver, or its model has none; upgrade yoke "
-               "on its host if needed, then import it with \"yes\" in the column video_wall, or "
-               "add \"wall\": true to \"driver\" in its file and restart its agent";
+        return "video walls are not enabled for this receiver, or its model has none; enable "
+               "them with Change under Devices if a box controls it, or else with \"yoke change ID "
+               "--video-wall\" on its host, or the import's column video_wall";
     }
     return "is too old for video walls, or uses an external player; upgrade yoke on its host and "
            "use yoke's own player";

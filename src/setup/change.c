@@ -70,12 +70,10 @@ static bool open_node(struct changing *changing, struct yk_refusal *why)
     struct yk_draft *draft = &changing->draft;
 
     snprintf(draft->file, sizeof draft->file, YK_APPLIANCE_FOLDER "/%s.json", draft->id);
-    if (yk_file_is_there(draft->file)) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "%s: is an imported appliance; use \"yoke add --csv\" or \"yoke replace\"",
-                         draft->id);
+    draft->is_imported = yk_file_is_there(draft->file);
+    if (!draft->is_imported) {
+        snprintf(draft->file, sizeof draft->file, YK_SITE_FOLDER "/%s.json", draft->id);
     }
-    snprintf(draft->file, sizeof draft->file, YK_SITE_FOLDER "/%s.json", draft->id);
     if (!yk_file_is_there(draft->file)) {
         return yk_refuse(why, YK_EXIT_USAGE,
                          "%s: no such node on this host; give its ID, and run the command on the "

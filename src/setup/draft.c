@@ -15,6 +15,7 @@
 #include "setup/cell.h"
 #include "setup/desk_options.h"
 #include "setup/option_list.h"
+#include "setup/roster.h"
 #include "setup/source.h"
 #include "setup/usb.h"
 
@@ -191,9 +192,47 @@ static bool make_appliance(struct yk_draft *draft, const struct yk_options *opti
     return yk_answer_store(draft->node, "role", yk_role_name(device->role), why);
 }
 
+/* Older releases refuse these members, so a reset removes them. Owns `value`; NULL: not given. */
+static void change_member(json_t *object, const char *member, json_t *value,
+                          const struct yk_options *options, const char *option)
+{
+    if (value != NULL) {
+        json_object_set_new(object, member, value);
+    } else if (yk_option_is_reset(options, option)) {
+        json_object_del(object, member);
+    }
+}
+
+static bool change_appliance(struct yk_draft *draft, const struct yk_options *options,
+                             struct yk_refusal *why)
+{
+    const char *mode = options->switching, *audio = options->audio_channel;
+    int channel = 0;
+
+    if (mode != NULL && strcmp(mode, "unified") != 0 && strcmp(mode, "flexible") != 0) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--switching: \"%.64s\" is not a mode; use unified or flexible", mode);
+    }
+    if (audio != NULL &&
+        (!yk_cell_read_integer(&channel, audio) || channel > YK_ROSTER_CHANNEL_MAX)) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--audio-channel: \"%.64s\" is not a channel; use 0 to %d", audio,
+                         YK_ROSTER_CHANNEL_MAX);
+    }
+    change_member(draft->driver, "mode", json_string(mode), options, "--switching");
+    change_member(draft->driver, "wall", options->video_wall ? json_true() : NULL, options,
+                  "--video-wall");
+    change_member(draft->driver, "analog_volume", options->analog_volume ? json_true() : NULL,
+                  options, "--analog-volume");
+    change_member(json_object_get(draft->document, "media"), "audio_channel",
+                  audio != NULL ? json_integer(channel) : NULL, options, "--audio-channel");
+    return true;
+}
+
 /* ---- all kinds */
 
 #define SCREEN_OPTIONS "--display --audio --power --input"
+#define RECEIVER_OPTIONS "--switching --video-wall --analog-volume"
 #define DESK_OPTIONS "--computers --hotkey"
 #define SOURCE_OPTIONS                                                                      \
     "--from --stream --display --size --frame-rate --seconds --audio --program --language " \
@@ -239,12 +278,17 @@ static const char *find_option_outside(const char *allowed, const struct yk_opti
         {"--input", options->input},
         {"--certificate", options->certificate},
         {"--ttl", options->ttl},
+        {"--switching", options->switching},
+        {"--audio-channel", options->audio_channel},
+        {"--analog-volume", options->analog_volume ? "" : NULL},
         {"--preview", options->preview ? "" : NULL},
         {"--video-wall", options->video_wall ? "" : NULL}};
 
     for (size_t i = 0; i < sizeof given / sizeof *given; i++) {
+        struct yk_slice name = yk_slice_of(given[i][0] + strlen("--"));
+
         if (given[i][1] != NULL &&
-            (strstr(allowed, given[i][0]) == NULL || yk_option_is_reset(options, given[i][0]))) {
+            (!yk_option_list_has(allowed, name) || yk_option_is_reset(options, given[i][0]))) {
             return given[i][0];
         }
     }
@@ -384,6 +428,14 @@ static struct recipe recipe_of(const struct yk_draft *draft)
 
     if (has_text(draft->node, "role", "producer") && has_text(draft->driver, "type", "input")) {
         return (struct recipe){.options = DESK_OPTIONS, .make = yk_desk_draft};
+    }
+    if (has_text(draft->driver, "type", "jap")) {
+        /* The unit that imported appliances share cannot be given access to a CEC adapter. */
+        return (struct recipe){.options = !is_screen           ? "--switching --audio-channel"
+                                          : draft->is_imported ? RECEIVER_OPTIONS
+                                                               : RECEIVER_OPTIONS
+                                              " --power --input",
+                               .make = change_appliance};
     }
     for (const struct recipe *recipe = recipes; recipe <= &recipes[YK_ADD_USB_DEVICE]; recipe++) {
         if (has_text(draft->node, "role", recipe->role) &&

@@ -16,7 +16,8 @@ struct yk_draft {
     char file[YK_PATH_MAX];
     json_t *document;      /* of the file; the caller releases it, also after a failure */
     json_t *node, *driver; /* its members */
-    json_t *before; /* the document before a change, with absolute paths; NULL: the node is new */
+    json_t *before;   /* the document before a change, with absolute paths; NULL: the node is new */
+    bool is_imported; /* its file is in the folder of appliances */
     struct yk_service service;
     const struct yk_source_kind *source;               /* NULL: it does not run yoke-encoder */
     char display_password[YK_PJLINK_PASSWORD_MAX + 1]; /* "": none */

@@ -93,23 +93,61 @@ def remove_the_camera(admin, box):
 
 def import_a_rack_on_a_phone(venue, admin, rack):
     rack.encoder(channel=1, name="Sky 1")
+    rack.decoder(channel=1, name="Right", volume=7)
     receiver = rack.decoder(channel=1, name="Left")
-    rack.encoder(name="Odd", flexible=True)
+    odd = rack.encoder(name="Odd", flexible=True)
     admin.resize(SIZES[2])
     admin.set_theme("dark")
     add(admin, "Appliances")
     admin.keys("10.78.0.0/29", "Enter")
     admin.wait_text("dialog tbody", "Flexible")
-    equal(admin.text(SUBMIT), "Import 2", "what is selected")
+    equal(admin.text(SUBMIT), "Import 3", "what is selected")
     admin.audit("the review on a phone")
+    keep(admin, "review")
+    admin.press(odd.address)
+    write(admin, f"[aria-label='Channel of {odd.address}']", "7")
     write(admin, field(receiver.address), "Sky 1", "Tab", "Terrace")
     admin.press(SUBMIT)
     wait_focus(admin, receiver.address)
     admin.chord("Control", "a")
     admin.keys("Terrace TV")
-    admin.does(SUBMIT, answer="Done Imported 2 appliances")
+    admin.does(SUBMIT, answer="Done Imported 4 appliances")
     wait_for("the appliances", lambda: {device["name"]: device.get("room") for device in venue.control.devices().values()} ==
-             {"Bar TV": "Bar", "Sky 1": None, "Terrace TV": "Terrace"})
+             {"Bar TV": "Bar", "Sky 1": None, "Right": None, "Odd": None, "Terrace TV": "Terrace"})
+
+
+def make_a_wall_and_change_a_receiver(venue, admin):
+    ids = {device["name"]: device["id"] for device in venue.control.devices().values()}
+    receivers = [ids["Right"], ids["Terrace TV"]]
+    admin.tab("screens")
+    admin.select(*receivers)
+    admin.act("Make wall")
+    admin.wait_text("dialog", "video walls are not enabled yet")
+    keep(admin, "enable-walls")
+    admin.press(SUBMIT)
+    admin.wait_text("dialog[open]", "Front view")
+    admin.does(SUBMIT, answer="Done")
+    admin.tab("devices/" + receivers[0])
+    admin.press("Change")
+    admin.wait_text("dialog", "Split its wall before you turn this off")
+    equal(admin.run("return [...document.querySelectorAll('dialog[open] [data-member]')].map((e) => e.dataset.member)"),
+          ["mode", "video_wall", "analog_volume"], "a receiver's fields")
+    admin.audit("a receiver's form", axe=False, long_names=["Main wall"])
+    keep(admin, "receiver-form")
+    admin.press(field("analog_volume"))
+    admin.does(SUBMIT, answer="Done Changed")
+    admin.wait_text(".box-panel", "Video walls Allowed Analog volume Controlled")
+    admin.tab("screens")
+    admin.wait_text(".tile.wall .tile-volume", "64")
+
+
+def check_uncontrolled_receivers(admin):
+    admin.tab("screens")
+    admin.wait_text(".tile.wall[data-tone=amber]", "Sky 1 64 Cannot be controlled")
+    admin.wait_text(".totals", "2 cannot be controlled 1 without picture")  # the box's own screen
+    keep(admin, "uncontrolled")
+    admin.tab("monitoring")
+    admin.wait_text(".monitor-node[data-severity=waiting]", "Terrace TV Cannot be controlled Set to Sky 1")
 
 
 def test_an_admin_manages_a_box_without_a_shell(lab):
@@ -124,11 +162,14 @@ def test_an_admin_manages_a_box_without_a_shell(lab):
         maintain_the_box(venue, admin, box)
         remove_the_camera(admin, box)
         import_a_rack_on_a_phone(venue, admin, rack)
+        make_a_wall_and_change_a_receiver(venue, admin)
         admin.tab("log")
         admin.wait_text("#tab-log", f"Added {CAMERA} on Bar TV")
         true("secret" not in admin.text("#tab-log"), "the log has no password")
         box.systemd.unit(f"yoke-agent@{box.id}.service").stop()
+        box.systemd.unit("yoke-appliances.service").stop()
         box.cut_power()
+        check_uncontrolled_receivers(admin)
         admin.tab("devices/" + box.id)
         admin.wait_text(".detail .notice", "Check the box's power and network cable")
         admin.wait_text(".box-panel", "Check again")

@@ -1,6 +1,6 @@
 """What a real box makes of each node type and field of box/link/form.def.
 
-Each line of box_forms.jsonl has a request, and what release 0.3.0 made of it: the command, the node's file and the
+Each line of box_forms.jsonl has a request, and what the first release with its fields made of it: the command, the node's file and the
 node in `describe`, or the refusal. To record a new line, write its `request` and run the test with RECORD=1.
 """
 
@@ -38,6 +38,14 @@ def prepare(box) -> None:
     box.env["PATH"] = f"/run/bin:{box.env['PATH']}"
 
 
+def write_appliances(box) -> None:
+    """As an import leaves them. Their service is not enabled, so no device is needed."""
+    folder = box.etc / "appliances"
+    folder.mkdir()
+    for node, role, media in (("tv", "consumer", {}), ("sky", "producer", {"media": {"channel": 1, "group": "239.92.0.1"}})):
+        (folder / f"{node}.json").write_text(json.dumps({"node": {"role": role, "kind": "hdmi"}, "driver": {"type": "jap", "host": "127.0.0.1"}, **media}))
+
+
 def replace_all(value: object, pairs) -> object:
     text = json.dumps(value)
     for old, new in pairs:
@@ -55,8 +63,9 @@ def observe(admin: Admin, request: list, ids: dict[str, str]) -> Json:
     view = admin.nodes()[answer["node"]]
     if request[0] == "POST" and not view["id"].endswith("-input"):
         ids[f"<{view['name']}>"] = view["id"]
-    document = json.loads((admin.box.etc / f"{view['id']}.json").read_text())
-    document.pop("media", None)  # its group is random
+    document = json.loads(next(admin.box.etc.rglob(f"{view['id']}.json")).read_text())
+    if view["type"] != "appliance":
+        document.pop("media", None)  # its group is random
     return {"command": [word for word in command.read_text().split() if word != "--json"], "file": document, "view": {**view, "revision": "x"}}
 
 
@@ -65,6 +74,7 @@ def test_commands_files_and_views_equal_their_recordings(lab):
     admin = Admin(lab, prepare)
     Projector(admin.box.host, Model(password="secret"))
     exits(admin.box.yoke("add", "source", "lectern", "--from", "desktop", "--display", ":7", "--size", "640x360"), 0, "add")
+    write_appliances(admin.box)
     ids, seen = {"<box>": admin.box.id}, []
     recorded = [json.loads(line) for line in RECORDING.read_text().splitlines()]
     for line in recorded:

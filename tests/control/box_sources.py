@@ -290,9 +290,9 @@ def import_rack(admin: Admin, rack: Rack) -> Json:
     equal((source["role"], screen["role"], screen["name"]), ("source", "screen", '=Patio, 55"; left'), "the appliances")
     true(admin.driver(f"appliances/{source['id']}")["preview"], "the transmitter's preview")
     wait_for("the route is adopted", lambda: admin.control.devices().get(screen["id"], {}).get("shows") == source["id"])
-    true("has no settings" in admin.refuse("PUT", f"/nodes/{screen['id']}", {}, "invalid", "node"), "a change to an appliance")
+    source, screen = admin.change(source["id"], audio_channel=5), admin.change(screen["id"], mode="unified", video_wall=True, analog_volume=True)
     again = admin.call("POST", "/scan", {"range": "10.78.0.0/29"})["appliances"]
-    equal(admin.call("POST", "/import", {"appliances": again})["imported"], [source, screen], "a repeated import")
+    equal(admin.call("POST", "/import", {"appliances": again})["imported"], [source, screen], "a repeated import, which keeps the form's settings")
     true(screen not in admin.call("DELETE", f"/nodes/{screen['id']}")["nodes"], "a removed appliance")
     admin.control.wait_heard(source["id"])
     return sky

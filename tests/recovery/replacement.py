@@ -176,6 +176,11 @@ def test_a_rack_is_taken_over_and_the_old_box_can_be_managed_when_it_returns(lab
     ids = [node["id"] for node in site.call("POST", f"/boxes/{bar.id}/import", {"appliances": rows})["imported"]]
     site.control.wait_heard(*ids)
     site.call("PUT", "/rooms/Terrace", {"screens": ids[:2]})
+    forms = [{"mode": "unified", "video_wall": True, "analog_volume": True}, {"video_wall": True}, {"audio_channel": 0}]
+    for node, form in zip(ids, forms, strict=True):
+        site.call("PUT", f"/boxes/{bar.id}/nodes/{node}", form)
+    site.call("PUT", "/walls/Main", {"layout": "1x2", "screens": ids[:2]})
+    site.call("POST", "/switch", {"screens": ["wall:Main"], "source": ids[2]})
     site.switch_off(bar)
     right.give_up_address()
 
@@ -188,6 +193,9 @@ def test_a_rack_is_taken_over_and_the_old_box_can_be_managed_when_it_returns(lab
     equal(site.stored("rooms")["Terrace"]["screens"], new[:2], "the room")
     wait_for("the routes", lambda: [site.control.devices()[node]["shows"] for node in new[:2]] == [new[2]] * 2)
     equal((left.channel, right.channel), (1, 1), "the TVs' channels")
+    views = {view["id"]: view for view in site.call("GET", f"/boxes/{spare.id}")["nodes"]}
+    equal([{field: views[node][field] for field in form} for node, form in zip(new, forms, strict=True)], forms, "the forms' settings")
+    wait_for("the wall", lambda: site.call("GET", "/walls/Main")["state"] == "joined")
 
     site.call("POST", f"/boxes/{bar.id}/return", None, 404)
     bar.boot()

@@ -49,7 +49,7 @@ static void set_field(struct line *line, const char *option, enum yk_box_type ty
     for (size_t i = 0; i < json_array_size(value->array); i++) {
         yk_append(text, sizeof text, ",", "%s", json_string_value(json_array_get(value->array, i)));
     }
-    if (value->number != 0) {
+    if (type == YK_BOX_INTEGER && value->text == NULL) {
         snprintf(text, sizeof text, "%d", (int)value->number);
     }
     if (type == YK_BOX_BOOLEAN && value->number != 0) {

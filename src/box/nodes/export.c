@@ -74,11 +74,14 @@ static json_t *make_arguments(const struct order *order)
     /* After a power cut, a kept folder may have the new ID already. */
     const char *kept = type_of(order->id.text) == YK_BOX_NODE_KEPT ? order->id.text : order->former;
     struct yk_id video = yk_video_id(&order->id);
+    const struct yk_box_node node = {
+        .type = order->type,
+        .is_transmitter = strcmp(yk_box_text_of(order->export, "role"), "source") == 0};
 
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
         json_t *value = json_object_get(order->export, fields[i]);
 
-        if (yk_box_node_takes(order->type, i, order->verb) && !json_is_null(value)) {
+        if (yk_box_node_takes(&node, i, order->verb) && !json_is_null(value)) {
             json_object_set(arguments, fields[i], value);
         }
     }
@@ -101,7 +104,7 @@ static json_t *make_arguments(const struct order *order)
     }
     json_object_update_new(arguments, order->verb == YK_BOX_ADD
                                           ? json_pack("{s:s}", "name", order->name)
-                                          : json_pack("{s:s}", "node", order->box));
+                                          : json_pack("{s:s}", "node", order->id.text));
     json_object_update(arguments, order->settings);
     return arguments;
 }
@@ -124,6 +127,26 @@ static bool submit_form(const struct order *order, struct yk_box_reply *reply)
     return good;
 }
 
+/* The import reads the channel from the device, which may not tell it in Flexible mode. */
+static bool import_appliance(const struct order *order, struct yk_box_reply *reply)
+{
+    if (strcmp(yk_box_text_of(order->export, "mode"), "flexible") != 0) {
+        json_object_del(order->export, "channel");
+    }
+    json_object_del(order->export, "id");
+    json_object_set_new(order->export, "name", json_string(order->name));
+    return yk_box_import_as(order->box, &order->id, order->export, reply);
+}
+
+/* A step of its own after the import, so that it is repeated after a power cut between the two. */
+static bool change_appliance(struct order order, struct yk_box_reply *reply)
+{
+    json_decref(reply->result);
+    reply->result = NULL;
+    order.verb = YK_BOX_CHANGE;
+    return submit_form(&order, reply);
+}
+
 static bool create(const struct order *order, struct yk_box_reply *reply)
 {
     if (order->verb == YK_BOX_ADD && type_of(order->id.text) == order->type) {
@@ -136,9 +159,7 @@ static bool create(const struct order *order, struct yk_box_reply *reply)
                            order->id.text);
     }
     if (order->type == YK_BOX_NODE_APPLIANCE) {
-        json_object_del(order->export, "id");
-        json_object_set_new(order->export, "name", json_string(order->name));
-        return yk_box_import_as(order->box, &order->id, order->export, reply);
+        return import_appliance(order, reply);
     }
     return yk_box_node_types[order->type].can_add || order->verb == YK_BOX_CHANGE
                ? submit_form(order, reply)
@@ -182,7 +203,9 @@ bool yk_box_recreate(const char *box, json_t *arguments, struct yk_box_reply *re
         order.type++;
     }
     order.verb = strcmp(id, box) == 0 ? YK_BOX_CHANGE : YK_BOX_ADD;
-    if (!create(&order, reply) || !yk_box_node_read(&node, id, reply)) {
+    if (!create(&order, reply) ||
+        (order.type == YK_BOX_NODE_APPLIANCE && !change_appliance(order, reply)) ||
+        !yk_box_node_read(&node, id, reply)) {
         return false;
     }
     json_decref(reply->result);

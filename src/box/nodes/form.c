@@ -15,8 +15,9 @@
 #include "media/encoder_config.h"
 
 #define INVALID(field, ...) yk_box_fail(reply, YK_BOX_INVALID, field, field ": " __VA_ARGS__)
-#define ARGUMENT(name, type, max, ...) \
-    YK_BOX_ARGUMENT(struct yk_box_form, name, type, OPTIONAL, YK_BOX_##type == YK_BOX_INTEGER, max),
+#define ARGUMENT(name, type, max, ...)                        \
+    YK_BOX_ARGUMENT(struct yk_box_form, name, type, OPTIONAL, \
+                    YK_BOX_##type == YK_BOX_INTEGER && (max) != YK_BOX_CHANNEL_MAX, max),
 
 static const struct yk_box_argument fields[] = {YK_BOX_FIELDS(ARGUMENT){0}};
 
@@ -63,23 +64,28 @@ static bool check_field(struct yk_box_form *form, size_t field,
 {
     const char *name = fields[field].name;
     const json_t *stored = json_object_get(form->stored.view, name);
+    const json_t *given = json_object_get(request->arguments, name);
     struct yk_box_value *value = (void *)((char *)form + fields[field].offset);
 
     if (!value->is_given || (value == &form->picture && value->text == NULL) ||
-        json_equal(stored, json_object_get(request->arguments, name))) {
+        json_equal(stored, given)) {
         *value = (struct yk_box_value){0};
         return true;
     }
-    if (value->text == NULL || (value == &form->sound_output && strcmp(value->text, "auto") == 0)) {
+    if (value->text == NULL ? !json_is_integer(given)
+                            : value == &form->sound_output && strcmp(value->text, "auto") == 0) {
         value->text = "";
     }
-    if (!yk_box_node_takes(form->stored.type, field, request->verb)) {
+    if (!yk_box_node_takes(&form->stored, field, request->verb)) {
         return yk_box_fail(reply, YK_BOX_INVALID, name,
                            "%s: \"%s\" does not take it for the type \"%s\"; remove it", name,
                            yk_box_verb_name(request->verb),
-                           yk_box_node_types[form->stored.type].name);
+                           form->stored.type != YK_BOX_NODE_APPLIANCE
+                               ? yk_box_node_types[form->stored.type].name
+                           : form->stored.is_transmitter ? "transmitter"
+                                                         : "receiver");
     }
-    return check_listed(form, name, value, reply);
+    return value->text == NULL || check_listed(form, name, value, reply);
 }
 
 static bool read_stored(struct yk_box_form *form, struct yk_box_reply *reply)
@@ -287,6 +293,12 @@ static bool check_power(const struct yk_box_form *form, struct yk_box_reply *rep
            INVALID("power", "use none, cec or pjlink");
 }
 
+static bool check_mode(const char *mode, struct yk_box_reply *reply)
+{
+    return mode[0] == '\0' || strcmp(mode, "unified") == 0 || strcmp(mode, "flexible") == 0 ||
+           INVALID("mode", "use unified or flexible, or null to detect it");
+}
+
 static bool resolve(struct yk_box_form *form, struct yk_box_reply *reply)
 {
     memcpy(form->source, form->stored.source, sizeof form->source);
@@ -317,6 +329,8 @@ static bool resolve(struct yk_box_form *form, struct yk_box_reply *reply)
             form->sound_output.text = YK_AUDIO_OUTPUT_TV;
         }
         return check_power(form, reply);
+    case YK_BOX_NODE_APPLIANCE:
+        return check_mode(YK_BOX_FORM_TEXT(form, mode), reply);
     default:
         return true;
     }

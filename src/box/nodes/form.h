@@ -6,7 +6,7 @@
 #define YK_BOX_FORM_VALUE(name, ...) struct yk_box_value name;
 
 /* A setting that equals the stored one counts as not given. One that is given and has no value has
- * the text "". */
+ * the text ""; a number has no text. */
 struct yk_box_form {
     YK_BOX_FIELDS(YK_BOX_FORM_VALUE)
     struct yk_box_node stored; /* of a new node, only the type; the caller frees the view */

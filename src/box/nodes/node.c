@@ -15,7 +15,9 @@
 #include "media/encoder_config.h"
 
 #define IS(NAME) (1U << YK_BOX_NODE_##NAME)
-#define VIDEO IS(END) /* a bit that no type has */
+#define VIDEO IS(END) /* this and the next two: bits that no type has */
+#define RECEIVER (IS(END) << 1)
+#define TRANSMITTER (IS(END) << 2)
 #define ANY (~0U)
 #define PATH 1
 #define TYPE(NAME, ...) {__VA_ARGS__},
@@ -31,10 +33,14 @@ static const struct field {
     unsigned types, verbs;
 } fields[] = {YK_BOX_FIELDS(FIELD)};
 
-bool yk_box_node_takes(enum yk_box_node_type type, size_t field, enum yk_box_verb verb)
+bool yk_box_node_takes(const struct yk_box_node *node, size_t field, enum yk_box_verb verb)
 {
-    return (fields[field].types & (1U << type | (yk_box_node_types[type].is_video ? VIDEO : 0))) &&
-           (fields[field].verbs & 1U << verb);
+    unsigned types = 1U << node->type | (yk_box_node_types[node->type].is_video ? VIDEO : 0);
+
+    if (node->type == YK_BOX_NODE_APPLIANCE) {
+        types |= node->is_transmitter ? TRANSMITTER : RECEIVER;
+    }
+    return (fields[field].types & types) && (fields[field].verbs & 1U << verb);
 }
 
 const char *yk_box_text_of(const json_t *object, const char *member)
@@ -155,6 +161,11 @@ static enum yk_box_node_type read_document(struct yk_box_node *node, const json_
     if (strcmp(type, "jap") == 0) {
         show(node, "host", address_of(driver));
         show(node, "role", json_string(is_producer ? "source" : "screen"));
+        node->is_transmitter = is_producer;
+        if (is_producer) {
+            show(node, "channel", copy(json_object_get(document, "media"), "channel"));
+            show(node, "audio_channel", copy(json_object_get(document, "media"), "audio_channel"));
+        }
         return YK_BOX_NODE_APPLIANCE;
     }
     if (strcmp(type, "input") == 0) {
@@ -175,7 +186,7 @@ static void show_fields(struct yk_box_node *node, const json_t *driver)
 {
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
         if (fields[i].member != NULL && yk_box_node_types[node->type].can_change &&
-            yk_box_node_takes(node->type, i, YK_BOX_CHANGE)) {
+            yk_box_node_takes(node, i, YK_BOX_CHANGE)) {
             json_t *value = copy(driver, fields[i].member);
 
             show(node, fields[i].name,

@@ -17,17 +17,17 @@ extern const struct yk_box_node_info {
     bool is_video, can_try, can_add, can_change;
 } yk_box_node_types[YK_BOX_NODE_END];
 
-/* `field` is the index of a row of YK_BOX_FIELDS. */
-bool yk_box_node_takes(enum yk_box_node_type type, size_t field, enum yk_box_verb verb);
-
 struct yk_box_node {
     struct yk_id id;
     enum yk_box_node_type type;
+    bool is_transmitter;     /* tells the two kinds of appliance apart */
     json_t *view;            /* as `describe` lists it, without secrets; the caller frees it */
     char source[YK_URL_MAX]; /* "driver.source", which may hold secrets */
     char fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* "driver.certificate" */
 };
 
+/* `field` is the index of a row of YK_BOX_FIELDS. */
+bool yk_box_node_takes(const struct yk_box_node *node, size_t field, enum yk_box_verb verb);
 /* Makes a new ID that begins with the box's, so that no other box can make the same. */
 bool yk_box_node_make_id(struct yk_id *id, const char *box, struct yk_box_reply *reply);
 /* Accepts any text as `id`. Fails `reply` as unknown if there is no such node. */

@@ -41,7 +41,8 @@ bool yk_box_scan(const json_t *arguments, struct yk_box_reply *reply)
 }
 
 struct row {
-    struct yk_box_value host, name, id, role, mac;
+    struct yk_box_value host, name, id, role, mac, channel;
+    bool has_channel;
     struct yk_id node;
     bool is_new;
 };
@@ -55,6 +56,7 @@ static bool read_row(struct row *row, const json_t *object, const char *box,
         YK_BOX_ARGUMENT(struct row, id, TEXT, OPTIONAL, 0, YK_ID_MAX),
         YK_BOX_ARGUMENT(struct row, role, TEXT, OPTIONAL, 0, 16),
         YK_BOX_ARGUMENT(struct row, mac, TEXT, OPTIONAL, 0, 32),
+        YK_BOX_ARGUMENT(struct row, channel, INTEGER, OPTIONAL, 0, YK_BOX_CHANNEL_MAX),
         {0}};
     json_t *known = json_object(); /* a scan's row has more members */
     struct yk_box_node node = {0};
@@ -69,6 +71,7 @@ static bool read_row(struct row *row, const json_t *object, const char *box,
                   !yk_box_node_read(&node, row->id.text, &(struct yk_box_reply){0}) ||
                   node.type != YK_BOX_NODE_APPLIANCE;
     row->node = node.id;
+    row->has_channel = json_is_integer(json_object_get(known, "channel"));
     if (row->is_new && (row->name.text == NULL || row->name.text[0] == '\0')) {
         row->name = row->id;
     }
@@ -95,8 +98,9 @@ static char *make_sheet(const struct row *rows, size_t count)
     if (sheet == NULL) {
         abort();
     }
-    fputs("id,name,host,mac,role\n", sheet);
+    fputs("channel,id,name,host,mac,role\n", sheet);
     for (const struct row *row = rows; row < rows + count; row++) {
+        fprintf(sheet, row->has_channel ? "%d," : ",", (int)row->channel.number);
         write_cell(sheet, row->node.text, ',');
         write_cell(sheet, row->name.text, ',');
         write_cell(sheet, row->host.text, ',');

@@ -26,9 +26,9 @@ const SETTING_TEXTS = {
   message: (message) => messageText(message),
 };
 const SETTING_KEYS = /** @type {SettingKey[]} */ (Object.keys(SETTING_TEXTS));
-// These last as long as the receiver, so they give way to a tile's other notes.
-const MODEL_WARNINGS = ["power-unsupported", "rotate-unsupported"];
-const SETTING_WARNINGS = ["no-tv", "mode-unavailable", "settings-not-saved", "rotate-failed", "fallback-failed", "no-osd", ...MODEL_WARNINGS];
+// These last as long as the receiver or its mode, so they give way to a tile's other notes.
+const MODEL_WARNINGS = ["power-unsupported", "rotate-unsupported", "channel-unconfirmed"];
+const SETTING_WARNINGS = ["no-tv", "mode-unavailable", "settings-not-saved", "rotate-failed", "fallback-failed", "no-osd", "volume-failed", ...MODEL_WARNINGS];
 
 /**
  * The newest value, whether or not the screen has confirmed it.
@@ -46,9 +46,11 @@ const canSet = (screen, key) => screen.can.includes(key);
 
 /**
  * Why none of these screens can apply a setting.
- * @param {ScreenView[]} screens
+ * @param {(ScreenView & {device?: string | null})[]} screens
+ * @param {SettingKey} [key]
  */
-const unsupportedLabel = (screens) => screens.every((screen) => screen.can.length === 0) ? "Needs upgrade" : "Not supported";
+const unsupportedLabel = (screens, key) => screens.every((screen) => screen.can.length === 0) ? "Needs upgrade"
+  : key === "volume" && screens.every(({ device, faults }) => device && faults.every((code) => MODEL_WARNINGS.includes(code))) ? "Not enabled" : "Not supported";
 
 /** @param {string | null} bezel such as "12,20", per mille of width and height */
 const bezelPercents = (bezel) => (bezel ?? "0,0").split(",").map((perMille) => Number(perMille) / 10);

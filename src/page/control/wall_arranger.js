@@ -112,10 +112,11 @@ function wallArranger(lines, obstacleOf) {
 }
 
 /**
- * Why a screen can never be part of a wall, or null.
+ * Why a screen cannot be part of a wall, or null.
  * @param {string} id
  */
 function wallMisfitText(id) {
   const screen = model.screens.get(id);
-  return !screen ? "no longer exists" : screen.can.includes("tile") ? null : "does not support video walls";
+  return !screen ? "no longer exists" : screen.can.includes("tile") ? null
+    : screen.device && screen.box ? "needs video walls enabled, with Change under Devices" : "does not support video walls";
 }

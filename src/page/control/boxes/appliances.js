@@ -1,9 +1,10 @@
-// appliances.js - the dialogs that scan a range from a box, review the appliances and import them.
+// appliances.js - the dialogs that scan a range from a box, review the appliances, import them and enable their walls.
 const boxAppliances = (() => {
   /**
    * @typedef {{id: string, name: string | null, host: string, role: string | null, channel: number | null, model: string | null, mac: string | null,
    *   added: boolean, problem: string | null}} Appliance
-   * @typedef {{appliance: Appliance, chosen: HTMLInputElement, name: HTMLInputElement, room: HTMLInputElement, role: HTMLSelectElement}} ReviewRow
+   * @typedef {{appliance: Appliance, chosen: HTMLInputElement, name: HTMLInputElement, room: HTMLInputElement, role: HTMLSelectElement,
+   *   channel: HTMLInputElement}} ReviewRow
    */
 
   const ROLES = [["", "Select a type"], ["screen", "Receiver"], ["source", "Transmitter"]];
@@ -21,17 +22,18 @@ const boxAppliances = (() => {
       appliance, chosen: checkbox(!added && !problem), role: selectOf(ROLES, appliance.role ?? draft?.role.value),
       name: forMember(host, nameInput({ value: added ? boxNodeName(appliance) : draft?.name.value ?? appliance.name ?? "", placeholder: id, disabled: added })),
       room: nameInput({ value: draft?.room.value ?? model.screens.get(added && id)?.room ?? "", placeholder: "Optional" }),
+      channel: inputOf({ type: "number", min: 0, max: 9999, value: draft?.channel.value ?? "", placeholder: "Channel" }),
     };
-    Object.entries({ Name: row.name, Room: row.room, Type: row.role }).forEach(([label, field]) => field.setAttribute("aria-label", `${label} of ${host}`));
+    Object.entries({ Name: row.name, Room: row.room, Type: row.role, Channel: row.channel }).forEach(([label, field]) => field.setAttribute("aria-label", `${label} of ${host}`));
     row.room.setAttribute("list", "appliance-rooms");
     drafts.set(mac ?? host, row);
     return row;
   }
 
   /** @type {(row: ReviewRow) => HTMLElement[]} */
-  function cellsOf({ appliance, chosen, name, room, role }) {
+  function cellsOf({ appliance, chosen, name, room, role, channel }) {
     const facts = [appliance.model, appliance.channel !== null && "channel " + appliance.channel, appliance.added && "already added"].filter(Boolean).join(" \u00b7 ");
-    const device = nest(make("div"), appliance.role ? role.selectedOptions[0].text : role, make("small", "", plain(facts)),
+    const device = nest(make("div"), appliance.role ? role.selectedOptions[0].text : role, make("small", "", plain(facts)), appliance.channel === null ? channel : "",
       appliance.problem ? make("p", "form-warning", sentence("it " + appliance.problem)) : "");
     return [labelled(plain(appliance.host), chosen), device, name, room];
   }
@@ -47,8 +49,9 @@ const boxAppliances = (() => {
 
   /** @type {(box: string, rows: ReviewRow[], isForced: boolean) => Promise<FormAnswer>} */
   async function importRows(box, rows, isForced) {
-    const appliances = rows.map(({ appliance: { id, host, mac, added, name: known }, name, role }) =>
-      ({ id, host, mac, added, name: added ? known : name.value.trim() || null, role: role.value || null, force: isForced }));
+    const appliances = rows.map(({ appliance: { id, host, mac, added, name: known }, name, role, channel }) =>
+      ({ id, host, mac, added, name: added ? known : name.value.trim() || null, role: role.value || null,
+        channel: channel.value === "" ? null : Number(channel.value), force: isForced }));
     const answer = await askBox("POST", box, "/import", { appliances });
     if (answer.error) {
       return { ...answer, field: appliances[answer.field?.split(".")[1]]?.host };
@@ -81,6 +84,7 @@ const boxAppliances = (() => {
       all.checked = picked().length === rows.length;
       all.indeterminate = !all.checked && picked().length > 0;
       rows.forEach(({ room, role }) => setHidden(room, role.value !== "screen"));
+      rows.forEach(({ channel, role }) => setHidden(channel, role.value !== "source"));
       setText(dialog.querySelector(".primary"), "Import " + picked().length);
     }
     all.addEventListener("change", () => rows.forEach(({ chosen }) => { chosen.checked = all.checked; }));
@@ -109,5 +113,48 @@ const boxAppliances = (() => {
     });
   }
 
-  return { scan };
+  /** @type {(id: string) => Promise<FormAnswer>} */
+  async function enableWall(id) {
+    const { box } = model.screens.get(id);
+    const description = await askBox("GET", box);
+    if (description.error) {
+      return description;
+    }
+    return description.nodes.some((/** @type {BoxNode} */ node) => node.id === id && "video_wall" in node)
+      ? askBox("PUT", box, pathOf("nodes", id), { video_wall: true }) : pageError(`${screenName(box)} is too old for this; update it under Devices`);
+  }
+
+  /**
+   * Asks first, because a receiver may be part of a wall that was made without yoke.
+   * @type {(ids: string[], then: () => void) => void}
+   */
+  function enableWalls(ids, then) {
+    const reason = make("p", "", `${screensText(ids)}: video walls are not enabled yet. ` +
+      (maySetUp() ? "Once they are, yoke replaces any wall layout that was set on these receivers." : "Ask an admin to enable them."));
+    if (!maySetUp()) {
+      openDialog("Make wall", [reason]);
+      return;
+    }
+    const unable = () => ids.filter(wallMisfitText);
+    const dialog = openBoxDialog("Enable video walls?", [reason], "Enable", async (showProgress) => {
+      for (const id of unable()) {
+        showProgress(`Enabling walls on ${screenName(id)}.`);
+        const answer = await enableWall(id);
+        if (answer.error) {
+          return answer;
+        }
+      }
+      await boxNodes.waitUntil(() => unable().length === 0);
+      if (unable().length > 0) {
+        return pageError(`${screensText(unable())}: the receiver is offline, or its model has no video walls`);
+      }
+      if (dialog.open) {
+        dialog.close();
+        then();
+      }
+      return {};
+    });
+  }
+
+  return { scan, enableWalls };
 })();

@@ -47,6 +47,16 @@ const boxNodes = (() => {
   }
 
   /**
+   * A box responds before the server has heard the result. Gives up silently.
+   * @param {() => unknown} isHeard
+   */
+  async function waitUntil(isHeard) {
+    for (let waited = 0; waited < LISTED_WITHIN_MS && !isHeard(); waited += POLL_MS) {
+      await new Promise((resolve) => { setTimeout(resolve, POLL_MS); });
+    }
+  }
+
+  /**
    * Adds a node, and opens it once the server has heard it.
    * @type {(dialog: HTMLDialogElement, box: string, source: {type: string, name?: string, kept?: string, size?: string}, showProgress: (text: string) => void) => Promise<FormAnswer>}
    */
@@ -56,10 +66,7 @@ const boxNodes = (() => {
     if (answer.error) {
       return answer;
     }
-    const isKnown = () => boxNodeDevice(answer.node)?.[source.type === "files" ? "content" : "box"]; // `content` can arrive later
-    for (let waited = 0; waited < LISTED_WITHIN_MS && !isKnown(); waited += POLL_MS) {
-      await new Promise((resolve) => { setTimeout(resolve, POLL_MS); });
-    }
+    await waitUntil(() => boxNodeDevice(answer.node)?.[source.type === "files" ? "content" : "box"]); // `content` can arrive later
     const listed = boxNodeDevice(answer.node);
     if (dialog.open && listed) {
       location.hash = listed.content ? contentHref(listed.id) : deviceHref(listed.id);
@@ -101,7 +108,7 @@ const boxNodes = (() => {
     fields.offer(description);
     const dialog = openForm(type, {
       title: "Change " + boxNodeName(node), action: "Save", trust: fields.trust,
-      parts: [fields.root, make("p", "quiet", "Saving may restart it briefly. Its routes and presets are kept.")],
+      parts: [fields.root, make("p", "quiet", node.type === "appliance" ? "Saving does not restart the device." : "Saving may restart it briefly. Its routes and presets are kept.")],
       input: () => [box, { type: node.type, node: node.id, ...fields.read() }],
       async save(showProgress) {
         if (Object.keys(fields.read()).length === 0) {
@@ -138,7 +145,7 @@ const boxNodes = (() => {
     }, openBoxDialog);
   }
 
-  return { openForm, add, restore, change, remove };
+  return { openForm, waitUntil, add, restore, change, remove };
 })();
 
 /** @type {(id: string) => Device | undefined} */

@@ -67,14 +67,20 @@ const NODE_TYPES = (() => {
   const note = (/** @type {string} */ words) => ({ root: make("p", "quiet", words), read: () => ({}) });
   const size = (/** @type {Stored} */ stored) => choice(stored, "size", "Picture size", () => SIZES, "");
 
+  /** @type {(stored: Stored, member: string, label: string) => NodeFields & {control: HTMLInputElement}} */
+  function flag(stored, member, label) {
+    const control = forMember(member, checkbox(Boolean(stored[member])));
+    return { control, root: labelled(label, control), read: () => control.checked === Boolean(stored[member]) ? {} : { [member]: control.checked } };
+  }
+
   /** @type {(fieldsOf: (stored: Stored) => NodeFields) => (stored: Stored) => NodeFields} */
   const withEncryption = (fieldsOf) => (stored) => {
-    const [fields, box] = [fieldsOf(stored), forMember("encrypt", checkbox(Boolean(stored.encrypt)))];
+    const [fields, encrypt] = [fieldsOf(stored), flag(stored, "encrypt", "Encrypt the video sent to screens")];
+    const box = encrypt.control;
     const hint = note("Only this site's screens can show it. They need yoke's own player, 0.3.0 or later.");
     setHidden(hint.root, !box.checked);
     box.addEventListener("input", () => setHidden(hint.root, !box.checked));
-    const read = () => box.checked === Boolean(stored.encrypt) ? {} : { encrypt: box.checked };
-    return { ...fields, ...rows(fields, { root: labelled("Encrypt the video sent to screens", box), read }, hint) };
+    return { ...fields, ...rows(fields, encrypt, hint) };
   };
 
   /** @param {Stored} stored */
@@ -134,6 +140,25 @@ const NODE_TYPES = (() => {
     return rows(choice(stored, "sound_output", "Sound output", (box) => [["auto", "Automatic"], ...hardwareOptions(box.sound_outputs)]), power, projector);
   }
 
+  /**
+   * Has the fields that the box lists for this appliance.
+   * @param {Stored} stored
+   */
+  function appliance(stored) {
+    const walls = flag(stored, "video_wall", "Allow video walls");
+    walls.control.disabled = Boolean(stored.video_wall && model.screens.get(stored.id)?.tile); // it would keep its tile
+    /** @type {Record<string, [NodeFields, string]>} */
+    const fields = {
+      mode: [choice(stored, "mode", "Switching mode", () => Object.entries(APPLIANCE_MODES), ""), "Tells yoke which mode the device is in. It does not change the device."],
+      audio_channel: [text(stored, "audio_channel", "Audio channel", { type: "number", min: 0, max: 9999, placeholder: `Same as video (${stored.channel})` }),
+        "Used by receivers in Flexible mode."],
+      video_wall: [walls, walls.control.disabled ? "Split its wall before you turn this off." : "yoke then replaces any wall layout that was set on the receiver."],
+      analog_volume: [flag(stored, "analog_volume", "Control the analog output's volume"),
+        "Staff, presets and schedules can then change it, and with it the level of any amplifier on that output. The TV's own volume stays as it is."],
+    };
+    return rows(...Object.entries(fields).filter(([member]) => member in stored).flatMap(([, [part, hint]]) => [part, note(hint)]));
+  }
+
   return {
     stream: { title: "Camera or stream", fields: withEncryption(stream), isTried: true,
       adding: { icon: "camera", hint: "Enter its address and login", heading: "Add a camera or stream", example: "Front door" } },
@@ -153,7 +178,7 @@ const NODE_TYPES = (() => {
       adding: { title: "Desk", icon: "keyboard", hint: "Control computers from a box", heading: "Add a desk" } },
     screen: { title: "Screen", fields: screen },
     manual: { title: "Configured manually", fields: withEncryption(() => note("Its input can be changed only in a shell on the box.")) },
-    appliance: { title: "Appliance" },
+    appliance: { title: "Appliance", fields: appliance },
     kept: { title: "From a moved disk" },
     other: { title: "Configured manually" },
   };
@@ -161,6 +186,9 @@ const NODE_TYPES = (() => {
 
 /** @type {Record<string, string>} */
 const DISPLAY_CONTROLS = { none: "None", cec: "HDMI-CEC", pjlink: "PJLink projector", other: "Configured manually" };
+
+/** @type {Record<string, string>} */
+const APPLIANCE_MODES = { "": "Automatic", unified: "Unified", flexible: "Flexible" };
 
 /** @param {BoxNode} node */
 const nodeTypeOf = (node) => NODE_TYPES[node.type] ?? NODE_TYPES.other;

@@ -27,7 +27,9 @@ const boxPanel = (() => {
       return;
     }
     const node = shownNode(description);
-    if (node && nodeTypeOf(node).fields) {
+    if (node?.type === "appliance" && !("mode" in node)) {
+      say("Cannot change " + deviceName(device), `Update ${screenName(box)} first.`, "bad");
+    } else if (node && nodeTypeOf(node).fields) {
       boxNodes.change(box, description, node, focusedMember);
     } else {
       say("Cannot change " + deviceName(device), description.error ? sentence(description.text) : "It was not set up in the web UI.", "bad");
@@ -54,6 +56,11 @@ const boxPanel = (() => {
     } : {
       Type: nodeTypeOf(node).title,
       Address: node.host,
+      "Switching mode": node.mode && APPLIANCE_MODES[node.mode],
+      Channel: node.channel?.toString(),
+      "Audio channel": node.audio_channel?.toString(),
+      "Video walls": node.video_wall && "Allowed",
+      "Analog volume": node.analog_volume && "Controlled",
       Login: node.has_login && "Stored on the box",
       Card: hardwareName(description.capture_devices, node.device),
       Devices: node.devices?.map((/** @type {string} */ id) => hardwareName(description.usb_devices, id)).join(", "),
@@ -111,7 +118,7 @@ const boxPanel = (() => {
     setRows(view.nodes, others, (/** @type {BoxNode} */ other) => [other.id, boxNodeName(other), isListed(other)].join(), nodeRow, () => {});
     setHidden(view.nodesTitle, others.length === 0);
     setHidden(view.retry, !description?.error);
-    setHidden(view.change, !isBox || !node); // a source has it in the panel's footer
+    setHidden(view.change, !isBox || !node); // a source or an appliance has it in the panel's footer
     setHidden(view.log, !node);
     [view.report, view.restart].forEach((action) => setHidden(action, !isBox || !description?.nodes));
     [view.update, view.reset].forEach((action) => setHidden(action, !isBox || !description?.image));

@@ -26,6 +26,8 @@ const remedyLink = (() => {
     [["source-too-slow"], change("Change the size", "size")],
     [["folder-empty", "file-unreadable", "file-skipped"], files],
     [["sound-no-device", "sound-failed", "sound-busy"], change("Change the sound output", "sound_output")],
+    [["wrong-channel"], change("Change the switching mode", "mode")],
+    [["volume-failed"], change("Change its settings", "analog_volume")],
     [["display-password"], change("Change the password", "power_password")],
     [["display-control-failed"], change("Change the display control", "power")],
     [["player-missing", "player-failed", "process-failed", "driver-failed", "device-refused", "no-uinput", "sound-denied", "no-picture", "not-ready",

@@ -123,7 +123,7 @@ const DEVICE_FIELDS = (() => {
     number: { label: "Number", applies: (device) => isPicture(device) && maySetUp(), note: () => "Used by button panels.",
       ...text(() => ({ inputMode: "numeric", maxLength: 4 }), (device) => String(device.number ?? ""), renumberDevice) },
     room: { label: "Room", applies: maySetUp, ...choice(() => named("No room", idsOf(inOrder(model.rooms)), nameText), (screen) => screen.room, moveScreen) },
-    volume: { label: "Volume", key: "volume", applies: (screen) => isPicture(screen),
+    volume: { label: "Volume", key: "volume", applies: (screen) => isPicture(screen), note: ({ device }) => device ? "Of the receiver's analog output, not of the TV." : "",
       ...text(() => ({ inputMode: "numeric", maxLength: 3 }), (screen) => String(settingOf(screen, "volume")), setVolume) },
     bezel: { label: "Bezel", key: "bezel", applies: (screen) => isPicture(screen) && isAdmin(),
       ...opener((screen) => settingOf(screen, "bezel") ? bezelText(settingOf(screen, "bezel")) : "None", (screen) => askForBezel(screen)) },
@@ -175,7 +175,7 @@ function renderDeviceFields(list, fields, device) {
     if (isSupported(field)) {
       field.update(control, device);
     } else {
-      setText(control, unsupportedLabel([device]));
+      setText(control, unsupportedLabel([device], field.key));
     }
     setText(note, !isSupported(field) ? "" : field.key in device.asked_settings ? "Not confirmed yet." : field.note?.(device) ?? "");
   };

@@ -74,7 +74,7 @@ const devicePanel = (() => {
   /** @param {DeviceEntry} entry */
   function renderFooter(entry) {
     const actions = [view.identify, view.change, view.replace, view.editWall, view.more];
-    const offered = [screensOf(entry).length > 0, entry.table === "sources" && Boolean(boxOf(entry.device)) && !entry.device.device,
+    const offered = [screensOf(entry).length > 0, Boolean(boxOf(entry.device) && (entry.table === "sources" || entry.device.device)),
       !entry.wall && maySetUp(), Boolean(entry.wall), !entry.wall && maySetUp()];
     actions.forEach((action, index) => setHidden(action, !offered[index]));
     [view.change, view.replace, view.editWall, view.remove].forEach((action) => setUsable(action, mayOperate()));

@@ -37,7 +37,7 @@ function wallFields(lines, picked) {
   let named = namedWallWith(picked());
   /** @type {(target: Target) => boolean} */
   const isWanted = ({ source }) => box.checked && Boolean(source || !named);
-  setHidden(root, !box.checked && !offersVideoWall());
+  setHidden(root, !box.checked && screenList().filter((screen) => screen.can.includes("tile")).length < 2);
   return {
     root,
     update() {

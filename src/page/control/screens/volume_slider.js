@@ -56,7 +56,7 @@ function renderVolume(targets) {
   }
   setStyle(slider, "--value", slider.value + "%");
   setText(value, volumes.length === 0 ? "\u2013" : slider.value + (isMixed ? "+" : ""));
-  setAttribute(slider.parentElement, "title", volumes.length === 0 ? "Volume: " + unsupportedLabel(targets).toLowerCase() : `Volume ${slider.value}${isMixed ? " to " + highest : ""}`);
+  setAttribute(slider.parentElement, "title", volumes.length === 0 ? "Volume: " + unsupportedLabel(targets, "volume").toLowerCase() : `Volume ${slider.value}${isMixed ? " to " + highest : ""}`);
 }
 
 function buildVolume() {

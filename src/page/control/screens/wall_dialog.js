@@ -2,8 +2,14 @@
 
 /** @typedef {{id: string, label: string, run: () => unknown}} WallAction */
 
+/**
+ * A box can enable walls on its receivers.
+ * @param {Device} [screen]
+ */
+const mayJoinWall = (screen) => Boolean(screen?.can.includes("tile") || (screen?.device && screen.box));
+
 /** Sites that cannot have a wall are not offered one. */
-const offersVideoWall = () => screenList().filter((screen) => screen.can.includes("tile")).length > 1;
+const offersVideoWall = () => screenList().filter(mayJoinWall).length > 1;
 
 /**
  * What this account can do with the selected screens.
@@ -16,9 +22,10 @@ function wallActions(ids) {
   const only = walls.length === 1 && wallIds(walls[0]).length === ids.length ? walls[0] : undefined;
   const home = ids.every((id) => wallOf(id) === wallOf(ids[0])) ? wallOf(ids[0]) : undefined;
   const joined = walls.filter((wall) => wall.shows !== null);
-  const mayMake = !only && !walls.some(isOneTile) && layoutsFor(ids.length).length > 0 && !ids.some(wallMisfitText);
+  const mayMake = !only && !walls.some(isOneTile) && layoutsFor(ids.length).length > 0 && ids.every((id) => mayJoinWall(model.screens.get(id)));
+  const makeWall = () => ids.some(wallMisfitText) ? boxAppliances.enableWalls(ids.filter(wallMisfitText), () => openWallDialog(ids)) : openWallDialog(ids);
   return [
-    mayOperate() && mayMake && { id: "make-wall", label: "Make wall", run: () => openWallDialog(ids) },
+    mayOperate() && mayMake && { id: "make-wall", label: "Make wall", run: makeWall },
     mayOperate() && joined.length > 0 && { id: "split-wall", label: "Split wall", run: () => splitWall(...joined) },
     maySwitch() && home && !isOneTile(home) && { id: "join-wall", label: "Join wall", run: () => joinWall(home) },
     mayOperate() && only && { id: "edit-wall", label: only.name === null ? "Name wall" : "Edit wall", run: () => editWall(only) },
