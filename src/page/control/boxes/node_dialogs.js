@@ -108,7 +108,7 @@ const boxNodes = (() => {
     fields.offer(description);
     const dialog = openForm(type, {
       title: "Change " + boxNodeName(node), action: "Save", trust: fields.trust,
-      parts: [fields.root, make("p", "quiet", node.type === "appliance" ? "Saving does not restart the device." : "Saving may restart it briefly. Its routes and presets are kept.")],
+      parts: [fields.root, make("p", "quiet", node.type === "appliance" ? "Saving does not restart the device." : "Saving restarts it briefly. Its routes and presets are kept.")],
       input: () => [box, { type: node.type, node: node.id, ...fields.read() }],
       async save(showProgress) {
         if (Object.keys(fields.read()).length === 0) {
