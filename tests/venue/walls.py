@@ -163,6 +163,9 @@ def test_a_receiver_that_ignores_or_lacks_the_layout_says_so(lab):
     case.refused(server.yoke("add", "appliance", "sky", "--host", sky.address, "--video-wall"), 64, "is a transmitter")
     server.add_sheet(f"id,host,video_wall\nsky,{sky.address},no\nstuck,{stuck.address},yes\nplain,{plain.address},yes\n")
     server.succeed("add", "appliance", "good", "--host", good.address, "--video-wall")
+    for words, text in (("sky --video-wall", "does not apply"), ("sky --audio hdmi", "does not apply"), ("sky --audio-channel 10000", "use 0 to 9999"),
+                        ("plain --switching basic", "use unified or flexible"), ("plain --power cec", "does not apply")):
+        case.refused(server.yoke("change", *words.split()), 64, text)
     wait_for("the model has refused", lambda: "tile" not in server.nodes()["plain"]["can"])
     case.refused(server.yoke("pair", "good", "plain", "sky", "--wall", "1x2"), 1, "its model has none")
     stuck.trouble("stuck", on="set")
