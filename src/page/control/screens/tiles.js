@@ -100,6 +100,7 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
   setHidden(mark, !state.picture || state.label === "Fallback" || Boolean(askedOf(lead)));
   setStyle(mark, "--colour", colourOf(state.picture));
   tile.classList.toggle("desk", Boolean(lead.desk));
+  tile.classList.toggle("uncontrolled", isUncontrolled(lead));
   tile.classList.toggle("only-keyboard", hasOnlyKeyboard(lead, state));
   tile.classList.toggle("asked", Boolean(askedOf(lead)));
   tile.classList.toggle("source-fault", Boolean(lead.verdict) && lead.verdict.node !== lead.id);
