@@ -22,7 +22,7 @@ const boxAppliances = (() => {
       appliance, chosen: checkbox(!added && !problem), role: selectOf(ROLES, appliance.role ?? draft?.role.value),
       name: forMember(host, nameInput({ value: added ? boxNodeName(appliance) : draft?.name.value ?? appliance.name ?? "", placeholder: id, disabled: added })),
       room: nameInput({ value: draft?.room.value ?? model.screens.get(added && id)?.room ?? "", placeholder: "Optional" }),
-      channel: inputOf({ type: "number", min: 0, max: 9999, value: draft?.channel.value ?? "", placeholder: "Channel" }),
+      channel: forMember(host + "/channel", inputOf({ type: "number", min: 0, max: 9999, value: draft?.channel.value ?? "", placeholder: "Channel" })),
     };
     Object.entries({ Name: row.name, Room: row.room, Type: row.role, Channel: row.channel }).forEach(([label, field]) => field.setAttribute("aria-label", `${label} of ${host}`));
     row.room.setAttribute("list", "appliance-rooms");
@@ -54,7 +54,9 @@ const boxAppliances = (() => {
         channel: channel.value === "" ? null : Number(channel.value), force: isForced }));
     const answer = await askBox("POST", box, "/import", { appliances });
     if (answer.error) {
-      return { ...answer, field: appliances[answer.field?.split(".")[1]]?.host };
+      const row = rows[answer.field?.split(".")[1]];
+      const lacksChannel = row?.role.value === "source" && row.appliance.channel === null && row.channel.value === "";
+      return { ...answer, field: (lacksChannel ? row.channel : row?.name)?.dataset.member };
     }
     const rooms = await assignRooms(rows, idsOf(answer.imported));
     say("Imported " + count(rows.length, "appliance"), rooms.error ? `Set their rooms under Devices. ${sentence(rooms.text)}` : "", rooms.error ? "bad" : "good");
