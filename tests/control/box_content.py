@@ -78,6 +78,8 @@ def check_refusals(menu: FileSource) -> None:
     equal((menu.put(parts[0], 1, b"x", 409)["reason"], menu.put(parts[0], 0, b"12345", 413)["reason"]), ("conflict", "too-large"), "pieces")
     for part in parts:
         menu.call("DELETE", f"/files/{part}")
+    wait_for("a cancelled upload is not logged as a deletion", lambda: any(
+        (row.get("summary") or "").startswith("cancelled an upload of a on ") for row in menu.client.call("GET", "/log")["rows"]))
     menu.put(parts[0], 0, b"x", 404)
     equal((menu.folder / ".playlist.json").stat().st_mtime_ns, before, "the playlist after refusals")
 

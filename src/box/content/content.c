@@ -188,8 +188,14 @@ static bool delete_item(struct yk_content_store *store, const struct arguments *
     int error = is_upload && unlink(YK_CONTENT_PATH(store, &item, PARTIAL)) != 0 ? errno : 0;
 
     yk_content_drop(list, listed);
-    return yk_content_check(store, error) && (is_upload || save_without(store, &item)) &&
-           reply_with_list(store, item.name);
+    if (!yk_content_check(store, error) || !(is_upload || save_without(store, &item))) {
+        return false;
+    }
+    reply_with_list(store, item.name);
+    if (is_upload) { /* for control's log: a file of the same name may still exist */
+        json_object_set_new(store->reply->result, "was_upload", json_true());
+    }
+    return true;
 }
 
 static bool read_thumbnail(struct yk_content_store *store, const struct arguments *given)

@@ -103,13 +103,14 @@ static json_t *summarize(const struct yk_control *control, const struct yk_box_o
                                    yk_text_is(type, "computer") ? "a computer" : NULL,
                                    verb->object};
     const char *const *object = objects;
+    const char *done = yk_flag_of(result, "was_upload") ? "cancelled an upload of" : verb->done;
     char text[YK_REFUSAL_MAX] = "";
 
     while (*object == NULL) {
         object++;
     }
     yk_append(text, sizeof text, "", "%s%s %s on %s", result != NULL ? "" : "could not ",
-              result != NULL ? verb->done : verb->action, *object,
+              result != NULL ? done : verb->action, *object,
               order->is_for_source ? node : yk_box_name(control, request->box));
     return yk_text_value(text);
 }
@@ -216,6 +217,7 @@ static void succeed(struct yk_control *control, struct yk_box_order *order,
         log_order(control, order, result,
                   yk_flag_of(result, "works") ? NULL : yk_text_of(result, "cause"));
     }
+    json_object_del(result, "was_upload");
     if (request->verb == YK_BOX_REMOVE) {
         yk_box_node_set_deleted(control, request->box, yk_text_of(request->arguments, "node"),
                                 order->who);
