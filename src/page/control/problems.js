@@ -29,7 +29,8 @@ function describeOutage({ key, id, own, affected }) {
   const check = own.box || own.verdict.code === "host-down" ? sentence((own.box && own.diagnosis?.remedy) || own.verdict.remedy) : "Check that the host is on and connected, and that its agents are running.";
   const advice = isServerClockWrong() ? offlineAdvice() : check;
   const appliances = devices.some(isUncontrolled) ? "Its appliances stay on their channels, but cannot be controlled. " : "";
-  const title = `Host of ${model.screens.has(id) ? screenName(id) : sourceName(id)} (${deviceCountText(devices.length - screens.length, screens.length)})`;
+  const host = model.screens.has(own.box) ? screenName(own.box) : `Host of ${model.screens.has(id) ? screenName(id) : sourceName(id)}`;
+  const title = `${host} (${deviceCountText(devices.length - screens.length, screens.length)})`;
   return { id: key, title, text: `Offline${sinceText(own)}. ${appliances}${advice}${impact}`, screens };
 }
 
