@@ -7,3 +7,6 @@
  * `context` before anything is sent. */
 int yk_connect(const struct sockaddr_in *address, void (*prepare)(int fd, void *context),
                void *context);
+/* Makes reads and writes fail once the peer's host has not responded for about this long. The peer
+ * itself may be silent for longer. */
+void yk_connection_limit_silence(int fd, int seconds);

@@ -324,3 +324,14 @@ def test_a_first_box_continues_in_a_pc_whose_cable_is_in_another_port(lab):
     first.boot()
     equal((start_site(site.laptop, first, first.code)[1], ports.used()), ({"link": f"https://10.77.0.50:{PORT}/"}, "eth1"), "link and interface")
     true(site.accepts(authority, NAME), "tablets that use the name")
+
+
+def test_a_box_that_vanishes_during_a_request_holds_up_no_other(lab):
+    site = Site(lab)
+    box, owner = site.adopt(BoxHost(lab, "bar", encoder=FAKE_ENCODER).boot()), site.owner()
+    box.systemd.before_command = lambda _: box.host.unplug() or "no power"
+    error = owner.call("POST", f"/boxes/{box.id}/nodes", {"type": "test", "name": "Bars"}, None)  # the client gives up before a reply's limit
+    equal(error["reason"], "interrupted", "the reason")
+    box.systemd.before_command = lambda _: None
+    box.host.plug()
+    wait_for("the next request", lambda: owner.call("POST", f"/boxes/{box.id}/nodes", {"type": "test", "name": "Bars"}, None).get("node"))

@@ -293,12 +293,19 @@ static int finish_connecting(int fd)
     return error;
 }
 
+/* A box that has lost power or its address must not hold up later requests for a reply's limit. */
+static void limit_silence(int fd, void *unused)
+{
+    (void)unused;
+    yk_connection_limit_silence(fd, YK_BOX_SILENCE_LIMIT_S);
+}
+
 enum yk_box_outcome yk_box_call(struct in_addr address, const struct yk_box_secret *secret,
                                 const struct yk_box_request *request, struct yk_box_reply *reply)
 {
     const struct sockaddr_in peer = {
         .sin_family = AF_INET, .sin_port = htons(YK_BOX_PORT), .sin_addr = address};
-    int fd = yk_connect(&peer, NULL, NULL);
+    int fd = yk_connect(&peer, limit_silence, NULL);
     int error = fd < 0 ? errno : finish_connecting(fd);
     struct yk_box_stream stream = {.tls = error == 0 ? open_tls(fd, false, secret) : NULL};
     enum yk_box_outcome outcome =

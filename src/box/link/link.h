@@ -12,6 +12,7 @@
 #define YK_BOX_ADOPTED_TYPE "_yoke-adopted._tcp" /* and an adopted one this, for a restore */
 
 #define YK_BOX_CONNECT_LIMIT (3 * YK_SECOND)
+#define YK_BOX_SILENCE_LIMIT_S 30                 /* of its host, during any request */
 #define YK_BOX_HANDSHAKE_LIMIT (15 * YK_SECOND)   /* for the handshake and hello */
 #define YK_BOX_REPLY_LIMIT (120 * YK_SECOND)      /* for the other steps of an adoption */
 #define YK_BOX_TRANSFER_LIMIT (60 * YK_SECOND)    /* for sending a request or reply */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/connect.h"
 #include "control/core/model/values.h"
 #include "service/log.h"
 
@@ -211,19 +212,8 @@ uint64_t yk_panel_serve(struct yk_panel *panel, bool may_read)
 /* A panel may be silent for ever, but its host has to answer within 150 s. */
 static void set_options(int fd)
 {
-    static const struct {
-        int level, name, value;
-    } options[] = {
-        {IPPROTO_TCP, TCP_NODELAY, 1},
-        {SOL_SOCKET, SO_KEEPALIVE, 1},
-        {IPPROTO_TCP, TCP_KEEPIDLE, 30},
-        {IPPROTO_TCP, TCP_KEEPINTVL, 10},
-        {IPPROTO_TCP, TCP_USER_TIMEOUT, 150 * 1000},
-    };
-
-    for (size_t i = 0; i < sizeof options / sizeof *options; i++) {
-        setsockopt(fd, options[i].level, options[i].name, &options[i].value, sizeof(int));
-    }
+    setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+    yk_connection_limit_silence(fd, 150);
 }
 
 static void free_panel(uv_handle_t *poll)
