@@ -202,11 +202,11 @@ def drops(running):
 
 def leave_orderly(lab):
     """What every test ends with."""
-    running = [a for a in lab.agents if a.process is not None and a.process.running()]
-    for one in running:
-        one.process.popen.terminate()
-    for one in running:
-        equal(one.process.wait(), 0, f"{one.id}: exit status of an orderly stop")
+    running = [(a.id, a.process) for a in lab.agents if a.process is not None and a.process.running()]  # a box may restart one meanwhile
+    for _, process in running:
+        process.popen.terminate()
+    for name, process in running:
+        equal(process.wait(), 0, f"{name}: exit status of an orderly stop")
     for path in lab.dir.glob("*.log"):
         text = path.read_text(errors="replace")
         for word in agent.SANITIZER_WORDS:

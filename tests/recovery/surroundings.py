@@ -289,6 +289,7 @@ def test_the_cable_moves_while_the_boxes_run(lab):
         box.cut_power()
         box.boot()
         equal((ports.refresh(), box.id, box.state()["mac"]), ("eth1", *identity), "port and identity after a restart")
+        site.wait_heard_at(box, box.host.address)
         true(site.owner().call("GET", f"/boxes/{box.id}")["mac"] in box.host.run(["ip", "link", "show", "eth1"]), "the panel has the MAC address in use")
     true(site.accepts(authority, NAME) and "//10.77.0.63:" in site.words(), site.words())
 
