@@ -60,8 +60,6 @@ def test_a_desk_is_one_tile_that_names_its_computer(lab: Lab) -> None:
         lines = [{"screen": "office-desk-1", "outcome": "locked", "by": "Marc", "until": 0}, {"screen": "office-desk-2", "outcome": "active"},
                  {"screen": "edit-usb", "outcome": "active", "follower": True}, {"screen": "booking-pc-input", "outcome": "saved", "released": True}]
         equal(admin.run("return failureHeading(arguments[0])", lines), "1 of 2 switched", "the heading with ports that followed")
-        equal(admin.run("return deviceDialogs.usageText(model.sources.get('office-desk-1-input'))"),
-              "Keyboard 1 is connected to Booking input.", "the use of a keyboard")
 
         venue.crowd.stop("tablet")
         admin.wait_text(f"{THIRD}[data-tone=amber] .mark-warning", "USB: Offline")
@@ -80,3 +78,7 @@ def test_a_desk_is_one_tile_that_names_its_computer(lab: Lab) -> None:
         admin.tab("screens")
         admin.tab("grid")
         admin.wait_text("#tab-grid thead", "Booking PC Checking")
+
+        venue.crowd.stop("office-desk-1-input")
+        removal = {"method": "PUT", "path": "/sources/office-desk-1-input", "body": {"number": None}}
+        admin.wait("the use of a keyboard", lambda: admin.run("return impactOf([arguments[0]])", removal)["warning"] == "It is in use on: Booking input.")
