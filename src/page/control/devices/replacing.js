@@ -108,6 +108,7 @@ const deviceDialogs = (() => {
     }
     const name = deviceName(gone);
     const hint = make("p", "", `${gone.id} will no longer be listed, and its name, number and rooms are discarded. If it comes online again, it appears as a new device.${leftToDo(gone)}`);
+    /** @type {{number: null}} */
     const body = { number: null };
     confirmRemoval({ method: "PUT", path: pathOf(tableOf(gone), gone.id), body }, `Remove ${name}?`, [hint], "Remove",
       () => thenShow(putDevice(gone, body, `Removed ${name}.${leftToDo(gone)}`), ""));
