@@ -1,6 +1,6 @@
 /* probe_network - preloaded into yoke-encoder. At its first connection, prints which calls the
  * sandbox allows, as "probe NAME: allowed" or "denied". $PROBE_FILE is a file of the test. */
-#define _DEFAULT_SOURCE
+#define _DEFAULT_SOURCE /* NOLINT: a feature test macro */
 #include <errno.h>
 #include <fcntl.h>
 #include <netinet/in.h>

@@ -133,7 +133,6 @@ class Linter:
 
 
 LINTERS = [
-    Linter("clang-tidy", Language.C, lambda: toolchain.system("clang-tidy"), clang_tidy, inputs.with_headers),
     Linter("ruff", Language.PYTHON, toolchain.ruff, ruff, batch_name=lambda _: ""),
     # Runs of mypy share a cache.
     Linter("mypy", Language.PYTHON, lambda: toolchain.system("mypy"), mypy, inputs.with_modules,
@@ -141,4 +140,6 @@ LINTERS = [
     Linter("eslint", Language.JAVASCRIPT, lambda: toolchain.npm("eslint"), eslint,
            batch_name=lambda path: "" if has_suffix(path) else path),
     Linter("tsc", Language.JAVASCRIPT, lambda: toolchain.npm("tsc"), tsc, inputs.with_scripts, checks_tests=False),
+    # Last, because it can use all processors once the other stages of a run have ended.
+    Linter("clang-tidy", Language.C, lambda: toolchain.system("clang-tidy"), clang_tidy, inputs.with_headers),
 ]
