@@ -6,11 +6,11 @@
 #include "base/charset.h"
 #include "base/escape.h"
 #include "control/core/model/values.h"
+#include "control/panels/extron.h"
 #include "control/panels/panel.h"
 
 #define DIGITS "0123456789"
 #define BLANKS " \t"
-#define EXTRON_POLLS "!%&$QINSqins" /* the last characters of Extron's common queries */
 #define WORDS_MAX 4
 #define TEXT_MAX 512 /* bytes of an error's text */
 #define NAMES_MAX 80 /* bytes of names in it, after which the others are only counted */
@@ -49,19 +49,13 @@ static json_t *error_reply(const char *word, const char *text, const char *more)
     return json_sprintf("ERR %s \"%s\"%s", word, quoted, more);
 }
 
-/* It owns `text`. */
-static void reply(struct yk_panel *panel, json_t *text)
-{
-    json_array_append_new(panel->requests, json_pack("{s:o}", "reply", text));
-}
-
 static void reply_unknown(struct yk_panel *panel, const char *word, enum yk_role role)
 {
     char text[TEXT_MAX] = "";
 
     yk_append(text, sizeof text, "", "%s: no such %s; see the Devices tab of the web UI", word,
               role == YK_ROLE_CONSUMER ? "screen" : "source");
-    reply(panel, error_reply("unknown", text, ""));
+    yk_panel_reply(panel, error_reply("unknown", text, ""));
 }
 
 /* True for a saved setting that its display or receiver has not followed. */
@@ -158,12 +152,11 @@ static void answered(struct yk_panel *panel, size_t index, const json_t *answer)
     const json_t *problem = error != NULL ? answer : find_worst(answer, yk_text_is(verb, "SALVO"));
     const char *word = error != NULL ? error : yk_text_of(problem, "outcome");
 
-    json_object_set_new(
-        request, "reply",
-        problem == NULL ? json_incref(json_object_get(request, "ok"))
-        : verb != NULL
-            ? describe(&panel->panels->matrix, word, problem, json_object_get(answer, "results"))
-            : json_string(yk_text_is(word, "forbidden") ? "E24" : "E22"));
+    json_object_set_new(request, "reply",
+                        problem == NULL ? json_incref(json_object_get(request, "ok"))
+                        : verb != NULL  ? describe(&panel->panels->matrix, word, problem,
+                                                   json_object_get(answer, "results"))
+                                        : json_string(yk_extron_error(word)));
 }
 
 static void write_status(const struct yk_panel *panel, const char *start, unsigned output)
@@ -246,21 +239,13 @@ static json_t *request_of(const struct command *command, const char *verb)
                      json_sprintf("OK %s %s", verb, command->echo));
 }
 
-static void call_switch(struct yk_panel *panel, json_t *request, const char *screen,
-                        const char *source)
-{
-    yk_panel_call(
-        panel, request, "POST", "/switch", NULL,
-        json_pack("{s:[s], s:s?, s:b}", "screens", screen, "source", source, "partial", true));
-}
-
 static void run_route(const struct command *command)
 {
     const char *screen = resolve(command, 1, YK_ROLE_CONSUMER), *source = NULL;
     bool is_none = command->words[2].is_number && strtoul(command->words[2].text, NULL, 10) == 0;
 
     if (screen != NULL && (is_none || (source = resolve(command, 2, YK_ROLE_PRODUCER)) != NULL)) {
-        call_switch(command->panel, request_of(command, "ROUTE"), screen, source);
+        yk_panel_route(command->panel, request_of(command, "ROUTE"), screen, source);
     }
 }
 
@@ -327,7 +312,7 @@ static void run_status(const struct command *command)
     if (number != 0) {
         json_array_append_new(command->panel->requests, json_pack("{s:i}", "status", number));
     } else if (problem != NULL && !command->words[1].is_number) {
-        reply(command->panel, error_reply("unknown", yk_text_of(problem, "text"), ""));
+        yk_panel_reply(command->panel, error_reply("unknown", yk_text_of(problem, "text"), ""));
     } else if (screen != NULL) {
         reply_unknown(command->panel, command->words[1].text, YK_ROLE_CONSUMER);
     }
@@ -336,7 +321,7 @@ static void run_status(const struct command *command)
 
 static void run_ping(const struct command *command)
 {
-    reply(command->panel, json_string("PONG"));
+    yk_panel_reply(command->panel, json_string("PONG"));
 }
 
 static void run_watch(const struct command *command)
@@ -402,12 +387,13 @@ static void run_command(struct yk_panel *panel, const char *text)
             return;
         }
     }
-    reply(panel,
-          error_reply("syntax",
-                      "invalid command; use ROUTE screen source, SET screen key value, SALVO name, "
-                      "LOCK screen minutes, UNLOCK screen, STATUS screen, PING or WATCH, and put "
-                      "names that contain spaces in straight double quotes",
-                      ""));
+    yk_panel_reply(
+        panel,
+        error_reply("syntax",
+                    "invalid command; use ROUTE screen source, SET screen key value, SALVO name, "
+                    "LOCK screen minutes, UNLOCK screen, STATUS screen, PING or WATCH, and put "
+                    "names that contain spaces in straight double quotes",
+                    ""));
 }
 
 static void run_line(struct yk_panel *panel, const char *line)
@@ -415,7 +401,8 @@ static void run_line(struct yk_panel *panel, const char *line)
     char text[YK_CHARSET_MAX(YK_PANEL_LINE_MAX)];
 
     if (yk_charset_to_utf8(text, line, strlen(line)) >= YK_PANEL_LINE_MAX) {
-        reply(panel, error_reply("too-large", "request is too long after conversion to UTF-8", ""));
+        yk_panel_reply(
+            panel, error_reply("too-large", "request is too long after conversion to UTF-8", ""));
         return;
     }
     run_command(panel, text);
@@ -423,14 +410,6 @@ static void run_line(struct yk_panel *panel, const char *line)
         json_object_set_new(json_array_get(panel->requests, json_array_size(panel->requests) - 1),
                             "converted", json_true());
     }
-}
-
-/* Extron's "SOURCE*SCREEN!" needs no line end. */
-static bool is_tie(const char *input)
-{
-    int size = 0;
-
-    return sscanf(input, " %*[0-9]*%*[0-9]!%n", &size) == 0 && size > 0;
 }
 
 static bool begins_with_verb(const char *text)
@@ -445,61 +424,12 @@ static bool begins_with_verb(const char *text)
     return false;
 }
 
-/* Most other Extron commands have no line end either. Returns their size once a tie follows them,
- * or once a driver's polling has filled the input; otherwise 0. A tie in quotes, in an Escape
- * command or after a third number is part of something else. */
-static size_t find_unsupported(const struct yk_panel_input *input)
-{
-    const char *text = input->text;
-    size_t start = strspn(text, BLANKS "\r\n"), end = start + strcspn(text + start, "\r\n\"\x1b");
-    bool is_full = yk_panel_input_room(input) == 0 &&
-                   start + strspn(text + start, DIGITS "*" EXTRON_POLLS) == input->size;
-    size_t size = 0;
-
-    if (begins_with_verb(text + start)) {
-        return 0;
-    }
-    for (size_t at = start + 1; at < end; at++) {
-        if (strchr(DIGITS "*", text[at - 1]) != NULL) {
-            continue;
-        }
-        if (isdigit((unsigned char)text[at]) && is_tie(text + at)) {
-            return at;
-        }
-        size = is_full ? at : 0;
-    }
-    return size;
-}
-
-static void run_tie(struct yk_panel *panel, char *text)
-{
-    unsigned long input = strtoul(text, &text, 10), number = strtoul(text + 1, NULL, 10);
-    const char *source = yk_matrix_id(&panel->panels->matrix, YK_ROLE_PRODUCER, input),
-               *screen = yk_matrix_id(&panel->panels->matrix, YK_ROLE_CONSUMER, number);
-
-    if (source == NULL && input != 0) {
-        reply(panel, json_string("E01"));
-    } else if (screen == NULL) {
-        reply(panel, json_string("E12"));
-    } else {
-        call_switch(panel,
-                    json_pack("{s:o}", "ok", json_sprintf("Out%lu In%lu All", number, input)),
-                    screen, source);
-    }
-}
-
 static bool read_request(struct yk_panel *panel)
 {
     char text[YK_PANEL_LINE_MAX];
-    size_t unsupported;
 
-    if (is_tie(panel->input.text) && yk_panel_line(panel, "!", text)) {
-        run_tie(panel, text);
-        return true;
-    }
-    if ((unsupported = find_unsupported(&panel->input)) > 0) {
-        yk_panel_input_drop(&panel->input, unsupported);
-        reply(panel, json_string("E10"));
+    if (!begins_with_verb(panel->input.text + strspn(panel->input.text, BLANKS "\r\n")) &&
+        yk_extron_read(panel)) {
         return true;
     }
     while (yk_panel_line(panel, "\r\n", text)) {
@@ -509,7 +439,7 @@ static bool read_request(struct yk_panel *panel)
         }
     }
     if (yk_panel_is_cut_off(panel, false, NO_LINE_ENDING)) {
-        reply(panel, error_reply("syntax", NO_LINE_ENDING, ""));
+        yk_panel_reply(panel, error_reply("syntax", NO_LINE_ENDING, ""));
         return true;
     }
     return false;

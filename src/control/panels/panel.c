@@ -259,3 +259,15 @@ void yk_panel_close(struct yk_panel *panel)
     LIST_REMOVE(panel, link);
     uv_close((uv_handle_t *)&panel->poll, free_panel);
 }
+
+void yk_panel_route(struct yk_panel *panel, json_t *request, const char *screen, const char *source)
+{
+    yk_panel_call(
+        panel, request, "POST", "/switch", NULL,
+        json_pack("{s:[s], s:s?, s:b}", "screens", screen, "source", source, "partial", true));
+}
+
+void yk_panel_reply(struct yk_panel *panel, json_t *text)
+{
+    json_array_append_new(panel->requests, json_pack("{s:o}", "reply", text));
+}

@@ -87,3 +87,8 @@ void yk_panel_pause(struct yk_panel *panel, uint64_t ms);
  * a line. It owns `request` and `body`. */
 void yk_panel_call(struct yk_panel *panel, json_t *request, const char *method, const char *path,
                    const char *name, json_t *body);
+/* The same for a switch of one screen; `source` may be NULL. */
+void yk_panel_route(struct yk_panel *panel, json_t *request, const char *screen,
+                    const char *source);
+/* Appends a request that needs no call, with `text` as its member "reply". It owns `text`. */
+void yk_panel_reply(struct yk_panel *panel, json_t *text);
