@@ -37,8 +37,9 @@
 #define RECORD "name:s create:b expect:o"
 #define SETTINGS "name:sn place:in note:sn number:in replaces:s expect:o"
 
-/* Whether a call is answered from memory, or waits for the store. */
-enum needs { MEMORY, STORE };
+/* Whether a call is answered from memory, or waits for the store. An EDIT also waits; its handler
+ * only stages changes, so POST /impact can run it on a copy of the state. */
+enum needs { MEMORY, STORE, EDIT };
 
 struct yk_api_row {
     const char *method, *path; /* "#" stands for a name */
@@ -69,9 +70,9 @@ static const struct yk_api_row rows[] = {
     {"PUT", "/locks", YK_RANK_OPERATOR, STORE, yk_put_locks, NULL, "screens:l minutes:i reason:sn"},
     {"DELETE", "/locks/#", YK_RANK_OPERATOR, STORE, yk_delete_lock, NULL, "reason:s"},
     {"GET", "/salvos/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "salvos", ""},
-    {"PUT", "/salvos/#", YK_RANK_OPERATOR, STORE, yk_put_salvo, "salvos",
+    {"PUT", "/salvos/#", YK_RANK_OPERATOR, EDIT, yk_put_salvo, "salvos",
      "lines:a record:l screens:l source:s wall:s settings:b ask:b by_room:b place:in " RECORD},
-    {"DELETE", "/salvos/#", YK_RANK_OPERATOR, STORE, yk_delete_salvo, "salvos", ""},
+    {"DELETE", "/salvos/#", YK_RANK_OPERATOR, EDIT, yk_delete_salvo, "salvos", ""},
     {"POST", "/salvos/#/run", YK_RANK_STAFF, MEMORY, yk_run_salvo, "salvos", HOW},
     {"GET", "/schedules", YK_RANK_VIEWER, MEMORY, yk_get_schedules, NULL, ""},
     {"GET", "/schedules/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "schedules", ""},
@@ -113,16 +114,16 @@ static const struct yk_api_row rows[] = {
     {"DELETE", "/silences/#", YK_RANK_ADMIN, STORE, yk_delete_silence, NULL, ""},
     {"POST", "/impact", YK_RANK_OPERATOR, STORE, post_impact, NULL, "edits:a"},
     {"GET", "/rooms/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "rooms", ""},
-    {"PUT", "/rooms/#", YK_RANK_ADMIN, STORE, yk_put_room, "rooms",
+    {"PUT", "/rooms/#", YK_RANK_ADMIN, EDIT, yk_put_room, "rooms",
      "screens:l sources:l place:in " RECORD},
-    {"DELETE", "/rooms/#", YK_RANK_ADMIN, STORE, yk_delete_room, "rooms", ""},
+    {"DELETE", "/rooms/#", YK_RANK_ADMIN, EDIT, yk_delete_room, "rooms", ""},
     {"GET", "/walls/#", YK_RANK_VIEWER, MEMORY, yk_get_record, YK_WALLS, ""},
-    {"PUT", "/walls/#", YK_RANK_OPERATOR, STORE, yk_put_wall, YK_WALLS,
+    {"PUT", "/walls/#", YK_RANK_OPERATOR, EDIT, yk_put_wall, YK_WALLS,
      "layout:s screens:l " RECORD},
-    {"DELETE", "/walls/#", YK_RANK_OPERATOR, STORE, yk_delete_wall, YK_WALLS, ""},
-    {"PUT", "/screens/#", YK_RANK_OPERATOR, STORE, yk_put_screen, "devices",
+    {"DELETE", "/walls/#", YK_RANK_OPERATOR, EDIT, yk_delete_wall, YK_WALLS, ""},
+    {"PUT", "/screens/#", YK_RANK_OPERATOR, EDIT, yk_put_screen, "devices",
      SETTINGS " follows:sn belongs:sn"},
-    {"PUT", "/sources/#", YK_RANK_STAFF, STORE, yk_put_source, "devices",
+    {"PUT", "/sources/#", YK_RANK_STAFF, EDIT, yk_put_source, "devices",
      SETTINGS " belongs:sn everywhere:b preview:bn"},
     {"GET", "/sources/#/preview", YK_RANK_VIEWER, MEMORY, yk_get_preview, "devices", ""},
     {"PUT", "/devices", YK_RANK_ADMIN, STORE, yk_put_devices, NULL, "devices:a dry:b"},
@@ -130,9 +131,9 @@ static const struct yk_api_row rows[] = {
      "name:sn time_zone:sn wait_for_screen:b expect:o"},
     {"GET", "/accounts", YK_RANK_ADMIN, STORE, yk_get_accounts, NULL, ""},
     {"GET", "/accounts/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "accounts", ""},
-    {"PUT", "/accounts/#", YK_RANK_VIEWER, STORE, yk_put_account, "accounts",
+    {"PUT", "/accounts/#", YK_RANK_VIEWER, EDIT, yk_put_account, "accounts",
      "role:s rooms:ln content:ln password:sn old_password:s token:b " RECORD},
-    {"DELETE", "/accounts/#", YK_RANK_ADMIN, STORE, yk_delete_account, "accounts", ""},
+    {"DELETE", "/accounts/#", YK_RANK_ADMIN, EDIT, yk_delete_account, "accounts", ""},
 };
 
 /* A member for each field that the request takes in its body. The box checks the values. */
@@ -287,7 +288,7 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
 bool yk_api_needs_store(const struct yk_call *call)
 {
     /* Undoing a given request looks it up in the log. */
-    return call->api->needs == STORE || json_object_get(call->body, "request") != NULL;
+    return call->api->needs != MEMORY || json_object_get(call->body, "request") != NULL;
 }
 
 static bool check_surface(struct yk_call *call)
@@ -366,12 +367,11 @@ void yk_api_handle(struct yk_call *call)
 
 static void rehearse(struct yk_call *edit, const char *method, const char *path)
 {
-    bool is_known = !yk_text_is(method, "GET") && find_row(edit, method, path);
+    bool is_known = find_row(edit, method, path);
 
     if (is_known && (edit->verb == YK_BOX_REMOVE || edit->verb == YK_BOX_RESET)) {
         yk_api_admit(edit);
-    } else if (is_known && edit->table != NULL && edit->api->needs == STORE &&
-               !yk_text_is(edit->table, "schedules")) {
+    } else if (is_known && edit->api->needs == EDIT) {
         yk_api_handle(edit);
     } else {
         yk_call_refuse(
