@@ -37,8 +37,8 @@ void yk_encoder_settings_set_defaults(struct yk_encoder_settings *settings)
 {
     const bool follows_size = yk_encoder_follows_size(settings);
 
-    if (!settings
-             ->has_size) { /* a card that does not tell its input's size is asked for this one */
+    /* A card that does not tell its input's size is asked for this one. */
+    if (!settings->has_size) {
         settings->width = follows_size ? 1920 : YK_WIDTH_DEFAULT;
         settings->height = follows_size ? 1080 : YK_HEIGHT_DEFAULT;
     }
