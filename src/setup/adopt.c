@@ -33,7 +33,7 @@ bool yk_adopt_pairing(struct yk_pairing *pairing, const struct yk_context *conte
 
 void yk_adopt_warn_unknown(const char *id, int channel)
 {
-    if (channel != YK_DEFAULT_PARK_CHANNEL && channel != YK_NO_CHANNEL) {
+    if (channel != YK_JAP_PARK_CHANNEL && channel != YK_NO_CHANNEL) {
         yk_print_error("warning: %s is on channel %d, which no known source uses; it stays there "
                        "and is listed without a source until you add that transmitter",
                        id, channel);

@@ -4,8 +4,7 @@
 #include <jansson.h>
 
 #include "drivers/probe.h"
-
-#define YK_DEFAULT_PARK_CHANNEL 9999
+#include "media/jap.h"
 
 /* Fills in the probes, and shows a counter on a terminal. False and `why` on a local error. */
 bool yk_appliance_probe_all(struct yk_probe *probes, size_t count, struct yk_refusal *why);

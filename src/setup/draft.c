@@ -15,7 +15,6 @@
 #include "setup/cell.h"
 #include "setup/desk_options.h"
 #include "setup/option_list.h"
-#include "setup/roster.h"
 #include "setup/source.h"
 #include "setup/usb.h"
 
@@ -209,15 +208,14 @@ static bool change_appliance(struct yk_draft *draft, const struct yk_options *op
     const char *mode = options->switching, *audio = options->audio_channel;
     int channel = 0;
 
-    if (mode != NULL && strcmp(mode, "unified") != 0 && strcmp(mode, "flexible") != 0) {
+    if (mode != NULL && yk_jap_mode_of(mode) == YK_JAP_MODE_AUTO) {
         return yk_refuse(why, YK_EXIT_USAGE,
-                         "--switching: \"%.64s\" is not a mode; use unified or flexible", mode);
+                         "--switching: \"%.64s\" is not a mode; use " YK_JAP_MODE_NAMES, mode);
     }
-    if (audio != NULL &&
-        (!yk_cell_read_integer(&channel, audio) || channel > YK_ROSTER_CHANNEL_MAX)) {
+    if (audio != NULL && (!yk_cell_read_integer(&channel, audio) || channel > YK_JAP_CHANNEL_MAX)) {
         return yk_refuse(why, YK_EXIT_USAGE,
                          "--audio-channel: \"%.64s\" is not a channel; use 0 to %d", audio,
-                         YK_ROSTER_CHANNEL_MAX);
+                         YK_JAP_CHANNEL_MAX);
     }
     change_member(draft->driver, "mode", json_string(mode), options, "--switching");
     change_member(draft->driver, "wall", options->video_wall ? json_true() : NULL, options,

@@ -39,7 +39,7 @@ static int park_channel_of(const struct yk_import_change *change)
     const json_t *channel =
         json_object_get(json_object_get(change->file.document, "driver"), "park_channel");
 
-    return json_is_integer(channel) ? (int)json_integer_value(channel) : YK_DEFAULT_PARK_CHANNEL;
+    return json_is_integer(channel) ? (int)json_integer_value(channel) : YK_JAP_PARK_CHANNEL;
 }
 
 /* Returns whether there was anything to report. */

@@ -10,6 +10,8 @@
 #include "setup/memory.h"
 #include "setup/sheet.h"
 
+#define QUOTED(text) #text
+#define TEXT_OF(number) QUOTED(number)
 #define DELIMITERS ",;\t|"
 #define SEPARATOR_LINE "sep=" /* Excel's way to name the delimiter */
 #define HEADER_SEARCH_MAX 100 /* rows with content */
@@ -238,9 +240,10 @@ static const char *read_cell(struct yk_roster_row *row, enum yk_field field, con
     case YK_FIELD_ROLE:
         return read_role(row, cell);
     case YK_FIELD_CHANNEL:
-        return read_between(&row->channel, cell, 0, YK_ROSTER_CHANNEL_MAX)
+        return read_between(&row->channel, cell, 0, YK_JAP_CHANNEL_MAX)
                    ? NULL
-                   : "is not a channel; use 0 to 9999, without separators";
+                   : "is not a channel; use 0 to " TEXT_OF(
+                         YK_JAP_CHANNEL_MAX) ", without separators";
     case YK_FIELD_ROOM:
         return yk_cell_read_room(row->room, cell);
     case YK_FIELD_NUMBER:

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "drivers/probe.h"
+#include "media/jap.h"
 
 #define YK_ROSTER_ROWS_MAX 1000
-#define YK_ROSTER_CHANNEL_MAX 9999
 #define YK_ROSTER_NUMBER_MAX 9999
 
 enum yk_field {

@@ -20,7 +20,7 @@ static void check_roster(const struct yk_roster *roster)
         FUZZ_CHECK(row->id.size > 0 && row->address.port != 0, "a row has an ID and an address");
         FUZZ_CHECK(yk_utf8_valid(yk_slice_of(row->name), &points) && points <= YK_NAME_MAX,
                    "a name is valid");
-        FUZZ_CHECK(row->channel <= YK_ROSTER_CHANNEL_MAX && row->number >= 0 &&
+        FUZZ_CHECK(row->channel <= YK_JAP_CHANNEL_MAX && row->number >= 0 &&
                        row->number <= YK_ROSTER_NUMBER_MAX,
                    "numbers are within bounds");
         for (size_t j = 0; j < i; j++) {

@@ -11,7 +11,7 @@
 
 #define OPTIONS_MAX 6
 #define VALUE_MAX (YK_INPUT_COMPUTERS_MAX * (YK_ID_MAX + 1))
-#define SET_FIELD(name, type, max, types, try, add, change, option, member) \
+#define SET_FIELD(name, type, min, max, types, try, add, change, option, member) \
     set_field(line, option, YK_BOX_##type, &form->name);
 
 /* A command line. Each value is joined to its option, so that it cannot be read as another. */

@@ -6,6 +6,7 @@
 #include "box/nodes/login.h"
 #include "box/nodes/rack.h"
 #include "media/desk_id.h"
+#include "media/jap.h"
 
 #define FIELD_NAME(name, ...) #name,
 
@@ -130,7 +131,7 @@ static bool submit_form(const struct order *order, struct yk_box_reply *reply)
 /* The import reads the channel from the device, which may not tell it in Flexible mode. */
 static bool import_appliance(const struct order *order, struct yk_box_reply *reply)
 {
-    if (strcmp(yk_box_text_of(order->export, "mode"), "flexible") != 0) {
+    if (yk_jap_mode_of(yk_box_text_of(order->export, "mode")) != YK_JAP_FLEXIBLE) {
         json_object_del(order->export, "channel");
     }
     json_object_del(order->export, "id");

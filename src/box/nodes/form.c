@@ -13,11 +13,11 @@
 #include "drivers/input/settings.h"
 #include "media/audio_output.h"
 #include "media/encoder_config.h"
+#include "media/jap.h"
 
 #define INVALID(field, ...) yk_box_fail(reply, YK_BOX_INVALID, field, field ": " __VA_ARGS__)
-#define ARGUMENT(name, type, max, ...)                        \
-    YK_BOX_ARGUMENT(struct yk_box_form, name, type, OPTIONAL, \
-                    YK_BOX_##type == YK_BOX_INTEGER && (max) != YK_BOX_CHANNEL_MAX, max),
+#define ARGUMENT(name, type, min, max, ...) \
+    YK_BOX_ARGUMENT(struct yk_box_form, name, type, OPTIONAL, min, max),
 
 static const struct yk_box_argument fields[] = {YK_BOX_FIELDS(ARGUMENT){0}};
 
@@ -295,8 +295,8 @@ static bool check_power(const struct yk_box_form *form, struct yk_box_reply *rep
 
 static bool check_mode(const char *mode, struct yk_box_reply *reply)
 {
-    return mode[0] == '\0' || strcmp(mode, "unified") == 0 || strcmp(mode, "flexible") == 0 ||
-           INVALID("mode", "use unified or flexible, or null to detect it");
+    return mode[0] == '\0' || yk_jap_mode_of(mode) != YK_JAP_MODE_AUTO ||
+           INVALID("mode", "use " YK_JAP_MODE_NAMES ", or null to detect it");
 }
 
 static bool resolve(struct yk_box_form *form, struct yk_box_reply *reply)

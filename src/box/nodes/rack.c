@@ -8,6 +8,7 @@
 #include "box/nodes/cleanup.h"
 #include "box/nodes/command.h"
 #include "box/nodes/node.h"
+#include "media/jap.h"
 
 #define ROWS_MAX 256
 #define FIRST_ROW 2 /* after the header */
@@ -56,7 +57,7 @@ static bool read_row(struct row *row, const json_t *object, const char *box,
         YK_BOX_ARGUMENT(struct row, id, TEXT, OPTIONAL, 0, YK_ID_MAX),
         YK_BOX_ARGUMENT(struct row, role, TEXT, OPTIONAL, 0, 16),
         YK_BOX_ARGUMENT(struct row, mac, TEXT, OPTIONAL, 0, 32),
-        YK_BOX_ARGUMENT(struct row, channel, INTEGER, OPTIONAL, 0, YK_BOX_CHANNEL_MAX),
+        YK_BOX_ARGUMENT(struct row, channel, INTEGER, OPTIONAL, 0, YK_JAP_CHANNEL_MAX),
         {0}};
     json_t *known = json_object(); /* a scan's row has more members */
     struct yk_box_node node = {0};

@@ -140,9 +140,9 @@ static const struct yk_api_row rows[] = {
 #define MEMBER_1(name) #name ":x "
 #define MEMBER_0(name)
 #define MEMBER_PATH(name)
-#define TRY(name, type, max, types, try, ...) MEMBER_##try(name)
-#define ADD(name, type, max, types, try, add, ...) MEMBER_##add(name)
-#define CHANGE(name, type, max, types, try, add, change, ...) MEMBER_##change(name)
+#define TRY(name, type, min, max, types, try, ...) MEMBER_##try(name)
+#define ADD(name, type, min, max, types, try, add, ...) MEMBER_##add(name)
+#define CHANGE(name, type, min, max, types, try, add, change, ...) MEMBER_##change(name)
 #define TO_BOX YK_RANK_ADMIN, MEMORY, yk_forward_to_box, NULL
 #define TO_SOURCE YK_RANK_VIEWER, MEMORY, yk_forward_to_source, NULL
 

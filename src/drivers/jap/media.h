@@ -4,8 +4,8 @@
 
 #include "base/refusal.h"
 #include "core/wire/types.h"
+#include "media/jap.h"
 
-#define YK_JAP_CHANNEL_MAX 9999  /* the lowest channel is 0, an ordinary channel */
 #define YK_JAP_MEDIA_TEXT_MAX 32 /* "channel 9999 (255.255.99.99)", terminated */
 
 struct yk_jap_media {

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "base/members.h"
-#include "drivers/jap/media.h"
 
 #define JSON_PATH "driver"
 #define HDMI_INPUT_MAX 15 /* one digit of a CEC physical address */
@@ -42,14 +41,11 @@ static bool parse_host(struct yk_jap_settings *settings, const json_t *config,
 static bool parse_mode(enum yk_jap_mode *mode, const json_t *config, struct yk_refusal *why)
 {
     const json_t *member = json_object_get(config, "mode");
-    const char *name = json_is_string(member) ? json_string_value(member) : "";
 
-    *mode = strcmp(name, "unified") == 0    ? YK_JAP_UNIFIED
-            : strcmp(name, "flexible") == 0 ? YK_JAP_FLEXIBLE
-                                            : YK_JAP_MODE_AUTO;
+    *mode = yk_jap_mode_of(json_is_string(member) ? json_string_value(member) : "");
     return member == NULL || *mode != YK_JAP_MODE_AUTO ||
            yk_refuse(why, YK_EXIT_CONFIG,
-                     JSON_PATH ".mode: %s is not a mode; use \"unified\" or \"flexible\", or "
+                     JSON_PATH ".mode: %s is not a mode; use " YK_JAP_MODE_NAMES ", or "
                                "remove it to have the mode detected",
                      YK_SHOWN(member));
 }

@@ -7,15 +7,9 @@
 #include "base/refusal.h"
 #include "core/wire/protocol.h"
 #include "core/wire/types.h"
+#include "media/jap.h"
 
 #define YK_JAP_PORT 80
-#define YK_JAP_PARK_CHANNEL 9999 /* by default; normally no encoder uses it */
-
-enum yk_jap_mode {
-    YK_JAP_MODE_AUTO, /* not configured */
-    YK_JAP_UNIFIED,   /* one channel, switched with command/channel */
-    YK_JAP_FLEXIBLE   /* a channel for each service, switched with command/cli */
-};
 
 struct yk_jap_settings {
     char host[INET_ADDRSTRLEN]; /* an IPv4 address, so that switching needs no name resolution */

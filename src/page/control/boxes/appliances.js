@@ -22,7 +22,7 @@ const boxAppliances = (() => {
       appliance, chosen: checkbox(!added && !problem), role: selectOf(ROLES, appliance.role ?? draft?.role.value),
       name: forMember(host, nameInput({ value: added ? boxNodeName(appliance) : draft?.name.value ?? appliance.name ?? "", placeholder: id, disabled: added })),
       room: nameInput({ value: draft?.room.value ?? model.screens.get(added && id)?.room ?? "", placeholder: "Optional" }),
-      channel: forMember(host + "/channel", inputOf({ type: "number", min: 0, max: 9999, value: draft?.channel.value ?? "", placeholder: "Channel" })),
+      channel: forMember(host + "/channel", inputOf({ type: "number", min: 0, value: draft?.channel.value ?? "", placeholder: "Channel" })),
     };
     Object.entries({ Name: row.name, Room: row.room, Type: row.role, Channel: row.channel }).forEach(([label, field]) => field.setAttribute("aria-label", `${label} of ${host}`));
     row.room.setAttribute("list", "appliance-rooms");

@@ -150,7 +150,7 @@ const NODE_TYPES = (() => {
     /** @type {Record<string, [NodeFields, string]>} */
     const fields = {
       mode: [choice(stored, "mode", "Switching mode", () => Object.entries(APPLIANCE_MODES), ""), "Tells yoke which mode the device is in. It does not change the device."],
-      audio_channel: [text(stored, "audio_channel", "Audio channel", { type: "number", min: 0, max: 9999, placeholder: `Same as video (${stored.channel})` }),
+      audio_channel: [text(stored, "audio_channel", "Audio channel", { type: "number", min: 0, placeholder: `Same as video (${stored.channel})` }),
         "Used by receivers in Flexible mode."],
       video_wall: [walls, walls.control.disabled ? "Split its wall before you turn this off." : "yoke then replaces any wall layout that was set on the receiver."],
       analog_volume: [flag(stored, "analog_volume", "Control the analog output's volume"),
