@@ -20,7 +20,7 @@
 #define SOCKET_BUFFER (2 * 212992) /* what a process without privilege has, as the kernel counts */
 #define BOARD     \
     (25 * YK_MS / \
-     1000) /* for one frame: a small board, estimated (docs/reference/performance.md) */
+     1000) /* for one frame: a small board, estimated (bench/README.md) */
 
 static unsigned passed, failed;
 
