@@ -18,9 +18,7 @@
 #define GIGABIT UINT64_C(1000000000)
 #define PORT_BUFFER (512 * 1024)
 #define SOCKET_BUFFER (2 * 212992) /* what a process without privilege has, as the kernel counts */
-#define BOARD     \
-    (25 * YK_MS / \
-     1000) /* for one frame: a small board, estimated (bench/README.md) */
+#define BOARD (25 * YK_MS / 1000)  /* for one frame: a small board, estimated (bench/README.md) */
 
 static unsigned passed, failed;
 

@@ -1,5 +1,5 @@
 /* message.h - the messages between a desk and a port, inside the encrypted link
- * (docs/reference/input-link.md#messages). */
+ * (docs/input-link.md#messages). */
 #pragma once
 
 #include "core/wire/types.h"
