@@ -141,6 +141,7 @@ static void optional_traits(struct yk_json_writer *line, const struct yk_traits 
     if (yk_mac_is_set(traits->mac_found)) {
         yk_line_name(line, "mac_found", YK_MAC_TEXT(traits->mac_found));
     }
+    yk_tuned_write(line, &traits->tuned);
     yk_tv_write(line, &traits->tv);
     if (traits->has_volume) {
         yk_line_unsigned(line, "volume", traits->volume);

@@ -126,6 +126,7 @@ static const char *draw_value(struct dice *dice, enum yk_setting key,
         [YK_SETTING_NAME] = {"Bar \"1\"", NULL, NULL},
         [YK_SETTING_POWER] = {"on", "off", "auto"},
         [YK_SETTING_ROTATE] = {"0", "90", "270"},
+        [YK_SETTING_TV_CHANNEL] = {"206", "5.1", "99999.999"},
         [YK_SETTING_VOLUME] = {"0", "40", "100"},
     };
     const char *value = dice_chance(dice, 150) ? "" : values[key][dice_below(dice, 3)];

@@ -24,6 +24,7 @@ static inline struct yk_settings fullest_settings(void)
         [YK_SETTING_POWER] = "auto",
         [YK_SETTING_ROTATE] = "270",
         [YK_SETTING_TILE] = "16x16:16,16@9223372036854775807.ffffffff",
+        [YK_SETTING_TV_CHANNEL] = "99999.999",
         [YK_SETTING_VOLUME] = "100",
     };
     struct yk_settings settings = {0};

@@ -18,6 +18,7 @@
 #define VIDEO IS(END) /* this and the next two: bits that no type has */
 #define RECEIVER (IS(END) << 1)
 #define TRANSMITTER (IS(END) << 2)
+#define TUNABLE (IS(STREAM) | IS(CAPTURE) | TRANSMITTER)
 #define ANY (~0U)
 #define PATH 1
 #define TYPE(NAME, ...) {__VA_ARGS__},

@@ -68,6 +68,7 @@ static void list_in_turns(struct yk_frame *frame, struct yk_extras *extras,
 /* What a full frame gives up, in this order. yk_node_fits reserves no room for any of it, so that
  * media that fill the frame remain valid. */
 enum optional {
+    TITLE,
     TV_MODES,
     TV,
     DEVICE,
@@ -75,6 +76,7 @@ enum optional {
     ADDRESS,
     SHOWING,
     ERR_TEXT,
+    TUNED,
     DECODES,
     FAULTS,
     PRIVACY
@@ -82,12 +84,14 @@ enum optional {
 
 static void drop(struct yk_ann *ann, enum optional what)
 {
-    if (what == TV_MODES) {
+    if (what == TITLE) {
+        ann->traits.tuned.title[0] = '\0';
+    } else if (what == TV_MODES) {
         ann->traits.tv.mode_count = 0;
     } else if (what == TV) {
         ann->traits.tv = (struct yk_tv){0};
     } else if (what == DEVICE) {
-        ann->traits.device[0] = '\0';
+        ann->traits.device[0] = ann->traits.tuned.name[0] = '\0';
         ann->traits.preview_port = 0;
         ann->traits.mac = ann->traits.mac_found = ann->traits.wake = (struct yk_mac){0};
     } else if (what == DISPLAY) {
@@ -99,6 +103,8 @@ static void drop(struct yk_ann *ann, enum optional what)
         ann->traits.showing = (struct yk_id){0};
     } else if (what == ERR_TEXT) {
         ann->err.size = 0;
+    } else if (what == TUNED) {
+        ann->traits.tuned = (struct yk_tuned){0};
     } else if (what == DECODES) {
         ann->traits.decodes = 0;
     } else if (what == FAULTS) {
@@ -114,7 +120,7 @@ static void drop_optional(struct yk_frame *frame, const struct yk_outbox *outbox
     struct yk_ann *ann = &frame->as.ann;
     size_t err_size = ann->err.size;
 
-    for (enum optional what = TV_MODES; what <= PRIVACY && !fits(frame, outbox); what++) {
+    for (enum optional what = TITLE; what <= PRIVACY && !fits(frame, outbox); what++) {
         drop(ann, what);
     }
     ann->err.size = err_size;
@@ -124,7 +130,7 @@ static void drop_optional(struct yk_frame *frame, const struct yk_outbox *outbox
  * would not fit anyway. */
 static bool has_room_for_alias(struct yk_frame frame, const struct yk_outbox *outbox)
 {
-    for (enum optional what = TV_MODES; what <= ERR_TEXT; what++) {
+    for (enum optional what = TITLE; what <= ERR_TEXT; what++) {
         drop(&frame.as.ann, what);
     }
     return fits(&frame, outbox);

@@ -378,6 +378,7 @@ void yk_node_view(const struct yk_node *node, struct yk_node_view *view)
         .err = {node->published.err, node->published.err_size},
         .evidence = {node->published.evidence, node->published.evidence_size},
         .is_attached = attachment->phase == YK_ATTACHMENT_ATTACHED,
+        .tune_until = node->tune_until,
         .pairing = saved_pairing(node),
         .drops = node->site.receiver.drops,
         .accepted = node->site.receiver.drops[YK_DROP_NONE] - node->own_received,

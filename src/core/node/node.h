@@ -191,6 +191,7 @@ struct yk_node_view {
     /* The driver proves that the media is shown or sent. A picture goes on while its producer is
      * not heard; the state is `pending` then. */
     bool is_attached;
+    yk_time tune_until; /* the `tv_channel` in `received` may be tuned before this; 0: never */
     const struct yk_pairing *pairing; /* in effect, and saved */
     const uint64_t *drops;            /* a counter for each enum yk_drop; YK_DROP_END of them */
     /* frames of other nodes; our own, which the kernel loops back, are not counted */

@@ -62,6 +62,7 @@ struct yk_node {
 
     struct yk_own_settings own_settings;
     struct yk_message_timer message_timer;
+    yk_time tune_until; /* see struct yk_node_view */
     struct yk_settings_cache settings_cache;
     struct yk_traits traits; /* as the shell reported them */
     yk_faults trait_faults;

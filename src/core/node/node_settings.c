@@ -1,6 +1,7 @@
 /* Connects the node's settings and traits to its frames. */
 #include "core/node/announce.h"
 #include "core/node/node_internal.h"
+#include "core/node/tune_expiry.h"
 #include "core/wire/model_refusal.h"
 
 /* Derives what the node announces from the shell's traits and the saved settings. */
@@ -98,6 +99,10 @@ void yk_node_on_set_event(struct yk_node *node, const struct yk_frame *frame)
     }
     if (yk_setting_compare(&settings, &node->own_settings.wanted, YK_SETTING_MESSAGE) > 0) {
         yk_message_timer_on_set(&node->message_timer, &settings, frame->ts_ms, node->outbox.now);
+    }
+    if (yk_setting_compare(&settings, &node->own_settings.wanted, YK_SETTING_TV_CHANNEL) > 0) {
+        node->tune_until = yk_tune_expiry(settings.stamps[YK_SETTING_TV_CHANNEL], frame->ts_ms,
+                                          &node->site, node->outbox.now);
     }
     if (yk_own_settings_offer(&node->own_settings, &settings,
                               node->extras.traits.can |

@@ -1,6 +1,6 @@
 /* clocks.h - compares this host's wall clock with the timestamps that the peers put in their
  * frames. The result is reported. Otherwise it serves only a node that starts with a doubtful clock
- * (docs/protocol.md#sequence-numbers), and the end of a message. */
+ * (docs/protocol.md#sequence-numbers), the end of a message, and the age of a TV channel. */
 #pragma once
 
 #include "core/site/peers.h"

@@ -372,3 +372,15 @@ bool yk_json_get_uint(const struct yk_json *json, size_t token, uint64_t *value)
     *value = count;
     return count <= YK_INT_MAX;
 }
+
+struct yk_slice yk_json_member_text(const struct yk_json *json, size_t object, const char *name,
+                                    uint8_t *out, size_t capacity)
+{
+    size_t token = yk_json_member(json, object, name);
+
+    if (token == 0 || json->tokens[token].type != YK_JSON_STRING ||
+        yk_json_encoded(json, token).size > capacity) {
+        return (struct yk_slice){NULL, 0};
+    }
+    return (struct yk_slice){out, yk_json_unescape(yk_json_raw_string(json, token), out)};
+}

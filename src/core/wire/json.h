@@ -84,6 +84,9 @@ bool yk_json_get_uint(const struct yk_json *json, size_t token, uint64_t *value)
 /* Writes the content of a canonical string without its escapes to `out`, which needs at most
  * raw.size bytes. Gives the size. */
 size_t yk_json_unescape(struct yk_slice raw, uint8_t *out);
+/* The text of a member, in `out`. Empty if it is not a string, or takes over `capacity` bytes in JSON. */
+struct yk_slice yk_json_member_text(const struct yk_json *json, size_t object, const char *name,
+                                    uint8_t *out, size_t capacity);
 
 /* Writes canonical JSON. The caller must write keys in canonical order. If the text does not fit,
  * `full` is set and the rest is ignored. */
@@ -100,6 +103,8 @@ void yk_json_close(struct yk_json_writer *writer, char bracket);   /* '}' or ']'
 void yk_json_key(struct yk_json_writer *writer, const char *name); /* must not need escapes */
 void yk_json_string(struct yk_json_writer *writer,
                     struct yk_slice text); /* UTF-8; escapes are added */
+/* Writes a member, unless `text` is empty. */
+void yk_json_optional_text(struct yk_json_writer *writer, const char *key, const char *text);
 void yk_json_unsigned(struct yk_json_writer *writer, uint64_t value);
 void yk_json_signed(struct yk_json_writer *writer, int64_t value);
 /* Writes a value that is canonical JSON already: null, true, false, or a whole object. */

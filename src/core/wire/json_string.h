@@ -1,5 +1,5 @@
 /* json_string.h - characters, escapes and order of JSON strings, and the syntax of numbers. Only
- * for the JSON reader and writer. */
+ * for core/wire. */
 #pragma once
 
 #include "core/wire/json.h"

@@ -266,3 +266,11 @@ size_t yk_json_canonicalise(const struct yk_json *json, uint8_t *out, size_t cap
     rewrite_value(&rewriter, 0);
     return rewriter.broken || rewriter.writer.full ? 0 : rewriter.writer.size;
 }
+
+void yk_json_optional_text(struct yk_json_writer *writer, const char *key, const char *text)
+{
+    if (text[0] != '\0') {
+        yk_json_key(writer, key);
+        yk_json_string(writer, yk_slice_of(text));
+    }
+}

@@ -97,6 +97,16 @@ static void format_tile(const struct yk_settings *settings, char *out)
     yk_tile_format(out, YK_SETTING_TEXT_MAX, settings->tile, settings->tile_version);
 }
 
+static bool parse_tv_channel(struct yk_settings *settings, struct yk_slice text)
+{
+    return yk_tv_channel_parse(text, &settings->tv_channel);
+}
+
+static void format_tv_channel(const struct yk_settings *settings, char *out)
+{
+    snprintf(out, YK_SETTING_TEXT_MAX, "%s", settings->tv_channel.text);
+}
+
 /* ---- the table */
 
 #define SWITCH(is_on) .unset = (is_on)

@@ -6,6 +6,7 @@
 #include "core/wire/message.h"
 #include "core/wire/mode.h"
 #include "core/wire/tile.h"
+#include "core/wire/tv_channel.h"
 
 enum yk_setting {
 #define YK_SETTING(KEY, ...) YK_SETTING_##KEY,
@@ -18,6 +19,8 @@ typedef uint16_t yk_setting_set;
 _Static_assert(YK_SETTING_END < 16, "a bit for each key");
 /* The keys that people set by name; a tile is set by a switch. */
 #define YK_SETTINGS_TYPED ((yk_setting_set)(YK_SETTINGS_ALL & ~YK_SETTING_BIT(YK_SETTING_TILE)))
+/* The keys that only a source has. */
+#define YK_SOURCE_SETTINGS YK_SETTING_BIT(YK_SETTING_TV_CHANNEL)
 
 #define YK_STAMP_MAX ((UINT64_C(1) << 53) - 1)      /* exact in every JSON library */
 #define YK_SETTING_TEXT_MAX (YK_NAME_BYTES_MAX + 1) /* a formatted value, with its terminator */

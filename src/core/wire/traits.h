@@ -4,6 +4,7 @@
 
 #include "core/wire/mac.h"
 #include "core/wire/settings.h"
+#include "core/wire/tuned.h"
 #include "core/wire/tv.h"
 
 #define YK_DEVICE_MAX 47 /* bytes of a device's address; a longer one is not announced */
@@ -50,6 +51,7 @@ struct yk_traits {
     struct yk_mac mac_found; /* of another device that answers at its address */
     struct yk_mac wake;      /* of its host, which a desk may wake (Wake-on-LAN) */
     struct yk_tv tv;
+    struct yk_tuned tuned;
 };
 
 /* "" for YK_DISPLAY_NONE. */

@@ -35,14 +35,6 @@ bool yk_tv_equal(const struct yk_tv *a, const struct yk_tv *b)
            yk_mode_equal(a->mode, b->mode) && a->mode_count == b->mode_count;
 }
 
-static void write_text(struct yk_json_writer *writer, const char *key, const char *text)
-{
-    if (text[0] != '\0') {
-        yk_json_key(writer, key);
-        yk_json_string(writer, yk_slice_of(text));
-    }
-}
-
 /* One array [WIDTH, HEIGHT, HZ, ...] per run of a size: texts would crowd the frame. */
 static void write_modes(struct yk_json_writer *writer, const struct yk_tv *tv)
 {
@@ -69,29 +61,17 @@ void yk_tv_write(struct yk_json_writer *writer, const struct yk_tv *tv)
     if (yk_tv_is_set(tv)) {
         yk_json_key(writer, "tv");
         yk_json_open(writer, '{');
-        write_text(writer, "mode", YK_MODE_TEXT(tv->mode));
+        yk_json_optional_text(writer, "mode", YK_MODE_TEXT(tv->mode));
         if (tv->mode_count > 0) {
             write_modes(writer, tv);
         }
-        write_text(writer, "name", tv->name);
-        write_text(writer, "port", tv->port);
+        yk_json_optional_text(writer, "name", tv->name);
+        yk_json_optional_text(writer, "port", tv->port);
         yk_json_close(writer, '}');
     }
 }
 
 #define ENCODED_MAX 96 /* bytes of a text in JSON; a longer one counts as absent */
-
-static struct yk_slice read_text(const struct yk_json *json, size_t object, const char *key,
-                                 uint8_t out[ENCODED_MAX])
-{
-    size_t token = yk_json_member(json, object, key);
-
-    if (token == 0 || json->tokens[token].type != YK_JSON_STRING ||
-        yk_json_encoded(json, token).size > ENCODED_MAX) {
-        return (struct yk_slice){NULL, 0};
-    }
-    return (struct yk_slice){out, yk_json_unescape(yk_json_raw_string(json, token), out)};
-}
 
 static void read_size(const struct yk_json *json, size_t array, struct yk_tv *tv)
 {
@@ -113,11 +93,11 @@ void yk_tv_read(const struct yk_json *json, size_t object, struct yk_tv *tv)
     size_t modes;
 
     if (json->tokens[object].type != YK_JSON_OBJECT ||
-        (port = read_text(json, object, "port", first)).size == 0) {
+        (port = yk_json_member_text(json, object, "port", first, sizeof first)).size == 0) {
         return;
     }
-    yk_tv_set_texts(tv, port, read_text(json, object, "name", second));
-    yk_mode_parse(read_text(json, object, "mode", first), &tv->mode);
+    yk_tv_set_texts(tv, port, yk_json_member_text(json, object, "name", second, sizeof second));
+    yk_mode_parse(yk_json_member_text(json, object, "mode", first, sizeof first), &tv->mode);
     modes = yk_json_member(json, object, "modes");
     if (modes != 0 && json->tokens[modes].type == YK_JSON_ARRAY) {
         for (size_t i = modes + 1; i < json->tokens[modes].next; i = json->tokens[i].next) {

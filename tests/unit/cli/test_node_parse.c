@@ -32,9 +32,9 @@ START_TEST(traits_and_settings_keep_their_values_and_stamps)
 {
     static const char *const values[][YK_SETTING_END] = {
         {"12,250", "on", "signage", "full:99999999999:a \"b\"", "1920x1080@50", "on",
-         "Caf\u00e9 \"1\"", "auto", "270", "2x3:2,1@17.89abcdef", "100"},
-        {"0,0", "off", "", "", "", "off", "", "off", "0", "", "0"},
-        {"", "", "", "", "", "", "", "", "", "", ""}};
+         "Caf\u00e9 \"1\"", "auto", "270", "2x3:2,1@17.89abcdef", "5.1", "100"},
+        {"0,0", "off", "", "", "", "off", "", "off", "0", "", "206", "0"},
+        {"", "", "", "", "", "", "", "", "", "", "", ""}};
     struct yk_frame frame = cli_consumer("tv", "", YK_STATE_IDLE, NULL, 0, "");
     struct yk_ann *ann = &frame.as.ann;
     struct yk_node_parsed parsed;
@@ -50,6 +50,7 @@ START_TEST(traits_and_settings_keep_their_values_and_stamps)
                            .can = YK_SETTINGS_ALL,
                            .showing = cli_id("signage"),
                            .device = "10.0.5.20:8080",
+                           .tuned = {7, YK_TUNE_BUSY, {"206"}, .name = "ESPN", .title = "\"A\""},
                            .tv = {"DP-1", "\"TV\"", {1920, 1080, 50, true}, 1, {{1280, 720, 60}}}};
     for (size_t i = 0; i < sizeof values / sizeof *values; i++) {
         for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {

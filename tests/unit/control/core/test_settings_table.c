@@ -81,7 +81,7 @@ START_TEST(setting_one_key_leaves_all_others_unchanged)
         [YK_SETTING_BEZEL] = "1,2",        [YK_SETTING_FALLBACK] = "news",
         [YK_SETTING_MESSAGE] = "full:1:a", [YK_SETTING_NAME] = "Bar",
         [YK_SETTING_POWER] = "on",         [YK_SETTING_TILE] = "1x2:1,1@0.00000000",
-        [YK_SETTING_MODE] = "1280x720@50",
+        [YK_SETTING_MODE] = "1280x720@50", [YK_SETTING_TV_CHANNEL] = "5.1",
     };
     char number[16];
 

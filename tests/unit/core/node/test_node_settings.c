@@ -196,6 +196,7 @@ static void start_widest(void)
     rig.disk.pairing =
         (struct yk_pairing){{63, X_16 X_16 X_16 "xxxxxxxxxxxxxxx"}, {YK_INT_MAX, {64, X_64}}};
     rig.settings = (struct yk_settings){.has_value = YK_SETTINGS_ALL & ~NAME & ~POWER & ~MESSAGE,
+                                        .tv_channel = {"99999.999"},
                                         .fallback = {64, X_64},
                                         .rotate = 270,
                                         .bezel = {250, 250},

@@ -65,6 +65,7 @@ START_TEST(valid_values_come_back_as_text_and_through_an_event)
         {"0", "90", "", "270"},
         {"2x2:1,2@17.e40c292c", "1x2:1,1@0.00000000", "",
          "16x16:16,16@9223372036854775807.ffffffff"},
+        {"206", "5.1", "", "99999.999"},
         {"0", "100", "", "40"},
     };
     char text[YK_SETTING_TEXT_MAX];
@@ -99,6 +100,7 @@ START_TEST(an_invalid_value_changes_nothing)
         {"standby", "o"},
         {"45", "360", "-90", "90.0"},
         {"2x2"},
+        {"0", "5.", "ESPN", "5.1.2", "100000"},
         {"101", "-1", "4x", "4294967336", " 4"},
     };
     struct yk_settings settings = one(YK_SETTING_VOLUME, 3, "7");
