@@ -2,8 +2,8 @@
 #pragma once
 
 #include "base/timestamp.h"
+#include "base/zone_file.h"
 #include "control/core/schedules/calendar.h"
-#include "control/zone_file.h"
 #include "control_trace.h"
 
 #define RIG_EPOCH_MS INT64_C(1800000000000) /* Friday, 2027-01-15T08:00Z */

@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "control/core/model/zone.h"
+#include "base/zone.h"
 #include "core/site/observer.h"
 #include "diagnosis/problem_group.h"
 

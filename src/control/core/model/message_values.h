@@ -3,8 +3,8 @@
 #pragma once
 
 #include "base/refusal.h"
+#include "base/zone.h"
 #include "control/core/model/values.h"
-#include "control/core/model/zone.h"
 #include "core/wire/message_words.h"
 
 /* Returns a new object. */

@@ -2,63 +2,10 @@
 
 #include <assert.h>
 #include <string.h>
-#include <strings.h>
-
-#include "base/refusal.h"
-#include "base/timestamp.h"
-
-#define THURSDAY 3 /* the weekday of 1970-01-01 */
-#define DIGITS "0123456789"
-#define DATE_SIZE (sizeof "2026-12-31" - 1)
-
-const char *yk_weekday_name(int weekday)
-{
-    static const char *const names[] = {"mon", "tue", "wed", "thu", "fri", "sat", "sun"};
-
-    assert(weekday >= 0 && weekday < 7);
-    return names[weekday];
-}
-
-int yk_weekday_parse(const char *text)
-{
-    static const char *const names[] = {"monday", "tuesday",  "wednesday", "thursday",
-                                        "friday", "saturday", "sunday"};
-    size_t size = text != NULL ? strlen(text) : 0;
-
-    for (int weekday = 0; weekday < 7 && size >= 3; weekday++) {
-        if (strncasecmp(text, names[weekday], size) == 0) {
-            return weekday;
-        }
-    }
-    return -1;
-}
-
-/* Reads "H:MM" or "HH:MM" with any hour. */
-static int parse_time(const char *text)
-{
-    size_t digits = text != NULL ? strspn(text, DIGITS) : 0;
-
-    if (digits < 1 || digits > 2 || text[digits] != ':' || strspn(text + digits + 1, DIGITS) != 2 ||
-        text[digits + 3] != 0) {
-        return -1;
-    }
-
-    int hour = (digits == 2 ? 10 * (text[0] - '0') : 0) + text[digits - 1] - '0';
-    int minute = 10 * (text[digits + 1] - '0') + text[digits + 2] - '0';
-
-    return minute < 60 ? 60 * hour + minute : -1;
-}
-
-int yk_time_of_day_parse(const char *text)
-{
-    int minute = parse_time(text);
-
-    return minute < YK_DAY_MINUTES ? minute : -1;
-}
 
 int yk_evening_time_parse(const char *text)
 {
-    int minute = parse_time(text);
+    int minute = yk_minutes_parse(text);
 
     if (minute < 0 || minute >= YK_EVENING_END) {
         return -1;
@@ -66,31 +13,17 @@ int yk_evening_time_parse(const char *text)
     return minute < YK_DAWN ? minute + (int)YK_DAY_MINUTES : minute;
 }
 
-int64_t yk_date_parse(const char *text)
-{
-    char midnight[YK_LOCAL_TEXT_SIZE] = "";
-    int64_t unix_ms = -1;
-
-    if (text == NULL || strlen(text) != DATE_SIZE) {
-        return -1;
-    }
-    yk_append(midnight, sizeof midnight, "", "%sT00:00Z", text);
-    return yk_timestamp_parse(midnight, &unix_ms) && unix_ms >= 0
-               ? unix_ms / (YK_DAY_MINUTES * 60 * 1000)
-               : -1;
-}
-
 yk_local_time yk_local_parse(const char *text)
 {
-    char date[DATE_SIZE + 1] = "";
+    char date[YK_DATE_LENGTH + 1] = "";
 
-    if (text == NULL || strlen(text) <= DATE_SIZE) {
+    if (text == NULL || strlen(text) <= YK_DATE_LENGTH) {
         return -1;
     }
-    memcpy(date, text, DATE_SIZE);
+    memcpy(date, text, YK_DATE_LENGTH);
 
     int64_t day = yk_date_parse(date);
-    int minute = yk_time_of_day_parse(text + DATE_SIZE + 1);
+    int minute = yk_time_of_day_parse(text + YK_DATE_LENGTH + 1);
 
     return day >= 0 && minute >= 0 ? day * YK_DAY_MINUTES + minute : -1;
 }
@@ -98,55 +31,14 @@ yk_local_time yk_local_parse(const char *text)
 bool yk_dates_parse(const char *text, struct yk_dates *dates)
 {
     const char *dots = text != NULL ? strstr(text, "..") : NULL;
-    char first[DATE_SIZE + 1] = "";
+    char first[YK_DATE_LENGTH + 1] = "";
 
-    if (dots != NULL && dots == text + DATE_SIZE) {
-        memcpy(first, text, DATE_SIZE);
+    if (dots != NULL && dots == text + YK_DATE_LENGTH) {
+        memcpy(first, text, YK_DATE_LENGTH);
     }
     dates->first = (int32_t)yk_date_parse(dots != NULL ? first : text);
     dates->last = (int32_t)yk_date_parse(dots != NULL ? dots + 2 : text);
     return dates->first >= 0 && dates->last >= 0;
-}
-
-static int days_in_month(int year, int month)
-{
-    int days = 31;
-
-    while (!yk_date_exists(year, month, days)) {
-        days--;
-    }
-    return days;
-}
-
-const char *yk_local_text(char out[YK_LOCAL_TEXT_SIZE], yk_local_time local)
-{
-    int64_t day = local / YK_DAY_MINUTES;
-    int minute = (int)(local % YK_DAY_MINUTES);
-    int year = 1970;
-    int month = 1;
-
-    for (; day >= 365 + yk_date_exists(year, 2, 29); year++) {
-        day -= 365 + yk_date_exists(year, 2, 29);
-    }
-    for (; day >= days_in_month(year, month); month++) {
-        day -= days_in_month(year, month);
-    }
-    out[0] = 0;
-    yk_append(out, YK_LOCAL_TEXT_SIZE, "", "%04d-%02d-%02d %02d:%02d", year, month, (int)day + 1,
-              minute / 60, minute % 60);
-    return out;
-}
-
-const char *yk_date_text(char out[YK_LOCAL_TEXT_SIZE], int64_t day)
-{
-    yk_local_text(out, day * YK_DAY_MINUTES);
-    out[strcspn(out, " ")] = 0;
-    return out;
-}
-
-int yk_weekday_of(int64_t day)
-{
-    return (int)((day + THURSDAY) % 7);
 }
 
 int64_t yk_evening_of(yk_local_time local, int night_until)

@@ -6,19 +6,16 @@
 
 #include <stdbool.h>
 
-#include "control/core/model/zone.h"
+#include "base/dates.h"
 
 #define YK_TIMES_MAX 24
 #define YK_EXCEPTIONS_MAX 64
 #define YK_TIMING_CHANGES_MAX 128
 #define YK_SPANS_MAX 16
-#define YK_DAY_MINUTES INT64_C(1440)
 #define YK_DAWN 300 /* 05:00; earlier times belong to the evening before */
 #define YK_NOON 720
 #define YK_EVENING_END (24 * 60 + YK_NOON)
 #define YK_NO_RUN (-1)
-#define YK_LOCAL_NEVER INT64_MAX
-#define YK_LOCAL_TEXT_SIZE 40
 
 /* In days since 1970-01-01, both included. */
 struct yk_dates {
@@ -63,28 +60,12 @@ struct yk_handled {
     struct yk_span spans[YK_SPANS_MAX + 1];
 };
 
-/* "mon" for 0, up to "sun". */
-const char *yk_weekday_name(int weekday);
-/* Each returns -1 for an invalid text. A weekday is "mon" or "Monday", in any case; a time is
- * "07:30" or "7:30"; a date is "2026-12-31". */
-int yk_weekday_parse(const char *text);
-int yk_time_of_day_parse(const char *text);
-int64_t yk_date_parse(const char *text);
 /* Returns the minute of an evening. Times before dawn are in its night, as are "24:00" to "35:59". */
 int yk_evening_time_parse(const char *text);
 /* Reads what yk_local_text writes. */
 yk_local_time yk_local_parse(const char *text);
 /* Reads a date or a range, "2026-12-24..2026-12-26", which may be backwards. False: it is neither. */
 bool yk_dates_parse(const char *text, struct yk_dates *dates);
-/* Writes "2026-12-31 07:30" and returns `out`. */
-const char *yk_local_text(char out[YK_LOCAL_TEXT_SIZE], yk_local_time local);
-#define YK_LOCAL_TEXT(local) yk_local_text((char[YK_LOCAL_TEXT_SIZE]){0}, local)
-
-/* Writes "2026-12-31" and returns `out`. */
-const char *yk_date_text(char out[YK_LOCAL_TEXT_SIZE], int64_t day);
-#define YK_DATE_TEXT(day) yk_date_text((char[YK_LOCAL_TEXT_SIZE]){0}, day)
-/* 0 for a Monday. */
-int yk_weekday_of(int64_t day);
 /* The evening of a local time; `night_until` is as in a timing, or 0. */
 int64_t yk_evening_of(yk_local_time local, int night_until);
 

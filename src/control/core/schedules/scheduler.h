@@ -4,8 +4,8 @@
  * that the database does not know, so the next start finds them changed and leaves them alone. */
 #pragma once
 
+#include "base/zone.h"
 #include "control/core/model/state.h"
-#include "control/core/model/zone.h"
 
 /* Returns a scheduler for UTC. */
 struct yk_scheduler *yk_scheduler_new(void);

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/name.h"
-#include "control/core/model/zone.h"
+#include "base/zone.h"
 #include "control/core/schedules/agenda.h"
 #include "control/core/schedules/catch_up.h"
 #include "control/core/schedules/timetable.h"

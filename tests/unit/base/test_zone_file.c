@@ -3,8 +3,8 @@
 
 #include "base/refusal.h"
 #include "base/timestamp.h"
+#include "base/zone_file.h"
 #include "control/core/schedules/calendar.h"
-#include "control/zone_file.h"
 #include "lib/suite.h"
 
 static struct yk_zone_file file;

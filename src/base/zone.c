@@ -1,4 +1,4 @@
-#include "control/core/model/zone.h"
+#include "base/zone.h"
 
 static int64_t end_of(const struct yk_zone *zone, size_t period)
 {

@@ -1,4 +1,4 @@
-#include "control/zone_file.h"
+#include "base/zone_file.h"
 
 #include <limits.h>
 #include <stdlib.h>

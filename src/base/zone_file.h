@@ -4,7 +4,7 @@
 #include <stdbool.h>
 #include <sys/stat.h>
 
-#include "control/core/model/zone.h"
+#include "base/zone.h"
 
 struct yk_zone_file {
     char tz[YK_ZONE_NAME_SIZE + 32];   /* the zone, as a value of TZ; "": it is unknown */

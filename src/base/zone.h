@@ -1,4 +1,4 @@
-/* zone.h - the rules of a time zone, as a table. control/zone_file.h fills it. */
+/* zone.h - the rules of a time zone, as a table. base/zone_file.h fills it. */
 #pragma once
 
 #include <stddef.h>
