@@ -170,8 +170,8 @@ struct yk_driver_ops {
      * each change, and first when it is known whether there is one. */
     void (*show_message)(void *self, const struct yk_message *message, yk_time until);
     /* The media to show while the paired source has no picture (borrowed for the call); size 0:
-     * none. Called at each change. */
-    void (*stand_by)(void *self, struct yk_slice media);
+     * none. They also replace the black of a source that `is_off_hours`. Called at each change. */
+    void (*stand_by)(void *self, struct yk_slice media, bool is_off_hours);
     /* Switches the display ON or OFF through the appliance, as soon as that responds, but not after
      * `expires_at` (uv_hrtime). UNSET withdraws the command. `describe` reports a failure. */
     void (*set_power)(void *self, enum yk_power power, yk_time expires_at);

@@ -25,6 +25,7 @@ struct yk_agent_settings {
     struct yk_tile_in_force wall;
     size_t fallback_size;
     uint8_t fallback[YK_FRAME_MAX]; /* the media that the driver stands by for */
+    bool is_off_hours;              /* the paired source, as the driver was told */
 };
 
 /* Loads the settings and gives the driver its output. Call when the driver is open. */

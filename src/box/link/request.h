@@ -55,6 +55,8 @@
     X(PUT, "put", CONTENT)                                                                       \
     X(ARRANGE, "arrange", CONTENT)                                                               \
     X(EDIT, "edit", CONTENT)                                                                     \
+    X(TIMES, "times", CONTENT) /* `edit`, with the arguments that 0.3.0 lacks */                 \
+    X(ZONE, "zone", CONTENT)   /* store the site's time zone with every playlist */              \
     X(DELETE, "delete", CONTENT)                                                                 \
     X(THUMBNAIL, "thumbnail", CONTENT)
 

@@ -178,7 +178,8 @@ bool yk_announce(struct yk_outbox *outbox, const struct yk_node_options *options
     ann->alias = extras->alias;
     ann->traits = extras->traits;
     /* The driver's report arrives one input before its traits. */
-    if (ann->state == YK_STATE_ACTIVE || ann->pairing.producer.size == 0) {
+    if ((ann->state == YK_STATE_ACTIVE && !yk_faults_has(ann->faults, YK_FAULT_OFF_HOURS)) ||
+        ann->pairing.producer.size == 0) {
         ann->traits.showing = (struct yk_id){0};
     }
     ann->settings = extras->settings;

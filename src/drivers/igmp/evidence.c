@@ -75,7 +75,7 @@ static bool has_stream(const struct yk_igmp *self, yk_faults *faults, char text[
 {
     if (self->screen != NULL && yk_igmp_standby_is_in_use(self->standby)) {
         *faults = yk_igmp_standby_explain(self->standby, text);
-        return false;
+        return yk_faults_has(*faults, YK_FAULT_OFF_HOURS);
     }
     return self->screen != NULL ? yk_igmp_screen_shows(self->screen, faults, text)
                                 : yk_igmp_stream_arrives(self->arrival, faults, text);

@@ -84,12 +84,13 @@ static void step_source(struct yk_failover *failover, const struct yk_failover_i
                         yk_time now)
 {
     yk_time missing = missing_for(failover, now);
+    bool is_due = input->is_off_hours && input->fallback_arrives;
 
     if (failover->picture_at != 0 && missing < YK_FAILOVER_JOIN) {
         failover->retry_wait = 0;
         failover->has_failed = false;
     }
-    if (!is_picture_lost(failover, now) || missing < failover->retry_wait) {
+    if (!(is_due || is_picture_lost(failover, now)) || missing < failover->retry_wait) {
         return;
     }
     if (!input->fallback_arrives) {
@@ -131,6 +132,8 @@ static void step_fallback(struct yk_failover *failover, const struct yk_failover
         failover->retry_wait = doubled(failover->retry_wait);
         failover->has_failed = true;
         enter(failover, YK_FAILOVER_SOURCE, now);
+    } else if (input->is_off_hours) {
+        failover->return_wait = YK_MS; /* not 0, which would keep the black in the socket */
     } else if (is_source_back(failover, input->source_arrives, now) &&
                (has_picture || failover->return_wait == 0 ||
                 failover->first_arrival - failover->since >= RESUMED_AFTER)) {
@@ -161,6 +164,8 @@ void yk_failover_reset(struct yk_failover *failover, yk_time now)
 void yk_failover_source_changed(struct yk_failover *failover, yk_time now)
 {
     failover->return_wait = failover->relapse_until = failover->key_interval = 0;
+    failover->planned_until = 0;
+    failover->is_planned = false;
     if (failover->phase == YK_FAILOVER_SOURCE) {
         bool had_fallback = failover->is_available || failover->has_failed;
 
@@ -179,7 +184,11 @@ void yk_failover_step(struct yk_failover *failover, const struct yk_failover_inp
         yk_failover_reset(failover, now);
         return;
     }
-    if (input->picture_at >= failover->since && input->picture_at > failover->picture_at) {
+    if (input->is_off_hours) {
+        failover->planned_until = now + YK_FAILOVER_DELAY;
+    }
+    if (input->picture_at >= failover->since && input->picture_at > failover->picture_at &&
+        !(input->is_off_hours && failover->phase == YK_FAILOVER_SOURCE)) {
         failover->picture_at = input->picture_at;
     }
     if (input->reception == YK_RECEPTION_STARTING) {
@@ -200,6 +209,8 @@ void yk_failover_step(struct yk_failover *failover, const struct yk_failover_inp
         break;
     }
     failover->is_available = !failover->has_failed;
+    failover->is_planned = failover->phase != YK_FAILOVER_SOURCE && now < failover->planned_until;
     failover->wants_fallback = failover->phase != YK_FAILOVER_SOURCE || failover->has_failed ||
+                               input->is_off_hours ||
                                missing_for(failover, now) >= YK_FAILOVER_JOIN;
 }

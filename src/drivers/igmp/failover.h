@@ -20,6 +20,7 @@ struct yk_failover_input {
     bool has_fallback; /* and a player for it */
     /* Datagrams arrive. This is needed only for a stream that the player does not have. */
     bool source_arrives, fallback_arrives;
+    bool is_off_hours; /* the source announces that it sends only black */
     /* Of the stream that the player has: */
     enum yk_reception reception;
     yk_time picture_at;   /* its newest picture; 0: none */
@@ -32,6 +33,7 @@ struct yk_failover {
     bool is_showing;     /* the fallback is on the screen, or is about to be */
     bool has_failed;     /* the fallback is needed, but gives no picture */
     bool is_available;   /* there is a fallback, and it has not failed */
+    bool is_planned;     /* it is in use because of the source's hours, so nothing is wrong */
 
     yk_time since;        /* the start of this phase, or the last change of source */
     yk_time picture_at;   /* the newest picture since then; 0: none */
@@ -43,6 +45,7 @@ struct yk_failover {
     yk_time steady_since, first_arrival; /* of those datagrams, in this phase; 0: none */
     yk_time relapse_until;               /* a failure before this doubles `return_wait` */
     yk_time retry_wait;                  /* between attempts at the fallback; 0: none has failed */
+    yk_time planned_until;               /* leaves time for the trial when the hours begin */
 };
 
 /* Starts again with the paired source. Call this first, and when the fallback changes. */

@@ -289,12 +289,12 @@ static void show_message(void *context, const struct yk_message *message, yk_tim
     }
 }
 
-static void stand_by(void *context, struct yk_slice media)
+static void stand_by(void *context, struct yk_slice media, bool is_off_hours)
 {
     struct yk_igmp *self = context;
 
     if (self->standby != NULL) {
-        yk_igmp_standby_set(self->standby, media);
+        yk_igmp_standby_set(self->standby, media, is_off_hours);
     }
 }
 

@@ -28,7 +28,7 @@ struct yk_igmp_standby {
     yk_time check_due;
 
     yk_time source_heard_at, fallback_heard_at; /* 0: never */
-    bool source_arrives;
+    bool source_arrives, is_off_hours;
     yk_faults source_faults; /* when the player last had it; empty: unknown */
     char source_problem[YK_REFUSAL_MAX];
 
@@ -213,6 +213,7 @@ static void step(uv_timer_t *timer)
     struct yk_igmp_progress progress = yk_igmp_screen_progress(standby->driver->screen);
     enum yk_failover_phase before = standby->failover.phase;
     bool arrived = yk_igmp_standby_source_arrives(standby);
+    bool was_planned = standby->failover.is_planned;
     yk_time now = loop_time(standby);
 
     listen_to_idle_stream(standby, now);
@@ -221,6 +222,7 @@ static void step(uv_timer_t *timer)
         &(struct yk_failover_input){.has_fallback = progress.has_player && !is_the_source(standby),
                                     .source_arrives = is_recent(standby->source_heard_at, now),
                                     .fallback_arrives = is_recent(standby->fallback_heard_at, now),
+                                    .is_off_hours = standby->is_off_hours,
                                     .picture_at = progress.picture_at,
                                     .key_interval = progress.key_interval,
                                     .reception = progress.reception},
@@ -231,7 +233,7 @@ static void step(uv_timer_t *timer)
     standby->source_arrives =
         standby->failover.phase == YK_FAILOVER_TRIAL || is_recent(standby->source_heard_at, now);
     apply(standby);
-    if (standby->failover.phase != before ||
+    if (standby->failover.phase != before || standby->failover.is_planned != was_planned ||
         (before != YK_FAILOVER_SOURCE && standby->source_arrives != arrived)) {
         standby->changed(standby->driver);
     }
@@ -257,7 +259,7 @@ static bool keep_playing(struct yk_igmp_standby *standby, const struct yk_igmp_m
     return true;
 }
 
-void yk_igmp_standby_set(struct yk_igmp_standby *standby, struct yk_slice json)
+void yk_igmp_standby_set(struct yk_igmp_standby *standby, struct yk_slice json, bool is_off_hours)
 {
     struct yk_igmp *driver = standby->driver;
     bool was_in_use = yk_igmp_standby_is_in_use(standby);
@@ -269,6 +271,7 @@ void yk_igmp_standby_set(struct yk_igmp_standby *standby, struct yk_slice json)
                                  ? FALLBACK_USABLE
                                  : FALLBACK_UNUSABLE;
 
+    standby->is_off_hours = is_off_hours;
     if (fallback == standby->fallback &&
         (fallback != FALLBACK_USABLE || keep_playing(standby, &media))) {
         return;
@@ -314,6 +317,10 @@ bool yk_igmp_standby_source_arrives(const struct yk_igmp_standby *standby)
 
 yk_faults yk_igmp_standby_explain(const struct yk_igmp_standby *standby, char text[YK_REFUSAL_MAX])
 {
+    if (standby->failover.is_planned) {
+        snprintf(text, YK_REFUSAL_MAX, "the source is outside its hours");
+        return YK_FAULTS(YK_FAULT_OFF_HOURS);
+    }
     if (!standby->source_arrives) {
         snprintf(text, YK_REFUSAL_MAX, "%s", yk_igmp_nothing_arrives);
         return YK_FAULTS(YK_FAULT_NO_STREAM);
