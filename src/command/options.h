@@ -11,7 +11,7 @@
 #define YK_SECONDS_MAX 86400 /* the most for --timeout and --for: one day */
 #define YK_TIMEOUT_DEFAULT (5 * YK_SECOND)
 #define YK_LISTEN_DEFAULT (3 * YK_SECOND)
-#define YK_OPTIONS_MAX 140 /* rows of the table */
+#define YK_OPTIONS_MAX 160 /* rows of the table */
 #define YK_MPV_OPTIONS_MAX 32
 #define YK_WORD_KINDS_MAX 2
 #define YK_SCREENS_MAX 1000               /* consumers that one command line names */
@@ -116,6 +116,7 @@ struct yk_options {
     const char *name, *from, *stream, *display, *devices, *host, *power, *input;
     const char *size, *frame_rate, *seconds, *audio, *program, *language, *certificate, *ttl;
     const char *csv, *room, *sockets, *reset, *computers, *hotkey, *switching, *audio_channel;
+    const char *zoom, *allow, *time_zone;
     enum yk_add_output output;
     bool no_service, video_wall, analog_volume, preview, encrypt;
 
