@@ -220,7 +220,7 @@ static void allow_words(int fence, const char *const argv[])
     }
 }
 
-int yk_fence_make(const char *const argv[])
+int yk_fence_make(const char *const argv[], const char *folder)
 {
     struct landlock_ruleset_attr attributes = {.handled_access_fs = known_rights()};
     int fence = (int)syscall(SYS_landlock_create_ruleset, &attributes, sizeof attributes, 0);
@@ -239,6 +239,9 @@ int yk_fence_make(const char *const argv[])
                 allow_beside(fence, closed[i], size, attributes.handled_access_fs);
             }
         }
+    }
+    if (folder != NULL) {
+        allow_entry(fence, AT_FDCWD, folder, attributes.handled_access_fs);
     }
     allow_words(fence, argv);
     return fence;

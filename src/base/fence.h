@@ -15,9 +15,10 @@ int yk_fence_absent(void);
 /* What the operator can do when Landlock fails with this errno. */
 const char *yk_fence_remedy(int error);
 
-/* To be called between fork and exec. Prepares the fence for a process that starts `argv`. Gives a
- * descriptor, or -1 and errno. */
-int yk_fence_make(const char *const argv[]);
+/* To be called between fork and exec. Prepares the fence for a process that starts `argv`. It may
+ * use `folder`, unless that is NULL, even inside a forbidden directory. Gives a descriptor, or -1
+ * and errno. */
+int yk_fence_make(const char *const argv[], const char *folder);
 /* Applies the fence to this process and to all that it starts. It cannot be removed. False
  * and errno when it fails. */
 bool yk_fence_enter(int fence);

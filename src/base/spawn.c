@@ -85,7 +85,7 @@ static _Noreturn void be_command(const char *const argv[], const struct yk_spawn
 
     yk_spawn_report(events, YK_SPAWN_STARTED, getpid());
     /* PR_SET_PDEATHSIG must come after the change of user, which resets it. */
-    if (setpgid(0, 0) == 0 && (!fenced || (fence = yk_fence_make(argv)) >= 0) &&
+    if (setpgid(0, 0) == 0 && (!fenced || (fence = yk_fence_make(argv, how->folder)) >= 0) &&
         (!how->named || become_owner()) && prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 &&
         arrange_standard_descriptors(how->input, output) && (!fenced || yk_fence_enter(fence))) {
         shut(FIRST_OTHER, true);

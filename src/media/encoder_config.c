@@ -92,6 +92,11 @@ static bool read_seconds(struct yk_encoder_settings *settings, const struct inpu
     return read_integer(&settings->seconds, 1, 24 * 60 * 60, input);
 }
 
+static bool read_cache_mb(struct yk_encoder_settings *settings, const struct input *input)
+{
+    return read_integer(&settings->cache_mb, 0, 1000000, input);
+}
+
 static bool read_program(struct yk_encoder_settings *settings, const struct input *input)
 {
     return read_integer(&settings->program, 1, UINT16_MAX, input);
@@ -161,6 +166,7 @@ static const struct member {
      "a file, a network stream, a capture device or the desktop"},
     {"seconds", read_seconds, TYPE(FILE) | TYPE(NETWORK),
      "a folder (file:/PATH) or a snapshot URL"},
+    {"cache_mb", read_cache_mb, TYPE(FILE), "a file or folder (file:/PATH)"},
     {"audio", read_audio, TYPE(CAPTURE) | TYPE(DESKTOP), "a capture device or the desktop"},
     {"program", read_program, TYPE(NETWORK), "a network stream"},
     {"language", read_language, TYPE(NETWORK), "a network stream"},
@@ -179,7 +185,8 @@ bool yk_encoder_config_source(struct yk_encoder_settings *settings, const char *
     const char *unsupported = yk_source_kind_unsupported(source);
     char quoted[YK_REDACTED_MAX + 2];
 
-    *settings = (struct yk_encoder_settings){.kind = yk_source_kind_of(source)};
+    *settings = (struct yk_encoder_settings){.kind = yk_source_kind_of(source),
+                                             .cache_mb = YK_CACHE_MB_DEFAULT};
     if (unsupported != NULL) {
         return yk_refuse(why, YK_EXIT_CONFIG, "%s: %s; use " YK_SOURCE_FORMS, place, unsupported);
     }

@@ -126,6 +126,13 @@ static bool read_option(struct yk_encoder_settings *settings, const char *text)
     if (skip_prefix(&text, "max_pixels=")) {
         return read_positive(&settings->max_pixels, text);
     }
+    if (skip_prefix(&text, YK_ENCODER_CACHE)) {
+        settings->cache = text;
+        return true;
+    }
+    if (skip_prefix(&text, "cache_mb=")) {
+        return read_positive(&settings->cache_mb, text);
+    }
     if (skip_prefix(&text, "seconds=")) {
         return read_positive(&settings->seconds, text);
     }
@@ -150,7 +157,8 @@ bool yk_encoder_settings_read(struct yk_encoder_settings *settings, int argc, ch
 {
     int port;
 
-    *settings = (struct yk_encoder_settings){.group.sin_family = AF_INET, .ttl = 1};
+    *settings = (struct yk_encoder_settings){
+        .group.sin_family = AF_INET, .ttl = 1, .cache_mb = YK_CACHE_MB_DEFAULT};
     if (argc < FIRST_OPTION || !read_source(settings, argv[SOURCE], input) ||
         inet_pton(AF_INET, argv[GROUP], &settings->group.sin_addr) != 1 ||
         !read_positive(&port, argv[PORT]) || port > UINT16_MAX ||

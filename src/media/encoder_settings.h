@@ -3,7 +3,7 @@
  *   yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS SIZE FRAME-RATE KBITS-PER-S [NAME=VALUE]...
  *
  * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is max_pixels, seconds, audio, program,
- * language, certificate, ttl or key.
+ * language, certificate, ttl, key, cache or cache_mb.
  * If SOURCE is "-", the first packet on standard input holds it, which keeps a password out of ps.
  * With "key=-", the next packet is a struct yk_sealer, and the stream is encrypted. */
 #pragma once
@@ -17,8 +17,9 @@
 #define YK_ENCODER_USAGE                                                                 \
     "usage: yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS WIDTHxHEIGHT FRAME-RATE "   \
     "KBITS-PER-S [max_pixels=N] [seconds=N] [audio=DEVICE] [program=N] [language=CODE] " \
-    "[certificate=SHA256] [ttl=N] [key=-]\n"
+    "[certificate=SHA256] [ttl=N] [key=-] [cache=FOLDER] [cache_mb=N]\n"
 #define YK_ENCODER_KEY_ON_INPUT "key=-"
+#define YK_ENCODER_CACHE "cache="
 #define YK_ENCODER_AUTO "auto"
 #define YK_ENCODER_SOURCE_ON_INPUT "-"
 
@@ -29,6 +30,7 @@
 #define YK_SHORT_SIDE_MIN 90
 #define YK_FRAME_RATE_DEFAULT 30
 #define YK_FRAME_RATE_MAX 60
+#define YK_CACHE_MB_DEFAULT 4000
 #define YK_NTSC_RATE(whole) ((whole)*1000.0 / 1001)
 
 struct yk_encoder_settings {
@@ -48,6 +50,8 @@ struct yk_encoder_settings {
     char language[4]; /* of the preferred audio track, ISO 639; "": the main track */
     char certificate[YK_TLS_FINGERPRINT_SIZE]; /* the only one to trust; "": those of known CAs */
     bool is_encrypted;
+    const char *cache; /* the folder for prepared videos, borrowed; NULL: none are prepared */
+    int cache_mb;      /* its limit; 0 in a configuration turns it off */
 };
 
 /* The exact rate that a number stands for, such as 30000/1001 for 29.97; 0 if it is not allowed. */

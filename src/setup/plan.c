@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/atomic.h"
+#include "base/cache_folder.h"
 #include "base/owner.h"
 #include "base/run.h"
 #include "command/print.h"
@@ -118,6 +119,9 @@ void yk_plan_print(const struct yk_plan *plan)
             break;
         case YK_STEP_FORGET:
             yk_print(stdout, "rm -f %s{,.device,.display,.lock,.settings,.usbip}", step->what);
+            break;
+        case YK_STEP_UNCACHE:
+            yk_print(stdout, "rm -r %s", step->what);
             break;
         case YK_STEP_PROTECT:
             yk_print(stdout, "chown -h --reference=" YK_STATE_DIRECTORY " %s", step->what);
@@ -369,6 +373,11 @@ static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_
     case YK_STEP_UNLINK:
     case YK_STEP_DELETE:
         return remove_path(step->what, why);
+    case YK_STEP_UNCACHE:
+        yk_owner_begin();
+        yk_cache_folder_remove(step->what);
+        yk_owner_end();
+        break;
     case YK_STEP_FORGET:
         yk_owner_begin(); /* a configuration names the file */
         good = forget_state(step->what, why);
@@ -409,6 +418,7 @@ static bool undo_step(const struct yk_step *step, struct yk_refusal *why)
     case YK_STEP_RUN:
         return step->with[0] == 0 || run_command(step->with, why);
     case YK_STEP_FORGET:
+    case YK_STEP_UNCACHE:
     case YK_STEP_DELETE:
         break;
     }

@@ -1,6 +1,7 @@
 /* remove: stops a node of this host, and removes its files. */
 #include "setup/remove.h"
 
+#include "base/cache_folder.h"
 #include "base/owner.h"
 #include "cli/pair.h"
 #include "command/print.h"
@@ -35,6 +36,16 @@ static void find_state(char state[YK_PATH_MAX], const char *file, const char *id
     json_decref(root);
 }
 
+static void forget_cache(struct yk_plan *plan, const char *prefix, const char *name)
+{
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof path, "%s%s" YK_CACHE_SUFFIX, prefix, name);
+    if (yk_file_is_there(path)) {
+        yk_plan_add(plan, YK_STEP_UNCACHE, "", "%s", path);
+    }
+}
+
 static void forget_node(struct yk_plan *plan, const char *file, const char *id)
 {
     char state[YK_PATH_MAX];
@@ -44,6 +55,8 @@ static void forget_node(struct yk_plan *plan, const char *file, const char *id)
     if (yk_file_is_there(state)) {
         yk_plan_add(plan, YK_STEP_FORGET, "", "%s", state);
     }
+    forget_cache(plan, YK_CACHE_DIRECTORY "/", id);
+    forget_cache(plan, "", state);
     yk_plan_add(plan, YK_STEP_DELETE, "", "%s", file); /* last: until then this can be run again */
 }
 

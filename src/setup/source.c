@@ -297,7 +297,7 @@ static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settin
 {
     static const char *const members[] = {"size",        "frame_rate", "kbits_per_s", "max_pixels",
                                           "seconds",     "audio",      "program",     "language",
-                                          "certificate", "encrypt"};
+                                          "certificate", "encrypt",    "cache_mb"};
     struct yk_refusal ignored;
 
     for (size_t i = 0; i < sizeof members / sizeof *members; i++) {

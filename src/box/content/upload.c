@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/atomic.h"
+#include "base/cache_folder.h"
 #include "base/file.h"
 #include "box/content/lost.h"
 #include "box/probe.h"
@@ -45,16 +46,17 @@ json_int_t yk_upload_offset(const struct yk_content_item *upload)
     return MIN(upload->size, limit);
 }
 
+/* Prepared videos count as free space, because their sources delete them when the disk fills up. */
 static struct yk_upload_space measure(json_int_t pending)
 {
     struct statvfs disk = {0};
 
     statvfs(YK_CONTENT_FOLDER, &disk);
 
-    json_int_t block = (json_int_t)disk.f_frsize;
+    json_int_t block = (json_int_t)disk.f_frsize, cached = yk_cache_bytes_beside(YK_CONTENT_FOLDER);
 
     return (struct yk_upload_space){
-        MAX(0, (json_int_t)disk.f_bavail * block - RESERVE_BYTES - pending),
+        MAX(0, (json_int_t)disk.f_bavail * block + cached - RESERVE_BYTES - pending),
         (json_int_t)disk.f_blocks * block};
 }
 

@@ -187,6 +187,7 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
     struct yk_igmp *self = context;
 
     self->env = *env;
+    yk_igmp_settings_place_cache(&self->settings, env->site.node_id, env->site.state_file);
     if (self->settings.has_screen) {
         self->screen = yk_igmp_screen_open(env->loop, env->site.node_id, self,
                                            yk_igmp_stream_changed, picture_damaged);

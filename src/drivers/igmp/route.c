@@ -112,7 +112,14 @@ static enum yk_log_level process_log_level(const struct yk_igmp *self, enum yk_l
 static bool start_process(struct yk_igmp *self, const char *const argv[])
 {
     struct yk_spawn_how how = YK_SPAWN_STREAM;
+    int error;
 
+    how.folder = yk_igmp_settings_make_cache(&self->settings, &error);
+    if (error != 0) {
+        self->env.log(self->env.host, process_log_level(self, YK_LOG_WARNING),
+                      "%s: %s; videos are encoded live until the source restarts", how.folder,
+                      strerror(error));
+    }
     if (self->encoder != NULL) {
         bool is_encrypted = self->settings.encoder.is_encrypted;
         struct yk_sealer sealer =

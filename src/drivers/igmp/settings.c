@@ -2,11 +2,14 @@
 
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/cache_folder.h"
 #include "base/interface_name.h"
 #include "base/members.h"
 #include "base/module.h"
+#include "base/owner.h"
 #include "media/encoder_config.h"
 #include "media/screen_settings.h"
 
@@ -84,6 +87,11 @@ static json_t *number_or_auto(bool is_given, double number)
     return is_given ? json_sprintf("%g", number) : json_string(YK_ENCODER_AUTO);
 }
 
+static bool uses_cache(const struct yk_encoder_settings *encoder)
+{
+    return encoder->kind != NULL && encoder->kind->type == YK_SOURCE_FILE && encoder->cache_mb > 0;
+}
+
 static void append_options(json_t *command, const struct yk_encoder_settings *encoder)
 {
     if (encoder->max_pixels != 0) {
@@ -127,6 +135,10 @@ static bool make_command(struct yk_igmp_settings *settings, struct yk_refusal *w
                         number_or_auto(encoder->has_kbits_per_s, encoder->kbits_per_s));
     append_options(command, encoder);
     json_array_append_new(command, json_string("ttl={ttl}"));
+    if (uses_cache(encoder)) {
+        json_array_append_new(command, json_sprintf("cache_mb=%d", encoder->cache_mb));
+        json_array_append_new(command, json_string(YK_ENCODER_CACHE)); /* must be the last */
+    }
     settings->has_encoder = yk_command_parse(&settings->command, command, JSON_PATH ".source", why);
     json_decref(command);
     return settings->has_encoder;
@@ -146,6 +158,33 @@ static bool parse_source(struct yk_igmp_settings *settings, const json_t *config
     return settings->encoder.kind == NULL || make_command(settings, why);
 }
 
+void yk_igmp_settings_place_cache(struct yk_igmp_settings *settings, const char *node_id,
+                                  const char *state_file)
+{
+    const char *directory = getenv("CACHE_DIRECTORY"); /* systemd separates several with colons */
+
+    if (directory != NULL && directory[0] == '/') {
+        snprintf(settings->cache_option, PATH_MAX, YK_ENCODER_CACHE "%.*s/%s" YK_CACHE_SUFFIX,
+                 (int)strcspn(directory, ":"), directory, node_id);
+    } else if (state_file != NULL) {
+        snprintf(settings->cache_option, PATH_MAX, YK_ENCODER_CACHE "%s" YK_CACHE_SUFFIX,
+                 state_file);
+    }
+}
+
+const char *yk_igmp_settings_make_cache(const struct yk_igmp_settings *settings, int *error)
+{
+    const char *path = settings->cache_option + strlen(YK_ENCODER_CACHE);
+
+    yk_owner_begin();
+    *error = uses_cache(&settings->encoder) ? yk_cache_folder_create(path) : 0;
+    if (!uses_cache(&settings->encoder)) {
+        yk_cache_folder_remove(path);
+    }
+    yk_owner_end();
+    return uses_cache(&settings->encoder) ? path : NULL;
+}
+
 const char *yk_igmp_settings_url(const struct yk_igmp_settings *settings)
 {
     return settings->has_encoder && settings->encoder.kind->type == YK_SOURCE_NETWORK
@@ -161,6 +200,9 @@ const char **yk_igmp_settings_argv(const struct yk_igmp_settings *settings,
     if (argv != NULL && settings->has_encoder && yk_igmp_settings_url(settings) == NULL) {
         argv[1] = settings->encoder.source; /* braces in a file name are not placeholders */
     }
+    if (argv != NULL && uses_cache(&settings->encoder)) {
+        argv[settings->command.count - 1] = settings->cache_option;
+    }
     return argv;
 }
 
@@ -171,7 +213,7 @@ bool yk_igmp_settings_parse(struct yk_igmp_settings *settings, const json_t *con
                                         "words",      "logo",        "blank_after", "audio_output",
                                         "source",     "size",        "frame_rate",  "kbits_per_s",
                                         "max_pixels", "seconds",     "audio",       "program",
-                                        "language",   "certificate", "encrypt"};
+                                        "language",   "certificate", "encrypt",     "cache_mb"};
     const json_t *command = json_object_get(config, "command");
 
     memset(settings, 0, sizeof *settings);

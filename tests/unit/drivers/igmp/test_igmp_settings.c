@@ -103,24 +103,27 @@ START_TEST(the_only_player_by_name_is_the_screen_and_it_replaces_a_command)
 }
 END_TEST
 
-/* Expects the arguments of yoke-encoder between the address and the TTL. */
+/* Expects the arguments of yoke-encoder without the addresses and the TTL. */
 static void expect_encoder(const char *config, const char *wanted)
 {
     struct yk_igmp_settings settings;
-    char found[256] = "";
+    char found[256] = "", *ttl;
     const char **argv;
 
+    unsetenv("CACHE_DIRECTORY");
     parse(&settings, config);
     ck_assert(settings.has_encoder);
     ck_assert(settings.command.uses_address);
     ck_assert_ptr_nonnull(strstr(settings.command.args[0], "/yoke-encoder"));
+    yk_igmp_settings_place_cache(&settings, "ads", "/srv/{state}");
     argv = yk_igmp_settings_argv(&settings, values);
     for (size_t i = 1; argv[i] != NULL; i = i == 1 ? 5 : i + 1) {
         yk_append(found, sizeof found, " ", "%s", argv[i]);
     }
     free(argv);
-    ck_assert_str_eq(strrchr(found, ' '), " ttl=8");
-    *strrchr(found, ' ') = '\0';
+    ttl = strstr(found, " ttl=8");
+    ck_assert_ptr_nonnull(ttl);
+    memmove(ttl, ttl + strlen(" ttl=8"), strlen(ttl + strlen(" ttl=8")) + 1);
     ck_assert_str_eq(found, wanted);
     yk_igmp_settings_fini(&settings);
 }
@@ -128,8 +131,9 @@ static void expect_encoder(const char *config, const char *wanted)
 START_TEST(a_source_becomes_a_command_of_the_encoder)
 {
     expect_encoder("{\"source\": \"test\"}", "test auto auto auto");
-    expect_encoder("{\"source\": \"file:/srv/{new}\", \"seconds\": 5}",
-                   "file:/srv/{new} auto auto auto seconds=5");
+    expect_encoder(
+        "{\"source\": \"file:/srv/{new}\", \"seconds\": 5}",
+        "file:/srv/{new} auto auto auto seconds=5 cache_mb=4000 cache=/srv/{state}.cache");
     expect_encoder("{\"source\": \"desktop\", \"audio\": \"hw:1,0\"}",
                    "desktop auto auto auto audio=hw:1,0");
     expect_encoder("{\"source\": \"rtsp://u:p@cam\", \"program\": 2, \"language\": \"de\"}",
@@ -137,14 +141,15 @@ START_TEST(a_source_becomes_a_command_of_the_encoder)
     expect_encoder("{\"source\": \"capture:/dev/video0\", \"size\": \"1920x1080\"}",
                    "capture:/dev/video0 1920x1080 auto auto");
     expect_encoder("{\"source\": \"file:/srv/a film.mp4\", \"size\": \"160x90\", "
-                   "\"frame_rate\": 60, \"kbits_per_s\": 50000}",
+                   "\"frame_rate\": 60, \"kbits_per_s\": 50000, \"cache_mb\": 0}",
                    "file:/srv/a film.mp4 160x90 60 50000");
     expect_encoder("{\"source\": \"test\", \"size\": \"2160x3840\", \"frame_rate\": 29.97}",
                    "test 2160x3840 29.97 auto");
     expect_encoder("{\"source\": \"test\", \"size\": \"11520x720\", \"frame_rate\": 23.98}",
                    "test 11520x720 23.976 auto");
-    expect_encoder("{\"source\": \"file:/a\", \"max_pixels\": 2073600}",
-                   "file:/a auto auto auto max_pixels=2073600");
+    expect_encoder(
+        "{\"source\": \"file:/a\", \"max_pixels\": 2073600, \"cache_mb\": 50}",
+        "file:/a auto auto auto max_pixels=2073600 cache_mb=50 cache=/srv/{state}.cache");
 }
 END_TEST
 
