@@ -8,6 +8,8 @@
 #define RATE 48000
 #define CHANNELS 2
 #define BITS_PER_S 128000
+#define BLOCK 1024                /* samples of an AAC frame */
+#define SHIFT_MAX (BLOCK / 2 + 8) /* of a stored frame, with slack for rounded times */
 #define SAMPLE_TIME ((AVRational){1, RATE})
 /* Differences between a frame's time and the end of the track, in samples. */
 #define JITTER_MAX (RATE / 200) /* ignored up to here */
@@ -16,15 +18,17 @@
 #define CORRECTION (RATE / 500) /* samples per second that resampling adds or removes */
 
 struct yk_audio {
-    struct yk_sender *sender;
-    AVCodecContext *encoder;
+    int (*send)(void *context, AVPacket *packet);
+    void *context;
+    AVCodecContext *encoder; /* NULL while stored frames are sent */
     AVCodecParameters *parameters;
     SwrContext *resampler;
     AVAudioFifo *fifo; /* samples that do not fill an AAC frame yet */
     AVFrame *input, *converted, *block;
     AVPacket *packet;
-    int64_t end;     /* time after the last sample in the FIFO, in samples */
-    bool is_playing; /* the track ends with a frame, not with inserted silence */
+    int64_t end;            /* time after the last sample in the FIFO, in samples */
+    int64_t sent_end, stop; /* the encoder's packets are sent if they start between these */
+    bool is_playing;        /* the track ends with a frame, not with inserted silence */
 };
 
 static void set_format(AVFrame *frame)
@@ -35,21 +39,12 @@ static void set_format(AVFrame *frame)
     av_channel_layout_default(&frame->ch_layout, CHANNELS);
 }
 
-static int init(struct yk_audio *audio)
+static int open_encoder(struct yk_audio *audio)
 {
     AVCodecContext *encoder = avcodec_alloc_context3(avcodec_find_encoder(AV_CODEC_ID_AAC));
-    int result;
 
     audio->encoder = encoder;
-    audio->parameters = avcodec_parameters_alloc();
-    audio->fifo = av_audio_fifo_alloc(AV_SAMPLE_FMT_FLTP, CHANNELS, 1);
-    audio->input = av_frame_alloc();
-    audio->converted = av_frame_alloc();
-    audio->block = av_frame_alloc();
-    audio->packet = av_packet_alloc();
-    if (encoder == NULL || audio->parameters == NULL || audio->fifo == NULL ||
-        audio->input == NULL || audio->converted == NULL || audio->block == NULL ||
-        audio->packet == NULL) {
+    if (encoder == NULL) {
         return AVERROR(ENOMEM);
     }
     encoder->bit_rate = BITS_PER_S;
@@ -57,8 +52,37 @@ static int init(struct yk_audio *audio)
     encoder->sample_rate = RATE;
     encoder->time_base = SAMPLE_TIME;
     av_channel_layout_default(&encoder->ch_layout, CHANNELS);
-    result = avcodec_open2(encoder, NULL, NULL);
-    return result < 0 ? result : avcodec_parameters_from_context(audio->parameters, encoder);
+    return avcodec_open2(encoder, NULL, NULL);
+}
+
+static int init(struct yk_audio *audio)
+{
+    int result;
+
+    audio->parameters = avcodec_parameters_alloc();
+    audio->fifo = av_audio_fifo_alloc(AV_SAMPLE_FMT_FLTP, CHANNELS, 1);
+    audio->input = av_frame_alloc();
+    audio->converted = av_frame_alloc();
+    audio->block = av_frame_alloc();
+    audio->packet = av_packet_alloc();
+    if (audio->parameters == NULL || audio->fifo == NULL || audio->input == NULL ||
+        audio->converted == NULL || audio->block == NULL || audio->packet == NULL) {
+        return AVERROR(ENOMEM);
+    }
+    result = open_encoder(audio);
+    return result < 0 ? result : avcodec_parameters_from_context(audio->parameters, audio->encoder);
+}
+
+static int write_to_sender(void *sender, AVPacket *packet)
+{
+    return yk_sender_write(sender, YK_TRACK_AUDIO, packet);
+}
+
+void yk_audio_divert(struct yk_audio *audio, int (*send)(void *context, AVPacket *packet),
+                     void *context)
+{
+    audio->send = send;
+    audio->context = context;
 }
 
 int yk_audio_open(struct yk_audio **audio, struct yk_sender *sender)
@@ -69,8 +93,9 @@ int yk_audio_open(struct yk_audio **audio, struct yk_sender *sender)
     if (*audio == NULL) {
         return AVERROR(ENOMEM);
     }
-    (*audio)->sender = sender;
-    (*audio)->end = AV_NOPTS_VALUE;
+    yk_audio_divert(*audio, write_to_sender, sender);
+    (*audio)->end = (*audio)->sent_end = AV_NOPTS_VALUE;
+    (*audio)->stop = INT64_MAX;
     result = init(*audio);
     if (result < 0) {
         yk_audio_close(audio);
@@ -111,12 +136,20 @@ static int allocate_block(struct yk_audio *audio, int count)
     return av_frame_get_buffer(audio->block, 0);
 }
 
+/* The packet's times are in samples. */
+static int send_packet(struct yk_audio *audio)
+{
+    audio->sent_end = audio->packet->pts + BLOCK;
+    av_packet_rescale_ts(audio->packet, SAMPLE_TIME, AV_TIME_BASE_Q);
+    return audio->send(audio->context, audio->packet);
+}
+
 static int send_block(struct yk_audio *audio)
 {
     AVFrame *block = audio->block;
-    int result = allocate_block(audio, audio->encoder->frame_size);
+    int result = allocate_block(audio, BLOCK);
 
-    if (result < 0) {
+    if (result < 0 || (audio->encoder == NULL && (result = open_encoder(audio)) < 0)) {
         return result;
     }
     block->pts = audio->end - av_audio_fifo_size(audio->fifo);
@@ -124,8 +157,9 @@ static int send_block(struct yk_audio *audio)
     /* The encoder rejects samples that are not finite. That must not stop the video. */
     (void)avcodec_send_frame(audio->encoder, block);
     while (result >= 0 && avcodec_receive_packet(audio->encoder, audio->packet) >= 0) {
-        av_packet_rescale_ts(audio->packet, SAMPLE_TIME, AV_TIME_BASE_Q);
-        result = yk_sender_write(audio->sender, YK_TRACK_AUDIO, audio->packet);
+        if (audio->packet->pts >= audio->sent_end && audio->packet->pts < audio->stop) {
+            result = send_packet(audio);
+        }
     }
     return result;
 }
@@ -137,7 +171,7 @@ static int append(struct yk_audio *audio, const AVFrame *frame, int skipped)
     int result = av_audio_fifo_write(audio->fifo, planes, frame->nb_samples - skipped);
 
     audio->end += FFMAX(result, 0);
-    while (result >= 0 && av_audio_fifo_size(audio->fifo) >= audio->encoder->frame_size) {
+    while (result >= 0 && av_audio_fifo_size(audio->fifo) >= BLOCK) {
         result = send_block(audio);
     }
     return FFMIN(result, 0);
@@ -169,6 +203,43 @@ int yk_audio_fill(struct yk_audio *audio, int64_t until)
     int64_t end = av_rescale_q(until, AV_TIME_BASE_Q, SAMPLE_TIME);
 
     return audio->is_playing && end <= audio->end + DRIFT_MAX ? 0 : fill(audio, end);
+}
+
+/* ---- stored frames */
+
+/* Sends what the encoder holds, and silence, up to the frame boundary that is nearest to `until`. */
+static int stop_encoding(struct yk_audio *audio, int64_t until)
+{
+    int result;
+
+    audio->stop = until - BLOCK / 2;
+    result = fill(audio, until + 3 * BLOCK);
+    audio->stop = INT64_MAX;
+    audio->is_playing = false;
+    avcodec_free_context(&audio->encoder);
+    av_audio_fifo_reset(audio->fifo);
+    audio->end = audio->sent_end < until - SHIFT_MAX ? until : audio->sent_end;
+    return result;
+}
+
+int yk_audio_splice(struct yk_audio *audio, struct yk_slice frame, int64_t pts, int64_t end)
+{
+    int64_t start = av_rescale_q(pts, AV_TIME_BASE_Q, SAMPLE_TIME);
+    bool is_contiguous =
+        audio->encoder == NULL && audio->end == audio->sent_end && audio->end >= start - SHIFT_MAX;
+    int result = is_contiguous ? 0 : stop_encoding(audio, start);
+
+    av_packet_unref(audio->packet);
+    if (result < 0 || audio->end > start + SHIFT_MAX ||
+        audio->end + BLOCK / 2 > av_rescale_q(end, AV_TIME_BASE_Q, SAMPLE_TIME) ||
+        (result = av_new_packet(audio->packet, (int)frame.size)) < 0) {
+        return result;
+    }
+    memcpy(audio->packet->data, frame.data, frame.size);
+    audio->packet->pts = audio->packet->dts = audio->end;
+    audio->packet->duration = BLOCK;
+    audio->end += BLOCK;
+    return send_packet(audio);
 }
 
 /* ---- conversion */

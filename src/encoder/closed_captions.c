@@ -4,7 +4,6 @@
 #include <string.h>
 
 #define ENTRY_SIZE 3
-#define FRAME_ENTRIES_MAX 31 /* the count has five bits */
 #define QUEUE_ENTRIES_MAX 1024
 #define TYPE_MASK 0x07 /* cc_valid and cc_type; the other types are CEA-708 */
 #define FIELD_1 0x04
@@ -58,18 +57,50 @@ void yk_closed_captions_erase(void)
 
 /* FFmpeg's decoder follows the field of the first entry that it sees, and needs data with every
  * frame to show text that rolls up. So each frame begins with padding for field 1. */
-void yk_closed_captions_attach(AVFrame *frame)
+size_t yk_closed_captions_take(uint8_t entries[YK_CAPTION_BYTES_MAX])
 {
     static const uint8_t padding[ENTRY_SIZE] = {0xfc, PARITY_BIT, PARITY_BIT};
-    size_t size = FFMIN(queue.size, (size_t)(FRAME_ENTRIES_MAX - 1) * ENTRY_SIZE);
+    size_t size = FFMIN(queue.size, YK_CAPTION_BYTES_MAX - ENTRY_SIZE);
+
+    if (!queue.is_used && size == 0) {
+        return 0;
+    }
+    memcpy(mempcpy(entries, padding, ENTRY_SIZE), queue.entries, size);
+    queue.size -= size;
+    memmove(queue.entries, queue.entries + size, queue.size);
+    return ENTRY_SIZE + size;
+}
+
+void yk_closed_captions_attach(AVFrame *frame)
+{
+    uint8_t entries[YK_CAPTION_BYTES_MAX];
+    size_t size = yk_closed_captions_take(entries);
     AVFrameSideData *side;
 
     av_frame_remove_side_data(frame, AV_FRAME_DATA_A53_CC);
-    if ((!queue.is_used && size == 0) ||
-        (side = av_frame_new_side_data(frame, AV_FRAME_DATA_A53_CC, ENTRY_SIZE + size)) == NULL) {
-        return;
+    if (size > 0 && (side = av_frame_new_side_data(frame, AV_FRAME_DATA_A53_CC, size)) != NULL) {
+        memcpy(side->data, entries, size);
     }
-    memcpy(mempcpy(side->data, padding, ENTRY_SIZE), queue.entries, size);
-    queue.size -= size;
-    memmove(queue.entries, queue.entries + size, queue.size);
+}
+
+/* An SEI message with user data as in ATSC A/72. The queue has no two zero bytes in a row, so none
+ * needs escaping. */
+int yk_closed_captions_insert(AVPacket *packet)
+{
+    enum { AT_SIZE = 6, AT_COUNT = 15, AT_ENTRIES = 17, TRAILER = 2 };
+    uint8_t sei[AT_ENTRIES + YK_CAPTION_BYTES_MAX + TRAILER] = {
+        0, 0, 0, 1, 6, 4, 0, 0xb5, 0, 0x31, 'G', 'A', '9', '4', 3, 0, 0xff};
+    size_t size = yk_closed_captions_take(sei + AT_ENTRIES), total = AT_ENTRIES + size + TRAILER;
+    int result = size == 0 ? 0 : av_grow_packet(packet, (int)total);
+
+    if (size == 0 || result < 0) {
+        return result;
+    }
+    sei[AT_SIZE] = (uint8_t)(total - AT_SIZE - 2); /* without that byte and the stop bit's */
+    sei[AT_COUNT] = (uint8_t)(0x40 | size / ENTRY_SIZE);
+    sei[total - 2] = 0xff;
+    sei[total - 1] = 0x80;
+    memmove(packet->data + total, packet->data, (size_t)packet->size - total);
+    memcpy(packet->data, sei, total);
+    return 0;
 }

@@ -3,7 +3,6 @@
 #include <assert.h>
 #include <libavcodec/bsf.h>
 #include <libavutil/intreadwrite.h>
-#include <libavutil/opt.h>
 #include <math.h>
 #include <pthread.h>
 #include <stdlib.h>
@@ -15,10 +14,8 @@
 #include "encoder/convert.h"
 #include "encoder/dvb_subtitles.h"
 #include "encoder/frame_rate.h"
+#include "encoder/x264.h"
 
-#define KEYFRAME_PERIOD_S 5 /* unless one is requested */
-#define FAST_FRAME_RATE 30
-#define RATE_TERM_MAX 100000             /* of the frame rate as a fraction */
 #define SKIP_OFFSET ((AVRational){1, 5}) /* of the range of quantizers */
 
 /* What the frames have shown so far, for format.follows_frames. */
@@ -34,8 +31,8 @@ struct yk_output {
     int (*on_frame)(const AVFrame *frame);
     struct yk_output_format format;
     struct observed observed;
-    AVCodecContext *encoder;
-    struct yk_audio *audio; /* NULL without audio */
+    AVCodecContext *encoder; /* NULL while stored frames are sent */
+    struct yk_audio *audio;  /* NULL without audio */
     struct yk_filter deinterlacer, converter;
     AVFrame *frame; /* being converted */
     AVFrame *last;  /* the last frame sent; empty before the first */
@@ -105,46 +102,15 @@ static enum AVColorSpace colorspace_of(const struct yk_output_format *format)
 
 static int open_encoder(struct yk_output *output)
 {
-    const struct yk_output_format *format = &output->format;
-    const struct yk_video_format *video = &format->video;
-    const AVCodec *codec = avcodec_find_encoder_by_name("libx264");
-    AVCodecContext *encoder = codec == NULL ? NULL : avcodec_alloc_context3(codec);
-    int result;
-
-    if (encoder == NULL) {
-        return AVERROR_ENCODER_NOT_FOUND;
-    }
-    output->encoder = encoder;
-    encoder->width = video->width;
-    encoder->height = video->height;
-    encoder->sample_aspect_ratio = (AVRational){1, 1};
-    encoder->pix_fmt = AV_PIX_FMT_YUV420P;
-    encoder->colorspace = colorspace_of(format);
-    encoder->color_primaries = AVCOL_PRI_BT709;
-    encoder->color_trc = AVCOL_TRC_BT709;
-    encoder->color_range = AVCOL_RANGE_MPEG;
-    encoder->framerate = av_d2q(video->frame_rate, RATE_TERM_MAX);
-    encoder->time_base = AV_TIME_BASE_Q;
-    encoder->gop_size = (int)lround(KEYFRAME_PERIOD_S * video->frame_rate);
-    encoder->max_b_frames = 0;
-    encoder->qmin = YK_QUANTIZER_MIN;
-    /* A small buffer keeps keyframes from becoming bursts that a switch would drop. */
-    encoder->bit_rate = encoder->rc_max_rate = video->kbits_per_s * INT64_C(1000);
-    encoder->rc_buffer_size = video->kbits_per_s * 1000 / 4;
-    result = av_set_options_string(
-        encoder, "preset=veryfast:tune=zerolatency:forced-idr=1:sc_threshold=0", "=", ":");
-    /* This saves a quarter of the time, and changes the SSIM by less than 0.001. */
-    if (result >= 0 && format->is_live && video->frame_rate > FAST_FRAME_RATE) {
-        result = av_opt_set(encoder->priv_data, "x264-params", "subme=1:weightp=0", 0);
-    }
-    return result < 0 ? result : avcodec_open2(encoder, NULL, NULL);
+    return yk_x264_open(&output->encoder, &output->format.video,
+                        output->format.is_live ? YK_X264_INTERACTIVE : YK_X264_PLAYBACK,
+                        colorspace_of(&output->format));
 }
 
 int yk_output_start(struct yk_output *output, const struct yk_output_format *format)
 {
     AVCodecParameters *video;
     struct yk_marker marker = {.has_whole_frames = true,
-                               .sends_key_frames = true,
                                .has_own_shape = format->has_own_shape,
                                .hold_ms =
                                    format->is_live && !format->has_audio ? 0 : YK_SENDER_HOLD_MS};
@@ -289,9 +255,10 @@ static int send_packet(struct yk_output *output, int64_t pts, enum yk_frame_reas
 
     yk_cadence_sent(&output->cadence, reason, packet->size, quantizer_of(packet), pts);
     if ((packet->flags & AV_PKT_FLAG_KEY) != 0) {
-        output->next_keyframe_at = pts + KEYFRAME_PERIOD_S * (int64_t)AV_TIME_BASE;
+        output->next_keyframe_at = pts + YK_KEYFRAME_PERIOD_S * (int64_t)AV_TIME_BASE;
         result = output->format.has_variable_rate ? declare_variable_rate(packet) : 0;
     }
+    yk_sender_offer_keyframes(output->sender, true);
     return result < 0 ? result : yk_sender_write(output->sender, YK_TRACK_VIDEO, packet);
 }
 
@@ -396,6 +363,34 @@ int yk_output_repeat(struct yk_output *output, int64_t pts)
 int yk_output_rest(struct yk_output *output, int64_t pts)
 {
     return send_again(output, pts, YK_FRAME_REPEAT);
+}
+
+int yk_output_stored_video(struct yk_output *output, AVPacket *packet)
+{
+    int result;
+
+    pthread_mutex_lock(&output->lock);
+    avcodec_free_context(&output->encoder);
+    av_frame_unref(output->last);
+    if ((packet->flags & AV_PKT_FLAG_KEY) != 0) {
+        (void)yk_status_wants_keyframe();
+    }
+    yk_sender_offer_keyframes(output->sender, false);
+    result = yk_closed_captions_insert(packet);
+    result = result < 0 ? result : yk_sender_write(output->sender, YK_TRACK_VIDEO, packet);
+    pthread_mutex_unlock(&output->lock);
+    return result;
+}
+
+int yk_output_stored_audio(struct yk_output *output, struct yk_slice frame, int64_t pts,
+                           int64_t end)
+{
+    int result;
+
+    pthread_mutex_lock(&output->lock);
+    result = output->audio == NULL ? 0 : yk_audio_splice(output->audio, frame, pts, end);
+    pthread_mutex_unlock(&output->lock);
+    return result;
 }
 
 int yk_output_audio(struct yk_output *output, const AVFrame *frame)

@@ -48,3 +48,9 @@ int yk_output_rest(struct yk_output *output, int64_t pts);
 int64_t yk_output_ready_at(const struct yk_output *output);
 /* Sends audio; see yk_audio_write. Ignored unless the format has audio. */
 int yk_output_audio(struct yk_output *output, const AVFrame *frame);
+/* Sends a frame that was encoded earlier, and unreferences it. The first one must be a keyframe.
+ * Call yk_output_set_video before encoding again. */
+int yk_output_stored_video(struct yk_output *output, AVPacket *packet);
+/* Sends audio that was encoded earlier; see yk_audio_splice. Ignored unless the format has audio. */
+int yk_output_stored_audio(struct yk_output *output, struct yk_slice frame, int64_t pts,
+                           int64_t end);

@@ -264,6 +264,11 @@ int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
     return replace_muxer(sender, video, audio);
 }
 
+void yk_sender_offer_keyframes(struct yk_sender *sender, bool is_offered)
+{
+    sender->marker.sends_key_frames = is_offered;
+}
+
 static int write_subtitles(struct yk_sender *sender, const AVPacket *frame)
 {
     int result = 0;

@@ -31,6 +31,8 @@ int64_t yk_sender_now(const struct yk_sender *sender);
  * tables get a new version if the codecs differ. */
 int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
                     const AVCodecParameters *audio, struct yk_marker marker);
+/* Sets whether the markers say that a request gets a keyframe. */
+void yk_sender_offer_keyframes(struct yk_sender *sender, bool is_offered);
 /* Sends a packet, paced and with repair data, and unreferences it. pts and dts are on the clock of yk_sender_now; a
  * dts that does not increase is corrected. Video is preceded by the subtitles that are due (dvb_subtitles.h),
  * and is reported to the agent. Exits the process

@@ -145,7 +145,7 @@ def test_a_switch_does_not_wait_for_the_rhythm_of_the_encoder(lab):
     decoder = case.decoder(lab, "screen-1", screen.host, driver={"type": "igmp", "interface": "eth0", "player": "screen"})
     for group, colour in COLOURS.items():
         film = make_picture(lab.dir / f"{colour}.ts", colour)
-        case.encoder(lab, colour, media={"group": group, "port": PORT}, driver=source(f"file:{film}")).wait_state("active")
+        case.encoder(lab, colour, media={"group": group, "port": PORT}, driver=source(f"file:{film}", cache_mb=0)).wait_state("active")
     tap = lab.host("tap")
     keys = {colour: Keys(tap, group) for group, colour in COLOURS.items()}
     case.pair(decoder, "screen-1", "blue")

@@ -23,7 +23,7 @@ def encode(lab: Lab, group: str, colour: str, **members: object) -> Agent:
     """yoke's own encoder, which sends a keyframe only every 5 s unless it is asked."""
     need_encoder()
     film = make_picture(lab.dir / f"{colour}.ts", colour, seconds=2)
-    encoder: Agent = case.encoder(lab, colour, media={"group": group, "port": PORT}, driver=source(f"file:{film}", **members))
+    encoder: Agent = case.encoder(lab, colour, media={"group": group, "port": PORT}, driver=source(f"file:{film}", cache_mb=0, **members))
     encoder.wait_state("active")
     return encoder
 

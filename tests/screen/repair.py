@@ -12,6 +12,7 @@ sys.path.append(str(ROOT / "tests/upgrade"))
 import history
 
 DRIVER = {"type": "igmp", "interface": "eth0", "player": "screen"}
+LIVE = {"cache_mb": 0}  # a prepared video has frequent keyframes, and answers no requests
 # The first packet of a repair datagram, after the UDP header and its own four bytes.
 REPAIR_MATCH = "@th,96,40 0x796f6b6502"
 
@@ -60,7 +61,7 @@ def test_a_firewall_that_blocks_repair_data_costs_only_the_repair(lab):
 
 
 def test_a_burst_of_loss_gets_a_keyframe_and_the_screen_stays_active(lab):
-    screen, decoder = start_screen(lab)
+    screen, decoder = start_screen(lab, **LIVE)
     keys = Keys(lab.host("tap"), RED)
     wait_for("the regular keyframes", lambda: len(keys.times) > 1 and keys.times[-1] - keys.times[-2] > 4.5)
     regular, logged = keys.times[-1], len(decoder.process.log())
@@ -72,7 +73,7 @@ def test_a_burst_of_loss_gets_a_keyframe_and_the_screen_stays_active(lab):
 
 
 def test_a_screen_with_a_bad_cable_causes_few_keyframes(lab):
-    screen, _ = start_screen(lab)
+    screen, _ = start_screen(lab, **LIVE)
     keys = Keys(lab.host("tap"), RED)
     screen.host.lose(15, PORT)
     wait_for("eight keyframes", lambda: len(keys.times) >= 8)

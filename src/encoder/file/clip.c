@@ -25,6 +25,7 @@ struct yk_clip {
     char path[PATH_MAX];
     int fd;
     int seconds;
+    int pixels_max; /* 0: as the settings say */
     const struct yk_encoder_settings *settings;
     struct track video, audio;
     struct yk_clip_subtitles subtitles;
@@ -34,7 +35,7 @@ struct yk_clip {
     struct yk_filter deinterlacer, converter;
     AVFrame *due;      /* the frame to show; empty once it was taken */
     bool is_converted; /* `due` */
-    bool is_still, has_audio;
+    bool is_still, has_audio, is_stand_in;
     int64_t offset; /* of the current repetition of an animation */
 };
 
@@ -52,7 +53,12 @@ static struct yk_video_format format_for(const struct yk_clip *clip, const AVFra
                                          bool is_interlaced)
 {
     struct yk_content content = yk_content_of(frame, clip->meter.rate, is_interlaced);
+    double scale = clip->pixels_max == 0
+                       ? 1
+                       : fmin(1, sqrt(clip->pixels_max / content.width / content.height));
 
+    content.width *= scale;
+    content.height *= scale;
     return yk_video_format_choose(clip->settings, &content);
 }
 
@@ -227,6 +233,26 @@ struct yk_clip *yk_clip_open(int fd, const char *path, const struct yk_encoder_s
     return NULL;
 }
 
+struct yk_clip *yk_clip_stand_in(int fd, const char *path,
+                                 const struct yk_encoder_settings *settings,
+                                 const struct yk_video_format *format)
+{
+    struct yk_clip *clip = calloc(1, sizeof *clip);
+
+    if (clip == NULL || (clip->due = av_frame_alloc()) == NULL) {
+        free(clip);
+        return NULL;
+    }
+    snprintf(clip->path, sizeof clip->path, "%s", path);
+    clip->fd = fd;
+    clip->settings = settings;
+    clip->format = *format;
+    clip->video.result = clip->audio.result = AVERROR_EOF;
+    clip->subtitles.read_until = INT64_MAX;
+    clip->is_converted = clip->is_stand_in = true;
+    return clip;
+}
+
 void yk_clip_close(struct yk_clip *clip)
 {
     if (clip == NULL) {
@@ -249,6 +275,25 @@ void yk_clip_close(struct yk_clip *clip)
 void yk_clip_set_seconds(struct yk_clip *clip, int seconds)
 {
     clip->seconds = seconds;
+}
+
+/* A frame that is already converted would need a keyframe of its own. */
+void yk_clip_limit(struct yk_clip *clip, int pixels)
+{
+    clip->pixels_max = pixels;
+    if (clip->is_converted) {
+        av_frame_unref(clip->due);
+    }
+}
+
+bool yk_clip_is_stand_in(const struct yk_clip *clip)
+{
+    return clip->is_stand_in;
+}
+
+int yk_clip_fd(const struct yk_clip *clip)
+{
+    return clip->fd;
 }
 
 const char *yk_clip_path(const struct yk_clip *clip)

@@ -14,11 +14,20 @@ struct yk_clip;
 /* Takes over `fd`, and decodes and converts the first frame. NULL and `failure` on an error. */
 struct yk_clip *yk_clip_open(int fd, const char *path, const struct yk_encoder_settings *settings,
                              struct yk_failure *failure);
+/* Takes over `fd`, and reads nothing: a video that has ended, in place of one that plays from its
+ * prepared copy. It has no facts. NULL when out of memory. */
+struct yk_clip *yk_clip_stand_in(int fd, const char *path,
+                                 const struct yk_encoder_settings *settings,
+                                 const struct yk_video_format *format);
 /* Accepts NULL. */
 void yk_clip_close(struct yk_clip *clip);
 /* How long an image is shown; 0: as the settings say. */
 void yk_clip_set_seconds(struct yk_clip *clip, int seconds);
+/* Makes the following frames no larger than this, unless the settings give a size. */
+void yk_clip_limit(struct yk_clip *clip, int pixels);
 
+bool yk_clip_is_stand_in(const struct yk_clip *clip);
+int yk_clip_fd(const struct yk_clip *clip);
 const char *yk_clip_path(const struct yk_clip *clip);
 /* Call this before playing. */
 struct yk_probe_facts yk_clip_facts(const struct yk_clip *clip);

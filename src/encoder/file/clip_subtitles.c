@@ -62,14 +62,35 @@ void yk_clip_subtitles_close(struct yk_clip_subtitles *subtitles)
 }
 
 /* A file with captions both in the video and in a track has the same ones twice. */
+static void add_from_video(struct yk_clip_subtitles *subtitles, int64_t time, const uint8_t *data,
+                           size_t size)
+{
+    if (subtitles->caption_track == NULL) {
+        subtitles->has_captions = true;
+        yk_cues_add(&subtitles->waiting, IN_VIDEO, time, 0, data, size);
+    }
+}
+
+void yk_clip_subtitles_take(struct yk_clip_subtitles *subtitles, struct yk_cues *captions)
+{
+    struct yk_cue *cue;
+
+    if (!subtitles->has_begun) {
+        yk_cues_clear(&subtitles->waiting);
+    }
+    while ((cue = yk_cues_next(captions, INT64_MAX)) != NULL) {
+        add_from_video(subtitles, cue->time, cue->data, cue->size);
+        free(cue);
+    }
+}
+
 void yk_clip_subtitles_see(struct yk_clip_subtitles *subtitles, const AVFrame *frame)
 {
     const AVFrameSideData *side = av_frame_get_side_data(frame, AV_FRAME_DATA_A53_CC);
 
     subtitles->picture = yk_dvb_picture_of(frame);
-    if (side != NULL && subtitles->caption_track == NULL) {
-        subtitles->has_captions = true;
-        yk_cues_add(&subtitles->waiting, IN_VIDEO, frame->pts, 0, side->data, side->size);
+    if (side != NULL) {
+        add_from_video(subtitles, frame->pts, side->data, side->size);
     }
 }
 

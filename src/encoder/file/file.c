@@ -1,18 +1,22 @@
-/* The source "file:PATH": plays a file or folder in a loop, each video at a constant frame rate. */
+/* The source "file:PATH": plays a file or folder in a loop, each video at a constant frame rate,
+ * and from its prepared copy if it has one. */
 #include <errno.h>
 #include <libavutil/time.h>
-#include <math.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "encoder/cadence.h"
+#include "encoder/file/cache.h"
 #include "encoder/file/file_error.h"
 #include "encoder/file/playlist.h"
+#include "encoder/file/ticks.h"
 #include "encoder/load.h"
 #include "encoder/source.h"
 
 #define FIRST_CLIP_POLL_US 10000
 #define GRACE_US 2000000   /* for a file that is being replaced, before the source fails */
 #define LATE_MAX_US 200000 /* frames that are later than this are dropped */
+#define SHRINK_SECONDS 2   /* of overload, until a video that is being prepared gets smaller */
 
 struct player {
     struct yk_source *source;
@@ -20,13 +24,12 @@ struct player {
     struct yk_playlist_state state;
     struct yk_output_format format;
     struct yk_clip *clip;
-    bool is_rejected; /* the clip */
+    struct yk_copy *copy; /* of the clip; NULL: it is encoded live */
+    bool is_rejected;     /* the clip */
     AVFrame *frame;
-    int64_t origin, tick, period; /* frame number `tick` is sent next */
+    struct yk_ticks ticks;
     /* When the clip began. Audio follows the previous clip exactly, video at the nearest tick. */
     int64_t audio_start, video_start;
-    int64_t phase;                  /* of the clip's frames against the ticks */
-    bool is_aligned;                /* `phase` is up to date */
     int64_t playable_at;            /* when the playlist last had something to play */
     struct yk_load load, clip_load; /* the latter since the file changed */
     struct yk_damage damage;
@@ -37,7 +40,9 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
     struct yk_broker broker;
 
     if (yk_broker_start(&broker, source->path)) {
-        yk_source_confine(YK_SANDBOX_ENCODER, (const char *const[]){NULL});
+        const char *cache = yk_cache_start(source->path, source->settings);
+
+        yk_source_confine(YK_SANDBOX_ENCODER, (const char *const[]){cache, NULL});
         yk_oversize_watch();
         source->state = yk_playlist_start(&broker, source->settings);
     }
@@ -48,31 +53,20 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
 
 /* ---- pacing */
 
-static int64_t tick_time(const struct player *player)
-{
-    return player->origin +
-           llround((double)player->tick * AV_TIME_BASE / player->format.video.frame_rate);
-}
-
-/* Takes the clip's format, and counts the ticks from `time`. */
-static void set_pace(struct player *player, int64_t time)
-{
-    player->format.video = *yk_clip_format(player->clip);
-    player->period = (int64_t)(AV_TIME_BASE / player->format.video.frame_rate);
-    player->origin = time;
-    player->tick = 0;
-    player->is_aligned = false;
-}
-
 static void next_tick(struct player *player)
 {
-    int64_t late = av_gettime_relative() - tick_time(player) - LATE_MAX_US;
-    int64_t dropped = FFMAX(late / player->period, 0);
+    struct yk_ticks *ticks = &player->ticks;
+    int64_t late = av_gettime_relative() - yk_ticks_time(ticks) - LATE_MAX_US;
+    int64_t dropped = FFMAX(late / ticks->period, 0);
     int counted = (int)FFMIN(dropped, YK_FRAME_RATE_MAX);
 
-    player->tick += 1 + dropped;
-    yk_load_count(&player->load, counted, player->format.video.frame_rate);
-    yk_load_count(&player->clip_load, counted, player->format.video.frame_rate);
+    ticks->count += 1 + dropped;
+    yk_load_count(&player->load, counted, ticks->format.frame_rate);
+    yk_load_count(&player->clip_load, counted, ticks->format.frame_rate);
+    if (player->clip_load.slow_seconds >= SHRINK_SECONDS && player->copy == NULL &&
+        yk_cache_shrink(player->clip)) {
+        player->load = player->clip_load = (struct yk_load){.is_too_slow = false};
+    }
     /* A file that has just played a second in time ends the overload of those before it. */
     if (player->clip_load.sent == 0 && player->clip_load.slow_seconds == 0) {
         player->load = player->clip_load;
@@ -81,17 +75,59 @@ static void next_tick(struct player *player)
 
 /* ---- clips */
 
+static const struct yk_video_format *clip_format(const struct player *player)
+{
+    return player->copy != NULL ? &player->copy->record.format : yk_clip_format(player->clip);
+}
+
+static int64_t clip_end(const struct player *player)
+{
+    return av_sat_add64(player->audio_start, player->copy != NULL ? player->copy->summary.end
+                                                                  : yk_clip_end(player->clip));
+}
+
 /* A folder always has an audio track, because screens pause when the tracks change. */
 static bool needs_audio(const struct player *player)
 {
-    return player->state.is_folder || yk_clip_has_audio(player->clip);
+    return player->state.is_folder || yk_clip_has_audio(player->clip) ||
+           (player->copy != NULL && player->copy->summary.has_audio);
 }
 
 static int start_output(struct player *player)
 {
+    player->format.video = player->ticks.format;
     player->format.has_audio = needs_audio(player);
     player->format.has_variable_rate = !player->state.is_folder && yk_clip_is_still(player->clip);
     return yk_output_start(player->source->output, &player->format);
+}
+
+/* For a clip whose copy is gone or damaged. */
+static void open_original(struct player *player)
+{
+    struct yk_failure failure;
+    struct yk_clip *clip = yk_clip_open(dup(yk_clip_fd(player->clip)), yk_clip_path(player->clip),
+                                        player->source->settings, &failure);
+
+    if (clip == NULL) {
+        player->is_rejected = true;
+        yk_playlist_reject(player->playlist, &failure);
+    } else {
+        yk_clip_close(player->clip);
+        player->clip = clip;
+    }
+}
+
+static void begin_clip(struct player *player, bool may_use_copy)
+{
+    yk_copy_close(&player->copy);
+    player->is_rejected = player->ticks.is_aligned = false;
+    player->copy = may_use_copy ? yk_cache_open(player->clip) : NULL;
+    if (player->copy == NULL && (!may_use_copy || yk_clip_is_stand_in(player->clip))) {
+        open_original(player);
+    }
+    if (player->copy == NULL) {
+        yk_cache_keep_small(player->clip);
+    }
 }
 
 /* A new version of an image only gets the remaining time, or one that is updated regularly would
@@ -107,7 +143,7 @@ static bool is_update(const struct player *player, const struct yk_clip *new)
 
 static int switch_if_due(struct player *player, int64_t time)
 {
-    int64_t end = av_sat_add64(player->audio_start, yk_clip_end(player->clip));
+    int64_t end = clip_end(player), period = player->ticks.period;
     struct yk_failure failure;
     struct yk_clip *next;
 
@@ -115,7 +151,7 @@ static int switch_if_due(struct player *player, int64_t time)
         player->is_rejected = true;
         yk_playlist_reject(player->playlist, &failure);
     }
-    if (!player->state.is_outdated && (player->is_rejected || time + player->period / 2 < end)) {
+    if (!player->state.is_outdated && (player->is_rejected || time + period / 2 < end)) {
         return 0;
     }
     next = yk_playlist_next(player->playlist);
@@ -124,102 +160,152 @@ static int switch_if_due(struct player *player, int64_t time)
     }
     if (!is_update(player, next)) {
         player->video_start = time;
-        player->audio_start = llabs(end - time) <= player->period ? end : time;
+        player->audio_start = llabs(end - time) <= period ? end : time;
     }
     if (strcmp(yk_clip_path(player->clip), yk_clip_path(next)) != 0) {
         player->clip_load = (struct yk_load){.is_too_slow = false};
     }
     yk_clip_close(player->clip);
     player->clip = next;
-    player->is_rejected = player->is_aligned = false;
+    begin_clip(player, true);
     return needs_audio(player) && !player->format.has_audio ? start_output(player) : 0;
 }
 
-/* The quarter period absorbs rounded timestamps. */
-static int64_t clip_time(const struct player *player, int64_t time)
+/* ---- frames */
+
+static void delay_clip(struct player *player, int64_t delay)
 {
-    return time - player->video_start + player->phase + player->period / 4;
+    player->video_start += delay;
+    player->audio_start += delay;
+    player->ticks.is_aligned = false;
 }
 
 /* If even decoding alone cannot keep up, the clip plays more slowly. */
-static void decode_until(struct player *player, int64_t time)
+static void decode_ahead(struct player *player)
 {
-    int64_t wanted = clip_time(player, time);
+    int64_t wanted = yk_ticks_position(&player->ticks, player->video_start);
     int64_t behind =
-        wanted - yk_clip_advance(player->clip, wanted, LATE_MAX_US + 2 * player->period);
+        wanted - yk_clip_advance(player->clip, wanted, LATE_MAX_US + 2 * player->ticks.period);
 
     if (behind > LATE_MAX_US) {
-        player->video_start += behind;
-        player->audio_start += behind;
-        player->is_aligned = false;
+        delay_clip(player, behind);
     }
 }
 
-static int send_audio(struct player *player, int64_t until)
+static bool has_stored_frame(const struct player *player)
 {
+    return player->copy != NULL && player->copy->record.type != YK_RECORD_PICTURE;
+}
+
+/* Stored frames depend on each other, so after dropped ticks the clip continues where it was. */
+static void read_ahead(struct player *player, int64_t time)
+{
+    int64_t behind;
+
+    if (!yk_copy_advance(player->copy)) {
+        yk_cache_discard(player->clip);
+        begin_clip(player, false);
+        player->video_start = player->audio_start = time;
+        return;
+    }
+    behind = time - player->video_start - player->copy->record.time;
+    if (has_stored_frame(player) && behind > player->ticks.period / 2) {
+        delay_clip(player, behind);
+    }
+}
+
+static int send_audio(struct player *player, int64_t time)
+{
+    int64_t until = time + player->ticks.period / 2 - player->audio_start;
+    struct yk_output *output = player->source->output;
     AVFrame *frame = player->frame;
+    struct yk_cue *cue;
     int result = 0;
 
-    while (result >= 0 && yk_clip_next_audio(player->clip, until - player->audio_start, frame)) {
+    while (result >= 0 && player->copy != NULL &&
+           (cue = yk_cues_next(&player->copy->audio, FFMIN(until, player->copy->summary.end))) !=
+               NULL) {
+        result = yk_output_stored_audio(output, (struct yk_slice){cue->data, cue->size},
+                                        player->audio_start + cue->time, clip_end(player));
+        free(cue);
+    }
+    while (result >= 0 && player->copy == NULL && yk_clip_next_audio(player->clip, until, frame)) {
         frame->pts += player->audio_start;
-        result = yk_output_audio(player->source->output, frame);
+        result = yk_output_audio(output, frame);
     }
     return result;
 }
 
-/* Adapts to the new frame. Without the phase, frames whose rounded timestamps fall close to the
- * boundary between two ticks would be repeated and dropped in turn. */
-static int follow_clip(struct player *player, int64_t time)
+static void play_subtitles(struct player *player)
 {
-    int result = 0;
+    struct yk_clip_subtitles *subtitles = yk_clip_subtitles(player->clip);
 
-    if (!yk_video_format_is_same(yk_clip_format(player->clip), &player->format.video)) {
-        set_pace(player, time);
-        result = yk_output_set_video(player->source->output, &player->format.video);
+    if (player->copy != NULL) {
+        yk_clip_subtitles_take(subtitles, &player->copy->captions);
     }
-    if (!player->is_aligned) {
-        player->is_aligned = true;
-        player->phase = llround(remainder((double)(player->frame->pts + player->video_start - time),
-                                          (double)player->period));
-    }
-    return result;
+    yk_clip_subtitles_play(subtitles, player->video_start,
+                           yk_ticks_position(&player->ticks, player->video_start), player->frame);
+}
+
+static int send_stored(struct player *player, int64_t time)
+{
+    AVPacket *packet = player->copy->packet;
+
+    (void)yk_ticks_follow(&player->ticks, clip_format(player), 0);
+    av_frame_unref(player->frame);
+    play_subtitles(player);
+    packet->pts = packet->dts = time;
+    yk_sleep_until(time);
+    return yk_output_stored_video(player->source->output, packet);
 }
 
 /* The full rate resumes before the next file, so that all screens change to it together. */
 static bool may_rest(const struct player *player, int64_t time)
 {
-    int64_t left = av_sat_add64(player->audio_start, yk_clip_end(player->clip)) - time;
-
-    return yk_clip_is_still(player->clip) && (!player->state.has_next || left > YK_SETTLE_US);
+    return yk_clip_is_still(player->clip) &&
+           (!player->state.has_next || clip_end(player) - time > YK_SETTLE_US);
 }
 
-/* Decodes while there is time, and sends when the tick is due. */
-static int play_tick(struct player *player)
+static int send_live(struct player *player, int64_t time)
 {
     struct yk_output *output = player->source->output;
-    int64_t time = tick_time(player);
-    bool is_new;
+    AVFrame *frame = player->frame;
+    int result;
+
+    if (player->copy != NULL ? yk_copy_take_picture(player->copy, frame)
+                             : yk_clip_next_video(player->clip, frame)) {
+        (void)yk_ticks_follow(&player->ticks, clip_format(player),
+                              frame->pts + player->video_start - time);
+        result = yk_output_set_video(output, &player->ticks.format);
+        if (result < 0) {
+            return result;
+        }
+    }
+    play_subtitles(player);
+    frame->pts = time;
+    yk_sleep_until(time);
+    return frame->buf[0] != NULL    ? yk_output_video(output, frame)
+           : may_rest(player, time) ? yk_output_rest(output, time)
+                                    : yk_output_repeat(output, time);
+}
+
+/* Reads while there is time, and sends when the tick is due. */
+static int play_tick(struct player *player)
+{
+    int64_t time = yk_ticks_time(&player->ticks);
     int result;
 
     yk_clip_set_seconds(player->clip, player->state.seconds);
-    decode_until(player, time);
-    result = send_audio(player, time + player->period / 2);
-    if (result < 0 || (result = switch_if_due(player, time)) < 0 ||
-        (result = send_audio(player, time + player->period / 2)) < 0) {
+    if (player->copy != NULL) {
+        read_ahead(player, time);
+    } else {
+        decode_ahead(player);
+    }
+    if ((result = send_audio(player, time)) < 0 || (result = switch_if_due(player, time)) < 0 ||
+        (result = send_audio(player, time)) < 0) {
         return result;
     }
-    is_new = yk_clip_next_video(player->clip, player->frame);
-    if (is_new && (result = follow_clip(player, time)) < 0) {
-        return result;
-    }
-    yk_clip_subtitles_play(yk_clip_subtitles(player->clip), player->video_start,
-                           clip_time(player, time), player->frame);
-    is_new = player->frame->buf[0] != NULL;
-    player->frame->pts = time;
-    yk_sleep_until(time);
-    return is_new                   ? yk_output_video(output, player->frame)
-           : may_rest(player, time) ? yk_output_rest(output, time)
-                                    : yk_output_repeat(output, time);
+    return has_stored_frame(player) ? send_stored(player, time) : send_live(player, time);
 }
 
 /* ---- the loop */
@@ -298,10 +384,11 @@ static int play(struct player *player)
         return 0;
     }
     yk_playlist_state(player->playlist, &player->state);
-    player->format.video = *yk_clip_format(player->clip);
+    begin_clip(player, true);
+    yk_ticks_start(&player->ticks, clip_format(player), 0);
     result = start_output(player);
-    set_pace(player, yk_sender_now(player->source->sender));
-    player->audio_start = player->video_start = player->origin;
+    player->ticks.origin = yk_sender_now(player->source->sender);
+    player->audio_start = player->video_start = player->ticks.origin;
     while (result >= 0 && has_something_to_play(player)) {
         result = play_tick(player);
         report_warning(player);
@@ -326,6 +413,7 @@ static void run(struct yk_source *source, struct yk_failure *failure)
     yk_status_warn(NULL);
     yk_status_set(YK_CONCERN_PICTURE, NULL);
     yk_playlist_stopped(player.playlist);
+    yk_copy_close(&player.copy);
     yk_clip_close(player.clip);
     av_frame_free(&player.frame);
 }

@@ -6,6 +6,7 @@
 #include <semaphore.h>
 #include <unistd.h>
 
+#include "encoder/file/cache.h"
 #include "encoder/file/container.h"
 #include "encoder/file/file_error.h"
 #include "encoder/file/listing.h"
@@ -121,7 +122,10 @@ static struct yk_clip *open_entry(struct yk_playlist *playlist, struct yk_entry 
         record_check(entry, &failure, RETRY_OPEN_US);
         return NULL;
     }
-    clip = yk_clip_open(fd, label_or(&entry->file, path), playlist->settings, &failure);
+    clip = yk_cache_stand_in(fd, label_or(&entry->file, path));
+    if (clip == NULL) {
+        clip = yk_clip_open(fd, label_or(&entry->file, path), playlist->settings, &failure);
+    }
     if (clip != NULL && !yk_clip_is_still(clip) && is_being_written(&entry->file, path)) {
         yk_clip_close(clip);
         clip = NULL;

@@ -1,0 +1,367 @@
+#include "encoder/file/cache_server.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <libavutil/cpu.h>
+#include <libavutil/time.h>
+#include <linux/ioprio.h>
+#include <poll.h>
+#include <sched.h>
+#include <signal.h>
+#include <sys/file.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/statvfs.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/cache_folder.h"
+#include "base/file.h"
+#include "encoder/file/prepare.h"
+#include "encoder/source.h"
+
+#define POLL_MS 500
+#define PRUNE_US 10000000
+#define RESERVE_MAX (INT64_C(1) << 30) /* bytes that stay free, or a quarter of a small disk */
+#define REFUSALS_MAX 256
+#define PART "part" /* the copy that is being written */
+
+/* Descriptors, after those of the encoder were closed. */
+enum { SOCKET = STDERR_FILENO + 1, FOLDER, FIRST_FREE };
+
+struct original {
+    struct yk_copy_key key;
+    char name[NAME_MAX + 1];
+};
+
+struct server {
+    const char *path;
+    const struct yk_encoder_settings *settings;
+    struct original *originals; /* the source's files, as of the last listing */
+    size_t original_count;
+    struct yk_cache_request wanted, job; /* each with an empty key while there is none */
+    pid_t child;                         /* 0: none */
+    int part;
+    int turn;     /* the parent folder; the host's sources lock it to prepare one video at a time */
+    int64_t room; /* when the job began */
+    struct {
+        struct yk_copy_key key;
+        int64_t retry_room;
+    } refusals[REFUSALS_MAX];
+    size_t refusal_count;
+};
+
+static bool is_named(const struct yk_copy_key *key, const char *name)
+{
+    return strcmp(key->name, name) == 0;
+}
+
+/* ---- the originals */
+
+static bool add_original(struct server *server, int folder, const char *path, const char *name)
+{
+    struct original *all = reallocarray(server->originals, server->original_count + 1, sizeof *all);
+
+    if (all != NULL) {
+        struct original *added = &all[server->original_count];
+
+        server->originals = all;
+        snprintf(added->name, sizeof added->name, "%s", name);
+        server->original_count += yk_copy_key_of(&added->key, folder, path, server->settings);
+    }
+    return all != NULL;
+}
+
+/* False if the source cannot be listed, as when its disk is not mounted. */
+static bool list_originals(struct server *server)
+{
+    DIR *folder = opendir(server->path);
+    bool is_complete = true;
+
+    server->original_count = 0;
+    if (folder == NULL) {
+        return errno == ENOTDIR && add_original(server, AT_FDCWD, server->path, "");
+    }
+    for (const struct dirent *entry; is_complete && (entry = readdir(folder)) != NULL;) {
+        is_complete = entry->d_name[0] == '.' ||
+                      add_original(server, dirfd(folder), entry->d_name, entry->d_name);
+    }
+    closedir(folder);
+    return is_complete;
+}
+
+static const struct original *find_original(const struct server *server, const char *copy)
+{
+    for (size_t i = 0; i < server->original_count; i++) {
+        if (is_named(&server->originals[i].key, copy)) {
+            return &server->originals[i];
+        }
+    }
+    return NULL;
+}
+
+/* The encoder names no file, so it can have only its source's files prepared. */
+static int open_original(const struct server *server, const struct yk_copy_key *key)
+{
+    const struct original *original = find_original(server, key->name);
+    char path[PATH_MAX];
+
+    if (original == NULL) {
+        return -1;
+    }
+    snprintf(path, sizeof path, "%s%s%s", server->path, original->name[0] != '\0' ? "/" : "",
+             original->name);
+    return open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY);
+}
+
+/* ---- space */
+
+/* Bytes that the cache may still take; negative if it has too many. With `margin`, it stays clear of
+ * the reserve, so that a new copy is not deleted for the next line of a log. */
+static int64_t spare_bytes(const struct server *server, bool has_margin)
+{
+    struct statvfs disk = {0};
+    int64_t reserve;
+
+    (void)fstatvfs(FOLDER, &disk);
+    reserve = FFMIN((int64_t)disk.f_blocks * (int64_t)disk.f_frsize / 4, RESERVE_MAX);
+    return FFMIN(server->settings->cache_mb * INT64_C(1000000) - yk_cache_folder_bytes(FOLDER, "."),
+                 (int64_t)disk.f_bavail * (int64_t)disk.f_frsize - reserve -
+                     (has_margin ? reserve / 8 : 0));
+}
+
+/* An open file would keep its space. The encoder notices, and plays the original. */
+static void evict(const char *name)
+{
+    int fd = openat(FOLDER, name, O_WRONLY | O_NOFOLLOW | O_NONBLOCK);
+    struct stat info;
+
+    if (fstat(fd, &info) == 0 && info.st_nlink == 1) {
+        (void)!ftruncate(fd, 0);
+    }
+    close(fd);
+    (void)unlinkat(FOLDER, name, 0);
+}
+
+/* Deletes all but the copies of current files, or else any copies while space is short. */
+static void sweep(const struct server *server, bool is_for_space)
+{
+    struct dirent **entries = NULL;
+    int count = scandirat(FOLDER, ".", &entries, NULL, NULL);
+
+    for (int i = 0; i < count; i++) {
+        const char *name = entries[i]->d_name;
+
+        if (is_for_space && spare_bytes(server, false) < 0) {
+            evict(name);
+        } else if (!is_for_space && find_original(server, name) == NULL &&
+                   !(server->child != 0 && strcmp(name, PART) == 0)) {
+            (void)unlinkat(FOLDER, name, 0);
+        }
+        free(entries[i]);
+    }
+    free(entries);
+}
+
+/* ---- jobs */
+
+static void refuse(const struct yk_copy_key *key)
+{
+    (void)send(SOCKET, key, sizeof *key, MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+/* A video that did not fit is tried again when there is clearly more room. */
+static void end_job(struct server *server, enum yk_preparation outcome)
+{
+    if (outcome != YK_PREPARED) {
+        size_t at = server->refusal_count++ % REFUSALS_MAX;
+
+        server->refusals[at].key = server->job.key;
+        server->refusals[at].retry_room =
+            outcome == YK_PREPARATION_UNSUITABLE ? INT64_MAX : server->room / 4 * 5 + (1 << 20);
+        refuse(&server->job.key);
+    }
+    (void)unlinkat(FOLDER, PART, 0);
+    close(server->part);
+    (void)flock(server->turn, LOCK_UN);
+    server->part = -1;
+    server->child = 0;
+    server->job.key.name[0] = '\0';
+}
+
+static void fail_job(struct server *server)
+{
+    fprintf(stderr, "%s is encoded live: %s: %s\n", server->job.label, server->settings->cache,
+            strerror(errno));
+    end_job(server, YK_PREPARATION_LACKS_ROOM);
+}
+
+/* It can write to the new copy and to the log, and nowhere else. */
+static _Noreturn void be_child(const struct server *server, int original)
+{
+    const struct rlimit size = {(rlim_t)server->room, (rlim_t)server->room};
+    const int input = STDIN_FILENO, output = STDOUT_FILENO;
+
+    prctl(PR_SET_NAME, "yoke-prepare");
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    signal(SIGXFSZ, SIG_IGN);
+    (void)setrlimit(RLIMIT_FSIZE, &size);
+    (void)setpriority(PRIO_PROCESS, 0, PRIO_MAX);
+    (void)sched_setscheduler(0, SCHED_IDLE, &(struct sched_param){0});
+    (void)syscall(SYS_ioprio_set, IOPRIO_WHO_PROCESS, 0, IOPRIO_PRIO_VALUE(IOPRIO_CLASS_IDLE, 0));
+    av_cpu_force_count(1); /* priorities do not count between control groups */
+    dup2(original, input);
+    dup2(server->part, output);
+    closefrom(STDERR_FILENO + 1);
+    yk_source_confine(YK_SANDBOX_ENCODER, (const char *const[]){NULL});
+    _exit((int)yk_prepare(input, server->job.label,
+                          (struct yk_copy_writer){.fd = output, .key = server->job.key},
+                          server->room, server->settings));
+}
+
+static void cancel_job(struct server *server)
+{
+    kill(server->child, SIGKILL);
+    waitpid(server->child, NULL, 0);
+    end_job(server, YK_PREPARED);
+}
+
+static void prune(struct server *server)
+{
+    if (list_originals(server)) {
+        if (server->child != 0 && find_original(server, server->job.key.name) == NULL) {
+            cancel_job(server);
+        }
+        sweep(server, false);
+    }
+}
+
+static void start_job(struct server *server)
+{
+    int original;
+
+    prune(server);
+    server->job = server->wanted;
+    server->wanted.key.name[0] = '\0';
+    server->room = FFMAX(spare_bytes(server, true), 0);
+    original = open_original(server, &server->job.key);
+    if (original < 0) { /* it was replaced */
+        end_job(server, YK_PREPARED);
+        return;
+    }
+    server->part = openat(FOLDER, PART, O_WRONLY | O_CREAT | O_EXCL, 0600);
+    server->child = server->part < 0 ? -1 : fork();
+    if (server->child == 0) {
+        be_child(server, original);
+    } else if (server->child < 0) {
+        fail_job(server);
+    }
+    close(original);
+}
+
+/* A copy gets its name only when all of it is on the disk. */
+static void finish_job(struct server *server, int status)
+{
+    if (!WIFEXITED(status) || WEXITSTATUS(status) != YK_PREPARED) {
+        end_job(server, WIFEXITED(status) && WEXITSTATUS(status) == YK_PREPARATION_LACKS_ROOM
+                            ? YK_PREPARATION_LACKS_ROOM
+                            : YK_PREPARATION_UNSUITABLE);
+    } else if (fdatasync(server->part) != 0 ||
+               renameat(FOLDER, PART, FOLDER, server->job.key.name) != 0) {
+        fail_job(server);
+    } else {
+        fprintf(stderr, "%s is prepared\n", server->job.label);
+        end_job(server, YK_PREPARED);
+    }
+}
+
+/* ---- requests */
+
+static bool is_refused(const struct server *server, const struct yk_copy_key *key)
+{
+    for (size_t i = 0; i < FFMIN(server->refusal_count, REFUSALS_MAX); i++) {
+        if (is_named(key, server->refusals[i].key.name) &&
+            spare_bytes(server, true) < server->refusals[i].retry_room) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Only the latest request waits: each video asks again when it plays. The request comes from the
+ * process that parses media, so it is not trusted. */
+static bool read_request(struct server *server)
+{
+    struct yk_cache_request request;
+    char *name = request.key.name;
+
+    if (recv(SOCKET, &request, sizeof request, 0) != sizeof request) {
+        return false;
+    }
+    name[sizeof request.key.name - 1] = '\0';
+    name[strspn(name, "0123456789abcdef")] = '\0';
+    request.label[NAME_MAX] = '\0';
+    if (request.is_damaged && unlinkat(FOLDER, name, 0) == 0) {
+        fprintf(stderr, "%s is encoded live: its prepared copy is damaged\n", request.label);
+    }
+    if (is_refused(server, &request.key)) {
+        refuse(&request.key);
+    } else if (!is_named(&server->job.key, name) &&
+               (request.is_damaged || faccessat(FOLDER, name, F_OK, 0) != 0)) {
+        server->wanted = request;
+    }
+    return true;
+}
+
+static void serve(struct server *server)
+{
+    struct pollfd encoder = {.fd = SOCKET, .events = POLLIN};
+    int64_t prune_at = 0;
+    int status;
+
+    do {
+        if (server->child != 0 && waitpid(server->child, &status, WNOHANG) == server->child) {
+            finish_job(server, status);
+        }
+        if (av_gettime_relative() >= prune_at) {
+            prune(server);
+            prune_at = av_gettime_relative() + PRUNE_US;
+        }
+        if (spare_bytes(server, false) < 0) {
+            if (server->child != 0) {
+                cancel_job(server);
+            }
+            sweep(server, true);
+        }
+        if (server->child == 0 && server->wanted.key.name[0] != '\0' &&
+            (flock(server->turn, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK)) {
+            start_job(server);
+        }
+    } while (poll(&encoder, 1, POLL_MS) <= 0 || read_request(server));
+}
+
+int yk_cache_server_start(const char *path, int folder, const struct yk_encoder_settings *settings)
+{
+    struct server server = {.path = path, .settings = settings, .part = -1};
+    int sockets[2];
+    pid_t child;
+
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sockets) != 0) {
+        return -1;
+    }
+    child = fork();
+    if (child != 0) {
+        close(sockets[1]); /* if the fork has failed, so does each request */
+        return sockets[0];
+    }
+    prctl(PR_SET_NAME, "yoke-cache");
+    folder = fcntl(folder, F_DUPFD, FIRST_FREE);
+    dup2(sockets[1], SOCKET);
+    dup2(folder, FOLDER);
+    dup2(STDERR_FILENO, STDIN_FILENO); /* it was the connection to the agent */
+    closefrom(FIRST_FREE);
+    server.turn = openat(FOLDER, "..", O_RDONLY | O_DIRECTORY);
+    serve(&server);
+    _exit(0);
+}

@@ -1,0 +1,60 @@
+#include "encoder/x264.h"
+
+#include <libavutil/opt.h>
+#include <math.h>
+
+#include "encoder/cadence.h"
+
+#define STORED_KEYFRAME_PERIOD_S 0.79 /* a switch waits for the next one */
+#define FAST_FRAME_RATE 30
+#define RATE_TERM_MAX 100000 /* of the frame rate as a fraction */
+
+/* All uses have the same preset, so that a decoder sees the same profile and reference frames. */
+static const char *parameters_for(const struct yk_video_format *video, enum yk_x264_use use)
+{
+    if (use == YK_X264_STORAGE) {
+        /* Looking ahead wins back the bits that the additional keyframes take. */
+        return "threads=1:sliced-threads=0:mbtree=1:rc-lookahead=20";
+    }
+    /* This saves a quarter of the time, and changes the SSIM by less than 0.001. */
+    return use == YK_X264_INTERACTIVE && video->frame_rate > FAST_FRAME_RATE ? "subme=1:weightp=0"
+                                                                             : NULL;
+}
+
+int yk_x264_open(AVCodecContext **encoder, const struct yk_video_format *video,
+                 enum yk_x264_use use, enum AVColorSpace colorspace)
+{
+    const AVCodec *codec = avcodec_find_encoder_by_name("libx264");
+    AVCodecContext *context = codec == NULL ? NULL : avcodec_alloc_context3(codec);
+    const char *parameters = parameters_for(video, use);
+    int result;
+
+    *encoder = context;
+    if (context == NULL) {
+        return AVERROR_ENCODER_NOT_FOUND;
+    }
+    context->width = video->width;
+    context->height = video->height;
+    context->sample_aspect_ratio = (AVRational){1, 1};
+    context->pix_fmt = AV_PIX_FMT_YUV420P;
+    context->colorspace = colorspace;
+    context->color_primaries = AVCOL_PRI_BT709;
+    context->color_trc = AVCOL_TRC_BT709;
+    context->color_range = AVCOL_RANGE_MPEG;
+    context->framerate = av_d2q(video->frame_rate, RATE_TERM_MAX);
+    context->time_base = AV_TIME_BASE_Q;
+    context->gop_size = use == YK_X264_STORAGE
+                            ? (int)fmax(1, STORED_KEYFRAME_PERIOD_S * video->frame_rate)
+                            : (int)lround(YK_KEYFRAME_PERIOD_S * video->frame_rate);
+    context->max_b_frames = 0;
+    context->qmin = YK_QUANTIZER_MIN;
+    /* A small buffer keeps keyframes from becoming bursts that a switch would drop. */
+    context->bit_rate = context->rc_max_rate = video->kbits_per_s * INT64_C(1000);
+    context->rc_buffer_size = video->kbits_per_s * 1000 / 4;
+    result = av_set_options_string(
+        context, "preset=veryfast:tune=zerolatency:forced-idr=1:sc_threshold=0", "=", ":");
+    if (result >= 0 && parameters != NULL) {
+        result = av_opt_set(context->priv_data, "x264-params", parameters, 0);
+    }
+    return result < 0 ? result : avcodec_open2(context, NULL, NULL);
+}
