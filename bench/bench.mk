@@ -28,9 +28,10 @@ bench-scenarios: screen encoder deb ## benchmark: time the scenarios of some tes
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/flood
 	$(Q)BUILD=$(BUILD) bench/scenarios $(ONLY)
 
-bench-sources: encoder ## benchmark: compare the CPU time of a large and a small image source
+bench-sources: encoder ## benchmark: measure the CPU time of image sources and of prepared videos
 	$(Q)tools/deps screen-test
 	$(Q)BUILD=$(BUILD) bench/sources
+	$(Q)BUILD=$(BUILD) bench/loops
 
 bench-network: encoder ## benchmark: compare the CPU time of RTSP, SRT and HLS relaying with ffmpeg
 	$(Q)tools/deps screen-test

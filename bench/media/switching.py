@@ -51,7 +51,7 @@ def measure(videos: list[film.Film], has_sound: bool, count: int) -> list[Switch
     with Studio(film.SIZE) as studio:
         sources = [(studio.host(f"source-{index}"), video) for index, video in enumerate(videos)]
         for (host, video), group in zip(sources, GROUPS, strict=True):
-            studio.add_source(host, {"source": f"file:{video.path(has_sound)}"}, group)
+            studio.add_source(host, {"source": f"file:{video.path(has_sound)}", "cache_mb": 0}, group)
         display = studio.add_screen(has_sound)
         studio.wait_for_stream()
         studio.show(display, sources[-1][0])
