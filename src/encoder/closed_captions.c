@@ -57,7 +57,7 @@ void yk_closed_captions_erase(void)
 
 /* FFmpeg's decoder follows the field of the first entry that it sees, and needs data with every
  * frame to show text that rolls up. So each frame begins with padding for field 1. */
-size_t yk_closed_captions_take(uint8_t entries[YK_CAPTION_BYTES_MAX])
+size_t yk_closed_captions_next(uint8_t entries[YK_CAPTION_BYTES_MAX])
 {
     static const uint8_t padding[ENTRY_SIZE] = {0xfc, PARITY_BIT, PARITY_BIT};
     size_t size = FFMIN(queue.size, YK_CAPTION_BYTES_MAX - ENTRY_SIZE);
@@ -74,7 +74,7 @@ size_t yk_closed_captions_take(uint8_t entries[YK_CAPTION_BYTES_MAX])
 void yk_closed_captions_attach(AVFrame *frame)
 {
     uint8_t entries[YK_CAPTION_BYTES_MAX];
-    size_t size = yk_closed_captions_take(entries);
+    size_t size = yk_closed_captions_next(entries);
     AVFrameSideData *side;
 
     av_frame_remove_side_data(frame, AV_FRAME_DATA_A53_CC);
@@ -90,7 +90,7 @@ int yk_closed_captions_insert(AVPacket *packet)
     enum { AT_SIZE = 6, AT_COUNT = 15, AT_ENTRIES = 17, TRAILER = 2 };
     uint8_t sei[AT_ENTRIES + YK_CAPTION_BYTES_MAX + TRAILER] = {
         0, 0, 0, 1, 6, 4, 0, 0xb5, 0, 0x31, 'G', 'A', '9', '4', 3, 0, 0xff};
-    size_t size = yk_closed_captions_take(sei + AT_ENTRIES), total = AT_ENTRIES + size + TRAILER;
+    size_t size = yk_closed_captions_next(sei + AT_ENTRIES), total = AT_ENTRIES + size + TRAILER;
     int result = size == 0 ? 0 : av_grow_packet(packet, (int)total);
 
     if (size == 0 || result < 0) {

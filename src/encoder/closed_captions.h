@@ -15,7 +15,7 @@ void yk_closed_captions_add_frame(const AVFrame *frame);
 /* Removes the caption that screens show. Call this when other content begins. */
 void yk_closed_captions_erase(void);
 /* Removes the entries for one frame from the queue. Returns their size; 0: there are no captions. */
-size_t yk_closed_captions_take(uint8_t entries[YK_CAPTION_BYTES_MAX]);
+size_t yk_closed_captions_next(uint8_t entries[YK_CAPTION_BYTES_MAX]);
 /* Puts them before an H.264 frame that has none. Returns 0 or a libav error. */
 int yk_closed_captions_insert(AVPacket *packet);
 /* Replaces the caption data of a frame that is encoded next with what is queued. */

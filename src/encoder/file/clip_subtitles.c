@@ -71,7 +71,7 @@ static void add_from_video(struct yk_clip_subtitles *subtitles, int64_t time, co
     }
 }
 
-void yk_clip_subtitles_take(struct yk_clip_subtitles *subtitles, struct yk_cues *captions)
+void yk_clip_subtitles_add_stored(struct yk_clip_subtitles *subtitles, struct yk_cues *captions)
 {
     struct yk_cue *cue;
 

@@ -27,7 +27,7 @@ void yk_clip_subtitles_close(struct yk_clip_subtitles *subtitles);
 /* Call this once for each decoded frame. */
 void yk_clip_subtitles_see(struct yk_clip_subtitles *subtitles, const AVFrame *frame);
 /* Takes the captions of frames that are not decoded, in place of any that were. */
-void yk_clip_subtitles_take(struct yk_clip_subtitles *subtitles, struct yk_cues *captions);
+void yk_clip_subtitles_add_stored(struct yk_clip_subtitles *subtitles, struct yk_cues *captions);
 /* Call this for each frame that is sent, in the thread that sends it. `start` is the file's time 0
  * on the sender's clock. `frame` is as for yk_forced_draw. */
 void yk_clip_subtitles_play(struct yk_clip_subtitles *subtitles, int64_t start, int64_t time,

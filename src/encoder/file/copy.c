@@ -222,7 +222,7 @@ void yk_copy_close(struct yk_copy **copy)
     }
 }
 
-bool yk_copy_take_picture(struct yk_copy *copy, AVFrame *frame)
+bool yk_copy_next_picture(struct yk_copy *copy, AVFrame *frame)
 {
     assert(copy->record.type == YK_RECORD_PICTURE);
     av_frame_unref(frame);

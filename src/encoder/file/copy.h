@@ -71,4 +71,4 @@ void yk_copy_close(struct yk_copy **copy);
 /* Reads up to the next frame, unless the picture was reached. False if the copy is damaged. */
 bool yk_copy_advance(struct yk_copy *copy);
 /* Moves the picture to `frame`. False if it was taken before. */
-bool yk_copy_take_picture(struct yk_copy *copy, AVFrame *frame);
+bool yk_copy_next_picture(struct yk_copy *copy, AVFrame *frame);

@@ -241,7 +241,7 @@ static void play_subtitles(struct player *player)
     struct yk_clip_subtitles *subtitles = yk_clip_subtitles(player->clip);
 
     if (player->copy != NULL) {
-        yk_clip_subtitles_take(subtitles, &player->copy->captions);
+        yk_clip_subtitles_add_stored(subtitles, &player->copy->captions);
     }
     yk_clip_subtitles_play(subtitles, player->video_start,
                            yk_ticks_position(&player->ticks, player->video_start), player->frame);
@@ -272,7 +272,7 @@ static int send_live(struct player *player, int64_t time)
     AVFrame *frame = player->frame;
     int result;
 
-    if (player->copy != NULL ? yk_copy_take_picture(player->copy, frame)
+    if (player->copy != NULL ? yk_copy_next_picture(player->copy, frame)
                              : yk_clip_next_video(player->clip, frame)) {
         (void)yk_ticks_follow(&player->ticks, clip_format(player),
                               frame->pts + player->video_start - time);

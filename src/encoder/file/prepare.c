@@ -79,7 +79,7 @@ static int follow_clip(struct job *job, int64_t time)
 static int store_captions(struct job *job, int64_t time)
 {
     uint8_t entries[YK_CAPTION_BYTES_MAX];
-    size_t size = yk_closed_captions_take(entries);
+    size_t size = yk_closed_captions_next(entries);
 
     return size == 0 ? 0 : store(job, YK_RECORD_CAPTIONS, time, entries, size);
 }
