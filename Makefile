@@ -58,6 +58,7 @@ PKG_CFLAGS = $(shell pkg-config --cflags-only-I $(PKGS) $(FOLDER_PKGS))
 $(BUILD)/control/%.o: FOLDER_PKGS = avahi-client libcrypt sqlite3
 $(BUILD)/drivers/jap/%.o $(BUILD)/webhook/%.o: FOLDER_PKGS = libcurl
 $(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter lcms2 gnutls libass
+$(BUILD)/encoder/file/draw_%.o: PKG_CFLAGS = $(patsubst -I%,-isystem %,$(shell pkg-config --cflags-only-I libavformat libheif librsvg-2.0 poppler-glib))
 $(BUILD)/http/%.o: FOLDER_PKGS = libmicrohttpd
 $(BUILD)/media/erasure.o: FOLDER_PKGS = zlib
 $(BUILD)/media/sandbox.o: FOLDER_PKGS = libseccomp
@@ -229,7 +230,7 @@ ifeq ($(STAY),1)
 else
 	$(Q)tools/deps demo
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
-	$(Q)! pkg-config --exists mpv xcb-dpms xcb-randr alsa xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter || ! test -e /usr/include/libyuv.h || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
+	$(Q)! pkg-config --exists mpv xcb-dpms xcb-randr alsa xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter libheif librsvg-2.0 libturbojpeg poppler-glib || ! test -e /usr/include/libyuv.h || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
 	$(Q)BUILD=$(BUILD) tools/demo
 endif
 
@@ -357,8 +358,9 @@ $(BUILD)/yoke-$(1).so: $(call objects,$(2)) $(BUILD)/libextra.a $(BUILD)/libdriv
 endef
 
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
+# Poppler and libheif are loaded only by the process that draws a page.
 $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libextra.a $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass jansson libcrypto zlib libseccomp srt gnutls) -lyuv -lm
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass librsvg-2.0 libturbojpeg jansson libcrypto zlib libseccomp srt gnutls) -lyuv -lm
 
 $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))

@@ -79,13 +79,15 @@ struct yk_content yk_content_of(const AVFrame *frame, double frame_rate, bool is
                                is_interlaced};
 }
 
-/* The largest size within the limits that has the frame's display aspect ratio. */
-static struct yk_size fit(const AVFrame *frame, int width, int height)
+struct yk_size yk_convert_fit(double aspect, int width, int height)
 {
-    double aspect = pixel_aspect_of(frame) * frame->width / frame->height;
-
     return (struct yk_size){nearest_even(height * aspect, width),
                             nearest_even(width / aspect, height)};
+}
+
+static struct yk_size fit(const AVFrame *frame, int width, int height)
+{
+    return yk_convert_fit(pixel_aspect_of(frame) * frame->width / frame->height, width, height);
 }
 
 struct yk_size yk_convert_content_size(const AVFrame *frame, int width, int height)
@@ -213,8 +215,7 @@ static void add_scaling_and_colour(char *chain, const AVFrame *frame, struct yk_
 
 /* ---- frames */
 
-/* Removes the properties that conversion has applied, so that nothing applies them again. */
-static void mark_converted(AVFrame *frame, enum AVColorSpace matrix)
+void yk_mark_converted(AVFrame *frame, enum AVColorSpace matrix)
 {
     while (frame->nb_side_data > 0) {
         av_frame_remove_side_data(frame, frame->side_data[0]->type);
@@ -246,7 +247,7 @@ int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height,
     frame->colorspace = AVCOL_SPC_UNSPECIFIED; /* the scaler rejects some, and the chain has it */
     result = yk_filter_apply(filter, chain, frame);
     if (result >= 0) {
-        mark_converted(frame, matrix);
+        yk_mark_converted(frame, matrix);
     }
     return result;
 }

@@ -16,6 +16,10 @@ struct yk_size {
  * that are RGB or have that matrix. */
 int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height,
                enum AVColorSpace matrix);
+/* Removes the properties that conversion has applied, so that nothing applies them again. */
+void yk_mark_converted(AVFrame *frame, enum AVColorSpace matrix);
+/* The largest even size within the limits that has this aspect ratio. */
+struct yk_size yk_convert_fit(double aspect, int width, int height);
 /* The size of the picture between the bars of yk_convert. */
 struct yk_size yk_convert_content_size(const AVFrame *frame, int width, int height);
 /* Describes the content of which `frame` is a part. */

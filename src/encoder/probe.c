@@ -72,9 +72,10 @@ void yk_probe_accept(AVFrame *frame, struct yk_probe_facts facts)
         require(avcodec_send_frame(encoder, frame));
         require(avcodec_receive_packet(encoder, jpeg));
     } while (jpeg->size > YK_PROBE_JPEG_MAX && (quantizer *= 2) <= QUANTIZER_WORST);
-    print(json_pack("{s:b, s:i, s:i, s:i}", "is_image", facts.is_image, "width",
-                    (int)lround(facts.content.width), "height", (int)lround(facts.content.height),
-                    "duration_ms", (int)av_clip64(facts.duration_us / 1000, 0, INT_MAX)),
+    print(json_pack("{s:b, s:i, s:i, s:i, s:i}", "is_image", facts.is_image, "pages", facts.pages,
+                    "width", (int)lround(facts.content.width), "height",
+                    (int)lround(facts.content.height), "duration_ms",
+                    (int)av_clip64(facts.duration_us / 1000, 0, INT_MAX)),
           jpeg->data, (size_t)jpeg->size);
     _exit(YK_EXIT_OK);
 }

@@ -9,6 +9,7 @@ struct yk_probe_facts {
     struct yk_content content;
     bool is_image;
     int64_t duration_us;
+    int pages; /* of a PDF; otherwise 0 */
 };
 
 /* `frame` comes from yk_convert. */

@@ -5,8 +5,8 @@
  *
  * Each write to standard output is a result that replaces the previous one: a JSON line with
  * "fault", "cause", "remedy" (which needs no shell) and "certificate" (the fingerprint of a rejected
- * one, or ""), or one with "is_image", "width", "height" and "duration_ms" that a JPEG follows. The
- * caller limits the time. */
+ * one, or ""), or one with "is_image", "width", "height", "duration_ms" and "pages" (0 unless it is
+ * a PDF) that a JPEG follows. The caller limits the time. */
 #pragma once
 
 #define YK_PROBE_INPUT "--probe"

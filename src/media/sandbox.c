@@ -188,7 +188,7 @@ static const char *const allowed_calls[] = {
     "read write readv writev pread64 lseek close dup dup2 dup3 recvmsg recvfrom sendmsg sendto",
     "poll ppoll select pselect6 epoll_ctl epoll_wait epoll_pwait pipe pipe2 eventfd2",
     "memfd_create ftruncate openat open fstat stat lstat statx newfstatat statfs fstatfs",
-    "access faccessat faccessat2 readlink readlinkat getdents64",
+    "access faccessat faccessat2 readlink readlinkat getdents64 getcwd",
     /* memory */
     "mmap munmap mprotect madvise mremap brk membarrier",
     /* threads, time and signals */

@@ -83,7 +83,7 @@ def upload_and_resume(menu: Menu, admin: Person) -> None:
     admin.run(LOSSY_NETWORK, "request")
     video = menu.file("tour.mp4", VIDEO)
     drop_files(admin, video, menu.file("lunch.png", IMAGE), menu.file(MARKUP, IMAGE), menu.file("drinks.pdf", b"%PDF-1.7"))
-    admin.wait_text(".upload", "drinks.pdf Not added. Unsupported format (PDF)")
+    admin.wait_text(".upload", "drinks.pdf Not added. The PDF is incomplete or damaged")
     admin.wait_text(".upload", "tour.mp4 74 % Paused")
     admin.wait("thumbnails", lambda: len(admin.texts(".file-picture img")) == 2)
     for fact in ("2 files in a loop of 20 s", "B free of"):

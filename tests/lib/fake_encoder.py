@@ -54,7 +54,7 @@ def probe_file(head: bytes) -> None:
     elif head.startswith(b"crash"):
         signal.raise_signal(signal.SIGKILL)
     elif head.startswith(b"%PDF-"):
-        refuse("file-unreadable", "unsupported format (PDF); export its pages as PNG")
+        refuse("file-unreadable", "the PDF is incomplete or damaged; export or copy it again")
     else:
         refuse("file-unreadable", "the file is incomplete, damaged or in an unsupported format; export it again as MP4, JPEG or PNG")
 

@@ -95,7 +95,7 @@ def replace_menu(lab: Lab, owner: Person, tv: Desktop) -> None:
     changes, menu = len(tv.eye.changes), lab.dir / "menu.png"
     menu.write_bytes(b"%PDF-1.7\n")
     choose_files(owner, menu)
-    owner.wait_text(".upload", "menu.png Not added. Unsupported format (PDF)")
+    owner.wait_text(".upload", "menu.png Not added. The PDF is incomplete or damaged")
     equal((sample(tv), len(tv.eye.changes)), (PORTRAIT, changes), "the TV after an unplayable file")
     take_shot(owner, "box-menu")
     menu.unlink()

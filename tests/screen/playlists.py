@@ -61,7 +61,7 @@ def test_a_list_with_nothing_to_play_names_the_cause(lab: Lab) -> None:
         for rows, *words in (
                 ([], "folder-empty", "the playlist is empty"),
                 ([{"file": "red", "until": 1}], "folder-empty", "have expired"),
-                ([{"file": "red", "until": 1}, {"file": "0001", "name": "Menu.pdf"}], "folder-empty", "Menu.pdf: unsupported format (PDF)"),
+                ([{"file": "red", "until": 1}, {"file": "0001", "name": "Menu.pdf"}], "folder-empty", "Menu.pdf: the PDF is incomplete"),
                 (["red", "../media/red"], "file-unreadable", 'entry 2: "file"'),
                 (["red", "red"], "listed twice"),
                 ([{"file": "red", "seconds": "8"}], 'entry 1: "seconds"'),

@@ -56,8 +56,8 @@ def test_a_file_gives_its_facts_or_a_cause(lab: Lab) -> None:
             (b"", "the file is incomplete; export or download it again"),
             (film[:-100], "the file is incomplete; export or download it again"),
             (menu[:len(menu) // 2], "the file is incomplete"),
-            (b"%PDF-1.7\n", "unsupported format (PDF); export its pages as PNG"),
-            (b"\0\0\0\x18ftypheic" + bytes(12), "unsupported format (HEIC/HEIF); convert it to JPEG"),
+            (b"%PDF-1.7\n", "the PDF is incomplete or damaged; export or copy it again"),
+            (b"\0\0\0\x18ftypheic" + bytes(12), "the HEIC or AVIF image is incomplete"),
             (f"ffconcat version 1.0\nfile {lab.dir}/film.mp4\n".encode(), "unsupported format (text or playlist)")):
         found = prober.file(data)
         case.true(found.startswith(f"file-unreadable: {cause}"), f"{found}, wanted {cause}")

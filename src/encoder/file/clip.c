@@ -5,8 +5,10 @@
 #include <unistd.h>
 
 #include "encoder/convert.h"
+#include "encoder/file/cmyk.h"
 #include "encoder/file/file_error.h"
 #include "encoder/file/image.h"
+#include "encoder/file/page.h"
 #include "encoder/file/reader.h"
 #include "encoder/file/signature.h"
 #include "encoder/frame_rate.h"
@@ -26,6 +28,7 @@ struct yk_clip {
     int fd;
     int seconds;
     int pixels_max; /* 0: as the settings say */
+    int page, pages; /* of a PDF; otherwise 0 */
     const struct yk_encoder_settings *settings;
     struct track video, audio;
     struct yk_clip_subtitles subtitles;
@@ -171,11 +174,30 @@ static int convert(struct yk_clip *clip)
     width = clip->format.width;
     height = clip->format.height;
     clip->is_converted = true;
+    if (clip->is_still) {
+        yk_cmyk_correct(clip->due, clip->fd, FFMAX(width, height));
+    }
     return clip->is_still ? yk_image_convert(clip->due, width, height)
                           : yk_convert(&clip->converter, clip->due, width, height, AVCOL_SPC_BT709);
 }
 
-static int load(struct yk_clip *clip)
+static int load_page(struct yk_clip *clip, enum yk_file_kind kind, bool may_defer)
+{
+    struct yk_render_request request = {kind, clip->page, .settings = *clip->settings};
+    struct yk_render_result page;
+    int result = yk_page_read(clip->fd, &request, may_defer, &page, clip->due);
+
+    if (result >= 0) {
+        (void)yk_render_format(&request, &page, &clip->format);
+        clip->content = (struct yk_content){.width = ceil(page.width), .height = ceil(page.height)};
+        clip->pages = kind == YK_FILE_PDF ? page.pages : 0;
+        clip->video.result = clip->audio.result = AVERROR_EOF;
+        clip->is_still = clip->is_converted = true;
+    }
+    return result;
+}
+
+static int load(struct yk_clip *clip, enum yk_file_kind kind, bool may_defer)
 {
     int result;
 
@@ -184,6 +206,9 @@ static int load(struct yk_clip *clip)
     clip->audio.next = av_frame_alloc();
     if (clip->due == NULL || clip->video.next == NULL || clip->audio.next == NULL) {
         return AVERROR(ENOMEM);
+    }
+    if (kind != YK_FILE_MEDIA) {
+        return kind == YK_FILE_FOREIGN ? AVERROR_INVALIDDATA : load_page(clip, kind, may_defer);
     }
     result = yk_reader_open(&clip->video.reader, clip->fd, clip->path, AVMEDIA_TYPE_VIDEO);
     if (result >= 0) {
@@ -200,15 +225,23 @@ static int load(struct yk_clip *clip)
     return convert(clip);
 }
 
-static bool may_be_unsupported(int error)
+static bool may_be_unsupported(enum yk_file_kind kind, int error)
 {
-    return error != YK_ERROR_INCOMPLETE && error != YK_ERROR_CHANGED && error != YK_ERROR_TILED &&
-           error != AVERROR(ENOMEM);
+    return (kind == YK_FILE_MEDIA || kind == YK_FILE_FOREIGN) && error != YK_ERROR_INCOMPLETE &&
+           error != YK_ERROR_CHANGED && error != AVERROR(ENOMEM);
 }
 
 struct yk_clip *yk_clip_open(int fd, const char *path, const struct yk_encoder_settings *settings,
                              struct yk_failure *failure)
 {
+    return yk_clip_open_page(fd, path, 0, false, settings, failure);
+}
+
+struct yk_clip *yk_clip_open_page(int fd, const char *path, int page, bool may_defer,
+                                  const struct yk_encoder_settings *settings,
+                                  struct yk_failure *failure)
+{
+    enum yk_file_kind kind = yk_signature_kind(fd);
     struct yk_clip *clip = calloc(1, sizeof *clip);
     int result;
 
@@ -217,17 +250,20 @@ struct yk_clip *yk_clip_open(int fd, const char *path, const struct yk_encoder_s
         yk_fail_file(failure, path, AVERROR(ENOMEM));
         return NULL;
     }
-    snprintf(clip->path, sizeof clip->path, "%s", path);
+    snprintf(clip->path, sizeof clip->path, page == 0 ? "%s" : "%s: page %d", path, page + 1);
+    clip->page = page;
     clip->fd = fd;
     clip->settings = settings;
     yk_oversize_reset();
-    result = load(clip);
+    result = load(clip, kind, may_defer);
     if (result >= 0) {
         return clip;
     }
-    if (!yk_oversize_found(failure, path) &&
-        !(may_be_unsupported(result) && yk_signature_explain(fd, path, failure))) {
-        yk_fail_file(failure, path, result);
+    if (result == YK_ERROR_DEFERRED) {
+        failure->fault = YK_FAULT_NONE;
+    } else if (!yk_oversize_found(failure, path) &&
+               !(may_be_unsupported(kind, result) && yk_signature_explain(fd, path, failure))) {
+        yk_fail_file(failure, clip->path, result);
     }
     yk_clip_close(clip);
     return NULL;
@@ -308,7 +344,13 @@ struct yk_probe_facts yk_clip_facts(const struct yk_clip *clip)
     bool is_image =
         clip->is_still ? duration <= SLIDE_MIN_US : yk_container_is(&reader->container, ANIMATIONS);
 
-    return (struct yk_probe_facts){clip->content, is_image, is_image ? 0 : FFMAX(duration, 0)};
+    return (struct yk_probe_facts){clip->content, is_image, is_image ? 0 : FFMAX(duration, 0),
+                                   clip->pages};
+}
+
+int yk_clip_next_page(const struct yk_clip *clip)
+{
+    return clip->page + 1 < clip->pages ? clip->page + 1 : 0;
 }
 
 bool yk_clip_is_still(const struct yk_clip *clip)

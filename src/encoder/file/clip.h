@@ -19,6 +19,11 @@ struct yk_clip *yk_clip_open(int fd, const char *path, const struct yk_encoder_s
 struct yk_clip *yk_clip_stand_in(int fd, const char *path,
                                  const struct yk_encoder_settings *settings,
                                  const struct yk_video_format *format);
+/* The same for any page of a PDF, which is a still image; the first is 0. With `may_defer`, a page
+ * that takes long gives NULL and YK_FAULT_NONE, and a later call has the outcome. */
+struct yk_clip *yk_clip_open_page(int fd, const char *path, int page, bool may_defer,
+                                  const struct yk_encoder_settings *settings,
+                                  struct yk_failure *failure);
 /* Accepts NULL. */
 void yk_clip_close(struct yk_clip *clip);
 /* How long an image is shown; 0: as the settings say. */
@@ -31,6 +36,8 @@ int yk_clip_fd(const struct yk_clip *clip);
 const char *yk_clip_path(const struct yk_clip *clip);
 /* Call this before playing. */
 struct yk_probe_facts yk_clip_facts(const struct yk_clip *clip);
+/* The number of the page that follows in its file; 0 after the last. */
+int yk_clip_next_page(const struct yk_clip *clip);
 /* True for a single frame without audio. */
 bool yk_clip_is_still(const struct yk_clip *clip);
 bool yk_clip_has_audio(const struct yk_clip *clip);

@@ -4,7 +4,6 @@
 #include <libavutil/intreadwrite.h>
 #include <unistd.h>
 
-#include "encoder/compat.h"
 #include "encoder/decoder.h"
 #include "encoder/file/listing.h"
 
@@ -77,21 +76,6 @@ static bool index_exceeds_file(const struct yk_container *container)
 
 /* ---- opening */
 
-/* Each tile of a HEIF or AVIF grid is a track, which would be shown as if it were the image. */
-static bool is_tiled(const AVFormatContext *input)
-{
-#if YK_FFMPEG_7
-    for (unsigned i = 0; i < input->nb_stream_groups; i++) {
-        if (input->stream_groups[i]->type == AV_STREAM_GROUP_PARAMS_TILE_GRID) {
-            return true;
-        }
-    }
-#else
-    (void)input;
-#endif
-    return false;
-}
-
 /* A recording may begin with a clear part, after which its video would simply end. */
 static bool is_scrambled_midway(const struct yk_container *container)
 {
@@ -119,6 +103,7 @@ static bool has_asf_drm(const struct yk_container *container)
 
 static int open_input(struct yk_container *container, const uint8_t *head, const char *name)
 {
+    const bool is_named_mjpeg = av_match_ext(name, "mjpg,mjpeg");
     const AVInputFormat *format = NULL;
     uint8_t *buffer = av_malloc(BUFFER_SIZE);
     AVDictionary *options = NULL;
@@ -138,14 +123,17 @@ static int open_input(struct yk_container *container, const uint8_t *head, const
     container->input->pb = container->io;
     /* Probing can mistake a photo with embedded previews for a video. */
     if (AV_RB24(head) == 0xffd8ff) {
-        format = av_find_input_format(av_match_ext(name, "mjpg,mjpeg") ? "mjpeg" : "jpeg_pipe");
-    } else if (memcmp(head, "<svg", 4) == 0) { /* FFmpeg 5 requires an XML declaration */
-        format = av_find_input_format("svg_pipe");
+        format = av_find_input_format(is_named_mjpeg ? "mjpeg" : "jpeg_pipe");
     }
     av_dict_set(&options, "protocol_whitelist", "none", 0); /* a playlist may open nothing */
     result = avformat_open_input(&container->input, av_match_ext(name, "tga") ? "image.tga" : "",
                                  format, &options);
     av_dict_free(&options);
+    /* A low score means only that there are JPEGs somewhere in the file. */
+    if (result >= 0 && yk_container_is(container, "mjpeg") && !is_named_mjpeg &&
+        container->input->probe_score < AVPROBE_SCORE_EXTENSION) {
+        return AVERROR_INVALIDDATA;
+    }
     return result;
 }
 
@@ -198,7 +186,7 @@ int yk_container_open(struct yk_container *container, int fd, const char *name)
     if (has_asf_drm(container)) {
         return YK_ERROR_ENCRYPTED;
     }
-    result = is_tiled(container->input) ? YK_ERROR_TILED : find_stream_info(container->input);
+    result = find_stream_info(container->input);
     return result >= 0 && yk_container_is(container, "mpegts") && is_scrambled_midway(container)
                ? YK_ERROR_SCRAMBLED
                : result;

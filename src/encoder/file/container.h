@@ -11,7 +11,15 @@
 #define YK_ERROR_INCOMPLETE FFERRTAG('Y', 'I', 'N', 'C')
 #define YK_ERROR_CHANGED FFERRTAG('Y', 'C', 'H', 'G')
 #define YK_ERROR_SCRAMBLED FFERRTAG('Y', 'S', 'C', 'R')
-#define YK_ERROR_TILED FFERRTAG('Y', 'T', 'I', 'L')
+#define YK_ERROR_BAD_PDF FFERRTAG('Y', 'P', 'D', 'F')
+#define YK_ERROR_BAD_HEIF FFERRTAG('Y', 'H', 'E', 'I')
+#define YK_ERROR_PASSWORD FFERRTAG('Y', 'P', 'W', 'D')
+#define YK_ERROR_PAGES FFERRTAG('Y', 'P', 'G', 'S')
+#define YK_ERROR_OVERSIZE FFERRTAG('Y', 'B', 'I', 'G')
+#define YK_ERROR_TOO_SLOW FFERRTAG('Y', 'S', 'L', 'O')
+#define YK_ERROR_CRASHED FFERRTAG('Y', 'C', 'R', 'A')
+#define YK_ERROR_NO_LIBRARY FFERRTAG('Y', 'L', 'I', 'B')
+#define YK_ERROR_DEFERRED FFERRTAG('Y', 'D', 'F', 'R')
 
 /* Must not be moved while it is open. */
 struct yk_container {

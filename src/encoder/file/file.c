@@ -9,6 +9,7 @@
 #include "encoder/file/cache.h"
 #include "encoder/file/file_error.h"
 #include "encoder/file/playlist.h"
+#include "encoder/file/renderer.h"
 #include "encoder/file/ticks.h"
 #include "encoder/load.h"
 #include "encoder/source.h"
@@ -39,7 +40,7 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
 {
     struct yk_broker broker;
 
-    if (yk_broker_start(&broker, source->path)) {
+    if (yk_renderer_start() && yk_broker_start(&broker, source->path)) {
         const char *cache = yk_cache_start(source->path, source->settings);
 
         yk_source_confine(YK_SANDBOX_ENCODER, (const char *const[]){cache, NULL});

@@ -5,6 +5,7 @@
 #include "encoder/decoder.h"
 #include "encoder/file/container.h"
 #include "encoder/file/listing.h"
+#include "encoder/file/renderer.h"
 
 #define PATH_SHOWN_MAX 100
 #define CAUSE_MAX 200
@@ -24,7 +25,7 @@ static const struct {
       .cause = "the folder has more than " AV_STRINGIFY(YK_LISTING_MAX) " files", "remove some"}},
     {AVERROR(EFBIG),
      {YK_FAULT_PICTURE_TOO_LARGE,
-      .cause = "the image file exceeds " AV_STRINGIFY(YK_IMAGE_MIB_MAX) " MiB", "scale it down"}},
+      .cause = "the file exceeds " AV_STRINGIFY(YK_IMAGE_MIB_MAX) " MiB", "scale it down"}},
     {AVERROR(ENOMEM), {YK_FAULT_FILE_UNREADABLE, .cause = "out of memory", "scale it down"}},
     {AVERROR_STREAM_NOT_FOUND,
      {YK_FAULT_NO_VIDEO, .cause = "the file contains no video",
@@ -42,9 +43,36 @@ static const struct {
       "ask its supplier for an unencrypted copy"}},
     {YK_ERROR_SCRAMBLED,
      {YK_FAULT_SCRAMBLED, .cause = "the recording is scrambled", "use an unencrypted one"}},
-    {YK_ERROR_TILED,
-     {YK_FAULT_FILE_UNREADABLE, .cause = "tiled HEIF and AVIF images are not supported",
-      "convert it to JPEG"}},
+    {YK_ERROR_BAD_PDF,
+     {YK_FAULT_FILE_UNREADABLE, .cause = "the PDF is incomplete or damaged",
+      "export or copy it again"}},
+    {YK_ERROR_BAD_HEIF,
+     {YK_FAULT_FILE_UNREADABLE,
+      .cause = "the HEIC or AVIF image is incomplete, damaged or of an unsupported type",
+      "copy it again, or convert it to JPEG"}},
+    {YK_ERROR_PASSWORD,
+     {YK_FAULT_FILE_UNREADABLE, .cause = "the PDF needs a password", "save a copy without one"}},
+    {YK_ERROR_PAGES,
+     {YK_FAULT_FILE_UNREADABLE,
+      .cause = "the PDF has more than " AV_STRINGIFY(YK_PAGES_MAX) " pages",
+      "save only the pages to show"}},
+    {YK_ERROR_OVERSIZE,
+     {YK_FAULT_PICTURE_TOO_LARGE,
+      .cause =
+          "the image exceeds the limit of " AV_STRINGIFY(YK_IMAGE_MEGAPIXELS_MAX) " megapixels",
+      "scale it down"}},
+    {YK_ERROR_TOO_SLOW,
+     {YK_FAULT_FILE_UNREADABLE,
+      .cause = "drawing it takes longer than " AV_STRINGIFY(YK_RENDER_SECONDS_MAX) " s",
+      "export it as PNG or JPEG"}},
+    {YK_ERROR_CRASHED,
+     {YK_FAULT_FILE_UNREADABLE,
+      .cause = "drawing it needs more than " AV_STRINGIFY(
+          YK_RENDER_MIB_MAX) " MiB of memory, or crashed",
+      "export it as PNG or JPEG"}},
+    {YK_ERROR_NO_LIBRARY,
+     {YK_FAULT_FILE_UNREADABLE, .cause = "the library for this format is missing",
+      "install libpoppler-glib8 and libheif1", "export it as PNG or JPEG"}},
 };
 
 void yk_fail_at(struct yk_failure *failure, enum yk_fault fault, const char *path,
@@ -84,7 +112,7 @@ void yk_fail_file(struct yk_failure *failure, const char *path, int error)
                    "copy it again, or convert it to MP4, JPEG or PNG");
         failure->box_remedy = "export it again as MP4, JPEG or PNG";
     }
-    failure->needs_restart = error == AVERROR(EPIPE); /* the broker has exited */
+    failure->needs_restart = error == AVERROR(EPIPE); /* the broker or renderer has exited */
 }
 
 /* ---- frames above the size limit */

@@ -1,12 +1,32 @@
 /* Probes a file by playing its start. */
+#include <libavutil/time.h>
 #include <unistd.h>
 
 #include "encoder/file/clip.h"
 #include "encoder/file/file_error.h"
+#include "encoder/file/renderer.h"
 #include "encoder/probe.h"
 
 #define PICTURE_AT_US 1000000 /* many videos fade in from black */
 #define DECODING_MAX_US 3000000
+#define PAGES_MAX_US 30000000 /* later pages are checked only when they play */
+
+static bool check_pages(const char *path, int count, const struct yk_encoder_settings *settings,
+                        struct yk_failure *failure)
+{
+    int64_t deadline = av_gettime_relative() + PAGES_MAX_US;
+
+    for (int page = 1; page < count && av_gettime_relative() < deadline; page++) {
+        struct yk_clip *clip =
+            yk_clip_open_page(dup(STDIN_FILENO), path, page, false, settings, failure);
+
+        if (clip == NULL) {
+            return false;
+        }
+        yk_clip_close(clip);
+    }
+    return true;
+}
 
 void yk_file_probe(const char *name)
 {
@@ -18,6 +38,7 @@ void yk_file_probe(const char *name)
     char path[16];
 
     snprintf(path, sizeof path, "file%.8s", extension != NULL ? extension : "");
+    (void)yk_renderer_start(); /* a file that needs it will fail */
     yk_source_confine(YK_SANDBOX_ENCODER, (const char *const[]){NULL});
     yk_oversize_watch();
     yk_fail_file(&failure, path, AVERROR(ENOMEM));
@@ -26,7 +47,8 @@ void yk_file_probe(const char *name)
 
         (void)yk_clip_advance(clip, FFMIN(facts.duration_us / 2, PICTURE_AT_US), DECODING_MAX_US);
         (void)yk_clip_next_video(clip, frame);
-        if (!yk_clip_failed(clip, &failure)) {
+        if (!yk_clip_failed(clip, &failure) &&
+            check_pages(path, facts.pages, &settings, &failure)) {
             yk_probe_accept(frame, facts);
         }
     }

@@ -1,11 +1,11 @@
 #include "encoder/file/image.h"
 
 #include <assert.h>
-#include <lcms2.h>
 #include <libavutil/intreadwrite.h>
 #include <string.h>
 
 #include "encoder/convert.h"
+#include "encoder/file/backdrop.h"
 
 #define EXIF_PREFIX "Exif\0"
 #define TAG_ORIENTATION 0x112
@@ -130,8 +130,7 @@ int yk_image_orient(AVFrame *frame, unsigned orientation)
 
 /* ---- colour */
 
-/* NULL unless the frame has a valid RGB profile. */
-static cmsHTRANSFORM open_transform(const AVFrame *frame)
+cmsHTRANSFORM yk_image_transform(const AVFrame *frame, uint32_t from, uint32_t to)
 {
     const AVFrameSideData *side = av_frame_get_side_data(frame, AV_FRAME_DATA_ICC_PROFILE);
     cmsHPROFILE profile =
@@ -140,7 +139,7 @@ static cmsHTRANSFORM open_transform(const AVFrame *frame)
     cmsHTRANSFORM transform = NULL;
 
     if (srgb != NULL) {
-        transform = cmsCreateTransform(profile, TYPE_RGB_8, srgb, TYPE_RGB_8, INTENT_PERCEPTUAL, 0);
+        transform = cmsCreateTransform(profile, from, srgb, to, INTENT_PERCEPTUAL, 0);
         cmsCloseProfile(srgb);
     }
     if (profile != NULL) {
@@ -149,25 +148,33 @@ static cmsHTRANSFORM open_transform(const AVFrame *frame)
     return transform;
 }
 
+void yk_image_apply(cmsHTRANSFORM transform, AVFrame *frame)
+{
+    for (ptrdiff_t y = 0; y < frame->height; y++) {
+        uint8_t *row = frame->data[0] + y * frame->linesize[0];
+
+        cmsDoTransform(transform, row, row, (cmsUInt32Number)frame->width);
+    }
+}
+
 /* Takes a converted frame, and leaves it in RGB. */
 static int apply_transform(struct yk_filter *filter, AVFrame *frame, cmsHTRANSFORM transform)
 {
     int result = yk_filter_apply(
         filter, "scale=flags=bicubic+accurate_rnd+full_chroma_int,format=rgb24", frame);
 
-    for (ptrdiff_t y = 0; result >= 0 && y < frame->height; y++) {
-        uint8_t *row = frame->data[0] + y * frame->linesize[0];
-
-        cmsDoTransform(transform, row, row, (cmsUInt32Number)frame->width);
+    if (result >= 0) {
+        yk_image_apply(transform, frame);
     }
     return result;
 }
 
 int yk_image_convert(AVFrame *frame, int width, int height)
 {
-    cmsHTRANSFORM transform = yk_is_hdr(frame) ? NULL : open_transform(frame);
+    int result = yk_backdrop_add(frame);
+    cmsHTRANSFORM transform =
+        result < 0 || yk_is_hdr(frame) ? NULL : yk_image_transform(frame, TYPE_RGB_8, TYPE_RGB_8);
     struct yk_filter filter = {.graph = NULL};
-    int result = 0;
 
     if (transform != NULL) {
         frame->color_primaries = AVCOL_PRI_BT709; /* the profile overrides these tags */

@@ -21,6 +21,7 @@ struct yk_entry {
     struct yk_file file;
     bool is_expired, is_checked;
     struct yk_failure *failure; /* owned; NULL unless it cannot be played */
+    int failed_page;            /* of a PDF; a retry starts with it */
     int64_t retry_at;           /* when to try again although it has not changed */
 };
 

@@ -21,7 +21,8 @@
 struct position {
     unsigned turn; /* counts the clips */
     struct yk_file file;
-    bool shows_still;
+    bool shows_still; /* that is the whole file */
+    int next_page;    /* of that file; 0: none */
     struct yk_failure rejection;
 };
 
@@ -108,8 +109,10 @@ static void record_check(struct yk_entry *entry, const struct yk_failure *failur
     entry->retry_at = av_gettime_relative() + retry_us;
 }
 
-static struct yk_clip *open_entry(struct yk_playlist *playlist, struct yk_entry *entry)
+/* A page that may never finish must not hold up the other files, so it is deferred. */
+static struct yk_clip *open_page(struct yk_playlist *playlist, struct yk_entry *entry, int page)
 {
+    bool is_doubtful = !entry->is_checked || entry->failure != NULL;
     char path[PATH_MAX];
     struct yk_failure failure;
     struct yk_clip *clip;
@@ -124,8 +127,13 @@ static struct yk_clip *open_entry(struct yk_playlist *playlist, struct yk_entry 
     }
     clip = yk_cache_stand_in(fd, label_or(&entry->file, path));
     if (clip == NULL) {
-        clip = yk_clip_open(fd, label_or(&entry->file, path), playlist->settings, &failure);
+        clip = yk_clip_open_page(fd, label_or(&entry->file, path), page, is_doubtful,
+                                 playlist->settings, &failure);
     }
+    if (clip == NULL && failure.fault == YK_FAULT_NONE) {
+        return NULL;
+    }
+    entry->failed_page = clip == NULL ? page : 0;
     if (clip != NULL && !yk_clip_is_still(clip) && is_being_written(&entry->file, path)) {
         yk_clip_close(clip);
         clip = NULL;
@@ -134,6 +142,14 @@ static struct yk_clip *open_entry(struct yk_playlist *playlist, struct yk_entry 
     record_check(entry, clip == NULL ? &failure : NULL, RETRY_US);
     malloc_trim(0); /* or the memory of a large photo stays with the process */
     return clip;
+}
+
+static struct yk_clip *open_entry(struct yk_playlist *playlist, struct yk_entry *entry, int page)
+{
+    if (entry->failed_page != 0) {
+        yk_clip_close(open_page(playlist, entry, entry->failed_page));
+    }
+    return entry->failed_page == 0 ? open_page(playlist, entry, page) : NULL;
 }
 
 /* ---- the next clip */
@@ -175,7 +191,7 @@ static void prepare_next(struct yk_playlist *playlist, const struct position *po
     if (place < listing->count || !listing->has_playlist) {
         playlist->place = place;
     }
-    first = FFMIN(playlist->place, listing->count) + (current != NULL);
+    first = FFMIN(playlist->place, listing->count) + (current != NULL && position->next_page == 0);
     for (size_t i = 0; i < listing->count; i++) {
         struct yk_entry *entry = &listing->entries[(first + i) % listing->count];
         struct yk_clip *clip;
@@ -190,7 +206,7 @@ static void prepare_next(struct yk_playlist *playlist, const struct position *po
         if (!needs_opening(playlist, position, &entry->file)) {
             return;
         }
-        clip = open_entry(playlist, entry);
+        clip = open_entry(playlist, entry, entry == current ? position->next_page : 0);
         if (clip != NULL) {
             offer(playlist, position, clip, &entry->file);
             return;
@@ -205,7 +221,7 @@ static void check_new_files(struct yk_playlist *playlist)
 
     for (size_t i = 0; i < playlist->listing.count && av_gettime_relative() < deadline; i++) {
         if (!playlist->listing.entries[i].is_checked && !playlist->listing.entries[i].is_expired) {
-            yk_clip_close(open_entry(playlist, &playlist->listing.entries[i]));
+            yk_clip_close(open_entry(playlist, &playlist->listing.entries[i], 0));
         }
     }
 }
@@ -361,7 +377,9 @@ struct yk_clip *yk_playlist_next(struct yk_playlist *playlist)
         playlist->next = NULL;
         playlist->position = (struct position){.turn = playlist->position.turn + 1,
                                                .file = playlist->next_file,
-                                               .shows_still = yk_clip_is_still(clip)};
+                                               .shows_still = yk_clip_is_still(clip) &&
+                                                              yk_clip_facts(clip).pages <= 1,
+                                               .next_page = yk_clip_next_page(clip)};
         playlist->state.is_outdated = false;
         playlist->state.seconds = playlist->next_file.seconds;
         sem_post(&playlist->wakeup);

@@ -16,23 +16,40 @@
     {                                             \
         "unsupported format (" format ")", remedy \
     }
-#define HEIF UNSUPPORTED("HEIC/HEIF", "convert it to JPEG")
+#define ARCHIVE UNSUPPORTED("archive", "unpack it")
+#define DOCUMENT(name) UNSUPPORTED(name, "save it as PDF or MP4")
 
 struct format {
     const char *cause, *remedy;
 };
 
-static const struct {
+static const struct signature {
+    size_t offset;
     const char *start; /* "?" matches any byte */
-    struct format format;
+    enum yk_file_kind kind;
+    struct format format; /* of a foreign file */
 } signatures[] = {
-    {"????ftyphe", HEIF},
-    {"????ftypmif1", HEIF},
-    {"????ftypmsf1", HEIF},
-    {"????ftypavi", {"FFmpeg cannot decode this AVIF image", "convert it to JPEG"}},
-    {"%PDF-", UNSUPPORTED("PDF", "export its pages as PNG")},
-    {"PK\3\4", UNSUPPORTED("ZIP archive or office document", "unpack it, or export it as PNG")},
-    {"\xd0\xcf\x11\xe0", UNSUPPORTED("office document", "export it as PNG or MP4")},
+    {0, "%PDF-", .kind = YK_FILE_PDF},
+    {4, "ftypavis", .kind = YK_FILE_MEDIA}, /* HEIF sequences play as video */
+    {4, "ftypmsf1", .kind = YK_FILE_MEDIA},
+    {4, "ftyphev", .kind = YK_FILE_MEDIA},
+    {4, "ftyphei", .kind = YK_FILE_HEIF},
+    {4, "ftypmif", .kind = YK_FILE_HEIF},
+    {4, "ftypavif", .kind = YK_FILE_HEIF},
+    {0, "PK\3\4", YK_FILE_FOREIGN,
+     UNSUPPORTED("ZIP archive or office document", "unpack it, or save it as PDF or MP4")},
+    {0, "\xd0\xcf\x11\xe0", YK_FILE_FOREIGN, DOCUMENT("office document")},
+    {0, "{\\rtf", YK_FILE_FOREIGN, DOCUMENT("office document")},
+    {0, "%!PS", YK_FILE_FOREIGN, DOCUMENT("PostScript")},
+    {0, "\xc5\xd0\xd3\xc6", YK_FILE_FOREIGN, DOCUMENT("PostScript")},
+    {0, "Rar!\x1a", YK_FILE_FOREIGN, ARCHIVE},
+    {0, "7z\xbc\xaf", YK_FILE_FOREIGN, ARCHIVE},
+    {0, "\x1f\x8b\x08", YK_FILE_FOREIGN, ARCHIVE},
+    {0,
+     "\xfd"
+     "7zXZ",
+     YK_FILE_FOREIGN, ARCHIVE},
+    {257, "ustar", YK_FILE_FOREIGN, ARCHIVE},
 };
 
 static bool starts_with(const uint8_t *head, size_t size, const char *pattern)
@@ -43,6 +60,18 @@ static bool starts_with(const uint8_t *head, size_t size, const char *pattern)
         }
     }
     return true;
+}
+
+static const struct signature *find_signature(const uint8_t *head, size_t size)
+{
+    for (size_t i = 0; i < FF_ARRAY_ELEMS(signatures); i++) {
+        size_t offset = signatures[i].offset;
+
+        if (size > offset && starts_with(head + offset, size - offset, signatures[i].start)) {
+            return &signatures[i];
+        }
+    }
+    return NULL;
 }
 
 static bool is_animated_webp(const uint8_t *head, size_t size)
@@ -78,10 +107,10 @@ static bool is_scrambled(const uint8_t *head, size_t size, size_t packet_size)
 
 static struct format unsupported_format(const uint8_t *head, size_t size, const char *path)
 {
-    for (size_t i = 0; i < FF_ARRAY_ELEMS(signatures); i++) {
-        if (starts_with(head, size, signatures[i].start)) {
-            return signatures[i].format;
-        }
+    const struct signature *signature = find_signature(head, size);
+
+    if (signature != NULL) {
+        return signature->format;
     }
     if (is_animated_webp(head, size)) {
         return (struct format)UNSUPPORTED("animated WebP", "convert it to MP4 or GIF");
@@ -89,9 +118,42 @@ static struct format unsupported_format(const uint8_t *head, size_t size, const 
     if (av_match_ext(path, "arw,cr2,cr3,dng,nef,orf,pef,raf,rw2")) { /* most look like TIFF */
         return (struct format)UNSUPPORTED("camera raw", "convert it to JPEG");
     }
-    return is_text(head, size) && !av_match_ext(path, "svg")
+    return is_text(head, size)
                ? (struct format)UNSUPPORTED("text or playlist", "use a video or an image")
                : (struct format){0};
+}
+
+/* `text` is terminated. A web page may contain SVG too. */
+static bool is_svg(const char *text)
+{
+    const char *root = strstr(text, "<svg"), *page = strcasestr(text, "<html");
+
+    return root != NULL && (page == NULL || page > root) &&
+           text[strspn(text, "\xef\xbb\xbf \t\r\n")] == '<';
+}
+
+/* Mail programs and servers leave their headers before a PDF, but a video may carry one too. */
+static bool is_pdf_after_junk(uint8_t *head, size_t size)
+{
+    int score = AVPROBE_SCORE_EXTENSION - 1;
+
+    return memmem(head, size, "%PDF-", 5) != NULL &&
+           av_probe_input_format2(&(AVProbeData){"", head, (int)size, NULL}, 1, &score) == NULL;
+}
+
+enum yk_file_kind yk_signature_kind(int fd)
+{
+    uint8_t head[HEAD_SIZE + AVPROBE_PADDING_SIZE] = {0};
+    ssize_t count = pread(fd, head, HEAD_SIZE, 0);
+    size_t size = (size_t)FFMAX(count, 0);
+    const struct signature *signature = find_signature(head, size);
+
+    if (signature != NULL) {
+        return signature->kind;
+    }
+    return is_svg((const char *)head)      ? YK_FILE_SVG
+           : is_pdf_after_junk(head, size) ? YK_FILE_PDF
+                                           : YK_FILE_MEDIA;
 }
 
 bool yk_signature_explain(int fd, const char *path, struct yk_failure *failure)

@@ -231,6 +231,18 @@ START_TEST(small_print_alone_is_one_line_at_the_viewers_top_edge)
 }
 END_TEST
 
+START_TEST(every_line_has_the_direction_of_the_text)
+{
+#define LRM "\u200e"
+#define RLM "\u200f"
+#define HEBREW "\u05e9\u05dc\u05d5\u05dd"
+    ck_assert_str_eq(lines_of(HEBREW "\nHappy hour\n20!", WIDE, false),
+                     RLM HEBREW "\\N" RLM "Happy hour\\N" RLM "20!");
+    ck_assert_str_eq(lines_of("TV " HEBREW, WIDE, false), RLM "TV " HEBREW);
+    ck_assert_str_eq(lines_of("Welcome\n" HEBREW, WIDE, false), LRM "Welcome\\N" LRM HEBREW);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_short_text_has_letters_of_a_twelfth_of_the_height,
@@ -244,6 +256,7 @@ int main(void)
                                   the_widest_and_longest_name_is_readable,
                                   chinese_may_be_broken_anywhere,
                                   a_text_contains_no_commands,
+                                  every_line_has_the_direction_of_the_text,
                                   the_longest_texts_fit_into_the_buffer,
                                   a_notice_has_a_large_code_and_no_tags_of_its_own,
                                   the_longest_notices_fit_into_the_buffer,
