@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <utf8proc.h>
 
 #include "base/utf8.h"
 
@@ -15,6 +16,9 @@
 #define SMALLEST 8
 #define NARROWEST 200       /* percent of the letters' size */
 #define MONOSPACED_WIDTH 53 /* the same */
+
+#define LEFT_TO_RIGHT_MARK "\xe2\x80\x8e"
+#define RIGHT_TO_LEFT_MARK "\xe2\x80\x8f"
 
 #define PLAIN "\\bord0\\shad0\\4a&HFF&"
 #define BAND_COLOUR "\\1c&H80400A&" /* blue, green, red */
@@ -39,7 +43,8 @@ struct page {
     unsigned width; /* of a line, in percent of the letters' size, like all widths here */
     unsigned filled;
     unsigned lines;
-    bool may_split; /* words */
+    const char *direction; /* a mark for the start of each line, or "" */
+    bool may_split;        /* words */
     bool is_monospaced;
 };
 
@@ -59,14 +64,32 @@ static bool read_letter(struct letter *letter, const char *text)
     return text[0] != '\0';
 }
 
+/* libass gives each line the direction of its first letter. A text runs from right to left if its
+ * first letter does, or most of them. */
+static const char *direction_of(const char *text)
+{
+    unsigned leftward = 0, rightward = 0;
+
+    for (struct letter letter; read_letter(&letter, text); text += letter.size) {
+        int class = utf8proc_get_property((int32_t)letter.point)->bidi_class;
+
+        leftward += class == UTF8PROC_BIDI_CLASS_R || class == UTF8PROC_BIDI_CLASS_AL;
+        rightward += class == UTF8PROC_BIDI_CLASS_L;
+        if (leftward > 0 && rightward == 0) {
+            break;
+        }
+    }
+    return leftward == 0 ? "" : leftward > rightward ? RIGHT_TO_LEFT_MARK : LEFT_TO_RIGHT_MARK;
+}
+
 /* At least as wide as in the usual fonts: the player cannot ask them. */
 static unsigned width_of(const struct page *page, uint32_t point)
 {
     if (page->is_monospaced && point < 0x300) {
         return MONOSPACED_WIDTH;
     }
-    if (point >= 0x300 && point < 0x370) {
-        return 0; /* an accent above the letter before it */
+    if (utf8proc_category((int32_t)point) == UTF8PROC_CATEGORY_MN) {
+        return 0; /* an accent or vowel sign on the letter before it */
     }
     if (point >= 0x80) {
         return point >= 0x1100 ? 100 : point >= 0x590 && point < 0x900 ? 60 : 85; /* Arabic: 60 */
@@ -94,6 +117,7 @@ static void add(struct page *page, const char *text, size_t size)
 static void begin_line(struct page *page)
 {
     add(page, "\\N", 2);
+    add(page, page->direction, strlen(page->direction));
     page->filled = 0;
     page->lines++;
 }
@@ -183,9 +207,14 @@ static int write_style(char *out, unsigned size, const struct area *area)
 static unsigned letter(char *out, const char *text, const struct area *area, unsigned size,
                        unsigned width, bool may_split)
 {
-    struct page page = {.out = out, .width = width, .lines = 1, .may_split = may_split};
+    struct page page = {.out = out,
+                        .width = width,
+                        .lines = 1,
+                        .direction = direction_of(text),
+                        .may_split = may_split};
 
     page.used = (size_t)write_style(out, size, area);
+    add(&page, page.direction, strlen(page.direction));
     return fill(&page, text) ? page.lines : 0;
 }
 
@@ -358,7 +387,7 @@ static unsigned add_notice_line(struct page *page, const char *line, double widt
 /* Returns the height of the notice in letters of this size. */
 static unsigned write_notice(char *out, const char *text, const struct area *area, unsigned size)
 {
-    struct page page = {.out = out, .may_split = true};
+    struct page page = {.out = out, .direction = "", .may_split = true};
     char line[YK_SCREEN_NOTICE_MAX + 1];
     unsigned height = 0;
 

@@ -6,8 +6,8 @@
 
 #include "media/protocol.h"
 
-/* Each character may need an escape sequence or a line break in front of it. */
-#define YK_LETTERING_MAX (6 * YK_SCREEN_TEXT_MAX + 512)
+/* Each character may need an escape sequence or a line break and a direction mark. */
+#define YK_LETTERING_MAX (9 * YK_SCREEN_TEXT_MAX + 512)
 #define YK_NOTICE_LINES_MAX 24 /* further lines are not shown */
 /* Each line of a notice also sets its font. */
 #define YK_LETTERING_NOTICE_MAX (6 * YK_SCREEN_NOTICE_MAX + 64 * YK_NOTICE_LINES_MAX + 512)

@@ -11,6 +11,7 @@
 
 #include "base/clock.h"
 #include "screen/loader.h"
+#include "screen/nudge.h"
 #include "screen/question.h"
 #include "screen/reader.h"
 #include "screen/window.h"
@@ -18,6 +19,7 @@
 #define SOFTWARE "software"
 #define COPY_FRAMES 2                  /* that mpv holds back with each copying decoder */
 #define ANSWER_TIMEOUT (5 * YK_SECOND) /* opening a sound card may take a second */
+#define NUDGE_AFTER (50 * YK_MS)       /* without an answer */
 #define DELAY_SEEN_MAX 3.0             /* seconds */
 #define DELAY_SMOOTHING 8              /* values */
 
@@ -439,6 +441,11 @@ void yk_picture_turn(struct yk_picture *picture, yk_time now)
     }
     if (is_current(picture) && picture->is_seen) {
         yk_view_update(&picture->view);
+    }
+    if (picture->asked_at != 0 && now > picture->asked_at + NUDGE_AFTER &&
+        now > picture->nudged_at + NUDGE_AFTER) {
+        picture->nudged_at = now;
+        yk_nudge_output();
     }
 }
 

@@ -40,6 +40,7 @@ struct yk_picture {
     bool plays;        /* the last loaded entry is playing */
     bool is_seen;      /* its first picture is shown */
     yk_time loaded_at, seen_at, moved_at;
+    yk_time nudged_at;
     yk_time asked_at; /* time of the unanswered questions; 0: all are answered */
     struct yk_progress progress;
     struct yk_picture_reports reports;

@@ -38,10 +38,11 @@ static const char *const our_options[] = {
     "fs=yes",
     "cursor-autohide=always",
     "stop-screensaver=always",
-    "osd-back-color=#d0101820",        /* texts can be read over any picture */
+    "osd-font=DejaVu Sans",     /* lettering.c knows its widths; Noto would become the default */
+    "osd-back-color=#d0101820", /* texts can be read over any picture */
     "osd-border-style=background-box", /* since mpv 0.39 the colour alone draws no box */
     /* CEA-608: 32 columns on a box, sized by the picture. Only mpv 0.40 has the last option. */
-    "sub-font=monospace",
+    "sub-font=DejaVu Sans Mono",
     ("sub-font-size=" TEXT_OF(YK_CAPTION_FONT_SIZE)),
     "sub-back-color=#e0000000",
     "sub-border-style=background-box",
