@@ -14,16 +14,16 @@ struct yk_clip;
 /* Takes over `fd`, and decodes and converts the first frame. NULL and `failure` on an error. */
 struct yk_clip *yk_clip_open(int fd, const char *path, const struct yk_encoder_settings *settings,
                              struct yk_failure *failure);
-/* Takes over `fd`, and reads nothing: a video that has ended, in place of one that plays from its
- * prepared copy. It has no facts. NULL when out of memory. */
-struct yk_clip *yk_clip_stand_in(int fd, const char *path,
-                                 const struct yk_encoder_settings *settings,
-                                 const struct yk_video_format *format);
 /* The same for any page of a PDF, which is a still image; the first is 0. With `may_defer`, a page
  * that takes long gives NULL and YK_FAULT_NONE, and a later call has the outcome. */
 struct yk_clip *yk_clip_open_page(int fd, const char *path, int page, bool may_defer,
                                   const struct yk_encoder_settings *settings,
                                   struct yk_failure *failure);
+/* Takes over `fd`, and reads nothing: a video that has ended, in place of one that plays from its
+ * prepared copy. It has no facts. NULL when out of memory. */
+struct yk_clip *yk_clip_stand_in(int fd, const char *path,
+                                 const struct yk_encoder_settings *settings,
+                                 const struct yk_video_format *format);
 /* Accepts NULL. */
 void yk_clip_close(struct yk_clip *clip);
 /* How long an image is shown; 0: as the settings say. */

@@ -40,9 +40,10 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
 {
     struct yk_broker broker;
 
-    if (yk_renderer_start() && yk_broker_start(&broker, source->path)) {
+    if (yk_broker_start(&broker, source->path)) {
         const char *cache = yk_cache_start(source->path, source->settings);
 
+        yk_renderer_start();
         yk_source_confine(YK_SANDBOX_ENCODER, (const char *const[]){cache, NULL});
         yk_oversize_watch();
         source->state = yk_playlist_start(&broker, source->settings);

@@ -38,7 +38,7 @@ void yk_file_probe(const char *name)
     char path[16];
 
     snprintf(path, sizeof path, "file%.8s", extension != NULL ? extension : "");
-    (void)yk_renderer_start(); /* a file that needs it will fail */
+    yk_renderer_start();
     yk_source_confine(YK_SANDBOX_ENCODER, (const char *const[]){NULL});
     yk_oversize_watch();
     yk_fail_file(&failure, path, AVERROR(ENOMEM));

@@ -132,16 +132,14 @@ static _Noreturn void serve(void)
     _exit(EXIT_SUCCESS);
 }
 
-bool yk_renderer_start(void)
+void yk_renderer_start(void)
 {
     int ends[2];
-    pid_t child;
 
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
-        return false;
+        return;
     }
-    child = fork();
-    if (child == 0) {
+    if (fork() == 0) {
         dup2(ends[1], STDIN_FILENO);
         closefrom(STDOUT_FILENO);
         dup2(open("/dev/null", O_RDWR), STDERR_FILENO); /* the libraries log every flaw of a file */
@@ -149,7 +147,6 @@ bool yk_renderer_start(void)
     }
     close(ends[1]);
     spawner = ends[0];
-    return child > 0;
 }
 
 int yk_renderer_connect(void)

@@ -11,7 +11,7 @@
 #define YK_RENDER_SECONDS_MAX 10
 #define YK_RENDER_MIB_MAX 512
 
-/* Call this before entering the sandbox and starting threads. False and errno on error. */
-bool yk_renderer_start(void);
+/* Call this before entering the sandbox and starting threads. If it fails, so does each page. */
+void yk_renderer_start(void);
 /* The socket for one page, or an error. */
 int yk_renderer_connect(void);
