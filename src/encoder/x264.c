@@ -6,6 +6,7 @@
 #include "encoder/cadence.h"
 
 #define STORED_KEYFRAME_PERIOD_S 0.79 /* a switch waits for the next one */
+#define STORED_BUFFER_BITS 3200000    /* take 45 ms to send, which a screen's hold covers */
 #define FAST_FRAME_RATE 30
 #define RATE_TERM_MAX 100000 /* of the frame rate as a fraction */
 
@@ -14,11 +15,21 @@ static const char *parameters_for(const struct yk_video_format *video, enum yk_x
 {
     if (use == YK_X264_STORAGE) {
         /* Looking ahead wins back the bits that the additional keyframes take. */
-        return "threads=1:sliced-threads=0:mbtree=1:rc-lookahead=20";
+        return "threads=1:sliced-threads=0:mbtree=1:rc-lookahead=24";
     }
     /* This saves a quarter of the time, and changes the SSIM by less than 0.001. */
     return use == YK_X264_INTERACTIVE && video->frame_rate > FAST_FRAME_RATE ? "subme=1:weightp=0"
                                                                              : NULL;
+}
+
+/* A small buffer keeps keyframes from becoming bursts that a switch would drop. But stored ones
+ * come too often for a detailed still scene to be sharpened between them. */
+static int buffer_bits(const struct yk_video_format *video, enum yk_x264_use use)
+{
+    int quarter_second = video->kbits_per_s * 1000 / 4;
+
+    return use == YK_X264_STORAGE ? av_clip(STORED_BUFFER_BITS, quarter_second, 3 * quarter_second)
+                                  : quarter_second;
 }
 
 int yk_x264_open(AVCodecContext **encoder, const struct yk_video_format *video,
@@ -48,9 +59,8 @@ int yk_x264_open(AVCodecContext **encoder, const struct yk_video_format *video,
                             : (int)lround(YK_KEYFRAME_PERIOD_S * video->frame_rate);
     context->max_b_frames = 0;
     context->qmin = YK_QUANTIZER_MIN;
-    /* A small buffer keeps keyframes from becoming bursts that a switch would drop. */
     context->bit_rate = context->rc_max_rate = video->kbits_per_s * INT64_C(1000);
-    context->rc_buffer_size = video->kbits_per_s * 1000 / 4;
+    context->rc_buffer_size = buffer_bits(video, use);
     result = av_set_options_string(
         context, "preset=veryfast:tune=zerolatency:forced-idr=1:sc_threshold=0", "=", ":");
     if (result >= 0 && parameters != NULL) {

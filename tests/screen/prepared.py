@@ -213,7 +213,7 @@ def test_preparing_has_low_priority_and_a_power_cut_leaves_no_copy(lab):
         source.wait("a part of the copy", lambda: (cache / "part").exists() and (cache / "part").stat().st_size > 0)
         children = descendants(source.process.pid)
         pid = children["yoke-prepare"]
-        case.equal((os.sched_getscheduler(pid), os.getpriority(os.PRIO_PROCESS, pid)), (os.SCHED_IDLE, 19), "its priority")
+        case.equal((os.sched_getscheduler(pid), os.getpriority(os.PRIO_PROCESS, pid)), (os.SCHED_BATCH, min(os.getpriority(os.PRIO_PROCESS, 0) + 10, 19)), "its priority")
         case.true("Seccomp:\t2" in pathlib.Path(f"/proc/{pid}/status").read_text(), "it has a filter of calls")
         case.equal({os.readlink(fd) for fd in pathlib.Path(f"/proc/{pid}/fd").iterdir()}, {str(path), str(cache / "part"), "/dev/null"}, "its files")
         os.kill(children["yoke-cache"], signal.SIGKILL)

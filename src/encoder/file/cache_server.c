@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <libavutil/cpu.h>
 #include <libavutil/time.h>
-#include <linux/ioprio.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -12,7 +11,6 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/statvfs.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -24,6 +22,7 @@
 #define POLL_MS 500
 #define PRUNE_US 10000000
 #define RESERVE_MAX (INT64_C(1) << 30) /* bytes that stay free, or a quarter of a small disk */
+#define NICENESS 10 /* with less weight, a host that live encoding saturates would never finish */
 #define REFUSALS_MAX 256
 #define PART "part" /* the copy that is being written */
 
@@ -207,9 +206,8 @@ static _Noreturn void be_child(const struct server *server, int original)
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     signal(SIGXFSZ, SIG_IGN);
     (void)setrlimit(RLIMIT_FSIZE, &size);
-    (void)setpriority(PRIO_PROCESS, 0, PRIO_MAX);
-    (void)sched_setscheduler(0, SCHED_IDLE, &(struct sched_param){0});
-    (void)syscall(SYS_ioprio_set, IOPRIO_WHO_PROCESS, 0, IOPRIO_PRIO_VALUE(IOPRIO_CLASS_IDLE, 0));
+    (void)!nice(NICENESS);
+    (void)sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){0});
     av_cpu_force_count(1); /* priorities do not count between control groups */
     dup2(original, input);
     dup2(server->part, output);
