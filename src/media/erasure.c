@@ -56,25 +56,59 @@ static void add_multiple(uint8_t *sum, const uint8_t *term, uint8_t factor, size
     }
 }
 
+/* Sixteen elements, which the compiler handles with one instruction where it can. */
+typedef uint8_t vector __attribute__((vector_size(16), aligned(1), may_alias));
+
+/* Adds `term` to `sum`, which is doubled first if `doubles`. */
+static inline void add(uint8_t *sum, bool doubles, const uint8_t *term, size_t size)
+{
+    size_t at = 0;
+
+    for (; at + sizeof(vector) <= size; at += sizeof(vector)) {
+        vector a = *(vector *)(sum + at);
+
+        if (doubles) {
+            a = (a + a) ^ ((vector)(a > 127) & (POLYNOMIAL & 0xff));
+        }
+        *(vector *)(sum + at) = a ^ *(const vector *)(term + at);
+    }
+    for (; at < size; at++) {
+        sum[at] = (doubles ? doubled(sum[at]) : sum[at]) ^ term[at];
+    }
+}
+
 /* ---- the code */
 
 /* The weight of a media symbol in a repair symbol. Both are indexes into `struct yk_symbols`. */
 static uint8_t coefficient(size_t repair, size_t media)
 {
-    return invert((uint8_t)(repair ^ media));
+    static _Thread_local uint8_t inverses[256];
+    uint8_t a = (uint8_t)(repair ^ media);
+
+    if (inverses[a] == 0) {
+        inverses[a] = invert(a);
+    }
+    return inverses[a];
 }
 
+/* Sums the symbols for each bit of their weights, and combines the sums by Horner's rule. */
 void yk_erasure_encode(const struct yk_block *block, struct yk_symbols *symbols)
 {
     size_t width = block->media_count, size = YK_SYMBOL_SIZE(block->packets);
 
     assert(width <= YK_BLOCK_MEDIA_MAX && block->repair_count <= YK_BLOCK_REPAIRS_MAX);
     for (size_t repair = width; repair < width + block->repair_count; repair++) {
-        memset(symbols->bytes[repair], 0, size);
+        uint8_t by_bit[8][YK_SYMBOL_MAX] = {0};
+
         for (size_t media = 0; media < width; media++) {
-            add_multiple(symbols->bytes[repair], symbols->bytes[media], coefficient(repair, media),
-                         size);
+            for (unsigned bits = coefficient(repair, media); bits != 0; bits &= bits - 1) {
+                add(by_bit[__builtin_ctz(bits)], false, symbols->bytes[media], size);
+            }
         }
+        for (int bit = 6; bit >= 0; bit--) {
+            add(by_bit[7], true, by_bit[bit], size);
+        }
+        memcpy(symbols->bytes[repair], by_bit[7], size);
     }
 }
 
