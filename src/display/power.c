@@ -343,6 +343,22 @@ void yk_power_notice(struct yk_power_machine *machine, yk_time now)
 
 /* ---- results */
 
+/* A display that has accepted "on" may be deaf while it starts. Repeating the command to one that
+ * reports nothing does not extend that time, and a failed command ends it. */
+static void excuse(struct yk_power_machine *machine, enum yk_display_request request,
+                   const struct yk_display_result *result, yk_time now)
+{
+    struct yk_power_attempt *attempt = &machine->attempt;
+
+    if (request == YK_REQUEST_ON && !result->is_accepted && result->fault != YK_FAULT_NONE) {
+        attempt->excused_until = 0;
+    } else if (request == YK_REQUEST_ON && result->is_accepted &&
+               (attempt->accepted == 0 || machine->reading != YK_READING_UNKNOWN)) {
+        attempt->excused_until = now + YK_POWER_GRACE;
+    }
+    machine->is_excused = result->fault != YK_FAULT_NONE && now < attempt->excused_until;
+}
+
 static void record(struct yk_power_machine *machine, const struct yk_display_result *result)
 {
     bool is_refusal = result->fault == YK_FAULT_DISPLAY_NOT_SWITCHED;
@@ -351,9 +367,13 @@ static void record(struct yk_power_machine *machine, const struct yk_display_res
         (result->fault == YK_FAULT_NONE || result->fault == YK_FAULT_DISPLAY_UNREACHABLE);
 
     machine->silences = is_silent ? machine->silences + 1 : 0;
-    machine->attempt.is_overdue |= is_refusal;
+    machine->attempt.is_overdue |= is_refusal && !machine->is_excused;
     machine->error = is_refusal ? YK_FAULT_NONE : result->fault;
     machine->errors = machine->error != YK_FAULT_NONE ? machine->errors + 1 : 0;
+    if (machine->is_excused && machine->attempt.phase != YK_POWER_SWITCHING &&
+        result->reading == YK_READING_UNKNOWN) {
+        return; /* it has been read as on */
+    }
     if (machine->attempt.phase != YK_POWER_WATCHING ||
         machine->error != YK_FAULT_DISPLAY_UNREACHABLE || is_unreachable(machine)) {
         machine->reading = result->reading;
@@ -440,8 +460,10 @@ static void after_switching(struct yk_power_machine *machine, yk_time now)
         end_attempt(machine, false, now);
     } else {
         bool only_retries = !attempt->is_last_accepted && machine->reading == YK_READING_UNKNOWN;
+        bool is_starting = machine->reading == YK_READING_UNKNOWN && now < attempt->excused_until;
 
-        attempt->is_overdue |= now >= attempt->started_at + YK_POWER_GRACE && !attempt->has_reacted;
+        attempt->is_overdue |=
+            now >= attempt->started_at + YK_POWER_GRACE && !attempt->has_reacted && !is_starting;
         machine->next_at = now + (only_retries ? backoff(attempt) : YK_POWER_CHECK);
     }
     if (attempt->phase != YK_POWER_WATCHING && (attempt->accepted > 0 || attempt->has_reacted)) {
@@ -477,6 +499,7 @@ void yk_power_done(struct yk_power_machine *machine, const struct yk_display_res
     if (machine->is_stale) {
         return;
     }
+    excuse(machine, request, result, now);
     record(machine, result);
     if (request == YK_REQUEST_ON || request == YK_REQUEST_OFF) {
         machine->attempt.is_last_accepted = result->is_accepted;
@@ -508,10 +531,11 @@ enum yk_fault yk_power_fault(const struct yk_power_machine *machine)
     bool is_starting =
         attempt->phase == YK_POWER_SWITCHING && attempt->accepted > 0 && !attempt->is_overdue;
 
-    if (is_unreachable(machine) && !is_asleep(machine) && !is_starting) {
+    if (is_unreachable(machine) && !is_asleep(machine) && !is_starting && !machine->is_excused) {
         return YK_FAULT_DISPLAY_UNREACHABLE;
     }
-    if (machine->error != YK_FAULT_NONE && machine->error != YK_FAULT_DISPLAY_UNREACHABLE) {
+    if (machine->error != YK_FAULT_NONE && machine->error != YK_FAULT_DISPLAY_UNREACHABLE &&
+        !machine->is_excused) {
         return machine->error;
     }
     if (attempt->is_overdue && !is_asleep(machine)) {

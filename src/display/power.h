@@ -70,6 +70,7 @@ struct yk_power_attempt {
     yk_time switched_on_at; /* its first command, if that was "on"; otherwise 0 */
     yk_time trusted_at;     /* until then, readings may still reflect the previous attempt */
     yk_time starting_until; /* until then, the input may be selected again */
+    yk_time excused_until;  /* until then, it may fail all requests but "on" */
     unsigned commands, accepted, selections;
     bool is_restore;
     bool wakes; /* the display was not known to be on */
@@ -92,6 +93,7 @@ struct yk_power_machine {
     enum yk_display_reading reading;
     bool is_on_other_input;
     enum yk_fault error; /* of the last request */
+    bool is_excused;     /* that request came too soon after "on" to count as a fault */
     unsigned errors;     /* consecutive */
     unsigned silences;   /* consecutive results without a state or a definite failure */
 };

@@ -86,7 +86,10 @@ static struct yk_display_result respond(struct power_rig *rig, enum yk_display_r
         rig->route = POWER_OUR_INPUT;
         result.fault = rig->has_input ? YK_FAULT_NONE : YK_FAULT_DISPLAY_NOT_SWITCHED;
     }
-    if (is_sleeping(rig)) {
+    if (rig->model.deaf != YK_FAULT_NONE) {
+        result.is_accepted &= request != YK_REQUEST_SELECT;
+        result.fault = rig->model.deaf;
+    } else if (is_sleeping(rig)) {
         result.fault = YK_FAULT_DISPLAY_UNREACHABLE;
     } else {
         result.reading = reading_of(rig);

@@ -14,6 +14,7 @@ struct power_model {
     bool queues;          /* a driver accepts each command for later */
     bool is_cec;          /* the input cannot be read back */
     enum yk_fault broken; /* every request fails with this */
+    enum yk_fault deaf;   /* every status and input request does */
 };
 
 struct power_rig {

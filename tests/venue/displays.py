@@ -36,6 +36,16 @@ def test_commands_switch_and_a_status_command_reads_back(lab: Lab) -> None:
     wait_display(tv, None)
 
 
+def test_a_status_command_may_fail_while_the_display_starts(lab: Lab) -> None:
+    state, asked = lab.dir / "state", lab.dir / "asked"
+    tv = screen(lab, {"type": "command", "on": ["true"], "off": ["true"], "status": ["sh", "-c", f"cat {state} || ! touch {asked}"]})
+    set_power(tv, "on")
+    wait_for("the status has failed", asked.exists)
+    state.write_text("on\n")
+    wait_display(tv, "on")
+    case.true("failed with exit status" not in tv.process.log(), tv.process.log())
+
+
 def test_a_command_that_fails_is_reported_and_retried(lab: Lab) -> None:
     cable = lab.dir / "cable"
     tv = screen(lab, {"type": "command", "on": ["/absent/tv"], "off": ["ls", str(cable)]})

@@ -5,6 +5,7 @@ import pathlib
 
 import case
 from agent import Agent, key_file
+from clock import Clock
 from display_site import boot, output, reload, screen, set_power, skip_boot_wait, wait_display
 from lab import BUILD, Lab, wait_for
 from projector import PASSWORD, Inquiry, Model, Projector
@@ -182,7 +183,11 @@ def test_a_silent_projector_delays_neither_switch_nor_stop(lab: Lab) -> None:
 
 def test_a_refusal_is_a_fault_with_its_remedy(lab: Lab) -> None:
     tv, projector = room(lab, Model(), input="39")
-    set_power(tv, "on")
+    clock = Clock(lab, "tv")
+    tv.stop()
+    set_power(tv.start(env=clock.env), "on")
+    wait_for("the refusal", lambda: "INPT 39" in projector.commands)
+    clock.leap(30)  # until then, the projector may still be starting
     wait_display(tv, "on", "display-not-switched")
     tv.process.wait_log('answers "%1INPT 39" with ERR2 (not supported); correct display.input')
     tv.config["display"]["input"] = "31"

@@ -119,7 +119,7 @@ START_TEST(a_failure_outlasts_a_restart_and_a_boot)
 {
     for (int is_boot = 0; is_boot <= 1; is_boot++) {
         OPEN(.refuses_input = true);
-        set_and_run(YK_POWER_ON, SECONDS(10));
+        set_and_run(YK_POWER_ON, SECONDS(40));
         power_rig_restart(&rig, is_boot);
         power_rig_run(&rig, YK_HOUR);
         EXPECT(YK_DISPLAY_ON, YK_FAULT_DISPLAY_NOT_SWITCHED);
@@ -343,13 +343,81 @@ END_TEST
 START_TEST(a_refused_input_stays_a_fault_although_the_display_is_on)
 {
     OPEN(.refuses_input = true);
-    set_and_run(YK_POWER_ON, SECONDS(5));
+    set_and_run(YK_POWER_ON, SECONDS(29));
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_NONE);
+    power_rig_run(&rig, SECONDS(6));
     EXPECT(YK_DISPLAY_ON, YK_FAULT_DISPLAY_NOT_SWITCHED);
     power_rig_run(&rig, YK_HOUR);
     EXPECT(YK_DISPLAY_ON, YK_FAULT_DISPLAY_NOT_SWITCHED);
     rig.model.refuses_input = false;
     set_and_run(YK_POWER_ON, SECONDS(5));
     EXPECT(YK_DISPLAY_ON, YK_FAULT_NONE);
+}
+END_TEST
+
+static const enum yk_fault failures[] = {
+    YK_FAULT_DISPLAY_UNREACHABLE, YK_FAULT_DISPLAY_CONTROL_FAILED, YK_FAULT_DISPLAY_NOT_SWITCHED};
+
+/* Runs until this long after the first "on", and expects no fault at any time. */
+static void run_without_fault(yk_time duration)
+{
+    yk_time first = 0;
+
+    while (first == 0 || rig.now + SECONDS(1) / 10 < first + duration) {
+        power_rig_run(&rig, SECONDS(1) / 10);
+        ck_assert_int_eq(yk_power_fault(&rig.machine), YK_FAULT_NONE);
+        first = first != 0 ? first : rig.last_at[YK_REQUEST_ON];
+    }
+}
+
+START_TEST(a_status_that_fails_is_no_fault_for_30_seconds_after_on)
+{
+    for (size_t i = 0; i < 2 * sizeof failures / sizeof *failures; i++) {
+        OPEN(.deaf = failures[i / 2]);
+        power_rig_set(&rig, YK_POWER_ON);
+        run_without_fault(SECONDS(30));
+        EXPECT(YK_DISPLAY_CHANGING, YK_FAULT_NONE);
+        if (i % 2 == 0) {
+            power_rig_run(&rig, SECONDS(3));
+            EXPECT(YK_DISPLAY_UNKNOWN, failures[i / 2]);
+        }
+        rig.model.deaf = YK_FAULT_NONE;
+        power_rig_run(&rig, SECONDS(3));
+        EXPECT(YK_DISPLAY_ON, YK_FAULT_NONE);
+        ck_assert(rig.has_input);
+    }
+}
+END_TEST
+
+START_TEST(a_display_that_goes_deaf_soon_after_it_reported_on_stays_on)
+{
+    for (size_t i = 0; i < sizeof failures / sizeof *failures; i++) {
+        OPEN(.is_cec = true); /* so it is read again after 4 s */
+        set_and_run(YK_POWER_ON, SECONDS(3));
+        rig.model.deaf = failures[i];
+        run_without_fault(SECONDS(30));
+        EXPECT(YK_DISPLAY_ON, YK_FAULT_NONE);
+        power_rig_run(&rig, YK_POWER_POLL);
+        EXPECT(YK_DISPLAY_UNKNOWN, failures[i]);
+    }
+}
+END_TEST
+
+START_TEST(a_failed_on_or_off_is_a_fault_also_soon_after_on)
+{
+    for (int is_off = 0; is_off <= 1; is_off++) {
+        OPEN(.ignores = true);
+        set_and_run(YK_POWER_ON, SECONDS(4));
+        rig.model.broken = YK_FAULT_DISPLAY_CONTROL_FAILED;
+        set_and_run(is_off ? YK_POWER_OFF : YK_POWER_ON, SECONDS(4));
+        EXPECT(YK_DISPLAY_UNKNOWN, YK_FAULT_DISPLAY_CONTROL_FAILED);
+    }
+    OPEN(.ignores = true); /* the repetition of one order */
+    set_and_run(YK_POWER_ON, SECONDS(4));
+    power_rig_run(&rig, rig.last_at[YK_REQUEST_ON] + YK_POWER_RETRY - 1 - rig.now);
+    rig.model.broken = YK_FAULT_DISPLAY_CONTROL_FAILED;
+    power_rig_run(&rig, SECONDS(1));
+    EXPECT(YK_DISPLAY_UNKNOWN, YK_FAULT_DISPLAY_CONTROL_FAILED);
 }
 END_TEST
 
@@ -426,6 +494,9 @@ int main(void)
         silence_after_off_is_no_fault,
         failures_are_reported_and_a_late_return_is_not_switched,
         a_refused_input_stays_a_fault_although_the_display_is_on,
+        a_status_that_fails_is_no_fault_for_30_seconds_after_on,
+        a_display_that_goes_deaf_soon_after_it_reported_on_stays_on,
+        a_failed_on_or_off_is_a_fault_also_soon_after_on,
         without_read_back_one_accepted_command_is_all,
         hints_bring_a_read_forward_but_cannot_flood_the_display,
         sixty_displays_wake_spread_over_three_seconds,
