@@ -113,12 +113,12 @@ struct yk_options {
     bool may_lack_key; /* the tool makes a key where there is none: no warning */
 
     /* add and change; NULL: not given */
-    const char *name, *from, *stream, *display, *devices, *host, *power, *input;
+    const char *name, *from, *stream, *display, *devices, *host, *power, *input, *display_id;
     const char *size, *frame_rate, *seconds, *audio, *program, *language, *certificate, *ttl;
     const char *csv, *room, *sockets, *reset, *computers, *hotkey, *switching, *audio_channel;
     const char *zoom, *allow, *time_zone;
     enum yk_add_output output;
-    bool no_service, video_wall, analog_volume, preview, encrypt;
+    bool no_service, test_power, video_wall, analog_volume, preview, encrypt;
 
     /* control, and the verbs that call it; NULL and 0: not given */
     const char *backup, *to, *reason, *screen, *search, *since, *rooms;

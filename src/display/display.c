@@ -6,6 +6,7 @@
 #include "display/cec.h"
 #include "display/command.h"
 #include "display/pjlink.h"
+#include "display/signage.h"
 
 /* ---- through the driver, which retries and reports failures by itself */
 
@@ -57,6 +58,7 @@ const struct yk_display_ops *yk_display_ops_of(const struct yk_display_settings 
         [YK_DISPLAY_BY_DRIVER] = &by_driver,
         [YK_DISPLAY_BY_CEC] = &yk_display_cec,
         [YK_DISPLAY_BY_PJLINK] = &yk_display_pjlink,
+        [YK_DISPLAY_BY_SIGNAGE] = &yk_display_signage,
         [YK_DISPLAY_BY_COMMAND] = &yk_display_command};
 
     return types[settings->type];
@@ -81,7 +83,7 @@ static void keep_result(void *owner, const struct yk_display_result *result)
     *(struct yk_display_result *)owner = *result;
 }
 
-bool yk_display_inspect(const struct yk_display_settings *settings,
+bool yk_display_perform(const struct yk_display_settings *settings, enum yk_display_request request,
                         struct yk_display_result *result)
 {
     const struct yk_display_ops *ops = yk_display_ops_of(settings);
@@ -98,7 +100,7 @@ bool yk_display_inspect(const struct yk_display_settings *settings,
     }
     self = ops->open(settings, &env);
     if (self != NULL) {
-        ops->start(self, YK_REQUEST_INSPECT);
+        ops->start(self, request);
         uv_run(&loop, UV_RUN_DEFAULT);
         ops->close(self);
         uv_run(&loop, UV_RUN_DEFAULT);

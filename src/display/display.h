@@ -38,7 +38,14 @@ bool yk_display_can_read(const struct yk_display_settings *settings);
 /* Like `survey`, for any type. */
 bool yk_display_survey(const struct yk_display_settings *settings,
                        struct yk_display_result *result);
-/* Reads the display's state without switching it, and blocks for up to about 30 s. Requires
- * yk_display_can_read. False if `result` has a fault. */
-bool yk_display_inspect(const struct yk_display_settings *settings,
+/* Performs one request, and blocks for up to about 30 s. Requires yk_display_can_read. False if
+ * `result` has a fault. */
+bool yk_display_perform(const struct yk_display_settings *settings, enum yk_display_request request,
                         struct yk_display_result *result);
+
+/* Reads the display's state without switching it. */
+static inline bool yk_display_inspect(const struct yk_display_settings *settings,
+                                      struct yk_display_result *result)
+{
+    return yk_display_perform(settings, YK_REQUEST_INSPECT, result);
+}

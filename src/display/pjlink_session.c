@@ -1,17 +1,13 @@
 #include "display/pjlink_session.h"
 
 #include <errno.h>
-#include <netinet/in.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include "base/clock.h"
+#include "display/tcp.h"
 
-#define ANSWER_LIMIT (5 * YK_SECOND)  /* the specification allows 2 s */
-#define RECONNECT_PAUSE (200 * YK_MS) /* lets a projector release its only connection */
 #define HEADER_SIZE (sizeof "%1POWR" - 1)
 
 static const char *after_prefix(const char *line, const char *prefix)
@@ -29,33 +25,11 @@ static bool fail_connection(struct yk_pjlink_session *session, const char *step)
 
 void yk_pjlink_disconnect(struct yk_pjlink_session *session)
 {
-    if (session->fd >= 0) {
-        close(session->fd);
-    }
-    session->fd = -1;
+    yk_display_disconnect(&session->fd);
     session->proof[0] = 0;
 }
 
 /* ---- lines; these functions set errno */
-
-static bool connect_socket(struct yk_pjlink_session *session)
-{
-    struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(session->at.port)};
-    int error = 0;
-    socklen_t size = sizeof error;
-
-    memcpy(&address.sin_addr, session->at.ip, sizeof session->at.ip);
-    session->fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (session->fd < 0 ||
-        (connect(session->fd, (struct sockaddr *)&address, sizeof address) != 0 &&
-         errno != EINPROGRESS) ||
-        !yk_display_worker_wait(session->worker, session->fd, POLLOUT, yk_now() + ANSWER_LIMIT) ||
-        getsockopt(session->fd, SOL_SOCKET, SO_ERROR, &error, &size) != 0) {
-        return false;
-    }
-    errno = error;
-    return error == 0;
-}
 
 static bool send_line(const struct yk_pjlink_session *session, const char *command)
 {
@@ -69,17 +43,11 @@ static bool send_line(const struct yk_pjlink_session *session, const char *comma
 static bool receive_line(struct yk_pjlink_session *session, yk_time until)
 {
     size_t size = 0;
+    uint8_t byte = 0;
 
-    while (yk_display_worker_wait(session->worker, session->fd, POLLIN, until)) {
-        char byte = 0;
-        ssize_t got = recv(session->fd, &byte, 1, 0);
-
-        if (got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR)) {
-            errno = got == 0 ? ECONNRESET : errno;
-            return false;
-        }
+    while (yk_display_receive(session->worker, session->fd, &byte, until)) {
         if (byte != '\r' && byte != '\n' && byte != 0) {
-            session->line[size++] = byte;
+            session->line[size++] = (char)byte;
         }
         if (size == YK_PJLINK_LINE_MAX || (size > 0 && (byte == '\r' || byte == '\n'))) {
             session->line[size] = 0;
@@ -124,7 +92,8 @@ static bool offers_sha256(struct yk_pjlink_session *session, uint8_t nonce[YK_PJ
 {
     const char *text;
 
-    return send_line(session, "PJLINK 2") && receive_line(session, yk_now() + ANSWER_LIMIT) &&
+    return send_line(session, "PJLINK 2") &&
+           receive_line(session, yk_now() + YK_DISPLAY_ANSWER_LIMIT) &&
            (text = after_prefix(session->line, "PJLINK 2 ")) != NULL &&
            yk_pjlink_nonce_parse(nonce, text);
 }
@@ -134,10 +103,10 @@ static bool greet(struct yk_pjlink_session *session, const char **challenge)
 {
     struct yk_display_result *result = &session->worker->result;
 
-    if (!connect_socket(session)) {
+    if (!yk_display_connect(session->worker, &session->at, &session->fd)) {
         return fail_connection(session, "cannot connect");
     }
-    if (!receive_line(session, yk_now() + ANSWER_LIMIT)) {
+    if (!receive_line(session, yk_now() + YK_DISPLAY_ANSWER_LIMIT)) {
         return fail_connection(session, "no greeting (another controller may be connected)");
     }
     *challenge = after_prefix(session->line, "PJLINK 1 ");
@@ -158,9 +127,8 @@ static bool greet(struct yk_pjlink_session *session, const char **challenge)
 
 static bool pause_after_disconnecting(struct yk_pjlink_session *session)
 {
-    yk_pjlink_disconnect(session);
-    yk_display_worker_wait(session->worker, -1, 0, yk_now() + RECONNECT_PAUSE);
-    return errno != ECANCELED;
+    session->proof[0] = 0;
+    return yk_display_pause(session->worker, &session->fd);
 }
 
 static bool log_in(struct yk_pjlink_session *session)
@@ -190,7 +158,7 @@ static const char *exchange(struct yk_pjlink_session *session, const char *comma
 {
     const char *value = session->line + HEADER_SIZE + 1;
     bool is_query = command[strlen(command) - 1] == '?';
-    yk_time until = yk_now() + ANSWER_LIMIT;
+    yk_time until = yk_now() + YK_DISPLAY_ANSWER_LIMIT;
 
     if (!send_line(session, command)) {
         return NULL;

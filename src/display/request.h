@@ -29,9 +29,10 @@ struct yk_display_result {
     enum yk_display_reading reading;
     bool is_on_other_input;         /* READ only; `text` then says which one */
     bool is_on_own_source;          /* that input is the TV's own tuner or home screen */
-    bool is_input_unverified;       /* the type cannot read the input back */
+    bool is_input_unverified;       /* the input was not read back, or may still change */
     enum yk_fault fault;            /* none, or one of YK_FAULT_DISPLAY_* */
     char text[YK_DISPLAY_TEXT_MAX]; /* with a fault: "cause; remedy" */
+    char raw[YK_DISPLAY_TEXT_MAX];  /* commands and answers for a bug report, or "" */
 };
 
 /* Sets the fault and its text. Returns false, so that a step can end with it. */

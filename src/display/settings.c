@@ -11,7 +11,7 @@
 #include "base/members.h"
 
 #define PLACE "display"
-#define TYPES "\"cec\", \"pjlink\" or \"command\""
+#define TYPES "\"cec\", \"pjlink\", \"samsung\", \"lg\", \"sony\" or \"command\""
 #define COUNT(list) (sizeof(list) / sizeof *(list))
 
 static bool read_path(const json_t *display, const char *name, const char **path,
@@ -74,23 +74,24 @@ static bool parse_cec(struct yk_display_settings *settings, const json_t *displa
                      YK_SHOWN(json_object_get(display, "address")));
 }
 
-static bool parse_host(struct yk_endpoint *at, const json_t *display, struct yk_refusal *why)
+/* `port` is the default. */
+static bool parse_host(struct yk_endpoint *at, const json_t *display, json_int_t port,
+                       struct yk_refusal *why)
 {
     const char *host = NULL;
-    json_int_t port = YK_PJLINK_PORT;
 
     if (!yk_member_string(display, PLACE, "host", YK_JSON_PATH_MAX, &host, why) ||
         !yk_member_integer(display, PLACE, "port", 1, UINT16_MAX, &port, why)) {
         return false;
     }
     if (host == NULL) {
-        return yk_member_missing(PLACE, "host",
-                                 "the projector's IPv4 address, such as \"10.0.5.9\"", why);
+        return yk_member_missing(PLACE, "host", "the display's IPv4 address, such as \"10.0.5.9\"",
+                                 why);
     }
     at->port = (uint16_t)port;
     return (inet_pton(AF_INET, host, at->ip) == 1 && at->ip[0] != 0 && at->ip[0] < 224) ||
            yk_refuse(why, YK_EXIT_CONFIG,
-                     PLACE ".host: %s is not a unicast IPv4 address; use the projector's address "
+                     PLACE ".host: %s is not a unicast IPv4 address; use the display's address "
                            "without a port, such as \"10.0.5.9\"",
                      YK_SHOWN(json_object_get(display, "host"))) ||
            yk_blame(why, YK_REFUSED_INVALID, PLACE ".host");
@@ -134,9 +135,49 @@ static bool parse_pjlink(struct yk_display_settings *settings, const json_t *dis
                                ".password_file");
     }
     return yk_members_check(display, PLACE, known, COUNT(known), why) &&
-           parse_host(&settings->pjlink.at, display, why) &&
+           parse_host(&settings->pjlink.at, display, YK_PJLINK_PORT, why) &&
            read_path(display, "password_file", &settings->pjlink.password_file, why) &&
            parse_input(settings->pjlink.input, json_object_get(display, "input"), why);
+}
+
+/* "hdmi1" and so on, or the maker's code, such as "0x25". */
+static bool parse_signage_input(struct yk_signage_settings *signage, const json_t *value,
+                                struct yk_refusal *why)
+{
+    const char *text = json_is_string(value) ? json_string_value(value) : "";
+
+    signage->input = YK_SIGNAGE_QUERY;
+    if (strlen(text) == strlen("hdmi1") && strncasecmp(text, "hdmi", 4) == 0 && text[4] >= '1' &&
+        text[4] < '1' + YK_SIGNAGE_HDMI_INPUTS) {
+        signage->input = signage->protocol->hdmi[text[4] - '1'];
+    } else if (strlen(text) == strlen("0x25") && strncasecmp(text, "0x", 2) == 0 &&
+               isxdigit((unsigned char)text[2]) && isxdigit((unsigned char)text[3]) &&
+               strcasecmp(text, "0xff") != 0) { /* that is LG's query */
+        signage->input = (int)strtol(text, NULL, 16);
+    }
+    return value == NULL || signage->input != YK_SIGNAGE_QUERY ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     PLACE ".input: %s is not an input; use \"hdmi1\" to \"hdmi4\", or the maker's "
+                           "code, such as \"0x25\"",
+                     YK_SHOWN(value)) ||
+           yk_blame(why, YK_REFUSED_INVALID, PLACE ".input");
+}
+
+static bool parse_signage(struct yk_signage_settings *signage, const json_t *display,
+                          struct yk_refusal *why)
+{
+    static const char *const known[] = {"type", "host", "port", "input", "id"};
+    const struct yk_signage_protocol *protocol = signage->protocol;
+    json_int_t id = protocol->first_id;
+    bool good =
+        yk_members_check(display, PLACE, known, COUNT(known) - (protocol->last_id == 0), why) &&
+        parse_host(&signage->at, display, protocol->port, why) &&
+        parse_signage_input(signage, json_object_get(display, "input"), why) &&
+        (yk_member_integer(display, PLACE, "id", protocol->first_id, protocol->last_id, &id, why) ||
+         yk_blame(why, YK_REFUSED_INVALID, PLACE ".id"));
+
+    signage->id = (int)id;
+    return good;
 }
 
 static bool parse_command(struct yk_display_settings *settings, const json_t *display,
@@ -155,6 +196,11 @@ static bool parse_command(struct yk_display_settings *settings, const json_t *di
            yk_command_check(settings->command.on, PLACE ".on", why) &&
            yk_command_check(settings->command.off, PLACE ".off", why) &&
            yk_command_check(settings->command.status, PLACE ".status", why);
+}
+
+bool yk_display_type_is_networked(const char *type)
+{
+    return strcmp(type, "pjlink") == 0 || yk_signage_protocol_of(type) != NULL;
 }
 
 bool yk_display_settings_parse(struct yk_display_settings *settings, const json_t *display,
@@ -185,6 +231,11 @@ bool yk_display_settings_parse(struct yk_display_settings *settings, const json_
     }
     if (type == NULL) {
         return yk_member_missing(PLACE, "type", TYPES, why);
+    }
+    settings->signage.protocol = yk_signage_protocol_of(type);
+    if (settings->signage.protocol != NULL) {
+        settings->type = YK_DISPLAY_BY_SIGNAGE;
+        return parse_signage(&settings->signage, display, why);
     }
     for (size_t i = 0; i < COUNT(types); i++) {
         if (strcmp(type, types[i].name) == 0) {

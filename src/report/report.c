@@ -155,7 +155,7 @@ static int run_report(const struct yk_options *options)
 
     yk_report_section("Logs, newest first", 10, 256);
     LOG("Agents", "--unit=yoke-agent@*", "--unit=yoke-appliances");
-    LOG("Appliances' answers to switches", "--unit=yoke-agent@*", "--unit=yoke-appliances",
+    LOG("Devices' answers to commands", "--unit=yoke-agent@*", "--unit=yoke-appliances",
         "--grep=raw answer");
     LOG("Players", "--unit=yoke-screen@*", "--unit=yoke-x");
     LOG("Servers", "--unit=yoke-control", "--unit=yoke-preview", "--unit=yoke-relay");

@@ -10,6 +10,7 @@
 #include "base/owner.h"
 #include "cli/local.h"
 #include "display/cec_bus.h"
+#include "display/settings.h"
 #include "media/audio_output.h"
 #include "report/files.h"
 #include "report/step.h"
@@ -90,9 +91,9 @@ static void check_cec(const char *const *words)
     if (yk_report_each_file(words[0], print_adapter) == 0) {
         puts("not tested: this host has no CEC adapter");
     }
-    puts(has_display_control
-             ? "not tested: switching the display on or off"
-             : "not tested: the display's response, because no screen uses CEC or PJLink");
+    puts(has_display_control ? "not tested: switching the display on or off"
+                             : "not tested: the display's response, because no screen uses CEC or "
+                               "the network for it");
 }
 
 static void check_screen(const char *path)
@@ -105,7 +106,7 @@ static void check_screen(const char *path)
         snprintf(audio_output, sizeof audio_output, "%s", output);
     }
     json_unpack(root, "{s:{s:s}}", "display", "type", &type);
-    if (strcmp(type, "cec") == 0 || strcmp(type, "pjlink") == 0) {
+    if (strcmp(type, "cec") == 0 || yk_display_type_is_networked(type)) {
         has_display_control = true;
         yk_report_step("Display control", yk_report_exec,
                        YK_WORDS("yoke", "agent", "--config", path, "--check", "--device"));

@@ -172,9 +172,9 @@ static bool make_appliance(struct yk_draft *draft, const struct yk_options *opti
         !yk_appliance_check_usable(device, YK_ROLE_NONE, why)) {
         return false;
     }
-    if (options->video_wall && device->role == YK_ROLE_PRODUCER) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "--video-wall: %s is a transmitter; the option is for receivers", host);
+    if ((options->video_wall || options->power != NULL) && device->role == YK_ROLE_PRODUCER) {
+        return yk_refuse(why, YK_EXIT_USAGE, "%s: %s is a transmitter; the option is for receivers",
+                         options->video_wall ? "--video-wall" : "--power", host);
     }
     if (options->preview && device->role != YK_ROLE_PRODUCER) {
         return yk_refuse(why, YK_EXIT_USAGE,
@@ -229,8 +229,9 @@ static bool change_appliance(struct yk_draft *draft, const struct yk_options *op
 
 /* ---- all kinds */
 
-#define SCREEN_OPTIONS "--display --audio --power --input"
-#define RECEIVER_OPTIONS "--switching --video-wall --analog-volume"
+#define POWER_OPTIONS "--power --input --display-id --test-power"
+#define SCREEN_OPTIONS "--display --audio " POWER_OPTIONS
+#define RECEIVER_OPTIONS "--switching --video-wall --analog-volume " POWER_OPTIONS
 #define DESK_OPTIONS "--computers --hotkey"
 #define SOURCE_OPTIONS                                                                      \
     "--from --stream --display --size --frame-rate --seconds --audio --program --language " \
@@ -248,7 +249,7 @@ static const struct recipe {
                            make_usb_device},
     [YK_ADD_DESK] = {"producer", "usb", "input", SCREEN_OPTIONS " " DESK_OPTIONS, yk_desk_draft},
     [YK_ADD_COMPUTER] = {"consumer", "usb", "input", SOURCE_OPTIONS " --output", NULL},
-    [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", "--host --preview --video-wall",
+    [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", "--host --preview --video-wall " POWER_OPTIONS,
                           make_appliance},
 };
 
@@ -274,6 +275,8 @@ static const char *find_option_outside(const char *allowed, const struct yk_opti
         {"--host", options->host},
         {"--power", options->power},
         {"--input", options->input},
+        {"--display-id", options->display_id},
+        {"--test-power", options->test_power ? "" : NULL},
         {"--certificate", options->certificate},
         {"--ttl", options->ttl},
         {"--switching", options->switching},
@@ -428,11 +431,8 @@ static struct recipe recipe_of(const struct yk_draft *draft)
         return (struct recipe){.options = DESK_OPTIONS, .make = yk_desk_draft};
     }
     if (has_text(draft->driver, "type", "jap")) {
-        /* The unit that imported appliances share cannot be given access to a CEC adapter. */
-        return (struct recipe){.options = !is_screen           ? "--switching --audio-channel"
-                                          : draft->is_imported ? RECEIVER_OPTIONS
-                                                               : RECEIVER_OPTIONS
-                                              " --power --input",
+        return (struct recipe){.options =
+                                   is_screen ? RECEIVER_OPTIONS : "--switching --audio-channel",
                                .make = change_appliance};
     }
     for (const struct recipe *recipe = recipes; recipe <= &recipes[YK_ADD_USB_DEVICE]; recipe++) {
@@ -442,7 +442,7 @@ static struct recipe recipe_of(const struct yk_draft *draft)
             return *recipe;
         }
     }
-    return (struct recipe){.options = is_screen ? "--power --input" : ""};
+    return (struct recipe){.options = is_screen ? POWER_OPTIONS : ""};
 }
 
 static bool check_changes(const char *id, const char *allowed, const struct yk_options *options,

@@ -63,8 +63,13 @@ static void read_document(struct yk_known_node *node, const json_t *root)
 {
     const json_t *member = json_object_get(root, "node"), *driver = json_object_get(root, "driver");
     json_int_t port = json_integer_value(json_object_get(driver, "port"));
+    struct yk_display_settings display;
     struct yk_id id;
 
+    if (yk_display_settings_parse(&display, json_object_get(root, "display"),
+                                  &(struct yk_refusal){0})) {
+        node->display = display.signage;
+    }
     if (yk_id_parse(&id, yk_slice_of(text_of(member, "id")))) {
         node->id = id;
     }

@@ -4,6 +4,7 @@
 
 #include "core/site/peers.h"
 #include "diagnosis/location.h"
+#include "display/settings.h"
 #include "drivers/identity.h"
 #include "drivers/probe.h"
 
@@ -15,6 +16,7 @@ struct yk_known_node {
     struct yk_endpoint address;           /* of its appliance; zeroed: it has none */
     struct yk_identity_record record;     /* of its appliance; zeroed: not known */
     int channel;                          /* of a transmitter, or YK_NO_CHANNEL */
+    struct yk_signage_settings display;   /* zeroed: it has none, or runs on another host */
     char *file, *state_file;              /* NULL: it runs on another host */
     char host[YK_LOCATION_MAX];           /* of that other host */
     bool is_in_folder;

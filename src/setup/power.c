@@ -5,9 +5,11 @@
 
 #include "cli/secret.h"
 #include "command/print.h"
+#include "display/cycle.h"
 #include "display/display.h"
 #include "setup/address.h"
 #include "setup/ask.h"
+#include "setup/inventory.h"
 #include "setup/option_list.h"
 
 #define PASSWORD_TRIES 3
@@ -40,35 +42,40 @@ static const char *stored_password(const struct yk_draft *draft, const struct yk
                : NULL;
 }
 
-static json_t *pjlink_member(const char *address)
+/* NULL unless the text is a number of up to five digits. */
+static json_t *number_of(const char *text)
+{
+    size_t digits = strspn(text, "0123456789");
+
+    return digits > 0 && digits <= strlen("65535") && text[digits] == 0
+               ? json_integer(strtol(text, NULL, 10))
+               : NULL;
+}
+
+static json_t *network_member(const char *type, const char *address)
 {
     const char *colon = strchr(address, ':');
-    json_t *display = json_pack("{s:s, s:s%}", "type", "pjlink", "host", address,
-                                colon != NULL ? (size_t)(colon - address) : strlen(address));
 
-    if (colon != NULL) {
-        size_t digits = strspn(colon + 1, "0123456789");
-
-        if (digits == 0 || digits > strlen("65535") || colon[1 + digits] != 0) {
-            json_decref(display);
-            return NULL;
-        }
-        json_object_set_new(display, "port", json_integer(strtol(colon + 1, NULL, 10)));
-    }
-    return display;
+    return colon == NULL ? json_pack("{s:s, s:s}", "type", type, "host", address)
+                         : json_pack("{s:s, s:s%, s:o}", "type", type, "host", address,
+                                     (size_t)(colon - address), "port", number_of(colon + 1));
 }
 
 /* NULL if the text has none of the option's forms. */
 static json_t *member_of(const char *text)
 {
+    const char *colon = strchr(text, ':');
+    char type[16];
+
+    snprintf(type, sizeof type, "%.*s", (int)strcspn(text, ":"), text);
     if (strcmp(text, "cec") == 0) {
         return json_pack("{s:s}", "type", "cec");
     }
-    if (strncmp(text, "cec:", strlen("cec:")) == 0) {
-        return json_pack("{s:s, s:s}", "type", "cec", "device", text + strlen("cec:"));
+    if (strcmp(type, "cec") == 0) {
+        return json_pack("{s:s, s:s}", "type", "cec", "device", colon + 1);
     }
-    return strncmp(text, "pjlink:", strlen("pjlink:")) == 0 && strchr(text, '@') == NULL
-               ? pjlink_member(text + strlen("pjlink:"))
+    return colon != NULL && yk_display_type_is_networked(type) && strchr(text, '@') == NULL
+               ? network_member(type, colon + 1)
                : NULL;
 }
 
@@ -90,6 +97,12 @@ static bool check_cec(struct yk_draft *draft, const struct yk_display_settings *
 {
     struct yk_display_result result;
 
+    if (draft->is_imported) { /* the unit that they share cannot be given access to an adapter */
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--power: a CEC adapter does not apply to an imported receiver; choose "
+                         "none, which uses the receiver's own CEC") ||
+               yk_mark_plain(why);
+    }
     draft->service.has_cec = true;
     if (!yk_file_is_there(settings->cec.device)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
@@ -190,15 +203,150 @@ static bool check_pjlink(struct yk_draft *draft, struct yk_display_settings *set
     return true;
 }
 
+/* Two screens would switch the display against each other. Those of other hosts are not known. */
+static bool check_unused(const struct yk_draft *draft, const struct yk_signage_settings *display,
+                         struct yk_refusal *why)
+{
+    struct yk_inventory inventory = {0};
+    bool good = yk_inventory_load(&inventory, NULL, why);
+
+    for (size_t i = 0; i < inventory.count && good; i++) {
+        const struct yk_known_node *node = &inventory.nodes[i];
+
+        good = strcmp(node->file, draft->file) == 0 || node->display.id != display->id ||
+               !yk_address_equal(&node->display.at, &display->at) ||
+               yk_refuse(why, YK_EXIT_CONFIG,
+                         "--power: %s already controls this display; check the address, or turn "
+                         "off that screen's display control",
+                         YK_KNOWN_LABEL(node)) ||
+               yk_mark_plain(why);
+    }
+    yk_inventory_free(&inventory);
+    return good;
+}
+
+/* A Samsung display is delivered with the ID 0 or 1, and ignores the other. */
+static bool check_signage(struct yk_draft *draft, struct yk_display_settings *settings,
+                          const struct yk_options *options, struct yk_refusal *why)
+{
+    struct yk_signage_settings *signage = &settings->signage;
+    struct yk_display_result result, other;
+
+    if (!yk_display_inspect(settings, &result)) {
+        if (result.raw[0] == 0 || options->display_id != NULL || signage->id > 1 ||
+            signage->protocol->first_id > 0 || signage->protocol->last_id == 0) {
+            return refuse_result(&result, why);
+        }
+        signage->id = !signage->id;
+        if (!yk_display_inspect(settings, &other)) {
+            return refuse_result(&result, why);
+        }
+        json_object_set_new(json_object_get(draft->document, "display"), "id",
+                            json_integer(signage->id));
+    }
+    if (signage->input == YK_SIGNAGE_QUERY) {
+        yk_print_error("--power: without --input, the display's input is left alone");
+    }
+    return check_unused(draft, signage, why);
+}
+
+static bool is_test_wanted(const struct yk_draft *draft, enum yk_display_type type)
+{
+    const char *answer = NULL;
+
+    if (type == YK_DISPLAY_BY_SIGNAGE &&
+        yk_ask(&answer, "Switch the display off and on now, to check that it wakes up? (y/n)", "n",
+               "", &(struct yk_refusal){0})) {
+        return answer[0] == 'y' || answer[0] == 'Y';
+    }
+    yk_print_error(
+        "--power: to check that the display wakes up, run \"yoke change %s --test-power\"",
+        draft->id);
+    return false;
+}
+
+static bool test_power(const struct yk_display_settings *settings, struct yk_refusal *why)
+{
+    yk_progress("switching the display off and on; this takes about a minute");
+    if (!yk_display_cycle(settings, why)) {
+        return yk_blame(why, YK_REFUSED_FAILED, "--test-power") || yk_mark_plain(why);
+    }
+    yk_print(stdout, "checked: the display switched off and on");
+    return true;
+}
+
+static bool check_display(struct yk_draft *draft, const json_t *display,
+                          const struct yk_options *options, struct yk_refusal *why)
+{
+    struct yk_display_settings settings;
+    struct yk_refusal invalid;
+
+    if (!yk_display_settings_parse(&settings, display, &invalid)) {
+        yk_refuse(why, YK_EXIT_USAGE, "--power: %.900s", invalid.text);
+        why->has_plain_remedy = json_object_get(display, "host") != NULL;
+        return blame_power(why) ||
+               (invalid.option != NULL && yk_blame(why, invalid.reason, invalid.option));
+    }
+    if (settings.type == YK_DISPLAY_BY_CEC) {
+        return check_cec(draft, &settings, why) || blame_power(why);
+    }
+    if (options->power == NULL && settings.type == YK_DISPLAY_BY_PJLINK) {
+        settings.pjlink.password_file = stored_password(draft, &settings.pjlink.at);
+    } else if (settings.type == YK_DISPLAY_BY_PJLINK
+                   ? !check_pjlink(draft, &settings, options->dry_run, why)
+                   : !check_signage(draft, &settings, options, why)) {
+        return blame_power(why);
+    }
+    return options->dry_run || !(options->test_power || is_test_wanted(draft, settings.type)) ||
+           test_power(&settings, why);
+}
+
 /* Keeps the members that --power does not describe, while the type stays the same. */
 static void inherit(json_t *display, const json_t *before)
 {
+    static const char *const members[] = {"input", "id", "device", "address"};
+
     if (json_equal(json_object_get(display, "type"), json_object_get(before, "type"))) {
-        json_object_update_missing_new(
-            display, json_pack("{s:O*, s:O*, s:O*}", "input", json_object_get(before, "input"),
-                               "device", json_object_get(before, "device"), "address",
-                               json_object_get(before, "address")));
+        for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
+            json_object_update_missing_new(
+                display, json_pack("{s:O*}", members[i], json_object_get(before, members[i])));
+        }
     }
+}
+
+/* --input, --display-id and --test-power. `display` may be NULL. */
+static bool apply_details(json_t *display, const struct yk_options *options, struct yk_refusal *why)
+{
+    const char *type = json_string_value(json_object_get(display, "type"));
+    const struct yk_signage_protocol *protocol = type != NULL ? yk_signage_protocol_of(type) : NULL;
+
+    if ((options->input != NULL || options->test_power) &&
+        json_object_get(display, "host") == NULL) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "%s: requires --power " YK_DISPLAY_NETWORK_TYPES ", with an address; %s",
+                         options->test_power ? "--test-power" : "--input",
+                         options->test_power ? "check other displays with \"yoke set\""
+                                             : "CEC finds the input by itself");
+    }
+    if (options->display_id != NULL && (protocol == NULL || protocol->last_id == 0)) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--display-id: only Samsung and LG displays have an ID; leave it out") ||
+               yk_blame(why, YK_REFUSED_INVALID, "--display-id") || yk_mark_plain(why);
+    }
+    if (options->display_id != NULL &&
+        json_object_set_new(display, "id", number_of(options->display_id)) != 0) {
+        return yk_refuse(
+            why, YK_EXIT_USAGE,
+            "--display-id: \"%.64s\" is not a number; use the ID in the display's menu",
+            options->display_id);
+    }
+    if (yk_option_is_reset(options, "--display-id")) {
+        json_object_del(display, "id");
+    }
+    if (yk_option_is_reset(options, "--input")) {
+        json_object_del(display, "input");
+    }
+    return options->input == NULL || yk_answer_store(display, "input", options->input, why);
 }
 
 bool yk_power_draft(struct yk_draft *draft, const struct yk_options *options,
@@ -210,48 +358,27 @@ bool yk_power_draft(struct yk_draft *draft, const struct yk_options *options,
     json_t *display = is_none                  ? NULL
                       : options->power != NULL ? member_of(options->power)
                                                : json_copy(before);
-    struct yk_display_settings settings;
-    struct yk_refusal invalid;
 
     if (options->power != NULL && !is_none && display == NULL) {
         int shown = (int)strcspn(options->power, ":"); /* the rest may hold a password */
 
         return yk_refuse(why, YK_EXIT_USAGE,
-                         "--power: \"%.*s%s\" is invalid; use cec, cec:DEVICE, none or "
-                         "pjlink:ADDRESS[:PORT] (a password is asked for separately)",
+                         "--power: \"%.*s%s\" is invalid; use cec, cec:DEVICE, none, "
+                         "pjlink:ADDRESS[:PORT], or likewise samsung, lg or sony (a password is "
+                         "asked for separately)",
                          shown, options->power, options->power[shown] != 0 ? ":..." : "") ||
                blame_power(why) || yk_mark_plain(why);
     }
-    if (options->input != NULL && json_object_get(display, "host") == NULL) {
-        json_decref(display);
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "--input: requires --power pjlink:ADDRESS; CEC finds the input by itself");
-    }
     if (display == NULL) {
         json_object_del(draft->document, "display");
-        return true;
+        return apply_details(NULL, options, why);
     }
     inherit(display, before);
-    if (yk_option_is_reset(options, "--input")) {
-        json_object_del(display, "input");
-    }
     json_object_set_new(draft->document, "display", display);
-    if (options->input != NULL && !yk_answer_store(display, "input", options->input, why)) {
-        return false;
-    }
-    if (options->power == NULL) {
-        return true; /* the display may be unplugged just now */
-    }
-    if (!yk_display_settings_parse(&settings, display, &invalid)) {
-        yk_refuse(why, YK_EXIT_USAGE, "--power: %.900s", invalid.text);
-        why->has_plain_remedy = json_object_get(display, "host") != NULL;
-        return blame_power(why) ||
-               (invalid.option != NULL && yk_blame(why, invalid.reason, invalid.option));
-    }
-    return (settings.type == YK_DISPLAY_BY_CEC
-                ? check_cec(draft, &settings, why)
-                : check_pjlink(draft, &settings, options->dry_run, why)) ||
-           blame_power(why);
+    /* For other changes, the display may be unplugged just now. */
+    return apply_details(display, options, why) &&
+           ((options->power == NULL && options->display_id == NULL && !options->test_power) ||
+            check_display(draft, display, options, why));
 }
 
 void yk_power_plan(struct yk_plan *plan, const struct yk_draft *draft)

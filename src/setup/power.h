@@ -1,10 +1,10 @@
-/* power.h - the options --power and --input: the display control of a screen. */
+/* power.h - --power and the options that go with it: the display control of a screen. */
 #pragma once
 
 #include "setup/draft.h"
 
-/* Sets "display" in the draft, if the options ask for it. Queries the display without switching it,
- * and reads the password from standard input if a projector requires one. */
+/* Sets "display" in the draft, if the options ask for it. Queries the display, and switches it
+ * only for the off-and-on check. Reads a projector's password from standard input. */
 bool yk_power_draft(struct yk_draft *draft, const struct yk_options *options,
                     struct yk_refusal *why);
 /* Appends the step that stores the projector's password, if there is one. */

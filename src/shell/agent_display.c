@@ -22,6 +22,7 @@ struct yk_display_control {
     struct yk_mark_store *marks;
     yk_time uptime_at; /* when the driver read the last uptime that the machine was given */
     char cause[YK_DISPLAY_TEXT_MAX]; /* of the last result; "": it had no fault */
+    char logged_raw[YK_DISPLAY_TEXT_MAX];
     enum yk_fault logged_fault;
     enum yk_display_reading logged_reading;
     yk_time logged_restore_at; /* the start of the last attempt that was logged as a restore */
@@ -99,6 +100,10 @@ static void on_done(void *owner, const struct yk_display_result *result)
 
     snprintf(control->cause, sizeof control->cause, "%s",
              result->fault != YK_FAULT_NONE || is_wrong_input ? result->text : "");
+    if (result->raw[0] != 0 && strcmp(result->raw, control->logged_raw) != 0) {
+        memcpy(control->logged_raw, result->raw, sizeof control->logged_raw);
+        yk_log_from(&control->node->log, YK_LOG_INFO, "display: raw answers: %s", result->raw);
+    }
     yk_power_done(&control->machine, result, uv_hrtime());
     settle(control);
     control->node->settings.wake(control->node);

@@ -25,8 +25,13 @@ bool yk_display_check_device(const struct yk_config *config, void (*fact)(const 
 {
     struct yk_display_result result;
     char line[YK_REFUSAL_MAX];
+    bool good = yk_display_inspect(&config->display, &result);
 
-    if (!yk_display_inspect(&config->display, &result)) {
+    if (result.raw[0] != 0) {
+        snprintf(line, sizeof line, "display: raw answers: %s", result.raw);
+        fact(line);
+    }
+    if (!good) {
         return yk_refuse(why, YK_EXIT_CONFIG, "display: %s", result.text);
     }
     snprintf(line, sizeof line, "display: %s%s%s",

@@ -7,6 +7,7 @@ from engineer import choose, write
 from lab import wait_for
 from networks import keep
 from projector import Projector
+from signage import Lg
 from venue import SIZES, Venue
 
 PROBLEM = "dialog form > .form-problem"
@@ -118,7 +119,7 @@ def import_a_rack_on_a_phone(venue, admin, rack):
              {"Bar TV": "Bar", "Sky 1": None, "Right": None, "Odd": None, "Terrace TV": "Terrace"})
 
 
-def make_a_wall_and_change_a_receiver(venue, admin):
+def make_a_wall_and_change_a_receiver(venue, admin, box):
     ids = {device["name"]: device["id"] for device in venue.control.devices().values()}
     receivers = [ids["Right"], ids["Terrace TV"]]
     admin.tab("screens")
@@ -132,13 +133,16 @@ def make_a_wall_and_change_a_receiver(venue, admin):
     admin.tab("devices/" + receivers[0])
     admin.press("Change")
     admin.wait_text("dialog", "Split its wall before you turn this off")
-    equal(admin.run("return [...document.querySelectorAll('dialog[open] [data-member]')].map((e) => e.dataset.member)"),
-          ["mode", "video_wall", "analog_volume"], "a receiver's fields")
+    equal(admin.run("return [...document.querySelectorAll('dialog[open] [data-member]')].filter((e) => e.offsetParent).map((e) => e.dataset.member)"),
+          ["mode", "video_wall", "analog_volume", "power"], "a receiver's fields")
+    choose(admin, "LG signage", field("power"))
+    admin.keys("Tab", Lg(box.host).address)
+    choose(admin, "HDMI 2", "select" + field("power_input"))
     admin.audit("a receiver's form", axe=False, long_names=["Main wall"])
     keep(admin, "receiver-form")
     admin.press(field("analog_volume"))
     admin.does(SUBMIT, answer="Done Changed")
-    admin.wait_text(".box-panel", "Video walls Allowed Analog volume Controlled")
+    admin.wait_text(".box-panel", "Video walls Allowed Analog volume Controlled Display control LG signage")
     admin.tab("screens")
     admin.wait_text(".tile.wall .tile-volume", "64")
 
@@ -164,7 +168,7 @@ def test_an_admin_manages_a_box_without_a_shell(lab):
         maintain_the_box(venue, admin, box)
         remove_the_camera(admin, box)
         import_a_rack_on_a_phone(venue, admin, rack)
-        make_a_wall_and_change_a_receiver(venue, admin)
+        make_a_wall_and_change_a_receiver(venue, admin, box)
         admin.tab("log")
         admin.wait_text("#tab-log", f"Added {CAMERA} on Bar TV")
         true("secret" not in admin.text("#tab-log"), "the log has no password")

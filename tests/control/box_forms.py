@@ -14,6 +14,7 @@ from box_sources import Admin, Json, plug_in_hardware
 from case import early, equal, exits
 from lab import ROOT
 from projector import Model, Projector
+from signage import Lg, Samsung
 
 RECORDING = pathlib.Path(__file__).with_suffix(".jsonl")
 ROWS = [re.split(r", +", row) for row in re.findall(r"^ +X\((.*?)\) *(?:/\*.*)?\\?$", (ROOT / "src/box/link/form.def").read_text(), re.MULTILINE)]
@@ -73,6 +74,8 @@ def observe(admin: Admin, request: list, ids: dict[str, str]) -> Json:
 def test_commands_files_and_views_equal_their_recordings(lab):
     admin = Admin(lab, prepare)
     Projector(admin.box.host, Model(password="secret"))
+    Samsung(admin.box.host)
+    Lg(admin.box.host)
     exits(admin.box.yoke("add", "source", "lectern", "--from", "desktop", "--display", ":7", "--size", "640x360"), 0, "add")
     write_appliances(admin.box)
     ids, seen = {"<box>": admin.box.id}, []

@@ -22,7 +22,7 @@ class ScreenHost(Box):
         super().__init__(lab, "hall")
         self.program = lab.dir / "bin/yoke"
         self.program.parent.mkdir()
-        for name in ("yoke", "yoke-add"):
+        for name in ("yoke", "yoke-add", "yoke-change"):
             shutil.copy(BUILD / name, self.program.parent)
         (self.program.parent / "yoke-player.so").touch()
 

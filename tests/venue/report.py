@@ -10,6 +10,7 @@ from box import Box
 from case import equal, exits, true
 from lab import Lab
 from projector import PASSWORD, Model, Projector
+from signage import Sony
 
 # Every planted secret contains "zq9". None of these is stored, as after a change of password.
 FORMER = """cannot open rtsp://admin:zq9@10.0.0.1/main
@@ -73,7 +74,7 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
     secrets = [re.findall(r"#token=(\w+)", server.log())[0], max(exits(box.yoke("invite"), 0, "invite").out.split(), key=len),
                (box.etc / "site.psk").read_text().strip(), PASSWORD, *plant_files(box)]
     receiver = Appliance(box.host, flexible=True)
-    box.node("bar", "consumer", driver={"type": "jap", "host": receiver.address, "port": receiver.port}).commission()
+    box.node("bar", "consumer", driver={"type": "jap", "host": receiver.address, "port": receiver.port}, display=Sony(box.host).config()).commission()
     journal = [hall.log(), server.log(), FORMER, *HARMLESS, *(f"saw {secret} here" for secret in secrets),
                f"rtsp://a:zq9{' ' * 5000}@camera", ""]
     (box.host.root / "run/journal").write_bytes("\n".join(journal).encode() + b"\x1b[2J\xff\n")
@@ -86,7 +87,7 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
                  'display.type: "pjlink"', "driver.source: rtsp://10.0.5.30/...",
                  "not valid JSON", "yoke why hall", "display: off", "not tested: switching", "admin sign-in link",
                  'raw answer to details/channel: 404 {"error":[{"details":"Invalid URI"', '200 {"data":"sh: lmparam: not found"}',
-                 r"\x1b[2J\xff"):
+                 '"*SEPOWR################" -> "*SNVOLU0000000000000020*SAPOWR0000000000000000"', r"\x1b[2J\xff"):
         true(fact in text, f"{fact!r} is missing: {text}")
     equal(projector.commands, [], "commands to the projector")
 

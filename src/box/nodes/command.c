@@ -13,7 +13,10 @@ static const struct place {
     {"--from", "url", "check the address"},
     {"--certificate", "certificate", "use an address with TLS"},
     {"--device", "devices", "choose another device"},
-    {"display.input", "power_input", "use a PJLink input code, such as 31"},
+    {"display.input", "power_input", "use hdmi1 to hdmi4, or a PJLink code such as 31"},
+    {"display.id", "power_id", "use the ID in the display's menu"},
+    {"--display-id", "power_id", "leave it empty"},
+    {"--test-power", "power_test", "check the display"},
     {"display.host", "power_host", "use an IPv4 address, such as 10.0.5.9"},
     {"--power", "power", "check the CEC adapter, or the projector's address and password"},
     {"name", NULL, "choose another name"}, /* the column of an import */

@@ -6,10 +6,11 @@
 #include "box/nodes/cleanup.h"
 #include "box/nodes/command.h"
 #include "box/nodes/media.h"
+#include "display/settings.h"
 #include "drivers/input/settings.h"
 #include "media/desk_id.h"
 
-#define OPTIONS_MAX 6
+#define OPTIONS_MAX 9
 #define VALUE_MAX (YK_INPUT_COMPUTERS_MAX * (YK_ID_MAX + 1))
 #define SET_FIELD(name, type, min, max, types, try, add, change, option, member) \
     set_field(line, option, YK_BOX_##type, &form->name);
@@ -19,7 +20,7 @@ struct line {
     struct yk_run command;
     size_t words, count;
     char options[OPTIONS_MAX][32 + VALUE_MAX];
-    char resets[64];
+    char resets[128];
 };
 
 /* `value` is NULL for a flag. */
@@ -59,11 +60,26 @@ static void set_field(struct line *line, const char *option, enum yk_box_type ty
     }
 }
 
+/* A field that equals the stored one is not given, so another type takes over address and input. */
+static void set_power(struct line *line, const struct yk_box_form *form)
+{
+    const char *type = YK_BOX_FORM_TEXT(form, power), *input = YK_BOX_FORM_TEXT(form, power_input);
+    char display[VALUE_MAX];
+
+    if (!yk_display_type_is_networked(type)) {
+        set(line, "power", form->power.text);
+    } else if (form->power.is_given || form->power_host.is_given || form->power_password.is_given ||
+               form->power_input.is_given || form->power_id.is_given) {
+        snprintf(display, sizeof display, "%s:%s", type, YK_BOX_FORM_TEXT(form, power_host));
+        set(line, "power", display);
+        set(line, "input", input[0] != '\0' ? input : form->power_input.text);
+        line->command.input = form->power_password.text;
+    }
+}
+
 /* Input and password go through standard input, where other users cannot see them. */
 static void set_form(struct line *line, const struct yk_box_form *form)
 {
-    char projector[VALUE_MAX];
-
     if (strcmp(form->source, form->stored.source) != 0) {
         set(line, "from", "-");
         line->command.input = form->source;
@@ -72,15 +88,7 @@ static void set_form(struct line *line, const struct yk_box_form *form)
         set(line, "certificate", form->fingerprint);
     }
     YK_BOX_FIELDS(SET_FIELD)
-    if (strcmp(YK_BOX_FORM_TEXT(form, power), "pjlink") != 0) {
-        set(line, "power", form->power.text);
-    } else if (form->power_host.is_given || form->power_password.is_given ||
-               form->power_input.is_given) {
-        snprintf(projector, sizeof projector, "pjlink:%s", YK_BOX_FORM_TEXT(form, power_host));
-        set(line, "power", projector);
-        set(line, "input", form->power_input.text);
-        line->command.input = form->power_password.text;
-    }
+    set_power(line, form);
 }
 
 static bool finish(const char *id, bool needs_label, const char *kept, struct yk_box_reply *reply)

@@ -99,9 +99,10 @@ static json_t *make_arguments(const struct order *order)
     if (order->type == YK_BOX_NODE_COMPUTER && type_of(video.text) != YK_BOX_NODE_END) {
         json_object_set_new(arguments, "picture", json_string(video.text));
     }
-    if (json_object_get(order->settings, "power") != NULL) { /* it is no longer a projector */
+    if (json_object_get(order->settings, "power") != NULL) { /* they belong to the former type */
         json_object_del(arguments, "power_host");
         json_object_del(arguments, "power_input");
+        json_object_del(arguments, "power_id");
     }
     json_object_update_new(arguments, order->verb == YK_BOX_ADD
                                           ? json_pack("{s:s}", "name", order->name)

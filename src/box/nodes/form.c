@@ -278,19 +278,24 @@ static bool check_power(const struct yk_box_form *form, struct yk_box_reply *rep
 {
     const char *power = YK_BOX_FORM_TEXT(form, power), *host = YK_BOX_FORM_TEXT(form, power_host);
 
-    if (strcmp(power, "pjlink") == 0) {
+    if (yk_display_type_is_networked(power)) {
         return (host[0] != '\0' && host[strspn(host, "0123456789.:")] == '\0') ||
-               INVALID("power_host", "enter the projector's IPv4 address, such as 10.0.5.9");
+               INVALID("power_host", "enter the display's IPv4 address, such as 10.0.5.9");
     }
     if (form->power_host.is_given && host[0] != '\0') {
-        return INVALID("power_host", "applies only if power is pjlink; remove it");
+        return INVALID("power_host",
+                       "applies only if power is " YK_DISPLAY_NETWORK_TYPES "; remove it");
+    }
+    if (form->power_test.number != 0) {
+        return INVALID("power_test",
+                       "applies only if power is " YK_DISPLAY_NETWORK_TYPES "; remove it");
     }
     if (form->power.is_given && strcmp(power, "cec") == 0) {
         return yk_file_is_there(YK_CEC_DEVICE) ||
                INVALID("power", "this box has no CEC adapter; connect one, or choose none");
     }
     return !form->power.is_given || strcmp(power, "none") == 0 ||
-           INVALID("power", "use none, cec or pjlink");
+           INVALID("power", "use none, cec, " YK_DISPLAY_NETWORK_TYPES);
 }
 
 static bool check_mode(const char *mode, struct yk_box_reply *reply)
@@ -330,7 +335,7 @@ static bool resolve(struct yk_box_form *form, struct yk_box_reply *reply)
         }
         return check_power(form, reply);
     case YK_BOX_NODE_APPLIANCE:
-        return check_mode(YK_BOX_FORM_TEXT(form, mode), reply);
+        return check_mode(YK_BOX_FORM_TEXT(form, mode), reply) && check_power(form, reply);
     default:
         return true;
     }

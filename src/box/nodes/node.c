@@ -19,6 +19,7 @@
 #define RECEIVER (IS(END) << 1)
 #define TRANSMITTER (IS(END) << 2)
 #define TUNABLE (IS(STREAM) | IS(CAPTURE) | TRANSMITTER)
+#define DISPLAY (IS(SCREEN) | RECEIVER)
 #define ANY (~0U)
 #define PATH 1
 #define TYPE(NAME, ...) {__VA_ARGS__},
@@ -89,18 +90,25 @@ static json_t *address_of(const json_t *object)
                      : copy(object, "host");
 }
 
-static enum yk_box_node_type read_screen(struct yk_box_node *node, const json_t *driver,
-                                         const json_t *display)
+static void show_display(struct yk_box_node *node, const json_t *document)
 {
-    const char *output = yk_box_text_of(driver, "audio_output");
+    const json_t *display = json_object_get(document, "display");
     const char *power = display != NULL ? yk_box_text_of(display, "type") : "none";
 
-    show(node, "sound_output",
-         json_string(output[0] == '\0' || yk_audio_output_is_tv(output) ? "auto" : output));
     show(node, "power", json_string(strcmp(power, "command") == 0 ? "other" : power));
     show(node, "power_host", address_of(display));
     show(node, "power_input", copy(display, "input"));
+    show(node, "power_id", copy(display, "id"));
     show(node, "has_power_password", json_boolean(json_object_get(display, "password_file")));
+}
+
+static enum yk_box_node_type read_screen(struct yk_box_node *node, const json_t *document)
+{
+    const char *output = yk_box_text_of(json_object_get(document, "driver"), "audio_output");
+
+    show(node, "sound_output",
+         json_string(output[0] == '\0' || yk_audio_output_is_tv(output) ? "auto" : output));
+    show_display(node, document);
     return YK_BOX_NODE_SCREEN;
 }
 
@@ -166,6 +174,8 @@ static enum yk_box_node_type read_document(struct yk_box_node *node, const json_
         if (is_producer) {
             show(node, "channel", copy(json_object_get(document, "media"), "channel"));
             show(node, "audio_channel", copy(json_object_get(document, "media"), "audio_channel"));
+        } else {
+            show_display(node, document);
         }
         return YK_BOX_NODE_APPLIANCE;
     }
@@ -176,7 +186,7 @@ static enum yk_box_node_type read_document(struct yk_box_node *node, const json_
         return YK_BOX_NODE_USB_PORT;
     }
     if (strcmp(yk_box_text_of(driver, "player"), "screen") == 0) {
-        return read_screen(node, driver, json_object_get(document, "display"));
+        return read_screen(node, document);
     }
     return exports != NULL && json_object_get(driver, "sockets") == NULL
                ? read_usb(node, exports)

@@ -114,11 +114,11 @@ const boxNodes = (() => {
         if (Object.keys(fields.read()).length === 0) {
           return {};
         }
-        showProgress("Saving.");
+        showProgress(fields.read().power_test ? "Switching the display off and on." : "Saving.");
         const answer = await askBox("PUT", box, pathOf("nodes", node.id), { revision: node.revision, ...fields.read() });
         boxPanel.reload();
         if (!answer.error) {
-          say("Saved", `Changed ${boxNodeName(node)}.`, "good");
+          say("Saved", fields.read().power_test ? "The display switched off and on." : `Changed ${boxNodeName(node)}.`, "good");
         }
         return answer;
       },

@@ -21,6 +21,7 @@ const NODE_TYPES = (() => {
   /** @typedef {Partial<BoxNode>} Stored */
 
   const HOTKEYS = [["", "Right Ctrl"], ["right-alt", "Right Alt"], ["caps-lock", "Caps Lock"], ["scroll-lock", "Scroll Lock"], ["menu", "Menu"]];
+  const HDMI_INPUTS = [["", "Leave as it is"], ...[1, 2, 3, 4].map((number) => [`hdmi${number}`, `HDMI ${number}`])];
   const SIZES = [["", "Automatic"], ...["1280x720", "1920x1080", "3840x2160"].map((size) => [size, size.replace("x", " \u00d7 ")]),
     ...["720x1280", "1080x1920"].map((size) => [size, size.replace("x", " \u00d7 ") + " (portrait)"])];
 
@@ -128,17 +129,39 @@ const NODE_TYPES = (() => {
     return rows(picture, source, { ...note("Connect the box's USB device port to the computer. The box acts as its keyboard and mouse."), offer: update });
   }
 
-  /** @param {Stored} stored */
-  function screen(stored) {
-    const power = choice(stored, "power", "Display control", (box) => Object.entries(DISPLAY_CONTROLS)
-      .filter(([id]) => id !== "other" || stored.power === id).map(([id, name]) => [id, id === "cec" && !box.has_cec ? name + " (no adapter found)" : name]));
-    const projector = rows(text(stored, "power_host", "Projector's address", { placeholder: "10.0.5.9" }),
-      row(password("power_password", stored.has_power_password), text(stored, "power_input", "Input", { placeholder: "Optional" })),
-      note("HDMI inputs are usually 31 or 32."));
-    setHidden(projector.root, stored.power !== "pjlink");
-    power.control.addEventListener("change", () => setHidden(projector.root, power.control.value !== "pjlink"));
-    return rows(choice(stored, "sound_output", "Sound output", (box) => [["auto", "Automatic"], ...hardwareOptions(box.sound_outputs)]), power, projector);
+  /**
+   * A box that lists no `power_id` has only PJLink, and no check.
+   * @param {Stored} stored
+   */
+  function displayControl(stored) {
+    const isCurrent = "power_id" in stored;
+    const isOffered = (/** @type {string} */ id) => id === stored.power || ({ other: false, none: true, pjlink: true, cec: stored.type !== "appliance" }[id] ?? isCurrent);
+    const power = choice(stored, "power", "Display control", (box) => Object.keys(DISPLAY_CONTROLS).filter(isOffered)
+      .map((id) => [id, displayControlName({ ...stored, power: id }) + (id === "cec" && !box.has_cec ? " (no adapter found)" : "")]));
+    const host = text(stored, "power_host", "Address", { placeholder: "10.0.5.9" });
+    const isProjector = stored.power === "pjlink";
+    const code = text(isProjector ? stored : {}, "power_input", "Input", { placeholder: "Optional" });
+    const hdmi = choice(isProjector ? {} : stored, "power_input", "Input", () => HDMI_INPUTS, "");
+    const id = text(stored, "power_id", "Display ID", { type: "number", placeholder: "Automatic" });
+    const signage = ["samsung", "lg", "sony"];
+    /** @type {[NodeFields, string[]][]} */
+    const parts = [[host, ["pjlink", ...signage]],
+      [rows(row(password("power_password", stored.has_power_password), code), note("HDMI inputs are usually 31 or 32.")), ["pjlink"]],
+      [row(hdmi, id), signage],
+      [rows(flag({}, "power_test", "Check that it switches off and on"), note("The display goes dark for about a minute. It needs network standby to wake up.")),
+        isCurrent ? ["pjlink", ...signage] : []]];
+    const show = () => {
+      parts.forEach(([part, types]) => setHidden(part.root, !types.includes(power.control.value)));
+      setHidden(id.root, power.control.value === "sony");
+    };
+    power.control.addEventListener("change", show);
+    const all = rows({ ...power, offer: (box) => [power.offer(box), show()] }, ...parts.map(([part]) => part));
+    const typed = () => ({ power_host: host.control.value.trim(), power_input: (power.control.value === "pjlink" ? code : hdmi).control.value.trim() || null });
+    return { ...all, read: () => ({ ...all.read(), ...(power.control.value !== stored.power && !host.root.hidden && typed()) }) };
   }
+
+  /** @param {Stored} stored */
+  const screen = (stored) => rows(choice(stored, "sound_output", "Sound output", (box) => [["auto", "Automatic"], ...hardwareOptions(box.sound_outputs)]), displayControl(stored));
 
   /**
    * Has the fields that the box lists for this appliance.
@@ -156,7 +179,8 @@ const NODE_TYPES = (() => {
       analog_volume: [flag(stored, "analog_volume", "Control the analog output's volume"),
         "Staff, presets and schedules can then change it, and with it the level of any amplifier on that output. The TV's own volume stays as it is."],
     };
-    return rows(...Object.entries(fields).filter(([member]) => member in stored).flatMap(([, [part, hint]]) => [part, note(hint)]));
+    return rows(...Object.entries(fields).filter(([member]) => member in stored).flatMap(([, [part, hint]]) => [part, note(hint)]),
+      ..."power" in stored ? [displayControl(stored)] : []);
   }
 
   return {
@@ -185,7 +209,10 @@ const NODE_TYPES = (() => {
 })();
 
 /** @type {Record<string, string>} */
-const DISPLAY_CONTROLS = { none: "None", cec: "HDMI-CEC", pjlink: "PJLink projector", other: "Configured manually" };
+const DISPLAY_CONTROLS = { none: "None", cec: "HDMI-CEC", pjlink: "PJLink projector", samsung: "Samsung signage (MDC)", lg: "LG signage", sony: "Sony BRAVIA", other: "Configured manually" };
+
+/** @param {Partial<BoxNode>} node */
+const displayControlName = ({ type, power }) => type === "appliance" && power === "none" ? "The receiver's HDMI-CEC" : DISPLAY_CONTROLS[power];
 
 /** @type {Record<string, string>} */
 const APPLIANCE_MODES = { "": "Automatic", unified: "Unified", flexible: "Flexible" };

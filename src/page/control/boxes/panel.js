@@ -52,7 +52,7 @@ const boxPanel = (() => {
       ...boxUpdates.facts(description.image),
       "Free space": `${bytesText(description.free_bytes)} of ${bytesText(description.total_bytes)}`,
       "Sound output": node.sound_output === "auto" ? "Automatic" : hardwareName(description.sound_outputs, node.sound_output),
-      "Display control": DISPLAY_CONTROLS[node.power],
+      "Display control": displayControlName(node),
     } : {
       Type: nodeTypeOf(node).title,
       Address: node.host,
@@ -61,6 +61,7 @@ const boxPanel = (() => {
       "Audio channel": node.audio_channel?.toString(),
       "Video walls": node.video_wall && "Allowed",
       "Analog volume": node.analog_volume && "Controlled",
+      "Display control": displayControlName(node),
       Login: node.has_login && "Stored on the box",
       Card: hardwareName(description.capture_devices, node.device),
       Devices: node.devices?.map((/** @type {string} */ id) => hardwareName(description.usb_devices, id)).join(", "),
