@@ -1,6 +1,6 @@
 """Makes PDF files for tests."""
 
-import zlib
+import struct
 
 PAGE = "/MediaBox[0 0 320 180]"
 
@@ -42,8 +42,9 @@ def endless(*before: tuple[str, str]) -> bytes:
     return pdf(*before, ("/X3 Do", PAGE), objects=(*forms, stream(b"0 0 320 180 re f", "/Subtype/Form/BBox[0 0 320 180]")))
 
 
-def greedy() -> bytes:
-    """Its page has a string of 1 GiB."""
-    packer = zlib.compressobj(1)
-    data = packer.compress(b"(") + b"".join(packer.compress(b"x" * (1 << 20)) for _ in range(1024)) + packer.flush()
-    return pdf(("/X3 Do", PAGE), objects=(stream(data, "/Subtype/Form/BBox[0 0 320 180]/Filter/FlateDecode"),))
+def greedy(jpeg: bytes, *before: tuple[str, str]) -> bytes:
+    """Its last page has this JPEG, changed to claim 900 megapixels that are decoded all at once."""
+    at = jpeg.index(b"\xff\xc0")
+    huge = jpeg[:at] + b"\xff\xc2" + jpeg[at + 2:at + 5] + struct.pack(">HH", 30000, 30000) + jpeg[at + 9:]
+    photo = stream(huge, "/Subtype/Image/Width 64/Height 36/ColorSpace/DeviceRGB/BitsPerComponent 8/Filter/DCTDecode")
+    return pdf(*before, ("320 0 0 180 0 0 cm /X3 Do", PAGE), objects=(photo,))

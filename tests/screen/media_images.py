@@ -1,5 +1,7 @@
 """A file source shows images and video frames as a viewer does: geometry, colour and transparency."""
 
+import ctypes
+import itertools
 import struct
 import zlib
 
@@ -140,6 +142,26 @@ def test_transparent_pixels_are_black(lab):
         expect(card(lab.dir / name, "-vf split[a][b];[a]palettegen[p];[b][p]paletteuse", (*logo[:3], logo[2])), (*CARD[:2], BLACK, BLACK))
 
 
+def test_type_on_a_transparent_page_can_be_read(lab):
+    dark, light, clear = (*CARD[2], 255), (*CARD[3], 255), (0, 255, 0, 0)
+    for name, arguments in {"dark.png": "", "dark.gif": "-vf split[a][b];[a]palettegen[p];[b][p]paletteuse"}.items():
+        expect(card(lab.dir / name, arguments, (clear, dark, clear, clear)), ((255,) * 3, CARD[2], (255,) * 3, (255,) * 3))
+    expect(card(lab.dir / "both.png", "", (light, dark, clear, clear)), (CARD[3], CARD[2], (128,) * 3, (128,) * 3))
+
+
+def test_a_cmyk_profile_is_applied(lab):
+    """In this profile, cyan ink looks dark grey, and the others are invisible."""
+    corners = b"".join(bytes([64 if cyan else 255, 128, 128]) for cyan, *_ in itertools.product((0, 1), repeat=4))
+    table = struct.pack(">4s4x3Bx9i", b"mft1", 4, 3, 2, *(65536, 0, 0, 0) * 2, 65536) + bytes(range(256)) * 4 + corners + bytes(range(256)) * 3
+    profile = struct.pack(">I4xI12s12x4s88xI4sII", 144 + len(table), 0x02100000, b"prtrCMYKLab ", b"acsp", 1, b"A2B0", 144, len(table)) + table
+    inks = pixels([[255 * (ink != quarter) for ink in range(4)] for quarter in range(4)])  # stored inverted
+    turbo, data, size = ctypes.CDLL("libturbojpeg.so.0"), ctypes.c_void_p(), ctypes.c_ulong()
+    turbo.tjInitCompress.restype, cmyk = ctypes.c_void_p, 11
+    turbo.tjCompress2(ctypes.c_void_p(turbo.tjInitCompress()), inks, 96, 0, 54, cmyk, ctypes.byref(data), ctypes.byref(size), 0, 95, 0)
+    jpeg = with_segment(ctypes.string_at(data, size.value), 0xe2, b"ICC_PROFILE\0\1\1" + profile)
+    expect(write(lab.dir / "cmyk.jpg", jpeg), ((60,) * 3, *[(255,) * 3] * 3))
+
+
 def test_interlaced_video_is_not_combed(lab):
     def combing(path):
         frame = shown(path)
@@ -166,6 +188,9 @@ def test_svg_is_rendered(lab):
     svg = b'<svg xmlns="http://www.w3.org/2000/svg" width="96" height="54"><rect width="96" height="54" fill="red"/><text y="12">Menu</text></svg>'
     for name, data in {"bare.svg": svg, "declared.svg": b'<?xml version="1.0"?>\n' + svg}.items():
         case.equal(colour_name(pixel(shown(write(lab.dir / name, data)), 0.5, 0.5)), "red", name)
+    bars = "".join(f'<rect x="{x}" width="0.5" height="9" fill="white"/>' for x in range(16))
+    frame = shown(write(lab.dir / "bars.svg", f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 9">{bars}</svg>'.encode()))
+    case.equal([colour_name(pixel(frame, (x + 0.5) / 32, 0.5)) for x in range(32)], ["white", "black"] * 16, "bars thinner than a unit")
 
 
 @case.light

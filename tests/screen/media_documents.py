@@ -1,0 +1,93 @@
+"""A file source plays PDF, HEIC and AVIF, and refuses those that it cannot draw while other files play on."""
+
+import base64
+import io
+import pathlib
+import struct
+import zipfile
+
+import case
+import documents
+from documents import filled, pdf
+from file_source import FileSource, colour_name, expect_runs, ffmpeg, image, pixel, solid
+from lab import Lab
+from media_images import card, expect, shown, write
+from probes import Prober
+
+RED, LIME, BLUE = "1 0 0", "0 1 0", "0 0 1"
+# Red on the left and blue on the right, from heif-enc
+HEIC = base64.b64decode("""
+AAAAHGZ0eXBoZWljAAAAAG1pZjFoZWljbWlhZgAAAUJtZXRhAAAAAAAAACFoZGxyAAAAAAAAAABwaWN0AAAAAAAAAAAAAAAAAAAAAA5waXRtAAAAAAABAAAA
+Imlsb2MAAAAAREAAAQABAAAAAAFmAAEAAAAAAAAAMAAAACNpaW5mAAAAAAABAAAAFWluZmUCAAAAAAEAAGh2YzEAAAAAwmlwcnAAAACkaXBjbwAAAHhodmND
+AQNwAAAAAAAAAAAAHvAA/P34+AAADwMgAAEAGEABDAH//wNwAAADAJAAAAMAAAMAHroCQCEAAQArQgEBA3AAAAMAkAAAAwAAAwAeoBAgSWW6kkprm4EBAwIA
+AAMAAgAAAwACECIAAQAHRAHBcrAiQAAAABRpc3BlAAAAAAAAAIAAAABIAAAAEHBpeGkAAAAAAwgICAAAABZpcG1hAAAAAAAAAAEAAQOBAoMAAAA4bWRhdAAA
+ACwoAa8ZgPd8hTf/+KGH/mta/6/BXita7//cdrX62zX/hxPRpwJ4IAzokADugA==""")
+
+
+def make_folder(lab: Lab, files: dict[str, bytes]) -> pathlib.Path:
+    folder = lab.dir / "media"
+    folder.mkdir()
+    for name, data in files.items():
+        write(folder / name, data)
+    return folder
+
+
+def jpeg(colour: str) -> bytes:
+    return bytes(ffmpeg(f"{solid(colour)} -frames:v 1 -f mjpeg"))
+
+
+def test_each_page_is_shown_like_an_image(lab: Lab) -> None:
+    menu = pdf(filled(RED), filled(LIME, "/MediaBox[0 0 14400 7200]/Rotate 90"), ("", documents.PAGE))
+    folder = make_folder(lab, {"1.jpg": b"Content-Type: application/pdf\r\n\r\n" * 40 + menu, "2.png": image("blue")})
+    with FileSource(folder, "seconds=2") as source:
+        expect_runs(source.colours(11), [(colour, 2) for colour in ("red", "lime", "white", "blue", "red")], "the folder")
+        case.true("poppler" not in pathlib.Path(f"/proc/{source.process.pid}/maps").read_text(), "the encoder has loaded Poppler")
+
+
+def test_a_single_pdf_loops_and_can_be_replaced(lab: Lab) -> None:
+    path = write(lab.dir / "menu.pdf", pdf(filled(RED), filled(LIME)))
+    with FileSource(path, "seconds=1", size="auto") as source:
+        case.equal([colour for colour, _ in source.colours(5)][:3], ["red", "lime", "red"], "the pages")
+        write(lab.dir / "new", pdf(filled(BLUE))).rename(path)
+        source.wait_colour("blue")
+
+
+def test_other_files_play_while_a_page_never_finishes(lab: Lab) -> None:
+    folder = make_folder(lab, {"1.pdf": documents.endless(), "2.pdf": pdf(filled(RED)), "3.png": image("blue")})
+    with FileSource(folder, "seconds=1") as source:
+        source.wait_status("sending", "file-skipped", "1.pdf: drawing it takes longer than 10 s")
+        case.true(len(source.colours()) >= 4, f"before the refusal, it showed {source.colours()}")
+        write(folder / "1.pdf", documents.endless(filled(LIME)))
+        source.wait_colour("lime")
+        source.wait_status("sending", "file-skipped", "1.pdf: page 2: drawing it takes longer")
+        source.wait_colour("blue")
+
+
+def test_heic_and_avif_are_shown(lab: Lab) -> None:
+    frame = shown(write(lab.dir / "photo.jpg", HEIC))
+    case.equal([colour_name(pixel(frame, x, 0.5)) for x in (0.1, 0.9)], ["red", "blue"], "the halves of a HEIC image")
+    for depth in ("", "10"):
+        expect(card(lab.dir / f"card{depth}.avif", f"-pix_fmt yuv444p{depth} -colorspace smpte170m -crf 5"))
+    with FileSource(ffmpeg(f"{solid('red')} {solid('blue')} -lavfi concat -cpu-used 8", lab.dir / "moving.avif")) as source:
+        source.wait_colour("blue")
+
+
+@case.light
+def test_a_bad_document_is_refused_with_its_cause(lab: Lab) -> None:
+    prober, archive, photos = Prober(lab), io.BytesIO(), jpeg("red") + jpeg("blue") + jpeg("red")
+    with zipfile.ZipFile(archive, "w") as slides:
+        slides.writestr("ppt/media/image1.jpeg", photos)
+    size = HEIC.index(b"ispe") + 8
+    for data, cause in (
+            (documents.locked(), "the PDF needs a password"),
+            (pdf(*[filled(RED)] * 5000), "the PDF has more than 200 pages"),
+            (pdf(filled(RED), filled(BLUE))[:-30], "the PDF is incomplete"),
+            (documents.greedy(jpeg("red"), filled(RED)), "page 2: drawing it needs more than 512 MiB"),
+            (HEIC[:size] + struct.pack(">II", 31623, 31623) + HEIC[size + 8:], "70 megapixels"),
+            (archive.getvalue(), "office document"),
+            (b"Some other document\0" + photos, "unsupported format")):
+        found = prober.file(data, "menu.mp4")
+        case.true(cause in found, f"{found}, wanted {cause}")
+    case.true(prober.file(photos, "camera.mjpg").startswith("video"), "raw MJPEG plays")
+    case.equal(prober.file(pdf(filled(RED), filled(BLUE))), "image 320x180 0 ms", "a good PDF")
+    prober.expect_picture("640x360", (255, 0, 0))
