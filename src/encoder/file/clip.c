@@ -192,6 +192,7 @@ static int load_page(struct yk_clip *clip, enum yk_file_kind kind, bool may_defe
         clip->content = (struct yk_content){.width = ceil(page.width), .height = ceil(page.height)};
         clip->pages = kind == YK_FILE_PDF ? page.pages : 0;
         clip->video.result = clip->audio.result = AVERROR_EOF;
+        clip->subtitles.read_until = INT64_MAX;
         clip->is_still = clip->is_converted = true;
     }
     return result;
