@@ -94,6 +94,16 @@ def test_audio_that_needs_probing_plays(lab):
         relay.process.kill()
 
 
+def test_dts_with_one_frame_in_each_packet_plays(lab):
+    """libavformat's brief guess takes it for MP3."""
+    host, web = start(lab)
+    ffmpeg(f"{VIDEO} {AUDIO} -t 6 {H264} -c:a dca -strict -2 -ac 2 -pes_payload_size 0", lab.dir / "dts.ts")
+    relay = Relay(host, f"{web.url}/dts.ts")
+    case.equal(relay.tracks(1), ["h264 160", "aac 48000"], "tracks")
+    relay.expect_audio()
+    expect_always_healthy(relay)
+
+
 def test_audio_that_needs_probing_plays_over_srt(lab):
     host, _ = start(lab)
     clip = ffmpeg(f"{VIDEO} {AUDIO} -t 3 {H264} -c:a dca -strict -2 -b:a 320k", lab.dir / "dts.ts")

@@ -13,9 +13,26 @@ static bool is_audio_type(uint32_t type)
     return type == 0x11 || type == 0x2d || type == 0x83 || type == 0x84 || type == 0x87;
 }
 
+/* DTS on Blu-ray, and DTS-HD there and in ATSC. Cable networks also use the first for subtitles. */
+static bool is_dts_type(uint32_t type)
+{
+    return type == 0x82 || type == 0x85 || type == 0x88;
+}
+
 static bool starts_with_dts(const AVPacket *packet)
 {
     return packet->size >= DTS_HEADER_SIZE && memcmp(packet->data, DTS_SYNC, 4) == 0;
+}
+
+void yk_audio_prevent_guess(AVFormatContext *format)
+{
+    for (unsigned i = 0; i < format->nb_streams; i++) {
+        AVCodecParameters *codec = format->streams[i]->codecpar;
+
+        if (codec->codec_id == AV_CODEC_ID_NONE && is_dts_type(codec->codec_tag)) {
+            codec->codec_id = AV_CODEC_ID_BIN_DATA;
+        }
+    }
 }
 
 void yk_audio_identify(AVStream *stream, const AVPacket *packet)

@@ -5,6 +5,9 @@
 #include <libavformat/avformat.h>
 #include <stdbool.h>
 
+/* Call this before each read. Keeps libavformat from guessing the codec of a track whose type may
+ * mean DTS, because a few of its frames can pass for MP3. */
+void yk_audio_prevent_guess(AVFormatContext *format);
 /* Call this for each packet. Turns such a track into an audio track: DTS, or one without a codec,
  * which is then reported instead of being ignored. */
 void yk_audio_identify(AVStream *stream, const AVPacket *packet);

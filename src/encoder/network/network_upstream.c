@@ -1,4 +1,5 @@
 #include "encoder/network/network_upstream.h"
+#include "encoder/network/network_audio.h"
 
 #include <assert.h>
 #include <libavutil/avstring.h>
@@ -321,6 +322,7 @@ static int read_frame(struct yk_upstream *input, AVPacket *packet)
     if (input->snapshots != NULL) {
         return yk_snapshots_read(input->snapshots, packet);
     }
+    yk_audio_prevent_guess(input->format);
     return should_abort(input) ? AVERROR_EXIT : av_read_frame(input->format, packet);
 }
 
