@@ -399,6 +399,8 @@ static const struct yk_option rows[] = {
      "save the current sources of the SCREENs (default: all but USB ports) as NAME", FLAG(records)},
     {YK_TAKES_SALVO, "--settings", NULL, "with --record: also save power, volume and mute",
      FLAG(with_settings)},
+    {YK_TAKES_SALVO, "--channels", NULL, "with --record: also save the sources' TV channels",
+     FLAG(with_channels)},
     {YK_TAKES_LOCK, "--minutes", "N", "lock duration, 1 to 1440 (default: 30)",
      SET(YK_VALUE_TEXT, set_minutes)},
     {YK_TAKES_LOCK, "--reason", "TEXT", "reason shown to other users", TEXT(reason)},

@@ -96,10 +96,25 @@ static struct yk_input traits_of(const struct bar_node *node)
                              .as.traits = {&node->traits, node->trait_faults}};
 }
 
+static void tune(struct bar_node *node)
+{
+    struct yk_tuned *tuned = &node->traits.tuned;
+    struct yk_node_view view;
+
+    yk_node_view(node->core, &view);
+    tuned->stamp = node->settings.stamps[YK_SETTING_TV_CHANNEL];
+    tuned->result = bar.now >= view.tune_until                          ? YK_TUNE_LATE
+                    : node->is_tuner_slow                               ? YK_TUNE_TUNING
+                    : yk_text_is(node->settings.tv_channel.text, "999") ? YK_TUNE_UNKNOWN_CHANNEL
+                                                                        : YK_TUNE_DONE;
+    tuned->channel = tuned->result == YK_TUNE_DONE ? node->settings.tv_channel : tuned->channel;
+    node->tunes += tuned->result != YK_TUNE_LATE;
+}
+
 static void step_node(struct bar_node *node, struct yk_input input)
 {
     static struct yk_effects effects;
-    struct yk_input next[YK_EFFECTS_MAX + 1];
+    struct yk_input next[YK_EFFECTS_MAX + 2];
     size_t count = 0;
 
     if (input.kind == YK_INPUT_START) { /* as in the agent, they come before its first save ends */
@@ -119,7 +134,13 @@ static void step_node(struct bar_node *node, struct yk_input input)
                 bar.on_saved(node);
             }
         } else if (effect->kind == YK_EFFECT_SAVE_SETTINGS) {
+            uint64_t stamp = node->settings.stamps[YK_SETTING_TV_CHANNEL];
+
             next[count++] = save_settings(node, effect->as.save_settings.text);
+            if (stamp != node->settings.stamps[YK_SETTING_TV_CHANNEL]) {
+                tune(node);
+                next[count++] = traits_of(node);
+            }
         } else if (effect->kind == YK_EFFECT_ATTACH || effect->kind == YK_EFFECT_DETACH ||
                    effect->kind == YK_EFFECT_POLL) {
             node->is_attached = effect->kind == YK_EFFECT_POLL ? node->is_attached
@@ -178,6 +199,22 @@ void bar_stop(const char *id)
 void bar_describe(const char *id)
 {
     step_node(bar_node(id), traits_of(bar_node(id)));
+}
+
+void bar_add_tuner(const char *id)
+{
+    bar_node(id)->traits.can |= YK_SOURCE_SETTINGS;
+    bar_zap(id, "1");
+}
+
+void bar_zap(const char *id, const char *channel)
+{
+    if (!yk_tv_channel_parse(yk_slice_of(channel), &bar_node(id)->traits.tuned.channel)) {
+        abort();
+    }
+    if (bar_node(id)->core != NULL) {
+        bar_describe(id);
+    }
 }
 
 static void send_from_desk(struct yk_frame *frame)
@@ -549,8 +586,8 @@ void bar_open(uint64_t seed)
             .name = names[i][1],
             .role = i < BAR_SCREENS ? YK_ROLE_CONSUMER : YK_ROLE_PRODUCER,
             .kind = i == BAR_SCREENS - 1 || i == BAR_NODES - 1 ? YK_KIND_USB : YK_KIND_HDMI};
-        bar.nodes[i].traits.can =
-            i < BAR_SCREENS - 1 ? YK_SETTINGS_ALL : YK_SETTING_BIT(YK_SETTING_NAME);
+        bar.nodes[i].traits.can = i < BAR_SCREENS - 1 ? YK_SETTINGS_ALL ^ YK_SOURCE_SETTINGS
+                                                      : YK_SETTING_BIT(YK_SETTING_NAME);
         bar_power(names[i][0], true);
     }
     bar_control(true);

@@ -28,6 +28,8 @@ struct bar_node {
     yk_faults trait_faults;
     struct yk_settings settings; /* on its disk */
     bool is_disk_full;           /* for settings */
+    unsigned tunes;              /* that its tuner was asked for; see bar_add_tuner */
+    bool is_tuner_slow;          /* it does not finish them */
     bool is_attached;
     bool is_deaf;
     uint8_t host;     /* the last byte of its address; 0: one of its own */
@@ -90,6 +92,11 @@ void bar_pair_as(const char *prefix, const char *screen, const char *source);
 void bar_set(const char *id, enum yk_setting key, const char *value);
 /* Has a node announce its `traits` and `trait_faults`. */
 void bar_describe(const char *id);
+
+/* Gives a source a tuner that is on channel 1, and has every channel but 999. */
+void bar_add_tuner(const char *id);
+/* Changes its channel with the remote control. */
+void bar_zap(const char *id, const char *channel);
 
 /* Kills control; starts it again with `on`. */
 void bar_control(bool on);

@@ -13,7 +13,8 @@
 #include "command/place.h"
 #include "command/print.h"
 
-#define SILENCE_S 30 /* a switch and its followers take 11 s at most */
+#define AFFECTED_MAX 8 /* screens that a line names */
+#define SILENCE_S 30   /* a switch and its followers take 11 s at most */
 /* With HTTP/1.0 the body of the answer is all that follows, as it is. */
 #define REQUEST "%s " YK_CONTROL_API "%s HTTP/1.0\r\nContent-Length: %zu\r\n\r\n%s"
 
@@ -292,6 +293,21 @@ void yk_client_append_tile(char out[YK_REFUSAL_MAX], const json_t *line)
     }
 }
 
+/* " (on tv-1, tv-2 and 3 more)" for the screens of a channel change. */
+static void append_affected(char out[YK_REFUSAL_MAX], const json_t *screens)
+{
+    size_t count = json_array_size(screens), named = count < AFFECTED_MAX ? count : AFFECTED_MAX;
+
+    for (size_t i = 0; i < named; i++) {
+        yk_append(out, YK_REFUSAL_MAX, i == 0 ? " (on " : ", ", "%s",
+                  json_string_value(json_array_get(screens, i)));
+    }
+    if (count > named) {
+        yk_append(out, YK_REFUSAL_MAX, " ", "and %zu more", count - named);
+    }
+    yk_append(out, YK_REFUSAL_MAX, "", "%s", count > 0 ? ")" : "");
+}
+
 const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line)
 {
     const char *text = yk_client_text(line, "text", NULL),
@@ -301,6 +317,7 @@ const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line)
     snprintf(out, YK_REFUSAL_MAX, "%s", yk_client_text(line, "screen", ""));
     if (json_object_get(line, "set") != NULL) {
         yk_client_append_settings(out, json_object_get(line, "set"));
+        append_affected(out, json_object_get(line, "screens"));
     } else if (json_object_get(line, "released") != NULL) {
         yk_append(out, YK_REFUSAL_MAX, " ", "releases %s",
                   yk_client_text(line, "before", "its source"));

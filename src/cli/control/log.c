@@ -72,10 +72,22 @@ static bool parse_since(const char *text, int64_t *since_ms)
     return parse_local(trimmed, &seconds) && !__builtin_mul_overflow(seconds, 1000, since_ms);
 }
 
+static bool has_screen(const json_t *line, const json_t *id)
+{
+    const json_t *affected = json_object_get(line, "screens");
+
+    for (size_t i = 0; i < json_array_size(affected); i++) {
+        if (json_equal(json_array_get(affected, i), id)) {
+            return true;
+        }
+    }
+    return json_equal(json_object_get(line, "screen"), id);
+}
+
 static bool is_among(const json_t *screens, const json_t *line)
 {
     for (size_t i = 0; i < json_array_size(screens); i++) {
-        if (json_equal(json_array_get(screens, i), json_object_get(line, "screen"))) {
+        if (has_screen(line, json_array_get(screens, i))) {
             return true;
         }
     }

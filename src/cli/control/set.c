@@ -76,6 +76,25 @@ static void print_settings(json_t *screen, bool is_json)
              keys[0] != 0 ? "supports " : "too old for settings; upgrade it", keys);
 }
 
+/* Returns the source with a tuner that has this ID or name, with its channel as `settings`. */
+static json_t *find_tuner(const json_t *state, const char *word)
+{
+    json_t *source;
+    size_t i;
+
+    json_array_foreach (json_object_get(state, "sources"), i, source) {
+        json_t *tuned = json_object_get(source, "tuned");
+
+        if (tuned != NULL && (has_text(source, "id", word) || has_text(source, "name", word))) {
+            json_object_set_new(source, "settings",
+                                json_pack("{s:s*}", yk_setting_name(YK_SETTING_TV_CHANNEL),
+                                          yk_client_text(tuned, "channel", NULL)));
+            return source;
+        }
+    }
+    return NULL;
+}
+
 /* The log's filter resolves a word as a switch does, and needs only the right to look. */
 static int show(const struct yk_set_words *words, bool is_json)
 {
@@ -88,6 +107,10 @@ static int show(const struct yk_set_words *words, bool is_json)
         json_t *answer;
         size_t j;
 
+        if ((value = find_tuner(state, words->nodes[i])) != NULL) {
+            json_object_set(ids, yk_client_text(value, "id", ""), value);
+            continue;
+        }
         yk_client_append(path, "/log?limit=1&screen=", words->nodes[i]);
         answer = call("GET", path, NULL, &status);
         json_array_foreach (json_object_get(answer, "screens"), j, value) {

@@ -98,6 +98,7 @@ static int run_undo(const struct yk_options *options)
 static void print_salvo(const json_t *salvo)
 {
     const json_t *line;
+    const char *id;
     size_t i;
 
     yk_print(stdout, "%s%s", yk_client_text(salvo, "name", ""),
@@ -114,6 +115,9 @@ static void print_salvo(const json_t *salvo)
         yk_client_append_tile(text, line);
         yk_client_append_settings(text, json_object_get(line, "set"));
         yk_print(stdout, "    %s %s", yk_client_text(line, "screen", ""), text);
+    }
+    json_object_foreach (json_object_get(salvo, "channels"), id, line) {
+        yk_print(stdout, "    %s tv_channel=%s", id, json_string_value(line));
     }
 }
 
@@ -140,8 +144,8 @@ static json_t *salvo_body(const struct yk_options *options)
     if (options->wall_rows != 0) {
         return wall_body(options, 1);
     }
-    return json_pack("{s:o*, s:o}", "settings", options->with_settings ? json_true() : NULL,
-                     "record",
+    return json_pack("{s:o*, s:o*, s:o}", "settings", options->with_settings ? json_true() : NULL,
+                     "record_channels", options->with_channels ? json_true() : NULL, "record",
                      options->word_count > 1 ? yk_client_words(options, 1) : json_pack("[s]", "*"));
 }
 
@@ -154,11 +158,11 @@ static int run_salvo(const struct yk_options *options)
 
     if (options->list + options->records + options->remove + options->dry_run + is_wall > 1 ||
         options->list != (options->word_count == 0) ||
-        (!options->records && options->with_settings) ||
+        (!options->records && (options->with_settings || options->with_channels)) ||
         (is_wall ? options->word_count < 3 : !options->records && options->word_count > 1)) {
         return yk_client_usage(
-            "NAME [--dry], --list, --record NAME [SCREEN...] [--settings], NAME --remove, "
-            "NAME SCREEN... SOURCE --wall LAYOUT");
+            "NAME [--dry], --list, --record NAME [SCREEN...] [--settings] [--channels], "
+            "NAME --remove, NAME SCREEN... SOURCE --wall LAYOUT");
     }
     if (options->list) {
         return list_salvos(options);

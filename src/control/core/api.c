@@ -71,7 +71,8 @@ static const struct yk_api_row rows[] = {
     {"DELETE", "/locks/#", YK_RANK_OPERATOR, STORE, yk_delete_lock, NULL, "reason:s"},
     {"GET", "/salvos/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "salvos", ""},
     {"PUT", "/salvos/#", YK_RANK_OPERATOR, EDIT, yk_put_salvo, "salvos",
-     "lines:a record:l screens:l source:s wall:s settings:b ask:b by_room:b place:in " RECORD},
+     "lines:a record:l screens:l source:s wall:s settings:b channels:o ask:b by_room:b "
+     "record_channels:b place:in " RECORD},
     {"DELETE", "/salvos/#", YK_RANK_OPERATOR, EDIT, yk_delete_salvo, "salvos", ""},
     {"POST", "/salvos/#/run", YK_RANK_STAFF, MEMORY, yk_run_salvo, "salvos", HOW},
     {"GET", "/schedules", YK_RANK_VIEWER, MEMORY, yk_get_schedules, NULL, ""},
@@ -124,7 +125,7 @@ static const struct yk_api_row rows[] = {
     {"PUT", "/screens/#", YK_RANK_OPERATOR, EDIT, yk_put_screen, "devices",
      SETTINGS " follows:sn belongs:sn"},
     {"PUT", "/sources/#", YK_RANK_STAFF, EDIT, yk_put_source, "devices",
-     SETTINGS " belongs:sn everywhere:b preview:bn"},
+     SETTINGS " belongs:sn everywhere:b preview:bn favourites:a"},
     {"GET", "/sources/#/preview", YK_RANK_VIEWER, MEMORY, yk_get_preview, "devices", ""},
     {"PUT", "/devices", YK_RANK_ADMIN, STORE, yk_put_devices, NULL, "devices:a dry:b"},
     {"PUT", "/site", YK_RANK_ADMIN, STORE, yk_put_site, NULL,

@@ -87,14 +87,16 @@ static void prune(struct yk_sql_session *session, const struct yk_log_clock *clo
     json_decref(limits);
 }
 
-/* Only the rows of problems are indexed by a source, the one that is to blame. */
+/* A row is indexed by a source only if that is to blame for its problem, or changes its channel. */
 static void index_rows(struct yk_sql_session *session, const json_t *rows)
 {
     yk_sql_ask(
         session,
         "WITH r AS MATERIALIZED (SELECT value ->> 'request' AS request, value FROM json_each(?1)) "
         "INSERT OR IGNORE INTO log_screens SELECT r.request, l.value ->> 'screen' FROM r, "
-        "json_each(r.value, '$.lines') l UNION ALL SELECT r.request, l.value ->> 'id' FROM r, "
+        "json_each(r.value, '$.lines') l UNION ALL SELECT r.request, s.value FROM r, "
+        "json_each(r.value, '$.lines') l, json_each(l.value, '$.screens') s "
+        "UNION ALL SELECT r.request, l.value ->> 'id' FROM r, "
         "json_each(r.value, '$.problem.screens') l UNION ALL SELECT r.request, l.value ->> 'id' "
         "FROM r, json_each(r.value, '$.problem.nodes') l",
         rows);
@@ -149,8 +151,8 @@ static const char query_sql[] =
     "AND (?1 ->> 'account' IS NULL OR account = ?1 ->> 'account') "
     "AND ((?1 -> 'screens' IS NULL AND ?1 -> 'sources' IS NULL) OR EXISTS (SELECT 1 FROM "
     "log_screens s WHERE s.request = log.request AND (+s.screen IN "
-    "(SELECT value FROM json_each(?1, '$.screens')) OR (log.place < 0 AND +s.screen IN "
-    "(SELECT value FROM json_each(?1, '$.sources')))))) "
+    "(SELECT value FROM json_each(?1, '$.screens')) OR +s.screen IN "
+    "(SELECT value FROM json_each(?1, '$.sources'))))) "
     "AND (time >= coalesce(?1 ->> 'since', 0) OR (place < 0 AND "
     "coalesce(value ->> '$.problem.ended', 9e18) >= ?1 ->> 'since')) THEN value END FROM log "
     "WHERE request BETWEEN coalesce(?1 ->> 'request', (?1 ->> 'after') + 1, 0) "

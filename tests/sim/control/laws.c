@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "control/core/switching/goal.h"
 #include "control/core/switching/switch.h"
 #include "setting_laws.h"
 
@@ -37,7 +38,7 @@ static struct {
     json_t *operations; /* {AUTHOR: [screen, counter, source]} of all runs */
     json_t *sequences;  /* {ORIGIN: the last sequence number} */
     unsigned run;
-    unsigned saved, stopped, undone, follows, settings;
+    unsigned saved, stopped, undone, follows, settings, channels;
 } laws;
 
 static void print_events(const struct screen *screen)
@@ -179,6 +180,44 @@ static bool is_retry(const struct yk_intent *intent)
     return is_same;
 }
 
+static bool passes_lock(const struct yk_switch_line *line, const struct screen *screen)
+{
+    return line != NULL && line->sent_at > screen->locked_at &&
+           line->sent_at < screen->locked_until && !yk_text_is(screen->owner, line->of->account);
+}
+
+/* The first copy goes out when the request is admitted, so the routes are still those of then. */
+static void check_channel(const struct yk_frame *frame)
+{
+    struct yk_settings values = {0};
+    struct yk_id node;
+
+    if (!yk_set_event_read(frame->as.evt.detail, &node, &values) ||
+        values.stamps[YK_SETTING_TV_CHANNEL] == 0) {
+        return;
+    }
+
+    const struct yk_device *source = yk_device_find(bar.control, node.text);
+    const struct yk_switch_line *line = source->setting_state.lines[YK_SETTING_TV_CHANNEL];
+
+    require(line != NULL && line->result == YK_RESULT_OPEN && !line->of->is_dry,
+            "a-channel-is-sent-only-while-its-request-waits", yk_device_id(source));
+    for (size_t i = 0; line->sent_at == bar.now && i < BAR_SCREENS; i++) {
+        const char *id = bar.nodes[i].id;
+        const struct yk_device *screen = yk_device_find(bar.control, id);
+
+        if (screen != NULL &&
+            yk_id_equal(&yk_route_goal(bar.control, screen)->source, &source->entry.id)) {
+            require(yk_list_has(line->set->screens, id), "a-channel-change-names-its-screens", id);
+            require(!passes_lock(line, &screens[i]), "nobody-passes-a-lock", id);
+            require(!yk_text_is(line->of->account, "vera") &&
+                        (!yk_text_is(line->of->account, "anna") || strncmp(id, "tv-1", 4) == 0),
+                    "nobody-leaves-their-rooms", id);
+        }
+    }
+    laws.channels++;
+}
+
 /* A lock stops the requests that come after it. */
 static void check_settings(const struct yk_frame *frame)
 {
@@ -186,14 +225,13 @@ static void check_settings(const struct yk_frame *frame)
     const char *broken_law = setting_laws_sent(frame, &id);
 
     require_none(broken_law, id.text);
+    if (id.size > 0 && bar_node(id.text)->role == YK_ROLE_PRODUCER) {
+        check_channel(frame);
+        return;
+    }
     YK_EACH_SETTING (key, id.size > 0 ? YK_SETTINGS_ALL : 0) {
-        const struct yk_switch_line *line =
-            yk_device_find(bar.control, id.text)->setting_state.lines[key];
-        const struct screen *screen = screen_of(id.text);
-
-        require(line == NULL || line->sent_at <= screen->locked_at ||
-                    line->sent_at >= screen->locked_until ||
-                    yk_text_is(screen->owner, line->of->account),
+        require(!passes_lock(yk_device_find(bar.control, id.text)->setting_state.lines[key],
+                             screen_of(id.text)),
                 "nobody-passes-a-lock", id.text);
     }
 }
@@ -378,7 +416,8 @@ const char *laws_end(void)
                 "the-state-is-true", yk_text_of(screen, "id"));
         require_none(setting_laws_end(screen), yk_text_of(screen, "id"));
     }
-    snprintf(counts, sizeof counts, "saved=%u refused=%u undone=%u followed=%u settings=%u",
-             laws.saved, laws.stopped, laws.undone, laws.follows, laws.settings);
+    snprintf(counts, sizeof counts,
+             "saved=%u refused=%u undone=%u followed=%u settings=%u channels=%u", laws.saved,
+             laws.stopped, laws.undone, laws.follows, laws.settings, laws.channels);
     return counts;
 }

@@ -1,6 +1,6 @@
 /* sim-control SEED RUNS: random evenings of a site with control. Many panels, lost frames, foreign
  * switches, restarts, a disk that fails, a clock that steps; one in 16 has a screen off for a
- * day, and every second one has open pages. */
+ * day, every second one has open pages, and every third a TV tuner. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,6 +15,7 @@
         __VA_ARGS__})[dice_below(&dice, sizeof(const char *[]){__VA_ARGS__} / sizeof(char *))]
 
 static struct dice dice;
+static bool has_tuner;
 static yk_time disk_failed_at, disk_sound_at,
     stepped_at; /* between the first two it may lack something */
 
@@ -48,6 +49,9 @@ static void press(void)
 
     if (luck < 14) {
         press_settings(who, screens, to, how);
+    } else if (luck < 22 && has_tuner) {
+        bar_call("%s POST /switch {'screens':['sat'],'set':{'tv_channel':'%s'},%s}", who,
+                 ONE_OF("2", "3", "5-1", "999"), how);
     } else if (luck < 58) {
         bar_call("%s POST /switch {'screens':['%s'],%s,%s}", who, screens, to, how);
     } else if (luck < 88) {
@@ -57,7 +61,8 @@ static void press(void)
     } else if (luck < 96) {
         bar_call("%s DELETE /locks/* {'reason':'enough'}", who);
     } else if (luck < 98) {
-        bar_call("%s PUT /salvos/one {'record':['%s'],'settings':true}", who, screens);
+        bar_call("%s PUT /salvos/one {'record':['%s'],'settings':true,'record_channels':true}", who,
+                 screens);
     } else {
         bar_call("%s POST /salvos/one/run {%s}", who, how);
     }
@@ -99,6 +104,10 @@ static void disturb(void)
 
     if (luck < 5) {
         bar_set(screen, YK_SETTING_VOLUME, ONE_OF("30", "31", ""));
+    } else if (luck < 7 && has_tuner) {
+        bar_set("sat", YK_SETTING_TV_CHANNEL, "4");
+    } else if (luck < 10 && has_tuner) {
+        bar_zap("sat", ONE_OF("2", "7"));
     } else if (luck < 30) {
         bar_pair(screen, ONE_OF("sat", "news", "pc"));
     } else if (luck < 60) {
@@ -136,6 +145,10 @@ static void run(uint64_t seed)
     dice = dice_of(seed, 1);
     disk_sound_at = stepped_at = 0;
     bar_open(seed);
+    has_tuner = seed % 3 == 0;
+    if (has_tuner) {
+        bar_add_tuner("sat");
+    }
     laws_begin(seed);
     if (has_pages) {
         page_law_begin(seed);

@@ -31,6 +31,33 @@ void yk_get_upcoming(struct yk_call *call)
 
 /* ---- which run, and which screens */
 
+/* Like yk_call_screens, but the ID of a source stands for its channel. */
+static json_t *name_devices(struct yk_call *call, const json_t *words)
+{
+    json_t *named = json_object();
+    json_t *others = json_array();
+    json_t *word = NULL;
+    size_t i = 0;
+
+    json_array_foreach (words, i, word) {
+        const struct yk_device *device = yk_device_find(call->control, json_string_value(word));
+
+        if (device != NULL && yk_setting_in(device->traits.can, YK_SETTING_TV_CHANNEL) &&
+            yk_sees_device(&call->rights, device)) {
+            json_object_set(named, yk_device_id(device), json_true());
+        } else {
+            json_array_append(others, word);
+        }
+    }
+    if ((json_array_size(others) > 0 || json_object_size(named) == 0) &&
+        json_object_update_new(named, yk_call_screens(call, others, YK_KIND_NONE)) != 0) {
+        json_decref(named);
+        named = NULL;
+    }
+    json_decref(others);
+    return named;
+}
+
 static json_t *choose_screens(const struct request *request, struct yk_occurrence occurrence)
 {
     const struct yk_rights *rights = &request->call->rights;
@@ -194,7 +221,7 @@ static void handle(struct yk_call *call, enum action action)
     json_int_t minutes = DELAY_MINUTES_DEFAULT;
 
     if (!yk_call_integer(call, "minutes", 1, YK_DELAY_MINUTES_MAX, &minutes) ||
-        (words != NULL && (request.named = yk_call_screens(call, words, YK_KIND_NONE)) == NULL)) {
+        (words != NULL && (request.named = name_devices(call, words)) == NULL)) {
         return;
     }
     request.delay_ms = minutes * YK_MINUTE_MS;

@@ -2,12 +2,14 @@
 #include "control/core/access/name_check.h"
 #include "control/core/access/names.h"
 #include "control/core/calls/handlers.h"
+#include "control/core/calls/tv_channels.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/desks.h"
 #include "control/core/schedules/conflicts.h"
 #include "control/core/switching/preset_notes.h"
 #include "control/core/switching/setting_lines.h"
 #include "control/core/switching/switching.h"
+#include "control/core/switching/tuning.h"
 #include "control/core/switching/wall_presets.h"
 #include "control/core/switching/walls.h"
 
@@ -40,7 +42,8 @@ static bool set_lines(struct yk_call *call, json_t *salvo, const json_t *given)
     json_t *line;
     size_t i;
 
-    if (!yk_check_lines(call, given) ||
+    if (!((json_array_size(given) == 0 && json_object_get(salvo, "channels") != NULL) ||
+          yk_check_lines(call, given)) ||
         json_object_set_new(salvo, "lines", yk_expand_walls(call, given)) != 0) {
         return false;
     }
@@ -49,6 +52,11 @@ static bool set_lines(struct yk_call *call, json_t *salvo, const json_t *given)
         const json_t *set = json_object_get(line, "set");
         const struct yk_device *source = NULL;
 
+        if (yk_sets_channel(set)) {
+            return yk_call_refuse(
+                call, YK_ERROR_SYNTAX,
+                "line %zu: a preset takes tv_channel as \"channels\": {SOURCE: CHANNEL}", i + 1);
+        }
         if (json_object_set_new(line, "screen", keep_screens(call, yk_text_of(line, "screen"))) !=
                 0 ||
             (word != NULL && (source = yk_call_device(call, word, YK_ROLE_PRODUCER)) == NULL)) {
@@ -72,8 +80,9 @@ static bool set_lines(struct yk_call *call, json_t *salvo, const json_t *given)
 static bool set_wall(struct yk_call *call, json_t *salvo)
 {
     json_t *lines =
-        yk_call_check(call, call->body,
-                      "screens:l source:s wall:s ask:b by_room:b name:s place:in create:b") &&
+        yk_call_check(
+            call, call->body,
+            "screens:l source:s wall:s channels:o ask:b by_room:b name:s place:in create:b") &&
                 (json_object_get(call->body, "wall") != NULL ||
                  yk_call_refuse(call, YK_ERROR_SYNTAX,
                                 "screens and source: only valid with \"wall\"; use \"lines\""))
@@ -113,6 +122,9 @@ static bool record_lines(struct yk_call *call, json_t *salvo, const json_t *word
         }
     }
     json_object_set_new(salvo, "lines", lines);
+    if (yk_flag_of(call->body, "record_channels")) {
+        yk_preset_record_channels(call->control, salvo);
+    }
     json_decref(screens);
     return json_array_size(lines) > 0
                ? yk_check_walls(call, lines,
@@ -175,6 +187,7 @@ void yk_put_salvo(struct yk_call *call)
 {
     json_t *salvo = yk_call_edit(call, "salvos", call->name),
            *words = json_object_get(call->body, "record");
+    json_t *channels = json_object_get(call->body, "channels");
     const json_t *lines = json_object_get(call->body, "lines");
     bool good;
 
@@ -182,20 +195,25 @@ void yk_put_salvo(struct yk_call *call)
     if (yk_view_type(&call->rights, "salvos", call->name) == NULL) {
         json_object_clear(salvo);
     }
-    good = check_keeper(call, salvo);
+    good = check_keeper(call, salvo) &&
+           ((channels == NULL && words == NULL) || yk_preset_set_channels(call, salvo, channels));
     if (words != NULL) {
         good = good &&
-               yk_call_check(call, call->body,
-                             "record:l settings:b ask:b by_room:b name:s place:in") &&
+               yk_call_check(
+                   call, call->body,
+                   "record:l settings:b record_channels:b ask:b by_room:b name:s place:in") &&
                record_lines(call, salvo, words);
     } else if (good && json_object_get(call->body, "settings") != NULL) {
         good = yk_call_refuse(call, YK_ERROR_SYNTAX,
                               "settings: only valid with \"record\"; a line takes \"set\"");
+    } else if (good && json_object_get(call->body, "record_channels") != NULL) {
+        good = yk_call_refuse(call, YK_ERROR_SYNTAX,
+                              "record_channels: only valid with \"record\"; use \"channels\"");
     } else if (json_object_get(call->body, "wall") != NULL ||
                json_object_get(call->body, "screens") != NULL ||
                json_object_get(call->body, "source") != NULL) {
         good = good && set_wall(call, salvo);
-    } else if (lines != NULL || json_object_size(salvo) == 0) {
+    } else if (lines != NULL || json_array_size(json_object_get(salvo, "lines")) == 0) {
         good = good && set_lines(call, salvo, lines);
     }
     if (good && check_keeper(call, salvo) && set_by_room(call, salvo) && check_name(call) &&

@@ -243,6 +243,15 @@ static void scan_settings(struct search *search, const json_t *set)
     }
 }
 
+static void scan_screens(struct search *search, const json_t *ids)
+{
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        const char *id = json_string_value(json_array_get(ids, i));
+
+        scan_device(search, is_hidden(search, id) ? NULL : id);
+    }
+}
+
 /* Returns whether the line is a switch that failed. */
 static bool scan_line(struct search *search, const json_t *line)
 {
@@ -256,6 +265,7 @@ static bool scan_line(struct search *search, const json_t *line)
     }
     if (json_object_get(line, "set") != NULL) {
         scan_settings(search, json_object_get(line, "set"));
+        scan_screens(search, json_object_get(line, "screens"));
     } else if (!yk_text_is(outcome, "forbidden") || !is_hidden(search, source)) {
         scan_device(search, source);
         scan(search, source == NULL ? "no source" : NULL);

@@ -7,9 +7,11 @@ json_t *yk_preset_view(const struct yk_rights *rights, json_t *preset)
 {
     json_t *view = json_copy(preset);
     json_t *lines = yk_preset_lines(rights, preset);
+    json_t *channels = yk_preset_channels(rights, preset, lines);
 
     json_object_set(view, "by_room", json_boolean(yk_flag_of(preset, "by_room")));
-    json_object_set(view, "active", json_boolean(yk_preset_is_active(rights, lines)));
+    json_object_set(view, "active", json_boolean(yk_preset_is_active(rights, lines, channels)));
     json_object_set_new(view, "lines", lines);
+    json_object_set_new(view, "channels", channels);
     return view;
 }

@@ -231,7 +231,7 @@ static json_t *visible_sources(const struct yk_rights *rights)
     return ids;
 }
 
-/* Only the entries of problems are indexed by source. */
+/* Only problems and channel changes are indexed by source. */
 static bool choose_source(struct yk_call *call, const char *word)
 {
     const struct yk_device *source;
@@ -244,6 +244,7 @@ static bool choose_source(struct yk_call *call, const char *word)
         return false;
     }
     json_object_set_new(call->query, "sources", json_pack("[s]", yk_device_id(source)));
+    json_object_set(call->query, "problems", json_true()); /* unless the call says otherwise */
     return true;
 }
 

@@ -2,6 +2,7 @@
 #include "control/core/access/name_check.h"
 #include "control/core/access/names.h"
 #include "control/core/calls/handlers.h"
+#include "control/core/calls/tv_channels.h"
 #include "control/core/model/desks.h"
 #include "control/core/switching/colours.h"
 #include "control/core/switching/name_sync.h"
@@ -242,6 +243,12 @@ static bool set_member(struct yk_call *call, const struct yk_device *device, con
         return yk_call_refuse(call, YK_ERROR_KIND_MISMATCH, "%s: only HDMI sources have previews",
                               yk_device_id(device));
     }
+    if (yk_text_is(member, "favourites")) {
+        json_t *kept = yk_keep_favourites(call, value);
+
+        set(call, device, member, kept);
+        return kept != NULL;
+    }
     if (yk_text_is(member, "name")) {
         return set_name(call, device, text);
     }
@@ -260,14 +267,23 @@ static void after_put(struct yk_call *call, json_t *result)
     yk_answer_record(call, result);
 }
 
+static enum yk_rank rank_needed(json_t *body)
+{
+    const char *only =
+        json_object_size(body) == 1 ? json_object_iter_key(json_object_iter(body)) : NULL;
+
+    return yk_text_is(only, "note")         ? YK_RANK_STAFF
+           : yk_text_is(only, "favourites") ? YK_RANK_OPERATOR
+                                            : YK_RANK_ADMIN;
+}
+
 static void put_device(struct yk_call *call, enum yk_role role)
 {
     const struct yk_device *device = yk_call_device(call, call->name, role);
     const char *replaced = yk_text_of(call->body, "replaces"), *member;
-    bool is_note = json_object_size(call->body) == 1 && json_object_get(call->body, "note") != NULL;
     json_t *value;
 
-    if (device == NULL || (!is_note && !yk_call_check_rank(call, YK_RANK_ADMIN)) ||
+    if (device == NULL || !yk_call_check_rank(call, rank_needed(call->body)) ||
         (replaced != NULL && !replace(call, device, replaced))) {
         return;
     }

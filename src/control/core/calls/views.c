@@ -5,6 +5,7 @@
 #include "control/core/calls/preset_view.h"
 #include "control/core/calls/previews.h"
 #include "control/core/calls/problem_rows.h"
+#include "control/core/calls/tv_channels.h"
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/device_place.h"
 #include "control/core/model/device_status.h"
@@ -24,6 +25,7 @@
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/upcoming.h"
 #include "control/core/switching/route.h"
+#include "control/core/switching/tuning.h"
 #include "diagnosis/label.h"
 #include "diagnosis/remedy.h"
 #include "diagnosis/trouble.h"
@@ -240,6 +242,7 @@ static void add_source(json_t *view, const struct yk_rights *rights, const struc
     json_object_update_new(view,
                            json_pack("{s:O?, s:o}", "preview", json_object_get(settings, "preview"),
                                      "preview_status", yk_preview_status(control, device)));
+    yk_tuner_view(control, device, view);
 }
 
 static void add_screen(json_t *view, const struct yk_rights *rights, const struct yk_device *device,
@@ -442,18 +445,21 @@ json_t *yk_view_keys(struct yk_control *control, const char *table)
     return keys;
 }
 
-/* Returns a new line that says nothing about the port of another room that has stopped a move. */
+/* Returns a new line that says nothing about the port of another room that has stopped a move, or
+ * the screen that has stopped a channel change. */
 static json_t *hide_holder(json_t *line)
 {
     static const char *const members[] = {"holder", "by", "until", "left_ms"};
+    const char *text = yk_sets_channel(json_object_get(line, "set"))
+                           ? "in use in another room"
+                           : "the source is in use at another port";
 
     line = json_copy(line);
     for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
         json_object_del(line, members[i]);
     }
     json_object_update_new(line, json_pack("{s:s, s:s, s:s}", "outcome", "refused", "reason",
-                                           yk_error_name(YK_ERROR_IN_USE), "text",
-                                           "the source is in use at another port"));
+                                           yk_error_name(YK_ERROR_IN_USE), "text", text));
     return line;
 }
 
@@ -503,6 +509,22 @@ static json_t *view_line(const struct yk_rights *rights, json_t *line)
     return line;
 }
 
+/* Takes over a line, and returns it without the other rooms' screens that its channel affects. */
+static json_t *hide_screens(const struct yk_rights *rights, json_t *line)
+{
+    const json_t *screens = json_object_get(line, "screens");
+
+    if (screens == NULL) {
+        return line;
+    }
+
+    json_t *view = json_copy(line);
+
+    json_object_set_new(view, "screens", yk_visible_devices(rights, screens));
+    json_decref(line);
+    return view;
+}
+
 /* Returns a new row, with the parts of its sender's ID. */
 static json_t *with_sender(json_t *row, struct yk_origin_parts sender)
 {
@@ -538,7 +560,7 @@ json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
     lines = json_array();
     json_array_foreach (json_object_get(row, "lines"), i, line) {
         if (yk_sees_device(rights, yk_device_find(rights->control, yk_text_of(line, "screen")))) {
-            json_array_append_new(lines, view_line(rights, line));
+            json_array_append_new(lines, hide_screens(rights, view_line(rights, line)));
         }
     }
     view = json_array_size(lines) > 0 ? with_sender(row, sender) : NULL;

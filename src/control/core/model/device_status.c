@@ -76,6 +76,19 @@ void yk_device_read_volume(const struct yk_device *screen, struct yk_settings *v
     }
 }
 
+bool yk_device_read_channel(const struct yk_control *control, const struct yk_device *source,
+                            struct yk_settings *values)
+{
+    const struct yk_setting_state *state = &source->setting_state;
+    bool is_changing = yk_setting_in(state->asked, YK_SETTING_TV_CHANNEL) ||
+                       state->watched[YK_SETTING_TV_CHANNEL] != NULL;
+
+    return yk_settings_set_channel(values, !yk_device_is_live(control, source)
+                                               ? (struct yk_tv_channel){0}
+                                           : is_changing ? state->newest.tv_channel
+                                                         : source->traits.tuned.channel);
+}
+
 void yk_device_read_back(const struct yk_control *control, const struct yk_device *screen,
                          struct yk_settings *values)
 {

@@ -16,6 +16,10 @@ void yk_device_read_back(const struct yk_control *control, const struct yk_devic
                          struct yk_settings *values);
 /* Replaces the volume with the one that an appliance last reported, if it announces one. */
 void yk_device_read_volume(const struct yk_device *screen, struct yk_settings *values);
+/* Replaces the TV channel with the one that the source is changing to, or else with the one that it
+ * reports. False: that is not known, and `values` has none. */
+bool yk_device_read_channel(const struct yk_control *control, const struct yk_device *source,
+                            struct yk_settings *values);
 /* Records the network that an announcement came from. */
 void yk_device_note_place(struct yk_control *control, struct yk_device *device,
                           const struct yk_peer *peer);

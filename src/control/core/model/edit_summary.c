@@ -15,6 +15,8 @@ static const char *term_for(const char *word)
         {"salvo", "preset"},
         {"lines", "screens and sources"},
         {"record", "current routing recorded"},
+        {"channels", "TV channels"},
+        {"record_channels", "TV channels"},
         {"ask", "confirmation"},
         {"by_room", "rooms can run their part"},
         {"place", "order"},

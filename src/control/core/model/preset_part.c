@@ -147,6 +147,40 @@ json_t *yk_preset_lines(const struct yk_rights *rights, const json_t *preset)
                                                 : json_incref(json_object_get(preset, "lines"));
 }
 
+json_t *yk_preset_channels(const struct yk_rights *rights, const json_t *preset,
+                           const json_t *lines)
+{
+    json_t *all = json_object_get(preset, "channels");
+    json_t *channels = json_object();
+
+    if (!yk_preset_is_in_part(rights, preset)) {
+        json_object_update(channels, all);
+    }
+    for (size_t i = 0; all != NULL && i < json_array_size(lines); i++) {
+        const char *source = yk_text_of(json_array_get(lines, i), "source");
+
+        json_object_set(channels, source, json_object_get(all, source));
+    }
+    return channels;
+}
+
+json_t *yk_preset_run_lines(const struct yk_rights *rights, const json_t *preset)
+{
+    json_t *own = yk_preset_lines(rights, preset);
+    json_t *lines = json_copy(own);
+    json_t *channels = yk_preset_channels(rights, preset, own);
+    const char *source = NULL;
+    json_t *channel = NULL;
+
+    json_object_foreach (channels, source, channel) {
+        json_array_append_new(lines, json_pack("{s:s, s:{s:O}}", "screen", source, "set",
+                                               yk_setting_name(YK_SETTING_TV_CHANNEL), channel));
+    }
+    json_decref(channels);
+    json_decref(own);
+    return lines;
+}
+
 bool yk_sees_preset(const struct yk_rights *rights, const json_t *preset)
 {
     if (!yk_preset_is_in_part(rights, preset)) {

@@ -92,6 +92,19 @@ bool yk_sees_device(const struct yk_rights *rights, const struct yk_device *devi
     return false;
 }
 
+json_t *yk_visible_devices(const struct yk_rights *rights, const json_t *ids)
+{
+    json_t *visible = json_array(), *id;
+    size_t i;
+
+    json_array_foreach (ids, i, id) {
+        if (yk_sees_device(rights, yk_device_find(rights->control, json_string_value(id)))) {
+            json_array_append(visible, id);
+        }
+    }
+    return visible;
+}
+
 /* What does not exist any more is nobody's. */
 static bool is_anothers(const struct yk_rights *rights, const char *word)
 {
@@ -108,10 +121,18 @@ static bool is_within(const struct yk_rights *rights, const json_t *salvo, bool 
 {
     bool has_own = json_object_size(salvo) == 0; /* it is new */
     const json_t *line;
+    const char *source;
     size_t i;
 
     if (yk_flag_of(salvo, "by_room")) {
         return false;
+    }
+    json_object_foreach (json_object_get(salvo, "channels"), source, line) {
+        if (is_anothers(rights, source)) {
+            return false;
+        }
+        has_own = has_own || (json_array_size(json_object_get(salvo, "lines")) == 0 &&
+                              yk_device_find(rights->control, source) != NULL);
     }
     json_array_foreach (json_object_get(salvo, "lines"), i, line) {
         const char *screen = yk_text_of(line, "screen");

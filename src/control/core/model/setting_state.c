@@ -26,7 +26,8 @@ json_t *yk_setting_state_write(const struct yk_control *control,
 
         json_object_set_new(entry, "request", json_integer(state->origins[key].request));
         json_object_set_new(entry, "panel", json_integer(state->origins[key].panel));
-        if (yk_setting_in(state->asked, key) && control->now < state->asked_until) {
+        if (yk_setting_in(state->asked & ~YK_TV_CHANNEL, key) &&
+            control->now < state->asked_until) {
             json_t *asked = write_value(&state->newest, key);
             json_int_t left_ms = (json_int_t)((state->asked_until - control->now) / YK_MS);
 

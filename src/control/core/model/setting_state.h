@@ -31,6 +31,12 @@ struct yk_setting_state {
     yk_time message_due; /* when the views change because a message ends; 0: never */
 };
 
+/* The keys that a line can set for a screen, or for a source. */
+static inline yk_setting_set yk_line_settings_of(enum yk_role role)
+{
+    return role == YK_ROLE_CONSUMER ? YK_LINE_SETTINGS ^ YK_SOURCE_SETTINGS : YK_SOURCE_SETTINGS;
+}
+
 /* The values that the node will have when all that we asked has arrived. */
 struct yk_settings yk_settings_goal(const struct yk_setting_state *state);
 

@@ -54,6 +54,12 @@ bool yk_setting_from_value(struct yk_settings *settings, enum yk_setting key, co
     return text != NULL && yk_setting_parse_typed(settings, key, text);
 }
 
+bool yk_settings_set_channel(struct yk_settings *settings, struct yk_tv_channel channel)
+{
+    return yk_setting_parse(settings, YK_SETTING_TV_CHANNEL, yk_slice_of(channel.text)) &&
+           yk_tv_channel_is_set(&channel);
+}
+
 bool yk_setting_is_same(const struct yk_settings *a, const struct yk_settings *b,
                         enum yk_setting key)
 {

@@ -23,12 +23,15 @@ enum {
         0
 };
 // NOLINTEND(bugprone-macro-parentheses)
+#define YK_TV_CHANNEL YK_SETTING_BIT(YK_SETTING_TV_CHANNEL)
 
 /* Returns a new value; null stands for the default. */
 json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key);
 /* Takes such a value, or its text as on the command line. False, and nothing is changed, when it
  * is not valid for the key. A message needs its end; see message_values.h for orders. */
 bool yk_setting_from_value(struct yk_settings *settings, enum yk_setting key, const json_t *value);
+/* Sets the TV channel, or none. Returns true when it has one. */
+bool yk_settings_set_channel(struct yk_settings *settings, struct yk_tv_channel channel);
 /* Compares the values, but not the stamps. */
 bool yk_setting_is_same(const struct yk_settings *a, const struct yk_settings *b,
                         enum yk_setting key);

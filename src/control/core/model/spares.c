@@ -27,6 +27,7 @@ static json_t *find_used(const struct yk_control *control)
     size_t i;
 
     json_object_foreach (yk_records(control, "salvos"), name, preset) {
+        json_object_update(used, json_object_get(preset, "channels"));
         json_array_foreach (json_object_get(preset, "lines"), i, line) {
             json_object_set(used, yk_text_of(line, "screen"), json_true());
             json_object_set(used, yk_text_of(line, "source"), json_true());

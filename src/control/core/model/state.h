@@ -3,11 +3,11 @@
  * A record is a JSON object with a key in a table. Those that people make are on the disk before
  * they count (yk_call_put):
  *   settings  ID: name, number, place, note, follows, belongs, was_in_room, colour, arrival,
- *             preview, name_stamp (see name_sync.h)
+ *             preview, favourites, name_stamp (see name_sync.h)
  *   replaced  ID: device; see yk_stays_replaced
  *   sites     settings: name, time_zone
  *   rooms     NAME: screens, sources, place
- *   salvos    NAME: lines, ask, place, by_room (see preset_part.h)
+ *   salvos    NAME: lines, channels {SOURCE: channel}, ask, place, by_room (see preset_part.h)
  *   accounts  NAME: role, rooms (missing: all), password (a hash), token (a digest),
  *             by_link (the admin link has created it), content (source IDs)
  *   sessions  DIGEST: account, panel, lasts, used_ms, by_link

@@ -5,6 +5,7 @@
 #include "base/natural.h"
 #include "control/core/schedules/exception_dates.h"
 #include "control/core/schedules/scheduler_state.h"
+#include "control/core/switching/tuning.h"
 
 #define SHOWN_MAX 5
 
@@ -33,8 +34,7 @@ static struct difference compare(const struct yk_rights *rights, const char *roo
         int order = yk_target_compare(target, &right.list[j]);
 
         if (order == 0 && target->value != right.list[j].value && target->screen != counted &&
-            yk_sees_device(rights, target->screen) &&
-            (room == NULL || yk_text_is(room, target->screen->room))) {
+            yk_is_concerned(rights, room, target->screen)) {
             counted = target->screen;
             if (difference.screens++ == 0 ||
                 yk_natural_compare(yk_device_name(counted),
@@ -111,7 +111,7 @@ static json_t *view_conflict(const struct yk_control *control,
     char screens[YK_REFUSAL_MAX] = "";
 
     yk_append(screens, sizeof screens, "", "%s", yk_device_name(target->screen));
-    if (target->screen->room != NULL) {
+    if (target->screen->role == YK_ROLE_CONSUMER && target->screen->room != NULL) {
         yk_append(screens, sizeof screens, " ", "in %s", target->screen->room);
     }
     if (difference.screens > 1) {

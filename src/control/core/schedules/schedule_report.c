@@ -11,6 +11,7 @@
 #include "control/core/switching/setting_lines.h"
 #include "control/core/switching/switch.h"
 #include "control/core/switching/switch_results.h"
+#include "control/core/switching/tuning.h"
 
 /* Returns the schedule's new `last`. */
 static json_t *set_last(struct yk_control *control, const struct yk_schedule *schedule,
@@ -81,6 +82,7 @@ enum fate {
     DEFERRED,
     LATER,
     ENDED,
+    TOO_LATE,
     DONE,
     CHANGED,
     OFFLINE,
@@ -96,6 +98,7 @@ enum fate {
 
 struct tally {
     size_t total, screens[FATES];
+    size_t channels;     /* of `total` */
     bool has_effect;     /* something was saved, will be, or was left alone on purpose */
     const char *refusal; /* the first one's text; borrowed */
     int refusal_size;    /* without a suggested name, which may be another room's */
@@ -120,6 +123,7 @@ static enum fate fate_of(const json_t *result)
 
         return yk_text_is(reason, YK_LATER_RUN)       ? LATER
                : yk_text_is(reason, YK_MESSAGE_ENDED) ? ENDED
+               : yk_text_is(reason, YK_TUNING_LATE)   ? TOO_LATE
                : yk_text_is(reason, YK_DEFERRED)      ? DEFERRED
                                                       : LACKING;
     }
@@ -176,6 +180,7 @@ static struct tally count_fates(const struct yk_rights *rights, const json_t *re
         json_t *ids = screens_of(rights, item, routed);
 
         tally.has_effect = tally.has_effect || (fate >= LATER && fate <= FAULTY);
+        tally.channels += yk_sets_channel(json_object_get(item, "set"));
         if (fate == LACKING) {
             tally.lacking++;
             tally.lacked |=
@@ -213,6 +218,7 @@ static enum yk_run_result summarize(struct tally tally, char text[YK_REFUSAL_MAX
     static const char *const words[FATES] = {[DEFERRED] = "delayed or skipped on request",
                                              [LATER] = "left to a later run",
                                              [ENDED] = "too late for the message",
+                                             [TOO_LATE] = "too late for the channel",
                                              [CHANGED] = "changed since",
                                              [OFFLINE] = "offline",
                                              [NO_SOURCE] = "with a failed source",
@@ -223,11 +229,14 @@ static enum yk_run_result summarize(struct tally tally, char text[YK_REFUSAL_MAX
                                              [REFUSED] = "refused",
                                              [UNCONFIRMED] = "not confirmed by the device"};
     size_t left = tally.screens[LACKING] + tally.screens[DEFERRED] + tally.screens[LATER] +
-                  tally.screens[ENDED];
+                  tally.screens[ENDED] + tally.screens[TOO_LATE];
     const char *separator = "; ";
     char names[YK_SETTING_NAMES_MAX];
 
-    yk_append(text, YK_REFUSAL_MAX, "", "%zu of %zu screen%s", tally.screens[DONE], tally.total,
+    yk_append(text, YK_REFUSAL_MAX, "", "%zu of %zu %s%s", tally.screens[DONE], tally.total,
+              tally.channels == 0             ? "screen"
+              : tally.channels == tally.total ? "channel"
+                                              : "screens and channel",
               tally.total == 1 ? "" : "s");
     for (enum fate fate = DEFERRED; fate < FATES; fate++) {
         if (fate != DONE && tally.screens[fate] > 0) {

@@ -5,6 +5,7 @@
 #include "base/natural.h"
 #include "control/core/model/hosts.h"
 #include "control/core/schedules/schedule.h"
+#include "control/core/switching/tuning.h"
 
 void yk_timetable_clear(struct yk_timetable *timetable)
 {
@@ -119,7 +120,7 @@ static void add_targets(struct yk_targets *targets, const struct yk_switch_line 
     const struct yk_device *screen = yk_device_find(line->of->control, line->screen.text);
     char text[YK_SETTING_TEXT_MAX];
 
-    if (screen == NULL || line->result == YK_RESULT_FORBIDDEN ||
+    if (screen == NULL || (line->result == YK_RESULT_FORBIDDEN && !yk_is_tuning(line)) ||
         line->result == YK_RESULT_SKIPPED) {
         return;
     }

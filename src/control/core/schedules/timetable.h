@@ -9,7 +9,8 @@
 
 #define YK_TARGET_SOURCE YK_SETTING_END /* in the place of a setting */
 
-/* One value that a schedule gives to a screen, whether or not a lock or a fault is in the way. */
+/* One value that a schedule gives to a screen, or a channel that it gives to a source, whether or
+ * not a lock or a fault is in the way. */
 struct yk_target {
     const struct yk_device *screen;
     enum yk_setting member;

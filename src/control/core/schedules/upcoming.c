@@ -4,6 +4,7 @@
 
 #include "control/core/schedules/history.h"
 #include "control/core/schedules/scheduler_state.h"
+#include "control/core/switching/tuning.h"
 
 #define ON_TIME_MAX 10 /* schedules in the list, besides those with deferred runs */
 
@@ -38,7 +39,7 @@ json_t *yk_occurrence_screens(const struct yk_rights *rights, struct yk_occurren
         const char *id = yk_device_id(targets.list[i].screen);
         struct yk_deferral deferral = yk_deferral_read(json_object_get(deferred, id));
 
-        if (yk_sees_device(rights, targets.list[i].screen) &&
+        if (yk_is_concerned(rights, NULL, targets.list[i].screen) &&
             (!occurrence.has_started || yk_deferral_is_waiting(&deferral))) {
             json_object_set(screens, id, json_true());
         }
@@ -162,7 +163,7 @@ static json_int_t find_run_time(const struct yk_rights *rights, struct yk_occurr
             yk_deferral_time(yk_scheduler_zone(control), occurrence.due, deferral.delay_ms);
 
         if (time_ms > latest_ms && !deferral.is_skipped && !yk_deferral_is_waiting(&deferral) &&
-            yk_sees_device(rights, screen)) {
+            yk_is_concerned(rights, NULL, screen)) {
             latest_ms = time_ms;
         }
     }

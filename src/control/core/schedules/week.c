@@ -6,6 +6,7 @@
 #include "control/core/schedules/exception_dates.h"
 #include "control/core/schedules/history.h"
 #include "control/core/schedules/scheduler_state.h"
+#include "control/core/switching/tuning.h"
 
 #define DAYS 7
 #define DAYS_BEFORE 7 /* their runs may continue into the week */
@@ -61,8 +62,7 @@ struct subject {
 
 static bool is_shown(const struct week *week, const struct yk_device *screen)
 {
-    return yk_sees_device(week->rights, screen) &&
-           (week->room == NULL || yk_text_is(week->room, screen->room));
+    return yk_is_concerned(week->rights, week->room, screen);
 }
 
 static bool has_shown_screen(const struct week *week, struct yk_timetable_entry *entry)

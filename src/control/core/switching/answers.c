@@ -14,6 +14,7 @@
 #include "control/core/switching/route.h"
 #include "control/core/switching/setting_sender.h"
 #include "control/core/switching/setting_watch.h"
+#include "control/core/switching/tuning.h"
 #include "core/wire/node_event.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/desk.h"
@@ -355,11 +356,12 @@ static json_t *who_set(const struct yk_setting_state *state)
 }
 
 /* Settings that were changed past control are logged, as such switches are. `name` is the one that
- * the device had before this announcement; "": it was not known. `could` has the settings that it
- * offered then. It cannot have accepted others, but announces their old values when it offers them
- * again, as the agent of a receiver does after each restart. */
+ * the device had before this announcement; "": it was not known. `before` has its traits from then.
+ * It cannot have accepted settings that it did not offer, but announces their old values when it
+ * offers them again, as the agent of a receiver does after each restart. */
 static void note_settings(struct yk_control *control, struct yk_device *device,
-                          const struct yk_peer *peer, const char *name, yk_setting_set could)
+                          const struct yk_peer *peer, const char *name,
+                          const struct yk_traits *before)
 {
     const struct yk_setting_state *state = &device->setting_state;
     struct yk_settings earlier = state->confirmed;
@@ -372,31 +374,34 @@ static void note_settings(struct yk_control *control, struct yk_device *device,
         !yk_text_is(name, yk_device_name(device))) {
         yk_name_log(control, device, who_set(state), name);
     }
-    keys &= YK_LINE_SETTINGS & could;
-    if (keys == 0 || !is_known || device->role != YK_ROLE_CONSUMER) {
+    keys &= yk_line_settings_of(device->role) & before->can;
+    if (keys == 0 || !is_known) {
         return;
     }
+    yk_settings_set_channel(&earlier, before->tuned.channel);
     line = yk_switch_add_settings(switch_for_heard(control, device, who_set(state)), device);
     *line->set = (struct yk_line_settings){
         .values = state->confirmed, .earlier = earlier, .keys = keys, .has_earlier = true};
     YK_EACH_SETTING (key, keys) {
         device->setting_state.origins[key].request = line->of->request;
     }
-    if (yk_lock_against(control, device, NULL) != NULL) {
+    if (yk_is_tuning(line) ? yk_tuning_list_screens(line, NULL) != NULL
+                           : yk_lock_against(control, device, NULL) != NULL) {
         json_object_set(line->of->row, "past_lock", json_true());
     }
     yk_switch_decide(line, YK_RESULT_SAVED, NULL, NULL);
     yk_settings_watch(control, device, keys, line);
+    yk_settings_review_channel(control, device, peer);
 }
 
 void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer)
 {
     struct yk_device *device = yk_table_find(&control->devices, &peer->entry.id);
     char name[YK_NAME_BYTES_MAX + 1] = "";
-    yk_setting_set could = 0;
+    struct yk_traits before = {0};
 
     if (device != NULL && device->has_traits) {
-        could = device->traits.can;
+        before = device->traits;
         yk_append(name, sizeof name, "", "%s", yk_device_name(device));
     }
     if (peer->traits.can == 0) {
@@ -418,7 +423,7 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     if (device->role == YK_ROLE_CONSUMER) {
         on_pairing(control, device, peer);
     }
-    note_settings(control, device, peer, name, could);
+    note_settings(control, device, peer, name, &before);
     yk_tile_review(control, device, peer);
     if (!device->is_heard) {
         device->is_heard = true;

@@ -4,7 +4,7 @@
 #include "control/core/model/preset_part.h"
 #include "control/core/model/preset_walk.h"
 #include "control/core/switching/preset_run.h"
-#include "control/core/switching/switch.h"
+#include "control/core/switching/tuning.h"
 
 #define SOURCE_BIT ((json_int_t)1 << YK_SETTING_END)
 
@@ -18,6 +18,7 @@ static bool is_gone(const struct yk_control *control, const char *id)
 static bool is_passing(const struct yk_switch_line *line)
 {
     return json_object_get(line->more, "blocked_by") != NULL ||
+           (yk_is_tuning(line) && line->result == YK_RESULT_FORBIDDEN) ||
            yk_text_is(line->reason, yk_error_name(YK_ERROR_IN_USE)) ||
            yk_text_is(line->reason, yk_error_name(YK_ERROR_NO_PREVIOUS)) ||
            yk_text_is(line->reason, yk_error_name(YK_ERROR_OTHER_NETWORK));
@@ -33,6 +34,9 @@ static json_t *find_flaw(const struct yk_switch_line *line, const char *word)
                              ? line->set->values.fallback.text
                              : NULL;
 
+    if (yk_is_tuning(line) || yk_sets_channel(json_object_get(line->more, "set"))) {
+        source = word;
+    }
     if (is_gone(control, source)) {
         return json_sprintf("source %s was removed", source);
     }

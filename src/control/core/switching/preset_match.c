@@ -121,10 +121,30 @@ static bool has_named_routes(const struct yk_rights *rights, const json_t *lines
     return true;
 }
 
-bool yk_preset_is_active(const struct yk_rights *rights, const json_t *lines)
+/* A channel that is not known does not count. */
+static bool has_channels(struct match *match, json_t *channels)
+{
+    const char *id = NULL;
+    json_t *channel = NULL;
+
+    json_object_foreach (channels, id, channel) {
+        const struct yk_device *source = yk_device_find(match->control, id);
+        struct yk_settings shown = {0};
+
+        if (source != NULL && yk_device_read_channel(match->control, source, &shown)) {
+            if (!has_setting(match->control, &shown, YK_SETTING_TV_CHANNEL, channel)) {
+                return false;
+            }
+            match->has_compared = true;
+        }
+    }
+    return true;
+}
+
+bool yk_preset_is_active(const struct yk_rights *rights, const json_t *lines, json_t *channels)
 {
     struct match match = {.control = rights->control};
 
-    return has_named_routes(rights, lines) && yk_preset_walk(rights, lines, matches, &match) &&
-           match.has_compared;
+    return has_named_routes(rights, lines) && has_channels(&match, channels) &&
+           yk_preset_walk(rights, lines, matches, &match) && match.has_compared;
 }

@@ -8,7 +8,7 @@ static json_t *lines_of(struct yk_control *control, const char *preset, const js
 {
     struct yk_rights rights = yk_rights_of(control, yk_text_of(who, "account"));
 
-    return yk_preset_lines(&rights, yk_record(control, "salvos", preset));
+    return yk_preset_run_lines(&rights, yk_record(control, "salvos", preset));
 }
 
 json_t *yk_preset_run(struct yk_control *control, const struct yk_preset_run *run,

@@ -54,6 +54,7 @@ static void hand_over_presets(struct yk_call *call, const struct yk_device *gone
     json_t *preset;
 
     json_object_foreach (yk_records(call->control, "salvos"), name, preset) {
+        json_t *channel = json_object_get(json_object_get(preset, "channels"), yk_device_id(gone));
         json_t *lines = json_array(), *line;
         bool has_changed = false;
         size_t i;
@@ -69,6 +70,12 @@ static void hand_over_presets(struct yk_call *call, const struct yk_device *gone
             json_object_set(yk_call_edit(call, "salvos", name), "lines", lines);
         }
         json_decref(lines);
+        if (channel != NULL) {
+            json_t *channels = json_object_get(yk_call_edit(call, "salvos", name), "channels");
+
+            json_object_set(channels, successor, channel);
+            json_object_del(channels, yk_device_id(gone));
+        }
     }
 }
 

@@ -5,6 +5,7 @@
 #include "control/core/model/device_status.h"
 #include "control/core/model/message_values.h"
 #include "control/core/model/preset_walk.h"
+#include "control/core/switching/tuning.h"
 #include "core/wire/model_refusal.h"
 
 #define FALLBACK YK_SETTING_BIT(YK_SETTING_FALLBACK)
@@ -47,9 +48,12 @@ static bool check_member(struct yk_call *call, const char *place, const char *na
         json_string_length(value) <= YK_NAME_BYTES_MAX) {
         return true; /* it may be a name */
     }
-    return yk_setting_from_value(&scratch, key, value) ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s: invalid value %s; expected %s", place, name,
-                          YK_SHOWN(value), yk_setting_values(key));
+    return (yk_setting_from_value(&scratch, key, value) &&
+            (key != YK_SETTING_TV_CHANNEL || scratch.has_value != 0)) ||
+           yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s: invalid value %s; expected %s%s", place,
+                          name, YK_SHOWN(value), yk_setting_values(key),
+                          json_is_number(value) && key == YK_SETTING_TV_CHANNEL ? ", as a string"
+                                                                                : "");
 }
 
 bool yk_check_settings(struct yk_call *call, size_t index, json_t *set)
@@ -65,6 +69,12 @@ bool yk_check_settings(struct yk_call *call, size_t index, json_t *set)
         if (!check_member(call, place, name, value)) {
             return false;
         }
+    }
+    if (yk_sets_channel(set) && json_object_size(set) > 1) {
+        return yk_call_refuse(call, YK_ERROR_SYNTAX,
+                              "%stv_channel belongs to a source, and the other settings to "
+                              "screens; set it separately",
+                              place);
     }
     return json_object_size(set) > 0 ||
            yk_call_refuse(call, YK_ERROR_SYNTAX, "%s\"set\" needs at least one setting", place);
@@ -136,7 +146,10 @@ void yk_settings_decide_unsupported(struct yk_switch_line *line, const struct yk
     yk_setting_set keys = line->set->keys;
     char names[YK_SETTING_NAMES_MAX];
 
-    if (screen->traits.can == 0) {
+    if (yk_is_tuning(line)) {
+        yk_switch_decide(line, YK_RESULT_REFUSED, "unsupported",
+                         json_string("has no tuner; an admin can add one"));
+    } else if (screen->traits.can == 0) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "upgrade",
                          json_string("its version of yoke has no settings; upgrade it"));
     } else {
@@ -218,6 +231,9 @@ static void admit(struct yk_switch_line *line, const struct yk_rights *rights)
     if (line->result == YK_RESULT_OPEN) {
         admit_message(line, rights->control);
     }
+    if (line->result == YK_RESULT_OPEN && yk_is_tuning(line)) {
+        yk_tuning_admit(line, rights);
+    }
 }
 
 void yk_admit_settings(struct yk_switch *request, const struct yk_rights *rights)
@@ -229,7 +245,7 @@ void yk_admit_settings(struct yk_switch *request, const struct yk_rights *rights
             admit(line, rights);
         }
         is_all_skipped = is_all_skipped && line->result == YK_RESULT_SKIPPED &&
-                         !yk_text_is(line->reason, YK_MESSAGE_ENDED);
+                         yk_text_is(line->reason, "unsupported");
     }
     /* A preset that no screen can follow has failed. */
     for (struct yk_switch_line *line = request->lines; is_all_skipped && line != NULL;

@@ -7,6 +7,7 @@
 #include "control/core/switching/setting_lines.h"
 #include "control/core/switching/setting_undo.h"
 #include "control/core/switching/setting_watch.h"
+#include "control/core/switching/tuning.h"
 #include "core/site/resend.h"
 #include "core/wire/model_refusal.h"
 #include "core/wire/times.h"
@@ -82,6 +83,11 @@ static bool decide_offline(struct yk_control *control, struct yk_switch_line *li
     if (yk_peers_is_live(&control->observer.site.peers, &line->screen) ||
         !yk_control_is_due(control, control->heard_at)) {
         return false;
+    }
+    if (yk_is_tuning(line)) {
+        yk_switch_decide(line, YK_RESULT_UNANSWERED, NULL,
+                         json_string("offline; try again when it reconnects"));
+        return true;
     }
     yk_switch_decide(line, YK_RESULT_WAITING, NULL,
                      json_sprintf("offline; will be set if it reconnects within 24 h%s",
@@ -175,6 +181,11 @@ void yk_settings_advance(struct yk_control *control, struct yk_device *device)
     struct yk_setting_state *state = &device->setting_state;
     bool is_open = review_lines(control, state);
 
+    /* A later copy could overrule the remote control. */
+    if (!is_open && yk_setting_in(state->asked, YK_SETTING_TV_CHANNEL)) {
+        release(state, YK_SETTING_TV_CHANNEL);
+        yk_device_changed(control, device);
+    }
     watch_message(control, device);
     if (state->asked != 0 && yk_control_is_due(control, state->asked_until)) {
         YK_EACH_SETTING (key, state->asked) {
@@ -227,10 +238,12 @@ void yk_settings_ask(struct yk_control *control, struct yk_device *device,
 
 static void predict(struct yk_switch_line *line, const struct yk_device *screen)
 {
+    struct yk_settings shown = screen->setting_state.confirmed;
     bool is_same = true;
 
+    yk_device_read_channel(line->of->control, screen, &shown);
     YK_EACH_SETTING (key, line->set->keys) {
-        is_same &= yk_setting_is_same(&line->set->values, &screen->setting_state.confirmed, key);
+        is_same &= yk_setting_is_same(&line->set->values, &shown, key);
     }
     if (!decide_offline(line->of->control, line)) {
         yk_switch_decide(line, is_same ? YK_RESULT_ACTIVE : YK_RESULT_SAVED, NULL, NULL);
@@ -244,14 +257,21 @@ void yk_settings_submit(struct yk_switch_line *line)
     struct yk_device *screen = yk_device_find(control, line->screen.text);
     struct yk_setting_state *state = &screen->setting_state;
     struct yk_line_settings *set = line->set;
-    json_int_t unix_ms = request->as_of_ms != 0 ? request->as_of_ms : yk_control_wall_ms(control);
+    /* A source takes the stamp for the age of the request. */
+    json_int_t unix_ms = request->as_of_ms != 0 && !yk_is_tuning(line)
+                             ? request->as_of_ms
+                             : yk_control_wall_ms(control);
 
     assert(line->result == YK_RESULT_OPEN && set->keys != 0);
     if (request->is_dry) {
         predict(line, screen);
         return;
     }
+    if (yk_is_tuning(line) && decide_offline(control, line)) {
+        return;
+    }
     set->earlier = yk_settings_goal(state);
+    yk_device_read_channel(control, screen, &set->earlier);
     yk_settings_expire(&set->earlier, yk_control_wall_ms(control));
     if (!yk_setting_in(state->asked, YK_SETTING_POWER)) {
         yk_device_read_back(control, screen, &set->earlier);
@@ -408,7 +428,7 @@ yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_devic
     yk_setting_set ours = state->asked & current, unsupported = (yk_setting_set)~peer->traits.can;
     yk_setting_set restored = state->lost; /* by another agent, if they are current now */
 
-    note_lost(state, lost & YK_LINE_SETTINGS);
+    note_lost(state, lost & yk_line_settings_of(YK_ROLE_CONSUMER));
     state->lost &= (yk_setting_set) ~(current | unsupported | state->asked);
     state->confirmed = announced;
     if (unheard != 0) {
@@ -422,6 +442,7 @@ yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_devic
         give_up_message(state); /* a screen that has just started does not know the time yet */
     }
     settle(control, device, state->asked & ours, true);
+    yk_settings_review_channel(control, device, peer);
     if (state->asked != 0) {
         retry(control, state, (newer & asked) != 0);
     }

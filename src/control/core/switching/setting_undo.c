@@ -1,9 +1,17 @@
 #include "control/core/switching/setting_undo.h"
 
+#include "control/core/model/device_status.h"
+
 #define SLIDER_PAUSE_MAX_MS 3000 /* between two steps */
 #define SLIDER_MAX_MS 60000      /* from the first step */
 
 /* ---- undo */
+
+/* A tuner has no default to which a channel that was not known could be reset. */
+static bool can_restore(const struct yk_settings *earlier, enum yk_setting key)
+{
+    return key != YK_SETTING_TV_CHANNEL || yk_setting_in(earlier->has_value, key);
+}
 
 /* An entry is {value, was, request, panel}; the last two are the origin of `was`. */
 void yk_settings_remember(const struct yk_switch_line *line, const struct yk_setting_state *state)
@@ -21,7 +29,8 @@ void yk_settings_remember(const struct yk_switch_line *line, const struct yk_set
             origin = (struct yk_setting_origin){yk_integer_of(first, "request"),
                                                 yk_integer_of(first, "panel")};
         }
-        if (yk_setting_is_same(&set->earlier, &set->values, key)) {
+        if (yk_setting_is_same(&set->earlier, &set->values, key) ||
+            !can_restore(&set->earlier, key)) {
             json_object_del(entries, yk_setting_name(key));
             continue;
         }
@@ -44,8 +53,9 @@ static struct yk_switch_line *add_way_back(struct yk_switch *undo, const struct 
     struct yk_settings from = {0}, to = {0};
     struct yk_switch_line *line;
 
-    if (screen == NULL || screen->role != YK_ROLE_CONSUMER || json_equal(value, was) ||
-        !yk_setting_from_value(&from, key, value) || !yk_setting_from_value(&to, key, was)) {
+    if (screen == NULL || !yk_setting_in(yk_line_settings_of(screen->role), key) ||
+        json_equal(value, was) || !yk_setting_from_value(&from, key, value) ||
+        !yk_setting_from_value(&to, key, was) || !can_restore(&to, key)) {
         return NULL;
     }
     yk_settings_expire(&from, yk_control_wall_ms(undo->control));
@@ -97,12 +107,15 @@ void yk_undo_logged_settings(struct yk_switch *undo, const json_t *line)
 static bool is_changed_since(const struct yk_switch_line *line, enum yk_setting key)
 {
     const struct yk_switch *undo = line->of;
-    const struct yk_setting_state *state =
-        &yk_device_find(undo->control, line->screen.text)->setting_state;
+    const struct yk_device *device = yk_device_find(undo->control, line->screen.text);
+    const struct yk_setting_state *state = &device->setting_state;
     struct yk_settings newest = state->newest;
+    bool is_by_remote = key == YK_SETTING_TV_CHANNEL &&
+                        yk_device_read_channel(undo->control, device, &newest) &&
+                        !yk_setting_is_same(&newest, &state->newest, key);
 
     yk_settings_expire(&newest, yk_control_wall_ms(undo->control));
-    if (state->origins[key].request > undo->undoes) {
+    if (state->origins[key].request > undo->undoes && !is_by_remote) {
         return state->origins[key].panel != undo->panel;
     }
     return !yk_setting_is_same(&newest, &line->set->earlier, key) &&

@@ -5,13 +5,15 @@
 #include "diagnosis/setting_fault.h"
 
 #define WATCH_TIME (150 * YK_SECOND) /* an agent tries a display for 2 minutes */
+#define WATCHED (YK_DEVICE_SETTINGS | YK_TV_CHANNEL)
+#define AWAITED (YK_AWAITED_SETTINGS | YK_TV_CHANNEL)
 
 static yk_setting_set watched_keys(const struct yk_device *screen,
                                    const struct yk_switch_line *line)
 {
     yk_setting_set keys = 0;
 
-    YK_EACH_SETTING (key, YK_DEVICE_SETTINGS) {
+    YK_EACH_SETTING (key, WATCHED) {
         keys |= screen->setting_state.watched[key] == line ? YK_SETTING_BIT(key) : 0;
     }
     return keys;
@@ -23,7 +25,7 @@ static void update_applying(const struct yk_device *screen, struct yk_switch_lin
     if (line != NULL) {
         line->of->applying -= line->set->is_applying;
         line->set->is_applying =
-            line->set->is_unconfirmed && (watched_keys(screen, line) & YK_AWAITED_SETTINGS) != 0;
+            line->set->is_unconfirmed && (watched_keys(screen, line) & AWAITED) != 0;
         line->of->applying += line->set->is_applying;
     }
 }
@@ -43,11 +45,11 @@ void yk_settings_watch(struct yk_control *control, struct yk_device *screen, yk_
 {
     struct yk_setting_state *state = &screen->setting_state;
 
-    YK_EACH_SETTING (key, keys & YK_DEVICE_SETTINGS) {
+    YK_EACH_SETTING (key, keys & WATCHED) {
         struct yk_switch_line *previous = state->watched[key];
 
-        if (line != NULL && yk_setting_in(YK_AWAITED_SETTINGS, key)) {
-            line->set->is_unconfirmed = screen->traits.is_applying;
+        if (line != NULL && yk_setting_in(AWAITED, key)) {
+            line->set->is_unconfirmed = screen->traits.is_applying || key == YK_SETTING_TV_CHANNEL;
         }
         yk_switch_hold(&state->watched[key], line);
         update_applying(screen, previous);
@@ -70,6 +72,33 @@ static enum yk_fault review_fault(struct yk_switch_line *line, const struct yk_d
         yk_switch_revised(line->of);
     }
     return fault;
+}
+
+/* Unlike a screen's setting, a refused channel is not tried again, so there is nothing to undo. */
+void yk_settings_review_channel(struct yk_control *control, struct yk_device *source,
+                                const struct yk_peer *peer)
+{
+    struct yk_switch_line *line = source->setting_state.watched[YK_SETTING_TV_CHANNEL];
+
+    if (line == NULL) {
+        return;
+    }
+
+    enum yk_tune_result result =
+        yk_tuned_result(&peer->traits.tuned, line->set->values.stamps[YK_SETTING_TV_CHANNEL]);
+
+    if (result == YK_TUNE_TUNING && control->now < line->decided_at + YK_TUNE_WAIT) {
+        return;
+    }
+    line->set->is_unconfirmed = result == YK_TUNE_TUNING || result == YK_TUNE_NONE;
+    if (!line->set->is_unconfirmed && result != YK_TUNE_DONE) {
+        yk_switch_decide(line, YK_RESULT_REFUSED, yk_tune_result_name(result),
+                         json_string(yk_tune_result_text(result)));
+        line->set->has_earlier = false;
+        yk_switch_keep_undo(line, "settings", NULL);
+    }
+    yk_settings_watch(control, source, YK_TV_CHANNEL, NULL);
+    yk_switch_revised(line->of);
 }
 
 void yk_settings_review_watched(struct yk_control *control, struct yk_device *screen,

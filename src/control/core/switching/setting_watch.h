@@ -11,3 +11,7 @@ void yk_settings_watch(struct yk_control *control, struct yk_device *screen, yk_
  * faults in that announcement are still those of the previous values. */
 void yk_settings_review_watched(struct yk_control *control, struct yk_device *screen,
                                 const struct yk_peer *peer);
+/* Ends the watch of a channel change that its tuner has taken or refused. To be called for each
+ * announcement, after it has confirmed new keys. */
+void yk_settings_review_channel(struct yk_control *control, struct yk_device *source,
+                                const struct yk_peer *peer);

@@ -52,6 +52,7 @@ void yk_switch_free(struct yk_switch *request)
             }
         }
         next = line->next;
+        json_decref(line->set != NULL ? line->set->screens : NULL);
         free(line->set);
         json_decref(line->more);
         free(line);

@@ -26,6 +26,7 @@ struct yk_line_settings {
     struct yk_settings values;
     struct yk_settings earlier; /* before it is sent, an undo has there what it takes back */
     struct yk_setting_origin origins[YK_SETTING_END]; /* if its line `restores` */
+    json_t *screens; /* that a channel change affects; see tuning.h. Otherwise NULL. */
     yk_setting_set keys;
     yk_setting_set named;      /* given for the screen itself, not for a pattern */
     yk_setting_set open;       /* sent and not confirmed */

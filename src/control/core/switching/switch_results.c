@@ -111,6 +111,7 @@ static json_t *result_of(const struct yk_switch_line *line)
     }
     if (set != NULL) {
         json_object_set_new(result, "set", yk_settings_value(&set->values, set->keys));
+        json_object_set(result, "screens", set->screens);
     }
     if (set != NULL && set->has_earlier) {
         json_object_set_new(result, "was", yk_settings_value(&set->earlier, set->keys));
@@ -214,15 +215,17 @@ json_t *yk_switch_answer_results(const struct yk_switch *request)
         }
 
         json_t *result = result_of(line);
+        bool is_saved_by_screen =
+            is_acknowledged(line) && screen != NULL && screen->role == YK_ROLE_CONSUMER;
 
         if (!request->is_dry && is_acknowledged(line)) {
             json_object_update_new(result, json_pack("{s:s, s:n}", "outcome",
                                                      yk_result_name(YK_RESULT_SAVED), "text"));
         }
         yk_result_add_source_verdict(line, result);
-        if (is_acknowledged(line) && screen != NULL && screen->is_unplugged) {
+        if (is_saved_by_screen && screen->is_unplugged) {
             report_unplugged(line->of->control, screen, result);
-        } else if (is_acknowledged(line) && screen != NULL) {
+        } else if (is_saved_by_screen) {
             report_screen(line, screen, powered, result);
         }
         add_unconfirmed(line, result);

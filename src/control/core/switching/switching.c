@@ -255,10 +255,10 @@ static bool add_line(struct making *making, const json_t *given)
 static bool add_screen_settings(struct making *making, const struct yk_device *screen,
                                 const struct yk_settings *values, yk_setting_set keys)
 {
-    yk_setting_set conflicts =
-        is_included(making, screen)
-            ? yk_add_settings(making->request, screen, values, keys, making->is_named)
-            : 0;
+    yk_setting_set conflicts = is_included(making, screen)
+                                   ? yk_add_settings(making->request, screen, values, keys,
+                                                     making->is_named || keys == YK_TV_CHANNEL)
+                                   : 0;
     char names[YK_SETTING_NAMES_MAX];
 
     return count_match(making) &&
@@ -282,7 +282,11 @@ static bool add_settings_line(struct making *making, const json_t *given)
         json_decref(problem);
         problem = NULL;
     }
-    if (problem == NULL) {
+    if (keys == YK_TV_CHANNEL) {
+        const struct yk_device *source = yk_name_device(rights, word, YK_ROLE_PRODUCER, &problem);
+
+        ids = source != NULL ? json_pack("[s]", yk_device_id(source)) : NULL;
+    } else if (problem == NULL) {
         ids = find_screens(making, word, YK_KIND_HDMI, &problem);
     }
     if (problem != NULL && !making->is_lenient) {
@@ -490,7 +494,7 @@ void yk_run_salvo(struct yk_call *call)
 {
     if (yk_check_record(call)) {
         json_t *lines =
-            yk_preset_lines(&call->rights, yk_record(call->control, "salvos", call->name));
+            yk_preset_run_lines(&call->rights, yk_record(call->control, "salvos", call->name));
         /* A dry run answers for every line. */
         const struct yk_run run = {.lines = lines,
                                    .preset = call->name,

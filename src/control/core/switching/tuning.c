@@ -1,0 +1,91 @@
+#include "control/core/switching/tuning.h"
+
+#include "control/core/model/hosts.h"
+#include "control/core/switching/goal.h"
+#include "core/wire/times.h"
+
+#define LATE_MAX (60 * YK_SECOND) /* runs that are due together wait for each other */
+
+/* `pairing` is the screen's line in the same request, or NULL. */
+static bool shows(const struct yk_control *control, const struct yk_device *screen,
+                  const struct yk_switch_line *pairing, const struct yk_id *source)
+{
+    if (screen->role != YK_ROLE_CONSUMER || yk_is_removed(control, yk_device_id(screen))) {
+        return false;
+    }
+    if (pairing != NULL && pairing->result == YK_RESULT_OPEN) {
+        return yk_id_equal(&pairing->wanted.source, source);
+    }
+    return yk_id_equal(&yk_route_goal(control, screen)->source, source) ||
+           (yk_id_equal(&screen->traits.showing, source) && yk_device_is_live(control, screen));
+}
+
+const struct yk_device *yk_tuning_list_screens(struct yk_switch_line *line, const json_t *who)
+{
+    struct yk_control *control = line->of->control;
+    const struct yk_device *locked = NULL;
+
+    line->set->screens = json_array();
+    for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
+        if (shows(control, *at, yk_switch_find(line->of, *at), &line->screen)) {
+            json_array_append_new(line->set->screens, json_string(yk_device_id(*at)));
+            locked = locked == NULL && yk_lock_against(control, *at, who) != NULL ? *at : locked;
+        }
+    }
+    return locked;
+}
+
+/* After the scheduled time, somebody may have used the remote control unseen. */
+static bool is_late(const struct yk_switch *request)
+{
+    const struct yk_control *control = request->control;
+    json_int_t late_ms = yk_control_wall_ms(control) - request->as_of_ms;
+    yk_time listened = control->now + YK_LISTEN_TIME - control->heard_at;
+
+    return request->as_of_ms != 0 && late_ms > 0 &&
+           yk_time_of_ms((uint64_t)late_ms) > yk_earlier(listened, LATE_MAX);
+}
+
+void yk_tuning_admit(struct yk_switch_line *line, const struct yk_rights *rights)
+{
+    const struct yk_device *locked = yk_tuning_list_screens(line, line->of->row);
+    json_t *visible = yk_visible_devices(rights, line->set->screens);
+    bool has_other_rooms = !json_equal(visible, line->set->screens);
+
+    json_decref(line->set->screens);
+    line->set->screens = visible;
+    if (has_other_rooms) {
+        yk_switch_decide(line, YK_RESULT_FORBIDDEN, NULL,
+                         json_string("also shown in another room; ask somebody who has all rooms"));
+    } else if (is_late(line->of)) {
+        yk_switch_decide(line, YK_RESULT_SKIPPED, YK_TUNING_LATE,
+                         json_string("a late run changes no channel"));
+    } else if (locked != NULL && !line->of->passes_locks) {
+        const json_t *lock = yk_record(rights->control, "locks", yk_device_id(locked));
+        json_t *text = yk_lock_text(rights->control, lock);
+
+        yk_switch_decide(line, YK_RESULT_LOCKED, NULL,
+                         json_sprintf("%s is %s", yk_device_name(locked), json_string_value(text)));
+        json_object_update_new(line->more, yk_lock_view(rights->control, lock));
+        json_object_set_new(line->more, "holder", json_string(yk_device_id(locked)));
+        json_decref(text);
+    }
+}
+
+bool yk_is_concerned(const struct yk_rights *rights, const char *room,
+                     const struct yk_device *device)
+{
+    if (!yk_sees_device(rights, device)) {
+        return false;
+    }
+    if (device->role == YK_ROLE_CONSUMER || (rights->rooms == NULL && room == NULL)) {
+        return room == NULL || yk_text_is(room, device->room);
+    }
+    for (struct yk_device **at = yk_devices_in_order(rights->control); *at != NULL; at++) {
+        if (shows(rights->control, *at, NULL, &device->entry.id) &&
+            yk_is_concerned(rights, room, *at)) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,30 @@
+/* tuning.h - a source's TV channel (docs/control/tv-channels.md).
+ *
+ * A channel change is a line of settings whose `screen` is the source. It changes the picture of
+ * every screen on that source, so their locks and rooms decide whether it may go. */
+#pragma once
+
+#include "control/core/switching/switch.h"
+
+#define YK_TUNING_LATE "too-late" /* the reason of a line that a late run skips */
+
+static inline bool yk_is_tuning(const struct yk_switch_line *line)
+{
+    return line->set != NULL && line->set->keys == YK_TV_CHANNEL;
+}
+
+/* The same for the `set` of a request's line, or of a result. */
+static inline bool yk_sets_channel(const json_t *set)
+{
+    return json_object_get(set, yk_setting_name(YK_SETTING_TV_CHANNEL)) != NULL;
+}
+
+/* Lists the screens that the line affects, and returns the one with a lock against `who`, or NULL.
+ * The pairings of its request must have been admitted. */
+const struct yk_device *yk_tuning_list_screens(struct yk_switch_line *line, const json_t *who);
+/* Decides an open line that may not go. */
+void yk_tuning_admit(struct yk_switch_line *line, const struct yk_rights *rights);
+/* True when a change of this screen, or of this source's channel, concerns the account's screens.
+ * Unless `room` is NULL, only the screens in it count. */
+bool yk_is_concerned(const struct yk_rights *rights, const char *room,
+                     const struct yk_device *device);
