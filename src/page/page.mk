@@ -15,6 +15,10 @@ CONTROL_STYLES += $(addprefix control/screens/,layout.css tiles.css sources.css 
 CONTROL_SCRIPTS += control/previews.js control/state.js
 CONTROL_STYLES += control/previews.css control/state.css
 
+# TV channels
+CONTROL_SCRIPTS += control/tv_channels.js
+CONTROL_STYLES += control/tv_channels.css
+
 # Video walls
 CONTROL_SCRIPTS += $(addprefix control/,video_wall.js wall_arranger.js screens/wall_dialog.js engineer/wall_lines.js engineer/bezel.js)
 CONTROL_STYLES += control/video_wall.css
@@ -26,7 +30,7 @@ CONTROL_STYLES += control/forms.css $(addprefix control/engineer/,settings.css g
 export QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js
 
 # Presets
-CONTROL_SCRIPTS += $(addprefix control/presets/,map.js save_dialog.js report.js edits.js details.js tab.js)
+CONTROL_SCRIPTS += $(addprefix control/presets/,map.js save_dialog.js report.js edits.js channels.js details.js tab.js)
 CONTROL_STYLES += control/presets/presets.css
 
 # Devices

@@ -48,7 +48,8 @@ const conflictError = (what) => ({ error: "conflict", action: "Save anyway", tex
  * @param {unknown} value
  */
 function otherValueText(member, value) {
-  const text = value === null && member === "rooms" ? "all" : fewText([value ?? []].flat().map((item) => nameText(String(item))));
+  const items = member === "channels" ? Object.values(value ?? {}) : [value ?? []].flat().map((/** @type {any} */ item) => item.channel ?? item);
+  const text = value === null && member === "rooms" ? "all" : fewText(items.map((item) => nameText(String(item))));
   return `\u201c${member === "salvo" ? "preset" : plain(member).replace(/^(\w+)_/, "$1 ")}\u201d to ${text || "none"}`;
 }
 

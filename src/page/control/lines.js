@@ -118,8 +118,8 @@ function linesWith(lines, ids, { current, tiles, walls, ...target }) {
 // True when the screen had these settings already. Power is sent to the TV in any case.
 function keepsSettings({ screen: id, set, was }, isDry) {
   const screen = model.screens.get(id);
-  const before = isDry ? screen?.settings : was;
-  const isKept = ([key, value]) => (before[key] ?? SETTING_DEFAULTS[key]) === (value ?? SETTING_DEFAULTS[key]) && (key !== "power" || (isDry && (screen.display ?? value) === value));
+  const before = isDry ? screen?.settings ?? { tv_channel: model.sources.get(id)?.tuned?.channel } : was;
+  const isKept = ([key, value]) => (before[key] ?? SETTING_DEFAULTS[key]) === (value ?? SETTING_DEFAULTS[key]) && (key !== "power" || (isDry && (screen?.display ?? value) === value));
   return Boolean(before) && Object.entries(set).every(isKept);
 }
 

@@ -3,7 +3,7 @@
 /**
  * @typedef {keyof Settings} SettingKey
  * @typedef {{power?: string, volume?: number, mute?: boolean, rotate?: number, mode?: string, fallback?: string, bezel?: string,
- *   captions?: boolean, message?: Message}} Settings null resets a key
+ *   captions?: boolean, message?: Message, tv_channel?: string}} Settings null resets a key
  * @typedef {{id: string, name: string, kind: string, look: string, shows: string | null, can: string[], decodes: string[] | null,
  *   settings: Settings, asked_settings: Settings, display: string | null, off: string | null, showing: string | null, tile: Tile | null,
  *   room: string | null, note: string | null, before: string | null, follows: string | null, removed?: boolean, discovering?: boolean, faults: string[],
@@ -24,6 +24,7 @@ const SETTING_TEXTS = {
   bezel: (bezel) => bezel ? "bezel " + bezelText(bezel) : "no bezel",
   captions: (captions) => captions ? "captions on" : "captions off",
   message: (message) => messageText(message),
+  tv_channel: (channel) => "channel " + (channel ?? "unknown"),
 };
 const SETTING_KEYS = /** @type {SettingKey[]} */ (Object.keys(SETTING_TEXTS));
 // These last as long as the receiver or its mode, so they give way to a tile's other notes.

@@ -9,7 +9,7 @@ function changeText(line) {
   if (line.released) {
     return `${["waiting", "unanswered"].includes(line.outcome) ? "not responding, asked to release" : "released"} ${line.before ? sourceName(line.before) : "its source"}`;
   }
-  return isSettingResult(line) ? settingsText(line.set) : line.previous ? "previous source" : lineSourceName(line) + wallSuffix(line);
+  return isTuning(line) ? tuningText(line) : isSettingResult(line) ? settingsText(line.set) : line.previous ? "previous source" : lineSourceName(line) + wallSuffix(line);
 }
 
 // The name of a wall alone would suggest one picture.
@@ -56,7 +56,7 @@ function failureHeading(lines) {
   const screens = [...groupBy(counted, (line) => line.screen).values()];
   const done = screens.filter((own) => !own.some(refusalText)).length;
   if (done === screens.length) {
-    return "Switched, but not all settings applied";
+    return lines.filter(refusalText).every(isTuning) ? "Switched, but a channel was not changed" : "Switched, but not all settings applied";
   }
   if (done === 0 && !lines.every(refusalText)) {
     return "Partly changed";
@@ -77,7 +77,7 @@ function offerToTurnOn(unseen) {
 
 // A request that changed nothing has no undo step: Undo would revert the one before it.
 function isChange({ set, was, source, before, tile, before_tile: beforeTile }) {
-  return set ? Boolean(was) && Object.keys(set).some((key) => JSON.stringify(set[key]) !== JSON.stringify(was[key] ?? null))
+  return set ? Boolean(was) && was.tv_channel !== null && Object.keys(set).some((key) => JSON.stringify(set[key]) !== JSON.stringify(was[key] ?? null))
     : source !== before || !isSameTile(tile, beforeTile);
 }
 
@@ -88,6 +88,9 @@ const HEADING_MAX = 24; // characters that fit in the toast
 // "Volume 40 on 3 screens"
 function successHeading(lines) {
   const asked = directLines({ lines }).filter(isApplied);
+  if (asked.length > 0 && asked.every(isTuning)) {
+    return "Channel changed";
+  }
   const changes = new Set(asked.map((line) => isSettingResult(line) ? settingsText(line.set) : lineSourceName(line)));
   const screens = count(new Set(asked.map((line) => line.screen)).size, "screen");
   const isSetting = asked.every(isSettingResult);
@@ -109,7 +112,7 @@ function reportOutcome({ title, lines, mayUndo: isUndoable }) {
   }
   if (failed.length + faulty.length > 0) {
     const done = lines.every(isSettingResult) ? "Saved" : "Switched";
-    const bold = failed.length > 0 ? failureHeading(lines) : `${done}, but check ${count(new Set(faulty.map((line) => line.screen)).size, "screen")}`;
+    const bold = failed.length > 0 ? failureHeading(lines) : `${done}, but check ${count(new Set(faulty.map((line) => line.screen)).size, faulty.every(isTuning) ? "channel" : "screen")}`;
     const texts = [linesText(failed, refusalText), linesText(faulty, doubtText), linesText(unseen, () => "switched, but the TV is off")];
     return say(bold, texts.filter(Boolean).join("\n"), "bad", offerToTurnOn(unseen), undoOffer);
   }

@@ -60,7 +60,7 @@ function shortName({ name, room }) {
 }
 
 function screenName(id) {
-  const screen = model.screens.get(id) || model.former.get(id) || { name: id };
+  const screen = model.screens.get(id) || model.former.get(id) || { name: model.sources.get(id)?.name ?? id };
   return (screen.room && screen.room !== screen.name ? nameText(screen.room) + " " : "") + shortName(screen);
 }
 
@@ -136,6 +136,9 @@ function refusalText(line) {
   const screen = model.screens.get(line.screen);
   const room = model.former.get(line.screen)?.room;
   const given = plain(line.text ?? line.reason ?? line.outcome);
+  if (isTuning(line) && !["saved", "active", "skipped"].includes(line.outcome)) {
+    return line.holder ? `${screenName(line.holder)} is locked by ${lockText(line)}` : given;
+  }
   if (line.holder) {
     return `${sourceName(line.source)} is in use at ${screenName(line.holder)}` + (line.outcome === "locked" ? ", locked by " + lockText(line) : "");
   }

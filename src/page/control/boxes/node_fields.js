@@ -84,6 +84,32 @@ const NODE_TYPES = (() => {
     return { ...fields, ...rows(fields, encrypt, hint) };
   };
 
+  /**
+   * The fields of a source's TV tuner, folded unless it has one. Only a shell can change a tuner that is a command.
+   * @param {Stored} stored
+   * @param {Field["control"]} [url] of a stream
+   * @returns {NodeFields}
+   */
+  function tuner(stored, url) {
+    const address = text({ tuner: stored.tuner?.replace("directv:", "") }, "tuner", "DirecTV receiver's address", { placeholder: "None" });
+    const receiver = { root: address.root, read: () => Object.fromEntries(Object.entries(address.read()).map(([member, host]) => [member, host && "directv:" + host])) };
+    const first = text(stored, "first_channel", "First channel", { placeholder: "For example, 5.1" });
+    const hasChannel = () => url?.value ? url.value.includes("{channel}") : Boolean(stored.first_channel);
+    const all = rows(note("Lets staff change the channel of the set-top box that feeds this source." +
+      (url ? " For a network tuner such as HDHomeRun, write {channel} in the address instead: http://10.0.5.40:5004/auto/v{channel}" : "")), receiver, first);
+    const root = settingGroup("TV tuner", all.root);
+    const update = () => {
+      setHidden(first.root, !hasChannel());
+      setHidden(receiver.root, hasChannel() && !stored.tuner);
+      root.open ||= hasChannel() || Boolean(stored.tuner);
+    };
+    url?.addEventListener("input", update);
+    update();
+    setHidden(root, true);
+    return { root, offer: (box) => setHidden(root, !box.can_tune || stored.tuner === "command"),
+      read: () => ({ ...all.read(), ...(url?.value && (hasChannel() || stored.first_channel) && { first_channel: (hasChannel() && first.control.value.trim()) || null }) }) };
+  }
+
   /** @param {Stored} stored */
   function stream(stored) {
     const address = text({}, "url", "Address", { inputMode: "url", required: !stored.id, placeholder: stored.id ? `Unchanged (${plain(stored.host)})` : "rtsp://10.0.5.30/stream1" });
@@ -91,7 +117,7 @@ const NODE_TYPES = (() => {
     const forget = checkbox();
     const removal = { root: labelled("Remove the stored login", forget), read: () => forget.checked ? { user: "" } : {} };
     forget.addEventListener("input", () => setHidden(login.root, forget.checked));
-    const all = rows(address, login, row(size(stored), ...(stored.has_login ? [removal] : [])));
+    const all = rows(address, login, row(size(stored), ...(stored.has_login ? [removal] : [])), tuner(stored, address.control));
     let trusted = {};
     address.control.addEventListener("input", () => { trusted = {}; });
     return { ...all, read: () => ({ ...all.read(), ...trusted }), trust(/** @type {string} */ certificate) { trusted = { certificate }; } };
@@ -180,7 +206,7 @@ const NODE_TYPES = (() => {
         "Staff, presets and schedules can then change it, and with it the level of any amplifier on that output. The TV's own volume stays as it is."],
     };
     return rows(...Object.entries(fields).filter(([member]) => member in stored).flatMap(([, [part, hint]]) => [part, note(hint)]),
-      ..."power" in stored ? [displayControl(stored)] : []);
+      ..."power" in stored ? [displayControl(stored)] : [], ..."tuner" in stored ? [tuner(stored)] : []);
   }
 
   return {
@@ -188,7 +214,7 @@ const NODE_TYPES = (() => {
       adding: { icon: "camera", hint: "Enter its address and login", heading: "Add a camera or stream", example: "Front door" } },
     files: { title: "Images and videos", fields: withEncryption(files),
       adding: { icon: "image", hint: "Upload files to play in a loop", heading: "Add images and videos", example: "Menu board" } },
-    capture: { title: "Capture card", fields: withEncryption(capture), isTried: true, needs: "capture_devices",
+    capture: { title: "Capture card", fields: withEncryption((stored) => rows(capture(stored), tuner(stored))), isTried: true, needs: "capture_devices",
       adding: { icon: "capture", hint: "Use an HDMI input on a box", heading: "Add a capture card", example: "Satellite 1" } },
     test: { title: "Test pattern", fields: withEncryption(size),
       adding: { icon: "grid", hint: "Check screens and the network", heading: "Add a test pattern", example: "Test" } },

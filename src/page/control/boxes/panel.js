@@ -62,6 +62,7 @@ const boxPanel = (() => {
       "Video walls": node.video_wall && "Allowed",
       "Analog volume": node.analog_volume && "Controlled",
       "Display control": displayControlName(node),
+      "TV tuner": node.first_channel ? "In the address" : node.tuner?.replace("directv:", "DirecTV at ").replace(/^command$/, "Configured manually"),
       Login: node.has_login && "Stored on the box",
       Card: hardwareName(description.capture_devices, node.device),
       Devices: node.devices?.map((/** @type {string} */ id) => hardwareName(description.usb_devices, id)).join(", "),

@@ -61,7 +61,7 @@ function openTrialDialog({ title, parts, action, input, trust, save }) {
     last = null;
     render();
     showProgress("Trying the input.");
-    const trial = await askBox("POST", box, "/try", settings);
+    const trial = await askBox("POST", box, "/try", { ...settings, tuner: undefined });
     if (trial.error) {
       return trial;
     }

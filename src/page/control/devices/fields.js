@@ -134,6 +134,9 @@ const DEVICE_FIELDS = (() => {
     offered: { label: "Available in", applies: maySetUp, ...opener((source) => offeredText(roomsOffering(source)), askForRooms) },
     linked: { label: "Linked to", applies: (node) => !isPicture(node) && maySetUp(), note: linkNote,
       ...choice((node) => named("None", idsOf(ownersFor(node)), (id) => model.screens.has(id) ? "Screen: " + screenName(id) : sourceName(id)), (node) => node.belongs, link) },
+    channel: { label: "TV channel", applies: hasTuner, note: (source) => tunedTexts(source)[1] ?? "",
+      ...opener((source) => tunedTexts(source)[0] ?? "Unknown", (source) => askForChannel(source.id)) },
+    favourites: { label: "Favourites", applies: hasTuner, ...opener((/** @type {Tuner} */ source) => fewText(source.favourites.map(({ channel }) => channel)) || "None", askForFavourites) },
     preview: { label: "Preview", applies: (source) => isPicture(source) && hasPreviews() && maySetUp(), note: previewNote,
       ...choice(() => PREVIEW_CHOICES, (source) => source.preview, choosePreview) },
   };
@@ -149,7 +152,7 @@ const DEVICE_FIELDS = (() => {
       advanced: [adminSetting("Rotation", "rotate", () => ROTATIONS), fields.volume, toggle("Mute", "mute", true, false),
         toggle("Captions", "captions", true, false), fields.bezel, fields.note, fields.number, fields.follows, ...facts],
     },
-    sources: { main: [fields.name, fields.note, fields.offered, fields.linked, fields.preview], title: "Advanced", advanced: [fields.number, ...facts] },
+    sources: { main: [fields.name, fields.note, fields.channel, fields.favourites, fields.offered, fields.linked, fields.preview], title: "Advanced", advanced: [fields.number, ...facts] },
     walls: { main: [fields.bezel], title: "", advanced: /** @type {DeviceField[]} */ ([]) }, // of the wall's first screen; its dialog offers all
   };
 })();

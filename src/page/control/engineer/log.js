@@ -20,7 +20,7 @@
   const isSwitch = (row) => ["switch", "salvo", "undo"].includes(row.what);
   const hasFailed = (row) => row.past_lock || row.failed || row.what === "schedule" || (isSwitch(row) && row.lines.some((line) => !["saved", "active", "skipped"].includes(line.outcome)));
   const canGoBack = (row) => row.lines.some((line) => SENT.includes(line.outcome) && !line.follower &&
-    (isSettingResult(line) ? line.was && settingsText(line.was) !== settingsText(line.set) : line.source !== line.before || !isSameTile(line.tile, line.before_tile)));
+    (isSettingResult(line) ? isChange(line) : line.source !== line.before || !isSameTile(line.tile, line.before_tile)));
   // A wall's name also stands for its screens when they are split.
   const loggedChangeText = (/** @type {Line} */ line) => line.tile ? `${lineSourceName(line)} as a ${layoutText(line.tile)} video wall` : changeText(line);
   const whoOf = (row) => row.account ?? row.sender ?? "yoke";
@@ -28,7 +28,7 @@
   const userText = (row) => row.sender && !row.account ? senderText(row, screenName) : nameText(whoOf(row));
   const titleOf = (row) => ["edit", "deferral", "problem", "silence", "alerts", "backup", "adoption", "box"].includes(row.what) ? capitalised(plain(row.summary))
     : { salvo: (row.salvo ? "Ran preset " + nameText(row.salvo) : "Ran a preset") + (row.late || row.delayed ? `, due at ${timeText(row.due)}` : ""),
-      schedule: row.due && `Run due at ${timeText(row.due)}`, switch: row.lines.every(isSettingResult) ? "Settings" : "Switch", undo: "Undo", lock: "Lock", unlock: "Unlock" }[row.what];
+      schedule: row.due && `Run due at ${timeText(row.due)}`, switch: row.lines.every(isTuning) ? "Channel" : row.lines.every(isSettingResult) ? "Settings" : "Switch", undo: "Undo", lock: "Lock", unlock: "Unlock" }[row.what];
   const newestFirst = (rows) => [...rows.values()].sort((a, b) => b.request - a.request);
 
   // ---- searching

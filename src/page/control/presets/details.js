@@ -91,7 +91,7 @@ function presetLinesPart() {
         const [edit, remove] = element.querySelectorAll("button");
         updatePresetRow(element, row, preset);
         setUsable(edit, mayEditPreset(preset));
-        setUsable(remove, mayEditPreset(preset) && rows.length > 1);
+        setUsable(remove, mayEditPreset(preset) && (rows.length > 1 || hasChannels(preset)));
       });
       setUsable(add, mayEditPreset(preset));
     },
@@ -177,7 +177,8 @@ function presetHeaderPart(close) {
 function presetDetails(close) {
   const header = presetHeaderPart(close);
   const [lines, settings, schedules, report] = [presetLinesPart(), presetSettingsPart(), presetSchedulesPart(), presetReportView()];
-  const editor = nest(make("div", "preset-editor"), settings.root, schedules.root, lines.root);
+  const channels = presetChannelsPart();
+  const editor = nest(make("div", "preset-editor"), settings.root, schedules.root, lines.root, channels.root);
   const body = nest(make("div", "preset-body"), editor, report.root);
   const closeReport = () => {
     presetTab.report = null;
@@ -204,7 +205,7 @@ function presetDetails(close) {
         setHidden(revert, shown.isPreview || !hasUndoStep(shown.lines));
         setUsable(revert, maySwitch());
       } else {
-        [lines, settings, schedules].forEach((part) => part.render(preset));
+        [lines, channels, settings, schedules].forEach((part) => part.render(preset));
         [update, remove].forEach((one) => setUsable(one, mayEditPreset(preset)));
         setHint(mayEditPreset(preset) ? "Changes are saved automatically." : "This account cannot edit this preset.");
       }

@@ -103,7 +103,7 @@ const removePresetRow = (row) => editPresetLines(`Removed ${row.title}.`, (lines
 
 function updatePresetFromCurrent() {
   const preset = openPreset();
-  const fields = currentStateFields(presetScreens(preset), preset.lines.some((line) => line.set));
+  const fields = currentStateFields(presetScreens(preset), preset.lines.some((line) => line.set), hasChannels(preset));
   const { chosen } = presetTab;
   let seen = preset.lines;
   /** @type {(current: Preset, body: object) => object} */

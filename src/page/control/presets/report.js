@@ -27,13 +27,13 @@ function presetReportView() {
     const verdict = nest(make("span", "verdict"), glyph(first.glyph), " " + first.text);
     setAttribute(verdict, "data-severity", first.severity);
     return table.row(make("b", "", screensText(group.map((line) => line.screen))),
-      first.set ? capitalised(settingsText(first.set)) : presetSourceLabel(first.source, wallSuffix(first)), verdict);
+      first.set ? capitalised(changeText(first)) : presetSourceLabel(first.source, wallSuffix(first)), verdict);
   }
 
   /** @param {PresetReport} report */
   function render({ isPreview, lines, time }) {
     const judged = lines.map((line) => ({ ...line, ...verdictOf(line, isPreview) })).sort((a, b) => a.rank - b.rank);
-    const groups = groupBy(judged, (/** @type {JudgedResult} */ line) => JSON.stringify([line.text, line.set ?? line.source, wallSuffix(line)]));
+    const groups = groupBy(judged, (/** @type {JudgedResult} */ line) => JSON.stringify([line.text, isTuning(line) && line.screen, line.set ?? line.source, wallSuffix(line)]));
     const title = isPreview ? "Preview: nothing was switched" : lines.some(refusalText) ? failureHeading(lines) : "Done";
     setParts(table.body, JSON.stringify(judged), () => [...groups.values()].map(createRow));
     setNotice(notice, !isPreview && ["bad", "waiting"].includes(judged[0]?.severity) ? "amber" : "info", title,

@@ -4,18 +4,19 @@
  * The fields of both dialogs. A wall can only be saved whole, so one of its screens stands for all.
  * @param {string[]} ids
  * @param {boolean} hasSettings
- * @returns {{parts: HTMLElement[], save: (send: (body: {record: string[], settings: boolean}, ids: string[]) => Promise<object>) => Promise<object> | object}}
+ * @param {boolean} [hasChannels]
+ * @returns {{parts: HTMLElement[], save: (send: (body: {record: string[], settings: boolean, record_channels?: boolean}, ids: string[]) => Promise<object>) => Promise<object> | object}}
  */
-function currentStateFields(ids, hasSettings) {
+function currentStateFields(ids, hasSettings, hasChannels = false) {
   /** @type {(some: string[]) => string[]} */
   const withWalls = (some) => [...new Set([...some, ...wallList().filter((one) => isOneTile(one) && one.shows && wallIds(one).some((id) => some.includes(id))).flatMap(wallIds)])];
   const picker = screenPicker(withWalls(ids));
-  const settings = checkbox(hasSettings);
+  const [settings, channels] = [checkbox(hasSettings), checkbox(hasChannels)];
   return {
-    parts: [labelled("Also save power, volume and mute", settings), picker.root],
+    parts: [labelled("Also save power, volume and mute", settings), ...(sourceList().some(hasTuner) ? [labelled("Also save their sources' TV channels", channels)] : []), picker.root],
     save(send) {
       const picked = withWalls(picker.picked());
-      return picked.length === 0 ? pageError("select at least one screen") : send({ record: wordsForScreens(picked), settings: settings.checked }, picked);
+      return picked.length === 0 ? pageError("select at least one screen") : send({ record: wordsForScreens(picked), settings: settings.checked, ...(channels.checked && { record_channels: true }) }, picked);
     },
   };
 }

@@ -18,7 +18,18 @@ const allTargetsHave = (key) => targetsWith(key).length > 0 && targetsWith(key).
 /** @type {() => WallAction[]} */
 const targetWallActions = () => selection.screens.size > 0 ? wallActions([...selection.screens]) : [];
 
+/** The source with a tuner that is selected, or that all the targets show. */
+function targetTuner() {
+  const ids = new Set(isSourceFirst() ? [selection.source] : tvTargets().map((screen) => screen.shows));
+  return ids.size === 1 ? [...ids].find((id) => hasTuner(model.sources.get(id))) : undefined;
+}
+
 // ---- presses
+
+function pressChannel() {
+  askForChannel(targetTuner());
+  clearSelection();
+}
 
 /** @param {Settings} set */
 function pressSetting(set) {
@@ -152,6 +163,8 @@ function renderActionBar(screens) {
   ["lock", "identify"].forEach((name) => setHidden(actionBar[name], !canAct || !hasRole("operator")));
   element.classList.toggle("count-only", !canAct);
   setHidden(more, targets.length === 0);
+  setHidden(actionBar.channel, !isSourceFirst() || !targetTuner() || !maySwitch());
+  setHidden(actionBar.channelInMenu, !canAct || !targetTuner());
   renderCount(targets);
   renderTvActions(targets.filter(isPicture));
   renderOperatorActions();
@@ -177,6 +190,8 @@ function buildActionBar() {
     previous: action("undo", "Previous", pressPrevious),
     secondWall: action("edit", "", () => pressWallAction(1)),
     captions: action("message", "Show captions", () => pressSetting({ captions: !allTargetsHave("captions") })),
+    channel: button("Channel", pressChannel, "primary channel"),
+    channelInMenu: action("screen", "Change channel", pressChannel),
     identify: action("eye", "Identify", () => identify(idsOf(targetScreens()))),
     clear: action("close", "Clear", clearSelection, "plain clear"),
     totals: make("p", "totals"),
@@ -185,8 +200,8 @@ function buildActionBar() {
   const { count, on, off, mute, volume, secondWall, captions, clear, totals, all } = actionBar;
   // A double tap would take the setting back, or lose Undo.
   [on, off, mute].forEach((one) => one.addEventListener("click", () => guardControl(one)));
-  actionBar.more = moreMenu("More actions", secondWall, captions, actionBar.identify, action("alert", "Details", showScreenDetails));
-  actionBar.element = Object.assign(nest(make("div"), count, on, off, mute, volume, actionBar.more, clear), { id: "actions" });
+  actionBar.more = moreMenu("More actions", secondWall, actionBar.channelInMenu, captions, actionBar.identify, action("alert", "Details", showScreenDetails));
+  actionBar.element = Object.assign(nest(make("div"), count, actionBar.channel, on, off, mute, volume, actionBar.more, clear), { id: "actions" });
   actionBar.element.setAttribute("role", "group");
   actionBar.element.setAttribute("aria-label", "Actions");
   actionBar.summary = nest(make("div", "summary"), all, totals);

@@ -153,7 +153,8 @@ function selectionHint() {
     const showing = screenList().filter((screen) => screen.shows === selection.source && hasTile(screen));
     const namesOf = (/** @type {ScreenView[]} */ some) => screensText(idsOf(some)).replace(/All (?=of|screens)/g, "all ");
     const unable = namesOf(undecodable(screenList(), selection.source));
-    return [sourceName(selection.source), `On ${namesOf(showing) || "no screens"}.` + (unable && ` Not available for ${unable}.`)];
+    const tuned = tunedTexts(model.sources.get(selection.source)).join(": ");
+    return [sourceName(selection.source), (tuned && tuned + ". ") + `On ${namesOf(showing) || "no screens"}.` + (unable && ` Not available for ${unable}.`)];
   }
   if (screens.length === 0) {
     return maySwitch() ? ["", "Select screens, then a source."] : ["View only", "This account cannot switch screens."];

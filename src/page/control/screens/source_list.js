@@ -12,7 +12,8 @@ function createSourceButton(id, onPress) {
   const element = onPressOf(make("button", "source"), onPress);
   element.dataset.source = id ?? "";
   const name = nest(make("span", "source-name"), make("b", "cut"), id === null ? "" : make("span", "source-mark"));
-  return nest(element, createPicture(), nest(make("span", "source-words"), name, make("small", "cut"), make("small", "cut source-use")));
+  const tuned = nest(make("span", "source-tuned"), make("span", "cut"), make("span", "cut"));
+  return nest(element, createPicture(), nest(make("span", "source-words"), name, make("small", "cut"), tuned, make("small", "cut source-use")));
 }
 
 /**
@@ -25,7 +26,7 @@ function sourceRemark(source) {
   }
   const status = previewStatus(source.id);
   const lacksPreview = isPicture(source) && status.seconds !== null && status.reason && !previewOf(source.id)?.picture;
-  return source.note ? nameText(source.note) : source.kind === "usb" ? "USB" : lacksPreview ? "No preview" : "";
+  return source.note ? nameText(source.note) : source.kind === "usb" ? "USB" : lacksPreview && !hasTuner(source) ? "No preview" : "";
 }
 
 /**
@@ -35,7 +36,7 @@ function sourceRemark(source) {
  */
 function updateSourceButton(element, source, use = "") {
   const [picture, words] = /** @type {HTMLElement[]} */ ([...element.children]);
-  const [name, remark, usage] = words.children;
+  const [name, remark, tuned, usage] = words.children;
   const state = sourceState(source);
   element.findBy = sourceName(source.id);
   updatePicture(picture, { ...state, label: "" });
@@ -44,7 +45,8 @@ function updateSourceButton(element, source, use = "") {
   setCutName(name.firstElementChild, element.findBy);
   setText(remark, sourceRemark(source));
   setText(usage, use);
-  setAttribute(element, "title", [element.findBy, remark.textContent, use].filter(Boolean).join(", "));
+  [...tuned.children].forEach((line, index) => setText(line, tunedTexts(source)[index] ?? ""));
+  setAttribute(element, "title", [element.findBy, remark.textContent, ...tunedTexts(source), use].filter(Boolean).join(", "));
 }
 
 /**

@@ -158,7 +158,8 @@ function openNextRuns() {
 
 function renderRunList() {
   const room = nextRuns.room.value;
-  const runs = model.upcoming.runs.map((run) => ({ ...run, screens: run.screens.filter((/** @type {string} */ id) => !room || model.screens.get(id)?.room === room) }));
+  const own = new Set(screenList().filter((screen) => screen.room === room).flatMap(({ id, shows }) => [id, shows])); // a source stands for its channel
+  const runs = model.upcoming.runs.map((run) => ({ ...run, screens: run.screens.filter((/** @type {string} */ id) => !room || own.has(id)) }));
   setRows(nextRuns.list, runs.filter(({ screens }) => screens.length > 0), (/** @type {UpcomingRun} */ run) => [run.schedule, run.due_local, run.screens[0]].join("\n"),
     () => createRunRow(make("div", "run-words")), (/** @type {RunRow} */ row, /** @type {UpcomingRun} */ run) => {
       setRunWords(row, { ...runWords(run), detail: [runStatusText(run), screensText(run.screens)].filter(Boolean).join(": ") });
