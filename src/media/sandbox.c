@@ -36,7 +36,7 @@ struct file_rule {
 
 static const struct file_rule common_files[] = {
     {"/{usr,lib,lib64}", READ},
-    {"/etc/{ld.so.cache,fonts}", READ},
+    {"/etc/{ld.so.cache,fonts,localtime}", READ},
     {"/var/cache/fontconfig", READ},
     {"/proc/self", READ},
     {"/sys/{devices,dev/char,class/drm}", READ},

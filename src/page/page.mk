@@ -49,7 +49,7 @@ CONTROL_SCRIPTS += $(addprefix control/schedules/,words.js editor.js exception_e
 CONTROL_STYLES += control/schedules/schedules.css
 
 # Content
-CONTROL_SCRIPTS += $(addprefix control/content/,playlist.js name_clash.js uploads.js reorder.js file_row.js upload_row.js panel.js tab.js)
+CONTROL_SCRIPTS += $(addprefix control/content/,playlist.js name_clash.js uploads.js reorder.js times.js file_row.js upload_row.js panel.js tab.js)
 CONTROL_STYLES += control/content/content.css
 
 # Monitoring

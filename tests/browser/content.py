@@ -120,9 +120,10 @@ def edit_and_cancel(menu: Menu, admin: Person) -> None:
     admin.wait_answer("86400")
     write(admin, "[aria-label='Seconds for lunch.png']", "17", "Enter")
     admin.press("More time for lunch.png")
-    with dialog(admin, "No last day: lunch.png"):
+    with dialog(admin, "Any time: lunch.png"):
         fill(admin, "Last day", "2020-02-29")
-    admin.wait_text(".file", "Ended 29 Feb 2020")
+        fill(admin, "From", "07:00")
+    admin.wait_text(".file", "07:00 to 00:00 Ended 29 Feb 2020")
     equal(menu.stored("seconds"), [None, 20, None], "the seconds")
     wait_for("the cancelled part is deleted", lambda: not menu.stored("id", "uploads"))
 

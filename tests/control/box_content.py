@@ -1,6 +1,7 @@
 """A box's uploaded files, through the web API. tests/screen/box_uploads.py uses the real encoder."""
 
 import concurrent.futures
+import datetime
 import json
 import os
 
@@ -61,6 +62,22 @@ def check_editing(menu: FileSource) -> None:
     equal(playlist(menu)[3].keys() & {"seconds", "last_day", "until"}, set(), "cleared times")
     menu.call("DELETE", f"/files/{ids[0]}", status=404)
     equal(len(menu.call("DELETE", f"/files/{ids[4]}")["files"]), 4, "files after a deletion")
+
+
+def check_hours(menu: FileSource) -> None:
+    """Leaves the source without files."""
+    times = {"first_day": "2090-01-01", "last_day": "2090-01-08", "days": ["fri"], "hours": "22:00-02:00"}
+    path = f"/files/{menu.upload('late', JPEG)['id']}"
+    equal(menu.call("PUT", path, {**times, "hours": "10 pm"}, 400)["field"], "hours", "bad hours")
+    menu.call("PUT", path, times)
+    path = f"/files/{menu.upload('late', JPEG + b'2')['id']}"
+    menu.client.call("PUT", "/site", {"time_zone": "Asia/Tokyo"})
+    listing = wait_for("the box has the new zone", lambda: (listing := menu.listing())["time_zone"] == "Asia/Tokyo" and listing)
+    equal({key: listing["files"][0][key] for key in (*times, "plays_now", "next_local")},
+          {**times, "plays_now": False, "next_local": "2090-01-06 22:00"}, "a replaced file")
+    equal(playlist(menu)[0]["until"], datetime.datetime.fromisoformat("2090-01-09T02:00+09:00").timestamp(), "its end")
+    equal([list(gap.values()) for gap in listing["gaps"]], [[None, "2090-01-06 22:00"], ["2090-01-07 02:00", None]], "the gaps")
+    menu.call("DELETE", path)
 
 
 def check_refusals(menu: FileSource) -> None:
@@ -168,6 +185,7 @@ def check_power_cut(box: BoxHost, menu: FileSource) -> None:
 
 def test_files_survive_bad_input_a_full_disk_and_a_power_cut(lab: Lab) -> None:
     box, menu = start(lab)
+    check_hours(menu)
     check_editing(menu)
     check_refusals(menu)
     adverts = check_parallel_requests(box, menu)

@@ -294,7 +294,7 @@ def upload(site: Site, admin: Person) -> None:
     admin.does("Keep both", answer="Added tour 2.mp4")
     equal(site.stored("bytes")[-2:], [100, len(VIDEO)], "both videos")
 
-    with dialog(admin, "No last day: image.png", "Save anyway"):
+    with dialog(admin, "Any time: image.png", "Save anyway"):
         site.call("PUT", f"{site.path}/{site.stored('id')[0]}", {"last_day": "2090-01-01"})
         fill(admin, "Last day", "2091-01-01")
         save_anyway(admin, "“last day” to 2090-01-01")

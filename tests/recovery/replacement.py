@@ -91,13 +91,15 @@ def test_a_new_box_gets_the_sources_their_places_and_the_names_of_lost_files(lab
     menu = FileSource(site.client, bar)
     files = {name: menu.upload(name, JPEG)["id"] for name in ("a.jpg", "<b>.jpg", "c.jpg")}
     menu.call("PUT", f"/files/{files['a.jpg']}", {"seconds": 7, "last_day": "2020-01-01"})
+    menu.call("PUT", f"/files/{files['c.jpg']}", {"days": ["sun"], "hours": "07:00-11:00"})
     site.control.wait_heard(menu.id)
     site.call("PUT", f"/sources/{door}", {"name": "Bar TV"})  # a source may have the name of a screen
     site.call("PUT", "/rooms/Bar", {"sources": [door, menu.id]})
     site.call("PUT", "/accounts/chef", {"role": "viewer", "content": [menu.id]})
     site.call("PUT", "/salvos/Open", {"lines": [{"screen": bar.id, "source": door, "set": {"fallback": menu.id}}]})
     equal(site.control.switch([bar.id], menu.id), {bar.id: "saved"}, "the switch")
-    site.wait_saved(menu.id, lambda export: len(listed(export)) == 3 and export["playlist"]["files"][0].get("seconds"))
+    site.wait_saved(menu.id, lambda export: len(listed(export)) == 3 and export["playlist"]["files"][0].get("seconds")
+                    and export["playlist"]["files"][2].get("hours"))
     site.wait_saved(door, lambda export: export.get("url"))
     site.switch_off(bar)
 
@@ -117,6 +119,8 @@ def test_a_new_box_gets_the_sources_their_places_and_the_names_of_lost_files(lab
         menu.upload(name, JPEG)
     equal([(file["name"], file["seconds"], file["expired"]) for file in menu.listing()["files"]],
           [("a.jpg", 7, True), ("c.jpg", None, False), ("new.jpg", None, False)], "order and times")
+    equal([menu.listing()["files"][1][key] for key in ("days", "hours")], [["sun"], "07:00-11:00"], "the hours")
+    wait_for("the new box has the zone", lambda: menu.listing()["time_zone"])
     site.wait_saved(menu.id, lambda export: listed(export) == ["a.jpg", "<b>.jpg", "c.jpg", "new.jpg"])
     equal(menu.call("DELETE", f"/files/{files['<b>.jpg']}")["lost"], [], "a lost file that is given up")
     site.call("PUT", f"/boxes/{spare.id}/nodes/{door}", {"user": "Planted1", "password": "Planted2"})

@@ -10,8 +10,10 @@ import case
 from agent import Agent
 from defaults import DRIVER
 from encoding import need_encoder, source
+from file_source import image
 from lab import Lab, wait_for
 from media_capture import Camera, jpeg
+from playlists import save
 from repair import drop
 from screen import BLUE, PORT, RED, Screen, Source, make_picture
 from settings import ID, LETTERS, change, send
@@ -60,6 +62,35 @@ class Venue:
     def longest_freeze(self, since: float) -> float:
         moves = [since, *(at for at in self.eye.moves if at > since), time.monotonic()]
         return max(later - earlier for earlier, later in zip(moves, moves[1:], strict=False))
+
+
+@case.light
+def test_outside_its_hours_a_source_gives_way_without_a_fault(lab: Lab) -> None:
+    encode(lab, BLUE, "blue")
+    folder = lab.dir / "menu"
+    folder.mkdir()
+    (folder / "red").write_bytes(image("red"))
+    save(folder, "red")
+    case.encoder(lab, "menu", media={"group": RED, "port": PORT}, driver=source(f"file:{folder}")).wait_state("active")
+    venue = Venue(lab)
+    case.pair(venue.decoder, ID, "menu")
+    venue.eye.wait("red")
+    venue.wait("active", lambda body: body["state"] == "active")
+    mark = venue.desk.mark()
+
+    save(folder, {"file": "red", "first_day": "2099-01-01"})
+    venue.eye.wait("blue")
+    venue.wait("on fallback", lambda body: body.get("showing") == "blue" and "off-hours" in body["warnings"])
+    case.equal(venue.decoder.yoke("why", ID).exit, 0, "why finds no problem")
+    save(folder, "red")
+    venue.eye.wait("red")
+    venue.wait_left()
+    case.equal({body["state"] for body in venue.announced(mark)}, {"active"}, "the screen's states")
+
+    change(venue.decoder, "fallback=")
+    save(folder, {"file": "red", "first_day": "2099-01-01"})
+    venue.eye.wait("black")
+    case.equal(venue.decoder.yoke("why", ID).exit, 0, "nor without a fallback")
 
 
 def test_a_lost_stream_is_replaced_and_returns(lab: Lab, **members: object) -> None:

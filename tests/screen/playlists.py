@@ -1,8 +1,10 @@
 """Folders with a .playlist.json."""
 
+import datetime
 import json
 import pathlib
 import time
+import zoneinfo
 
 import case
 from file_source import FileSource, expect_runs, ffmpeg, image
@@ -17,8 +19,8 @@ def make_folder(lab: Lab, *colours: str) -> pathlib.Path:
     return folder
 
 
-def save(folder: pathlib.Path, *rows: str | dict[str, object]) -> None:
-    (folder / ".new").write_text(json.dumps({"revision": 1, "files": [{"file": row} if isinstance(row, str) else row for row in rows]}))
+def save(folder: pathlib.Path, *rows: str | dict[str, object], **members: object) -> None:
+    (folder / ".new").write_text(json.dumps({"revision": 1, "files": [{"file": row} if isinstance(row, str) else row for row in rows], **members}))
     (folder / ".new").rename(folder / ".playlist.json")
 
 
@@ -66,6 +68,7 @@ def test_a_list_with_nothing_to_play_names_the_cause(lab: Lab) -> None:
                 (["red", "red"], "listed twice"),
                 ([{"file": "red", "seconds": "8"}], 'entry 1: "seconds"'),
                 ([{"file": "red", "until": 1800000000000}], 'entry 1: "until"'),
+                ([{"file": "red", "hours": "7am"}], 'entry 1: hours: invalid value "7am"'),
                 (["red"] * 1001, "at most 1000 entries")):
             save(folder, *rows)
             source.wait_status("waiting", *words)
@@ -75,6 +78,30 @@ def test_a_list_with_nothing_to_play_names_the_cause(lab: Lab) -> None:
         source.wait_healthy()
         (folder / ".playlist.json").unlink()
         source.wait_status("sending", "file-skipped", "media/0001")
+
+
+@case.light
+def test_hours_follow_the_zone_and_leave_black(lab: Lab) -> None:
+    folder = make_folder(lab, "red", "lime")
+    now = datetime.datetime.now(zoneinfo.ZoneInfo("Asia/Tokyo"))
+    hour = datetime.timedelta(hours=1)
+    rows: list[dict[str, object]] = [{"file": "red", "hours": f"{now - hour:%H:%M}-{now + hour:%H:%M}"}, {"file": "lime", "first_day": "2099-01-01"}]
+    save(folder, *rows, time_zone="Europe/London")
+    with FileSource(folder, "seconds=3600") as source:
+        source.wait_status("sending ok", "off-hours")
+        source.wait_colour("black")
+        change = int(time.time()) + 4
+        save(folder, *rows, utc_offsets=[[0, 0], [change, 9 * 3600]])
+        source.wait_colour("red")
+        case.true(time.time() >= change, "it waited for the change of the clock")
+        save(folder, *rows, time_zone="Asia/Tokyo")
+        source.wait_healthy()
+        save(folder, *rows, time_zone="America/New_York")
+        source.wait_colour("black")
+        case.equal([colour for colour, _ in source.colours()], ["black", "red", "black"], "all that was shown")
+        case.equal({status[1] for status in source.statuses}, {"ok"}, "the faults")
+        save(folder, *rows, time_zone="Tokyo")
+        source.wait_status("file-unreadable", 'time_zone: "Tokyo" is unknown')
 
 
 def test_an_empty_source_shows_its_first_menu_upright_and_sharp(lab: Lab) -> None:

@@ -4,17 +4,19 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/zone_json.h"
+#include "box/content/forecast.h"
 #include "box/content/lost.h"
 #include "box/content/upload.h"
 #include "box/link/arguments.h"
 
 struct arguments {
     struct yk_box_value node, file, name, bytes, stamp, offset, revision, order, seconds, last_day,
-        until;
+        until, first_day, days, hours, time_zone, utc_offsets;
+    const json_t *all;
     struct yk_box_payload piece;
 };
 
@@ -23,14 +25,17 @@ static json_t *number_or_null(json_int_t number)
     return number != 0 ? json_integer(number) : json_null();
 }
 
-static json_t *describe_file(const struct yk_content_item *file)
+static json_t *describe_file(const struct yk_content_store *store,
+                             const struct yk_content_item *file)
 {
-    return json_pack("{s:s, s:s, s:s, s:I, s:I, s:I, s:o, s:o, s:s?, s:b}", "id", file->id, "name",
-                     file->name, "kind", file->kind, "bytes", file->bytes, "width", file->width,
-                     "height", file->height, "duration_ms", number_or_null(file->duration_ms),
-                     "seconds", number_or_null(file->seconds), "last_day",
-                     file->last_day[0] != '\0' ? file->last_day : NULL, "expired",
-                     yk_content_has_expired(file));
+    json_t *row = json_pack(
+        "{s:s, s:s, s:s, s:I, s:I, s:I, s:o, s:o}", "id", file->id, "name", file->name, "kind",
+        file->kind, "bytes", file->bytes, "width", file->width, "height", file->height,
+        "duration_ms", number_or_null(file->duration_ms), "seconds", number_or_null(file->seconds));
+
+    yk_hours_write(row, &file->hours, json_null());
+    yk_forecast_add_file(row, store, file);
+    return row;
 }
 
 /* Root keeps a copy of the source's setting in the folder. */
@@ -54,7 +59,7 @@ static bool reply_with_list(struct yk_content_store *store, const char *name)
     json_t *files = json_array(), *uploads = json_array(), *lost = json_array();
 
     for (size_t i = 0; i < store->files.count; i++) {
-        json_array_append_new(files, describe_file(&store->files.items[i]));
+        json_array_append_new(files, describe_file(store, &store->files.items[i]));
     }
     for (size_t i = 0; i < store->uploads.count; i++) {
         const struct yk_content_item *upload = &store->uploads.items[i];
@@ -65,7 +70,7 @@ static bool reply_with_list(struct yk_content_store *store, const char *name)
     }
     for (size_t i = 0; i < store->lost.count; i++) {
         if (yk_lost_is_missing(store, &store->lost.items[i])) {
-            json_array_append_new(lost, describe_file(&store->lost.items[i]));
+            json_array_append_new(lost, describe_file(store, &store->lost.items[i]));
         }
     }
     store->reply->result = json_pack(
@@ -73,6 +78,7 @@ static bool reply_with_list(struct yk_content_store *store, const char *name)
         "lost", lost, "revision", store->files.revision, "free_bytes", space.free, "total_bytes",
         space.total, "file_bytes_max", YK_UPLOAD_BYTES_MAX, "piece_bytes", (int)YK_BOX_PIECE_MAX,
         "default_seconds", read_default_seconds(store), "name", name);
+    yk_forecast_add_gaps(store->reply->result, &store->files);
     return true;
 }
 
@@ -120,24 +126,24 @@ static bool arrange(struct yk_content_store *store, const struct arguments *give
                               "order: list the ID of each of the %zu files once", files->count);
 }
 
-static bool is_date(const char *text)
+static bool read_zone(struct yk_zone *zone, const struct arguments *given,
+                      struct yk_box_reply *reply)
 {
-    struct tm day = {0};
-    char normalized[32];
-
-    return strptime(text, "%F", &day) != NULL && timegm(&day) != -1 &&
-           strftime(normalized, sizeof normalized, "%F", &day) > 0 && strcmp(normalized, text) == 0;
+    return yk_zone_read(zone, given->all) ||
+           yk_box_fail(reply, YK_BOX_INVALID, "utc_offsets",
+                       "utc_offsets: list [Unix time, seconds] in order");
 }
 
 static bool edit(struct yk_content_store *store, const struct arguments *given)
 {
     struct yk_content_item *file = yk_content_find(&store->files, given->file.text);
-    const char *day = given->last_day.text;
+    const char *day = given->last_day.text, *bad = NULL;
+    struct yk_refusal why;
 
     if (file == NULL) {
         return yk_content_fail_unknown(store);
     }
-    if ((day != NULL) != (given->until.number != 0) || (day != NULL && !is_date(day))) {
+    if ((day != NULL) != (given->until.number != 0)) {
         return yk_box_fail(store->reply, YK_BOX_INVALID, "last_day",
                            "last_day: use a date such as 2030-12-31, together with \"until\"");
     }
@@ -145,11 +151,16 @@ static bool edit(struct yk_content_store *store, const struct arguments *given)
         return yk_box_fail(store->reply, YK_BOX_INVALID, "seconds",
                            "seconds: a video plays to its end; set a duration only for images");
     }
+    if ((bad = yk_hours_read(&file->hours, given->all, &why)) != NULL) {
+        return yk_box_fail(store->reply, YK_BOX_INVALID, bad, "%s", why.text);
+    }
+    if (given->utc_offsets.is_given && !read_zone(&store->files.zone, given, store->reply)) {
+        return false;
+    }
     if (given->seconds.is_given) {
         file->seconds = given->seconds.number;
     }
     if (given->last_day.is_given) {
-        snprintf(file->last_day, sizeof file->last_day, "%s", day != NULL ? day : "");
         file->until = given->until.number;
     }
     return yk_content_save(store, &store->files) && reply_with_list(store, file->name);
@@ -247,10 +258,17 @@ static bool read_piece(struct yk_content_store *store, const struct arguments *g
 #define NODE_ID ARGUMENT(node, TEXT, REQUIRED, 1, YK_ID_MAX)
 #define FILE_ID ARGUMENT(file, TEXT, REQUIRED, 1, YK_CONTENT_ID_LENGTH)
 #define NUMBER(name) ARGUMENT(name, INTEGER, REQUIRED, 0, INT64_MAX)
+#define EDITS                                                                          \
+    NODE_ID, FILE_ID, ARGUMENT(seconds, INTEGER, OPTIONAL, 1, YK_CONTENT_SECONDS_MAX), \
+        ARGUMENT(last_day, TEXT, OPTIONAL, 1, 10),                                     \
+        ARGUMENT(until, INTEGER, OPTIONAL, 1, YK_CONTENT_UNTIL_MAX)
+#define ZONE                                                       \
+    ARGUMENT(time_zone, TEXT, REQUIRED, 1, YK_ZONE_NAME_SIZE - 1), \
+        ARGUMENT(utc_offsets, ARRAY, REQUIRED, 1, YK_ZONE_PERIODS_MAX)
 
 static const struct handler {
     bool (*run)(struct yk_content_store *store, const struct arguments *given);
-    struct yk_box_argument table[6];
+    struct yk_box_argument table[11];
 } handlers[YK_BOX_VERB_END] = {
     [YK_BOX_FILES] = {list_files, {NODE_ID}},
     [YK_BOX_UPLOAD] = {begin_upload,
@@ -260,11 +278,12 @@ static const struct handler {
     [YK_BOX_ARRANGE] = {arrange,
                         {NODE_ID, NUMBER(revision),
                          ARGUMENT(order, ARRAY, REQUIRED, 0, YK_CONTENT_FILES_MAX)}},
-    [YK_BOX_EDIT] = {edit,
-                     {NODE_ID, FILE_ID,
-                      ARGUMENT(seconds, INTEGER, OPTIONAL, 1, YK_CONTENT_SECONDS_MAX),
-                      ARGUMENT(last_day, TEXT, OPTIONAL, 1, 10),
-                      ARGUMENT(until, INTEGER, OPTIONAL, 1, YK_CONTENT_UNTIL_MAX)}},
+    [YK_BOX_EDIT] = {edit, {EDITS}},
+    [YK_BOX_TIMES] = {edit,
+                      {EDITS, ZONE, ARGUMENT(first_day, TEXT, OPTIONAL, 0, 64),
+                       ARGUMENT(days, ARRAY, OPTIONAL, 0, 64),
+                       ARGUMENT(hours, TEXT, OPTIONAL, 0, 64)}},
+    [YK_BOX_ZONE] = {NULL, {ZONE}}, /* is for all sources */
     [YK_BOX_DELETE] = {delete_item, {NODE_ID, FILE_ID}},
     [YK_BOX_DOWNLOAD] = {read_piece, {NODE_ID, FILE_ID, NUMBER(offset)}},
     [YK_BOX_THUMBNAIL] = {read_thumbnail, {NODE_ID, FILE_ID}},
@@ -273,14 +292,19 @@ static const struct handler {
 void yk_content_serve(const struct yk_box_request *request, struct yk_box_reply *reply)
 {
     const struct handler *handler = &handlers[request->verb];
-    struct arguments given = {.piece = request->payload};
-    struct yk_content_store *store =
-        yk_box_arguments_read(&given, handler->table, request->arguments, reply)
-            ? yk_content_open(given.node.text, reply)
-            : NULL;
+    struct arguments given = {.piece = request->payload, .all = request->arguments};
+    struct yk_content_store *store = NULL;
+    struct yk_zone zone;
 
-    assert(handler->run != NULL);
-    if (store != NULL) {
+    assert(handler->run != NULL || request->verb == YK_BOX_ZONE);
+    if (!yk_box_arguments_read(&given, handler->table, request->arguments, reply)) {
+        return;
+    }
+    if (request->verb == YK_BOX_ZONE) {
+        if (read_zone(&zone, &given, reply)) {
+            yk_content_set_zone(&zone, reply);
+        }
+    } else if ((store = yk_content_open(given.node.text, reply)) != NULL) {
         handler->run(store, &given);
         yk_content_close(store);
     }

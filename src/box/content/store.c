@@ -13,6 +13,7 @@
 
 #include "base/atomic.h"
 #include "base/file.h"
+#include "base/zone_json.h"
 #include "box/link/members.h"
 
 #define FORMAT 1
@@ -25,8 +26,11 @@ static bool starts_with_id(const char *text)
 
 #define TEXT(...) YK_BOX_MEMBER(struct yk_content_item, __VA_ARGS__)
 static const struct yk_box_member texts[] = {
-    TEXT("file", id, starts_with_id, 1), TEXT("name", name, NULL, 1),   TEXT("kind", kind, NULL, 0),
-    TEXT("last_day", last_day, NULL, 0), TEXT("stamp", stamp, NULL, 0), {0},
+    TEXT("file", id, starts_with_id, 1),
+    TEXT("name", name, NULL, 1),
+    TEXT("kind", kind, NULL, 0),
+    TEXT("stamp", stamp, NULL, 0),
+    {0},
 };
 
 #define NUMBER(field) YK_BOX_MEMBER(struct yk_content_item, #field, field, NULL, 0)
@@ -77,9 +81,10 @@ void yk_content_drop(struct yk_content_list *list, struct yk_content_item *item)
     memmove(item, item + 1, (size_t)(list->items + list->count - item) * sizeof *item);
 }
 
-bool yk_content_has_expired(const struct yk_content_item *file)
+enum yk_hours_phase yk_content_phase(const struct yk_content_store *store,
+                                     const struct yk_content_item *file)
 {
-    return file->until != 0 && time(NULL) >= file->until;
+    return yk_hours_phase(file->hours, file->until, &store->files.zone, time(NULL));
 }
 
 /* ---- names on disk: ID, .ID.jpg and .ID-BYTES.part */
@@ -128,10 +133,11 @@ static bool is_orphan(struct yk_content_store *store, const char *name)
                NULL;
 }
 
-static void sweep(struct yk_content_store *store)
+static void sweep(struct yk_content_store *store, const void *unused)
 {
     DIR *folder = opendir(store->folder);
 
+    (void)unused;
     if (folder != NULL) {
         for (const struct dirent *entry = NULL; (entry = readdir(folder)) != NULL;) {
             if (is_orphan(store, entry->d_name)) {
@@ -142,38 +148,22 @@ static void sweep(struct yk_content_store *store)
     }
 }
 
-void yk_content_sweep_all(void)
-{
-    glob_t folders = {0};
-
-    glob(YK_CONTENT_FOLDER "/*", GLOB_NOSORT, NULL, &folders);
-    for (size_t i = 0; i < folders.gl_pathc; i++) {
-        struct yk_box_reply ignored;
-        struct yk_content_store *store =
-            yk_content_open(yk_file_base(folders.gl_pathv[i]), &ignored);
-
-        if (store != NULL) {
-            sweep(store);
-            yk_content_close(store);
-        }
-    }
-    globfree(&folders);
-}
-
 /* ---- the lists */
 
 bool yk_content_list_read(struct yk_content_list *list, const json_t *document)
 {
     const json_t *rows = json_object_get(document, "files");
     bool good = json_integer_value(json_object_get(document, "v")) == FORMAT &&
-                json_is_array(rows) && json_array_size(rows) <= YK_CONTENT_FILES_MAX;
+                json_is_array(rows) && json_array_size(rows) <= YK_CONTENT_FILES_MAX &&
+                yk_zone_read(&list->zone, document);
 
     list->revision = json_integer_value(json_object_get(document, "revision"));
     for (; good && list->count < json_array_size(rows); list->count++) {
         struct yk_content_item *item = memset(&list->items[list->count], 0, sizeof *item);
         const json_t *row = json_array_get(rows, list->count);
 
-        good = yk_box_members_read(item, texts, row, 1, "", &(struct yk_refusal){0});
+        good = yk_box_members_read(item, texts, row, 1, "", &(struct yk_refusal){0}) &&
+               yk_hours_read(&item->hours, row, &(struct yk_refusal){0}) == NULL;
         for (const struct yk_box_member *number = numbers; number->name != NULL; number++) {
             *number_of(item, number) = json_integer_value(json_object_get(row, number->name));
         }
@@ -208,11 +198,14 @@ static bool load(struct yk_content_store *store, struct yk_content_list *list, c
 json_t *yk_content_list_write(struct yk_content_list *list)
 {
     json_t *rows = json_array();
+    json_t *document =
+        json_pack("{s:i, s:I, s:o}", "v", FORMAT, "revision", list->revision, "files", rows);
 
     for (struct yk_content_item *item = list->items; item < list->items + list->count; item++) {
         json_t *row = json_object();
 
         yk_box_members_write(row, texts, item);
+        yk_hours_write(row, &item->hours, NULL);
         for (const struct yk_box_member *number = numbers; number->name != NULL; number++) {
             if (*number_of(item, number) != 0) {
                 json_object_set_new(row, number->name, json_integer(*number_of(item, number)));
@@ -220,15 +213,19 @@ json_t *yk_content_list_write(struct yk_content_list *list)
         }
         json_array_append_new(rows, row);
     }
-    return json_pack("{s:i, s:I, s:o}", "v", FORMAT, "revision", list->revision, "files", rows);
+    yk_zone_write(document, &list->zone);
+    return document;
 }
 
-bool yk_content_save(struct yk_content_store *store, struct yk_content_list *list)
+/* Without a zone, `until` stays as the control server has given it. */
+static bool write_list(struct yk_content_store *store, struct yk_content_list *list)
 {
     char path[YK_CONTENT_PATH_SIZE];
 
     snprintf(path, sizeof path, "%s/%s", store->folder, list->file_name);
-    list->revision++;
+    for (size_t i = 0; i < list->count && list->zone.count > 0; i++) {
+        list->items[i].until = yk_hours_until(&list->items[i].hours, &list->zone);
+    }
 
     json_t *document = yk_content_list_write(list);
     char *text = json_dumps(document, JSON_COMPACT);
@@ -240,9 +237,15 @@ bool yk_content_save(struct yk_content_store *store, struct yk_content_list *lis
     free(text);
     json_decref(document);
     if (error == 0) {
-        sweep(store);
+        sweep(store, NULL);
     }
     return yk_content_check(store, error);
+}
+
+bool yk_content_save(struct yk_content_store *store, struct yk_content_list *list)
+{
+    list->revision++;
+    return write_list(store, list);
 }
 
 /* An upload ends when it is published, deleted or abandoned. The saved list catches up later. */
@@ -312,4 +315,50 @@ void yk_content_close(struct yk_content_store *store)
         close(store->fd);
     }
     free(store);
+}
+
+/* ---- all sources */
+
+/* Passes over a folder that cannot be opened. `reply` gets the errors of `visit`. */
+static void visit_all(void (*visit)(struct yk_content_store *store, const void *context),
+                      const void *context, struct yk_box_reply *reply)
+{
+    glob_t folders = {0};
+
+    glob(YK_CONTENT_FOLDER "/*", GLOB_NOSORT, NULL, &folders);
+    for (size_t i = 0; i < folders.gl_pathc; i++) {
+        struct yk_box_reply ignored;
+        struct yk_content_store *store =
+            yk_content_open(yk_file_base(folders.gl_pathv[i]), &ignored);
+
+        if (store != NULL) {
+            store->reply = reply;
+            visit(store, context);
+            yk_content_close(store);
+        }
+    }
+    globfree(&folders);
+}
+
+void yk_content_sweep_all(void)
+{
+    visit_all(sweep, NULL, NULL);
+}
+
+static void set_zone(struct yk_content_store *store, const void *zone)
+{
+    json_t *before = yk_content_list_write(&store->files), *after = NULL;
+
+    store->files.zone = *(const struct yk_zone *)zone;
+    after = yk_content_list_write(&store->files);
+    if (store->files.count > 0 && !json_equal(before, after)) {
+        write_list(store, &store->files);
+    }
+    json_decref(before);
+    json_decref(after);
+}
+
+void yk_content_set_zone(const struct yk_zone *zone, struct yk_box_reply *reply)
+{
+    visit_all(set_zone, zone, reply);
 }

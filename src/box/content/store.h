@@ -4,6 +4,7 @@
 
 #include "base/source_label.h"
 #include "box/link/request.h"
+#include "media/hours.h"
 
 #define YK_CONTENT_FILES_MAX 200
 #define YK_CONTENT_STAMP_MAX 128
@@ -22,7 +23,7 @@ struct yk_content_item {
 
     /* A file. 0 and "": not set. */
     char kind[sizeof "image"];
-    char last_day[sizeof "2030-12-31"];
+    struct yk_hours hours;
     json_int_t width, height, duration_ms, seconds, until;
     json_int_t is_settled; /* a lost file was uploaded again, or given up */
 
@@ -36,6 +37,7 @@ struct yk_content_item {
 struct yk_content_list {
     const char *file_name;
     json_int_t revision;
+    struct yk_zone zone; /* of the files; unknown until the control server has sent it */
     size_t count;
     struct yk_content_item items[YK_CONTENT_FILES_MAX];
 };
@@ -62,12 +64,15 @@ bool yk_content_save(struct yk_content_store *store, struct yk_content_list *lis
 /* A list as it is saved. The first returns a new object, and the second needs an empty list. */
 json_t *yk_content_list_write(struct yk_content_list *list);
 bool yk_content_list_read(struct yk_content_list *list, const json_t *document);
+/* Stores the zone with the files of all sources. Their revisions stay. */
+void yk_content_set_zone(const struct yk_zone *zone, struct yk_box_reply *reply);
 /* Deletes abandoned uploads and unlisted files of all sources. */
 void yk_content_sweep_all(void);
 
 struct yk_content_item *yk_content_find(struct yk_content_list *list, const char *id);
 void yk_content_drop(struct yk_content_list *list, struct yk_content_item *item);
-bool yk_content_has_expired(const struct yk_content_item *file);
+enum yk_hours_phase yk_content_phase(const struct yk_content_store *store,
+                                     const struct yk_content_item *file);
 
 /* Returns `out`. */
 const char *yk_content_path(char out[YK_CONTENT_PATH_SIZE], const struct yk_content_store *store,

@@ -196,9 +196,11 @@ static bool publish(struct yk_content_store *store, struct yk_content_item *file
     file->height = probe->height;
     file->duration_ms = probe->duration_ms;
     file->seconds = probe->is_image ? place->seconds : 0;
-    if (was_lost || !yk_content_has_expired(place)) {
-        memcpy(file->last_day, place->last_day, sizeof file->last_day);
-        file->until = place->until;
+    file->hours = place->hours;
+    file->until = place->until;
+    if (!was_lost &&
+        yk_content_phase(store, place) == YK_HOURS_ENDED) { /* or it would never play */
+        file->until = file->hours.end_day = 0;
     }
     *place = *file;
     yk_content_drop(&store->uploads, upload);

@@ -12,6 +12,7 @@
 #include "control/core/calls/box_lock.h"
 #include "control/core/calls/box_queue.h"
 #include "control/core/calls/box_replacement.h"
+#include "control/core/calls/box_zone.h"
 #include "control/core/calls/events.h"
 #include "control/core/calls/key_rotation.h"
 #include "control/core/calls/previews.h"
@@ -32,8 +33,13 @@
 
 /* In the order in which a box gets them. */
 static const struct yk_box_errand *const errands[] = {
-    &yk_lock_errand,        &yk_time_errand, &yk_export_errand,
-    &yk_replacement_errand, &yk_keep_errand, NULL,
+    &yk_lock_errand,
+    &yk_time_errand,
+    &yk_export_errand,
+    &yk_replacement_errand,
+    &yk_zone_errand,
+    &yk_keep_errand,
+    NULL,
 };
 
 /* The numbers of an origin cannot go back with the clock, and those from the future are dropped
@@ -263,6 +269,7 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
         break;
     case YK_CONTROL_ZONE:
         yk_scheduler_set_zone(control, input->as.zone);
+        yk_box_errand_want(control, &yk_zone_errand, NULL);
         control->revision++;
         break;
     case YK_CONTROL_PREVIEWS:

@@ -126,8 +126,8 @@ static void log_phase(const struct yk_igmp_standby *standby)
     enum yk_failover_phase phase = standby->failover.phase;
 
     if (standby->applied == YK_FAILOVER_SOURCE) {
-        env->log(env->host, YK_LOG_INFO, "no video; switching to the fallback %s",
-                 standby->media.text);
+        env->log(env->host, YK_LOG_INFO, "%s; switching to the fallback %s",
+                 standby->is_off_hours ? "outside hours" : "no video", standby->media.text);
     } else if (phase == YK_FAILOVER_SOURCE) {
         env->log(env->host, YK_LOG_INFO, "%s",
                  standby->failover.has_failed ? "the fallback has no video" : "fallback ended");

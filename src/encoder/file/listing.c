@@ -182,7 +182,7 @@ int yk_listing_update(struct yk_listing *listing, const struct yk_broker *broker
     for (size_t i = 0; i < old.count; i++) {
         struct yk_entry *entry = yk_listing_find(listing, &old.entries[i].file);
 
-        if (entry != NULL && !entry->is_expired &&
+        if (entry != NULL && entry->phase == YK_HOURS_DUE &&
             strcmp(entry->file.label, old.entries[i].file.label) == 0) {
             entry->is_checked = old.entries[i].is_checked;
             entry->failure = old.entries[i].failure;

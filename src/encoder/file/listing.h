@@ -6,8 +6,10 @@
 
 #include "encoder/file/broker.h"
 #include "encoder/status.h"
+#include "media/hours.h"
 
 #define YK_LISTING_MAX 10000
+#define YK_BLACK_NAME ".black" /* of the entry that plays while all files wait for their hours */
 
 /* One version of a file. */
 struct yk_file {
@@ -19,7 +21,8 @@ struct yk_file {
 
 struct yk_entry {
     struct yk_file file;
-    bool is_expired, is_checked;
+    enum yk_hours_phase phase;
+    bool is_checked;
     struct yk_failure *failure; /* owned; NULL unless it cannot be played */
     int failed_page;            /* of a PDF; a retry starts with it */
     int64_t retry_at;           /* when to try again although it has not changed */
@@ -27,7 +30,7 @@ struct yk_entry {
 
 /* Starts zeroed. */
 struct yk_listing {
-    bool is_folder, has_playlist;
+    bool is_folder, has_playlist, is_off_hours;
     struct yk_failure damage; /* of the playlist file, or YK_FAULT_NONE */
     struct yk_entry *entries;
     size_t count;

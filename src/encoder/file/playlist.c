@@ -4,12 +4,14 @@
 #include <malloc.h>
 #include <pthread.h>
 #include <semaphore.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include "encoder/file/cache.h"
 #include "encoder/file/container.h"
 #include "encoder/file/file_error.h"
 #include "encoder/file/listing.h"
+#include "encoder/file/playlist_file.h"
 
 #define POLL_US 500000        /* inotify would miss changes on network shares */
 #define SETTLE_US 500000      /* a video modified more recently may still be being copied */
@@ -109,6 +111,20 @@ static void record_check(struct yk_entry *entry, const struct yk_failure *failur
     entry->retry_at = av_gettime_relative() + retry_us;
 }
 
+/* A greyscale image, whose pixels are the zeros of a hole. */
+static int open_black(void)
+{
+    static const char header[] = "P5\n640 360\n255\n";
+    int fd = memfd_create("black", MFD_CLOEXEC);
+
+    if (fd >= 0 && (write(fd, header, sizeof header - 1) < 0 ||
+                    ftruncate(fd, (off_t)sizeof header - 1 + 640 * 360) != 0)) {
+        close(fd);
+        return -1;
+    }
+    return fd;
+}
+
 /* A page that may never finish must not hold up the other files, so it is deferred. */
 static struct yk_clip *open_page(struct yk_playlist *playlist, struct yk_entry *entry, int page)
 {
@@ -119,7 +135,9 @@ static struct yk_clip *open_page(struct yk_playlist *playlist, struct yk_entry *
     int fd;
 
     (void)yk_broker_path(&playlist->broker, entry->file.name, path);
-    fd = yk_broker_open(&playlist->broker, entry->file.name);
+    fd = strcmp(entry->file.name, YK_BLACK_NAME) == 0
+             ? open_black()
+             : yk_broker_open(&playlist->broker, entry->file.name);
     if (fd < 0) {
         explain_open_error(playlist, &entry->file, path, &failure);
         record_check(entry, &failure, RETRY_OPEN_US);
@@ -196,7 +214,7 @@ static void prepare_next(struct yk_playlist *playlist, const struct position *po
         struct yk_entry *entry = &listing->entries[(first + i) % listing->count];
         struct yk_clip *clip;
 
-        if (entry->is_expired ||
+        if (entry->phase != YK_HOURS_DUE ||
             (entry->failure != NULL && av_gettime_relative() < entry->retry_at)) {
             continue;
         }
@@ -220,7 +238,8 @@ static void check_new_files(struct yk_playlist *playlist)
     int64_t deadline = av_gettime_relative() + CHECK_BUDGET_US;
 
     for (size_t i = 0; i < playlist->listing.count && av_gettime_relative() < deadline; i++) {
-        if (!playlist->listing.entries[i].is_checked && !playlist->listing.entries[i].is_expired) {
+        if (!playlist->listing.entries[i].is_checked &&
+            playlist->listing.entries[i].phase == YK_HOURS_DUE) {
             yk_clip_close(open_entry(playlist, &playlist->listing.entries[i], 0));
         }
     }
@@ -233,13 +252,13 @@ static void describe_files(const struct yk_playlist *playlist, struct yk_playlis
     const struct yk_listing *listing = &playlist->listing;
     const struct yk_failure *first = NULL;
     char others[YK_REFUSAL_MAX] = "";
-    size_t bad = 0, expired = 0;
+    size_t bad = 0, idle = 0;
 
     for (size_t i = 0; i < listing->count; i++) {
         const struct yk_entry *entry = &listing->entries[i];
 
-        if (entry->is_expired) {
-            expired++;
+        if (entry->phase != YK_HOURS_DUE) {
+            idle++;
         } else if (entry->failure != NULL && bad++ == 0) {
             first = entry->failure;
         } else if (entry->failure != NULL) {
@@ -249,17 +268,17 @@ static void describe_files(const struct yk_playlist *playlist, struct yk_playlis
     }
     if (listing->damage.fault != YK_FAULT_NONE) {
         state->failure = listing->damage;
-    } else if (listing->has_playlist && expired == listing->count) {
+    } else if (listing->has_playlist && idle == listing->count) {
         yk_fail(&state->failure, YK_FAULT_FOLDER_EMPTY,
-                expired == 0 ? "add an image or a video" : "add a new one, or set a later last day",
-                expired == 0 ? "the playlist is empty" : "all files in the playlist have expired");
+                idle == 0 ? "add an image or a video" : "add a new one, or set a later last day",
+                idle == 0 ? "the playlist is empty" : "all files in the playlist have expired");
     } else if (listing->count == 0) {
         yk_fail_at(&state->failure, YK_FAULT_FOLDER_EMPTY, playlist->broker.path,
                    "the folder is empty",
                    "copy videos or images into it (subfolders are not played)");
     } else if (first != NULL && !listing->is_folder) {
         state->failure = *first;
-    } else if (first != NULL && bad + expired == listing->count) {
+    } else if (first != NULL && bad + idle == listing->count) {
         yk_fail(&state->failure, YK_FAULT_FOLDER_EMPTY, NULL, "no playable file: %s%s",
                 yk_failure_describe(first).detail, others);
         state->failure.needs_restart = first->needs_restart;
@@ -281,11 +300,20 @@ static void publish(struct yk_playlist *playlist, const struct position *positio
     /* A playlist file that is being saved in place must not end the clip. */
     if (playlist->position.turn == position->turn &&
         playlist->listing.damage.fault == YK_FAULT_NONE) {
-        state->is_outdated = current == NULL || current->is_expired || current->failure != NULL;
+        state->is_outdated =
+            current == NULL || current->phase != YK_HOURS_DUE || current->failure != NULL;
         state->seconds = current != NULL ? current->file.seconds : state->seconds;
     }
     playlist->state = *state;
     pthread_mutex_unlock(&playlist->lock);
+}
+
+static void report_hours(const struct yk_listing *listing)
+{
+    struct yk_failure warning;
+
+    yk_fail(&warning, YK_FAULT_OFF_HOURS, NULL, "no file is due now; sending black");
+    yk_status_set(YK_CONCERN_HOURS, listing->is_off_hours ? &warning : NULL);
 }
 
 /* False when the process has to restart. */
@@ -317,6 +345,7 @@ static bool update(struct yk_playlist *playlist)
         describe_files(playlist, &state);
     }
     publish(playlist, &position, &state);
+    report_hours(&playlist->listing);
     return !state.failure.needs_restart;
 }
 
@@ -348,6 +377,7 @@ struct yk_playlist *yk_playlist_start(const struct yk_broker *broker,
     playlist->settings = settings;
     playlist->started_at =
         av_gettime() - AV_TIME_BASE; /* the fence precedes the loading of libraries */
+    yk_playlist_file_init();
     sem_init(&playlist->wakeup, 0, 0);
     pthread_mutex_init(&playlist->lock, NULL);
     errno = pthread_create(&thread, NULL, watch, playlist);

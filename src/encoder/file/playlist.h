@@ -7,7 +7,7 @@
 
 struct yk_playlist_state {
     bool is_folder, has_playlist;
-    bool is_outdated; /* the clip taken last was changed, removed, rejected or has expired */
+    bool is_outdated; /* the clip taken last was changed, removed, rejected or is not due */
     bool has_next;    /* yk_playlist_next would return a clip */
     int seconds;      /* for that clip; see yk_clip_set_seconds */
     struct yk_failure failure; /* why nothing can be played, or YK_FAULT_NONE */

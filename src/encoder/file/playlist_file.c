@@ -6,6 +6,8 @@
 #include <unistd.h>
 
 #include "base/document.h"
+#include "base/zone_file.h"
+#include "base/zone_json.h"
 
 #define BYTES_MAX (1 << 20)
 #define FILES_MAX 1000
@@ -17,6 +19,29 @@
     yk_fail(&(listing)->damage, YK_FAULT_FILE_UNREADABLE, "correct or delete the playlist", \
             YK_PLAYLIST_NAME ": " format, __VA_ARGS__)
 
+static struct yk_zone_file named_zone; /* only the playlist's thread uses it */
+
+void yk_playlist_file_init(void)
+{
+    yk_zone_file_open(&named_zone, NULL);
+}
+
+/* The rules that a box has stored, or else those of the named zone or the host's. */
+static bool read_zone(struct yk_listing *listing, struct yk_zone *zone, const json_t *document)
+{
+    if (!yk_zone_read(zone, document)) {
+        return DAMAGE(listing, "%s", "\"utc_offsets\" must list [Unix time, seconds] in order");
+    }
+    if (zone->count == 0) {
+        (void)(yk_zone_file_choose(&named_zone, zone->name[0] != '\0' ? zone->name : NULL) ||
+               yk_zone_file_update(&named_zone));
+        *zone = named_zone.zone;
+    }
+    return zone->count > 0 ||
+           DAMAGE(listing, "time_zone: \"%.64s\" is unknown; use a name such as \"Europe/London\"",
+                  zone->name);
+}
+
 static bool is_optional_integer(const json_t *value, json_int_t max)
 {
     return value == NULL || json_is_null(value) ||
@@ -24,13 +49,17 @@ static bool is_optional_integer(const json_t *value, json_int_t max)
             json_integer_value(value) <= max);
 }
 
-static bool add_entry(struct yk_listing *listing, const struct yk_broker *broker, const json_t *row)
+static bool add_entry(struct yk_listing *listing, const struct yk_broker *broker, const json_t *row,
+                      const struct yk_zone *zone)
 {
     const char *name = json_string_value(json_object_get(row, "file"));
     const char *label = json_string_value(json_object_get(row, "name"));
     const json_t *seconds = json_object_get(row, "seconds"), *until = json_object_get(row, "until");
     struct yk_entry *entry = &listing->entries[listing->count];
     size_t number = ++listing->count;
+    int64_t until_s = json_integer_value(until);
+    struct yk_hours hours = {0};
+    struct yk_refusal why;
     char path[PATH_MAX];
 
     if (name == NULL || name[0] == '\0' || name[0] == '.' || strchr(name, '/') != NULL ||
@@ -50,12 +79,31 @@ static bool add_entry(struct yk_listing *listing, const struct yk_broker *broker
     if (!is_optional_integer(until, UNTIL_MAX)) {
         return DAMAGE(listing, "entry %zu: \"until\" must be a Unix time in whole seconds", number);
     }
+    if (yk_hours_read(&hours, row, &why) != NULL) {
+        return DAMAGE(listing, "entry %zu: %s", number, why.text);
+    }
     snprintf(entry->file.name, sizeof entry->file.name, "%s", name);
     snprintf(entry->file.label, sizeof entry->file.label, "%s", label != NULL ? label : "");
     entry->file.seconds = (int)json_integer_value(seconds);
-    entry->is_expired = json_integer_value(until) != 0 && json_integer_value(until) <= time(NULL);
+    entry->phase = yk_hours_phase(hours, until_s != 0 ? until_s : yk_hours_until(&hours, zone),
+                                  zone, time(NULL));
     (void)stat(path, &entry->file.info); /* a missing file is reported when it is opened */
     return true;
+}
+
+/* A source that sends black is healthy to screens and servers of any release. */
+static void add_black_if_off_hours(struct yk_listing *listing)
+{
+    for (size_t i = 0; i < listing->count; i++) {
+        if (listing->entries[i].phase == YK_HOURS_DUE) {
+            listing->is_off_hours = false;
+            return;
+        }
+        listing->is_off_hours |= listing->entries[i].phase == YK_HOURS_WAITING;
+    }
+    if (listing->is_off_hours) {
+        listing->entries[listing->count++].file = (struct yk_file){.name = YK_BLACK_NAME};
+    }
 }
 
 static void parse(struct yk_listing *listing, const struct yk_broker *broker, const char *text,
@@ -66,6 +114,7 @@ static void parse(struct yk_listing *listing, const struct yk_broker *broker, co
     json_t *document = yk_document_parse(text + start, size - start, &error);
     const json_t *rows = json_object_get(document, "files");
     size_t count = json_array_size(rows);
+    struct yk_zone zone;
 
     if (document == NULL) { /* error.text quotes the file, and the whole site sees a fault */
         DAMAGE(listing, "line %d, column %d: not valid JSON in UTF-8", error.line, error.column);
@@ -73,8 +122,10 @@ static void parse(struct yk_listing *listing, const struct yk_broker *broker, co
         DAMAGE(listing, "\"files\" must be an array of at most %d entries", FILES_MAX);
     } else if ((listing->entries = calloc(count + 1, sizeof *listing->entries)) == NULL) {
         DAMAGE(listing, "%s", strerror(ENOMEM));
-    } else {
-        for (size_t i = 0; i < count && add_entry(listing, broker, json_array_get(rows, i)); i++) {}
+    } else if (read_zone(listing, &zone, document)) {
+        for (size_t i = 0; i < count && add_entry(listing, broker, json_array_get(rows, i), &zone);
+             i++) {}
+        add_black_if_off_hours(listing);
     }
     json_decref(document);
 }

@@ -6,6 +6,12 @@
 const isOnFallback = (screen) => Boolean(screen.showing) && screen.look !== "unreached";
 
 /**
+ * A source that has no file due, or a screen that shows its fallback for that reason.
+ * @param {{warnings?: {code: string}[]}} device
+ */
+const isOffHours = (device) => Boolean(device.warnings?.some(({ code }) => code === "off-hours"));
+
+/**
  * An appliance goes on playing or sending while the host that controls it is offline.
  * @param {ScreenView | SiteSource} device
  */
@@ -31,7 +37,7 @@ function screenSeverity(screen) {
   if (hasProblem(screen)) {
     return "amber";
   }
-  return isOff(screen) ? "off" : isOnFallback(screen) || degradedText(screen) ? "amber" : null;
+  return isOff(screen) ? "off" : (isOnFallback(screen) && !isOffHours(screen)) || degradedText(screen) ? "amber" : null;
 }
 
 /**

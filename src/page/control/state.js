@@ -4,7 +4,7 @@
  * `picture` is the source whose preview to draw. Without one, the box shows `icon`, `label` and `detail`.
  * @typedef {{severity: "red" | "amber" | "off" | null, label: string, detail: string, icon: string | null, picture: string | null}} DeviceState
  * @typedef {{id: string | null, kind?: string, look: string, note?: string | null, removed?: boolean, discovering?: boolean, desk_part?: boolean,
- *   verdict?: FaultyDevice["verdict"] | null}} SiteSource
+ *   warnings?: {code: string}[], verdict?: FaultyDevice["verdict"] | null}} SiteSource
  * @typedef {HTMLElement & {frame?: HTMLElement}} PictureBox
  */
 
@@ -50,6 +50,9 @@ function screenState(screen) {
     const detail = fault ? faultLabel(screen) : ["off", "changing"].includes(screen.display) ? "" : "Not confirmed";
     return { ...HEALTHY, severity: "off", label: tvStateOf(screen).label, detail, icon: "power" };
   }
+  if (isOnFallback(screen) && isOffHours(screen) && !fault) {
+    return { ...HEALTHY, label: "Fallback", detail: sourceName(screen.shows) + ": outside hours", picture: screen.showing };
+  }
   if (isOnFallback(screen)) {
     return { severity: "amber", label: "Fallback", detail: fallbackCause(screen), icon: "warning", picture: screen.showing };
   }
@@ -85,7 +88,7 @@ function sourceState(source) {
   }
   const severity = deviceSeverity(source);
   if (source.look === "ok") {
-    return { ...HEALTHY, label: "Online", picture: source.id };
+    return { ...HEALTHY, label: isOffHours(source) ? "Outside hours" : "Online", picture: source.id };
   }
   const hasPicture = source.look === "broken";
   return { severity, label: source.verdict.label, detail: "", icon: severity === "red" ? "nopicture" : "warning", picture: hasPicture ? source.id : null };

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/zone_json.h"
 #include "control/core/calls/box_lock.h"
 #include "control/core/calls/box_queue.h"
 #include "control/core/calls/box_replacement.h"
@@ -133,6 +134,22 @@ static bool add_until(struct yk_call *call, json_t *arguments)
     return true;
 }
 
+/* A box of 0.3.0 knows only `edit` as it was, and asks for an update if it gets `times`. */
+static bool add_zone(struct yk_call *call, json_t *arguments)
+{
+    if (json_object_get(arguments, "first_day") == NULL &&
+        json_object_get(arguments, "days") == NULL && json_object_get(arguments, "hours") == NULL) {
+        return true;
+    }
+    call->verb = YK_BOX_TIMES;
+    yk_zone_write(arguments, call->control->zone);
+    return call->control->zone->count > 0 ||
+           yk_call_refuse(
+               call, YK_ERROR_SYNTAX,
+               "the site's time zone \"%s\" is unknown; an admin can choose another under Settings",
+               call->control->zone->name);
+}
+
 static bool check_content(struct yk_call *call)
 {
     if (yk_manages_content(&call->rights, call->name)) {
@@ -161,7 +178,7 @@ void yk_forward_to_source(struct yk_call *call)
         json_object_update_missing_new(arguments, json_pack("{s:s}", "offset", "0"));
     }
     if (check_content(call) && (!has_offset || read_piece_query(call, arguments)) &&
-        add_until(call, arguments)) {
+        add_until(call, arguments) && add_zone(call, arguments)) {
         yk_box_queue_add(call, yk_box_of(call->control, call->name), json_incref(arguments));
     }
     json_decref(arguments);

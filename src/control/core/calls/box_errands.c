@@ -183,7 +183,9 @@ void yk_box_errands_job_ended(struct yk_control *control, const struct yk_box_re
     if (outcome != YK_ERRAND_DONE) {
         attempt->at = yk_earlier(attempt->at, control->now + attempt->pause);
     }
-    box->errands[box->running]->ended(control, &box->job, outcome, &result.reply);
+    if (box->errands[box->running]->ended != NULL) {
+        box->errands[box->running]->ended(control, &box->job, outcome, &result.reply);
+    }
     clear_job(&box->job);
     control->errands_review_at = control->now;
 }

@@ -18,7 +18,7 @@ struct yk_box_errand {
     /* Sets the verb, and any arguments and piece, which the job then owns. Box, address and secret
      * are set already. False: there is nothing to send, so the errand is no longer due. */
     bool (*prepare)(struct yk_control *control, struct yk_box_job *job);
-    /* Follows each attempt. Unless it is done, the reply's `error` has cause and remedy. */
+    /* Follows each attempt; may be NULL. Unless it is done, the reply's `error` has cause and remedy. */
     void (*ended)(struct yk_control *control, const struct yk_box_job *job,
                   enum yk_errand_outcome outcome, const struct yk_box_reply *reply);
 };

@@ -1,5 +1,6 @@
 #include "control/core/calls/box_export.h"
 
+#include "control/core/calls/box_zone.h"
 #include "control/core/model/heirs.h"
 
 void yk_box_export_note(struct yk_control *control, const struct yk_box_job *job,
@@ -9,7 +10,7 @@ void yk_box_export_note(struct yk_control *control, const struct yk_box_job *job
     enum yk_box_verb verb = job->request.verb;
     const json_t *nodes = json_object_get(result, "nodes");
     bool has_changed = verb == YK_BOX_ARRANGE || verb == YK_BOX_EDIT || verb == YK_BOX_DELETE ||
-                       verb == YK_BOX_RECREATE ||
+                       verb == YK_BOX_TIMES || verb == YK_BOX_RECREATE ||
                        (verb == YK_BOX_PUT && yk_flag_of(result, "done"));
 
     /* A box lists its nodes until it restarts for its reset. */
@@ -19,6 +20,7 @@ void yk_box_export_note(struct yk_control *control, const struct yk_box_job *job
     }
     if (has_changed && verb != YK_BOX_EXPORT) {
         yk_box_errand_want(control, &yk_export_errand, box);
+        yk_box_errand_want(control, &yk_zone_errand, box); /* a playlist may be new */
     }
     yk_heirs_note(control, &job->request, result);
 }

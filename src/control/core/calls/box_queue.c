@@ -37,6 +37,7 @@ static const struct verb {
     [YK_BOX_PUT] = {PIECES, "upload", "uploaded", "a file"},
     [YK_BOX_ARRANGE] = {QUICK, "reorder", "reordered", "the files"},
     [YK_BOX_EDIT] = {QUICK, "change", "changed", "a file"},
+    [YK_BOX_TIMES] = {QUICK, "change", "changed", "a file"},
     [YK_BOX_DELETE] = {QUICK, "delete", "deleted", "a file"},
     [YK_BOX_DOWNLOAD] = {.lane = PIECES},
     [YK_BOX_RECREATE] = {CHANGES, "restore", "restored", "a source"},

@@ -24,7 +24,7 @@ const remedyLink = (() => {
     [["input-failed"], change("Choose another card", "device")],
     [["audio-input-failed"], change("Choose another input", "sound_input")],
     [["source-too-slow"], change("Change the size", "size")],
-    [["folder-empty", "file-unreadable", "file-skipped"], files],
+    [["folder-empty", "file-unreadable", "file-skipped", "off-hours"], files],
     [["sound-no-device", "sound-failed", "sound-busy"], change("Change the sound output", "sound_output")],
     [["wrong-channel"], change("Change the switching mode", "mode")],
     [["volume-failed"], change("Change its settings", "analog_volume")],

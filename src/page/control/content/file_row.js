@@ -23,26 +23,6 @@ const fileRow = (() => {
     });
   }
 
-  /** @param {string} day YYYY-MM-DD */
-  const lastDayText = (day) => new Date(day).toLocaleDateString("en-GB", { dateStyle: "medium", timeZone: "UTC" });
-
-  /**
-   * A dialog, because a date field reports changes while its year is half typed, which would end the file at once.
-   * @param {Playlist} playlist
-   * @param {ContentFile} file
-   */
-  function askForLastDay(playlist, file) {
-    const day = inputOf({ type: "date", value: file.last_day ?? "", max: "9999-12-31" });
-    const editsOf = trackEdits(() => ({ last_day: day.value || null }), file);
-    openDialog("Last day of " + nameText(file.name), [labelled("Last day", day), buttonRow(button("Clear date", () => { day.value = ""; })),
-      make("p", "quiet", "The file plays until midnight at the end of this day, and then stays in the list. Without a date, it keeps playing.")],
-    "Save", async () => {
-      await playlist.load();
-      const edits = editsOf(playlist.files.find(({ id }) => id === file.id) ?? null);
-      return edits.error ? edits : playlist.edit(file, edits);
-    });
-  }
-
   /** @type {(playlist: Playlist, file: ContentFile) => void} */
   function askToRemove(playlist, file) {
     const isLast = !file.expired && playlist.files.filter(({ expired }) => !expired).length === 1;
@@ -84,25 +64,26 @@ const fileRow = (() => {
     const isVideo = file.kind === "video";
     const facts = [capitalised(file.kind), `${file.width} \u00d7 ${file.height}`, bytesText(file.bytes)].join(" \u00b7 ");
     const [picture, name, place] = [nest(make("span", "file-picture"), glyph(file.kind)), make("b", "", nameText(file.name)), make("span", "file-place")];
-    const day = button("", () => askForLastDay(playlist, row.file), "plain file-day");
+    const day = button("", () => fileTimes.ask(playlist, row.file), "plain file-day");
     const seconds = !isVideo ? secondsStepper(playlist, file)
       : nest(make("div", "file-seconds"), make("b", "", file.duration_ms ? runningTimeText(playlist.secondsOf(file)) : ""), make("small", "", "Whole video"));
     loadThumbnail(picture, "api/v1" + contentPath(playlist.sourceId, "files", file.id, "picture"));
-    row.parts = { place, day, input: seconds.querySelector("input") };
-    return nest(row, reorderHandle(playlist, file), place, picture, nest(make("div", "file-words"), name, make("small", "", facts)),
+    row.parts = { place, day, state: make("small", "file-state"), input: seconds.querySelector("input") };
+    return nest(row, reorderHandle(playlist, file), place, picture, nest(make("div", "file-words"), name, make("small", "", facts), row.parts.state),
       nest(make("div", "file-times"), seconds, day), iconButton("download", "Download " + nameText(file.name), () => download(playlist, file), "icon file-download"),
       iconButton("trash", "Remove " + nameText(file.name), () => askToRemove(playlist, row.file), "icon file-remove"));
   }
 
   /** @type {(row: FileRow, playlist: Playlist, file: ContentFile, index: number) => void} */
   function update(row, playlist, file, index) {
-    const { place, day, input } = row.parts;
+    const { place, day, state, input } = row.parts;
     setText(place, String(index + 1));
     if (file !== row.file) {
-      const text = file.last_day ? `${file.expired ? "Ended" : "Until"} ${lastDayText(file.last_day).replaceAll(" ", "\u00a0")}` : "No last day";
-      setText(day, text);
-      setAttribute(day, "aria-label", `${text}: ${nameText(file.name)}`);
-      setAttribute(row, "data-day", file.expired ? "past" : file.last_day ? "set" : null);
+      const lines = fileTimes.lines(file);
+      setText(day, lines.join("\n") || "Any time");
+      setText(state, fileTimes.stateText(playlist, file));
+      setAttribute(day, "aria-label", `${lines.join(", ") || "Any time"}: ${nameText(file.name)}`);
+      setAttribute(row, "data-day", file.expired ? "past" : !playsNow(file) ? "later" : lines.length > 0 ? "set" : null);
       row.file = file;
     }
     if (input) {

@@ -14,15 +14,17 @@ const contentPanel = (() => {
       meter: contentMeter("Used space"), free: make("p", "quiet"), settings: make("a", "button", "Source settings") });
     view.show = button("Show on screens", showOnScreens, "content-show");
     view.space = nest(make("div"), make("h3", "", "Space on the box"), view.meter, view.free);
+    view.gapList = make("p", "quiet file-gaps");
+    view.gaps = nest(make("div"), make("h3", "", "Nothing plays"), view.gapList);
     setText(panel.title, "Playing now");
-    nest(panel.body, view.picture, view.loop, view.heading, view.screens, view.space);
+    nest(panel.body, view.picture, view.loop, view.heading, view.screens, view.gaps, view.space);
     nest(panel.footer, view.settings);
     return panel.root;
   }
 
   /** @param {Playlist} playlist */
   function loopText(playlist) {
-    const times = playlist.files.filter(({ expired }) => !expired).map((file) => playlist.secondsOf(file));
+    const times = playlist.files.filter(playsNow).map((file) => playlist.secondsOf(file));
     const length = times.every(Boolean) ? " in a loop of " + runningTimeText(times.reduce((sum, time) => sum + time, 0)) : "";
     return times.length === 0 ? "No file to play" : count(times.length, "file") + length;
   }
@@ -37,6 +39,8 @@ const contentPanel = (() => {
     setText(view.loop, listing ? loopText(playlist) : "");
     setText(view.heading, ids.length > 0 ? "On " + count(ids.length, "screen") : hasAllRooms() ? "Not on any screen" : "Not on any of your screens");
     setText(view.screens, ids.length > 0 ? screensText(ids) : "");
+    setText(view.gapList, (listing?.gaps ?? []).filter((gap) => gap.until_local).map((gap) => capitalised(fileTimes.gapText(gap))).join("\n"));
+    setHidden(view.gaps, !view.gapList.textContent);
     view.sourceId = sourceId;
     setParent(view.show, NARROW.matches ? byId("tab-content") : view.panel.footer, null);
     setUsable(view.show, maySwitch());

@@ -2,10 +2,19 @@
 
 /**
  * @typedef {{id: string, name: string, kind: "image" | "video", bytes: number, width: number, height: number,
- *   duration_ms: number | null, seconds: number | null, last_day: string | null, expired: boolean}} ContentFile
+ *   duration_ms: number | null, seconds: number | null, last_day: string | null, expired: boolean,
+ *   first_day?: string | null, days?: string[] | null, hours?: string | null, plays_now?: boolean, next_local?: string | null}} ContentFile
+ * @typedef {{from_local: string | null, until_local: string | null}} Gap
  * @typedef {{id: string, name: string, bytes: number, offset: number}} PartialFile
- * @typedef {{files: ContentFile[], uploads: PartialFile[], lost?: ContentFile[], revision: number, default_seconds?: number, free_bytes: number, total_bytes: number}} Listing
+ * @typedef {{files: ContentFile[], uploads: PartialFile[], lost?: ContentFile[], gaps?: Gap[], revision: number, default_seconds?: number,
+ *   free_bytes: number, total_bytes: number}} Listing
  */
+
+/**
+ * A box of 0.3.0 only says whether a file has ended.
+ * @param {ContentFile} file
+ */
+const playsNow = (file) => file.plays_now ?? !file.expired;
 
 /** @param {string} sourceId */
 const contentHref = (sourceId) => "#content/" + encodeURIComponent(sourceId);
@@ -99,7 +108,7 @@ class Playlist {
 
   /**
    * @param {ContentFile} file
-   * @param {{seconds?: number | null, last_day?: string | null}} change
+   * @param {Partial<ContentFile>} change
    */
   edit({ id, name }, change) {
     return this.save(`Updated ${nameText(name)}.`, () => api("PUT", contentPath(this.sourceId, "files", id), change));

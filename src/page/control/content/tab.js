@@ -34,8 +34,9 @@ const contentTab = (() => {
       upload(chooser.files);
       chooser.value = "";
     });
-    Object.assign(view, { sources: segments("Sources", "pills"), notice: noticeBox(), lost: noticeBox(), list: make("ol", "file-list"), empty: make("p", "device-none quiet") });
-    view.head = nest(make("div", "file-head"), ...["Order", "File", "Seconds", "Last day"].map((title) => make("span", "", title)));
+    Object.assign(view, { sources: segments("Sources", "pills"), notice: noticeBox(), lost: noticeBox(), gap: noticeBox(), end: noticeBox(),
+      list: make("ol", "file-list"), empty: make("p", "device-none quiet") });
+    view.head = nest(make("div", "file-head"), ...["Order", "File", "Seconds", "Times"].map((title) => make("span", "", title)));
     view.drop = nest(button("", () => chooser.click(), "plain file-drop"), glyph("upload"),
       nest(make("span"), make("b", "", "Drop images and videos here"), make("small", "", "Each file joins the loop when its upload is complete.")));
     view.notice.setAttribute("role", "status");
@@ -43,7 +44,7 @@ const contentTab = (() => {
     view.list.tabIndex = 0; // it scrolls
     nest(tools, view.sources, iconButton("upload", "Upload", () => chooser.click(), "primary"), chooser);
     view.lost.classList.add("lost-files");
-    nest(root, view.notice, view.lost, nest(make("div", "card device-card"), view.head, view.list, view.empty), view.drop, contentPanel.build());
+    nest(root, view.notice, view.lost, view.end, view.gap, nest(make("div", "card device-card"), view.head, view.list, view.empty), view.drop, contentPanel.build());
     /** @type {const} */ (["dragover", "dragleave", "drop"]).forEach((type) => addEventListener(type, handleDrag));
   }
 
@@ -105,6 +106,7 @@ const contentTab = (() => {
     const lost = (playlist.listing?.lost ?? []).map(({ name }) => nameText(name));
     setNotice(view.lost, "amber", lost.length > 0 && `${count(lost.length, "file was", "files were")} lost with the old box`,
       `Upload with the same name to get order and times back: ${lost.join(", ")}`, { text: "Forget them", act: askToForgetLost });
+    fileTimes.renderGaps(view.gap, view.end, playlist.listing);
     renderList();
     contentPanel.render(playlist);
   }

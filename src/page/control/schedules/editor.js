@@ -27,24 +27,33 @@ function timeFields(times) {
 }
 
 /**
+ * @param {string[] | null} [chosen] by default, all
+ * @returns {{root: HTMLElement, value: () => string[], isAll: () => boolean}}
+ */
+function weekdayField(chosen) {
+  const boxes = WEEKDAYS.map((day) => checkbox((chosen ?? WEEKDAYS).includes(day)));
+  const root = checkGroup("Days", ...WEEKDAYS.map((day, index) => labelled(capitalised(day), boxes[index])));
+  root.classList.add("weekdays");
+  return { root, value: () => WEEKDAYS.filter((_, index) => boxes[index].checked), isAll: () => boxes.every(({ checked }) => checked) };
+}
+
+/**
  * @param {Partial<Schedule>} old
  * @returns {{parts: HTMLElement[], value: () => {days?: string[], date?: string}}}
  */
 function dayFields(old) {
   const repeat = selectOf([["weekly", "Every week"], ["once", "Once"]], old.date ? "once" : "weekly");
-  const boxes = WEEKDAYS.map((day) => checkbox((old.days ?? WEEKDAYS).includes(day)));
-  const days = checkGroup("Days", ...WEEKDAYS.map((day, index) => labelled(capitalised(day), boxes[index])));
+  const days = weekdayField(old.days);
   const date = inputOf({ type: "date", value: old.date ?? "", max: "9999-12-31", required: true });
   const dateField = labelled("Date", date);
   const update = () => {
     date.disabled = dateField.hidden = repeat.value === "weekly";
-    days.hidden = !date.disabled;
+    days.root.hidden = !date.disabled;
   };
-  days.classList.add("weekdays");
   repeat.addEventListener("change", update);
   update();
-  return { parts: [labelled("Repeat", repeat), days, dateField],
-    value: () => date.disabled ? { days: WEEKDAYS.filter((_, index) => boxes[index].checked) } : { date: date.value } };
+  return { parts: [labelled("Repeat", repeat), days.root, dateField],
+    value: () => date.disabled ? { days: days.value() } : { date: date.value } };
 }
 
 /**

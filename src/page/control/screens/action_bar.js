@@ -69,7 +69,7 @@ function renderSummary(screens) {
   const totals = { playing: 0, degraded: 0, fallback: 0, uncontrolled: 0, dark: 0, off: 0, idle: 0 };
   for (const screen of screens.filter((one) => isPicture(one) && !one.discovering)) {
     const severity = deviceSeverity(screen);
-    const kind = severity === "red" ? "dark" : severity === "off" ? "off" : isOnFallback(screen) ? "fallback"
+    const kind = severity === "red" ? "dark" : severity === "off" ? "off" : severity && isOnFallback(screen) ? "fallback"
       : isUncontrolled(screen) ? "uncontrolled" : severity ? "degraded" : screen.shows === null ? "idle" : "playing";
     totals[kind]++;
   }

@@ -250,6 +250,22 @@ START_TEST(a_last_day_ends_in_the_sites_time_zone)
     ck_assert_int_eq(yk_integer_of(jobs[1].request.arguments, "until"), 1798761600 - 3600);
 }
 
+START_TEST(only_new_members_make_a_request_that_an_old_box_lacks)
+{
+    open_site();
+    bar_call("chef PUT" FILES "/f {'seconds':5,'last_day':'2026-12-31'}");
+    ck_assert_int_eq(jobs[1].request.verb, YK_BOX_EDIT);
+    ck_assert_uint_eq(json_object_size(jobs[1].request.arguments), 5); /* node, file and until */
+    reply("{}");
+    bar_call("chef PUT" FILES "/f {'hours':null}");
+    ck_assert_int_eq(jobs[2].request.verb, YK_BOX_TIMES);
+    ck_assert_pstr_eq(yk_text_of(jobs[2].request.arguments, "time_zone"), "UTC");
+    reply("{}");
+    bar_step((struct yk_control_input){.kind = YK_CONTROL_ZONE,
+                                       .as.zone = &(struct yk_zone){.name = "Mars"}});
+    CALL("chef PUT" FILES "/f {'days':['mon']}", "400 syntax");
+}
+
 START_TEST(a_deleted_source_leaves_without_an_alert)
 {
     open_site();
@@ -359,6 +375,7 @@ int main(void)
                                   slow_requests_hold_up_only_their_lane,
                                   changes_are_logged_once_and_without_their_settings,
                                   a_last_day_ends_in_the_sites_time_zone,
+                                  only_new_members_make_a_request_that_an_old_box_lacks,
                                   a_deleted_source_leaves_without_an_alert,
                                   the_devices_of_a_reset_box_leave_without_an_alert,
                                   a_box_is_forgotten_with_its_last_device,

@@ -20,7 +20,7 @@ static struct world {
     enum health source, fallback;
     yk_time source_keys, fallback_keys; /* apart; 0: every frame is one */
     bool knows_keys;                    /* the player has measured that */
-    bool has_fallback;
+    bool has_fallback, is_off_hours;
     unsigned trials, returns, fallbacks;
 } world;
 
@@ -81,6 +81,7 @@ static void step(void)
             .has_fallback = world.has_fallback,
             .source_arrives = arrives(world.source),
             .fallback_arrives = world.failover.wants_fallback && arrives(world.fallback),
+            .is_off_hours = world.is_off_hours,
             .picture_at = world.picture_at,
             .key_interval = world.knows_keys && world.picture_at != 0 ? keys : 0,
             .reception = reception_of(played, age)},
@@ -135,6 +136,41 @@ START_TEST(the_fallback_comes_after_five_seconds_and_goes_after_five)
     ck_assert(world.failover.is_showing);
     ck_assert_uint_eq(until(YK_FAILOVER_SOURCE), 100);
     ck_assert(!world.failover.wants_fallback);
+}
+END_TEST
+
+START_TEST(the_fallback_replaces_the_black_outside_the_hours)
+{
+    start(GOOD, GOOD);
+    run(10);
+    world.is_off_hours = true;
+    ck_assert_uint_le(until(YK_FAILOVER_FALLBACK), 200);
+    run(600);
+    ck_assert(world.failover.is_planned && world.trials == 0 && world.failover.return_wait != 0);
+    world.is_off_hours = false;
+    ck_assert_uint_le(until(YK_FAILOVER_TRIAL), 200);
+    ck_assert(world.failover.is_planned);
+    until(YK_FAILOVER_SOURCE);
+    ck_assert(!world.failover.is_planned && !world.failover.has_failed);
+}
+END_TEST
+
+START_TEST(a_failure_outside_the_hours_is_still_one)
+{
+    start(GOOD, DEAD);
+    world.is_off_hours = true;
+    run(60);
+    ck_assert(world.failover.has_failed && world.fallbacks == 0);
+    world.fallback = GOOD;
+    until(YK_FAILOVER_FALLBACK);
+    world.is_off_hours = false;
+    world.source = DEAD;
+    run(6);
+    ck_assert(world.failover.is_showing && !world.failover.is_planned);
+    world.is_off_hours = true;
+    run(1);
+    change_source(DEAD);
+    ck_assert(!world.failover.is_planned);
 }
 END_TEST
 
@@ -393,6 +429,8 @@ int main(void)
 {
     const TTest *const tests[] = {
         the_fallback_comes_after_five_seconds_and_goes_after_five,
+        the_fallback_replaces_the_black_outside_the_hours,
+        a_failure_outside_the_hours_is_still_one,
         a_short_outage_changes_nothing,
         a_restart_of_the_player_does_not_count_as_five_seconds,
         a_source_without_a_picture_is_tried_less_and_less_often,
