@@ -127,6 +127,19 @@ def check_full_disk(box: BoxHost, menu: FileSource, adverts: FileSource) -> None
     resize_disk(box, 276 * MIB)
 
 
+def check_cache(box: BoxHost, client: Client) -> None:
+    """The cache shares the disk of the uploads."""
+    box.host.run(["sh", "-ec", "mount -t tmpfs -o mode=755 tmpfs /var/cache; mkdir /var/cache/yoke /var/lib/yoke-media/.cache; "
+                               "mount --bind /var/lib/yoke-media/.cache /var/cache/yoke"])
+    films = FileSource(client, box, "Films")
+    before, cache = films.listing()["free_bytes"], box.host.root / f"var/cache/yoke/{films.id}.cache"
+    cache.mkdir(0o755)
+    (cache / "copy").write_bytes(bytes(5 * MIB))
+    equal(films.listing()["free_bytes"], before, "the free space with a prepared video")
+    client.call("DELETE", f"/boxes/{box.id}/nodes/{films.id}")
+    true(not cache.exists(), "the cache of a removed source")
+
+
 def check_large_file(box: BoxHost, menu: FileSource) -> None:
     """A hole stands for the first 4 GiB."""
     resize_disk(box, 5000 * MIB)
@@ -193,6 +206,7 @@ def test_files_survive_bad_input_a_full_disk_and_a_power_cut(lab: Lab) -> None:
     check_full_disk(box, menu, adverts)
     equal((leftovers(menu), "Problem" in box.notice()), (set(), False), "the folder and the TV")
     check_log(box, menu)
+    check_cache(box, menu.client)
     check_power_cut(box, adverts)
 
 

@@ -62,7 +62,7 @@ def onsets(times, levels):
 
 def test_sound_and_picture_stay_in_step_over_200_loops(lab):
     """The length of 0.21 s is a multiple of neither a video nor an AAC frame."""
-    path = ffmpeg("-f lavfi -i color=black:s=64x36:r=30:d=0.2,drawbox=c=white:t=fill:enable='eq(n,3)' "
+    path = ffmpeg("-f lavfi -i \"color=black:s=64x36:r=30:d=0.2,drawbox=c=white:t=fill:enable='eq(n,3)'\" "
                   "-f lavfi -i \"aevalsrc='sin(2*PI*2000*t)*between(t,0.1,0.13)':s=48000:d=0.21\" "
                   f"{X264} -c:a pcm_s16le", lab.dir / "flash.mov")
     prepare(path, lab.dir / "cache", rate=30)

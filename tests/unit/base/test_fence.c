@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -161,6 +162,24 @@ START_TEST(other_processes_are_not_fenced)
 }
 END_TEST
 
+START_TEST(only_the_given_folder_is_open_in_a_closed_one)
+{
+    const char *const argv[] = {"/bin/sh", "-c",
+                                "cd \"$0\" && exec 2>/dev/null && echo x >below/new && ! cat key",
+                                strdupa(files_path("closed")), NULL};
+    struct yk_spawn_how how = YK_SPAWN_STREAM;
+
+    make_folders();
+    ck_assert_int_eq(symlink("../closed", files_path("open/link")), 0);
+    if (has_fence()) {
+        how.folder = files_path("closed/below");
+        ck_assert_int_eq(spawn_status(argv, &how), 0);
+        how.folder = files_path("open/link");
+        ck_assert_int_eq(spawn_status(argv, &how), 2); /* the redirection fails */
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -172,6 +191,7 @@ int main(void)
         what_the_process_starts_is_fenced_too,
         a_folder_that_is_not_there_closes_nothing_else,
         other_processes_are_not_fenced,
+        only_the_given_folder_is_open_in_a_closed_one,
         NULL,
     };
 
