@@ -4,13 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/command_member.h"
+#include "base/device_command.h"
 #include "base/file.h"
 #include "base/owner.h"
-#include "base/process.h"
-
-#define LIMIT_SECONDS 10
-#define REMEDY "run it as the agent's user, and check that the service may access its device"
 
 enum action { ACTION_ON, ACTION_OFF, ACTION_STATUS, ACTION_END };
 static const char *const names[ACTION_END] = {"on", "off", "status"};
@@ -51,22 +47,10 @@ static void finish(struct commands *self)
 static bool check_end(const char *name, const struct yk_process_end *end,
                       struct yk_display_result *result)
 {
-    char cause[YK_DISPLAY_TEXT_MAX] = "";
+    char text[YK_DISPLAY_TEXT_MAX];
 
-    if (end->way == YK_PROCESS_UNSTARTED) {
-        yk_append(cause, sizeof cause, "", "cannot be started: %s", strerror(end->number));
-    } else if (end->late || end->way == YK_PROCESS_ABANDONED) {
-        yk_append(cause, sizeof cause, "", "timed out after %d s and was killed", LIMIT_SECONDS);
-    } else if (end->way == YK_PROCESS_SIGNALLED) {
-        yk_append(cause, sizeof cause, "", "was killed by signal %d", end->number);
-    } else if (end->number != 0) {
-        yk_append(cause, sizeof cause, "", "failed with exit status %d", end->number);
-    } else {
-        return true;
-    }
-    return yk_display_fail(result, YK_FAULT_DISPLAY_CONTROL_FAILED,
-                           "the \"%s\" command %.100s%s%s; " REMEDY, name, cause,
-                           end->last_line[0] != 0 ? ": " : "", end->last_line);
+    return yk_device_command_check(name, end, text, sizeof text) ||
+           yk_display_fail(result, YK_FAULT_DISPLAY_CONTROL_FAILED, "%s", text);
 }
 
 static void read_status(const char *line, struct yk_display_result *result)
@@ -120,19 +104,15 @@ static void on_event(void *owner, enum yk_process_event event, const char *text)
 
 static void launch(struct commands *self, enum action action)
 {
-    const struct yk_spawn_how how = {.named = true, .keep = -1, .limit_ms = LIMIT_SECONDS * 1000};
-    const char *argv[YK_COMMAND_WORDS_MAX + 1] = {NULL};
     struct yk_refusal why;
 
     if (self->words[action] == NULL) {
         finish(self);
         return;
     }
-    for (size_t i = 0; i < json_array_size(self->words[action]); i++) {
-        argv[i] = json_string_value(json_array_get(self->words[action], i));
-    }
     self->running = action;
-    self->process = yk_process_start(self->env.loop, argv, &how, self, on_event, &why);
+    self->process =
+        yk_device_command_start(self->env.loop, self->words[action], self, on_event, &why);
     if (self->process == NULL) {
         yk_display_fail(&self->result, YK_FAULT_DISPLAY_CONTROL_FAILED,
                         "the \"%s\" command: %.400s", names[action], why.text);

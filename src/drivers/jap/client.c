@@ -10,7 +10,6 @@
 #include "drivers/jap/transport.h"
 
 #define URL_MAX 96
-#define READ_BYTES 2048L /* at a time; with the default, hundreds of requests take megabytes */
 /* What a person can do about an answer that is not understood. */
 #define IS_IT_THE_API "; is this the device's API?"
 #define WHEN_IT_LASTS "; restart it if this persists"
@@ -250,16 +249,7 @@ static void set_options(struct yk_jap_client *client)
     CURL *easy = client->transfer.easy;
 
     snprintf(url, sizeof url, "http://%s/cgi-bin/api/%s", client->address, paths[client->ask]);
-    curl_easy_setopt(easy, CURLOPT_URL, url);
-    curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http");
-    curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignore a proxy from the environment, too */
-    curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 0L);
-    curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
-    curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
-    curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
-    curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, 0L); /* or each request scans all addresses */
-    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, READ_BYTES);
+    yk_jap_transfer_set_url(&client->transfer, url);
     curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)YK_JAP_CONNECT_MS);
     curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)YK_JAP_TOTAL_MS);
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, is_json ? client->json_headers : client->headers);

@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <sys/ioctl.h>
 
+#define READ_BYTES 2048L /* at a time; with the default, hundreds of requests take megabytes */
+
 struct yk_jap_transport {
     struct yk_jap_transport *next;
     unsigned users;
@@ -185,6 +187,22 @@ void yk_jap_transport_release(struct yk_jap_transport *transport, void *owner,
     curl_multi_cleanup(transport->multi);
     curl_global_cleanup();
     uv_close((uv_handle_t *)&transport->timer, timer_closed);
+}
+
+void yk_jap_transfer_set_url(const struct yk_jap_transfer *transfer, const char *url)
+{
+    CURL *easy = transfer->easy;
+
+    curl_easy_setopt(easy, CURLOPT_URL, url);
+    curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http");
+    curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignore a proxy from the environment, too */
+    curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 0L);
+    curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+    curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
+    curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
+    curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, 0L); /* or each request scans all addresses */
+    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, READ_BYTES);
 }
 
 bool yk_jap_transport_start(struct yk_jap_transport *transport, struct yk_jap_transfer *transfer)

@@ -25,6 +25,8 @@ struct yk_jap_transport *yk_jap_transport_acquire(uv_loop_t *loop);
 void yk_jap_transport_release(struct yk_jap_transport *transport, void *owner,
                               void (*released)(void *owner));
 
+/* Makes it a plain HTTP request on a new connection, without proxy or redirects. */
+void yk_jap_transfer_set_url(const struct yk_jap_transfer *transfer, const char *url);
 /* False without memory. */
 bool yk_jap_transport_start(struct yk_jap_transport *transport, struct yk_jap_transfer *transfer);
 void yk_jap_transport_stop(struct yk_jap_transport *transport, struct yk_jap_transfer *transfer);
