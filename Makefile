@@ -56,7 +56,7 @@ TIME64 = $(if $(filter arm%-gnueabihf,$(MACHINE)),-D_FILE_OFFSET_BITS=64 $(TIME_
 $(BUILD)/snooper/capture_%.o: TIME_BITS =
 PKG_CFLAGS = $(shell pkg-config --cflags-only-I $(PKGS) $(FOLDER_PKGS))
 $(BUILD)/control/%.o: FOLDER_PKGS = avahi-client libcrypt sqlite3
-$(BUILD)/drivers/jap/%.o $(BUILD)/webhook/%.o: FOLDER_PKGS = libcurl
+$(BUILD)/directv/%.o $(BUILD)/drivers/jap/%.o $(BUILD)/webhook/%.o: FOLDER_PKGS = libcurl
 $(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter lcms2 gnutls libass
 $(BUILD)/encoder/file/draw_%.o: PKG_CFLAGS = $(patsubst -I%,-isystem %,$(shell pkg-config --cflags-only-I libavformat libheif librsvg-2.0 poppler-glib))
 $(BUILD)/http/%.o: FOLDER_PKGS = libmicrohttpd
@@ -73,7 +73,7 @@ SNOOP_LIBS = $(shell pkg-config --libs libpcap libseccomp ncursesw)
 # libcsv has no pkg-config file.
 SETUP_LIBS = -lcsv
 
-ARCHIVED := base core service media net drivers display diagnosis screen config monitor command shell cli control snooper setup box
+ARCHIVED := base core service media net drivers display tv_tuner diagnosis screen config monitor command shell cli control snooper setup box
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
 PLAYER_SOURCES := $(addprefix src/screen/,check.c desktop.c hotplug.c loader.c logo.c output.c picture.c question.c reader.c restart.c sound.c view.c window.c)
 $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o): FOLDER_PKGS = alsa mpv xcb-dpms xcb-randr
@@ -83,7 +83,7 @@ objects = $(patsubst src/%.c,$(BUILD)/%.o,$(call sources,$(1)))
 EXTRA_OBJECTS := $(call objects,drivers/jap) $(patsubst %,$(BUILD)/%.o,media/erasure media/packer media/sandbox net/mdns)
 ARCHIVES := $(foreach folder,$(ARCHIVED) extra,$(BUILD)/lib$(folder).a)
 # One way down: each archive needs only those after it.
-COMMON_LIBS = $(foreach name,command monitor config diagnosis display drivers net media service core base,$(BUILD)/lib$(name).a)
+COMMON_LIBS = $(foreach name,command monitor config diagnosis display tv_tuner drivers net media service core base,$(BUILD)/lib$(name).a)
 LIBS = $(BUILD)/libextra.a $(COMMON_LIBS)
 # A box's codes and requests without TLS, for the tests that link control's core alone.
 BOX_REQUEST_OBJECTS = $(filter-out %/link.o,$(call objects,box/link))
@@ -107,7 +107,7 @@ SETUP_PROGRAMS := $(BUILD)/yoke-add $(BUILD)/yoke-change $(BUILD)/yoke-replace $
 AGENT_PROGRAMS := $(BUILD)/yoke-agent $(BUILD)/yoke-snoop $(BUILD)/yoke-usb-link
 PROGRAMS := $(BUILD)/yoke $(AGENT_PROGRAMS) $(SETUP_PROGRAMS) $(BUILD)/yoke-box $(BUILD)/yoke-control $(BUILD)/yoke-relay $(BUILD)/yoke-screen
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
-MODULES := $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so $(BUILD)/yoke-webhook.so
+MODULES := $(BUILD)/yoke-directv.so $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so $(BUILD)/yoke-webhook.so
 # tests/unit mirrors src; its top folder has the rigs. The programs share one folder, so names are unique.
 UNIT_SOURCES := $(sort $(shell find tests/unit -name 'test_*.c'))
 UNIT_TESTS := $(patsubst %.c,$(BUILD)/tests/%,$(notdir $(UNIT_SOURCES)))
@@ -362,6 +362,7 @@ endef
 $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libextra.a $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass librsvg-2.0 libturbojpeg jansson libcrypto zlib libseccomp srt gnutls) -lyuv -lm
 
+$(eval $(call module,directv,directv,libcurl))
 $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))
 $(eval $(call module,webhook,webhook,libcurl))

@@ -33,6 +33,11 @@ struct run {
 
 /* ---- which nodes are meant */
 
+static enum yk_role role_of(const struct run *run)
+{
+    return (run->words.keys & YK_SOURCE_SETTINGS) != 0 ? YK_ROLE_PRODUCER : YK_ROLE_CONSUMER;
+}
+
 static bool is_certain(const struct yk_peers *peers, const char *word, enum yk_role role)
 {
     struct yk_names found;
@@ -45,7 +50,7 @@ static bool is_certain(const struct yk_peers *peers, const char *word, enum yk_r
 static bool knows_enough(const struct run *run)
 {
     for (size_t i = 0; i < run->words.node_count; i++) {
-        if (!is_certain(run->peers, run->words.nodes[i], YK_ROLE_CONSUMER)) {
+        if (!is_certain(run->peers, run->words.nodes[i], role_of(run))) {
             return false;
         }
     }
@@ -63,13 +68,13 @@ static void learn(struct run *run)
     }
 }
 
-/* A source has a name too, but no other setting, so it hides a screen's alias only for that. */
+/* A source has a name too, so it hides a screen's alias only for that. */
 static void find_target(const struct run *run, const char *word, struct yk_names *found)
 {
     bool needs_screen = (run->words.keys & ~YK_SETTING_BIT(YK_SETTING_NAME)) != 0;
 
-    yk_names_find_as(run->peers, word, YK_ROLE_CONSUMER, found);
-    if (needs_screen && found->is_alias) {
+    yk_names_find_as(run->peers, word, role_of(run), found);
+    if (role_of(run) == YK_ROLE_PRODUCER || (needs_screen && found->is_alias)) {
         return;
     }
     yk_names_find_screen_or_source(run->peers, word, found);
@@ -228,7 +233,10 @@ static int send_all(struct run *run)
         yk_set_request_start(request, &node, yk_peers_find(run->peers, &node), &run->words.values,
                              run->words.keys, unix_ms);
         request->offline_until = now + YK_SET_OFFLINE_TIME;
-        request->until = now + run->options->timeout;
+        request->until =
+            now + (role_of(run) == YK_ROLE_PRODUCER && run->options->timeout == YK_TIMEOUT_DEFAULT
+                       ? YK_TUNE_WAIT
+                       : run->options->timeout);
     }
     while ((next = step_all(run)) != YK_TIME_NEVER) {
         yk_context_listen(run->context, next, NULL, NULL);
@@ -348,7 +356,7 @@ const struct yk_verb yk_verb_set = {
              "  yoke set 'bar-*' power=on volume=40 fallback=signage\n"
              "  yoke set 'bar-*' message=\"Last orders\" until=23:00\n",
     .exit_statuses = "  0   every screen saved the settings\n"
-                     "  1   a screen does not support a setting, or has a newer value\n"
+                     "  1   a setting is unsupported or superseded, or a tuner kept its channel\n"
                      "  64  invalid command line\n"
                      "  69  a screen is offline or did not confirm in time\n"
                      "  70  internal error, or cannot write to standard output\n"

@@ -25,6 +25,7 @@ static const struct {
     [YK_SET_SUPERSEDED] = {"superseded", "superseded:", YK_EXIT_NO},
     [YK_SET_WAITING] = {"waiting", "offline:", YK_EXIT_UNANSWERED},
     [YK_SET_NOT_SAVED] = {"not-saved", "not saved:", YK_EXIT_UNANSWERED},
+    [YK_SET_NOT_TUNED] = {"not-tuned", "not tuned:", YK_EXIT_NO},
     [YK_SET_UNANSWERED] = {"unanswered", "no answer:", YK_EXIT_UNANSWERED},
 };
 #define OUTCOMES (sizeof outcomes / sizeof *outcomes)
@@ -133,6 +134,9 @@ static void print_result(const struct yk_peers *peers, const struct yk_set_reque
         if (request->fault != YK_FAULT_NONE) {
             yk_line_name(&line, "fault", yk_fault_info(request->fault)->code);
         }
+        if (request->tuned != YK_TUNE_NONE) {
+            yk_line_name(&line, "tuned", yk_tune_result_name(request->tuned));
+        }
         if (is_unconfirmed) {
             yk_line_bool(&line, "unconfirmed", true);
         }
@@ -156,7 +160,11 @@ static void explain_waiting(struct yk_context *context, const struct yk_set_requ
     char name[YK_NAME_BYTES_MAX + 1], similar[YK_LABEL_MAX];
     struct yk_id id;
 
-    if (peers->live_count == 0) {
+    if (yk_setting_in(request->settings.has_value, YK_SETTING_TV_CHANNEL)) {
+        yk_print_error(
+            "%s is offline or unknown (see yoke list); run the command again when it is back",
+            label);
+    } else if (peers->live_count == 0) {
         yk_print_error("%s is offline, and no other node is online to keep its settings; run the "
                        "command again when it is back",
                        label);
@@ -220,7 +228,7 @@ static void explain_outcome(struct yk_context *context, const struct yk_set_requ
     } else if (request->outcome == YK_SET_NOT_SAVED) {
         yk_print_error("%s cannot save its settings; on its host, %s", label,
                        yk_peer_remedy(peer, YK_FAULT_SETTINGS_NOT_SAVED).text);
-    } else if (request->outcome == YK_SET_UNANSWERED) {
+    } else if (request->outcome == YK_SET_UNANSWERED && request->tuned == YK_TUNE_NONE) {
         yk_print_error("%s did not confirm in time; other nodes will resend the settings; see yoke "
                        "why %s",
                        label, request->node.text);
@@ -251,6 +259,9 @@ int yk_set_print_results(struct yk_context *context, const struct yk_set_request
         }
         if (request->outcome == YK_SET_SAVED && peer != NULL) {
             warn_of_device(request, peer, label);
+        }
+        if (yk_tune_result_text(request->tuned)[0] != '\0') {
+            yk_print_error("%s: %s", label, yk_tune_result_text(request->tuned));
         }
         if (!is_explained[request->outcome] && send_error == 0) {
             is_explained[request->outcome] = true;

@@ -63,6 +63,21 @@ static void check_device(struct yk_set_request *request, const struct yk_peer *p
     }
 }
 
+static void check_tuner(struct yk_set_request *request, const struct yk_peer *peer, yk_time now)
+{
+    request->tuned =
+        yk_tuned_result(&peer->traits.tuned, request->settings.stamps[YK_SETTING_TV_CHANNEL]);
+    if (request->tuned == YK_TUNE_NONE) {
+        request->outcome = YK_SET_SUPERSEDED;
+        request->superseded = YK_SETTING_BIT(YK_SETTING_TV_CHANNEL);
+    } else if (request->tuned == YK_TUNE_TUNING) {
+        request->outcome = now < request->until ? YK_SET_RUNNING : YK_SET_UNANSWERED;
+        request->send_at = now + YK_RESEND_MIN; /* for the next step; nothing is sent */
+    } else if (request->tuned != YK_TUNE_DONE) {
+        request->outcome = YK_SET_NOT_TUNED;
+    }
+}
+
 static void check_time(struct yk_set_request *request, const struct yk_peer *peer, yk_time now)
 {
     if (peer == NULL || peer->presence != YK_PRESENCE_LIVE) {
@@ -85,6 +100,9 @@ bool yk_set_request_step(struct yk_set_request *request, const struct yk_peer *p
         check_confirmed(request, peer);
         if (request->outcome == YK_SET_SAVED) {
             check_device(request, peer, now);
+            if (yk_setting_in(request->settings.has_value, YK_SETTING_TV_CHANNEL)) {
+                check_tuner(request, peer, now);
+            }
             return false;
         }
     }

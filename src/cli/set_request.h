@@ -15,6 +15,7 @@ enum yk_set_outcome {
     YK_SET_SUPERSEDED,  /* it has a newer, different value */
     YK_SET_WAITING,     /* it is offline or unknown, and gets them from other agents */
     YK_SET_NOT_SAVED,   /* it reports that it cannot save them */
+    YK_SET_NOT_TUNED,   /* its tuner has not taken the TV channel */
     YK_SET_UNANSWERED
 };
 
@@ -26,9 +27,10 @@ struct yk_set_request {
     enum yk_set_outcome outcome;
     yk_time offline_until, until; /* when to give up on a node that is offline, and on any node */
     yk_time send_at, delay;
-    yk_time saved_at;    /* when the node confirmed; 0: it has not */
-    bool is_applying;    /* saved, but the device has not responded yet */
-    enum yk_fault fault; /* that keeps the device from following the saved values */
+    yk_time saved_at;          /* when the node confirmed; 0: it has not */
+    bool is_applying;          /* saved, but the device has not responded yet */
+    enum yk_fault fault;       /* that keeps the device from following the saved values */
+    enum yk_tune_result tuned; /* NONE: no TV channel was saved */
 };
 
 /* `peer` is NULL for a node that is not known. */

@@ -118,6 +118,7 @@ struct yk_options {
     const char *csv, *room, *sockets, *reset, *computers, *hotkey, *switching, *audio_channel;
     const char *zoom, *allow, *time_zone;
     enum yk_add_output output;
+    const char *first_channel, *tuner;
     bool no_service, test_power, video_wall, analog_volume, preview, encrypt;
 
     /* control, and the verbs that call it; NULL and 0: not given */

@@ -15,6 +15,7 @@
 #include "config/config_site.h"
 #include "core/wire/json.h"
 #include "service/log.h"
+#include "tv_tuner/tv_tuner.h"
 
 #define COUNT(list) (sizeof(list) / sizeof *(list))
 /* Room that the state file's path needs for ".lock" or the suffix of a temporary file. */
@@ -22,7 +23,7 @@
 
 static const char *const top_members[] = {
     "node",          "network", "psk_file", "psk_file_next", "limits",    "state_file", "log_level",
-    "status_socket", "driver",  "media",    "on_change",     "telemetry", "display"};
+    "status_socket", "driver",  "media",    "on_change",     "telemetry", "display",    "tuner"};
 static const char *const node_members[] = {"id", "name", "role", "kind"};
 static const char *const limits_members[] = {"tracked"};
 static const char *const telemetry_members[] = {"listen", "names"};
@@ -249,6 +250,28 @@ static bool set_display(struct yk_config *config, const json_t *root, struct yk_
     return yk_display_settings_parse(&config->display, display, why);
 }
 
+bool yk_config_has_url_tuner(const struct yk_config *config)
+{
+    return json_object_get(json_object_get(config->document, "driver"), "first_channel") != NULL;
+}
+
+static bool set_tuner(struct yk_config *config, const json_t *root, struct yk_refusal *why)
+{
+    const json_t *tuner = json_object_get(root, "tuner");
+
+    if (tuner == NULL) {
+        return true;
+    }
+    if (config->site.role != YK_ROLE_PRODUCER || config->site.kind != YK_KIND_HDMI ||
+        yk_config_has_url_tuner(config)) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "tuner: only a video source without " YK_CHANNEL_MARK
+                         " in its URL controls a set-top box; remove it");
+    }
+    return yk_tv_tuner_settings_parse(&config->tuner, tuner, why) &&
+           (config->tuner_ops = yk_tv_tuner_ops_of(&config->tuner, why)) != NULL;
+}
+
 static bool set_all(struct yk_config *config, json_t *root, struct yk_refusal *why)
 {
     return yk_members_check(root, "", top_members, COUNT(top_members), why) &&
@@ -257,7 +280,7 @@ static bool set_all(struct yk_config *config, json_t *root, struct yk_refusal *w
            yk_config_set_keys(config, root, why) && set_state_file(config, root, why) &&
            set_status_socket(config, root, why) && set_limits(config, root, why) &&
            set_telemetry(config, root, why) && set_driver(config, root, why) &&
-           set_display(config, root, why) &&
+           set_display(config, root, why) && set_tuner(config, root, why) &&
            yk_config_set_media(config, json_object_get(root, "media"), why);
 }
 

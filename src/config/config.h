@@ -14,6 +14,7 @@
 #include "display/settings.h"
 #include "drivers/driver.h"
 #include "net/network.h"
+#include "tv_tuner/settings.h"
 
 #define YK_CONFIG_FILE_MAX (64 * 1024) /* bytes; a real one is under a kilobyte */
 #define YK_PATH_MAX 4096
@@ -44,6 +45,8 @@ struct yk_config {
     size_t media_size;           /* 0: null */
     json_t *document;            /* the whole file */
     struct yk_display_settings display;
+    struct yk_tv_tuner_settings tuner;
+    const struct yk_tv_tuner_ops *tuner_ops; /* NULL: there is no set-top box */
     struct yk_legacy_paths legacy;
 };
 
@@ -57,6 +60,8 @@ bool yk_config_load(struct yk_config *config, const char *path, const char *site
 bool yk_config_parse(struct yk_config *config, json_t *root, const char *path, const char *site,
                      struct yk_refusal *why);
 void yk_config_fini(struct yk_config *config);
+/* True for a source whose driver tunes: one with {channel} in its URL. */
+bool yk_config_has_url_tuner(const struct yk_config *config);
 
 /* For tools: reads only "network" and the names of the key files, and ignores all other members.
  * `path` may be NULL: then all comes from `site`. `status_socket` is filled if the file has a valid

@@ -199,15 +199,17 @@ static void start_at(const char *base, json_t *value)
     json_string_set_nocheck(value, join(joined, base, json_string_value(value)));
 }
 
-static void resolve_display(const struct resolver *resolver, const json_t *display)
+/* For a display or a tuner. */
+static void resolve_device(const struct resolver *resolver, const json_t *device)
 {
     static const struct member files[] = {{"password_file", false, KIND_KEY},
                                           {"on", false, KIND_PROGRAM},
                                           {"off", false, KIND_PROGRAM},
+                                          {"tune", false, KIND_PROGRAM},
                                           {"status", false, KIND_PROGRAM}};
 
     for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
-        json_t *value = relative_value(display, &files[i]);
+        json_t *value = relative_value(device, &files[i]);
 
         if (value != NULL) {
             start_at(resolver->directory, value);
@@ -241,7 +243,8 @@ void yk_config_resolve_paths(const char *file, const json_t *root, struct yk_leg
     if (is_relative(database)) {
         start_at(default_base(&resolver, database), database);
     }
-    resolve_display(&resolver, json_object_get(root, "display"));
+    resolve_device(&resolver, json_object_get(root, "display"));
+    resolve_device(&resolver, json_object_get(root, "tuner"));
     yk_owner_end();
 }
 

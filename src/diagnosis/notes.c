@@ -102,12 +102,26 @@ static void add_usb(struct yk_notes *notes, const struct yk_peers *peers,
     }
 }
 
+static void add_channel(struct yk_notes *notes, const struct yk_tuned *tuned)
+{
+    if (tuned->is_standby) {
+        add(notes, "tuner", "the tuner is in standby");
+    } else if (yk_tv_channel_is_set(&tuned->channel)) {
+        add(notes, "tuner", "TV channel %s%s%s%s%s%s", tuned->channel.text,
+            tuned->name[0] != '\0' ? " " : "", tuned->name, tuned->title[0] != '\0' ? ": " : "",
+            tuned->title, tuned->is_assumed ? " (not read back)" : "");
+    }
+}
+
 void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const struct yk_peer *peer,
                  const struct yk_node_verdict *verdict)
 {
     char label[YK_LABEL_MAX];
 
     notes->count = 0;
+    if (peer->presence == YK_PRESENCE_LIVE) {
+        add_channel(notes, &peer->traits.tuned);
+    }
     if (peer->role != YK_ROLE_CONSUMER) {
         return;
     }

@@ -1,5 +1,5 @@
 /* notes.h - what people should know about a node besides its verdict: that its TV is off, that it
- * is muted or shows its fallback, and its warnings. */
+ * is muted or shows its fallback, its TV channel, and its warnings. */
 #pragma once
 
 #include "diagnosis/verdict.h"
@@ -11,7 +11,7 @@
 struct yk_notes {
     size_t count;
     struct yk_note {
-        const char *topic;      /* "display", "volume", "fallback", "media" or "warning" */
+        const char *topic;      /* "display", "volume", "fallback", "tuner", "media" or "warning" */
         char text[YK_NOTE_MAX]; /* not escaped */
     } list[YK_NOTES_MAX];
 };

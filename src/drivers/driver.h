@@ -119,6 +119,8 @@ struct yk_presentation {
     struct yk_mode mode; /* zeroed: the player chooses */
 };
 
+typedef void yk_driver_tuned(void *owner, enum yk_tune_result result);
+
 struct yk_driver_ops {
     const char *name; /* driver.type of the configuration */
     /* Longest time from detach(STOP) to its report, and from close to closed. */
@@ -175,6 +177,10 @@ struct yk_driver_ops {
     /* Switches the display ON or OFF through the appliance, as soon as that responds, but not after
      * `expires_at` (uv_hrtime). UNSET withdraws the command. `describe` reports a failure. */
     void (*set_power)(void *self, enum yk_power power, yk_time expires_at);
+    /* For a source with "first_channel": plays this TV channel, or else keeps the one that
+     * `describe` reports. Answers with one call of `tuned`, before which no other request comes. */
+    void (*tune)(void *self, const struct yk_tv_channel *channel, void *owner,
+                 yk_driver_tuned *tuned);
     /* The next two are NULL except in a desk's input driver. */
     /* Returns the number of computers on the desk's list, which may be 0, and their IDs. These are
      * valid from `parse` to `free`. */

@@ -8,13 +8,16 @@
 #include <unistd.h>
 
 #define REPORT_PERIOD_US 900000 /* so that every frame is reported at one frame per second */
+#define READ_PERIOD_US 20000
 
 static struct {
     pthread_mutex_t lock;
     struct yk_encoder_link link;
     struct yk_encoder_problem failure, concerns[YK_CONCERN_COUNT];
     bool is_sending;
-    int64_t reported_at;
+    int64_t reported_at, read_at;
+    bool wants_keyframe;
+    char channel_url[YK_URL_MAX]; /* "": no request */
     void (*on_failure)(const struct yk_failure *failure);
 } agent = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
@@ -127,13 +130,58 @@ void yk_status_sending(void)
     pthread_mutex_unlock(&agent.lock);
 }
 
+static void read_requests(void)
+{
+    char packet[YK_URL_MAX];
+    ssize_t size;
+
+    while ((size = recv(STDIN_FILENO, packet, sizeof packet - 1, MSG_DONTWAIT)) > 0) {
+        if (size > 1 && agent.link.takes_status) {
+            snprintf(agent.channel_url, sizeof agent.channel_url, "%.*s", (int)size, packet);
+        } else {
+            agent.wants_keyframe = true;
+        }
+    }
+    agent.read_at = av_gettime_relative();
+}
+
 bool yk_status_wants_keyframe(void)
 {
-    char requests[64];
-    bool is_wanted = false;
+    bool is_wanted;
 
-    while (recv(STDIN_FILENO, requests, sizeof requests, MSG_DONTWAIT) > 0) {
-        is_wanted = true;
-    }
+    pthread_mutex_lock(&agent.lock);
+    read_requests();
+    is_wanted = agent.wants_keyframe;
+    agent.wants_keyframe = false;
+    pthread_mutex_unlock(&agent.lock);
     return is_wanted;
+}
+
+bool yk_status_wants_channel(void)
+{
+    bool is_wanted;
+
+    pthread_mutex_lock(&agent.lock);
+    if (agent.link.takes_status && av_gettime_relative() >= agent.read_at + READ_PERIOD_US) {
+        read_requests();
+    }
+    is_wanted = agent.channel_url[0] != '\0';
+    pthread_mutex_unlock(&agent.lock);
+    return is_wanted;
+}
+
+void yk_status_pop_channel(char url[YK_URL_MAX])
+{
+    pthread_mutex_lock(&agent.lock);
+    memcpy(url, agent.channel_url, YK_URL_MAX);
+    agent.channel_url[0] = '\0';
+    pthread_mutex_unlock(&agent.lock);
+}
+
+void yk_status_tuned(enum yk_tune_result result)
+{
+    char packet[64];
+
+    snprintf(packet, sizeof packet, YK_ENCODER_TUNED "%s", yk_tune_result_name(result));
+    (void)!send(STDIN_FILENO, packet, strlen(packet), MSG_NOSIGNAL);
 }

@@ -4,8 +4,10 @@
 #include <stdbool.h>
 
 #include "base/refusal.h"
+#include "core/wire/tuned.h"
 #include "media/encoder_status.h"
 #include "media/fingerprint.h"
+#include "media/url.h"
 
 struct yk_failure {
     enum yk_fault fault;
@@ -60,3 +62,8 @@ void yk_status_overload(const struct yk_failure *overload);
 void yk_status_sending(void);
 /* True if the agent has requested a keyframe since the previous call. */
 bool yk_status_wants_keyframe(void);
+/* True while a request for another TV channel waits. Cheap enough for each packet. */
+bool yk_status_wants_channel(void);
+/* Takes that request, which yk_status_tuned answers. */
+void yk_status_pop_channel(char url[YK_URL_MAX]);
+void yk_status_tuned(enum yk_tune_result result);

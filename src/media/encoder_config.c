@@ -152,6 +152,21 @@ static bool read_encrypt(struct yk_encoder_settings *settings, const struct inpu
                      input->place, YK_SHOWN(input->value));
 }
 
+static bool read_first_channel(struct yk_encoder_settings *settings, const struct input *input)
+{
+    if (strstr(settings->source, YK_CHANNEL_MARK) == NULL) {
+        return yk_refuse(input->why, YK_EXIT_CONFIG,
+                         "%s: the URL has no " YK_CHANNEL_MARK "; put that in place of the "
+                         "channel's number",
+                         input->place) ||
+               yk_mark_plain(input->why);
+    }
+    return yk_tv_channel_parse(yk_slice_of(input->text), &settings->first_channel) ||
+           yk_refuse(input->why, YK_EXIT_CONFIG,
+                     "%s: invalid value %s; use " YK_TV_CHANNEL_FORMS ", as a string", input->place,
+                     YK_SHOWN(input->value));
+}
+
 static const struct member {
     const char *name;
     bool (*read)(struct yk_encoder_settings *settings, const struct input *input);
@@ -171,6 +186,7 @@ static const struct member {
     {"program", read_program, TYPE(NETWORK), "a network stream"},
     {"language", read_language, TYPE(NETWORK), "a network stream"},
     {"certificate", read_certificate, TYPE(NETWORK), "a network stream"},
+    {"first_channel", read_first_channel, TYPE(NETWORK), "a network stream"},
     {.name = NULL},
 };
 
@@ -212,8 +228,11 @@ bool yk_encoder_config_source(struct yk_encoder_settings *settings, const char *
     return yk_url_normalize(settings->source, source) ||
            yk_refuse(why, YK_EXIT_CONFIG,
                      "%s: invalid URL \"%s\"; check its host and its port (1 to 65535), and "
-                     "percent-encode special characters",
-                     place, YK_URL_REDACTED(source));
+                     "%s",
+                     place, YK_URL_REDACTED(source),
+                     strstr(source, YK_CHANNEL_MARK) != NULL ? "put " YK_CHANNEL_MARK
+                                                               " only in its path or query"
+                                                             : "percent-encode special characters");
 }
 
 bool yk_encoder_config_member(struct yk_encoder_settings *settings, const char *name,
@@ -263,5 +282,19 @@ bool yk_encoder_config_read(struct yk_encoder_settings *settings, const json_t *
             return false;
         }
     }
-    return true;
+    return yk_encoder_config_check_channel(settings, driver, "driver.first_channel", why);
+}
+
+bool yk_encoder_config_check_channel(const struct yk_encoder_settings *settings,
+                                     const json_t *driver, const char *place,
+                                     struct yk_refusal *why)
+{
+    return settings->kind == NULL || settings->kind->type != YK_SOURCE_NETWORK ||
+           strstr(settings->source, YK_CHANNEL_MARK) == NULL ||
+           json_object_get(driver, "first_channel") != NULL ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "%s: is required for a URL with " YK_CHANNEL_MARK
+                     "; name the channel to start with, such as \"5.1\"",
+                     place) ||
+           yk_mark_plain(why);
 }

@@ -10,6 +10,7 @@
 
 #include <netinet/in.h>
 
+#include "core/wire/tv_channel.h"
 #include "media/fingerprint.h"
 #include "media/source_kind.h"
 #include "media/url.h"
@@ -52,6 +53,7 @@ struct yk_encoder_settings {
     bool is_encrypted;
     const char *cache; /* the folder for prepared videos, borrowed; NULL: none are prepared */
     int cache_mb;      /* its limit; 0 in a configuration turns it off */
+    struct yk_tv_channel first_channel; /* only for the agent, which puts a channel in the URL */
 };
 
 /* The exact rate that a number stands for, such as 30000/1001 for 29.97; 0 if it is not allowed. */

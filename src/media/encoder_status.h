@@ -5,6 +5,9 @@
  * detail of the fault, and the code and detail of the warning. "sending" expires after 3 s; a fault
  * or warning holds until the next status.
  *
+ * A packet from the agent with more than one byte is instead the URL of another TV channel. It is
+ * answered with YK_ENCODER_TUNED and the name of the result.
+ *
  * Older agents pass a SOCK_STREAM socket and take any byte to mean "sending". */
 #pragma once
 
@@ -12,6 +15,7 @@
 
 #define YK_ENCODER_DETAIL_MAX 400 /* bytes, terminated */
 #define YK_ENCODER_STATUS_MAX 1024
+#define YK_ENCODER_TUNED "tuned "
 
 struct yk_encoder_problem {
     enum yk_fault code;                 /* YK_FAULT_NONE: no problem */

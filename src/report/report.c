@@ -24,7 +24,7 @@ static const char public_members[] =
     " id name role kind type player interface group port host sender channel ttl hold_ms size "
     "frame_rate max_pixels kbits_per_s seconds audio audio_output program language blank_after "
     "device address input encrypt usbipd sockets listen time_zone log_level mode "
-    "audio_channel analog_volume cache_mb ";
+    "audio_channel analog_volume cache_mb first_channel ";
 
 static void print_first_line(const char *path)
 {
@@ -91,7 +91,7 @@ static void query_appliance(const char *path)
     const char *type = "";
 
     json_unpack(root, "{s:{s:s}}", "driver", "type", &type);
-    if (strcmp(type, "jap") == 0) {
+    if (strcmp(type, "jap") == 0 || json_object_get(root, "tuner") != NULL) {
         COMMAND(path, "yoke", "agent", "--config", path, "--check", "--device");
     }
     json_decref(root);

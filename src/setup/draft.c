@@ -15,6 +15,7 @@
 #include "setup/cell.h"
 #include "setup/desk_options.h"
 #include "setup/option_list.h"
+#include "setup/set_top_box.h"
 #include "setup/source.h"
 #include "setup/usb.h"
 
@@ -243,14 +244,15 @@ static const struct recipe {
     bool (*make)(struct yk_draft *draft, const struct yk_options *options, struct yk_refusal *why);
 } recipes[] = {
     [YK_ADD_SCREEN] = {"consumer", "hdmi", "igmp", SCREEN_OPTIONS, make_screen},
-    [YK_ADD_SOURCE] = {"producer", "hdmi", "igmp", SOURCE_OPTIONS, make_source},
+    [YK_ADD_SOURCE] = {"producer", "hdmi", "igmp", SOURCE_OPTIONS " --first-channel --tuner",
+                       make_source},
     [YK_ADD_USB_PORT] = {"consumer", "usb", "usbip", "", make_usb_port},
     [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", "--device --socket --encrypt",
                            make_usb_device},
     [YK_ADD_DESK] = {"producer", "usb", "input", SCREEN_OPTIONS " " DESK_OPTIONS, yk_desk_draft},
     [YK_ADD_COMPUTER] = {"consumer", "usb", "input", SOURCE_OPTIONS " --output", NULL},
-    [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", "--host --preview --video-wall " POWER_OPTIONS,
-                          make_appliance},
+    [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap",
+                          "--host --preview --video-wall --tuner " POWER_OPTIONS, make_appliance},
 };
 
 /* Returns the first option that was given and is not in `allowed`, or is also reset; NULL: there is none. */
@@ -279,6 +281,8 @@ static const char *find_option_outside(const char *allowed, const struct yk_opti
         {"--test-power", options->test_power ? "" : NULL},
         {"--certificate", options->certificate},
         {"--ttl", options->ttl},
+        {"--first-channel", options->first_channel},
+        {"--tuner", options->tuner},
         {"--switching", options->switching},
         {"--audio-channel", options->audio_channel},
         {"--analog-volume", options->analog_volume ? "" : NULL},
@@ -399,7 +403,8 @@ bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options, str
     draft->node = json_object_get(draft->document, "node");
     draft->driver = json_object_get(draft->document, "driver");
     return (name == NULL || yk_answer_store(draft->node, "name", name, why)) &&
-           (recipe->make == NULL || recipe->make(draft, options, why));
+           (recipe->make == NULL || recipe->make(draft, options, why)) &&
+           yk_set_top_box_draft(draft, options, why);
 }
 
 bool yk_draft_check_key(const struct yk_draft *draft, const struct yk_options *options,
@@ -431,8 +436,8 @@ static struct recipe recipe_of(const struct yk_draft *draft)
         return (struct recipe){.options = DESK_OPTIONS, .make = yk_desk_draft};
     }
     if (has_text(draft->driver, "type", "jap")) {
-        return (struct recipe){.options =
-                                   is_screen ? RECEIVER_OPTIONS : "--switching --audio-channel",
+        return (struct recipe){.options = is_screen ? RECEIVER_OPTIONS
+                                                    : "--switching --audio-channel --tuner",
                                .make = change_appliance};
     }
     for (const struct recipe *recipe = recipes; recipe <= &recipes[YK_ADD_USB_DEVICE]; recipe++) {
@@ -485,5 +490,6 @@ bool yk_draft_change(struct yk_draft *draft, const struct yk_options *options,
     return check_changes(draft->id, recipe.options, options, why) &&
            read_room(draft, options->room, why) &&
            (options->name == NULL || yk_answer_store(draft->node, "name", options->name, why)) &&
-           (recipe.make == NULL || recipe.make(draft, options, why));
+           (recipe.make == NULL || recipe.make(draft, options, why)) &&
+           yk_set_top_box_draft(draft, options, why);
 }

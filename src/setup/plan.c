@@ -118,7 +118,8 @@ void yk_plan_print(const struct yk_plan *plan)
         case YK_STEP_ON_UNDO:
             break;
         case YK_STEP_FORGET:
-            yk_print(stdout, "rm -f %s{,.device,.display,.lock,.settings,.usbip}", step->what);
+            yk_print(stdout, "rm -f %s{,.channel,.device,.display,.lock,.settings,.usbip}",
+                     step->what);
             break;
         case YK_STEP_UNCACHE:
             yk_print(stdout, "rm -r %s", step->what);
@@ -312,8 +313,8 @@ static bool write_record(const char *path, const char *text, struct yk_refusal *
 /* With the files that its agent has made beside it. */
 static bool remove_state(const char *state, struct yk_refusal *why)
 {
-    static const char *const endings[] = {
-        YK_IDENTITY_SUFFIX, ".usbip", ".settings", ".display", ".wake", ".lock", ""};
+    static const char *const endings[] = {YK_IDENTITY_SUFFIX, ".usbip", ".settings", ".display",
+                                          ".channel",         ".wake",  ".lock",     ""};
     char path[YK_PATH_MAX + sizeof ".settings"];
     bool good = true;
 

@@ -30,6 +30,7 @@ struct setting {
     const char *prompt;     /* NULL: it is not prompted for */
     const char *fallback;   /* the answer that leaves the member out */
     bool selects_in_stream; /* also applies to an external stream */
+    bool is_text;           /* even if it looks like a number */
 };
 
 static bool as_usage_error(const char *option, struct yk_refusal *why)
@@ -220,7 +221,7 @@ static bool apply(json_t *object, struct yk_encoder_settings *settings,
                          "%s: requires --from; an external stream is played as it is sent",
                          setting->option);
     }
-    value = value_of(setting->value);
+    value = setting->is_text ? json_string(setting->value) : value_of(setting->value);
     if (!yk_encoder_config_member(settings, setting->member, value, setting->option, why)) {
         json_decref(value);
         return as_usage_error(setting->option, why);
@@ -295,9 +296,9 @@ static void drop(json_t *object, const char *member)
 /* Removes the members that only made sense for the former input. */
 static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settings)
 {
-    static const char *const members[] = {"size",        "frame_rate", "kbits_per_s", "max_pixels",
-                                          "seconds",     "audio",      "program",     "language",
-                                          "certificate", "encrypt",    "cache_mb"};
+    static const char *const members[] = {
+        "size",    "frame_rate", "kbits_per_s", "max_pixels", "seconds",  "audio",
+        "program", "language",   "certificate", "encrypt",    "cache_mb", "first_channel"};
     struct yk_refusal ignored;
 
     for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
@@ -338,15 +339,19 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
         options->certificate != NULL && yk_fingerprint_of_file(fingerprint, options->certificate);
     const struct setting all[] = {
         {"--seconds", "seconds", options->seconds, has_images ? "Seconds per image" : NULL, "10",
-         false},
+         .selects_in_stream = false},
         {"--audio", "audio", options->audio, records ? "Audio device (see arecord -L)" : NULL,
-         "none", false},
-        {"--size", "size", options->size, "Video size", follows ? "original" : "1280x720", false},
+         "none", .selects_in_stream = false},
+        {"--size", "size", options->size, "Video size", follows ? "original" : "1280x720",
+         .selects_in_stream = false},
         {"--frame-rate", "frame_rate", options->frame_rate, "Frame rate",
-         follows ? "original" : "30", false},
+         follows ? "original" : "30", .selects_in_stream = false},
         {"--program", "program", options->program, .selects_in_stream = true},
         {"--language", "language", options->language, .selects_in_stream = true},
         {"--certificate", "certificate", .value = has_file ? fingerprint : options->certificate},
+        {"--first-channel", "first_channel", options->first_channel,
+         prompts && strstr(settings->source, YK_CHANNEL_MARK) != NULL ? "First TV channel" : NULL,
+         "none", .is_text = true},
     };
     bool is_valid = true;
 
@@ -358,6 +363,9 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
         } else if (prompts && all[i].prompt != NULL) {
             is_valid = prompt_for(object, settings, all[i], why);
         }
+    }
+    if (is_valid && !yk_encoder_config_check_channel(settings, object, "--first-channel", why)) {
+        return as_usage_error("--first-channel", why);
     }
     if (follows && !has_format(object) &&
         (!keeps_type(draft) || has_format(json_object_get(draft->before, "driver")))) {

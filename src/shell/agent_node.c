@@ -4,6 +4,7 @@
 
 #include "base/handle.h"
 #include "shell/agent_internal.h"
+#include "shell/agent_tv_tuner.h"
 
 void yk_agent_node_options(struct yk_node_options *options, const struct yk_config *config,
                            const struct yk_auth *auth)
@@ -139,6 +140,7 @@ void yk_agent_node_close(struct yk_agent_node *node)
     yk_handle_close(&node->words_due);
     yk_agent_desk_close(node);
     yk_agent_display_close(node);
+    yk_agent_tv_tuner_close(node);
     yk_hook_close(&node->hook);
 }
 

@@ -7,6 +7,7 @@
 #include "service/log.h"
 #include "shell/agent_display.h"
 #include "shell/agent_internal.h"
+#include "shell/agent_tv_tuner.h"
 
 static void saved(void *owner, const char *cause)
 {
@@ -189,6 +190,7 @@ static void collect_traits(struct yk_agent_node *node, const struct yk_settings 
     }
     yk_agent_display_observe(node, &now);
     yk_agent_display_describe(node, &now);
+    yk_agent_tv_tuner_describe(node, &now);
     now.traits.can |= YK_SETTING_BIT(YK_SETTING_NAME);
     now.traits.address = own_address(&node->agent->group);
     now.traits.mac = node->identity.checker.record.device.mac;
@@ -223,6 +225,7 @@ void yk_agent_settings_open(struct yk_agent_node *node, void (*wake)(struct yk_a
             path, cause);
     }
     yk_agent_display_open(node);
+    yk_agent_tv_tuner_open(node);
     node->host.will_attach = will_attach;
     yk_tile_in_force_update(&settings->wall, &node->state.pairing, &settings->loaded,
                             &settings->loaded, uv_hrtime());
@@ -236,6 +239,7 @@ bool yk_agent_settings_apply(struct yk_agent_node *node)
 
     yk_node_view(node->core, &view);
     yk_agent_display_update(node, &view);
+    yk_agent_tv_tuner_update(node, &view);
     if (!yk_driver_host_is_switching(&node->host)) { /* or it would crop the old stream */
         update_tile(node, &view);
     }

@@ -20,6 +20,7 @@
 #include "shell/node_checks.h"
 #include "shell/status_describe.h"
 #include "shell/telemetry.h"
+#include "tv_tuner/tv_tuner.h"
 
 #define MIB (1024 * 1024)
 
@@ -61,9 +62,19 @@ static void print_fact(const char *line)
     printf("%s%s\n", subject, escaped);
 }
 
+static bool check_tuner(const struct yk_config *config, struct yk_refusal *why)
+{
+    struct yk_tv_answer answer;
+
+    return !yk_tv_tuner_can_read(&config->tuner) ||
+           yk_tv_tuner_inspect(&config->tuner, print_fact, &answer) ||
+           yk_refuse(why, YK_EXIT_CONFIG, "tuner: %s", answer.text);
+}
+
 bool yk_start_has_device(const struct yk_config *config)
 {
-    return config->driver->inspect != NULL || yk_display_has_device(config);
+    return config->driver->inspect != NULL || yk_display_has_device(config) ||
+           yk_tv_tuner_can_read(&config->tuner);
 }
 
 bool yk_start_check_device(const struct yk_config *config, struct yk_refusal *why)
@@ -75,7 +86,8 @@ bool yk_start_check_device(const struct yk_config *config, struct yk_refusal *wh
     }
     return (config->driver->inspect == NULL ||
             config->driver->inspect(config->driver_self, print_fact, yk_start_print_error, why)) &&
-           (!yk_display_has_device(config) || yk_display_check_device(config, print_fact, why));
+           (!yk_display_has_device(config) || yk_display_check_device(config, print_fact, why)) &&
+           check_tuner(config, why);
 }
 
 /* `from`: the file that names it, when that is not the configuration. */
@@ -142,6 +154,8 @@ void yk_start_check_host(const struct yk_config *config)
     yk_owner_begin();
     check_program("driver.command", json_object_get(driver, "command"));
     check_program("on_change", json_object_get(config->document, "on_change"));
+    check_program("tuner.tune", config->tuner.tune);
+    check_program("tuner.status", config->tuner.status);
     check_path(config->state_file);
     yk_owner_end();
     yk_display_check_host(config, yk_start_print_error);

@@ -12,6 +12,7 @@ import re
 import api
 from box_sources import Admin, Json, plug_in_hardware
 from case import early, equal, exits
+from directv_sim import DirecTV
 from lab import ROOT
 from projector import Model, Projector
 from signage import Lg, Samsung
@@ -76,6 +77,7 @@ def test_commands_files_and_views_equal_their_recordings(lab):
     Projector(admin.box.host, Model(password="secret"))
     Samsung(admin.box.host)
     Lg(admin.box.host)
+    DirecTV(admin.box.host)
     exits(admin.box.yoke("add", "source", "lectern", "--from", "desktop", "--display", ":7", "--size", "640x360"), 0, "add")
     write_appliances(admin.box)
     ids, seen = {"<box>": admin.box.id}, []

@@ -24,7 +24,7 @@ from lab import BUILD, Lab, Process
 
 PORT = 9757
 NOTICE_UNIT = "yoke-box-notice.service"
-PROGRAMS = ("yoke", "yoke-add", "yoke-agent", "yoke-box", "yoke-control", "yoke-http.so")
+PROGRAMS = ("yoke", "yoke-add", "yoke-agent", "yoke-box", "yoke-control", "yoke-directv.so", "yoke-http.so")
 PROGRAMS_IF_BUILT = ("yoke-change", "yoke-report", "yoke-scan", "yoke-usb-link",
                      *(module.name for module in BUILD.glob("yoke-*.so") if module.name not in (*PROGRAMS, "yoke-player.so")))
 FAKE_ENCODER = pathlib.Path(fake_encoder.__file__)

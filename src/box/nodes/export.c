@@ -96,6 +96,13 @@ static json_t *make_arguments(const struct order *order)
     if (json_object_get(arguments, "url") == NULL || json_object_get(order->settings, "url")) {
         json_object_del(arguments, "certificate"); /* it belongs to the exported address */
     }
+    if (strstr(yk_box_text_of(arguments, "url"), YK_CHANNEL_MARK) == NULL &&
+        strstr(yk_box_text_of(order->settings, "url"), YK_CHANNEL_MARK) == NULL) {
+        json_object_del(arguments, "first_channel"); /* the export lacks the URL's query */
+    }
+    if (strcmp(yk_box_text_of(arguments, "tuner"), "command") == 0) {
+        json_object_del(arguments, "tuner"); /* only a shell can set it */
+    }
     if (order->type == YK_BOX_NODE_COMPUTER && type_of(video.text) != YK_BOX_NODE_END) {
         json_object_set_new(arguments, "picture", json_string(video.text));
     }

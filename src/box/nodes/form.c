@@ -175,6 +175,7 @@ static bool resolve_kept(struct yk_box_form *form, struct yk_box_reply *reply)
     if (!form->url.is_given) {
         memcpy(form->source, kept.source, sizeof form->source);
         memcpy(form->fingerprint, kept.fingerprint, sizeof form->fingerprint);
+        form->channel = kept.first_channel;
     }
     return (kept.source[0] != '\0') == (form->stored.type == YK_BOX_NODE_STREAM) ||
            INVALID("kept", "restore it with the type %s",
@@ -196,7 +197,10 @@ static bool resolve_stream(struct yk_box_form *form, struct yk_box_reply *reply)
     if (!yk_url_normalize(url, typed) ||
         !yk_box_url_set_login(form->source, url, form->stored.source, form->user.text,
                               form->password.text)) {
-        return INVALID("url", "not valid; check host and port, and write an @ in the path as %%40");
+        return INVALID("url", "not valid; check host and port, and %s",
+                       strstr(typed, YK_CHANNEL_MARK) != NULL ? "put " YK_CHANNEL_MARK
+                                                                " only in the path or query"
+                                                              : "write an @ in the path as %40");
     }
     if (strcmp(kind->prefix, "srt://") == 0 && yk_box_url_has_login(form->source)) {
         return INVALID("user", "SRT has no login; add ?passphrase= and the passphrase to the URL");
@@ -214,6 +218,28 @@ static bool resolve_certificate(struct yk_box_form *form, struct yk_box_reply *r
 
     return text[0] == '\0' || yk_fingerprint_parse(form->fingerprint, text) ||
            INVALID("certificate", "use its SHA-256 fingerprint, which has 64 hex digits");
+}
+
+static bool resolve_channel(struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    if (strstr(form->source, YK_CHANNEL_MARK) == NULL) {
+        return true;
+    }
+    if (!form->first_channel.is_given && form->kept.is_given) {
+        form->first_channel = (struct yk_box_value){.is_given = true, .text = form->channel.text};
+    }
+    return yk_tv_channel_parse(yk_slice_of(form->first_channel.is_given
+                                               ? form->first_channel.text
+                                               : form->stored.first_channel.text),
+                               &form->channel) ||
+           INVALID("first_channel", "enter " YK_TV_CHANNEL_FORMS);
+}
+
+/* A command would let the web UI run any program. */
+static bool check_tuner(const char *tuner, struct yk_box_reply *reply)
+{
+    return tuner[0] == '\0' || strncmp(tuner, "directv:", strlen("directv:")) == 0 ||
+           INVALID("tuner", "use directv: and the receiver's IPv4 address, or null");
 }
 
 static bool resolve_capture(struct yk_box_form *form, struct yk_box_reply *reply)
@@ -310,7 +336,7 @@ static bool resolve(struct yk_box_form *form, struct yk_box_reply *reply)
     switch (form->stored.type) {
     case YK_BOX_NODE_STREAM:
         return resolve_kept(form, reply) && resolve_stream(form, reply) &&
-               resolve_certificate(form, reply);
+               resolve_certificate(form, reply) && resolve_channel(form, reply);
     case YK_BOX_NODE_FILES:
         return resolve_kept(form, reply);
     case YK_BOX_NODE_CAPTURE:
@@ -356,7 +382,7 @@ bool yk_box_form_read(struct yk_box_form *form, const struct yk_box_request *req
     }
     return good && (request->verb != YK_BOX_ADD || check_name(form, reply)) &&
            check_size(form, json_object_get(request->arguments, "size"), reply) &&
-           resolve(form, reply) &&
+           check_tuner(YK_BOX_FORM_TEXT(form, tuner), reply) && resolve(form, reply) &&
            ((!yk_box_node_types[form->stored.type].is_video && form->source[0] == '\0') ||
             yk_box_can_encode() ||
             yk_box_fail(reply, YK_BOX_FAILED, NULL,

@@ -13,6 +13,7 @@ struct yk_box_form {
     struct yk_id id;           /* of a new node; "none": a random one */
     char source[YK_URL_MAX];   /* the resulting "driver.source"; "" for new files, or none */
     char fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* the resulting "driver.certificate" */
+    struct yk_tv_channel channel;              /* the resulting "driver.first_channel" */
 };
 
 bool yk_box_form_read(struct yk_box_form *form, const struct yk_box_request *request,

@@ -136,6 +136,7 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
     }
     memcpy(node->source, input.source, sizeof node->source);
     memcpy(node->fingerprint, input.certificate, sizeof node->fingerprint);
+    node->first_channel = input.first_channel;
     show(node, "size", copy(driver, "size")); /* also where the form cannot change it */
     if (input.kind->type == YK_SOURCE_NETWORK) {
         size_t scheme = strlen(input.kind->prefix);
@@ -206,6 +207,18 @@ static void show_fields(struct yk_box_node *node, const json_t *driver)
     }
 }
 
+static void show_tuner(struct yk_box_node *node, const json_t *tuner)
+{
+    json_t *address = address_of(tuner);
+
+    if (node->is_transmitter || (1U << node->type & TUNABLE) != 0) {
+        show(node, "tuner",
+             address != NULL ? json_sprintf("directv:%s", json_string_value(address))
+                             : copy(tuner, "type"));
+    }
+    json_decref(address);
+}
+
 /* The revision is no hash of the content, which would allow guessing a password. */
 static bool read_file(struct yk_box_node *node, const char *folder)
 {
@@ -222,6 +235,7 @@ static bool read_file(struct yk_box_node *node, const char *folder)
     node->view = json_object();
     node->type = read_document(node, document);
     show_fields(node, json_object_get(document, "driver"));
+    show_tuner(node, json_object_get(document, "tuner"));
     show(node, "revision",
          json_sprintf("%jx-%jx-%lx", (uintmax_t)facts.st_ino, (uintmax_t)facts.st_mtim.tv_sec,
                       (unsigned long)facts.st_mtim.tv_nsec));

@@ -3,6 +3,7 @@
 
 #include "box/link/arguments.h"
 #include "box/link/form.def"
+#include "core/wire/tv_channel.h"
 #include "media/fingerprint.h"
 #include "media/url.h"
 
@@ -24,6 +25,7 @@ struct yk_box_node {
     json_t *view;            /* as `describe` lists it, without secrets; the caller frees it */
     char source[YK_URL_MAX]; /* "driver.source", which may hold secrets */
     char fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* "driver.certificate" */
+    struct yk_tv_channel first_channel;
 };
 
 /* `field` is the index of a row of YK_BOX_FIELDS. */

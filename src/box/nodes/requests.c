@@ -32,6 +32,7 @@ static bool describe(struct yk_box_reply *reply)
         yk_gadget_has_controller(), "capture_devices", yk_box_capture_devices(), "sound_inputs",
         yk_box_sound_inputs(), "sound_outputs", yk_box_sound_outputs(), "usb_devices",
         yk_box_usb_devices(), "nodes", yk_box_node_list(), "image", yk_box_image_describe());
+    json_object_set_new(reply->result, "can_tune", json_true());
     json_object_update_new(reply->result, yk_box_site_describe_host());
     return true;
 }
@@ -41,7 +42,9 @@ static bool try_input(const struct yk_box_form *form, struct yk_box_reply *reply
     static struct yk_probe probe; /* a process serves one request */
     static unsigned char picture[EVP_ENCODE_LENGTH(YK_PROBE_JPEG_MAX)];
     const char *size = YK_BOX_FORM_TEXT(form, size);
+    char source[YK_URL_MAX];
 
+    yk_tv_channel_insert(source, form->source, &form->channel);
     if (!yk_box_node_types[form->stored.type].can_try || form->source[0] == '\0') {
         return yk_box_fail(reply, YK_BOX_INVALID, "type",
                            "type: only stream, capture and test can be tried");
@@ -50,7 +53,7 @@ static bool try_input(const struct yk_box_form *form, struct yk_box_reply *reply
         reply->result = json_pack("{s:b, s:n, s:s}", "works", true, "picture", "cause",
                                   "This source holds the card, so it was not tried. The source's "
                                   "preview shows its picture.");
-    } else if (yk_probe_input(&probe, form->source, size, form->fingerprint)) {
+    } else if (yk_probe_input(&probe, source, size, form->fingerprint)) {
         EVP_EncodeBlock(picture, probe.jpeg, (int)probe.jpeg_size);
         reply->result = json_pack("{s:b, s:s, s:i, s:i}", "works", true, "picture", picture,
                                   "width", probe.width, "height", probe.height);

@@ -21,3 +21,19 @@ bool yk_tv_channel_parse(struct yk_slice text, struct yk_tv_channel *channel)
              (unsigned)minor);
     return true;
 }
+
+void yk_tv_channel_insert(char *out, const char *pattern, const struct yk_tv_channel *channel)
+{
+    struct yk_slice rest = yk_slice_of(pattern);
+
+    _Static_assert(sizeof channel->text <= sizeof YK_CHANNEL_MARK, "the copy fits");
+    while (rest.size > 0) {
+        if (yk_scan_word(&rest, YK_CHANNEL_MARK)) {
+            out += snprintf(out, sizeof channel->text, "%s", channel->text);
+        } else {
+            *out++ = (char)*rest.data++;
+            rest.size--;
+        }
+    }
+    *out = '\0';
+}

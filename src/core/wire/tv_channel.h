@@ -4,6 +4,7 @@
 #include "core/wire/types.h"
 
 #define YK_TV_CHANNEL_FORMS "a channel number such as 206, 5.1 or 5-1"
+#define YK_CHANNEL_MARK "{channel}" /* stands for it in a URL or a command */
 
 /* A zeroed struct is no channel. */
 struct yk_tv_channel {
@@ -12,6 +13,8 @@ struct yk_tv_channel {
 
 /* Reads "206", "5.1" or "5-1". False, and nothing is changed, for any other text. */
 bool yk_tv_channel_parse(struct yk_slice text, struct yk_tv_channel *channel);
+/* Copies `pattern` with the channel in place of each YK_CHANNEL_MARK, which is never shorter. */
+void yk_tv_channel_insert(char *out, const char *pattern, const struct yk_tv_channel *channel);
 
 static inline bool yk_tv_channel_is_set(const struct yk_tv_channel *channel)
 {

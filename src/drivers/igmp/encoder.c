@@ -10,7 +10,7 @@
 
 #include "base/handle.h"
 #include "base/owner.h"
-#include "core/wire/types.h"
+#include "core/wire/scanner.h"
 #include "media/source_kind.h"
 
 /* The log names what was heard within a second. */
@@ -22,6 +22,7 @@
 struct yk_igmp_encoder {
     void *owner;
     void (*changed)(void *owner);
+    yk_driver_tuned *tuned;
     uv_timer_t timer;
     uv_poll_t *connection; /* NULL: there is no encoder */
     int fd;                /* the connection's socket */
@@ -48,6 +49,7 @@ static void disconnect(struct yk_igmp_encoder *encoder)
         close(encoder->fd);
         encoder->connection = NULL;
         encoder->status.is_sending = false;
+        encoder->tuned(encoder->owner, YK_TUNE_FAILED);
     }
 }
 
@@ -74,6 +76,7 @@ static void read_reports(struct yk_igmp_encoder *encoder)
     for (int i = 0; i < REPORTS_MAX && encoder->connection != NULL; i++) {
         uint8_t packet[YK_ENCODER_STATUS_MAX];
         ssize_t size = recv(encoder->fd, packet, sizeof packet, MSG_DONTWAIT);
+        struct yk_slice rest = {packet, size > 0 ? (size_t)size : 0};
         struct yk_encoder_status status;
 
         if (size < 0 && errno == EAGAIN) {
@@ -81,8 +84,9 @@ static void read_reports(struct yk_igmp_encoder *encoder)
         }
         if (size == 0 || (size < 0 && errno != ECONNRESET)) {
             disconnect(encoder);
-        } else if (size > 0 &&
-                   yk_encoder_status_read(&status, (struct yk_slice){packet, (size_t)size})) {
+        } else if (yk_scan_word(&rest, YK_ENCODER_TUNED)) {
+            encoder->tuned(encoder->owner, yk_tune_result_find(rest));
+        } else if (yk_encoder_status_read(&status, rest)) {
             encoder->status = status;
             uv_timer_start(&encoder->timer, on_timer, SILENT_MS, 0);
         }
@@ -107,13 +111,14 @@ static void on_report(uv_poll_t *connection, int status, int events)
 }
 
 struct yk_igmp_encoder *yk_igmp_encoder_open(uv_loop_t *loop, void *owner,
-                                             void (*changed)(void *owner))
+                                             void (*changed)(void *owner), yk_driver_tuned *tuned)
 {
     struct yk_igmp_encoder *encoder = calloc(1, sizeof *encoder);
 
     if (encoder != NULL) {
         encoder->owner = owner;
         encoder->changed = changed;
+        encoder->tuned = tuned;
         uv_timer_init(loop, &encoder->timer);
         encoder->timer.data = encoder;
         uv_timer_start(&encoder->timer, on_timer, LISTENING_MS, 0);
@@ -186,6 +191,14 @@ int yk_igmp_encoder_connect(struct yk_igmp_encoder *encoder, const char *url,
     encoder->connection = connection;
     encoder->fd = ends[0];
     return ends[1];
+}
+
+void yk_igmp_encoder_retune(struct yk_igmp_encoder *encoder, const char *url)
+{
+    if (encoder->connection != NULL &&
+        send(encoder->fd, url, strlen(url), MSG_DONTWAIT | MSG_NOSIGNAL) < 0) {
+        encoder->tuned(encoder->owner, YK_TUNE_FAILED);
+    }
 }
 
 void yk_igmp_encoder_refresh(struct yk_igmp_encoder *encoder)

@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <uv.h>
 
+#include "drivers/driver.h"
 #include "drivers/igmp/settings.h"
 #include "media/encoder_status.h"
 #include "media/seal.h"
@@ -16,7 +17,7 @@ struct yk_igmp_encoder;
 /* `changed` is called from the loop when the answer of one of the next three functions has changed.
  * NULL when there is no memory. */
 struct yk_igmp_encoder *yk_igmp_encoder_open(uv_loop_t *loop, void *owner,
-                                             void (*changed)(void *owner));
+                                             void (*changed)(void *owner), yk_driver_tuned *tuned);
 /* The loop has to run once more, to free the memory. */
 void yk_igmp_encoder_close(struct yk_igmp_encoder *encoder);
 
@@ -38,6 +39,9 @@ bool yk_igmp_encoder_restart_soon(struct yk_igmp_encoder *encoder);
  * each unless NULL. */
 int yk_igmp_encoder_connect(struct yk_igmp_encoder *encoder, const char *url,
                             const struct yk_sealer *sealer);
+/* Asks a running encoder for another channel. `tuned` gets the result, or FAILED when any encoder
+ * ends. */
+void yk_igmp_encoder_retune(struct yk_igmp_encoder *encoder, const char *url);
 /* Asks for a key frame. */
 void yk_igmp_encoder_refresh(struct yk_igmp_encoder *encoder);
 

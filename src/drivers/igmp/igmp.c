@@ -195,7 +195,9 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
             self->screen != NULL ? yk_igmp_standby_open(self, yk_igmp_stream_changed) : NULL;
     }
     if (self->settings.has_encoder) {
-        self->encoder = yk_igmp_encoder_open(env->loop, self, encoder_changed);
+        self->encoder =
+            yk_igmp_encoder_open(env->loop, self, encoder_changed, yk_igmp_tv_channel_finish);
+        yk_igmp_tv_channel_open(self);
     }
     return (self->settings.has_screen == (self->standby != NULL) &&
             self->settings.has_encoder == (self->encoder != NULL)) ||
@@ -239,6 +241,7 @@ static void describe(void *context, struct yk_driver_traits *out)
 
     out->traits.is_private =
         self->settings.has_encoder && self->settings.encoder.kind->type == YK_SOURCE_DESKTOP;
+    out->traits.tuned.channel = self->tv.playing;
     if (self->screen == NULL) {
         return;
     }
@@ -352,6 +355,7 @@ const struct yk_driver_ops yk_driver_igmp = {
     .set_output = set_output,
     .show_message = show_message,
     .stand_by = stand_by,
+    .tune = yk_igmp_tv_channel_tune,
     .close = close_driver,
     .free = free_driver,
     .survey = survey,

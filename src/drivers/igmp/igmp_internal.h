@@ -11,12 +11,14 @@
 #include "drivers/igmp/sealing.h"
 #include "drivers/igmp/settings.h"
 #include "drivers/igmp/standby.h"
+#include "drivers/igmp/tv_channel.h"
 #include "media/multicast.h"
 
 struct yk_igmp {
     struct yk_igmp_settings settings;
     struct yk_driver_env env;
     struct yk_igmp_sealing sealing;
+    struct yk_igmp_tv_channel tv;
     uint8_t control_group[4];
     enum yk_role role;
     bool interface_given; /* false: the control network's interface is used */

@@ -124,8 +124,9 @@ static bool start_process(struct yk_igmp *self, const char *const argv[])
         bool is_encrypted = self->settings.encoder.is_encrypted;
         struct yk_sealer sealer =
             is_encrypted ? yk_igmp_sealing_next_run(self) : (struct yk_sealer){0};
+        char url[YK_URL_MAX];
 
-        how.input = yk_igmp_encoder_connect(self->encoder, yk_igmp_settings_url(&self->settings),
+        how.input = yk_igmp_encoder_connect(self->encoder, yk_igmp_tv_channel_url(self, url),
                                             is_encrypted ? &sealer : NULL);
         if (how.input < 0) {
             return yk_refuse(
@@ -133,6 +134,7 @@ static bool start_process(struct yk_igmp *self, const char *const argv[])
                 "yoke-encoder: cannot create its socket: %s; check memory and the open file limit",
                 strerror(errno));
         }
+        yk_igmp_tv_channel_send(self);
     }
     self->process = yk_process_start(self->env.loop, argv, &how, self, on_process, &self->failure);
     self->ending = false;

@@ -209,11 +209,11 @@ const char **yk_igmp_settings_argv(const struct yk_igmp_settings *settings,
 bool yk_igmp_settings_parse(struct yk_igmp_settings *settings, const json_t *config,
                             struct yk_refusal *why)
 {
-    static const char *const known[] = {"type",       "interface",   "command",     "player",
-                                        "words",      "logo",        "blank_after", "audio_output",
-                                        "source",     "size",        "frame_rate",  "kbits_per_s",
-                                        "max_pixels", "seconds",     "audio",       "program",
-                                        "language",   "certificate", "encrypt",     "cache_mb"};
+    static const char *const known[] = {
+        "type",        "interface",    "command",      "player",  "words",      "logo",
+        "blank_after", "audio_output", "source",       "size",    "frame_rate", "kbits_per_s",
+        "max_pixels",  "seconds",      "audio",        "program", "language",   "certificate",
+        "encrypt",     "cache_mb",     "first_channel"};
     const json_t *command = json_object_get(config, "command");
 
     memset(settings, 0, sizeof *settings);

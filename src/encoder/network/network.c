@@ -5,6 +5,7 @@
 #include "encoder/network/network_cause.h"
 #include "encoder/network/network_picture.h"
 #include "encoder/network/network_reader.h"
+#include "encoder/network/network_still.h"
 #include "encoder/network/network_tls.h"
 #include "encoder/network/remux.h"
 
@@ -14,6 +15,7 @@
 struct network {
     struct yk_remux remux;
     struct yk_picture_watch picture;
+    struct yk_still still;
     bool is_skipping;
     int64_t slow_until; /* 0: no warning */
 };
@@ -58,6 +60,7 @@ static bool send_packet(struct network *network, struct yk_queued *item, struct 
     const char *url = network->remux.source->settings->source;
     int result;
 
+    yk_still_note(&network->still, item);
     if (item->track == YK_TRACK_VIDEO) {
         check_lateness(network, item);
         yk_picture_watch(&network->picture, url, item->packet, network->remux.video.decoder);
@@ -83,10 +86,14 @@ static void run(struct yk_source *source, struct yk_failure *failure)
     failure->needs_restart = false;
     while (!failure->needs_restart) {
         if (!yk_queue_pop(source->state, &item, failure) ||
-            !send_packet(&network, &item, failure)) {
+            (!item.is_still && !send_packet(&network, &item, failure))) {
+            yk_still_forget(&network.still);
             yk_status_failed(failure);
+        } else if (item.is_still) {
+            yk_still_show(&network.still, &network.remux);
         }
     }
+    yk_still_forget(&network.still);
     yk_picture_watch_stop(&network.picture);
     yk_remux_stop(&network.remux);
 }

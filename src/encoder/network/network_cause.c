@@ -108,7 +108,12 @@ static void read_challenge(const char *header)
 static void watch_headers(const char *format, va_list arguments)
 {
     if (strcmp(format, "header='%s'\n") == 0) {
-        read_challenge(va_arg(arguments, const char *));
+        const char *header = va_arg(arguments, const char *);
+
+        read_challenge(header);
+        if (av_stristart(header, "X-HDHomeRun-Error:", &header)) {
+            yk_clues.hdhomerun_error = (int)strtol(header, NULL, 10);
+        }
     } else if (strcmp(format, "Sending:\n%s--\n") == 0) {
         yk_clues.reply = YK_REPLY_NONE;
     } else if (strcmp(format, "line='%s'\n") == 0) {
@@ -173,6 +178,7 @@ void yk_clues_reset(void)
     yk_clues.is_connecting = yk_clues.needs_fallback = yk_clues.has_challenge = false;
     yk_clues.reply = YK_REPLY_NONE;
     yk_clues.has_new_map = false;
+    yk_clues.hdhomerun_error = 0;
     memset(yk_clues.maps, 0, sizeof yk_clues.maps);
 }
 

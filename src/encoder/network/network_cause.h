@@ -87,6 +87,7 @@ struct yk_clues {
     /* For the thread that connects only: */
     char certificate[YK_TLS_FINGERPRINT_SIZE]; /* the last one that a server presented */
     enum { YK_REPLY_NONE, YK_REPLY_HTTP, YK_REPLY_OTHER } reply; /* to the last RTSP request */
+    int hdhomerun_error;                                         /* of the last response; 0: none */
     bool has_played;      /* any connection has delivered a packet */
     int64_t requested_at; /* when an HLS segment was last requested */
     bool has_new_map;     /* an HLS playlist has changed its initialization segment */

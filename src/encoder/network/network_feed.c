@@ -68,9 +68,11 @@ static bool enqueue(struct yk_feed *feed, enum yk_track track, AVPacket *packet,
     packet->pts = times->pts;
     packet->dts = times->dts;
     feed->ends_at = FFMAX(feed->ends_at, due);
+    feed->lag = track == YK_TRACK_VIDEO ? due - times->dts : feed->lag;
     av_packet_free_side_data(packet); /* such as PES stream IDs */
     return av_buffer_replace(&packet->opaque_ref, format) >= 0 &&
-           yk_queue_push(feed->queue, (struct yk_queued){packet, track, due}) >= 0;
+           yk_queue_push(feed->queue,
+                         (struct yk_queued){.packet = packet, .track = track, .due = due}) >= 0;
 }
 
 /* ---- tracks */
@@ -104,6 +106,15 @@ void yk_feed_disconnect(struct yk_feed *feed)
     yk_network_subtitles_disconnect(&feed->subtitles);
     set_track(&feed->video, NULL);
     set_track(&feed->audio, NULL);
+}
+
+void yk_feed_retune(struct yk_feed *feed)
+{
+    yk_queue_hold(feed->queue);
+    feed->is_retuned = true;
+    feed->ends_at = 0;
+    feed->history_count = 0;
+    feed->bandwidth = (struct yk_bandwidth){.warning = feed->bandwidth.warning};
 }
 
 /* ---- audio */
@@ -264,6 +275,11 @@ static void start_video(struct yk_feed *feed, const AVPacket *keyframe,
     format->audio = feed->audio.is_started ? av_buffer_ref(feed->audio.format) : NULL;
     feed->video.is_started = true;
     feed->first_pts = keyframe->pts;
+    if (feed->is_retuned) { /* the timestamps go on as they did for the still picture */
+        feed->is_retuned = false;
+        yk_timeline_init(&feed->timeline, av_gettime_relative() +
+                                              pacings[feed->input->delivery].reserve - feed->lag);
+    }
     yk_timeline_restart(&feed->timeline);
     yk_jitter_restart(&feed->jitter);
 }

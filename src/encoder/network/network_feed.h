@@ -36,6 +36,8 @@ struct yk_feed {
     struct yk_timeline timeline;
     struct yk_jitter jitter; /* paces real-time input */
     int64_t delay;           /* from a packet's dts to the time at which it is due */
+    int64_t lag;             /* the same for the last frame, whatever the delivery */
+    bool is_retuned;         /* until the new channel's first frame */
     int64_t ends_at;         /* when the queue runs empty */
 
     struct yk_feed_track video;
@@ -58,6 +60,8 @@ struct yk_feed {
 /* Call these when a connection is open, and when it ends. `selection` is kept. */
 void yk_feed_connect(struct yk_feed *feed, struct yk_selection *selection);
 void yk_feed_disconnect(struct yk_feed *feed);
+/* Call this between two connections that show different channels. */
+void yk_feed_retune(struct yk_feed *feed);
 /* These may take the packet's content, and wait while enough is queued. */
 enum yk_fed yk_feed_video(struct yk_feed *feed, const AVStream *stream, AVPacket *packet);
 void yk_feed_audio(struct yk_feed *feed, const AVStream *stream, AVPacket *packet);

@@ -8,6 +8,8 @@
 #define BYTES_MAX (48 << 20)
 #define PACKET_OVERHEAD 2048 /* bytes; also limits the number of tiny packets */
 #define AUDIO_SLACK_US 50000 /* audio may wait this long for a frame, which saves wake-ups */
+#define STILL_DELAY_US 600000
+#define STILL_PERIOD_US 100000
 
 struct yk_queue {
     pthread_mutex_t lock;
@@ -16,6 +18,7 @@ struct yk_queue {
     size_t bytes;
     struct yk_failure failure;
     int64_t failure_due; /* INT64_MAX: none is pending */
+    bool is_holding;     /* the still picture is due then instead */
 };
 
 struct yk_queue *yk_queue_new(void)
@@ -93,6 +96,26 @@ void yk_queue_fail(struct yk_queue *queue, const struct yk_failure *failure, int
     pthread_mutex_lock(&queue->lock);
     queue->failure = *failure;
     queue->failure_due = due;
+    queue->is_holding = false;
+    pthread_mutex_unlock(&queue->lock);
+    pthread_cond_signal(&queue->has_work);
+}
+
+void yk_queue_hold(struct yk_queue *queue)
+{
+    struct yk_queued item;
+
+    pthread_mutex_lock(&queue->lock);
+    for (int i = 0; i < YK_TRACK_COUNT; i++) {
+        while (av_fifo_read(queue->tracks[i], &item, 1) >= 0) {
+            av_packet_free(&item.packet);
+        }
+    }
+    queue->bytes = 0;
+    if (!queue->is_holding || queue->failure_due == INT64_MAX) {
+        queue->failure_due = av_gettime_relative() + STILL_DELAY_US;
+    }
+    queue->is_holding = true;
     pthread_mutex_unlock(&queue->lock);
     pthread_cond_signal(&queue->has_work);
 }
@@ -108,7 +131,9 @@ static int64_t peek(struct yk_queue *queue, struct yk_queued *item)
         *item = audio;
         return FFMIN(video.due, audio.due + AUDIO_SLACK_US);
     }
-    *item = video.packet != NULL ? video : (struct yk_queued){.due = queue->failure_due};
+    *item = video.packet != NULL
+                ? video
+                : (struct yk_queued){.due = queue->failure_due, .is_still = queue->is_holding};
     return item->due;
 }
 
@@ -131,7 +156,9 @@ bool yk_queue_pop(struct yk_queue *queue, struct yk_queued *item, struct yk_fail
          at = peek(queue, item)) {
         wait_for_work(queue, at);
     }
-    if (item->packet == NULL) {
+    if (item->is_still) {
+        queue->failure_due = av_gettime_relative() + STILL_PERIOD_US;
+    } else if (item->packet == NULL) {
         *failure = queue->failure;
         queue->failure_due = INT64_MAX;
     } else {
@@ -140,5 +167,5 @@ bool yk_queue_pop(struct yk_queue *queue, struct yk_queued *item, struct yk_fail
     }
     pthread_mutex_unlock(&queue->lock);
     pthread_cond_signal(&queue->has_room);
-    return item->packet != NULL;
+    return item->packet != NULL || item->is_still;
 }

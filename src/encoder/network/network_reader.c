@@ -6,6 +6,7 @@
 
 #include "encoder/network/network_audio.h"
 #include "encoder/network/network_feed.h"
+#include "encoder/network/network_retune.h"
 #include "encoder/network/network_select.h"
 
 #define SECOND INT64_C(1000000)
@@ -41,7 +42,7 @@ struct connection {
 };
 
 struct reader {
-    const struct yk_encoder_settings *settings;
+    struct yk_encoder_settings settings; /* a retune changes the source */
     struct yk_feed feed;
     struct connection connection;
     AVPacket *packet;
@@ -87,6 +88,7 @@ static void feed_frame(struct reader *reader, const AVStream *stream, AVPacket *
     } else if (fed != YK_FED_DROPPED) {
         connection->queued_frames += fed == YK_FED_QUEUED;
         connection->queued_at = now;
+        yk_retune_played();
     } else if (now > FFMAX(connection->queued_at, connection->first_packet_at) + KEYFRAME_US) {
         connection->verdict = YK_CAUSE_NO_KEYFRAME;
     }
@@ -269,7 +271,7 @@ static enum yk_cause find_cause(const struct connection *connection)
 static bool play(struct reader *reader, struct yk_failure *failure)
 {
     struct connection *connection = &reader->connection;
-    const struct yk_encoder_settings *settings = reader->settings;
+    const struct yk_encoder_settings *settings = &reader->settings;
     enum yk_cause cause;
 
     *connection = (struct connection){
@@ -307,7 +309,7 @@ static int64_t retry_period(const struct reader *reader, enum yk_fault fault)
 {
     bool may_pass = fault == YK_FAULT_NONE || fault == YK_FAULT_SERVER_UNREACHABLE ||
                     fault == YK_FAULT_SERVER_STALLED ||
-                    yk_upstream_is_listener(reader->settings->source);
+                    yk_upstream_is_listener(reader->settings.source);
 
     if (fault == YK_FAULT_SERVER_ERROR) {
         return SECOND; /* a server that is starting up answers 404 or 503 */
@@ -321,20 +323,29 @@ static void *read_forever(void *context)
     struct yk_failure failure = {.needs_restart = false};
 
     while (!failure.needs_restart) {
-        int64_t start = av_gettime_relative(), pause;
-        enum yk_fault fault = play(reader, &failure) ? YK_FAULT_NONE : failure.fault;
+        int64_t start = av_gettime_relative(), until;
+        enum yk_fault fault;
 
+        if (yk_retune_begin(reader->settings.source)) {
+            yk_feed_retune(&reader->feed);
+        }
+        fault = play(reader, &failure) ? YK_FAULT_NONE : failure.fault;
         yk_feed_disconnect(&reader->feed);
         yk_upstream_close(&reader->connection.input);
+        if (fault != YK_FAULT_NONE && yk_retune_failed(reader->settings.source, &failure)) {
+            continue;
+        }
         if ((yk_clues.has_new_map || fault == YK_FAULT_ENCRYPTED) &&
             reader->connection.input.delivery == YK_DELIVERY_FILE) {
             start = FFMAX(start, reader->feed.ends_at); /* or looping would hide the fault */
         }
-        pause = start + retry_period(reader, fault) - av_gettime_relative();
+        until = start + retry_period(reader, fault);
         if (fault != YK_FAULT_NONE) {
             yk_queue_fail(reader->feed.queue, &failure, 0);
         }
-        av_usleep((unsigned)FFMAX(pause, 0));
+        while (av_gettime_relative() < until && !yk_status_wants_channel()) {
+            av_usleep((unsigned)av_clip64(until - av_gettime_relative(), 0, SECOND / 10));
+        }
     }
     av_packet_free(&reader->packet);
     free(reader);
@@ -353,7 +364,7 @@ int yk_network_reader_start(const struct yk_encoder_settings *settings, struct y
     if (reader == NULL) {
         return AVERROR(ENOMEM);
     }
-    reader->settings = settings;
+    reader->settings = *settings;
     reader->packet = av_packet_alloc();
     reader->feed.queue = queue;
     reader->feed.input = &reader->connection.input;

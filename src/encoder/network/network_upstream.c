@@ -11,6 +11,7 @@
 
 #include "encoder/network/network_document.h"
 #include "encoder/network/network_options.h"
+#include "encoder/network/network_retune.h"
 #include "encoder/network/network_tls.h"
 #include "media/sandbox.h"
 #include "media/url.h"
@@ -86,7 +87,9 @@ static int should_abort(void *context)
     } else if (input->connect_by == INT64_MAX) {
         input->connect_by = now + CONNECT_US;
     }
-    if (!input->is_connected && input->is_listener) {
+    if (yk_retune_must_abort()) {
+        input->aborted = YK_CAUSE_STALLED;
+    } else if (!input->is_connected && input->is_listener) {
         input->aborted = yk_clues.cause; /* to report a rejected caller */
     } else if (yk_tap_has_drm(&input->tap)) {
         input->aborted = YK_CAUSE_DRM;

@@ -186,9 +186,6 @@ int yk_remux_write(struct yk_remux *remux, enum yk_track track, AVPacket *packet
     } else if (belongs_to(&remux->video, packet) && remux->video.decoder != NULL) {
         result = transcode_video(remux, packet);
     } else if (belongs_to(&remux->video, packet)) {
-        if ((packet->flags & AV_PKT_FLAG_KEY) != 0) {
-            (void)yk_status_wants_keyframe(); /* keeps requests from filling the socket */
-        }
         result = yk_sender_write(remux->source->sender, track, packet);
     } else if (belongs_to(&remux->audio, packet) && remux->audio.decoder != NULL) {
         transcode_audio(remux, packet);

@@ -43,7 +43,9 @@ START_TEST(errors_have_the_argument_and_the_remedy)
         {"tv", "tile=", NULL, "use yoke pair with --wall"},
         {"tv", "volme=4", NULL, "volme=4: unknown setting; did you mean volume?"},
         {"tv", "input=4", NULL,
-         "use one of bezel, captions, fallback, message, mode, mute, name, power, rotate, volume"},
+         "use one of bezel, captions, fallback, message, mode, mute, name, power, rotate, "
+         "tv_channel, volume"},
+        {"sat", "tv_channel=ESPN", NULL, "use a channel number such as 206, 5.1 or 5-1"},
         {"tv", "mute=on", "mute=off", "mute=off: mute is given twice"},
         {"tv", "volume", "40", "write a setting as volume=VALUE"},
         {"power=off", "tv", NULL, "the screens come first"},
@@ -192,6 +194,33 @@ START_TEST(each_kind_of_silence_has_its_outcome)
 }
 END_TEST
 
+START_TEST(a_tv_channel_waits_for_the_result_of_its_own_stamp)
+{
+    static const struct {
+        int newer_by;
+        enum yk_tune_result result;
+        enum yk_set_outcome outcome;
+    } cases[] = {{-1, YK_TUNE_DONE, YK_SET_UNANSWERED},
+                 {0, YK_TUNE_TUNING, YK_SET_UNANSWERED},
+                 {0, YK_TUNE_DONE, YK_SET_SAVED},
+                 {0, YK_TUNE_BUSY, YK_SET_NOT_TUNED},
+                 {1, YK_TUNE_DONE, YK_SET_SUPERSEDED}};
+    const struct yk_settings values = {.has_value = YK_SOURCE_SETTINGS, .tv_channel = {"206"}};
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        start(YK_PRESENCE_LIVE, YK_SOURCE_SETTINGS);
+        yk_set_request_start(&request, &peer.entry.id, &peer, &values, YK_SOURCE_SETTINGS, NOW_MS);
+        request.until = 30 * YK_SECOND;
+        yk_peer_set_settings(&peer, &request.settings);
+        peer.traits.tuned.stamp =
+            request.settings.stamps[YK_SETTING_TV_CHANNEL] + (uint64_t)cases[i].newer_by;
+        peer.traits.tuned.result = cases[i].result;
+        ck_assert((finish(&peer) >= request.until) == (cases[i].outcome == YK_SET_UNANSWERED));
+        ck_assert_int_eq(request.outcome, cases[i].outcome);
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -203,6 +232,7 @@ int main(void)
         a_newer_different_value_supersedes,
         unsupported_keys_are_never_sent,
         each_kind_of_silence_has_its_outcome,
+        a_tv_channel_waits_for_the_result_of_its_own_stamp,
         NULL,
     };
 

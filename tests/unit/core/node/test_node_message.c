@@ -5,6 +5,7 @@
 #include "unit/rig.h"
 
 #define MESSAGE YK_SETTING_BIT(YK_SETTING_MESSAGE)
+#define OF_SCREENS (YK_SETTINGS_ALL & ~YK_SOURCE_SETTINGS)
 #define MINUTE_S 60
 
 static struct rig rig;
@@ -41,7 +42,7 @@ static void start(struct yk_settings saved, int64_t clock_ahead_s)
     rig.wall_ns += clock_ahead_s * (int64_t)YK_SECOND;
     rig_start(&rig);
     rig.wall_ns -= clock_ahead_s * (int64_t)YK_SECOND;
-    rig_traits(&rig, &(struct yk_traits){.can = YK_SETTINGS_ALL}, YK_NO_FAULTS);
+    rig_traits(&rig, &(struct yk_traits){.can = OF_SCREENS}, YK_NO_FAULTS);
 }
 
 static void hear(struct yk_settings settings)
@@ -194,11 +195,11 @@ START_TEST(the_fullest_screen_announces_every_setting_in_turn)
     for (int i = 0; i < 12 * YK_SETTING_END; i++) {
         rig_damage(&rig);
         rig_pass(&rig, YK_SECOND / 4);
-        ck_assert(rig.last.traits.can == YK_SETTINGS_ALL && rig.last.has_faults);
+        ck_assert(rig.last.traits.can == OF_SCREENS && rig.last.has_faults);
         yk_settings_merge(&heard, &rig.last.settings);
         rig_forget(&rig);
     }
-    ck_assert_int_eq(yk_settings_newer(&rig.settings, &heard), 0);
+    ck_assert_int_eq(yk_settings_newer(&rig.settings, &heard) & OF_SCREENS, 0);
     ck_assert_str_eq(heard.message.text, FULLEST_TEXT);
     rig_fini(&rig);
 }

@@ -44,6 +44,15 @@ START_TEST(a_channel_has_three_forms_and_one_spelling)
 }
 END_TEST
 
+START_TEST(each_mark_is_replaced_with_the_channel)
+{
+    char out[32];
+
+    yk_tv_channel_insert(out, "{channel}/{x}{{channel}", &(struct yk_tv_channel){"99999.999"});
+    ck_assert_str_eq(out, "99999.999/{x}{99999.999");
+}
+END_TEST
+
 START_TEST(texts_lose_control_characters_and_are_cut_at_a_character)
 {
     struct yk_tuned tuned = {0};
@@ -91,6 +100,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         a_channel_has_three_forms_and_one_spelling,
+        each_mark_is_replaced_with_the_channel,
         texts_lose_control_characters_and_are_cut_at_a_character,
         the_trait_comes_back_as_it_was_read,
         a_result_belongs_to_one_stamp_and_each_failure_says_why,
