@@ -79,6 +79,7 @@ static int decode(const struct heif_image_handle *handle, AVFrame *frame)
     int error;
 
     options->convert_hdr_to_8bit = !is_deep;
+    options->strict_decoding = true; /* or the missing tiles of a truncated file would be blank */
     error =
         error_of(YK_CALL(heif_decode_image, handle, &image, heif_colorspace_RGB, layout, options));
     if (error < 0) {
