@@ -15,12 +15,18 @@ static void do_nothing(int number)
     (void)number;
 }
 
+void yk_nudge_init(void)
+{
+    /* poll is interrupted even with SA_RESTART. */
+    sigaction(SIGURG, &(struct sigaction){.sa_handler = do_nothing, .sa_flags = SA_RESTART}, NULL);
+    /* Stays open: procfs replaces unused inodes, and Landlock's rule would be lost with them. */
+    (void)open(THREADS, O_PATH | O_CLOEXEC);
+}
+
 void yk_nudge_output(void)
 {
     glob_t found = {0};
 
-    /* poll is interrupted even with SA_RESTART. */
-    sigaction(SIGURG, &(struct sigaction){.sa_handler = do_nothing, .sa_flags = SA_RESTART}, NULL);
     (void)glob(THREADS "*/comm", GLOB_NOSORT, NULL, &found);
     for (size_t i = 0; i < found.gl_pathc; i++) {
         char name[sizeof OUTPUT_THREAD] = "";

@@ -49,6 +49,7 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
 {
     *picture =
         (struct yk_picture){.feed = feed, .logo = logo, .decoders = yk_hardware_decoders("")};
+    yk_nudge_init();
     picture->fallback = yk_fallback_plan(options, count);
     picture->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     picture->mpv = yk_window_open(options, count, picture->decoders.has_v4l2, why);
@@ -442,6 +443,10 @@ void yk_picture_turn(struct yk_picture *picture, yk_time now)
     if (is_current(picture) && picture->is_seen) {
         yk_view_update(&picture->view);
     }
+}
+
+void yk_picture_prevent_hang(struct yk_picture *picture, yk_time now)
+{
     if (picture->asked_at != 0 && now > picture->asked_at + NUDGE_AFTER &&
         now > picture->nudged_at + NUDGE_AFTER) {
         picture->nudged_at = now;

@@ -89,6 +89,8 @@ void yk_picture_stop(struct yk_picture *picture, yk_time now);
 void yk_picture_set_output(struct yk_picture *picture, const struct yk_screen_output *output);
 /* Handles the events of mpv. */
 void yk_picture_turn(struct yk_picture *picture, yk_time now);
+/* Call this often, also when mpv has no events. */
+void yk_picture_prevent_hang(struct yk_picture *picture, yk_time now);
 /* Handles one log message, for a caller that reads mpv's events itself. */
 void yk_picture_handle_log(struct yk_picture *picture, const struct mpv_event_log_message *message);
 /* Call this several times a second: it asks mpv for its position. Returns

@@ -401,6 +401,7 @@ static int go_on(struct player *player)
         bool must_report = player->stream >= 0 && follow_stream(player, at);
 
         player->picture.reports = (struct yk_picture_reports){0};
+        yk_picture_prevent_hang(&player->picture, at);
         if (at < due && !must_report) {
             hide_video(player, at);
             continue;
