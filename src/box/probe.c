@@ -100,11 +100,11 @@ static void read_result(struct yk_probe *probe, const char *packet, size_t size)
         }
         yk_encoder_problem_set(&probe->fault, yk_fault_parse(yk_slice_of(fault)), "%s%s%s", cause,
                                remedy[0] != '\0' ? "; " : "", remedy);
-    } else if (json_unpack(result, "{s:b, s:i, s:i, s:i}", "is_image", &is_image, "width",
+    } else if (json_unpack(result, "{s:b, s:i, s:i, s:i, s?i}", "is_image", &is_image, "width",
                            &probe->width, "height", &probe->height, "duration_ms",
-                           &probe->duration_ms) == 0 &&
+                           &probe->duration_ms, "pages", &probe->pages) == 0 &&
                probe->width > 0 && probe->height > 0 && probe->duration_ms >= 0 &&
-               size - line <= sizeof probe->jpeg) {
+               probe->pages >= 0 && size - line <= sizeof probe->jpeg) {
         probe->fault = (struct yk_encoder_problem){.code = YK_FAULT_NONE};
         probe->is_image = is_image;
         probe->jpeg_size = size - line;

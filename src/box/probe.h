@@ -15,6 +15,7 @@ struct yk_probe {
     bool is_image;     /* a file to which "seconds" applies, which may be animated */
     int width, height; /* of the content: upright, in square pixels */
     int duration_ms;   /* of a video file; 0: unknown */
+    int pages;         /* of a PDF, which is an image; otherwise 0 */
     size_t jpeg_size;
     uint8_t jpeg[YK_PROBE_JPEG_MAX]; /* the content's shape, within the pixel count of 640x360 */
 };

@@ -144,6 +144,13 @@ def drop_a_folder_and_lose_a_piece(menu: Menu, admin: Person) -> None:
     menu.wait_order(admin, MARKUP, "lunch.png", "tour.mp4")
 
 
+def replace_an_image_with_a_pdf(menu: Menu, admin: Person) -> None:
+    choose_files(admin, menu.file("lunch.png", b"%PDF-1.7 %%EOF"))
+    admin.press("Replace")
+    admin.wait_text(".file", "lunch.png PDF \u00b7 3 pages")
+    take_shot(admin, "content-pdf")
+
+
 def manage_on_a_phone(menu: Menu, chef: Person) -> None:
     def drag(name: str, to: str) -> None:
         for kind, place in (("touchStart", chef.find(f"Move {name}")), ("touchMove", chef.find(f"Move {to}"))):
@@ -167,6 +174,7 @@ def manage_on_a_phone(menu: Menu, chef: Person) -> None:
     press(chef, f"Remove {MARKUP}", "Remove")
     menu.wait_order(chef, "lunch.png", "tour.mp4")
     chef.audit("a phone")
+    take_shot(chef, "content-phone")
 
     menu.box.cut_power()
     choose_files(chef, menu.file("dinner.png", IMAGE))
@@ -193,6 +201,7 @@ def test_an_admin_uploads_files_and_lets_staff_manage_them(lab: Lab) -> None:
         person.tab(f"content/{menu.id}")
         edit_and_cancel(menu, person)
         drop_a_folder_and_lose_a_piece(menu, person)
+        replace_an_image_with_a_pdf(menu, person)
         person.hold_timers(person.run("return SOURCE_FIRST_MS"))
         person.press("Show on screens")
         person.wait_text("#sources [aria-pressed=true]", "Menu")

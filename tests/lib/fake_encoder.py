@@ -34,8 +34,8 @@ def install(programs: pathlib.Path) -> None:
     program.chmod(0o755)
 
 
-def accept(width: int, height: int, *, is_image: bool = False, duration_ms: int = 0) -> None:
-    facts = {"is_image": is_image, "width": width, "height": height, "duration_ms": duration_ms}
+def accept(width: int, height: int, *, is_image: bool = False, duration_ms: int = 0, pages: int = 0) -> None:
+    facts = {"is_image": is_image, "width": width, "height": height, "duration_ms": duration_ms, "pages": pages}
     os.write(1, json.dumps(facts).encode() + b"\n" + JPEG)
 
 
@@ -53,6 +53,8 @@ def probe_file(head: bytes) -> None:
         accept(1920, 1080, duration_ms=12000)
     elif head.startswith(b"crash"):
         signal.raise_signal(signal.SIGKILL)
+    elif head.startswith(b"%PDF-") and b"%%EOF" in head:
+        accept(595, 842, is_image=True, pages=3)
     elif head.startswith(b"%PDF-"):
         refuse("file-unreadable", "the PDF is incomplete or damaged; export or copy it again")
     else:

@@ -37,7 +37,7 @@ def jpeg(colour: str) -> bytes:
 
 
 def test_each_page_is_shown_like_an_image(lab: Lab) -> None:
-    menu = pdf(filled(RED), filled(LIME, "/MediaBox[0 0 14400 7200]/Rotate 90"), ("", documents.PAGE))
+    menu = pdf(filled(RED), filled(LIME, "/MediaBox[0 0 7200 14400]/Rotate 90"), ("", documents.PAGE))
     folder = make_folder(lab, {"1.jpg": b"Content-Type: application/pdf\r\n\r\n" * 40 + menu, "2.png": image("blue")})
     with FileSource(folder, "seconds=2") as source:
         expect_runs(source.colours(11), [(colour, 2) for colour in ("red", "lime", "white", "blue", "red")], "the folder")

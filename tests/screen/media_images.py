@@ -150,8 +150,8 @@ def test_type_on_a_transparent_page_can_be_read(lab):
 
 
 def test_a_cmyk_profile_is_applied(lab):
-    """In this profile, cyan ink looks dark grey, and the others are invisible."""
-    corners = b"".join(bytes([64 if cyan else 255, 128, 128]) for cyan, *_ in itertools.product((0, 1), repeat=4))
+    """In this profile, cyan ink looks dark grey, and magenta and yellow are invisible."""
+    corners = b"".join(bytes([0 if black else 64 if cyan else 255, 128, 128]) for cyan, _, _, black in itertools.product((0, 1), repeat=4))
     table = struct.pack(">4s4x3Bx9i", b"mft1", 4, 3, 2, *(65536, 0, 0, 0) * 2, 65536) + bytes(range(256)) * 4 + corners + bytes(range(256)) * 3
     profile = struct.pack(">I4xI12s12x4s88xI4sII", 144 + len(table), 0x02100000, b"prtrCMYKLab ", b"acsp", 1, b"A2B0", 144, len(table)) + table
     inks = pixels([[255 * (ink != quarter) for ink in range(4)] for quarter in range(4)])  # stored inverted
@@ -159,7 +159,7 @@ def test_a_cmyk_profile_is_applied(lab):
     turbo.tjInitCompress.restype, cmyk = ctypes.c_void_p, 11
     turbo.tjCompress2(ctypes.c_void_p(turbo.tjInitCompress()), inks, 96, 0, 54, cmyk, ctypes.byref(data), ctypes.byref(size), 0, 95, 0)
     jpeg = with_segment(ctypes.string_at(data, size.value), 0xe2, b"ICC_PROFILE\0\1\1" + profile)
-    expect(write(lab.dir / "cmyk.jpg", jpeg), ((60,) * 3, *[(255,) * 3] * 3))
+    expect(write(lab.dir / "cmyk.jpg", jpeg), ((60,) * 3, (255,) * 3, (255,) * 3, BLACK))
 
 
 def test_interlaced_video_is_not_combed(lab):

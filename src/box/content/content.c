@@ -33,6 +33,7 @@ static json_t *describe_file(const struct yk_content_store *store,
         file->kind, "bytes", file->bytes, "width", file->width, "height", file->height,
         "duration_ms", number_or_null(file->duration_ms), "seconds", number_or_null(file->seconds));
 
+    json_object_set_new(row, "pages", number_or_null(file->pages));
     yk_hours_write(row, &file->hours, json_null());
     yk_forecast_add_file(row, store, file);
     return row;

@@ -35,8 +35,17 @@ static const struct yk_box_member texts[] = {
 
 #define NUMBER(field) YK_BOX_MEMBER(struct yk_content_item, #field, field, NULL, 0)
 static const struct yk_box_member numbers[] = {
-    NUMBER(bytes), NUMBER(width),  NUMBER(height), NUMBER(duration_ms), NUMBER(seconds),
-    NUMBER(until), NUMBER(synced), NUMBER(writer), NUMBER(is_settled),  {0},
+    NUMBER(bytes),
+    NUMBER(width),
+    NUMBER(height),
+    NUMBER(duration_ms),
+    NUMBER(pages),
+    NUMBER(seconds),
+    NUMBER(until),
+    NUMBER(synced),
+    NUMBER(writer),
+    NUMBER(is_settled),
+    {0},
 };
 
 static json_int_t *number_of(struct yk_content_item *item, const struct yk_box_member *number)

@@ -24,7 +24,7 @@ struct yk_content_item {
     /* A file. 0 and "": not set. */
     char kind[sizeof "image"];
     struct yk_hours hours;
-    json_int_t width, height, duration_ms, seconds, until;
+    json_int_t width, height, duration_ms, pages, seconds, until;
     json_int_t is_settled; /* a lost file was uploaded again, or given up */
 
     /* An upload. */

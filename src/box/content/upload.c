@@ -195,6 +195,7 @@ static bool publish(struct yk_content_store *store, struct yk_content_item *file
     file->width = probe->width;
     file->height = probe->height;
     file->duration_ms = probe->duration_ms;
+    file->pages = probe->pages;
     file->seconds = probe->is_image ? place->seconds : 0;
     file->hours = place->hours;
     file->until = place->until;

@@ -54,7 +54,7 @@ const fileRow = (() => {
       input.dispatchEvent(new Event("change"));
     };
     input.setAttribute("aria-label", "Seconds for " + name);
-    return nest(make("div", "file-seconds file-stepper"), make("small", "", "seconds"),
+    return nest(make("div", "file-seconds file-stepper"), make("small", "", file.pages > 1 ? "seconds per page" : "seconds"),
       iconButton("minus", "Less time for " + name, () => step(-1), "icon"), input, iconButton("plus", "More time for " + name, () => step(1), "icon"));
   }
 
@@ -62,7 +62,8 @@ const fileRow = (() => {
   function create(playlist, file) {
     const row = make("li", "file");
     const isVideo = file.kind === "video";
-    const facts = [capitalised(file.kind), `${file.width} \u00d7 ${file.height}`, bytesText(file.bytes)].join(" \u00b7 ");
+    const content = file.pages ? ["PDF", count(file.pages, "page")] : [capitalised(file.kind), `${file.width} \u00d7 ${file.height}`];
+    const facts = [...content, bytesText(file.bytes)].join(" \u00b7 ");
     const [picture, name, place] = [nest(make("span", "file-picture"), glyph(file.kind)), make("b", "", nameText(file.name)), make("span", "file-place")];
     const day = button("", () => fileTimes.ask(playlist, row.file), "plain file-day");
     const seconds = !isVideo ? secondsStepper(playlist, file)

@@ -24,7 +24,7 @@ const contentPanel = (() => {
 
   /** @param {Playlist} playlist */
   function loopText(playlist) {
-    const times = playlist.files.filter(playsNow).map((file) => playlist.secondsOf(file));
+    const times = playlist.files.filter(playsNow).map((file) => playlist.secondsOf(file) * (file.pages ?? 1));
     const length = times.every(Boolean) ? " in a loop of " + runningTimeText(times.reduce((sum, time) => sum + time, 0)) : "";
     return times.length === 0 ? "No file to play" : count(times.length, "file") + length;
   }

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{id: string, name: string, kind: "image" | "video", bytes: number, width: number, height: number,
- *   duration_ms: number | null, seconds: number | null, last_day: string | null, expired: boolean,
+ *   duration_ms: number | null, pages?: number | null, seconds: number | null, last_day: string | null, expired: boolean,
  *   first_day?: string | null, days?: string[] | null, hours?: string | null, plays_now?: boolean, next_local?: string | null}} ContentFile
  * @typedef {{from_local: string | null, until_local: string | null}} Gap
  * @typedef {{id: string, name: string, bytes: number, offset: number}} PartialFile

@@ -29,7 +29,7 @@ const contentTab = (() => {
 
   /** @type {(root: HTMLElement, head: {tools: HTMLElement}) => void} */
   function build(root, { tools }) {
-    const chooser = inputOf({ type: "file", id: "content-chooser", multiple: true, accept: "image/*,video/*,.mkv,.ts", hidden: true });
+    const chooser = inputOf({ type: "file", id: "content-chooser", multiple: true, accept: "image/*,video/*,.pdf,.heic,.heif,.avif,.mkv,.ts", hidden: true });
     chooser.addEventListener("change", () => {
       upload(chooser.files);
       chooser.value = "";
@@ -38,7 +38,7 @@ const contentTab = (() => {
       list: make("ol", "file-list"), empty: make("p", "device-none quiet") });
     view.head = nest(make("div", "file-head"), ...["Order", "File", "Seconds", "Times"].map((title) => make("span", "", title)));
     view.drop = nest(button("", () => chooser.click(), "plain file-drop"), glyph("upload"),
-      nest(make("span"), make("b", "", "Drop images and videos here"), make("small", "", "Each file joins the loop when its upload is complete.")));
+      nest(make("span"), make("b", "", "Drop images, PDFs and videos here"), make("small", "", "Each file joins the loop when its upload is complete.")));
     view.notice.setAttribute("role", "status");
     view.list.setAttribute("aria-label", "Files");
     view.list.tabIndex = 0; // it scrolls
@@ -77,7 +77,7 @@ const contentTab = (() => {
     }
     [view.head, view.list].forEach((part) => setHidden(part, rows.length === 0));
     setHidden(view.empty, rows.length > 0);
-    setText(view.empty, playlist.listing ? "No files yet. Select Upload to add images and videos." : playlist.problem ? "" : "Loading the files.");
+    setText(view.empty, playlist.listing ? "No files yet. Select Upload to add images, PDFs and videos." : playlist.problem ? "" : "Loading the files.");
   }
 
   function askToForgetLost() {
