@@ -62,6 +62,7 @@ def test_every_library_that_is_linked_is_in_the_list_of_third_parties(lab):
              "ld-linux-x86-64": "GNU C library", "libdl": "GNU C library", "libxcb": "XCB", "libxcb-dpms": "XCB",
              "libxcb-damage": "XCB", "libxcb-xfixes": "XCB", "libxcb-shm": "XCB", "libz": "zlib", "libturbojpeg": "libjpeg-turbo", "libasound": "ALSA", "liblcms2": "Little CMS", "libsrt-gnutls": "libsrt",
              "libgnutls": "GnuTLS", "libxcb-randr": "XCB",
+             **dict.fromkeys(("librsvg-2", "libcairo", "libgio-2.0", "libglib-2.0"), "librsvg, Cairo, GLib"),
              **dict.fromkeys(("libavcodec", "libavdevice", "libavfilter", "libavformat", "libavutil", "libswresample"), "FFmpeg")}
     for name in built():
         for needed in re.findall(r"NEEDED.*\[([^]]+)\]", command(["readelf", "-d", str(BUILD / name)])):

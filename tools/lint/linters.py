@@ -19,7 +19,8 @@ from toolchain import BUILD, HERE, NODE_MODULES
 
 # The Makefile's include paths, and placeholders for the macros that it defines.
 C_FLAGS = ["-xc", "-std=c17", *(f"-I{folder}" for folder in inputs.INCLUDE_PATH), "-D_GNU_SOURCE=", "-DYK_BUILD_TIME=1",
-           "-isystem/usr/include/libdrm",
+           *(f"-isystem/usr/include/{name}" for name in ("cairo", "gdk-pixbuf-2.0", "glib-2.0", "libdrm", "librsvg-2.0", "poppler/glib")),
+           *(f"-isystem{folder}" for folder in pathlib.Path("/usr/lib").glob("*/glib-2.0/include")),
            *(f'-DYK_{name}="lint"' for name in ("VERSION", "COMMIT", "LIBEXECDIR", "SHAREDIR", "PAGE_FOLDER"))]
 # The static analyzer follows 225,000 steps per function by default, which takes three quarters of the time of a run.
 QUICK_ANALYSIS = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=10000"] if os.environ.get("LINT_QUICK") else []
