@@ -55,15 +55,16 @@ const fileTimes = (() => {
     const more = playlist.listing.gaps && hoursFields(file);
     const read = () => ({ last_day: last.value || null, ...more && { first_day: more.first.value || null, ...more.value() } });
     const editsOf = trackEdits(read, file);
-    const clear = button("Clear all", () => dialog.querySelectorAll("input").forEach((input) => {
-      Object.assign(input, input.type === "checkbox" ? { checked: true } : { value: "" }).dispatchEvent(new Event("input"));
+    const clear = button("Clear all", () => dialog.querySelectorAll("input").forEach((/** @type {HTMLInputElement} */ input) => {
+      Object.assign(input, { checked: true, value: "" });
+      input.dispatchEvent(new Event("input"));
     }));
     const hint = more ? "Empty fields set no limit. Hours that pass midnight belong to the day on which they begin." : "For a first day, days and hours, an admin must update the box.";
     const dialog = openDialog("Times of " + nameText(file.name), [nest(make("div", "field-row"), more ? labelled("First day", more.first) : "", labelled("Last day", last)),
       ...more?.parts ?? [], buttonRow(clear), make("p", "quiet", `${hint} ${timeZoneText()}`)], "Save", async () => {
       await playlist.load();
-      const edits = read().days?.length === 0 ? pageError("select at least one day") : editsOf(playlist.files.find(({ id }) => id === file.id) ?? null);
-      return edits.error ? edits : playlist.edit(file, edits);
+      const edits = editsOf(playlist.files.find(({ id }) => id === file.id) ?? null);
+      return edits.error ? edits : edits.days?.length === 0 ? pageError("select at least one day") : playlist.edit(file, edits);
     });
   }
 
