@@ -91,8 +91,11 @@ static unsigned width_of(const struct page *page, uint32_t point)
     if (utf8proc_category((int32_t)point) == UTF8PROC_CATEGORY_MN) {
         return 0; /* an accent or vowel sign on the letter before it */
     }
+    if ((point >= 0x590 && point < 0x900) || (point >= 0xe00 && point < 0xf00)) {
+        return 60; /* Hebrew, Arabic, Thai and Lao */
+    }
     if (point >= 0x80) {
-        return point >= 0x1100 ? 100 : point >= 0x590 && point < 0x900 ? 60 : 85; /* Arabic: 60 */
+        return point >= 0x1100 ? 100 : 85;
     }
     if (strchr(" iljIft.,:;'|!()[]", (int)point) != NULL) {
         return 36;

@@ -54,7 +54,7 @@ const fileRow = (() => {
       input.dispatchEvent(new Event("change"));
     };
     input.setAttribute("aria-label", "Seconds for " + name);
-    return nest(make("div", "file-seconds file-stepper"), make("small", "", file.pages > 1 ? "seconds per page" : "seconds"),
+    return nest(make("div", "file-seconds file-stepper"), make("small", "", file.pages > 1 ? "s per page" : "seconds"),
       iconButton("minus", "Less time for " + name, () => step(-1), "icon"), input, iconButton("plus", "More time for " + name, () => step(1), "icon"));
   }
 
