@@ -9,7 +9,7 @@
 #define PACKET_OVERHEAD 2048 /* bytes; also limits the number of tiny packets */
 #define AUDIO_SLACK_US 50000 /* audio may wait this long for a frame, which saves wake-ups */
 #define STILL_DELAY_US 600000
-#define STILL_PERIOD_US 100000
+#define STILL_PERIOD_US 40000 /* at a lower rate, players add delay */
 
 struct yk_queue {
     pthread_mutex_t lock;
@@ -18,7 +18,8 @@ struct yk_queue {
     size_t bytes;
     struct yk_failure failure;
     int64_t failure_due; /* INT64_MAX: none is pending */
-    bool is_holding;     /* the still picture is due then instead */
+    int64_t still_due;   /* likewise for the still picture */
+    bool has_still;      /* it has begun, and so lasts until the next packet is due */
 };
 
 struct yk_queue *yk_queue_new(void)
@@ -42,7 +43,7 @@ struct yk_queue *yk_queue_new(void)
     pthread_mutex_init(&queue->lock, NULL);
     pthread_cond_init(&queue->has_work, &monotonic);
     pthread_cond_init(&queue->has_room, NULL);
-    queue->failure_due = INT64_MAX;
+    queue->failure_due = queue->still_due = INT64_MAX;
     return queue;
 }
 
@@ -73,6 +74,7 @@ int yk_queue_push(struct yk_queue *queue, struct yk_queued item)
     } else {
         queue->bytes += size_of(packet);
         queue->failure_due = INT64_MAX;
+        queue->still_due = queue->has_still ? queue->still_due : INT64_MAX;
     }
     pthread_mutex_unlock(&queue->lock);
     if (is_first) {
@@ -96,7 +98,6 @@ void yk_queue_fail(struct yk_queue *queue, const struct yk_failure *failure, int
     pthread_mutex_lock(&queue->lock);
     queue->failure = *failure;
     queue->failure_due = due;
-    queue->is_holding = false;
     pthread_mutex_unlock(&queue->lock);
     pthread_cond_signal(&queue->has_work);
 }
@@ -112,10 +113,8 @@ void yk_queue_hold(struct yk_queue *queue)
         }
     }
     queue->bytes = 0;
-    if (!queue->is_holding || queue->failure_due == INT64_MAX) {
-        queue->failure_due = av_gettime_relative() + STILL_DELAY_US;
-    }
-    queue->is_holding = true;
+    queue->failure_due = INT64_MAX;
+    queue->still_due = FFMIN(queue->still_due, av_gettime_relative() + STILL_DELAY_US);
     pthread_mutex_unlock(&queue->lock);
     pthread_cond_signal(&queue->has_work);
 }
@@ -127,13 +126,15 @@ static int64_t peek(struct yk_queue *queue, struct yk_queued *item)
 
     (void)av_fifo_peek(queue->tracks[YK_TRACK_VIDEO], &video, 1, 0);
     (void)av_fifo_peek(queue->tracks[YK_TRACK_AUDIO], &audio, 1, 0);
+    if (queue->still_due < FFMIN3(audio.due, video.due, queue->failure_due)) {
+        *item = (struct yk_queued){.due = queue->still_due, .is_still = true};
+        return item->due;
+    }
     if (audio.due < video.due) {
         *item = audio;
         return FFMIN(video.due, audio.due + AUDIO_SLACK_US);
     }
-    *item = video.packet != NULL
-                ? video
-                : (struct yk_queued){.due = queue->failure_due, .is_still = queue->is_holding};
+    *item = video.packet != NULL ? video : (struct yk_queued){.due = queue->failure_due};
     return item->due;
 }
 
@@ -156,14 +157,14 @@ bool yk_queue_pop(struct yk_queue *queue, struct yk_queued *item, struct yk_fail
          at = peek(queue, item)) {
         wait_for_work(queue, at);
     }
-    if (item->is_still) {
-        queue->failure_due = av_gettime_relative() + STILL_PERIOD_US;
-    } else if (item->packet == NULL) {
-        *failure = queue->failure;
-        queue->failure_due = INT64_MAX;
-    } else {
+    queue->has_still = item->is_still;
+    queue->still_due = item->is_still ? av_gettime_relative() + STILL_PERIOD_US : INT64_MAX;
+    if (item->packet != NULL) {
         av_fifo_drain2(queue->tracks[item->track], 1);
         queue->bytes -= size_of(item->packet);
+    } else if (!item->is_still) {
+        *failure = queue->failure;
+        queue->failure_due = INT64_MAX;
     }
     pthread_mutex_unlock(&queue->lock);
     pthread_cond_signal(&queue->has_room);
