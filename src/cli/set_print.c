@@ -99,6 +99,9 @@ void yk_set_print_settings(const struct yk_peers *peers, const struct yk_peer *p
     if (!is_live) { /* a live screen removes a message itself, whatever our clock says */
         yk_settings_expire(&announced, yk_wall_now() / (int64_t)YK_MS);
     }
+    /* The saved channel is only the last request. */
+    (void)!yk_setting_parse(&announced, YK_SETTING_TV_CHANNEL,
+                            yk_slice_of(peer->traits.tuned.channel.text));
     keys = announced.has_value & YK_SETTINGS_TYPED;
     if (is_json) {
         open_line(&line, bytes, "settings", &peer->entry.id, peer);

@@ -431,7 +431,9 @@ bool yk_source_warning(char out[YK_TROUBLE_MAX], const struct yk_peer *peer)
     if (fault == YK_FAULT_NONE || info->impact != YK_IMPACT_NONE) {
         return false;
     }
-    if (yk_plain(out, YK_TROUBLE_MAX, yk_peer_text(peer).evidence)[0] == '\0') {
+    /* The evidence is the driver's, which knows nothing of a set-top box. */
+    if (fault == YK_FAULT_TUNER_UNREACHABLE || fault == YK_FAULT_TUNER_FAILED ||
+        yk_plain(out, YK_TROUBLE_MAX, yk_peer_text(peer).evidence)[0] == '\0') {
         snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, yk_peer_remedy(peer, fault).text);
     }
     yk_append(out, YK_TROUBLE_MAX, " ", "[%s]", info->code);

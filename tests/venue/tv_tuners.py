@@ -72,6 +72,7 @@ def test_boxes_are_tuned_once_and_say_why_not(lab: Lab) -> None:
     espn = {"channel": "206", "name": "ESPN", "title": "SportsCenter"}
     equal((tune(folder, "sat", "206"), box.keys), (espn, ["poweron"]), "from standby")
     equal(tune(folder, "sat", "999", "unknown-channel"), espn, "after an unknown channel")
+    equal(folder.yoke("set", "sat", "--json").json()[0]["settings"], {"tv_channel": "206"}, "what yoke set shows")
     box.allows_access = False
     tune(folder, "sat", "209", "refused")
     box.allows_access, box.receiver_id, own = True, "1", box.receiver_id
@@ -81,6 +82,8 @@ def test_boxes_are_tuned_once_and_say_why_not(lab: Lab) -> None:
     equal(tune(folder, "sat", "5-1"), {"channel": "5.1", "name": "KTLA", "title": "<b>Caf?" + "x" * 57}, "a bad title")
     tune(folder, "gone", "206", "unreachable")
     folder.wait("only a warning", lambda nodes: (nodes["gone"]["state"], nodes["gone"]["faults"]) == ("active", ["tuner-unreachable"]))
+    listed = folder.yoke("list").out
+    true("TV channel 5.1 KTLA: <b>Caf?" in listed and "the TV tuner does not respond" in listed, listed)
     process.wait_log("raw answer to tv/tune?clientAddr=0, for channel 999: 403 {")  # yoke report has these
     true("0021-1495" not in process.log(), "the access card stays secret")
 
