@@ -18,13 +18,14 @@ static void sleep_until(yk_time until)
     }
 }
 
-/* Ends at the first fault. A projector that is still warming up at `until` has reacted. */
+/* Outlasts a silence, because a display may wake up without an answer. A projector that is still
+ * warming up at `until` has reacted. */
 static bool switch_to(struct yk_power_machine *machine, const struct yk_display_settings *settings,
                       enum yk_power power, yk_time until)
 {
     yk_power_set(machine, &(struct yk_power_order){.power = power}, yk_now());
-    while (machine->attempt.phase != YK_POWER_WATCHING &&
-           yk_power_fault(machine) == YK_FAULT_NONE && yk_now() < until) {
+    while (machine->attempt.phase != YK_POWER_WATCHING && !machine->attempt.is_overdue &&
+           yk_now() < until) {
         struct yk_display_result result;
         enum yk_display_request request;
 

@@ -60,6 +60,7 @@ static void print_fact(const char *line)
 
     yk_escape(escaped, sizeof escaped, line, strlen(line));
     printf("%s%s\n", subject, escaped);
+    fflush(stdout); /* yoke report may not wait for the next device */
 }
 
 static bool check_tuner(const struct yk_config *config, struct yk_refusal *why)
