@@ -84,6 +84,8 @@ struct yk_driver_env {
     /* For a driver with `probe`: checks the appliance that has answered at the node's address. Not
      * to be called from `open`. */
     struct yk_identity_result (*check_device)(void *host, struct yk_identity seen);
+    /* Likewise: stores what later checks return as `refuses_audio`. */
+    void (*note_audio)(void *host, bool is_refused);
     /* A desk's hotkey has selected a computer: its position in `computers`, from 1, or
      * YK_HOTKEY_NEXT. The shell calls `gate_input` before it returns, unless the input is to stay
      * where it is. */

@@ -7,6 +7,7 @@ static void set_record(struct yk_identity_checker *checker, struct yk_mac mac,
 {
     checker->record.device = (struct yk_identity){checker->role, mac};
     checker->record.replaced = replaced;
+    checker->record.refuses_audio = false;
     checker->is_unsaved = true;
 }
 
@@ -84,6 +85,7 @@ struct yk_identity_result yk_identity_check(struct yk_identity_checker *checker,
 
     assert(checker->role != YK_ROLE_NONE && now != 0);
     result.verdict = find_verdict(checker, seen, &result.owner, now);
+    result.refuses_audio = checker->record.refuses_audio;
     checker->found = yk_identity_allows_commands(result.verdict) ? (struct yk_mac){0} : seen.mac;
     if (result.verdict != YK_IDENTITY_UNDECIDED) {
         checker->unclaimed_since = 0;

@@ -23,6 +23,8 @@ struct yk_identity_record {
     struct yk_mac replaced;
     /* A setup command has followed its device to another address, so old spreadsheets are wrong. */
     bool has_moved;
+    /* In Flexible mode it has refused its audio channel, which no reading shows. */
+    bool refuses_audio;
 };
 
 enum yk_identity_verdict {
@@ -40,6 +42,7 @@ struct yk_identity_result {
     enum yk_identity_verdict verdict;
     struct yk_id owner;
     struct yk_mac expected; /* the node's device before this check */
+    bool refuses_audio;     /* as in the record */
 };
 
 enum yk_owner_scope { YK_OWNERS_RUNNING = 1, YK_OWNERS_ALL };

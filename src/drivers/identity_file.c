@@ -23,9 +23,10 @@ const char *yk_identity_encode(char out[YK_IDENTITY_TEXT_MAX], const char *node_
                                const struct yk_identity_record *record)
 {
     snprintf(out, YK_IDENTITY_TEXT_MAX,
-             "{\"mac\":\"%s\",%s\"node\":\"%.*s\",\"replaced\":\"%s\",\"role\":\"%s\",\"v\":1}\n",
+             "{\"mac\":\"%s\",%s\"node\":\"%.*s\",%s\"replaced\":\"%s\",\"role\":\"%s\",\"v\":1}\n",
              YK_MAC_TEXT(record->device.mac), record->has_moved ? "\"moved\":true," : "", YK_ID_MAX,
-             node_id, YK_MAC_TEXT(record->replaced), yk_role_name(record->device.role));
+             node_id, record->refuses_audio ? "\"refuses_audio\":true," : "",
+             YK_MAC_TEXT(record->replaced), yk_role_name(record->device.role));
     return out;
 }
 
@@ -44,6 +45,7 @@ static bool decode(const json_t *root, struct yk_identity_record *record, struct
     record->device.mac = yk_mac_parse(mac);
     record->replaced = yk_mac_parse(member_text(root, "replaced"));
     record->has_moved = json_is_true(json_object_get(root, "moved"));
+    record->refuses_audio = json_is_true(json_object_get(root, "refuses_audio"));
     return json_integer_value(json_object_get(root, "v")) == 1 &&
            record->device.role != YK_ROLE_NONE &&
            (mac.size == 0 || yk_mac_is_set(record->device.mac)) &&

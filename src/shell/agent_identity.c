@@ -80,6 +80,15 @@ static struct yk_identity_result check_device(void *owner, struct yk_identity se
     return result;
 }
 
+/* The next check saves it. */
+static void note_audio(void *owner, bool is_refused)
+{
+    struct yk_identity_checker *checker = &((struct yk_agent_node *)owner)->identity.checker;
+
+    checker->is_unsaved |= checker->record.refuses_audio != is_refused;
+    checker->record.refuses_audio = is_refused;
+}
+
 void yk_agent_identity_open(struct yk_agent_node *node)
 {
     struct yk_agent_identity *identity = &node->identity;
@@ -104,4 +113,5 @@ void yk_agent_identity_open(struct yk_agent_node *node)
     }
     yk_agent_remote_devices_open(node->agent, config->state_file);
     node->host.check_device = check_device;
+    node->host.note_audio = note_audio;
 }

@@ -102,6 +102,13 @@ static struct yk_identity_result check_device(void *host_, struct yk_identity se
     return host->check_device(host->owner, seen);
 }
 
+static void note_audio(void *host_, bool is_refused)
+{
+    struct yk_driver_host *host = host_;
+
+    host->note_audio(host->owner, is_refused);
+}
+
 __attribute__((format(printf, 3, 4))) static void log_line(void *host_, enum yk_log_level level,
                                                            const char *format, ...)
 {
@@ -142,6 +149,7 @@ bool yk_driver_host_open(struct yk_driver_host *host, const struct yk_driver_ops
                                 .each_port = each_port,
                                 .credentials = credentials,
                                 .check_device = check_device,
+                                .note_audio = note_audio,
                                 .hotkey = on_hotkey,
                                 .log = log_line};
     int error;

@@ -54,6 +54,7 @@ struct yk_driver_host {
     void (*each_port)(void *owner, yk_driver_port_found *found, void *context);
     struct yk_driver_credentials (*credentials)(void *owner);                        /* likewise */
     struct yk_identity_result (*check_device)(void *owner, struct yk_identity seen); /* likewise */
+    void (*note_audio)(void *owner, bool is_refused);                                /* likewise */
     void (*hotkey)(void *owner, unsigned number);                                    /* likewise */
     void (*will_attach)(void *owner); /* likewise; called directly before the driver's attach */
     void (*power_done)(void *owner);  /* likewise; must not call the driver */

@@ -231,6 +231,9 @@ static void device_answered(struct jap *self, const struct yk_jap_answer *answer
     char reason[YK_REPORT_DETAIL_MAX];
 
     if (yk_identity_allows_commands(result.verdict)) {
+        if (result.refuses_audio && self->described.uptime_at == 0) { /* its first answer */
+            yk_jap_method_recall_refusal(&self->tuner.method);
+        }
         self->described.uptime_s = answer->device.uptime_s;
         self->described.uptime_at = uv_hrtime();
         yk_jap_tuner_answer(&self->tuner, answer, uv_hrtime());
@@ -285,6 +288,9 @@ static void tuner_answered(struct jap *self, const struct yk_jap_answer *answer)
         device_answered(self, answer);
     } else {
         yk_jap_tuner_answer(&self->tuner, answer, uv_hrtime());
+    }
+    if (self->described.uptime_at != 0) {
+        self->env.note_audio(self->env.host, self->tuner.method.refuses_audio);
     }
     if (health != YK_FAULT_NONE && self->tuner.health == YK_FAULT_NONE) {
         yk_jap_controls_check_wall(&self->controls); /* it may have been reset or replaced */

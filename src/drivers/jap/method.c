@@ -64,6 +64,15 @@ static void try_flexible(struct yk_jap_method *method)
     method->pending = YK_JAP_ASK_VIDEO;
 }
 
+void yk_jap_method_recall_refusal(struct yk_jap_method *method)
+{
+    if (method->setting != YK_JAP_UNIFIED) {
+        try_flexible(method);
+        method->first = YK_JAP_ASK_VIDEO;
+        method->refuses_audio = true;
+    }
+}
+
 /* A device that has been switched in Unified mode has to fail once before it gets shell text. */
 static void on_set(struct yk_jap_method *method, const struct yk_jap_answer *answer)
 {
@@ -84,6 +93,7 @@ void yk_jap_method_commanded(struct yk_jap_method *method, const struct yk_jap_a
         /* Selecting the video again may interrupt the picture. */
         method->pending = method->lost != 0 ? method->lost : answer->ask;
         method->lost = 0;
+        method->refuses_audio |= answer->ask == YK_JAP_ASK_AUDIO;
     } else {
         if (answer->fate == YK_JAP_INVALID && (method->lost == 0 || method->has_repeated)) {
             method->lost = answer->ask;
@@ -171,6 +181,7 @@ enum yk_jap_sequel yk_jap_method_conclude(struct yk_jap_method *method, int want
 
 void yk_jap_method_succeeded(struct yk_jap_method *method)
 {
+    method->refuses_audio = false;
     if (is_flexible(method) && (method->is_certain || yk_jap_method_has_reading(method))) {
         method->first = YK_JAP_ASK_VIDEO;
     }

@@ -25,11 +25,14 @@ struct yk_jap_method {
     enum yk_jap_ask lost;    /* the first that got no answer, or of a repeat the last; 0: none */
     bool has_repeated;       /* they were sent again because of that */
     bool is_certain;         /* it declines ASK_SET, or is set to FLEXIBLE */
+    bool refuses_audio;      /* it has refused ASK_AUDIO, and no switch has succeeded since */
     bool lacks_parameter;
     bool tries_parameter; /* the next read tests ASK_PARAMETER */
 };
 
 void yk_jap_method_init(struct yk_jap_method *method, enum yk_jap_mode setting);
+/* An earlier run of the agent has ended with `refuses_audio`, so the commands are sent again. */
+void yk_jap_method_recall_refusal(struct yk_jap_method *method);
 /* All commands have to be sent, because other channels are wanted. */
 void yk_jap_method_begin(struct yk_jap_method *method);
 /* The device may have restarted, with other channels or in the other mode. */

@@ -130,7 +130,7 @@ static void write_file(const char *path, const char *text)
 
 START_TEST(records_are_read_back_and_name_their_node)
 {
-    const struct yk_identity_record written = {{SOURCE, mac_of(OWN)}, mac_of(SPARE), true};
+    const struct yk_identity_record written = {{SOURCE, mac_of(OWN)}, mac_of(SPARE), true, true};
     char directory[] = "/tmp/yoke-identity-XXXXXX", text[YK_IDENTITY_TEXT_MAX], cause[YK_CAUSE_MAX];
     struct yk_identity_record record;
     struct yk_id owner;
@@ -141,6 +141,7 @@ START_TEST(records_are_read_back_and_name_their_node)
     ck_assert(yk_identity_load("sky.json", &record, cause) && record.device.role == SOURCE);
     ck_assert(yk_mac_equal(record.device.mac, mac_of(OWN)));
     ck_assert(yk_mac_equal(record.replaced, mac_of(SPARE)) && record.has_moved);
+    ck_assert(record.refuses_audio);
     ck_assert(!yk_identity_find_owner("tv.json", mac_of(OWN), &owner)); /* it has no state */
     write_file("sky.json", "");
     ck_assert(yk_identity_find_owner("./tv.json", mac_of(OWN), &owner));
