@@ -8,6 +8,7 @@
 #include "display/cycle.h"
 #include "display/display.h"
 #include "setup/address.h"
+#include "setup/appliance.h"
 #include "setup/ask.h"
 #include "setup/inventory.h"
 #include "setup/option_list.h"
@@ -203,6 +204,15 @@ static bool check_pjlink(struct yk_draft *draft, struct yk_display_settings *set
     return true;
 }
 
+/* A spare may take over the display of a receiver that has failed. */
+static bool is_dead_receiver(const struct yk_known_node *node)
+{
+    struct yk_probe probe = {.address = node->address};
+
+    return node->address.port != 0 && yk_appliance_probe_all(&probe, 1, &(struct yk_refusal){0}) &&
+           probe.outcome == YK_PROBE_UNREACHABLE;
+}
+
 /* Two screens would switch the display against each other. Those of other hosts are not known. */
 static bool check_unused(const struct yk_draft *draft, const struct yk_signage_settings *display,
                          struct yk_refusal *why)
@@ -214,7 +224,7 @@ static bool check_unused(const struct yk_draft *draft, const struct yk_signage_s
         const struct yk_known_node *node = &inventory.nodes[i];
 
         good = strcmp(node->file, draft->file) == 0 || node->display.id != display->id ||
-               !yk_address_equal(&node->display.at, &display->at) ||
+               !yk_address_equal(&node->display.at, &display->at) || is_dead_receiver(node) ||
                yk_refuse(why, YK_EXIT_CONFIG,
                          "--power: %s already controls this display; check the address, or turn "
                          "off that screen's display control",

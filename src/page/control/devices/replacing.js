@@ -73,7 +73,15 @@ const deviceDialogs = (() => {
     usage.setAttribute("role", "status");
     select.required = true;
     select.addEventListener("change", () => setText(usage, model[table].has(select.value) ? usageText(model[table].get(select.value)) : ""));
-    const send = () => checkedPut(pathOf(table, select.value), { replaces: gone.id, ...(!isUnnamed(gone) && { name: gone.name }) });
+    async function send() {
+      const spare = model[table].get(select.value);
+      const isOnBoxes = gone.device && boxOf(gone) && boxOf(spare);
+      const answer = await checkedPut(pathOf(table, select.value), { replaces: gone.id, ...(!isUnnamed(gone) && { name: gone.name }) });
+      if (!answer.error && isOnBoxes) {
+        boxNodes.copySettings(gone, spare);
+      }
+      return answer;
+    }
     openDialog("Replace " + name, [hint, labelled("Replacement", select), usage, ...newBoxOffer(gone)], "Replace",
       () => thenShow(saveEdit(`Replaced ${name} with ${select.value}.${leftToDo(gone)}`, send), select.value), "danger");
   }
