@@ -15,10 +15,10 @@ static const uint8_t *bytes_of(const struct sockaddr *address, sa_family_t famil
                                            : offsetof(struct sockaddr_in6, sin6_addr));
 }
 
-/* On a loopback interface, the kernel treats the whole subnet of an address as local. */
-static bool is_at(const struct ifaddrs *interface, sa_family_t family, const uint8_t *ip)
+static bool is_at(const struct ifaddrs *interface, sa_family_t family, const uint8_t *ip,
+                  bool with_subnet)
 {
-    bool has_subnet = (interface->ifa_flags & IFF_LOOPBACK) != 0 && interface->ifa_netmask != NULL;
+    bool has_subnet = with_subnet && interface->ifa_netmask != NULL;
     bool is_equal = interface->ifa_addr != NULL && interface->ifa_addr->sa_family == family;
 
     for (size_t i = 0; is_equal && i < (family == AF_INET ? IPV4_SIZE : IPV6_SIZE); i++) {
@@ -29,9 +29,10 @@ static bool is_at(const struct ifaddrs *interface, sa_family_t family, const uin
     return is_equal;
 }
 
+/* On a loopback interface, the kernel treats the whole subnet of an address as local. */
 static bool is_own(const struct ifaddrs *own, sa_family_t family, const uint8_t *ip)
 {
-    while (own != NULL && !is_at(own, family, ip)) {
+    while (own != NULL && !is_at(own, family, ip, (own->ifa_flags & IFF_LOOPBACK) != 0)) {
         own = own->ifa_next;
     }
     return own != NULL;
@@ -114,4 +115,43 @@ enum yk_address_class yk_address_classify(const struct sockaddr *address, const 
     default:
         return YK_ADDRESS_NOT_UNICAST;
     }
+}
+
+static bool is_private(sa_family_t family, const uint8_t *ip, const struct ifaddrs *own)
+{
+    static const struct {
+        sa_family_t family;
+        uint16_t first, last; /* the first two bytes */
+    } ranges[] = {
+        {AF_INET, 0x0a00, 0x0aff},  /* 10.0.0.0/8 */
+        {AF_INET, 0x6440, 0x647f},  /* 100.64.0.0/10, of carriers and VPNs */
+        {AF_INET, 0xac10, 0xac1f},  /* 172.16.0.0/12 */
+        {AF_INET, 0xc0a8, 0xc0a8},  /* 192.168.0.0/16 */
+        {AF_INET, 0xc612, 0xc613},  /* 198.18.0.0/15, for tests */
+        {AF_INET6, 0xfc00, 0xfeff}, /* unique local and site-local */
+    };
+    int start = ip[0] << 8 | ip[1];
+
+    for (size_t i = 0; i < sizeof ranges / sizeof *ranges; i++) {
+        if (ranges[i].family == family && start >= ranges[i].first && start <= ranges[i].last) {
+            return true;
+        }
+    }
+    while (own != NULL && !is_at(own, family, ip, true)) {
+        own = own->ifa_next;
+    }
+    return own != NULL;
+}
+
+bool yk_address_is_public(const struct sockaddr *address, const struct ifaddrs *own)
+{
+    if (yk_address_classify(address, own, (struct yk_appliances){0}) != YK_ADDRESS_ORDINARY) {
+        return false;
+    }
+
+    const uint8_t *ip = bytes_of(address, address->sa_family);
+    const uint8_t *ipv4 = address->sa_family == AF_INET6 ? embedded_ipv4(ip) : NULL;
+
+    return !is_private(address->sa_family, ip, own) &&
+           (ipv4 == NULL || !is_private(AF_INET, ipv4, own));
 }

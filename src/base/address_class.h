@@ -4,6 +4,7 @@
 
 #include <ifaddrs.h>
 #include <netinet/in.h>
+#include <stdbool.h>
 #include <stddef.h>
 
 enum yk_address_class {
@@ -24,3 +25,5 @@ struct yk_appliances {
  * compatible, translated, NAT64 or 6to4) also has the class of that one. */
 enum yk_address_class yk_address_classify(const struct sockaddr *address, const struct ifaddrs *own,
                                           struct yk_appliances appliances);
+/* True for an ordinary address that is neither in a private range nor in a subnet of this host. */
+bool yk_address_is_public(const struct sockaddr *address, const struct ifaddrs *own);
