@@ -90,6 +90,7 @@ BOX_REQUEST_OBJECTS = $(filter-out %/link.o,$(call objects,box/link))
 
 include src/page/page.mk
 include src/preview/preview.mk
+include src/web/web.mk
 include tests/fuzz/fuzz.mk
 include tests/sim/sim.mk
 include tests/scale/scale.mk
@@ -123,7 +124,7 @@ TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vec
 .SECONDARY:
 
 # Each of these starts a make that builds the programs, so they run in turn. That make is parallel.
-ifneq ($(filter all agent screen encoder screen-test devices-test bench-scenarios,$(MAKECMDGOALS)),)
+ifneq ($(filter all agent screen encoder web screen-test devices-test bench-scenarios,$(MAKECMDGOALS)),)
 .NOTPARALLEL:
 endif
 
@@ -147,7 +148,7 @@ encoder: ## build: build the encoder (installs FFmpeg's libraries first)
 	$(Q)tools/deps encoder
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-encoder
 
-screen-test: screen encoder preview deb ## test: test playback with real video on an X server
+screen-test: screen encoder preview web deb ## test: test playback with real video on an X server
 	$(Q)tools/deps screen-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(TEST_PRELOADS) $(BUILD)/tests/probe_input
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run $(TESTS)
@@ -415,7 +416,7 @@ $(BUILD)/tests/probe_input: private LIBS := $(BUILD)/libbox.a $(LIBS)
 
 COMPILE_COMMANDS ?= compile_commands.json
 compile_commands.json: force ## maintenance: write the compilation database for clangd and other tools
-	$(Q)tools/compile-commands $(COMPILE_COMMANDS) programs tests $(addprefix $(BUILD)/,yoke-player.so yoke-encoder yoke-preview)
+	$(Q)tools/compile-commands $(COMPILE_COMMANDS) programs tests $(addprefix $(BUILD)/,yoke-player.so yoke-encoder yoke-preview yoke-web)
 
 clean: ## maintenance: remove everything that was built
 	rm -rf build

@@ -13,6 +13,7 @@
 #include "box/content/store.h"
 #include "box/state.h"
 #include "config/site_file.h"
+#include "media/web.h"
 #include "service/log.h"
 
 #define COMMAND_LIMIT_S 180 /* systemd ends a request after this time */
@@ -66,12 +67,35 @@ void yk_box_sync(void)
 
 /* ---- nodes */
 
-bool yk_box_can_encode(void)
+static bool has_program(const char *name)
 {
     char path[YK_PATH_MAX];
 
-    return yk_module_path(path, sizeof path, "yoke-encoder", &(struct yk_refusal){0}) &&
+    return yk_module_path(path, sizeof path, name, &(struct yk_refusal){0}) &&
            yk_file_is_there(path);
+}
+
+bool yk_box_can_encode(void)
+{
+    return has_program("yoke-encoder");
+}
+
+bool yk_box_has_browser(void)
+{
+    return has_program("yoke-web");
+}
+
+/* Debian gives each file of a package the date of its release. */
+json_t *yk_box_browser_date(void)
+{
+    char day[sizeof "2026-12-31"];
+    struct stat facts;
+    struct tm time;
+
+    return yk_box_has_browser() && stat(YK_WEB_BROWSER, &facts) == 0 &&
+                   strftime(day, sizeof day, "%F", gmtime_r(&facts.st_mtime, &time)) > 0
+               ? json_string(day)
+               : json_null();
 }
 
 bool yk_box_has_node(const char *id)

@@ -2,6 +2,7 @@
  * would type, without a shell. */
 #pragma once
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -22,6 +23,9 @@ bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *wh
 void yk_box_sync(void);
 
 bool yk_box_can_encode(void);
+bool yk_box_has_browser(void);
+/* Returns the day on which the installed browser was built, or null without the package yoke-web. */
+json_t *yk_box_browser_date(void);
 /* True if the node has a file of its own in /etc/yoke. */
 bool yk_box_has_node(const char *id);
 /* Runs `yoke add`. A node that is online but not working yet, such as a screen whose TV is off,

@@ -19,8 +19,10 @@
 #include "base/module.h"
 #include "core/wire/types.h"
 #include "media/encoder_settings.h"
+#include "media/web.h"
 
 #define INPUT_SECONDS 20
+#define PAGE_SECONDS (INPUT_SECONDS + YK_WEB_LOAD_SECONDS)
 #define FILE_SECONDS 60
 #define NICENESS 10
 #define NOBODY 65534
@@ -194,7 +196,8 @@ bool yk_probe_input(struct yk_probe *probe, const char *source, const char *size
 {
     return run(probe,
                &(struct job){YK_PROBE_INPUT, size[0] != '\0' ? size : YK_ENCODER_AUTO, source, -1,
-                             INPUT_SECONDS, certificate[0] != '\0' ? certificate : NULL});
+                             yk_url_prefix_size(source) > 0 ? PAGE_SECONDS : INPUT_SECONDS,
+                             certificate[0] != '\0' ? certificate : NULL});
 }
 
 bool yk_probe_file(struct yk_probe *probe, const char *path, const char *label)

@@ -20,8 +20,8 @@ struct yk_probe {
     uint8_t jpeg[YK_PROBE_JPEG_MAX]; /* the content's shape, within the pixel count of 640x360 */
 };
 
-/* `source` is a stream URL, "capture:/dev/..." or "test". `size` is "WxH" or "", and `certificate`
- * the fingerprint to trust or "". Takes up to 20 s. */
+/* `source` is a stream URL, a page's packet, "capture:/dev/..." or "test". `size` is "WxH" or "", and
+ * `certificate` the fingerprint to trust or "". Takes up to 20 s, or 50 s for a page. */
 bool yk_probe_input(struct yk_probe *probe, const char *source, const char *size,
                     const char *certificate);
 /* `label` is the user's name of the file at `path`. Takes up to 60 s. */

@@ -20,6 +20,8 @@ struct yk_output_format yk_source_format(const struct yk_source *source)
 {
     const struct yk_encoder_settings *settings = source->settings;
     const bool follows_size = yk_encoder_follows_size(settings);
+    const bool is_grabbed =
+        settings->kind->type == YK_SOURCE_DESKTOP || settings->kind->type == YK_SOURCE_PAGE;
 
     return (struct yk_output_format){
         .video = yk_video_format_choose(settings, NULL),
@@ -27,10 +29,9 @@ struct yk_output_format yk_source_format(const struct yk_source *source)
             settings->kind->type == YK_SOURCE_NETWORK || follows_size ? settings : NULL,
         .has_own_shape =
             follows_size || (yk_encoder_follows_content(settings) && !settings->has_size),
-        .has_variable_rate = settings->kind->type == YK_SOURCE_DESKTOP,
-        .is_live =
-            settings->kind->type == YK_SOURCE_DESKTOP || settings->kind->type == YK_SOURCE_CAPTURE,
-        .is_bt601 = settings->kind->type == YK_SOURCE_DESKTOP};
+        .has_variable_rate = is_grabbed,
+        .is_live = is_grabbed || settings->kind->type == YK_SOURCE_CAPTURE,
+        .is_bt601 = is_grabbed};
 }
 
 bool yk_fail_encoding(struct yk_failure *failure, int error)

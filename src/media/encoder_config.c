@@ -167,6 +167,55 @@ static bool read_first_channel(struct yk_encoder_settings *settings, const struc
                      YK_SHOWN(input->value));
 }
 
+static bool read_zoom(struct yk_encoder_settings *settings, const struct input *input)
+{
+    return read_integer(&settings->page.zoom, YK_PAGE_ZOOM_MIN, YK_PAGE_ZOOM_MAX, input);
+}
+
+static bool read_token(struct yk_encoder_settings *settings, const struct input *input)
+{
+    struct yk_page_address address;
+    size_t size = 0;
+
+    while (isgraph((unsigned char)input->text[size])) {
+        size++;
+    }
+    if (size == 0 || size > YK_PAGE_TOKEN_MAX || input->text[size] != '\0') {
+        return yk_refuse(input->why, YK_EXIT_CONFIG,
+                         "%s: invalid token; use up to %d ASCII characters without spaces, and "
+                         "leave out \"Bearer\"",
+                         input->place, YK_PAGE_TOKEN_MAX);
+    }
+    memcpy(settings->page.token, input->text, size + 1);
+    return !yk_page_address_parse(&address, settings->source) || address.user[0] == '\0' ||
+           yk_refuse(input->why, YK_EXIT_CONFIG,
+                     "%s: the page also has a login; remove one of them", input->place);
+}
+
+static bool read_allow(struct yk_encoder_settings *settings, const struct input *input)
+{
+    if (input->text[0] == '\0' || strpbrk(input->text, "\r\n") != NULL) {
+        return yk_refuse(input->why, YK_EXIT_CONFIG,
+                         "%s: invalid value %s; use a text such as \"10.0.9.21:8086,10.0.8.0/24\"",
+                         input->place, YK_SHOWN(input->value));
+    }
+    snprintf(settings->page.allow, sizeof settings->page.allow, "%s", input->text);
+    return yk_page_rules_parse(&(struct yk_page_rules){0}, input->text, input->place, input->why);
+}
+
+static bool read_time_zone(struct yk_encoder_settings *settings, const struct input *input)
+{
+    struct yk_time_zone_entry entry;
+
+    if (!yk_time_zone_find(input->text, YK_TIME_ZONE_LIST, &entry)) {
+        return yk_refuse(input->why, YK_EXIT_CONFIG,
+                         "%s: unknown time zone %s; use a name such as \"Europe/London\"",
+                         input->place, YK_SHOWN(input->value));
+    }
+    memcpy(settings->page.time_zone, entry.zone, sizeof entry.zone);
+    return true;
+}
+
 static const struct member {
     const char *name;
     bool (*read)(struct yk_encoder_settings *settings, const struct input *input);
@@ -177,16 +226,20 @@ static const struct member {
     {"frame_rate", read_frame_rate, ALL_TYPES, ""},
     {"kbits_per_s", read_bit_rate, ALL_TYPES, ""},
     {"encrypt", read_encrypt, ALL_TYPES, ""},
-    {"max_pixels", read_max_pixels, ~TYPE(TEST),
+    {"max_pixels", read_max_pixels, ~(TYPE(TEST) | TYPE(PAGE)),
      "a file, a network stream, a capture device or the desktop"},
-    {"seconds", read_seconds, TYPE(FILE) | TYPE(NETWORK),
-     "a folder (file:/PATH) or a snapshot URL"},
+    {"seconds", read_seconds, TYPE(FILE) | TYPE(NETWORK) | TYPE(PAGE),
+     "a web page, a folder (file:/PATH) or a snapshot URL"},
     {"cache_mb", read_cache_mb, TYPE(FILE), "a file or folder (file:/PATH)"},
     {"audio", read_audio, TYPE(CAPTURE) | TYPE(DESKTOP), "a capture device or the desktop"},
     {"program", read_program, TYPE(NETWORK), "a network stream"},
     {"language", read_language, TYPE(NETWORK), "a network stream"},
     {"certificate", read_certificate, TYPE(NETWORK), "a network stream"},
     {"first_channel", read_first_channel, TYPE(NETWORK), "a network stream"},
+    {"zoom", read_zoom, TYPE(PAGE), "a web page"},
+    {"token", read_token, TYPE(PAGE), "a web page"},
+    {"allow", read_allow, TYPE(PAGE), "a web page"},
+    {"time_zone", read_time_zone, TYPE(PAGE), "a web page"},
     {.name = NULL},
 };
 
@@ -213,6 +266,12 @@ bool yk_encoder_config_source(struct yk_encoder_settings *settings, const char *
                          place) ||
                yk_mark_plain(why);
     }
+    if (settings->kind == NULL && yk_url_prefix_size(source) > 0) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: not the address of a web page; begin it with http:// or https://",
+                         place) ||
+               yk_mark_plain(why);
+    }
     if (settings->kind == NULL) {
         snprintf(quoted, sizeof quoted, "\"%s\"", YK_REDACTED(source));
         return refuse_unknown(place, quoted, why);
@@ -221,11 +280,13 @@ bool yk_encoder_config_source(struct yk_encoder_settings *settings, const char *
         return yk_refuse(why, YK_EXIT_CONFIG, "%s: too long (%zu bytes); the limit is %zu", place,
                          strlen(source), sizeof settings->source - 1);
     }
-    if (settings->kind->type != YK_SOURCE_NETWORK) {
+    if (!yk_source_kind_has_url(settings->kind)) {
         strcpy(settings->source, source);
         return true;
     }
-    return yk_url_normalize(settings->source, source) ||
+    return (yk_url_normalize(settings->source, source) &&
+            (settings->kind->type != YK_SOURCE_PAGE ||
+             yk_page_address_parse(&(struct yk_page_address){0}, settings->source))) ||
            yk_refuse(why, YK_EXIT_CONFIG,
                      "%s: invalid URL \"%s\"; check its host and its port (1 to 65535), and "
                      "%s",

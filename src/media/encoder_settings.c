@@ -33,10 +33,24 @@ bool yk_encoder_follows_size(const struct yk_encoder_settings *settings)
            settings->max_pixels != 0 && !settings->has_size;
 }
 
+static void set_page_defaults(struct yk_encoder_settings *settings)
+{
+    if (!settings->has_size) {
+        settings->width = YK_PAGE_WIDTH;
+        settings->height = YK_PAGE_HEIGHT;
+        settings->has_size = true;
+    }
+    settings->seconds = settings->seconds != 0 ? settings->seconds : YK_PAGE_SECONDS;
+    settings->page.zoom = settings->page.zoom != 0 ? settings->page.zoom : 100;
+}
+
 void yk_encoder_settings_set_defaults(struct yk_encoder_settings *settings)
 {
     const bool follows_size = yk_encoder_follows_size(settings);
 
+    if (settings->kind != NULL && settings->kind->type == YK_SOURCE_PAGE) {
+        set_page_defaults(settings);
+    }
     /* A card that does not tell its input's size is asked for this one. */
     if (!settings->has_size) {
         settings->width = follows_size ? 1920 : YK_WIDTH_DEFAULT;
@@ -71,27 +85,6 @@ static bool read_text(char *out, size_t capacity, const char *text)
     return (size_t)snprintf(out, capacity, "%s", text) < capacity;
 }
 
-static bool read_source(struct yk_encoder_settings *settings, char *argument, int input)
-{
-    char packet[YK_URL_MAX] = "";
-    char *source = strcmp(argument, YK_ENCODER_SOURCE_ON_INPUT) == 0 ? packet : argument;
-    bool is_valid;
-
-    if (source == packet && recv(input, packet, sizeof packet - 1, 0) <= 0) {
-        return false;
-    }
-    settings->kind = yk_source_kind_of(source);
-    if (settings->kind == NULL) {
-        return false;
-    }
-    if (settings->kind->type != YK_SOURCE_NETWORK) {
-        return read_text(settings->source, sizeof settings->source, source);
-    }
-    is_valid = yk_url_normalize(settings->source, source);
-    explicit_bzero(source, strlen(source));
-    return is_valid;
-}
-
 static bool read_size(struct yk_encoder_settings *settings, const char *text)
 {
     settings->has_size = strcmp(text, YK_ENCODER_AUTO) != 0;
@@ -115,6 +108,61 @@ static bool skip_prefix(const char **text, const char *prefix)
 
     *text += matches ? strlen(prefix) : 0;
     return matches;
+}
+
+static bool read_page_option(struct yk_encoder_settings *settings, const char *text)
+{
+    struct yk_page_options *page = &settings->page;
+
+    return skip_prefix(&text, "size=")      ? read_size(settings, text)
+           : skip_prefix(&text, "seconds=") ? read_positive(&settings->seconds, text)
+           : skip_prefix(&text, "zoom=")    ? read_positive(&page->zoom, text)
+           : skip_prefix(&text, "token=")   ? read_text(page->token, sizeof page->token, text)
+           : skip_prefix(&text, "allow=")
+               ? read_text(page->allow, sizeof page->allow, text)
+               : skip_prefix(&text, "time_zone=") &&
+                     read_text(page->time_zone, sizeof page->time_zone, text);
+}
+
+const char *yk_encoder_settings_write_source(char out[YK_SOURCE_PACKET_MAX],
+                                             const struct yk_encoder_settings *settings)
+{
+    struct yk_encoder_settings full = *settings;
+
+    snprintf(out, YK_SOURCE_PACKET_MAX, "%s", full.source);
+    if (full.kind->type == YK_SOURCE_PAGE) {
+        set_page_defaults(&full);
+        yk_append(out, YK_SOURCE_PACKET_MAX, "\n",
+                  "size=%dx%d\nseconds=%d\nzoom=%d\ntoken=%s\nallow=%s\ntime_zone=%s", full.width,
+                  full.height, full.seconds, full.page.zoom, full.page.token, full.page.allow,
+                  full.page.time_zone);
+    }
+    return out;
+}
+
+static bool read_source(struct yk_encoder_settings *settings, char *argument, int input)
+{
+    char packet[YK_SOURCE_PACKET_MAX] = "", *lines = packet;
+    char *source = strcmp(argument, YK_ENCODER_SOURCE_ON_INPUT) == 0 ? packet : argument;
+    bool is_valid;
+
+    if (source == packet && recv(input, packet, sizeof packet - 1, 0) <= 0) {
+        return false;
+    }
+    strsep(&lines, "\n");
+    settings->kind = yk_source_kind_of(source);
+    if (settings->kind == NULL) {
+        return false;
+    }
+    if (!yk_source_kind_has_url(settings->kind)) {
+        return read_text(settings->source, sizeof settings->source, source);
+    }
+    is_valid = yk_url_normalize(settings->source, source);
+    while (is_valid && lines != NULL) {
+        is_valid = read_page_option(settings, strsep(&lines, "\n"));
+    }
+    explicit_bzero(source, strlen(source));
+    return is_valid;
 }
 
 static bool read_option(struct yk_encoder_settings *settings, const char *text)
@@ -180,8 +228,8 @@ bool yk_encoder_settings_read_probe(struct yk_encoder_settings *settings, const 
                                     const char *certificate, int input)
 {
     *settings = (struct yk_encoder_settings){.has_kbits_per_s = true}; /* so nothing is copied */
-    if (!read_source(settings, (char[]){YK_ENCODER_SOURCE_ON_INPUT}, input) ||
-        !read_size(settings, size) ||
+    if (!read_size(settings, size) ||
+        !read_source(settings, (char[]){YK_ENCODER_SOURCE_ON_INPUT}, input) ||
         (certificate != NULL && !yk_fingerprint_parse(settings->certificate, certificate))) {
         return false;
     }

@@ -5,6 +5,7 @@
  * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is max_pixels, seconds, audio, program,
  * language, certificate, ttl, key, cache or cache_mb.
  * If SOURCE is "-", the first packet on standard input holds it, which keeps a password out of ps.
+ * For a web page, lines of NAME=VALUE follow in that packet.
  * With "key=-", the next packet is a struct yk_sealer, and the stream is encrypted. */
 #pragma once
 
@@ -12,6 +13,7 @@
 
 #include "core/wire/tv_channel.h"
 #include "media/fingerprint.h"
+#include "media/page.h"
 #include "media/source_kind.h"
 #include "media/url.h"
 
@@ -23,6 +25,7 @@
 #define YK_ENCODER_CACHE "cache="
 #define YK_ENCODER_AUTO "auto"
 #define YK_ENCODER_SOURCE_ON_INPUT "-"
+#define YK_SOURCE_PACKET_MAX (2 * YK_URL_MAX) /* bytes, terminated */
 
 #define YK_WIDTH_DEFAULT 1280
 #define YK_HEIGHT_DEFAULT 720
@@ -45,7 +48,7 @@ struct yk_encoder_settings {
     int kbits_per_s;
     bool has_size, has_frame_rate, has_kbits_per_s; /* the user gave them */
     int max_pixels;   /* of a frame that has the content's size; 0: see video_format.c */
-    int seconds;      /* per image of a folder, or between snapshots */
+    int seconds;      /* per image of a folder, or between snapshots or reloads */
     char audio[128];  /* ALSA capture device; "": no audio */
     int program;      /* MPEG-TS program number; 0: the first one with video */
     char language[4]; /* of the preferred audio track, ISO 639; "": the main track */
@@ -54,6 +57,7 @@ struct yk_encoder_settings {
     const char *cache; /* the folder for prepared videos, borrowed; NULL: none are prepared */
     int cache_mb;      /* its limit; 0 in a configuration turns it off */
     struct yk_tv_channel first_channel; /* only for the agent, which puts a channel in the URL */
+    struct yk_page_options page;
 };
 
 /* The exact rate that a number stands for, such as 30000/1001 for 29.97; 0 if it is not allowed. */
@@ -64,6 +68,9 @@ bool yk_encoder_follows_content(const struct yk_encoder_settings *settings);
 bool yk_encoder_follows_size(const struct yk_encoder_settings *settings);
 /* Sets the size, frame rate and seconds that were not given. */
 void yk_encoder_settings_set_defaults(struct yk_encoder_settings *settings);
+/* Writes the packet that holds the source. Returns `out`. */
+const char *yk_encoder_settings_write_source(char out[YK_SOURCE_PACKET_MAX],
+                                             const struct yk_encoder_settings *settings);
 /* Reads the command line, and the source from the socket `input` if it says so. Erases a URL from
  * `argv`. False on a usage error. */
 bool yk_encoder_settings_read(struct yk_encoder_settings *settings, int argc, char **argv,

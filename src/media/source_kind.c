@@ -16,14 +16,21 @@ static const struct yk_source_kind kinds[] = {
     {"srt://", YK_SOURCE_NETWORK, .is_live = true},
     {"http://", YK_SOURCE_NETWORK, .is_live = false},
     {"https://", YK_SOURCE_NETWORK, .is_live = false},
+    {"page:http://", YK_SOURCE_PAGE, .is_live = true},
+    {"page:https://", YK_SOURCE_PAGE, .is_live = true},
 };
+
+bool yk_source_kind_has_url(const struct yk_source_kind *kind)
+{
+    return kind != NULL && (kind->type == YK_SOURCE_NETWORK || kind->type == YK_SOURCE_PAGE);
+}
 
 const struct yk_source_kind *yk_source_kind_of(const char *name)
 {
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
         size_t size = strlen(kinds[i].prefix);
 
-        if (kinds[i].type == YK_SOURCE_NETWORK && strncasecmp(name, kinds[i].prefix, size) == 0) {
+        if (yk_source_kind_has_url(&kinds[i]) && strncasecmp(name, kinds[i].prefix, size) == 0) {
             return &kinds[i];
         }
         if (strncmp(name, kinds[i].prefix, size) == 0 &&

@@ -8,7 +8,8 @@ enum yk_source_type {
     YK_SOURCE_DESKTOP,
     YK_SOURCE_CAPTURE,
     YK_SOURCE_FILE,
-    YK_SOURCE_NETWORK
+    YK_SOURCE_NETWORK,
+    YK_SOURCE_PAGE
 };
 
 struct yk_source_kind {
@@ -21,6 +22,8 @@ struct yk_source_kind {
 
 /* NULL when the name is unknown, or its path is not absolute. */
 const struct yk_source_kind *yk_source_kind_of(const char *name);
+/* True if its name is a URL, which is a secret. `kind` may be NULL. */
+bool yk_source_kind_has_url(const struct yk_source_kind *kind);
 /* For the URL of a known protocol that is not supported, a clause that says so; otherwise NULL. */
 const char *yk_source_kind_unsupported(const char *name);
 /* Returns the path inside a name of this kind; NULL when the kind has none. */

@@ -64,9 +64,17 @@ static bool is_inside_password(const char *url, const struct parts *parts)
            parts->rest[strcspn(parts->rest, "=@")] == '@';
 }
 
+size_t yk_url_prefix_size(const char *url)
+{
+    return strncasecmp(url, YK_PAGE_PREFIX, strlen(YK_PAGE_PREFIX)) == 0 ? strlen(YK_PAGE_PREFIX)
+                                                                         : 0;
+}
+
 /* False when there is no scheme. */
 static bool split(struct parts *parts, const char *url)
 {
+    url += yk_url_prefix_size(url);
+
     size_t scheme = strspn(url, LETTERS);
     const char *sign;
 

@@ -2,9 +2,14 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 
+#define YK_PAGE_PREFIX "page:"
 #define YK_URL_MAX 4096         /* bytes, terminated */
 #define YK_URL_REDACTED_MAX 128 /* bytes, terminated */
+
+/* The size of the "page:" that begins the URL of a web page, or 0. The functions below keep it. */
+size_t yk_url_prefix_size(const char *url);
 
 /* Writes the only form of a URL that may be shown: "rtsp://camera:554/...". The login, the path and
  * the query are dropped, since devices take passwords and tokens in all three. If the host could be

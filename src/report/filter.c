@@ -56,7 +56,7 @@ static void learn_member(const char *name, const json_t *value)
 
     if (strstr(name, "psk_file") != NULL || strstr(name, "password_file") != NULL) {
         learn_file(text);
-    } else if (strcmp(name, "code") == 0) {
+    } else if (strcmp(name, "code") == 0 || strcmp(name, "driver.token") == 0) {
         learn(text, "");
     } else if (login != NULL && strcmp(name, "alerts.webhook") == 0) {
         learn(login + strlen("://"), "/:"); /* some services put the token in the host name */

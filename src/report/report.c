@@ -24,7 +24,7 @@ static const char public_members[] =
     " id name role kind type player interface group port host sender channel ttl hold_ms size "
     "frame_rate max_pixels kbits_per_s seconds audio audio_output program language blank_after "
     "device address input encrypt usbipd sockets listen time_zone log_level mode "
-    "audio_channel analog_volume cache_mb first_channel ";
+    "audio_channel analog_volume cache_mb first_channel zoom allow ";
 
 static void print_first_line(const char *path)
 {
@@ -51,7 +51,7 @@ static void print_member(const char *name, const json_t *value)
     if (text != NULL && strcmp(name, "driver.source") == 0) {
         const struct yk_source_kind *kind = yk_source_kind_of(text);
 
-        text = kind != NULL && kind->type != YK_SOURCE_NETWORK ? text : YK_URL_REDACTED(text);
+        text = kind != NULL && !yk_source_kind_has_url(kind) ? text : YK_URL_REDACTED(text);
         printf("  %s: %s\n", name, text);
     } else {
         printf("  %s: %s\n", name,
@@ -159,6 +159,7 @@ static int run_report(const struct yk_options *options)
         "--grep=raw answer");
     LOG("Players", "--unit=yoke-screen@*", "--unit=yoke-x");
     LOG("Servers", "--unit=yoke-control", "--unit=yoke-preview", "--unit=yoke-relay");
+    LOG("Web pages", "--unit=yoke-web@*");
     LOG("Box", "--unit=yoke-box", "--unit=yoke-box-*", "--unit=yoke-image-*");
     LOG("Kernel warnings", "--dmesg", "--priority=warning");
     yk_filter_close();

@@ -146,11 +146,12 @@ static bool make_plan(struct adding *adding, const struct new_node *node, struct
     char text[FILE_TEXT_MAX];
     /* What a device calls itself must not control the terminal. */
     size_t flags = YK_NODE_FILE_DUMP | (adding->options->dry_run ? JSON_ENSURE_ASCII : 0);
-    bool has_url = draft->source != NULL && draft->source->type == YK_SOURCE_NETWORK;
+    bool has_url = yk_source_kind_has_url(draft->source);
     size_t size;
 
     if (has_url && adding->options->dry_run &&
-        yk_may_hold_password(json_string_value(json_object_get(draft->driver, "source")))) {
+        (draft->source->type == YK_SOURCE_PAGE ||
+         yk_may_hold_password(json_string_value(json_object_get(draft->driver, "source"))))) {
         yk_source_redact_url(draft->driver);
     }
     size = json_dumpb(draft->document, text, sizeof text, flags);

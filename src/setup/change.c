@@ -174,9 +174,10 @@ static void plan_file(struct changing *changing)
     const struct yk_draft *draft = &changing->draft;
     struct stat facts;
 
-    if (draft->source != NULL && draft->source->type == YK_SOURCE_NETWORK) {
-        if (changing->options->from != NULL && lstat(draft->file, &facts) == 0 &&
-            S_ISREG(facts.st_mode) && (facts.st_mode & S_IROTH) != 0) {
+    if (yk_source_kind_has_url(draft->source)) {
+        if ((changing->options->from != NULL || changing->options->token) &&
+            lstat(draft->file, &facts) == 0 && S_ISREG(facts.st_mode) &&
+            (facts.st_mode & S_IROTH) != 0) {
             yk_plan_add(&changing->plan, YK_STEP_PROTECT, "", "%s", draft->file)->facts = facts;
         }
         if (changing->options->dry_run) {

@@ -122,7 +122,8 @@ static bool make_source(struct yk_draft *draft, const struct yk_options *options
     if (draft->source == NULL) {
         return true; /* its encoder sends by itself */
     }
-    if (!need_own_package("yoke-encoder", "yoke-encoder", why)) {
+    if (!need_own_package("yoke-encoder", "yoke-encoder", why) ||
+        (draft->source->type == YK_SOURCE_PAGE && !need_own_package("yoke-web", "yoke-web", why))) {
         return false;
     }
     draft->service.drop_in = "stream";
@@ -236,7 +237,7 @@ static bool change_appliance(struct yk_draft *draft, const struct yk_options *op
 #define DESK_OPTIONS "--computers --hotkey"
 #define SOURCE_OPTIONS                                                                      \
     "--from --stream --display --size --frame-rate --seconds --audio --program --language " \
-    "--certificate --ttl --encrypt"
+    "--zoom --token --allow --time-zone --certificate --ttl --encrypt"
 
 static const struct recipe {
     const char *role, *kind, *driver;
@@ -283,6 +284,10 @@ static const char *find_option_outside(const char *allowed, const struct yk_opti
         {"--ttl", options->ttl},
         {"--first-channel", options->first_channel},
         {"--tuner", options->tuner},
+        {"--zoom", options->zoom},
+        {"--token", options->token ? "" : NULL},
+        {"--allow", options->allow},
+        {"--time-zone", options->time_zone},
         {"--switching", options->switching},
         {"--audio-channel", options->audio_channel},
         {"--analog-volume", options->analog_volume ? "" : NULL},

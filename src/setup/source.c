@@ -162,7 +162,7 @@ static const char *trim_url(char out[YK_URL_MAX + 1], const char *from)
     const struct yk_source_kind *kind = yk_source_kind_of(start);
     size_t size = strlen(start);
 
-    if (kind == NULL || kind->type != YK_SOURCE_NETWORK || strlen(from) >= YK_URL_MAX) {
+    if (!yk_source_kind_has_url(kind) || strlen(from) >= YK_URL_MAX) {
         return from;
     }
     while (strchr(BLANKS, start[size - 1]) != NULL) {
@@ -173,18 +173,29 @@ static const char *trim_url(char out[YK_URL_MAX + 1], const char *from)
     return out;
 }
 
+/* Returns the next line of standard input, which is valid until the next call. */
+static bool read_line(const char **line, const char *prompt, struct yk_refusal *why)
+{
+    static char text[YK_SOURCE_PACKET_MAX], *rest = text; /* a long URL is refused, not cut */
+
+    if (*rest == '\0' && !yk_secret_read(rest = text, sizeof text, prompt, why)) {
+        return false;
+    }
+    *line = rest;
+    rest += strcspn(rest, "\r\n");
+    while (*rest == '\r' || *rest == '\n') {
+        *rest++ = '\0';
+    }
+    return true;
+}
+
 static bool set_input(struct yk_draft *draft, struct yk_encoder_settings *settings,
                       const char *from, struct yk_refusal *why)
 {
-    char secret[YK_URL_MAX + 1]; /* so that a URL that is too long is refused, not cut */
     char trimmed[YK_URL_MAX + 1];
 
-    if (from != NULL && strcmp(from, "-") == 0) {
-        if (!yk_secret_read(secret, sizeof secret, "URL (hidden): ", why)) {
-            return false;
-        }
-        secret[strcspn(secret, "\r\n")] = '\0';
-        from = secret;
+    if (from != NULL && strcmp(from, "-") == 0 && !read_line(&from, "URL (hidden): ", why)) {
+        return false;
     }
     from = from != NULL ? trim_url(trimmed, from) : NULL;
     if (!yk_ask_checked(&from, "Input (" YK_SOURCE_FORMS ")", "test",
@@ -298,7 +309,8 @@ static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settin
 {
     static const char *const members[] = {
         "size",    "frame_rate", "kbits_per_s", "max_pixels", "seconds",  "audio",
-        "program", "language",   "certificate", "encrypt",    "cache_mb", "first_channel"};
+        "program", "language",   "certificate", "encrypt",    "cache_mb", "first_channel",
+        "zoom",    "token",      "allow",       "time_zone"};
     struct yk_refusal ignored;
 
     for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
@@ -312,6 +324,11 @@ static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settin
     }
     if (!keeps_type(draft)) { /* it means one thing for a folder, and another for a URL */
         drop(draft->driver, "seconds");
+    }
+    if (keeps_type(draft) &&
+        !yk_page_is_same_origin(json_string_value(yk_draft_before(draft, "driver", "source")),
+                                settings.source)) {
+        drop(draft->driver, "token"); /* it must not reach another server */
     }
     if (yk_source_before(draft) != NULL && settings.kind != NULL &&
         is_recorded(yk_source_before(draft)) != is_recorded(settings.kind)) {
@@ -334,21 +351,34 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
     bool has_images = prompts && is_folder(yk_source_kind_path(kind, settings->source));
     bool records = prompts && is_recorded(kind);
     bool follows = kind != NULL && yk_encoder_follows_content(settings);
+    bool is_page = kind != NULL && kind->type == YK_SOURCE_PAGE;
     char fingerprint[YK_TLS_FINGERPRINT_SIZE];
     bool has_file =
         options->certificate != NULL && yk_fingerprint_of_file(fingerprint, options->certificate);
+    const char *token = NULL;
+
+    if (options->token && !read_line(&token, "Token (hidden): ", why)) {
+        return false;
+    }
+
     const struct setting all[] = {
-        {"--seconds", "seconds", options->seconds, has_images ? "Seconds per image" : NULL, "10",
-         .selects_in_stream = false},
+        {"--seconds", "seconds", options->seconds, has_images ? "Seconds per image" : NULL,
+         .fallback = "10"},
         {"--audio", "audio", options->audio, records ? "Audio device (see arecord -L)" : NULL,
-         "none", .selects_in_stream = false},
-        {"--size", "size", options->size, "Video size", follows ? "original" : "1280x720",
-         .selects_in_stream = false},
+         .fallback = "none"},
+        {"--size", "size", options->size, "Video size",
+         .fallback = follows   ? "original"
+                     : is_page ? "1920x1080"
+                               : "1280x720"},
         {"--frame-rate", "frame_rate", options->frame_rate, "Frame rate",
-         follows ? "original" : "30", .selects_in_stream = false},
+         .fallback = follows ? "original" : "30"},
         {"--program", "program", options->program, .selects_in_stream = true},
         {"--language", "language", options->language, .selects_in_stream = true},
         {"--certificate", "certificate", .value = has_file ? fingerprint : options->certificate},
+        {"--zoom", "zoom", .value = options->zoom},
+        {"--token", "token", token, .is_text = true},
+        {"--allow", "allow", options->allow, .is_text = true},
+        {"--time-zone", "time_zone", options->time_zone, .is_text = true},
         {"--first-channel", "first_channel", options->first_channel,
          prompts && strstr(settings->source, YK_CHANNEL_MARK) != NULL ? "First TV channel" : NULL,
          "none", .is_text = true},
@@ -456,6 +486,7 @@ void yk_source_redact_url(json_t *driver)
     json_t *source = json_object_get(driver, "source");
 
     json_string_set(source, YK_URL_REDACTED(json_string_value(source)));
+    json_string_set(json_object_get(driver, "token"), "...");
     yk_print(stdout,
              "# The URL may contain a password and is shortened. Put the full URL in \"source\".");
 }

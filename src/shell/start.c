@@ -270,7 +270,8 @@ static void warn_of_exposed_password(const struct yk_config *config, const char 
     char line[YK_REFUSAL_MAX];
     struct stat facts;
 
-    if (kind != NULL && kind->type == YK_SOURCE_NETWORK && yk_may_hold_password(source) &&
+    if (yk_source_kind_has_url(kind) &&
+        (yk_may_hold_password(source) || json_object_get(driver, "token") != NULL) &&
         stat(path, &facts) == 0 && (facts.st_mode & S_IROTH) != 0) {
         snprintf(line, sizeof line,
                  "%.800s: world-readable, but driver.source may contain a password; chown it to "

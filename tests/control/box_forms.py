@@ -34,6 +34,7 @@ def prepare(box) -> None:
     plug_in_hardware(box)
     box.host.run(["sh", "-ec", SOUND_CARD])
     os.environ["LSAN_OPTIONS"] = box.env["LSAN_OPTIONS"] = "detect_leaks=0"  # LeakSanitizer needs /proc/PID
+    (box.programs / "yoke-web").touch()  # the box and `yoke add` only look for it
     spy = box.host.root / "run/bin/yoke"
     spy.write_text(SPY.format(yoke=box.programs / "yoke"))
     spy.chmod(0o755)

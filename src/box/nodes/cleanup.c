@@ -142,7 +142,8 @@ bool yk_box_cleanup_copy(const char *original, struct yk_refusal *why)
             continue;
         }
         if (yk_box_has_node(id)) {
-            good = (strcmp(type, "stream") != 0 || keep_stream(id, why)) &&
+            good = ((strcmp(type, "stream") != 0 && strcmp(type, "page") != 0) ||
+                    keep_stream(id, why)) &&
                    yk_box_remove_copied_node(id, why) && good;
         } else if (strcmp(type, "kept") != 0) {
             json_array_append_new(appliances, json_string(id));

@@ -10,7 +10,7 @@
 #include "drivers/input/settings.h"
 #include "media/desk_id.h"
 
-#define OPTIONS_MAX 9
+#define OPTIONS_MAX 12
 #define VALUE_MAX (YK_INPUT_COMPUTERS_MAX * (YK_ID_MAX + 1))
 #define SET_FIELD(name, type, min, max, types, try, add, change, option, member) \
     set_field(line, option, YK_BOX_##type, &form->name);
@@ -21,6 +21,7 @@ struct line {
     size_t words, count;
     char options[OPTIONS_MAX][32 + VALUE_MAX];
     char resets[128];
+    char input[YK_SOURCE_PACKET_MAX];
 };
 
 /* `value` is NULL for a flag. */
@@ -77,13 +78,22 @@ static void set_power(struct line *line, const struct yk_box_form *form)
     }
 }
 
-/* Input and password go through standard input, where other users cannot see them. */
+/* Input, token and password go through standard input, where other users cannot see them. */
 static void set_form(struct line *line, const struct yk_box_form *form)
 {
+    const char *token = form->page.page.token;
+
     if (strcmp(form->source, form->stored.source) != 0) {
         set(line, "from", "-");
-        line->command.input = form->source;
+        yk_append(line->input, sizeof line->input, "", "%s", form->source);
     }
+    if (token[0] != '\0' && (line->input[0] != '\0' || strcmp(token, form->stored.token) != 0)) {
+        add_option(line, "token", NULL);
+        yk_append(line->input, sizeof line->input, "\n", "%s", token);
+    } else if (strcmp(token, form->stored.token) != 0) {
+        set(line, "token", "");
+    }
+    line->command.input = line->input[0] != '\0' ? line->input : NULL;
     if (strcmp(form->fingerprint, form->stored.fingerprint) != 0) {
         set(line, "certificate", form->fingerprint);
     }

@@ -20,6 +20,7 @@ static const struct requirement {
     const char *field, *text;
 } requirements[YK_BOX_NODE_END] = {
     [YK_BOX_NODE_STREAM] = {"url", "its address was not saved; enter it again"},
+    [YK_BOX_NODE_PAGE] = {"url", "a page's address is never saved; enter it again"},
     [YK_BOX_NODE_CAPTURE] = {"device", "connect its capture card to this box, and choose it"},
     [YK_BOX_NODE_USB] = {"devices", "connect its USB devices to this box, and choose them"},
     [YK_BOX_NODE_DESK] = {"computers", "its computers were not saved; choose them again"},

@@ -154,7 +154,7 @@ static bool check_size(const struct yk_box_form *form, const json_t *size,
            yk_box_fail(reply, YK_BOX_INVALID, "size", "%s", why.text);
 }
 
-/* A kept stream supplies the address, and stays encrypted. */
+/* A kept stream or page supplies the address, and stays encrypted. */
 static bool resolve_kept(struct yk_box_form *form, struct yk_box_reply *reply)
 {
     struct yk_box_node kept;
@@ -176,23 +176,32 @@ static bool resolve_kept(struct yk_box_form *form, struct yk_box_reply *reply)
         memcpy(form->source, kept.source, sizeof form->source);
         memcpy(form->fingerprint, kept.fingerprint, sizeof form->fingerprint);
         form->channel = kept.first_channel;
+        memcpy(form->page.page.token, kept.token, sizeof kept.token);
     }
-    return (kept.source[0] != '\0') == (form->stored.type == YK_BOX_NODE_STREAM) ||
-           INVALID("kept", "restore it with the type %s",
-                   kept.source[0] != '\0' ? "stream" : "files");
+
+    enum yk_box_node_type type = kept.source[0] == '\0'                ? YK_BOX_NODE_FILES
+                                 : yk_url_prefix_size(kept.source) > 0 ? YK_BOX_NODE_PAGE
+                                                                       : YK_BOX_NODE_STREAM;
+
+    return type == form->stored.type ||
+           INVALID("kept", "restore it with the type %s", yk_box_node_types[type].name);
 }
 
-static bool resolve_stream(struct yk_box_form *form, struct yk_box_reply *reply)
+static bool resolve_url(struct yk_box_form *form, struct yk_box_reply *reply)
 {
+    bool is_page = form->stored.type == YK_BOX_NODE_PAGE;
     char typed[YK_URL_MAX], url[YK_URL_MAX];
     size_t size = 0;
     const char *start = yk_name_trim(form->url.is_given ? form->url.text : form->source, &size);
-    const struct yk_source_kind *kind = yk_source_kind_of(start);
 
-    snprintf(typed, sizeof typed, "%.*s", (int)size, start);
-    if (kind == NULL || kind->type != YK_SOURCE_NETWORK) {
-        return INVALID("url", "must begin with rtsp://, rtsps://, rtmp://, rtmps://, srt://, "
-                              "http:// or https://");
+    snprintf(typed, sizeof typed, "%s%.*s",
+             is_page && yk_url_prefix_size(start) == 0 ? YK_PAGE_PREFIX : "", (int)size, start);
+
+    const struct yk_source_kind *kind = yk_source_kind_of(typed);
+
+    if (kind == NULL || kind->type != (is_page ? YK_SOURCE_PAGE : YK_SOURCE_NETWORK)) {
+        return INVALID("url", "must begin with %shttp:// or https://",
+                       is_page ? "" : "rtsp://, rtsps://, rtmp://, rtmps://, srt://, ");
     }
     if (!yk_url_normalize(url, typed) ||
         !yk_box_url_set_login(form->source, url, form->stored.source, form->user.text,
@@ -207,6 +216,49 @@ static bool resolve_stream(struct yk_box_form *form, struct yk_box_reply *reply)
     }
     return YK_BOX_FORM_TEXT(form, password)[0] == '\0' || yk_box_url_has_login(form->source) ||
            INVALID("user", "enter the user name that belongs to the password");
+}
+
+/* A stored token stays until the page gets a login or another origin, as in `yoke change`. */
+static json_t *resulting_token(const struct yk_box_form *form)
+{
+    bool stays = !yk_box_url_has_login(form->source) &&
+                 (form->kept.is_given || yk_page_is_same_origin(form->source, form->stored.source));
+    const char *token = form->token.is_given  ? form->token.text
+                        : !stays              ? ""
+                        : form->kept.is_given ? form->page.page.token
+                                              : form->stored.token;
+
+    return json_string(token);
+}
+
+static bool resolve_page(struct yk_box_form *form, const json_t *arguments,
+                         struct yk_box_reply *reply)
+{
+    static const char *const members[] = {"size", "seconds", "zoom", "token", "allow", "time_zone"};
+    json_t *values = json_pack("{s:o}", "token", resulting_token(form));
+    struct yk_refusal why;
+    bool good = yk_encoder_config_source(&form->page, form->source, "url", &why) ||
+                yk_box_fail(reply, YK_BOX_INVALID, "url", "%s", why.text);
+
+    json_object_update_missing(values, (json_t *)arguments);
+    json_object_update_missing(values, form->stored.view);
+    for (size_t i = 0; i < sizeof members / sizeof *members && good; i++) {
+        const json_t *value = json_object_get(values, members[i]);
+
+        good = (!json_is_integer(value) && json_string_length(value) == 0) ||
+               yk_encoder_config_member(&form->page, members[i], value, members[i], &why) ||
+               yk_box_fail(reply, YK_BOX_INVALID, members[i], "%s", why.text);
+    }
+    json_decref(values);
+    return good;
+}
+
+static bool check_browser(struct yk_box_reply *reply)
+{
+    return yk_box_has_browser() ||
+           yk_box_fail(reply, YK_BOX_FAILED, NULL,
+                       "this box has no web browser; install an update that was "
+                       "built with WEB=1, or on Debian the package yoke-web");
 }
 
 /* Only the parsed fingerprint is passed on, because --certificate also takes a path. */
@@ -330,13 +382,16 @@ static bool check_mode(const char *mode, struct yk_box_reply *reply)
            INVALID("mode", "use " YK_JAP_MODE_NAMES ", or null to detect it");
 }
 
-static bool resolve(struct yk_box_form *form, struct yk_box_reply *reply)
+static bool resolve(struct yk_box_form *form, const json_t *arguments, struct yk_box_reply *reply)
 {
     memcpy(form->source, form->stored.source, sizeof form->source);
     switch (form->stored.type) {
     case YK_BOX_NODE_STREAM:
-        return resolve_kept(form, reply) && resolve_stream(form, reply) &&
+        return resolve_kept(form, reply) && resolve_url(form, reply) &&
                resolve_certificate(form, reply) && resolve_channel(form, reply);
+    case YK_BOX_NODE_PAGE:
+        return resolve_kept(form, reply) && resolve_url(form, reply) &&
+               resolve_page(form, arguments, reply) && check_browser(reply);
     case YK_BOX_NODE_FILES:
         return resolve_kept(form, reply);
     case YK_BOX_NODE_CAPTURE:
@@ -382,7 +437,8 @@ bool yk_box_form_read(struct yk_box_form *form, const struct yk_box_request *req
     }
     return good && (request->verb != YK_BOX_ADD || check_name(form, reply)) &&
            check_size(form, json_object_get(request->arguments, "size"), reply) &&
-           check_tuner(YK_BOX_FORM_TEXT(form, tuner), reply) && resolve(form, reply) &&
+           check_tuner(YK_BOX_FORM_TEXT(form, tuner), reply) &&
+           resolve(form, request->arguments, reply) &&
            ((!yk_box_node_types[form->stored.type].is_video && form->source[0] == '\0') ||
             yk_box_can_encode() ||
             yk_box_fail(reply, YK_BOX_FAILED, NULL,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "box/nodes/node.h"
+#include "media/encoder_settings.h"
 
 #define YK_BOX_FORM_VALUE(name, ...) struct yk_box_value name;
 
@@ -14,6 +15,7 @@ struct yk_box_form {
     char source[YK_URL_MAX];   /* the resulting "driver.source"; "" for new files, or none */
     char fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* the resulting "driver.certificate" */
     struct yk_tv_channel channel;              /* the resulting "driver.first_channel" */
+    struct yk_encoder_settings page;           /* all resulting settings of a web page */
 };
 
 bool yk_box_form_read(struct yk_box_form *form, const struct yk_box_request *request,

@@ -126,6 +126,15 @@ static enum yk_box_node_type read_usb(struct yk_box_node *node, const json_t *ex
     return YK_BOX_NODE_USB;
 }
 
+static enum yk_box_node_type read_page(struct yk_box_node *node, struct yk_encoder_settings *input)
+{
+    yk_encoder_settings_set_defaults(input);
+    memcpy(node->token, input->page.token, sizeof node->token);
+    show(node, "seconds", json_integer(input->seconds));
+    show(node, "has_token", json_boolean(node->token[0] != '\0'));
+    return YK_BOX_NODE_PAGE;
+}
+
 static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t *driver)
 {
     struct yk_encoder_settings input;
@@ -138,13 +147,14 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
     memcpy(node->fingerprint, input.certificate, sizeof node->fingerprint);
     node->first_channel = input.first_channel;
     show(node, "size", copy(driver, "size")); /* also where the form cannot change it */
-    if (input.kind->type == YK_SOURCE_NETWORK) {
-        size_t scheme = strlen(input.kind->prefix);
+    if (yk_source_kind_has_url(input.kind)) {
+        size_t prefix = yk_url_prefix_size(input.source);
+        size_t scheme = strlen(input.kind->prefix) - prefix;
 
-        yk_url_redact(host, input.source);
+        yk_url_redact(host, input.source + prefix);
         show(node, "host", json_stringn(host, scheme + strcspn(host + scheme, "/")));
         show(node, "has_login", json_boolean(yk_box_url_has_login(input.source)));
-        return YK_BOX_NODE_STREAM;
+        return prefix > 0 ? read_page(node, &input) : YK_BOX_NODE_STREAM;
     }
     if (input.kind->type == YK_SOURCE_FILE && was_made_by_a_box(node->id.text) &&
         strcmp(input.source + strlen(input.kind->prefix), YK_BOX_MEDIA_PATH(node->id.text)) == 0) {

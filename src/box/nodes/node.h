@@ -5,7 +5,7 @@
 #include "box/link/form.def"
 #include "core/wire/tv_channel.h"
 #include "media/fingerprint.h"
-#include "media/url.h"
+#include "media/page.h"
 
 /* Has the node files of a moved disk's streams, which only root may read. */
 #define YK_BOX_KEPT_FOLDER YK_BOX_STATE_FOLDER "/kept"
@@ -26,6 +26,7 @@ struct yk_box_node {
     char source[YK_URL_MAX]; /* "driver.source", which may hold secrets */
     char fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* "driver.certificate" */
     struct yk_tv_channel first_channel;
+    char token[YK_PAGE_TOKEN_MAX + 1];
 };
 
 /* `field` is the index of a row of YK_BOX_FIELDS. */

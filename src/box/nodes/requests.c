@@ -33,6 +33,7 @@ static bool describe(struct yk_box_reply *reply)
         yk_box_sound_inputs(), "sound_outputs", yk_box_sound_outputs(), "usb_devices",
         yk_box_usb_devices(), "nodes", yk_box_node_list(), "image", yk_box_image_describe());
     json_object_set_new(reply->result, "can_tune", json_true());
+    json_object_set_new(reply->result, "browser_built", yk_box_browser_date());
     json_object_update_new(reply->result, yk_box_site_describe_host());
     return true;
 }
@@ -42,12 +43,16 @@ static bool try_input(const struct yk_box_form *form, struct yk_box_reply *reply
     static struct yk_probe probe; /* a process serves one request */
     static unsigned char picture[EVP_ENCODE_LENGTH(YK_PROBE_JPEG_MAX)];
     const char *size = YK_BOX_FORM_TEXT(form, size);
-    char source[YK_URL_MAX];
+    char source[YK_SOURCE_PACKET_MAX];
 
-    yk_tv_channel_insert(source, form->source, &form->channel);
+    if (form->stored.type == YK_BOX_NODE_PAGE) {
+        yk_encoder_settings_write_source(source, &form->page);
+    } else {
+        yk_tv_channel_insert(source, form->source, &form->channel);
+    }
     if (!yk_box_node_types[form->stored.type].can_try || form->source[0] == '\0') {
         return yk_box_fail(reply, YK_BOX_INVALID, "type",
-                           "type: only stream, capture and test can be tried");
+                           "type: only stream, page, capture and test can be tried");
     }
     if (form->stored.type == YK_BOX_NODE_CAPTURE && !form->device.is_given) {
         reply->result = json_pack("{s:b, s:n, s:s}", "works", true, "picture", "cause",

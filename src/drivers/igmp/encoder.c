@@ -12,6 +12,7 @@
 #include "base/owner.h"
 #include "core/wire/scanner.h"
 #include "media/source_kind.h"
+#include "media/web.h"
 
 /* The log names what was heard within a second. */
 #define LISTENING_MS ((YK_LISTEN_TIME + YK_SECOND) / YK_MS)
@@ -219,7 +220,10 @@ void yk_igmp_encoder_survey(const struct yk_igmp_settings *settings, void (*note
     if (access(program, X_OK) != 0) {
         snprintf(line, sizeof line, "driver.source: %s: %s; " YK_IGMP_INSTALL_ENCODER, program,
                  strerror(errno));
-    } else if (kind->type == YK_SOURCE_NETWORK) {
+    } else if (kind->type == YK_SOURCE_PAGE && access(YK_WEB_SOCKET, F_OK) != 0) {
+        snprintf(line, sizeof line, "driver.source: " YK_WEB_SOCKET ": %s; " YK_WEB_INSTALL,
+                 strerror(errno));
+    } else if (yk_source_kind_has_url(kind)) {
         snprintf(line, sizeof line, "driver.source: \"%s\" is a valid URL (connection not tested)",
                  YK_URL_REDACTED(source));
     } else if (kind->type == YK_SOURCE_FILE && faccessat(AT_FDCWD, path, R_OK, AT_EACCESS) != 0) {

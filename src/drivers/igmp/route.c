@@ -121,13 +121,15 @@ static bool start_process(struct yk_igmp *self, const char *const argv[])
                       strerror(error));
     }
     if (self->encoder != NULL) {
+        char packet[YK_SOURCE_PACKET_MAX];
         bool is_encrypted = self->settings.encoder.is_encrypted;
         struct yk_sealer sealer =
             is_encrypted ? yk_igmp_sealing_next_run(self) : (struct yk_sealer){0};
-        char url[YK_URL_MAX];
+        const char *url = self->settings.encoder.kind->type == YK_SOURCE_PAGE
+                              ? yk_encoder_settings_write_source(packet, &self->settings.encoder)
+                              : yk_igmp_tv_channel_url(self, packet);
 
-        how.input = yk_igmp_encoder_connect(self->encoder, yk_igmp_tv_channel_url(self, url),
-                                            is_encrypted ? &sealer : NULL);
+        how.input = yk_igmp_encoder_connect(self->encoder, url, is_encrypted ? &sealer : NULL);
         if (how.input < 0) {
             return yk_refuse(
                 &self->failure, YK_EXIT_INTERNAL,

@@ -187,7 +187,7 @@ const char *yk_igmp_settings_make_cache(const struct yk_igmp_settings *settings,
 
 const char *yk_igmp_settings_url(const struct yk_igmp_settings *settings)
 {
-    return settings->has_encoder && settings->encoder.kind->type == YK_SOURCE_NETWORK
+    return settings->has_encoder && yk_source_kind_has_url(settings->encoder.kind)
                ? settings->encoder.source
                : NULL;
 }
@@ -210,10 +210,11 @@ bool yk_igmp_settings_parse(struct yk_igmp_settings *settings, const json_t *con
                             struct yk_refusal *why)
 {
     static const char *const known[] = {
-        "type",        "interface",    "command",      "player",  "words",      "logo",
-        "blank_after", "audio_output", "source",       "size",    "frame_rate", "kbits_per_s",
-        "max_pixels",  "seconds",      "audio",        "program", "language",   "certificate",
-        "encrypt",     "cache_mb",     "first_channel"};
+        "type",          "interface",   "command",      "player",  "words",
+        "logo",          "blank_after", "audio_output", "source",  "size",
+        "frame_rate",    "kbits_per_s", "max_pixels",   "seconds", "audio",
+        "program",       "language",    "certificate",  "encrypt", "cache_mb",
+        "first_channel", "zoom",        "token",        "allow",   "time_zone"};
     const json_t *command = json_object_get(config, "command");
 
     memset(settings, 0, sizeof *settings);

@@ -1,20 +1,15 @@
 /* The source "desktop": the screen of the X server in $DISPLAY. */
 #include <errno.h>
-#include <libavutil/time.h>
 #include <signal.h>
 #include <stdlib.h>
 
 #include "encoder/audio_input.h"
 #include "encoder/decoder.h"
-#include "encoder/desktop/desktop_grab.h"
-#include "encoder/load.h"
+#include "encoder/desktop/desktop_loop.h"
 
 struct desktop {
-    struct yk_grabber grabber;
+    struct yk_desktop_loop loop;
     struct yk_audio_input *audio;
-    int64_t period;
-    struct yk_load load;
-    int64_t missed, next_count_at; /* for `load` */
 };
 
 static const struct {
@@ -65,7 +60,7 @@ static bool fail(struct yk_source *source, int error, struct yk_failure *failure
     }
     failure->needs_restart = true;
     yk_audio_input_close(desktop->audio);
-    yk_grabber_close(&desktop->grabber);
+    yk_grabber_close(&desktop->loop.grabber);
     free(desktop);
     source->state = NULL;
     return false;
@@ -81,54 +76,23 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
     }
     source->state = desktop;
     signal(SIGPIPE, SIG_IGN); /* XCB may write to a server that has just exited */
-    desktop->period = (int64_t)(AV_TIME_BASE / source->settings->frame_rate);
-    error = yk_grabber_open(&desktop->grabber);
+    desktop->loop.name = "desktop";
+    error = yk_grabber_open(&desktop->loop.grabber, -1);
     if (error < 0) {
         return fail(source, error, failure);
     }
-    desktop->grabber.crops_to_even = yk_encoder_follows_size(source->settings);
+    desktop->loop.grabber.crops_to_even = yk_encoder_follows_size(source->settings);
     desktop->audio = yk_audio_input_confine(source, (const char *const[]){NULL});
     return true;
 }
 
-/* A period in which a frame could have been sent counts as a frame. */
-static void count_load(struct desktop *desktop, int64_t due, double frame_rate)
-{
-    int64_t now = av_gettime_relative(), period = desktop->period;
-
-    desktop->missed += av_clip64(now - due - period, 0, AV_TIME_BASE);
-    if (now >= desktop->next_count_at) {
-        yk_load_count_live(&desktop->load, (int)(desktop->missed / period), frame_rate, "desktop");
-        desktop->missed %= period;
-        desktop->next_count_at = FFMAX(desktop->next_count_at + period, now);
-    }
-}
-
-/* Drawing wakes the loop at once. The pointer and keyframe requests are polled twice per period. */
 static void run(struct yk_source *source, struct yk_failure *failure)
 {
     struct desktop *desktop = source->state;
-    struct yk_grabber *grabber = &desktop->grabber;
-    int error = yk_audio_input_start_output(source);
-    int64_t due = av_gettime_relative(), earliest = due, now;
-    enum yk_grab grab;
+    int error = yk_desktop_loop_start(&desktop->loop, source);
 
     while (error >= 0) {
-        yk_sleep_until(earliest);
-        yk_grabber_wait(grabber, due);
-        now = av_gettime_relative();
-        due = FFMIN(due, now);
-        error = yk_grabber_read(grabber, &grab);
-        if (error == 0) {
-            grabber->picture.frame->pts = now;
-            error = grab == YK_GRAB_CHANGED
-                        ? yk_output_video(source->output, grabber->picture.frame)
-                        : yk_output_rest(source->output, now);
-        }
-        count_load(desktop, due, source->settings->frame_rate);
-        earliest = FFMAX(yk_output_ready_at(source->output),
-                         grab == YK_GRAB_REDRAWN ? due + desktop->period : 0);
-        due = FFMAX3(due + desktop->period / 2, earliest, av_gettime_relative());
+        error = yk_desktop_loop_step(&desktop->loop, source);
     }
     fail(source, error, failure);
 }

@@ -139,13 +139,14 @@ static void share_memory(struct yk_grabber *grabber)
     free(error);
 }
 
-int yk_grabber_open(struct yk_grabber *grabber)
+int yk_grabber_open(struct yk_grabber *grabber, int socket)
 {
     xcb_screen_iterator_t screens;
     const xcb_setup_t *setup;
     int number = 0;
 
-    *grabber = (struct yk_grabber){.connection = xcb_connect(NULL, &number)};
+    *grabber = (struct yk_grabber){.connection = socket >= 0 ? xcb_connect_to_fd(socket, NULL)
+                                                             : xcb_connect(NULL, &number)};
     if (xcb_connection_has_error(grabber->connection)) { /* also if that screen does not exist */
         return AVERROR(ECONNREFUSED);
     }

@@ -28,9 +28,10 @@ struct yk_grabber {
     struct yk_desktop_picture picture;
 };
 
-/* Connects to $DISPLAY, so call it outside the sandbox. ECONNREFUSED if that fails, and ENOTSUP for
- * an unsupported color depth. Call yk_grabber_close in any case. */
-int yk_grabber_open(struct yk_grabber *grabber);
+/* Takes a connected socket, or with -1 connects to $DISPLAY. Call it outside the sandbox.
+ * ECONNREFUSED if that fails, and ENOTSUP for an unsupported color depth. Call yk_grabber_close in
+ * any case. */
+int yk_grabber_open(struct yk_grabber *grabber, int socket);
 void yk_grabber_close(struct yk_grabber *grabber);
 /* Returns when something was drawn, or at `until` on the clock of av_gettime_relative. The pointer
  * does not end the wait. */

@@ -1,0 +1,52 @@
+/* page.h - the address and options of a source "page:URL". */
+#pragma once
+
+#include "base/subnet.h"
+#include "base/time_zone.h"
+#include "media/url.h"
+
+#define YK_PAGE_WIDTH 1920
+#define YK_PAGE_HEIGHT 1080
+#define YK_PAGE_SECONDS 900 /* between reloads */
+#define YK_PAGE_ZOOM_MIN 50
+#define YK_PAGE_ZOOM_MAX 400
+#define YK_PAGE_TOKEN_MAX 2048 /* bytes */
+#define YK_PAGE_ALLOW_MAX 512  /* bytes */
+#define YK_PAGE_RULES_MAX 16
+#define YK_PAGE_HOST_SIZE 256
+
+/* 0 and "": not given. */
+struct yk_page_options {
+    int zoom; /* percent */
+    char token[YK_PAGE_TOKEN_MAX + 1];
+    char allow[YK_PAGE_ALLOW_MAX + 1]; /* for yk_page_rules_parse */
+    char time_zone[YK_TIME_ZONE_NAME_MAX];
+};
+
+struct yk_page_address {
+    char host[YK_PAGE_HOST_SIZE]; /* in lower case, and without brackets */
+    int port;
+    char origin[YK_PAGE_HOST_SIZE + 32];         /* as a browser writes it */
+    char path[YK_URL_MAX];                       /* with query and fragment; begins with "/" */
+    char user[YK_URL_MAX], password[YK_URL_MAX]; /* decoded */
+};
+
+/* The private addresses that a page may reach besides its own. */
+struct yk_page_rules {
+    struct yk_page_rule {
+        struct yk_subnet subnet;
+        int port; /* 0: any */
+    } rules[YK_PAGE_RULES_MAX];
+    size_t count;
+};
+
+/* Takes a normalized HTTP or HTTPS URL, with or without "page:". False for any other text. */
+bool yk_page_address_parse(struct yk_page_address *address, const char *url);
+/* True if both are valid, and have the same scheme, host and port. */
+bool yk_page_is_same_origin(const char *url, const char *other);
+/* True if the browser's `location` is that page. Scheme, port, "www.", query and a final slash do not
+ * count, because ordinary redirects change them. */
+bool yk_page_is_at(const struct yk_page_address *page, const char *location);
+/* Reads "10.0.5.9:8086, 10.0.6.0/24", or "". `place` names the value in a refusal. */
+bool yk_page_rules_parse(struct yk_page_rules *rules, const char *text, const char *place,
+                         struct yk_refusal *why);

@@ -1,0 +1,112 @@
+/* The address and options of a web page, from the configuration to the service. */
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "lib/suite.h"
+#include "media/encoder_config.h"
+
+static struct yk_encoder_settings settings;
+static struct yk_page_address address;
+static struct yk_refusal why;
+
+static bool configure(const char *source, const char *member, json_t *value)
+{
+    json_t *driver = json_pack("{s:s, s:o*}", "source", source, member, value);
+    bool is_valid = yk_encoder_config_read(&settings, driver, &why);
+
+    json_decref(driver);
+    return is_valid;
+}
+
+static void expect_refusal(const char *source, const char *member, json_t *value, const char *words)
+{
+    ck_assert_msg(!configure(source, member, value), "%s was accepted", source);
+    ck_assert_msg(strstr(why.text, words) != NULL && strstr(why.text, "s3cret") == NULL, "%s",
+                  why.text);
+}
+
+START_TEST(an_address_is_split_as_a_browser_does)
+{
+    ck_assert(configure("PAGE:HTTPS://me:s3cret@/x@Board.Example:443?a=1#b", "", NULL));
+    ck_assert_str_eq(YK_URL_REDACTED(settings.source), "page:https://Board.Example:443");
+    ck_assert(yk_page_address_parse(&address, settings.source));
+    ck_assert_str_eq(address.origin, "https://board.example");
+    ck_assert_str_eq(address.path, "/?a=1#b");
+    ck_assert_str_eq(address.password, "s3cret@/x");
+    ck_assert(yk_page_address_parse(&address, "http://[fd00::5]:8080/a"));
+    ck_assert_str_eq(address.origin, "http://[fd00::5]:8080");
+    ck_assert_str_eq(address.host, "fd00::5");
+    ck_assert(yk_page_is_same_origin("page:http://a/x", "page:http://me:b@A:80/y"));
+    ck_assert(!yk_page_is_same_origin("page:http://a", "page:https://a"));
+    ck_assert(!yk_page_is_same_origin("page:http://a", "page:http://a:81"));
+}
+END_TEST
+
+START_TEST(an_ordinary_redirect_stays_at_the_page)
+{
+    ck_assert(yk_page_address_parse(&address, "page:http://example.com/news?a"));
+    ck_assert(yk_page_is_at(&address, "https://www.example.com/news/"));
+    ck_assert(!yk_page_is_at(&address, "http://example.com/login?next=/news"));
+    ck_assert(!yk_page_is_at(&address, "http://example.com/news#/login"));
+    ck_assert(!yk_page_is_at(&address, "http://sso.example.com/news"));
+}
+END_TEST
+
+START_TEST(bad_input_is_refused_without_its_secret)
+{
+    static const char page[] = "page:http://a/s3cret";
+
+    expect_refusal("page:file:///s3cret", "", NULL, "begin it with http:// or https://");
+    expect_refusal("page:javascript:s3cret", "", NULL, "begin it with http://");
+    expect_refusal("page:a/s3cret", "", NULL, "begin it with http://");
+    expect_refusal("page:http://:80/s3cret", "", NULL, "invalid URL");
+    expect_refusal("page:http://a:0/s3cret", "", NULL, "invalid URL");
+    expect_refusal("page:http://a/s3cret\ntoken=x", "", NULL, "invalid URL");
+    expect_refusal(page, "zoom", json_integer(49), "from 50 to 400");
+    expect_refusal(page, "token", json_string("Bearer s3cret"), "leave out");
+    expect_refusal(page, "token", json_string("s3cret\nallow=0.0.0.0/0"), "invalid token");
+    expect_refusal("page:http://me:x@a", "token", json_string("s3cret"), "also has a login");
+    expect_refusal(page, "allow", json_string("nas.lan"), "not an IPv4 address");
+    expect_refusal(page, "allow", json_string("10.0.0.1:"), "not a port");
+    expect_refusal(page, "allow", json_string("10.0.0.1:65536"), "not a port");
+    expect_refusal(page, "allow", json_array(), "invalid value");
+    expect_refusal(page, "time_zone", json_string("Mars/Olympus"), "unknown time zone");
+    expect_refusal(page, "certificate", json_string("x"), "only to a network stream");
+    expect_refusal("http://a", "zoom", json_integer(100), "only to a web page");
+}
+END_TEST
+
+START_TEST(the_packet_carries_every_option)
+{
+    json_t *driver = json_pack("{s:s, s:s, s:i, s:s, s:s, s:s}", "source", "page:http://a/b",
+                               "token", "x=y", "zoom", 150, "allow", "10.0.0.1:80", "time_zone",
+                               "europe/london", "size", "640x360");
+    struct yk_encoder_settings received;
+    char packet[YK_SOURCE_PACKET_MAX];
+    int ends[2];
+
+    ck_assert(yk_encoder_config_read(&settings, driver, &why));
+    json_decref(driver);
+    yk_encoder_settings_write_source(packet, &settings);
+    ck_assert_int_eq(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends), 0);
+    ck_assert_int_gt(send(ends[0], packet, strlen(packet), 0), 0);
+    ck_assert(yk_encoder_settings_read_probe(&received, YK_ENCODER_AUTO, NULL, ends[1]));
+    close(ends[0]);
+    close(ends[1]);
+    ck_assert_str_eq(received.source, "page:http://a/b");
+    ck_assert_str_eq(received.page.token, "x=y");
+    ck_assert_str_eq(received.page.allow, "10.0.0.1:80");
+    ck_assert_str_eq(received.page.time_zone, "Europe/London");
+    ck_assert(received.page.zoom == 150 && received.height == 360 && received.seconds == 900);
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        an_address_is_split_as_a_browser_does, an_ordinary_redirect_stays_at_the_page,
+        bad_input_is_refused_without_its_secret, the_packet_carries_every_option, NULL};
+
+    return suite_main("page options", tests);
+}
