@@ -1,6 +1,7 @@
 """An admin updates two boxes with one file, and resets one."""
 
-from box_host import BoxHost
+from box_host import FAKE_ENCODER, BoxHost
+from box_sources import add, field
 from case import equal, true
 from image_host import NEW, OLD, Builder, ImageHost
 from lab import Lab
@@ -17,24 +18,41 @@ def update_with(admin: Person, lab: Lab, name: str, data: bytes) -> None:
     admin.press(SUBMIT)
 
 
+def add_a_web_page(admin: Person, box: BoxHost) -> None:
+    add(admin, "Web page")
+    admin.wait_text(".box-check", "This box has no web browser. Install an update that was built with WEB=1")
+    (box.programs / "yoke-web").touch()
+    admin.press("Check again")
+    admin.press(field("name"))
+    admin.keys("Board", "Tab", "Tab", "https://127.0.0.1/menu", "Enter")
+    admin.wait_text(".box-trial", "The input works")
+    admin.does(SUBMIT, answer="Done Added Board")
+    admin.wait_text(".box-panel", "Reload every 15 minutes Browser built")
+
+
 def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
     venue, builder = Venue(lab, {}, []), Builder(lab)
-    attic, bar = (ImageHost(BoxHost(lab, name).boot(), builder) for name in ("attic", "bar"))
+    attic, bar = (ImageHost(BoxHost(lab, name, encoder=FAKE_ENCODER).boot(), builder) for name in ("attic", "bar"))
     for box in (attic.box, bar.box):
         venue.control.call("POST", "/boxes", {"code": box.code, "name": box.host.name.title(), "address": box.host.address})
     (attic.root / "etc/systemd/system/multi-user.target.wants/yoke-control.service").touch()
     with venue.page("admin") as admin:
+        admin.tab("devices")
+        add_a_web_page(admin, attic.box)
         admin.tab("devices/" + attic.box.id)
         admin.wait_text(".box-panel", f"Version {OLD} Image built")
         admin.wait_text(".box-panel", f"Update key {builder.fingerprint()}")
         admin.activate("Update")
         update_with(admin, lab, "yoke.img", bytes(1000))
         admin.wait_text(PROBLEM, "This is not an update")
-        update_with(admin, lab, "cut.update", builder.build()[:-1])
+        update_with(admin, lab, "cut.update", builder.build(features="yoke-web")[:-1])
         admin.wait_text(PROBLEM, "Stopped at Bar. The file has")
         admin.wait_text("dialog", "Attic Not updated Bar Failed")
 
         update_with(admin, lab, "yoke.update", builder.build())
+        admin.wait_text(PROBLEM, "these web pages would stop working: Board")
+        admin.press("Update anyway, and remove the browser")
+        admin.press(SUBMIT)
         for host, version in ((bar, NEW), (attic, OLD)):
             host.install()
             host.boot(version)

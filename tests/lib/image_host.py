@@ -45,8 +45,8 @@ class Builder:
     def fingerprint(self) -> str:
         return hashlib.sha256(base64.b64decode(self.public_key())).hexdigest()[:16]
 
-    def build(self, version: str = NEW) -> bytes:
-        return updates.pack(self.folder, self.key, version)
+    def build(self, version: str = NEW, features: str = "") -> bytes:
+        return updates.pack(self.folder, self.key, version, features)
 
 
 class ImageHost:

@@ -1,6 +1,7 @@
 """Update files, and a box's update routes in the web API."""
 
 import io
+import os
 import pathlib
 import subprocess
 from typing import Any
@@ -13,16 +14,17 @@ PARTS = ("root", "linux", "initrd", "conf")
 MANIFEST_BYTES, HEADER_BYTES = 1024, 1088
 
 
-def pack(folder: pathlib.Path, key: pathlib.Path, version: str) -> bytes:
+def pack(folder: pathlib.Path, key: pathlib.Path, version: str, features: str = "") -> bytes:
     """The folder has a file for each of PARTS."""
-    return subprocess.run([ROOT / "image/pack-update", key, version, *PARTS], cwd=folder, stdout=subprocess.PIPE, check=True).stdout
+    return subprocess.run([ROOT / "image/pack-update", key, version, *PARTS], cwd=folder, env={**os.environ, "FEATURES": features},
+                          stdout=subprocess.PIPE, check=True).stdout
 
 
 def unpack(update: bytes, folder: pathlib.Path) -> str:
     """Returns the version."""
     file = io.BytesIO(update)
     _, version, *rows = file.read(HEADER_BYTES)[:MANIFEST_BYTES].rstrip(b"\0").decode().splitlines()
-    for part, row in zip(PARTS, rows, strict=True):
+    for part, row in zip(PARTS, rows[:len(PARTS)], strict=True):
         (folder / part).write_bytes(file.read(int(row.split()[0])))
     return version
 

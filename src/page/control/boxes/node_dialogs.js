@@ -14,6 +14,9 @@ const boxNodes = (() => {
     if (type === NODE_TYPES.computer && !box.has_usb_controller) {
       return "This box has no USB device port, so it cannot act as a keyboard. Choose another box.";
     }
+    if (type === NODE_TYPES.page && !box.browser_built) {
+      return "This box has no web browser. " + (box.image ? "Install an update that was built with WEB=1" : "Install the package yoke-web on it") + ", or choose another box.";
+    }
     if (!type.isUsb && !box.can_encode) {
       return "This box cannot send video, because yoke-encoder is not installed. Choose another box.";
     }
@@ -94,11 +97,13 @@ const boxNodes = (() => {
   /** @type {(box: string, kept: BoxNode) => void} */
   function restore(box, kept) {
     const name = forMember("name", newNameInput("", kept.name));
-    const hint = make("p", "", kept.host ? "This camera or stream was set aside when the disk was moved or copied. It becomes a new source, with its login."
+    const hint = make("p", "", kept.host ? "This source was set aside when the disk was moved or copied. It becomes a new source, with its login."
       : "These files were uploaded before the disk was moved or copied. They become a new source.");
+    const { seconds, zoom, allow, time_zone } = kept;
+    const typed = "has_token" in kept ? { type: "page", seconds, zoom, allow, time_zone } : { type: kept.host ? "stream" : "files" };
     /** @type {HTMLDialogElement} */
     const dialog = openBoxDialog("Restore " + boxNodeName(kept), [hint, labelled("Name", name)], "Restore",
-      (showProgress) => create(dialog, box, { type: kept.host ? "stream" : "files", name: name.value.trim(), kept: kept.id, size: kept.size }, showProgress));
+      (showProgress) => create(dialog, box, { ...typed, name: name.value.trim(), kept: kept.id, size: kept.size }, showProgress));
   }
 
   /** @type {(box: string, description: BoxDescription, node: BoxNode, focusedMember?: string) => void} */

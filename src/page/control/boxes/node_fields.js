@@ -22,6 +22,7 @@ const NODE_TYPES = (() => {
 
   const HOTKEYS = [["", "Right Ctrl"], ["right-alt", "Right Alt"], ["caps-lock", "Caps Lock"], ["scroll-lock", "Scroll Lock"], ["menu", "Menu"]];
   const HDMI_INPUTS = [["", "Leave as it is"], ...[1, 2, 3, 4].map((number) => [`hdmi${number}`, `HDMI ${number}`])];
+  const RELOADS = [["60", "Minute"], ["300", "5 minutes"], ["900", "15 minutes"], ["3600", "Hour"], ["86400", "Day"]];
   const SIZES = [["", "Automatic"], ...["1280x720", "1920x1080", "3840x2160"].map((size) => [size, size.replace("x", " \u00d7 ")]),
     ...["720x1280", "1080x1920"].map((size) => [size, size.replace("x", " \u00d7 ") + " (portrait)"])];
 
@@ -110,17 +111,43 @@ const NODE_TYPES = (() => {
       read: () => ({ ...all.read(), ...(url?.value && (hasChannel() || stored.first_channel) && { first_channel: (hasChannel() && first.control.value.trim()) || null }) }) };
   }
 
+  /** @type {(label: string, member: string, replaced: NodeFields) => NodeFields} */
+  function removal(label, member, replaced) {
+    const forget = checkbox();
+    forget.addEventListener("input", () => setHidden(replaced.root, forget.checked));
+    return { root: labelled(label, forget), read: () => forget.checked ? { [member]: "" } : {} };
+  }
+
+  /** @type {(stored: Stored, example: string) => {address: Field, login: NodeFields, removals: NodeFields[]}} */
+  function urlFields(stored, example) {
+    const address = text({}, "url", "Address", { inputMode: "url", required: !stored.id, placeholder: stored.id ? `Unchanged (${plain(stored.host)})` : example });
+    const login = row(text({}, "user", "Username", { placeholder: stored.has_login ? "Unchanged" : "Optional" }), password("password", stored.has_login));
+    return { address, login, removals: stored.has_login ? [removal("Remove the stored login", "user", login)] : [] };
+  }
+
   /** @param {Stored} stored */
   function stream(stored) {
-    const address = text({}, "url", "Address", { inputMode: "url", required: !stored.id, placeholder: stored.id ? `Unchanged (${plain(stored.host)})` : "rtsp://10.0.5.30/stream1" });
-    const login = row(text({}, "user", "Username", { placeholder: stored.has_login ? "Unchanged" : "Optional" }), password("password", stored.has_login));
-    const forget = checkbox();
-    const removal = { root: labelled("Remove the stored login", forget), read: () => forget.checked ? { user: "" } : {} };
-    forget.addEventListener("input", () => setHidden(login.root, forget.checked));
-    const all = rows(address, login, row(size(stored), ...(stored.has_login ? [removal] : [])), tuner(stored, address.control));
+    const { address, login, removals } = urlFields(stored, "rtsp://10.0.5.30/stream1");
+    const all = rows(address, login, row(size(stored), ...removals), tuner(stored, address.control));
     let trusted = {};
     address.control.addEventListener("input", () => { trusted = {}; });
     return { ...all, read: () => ({ ...all.read(), ...trusted }), trust(/** @type {string} */ certificate) { trusted = { certificate }; } };
+  }
+
+  /** @param {Stored} stored */
+  function page(stored) {
+    const { address, login, removals } = urlFields(stored, "https://example.com/menu");
+    const token = text({}, "token", "Token, instead of a login", { type: "password", autocomplete: "new-password", placeholder: stored.has_token ? "Unchanged" : "Optional" });
+    const seconds = stored.seconds ?? 900;
+    const reload = setOptions(make("select"), withStored(RELOADS, [String(seconds)], " seconds"));
+    const interval = { ...field({ seconds }, "seconds", "Reload every", reload), read: () => Number(reload.value) === seconds ? {} : { seconds: Number(reload.value) } };
+    const zone = text(stored, "time_zone", "Time zone", { placeholder: "The box's own" });
+    if (!stored.id && /^[a-z]/i.test(model.site.schedule_time_zone ?? "")) { // a box does not know the site's
+      zone.control.value ||= model.site.schedule_time_zone;
+    }
+    return rows(address, login, ...removals, token, ...(stored.has_token ? [removal("Remove the stored token", "token", token)] : []),
+      row(size(stored), text(stored, "zoom", "Zoom (%)", { type: "number", placeholder: "100" })), row(interval, zone),
+      text(stored, "allow", "Other private addresses that it may use", { placeholder: "Optional, such as 10.0.5.9:8086" }));
   }
 
   /** @param {Stored} stored */
@@ -212,6 +239,8 @@ const NODE_TYPES = (() => {
   return {
     stream: { title: "Camera or stream", fields: withEncryption(stream), isTried: true,
       adding: { icon: "camera", hint: "Enter its address and login", heading: "Add a camera or stream", example: "Front door" } },
+    page: { title: "Web page", fields: withEncryption(page), isTried: true,
+      adding: { icon: "globe", hint: "Show a dashboard, calendar or menu", heading: "Add a web page", example: "Sales dashboard" } },
     files: { title: "Images and videos", fields: withEncryption(files),
       adding: { icon: "image", hint: "Upload files to play in a loop", heading: "Add images and videos", example: "Menu board" } },
     capture: { title: "Capture card", fields: withEncryption((stored) => rows(capture(stored), tuner(stored))), isTried: true, needs: "capture_devices",

@@ -44,12 +44,14 @@ const boxPanel = (() => {
 
   /** @type {(description: BoxDescription, node: BoxNode) => string[][]} */
   function factsOf(description, node) {
+    const browserAge = description.browser_built && boxUpdates.ageText(description.browser_built);
     const facts = node.id === shown.box ? {
       "Control server": description.runs_control && "Runs on this box",
       "Host name": description.host_name,
       "MAC address": description.mac,
       Version: description.version,
       ...boxUpdates.facts(description.image),
+      "Browser built": browserAge,
       "Free space": `${bytesText(description.free_bytes)} of ${bytesText(description.total_bytes)}`,
       "Sound output": node.sound_output === "auto" ? "Automatic" : hardwareName(description.sound_outputs, node.sound_output),
       "Display control": displayControlName(node),
@@ -63,11 +65,12 @@ const boxPanel = (() => {
       "Analog volume": node.analog_volume && "Controlled",
       "Display control": displayControlName(node),
       "TV tuner": node.first_channel ? "In the address" : node.tuner?.replace("directv:", "DirecTV at ").replace(/^command$/, "Configured manually"),
-      Login: node.has_login && "Stored on the box",
+      Login: (node.has_login || node.has_token) && "Stored on the box",
       Card: hardwareName(description.capture_devices, node.device),
       Devices: node.devices?.map((/** @type {string} */ id) => hardwareName(description.usb_devices, id)).join(", "),
       ...Object.fromEntries((node.computers ?? []).map((/** @type {string} */ id, /** @type {number} */ index) => [`Computer ${index + 1}`, computerName(id)])),
-      "Seconds per image": node.seconds,
+      ...node.type === "page" ? { "Reload every": messageDurationText(node.seconds), Zoom: node.zoom && node.zoom + " %", "May also use": node.allow, "Browser built": browserAge }
+        : { "Seconds per image": node.seconds },
       "Picture size": node.size?.replace("x", " \u00d7 "),
     };
     return Object.entries(facts).filter(([, value]) => value).map(([label, value]) => [label, plain(value)]);

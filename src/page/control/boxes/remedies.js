@@ -21,6 +21,8 @@ const remedyLink = (() => {
   const LINKS = [
     [["login-refused"], change("Change the login", "password")],
     [["server-unreachable", "server-error"], change("Change the address", "url")],
+    [["page-incomplete"], change("Change the allowed addresses", "allow")],
+    [["page-failed"], change("Change its settings", "url")],
     [["input-failed"], change("Choose another card", "device")],
     [["audio-input-failed"], change("Choose another input", "sound_input")],
     [["source-too-slow"], change("Change the size", "size")],

@@ -30,7 +30,7 @@ const boxReplacement = (() => {
       boxNodes.change(box, description, description.nodes.find(({ id }) => id === heir.id), NEEDS[heir.needs][2]);
     } else {
       const type = NODE_TYPES[heir.type];
-      const stored = { ...heir.export, id: "", device: "", devices: /** @type {string[]} */ ([]), has_login: false, has_power_password: false }; // the new box has none of these
+      const stored = { ...heir.export, id: "", device: "", devices: /** @type {string[]} */ ([]), has_login: false, has_token: false, has_power_password: false }; // the new box has none of these
       const fields = type.fields(stored);
       fields.offer?.(description);
       boxNodes.openForm(type, {

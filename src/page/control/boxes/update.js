@@ -6,6 +6,7 @@ const boxUpdates = (() => {
   /** @typedef {{box: string, chosen: HTMLInputElement, status: HTMLElement, image?: BoxImage}} Row */
 
   const POLL_MS = 2000;
+  const MANIFEST_BYTES = 1024;
   const RETRIES = 30;
   const SILENCE_MINUTES = 15; // a box returns to its old version after 10
   const STATES = { idle: "", installing: "Installing", restarting: "Restarting", checking: "Checking the new version" };
@@ -15,14 +16,14 @@ const boxUpdates = (() => {
 
   const pause = () => new Promise((resolve) => { setTimeout(resolve, POLL_MS); });
 
-  /** @param {BoxImage} image */
-  function ageText({ built }) {
+  /** @param {string} built a date */
+  function ageText(built) {
     const days = Math.floor((Date.now() - Date.parse(built)) / 86400000);
     return days > 0 ? count(days, "day") + " ago" : "Today";
   }
 
   /** @param {BoxImage} [image] */
-  const facts = (image) => image ? { Version: image.version, "Image built": ageText(image), "Update key": image.key_fingerprint, Update: STATES[image.state] } : { Updates: "With apt, on the host" };
+  const facts = (image) => image ? { Version: image.version, "Image built": ageText(image.built), "Update key": image.key_fingerprint, Update: STATES[image.state] } : { Updates: "With apt, on the host" };
 
   /** @type {(row: Row, file: File) => Promise<FormAnswer>} */
   async function send({ box, status }, file) {
@@ -75,9 +76,20 @@ const boxUpdates = (() => {
     return pageError(`Stopped at ${screenName(box)}. ${sentence(text)}`);
   }
 
-  /** @type {(rows: Row[], file: File) => Promise<FormAnswer>} */
-  async function updateAll(rows, file) {
-    const version = /^yoke-update \d+\n([\d.-]+)\n/.exec(await file.slice(0, 100).text().catch(() => ""))?.[1];
+  /**
+   * The web pages that would stop working if these boxes lost their browser.
+   * @type {(rows: Row[]) => Promise<string[]>}
+   */
+  async function pagesOn(rows) {
+    /** @type {BoxDescription[]} */
+    const boxes = await Promise.all(rows.map(({ box }) => askBox("GET", box)));
+    return boxes.flatMap(({ browser_built, nodes }) => browser_built ? nodes.filter(({ type }) => type === "page").map(boxNodeName) : []);
+  }
+
+  /** @type {(rows: Row[], file: File, dropsPages: HTMLInputElement) => Promise<FormAnswer>} */
+  async function updateAll(rows, file, dropsPages) {
+    const manifest = await file.slice(0, MANIFEST_BYTES).text().catch(() => "");
+    const version = /^yoke-update \d+\n([\d.-]+)\n/.exec(manifest)?.[1];
     if (!version || rows.length === 0) {
       return pageError(version ? "choose at least one box" : "this is not an update; choose a file named yoke-VERSION.update");
     }
@@ -88,6 +100,12 @@ const boxUpdates = (() => {
       }
       row.image = answer.image;
       setText(row.status, row.image ? "Queued" : "Debian host: update it with apt");
+    }
+    const pages = dropsPages.checked || /^with .*yoke-web/m.test(manifest) ? [] : await pagesOn(rows.filter(({ image }) => image && natural(image.version, version) < 0));
+    if (pages.length > 0) {
+      rows.forEach(({ status }) => setText(status, ""));
+      setHidden(dropsPages.closest("label"), false);
+      return pageError(`this update has no web browser, so these web pages would stop working: ${pages.join(", ")}; choose an update that was built with WEB=1`);
     }
     for (const row of rows.filter(({ image }) => image).sort((a, b) => Number(a.image.has_control) - Number(b.image.has_control))) {
       const answer = await updateOne(row, file, version);
@@ -111,14 +129,16 @@ const boxUpdates = (() => {
       ({ box: id, chosen: checkbox(!isBoxOffline(id)), status: make("span", "quiet", isBoxOffline(id) ? "Offline" : "") }));
     const list = checkGroup("Boxes", ...rows.map(({ box, chosen, status }) => nest(make("div", "box-update"), labelled(screenName(box), chosen), status)));
     const hint = make("p", "", "This browser sends the whole file to each box in turn, and waits while that box restarts. The control server's box is last. Allow several minutes for each box. Keep this page open, and this device awake and plugged in, until all have finished.");
-    const dialog = openBoxDialog("Update boxes", [hint, labelled("Update file", chooser), list], "Update", async () => {
+    const dropsPages = checkbox();
+    const consent = Object.assign(labelled("Update anyway, and remove the browser", dropsPages), { hidden: true });
+    const dialog = openBoxDialog("Update boxes", [hint, labelled("Update file", chooser), list, consent], "Update", async () => {
       [running, list.disabled, chooser.disabled] = [dialog, true, true];
-      const answer = await updateAll(rows.filter(({ chosen }) => chosen.checked), chooser.files[0]);
+      const answer = await updateAll(rows.filter(({ chosen }) => chosen.checked), chooser.files[0], dropsPages);
       [running, list.disabled, chooser.disabled] = [null, false, false];
       return answer;
     });
   }
 
   addEventListener("beforeunload", (event) => running && event.preventDefault());
-  return { open, facts };
+  return { open, facts, ageText };
 })();
