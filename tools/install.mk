@@ -16,7 +16,7 @@ XORGDIR ?= $(PREFIX)/share/X11/xorg.conf.d
 
 SCREEN_MANUAL := docs/man/yoke-screen.8
 CONTROL_MANUAL := docs/man/yoke-control.8
-MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL) docs/man/yoke-box.8 docs/man/yoke-relay.8 docs/man/yoke-preview.8,$(wildcard docs/man/*.[1578]))
+MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL) docs/man/yoke-box.8 docs/man/yoke-relay.8 docs/man/yoke-preview.8 docs/man/yoke-web.8,$(wildcard docs/man/*.[1578]))
 UNITS := systemd/yoke-agent@.service systemd/yoke-appliances.service systemd/yoke-snoop.service
 BOX_UNITS := $(wildcard systemd/yoke-box*)
 DROP_INS := $(wildcard systemd/drop-ins/*.conf)
@@ -24,8 +24,8 @@ INSTALL_STEPS = $(if $(DESTDIR),,tools/install-steps '$(BINDIR)' '$(UNITDIR)' '$
 
 .PHONY: install install-agent install-agent-programs install-box install-control install-relay install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
 
-# Screen, encoder and previews go where they were built.
-install: install-control install-relay install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen install-box) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) $(if $(wildcard $(BUILD)/yoke-preview),install-preview) ## build: install to PREFIX (default: /usr/local), under DESTDIR if set
+# Screen, encoder, previews and web pages go where they were built.
+install: install-control install-relay install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen install-box) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) $(if $(wildcard $(BUILD)/yoke-preview),install-preview) $(if $(wildcard $(BUILD)/yoke-web),install-web) ## build: install to PREFIX (default: /usr/local), under DESTDIR if set
 	$(Q)$(INSTALL_STEPS)
 
 install-agent: install-agent-programs install-units install-manuals install-completions ## build: install only the agent, the tools and the snooper

@@ -50,10 +50,10 @@ def related(package, field):
     return {name for name in names if name and not name.startswith("yoke")}
 
 
-def prepare(root, folder, *more, release=HOST_RELEASE, recommends=False, pattern="*.deb"):
+def prepare(root, folder, *more, release=HOST_RELEASE, recommends=False, pattern="*.deb", has_web=False):
     """A Debian with what the packages in `folder` depend on, and with their files; they are not installed.
-    `recommends`: also install recommended packages, as apt does by default."""
-    packages = sorted(folder.glob(pattern))
+    `recommends`: also install recommended packages, as apt does by default. `has_web`: include yoke-web, which needs Chromium."""
+    packages = sorted(package for package in folder.glob(pattern) if has_web or "yoke-web" not in package.name)
     if not packages:
         raise case.Skip(f"no packages are in {folder}; run make deb")
     fields = ("Depends", "Recommends") if recommends else ("Depends",)
