@@ -6,7 +6,7 @@ BENCH_BARE := $(BUILD)/bench/bare $(BUILD)/bench/spawn
 BENCH_PROGRAMS := $(BENCH_CORE) $(BENCH_BARE)
 ROUNDS ?= 15
 
-.PHONY: bench bench-network bench-retune bench-sources bench-frames bench-processes bench-page bench-scenarios bench-upload bench-usb bench-usb-link bench-compare
+.PHONY: bench bench-network bench-retune bench-sources bench-web bench-frames bench-processes bench-page bench-scenarios bench-upload bench-usb bench-usb-link bench-compare
 
 bench: bench-frames bench-processes ## benchmark: run the message and process benchmarks [ROUNDS=15 QUICK=1]
 
@@ -36,6 +36,10 @@ bench-sources: encoder ## benchmark: measure the CPU time of image sources and o
 bench-retune: screen encoder ## benchmark: measure a change of TV channel, from the request to the picture
 	$(Q)tools/deps screen-test
 	$(Q)BUILD=$(BUILD) bench/retune
+
+bench-web: web ## benchmark: compare a still web page with a still desktop, and reload it 300 times
+	$(Q)tools/deps screen-test
+	$(Q)BUILD=$(BUILD) bench/web
 
 bench-network: encoder ## benchmark: compare the CPU time of RTSP, SRT and HLS relaying with ffmpeg
 	$(Q)tools/deps screen-test
