@@ -9,7 +9,7 @@ from lab import BUILD, OUTSIDE, ROOT, TOOL_LIMIT_S, wait_for
 from venue import Person
 
 TILES_WITH_PICTURE = 12  # the wall is one tile, and TV 4 has no picture
-LIVE_SOURCES = ["football", "harbour", "menu", "music", "news", "tennis"]
+LIVE_SOURCES = ["football", "harbour", "menu", "music", "news", "satellite"]
 FRESH = """return [...document.querySelectorAll("#sources [data-source]")]
   .filter((e) => e.querySelector("[data-preview=fresh]")).map((e) => e.dataset.source).sort()"""
 FRESH_TILES = 'return document.querySelectorAll("#rooms .tile [data-preview=fresh]").length'

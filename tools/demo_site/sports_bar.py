@@ -1,4 +1,4 @@
-"""The site of `make demo STAY=1`: a sports bar with real encoders, previews, a video wall, presets and schedules."""
+"""The site of `make demo STAY=1`: a sports bar with real encoders, previews, a TV tuner, a video wall, presets and schedules."""
 
 import concurrent.futures
 import dataclasses
@@ -12,6 +12,7 @@ from typing import Any, NoReturn
 
 import channels
 import clips
+import satellite
 import video_wall
 from agent import Agent
 from control import Control
@@ -28,9 +29,10 @@ class Source:
     channel: channels.Channel | None  # None: it goes offline after the start
 
 
+TUNER = "satellite"
 SOURCES = (
     Source("football", "Football", "Rovers v United", channels.football),
-    Source("tennis", "Tennis", "Final, second set", channels.tennis),
+    Source(TUNER, "Satellite", "", channels.tennis),
     Source("news", "News", "Local", channels.news),
     Source("music", "Music", "Friday night mix", channels.music),
     Source("harbour", "Harbour", "Roof camera", channels.harbour),
@@ -68,11 +70,11 @@ def wall_of(source: str) -> list[Json]:
 
 
 PRESETS: dict[str, Json] = {
-    "Open": {"lines": [*wall_of("news"), *each("bar", "news", "music", "tennis", "menu"), *each("lounge", "news", "music", "news", "harbour"),
+    "Open": {"lines": [*wall_of("news"), *each("bar", "news", "music", TUNER, "menu"), *each("lounge", "news", "music", "news", "harbour"),
                        *each("terrace", "menu", "news", "music", "harbour")], "by_room": True},
-    "Match day": {"lines": [*wall_of("football"), *each("bar", "tennis", "news", "racing", "racing"),
-                            *each("lounge", "harbour", "music", "football", "tennis"),
-                            *each("terrace", "menu", "football", "harbour", "news")]},
+    "Match day": {"lines": [*wall_of("football"), *each("bar", TUNER, "news", "racing", "racing"),
+                            *each("lounge", "harbour", "music", "football", TUNER),
+                            *each("terrace", "menu", "football", "harbour", "news")], "channels": {TUNER: "209"}},
     "Sunset": {"lines": [*wall_of("harbour"), *each("terrace", "menu", "music", "music", "harbour")]},
     "Close": {"lines": [{"screen": "*", "source": None, "set": {"power": "off"}}], "ask": True},
 }
@@ -97,10 +99,14 @@ def render_clips(lab: Lab) -> None:
 
 def start_source(host: Host, source: Source, number: int) -> Agent:
     feed = "test"
-    if source.channel:  # the encoder's sandbox may have no access to the build directory
+    more: Json = dict(QUIET)
+    if source.id == TUNER:
+        box = satellite.Satellite(host)
+        feed, more["tuner"] = box.url, box.receiver.config()
+    elif source.channel:  # the encoder's sandbox may have no access to the build directory
         feed = f"file:{shutil.copy(clips.path_of(source.channel), host.lab.dir)}"
     driver = {"type": "igmp", "source": feed, "size": f"{clips.WIDTH}x{clips.HEIGHT}", "frame_rate": clips.RATE}
-    return Agent(host, source.id, "producer", name=source.name, driver=driver, more=QUIET,
+    return Agent(host, source.id, "producer", name=source.name, driver=driver, more=more,
                  media={"group": f"239.10.0.{number}", "port": 5004}).start(wait=False)
 
 
@@ -128,6 +134,7 @@ def configure(control: Control) -> None:
         put("screens", screen, {"place": place})
     for place, source in enumerate(SOURCES, 1):
         put("sources", source.id, {"note": source.note, "place": place})
+    put("sources", TUNER, {"favourites": satellite.FAVOURITES})
     put("walls", "Main wall", {"layout": f"{video_wall.ROWS}x{video_wall.COLUMNS}", "screens": list(WALL)})
     for place, (name, preset) in enumerate(PRESETS.items(), 1):
         put("salvos", name, {**preset, "place": place})
