@@ -27,7 +27,7 @@ struct yk_clip {
     char path[PATH_MAX];
     int fd;
     int seconds;
-    int pixels_max; /* 0: as the settings say */
+    int pixels_max;  /* 0: as the settings say */
     int page, pages; /* of a PDF; otherwise 0 */
     const struct yk_encoder_settings *settings;
     struct track video, audio;

@@ -26,7 +26,7 @@ const contentPanel = (() => {
   function loopText(playlist) {
     const times = playlist.files.filter(playsNow).map((file) => playlist.secondsOf(file) * (file.pages ?? 1));
     const length = times.every(Boolean) ? " in a loop of " + runningTimeText(times.reduce((sum, time) => sum + time, 0)) : "";
-    return times.length === 0 ? "No file to play" : count(times.length, "file") + length;
+    return times.length === 0 ? "No file to play now" : count(times.length, "file") + length;
   }
 
   /** @param {Playlist} playlist */
