@@ -6,7 +6,7 @@ import case
 from lab import Lab
 from one_box import OneBox, adopt
 from pc import IMAGE
-from web import Site, painted
+from page_servers import Site, painted
 
 WEB_IMAGE = IMAGE.parent / "web/yoke.img"
 COMPRESSED_MAX_BYTES = 800_000_000

@@ -1,125 +1,89 @@
-"""Web pages for tests: servers, and yoke-web without systemd."""
+"""A small HTTP client that looks at every byte, inside a host of the lab."""
 
-import contextlib
-import http.server
-import os
-import pathlib
-import shutil
+import json
 import socket
-import threading
-from collections.abc import Callable
-from typing import Any
 
-import case
-from lab import BUILD, ROOT, Host, Process
-
-USER = 65533
-SOCKET = "run/yoke-web.sock"
+import lab as lab_module
 
 
-def need_browser() -> None:
-    for program in ("chromium", "Xvfb", "bwrap"):
-        case.need_program(program)
-    if os.geteuid() != 0:
-        raise case.Skip("another user for the browser needs root")
-    if not (BUILD / "yoke-web").exists():
-        raise case.Skip("yoke-web is not built; run make web")
+class Answer:
+    def __init__(self, raw):
+        head, _, self.body = raw.partition(b"\r\n\r\n")
+        lines = head.decode("ascii").split("\r\n")
+        self.status = int(lines[0].split()[1]) if lines[0] else None
+        self.headers = {name.lower(): value for name, value in
+                        (line.split(": ", 1) for line in lines[1:])}
+
+    def json(self):
+        return json.loads(self.body)
+
+    def __repr__(self):
+        return f"{self.status} {self.headers} {self.body[:200]}"
 
 
-def need_server(name: str) -> str:
-    """Returns its path. tools/deps unpacks it, because installing its package would start it."""
-    path = shutil.which(name, path=f"{ROOT}/build/tools:/usr/sbin:/usr/bin")
-    if path is None:
-        raise case.Skip(f"{name} is missing; run tools/deps screen-test")
-    return path
+def connect(host, port, address="127.0.0.1", source=""):
+    with host.entered():
+        return socket.create_connection((address, port), lab_module.DEADLINE_S,
+                                        (source, 0) if source else None)
 
 
-def descendants(pid: int) -> dict[int, str]:
-    """The command line of each process below this one."""
-    found = {}
-    for children in pathlib.Path(f"/proc/{pid}/task").glob("*/children"):
-        with contextlib.suppress(OSError):  # it has just ended
-            for child in map(int, children.read_text().split()):
-                found[child] = pathlib.Path(f"/proc/{child}/cmdline").read_text().replace("\0", " ")
-                found.update(descendants(child))
-    return found
+def exchange(host, port, request, **where):
+    """Sends these bytes; all that comes back until the other end closes."""
+    parts = []
+    with connect(host, port, **where) as sock:
+        sock.sendall(request)
+        try:
+            while part := sock.recv(65536):
+                parts.append(part)
+        except ConnectionResetError:  # it closed with bytes of ours unread
+            pass
+    return b"".join(parts)
 
 
-class WebService:
-    """Does what yoke-web.socket does: starts the program for each connection, as another user."""
-
-    def __init__(self, host: Host) -> None:
-        need_browser()
-        self.host = host
-        self.program = shutil.copy(BUILD / "yoke-web", host.root / "run")
-        self.processes: list[Process] = []
-        self.listener = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        self.listener.bind(str(host.root / SOCKET))
-        (host.root / SOCKET).chmod(0o666)
-        self.listener.listen()
-        threading.Thread(target=self.serve, daemon=True).start()
-
-    def serve(self) -> None:
-        while True:
-            with self.listener.accept()[0] as connection:
-                self.processes.append(self.host.spawn("yoke-web", [
-                    "setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", "--no-new-privs", "--pdeathsig", "KILL", "/run/yoke-web"],
-                    stdin=connection))
+def ask(host, port, path, method="GET", headers=(), **where):
+    lines = [f"{method} {path} HTTP/1.1", "Host: 127.0.0.1", "Connection: close", *headers, "", ""]
+    return Answer(exchange(host, port, "\r\n".join(lines).encode(), **where))
 
 
-class Request(http.server.BaseHTTPRequestHandler):
-    server: "Site"
-
-    def do_GET(self) -> None:
-        path = self.path.split("?")[0]
-        self.server.requests.append((path, self.headers["Authorization"]))
-        answer = self.server.routes.get(path, lambda request: request.send("", 404))
-        with contextlib.suppress(ConnectionError):
-            answer(self) if callable(answer) else self.send(answer)
-
-    def do_POST(self) -> None:
-        self.rfile.read(int(self.headers["Content-Length"]))
-        self.do_GET()
-
-    def send(self, body: str, status: int = 200, **headers: str) -> None:
-        self.send_response(status)
-        for name, value in {"Content_Type": "text/html", "Access_Control_Allow_Origin": "*", **headers}.items():
-            self.send_header(name.replace("_", "-"), value)
-        self.end_headers()
-        self.wfile.write(body.encode())
-
-    def log_message(self, *_: Any) -> None:
-        pass
+def ask_by(host, port, names, target="/api/v1/state", version="1.1", **where):
+    """A request with these Host headers, which may be none or several."""
+    lines = [f"GET {target} HTTP/{version}", *(f"Host: {name}" for name in names), "Connection: close", "", ""]
+    return Answer(exchange(host, port, "\r\n".join(lines).encode(), **where))
 
 
-class Site(http.server.ThreadingHTTPServer):
-    """`routes` maps a path to its HTML, or to a function of the Request."""
+class Stream:
+    """Server-sent events, as they come: (event, id or None, data)."""
 
-    request_queue_size = 64
+    def __init__(self, host, port, path="/api/v1/events", headers=()):
+        self.sock = connect(host, port)
+        lines = [f"GET {path} HTTP/1.0", *headers, "", ""]  # 1.0: no chunks to be undone
+        self.sock.sendall("\r\n".join(lines).encode())
+        self.file = self.sock.makefile("rb")
+        self.status = int(self.file.readline().split()[1])
+        self.headers = {}
+        while (line := self.file.readline().strip()):
+            name, _, value = line.decode("ascii").partition(": ")
+            self.headers[name.lower()] = value
 
-    def __init__(self, host: Host, routes: dict[str, str | Callable[[Request], object]], port: int = 80, address: str | None = None) -> None:
-        with host.entered():
-            super().__init__((address or host.address, port), Request)
-        self.routes = routes
-        self.requests: list[tuple[str, str | None]] = []
-        self.url = f"http://{address or host.address}:{port}"
-        threading.Thread(target=self.serve_forever, daemon=True).start()
+    def __iter__(self):
+        return self
 
-    def server_bind(self) -> None:
-        self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        self.socket.bind(self.server_address)  # the base class would look its name up
+    def __next__(self):
+        event = {}
+        while (line := self.file.readline()) != b"\n":
+            if not line:
+                raise StopIteration
+            name, _, value = line.decode().rstrip("\n").partition(": ")
+            event[name] = value
+        return event["event"], event.get("id"), json.loads(event["data"])
 
-    def count(self, path: str) -> int:
-        return sum(requested == path for requested, _ in self.requests)
+    def until(self, check):
+        """The first for which check(event, data) is true."""
+        for name, _, data in self:
+            if check(name, data):
+                return data
+        raise lab_module.LabError("the stream ended")
 
-    def stop(self) -> None:
-        self.shutdown()
-        self.server_close()
-
-
-def painted(colour: str, more: str = "") -> str:
-    return f'<!doctype html><body style="background: {colour}">{more}'
-
-
-def redirect(location: str) -> Callable[[Request], object]:
-    return lambda request: request.send("", 302, Location=location)
+    def close(self):
+        self.file.close()
+        self.sock.close()

@@ -7,7 +7,7 @@ from case import equal, exits, refused, true
 from encoding import colour_of
 from lab import BUILD, Lab, wait_for
 from screen import PORT, RED, need_everything
-from web import Site, painted
+from page_servers import Site, painted
 
 UNITS = "systemctl list-units --no-legend --plain --state=running 'yoke-web@*'"
 # Typed arrays are outside the script heap, so only the unit's limit stops this.

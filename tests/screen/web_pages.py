@@ -19,7 +19,7 @@ from probes import Prober
 from screen import BLUE, HEIGHT, WIDTH
 from servers import make_certificate
 from settings import ID
-from web import Request, Site, WebService, descendants, need_server, painted, redirect
+from page_servers import Request, Site, WebService, descendants, need_server, painted, redirect
 from webhook import DIRECT, Webhook
 
 SECRET = "s3cret"
