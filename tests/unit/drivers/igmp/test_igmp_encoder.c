@@ -20,10 +20,16 @@ static void count_change(void *owner)
     changes++;
 }
 
+static void check_tuned(void *owner, enum yk_tune_result result)
+{
+    ck_assert_ptr_eq(owner, &loop);
+    ck_assert_int_eq(result, YK_TUNE_FAILED); /* an encoder has ended; none is asked to tune */
+}
+
 static void open_encoder(void)
 {
     uv_loop_init(&loop);
-    encoder = yk_igmp_encoder_open(&loop, &loop, count_change);
+    encoder = yk_igmp_encoder_open(&loop, &loop, count_change, check_tuned);
     ck_assert_ptr_nonnull(encoder);
 }
 
