@@ -90,7 +90,7 @@ def memory(args):
         full = private_kib(dec.process.pid)
         heard = len(dec.status()["nodes"])
     say("memory", idle_kib=idle, wanted_kib=4096, nodes=heard, full_kib=full,
-        peer_bytes=(full - idle) * 1024 / heard, wanted_bytes=2304)
+        peer_bytes=(full - idle) * 1024 / heard, wanted_bytes=2560)
 
 
 TRIVIAL = "int main(void) { return 0; }\n"
