@@ -99,19 +99,17 @@ static _Noreturn void be_command(const char *const argv[], const struct yk_spawn
     _exit(EXIT_NO_EXEC);
 }
 
-/* Without this, ps would show the keeper under the agent's name, and tools that search for agents
- * by name would find it. */
-static void copy_name(void)
+void yk_spawn_rename(const char *name)
 {
-    static const char name[] = "yoke-keeper";
     char arguments[4096];
     int fd = open("/proc/self/cmdline", O_RDONLY | O_CLOEXEC);
     ssize_t size = fd < 0 ? 0 : read(fd, arguments, sizeof arguments);
 
+    close(fd);
     prctl(PR_SET_NAME, name);
-    if (size >= (ssize_t)sizeof name) {
+    if (size > (ssize_t)strlen(name)) {
         memset(program_invocation_name, 0, (size_t)size);
-        memcpy(program_invocation_name, name, sizeof name);
+        memcpy(program_invocation_name, name, strlen(name) + 1);
     }
 }
 
@@ -136,7 +134,7 @@ static _Noreturn void be_keeper(const char *const argv[], const struct yk_spawn_
     if (command == 0) {
         be_command(argv, how, to_agent, written);
     }
-    copy_name();
+    yk_spawn_rename("yoke-keeper");
     /* both processes do this, as either may run first; here it fails after the exec */
     setpgid(command, command);
     arrange_standard_descriptors(0, 0);

@@ -42,3 +42,6 @@ int yk_spawn(struct yk_spawned *spawned, const char *const argv[], const struct 
 /* Why the last command with `fenced` runs without a fence: an errno. 0: it has one, or
  * there was no such command. */
 int yk_spawn_unfenced(void);
+
+/* For a forked child, which ps and pgrep would otherwise take for its parent. Erases argv. */
+void yk_spawn_rename(const char *name);

@@ -16,6 +16,7 @@
 
 #include "base/cache_folder.h"
 #include "base/file.h"
+#include "base/spawn.h"
 #include "encoder/file/prepare.h"
 #include "encoder/source.h"
 
@@ -202,7 +203,7 @@ static _Noreturn void be_child(const struct server *server, int original)
     const struct rlimit size = {(rlim_t)server->room, (rlim_t)server->room};
     const int input = STDIN_FILENO, output = STDOUT_FILENO;
 
-    prctl(PR_SET_NAME, "yoke-prepare");
+    yk_spawn_rename("yoke-prepare");
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     signal(SIGXFSZ, SIG_IGN);
     (void)setrlimit(RLIMIT_FSIZE, &size);

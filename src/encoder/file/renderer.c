@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/spawn.h"
 #include "encoder/file/container.h"
 #include "encoder/file/draw.h"
 #include "encoder/file/image.h"
@@ -115,7 +116,7 @@ static _Noreturn void serve(void)
 {
     uint8_t byte;
 
-    prctl(PR_SET_NAME, "yoke-pages");
+    yk_spawn_rename("yoke-pages");
     signal(SIGCHLD, SIG_IGN);
     while (recv(STDIN_FILENO, &byte, 1, 0) > 0) {
         int ends[2] = {-1, -1};
