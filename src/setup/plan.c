@@ -378,7 +378,7 @@ static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_
         yk_owner_begin();
         yk_cache_folder_remove(step->what);
         yk_owner_end();
-        break;
+        return true;
     case YK_STEP_FORGET:
         yk_owner_begin(); /* a configuration names the file */
         good = forget_state(step->what, why);
