@@ -12,6 +12,7 @@ import time
 
 import case
 import repair
+import wall
 from captioned import ERASE, captioned, dvd, pop_on, sent_pairs
 from defaults import DRIVER
 from encoding import MEDIA, need_encoder
@@ -349,6 +350,13 @@ def test_switches_between_prepared_and_encrypted_sources_are_never_black(lab):
     repair.drop(screen.host, "numgen inc mod 50 == 49")
     found = repair.wait_stream(decoder, "many repairs", lambda stream: stream["repaired_packets"] > 200)["stream"]
     case.equal((found["lost_packets"], found["decoder_errors"]), (0, 0), "unrepaired loss, decoder errors")
+
+
+def test_a_wall_shows_prepared_sources(lab):
+    def start_source(lab, name):
+        start_prepared(lab, name, wall.make_film(lab, name), wall.GROUPS[name], size="640x360", kbits_per_s=4000)
+
+    wall.test_four_screens_show_one_picture_and_never_black(lab, start_source)
 
 
 def test_a_screen_of_0_3_0_shows_a_mixed_folder(lab):
