@@ -158,8 +158,8 @@ static int run_report(const struct yk_options *options)
     LOG("Devices' answers to commands", "--unit=yoke-agent@*", "--unit=yoke-appliances",
         "--grep=raw answer");
     LOG("Players", "--unit=yoke-screen@*", "--unit=yoke-x");
-    LOG("Servers", "--unit=yoke-control", "--unit=yoke-preview", "--unit=yoke-relay");
-    LOG("Web pages", "--unit=yoke-web@*");
+    LOG("Servers", "--unit=yoke-control", "--unit=yoke-preview", "--unit=yoke-relay",
+        "--unit=yoke-web@*");
     LOG("Box", "--unit=yoke-box", "--unit=yoke-box-*", "--unit=yoke-image-*");
     LOG("Kernel warnings", "--dmesg", "--priority=warning");
     yk_filter_close();
