@@ -89,7 +89,9 @@ static int should_abort(void *context)
     }
     if (yk_retune_must_abort()) {
         input->aborted = YK_CAUSE_STALLED;
-    } else if (!input->is_connected && input->is_listener) {
+        return true;
+    }
+    if (!input->is_connected && input->is_listener) {
         input->aborted = yk_clues.cause; /* to report a rejected caller */
     } else if (yk_tap_has_drm(&input->tap)) {
         input->aborted = YK_CAUSE_DRM;
