@@ -52,6 +52,7 @@ PREVIEW_ENV = {"YOKE_PREVIEW_SOCKET": "/run/yoke-preview.sock"}
 PROGRAMS = ("yoke-encoder", "yoke-player.so", "yoke-preview")  # beyond those of the plain demo
 QUIET = {"log_level": "info"}
 POLL_S = 1
+REFRESH_S = 5  # of the screenshot, because a picture also changes without a switch, as with the TV channel
 
 
 def say(text: str) -> None:
@@ -190,14 +191,16 @@ class Site:
     def run(self) -> NoReturn:
         """Keeps the wall's screenshot current. Raises LabError when a program exits."""
         saved = previous = None
+        refresh_at = 0.0
         while True:
             for process in self.services:
                 if not process.running():
                     raise LabError(f"{process.name} exited with status {process.wait()}")
             state = self.wall_state()
-            if self.displays and state and state == previous and state != saved:
+            if self.displays and state and state == previous and (state != saved or time.monotonic() > refresh_at):
                 video_wall.save_screenshot(self.displays)
-                say(f"Screenshot of the screens Wall 1 to 4: {os.path.relpath(video_wall.SCREENSHOT, ROOT)}")
-                saved = state
+                if state != saved:
+                    say(f"Screenshot of the screens Wall 1 to 4: {os.path.relpath(video_wall.SCREENSHOT, ROOT)}")
+                saved, refresh_at = state, time.monotonic() + REFRESH_S
             previous = state
             time.sleep(POLL_S)
