@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <sys/file.h>
 #include <unistd.h>
 
 #include "base/file.h"
@@ -57,9 +58,14 @@ void yk_cache_folder_remove(const char *path)
     (void)yk_file_remove_guarded(path);
 }
 
-int64_t yk_cache_folder_bytes(int at, const char *path)
+int64_t yk_cache_folder_bytes(int folder)
 {
-    return each_file(openat(at, path, FOLDER_FLAGS), file_bytes);
+    return each_file(openat(folder, ".", FOLDER_FLAGS), file_bytes);
+}
+
+void yk_cache_folder_claim(int folder)
+{
+    (void)flock(openat(folder, ".", FOLDER_FLAGS), LOCK_EX);
 }
 
 int64_t yk_cache_bytes_beside(const char *path)
@@ -73,7 +79,12 @@ int64_t yk_cache_bytes_beside(const char *path)
         (void)glob(YK_CACHE_DIRECTORY "/*" YK_CACHE_SUFFIX, 0, NULL, &found);
     }
     for (size_t i = 0; i < found.gl_pathc; i++) {
-        sum += yk_cache_folder_bytes(AT_FDCWD, found.gl_pathv[i]);
+        int fd = open(found.gl_pathv[i], FOLDER_FLAGS);
+
+        if (flock(fd, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+            sum += yk_cache_folder_bytes(fd);
+        }
+        close(fd);
     }
     globfree(&found);
     return sum;

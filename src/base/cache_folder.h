@@ -12,7 +12,9 @@
 int yk_cache_folder_create(const char *path);
 /* Removes the folder and its files, as far as possible. Safe for root. */
 void yk_cache_folder_remove(const char *path);
-/* The disk space of the files in a folder; `at` and `path` are as for openat. 0 on an error. */
-int64_t yk_cache_folder_bytes(int at, const char *path);
-/* The same for all folders in YK_CACHE_DIRECTORY, if that is on the same disk as `path`. */
+/* The disk space of the files in an open folder. 0 on an error. */
+int64_t yk_cache_folder_bytes(int folder);
+/* Promises that this process, until it exits, deletes the files when the disk fills up. */
+void yk_cache_folder_claim(int folder);
+/* The space of the claimed folders in YK_CACHE_DIRECTORY, if that is on the same disk as `path`. */
 int64_t yk_cache_bytes_beside(const char *path);

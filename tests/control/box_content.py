@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import datetime
+import fcntl
 import json
 import os
 
@@ -135,7 +136,11 @@ def check_cache(box: BoxHost, client: Client) -> None:
     before, cache = films.listing()["free_bytes"], box.host.root / f"var/cache/yoke/{films.id}.cache"
     cache.mkdir(0o755)
     (cache / "copy").write_bytes(bytes(5 * MIB))
-    equal(films.listing()["free_bytes"], before, "the free space with a prepared video")
+    claim = os.open(cache, os.O_RDONLY)
+    fcntl.flock(claim, fcntl.LOCK_EX)  # as yoke-cache does
+    equal(films.listing()["free_bytes"], before, "the free space with a running source's prepared video")
+    os.close(claim)
+    equal(films.listing()["free_bytes"], before - 5 * MIB, "the free space with a stopped source's")
     client.call("DELETE", f"/boxes/{box.id}/nodes/{films.id}")
     true(not cache.exists(), "the cache of a removed source")
 

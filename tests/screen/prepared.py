@@ -21,7 +21,7 @@ from file_source import X264, expect_runs, ffmpeg, image, solid
 from lab import command, wait_for
 from prepared_source import PreparedSource, copies, descendants, is_stored
 from previews import Rig
-from screen import COLOURS, HEIGHT, PORT, RED, WIDTH, Screen, join, make_picture
+from screen import COLOURS, HEIGHT, PORT, RED, WIDTH, Keys, Screen, join, make_picture
 from subtitles import LOW, SENT_ONCE, colour, expect_pages, film, srt, text_runs
 
 LOOPS = 200
@@ -260,6 +260,32 @@ def test_the_cache_gives_way_when_the_disk_fills_up(lab):
 
 
 @case.light
+def test_an_idle_source_claims_its_cache_and_does_not_list_it(lab):
+    def is_claimed():
+        folder = os.open(source.cache, os.O_RDONLY)
+        try:
+            fcntl.flock(folder, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        except BlockingIOError:
+            return True
+        finally:
+            os.close(folder)
+        return False
+
+    def is_left_alone():
+        os.utime(source.cache, (0, 0))
+        source.recording(source.times[-1] - source.times[0] + 2)
+        return source.cache.stat().st_atime == 0
+
+    with small_disk(lab) as disk:
+        with PreparedSource(video(lab.dir / "red.mp4", "red"), disk / "cache") as source:
+            source.wait_kind("stored")
+            case.true(is_claimed(), "a box counts the copies of a running source as free space")
+            source.wait("2 s without a listing", is_left_alone)
+            case.true(copies(source.cache) and source.cache.stat().st_atime > 0, "this disk records a listing")
+        wait_for("the end of the claim", lambda: not is_claimed())
+
+
+@case.light
 def test_a_read_only_disk_and_the_limit_keep_a_video_live(lab):
     with small_disk(lab) as disk:
         (disk / "cache").mkdir()
@@ -350,6 +376,34 @@ def test_switches_between_prepared_and_encrypted_sources_are_never_black(lab):
     repair.drop(screen.host, "numgen inc mod 50 == 49")
     found = repair.wait_stream(decoder, "many repairs", lambda stream: stream["repaired_packets"] > 200)["stream"]
     case.equal((found["lost_packets"], found["decoder_errors"]), (0, 0), "unrepaired loss, decoder errors")
+
+
+def test_a_screen_recovers_from_a_burst_of_loss_and_a_bad_cable(lab):
+    """A prepared video answers no request, so its own keyframes must do."""
+    start_prepared(lab, "enc", make_picture(lab.dir / "red.ts", "red", "-vf", "noise=alls=20:allf=t", seconds=2), kbits_per_s=4000)
+    screen = Screen(lab, has_agent=True)
+    decoder = case.decoder(lab, "screen-1", screen.host, driver=DRIVER)
+    case.pair(decoder, "screen-1", "enc")
+    start = screen.eye.wait("red")
+    screen.eye.wait_moving()
+    keys, logged = Keys(lab.host("tap"), RED), len(decoder.process.log())
+
+    def play_on():
+        count = len(keys.times)
+        wait_for("four keyframes", lambda: len(keys.times) >= count + 4)
+        screen.eye.wait_moving()
+        return decoder.status()["self"]["stream"]
+
+    repair.drop(screen.host, "numgen inc mod 1000000 < 40")
+    repair.wait_stream(decoder, "the loss is counted", lambda stream: stream["lost_packets"] > 0)
+    case.equal(play_on()["decoder_errors"], play_on()["decoder_errors"], "decoder errors after the next keyframe")
+    screen.host.lose(15, PORT)
+    decoder.wait_status("the fault", lambda status: "packet-loss" in status["self"]["faults"])
+    play_on()
+    case.equal(screen.eye.seen_since(start), ["red"], "colours")
+    case.true("media-pending" not in decoder.process.log()[logged:], decoder.process.log())
+    with join(lab.host("tap-2"), RED) as tap:
+        wait_for("a stored frame after the requests", lambda: is_stored(tap.recv(2000)[-188:]))
 
 
 def test_a_wall_shows_prepared_sources(lab):

@@ -46,7 +46,7 @@ json_int_t yk_upload_offset(const struct yk_content_item *upload)
     return MIN(upload->size, limit);
 }
 
-/* Prepared videos count as free space, because their sources delete them when the disk fills up. */
+/* A running source's prepared videos count as free, because it deletes them when the disk fills. */
 static struct yk_upload_space measure(json_int_t pending)
 {
     struct statvfs disk = {0};

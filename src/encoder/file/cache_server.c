@@ -17,11 +17,12 @@
 #include "base/cache_folder.h"
 #include "base/file.h"
 #include "base/spawn.h"
+#include "encoder/file/originals.h"
 #include "encoder/file/prepare.h"
 #include "encoder/source.h"
 
 #define POLL_MS 500
-#define PRUNE_US 10000000
+#define PRUNE_US 60000000
 #define RESERVE_MAX (INT64_C(1) << 30) /* bytes that stay free, or a quarter of a small disk */
 #define NICENESS 10 /* with less weight, a host that live encoding saturates would never finish */
 #define REFUSALS_MAX 256
@@ -30,16 +31,10 @@
 /* Descriptors, after those of the encoder were closed. */
 enum { SOCKET = STDERR_FILENO + 1, FOLDER, FIRST_FREE };
 
-struct original {
-    struct yk_copy_key key;
-    char name[NAME_MAX + 1];
-};
-
 struct server {
-    const char *path;
     const struct yk_encoder_settings *settings;
-    struct original *originals; /* the source's files, as of the last listing */
-    size_t original_count;
+    struct yk_originals originals;
+    int64_t used; /* bytes in the folder, which only this process and its child change */
     struct yk_cache_request wanted, job; /* each with an empty key while there is none */
     pid_t child;                         /* 0: none */
     int part;
@@ -57,64 +52,6 @@ static bool is_named(const struct yk_copy_key *key, const char *name)
     return strcmp(key->name, name) == 0;
 }
 
-/* ---- the originals */
-
-static bool add_original(struct server *server, int folder, const char *path, const char *name)
-{
-    struct original *all = reallocarray(server->originals, server->original_count + 1, sizeof *all);
-
-    if (all != NULL) {
-        struct original *added = &all[server->original_count];
-
-        server->originals = all;
-        snprintf(added->name, sizeof added->name, "%s", name);
-        server->original_count += yk_copy_key_of(&added->key, folder, path, server->settings);
-    }
-    return all != NULL;
-}
-
-/* False if the source cannot be listed, as when its disk is not mounted. */
-static bool list_originals(struct server *server)
-{
-    DIR *folder = opendir(server->path);
-    bool is_complete = true;
-
-    server->original_count = 0;
-    if (folder == NULL) {
-        return errno == ENOTDIR && add_original(server, AT_FDCWD, server->path, "");
-    }
-    for (const struct dirent *entry; is_complete && (entry = readdir(folder)) != NULL;) {
-        is_complete = entry->d_name[0] == '.' ||
-                      add_original(server, dirfd(folder), entry->d_name, entry->d_name);
-    }
-    closedir(folder);
-    return is_complete;
-}
-
-static const struct original *find_original(const struct server *server, const char *copy)
-{
-    for (size_t i = 0; i < server->original_count; i++) {
-        if (is_named(&server->originals[i].key, copy)) {
-            return &server->originals[i];
-        }
-    }
-    return NULL;
-}
-
-/* The encoder names no file, so it can have only its source's files prepared. */
-static int open_original(const struct server *server, const struct yk_copy_key *key)
-{
-    const struct original *original = find_original(server, key->name);
-    char path[PATH_MAX];
-
-    if (original == NULL) {
-        return -1;
-    }
-    snprintf(path, sizeof path, "%s%s%s", server->path, original->name[0] != '\0' ? "/" : "",
-             original->name);
-    return open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY);
-}
-
 /* ---- space */
 
 /* Bytes that the cache may still take; negative if it has too many. With `margin`, it stays clear of
@@ -126,7 +63,7 @@ static int64_t spare_bytes(const struct server *server, bool has_margin)
 
     (void)fstatvfs(FOLDER, &disk);
     reserve = FFMIN((int64_t)disk.f_blocks * (int64_t)disk.f_frsize / 4, RESERVE_MAX);
-    return FFMIN(server->settings->cache_mb * INT64_C(1000000) - yk_cache_folder_bytes(FOLDER, "."),
+    return FFMIN(server->settings->cache_mb * INT64_C(1000000) - server->used,
                  (int64_t)disk.f_bavail * (int64_t)disk.f_frsize - reserve -
                      (has_margin ? reserve / 8 : 0));
 }
@@ -145,7 +82,7 @@ static void evict(const char *name)
 }
 
 /* Deletes all but the copies of current files, or else any copies while space is short. */
-static void sweep(const struct server *server, bool is_for_space)
+static void sweep(struct server *server, bool is_for_space)
 {
     struct dirent **entries = NULL;
     int count = scandirat(FOLDER, ".", &entries, NULL, NULL);
@@ -155,7 +92,8 @@ static void sweep(const struct server *server, bool is_for_space)
 
         if (is_for_space && spare_bytes(server, false) < 0) {
             evict(name);
-        } else if (!is_for_space && find_original(server, name) == NULL &&
+            server->used = yk_cache_folder_bytes(FOLDER);
+        } else if (!is_for_space && yk_originals_find(&server->originals, name) == NULL &&
                    !(server->child != 0 && strcmp(name, PART) == 0)) {
             (void)unlinkat(FOLDER, name, 0);
         }
@@ -184,6 +122,7 @@ static void end_job(struct server *server, enum yk_preparation outcome)
     }
     (void)unlinkat(FOLDER, PART, 0);
     close(server->part);
+    server->used = yk_cache_folder_bytes(FOLDER);
     (void)flock(server->turn, LOCK_UN);
     server->part = -1;
     server->child = 0;
@@ -228,14 +167,17 @@ static void cancel_job(struct server *server)
 
 static void prune(struct server *server)
 {
-    if (list_originals(server)) {
-        if (server->child != 0 && find_original(server, server->job.key.name) == NULL) {
+    if (yk_originals_list(&server->originals, server->settings)) {
+        if (server->child != 0 &&
+            yk_originals_find(&server->originals, server->job.key.name) == NULL) {
             cancel_job(server);
         }
         sweep(server, false);
     }
+    server->used = yk_cache_folder_bytes(FOLDER);
 }
 
+/* The encoder names no file, so it can have only its source's files prepared. */
 static void start_job(struct server *server)
 {
     int original;
@@ -244,7 +186,7 @@ static void start_job(struct server *server)
     server->job = server->wanted;
     server->wanted.key.name[0] = '\0';
     server->room = FFMAX(spare_bytes(server, true), 0);
-    original = open_original(server, &server->job.key);
+    original = yk_originals_open(&server->originals, server->job.key.name);
     if (original < 0) { /* it was replaced */
         end_job(server, YK_PREPARED);
         return;
@@ -313,6 +255,7 @@ static bool read_request(struct server *server)
     return true;
 }
 
+/* Between jobs, a round only asks the disk for its free space. */
 static void serve(struct server *server)
 {
     struct pollfd encoder = {.fd = SOCKET, .events = POLLIN};
@@ -327,10 +270,11 @@ static void serve(struct server *server)
             prune(server);
             prune_at = av_gettime_relative() + PRUNE_US;
         }
-        if (spare_bytes(server, false) < 0) {
+        if ((server->child != 0 || server->used > 0) && spare_bytes(server, false) < 0) {
             if (server->child != 0) {
                 cancel_job(server);
             }
+            prune(server);
             sweep(server, true);
         }
         if (server->child == 0 && server->wanted.key.name[0] != '\0' &&
@@ -342,7 +286,7 @@ static void serve(struct server *server)
 
 int yk_cache_server_start(const char *path, int folder, const struct yk_encoder_settings *settings)
 {
-    struct server server = {.path = path, .settings = settings, .part = -1};
+    struct server server = {.settings = settings, .originals.path = path, .part = -1};
     int sockets[2];
     pid_t child;
 
@@ -361,6 +305,7 @@ int yk_cache_server_start(const char *path, int folder, const struct yk_encoder_
     dup2(STDERR_FILENO, STDIN_FILENO); /* it was the connection to the agent */
     closefrom(FIRST_FREE);
     server.turn = openat(FOLDER, "..", O_RDONLY | O_DIRECTORY);
+    yk_cache_folder_claim(FOLDER);
     serve(&server);
     _exit(0);
 }
