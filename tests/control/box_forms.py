@@ -10,6 +10,7 @@ import pathlib
 import re
 
 import api
+from appliance import Appliance
 from box_sources import Admin, Json, plug_in_hardware
 from case import early, equal, exits
 from directv_sim import DirecTV
@@ -42,7 +43,7 @@ def prepare(box) -> None:
 
 
 def write_appliances(box) -> None:
-    """As an import leaves them. Their service is not enabled, so no device is needed."""
+    """As an import leaves them. Their service is not enabled."""
     folder = box.etc / "appliances"
     folder.mkdir()
     for node, role, media in (("tv", "consumer", {}), ("sky", "producer", {"media": {"channel": 1, "group": "239.92.0.1"}})):
@@ -79,6 +80,7 @@ def test_commands_files_and_views_equal_their_recordings(lab):
     Samsung(admin.box.host)
     Lg(admin.box.host)
     DirecTV(admin.box.host)
+    Appliance(admin.box.host, address="127.0.0.1", port=80)  # a receiver that does not answer would give up its display
     exits(admin.box.yoke("add", "source", "lectern", "--from", "desktop", "--display", ":7", "--size", "640x360"), 0, "add")
     write_appliances(admin.box)
     ids, seen = {"<box>": admin.box.id}, []
