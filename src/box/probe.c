@@ -194,10 +194,12 @@ static bool run(struct yk_probe *probe, const struct job *job)
 bool yk_probe_input(struct yk_probe *probe, const char *source, const char *size,
                     const char *certificate)
 {
-    return run(probe,
-               &(struct job){YK_PROBE_INPUT, size[0] != '\0' ? size : YK_ENCODER_AUTO, source, -1,
-                             yk_url_prefix_size(source) > 0 ? PAGE_SECONDS : INPUT_SECONDS,
-                             certificate[0] != '\0' ? certificate : NULL});
+    const struct yk_source_kind *kind = yk_source_kind_of(source);
+    bool is_page = kind != NULL && kind->type == YK_SOURCE_PAGE;
+
+    return run(probe, &(struct job){YK_PROBE_INPUT, size[0] != '\0' ? size : YK_ENCODER_AUTO,
+                                    source, -1, is_page ? PAGE_SECONDS : INPUT_SECONDS,
+                                    certificate[0] != '\0' ? certificate : NULL});
 }
 
 bool yk_probe_file(struct yk_probe *probe, const char *path, const char *label)

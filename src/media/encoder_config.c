@@ -13,6 +13,7 @@
 #define SIDE_MAX 16384 /* x264's limit */
 #define TYPE(name) (1U << YK_SOURCE_##name)
 #define ALL_TYPES (~0U)
+#define MEMBER(name, types, scope) {#name, read_##name, types, scope},
 
 /* A value to validate. */
 struct input {
@@ -75,7 +76,7 @@ static bool read_frame_rate(struct yk_encoder_settings *settings, const struct i
                      input->place, YK_SHOWN(input->value), YK_FRAME_RATE_MAX);
 }
 
-static bool read_bit_rate(struct yk_encoder_settings *settings, const struct input *input)
+static bool read_kbits_per_s(struct yk_encoder_settings *settings, const struct input *input)
 {
     settings->has_kbits_per_s = read_integer(&settings->kbits_per_s, 200, 50000, input);
     return settings->has_kbits_per_s;
@@ -219,29 +220,9 @@ static bool read_time_zone(struct yk_encoder_settings *settings, const struct in
 static const struct member {
     const char *name;
     bool (*read)(struct yk_encoder_settings *settings, const struct input *input);
-    unsigned types;    /* of the sources that it applies to */
-    const char *scope; /* the same in words */
-} members[] = {
-    {"size", read_size, ALL_TYPES, ""},
-    {"frame_rate", read_frame_rate, ALL_TYPES, ""},
-    {"kbits_per_s", read_bit_rate, ALL_TYPES, ""},
-    {"encrypt", read_encrypt, ALL_TYPES, ""},
-    {"max_pixels", read_max_pixels, ~(TYPE(TEST) | TYPE(PAGE)),
-     "a file, a network stream, a capture device or the desktop"},
-    {"seconds", read_seconds, TYPE(FILE) | TYPE(NETWORK) | TYPE(PAGE),
-     "a web page, a folder (file:/PATH) or a snapshot URL"},
-    {"cache_mb", read_cache_mb, TYPE(FILE), "a file or folder (file:/PATH)"},
-    {"audio", read_audio, TYPE(CAPTURE) | TYPE(DESKTOP), "a capture device or the desktop"},
-    {"program", read_program, TYPE(NETWORK), "a network stream"},
-    {"language", read_language, TYPE(NETWORK), "a network stream"},
-    {"certificate", read_certificate, TYPE(NETWORK), "a network stream"},
-    {"first_channel", read_first_channel, TYPE(NETWORK), "a network stream"},
-    {"zoom", read_zoom, TYPE(PAGE), "a web page"},
-    {"token", read_token, TYPE(PAGE), "a web page"},
-    {"allow", read_allow, TYPE(PAGE), "a web page"},
-    {"time_zone", read_time_zone, TYPE(PAGE), "a web page"},
-    {.name = NULL},
-};
+    unsigned types;
+    const char *scope;
+} members[] = {YK_ENCODER_MEMBERS(MEMBER){.name = NULL}};
 
 static bool refuse_unknown(const char *place, const char *shown, struct yk_refusal *why)
 {

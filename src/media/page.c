@@ -75,12 +75,12 @@ bool yk_page_address_parse(struct yk_page_address *address, const char *url)
     return address->port != 0;
 }
 
-bool yk_page_is_same_origin(const char *url, const char *other)
+bool yk_page_keeps_token(const char *old_url, const char *new_url)
 {
-    struct yk_page_address first, second;
+    struct yk_page_address before, after;
 
-    return yk_page_address_parse(&first, url) && yk_page_address_parse(&second, other) &&
-           strcmp(first.origin, second.origin) == 0;
+    return yk_page_address_parse(&before, old_url) && yk_page_address_parse(&after, new_url) &&
+           strcmp(before.origin, after.origin) == 0 && after.user[0] == '\0';
 }
 
 static const char *write_place(char out[2 * YK_URL_MAX], const struct yk_page_address *address)

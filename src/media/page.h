@@ -42,8 +42,8 @@ struct yk_page_rules {
 
 /* Takes a normalized HTTP or HTTPS URL, with or without "page:". False for any other text. */
 bool yk_page_address_parse(struct yk_page_address *address, const char *url);
-/* True if both are valid, and have the same scheme, host and port. */
-bool yk_page_is_same_origin(const char *url, const char *other);
+/* A stored token stays until the page gets a login, or another scheme, host or port. */
+bool yk_page_keeps_token(const char *old_url, const char *new_url);
 /* True if the browser's `location` is that page. Scheme, port, "www.", query and a final slash do not
  * count, because ordinary redirects change them. */
 bool yk_page_is_at(const struct yk_page_address *page, const char *location);

@@ -307,10 +307,7 @@ static void drop(json_t *object, const char *member)
 /* Removes the members that only made sense for the former input. */
 static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settings)
 {
-    static const char *const members[] = {
-        "size",    "frame_rate", "kbits_per_s", "max_pixels", "seconds",  "audio",
-        "program", "language",   "certificate", "encrypt",    "cache_mb", "first_channel",
-        "zoom",    "token",      "allow",       "time_zone"};
+    static const char *const members[] = {YK_ENCODER_MEMBER_NAMES};
     struct yk_refusal ignored;
 
     for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
@@ -326,9 +323,9 @@ static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settin
         drop(draft->driver, "seconds");
     }
     if (keeps_type(draft) &&
-        !yk_page_is_same_origin(json_string_value(yk_draft_before(draft, "driver", "source")),
-                                settings.source)) {
-        drop(draft->driver, "token"); /* it must not reach another server */
+        !yk_page_keeps_token(json_string_value(yk_draft_before(draft, "driver", "source")),
+                             settings.source)) {
+        drop(draft->driver, "token");
     }
     if (yk_source_before(draft) != NULL && settings.kind != NULL &&
         is_recorded(yk_source_before(draft)) != is_recorded(settings.kind)) {

@@ -332,11 +332,16 @@ def test_uploads_survive_power_cuts_two_admins_and_a_moved_disk(lab):
     admin.refuse("POST", "/nodes", {"name": "Adverts", "type": "files"}, "full")
     box.host.run(["umount", "--lazy", "/var/lib/yoke-box"])
 
+    (box.programs / "yoke-web").touch()  # the box and `yoke add` only look for it
+    board = admin.add("Board", "page", url="https://127.0.0.1/a", token="t0ken")
     boot_as_copy(box)
     equal(list(box.etc.iterdir()), [], "the original's nodes and key")
     admin.adopt("New TV")
+    board = admin.add("Board 2", admin.nodes()[board]["kept_type"], kept=board)
+    equal(json.loads((box.etc / f"{board}.json").read_text())["driver"]["token"], "t0ken", "the token of a restored page")
+    admin.call("DELETE", f"/nodes/{board}")
     admin.refuse("POST", "/nodes", {"name": "New TV", "type": "files", "kept": menu}, "conflict", "name")
-    equal(admin.nodes()[menu], {"id": menu, "name": "Menu", "type": "kept"}, "the kept uploads")
+    equal(admin.nodes()[menu], {"id": menu, "name": "Menu", "type": "kept", "kept_type": "files"}, "the kept uploads")
     restored = admin.add("Lunch", "files", kept=menu)
     equal(((box.media / restored / "lunch").read_text(), set(admin.nodes())), ("soup", {box.id, restored}), "the restored source")
     admin.cut_power_at("disable", "DELETE", f"/nodes/{restored}")

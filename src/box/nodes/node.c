@@ -154,7 +154,7 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
         yk_url_redact(host, input.source + prefix);
         show(node, "host", json_stringn(host, scheme + strcspn(host + scheme, "/")));
         show(node, "has_login", json_boolean(yk_box_url_has_login(input.source)));
-        return prefix > 0 ? read_page(node, &input) : YK_BOX_NODE_STREAM;
+        return input.kind->type == YK_SOURCE_PAGE ? read_page(node, &input) : YK_BOX_NODE_STREAM;
     }
     if (input.kind->type == YK_SOURCE_FILE && was_made_by_a_box(node->id.text) &&
         strcmp(input.source + strlen(input.kind->prefix), YK_BOX_MEDIA_PATH(node->id.text)) == 0) {
@@ -258,7 +258,9 @@ static bool read_kept(struct yk_box_node *node)
     if (was_made_by_a_box(node->id.text) && !read_file(node, YK_BOX_KEPT_FOLDER)) {
         node->view = yk_box_media_read_label(node->id.text);
     }
+    node->kept_type = node->source[0] != '\0' ? node->type : YK_BOX_NODE_FILES;
     node->type = YK_BOX_NODE_KEPT;
+    show(node, "kept_type", json_string(yk_box_node_types[node->kept_type].name));
     return node->view != NULL;
 }
 

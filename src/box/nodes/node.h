@@ -21,7 +21,8 @@ extern const struct yk_box_node_info {
 struct yk_box_node {
     struct yk_id id;
     enum yk_box_node_type type;
-    bool is_transmitter;     /* tells the two kinds of appliance apart */
+    enum yk_box_node_type kept_type; /* what a kept node is restored as */
+    bool is_transmitter;             /* tells the two kinds of appliance apart */
     json_t *view;            /* as `describe` lists it, without secrets; the caller frees it */
     char source[YK_URL_MAX]; /* "driver.source", which may hold secrets */
     char fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* "driver.certificate" */

@@ -37,9 +37,10 @@ START_TEST(an_address_is_split_as_a_browser_does)
     ck_assert(yk_page_address_parse(&address, "http://[fd00::5]:8080/a"));
     ck_assert_str_eq(address.origin, "http://[fd00::5]:8080");
     ck_assert_str_eq(address.host, "fd00::5");
-    ck_assert(yk_page_is_same_origin("page:http://a/x", "page:http://me:b@A:80/y"));
-    ck_assert(!yk_page_is_same_origin("page:http://a", "page:https://a"));
-    ck_assert(!yk_page_is_same_origin("page:http://a", "page:http://a:81"));
+    ck_assert(yk_page_keeps_token("page:http://a/x", "page:http://A:80/y"));
+    ck_assert(!yk_page_keeps_token("page:http://a/x", "page:http://me:b@a/x"));
+    ck_assert(!yk_page_keeps_token("page:http://a", "page:https://a"));
+    ck_assert(!yk_page_keeps_token("page:http://a", "page:http://a:81"));
 }
 END_TEST
 

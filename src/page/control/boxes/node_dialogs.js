@@ -100,7 +100,8 @@ const boxNodes = (() => {
     const hint = make("p", "", kept.host ? "This source was set aside when the disk was moved or copied. It becomes a new source, with its login."
       : "These files were uploaded before the disk was moved or copied. They become a new source.");
     const { seconds, zoom, allow, time_zone } = kept;
-    const typed = "has_token" in kept ? { type: "page", seconds, zoom, allow, time_zone } : { type: kept.host ? "stream" : "files" };
+    const type = kept.kept_type ?? (kept.host ? "stream" : "files"); // a box of 0.3.0 does not say
+    const typed = type === "page" ? { type, seconds, zoom, allow, time_zone } : { type };
     /** @type {HTMLDialogElement} */
     const dialog = openBoxDialog("Restore " + boxNodeName(kept), [hint, labelled("Name", name)], "Restore",
       (showProgress) => create(dialog, box, { ...typed, name: name.value.trim(), kept: kept.id, size: kept.size }, showProgress));
