@@ -325,14 +325,18 @@ static bool remove_state(const char *state, struct yk_refusal *why)
     return good;
 }
 
+/* Acts as the folder's owner, because a configuration names the file. */
 static bool forget_state(const char *state, struct yk_refusal *why)
 {
+    yk_owner_begin();
+
     int lease = yk_lease_acquire(state, why);
     bool good = lease >= 0 && remove_state(state, why);
 
     if (lease >= 0) {
         close(lease);
     }
+    yk_owner_end();
     return good;
 }
 
@@ -340,8 +344,6 @@ static bool forget_state(const char *state, struct yk_refusal *why)
 
 static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_refusal *why)
 {
-    bool good = false;
-
     if (step->kind == YK_STEP_FILE || step->kind == YK_STEP_SECRET || step->kind == YK_STEP_EDIT ||
         step->kind == YK_STEP_STATE) {
         yk_atomic_sweep(step->what); /* the inventory's lock excludes other writers */
@@ -380,12 +382,11 @@ static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_
         yk_owner_end();
         return true;
     case YK_STEP_FORGET:
-        yk_owner_begin(); /* a configuration names the file */
-        good = forget_state(step->what, why);
-        yk_owner_end();
-        break;
+        return forget_state(step->what, why);
     }
-    return good;
+    return yk_refuse(why, YK_EXIT_INTERNAL,
+                     "%s: internal error: step %d has no result; report this as a bug", step->what,
+                     (int)step->kind);
 }
 
 static bool undo_step(const struct yk_step *step, struct yk_refusal *why)
