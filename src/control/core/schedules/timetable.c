@@ -120,8 +120,7 @@ static void add_targets(struct yk_targets *targets, const struct yk_switch_line 
     const struct yk_device *screen = yk_device_find(line->of->control, line->screen.text);
     char text[YK_SETTING_TEXT_MAX];
 
-    if (screen == NULL || (line->result == YK_RESULT_FORBIDDEN && !yk_is_tuning(line)) ||
-        line->result == YK_RESULT_SKIPPED) {
+    if (screen == NULL || yk_stays_forbidden(line) || line->result == YK_RESULT_SKIPPED) {
         return;
     }
     if (line->set == NULL) {

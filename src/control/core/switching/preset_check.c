@@ -18,7 +18,6 @@ static bool is_gone(const struct yk_control *control, const char *id)
 static bool is_passing(const struct yk_switch_line *line)
 {
     return json_object_get(line->more, "blocked_by") != NULL ||
-           (yk_is_tuning(line) && line->result == YK_RESULT_FORBIDDEN) ||
            yk_text_is(line->reason, yk_error_name(YK_ERROR_IN_USE)) ||
            yk_text_is(line->reason, yk_error_name(YK_ERROR_NO_PREVIOUS)) ||
            yk_text_is(line->reason, yk_error_name(YK_ERROR_OTHER_NETWORK));
@@ -47,8 +46,7 @@ static json_t *find_flaw(const struct yk_switch_line *line, const char *word)
         return json_sprintf(yk_is_pattern(word) ? "%s matches no screen" : "screen %s was removed",
                             word);
     }
-    return (line->result == YK_RESULT_REFUSED || line->result == YK_RESULT_FORBIDDEN) &&
-                   !is_passing(line)
+    return (line->result == YK_RESULT_REFUSED || yk_stays_forbidden(line)) && !is_passing(line)
                ? json_sprintf("%s: %s", yk_device_name(screen), yk_text_of(line->more, "text"))
                : NULL;
 }

@@ -494,7 +494,7 @@ static void publish(struct yk_switch *request)
     json_t *row = json_copy(request->row);
     bool is_logged = !request->is_dry && !request->is_continued && !request->is_implied;
 
-    json_object_set_new(row, "lines", yk_switch_results(request, true));
+    json_object_set_new(row, "lines", yk_switch_results(request, NULL));
     request->report_at = YK_TIME_NEVER;
     if (!request->is_answered && (can_answer(request) || control->is_stopping)) {
         answer(request);

@@ -87,7 +87,8 @@ void yk_result_add_source_verdict(const struct yk_switch_line *line, json_t *res
     }
 }
 
-static json_t *result_of(const struct yk_switch_line *line)
+/* `reader` is NULL for the log, which is filtered when it is read. */
+static json_t *result_of(const struct yk_switch_line *line, const struct yk_rights *reader)
 {
     const struct yk_switch *request = line->of;
     const struct yk_line_settings *set = line->set;
@@ -111,7 +112,11 @@ static json_t *result_of(const struct yk_switch_line *line)
     }
     if (set != NULL) {
         json_object_set_new(result, "set", yk_settings_value(&set->values, set->keys));
-        json_object_set(result, "screens", set->screens);
+    }
+    if (set != NULL && set->screens != NULL) {
+        json_object_set_new(result, "screens",
+                            reader != NULL ? yk_visible_devices(reader, set->screens)
+                                           : json_incref(set->screens));
     }
     if (set != NULL && set->has_earlier) {
         json_object_set_new(result, "was", yk_settings_value(&set->earlier, set->keys));
@@ -120,13 +125,13 @@ static json_t *result_of(const struct yk_switch_line *line)
     return result;
 }
 
-json_t *yk_switch_results(const struct yk_switch *request, bool has_open)
+json_t *yk_switch_results(const struct yk_switch *request, const struct yk_rights *caller)
 {
     json_t *results = json_array();
 
     for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
-        if (has_open || line->result != YK_RESULT_OPEN) {
-            json_t *result = result_of(line);
+        if (caller == NULL || line->result != YK_RESULT_OPEN) {
+            json_t *result = result_of(line, caller);
 
             add_unconfirmed(line, result);
             json_array_append_new(results, result);
@@ -214,7 +219,7 @@ json_t *yk_switch_answer_results(const struct yk_switch *request)
             continue;
         }
 
-        json_t *result = result_of(line);
+        json_t *result = result_of(line, &rights);
         bool is_saved_by_screen =
             is_acknowledged(line) && screen != NULL && screen->role == YK_ROLE_CONSUMER;
 

@@ -4,8 +4,8 @@
 #include "control/core/switching/switch.h"
 
 const char *yk_result_name(enum yk_result result);
-/* Returns the new list of its lines; `has_open`: also those without a result. */
-json_t *yk_switch_results(const struct yk_switch *request, bool has_open);
+/* Returns the new list of its decided lines, as `caller` sees them. NULL: all of it, for the log. */
+json_t *yk_switch_results(const struct yk_switch *request, const struct yk_rights *caller);
 /* The same for its answer, which is about acknowledgments, however far the first screens have got
  * meanwhile. */
 json_t *yk_switch_answer_results(const struct yk_switch *request);

@@ -357,7 +357,7 @@ static bool check_whole(struct yk_call *call, const struct yk_switch *request)
                 json_object_set_new(more, "text",
                                     json_sprintf("%s: %s; nothing was switched", line->screen.text,
                                                  yk_text_of(line->more, "text")));
-                json_object_set_new(more, "results", yk_switch_results(request, false));
+                json_object_set_new(more, "results", yk_switch_results(request, &call->rights));
                 return yk_call_refuse_with(call, order[i], more);
             }
         }

@@ -52,8 +52,7 @@ void yk_tuning_admit(struct yk_switch_line *line, const struct yk_rights *rights
     json_t *visible = yk_visible_devices(rights, line->set->screens);
     bool has_other_rooms = !json_equal(visible, line->set->screens);
 
-    json_decref(line->set->screens);
-    line->set->screens = visible;
+    json_decref(visible);
     if (has_other_rooms) {
         yk_switch_decide(line, YK_RESULT_FORBIDDEN, NULL,
                          json_string("also shown in another room; ask somebody who has all rooms"));

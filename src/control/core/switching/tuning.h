@@ -19,6 +19,13 @@ static inline bool yk_sets_channel(const json_t *set)
     return json_object_get(set, yk_setting_name(YK_SETTING_TV_CHANNEL)) != NULL;
 }
 
+/* True when the account may never do this. Another room stops a channel change only for as long as
+ * it shows the source. */
+static inline bool yk_stays_forbidden(const struct yk_switch_line *line)
+{
+    return line->result == YK_RESULT_FORBIDDEN && !yk_is_tuning(line);
+}
+
 /* Lists the screens that the line affects, and returns the one with a lock against `who`, or NULL.
  * The pairings of its request must have been admitted. */
 const struct yk_device *yk_tuning_list_screens(struct yk_switch_line *line, const json_t *who);

@@ -170,6 +170,12 @@ START_TEST(other_rooms_stop_a_change_and_stay_hidden)
 
     MENTIONS(text, "'outcome':'forbidden'");
     ck_assert(!strstr(text, "atio") && !strstr(text, "marc") && !strstr(text, "wedding"));
+    IS_JSON(json_object_get(FIRST_LINE("root"), "screens"), "['patio','tv-1','tv-2']");
+    IS_JSON(json_object_get(FIRST_LINE("anna"), "screens"), "['tv-1','tv-2']");
+    IS_JSON(
+        json_object_get(RESULT("anna POST /switch {'screens':['sat'],'set':{'tv_channel':'2'}}"),
+                        "screens"),
+        "['tv-1','tv-2']");
     CALL(TUNE("root", "sat", "2"), "sat tv_channel=2 locked");
     text = as_text(FIRST_LINE("anna"));
     MENTIONS(text, "'screens':['tv-1','tv-2']");
