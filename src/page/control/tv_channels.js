@@ -74,28 +74,30 @@ async function askForChannel(id) {
   if (!line || !hasTuner(source)) {
     reportError("Cannot change the channel", { text: "the source has no tuner", ...answer });
   } else if (!document.querySelector("dialog[open]")) {
-    const effect = line.screens?.length > 0 ? `Changes the picture on ${screensText(line.screens).replace(/All (?=of|screens)/g, "all ")}.` : "No screen shows this source.";
-    openChannelDialog(source, refusalText(line) ? make("p", "form-warning", sentence("cannot be changed now: " + refusalText(line))) : make("p", "", effect));
+    openChannelDialog(source, line.screens ?? [], refusalText(line));
   }
 }
 
-/** @type {(source: Tuner, effect: HTMLElement) => void} */
-function openChannelDialog(source, effect) {
+/** @type {(source: Tuner, screens: string[], refusal: string | null) => void} */
+function openChannelDialog(source, screens, refusal) {
+  const effect = refusal ? make("p", "form-warning", sentence("cannot be changed now: " + refusal))
+    : make("p", "", screens.length > 0 ? `Changes the picture on ${screensText(screens).replace(/All (?=of|screens)/g, "all ")}.` : "No screen shows this source.");
   const input = inputOf({ required: true, maxLength: 12, inputMode: "none", autofocus: true, placeholder: "For example, 206 or 5.1" });
   /** @type {(action: () => unknown) => () => void} */
   const closing = (action) => () => {
-    input.closest("dialog").close();
+    effect.closest("dialog").close();
     action();
   };
   const favourites = source.favourites.map(({ channel, name }) => {
     const element = nest(button("", closing(() => sendChannel(source.id, channel))), make("b", "", channel), " ", make("small", "cut", nameText(name ?? "")));
     setAttribute(element, "aria-pressed", channel === source.tuned?.channel && !source.tuned.standby);
+    setUsable(element, !refusal);
     return element;
   });
   openDialog("Channel of " + sourceName(source.id), [make("p", "quiet", tunedTexts(source).join(": ")), effect, nest(make("div", "channel-favourites"), ...favourites),
-    labelled("Channel number", input), channelKeypad(input),
+    ...refusal ? [] : [labelled("Channel number", input), channelKeypad(input)],
     hasRole("operator") ? buttonRow(button("Edit favourites", closing(() => askForFavourites(source)), "link")) : ""],
-  "Change", async () => {
+  refusal ? undefined : "Change", async () => {
     const check = await checkTuning(source.id, input.value.trim());
     if (!check.error) {
       sendChannel(source.id, check.results[0].set.tv_channel);
