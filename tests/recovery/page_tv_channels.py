@@ -38,6 +38,14 @@ def change_on_a_phone(venue, anna, receiver):
     equal(receiver.tunes, ["206", "202"], "what the receiver has tuned")
     venue.call_as("Marc", "PUT", "/locks", {"screens": ["bar-tv-2"]})
 
+    anna.press(SAT)
+    anna.press("Channel")
+    anna.wait_text("dialog[open]", "TV 2 is locked by Marc")
+    equal(anna.run("return [...document.querySelectorAll('dialog[open] :is(input, button):not([aria-disabled])')].map((e) => e.textContent)"),
+          ["Edit favourites", "Done"], "what a locked channel offers")
+    keep(anna, "channel-locked")
+    anna.press("Done")
+
 
 def check_commands(venue, receiver):
     venue.put("accounts", str(ANNA), role="staff")
@@ -46,7 +54,9 @@ def check_commands(venue, receiver):
     true("TV 2 is locked by Marc" in locked.out and "yoke lock bar-tv-2 --end" in locked.err, repr(locked))
     venue.call_as("Marc", "DELETE", "/locks/bar-tv-2", {})
     true("sat-1 tv_channel=212 (on bar-tv-1, bar-tv-2)" in as_anna(venue.control, "set", "Sat 1", "tv_channel=212").out, "the result")
-    true("tv_channel=212" in as_anna(venue.control, "set", "sat-1").out, "the channel is shown")
+    for word in ("sat-1", "SAT 1"):
+        true("tv_channel=212" in as_anna(venue.control, "set", word).out, f"the channel of {word}")
+    true("no such screen" in exits(as_anna(venue.control, "set", "News"), 1, "a source without a tuner").err, "the error")
     true("sat-1 tv_channel=212" in venue.control.yoke("preset", "--record", "Match", "--channels").out, "the preset")
     for words in (["--screen", "bar-tv-1"], ["--search", "tv 1 tv_channel"]):
         true("sat-1 tv_channel=206" in venue.control.yoke("log", *words).out, f"the log with {words}")

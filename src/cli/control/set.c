@@ -76,26 +76,32 @@ static void print_settings(json_t *screen, bool is_json)
              keys[0] != 0 ? "supports " : "too old for settings; upgrade it", keys);
 }
 
-/* Returns the source with a tuner that has this ID or name, with its channel as `settings`. */
-static json_t *find_tuner(const json_t *state, const char *word)
+/* The log's filters resolve a word as a switch does, and need only the right to look. */
+static json_t *resolve(const char *query, const char *word, struct yk_refusal *why)
 {
-    json_t *source;
-    size_t i;
+    char path[YK_CLIENT_PATH_MAX] = "/log?limit=1&";
 
-    json_array_foreach (json_object_get(state, "sources"), i, source) {
-        json_t *tuned = json_object_get(source, "tuned");
-
-        if (tuned != NULL && (has_text(source, "id", word) || has_text(source, "name", word))) {
-            json_object_set_new(source, "settings",
-                                json_pack("{s:s*}", yk_setting_name(YK_SETTING_TV_CHANNEL),
-                                          yk_client_text(tuned, "channel", NULL)));
-            return source;
-        }
-    }
-    return NULL;
+    yk_client_append(path, query, word);
+    return yk_client_ask("GET", path, NULL, why);
 }
 
-/* The log's filter resolves a word as a switch does, and needs only the right to look. */
+/* Adds the source that `word` means, with its channel as `settings`. False: it has no tuner. */
+static bool add_tuner(json_t *devices, const json_t *state, const char *word)
+{
+    json_t *answer = resolve("source=", word, &(struct yk_refusal){0});
+    json_t *source = find_device(state, yk_client_text(answer, "source", ""));
+    json_t *tuned = json_object_get(source, "tuned");
+
+    json_decref(answer);
+    if (tuned != NULL) {
+        json_object_set_new(source, "settings",
+                            json_pack("{s:s*}", yk_setting_name(YK_SETTING_TV_CHANNEL),
+                                      yk_client_text(tuned, "channel", NULL)));
+        json_object_set(devices, yk_client_text(source, "id", ""), source);
+    }
+    return tuned != NULL;
+}
+
 static int show(const struct yk_set_words *words, bool is_json)
 {
     int status = YK_EXIT_OK;
@@ -103,17 +109,15 @@ static int show(const struct yk_set_words *words, bool is_json)
     const char *id;
 
     for (size_t i = 0; status == YK_EXIT_OK && i < words->node_count; i++) {
-        char path[YK_CLIENT_PATH_MAX] = "";
-        json_t *answer;
+        struct yk_refusal why;
+        json_t *answer = resolve("screen=", words->nodes[i], &why);
+        const json_t *screens = json_object_get(answer, "screens");
         size_t j;
 
-        if ((value = find_tuner(state, words->nodes[i])) != NULL) {
-            json_object_set(ids, yk_client_text(value, "id", ""), value);
-            continue;
+        if (json_array_size(screens) > 0 || !add_tuner(ids, state, words->nodes[i])) {
+            status = yk_client_status(answer, &why);
         }
-        yk_client_append(path, "/log?limit=1&screen=", words->nodes[i]);
-        answer = call("GET", path, NULL, &status);
-        json_array_foreach (json_object_get(answer, "screens"), j, value) {
+        json_array_foreach (screens, j, value) {
             json_object_set(ids, json_string_value(value),
                             find_device(state, json_string_value(value)));
         }
