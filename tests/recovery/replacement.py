@@ -19,6 +19,7 @@ from control import Control
 from fake_encoder import JPEG
 from lab import DEADLINE_S, wait_for
 from projector import Model, Projector
+from signage import Lg
 from uploads import FileSource
 
 CAMERA = "rtsp://127.0.0.1:8554"
@@ -208,6 +209,25 @@ def test_a_rack_is_taken_over_and_the_old_box_can_be_managed_when_it_returns(lab
     site.call("POST", f"/boxes/{bar.id}/return")
     site.call("DELETE", f"/boxes/{bar.id}/nodes/{ids[0]}")
     equal(site.stored("rooms")["Terrace"]["screens"], new[:2], "the room after the return")
+
+
+def test_a_spare_appliance_inherits_the_settings_of_its_place(lab):
+    site = Site(lab)
+    bar, rack = site.adopt(site.box("bar"), name="Bar TV"), Rack(lab.host("rack"))
+    dead, _ = (rack.decoder(channel=9999, name=name) for name in ("Left", "Spare"))
+    rows = site.call("POST", f"/boxes/{bar.id}/scan", {"range": "10.78.0.0/29"})["appliances"]
+    old, new = (node["id"] for node in site.call("POST", f"/boxes/{bar.id}/import", {"appliances": rows})["imported"])
+    site.control.wait_heard(old, new)
+    form = {"video_wall": True, "analog_volume": True, "power": "lg", "power_host": Lg(bar.host).address, "power_input": "hdmi2"}
+    site.call("PUT", f"/boxes/{bar.id}/nodes/{old}", {**form, "mode": "unified"})
+    dead.close()
+    wait_for("the receiver is dead", lambda: site.control.devices()[old]["replaceable"], 90)
+
+    site.call("PUT", f"/screens/{new}", {"replaces": old})
+    row, = wait_for("the log entry", lambda: [row for row in site.call("GET", "/log")["rows"] if row.get("node") == new])
+    equal(row["summary"], "changed Left on Bar TV", "the log entry")
+    view, = (view for view in site.call("GET", f"/boxes/{bar.id}")["nodes"] if view["id"] == new)
+    equal({field: view[field] for field in (*form, "mode")}, {**form, "mode": None}, "the spare's settings")
 
 
 def test_it_continues_after_power_cuts_and_on_a_second_replacement(lab):

@@ -22,6 +22,7 @@
 #define DISPLAY (IS(SCREEN) | RECEIVER)
 #define ANY (~0U)
 #define PATH 1
+#define SPARE 1
 #define TYPE(NAME, ...) {__VA_ARGS__},
 #define FIELD(name, type, min, max, types, try, add, change, option, member) \
     {#name, member, YK_BOX_##type, types,                                    \

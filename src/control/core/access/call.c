@@ -59,6 +59,7 @@ void yk_call_free(struct yk_call *call)
     json_decref(call->row);
     json_decref(call->query);
     json_decref(call->lines);
+    json_decref(call->box_change);
     free(call);
 }
 

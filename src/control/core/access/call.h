@@ -48,6 +48,7 @@ struct yk_call {
     json_t *row;     /* for the log */
     json_t *query;
     json_t *lines;                                      /* to be switched when the changes count */
+    json_t *box_change;                                 /* to be sent to the box of `name` then */
     void (*then)(struct yk_call *call, json_t *result); /* answers when all went well */
 };
 

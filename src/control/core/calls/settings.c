@@ -1,6 +1,8 @@
 /* The calls that set what people say of a screen or a source: name, number, follows, successor. */
 #include "control/core/access/name_check.h"
 #include "control/core/access/names.h"
+#include "control/core/calls/box_export.h"
+#include "control/core/calls/box_queue.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/tv_channels.h"
 #include "control/core/model/desks.h"
@@ -52,6 +54,10 @@ static bool replace(struct yk_call *call, const struct yk_device *device, const 
 {
     const struct yk_device *gone = yk_call_device(call, word, device->role);
 
+    if (gone != NULL && call->refusal == NULL) { /* else an heir, which has its settings already */
+        call->box_change =
+            yk_box_export_inherited(call->control, yk_device_id(gone), yk_device_id(device));
+    }
     return gone != NULL && yk_call_check(call, call->body, "replaces:s name:sn note:sn place:in") &&
            (gone != device ||
             yk_call_refuse(call, YK_ERROR_SYNTAX,
@@ -259,8 +265,15 @@ static bool set_member(struct yk_call *call, const struct yk_device *device, con
 static void after_put(struct yk_call *call, json_t *result)
 {
     struct yk_device *device = yk_device_find(call->control, call->name);
+    const char *box = yk_box_of(call->control, call->name);
 
     yk_hand_over_finish(call);
+    if (call->box_change != NULL && box != NULL && !call->control->is_stopping) {
+        struct yk_call change = {.control = call->control, .who = call->who, .verb = YK_BOX_CHANGE};
+
+        yk_append(change.name, sizeof change.name, "", "%s", box);
+        yk_box_queue_add(&change, box, json_incref(call->box_change));
+    }
     if (device != NULL) {
         yk_name_sync(call->control, device);
     }

@@ -132,22 +132,6 @@ const boxNodes = (() => {
     memberField(dialog, focusedMember)?.focus();
   }
 
-  /**
-   * Gives a spare the settings that belong to its place. Mode and audio channel belong to the old device.
-   * @type {(gone: Device, spare: Device) => Promise<void>}
-   */
-  async function copySettings(gone, spare) {
-    /** @type {BoxDescription} */
-    const description = await askBox("GET", gone.box);
-    const node = description.nodes?.find(({ id }) => id === gone.id);
-    const settings = Object.entries(node ?? {}).filter(([member, value]) => /^(video_wall|analog_volume|tuner|power)/.test(member) && ![null, false, "none"].includes(value));
-    const answer = settings.length > 0 ? await askBox("PUT", spare.box, pathOf("nodes", spare.id), Object.fromEntries(settings)) : description;
-    if (answer.error) {
-      say("Settings not copied", `${sentence(answer.text)} Press Change to enter them for the replacement.`, "bad");
-    }
-    boxPanel.reload();
-  }
-
   /** @type {(box: string, node: {id: string, name: string}, hasFiles: boolean) => void} */
   function remove(box, node, hasFiles) {
     const name = boxNodeName(node);
@@ -167,7 +151,7 @@ const boxNodes = (() => {
     }, openBoxDialog);
   }
 
-  return { openForm, waitUntil, add, restore, change, copySettings, remove };
+  return { openForm, waitUntil, add, restore, change, remove };
 })();
 
 /** @type {(id: string) => Device | undefined} */

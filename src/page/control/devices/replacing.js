@@ -1,5 +1,17 @@
 // replacing.js - the dialogs that replace or remove a device (docs/control/replacing.md).
 const deviceDialogs = (() => {
+  let successor = ""; // until its box has answered the server, which sends it the old appliance's settings
+
+  onChange((/** @type {string} */ what, /** @type {{action?: string, node?: string, failed?: boolean, text?: string}} */ row) => {
+    if (what === "switch" && row.action === "change" && row.node === successor) {
+      successor = "";
+      boxPanel.reload();
+      if (row.failed && !document.querySelector("dialog[open]")) {
+        say("Settings not copied", `${sentence(row.text)} Press Change to enter them for the replacement.`, "bad");
+      }
+    }
+  });
+
   /**
    * An appliance's agent keeps running, and the server cannot stop it.
    * @param {Device} gone
@@ -73,14 +85,9 @@ const deviceDialogs = (() => {
     usage.setAttribute("role", "status");
     select.required = true;
     select.addEventListener("change", () => setText(usage, model[table].has(select.value) ? usageText(model[table].get(select.value)) : ""));
-    async function send() {
-      const spare = model[table].get(select.value);
-      const isOnBoxes = gone.device && boxOf(gone) && boxOf(spare);
-      const answer = await checkedPut(pathOf(table, select.value), { replaces: gone.id, ...(!isUnnamed(gone) && { name: gone.name }) });
-      if (!answer.error && isOnBoxes) {
-        boxNodes.copySettings(gone, spare);
-      }
-      return answer;
+    function send() {
+      successor = select.value;
+      return checkedPut(pathOf(table, successor), { replaces: gone.id, ...(!isUnnamed(gone) && { name: gone.name }) });
     }
     openDialog("Replace " + name, [hint, labelled("Replacement", select), usage, ...newBoxOffer(gone)], "Replace",
       () => thenShow(saveEdit(`Replaced ${name} with ${select.value}.${leftToDo(gone)}`, send), select.value), "danger");
