@@ -60,6 +60,17 @@ bool yk_endpoint_parse(struct yk_endpoint *endpoint, const char *text, const cha
     return true;
 }
 
+bool yk_unicast_parse(uint8_t ip[4], const char *text)
+{
+    uint8_t bytes[4];
+
+    if (inet_pton(AF_INET, text, bytes) != 1 || bytes[0] == 0 || bytes[0] >= 224) {
+        return false;
+    }
+    memcpy(ip, bytes, sizeof bytes);
+    return true;
+}
+
 const char *yk_endpoint_text(char out[YK_ENDPOINT_TEXT_MAX], const struct yk_endpoint *endpoint)
 {
     snprintf(out, YK_ENDPOINT_TEXT_MAX, "%u.%u.%u.%u:%u", endpoint->ip[0], endpoint->ip[1],

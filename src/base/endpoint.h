@@ -16,6 +16,8 @@ struct yk_endpoint {
  * valid; then `why` is filled, with `json_path` as the place and `exit` as the status. */
 bool yk_endpoint_parse(struct yk_endpoint *endpoint, const char *text, const char *json_path,
                        enum yk_exit exit, struct yk_refusal *why);
+/* Reads the IPv4 address of one host, without a port. False, and `ip` is unchanged, otherwise. */
+bool yk_unicast_parse(uint8_t ip[4], const char *text);
 const char *yk_endpoint_text(char out[YK_ENDPOINT_TEXT_MAX], const struct yk_endpoint *endpoint);
 bool yk_endpoint_equal(const struct yk_endpoint *a, const struct yk_endpoint *b);
 /* True when only this host can connect to it. */

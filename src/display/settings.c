@@ -1,6 +1,5 @@
 #include "display/settings.h"
 
-#include <arpa/inet.h>
 #include <ctype.h>
 #include <limits.h>
 #include <stdio.h>
@@ -89,7 +88,7 @@ static bool parse_host(struct yk_endpoint *at, const json_t *display, json_int_t
                                  why);
     }
     at->port = (uint16_t)port;
-    return (inet_pton(AF_INET, host, at->ip) == 1 && at->ip[0] != 0 && at->ip[0] < 224) ||
+    return yk_unicast_parse(at->ip, host) ||
            yk_refuse(why, YK_EXIT_CONFIG,
                      PLACE ".host: %s is not a unicast IPv4 address; use the display's address "
                            "without a port, such as \"10.0.5.9\"",

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/endpoint.h"
 #include "core/wire/stream_address.h"
 #include "media/announced.h"
 #include "media/protocol.h"
@@ -56,13 +57,7 @@ static bool refuse_media(enum yk_media_form form, struct yk_slice json, struct y
 
 bool yk_igmp_sender_parse(struct in_addr *sender, const char *text)
 {
-    uint8_t bytes[4];
-
-    if (inet_pton(AF_INET, text, bytes) != 1 || bytes[0] == 0 || bytes[0] >= 224) {
-        return false;
-    }
-    memcpy(sender, bytes, sizeof bytes);
-    return true;
+    return yk_unicast_parse((uint8_t *)&sender->s_addr, text);
 }
 
 static void warn_if_present(struct yk_igmp_media *media, const struct yk_json *index,

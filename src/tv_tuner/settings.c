@@ -1,6 +1,5 @@
 #include "tv_tuner/settings.h"
 
-#include <arpa/inet.h>
 #include <string.h>
 
 #include "base/command_member.h"
@@ -27,7 +26,7 @@ static bool parse_directv(struct yk_tv_tuner_settings *settings, const json_t *t
     }
     settings->type = YK_TV_TUNER_DIRECTV;
     at->port = (uint16_t)port;
-    return (inet_pton(AF_INET, host, at->ip) == 1 && at->ip[0] != 0 && at->ip[0] < 224) ||
+    return yk_unicast_parse(at->ip, host) ||
            yk_refuse(why, YK_EXIT_CONFIG,
                      PLACE ".host: \"%.64s\" is not a unicast IPv4 address; use the receiver's "
                            "address without a port, such as \"10.0.5.30\"",
