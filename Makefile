@@ -56,7 +56,7 @@ TIME64 = $(if $(filter arm%-gnueabihf,$(MACHINE)),-D_FILE_OFFSET_BITS=64 $(TIME_
 $(BUILD)/snooper/capture_%.o: TIME_BITS =
 PKG_CFLAGS = $(shell pkg-config --cflags-only-I $(PKGS) $(FOLDER_PKGS))
 $(BUILD)/control/%.o: FOLDER_PKGS = avahi-client libcrypt sqlite3
-$(BUILD)/directv/%.o $(BUILD)/drivers/jap/%.o $(BUILD)/webhook/%.o: FOLDER_PKGS = libcurl
+$(BUILD)/directv/%.o $(BUILD)/drivers/jap/%.o $(BUILD)/http_client/%.o $(BUILD)/webhook/%.o: FOLDER_PKGS = libcurl
 $(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter lcms2 gnutls libass
 $(BUILD)/encoder/file/draw_%.o: PKG_CFLAGS = $(patsubst -I%,-isystem %,$(shell pkg-config --cflags-only-I libavformat libheif librsvg-2.0 poppler-glib))
 $(BUILD)/http/%.o: FOLDER_PKGS = libmicrohttpd
@@ -80,7 +80,7 @@ $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o): FOLDER_PKGS = alsa mpv xcb-dpms xcb-rand
 sources = $(filter-out $(PLAYER_SOURCES),$(sort $(shell find src/$(1) -name '*.c')))
 objects = $(patsubst src/%.c,$(BUILD)/%.o,$(call sources,$(1)))
 # These need more libraries than PKGS. They are in libextra.a instead of their folder's archive.
-EXTRA_OBJECTS := $(call objects,drivers/jap) $(patsubst %,$(BUILD)/%.o,media/erasure media/packer media/sandbox net/mdns)
+EXTRA_OBJECTS := $(call objects,drivers/jap) $(call objects,http_client) $(patsubst %,$(BUILD)/%.o,media/erasure media/packer media/sandbox net/mdns)
 ARCHIVES := $(foreach folder,$(ARCHIVED) extra,$(BUILD)/lib$(folder).a)
 # One way down: each archive needs only those after it.
 COMMON_LIBS = $(foreach name,command monitor config diagnosis display tv_tuner drivers net media service core base,$(BUILD)/lib$(name).a)

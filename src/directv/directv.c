@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/module.h"
-#include "drivers/jap/transport.h"
+#include "http_client/transport.h"
 #include "tv_tuner/tv_tuner.h"
 
 #define BODY_MAX 16384
@@ -29,9 +29,9 @@ struct directv {
     struct yk_tv_tuner_env env;
     struct yk_tv_tuner_settings settings;
     char address[YK_ENDPOINT_TEXT_MAX];
-    struct yk_jap_transport *transport;
-    struct yk_jap_transfer transfer; /* `easy` is NULL between requests */
-    struct yk_tv_channel channel;    /* not set: this is a read */
+    struct yk_http_transport *transport;
+    struct yk_http_transfer transfer; /* `easy` is NULL between requests */
+    struct yk_tv_channel channel;     /* not set: this is a read */
     struct yk_tv_answer answer;
     enum step step;
     unsigned conflicts;
@@ -68,7 +68,7 @@ static size_t on_body(char *data, size_t size, size_t count, void *context)
 static void end_transfer(struct directv *self)
 {
     if (self->transfer.easy != NULL) {
-        yk_jap_transport_stop(self->transport, &self->transfer);
+        yk_http_transport_stop(self->transport, &self->transfer);
         curl_easy_cleanup(self->transfer.easy);
         self->transfer.easy = NULL;
     }
@@ -88,12 +88,12 @@ static void send_request(uv_timer_t *timer)
     self->size = 0;
     self->transfer.easy = curl_easy_init();
     if (self->transfer.easy != NULL) {
-        yk_jap_transfer_set_url(&self->transfer, url);
+        yk_http_transfer_set_url(&self->transfer, url);
         curl_easy_setopt(self->transfer.easy, CURLOPT_TIMEOUT_MS, (long)REQUEST_MS);
         curl_easy_setopt(self->transfer.easy, CURLOPT_WRITEFUNCTION, on_body);
         curl_easy_setopt(self->transfer.easy, CURLOPT_WRITEDATA, self);
     }
-    if (self->transfer.easy == NULL || !yk_jap_transport_start(self->transport, &self->transfer)) {
+    if (self->transfer.easy == NULL || !yk_http_transport_start(self->transport, &self->transfer)) {
         end_transfer(self);
         finish(self, YK_TUNE_FAILED, "could not be queried: out of memory");
     }
@@ -277,13 +277,13 @@ static void *open_directv(const struct yk_tv_tuner_settings *settings,
 {
     struct directv *self = calloc(1, sizeof *self);
 
-    if (self == NULL || (self->transport = yk_jap_transport_acquire(env->loop)) == NULL) {
+    if (self == NULL || (self->transport = yk_http_transport_acquire(env->loop)) == NULL) {
         free(self);
         return NULL;
     }
     self->env = *env;
     self->settings = *settings;
-    self->transfer = (struct yk_jap_transfer){.owner = self, .done = on_response};
+    self->transfer = (struct yk_http_transfer){.owner = self, .done = on_response};
     yk_endpoint_text(self->address, &settings->at);
     uv_timer_init(env->loop, &self->timer);
     self->timer.data = self;
@@ -294,7 +294,7 @@ static void release(uv_handle_t *timer)
 {
     struct directv *self = timer->data;
 
-    yk_jap_transport_release(self->transport, self, free);
+    yk_http_transport_release(self->transport, self, free);
 }
 
 static void close_directv(void *context)

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "drivers/jap/media.h"
-#include "drivers/jap/transport.h"
+#include "http_client/transport.h"
 
 #define URL_MAX 96
 /* What a person can do about an answer that is not understood. */
@@ -22,10 +22,10 @@ struct yk_jap_client {
     yk_jap_may_command *may_command; /* NULL: this client only reads */
     void (*closed)(void *owner);
     char address[32]; /* "10.0.5.20:80" */
-    struct yk_jap_transport *transport;
+    struct yk_http_transport *transport;
     uv_idle_t closing; /* never started: closing it defers the end to the loop */
     /* The request in progress; its `easy` is NULL when there is none. */
-    struct yk_jap_transfer transfer;
+    struct yk_http_transfer transfer;
     struct curl_slist *headers, *json_headers;
     enum yk_jap_ask ask;
     enum yk_jap_ask held; /* the command that waits for this ASK_DEVICE; 0: none */
@@ -180,7 +180,7 @@ static void fail(const struct yk_jap_client *client, CURLcode code, struct yk_ja
 void yk_jap_client_cancel(struct yk_jap_client *client)
 {
     if (client->transfer.easy != NULL) {
-        yk_jap_transport_stop(client->transport, &client->transfer);
+        yk_http_transport_stop(client->transport, &client->transfer);
         curl_easy_cleanup(client->transfer.easy);
         client->transfer.easy = NULL;
     }
@@ -249,7 +249,7 @@ static void set_options(struct yk_jap_client *client)
     CURL *easy = client->transfer.easy;
 
     snprintf(url, sizeof url, "http://%s/cgi-bin/api/%s", client->address, paths[client->ask]);
-    yk_jap_transfer_set_url(&client->transfer, url);
+    yk_http_transfer_set_url(&client->transfer, url);
     curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)YK_JAP_CONNECT_MS);
     curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)YK_JAP_TOTAL_MS);
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, is_json ? client->json_headers : client->headers);
@@ -271,7 +271,7 @@ static bool start(struct yk_jap_client *client, enum yk_jap_ask ask)
     client->transfer.easy = client->body != NULL ? curl_easy_init() : NULL;
     if (client->transfer.easy != NULL) {
         set_options(client);
-        if (yk_jap_transport_start(client->transport, &client->transfer)) {
+        if (yk_http_transport_start(client->transport, &client->transfer)) {
             return true;
         }
     }
@@ -337,14 +337,14 @@ yk_jap_client_open(uv_loop_t *loop, const char *host, uint16_t port, void *owner
 
     if (client == NULL || (client->headers = make_headers("Content-Type: text/plain")) == NULL ||
         (client->json_headers = make_headers("Content-Type: application/json")) == NULL ||
-        (client->transport = yk_jap_transport_acquire(loop)) == NULL) {
+        (client->transport = yk_http_transport_acquire(loop)) == NULL) {
         free_client(client);
         yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory");
         return NULL;
     }
     client->owner = owner;
     client->answered = answered;
-    client->transfer = (struct yk_jap_transfer){.owner = client, .done = finish};
+    client->transfer = (struct yk_http_transfer){.owner = client, .done = finish};
     snprintf(client->address, sizeof client->address, "%s:%u", host, port);
     uv_idle_init(loop, &client->closing);
     client->closing.data = client;
@@ -365,7 +365,7 @@ static void release(uv_handle_t *closing)
 {
     struct yk_jap_client *client = closing->data;
 
-    yk_jap_transport_release(client->transport, client, released);
+    yk_http_transport_release(client->transport, client, released);
 }
 
 void yk_jap_client_close(struct yk_jap_client *client, void (*closed)(void *owner))

@@ -1,12 +1,12 @@
-#include "drivers/jap/transport.h"
+#include "http_client/transport.h"
 
 #include <stdlib.h>
 #include <sys/ioctl.h>
 
 #define READ_BYTES 2048L /* at a time; with the default, hundreds of requests take megabytes */
 
-struct yk_jap_transport {
-    struct yk_jap_transport *next;
+struct yk_http_transport {
+    struct yk_http_transport *next;
     unsigned users;
     CURLM *multi;
     uv_timer_t timer; /* for curl's timeouts */
@@ -17,13 +17,13 @@ struct yk_jap_transport {
 /* One of curl's sockets. */
 struct watch {
     uv_poll_t poll;
-    struct yk_jap_transport *transport;
+    struct yk_http_transport *transport;
 };
 
-static struct yk_jap_transport *transports;
+static struct yk_http_transport *transports;
 
 /* NULL for a handle of curl's own. */
-static struct yk_jap_transfer *transfer_of(CURL *easy)
+static struct yk_http_transfer *transfer_of(CURL *easy)
 {
     char *transfer = NULL;
 
@@ -31,7 +31,7 @@ static struct yk_jap_transfer *transfer_of(CURL *easy)
     return (void *)transfer;
 }
 
-static void act(struct yk_jap_transport *transport, curl_socket_t socket, int flags)
+static void act(struct yk_http_transport *transport, curl_socket_t socket, int flags)
 {
     const CURLMsg *message;
     int count;
@@ -39,7 +39,7 @@ static void act(struct yk_jap_transport *transport, curl_socket_t socket, int fl
     curl_multi_socket_action(transport->multi, socket, flags, &count);
     while ((message = curl_multi_info_read(transport->multi, &count)) != NULL) {
         if (message->msg == CURLMSG_DONE) {
-            struct yk_jap_transfer *transfer = transfer_of(message->easy_handle);
+            struct yk_http_transfer *transfer = transfer_of(message->easy_handle);
 
             transfer->done(transfer->owner, message->data.result);
         }
@@ -48,7 +48,7 @@ static void act(struct yk_jap_transport *transport, curl_socket_t socket, int fl
 
 static void socket_ready(uv_poll_t *poll, int status, int events)
 {
-    struct yk_jap_transfer *transfer = poll->data;
+    struct yk_http_transfer *transfer = poll->data;
     int flags = status < 0 ? CURL_CSELECT_ERR : 0;
     uv_os_fd_t fd = -1;
     int waiting;
@@ -70,7 +70,7 @@ static void watch_closed(uv_handle_t *poll)
 /* Curl calls this to have one of its sockets watched; `watched` is our handle for that socket. */
 static int watch_socket(CURL *easy, curl_socket_t socket, int what, void *context, void *watched)
 {
-    struct yk_jap_transport *transport = context;
+    struct yk_http_transport *transport = context;
     struct watch *watch = watched;
 
     if (what == CURL_POLL_REMOVE) {
@@ -105,7 +105,7 @@ static void timer_due(uv_timer_t *timer)
 
 static int set_timer(CURLM *multi, long ms, void *context)
 {
-    struct yk_jap_transport *transport = context;
+    struct yk_http_transport *transport = context;
 
     (void)multi;
     if (ms < 0) {
@@ -117,9 +117,9 @@ static int set_timer(CURLM *multi, long ms, void *context)
     return 0;
 }
 
-static struct yk_jap_transport *create(uv_loop_t *loop)
+static struct yk_http_transport *create(uv_loop_t *loop)
 {
-    struct yk_jap_transport *transport = calloc(1, sizeof *transport);
+    struct yk_http_transport *transport = calloc(1, sizeof *transport);
 
     if (transport == NULL || curl_global_init(CURL_GLOBAL_NOTHING) != CURLE_OK) {
         free(transport);
@@ -142,9 +142,9 @@ static struct yk_jap_transport *create(uv_loop_t *loop)
     return transport;
 }
 
-struct yk_jap_transport *yk_jap_transport_acquire(uv_loop_t *loop)
+struct yk_http_transport *yk_http_transport_acquire(uv_loop_t *loop)
 {
-    struct yk_jap_transport *transport = transports;
+    struct yk_http_transport *transport = transports;
 
     while (transport != NULL && transport->timer.loop != loop) {
         transport = transport->next;
@@ -160,7 +160,7 @@ struct yk_jap_transport *yk_jap_transport_acquire(uv_loop_t *loop)
 
 static void timer_closed(uv_handle_t *timer)
 {
-    struct yk_jap_transport *transport = timer->data;
+    struct yk_http_transport *transport = timer->data;
     void (*released)(void *owner) = transport->released;
     void *owner = transport->last_owner;
 
@@ -168,10 +168,10 @@ static void timer_closed(uv_handle_t *timer)
     released(owner);
 }
 
-void yk_jap_transport_release(struct yk_jap_transport *transport, void *owner,
-                              void (*released)(void *owner))
+void yk_http_transport_release(struct yk_http_transport *transport, void *owner,
+                               void (*released)(void *owner))
 {
-    struct yk_jap_transport **link = &transports;
+    struct yk_http_transport **link = &transports;
 
     if (--transport->users > 0) {
         released(owner);
@@ -189,7 +189,7 @@ void yk_jap_transport_release(struct yk_jap_transport *transport, void *owner,
     uv_close((uv_handle_t *)&transport->timer, timer_closed);
 }
 
-void yk_jap_transfer_set_url(const struct yk_jap_transfer *transfer, const char *url)
+void yk_http_transfer_set_url(const struct yk_http_transfer *transfer, const char *url)
 {
     CURL *easy = transfer->easy;
 
@@ -205,14 +205,14 @@ void yk_jap_transfer_set_url(const struct yk_jap_transfer *transfer, const char 
     curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, READ_BYTES);
 }
 
-bool yk_jap_transport_start(struct yk_jap_transport *transport, struct yk_jap_transfer *transfer)
+bool yk_http_transport_start(struct yk_http_transport *transport, struct yk_http_transfer *transfer)
 {
     transfer->has_bytes = false;
     curl_easy_setopt(transfer->easy, CURLOPT_PRIVATE, transfer);
     return curl_multi_add_handle(transport->multi, transfer->easy) == CURLM_OK;
 }
 
-void yk_jap_transport_stop(struct yk_jap_transport *transport, struct yk_jap_transfer *transfer)
+void yk_http_transport_stop(struct yk_http_transport *transport, struct yk_http_transfer *transfer)
 {
     curl_multi_remove_handle(transport->multi, transfer->easy);
 }

@@ -7,26 +7,27 @@
 #include <stdbool.h>
 #include <uv.h>
 
-struct yk_jap_transport;
+struct yk_http_transport;
 
 /* One request. It must stay in place from start to stop. */
-struct yk_jap_transfer {
+struct yk_http_transfer {
     CURL *easy;
     void *owner;
-    /* Called from the loop; it must call yk_jap_transport_stop. */
+    /* Called from the loop; it must call yk_http_transport_stop. */
     void (*done)(void *owner, CURLcode code);
     bool has_bytes; /* seen on the socket; curl 8 reports nothing before a whole line */
 };
 
 /* Returns the loop's transport, or NULL without memory. Each call needs a release. */
-struct yk_jap_transport *yk_jap_transport_acquire(uv_loop_t *loop);
+struct yk_http_transport *yk_http_transport_acquire(uv_loop_t *loop);
 /* Calls `released`: at once, or for the last user when the loop has closed its handles. Not to be
  * called from `done`. */
-void yk_jap_transport_release(struct yk_jap_transport *transport, void *owner,
-                              void (*released)(void *owner));
+void yk_http_transport_release(struct yk_http_transport *transport, void *owner,
+                               void (*released)(void *owner));
 
 /* Makes it a plain HTTP request on a new connection, without proxy or redirects. */
-void yk_jap_transfer_set_url(const struct yk_jap_transfer *transfer, const char *url);
+void yk_http_transfer_set_url(const struct yk_http_transfer *transfer, const char *url);
 /* False without memory. */
-bool yk_jap_transport_start(struct yk_jap_transport *transport, struct yk_jap_transfer *transfer);
-void yk_jap_transport_stop(struct yk_jap_transport *transport, struct yk_jap_transfer *transfer);
+bool yk_http_transport_start(struct yk_http_transport *transport,
+                             struct yk_http_transfer *transfer);
+void yk_http_transport_stop(struct yk_http_transport *transport, struct yk_http_transfer *transfer);
