@@ -329,7 +329,6 @@ static bool remove_state(const char *state, struct yk_refusal *why)
 static bool forget_state(const char *state, struct yk_refusal *why)
 {
     yk_owner_begin();
-
     int lease = yk_lease_acquire(state, why);
     bool good = lease >= 0 && remove_state(state, why);
 

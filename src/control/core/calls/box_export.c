@@ -26,11 +26,9 @@ void yk_box_export_note(struct yk_control *control, const struct yk_box_job *job
     yk_heirs_note(control, &job->request, result);
 }
 
-#define INHERITED_0(name)
-#define INHERITED_1(name)
-#define INHERITED_PATH(name)
-#define INHERITED_SPARE(name) #name,
-#define INHERITED(name, type, min, max, types, try, add, change, ...) INHERITED_##change(name)
+enum { PATH, SPARE = 2 }; /* of the column `change`, beside 0 and 1 */
+#define INHERITED(name, type, min, max, types, try, add, change, ...) \
+    (change) == SPARE ? #name : "",
 
 json_t *yk_box_export_inherited(const struct yk_control *control, const char *gone,
                                 const char *spare)

@@ -112,11 +112,10 @@ static json_t *result_of(const struct yk_switch_line *line, const struct yk_righ
     }
     if (set != NULL) {
         json_object_set_new(result, "set", yk_settings_value(&set->values, set->keys));
-    }
-    if (set != NULL && set->screens != NULL) {
         json_object_set_new(result, "screens",
-                            reader != NULL ? yk_visible_devices(reader, set->screens)
-                                           : json_incref(set->screens));
+                            reader != NULL && set->screens != NULL
+                                ? yk_visible_devices(reader, set->screens)
+                                : json_incref(set->screens));
     }
     if (set != NULL && set->has_earlier) {
         json_object_set_new(result, "was", yk_settings_value(&set->earlier, set->keys));

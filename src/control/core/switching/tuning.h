@@ -19,8 +19,7 @@ static inline bool yk_sets_channel(const json_t *set)
     return json_object_get(set, yk_setting_name(YK_SETTING_TV_CHANNEL)) != NULL;
 }
 
-/* True when the account may never do this. Another room stops a channel change only for as long as
- * it shows the source. */
+/* Another room forbids a channel change only for as long as it shows the source. */
 static inline bool yk_stays_forbidden(const struct yk_switch_line *line)
 {
     return line->result == YK_RESULT_FORBIDDEN && !yk_is_tuning(line);
