@@ -1,17 +1,13 @@
 """Updates and a factory reset of one PC."""
 
-import os
-import pathlib
-import shutil
-
 import updates
 from case import equal, true
-from lab import ROOT, Lab, command
+from lab import Lab
+from next_update import NextUpdate
 from one_box import CODE, OneBox, adopt, show_a_menu
-from pc import IMAGE, LIMIT_S
+from pc import LIMIT_S
 from tv import Picture
 
-KEY = pathlib.Path(os.environ.get("IMAGE_KEY", ROOT / "update-key.pem"))
 DROP_INS = "/etc/systemd/system/yoke-agent@.service.d"
 HELD = "the test holds the update"
 # Stops an update once it has written a megabyte to its partition. The report is repeated, because a kernel message can split it.
@@ -19,32 +15,11 @@ HOLD = f"""until pid=$(pidof -s systemd-import) && grep -qE "^wchar: [0-9]{{7}}"
 kill -STOP $pid && while true; do echo {HELD} >/dev/console; sleep 1; done"""
 
 
-class Site(OneBox):
+class Site(OneBox, NextUpdate):
     def __init__(self, lab: Lab) -> None:
-        super().__init__(lab, "updated")
+        OneBox.__init__(self, lab, "updated")
         self.start()
-        self.parts = lab.dir / "parts"
-        self.parts.mkdir()
-        lab.on_close(lambda: shutil.rmtree(self.parts))
-        self.old = updates.unpack(next(IMAGE.parent.glob("yoke-*.update")).read_bytes(), self.parts)
-        release, built = self.old.split("-")
-        self.new = f"{release}-{int(built) + 1}"
-        self.entry = (self.parts / "conf").read_text().replace(self.old, self.new)
-        self.good = self.rebuild()
-
-    def rebuild(self) -> bytes:
-        """The image's own update, with the next version."""
-        tree, root = self.parts / "tree", self.parts / "root"
-        command(["unsquashfs", "-quiet", "-dest", tree, root])
-        release = tree / "usr/lib/os-release"
-        release.write_text(release.read_text().replace(self.old, self.new))
-        shutil.rmtree(tree / "usr/lib/firmware")  # less to send
-        command(["mksquashfs", tree, root, "-noappend", "-quiet", "-comp", "zstd", "-Xcompression-level", "1"])
-        return self.pack(self.entry)
-
-    def pack(self, entry: str) -> bytes:
-        (self.parts / "conf").write_text(entry)
-        return updates.pack(self.parts, KEY, self.new)
+        NextUpdate.__init__(self, lab)
 
     def begin(self, update: bytes) -> None:
         self.ssh(f"systemctl stop 'yoke-agent@{self.box.box}-*'")  # until the restart: emulated video would slow the update

@@ -1,15 +1,30 @@
-"""The image that is built with WEB=1 shows a web page."""
+"""The image that is built with WEB=1 shows a web page, and limits its memory."""
 
 import datetime
 
 import case
 from lab import Lab
 from one_box import OneBox, adopt
-from pc import IMAGE
+from pc import IMAGE, LIMIT_S
 from page_servers import Site, painted
 
 WEB_IMAGE = IMAGE.parent / "web/yoke.img"
 COMPRESSED_MAX_BYTES = 800_000_000
+PAGE = painted("magenta", """<script>const all = [];
+setInterval(async () => (await fetch("/grow")).ok && all.push(new Uint8Array(1 << 26).fill(1)), 2000)</script>""")
+SERVICES = "systemctl show -P MainPID 'yoke-agent@*' 'yoke-screen@*' yoke-box"
+
+
+def use_all_memory(site: OneBox, server: Site, source: str) -> None:
+    """Typed arrays are outside the script heap, so only the unit's limit stops the page."""
+    before, loads = site.ssh(SERVICES), server.count("/")
+    server.routes["/grow"] = ""
+    site.pc.wait("stops the page", lambda: "out of memory" in site.ssh(f"journalctl -u yoke-agent@{source}"), pause_s=10)
+    del server.routes["/grow"]
+    case.true("Memory cgroup out of memory" in site.pc.log(), "the unit's limit has stopped the page")
+    site.pc.wait("loads the page again", lambda: server.count("/") > loads, pause_s=1)
+    site.wait_menu("page-again")
+    case.equal(site.ssh(SERVICES), before, "the other services")
 
 
 def test_a_box_shows_a_web_page(lab: Lab) -> None:
@@ -21,7 +36,7 @@ def test_a_box_shows_a_web_page(lab: Lab) -> None:
     with next(WEB_IMAGE.parent.glob("yoke-*.update")).open("rb") as update:
         case.true(b"\nwith yoke-web\n" in update.read(1024), "the update's manifest names the package")
 
-    site, server = OneBox(lab, "web", WEB_IMAGE), Site(lab.host("server"), {"/": painted("magenta")})
+    site, server = OneBox(lab, "web", WEB_IMAGE), Site(lab.host("server"), {"/": PAGE})
     site.start()
     site.pc.wait_tv("code", lambda tv: tv.code())
     adopt(site)
@@ -30,3 +45,8 @@ def test_a_box_shows_a_web_page(lab: Lab) -> None:
     site.control.switch([site.box.box], source)
     site.wait_menu("page")
     case.equal(site.ssh("lsblk --noheadings --raw --output SIZE /dev/sda[1-3]").split(), ["256M", "1G", "1G"], "EFI and root partitions")
+    use_all_memory(site, server, source)
+
+
+test_a_box_shows_a_web_page.limit_s = 2 * LIMIT_S
+test_a_box_shows_a_web_page.alone = True

@@ -1,0 +1,160 @@
+"""A first box of release 0.3.0, on a full 4 GB disk, is updated to the image that was built."""
+
+import contextlib
+import http.client
+import json
+import ssl
+import types
+from typing import Any
+
+import api
+import case
+from case import equal, true
+from continuing import PASSWORD, Owner
+from lab import Lab, command
+from next_update import NextUpdate
+from one_box import ADDRESS, CODE
+from pc import IMAGE, LIMIT_S, Pc
+from tv import Picture, make_magenta
+from updates import Updater
+from uploads import Json
+
+RELEASE, RELEASE_IMAGE = "0.3.0", IMAGE.with_name("c2f19f27.img")
+STAFF = {"name": "sam", "password": "another long secret"}
+SPARE_BYTES = 20 << 20  # that the disk has beyond an update's size
+FILLER = "/var/lib/filler"
+# On a later release, the screen's agent does not finish starting, and fails when the test creates a file.
+FAILING_AGENT = f"""[Service]
+Restart=no
+TimeoutStartSec=infinity
+ExecStartPre=+sh -c "grep -q IMAGE_VERSION={RELEASE} /etc/os-release && exit; until test -e /run/fail; do sleep 1; done; false"
+"""
+
+
+class Client(api.Client):
+    """The released server does not have all the members of today's OpenAPI document, and the server restarts with its box."""
+
+    def call(self, method: str, path: str, body: object = None, status: int | None = 200, **headers: str) -> Any:
+        with contextlib.suppress(*([] if status else [OSError, http.client.HTTPException])):
+            self.response = self.send(method, f"/api/v1{path}", body, **headers).getresponse()
+            answer = json.loads(self.response.read())
+            true(status in (None, self.response.status), f"{method} {path}: {self.response.status} {answer}")
+            return answer
+        return {}
+
+
+class Site(Owner):
+    def __init__(self, lab: Lab) -> None:
+        if not RELEASE_IMAGE.exists():
+            raise case.Skip(f"there is no image of release {RELEASE}; make image-test builds it from git history")
+        self.pc = Pc(lab, "released", 1, RELEASE_IMAGE, is_slowed=False)
+        self.pc.allow_login(f"address = {ADDRESS}/24\ncode = {CODE}\n")
+        self.pc.start()
+        self.lab, self.updates = lab, NextUpdate(lab)
+        self.pc.wait_tv("code", lambda tv: tv.code() == CODE)
+        super().__init__(lab, types.SimpleNamespace(code=CODE, host=types.SimpleNamespace(address=ADDRESS, name="bar")))
+        self.id = self.state()["boxes"]["adopted"][0]["id"]
+        # From here on, the admin's tablet trusts only the released authority, and keeps its session.
+        self.api.tls = ssl.create_default_context(cadata=self.ssh("cat /etc/yoke-control/authority.crt"))
+        self.box = Updater(self.api, self.id)
+        self.drop_in = f"/etc/systemd/system/yoke-agent@{self.id}.service.d"
+        self.menu = self.box.call("POST", "/nodes", {"type": "files", "name": "Menu", "size": "320x180"})["node"]
+        self.expected: Json = {}
+
+    def sign_in(self, box: object, **body: str) -> None:
+        self.api = Client(self.laptop, address=ADDRESS, tls=self.tls).sign_in(**body or {"name": "admin", "password": PASSWORD})
+
+    def ssh(self, script: str) -> str:
+        return self.pc.ssh(self.laptop, ADDRESS, script)
+
+    def files(self, method: str, path: str = "", body: object = None) -> Json:
+        return self.api.call(method, f"/sources/{self.menu}/files{path}", body)
+
+    def upload(self, name: str, data: bytes) -> str:
+        file = self.api.call("POST", f"/sources/{self.menu}/uploads", {"name": name, "bytes": len(data), "stamp": "1"})["id"]
+        self.api.call("PUT", f"/sources/{self.menu}/uploads/{file}?offset=0", data, Content_Type="application/octet-stream")
+        return file
+
+    def data(self) -> Json:
+        """What no update may change."""
+        def pick(rows: list[Json], members: str) -> list[Json]:
+            return [{member: row[member] for member in members.split()} for row in rows]
+        return {"accounts": pick(self.api.call("GET", "/accounts")["accounts"], "name role rooms has_password"),
+                "rooms": pick([self.api.call("GET", "/rooms/Bar")], "name screens"),
+                "presets": pick(self.api.call("GET", "/salvos/Lunch")["lines"], "screen source"),
+                "schedules": pick(self.api.call("GET", "/schedules")["schedules"], "name salvo days times"),
+                "nodes": pick(self.box.call("GET", "")["nodes"], "id type"),
+                "playlist": pick(self.files("GET")["files"], "name bytes seconds last_day"),
+                "uploads": self.ssh(f"cd /var/lib/yoke-media/{self.menu} && sha256sum *.png *.mp4")}
+
+    def expect_data(self) -> None:
+        equal(self.data(), self.expected, "the site's data")
+        staff = Client(self.laptop, address=ADDRESS, tls=self.api.tls).sign_in(**STAFF)
+        equal([screen["id"] for screen in staff.call("GET", "/state")["screens"]], [self.id], "the screens of the staff")
+
+    def expect_working(self, name: str) -> None:
+        self.expect_data()
+        self.pc.wait_tv(name, Picture.is_magenta)
+        equal(self.ssh("systemctl --failed --no-legend"), "", "failed units")
+
+    def update(self, data: bytes, state: str) -> Json:
+        """On a disk that has just enough space. Returns the image's status once the restarted box is in this state."""
+        self.ssh(f"rm -f {FILLER}")
+        unused = self.box.call("GET", "")["free_bytes"] - len(data) - SPARE_BYTES
+        print(f"an update of {len(data) / 1e6:.0f} MB leaves {unused / 1e6:.0f} MB for uploads")
+        self.ssh(f"fallocate --length {unused} {FILLER}")
+        self.box.update(data)
+        return self.restart(state)
+
+    def restart(self, state: str) -> Json:
+        self.pc.follow_restart()
+        return self.pc.wait(f"is {state}", lambda: self.box.image(state), pause_s=10)
+
+
+def set_up(site: Site) -> None:
+    image, video = make_magenta(site.lab.dir / "menu.png"), site.lab.dir / "offer.mp4"
+    command(["ffmpeg", "-nostdin", "-loglevel", "error", "-loop", "1", "-r", "2", "-i", image, "-t", "2", "-pix_fmt", "yuv420p", video])
+    site.ssh(f"yoke change {site.menu} --frame-rate 2 || [ $? = 75 ]")  # leaves the emulated processor to the update
+    files = [site.upload(path.name, path.read_bytes()) for path in (image, video)]
+    site.files("PUT", f"/{files[0]}", {"seconds": 45, "last_day": "2099-12-31"})
+    site.files("PUT", "", {"revision": site.files("GET")["revision"], "order": files[::-1]})
+    site.api.call("PUT", "/rooms/Bar", {"screens": [site.id]})
+    site.api.call("PUT", f"/accounts/{STAFF['name']}", {"role": "staff", "rooms": ["Bar"], "password": STAFF["password"]})
+    site.pc.wait("announces the menu", lambda: site.state()["sources"], pause_s=1)
+    site.api.call("PUT", "/salvos/Lunch", {"lines": [{"screen": site.id, "source": site.menu}]})
+    site.api.call("PUT", "/schedules/Noon", {"salvo": "Lunch", "days": ["mon", "fri"], "times": ["12:00"]})
+    site.api.call("POST", "/salvos/Lunch/run", {})
+    site.expected = site.data()
+    site.expect_working("menu")
+
+
+def fail_the_health_check(site: Site) -> None:
+    """Meanwhile, the new programs open everything, and write the database and the playlist."""
+    site.ssh(f"mkdir {site.drop_in} && cat >{site.drop_in}/test.conf <<'END'\n{FAILING_AGENT}END")
+    equal(site.update(site.updates.own, "checking")["version"], site.updates.old, "the version that is checked")
+    site.expect_data()
+    site.api.call("PUT", "/schedules/Noon", {"times": ["12:30"]})
+    site.files("PUT", f"/{site.files('GET')['files'][1]['id']}", {"seconds": 50})
+    site.expected["schedules"][0]["times"], site.expected["playlist"][1]["seconds"] = ["12:30"], 50
+    site.ssh("systemd-run touch /run/fail")
+    image = site.restart("idle")
+    true(image["version"].startswith(RELEASE) and f"{site.updates.old} did not start" in image["problem"], image)
+    site.expect_working("menu-after-rollback")
+    site.ssh(f"rm -r {site.drop_in}")
+
+
+def update_twice(site: Site) -> None:
+    for data, version in ((site.updates.own, site.updates.old), (site.updates.good, site.updates.new)):
+        image = site.update(data, "idle")
+        equal((image["version"], image["problem"]), (version, None), "version and problem")
+        site.expect_working("menu-after-update")
+
+
+def test_a_first_box_returns_from_a_failed_update_and_then_takes_two(lab: Lab) -> None:
+    site = Site(lab)
+    for step in (set_up, fail_the_health_check, update_twice):
+        step(site)
+
+
+test_a_first_box_returns_from_a_failed_update_and_then_takes_two.limit_s = 5 * LIMIT_S
+test_a_first_box_returns_from_a_failed_update_and_then_takes_two.alone = True
