@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import socket
 import ssl
 import types
 from typing import Any
@@ -34,6 +35,11 @@ ExecStartPre=+sh -c "grep -q IMAGE_VERSION={RELEASE} /etc/os-release && exit; un
 class Client(api.Client):
     """The released server does not have all the members of today's OpenAPI document, and the server restarts with its box."""
 
+    def connect(self) -> socket.socket:
+        sock = super().connect()
+        sock.settimeout(LIMIT_S)
+        return sock
+
     def call(self, method: str, path: str, body: object = None, status: int | None = 200, **headers: str) -> Any:
         with contextlib.suppress(*([] if status else [OSError, http.client.HTTPException])):
             self.response = self.send(method, f"/api/v1{path}", body, **headers).getresponse()
@@ -47,7 +53,7 @@ class Site(Owner):
     def __init__(self, lab: Lab) -> None:
         if not RELEASE_IMAGE.exists():
             raise case.Skip(f"there is no image of release {RELEASE}; make image-test builds it from git history")
-        self.pc = Pc(lab, "released", 1, RELEASE_IMAGE, is_slowed=False)
+        self.pc = Pc(lab, "released", 1, RELEASE_IMAGE)
         self.pc.allow_login(f"address = {ADDRESS}/24\ncode = {CODE}\n")
         self.pc.start()
         self.lab, self.updates = lab, NextUpdate(lab)
@@ -63,6 +69,11 @@ class Site(Owner):
 
     def sign_in(self, box: object, **body: str) -> None:
         self.api = Client(self.laptop, address=ADDRESS, tls=self.tls).sign_in(**body or {"name": "admin", "password": PASSWORD})
+
+    def adopt(self, box: Any, **more: str) -> None:
+        """The test pattern would take the whole emulated processor."""
+        self.ssh("cd /etc/systemd/system/multi-user.target.wants && systemctl disable --now yoke-agent@*-test.service")
+        super().adopt(box, **more)
 
     def ssh(self, script: str) -> str:
         return self.pc.ssh(self.laptop, ADDRESS, script)
@@ -120,7 +131,7 @@ def set_up(site: Site) -> None:
     site.files("PUT", "", {"revision": site.files("GET")["revision"], "order": files[::-1]})
     site.api.call("PUT", "/rooms/Bar", {"screens": [site.id]})
     site.api.call("PUT", f"/accounts/{STAFF['name']}", {"role": "staff", "rooms": ["Bar"], "password": STAFF["password"]})
-    site.pc.wait("announces the menu", lambda: site.state()["sources"], pause_s=1)
+    site.pc.wait("announces the menu", lambda: any(source["id"] == site.menu for source in site.state()["sources"]), pause_s=1)
     site.api.call("PUT", "/salvos/Lunch", {"lines": [{"screen": site.id, "source": site.menu}]})
     site.api.call("PUT", "/schedules/Noon", {"salvo": "Lunch", "days": ["mon", "fri"], "times": ["12:00"]})
     site.api.call("POST", "/salvos/Lunch/run", {})
