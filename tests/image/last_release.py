@@ -1,23 +1,15 @@
 """A first box of release 0.3.0, on a full 4 GB disk, is updated to the image that was built."""
 
-import contextlib
-import http.client
-import json
-import socket
 import ssl
-import types
-from typing import Any
 
-import api
 import case
 from case import equal, true
-from continuing import PASSWORD, Owner
+from first_box import Client, FirstBox
 from lab import Lab, command
 from next_update import NextUpdate
-from one_box import ADDRESS, CODE
-from pc import IMAGE, LIMIT_S, Pc
+from one_box import ADDRESS
+from pc import IMAGE, LIMIT_S
 from tv import Picture, make_magenta
-from updates import Updater
 from uploads import Json
 
 RELEASE, RELEASE_IMAGE = "0.3.0", IMAGE.with_name("c2f19f27.img")
@@ -32,51 +24,16 @@ ExecStartPre=+sh -c "grep -q IMAGE_VERSION={RELEASE} /etc/os-release && exit; un
 """
 
 
-class Client(api.Client):
-    """The released server does not have all the members of today's OpenAPI document, and the server restarts with its box."""
-
-    def connect(self) -> socket.socket:
-        sock = super().connect()
-        sock.settimeout(LIMIT_S)
-        return sock
-
-    def call(self, method: str, path: str, body: object = None, status: int | None = 200, **headers: str) -> Any:
-        with contextlib.suppress(*([] if status else [OSError, http.client.HTTPException])):
-            self.response = self.send(method, f"/api/v1{path}", body, **headers).getresponse()
-            answer = json.loads(self.response.read())
-            true(status in (None, self.response.status), f"{method} {path}: {self.response.status} {answer}")
-            return answer
-        return {}
-
-
-class Site(Owner):
+class Site(FirstBox):
     def __init__(self, lab: Lab) -> None:
         if not RELEASE_IMAGE.exists():
             raise case.Skip(f"there is no image of release {RELEASE}; make image-test builds it from git history")
-        self.pc = Pc(lab, "released", 1, RELEASE_IMAGE)
-        self.pc.allow_login(f"address = {ADDRESS}/24\ncode = {CODE}\n")
-        self.pc.start()
-        self.lab, self.updates = lab, NextUpdate(lab)
-        self.pc.wait_tv("code", lambda tv: tv.code() == CODE)
-        super().__init__(lab, types.SimpleNamespace(code=CODE, host=types.SimpleNamespace(address=ADDRESS, name="bar")))
-        self.id = self.state()["boxes"]["adopted"][0]["id"]
+        super().__init__(lab, "released", RELEASE_IMAGE)
         # From here on, the admin's tablet trusts only the released authority, and keeps its session.
         self.api.tls = ssl.create_default_context(cadata=self.ssh("cat /etc/yoke-control/authority.crt"))
-        self.box = Updater(self.api, self.id)
+        self.updates, self.menu = NextUpdate(lab), self.add_source(type="files", name="Menu")
         self.drop_in = f"/etc/systemd/system/yoke-agent@{self.id}.service.d"
-        self.menu = self.box.call("POST", "/nodes", {"type": "files", "name": "Menu", "size": "320x180"})["node"]
         self.expected: Json = {}
-
-    def sign_in(self, box: object, **body: str) -> None:
-        self.api = Client(self.laptop, address=ADDRESS, tls=self.tls).sign_in(**body or {"name": "admin", "password": PASSWORD})
-
-    def adopt(self, box: Any, **more: str) -> None:
-        """The test pattern would take the whole emulated processor."""
-        self.ssh("cd /etc/systemd/system/multi-user.target.wants && systemctl disable --now yoke-agent@*-test.service")
-        super().adopt(box, **more)
-
-    def ssh(self, script: str) -> str:
-        return self.pc.ssh(self.laptop, ADDRESS, script)
 
     def files(self, method: str, path: str = "", body: object = None) -> Json:
         return self.api.call(method, f"/sources/{self.menu}/files{path}", body)
@@ -131,7 +88,6 @@ def set_up(site: Site) -> None:
     site.files("PUT", "", {"revision": site.files("GET")["revision"], "order": files[::-1]})
     site.api.call("PUT", "/rooms/Bar", {"screens": [site.id]})
     site.api.call("PUT", f"/accounts/{STAFF['name']}", {"role": "staff", "rooms": ["Bar"], "password": STAFF["password"]})
-    site.pc.wait("announces the menu", lambda: any(source["id"] == site.menu for source in site.state()["sources"]), pause_s=1)
     site.api.call("PUT", "/salvos/Lunch", {"lines": [{"screen": site.id, "source": site.menu}]})
     site.api.call("PUT", "/schedules/Noon", {"salvo": "Lunch", "days": ["mon", "fri"], "times": ["12:00"]})
     site.api.call("POST", "/salvos/Lunch/run", {})

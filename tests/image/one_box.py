@@ -1,21 +1,19 @@
 """One PC with a fixed address and a login. Its control server runs on this host, so its clocks run at full speed."""
 
-import pathlib
-
 import api
 import updates
 from avahi import start_bus
 from control import Control
 from lab import NET_PREFIX, Lab
-from pc import IMAGE, Pc
+from pc import Pc
 from tv import Picture, make_magenta
 
 ADDRESS, CODE = f"{NET_PREFIX}50", "7KQ2-M9XD-4TFB"
 
 
 class OneBox:
-    def __init__(self, lab: Lab, name: str, disk: pathlib.Path = IMAGE) -> None:
-        self.lab, self.pc, self.address = lab, Pc(lab, name, 1, disk, is_slowed=False), ADDRESS
+    def __init__(self, lab: Lab, name: str) -> None:
+        self.lab, self.pc, self.address = lab, Pc(lab, name, 1, is_slowed=False), ADDRESS
         self.control = Control(lab.host("office"), http={})
         start_bus(self.control.host)
         self.client = api.Client(self.control.host, api.token(self.control.start()))

@@ -3,19 +3,20 @@
 import datetime
 
 import case
+from first_box import FirstBox
 from lab import Lab
-from one_box import OneBox, adopt
 from pc import IMAGE, LIMIT_S
 from page_servers import Site, painted
+from tv import Picture
 
 WEB_IMAGE = IMAGE.parent / "web/yoke.img"
 COMPRESSED_MAX_BYTES = 800_000_000
 PAGE = painted("magenta", """<script>const all = [];
-setInterval(async () => (await fetch("/grow")).ok && all.push(new Uint8Array(1 << 26).fill(1)), 2000)</script>""")
+setInterval(async () => (await fetch("/grow")).ok && all.push(new Uint8Array(1 << 26).fill(1)), 1000)</script>""")
 SERVICES = "systemctl show -P MainPID 'yoke-agent@*' 'yoke-screen@*' yoke-box"
 
 
-def use_all_memory(site: OneBox, server: Site, source: str) -> None:
+def use_all_memory(site: FirstBox, server: Site, source: str) -> None:
     """Typed arrays are outside the script heap, so only the unit's limit stops the page."""
     before, loads = site.ssh(SERVICES), server.count("/")
     server.routes["/grow"] = ""
@@ -23,7 +24,7 @@ def use_all_memory(site: OneBox, server: Site, source: str) -> None:
     del server.routes["/grow"]
     case.true("Memory cgroup out of memory" in site.pc.log(), "the unit's limit has stopped the page")
     site.pc.wait("loads the page again", lambda: server.count("/") > loads, pause_s=1)
-    site.wait_menu("page-again")
+    site.pc.wait_tv("page-again", Picture.is_magenta)
     case.equal(site.ssh(SERVICES), before, "the other services")
 
 
@@ -36,17 +37,14 @@ def test_a_box_shows_a_web_page(lab: Lab) -> None:
     with next(WEB_IMAGE.parent.glob("yoke-*.update")).open("rb") as update:
         case.true(b"\nwith yoke-web\n" in update.read(1024), "the update's manifest names the package")
 
-    site, server = OneBox(lab, "web", WEB_IMAGE), Site(lab.host("server"), {"/": PAGE})
-    site.start()
-    site.pc.wait_tv("code", lambda tv: tv.code())
-    adopt(site)
+    site, server = FirstBox(lab, "web", WEB_IMAGE), Site(lab.host("server"), {"/": PAGE})
     case.true(datetime.date.fromisoformat(site.box.call("GET", "")["browser_built"]).year >= 2025, "the browser's date")
-    source = site.box.call("POST", "/nodes", {"type": "page", "name": "Board", "url": server.url, "size": "320x180"})["node"]
-    site.control.switch([site.box.box], source)
-    site.wait_menu("page")
+    source = site.add_source(type="page", name="Board", url=server.url)
+    site.api.call("POST", "/switch", {"screens": [site.id], "source": source})
+    site.pc.wait_tv("page", Picture.is_magenta)
     case.equal(site.ssh("lsblk --noheadings --raw --output SIZE /dev/sda[1-3]").split(), ["256M", "1G", "1G"], "EFI and root partitions")
     use_all_memory(site, server, source)
 
 
-test_a_box_shows_a_web_page.limit_s = 2 * LIMIT_S
+test_a_box_shows_a_web_page.limit_s = 3 * LIMIT_S
 test_a_box_shows_a_web_page.alone = True

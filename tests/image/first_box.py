@@ -1,0 +1,62 @@
+"""One PC with a fixed address and a login, which runs its own control server. So its clocks can be slowed."""
+
+import contextlib
+import http.client
+import json
+import pathlib
+import socket
+import types
+from typing import Any
+
+import api
+from case import true
+from continuing import PASSWORD, Owner
+from lab import Lab
+from one_box import ADDRESS, CODE
+from pc import LIMIT_S, Pc
+from updates import Updater
+
+
+class Client(api.Client):
+    """Does not apply today's OpenAPI document, because the server may be a released one. Without `status`, it may be down."""
+
+    def connect(self) -> socket.socket:
+        sock = super().connect()
+        sock.settimeout(LIMIT_S)
+        return sock
+
+    def call(self, method: str, path: str, body: object = None, status: int | None = 200, **headers: str) -> Any:
+        with contextlib.suppress(*([] if status else [OSError, http.client.HTTPException])):
+            self.response = self.send(method, f"/api/v1{path}", body, **headers).getresponse()
+            answer = json.loads(self.response.read())
+            true(status in (None, self.response.status), f"{method} {path}: {self.response.status} {answer}")
+            return answer
+        return {}
+
+
+class FirstBox(Owner):
+    """It has started a site, and is adopted."""
+
+    def __init__(self, lab: Lab, name: str, disk: pathlib.Path) -> None:
+        self.lab, self.pc = lab, Pc(lab, name, 1, disk)
+        self.pc.allow_login(f"address = {ADDRESS}/24\ncode = {CODE}\n")
+        self.pc.start().wait_tv("code", lambda tv: tv.code() == CODE)
+        super().__init__(lab, types.SimpleNamespace(code=CODE, host=types.SimpleNamespace(address=ADDRESS, name="bar")))
+        self.id = self.state()["boxes"]["adopted"][0]["id"]
+        self.box = Updater(self.api, self.id)
+
+    def sign_in(self, box: object, **body: str) -> None:
+        self.api = Client(self.laptop, address=ADDRESS, tls=self.tls).sign_in(**body or {"name": "admin", "password": PASSWORD})
+
+    def adopt(self, box: Any, **more: str) -> None:
+        """The test pattern would take the whole emulated processor."""
+        self.ssh("cd /etc/systemd/system/multi-user.target.wants && systemctl disable --now yoke-agent@*-test.service")
+        super().adopt(box, **more)
+
+    def ssh(self, script: str) -> str:
+        return self.pc.ssh(self.laptop, ADDRESS, script)
+
+    def add_source(self, **form: str) -> str:
+        node = self.box.call("POST", "/nodes", {"size": "320x180", **form})["node"]
+        self.pc.wait("announces the source", lambda: any(source["id"] == node for source in self.state()["sources"]), pause_s=3)
+        return node
