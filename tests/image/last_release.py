@@ -53,7 +53,7 @@ class Site(FirstBox):
                 "schedules": pick(self.api.call("GET", "/schedules")["schedules"], "name salvo days times"),
                 "nodes": pick(self.box.call("GET", "")["nodes"], "id type"),
                 "playlist": pick(self.files("GET")["files"], "name bytes seconds last_day"),
-                "uploads": self.ssh(f"cd /var/lib/yoke-media/{self.menu} && sha256sum *.png *.mp4")}
+                "uploads": self.ssh(f"cd /var/lib/yoke-media/{self.menu} && sha256sum *")}
 
     def expect_data(self) -> None:
         equal(self.data(), self.expected, "the site's data")
