@@ -1,6 +1,7 @@
 """The image that is built with WEB=1 shows a web page, and limits its memory."""
 
 import datetime
+import json
 
 import case
 from first_box import FirstBox
@@ -16,14 +17,16 @@ setInterval(async () => (await fetch("/grow")).ok && all.push(new Uint8Array(1 <
 SERVICES = "systemctl show -P MainPID 'yoke-agent@*' 'yoke-screen@*' yoke-box"
 
 
-def use_all_memory(site: FirstBox, server: Site, source: str) -> None:
-    """Typed arrays are outside the script heap, so only the unit's limit stops the page."""
+def use_all_memory(site: FirstBox, server: Site) -> None:
+    """Typed arrays are outside the script heap, so only the unit's limit stops the page. It then hangs, or is killed."""
     before, loads = site.ssh(SERVICES), server.count("/")
     server.routes["/grow"] = ""
-    site.pc.wait("stops the page", lambda: "out of memory" in site.ssh(f"journalctl -u yoke-agent@{source}"), pause_s=10)
+    site.pc.wait("reports the page", lambda: '"page-failed"' in json.dumps(site.state()["sources"]), pause_s=3)
     del server.routes["/grow"]
-    case.true("Memory cgroup out of memory" in site.pc.log(), "the unit's limit has stopped the page")
+    peak = int(site.ssh("cat /sys/fs/cgroup/system.slice/yoke-web@*/memory.peak"))
+    case.equal(round(peak / 2**30, 1), 1, "the browser's peak memory in GiB")
     site.pc.wait("loads the page again", lambda: server.count("/") > loads, pause_s=1)
+    site.pc.wait("clears the fault", lambda: '"page-failed"' not in json.dumps(site.state()["sources"]), pause_s=3)
     site.pc.wait_tv("page-again", Picture.is_magenta)
     case.equal(site.ssh(SERVICES), before, "the other services")
 
@@ -43,7 +46,7 @@ def test_a_box_shows_a_web_page(lab: Lab) -> None:
     site.api.call("POST", "/switch", {"screens": [site.id], "source": source})
     site.pc.wait_tv("page", Picture.is_magenta)
     case.equal(site.ssh("lsblk --noheadings --raw --output SIZE /dev/sda[1-3]").split(), ["256M", "1G", "1G"], "EFI and root partitions")
-    use_all_memory(site, server, source)
+    use_all_memory(site, server)
 
 
 test_a_box_shows_a_web_page.limit_s = 3 * LIMIT_S
