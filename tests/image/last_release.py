@@ -10,7 +10,7 @@ from next_update import NextUpdate
 from one_box import ADDRESS
 from pc import IMAGE, LIMIT_S
 from tv import Picture, make_magenta
-from uploads import Json
+from uploads import PIECE_BYTES, Json
 
 RELEASE, RELEASE_IMAGE = "0.3.0", IMAGE.with_name("c2f19f27.img")
 STAFF = {"name": "sam", "password": "another long secret"}
@@ -71,8 +71,17 @@ class Site(FirstBox):
         unused = self.box.call("GET", "")["free_bytes"] - len(data) - SPARE_BYTES
         print(f"an update of {len(data) / 1e6:.0f} MB leaves {unused / 1e6:.0f} MB for uploads")
         self.ssh(f"fallocate --length {unused} {FILLER}")
+        self.ssh(f"systemctl stop yoke-agent@{self.menu}")  # until the restart: emulated video would slow the update
+        self.place_most(data)
         self.box.update(data)
         return self.restart(state)
+
+    def place_most(self, data: bytes) -> None:
+        """Through three emulated ends of TLS, the whole file would take 20 minutes. The upload resumes for its last piece."""
+        file, most = self.box.begin(data)["id"], self.lab.dir / "most"
+        self.box.put(file, 0, data[:PIECE_BYTES])
+        most.write_bytes(data[PIECE_BYTES:-PIECE_BYTES])
+        self.pc.send(self.laptop, ADDRESS, most, f"tee -a /var/lib/yoke-media/@update/.{file}-*.part >/dev/null")
 
     def restart(self, state: str) -> Json:
         self.pc.follow_restart()

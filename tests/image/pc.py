@@ -82,6 +82,12 @@ class Pc:
     def ssh(self, desk: Host, address: str, script: str) -> str:
         return desk.run([*self._ssh_to(address), script]).strip()
 
+    def send(self, desk: Host, address: str, path: pathlib.Path, script: str) -> None:
+        """The file is the script's input."""
+        with path.open("rb") as file:
+            done = desk.call([*self._ssh_to(address), script], timeout=LIMIT_S, stdin=file)
+        case.equal(done.returncode, 0, f"the exit status of {script}: {done.stderr}")
+
     def has_login(self, desk: Host, address: str) -> bool:
         return desk.call([*self._ssh_to(address), "true"], timeout=LIMIT_S).returncode == 0
 
