@@ -310,6 +310,37 @@ def test_the_first_box_is_replaced_after_a_restore(lab):
     equal(owner.api.call("GET", "/salvos/Open")["lines"], [{"screen": spare.id, "source": heir(door, spare)}], "the preset")
 
 
+def test_the_first_boxs_receivers_keep_what_they_show_after_a_restore(lab):
+    office, spare = (BoxHost(lab, name, encoder=FAKE_ENCODER).boot() for name in ("office", "spare"))
+    owner, rack = Owner(lab, office), Rack(lab.host("rack"))
+    tvs = [rack.decoder(channel=1, name=name) for name in ("Bar", "Patio")]
+    for channel in (1, 2, 3):
+        rack.encoder(channel=channel, name=f"Sky {channel}")
+    rows = owner.api.call("POST", f"/boxes/{office.id}/scan", {"range": "10.78.0.0/29"})["appliances"]
+    bar, patio, *sky = [node["id"] for node in owner.api.call("POST", f"/boxes/{office.id}/import", {"appliances": rows})["imported"]]
+
+    def shown(*screens):
+        return [screen["shows"] for wanted in screens for screen in owner.state()["screens"] if screen["id"] == wanted]
+
+    wait_for("the routes", lambda: shown(bar, patio) == [sky[0]] * 2 and len(owner.state()["sources"]) == 4)
+    owner.api.call("POST", "/switch", {"screens": [bar, patio], "source": sky[2]})
+    backup = owner.download()
+    owner.api.call("POST", "/switch", {"screens": [bar, patio], "source": sky[1]})
+    wait_for("the later switch", lambda: [tv.channel for tv in tvs] == [2, 2])
+    destroy(office)
+
+    equal(owner.restore(spare, backup, alone=True).get("error"), None, "the restore")
+    owner.sign_in(spare)
+    equal(shown(bar, patio), [None, None], "what the backup knows")
+    wait_for("Office can be replaced", lambda: any(screen.get("replaceable") for screen in owner.state()["screens"]))
+    owner.adopt(spare, replaces=office.id)
+    wait_for("all nodes", lambda: owner.state()["boxes"]["replacements"][0]["restored"] == 6)
+    owner.api.call("POST", "/switch", {"screens": [heir(patio, spare)], "source": heir(sky[0], spare)})
+    wait_for("the new routes", lambda: shown(heir(bar, spare), heir(patio, spare)) == [heir(sky[1], spare), heir(sky[0], spare)],
+             explain=lambda: owner.state()["screens"])
+    wait_for("the TVs' channels", lambda: [tv.channel for tv in tvs] == [2, 1])
+
+
 def test_a_moved_disk_keeps_its_cameras_and_files(lab):
     site = Site(lab)
     box = site.adopt(site.box("bar"), name="Bar TV")

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include "base/clock.h"
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/boxes.h"
 #include "control/core/model/record_types.h"
 #include "control/core/model/recovery.h"
@@ -106,6 +107,29 @@ static json_t *end_unfinished(const struct yk_archive *archive, json_int_t now_m
     return changes;
 }
 
+/* The old box's receivers were switched after the backup, and still play. Without a pairing and a
+ * power setting to hand over, they stay as they are. An import cannot read a wall's tiles back. */
+static void forget_receivers(const struct yk_archive *archive, const char *old_box)
+{
+    const char *id;
+    json_t *device;
+
+    json_object_foreach (json_object_get(archive->records, "devices"), id, device) {
+        const json_t *node = yk_archive_record(archive, YK_BOX_NODES, id);
+
+        if (!yk_text_is(yk_text_of(node, "type"), "appliance") ||
+            !yk_text_is(yk_text_of(node, "box"), old_box)) {
+            continue;
+        }
+        json_object_del(json_object_get(device, "settings"), yk_setting_name(YK_SETTING_POWER));
+        if (!yk_tile_is_set(yk_position_read(json_object_get(device, "position")).tile)) {
+            json_object_update_new(
+                device, json_pack("{s:i, s:s, s:o}", "counter", 0, "author", "", "position",
+                                  yk_position_write(&(struct yk_position){.is_unset = true})));
+        }
+    }
+}
+
 static json_t *new_row(const struct yk_archive *archive, const char *box, json_int_t now_ms)
 {
     return json_pack("{s:f, s:n, s:n, s:n, s:n, s:s, s:I, s:[], s:b, s:n, s:s+}", "time",
@@ -121,6 +145,9 @@ bool yk_archive_revive(struct yk_archive *archive, json_t *boxes, const char *bo
     json_int_t now_ms = yk_wall_now() / (int64_t)YK_MS;
     json_t *changes = end_unfinished(archive, now_ms);
 
+    if (old_box != NULL && !yk_text_is(old_box, box)) {
+        forget_receivers(archive, old_box);
+    }
     json_object_set(changes, YK_BOXES, boxes);
     json_object_set_new(yk_object_in(changes, YK_CONTINUED), YK_CONTINUED_RECORD,
                         json_pack("{s:I, s:I, s:s, s:s?}", "time_ms", now_ms, "backup_ms",
