@@ -57,6 +57,11 @@ class Crowd:
             self.faults[node_id] = {"state": state, "driver_status": {"detail": detail}} | ({} if codes is None else {"faults": codes})
             self._due[node_id] = 0
 
+    def warn(self, node_id, *codes):
+        with self._lock:
+            self.faults[node_id] = {"warnings": list(codes)}
+            self._due[node_id] = 0
+
     def stop(self, node_id):
         peer.wait_for_listeners()
         with self._lock:

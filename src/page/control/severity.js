@@ -12,6 +12,12 @@ const isOnFallback = (screen) => Boolean(screen.showing) && screen.look !== "unr
 const isOffHours = (device) => Boolean(device.warnings?.some(({ code }) => code === "off-hours"));
 
 /**
+ * It has no fallback, so it shows the black picture of a source that has no file due.
+ * @param {ScreenView} screen
+ */
+const isBlackOffHours = (screen) => !isOnFallback(screen) && isOffHours(model.sources.get(screen.shows) ?? {});
+
+/**
  * An appliance goes on playing or sending while the host that controls it is offline.
  * @param {ScreenView | SiteSource} device
  */

@@ -68,6 +68,9 @@ function screenState(screen) {
   }
   const asked = askedOf(screen);
   const detail = degradedText(screen);
+  if (!asked && !detail && isBlackOffHours(screen)) {
+    return { ...HEALTHY, label: "Outside hours", detail: sourceName(screen.shows), icon: "clock" };
+  }
   const label = asked ? askedText(screen, asked) : screen.shows === null ? "No source" : (isUncontrolled(screen) ? "Last showed " : "Showing ") + sourceName(screen.shows);
   return { severity: detail ? "amber" : null, label, detail, icon: detail ? "warning" : null, picture: screen.shows };
 }

@@ -66,16 +66,17 @@ function showScreenDetails() {
 
 /** @param {ScreenView[]} screens */
 function renderSummary(screens) {
-  const totals = { playing: 0, degraded: 0, fallback: 0, uncontrolled: 0, dark: 0, off: 0, idle: 0 };
+  const totals = { playing: 0, degraded: 0, fallback: 0, uncontrolled: 0, dark: 0, off: 0, offHours: 0, idle: 0 };
   for (const screen of screens.filter((one) => isPicture(one) && !one.discovering)) {
     const severity = deviceSeverity(screen);
     const kind = severity === "red" ? "dark" : severity === "off" ? "off" : severity && isOnFallback(screen) ? "fallback"
-      : isUncontrolled(screen) ? "uncontrolled" : severity ? "degraded" : screen.shows === null ? "idle" : "playing";
+      : isUncontrolled(screen) ? "uncontrolled" : severity ? "degraded" : screen.shows === null ? "idle" : isBlackOffHours(screen) ? "offHours" : "playing";
     totals[kind]++;
   }
   /** @type {[number, string, string, string | null][]} */
   const parts = [[totals.playing, "playing", "", null], [totals.degraded, "degraded", "amber", "warning"], [totals.fallback, "on fallback", "amber", "warning"],
-    [totals.uncontrolled, "cannot be controlled", "amber", "warning"], [totals.dark, "without picture", "red", "nopicture"], [totals.off, "off", "", "power"], [totals.idle, "without source", "", null]];
+    [totals.uncontrolled, "cannot be controlled", "amber", "warning"], [totals.dark, "without picture", "red", "nopicture"], [totals.off, "off", "", "power"],
+    [totals.offHours, "outside hours", "", "clock"], [totals.idle, "without source", "", null]];
   setParts(actionBar.totals, JSON.stringify(totals), () => parts.filter(([number]) => number > 0)
     .map(([number, text, severity, icon]) => nest(make("span", severity), icon ? glyph(icon) : "", `${number} ${text} `)));
   setAttribute(actionBar.all, "aria-label", roomView.filter === undefined ? "Select all screens" : "Select all shown");
