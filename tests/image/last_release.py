@@ -15,7 +15,7 @@ from uploads import PIECE_BYTES, Json
 RELEASE, RELEASE_IMAGE = "0.3.0", IMAGE.with_name("c2f19f27.img")
 STAFF = {"name": "sam", "password": "another long secret"}
 SPARE_BYTES = 20 << 20  # that the disk has beyond an update's size
-FILLER = "/var/lib/filler"
+FILLER = "/var/spool/filler"  # directly in /var/lib, the sandbox of a running encoder would keep it from being freed
 # On a later release, the screen's agent does not finish starting, and fails when the test creates a file.
 FAILING_AGENT = f"""[Service]
 Restart=no
@@ -67,7 +67,7 @@ class Site(FirstBox):
 
     def update(self, data: bytes, state: str) -> Json:
         """On a disk that has just enough space. Returns the image's status once the restarted box is in this state."""
-        self.ssh(f"rm -f {FILLER}")
+        self.ssh(f"rm -f {FILLER} && sync")
         unused = self.box.call("GET", "")["free_bytes"] - len(data) - SPARE_BYTES
         print(f"an update of {len(data) / 1e6:.0f} MB leaves {unused / 1e6:.0f} MB for uploads")
         self.ssh(f"fallocate --length {unused} {FILLER}")

@@ -106,7 +106,8 @@ def test_a_failing_server_gives_a_fault_an_alert_and_the_fallback(lab: Lab) -> N
     board.wait_fault("server-unreachable", "Connection refused")
     board.eye.wait("blue")
     Control(board.server, alerts={"webhook": webhook.url, "after_s": 5}).start(DIRECT)
-    alert = webhook.next()["alert"]
+    alerts = iter(lambda: webhook.next()["alert"], None)  # on a slow host, the fallback's source has one too
+    alert = next(alert for alert in alerts if any(node["id"] == "board" for node in alert["nodes"]))
     case.true(alert["code"] == "server-unreachable" and SECRET not in json.dumps(alert), f"the alert: {alert}")
     site = Site(board.server, {path: RED_PAGE, "/login": LOGIN_FORM})
     run_through(board, site, path, [
