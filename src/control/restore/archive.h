@@ -1,4 +1,4 @@
-/* archive.h - a backup as a restore sees it: checked, and then prepared for its new server. */
+/* archive.h - opens and checks a backup for a restore. */
 #pragma once
 
 #include "box/link/code.h"
@@ -17,7 +17,3 @@ json_t *yk_archive_record(const struct yk_archive *archive, const char *table, c
 bool yk_archive_has_owner(const struct yk_archive *archive);
 /* Returns "" if it has none. */
 struct yk_box_key yk_archive_secret(const struct yk_archive *archive);
-/* Ends its sessions and all that it had not finished, adds `boxes` {ID: record}, and notes that
- * `box` has continued the site in place of `old_box`, which may be NULL. */
-bool yk_archive_revive(struct yk_archive *archive, json_t *boxes, const char *box,
-                       const char *old_box, struct yk_refusal *why);

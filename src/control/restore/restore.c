@@ -12,9 +12,9 @@
 #include "box/link/restore_files.h"
 #include "config/guard.h"
 #include "control/core/model/boxes.h"
-#include "control/restore/archive.h"
 #include "control/restore/canvass.h"
 #include "control/restore/copies.h"
+#include "control/restore/revive.h"
 
 struct order {
     const char *box, *interface; /* this box's */
