@@ -15,7 +15,6 @@
 #include "media/encoder_config.h"
 #include "media/jap.h"
 
-#define INVALID(field, ...) yk_box_fail(reply, YK_BOX_INVALID, field, field ": " __VA_ARGS__)
 #define ARGUMENT(name, type, min, max, ...) \
     YK_BOX_ARGUMENT(struct yk_box_form, name, type, OPTIONAL, min, max),
 

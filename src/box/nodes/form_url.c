@@ -7,8 +7,6 @@
 #include "box/nodes/login.h"
 #include "media/encoder_config.h"
 
-#define INVALID(field, ...) yk_box_fail(reply, YK_BOX_INVALID, field, field ": " __VA_ARGS__)
-
 static bool resolve_url(struct yk_box_form *form, struct yk_box_reply *reply)
 {
     bool is_page = form->stored.type == YK_BOX_NODE_PAGE;
