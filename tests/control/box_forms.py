@@ -105,6 +105,6 @@ def test_openapi_has_the_fields_and_types_of_the_table(_lab):
     for route, column in ((("POST", "/boxes/{id}/try"), TRY), (("POST", "/boxes/{id}/nodes"), ADD), (("PUT", "/boxes/{id}/nodes/{node}"), CHANGE)):
         members = api.OPERATIONS[route]["requestBody"]["content"]["application/json"]["schema"]["properties"]
         equal({name: member["type"][0] if isinstance(member["type"], list) else member["type"] for name, member in members.items()},
-              {name: kinds[row[1]] for name, row in FIELDS.items() if row[column] in ("1", "SPARE")}, f"the fields of {route}")
+              {name: kinds[row[1]] for name, row in FIELDS.items() if row[column] == "1"}, f"the fields of {route}")
         equal([word for word in re.findall(r"\w+", members["type"]["description"]) if word in TYPES],
               [name for name, row in TYPES.items() if row[column] == "1"], f"the types of {route}")

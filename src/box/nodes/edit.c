@@ -12,7 +12,7 @@
 
 #define OPTIONS_MAX 12
 #define VALUE_MAX (YK_INPUT_COMPUTERS_MAX * (YK_ID_MAX + 1))
-#define SET_FIELD(name, type, min, max, types, try, add, change, option, member) \
+#define SET_FIELD(name, type, min, max, types, try, add, change, spare, option, member) \
     set_field(line, option, YK_BOX_##type, &form->name);
 
 /* A command line. Each value is joined to its option, so that it cannot be read as another. */

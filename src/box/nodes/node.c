@@ -22,10 +22,9 @@
 #define DISPLAY (IS(SCREEN) | RECEIVER)
 #define ANY (~0U)
 #define PATH 1
-#define SPARE 1
 #define TYPE(NAME, ...) {__VA_ARGS__},
-#define FIELD(name, type, min, max, types, try, add, change, option, member) \
-    {#name, member, YK_BOX_##type, types,                                    \
+#define FIELD(name, type, min, max, types, try, add, change, spare, option, member) \
+    {#name, member, YK_BOX_##type, types,                                           \
      (try) << YK_BOX_TRY | (add) << YK_BOX_ADD | (change) << YK_BOX_CHANGE},
 
 const struct yk_box_node_info yk_box_node_types[] = {YK_BOX_NODE_TYPES(TYPE)};

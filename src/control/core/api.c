@@ -139,7 +139,6 @@ static const struct yk_api_row rows[] = {
 
 /* A member for each field that the request takes in its body. The box checks the values. */
 #define MEMBER_1(name) #name ":x "
-#define MEMBER_SPARE MEMBER_1
 #define MEMBER_0(name)
 #define MEMBER_PATH(name)
 #define TRY(name, type, min, max, types, try, ...) MEMBER_##try(name)

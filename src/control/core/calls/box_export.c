@@ -1,6 +1,5 @@
 #include "control/core/calls/box_export.h"
 
-#include "box/link/form.def"
 #include "control/core/calls/box_zone.h"
 #include "control/core/model/heirs.h"
 
@@ -24,33 +23,6 @@ void yk_box_export_note(struct yk_control *control, const struct yk_box_job *job
         yk_box_errand_want(control, &yk_zone_errand, box); /* a playlist may be new */
     }
     yk_heirs_note(control, &job->request, result);
-}
-
-enum { PATH, SPARE = 2 }; /* of the column `change`, beside 0 and 1 */
-#define INHERITED(name, type, min, max, types, try, add, change, ...) \
-    (change) == SPARE ? #name : "",
-
-json_t *yk_box_export_inherited(const struct yk_control *control, const char *gone,
-                                const char *spare)
-{
-    static const char *const fields[] = {YK_BOX_FIELDS(INHERITED)};
-    const json_t *export = json_object_get(yk_record(control, YK_BOX_NODES, gone), "export");
-    json_t *arguments = NULL;
-
-    if (!yk_text_is(yk_text_of(export, "type"), "appliance") ||
-        !yk_text_is(yk_text_of(yk_record(control, YK_BOX_NODES, spare), "type"), "appliance")) {
-        return NULL;
-    }
-    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
-        json_t *value = json_object_get(export, fields[i]);
-
-        if (value != NULL && !json_is_null(value) && !json_is_false(value) &&
-            !yk_text_is(json_string_value(value), "none")) {
-            arguments = arguments != NULL ? arguments : json_pack("{s:s}", "node", spare);
-            json_object_set(arguments, fields[i], value);
-        }
-    }
-    return arguments;
 }
 
 static bool prepare(struct yk_control *control, struct yk_box_job *job)

@@ -8,7 +8,3 @@ extern const struct yk_box_errand yk_export_errand;
 /* Records what any successful request tells about the box's nodes. */
 void yk_box_export_note(struct yk_control *control, const struct yk_box_job *job,
                         const json_t *result);
-/* Returns the new arguments of a `change` that gives `spare` the settings of the appliance that it
- * replaces. NULL: there are none, or they are not both appliances on boxes. */
-json_t *yk_box_export_inherited(const struct yk_control *control, const char *gone,
-                                const char *spare);

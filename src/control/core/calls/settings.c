@@ -1,8 +1,7 @@
 /* The calls that set what people say of a screen or a source: name, number, follows, successor. */
 #include "control/core/access/name_check.h"
 #include "control/core/access/names.h"
-#include "control/core/calls/box_export.h"
-#include "control/core/calls/box_queue.h"
+#include "control/core/calls/box_spare.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/tv_channels.h"
 #include "control/core/model/desks.h"
@@ -56,7 +55,7 @@ static bool replace(struct yk_call *call, const struct yk_device *device, const 
 
     if (gone != NULL && call->refusal == NULL) { /* else an heir, which has its settings already */
         call->box_change =
-            yk_box_export_inherited(call->control, yk_device_id(gone), yk_device_id(device));
+            yk_box_spare_settings(call->control, yk_device_id(gone), yk_device_id(device));
     }
     return gone != NULL && yk_call_check(call, call->body, "replaces:s name:sn note:sn place:in") &&
            (gone != device ||
@@ -265,15 +264,9 @@ static bool set_member(struct yk_call *call, const struct yk_device *device, con
 static void after_put(struct yk_call *call, json_t *result)
 {
     struct yk_device *device = yk_device_find(call->control, call->name);
-    const char *box = yk_box_of(call->control, call->name);
 
     yk_hand_over_finish(call);
-    if (call->box_change != NULL && box != NULL && !call->control->is_stopping) {
-        struct yk_call change = {.control = call->control, .who = call->who, .verb = YK_BOX_CHANGE};
-
-        yk_append(change.name, sizeof change.name, "", "%s", box);
-        yk_box_queue_add(&change, box, json_incref(call->box_change));
-    }
+    yk_box_spare_send(call);
     if (device != NULL) {
         yk_name_sync(call->control, device);
     }
