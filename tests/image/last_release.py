@@ -1,8 +1,9 @@
-"""A first box of release 0.3.0, on a full 4 GB disk, is updated to the image that was built."""
+"""A first box of the last release, on a full 4 GB disk, is updated to the image that was built."""
 
 import ssl
 
 import case
+import history
 from case import equal, true
 from first_box import Client, FirstBox
 from lab import Lab, command
@@ -12,7 +13,7 @@ from pc import IMAGE, LIMIT_S
 from tv import Picture, make_magenta
 from uploads import PIECE_BYTES, Json
 
-RELEASE, RELEASE_IMAGE = "0.3.0", IMAGE.with_name("c2f19f27.img")
+RELEASE, RELEASE_IMAGE = history.LAST, IMAGE.with_name(f"release-{history.COMMITS[history.LAST]}.img")
 STAFF = {"name": "sam", "password": "another long secret"}
 SPARE_BYTES = 20 << 20  # that the disk has beyond an update's size
 FILLER = "/var/spool/filler"  # directly in /var/lib, the sandbox of a running encoder would keep it from being freed
