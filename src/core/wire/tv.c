@@ -96,12 +96,13 @@ void yk_tv_read(const struct yk_json *json, size_t object, struct yk_tv *tv)
         (port = yk_json_member_text(json, object, "port", first, sizeof first)).size == 0) {
         return;
     }
-    yk_tv_set_texts(tv, port, yk_json_member_text(json, object, "name", second, sizeof second));
-    yk_mode_parse(yk_json_member_text(json, object, "mode", first, sizeof first), &tv->mode);
     modes = yk_json_member(json, object, "modes");
     if (modes != 0 && json->tokens[modes].type == YK_JSON_ARRAY) {
         for (size_t i = modes + 1; i < json->tokens[modes].next; i = json->tokens[i].next) {
             read_size(json, i, tv);
         }
     }
+    /* After the modes: otherwise gcc 14 with LTO reports them as an overflow of `port`. */
+    yk_tv_set_texts(tv, port, yk_json_member_text(json, object, "name", second, sizeof second));
+    yk_mode_parse(yk_json_member_text(json, object, "mode", first, sizeof first), &tv->mode);
 }
