@@ -86,12 +86,24 @@ def test_audio_that_needs_probing_plays(lab):
     for name, (codec, kind, _) in inputs.items():
         stream = transport.relabelled(read(ffmpeg(f"{VIDEO} {AUDIO} -t 6 {H264} -c:a {codec}", lab.dir / f"{name}.ts")), {VIDEO_PID: 0x1b, AUDIO_PID: kind})
         save(lab.dir / f"{name}.ts", transport.without(stream, AUDIO_PID, 0, 2) if name == "late" else stream)
-    for relay, name in {Relay(host, f"{web.url}/{name}.{suffix}"): name for name in inputs for suffix in ("m3u8", "ts")}.items():
+    for name, suffix in itertools.product(inputs, ("m3u8", "ts")):
+        relay = Relay(host, f"{web.url}/{name}.{suffix}")
         case.equal(relay.tracks(3 * RATE if name == "late" else 1), ["h264 160", f"{inputs[name][2]} 48000"], f"{relay.url}: tracks")
         if name != "late":  # which has a gap in each loop
             relay.expect_audio()
         expect_always_healthy(relay)
         relay.process.kill()
+
+
+@case.light
+def test_audio_that_needs_probing_returns_after_each_connection(lab):
+    """It is found after the first keyframe, but begins a little before it."""
+    host, web = start(lab)
+    clip = read(ffmpeg(f"{VIDEO} {AUDIO} -t 2 {H264} -c:a eac3", lab.dir / "eac3.ts"))
+    save(lab.dir / "eac3.ts", transport.relabelled(clip, {VIDEO_PID: 0x1b, AUDIO_PID: 0x87}))
+    relay = Relay(host, f"{web.url}/eac3.ts")
+    relay.wait_frames(7 * RATE)
+    case.true(len(relay.audio) > 180, f"{len(relay.audio)} audio frames of 32 ms in 7 s")
 
 
 def test_dts_with_one_frame_in_each_packet_plays(lab):

@@ -65,6 +65,9 @@ static bool enqueue(struct yk_feed *feed, enum yk_track track, AVPacket *packet,
     const AVBufferRef *format = track == YK_TRACK_VIDEO ? feed->video.format : feed->audio.format;
     int64_t due = schedule(feed, track, times->dts);
 
+    /* The first frame resets the output's tracks, so no audio may overtake it. */
+    feed->starts_at = feed->starts_at != 0 ? feed->starts_at : due;
+    due = track == YK_TRACK_AUDIO ? FFMAX(due, feed->starts_at) : due;
     packet->pts = times->pts;
     packet->dts = times->dts;
     feed->ends_at = FFMAX(feed->ends_at, due);
@@ -274,6 +277,7 @@ static void start_video(struct yk_feed *feed, const AVPacket *keyframe,
     }
     format->audio = feed->audio.is_started ? av_buffer_ref(feed->audio.format) : NULL;
     feed->video.is_started = true;
+    feed->starts_at = 0;
     feed->first_pts = keyframe->pts;
     if (feed->is_retuned) { /* the timestamps go on as they did for the still picture */
         feed->is_retuned = false;

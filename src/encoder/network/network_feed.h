@@ -38,6 +38,7 @@ struct yk_feed {
     int64_t delay;           /* from a packet's dts to the time at which it is due */
     int64_t lag;             /* the same for the last frame, whatever the delivery */
     bool is_retuned;         /* until the new channel's first frame */
+    int64_t starts_at;       /* when the connection's first frame is due; 0 until it is queued */
     int64_t ends_at;         /* when the queue runs empty */
 
     struct yk_feed_track video;
