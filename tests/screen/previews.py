@@ -14,6 +14,7 @@ from screen import PORT
 LEFT, RIGHT, BLACK = (200, 60, 30), (40, 180, 90), (0, 0, 0)  # a wrong matrix or range shifts these by over 15
 X264 = "-c:v libx264 -preset ultrafast"
 X265 = "-c:v libx265 -preset ultrafast -x265-params log-level=none"
+NULL_PACKET = b"\x47\x1f\xff\x10".ljust(ts.SIZE, b"\xff")
 CRASH, STALL, ESCAPE, GARBAGE, SHORT, ENDLESS = range(6001, 6007)  # ports; see exploit_preview.c
 
 
@@ -60,9 +61,11 @@ class Rig:
         return number
 
     def send(self, sock, stream, group, wrap):
-        started = time.monotonic()
         with sock:
-            for index, offset in enumerate(range(0, len(stream), 7)):
+            # A busy kernel can drop the first datagram after a join, and most streams have only one keyframe.
+            sock.sendto(wrap(NULL_PACKET, 0), (group, PORT))
+            started = time.monotonic() + 0.05
+            for index, offset in enumerate(range(0, len(stream), 7), 1):
                 due = stream[offset:offset + 7]
                 if self.stopped.wait(max(0.0005, started + due[0][0] - time.monotonic())):
                     return

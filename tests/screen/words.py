@@ -162,6 +162,7 @@ def test_a_desk_hides_the_previous_computer(lab):
     case.wait_both(keyboard, decoder)
     case.pair(decoder, ID, "pc-1")
     screen.eye.wait("red")
+    screen.eye.wait_ink(lambda ink: ink == 0)  # the text from before the first picture
     case.pair(decoder, ID, "pc-2", wait="applied")
     screen.eye.wait_ink(lambda ink: ink > LETTERS)
     case.equal(screen.eye.colour(screen.eye.height - 2), "black", "the picture behind the first text")
