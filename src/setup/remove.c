@@ -38,7 +38,7 @@ static void find_state(char state[YK_PATH_MAX], const char *file, const char *id
 
 static void forget_cache(struct yk_plan *plan, const char *prefix, const char *name)
 {
-    char path[PATH_MAX];
+    char path[YK_PATH_MAX + sizeof YK_CACHE_SUFFIX];
 
     snprintf(path, sizeof path, "%s%s" YK_CACHE_SUFFIX, prefix, name);
     if (yk_file_is_there(path)) {
