@@ -95,11 +95,13 @@ def replace_menu(lab: Lab, owner: Person, tv: Desktop) -> None:
     changes, menu = len(tv.eye.changes), lab.dir / "menu.png"
     menu.write_bytes(b"%PDF-1.7\n")
     choose_files(owner, menu)
+    owner.press("Replace")
     owner.wait_text(".upload", "menu.png Not added. The PDF is incomplete or damaged")
     equal((sample(tv), len(tv.eye.changes)), (PORTRAIT, changes), "the TV after an unplayable file")
     take_shot(owner, "box-menu")
     menu.unlink()
     choose_files(owner, ffmpeg("-f lavfi -i color=red:360x640 -frames:v 1", menu))
+    owner.press("Replace")
     wait_for("the new menu", lambda: sample(tv) == ["...rr..."] * 4, explain=lambda: str(sample(tv)))
 
 
