@@ -272,7 +272,7 @@ static void finish(struct yk_control *control, const char *problem)
         answer(&call, false, time_s);
     }
     json_decref(setting->who);
-    *setting = (struct setting){IDLE};
+    *setting = (struct setting){.phase = IDLE};
 }
 
 static bool has_open_orders(const struct yk_site_clock *site)
