@@ -99,11 +99,13 @@ def test_audio_that_needs_probing_plays(lab):
 def test_audio_that_needs_probing_returns_after_each_connection(lab):
     """It is found after the first keyframe, but begins a little before it."""
     host, web = start(lab)
-    clip = read(ffmpeg(f"{VIDEO} {AUDIO} -t 2 {H264} -c:a eac3", lab.dir / "eac3.ts"))
-    save(lab.dir / "eac3.ts", transport.relabelled(clip, {VIDEO_PID: 0x1b, AUDIO_PID: 0x87}))
-    relay = Relay(host, f"{web.url}/eac3.ts")
-    relay.wait_frames(7 * RATE)
-    case.true(len(relay.audio) > 180, f"{len(relay.audio)} audio frames of 32 ms in 7 s")
+    for codec, kind in (("ac3", 0x06), ("eac3", 0x87)):
+        clip = read(ffmpeg(f"{VIDEO} {AUDIO} -t 2 {H264} -c:a {codec}", lab.dir / f"{codec}.ts"))
+        save(lab.dir / f"{codec}.ts", transport.relabelled(clip, {VIDEO_PID: 0x1b, AUDIO_PID: kind}))
+        relay = Relay(host, f"{web.url}/{codec}.ts")
+        relay.wait_frames(7 * RATE)
+        case.true(len(relay.audio) > 180, f"{codec}: {len(relay.audio)} audio frames of 32 ms in 7 s")
+        relay.process.kill()
 
 
 def test_dts_with_one_frame_in_each_packet_plays(lab):

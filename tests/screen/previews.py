@@ -62,7 +62,7 @@ class Rig:
 
     def send(self, sock, stream, group, wrap):
         with sock:
-            # A busy kernel can drop the first datagram after a join, and most streams have only one keyframe.
+            # The first datagram after a join is sometimes lost, and most streams have only one keyframe.
             sock.sendto(wrap(NULL_PACKET, 0), (group, PORT))
             started = time.monotonic() + 0.05
             for index, offset in enumerate(range(0, len(stream), 7), 1):
