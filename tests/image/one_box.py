@@ -1,4 +1,4 @@
-"""One PC with a fixed address and a login. Its control server runs on this host, so its clocks run at full speed."""
+"""One PC with a fixed address and a login. Its control server runs on this host."""
 
 import api
 import updates
@@ -9,11 +9,12 @@ from pc import Pc
 from tv import Picture, make_magenta
 
 ADDRESS, CODE = f"{NET_PREFIX}50", "7KQ2-M9XD-4TFB"
+SLOWDOWN = 2  # with slower clocks, its announcements would be too rare for that server
 
 
 class OneBox:
     def __init__(self, lab: Lab, name: str) -> None:
-        self.lab, self.pc, self.address = lab, Pc(lab, name, 1, is_slowed=False), ADDRESS
+        self.lab, self.pc, self.address = lab, Pc(lab, name, 1, slowdown=SLOWDOWN), ADDRESS
         self.control = Control(lab.host("office"), http={})
         start_bus(self.control.host)
         self.client = api.Client(self.control.host, api.token(self.control.start()))

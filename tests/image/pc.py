@@ -24,7 +24,6 @@ DISK_BYTES = 3_900_000_256  # a small "4 GB" stick
 HAS_KVM = os.access("/dev/kvm", os.R_OK | os.W_OK) and re.search(r"\b(vmx|svm)\b", pathlib.Path("/proc/cpuinfo").read_text())
 # An emulated processor is too slow for video, and for the player's watchdog. So the PC's clocks run slower too.
 SLOWDOWN = 1 if HAS_KVM else 5
-SLOW_CLOCKS = {} if HAS_KVM else {"LD_PRELOAD": "/usr/$LIB/faketime/libfaketimeMT.so.1", "FAKETIME": f"+0 x{1 / SLOWDOWN}"}
 LIMIT_S = 900 * PATIENCE  # for one step, emulated on a busy machine
 LOOK_EVERY_S = 3  # reading a screenshot takes processor time from the emulation
 WAV_HEADER_BYTES = 44
@@ -35,6 +34,11 @@ KERNEL_OPTIONS = ("console=ttyS0 loglevel=6 systemd.journald.forward_to_console=
 T = TypeVar("T")
 
 
+def slow_clocks(slowdown: int = SLOWDOWN) -> dict[str, str]:
+    """The environment for qemu."""
+    return {} if HAS_KVM else {"LD_PRELOAD": "/usr/$LIB/faketime/libfaketimeMT.so.1", "FAKETIME": f"+0 x{1 / slowdown}"}
+
+
 def need_image() -> None:
     if not IMAGE.exists():
         raise case.Skip("there is no image; make image needs root on an amd64 host")
@@ -43,7 +47,7 @@ def need_image() -> None:
 class Pc:
     """`number` selects the MAC address. `disk` is copied to the PC's USB stick."""
 
-    def __init__(self, lab: Lab, name: str, number: int, disk: pathlib.Path = IMAGE, clock: str = "utc", is_slowed: bool = True) -> None:
+    def __init__(self, lab: Lab, name: str, number: int, disk: pathlib.Path = IMAGE, clock: str = "utc", slowdown: int = SLOWDOWN) -> None:
         need_image()
         for program in ("qemu-system-x86_64", "tesseract", "ffmpeg", "mcopy", "faketime"):
             case.need_program(program)
@@ -51,7 +55,7 @@ class Pc:
             if not path.exists():
                 raise case.Skip(f"{path} does not exist")
         self.lab, self.name, self.clock = lab, name, clock
-        self.env, self.key = SLOW_CLOCKS if is_slowed else {}, lab.dir / f"{name}.key"
+        self.env, self.key = slow_clocks(slowdown), lab.dir / f"{name}.key"
         self.mac, self.tap = f"52:54:00:00:00:{number:02x}", f"tap{number}"
         self.disk, self.serial = RESULTS / f"{name}.img", RESULTS / f"{name}.log"
         self.variables, self.monitor, self.sound = (lab.dir / f"{name}.{kind}" for kind in ("vars", "qmp", "wav"))
