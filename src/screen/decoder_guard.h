@@ -8,6 +8,8 @@
 
 /* The parent sets this variable for all later players once one has reported a hung decoder. */
 #define YK_DECODER_HUNG_VARIABLE "YOKE_DECODER_HUNG"
+/* From the player when mpv hangs, and from its parent when the whole player does. */
+#define YK_PLAYER_HUNG_TEXT "player: not responding; restarting"
 
 enum yk_decoder_guard_mode {
     YK_DECODER_TRUSTED,

@@ -230,7 +230,7 @@ static int end_player(struct parent *parent, bool hangs)
     hangs |= !kill_player(parent->pid, &status);
     close_if_open(&parent->player);
     if (hangs) {
-        snprintf(facts.trouble, sizeof facts.trouble, "player: not responding; restarting");
+        snprintf(facts.trouble, sizeof facts.trouble, YK_PLAYER_HUNG_TEXT);
     } else if (WIFSIGNALED(status)) {
         snprintf(facts.trouble, sizeof facts.trouble, "player: killed by signal %d; restarting",
                  WTERMSIG(status));

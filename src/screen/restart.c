@@ -1,7 +1,5 @@
 #include "screen/restart.h"
 
-#include <stdlib.h>
-
 static void send_facts(int control, const struct yk_screen_facts *facts)
 {
     uint8_t message[YK_SCREEN_MESSAGE_MAX];
@@ -35,12 +33,12 @@ bool yk_restart_is_needed(struct yk_hotplug *hotplug, const struct yk_picture *p
 
 int yk_restart_after_hang(int control, const struct yk_picture *picture)
 {
-    struct yk_screen_facts facts = {0};
+    struct yk_screen_facts facts = {.trouble = YK_PLAYER_HUNG_TEXT};
 
     if (yk_picture_suspects_decoder(picture)) {
         yk_screen_fact_set(facts.decoding, sizeof facts.decoding,
                            yk_playback_name(YK_PLAYBACK_HUNG));
-        send_facts(control, &facts);
     }
-    return EXIT_FAILURE;
+    send_facts(control, &facts);
+    return YK_EXIT_NOT_YET;
 }

@@ -180,6 +180,7 @@ def expect_software(lab, players, **env):
     screen.wait_fact("software, with a warning", lambda facts: (facts["decoder"], facts["decoding"]) == ("software", "hung"), 90)
     screen.eye.wait_moving()
     case.equal((starts(screen), screen.process.log().count(HUNG)), (players, 1), "players and warnings")
+    case.equal(screen.process.log().count("player: not responding"), players - 1, "reports of a hung player")
     case.equal("v4l2m2m-copy" in {facts["decoder"] for facts in screen.facts}, env["DECODER_FRAMES"] != "0", "the hardware has played")
     case.equal(show_red(screen)["decoder"], "software", "the decoder after a switch")
     return screen
