@@ -64,8 +64,9 @@ void rig_report_for(struct rig *rig, uint64_t generation, enum yk_report status,
                     const char *detail);
 /* A producer's driver has other media. */
 void rig_media(struct rig *rig, const char *media);
-void rig_identified(struct rig *rig); /* its screen shows its name */
-void rig_damage(struct rig *rig);     /* loss has damaged its picture */
+void rig_name(struct rig *rig, const char *name); /* in its configuration */
+void rig_identified(struct rig *rig);             /* its screen shows its name */
+void rig_damage(struct rig *rig);                 /* loss has damaged its picture */
 void rig_traits(struct rig *rig, const struct yk_traits *traits, yk_faults faults);
 void rig_settings_saved(struct rig *rig, bool ok);
 void rig_stop(struct rig *rig);

@@ -109,10 +109,30 @@ START_TEST(a_screen_drops_its_fallback_before_the_error_text_is_cut)
 }
 END_TEST
 
+START_TEST(a_new_configured_name_is_announced_unless_it_fits_no_frame)
+{
+    char media[YK_FRAME_MAX], name[YK_NAME_MAX + 1] = "";
+
+    memset(name, '\1', YK_NAME_MAX); /* six bytes each in a frame */
+    snprintf(media, sizeof media, "{\"z\":\"%0*d\"}", 700, 0);
+    rig_init(&rig, YK_ROLE_PRODUCER);
+    rig.options.media = yk_slice_of(media);
+    rig_start(&rig);
+    rig_name(&rig, "Lounge");
+    rig_pass(&rig, YK_SECOND / 2);
+    ck_assert(yk_slice_equal(rig.last.name, yk_slice_of("Lounge")));
+    rig_name(&rig, name);
+    rig_pass(&rig, 2 * YK_ANN_INTERVAL);
+    ck_assert(yk_slice_equal(rig.last.name, yk_slice_of("Lounge")));
+    rig_fini(&rig);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_source_drops_evidence_then_error_text_then_what_others_act_on,
-                                  a_screen_drops_its_fallback_before_the_error_text_is_cut, NULL};
+                                  a_screen_drops_its_fallback_before_the_error_text_is_cut,
+                                  a_new_configured_name_is_announced_unless_it_fits_no_frame, NULL};
 
     return suite_main("announce", tests);
 }

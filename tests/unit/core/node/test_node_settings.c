@@ -583,6 +583,10 @@ START_TEST(only_a_paired_screen_without_its_picture_announces_a_fallback)
     ck_assert_str_eq(rig.last.traits.showing.text, "enc-2");
     rig_report(&rig, YK_REPORT_ACTIVE, "video");
     ck_assert_str_eq(rig.last.traits.showing.text, "");
+    rig.faults = YK_FAULTS(YK_FAULT_OFF_HOURS);
+    rig_report(&rig, YK_REPORT_ACTIVE, "outside its hours");
+    rig_pass(&rig, 3 * YK_SECOND);
+    ck_assert_str_eq(rig.last.traits.showing.text, "enc-2");
     rig_intent(&rig, "dec-1", NULL, 8, "op-a");
     ck_assert_str_eq(rig.last.traits.showing.text, "");
     rig_fini(&rig);

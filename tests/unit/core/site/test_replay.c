@@ -120,6 +120,19 @@ START_TEST(forgetting_is_bounded_and_comes_again_at_once)
 }
 END_TEST
 
+START_TEST(only_senders_above_a_number_are_forgotten)
+{
+    make(16);
+    ck_assert_int_eq(on_output("a", 11, 1, 0), YK_DROP_NONE);
+    ck_assert_int_eq(on_output("b", 10, 1, 0), YK_DROP_NONE);
+    ck_assert_int_eq(on_output("c", 12, 1, 0), YK_DROP_NONE);
+    yk_replay_forget_above(&replay, 10);
+    ck_assert_int_eq(on_output("a", 5, 2, 0), YK_DROP_NONE);
+    ck_assert_int_eq(on_output("b", 5, 2, 0), YK_DROP_STALE);
+    ck_assert_int_eq(on_output("c", 5, 2, 0), YK_DROP_NONE);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -130,6 +143,7 @@ int main(void)
         what_anybody_can_repeat_keeps_no_origin_alive,
         an_origin_is_forgotten_after_24_hours_of_silence,
         forgetting_is_bounded_and_comes_again_at_once,
+        only_senders_above_a_number_are_forgotten,
         NULL,
     };
 

@@ -1,6 +1,7 @@
 /* Values, order and JSON of settings and traits (docs/protocol.md#settings). */
 #include "core/wire/frame.h"
 
+#include "core/wire/setting_words.h"
 #include "lib/suite.h"
 
 #define TV "\xf0\x9f\x93\xba"
@@ -325,6 +326,14 @@ START_TEST(traits_differ_in_every_member)
         {.has_volume = true},
         {.volume = 1},
         {.wake = {{1}}},
+        {.tv.port = "A"},
+        {.tuned.stamp = 1},
+        {.tuned.result = YK_TUNE_DONE},
+        {.tuned.channel = {"5"}},
+        {.tuned.is_assumed = true},
+        {.tuned.is_standby = true},
+        {.tuned.name = "A"},
+        {.tuned.title = "A"},
     };
 
     for (size_t i = 1; i < sizeof each / sizeof *each; i++) {
@@ -332,6 +341,33 @@ START_TEST(traits_differ_in_every_member)
     }
     yk_traits_set_device(&each[0], yk_slice_of("a\""));
     ck_assert_str_eq(each[0].device, "");
+}
+END_TEST
+
+START_TEST(a_volume_of_0_to_100_is_a_trait)
+{
+    static const struct yk_auth open;
+    struct yk_frame frame = {.type = YK_TYPE_ANN, .origin = {1, "a"}, .seq = 1};
+    uint8_t bytes[YK_FRAME_MAX + 1] = "";
+
+    frame.as.ann = read_ann("", "\"volume\":100,");
+    ck_assert(frame.as.ann.traits.has_volume && frame.as.ann.traits.volume == 100);
+    ck_assert_uint_gt(yk_frame_encode(&frame, &open, bytes), 0);
+    ck_assert_ptr_nonnull(strstr((char *)bytes, "\"volume\":100}"));
+    ck_assert(read_ann("", "\"volume\":0,").traits.has_volume);
+    ck_assert(!read_ann("", "\"volume\":101,").traits.has_volume);
+    ck_assert(!read_ann("", "\"volume\":\"40\",").traits.has_volume);
+}
+END_TEST
+
+START_TEST(a_typed_number_may_end_in_a_zero_fraction)
+{
+    struct yk_settings settings = {0};
+
+    ck_assert(yk_setting_parse_typed(&settings, YK_SETTING_VOLUME, "40.00"));
+    ck_assert(!yk_setting_parse_typed(&settings, YK_SETTING_VOLUME, "50.50"));
+    ck_assert(!yk_setting_parse_typed(&settings, YK_SETTING_VOLUME, "50."));
+    ck_assert_uint_eq(settings.volume, 40);
 }
 END_TEST
 
@@ -350,6 +386,8 @@ int main(void)
         traits_of_another_form_count_as_absent,
         an_alias_is_any_valid_name,
         traits_differ_in_every_member,
+        a_volume_of_0_to_100_is_a_trait,
+        a_typed_number_may_end_in_a_zero_fraction,
         NULL,
     };
 
