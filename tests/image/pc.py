@@ -112,7 +112,7 @@ class Pc:
             "-audiodev", f"wav,id=sound,path={self.sound}", "-device", "intel-hda", "-device", "hda-output,audiodev=sound",
             "-chardev", f"file,id=log,append=on,path={self.serial}", "-serial", "chardev:log",
             "-qmp", f"unix:{self.monitor},server=on,wait=off"], self.lab.dir / f"{self.name}.log", self.env))
-        self.wait("starts", self.monitor.exists)
+        self.wait("starts", self._has_monitor)
         return self
 
     def follow_restart(self) -> None:
@@ -132,6 +132,10 @@ class Pc:
             case.true(self.qemu.running(), f"{self.name} has stopped or restarted; see {self.serial}")
             return check()
         return wait_for(f"{self.name} {what}", while_running, LIMIT_S, lambda: f"see {RESULTS}")
+
+    def _has_monitor(self) -> bool:
+        with socket.socket(socket.AF_UNIX) as monitor:
+            return monitor.connect_ex(str(self.monitor)) == 0
 
     def _order(self, order: str, **arguments: object) -> None:
         with socket.socket(socket.AF_UNIX) as monitor:

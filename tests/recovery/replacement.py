@@ -77,6 +77,10 @@ def driver(box, node):
     return json.loads((box.etc / f"{node}.json").read_text())["driver"]
 
 
+def changes(box):
+    return box.service.log().count("info change from")
+
+
 def heir(node, box):
     return box.id + node[len(box.id):]
 
@@ -160,11 +164,13 @@ def test_every_type_of_node_returns_or_says_what_it_lacks(lab):
     equal(site.set_up(spare, test, 404)["field"], "node", "a node that is back")
     site.set_up(spare, keys, devices=["1-2"])
     site.set_up(spare, token, url=f"{CAMERA}/user=me&password=Planted3")
+    before = {box: changes(box) for box in (desk, spare)}
     site.set_up(spare, computer, device=CARD)
     site.set_up(spare, bar.id, power_password="Planted1")
     equal({name for name, (state, _) in site.settled(spare).items() if state != "restored"}, {"lectern"}, "what only a shell can add")
     wait_for("both desks", lambda: (driver(desk, other_desk)["computers"], driver(spare, f"{spare.id}-input")["computers"])
              == ([heir(computer, spare), "elsewhere"], [heir(test, spare), heir(computer, spare)]))
+    wait_for("their restarts", lambda: all(changes(box) > count for box, count in before.items()))
     nodes = {node["id"]: node for node in site.call("GET", f"/boxes/{spare.id}")["nodes"]}
     equal((nodes[spare.id]["power_input"], nodes[heir(test, spare)]["size"], nodes[heir(computer, spare)]["encrypt"], nodes[f"{spare.id}-input"]["hotkey"]),
           ("32", "1280x720", True, "menu"), "the settings")
