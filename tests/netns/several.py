@@ -47,6 +47,7 @@ def site(lab, *crowds):
     return enc, *made
 
 
+@case.alone  # one thread answers for all of them
 def test_four_hundred_are_switched_at_once_though_half_are_off(lab):
     ids = [f"bar-{n}" for n in range(COUNT)]
     enc, crowd = site(lab, (ids, "hdmi"))

@@ -143,14 +143,14 @@ def test_media_that_nobody_should_join_is_named_and_not_joined(lab):
 
 def test_more_groups_than_a_socket_may_join_and_a_bound(lab):
     monitor, host = watch(lab), lab.host("enc")
-    nodes = [case.join(lab, host, f"enc-{i}", None) for i in range(66)]
+    sender = case.join(lab, host, "enc", None)
 
     def are_joined():
         """Announces all at once, again and again: on a busy machine the first ones would be lost before the last."""
-        for i, node in enumerate(nodes):
-            node.send("ann", {"role": "producer", "kind": "hdmi", "name": "n", "state": "active",
-                              "err": None, "pairing": None,
-                              "media": {"group": f"239.11.0.{i + 1}", "port": 5004}})
+        for i in range(66):
+            sender.send("ann", {"role": "producer", "kind": "hdmi", "name": "n", "state": "active",
+                                "err": None, "pairing": None,
+                                "media": {"group": f"239.11.0.{i + 1}", "port": 5004}}, origin=f"enc-{i}")
         time.sleep(1)
         return "the limit is 64 groups" in monitor.process.log()
     wait_for("the bound is said", are_joined)
