@@ -22,11 +22,17 @@ START_TEST(a_failure_has_the_status_and_the_last_line)
 {
     struct yk_run run = {
         .argv = {"sh", "-c", "seq 9999 >&2; echo 'x: No space left on device' >&2; exit 3"}};
-    struct yk_run absent = {.argv = {"yoke-absent"}};
 
     ck_assert(!yk_run(&run, LIMIT_S) && run.status == 3);
     ck_assert_str_eq(run.failure.text, "x: No space left on device");
     ck_assert_int_eq(run.failure.reason, YK_REFUSED_FULL);
+}
+END_TEST
+
+START_TEST(a_missing_program_has_an_error_and_no_status)
+{
+    struct yk_run absent = {.argv = {"yoke-absent"}};
+
     ck_assert(!yk_run(&absent, LIMIT_S) && absent.status == -1 && absent.error == ENOENT);
     ck_assert_int_eq(absent.failure.reason, YK_REFUSED_FAILED);
 }
@@ -48,6 +54,7 @@ int main(void)
     const TTest *const tests[] = {
         a_command_gets_its_input_and_returns_its_output,
         a_failure_has_the_status_and_the_last_line,
+        a_missing_program_has_an_error_and_no_status,
         a_command_is_killed_at_its_limit,
         NULL,
     };
