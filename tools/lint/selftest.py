@@ -10,34 +10,24 @@ import tempfile
 from collections.abc import Iterator
 
 import toolchain
+from sources import EXEMPT_LIST
 
 # A Git hook's variables and the user's configuration must not reach the temporary repository.
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")} | {
     "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1", "YOKE_CACHE": ""}
 
-BOILERPLATE = 'import sys\n\nif __name__ == "__main__":\n    sys.exit(main(sys.argv[1:]))\n'
-ENUM = "enum level { LEVEL_ERROR, LEVEL_WARNING, LEVEL_INFO };\n"
-HEADER = "#define TWICE(x) x * 2\nstatic inline int first(void) { return sizeof(sizeof(int)); }\n"
-FUNCTION = "def area(width, height):\n    return width * height + margin\n"
 MODULE = "import os\n\ndef greet(name):\n    return 'Hello, ' + name\n"
-OLD = {
-    "src/old.h": HEADER + ENUM,
-    "src/before.c": '#include "before.h"\ndouble half(int count) { return count / 2 * 1.0; }\n',
+EXEMPT = {
+    "src/old.h": "#define TWICE(x) x * 2\nstatic inline int first(void) { return sizeof(sizeof(int)); }\n",
     "src/page/old.js": "var state = { last: null };\nfunction plain(text) { return text + missing; }\n",
-    "src/page/before.js": "var total = [1, 2, 3].reduce((sum, item) => sum + item);\n",
-    "tools/old.py": MODULE + FUNCTION,
-    **{f"tests/script{number}.py": f"LIMIT = {number}\n" * 9 + BOILERPLATE for number in range(3)},
+    "tools/old.py": MODULE,
 }
 COMMITTED = {
-    "tools/old.py": MODULE,
-    "tools/split.py": FUNCTION,
+    **EXEMPT,
+    EXEMPT_LIST: "\n".join(EXEMPT),
     "src/bad.c": "int get(void) { int *p = 0; return *p; }\n",
 }
 UNCOMMITTED = {
-    "src/old.h": HEADER,
-    "src/split.h": "/* The levels of a log message, in order of decreasing severity. */\n#pragma once\n" + ENUM,
-    "src/moved.c": '#include "moved.h"\n\ndouble half(int count)\n{\n    return count / 2 * 1.0;\n}\n',
-    "tools/split.py": FUNCTION + "print(area(3, 4))\n" * 9,
     "src/bad.h": "#pragma once\n#define NEXT(n) n + 1\n",
     "src/good.c": '#include "old.h"\nint get(void) { return TWICE(first()); }\n',
     "src/page/good.js": "/** @param {string} name */\nfunction show(name) { state.last = plain(name); }\n",
@@ -47,9 +37,8 @@ UNCOMMITTED = {
     "tools/node-script": "#!/usr/bin/env node\nconst unused = process.cwd() * 2;\n",
     "tests/bad.js": "missing();\n",
     "tests/copied.py": MODULE,
-    "tests/small.py": BOILERPLATE,
+    "tests/small.py": "main()\n",
 }
-EXEMPT = ["src/old.h", "src/moved.c", "src/split.h", "src/page/moved.js", "tools/split.py"]
 # Every check that must run, with the finding that it must report; None if it must pass.
 EXPECTED = {
     "clang-tidy src/bad.c": "clang-analyzer-core.NullDereference",
@@ -83,22 +72,16 @@ def write(root: pathlib.Path, files: dict[str, str]) -> None:
 
 
 def make_repository(root: pathlib.Path) -> None:
-    write(root, OLD)
+    write(root, COMMITTED)
     git(root, "init")
     git(root, "add", ".")
-    git(root, "commit", "-m", "Baseline")
-    write(root, COMMITTED)
-    git(root, "mv", "src/page/before.js", "src/page/moved.js")
-    git(root, "add", ".")
-    git(root, "commit", "-m", "Move, split and add")
+    git(root, "commit", "-m", "Add")
     write(root, UNCOMMITTED)
-    (root / "src/before.c").unlink()
-    (root / "tests/script0.py").unlink()
 
 
 def lint(root: pathlib.Path, *files: str, **environment: str) -> str:
     """The output, followed by the exit status."""
-    done = subprocess.run([sys.executable, str(toolchain.HERE / "run"), "--root=.", "--baseline=HEAD~", *files],
+    done = subprocess.run([sys.executable, str(toolchain.HERE / "run"), "--root=.", *files],
                           cwd=root, env=ENVIRONMENT | environment, capture_output=True, text=True, check=False)
     return f"{done.stderr}{done.stdout}exit {done.returncode}"
 
@@ -113,9 +96,9 @@ def cache_tests(folder: pathlib.Path) -> Iterator[tuple[str, str]]:
     write(root, {"src/ratio.c": '#include "outer.h"\nint ratio(int n) { return n / divisor(); }\n',
                  "src/outer.h": '#include "deep/inner.h"\n',
                  "src/deep/inner.h": "static inline int divisor(void) { return 1; }\n",
-                 "src/other.c": "int other(void) { return 1; }\n"})
+                 "src/other.c": "int other(void) { return 1; }\n",
+                 EXEMPT_LIST: ""})
     git(root, "init")
-    git(root, "commit", "--allow-empty", "-m", "Baseline")
     git(root, "add", ".")
     git(root, "commit", "-m", "Add")
     shutil.copytree(root, copy)
@@ -136,7 +119,7 @@ def cache_tests(folder: pathlib.Path) -> Iterator[tuple[str, str]]:
 def run() -> Iterator[tuple[str, str]]:
     """Yields the name of each test and what went wrong, or "" if it passed."""
     with tempfile.TemporaryDirectory() as folder:
-        root, shallow, programs = (pathlib.Path(folder, name) for name in ("full", "shallow", "bin"))
+        root, tarball, programs = (pathlib.Path(folder, name) for name in ("full", "tarball", "bin"))
         make_repository(root)
         output = lint(root)
         reports = {report[5:].partition("\n")[0]: report for report in re.split(r"\n(?=ok   |FAIL )", output)}
@@ -145,17 +128,16 @@ def run() -> Iterator[tuple[str, str]]:
             yield f"{check} {'fails' if finding else 'passes'}", expect(reports.get(check, "(not run)"), *parts)
         failed = sum(finding is not None for finding in EXPECTED.values())
         yield "nothing else is checked", expect(output, f"\n{len(EXPECTED) - failed} passed, {failed} failed, 0 skipped\nexit 1")
-        yield "moved and split files are exempt", expect(lint(root, *EXEMPT), "exit 0",
-                                                         *(f"skip {path}: exempt" for path in EXEMPT))
+        yield "listed files are exempt", expect(lint(root, *EXEMPT), "exit 0", *(f"skip {path}: exempt" for path in EXEMPT))
         yield "a missing file is an error", expect(lint(root, "absent.c"), "absent.c: not a file", "exit 2")
 
         programs.mkdir()
         (programs / "git").symlink_to(toolchain.system("git"))
         yield "a missing linter fails", expect(lint(root, "src/good.c", PATH=str(programs)), "is not on PATH", "exit 1")
 
-        git(root, "clone", "--depth=1", root.as_uri(), str(shallow))
-        yield "a shallow clone is reported", expect(lint(shallow), "--unshallow", "1 skipped\nexit 0")
-        shutil.rmtree(shallow / ".git")
-        yield "a tarball is reported", expect(lint(shallow), "use a full clone", "1 skipped\nexit 0")
-        yield "named files need no history", expect(lint(shallow, "src/bad.c"), "FAIL clang-tidy src/bad.c", "exit 1")
+        write(tarball, COMMITTED | {"build/generated.py": MODULE})
+        yield "a tarball is checked", expect(lint(tarball), "FAIL clang-tidy src/bad.c", "\n0 passed, 1 failed")
+        yield "--since needs history", expect(lint(tarball, "--since=HEAD"), "no such commit", "exit 2")
+        (tarball / "tools/old.py").unlink()
+        yield "a listed file must exist", expect(lint(tarball, "src/old.h"), "tools/old.py does not exist", "exit 1")
         yield from cache_tests(pathlib.Path(folder))
