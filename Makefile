@@ -27,6 +27,11 @@ BUILD_TIME ?= $(or $(SOURCE_DATE_EPOCH),$(shell git log -1 --format=%ct 2>/dev/n
 MACHINE := $(shell $(CC) -dumpmachine 2>/dev/null)
 IS_CLANG := $(findstring clang,$(shell $(CC) --version 2>/dev/null))
 
+# These folders of src only group others. Their names appear neither in an #include nor in build/.
+SOURCE_GROUPS := lib servers tools tv video
+SOURCE_ROOTS := $(addprefix src/,$(SOURCE_GROUPS)) src
+vpath %.c $(SOURCE_ROOTS)
+
 # The libraries of the agent and the tools. A program loads only those that it calls (--as-needed).
 PKGS = libuv jansson libcrypto libutf8proc
 WARN = -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla -Wundef \
@@ -44,7 +49,7 @@ CORE_OPT = $(if $(RELEASE),$(if $(IS_CLANG),,-flto=auto -ffunction-sections))
 PIC = -fPIC -fvisibility=hidden
 OPT ?= -O2
 # CPPFLAGS, CFLAGS and LDFLAGS belong to the caller. They come last, so they take precedence.
-ALL_CPPFLAGS = -Isrc -D_GNU_SOURCE -DYK_VERSION='"$(VERSION)"' -DYK_LIBEXECDIR='"$(LIBEXECDIR)"' $(TIME64) $(CPPFLAGS)
+ALL_CPPFLAGS = $(addprefix -I,$(SOURCE_ROOTS)) -D_GNU_SOURCE -DYK_VERSION='"$(VERSION)"' -DYK_LIBEXECDIR='"$(LIBEXECDIR)"' $(TIME64) $(CPPFLAGS)
 ALL_CFLAGS = -std=c17 -g $(OPT) $(WARN) $(HARDEN) $(PIC) $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer) $(CFLAGS)
 ALL_LDFLAGS = -pie -Wl,-z,relro,-z,now,-z,noexecstack -Wl,--as-needed,--gc-sections $(if $(SAN),-fsanitize=$(SAN)) $(LDFLAGS)
 # Instrumented code takes the sanitizer's functions from the program that loads it.
@@ -75,10 +80,12 @@ SETUP_LIBS = -lcsv
 
 ARCHIVED := base core service media net drivers display tv_tuner diagnosis screen config monitor command shell cli control snooper setup box
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
-PLAYER_SOURCES := $(addprefix src/screen/,check.c desktop.c hotplug.c loader.c logo.c output.c picture.c question.c reader.c restart.c sound.c view.c window.c)
-$(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o): FOLDER_PKGS = alsa mpv xcb-dpms xcb-randr
-sources = $(filter-out $(PLAYER_SOURCES),$(sort $(shell find src/$(1) -name '*.c')))
-objects = $(patsubst src/%.c,$(BUILD)/%.o,$(call sources,$(1)))
+PLAYER_SOURCES := $(addprefix src/video/screen/,check.c desktop.c hotplug.c loader.c logo.c output.c picture.c question.c reader.c restart.c sound.c view.c window.c)
+$(PLAYER_SOURCES:src/video/%.c=$(BUILD)/%.o): FOLDER_PKGS = alsa mpv xcb-dpms xcb-randr
+# These take a folder as an #include names it. It may be absent: the agent builds without video and servers.
+source_folder = $(wildcard $(addsuffix /$(1),$(SOURCE_ROOTS)))
+sources = $(filter-out $(PLAYER_SOURCES),$(sort $(foreach path,$(call source_folder,$(1)),$(shell find $(path) -name '*.c'))))
+objects = $(patsubst $(call source_folder,$(1))/%.c,$(BUILD)/$(1)/%.o,$(call sources,$(1)))
 # These need more libraries than PKGS. They are in libextra.a instead of their folder's archive.
 EXTRA_OBJECTS := $(call objects,drivers/jap) $(call objects,http_client) $(patsubst %,$(BUILD)/%.o,media/erasure media/packer media/sandbox net/mdns)
 ARCHIVES := $(foreach folder,$(ARCHIVED) extra,$(BUILD)/lib$(folder).a)
@@ -89,8 +96,7 @@ LIBS = $(BUILD)/libextra.a $(COMMON_LIBS)
 BOX_REQUEST_OBJECTS = $(filter-out %/link.o,$(call objects,box/link))
 
 include src/page/page.mk
-include src/preview/preview.mk
-include src/web/web.mk
+include $(wildcard src/video/*/*.mk)
 include tests/fuzz/fuzz.mk
 include tests/sim/sim.mk
 include tests/scale/scale.mk
@@ -109,7 +115,8 @@ AGENT_PROGRAMS := $(BUILD)/yoke-agent $(BUILD)/yoke-snoop $(BUILD)/yoke-usb-link
 PROGRAMS := $(BUILD)/yoke $(AGENT_PROGRAMS) $(SETUP_PROGRAMS) $(BUILD)/yoke-box $(BUILD)/yoke-control $(BUILD)/yoke-relay $(BUILD)/yoke-screen
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
 MODULES := $(BUILD)/yoke-directv.so $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so $(BUILD)/yoke-webhook.so
-# tests/unit mirrors src; its top folder has the rigs. The programs share one folder, so names are unique.
+# tests/unit mirrors src without its groups; its top folder has the rigs.
+# The programs share one folder, so names are unique.
 UNIT_SOURCES := $(sort $(shell find tests/unit -name 'test_*.c'))
 UNIT_TESTS := $(patsubst %.c,$(BUILD)/tests/%,$(notdir $(UNIT_SOURCES)))
 UNIT_RIG := $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/unit/*.c))
@@ -299,9 +306,12 @@ $(call objects,core): ALL_CFLAGS += $(CORE_OPT) $(CORE_CFLAGS)
 $(BUILD)/core.o: $(call objects,core)
 	$(Q)$(if $(CORE_OPT),$(CC) $(ALL_CFLAGS) $(CORE_OPT) -r -flinker-output=nolto-rel,$(LD) -r) -o $@ $^
 
-$(BUILD)/%.o: src/%.c VERSION
+$(BUILD)/%.o: %.c VERSION
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -MMD -MP -c -o $@ $<
+
+# A dependency file of an earlier build may name a source outside its group. Compile that object again.
+$(patsubst %,src/%/%.c,$(notdir $(wildcard $(SOURCE_GROUPS:%=src/%/*)))): force ;
 
 define archive
 $(BUILD)/lib$(1).a: $(2)
@@ -341,7 +351,7 @@ $(BUILD)/yoke-box: $(BUILD)/programs/box.o $(BUILD)/programs/commit.o $(BUILD)/r
 $(BUILD)/yoke-relay: $(BUILD)/programs/relay.o $(BUILD)/programs/commit.o $(call objects,relay) $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs libmosquitto libssl)
 
-$(BUILD)/yoke-usb-link: $(call objects,usblink) $(BUILD)/media/sandbox.o $(COMMON_LIBS)
+$(BUILD)/yoke-usb-link: $(call objects,programs/usblink) $(BUILD)/media/sandbox.o $(COMMON_LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libssl libseccomp) $(COMMON_PKG_LIBS)
 
 $(BUILD)/yoke-screen: $(BUILD)/programs/screen.o $(BUILD)/programs/commit.o $(BUILD)/libscreen.a $(LIBS)
@@ -351,7 +361,7 @@ $(BUILD)/yoke-screen: $(BUILD)/programs/screen.o $(BUILD)/programs/commit.o $(BU
 $(BUILD)/yoke-snoop: $(BUILD)/programs/snoop.o $(BUILD)/programs/commit.o $(BUILD)/libsnooper.a $(COMMON_LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -Wl,-Map,$@.map -o $@ $^ $(COMMON_PKG_LIBS) $(SNOOP_LIBS)
 
-# module NAME,FOLDER below src,PACKAGES: yoke-NAME.so. Of the archives it gets copies of its own of what
+# module NAME,FOLDER,PACKAGES: yoke-NAME.so. Of the archives it gets copies of its own of what
 # it uses; what it shows is yk_module alone.
 define module
 $(BUILD)/yoke-$(1).so: $(call objects,$(2)) $(BUILD)/libextra.a $(BUILD)/libdrivers.a $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
@@ -368,7 +378,7 @@ $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))
 $(eval $(call module,webhook,webhook,libcurl))
 $(eval $(call module,player,screen,alsa libdrm mpv libseccomp xcb xcb-dpms xcb-randr))
-$(BUILD)/yoke-player.so: $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o)
+$(BUILD)/yoke-player.so: $(PLAYER_SOURCES:src/video/%.c=$(BUILD)/%.o)
 
 $(BUILD)/tests/modules/%.so: tests/modules/%.c VERSION
 	@mkdir -p $(@D)

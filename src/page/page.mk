@@ -64,7 +64,7 @@ $(BUILD)/page/control/page.js: $(addprefix src/page/,$(CONTROL_SCRIPTS)) $(QRCOD
 $(BUILD)/page/control/page.css: $(addprefix src/page/,$(CONTROL_STYLES))
 $(BUILD)/page/control/index.html: src/page/control/index.html
 $(BUILD)/page/control/manifest.json: src/page/control/manifest.json
-$(BUILD)/page/control/openapi.json: src/control/openapi.json
+$(BUILD)/page/control/openapi.json: src/servers/control/openapi.json
 $(BUILD)/page/control/icon.svg: src/page/common/icon.svg
 $(BUILD)/control/page.o: ALL_CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/control/"'
 $(BUILD)/control/page.o: $(BUILD)/page/control/checksum

@@ -19,7 +19,7 @@ from projector import Model, Projector
 from signage import Lg, Samsung
 
 RECORDING = pathlib.Path(__file__).with_suffix(".jsonl")
-ROWS = [re.split(r", +", row) for row in re.findall(r"^ +X\((.*?)\) *(?:/\*.*)?\\?$", (ROOT / "src/box/link/form.def").read_text(), re.MULTILINE)]
+ROWS = [re.split(r", +", row) for row in re.findall(r"^ +X\((.*?)\) *(?:/\*.*)?\\?$", (ROOT / "src/servers/box/link/form.def").read_text(), re.MULTILINE)]
 TYPES = {row[1].strip('"'): row for row in ROWS if row[0].isupper()}
 FIELDS = {row[0]: row[:2] + row[3:] for row in ROWS if row[0].islower()}  # without the minimum
 TRY, ADD, CHANGE = 4, 5, 6  # columns of both

@@ -9,6 +9,7 @@ import subprocess
 import zlib
 
 import case
+import source_tree
 from lab import BUILD, ROOT
 
 from debian import HOST_RELEASE, mmdebstrap
@@ -111,7 +112,8 @@ def compile_probe(target, *compiler):
              for name in re.findall(r"^(?:\w.*?)?\b(yk_\w+)\(", path.read_text(), re.MULTILINE)}
     while True:
         try:
-            return run("env", "LC_ALL=C", *compiler, "-std=c17", "-D_GNU_SOURCE", f"-I{ROOT}/src", "-o", target, *sources, "-lseccomp")
+            return run("env", "LC_ALL=C", *compiler, "-std=c17", "-D_GNU_SOURCE", *source_tree.include_flags(),
+                       "-o", target, *sources, "-lseccomp")
         except case.Failure as error:
             missing = {files[name] for name in re.findall(r"undefined reference to .(\w+)", str(error)) if name in files}
             if missing <= sources:

@@ -10,7 +10,7 @@ from typing import Any
 
 import case
 
-OPENAPI = pathlib.Path(__file__).resolve().parents[2] / "src/control/openapi.json"
+OPENAPI = pathlib.Path(__file__).resolve().parents[2] / "src/servers/control/openapi.json"
 ITEM = "[]"
 NULL, FRACTION, WIDE = "null", "a number with a point", "an integer beyond 32 bits"
 

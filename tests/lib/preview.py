@@ -1,4 +1,4 @@
-"""yoke-preview and a client of its socket, written from src/media/preview.h."""
+"""yoke-preview and a client of its socket, written from src/lib/media/preview.h."""
 
 import collections
 import itertools

@@ -16,7 +16,7 @@ import verdict
 from control_mutants import Mutant
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-CORE = ROOT / "src/control/core"
+CORE = ROOT / "src/servers/control/core"
 BUILD = pathlib.Path("build/mutants/control")
 CC = os.environ.get("CC", "gcc")
 MAKE = ["make", "--no-print-directory", f"BUILD={BUILD}", "OPT=-O1", "WARN=", "SAN=", "RELEASE="]
@@ -59,7 +59,7 @@ def prepare() -> dict[str, int]:
 def catcher_of(limits: dict[str, int], mutant: Mutant) -> verdict.Verdict:
     folder = ROOT / BUILD.parent / mutant.name
     folder.mkdir()
-    source, archive = f"src/control/core/{mutant.file}", f"{BUILD}/libcontrol.a"
+    source, archive = f"src/servers/control/core/{mutant.file}", f"{BUILD}/libcontrol.a"
     original = f"{BUILD}/control/core/{pathlib.Path(mutant.file).with_suffix('.o')}"
     changed, mutated = folder / pathlib.Path(mutant.file).name, str(folder / "mutant.o")
     changed.write_text(mutated_text(mutant))

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 class Mutant(NamedTuple):
     name: str
-    file: str  # in src/control/core
+    file: str  # in src/servers/control/core
     old: str  # occurs exactly once
     new: str
 

@@ -5,6 +5,7 @@ import re
 import shutil
 
 import machine
+import source_tree
 from case import equal, refused, true
 from lab import ROOT, wait_for
 from screen import need_everything
@@ -77,7 +78,7 @@ def test_an_upgrade_restarts_all_agents_and_survives_one_that_fails(lab):
 def test_another_prefix_works_after_the_commands_that_make_install_prints(lab):
     debian, build = make_root(lab, "libavahi-client3", "libsqlite3-0"), lab.dir / "build"
     # PREFIX is compiled into two objects. A copy of the others avoids a full build and leaves build/ unchanged.
-    for source in (ROOT / "src").iterdir():
+    for source in source_tree.folders():
         if (ROOT / "build" / source.name).is_dir():
             shutil.copytree(ROOT / "build" / source.name, build / source.name)
     log = lab.dir / "install.out"

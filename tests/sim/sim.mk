@@ -70,6 +70,6 @@ sim-same: ## test: check that simulations are deterministic across builds
 
 $(call objects,control/core): ALL_CFLAGS += $(CORE_CFLAGS)
 
-cover: ## test: measure the coverage of src/core and src/control/core
+cover: ## test: measure the coverage of src/core and src/servers/control/core
 	$(Q)tools/deps check
 	$(Q)tests/cover

@@ -8,12 +8,12 @@ from typing import Any
 
 from stage import Stage
 
-CORE = "src/base/* src/core/*"
+CORE = "src/lib/base/* src/core/*"
 # The pages are embedded in the programs, but their scripts and styles matter only to a browser.
 CODE = "src/* !src/page/*.js !src/page/*.css"
 RIGS = "tests/lib/* tests/preload/* tests/modules/*"
 UNIT = "tests/unit/* tests/lib/suite.h tests/modules/* tests/preload/*"
-SIM = f"{CORE} src/control/core/* src/diagnosis/* src/box/link/* src/shell/filter.* tests/sim/* tests/unit/control_rig.*"
+SIM = f"{CORE} src/servers/control/core/* src/lib/diagnosis/* src/servers/box/link/* src/shell/filter.* tests/sim/* tests/unit/control_rig.*"
 INSTALLED = "debian/* systemd/* completions/*"
 UPGRADE = f"{CODE} {RIGS} {INSTALLED} image/* tests/upgrade/*"
 SAN = "SAN=address,undefined"
@@ -84,17 +84,17 @@ STAGES = [
     # These use virtual time, so they can run while the other steps wait.
     check("scale", f"{CORE} tests/scale/* tests/sim/*", goals="$(SCALE)", nice=5, shares_session=True),
     check("sim", SIM, goals="$(SIM) $(SIM_CONTROL) $(SIM_FOLDER)", nice=5, shares_session=True),
-    check("check-pure", "src/core/* src/control/core/* tests/check-pure tests/*.allow"),
-    check("layers", "tests/check-words tests/check-layers tests/check-cycles", scans="src/*", goals="programs"),
-    check("gen", "src/core/wire/* src/net/network.h tools/gen-* tools/dissector.lua docs/wireshark/* docs/protocol.md "
+    check("check-pure", "src/core/* src/servers/control/core/* tests/check-pure tests/*.allow"),
+    check("layers", "tests/check-words tests/check-layers tests/check-cycles tests/lib/source_tree.py", scans="src/*", goals="programs"),
+    check("gen", "src/core/wire/* src/lib/net/network.h tools/gen-* tools/dissector.lua docs/wireshark/* docs/protocol.md "
           "docs/reference/fault-codes.md", scans="src/*.def src/page/*setting*"),
     check("man", f"{CODE} tools/gen-man docs/man/* docs/reference/configuration.md", goals="programs"),
     check("docs", "*.md docs/* LICENSE tests/check-docs tests/check-openapi", scans="*", packages="docs"),
     check("protocol", "tests/check-protocol", scans="*", packages="docs"),
     check("silent", f"{CODE} tests/check-silent", goals="programs"),
-    check("mutant-texts", "src/core/* src/control/core/* tests/mutants/*", step="mutants"),
-    check("makefile", "tests/makefile/* tools/compile-commands debian/changelog CHANGELOG.md docs/install/packages.md",
-          scans="*.mk src/programs/*", goals="programs", takes_tests=True),
+    check("mutant-texts", "src/core/* src/servers/control/core/* tests/mutants/*", step="mutants"),
+    check("makefile", "tests/makefile/* tests/lib/source_tree.py tools/compile-commands debian/changelog CHANGELOG.md docs/install/packages.md",
+          scans="*.mk src/*.[ch]", goals="programs", takes_tests=True),
     check("stages", "tests/stages/* tests/all docs/testing.md", packages="ci", takes_tests=True, nice=19, builds_nothing=True),
     check("unit", f"{CODE} {UNIT}", sources="tests/unit/*/test_*.c", lister="tests/run --list-unit",
           goals="programs $(TEST_MODULES) $(or $(addprefix $(BUILD)/tests/,{tests}),$(UNIT_TESTS))"),
@@ -157,7 +157,7 @@ STAGES = [
     Stage("clients", "make clients-test TESTS='{tests}'", "clients-test", f"{CODE} {RIGS} tests/clients/*", long=True,
           **suite("tests/clients", has_pauses=False)),
     Stage("sandbox-on-armhf", "make devices-armhf", "devices-armhf",
-          f"{CORE} src/media/* src/screen/* src/encoder/* systemd/* tests/devices/* tests/cross/* tests/lab/* tests/lib/*", long=True),
+          f"{CORE} src/lib/media/* src/video/screen/* src/video/encoder/* systemd/* tests/devices/* tests/cross/* tests/lab/* tests/lib/*", long=True),
     # Alone, because its emulated boxes need both processors.
     Stage("image", "make image-test TESTS='{tests}'", "image-test", f"src/* {RIGS} {INSTALLED} image/* tests/image/* tests/browser/*.py",
           long=True, **suite("tests/image", has_pauses=False), waits_for="*"),

@@ -7,7 +7,7 @@ import re
 
 import sources
 
-INCLUDE_PATH = ["src", "tests", "bench"]
+INCLUDE_PATH = ["src", "src/lib", "src/servers", "src/tools", "src/tv", "src/video", "tests", "bench"]
 SYSTEM_INCLUDE_PATH = ["/usr/local/include", *glob.glob("/usr/include/*-linux-*"), "/usr/include"]
 INCLUDE = re.compile(r'^\s*#\s*include(?:_next)?\s*["<]([^">]+)', re.MULTILINE)
 # Folders that scripts add to sys.path.

@@ -5,7 +5,7 @@
 #include "lib/suite.h"
 #include "unit/fullest_settings.h"
 
-#define OPENAPI "src/control/openapi.json"
+#define OPENAPI "src/servers/control/openapi.json"
 
 #define SWITCH(is_on) .max = 1, .step = 1, .unset = (is_on)
 #define NUMBER(first, last, by, usual) .min = (first), .max = (last), .step = (by), .unset = (usual)

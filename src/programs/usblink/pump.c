@@ -1,10 +1,10 @@
-#include "usblink/pump.h"
+#include "programs/usblink/pump.h"
 
 #include <errno.h>
 #include <poll.h>
 #include <unistd.h>
 
-#include "usblink/tls.h"
+#include "programs/usblink/tls.h"
 
 /* One direction. It is filled only when it is empty, so a slow receiver holds the sender back. */
 struct buffer {

@@ -1,4 +1,4 @@
-#include "usblink/tls.h"
+#include "programs/usblink/tls.h"
 
 #include <errno.h>
 #include <openssl/err.h>

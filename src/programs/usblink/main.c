@@ -13,8 +13,8 @@
 #include <unistd.h>
 
 #include "media/sandbox.h"
-#include "usblink/pump.h"
-#include "usblink/tls.h"
+#include "programs/usblink/pump.h"
+#include "programs/usblink/tls.h"
 
 #define NOBODY 65534
 /* Probes find a peer that has restarted. A peer that is merely silent keeps its link as long as TCP

@@ -1,5 +1,5 @@
 /* server.h - the API over HTTP, for the socket of this host (local.c) and for the network (web.c).
- * It translates between requests and the core's inputs and effects. Connections are src/http's. */
+ * It translates between requests and the core's inputs and effects. Connections are lib/http's. */
 #pragma once
 
 #include "control/feed.h"
