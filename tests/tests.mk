@@ -1,0 +1,190 @@
+# The test targets, and the rules for the test programs.
+
+# A box's codes and requests without TLS, for the tests that link control's core alone.
+BOX_REQUEST_OBJECTS = $(filter-out %/link.o,$(call objects,box/link))
+
+include tests/fuzz/fuzz.mk
+include tests/sim/sim.mk
+include tests/scale/scale.mk
+include tests/pauses/pauses.mk
+include tests/stages/stages.mk
+include tests/upgrade/upgrade.mk
+
+# tests/unit mirrors src without its groups; its top folder has the rigs.
+# The programs share one folder, so names are unique.
+UNIT_SOURCES := $(sort $(shell find tests/unit -name 'test_*.c'))
+UNIT_TESTS := $(patsubst %.c,$(BUILD)/tests/%,$(notdir $(UNIT_SOURCES)))
+UNIT_RIG := $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/unit/*.c))
+TEST_MODULES := $(patsubst tests/modules/%.c,$(BUILD)/tests/modules/%.so,$(wildcard tests/modules/*.c))
+TEST_PRELOADS := $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildcard tests/preload/*.c))
+TEST_MODULES += $(TEST_PRELOADS)
+TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
+              $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
+
+.PHONY: tests test-programs check check-quick check-run check-all soak model
+.PHONY: check-format check-pure check-layers check-gen
+.PHONY: screen-test browser pictures control-test recovery-test venue-test relay-test
+.PHONY: lab debian-test devices-test devices-armhf
+
+tests: $(UNIT_TESTS) $(TEST_MODULES) $(TEST_TOOLS) $(CORPUS_PROGRAMS) $(SIM) $(SIM_CONTROL) $(SCALE) $(BENCH_PROGRAMS)
+
+screen-test: screen encoder preview web deb ## test: test playback with real video on an X server
+	$(Q)tools/deps screen-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(TEST_PRELOADS) $(BUILD)/tests/probe_input
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run $(TESTS)
+
+check: ## test: run the unit, vector and network tests, and print the totals
+	$(Q)tools/deps check
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) check-run
+
+test-programs: ## build: build the programs and the tests, without running them
+	$(Q)tools/deps check
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs tests
+
+check-quick: ## test: run only the source checks and the unit tests
+	$(Q)tools/deps check
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(UNIT_TESTS) $(TEST_MODULES)
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run check-pure layers gen man docs protocol silent mutants unit
+
+check-run: programs tests
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run $(STAGES)
+
+check-all: ## test: run all suites, including virtual machines, ARM, mutants, Debian 12 and 13 (several hours)
+	$(Q)tests/all --long
+
+soak: screen ## test: run random simulations, fuzzers and slow tests [MINUTES=60, at least 11]
+	$(Q)tools/deps fuzz
+	$(Q)tools/deps screen-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(SIM) $(BUILD)/tests/preload/heap.so
+	$(Q)tests/soak $(or $(MINUTES),60)
+
+browser: ## test: test the web UI and the monitoring page in Chromium
+	$(Q)tools/deps browser
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules $(TEST_PRELOADS)
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run $(TESTS)
+
+pictures: ## test: take and check screenshots of the web UI, in build/pictures
+	$(Q)tools/deps browser
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/browser/node_modules
+	$(Q)BUILD=$(BUILD) tests/browser/pictures $(TESTS)
+
+$(BUILD)/browser/node_modules: tests/browser/package.json tests/browser/package-lock.json
+$(BUILD)/pjlink/node_modules: tests/venue/pjlink/package.json tests/venue/pjlink/package-lock.json
+$(BUILD)/clients/node_modules: tests/clients/package.json tests/clients/package-lock.json
+$(BUILD)/browser/node_modules $(BUILD)/pjlink/node_modules $(BUILD)/clients/node_modules:
+	@mkdir -p $(@D)
+	$(Q)cp $^ $(@D) && cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error
+
+control-test: ## test: test the control server's API and panel protocols with third-party clients
+	$(Q)tools/deps control-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(TEST_PRELOADS)
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/control/run $(TESTS)
+
+.PHONY: clients-test
+clients-test: ## test: generate a TypeScript client from the OpenAPI document, and run it against the control server
+	$(Q)tools/deps clients-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/clients/node_modules
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/clients/run $(TESTS)
+
+recovery-test: ## test: break sites of boxes, and recover them without a shell
+	$(Q)tools/deps control-test browser
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(TEST_PRELOADS) $(if $(if $(TESTS),$(filter page_% drill%,$(TESTS)),all),$(BUILD)/browser/node_modules)
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/recovery/run $(TESTS)
+
+venue-test: ## test: test appliance racks, screen settings, displays, schedules and alerts with real programs
+	$(Q)tools/deps control-test
+	$(Q)tools/deps venue-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/pjlink/node_modules $(TEST_PRELOADS)
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/venue/run $(TESTS)
+
+relay-test: ## test: test relays between routed networks with mosquitto; TESTS=basics runs the quick ones
+	$(Q)tools/deps relay-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/preload/clock.so
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/relay/run $(TESTS)
+
+lab: ## test: test USB/IP, CEC, link loss and power cuts in virtual machines, on Debian's kernels [DEBIAN="12 13"]
+	$(Q)tools/deps lab
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
+	$(Q)BUILD=$(BUILD) tests/lab/run $(addprefix --kernel ,$(or $(DEBIAN),12 13)) $(TESTS)
+
+debian-test: screen ## test: build, test and play in bare Debian roots, with default options [DEBIAN="12 13"]
+	$(Q)tools/deps screen-test
+	$(Q)tests/debian/run $(or $(DEBIAN),12 13)
+
+devices-test: screen encoder ## test: sound and decoder devices, with a real kernel and an emulated sound card
+	$(Q)tools/deps devices-test
+	$(Q)tests/devices/run
+
+devices-armhf: ## test: the sandbox on an emulated armhf kernel
+	$(Q)tools/deps devices-armhf
+	$(Q)tests/devices/run armhf
+
+model: ## test: check the model of pairing with spin (docs/model)
+	$(Q)tools/deps model
+	$(Q)docs/model/run
+
+check-format: ## test: check the formatting
+	$(Q)tools/deps format
+	$(Q)find src tests bench -name '*.[ch]' | xargs clang-format --dry-run -Werror
+
+check-pure: $(BUILD)/core.o $(call objects,control/core) ## test: check that the cores call only allowed functions
+	$(Q)tests/check-pure tests/core-symbols.allow $<
+	$(Q)$(LD) -r -o $(BUILD)/control-core.o $^
+	$(Q)tests/check-pure tests/control-symbols.allow $(BUILD)/control-core.o
+
+check-silent: $(BUILD)/yoke-snoop $(BUILD)/yoke-http.so ## test: check that yoke snoop links no code that can transmit
+	$(Q)tests/check-silent $^
+
+check-layers: programs ## test: check for layering violations and dependency cycles
+	$(Q)tests/check-layers
+	$(Q)tests/check-cycles $(BUILD)
+
+check-gen: ## test: check that the generated files are up to date
+	$(Q)tools/gen-protocol --check
+	$(Q)tools/gen-powers --check
+	$(Q)tools/gen-faults --check
+	$(Q)tools/gen-settings --check
+
+$(BUILD)/tests/modules/%.so: tests/modules/%.c VERSION
+	@mkdir -p $(@D)
+	$(Q)$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -MMD -MP $(MODULE_LDFLAGS) -o $@ $<
+
+$(BUILD)/tests/preload/%.so: tests/preload/%.c
+	@mkdir -p $(@D)
+	$(Q)$(CC) $(ALL_CFLAGS) -fvisibility=default -fPIC -shared -o $@ $<
+
+$(BUILD)/tests/unit/%.o: tests/unit/%.c VERSION
+	@mkdir -p $(@D)
+	$(Q)$(CC) $(ALL_CPPFLAGS) -Itests $(PKG_CFLAGS) $(shell pkg-config --cflags check) $(ALL_CFLAGS) -MMD -MP -c -o $@ $<
+
+# Optimizing a test takes longer than running it. The rigs and the code under test stay optimized.
+$(UNIT_SOURCES:%.c=$(BUILD)/%.o): OPT = -O0
+$(UNIT_SOURCES:%.c=$(BUILD)/%.o): HARDEN = -fstack-protector-strong
+# gold links the many test programs in less than half the time.
+TEST_LINKER := $(if $(SAN)$(IS_CLANG),,$(if $(wildcard /usr/bin/$(MACHINE)-ld.gold),$(if $(filter x86_64-%,$(MACHINE)),-fuse-ld=gold)))
+$(foreach test,$(UNIT_SOURCES:.c=),$(eval $(BUILD)/tests/$(notdir $(test)): $(BUILD)/$(test).o))
+# An agent looks for this program in its own folder.
+$(BUILD)/tests/test_usbip_link $(BUILD)/tests/test_input_driver: $(BUILD)/tests/yoke-usb-link
+$(BUILD)/tests/yoke-usb-link: $(BUILD)/yoke-usb-link
+	$(Q)install -D $< $@
+# These parts of the encoder need no FFmpeg, and have unit tests.
+PURE_ENCODER = cadence damage $(addprefix network/network_,jitter ladder pace timeline)
+$(foreach file,$(PURE_ENCODER),$(eval $(BUILD)/tests/test_$(notdir $(file)): $(BUILD)/encoder/$(file).o))
+$(PURE_ENCODER:%=$(BUILD)/encoder/%.o): FOLDER_PKGS =
+$(BUILD)/tests/test_video_format: $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o
+$(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o: FOLDER_PKGS =
+$(BUILD)/tests/test_dvb_segments: $(BUILD)/encoder/dvb_segments.o
+$(BUILD)/encoder/dvb_segments.o: FOLDER_PKGS =
+$(BUILD)/tests/test_control_sealing: private PKG_LIBS += $(shell pkg-config --libs sqlite3)
+$(UNIT_TESTS): $(UNIT_RIG) $(ARCHIVES)
+	$(Q)$(CC) $(ALL_CFLAGS) $(TEST_LINKER) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(foreach name,setup control box snooper cli shell screen,$(BUILD)/lib$(name).a) $(LIBS) $(PKG_LIBS) $(SETUP_LIBS) $(SNOOP_LIBS) $(shell pkg-config --libs check)
+
+$(BUILD)/tests/%: tests/vectors/%.c $(ARCHIVES)
+	@mkdir -p $(@D)
+	$(Q)$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -MMD -MP $(ALL_LDFLAGS) -o $@ $< $(LIBS) $(PKG_LIBS)
+
+$(BUILD)/tests/%: tests/netns/%.c $(ARCHIVES)
+	@mkdir -p $(@D)
+	$(Q)$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -MMD -MP $(ALL_LDFLAGS) -o $@ $< $(LIBS) $(PKG_LIBS)
+
+$(BUILD)/tests/probe_input: private LIBS := $(BUILD)/libbox.a $(LIBS)
