@@ -20,12 +20,13 @@ CONTROL_SCRIPTS += control/tv_channels.js
 CONTROL_STYLES += control/tv_channels.css
 
 # Video walls
-CONTROL_SCRIPTS += $(addprefix control/,video_wall.js wall_arranger.js screens/wall_dialog.js engineer/wall_lines.js engineer/bezel.js)
+CONTROL_SCRIPTS += $(addprefix control/,video_wall.js wall_arranger.js screens/wall_dialog.js presets/wall_lines.js devices/bezel.js)
 CONTROL_STYLES += control/video_wall.css
 
-# Grid, Salvos, Log, Set up
-CONTROL_SCRIPTS += $(addprefix control/engineer/,line_editor.js grid.js log_problems.js log.js order.js settings_tab.js settings_rows.js rooms.js links.js passwords.js accounts.js time_zone.js site.js recovery_code.js first_visit.js rescue.js alert_destinations.js alerts.js backup.js)
-CONTROL_STYLES += control/forms.css $(addprefix control/engineer/,settings.css grid.css log.css)
+# Grid, Log and Settings
+CONTROL_SCRIPTS += $(addprefix control/,presets/line_editor.js grid/grid.js log/log_problems.js log/log.js order.js)
+CONTROL_SCRIPTS += $(addprefix control/settings/,settings_tab.js settings_rows.js rooms.js links.js passwords.js accounts.js time_zone.js site.js recovery_code.js first_visit.js rescue.js alert_destinations.js alerts.js backup.js)
+CONTROL_STYLES += $(addprefix control/,forms.css settings/settings.css grid/grid.css log/log.css)
 # Of Debian's package node-qrcode-generator. tools/deps checks that it exists.
 export QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js
 

@@ -33,6 +33,7 @@ FOCUS = {
     "src/page/control/boxes/*": r"every_tab|box_|_box|import box|adopt",
     "src/page/control/content/*": r"every_tab|\bContent\b|upload",
     "src/page/control/devices/*": r"every_tab|\bDevices\b",
+    "src/page/control/grid/*": "every_tab|[Gg]rid",
     "src/page/control/presets/*": "every_tab|[Pp]reset",
     "src/page/control/schedules/*": "every_tab|[Ss]chedule",
     "src/page/monitor/*": "every_tab|[Mm]onitor",
