@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "control/alerts/alert_config.h"
-#include "control/core/calls/box_errands.h"
+#include "control/core/boxes/box_errands.h"
 #include "control/core/model/setting_values.h"
 #include "control_disk.h"
 

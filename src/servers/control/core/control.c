@@ -6,18 +6,9 @@
 #include "control/core/alerts/alerts.h"
 #include "control/core/alerts/destinations.h"
 #include "control/core/api.h"
-#include "control/core/calls/adoption.h"
-#include "control/core/calls/box_errands.h"
-#include "control/core/calls/box_export.h"
-#include "control/core/calls/box_lock.h"
-#include "control/core/calls/box_queue.h"
-#include "control/core/calls/box_replacement.h"
-#include "control/core/calls/box_zone.h"
+#include "control/core/boxes/management.h"
 #include "control/core/calls/events.h"
-#include "control/core/calls/key_rotation.h"
 #include "control/core/calls/previews.h"
-#include "control/core/calls/sealed_copies.h"
-#include "control/core/calls/site_clock.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/boxes.h"
 #include "control/core/model/continued.h"
@@ -30,17 +21,6 @@
 #include "control/core/switching/route.h"
 #include "control/core/switching/wall_states.h"
 #include "core/wire/times.h"
-
-/* In the order in which a box gets them. */
-static const struct yk_box_errand *const errands[] = {
-    &yk_lock_errand,
-    &yk_time_errand,
-    &yk_export_errand,
-    &yk_replacement_errand,
-    &yk_zone_errand,
-    &yk_keep_errand,
-    NULL,
-};
 
 /* The numbers of an origin cannot go back with the clock, and those from the future are dropped
  * (docs/protocol.md#sequence-numbers). A new origin begins at the clock. */
@@ -99,8 +79,7 @@ struct yk_control *yk_control_new(const struct yk_control_options *options)
     control->zone = yk_scheduler_zone(control);
     control->alerts = yk_alerts_new(options);
     yk_destinations_init(control, options);
-    control->adoption = yk_adoption_new();
-    control->site_clock = yk_site_clock_new();
+    yk_box_management_init(control);
     yk_boxes_set_discovery(control, &(struct yk_box_discovery){0});
     return control;
 }
@@ -138,11 +117,7 @@ void yk_control_free(struct yk_control *control)
     }
     json_decref(control->outcomes);
     json_decref(control->linked);
-    yk_adoption_free(control->adoption);
-    yk_box_queue_free(control);
-    yk_box_errands_free(control);
-    yk_site_clock_free(control->site_clock);
-    yk_key_rotation_free(control);
+    yk_box_management_fini(control);
     yk_alerts_free(control->alerts);
     yk_destinations_free(control);
     yk_events_free(control->events);
@@ -269,7 +244,7 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
         break;
     case YK_CONTROL_ZONE:
         yk_scheduler_set_zone(control, input->as.zone);
-        yk_box_errand_want(control, &yk_zone_errand, NULL);
+        yk_box_management_zone_changed(control);
         control->revision++;
         break;
     case YK_CONTROL_PREVIEWS:
@@ -283,13 +258,7 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
         yk_boxes_set_discovery(control, input->as.box_discovery);
         break;
     case YK_CONTROL_BOX_RESULTS:
-        if (input->as.box_results->number == 0) {
-            yk_adoption_job_ended(control, input->as.box_results);
-        } else if (yk_box_job_is_errand(control, input->as.box_results->number)) {
-            yk_box_errands_job_ended(control, input->as.box_results);
-        } else if (!yk_key_rotation_job_ended(control, input->as.box_results)) {
-            yk_box_queue_job_ended(control, input->as.box_results);
-        }
+        yk_box_management_job_ended(control, input->as.box_results);
         break;
     case YK_CONTROL_STOP:
         control->is_stopping = true;
@@ -310,12 +279,7 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
     yk_continued_review(control);
     yk_scheduler_advance(control);
     yk_alerts_advance(control);
-    yk_adoption_advance(control);
-    yk_key_rotation_advance(control);
-    yk_site_clock_advance(control);
-    yk_box_errands_advance(control, errands);
-    yk_box_queue_expire(control);
-    yk_sealed_copies_advance(control);
+    yk_box_management_advance(control);
     yk_saving_advance(control);
     yk_scheduler_collect(control);
     yk_alerts_post(control);

@@ -1,7 +1,7 @@
 /* The calls that set what people say of a screen or a source: name, number, follows, successor. */
 #include "control/core/access/name_check.h"
 #include "control/core/access/names.h"
-#include "control/core/calls/box_spare.h"
+#include "control/core/boxes/box_spare.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/tv_channels.h"
 #include "control/core/model/desks.h"

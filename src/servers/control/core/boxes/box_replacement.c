@@ -1,7 +1,7 @@
-#include "control/core/calls/box_replacement.h"
+#include "control/core/boxes/box_replacement.h"
 
-#include "control/core/calls/box_export.h"
-#include "control/core/calls/box_queue.h"
+#include "control/core/boxes/box_export.h"
+#include "control/core/boxes/box_queue.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/model/heirs.h"
 

@@ -1,9 +1,9 @@
-#include "control/core/calls/box_queue.h"
+#include "control/core/boxes/box_queue.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
-#include "control/core/calls/box_export.h"
+#include "control/core/boxes/box_export.h"
 
 #define LANE_JOBS_MAX 8             /* on all boxes together */
 #define WAIT_LIMIT (60 * YK_SECOND) /* for the lane */

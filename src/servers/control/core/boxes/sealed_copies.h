@@ -4,7 +4,7 @@
  * the shell seals as it is on the disk. */
 #pragma once
 
-#include "control/core/calls/box_errands.h"
+#include "control/core/boxes/box_errands.h"
 
 extern const struct yk_box_errand yk_keep_errand;
 

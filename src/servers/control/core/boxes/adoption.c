@@ -1,9 +1,9 @@
-#include "control/core/calls/adoption.h"
+#include "control/core/boxes/adoption.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
-#include "control/core/calls/adoption_search.h"
+#include "control/core/boxes/adoption_search.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/box_nodes.h"

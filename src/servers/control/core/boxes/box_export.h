@@ -1,7 +1,7 @@
 /* box_export.h - keeps each node's export current, so that its box can be replaced when it is dead. */
 #pragma once
 
-#include "control/core/calls/box_errands.h"
+#include "control/core/boxes/box_errands.h"
 
 extern const struct yk_box_errand yk_export_errand;
 

@@ -1,4 +1,4 @@
-#include "control/core/calls/box_lock.h"
+#include "control/core/boxes/box_lock.h"
 
 #include <assert.h>
 

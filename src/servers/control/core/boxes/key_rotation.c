@@ -1,11 +1,11 @@
-#include "control/core/calls/key_rotation.h"
+#include "control/core/boxes/key_rotation.h"
 
 #include <stdlib.h>
 
 #include "box/link/key_round.h"
-#include "control/core/calls/adoption.h"
-#include "control/core/calls/box_lock.h"
-#include "control/core/calls/box_queue.h"
+#include "control/core/boxes/adoption.h"
+#include "control/core/boxes/box_lock.h"
+#include "control/core/boxes/box_queue.h"
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/hosts.h"
 

@@ -1,4 +1,4 @@
-#include "control/core/calls/box_errands.h"
+#include "control/core/boxes/box_errands.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "control/core/calls/adoption_search.h"
+#include "control/core/boxes/adoption_search.h"
 
 #include <assert.h>
 

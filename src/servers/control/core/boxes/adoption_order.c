@@ -1,4 +1,4 @@
-#include "control/core/calls/adoption_order.h"
+#include "control/core/boxes/adoption_order.h"
 
 #include "control/core/access/name_check.h"
 #include "control/core/access/names.h"

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "control/core/access/call.h"
-#include "control/core/calls/box_errands.h"
+#include "control/core/boxes/box_errands.h"
 
 extern const struct yk_box_errand yk_time_errand;
 

@@ -1,4 +1,4 @@
-#include "control/core/calls/box_zone.h"
+#include "control/core/boxes/box_zone.h"
 
 #include "base/zone_json.h"
 

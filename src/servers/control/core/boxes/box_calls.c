@@ -1,11 +1,11 @@
-#include "control/core/calls/box_calls.h"
+#include "control/core/boxes/box_calls.h"
 
 #include <stdlib.h>
 
 #include "base/zone_json.h"
-#include "control/core/calls/box_lock.h"
-#include "control/core/calls/box_queue.h"
-#include "control/core/calls/box_replacement.h"
+#include "control/core/boxes/box_lock.h"
+#include "control/core/boxes/box_queue.h"
+#include "control/core/boxes/box_replacement.h"
 #include "control/core/model/hosts.h"
 #include "control/core/schedules/calendar.h"
 #include "control/core/switching/replacing.h"

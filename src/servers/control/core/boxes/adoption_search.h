@@ -1,7 +1,7 @@
 /* adoption_search.h - decides which box has a code, and explains why none is adopted. */
 #pragma once
 
-#include "control/core/calls/adoption_order.h"
+#include "control/core/boxes/adoption_order.h"
 
 struct yk_adoption_failure {
     const char *reason; /* as in the API */

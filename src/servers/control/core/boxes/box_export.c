@@ -1,6 +1,6 @@
-#include "control/core/calls/box_export.h"
+#include "control/core/boxes/box_export.h"
 
-#include "control/core/calls/box_zone.h"
+#include "control/core/boxes/box_zone.h"
 #include "control/core/model/heirs.h"
 
 void yk_box_export_note(struct yk_control *control, const struct yk_box_job *job,

@@ -1,9 +1,9 @@
-#include "control/core/calls/site_clock.h"
+#include "control/core/boxes/site_clock.h"
 
 #include <stdlib.h>
 
 #include "base/duration.h"
-#include "control/core/calls/box_queue.h"
+#include "control/core/boxes/box_queue.h"
 #include "control/core/model/notes.h"
 #include "diagnosis/remedy.h"
 

@@ -1,7 +1,7 @@
-#include "control/core/calls/box_spare.h"
+#include "control/core/boxes/box_spare.h"
 
 #include "box/link/form.def"
-#include "control/core/calls/box_queue.h"
+#include "control/core/boxes/box_queue.h"
 #include "control/core/model/box_nodes.h"
 
 #define INHERITED(name, type, min, max, types, try, add, change, spare, ...) (spare) ? #name : "",

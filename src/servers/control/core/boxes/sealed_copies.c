@@ -1,4 +1,4 @@
-#include "control/core/calls/sealed_copies.h"
+#include "control/core/boxes/sealed_copies.h"
 
 #include "control/core/model/record_types.h"
 #include "control/core/model/recovery.h"
