@@ -8,9 +8,10 @@ from typing import Any
 
 from stage import Stage
 
+SRC = "src/* !src/README.md"
 CORE = "src/lib/base/* src/core/*"
 # The pages are embedded in the programs, but their scripts and styles matter only to a browser.
-CODE = "src/* !src/page/*.js !src/page/*.css"
+CODE = f"{SRC} !src/page/*.js !src/page/*.css"
 RIGS = "tests/lib/* tests/preload/* tests/modules/*"
 UNIT = "tests/unit/* tests/lib/suite.h tests/modules/* tests/preload/*"
 SIM = f"{CORE} src/servers/control/core/* src/lib/diagnosis/* src/servers/box/link/* src/shell/filter.* tests/sim/* tests/unit/control_rig.*"
@@ -32,7 +33,7 @@ FOCUS = {
     "src/page/box/*": "adopt|first.box|start a site",
     "src/page/control/boxes/*": r"every_tab|box_|_box|import box|adopt",
     "src/page/control/content/*": r"every_tab|\bContent\b|upload",
-    "src/page/control/devices/*": r"every_tab|\bDevices\b",
+    "src/page/control/devices/*": r"every_tab|\bDevices\b|[Bb]ezel",
     "src/page/control/grid/*": "every_tab|[Gg]rid",
     "src/page/control/presets/*": "every_tab|[Pp]reset",
     "src/page/control/schedules/*": "every_tab|[Ss]chedule",
@@ -57,11 +58,11 @@ def lab(release: int) -> Stage:
 
 
 CONTROL = f"{CODE} {RIGS} systemd/* image/* tests/control/*"
-RECOVERY = f"src/* {RIGS} systemd/* image/* tests/recovery/* tests/upgrade/releases/*"
+RECOVERY = f"{SRC} {RIGS} systemd/* image/* tests/recovery/* tests/upgrade/releases/*"
 RECOVERY_BASICS = "replacement.a_new_box_gets stolen.nothing_on surroundings.a_tablet"
 VENUE = f"{CODE} {RIGS} systemd/* tests/venue/*"
 RELAY = f"{CODE} {RIGS} tests/relay/* tests/upgrade/*"
-BROWSER = f"src/* {RIGS} systemd/* image/* tests/browser/* tools/demo*"
+BROWSER = f"{SRC} {RIGS} systemd/* image/* tests/browser/* tools/demo*"
 BROWSER_BASICS = ("adoption bar_day box_sources connection content desks device_list grid_and_log impact messages monitoring page "
                   "presets results rules screens tv_actions verdicts video_walls week_view")
 
@@ -119,7 +120,7 @@ STAGES = [
     Stage("relay-basics", "make relay-test TESTS='{tests}'", "relay-test", RELAY, default="basics", **suite("tests/relay")),
     Stage("demo", "make demo", "demo", f"{CODE} tests/lib/* tools/demo*", sources="tools/demo"),
 
-    Stage("deb", "make deb", "deb", f"src/* {INSTALLED}", scans="*.md docs/*", long=True, output="build/deb",
+    Stage("deb", "make deb", "deb", f"{SRC} {INSTALLED}", scans="*.md docs/*", long=True, output="build/deb",
           waits_for="browser-basics lint stages"),
     # -o deb: reuse the packages of the stage "deb".
     Stage("package", "make -o deb package-test", "docs", f"{CODE} {INSTALLED} tests/package/* tests/lib/* tests/check-docs",
@@ -145,7 +146,7 @@ STAGES = [
     Stage("cross", "tests/cross/run {tests}", "cross", f"{CODE} {UNIT} tests/cross/* tests/lib/*", long=True,
           default="arm64 armhf", nice=5),
     Stage("screen", "make -o deb screen-test TESTS='{tests}'", "screen-test",
-          f"src/* {RIGS} {INSTALLED} image/* tests/screen/* tests/lab/* tests/netns/*.c tests/upgrade/releases/* tools/demo*",
+          f"{SRC} {RIGS} {INSTALLED} image/* tests/screen/* tests/lab/* tests/netns/*.c tests/upgrade/releases/* tools/demo*",
           long=True, needs="deb", **suite("tests/screen")),
     Stage("browser", "make browser TESTS='{tests}'", "browser", BROWSER, long=True, **suite("tests/browser")),
     Stage("pictures", "make pictures TESTS='{tests}'", "browser", BROWSER, long=True),
@@ -160,6 +161,6 @@ STAGES = [
     Stage("sandbox-on-armhf", "make devices-armhf", "devices-armhf",
           f"{CORE} src/lib/media/* src/video/screen/* src/video/encoder/* systemd/* tests/devices/* tests/cross/* tests/lab/* tests/lib/*", long=True),
     # Alone, because its emulated boxes need both processors.
-    Stage("image", "make image-test TESTS='{tests}'", "image-test", f"src/* {RIGS} {INSTALLED} image/* tests/image/* tests/browser/*.py",
+    Stage("image", "make image-test TESTS='{tests}'", "image-test", f"{SRC} {RIGS} {INSTALLED} image/* tests/image/* tests/browser/*.py",
           long=True, **suite("tests/image", has_pauses=False), waits_for="*"),
 ]
