@@ -18,6 +18,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#ifndef LANDLOCK_ACCESS_FS_REFER /* missing in the headers before Linux 5.19 */
+#define LANDLOCK_ACCESS_FS_REFER (1ULL << 13)
+#endif
 #ifndef LANDLOCK_ACCESS_FS_TRUNCATE /* missing in the headers of Debian 12 */
 #define LANDLOCK_ACCESS_FS_TRUNCATE (1ULL << 14)
 #endif
