@@ -239,6 +239,19 @@ def test_certificates_are_verified_for_playlists_segments_and_keys(lab):
 
 
 @case.light
+def test_certificates_are_found_in_the_layouts_of_arch_and_fedora(lab):
+    host, _ = start(lab)
+    certificate = make_certificate(lab.dir / "server.pem", "localhost")
+    server = WebServer(host, certificate=certificate)
+    clip = ffmpeg(f"{VIDEO} -t 2 {H264}", lab.dir / "clip.ts")
+    (lab.dir / "list.m3u8").write_text(playlist(["clip.ts"]))
+    host.run(["sh", "-ec", "mkdir /run/etc; cp -a /etc/alternatives /etc/hosts /etc/ld.so.cache /run/etc; mount --bind /run/etc /etc"])
+    for bundle in ("/etc/ca-certificates/extracted/tls-ca-bundle.pem", "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem"):
+        host.run(["sh", "-ec", f"install -D {certificate} {bundle}; mkdir -p /etc/ssl/certs; ln -sf {bundle} /etc/ssl/certs/ca-certificates.crt"])
+        Relay(host, f"{server.url}/list.m3u8").expect_copy_of(clip)
+
+
+@case.light
 def test_the_login_is_used_for_the_playlist_and_its_segments(lab):
     def serve(request):
         if request.headers["Authorization"] == f"Basic {base64.b64encode(login.encode()).decode()}":

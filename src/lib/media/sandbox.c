@@ -77,6 +77,8 @@ static const struct file_rule player_files[] = {
 static const struct file_rule network_files[] = {
     {RESOLVER_FILES, READ},
     {"/etc/{ssl/certs,gnutls/config}", READ},
+    /* On Arch and Fedora, the CA certificates are links into these folders. */
+    {"/etc/{ca-certificates,pki/ca-trust}", READ},
     {"/dev/urandom", READ},
     {NULL, 0},
 };
