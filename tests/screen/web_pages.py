@@ -244,6 +244,13 @@ def test_a_trial_gives_a_picture_or_a_cause(lab: Lab) -> None:
     case.true(found.startswith("process-failed") and "WEB=1" in found, f"without the package: {found}")
 
 
+def test_a_missing_browser_is_named(lab: Lab) -> None:
+    board = Board(lab, has_fallback=False)
+    board.host.run(["mount", "-t", "tmpfs", "tmpfs", "/usr/lib/chromium"])
+    board.show(f"http://{board.server.address}/")
+    board.wait_fault("process-failed", "/usr/lib/chromium/chromium is missing; install Debian's package chromium")
+
+
 REACH = """<iframe name=frame hidden></iframe><form target=frame method=post></form><script>
 const attempt = (action) => Promise.resolve().then(action).catch(() => {});
 const ended = (target, ...events) => new Promise((resolve) => events.forEach((name) => target.addEventListener(name, resolve)));

@@ -29,6 +29,7 @@ enum yk_web_event {
     YK_WEB_STALLED,
     YK_WEB_HUNG,
     YK_WEB_CRASHED,
+    YK_WEB_NOT_INSTALLED, /* in place of YK_WEB_DISPLAY */
     YK_WEB_EVENT_END
 };
 

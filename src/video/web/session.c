@@ -282,8 +282,9 @@ void yk_session_run(const struct yk_encoder_settings *settings)
     const int zoom = settings->page.zoom;
     struct yk_page_rules rules;
     struct yk_jail jail = {.log = -1};
+    const bool is_installed = access(YK_WEB_BROWSER, F_OK) == 0;
     bool has_started =
-        yk_page_address_parse(&page, settings->source) &&
+        is_installed && yk_page_address_parse(&page, settings->source) &&
         yk_page_rules_parse(&rules, settings->page.allow, "", &(struct yk_refusal){0}) &&
         yk_jail_start(&jail, settings) && yk_proxy_start(jail.listener, &page, &rules) &&
         yk_packet_send(ENCODER, &(struct yk_web_report){.event = YK_WEB_DISPLAY}, sizeof reported,
@@ -300,6 +301,6 @@ void yk_session_run(const struct yk_encoder_settings *settings)
         return;
     }
     yk_jail_print_log(&jail);
-    report(failure(YK_WEB_NO_BROWSER, ""));
+    report(failure(is_installed ? YK_WEB_NO_BROWSER : YK_WEB_NOT_INSTALLED, ""));
     poll(&(struct pollfd){ENCODER, POLLRDHUP, 0}, 1, RETRY_MAX / YK_MS);
 }

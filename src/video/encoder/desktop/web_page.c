@@ -8,6 +8,7 @@
 #include "media/web.h"
 
 #define CHECK_PAGE "check that the page works on a computer"
+#define INSTALL_UPDATE "install an update that was built with WEB=1"
 #define ALLOW "if you trust the page, add that address to the source's allowed addresses"
 
 /* A process has one source. */
@@ -19,6 +20,9 @@ static const struct yk_failure_type causes[YK_WEB_EVENT_END] = {
         {YK_FAULT_PROCESS_FAILED, "the browser did not start",
          "allow unprivileged user namespaces, and read journalctl -u 'yoke-web@*'",
          "restart the box"},
+    [YK_WEB_NOT_INSTALLED] = {YK_FAULT_PROCESS_FAILED, YK_WEB_BROWSER " is missing",
+                              "install Debian's package chromium; Ubuntu's snap does not work",
+                              INSTALL_UPDATE},
     [YK_WEB_ENDED] = {YK_FAULT_PAGE_FAILED, "the browser has ended", "wait while it restarts",
                       NULL},
     [YK_WEB_UNKNOWN_HOST] = {YK_FAULT_SERVER_UNREACHABLE, "cannot find the server's name",
@@ -86,11 +90,14 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
     if (connect(service, (const struct sockaddr *)&address, sizeof address) != 0) {
         yk_fail(failure, YK_FAULT_PROCESS_FAILED, YK_WEB_INSTALL,
                 "this host has no web browser (" YK_WEB_SOCKET ": %s)", strerror(errno));
-        failure->box_remedy = "install an update that was built with WEB=1";
+        failure->box_remedy = INSTALL_UPDATE;
         return false;
     }
     (void)!send(service, packet, strlen(packet), 0);
     receive(&report, &display, 0);
+    if (report.event == YK_WEB_NOT_INSTALLED) {
+        return describe(failure, source, &causes[report.event], "");
+    }
     if (display < 0 || yk_grabber_open(&loop.grabber, display) < 0) {
         return describe(failure, source, &causes[YK_WEB_NO_BROWSER], report.detail);
     }
