@@ -63,6 +63,9 @@ void yk_config_fini(struct yk_config *config);
 /* True for a source whose driver tunes: one with {channel} in its URL. */
 bool yk_config_has_url_tuner(const struct yk_config *config);
 
+/* True with YOKE_STANDALONE=1: the site's file and the agents in YK_STATUS_DIRECTORY are ignored. */
+bool yk_config_is_standalone(void);
+
 /* For tools: reads only "network" and the names of the key files, and ignores all other members.
  * `path` may be NULL: then all comes from `site`. `status_socket` is filled if the file has a valid
  * path; there is no default. */

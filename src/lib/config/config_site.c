@@ -222,6 +222,13 @@ bool yk_config_set_keys(struct yk_config *config, const json_t *root, struct yk_
 
 /* ---- the site's file */
 
+bool yk_config_is_standalone(void)
+{
+    const char *value = getenv("YOKE_STANDALONE");
+
+    return value != NULL && strcmp(value, "1") == 0;
+}
+
 /* Root acts for one owner only: for the one of the configuration, when it has read one. Another
  * user trusts only himself and root. */
 static bool counts(const char *site)
@@ -266,7 +273,7 @@ bool yk_config_add_site(struct yk_config *config, json_t *root, const char *site
     json_t *document;
     bool good;
 
-    if (site == NULL || !json_is_object(root) || !counts(site)) {
+    if (site == NULL || !json_is_object(root) || yk_config_is_standalone() || !counts(site)) {
         return true;
     }
     document = yk_config_read(site, why);

@@ -245,7 +245,7 @@ static void ask(struct answers *answers, const char *path, yk_time until)
 
 static void ask_all(struct answers *answers, const struct yk_context *context, yk_time until)
 {
-    DIR *directory = opendir(YK_STATUS_DIRECTORY);
+    DIR *directory = yk_config_is_standalone() ? NULL : opendir(YK_STATUS_DIRECTORY);
     struct dirent *entry;
 
     if (context->access.status_socket[0] != '\0') {
