@@ -138,16 +138,20 @@ encoder: ## build: build the encoder (installs FFmpeg's libraries first)
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-encoder
 
 DEMO_SITE = programs $(BUILD)/yoke-encoder $(BUILD)/yoke-player.so $(BUILD)/yoke-preview
-demo: ## build: run a simulated site, with video if libmpv, FFmpeg and Xvfb are installed; STAY=1 runs a site with video and a web UI
+# The demo also ends if make is killed.
+RUN_DEMO = BUILD=$(BUILD) exec setpriv --pdeathsig TERM tools/demo
+CAN_PLAY_VIDEO = [ "$$(id -u)" = 0 ] && tests/lib/check-namespaces && YOKE_INSTALL=0 tools/deps screen encoder
+demo: ## build: pair real agents, with video if libmpv, FFmpeg and Xvfb are installed; STAY=1 runs a site with video and a web UI
 ifeq ($(STAY),1)
+	$(Q)tests/lib/check-namespaces --sudo || { echo 'Only STAY=1 needs them; "make demo" runs here.' >&2; exit 69; }
 	$(Q)tools/deps demo-site
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(DEMO_SITE)
-	$(Q)BUILD=$(BUILD) tools/demo --stay
+	$(Q)$(RUN_DEMO) --stay
 else
 	$(Q)tools/deps demo
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
-	$(Q)! pkg-config --exists mpv xcb-dpms xcb-randr alsa xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter libheif librsvg-2.0 libturbojpeg poppler-glib || ! test -e /usr/include/libyuv.h || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
-	$(Q)BUILD=$(BUILD) tools/demo
+	$(Q)$(MAKE) -s $(SUBMAKE_FLAGS) agent-programs
+	$(Q)! { $(CAN_PLAY_VIDEO); } 2>/dev/null || $(MAKE) -s $(SUBMAKE_FLAGS) $(addprefix $(BUILD)/yoke-,screen player.so encoder)
+	$(Q)$(RUN_DEMO)
 endif
 
 readme-pictures: ## maintenance: take the README's pictures from the site of `make demo STAY=1`

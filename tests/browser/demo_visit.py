@@ -1,11 +1,10 @@
 """The site of `make demo STAY=1` on a host of the lab, with its sign-in link open in a browser."""
 
-import os
 import re
-import signal
 
 import case
-from lab import BUILD, OUTSIDE, ROOT, TOOL_LIMIT_S, wait_for
+from demo_run import Demo
+from lab import BUILD
 from venue import Person
 
 TILES_WITH_PICTURE = 12  # the wall is one tile, and TV 4 has no picture
@@ -16,7 +15,7 @@ FRESH_TILES = 'return document.querySelectorAll("#rooms .tile [data-preview=fres
 
 
 class Visit:
-    """A context manager. The demo has a session of its own, as in a terminal, and its files are in `scratch`."""
+    """A context manager. It ends the demo with Ctrl+C, and checks that nothing is left."""
 
     def __init__(self, lab, size):
         for program in ("ffmpeg", "Xvfb", "chromium-headless-shell", "chromedriver"):
@@ -24,28 +23,23 @@ class Visit:
         for name in ("yoke-encoder", "yoke-player.so", "yoke-preview"):
             if not (BUILD / name).exists():
                 raise case.Skip(f"{name} is not built; run make screen encoder preview")
-        self.scratch = lab.dir / "scratch"
-        self.scratch.mkdir()
-        for folder in (lab.dir, self.scratch):
-            folder.chmod(0o711)
         host = lab.host("desktop")
-        self.demo = host.spawn("demo", ["setsid", ROOT / "tools/demo", "--stay"], {OUTSIDE: "", "TMPDIR": str(self.scratch)})
-        wait_for("the demo starts", lambda: "Ctrl+C" in self.demo.log() or not self.demo.running(), TOOL_LIMIT_S, self.demo.log)
-        case.true(self.demo.running(), self.demo.log())
+        self.demo = Demo(host, "--stay")
+        self.demo.wait_output("Ctrl+C")
         self.page = Person(lab, host, *size)
 
     def __enter__(self):
-        self.page.open(re.search(r"http://\S+", self.demo.log())[0])
+        self.page.open(re.search(r"http://\S+", self.demo.process.log())[0])
         self.page.wait_status("live")
         return self
 
     def __exit__(self, *_):
         self.page.close()
-        os.killpg(self.demo.pid, signal.SIGINT)  # as Ctrl+C does
-        case.equal(self.demo.wait(), 0, f"exit status of the demo: {self.demo.log()}")
+        self.demo.press_ctrl_c()
+        self.demo.expect_end(0)
 
     def sign_in_as_staff(self):
-        self.page.open(re.findall(r"http://\S+", self.demo.log())[1])
+        self.page.open(re.findall(r"http://\S+", self.demo.process.log())[1])
         self.page.wait("the staff's page", lambda: self.page.run("return model.me?.role") == "staff")
         self.page.wait_status("live")
 

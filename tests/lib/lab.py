@@ -32,6 +32,11 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = (ROOT / os.environ.get("BUILD", "build")).resolve()
 SANITIZED = bool(os.environ.get("SAN"))
 
+# A user's PATH, which a plain su keeps, lacks bridge and nft.
+os.environ["PATH"] = ":".join(dict.fromkeys([*os.get_exec_path(), "/usr/sbin", "/sbin"]))
+# yoke refuses files that others may write, and some of its programs read as another user.
+os.umask(0o022)
+
 
 def _read_margin():
     text = os.environ.get("YOKE_TEST_MARGIN") or ("4" if SANITIZED else "1")
@@ -81,24 +86,10 @@ def unshare_command():
     return command + ["--"]
 
 
-def _root_is_a_mount_point():
-    with open("/proc/self/mountinfo", encoding="ascii", errors="replace") as mounts:
-        return any(line.split()[4] == "/" for line in mounts)
-
-
 def namespace_problem():
     """Why this process cannot create and use namespaces, with the remedy; None if it can."""
-    probe = subprocess.run([*unshare_command(), "sh", "-c", "mount -t tmpfs tmpfs /run && ip link set lo up"],
-                           capture_output=True, text=True, check=False)
-    if probe.returncode == 0:
-        return None
-    if not _root_is_a_mount_point():
-        remedy = "this root is no mount point: mount --bind it onto itself, then enter it"
-    elif os.geteuid() == 0:
-        remedy = "give the container CAP_SYS_ADMIN and CAP_NET_ADMIN, or run outside it"
-    else:
-        remedy = "run as root, or allow user namespaces (sysctl kernel.unprivileged_userns_clone=1)"
-    return f"cannot create namespaces: {' '.join(probe.stderr.split())}; {remedy}"
+    probe = subprocess.run([ROOT / "tests/lib/check-namespaces"], capture_output=True, text=True, check=False)
+    return probe.stderr.strip() if probe.returncode != 0 else None
 
 
 def enter():
@@ -384,19 +375,60 @@ class Host:
         self.keeper.wait()
 
 
-class Lab:
-    """A switch and its hosts; closing it ends everything that was started in it."""
+class Workspace:
+    """Temporary folders, and the processes that end when it is closed."""
 
-    def __init__(self, snooping=False):
+    def __init__(self):
         self.dir = pathlib.Path(tempfile.mkdtemp(prefix="yoke-lab-"))
         # What agents own is beside it: they close the folders of their files to their stream processes.
         self.agent_dir = pathlib.Path(tempfile.mkdtemp(prefix="yoke-agents-"))
         self.agent_dir.chmod(0o755)
-        self.snooping = snooping
-        self.hosts = []
         self.processes = []
         self.agents = []
         self._closers = []
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, kind, error, trace):
+        self.close()
+
+    def adopt(self, process):
+        self.processes.append(process)
+        return process
+
+    def on_close(self, close):
+        """To be called when the lab ends, before the processes do."""
+        self._closers.append(close)
+
+    def logs(self, lines_max):
+        """The end of everything that was printed by what ran here, for a person to read."""
+        parts = []
+        for path in sorted(self.dir.glob("*.log")):
+            lines = path.read_text(errors="replace").splitlines()
+            parts += [f"---- {path.name}, {len(lines)} lines", *lines[-lines_max:]]
+        return "\n".join(parts)
+
+    def end_processes(self):
+        for close in reversed(self._closers):
+            close()
+        for process in self.processes:
+            if process.running():
+                process.kill()
+
+    def close(self):
+        self.end_processes()
+        shutil.rmtree(self.dir, ignore_errors=True)
+        shutil.rmtree(self.agent_dir, ignore_errors=True)
+
+
+class Lab(Workspace):
+    """A switch and its hosts; closing it ends everything that was started in it."""
+
+    def __init__(self, snooping=False):
+        super().__init__()
+        self.snooping = snooping
+        self.hosts = []
         command(["ip", "link", "set", "lo", "up"])
         flag = "1" if snooping else "0"
         # In its first seconds the bridge floods reports, and under IGMPv2 a host that hears another
@@ -404,12 +436,6 @@ class Lab:
         command(["ip", "link", "add", "br0", "type", "bridge", "mcast_igmp_version", "3",
                  "mcast_snooping", flag, "mcast_querier", flag])
         command(["ip", "link", "set", "br0", "up"])
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, kind, error, trace):
-        self.close()
 
     def host(self, name, plugged=True):
         host = Host(self, name, len(self.hosts) + 1, plugged)
@@ -446,22 +472,6 @@ class Lab:
         wait_for(f"the reports of {host.name} have settled", lambda: all(
             (self.reported_ago(group, host) or 0) > 1.5 for group in groups))
 
-    def adopt(self, process):
-        self.processes.append(process)
-        return process
-
-    def on_close(self, close):
-        """To be called when the lab ends, before the processes do."""
-        self._closers.append(close)
-
-    def logs(self, lines_max):
-        """The end of everything that was printed by what ran here, for a person to read."""
-        parts = []
-        for path in sorted(self.dir.glob("*.log")):
-            lines = path.read_text(errors="replace").splitlines()
-            parts += [f"---- {path.name}, {len(lines)} lines", *lines[-lines_max:]]
-        return "\n".join(parts)
-
     def strays(self):
         """Live processes in the hosts' namespaces that nobody here knows."""
         spaces = {os.readlink(f"/proc/{host.keeper.pid}/ns/net") for host in self.hosts}
@@ -475,12 +485,8 @@ class Lab:
                         found.append(int(entry))
         return found
 
-    def close(self):
-        for close in reversed(self._closers):
-            close()
-        for process in self.processes:
-            if process.running():
-                process.kill()
+    def end_processes(self):
+        super().end_processes()
         for pid in self.strays():  # in namespaces that we made, so started by us
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
@@ -490,8 +496,6 @@ class Lab:
             while os.waitpid(-1, os.WNOHANG)[0]:
                 pass
         command(["ip", "link", "del", "br0"])
-        shutil.rmtree(self.dir, ignore_errors=True)
-        shutil.rmtree(self.agent_dir, ignore_errors=True)
 
 
 def _setns(descriptor):

@@ -284,8 +284,8 @@ class Screen:
 
     def start(self):
         self.process = self.host.spawn("yoke-screen", [
-            "setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", self.program, "--config", self.config,
-            *self.options], {"DISPLAY": self.display, "HOME": "/nonexistent", **self.env})
+            "setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", "--pdeathsig", "KILL",  # a change of user resets it
+            self.program, "--config", self.config, *self.options], {"DISPLAY": self.display, "HOME": "/nonexistent", **self.env})
         if self.has_agent:
             return
         self.connect()

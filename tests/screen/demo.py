@@ -1,11 +1,10 @@
-"""`make demo STAY=1`, used as the README describes."""
+"""`make demo` with video, and `make demo STAY=1`, used as the README describes."""
 
-import contextlib
-import os
-import pathlib
+import signal
 import sys
 
 from case import equal, true
+from demo_run import Demo
 from file_source import ffmpeg
 from lab import BUILD, ROOT, wait_for
 from screen import need_everything
@@ -22,16 +21,6 @@ def wall_colours():
     """The strongest of R, G and B on each of the four screens, in reading order."""
     pixels = ffmpeg(f"-i {SCREENSHOT} -vf scale=2:2:flags=area+full_chroma_int+full_chroma_inp -pix_fmt rgb24 -f rawvideo") if SCREENSHOT.exists() else b""
     return "".join(max(zip(pixels[at:at + 3], "RGB", strict=True))[1] for at in range(0, len(pixels), 3))
-
-
-def processes_with(scratch):
-    """Those that the demo started: they inherit its TMPDIR."""
-    found = []
-    for pid in filter(str.isdigit, os.listdir("/proc")):
-        with contextlib.suppress(OSError):
-            if f"TMPDIR={scratch}\0".encode() in pathlib.Path(f"/proc/{pid}/environ").read_bytes():
-                found.append(pid)
-    return found
 
 
 def test_the_site_has_previews_a_wall_and_schedules_and_stops_cleanly(lab):
@@ -57,5 +46,15 @@ def test_the_site_has_previews_a_wall_and_schedules_and_stops_cleanly(lab):
         page.does("[data-source=satellite]", "Channel", "Sport 1", answer="Done Channel changed")
         page.wait_text("[data-source=satellite]", "206 Sport 1 Rovers v United")
         wait_for("the other channel on the wall", lambda: wall_colours() == "GGGG", explain=wall_colours)
-        true(processes_with(visit.scratch), "the demo's processes can be found")
-    equal((processes_with(visit.scratch), os.listdir(visit.scratch)), ([], []), "processes and files that are left")
+        true(visit.demo.processes(), "the demo's processes can be found")
+
+
+def test_a_killed_demo_leaves_no_player(lab):
+    need_everything()
+    host = lab.host("desktop")
+    for options, text in (([], "frames displayed"), (["--stay"], "Ctrl+C")):
+        demo = Demo(host, *options)
+        demo.wait_output(text)
+        true("yoke-screen" in demo.processes(), demo.processes())
+        demo.process.kill()
+        demo.expect_end(-signal.SIGKILL)

@@ -1,6 +1,6 @@
 """The demo's 2x2 video wall: yoke's player on four X servers without a graphics card."""
 
-import os
+import pathlib
 import subprocess
 import tempfile
 
@@ -27,7 +27,8 @@ class Display(Screen):
 
 def missing() -> str | None:
     """What the player needs and does not have here. It runs as a user of its own."""
-    if not os.stat(tempfile.gettempdir()).st_mode & 0o001:
+    folder = pathlib.Path(tempfile.gettempdir())
+    if not all(each.stat().st_mode & 0o001 for each in (folder, *folder.parents)):
         return "a directory that the player's user can access: TMPDIR=/tmp make demo"
     other_user = subprocess.run(["setpriv", f"--reuid={USER}", "--clear-groups", "true"], capture_output=True, check=False)
     return "root: sudo make demo" if other_user.returncode != 0 else None
