@@ -46,7 +46,8 @@ check-quick: ## test: run only the source checks and the unit tests
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(UNIT_TESTS) $(TEST_MODULES)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run check-pure layers gen man docs protocol silent mutants unit
 
-check-run: programs tests
+# In a whole run, tests/run builds the other test programs while the network tests wait.
+check-run: programs $(if $(STAGES)$(SAN),tests,$(TEST_MODULES) $(TEST_TOOLS) $(UPGRADE_HELPERS))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run $(STAGES)
 
 check-all: ## test: run all suites, including virtual machines, ARM, mutants, Debian 12 and 13 (several hours)

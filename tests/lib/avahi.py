@@ -12,7 +12,7 @@ BUS = """<busconfig><listen>unix:path=/run/dbus/system_bus_socket</listen><polic
 def need_avahi() -> None:
     case.need_program("avahi-browse")
     if os.stat("/usr/sbin/avahi-daemon").st_uid != 0:
-        raise case.Skip("avahi-daemon needs root")
+        raise case.Skip(case.NEEDS_ROOT)
 
 
 def start_bus(host: Host) -> None:

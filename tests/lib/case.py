@@ -16,10 +16,13 @@ from lab import DEADLINE_S, PATIENCE, ROOT, SANITIZED, wait_for
 
 MEDIA = {"group": "239.10.0.5", "port": 5004}
 OTHER_MEDIA = {"group": "239.10.0.6", "port": 5004}
+# Common reasons for Skip. `make check` sums up the tests that have the same one.
+NEEDS_ROOT = "requires a second user; run as root"
+NEEDS_SHARED = "requires an independent implementation; set YOKE_SHARED to its directory"
 
 
 class Skip(Exception):
-    """The test cannot be done here; says why."""
+    """The test cannot be done here; says why, and after a semicolon the remedy."""
 
 
 class Failure(Exception):
@@ -46,12 +49,12 @@ def early(test):
 
 def need_program(name):
     if shutil.which(name) is None:
-        raise Skip(f"{name} is not installed")
+        raise Skip(f"{name} is not installed; install it")
 
 
 def need_plain_build(reason):
     if SANITIZED:
-        raise Skip(f"{reason} does not work with instrumented code")
+        raise Skip(f"{reason} does not work with instrumented code; run without SAN")
 
 
 def true(condition, what):

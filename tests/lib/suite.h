@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 /* True for a test that $TESTS_SKIPPED, names with blanks between them, says not to run. */
 static inline int suite_skips(const char *name)
@@ -20,6 +21,24 @@ static inline int suite_skips(const char *name)
         left += size + strspn(left + size, " ");
     }
     return 0;
+}
+
+/* Reports that the running test ends early; tests/run counts it as skipped. `why`: cause; remedy. */
+static inline void suite_skip(const char *why)
+{
+    printf("skip %s: %s\n", tcase_name(), why);
+    fflush(stdout);
+}
+
+#define SUITE_NEEDS_ROOT "requires a second user; run as root"
+
+/* True, with a reported skip, unless the test runs as root. */
+static inline int suite_lacks_root(void)
+{
+    if (geteuid() != 0) {
+        suite_skip(SUITE_NEEDS_ROOT);
+    }
+    return geteuid() != 0;
 }
 
 /* The factor for time limits: $YOKE_TEST_MARGIN, as in lab.py. */

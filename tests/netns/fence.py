@@ -60,7 +60,7 @@ def outcomes(enc, report):
     """What came of each attempt."""
     wait_for("the stream process has tried it all", report.exists)
     if "is not sandboxed" in enc.process.log():
-        raise case.Skip("this kernel has no Landlock")
+        raise case.Skip("Landlock is unavailable; use Linux 5.13 or later, with landlock in lsm=")
     return dict(line.split() for line in report.read_text().splitlines())
 
 
@@ -77,7 +77,7 @@ def test_a_stream_process_reaches_neither_key_nor_state(lab):
 
 def test_a_stream_process_of_the_agents_own_user_reaches_neither(lab):
     if os.geteuid() != 0:
-        raise case.Skip("only root can become another user")
+        raise case.Skip(case.NEEDS_ROOT)
     enc, report = attacked(lab)
     for path in [lab.dir, *lab.dir.rglob("*"), lab.agent_dir, *lab.agent_dir.rglob("*")]:
         os.chown(path, OTHER_USER, OTHER_USER)

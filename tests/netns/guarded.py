@@ -97,9 +97,9 @@ def test_an_agent_without_privilege_is_closed_to_its_own_user(lab):
     case.need_plain_build("an undumpable process")
     if os.geteuid() != 0 or "0 4294967295" not in " ".join(
             open("/proc/self/uid_map", encoding="ascii").read().split()[1:]):
-        raise case.Skip("only root can become another user")
+        raise case.Skip(case.NEEDS_ROOT)
     if any(folder.stat().st_mode & 0o001 == 0 for folder in [BUILD, *BUILD.parents]):
-        raise case.Skip(f"{BUILD} lies where another user may not go, like a clone in /root")
+        raise case.Skip(f"{BUILD} is closed to other users; move the source to a folder such as /srv")
     made = case.decoder(lab, start=False)
     socket = made.dir / "s"
     socket.mkdir()

@@ -20,7 +20,7 @@ def oracle():
     shared = lab_module.shared_dir()
     path = shared / "tools" / "ywp.py" if shared else None
     if path is None or not path.exists():
-        raise case.Skip("no ../shared/tools/ywp.py here; set YOKE_SHARED to its directory")
+        raise case.Skip(case.NEEDS_SHARED)
     return path
 
 

@@ -188,7 +188,7 @@ def test_a_device_that_restarts_is_tuned_again(lab):
 def test_a_device_that_restarts_with_the_second_device(lab):
     shared = lab_module.shared_dir()
     if shared is None or not (shared / "tools/fake_jap.py").exists():
-        raise case.Skip("no second device: $YOKE_SHARED has no tools/fake_jap.py")
+        raise case.Skip(case.NEEDS_SHARED)
     restarts(lab, appliance.Second)
 
 

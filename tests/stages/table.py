@@ -17,6 +17,7 @@ UNIT = "tests/unit/* tests/lib/suite.h tests/modules/* tests/preload/*"
 SIM = f"{CORE} src/servers/control/core/* src/lib/diagnosis/* src/servers/box/link/* src/shell/filter.* tests/sim/* tests/unit/control_rig.*"
 INSTALLED = "debian/* systemd/* completions/*"
 UPGRADE = f"{CODE} {RIGS} {INSTALLED} image/* tests/upgrade/*"
+DEMO = f"{CODE} tests/lib/* tools/demo*"
 SAN = "SAN=address,undefined"
 JOBS = '-j "$(nproc)"'
 PROGRAMS = "programs $(TEST_MODULES) $(TEST_TOOLS)"
@@ -106,8 +107,9 @@ STAGES = [
     check("vectors", f"{CORE} tests/vectors/* tests/lib/* docs/protocol.md", goals="$(BUILD)/tests/verdict"),
     check("wireshark", "docs/wireshark/* tests/wireshark/* tests/vectors/* tests/lib/*", packages="ci"),
     check("systemd", "systemd/* tests/systemd/* docs/install/systemd.md"),
+    check("loopback-demo", DEMO, packages="demo", goals="agent-programs", nice=0),
     check("upgrade", UPGRADE, packages="ci", goals=UPGRADE_PROGRAMS, **suite("tests/upgrade")),
-    check("netns", f"{CODE} {RIGS} {INSTALLED} docs/man/* tests/netns/* tests/vectors/*", packages="ci", goals=PROGRAMS,
+    check("netns", f"{CODE} {RIGS} {INSTALLED} docs/man/* tests/netns/* tests/vectors/* tools/demo*", packages="ci", goals=PROGRAMS,
           **suite("tests/netns")),
 
     Stage("browser-basics", "make browser TESTS='{tests}'", "browser", BROWSER, default=BROWSER_BASICS, **suite("tests/browser"),
@@ -118,7 +120,7 @@ STAGES = [
     Stage("control", "make control-test TESTS='{tests}'", "control-test", CONTROL, **suite("tests/control")),
     Stage("venue", "make venue-test TESTS='{tests}'", "control-test venue-test", VENUE, **suite("tests/venue")),
     Stage("relay-basics", "make relay-test TESTS='{tests}'", "relay-test", RELAY, default="basics", **suite("tests/relay")),
-    Stage("demo", "make demo", "demo", f"{CODE} tests/lib/* tools/demo*", sources="tools/demo"),
+    Stage("demo", "make demo", "demo", DEMO, sources="tools/demo"),
 
     Stage("deb", "make deb", "deb", f"{SRC} {INSTALLED}", scans="*.md docs/*", long=True, output="build/deb",
           waits_for="browser-basics lint stages"),

@@ -48,7 +48,7 @@ static void make_folders(void)
 static bool has_fence(void)
 {
     if (yk_fence_absent() != 0) {
-        puts("skip: this kernel has no Landlock");
+        suite_skip("Landlock is unavailable; use Linux 5.13 or later, with landlock in lsm=");
     }
     return yk_fence_absent() == 0;
 }

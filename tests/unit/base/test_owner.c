@@ -26,7 +26,7 @@
 static bool act(void)
 {
     if (geteuid() != 0 || yk_owner_set(SOMEBODY) == YK_OWNER_DENIED) {
-        puts("skip: only root can act for others");
+        suite_skip(SUITE_NEEDS_ROOT);
         return false;
     }
     ck_assert_int_eq(chmod(files_path("."), 0777), 0);
@@ -151,7 +151,7 @@ START_TEST(a_process_of_the_configuration_has_none_of_roots_keys)
     }
     if (syscall(SYS_keyctl, KEYCTL_JOIN_SESSION_KEYRING, NULL) < 0 ||
         syscall(SYS_add_key, "user", "yoke-test-key", "secret", 6, KEY_SPEC_SESSION_KEYRING) < 0) {
-        puts("skip: the kernel keeps no keys here");
+        suite_skip("kernel keyrings are unavailable; run outside the container");
         return;
     }
     ck_assert_int_eq(spawn_status(argv, &YK_SPAWN_STREAM), 0);
@@ -204,7 +204,7 @@ START_TEST(who_may_not_act_for_others_is_told)
     struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
     struct __user_cap_data_struct sets[2];
 
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return;
     }
     files_text("secret", "of root");

@@ -553,7 +553,7 @@ END_TEST
 
 START_TEST(what_belongs_to_somebody_else_is_refused)
 {
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return; /* only root can change a file's owner */
     }
     ck_assert_int_eq(chown(files_text("agent.json", "{" DECODER_NODE REST "}"), SOMEBODY, 0), 0);
@@ -563,7 +563,7 @@ END_TEST
 
 START_TEST(what_belongs_to_the_owner_of_the_folder_is_taken)
 {
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return;
     }
     ck_assert_int_eq(chown(files_text("agent.json", "{" DECODER_NODE REST "}"), SOMEBODY, 0), 0);
@@ -576,7 +576,7 @@ END_TEST
 /* What is wrong in a configuration is said with its words, and they would be those of root's file. */
 START_TEST(a_link_of_the_folders_owner_leads_root_to_no_file_that_he_may_not_read)
 {
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return;
     }
     files_write("secret", "{\"password\":1}", 14, 0600);
@@ -613,7 +613,7 @@ static void make_folders(const char *path)
 /* The link may lead to a folder of root's in a mount namespace of that user, who has any file there. */
 START_TEST(a_folder_that_is_reached_by_somebodys_link_is_his)
 {
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return;
     }
     make_folders("roots");
@@ -625,7 +625,7 @@ END_TEST
 
 START_TEST(a_folder_of_roots_in_one_of_somebody_is_his)
 {
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return;
     }
     make_folders("theirs/roots");
@@ -668,7 +668,7 @@ START_TEST(a_folder_that_is_exchanged_makes_nobodys_configuration_one_of_roots)
     pid_t exchanger;
     bool deceived = false;
 
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return;
     }
     ck_assert_int_eq(mkdir(files_path("theirs"), 0755), 0);

@@ -147,7 +147,7 @@ END_TEST
 
 START_TEST(an_owner_neither_root_nor_the_user_is_unsafe)
 {
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return; /* only root can change a file's owner */
     }
     ck_assert_int_eq(chown(files_text("psk", "secret"), 12345, 0), 0);

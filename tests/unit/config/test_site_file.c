@@ -183,7 +183,7 @@ START_TEST(the_site_of_another_owner_does_not_count_for_roots_own_node)
 {
     const char *path;
 
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return; /* only root can change a file's owner */
     }
     ck_assert_int_eq(chmod(files_path("."), 0755), 0);

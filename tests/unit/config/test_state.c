@@ -291,7 +291,7 @@ START_TEST(a_state_of_a_stranger_is_unsafe_unless_root_runs_in_its_directory)
     struct yk_durable state;
     const char *path = files_text("state", PAIRED);
 
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return; /* only root can change a file's owner */
     }
     ck_assert_int_eq(chown(path, 12345, 12345), 0);
@@ -362,7 +362,7 @@ START_TEST(commissioning_gives_the_file_to_its_directorys_owner)
 {
     struct stat facts;
 
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return; /* only root can change a file's owner */
     }
     ck_assert_int_eq(chown(files_path("."), 12345, 23456), 0);

@@ -139,7 +139,7 @@ START_TEST(a_save_by_root_keeps_the_directorys_owner)
 {
     struct stat facts;
 
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return; /* only root can change a file's owner */
     }
     ck_assert_int_eq(chown(files_path("."), 12345, 23456), 0);
@@ -273,7 +273,7 @@ START_TEST(root_gives_the_directorys_owner_only_a_lock_that_it_made)
 {
     struct yk_refusal why;
 
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return;
     }
     ck_assert_int_eq(chown(files_path("."), OWNER, GROUP), 0);
@@ -294,7 +294,7 @@ START_TEST(root_writes_through_no_link_that_others_may_change)
 {
     struct yk_refusal why;
 
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return;
     }
     ck_assert_int_eq(mkdir(files_path("theirs"), 0755), 0);

@@ -160,7 +160,7 @@ START_TEST(the_socket_of_root_is_for_the_directorys_owner)
 {
     struct stat facts;
 
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return;
     }
     ck_assert_int_eq(chown(files_path("."), 12345, 23456), 0);

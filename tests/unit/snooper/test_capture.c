@@ -142,7 +142,7 @@ END_TEST
 
 START_TEST(root_follows_no_link_that_others_may_change)
 {
-    if (geteuid() != 0) {
+    if (suite_lacks_root()) {
         return;
     }
     ck_assert_int_eq(symlink("/dev/null", files_path("link")), 0);

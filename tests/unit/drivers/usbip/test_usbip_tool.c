@@ -306,7 +306,7 @@ START_TEST(root_has_its_journal_only_where_the_configurations_owner_may)
     struct stat facts;
 
     if (geteuid() != 0 || yk_owner_set(SOMEBODY) == YK_OWNER_DENIED) {
-        puts("skip: only root can act for others");
+        suite_skip(SUITE_NEEDS_ROOT);
         return;
     }
     save(files_path("journal"), strdup("{}"));
