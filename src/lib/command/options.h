@@ -53,6 +53,22 @@ enum yk_takes {
     YK_TAKES_NODE = YK_TAKES_ADD | YK_TAKES_CHANGE /* for the options that both have */
 };
 
+/* Which nodes take an option of yoke add or yoke change. A node can be several of these. */
+enum yk_option_nodes {
+    YK_FOR_ANY = 1 << 0,    /* the option does not depend on the kind of node */
+    YK_FOR_PLAYER = 1 << 1, /* a screen or desk with yoke's player */
+    YK_FOR_TV = 1 << 2,     /* a node that can control a TV */
+    YK_FOR_VIDEO = 1 << 3,  /* a source or a computer */
+    YK_FOR_SOURCE = 1 << 4,
+    YK_FOR_USB_DEVICE = 1 << 5,
+    YK_FOR_DESK = 1 << 6,
+    YK_FOR_COMPUTER = 1 << 7,
+    YK_FOR_NEW_APPLIANCE = 1 << 8, /* its role is not known yet */
+    YK_FOR_RECEIVER = 1 << 9,
+    YK_FOR_TRANSMITTER = 1 << 10,
+    YK_FOR_CSV = 1 << 11 /* all appliances of a spreadsheet */
+};
+
 /* The kind of a word or of an option's value, for completion. */
 enum yk_value {
     YK_VALUE_NONE, /* no value */
@@ -197,6 +213,7 @@ struct yk_option {
     const struct yk_choice *choices;
     /* Used instead of `offset`. `value` is NULL when it was left out. */
     bool (*set)(struct yk_options *options, const char *value, struct yk_refusal *why);
+    unsigned nodes; /* of add and change: bits of enum yk_option_nodes; needs `offset` */
 };
 
 struct yk_verb {
@@ -217,6 +234,8 @@ struct yk_verb {
 
 /* Returns the verb's option after `last` (NULL: the first one); NULL: there are no more. */
 const struct yk_option *yk_option_next(const struct yk_verb *verb, const struct yk_option *last);
+/* Only for an option that has `nodes`. */
+bool yk_option_is_given(const struct yk_option *option, const struct yk_options *options);
 
 /* Parses and checks a command line; `arguments` begin after the verb. Fills `options` with the
  * defaults and what was given. Returns false and fills `why` on an error. */

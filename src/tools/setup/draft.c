@@ -231,75 +231,40 @@ static bool change_appliance(struct yk_draft *draft, const struct yk_options *op
 
 /* ---- all kinds */
 
-#define POWER_OPTIONS "--power --input --display-id --test-power"
-#define SCREEN_OPTIONS "--display --audio " POWER_OPTIONS
-#define RECEIVER_OPTIONS "--switching --video-wall --analog-volume " POWER_OPTIONS
-#define DESK_OPTIONS "--computers --hotkey"
-#define SOURCE_OPTIONS                                                                      \
-    "--from --stream --display --size --frame-rate --seconds --audio --program --language " \
-    "--zoom --token --allow --time-zone --certificate --ttl --encrypt"
-
 static const struct recipe {
     const char *role, *kind, *driver;
-    const char *options; /* which it takes of those in find_option_outside */
+    unsigned nodes; /* bits of enum yk_option_nodes, which select its options */
     bool (*make)(struct yk_draft *draft, const struct yk_options *options, struct yk_refusal *why);
 } recipes[] = {
-    [YK_ADD_SCREEN] = {"consumer", "hdmi", "igmp", SCREEN_OPTIONS, make_screen},
-    [YK_ADD_SOURCE] = {"producer", "hdmi", "igmp", SOURCE_OPTIONS " --first-channel --tuner",
-                       make_source},
-    [YK_ADD_USB_PORT] = {"consumer", "usb", "usbip", "", make_usb_port},
-    [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", "--device --socket --encrypt",
-                           make_usb_device},
-    [YK_ADD_DESK] = {"producer", "usb", "input", SCREEN_OPTIONS " " DESK_OPTIONS, yk_desk_draft},
-    [YK_ADD_COMPUTER] = {"consumer", "usb", "input", SOURCE_OPTIONS " --output", NULL},
-    [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap",
-                          "--host --preview --video-wall --tuner " POWER_OPTIONS, make_appliance},
+    [YK_ADD_SCREEN] = {"consumer", "hdmi", "igmp", YK_FOR_PLAYER | YK_FOR_TV, make_screen},
+    [YK_ADD_SOURCE] = {"producer", "hdmi", "igmp", YK_FOR_VIDEO | YK_FOR_SOURCE, make_source},
+    [YK_ADD_USB_PORT] = {"consumer", "usb", "usbip", 0, make_usb_port},
+    [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", YK_FOR_USB_DEVICE, make_usb_device},
+    [YK_ADD_DESK] = {"producer", "usb", "input", YK_FOR_PLAYER | YK_FOR_TV | YK_FOR_DESK,
+                     yk_desk_draft},
+    [YK_ADD_COMPUTER] = {"consumer", "usb", "input", YK_FOR_VIDEO | YK_FOR_COMPUTER, NULL},
+    [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", YK_FOR_NEW_APPLIANCE | YK_FOR_TV,
+                          make_appliance},
 };
 
-/* Returns the first option that was given and is not in `allowed`, or is also reset; NULL: there is none. */
-static const char *find_option_outside(const char *allowed, const struct yk_options *options)
+/* Iterates over the options that only some nodes take, like yk_option_next. */
+static const struct yk_option *next_option(const struct yk_option *row)
 {
-    const char *const given[][2] = {
-        {"--from", options->from},
-        {"--stream", options->stream},
-        {"--size", options->size},
-        {"--frame-rate", options->frame_rate},
-        {"--seconds", options->seconds},
-        {"--audio", options->audio},
-        {"--program", options->program},
-        {"--language", options->language},
-        {"--display", options->display},
-        {"--device", options->devices},
-        {"--socket", options->sockets},
-        {"--encrypt", options->encrypt ? "" : NULL},
-        {"--computers", options->computers},
-        {"--hotkey", options->hotkey},
-        {"--output", options->output != YK_ADD_OUTPUT_DEFAULT ? "" : NULL},
-        {"--host", options->host},
-        {"--power", options->power},
-        {"--input", options->input},
-        {"--display-id", options->display_id},
-        {"--test-power", options->test_power ? "" : NULL},
-        {"--certificate", options->certificate},
-        {"--ttl", options->ttl},
-        {"--first-channel", options->first_channel},
-        {"--tuner", options->tuner},
-        {"--zoom", options->zoom},
-        {"--token", options->token ? "" : NULL},
-        {"--allow", options->allow},
-        {"--time-zone", options->time_zone},
-        {"--switching", options->switching},
-        {"--audio-channel", options->audio_channel},
-        {"--analog-volume", options->analog_volume ? "" : NULL},
-        {"--preview", options->preview ? "" : NULL},
-        {"--video-wall", options->video_wall ? "" : NULL}};
+    static const struct yk_verb add_or_change = {.takes = YK_TAKES_NODE};
 
-    for (size_t i = 0; i < sizeof given / sizeof *given; i++) {
-        struct yk_slice name = yk_slice_of(given[i][0] + strlen("--"));
+    do {
+        row = yk_option_next(&add_or_change, row);
+    } while (row != NULL && (row->nodes == 0 || row->nodes == YK_FOR_ANY));
+    return row;
+}
 
-        if (given[i][1] != NULL &&
-            (!yk_option_list_has(allowed, name) || yk_option_is_reset(options, given[i][0]))) {
-            return given[i][0];
+/* Returns the first option that was given and is not for `nodes`, or is also reset; NULL: there is none. */
+static const char *find_option_outside(unsigned nodes, const struct yk_options *options)
+{
+    for (const struct yk_option *row = next_option(NULL); row != NULL; row = next_option(row)) {
+        if (yk_option_is_given(row, options) &&
+            ((row->nodes & nodes) == 0 || yk_option_is_reset(options, row->name))) {
+            return row->name;
         }
     }
     return NULL;
@@ -309,13 +274,13 @@ const char *yk_draft_first_option(const struct yk_options *options)
 {
     return options->name != NULL   ? "--name"
            : options->room != NULL ? "--room"
-                                   : find_option_outside("--preview", options);
+                                   : find_option_outside(YK_FOR_CSV, options);
 }
 
 static bool check_options(const struct recipe *recipe, const char *kind,
                           const struct yk_options *options, struct yk_refusal *why)
 {
-    const char *option = find_option_outside(recipe->options, options);
+    const char *option = find_option_outside(recipe->nodes, options);
 
     return option == NULL ||
            yk_refuse(why, YK_EXIT_USAGE, "%s: yoke add %s has no such option; see yoke add --help",
@@ -438,11 +403,11 @@ static struct recipe recipe_of(const struct yk_draft *draft)
         has_text(draft->node, "role", "consumer") && has_text(draft->node, "kind", "hdmi");
 
     if (has_text(draft->node, "role", "producer") && has_text(draft->driver, "type", "input")) {
-        return (struct recipe){.options = DESK_OPTIONS, .make = yk_desk_draft};
+        return (struct recipe){.nodes = YK_FOR_DESK, .make = yk_desk_draft};
     }
     if (has_text(draft->driver, "type", "jap")) {
-        return (struct recipe){.options = is_screen ? RECEIVER_OPTIONS
-                                                    : "--switching --audio-channel --tuner",
+        return (struct recipe){.nodes =
+                                   is_screen ? YK_FOR_RECEIVER | YK_FOR_TV : YK_FOR_TRANSMITTER,
                                .make = change_appliance};
     }
     for (const struct recipe *recipe = recipes; recipe <= &recipes[YK_ADD_USB_DEVICE]; recipe++) {
@@ -452,16 +417,22 @@ static struct recipe recipe_of(const struct yk_draft *draft)
             return *recipe;
         }
     }
-    return (struct recipe){.options = is_screen ? POWER_OPTIONS : ""};
+    return (struct recipe){.nodes = is_screen ? YK_FOR_TV : 0};
 }
 
-static bool check_changes(const char *id, const char *allowed, const struct yk_options *options,
+static bool check_changes(const char *id, unsigned nodes, const struct yk_options *options,
                           struct yk_refusal *why)
 {
     const char *option = options->name != NULL && yk_option_is_reset(options, "--name")
                              ? "--name"
-                             : find_option_outside(allowed, options);
+                             : find_option_outside(nodes, options);
+    char allowed[YK_REFUSAL_MAX] = "";
 
+    for (const struct yk_option *row = next_option(NULL); row != NULL; row = next_option(row)) {
+        if ((row->nodes & nodes) != 0) {
+            yk_append(allowed, sizeof allowed, " ", "%s", row->name);
+        }
+    }
     for (const char *rest = options->reset; rest != NULL && *rest != '\0';) {
         struct yk_slice name = yk_option_list_next(&rest);
 
@@ -492,7 +463,7 @@ bool yk_draft_change(struct yk_draft *draft, const struct yk_options *options,
     if (yk_option_is_reset(options, "--name")) {
         json_object_del(draft->node, "name");
     }
-    return check_changes(draft->id, recipe.options, options, why) &&
+    return check_changes(draft->id, recipe.nodes, options, why) &&
            read_room(draft, options->room, why) &&
            (options->name == NULL || yk_answer_store(draft->node, "name", options->name, why)) &&
            (recipe.make == NULL || recipe.make(draft, options, why)) &&

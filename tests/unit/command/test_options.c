@@ -326,6 +326,29 @@ START_TEST(what_comes_next_is_known)
 }
 END_TEST
 
+/* Without its set, every kind of node would accept an option in silence. */
+START_TEST(each_option_of_add_and_change_names_its_nodes)
+{
+    const struct yk_verb verb = {.name = "add", .takes = YK_TAKES_NODE, .needs_none = true};
+    unsigned count = 0;
+
+    for (const struct yk_option *row = NULL; (row = yk_option_next(&verb, row))->takes != 0;) {
+        const char *words[] = {row->name, row->choices != NULL ? row->choices[0].word : "1"};
+
+        ck_assert_msg(row->nodes != 0, "%s: add .nodes to its row", row->name);
+        ck_assert_msg(parse(&verb, words, row->value == YK_VALUE_NONE ? 1 : 2), "%s", why.text);
+        for (const struct yk_option *other = NULL;
+             (other = yk_option_next(&verb, other)) != NULL;) {
+            ck_assert_msg(other->nodes == 0 || yk_option_is_given(other, &options) ==
+                                                   (strcmp(other->name, row->name) == 0),
+                          "%s: yk_option_is_given is wrong after %s", other->name, row->name);
+        }
+        count++;
+    }
+    ck_assert_uint_gt(count, 0);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -348,6 +371,7 @@ int main(void)
         a_choice_is_one_of_its_words,
         a_number_is_within_its_bounds,
         what_comes_next_is_known,
+        each_option_of_add_and_change_names_its_nodes,
         NULL,
     };
 
