@@ -61,7 +61,7 @@ static bool is_asked_for_source(struct yk_cec_follower *follower, const struct c
         follower->is_active = false;
         return false;
     case CEC_MSG_REQUEST_ACTIVE_SOURCE:
-        return follower->is_active;
+        return follower->is_active && !follower->is_displaced;
     default:
         return false;
     }

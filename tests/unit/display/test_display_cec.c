@@ -41,6 +41,18 @@ START_TEST(the_input_is_claimed_only_while_it_is_selected)
 }
 END_TEST
 
+START_TEST(the_input_is_not_claimed_while_a_switch_shows_another)
+{
+    follower.physical = 0x1100;
+    expect("0f:86:11:00", "4f:82:11:00");
+    expect("5f:81:12:00", "");
+    expect("0f:85", "");
+    expect("5f:81:11:00", "");
+    expect("0f:85", "4f:82:11:00");
+    follower = (struct yk_cec_follower){.physical = 0x1000, .logical = 4};
+}
+END_TEST
+
 START_TEST(another_input_is_noted_only_when_a_message_names_one)
 {
     static const struct {
@@ -99,6 +111,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         the_input_is_claimed_only_while_it_is_selected,
+        the_input_is_not_claimed_while_a_switch_shows_another,
         another_input_is_noted_only_when_a_message_names_one,
         questions_get_an_answer_or_a_feature_abort,
         the_address_is_found_in_an_edid_and_never_beyond_it,
