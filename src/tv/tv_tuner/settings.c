@@ -52,8 +52,8 @@ static bool parse_command(struct yk_tv_tuner_settings *settings, const json_t *t
         }
     }
     return yk_refuse(why, YK_EXIT_CONFIG,
-                     PLACE ".tune: needs a command with " YK_CHANNEL_MARK " in an argument, such "
-                           "as [\"/usr/local/bin/tune\", \"" YK_CHANNEL_MARK "\"]");
+                     PLACE ".tune: needs a command with " YK_CHANNEL_MARK " in an argument; use "
+                           "one such as [\"/usr/local/bin/tune\", \"" YK_CHANNEL_MARK "\"]");
 }
 
 bool yk_tv_tuner_settings_parse(struct yk_tv_tuner_settings *settings, const json_t *tuner,

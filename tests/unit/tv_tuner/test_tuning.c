@@ -174,6 +174,7 @@ START_TEST(bad_settings_are_refused_with_their_place)
         ck_assert(!yk_tv_tuner_settings_parse(&tuner, json_object_get(root, "tuner"), &why) ||
                   !yk_encoder_config_read(&encoder, json_object_get(root, "driver"), &why));
         ck_assert_msg(strstr(why.text, cases[i][1]) != NULL, "%s: %s", text, why.text);
+        ck_assert_msg(strstr(why.text, "; ") != NULL, "no remedy: %s", why.text);
         json_decref(root);
     }
 }
