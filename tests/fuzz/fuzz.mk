@@ -27,6 +27,10 @@ $(call fuzz_programs,box_request box_settings): $(addprefix $(BUILD)/box/,settin
 $(call fuzz_programs,invitation): $(BUILD)/cli/token.o
 $(call fuzz_programs,sheet): $(addprefix $(BUILD)/setup/,roster.o sheet.o sheet_text.o cell.o address.o)
 $(call fuzz_programs,capture): $(BUILD)/snooper/capture_read.o $(BUILD)/snooper/capture_blocks.o
+$(call fuzz_programs,cookie): $(BUILD)/http/cookie.o
+$(BUILD)/corpus/fuzz_cookie.o: FOLDER_PKGS = libmicrohttpd
+$(call fuzz_programs,display): $(BUILD)/corpus/tv/dialogue.o
+$(call fuzz_programs,display): private ALL_LDFLAGS += -Wl,--wrap=send
 FUZZ_LINKED = $(filter %.o,$^) $(filter %/libcontrol.a,$^) $(BUILD)/libscreen.a $(LIBS) $(PKG_LIBS) $(shell pkg-config --libs libpcap) $(SETUP_LIBS)
 
 $(BUILD)/fuzzers/%: $(BUILD)/corpus/fuzz_%.o $(FUZZ_RIG) $(BUILD)/libscreen.a $(LIBS)

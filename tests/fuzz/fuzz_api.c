@@ -72,6 +72,7 @@ static void run_line(char *line)
     bool is_viewer =
         yk_text_is(yk_text_of(yk_record(bar.control, "accounts", caller), "role"), "viewer") &&
         caller_of(caller).account != NULL;
+    unsigned tunes = bar_node("sat")->tunes;
     json_t *before, *after;
     const json_t *answer;
 
@@ -88,6 +89,7 @@ static void run_line(char *line)
         FUZZ_CHECK(json_array_size(bar.intents) == 0, "an error or a GET switches nothing");
     }
     FUZZ_CHECK(!is_viewer || json_array_size(bar.intents) == 0, "a viewer switches nothing");
+    FUZZ_CHECK(!is_viewer || bar_node("sat")->tunes == tunes, "a viewer changes no TV channel");
     json_decref(before);
     json_decref(after);
 }

@@ -37,6 +37,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (!decode(&decoder, (struct yk_slice){data, size}, &frame) || !is_encodable(&frame)) {
         return 0;
     }
+    fuzz_check_frame(&frame);
     encoded = yk_frame_encode(&frame, open_auth(), bytes);
     if (encoded == 0) {
         FUZZ_CHECK(decoder.encoded.size + YK_REAL_MAX > YK_FRAME_MAX,
@@ -46,6 +47,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     FUZZ_CHECK(decode(&decoder_again, (struct yk_slice){bytes, encoded}, &again),
                "what is encoded can be decoded");
     FUZZ_CHECK(decoder_again.encoded.data == bytes, "what is encoded is canonical");
+    if (frame.type == YK_TYPE_ANN && !frame.as.ann.has_faults) {
+        frame.as.ann.faults = YK_NO_FAULTS; /* `warnings` is only sent with `faults` */
+    }
     FUZZ_CHECK(fuzz_frames_equal(&frame, &again), "what is encoded decodes to the same");
     FUZZ_CHECK(yk_frame_encode(&again, open_auth(), bytes_again) == encoded &&
                    memcmp(bytes, bytes_again, encoded) == 0,

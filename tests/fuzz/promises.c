@@ -54,12 +54,25 @@ static void check_text(struct yk_slice text, size_t most_points)
                "text is UTF-8, a name of at most 64 code points");
 }
 
+static void check_tuned(const struct yk_tuned *tuned)
+{
+    size_t points;
+
+    FUZZ_CHECK(yk_text_is_one_line(yk_slice_of(tuned->name), &points) &&
+                   yk_text_is_one_line(yk_slice_of(tuned->title), &points),
+               "a tuner's texts are UTF-8 without control characters");
+    FUZZ_CHECK(tuned->result < YK_TUNE_END &&
+                   (tuned->stamp == 0) == (tuned->result == YK_TUNE_NONE),
+               "a tuner's result is on the list, and has a stamp");
+}
+
 static void check_ann(const struct yk_ann *ann)
 {
     FUZZ_CHECK(ann->role > YK_ROLE_NONE && ann->role < YK_ROLE_END, "a role is on the list");
     FUZZ_CHECK(ann->kind > YK_KIND_NONE && ann->kind < YK_KIND_END, "a kind is on the list");
     FUZZ_CHECK(ann->state > YK_STATE_NONE && ann->state < YK_STATE_END, "a state is on the list");
     check_text(ann->name, YK_NAME_MAX);
+    check_tuned(&ann->traits.tuned);
     if (ann->alias.size > 0) {
         check_text(ann->alias, YK_NAME_MAX);
     }

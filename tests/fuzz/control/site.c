@@ -45,6 +45,8 @@ void fuzz_site_open(void)
     for (size_t i = BAR_SCREENS; i < BAR_NODES; i++) {
         bar.nodes[i].is_deaf = true; /* receiving is most of a run's time */
     }
+    bar_add_tuner("sat");
+    bar_node("sat")->is_deaf = false;
     bar_pass(STARTUP);
 }
 
