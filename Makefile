@@ -160,9 +160,9 @@ readme-pictures: ## maintenance: take the README's pictures from the site of `ma
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(DEMO_SITE)
 	$(Q)BUILD=$(BUILD) docs/pictures/take readme
 
-format: ## maintenance: format the sources with clang-format
+format: ## maintenance: format the sources with clang-format and Prettier
 	$(Q)tools/deps format
-	$(Q)find src tests bench -name '*.[ch]' | xargs clang-format -i
+	$(Q)tools/format/run
 
 gen: ## maintenance: regenerate the dissector, the table of powers of ten, the manual's fault codes and the page's defaults
 	$(Q)tools/gen-protocol

@@ -126,7 +126,7 @@ model: ## test: check the model of pairing with spin (docs/model)
 
 check-format: ## test: check the formatting
 	$(Q)tools/deps format
-	$(Q)find src tests bench -name '*.[ch]' | xargs clang-format --dry-run -Werror
+	$(Q)tools/format/run --check
 
 check-pure: $(BUILD)/core.o $(call objects,control/core) ## test: check that the cores call only allowed functions
 	$(Q)tests/check-pure tests/core-symbols.allow $<

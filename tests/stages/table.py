@@ -78,8 +78,8 @@ STAGES = [
     # The other stages spend much of their time waiting, which the linters use.
     Stage("lint", "make lint", "lint", "tools/lint/* tests/check-*layers", scans="* !*.md !*.css !*.png !*.svg !docs/man/*",
           incremental="make lint SINCE={since}", nice=19, builds_nothing=True),
-    Stage("format", "make check-format", "format", scans="*.c *.h",
-          incremental="clang-format --dry-run -Werror {changed} </dev/null"),
+    Stage("format", "make check-format", "format", "tools/format/* .clang-format tools/lint/exempt.txt",
+          scans="*.c *.h src/page/*.js", incremental="tools/format/run --check {changed}"),
     Stage("scripts", "git grep -lE '^#!.*[/ ](ba|da)?sh$' | xargs shellcheck", "ci", ".ci/*",
           scans="* !src/* !*.md !*.py !*.c !*.h !*.png !*.svg !docs/man/*"),
     Stage("build", f"make {JOBS} programs tests", "check", is_setup=True),
