@@ -40,7 +40,10 @@ async function askSetup(path, options) {
  */
 function postStart(progress, members = {}) {
   setupPart("progress").textContent = progress + " This can take a minute.";
-  return askSetup("start", { method: "POST", body: JSON.stringify({ code: setupPart("code").value, time: Math.round(Date.now() / 1000), ...members }) });
+  return askSetup("start", {
+    method: "POST",
+    body: JSON.stringify({ code: setupPart("code").value, time: Math.round(Date.now() / 1000), ...members }),
+  });
 }
 
 /** @returns {Promise<SetupReply>} */
@@ -49,45 +52,66 @@ async function uploadBackup() {
   const headers = { Authorization: "Bearer " + setupPart("code").value.replace(/[^a-z0-9]/gi, "") };
   if (!file?.size) return { error: file ? "This file is empty. Choose another backup." : "Choose the backup file." };
   for (let offset = 0; offset < file.size; offset += PIECE_BYTES) {
-    setupPart("progress").textContent = `Sending the backup: ${Math.round(100 * offset / file.size)}%`;
-    const reply = await askSetup(`backup?offset=${offset}`, { method: "PUT", headers, body: file.slice(offset, offset + PIECE_BYTES) });
+    setupPart("progress").textContent = `Sending the backup: ${Math.round((100 * offset) / file.size)}%`;
+    const reply = await askSetup(`backup?offset=${offset}`, {
+      method: "PUT",
+      headers,
+      body: file.slice(offset, offset + PIECE_BYTES),
+    });
     if (reply.error) return reply;
   }
   return {};
 }
 
 /** @returns {object} the members of a request that say where the database comes from */
-const restoreSource = () => ({ restore: true, automatic: setupPart("source").value === "automatic",
-  ...(setupPart("source").value === "recovery-code" && { recovery_code: setupPart("recovery-code").value }) });
+const restoreSource = () => ({
+  restore: true,
+  automatic: setupPart("source").value === "automatic",
+  ...(setupPart("source").value === "recovery-code" && { recovery_code: setupPart("recovery-code").value }),
+});
 
 /** @returns {Promise<SetupReply>} */
 async function checkBackup() {
   const sent = setupPart("source").value === "file" ? await uploadBackup() : {};
-  return sent.error ? sent : postStart("Checking the backup, and looking for its boxes.", { ...restoreSource(), check: true });
+  return sent.error
+    ? sent
+    : postStart("Checking the backup, and looking for its boxes.", { ...restoreSource(), check: true });
 }
 
 /** @param {SetupReply} check */
 function summaryOf({ site, backup_ms = 0, found = [], missing = [], remark, warning }) {
   const date = new Date(backup_ms).toLocaleString([], { dateStyle: "long", timeStyle: "short" });
   return [
-    [`Backup ${site ? `of ${site} ` : ""}from ${date}. Later changes are lost, and accounts that were removed since then return.`],
+    [
+      `Backup ${site ? `of ${site} ` : ""}from ${date}. Later changes are lost, and accounts that were removed since then return.`,
+    ],
     [found.length > 0 ? `Boxes found: ${found.join(", ")}.` : ""],
     [missing.length > 0 ? `Not found: ${missing.join(", ")}. The old first box should be the only one.` : ""],
     [remark],
     [warning, "amber"],
-  ].filter(([text]) => text).map(([textContent, className = ""]) => Object.assign(document.createElement("p"), { textContent, className }));
+  ]
+    .filter(([text]) => text)
+    .map(([textContent, className = ""]) => Object.assign(document.createElement("p"), { textContent, className }));
 }
 
 function renderSetup() {
   const mode = setupPart("mode-continue").checked ? "continue" : "start";
   for (const part of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll("[data-mode], [data-source]"))) {
-    part.hidden = part.dataset.mode ? part.dataset.mode !== mode : mode === "start" || part.dataset.source !== setupPart("source").value;
+    part.hidden = part.dataset.mode
+      ? part.dataset.mode !== mode
+      : mode === "start" || part.dataset.source !== setupPart("source").value;
   }
   setupPart("summary").replaceChildren(...(checkedBackup ? summaryOf(checkedBackup) : []));
   setupPart("again").hidden = !checkedBackup;
   setupPart("start").classList.toggle("primary", !checkedBackup?.question);
-  setupPart("start").textContent = mode === "start" ? "Start the site" : !checkedBackup ? "Check the backup"
-    : checkedBackup.question ? "Continue with a new site key" : "Continue the site";
+  setupPart("start").textContent =
+    mode === "start"
+      ? "Start the site"
+      : !checkedBackup
+        ? "Check the backup"
+        : checkedBackup.question
+          ? "Continue with a new site key"
+          : "Continue the site";
 }
 
 function forgetCheck() {
@@ -102,8 +126,14 @@ async function submitSetup(event) {
   event.preventDefault();
   choices.disabled = button.disabled = setupPart("again").hidden = true;
   setupPart("problem").textContent = "";
-  const reply = await (setupPart("mode-start").checked ? postStart("Starting the site.") : !checkedBackup ? checkBackup()
-    : postStart("Continuing the site.", { ...restoreSource(), ...(checkedBackup.question && { [checkedBackup.question]: true }) }));
+  const reply = await (setupPart("mode-start").checked
+    ? postStart("Starting the site.")
+    : !checkedBackup
+      ? checkBackup()
+      : postStart("Continuing the site.", {
+          ...restoreSource(),
+          ...(checkedBackup.question && { [checkedBackup.question]: true }),
+        }));
   setupPart("progress").textContent = "";
   setupPart("problem").textContent = reply.error ?? "";
   choices.disabled = button.disabled = false;
@@ -115,5 +145,8 @@ async function submitSetup(event) {
 
 setupPart("start-form").addEventListener("submit", submitSetup);
 setupPart("start-form").addEventListener("input", forgetCheck);
-setupPart("again").addEventListener("click", (event) => { forgetCheck(); submitSetup(event); });
+setupPart("again").addEventListener("click", (event) => {
+  forgetCheck();
+  submitSetup(event);
+});
 renderSetup();

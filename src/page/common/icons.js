@@ -1,10 +1,12 @@
 // icons.js - the page's icons: outlines in a square of 20.
 
 const ICON_RING = "M10 2.5a7.5 7.5 0 1 0 .01 0";
-const ICON_SCREEN = "M4 3.5h12a1.5 1.5 0 0 1 1.5 1.5v7a1.5 1.5 0 0 1-1.5 1.5H4A1.5 1.5 0 0 1 2.5 12V5A1.5 1.5 0 0 1 4 3.5M7 16.5h6";
+const ICON_SCREEN =
+  "M4 3.5h12a1.5 1.5 0 0 1 1.5 1.5v7a1.5 1.5 0 0 1-1.5 1.5H4A1.5 1.5 0 0 1 2.5 12V5A1.5 1.5 0 0 1 4 3.5M7 16.5h6";
 const ICON_SPEAKER = "M2.5 7.5v5h3l4 3.5V4l-4 3.5z";
 const ICON_PADLOCK = "M5.5 9h9a1 1 0 0 1 1 1v6a1 1 0 0 1-1 1h-9a1 1 0 0 1-1-1v-6a1 1 0 0 1 1-1";
-const ICON_FRAME = "M4.5 3h11A1.5 1.5 0 0 1 17 4.5v11a1.5 1.5 0 0 1-1.5 1.5h-11A1.5 1.5 0 0 1 3 15.5v-11A1.5 1.5 0 0 1 4.5 3";
+const ICON_FRAME =
+  "M4.5 3h11A1.5 1.5 0 0 1 17 4.5v11a1.5 1.5 0 0 1-1.5 1.5h-11A1.5 1.5 0 0 1 3 15.5v-11A1.5 1.5 0 0 1 4.5 3";
 const ICON_TRAY = "M3.5 13v2.5A1.5 1.5 0 0 0 5 17h10a1.5 1.5 0 0 0 1.5-1.5V13";
 
 /** @type {Record<string, string>} */
@@ -13,8 +15,10 @@ const GLYPHS = {
   screen: ICON_SCREEN,
   grid: ICON_FRAME + "M7.7 3v14M12.3 3v14M3 7.7h14M3 12.3h14",
   presets: "M10 2.5l7.5 4-7.5 4-7.5-4zM2.5 10.2l7.5 4 7.5-4M2.5 13.7l7.5 4 7.5-4",
-  calendar: "M4.5 4.5h11A1.5 1.5 0 0 1 17 6v9.5a1.5 1.5 0 0 1-1.5 1.5h-11A1.5 1.5 0 0 1 3 15.5V6a1.5 1.5 0 0 1 1.5-1.5M3 8.5h14M7 2.5v3M13 2.5v3",
-  devices: "M4 3.5h12a1 1 0 0 1 1 1v3a1 1 0 0 1-1 1H4a1 1 0 0 1-1-1v-3a1 1 0 0 1 1-1M4 11.5h12a1 1 0 0 1 1 1v3a1 1 0 0 1-1 1H4a1 1 0 0 1-1-1v-3a1 1 0 0 1 1-1M6 6h.2M6 14h.2",
+  calendar:
+    "M4.5 4.5h11A1.5 1.5 0 0 1 17 6v9.5a1.5 1.5 0 0 1-1.5 1.5h-11A1.5 1.5 0 0 1 3 15.5V6a1.5 1.5 0 0 1 1.5-1.5M3 8.5h14M7 2.5v3M13 2.5v3",
+  devices:
+    "M4 3.5h12a1 1 0 0 1 1 1v3a1 1 0 0 1-1 1H4a1 1 0 0 1-1-1v-3a1 1 0 0 1 1-1M4 11.5h12a1 1 0 0 1 1 1v3a1 1 0 0 1-1 1H4a1 1 0 0 1-1-1v-3a1 1 0 0 1 1-1M6 6h.2M6 14h.2",
   log: "M3 5h.4M3 10h.4M3 15h.4M7 5h10M7 10h10M7 15h7",
   monitoring: "M2 10.5h3.5L8 4l4 12 2.5-5.5H18",
   settings: "M3 6h7M14 6h3M12 4a2 2 0 1 0 .01 0M3 14h3M10 14h7M8 12a2 2 0 1 0 .01 0",
@@ -26,13 +30,16 @@ const GLYPHS = {
   globe: ICON_RING + "M2.5 10h15M10 2.5c-4.3 4.3-4.3 10.7 0 15M10 2.5c4.3 4.3 4.3 10.7 0 15",
   capture: "M2.5 6.5h15V11l-3 3h-9l-3-3zM6.2 9.8h7.6",
   usb: "M7 8V2.5h6V8M5.5 8h9v7a2.5 2.5 0 0 1-2.5 2.5H8A2.5 2.5 0 0 1 5.5 15zM9.5 5.2h1",
-  keyboard: "M3.5 5h13A1.5 1.5 0 0 1 18 6.5v7a1.5 1.5 0 0 1-1.5 1.5h-13A1.5 1.5 0 0 1 2 13.5v-7A1.5 1.5 0 0 1 3.5 5zM6 8.3h.1M10 8.3h.1M14 8.3h.1M6.5 12h7",
-  computer: "M6.5 2.5h7A1.5 1.5 0 0 1 15 4v12a1.5 1.5 0 0 1-1.5 1.5h-7A1.5 1.5 0 0 1 5 16V4a1.5 1.5 0 0 1 1.5-1.5zM8 6h4M8 9h4M10 14v.1",
+  keyboard:
+    "M3.5 5h13A1.5 1.5 0 0 1 18 6.5v7a1.5 1.5 0 0 1-1.5 1.5h-13A1.5 1.5 0 0 1 2 13.5v-7A1.5 1.5 0 0 1 3.5 5zM6 8.3h.1M10 8.3h.1M14 8.3h.1M6.5 12h7",
+  computer:
+    "M6.5 2.5h7A1.5 1.5 0 0 1 15 4v12a1.5 1.5 0 0 1-1.5 1.5h-7A1.5 1.5 0 0 1 5 16V4a1.5 1.5 0 0 1 1.5-1.5zM8 6h4M8 9h4M10 14v.1",
   scan: ICON_RING + "M10 6.5a3.5 3.5 0 1 0 3.5 3.5M10 10l5.2-5.2",
   done: "M4 10.5l4 4 8-9",
   alert: ICON_RING + "M10 6.2v4.3M10 13.6v.1",
   warning: "M10 3l8 13.5H2zM10 8.3v3.5M10 14.2v.1",
-  nopicture: "M7.5 3.5H16a1.5 1.5 0 0 1 1.5 1.5v7a1.5 1.5 0 0 1-.6 1.2M13 13.5H4A1.5 1.5 0 0 1 2.5 12V5a1.5 1.5 0 0 1 1-1.4M7 16.5h6M2 2l16 16",
+  nopicture:
+    "M7.5 3.5H16a1.5 1.5 0 0 1 1.5 1.5v7a1.5 1.5 0 0 1-.6 1.2M13 13.5H4A1.5 1.5 0 0 1 2.5 12V5a1.5 1.5 0 0 1 1-1.4M7 16.5h6M2 2l16 16",
   nosource: ICON_RING + "M4.7 15.3L15.3 4.7",
   nostream: "M3 5h14v10H3zM4 14l12-8",
   broken: "M2 11h3l2.5-6 4 10 2.5-6h4",
@@ -47,7 +54,8 @@ const GLYPHS = {
   power: "M10 2.5v7M6 5.2a6.5 6.5 0 1 0 8 0",
   volume: ICON_SPEAKER + "M12.5 7.5a3.5 3.5 0 0 1 0 5M15 5a7 7 0 0 1 0 10",
   muted: ICON_SPEAKER + "M13 8l4 4M17 8l-4 4",
-  message: "M4.5 3.5h11A1.5 1.5 0 0 1 17 5v7a1.5 1.5 0 0 1-1.5 1.5H9.5L6 17v-3.5H4.5A1.5 1.5 0 0 1 3 12V5a1.5 1.5 0 0 1 1.5-1.5",
+  message:
+    "M4.5 3.5h11A1.5 1.5 0 0 1 17 5v7a1.5 1.5 0 0 1-1.5 1.5H9.5L6 17v-3.5H4.5A1.5 1.5 0 0 1 3 12V5a1.5 1.5 0 0 1 1.5-1.5",
   wall: "M2.5 4.5h15v11h-15zM10 4.5v11M2.5 10h15",
   split: "M2.5 4h6v4.5h-6zM11.5 4h6v4.5h-6zM2.5 11.5h6V16h-6zM11.5 11.5h6V16h-6z",
   undo: "M7 4L3.5 7.5 7 11M3.5 7.5H12a4.25 4.25 0 0 1 0 8.5H8",
@@ -78,5 +86,8 @@ Object.assign(GLYPHS, { unreached: GLYPHS.close, waiting: GLYPHS.clock });
 
 /** @param {string} name */
 function glyph(name) {
-  return nest(draw("svg", { viewBox: "0 0 20 20", class: "glyph", "aria-hidden": "true" }), draw("path", { d: GLYPHS[name] || "" }));
+  return nest(
+    draw("svg", { viewBox: "0 0 20 20", class: "glyph", "aria-hidden": "true" }),
+    draw("path", { d: GLYPHS[name] || "" }),
+  );
 }

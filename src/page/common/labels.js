@@ -1,15 +1,27 @@
 // labels.js - how both pages describe problems and protocol values.
 
 /** @param {string} text */
-const straightened = (text) => text.replace(/[\u00b4\u02b9\u02bb\u02bc\u2018-\u201b\u2032\u2039\u203a]/g, "'")
-  .replace(/[\u00ab\u00bb\u02ba\u201c-\u201f\u2033\u301d-\u301f]/g, '"').replace(/[\u2010-\u2015\u2212\u2e3a\u2e3b]/g, "-");
+const straightened = (text) =>
+  text
+    .replace(/[\u00b4\u02b9\u02bb\u02bc\u2018-\u201b\u2032\u2039\u203a]/g, "'")
+    .replace(/[\u00ab\u00bb\u02ba\u201c-\u201f\u2033\u301d-\u301f]/g, '"')
+    .replace(/[\u2010-\u2015\u2212\u2e3a\u2e3b]/g, "-");
 
 /**
  * The key by which names are compared, as yk_name_fold. Going through upper case expands a sharp s and gives a dotless i its dot.
  * @param {string} text
  */
-const foldName = (text) => straightened(straightened(text.normalize("NFD")).normalize("NFKD")).replace(/\p{Default_Ignorable_Code_Point}/gu, "")
-  .toLowerCase().toUpperCase().toLowerCase().replace(/\u03c2/g, "\u03c3").replace(/i\u0307+/g, "i").replace(/[\s\u0085]+/g, " ").trim().normalize("NFC");
+const foldName = (text) =>
+  straightened(straightened(text.normalize("NFD")).normalize("NFKD"))
+    .replace(/\p{Default_Ignorable_Code_Point}/gu, "")
+    .toLowerCase()
+    .toUpperCase()
+    .toLowerCase()
+    .replace(/\u03c2/g, "\u03c3")
+    .replace(/i\u0307+/g, "i")
+    .replace(/[\s\u0085]+/g, " ")
+    .trim()
+    .normalize("NFC");
 
 const REJECTION_TEXTS = new Map([
   ["superseded", "overridden by a later switch"],
@@ -58,9 +70,17 @@ function groupProblems(faulty) {
   }
   return [...groups].map(([key, devices]) => {
     // A host that failed may also have nodes that were stopped earlier.
-    const own = devices.find((device) => device.verdict?.code === "host-down") ?? devices.find((device) => suspectOf(device) === device.id);
+    const own =
+      devices.find((device) => device.verdict?.code === "host-down") ??
+      devices.find((device) => suspectOf(device) === device.id);
     const id = suspectOf(own ?? devices[0]);
-    return { key, id, own, affected: devices.filter((device) => device !== own), isOutage: devices.some((device) => suspectOf(device) !== id) };
+    return {
+      key,
+      id,
+      own,
+      affected: devices.filter((device) => device !== own),
+      isOutage: devices.some((device) => suspectOf(device) !== id),
+    };
   });
 }
 
@@ -69,7 +89,8 @@ function groupProblems(faulty) {
  * @param {number} sources
  * @param {number} screens
  */
-const deviceCountText = (sources, screens) => [sources > 0 && count(sources, "source"), screens > 0 && count(screens, "screen")].filter(Boolean).join(" and ");
+const deviceCountText = (sources, screens) =>
+  [sources > 0 && count(sources, "source"), screens > 0 && count(screens, "screen")].filter(Boolean).join(" and ");
 
 /**
  * "command line on desk" for the origin cli-desk-0123456789abcdef.

@@ -71,25 +71,35 @@ const pressGuardDelay = (() => {
   function placeOf(control, known) {
     const [x, y] = positionOf(control, known);
     const old = lastPlaceOf(control);
-    return old && Math.abs(old.x - x) <= TOLERANCE_PX && Math.abs(old.y - y) <= TOLERANCE_PX ? old : { x, y, since: changedAt };
+    return old && Math.abs(old.x - x) <= TOLERANCE_PX && Math.abs(old.y - y) <= TOLERANCE_PX
+      ? old
+      : { x, y, since: changedAt };
   }
 
   /** @param {HTMLElement} element */
   const isVisible = (element) => element.checkVisibility?.({ visibilityProperty: true }) ?? element.offsetWidth > 0;
 
   /** @type {(selector: string, root?: ParentNode) => HTMLElement[]} */
-  const visible = (selector, root = document) => /** @type {HTMLElement[]} */ ([...root.querySelectorAll(selector)]).filter(isVisible);
+  const visible = (selector, root = document) =>
+    /** @type {HTMLElement[]} */ ([...root.querySelectorAll(selector)]).filter(isVisible);
 
   function surveyCovers() {
     const old = covers;
-    covers = new Map(visible(PAGE_COVERS + ", .covers").map((cover) => [cover, cover.matches(PAGE_COVERS) ? WHOLE_WINDOW : cover.getBoundingClientRect()]));
-    uncovered = uncovered.filter(({ since }) => changedAt - since < PRESS_GUARD_MS)
+    covers = new Map(
+      visible(PAGE_COVERS + ", .covers").map((cover) => [
+        cover,
+        cover.matches(PAGE_COVERS) ? WHOLE_WINDOW : cover.getBoundingClientRect(),
+      ]),
+    );
+    uncovered = uncovered
+      .filter(({ since }) => changedAt - since < PRESS_GUARD_MS)
       .concat([...old].filter(([cover]) => !covers.has(cover)).map(([, area]) => ({ area, since: changedAt })));
   }
 
   function survey() {
     const known = new Map();
-    const placesOf = (/** @type {HTMLElement[]} */ controls) => new Map(controls.map((control) => [control, placeOf(control, known)]));
+    const placesOf = (/** @type {HTMLElement[]} */ controls) =>
+      new Map(controls.map((control) => [control, placeOf(control, known)]));
     surveyTimer = 0;
     for (const area of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(FIXED_CELLS))) {
       const shape = String([isVisible(area), positionOf(area, known), area.scrollWidth, area.scrollHeight]);
@@ -139,7 +149,9 @@ const pressGuardDelay = (() => {
     if (!surveyTimer && placeOf(control, new Map()) !== lastPlaceOf(control)) {
       noteChangeAt(control); // it has moved without a change of the document, as when an image loads
     }
-    const times = uncovered.filter(({ area }) => x >= area.left && x <= area.right && y >= area.top && y <= area.bottom).map(({ since }) => since);
+    const times = uncovered
+      .filter(({ area }) => x >= area.left && x <= area.right && y >= area.top && y <= area.bottom)
+      .map(({ since }) => since);
     for (let element = target; element; element = element.parentElement) {
       times.push(guardedAt.get(element) ?? -Infinity);
     }
@@ -147,7 +159,8 @@ const pressGuardDelay = (() => {
   }
 
   /** @param {MouseEvent} event */
-  const isTooEarly = (event) => delayOf(/** @type {Element} */ (event.target), event.clientX, event.clientY, event.timeStamp) > 0;
+  const isTooEarly = (event) =>
+    delayOf(/** @type {Element} */ (event.target), event.clientX, event.clientY, event.timeStamp) > 0;
 
   /** @param {Event} event */
   function swallow(event) {
@@ -155,28 +168,48 @@ const pressGuardDelay = (() => {
     event.stopImmediatePropagation();
   }
 
-  addEventListener("pointerdown", (event) => {
-    const slider = /** @type {HTMLInputElement} */ (/** @type {Element} */ (event.target).closest("input[type=range]"));
-    ignored = isTooEarly(event) ? { slider, value: slider?.value } : null;
-    if (ignored) {
-      event.stopImmediatePropagation();
-    }
-  }, true);
+  addEventListener(
+    "pointerdown",
+    (event) => {
+      const slider = /** @type {HTMLInputElement} */ (
+        /** @type {Element} */ (event.target).closest("input[type=range]")
+      );
+      ignored = isTooEarly(event) ? { slider, value: slider?.value } : null;
+      if (ignored) {
+        event.stopImmediatePropagation();
+      }
+    },
+    true,
+  );
   addEventListener("mousedown", (event) => ignored && swallow(event), true);
   // A key or a screen reader clicks with a detail of 0. A finger's click goes to whatever is there when it lifts.
   addEventListener("click", (event) => event.detail > 0 && (ignored || isTooEarly(event)) && swallow(event), true);
-  addEventListener("keydown", () => { ignored = null; }, true);
+  addEventListener(
+    "keydown",
+    () => {
+      ignored = null;
+    },
+    true,
+  );
   // A finger moves a slider even if its events are cancelled.
   for (const type of ["input", "change"]) {
-    addEventListener(type, (event) => {
-      if (ignored?.slider === event.target) {
-        ignored.slider.value = ignored.value;
-        swallow(event);
-      }
-    }, true);
+    addEventListener(
+      type,
+      (event) => {
+        if (ignored?.slider === event.target) {
+          ignored.slider.value = ignored.value;
+          swallow(event);
+        }
+      },
+      true,
+    );
   }
   addEventListener("resize", noteChange);
-  new MutationObserver(noteMutations).observe(document.body,
-    { subtree: true, childList: true, characterData: true, attributeFilter: ["class", "hidden", "open", "style"] });
+  new MutationObserver(noteMutations).observe(document.body, {
+    subtree: true,
+    childList: true,
+    characterData: true,
+    attributeFilter: ["class", "hidden", "open", "style"],
+  });
   return delayOf;
 })();

@@ -17,7 +17,8 @@ function storedTheme() {
 let themeChoice = storedTheme();
 
 function applyTheme() {
-  document.documentElement.dataset.theme = themeChoice === "system" ? (SYSTEM_IS_DARK.matches ? "dark" : "light") : themeChoice;
+  document.documentElement.dataset.theme =
+    themeChoice === "system" ? (SYSTEM_IS_DARK.matches ? "dark" : "light") : themeChoice;
 }
 
 /** @param {ThemeChoice} choice */

@@ -11,7 +11,7 @@ onChange((/** @type {string} */ what) => {
 const isServerClockWrong = () => model.notes.some((note) => note.what === "clock");
 
 /** The button of a bar about a clock. */
-const clockActions = () => canSetSiteTime() ? { [USE_OWN_TIME]: askToSetSiteTime } : {};
+const clockActions = () => (canSetSiteTime() ? { [USE_OWN_TIME]: askToSetSiteTime } : {});
 
 /**
  * "10 hours behind" for -36000.
@@ -20,7 +20,11 @@ const clockActions = () => canSetSiteTime() ? { [USE_OWN_TIME]: askToSetSiteTime
  */
 function clockErrorText(secondsAhead) {
   /** @type {[number, string][]} */
-  const units = [[DAY_S, "day"], [3600, "hour"], [60, "minute"]];
+  const units = [
+    [DAY_S, "day"],
+    [3600, "hour"],
+    [60, "minute"],
+  ];
   const size = Math.abs(secondsAhead);
   const [length, unit] = units.find(([seconds]) => size >= 2 * seconds) ?? [1, "second"];
   return `${count(Math.round(size / length), unit)} ${secondsAhead > 0 ? "ahead" : "behind"}`;
@@ -29,11 +33,21 @@ function clockErrorText(secondsAhead) {
 // If the server and its nodes share one wrong clock, only a browser can notice. Two measurements
 // must agree, because a message that was delayed by a sleep looks like a wrong clock.
 function clockBars() {
-  const differs = Math.abs(model.clockOffset) > CLOCK_TOLERANCE_S && Math.abs(model.clockOffset - clockOffsetAtConnect) < CLOCK_TOLERANCE_S;
-  if (model.status !== "live" || !differs || !isAdmin() || isServerClockWrong() || model.notes.some((note) => note.what === "box-clock") || frame.read.has("clock")) {
+  const differs =
+    Math.abs(model.clockOffset) > CLOCK_TOLERANCE_S &&
+    Math.abs(model.clockOffset - clockOffsetAtConnect) < CLOCK_TOLERANCE_S;
+  if (
+    model.status !== "live" ||
+    !differs ||
+    !isAdmin() ||
+    isServerClockWrong() ||
+    model.notes.some((note) => note.what === "box-clock") ||
+    frame.read.has("clock")
+  ) {
     return [];
   }
-  const text = `The server's clock is ${clockErrorText(clockOffsetAtConnect)}, compared with this device. ` +
+  const text =
+    `The server's clock is ${clockErrorText(clockOffsetAtConnect)}, compared with this device. ` +
     "The log and all times on this page use the server's clock. Correct the clock that is wrong.";
   return [{ text, actions: { ...clockActions(), Close: () => frame.read.add("clock") } }];
 }
@@ -45,7 +59,11 @@ const canSetSiteTime = () => Boolean(model.me) && isAdmin() && model.boxes?.adop
 
 /** @param {BoxClock} box */
 function boxClockRow({ name, recommission, problem }) {
-  const text = problem ? sentence(problem) : recommission ? "Its clock was ahead, so its devices will be recommissioned." : "";
+  const text = problem
+    ? sentence(problem)
+    : recommission
+      ? "Its clock was ahead, so its devices will be recommissioned."
+      : "";
   return nest(make("li"), make("b", "", plain(name)), make("span", "amber", text && " " + text));
 }
 
@@ -72,9 +90,18 @@ async function askToSetSiteTime() {
     return;
   }
   const now = new Date().toLocaleString(undefined, { dateStyle: "full", timeStyle: "short" });
-  openDialog(USE_OWN_TIME + "?", [
-    nest(make("p"), "Check that it is ", make("b", "", now), ". These boxes get that time:"),
-    nest(make("ul"), ...plan.boxes.map(boxClockRow)),
-    make("p", "quiet", "Devices whose clock was over an hour ahead are recommissioned. They keep their sources and settings, but all pictures may stop for a few seconds."),
-  ], "Set the time", setSiteTime);
+  openDialog(
+    USE_OWN_TIME + "?",
+    [
+      nest(make("p"), "Check that it is ", make("b", "", now), ". These boxes get that time:"),
+      nest(make("ul"), ...plan.boxes.map(boxClockRow)),
+      make(
+        "p",
+        "quiet",
+        "Devices whose clock was over an hour ahead are recommissioned. They keep their sources and settings, but all pictures may stop for a few seconds.",
+      ),
+    ],
+    "Set the time",
+    setSiteTime,
+  );
 }

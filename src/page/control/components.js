@@ -71,7 +71,9 @@ function setCutName(element, name, endMax = 11) {
   const first = name.indexOf(" ", name.length - endMax - 1);
   const at = name.length <= SHORT_NAME_MAX || RIGHT_TO_LEFT.test(name) ? -1 : first < 0 ? last : first;
   element.classList.toggle("keeps-end", at > 0);
-  setParts(element, name, () => at > 0 ? [make("span", "cut", name.slice(0, at + 1)), make("span", "cut", name.slice(at + 1))] : [name]);
+  setParts(element, name, () =>
+    at > 0 ? [make("span", "cut", name.slice(0, at + 1)), make("span", "cut", name.slice(at + 1))] : [name],
+  );
 }
 
 /**
@@ -104,14 +106,19 @@ function segments(label, className) {
  */
 function renderSegments(element, items, chosenId, choose) {
   /** @typedef {(typeof items)[number]} Item */
-  setRows(element, items, (/** @type {Item} */ item) => item.id,
-    (/** @type {Item} */ item) => onPressOf(nest(make("button"), make("span", "cut"), make("small")), () => choose(item.id)),
+  setRows(
+    element,
+    items,
+    (/** @type {Item} */ item) => item.id,
+    (/** @type {Item} */ item) =>
+      onPressOf(nest(make("button"), make("span", "cut"), make("small")), () => choose(item.id)),
     (/** @type {HTMLElement} */ segment, /** @type {Item} */ item) => {
       setCutText(segment.firstChild, item.title);
       setText(segment.lastChild, String(item.count ?? ""));
       setHidden(segment.lastChild, item.count === undefined);
       setAttribute(segment, "aria-pressed", item.id === chosenId);
-    });
+    },
+  );
 }
 
 // ---- settings
@@ -132,8 +139,12 @@ function switchInput(checked = false) {
 function settingRow(label, control, note) {
   const value = typeof control === "string" ? make("span", "", control) : control;
   const icon = value.matches("select") ? "down" : value.matches("input:not([type=checkbox], [type=range])") && "edit";
-  return nest(make(value.matches("input, select") ? "label" : "div", "setting-row"),
-    nest(make("span"), label, note ? nest(make("small"), note) : ""), value, icon ? glyph(icon) : "");
+  return nest(
+    make(value.matches("input, select") ? "label" : "div", "setting-row"),
+    nest(make("span"), label, note ? nest(make("small"), note) : ""),
+    value,
+    icon ? glyph(icon) : "",
+  );
 }
 
 /**
@@ -143,7 +154,11 @@ function settingRow(label, control, note) {
  * @returns {HTMLDetailsElement}
  */
 const settingGroup = (title, ...rows) =>
-  nest(make("details", "setting-group"), nest(make("summary", "setting-row"), make("span", "", title), glyph("right")), ...rows);
+  nest(
+    make("details", "setting-group"),
+    nest(make("summary", "setting-row"), make("span", "", title), glyph("right")),
+    ...rows,
+  );
 
 // ---- notices
 
@@ -164,8 +179,15 @@ const noticeBox = () => Object.assign(make("div", "notice"), { hidden: true });
 function setNotice(box, severity, title, text, link) {
   setHidden(box, !title);
   setAttribute(box, "data-tone", severity);
-  setParts(box, JSON.stringify([severity, title, text, link]), () => [nest(make("b"), glyph(NOTICE_ICONS[severity]), title ?? ""),
-    text ? make("p", "", text) : "", link?.act ? nest(onPressOf(make("button", "text-link", link.text), link.act), glyph("right")) : link ? textLink(link.text, link.href) : ""]);
+  setParts(box, JSON.stringify([severity, title, text, link]), () => [
+    nest(make("b"), glyph(NOTICE_ICONS[severity]), title ?? ""),
+    text ? make("p", "", text) : "",
+    link?.act
+      ? nest(onPressOf(make("button", "text-link", link.text), link.act), glyph("right"))
+      : link
+        ? textLink(link.text, link.href)
+        : "",
+  ]);
 }
 
 // ---- a list's detail panel
@@ -178,29 +200,46 @@ function setNotice(box, severity, title, text, link) {
  */
 function detailPanel({ label, close, empty }) {
   const [title, subtitle, body, footer] = [make("h2"), make("small"), make("div", "detail-body"), make("footer")];
-  const header = nest(make("header"), nest(make("div"), title, subtitle), iconButton("close", "Close", () => close(), "icon"));
+  const header = nest(
+    make("header"),
+    nest(make("div"), title, subtitle),
+    iconButton("close", "Close", () => close(), "icon"),
+  );
   const placeholder = make("p", "detail-empty quiet", empty);
-  const root = nest(make("section", empty ? "card detail" : "card detail permanent"), header, body, footer, placeholder);
+  const root = nest(
+    make("section", empty ? "card detail" : "card detail permanent"),
+    header,
+    body,
+    footer,
+    placeholder,
+  );
   let wasOpen = false;
   /** @type {HTMLElement | null} */
   let opener = null;
   root.tabIndex = -1;
   body.tabIndex = 0; // it scrolls
   root.setAttribute("aria-label", label);
-  root.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => {
-    const isTyping = /** @type {{isTyped?: boolean}} */ (event.target).isTyped; // Escape then drops what was typed
-    if (event.key === "Escape" && wasOpen && !isTyping && !root.querySelector(".popup[open]")) {
-      close();
-      wantRender();
-    }
-  }, true);
+  root.addEventListener(
+    "keydown",
+    (/** @type {KeyboardEvent} */ event) => {
+      const isTyping = /** @type {{isTyped?: boolean}} */ (event.target).isTyped; // Escape then drops what was typed
+      if (event.key === "Escape" && wasOpen && !isTyping && !root.querySelector(".popup[open]")) {
+        close();
+        wantRender();
+      }
+    },
+    true,
+  );
 
   /** @param {boolean} isOpen */
   function setOpen(isOpen) {
     const covers = isOpen && NARROW.matches;
     const hasContent = isOpen || !empty;
     const hadFocus = root.contains(document.activeElement);
-    opener = isOpen && !hadFocus && root.parentNode.contains(document.activeElement) ? /** @type {HTMLElement} */ (document.activeElement) : opener;
+    opener =
+      isOpen && !hadFocus && root.parentNode.contains(document.activeElement)
+        ? /** @type {HTMLElement} */ (document.activeElement)
+        : opener;
     setHidden(root, NARROW.matches && !isOpen);
     root.classList.toggle("covers", covers);
     [header, body, footer].forEach((part) => setHidden(part, !hasContent));

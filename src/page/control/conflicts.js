@@ -4,7 +4,13 @@
 
 const SAVE_ATTEMPTS = 5;
 /** What a record shows of a request's member, if not the member itself. @type {Record<string, string[]>} */
-const SHOWN_AS = { layout: ["rows", "columns"], record: ["lines"], changes: ["schedules"], url: ["host"], password: ["host", "port", "tls", "user"] };
+const SHOWN_AS = {
+  layout: ["rows", "columns"],
+  record: ["lines"],
+  changes: ["schedules"],
+  url: ["host"],
+  password: ["host", "port", "tls", "user"],
+};
 /** Lists in which two people can add and remove items without a conflict. */
 const SET_MEMBERS = ["days", "except", "screens", "rooms", "content", "to"];
 
@@ -20,14 +26,17 @@ const isSameValue = (a, b) => JSON.stringify(a ?? null) === JSON.stringify(b ?? 
  * @returns {Promise<any>}
  */
 async function changeRecord(path, change, known) {
-  let record = known ?? await api("GET", path);
+  let record = known ?? (await api("GET", path));
   for (let attempt = 1; ; attempt++) {
     const body = record.error ? record : change(record);
     if (body.error) {
       return body;
     }
     const members = Object.keys(body).flatMap((member) => SHOWN_AS[member] ?? member);
-    const answer = await checkedPut(path, { ...body, expect: Object.fromEntries(members.map((member) => [member, record[member] ?? null])) });
+    const answer = await checkedPut(path, {
+      ...body,
+      expect: Object.fromEntries(members.map((member) => [member, record[member] ?? null])),
+    });
     if (answer.error !== "changed" || attempt === SAVE_ATTEMPTS) {
       return answer;
     }
@@ -40,7 +49,11 @@ async function changeRecord(path, change, known) {
  * @param {string} what
  * @returns {FormAnswer}
  */
-const conflictError = (what) => ({ error: "conflict", action: "Save anyway", text: `someone else has changed ${what} since you opened this form. Saving replaces that change` });
+const conflictError = (what) => ({
+  error: "conflict",
+  action: "Save anyway",
+  text: `someone else has changed ${what} since you opened this form. Saving replaces that change`,
+});
 
 /**
  * '"times" to 23:45'
@@ -48,7 +61,10 @@ const conflictError = (what) => ({ error: "conflict", action: "Save anyway", tex
  * @param {unknown} value
  */
 function otherValueText(member, value) {
-  const items = member === "channels" ? Object.values(value ?? {}) : [value ?? []].flat().map((/** @type {any} */ item) => item.channel ?? item);
+  const items =
+    member === "channels"
+      ? Object.values(value ?? {})
+      : [value ?? []].flat().map((/** @type {any} */ item) => item.channel ?? item);
   const text = value === null && member === "rooms" ? "all" : fewText(items.map((item) => nameText(String(item))));
   return `\u201c${member === "salvo" ? "preset" : plain(member).replace(/^(\w+)_/, "$1 ")}\u201d to ${text || "none"}`;
 }
@@ -73,14 +89,18 @@ function trackEdits(read, opened, initial = opened ? read() : {}) {
     /** @type {Members} */
     const edits = {};
     const conflicts = [];
-    for (const member of Object.keys({ ...initial, ...typed }).filter((one) => disputed.has(one) || !isSameValue(typed[one], initial[one]))) {
+    for (const member of Object.keys({ ...initial, ...typed }).filter(
+      (one) => disputed.has(one) || !isSameValue(typed[one], initial[one]),
+    )) {
       const [before, mine, theirs] = [initial[member], typed[member], saved?.[member] ?? null];
       edits[member] = mine;
       if (isSameValue(theirs, seen[member]) || isSameValue(theirs, mine)) {
         continue;
       }
       if (SET_MEMBERS.includes(member) && [before, mine, theirs].every(Array.isArray)) {
-        edits[member] = [...new Set([...theirs, ...mine])].filter((item) => !before.includes(item) || (mine.includes(item) && theirs.includes(item)));
+        edits[member] = [...new Set([...theirs, ...mine])].filter(
+          (item) => !before.includes(item) || (mine.includes(item) && theirs.includes(item)),
+        );
       } else {
         conflicts.push(otherValueText(member, theirs));
         seen[member] = theirs;
@@ -102,5 +122,5 @@ function trackEdits(read, opened, initial = opened ? read() : {}) {
 function recordSaver(path, record, read, initial) {
   const editsOf = trackEdits(read, record, initial);
   let known = record;
-  return () => changeRecord(path, (current) => editsOf(known = current), known);
+  return () => changeRecord(path, (current) => editsOf((known = current)), known);
 }

@@ -5,7 +5,8 @@
  *   verdict: {code: string, node: string, label: string, detail: string, remedy: string, uncontrolled?: boolean}, diagnosis?: {offline?: string, remedy?: string | null}}} FaultyDevice
  */
 
-const offlineAdvice = () => isServerClockWrong() ? "The server's clock is wrong; correct that first." : "Check its power and network cable.";
+const offlineAdvice = () =>
+  isServerClockWrong() ? "The server's clock is wrong; correct that first." : "Check its power and network cable.";
 
 /**
  * A device's own report names addresses and programs, which only those who run the site can use.
@@ -17,7 +18,8 @@ const reportText = ({ why, verdict }) => sentence((hasRole("operator") && why) |
  * "transmitter at 10.0.5.21"
  * @param {FaultyDevice} appliance
  */
-const applianceText = (appliance) => `${model.screens.has(appliance.id) ? "receiver" : "transmitter"} at ${plain(appliance.device)}`;
+const applianceText = (appliance) =>
+  `${model.screens.has(appliance.id) ? "receiver" : "transmitter"} at ${plain(appliance.device)}`;
 
 /**
  * The cause of a device's own fault, or what to check.
@@ -39,14 +41,15 @@ function adviceText(device) {
     return ["offline", "host-down"].includes(code) ? offlineAdvice() : cause;
   }
   switch (code) {
-  case "offline": case "host-down":
-    return isServerClockWrong() ? offlineAdvice() : `Check the host that controls the ${applianceText(device)}.`;
-  case "device-offline":
-    return `Check power and network of the ${applianceText(device)}.`;
-  case "no-signal":
-    return `Check the input of the ${applianceText(device)}.`;
-  default:
-    return cause.includes(device.device) ? cause : `${cause} Check the ${applianceText(device)}.`;
+    case "offline":
+    case "host-down":
+      return isServerClockWrong() ? offlineAdvice() : `Check the host that controls the ${applianceText(device)}.`;
+    case "device-offline":
+      return `Check power and network of the ${applianceText(device)}.`;
+    case "no-signal":
+      return `Check the input of the ${applianceText(device)}.`;
+    default:
+      return cause.includes(device.device) ? cause : `${cause} Check the ${applianceText(device)}.`;
   }
 }
 
@@ -68,15 +71,22 @@ function faultText(screen) {
   const source = model.sources.get(screen.shows);
   const sourceAdvice = source?.verdict ? adviceText(source) : reportText(screen);
   switch (code) {
-  case "offline": case "host-down": case "network-cut-off": case "relay-down":
-    return screen.asked ? `${label}${sinceText(screen)}. It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.` : deviceFaultText(screen);
-  case "source-offline":
-    return screen.verdict.uncontrolled ? `${label}${sinceText(source)}. ${sourceAdvice}` : offlineText(screen.shows);
-  case "source-failed":
-    return `${screen.diagnosis?.offline ? offlineText(screen.shows) : sourceName(screen.shows) + " has failed."} ${sourceAdvice}`;
-  case "no-stream":
-    return `${label}${sinceText(screen)}. The stream from ${sourceName(screen.shows)} is not reaching this screen.`;
-  default:
-    return node === screen.id ? deviceFaultText(screen) : `${label}${sinceText(screen)}. ${source?.device ? sourceAdvice : reportText(screen)}`;
+    case "offline":
+    case "host-down":
+    case "network-cut-off":
+    case "relay-down":
+      return screen.asked
+        ? `${label}${sinceText(screen)}. It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.`
+        : deviceFaultText(screen);
+    case "source-offline":
+      return screen.verdict.uncontrolled ? `${label}${sinceText(source)}. ${sourceAdvice}` : offlineText(screen.shows);
+    case "source-failed":
+      return `${screen.diagnosis?.offline ? offlineText(screen.shows) : sourceName(screen.shows) + " has failed."} ${sourceAdvice}`;
+    case "no-stream":
+      return `${label}${sinceText(screen)}. The stream from ${sourceName(screen.shows)} is not reaching this screen.`;
+    default:
+      return node === screen.id
+        ? deviceFaultText(screen)
+        : `${label}${sinceText(screen)}. ${source?.device ? sourceAdvice : reportText(screen)}`;
   }
 }

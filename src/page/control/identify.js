@@ -14,11 +14,16 @@ let identifying = null;
 function identifyWords(asked, silent) {
   const shown = asked.length - silent.length;
   const unable = silent.filter((id) => model.screens.get(id)?.faults.includes("no-osd"));
-  const missing = linesText(silent.map((screen) => ({ screen })), (/** @type {Line} */ { screen }) => unable.includes(screen) ? "cannot show text" : "not confirmed");
+  const missing = linesText(
+    silent.map((screen) => ({ screen })),
+    (/** @type {Line} */ { screen }) => (unable.includes(screen) ? "cannot show text" : "not confirmed"),
+  );
   if (shown === 0) {
     return ["No screen shows its name", missing || "No screen is online.", "bad"];
   }
-  return missing ? [`Names shown on ${shown} of ${asked.length} screens`, missing, "bad"] : [`${shown === 1 ? "Name" : "Names"} shown for one minute`, screensText(asked), "good"];
+  return missing
+    ? [`Names shown on ${shown} of ${asked.length} screens`, missing, "bad"]
+    : [`${shown === 1 ? "Name" : "Names"} shown for one minute`, screensText(asked), "good"];
 }
 
 // A late confirmation corrects the result, unless something else has been said since.

@@ -6,7 +6,8 @@
  */
 
 /** @type {(item: Dependent) => string} */
-const lostScreensText = ({ name, lost, total }) => `${nameText(name)} (${lost === total ? "completely" : `for ${lost} of ${total} screens`})`;
+const lostScreensText = ({ name, lost, total }) =>
+  `${nameText(name)} (${lost === total ? "completely" : `for ${lost} of ${total} screens`})`;
 
 /** @type {[type: string, heading: string, textOf?: (item: Dependent) => string][]} */
 const IMPACT_LINES = [
@@ -33,9 +34,14 @@ async function impactOf(edits) {
   }
   const lines = IMPACT_LINES.map(([type, heading, textOf]) => {
     const items = answer.dependents.filter((/** @type {Dependent} */ item) => item.type === type);
-    return items.length > 0 && `${heading}: ${textOf ? items.map(textOf).join(", ") : fewText(items.map((/** @type {Dependent} */ { name }) => nameText(name)))}.`;
+    return (
+      items.length > 0 &&
+      `${heading}: ${textOf ? items.map(textOf).join(", ") : fewText(items.map((/** @type {Dependent} */ { name }) => nameText(name)))}.`
+    );
   });
-  const hidden = answer.hidden > 0 && `This affects ${count(answer.hidden, "preset or schedule", "presets or schedules")} outside your rooms.`;
+  const hidden =
+    answer.hidden > 0 &&
+    `This affects ${count(answer.hidden, "preset or schedule", "presets or schedules")} outside your rooms.`;
   return { warning: [...lines, hidden].filter(Boolean).join("\n") };
 }
 
@@ -57,21 +63,28 @@ async function confirmRemoval(edit, title, parts, action, submit, open = openDia
   removal.isOpening = true;
   const notice = make("p", "form-warning", (await impactOf([edit])).warning ?? "");
   removal.isOpening = false;
-  open(title, [...parts, notice], action, async (...more) => {
-    const { warning, ...answer } = await impactOf([edit]);
-    if (warning && warning !== notice.textContent) {
-      setText(notice, warning);
-      return pageError(`the list above has changed; check it, and press ${action} again`);
-    }
-    return answer.error ? answer : submit(...more);
-  }, "danger");
+  open(
+    title,
+    [...parts, notice],
+    action,
+    async (...more) => {
+      const { warning, ...answer } = await impactOf([edit]);
+      if (warning && warning !== notice.textContent) {
+        setText(notice, warning);
+        return pageError(`the list above has changed; check it, and press ${action} again`);
+      }
+      return answer.error ? answer : submit(...more);
+    },
+    "danger",
+  );
 }
 
 /** @type {(table: string, name: string, consequence: string) => void} */
 function confirmDelete(table, name, consequence) {
   const path = pathOf(table, name);
-  confirmRemoval({ method: "DELETE", path }, `Delete ${nameText(name)}?`, [make("p", "", consequence)], "Delete",
-    () => saveEdit(`Deleted ${nameText(name)}.`, () => api("DELETE", path)));
+  confirmRemoval({ method: "DELETE", path }, `Delete ${nameText(name)}?`, [make("p", "", consequence)], "Delete", () =>
+    saveEdit(`Deleted ${nameText(name)}.`, () => api("DELETE", path)),
+  );
 }
 
 /**
@@ -82,12 +95,20 @@ function confirmDelete(table, name, consequence) {
  */
 async function unlessItBreaks(edits, send) {
   const { warning, ...answer } = await impactOf(edits);
-  const isAgreed = !warning || await new Promise((resolve) => {
-    openDialog("Save this change?", [make("p", "form-warning", warning)], "Save anyway", () => {
-      resolve(true);
-      return {};
-    }, "danger").addEventListener("close", () => resolve(false));
-  });
+  const isAgreed =
+    !warning ||
+    (await new Promise((resolve) => {
+      openDialog(
+        "Save this change?",
+        [make("p", "form-warning", warning)],
+        "Save anyway",
+        () => {
+          resolve(true);
+          return {};
+        },
+        "danger",
+      ).addEventListener("close", () => resolve(false));
+    }));
   return answer.error ? answer : isAgreed ? send() : pageError("nothing was changed");
 }
 

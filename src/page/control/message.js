@@ -6,12 +6,23 @@
  */
 
 /** @type {[number, string][]} */
-const MESSAGE_DURATIONS = [[60, "1 minute"], [300, "5 minutes"], [600, "10 minutes"], [1800, "30 minutes"], [3600, "1 hour"], [14400, "4 hours"]];
+const MESSAGE_DURATIONS = [
+  [60, "1 minute"],
+  [300, "5 minutes"],
+  [600, "10 minutes"],
+  [1800, "30 minutes"],
+  [3600, "1 hour"],
+  [14400, "4 hours"],
+];
 const MESSAGE_DURATION_FIRST = 600;
 
 /** @param {number} seconds */
 const messageDurationText = (seconds) =>
-  seconds % 3600 === 0 ? count(seconds / 3600, "hour") : seconds % 60 === 0 ? count(seconds / 60, "minute") : count(seconds, "second");
+  seconds % 3600 === 0
+    ? count(seconds / 3600, "hour")
+    : seconds % 60 === 0
+      ? count(seconds / 60, "minute")
+      : count(seconds, "second");
 
 /**
  * 'message “Last orders” until 23:00'
@@ -21,7 +32,9 @@ function messageText(message) {
   if (!message) {
     return "no message";
   }
-  const end = message.for ? "for " + messageDurationText(message.for) : "until " + (message.until ?? timeText(message.end));
+  const end = message.for
+    ? "for " + messageDurationText(message.for)
+    : "until " + (message.until ?? timeText(message.end));
   return `${message.style === "full" ? "full-screen message" : "message"} \u201c${nameText(message.text)}\u201d ${end}`;
 }
 
@@ -34,7 +47,13 @@ function messageFields(old) {
   const seconds = old?.for ?? MESSAGE_DURATION_FIRST;
   const other = MESSAGE_DURATIONS.some(([value]) => value === seconds) ? [] : [[seconds, messageDurationText(seconds)]];
   const text = inputOf({ dir: "auto", placeholder: "Last orders", value: old?.text ?? "" });
-  const style = selectOf([["banner", "Banner"], ["full", "Full screen"]], old?.style ?? "banner");
+  const style = selectOf(
+    [
+      ["banner", "Banner"],
+      ["full", "Full screen"],
+    ],
+    old?.style ?? "banner",
+  );
   const end = selectOf([...MESSAGE_DURATIONS, ...other, ["until", "Until a time"]], old?.until ? "until" : seconds);
   const until = inputOf({ type: "time", value: old?.until ?? "" });
   const untilField = labelled("Until", withClockTime(until));
@@ -45,8 +64,16 @@ function messageFields(old) {
   end.addEventListener("change", update);
   update();
   return {
-    root: nest(make("div", "field-rows"), labelled("Text", text), nest(make("div", "field-row"), labelled("Style", style), labelled("Show for", end), untilField)),
+    root: nest(
+      make("div", "field-rows"),
+      labelled("Text", text),
+      nest(make("div", "field-row"), labelled("Style", style), labelled("Show for", end), untilField),
+    ),
     text,
-    value: () => ({ text: text.value, style: style.value, ...(until.required ? { until: until.value } : { for: Number(end.value) }) }),
+    value: () => ({
+      text: text.value,
+      style: style.value,
+      ...(until.required ? { until: until.value } : { for: Number(end.value) }),
+    }),
   };
 }

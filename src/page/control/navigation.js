@@ -3,7 +3,17 @@
 const NARROW = matchMedia("(max-width: 1199px)");
 
 /** The tabs in their order. Those from "devices" on are listed under "Manage". @type {Record<string, string>} */
-const TAB_ICONS = { screens: "screen", grid: "grid", salvos: "presets", schedules: "calendar", content: "image", devices: "devices", log: "log", monitoring: "monitoring", setup: "settings" };
+const TAB_ICONS = {
+  screens: "screen",
+  grid: "grid",
+  salvos: "presets",
+  schedules: "calendar",
+  content: "image",
+  devices: "devices",
+  log: "log",
+  monitoring: "monitoring",
+  setup: "settings",
+};
 const TAB_ORDER = Object.keys(TAB_ICONS);
 const STAFF_TABS = ["screens", "content"];
 
@@ -58,7 +68,8 @@ function addressPart() {
 function allowedTabs() {
   /** @type {Tab[]} */
   const tabs = frame.tabs;
-  const allowed = tabs.filter((tab) => (model.me.role !== "staff" || STAFF_TABS.includes(tab.id)) && (!tab.may || tab.may(model.me)))
+  const allowed = tabs
+    .filter((tab) => (model.me.role !== "staff" || STAFF_TABS.includes(tab.id)) && (!tab.may || tab.may(model.me)))
     .sort((a, b) => TAB_ORDER.indexOf(a.id) - TAB_ORDER.indexOf(b.id));
   const content = allowed.find(({ id }) => id === "content");
   return content && model.me.rooms?.length === 0 ? [content] : allowed;
@@ -70,22 +81,39 @@ function allowedTabs() {
  */
 function deviceAddress(id) {
   const isKnown = model.screens.has(id) || model.sources.has(id);
-  return (isKnown && allowedTabs().find((tab) => tab.deviceHref)?.deviceHref(id)) || null;
+  return (
+    (isKnown &&
+      allowedTabs()
+        .find((tab) => tab.deviceHref)
+        ?.deviceHref(id)) ||
+    null
+  );
 }
 
 /** @param {Tab[]} tabs */
 function renderPageLinks(tabs) {
   const firstManaged = tabs.find((tab) => TAB_ORDER.indexOf(tab.id) >= TAB_ORDER.indexOf("devices"));
   setHidden(byId("pages"), tabs.length === 1);
-  setRows(byId("pages"), tabs.flatMap((tab) => tab === firstManaged ? [null, tab] : [tab]), (/** @type {Tab} */ tab) => tab?.id,
-    (/** @type {Tab} */ tab) => tab ? nest(Object.assign(make("a"), { href: "#" + tab.id }), glyph(TAB_ICONS[tab.id]), tab.title, tab.badge ? make("span", "badge") : "")
-      : make("small", "", "Manage"),
+  setRows(
+    byId("pages"),
+    tabs.flatMap((tab) => (tab === firstManaged ? [null, tab] : [tab])),
+    (/** @type {Tab} */ tab) => tab?.id,
+    (/** @type {Tab} */ tab) =>
+      tab
+        ? nest(
+            Object.assign(make("a"), { href: "#" + tab.id }),
+            glyph(TAB_ICONS[tab.id]),
+            tab.title,
+            tab.badge ? make("span", "badge") : "",
+          )
+        : make("small", "", "Manage"),
     (/** @type {HTMLElement} */ link, /** @type {Tab} */ tab) => {
       setAttribute(link, "aria-current", tab === frame.shown ? "page" : null);
       if (tab?.badge) {
         setText(link.lastElementChild, tab.badge());
       }
-    });
+    },
+  );
 }
 
 /** @param {boolean} hasSidebar */
@@ -95,8 +123,12 @@ function renderMenu(hasSidebar) {
   setParent(byId("person"), byId(hasSidebar ? "sidebar" : "head"), null);
   setParent(byId("pages"), ...(hasSidebar ? [byId("sidebar"), byId("person")] : [byId("menu")]));
   setAttribute(summary, "class", hasSidebar ? "button plain" : "button icon");
-  setParts(summary, hasSidebar + account, () => [glyph(hasSidebar ? "person" : "menu"),
-    hasSidebar ? Object.assign(make("span", "cut", plain(account)), { title: plain(account) }) : make("span", "unseen", "Menu")]);
+  setParts(summary, hasSidebar + account, () => [
+    glyph(hasSidebar ? "person" : "menu"),
+    hasSidebar
+      ? Object.assign(make("span", "cut", plain(account)), { title: plain(account) })
+      : make("span", "unseen", "Menu"),
+  ]);
   setText(byId("person-facts"), `Signed in as ${nameText(account)} (${role})${panel ? " on " + nameText(panel) : ""}`);
 }
 
@@ -118,7 +150,14 @@ function renderNavigation(tabs) {
 }
 
 function buildThemeChoice() {
-  const select = selectOf([["system", "System"], ["light", "Light"], ["dark", "Dark"]], themeChoice);
+  const select = selectOf(
+    [
+      ["system", "System"],
+      ["light", "Light"],
+      ["dark", "Dark"],
+    ],
+    themeChoice,
+  );
   select.id = "theme";
   select.addEventListener("change", () => chooseTheme(select.value));
   byId("menu-tools").before(settingRow("Appearance", select));

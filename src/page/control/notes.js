@@ -13,12 +13,17 @@ function editSourceNotes() {
   /** @type {{id: string, unedited: string | null, input: HTMLInputElement, send: () => Promise<any>}[]} */
   const fields = sourceList().map((/** @type {{id: string, note: string | null}} */ { id, note }) => {
     const input = nameInput({ maxLength: NOTE_LENGTH_MAX, value: note ?? "" });
-    return { id, unedited: note ?? "", input, send: recordSaver(pathOf("sources", id), { note }, () => ({ note: input.value.trim() || null }), { note: false }) };
+    return {
+      id,
+      unedited: note ?? "",
+      input,
+      send: recordSaver(pathOf("sources", id), { note }, () => ({ note: input.value.trim() || null }), { note: false }),
+    };
   });
   const saveChanged = async () => {
     for (const field of fields.filter(({ unedited, input }) => input.value.trim() !== unedited)) {
       const answer = await field.send();
-      field.unedited = answer.error ? null : answer.note ?? "";
+      field.unedited = answer.error ? null : (answer.note ?? "");
       if (answer.error) {
         field.input.focus();
         return { ...answer, text: `${sourceName(field.id)}: ${answer.text}` };
@@ -26,6 +31,13 @@ function editSourceNotes() {
     }
     return {};
   };
-  openDialog("Source notes", [make("p", "quiet", "A note appears below the source's name, for example to say what is on."),
-    ...fields.map(({ id, input }) => labelled(sourceName(id), input))], "Save", () => saveEdit("Updated the source notes.", saveChanged));
+  openDialog(
+    "Source notes",
+    [
+      make("p", "quiet", "A note appears below the source's name, for example to say what is on."),
+      ...fields.map(({ id, input }) => labelled(sourceName(id), input)),
+    ],
+    "Save",
+    () => saveEdit("Updated the source notes.", saveChanged),
+  );
 }

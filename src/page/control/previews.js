@@ -29,7 +29,8 @@ const previews = {
 /** @type {(id: string | null) => PreviewStatus | undefined} */
 const previewStatus = (id) => model.sources.get(id)?.preview_status;
 
-const hasPreviews = () => sourceList().some((/** @type {PreviewSource} */ source) => source.preview_status.seconds !== null);
+const hasPreviews = () =>
+  sourceList().some((/** @type {PreviewSource} */ source) => source.preview_status.seconds !== null);
 
 /**
  * Two pictures in a row have not come.
@@ -68,7 +69,11 @@ function staleText(id) {
   if (seconds * 1000 < staleAfterMs(status) && !PREVIEW_SOURCE_FAILURES.includes(status.reason)) {
     return "";
   }
-  return seconds < 60 ? `${Math.floor(seconds / 5) * 5 || Math.floor(seconds)} s` : seconds < 3600 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3600)} h`;
+  return seconds < 60
+    ? `${Math.floor(seconds / 5) * 5 || Math.floor(seconds)} s`
+    : seconds < 3600
+      ? `${Math.floor(seconds / 60)} min`
+      : `${Math.floor(seconds / 3600)} h`;
 }
 
 /**
@@ -85,7 +90,9 @@ function previewFrame() {
   const element = nest(make("span", "preview"), make("canvas"), nest(make("span", "preview-age"), glyph("waiting")));
   element.setAttribute("aria-hidden", "true");
   previews.observer ??= new IntersectionObserver((changes) => {
-    for (const { target, isIntersecting } of changes.filter((change) => change.target.isConnected && previews.frames.has(change.target))) {
+    for (const { target, isIntersecting } of changes.filter(
+      (change) => change.target.isConnected && previews.frames.has(change.target),
+    )) {
       const { sourceId, part } = Object.assign(previews.frames.get(target), { isInView: isIntersecting });
       showPreview(target, sourceId, part);
     }
@@ -107,7 +114,9 @@ function drawPicture(canvas, picture, part) {
   const [rows, columns, row, column] = part ?? [1, 1, 1, 1];
   const [width, height] = [picture.width / columns, picture.height / rows];
   Object.assign(canvas, { width: picture.width, height: picture.height });
-  canvas.getContext("2d").drawImage(picture, (column - 1) * width, (row - 1) * height, width, height, 0, 0, canvas.width, canvas.height);
+  canvas
+    .getContext("2d")
+    .drawImage(picture, (column - 1) * width, (row - 1) * height, width, height, 0, 0, canvas.width, canvas.height);
 }
 
 /**
@@ -136,7 +145,8 @@ function refreshFrames() {
     if (!element.isConnected) {
       previews.observer.unobserve(element);
       previews.frames.delete(element);
-    } else if (isInView || !drawn !== !previewOf(sourceId)?.picture) { // the others get their new picture when they come into view
+    } else if (isInView || !drawn !== !previewOf(sourceId)?.picture) {
+      // the others get their new picture when they come into view
       showPreview(element, sourceId, part);
     }
   }
@@ -149,13 +159,29 @@ function refreshFrames() {
  * @param {Blob} jpeg
  */
 async function contentOf(jpeg) {
-  const [width, height] = /content=(\d+)x(\d+)/.exec(await jpeg.slice(0, 64).text())?.slice(1).map(Number) ?? [];
+  const [width, height] =
+    /content=(\d+)x(\d+)/
+      .exec(await jpeg.slice(0, 64).text())
+      ?.slice(1)
+      .map(Number) ?? [];
   const whole = await createImageBitmap(jpeg);
-  if (!(width && height && width <= whole.width && height <= whole.height && width * height < whole.width * whole.height)) {
+  if (!(
+    width &&
+    height &&
+    width <= whole.width &&
+    height <= whole.height &&
+    width * height < whole.width * whole.height
+  )) {
     return whole;
   }
   const evenHalf = (/** @type {number} */ bars) => 2 * Math.floor(bars / 4);
-  return createImageBitmap(whole, evenHalf(whole.width - width), evenHalf(whole.height - height), width, height).finally(() => whole.close());
+  return createImageBitmap(
+    whole,
+    evenHalf(whole.width - width),
+    evenHalf(whole.height - height),
+    width,
+    height,
+  ).finally(() => whole.close());
 }
 
 /**
@@ -202,10 +228,16 @@ async function loadPreview(id) {
 // The source in view that has been due for longest. A time far ahead means that the clock was set back.
 function duePreview() {
   const now = Date.now();
-  const ids = new Set([...previews.frames.values()].filter(({ isInView }) => isInView).map(({ sourceId }) => sourceId)
-    .concat(frame.tabs.flatMap((tab) => tab.previewSources?.() ?? [])));
+  const ids = new Set(
+    [...previews.frames.values()]
+      .filter(({ isInView }) => isInView)
+      .map(({ sourceId }) => sourceId)
+      .concat(frame.tabs.flatMap((tab) => tab.previewSources?.() ?? [])),
+  );
   const dueAt = (/** @type {string} */ id) => previewOf(id).dueAt;
-  return [...ids].filter((id) => previewOf(id) && (dueAt(id) <= now || dueAt(id) > now + PREVIEW_POLL_MAX_MS)).sort((a, b) => dueAt(a) - dueAt(b))[0];
+  return [...ids]
+    .filter((id) => previewOf(id) && (dueAt(id) <= now || dueAt(id) > now + PREVIEW_POLL_MAX_MS))
+    .sort((a, b) => dueAt(a) - dueAt(b))[0];
 }
 
 // One request at a time: a browser has only six connections to the server, and a switch needs one.

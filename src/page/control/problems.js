@@ -4,9 +4,13 @@
 
 const PROBLEMS_MAX = 100;
 
-const problemPopup = byId("problem-area").appendChild(nest(Object.assign(make("details", "popup"), { id: "problems", hidden: true }),
-  nest(make("summary", "button"), glyph("alert"), nest(make("span"), make("span"), make("small"))),
-  nest(make("div", "card"), Object.assign(make("div"), { id: "notices" }), make("div"))));
+const problemPopup = byId("problem-area").appendChild(
+  nest(
+    Object.assign(make("details", "popup"), { id: "problems", hidden: true }),
+    nest(make("summary", "button"), glyph("alert"), nest(make("span"), make("span"), make("small"))),
+    nest(make("div", "card"), Object.assign(make("div"), { id: "notices" }), make("div")),
+  ),
+);
 problemPopup.addEventListener("toggle", wantRender);
 
 /** @typedef {{key: string, id: string, own?: FaultyDevice, affected: FaultyDevice[], isOutage: boolean}} ProblemGroup */
@@ -23,13 +27,26 @@ function describeOutage({ key, id, own, affected }) {
   if (own && isCutOff(own)) {
     return { id: key, title: cutOffTitle({ own, affected }), text: deviceFaultText(own) + impact, screens };
   }
-  if (!own) { // the sources belong to other rooms
-    return { id: key, title: `Several sources (${count(screens.length, "screen")})`, text: faultText(affected[0]) + impact, screens };
+  if (!own) {
+    // the sources belong to other rooms
+    return {
+      id: key,
+      title: `Several sources (${count(screens.length, "screen")})`,
+      text: faultText(affected[0]) + impact,
+      screens,
+    };
   }
-  const check = own.box || own.verdict.code === "host-down" ? sentence((own.box && own.diagnosis?.remedy) || own.verdict.remedy) : "Check that the host is on and connected, and that its agents are running.";
+  const check =
+    own.box || own.verdict.code === "host-down"
+      ? sentence((own.box && own.diagnosis?.remedy) || own.verdict.remedy)
+      : "Check that the host is on and connected, and that its agents are running.";
   const advice = isServerClockWrong() ? offlineAdvice() : check;
-  const appliances = devices.some(isUncontrolled) ? "Its appliances stay on their channels, but cannot be controlled. " : "";
-  const host = model.screens.has(own.box) ? screenName(own.box) : `Host of ${model.screens.has(id) ? screenName(id) : sourceName(id)}`;
+  const appliances = devices.some(isUncontrolled)
+    ? "Its appliances stay on their channels, but cannot be controlled. "
+    : "";
+  const host = model.screens.has(own.box)
+    ? screenName(own.box)
+    : `Host of ${model.screens.has(id) ? screenName(id) : sourceName(id)}`;
   const title = `${host} (${deviceCountText(devices.length - screens.length, screens.length)})`;
   return { id: key, title, text: `Offline${sinceText(own)}. ${appliances}${advice}${impact}`, screens };
 }
@@ -49,7 +66,13 @@ function describeProblem(group) {
   }
   const screens = idsOf(affected);
   const text = own ? deviceFaultText(own) : faultText(affected[0]);
-  return { id: key, title: sourceName(id) + (screens.length > 0 ? ` (${count(screens.length, "screen")})` : ""), text: text + (screens.length > 0 ? `\nAffected: ${screensText(screens)}` : ""), screens, device };
+  return {
+    id: key,
+    title: sourceName(id) + (screens.length > 0 ? ` (${count(screens.length, "screen")})` : ""),
+    text: text + (screens.length > 0 ? `\nAffected: ${screensText(screens)}` : ""),
+    screens,
+    device,
+  };
 }
 
 /** @typedef {HTMLElement & {screens: string[]}} ProblemRow */
@@ -57,7 +80,13 @@ function describeProblem(group) {
 function makeProblemRow() {
   const row = make("div", "problem");
   const link = nest(make("a", "button icon"), glyph("right"));
-  return nest(row, onPressOf(nest(make("button"), glyph("warning"), make("b"), make("span", "quiet")), () => frame.tabs.find((tab) => tab.goToScreens).goToScreens(row.screens)), link);
+  return nest(
+    row,
+    onPressOf(nest(make("button"), glyph("warning"), make("b"), make("span", "quiet")), () =>
+      frame.tabs.find((tab) => tab.goToScreens).goToScreens(row.screens),
+    ),
+    link,
+  );
 }
 
 /** @param {string[]} ids */
@@ -66,7 +95,8 @@ const areAnyDark = (ids) => ids.some((id) => model.screens.has(id) && lacksPictu
 /** @type {(row: ProblemRow, problem: Problem) => void} */
 function updateProblemRow(row, { title, text, screens, device }) {
   const [words, link] = row.children;
-  const isRed = areAnyDark(screens) || (model.sources.has(device) && deviceSeverity(model.sources.get(device)) === "red");
+  const isRed =
+    areAnyDark(screens) || (model.sources.has(device) && deviceSeverity(model.sources.get(device)) === "red");
   row.screens = screens;
   setAttribute(row, "data-tone", isRed ? "red" : "amber");
   setAttribute(words.firstChild.firstChild, "d", GLYPHS[isRed ? "nopicture" : "warning"]);
@@ -79,13 +109,23 @@ function updateProblemRow(row, { title, text, screens, device }) {
 
 /** @param {object[]} notices bars that are not urgent */
 function renderProblems(notices) {
-  const [summary, { children: [noticeList, list] }] = problemPopup.children;
+  const [
+    summary,
+    {
+      children: [noticeList, list],
+    },
+  ] = problemPopup.children;
   // Without a network every device appears offline. A bar names the real cause.
   const isBlind = model.notes.some((note) => note.what === "network");
   const affected = isBlind ? [] : screenList().filter(hasProblem);
   // A source that none of this account's screens needs is marked on its button only, except for those who run the site.
-  const sources = isBlind ? [] : sourceList().filter((/** @type {FaultyDevice} */ source) => faultOf(source) &&
-    ((hasAllRooms() && hasRole("operator")) || affected.some((screen) => screen.verdict.node === source.id)));
+  const sources = isBlind
+    ? []
+    : sourceList().filter(
+        (/** @type {FaultyDevice} */ source) =>
+          faultOf(source) &&
+          ((hasAllRooms() && hasRole("operator")) || affected.some((screen) => screen.verdict.node === source.id)),
+      );
   const groups = groupProblems([...sources, ...affected]);
   const walls = isBlind ? [] : wallProblems();
   const total = groups.length + walls.length;
@@ -96,6 +136,11 @@ function renderProblems(notices) {
   setText(summary.lastChild.firstChild, total > 0 ? count(total, "problem") : noticesText);
   setText(summary.lastChild.lastChild, total > 0 && notices.length > 0 ? noticesText : "");
   renderBars(noticeList, notices);
-  setRows(list, problemPopup.open ? [...groups.slice(0, PROBLEMS_MAX).map(describeProblem), ...walls] : [],
-    (/** @type {Problem} */ problem) => problem.id, makeProblemRow, updateProblemRow);
+  setRows(
+    list,
+    problemPopup.open ? [...groups.slice(0, PROBLEMS_MAX).map(describeProblem), ...walls] : [],
+    (/** @type {Problem} */ problem) => problem.id,
+    makeProblemRow,
+    updateProblemRow,
+  );
 }

@@ -10,8 +10,11 @@
 
   // Uploads, updates and queued switches cancel "beforeunload".
   function reloadWhenIdle() {
-    const isBusy = Date.now() - usedAt < IDLE_MS || document.querySelector("dialog[open]") ||
-      /** @type {{isTyped?: boolean}} */ (document.activeElement)?.isTyped || !dispatchEvent(new Event("beforeunload", { cancelable: true }));
+    const isBusy =
+      Date.now() - usedAt < IDLE_MS ||
+      document.querySelector("dialog[open]") ||
+      /** @type {{isTyped?: boolean}} */ (document.activeElement)?.isTyped ||
+      !dispatchEvent(new Event("beforeunload", { cancelable: true }));
     clearTimeout(timer);
     if (isBusy || model.status !== "live") {
       timer = setTimeout(reloadWhenIdle, LOOK_AGAIN_MS);
@@ -33,7 +36,15 @@
     }
   }
 
-  ["pointerdown", "keydown", "wheel"].forEach((type) => addEventListener(type, () => { usedAt = Date.now(); }, { capture: true, passive: true }));
+  ["pointerdown", "keydown", "wheel"].forEach((type) =>
+    addEventListener(
+      type,
+      () => {
+        usedAt = Date.now();
+      },
+      { capture: true, passive: true },
+    ),
+  );
   onChange((/** @type {string} */ what) => what === "state" && compareWithServer());
   compareWithServer();
 }

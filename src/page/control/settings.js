@@ -15,21 +15,30 @@
 
 /** @type {{[Key in SettingKey]: (value: Settings[Key]) => string}} in the order in which they are listed */
 const SETTING_TEXTS = {
-  power: (power) => "power " + (power === "auto" ? "automatic" : power ?? "manual"),
+  power: (power) => "power " + (power === "auto" ? "automatic" : (power ?? "manual")),
   volume: (volume) => `volume ${volume}`,
-  mute: (mute) => mute ? "muted" : "not muted",
-  rotate: (rotate) => rotate ? `rotated ${rotate}\u00b0` : "not rotated",
+  mute: (mute) => (mute ? "muted" : "not muted"),
+  rotate: (rotate) => (rotate ? `rotated ${rotate}\u00b0` : "not rotated"),
   mode: (mode) => "video mode " + (mode ? modeText(mode) : "automatic"),
-  fallback: (fallback) => fallback ? "fallback " + sourceName(fallback) : "no fallback",
-  bezel: (bezel) => bezel ? "bezel " + bezelText(bezel) : "no bezel",
-  captions: (captions) => captions ? "captions on" : "captions off",
+  fallback: (fallback) => (fallback ? "fallback " + sourceName(fallback) : "no fallback"),
+  bezel: (bezel) => (bezel ? "bezel " + bezelText(bezel) : "no bezel"),
+  captions: (captions) => (captions ? "captions on" : "captions off"),
   message: (message) => messageText(message),
   tv_channel: (channel) => "channel " + (channel ?? "unknown"),
 };
 const SETTING_KEYS = /** @type {SettingKey[]} */ (Object.keys(SETTING_TEXTS));
 // These last as long as the receiver or its mode, so they give way to a tile's other notes.
 const MODEL_WARNINGS = ["power-unsupported", "rotate-unsupported", "channel-unconfirmed"];
-const SETTING_WARNINGS = ["no-tv", "mode-unavailable", "settings-not-saved", "rotate-failed", "fallback-failed", "no-osd", "volume-failed", ...MODEL_WARNINGS];
+const SETTING_WARNINGS = [
+  "no-tv",
+  "mode-unavailable",
+  "settings-not-saved",
+  "rotate-failed",
+  "fallback-failed",
+  "no-osd",
+  "volume-failed",
+  ...MODEL_WARNINGS,
+];
 
 /**
  * The newest value, whether or not the screen has confirmed it.
@@ -50,14 +59,22 @@ const canSet = (screen, key) => screen.can.includes(key);
  * @param {(ScreenView & {device?: string | null})[]} screens
  * @param {SettingKey} [key]
  */
-const unsupportedLabel = (screens, key) => screens.every((screen) => screen.can.length === 0) ? "Needs upgrade"
-  : key === "volume" && screens.every(({ device, faults }) => device && faults.every((code) => MODEL_WARNINGS.includes(code))) ? "Not enabled" : "Not supported";
+const unsupportedLabel = (screens, key) =>
+  screens.every((screen) => screen.can.length === 0)
+    ? "Needs upgrade"
+    : key === "volume" &&
+        screens.every(({ device, faults }) => device && faults.every((code) => MODEL_WARNINGS.includes(code)))
+      ? "Not enabled"
+      : "Not supported";
 
 /** @param {string | null} bezel such as "12,20", per mille of width and height */
 const bezelPercents = (bezel) => (bezel ?? "0,0").split(",").map((perMille) => Number(perMille) / 10);
 
 /** @param {string} bezel */
-const bezelText = (bezel) => bezelPercents(bezel).map((percent) => percent + "%").join(" \u00d7 ");
+const bezelText = (bezel) =>
+  bezelPercents(bezel)
+    .map((percent) => percent + "%")
+    .join(" \u00d7 ");
 
 /** @param {string} mode such as "1920x1080@50" */
 const modeText = (mode) => mode.replace("x", " \u00d7 ").replace("@", ", ") + " Hz";
@@ -69,7 +86,10 @@ const settingText = (key, set) => SETTING_TEXTS[key](set[key] ?? SETTING_DEFAULT
  * "power on, volume 40, not muted"
  * @param {Settings} set
  */
-const settingsText = (set) => SETTING_KEYS.filter((key) => key in set).map((key) => settingText(key, set)).join(", ");
+const settingsText = (set) =>
+  SETTING_KEYS.filter((key) => key in set)
+    .map((key) => settingText(key, set))
+    .join(", ");
 
 // ---- the TV
 
@@ -100,7 +120,8 @@ function tvStateOf(screen) {
     return { label: "Turning " + way, text: `The TV is turning ${way}.` };
   }
   if (isOff(screen)) {
-    const doubt = screen.display === "unknown" ? "Off, not confirmed: the TV does not report its state." : "Off, not confirmed.";
+    const doubt =
+      screen.display === "unknown" ? "Off, not confirmed: the TV does not report its state." : "Off, not confirmed.";
     return { label: "Off", text: screen.display === "off" ? "The TV is off." : doubt };
   }
   return screen.showing ? { label: "Fallback", text: `Showing the fallback, ${sourceName(screen.showing)}.` } : null;
@@ -113,9 +134,14 @@ function tvStateOf(screen) {
  */
 function settingSentences(screen) {
   const pending = settingsText(screen.asked_settings);
-  return [tvStateOf(screen)?.text, screen.settings.mute && "Muted.", screen.settings.captions && "Captions are on.",
-    screen.settings.message && `Has the ${messageText(screen.settings.message)}.`, ...settingWarnings(screen).map(({ detail }) => sentence(detail)),
-    pending && `Not confirmed yet: ${pending}.`].filter(Boolean);
+  return [
+    tvStateOf(screen)?.text,
+    screen.settings.mute && "Muted.",
+    screen.settings.captions && "Captions are on.",
+    screen.settings.message && `Has the ${messageText(screen.settings.message)}.`,
+    ...settingWarnings(screen).map(({ detail }) => sentence(detail)),
+    pending && `Not confirmed yet: ${pending}.`,
+  ].filter(Boolean);
 }
 
 // ---- lines

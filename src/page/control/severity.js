@@ -27,7 +27,12 @@ const isUncontrolled = (device) => Boolean(device.verdict?.uncontrolled);
  * With the look "broken", packets are being lost but a picture remains.
  * @param {ScreenView} screen
  */
-const lacksPicture = (screen) => isPicture(screen) && hasProblem(screen) && !isOnFallback(screen) && screen.look !== "broken" && !isUncontrolled(screen);
+const lacksPicture = (screen) =>
+  isPicture(screen) &&
+  hasProblem(screen) &&
+  !isOnFallback(screen) &&
+  screen.look !== "broken" &&
+  !isUncontrolled(screen);
 
 /**
  * @param {ScreenView} screen
@@ -57,5 +62,9 @@ function deviceSeverity(device) {
   if ("shows" in device) {
     return screenSeverity(device);
   }
-  return !faultOf(device) ? null : device.look === "broken" || isUncontrolled(device) || !isPicture(device) ? "amber" : "red";
+  return !faultOf(device)
+    ? null
+    : device.look === "broken" || isUncontrolled(device) || !isPicture(device)
+      ? "amber"
+      : "red";
 }

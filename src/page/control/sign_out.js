@@ -13,8 +13,16 @@ async function pressSignOut() {
   if (model.me.lasts && model.status !== "signed-out") {
     const needed = model.me.has_password ? "the password or a sign-in link" : "a sign-in link from an admin";
     const understood = Object.assign(checkbox(), { required: true });
-    openDialog("Sign out this device?", [make("p", "", `It will stop working until somebody signs it in again with ${needed}.`),
-      labelled("I can sign it in again", understood)], "Sign out", signOut, "danger");
+    openDialog(
+      "Sign out this device?",
+      [
+        make("p", "", `It will stop working until somebody signs it in again with ${needed}.`),
+        labelled("I can sign it in again", understood),
+      ],
+      "Sign out",
+      signOut,
+      "danger",
+    );
     return;
   }
   const answer = await signOut();

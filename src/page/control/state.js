@@ -14,7 +14,7 @@ const HEALTHY = { severity: null, label: "", detail: "", icon: null, picture: nu
 const DISCOVERING = { ...HEALTHY, label: "Checking", icon: "unknown" };
 
 /** @param {ScreenView} screen */
-const faultLabel = ({ verdict, diagnosis }) => diagnosis?.offline === "device" ? "Screen offline" : verdict.label;
+const faultLabel = ({ verdict, diagnosis }) => (diagnosis?.offline === "device" ? "Screen offline" : verdict.label);
 
 /**
  * "Racing offline"
@@ -34,7 +34,9 @@ function fallbackCause({ shows, verdict, diagnosis }) {
 function degradedText(screen) {
   const warning = settingWarnings(screen).find(({ code }) => !MODEL_WARNINGS.includes(code));
   const desk = deskWords(screen);
-  return faultOf(screen) ? screen.verdict.label : warning?.label ?? (desk?.isWarning ? screen.desk.verdict?.label ?? desk.text : "");
+  return faultOf(screen)
+    ? screen.verdict.label
+    : (warning?.label ?? (desk?.isWarning ? (screen.desk.verdict?.label ?? desk.text) : ""));
 }
 
 /**
@@ -51,16 +53,33 @@ function screenState(screen) {
     return { ...HEALTHY, severity: "off", label: tvStateOf(screen).label, detail, icon: "power" };
   }
   if (isOnFallback(screen) && isOffHours(screen) && !fault) {
-    return { ...HEALTHY, label: "Fallback", detail: sourceName(screen.shows) + ": outside hours", picture: screen.showing };
+    return {
+      ...HEALTHY,
+      label: "Fallback",
+      detail: sourceName(screen.shows) + ": outside hours",
+      picture: screen.showing,
+    };
   }
   if (isOnFallback(screen)) {
-    return { severity: "amber", label: "Fallback", detail: fallbackCause(screen), icon: "warning", picture: screen.showing };
+    return {
+      severity: "amber",
+      label: "Fallback",
+      detail: fallbackCause(screen),
+      icon: "warning",
+      picture: screen.showing,
+    };
   }
   if (screen.discovering) {
     return DISCOVERING;
   }
   if (lacksPicture(screen)) {
-    return { ...HEALTHY, severity: "red", label: "No picture", detail: screen.verdict.code === "no-picture" ? "" : faultLabel(screen), icon: "nopicture" };
+    return {
+      ...HEALTHY,
+      severity: "red",
+      label: "No picture",
+      detail: screen.verdict.code === "no-picture" ? "" : faultLabel(screen),
+      icon: "nopicture",
+    };
   }
   // A receiver that was switched to a transmitter without an agent still shows an earlier source.
   if (fault && (!isPicture(screen) || isOff(screen) || (isUncontrolled(screen) && screen.verdict.node !== screen.id))) {
@@ -71,7 +90,11 @@ function screenState(screen) {
   if (!asked && !detail && isBlackOffHours(screen)) {
     return { ...HEALTHY, label: "Outside hours", detail: sourceName(screen.shows), icon: "clock" };
   }
-  const label = asked ? askedText(screen, asked) : screen.shows === null ? "No source" : (isUncontrolled(screen) ? "Last showed " : "Showing ") + sourceName(screen.shows);
+  const label = asked
+    ? askedText(screen, asked)
+    : screen.shows === null
+      ? "No source"
+      : (isUncontrolled(screen) ? "Last showed " : "Showing ") + sourceName(screen.shows);
   return { severity: detail ? "amber" : null, label, detail, icon: detail ? "warning" : null, picture: screen.shows };
 }
 
@@ -94,7 +117,13 @@ function sourceState(source) {
     return { ...HEALTHY, label: isOffHours(source) ? "Outside hours" : "Online", picture: source.id };
   }
   const hasPicture = source.look === "broken";
-  return { severity, label: source.verdict.label, detail: "", icon: severity === "red" ? "nopicture" : "warning", picture: hasPicture ? source.id : null };
+  return {
+    severity,
+    label: source.verdict.label,
+    detail: "",
+    icon: severity === "red" ? "nopicture" : "warning",
+    picture: hasPicture ? source.id : null,
+  };
 }
 
 // ---- the picture
@@ -105,7 +134,10 @@ function sourceState(source) {
  */
 function sourceInitials(sourceId) {
   const words = String(model.sources.get(sourceId)?.name ?? sourceId).match(/\p{L}+|\d+/gu) ?? [];
-  const number = words.slice(1).filter((word) => /^\d{1,3}$/.test(word)).pop();
+  const number = words
+    .slice(1)
+    .filter((word) => /^\d{1,3}$/.test(word))
+    .pop();
   const [first = "", second = ""] = words.map((word) => [...word][0].toUpperCase());
   return first + (number ?? second);
 }
@@ -121,11 +153,12 @@ const createPicture = () => nest(make("span", "picture"), make("span", "picture-
 function updatePicture(box, { severity, label, detail, icon, picture }, part = null) {
   const words = box.lastElementChild;
   const isUsb = model.sources.get(picture)?.kind === "usb";
-  setAttribute(box, "data-shows", picture ? "source" : severity ?? "nothing");
+  setAttribute(box, "data-shows", picture ? "source" : (severity ?? "nothing"));
   setAttribute(box, "data-initials", picture && (isUsb ? "USB" : sourceInitials(picture)));
   setStyle(box, "--source", picture ? colourOf(picture) : "");
-  setParts(words, picture ? "" : [icon, label, detail].join("\n"),
-    () => picture ? [] : [icon ? glyph(icon) : "", make("b", "", label), " ", detail ? make("span", "", detail) : ""]);
+  setParts(words, picture ? "" : [icon, label, detail].join("\n"), () =>
+    picture ? [] : [icon ? glyph(icon) : "", make("b", "", label), " ", detail ? make("span", "", detail) : ""],
+  );
   if (!box.frame && previewOf(picture)) {
     box.frame = box.insertBefore(previewFrame(), words);
   }

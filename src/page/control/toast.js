@@ -37,20 +37,38 @@ function unsay() {
 
 /** @param {Answer} answer */
 function openAnswerDetails({ bold, text, offers }) {
-  const buttons = offers.map(({ label, act }) => button(label, (/** @type {Event} */ event) => {
-    /** @type {Element} */ (event.target).closest("dialog").close();
-    act();
-  }));
-  openDialog(bold, [...(text ?? "").split("\n").map((line) => make("p", "", line)), buttons.length > 0 ? buttonRow(...buttons) : ""]);
+  const buttons = offers.map(({ label, act }) =>
+    button(label, (/** @type {Event} */ event) => {
+      /** @type {Element} */ (event.target).closest("dialog").close();
+      act();
+    }),
+  );
+  openDialog(bold, [
+    ...(text ?? "").split("\n").map((line) => make("p", "", line)),
+    buttons.length > 0 ? buttonRow(...buttons) : "",
+  ]);
 }
 
 /** @param {Answer} answer */
 function makeToast(answer) {
-  const { bold, text, severity = "good", offers: [offer] } = answer;
+  const {
+    bold,
+    text,
+    severity = "good",
+    offers: [offer],
+  } = answer;
   const [heading, detail] = [make("b", text ? "cut" : "cut wraps"), make("small", "cut")];
-  const words = nest(button("", () => openAnswerDetails(answer), "toast-words"), glyph(TOAST_ICONS[severity]), nest(make("span"), heading, detail));
-  const toast = nest(make("div", "toast covers"), words,
-    offer ? button(offer.label, () => offer.act(), "toast-offer") : "", severity === "bad" ? iconButton("close", "Dismiss", unsay, "icon") : "");
+  const words = nest(
+    button("", () => openAnswerDetails(answer), "toast-words"),
+    glyph(TOAST_ICONS[severity]),
+    nest(make("span"), heading, detail),
+  );
+  const toast = nest(
+    make("div", "toast covers"),
+    words,
+    offer ? button(offer.label, () => offer.act(), "toast-offer") : "",
+    severity === "bad" ? iconButton("close", "Dismiss", unsay, "icon") : "",
+  );
   setCutText(heading, bold);
   detail.append(...(text ?? "").split("\n").map((line) => make("span", "", line + " ")));
   detail.title = detail.textContent;
@@ -60,7 +78,8 @@ function makeToast(answer) {
 }
 
 /** @param {Answer | null} answer */
-const answerSignature = (answer) => JSON.stringify(answer && [answer.bold, answer.text, answer.severity, answer.offers.map(({ label }) => label)]);
+const answerSignature = (answer) =>
+  JSON.stringify(answer && [answer.bold, answer.text, answer.severity, answer.offers.map(({ label }) => label)]);
 
 const toastHolder = byId("toast");
 
@@ -69,7 +88,9 @@ function renderToast(area) {
   const answer = model.status === "live" || frame.said?.severity === "bad" ? frame.said : null;
   setParent(toastHolder, area, null);
   if (answer && answerSignature(answer) === answerSignature(drawnAnswer)) {
-    drawnAnswer.offers.forEach((offer, index) => { offer.act = answer.offers[index].act; }); // the same words keep their buttons
+    drawnAnswer.offers.forEach((offer, index) => {
+      offer.act = answer.offers[index].act;
+    }); // the same words keep their buttons
   } else if (answer || drawnAnswer) {
     if (toastHolder.contains(document.activeElement)) {
       toastHolder.focus();

@@ -20,7 +20,9 @@ const isTuning = (line) => Boolean(line.set && "tv_channel" in line.set);
  * @param {string} channel
  */
 function channelText(source, channel) {
-  const name = source?.favourites?.find((favourite) => favourite.channel === channel)?.name ?? (source?.tuned?.channel === channel && source.tuned.name);
+  const name =
+    source?.favourites?.find((favourite) => favourite.channel === channel)?.name ??
+    (source?.tuned?.channel === channel && source.tuned.name);
   return name ? `${channel} ${nameText(name)}` : channel;
 }
 
@@ -34,7 +36,9 @@ function tunedTexts(source) {
   if (!tuned?.channel || tuned.standby) {
     return tuned ? [tuned.standby ? "Standby" : "Channel unknown"] : [];
   }
-  return [channelText(source, tuned.channel), tuned.assumed ? "Not confirmed" : nameText(tuned.title ?? "")].filter(Boolean);
+  return [channelText(source, tuned.channel), tuned.assumed ? "Not confirmed" : nameText(tuned.title ?? "")].filter(
+    Boolean,
+  );
 }
 
 /**
@@ -42,15 +46,22 @@ function tunedTexts(source) {
  * @param {Line & {screens?: string[]}} result
  */
 const tuningText = ({ screen, set, screens = [] }) =>
-  "channel " + channelText(model.sources.get(screen), set.tv_channel) + (screens.length > 0 ? ` (${screensText(screens)})` : "");
+  "channel " +
+  channelText(model.sources.get(screen), set.tv_channel) +
+  (screens.length > 0 ? ` (${screensText(screens)})` : "");
 
 /** @type {(id: string, channel: string) => Promise<any>} */
-const checkTuning = (id, channel) => api("POST", "/switch", { screens: [id], set: { tv_channel: channel }, partial: true, dry: true });
+const checkTuning = (id, channel) =>
+  api("POST", "/switch", { screens: [id], set: { tv_channel: channel }, partial: true, dry: true });
 
 /** @type {(id: string, channel: string) => Promise<any>} */
 function sendChannel(id, channel) {
   const said = say("Changing channel", `${sourceName(id)}: ${channelText(model.sources.get(id), channel)}`, "busy");
-  return sendSwitch("/switch", { screens: [id], set: { tv_channel: channel }, partial: true, timeout_ms: TUNE_WAIT_MS }, said);
+  return sendSwitch(
+    "/switch",
+    { screens: [id], set: { tv_channel: channel }, partial: true, timeout_ms: TUNE_WAIT_MS },
+    said,
+  );
 }
 
 /**
@@ -58,8 +69,19 @@ function sendChannel(id, channel) {
  * @param {HTMLInputElement} input
  */
 function channelKeypad(input) {
-  const keys = [..."12345.67890"].map((key) => button(key, () => { input.value += key; }));
-  const erase = iconButton("left", "Delete the last digit", () => { input.value = input.value.slice(0, -1); }, "icon");
+  const keys = [..."12345.67890"].map((key) =>
+    button(key, () => {
+      input.value += key;
+    }),
+  );
+  const erase = iconButton(
+    "left",
+    "Delete the last digit",
+    () => {
+      input.value = input.value.slice(0, -1);
+    },
+    "icon",
+  );
   return nest(make("div", "channel-keys"), ...keys, erase);
 }
 
@@ -80,40 +102,90 @@ async function askForChannel(id) {
 
 /** @type {(source: Tuner, screens: string[], refusal: string | null) => void} */
 function openChannelDialog(source, screens, refusal) {
-  const effect = refusal ? make("p", "form-warning", sentence("cannot be changed now: " + refusal))
-    : make("p", "", screens.length > 0 ? `Changes the picture on ${screensText(screens).replace(/All (?=of|screens)/g, "all ")}.` : "No screen shows this source.");
-  const input = inputOf({ required: true, maxLength: 12, inputMode: "none", autofocus: true, placeholder: "For example, 206 or 5.1" });
+  const effect = refusal
+    ? make("p", "form-warning", sentence("cannot be changed now: " + refusal))
+    : make(
+        "p",
+        "",
+        screens.length > 0
+          ? `Changes the picture on ${screensText(screens).replace(/All (?=of|screens)/g, "all ")}.`
+          : "No screen shows this source.",
+      );
+  const input = inputOf({
+    required: true,
+    maxLength: 12,
+    inputMode: "none",
+    autofocus: true,
+    placeholder: "For example, 206 or 5.1",
+  });
   /** @type {(action: () => unknown) => () => void} */
   const closing = (action) => () => {
     effect.closest("dialog").close();
     action();
   };
   const favourites = source.favourites.map(({ channel, name }) => {
-    const element = nest(button("", closing(() => sendChannel(source.id, channel))), make("b", "", channel), " ", make("small", "cut", nameText(name ?? "")));
+    const element = nest(
+      button(
+        "",
+        closing(() => sendChannel(source.id, channel)),
+      ),
+      make("b", "", channel),
+      " ",
+      make("small", "cut", nameText(name ?? "")),
+    );
     setAttribute(element, "aria-pressed", channel === source.tuned?.channel && !source.tuned.standby);
     setUsable(element, !refusal);
     return element;
   });
-  openDialog("Channel of " + sourceName(source.id), [make("p", "quiet", tunedTexts(source).join(": ")), effect, nest(make("div", "channel-favourites"), ...favourites),
-    ...refusal ? [] : [labelled("Channel number", input), channelKeypad(input)],
-    hasRole("operator") ? buttonRow(button("Edit favourites", closing(() => askForFavourites(source)), "link")) : ""],
-  refusal ? undefined : "Change", async () => {
-    const check = await checkTuning(source.id, input.value.trim());
-    if (!check.error) {
-      sendChannel(source.id, check.results[0].set.tv_channel);
-    }
-    return { ...check, text: check.text?.replace("tv_channel: ", "") };
-  });
+  openDialog(
+    "Channel of " + sourceName(source.id),
+    [
+      make("p", "quiet", tunedTexts(source).join(": ")),
+      effect,
+      nest(make("div", "channel-favourites"), ...favourites),
+      ...(refusal ? [] : [labelled("Channel number", input), channelKeypad(input)]),
+      hasRole("operator")
+        ? buttonRow(
+            button(
+              "Edit favourites",
+              closing(() => askForFavourites(source)),
+              "link",
+            ),
+          )
+        : "",
+    ],
+    refusal ? undefined : "Change",
+    async () => {
+      const check = await checkTuning(source.id, input.value.trim());
+      if (!check.error) {
+        sendChannel(source.id, check.results[0].set.tv_channel);
+      }
+      return { ...check, text: check.text?.replace("tv_channel: ", "") };
+    },
+  );
 }
 
 /** @param {Tuner} source */
 function askForFavourites(source) {
   /** @type {HTMLTextAreaElement} */
-  const field = Object.assign(make("textarea", "favourites-field"), { rows: 10, spellcheck: false, placeholder: "206 ESPN\n5.1 Local news",
-    value: source.favourites.map(({ channel, name }) => `${channel} ${name ?? ""}`.trim()).join("\n") });
-  const read = () => ({ favourites: field.value.split("\n").map((line) => line.trim().split(/\s+/)).filter(([channel]) => channel)
-    .map(([channel, ...name]) => ({ channel, name: name.join(" ") || null })) });
+  const field = Object.assign(make("textarea", "favourites-field"), {
+    rows: 10,
+    spellcheck: false,
+    placeholder: "206 ESPN\n5.1 Local news",
+    value: source.favourites.map(({ channel, name }) => `${channel} ${name ?? ""}`.trim()).join("\n"),
+  });
+  const read = () => ({
+    favourites: field.value
+      .split("\n")
+      .map((line) => line.trim().split(/\s+/))
+      .filter(([channel]) => channel)
+      .map(([channel, ...name]) => ({ channel, name: name.join(" ") || null })),
+  });
   const save = recordSaver(pathOf("sources", source.id), source, read);
-  openDialog("Favourites of " + sourceName(source.id), [labelled("One channel per line: its number, then its name", field)], "Save",
-    () => saveEdit(`Changed the favourites of ${sourceName(source.id)}.`, save));
+  openDialog(
+    "Favourites of " + sourceName(source.id),
+    [labelled("One channel per line: its number, then its name", field)],
+    "Save",
+    () => saveEdit(`Changed the favourites of ${sourceName(source.id)}.`, save),
+  );
 }

@@ -22,7 +22,12 @@ const layoutText = ([rows, columns]) => `${rows}\u00d7${columns}`;
  * @returns {Tile[]}
  */
 function tilesOf([rows, columns]) {
-  return Array.from({ length: rows * columns }, (_, index) => [rows, columns, Math.floor(index / columns) + 1, index % columns + 1]);
+  return Array.from({ length: rows * columns }, (_, index) => [
+    rows,
+    columns,
+    Math.floor(index / columns) + 1,
+    (index % columns) + 1,
+  ]);
 }
 
 /**
@@ -31,14 +36,17 @@ function tilesOf([rows, columns]) {
  */
 function tileText([rows, columns, row, column]) {
   const names = [ROW_NAMES[rows - 1]?.[row - 1], COLUMN_NAMES[columns - 1]?.[column - 1]];
-  return names.includes(undefined) ? `row ${row}, column ${column}` : names.join(" ").trim().replace("middle centre", "centre");
+  return names.includes(undefined)
+    ? `row ${row}, column ${column}`
+    : names.join(" ").trim().replace("middle centre", "centre");
 }
 
 /**
  * A named wall needs none: its name stands for its screens.
  * @param {{screen?: string, tile?: Tile | null}} line
  */
-const wallSuffix = ({ screen, tile }) => tile && !isSameTile(tile, namedTileOf(screen)) ? ` as a ${layoutText(tile)} video wall` : "";
+const wallSuffix = ({ screen, tile }) =>
+  tile && !isSameTile(tile, namedTileOf(screen)) ? ` as a ${layoutText(tile)} video wall` : "";
 
 /** @type {(screen: ScreenView) => string | null} */
 const wallSentence = ({ tile }) => tile && `${layoutText(tile)} video wall, ${tileText(tile)}.`;
@@ -49,17 +57,23 @@ const wallSentence = ({ tile }) => tile && `${layoutText(tile)} video wall, ${ti
  */
 function wallIcon([rows, columns, row, column]) {
   const [width, height] = [Math.min(12, 24 / columns), Math.min(8, 16 / rows)];
-  const [left, top] = [13 - width * columns / 2, 9 - height * rows / 2];
-  const cell = (/** @type {number[]} */ [, , down, across]) => `M${left + (across - 1) * width} ${top + (down - 1) * height}h${width}v${height}h${-width}z`;
-  return nest(draw("svg", { viewBox: "0 0 26 18", class: "wall-icon", "aria-hidden": "true" }),
-    draw("path", { d: tilesOf([rows, columns]).map(cell).join("") }), row ? draw("path", { d: cell([rows, columns, row, column]), class: "own" }) : "");
+  const [left, top] = [13 - (width * columns) / 2, 9 - (height * rows) / 2];
+  const cell = (/** @type {number[]} */ [, , down, across]) =>
+    `M${left + (across - 1) * width} ${top + (down - 1) * height}h${width}v${height}h${-width}z`;
+  return nest(
+    draw("svg", { viewBox: "0 0 26 18", class: "wall-icon", "aria-hidden": "true" }),
+    draw("path", { d: tilesOf([rows, columns]).map(cell).join("") }),
+    row ? draw("path", { d: cell([rows, columns, row, column]), class: "own" }) : "",
+  );
 }
 
 // ---- the walls of the site
 
 /** @type {{blocks: readonly VideoWall[], byScreen: Map<string, VideoWall>} | null} */
 let wallIndex = null;
-onChange((/** @type {string} */ what) => { wallIndex = what === "wall" || what === "state" ? null : wallIndex; });
+onChange((/** @type {string} */ what) => {
+  wallIndex = what === "wall" || what === "state" ? null : wallIndex;
+});
 
 /** @type {() => VideoWall[]} */
 const wallList = () => [...model.walls.values()].sort((a, b) => natural(a.id, b.id));
@@ -85,16 +99,16 @@ const wallOf = (screenId) => (wallIndex ??= indexWalls()).byScreen.get(screenId)
 const isOneTile = (wall) => wall.state !== "split";
 
 /** @type {(wall: VideoWall) => string} */
-const wallName = (wall) => wall.name === null ? "Video wall" : nameText(wall.name);
+const wallName = (wall) => (wall.name === null ? "Video wall" : nameText(wall.name));
 
 /** @type {(wall: VideoWall) => string} */
 const wallShapeText = (wall) => `${wall.rows} \u00d7 ${wall.columns} screens`;
 
 /** @type {(wall: VideoWall) => string} for the API; a screen may have taken the bare name */
-const wallWord = (wall) => wall.name === null ? wall.id : "wall:" + wall.name;
+const wallWord = (wall) => (wall.name === null ? wall.id : "wall:" + wall.name);
 
 /** @type {(wall: VideoWall, cell: number) => Tile} */
-const wallTileAt = ({ rows, columns }, cell) => [rows, columns, Math.floor(cell / columns) + 1, cell % columns + 1];
+const wallTileAt = ({ rows, columns }, cell) => [rows, columns, Math.floor(cell / columns) + 1, (cell % columns) + 1];
 
 /** @type {(wall: VideoWall, ids: Set<string>) => boolean} */
 const isWallAmong = (wall, ids) => wall.screens.every((id) => id === null || ids.has(id));
@@ -124,8 +138,10 @@ function wallPlaceText(screenId) {
  */
 function wallOfLines(lines) {
   const wall = wallOf(lines[0]?.screen);
-  return lines.length === wall?.screens.length && lines.every(({ screen, tile }) => tile && wallOf(screen) === wall && isSameTile(tile, namedTileOf(screen)))
-    ? wall : undefined;
+  return lines.length === wall?.screens.length &&
+    lines.every(({ screen, tile }) => tile && wallOf(screen) === wall && isSameTile(tile, namedTileOf(screen)))
+    ? wall
+    : undefined;
 }
 
 /**
@@ -146,13 +162,17 @@ function wallNamesText(ids) {
  */
 function keepWalls(lines) {
   /** @type {(line: Line) => VideoWall | undefined} */
-  const joinedWallOf = ({ screen, tile }) => !tile && wallOf(screen) && isOneTile(wallOf(screen)) ? wallOf(screen) : undefined;
+  const joinedWallOf = ({ screen, tile }) =>
+    !tile && wallOf(screen) && isOneTile(wallOf(screen)) ? wallOf(screen) : undefined;
   /** @type {(line: Line) => string} */
   const targetOf = (line) => JSON.stringify({ ...line, screen: undefined });
   /** @type {[VideoWall | undefined, Line[]][]} */
   const groups = [...groupBy(lines, joinedWallOf)];
-  return groups.flatMap(([wall, own]) => wall && isWallAmong(wall, new Set(own.map((line) => line.screen))) && new Set(own.map(targetOf)).size === 1
-    ? [{ ...own[0], screen: wallWord(wall) }] : own);
+  return groups.flatMap(([wall, own]) =>
+    wall && isWallAmong(wall, new Set(own.map((line) => line.screen))) && new Set(own.map(targetOf)).size === 1
+      ? [{ ...own[0], screen: wallWord(wall) }]
+      : own,
+  );
 }
 
 // ---- the state of a wall
@@ -167,7 +187,12 @@ const isWorking = (screen) => !faultOf(screen) && !isOff(screen);
  */
 function wallLead(wall) {
   const showing = wall.screens.map((id, cell) => !wall.missing.includes(cell) && model.screens.get(id)).filter(Boolean);
-  return showing.find(isWorking) ?? showing.find((screen) => screen.look !== "unreached") ?? showing[0] ?? wallScreens(wall)[0];
+  return (
+    showing.find(isWorking) ??
+    showing.find((screen) => screen.look !== "unreached") ??
+    showing[0] ??
+    wallScreens(wall)[0]
+  );
 }
 
 /**
@@ -179,10 +204,12 @@ function wallGaps(wall) {
   const lead = wallLead(wall);
   /** @type {(screen: ScreenView) => string} */
   const stateOf = (screen) => `${faultOf(screen)} ${isOff(screen)}`;
-  return !isOneTile(wall) ? [] : [...wall.screens.keys()].filter((cell) => {
-    const screen = model.screens.get(wall.screens[cell]);
-    return !screen || wall.missing.includes(cell) || (!isWorking(screen) && stateOf(screen) !== stateOf(lead));
-  });
+  return !isOneTile(wall)
+    ? []
+    : [...wall.screens.keys()].filter((cell) => {
+        const screen = model.screens.get(wall.screens[cell]);
+        return !screen || wall.missing.includes(cell) || (!isWorking(screen) && stateOf(screen) !== stateOf(lead));
+      });
 }
 
 /**
@@ -195,7 +222,7 @@ function wallCellText(wall, cell) {
     return "No screen for " + tileText(wallTileAt(wall, cell));
   }
   if (!wall.missing.includes(cell)) {
-    return `${shortName(screen)}: ${hasProblem(screen) ? screen.verdict?.label ?? "No picture" : "Off"}`;
+    return `${shortName(screen)}: ${hasProblem(screen) ? (screen.verdict?.label ?? "No picture") : "Off"}`;
   }
   const { source } = screen.asked ?? { source: screen.shows };
   return `${shortName(screen)} ${source === null ? "has no source" : source === wall.shows ? "has left the wall" : "shows " + sourceName(source)}`;
@@ -209,17 +236,23 @@ const wallTrouble = (wall) => fewText(wallGaps(wall).map((cell) => wallCellText(
  * @returns {Problem[]}
  */
 function wallProblems() {
-  return wallList().filter((wall) => wall.affected.length > 0).map((wall) => ({
-    id: "wall " + wall.id,
-    title: wallName(wall) + " incomplete",
-    text: `${fewText(wall.missing.map((cell) => wallCellText(wall, cell)))}. ` + (wall.screens.includes(null)
-      ? "An operator can edit or split the wall." : "Select the wall and a source, or split it."),
-    screens: wallIds(wall),
-  }));
+  return wallList()
+    .filter((wall) => wall.affected.length > 0)
+    .map((wall) => ({
+      id: "wall " + wall.id,
+      title: wallName(wall) + " incomplete",
+      text:
+        `${fewText(wall.missing.map((cell) => wallCellText(wall, cell)))}. ` +
+        (wall.screens.includes(null)
+          ? "An operator can edit or split the wall."
+          : "Select the wall and a source, or split it."),
+      screens: wallIds(wall),
+    }));
 }
 
 /**
  * Why the server has refused a line of a wall.
  * @param {{blocked_by?: string, text: string}} line
  */
-const wallRefusalText = (line) => line.blocked_by ? "the video wall needs " + screenName(line.blocked_by) : plain(line.text);
+const wallRefusalText = (line) =>
+  line.blocked_by ? "the video wall needs " + screenName(line.blocked_by) : plain(line.text);

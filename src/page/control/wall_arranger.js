@@ -10,14 +10,17 @@
  * @param {number} screens
  */
 function layoutsFor(screens) {
-  const layouts = Array.from({ length: WALL_SIDE_MAX }, (_, index) => [index + 1, screens / (index + 1)])
-    .filter(([, columns]) => screens > 1 && Number.isInteger(columns) && columns <= WALL_SIDE_MAX);
+  const layouts = Array.from({ length: WALL_SIDE_MAX }, (_, index) => [index + 1, screens / (index + 1)]).filter(
+    ([, columns]) => screens > 1 && Number.isInteger(columns) && columns <= WALL_SIDE_MAX,
+  );
   return layouts.sort((a, b) => Math.abs(a[0] - a[1]) - Math.abs(b[0] - b[1]) || a[0] - b[0]);
 }
 
 /** @param {number} screens */
-const noLayoutText = (screens) => screens < 2 ? "select at least two screens for a video wall"
-  : `${screens} screens do not make a rectangle of at most ${WALL_SIDE_MAX} by ${WALL_SIDE_MAX}`;
+const noLayoutText = (screens) =>
+  screens < 2
+    ? "select at least two screens for a video wall"
+    : `${screens} screens do not make a rectangle of at most ${WALL_SIDE_MAX} by ${WALL_SIDE_MAX}`;
 
 /**
  * Uses the first of these assignments whose wall has as many tiles as there are screens, or else their order.
@@ -45,9 +48,14 @@ function arrangementOf(ids, known) {
  * @returns {((id: string) => Tile | null | undefined)[]}
  */
 function knownTiles(lines) {
-  const inLines = (/** @type {Line[]} */ some) => (/** @type {string} */ id) => some.find((line) => line.screen === id && line.tile)?.tile;
-  return [inLines(lines), namedTileOf, (id) => model.screens.get(id)?.tile ?? model.screens.get(id)?.before_tile,
-    ...salvoList().map((/** @type {{lines: Line[]}} */ salvo) => inLines(salvo.lines))];
+  const inLines = (/** @type {Line[]} */ some) => (/** @type {string} */ id) =>
+    some.find((line) => line.screen === id && line.tile)?.tile;
+  return [
+    inLines(lines),
+    namedTileOf,
+    (id) => model.screens.get(id)?.tile ?? model.screens.get(id)?.before_tile,
+    ...salvoList().map((/** @type {{lines: Line[]}} */ salvo) => inLines(salvo.lines)),
+  ];
 }
 
 /**
@@ -81,20 +89,56 @@ function wallArranger(lines, obstacleOf) {
   }
 
   function render() {
-    const createLayout = (/** @type {number[]} */ layout) => nest(button("", () => { chosen.layout = layout; render(); }), wallIcon(layout), layoutText(layout));
-    setRows(layouts, layoutsFor(chosen.ids.length), String, createLayout, (/** @type {HTMLElement} */ element, /** @type {number[]} */ layout) => {
-      setAttribute(element, "aria-pressed", String(layout) === String(chosen.layout));
-      setAttribute(element, "aria-label", `${layoutText(layout)}: ${count(layout[0], "row")} of ${count(layout[1], "screen")}`);
-    });
+    const createLayout = (/** @type {number[]} */ layout) =>
+      nest(
+        button("", () => {
+          chosen.layout = layout;
+          render();
+        }),
+        wallIcon(layout),
+        layoutText(layout),
+      );
+    setRows(
+      layouts,
+      layoutsFor(chosen.ids.length),
+      String,
+      createLayout,
+      (/** @type {HTMLElement} */ element, /** @type {number[]} */ layout) => {
+        setAttribute(element, "aria-pressed", String(layout) === String(chosen.layout));
+        setAttribute(
+          element,
+          "aria-label",
+          `${layoutText(layout)}: ${count(layout[0], "row")} of ${count(layout[1], "screen")}`,
+        );
+      },
+    );
     setStyle(picture, "--columns", chosen.layout?.[1] ?? 1);
     setStyle(picture, "--rows", chosen.layout?.[0] ?? 1);
-    setRows(picture, chosen.layout ? [...chosen.ids.keys()] : [], String,
-      (/** @type {number} */ place) => nest(button("", () => pressPlace(place)), make("span", "cut wraps")), updatePlace);
-    setText(hint, !chosen.layout ? sentence(noLayoutText(chosen.ids.length))
-      : lifted >= 0 ? "Now select the other screen." : "Front view. Select two screens to swap them.");
+    setRows(
+      picture,
+      chosen.layout ? [...chosen.ids.keys()] : [],
+      String,
+      (/** @type {number} */ place) =>
+        nest(
+          button("", () => pressPlace(place)),
+          make("span", "cut wraps"),
+        ),
+      updatePlace,
+    );
+    setText(
+      hint,
+      !chosen.layout
+        ? sentence(noLayoutText(chosen.ids.length))
+        : lifted >= 0
+          ? "Now select the other screen."
+          : "Front view. Select two screens to swap them.",
+    );
   }
 
-  for (const [part, label] of /** @type {[HTMLElement, string][]} */ ([[layouts, "Layout"], [picture, "Position of each screen"]])) {
+  for (const [part, label] of /** @type {[HTMLElement, string][]} */ ([
+    [layouts, "Layout"],
+    [picture, "Position of each screen"],
+  ])) {
     part.setAttribute("role", "group");
     part.setAttribute("aria-label", label);
   }
@@ -106,7 +150,8 @@ function wallArranger(lines, obstacleOf) {
       }
       render();
     },
-    tiles: () => chosen.layout ? new Map(tilesOf(chosen.layout).map((tile, place) => [chosen.ids[place], tile])) : null,
+    tiles: () =>
+      chosen.layout ? new Map(tilesOf(chosen.layout).map((tile, place) => [chosen.ids[place], tile])) : null,
     render,
   };
 }
@@ -117,6 +162,11 @@ function wallArranger(lines, obstacleOf) {
  */
 function wallMisfitText(id) {
   const screen = model.screens.get(id);
-  return !screen ? "no longer exists" : screen.can.includes("tile") ? null
-    : screen.device && screen.box ? "needs video walls enabled, with Change under Devices" : "does not support video walls";
+  return !screen
+    ? "no longer exists"
+    : screen.can.includes("tile")
+      ? null
+      : screen.device && screen.box
+        ? "needs video walls enabled, with Change under Devices"
+        : "does not support video walls";
 }

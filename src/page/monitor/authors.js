@@ -26,10 +26,21 @@ async function loadAuthors() {
  */
 function authorOf({ consumer, producer, sender, age_ms: age }) {
   const sentAt = monitor.state.time - age / 1000;
-  const matches = [...authorRows.values()].filter(({ time, lines }) =>
-    sentAt - time >= AUTHOR_DELAY_S.least && sentAt - time <= AUTHOR_DELAY_S.most &&
-    lines.some((line) => line.screen === consumer && line.source === producer && !["locked", "forbidden"].includes(line.outcome)));
-  return sender.startsWith("control-") ? matches.sort((a, b) => Math.abs(sentAt - a.time) - Math.abs(sentAt - b.time))[0]?.account : null;
+  const matches = [...authorRows.values()].filter(
+    ({ time, lines }) =>
+      sentAt - time >= AUTHOR_DELAY_S.least &&
+      sentAt - time <= AUTHOR_DELAY_S.most &&
+      lines.some(
+        (line) =>
+          line.screen === consumer && line.source === producer && !["locked", "forbidden"].includes(line.outcome),
+      ),
+  );
+  return sender.startsWith("control-")
+    ? matches.sort((a, b) => Math.abs(sentAt - a.time) - Math.abs(sentAt - b.time))[0]?.account
+    : null;
 }
 
-onChange((/** @type {string} */ what, /** @type {LogRow} */ row) => what === "switch" && frame.shown?.id === "monitoring" && rememberAuthor(row));
+onChange(
+  (/** @type {string} */ what, /** @type {LogRow} */ row) =>
+    what === "switch" && frame.shown?.id === "monitoring" && rememberAuthor(row),
+);

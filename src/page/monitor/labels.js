@@ -21,7 +21,10 @@ const EVENT_LABELS = new Map([
 ]);
 
 // When a screen reports these itself, they are about its source.
-const SOURCE_EVENT_LABELS = new Map([["peer-lost", "Source offline"], ["peer-returned", "Source back online"]]);
+const SOURCE_EVENT_LABELS = new Map([
+  ["peer-lost", "Source offline"],
+  ["peer-returned", "Source back online"],
+]);
 
 const OUTCOME_LABELS = new Map([
   ["waiting", "Requested"],
@@ -39,7 +42,8 @@ const OUTCOME_LABELS = new Map([
  * @returns {string}
  */
 function eventText({ what, said, detail }) {
-  const label = (said && SOURCE_EVENT_LABELS.get(what)) || EVENT_LABELS.get(what) || `Other event (${what.replaceAll("-", " ")})`;
+  const label =
+    (said && SOURCE_EVENT_LABELS.get(what)) || EVENT_LABELS.get(what) || `Other event (${what.replaceAll("-", " ")})`;
   return plain(typeof detail.detail === "string" && what !== "media-up" ? `${label}: ${detail.detail}` : label);
 }
 
@@ -61,6 +65,9 @@ function mediaText(media) {
   if (media === null || typeof media !== "object") {
     return String(media ?? "none");
   }
-  return Array.isArray(media) ? media.map(mediaText).join(" ")
-    : Object.entries(media).map(([name, value]) => `${name}: ${mediaText(value)}`).join(", ");
+  return Array.isArray(media)
+    ? media.map(mediaText).join(" ")
+    : Object.entries(media)
+        .map(([name, value]) => `${name}: ${mediaText(value)}`)
+        .join(", ");
 }

@@ -5,7 +5,12 @@ const boxAdoption = (() => {
   /** @typedef {FormAnswer & {reason?: string, id?: string, screen?: {name: string} | null, problem?: string | null}} Adoption */
 
   // The fields outlive the dialog: preparing a disk takes a while, and so can an adoption.
-  const code = inputOf({ id: "adopt-code", placeholder: "XXXX-XXXX-XXXX", spellcheck: false, autocapitalize: "characters" });
+  const code = inputOf({
+    id: "adopt-code",
+    placeholder: "XXXX-XXXX-XXXX",
+    spellcheck: false,
+    autocapitalize: "characters",
+  });
   const name = nameInput({ id: "adopt-name", placeholder: "For example, Bar TV", autocapitalize: "words" });
   const room = nameInput({ id: "adopt-room", placeholder: "Optional", autocapitalize: "words" });
   const rooms = Object.assign(make("datalist"), { id: "adopt-rooms" });
@@ -33,11 +38,15 @@ const boxAdoption = (() => {
 
   function render() {
     if (dialog?.open) {
-      if (!isRunning) { // the box stops announcing itself before the adoption ends
+      if (!isRunning) {
+        // the box stops announcing itself before the adoption ends
         setText(discovery, discoveryText());
         renderReplaces();
       }
-      setText(progress, isRunning ? "Adopting the box. This can take a minute or more, and continues if you close this dialog." : "");
+      setText(
+        progress,
+        isRunning ? "Adopting the box. This can take a minute or more, and continues if you close this dialog." : "",
+      );
       setText(dialog.querySelector("form > .toolbar > .button"), isRunning ? "Close" : "Cancel");
       setUsable(dialog.querySelector("#adopt-submit"), !isRunning);
       name.disabled = room.disabled = replaces.value !== "";
@@ -52,7 +61,11 @@ const boxAdoption = (() => {
     } else {
       saveFile(new Blob([answer.text], { type: "text/plain" }), "yoke.txt");
       code.value = answer.code;
-      fileResult.replaceChildren("Its code is ", make("b", "adopt-file-code", answer.code), ", and has been entered above. Start the box, then press Adopt.");
+      fileResult.replaceChildren(
+        "Its code is ",
+        make("b", "adopt-file-code", answer.code),
+        ", and has been entered above. Start the box, then press Adopt.",
+      );
     }
     fileResult.scrollIntoView({ block: "nearest" });
   }
@@ -62,7 +75,9 @@ const boxAdoption = (() => {
     if (problem) {
       say("Adoption not finished", sentence(problem), "bad", RETRY);
     } else {
-      [code, name, replaces, address].forEach((field) => { field.value = ""; }); // the next box is often in the same room
+      [code, name, replaces, address].forEach((field) => {
+        field.value = "";
+      }); // the next box is often in the same room
       setText(fileResult, "");
       say("Adopted " + nameText(screen?.name ?? id), "The box is now a screen.", "good");
     }
@@ -87,10 +102,17 @@ const boxAdoption = (() => {
 
   /** The dialog may have been closed, or opened again, by the time that the server responds. */
   async function adopt() {
-    const place = replaces.value ? { replaces: replaces.value } : { name: name.value.trim() || null, room: room.value.trim() || null };
+    const place = replaces.value
+      ? { replaces: replaces.value }
+      : { name: name.value.trim() || null, room: room.value.trim() || null };
     isRunning = true;
     render();
-    const answer = await api("POST", "/boxes", { code: code.value, address: address.value.trim() || null, ...place }, BOX_LIMIT_MS);
+    const answer = await api(
+      "POST",
+      "/boxes",
+      { code: code.value, address: address.value.trim() || null, ...place },
+      BOX_LIMIT_MS,
+    );
     isRunning = false;
     render();
     (answer.error ? reportFailure : reportSuccess)(answer);
@@ -109,18 +131,45 @@ const boxAdoption = (() => {
   }
 
   function placeParts() {
-    setOptions(rooms, idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, ""]));
+    setOptions(
+      rooms,
+      idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, ""]),
+    );
     renderReplaces();
-    return [nest(make("div", "field-row"), labelled("Name", name), labelled("Room", room), rooms),
-      ...(screenList().length > 0 ? [labelled("Replaces", replaces), make("p", "quiet", "A box can take over the name, room, presets and source of a screen that is offline. If that was a box, its sources and appliances follow.")] : [])];
+    return [
+      nest(make("div", "field-row"), labelled("Name", name), labelled("Room", room), rooms),
+      ...(screenList().length > 0
+        ? [
+            labelled("Replaces", replaces),
+            make(
+              "p",
+              "quiet",
+              "A box can take over the name, room, presets and source of a screen that is offline. If that was a box, its sources and appliances follow.",
+            ),
+          ]
+        : []),
+    ];
   }
 
   function foldedParts() {
     const problem = model.boxes?.problem;
-    const remote = settingGroup("Box in another VLAN, or not found", nest(make("div", "field-rows"), discoveryProblem, labelled("Address shown on its TV", address)));
-    const headless = settingGroup("Box without a TV", nest(make("div", "field-rows"),
-      make("p", "", "After flashing the disk, copy this file to its first partition, YOKE, which you may have to mount by hand. Keep the name yoke.txt. Each box needs its own file."),
-      buttonRow(iconButton("download", "Download yoke.txt", downloadFile)), fileResult));
+    const remote = settingGroup(
+      "Box in another VLAN, or not found",
+      nest(make("div", "field-rows"), discoveryProblem, labelled("Address shown on its TV", address)),
+    );
+    const headless = settingGroup(
+      "Box without a TV",
+      nest(
+        make("div", "field-rows"),
+        make(
+          "p",
+          "",
+          "After flashing the disk, copy this file to its first partition, YOKE, which you may have to mount by hand. Keep the name yoke.txt. Each box needs its own file.",
+        ),
+        buttonRow(iconButton("download", "Download yoke.txt", downloadFile)),
+        fileResult,
+      ),
+    );
     setText(discoveryProblem, problem ? sentence(problem) : "");
     remote.open = Boolean(problem || address.value);
     headless.open = fileResult.textContent !== "";
@@ -128,7 +177,12 @@ const boxAdoption = (() => {
   }
 
   function open() {
-    dialog = openDialog("Add a box", [discovery, labelled("Code shown on its TV", code), ...placeParts(), foldedParts()], "Adopt", adopt);
+    dialog = openDialog(
+      "Add a box",
+      [discovery, labelled("Code shown on its TV", code), ...placeParts(), foldedParts()],
+      "Adopt",
+      adopt,
+    );
     dialog.classList.add("adoption");
     dialog.querySelector(".primary").id = "adopt-submit";
     dialog.querySelector("form > .form-problem").before(progress);

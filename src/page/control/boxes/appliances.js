@@ -7,7 +7,11 @@ const boxAppliances = (() => {
    *   channel: HTMLInputElement}} ReviewRow
    */
 
-  const ROLES = [["", "Select a type"], ["screen", "Receiver"], ["source", "Transmitter"]];
+  const ROLES = [
+    ["", "Select a type"],
+    ["screen", "Receiver"],
+    ["source", "Transmitter"],
+  ];
 
   // What was typed outlives the dialogs, so that a second scan does not discard a rack's names.
   const range = forMember("range", inputOf({ placeholder: "10.0.5.0/24", required: true, spellcheck: false }));
@@ -19,12 +23,29 @@ const boxAppliances = (() => {
     const { id, host, mac, added, problem } = appliance;
     const draft = drafts.get(mac ?? host);
     const row = {
-      appliance, chosen: checkbox(!added && !problem), role: selectOf(ROLES, appliance.role ?? draft?.role.value),
-      name: forMember(host, nameInput({ value: added ? boxNodeName(appliance) : draft?.name.value ?? appliance.name ?? "", placeholder: id, disabled: added })),
-      room: nameInput({ value: draft?.room.value ?? model.screens.get(added && id)?.room ?? "", placeholder: "Optional" }),
-      channel: forMember(host + "/channel", inputOf({ type: "number", min: 0, value: draft?.channel.value ?? "", placeholder: "Channel" })),
+      appliance,
+      chosen: checkbox(!added && !problem),
+      role: selectOf(ROLES, appliance.role ?? draft?.role.value),
+      name: forMember(
+        host,
+        nameInput({
+          value: added ? boxNodeName(appliance) : (draft?.name.value ?? appliance.name ?? ""),
+          placeholder: id,
+          disabled: added,
+        }),
+      ),
+      room: nameInput({
+        value: draft?.room.value ?? model.screens.get(added && id)?.room ?? "",
+        placeholder: "Optional",
+      }),
+      channel: forMember(
+        host + "/channel",
+        inputOf({ type: "number", min: 0, value: draft?.channel.value ?? "", placeholder: "Channel" }),
+      ),
     };
-    Object.entries({ Name: row.name, Room: row.room, Type: row.role, Channel: row.channel }).forEach(([label, field]) => field.setAttribute("aria-label", `${label} of ${host}`));
+    Object.entries({ Name: row.name, Room: row.room, Type: row.role, Channel: row.channel }).forEach(([label, field]) =>
+      field.setAttribute("aria-label", `${label} of ${host}`),
+    );
     row.room.setAttribute("list", "appliance-rooms");
     drafts.set(mac ?? host, row);
     return row;
@@ -32,9 +53,20 @@ const boxAppliances = (() => {
 
   /** @type {(row: ReviewRow) => HTMLElement[]} */
   function cellsOf({ appliance, chosen, name, room, role, channel }) {
-    const facts = [appliance.model, appliance.channel !== null && "channel " + appliance.channel, appliance.added && "already added"].filter(Boolean).join(" \u00b7 ");
-    const device = nest(make("div"), appliance.role ? role.selectedOptions[0].text : role, make("small", "", plain(facts)), appliance.channel === null ? channel : "",
-      appliance.problem ? make("p", "form-warning", sentence("it " + appliance.problem)) : "");
+    const facts = [
+      appliance.model,
+      appliance.channel !== null && "channel " + appliance.channel,
+      appliance.added && "already added",
+    ]
+      .filter(Boolean)
+      .join(" \u00b7 ");
+    const device = nest(
+      make("div"),
+      appliance.role ? role.selectedOptions[0].text : role,
+      make("small", "", plain(facts)),
+      appliance.channel === null ? channel : "",
+      appliance.problem ? make("p", "form-warning", sentence("it " + appliance.problem)) : "",
+    );
     return [labelled(plain(appliance.host), chosen), device, name, room];
   }
 
@@ -43,15 +75,28 @@ const boxAppliances = (() => {
    * @type {(rows: ReviewRow[], ids: string[]) => Promise<FormAnswer>}
    */
   async function assignRooms(rows, ids) {
-    const devices = rows.map(({ room, role }, index) => ({ id: ids[index], role: "screen", room: role.value === "screen" && room.value.trim() })).filter(({ room }) => room);
+    const devices = rows
+      .map(({ room, role }, index) => ({
+        id: ids[index],
+        role: "screen",
+        room: role.value === "screen" && room.value.trim(),
+      }))
+      .filter(({ room }) => room);
     return devices.length > 0 ? api("PUT", "/devices", { devices }) : {};
   }
 
   /** @type {(box: string, rows: ReviewRow[], isForced: boolean) => Promise<FormAnswer>} */
   async function importRows(box, rows, isForced) {
-    const appliances = rows.map(({ appliance: { id, host, mac, added, name: known }, name, role, channel }) =>
-      ({ id, host, mac, added, name: added ? known : name.value.trim() || null, role: role.value || null,
-        channel: channel.value === "" ? null : Number(channel.value), force: isForced }));
+    const appliances = rows.map(({ appliance: { id, host, mac, added, name: known }, name, role, channel }) => ({
+      id,
+      host,
+      mac,
+      added,
+      name: added ? known : name.value.trim() || null,
+      role: role.value || null,
+      channel: channel.value === "" ? null : Number(channel.value),
+      force: isForced,
+    }));
     const answer = await askBox("POST", box, "/import", { appliances });
     if (answer.error) {
       const row = rows[answer.field?.split(".")[1]];
@@ -59,7 +104,11 @@ const boxAppliances = (() => {
       return { ...answer, field: (lacksChannel ? row.channel : row?.name)?.dataset.member };
     }
     const rooms = await assignRooms(rows, idsOf(answer.imported));
-    say("Imported " + count(rows.length, "appliance"), rooms.error ? `Set their rooms under Devices. ${sentence(rooms.text)}` : "", rooms.error ? "bad" : "good");
+    say(
+      "Imported " + count(rows.length, "appliance"),
+      rooms.error ? `Set their rooms under Devices. ${sentence(rooms.text)}` : "",
+      rooms.error ? "bad" : "good",
+    );
     rows.forEach(({ appliance }) => drafts.delete(appliance.mac ?? appliance.host));
     boxPanel.reload();
     return answer;
@@ -70,18 +119,35 @@ const boxAppliances = (() => {
     const rows = appliances.map(reviewRow);
     const picked = () => rows.filter(({ chosen }) => chosen.checked);
     const table = listTable("Appliances", ["Address", "Device", "Name", "Room"]);
-    const rooms = setOptions(Object.assign(make("datalist"), { id: "appliance-rooms" }), idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, ""]));
+    const rooms = setOptions(
+      Object.assign(make("datalist"), { id: "appliance-rooms" }),
+      idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, ""]),
+    );
     const [all, isForced] = [checkbox(), checkbox()];
-    const consent = Object.assign(labelled("Take over: the former host is off and will not return", isForced), { hidden: true });
-    const hint = make("p", "quiet", "Appliances that have a problem, or were added before, are not selected. Importing one again updates its address.");
-    table.body.append(...rows.map((row) => table.row(...cellsOf(row))));
-    const dialog = openBoxDialog("Import appliances", [hint, labelled(`All ${rows.length} found`, all), table.root, consent, rooms], "Import", async (showProgress) => {
-      showProgress("Importing. This can take a few minutes.");
-      /** @type {FormAnswer & {reason?: string}} */
-      const answer = picked().length > 0 ? await importRows(box, picked(), isForced.checked) : pageError("select at least one appliance");
-      consent.hidden &&= answer.reason !== "conflict";
-      return answer;
+    const consent = Object.assign(labelled("Take over: the former host is off and will not return", isForced), {
+      hidden: true,
     });
+    const hint = make(
+      "p",
+      "quiet",
+      "Appliances that have a problem, or were added before, are not selected. Importing one again updates its address.",
+    );
+    table.body.append(...rows.map((row) => table.row(...cellsOf(row))));
+    const dialog = openBoxDialog(
+      "Import appliances",
+      [hint, labelled(`All ${rows.length} found`, all), table.root, consent, rooms],
+      "Import",
+      async (showProgress) => {
+        showProgress("Importing. This can take a few minutes.");
+        /** @type {FormAnswer & {reason?: string}} */
+        const answer =
+          picked().length > 0
+            ? await importRows(box, picked(), isForced.checked)
+            : pageError("select at least one appliance");
+        consent.hidden &&= answer.reason !== "conflict";
+        return answer;
+      },
+    );
     function render() {
       all.checked = picked().length === rows.length;
       all.indeterminate = !all.checked && picked().length > 0;
@@ -89,9 +155,17 @@ const boxAppliances = (() => {
       rows.forEach(({ channel, role }) => setHidden(channel, role.value !== "source"));
       setText(dialog.querySelector(".primary"), "Import " + picked().length);
     }
-    all.addEventListener("change", () => rows.forEach(({ chosen }) => { chosen.checked = all.checked; }));
+    all.addEventListener("change", () =>
+      rows.forEach(({ chosen }) => {
+        chosen.checked = all.checked;
+      }),
+    );
     // Enter after one name must not import the whole rack.
-    table.body.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => event.key === "Enter" && event.target instanceof HTMLInputElement && event.preventDefault());
+    table.body.addEventListener(
+      "keydown",
+      (/** @type {KeyboardEvent} */ event) =>
+        event.key === "Enter" && event.target instanceof HTMLInputElement && event.preventDefault(),
+    );
     dialog.addEventListener("change", render);
     dialog.classList.add("box-wide");
     render();
@@ -99,20 +173,34 @@ const boxAppliances = (() => {
 
   function scan() {
     const select = boxSelect();
-    const hint = make("p", "quiet", "The box looks for Just Add Power transmitters and receivers, and controls those that you import. A scan changes nothing.");
-    const dialog = openBoxDialog("Add appliances", [nest(make("div", "field-row"), labelled("Address range", range), labelled("Box", select)), hint], "Scan", async (showProgress) => {
-      const [box, typed] = [select.value, range.value.trim()];
-      showProgress("Scanning.");
-      const answer = await askBox("POST", box, "/scan", { range: typed });
-      if (answer.appliances?.length === 0) {
-        return { ...pageError(`no appliance responded in ${typed}; check the range, and that the box can reach that network`), field: "range" };
-      }
-      if (!answer.error && dialog.open) {
-        dialog.close();
-        review(box, answer.appliances);
-      }
-      return answer;
-    });
+    const hint = make(
+      "p",
+      "quiet",
+      "The box looks for Just Add Power transmitters and receivers, and controls those that you import. A scan changes nothing.",
+    );
+    const dialog = openBoxDialog(
+      "Add appliances",
+      [nest(make("div", "field-row"), labelled("Address range", range), labelled("Box", select)), hint],
+      "Scan",
+      async (showProgress) => {
+        const [box, typed] = [select.value, range.value.trim()];
+        showProgress("Scanning.");
+        const answer = await askBox("POST", box, "/scan", { range: typed });
+        if (answer.appliances?.length === 0) {
+          return {
+            ...pageError(
+              `no appliance responded in ${typed}; check the range, and that the box can reach that network`,
+            ),
+            field: "range",
+          };
+        }
+        if (!answer.error && dialog.open) {
+          dialog.close();
+          review(box, answer.appliances);
+        }
+        return answer;
+      },
+    );
   }
 
   /** @type {(id: string) => Promise<FormAnswer>} */
@@ -123,7 +211,8 @@ const boxAppliances = (() => {
       return description;
     }
     return description.nodes.some((/** @type {BoxNode} */ node) => node.id === id && "video_wall" in node)
-      ? askBox("PUT", box, pathOf("nodes", id), { video_wall: true }) : pageError(`${screenName(box)} is too old for this; update it under Devices`);
+      ? askBox("PUT", box, pathOf("nodes", id), { video_wall: true })
+      : pageError(`${screenName(box)} is too old for this; update it under Devices`);
   }
 
   /**
@@ -131,8 +220,14 @@ const boxAppliances = (() => {
    * @type {(ids: string[], then: () => void) => void}
    */
   function enableWalls(ids, then) {
-    const reason = make("p", "", `${screensText(ids)}: video walls are not enabled yet. ` +
-      (maySetUp() ? "Once they are, yoke replaces any wall layout that was set on these receivers." : "Ask an admin to enable them."));
+    const reason = make(
+      "p",
+      "",
+      `${screensText(ids)}: video walls are not enabled yet. ` +
+        (maySetUp()
+          ? "Once they are, yoke replaces any wall layout that was set on these receivers."
+          : "Ask an admin to enable them."),
+    );
     if (!maySetUp()) {
       openDialog("Make wall", [reason]);
       return;

@@ -6,9 +6,14 @@ const CONTINUED_ADVICE_MS = 7 * 24 * 3600 * 1000;
 
 /** @param {Continued} continued */
 function adoptThisBox({ box, old_box }) {
-  const offline = adoptedBoxes().map(({ id }) => id).filter((id) => model.screens.get(id)?.replaceable);
+  const offline = adoptedBoxes()
+    .map(({ id }) => id)
+    .filter((id) => model.screens.get(id)?.replaceable);
   const isFound = waitingBoxes().some(({ id }) => id === box);
-  boxAdoption.openToReplace(old_box ?? (offline.length === 1 ? offline[0] : ""), isFound || !/^[\d.]+$/.test(location.hostname) ? "" : location.hostname);
+  boxAdoption.openToReplace(
+    old_box ?? (offline.length === 1 ? offline[0] : ""),
+    isFound || !/^[\d.]+$/.test(location.hostname) ? "" : location.hostname,
+  );
 }
 
 /** @returns {object[]} bars, as in frame.js */
@@ -22,11 +27,31 @@ function continuedBars() {
     const old = model.screens.has(continued.old_box) ? screenName(continued.old_box) : "the old first box";
     const text = `The site runs on a new box. Adopt it in place of ${old}.`;
     const isUrgent = !frame.read.has(text);
-    return [{ text, isUrgent, actions: { "Adopt this box": () => adoptThisBox(continued), ...(isUrgent && { Later: () => frame.read.add(text) }) } }];
+    return [
+      {
+        text,
+        isUrgent,
+        actions: {
+          "Adopt this box": () => adoptThisBox(continued),
+          ...(isUrgent && { Later: () => frame.read.add(text) }),
+        },
+      },
+    ];
   }
-  const text = `The site was restored from the backup of ${formatTime(continued.backup_ms / 1000, { dateStyle: "medium", timeStyle: "short" })}. Check its accounts. Each tablet needs a new sign-in link` +
+  const text =
+    `The site was restored from the backup of ${formatTime(continued.backup_ms / 1000, { dateStyle: "medium", timeStyle: "short" })}. Check its accounts. Each tablet needs a new sign-in link` +
     (continued.box === continued.old_box ? "." : ", and this box's certificate authority.");
   const isRecent = serverNow() * 1000 < continued.time_ms + CONTINUED_ADVICE_MS;
   const offersKeys = continued.box !== continued.old_box && !(model.boxes.lost?.time_ms > continued.time_ms);
-  return isRecent && !frame.read.has(text) ? [{ text, actions: { ...(offersKeys && { "The old box is lost or stolen": replaceAllKeys }), Close: () => frame.read.add(text) } }] : [];
+  return isRecent && !frame.read.has(text)
+    ? [
+        {
+          text,
+          actions: {
+            ...(offersKeys && { "The old box is lost or stolen": replaceAllKeys }),
+            Close: () => frame.read.add(text),
+          },
+        },
+      ]
+    : [];
 }

@@ -1,10 +1,20 @@
 // key_rotation.js - the Site key part of Settings.
 
 function replaceAllKeys() {
-  openDialog("Replace all keys?", [
-    make("p", "", "Do this if the first box, a backup or the recovery code is lost or stolen. Every box listed under Devices gets new keys, so remove a lost one first. Screens keep playing."),
-    make("p", "", "All older backups and the recovery code stop working.")],
-  "Replace all keys", () => api("POST", "/key-rotation", { lost: true }), "danger");
+  openDialog(
+    "Replace all keys?",
+    [
+      make(
+        "p",
+        "",
+        "Do this if the first box, a backup or the recovery code is lost or stolen. Every box listed under Devices gets new keys, so remove a lost one first. Screens keep playing.",
+      ),
+      make("p", "", "All older backups and the recovery code stop working."),
+    ],
+    "Replace all keys",
+    () => api("POST", "/key-rotation", { lost: true }),
+    "danger",
+  );
 }
 
 /** @returns {string} how far the last replacement of all keys has come; "": there was none */
@@ -12,16 +22,23 @@ function lostKeysText() {
   /** @type {Record<string, string>} */
   const CAUSES = { offline: "offline", outdated: "needs an update", failed: "cannot save its key" };
   const { lost, key_rotation: rotation } = (maySetUp() && model.boxes) || {};
-  const open = adoptedBoxes().filter(({ unlocked }) => unlocked).map(({ name, unlocked }) => `${nameText(name)} (${CAUSES[unlocked] ?? unlocked})`);
+  const open = adoptedBoxes()
+    .filter(({ unlocked }) => unlocked)
+    .map(({ name, unlocked }) => `${nameText(name)} (${CAUSES[unlocked] ?? unlocked})`);
   if (!lost) {
     return "";
   }
   if (lost.done_ms) {
-    return `All keys were replaced on ${formatTime(lost.done_ms / 1000, { dateStyle: "medium" })}. Download a new backup, and give every account a new password or sign-in link. ` +
-      "Change the mail password, the webhook and the lost box's camera passwords. On tablets, remove its certificate authority.";
+    return (
+      `All keys were replaced on ${formatTime(lost.done_ms / 1000, { dateStyle: "medium" })}. Download a new backup, and give every account a new password or sign-in link. ` +
+      "Change the mail password, the webhook and the lost box's camera passwords. On tablets, remove its certificate authority."
+    );
   }
-  return rotation?.state === "running" ? "Replacing all keys."
-    : open.length > 0 ? `The lost keys still work. Not yet locked: ${open.join(", ")}.` : "The lost site key still works. Finish with Replace site key.";
+  return rotation?.state === "running"
+    ? "Replacing all keys."
+    : open.length > 0
+      ? `The lost keys still work. Not yet locked: ${open.join(", ")}.`
+      : "The lost site key still works. Finish with Replace site key.";
 }
 
 /** @returns {object[]} bars, as in frame.js */
@@ -31,24 +48,51 @@ function lostKeysBars() {
   if (!text || (done && (frame.read.has(text) || serverNow() * 1000 > done + CONTINUED_ADVICE_MS))) {
     return [];
   }
-  return [{ text, isUrgent: !done && !frame.read.has(text), actions: done ? { Close: close } : { "Site key": () => { location.hash = "setup/key"; close(); } } }];
+  return [
+    {
+      text,
+      isUrgent: !done && !frame.read.has(text),
+      actions: done
+        ? { Close: close }
+        : {
+            "Site key": () => {
+              location.hash = "setup/key";
+              close();
+            },
+          },
+    },
+  ];
 }
 
 {
   /** @typedef {{state: "running" | "done" | "failed", step?: number, steps?: number, text?: string, ended_ms?: number}} KeyRotation */
 
   function confirm() {
-    openDialog("Replace the site key?", [make("p", "", "Every box listed under Devices gets the new key, and must be on. Any other host loses access to the site. Screens keep playing.")],
-      "Replace", () => api("POST", "/key-rotation", {}));
+    openDialog(
+      "Replace the site key?",
+      [
+        make(
+          "p",
+          "",
+          "Every box listed under Devices gets the new key, and must be on. Any other host loses access to the site. Screens keep playing.",
+        ),
+      ],
+      "Replace",
+      () => api("POST", "/key-rotation", {}),
+    );
   }
 
   /** @param {KeyRotation} [rotation] */
   function statusText(rotation) {
     switch (rotation?.state) {
-      case "running": return `Replacing the key: step ${rotation.step} of ${rotation.steps}. You can leave this page.`;
-      case "done": return `Replaced on ${new Date(rotation.ended_ms).toLocaleDateString(undefined, { dateStyle: "long" })}. The old key no longer works.`;
-      case "failed": return `Not finished. ${sentence(rotation.text)} The old key may still work, so press Replace site key again.`;
-      default: return "If a box is gone, first remove its screen and sources under Devices.";
+      case "running":
+        return `Replacing the key: step ${rotation.step} of ${rotation.steps}. You can leave this page.`;
+      case "done":
+        return `Replaced on ${new Date(rotation.ended_ms).toLocaleDateString(undefined, { dateStyle: "long" })}. The old key no longer works.`;
+      case "failed":
+        return `Not finished. ${sentence(rotation.text)} The old key may still work, so press Replace site key again.`;
+      default:
+        return "If a box is gone, first remove its screen and sources under Devices.";
     }
   }
 
@@ -66,13 +110,24 @@ function lostKeysBars() {
     id: "key",
     title: "Site key",
     isShown: () => adoptedBoxes().length > 0,
-    build: (/** @type {HTMLElement} */ root) => nest(root,
-      settingsSection("Site key", "Every box holds this key, which can switch all screens. Replace it if a box is lost or stolen.", row, lostRow)),
+    build: (/** @type {HTMLElement} */ root) =>
+      nest(
+        root,
+        settingsSection(
+          "Site key",
+          "Every box holds this key, which can switch all screens. Replace it if a box is lost or stolen.",
+          row,
+          lostRow,
+        ),
+      ),
     render() {
       const rotation = model.boxes?.key_rotation;
       setText(status, statusText(rotation));
       status.classList.toggle("amber", rotation?.state === "failed");
-      setText(lostStatus, lostKeysText() || "The first box's disk, a backup and the recovery code each give access to every box.");
+      setText(
+        lostStatus,
+        lostKeysText() || "The first box's disk, a backup and the recovery code each give access to every box.",
+      );
       lostStatus.classList.toggle("amber", Boolean(model.boxes?.lost && !model.boxes.lost.done_ms));
       [replace, replaceAll].forEach((one) => setUsable(one, rotation?.state !== "running"));
     },

@@ -17,7 +17,11 @@ const boxMaintenance = {
 
   /** @param {string} box */
   downloadReport(box) {
-    const hint = make("p", "", "The report lists the box's versions, hardware, recent logs and the results of a self-test. It contains names and addresses, but no keys or passwords.");
+    const hint = make(
+      "p",
+      "",
+      "The report lists the box's versions, hardware, recent logs and the results of a self-test. It contains names and addresses, but no keys or passwords.",
+    );
     openBoxDialog("Report of " + screenName(box), [hint], "Download", async (showProgress) => {
       showProgress("Creating the report. This can take a minute.");
       const answer = await askBox("POST", box, "/report", {});
@@ -32,16 +36,32 @@ const boxMaintenance = {
 
   /** @param {string} box */
   restart(box) {
-    const hint = make("p", "", "Its screen and its sources stop until the box has started again. If it runs the control server, so does this page.");
+    const hint = make(
+      "p",
+      "",
+      "Its screen and its sources stop until the box has started again. If it runs the control server, so does this page.",
+    );
     this.confirm(box, "/restart", [hint], { title: "Restart", action: "Restart", started: "Restarting" });
   },
 
   /** @type {(box: string, image: BoxImage) => void} */
   reset(box, image) {
-    const parts = [make("p", "", "This erases the box's sources, uploaded files and settings, and removes its devices from the site. Its TV then shows a new code. This cannot be undone.")];
+    const parts = [
+      make(
+        "p",
+        "",
+        "This erases the box's sources, uploaded files and settings, and removes its devices from the site. Its TV then shows a new code. This cannot be undone.",
+      ),
+    ];
     if (image.has_control) {
-      parts.push(make("p", "form-warning", "This box runs the control server. The reset also erases all rooms, presets, schedules and accounts, and this page stops working. The other boxes keep playing, but cannot be managed. Download a backup first."),
-        labelled("Erase the whole site", inputOf({ type: "checkbox", required: true })));
+      parts.push(
+        make(
+          "p",
+          "form-warning",
+          "This box runs the control server. The reset also erases all rooms, presets, schedules and accounts, and this page stops working. The other boxes keep playing, but cannot be managed. Download a backup first.",
+        ),
+        labelled("Erase the whole site", inputOf({ type: "checkbox", required: true })),
+      );
     }
     this.confirm(box, "/reset", parts, { title: "Reset", action: "Erase and reset", started: "Resetting" });
   },
@@ -58,7 +78,14 @@ const boxMaintenance = {
       return answer;
     };
     if (path === "/reset") {
-      confirmRemoval({ method: "POST", path: pathOf("boxes", box) + path }, heading, parts, action, submit, openBoxDialog);
+      confirmRemoval(
+        { method: "POST", path: pathOf("boxes", box) + path },
+        heading,
+        parts,
+        action,
+        submit,
+        openBoxDialog,
+      );
     } else {
       openBoxDialog(heading, parts, action, submit, "danger");
     }

@@ -4,7 +4,8 @@ const boxNodes = (() => {
   const POLL_MS = 100;
 
   /** @type {(type: NodeType, form: NodeForm) => HTMLDialogElement} */
-  const openForm = (type, form) => type.isTried ? openTrialDialog(form) : openBoxDialog(form.title, form.parts, form.action, form.save);
+  const openForm = (type, form) =>
+    type.isTried ? openTrialDialog(form) : openBoxDialog(form.title, form.parts, form.action, form.save);
 
   /** @type {(type: NodeType, box: BoxDescription) => string} */
   function obstacleText(type, box) {
@@ -15,12 +16,18 @@ const boxNodes = (() => {
       return "This box has no USB device port, so it cannot act as a keyboard. Choose another box.";
     }
     if (type === NODE_TYPES.page && !box.browser_built) {
-      return "This box has no web browser. " + (box.image ? "Install an update that was built with WEB=1" : "Install the package yoke-web on it") + ", or choose another box.";
+      return (
+        "This box has no web browser. " +
+        (box.image ? "Install an update that was built with WEB=1" : "Install the package yoke-web on it") +
+        ", or choose another box."
+      );
     }
     if (!type.isUsb && !box.can_encode) {
       return "This box cannot send video, because yoke-encoder is not installed. Choose another box.";
     }
-    return box[type.needs]?.length === 0 ? "No such device is connected to this box. Plug it in, or choose another box." : "";
+    return box[type.needs]?.length === 0
+      ? "No such device is connected to this box. Plug it in, or choose another box."
+      : "";
   }
 
   /**
@@ -55,7 +62,9 @@ const boxNodes = (() => {
    */
   async function waitUntil(isHeard) {
     for (let waited = 0; waited < LISTED_WITHIN_MS && !isHeard(); waited += POLL_MS) {
-      await new Promise((resolve) => { setTimeout(resolve, POLL_MS); });
+      await new Promise((resolve) => {
+        setTimeout(resolve, POLL_MS);
+      });
     }
   }
 
@@ -74,22 +83,46 @@ const boxNodes = (() => {
     if (dialog.open && listed) {
       location.hash = listed.content ? contentHref(listed.id) : deviceHref(listed.id);
     }
-    say("Added " + boxNodeName({ id: answer.node, name: source.name }), listed ? `It runs on ${screenName(box)}.` : "It will be listed once it is online.", "good");
+    say(
+      "Added " + boxNodeName({ id: answer.node, name: source.name }),
+      listed ? `It runs on ${screenName(box)}.` : "It will be listed once it is online.",
+      "good",
+    );
     return answer;
   }
 
   /** @param {string} typeId */
   function add(typeId) {
     const type = NODE_TYPES[typeId];
-    const [name, box, fields] = [forMember("name", newNameInput("For example, " + type.adding.example)), boxSelect(), type.fields({})];
+    const [name, box, fields] = [
+      forMember("name", newNameInput("For example, " + type.adding.example)),
+      boxSelect(),
+      type.fields({}),
+    ];
     const settings = () => ({ type: typeId, ...fields.read() });
     const check = hardwareCheck(type, box, fields);
     /** @type {HTMLDialogElement} */
     const dialog = openForm(type, {
-      title: type.adding.heading, action: "Add", trust: fields.trust,
-      parts: [nest(make("div", "field-row box-identity"), type.adding.example ? labelled("Name", name) : "", labelled("Box", box)), fields.root, check],
+      title: type.adding.heading,
+      action: "Add",
+      trust: fields.trust,
+      parts: [
+        nest(
+          make("div", "field-row box-identity"),
+          type.adding.example ? labelled("Name", name) : "",
+          labelled("Box", box),
+        ),
+        fields.root,
+        check,
+      ],
       input: () => [box.value, settings()],
-      save: (showProgress) => create(dialog, box.value, { name: name.isConnected ? name.value.trim() : undefined, ...settings() }, showProgress),
+      save: (showProgress) =>
+        create(
+          dialog,
+          box.value,
+          { name: name.isConnected ? name.value.trim() : undefined, ...settings() },
+          showProgress,
+        ),
     });
     dialog.addEventListener("submit", () => setText(check.firstElementChild, "")); // the response replaces the warning
   }
@@ -97,14 +130,24 @@ const boxNodes = (() => {
   /** @type {(box: string, kept: BoxNode) => void} */
   function restore(box, kept) {
     const name = forMember("name", newNameInput("", kept.name));
-    const hint = make("p", "", kept.host ? "This source was set aside when the disk was moved or copied. It becomes a new source, with its login."
-      : "These files were uploaded before the disk was moved or copied. They become a new source.");
+    const hint = make(
+      "p",
+      "",
+      kept.host
+        ? "This source was set aside when the disk was moved or copied. It becomes a new source, with its login."
+        : "These files were uploaded before the disk was moved or copied. They become a new source.",
+    );
     const { seconds, zoom, allow, time_zone } = kept;
     const type = kept.kept_type ?? (kept.host ? "stream" : "files"); // a box of 0.3.0 does not say
     const typed = type === "page" ? { type, seconds, zoom, allow, time_zone } : { type };
     /** @type {HTMLDialogElement} */
-    const dialog = openBoxDialog("Restore " + boxNodeName(kept), [hint, labelled("Name", name)], "Restore",
-      (showProgress) => create(dialog, box, { ...typed, name: name.value.trim(), kept: kept.id, size: kept.size }, showProgress));
+    const dialog = openBoxDialog(
+      "Restore " + boxNodeName(kept),
+      [hint, labelled("Name", name)],
+      "Restore",
+      (showProgress) =>
+        create(dialog, box, { ...typed, name: name.value.trim(), kept: kept.id, size: kept.size }, showProgress),
+    );
   }
 
   /** @type {(box: string, description: BoxDescription, node: BoxNode, focusedMember?: string) => void} */
@@ -113,18 +156,36 @@ const boxNodes = (() => {
     const fields = type.fields(node);
     fields.offer(description);
     const dialog = openForm(type, {
-      title: "Change " + boxNodeName(node), action: "Save", trust: fields.trust,
-      parts: [fields.root, make("p", "quiet", node.type === "appliance" ? "Saving does not restart the device." : "Saving restarts it briefly. Its routes and presets are kept.")],
+      title: "Change " + boxNodeName(node),
+      action: "Save",
+      trust: fields.trust,
+      parts: [
+        fields.root,
+        make(
+          "p",
+          "quiet",
+          node.type === "appliance"
+            ? "Saving does not restart the device."
+            : "Saving restarts it briefly. Its routes and presets are kept.",
+        ),
+      ],
       input: () => [box, { type: node.type, node: node.id, ...fields.read() }],
       async save(showProgress) {
         if (Object.keys(fields.read()).length === 0) {
           return {};
         }
         showProgress(fields.read().power_test ? "Switching the display off and on." : "Saving.");
-        const answer = await askBox("PUT", box, pathOf("nodes", node.id), { revision: node.revision, ...fields.read() });
+        const answer = await askBox("PUT", box, pathOf("nodes", node.id), {
+          revision: node.revision,
+          ...fields.read(),
+        });
         boxPanel.reload();
         if (!answer.error) {
-          say("Saved", fields.read().power_test ? "The display switched off and on." : `Changed ${boxNodeName(node)}.`, "good");
+          say(
+            "Saved",
+            fields.read().power_test ? "The display switched off and on." : `Changed ${boxNodeName(node)}.`,
+            "good",
+          );
         }
         return answer;
       },
@@ -136,19 +197,30 @@ const boxNodes = (() => {
   function remove(box, node, hasFiles) {
     const name = boxNodeName(node);
     const edit = { method: "DELETE", path: pathOf("boxes", box) + pathOf("nodes", node.id) };
-    const hint = make("p", "", `This removes it from ${screenName(box)}${hasFiles ? " and deletes its images and videos" : ""}. You cannot undo this.`);
-    confirmRemoval(edit, `Remove ${name}?`, [hint], "Remove", async (showProgress) => {
-      showProgress("Removing.");
-      const answer = await askBox("DELETE", box, pathOf("nodes", node.id));
-      if (!answer.error) {
-        say("Removed " + name, "", "good");
-        if (location.hash === deviceHref(node.id)) {
-          location.replace("#devices");
+    const hint = make(
+      "p",
+      "",
+      `This removes it from ${screenName(box)}${hasFiles ? " and deletes its images and videos" : ""}. You cannot undo this.`,
+    );
+    confirmRemoval(
+      edit,
+      `Remove ${name}?`,
+      [hint],
+      "Remove",
+      async (showProgress) => {
+        showProgress("Removing.");
+        const answer = await askBox("DELETE", box, pathOf("nodes", node.id));
+        if (!answer.error) {
+          say("Removed " + name, "", "good");
+          if (location.hash === deviceHref(node.id)) {
+            location.replace("#devices");
+          }
         }
-      }
-      boxPanel.reload();
-      return answer;
-    }, openBoxDialog);
+        boxPanel.reload();
+        return answer;
+      },
+      openBoxDialog,
+    );
   }
 
   return { openForm, waitUntil, add, restore, change, remove };

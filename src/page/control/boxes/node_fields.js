@@ -20,32 +20,60 @@ const NODE_TYPES = (() => {
   /** @typedef {NodeFields & {control: HTMLInputElement | HTMLSelectElement}} Field */
   /** @typedef {Partial<BoxNode>} Stored */
 
-  const HOTKEYS = [["", "Right Ctrl"], ["right-alt", "Right Alt"], ["caps-lock", "Caps Lock"], ["scroll-lock", "Scroll Lock"], ["menu", "Menu"]];
+  const HOTKEYS = [
+    ["", "Right Ctrl"],
+    ["right-alt", "Right Alt"],
+    ["caps-lock", "Caps Lock"],
+    ["scroll-lock", "Scroll Lock"],
+    ["menu", "Menu"],
+  ];
   const HDMI_INPUTS = [["", "Leave as it is"], ...[1, 2, 3, 4].map((number) => [`hdmi${number}`, `HDMI ${number}`])];
-  const RELOADS = [["60", "Minute"], ["300", "5 minutes"], ["900", "15 minutes"], ["3600", "Hour"], ["86400", "Day"]];
-  const SIZES = [["", "Automatic"], ...["1280x720", "1920x1080", "3840x2160"].map((size) => [size, size.replace("x", " \u00d7 ")]),
-    ...["720x1280", "1080x1920"].map((size) => [size, size.replace("x", " \u00d7 ") + " (portrait)"])];
+  const RELOADS = [
+    ["60", "Minute"],
+    ["300", "5 minutes"],
+    ["900", "15 minutes"],
+    ["3600", "Hour"],
+    ["86400", "Day"],
+  ];
+  const SIZES = [
+    ["", "Automatic"],
+    ...["1280x720", "1920x1080", "3840x2160"].map((size) => [size, size.replace("x", " \u00d7 ")]),
+    ...["720x1280", "1080x1920"].map((size) => [size, size.replace("x", " \u00d7 ") + " (portrait)"]),
+  ];
 
   /** @type {(stored: Stored, member: string, label: string, control: Field["control"]) => Field} */
   function field(stored, member, label, control) {
     const initial = String(stored[member] ?? "");
-    const typed = () => control.type === "password" ? control.value : control.value.trim();
-    const value = () => typed() === "" ? null : control.type === "number" ? Number(typed()) : typed();
+    const typed = () => (control.type === "password" ? control.value : control.value.trim());
+    const value = () => (typed() === "" ? null : control.type === "number" ? Number(typed()) : typed());
     control.value = initial;
-    return { control, root: labelled(label, forMember(member, control)), read: () => typed() === initial ? {} : { [member]: value() } };
+    return {
+      control,
+      root: labelled(label, forMember(member, control)),
+      read: () => (typed() === initial ? {} : { [member]: value() }),
+    };
   }
 
   /** @type {(stored: Stored, member: string, label: string, properties: object) => Field} */
-  const text = (stored, member, label, properties) => field(stored, member, label, inputOf({ spellcheck: false, autocapitalize: "none", ...properties }));
+  const text = (stored, member, label, properties) =>
+    field(stored, member, label, inputOf({ spellcheck: false, autocapitalize: "none", ...properties }));
 
   /** @type {(member: string, isStored: boolean) => Field} */
-  const password = (member, isStored) => text({}, member, "Password", { type: "password", autocomplete: "new-password", placeholder: isStored ? "Unchanged" : "Optional" });
+  const password = (member, isStored) =>
+    text({}, member, "Password", {
+      type: "password",
+      autocomplete: "new-password",
+      placeholder: isStored ? "Unchanged" : "Optional",
+    });
 
   /** @param {BoxHardware[]} devices */
   const hardwareOptions = (devices) => devices.map(({ id, name }) => [id, plain(name)]);
 
   /** @type {(options: string[][], stored: string[], note: string) => string[][]} */
-  const withStored = (options, stored, note) => [...options, ...stored.filter((id) => id && !options.some(([other]) => other === id)).map((id) => [id, plain(id) + note])];
+  const withStored = (options, stored, note) => [
+    ...options,
+    ...stored.filter((id) => id && !options.some(([other]) => other === id)).map((id) => [id, plain(id) + note]),
+  ];
 
   /** @type {(stored: Stored, member: string, label: string, optionsOf: (box: BoxDescription) => string[][], unlisted?: string) => Field} */
   function choice(stored, member, label, optionsOf, unlisted = " (not connected)") {
@@ -53,7 +81,10 @@ const NODE_TYPES = (() => {
     const offer = (/** @type {BoxDescription} */ box) => {
       const chosen = select.length > 0 ? select.value : stored[member];
       const options = withStored(optionsOf(box), [stored[member]], unlisted);
-      setOptions(select, options).selectedIndex = Math.max(options.findIndex(([id]) => id === chosen), 0);
+      setOptions(select, options).selectedIndex = Math.max(
+        options.findIndex(([id]) => id === chosen),
+        0,
+      );
     };
     return { ...field(stored, member, label, select), offer };
   }
@@ -72,7 +103,11 @@ const NODE_TYPES = (() => {
   /** @type {(stored: Stored, member: string, label: string) => NodeFields & {control: HTMLInputElement}} */
   function flag(stored, member, label) {
     const control = forMember(member, checkbox(Boolean(stored[member])));
-    return { control, root: labelled(label, control), read: () => control.checked === Boolean(stored[member]) ? {} : { [member]: control.checked } };
+    return {
+      control,
+      root: labelled(label, control),
+      read: () => (control.checked === Boolean(stored[member]) ? {} : { [member]: control.checked }),
+    };
   }
 
   /** @type {(fieldsOf: (stored: Stored) => NodeFields) => (stored: Stored) => NodeFields} */
@@ -92,12 +127,26 @@ const NODE_TYPES = (() => {
    * @returns {NodeFields}
    */
   function tuner(stored, url) {
-    const address = text({ tuner: stored.tuner?.replace("directv:", "") }, "tuner", "DirecTV receiver's address", { placeholder: "None" });
-    const receiver = { root: address.root, read: () => Object.fromEntries(Object.entries(address.read()).map(([member, host]) => [member, host && "directv:" + host])) };
+    const address = text({ tuner: stored.tuner?.replace("directv:", "") }, "tuner", "DirecTV receiver's address", {
+      placeholder: "None",
+    });
+    const receiver = {
+      root: address.root,
+      read: () =>
+        Object.fromEntries(Object.entries(address.read()).map(([member, host]) => [member, host && "directv:" + host])),
+    };
     const first = text(stored, "first_channel", "First channel", { placeholder: "For example, 5.1" });
-    const hasChannel = () => url?.value ? url.value.includes("{channel}") : Boolean(stored.first_channel);
-    const all = rows(note("Lets staff change the channel of the set-top box that feeds this source." +
-      (url ? " For a network tuner such as HDHomeRun, write {channel} in the address instead: http://10.0.5.40:5004/auto/v{channel}" : "")), receiver, first);
+    const hasChannel = () => (url?.value ? url.value.includes("{channel}") : Boolean(stored.first_channel));
+    const all = rows(
+      note(
+        "Lets staff change the channel of the set-top box that feeds this source." +
+          (url
+            ? " For a network tuner such as HDHomeRun, write {channel} in the address instead: http://10.0.5.40:5004/auto/v{channel}"
+            : ""),
+      ),
+      receiver,
+      first,
+    );
     const root = settingGroup("TV tuner", all.root);
     const update = () => {
       setHidden(first.root, !hasChannel());
@@ -107,21 +156,37 @@ const NODE_TYPES = (() => {
     url?.addEventListener("input", update);
     update();
     setHidden(root, true);
-    return { root, offer: (box) => setHidden(root, !box.can_tune || stored.tuner === "command"),
-      read: () => ({ ...all.read(), ...(url?.value && (hasChannel() || stored.first_channel) && { first_channel: (hasChannel() && first.control.value.trim()) || null }) }) };
+    return {
+      root,
+      offer: (box) => setHidden(root, !box.can_tune || stored.tuner === "command"),
+      read: () => ({
+        ...all.read(),
+        ...(url?.value &&
+          (hasChannel() || stored.first_channel) && {
+            first_channel: (hasChannel() && first.control.value.trim()) || null,
+          }),
+      }),
+    };
   }
 
   /** @type {(label: string, member: string, replaced: NodeFields) => NodeFields} */
   function removal(label, member, replaced) {
     const forget = checkbox();
     forget.addEventListener("input", () => setHidden(replaced.root, forget.checked));
-    return { root: labelled(label, forget), read: () => forget.checked ? { [member]: "" } : {} };
+    return { root: labelled(label, forget), read: () => (forget.checked ? { [member]: "" } : {}) };
   }
 
   /** @type {(stored: Stored, example: string) => {address: Field, login: NodeFields, removals: NodeFields[]}} */
   function urlFields(stored, example) {
-    const address = text({}, "url", "Address", { inputMode: "url", required: !stored.id, placeholder: stored.id ? `Unchanged (${plain(stored.host)})` : example });
-    const login = row(text({}, "user", "Username", { placeholder: stored.has_login ? "Unchanged" : "Optional" }), password("password", stored.has_login));
+    const address = text({}, "url", "Address", {
+      inputMode: "url",
+      required: !stored.id,
+      placeholder: stored.id ? `Unchanged (${plain(stored.host)})` : example,
+    });
+    const login = row(
+      text({}, "user", "Username", { placeholder: stored.has_login ? "Unchanged" : "Optional" }),
+      password("password", stored.has_login),
+    );
     return { address, login, removals: stored.has_login ? [removal("Remove the stored login", "user", login)] : [] };
   }
 
@@ -130,32 +195,64 @@ const NODE_TYPES = (() => {
     const { address, login, removals } = urlFields(stored, "rtsp://10.0.5.30/stream1");
     const all = rows(address, login, row(size(stored), ...removals), tuner(stored, address.control));
     let trusted = {};
-    address.control.addEventListener("input", () => { trusted = {}; });
-    return { ...all, read: () => ({ ...all.read(), ...trusted }), trust(/** @type {string} */ certificate) { trusted = { certificate }; } };
+    address.control.addEventListener("input", () => {
+      trusted = {};
+    });
+    return {
+      ...all,
+      read: () => ({ ...all.read(), ...trusted }),
+      trust(/** @type {string} */ certificate) {
+        trusted = { certificate };
+      },
+    };
   }
 
   /** @param {Stored} stored */
   function page(stored) {
     const { address, login, removals } = urlFields(stored, "https://example.com/menu");
-    const token = text({}, "token", "Token, instead of a login", { type: "password", autocomplete: "new-password", placeholder: stored.has_token ? "Unchanged" : "Optional" });
+    const token = text({}, "token", "Token, instead of a login", {
+      type: "password",
+      autocomplete: "new-password",
+      placeholder: stored.has_token ? "Unchanged" : "Optional",
+    });
     const seconds = stored.seconds ?? 900;
     const reload = setOptions(make("select"), withStored(RELOADS, [String(seconds)], " seconds"));
-    const interval = { ...field({ seconds }, "seconds", "Reload every", reload), read: () => Number(reload.value) === seconds ? {} : { seconds: Number(reload.value) } };
+    const interval = {
+      ...field({ seconds }, "seconds", "Reload every", reload),
+      read: () => (Number(reload.value) === seconds ? {} : { seconds: Number(reload.value) }),
+    };
     const zone = text(stored, "time_zone", "Time zone", { placeholder: "The box's own" });
-    if (!stored.id && /^[a-z]/i.test(model.site.schedule_time_zone ?? "")) { // a box does not know the site's
+    if (!stored.id && /^[a-z]/i.test(model.site.schedule_time_zone ?? "")) {
+      // a box does not know the site's
       zone.control.value ||= model.site.schedule_time_zone;
     }
-    return rows(address, login, ...removals, token, ...(stored.has_token ? [removal("Remove the stored token", "token", token)] : []),
-      row(size(stored), text(stored, "zoom", "Zoom (%)", { type: "number", placeholder: "100" })), row(interval, zone),
-      text(stored, "allow", "Other private addresses that it may use", { placeholder: "Optional, such as 10.0.5.9:8086" }));
+    return rows(
+      address,
+      login,
+      ...removals,
+      token,
+      ...(stored.has_token ? [removal("Remove the stored token", "token", token)] : []),
+      row(size(stored), text(stored, "zoom", "Zoom (%)", { type: "number", placeholder: "100" })),
+      row(interval, zone),
+      text(stored, "allow", "Other private addresses that it may use", {
+        placeholder: "Optional, such as 10.0.5.9:8086",
+      }),
+    );
   }
 
   /** @param {Stored} stored */
-  const files = (stored) => row(text(stored, "seconds", "Seconds per image", { type: "number", placeholder: "10" }), size(stored));
+  const files = (stored) =>
+    row(text(stored, "seconds", "Seconds per image", { type: "number", placeholder: "10" }), size(stored));
 
   /** @param {Stored} stored */
-  const capture = (stored) => rows(choice(stored, "device", "Capture card", (box) => hardwareOptions(box.capture_devices)),
-    row(choice(stored, "sound_input", "Sound input", (box) => [["", "None"], ...hardwareOptions(box.sound_inputs)]), size(stored)));
+  const capture = (stored) =>
+    rows(
+      choice(stored, "device", "Capture card", (box) => hardwareOptions(box.capture_devices)),
+      row(
+        choice(stored, "sound_input", "Sound input", (box) => [["", "None"], ...hardwareOptions(box.sound_inputs)]),
+        size(stored),
+      ),
+    );
 
   /** @param {Stored} stored */
   function usb({ devices = [] }) {
@@ -163,23 +260,44 @@ const NODE_TYPES = (() => {
     const picked = () => [...root.querySelectorAll(":checked")].map(({ value }) => value).sort();
     const offer = (/** @type {BoxDescription} */ box) => {
       const chosen = root.elements.length > 0 ? picked() : devices;
-      root.replaceChildren(root.firstChild, ...withStored(hardwareOptions(box.usb_devices), devices, " (not connected)")
-        .map(([id, name]) => labelled(name, Object.assign(checkbox(chosen.includes(id)), { value: id }))));
+      root.replaceChildren(
+        root.firstChild,
+        ...withStored(hardwareOptions(box.usb_devices), devices, " (not connected)").map(([id, name]) =>
+          labelled(name, Object.assign(checkbox(chosen.includes(id)), { value: id })),
+        ),
+      );
     };
-    return { root, offer, read: () => String(picked()) === String([...devices].sort()) ? {} : { devices: picked() } };
+    return { root, offer, read: () => (String(picked()) === String([...devices].sort()) ? {} : { devices: picked() }) };
   }
 
   /** @param {Stored} stored */
-  const desk = (stored) => rows(computerList(stored.computers ?? []), choice(stored, "hotkey", "Hotkey", () => HOTKEYS, ""),
-    note((stored.id ? "" : "The desk takes over all keyboards and mice on this box. ") + "Hold the hotkey and press a number to select that computer. This ignores locks and rooms."));
+  const desk = (stored) =>
+    rows(
+      computerList(stored.computers ?? []),
+      choice(stored, "hotkey", "Hotkey", () => HOTKEYS, ""),
+      note(
+        (stored.id ? "" : "The desk takes over all keyboards and mice on this box. ") +
+          "Hold the hotkey and press a number to select that computer. This ignores locks and rooms.",
+      ),
+    );
 
   function computer() {
-    const picture = choice({}, "picture", "Picture", (box) => [["", "New source from a capture card"],
-      ...box.nodes.filter(({ type, role }) => NODE_TYPES[type]?.isTried || role === "source").map((node) => [node.id, boxNodeName(node)])]);
-    const source = rows(text({}, "name", "Name", { placeholder: "For example, Edit PC", autocapitalize: "sentences" }), capture({}));
+    const picture = choice({}, "picture", "Picture", (box) => [
+      ["", "New source from a capture card"],
+      ...box.nodes
+        .filter(({ type, role }) => NODE_TYPES[type]?.isTried || role === "source")
+        .map((node) => [node.id, boxNodeName(node)]),
+    ]);
+    const source = rows(
+      text({}, "name", "Name", { placeholder: "For example, Edit PC", autocapitalize: "sentences" }),
+      capture({}),
+    );
     const update = () => setHidden(source.root, picture.control.value !== "");
     picture.control.addEventListener("change", update);
-    return rows(picture, source, { ...note("Connect the box's USB device port to the computer. The box acts as its keyboard and mouse."), offer: update });
+    return rows(picture, source, {
+      ...note("Connect the box's USB device port to the computer. The box acts as its keyboard and mouse."),
+      offer: update,
+    });
   }
 
   /**
@@ -188,9 +306,17 @@ const NODE_TYPES = (() => {
    */
   function displayControl(stored) {
     const isCurrent = "power_id" in stored;
-    const isOffered = (/** @type {string} */ id) => id === stored.power || ({ other: false, none: true, pjlink: true, cec: stored.type !== "appliance" }[id] ?? isCurrent);
-    const power = choice(stored, "power", "Display control", (box) => Object.keys(DISPLAY_CONTROLS).filter(isOffered)
-      .map((id) => [id, displayControlName({ ...stored, power: id }) + (id === "cec" && !box.has_cec ? " (no adapter found)" : "")]));
+    const isOffered = (/** @type {string} */ id) =>
+      id === stored.power ||
+      ({ other: false, none: true, pjlink: true, cec: stored.type !== "appliance" }[id] ?? isCurrent);
+    const power = choice(stored, "power", "Display control", (box) =>
+      Object.keys(DISPLAY_CONTROLS)
+        .filter(isOffered)
+        .map((id) => [
+          id,
+          displayControlName({ ...stored, power: id }) + (id === "cec" && !box.has_cec ? " (no adapter found)" : ""),
+        ]),
+    );
     const host = text(stored, "power_host", "Address", { placeholder: "10.0.5.9" });
     const isProjector = stored.power === "pjlink";
     const code = text(isProjector ? stored : {}, "power_input", "Input", { placeholder: "Optional" });
@@ -198,23 +324,49 @@ const NODE_TYPES = (() => {
     const id = text(stored, "power_id", "Display ID", { type: "number", placeholder: "Automatic" });
     const signage = ["samsung", "lg", "sony"];
     /** @type {[NodeFields, string[]][]} */
-    const parts = [[host, ["pjlink", ...signage]],
-      [rows(row(password("power_password", stored.has_power_password), code), note("HDMI inputs are usually 31 or 32.")), ["pjlink"]],
+    const parts = [
+      [host, ["pjlink", ...signage]],
+      [
+        rows(
+          row(password("power_password", stored.has_power_password), code),
+          note("HDMI inputs are usually 31 or 32."),
+        ),
+        ["pjlink"],
+      ],
       [row(hdmi, id), signage],
-      [rows(flag({}, "power_test", "Check that it switches off and on"), note("The display goes dark for about a minute. It needs network standby to wake up.")),
-        isCurrent ? ["pjlink", ...signage] : []]];
+      [
+        rows(
+          flag({}, "power_test", "Check that it switches off and on"),
+          note("The display goes dark for about a minute. It needs network standby to wake up."),
+        ),
+        isCurrent ? ["pjlink", ...signage] : [],
+      ],
+    ];
     const show = () => {
       parts.forEach(([part, types]) => setHidden(part.root, !types.includes(power.control.value)));
       setHidden(id.root, power.control.value === "sony");
     };
     power.control.addEventListener("change", show);
     const all = rows({ ...power, offer: (box) => [power.offer(box), show()] }, ...parts.map(([part]) => part));
-    const typed = () => ({ power_host: host.control.value.trim(), power_input: (power.control.value === "pjlink" ? code : hdmi).control.value.trim() || null });
-    return { ...all, read: () => ({ ...all.read(), ...(power.control.value !== stored.power && !host.root.hidden && typed()) }) };
+    const typed = () => ({
+      power_host: host.control.value.trim(),
+      power_input: (power.control.value === "pjlink" ? code : hdmi).control.value.trim() || null,
+    });
+    return {
+      ...all,
+      read: () => ({ ...all.read(), ...(power.control.value !== stored.power && !host.root.hidden && typed()) }),
+    };
   }
 
   /** @param {Stored} stored */
-  const screen = (stored) => rows(choice(stored, "sound_output", "Sound output", (box) => [["auto", "Automatic"], ...hardwareOptions(box.sound_outputs)]), displayControl(stored));
+  const screen = (stored) =>
+    rows(
+      choice(stored, "sound_output", "Sound output", (box) => [
+        ["auto", "Automatic"],
+        ...hardwareOptions(box.sound_outputs),
+      ]),
+      displayControl(stored),
+    );
 
   /**
    * Has the fields that the box lists for this appliance.
@@ -225,38 +377,118 @@ const NODE_TYPES = (() => {
     walls.control.disabled = Boolean(stored.video_wall && model.screens.get(stored.id)?.tile); // it would keep its tile
     /** @type {Record<string, [NodeFields, string]>} */
     const fields = {
-      mode: [choice(stored, "mode", "Switching mode", () => Object.entries(APPLIANCE_MODES), ""), "Tells yoke which mode the device is in. It does not change the device."],
-      audio_channel: [text(stored, "audio_channel", "Audio channel", { type: "number", min: 0, placeholder: `Same as video (${stored.channel})` }),
-        "Used by receivers in Flexible mode."],
-      video_wall: [walls, walls.control.disabled ? "Split its wall before you turn this off." : "yoke then replaces any wall layout that was set on the receiver."],
-      analog_volume: [flag(stored, "analog_volume", "Control the analog output's volume"),
-        "Staff, presets and schedules can then change it, and with it the level of any amplifier on that output. The TV's own volume stays as it is."],
+      mode: [
+        choice(stored, "mode", "Switching mode", () => Object.entries(APPLIANCE_MODES), ""),
+        "Tells yoke which mode the device is in. It does not change the device.",
+      ],
+      audio_channel: [
+        text(stored, "audio_channel", "Audio channel", {
+          type: "number",
+          min: 0,
+          placeholder: `Same as video (${stored.channel})`,
+        }),
+        "Used by receivers in Flexible mode.",
+      ],
+      video_wall: [
+        walls,
+        walls.control.disabled
+          ? "Split its wall before you turn this off."
+          : "yoke then replaces any wall layout that was set on the receiver.",
+      ],
+      analog_volume: [
+        flag(stored, "analog_volume", "Control the analog output's volume"),
+        "Staff, presets and schedules can then change it, and with it the level of any amplifier on that output. The TV's own volume stays as it is.",
+      ],
     };
-    return rows(...Object.entries(fields).filter(([member]) => member in stored).flatMap(([, [part, hint]]) => [part, note(hint)]),
-      ..."power" in stored ? [displayControl(stored)] : [], ..."tuner" in stored ? [tuner(stored)] : []);
+    return rows(
+      ...Object.entries(fields)
+        .filter(([member]) => member in stored)
+        .flatMap(([, [part, hint]]) => [part, note(hint)]),
+      ...("power" in stored ? [displayControl(stored)] : []),
+      ...("tuner" in stored ? [tuner(stored)] : []),
+    );
   }
 
   return {
-    stream: { title: "Camera or stream", fields: withEncryption(stream), isTried: true,
-      adding: { icon: "camera", hint: "Enter its address and login", heading: "Add a camera or stream", example: "Front door" } },
-    page: { title: "Web page", fields: withEncryption(page), isTried: true,
-      adding: { icon: "globe", hint: "Show a dashboard, calendar or menu", heading: "Add a web page", example: "Sales dashboard" } },
-    files: { title: "Images and videos", fields: withEncryption(files),
-      adding: { icon: "image", hint: "Upload files to play in a loop", heading: "Add images and videos", example: "Menu board" } },
-    capture: { title: "Capture card", fields: withEncryption((stored) => rows(capture(stored), tuner(stored))), isTried: true, needs: "capture_devices",
-      adding: { icon: "capture", hint: "Use an HDMI input on a box", heading: "Add a capture card", example: "Satellite 1" } },
-    test: { title: "Test pattern", fields: withEncryption(size),
-      adding: { icon: "grid", hint: "Check screens and the network", heading: "Add a test pattern", example: "Test" } },
-    usb: { title: "USB device", fields: usb, isUsb: true, needs: "usb_devices",
-      adding: { icon: "usb", hint: "Share a device on a box", heading: "Add a USB device", example: "Keyboard" } },
-    usb_port: { title: "USB port", fields: () => note("Shared USB devices that you switch to this port appear on this box."), isUsb: true,
-      adding: { icon: "usb", hint: "Use shared devices on a box", heading: "Add a USB port", example: "Office PC" } },
-    computer: { title: "Computer's keyboard", fields: computer, isUsb: true,
-      adding: { title: "Computer", icon: "computer", hint: "Connect one for use at desks", heading: "Add a computer" } },
-    desk: { title: "Desk's keyboard", fields: desk, isUsb: true,
-      adding: { title: "Desk", icon: "keyboard", hint: "Control computers from a box", heading: "Add a desk" } },
+    stream: {
+      title: "Camera or stream",
+      fields: withEncryption(stream),
+      isTried: true,
+      adding: {
+        icon: "camera",
+        hint: "Enter its address and login",
+        heading: "Add a camera or stream",
+        example: "Front door",
+      },
+    },
+    page: {
+      title: "Web page",
+      fields: withEncryption(page),
+      isTried: true,
+      adding: {
+        icon: "globe",
+        hint: "Show a dashboard, calendar or menu",
+        heading: "Add a web page",
+        example: "Sales dashboard",
+      },
+    },
+    files: {
+      title: "Images and videos",
+      fields: withEncryption(files),
+      adding: {
+        icon: "image",
+        hint: "Upload files to play in a loop",
+        heading: "Add images and videos",
+        example: "Menu board",
+      },
+    },
+    capture: {
+      title: "Capture card",
+      fields: withEncryption((stored) => rows(capture(stored), tuner(stored))),
+      isTried: true,
+      needs: "capture_devices",
+      adding: {
+        icon: "capture",
+        hint: "Use an HDMI input on a box",
+        heading: "Add a capture card",
+        example: "Satellite 1",
+      },
+    },
+    test: {
+      title: "Test pattern",
+      fields: withEncryption(size),
+      adding: { icon: "grid", hint: "Check screens and the network", heading: "Add a test pattern", example: "Test" },
+    },
+    usb: {
+      title: "USB device",
+      fields: usb,
+      isUsb: true,
+      needs: "usb_devices",
+      adding: { icon: "usb", hint: "Share a device on a box", heading: "Add a USB device", example: "Keyboard" },
+    },
+    usb_port: {
+      title: "USB port",
+      fields: () => note("Shared USB devices that you switch to this port appear on this box."),
+      isUsb: true,
+      adding: { icon: "usb", hint: "Use shared devices on a box", heading: "Add a USB port", example: "Office PC" },
+    },
+    computer: {
+      title: "Computer's keyboard",
+      fields: computer,
+      isUsb: true,
+      adding: { title: "Computer", icon: "computer", hint: "Connect one for use at desks", heading: "Add a computer" },
+    },
+    desk: {
+      title: "Desk's keyboard",
+      fields: desk,
+      isUsb: true,
+      adding: { title: "Desk", icon: "keyboard", hint: "Control computers from a box", heading: "Add a desk" },
+    },
     screen: { title: "Screen", fields: screen },
-    manual: { title: "Configured manually", fields: withEncryption(() => note("Its input can be changed only in a shell on the box.")) },
+    manual: {
+      title: "Configured manually",
+      fields: withEncryption(() => note("Its input can be changed only in a shell on the box.")),
+    },
     appliance: { title: "Appliance", fields: appliance },
     kept: { title: "From a moved disk" },
     other: { title: "Configured manually" },
@@ -264,10 +496,19 @@ const NODE_TYPES = (() => {
 })();
 
 /** @type {Record<string, string>} */
-const DISPLAY_CONTROLS = { none: "None", cec: "HDMI-CEC", pjlink: "PJLink projector", samsung: "Samsung signage (MDC)", lg: "LG signage", sony: "Sony BRAVIA", other: "Configured manually" };
+const DISPLAY_CONTROLS = {
+  none: "None",
+  cec: "HDMI-CEC",
+  pjlink: "PJLink projector",
+  samsung: "Samsung signage (MDC)",
+  lg: "LG signage",
+  sony: "Sony BRAVIA",
+  other: "Configured manually",
+};
 
 /** @param {Partial<BoxNode>} node */
-const displayControlName = ({ type, power }) => type === "appliance" && power === "none" ? "The receiver's HDMI-CEC" : DISPLAY_CONTROLS[power];
+const displayControlName = ({ type, power }) =>
+  type === "appliance" && power === "none" ? "The receiver's HDMI-CEC" : DISPLAY_CONTROLS[power];
 
 /** @type {Record<string, string>} */
 const APPLIANCE_MODES = { "": "Automatic", unified: "Unified", flexible: "Flexible" };

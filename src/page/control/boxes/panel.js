@@ -10,7 +10,7 @@ const boxPanel = (() => {
 
   async function reload() {
     if (shown) {
-      const request = shown.request = askBox("GET", shown.box);
+      const request = (shown.request = askBox("GET", shown.box));
       const description = await request;
       if (shown?.request === request) {
         shown.description = description;
@@ -32,7 +32,11 @@ const boxPanel = (() => {
     } else if (node && nodeTypeOf(node).fields) {
       boxNodes.change(box, description, node, focusedMember);
     } else {
-      say("Cannot change " + deviceName(device), description.error ? sentence(description.text) : "It was not set up in the web UI.", "bad");
+      say(
+        "Cannot change " + deviceName(device),
+        description.error ? sentence(description.text) : "It was not set up in the web UI.",
+        "bad",
+      );
       reload();
     }
   }
@@ -40,40 +44,62 @@ const boxPanel = (() => {
   const showLog = () => boxMaintenance.showLog(shown.box, shown.device);
 
   /** @type {(devices: BoxHardware[], id: string) => string} */
-  const hardwareName = (devices, id) => id && (devices.find((device) => device.id === id)?.name ?? id + " (not connected)");
+  const hardwareName = (devices, id) =>
+    id && (devices.find((device) => device.id === id)?.name ?? id + " (not connected)");
 
   /** @type {(description: BoxDescription, node: BoxNode) => string[][]} */
   function factsOf(description, node) {
     const browserAge = description.browser_built && boxUpdates.ageText(description.browser_built);
-    const facts = node.id === shown.box ? {
-      "Control server": description.runs_control && "Runs on this box",
-      "Host name": description.host_name,
-      "MAC address": description.mac,
-      Version: description.version,
-      ...boxUpdates.facts(description.image),
-      "Browser built": browserAge,
-      "Free space": `${bytesText(description.free_bytes)} of ${bytesText(description.total_bytes)}`,
-      "Sound output": node.sound_output === "auto" ? "Automatic" : hardwareName(description.sound_outputs, node.sound_output),
-      "Display control": displayControlName(node),
-    } : {
-      Type: nodeTypeOf(node).title,
-      Address: node.host,
-      "Switching mode": node.mode && APPLIANCE_MODES[node.mode],
-      Channel: node.channel?.toString(),
-      "Audio channel": node.audio_channel?.toString(),
-      "Video walls": node.video_wall && "Allowed",
-      "Analog volume": node.analog_volume && "Controlled",
-      "Display control": displayControlName(node),
-      "TV tuner": node.first_channel ? "In the address" : node.tuner?.replace("directv:", "DirecTV at ").replace(/^command$/, "Configured manually"),
-      Login: (node.has_login || node.has_token) && "Stored on the box",
-      Card: hardwareName(description.capture_devices, node.device),
-      Devices: node.devices?.map((/** @type {string} */ id) => hardwareName(description.usb_devices, id)).join(", "),
-      ...Object.fromEntries((node.computers ?? []).map((/** @type {string} */ id, /** @type {number} */ index) => [`Computer ${index + 1}`, computerName(id)])),
-      ...node.type === "page" ? { "Reload every": messageDurationText(node.seconds), Zoom: node.zoom && node.zoom + " %", "May also use": node.allow, "Browser built": browserAge }
-        : { "Seconds per image": node.seconds },
-      "Picture size": node.size?.replace("x", " \u00d7 "),
-    };
-    return Object.entries(facts).filter(([, value]) => value).map(([label, value]) => [label, plain(value)]);
+    const facts =
+      node.id === shown.box
+        ? {
+            "Control server": description.runs_control && "Runs on this box",
+            "Host name": description.host_name,
+            "MAC address": description.mac,
+            Version: description.version,
+            ...boxUpdates.facts(description.image),
+            "Browser built": browserAge,
+            "Free space": `${bytesText(description.free_bytes)} of ${bytesText(description.total_bytes)}`,
+            "Sound output":
+              node.sound_output === "auto" ? "Automatic" : hardwareName(description.sound_outputs, node.sound_output),
+            "Display control": displayControlName(node),
+          }
+        : {
+            Type: nodeTypeOf(node).title,
+            Address: node.host,
+            "Switching mode": node.mode && APPLIANCE_MODES[node.mode],
+            Channel: node.channel?.toString(),
+            "Audio channel": node.audio_channel?.toString(),
+            "Video walls": node.video_wall && "Allowed",
+            "Analog volume": node.analog_volume && "Controlled",
+            "Display control": displayControlName(node),
+            "TV tuner": node.first_channel
+              ? "In the address"
+              : node.tuner?.replace("directv:", "DirecTV at ").replace(/^command$/, "Configured manually"),
+            Login: (node.has_login || node.has_token) && "Stored on the box",
+            Card: hardwareName(description.capture_devices, node.device),
+            Devices: node.devices
+              ?.map((/** @type {string} */ id) => hardwareName(description.usb_devices, id))
+              .join(", "),
+            ...Object.fromEntries(
+              (node.computers ?? []).map((/** @type {string} */ id, /** @type {number} */ index) => [
+                `Computer ${index + 1}`,
+                computerName(id),
+              ]),
+            ),
+            ...(node.type === "page"
+              ? {
+                  "Reload every": messageDurationText(node.seconds),
+                  Zoom: node.zoom && node.zoom + " %",
+                  "May also use": node.allow,
+                  "Browser built": browserAge,
+                }
+              : { "Seconds per image": node.seconds }),
+            "Picture size": node.size?.replace("x", " \u00d7 "),
+          };
+    return Object.entries(facts)
+      .filter(([, value]) => value)
+      .map(([label, value]) => [label, plain(value)]);
   }
 
   /** @param {BoxNode} node */
@@ -86,14 +112,38 @@ const boxPanel = (() => {
   function nodeRow(node) {
     const [name, { title }] = [boxNodeName(node), nodeTypeOf(node)];
     if (isListed(node)) {
-      return Object.assign(nest(make("a"), Object.assign(make("span", "cut", name), { title: name }), make("span", "cut", title), glyph("right")), { href: deviceHref(node.id) });
+      return Object.assign(
+        nest(
+          make("a"),
+          Object.assign(make("span", "cut", name), { title: name }),
+          make("span", "cut", title),
+          glyph("right"),
+        ),
+        { href: deviceHref(node.id) },
+      );
     }
-    return settingRow(name, buttonRow(node.type === "kept" ? button("Restore", () => boxNodes.restore(shown.box, node), "link") : "",
-      iconButton("trash", "Remove " + name, () => boxNodes.remove(shown.box, node, ["kept", "files"].includes(node.type) && !node.host), "icon")), title);
+    return settingRow(
+      name,
+      buttonRow(
+        node.type === "kept" ? button("Restore", () => boxNodes.restore(shown.box, node), "link") : "",
+        iconButton(
+          "trash",
+          "Remove " + name,
+          () => boxNodes.remove(shown.box, node, ["kept", "files"].includes(node.type) && !node.host),
+          "icon",
+        ),
+      ),
+      title,
+    );
   }
 
   const view = {
-    title: make("h3"), status: make("p", "quiet"), facts: make("div"), owner: make("div"), nodesTitle: make("h3", "", "On this box"), nodes: make("div", "wall-members"),
+    title: make("h3"),
+    status: make("p", "quiet"),
+    facts: make("div"),
+    owner: make("div"),
+    nodesTitle: make("h3", "", "On this box"),
+    nodes: make("div", "wall-members"),
     retry: button("Check again", () => {
       shown.description = undefined;
       reload();
@@ -107,7 +157,17 @@ const boxPanel = (() => {
     reset: iconButton("trash", "Factory reset", () => boxMaintenance.reset(shown.box, shown.description.image)),
     problem: make("p", "form-warning"),
   };
-  nest(root, view.title, view.status, view.facts, view.problem, buttonRow(view.retry, view.change, view.log, view.report, view.restart, view.update, view.authority, view.reset), view.owner, view.nodesTitle, view.nodes);
+  nest(
+    root,
+    view.title,
+    view.status,
+    view.facts,
+    view.problem,
+    buttonRow(view.retry, view.change, view.log, view.report, view.restart, view.update, view.authority, view.reset),
+    view.owner,
+    view.nodesTitle,
+    view.nodes,
+  );
 
   function renderDescription() {
     const { box, device, description } = shown;
@@ -115,12 +175,30 @@ const boxPanel = (() => {
     const owner = isBox ? null : deviceAddress(box);
     const node = description && shownNode(description);
     const facts = node ? factsOf(description, node) : [];
-    const others = isBox && node ? description.nodes.filter((other) => other !== node).sort((a, b) => natural(boxNodeName(a), boxNodeName(b))) : [];
+    const others =
+      isBox && node
+        ? description.nodes.filter((other) => other !== node).sort((a, b) => natural(boxNodeName(a), boxNodeName(b)))
+        : [];
     setText(view.title, isBox || device.device || model.screens.has(device.id) ? "Box" : "Input");
-    setText(view.status, node ? "" : !description ? "Contacting the box." : description.error ? sentence(description.text) : "The box no longer has this device.");
+    setText(
+      view.status,
+      node
+        ? ""
+        : !description
+          ? "Contacting the box."
+          : description.error
+            ? sentence(description.text)
+            : "The box no longer has this device.",
+    );
     setParts(view.facts, JSON.stringify(facts), () => facts.map(([label, value]) => settingRow(label, value)));
-    setParts(view.owner, owner + screenName(box), () => owner ? [textLink("Runs on " + screenName(box), owner)] : []);
-    setRows(view.nodes, others, (/** @type {BoxNode} */ other) => [other.id, boxNodeName(other), isListed(other)].join(), nodeRow, () => {});
+    setParts(view.owner, owner + screenName(box), () => (owner ? [textLink("Runs on " + screenName(box), owner)] : []));
+    setRows(
+      view.nodes,
+      others,
+      (/** @type {BoxNode} */ other) => [other.id, boxNodeName(other), isListed(other)].join(),
+      nodeRow,
+      () => {},
+    );
     setHidden(view.nodesTitle, others.length === 0);
     setHidden(view.retry, !description?.error);
     setHidden(view.change, !isBox || !node); // a source or an appliance has it in the panel's footer
@@ -144,9 +222,19 @@ const boxPanel = (() => {
       shown = null;
       return;
     }
-    const signature = [device.id, isBoxOffline(box), [...screenList(), ...sourceList()].filter((/** @type {Device} */ other) => other.box === box).length].join();
+    const signature = [
+      device.id,
+      isBoxOffline(box),
+      [...screenList(), ...sourceList()].filter((/** @type {Device} */ other) => other.box === box).length,
+    ].join();
     if (signature !== shown?.signature) {
-      shown = { box, device, signature, request: null, description: shown?.device.id === device.id ? shown.description : undefined };
+      shown = {
+        box,
+        device,
+        signature,
+        request: null,
+        description: shown?.device.id === device.id ? shown.description : undefined,
+      };
       reload();
     }
     renderDescription();
@@ -156,7 +244,11 @@ const boxPanel = (() => {
    * Whether the box can remove the open device. If not, only the server's record of it can be removed.
    * @returns {boolean}
    */
-  const canRemove = () => Boolean(shown) && shown.device.id !== shown.box && !isBoxOffline(shown.box) && !(shown.description?.nodes && !shownNode(shown.description));
+  const canRemove = () =>
+    Boolean(shown) &&
+    shown.device.id !== shown.box &&
+    !isBoxOffline(shown.box) &&
+    !(shown.description?.nodes && !shownNode(shown.description));
 
   return { root, render, reload, change, showLog, canRemove };
 })();

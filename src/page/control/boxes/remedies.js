@@ -15,7 +15,7 @@ const remedyLink = (() => {
   /** @type {LinkOf} */
   const log = (device) => boxOf(device) && { text: "Read its log", act: boxPanel.showLog };
   /** @type {LinkOf} */
-  const files = (device) => device.content ? contentLink(device) : undefined;
+  const files = (device) => (device.content ? contentLink(device) : undefined);
 
   /** @type {[codes: string[], linkOf: LinkOf][]} */
   const LINKS = [
@@ -32,9 +32,26 @@ const remedyLink = (() => {
     [["volume-failed"], change("Change its settings", "analog_volume")],
     [["display-password"], change("Change the password", "power_password")],
     [["display-control-failed"], change("Change the display control", "power")],
-    [["player-missing", "player-failed", "process-failed", "driver-failed", "device-refused", "no-uinput", "sound-denied", "no-picture", "not-ready",
-      "usb-failed", "usb-not-attached", "usb-unknown-importer", "unknown", "unknown-warning"], log],
+    [
+      [
+        "player-missing",
+        "player-failed",
+        "process-failed",
+        "driver-failed",
+        "device-refused",
+        "no-uinput",
+        "sound-denied",
+        "no-picture",
+        "not-ready",
+        "usb-failed",
+        "usb-not-attached",
+        "usb-unknown-importer",
+        "unknown",
+        "unknown-warning",
+      ],
+      log,
+    ],
   ];
 
-  return (device, code) => device.box ? LINKS.find(([codes]) => codes.includes(code))?.[1](device) : undefined;
+  return (device, code) => (device.box ? LINKS.find(([codes]) => codes.includes(code))?.[1](device) : undefined);
 })();

@@ -9,7 +9,11 @@ const boxReplacement = (() => {
   /** @type {Record<string, [text: string, action: string, member: string]>} */
   const NEEDS = {
     password: ["Its login was not saved.", "Enter login", "user"],
-    url: ["Its login and the part of its address after the ? were not saved, so it may show another picture.", "Enter address", "url"],
+    url: [
+      "Its login and the part of its address after the ? were not saved, so it may show another picture.",
+      "Enter address",
+      "url",
+    ],
     power_password: ["The projector's password was not saved.", "Enter password", "power_password"],
     power: ["The old box's display control and sound output were not saved.", "Check settings", "power"],
   };
@@ -27,14 +31,30 @@ const boxReplacement = (() => {
     if (description.error) {
       showFormError(shown.dialog, description);
     } else if (heir.state === "restored") {
-      boxNodes.change(box, description, description.nodes.find(({ id }) => id === heir.id), NEEDS[heir.needs][2]);
+      boxNodes.change(
+        box,
+        description,
+        description.nodes.find(({ id }) => id === heir.id),
+        NEEDS[heir.needs][2],
+      );
     } else {
       const type = NODE_TYPES[heir.type];
-      const stored = { ...heir.export, id: "", device: "", devices: /** @type {string[]} */ ([]), has_login: false, has_token: false, has_power_password: false }; // the new box has none of these
+      const stored = {
+        ...heir.export,
+        id: "",
+        device: "",
+        devices: /** @type {string[]} */ ([]),
+        has_login: false,
+        has_token: false,
+        has_power_password: false,
+      }; // the new box has none of these
       const fields = type.fields(stored);
       fields.offer?.(description);
       boxNodes.openForm(type, {
-        title: "Set up " + nameText(heir.name), action: "Restore", trust: fields.trust, parts: [fields.root],
+        title: "Set up " + nameText(heir.name),
+        action: "Restore",
+        trust: fields.trust,
+        parts: [fields.root],
         input: () => [box, { type: heir.type, ...fields.read() }],
         save(showProgress) {
           showProgress("Restoring.");
@@ -52,8 +72,13 @@ const boxReplacement = (() => {
     const { files, lost = [] } = heir.files ?? {};
     const former = boxNodeDevice(heir.former);
     if (heir.state === "failed") {
-      return [sentence(heir.cause), NODE_TYPES[heir.type]?.fields && !["computer", "manual"].includes(heir.type) ? button("Set up", () => supply(box, heir)) : "",
-        former && heir.id !== box ? button("Remove", () => deviceDialogs.remove(former)) : ""];
+      return [
+        sentence(heir.cause),
+        NODE_TYPES[heir.type]?.fields && !["computer", "manual"].includes(heir.type)
+          ? button("Set up", () => supply(box, heir))
+          : "",
+        former && heir.id !== box ? button("Remove", () => deviceDialogs.remove(former)) : "",
+      ];
     }
     if (heir.state !== "restored") {
       return [heir.cause ? sentence(heir.cause) : "Restoring."];
@@ -62,11 +87,15 @@ const boxReplacement = (() => {
       return [NEEDS[heir.needs][0], button(NEEDS[heir.needs][1], () => supply(box, heir))];
     }
     if (lost.length > 0 || files?.length === 0) {
-      return [lost.length > 0 ? `Lost with the old box: ${lost.map(({ name }) => nameText(name)).join(", ")}.` : "Any files that it had are lost, and their names were not saved.",
+      return [
+        lost.length > 0
+          ? `Lost with the old box: ${lost.map(({ name }) => nameText(name)).join(", ")}.`
+          : "Any files that it had are lost, and their names were not saved.",
         button("Upload files", () => {
           shown.dialog.close();
           location.hash = contentHref(heir.id);
-        })];
+        }),
+      ];
     }
     return ["Restored."];
   }
@@ -74,8 +103,16 @@ const boxReplacement = (() => {
   /** @type {(box: string, heir: Heir) => HTMLElement} */
   function row(box, heir) {
     const [text, ...controls] = taskOf(box, heir);
-    const item = nest(make("li"), nest(make("div"), make("b", "", nameText(heir.name)), make("small", "", (NODE_TYPES[heir.type] ?? NODE_TYPES.other).title),
-      make("p", controls.length > 0 || heir.cause ? "form-warning" : "quiet", text)), buttonRow(...controls));
+    const item = nest(
+      make("li"),
+      nest(
+        make("div"),
+        make("b", "", nameText(heir.name)),
+        make("small", "", (NODE_TYPES[heir.type] ?? NODE_TYPES.other).title),
+        make("p", controls.length > 0 || heir.cause ? "form-warning" : "quiet", text),
+      ),
+      buttonRow(...controls),
+    );
     item.dataset.state = heir.state;
     return item;
   }
@@ -91,14 +128,21 @@ const boxReplacement = (() => {
     if (answer.error) {
       showFormError(dialog, answer);
     } else if (shown?.signature === signature) {
-      setRows(list, heirs, (/** @type {Heir} */ heir) => JSON.stringify([heir.former, heir.state, heir.cause, heir.needs]), (/** @type {Heir} */ heir) => row(box, heir), () => {});
+      setRows(
+        list,
+        heirs,
+        (/** @type {Heir} */ heir) => JSON.stringify([heir.former, heir.state, heir.cause, heir.needs]),
+        (/** @type {Heir} */ heir) => row(box, heir),
+        () => {},
+      );
       setHidden(retry, !heirs.some(({ state }) => state === "failed"));
     }
   }
 
   /** The server sends only the numbers, so the list is loaded whenever they change. */
   function render() {
-    const signature = shown?.dialog.open && JSON.stringify([model.status, summaries().find(({ box }) => box === shown.box)]);
+    const signature =
+      shown?.dialog.open && JSON.stringify([model.status, summaries().find(({ box }) => box === shown.box)]);
     if (signature && signature !== shown.signature) {
       shown.signature = signature;
       reload();
@@ -108,12 +152,21 @@ const boxReplacement = (() => {
   /** @param {string} box */
   function open(box) {
     const list = make("ul", "heirs");
-    const retry = Object.assign(button("Try again", async () => {
-      const answer = await askBox("POST", box, "/replacement", {});
-      return answer.error && showFormError(dialog, answer);
-    }), { hidden: true });
-    const hint = make("p", "quiet", "Each device keeps its name, rooms and presets. This continues if you close the page. Done removes the devices that have returned from this list, even if they lack a login or files.");
-    const dialog = openDialog("Replacement of " + screenName(box), [hint, list], "Done", () => askBox("DELETE", box, "/replacement"));
+    const retry = Object.assign(
+      button("Try again", async () => {
+        const answer = await askBox("POST", box, "/replacement", {});
+        return answer.error && showFormError(dialog, answer);
+      }),
+      { hidden: true },
+    );
+    const hint = make(
+      "p",
+      "quiet",
+      "Each device keeps its name, rooms and presets. This continues if you close the page. Done removes the devices that have returned from this list, even if they lack a login or files.",
+    );
+    const dialog = openDialog("Replacement of " + screenName(box), [hint, list], "Done", () =>
+      askBox("DELETE", box, "/replacement"),
+    );
     dialog.classList.add("replacement");
     setText(dialog.querySelector("form > .toolbar > .button"), "Close");
     dialog.querySelector(".primary").before(retry);
@@ -130,14 +183,26 @@ const boxReplacement = (() => {
 
   /** @param {string} box */
   function askToManage(box) {
-    const lines = [`${screenName(box)} is online, but this site does not manage it. It may have been replaced or removed. If it had appliances, two boxes now control them.`,
-      "Adopt it again to download its files, remove its devices or reset it. Do not adopt a box that was lost or stolen: replace the site key instead."];
-    openDialog("Adopt this box again?", lines.map((line) => make("p", "", line)), "Adopt again", () => askBox("POST", box, "/return", {}));
+    const lines = [
+      `${screenName(box)} is online, but this site does not manage it. It may have been replaced or removed. If it had appliances, two boxes now control them.`,
+      "Adopt it again to download its files, remove its devices or reset it. Do not adopt a box that was lost or stolen: replace the site key instead.",
+    ];
+    openDialog(
+      "Adopt this box again?",
+      lines.map((line) => make("p", "", line)),
+      "Adopt again",
+      () => askBox("POST", box, "/return", {}),
+    );
   }
 
   /** @param {Summary} summary */
   function summaryText({ box, restored, running, open: waiting }) {
-    const state = running > 0 ? `restoring ${count(running, "device")}` : waiting > 0 ? count(waiting, "device needs", "devices need") + " attention" : `${count(restored, "device")} restored`;
+    const state =
+      running > 0
+        ? `restoring ${count(running, "device")}`
+        : waiting > 0
+          ? count(waiting, "device needs", "devices need") + " attention"
+          : `${count(restored, "device")} restored`;
     return `Replacement of ${screenName(box)}: ${state}`;
   }
 
@@ -145,7 +210,10 @@ const boxReplacement = (() => {
   function banner() {
     const text = make("b");
     let act = () => {};
-    const review = nest(button("Review", () => act(), "link"), glyph("right"));
+    const review = nest(
+      button("Review", () => act(), "link"),
+      glyph("right"),
+    );
     const root = nest(make("div", "waiting-boxes replacement-banner covers"), glyph("box"), text, review);
     text.setAttribute("role", "status");
     return {
@@ -154,9 +222,12 @@ const boxReplacement = (() => {
         const [summary] = [...summaries()].sort((a, b) => b.running + b.open - a.running - a.open);
         const returned = maySetUp() && model.boxes?.returned?.[0];
         const isReturn = returned && !(summary?.running + summary?.open > 0);
-        act = () => isReturn ? askToManage(returned) : open(summary.box);
+        act = () => (isReturn ? askToManage(returned) : open(summary.box));
         setHidden(root, !summary && !returned);
-        setText(text, isReturn ? `A former box is online: ${screenName(returned)}` : summary ? summaryText(summary) : "");
+        setText(
+          text,
+          isReturn ? `A former box is online: ${screenName(returned)}` : summary ? summaryText(summary) : "",
+        );
         setUsable(review, mayOperate());
       },
     };

@@ -24,16 +24,23 @@ const boxOf = (device) => device && adoptedBoxes().find(({ id }) => id === devic
  * A box stays adopted after its screen was removed, for as long as it has other devices.
  * @param {string} box
  */
-const isBoxOffline = (box) => ![...model.screens.values(), ...model.sources.values()].some((device) => device.box === box && !device.replaceable);
+const isBoxOffline = (box) =>
+  ![...model.screens.values(), ...model.sources.values()].some((device) => device.box === box && !device.replaceable);
 
 /** @type {(method: string, box: string, path?: string, body?: object) => Promise<any>} */
-const askBox = (method, box, path = "", body = undefined) => api(method, pathOf("boxes", box) + path, body, BOX_LIMIT_MS);
+const askBox = (method, box, path = "", body = undefined) =>
+  api(method, pathOf("boxes", box) + path, body, BOX_LIMIT_MS);
 
 /** @returns {HTMLSelectElement} with the box of the open panel chosen, or else one that is online */
 function boxSelect() {
-  const boxes = [...adoptedBoxes()].sort((a, b) => Number(isBoxOffline(a.id)) - Number(isBoxOffline(b.id)) || natural(a.name, b.name));
+  const boxes = [...adoptedBoxes()].sort(
+    (a, b) => Number(isBoxOffline(a.id)) - Number(isBoxOffline(b.id)) || natural(a.name, b.name),
+  );
   const open = boxOf(model.screens.get(addressPart()) ?? model.sources.get(addressPart()));
-  return selectOf(boxes.map(({ id, name, address }) => [id, `${nameText(name)} (${isBoxOffline(id) ? "offline" : plain(address)})`]), open?.id);
+  return selectOf(
+    boxes.map(({ id, name, address }) => [id, `${nameText(name)} (${isBoxOffline(id) ? "offline" : plain(address)})`]),
+    open?.id,
+  );
 }
 
 /**
@@ -47,17 +54,27 @@ function boxSelect() {
  */
 function openBoxDialog(title, parts, action, submit, className) {
   const progress = make("p", "box-progress");
-  const dialog = openDialog(title, parts, action, async () => {
-    const cancel = dialog.querySelector("form > .toolbar > .button");
-    setText(cancel, "Close");
-    const answer = await submit((text) => setText(progress, text));
-    setText(cancel, "Cancel");
-    setText(progress, "");
-    if (answer.error && !dialog.open) {
-      say(`${title.replace(/\?$/, "")}: ${answer.error === "no-answer" ? "not confirmed" : "failed"}`, sentence(answer.text), "bad");
-    }
-    return answer;
-  }, className);
+  const dialog = openDialog(
+    title,
+    parts,
+    action,
+    async () => {
+      const cancel = dialog.querySelector("form > .toolbar > .button");
+      setText(cancel, "Close");
+      const answer = await submit((text) => setText(progress, text));
+      setText(cancel, "Cancel");
+      setText(progress, "");
+      if (answer.error && !dialog.open) {
+        say(
+          `${title.replace(/\?$/, "")}: ${answer.error === "no-answer" ? "not confirmed" : "failed"}`,
+          sentence(answer.text),
+          "bad",
+        );
+      }
+      return answer;
+    },
+    className,
+  );
   progress.setAttribute("role", "status");
   dialog.classList.add("box-dialog");
   dialog.querySelector("form > .form-problem").before(progress);

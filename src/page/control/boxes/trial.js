@@ -20,8 +20,10 @@ function trialParts(trial) {
     return [make("p", "quiet", "Press Try to see the picture before you save.")];
   }
   if (trial.picture) {
-    return [Object.assign(make("img"), { src: "data:image/jpeg;base64," + trial.picture, alt: "The input's picture" }),
-      make("small", "", `The input works: ${trial.width} \u00d7 ${trial.height}`)];
+    return [
+      Object.assign(make("img"), { src: "data:image/jpeg;base64," + trial.picture, alt: "The input's picture" }),
+      make("small", "", `The input works: ${trial.width} \u00d7 ${trial.height}`),
+    ];
   }
   const notice = noticeBox();
   setNotice(notice, trial.works ? "info" : "red", trial.works ? "No preview" : "No picture", sentence(trial.cause));
@@ -33,9 +35,11 @@ function openTrialDialog({ title, parts, action, input, trust, save }) {
   /** @type {{input: string, trial: Trial} | null} */
   let last = null;
   let skipsTrial = false;
-  const current = () => last?.input === JSON.stringify(input()) ? last.trial : null;
+  const current = () => (last?.input === JSON.stringify(input()) ? last.trial : null);
   const result = make("div", "box-trial");
-  const dialog = openBoxDialog(title, [...parts, result], "Try", (showProgress) => (skipsTrial || current()?.works ? save : run)(showProgress));
+  const dialog = openBoxDialog(title, [...parts, result], "Try", (showProgress) =>
+    (skipsTrial || current()?.works ? save : run)(showProgress),
+  );
   const confirm = /** @type {HTMLElement} */ (dialog.querySelector(".primary"));
   const anyway = button(action + " anyway", () => {
     skipsTrial = true;
@@ -50,7 +54,12 @@ function openTrialDialog({ title, parts, action, input, trust, save }) {
 
   function render() {
     const trial = current();
-    setParts(result, trial, () => [...trialParts(trial), ...(trial?.certificate ? [make("small", "", "SHA-256: " + trial.certificate.replace(/.{8}/g, "$& ")), trusting] : [])]);
+    setParts(result, trial, () => [
+      ...trialParts(trial),
+      ...(trial?.certificate
+        ? [make("small", "", "SHA-256: " + trial.certificate.replace(/.{8}/g, "$& ")), trusting]
+        : []),
+    ]);
     setText(confirm, trial?.works ? action : trial ? "Try again" : "Try");
     setHidden(anyway, !trial || trial.works);
   }

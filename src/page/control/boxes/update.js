@@ -14,7 +14,10 @@ const boxUpdates = (() => {
   /** @type {HTMLDialogElement | null} the dialog of the update in progress, also while it is closed */
   let running = null;
 
-  const pause = () => new Promise((resolve) => { setTimeout(resolve, POLL_MS); });
+  const pause = () =>
+    new Promise((resolve) => {
+      setTimeout(resolve, POLL_MS);
+    });
 
   /** @param {string} built a date */
   function ageText(built) {
@@ -23,13 +26,21 @@ const boxUpdates = (() => {
   }
 
   /** @param {BoxImage} [image] */
-  const facts = (image) => image ? { Version: image.version, "Image built": ageText(image.built), "Update key": image.key_fingerprint, Update: STATES[image.state] } : { Updates: "With apt, on the host" };
+  const facts = (image) =>
+    image
+      ? {
+          Version: image.version,
+          "Image built": ageText(image.built),
+          "Update key": image.key_fingerprint,
+          Update: STATES[image.state],
+        }
+      : { Updates: "With apt, on the host" };
 
   /** @type {(row: Row, file: File) => Promise<FormAnswer>} */
   async function send({ box, status }, file) {
     const upload = contentUploads.create("", file);
     for (let failures = 0; ;) {
-      setText(status, `Uploading, ${Math.floor(100 * upload.offset / file.size)} %`);
+      setText(status, `Uploading, ${Math.floor((100 * upload.offset) / file.size)} %`);
       const answer = await contentUploads.advance(upload, pathOf("boxes", box) + "/uploads");
       if (answer.done) {
         return askBox("POST", box, "/update", { file: upload.id });
@@ -54,7 +65,9 @@ const boxUpdates = (() => {
       heard = row.image ? performance.now() : heard;
       setText(row.status, row.image ? STATES[row.image.state] : "Waiting for the box");
     }
-    return pageError(`the box has not responded for ${SILENCE_MINUTES} minutes; unplug it and plug it in again, which also undoes a failed update`);
+    return pageError(
+      `the box has not responded for ${SILENCE_MINUTES} minutes; unplug it and plug it in again, which also undoes a failed update`,
+    );
   }
 
   /** @type {(row: Row, file: File, version: string) => Promise<FormAnswer>} */
@@ -67,7 +80,9 @@ const boxUpdates = (() => {
     answer = await send(row, file);
     answer = answer.error ? answer : await awaitIdle(row);
     setText(row.status, "Updated to " + version);
-    return answer.error || row.image.version === version ? answer : pageError(row.image.problem ?? "someone else has installed another update");
+    return answer.error || row.image.version === version
+      ? answer
+      : pageError(row.image.problem ?? "someone else has installed another update");
   }
 
   /** @type {(row: Row, answer: FormAnswer) => FormAnswer} */
@@ -83,15 +98,22 @@ const boxUpdates = (() => {
   async function pagesOn(rows) {
     /** @type {BoxDescription[]} */
     const boxes = await Promise.all(rows.map(({ box }) => askBox("GET", box)));
-    return boxes.flatMap(({ browser_built, nodes }) => browser_built ? nodes.filter(({ type }) => type === "page").map(boxNodeName) : []);
+    return boxes.flatMap(({ browser_built, nodes }) =>
+      browser_built ? nodes.filter(({ type }) => type === "page").map(boxNodeName) : [],
+    );
   }
 
   /** @type {(rows: Row[], file: File, dropsPages: HTMLInputElement) => Promise<FormAnswer>} */
   async function updateAll(rows, file, dropsPages) {
-    const manifest = await file.slice(0, MANIFEST_BYTES).text().catch(() => "");
+    const manifest = await file
+      .slice(0, MANIFEST_BYTES)
+      .text()
+      .catch(() => "");
     const version = /^yoke-update \d+\n([\d.-]+)\n/.exec(manifest)?.[1];
     if (!version || rows.length === 0) {
-      return pageError(version ? "choose at least one box" : "this is not an update; choose a file named yoke-VERSION.update");
+      return pageError(
+        version ? "choose at least one box" : "this is not an update; choose a file named yoke-VERSION.update",
+      );
     }
     for (const row of rows) {
       const answer = await askBox("GET", row.box, "/update");
@@ -101,17 +123,26 @@ const boxUpdates = (() => {
       row.image = answer.image;
       setText(row.status, row.image ? "Queued" : "Debian host: update it with apt");
     }
-    const pages = dropsPages.checked || /^with .*yoke-web/m.test(manifest) ? [] : await pagesOn(rows.filter(({ image }) => image && natural(image.version, version) < 0));
+    const pages =
+      dropsPages.checked || /^with .*yoke-web/m.test(manifest)
+        ? []
+        : await pagesOn(rows.filter(({ image }) => image && natural(image.version, version) < 0));
     if (pages.length > 0) {
       rows.forEach(({ status }) => setText(status, ""));
       setHidden(dropsPages.closest("label"), false);
-      return pageError(`this update has no web browser, so these web pages would stop working: ${pages.join(", ")}; choose an update that was built with WEB=1`);
+      return pageError(
+        `this update has no web browser, so these web pages would stop working: ${pages.join(", ")}; choose an update that was built with WEB=1`,
+      );
     }
-    for (const row of rows.filter(({ image }) => image).sort((a, b) => Number(a.image.has_control) - Number(b.image.has_control))) {
+    for (const row of rows
+      .filter(({ image }) => image)
+      .sort((a, b) => Number(a.image.has_control) - Number(b.image.has_control))) {
       const answer = await updateOne(row, file, version);
       boxPanel.reload();
       if (answer.error) {
-        rows.filter(({ status }) => status.textContent === "Queued").forEach(({ status }) => setText(status, "Not updated"));
+        rows
+          .filter(({ status }) => status.textContent === "Queued")
+          .forEach(({ status }) => setText(status, "Not updated"));
         return stopAt(row, answer);
       }
     }
@@ -125,18 +156,41 @@ const boxUpdates = (() => {
       return;
     }
     const chooser = inputOf({ type: "file", required: true, id: "update-file" });
-    const rows = [...adoptedBoxes()].sort((a, b) => natural(a.name, b.name)).map(({ id }) =>
-      ({ box: id, chosen: checkbox(!isBoxOffline(id)), status: make("span", "quiet", isBoxOffline(id) ? "Offline" : "") }));
-    const list = checkGroup("Boxes", ...rows.map(({ box, chosen, status }) => nest(make("div", "box-update"), labelled(screenName(box), chosen), status)));
-    const hint = make("p", "", "This browser sends the whole file to each box in turn, and waits while that box restarts. The control server's box is last. Allow several minutes for each box. Keep this page open, and this device awake and plugged in, until all have finished.");
+    const rows = [...adoptedBoxes()]
+      .sort((a, b) => natural(a.name, b.name))
+      .map(({ id }) => ({
+        box: id,
+        chosen: checkbox(!isBoxOffline(id)),
+        status: make("span", "quiet", isBoxOffline(id) ? "Offline" : ""),
+      }));
+    const list = checkGroup(
+      "Boxes",
+      ...rows.map(({ box, chosen, status }) =>
+        nest(make("div", "box-update"), labelled(screenName(box), chosen), status),
+      ),
+    );
+    const hint = make(
+      "p",
+      "",
+      "This browser sends the whole file to each box in turn, and waits while that box restarts. The control server's box is last. Allow several minutes for each box. Keep this page open, and this device awake and plugged in, until all have finished.",
+    );
     const dropsPages = checkbox();
     const consent = Object.assign(labelled("Update anyway, and remove the browser", dropsPages), { hidden: true });
-    const dialog = openBoxDialog("Update boxes", [hint, labelled("Update file", chooser), list, consent], "Update", async () => {
-      [running, list.disabled, chooser.disabled] = [dialog, true, true];
-      const answer = await updateAll(rows.filter(({ chosen }) => chosen.checked), chooser.files[0], dropsPages);
-      [running, list.disabled, chooser.disabled] = [null, false, false];
-      return answer;
-    });
+    const dialog = openBoxDialog(
+      "Update boxes",
+      [hint, labelled("Update file", chooser), list, consent],
+      "Update",
+      async () => {
+        [running, list.disabled, chooser.disabled] = [dialog, true, true];
+        const answer = await updateAll(
+          rows.filter(({ chosen }) => chosen.checked),
+          chooser.files[0],
+          dropsPages,
+        );
+        [running, list.disabled, chooser.disabled] = [null, false, false];
+        return answer;
+      },
+    );
   }
 
   addEventListener("beforeunload", (event) => running && event.preventDefault());

@@ -3,13 +3,17 @@
 /** @returns {{id: string, address: string}[]} */
 const waitingBoxes = () => (maySetUp() && model.boxes?.waiting) || [];
 
-const waitingText = () => waitingBoxes().length > 0 ? count(waitingBoxes().length, "new box is", "new boxes are") + " waiting" : "";
-const waitingBadge = () => waitingBoxes().length > 0 ? waitingBoxes().length + " new" : "";
+const waitingText = () =>
+  waitingBoxes().length > 0 ? count(waitingBoxes().length, "new box is", "new boxes are") + " waiting" : "";
+const waitingBadge = () => (waitingBoxes().length > 0 ? waitingBoxes().length + " new" : "");
 
 /** @returns {{root: HTMLElement, render: () => void}} a banner for the foot of the device list */
 function waitingBanner() {
   const text = make("b");
-  const enter = nest(button("Enter code", () => boxAdoption.open(), "link"), glyph("right"));
+  const enter = nest(
+    button("Enter code", () => boxAdoption.open(), "link"),
+    glyph("right"),
+  );
   const root = nest(make("div", "waiting-boxes covers"), glyph("box"), text, enter);
   text.setAttribute("role", "status");
   return {

@@ -18,7 +18,10 @@ const fileRow = (() => {
       const image = Object.assign(new Image(), { alt: "", draggable: false });
       if (box.isConnected) {
         image.src = src;
-        await image.decode().then(() => box.replaceChildren(image), () => setTimeout(loadThumbnail, THUMBNAIL_RETRY_MS, box, src));
+        await image.decode().then(
+          () => box.replaceChildren(image),
+          () => setTimeout(loadThumbnail, THUMBNAIL_RETRY_MS, box, src),
+        );
       }
     });
   }
@@ -26,8 +29,16 @@ const fileRow = (() => {
   /** @type {(playlist: Playlist, file: ContentFile) => void} */
   function askToRemove(playlist, file) {
     const isLast = !file.expired && playlist.files.filter(({ expired }) => !expired).length === 1;
-    const text = "The file will be deleted from the box." + (isLast ? ` ${sourceName(playlist.sourceId)} will have nothing left to play.` : "");
-    openDialog(`Remove ${nameText(file.name)}?`, [make("p", "", text)], "Remove", () => playlist.remove(file), "danger");
+    const text =
+      "The file will be deleted from the box." +
+      (isLast ? ` ${sourceName(playlist.sourceId)} will have nothing left to play.` : "");
+    openDialog(
+      `Remove ${nameText(file.name)}?`,
+      [make("p", "", text)],
+      "Remove",
+      () => playlist.remove(file),
+      "danger",
+    );
   }
 
   /**
@@ -36,9 +47,16 @@ const fileRow = (() => {
    */
   function download(playlist, file) {
     if (playlist.listing.lost) {
-      Object.assign(make("a"), { href: "api/v1" + contentPath(playlist.sourceId, "files", file.id, "download"), download: file.name }).click();
+      Object.assign(make("a"), {
+        href: "api/v1" + contentPath(playlist.sourceId, "files", file.id, "download"),
+        download: file.name,
+      }).click();
     } else {
-      say("Cannot download " + nameText(file.name), "The box's version is too old. An admin can update it under Devices.", "bad");
+      say(
+        "Cannot download " + nameText(file.name),
+        "The box's version is too old. An admin can update it under Devices.",
+        "bad",
+      );
     }
   }
 
@@ -46,7 +64,9 @@ const fileRow = (() => {
   function secondsStepper(playlist, file) {
     const name = nameText(file.name);
     // The server checks the value.
-    const input = savingField(inputOf({ inputMode: "numeric" }), (/** @type {any} */ text) => playlist.edit(file, { seconds: text === "" ? null : /^\d{1,9}$/.test(text) ? Number(text) : text }));
+    const input = savingField(inputOf({ inputMode: "numeric" }), (/** @type {any} */ text) =>
+      playlist.edit(file, { seconds: text === "" ? null : /^\d{1,9}$/.test(text) ? Number(text) : text }),
+    );
     /** @param {number} direction */
     const step = (direction) => {
       const round = direction > 0 ? Math.floor : Math.ceil;
@@ -54,25 +74,48 @@ const fileRow = (() => {
       input.dispatchEvent(new Event("change"));
     };
     input.setAttribute("aria-label", "Seconds for " + name);
-    return nest(make("div", "file-seconds file-stepper"), make("small", "", file.pages > 1 ? "s per page" : "seconds"),
-      iconButton("minus", "Less time for " + name, () => step(-1), "icon"), input, iconButton("plus", "More time for " + name, () => step(1), "icon"));
+    return nest(
+      make("div", "file-seconds file-stepper"),
+      make("small", "", file.pages > 1 ? "s per page" : "seconds"),
+      iconButton("minus", "Less time for " + name, () => step(-1), "icon"),
+      input,
+      iconButton("plus", "More time for " + name, () => step(1), "icon"),
+    );
   }
 
   /** @type {(playlist: Playlist, file: ContentFile) => FileRow} */
   function create(playlist, file) {
     const row = make("li", "file");
     const isVideo = file.kind === "video";
-    const content = file.pages ? ["PDF", count(file.pages, "page")] : [capitalised(file.kind), `${file.width} \u00d7 ${file.height}`];
+    const content = file.pages
+      ? ["PDF", count(file.pages, "page")]
+      : [capitalised(file.kind), `${file.width} \u00d7 ${file.height}`];
     const facts = [...content, bytesText(file.bytes)].join(" \u00b7 ");
-    const [picture, name, place] = [nest(make("span", "file-picture"), glyph(file.kind)), make("b", "", nameText(file.name)), make("span", "file-place")];
+    const [picture, name, place] = [
+      nest(make("span", "file-picture"), glyph(file.kind)),
+      make("b", "", nameText(file.name)),
+      make("span", "file-place"),
+    ];
     const day = button("", () => fileTimes.ask(playlist, row.file), "plain file-day");
-    const seconds = !isVideo ? secondsStepper(playlist, file)
-      : nest(make("div", "file-seconds"), make("b", "", file.duration_ms ? runningTimeText(playlist.secondsOf(file)) : ""), make("small", "", "Whole video"));
+    const seconds = !isVideo
+      ? secondsStepper(playlist, file)
+      : nest(
+          make("div", "file-seconds"),
+          make("b", "", file.duration_ms ? runningTimeText(playlist.secondsOf(file)) : ""),
+          make("small", "", "Whole video"),
+        );
     loadThumbnail(picture, "api/v1" + contentPath(playlist.sourceId, "files", file.id, "picture"));
     row.parts = { place, day, state: make("small", "file-state"), input: seconds.querySelector("input") };
-    return nest(row, reorderHandle(playlist, file), place, picture, nest(make("div", "file-words"), name, make("small", "", facts), row.parts.state),
-      nest(make("div", "file-times"), seconds, day), iconButton("download", "Download " + nameText(file.name), () => download(playlist, file), "icon file-download"),
-      iconButton("trash", "Remove " + nameText(file.name), () => askToRemove(playlist, row.file), "icon file-remove"));
+    return nest(
+      row,
+      reorderHandle(playlist, file),
+      place,
+      picture,
+      nest(make("div", "file-words"), name, make("small", "", facts), row.parts.state),
+      nest(make("div", "file-times"), seconds, day),
+      iconButton("download", "Download " + nameText(file.name), () => download(playlist, file), "icon file-download"),
+      iconButton("trash", "Remove " + nameText(file.name), () => askToRemove(playlist, row.file), "icon file-remove"),
+    );
   }
 
   /** @type {(row: FileRow, playlist: Playlist, file: ContentFile, index: number) => void} */
@@ -84,7 +127,11 @@ const fileRow = (() => {
       setText(day, lines.join("\n") || "Any time");
       setText(state, fileTimes.stateText(playlist, file));
       setAttribute(day, "aria-label", `${lines.join(", ") || "Any time"}: ${nameText(file.name)}`);
-      setAttribute(row, "data-day", file.expired ? "past" : !playsNow(file) ? "later" : lines.length > 0 ? "set" : null);
+      setAttribute(
+        row,
+        "data-day",
+        file.expired ? "past" : !playsNow(file) ? "later" : lines.length > 0 ? "set" : null,
+      );
       row.file = file;
     }
     if (input) {

@@ -12,13 +12,25 @@ function askAboutClash({ sourceId, file }, hasMore) {
   let choice = "cancel";
   const forAll = checkbox();
   const text = `${sourceName(sourceId)} already has a file with this name, or someone is uploading one. Replacing deletes that file.`;
-  const dialog = openDialog(`Replace ${nameText(file.name)}?`, [make("p", "", text), hasMore ? labelled("Do the same for the waiting uploads", forAll) : ""],
-    "Keep both", () => ({ choice: choice = "keep" }));
-  dialog.querySelector("form > .toolbar > :last-child").before(button("Replace", () => {
-    choice = "replace";
-    dialog.close();
-  }, "danger"));
-  return new Promise((resolve) => { dialog.addEventListener("close", () => resolve({ choice, isForAll: forAll.checked })); });
+  const dialog = openDialog(
+    `Replace ${nameText(file.name)}?`,
+    [make("p", "", text), hasMore ? labelled("Do the same for the waiting uploads", forAll) : ""],
+    "Keep both",
+    () => ({ choice: (choice = "keep") }),
+  );
+  dialog.querySelector("form > .toolbar > :last-child").before(
+    button(
+      "Replace",
+      () => {
+        choice = "replace";
+        dialog.close();
+      },
+      "danger",
+    ),
+  );
+  return new Promise((resolve) => {
+    dialog.addEventListener("close", () => resolve({ choice, isForAll: forAll.checked }));
+  });
 }
 
 /**
@@ -27,7 +39,9 @@ function askAboutClash({ sourceId, file }, hasMore) {
  * @param {Listing} listing
  */
 function withFreeName(file, { files, uploads, lost = [] }) {
-  const taken = new Set([...files, ...lost, ...uploads.filter(({ bytes }) => bytes !== file.size)].map(({ name }) => name));
+  const taken = new Set(
+    [...files, ...lost, ...uploads.filter(({ bytes }) => bytes !== file.size)].map(({ name }) => name),
+  );
   for (let number = 2; ; number++) {
     const name = file.name.replace(/(\.[^.]*)?$/, ` ${number}$1`);
     if (!taken.has(name)) {

@@ -41,8 +41,16 @@ function bytesText(bytes) {
  */
 function runningTimeText(seconds) {
   const whole = Math.max(1, Math.round(seconds));
-  const parts = [[Math.floor(whole / 3600), "h"], [Math.floor(whole / 60) % 60, "min"], [whole % 60, "s"]];
-  return parts.filter(([number]) => number).slice(0, 2).flat().join(" ");
+  const parts = [
+    [Math.floor(whole / 3600), "h"],
+    [Math.floor(whole / 60) % 60, "min"],
+    [whole % 60, "s"],
+  ];
+  return parts
+    .filter(([number]) => number)
+    .slice(0, 2)
+    .flat()
+    .join(" ");
 }
 
 class Playlist {
@@ -67,12 +75,12 @@ class Playlist {
 
   /** @param {ContentFile} file */
   secondsOf(file) {
-    return file.kind === "video" ? file.duration_ms / 1000 : file.seconds ?? this.listing.default_seconds;
+    return file.kind === "video" ? file.duration_ms / 1000 : (file.seconds ?? this.listing.default_seconds);
   }
 
   async load() {
     const mine = ++this.loads;
-    const answer = this.holds === 0 && await api("GET", contentPath(this.sourceId, "files"));
+    const answer = this.holds === 0 && (await api("GET", contentPath(this.sourceId, "files")));
     if (answer && mine === this.loads && this.holds === 0) {
       this.problem = answer.error ? sentence(answer.text) : "";
       this.listing = answer.error ? this.listing : answer;
@@ -138,7 +146,8 @@ class Playlist {
   /** @param {ContentFile} moved */
   saveOrder(moved) {
     const { order } = this;
-    return this.save(`Moved ${nameText(moved.name)} to position ${this.indexOf(moved) + 1} of ${order.length}.`,
-      () => api("PUT", contentPath(this.sourceId, "files"), { revision: this.listing.revision, order }));
+    return this.save(`Moved ${nameText(moved.name)} to position ${this.indexOf(moved) + 1} of ${order.length}.`, () =>
+      api("PUT", contentPath(this.sourceId, "files"), { revision: this.listing.revision, order }),
+    );
   }
 }

@@ -14,7 +14,9 @@ const reorderHandle = (() => {
     const from = playlist.indexOf(file);
     let y = press.clientY;
     // Measured once, or rows of different heights would swap back and forth.
-    const edges = [...list.children].slice(0, playlist.files.length - 1).map((other) => other.getBoundingClientRect().bottom + list.scrollTop);
+    const edges = [...list.children]
+      .slice(0, playlist.files.length - 1)
+      .map((other) => other.getBoundingClientRect().bottom + list.scrollTop);
     const follow = () => playlist.move(file, edges.filter((edge) => edge < y + list.scrollTop).length);
     const timer = setInterval(() => {
       const { top, bottom } = list.getBoundingClientRect();
@@ -48,7 +50,12 @@ const reorderHandle = (() => {
   }
 
   return (/** @type {Playlist} */ playlist, /** @type {ContentFile} */ file) => {
-    const handle = iconButton("grip", "Move " + nameText(file.name), () => say("To reorder", "Drag the handle, or press the Up and Down keys."), "icon file-handle");
+    const handle = iconButton(
+      "grip",
+      "Move " + nameText(file.name),
+      () => say("To reorder", "Drag the handle, or press the Up and Down keys."),
+      "icon file-handle",
+    );
     handle.addEventListener("pointerdown", (event) => {
       if (event.isPrimary && event.button === 0 && !handle.disabled) {
         drag(event, handle.closest("li"), playlist, file);

@@ -29,22 +29,59 @@ const contentTab = (() => {
 
   /** @type {(root: HTMLElement, head: {tools: HTMLElement}) => void} */
   function build(root, { tools }) {
-    const chooser = inputOf({ type: "file", id: "content-chooser", multiple: true, accept: "image/*,video/*,.pdf,.heic,.heif,.avif,.mkv,.ts", hidden: true });
+    const chooser = inputOf({
+      type: "file",
+      id: "content-chooser",
+      multiple: true,
+      accept: "image/*,video/*,.pdf,.heic,.heif,.avif,.mkv,.ts",
+      hidden: true,
+    });
     chooser.addEventListener("change", () => {
       upload(chooser.files);
       chooser.value = "";
     });
-    Object.assign(view, { sources: segments("Sources", "pills"), notice: noticeBox(), lost: noticeBox(), gap: noticeBox(), end: noticeBox(),
-      list: make("ol", "file-list"), empty: make("p", "device-none quiet") });
-    view.head = nest(make("div", "file-head"), ...["Order", "File", "Seconds", "Times"].map((title) => make("span", "", title)));
-    view.drop = nest(button("", () => chooser.click(), "plain file-drop"), glyph("upload"),
-      nest(make("span"), make("b", "", "Drop images, PDFs and videos here"), make("small", "", "Each file joins the loop when its upload is complete.")));
+    Object.assign(view, {
+      sources: segments("Sources", "pills"),
+      notice: noticeBox(),
+      lost: noticeBox(),
+      gap: noticeBox(),
+      end: noticeBox(),
+      list: make("ol", "file-list"),
+      empty: make("p", "device-none quiet"),
+    });
+    view.head = nest(
+      make("div", "file-head"),
+      ...["Order", "File", "Seconds", "Times"].map((title) => make("span", "", title)),
+    );
+    view.drop = nest(
+      button("", () => chooser.click(), "plain file-drop"),
+      glyph("upload"),
+      nest(
+        make("span"),
+        make("b", "", "Drop images, PDFs and videos here"),
+        make("small", "", "Each file joins the loop when its upload is complete."),
+      ),
+    );
     view.notice.setAttribute("role", "status");
     view.list.setAttribute("aria-label", "Files");
     view.list.tabIndex = 0; // it scrolls
-    nest(tools, view.sources, iconButton("upload", "Upload", () => chooser.click(), "primary"), chooser);
+    nest(
+      tools,
+      view.sources,
+      iconButton("upload", "Upload", () => chooser.click(), "primary"),
+      chooser,
+    );
     view.lost.classList.add("lost-files");
-    nest(root, view.notice, view.lost, view.end, view.gap, nest(make("div", "card device-card"), view.head, view.list, view.empty), view.drop, contentPanel.build());
+    nest(
+      root,
+      view.notice,
+      view.lost,
+      view.end,
+      view.gap,
+      nest(make("div", "card device-card"), view.head, view.list, view.empty),
+      view.drop,
+      contentPanel.build(),
+    );
     /** @type {const} */ (["dragover", "dragleave", "drop"]).forEach((type) => addEventListener(type, handleDrag));
   }
 
@@ -67,28 +104,49 @@ const contentTab = (() => {
   }
 
   function renderList() {
-    const rows = [...playlist.files.map((file, index) => ({ key: file.id, index, stored: file })), ...uploadRow.viewsOf(playlist)];
+    const rows = [
+      ...playlist.files.map((file, index) => ({ key: file.id, index, stored: file })),
+      ...uploadRow.viewsOf(playlist),
+    ];
     const isReadOnly = Boolean(playlist.problem) || model.status !== "live";
-    setRows(view.list, rows, (/** @type {any} */ item) => item.key,
-      (/** @type {any} */ item) => item.stored ? fileRow.create(playlist, item.stored) : uploadRow.create(item),
-      (/** @type {any} */ row, /** @type {any} */ item) => item.stored ? fileRow.update(row, playlist, item.stored, item.index) : uploadRow.update(row, item));
+    setRows(
+      view.list,
+      rows,
+      (/** @type {any} */ item) => item.key,
+      (/** @type {any} */ item) => (item.stored ? fileRow.create(playlist, item.stored) : uploadRow.create(item)),
+      (/** @type {any} */ row, /** @type {any} */ item) =>
+        item.stored ? fileRow.update(row, playlist, item.stored, item.index) : uploadRow.update(row, item),
+    );
     for (const control of view.list.querySelectorAll(".file:not(.upload) :is(button, input)")) {
       setAttribute(control, "disabled", isReadOnly ? "" : null);
     }
     [view.head, view.list].forEach((part) => setHidden(part, rows.length === 0));
     setHidden(view.empty, rows.length > 0);
-    setText(view.empty, playlist.listing ? "No files yet. Select Upload to add images, PDFs and videos." : playlist.problem ? "" : "Loading the files.");
+    setText(
+      view.empty,
+      playlist.listing
+        ? "No files yet. Select Upload to add images, PDFs and videos."
+        : playlist.problem
+          ? ""
+          : "Loading the files.",
+    );
   }
 
   function askToForgetLost() {
     const shown = playlist;
-    openDialog("Forget the lost files?", [make("p", "", "Their names, order and times are discarded.")], "Forget", async () => {
-      let answer = {};
-      for (const file of shown.listing.lost) {
-        answer = await shown.remove(file);
-      }
-      return answer;
-    }, "danger");
+    openDialog(
+      "Forget the lost files?",
+      [make("p", "", "Their names, order and times are discarded.")],
+      "Forget",
+      async () => {
+        let answer = {};
+        for (const file of shown.listing.lost) {
+          answer = await shown.remove(file);
+        }
+        return answer;
+      },
+      "danger",
+    );
   }
 
   function render() {
@@ -97,24 +155,44 @@ const contentTab = (() => {
     if (sourceId !== playlist?.sourceId) {
       open(sourceId);
     }
-    renderSegments(view.sources, sources.map(({ id }) => ({ id, title: sourceName(id) })), sourceId, (id) => { location.hash = contentHref(id); });
+    renderSegments(
+      view.sources,
+      sources.map(({ id }) => ({ id, title: sourceName(id) })),
+      sourceId,
+      (id) => {
+        location.hash = contentHref(id);
+      },
+    );
     if (addressPart() && addressPart() !== sourceId) {
       setNotice(view.notice, "info", "That source is not available", `These are the files of ${sourceName(sourceId)}.`);
     } else {
       setNotice(view.notice, "amber", playlist.problem && "Cannot load the files", playlist.problem);
     }
     const lost = (playlist.listing?.lost ?? []).map(({ name }) => nameText(name));
-    setNotice(view.lost, "amber", lost.length > 0 && `${count(lost.length, "file was", "files were")} lost with the old box`,
-      `Upload with the same name to get order and times back: ${lost.join(", ")}`, { text: "Forget them", act: askToForgetLost });
+    setNotice(
+      view.lost,
+      "amber",
+      lost.length > 0 && `${count(lost.length, "file was", "files were")} lost with the old box`,
+      `Upload with the same name to get order and times back: ${lost.join(", ")}`,
+      { text: "Forget them", act: askToForgetLost },
+    );
     fileTimes.renderGaps(view.gap, view.end, playlist.listing);
     renderList();
     contentPanel.render(playlist);
   }
 
   /** @param {string} sourceId */
-  const reload = (sourceId) => playlist?.sourceId === sourceId ? playlist.load() : null;
+  const reload = (sourceId) => (playlist?.sourceId === sourceId ? playlist.load() : null);
 
   onChange((/** @type {string} */ what) => what === "state" && playlist?.load());
-  addTab({ id: "content", title: "Content", may: () => contentSources().length > 0, badge: contentUploads.badge, build, render, hide: () => open(undefined) });
+  addTab({
+    id: "content",
+    title: "Content",
+    may: () => contentSources().length > 0,
+    badge: contentUploads.badge,
+    build,
+    render,
+    hide: () => open(undefined),
+  });
   return { reload };
 })();

@@ -1,14 +1,20 @@
 // times.js - when a file plays, and when none does. The box works that out; this file has the texts and the dialog.
 const fileTimes = (() => {
   /** @param {string} day YYYY-MM-DD */
-  const dayText = (day) => new Date(day).toLocaleDateString("en-GB", { dateStyle: "medium", timeZone: "UTC" }).replaceAll(" ", "\u00a0");
+  const dayText = (day) =>
+    new Date(day).toLocaleDateString("en-GB", { dateStyle: "medium", timeZone: "UTC" }).replaceAll(" ", "\u00a0");
 
   /**
    * One line for each limit.
    * @param {ContentFile} file
    */
   function lines({ first_day: first, last_day: last, days, hours, expired }) {
-    return [days && daysText(days), hours?.replace("-", " to "), first && "From " + dayText(first), last && `${expired ? "Ended" : "Until"} ${dayText(last)}`].filter(Boolean);
+    return [
+      days && daysText(days),
+      hours?.replace("-", " to "),
+      first && "From " + dayText(first),
+      last && `${expired ? "Ended" : "Until"} ${dayText(last)}`,
+    ].filter(Boolean);
   }
 
   /**
@@ -19,19 +25,29 @@ const fileTimes = (() => {
     if (file.expired || playlist.files.every((other) => playsNow(other) && !other.days && !other.hours)) {
       return "";
     }
-    return playsNow(file) ? "Plays now" : file.next_local ? "Next: " + localTimeText(file.next_local) : "Will not play again";
+    return playsNow(file)
+      ? "Plays now"
+      : file.next_local
+        ? "Next: " + localTimeText(file.next_local)
+        : "Will not play again";
   }
 
   /** @param {Gap} gap */
-  const gapText = ({ from_local: from, until_local: until }) => `${from ? localTimeText(from) : "now"} until ${localTimeText(until)}`;
+  const gapText = ({ from_local: from, until_local: until }) =>
+    `${from ? localTimeText(from) : "now"} until ${localTimeText(until)}`;
 
   /** @type {(soon: HTMLElement, end: HTMLElement, listing: Listing | null) => void} */
   function renderGaps(soon, end, listing) {
-    const gaps = listing?.files.length ? listing.gaps ?? [] : [];
+    const gaps = listing?.files.length ? (listing.gaps ?? []) : [];
     const [next, last] = [gaps.find((gap) => gap.until_local), gaps.find((gap) => !gap.until_local)];
     setNotice(soon, "info", next && "Nothing plays from " + gapText(next), "Screens show their fallback, or black.");
-    setNotice(end, "amber", last && (last.from_local ? "Nothing will play from " + localTimeText(last.from_local) : "Nothing is left to play"),
-      "Add a file, or set a later last day.");
+    setNotice(
+      end,
+      "amber",
+      last &&
+        (last.from_local ? "Nothing will play from " + localTimeText(last.from_local) : "Nothing is left to play"),
+      "Add a file, or set a later last day.",
+    );
   }
 
   /**
@@ -41,9 +57,17 @@ const fileTimes = (() => {
   function hoursFields(file) {
     const days = weekdayField(file.days);
     const [from, to] = [0, 1].map((index) => inputOf({ type: "time", value: file.hours?.split("-")[index] ?? "" }));
-    return { first: inputOf({ type: "date", value: file.first_day ?? "", max: "9999-12-31" }),
-      parts: [days.root, nest(make("div", "field-row"), labelled("From", withClockTime(from)), labelled("To", withClockTime(to)))],
-      value: () => ({ days: days.isAll() ? null : days.value(), hours: from.value || to.value ? `${from.value || "00:00"}-${to.value || "00:00"}` : null }) };
+    return {
+      first: inputOf({ type: "date", value: file.first_day ?? "", max: "9999-12-31" }),
+      parts: [
+        days.root,
+        nest(make("div", "field-row"), labelled("From", withClockTime(from)), labelled("To", withClockTime(to))),
+      ],
+      value: () => ({
+        days: days.isAll() ? null : days.value(),
+        hours: from.value || to.value ? `${from.value || "00:00"}-${to.value || "00:00"}` : null,
+      }),
+    };
   }
 
   /**
@@ -53,19 +77,39 @@ const fileTimes = (() => {
   function ask(playlist, file) {
     const last = inputOf({ type: "date", value: file.last_day ?? "", max: "9999-12-31" });
     const more = playlist.listing.gaps && hoursFields(file);
-    const read = () => ({ last_day: last.value || null, ...more && { first_day: more.first.value || null, ...more.value() } });
-    const editsOf = trackEdits(read, file);
-    const clear = button("Clear all", () => dialog.querySelectorAll("input").forEach((/** @type {HTMLInputElement} */ input) => {
-      Object.assign(input, { checked: true, value: "" });
-      input.dispatchEvent(new Event("input"));
-    }));
-    const hint = more ? "Empty fields set no limit. Hours that pass midnight belong to the day on which they begin." : "For a first day, days and hours, an admin must update the box.";
-    const dialog = openDialog("Times of " + nameText(file.name), [nest(make("div", "field-row"), more ? labelled("First day", more.first) : "", labelled("Last day", last)),
-      ...more?.parts ?? [], buttonRow(clear), make("p", "quiet", `${hint} ${timeZoneText()}`)], "Save", async () => {
-      await playlist.load();
-      const edits = editsOf(playlist.files.find(({ id }) => id === file.id) ?? null);
-      return edits.error ? edits : edits.days?.length === 0 ? pageError("select at least one day") : playlist.edit(file, edits);
+    const read = () => ({
+      last_day: last.value || null,
+      ...(more && { first_day: more.first.value || null, ...more.value() }),
     });
+    const editsOf = trackEdits(read, file);
+    const clear = button("Clear all", () =>
+      dialog.querySelectorAll("input").forEach((/** @type {HTMLInputElement} */ input) => {
+        Object.assign(input, { checked: true, value: "" });
+        input.dispatchEvent(new Event("input"));
+      }),
+    );
+    const hint = more
+      ? "Empty fields set no limit. Hours that pass midnight belong to the day on which they begin."
+      : "For a first day, days and hours, an admin must update the box.";
+    const dialog = openDialog(
+      "Times of " + nameText(file.name),
+      [
+        nest(make("div", "field-row"), more ? labelled("First day", more.first) : "", labelled("Last day", last)),
+        ...(more?.parts ?? []),
+        buttonRow(clear),
+        make("p", "quiet", `${hint} ${timeZoneText()}`),
+      ],
+      "Save",
+      async () => {
+        await playlist.load();
+        const edits = editsOf(playlist.files.find(({ id }) => id === file.id) ?? null);
+        return edits.error
+          ? edits
+          : edits.days?.length === 0
+            ? pageError("select at least one day")
+            : playlist.edit(file, edits);
+      },
+    );
   }
 
   return { lines, stateText, gapText, renderGaps, ask };

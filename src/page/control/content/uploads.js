@@ -21,7 +21,11 @@ const contentUploads = (() => {
   const PIECE = { leastBytes: 64 * 1024, firstBytes: 512 * 1024, mostBytes: 4 * 1024 * 1024, limitMs: 90000 };
   const CONFIRM_EVERY = 16; // other pieces do not wait for the box, so both hops work at once
   const RETRY_MS = 2000;
-  const TEMPORARY_ERRORS = new Map([["no-answer", "No connection to the server."], ["box-offline", "The box is offline."], ["wait", "The box is busy."]]);
+  const TEMPORARY_ERRORS = new Map([
+    ["no-answer", "No connection to the server."],
+    ["box-offline", "The box is offline."],
+    ["wait", "The box is busy."],
+  ]);
 
   /** @type {Set<Upload>} */
   const uploads = new Set();
@@ -35,22 +39,41 @@ const contentUploads = (() => {
   const of = (sourceId) => [...uploads].filter((upload) => upload.sourceId === sourceId);
 
   /** @type {(sourceId: string, file: File) => Upload} */
-  const create = (sourceId, file) => ({ sourceId, file, state: "queued", id: null, offset: 0, pieces: 0, confirmsAll: false, pieceBytes: PIECE.firstBytes, bytesPerSecond: 0, problem: "" });
+  const create = (sourceId, file) => ({
+    sourceId,
+    file,
+    state: "queued",
+    id: null,
+    offset: 0,
+    pieces: 0,
+    confirmsAll: false,
+    pieceBytes: PIECE.firstBytes,
+    bytesPerSecond: 0,
+    problem: "",
+  });
 
   /** @type {(upload: Upload, path: string) => Promise<any>} */
   async function sendPiece(upload, path) {
     const { file, id, offset, pieceBytes } = upload;
     const start = performance.now();
     // Read first: fetch() would report an unreadable file as a network error.
-    const piece = await file.slice(offset, offset + pieceBytes).arrayBuffer().catch(() => /** @type {ArrayBuffer} */ (null));
+    const piece = await file
+      .slice(offset, offset + pieceBytes)
+      .arrayBuffer()
+      .catch(() => /** @type {ArrayBuffer} */ (null));
     if (!piece) {
       return pageError("it is a folder, or it was changed or moved during the upload. Choose the file again");
     }
     const waits = upload.confirmsAll || upload.pieces % CONFIRM_EVERY === 0 || offset + pieceBytes >= file.size;
-    const answer = await api("PUT", `${path}/${encodeURIComponent(id)}?wait=${Number(waits)}&offset=${offset}`, piece, PIECE.limitMs);
+    const answer = await api(
+      "PUT",
+      `${path}/${encodeURIComponent(id)}?wait=${Number(waits)}&offset=${offset}`,
+      piece,
+      PIECE.limitMs,
+    );
     upload.pieces++;
     upload.confirmsAll ||= Boolean(answer.error);
-    const rate = answer.error ? 0 : 1000 * piece.byteLength / Math.max(1, performance.now() - start);
+    const rate = answer.error ? 0 : (1000 * piece.byteLength) / Math.max(1, performance.now() - start);
     upload.bytesPerSecond = upload.bytesPerSecond ? 0.8 * upload.bytesPerSecond + 0.2 * rate : rate;
     upload.pieceBytes = Math.round(Math.max(PIECE.leastBytes, Math.min(rate, 2 * pieceBytes, PIECE.mostBytes)));
     return answer;
@@ -85,7 +108,7 @@ const contentUploads = (() => {
    * @param {string} path of the uploads, in the API
    */
   async function advance(upload, path) {
-    const sent = upload.id && await sendPiece(upload, path);
+    const sent = upload.id && (await sendPiece(upload, path));
     return sent && sent.reason !== "conflict" ? sent : begin(upload, path);
   }
 
@@ -104,16 +127,22 @@ const contentUploads = (() => {
     if (listing.error) {
       return listing;
     }
-    const namesakes = idsOf([...listing.files, ...replaces ? [] : listing.uploads].filter((other) => other.name === file.name && other.id !== id));
+    const namesakes = idsOf(
+      [...listing.files, ...(replaces ? [] : listing.uploads)].filter(
+        (other) => other.name === file.name && other.id !== id,
+      ),
+    );
     let choice = namesakes.every((other) => replaces?.includes(other)) ? "replace" : upload.choice;
     if (!choice && isActive(upload)) {
       const waiting = of(sourceId).filter((other) => other !== upload && other.state === "queued");
       const given = await askAboutClash(upload, waiting.length > 0);
       choice = given.choice;
-      waiting.forEach((other) => { other.choice = given.isForAll ? given.choice : other.choice; });
+      waiting.forEach((other) => {
+        other.choice = given.isForAll ? given.choice : other.choice;
+      });
     }
     if (choice === "replace" && isActive(upload)) {
-      upload.replaces = [...replaces ?? [], ...namesakes];
+      upload.replaces = [...(replaces ?? []), ...namesakes];
       return null;
     }
     if (choice === "keep" && isActive(upload)) {
@@ -128,19 +157,26 @@ const contentUploads = (() => {
   /** @param {Upload} upload */
   async function run(upload) {
     while (isActive(upload)) {
-      const answer = await settleName(upload) ?? await advance(upload, contentPath(upload.sourceId, "uploads"));
+      const answer = (await settleName(upload)) ?? (await advance(upload, contentPath(upload.sourceId, "uploads")));
       const name = nameText(upload.file.name);
       wantBatch();
       if (answer.done) {
-        if (!frame.said?.offers.length) { // keep a switch's Undo
-          say(isActive(upload) ? "Uploaded" : "Too late to cancel", `Added ${name} to ${sourceName(upload.sourceId)}.`, isActive(upload) ? "good" : "waiting");
+        if (!frame.said?.offers.length) {
+          // keep a switch's Undo
+          say(
+            isActive(upload) ? "Uploaded" : "Too late to cancel",
+            `Added ${name} to ${sourceName(upload.sourceId)}.`,
+            isActive(upload) ? "good" : "waiting",
+          );
         }
         upload.state = "done";
       } else if (isActive(upload) && !answer.error) {
         Object.assign(upload, { state: "sending", offset: answer.offset });
       } else if (isActive(upload) && TEMPORARY_ERRORS.has(answer.error)) {
         Object.assign(upload, { state: "retrying", problem: TEMPORARY_ERRORS.get(answer.error) });
-        await new Promise((resolve) => { setTimeout(resolve, RETRY_MS); });
+        await new Promise((resolve) => {
+          setTimeout(resolve, RETRY_MS);
+        });
       } else if (isActive(upload)) {
         Object.assign(upload, { state: "failed", problem: sentence(answer.text) });
         say("Not added: " + name, upload.problem, "bad");
@@ -175,13 +211,20 @@ const contentUploads = (() => {
    */
   function add(sourceId, file) {
     const namesakes = of(sourceId).filter((other) => other.file.name === file.name);
-    if (namesakes.some((other) => isActive(other) && other.file.size === file.size && other.file.lastModified === file.lastModified)) {
+    if (
+      namesakes.some(
+        (other) => isActive(other) && other.file.size === file.size && other.file.lastModified === file.lastModified,
+      )
+    ) {
       return;
     }
     const upload = create(sourceId, file);
     namesakes.filter(({ state }) => state === "failed").forEach(cancel);
     uploads.add(upload);
-    queues.set(sourceId, Promise.resolve(queues.get(sourceId)).then(() => run(upload)));
+    queues.set(
+      sourceId,
+      Promise.resolve(queues.get(sourceId)).then(() => run(upload)),
+    );
     wantRender();
   }
 

@@ -7,10 +7,19 @@
  * @param {Device} device one with a verdict
  */
 function diagnosisText(device) {
-  const { since, verdict, diagnosis: { cause, remedy, presence, about_appliance: isAboutAppliance } } = device;
-  const stated = isAboutAppliance ? `the ${applianceText(device)} ${cause}` : cause ?? verdict.detail;
-  const timed = verdict.uncontrolled ? verdict.detail + (since ? ` (since ${timeText(since)})` : "") : presence ? [presence === "gone" && "agent stopped", "last seen " + timeText(since), cause].filter(Boolean).join("; ")
-    : since ? `${stated} (since ${timeText(since)})` : stated;
+  const {
+    since,
+    verdict,
+    diagnosis: { cause, remedy, presence, about_appliance: isAboutAppliance },
+  } = device;
+  const stated = isAboutAppliance ? `the ${applianceText(device)} ${cause}` : (cause ?? verdict.detail);
+  const timed = verdict.uncontrolled
+    ? verdict.detail + (since ? ` (since ${timeText(since)})` : "")
+    : presence
+      ? [presence === "gone" && "agent stopped", "last seen " + timeText(since), cause].filter(Boolean).join("; ")
+      : since
+        ? `${stated} (since ${timeText(since)})`
+        : stated;
   return `${sentence(timed)} ${isServerClockWrong() && device.replaceable ? offlineAdvice() : sentence(remedy ?? verdict.remedy)}`;
 }
 
@@ -19,7 +28,8 @@ function diagnosisText(device) {
  * @param {string} subject
  * @param {{label?: string, offline?: string}} fault
  */
-const subjectFaultText = (subject, { label, offline }) => offline ? subject + " offline" : `${subject}: ${label.replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase())}`;
+const subjectFaultText = (subject, { label, offline }) =>
+  offline ? subject + " offline" : `${subject}: ${label.replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase())}`;
 
 /**
  * A fault that a screen has from its source is explained by the source's own diagnosis, if this account sees it.
@@ -28,11 +38,17 @@ const subjectFaultText = (subject, { label, offline }) => offline ? subject + " 
  */
 function faultCause(device) {
   const source = device.verdict.node !== device.id && model.sources.get(device.verdict.node);
-  const fault = source?.verdict ? subjectFaultText(deviceName(source), { ...source.verdict, ...source.diagnosis }) : device.verdict.label;
+  const fault = source?.verdict
+    ? subjectFaultText(deviceName(source), { ...source.verdict, ...source.diagnosis })
+    : device.verdict.label;
   return {
-    title: device.showing ? `${fault}${source?.verdict && !source.diagnosis.offline ? ";" : ":"} showing ${sourceName(device.showing)}` : fault,
+    title: device.showing
+      ? `${fault}${source?.verdict && !source.diagnosis.offline ? ";" : ":"} showing ${sourceName(device.showing)}`
+      : fault,
     text: source?.verdict ? `${deviceName(source)}: ${diagnosisText(source)}` : diagnosisText(device),
-    link: source ? { text: "Go to " + deviceName(source), href: deviceHref(source.id) } : remedyLink(device, device.verdict.code),
+    link: source
+      ? { text: "Go to " + deviceName(source), href: deviceHref(source.id) }
+      : remedyLink(device, device.verdict.code),
   };
 }
 
@@ -43,10 +59,19 @@ function faultCause(device) {
 function wallCause(wall) {
   const faulty = membersOf(wall).find(faultOf);
   if (!faulty) {
-    return wallProblems().find(({ id }) => id === "wall " + wall.id) ?? { title: wallTrouble(wall) || wallState(wall).detail, text: "" };
+    return (
+      wallProblems().find(({ id }) => id === "wall " + wall.id) ?? {
+        title: wallTrouble(wall) || wallState(wall).detail,
+        text: "",
+      }
+    );
   }
   const { title, text, link } = faultCause(faulty);
-  return { title: wallTrouble(wall) || title, text, link: link?.href ? link : { text: "Go to " + nameText(faulty.name), href: deviceHref(faulty.id) } };
+  return {
+    title: wallTrouble(wall) || title,
+    text,
+    link: link?.href ? link : { text: "Go to " + nameText(faulty.name), href: deviceHref(faulty.id) },
+  };
 }
 
 /**
@@ -58,7 +83,9 @@ function deskCause(screen) {
   const node = model.screens.get(verdict?.node) ?? model.sources.get(verdict?.node);
   return {
     title: deskWords(screen).text,
-    text: verdict ? sentence(verdict.detail) : "Switch this screen again. If that computer's USB port is locked, unlock it first.",
+    text: verdict
+      ? sentence(verdict.detail)
+      : "Switch this screen again. If that computer's USB port is locked, unlock it first.",
     link: node && { text: "Go to " + deviceName(node), href: deviceHref(node.id) },
   };
 }
@@ -75,7 +102,11 @@ function entryCause(entry) {
     return entryHasProblem(entry) ? { severity, ...wallCause(wall) } : null;
   }
   if (device.removed) {
-    return { severity, title: "Removed from its host", text: `${device.box ? "" : 'Somebody ran "yoke remove". '}It stays listed until an admin replaces or removes it here.` };
+    return {
+      severity,
+      title: "Removed from its host",
+      text: `${device.box ? "" : 'Somebody ran "yoke remove". '}It stays listed until an admin replaces or removes it here.`,
+    };
   }
   if (faultOf(device) && device.verdict) {
     return { severity, ...faultCause(device) };
@@ -84,7 +115,12 @@ function entryCause(entry) {
     return { severity, ...deskCause(device) };
   }
   const warnings = /** @type {FaultyDevice["verdict"][]} */ (device.warnings);
-  return warnings.length === 0 ? null
-    : { severity, title: fewText(warnings.map(({ label }) => label)), link: warnings.map(({ code }) => remedyLink(device, code)).find(Boolean),
-      text: warnings.map(({ detail, remedy }) => `${sentence(detail)} ${sentence(remedy)}`).join("\n") };
+  return warnings.length === 0
+    ? null
+    : {
+        severity,
+        title: fewText(warnings.map(({ label }) => label)),
+        link: warnings.map(({ code }) => remedyLink(device, code)).find(Boolean),
+        text: warnings.map(({ detail, remedy }) => `${sentence(detail)} ${sentence(remedy)}`).join("\n"),
+      };
 }

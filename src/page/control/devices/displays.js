@@ -18,23 +18,48 @@ const jsonOptions = (choices) => choices.map(([value, text]) => [JSON.stringify(
  */
 function fallbackChoices(screens) {
   /** @type {string[]} */
-  const ids = idsOf(sourceList().filter((/** @type {Device} */ source) => screens.some((screen) => canShow(screen, source))));
+  const ids = idsOf(
+    sourceList().filter((/** @type {Device} */ source) => screens.some((screen) => canShow(screen, source))),
+  );
   const own = screens.length === 1 && settingOf(screens[0], "fallback");
-  return [null, ...ids, ...(own && !ids.includes(own) ? [own] : [])]
-    .map((id) => [id, id === null ? "None" : sourceName(id) + (ids.includes(id) ? "" : " (unavailable)")]);
+  return [null, ...ids, ...(own && !ids.includes(own) ? [own] : [])].map((id) => [
+    id,
+    id === null ? "None" : sourceName(id) + (ids.includes(id) ? "" : " (unavailable)"),
+  ]);
 }
 
 function setSeveralScreens() {
   const picker = screenPicker([]);
   /** @type {[SettingKey, string, Choices][]} */
-  const settings = [["power", "Power", [[null, "Manual"], ["auto", "Automatic"]]], ["rotate", "Rotation", ROTATIONS],
-    ["fallback", "Fallback", fallbackChoices(screenList().filter(isPicture))]];
-  const fields = settings.map(([key, title, choices]) => ({ key, title, select: selectOf([["", "No change"], ...jsonOptions(choices)]) }));
-  openDialog("Set several screens", [nest(make("div", "field-row"), ...fields.map(({ title, select }) => labelled(title, select))), picker.root], "Save", () => {
-    const changes = fields.filter(({ select }) => select.value).map(({ key, select }) => [key, JSON.parse(select.value)]);
-    if (changes.length === 0 || picker.picked().length === 0) {
-      return pageError(changes.length === 0 ? "select a setting to change" : "select at least one screen");
-    }
-    return sendSettings(picker.picked(), Object.fromEntries(changes));
-  });
+  const settings = [
+    [
+      "power",
+      "Power",
+      [
+        [null, "Manual"],
+        ["auto", "Automatic"],
+      ],
+    ],
+    ["rotate", "Rotation", ROTATIONS],
+    ["fallback", "Fallback", fallbackChoices(screenList().filter(isPicture))],
+  ];
+  const fields = settings.map(([key, title, choices]) => ({
+    key,
+    title,
+    select: selectOf([["", "No change"], ...jsonOptions(choices)]),
+  }));
+  openDialog(
+    "Set several screens",
+    [nest(make("div", "field-row"), ...fields.map(({ title, select }) => labelled(title, select))), picker.root],
+    "Save",
+    () => {
+      const changes = fields
+        .filter(({ select }) => select.value)
+        .map(({ key, select }) => [key, JSON.parse(select.value)]);
+      if (changes.length === 0 || picker.picked().length === 0) {
+        return pageError(changes.length === 0 ? "select a setting to change" : "select at least one screen");
+      }
+      return sendSettings(picker.picked(), Object.fromEntries(changes));
+    },
+  );
 }

@@ -26,13 +26,13 @@ const deviceHref = (key) => "#devices/" + encodeURIComponent(key).replace("%2F",
 const membersOf = (wall) => /** @type {Device[]} */ (wallScreens(wall));
 
 /** @type {(device: Device) => "screens" | "sources"} */
-const tableOf = (device) => model.screens.has(device.id) ? "screens" : "sources";
+const tableOf = (device) => (model.screens.has(device.id) ? "screens" : "sources");
 
 /** @param {Device} device */
 const isUnnamed = (device) => device.name === device.id;
 
 /** @param {Device} device */
-const deviceName = (device) => tableOf(device) === "screens" ? screenName(device.id) : sourceName(device.id);
+const deviceName = (device) => (tableOf(device) === "screens" ? screenName(device.id) : sourceName(device.id));
 
 /** @param {Device} device */
 const addressOf = (device) => plain(device.device ?? device.host ?? "");
@@ -42,11 +42,15 @@ const addressOf = (device) => plain(device.device ?? device.host ?? "");
  * @param {Device} source
  * @returns {string[] | null}
  */
-const roomsOffering = (source) => source.everywhere ? null
-  : idsOf(inOrder(model.rooms).filter((/** @type {{sources?: string[]}} */ room) => room.sources?.includes(source.id)));
+const roomsOffering = (source) =>
+  source.everywhere
+    ? null
+    : idsOf(
+        inOrder(model.rooms).filter((/** @type {{sources?: string[]}} */ room) => room.sources?.includes(source.id)),
+      );
 
 /** @param {string[] | null} rooms */
-const offeredText = (rooms) => rooms ? fewText(rooms.map(nameText)) || "No room" : "All rooms";
+const offeredText = (rooms) => (rooms ? fewText(rooms.map(nameText)) || "No room" : "All rooms");
 
 /**
  * The state that the Screens tab shows, with a second line where it has none.
@@ -56,10 +60,16 @@ const offeredText = (rooms) => rooms ? fewText(rooms.map(nameText)) || "No room"
  * @returns {DeviceState}
  */
 const withDetail = (device, state, healthyDetail) =>
-  state.detail ? state : { ...state, detail: faultOf(device) && device.since ? "Since " + timeText(device.since) : state.severity ? "" : healthyDetail };
+  state.detail
+    ? state
+    : {
+        ...state,
+        detail:
+          faultOf(device) && device.since ? "Since " + timeText(device.since) : state.severity ? "" : healthyDetail,
+      };
 
 /** @param {Device} screen */
-const soundText = ({ settings: { mute, volume } }) => mute ? "Muted" : volume === undefined ? "" : "Volume " + volume;
+const soundText = ({ settings: { mute, volume } }) => (mute ? "Muted" : volume === undefined ? "" : "Volume " + volume);
 
 /**
  * @param {Device} screen
@@ -67,11 +77,21 @@ const soundText = ({ settings: { mute, volume } }) => mute ? "Muted" : volume ==
  */
 function screenEntry(screen) {
   const isVideo = isPicture(screen);
-  const place = wallOf(screen.id)?.name ? wallPlaceText(screen.id) : screen.device ? "receiver" : screen.box === screen.id && "box";
+  const place = wallOf(screen.id)?.name
+    ? wallPlaceText(screen.id)
+    : screen.device
+      ? "receiver"
+      : screen.box === screen.id && "box";
   return {
-    key: screen.id, table: "screens", group: isVideo ? "screens" : "usb", device: screen, name: nameText(screen.name),
+    key: screen.id,
+    table: "screens",
+    group: isVideo ? "screens" : "usb",
+    device: screen,
+    name: nameText(screen.name),
     kind: isVideo ? (screen.desk ? "Desk" : "Screen") + (place ? " \u00b7 " + place : "") : "USB port",
-    room: nameText(screen.room ?? ""), address: addressOf(screen), state: withDetail(screen, screenState(screen), deskWords(screen)?.text ?? soundText(screen)),
+    room: nameText(screen.room ?? ""),
+    address: addressOf(screen),
+    state: withDetail(screen, screenState(screen), deskWords(screen)?.text ?? soundText(screen)),
   };
 }
 
@@ -85,9 +105,22 @@ function sourceEntry(source, users) {
   const state = withDetail(source, sourceState(source), nameText(source.note ?? ""));
   const usage = users === 0 ? "Not in use" : "On " + count(users, isVideo ? "screen" : "port");
   return {
-    key: source.id, table: "sources", group: isVideo ? "sources" : "usb", device: source, name: nameText(source.name),
-    kind: isVideo ? "Source" + (source.device ? " \u00b7 transmitter" : model.screens.has(source.box) ? " \u00b7 on " + screenName(source.box) : "") : "USB device",
-    room: source.everywhere ? "All" : offeredText(roomsOffering(source)), address: addressOf(source), state: state.severity ? state : { ...state, label: usage },
+    key: source.id,
+    table: "sources",
+    group: isVideo ? "sources" : "usb",
+    device: source,
+    name: nameText(source.name),
+    kind: isVideo
+      ? "Source" +
+        (source.device
+          ? " \u00b7 transmitter"
+          : model.screens.has(source.box)
+            ? " \u00b7 on " + screenName(source.box)
+            : "")
+      : "USB device",
+    room: source.everywhere ? "All" : offeredText(roomsOffering(source)),
+    address: addressOf(source),
+    state: state.severity ? state : { ...state, label: usage },
   };
 }
 
@@ -98,7 +131,13 @@ function sourceEntry(source, users) {
 function namedWallState(wall) {
   const lead = /** @type {Device} */ (wallLead(wall));
   if (!lead || !isOneTile(wall)) {
-    return { severity: null, label: lead ? "Split" : "No screens", detail: lead ? "Each screen has its own source" : "", icon: "wall", picture: null };
+    return {
+      severity: null,
+      label: lead ? "Split" : "No screens",
+      detail: lead ? "Each screen has its own source" : "",
+      icon: "wall",
+      picture: null,
+    };
   }
   return withDetail(lead, wallState(wall), soundText(lead));
 }
@@ -110,8 +149,15 @@ function namedWallState(wall) {
 function wallEntry(wall) {
   const addresses = [...new Set(membersOf(wall).map(addressOf))].filter(Boolean);
   return {
-    key: "walls/" + wall.id, table: "walls", group: "walls", wall, name: wallName(wall), kind: "Wall \u00b7 " + wallShapeText(wall),
-    room: nameText(wall.room ?? ""), address: addresses.length > 1 ? addresses.length + " addresses" : addresses.join(""), state: namedWallState(wall),
+    key: "walls/" + wall.id,
+    table: "walls",
+    group: "walls",
+    wall,
+    name: wallName(wall),
+    kind: "Wall \u00b7 " + wallShapeText(wall),
+    room: nameText(wall.room ?? ""),
+    address: addresses.length > 1 ? addresses.length + " addresses" : addresses.join(""),
+    state: namedWallState(wall),
   };
 }
 
@@ -119,18 +165,24 @@ function wallEntry(wall) {
 function deviceEntries() {
   const screens = screenList();
   const users = groupBy(screens, (/** @type {Device} */ screen) => screen.showing ?? screen.shows);
-  return [...screens.map(screenEntry), ...sourceList().map((/** @type {Device} */ source) => sourceEntry(source, users.get(source.id)?.length ?? 0)),
-    ...wallList().filter((/** @type {VideoWall} */ wall) => wall.name).map(wallEntry)];
+  return [
+    ...screens.map(screenEntry),
+    ...sourceList().map((/** @type {Device} */ source) => sourceEntry(source, users.get(source.id)?.length ?? 0)),
+    ...wallList()
+      .filter((/** @type {VideoWall} */ wall) => wall.name)
+      .map(wallEntry),
+  ];
 }
 
 /** @param {DeviceEntry} entry */
-const problemRank = ({ state }) => state.severity === "red" ? 0 : state.severity === "amber" ? 1 : 2;
+const problemRank = ({ state }) => (state.severity === "red" ? 0 : state.severity === "amber" ? 1 : 2);
 
 /** @param {DeviceEntry} entry */
 const entryHasProblem = (entry) => problemRank(entry) < 2;
 
 /** @type {(a: DeviceEntry, b: DeviceEntry) => number} */
-const byProblemThenName = (a, b) => problemRank(a) - problemRank(b) || natural(a.name, b.name) || natural(a.room, b.room) || natural(a.key, b.key);
+const byProblemThenName = (a, b) =>
+  problemRank(a) - problemRank(b) || natural(a.name, b.name) || natural(a.room, b.room) || natural(a.key, b.key);
 
 /**
  * A test for the entries that contain every word of a search.
@@ -138,9 +190,14 @@ const byProblemThenName = (a, b) => problemRank(a) - problemRank(b) || natural(a
  * @returns {(entry: DeviceEntry) => boolean}
  */
 function entryMatcher(search) {
-  const words = foldName(search).split(/\s+(?!\d+(?:\s|$))/).filter(Boolean); // "tv 1" is one word
+  const words = foldName(search)
+    .split(/\s+(?!\d+(?:\s|$))/)
+    .filter(Boolean); // "tv 1" is one word
   return ({ key, name, kind, room, address, device }) => {
-    const text = words.length > 0 ? foldName([key, name, kind, room, address, device?.host, device?.alias, device?.note].join("\0")) : "";
+    const text =
+      words.length > 0
+        ? foldName([key, name, kind, room, address, device?.host, device?.alias, device?.note].join("\0"))
+        : "";
     return words.every((word) => text.includes(word));
   };
 }
@@ -151,7 +208,7 @@ function entryMatcher(search) {
  */
 function showEntryPicture(picture, { table, device, wall, state }) {
   const isJoined = wall && isOneTile(wall) && state.picture;
-  updatePicture(picture, state, device && !device.showing ? device.tile ?? null : null);
+  updatePicture(picture, state, device && !device.showing ? (device.tile ?? null) : null);
   setAttribute(picture, "data-of", isJoined ? "joined-wall" : table);
   if (isJoined) {
     setStyle(picture, "--cell", `calc(100% / ${wall.columns} + 1px) calc(100% / ${wall.rows} + 1px)`);

@@ -14,7 +14,11 @@
 /** @type {Record<DeviceEntry["table"], {main: DeviceField[], title: string, advanced: DeviceField[]}>} */
 const DEVICE_FIELDS = (() => {
   /** @type {Choices} */
-  const PREVIEW_CHOICES = [[null, "Automatic"], [true, "On"], [false, "Off"]];
+  const PREVIEW_CHOICES = [
+    [null, "Automatic"],
+    [true, "On"],
+    [false, "Off"],
+  ];
 
   /** @type {(properties: () => object, read: (device: Device) => string, save: (device: Device, text: string) => unknown) => DeviceControl} */
   const text = (properties, read, save) => ({
@@ -24,7 +28,8 @@ const DEVICE_FIELDS = (() => {
 
   /** @type {(choices: (device: Device) => Choices, read: (device: Device) => unknown, save: (device: Device, value: any) => unknown) => DeviceControl} */
   const choice = (choices, read, save) => ({
-    create: (current) => savingField(make("select"), (/** @type {string} */ value) => save(current(), JSON.parse(value))),
+    create: (current) =>
+      savingField(make("select"), (/** @type {string} */ value) => save(current(), JSON.parse(value))),
     update(select, device) {
       if (hasNewInputs(select, ordered(), device)) {
         setOptions(select, jsonOptions(choices(device)));
@@ -35,24 +40,44 @@ const DEVICE_FIELDS = (() => {
 
   /** @type {(read: (device: Device) => string, open: (device: Device) => void) => DeviceControl} */
   const opener = (read, open) => ({
-    create: (current) => nest(button("", () => open(current()), "plain device-opener"), make("span", "cut"), glyph("right")),
+    create: (current) =>
+      nest(
+        button("", () => open(current()), "plain device-opener"),
+        make("span", "cut"),
+        glyph("right"),
+      ),
     update: (element, device) => setCutText(element.firstChild, read(device)),
   });
 
   /** @type {(label: string, read: (device: Device) => string, applies?: (device: Device) => boolean) => DeviceField} */
-  const fact = (label, read, applies = (device) => Boolean(read(device))) =>
-    ({ label, applies, create: () => make("span", "cut"), update: (element, device) => setCutText(element, read(device)) });
+  const fact = (label, read, applies = (device) => Boolean(read(device))) => ({
+    label,
+    applies,
+    create: () => make("span", "cut"),
+    update: (element, device) => setCutText(element, read(device)),
+  });
 
   /** @type {(label: string, key: SettingKey, choices: (device: Device) => Choices) => DeviceField} */
   const adminSetting = (label, key, choices) => ({
-    label, key, applies: (screen) => isPicture(screen) && isAdmin(),
-    ...choice(choices, (screen) => settingOf(screen, key), (screen, value) => sendSettings([screen.id], { [key]: value })),
+    label,
+    key,
+    applies: (screen) => isPicture(screen) && isAdmin(),
+    ...choice(
+      choices,
+      (screen) => settingOf(screen, key),
+      (screen, value) => sendSettings([screen.id], { [key]: value }),
+    ),
   });
 
   /** @type {(label: string, key: SettingKey, on: string | boolean, off: boolean | null) => DeviceField} */
   const toggle = (label, key, on, off) => ({
-    label, key, applies: (screen) => isPicture(screen),
-    create: (current) => savingField(switchInput(false), (/** @type {boolean} */ isOn) => sendSettings([current().id], { [key]: isOn ? on : off })),
+    label,
+    key,
+    applies: (screen) => isPicture(screen),
+    create: (current) =>
+      savingField(switchInput(false), (/** @type {boolean} */ isOn) =>
+        sendSettings([current().id], { [key]: isOn ? on : off }),
+      ),
     update: (input, screen) => setField(input, settingOf(screen, key) === on),
   });
 
@@ -60,28 +85,47 @@ const DEVICE_FIELDS = (() => {
   const named = (none, ids, nameOf) => [null, ...ids].map((id) => [id, id === null ? none : nameOf(id)]);
 
   /** @type {(screen: Device, typed: string) => unknown} */
-  const setVolume = (screen, typed) => /^(100|\d\d?)$/.test(typed) ? sendSettings([screen.id], { volume: Number(typed) })
-    : say("Not saved", `${deviceName(screen)}: enter a volume from 0 to 100.`, "bad");
+  const setVolume = (screen, typed) =>
+    /^(100|\d\d?)$/.test(typed)
+      ? sendSettings([screen.id], { volume: Number(typed) })
+      : say("Not saved", `${deviceName(screen)}: enter a volume from 0 to 100.`, "bad");
 
   /** @param {Device} screen */
-  const leadersFor = (screen) => idsOf(screenList().filter((other) => other.id !== screen.id && !other.follows && (isPicture(other) || !isPicture(screen))));
+  const leadersFor = (screen) =>
+    idsOf(
+      screenList().filter(
+        (other) => other.id !== screen.id && !other.follows && (isPicture(other) || !isPicture(screen)),
+      ),
+    );
 
   /** @type {(screen: Device, follows: string | null) => unknown} */
-  const follow = (screen, follows) => putDevice(screen, { follows }, `${deviceName(screen)} ${follows ? "now follows " + screenName(follows) : "no longer follows a screen"}.`);
+  const follow = (screen, follows) =>
+    putDevice(
+      screen,
+      { follows },
+      `${deviceName(screen)} ${follows ? "now follows " + screenName(follows) : "no longer follows a screen"}.`,
+    );
 
   /** @param {string} id */
-  const ownerName = (id) => model.screens.has(id) ? "screen " + screenName(id) : sourceName(id);
+  const ownerName = (id) => (model.screens.has(id) ? "screen " + screenName(id) : sourceName(id));
 
   /** @type {(node: Device, belongs: string | null) => unknown} */
-  const link = (node, belongs) => putDevice(node, { belongs }, `${deviceName(node)} is ${belongs ? "linked to " + ownerName(belongs) : "no longer linked"}.`);
+  const link = (node, belongs) =>
+    putDevice(
+      node,
+      { belongs },
+      `${deviceName(node)} is ${belongs ? "linked to " + ownerName(belongs) : "no longer linked"}.`,
+    );
 
   /**
    * Those on the node's own host come first.
    * @param {Device} node
    * @returns {Device[]}
    */
-  const ownersFor = (node) => [...(tableOf(node) === "sources" ? screenList() : []), ...sourceList()].filter(isPicture)
-    .sort((a, b) => Number(sharesHost(node, b)) - Number(sharesHost(node, a)));
+  const ownersFor = (node) =>
+    [...(tableOf(node) === "sources" ? screenList() : []), ...sourceList()]
+      .filter(isPicture)
+      .sort((a, b) => Number(sharesHost(node, b)) - Number(sharesHost(node, a)));
 
   /** @type {(a: Device, b: Device) => boolean} */
   const sharesHost = (a, b) => Boolean(a.host) && a.host === b.host && a.subnet === b.subnet && !b.device;
@@ -89,70 +133,221 @@ const DEVICE_FIELDS = (() => {
   /** @param {Device} node */
   function linkNote(node) {
     if (node.belongs) {
-      return tableOf(node) === "screens" ? "Gets the USB devices of a desk that shows that source."
-        : model.screens.has(node.belongs) ? "Goes to the computer that this screen shows." : "A port that follows a screen with that source gets this device.";
+      return tableOf(node) === "screens"
+        ? "Gets the USB devices of a desk that shows that source."
+        : model.screens.has(node.belongs)
+          ? "Goes to the computer that this screen shows."
+          : "A port that follows a screen with that source gets this device.";
     }
     const near = ownersFor(node).filter((other) => sharesHost(node, other));
-    return node.desk_part ? "No link is needed for the computers on a desk's list."
-      : near.length > 0 ? `On the same host: ${fewText(idsOf(near).map(ownerName))}.` : "Link a desk's devices to its screen, and a computer's port to its source.";
+    return node.desk_part
+      ? "No link is needed for the computers on a desk's list."
+      : near.length > 0
+        ? `On the same host: ${fewText(idsOf(near).map(ownerName))}.`
+        : "Link a desk's devices to its screen, and a computer's port to its source.";
   }
 
   /** @type {(source: Device, preview: boolean | null) => unknown} */
   const choosePreview = (source, preview) =>
-    putDevice(source, { preview }, `The preview of ${deviceName(source)} is ${new Map(PREVIEW_CHOICES).get(preview).toLowerCase()}.`);
+    putDevice(
+      source,
+      { preview },
+      `The preview of ${deviceName(source)} is ${new Map(PREVIEW_CHOICES).get(preview).toLowerCase()}.`,
+    );
 
   /** @param {Device} source */
   function previewNote({ id, verdict, preview_status: { reason, text: why, seconds } }) {
     if (reason) {
       return reason === "fault" && verdict ? `The source has a fault: ${verdict.label}.` : sentence(why);
     }
-    return previewOf(id)?.picture && !staleText(id) ? `Updated every ${seconds} s, for everybody who sees the source.` : "Waiting for a picture.";
+    return previewOf(id)?.picture && !staleText(id)
+      ? `Updated every ${seconds} s, for everybody who sees the source.`
+      : "Waiting for a picture.";
   }
 
   /**
    * A chosen mode stays in the list while the TV is away or lacks it.
    * @param {Device} screen
    */
-  const modeChoices = (screen) => named("Automatic", [...new Set([...screen.tv?.modes ?? [], settingOf(screen, "mode")])].filter(Boolean), modeText);
+  const modeChoices = (screen) =>
+    named(
+      "Automatic",
+      [...new Set([...(screen.tv?.modes ?? []), settingOf(screen, "mode")])].filter(Boolean),
+      modeText,
+    );
 
   /** @type {Record<string, DeviceField>} */
   const fields = {
-    name: { label: "Name", applies: maySetUp, ...text(() => ({ placeholder: "Unnamed" }), (device) => isUnnamed(device) ? "" : device.name, renameDevice) },
-    note: { label: "Note", ...text(() => ({ placeholder: "None", maxLength: NOTE_LENGTH_MAX }), (device) => device.note ?? "",
-      (device, note) => putDevice(device, { note }, `${deviceName(device)}: ${nameText(note) || "note removed"}.`)) },
-    number: { label: "Number", applies: (device) => isPicture(device) && maySetUp(), note: () => "Used by button panels.",
-      ...text(() => ({ inputMode: "numeric", maxLength: 4 }), (device) => String(device.number ?? ""), renumberDevice) },
-    room: { label: "Room", applies: maySetUp, ...choice(() => named("No room", idsOf(inOrder(model.rooms)), nameText), (screen) => screen.room, moveScreen) },
-    volume: { label: "Volume", key: "volume", applies: (screen) => isPicture(screen), note: ({ device }) => device ? "Of the receiver's analog output, not of the TV." : "",
-      ...text(() => ({ inputMode: "numeric", maxLength: 3 }), (screen) => String(settingOf(screen, "volume")), setVolume) },
-    bezel: { label: "Bezel", key: "bezel", applies: (screen) => isPicture(screen) && isAdmin(),
-      ...opener((screen) => settingOf(screen, "bezel") ? bezelText(settingOf(screen, "bezel")) : "None", (screen) => askForBezel(screen)) },
-    tv: { ...fact("TV", ({ tv }) => tv ? [tv.name, tv.port].filter(Boolean).join(" \u00b7 ") : ""), note: ({ tv }) => tv.mode ? `Runs at ${modeText(tv.mode)}.` : "" },
-    mode: { ...adminSetting("Video mode", "mode", modeChoices), applies: (screen) => canSet(screen, "mode") && isAdmin() },
-    follows: { label: "Follows", applies: maySetUp, ...choice((screen) => named("None", leadersFor(screen), screenName), (screen) => screen.follows, follow),
-      note: (screen) => isPicture(screen) ? "Switches together with that screen." : "Gets the USB device that is linked to that screen's source." },
-    offered: { label: "Available in", applies: maySetUp, ...opener((source) => offeredText(roomsOffering(source)), askForRooms) },
-    linked: { label: "Linked to", applies: (node) => !isPicture(node) && maySetUp(), note: linkNote,
-      ...choice((node) => named("None", idsOf(ownersFor(node)), (id) => model.screens.has(id) ? "Screen: " + screenName(id) : sourceName(id)), (node) => node.belongs, link) },
-    channel: { label: "TV channel", applies: hasTuner, note: (source) => tunedTexts(source)[1] ?? "",
-      ...opener((source) => tunedTexts(source)[0] ?? "Unknown", (source) => askForChannel(source.id)) },
-    favourites: { label: "Favourites", applies: hasTuner, ...opener((/** @type {Tuner} */ source) => fewText(source.favourites.map(({ channel }) => channel)) || "None", askForFavourites) },
-    preview: { label: "Preview", applies: (source) => isPicture(source) && hasPreviews() && maySetUp(), note: previewNote,
-      ...choice(() => PREVIEW_CHOICES, (source) => source.preview, choosePreview) },
+    name: {
+      label: "Name",
+      applies: maySetUp,
+      ...text(
+        () => ({ placeholder: "Unnamed" }),
+        (device) => (isUnnamed(device) ? "" : device.name),
+        renameDevice,
+      ),
+    },
+    note: {
+      label: "Note",
+      ...text(
+        () => ({ placeholder: "None", maxLength: NOTE_LENGTH_MAX }),
+        (device) => device.note ?? "",
+        (device, note) => putDevice(device, { note }, `${deviceName(device)}: ${nameText(note) || "note removed"}.`),
+      ),
+    },
+    number: {
+      label: "Number",
+      applies: (device) => isPicture(device) && maySetUp(),
+      note: () => "Used by button panels.",
+      ...text(
+        () => ({ inputMode: "numeric", maxLength: 4 }),
+        (device) => String(device.number ?? ""),
+        renumberDevice,
+      ),
+    },
+    room: {
+      label: "Room",
+      applies: maySetUp,
+      ...choice(
+        () => named("No room", idsOf(inOrder(model.rooms)), nameText),
+        (screen) => screen.room,
+        moveScreen,
+      ),
+    },
+    volume: {
+      label: "Volume",
+      key: "volume",
+      applies: (screen) => isPicture(screen),
+      note: ({ device }) => (device ? "Of the receiver's analog output, not of the TV." : ""),
+      ...text(
+        () => ({ inputMode: "numeric", maxLength: 3 }),
+        (screen) => String(settingOf(screen, "volume")),
+        setVolume,
+      ),
+    },
+    bezel: {
+      label: "Bezel",
+      key: "bezel",
+      applies: (screen) => isPicture(screen) && isAdmin(),
+      ...opener(
+        (screen) => (settingOf(screen, "bezel") ? bezelText(settingOf(screen, "bezel")) : "None"),
+        (screen) => askForBezel(screen),
+      ),
+    },
+    tv: {
+      ...fact("TV", ({ tv }) => (tv ? [tv.name, tv.port].filter(Boolean).join(" \u00b7 ") : "")),
+      note: ({ tv }) => (tv.mode ? `Runs at ${modeText(tv.mode)}.` : ""),
+    },
+    mode: {
+      ...adminSetting("Video mode", "mode", modeChoices),
+      applies: (screen) => canSet(screen, "mode") && isAdmin(),
+    },
+    follows: {
+      label: "Follows",
+      applies: maySetUp,
+      ...choice(
+        (screen) => named("None", leadersFor(screen), screenName),
+        (screen) => screen.follows,
+        follow,
+      ),
+      note: (screen) =>
+        isPicture(screen)
+          ? "Switches together with that screen."
+          : "Gets the USB device that is linked to that screen's source.",
+    },
+    offered: {
+      label: "Available in",
+      applies: maySetUp,
+      ...opener((source) => offeredText(roomsOffering(source)), askForRooms),
+    },
+    linked: {
+      label: "Linked to",
+      applies: (node) => !isPicture(node) && maySetUp(),
+      note: linkNote,
+      ...choice(
+        (node) =>
+          named("None", idsOf(ownersFor(node)), (id) =>
+            model.screens.has(id) ? "Screen: " + screenName(id) : sourceName(id),
+          ),
+        (node) => node.belongs,
+        link,
+      ),
+    },
+    channel: {
+      label: "TV channel",
+      applies: hasTuner,
+      note: (source) => tunedTexts(source)[1] ?? "",
+      ...opener(
+        (source) => tunedTexts(source)[0] ?? "Unknown",
+        (source) => askForChannel(source.id),
+      ),
+    },
+    favourites: {
+      label: "Favourites",
+      applies: hasTuner,
+      ...opener(
+        (/** @type {Tuner} */ source) => fewText(source.favourites.map(({ channel }) => channel)) || "None",
+        askForFavourites,
+      ),
+    },
+    preview: {
+      label: "Preview",
+      applies: (source) => isPicture(source) && hasPreviews() && maySetUp(),
+      note: previewNote,
+      ...choice(
+        () => PREVIEW_CHOICES,
+        (source) => source.preview,
+        choosePreview,
+      ),
+    },
   };
-  const facts = [fact("ID", ({ id }) => id), fact("Controlled from", ({ device, host }) => device && host ? host : ""), fact("Network", ({ subnet }) => subnet ?? ""),
-    fact("Video", (device) => isEncrypted(device) ? "Encrypted" : "")];
+  const facts = [
+    fact("ID", ({ id }) => id),
+    fact("Controlled from", ({ device, host }) => (device && host ? host : "")),
+    fact("Network", ({ subnet }) => subnet ?? ""),
+    fact("Video", (device) => (isEncrypted(device) ? "Encrypted" : "")),
+  ];
 
   return {
     screens: {
-      main: [fields.name, fields.room, fields.linked, adminSetting("Fallback", "fallback", (screen) => fallbackChoices([screen])),
-        { ...toggle("Automatic power", "power", "auto", null), note: (screen) => settingOf(screen, "power") === "auto" ? "Until somebody presses On or Off." : "" },
-        fields.tv, fields.mode],
+      main: [
+        fields.name,
+        fields.room,
+        fields.linked,
+        adminSetting("Fallback", "fallback", (screen) => fallbackChoices([screen])),
+        {
+          ...toggle("Automatic power", "power", "auto", null),
+          note: (screen) => (settingOf(screen, "power") === "auto" ? "Until somebody presses On or Off." : ""),
+        },
+        fields.tv,
+        fields.mode,
+      ],
       title: "Rotation, sound and advanced",
-      advanced: [adminSetting("Rotation", "rotate", () => ROTATIONS), fields.volume, toggle("Mute", "mute", true, false),
-        toggle("Captions", "captions", true, false), fields.bezel, fields.note, fields.number, fields.follows, ...facts],
+      advanced: [
+        adminSetting("Rotation", "rotate", () => ROTATIONS),
+        fields.volume,
+        toggle("Mute", "mute", true, false),
+        toggle("Captions", "captions", true, false),
+        fields.bezel,
+        fields.note,
+        fields.number,
+        fields.follows,
+        ...facts,
+      ],
     },
-    sources: { main: [fields.name, fields.note, fields.channel, fields.favourites, fields.offered, fields.linked, fields.preview], title: "Advanced", advanced: [fields.number, ...facts] },
+    sources: {
+      main: [
+        fields.name,
+        fields.note,
+        fields.channel,
+        fields.favourites,
+        fields.offered,
+        fields.linked,
+        fields.preview,
+      ],
+      title: "Advanced",
+      advanced: [fields.number, ...facts],
+    },
     walls: { main: [fields.bezel], title: "", advanced: /** @type {DeviceField[]} */ ([]) }, // of the wall's first screen; its dialog offers all
   };
 })();
@@ -180,8 +375,20 @@ function renderDeviceFields(list, fields, device) {
     } else {
       setText(control, unsupportedLabel([device], field.key));
     }
-    setText(note, !isSupported(field) ? "" : field.key in device.asked_settings ? "Not confirmed yet." : field.note?.(device) ?? "");
+    setText(
+      note,
+      !isSupported(field)
+        ? ""
+        : field.key in device.asked_settings
+          ? "Not confirmed yet."
+          : (field.note?.(device) ?? ""),
+    );
   };
-  setRows(list, fields.filter((field) => device && (field.applies?.(device) ?? true)),
-    (/** @type {DeviceField} */ field) => `${device.id} ${field.label} ${isSupported(field)}`, create, update);
+  setRows(
+    list,
+    fields.filter((field) => device && (field.applies?.(device) ?? true)),
+    (/** @type {DeviceField} */ field) => `${device.id} ${field.label} ${isSupported(field)}`,
+    create,
+    update,
+  );
 }

@@ -4,7 +4,10 @@ const deviceList = (() => {
   const PAGE_ROWS = 10;
 
   const rows = make("div", "device-rows");
-  const head = nest(make("div", "device-head"), ...["Device", "Room", "State", "Address"].map((title) => make("span", "", title)));
+  const head = nest(
+    make("div", "device-head"),
+    ...["Device", "Room", "State", "Address"].map((title) => make("span", "", title)),
+  );
   const root = nest(make("nav", "device-list"), head, rows);
   const view = {
     /** @type {string[]} the keys, as they are shown */
@@ -28,7 +31,10 @@ const deviceList = (() => {
     const isHeld = choice === view.choice && (view.hasPointer || rows.contains(document.activeElement));
     const byKey = new Map(all.map((entry) => [entry.key, entry]));
     const kept = new Set(isHeld ? view.order.filter((key) => byKey.has(key)) : []);
-    const shown = [...[...kept].map((key) => byKey.get(key)), ...wanted.filter(({ key }) => !kept.has(key)).sort(byProblemThenName)];
+    const shown = [
+      ...[...kept].map((key) => byKey.get(key)),
+      ...wanted.filter(({ key }) => !kept.has(key)).sort(byProblemThenName),
+    ];
     if (choice !== view.choice) {
       rows.scrollTop = view.top = 0;
     }
@@ -38,9 +44,14 @@ const deviceList = (() => {
 
   /** @param {DeviceEntry} entry */
   function createRow({ key }) {
-    const row = nest(make("a", "device"), make("span", "device-picture"),
-      nest(make("span", "device-name"), make("b", "cut"), make("small", "cut")), make("span", "device-room cut"),
-      nest(make("span", "device-state"), make("span", "cut"), make("small", "cut")), make("span", "device-address cut"));
+    const row = nest(
+      make("a", "device"),
+      make("span", "device-picture"),
+      nest(make("span", "device-name"), make("b", "cut"), make("small", "cut")),
+      make("span", "device-room cut"),
+      nest(make("span", "device-state"), make("span", "cut"), make("small", "cut")),
+      make("span", "device-address cut"),
+    );
     row.href = deviceHref(key);
     row.dataset.device = key;
     return row;
@@ -51,7 +62,14 @@ const deviceList = (() => {
    * @param {DeviceEntry} entry
    */
   function updateTexts(row, { name, kind, room, address, state, table }) {
-    const texts = [name, PHONE.matches && table === "screens" && room ? room : kind, room, state.label, state.detail, address];
+    const texts = [
+      name,
+      PHONE.matches && table === "screens" && room ? room : kind,
+      room,
+      state.label,
+      state.detail,
+      address,
+    ];
     if (hasNewInputs(row, state.severity, ...texts)) {
       row.querySelectorAll(".cut").forEach((element, index) => setCutText(element, texts[index]));
       setAttribute(row, "data-tone", state.severity);
@@ -83,19 +101,32 @@ const deviceList = (() => {
     const shown = arrange(all, wanted, choice);
     const stop = [view.stop, openKey, view.order[0]].find((key) => view.order.includes(key));
     let index = 0;
-    setRows(rows, shown, (/** @type {DeviceEntry} */ entry) => entry.key, createRow, (/** @type {HTMLElement} */ row, /** @type {DeviceEntry} */ entry) => {
-      updateTexts(row, entry);
-      updatePicture(row.firstElementChild, entry, index++);
-      setAttribute(row, "aria-current", entry.key === openKey || null);
-      setAttribute(row, "tabindex", entry.key === stop ? 0 : -1);
-    });
+    setRows(
+      rows,
+      shown,
+      (/** @type {DeviceEntry} */ entry) => entry.key,
+      createRow,
+      (/** @type {HTMLElement} */ row, /** @type {DeviceEntry} */ entry) => {
+        updateTexts(row, entry);
+        updatePicture(row.firstElementChild, entry, index++);
+        setAttribute(row, "aria-current", entry.key === openKey || null);
+        setAttribute(row, "tabindex", entry.key === stop ? 0 : -1);
+      },
+    );
     return shown.length;
   }
 
   /** @param {KeyboardEvent} event */
   function moveFocus(event) {
     const last = rows.children.length - 1;
-    const step = new Map([["ArrowUp", -1], ["ArrowDown", 1], ["PageUp", -PAGE_ROWS], ["PageDown", PAGE_ROWS], ["Home", -last], ["End", last]]).get(event.key);
+    const step = new Map([
+      ["ArrowUp", -1],
+      ["ArrowDown", 1],
+      ["PageUp", -PAGE_ROWS],
+      ["PageDown", PAGE_ROWS],
+      ["Home", -last],
+      ["End", last],
+    ]).get(event.key);
     if (step !== undefined) {
       const index = Math.min(Math.max([...rows.children].indexOf(document.activeElement) + step, 0), last);
       event.preventDefault();
@@ -104,7 +135,11 @@ const deviceList = (() => {
   }
 
   function measure() {
-    Object.assign(view, { top: rows.scrollTop, height: rows.clientHeight, rowHeight: rows.firstElementChild?.clientHeight || view.rowHeight });
+    Object.assign(view, {
+      top: rows.scrollTop,
+      height: rows.clientHeight,
+      rowHeight: rows.firstElementChild?.clientHeight || view.rowHeight,
+    });
     wantRender();
   }
 
@@ -114,7 +149,9 @@ const deviceList = (() => {
     rows.addEventListener("keydown", moveFocus);
     rows.addEventListener("scroll", measure);
     new ResizeObserver(measure).observe(rows);
-    rows.addEventListener("pointerenter", () => { view.hasPointer = true; });
+    rows.addEventListener("pointerenter", () => {
+      view.hasPointer = true;
+    });
     rows.addEventListener("pointerleave", () => {
       view.hasPointer = false;
       wantRender();

@@ -11,10 +11,13 @@ const deviceNaming = (() => {
       input.setAttribute("aria-label", `${label} of ${key}`);
       return savingField(input, (/** @type {string} */ text) => save(model[table].get(key) ?? device, text));
     };
-    const row = nest(make("div", "device"), nest(make("span", "device-name"), make("b", "cut"), make("small", "cut")),
+    const row = nest(
+      make("div", "device"),
+      nest(make("span", "device-name"), make("b", "cut"), make("small", "cut")),
       field("Name", nameInput({ placeholder: "Unnamed" }), renameDevice),
       group === "usb" ? "" : field("Number", inputOf({ inputMode: "numeric", maxLength: 4 }), renumberDevice),
-      group === "screens" ? iconButton("eye", "Identify " + key, () => identify([key]), "icon") : "");
+      group === "screens" ? iconButton("eye", "Identify " + key, () => identify([key]), "icon") : "",
+    );
     setCutText(row.querySelector("b"), key);
     return row;
   }
@@ -22,7 +25,10 @@ const deviceNaming = (() => {
   /** @type {(row: HTMLElement, entry: DeviceEntry) => void} */
   function updateRow(row, { device, kind, room, address, table }) {
     const [name, number] = row.querySelectorAll("input");
-    setCutText(row.querySelector("small"), [kind, table === "screens" && room, address].filter(Boolean).join(" \u00b7 "));
+    setCutText(
+      row.querySelector("small"),
+      [kind, table === "screens" && room, address].filter(Boolean).join(" \u00b7 "),
+    );
     setField(name, isUnnamed(device) ? "" : device.name);
     if (number) {
       setField(number, String(device.number ?? ""));
@@ -36,7 +42,10 @@ const deviceNaming = (() => {
   function moveDown(event) {
     const input = /** @type {HTMLElement} */ (event.target);
     if (event.key === "Enter" && !event.isComposing && input.matches("input")) {
-      const below = input.parentElement.nextElementSibling?.querySelectorAll("input")[[...input.parentElement.querySelectorAll("input")].findIndex((other) => other === input)];
+      const below =
+        input.parentElement.nextElementSibling?.querySelectorAll("input")[
+          [...input.parentElement.querySelectorAll("input")].findIndex((other) => other === input)
+        ];
       below?.focus();
       below?.select();
     }
@@ -56,8 +65,11 @@ const deviceNaming = (() => {
    */
   function render(all, wanted) {
     const focused = /** @type {{rowKey?: string}} */ (document.activeElement?.parentElement)?.rowKey;
-    const shown = [...new Set([...wanted, ...all.filter(({ key }) => rows.contains(document.activeElement) && key === focused)])]
-      .filter(({ device }) => device).sort((a, b) => natural(a.table, b.table) || natural(a.key, b.key));
+    const shown = [
+      ...new Set([...wanted, ...all.filter(({ key }) => rows.contains(document.activeElement) && key === focused)]),
+    ]
+      .filter(({ device }) => device)
+      .sort((a, b) => natural(a.table, b.table) || natural(a.key, b.key));
     root.disabled = !mayOperate();
     setRows(rows, shown, (/** @type {DeviceEntry} */ entry) => entry.key, createRow, updateRow);
     return shown.length;

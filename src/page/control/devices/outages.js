@@ -16,24 +16,38 @@ const deviceOutages = (() => {
   /** @param {DeviceEntry} entry */
   async function load({ key, table, device, wall }) {
     const mine = { key, ids: wall ? wallIds(wall) : [device.id], rows: new Map(), empty: "Loading." };
-    const query = new URLSearchParams({ [table === "sources" ? "source" : "screen"]: wall ? "wall:" + wall.id : device.id, problems: "true", limit: String(SHOWN_MAX) });
+    const query = new URLSearchParams({
+      [table === "sources" ? "source" : "screen"]: wall ? "wall:" + wall.id : device.id,
+      problems: "true",
+      limit: String(SHOWN_MAX),
+    });
     let answer;
     let requests = 0;
     loaded = mine;
     do {
       answer = await api("GET", "/log?" + query.toString().replaceAll("+", "%20"));
       // A row that the stream has brought meanwhile is newer.
-      answer.rows?.filter((/** @type {OutageRow} */ row) => !mine.rows.has(row.request)).forEach((/** @type {OutageRow} */ row) => mine.rows.set(row.request, row));
+      answer.rows
+        ?.filter((/** @type {OutageRow} */ row) => !mine.rows.has(row.request))
+        .forEach((/** @type {OutageRow} */ row) => mine.rows.set(row.request, row));
       query.set("before", answer.before);
     } while (answer.before && loaded === mine && mine.rows.size < SHOWN_MAX && ++requests < REQUESTS_MAX);
-    mine.empty = answer.error ? "The log cannot be read. " + sentence(answer.text) : answer.before ? "None in the newest part of the log." : "None in the log.";
+    mine.empty = answer.error
+      ? "The log cannot be read. " + sentence(answer.text)
+      : answer.before
+        ? "None in the newest part of the log."
+        : "None in the log.";
     wantRender();
   }
 
   onChange((/** @type {string} */ what, /** @type {OutageRow} */ row) => {
     if (what === "state") {
       loaded = null;
-    } else if (what === "switch" && row.problem && [...row.problem.nodes, ...row.problem.screens].some(({ id }) => loaded?.ids.includes(id))) {
+    } else if (
+      what === "switch" &&
+      row.problem &&
+      [...row.problem.nodes, ...row.problem.screens].some(({ id }) => loaded?.ids.includes(id))
+    ) {
       loaded.rows.set(row.request, row);
     }
   });
@@ -44,8 +58,13 @@ const deviceOutages = (() => {
    */
   function startText(time) {
     const dayOf = (/** @type {number} */ timestamp) => formatTime(timestamp, { dateStyle: "short" });
-    const day = dayOf(time) === dayOf(serverNow()) ? "Today"
-      : formatTime(time, Math.abs(serverNow() - time) < 6 * DAY_S ? { weekday: "short" } : { day: "numeric", month: "short" });
+    const day =
+      dayOf(time) === dayOf(serverNow())
+        ? "Today"
+        : formatTime(
+            time,
+            Math.abs(serverNow() - time) < 6 * DAY_S ? { weekday: "short" } : { day: "numeric", month: "short" },
+          );
     return `${day} ${formatTime(time, { timeStyle: "short" })}`;
   }
 
@@ -61,7 +80,14 @@ const deviceOutages = (() => {
       return sentence(detail).slice(0, -1);
     }
     const [{ id, name, role, label, offline }] = blamed;
-    const subject = blamed.length > 1 ? count(blamed.length, role) : id === key ? (role === "screen" ? "Screen" : "Source") : nameText(name);
+    const subject =
+      blamed.length > 1
+        ? count(blamed.length, role)
+        : id === key
+          ? role === "screen"
+            ? "Screen"
+            : "Source"
+          : nameText(name);
     return id === key && !offline ? label : subjectFaultText(subject, blamed[0]);
   }
 
@@ -69,9 +95,15 @@ const deviceOutages = (() => {
   function updateItem(item, { problem }) {
     const { began, ended, down, failures, degraded, nodes, screens } = problem;
     const [icon, start, cause, duration] = item.children;
-    const affected = [...screens, ...nodes.filter(({ role }) => role === "source")].filter(({ id }) => loaded.ids.includes(id));
-    const hadPicture = degraded || (affected.length > 0 && affected.every(({ fallback, uncontrolled }) => fallback || uncontrolled));
-    setParts(icon, hadPicture ? "amber" : "red", () => [glyph(hadPicture ? "warning" : "nopicture"), make("span", "unseen", hadPicture ? "Degraded" : "No picture")]);
+    const affected = [...screens, ...nodes.filter(({ role }) => role === "source")].filter(({ id }) =>
+      loaded.ids.includes(id),
+    );
+    const hadPicture =
+      degraded || (affected.length > 0 && affected.every(({ fallback, uncontrolled }) => fallback || uncontrolled));
+    setParts(icon, hadPicture ? "amber" : "red", () => [
+      glyph(hadPicture ? "warning" : "nopicture"),
+      make("span", "unseen", hadPicture ? "Degraded" : "No picture"),
+    ]);
     setAttribute(icon, "class", hadPicture ? "amber" : "red");
     setText(start, startText(began));
     setText(cause, causeText(problem, loaded.key) + (failures > 1 ? ` (${failures} times)` : ""));
@@ -88,7 +120,13 @@ const deviceOutages = (() => {
       load(entry);
     }
     const rows = [...loaded.rows.values()].sort((a, b) => b.request - a.request).slice(0, SHOWN_MAX);
-    setRows(list, rows, (/** @type {OutageRow} */ row) => row.request, () => nest(make("li"), make("span"), make("span"), make("span"), make("span")), updateItem);
+    setRows(
+      list,
+      rows,
+      (/** @type {OutageRow} */ row) => row.request,
+      () => nest(make("li"), make("span"), make("span"), make("span"), make("span")),
+      updateItem,
+    );
     setText(status, rows.length > 0 ? "" : loaded.empty);
   }
 

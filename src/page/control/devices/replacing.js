@@ -2,22 +2,31 @@
 const deviceDialogs = (() => {
   let successor = ""; // until its box has answered the server, which sends it the old appliance's settings
 
-  onChange((/** @type {string} */ what, /** @type {{action?: string, node?: string, failed?: boolean, text?: string}} */ row) => {
-    if (what === "switch" && row.action === "change" && row.node === successor) {
-      successor = "";
-      boxPanel.reload();
-      if (row.failed && !document.querySelector("dialog[open]")) {
-        say("Settings not copied", `${sentence(row.text)} Press Change to enter them for the replacement.`, "bad");
+  onChange(
+    (
+      /** @type {string} */ what,
+      /** @type {{action?: string, node?: string, failed?: boolean, text?: string}} */ row,
+    ) => {
+      if (what === "switch" && row.action === "change" && row.node === successor) {
+        successor = "";
+        boxPanel.reload();
+        if (row.failed && !document.querySelector("dialog[open]")) {
+          say("Settings not copied", `${sentence(row.text)} Press Change to enter them for the replacement.`, "bad");
+        }
       }
-    }
-  });
+    },
+  );
 
   /**
    * An appliance's agent keeps running, and the server cannot stop it.
    * @param {Device} gone
    */
-  const leftToDo = ({ id, device, host, box }) => box !== id && model.screens.has(box) ? ` To finish, remove it in the panel of ${screenName(box)}.`
-    : device && !box ? ` To finish, run "yoke remove ${id}" on ${host ?? "the host that controls it"}.` : "";
+  const leftToDo = ({ id, device, host, box }) =>
+    box !== id && model.screens.has(box)
+      ? ` To finish, remove it in the panel of ${screenName(box)}.`
+      : device && !box
+        ? ` To finish, run "yoke remove ${id}" on ${host ?? "the host that controls it"}.`
+        : "";
 
   /**
    * Any other online node can take over from a host, but only a spare can take over from an appliance.
@@ -26,7 +35,11 @@ const deviceDialogs = (() => {
    */
   function candidatesFor(gone) {
     const table = model[tableOf(gone)];
-    const others = gone.device ? [] : [...table.values()].filter((other) => other.kind === gone.kind && !other.replaceable).sort((a, b) => natural(a.id, b.id));
+    const others = gone.device
+      ? []
+      : [...table.values()]
+          .filter((other) => other.kind === gone.kind && !other.replaceable)
+          .sort((a, b) => natural(a.id, b.id));
     return [...new Set([...gone.spares.map((id) => table.get(id)).filter(Boolean), ...others])];
   }
 
@@ -38,10 +51,18 @@ const deviceDialogs = (() => {
     const member = tableOf(device) === "screens" ? "screen" : "source";
     const viewers = screenList().filter((screen) => screen.shows === device.id);
     /** @type {{name: string, lines: Line[]}[]} */
-    const presets = salvoList().filter((/** @type {{lines: Line[]}} */ { lines }) => lines.some((line) => line[member] === device.id));
-    const uses = [device.room && "is in " + nameText(device.room), device.shows && "is set to " + sourceName(device.shows),
-      viewers.length > 0 && (isPicture(device) ? "is on " + count(viewers.length, "screen") : "is connected to " + screensText(idsOf(viewers))),
-      presets.length > 0 && `is used by ${fewText(presets.map(({ name }) => nameText(name)))}`].filter(Boolean);
+    const presets = salvoList().filter((/** @type {{lines: Line[]}} */ { lines }) =>
+      lines.some((line) => line[member] === device.id),
+    );
+    const uses = [
+      device.room && "is in " + nameText(device.room),
+      device.shows && "is set to " + sourceName(device.shows),
+      viewers.length > 0 &&
+        (isPicture(device)
+          ? "is on " + count(viewers.length, "screen")
+          : "is connected to " + screensText(idsOf(viewers))),
+      presets.length > 0 && `is used by ${fewText(presets.map(({ name }) => nameText(name)))}`,
+    ].filter(Boolean);
     return uses.length > 0 ? `${nameText(device.name)} ${uses.join(" and ")}. Make sure that it is a spare.` : "";
   }
 
@@ -78,24 +99,44 @@ const deviceDialogs = (() => {
   function askForSuccessor(gone, candidates) {
     const name = deviceName(gone);
     const table = tableOf(gone);
-    const textOf = (/** @type {Device} */ other) => other.id + (isUnnamed(other) ? "" : ` (${nameText(other.name)})`) + (other.device ? " at " + plain(other.device) : "");
+    const textOf = (/** @type {Device} */ other) =>
+      other.id +
+      (isUnnamed(other) ? "" : ` (${nameText(other.name)})`) +
+      (other.device ? " at " + plain(other.device) : "");
     const select = selectOf([["", "Select a device"], ...candidates.map((other) => [other.id, textOf(other)])]);
     const usage = make("p", "form-problem");
-    const hint = make("p", "", `The replacement takes over the name, number, room, presets, followers and ${table === "screens" ? "source" : "screens"} of ${gone.id}, and loses its own.${leftToDo(gone)}`);
+    const hint = make(
+      "p",
+      "",
+      `The replacement takes over the name, number, room, presets, followers and ${table === "screens" ? "source" : "screens"} of ${gone.id}, and loses its own.${leftToDo(gone)}`,
+    );
     usage.setAttribute("role", "status");
     select.required = true;
-    select.addEventListener("change", () => setText(usage, model[table].has(select.value) ? usageText(model[table].get(select.value)) : ""));
+    select.addEventListener("change", () =>
+      setText(usage, model[table].has(select.value) ? usageText(model[table].get(select.value)) : ""),
+    );
     function send() {
       successor = select.value;
       return checkedPut(pathOf(table, successor), { replaces: gone.id, ...(!isUnnamed(gone) && { name: gone.name }) });
     }
-    openDialog("Replace " + name, [hint, labelled("Replacement", select), usage, ...newBoxOffer(gone)], "Replace",
-      () => thenShow(saveEdit(`Replaced ${name} with ${select.value}.${leftToDo(gone)}`, send), select.value), "danger");
+    openDialog(
+      "Replace " + name,
+      [hint, labelled("Replacement", select), usage, ...newBoxOffer(gone)],
+      "Replace",
+      () => thenShow(saveEdit(`Replaced ${name} with ${select.value}.${leftToDo(gone)}`, send), select.value),
+      "danger",
+    );
   }
 
   /** @type {(verb: string, device: Device) => void} */
-  const reportStillOnline = (verb, device) => openDialog(`${verb} ${deviceName(device)}`,
-    [make("p", "", `${deviceName(device)} is still online. Turn it off or unplug it, wait until it is shown as offline, and press ${verb} again.`)]);
+  const reportStillOnline = (verb, device) =>
+    openDialog(`${verb} ${deviceName(device)}`, [
+      make(
+        "p",
+        "",
+        `${deviceName(device)} is still online. Turn it off or unplug it, wait until it is shown as offline, and press ${verb} again.`,
+      ),
+    ]);
 
   /** @param {Device} gone */
   function replace(gone) {
@@ -106,12 +147,33 @@ const deviceDialogs = (() => {
     } else if (candidates.length > 0) {
       askForSuccessor(gone, candidates);
     } else if (boxOf(gone)) {
-      openDialog(title, [make("p", "", "There is no spare. Set up the new device with the Add button, and press Replace again once it is listed."), ...newBoxOffer(gone)]);
+      openDialog(title, [
+        make(
+          "p",
+          "",
+          "There is no spare. Set up the new device with the Add button, and press Replace again once it is listed.",
+        ),
+        ...newBoxOffer(gone),
+      ]);
     } else if (gone.device) {
-      openDialog(title, [make("p", "", `There is no spare. Connect a new device, then run this command with its address on ${gone.host ?? "the host that controls the appliances"}:`),
-        make("p", "link-text", `yoke replace ${gone.id} --host ADDRESS`), make("p", "", "The name, room, presets and route are kept.")]);
+      openDialog(title, [
+        make(
+          "p",
+          "",
+          `There is no spare. Connect a new device, then run this command with its address on ${gone.host ?? "the host that controls the appliances"}:`,
+        ),
+        make("p", "link-text", `yoke replace ${gone.id} --host ADDRESS`),
+        make("p", "", "The name, room, presets and route are kept."),
+      ]);
     } else {
-      openDialog(title, [make("p", "", 'No other device of this kind is online. Set up the new one with "yoke add", and press Replace again once it is listed.'), ...newBoxOffer(gone)]);
+      openDialog(title, [
+        make(
+          "p",
+          "",
+          'No other device of this kind is online. Set up the new one with "yoke add", and press Replace again once it is listed.',
+        ),
+        ...newBoxOffer(gone),
+      ]);
     }
   }
 
@@ -122,11 +184,20 @@ const deviceDialogs = (() => {
       return;
     }
     const name = deviceName(gone);
-    const hint = make("p", "", `${gone.id} will no longer be listed, and its name, number and rooms are discarded. If it comes online again, it appears as a new device.${leftToDo(gone)}`);
+    const hint = make(
+      "p",
+      "",
+      `${gone.id} will no longer be listed, and its name, number and rooms are discarded. If it comes online again, it appears as a new device.${leftToDo(gone)}`,
+    );
     /** @type {{number: null}} */
     const body = { number: null };
-    confirmRemoval({ method: "PUT", path: pathOf(tableOf(gone), gone.id), body }, `Remove ${name}?`, [hint], "Remove",
-      () => thenShow(putDevice(gone, body, `Removed ${name}.${leftToDo(gone)}`), ""));
+    confirmRemoval(
+      { method: "PUT", path: pathOf(tableOf(gone), gone.id), body },
+      `Remove ${name}?`,
+      [hint],
+      "Remove",
+      () => thenShow(putDevice(gone, body, `Removed ${name}.${leftToDo(gone)}`), ""),
+    );
   }
 
   return { replace, remove };

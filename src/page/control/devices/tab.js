@@ -3,8 +3,12 @@
   /** @type {{id: string, title: string, test: (entry: DeviceEntry) => boolean}[]} */
   const FILTERS = [
     { id: "all", title: "All", test: () => true },
-    ...[["screens", "Screens"], ["sources", "Sources"], ["walls", "Walls"], ["usb", "USB"]]
-      .map(([id, title]) => ({ id, title, test: (/** @type {DeviceEntry} */ entry) => entry.group === id })),
+    ...[
+      ["screens", "Screens"],
+      ["sources", "Sources"],
+      ["walls", "Walls"],
+      ["usb", "USB"],
+    ].map(([id, title]) => ({ id, title, test: (/** @type {DeviceEntry} */ entry) => entry.group === id })),
     { id: "problems", title: "With problems", test: entryHasProblem },
   ];
 
@@ -38,15 +42,27 @@
       { may: maySetUp, element: button("Edit names and numbers", () => setNaming(true)) },
       { may: () => true, element: button("Identify all screens", () => identify([])) },
       { may: isAdmin, element: button("Set several screens", setSeveralScreens) },
-      { may: maySetUp, element: button("Reorder sources", () => askForOrder("Reorder sources", "sources", sourceList())) },
+      {
+        may: maySetUp,
+        element: button("Reorder sources", () => askForOrder("Reorder sources", "sources", sourceList())),
+      },
       { may: () => adoptedBoxes().length > 0, element: button("Update boxes", () => boxUpdates.open()) },
     ];
-    const menu = moreMenu("More actions", ...view.tools.map((/** @type {{element: HTMLElement}} */ tool) => tool.element));
+    const menu = moreMenu(
+      "More actions",
+      ...view.tools.map((/** @type {{element: HTMLElement}} */ tool) => tool.element),
+    );
     menu.classList.add("device-tools");
     view.filters = segments("Filter devices");
     view.empty = make("p", "device-none quiet");
     nest(tools, view.naming, view.search.root, ...view.add.parts, menu);
-    nest(root, nest(make("div", "card device-card"), view.filters, view.empty, deviceList.build(), deviceNaming.build()), view.replacement.root, view.waiting.root, devicePanel.build());
+    nest(
+      root,
+      nest(make("div", "card device-card"), view.filters, view.empty, deviceList.build(), deviceNaming.build()),
+      view.replacement.root,
+      view.waiting.root,
+      devicePanel.build(),
+    );
   }
 
   /** @param {DeviceEntry[]} all */
@@ -71,8 +87,14 @@
    */
   function renderFilters(all, found) {
     const offered = FILTERS.filter(({ id, test }) => ["all", "problems", view.filter].includes(id) || all.some(test));
-    renderSegments(view.filters, offered.map(({ id, title, test }) => ({ id, title, count: found.filter(test).length })), view.filter,
-      (/** @type {string} */ id) => { view.filter = id; });
+    renderSegments(
+      view.filters,
+      offered.map(({ id, title, test }) => ({ id, title, count: found.filter(test).length })),
+      view.filter,
+      (/** @type {string} */ id) => {
+        view.filter = id;
+      },
+    );
   }
 
   /**
@@ -82,7 +104,9 @@
   function openEntry(all) {
     const key = addressPart();
     const wall = view.open?.key === key && view.open.wall;
-    const entry = all.find((other) => other.key === key) ?? (wall ? all.find((other) => String(other.wall?.screens) === String(wall.screens)) : undefined);
+    const entry =
+      all.find((other) => other.key === key) ??
+      (wall ? all.find((other) => String(other.wall?.screens) === String(wall.screens)) : undefined);
     if (entry && entry.key !== key) {
       history.replaceState(null, "", deviceHref(entry.key));
     }
@@ -98,15 +122,32 @@
     const open = openEntry(all);
     renderTools(all);
     renderFilters(all, found);
-    const listed = deviceList.render(all, view.isNaming ? [] : wanted, JSON.stringify([view.filter, search, view.isNaming]), open?.key);
+    const listed = deviceList.render(
+      all,
+      view.isNaming ? [] : wanted,
+      JSON.stringify([view.filter, search, view.isNaming]),
+      open?.key,
+    );
     const named = deviceNaming.render(all, view.isNaming ? wanted : []);
     setHidden(deviceList.root, listed === 0);
     setHidden(deviceNaming.root, named === 0);
     setHidden(view.empty, listed + named > 0);
-    setText(view.empty, all.length === 0 ? "No devices yet. Screens and sources appear here once they are online."
-      : view.filter === "problems" && !search ? "No device has a problem." : "No device matches.");
+    setText(
+      view.empty,
+      all.length === 0
+        ? "No devices yet. Screens and sources appear here once they are online."
+        : view.filter === "problems" && !search
+          ? "No device has a problem."
+          : "No device matches.",
+    );
     devicePanel.render(open);
-    setHint(view.isNaming ? "Enter saves and moves to the next row." : addressPart() && !open ? "That device is not listed. It may have been removed." : "");
+    setHint(
+      view.isNaming
+        ? "Enter saves and moves to the next row."
+        : addressPart() && !open
+          ? "That device is not listed. It may have been removed."
+          : "",
+    );
   }
 
   function hide() {
@@ -116,5 +157,15 @@
   }
 
   ["screens", "sources", "displays", "previews"].forEach((part) => redirect("setup/" + part, "devices"));
-  addTab({ id: "devices", title: "Devices", may: () => hasRole("operator"), badge: () => waitingBadge(), bars: () => [...continuedBars(), ...lostKeysBars(), ...boxAuthority.bars()], deviceHref, build, render, hide });
+  addTab({
+    id: "devices",
+    title: "Devices",
+    may: () => hasRole("operator"),
+    badge: () => waitingBadge(),
+    bars: () => [...continuedBars(), ...lostKeysBars(), ...boxAuthority.bars()],
+    deviceHref,
+    build,
+    render,
+    hide,
+  });
 }

@@ -22,7 +22,11 @@ function lastedText(seconds) {
     return `${Math.round(seconds)} s`;
   }
   const minutes = Math.round(seconds / 60);
-  return minutes < 120 ? `${minutes} min` : minutes < 72 * 60 ? `${Math.round(minutes / 60)} h` : `${Math.round(seconds / DAY_S)} days`;
+  return minutes < 120
+    ? `${minutes} min`
+    : minutes < 72 * 60
+      ? `${Math.round(minutes / 60)} h`
+      : `${Math.round(seconds / DAY_S)} days`;
 }
 
 /**
@@ -31,12 +35,15 @@ function lastedText(seconds) {
  * @returns {string[]}
  */
 function problemResult({ began, ended, duration, down, failures, remaining, end_unseen: isEndUnseen }) {
-  const repeats = failures > 1 ? `\nFailed ${failures} times` + (ended === null ? "" : `, for ${lastedText(down)} in total`) : "";
+  const repeats =
+    failures > 1 ? `\nFailed ${failures} times` + (ended === null ? "" : `, for ${lastedText(down)} in total`) : "";
   if (ended === null) {
     return ["Not resolved", `Since ${timeText(began, true)}${repeats}`, "bad"];
   }
-  return [`${remaining.length > 0 ? "Partly resolved" : "Resolved"} ${isEndUnseen ? "within" : "after"} ${lastedText(duration)}`,
-    `${timeText(began, true)} to ${timeText(ended, true)}${repeats}`];
+  return [
+    `${remaining.length > 0 ? "Partly resolved" : "Resolved"} ${isEndUnseen ? "within" : "after"} ${lastedText(duration)}`,
+    `${timeText(began, true)} to ${timeText(ended, true)}${repeats}`,
+  ];
 }
 
 /**
@@ -58,7 +65,8 @@ function problemCsvLines({ summary, problem }) {
   const line = {
     source: sources.length === 1 ? sources[0].id : null,
     outcome: problem.ended === null ? "open" : "resolved",
-    text: `${summary}; from ${isoTime(problem.began)}` + (problem.ended === null ? "" : ` to ${isoTime(problem.ended)}`),
+    text:
+      `${summary}; from ${isoTime(problem.began)}` + (problem.ended === null ? "" : ` to ${isoTime(problem.ended)}`),
   };
   return problem.screens.length > 0 ? problem.screens.map(({ id }) => ({ ...line, screen: id })) : [line];
 }

@@ -10,15 +10,29 @@ function editPresetChannels() {
   /** @type {Tuner[]} */
   const sources = sourceList().filter(hasTuner);
   const fields = sources.map((source) => {
-    const list = Object.assign(nest(make("datalist"), ...source.favourites.map(({ channel, name }) => new Option(nameText(name ?? ""), channel))), { id: "favourites-" + source.id });
+    const list = Object.assign(
+      nest(
+        make("datalist"),
+        ...source.favourites.map(({ channel, name }) => new Option(nameText(name ?? ""), channel)),
+      ),
+      { id: "favourites-" + source.id },
+    );
     const input = inputOf({ placeholder: "No change", value: preset.channels[source.id] ?? "" });
     input.setAttribute("list", list.id);
     return { id: source.id, input, root: nest(labelled(sourceName(source.id), input), list) };
   });
-  const read = () => ({ channels: Object.fromEntries(fields.map(({ id, input }) => [id, input.value.trim()]).filter(([, channel]) => channel)) });
+  const read = () => ({
+    channels: Object.fromEntries(
+      fields.map(({ id, input }) => [id, input.value.trim()]).filter(([, channel]) => channel),
+    ),
+  });
   const editsOf = trackEdits(read, preset, { channels: preset.channels });
-  openDialog("TV channels", [make("p", "quiet", "A channel changes on every screen that shows its source."), ...fields.map(({ root }) => root)], "Save",
-    () => editPreset("The change takes effect when you run the preset.", editsOf, chosen));
+  openDialog(
+    "TV channels",
+    [make("p", "quiet", "A channel changes on every screen that shows its source."), ...fields.map(({ root }) => root)],
+    "Save",
+    () => editPreset("The change takes effect when you run the preset.", editsOf, chosen),
+  );
 }
 
 /** @returns {PresetPart} */
@@ -29,8 +43,15 @@ function presetChannelsPart() {
   return {
     root,
     render(preset) {
-      const rows = Object.entries(preset.channels).map(([id, channel]) => [sourceName(id) + (model.sources.has(id) ? "" : " (removed)"), channelText(model.sources.get(id), channel)]);
-      setParts(list, JSON.stringify(rows), () => rows.length > 0 ? rows.map(([name, channel]) => settingRow(name, channel)) : [make("p", "quiet", "This preset changes no channel.")]);
+      const rows = Object.entries(preset.channels).map(([id, channel]) => [
+        sourceName(id) + (model.sources.has(id) ? "" : " (removed)"),
+        channelText(model.sources.get(id), channel),
+      ]);
+      setParts(list, JSON.stringify(rows), () =>
+        rows.length > 0
+          ? rows.map(([name, channel]) => settingRow(name, channel))
+          : [make("p", "quiet", "This preset changes no channel.")],
+      );
       setHidden(root, rows.length === 0 && !sourceList().some(hasTuner));
       setUsable(edit, mayEditPreset(preset));
     },

@@ -23,11 +23,18 @@ async function runOpenPreset(isPreview) {
   const { chosen } = presetTab;
   await lastEdit;
   const time = serverNow();
-  const answer = await (isPreview ? api("POST", pathOf("salvos", chosen.name) + "/run", { dry: true, partial: true }) : runSalvo(chosen.name));
+  const answer = await (isPreview
+    ? api("POST", pathOf("salvos", chosen.name) + "/run", { dry: true, partial: true })
+    : runSalvo(chosen.name));
   if (answer.error && isPreview) {
     say("Preview failed", sentence(answer.text), "bad");
   } else if (!answer.error && chosen === presetTab.chosen) {
-    presetTab.report = { isPreview, time, request: answer.request, lines: recentPresetRows.find((row) => row.request === answer.request)?.lines ?? answer.results };
+    presetTab.report = {
+      isPreview,
+      time,
+      request: answer.request,
+      lines: recentPresetRows.find((row) => row.request === answer.request)?.lines ?? answer.results,
+    };
     unsay();
   }
 }
@@ -36,7 +43,8 @@ async function runOpenPreset(isPreview) {
 const hasUnlistedScreens = (preset) => preset.lines.some(({ screen }) => isPattern(screen) && screen !== "*");
 
 /** @param {Preset} preset */
-const presetSizeText = (preset) => hasUnlistedScreens(preset) ? "Screens matching a pattern" : count(presetPlan(preset).targets.size, "screen");
+const presetSizeText = (preset) =>
+  hasUnlistedScreens(preset) ? "Screens matching a pattern" : count(presetPlan(preset).targets.size, "screen");
 
 /**
  * @param {string} title
@@ -44,7 +52,8 @@ const presetSizeText = (preset) => hasUnlistedScreens(preset) ? "Screens matchin
  * @param {...HTMLElement} parts
  * @returns {HTMLElement}
  */
-const presetSection = (title, action, ...parts) => nest(make("div", "preset-section"), nest(make("div", "preset-heading"), make("h3", "", title), action), ...parts);
+const presetSection = (title, action, ...parts) =>
+  nest(make("div", "preset-section"), nest(make("div", "preset-heading"), make("h3", "", title), action), ...parts);
 
 /** @typedef {{root: HTMLElement, render: (preset: Preset) => void}} PresetPart */
 
@@ -59,10 +68,20 @@ function updatePresetRow(element, row, preset) {
   const shown = row.ids.filter((id) => model.screens.has(id)).map((id) => sourceName(model.screens.get(id).shows));
   if (hasNewInputs(gets, ordered(), wallBlocks(), preset)) {
     const named = line.tile && wallOfLines(row.lines);
-    screens.replaceChildren(make("b", "", named ? wallName(named) : row.title), named ? make("small", "", wallShapeText(named))
-      : line.source && !line.tile && namedWallWith(row.ids) ? make("small", "", "Split into separate screens") : "");
-    gets.replaceChildren(line.previous ? "Previous source" : hasRoute(line) ? presetSourceLabel(line.source) : "", line.tile && !named ? wallSummary(row.lines) : "",
-      make("div", hasRoute(line) ? "quiet" : "", capitalised(settingsText(line.set ?? {}))), make("small", "", row.also.length > 0 ? "Settings also apply to " + screensText(row.also) : ""));
+    screens.replaceChildren(
+      make("b", "", named ? wallName(named) : row.title),
+      named
+        ? make("small", "", wallShapeText(named))
+        : line.source && !line.tile && namedWallWith(row.ids)
+          ? make("small", "", "Split into separate screens")
+          : "",
+    );
+    gets.replaceChildren(
+      line.previous ? "Previous source" : hasRoute(line) ? presetSourceLabel(line.source) : "",
+      line.tile && !named ? wallSummary(row.lines) : "",
+      make("div", hasRoute(line) ? "quiet" : "", capitalised(settingsText(line.set ?? {}))),
+      make("small", "", row.also.length > 0 ? "Settings also apply to " + screensText(row.also) : ""),
+    );
   }
   setText(now, fewText(shown) || (isPattern(line.screen) ? "Use Preview to list the screens" : "Screen not found"));
 }
@@ -73,12 +92,22 @@ function presetLinesPart() {
   const add = iconButton("plus", "Add screens", () => changePresetRow(null), "link");
   const createRow = () => {
     const remove = (/** @type {MouseEvent} */ { detail }) => {
-      if (detail <= 1) { // a double click would remove the next row too
+      if (detail <= 1) {
+        // a double click would remove the next row too
         removePresetRow(element.row);
         add.focus();
       }
     };
-    const element = table.row("", "", "", nest(make("div", "toolbar"), iconButton("edit", "Edit", () => changePresetRow(element.row), "icon"), iconButton("trash", "Remove", remove, "icon")));
+    const element = table.row(
+      "",
+      "",
+      "",
+      nest(
+        make("div", "toolbar"),
+        iconButton("edit", "Edit", () => changePresetRow(element.row), "icon"),
+        iconButton("trash", "Remove", remove, "icon"),
+      ),
+    );
     return element;
   };
   /** @type {PresetRow[]} */
@@ -87,12 +116,18 @@ function presetLinesPart() {
     root: presetSection("Screens", add, table.root),
     render(preset) {
       rows = hasNewInputs(table.root, ordered(), wallBlocks(), preset) ? rowsOfSalvo(preset) : rows;
-      setRows(table.body, rows, (/** @type {PresetRow} */ row) => row.key, createRow, (/** @type {HTMLTableRowElement} */ element, /** @type {PresetRow} */ row) => {
-        const [edit, remove] = element.querySelectorAll("button");
-        updatePresetRow(element, row, preset);
-        setUsable(edit, mayEditPreset(preset));
-        setUsable(remove, mayEditPreset(preset) && (rows.length > 1 || hasChannels(preset)));
-      });
+      setRows(
+        table.body,
+        rows,
+        (/** @type {PresetRow} */ row) => row.key,
+        createRow,
+        (/** @type {HTMLTableRowElement} */ element, /** @type {PresetRow} */ row) => {
+          const [edit, remove] = element.querySelectorAll("button");
+          updatePresetRow(element, row, preset);
+          setUsable(edit, mayEditPreset(preset));
+          setUsable(remove, mayEditPreset(preset) && (rows.length > 1 || hasChannels(preset)));
+        },
+      );
       setUsable(add, mayEditPreset(preset));
     },
   };
@@ -101,7 +136,10 @@ function presetLinesPart() {
 /** @returns {PresetPart} */
 function presetSettingsPart() {
   /** @type {(member: string, on: string, off: string) => HTMLInputElement} */
-  const flag = (member, on, off) => savingField(switchInput(), (/** @type {boolean} */ value) => editPreset(value ? on : off, () => ({ [member]: value })));
+  const flag = (member, on, off) =>
+    savingField(switchInput(), (/** @type {boolean} */ value) =>
+      editPreset(value ? on : off, () => ({ [member]: value })),
+    );
   const name = savingField(nameInput(), renamePreset);
   const ask = flag("ask", "Confirmation turned on.", "Confirmation turned off.");
   const byRoom = flag("by_room", "Each room can now run its part.", "Rooms can no longer run their part.");
@@ -128,14 +166,22 @@ function presetSchedulesPart() {
     root: presetSection("Schedules", add, list, none, textLink("Week view", "#schedules")),
     render(preset) {
       const schedules = presetSchedules(preset.name);
-      setRows(list, schedules, (/** @type {Schedule} */ schedule) => schedule.id,
+      setRows(
+        list,
+        schedules,
+        (/** @type {Schedule} */ schedule) => schedule.id,
         () => nest(make("div", "preset-schedule"), glyph("clock"), nest(make("div"), make("div"), make("small"))),
         (/** @type {HTMLElement} */ row, /** @type {Schedule} */ schedule) => {
           const [when, state] = row.lastElementChild.children;
           setText(when, scheduleWhenText(schedule));
-          setText(state, nameText(schedule.name) + (schedule.problem ? ": " + sentence(schedule.problem) : schedule.enabled ? "" : ": disabled"));
+          setText(
+            state,
+            nameText(schedule.name) +
+              (schedule.problem ? ": " + sentence(schedule.problem) : schedule.enabled ? "" : ": disabled"),
+          );
           state.classList.toggle("amber", Boolean(schedule.problem));
-        });
+        },
+      );
       setHidden(none, schedules.length > 0);
       setUsable(add, mayOperate());
     },
@@ -149,18 +195,39 @@ function presetSchedulesPart() {
 function presetHeaderPart(close) {
   const [map, title, summary, badge] = [presetMap(), make("h2"), make("p", "quiet"), make("span", "badge", "Active")];
   const preview = iconButton("eye", "Preview", () => runOpenPreset(true));
-  const run = button("Run", (/** @type {MouseEvent} */ event) => confirmSalvo(openPreset().id, event) && runOpenPreset(false), "primary salvo-run");
-  run.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => event.repeat && event.key === "Enter" && event.preventDefault()); // a held key is one press
+  const run = button(
+    "Run",
+    (/** @type {MouseEvent} */ event) => confirmSalvo(openPreset().id, event) && runOpenPreset(false),
+    "primary salvo-run",
+  );
+  run.addEventListener(
+    "keydown",
+    (/** @type {KeyboardEvent} */ event) => event.repeat && event.key === "Enter" && event.preventDefault(),
+  ); // a held key is one press
   return {
-    root: nest(make("header"), iconButton("left", "All presets", close, "icon"), map, nest(make("div", "preset-title"), nest(make("div"), title, badge), summary), nest(make("div", "toolbar"), preview, run)),
+    root: nest(
+      make("header"),
+      iconButton("left", "All presets", close, "icon"),
+      map,
+      nest(make("div", "preset-title"), nest(make("div"), title, badge), summary),
+      nest(make("div", "toolbar"), preview, run),
+    ),
     preview,
     render(preset) {
-      const others = screenList().filter((screen) => isPicture(screen) && !presetPlan(preset).targets.has(screen.id)).length;
+      const others = screenList().filter(
+        (screen) => isPicture(screen) && !presetPlan(preset).targets.has(screen.id),
+      ).length;
       const label = question.salvo === preset.id ? "Confirm" : "Run";
       showPresetMap(map, preset);
       setText(title, nameText(preset.name));
       setHidden(badge, !preset.active);
-      setText(summary, presetSizeText(preset) + (others > 0 && !hasUnlistedScreens(preset) ? `; ${count(others, "other is", "others are")} not affected` : ""));
+      setText(
+        summary,
+        presetSizeText(preset) +
+          (others > 0 && !hasUnlistedScreens(preset)
+            ? `; ${count(others, "other is", "others are")} not affected`
+            : ""),
+      );
       if (label === "Confirm" && run.textContent !== label) {
         guardControl(run);
       }
@@ -176,7 +243,12 @@ function presetHeaderPart(close) {
  */
 function presetDetails(close) {
   const header = presetHeaderPart(close);
-  const [lines, settings, schedules, report] = [presetLinesPart(), presetSettingsPart(), presetSchedulesPart(), presetReportView()];
+  const [lines, settings, schedules, report] = [
+    presetLinesPart(),
+    presetSettingsPart(),
+    presetSchedulesPart(),
+    presetReportView(),
+  ];
   const channels = presetChannelsPart();
   const editor = nest(make("div", "preset-editor"), settings.root, schedules.root, lines.root, channels.root);
   const body = nest(make("div", "preset-body"), editor, report.root);

@@ -18,7 +18,8 @@ function choosePreset(name) {
 }
 
 /** @param {Preset} preset */
-const mayEditPreset = (preset) => mayOperate() && (hasAllRooms() || !(preset.by_room || preset.lines.some(({ screen }) => isPattern(screen))));
+const mayEditPreset = (preset) =>
+  mayOperate() && (hasAllRooms() || !(preset.by_room || preset.lines.some(({ screen }) => isPattern(screen))));
 
 /** @param {Preset} preset */
 const presetScreens = (preset) => [...presetPlan(preset).targets.keys()];
@@ -27,7 +28,8 @@ const presetScreens = (preset) => [...presetPlan(preset).targets.keys()];
 const presetSchedules = (name) => inOrder(model.schedules).filter((schedule) => schedule.salvo === name);
 
 /** @type {(line: Line, row: PresetRow | null) => boolean} */
-const isInPresetRow = (line, row) => Boolean(row?.lines.some((own) => own.screen === line.screen && actionOf(own) === actionOf(line)));
+const isInPresetRow = (line, row) =>
+  Boolean(row?.lines.some((own) => own.screen === line.screen && actionOf(own) === actionOf(line)));
 
 /**
  * @param {string} text for the toast
@@ -46,11 +48,16 @@ function editPreset(text, change, chosen = presetTab.chosen) {
  * @param {{name?: string}} [chosen]
  */
 function editPresetLines(text, change, chosen) {
-  const exists = (/** @type {Line} */ { screen, source }) => (namesSeveral(screen) || model.screens.has(screen)) && (!source || model.sources.has(source));
-  return editPreset(text, ({ lines }) => {
-    const changed = change(splitWallLines(lines));
-    return Array.isArray(changed) ? { lines: changed.filter(exists) } : changed;
-  }, chosen);
+  const exists = (/** @type {Line} */ { screen, source }) =>
+    (namesSeveral(screen) || model.screens.has(screen)) && (!source || model.sources.has(source));
+  return editPreset(
+    text,
+    ({ lines }) => {
+      const changed = change(splitWallLines(lines));
+      return Array.isArray(changed) ? { lines: changed.filter(exists) } : changed;
+    },
+    chosen,
+  );
 }
 
 /** @param {string} name */
@@ -68,8 +75,13 @@ function createPreset() {
   askForLine("New preset", [labelled("Name", field)], null, async (ids, target) => {
     const name = field.value.trim();
     const lines = linesWith([], ids, target);
-    const answer = await saveEdit(`Created preset ${nameText(name)}. Its button is on the Screens tab.`,
-      () => api("PUT", pathOf("salvos", name), { create: true, lines, ask: lines.some((line) => line.source === null || line.set?.power === "off") }));
+    const answer = await saveEdit(`Created preset ${nameText(name)}. Its button is on the Screens tab.`, () =>
+      api("PUT", pathOf("salvos", name), {
+        create: true,
+        lines,
+        ask: lines.some((line) => line.source === null || line.set?.power === "off"),
+      }),
+    );
     if (!answer.error) {
       choosePreset(answer.name);
     }
@@ -85,25 +97,58 @@ function changePresetRow(row) {
   const { chosen } = presetTab;
   let seen = splitWallLines(openPreset().lines);
   /** @type {(lines: Line[], others: Line[]) => Line[]} */
-  const without = (lines, others) => lines.filter((line) => !others.some((other) => other.screen === line.screen && actionOf(other) === actionOf(line)));
-  askForLine(row ? row.title : "Add screens", [], row, (ids, target) => editPresetLines("The change takes effect when you run the preset.", (lines) => {
-    const staysInPlace = !target.current && !target.tiles && !target.walls && row?.ids.length === ids.length && without(row.lines, lines).length === 0 &&
-      ids.every((id) => row.ids.includes(id) && canDecode(model.screens.get(id) ?? {}, target.source));
-    const changed = staysInPlace ? lines.map((line) => isInPresetRow(line, row) ? { screen: line.screen, ...target } : line)
-      : linesWith(lines.filter((line) => !isInPresetRow(line, row)), ids, target);
-    // What someone else has added and this edit would drop, or has removed from this row.
-    const disputed = [...without(without(lines, seen), splitWallLines(changed)), ...without(seen.filter((line) => isInPresetRow(line, row)), lines)];
-    seen = disputed.length > 0 ? lines : seen;
-    return disputed.length > 0 ? conflictError("what this preset does with " + (screensText([...new Set(disputed.flatMap(screensOfLine))]) || "these screens")) : changed;
-  }, chosen));
+  const without = (lines, others) =>
+    lines.filter((line) => !others.some((other) => other.screen === line.screen && actionOf(other) === actionOf(line)));
+  askForLine(row ? row.title : "Add screens", [], row, (ids, target) =>
+    editPresetLines(
+      "The change takes effect when you run the preset.",
+      (lines) => {
+        const staysInPlace =
+          !target.current &&
+          !target.tiles &&
+          !target.walls &&
+          row?.ids.length === ids.length &&
+          without(row.lines, lines).length === 0 &&
+          ids.every((id) => row.ids.includes(id) && canDecode(model.screens.get(id) ?? {}, target.source));
+        const changed = staysInPlace
+          ? lines.map((line) => (isInPresetRow(line, row) ? { screen: line.screen, ...target } : line))
+          : linesWith(
+              lines.filter((line) => !isInPresetRow(line, row)),
+              ids,
+              target,
+            );
+        // What someone else has added and this edit would drop, or has removed from this row.
+        const disputed = [
+          ...without(without(lines, seen), splitWallLines(changed)),
+          ...without(
+            seen.filter((line) => isInPresetRow(line, row)),
+            lines,
+          ),
+        ];
+        seen = disputed.length > 0 ? lines : seen;
+        return disputed.length > 0
+          ? conflictError(
+              "what this preset does with " +
+                (screensText([...new Set(disputed.flatMap(screensOfLine))]) || "these screens"),
+            )
+          : changed;
+      },
+      chosen,
+    ),
+  );
 }
 
 /** @param {PresetRow} row */
-const removePresetRow = (row) => editPresetLines(`Removed ${row.title}.`, (lines) => lines.filter((line) => !isInPresetRow(line, row)));
+const removePresetRow = (row) =>
+  editPresetLines(`Removed ${row.title}.`, (lines) => lines.filter((line) => !isInPresetRow(line, row)));
 
 function updatePresetFromCurrent() {
   const preset = openPreset();
-  const fields = currentStateFields(presetScreens(preset), preset.lines.some((line) => line.set), hasChannels(preset));
+  const fields = currentStateFields(
+    presetScreens(preset),
+    preset.lines.some((line) => line.set),
+    hasChannels(preset),
+  );
   const { chosen } = presetTab;
   let seen = preset.lines;
   /** @type {(current: Preset, body: object) => object} */
@@ -112,10 +157,21 @@ function updatePresetFromCurrent() {
     seen = lines;
     return isAsSeen ? body : conflictError("this preset");
   };
-  openDialog(`Update ${nameText(preset.name)} from current`, [make("p", "quiet", "Replaces this preset with what these screens show now, including walls."), ...fields.parts],
-    "Update", () => fields.save((body, ids) => editPreset(`Updated from ${screensText(ids)}.`, (current) => change(current, body), chosen)));
+  openDialog(
+    `Update ${nameText(preset.name)} from current`,
+    [make("p", "quiet", "Replaces this preset with what these screens show now, including walls."), ...fields.parts],
+    "Update",
+    () =>
+      fields.save((body, ids) =>
+        editPreset(`Updated from ${screensText(ids)}.`, (current) => change(current, body), chosen),
+      ),
+  );
 }
 
 function deletePreset() {
-  confirmDelete("salvos", openPreset().name, "Panels and timers will no longer be able to run this preset. No screens are switched.");
+  confirmDelete(
+    "salvos",
+    openPreset().name,
+    "Panels and timers will no longer be able to run this preset. No screens are switched.",
+  );
 }

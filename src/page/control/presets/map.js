@@ -33,9 +33,16 @@ const presetMaps = {
  */
 function presetTargets({ lines }) {
   const targets = new Map();
-  for (const line of [...lines.filter(({ screen }) => namesSeveral(screen)), ...lines.filter(({ screen }) => !namesSeveral(screen))]) {
+  for (const line of [
+    ...lines.filter(({ screen }) => namesSeveral(screen)),
+    ...lines.filter(({ screen }) => !namesSeveral(screen)),
+  ]) {
     for (const id of screensOfLine(line).filter((/** @type {string} */ one) => model.screens.has(one))) {
-      targets.set(id, { ...targets.get(id), ...(hasRoute(line) && { route: line }), ...(line.set?.power && { power: line.set.power }) });
+      targets.set(id, {
+        ...targets.get(id),
+        ...(hasRoute(line) && { route: line }),
+        ...(line.set?.power && { power: line.set.power }),
+      });
     }
   }
   return targets;
@@ -59,7 +66,11 @@ function presetPlan(preset) {
  */
 function mapPaintOf(target) {
   const source = target?.route?.source;
-  return target?.power === "off" || source === null ? { look: "off" } : source ? { look: "source", source } : { look: "kept" };
+  return target?.power === "off" || source === null
+    ? { look: "off" }
+    : source
+      ? { look: "source", source }
+      : { look: "kept" };
 }
 
 /**
@@ -71,10 +82,15 @@ function presetMainSource(preset) {
   if (!preset) {
     return undefined;
   }
-  const known = [...presetPlan(preset).targets].filter(([id]) => isPicture(model.screens.get(id))).map(([, target]) => target);
+  const known = [...presetPlan(preset).targets]
+    .filter(([id]) => isPicture(model.screens.get(id)))
+    .map(([, target]) => target);
   // Only the server matches patterns.
   const targets = known.length > 0 ? known : preset.lines.map((line) => ({ route: line, power: line.set?.power }));
-  const groups = groupBy(targets.map(mapPaintOf).filter(({ look }) => look !== "kept"), (/** @type {MapPaint} */ paint) => paint.source ?? null);
+  const groups = groupBy(
+    targets.map(mapPaintOf).filter(({ look }) => look !== "kept"),
+    (/** @type {MapPaint} */ paint) => paint.source ?? null,
+  );
   return [...groups].sort(([, a], [, b]) => b.length - a.length)[0]?.[0];
 }
 
@@ -91,7 +107,9 @@ function mapBlocks(preset) {
   const isInNamedWall = (/** @type {ScreenView} */ { id }) => Number(Boolean(wallOf(id)?.name));
   /** @type {readonly {screens: readonly ScreenView[]}[]} */
   const rooms = roomList();
-  const pictures = rooms.flatMap((room) => room.screens.filter(isPicture).sort((a, b) => isInNamedWall(b) - isInNamedWall(a)));
+  const pictures = rooms.flatMap((room) =>
+    room.screens.filter(isPicture).sort((a, b) => isInNamedWall(b) - isInNamedWall(a)),
+  );
   const screens = pictures.length > MAP_ALL_SCREENS_MAX ? pictures.filter(({ id }) => targets.has(id)) : pictures;
   const isTiled = (/** @type {string | null} */ id) => Boolean(targets.get(id)?.route?.tile);
   /** @type {Map<unknown, MapBlock>} */
@@ -100,7 +118,11 @@ function mapBlocks(preset) {
     const target = targets.get(id);
     const named = wallOf(id);
     if (isTiled(id)) {
-      blocks.set(wallKeyOf(target.route, tiled), { rows: target.route.tile[0], columns: target.route.tile[1], paints: [mapPaintOf(target)] });
+      blocks.set(wallKeyOf(target.route, tiled), {
+        rows: target.route.tile[0],
+        columns: target.route.tile[1],
+        paints: [mapPaintOf(target)],
+      });
     } else if (named && !named.screens.some(isTiled)) {
       const paints = named.screens.map((/** @type {string | null} */ member) => mapPaintOf(targets.get(member)));
       const isWhole = paints.every(({ look }) => look !== "source" && look === paints[0].look);
@@ -123,12 +145,13 @@ function mapLayout(blocks) {
   const taken = new Set();
   let firstFree = 0;
   const tiles = blocks.flatMap(({ rows, columns, paints }) => {
-    const cellsAt = (/** @type {number} */ start) => Array.from({ length: rows * columns }, (_, i) => start + Math.floor(i / columns) * side + i % columns);
+    const cellsAt = (/** @type {number} */ start) =>
+      Array.from({ length: rows * columns }, (_, i) => start + Math.floor(i / columns) * side + (i % columns));
     while (taken.has(firstFree)) {
       firstFree++;
     }
     let start = firstFree;
-    while (start % side + columns > side || cellsAt(start).some((cell) => taken.has(cell))) {
+    while ((start % side) + columns > side || cellsAt(start).some((cell) => taken.has(cell))) {
       start++;
     }
     const cells = cellsAt(start);
@@ -136,11 +159,16 @@ function mapLayout(blocks) {
     cells.forEach((cell) => taken.add(cell));
     return paints.map((paint, i) => ({ ...paint, ...size, row: Math.floor(cells[i] / side), column: cells[i] % side }));
   });
-  return { side, tiles, rows: Math.max(1, ...tiles.map(({ row, rows }) => row + rows)), sources: [...new Set(tiles.map(({ source }) => source).filter(Boolean))] };
+  return {
+    side,
+    tiles,
+    rows: Math.max(1, ...tiles.map(({ row, rows }) => row + rows)),
+    sources: [...new Set(tiles.map(({ source }) => source).filter(Boolean))],
+  };
 }
 
 /** @param {Preset | undefined} preset */
-const mapLayoutOf = (preset) => preset ? presetPlan(preset).layout ??= mapLayout(mapBlocks(preset)) : null;
+const mapLayoutOf = (preset) => (preset ? (presetPlan(preset).layout ??= mapLayout(mapBlocks(preset))) : null);
 
 // ---- drawing
 
@@ -154,14 +182,27 @@ function drawMapTile(pen, { look, source }, [x, y, width, height], grey) {
   const picture = look === "source" && width >= MAP_PICTURE_MIN_PX * devicePixelRatio && previewOf(source)?.picture;
   if (look === "kept") {
     const line = Math.ceil(devicePixelRatio);
-    Object.assign(pen, { strokeStyle: grey, lineWidth: line }).strokeRect(x + line / 2, y + line / 2, width - line, height - line);
+    Object.assign(pen, { strokeStyle: grey, lineWidth: line }).strokeRect(
+      x + line / 2,
+      y + line / 2,
+      width - line,
+      height - line,
+    );
     return;
   }
-  Object.assign(pen, { fillStyle: picture ? "#000" : look === "off" ? grey : colourOf(source) }).fillRect(x, y, width, height);
+  Object.assign(pen, { fillStyle: picture ? "#000" : look === "off" ? grey : colourOf(source) }).fillRect(
+    x,
+    y,
+    width,
+    height,
+  );
   if (picture) {
     const scale = Math.min(width / picture.width, height / picture.height);
     // Rounding makes a tile differ slightly from a picture of its own shape.
-    const [shownWidth, shownHeight] = [[width, picture.width], [height, picture.height]].map(([room, size]) => room - size * scale < 3 * devicePixelRatio ? room : size * scale);
+    const [shownWidth, shownHeight] = [
+      [width, picture.width],
+      [height, picture.height],
+    ].map(([room, size]) => (room - size * scale < 3 * devicePixelRatio ? room : size * scale));
     pen.drawImage(picture, x + (width - shownWidth) / 2, y + (height - shownHeight) / 2, shownWidth, shownHeight);
   }
 }
@@ -180,17 +221,20 @@ function drawPresetMap(canvas, state) {
     return;
   }
   state.drawn = inputs;
-  Object.assign(canvas, { width, height: Math.round(width * 9 / 16) });
+  Object.assign(canvas, { width, height: Math.round((width * 9) / 16) });
   const pen = Object.assign(canvas.getContext("2d"), { imageSmoothingQuality: "high" });
   const cells = Math.max(layout?.side, layout?.rows);
   const gap = Math.min(Math.round(width / 110), Math.floor(width / cells / 6));
   /** @type {(size: number, used: number, first: number, span: number) => [number, number]} */
   const extent = (size, used, first, span) => {
-    const edge = (/** @type {number} */ cell) => Math.round((cell + (cells - used) / 2) * (size + gap) / cells);
+    const edge = (/** @type {number} */ cell) => Math.round(((cell + (cells - used) / 2) * (size + gap)) / cells);
     return [edge(first), edge(first + span) - edge(first) - gap];
   };
   for (const tile of layout?.tiles ?? []) {
-    const [[x, across], [y, down]] = [extent(width, layout.side, tile.column, tile.columns), extent(canvas.height, layout.rows, tile.row, tile.rows)];
+    const [[x, across], [y, down]] = [
+      extent(width, layout.side, tile.column, tile.columns),
+      extent(canvas.height, layout.rows, tile.row, tile.rows),
+    ];
     drawMapTile(pen, tile, [x, y, across, down], grey);
   }
 }
@@ -221,7 +265,11 @@ function presetMap() {
 function showPresetMap(canvas, preset) {
   if (!presetMaps.observer) {
     presetMaps.observer = new IntersectionObserver((changes) => {
-      changes.forEach(({ target, isIntersecting }) => Object.assign(presetMaps.states.get(/** @type {HTMLCanvasElement} */ (target)) ?? {}, { isInView: isIntersecting }));
+      changes.forEach(({ target, isIntersecting }) =>
+        Object.assign(presetMaps.states.get(/** @type {HTMLCanvasElement} */ (target)) ?? {}, {
+          isInView: isIntersecting,
+        }),
+      );
       drawPresetMaps();
     });
     setInterval(drawPresetMaps, MAP_TICK_MS);
@@ -239,4 +287,5 @@ function showPresetMap(canvas, preset) {
 }
 
 /** The sources whose pictures the maps in view need. */
-const presetMapSources = () => [...presetMaps.states.values()].flatMap(({ preset, isInView }) => (isInView && mapLayoutOf(preset)?.sources) || []);
+const presetMapSources = () =>
+  [...presetMaps.states.values()].flatMap(({ preset, isInView }) => (isInView && mapLayoutOf(preset)?.sources) || []);

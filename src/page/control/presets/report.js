@@ -12,7 +12,9 @@
  */
 function presetCountsText(judged) {
   const worst = [...groupBy(judged, (/** @type {JudgedResult} */ line) => line.screen).values()].map(([line]) => line);
-  return [...groupBy(worst, (/** @type {JudgedResult} */ line) => line.short)].map(([short, lines]) => `${lines.length} ${short}`).join(", ");
+  return [...groupBy(worst, (/** @type {JudgedResult} */ line) => line.short)]
+    .map(([short, lines]) => `${lines.length} ${short}`)
+    .join(", ");
 }
 
 /** @returns {{root: HTMLElement, render: (report: PresetReport) => void}} */
@@ -26,18 +28,31 @@ function presetReportView() {
     const [first] = group;
     const verdict = nest(make("span", "verdict"), glyph(first.glyph), " " + first.text);
     setAttribute(verdict, "data-severity", first.severity);
-    return table.row(make("b", "", screensText(group.map((line) => line.screen))),
-      first.set ? capitalised(changeText(first)) : presetSourceLabel(first.source, wallSuffix(first)), verdict);
+    return table.row(
+      make("b", "", screensText(group.map((line) => line.screen))),
+      first.set ? capitalised(changeText(first)) : presetSourceLabel(first.source, wallSuffix(first)),
+      verdict,
+    );
   }
 
   /** @param {PresetReport} report */
   function render({ isPreview, lines, time }) {
     const judged = lines.map((line) => ({ ...line, ...verdictOf(line, isPreview) })).sort((a, b) => a.rank - b.rank);
-    const groups = groupBy(judged, (/** @type {JudgedResult} */ line) => JSON.stringify([line.text, isTuning(line) && line.screen, line.set ?? line.source, wallSuffix(line)]));
-    const title = isPreview ? "Preview: nothing was switched" : lines.some(refusalText) ? failureHeading(lines) : "Done";
+    const groups = groupBy(judged, (/** @type {JudgedResult} */ line) =>
+      JSON.stringify([line.text, isTuning(line) && line.screen, line.set ?? line.source, wallSuffix(line)]),
+    );
+    const title = isPreview
+      ? "Preview: nothing was switched"
+      : lines.some(refusalText)
+        ? failureHeading(lines)
+        : "Done";
     setParts(table.body, JSON.stringify(judged), () => [...groups.values()].map(createRow));
-    setNotice(notice, !isPreview && ["bad", "waiting"].includes(judged[0]?.severity) ? "amber" : "info", title,
-      `${presetCountsText(judged)}.` + (isPreview ? "" : ` Run at ${timeText(time, true)}.`));
+    setNotice(
+      notice,
+      !isPreview && ["bad", "waiting"].includes(judged[0]?.severity) ? "amber" : "info",
+      title,
+      `${presetCountsText(judged)}.` + (isPreview ? "" : ` Run at ${timeText(time, true)}.`),
+    );
   }
   return { root: nest(make("div", "preset-report"), notice, table.root), render };
 }
@@ -47,5 +62,7 @@ function presetReportView() {
  * @param {string} [suffix]
  * @returns {HTMLElement}
  */
-const presetSourceLabel = (id, suffix = "") => id !== null && !model.sources.has(id) ? make("span", "preset-source amber", `${sourceName(id)} (removed)${suffix}`)
-  : nest(make("span", "preset-source"), id === null ? "" : sourceMark(id), sourceName(id) + suffix);
+const presetSourceLabel = (id, suffix = "") =>
+  id !== null && !model.sources.has(id)
+    ? make("span", "preset-source amber", `${sourceName(id)} (removed)${suffix}`)
+    : nest(make("span", "preset-source"), id === null ? "" : sourceMark(id), sourceName(id) + suffix);

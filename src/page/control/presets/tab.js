@@ -2,7 +2,12 @@
 {
   const ONE_COLUMN = matchMedia("(max-width: 999px)");
   const list = make("nav", "card preset-list");
-  const empty = nest(make("div", "card preset-empty"), glyph("presets"), make("h2"), make("p", "quiet", "A preset switches several screens with one press."));
+  const empty = nest(
+    make("div", "card preset-empty"),
+    glyph("presets"),
+    make("h2"),
+    make("p", "quiet", "A preset switches several screens with one press."),
+  );
   /** @type {{details: PresetPart, create: HTMLElement, reorder: HTMLElement}} */
   let view;
   /** @type {(() => HTMLElement | null) | null} finds what gets the focus after the next render */
@@ -19,7 +24,12 @@
 
   /** @param {Preset} preset */
   function createItem({ id }) {
-    const item = nest(make("button"), presetMap(), nest(make("span"), make("b", "cut"), make("small")), make("span", "badge", "Active"));
+    const item = nest(
+      make("button"),
+      presetMap(),
+      nest(make("span"), make("b", "cut"), make("small")),
+      make("span", "badge", "Active"),
+    );
     return onPressOf(item, () => {
       choosePreset(id);
       unsay();

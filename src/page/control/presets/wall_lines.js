@@ -5,11 +5,14 @@
  * @param {Line[]} lines of one wall
  */
 function wallSummary(lines) {
-  const picture = nest(make("div", "wall-summary"), ...tilesOf(lines[0].tile).map((tile) => {
-    const id = lines.find((line) => isSameTile(line.tile, tile))?.screen;
-    const screen = model.screens.get(id);
-    return make("span", screen ? "" : "missing", screen ? shortName(screen) : "Missing");
-  }));
+  const picture = nest(
+    make("div", "wall-summary"),
+    ...tilesOf(lines[0].tile).map((tile) => {
+      const id = lines.find((line) => isSameTile(line.tile, tile))?.screen;
+      const screen = model.screens.get(id);
+      return make("span", screen ? "" : "missing", screen ? shortName(screen) : "Missing");
+    }),
+  );
   setStyle(picture, "--columns", lines[0].tile[1]);
   return nest(make("div"), `${layoutText(lines[0].tile)} video wall`, picture);
 }
@@ -47,14 +50,23 @@ function wallFields(lines, picked) {
       setHidden(arranger.root, !box.checked);
       arranger.setScreens(box.checked ? picked() : []);
     },
-    tiles: (target) => isWanted(target) ? arranger.tiles() : null,
+    tiles: (target) => (isWanted(target) ? arranger.tiles() : null),
     problem({ source }) {
-      const misfitOf = (/** @type {Line} */ { screen }) => wallMisfitText(screen) ?? misfitText(model.screens.get(screen), source);
+      const misfitOf = (/** @type {Line} */ { screen }) =>
+        wallMisfitText(screen) ?? misfitText(model.screens.get(screen), source);
       if (!isWanted({ source })) {
         return null;
       }
-      return !arranger.tiles() ? noLayoutText(picked().length) : !source ? "select a source for the video wall"
-        : linesText(picked().map((screen) => ({ screen })).filter(misfitOf), misfitOf).replaceAll("\n", ". ") || null;
+      return !arranger.tiles()
+        ? noLayoutText(picked().length)
+        : !source
+          ? "select a source for the video wall"
+          : linesText(
+              picked()
+                .map((screen) => ({ screen }))
+                .filter(misfitOf),
+              misfitOf,
+            ).replaceAll("\n", ". ") || null;
     },
   };
 }
@@ -68,13 +80,23 @@ function wallFields(lines, picked) {
 function keptWallsField(row) {
   /** @type {(ids: string[], source?: string | null) => {whole: VideoWall[], broken: VideoWall[]}} */
   const wallsAmong = (ids, source) => {
-    const among = !source || namedWallWith(ids) ? [] : wallList().filter((wall) => wall.name && wallIds(wall).length > 0 && wallIds(wall).every((id) => ids.includes(id)));
-    const whole = among.filter((wall) => wall.screens.every((id) => !wallMisfitText(id) && canDecode(model.screens.get(id), source)));
+    const among =
+      !source || namedWallWith(ids)
+        ? []
+        : wallList().filter(
+            (wall) => wall.name && wallIds(wall).length > 0 && wallIds(wall).every((id) => ids.includes(id)),
+          );
+    const whole = among.filter((wall) =>
+      wall.screens.every((id) => !wallMisfitText(id) && canDecode(model.screens.get(id), source)),
+    );
     return { whole, broken: among.filter((wall) => !whole.includes(wall)) };
   };
   /** @param {VideoWall} wall */
-  const splitText = (wall) => `${wallName(wall)}: will be split, because a screen ${wallIds(wall).length < wall.screens.length ? "is missing" : "cannot show its part"}`;
-  const box = checkbox(!row || Boolean(row.lines[0].tile) || wallsAmong(row.ids, row.lines[0].source).whole.length === 0);
+  const splitText = (wall) =>
+    `${wallName(wall)}: will be split, because a screen ${wallIds(wall).length < wall.screens.length ? "is missing" : "cannot show its part"}`;
+  const box = checkbox(
+    !row || Boolean(row.lines[0].tile) || wallsAmong(row.ids, row.lines[0].source).whole.length === 0,
+  );
   const root = labelled("Keep walls as one picture", box);
   let walls = wallsAmong([]);
   return {
@@ -83,7 +105,7 @@ function keptWallsField(row) {
       walls = wallsAmong(ids, source);
       setHidden(root, walls.whole.length === 0);
     },
-    value: () => box.checked && walls.whole.length > 0 ? { walls: walls.whole } : {},
+    value: () => (box.checked && walls.whole.length > 0 ? { walls: walls.whole } : {}),
     warning: () => walls.broken.map(splitText).join("\n"),
   };
 }

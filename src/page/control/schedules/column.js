@@ -11,7 +11,14 @@ function nextRunLine(today) {
   }
   const [date, time] = run.time_local.split(" ");
   const evening = time < DAWN ? dateAfter(date, -1) : date;
-  const day = evening === today ? (time < DAWN ? "tonight" : "today") : date === dateAfter(today, 1) ? "tomorrow" : "on " + localTimeText(date);
+  const day =
+    evening === today
+      ? time < DAWN
+        ? "tonight"
+        : "today"
+      : date === dateAfter(today, 1)
+        ? "tomorrow"
+        : "on " + localTimeText(date);
   return `Next: ${nameText(run.title)} runs ${day} at ${time}`;
 }
 
@@ -20,10 +27,17 @@ function nextRunLine(today) {
 /** @param {Schedule} schedule */
 function createScheduleRow({ id }) {
   const enabled = savingField(switchInput(), (/** @type {boolean} */ isEnabled) =>
-    saveEdit(`${isEnabled ? "Enabled" : "Disabled"} ${nameText(id)}.`, () => api("PUT", pathOf("schedules", id), { enabled: isEnabled })));
+    saveEdit(`${isEnabled ? "Enabled" : "Disabled"} ${nameText(id)}.`, () =>
+      api("PUT", pathOf("schedules", id), { enabled: isEnabled }),
+    ),
+  );
   const open = nest(make("button"), presetMap(), nest(make("span"), make("b", "cut"), make("small"), make("small")));
   enabled.setAttribute("aria-label", nameText(id) + " enabled");
-  return nest(make("div", "schedule-row"), onPressOf(open, () => openSchedule(id)), enabled);
+  return nest(
+    make("div", "schedule-row"),
+    onPressOf(open, () => openSchedule(id)),
+    enabled,
+  );
 }
 
 /**
@@ -69,7 +83,7 @@ function updateScheduleRow(row, schedule) {
 function renderScheduleRows(list, schedules) {
   const start = (/** @type {Schedule} */ { date, times, night_until: nightUntil }) =>
     (date ?? "") + (times.find((time) => time >= DAWN && time > (nightUntil ?? "")) ?? "24" + times[0]);
-  const ordered = [...schedules].sort((a, b) => start(a) < start(b) ? -1 : Number(start(a) > start(b)));
+  const ordered = [...schedules].sort((a, b) => (start(a) < start(b) ? -1 : Number(start(a) > start(b))));
   setRows(list, ordered, (/** @type {Schedule} */ { id }) => id, createScheduleRow, updateScheduleRow);
 }
 
@@ -84,15 +98,27 @@ function renderScheduleRows(list, schedules) {
 function renderExceptionRows(list, exceptions, today, open) {
   const create = (/** @type {ExceptionDate} */ { date }) => {
     const { shortMonth, day } = dateParts(date);
-    return onPressOf(nest(make("button", "exception-row"), nest(make("span", "exception-day"), make("small", "", shortMonth), make("b", "", String(day))),
-      nest(make("span"), make("b", "cut"), make("small")), glyph("right")), () => open(date));
+    return onPressOf(
+      nest(
+        make("button", "exception-row"),
+        nest(make("span", "exception-day"), make("small", "", shortMonth), make("b", "", String(day))),
+        nest(make("span"), make("b", "cut"), make("small")),
+        glyph("right"),
+      ),
+      () => open(date),
+    );
   };
-  setRows(list, exceptions.filter(({ date }) => date >= today), (/** @type {ExceptionDate} */ { date }) => date, create,
+  setRows(
+    list,
+    exceptions.filter(({ date }) => date >= today),
+    (/** @type {ExceptionDate} */ { date }) => date,
+    create,
     (/** @type {HTMLElement} */ row, /** @type {ExceptionDate} */ { date, name, schedules }) => {
       const [title, text] = row.children[1].children;
       setCutText(title, nameText(name));
       setText(text, (date > dateAfter(today, 330) ? `${date.slice(0, 4)}: ` : "") + exceptionText(schedules));
-    });
+    },
+  );
 }
 
 // ---- the column
@@ -111,14 +137,25 @@ function scheduleColumn({ close, openDate, addDate }) {
   setText(panel.title, "Every week");
   panel.body.append(empty, weekly, onceTitle, once, make("h2", "", "Exception dates"), dates, add);
   panel.footer.append(zone, zoneLink);
-  return { root: panel.root,
+  return {
+    root: panel.root,
     render(today, exceptions, isOpen) {
       const schedules = scheduleList().filter(({ added, enabled, problem }) => !added || !enabled || problem);
       setText(panel.subtitle, nextRunLine(today));
-      renderScheduleRows(weekly, schedules.filter(({ days }) => days));
-      renderScheduleRows(once, schedules.filter(({ days }) => !days));
+      renderScheduleRows(
+        weekly,
+        schedules.filter(({ days }) => days),
+      );
+      renderScheduleRows(
+        once,
+        schedules.filter(({ days }) => !days),
+      );
       renderExceptionRows(dates, exceptions, today, openDate);
-      setText(empty, "A schedule runs a preset at set times. " + (model.salvos.size > 0 ? "There is no weekly one yet." : "Create a preset first."));
+      setText(
+        empty,
+        "A schedule runs a preset at set times. " +
+          (model.salvos.size > 0 ? "There is no weekly one yet." : "Create a preset first."),
+      );
       setHidden(empty, weekly.childElementCount > 0);
       setHidden(onceTitle, once.childElementCount === 0);
       setHidden(add, !hasRole("operator"));
@@ -126,5 +163,6 @@ function scheduleColumn({ close, openDate, addDate }) {
       setText(zone, `${timeZoneText()} A run before ${DAWN} is shown under the evening before.`);
       setHidden(zoneLink, !isAdmin() || !hasAllRooms());
       panel.setOpen(isOpen);
-    } };
+    },
+  };
 }

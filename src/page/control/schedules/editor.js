@@ -23,7 +23,16 @@ function timeFields(times) {
   };
   root.append(more);
   times.forEach(add);
-  return { root, value: () => [...new Set(inputs().map((input) => input.value).filter(Boolean))] };
+  return {
+    root,
+    value: () => [
+      ...new Set(
+        inputs()
+          .map((input) => input.value)
+          .filter(Boolean),
+      ),
+    ],
+  };
 }
 
 /**
@@ -34,7 +43,11 @@ function weekdayField(chosen) {
   const boxes = WEEKDAYS.map((day) => checkbox((chosen ?? WEEKDAYS).includes(day)));
   const root = checkGroup("Days", ...WEEKDAYS.map((day, index) => labelled(capitalised(day), boxes[index])));
   root.classList.add("weekdays");
-  return { root, value: () => WEEKDAYS.filter((_, index) => boxes[index].checked), isAll: () => boxes.every(({ checked }) => checked) };
+  return {
+    root,
+    value: () => WEEKDAYS.filter((_, index) => boxes[index].checked),
+    isAll: () => boxes.every(({ checked }) => checked),
+  };
 }
 
 /**
@@ -42,7 +55,13 @@ function weekdayField(chosen) {
  * @returns {{parts: HTMLElement[], value: () => {days?: string[], date?: string}}}
  */
 function dayFields(old) {
-  const repeat = selectOf([["weekly", "Every week"], ["once", "Once"]], old.date ? "once" : "weekly");
+  const repeat = selectOf(
+    [
+      ["weekly", "Every week"],
+      ["once", "Once"],
+    ],
+    old.date ? "once" : "weekly",
+  );
   const days = weekdayField(old.days);
   const date = inputOf({ type: "date", value: old.date ?? "", max: "9999-12-31", required: true });
   const dateField = labelled("Date", date);
@@ -52,8 +71,10 @@ function dayFields(old) {
   };
   repeat.addEventListener("change", update);
   update();
-  return { parts: [labelled("Repeat", repeat), days.root, dateField],
-    value: () => date.disabled ? { days: days.value() } : { date: date.value } };
+  return {
+    parts: [labelled("Repeat", repeat), days.root, dateField],
+    value: () => (date.disabled ? { days: days.value() } : { date: date.value }),
+  };
 }
 
 /**
@@ -63,10 +84,18 @@ function dayFields(old) {
  */
 function nightField(old) {
   const until = old.night_until ?? NIGHT_UNTIL;
-  const select = selectOf([["", "Early on the selected day"], [until, "In the night after the selected day"]], old.night_until ?? "");
+  const select = selectOf(
+    [
+      ["", "Early on the selected day"],
+      [until, "In the night after the selected day"],
+    ],
+    old.night_until ?? "",
+  );
   const root = labelled(`Times until ${until} are`, select);
   let isChosen = Boolean(old.times?.some((time) => time <= until));
-  select.addEventListener("input", () => { isChosen = true; });
+  select.addEventListener("input", () => {
+    isChosen = true;
+  });
   const update = (/** @type {string[]} */ times, /** @type {boolean} */ isWeekly) => {
     root.hidden = !times.some((time) => time <= until);
     if (!isChosen) {
@@ -87,19 +116,32 @@ function pauseFields(ranges) {
   const limit = () => setUsable(more, rows().length < SCHEDULE_EXCEPTIONS_MAX);
   /** @param {string} range */
   const add = (range) => {
-    const [first, last] = [0, 1].map((index) => inputOf({ type: "date", value: range.split("..")[index] ?? "", max: "9999-12-31", required: index === 0 }));
-    const row = nest(make("div", "field-row"), labelled("Not on", first), labelled("Until (optional)", last), button("Remove", () => {
-      row.remove();
-      limit();
-      more.focus();
-    }));
+    const [first, last] = [0, 1].map((index) =>
+      inputOf({ type: "date", value: range.split("..")[index] ?? "", max: "9999-12-31", required: index === 0 }),
+    );
+    const row = nest(
+      make("div", "field-row"),
+      labelled("Not on", first),
+      labelled("Until (optional)", last),
+      button("Remove", () => {
+        row.remove();
+        limit();
+        more.focus();
+      }),
+    );
     more.before(row);
     limit();
     return first;
   };
   root.append(more);
   ranges.forEach(add);
-  return { root, value: () => rows().map((row) => [...new Set([...row.querySelectorAll("input")].map((input) => input.value).filter(Boolean))].join("..")) };
+  return {
+    root,
+    value: () =>
+      rows().map((row) =>
+        [...new Set([...row.querySelectorAll("input")].map((input) => input.value).filter(Boolean))].join(".."),
+      ),
+  };
 }
 
 /**
@@ -128,9 +170,15 @@ function scheduleFacts(schedule, run) {
   const warning = noticeBox();
   const facts = make("dl", "schedule-facts");
   /** @type {(title: string, local: string, text: string) => void} */
-  const add = (title, local, text) => facts.append(make("dt", "", title), make("dd", "", `${localTimeText(local)}. ${text}`));
+  const add = (title, local, text) =>
+    facts.append(make("dt", "", title), make("dd", "", `${localTimeText(local)}. ${text}`));
   if (schedule) {
-    setNotice(warning, "amber", problem ? "Not running" : schedule.conflicts.length > 0 ? "Conflict" : "", problem ? sentence(problem) : conflictsText(schedule));
+    setNotice(
+      warning,
+      "amber",
+      problem ? "Not running" : schedule.conflicts.length > 0 ? "Conflict" : "",
+      problem ? sentence(problem) : conflictsText(schedule),
+    );
   }
   if (run && run.status !== "planned") {
     add("This run", run.time_local, weekRunText(run));
@@ -141,7 +189,9 @@ function scheduleFacts(schedule, run) {
   if (next) {
     add("Next run", next, "");
   }
-  deferred.forEach(({ status, by, screens, time_local: time }) => add(RUN_STATUS_WORDS[status], time, `By ${nameText(by)}, on ${screensText(screens)}.`));
+  deferred.forEach(({ status, by, screens, time_local: time }) =>
+    add(RUN_STATUS_WORDS[status], time, `By ${nameText(by)}, on ${screensText(screens)}.`),
+  );
   return [warning, facts].filter((part) => !part.hidden && part.childElementCount > 0);
 }
 
@@ -151,10 +201,15 @@ function scheduleFacts(schedule, run) {
  * @param {() => void} ask
  */
 function deleteFromDialog(text, ask) {
-  const element = iconButton("trash", text, () => {
-    element.closest("dialog").close();
-    ask();
-  }, "plain dialog-delete");
+  const element = iconButton(
+    "trash",
+    text,
+    () => {
+      element.closest("dialog").close();
+      ask();
+    },
+    "plain dialog-delete",
+  );
   return element;
 }
 
@@ -168,12 +223,20 @@ async function saveSchedule(old, name, send) {
   const answer = await send();
   /** @type {Schedule["exception_dates"]} */
   const dates = answer.exception_dates ?? {};
-  const skips = Object.keys(dates).filter((date) => !old.exception_dates?.[date]).sort().map((date) => nameText(dates[date].name));
+  const skips = Object.keys(dates)
+    .filter((date) => !old.exception_dates?.[date])
+    .sort()
+    .map((date) => nameText(dates[date].name));
   if (answer.conflicts?.length > 0 || skips.length > 0) {
-    const skipText = skips.length > 0 && `A run is skipped on ${fewText(skips)}. To restore it, edit the exception date.`;
+    const skipText =
+      skips.length > 0 && `A run is skipped on ${fewText(skips)}. To restore it, edit the exception date.`;
     say("Saved with a warning", [conflictsText(answer), skipText].filter(Boolean).join("\n"), "waiting");
   } else if (!answer.error) {
-    say("Saved", `${nameText(name)}: ${answer.next_local ? "next run on " + localTimeText(answer.next_local) : "no run is planned"}.`, "good");
+    say(
+      "Saved",
+      `${nameText(name)}: ${answer.next_local ? "next run on " + localTimeText(answer.next_local) : "no run is planned"}.`,
+      "good",
+    );
   }
   return answer;
 }
@@ -183,28 +246,55 @@ async function saveSchedule(old, name, send) {
  * @param {WeekRun} [run]
  */
 function editSchedule(old, run) {
-  const salvo = selectOf([["", "Select a preset"], ...idsOf(salvoList()).map((/** @type {string} */ id) => [id, nameText(id)])], model.salvos.has(old.salvo) ? old.salvo : "");
+  const salvo = selectOf(
+    [["", "Select a preset"], ...idsOf(salvoList()).map((/** @type {string} */ id) => [id, nameText(id)])],
+    model.salvos.has(old.salvo) ? old.salvo : "",
+  );
   const nameField = nameInput({ value: old.name ?? "", placeholder: "Same as the preset" });
   const days = dayFields(old);
   const times = timeFields(old.times ?? [""]);
   const night = nightField(old);
   const pauses = pauseFields(old.except ?? []);
   const hint = make("p", "quiet", `${timeZoneText()} Clear a time to remove it.`);
-  const remove = deleteFromDialog("Delete schedule", () => confirmDelete("schedules", old.name, "The preset is kept, but this schedule will no longer run it."));
+  const remove = deleteFromDialog("Delete schedule", () =>
+    confirmDelete("schedules", old.name, "The preset is kept, but this schedule will no longer run it."),
+  );
   const updateNight = () => night.update(times.value(), Boolean(days.value().days));
-  [times.root, ...days.parts].forEach((part) => ["input", "change"].forEach((type) => part.addEventListener(type, updateNight)));
+  [times.root, ...days.parts].forEach((part) =>
+    ["input", "change"].forEach((type) => part.addEventListener(type, updateNight)),
+  );
   updateNight();
   salvo.required = true;
-  const read = () => ({ salvo: salvo.value, ...days.value(), times: times.value(), night_until: night.value(), except: pauses.value() });
+  const read = () => ({
+    salvo: salvo.value,
+    ...days.value(),
+    times: times.value(),
+    night_until: night.value(),
+    except: pauses.value(),
+  });
   const name = () => nameField.value.trim() || (old.name === salvo.value ? old.name : freeScheduleName(salvo.value));
-  const send = old.name ? recordSaver(pathOf("schedules", old.name), old, () => ({ days: null, date: null, ...read(), name: name() }))
+  const send = old.name
+    ? recordSaver(pathOf("schedules", old.name), old, () => ({ days: null, date: null, ...read(), name: name() }))
     : () => api("PUT", pathOf("schedules", name()), { ...read(), create: true });
-  openDialog(old.name ? "Edit schedule " + nameText(old.name) : "New schedule",
-    [...scheduleFacts(model.schedules.get(old.name), run), nest(make("div", "field-row"), labelled("Preset", salvo), labelled("Name", nameField)),
-      ...days.parts, times.root, night.root, pauses.root, hint, old.name ? remove : ""], "Save", () => {
-      const missing = read().times.length === 0 ? "enter a time" : read().days?.length === 0 && "select at least one day";
+  openDialog(
+    old.name ? "Edit schedule " + nameText(old.name) : "New schedule",
+    [
+      ...scheduleFacts(model.schedules.get(old.name), run),
+      nest(make("div", "field-row"), labelled("Preset", salvo), labelled("Name", nameField)),
+      ...days.parts,
+      times.root,
+      night.root,
+      pauses.root,
+      hint,
+      old.name ? remove : "",
+    ],
+    "Save",
+    () => {
+      const missing =
+        read().times.length === 0 ? "enter a time" : read().days?.length === 0 && "select at least one day";
       return missing ? pageError(missing) : saveSchedule(old, name(), send);
-    });
+    },
+  );
 }
 
 /**
@@ -218,7 +308,8 @@ function openSchedule(name, run) {
     editSchedule(schedule, run);
     return;
   }
-  const about = schedule ? `Runs ${nameText(schedule.salvo)}: ${scheduleWhenText(schedule)}.` :
-    `Runs at ${run.time_local.slice(11)}. Only an account with all rooms can edit it.`;
+  const about = schedule
+    ? `Runs ${nameText(schedule.salvo)}: ${scheduleWhenText(schedule)}.`
+    : `Runs at ${run.time_local.slice(11)}. Only an account with all rooms can edit it.`;
   openDialog(nameText(name), [make("p", "", about), ...scheduleFacts(schedule, run)]);
 }

@@ -18,11 +18,16 @@ function eveningTimeField(label, time) {
   input.setAttribute("aria-label", label);
   input.addEventListener("input", update);
   update();
-  return { root,
-    value: () => !question.hidden && nextMorning.checked ? Number(input.value.slice(0, 2)) + 24 + input.value.slice(2) : input.value,
+  return {
+    root,
+    value: () =>
+      !question.hidden && nextMorning.checked
+        ? Number(input.value.slice(0, 2)) + 24 + input.value.slice(2)
+        : input.value,
     setShown(isShown) {
       root.hidden = input.disabled = !isShown;
-    } };
+    },
+  };
 }
 
 /**
@@ -34,19 +39,34 @@ function eveningTimeField(label, time) {
  */
 function changedRunRow(title, usual, time) {
   const label = usual ? `${title} at ${splitEveningTime(usual).clock}` : title;
-  const choices = [["usual", "As usual"], ["skip", "Skip"], ["move", "Run at"]].slice(usual ? 0 : 1);
+  const choices = [
+    ["usual", "As usual"],
+    ["skip", "Skip"],
+    ["move", "Run at"],
+  ].slice(usual ? 0 : 1);
   const choice = selectOf(choices, !time ? "skip" : time === usual ? "usual" : "move");
   const field = eveningTimeField(`Time of ${label}`, time ?? usual);
   const update = () => field.setShown(choice.value === "move");
   choice.setAttribute("aria-label", label);
   choice.addEventListener("change", update);
   update();
-  return { root: nest(make("div", "exception-run"), nest(make("span"), make("b", "", title), make("small", "", usual ? "Usually " + splitEveningTime(usual).clock : "")), choice, field.root),
+  return {
+    root: nest(
+      make("div", "exception-run"),
+      nest(
+        make("span"),
+        make("b", "", title),
+        make("small", "", usual ? "Usually " + splitEveningTime(usual).clock : ""),
+      ),
+      choice,
+      field.root,
+    ),
     skip() {
       choice.value = "skip";
       update();
     },
-    value: () => choice.value === "skip" ? [] : [choice.value === "usual" ? usual : field.value()] };
+    value: () => (choice.value === "skip" ? [] : [choice.value === "usual" ? usual : field.value()]),
+  };
 }
 
 /**
@@ -58,8 +78,13 @@ function changedRunRows({ schedule, title, usual, times }) {
   const moved = (times ?? []).filter((time) => !usual.includes(time));
   const pairs = usual.map((time) => [time, (times ?? usual).includes(time) ? time : moved.shift()]);
   return [...pairs, ...moved.map((time) => [undefined, time])].map(([from, to]) => ({
-    ...changedRunRow(nameText(title) + (model.schedules.get(schedule)?.enabled === false ? " (disabled)" : ""), from, to),
-    order: (from ?? to) < DAWN ? "24" + (from ?? to) : from ?? to }));
+    ...changedRunRow(
+      nameText(title) + (model.schedules.get(schedule)?.enabled === false ? " (disabled)" : ""),
+      from,
+      to,
+    ),
+    order: (from ?? to) < DAWN ? "24" + (from ?? to) : (from ?? to),
+  }));
 }
 
 /**
@@ -73,13 +98,26 @@ function addedRunFields(parts) {
   const root = nest(make("div", "field-rows"), more);
   /** @type {(salvo: string, time: string) => HTMLElement} */
   const add = (salvo, time) => {
-    const preset = selectOf([["", "Select a preset"], ...idsOf(salvoList()).map((/** @type {string} */ id) => [id, nameText(id)])], model.salvos.has(salvo) ? salvo : "");
+    const preset = selectOf(
+      [["", "Select a preset"], ...idsOf(salvoList()).map((/** @type {string} */ id) => [id, nameText(id)])],
+      model.salvos.has(salvo) ? salvo : "",
+    );
     const run = { preset, time: eveningTimeField("Time of the extra run", time) };
-    const row = nest(make("div", "exception-run added"), preset, run.time.root, iconButton("close", "Remove the extra run", () => {
-      runs.delete(run);
-      row.remove();
-      more.focus();
-    }, "icon"));
+    const row = nest(
+      make("div", "exception-run added"),
+      preset,
+      run.time.root,
+      iconButton(
+        "close",
+        "Remove the extra run",
+        () => {
+          runs.delete(run);
+          row.remove();
+          more.focus();
+        },
+        "icon",
+      ),
+    );
     preset.required = true;
     preset.setAttribute("aria-label", "Preset of the extra run");
     runs.add(run);
@@ -87,8 +125,16 @@ function addedRunFields(parts) {
     return preset;
   };
   parts.forEach(({ salvo, times }) => times.forEach((time) => add(salvo, time)));
-  return { root, value: () => [...groupBy([...runs], (/** @type {{preset: HTMLSelectElement}} */ { preset }) => preset.value)]
-    .map(([salvo, group]) => ({ salvo, times: group.map((/** @type {{time: EveningTimeField}} */ { time }) => time.value()) })) };
+  return {
+    root,
+    value: () =>
+      [...groupBy([...runs], (/** @type {{preset: HTMLSelectElement}} */ { preset }) => preset.value)].map(
+        ([salvo, group]) => ({
+          salvo,
+          times: group.map((/** @type {{time: EveningTimeField}} */ { time }) => time.value()),
+        }),
+      ),
+  };
 }
 
 /**
@@ -99,21 +145,41 @@ function exceptionRunFields({ schedules }) {
   const own = schedules.filter((part) => part.may_edit);
   const others = schedules.filter((part) => !part.may_edit && part.times);
   const usual = own.filter((part) => !part.added).map((part) => ({ part, rows: changedRunRows(part) }));
-  const rows = usual.flatMap((schedule) => schedule.rows).sort((a, b) => a.order < b.order ? -1 : Number(a.order > b.order));
+  const rows = usual
+    .flatMap((schedule) => schedule.rows)
+    .sort((a, b) => (a.order < b.order ? -1 : Number(a.order > b.order)));
   const added = addedRunFields(own.filter((part) => part.added));
-  const heading = nest(make("div", "exception-heading"), make("h3", "", rows.length > 0 ? "Runs on that day and night" : "No runs on that day"),
-    rows.length > 1 ? button("Skip all", () => rows.forEach((row) => row.skip()), "link") : "");
-  const changes = () => usual.map(({ part, rows: its }) => ({ part, hasRows: its.length > 0, times: its.flatMap((row) => row.value()) }))
-    .filter(({ part, hasRows, times }) => !hasRows || String(times) !== String(part.usual))
-    .map(({ part, times }) => ["schedule " + part.schedule, times]);
-  return { parts: [heading, ...rows.map((row) => row.root), added.root, others.length > 0 ? make("p", "quiet", `Set for all rooms: ${exceptionText(others)}.`) : ""],
-    value: () => Object.fromEntries([...changes(), ...added.value().map(({ salvo, times }) => ["preset " + salvo, times])]) };
+  const heading = nest(
+    make("div", "exception-heading"),
+    make("h3", "", rows.length > 0 ? "Runs on that day and night" : "No runs on that day"),
+    rows.length > 1 ? button("Skip all", () => rows.forEach((row) => row.skip()), "link") : "",
+  );
+  const changes = () =>
+    usual
+      .map(({ part, rows: its }) => ({ part, hasRows: its.length > 0, times: its.flatMap((row) => row.value()) }))
+      .filter(({ part, hasRows, times }) => !hasRows || String(times) !== String(part.usual))
+      .map(({ part, times }) => ["schedule " + part.schedule, times]);
+  return {
+    parts: [
+      heading,
+      ...rows.map((row) => row.root),
+      added.root,
+      others.length > 0 ? make("p", "quiet", `Set for all rooms: ${exceptionText(others)}.`) : "",
+    ],
+    value: () =>
+      Object.fromEntries([...changes(), ...added.value().map(({ salvo, times }) => ["preset " + salvo, times])]),
+  };
 }
 
 /** @param {ExceptionDate} exception */
 function confirmDeleteException({ date, name }) {
-  openDialog(`Delete ${nameText(name)}?`, [make("p", "", `The schedules will run as usual on ${localTimeText(date)}.`)], "Delete",
-    () => saveEdit(`Deleted ${nameText(name)}.`, () => api("DELETE", pathOf("exceptions", date))), "danger");
+  openDialog(
+    `Delete ${nameText(name)}?`,
+    [make("p", "", `The schedules will run as usual on ${localTimeText(date)}.`)],
+    "Delete",
+    () => saveEdit(`Deleted ${nameText(name)}.`, () => api("DELETE", pathOf("exceptions", date))),
+    "danger",
+  );
 }
 
 /**
@@ -123,8 +189,17 @@ function confirmDeleteException({ date, name }) {
  */
 function exceptionValues({ name, schedules }) {
   const own = schedules.filter((part) => part.times && part.may_edit);
-  const runs = groupBy(own, (/** @type {ExceptionPart} */ part) => part.added ? "preset " + part.salvo : "schedule " + part.schedule);
-  return own.length > 0 ? { name, ...Object.fromEntries([...runs].map(([key, parts]) => [key, parts.flatMap((/** @type {ExceptionPart} */ part) => part.times)])) } : null;
+  const runs = groupBy(own, (/** @type {ExceptionPart} */ part) =>
+    part.added ? "preset " + part.salvo : "schedule " + part.schedule,
+  );
+  return own.length > 0
+    ? {
+        name,
+        ...Object.fromEntries(
+          [...runs].map(([key, parts]) => [key, parts.flatMap((/** @type {ExceptionPart} */ part) => part.times)]),
+        ),
+      }
+    : null;
 }
 
 /**
@@ -136,14 +211,30 @@ async function saveException(date, editsOf) {
   const answer = await changeRecord(pathOf("exceptions", date), (current) => {
     const edits = editsOf(exceptionValues(current));
     const { name, ...runs } = { ...exceptionValues(current), ...edits };
-    const changes = Object.entries(runs).filter(([, times]) => times)
-      .map(([key, times]) => ({ [key.startsWith("preset ") ? "salvo" : "schedule"]: key.slice(key.indexOf(" ") + 1), times }));
-    return edits.error ? edits : changes.length > 0 ? { name, changes } : pageError("skip or move a run, or run another preset");
+    const changes = Object.entries(runs)
+      .filter(([, times]) => times)
+      .map(([key, times]) => ({
+        [key.startsWith("preset ") ? "salvo" : "schedule"]: key.slice(key.indexOf(" ") + 1),
+        times,
+      }));
+    return edits.error
+      ? edits
+      : changes.length > 0
+        ? { name, changes }
+        : pageError("skip or move a run, or run another preset");
   });
   if (answer.notes?.length > 0) {
-    say("Saved with a warning", answer.notes.map((/** @type {{text: string}} */ { text }) => sentence(text)).join("\n"), "waiting");
+    say(
+      "Saved with a warning",
+      answer.notes.map((/** @type {{text: string}} */ { text }) => sentence(text)).join("\n"),
+      "waiting",
+    );
   } else if (!answer.error) {
-    say("Saved", `${nameText(answer.name)}: ${exceptionText(answer.schedules.filter((/** @type {ExceptionPart} */ part) => part.times))}.`, "good");
+    say(
+      "Saved",
+      `${nameText(answer.name)}: ${exceptionText(answer.schedules.filter((/** @type {ExceptionPart} */ part) => part.times))}.`,
+      "good",
+    );
   }
   return answer;
 }
@@ -159,12 +250,26 @@ const isOwnException = (exception) => exceptionValues(exception) !== null;
 function editException(first, today) {
   const exists = isOwnException(first);
   const nameField = newNameInput("Christmas Eve", first.name ?? "");
-  const date = inputOf({ type: "date", value: first.date, min: today, max: "9999-12-31", required: true, disabled: exists });
+  const date = inputOf({
+    type: "date",
+    value: first.date,
+    min: today,
+    max: "9999-12-31",
+    required: true,
+    disabled: exists,
+  });
   const runs = make("div", "field-rows");
   const formFor = (/** @type {ExceptionDate} */ exception) => {
     const { parts, value } = exceptionRunFields(exception);
     const saved = exceptionValues(exception);
-    return { date: exception.date, parts, editsOf: trackEdits(() => ({ ...value(), name: nameField.value.trim() }), saved, { ...value(), name: saved?.name }) };
+    return {
+      date: exception.date,
+      parts,
+      editsOf: trackEdits(() => ({ ...value(), name: nameField.value.trim() }), saved, {
+        ...value(),
+        name: saved?.name,
+      }),
+    };
   };
   let shown = formFor(first);
   const follow = async () => {
@@ -178,16 +283,23 @@ function editException(first, today) {
   };
   date.addEventListener("input", follow);
   runs.append(...shown.parts);
-  openDialog(exists ? "Edit exception date" : "New exception date",
-    [nest(make("div", "field-row"), labelled("Name", nameField), labelled("Date", date)), runs,
+  openDialog(
+    exists ? "Edit exception date" : "New exception date",
+    [
+      nest(make("div", "field-row"), labelled("Name", nameField), labelled("Date", date)),
+      runs,
       make("p", "quiet", `${timeZoneText()} A time before ${DAWN} is in the night after this date.`),
-      exists ? deleteFromDialog("Delete exception date", () => confirmDeleteException(first)) : ""], "Save", () => {
+      exists ? deleteFromDialog("Delete exception date", () => confirmDeleteException(first)) : "",
+    ],
+    "Save",
+    () => {
       if (shown.date === date.value) {
         return saveException(shown.date, shown.editsOf);
       }
       follow();
       return pageError("the runs of that date have not loaded yet; check them, and save again");
-    });
+    },
+  );
 }
 
 /**
@@ -205,7 +317,11 @@ async function openException(date, today) {
     editException(answer, today);
   } else if (answer.name) {
     const text = `${localTimeText(date)}: ${exceptionText(answer.schedules.filter((/** @type {ExceptionPart} */ part) => part.times))}.`;
-    openDialog(nameText(answer.name), [make("p", "", text),
-      mayOperate() && isOwnException(answer) ? deleteFromDialog("Delete exception date", () => confirmDeleteException(answer)) : ""]);
+    openDialog(nameText(answer.name), [
+      make("p", "", text),
+      mayOperate() && isOwnException(answer)
+        ? deleteFromDialog("Delete exception date", () => confirmDeleteException(answer))
+        : "",
+    ]);
   }
 }

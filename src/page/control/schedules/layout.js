@@ -19,7 +19,10 @@ function assignLanes(blocks) {
   /** @type {number[]} */
   let ends = [];
   let start = 0;
-  const closeGroup = (/** @type {number} */ end) => blocks.slice(start, end).forEach((block) => { block.lanes = ends.length; });
+  const closeGroup = (/** @type {number} */ end) =>
+    blocks.slice(start, end).forEach((block) => {
+      block.lanes = ends.length;
+    });
   blocks.forEach((block, index) => {
     const isFree = (/** @type {number} */ end) => end <= block.top + 0.5;
     if (ends.every(isFree)) {
@@ -42,7 +45,9 @@ function assignLanes(blocks) {
 function layOutWeek(days, height, sourceOf) {
   const minutes = days.flatMap(({ runs }) => runs.map(({ minute }) => minute));
   const gaps = days.flatMap(({ runs }) => runs.slice(1).map(({ minute }, index) => minute - runs[index].minute));
-  const ends = days.flatMap(({ runs }) => runs.map((run) => run.minute + (sourceOf(run) && run.until === null ? 180 : 90)));
+  const ends = days.flatMap(({ runs }) =>
+    runs.map((run) => run.minute + (sourceOf(run) && run.until === null ? 180 : 90)),
+  );
   // A week of late runs only still shows the hours before them, not those of the next morning.
   const latestStart = Math.max(60 * WEEK_HOURS.first, Math.max(...ends) - 60 * WEEK_HOURS.least);
   const from = 60 * Math.floor(Math.min(latestStart, ...minutes) / 60) - WEEK_HOURS.margin;
@@ -50,12 +55,24 @@ function layOutWeek(days, height, sourceOf) {
   const closest = Math.min(...gaps.filter((gap) => gap >= WEEK_SCALE.closestMinutes));
   const scale = Math.max(height / (to - from), WEEK_SCALE.least, BLOCK_PITCH / closest);
   const isVisible = (/** @type {WeekRun} */ run) => sourceOf(run) && ((run.until ?? to) - from) * scale >= BLOCK_PITCH;
-  const blocks = days.map(({ continued, runs }) => assignLanes([...continued.filter(isVisible), ...runs].map((run) => {
-    const source = sourceOf(run);
-    const isContinued = continued.includes(run);
-    const start = isContinued ? from : run.minute;
-    const end = source && !INEFFECTIVE_RUNS.includes(run.status) ? run.until ?? to : start;
-    return { run, source, isContinued, top: (start - from) * scale, height: Math.max((end - start) * scale, BLOCK_PITCH), lane: 0, lanes: 1 };
-  })));
+  const blocks = days.map(({ continued, runs }) =>
+    assignLanes(
+      [...continued.filter(isVisible), ...runs].map((run) => {
+        const source = sourceOf(run);
+        const isContinued = continued.includes(run);
+        const start = isContinued ? from : run.minute;
+        const end = source && !INEFFECTIVE_RUNS.includes(run.status) ? (run.until ?? to) : start;
+        return {
+          run,
+          source,
+          isContinued,
+          top: (start - from) * scale,
+          height: Math.max((end - start) * scale, BLOCK_PITCH),
+          lane: 0,
+          lanes: 1,
+        };
+      }),
+    ),
+  );
   return { from, to, scale, days: blocks };
 }

@@ -31,16 +31,28 @@ onChange((/** @type {string} */ what) => {
 
 async function refreshWeek() {
   const tab = schedulesTab;
-  const query = String(new URLSearchParams({ ...(tab.date && { date: tab.date }), ...(tab.room && { room: tab.room }) }));
+  const query = String(
+    new URLSearchParams({ ...(tab.date && { date: tab.date }), ...(tab.room && { room: tab.room }) }),
+  );
   const wanted = [query, tab.changes, Math.floor(serverNow() / 60)].join();
-  if (tab.isLoading || wanted === tab.loaded || model.status !== "live" || performance.now() < tab.failedAt + WEEK_RETRY_MS) {
+  if (
+    tab.isLoading ||
+    wanted === tab.loaded ||
+    model.status !== "live" ||
+    performance.now() < tab.failedAt + WEEK_RETRY_MS
+  ) {
     return;
   }
   tab.isLoading = true;
   const [week, dates] = await Promise.all([api("GET", query ? "/week?" + query : "/week"), api("GET", "/exceptions")]);
   const failure = [week, dates].find(({ error }) => error);
-  Object.assign(tab, { isLoading: false },
-    failure ? { error: failure.text, failedAt: performance.now() } : { error: "", loaded: wanted, week, exceptions: dates.exceptions });
+  Object.assign(
+    tab,
+    { isLoading: false },
+    failure
+      ? { error: failure.text, failedAt: performance.now() }
+      : { error: "", loaded: wanted, week, exceptions: dates.exceptions },
+  );
   wantRender();
 }
 
@@ -50,8 +62,13 @@ async function refreshWeek() {
  */
 function buildWeekTools(tools) {
   const tab = schedulesTab;
-  const turn = (/** @type {number} */ days) => () => { tab.date = dateAfter(tab.date ?? tab.week.today, days); };
-  const [back, forward] = [iconButton("left", "Previous week", turn(-7), "icon"), iconButton("right", "Next week", turn(7), "icon")];
+  const turn = (/** @type {number} */ days) => () => {
+    tab.date = dateAfter(tab.date ?? tab.week.today, days);
+  };
+  const [back, forward] = [
+    iconButton("left", "Previous week", turn(-7), "icon"),
+    iconButton("right", "Next week", turn(7), "icon"),
+  ];
   const range = make("b", "week-range");
   const today = button("Today", () => Object.assign(tab, { date: null, wantsToday: true }), "raised");
   const add = iconButton("plus", "Add schedule", () => editSchedule({}), "primary add-schedule");
@@ -74,22 +91,33 @@ function buildWeekTools(tools) {
 function weekFilters() {
   const tab = schedulesTab;
   const rooms = segments("Room", "pills");
-  const all = iconButton("calendar", "All schedules", () => { tab.isColumnOpen = true; }, "raised");
+  const all = iconButton(
+    "calendar",
+    "All schedules",
+    () => {
+      tab.isColumnOpen = true;
+    },
+    "raised",
+  );
   const next = make("p", "quiet");
   const root = nest(make("div", "week-filters"), rooms, next, all);
-  return { root,
+  return {
+    root,
     render() {
       /** @type {{name: string | null, title: string}[]} */
       const list = roomList();
       const named = list.filter(({ name }) => name !== null).map(({ name, title }) => ({ id: name, title }));
       tab.room = named.some(({ id }) => id === tab.room) ? tab.room : null;
-      renderSegments(rooms, [{ id: null, title: "All rooms" }, ...named], tab.room, (room) => { tab.room = room; });
+      renderSegments(rooms, [{ id: null, title: "All rooms" }, ...named], tab.room, (room) => {
+        tab.room = room;
+      });
       setHidden(rooms, !tab.hasOverlap || list.length < 2);
       setText(next, tab.week ? nextRunLine(tab.week.today) : "");
       setHidden(next, !rooms.hidden);
       setHidden(all, !NARROW.matches);
       setHidden(root, rooms.hidden && all.hidden);
-    } };
+    },
+  };
 }
 
 /** @param {Week} week */
@@ -110,7 +138,13 @@ function weekHint({ days }) {
 function buildSchedulesTab(root, { tools }) {
   const tab = schedulesTab;
   const openDate = (/** @type {string} */ date) => openException(date, tab.week.today);
-  const view = weekView({ openDate, openRun: (run, date) => date && run.exception && ["planned", "skipped"].includes(run.status) ? openDate(date) : openSchedule(run.schedule, run) });
+  const view = weekView({
+    openDate,
+    openRun: (run, date) =>
+      date && run.exception && ["planned", "skipped"].includes(run.status)
+        ? openDate(date)
+        : openSchedule(run.schedule, run),
+  });
   const addDate = () => {
     let date = tab.week.today;
     while (tab.exceptions.some((exception) => exception.date === date)) {
@@ -118,7 +152,13 @@ function buildSchedulesTab(root, { tools }) {
     }
     openDate(date);
   };
-  const column = scheduleColumn({ close: () => { tab.isColumnOpen = false; }, openDate, addDate });
+  const column = scheduleColumn({
+    close: () => {
+      tab.isColumnOpen = false;
+    },
+    openDate,
+    addDate,
+  });
   const [filters, renderTools, problem] = [weekFilters(), buildWeekTools(tools), noticeBox()];
   root.append(filters.root, problem, view.root, column.root);
   tab.render = () => {
@@ -152,7 +192,10 @@ function scheduleBars() {
     return [];
   }
   const names = fewText(troubled.map(({ name }) => nameText(name)));
-  const text = troubled.length === 1 ? `Schedule ${names}: ${plain(troubled[0].problem)}.` : `These schedules have a problem: ${names}.`;
+  const text =
+    troubled.length === 1
+      ? `Schedule ${names}: ${plain(troubled[0].problem)}.`
+      : `These schedules have a problem: ${names}.`;
   const Show = () => {
     location.hash = "schedules";
     schedulesTab.isColumnOpen = true; // this week may have no run of it
@@ -161,7 +204,12 @@ function scheduleBars() {
 }
 
 redirect("salvos/schedules", "schedules");
-addTab({ id: "schedules", title: "Schedules", build: buildSchedulesTab, render: () => schedulesTab.render(), bars: scheduleBars,
+addTab({
+  id: "schedules",
+  title: "Schedules",
+  build: buildSchedulesTab,
+  render: () => schedulesTab.render(),
+  bars: scheduleBars,
   show() {
     schedulesTab.loaded = null;
     document.body.classList.add("has-week");
@@ -169,4 +217,5 @@ addTab({ id: "schedules", title: "Schedules", build: buildSchedulesTab, render: 
   hide() {
     schedulesTab.isColumnOpen = false;
     document.body.classList.remove("has-week");
-  } });
+  },
+});

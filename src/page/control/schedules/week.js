@@ -16,7 +16,14 @@ const BLOCK_HEIGHTS = { forName: 66, forPicture: 112, forTwoLines: 146 };
  * @returns {{text: string, icon: string | null, isWarning: boolean}}
  */
 function blockState({ run, isContinued }) {
-  const { schedule: name, status, count: screens, due_local: due, time_local: time, partly_deferred: isPartlyDeferred } = run;
+  const {
+    schedule: name,
+    status,
+    count: screens,
+    due_local: due,
+    time_local: time,
+    partly_deferred: isPartlyDeferred,
+  } = run;
   if (isContinued) {
     return { text: "Since " + dateParts(time).weekday, icon: null, isWarning: false };
   }
@@ -24,14 +31,21 @@ function blockState({ run, isContinued }) {
   const schedule = model.schedules.get(name);
   const clock = time.slice(11);
   const warning = (/** @type {string} */ words) => ({ text: words, icon: "warning", isWarning: true });
-  if (status === "planned" && (schedule?.problem || schedule?.conflicts.some((conflict) => conflict.time_local === due))) {
+  if (
+    status === "planned" &&
+    (schedule?.problem || schedule?.conflicts.some((conflict) => conflict.time_local === due))
+  ) {
     return warning(schedule.problem ? "Problem" : "Conflict");
   }
   if (["partial", "failed", "missed", "waiting"].includes(status)) {
     return warning(status === "partial" && screens ? `${screens.done} of ${screens.total}` : RUN_STATUS_WORDS[status]);
   }
   const words = ["skipped", "running", "delayed"].includes(status) ? RUN_STATUS_WORDS[status] : null;
-  return { text: words ?? (isPartlyDeferred ? `${clock} in part` : clock), icon: status === "ok" ? "done" : null, isWarning: false };
+  return {
+    text: words ?? (isPartlyDeferred ? `${clock} in part` : clock),
+    icon: status === "ok" ? "done" : null,
+    isWarning: false,
+  };
 }
 
 /**
@@ -53,14 +67,20 @@ function blockLook({ run, source, isContinued }, isWarning, isOver) {
  * @param {WeekStyle} style
  */
 function showBlockSource(place, { run, source, height }, { isList, hasPictures }) {
-  const isShown = Boolean(source) && !INEFFECTIVE_RUNS.includes(run.status) && (isList || height >= BLOCK_HEIGHTS.forName);
+  const isShown =
+    Boolean(source) && !INEFFECTIVE_RUNS.includes(run.status) && (isList || height >= BLOCK_HEIGHTS.forName);
   const preview = isShown && hasPictures && (isList || height >= BLOCK_HEIGHTS.forPicture) && previewOf(source);
   const hasPicture = Boolean(preview && (preview.picture || !previewStatus(source).reason));
   const name = isShown ? sourceName(source) : "";
   setHidden(place, !isShown);
   setAttribute(place, "title", name || null);
-  setParts(place, JSON.stringify([name, isShown && colourOf(source), hasPicture]),
-    () => hasPicture ? [previewFrame(), make("span", "unseen", name)] : isShown ? [nest(make("small"), sourceMark(source), make("span", "cut", name))] : []);
+  setParts(place, JSON.stringify([name, isShown && colourOf(source), hasPicture]), () =>
+    hasPicture
+      ? [previewFrame(), make("span", "unseen", name)]
+      : isShown
+        ? [nest(make("small"), sourceMark(source), make("span", "cut", name))]
+        : [],
+  );
   place.classList.toggle("has-frame", hasPicture);
   if (hasPicture) {
     showPreview(place.firstElementChild, source);
@@ -71,7 +91,14 @@ function showBlockSource(place, { run, source, height }, { isList, hasPictures }
 
 /** @param {(run: WeekRun) => void} open */
 function createBlock(open) {
-  const element = nest(make("button", "week-block"), make("span", "week-clock"), make("b", "cut"), make("small", "week-state"), make("span", "week-source"), make("span", "unseen"));
+  const element = nest(
+    make("button", "week-block"),
+    make("span", "week-clock"),
+    make("b", "cut"),
+    make("small", "week-state"),
+    make("span", "week-source"),
+    make("span", "unseen"),
+  );
   return onPressOf(element, () => open(element.run));
 }
 
@@ -95,10 +122,20 @@ function updateBlock(element, block, isOver, style) {
   setText(clock, isContinued ? "All day" : time);
   setHidden(state, !words);
   setCutText(title, nameText(run.title));
-  setParts(state, words + icon, () => [icon === "warning" ? glyph(icon) : "",
-    Object.assign(make("span", "cut", capitalised(words)), { title: words }), icon === "done" ? glyph(icon) : ""]);
-  setText(detail, [localTimeText(run.time_local), run.exception ? nameText(run.exception) : "", weekRunText(run)].filter(Boolean).join(". "));
-  Object.entries({ "--top": top + "px", "--height": height + "px", "--lane": lane, "--lanes": lanes }).forEach(([name, value]) => setStyle(element, name, value));
+  setParts(state, words + icon, () => [
+    icon === "warning" ? glyph(icon) : "",
+    Object.assign(make("span", "cut", capitalised(words)), { title: words }),
+    icon === "done" ? glyph(icon) : "",
+  ]);
+  setText(
+    detail,
+    [localTimeText(run.time_local), run.exception ? nameText(run.exception) : "", weekRunText(run)]
+      .filter(Boolean)
+      .join(". "),
+  );
+  Object.entries({ "--top": top + "px", "--height": height + "px", "--lane": lane, "--lanes": lanes }).forEach(
+    ([name, value]) => setStyle(element, name, value),
+  );
   showBlockSource(source, block, style);
 }
 
@@ -112,23 +149,45 @@ const textRuler = document.createElement("canvas").getContext("2d");
  * @param {string} font its family
  */
 function dayWidth(blocks, font) {
-  return Math.ceil(Math.max(WEEK_WIDTHS.day, ...blocks.map((block) => {
-    const { run, height, lanes } = block;
-    const { text, icon } = blockState(block);
-    const widthOf = (/** @type {string} */ words) =>
-      Math.max(...(height >= BLOCK_HEIGHTS.forTwoLines ? words.split(" ") : [words]).map((line) => textRuler.measureText(line).width));
-    textRuler.font = `600 ${lanes > 1 ? 12 : 13}px ${font}`;
-    const name = Math.min(widthOf(run.title), BLOCK_WIDTHS.textMax);
-    textRuler.font = `${icon === "warning" ? 600 : 400} 12px ${font}`;
-    const widest = Math.max(name, widthOf(text) + (icon ? BLOCK_WIDTHS.icon : 0));
-    return lanes * Math.max(WEEK_WIDTHS.lane, widest + (lanes > 1 ? BLOCK_WIDTHS.sharedPadding : BLOCK_WIDTHS.padding));
-  })));
+  return Math.ceil(
+    Math.max(
+      WEEK_WIDTHS.day,
+      ...blocks.map((block) => {
+        const { run, height, lanes } = block;
+        const { text, icon } = blockState(block);
+        const widthOf = (/** @type {string} */ words) =>
+          Math.max(
+            ...(height >= BLOCK_HEIGHTS.forTwoLines ? words.split(" ") : [words]).map(
+              (line) => textRuler.measureText(line).width,
+            ),
+          );
+        textRuler.font = `600 ${lanes > 1 ? 12 : 13}px ${font}`;
+        const name = Math.min(widthOf(run.title), BLOCK_WIDTHS.textMax);
+        textRuler.font = `${icon === "warning" ? 600 : 400} 12px ${font}`;
+        const widest = Math.max(name, widthOf(text) + (icon ? BLOCK_WIDTHS.icon : 0));
+        return (
+          lanes * Math.max(WEEK_WIDTHS.lane, widest + (lanes > 1 ? BLOCK_WIDTHS.sharedPadding : BLOCK_WIDTHS.padding))
+        );
+      }),
+    ),
+  );
 }
 
 /** @param {(date: string) => void} open */
 function createDay(open) {
-  const heading = nest(make("button", "week-heading"), nest(make("span"), make("span"), " ", make("b")), make("span", "week-marks"), make("span", "unseen"));
-  const element = nest(make("div", "week-day"), heading, make("div", "week-runs"), make("small", "week-note"), make("span", "week-now"));
+  const heading = nest(
+    make("button", "week-heading"),
+    nest(make("span"), make("span"), " ", make("b")),
+    make("span", "week-marks"),
+    make("span", "unseen"),
+  );
+  const element = nest(
+    make("div", "week-day"),
+    heading,
+    make("div", "week-runs"),
+    make("small", "week-note"),
+    make("span", "week-now"),
+  );
   element.setAttribute("role", "group");
   onPressOf(heading, () => open(element.rowKey));
   return element;
@@ -149,8 +208,13 @@ function updateDayHeading(heading, { date, exception, clock_change: change }, to
   setText(name.lastChild, isList ? `${day} ${shortMonth}` : String(day));
   setParts(marks, JSON.stringify([date === today, exception, clocks, isList]), () => [
     date === today ? make("small", "week-today", "Today") : "",
-    exception ? Object.assign(make("span", "badge cut", isList ? nameText(exception) : "Exception"), { title: nameText(exception) }) : "",
-    clocks ? make("small", "", clocks) : ""]);
+    exception
+      ? Object.assign(make("span", "badge cut", isList ? nameText(exception) : "Exception"), {
+          title: nameText(exception),
+        })
+      : "",
+    clocks ? make("small", "", clocks) : "",
+  ]);
   setText(action, exception ? nameText(exception) : mayAdd ? "Add an exception" : "");
   setAttribute(heading, "aria-current", date === today ? "date" : null);
   setUsable(heading, Boolean(exception) || mayAdd);
@@ -164,9 +228,18 @@ function updateDayHeading(heading, { date, exception, clock_change: change }, to
  */
 function renderHours(hours, { from, to, scale }) {
   const step = scale >= 1 ? 60 : 120;
-  const minutes = Array.from({ length: Math.ceil((to - from - 2 * WEEK_HOURS.margin) / step) }, (_, index) => from + WEEK_HOURS.margin + index * step);
-  setRows(hours, minutes, String, (/** @type {number} */ minute) => make("small", "", minuteText(minute)),
-    (/** @type {HTMLElement} */ label, /** @type {number} */ minute) => setStyle(label, "--top", `${(minute - from) * scale}px`));
+  const minutes = Array.from(
+    { length: Math.ceil((to - from - 2 * WEEK_HOURS.margin) / step) },
+    (_, index) => from + WEEK_HOURS.margin + index * step,
+  );
+  setRows(
+    hours,
+    minutes,
+    String,
+    (/** @type {number} */ minute) => make("small", "", minuteText(minute)),
+    (/** @type {HTMLElement} */ label, /** @type {number} */ minute) =>
+      setStyle(label, "--top", `${(minute - from) * scale}px`),
+  );
 }
 
 /** @returns {(run: WeekRun) => string | null | undefined} */
@@ -192,7 +265,9 @@ function weekView({ openRun, openDate }) {
   root.setAttribute("aria-label", "Week");
   hours.setAttribute("aria-hidden", "true");
   root.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => {
-    const direction = /** @type {[string, string, number] | undefined} */ (ARROWS[/** @type {keyof typeof ARROWS} */ (event.key)]);
+    const direction = /** @type {[string, string, number] | undefined} */ (
+      ARROWS[/** @type {keyof typeof ARROWS} */ (event.key)]
+    );
     const next = direction && event.target !== root && !event.altKey && buttonTowards(root, event.target, direction);
     if (next) {
       event.preventDefault();
@@ -202,29 +277,53 @@ function weekView({ openRun, openDate }) {
 
   /** @param {Week} week */
   function render(week) {
-    const layout = layOutWeek(week.days, root.clientHeight - parseInt(getComputedStyle(root).getPropertyValue("--heading-height")) - 8, mainSourceFinder());
+    const layout = layOutWeek(
+      week.days,
+      root.clientHeight - parseInt(getComputedStyle(root).getPropertyValue("--heading-height")) - 8,
+      mainSourceFinder(),
+    );
     const { from, to, scale } = layout;
     const lanes = Math.max(1, ...layout.days.flat().map((block) => block.lanes));
     const widths = layout.days.map((blocks) => dayWidth(blocks, getComputedStyle(root).fontFamily));
-    const isList = PHONE.matches || lanes > WEEK_LANES_MAX || widths.reduce((sum, width) => sum + width, WEEK_WIDTHS.margins) > root.offsetWidth;
+    const isList =
+      PHONE.matches ||
+      lanes > WEEK_LANES_MAX ||
+      widths.reduce((sum, width) => sum + width, WEEK_WIDTHS.margins) > root.offsetWidth;
     const style = { isList, hasPictures: layout.days.flat().length <= WEEK_PICTURES_MAX };
     setAttribute(root, "data-layout", isList ? "list" : "calendar");
     setStyle(root, "--day-height", `${Math.floor((to - from) * scale)}px`);
     renderHours(hours, layout);
-    setRows(days, week.days, (/** @type {WeekDay} */ day) => day.date, () => createDay(openDate), (/** @type {HTMLElement} */ element, /** @type {WeekDay} */ day) => {
-      const [heading, runs, note, now] = /** @type {HTMLElement[]} */ ([...element.children]);
-      const index = week.days.indexOf(day);
-      setAttribute(element, "aria-label", localTimeText(day.date));
-      setStyle(element, "--day-width", widths[index]);
-      updateDayHeading(heading, day, week.today, isList);
-      const blocks = layout.days[index].filter(({ run, isContinued }) => !isList || !isContinued || run.until === null);
-      setRows(runs, blocks, (/** @type {WeekBlock} */ { run }) => run.schedule + "\n" + run.due_local,
-        (/** @type {WeekBlock} */ { isContinued }) => createBlock((run) => openRun(run, isContinued ? null : day.date)),
-        (/** @type {HTMLElement} */ block, /** @type {WeekBlock} */ placed) => updateBlock(block, placed, day.date < week.today, style));
-      setText(note, day.omitted > 0 ? `${count(day.omitted, "more run")} not shown` : blocks.length === 0 ? "No runs" : "");
-      setHidden(now, isList || day.date !== week.today || week.minute < from || week.minute > to);
-      setStyle(now, "--top", `${(week.minute - from) * scale}px`);
-    });
+    setRows(
+      days,
+      week.days,
+      (/** @type {WeekDay} */ day) => day.date,
+      () => createDay(openDate),
+      (/** @type {HTMLElement} */ element, /** @type {WeekDay} */ day) => {
+        const [heading, runs, note, now] = /** @type {HTMLElement[]} */ ([...element.children]);
+        const index = week.days.indexOf(day);
+        setAttribute(element, "aria-label", localTimeText(day.date));
+        setStyle(element, "--day-width", widths[index]);
+        updateDayHeading(heading, day, week.today, isList);
+        const blocks = layout.days[index].filter(
+          ({ run, isContinued }) => !isList || !isContinued || run.until === null,
+        );
+        setRows(
+          runs,
+          blocks,
+          (/** @type {WeekBlock} */ { run }) => run.schedule + "\n" + run.due_local,
+          (/** @type {WeekBlock} */ { isContinued }) =>
+            createBlock((run) => openRun(run, isContinued ? null : day.date)),
+          (/** @type {HTMLElement} */ block, /** @type {WeekBlock} */ placed) =>
+            updateBlock(block, placed, day.date < week.today, style),
+        );
+        setText(
+          note,
+          day.omitted > 0 ? `${count(day.omitted, "more run")} not shown` : blocks.length === 0 ? "No runs" : "",
+        );
+        setHidden(now, isList || day.date !== week.today || week.minute < from || week.minute > to);
+        setStyle(now, "--top", `${(week.minute - from) * scale}px`);
+      },
+    );
     return lanes > 1;
   }
   return { root, render };

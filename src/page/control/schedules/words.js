@@ -15,11 +15,32 @@
  */
 
 const WEEKDAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
-const MONTH_NAMES = ["January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November", "December"];
+const MONTH_NAMES = [
+  "January",
+  "February",
+  "March",
+  "April",
+  "May",
+  "June",
+  "July",
+  "August",
+  "September",
+  "October",
+  "November",
+  "December",
+];
 const DAWN = "05:00"; // an earlier time belongs to the evening before
 /** @type {Record<string, string>} */
-const RUN_STATUS_WORDS = { running: "Running", ok: "Done", partial: "Partly done", failed: "Failed", skipped: "Skipped", missed: "Missed",
-  waiting: "Waiting", delayed: "Delayed" };
+const RUN_STATUS_WORDS = {
+  running: "Running",
+  ok: "Done",
+  partial: "Partly done",
+  failed: "Failed",
+  skipped: "Skipped",
+  missed: "Missed",
+  waiting: "Waiting",
+  delayed: "Delayed",
+};
 
 /** @returns {Schedule[]} */
 const scheduleList = () => inOrder(model.schedules);
@@ -33,7 +54,13 @@ const scheduleList = () => inOrder(model.schedules);
 function dateParts(local) {
   const date = new Date(local.slice(0, 10));
   const month = MONTH_NAMES[date.getUTCMonth()];
-  return { weekday: capitalised(WEEKDAYS[(date.getUTCDay() + 6) % 7]), day: date.getUTCDate(), month, shortMonth: month.slice(0, 3), year: date.getUTCFullYear() };
+  return {
+    weekday: capitalised(WEEKDAYS[(date.getUTCDay() + 6) % 7]),
+    day: date.getUTCDate(),
+    month,
+    shortMonth: month.slice(0, 3),
+    year: date.getUTCFullYear(),
+  };
 }
 
 /** @type {(date: string, days: number) => string} */
@@ -56,22 +83,27 @@ function localTimeText(local) {
 function weekRangeText({ days, today }, isShort) {
   const [first, last] = [days[0], days[6]].map(({ date }) => dateParts(date));
   const year = [first.year, last.year].includes(dateParts(today).year) ? "" : ` ${last.year}`;
-  return first.month === last.month ? `${first.day} to ${last.day} ${isShort || year ? last.shortMonth : last.month}${year}` :
-    `${first.day} ${first.shortMonth} to ${last.day} ${last.shortMonth}${year}`;
+  return first.month === last.month
+    ? `${first.day} to ${last.day} ${isShort || year ? last.shortMonth : last.month}${year}`
+    : `${first.day} ${first.shortMonth} to ${last.day} ${last.shortMonth}${year}`;
 }
 
 /**
  * "01:00" for the minute 1500 of an evening.
  * @param {number} minute
  */
-const minuteText = (minute) => [Math.floor(minute / 60) % 24, minute % 60].map((part) => String(part).padStart(2, "0")).join(":");
+const minuteText = (minute) =>
+  [Math.floor(minute / 60) % 24, minute % 60].map((part) => String(part).padStart(2, "0")).join(":");
 
 /**
  * The API writes 06:00 on the morning after an exception date as "30:00".
  * @param {string} time
  * @returns {{clock: string, isNextMorning: boolean}}
  */
-const splitEveningTime = (time) => ({ clock: minuteText(60 * Number(time.slice(0, 2)) + Number(time.slice(3))), isNextMorning: time >= "24:00" });
+const splitEveningTime = (time) => ({
+  clock: minuteText(60 * Number(time.slice(0, 2)) + Number(time.slice(3))),
+  isNextMorning: time >= "24:00",
+});
 
 // ---- schedules
 
@@ -83,10 +115,16 @@ function daysText(days) {
   if (days.length === WEEKDAYS.length) {
     return "Daily";
   }
-  const spansFrom = (/** @type {number} */ start) => [...WEEKDAYS.slice(start), ...WEEKDAYS.slice(0, start)]
-    .map((day) => days.includes(day) ? capitalised(day) : "|").join(" ").split("|").map((span) => span.trim()).filter(Boolean).map((span) => span.split(" "));
+  const spansFrom = (/** @type {number} */ start) =>
+    [...WEEKDAYS.slice(start), ...WEEKDAYS.slice(0, start)]
+      .map((day) => (days.includes(day) ? capitalised(day) : "|"))
+      .join(" ")
+      .split("|")
+      .map((span) => span.trim())
+      .filter(Boolean)
+      .map((span) => span.split(" "));
   const spans = WEEKDAYS.map((_, start) => spansFrom(start)).find((found) => found.length === 1) ?? spansFrom(0);
-  const parts = spans.flatMap((span) => span.length > 2 ? `${span[0]} to ${span[span.length - 1]}` : span);
+  const parts = spans.flatMap((span) => (span.length > 2 ? `${span[0]} to ${span[span.length - 1]}` : span));
   return parts.join(parts.length === 2 && days.length === 2 ? " and " : ", ");
 }
 
@@ -96,8 +134,10 @@ function daysText(days) {
  */
 function scheduleWhenText({ days, date, times, night_until: nightUntil }) {
   const late = times.filter((time) => time <= (nightUntil ?? ""));
-  const early = times.slice(late.length).map((time) => time < DAWN && days?.length !== WEEKDAYS.length ? `${time} that morning` : time);
-  return `${days ? daysText(days) : localTimeText(date)}, ${fewText([...early, ...late.map((time) => time < DAWN && days ? time : `${time} that night`)])}`;
+  const early = times
+    .slice(late.length)
+    .map((time) => (time < DAWN && days?.length !== WEEKDAYS.length ? `${time} that morning` : time));
+  return `${days ? daysText(days) : localTimeText(date)}, ${fewText([...early, ...late.map((time) => (time < DAWN && days ? time : `${time} that night`))])}`;
 }
 
 /** @param {Schedule} schedule */
@@ -110,7 +150,13 @@ const conflictsText = ({ conflicts }) => conflicts.map(({ text }) => sentence(te
 function weekRunText({ status, text, partly_deferred: isPartlyDeferred }) {
   const word = RUN_STATUS_WORDS[status];
   const detail = text ? sentence(text) : "";
-  return [word && !detail.startsWith(word) ? word + "." : "", detail, isPartlyDeferred ? "Delayed or skipped on some screens." : ""].filter(Boolean).join(" ");
+  return [
+    word && !detail.startsWith(word) ? word + "." : "",
+    detail,
+    isPartlyDeferred ? "Delayed or skipped on some screens." : "",
+  ]
+    .filter(Boolean)
+    .join(" ");
 }
 
 /**
@@ -118,7 +164,8 @@ function weekRunText({ status, text, partly_deferred: isPartlyDeferred }) {
  * @param {ExceptionPart[]} parts
  */
 function exceptionText(parts) {
-  const textOf = (/** @type {ExceptionPart} */ { title, times }) => nameText(title) +
+  const textOf = (/** @type {ExceptionPart} */ { title, times }) =>
+    nameText(title) +
     (times.length > 0 ? ` runs at ${fewText(times.map((time) => splitEveningTime(time).clock))}` : " skipped");
   return fewText([...parts].sort((a, b) => Number(b.times.length > 0) - Number(a.times.length > 0)).map(textOf));
 }

@@ -13,10 +13,11 @@ const tvTargets = () => targetScreens().filter(isPicture);
 const targetsWith = (key) => tvTargets().filter((screen) => canSet(screen, key));
 
 /** @type {(key: "mute" | "captions") => boolean} */
-const allTargetsHave = (key) => targetsWith(key).length > 0 && targetsWith(key).every((screen) => settingOf(screen, key));
+const allTargetsHave = (key) =>
+  targetsWith(key).length > 0 && targetsWith(key).every((screen) => settingOf(screen, key));
 
 /** @type {() => WallAction[]} */
-const targetWallActions = () => selection.screens.size > 0 ? wallActions([...selection.screens]) : [];
+const targetWallActions = () => (selection.screens.size > 0 ? wallActions([...selection.screens]) : []);
 
 /** The source with a tuner that is selected, or that all the targets show. */
 function targetTuner() {
@@ -55,7 +56,8 @@ function pressWallAction(index) {
 function showScreenDetails() {
   const screens = targetScreens();
   /** @type {(screen: ScreenView) => HTMLElement} */
-  const describe = (screen) => nest(make("p"), make("b", "", screenName(screen.id)), ` ${sentencesOf(screen)} ${plain(screen.note ?? "")}`);
+  const describe = (screen) =>
+    nest(make("p"), make("b", "", screenName(screen.id)), ` ${sentencesOf(screen)} ${plain(screen.note ?? "")}`);
   const address = screens.length === 1 && deviceAddress(screens[0].id);
   const link = address ? textLink("Open in Devices", address) : null;
   link?.addEventListener("click", () => link.closest("dialog").close());
@@ -69,16 +71,42 @@ function renderSummary(screens) {
   const totals = { playing: 0, degraded: 0, fallback: 0, uncontrolled: 0, dark: 0, off: 0, offHours: 0, idle: 0 };
   for (const screen of screens.filter((one) => isPicture(one) && !one.discovering)) {
     const severity = deviceSeverity(screen);
-    const kind = severity === "red" ? "dark" : severity === "off" ? "off" : severity && isOnFallback(screen) ? "fallback"
-      : isUncontrolled(screen) ? "uncontrolled" : severity ? "degraded" : screen.shows === null ? "idle" : isBlackOffHours(screen) ? "offHours" : "playing";
+    const kind =
+      severity === "red"
+        ? "dark"
+        : severity === "off"
+          ? "off"
+          : severity && isOnFallback(screen)
+            ? "fallback"
+            : isUncontrolled(screen)
+              ? "uncontrolled"
+              : severity
+                ? "degraded"
+                : screen.shows === null
+                  ? "idle"
+                  : isBlackOffHours(screen)
+                    ? "offHours"
+                    : "playing";
     totals[kind]++;
   }
   /** @type {[number, string, string, string | null][]} */
-  const parts = [[totals.playing, "playing", "", null], [totals.degraded, "degraded", "amber", "warning"], [totals.fallback, "on fallback", "amber", "warning"],
-    [totals.uncontrolled, "cannot be controlled", "amber", "warning"], [totals.dark, "without picture", "red", "nopicture"], [totals.off, "off", "", "power"],
-    [totals.offHours, "outside hours", "", "clock"], [totals.idle, "without source", "", null]];
-  setParts(actionBar.totals, JSON.stringify(totals), () => parts.filter(([number]) => number > 0)
-    .map(([number, text, severity, icon]) => nest(make("span", severity), icon ? glyph(icon) : "", `${number} ${text} `)));
+  const parts = [
+    [totals.playing, "playing", "", null],
+    [totals.degraded, "degraded", "amber", "warning"],
+    [totals.fallback, "on fallback", "amber", "warning"],
+    [totals.uncontrolled, "cannot be controlled", "amber", "warning"],
+    [totals.dark, "without picture", "red", "nopicture"],
+    [totals.off, "off", "", "power"],
+    [totals.offHours, "outside hours", "", "clock"],
+    [totals.idle, "without source", "", null],
+  ];
+  setParts(actionBar.totals, JSON.stringify(totals), () =>
+    parts
+      .filter(([number]) => number > 0)
+      .map(([number, text, severity, icon]) =>
+        nest(make("span", severity), icon ? glyph(icon) : "", `${number} ${text} `),
+      ),
+  );
   setAttribute(actionBar.all, "aria-label", roomView.filter === undefined ? "Select all screens" : "Select all shown");
   setText(actionBar.all.lastChild, roomView.filter === undefined ? " screens" : " shown");
 }
@@ -87,7 +115,13 @@ function renderSummary(screens) {
 
 function fitActions() {
   const { element, more, secondWall } = actionBar;
-  const wanted = /** @type {(keyof typeof ACTION_WIDTHS)[]} */ (["count", ...hasRole("operator") ? [...offersVideoWall() ? ["wall"] : [], "lock"] : [], "previous", "message", "icons"]);
+  const wanted = /** @type {(keyof typeof ACTION_WIDTHS)[]} */ ([
+    "count",
+    ...(hasRole("operator") ? [...(offersVideoWall() ? ["wall"] : []), "lock"] : []),
+    "previous",
+    "message",
+    "icons",
+  ]);
   let free = PHONE.matches ? 0 : actionBarWidth - ACTION_WIDTHS.essentials;
   const fitting = wanted.filter((name) => (free -= ACTION_WIDTHS[name]) >= 0);
   element.parentElement.classList.toggle("compact", !fitting.includes("count"));
@@ -100,8 +134,12 @@ function fitActions() {
 /** @param {ScreenView[]} targets */
 function renderCount(targets) {
   const [title, names] = actionBar.count.children;
-  const tiles = [...new Set(targets.map((screen) => wallOf(screen.id) && isOneTile(wallOf(screen.id)) ? wallOf(screen.id) : screen))];
-  const nameOf = (/** @type {ScreenView | VideoWall} */ one) => "rows" in one ? wallName(one) : shortName(one);
+  const tiles = [
+    ...new Set(
+      targets.map((screen) => (wallOf(screen.id) && isOneTile(wallOf(screen.id)) ? wallOf(screen.id) : screen)),
+    ),
+  ];
+  const nameOf = (/** @type {ScreenView | VideoWall} */ one) => ("rows" in one ? wallName(one) : shortName(one));
   if (isSourceFirst()) {
     setCutText(title, sourceName(selection.source));
     setCutText(names, maySwitch() ? "Press each screen that should show it" : "Its screens are highlighted");
@@ -114,7 +152,13 @@ function renderCount(targets) {
 /** @param {ScreenView[]} tvs */
 function renderTvActions(tvs) {
   const { on, off, mute, message, captions, volume } = actionBar;
-  for (const [element, key] of /** @type {[HTMLElement, SettingKey][]} */ ([[on, "power"], [off, "power"], [mute, "mute"], [message, "message"], [captions, "captions"]])) {
+  for (const [element, key] of /** @type {[HTMLElement, SettingKey][]} */ ([
+    [on, "power"],
+    [off, "power"],
+    [mute, "mute"],
+    [message, "message"],
+    [captions, "captions"],
+  ])) {
     setUsable(element, maySwitch() && tvs.length > 0);
     // It still responds, with the reason.
     element.classList.toggle("unsupported", !tvs.some((screen) => canSet(screen, key)));
@@ -122,7 +166,10 @@ function renderTvActions(tvs) {
   setText(mute.lastChild, allTargetsHave("mute") ? "Unmute" : "Mute");
   ["aria-label", "title"].forEach((name) => setAttribute(mute, name, mute.lastChild.textContent));
   mute.classList.toggle("is-on", allTargetsHave("mute"));
-  message.classList.toggle("is-on", tvs.some((screen) => settingOf(screen, "message")));
+  message.classList.toggle(
+    "is-on",
+    tvs.some((screen) => settingOf(screen, "message")),
+  );
   setText(captions.lastChild, allTargetsHave("captions") ? "Hide captions" : "Show captions");
   setHidden(volume, on.hidden);
   renderVolume(tvs);
@@ -171,7 +218,11 @@ function renderActionBar(screens) {
   renderOperatorActions();
   const befores = [...new Set(targets.map((screen) => screen.before))];
   setUsable(previous, maySwitch());
-  setAttribute(previous, "title", befores.length === 1 && befores[0] !== null ? "Back to " + sourceName(befores[0]) : null);
+  setAttribute(
+    previous,
+    "title",
+    befores.length === 1 && befores[0] !== null ? "Back to " + sourceName(befores[0]) : null,
+  );
   setText(clear.lastChild, isSourceFirst() ? "Done" : "Clear");
   setUsable(clear, hasSelection());
 }
@@ -196,13 +247,27 @@ function buildActionBar() {
     identify: action("eye", "Identify", () => identify(idsOf(targetScreens()))),
     clear: action("close", "Clear", clearSelection, "plain clear"),
     totals: make("p", "totals"),
-    all: nest(button("", () => pressAllOf(roomView.shown.flatMap((room) => room.screens)), "link"), nest(make("span"), "Select all"), make("span")),
+    all: nest(
+      button("", () => pressAllOf(roomView.shown.flatMap((room) => room.screens)), "link"),
+      nest(make("span"), "Select all"),
+      make("span"),
+    ),
   });
   const { count, on, off, mute, volume, secondWall, captions, clear, totals, all } = actionBar;
   // A double tap would take the setting back, or lose Undo.
   [on, off, mute].forEach((one) => one.addEventListener("click", () => guardControl(one)));
-  actionBar.more = moreMenu("More actions", secondWall, actionBar.channelInMenu, captions, actionBar.identify, action("alert", "Details", showScreenDetails));
-  actionBar.element = Object.assign(nest(make("div"), count, actionBar.channel, on, off, mute, volume, actionBar.more, clear), { id: "actions" });
+  actionBar.more = moreMenu(
+    "More actions",
+    secondWall,
+    actionBar.channelInMenu,
+    captions,
+    actionBar.identify,
+    action("alert", "Details", showScreenDetails),
+  );
+  actionBar.element = Object.assign(
+    nest(make("div"), count, actionBar.channel, on, off, mute, volume, actionBar.more, clear),
+    { id: "actions" },
+  );
   actionBar.element.setAttribute("role", "group");
   actionBar.element.setAttribute("aria-label", "Actions");
   actionBar.summary = nest(make("div", "summary"), all, totals);

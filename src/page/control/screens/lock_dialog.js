@@ -25,7 +25,9 @@ async function lockScreens(screens, minutes) {
  * @param {string} reason
  */
 async function unlockScreens(screens, reason) {
-  const answers = await Promise.all(screens.map((id) => api("DELETE", `${pathOf("locks", id)}?reason=${encodeURIComponent(reason)}`)));
+  const answers = await Promise.all(
+    screens.map((id) => api("DELETE", `${pathOf("locks", id)}?reason=${encodeURIComponent(reason)}`)),
+  );
   const failure = answers.find((answer) => answer.error);
   if (!failure) {
     clearSelection();
@@ -37,14 +39,36 @@ async function unlockScreens(screens, reason) {
 function openLockDialog() {
   const [free, held] = [idsOf(lockableScreens()), releasableScreens()];
   const reason = inputOf({ maxLength: 200, required: true, pattern: ".*\\S.*" });
-  const times = nest(make("div", "lock-times"), ...LOCK_MINUTES.map((minutes) => nest(button("", () => {
-    times.closest("dialog").close();
-    lockScreens(free, minutes);
-  }), make("span", "", minutes < 60 ? count(minutes, "minute") : count(minutes / 60, "hour")), make("small", "", "until " + timeText(serverNow() + 60 * minutes)))));
+  const times = nest(
+    make("div", "lock-times"),
+    ...LOCK_MINUTES.map((minutes) =>
+      nest(
+        button("", () => {
+          times.closest("dialog").close();
+          lockScreens(free, minutes);
+        }),
+        make("span", "", minutes < 60 ? count(minutes, "minute") : count(minutes / 60, "hour")),
+        make("small", "", "until " + timeText(serverNow() + 60 * minutes)),
+      ),
+    ),
+  );
   const parts = [
-    ...free.length > 0 ? [make("p", "quiet", `Select a duration. Only you will be able to switch ${free.length === 1 ? "it" : "them"}.`), times] : [],
+    ...(free.length > 0
+      ? [
+          make(
+            "p",
+            "quiet",
+            `Select a duration. Only you will be able to switch ${free.length === 1 ? "it" : "them"}.`,
+          ),
+          times,
+        ]
+      : []),
     held.some(lockedOut) ? labelled("Reason for unlocking (shown to the lock's owner)", reason) : "",
   ];
-  openDialog(free.length > 0 ? "Lock " + count(free.length, "screen") : "Unlock " + count(held.length, "screen"), parts,
-    held.length > 0 ? "Unlock" : undefined, () => unlockScreens(idsOf(held), reason.value.trim()));
+  openDialog(
+    free.length > 0 ? "Lock " + count(free.length, "screen") : "Unlock " + count(held.length, "screen"),
+    parts,
+    held.length > 0 ? "Unlock" : undefined,
+    () => unlockScreens(idsOf(held), reason.value.trim()),
+  );
 }

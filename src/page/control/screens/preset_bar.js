@@ -19,9 +19,17 @@ function pressPreset(id, event) {
 /** @param {HTMLElement} list */
 function renderPresetBar(list) {
   const create = (/** @type {PresetButton} */ { id }) =>
-    nest(regionButton("button raised", (/** @type {MouseEvent} */ event) => pressPreset(id, event)), glyph("done"), make("span", "cut"));
+    nest(
+      regionButton("button raised", (/** @type {MouseEvent} */ event) => pressPreset(id, event)),
+      glyph("done"),
+      make("span", "cut"),
+    );
   list.classList.toggle("many", salvoList().length > PHONE_PRESETS);
-  setRows(list, salvoList(), (/** @type {PresetButton} */ { id }) => id, create,
+  setRows(
+    list,
+    salvoList(),
+    (/** @type {PresetButton} */ { id }) => id,
+    create,
     (/** @type {HTMLElement & {findBy: string}} */ element, /** @type {PresetButton} */ { id, name, active }) => {
       const isAsking = question.salvo === id;
       element.findBy = nameText(name);
@@ -31,5 +39,6 @@ function renderPresetBar(list) {
       setAttribute(element, "aria-label", isAsking ? "Confirm " + element.findBy : null);
       setAttribute(element, "aria-pressed", Boolean(active));
       setUsable(element, maySwitch());
-    });
+    },
+  );
 }

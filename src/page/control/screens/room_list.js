@@ -51,10 +51,12 @@ function tileRooms() {
     placed.add(wall);
     return { key: "wall:" + wall.id, wall };
   };
-  return roomList().map((/** @type {TileRoom} */ { name, title, screens }) => {
-    const cells = screens.flatMap(cellOf).sort((a, b) => Number(!a.wall?.name) - Number(!b.wall?.name));
-    return { name, title, cells, screens: cells.flatMap(({ screen, wall }) => screen ?? wallScreens(wall)) };
-  }).filter((/** @type {TileRoom} */ { cells }) => cells.length > 0);
+  return roomList()
+    .map((/** @type {TileRoom} */ { name, title, screens }) => {
+      const cells = screens.flatMap(cellOf).sort((a, b) => Number(!a.wall?.name) - Number(!b.wall?.name));
+      return { name, title, cells, screens: cells.flatMap(({ screen, wall }) => screen ?? wallScreens(wall)) };
+    })
+    .filter((/** @type {TileRoom} */ { cells }) => cells.length > 0);
 }
 
 // ---- sizes
@@ -64,10 +66,14 @@ function tileRooms() {
  * @returns {TileGrid}
  */
 function tileGrid(width) {
-  const { least, gapX, gapY, caption } = PHONE.matches ? TILE_SIZES.phone : NARROW.matches ? TILE_SIZES.tablet : TILE_SIZES.desktop;
+  const { least, gapX, gapY, caption } = PHONE.matches
+    ? TILE_SIZES.phone
+    : NARROW.matches
+      ? TILE_SIZES.tablet
+      : TILE_SIZES.desktop;
   const columns = Math.max(2, Math.floor((width + gapX) / (least + gapX)));
   const cell = (width + gapX) / columns - gapX;
-  return { columns, width: cell, height: Math.ceil(cell * 9 / 16) + caption, gapX, gapY, caption };
+  return { columns, width: cell, height: Math.ceil((cell * 9) / 16) + caption, gapX, gapY, caption };
 }
 
 /**
@@ -81,9 +87,11 @@ function sizeWallBlock(block, wall) {
   const across = Math.min(wall.columns, columns);
   const blockWidth = across * (width + gapX) - gapX;
   const splitColumns = Math.min(wall.columns, Math.floor((blockWidth + gapX) / (SPLIT_TILE_MIN_PX + gapX)));
-  const splitRow = ((blockWidth + gapX) / splitColumns - gapX) * 9 / 16 + caption + gapY;
-  const down = Math.ceil(Math.ceil(wall.screens.length / splitColumns) * splitRow / (height + gapY) - 0.01) * (isTall && wall.rows === 1 ? 2 : 1);
-  const shape = wall.columns / wall.rows * (isTall ? 9 / 16 : 16 / 9);
+  const splitRow = (((blockWidth + gapX) / splitColumns - gapX) * 9) / 16 + caption + gapY;
+  const down =
+    Math.ceil((Math.ceil(wall.screens.length / splitColumns) * splitRow) / (height + gapY) - 0.01) *
+    (isTall && wall.rows === 1 ? 2 : 1);
+  const shape = (wall.columns / wall.rows) * (isTall ? 9 / 16 : 16 / 9);
   const pictureHeight = down * (height + gapY) - gapY - caption - (down > 1 ? WALL_SHAPE_LINE_PX : 0);
   block.classList.toggle("low", down === 1);
   setStyle(block, "--area", `span ${down} / span ${across}`);
@@ -105,17 +113,32 @@ function updateWallBlock(block, wall) {
     setRows(block, [wall], () => wall.id + " joined", createWallTile, updateWallTile);
     return;
   }
-  const places = wall.screens.map((id, index) => ({ key: model.screens.has(id) ? id : index, screen: model.screens.get(id) }));
-  setRows(block, places, (/** @type {RoomCell} */ { key }) => key, (/** @type {RoomCell} */ { screen }) => screen ? createTile() : make("span"),
-    (/** @type {TileButton} */ tile, /** @type {RoomCell} */ { screen }) => screen && updateScreenTile(tile, screen));
+  const places = wall.screens.map((id, index) => ({
+    key: model.screens.has(id) ? id : index,
+    screen: model.screens.get(id),
+  }));
+  setRows(
+    block,
+    places,
+    (/** @type {RoomCell} */ { key }) => key,
+    (/** @type {RoomCell} */ { screen }) => (screen ? createTile() : make("span")),
+    (/** @type {TileButton} */ tile, /** @type {RoomCell} */ { screen }) => screen && updateScreenTile(tile, screen),
+  );
 }
 
 /** @param {readonly ScreenView[]} screens */
 const pressAllOf = (screens) => pressScreens(idsOf(screensFor(screens, selection.source)));
 
 function createRoom() {
-  const all = nest(regionButton("button plain room-all", () => pressAllOf(section.room.screens)), "Select all");
-  const section = nest(make("div", "room"), nest(make("div", "room-head"), make("h2", "cut"), make("span", "quiet"), all), make("div", "tiles"));
+  const all = nest(
+    regionButton("button plain room-all", () => pressAllOf(section.room.screens)),
+    "Select all",
+  );
+  const section = nest(
+    make("div", "room"),
+    nest(make("div", "room-head"), make("h2", "cut"), make("span", "quiet"), all),
+    make("div", "tiles"),
+  );
   section.setAttribute("role", "group");
   return section;
 }
@@ -125,7 +148,9 @@ function createRoom() {
  * @param {TileRoom} room
  */
 function updateRoom(section, room) {
-  const [heading, size, all] = /** @type {(HTMLElement & {findBy: string})[]} */ ([...section.firstElementChild.children]);
+  const [heading, size, all] = /** @type {(HTMLElement & {findBy: string})[]} */ ([
+    ...section.firstElementChild.children,
+  ]);
   const isWhole = selection.screens.size > 0 && screensFor(room.screens).every(({ id }) => selection.screens.has(id));
   const action = isSourceFirst() && maySwitch() ? "Switch all" : isWhole ? "Deselect all" : "Select all";
   section.room = room;
@@ -139,8 +164,14 @@ function updateRoom(section, room) {
     setAttribute(all, "data-room", room.name ?? "");
     setHidden(all, room.screens.length === 1);
   }
-  setRows(section.lastChild, room.cells, (/** @type {RoomCell} */ { key }) => key, (/** @type {RoomCell} */ { wall }) => wall ? make("div", "wall-block") : createBlankTile(),
-    (/** @type {TileButton} */ element, /** @type {RoomCell} */ { screen, wall }) => wall ? updateWallBlock(element, wall) : updateScreenTile(element, screen));
+  setRows(
+    section.lastChild,
+    room.cells,
+    (/** @type {RoomCell} */ { key }) => key,
+    (/** @type {RoomCell} */ { wall }) => (wall ? make("div", "wall-block") : createBlankTile()),
+    (/** @type {TileButton} */ element, /** @type {RoomCell} */ { screen, wall }) =>
+      wall ? updateWallBlock(element, wall) : updateScreenTile(element, screen),
+  );
 }
 
 /** @param {string | null | undefined} name */
@@ -161,8 +192,17 @@ function renderRoomFilter(element, rooms, total) {
     roomView.filter = undefined;
   }
   setHidden(element, !hasFilter);
-  renderSegments(element, hasFilter ? [{ id: "all", title: "All rooms", count: total }, ...rooms.map(({ name, title, screens }) => ({ id: idOf(name), title, count: screens.length }))] : [],
-    idOf(roomView.filter), (/** @type {string} */ id) => filterRooms(id === "all" ? undefined : JSON.parse(id)));
+  renderSegments(
+    element,
+    hasFilter
+      ? [
+          { id: "all", title: "All rooms", count: total },
+          ...rooms.map(({ name, title, screens }) => ({ id: idOf(name), title, count: screens.length })),
+        ]
+      : [],
+    idOf(roomView.filter),
+    (/** @type {string} */ id) => filterRooms(id === "all" ? undefined : JSON.parse(id)),
+  );
 }
 
 /**
@@ -172,9 +212,11 @@ function renderRoomFilter(element, rooms, total) {
 function renderRoomList(rooms, total) {
   const { element, width } = roomView;
   if (hasNewInputs(element, width, PHONE.matches, NARROW.matches)) {
-    const { columns, height, gapX, gapY, caption } = roomView.grid = tileGrid(width);
+    const { columns, height, gapX, gapY, caption } = (roomView.grid = tileGrid(width));
     setStyle(element, "--columns", columns);
-    Object.entries({ row: height, "gap-x": gapX, "gap-y": gapY, caption }).forEach(([name, px]) => setStyle(element, "--" + name, px + "px"));
+    Object.entries({ row: height, "gap-x": gapX, "gap-y": gapY, caption }).forEach(([name, px]) =>
+      setStyle(element, "--" + name, px + "px"),
+    );
   }
   roomView.shown = rooms.filter(({ name }) => roomView.filter === undefined || name === roomView.filter);
   element.classList.toggle("single", total === 1);
@@ -201,10 +243,15 @@ function fillTilesInView() {
   let [first, end] = [0, tiles.length];
   if (tiles.length > BLANK_TILES_ABOVE) {
     const { top, bottom } = roomView.element.getBoundingClientRect();
-    [first, end] = [firstTileBelow(tiles, top - NEAR_VIEW_PX), firstTileBelow(tiles, bottom + NEAR_VIEW_PX + roomView.grid.height)];
+    [first, end] = [
+      firstTileBelow(tiles, top - NEAR_VIEW_PX),
+      firstTileBelow(tiles, bottom + NEAR_VIEW_PX + roomView.grid.height),
+    ];
   }
   const focused = document.activeElement;
-  tiles.forEach((tile, index) => (index >= first && index < end) || tile === focused ? fillTile(tile) : blankTile(tile));
+  tiles.forEach((tile, index) =>
+    (index >= first && index < end) || tile === focused ? fillTile(tile) : blankTile(tile),
+  );
 }
 
 // ---- presses
@@ -217,7 +264,10 @@ function pressTile(tile, event) {
   const tiles = event.shiftKey && !isSourceFirst() ? allTiles() : [];
   const ends = [tiles.findIndex(({ ids }) => ids.includes(selection.anchor)), tiles.indexOf(tile)];
   if (ends[0] >= 0) {
-    selectScreens([...selection.screens, ...tiles.slice(Math.min(...ends), Math.max(...ends) + 1).flatMap(({ ids }) => ids)]);
+    selectScreens([
+      ...selection.screens,
+      ...tiles.slice(Math.min(...ends), Math.max(...ends) + 1).flatMap(({ ids }) => ids),
+    ]);
   } else {
     pressScreens(tile.ids);
   }
@@ -232,23 +282,33 @@ function dragOver({ target, buttons }) {
   const to = /** @type {Element} */ (target).closest(".tile");
   if (drag && to && buttons === 1 && (drag.hasMoved || to !== drag.from)) {
     const [a, b] = [drag.from, to].map(middleOf);
-    const isInside = (/** @type {{x: number, y: number}} */ { x, y }) => (x - a.x) * (x - b.x) <= 0 && (y - a.y) * (y - b.y) <= 0;
+    const isInside = (/** @type {{x: number, y: number}} */ { x, y }) =>
+      (x - a.x) * (x - b.x) <= 0 && (y - a.y) * (y - b.y) <= 0;
     drag.hasMoved = to !== drag.from;
-    selectScreens([...drag.before, ...allTiles().filter((tile) => drag.hasMoved && isInside(middleOf(tile))).flatMap(({ ids }) => ids)]);
+    selectScreens([
+      ...drag.before,
+      ...allTiles()
+        .filter((tile) => drag.hasMoved && isInside(middleOf(tile)))
+        .flatMap(({ ids }) => ids),
+    ]);
   }
 }
 
 function buildRoomList() {
-  const element = roomView.element = makeRegion("rooms", "Screens");
+  const element = (roomView.element = makeRegion("rooms", "Screens"));
   element.classList.add("fixed-cells"); // see press_guard.js
   element.addEventListener("scroll", fillTilesInView);
-  element.addEventListener("focusin", (/** @type {FocusEvent & {target: TileButton}} */ { target }) => target.screen && fillTile(target));
+  element.addEventListener(
+    "focusin",
+    (/** @type {FocusEvent & {target: TileButton}} */ { target }) => target.screen && fillTile(target),
+  );
   new ResizeObserver(([{ contentRect }]) => {
     roomView.width = contentRect.width || roomView.width; // 0 while another tab is shown
     wantRender();
   }).observe(element);
   element.addEventListener("pointerdown", (/** @type {PointerEvent} */ { pointerType, target }) => {
-    const from = pointerType === "mouse" && /** @type {HTMLElement} */ (/** @type {Element} */ (target).closest(".tile"));
+    const from =
+      pointerType === "mouse" && /** @type {HTMLElement} */ (/** @type {Element} */ (target).closest(".tile"));
     roomView.drag = from ? { from, before: selection.isUsed ? [] : [...selection.screens] } : null;
   });
   element.addEventListener("pointerover", dragOver);
@@ -266,14 +326,17 @@ function buildRoomList() {
  * @param {string[]} ids
  */
 function goToScreens(ids) {
-  const known = ids.filter((id) => model.screens.has(id) && !model.screens.get(id).desk_part)
-    .flatMap((id) => wallOf(id) && isOneTile(wallOf(id)) ? wallIds(wallOf(id)) : id);
+  const known = ids
+    .filter((id) => model.screens.has(id) && !model.screens.get(id).desk_part)
+    .flatMap((id) => (wallOf(id) && isOneTile(wallOf(id)) ? wallIds(wallOf(id)) : id));
   location.hash = "screens";
   renderFrame();
   if (known.length > 0) {
     filterRooms(undefined);
     changeSelection({ screens: new Set(known), source: undefined, anchor: known[0] });
     renderFrame();
-    allTiles().find((tile) => tile.ids.includes(known[0]))?.focus();
+    allTiles()
+      .find((tile) => tile.ids.includes(known[0]))
+      ?.focus();
   }
 }

@@ -83,13 +83,15 @@ function screensFor(screens, sourceId) {
 }
 
 /** @type {(screen: ScreenView, source: {id: string | null, kind?: string}) => boolean} */
-const canShow = (screen, source) => source.id === null || (screen.kind === source.kind && isOffered(screen, source) && canDecode(screen, source.id));
+const canShow = (screen, source) =>
+  source.id === null || (screen.kind === source.kind && isOffered(screen, source) && canDecode(screen, source.id));
 
 /**
  * The screens of a source's kind that cannot decode it.
  * @type {(screens: ScreenView[], sourceId: string | null) => ScreenView[]}
  */
-const undecodable = (screens, sourceId) => screens.filter((screen) => screen.kind === model.sources.get(sourceId)?.kind && !canDecode(screen, sourceId));
+const undecodable = (screens, sourceId) =>
+  screens.filter((screen) => screen.kind === model.sources.get(sourceId)?.kind && !canDecode(screen, sourceId));
 
 // ---- presses
 
@@ -111,7 +113,7 @@ function pressScreens(ids) {
     unsay(); // it covers the only line that names the selection
   }
   const screens = new Set(selection.isUsed && !areAllSelected ? [] : selection.screens);
-  ids.forEach((id) => areAllSelected ? screens.delete(id) : screens.add(id));
+  ids.forEach((id) => (areAllSelected ? screens.delete(id) : screens.add(id)));
   changeSelection({ screens, source: undefined, anchor: ids[0] });
 }
 
@@ -122,7 +124,9 @@ function pressScreens(ids) {
  */
 function pressSource(source, { detail, timeStamp }) {
   const ids = idsOf(targetScreens());
-  const isRepeat = detail > 1 || (detail === 1 && selection.pressed.source === source && timeStamp - selection.pressed.at < SOURCE_REPEAT_MS);
+  const isRepeat =
+    detail > 1 ||
+    (detail === 1 && selection.pressed.source === source && timeStamp - selection.pressed.at < SOURCE_REPEAT_MS);
   selection.pressed = { source, at: timeStamp };
   if (maySwitch() && (selection.screens.size > 0 || (ids.length > 0 && !isRepeat))) {
     clearSelection();
@@ -151,10 +155,14 @@ function selectionHint() {
   }
   if (isSourceFirst()) {
     const showing = screenList().filter((screen) => screen.shows === selection.source && hasTile(screen));
-    const namesOf = (/** @type {ScreenView[]} */ some) => screensText(idsOf(some)).replace(/All (?=of|screens)/g, "all ");
+    const namesOf = (/** @type {ScreenView[]} */ some) =>
+      screensText(idsOf(some)).replace(/All (?=of|screens)/g, "all ");
     const unable = namesOf(undecodable(screenList(), selection.source));
     const tuned = tunedTexts(model.sources.get(selection.source)).join(": ");
-    return [sourceName(selection.source), (tuned && tuned + ". ") + `On ${namesOf(showing) || "no screens"}.` + (unable && ` Not available for ${unable}.`)];
+    return [
+      sourceName(selection.source),
+      (tuned && tuned + ". ") + `On ${namesOf(showing) || "no screens"}.` + (unable && ` Not available for ${unable}.`),
+    ];
   }
   if (screens.length === 0) {
     return maySwitch() ? ["", "Select screens, then a source."] : ["View only", "This account cannot switch screens."];
@@ -167,6 +175,10 @@ function selectionHint() {
     return [screenName(screens[0].id), [sentencesOf(screens[0]), plain(screens[0].note ?? "")].join(" ").trim()];
   }
   const locked = screens.filter(lockedOut).length;
-  const advice = !maySwitch() ? "" : locked > 0 ? `${count(locked, "locked screen")} will not switch.` : "Select a source.";
+  const advice = !maySwitch()
+    ? ""
+    : locked > 0
+      ? `${count(locked, "locked screen")} will not switch.`
+      : "Select a source.";
   return [screensText(idsOf(screens)), advice];
 }

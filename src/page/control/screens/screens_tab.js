@@ -30,7 +30,13 @@ const PHONE = matchMedia("(max-width: 700px)");
       save: iconButton("plus", "Save as preset", savePreset, "plain save-preset"),
       filter: segments("Rooms", "pills"),
       sources: makeRegion("sources", "Sources"),
-      empty: nest(make("p", "no-screens"), glyph("screen"), make("b", "", "No screens yet"), make("span"), firstBox.root),
+      empty: nest(
+        make("p", "no-screens"),
+        glyph("screen"),
+        make("b", "", "No screens yet"),
+        make("span"),
+        firstBox.root,
+      ),
       hint: Object.assign(nest(make("p"), make("b"), " ", make("span")), { id: "selection-hint" }),
       clear: button("Clear", clearSelection, "link"),
       nextRun: buildNextRun(),
@@ -40,8 +46,14 @@ const PHONE = matchMedia("(max-width: 700px)");
     parts.toastArea = nest(make("div", "toast-place"), parts.hint);
     parts.filterRow = nest(make("div", "filter-row"), parts.filter);
     tools.append(parts.presets, parts.save);
-    root.append(parts.filterRow, buildRoomList(), parts.empty, nest(make("div", "source-panel"), make("h2", "", "Sources"), parts.sources),
-      buildActionBar(), nest(make("div", "result-area"), parts.toastArea, parts.clear));
+    root.append(
+      parts.filterRow,
+      buildRoomList(),
+      parts.empty,
+      nest(make("div", "source-panel"), make("h2", "", "Sources"), parts.sources),
+      buildActionBar(),
+      nest(make("div", "result-area"), parts.toastArea, parts.clear),
+    );
     buildMenu();
   }
 
@@ -55,15 +67,22 @@ const PHONE = matchMedia("(max-width: 700px)");
     setText(parts.clear, isSourceFirst() ? "Done" : "Clear");
     setHidden(parts.empty, screens > 0);
     firstBox.render();
-    setText(parts.empty.children[2], maySetUp() ? 'Add a box, or run "yoke add screen" on any other host.'
-      : hasAllRooms() ? 'Screens appear here automatically. To add one, run "yoke add screen" on its host.'
-      : "This account has no access to any screens. Ask an admin to assign a room.");
+    setText(
+      parts.empty.children[2],
+      maySetUp()
+        ? 'Add a box, or run "yoke add screen" on any other host.'
+        : hasAllRooms()
+          ? 'Screens appear here automatically. To add one, run "yoke add screen" on its host.'
+          : "This account has no access to any screens. Ask an admin to assign a room.",
+    );
     setHidden(parts.undo, !hasRole("staff"));
     setUsable(parts.undo, mayUndo());
     setHidden(parts.save, !hasRole("operator") || PHONE.matches);
     setHidden(parts.saveInMenu, !hasRole("operator") || !PHONE.matches);
     setHidden(parts.identify, !hasRole("operator"));
-    [parts.save, parts.saveInMenu, parts.identify].forEach((element) => setUsable(element, mayOperate() && screens > 0));
+    [parts.save, parts.saveInMenu, parts.identify].forEach((element) =>
+      setUsable(element, mayOperate() && screens > 0),
+    );
     setParent(parts.nextRun, PHONE.matches ? parts.subtitle : NARROW.matches ? parts.filterRow : parts.tools, null);
   }
 

@@ -13,7 +13,11 @@ function createSourceButton(id, onPress) {
   element.dataset.source = id ?? "";
   const name = nest(make("span", "source-name"), make("b", "cut"), id === null ? "" : make("span", "source-mark"));
   const tuned = nest(make("span", "source-tuned"), make("span", "cut"), make("span", "cut"));
-  return nest(element, createPicture(), nest(make("span", "source-words"), name, make("small", "cut"), tuned, make("small", "cut source-use")));
+  return nest(
+    element,
+    createPicture(),
+    nest(make("span", "source-words"), name, make("small", "cut"), tuned, make("small", "cut source-use")),
+  );
 }
 
 /**
@@ -26,7 +30,13 @@ function sourceRemark(source) {
   }
   const status = previewStatus(source.id);
   const lacksPreview = isPicture(source) && status.seconds !== null && status.reason && !previewOf(source.id)?.picture;
-  return source.note ? nameText(source.note) : source.kind === "usb" ? "USB" : lacksPreview && !hasTuner(source) ? "No preview" : "";
+  return source.note
+    ? nameText(source.note)
+    : source.kind === "usb"
+      ? "USB"
+      : lacksPreview && !hasTuner(source)
+        ? "No preview"
+        : "";
 }
 
 /**
@@ -46,7 +56,11 @@ function updateSourceButton(element, source, use = "") {
   setText(remark, sourceRemark(source));
   setText(usage, use);
   [...tuned.children].forEach((line, index) => setText(line, tunedTexts(source)[index] ?? ""));
-  setAttribute(element, "title", [element.findBy, remark.textContent, ...tunedTexts(source), use].filter(Boolean).join(", "));
+  setAttribute(
+    element,
+    "title",
+    [element.findBy, remark.textContent, ...tunedTexts(source), use].filter(Boolean).join(", "),
+  );
 }
 
 /**
@@ -63,26 +77,56 @@ function sourceUseText(source, screens) {
  * @param {ScreenView[]} screens
  */
 function renderSourceList(list, screens) {
-  const sources = [...sourceList().filter((/** @type {SiteSource} */ source) => isPicture(source) ? !isOnlyManaged(source)
-    : !source.desk_part && screens.some(({ kind }) => kind === source.kind)), NO_SOURCE];
+  const sources = [
+    ...sourceList().filter((/** @type {SiteSource} */ source) =>
+      isPicture(source)
+        ? !isOnlyManaged(source)
+        : !source.desk_part && screens.some(({ kind }) => kind === source.kind),
+    ),
+    NO_SOURCE,
+  ];
   const users = groupBy(screens, (/** @type {ScreenView} */ screen) => screen.showing ?? screen.shows);
-  const waiting = groupBy(screens.filter((screen) => screen.showing), (/** @type {ScreenView} */ screen) => screen.shows);
+  const waiting = groupBy(
+    screens.filter((screen) => screen.showing),
+    (/** @type {ScreenView} */ screen) => screen.shows,
+  );
   const targets = targetScreens();
-  const create = (/** @type {SiteSource} */ { id }) => Object.assign(createSourceButton(id, (event) => pressSource(id, event)), { tabIndex: -1 });
+  const create = (/** @type {SiteSource} */ { id }) =>
+    Object.assign(
+      createSourceButton(id, (event) => pressSource(id, event)),
+      { tabIndex: -1 },
+    );
   list.classList.toggle("paged", sources.length > 2 * PHONE_SOURCE_COLUMNS);
-  setRows(list, sources, (/** @type {SiteSource} */ source) => source.id, create, (/** @type {HTMLElement} */ element, /** @type {SiteSource} */ source) => {
-    const unable = undecodable(targets, source.id).length;
-    const use = unable === 0 ? sourceUseText(source, (users.get(source.id)?.length ?? 0) + (waiting.get(source.id)?.length ?? 0))
-      : unable === targets.length ? "Not available" : "Skips " + count(unable, "screen");
-    const index = sources.indexOf(source);
-    if (hasNewInputs(element, ordered(), use, index, sourceRemark(source))) {
-      const row = Math.floor(index / PHONE_SOURCE_COLUMNS);
-      updateSourceButton(element, source, use);
-      setStyle(element, "--cell", `${row % 2 + 1} / ${Math.floor(row / 2) * PHONE_SOURCE_COLUMNS + index % PHONE_SOURCE_COLUMNS + 1}`);
-    }
-    element.classList.toggle("skips", unable > 0);
-    element.classList.toggle("unavailable", targets.length > 0 && (areTooMany(targets, source.id) || !targets.some((screen) => canShow(screen, source))));
-    setAttribute(element, "aria-pressed", selection.source === source.id);
-    setUsable(element, model.status === "live");
-  });
+  setRows(
+    list,
+    sources,
+    (/** @type {SiteSource} */ source) => source.id,
+    create,
+    (/** @type {HTMLElement} */ element, /** @type {SiteSource} */ source) => {
+      const unable = undecodable(targets, source.id).length;
+      const use =
+        unable === 0
+          ? sourceUseText(source, (users.get(source.id)?.length ?? 0) + (waiting.get(source.id)?.length ?? 0))
+          : unable === targets.length
+            ? "Not available"
+            : "Skips " + count(unable, "screen");
+      const index = sources.indexOf(source);
+      if (hasNewInputs(element, ordered(), use, index, sourceRemark(source))) {
+        const row = Math.floor(index / PHONE_SOURCE_COLUMNS);
+        updateSourceButton(element, source, use);
+        setStyle(
+          element,
+          "--cell",
+          `${(row % 2) + 1} / ${Math.floor(row / 2) * PHONE_SOURCE_COLUMNS + (index % PHONE_SOURCE_COLUMNS) + 1}`,
+        );
+      }
+      element.classList.toggle("skips", unable > 0);
+      element.classList.toggle(
+        "unavailable",
+        targets.length > 0 && (areTooMany(targets, source.id) || !targets.some((screen) => canShow(screen, source))),
+      );
+      setAttribute(element, "aria-pressed", selection.source === source.id);
+      setUsable(element, model.status === "live");
+    },
+  );
 }

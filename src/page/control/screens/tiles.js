@@ -21,7 +21,15 @@ function createBlankTile() {
 /** @param {TileButton} tile */
 function addTileParts(tile) {
   const [picture, marks] = [createPicture(), make("span", "tile-marks")];
-  const caption = nest(make("span", "caption"), make("b", "cut"), " ", make("span", "source-mark"), make("span", "cut"), " ", make("span", "tile-volume"));
+  const caption = nest(
+    make("span", "caption"),
+    make("b", "cut"),
+    " ",
+    make("span", "source-mark"),
+    make("span", "cut"),
+    " ",
+    make("span", "tile-volume"),
+  );
   tile.classList.remove("blank");
   tile.replaceChildren(caption, " ", nest(make("span", "tile-screen"), picture, marks));
   return Object.assign(tile, { picture, marks, caption });
@@ -30,7 +38,8 @@ function addTileParts(tile) {
 const createTile = () => addTileParts(createBlankTile());
 
 /** @type {(screen: ScreenView | undefined, state: DeviceState) => boolean} */
-const hasOnlyKeyboard = (screen, state) => state.severity === "red" && screen?.desk?.state === "connected" && screen.look !== "unreached";
+const hasOnlyKeyboard = (screen, state) =>
+  state.severity === "red" && screen?.desk?.state === "connected" && screen.look !== "unreached";
 
 /**
  * What lies on the picture: the reason for amber, a message, a lock, a place in a wall, a desk's keyboard.
@@ -45,14 +54,26 @@ function tileMarks(screens, state) {
   const desk = atDesk && deskWords(atDesk);
   const warning = state.severity === "amber" && (state.picture || state.label === "No source") && state.detail;
   const [{ tile }] = screens;
-  const note = !warning && !message && state.picture && (settingWarnings(screens[0])[0]?.label ?? (screens.length === 1 && tile && "Wall: " + tileText(tile)));
+  const note =
+    !warning &&
+    !message &&
+    state.picture &&
+    (settingWarnings(screens[0])[0]?.label ?? (screens.length === 1 && tile && "Wall: " + tileText(tile)));
   /** @type {TileMark[]} */
   const marks = [
     { kind: "lock", icon: "locked", text: lock && nameText(lock.by) },
     { kind: "note", icon: "alert", text: note },
     { kind: "message", icon: "message", text: message && nameText(message.text) },
-    { kind: screens.some(isUncontrolled) ? "warning mark-long" : "warning", icon: "warning", text: warning !== desk?.text && warning },
-    { kind: desk?.isWarning ? "desk mark-warning" : "desk", icon: atDesk?.desk.devices, text: (state.picture || warning || hasOnlyKeyboard(atDesk, state)) && desk?.label },
+    {
+      kind: screens.some(isUncontrolled) ? "warning mark-long" : "warning",
+      icon: "warning",
+      text: warning !== desk?.text && warning,
+    },
+    {
+      kind: desk?.isWarning ? "desk mark-warning" : "desk",
+      icon: atDesk?.desk.devices,
+      text: (state.picture || warning || hasOnlyKeyboard(atDesk, state)) && desk?.label,
+    },
   ];
   return marks.filter(({ text }) => text);
 }
@@ -63,11 +84,18 @@ function tileMarks(screens, state) {
  */
 function tileVolume(screens) {
   const audible = screens.filter((screen) => !screen.settings.mute);
-  const playing = audible.filter((screen) => canSet(screen, "volume") && screenState(screen).picture && !screen.warnings.some(({ label }) => label === "No audio"));
+  const playing = audible.filter(
+    (screen) =>
+      canSet(screen, "volume") &&
+      screenState(screen).picture &&
+      !screen.warnings.some(({ label }) => label === "No audio"),
+  );
   if (audible.length === 0) {
     return "muted";
   }
-  return playing.length > 0 ? Math.max(...playing.map(({ settings }) => settings.volume ?? SETTING_DEFAULTS.volume)) : null;
+  return playing.length > 0
+    ? Math.max(...playing.map(({ settings }) => settings.volume ?? SETTING_DEFAULTS.volume))
+    : null;
 }
 
 /**
@@ -79,7 +107,11 @@ function captionText(screen, state) {
   if (asked) {
     return askedText(screen, asked);
   }
-  return state.label === "Fallback" ? sourceName(screen.showing) : screen.shows === null ? "" : sourceName(screen.shows);
+  return state.label === "Fallback"
+    ? sourceName(screen.showing)
+    : screen.shows === null
+      ? ""
+      : sourceName(screen.shows);
 }
 
 /**
@@ -91,9 +123,25 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
   const marks = tileMarks(screens, state);
   const volume = tileVolume(screens);
   tile.findBy = name;
-  updatePicture(tile.picture, state.picture || state.severity === "red" || state.severity === "off" || lead.shows !== null ? state : { ...HEALTHY, label: "No source" }, part);
-  setParts(tile.marks, JSON.stringify(marks), () => marks.map(({ kind, icon, text }) => nest(make("span", "mark-" + kind), glyph(icon), make("span", "cut", text), " ")));
-  setParts(sound, String(volume), () => volume === null ? [] : volume === "muted" ? [glyph("muted"), make("span", "unseen", "Muted")] : [glyph("volume"), String(volume)]);
+  updatePicture(
+    tile.picture,
+    state.picture || state.severity === "red" || state.severity === "off" || lead.shows !== null
+      ? state
+      : { ...HEALTHY, label: "No source" },
+    part,
+  );
+  setParts(tile.marks, JSON.stringify(marks), () =>
+    marks.map(({ kind, icon, text }) =>
+      nest(make("span", "mark-" + kind), glyph(icon), make("span", "cut", text), " "),
+    ),
+  );
+  setParts(sound, String(volume), () =>
+    volume === null
+      ? []
+      : volume === "muted"
+        ? [glyph("muted"), make("span", "unseen", "Muted")]
+        : [glyph("volume"), String(volume)],
+  );
   sound.classList.toggle("muted", volume === "muted");
   setCutName(title, name, 5);
   setText(source, captionText(lead, state));
@@ -106,7 +154,11 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
   tile.classList.toggle("source-fault", Boolean(lead.verdict) && lead.verdict.node !== lead.id);
   tile.classList.toggle("fallback", state.label === "Fallback");
   setAttribute(tile, "data-tone", state.severity);
-  setAttribute(tile, "title", [label, ...marks.filter(({ text }) => !label.includes(text)).map(({ text }) => text + ".")].join(" "));
+  setAttribute(
+    tile,
+    "title",
+    [label, ...marks.filter(({ text }) => !label.includes(text)).map(({ text }) => text + ".")].join(" "),
+  );
 }
 
 /**
@@ -116,7 +168,11 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
 function markSelection(tile, screens) {
   const isSelected = screens.every(({ id }) => selection.screens.has(id));
   const isUnable = isSourceFirst() && !screens.every((screen) => canDecode(screen, selection.source));
-  const isDim = Boolean(tile.caption) && hasSelection() && !isSelected && !(isSourceFirst() && screens.every(({ shows }) => shows === selection.source));
+  const isDim =
+    Boolean(tile.caption) &&
+    hasSelection() &&
+    !isSelected &&
+    !(isSourceFirst() && screens.every(({ shows }) => shows === selection.source));
   const marking = Number(isSelected) + 2 * Number(isUnable) + 4 * Number(isDim);
   if (tile.marking !== marking) {
     tile.marking = marking;
@@ -152,7 +208,14 @@ function updateScreenTile(tile, screen) {
   if (tile.caption && hasNewInputs(tile.caption, ordered(), wallBlocks(), ...tileInputs(screen))) {
     const label = `${screenName(screen.id)}: ${sentencesOf(screen)}`;
     tile.classList.toggle("portrait", isPortrait(screen));
-    drawTile(tile, { name: shortName(screen), label, lead: screen, screens: [screen], state: screenState(screen), part: screen.showing ? null : screen.tile });
+    drawTile(tile, {
+      name: shortName(screen),
+      label,
+      lead: screen,
+      screens: [screen],
+      state: screenState(screen),
+      part: screen.showing ? null : screen.tile,
+    });
   }
   markSelection(tile, [screen]);
 }
@@ -213,7 +276,9 @@ function updateWallTile(tile, wall) {
     tile.dataset.wall = wall.id;
     drawTile(tile, { name: wallName(wall), label, lead: wallLead(wall), screens, state: wallState(wall), part: null });
     setStyle(tile.seams, "--across", wall.columns);
-    setParts(tile.seams, [wall.screens.length, ...gaps].join(), () => wall.screens.map((_, index) => make("i", gaps.includes(index) ? "gap" : "")));
+    setParts(tile.seams, [wall.screens.length, ...gaps].join(), () =>
+      wall.screens.map((_, index) => make("i", gaps.includes(index) ? "gap" : "")),
+    );
     setText(tile.lastChild, wallShapeText(wall));
   }
   markSelection(tile, screens);

@@ -25,7 +25,9 @@ const isRunToday = (run) => !needsDate(run) && serverNow() >= run.today_from;
 
 /** @param {UpcomingRun} run */
 function runTimeText(run) {
-  return needsDate(run) ? "on " + localTimeText(run.time_local).replace(/ \d{4} /, " at ") : `${isRunToday(run) ? "" : "tomorrow "}at ${run.time_local.slice(11)}`;
+  return needsDate(run)
+    ? "on " + localTimeText(run.time_local).replace(/ \d{4} /, " at ")
+    : `${isRunToday(run) ? "" : "tomorrow "}at ${run.time_local.slice(11)}`;
 }
 
 /**
@@ -38,15 +40,20 @@ function shortRunTitle(run) {
 }
 
 /** @param {UpcomingRun} run */
-const runStatusText = ({ status, by }) => status === "on-time" ? "" : `${capitalised(status)} by ${nameText(by)}`;
+const runStatusText = ({ status, by }) => (status === "on-time" ? "" : `${capitalised(status)} by ${nameText(by)}`);
 
 /** @param {UpcomingRun} run */
-const runWords = (run) => ({ name: nameText(run.title), title: `${run.status === "skipped" ? "is skipped" : "runs"} ${runTimeText(run)}` });
+const runWords = (run) => ({
+  name: nameText(run.title),
+  title: `${run.status === "skipped" ? "is skipped" : "runs"} ${runTimeText(run)}`,
+});
 
 /** "Close ran at 01:00", or "". */
 function lastRunText() {
   const { last } = /** @type {{last?: {title: string, time: number, time_local: string} | null}} */ (model.upcoming);
-  return last && serverNow() - last.time < RUN_RECALL_S ? `${nameText(last.title)} ran at ${last.time_local.slice(11)}` : "";
+  return last && serverNow() - last.time < RUN_RECALL_S
+    ? `${nameText(last.title)} ran at ${last.time_local.slice(11)}`
+    : "";
 }
 
 // ---- calls
@@ -69,7 +76,9 @@ function reportRunChange(bold, text, severity) {
  * @param {UpcomingRun} run
  */
 function runSelection({ schedule, due_local: due, screens }) {
-  const all = model.upcoming.runs.filter((other) => other.schedule === schedule && other.due_local === due).flatMap((other) => other.screens);
+  const all = model.upcoming.runs
+    .filter((other) => other.schedule === schedule && other.due_local === due)
+    .flatMap((other) => other.screens);
   return { due_local: due, ...(all.length > screens.length && { screens }) };
 }
 
@@ -80,17 +89,32 @@ function runSelection({ schedule, due_local: due, screens }) {
 async function changeRun(run, action) {
   const minutes = Math.ceil((Math.max(run.time, serverNow()) - run.due) / 60) + DELAY_STEP_MINUTES;
   nextRuns.isSending = true;
-  const answer = await api("POST", `${pathOf("schedules", run.schedule)}/${action}`, { ...runSelection(run), ...(action === "delay" && { minutes }) });
+  const answer = await api("POST", `${pathOf("schedules", run.schedule)}/${action}`, {
+    ...runSelection(run),
+    ...(action === "delay" && { minutes }),
+  });
   nextRuns.isSending = false;
   if (answer.error) {
-    reportRunChange(answer.error === "no-answer" ? "Change not confirmed" : "Not changed", sentence(answer.text), "bad");
+    reportRunChange(
+      answer.error === "no-answer" ? "Change not confirmed" : "Not changed",
+      sentence(answer.text),
+      "bad",
+    );
     return;
   }
   const changed = answer.results.map((/** @type {{screen: string}} */ { screen }) => screen);
-  const now = answer.runs.find((/** @type {UpcomingRun} */ other) => other.schedule === run.schedule && other.due_local === run.due_local && other.screens.includes(changed[0]));
-  const outcome = now?.status === "skipped" ? "is skipped once" : `runs ${now && now.time > serverNow() ? runTimeText(now) : "now"}`;
+  const now = answer.runs.find(
+    (/** @type {UpcomingRun} */ other) =>
+      other.schedule === run.schedule && other.due_local === run.due_local && other.screens.includes(changed[0]),
+  );
+  const outcome =
+    now?.status === "skipped" ? "is skipped once" : `runs ${now && now.time > serverNow() ? runTimeText(now) : "now"}`;
   const others = run.screens.filter((id) => !changed.includes(id));
-  reportRunChange(`${nameText(run.title)} ${outcome}`, screensText(changed) + (others.length > 0 ? `\nNot changed: ${screensText(others)}` : ""), others.length > 0 ? "waiting" : "good");
+  reportRunChange(
+    `${nameText(run.title)} ${outcome}`,
+    screensText(changed) + (others.length > 0 ? `\nNot changed: ${screensText(others)}` : ""),
+    others.length > 0 ? "waiting" : "good",
+  );
 }
 
 // ---- one run
@@ -101,10 +125,18 @@ async function changeRun(run, action) {
  */
 function createRunRow(words) {
   const title = nest(make("span", "run-title"), make("b", "cut"), " ", make("span"));
-  const row = nest(make("div", "next-run"), nest(words, glyph("clock"), nest(make("span", "run-lines"), title, make("small", "cut")), glyph("down")));
+  const row = nest(
+    make("div", "next-run"),
+    nest(words, glyph("clock"), nest(make("span", "run-lines"), title, make("small", "cut")), glyph("down")),
+  );
   for (const action of /** @type {RunAction[]} */ (["delay", "skip", "restore"])) {
     // The second half of a double press would hit the button that takes the first back.
-    row.append(Object.assign(button("", (/** @type {MouseEvent} */ event) => event.detail < 2 && changeRun(row.run, action), "link"), { name: action }));
+    row.append(
+      Object.assign(
+        button("", (/** @type {MouseEvent} */ event) => event.detail < 2 && changeRun(row.run, action), "link"),
+        { name: action },
+      ),
+    );
   }
   return row;
 }
@@ -148,23 +180,46 @@ function setRunButtons(row, run) {
 function openNextRuns() {
   /** @type {{name: string | null, title: string}[]} */
   const rooms = roomList();
-  nextRuns.room = selectOf([["", "All"], ...rooms.filter(({ name }) => name !== null).map(({ name, title }) => [name, title])]);
+  nextRuns.room = selectOf([
+    ["", "All"],
+    ...rooms.filter(({ name }) => name !== null).map(({ name, title }) => [name, title]),
+  ]);
   nextRuns.room.addEventListener("change", wantRender);
   nextRuns.list = make("div", "next-runs");
   nextRuns.result = make("p", "quiet run-result", "A delay or skip applies to one run. Other screens run on time.");
   nextRuns.result.setAttribute("role", "status");
-  openDialog("Next runs", [lastRunText() ? make("p", "", lastRunText()) : "", rooms.length > 1 ? labelled("Room", nextRuns.room) : "", nextRuns.list, nextRuns.result]);
+  openDialog("Next runs", [
+    lastRunText() ? make("p", "", lastRunText()) : "",
+    rooms.length > 1 ? labelled("Room", nextRuns.room) : "",
+    nextRuns.list,
+    nextRuns.result,
+  ]);
 }
 
 function renderRunList() {
   const room = nextRuns.room.value;
-  const own = new Set(screenList().filter((screen) => screen.room === room).flatMap(({ id, shows }) => [id, shows])); // a source stands for its channel
-  const runs = model.upcoming.runs.map((run) => ({ ...run, screens: run.screens.filter((/** @type {string} */ id) => !room || own.has(id)) }));
-  setRows(nextRuns.list, runs.filter(({ screens }) => screens.length > 0), (/** @type {UpcomingRun} */ run) => [run.schedule, run.due_local, run.screens[0]].join("\n"),
-    () => createRunRow(make("div", "run-words")), (/** @type {RunRow} */ row, /** @type {UpcomingRun} */ run) => {
-      setRunWords(row, { ...runWords(run), detail: [runStatusText(run), screensText(run.screens)].filter(Boolean).join(": ") });
+  const own = new Set(
+    screenList()
+      .filter((screen) => screen.room === room)
+      .flatMap(({ id, shows }) => [id, shows]),
+  ); // a source stands for its channel
+  const runs = model.upcoming.runs.map((run) => ({
+    ...run,
+    screens: run.screens.filter((/** @type {string} */ id) => !room || own.has(id)),
+  }));
+  setRows(
+    nextRuns.list,
+    runs.filter(({ screens }) => screens.length > 0),
+    (/** @type {UpcomingRun} */ run) => [run.schedule, run.due_local, run.screens[0]].join("\n"),
+    () => createRunRow(make("div", "run-words")),
+    (/** @type {RunRow} */ row, /** @type {UpcomingRun} */ run) => {
+      setRunWords(row, {
+        ...runWords(run),
+        detail: [runStatusText(run), screensText(run.screens)].filter(Boolean).join(": "),
+      });
       setRunButtons(row, run);
-    });
+    },
+  );
 }
 
 // ---- the bar
@@ -181,9 +236,16 @@ function buildNextRun() {
  * @param {UpcomingRun} run
  */
 function barDetail(run) {
-  const { runs, last } = /** @type {{runs: UpcomingRun[], last?: Pick<UpcomingRun, "schedule" | "due_local"> | null}} */ (model.upcoming);
-  const isPart = [...runs, last].some((other) => other !== run && other?.schedule === run.schedule && other.due_local === run.due_local);
-  return run.status === "on-time" ? lastRunText() : isPart ? "Only " + screensText(run.screens).replaceAll("All of ", "") : runStatusText(run);
+  const { runs, last } =
+    /** @type {{runs: UpcomingRun[], last?: Pick<UpcomingRun, "schedule" | "due_local"> | null}} */ (model.upcoming);
+  const isPart = [...runs, last].some(
+    (other) => other !== run && other?.schedule === run.schedule && other.due_local === run.due_local,
+  );
+  return run.status === "on-time"
+    ? lastRunText()
+    : isPart
+      ? "Only " + screensText(run.screens).replaceAll("All of ", "")
+      : runStatusText(run);
 }
 
 function renderNextRun() {

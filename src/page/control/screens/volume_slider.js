@@ -46,7 +46,9 @@ function renderVolume(targets) {
   const { slider, value } = volumeControl;
   const volumes = targets.filter((screen) => canSet(screen, "volume")).map((screen) => settingOf(screen, "volume"));
   const [lowest, highest] = [Math.min(...volumes), Math.max(...volumes)];
-  const isMoving = !hasNewInputs(slider, ...idsOf(targets)) && (volumeControl.isHeld || volumeControl.isSending || performance.now() < volumeControl.settlesAt);
+  const isMoving =
+    !hasNewInputs(slider, ...idsOf(targets)) &&
+    (volumeControl.isHeld || volumeControl.isSending || performance.now() < volumeControl.settlesAt);
   const isMixed = !isMoving && lowest < highest;
   slider.disabled = !maySwitch() || volumes.length === 0;
   volumeControl.isHeld &&= !slider.disabled;
@@ -56,7 +58,13 @@ function renderVolume(targets) {
   }
   setStyle(slider, "--value", slider.value + "%");
   setText(value, volumes.length === 0 ? "\u2013" : slider.value + (isMixed ? "+" : ""));
-  setAttribute(slider.parentElement, "title", volumes.length === 0 ? "Volume: " + unsupportedLabel(targets, "volume").toLowerCase() : `Volume ${slider.value}${isMixed ? " to " + highest : ""}`);
+  setAttribute(
+    slider.parentElement,
+    "title",
+    volumes.length === 0
+      ? "Volume: " + unsupportedLabel(targets, "volume").toLowerCase()
+      : `Volume ${slider.value}${isMixed ? " to " + highest : ""}`,
+  );
 }
 
 function buildVolume() {
@@ -67,7 +75,9 @@ function buildVolume() {
   };
   slider.setAttribute("aria-label", "Volume");
   slider.addEventListener("input", moveSlider);
-  slider.addEventListener("pointerdown", () => { volumeControl.isHeld = true; });
+  slider.addEventListener("pointerdown", () => {
+    volumeControl.isHeld = true;
+  });
   ["pointerup", "pointercancel", "blur"].forEach((name) => addEventListener(name, release));
   return nest(make("div", "volume-control"), slider, value);
 }

@@ -22,13 +22,21 @@ function wallActions(ids) {
   const only = walls.length === 1 && wallIds(walls[0]).length === ids.length ? walls[0] : undefined;
   const home = ids.every((id) => wallOf(id) === wallOf(ids[0])) ? wallOf(ids[0]) : undefined;
   const joined = walls.filter((wall) => wall.shows !== null);
-  const mayMake = !only && !walls.some(isOneTile) && layoutsFor(ids.length).length > 0 && ids.every((id) => mayJoinWall(model.screens.get(id)));
-  const makeWall = () => ids.some(wallMisfitText) ? boxAppliances.enableWalls(ids.filter(wallMisfitText), () => openWallDialog(ids)) : openWallDialog(ids);
+  const mayMake =
+    !only &&
+    !walls.some(isOneTile) &&
+    layoutsFor(ids.length).length > 0 &&
+    ids.every((id) => mayJoinWall(model.screens.get(id)));
+  const makeWall = () =>
+    ids.some(wallMisfitText)
+      ? boxAppliances.enableWalls(ids.filter(wallMisfitText), () => openWallDialog(ids))
+      : openWallDialog(ids);
   return [
     mayOperate() && mayMake && { id: "make-wall", label: "Make wall", run: makeWall },
     mayOperate() && joined.length > 0 && { id: "split-wall", label: "Split wall", run: () => splitWall(...joined) },
     maySwitch() && home && !isOneTile(home) && { id: "join-wall", label: "Join wall", run: () => joinWall(home) },
-    mayOperate() && only && { id: "edit-wall", label: only.name === null ? "Name wall" : "Edit wall", run: () => editWall(only) },
+    mayOperate() &&
+      only && { id: "edit-wall", label: only.name === null ? "Name wall" : "Edit wall", run: () => editWall(only) },
   ].filter(Boolean);
 }
 
@@ -40,14 +48,20 @@ function wallActions(ids) {
  */
 function splitWall(...walls) {
   const names = fewText(walls.map(wallName));
-  return sendSwitch("/switch", { screens: walls.map(wallWord), split: true }, say("Splitting " + names, "", "busy"), "Wall split");
+  return sendSwitch(
+    "/switch",
+    { screens: walls.map(wallWord), split: true },
+    say("Splitting " + names, "", "busy"),
+    "Wall split",
+  );
 }
 
 /**
  * @param {Line[]} lines
  * @returns {Promise<object>}
  */
-const sendWall = (lines) => sendSwitch("/switch", { lines, partial: true }, say("Joining the wall", "", "busy"), "Wall joined");
+const sendWall = (lines) =>
+  sendSwitch("/switch", { lines, partial: true }, say("Joining the wall", "", "busy"), "Wall joined");
 
 /**
  * The sources that all of these screens can show.
@@ -58,7 +72,9 @@ const sendWall = (lines) => sendSwitch("/switch", { lines, partial: true }, say(
 function wallSourceField(ids, chosen) {
   const screens = ids.map((id) => model.screens.get(id)).filter(Boolean);
   /** @type {string[]} */
-  const usable = idsOf(sourceList().filter((/** @type {ScreenView} */ source) => screens.every((screen) => canShow(screen, source))));
+  const usable = idsOf(
+    sourceList().filter((/** @type {ScreenView} */ source) => screens.every((screen) => canShow(screen, source))),
+  );
   const value = [chosen, ...screens.map((screen) => screen.shows)].find((id) => usable.includes(id)) ?? "";
   const select = selectOf([["", "Select a source"], ...usable.map((id) => [id, sourceName(id)])], value);
   select.required = true;
@@ -76,7 +92,9 @@ function joinWall(wall) {
     return;
   }
   const field = wallSourceField(wallIds(wall), wall.shows);
-  openDialog("Join " + wallName(wall), [labelled("Source", field)], "Join wall", () => sendWall([{ screen: wallWord(wall), source: field.value }]));
+  openDialog("Join " + wallName(wall), [labelled("Source", field)], "Join wall", () =>
+    sendWall([{ screen: wallWord(wall), source: field.value }]),
+  );
 }
 
 // ---- dialogs
@@ -99,7 +117,9 @@ function suggestWallName(ids) {
   const room = model.screens.get(ids[0])?.room;
   const stem = room && room.length < NAME_LENGTH_MAX / 2 && !/[*?[:]/.test(room) ? room + " wall" : "Main wall";
   const taken = new Set([...wallList(), ...screenList()].map(({ name }) => name?.toLowerCase()));
-  return Array.from({ length: taken.size + 1 }, (_, index) => index ? `${stem} ${index + 1}` : stem).find((name) => !taken.has(name.toLowerCase()));
+  return Array.from({ length: taken.size + 1 }, (_, index) => (index ? `${stem} ${index + 1}` : stem)).find(
+    (name) => !taken.has(name.toLowerCase()),
+  );
 }
 
 /**
@@ -120,7 +140,9 @@ function openWallDialog(ids) {
   const name = newNameInput("Main wall", suggestWallName(ids));
   const arranger = wallArranger([], wallMisfitText);
   const source = wallSourceField(ids, null);
-  const naming = owner ? make("p", "", `This wall uses screens of ${wallName(owner)}, so it is not saved and has no name.`) : labelled("Name", name);
+  const naming = owner
+    ? make("p", "", `This wall uses screens of ${wallName(owner)}, so it is not saved and has no name.`)
+    : labelled("Name", name);
   arranger.setScreens(ids);
   openDialog("Make wall", [naming, arranger.root, labelled("Source", source)], "Make wall", async () => {
     if (!arranger.tiles()) {
@@ -130,8 +152,13 @@ function openWallDialog(ids) {
       return sendWall([...arranger.tiles()].map(([screen, tile]) => ({ screen, source: source.value, tile })));
     }
     // A wall whose screens were all removed has no tile to delete it by, so its name can be used again.
-    const isVacant = model.walls.get(name.value.trim())?.screens.every((/** @type {string | null} */ id) => id === null);
-    const wall = await api("PUT", pathOf("walls", name.value.trim()), { create: !isVacant, ...wallBodyOf(arranger.tiles()) });
+    const isVacant = model.walls
+      .get(name.value.trim())
+      ?.screens.every((/** @type {string | null} */ id) => id === null);
+    const wall = await api("PUT", pathOf("walls", name.value.trim()), {
+      create: !isVacant,
+      ...wallBodyOf(arranger.tiles()),
+    });
     if (!wall.error) {
       sendWall([{ screen: wallWord(wall), source: source.value }]);
     }
@@ -159,9 +186,12 @@ async function saveWall(opened, editsOf) {
     const { arrangement, ...edits } = editsOf(wall.name === null ? null : wallValues(wall));
     return { ...edits, ...(arrangement && { layout: arrangement[0], screens: arrangement.slice(1) }) };
   };
-  const create = (/** @type {Members} */ { name, ...body }) => api("PUT", pathOf("walls", name), { create: true, ...body });
-  const saved = await saveEdit((/** @type {VideoWall} */ { name }) => `Saved ${nameText(name)}.`,
-    () => wall.name === null ? create(change(wall)) : changeRecord(pathOf("walls", wall.name), change));
+  const create = (/** @type {Members} */ { name, ...body }) =>
+    api("PUT", pathOf("walls", name), { create: true, ...body });
+  const saved = await saveEdit(
+    (/** @type {VideoWall} */ { name }) => `Saved ${nameText(name)}.`,
+    () => (wall.name === null ? create(change(wall)) : changeRecord(pathOf("walls", wall.name), change)),
+  );
   const source = model.walls.get(wall.id)?.shows ?? wall.shows;
   if (!saved.error && source !== null && String([saved.rows, saved.screens]) !== String([wall.rows, wall.screens])) {
     const former = wallScreens(wall).filter((screen) => screen.tile && !saved.screens.includes(screen.id));
@@ -178,10 +208,16 @@ function editWall(wall) {
   const ids = wallIds(wall);
   const name = newNameInput("Main wall", wall.name ?? suggestWallName(ids));
   const picker = screenPicker(ids);
-  const arranger = wallArranger(wall.screens.map((screen, cell) => ({ screen, tile: wallTileAt(wall, cell) })), (id) => wallObstacleText(id, wall));
+  const arranger = wallArranger(
+    wall.screens.map((screen, cell) => ({ screen, tile: wallTileAt(wall, cell) })),
+    (id) => wallObstacleText(id, wall),
+  );
   const screens = settingGroup("Screens", picker.root);
   // A wall that has lost a screen can be renamed without first getting another.
-  const keepsGap = () => wall.name !== null && ids.length < wall.screens.length && String(picker.picked().sort()) === String([...ids].sort());
+  const keepsGap = () =>
+    wall.name !== null &&
+    ids.length < wall.screens.length &&
+    String(picker.picked().sort()) === String([...ids].sort());
   const update = () => {
     arranger.setScreens(picker.picked());
     setHidden(arranger.root, keepsGap());
@@ -189,16 +225,33 @@ function editWall(wall) {
   screens.open = ids.length < wall.screens.length;
   picker.root.addEventListener("change", update);
   update();
-  const read = () => ({ name: name.value.trim(), arrangement: keepsGap() || !arranger.tiles() ? undefined : Object.values(wallBodyOf(arranger.tiles())).flat() });
+  const read = () => ({
+    name: name.value.trim(),
+    arrangement: keepsGap() || !arranger.tiles() ? undefined : Object.values(wallBodyOf(arranger.tiles())).flat(),
+  });
   const editsOf = trackEdits(read, wall.name === null ? null : wallValues(wall));
-  openDialog(wall.name === null ? "Name wall" : "Edit wall", [labelled("Name", name), arranger.root, screens], "Save",
-    () => keepsGap() || arranger.tiles() ? saveWall(wall, editsOf) : pageError(noLayoutText(picker.picked().length)));
+  openDialog(
+    wall.name === null ? "Name wall" : "Edit wall",
+    [labelled("Name", name), arranger.root, screens],
+    "Save",
+    () => (keepsGap() || arranger.tiles() ? saveWall(wall, editsOf) : pageError(noLayoutText(picker.picked().length))),
+  );
   const dialog = name.closest("dialog");
   dialog.classList.add("wall-dialog");
   if (wall.name !== null) {
-    dialog.querySelector("form > .toolbar").prepend(button("Delete", () => {
-      dialog.close();
-      confirmDelete("walls", wall.name, "Panels and scripts can no longer switch it by name. No screens are switched, and presets keep their video wall.");
-    }, "danger"));
+    dialog.querySelector("form > .toolbar").prepend(
+      button(
+        "Delete",
+        () => {
+          dialog.close();
+          confirmDelete(
+            "walls",
+            wall.name,
+            "Panels and scripts can no longer switch it by name. No screens are switched, and presets keep their video wall.",
+          );
+        },
+        "danger",
+      ),
+    );
   }
 }

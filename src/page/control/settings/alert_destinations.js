@@ -9,10 +9,18 @@
  */
 
 const ALERT_TEST_LIMIT_MS = 30000; // the server gives up after 25 s
-const WEBHOOK_FORMATS = { slack: "Slack", discord: "Discord", teams: "Microsoft Teams", ntfy: "ntfy", json: "JSON", text: "JSON, text only" };
+const WEBHOOK_FORMATS = {
+  slack: "Slack",
+  discord: "Discord",
+  teams: "Microsoft Teams",
+  ntfy: "ntfy",
+  json: "JSON",
+  text: "JSON, text only",
+};
 
 /** @param {AlertWebhook} webhook */
-const webhookFormatOf = ({ format, text_only }) => /** @type {keyof WEBHOOK_FORMATS} */ (format === "json" && text_only ? "text" : format);
+const webhookFormatOf = ({ format, text_only }) =>
+  /** @type {keyof WEBHOOK_FORMATS} */ (format === "json" && text_only ? "text" : format);
 
 /**
  * @param {AlertWebhook | null} saved
@@ -20,10 +28,24 @@ const webhookFormatOf = ({ format, text_only }) => /** @type {keyof WEBHOOK_FORM
  */
 function askForWebhook(saved, save) {
   const format = selectOf(Object.entries(WEBHOOK_FORMATS), saved ? webhookFormatOf(saved) : "slack");
-  const url = inputOf({ inputMode: "url", autocapitalize: "off", spellcheck: false, required: !saved, placeholder: saved ? `Unchanged (${saved.host})` : "https://" });
+  const url = inputOf({
+    inputMode: "url",
+    autocapitalize: "off",
+    spellcheck: false,
+    required: !saved,
+    placeholder: saved ? `Unchanged (${saved.host})` : "https://",
+  });
   const hint = make("p", "quiet", "Copy the URL from the receiving service. It is a secret, so it is not shown again.");
-  openDialog("Webhook", [labelled("Format", format), labelled("URL", url), hint], "Save",
-    save(() => ({ url: url.value.trim() || undefined, format: format.value === "text" ? "json" : format.value, text_only: format.value === "text" })));
+  openDialog(
+    "Webhook",
+    [labelled("Format", format), labelled("URL", url), hint],
+    "Save",
+    save(() => ({
+      url: url.value.trim() || undefined,
+      format: format.value === "text" ? "json" : format.value,
+      text_only: format.value === "text",
+    })),
+  );
 }
 
 /**
@@ -32,32 +54,72 @@ function askForWebhook(saved, save) {
  */
 function askForMail(saved, save) {
   /** @type {(value: string | null | undefined, placeholder: string, required?: boolean) => HTMLInputElement} */
-  const textInput = (value, placeholder, required = true) => inputOf({ value: value ?? "", placeholder, required, autocapitalize: "off", spellcheck: false });
+  const textInput = (value, placeholder, required = true) =>
+    inputOf({ value: value ?? "", placeholder, required, autocapitalize: "off", spellcheck: false });
   const host = textInput(saved?.host, "smtp.example.com");
-  const tls = selectOf([["starttls", "STARTTLS"], ["implicit", "SSL/TLS"]], saved?.tls);
+  const tls = selectOf(
+    [
+      ["starttls", "STARTTLS"],
+      ["implicit", "SSL/TLS"],
+    ],
+    saved?.tls,
+  );
   const port = inputOf({ type: "number", value: saved?.port ?? "", placeholder: "Default" });
   const user = textInput(saved?.user, "No login", false);
-  const password = inputOf({ type: "password", autocomplete: "new-password", placeholder: saved?.has_password ? "Unchanged" : "" });
+  const password = inputOf({
+    type: "password",
+    autocomplete: "new-password",
+    placeholder: saved?.has_password ? "Unchanged" : "",
+  });
   const from = textInput(saved?.from, "yoke@example.com");
   const to = textInput(saved?.to.join(", "), "owner@example.com, av@example.com");
   const pair = (/** @type {HTMLElement[]} */ ...fields) => nest(make("div", "field-row"), ...fields);
-  const hint = saved?.has_password ? "If you change the server, port or encryption, enter the password again." : "Many providers require an app password.";
-  tls.addEventListener("change", () => { port.value = ""; });
-  openDialog("Mail", [labelled("Server name", host), pair(labelled("Encryption", tls), labelled("Port", port)),
-    pair(labelled("User name", user), labelled("Password", password)), make("p", "quiet", hint), labelled("Sender", from), labelled("Recipients", to)], "Save",
-  save(() => ({
-    host: host.value, tls: tls.value, port: port.value ? Number(port.value) : null, user: user.value.trim() || null,
-    password: password.value || undefined, from: from.value, to: to.value.split(/[,;]/).map((/** @type {string} */ address) => address.trim()).filter(Boolean),
-  })));
+  const hint = saved?.has_password
+    ? "If you change the server, port or encryption, enter the password again."
+    : "Many providers require an app password.";
+  tls.addEventListener("change", () => {
+    port.value = "";
+  });
+  openDialog(
+    "Mail",
+    [
+      labelled("Server name", host),
+      pair(labelled("Encryption", tls), labelled("Port", port)),
+      pair(labelled("User name", user), labelled("Password", password)),
+      make("p", "quiet", hint),
+      labelled("Sender", from),
+      labelled("Recipients", to),
+    ],
+    "Save",
+    save(() => ({
+      host: host.value,
+      tls: tls.value,
+      port: port.value ? Number(port.value) : null,
+      user: user.value.trim() || null,
+      password: password.value || undefined,
+      from: from.value,
+      to: to.value
+        .split(/[,;]/)
+        .map((/** @type {string} */ address) => address.trim())
+        .filter(Boolean),
+    })),
+  );
 }
 
 const ALERT_CHANNELS = {
   webhook: {
-    title: "Webhook", noun: "the webhook", ask: askForWebhook, unset: "Not set. Posts to Slack, Discord, Teams, ntfy or another service.",
-    describe: (/** @type {AlertWebhook} */ webhook) => `${WEBHOOK_FORMATS[webhookFormatOf(webhook)]} \u00b7 ${webhook.host}`,
+    title: "Webhook",
+    noun: "the webhook",
+    ask: askForWebhook,
+    unset: "Not set. Posts to Slack, Discord, Teams, ntfy or another service.",
+    describe: (/** @type {AlertWebhook} */ webhook) =>
+      `${WEBHOOK_FORMATS[webhookFormatOf(webhook)]} \u00b7 ${webhook.host}`,
   },
   mail: {
-    title: "Mail", noun: "the mail settings", ask: askForMail, unset: "Not set. Sends through your mail provider.",
+    title: "Mail",
+    noun: "the mail settings",
+    ask: askForMail,
+    unset: "Not set. Sends through your mail provider.",
     describe: (/** @type {AlertMail} */ mail) => `To ${fewText(mail.to)} \u00b7 ${mail.host}`,
   },
 };
@@ -75,12 +137,13 @@ function alertDestinationsSection(reload) {
   let lastTest = null;
 
   /** @type {(channel: AlertChannel, verb: string, send: () => Promise<any>) => Promise<unknown>} */
-  const save = (channel, verb, send) => saveEdit(`${verb} ${ALERT_CHANNELS[channel].noun}.`, async () => {
-    const answer = await send();
-    lastTest = answer.error || lastTest?.isRunning ? lastTest : null;
-    await reload();
-    return answer;
-  });
+  const save = (channel, verb, send) =>
+    saveEdit(`${verb} ${ALERT_CHANNELS[channel].noun}.`, async () => {
+      const answer = await send();
+      lastTest = answer.error || lastTest?.isRunning ? lastTest : null;
+      await reload();
+      return answer;
+    });
 
   /**
    * A secret is not shown, so the place that it belongs to stands for it.
@@ -89,36 +152,64 @@ function alertDestinationsSection(reload) {
   function edit(channel) {
     const opened = saved[channel];
     /** @type {(destination: Members | null) => Members | null} */
-    const valuesOf = (destination) => destination?.host
-      ? { ...destination, url: destination.host, password: `the one of ${destination.user ?? "nobody"} at ${destination.host}:${destination.port}` } : null;
+    const valuesOf = (destination) =>
+      destination?.host
+        ? {
+            ...destination,
+            url: destination.host,
+            password: `the one of ${destination.user ?? "nobody"} at ${destination.host}:${destination.port}`,
+          }
+        : null;
     ALERT_CHANNELS[channel].ask(/** @type {never} */ (opened), (read) => {
       const editsOf = trackEdits(read, valuesOf(opened));
-      return () => save(channel, "Saved", () => changeRecord("/alerts/" + channel, (current) => editsOf(valuesOf(current)), saved[channel] ?? {}));
+      return () =>
+        save(channel, "Saved", () =>
+          changeRecord("/alerts/" + channel, (current) => editsOf(valuesOf(current)), saved[channel] ?? {}),
+        );
     });
   }
 
   /** @param {AlertChannel} channel */
   async function test(channel) {
     const { title } = ALERT_CHANNELS[channel];
-    lastTest = { severity: "info", title: `${title}: sending a test\u2026`, text: "This can take 25 seconds.", isRunning: true };
+    lastTest = {
+      severity: "info",
+      title: `${title}: sending a test\u2026`,
+      text: "This can take 25 seconds.",
+      isRunning: true,
+    };
     wantRender();
     const answer = await api("POST", "/alerts/test", { channel }, ALERT_TEST_LIMIT_MS);
-    lastTest = answer.delivered ? { severity: "info", title: `${title}: test sent`, text: sentence(answer.channels[0].text) }
+    lastTest = answer.delivered
+      ? { severity: "info", title: `${title}: test sent`, text: sentence(answer.channels[0].text) }
       : { severity: "amber", title: `${title}: test failed`, text: sentence(answer.text) };
     await reload();
   }
 
-  const rows = /** @type {AlertChannel[]} */ (["webhook", "mail"]).map((channel) => alertDestinationRow(channel, {
-    test: () => lastTest?.isRunning || test(channel),
-    edit: () => edit(channel),
-    remove: () => openDialog(`Remove ${ALERT_CHANNELS[channel].noun}?`, [make("p", "", "Alerts that have not been delivered there yet are dropped.")], "Remove",
-      () => save(channel, "Removed", () => api("DELETE", "/alerts/" + channel)), "danger"),
-  }));
+  const rows = /** @type {AlertChannel[]} */ (["webhook", "mail"]).map((channel) =>
+    alertDestinationRow(channel, {
+      test: () => lastTest?.isRunning || test(channel),
+      edit: () => edit(channel),
+      remove: () =>
+        openDialog(
+          `Remove ${ALERT_CHANNELS[channel].noun}?`,
+          [make("p", "", "Alerts that have not been delivered there yet are dropped.")],
+          "Remove",
+          () => save(channel, "Removed", () => api("DELETE", "/alerts/" + channel)),
+          "danger",
+        ),
+    }),
+  );
   const result = nest(make("div", "alert-result"), notice);
   result.setAttribute("role", "status");
 
   return {
-    root: settingsSection("Where alerts go", "A message is sent when a problem lasts, and again when it has ended.", ...rows.map((row) => row.root), result),
+    root: settingsSection(
+      "Where alerts go",
+      "A message is sent when a problem lasts, and again when it has ended.",
+      ...rows.map((row) => row.root),
+      result,
+    ),
     render(destinations, problem) {
       saved = destinations;
       rows.forEach((row) => row.render(destinations, !lastTest?.isRunning));

@@ -6,10 +6,23 @@
    */
 
   const REFRESH_MS = 5000; // alerts have no events
-  const DURATIONS = [["60", "1 hour"], ["240", "4 hours"], ["720", "12 hours"], ["1440", "1 day"], ["10080", "7 days"], ["43200", "30 days"]];
+  const DURATIONS = [
+    ["60", "1 hour"],
+    ["240", "4 hours"],
+    ["720", "12 hours"],
+    ["1440", "1 day"],
+    ["10080", "7 days"],
+    ["43200", "30 days"],
+  ];
 
   /** @type {{configured: boolean, destinations: AlertDestinations, problem: string | null, alerts: {id: number, summary: string, since: number}[], silences: Silence[]}} */
-  let status = { configured: false, destinations: { webhook: null, mail: null, fixed: [] }, problem: null, alerts: [], silences: [] };
+  let status = {
+    configured: false,
+    destinations: { webhook: null, mail: null, fixed: [] },
+    problem: null,
+    alerts: [],
+    silences: [],
+  };
   let timer = 0;
   /** @type {ReturnType<typeof alertDestinationsSection>} */
   let destinations;
@@ -25,24 +38,36 @@
   /** @returns {AlertItem[]} */
   function items() {
     const silences = new Map(status.silences.map((silence) => [silence.id, silence]));
-    const open = status.alerts.map(({ id, summary, since }) => ({ id: String(id), summary, since, silence: silences.get(String(id)) }));
+    const open = status.alerts.map(({ id, summary, since }) => ({
+      id: String(id),
+      summary,
+      since,
+      silence: silences.get(String(id)),
+    }));
     open.forEach(({ id }) => silences.delete(id));
-    return [...open, ...[...silences.values()].map((silence) => ({ id: silence.id, summary: silence.summary, silence }))];
+    return [
+      ...open,
+      ...[...silences.values()].map((silence) => ({ id: silence.id, summary: silence.summary, silence })),
+    ];
   }
 
   /** @type {(text: string, method: string, id: string, body?: object) => Promise<unknown>} */
-  const save = (text, method, id, body) => saveEdit(text, async () => {
-    const answer = await api(method, pathOf("silences", id), body);
-    await load();
-    return answer;
-  });
+  const save = (text, method, id, body) =>
+    saveEdit(text, async () => {
+      const answer = await api(method, pathOf("silences", id), body);
+      await load();
+      return answer;
+    });
 
   /**
    * Without an ID, the admin chooses a device.
    * @param {string} [id]
    */
   function askForSilence(id) {
-    const devices = [...idsOf(sourceList()).map((/** @type {string} */ one) => [one, sourceName(one)]), ...idsOf(screenList()).map((/** @type {string} */ one) => [one, screenName(one)])];
+    const devices = [
+      ...idsOf(sourceList()).map((/** @type {string} */ one) => [one, sourceName(one)]),
+      ...idsOf(screenList()).map((/** @type {string} */ one) => [one, screenName(one)]),
+    ];
     if (!id && devices.length === 0) {
       say("Nothing to silence", "There are no devices yet.", "waiting");
       return;
@@ -50,15 +75,32 @@
     const device = id ? null : selectOf(devices);
     const duration = selectOf(DURATIONS);
     const reason = inputOf({ maxLength: 200, placeholder: "Optional" });
-    const subject = device ? labelled("Device", device) : make("p", "", sentence(items().find((item) => item.id === id)?.summary ?? ""));
+    const subject = device
+      ? labelled("Device", device)
+      : make("p", "", sentence(items().find((item) => item.id === id)?.summary ?? ""));
     const hint = make("p", "quiet", "If the problem outlasts the silence, its alert is sent then.");
-    openDialog(id ? "Silence this problem" : "Silence a device", [subject, labelled("For", duration), labelled("Reason", reason), hint], "Silence",
-      () => save(`Silenced for ${duration.selectedOptions[0].text}.`, "PUT", id ?? device.value, { minutes: Number(duration.value), reason: reason.value.trim() }));
+    openDialog(
+      id ? "Silence this problem" : "Silence a device",
+      [subject, labelled("For", duration), labelled("Reason", reason), hint],
+      "Silence",
+      () =>
+        save(`Silenced for ${duration.selectedOptions[0].text}.`, "PUT", id ?? device.value, {
+          minutes: Number(duration.value),
+          reason: reason.value.trim(),
+        }),
+    );
   }
 
   const waits = savingField(switchInput(), (/** @type {boolean} */ isOn) =>
-    saveEdit(isOn ? "Unused sources are ignored." : "Unused sources raise alerts.", () => api("PUT", "/site", { wait_for_screen: isOn })));
-  const waitRow = settingsRow("Ignore unused sources", "An offline source counts only while a TV that is on shows it. For sources that are off at night.", waits);
+    saveEdit(isOn ? "Unused sources are ignored." : "Unused sources raise alerts.", () =>
+      api("PUT", "/site", { wait_for_screen: isOn }),
+    ),
+  );
+  const waitRow = settingsRow(
+    "Ignore unused sources",
+    "An offline source counts only while a TV that is on shows it. For sources that are off at night.",
+    waits,
+  );
 
   setupParts.push({
     step: 8,
@@ -73,18 +115,38 @@
       setField(waits, Boolean(model.site.wait_for_screen));
       setFixed(waitRow, model.site.fixed?.includes("wait_for_screen") ? "alerts.wait_for_screen" : null);
     },
-    hint: () => !status.configured ? ["Alerts are off", "Add a webhook or mail to turn them on. The log records problems either way."] : [status.alerts.length > 0 ? count(status.alerts.length, "open alert") : "No open alerts", "Silence a problem that you know of, or a device before you work on it."],
+    hint: () =>
+      !status.configured
+        ? ["Alerts are off", "Add a webhook or mail to turn them on. The log records problems either way."]
+        : [
+            status.alerts.length > 0 ? count(status.alerts.length, "open alert") : "No open alerts",
+            "Silence a problem that you know of, or a device before you work on it.",
+          ],
     load,
     columns: ["Problem", "Since", "Silenced", ""],
     items,
     tools: { "Silence a device": askForSilence },
-    cells: (/** @type {string} */ id) => [make("b"), make("span"), make("span"),
-      nest(make("div", "toolbar"), button("Silence", () => askForSilence(id)), button("End silence", () => save("Ended the silence.", "DELETE", id)))],
+    cells: (/** @type {string} */ id) => [
+      make("b"),
+      make("span"),
+      make("span"),
+      nest(
+        make("div", "toolbar"),
+        button("Silence", () => askForSilence(id)),
+        button("End silence", () => save("Ended the silence.", "DELETE", id)),
+      ),
+    ],
     /** @type {(cells: HTMLElement[], item: AlertItem) => void} */
     update([problem, began, silenced, actions], { summary, since, silence }) {
       setText(problem, capitalised(plain(summary)));
       setText(began, since ? timeText(since) : "");
-      setText(silenced, silence ? `Until ${timeText(silence.until)}, by ${nameText(silence.by)}` + (silence.reason ? `: ${plain(silence.reason)}` : "") : "No");
+      setText(
+        silenced,
+        silence
+          ? `Until ${timeText(silence.until)}, by ${nameText(silence.by)}` +
+              (silence.reason ? `: ${plain(silence.reason)}` : "")
+          : "No",
+      );
       setHidden(actions.lastChild, !silence);
     },
   });

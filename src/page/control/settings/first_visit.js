@@ -32,7 +32,10 @@
    * @returns {Promise<{error?: string, text?: string}>}
    */
   async function save(name, zone, password) {
-    const changes = { ...(name !== (model.site.name ?? "") && { name }), ...(!isTimeZoneFixed() && { time_zone: zone || null }) };
+    const changes = {
+      ...(name !== (model.site.name ?? "") && { name }),
+      ...(!isTimeZoneFixed() && { time_zone: zone || null }),
+    };
     const site = Object.keys(changes).length > 0 ? await api("PUT", "/site", changes) : {};
     const answer = site.error ? site : await putOwnPassword(model.me.account, { password });
     if (!answer.error) {
@@ -50,13 +53,23 @@
     const password = passwordFields();
     const account = inputOf({ value: model.me.account, autocomplete: "username", hidden: true }); // for password managers
     const logo = Object.assign(make("img"), { src: "icon.svg", alt: "", width: 44, height: 44 });
-    const hint = make("p", "quiet", `The link works only once. From now on, sign in as ${nameText(model.me.account)} with this password.`);
-    openDialog("Welcome to yoke", [labelled("Site name", name), ...zone.parts, account, ...password.parts, hint], "Finish setup",
-      () => password.check() ?? save(name.value.trim(), zone.select.value, password.value()));
+    const hint = make(
+      "p",
+      "quiet",
+      `The link works only once. From now on, sign in as ${nameText(model.me.account)} with this password.`,
+    );
+    openDialog(
+      "Welcome to yoke",
+      [labelled("Site name", name), ...zone.parts, account, ...password.parts, hint],
+      "Finish setup",
+      () => password.check() ?? save(name.value.trim(), zone.select.value, password.value()),
+    );
     dialog = name.closest("dialog");
     dialog.classList.add("first-visit");
     dialog.querySelector("h2").before(logo);
-    dialog.querySelector("h2").after(make("p", "quiet", "Name your site and choose a password. You can change all this later in Settings."));
+    dialog
+      .querySelector("h2")
+      .after(make("p", "quiet", "Name your site and choose a password. You can change all this later in Settings."));
     setText(dialog.querySelector(".toolbar > .button"), "Not now");
     dialog.addEventListener("input", () => writeDraft({ name: name.value, zone: zone.select.value }));
   }

@@ -13,8 +13,15 @@ function qrPicture(text, label) {
   const range = [...Array(code.getModuleCount()).keys()];
   const size = range.length + 2 * QR_QUIET_ZONE;
   const squares = range.flatMap((y) => range.filter((x) => code.isDark(y, x)).map((x) => `M${x} ${y}h1v1h-1z`));
-  return nest(draw("svg", { viewBox: `${-QR_QUIET_ZONE} ${-QR_QUIET_ZONE} ${size} ${size}`, class: "qr-code", role: "img", "aria-label": label }),
-    draw("path", { d: squares.join("") }));
+  return nest(
+    draw("svg", {
+      viewBox: `${-QR_QUIET_ZONE} ${-QR_QUIET_ZONE} ${size} ${size}`,
+      class: "qr-code",
+      role: "img",
+      "aria-label": label,
+    }),
+    draw("path", { d: squares.join("") }),
+  );
 }
 
 /** @returns {Promise<string | null>} the SHA-256 fingerprint of the server's CA certificate, or null if it offers none */
@@ -26,7 +33,9 @@ async function fetchAuthorityFingerprint() {
     if (!response.ok) {
       return null;
     }
-    const der = Uint8Array.from(atob((await response.text()).replace(/-----.*-----/g, "")), (character) => character.charCodeAt(0));
+    const der = Uint8Array.from(atob((await response.text()).replace(/-----.*-----/g, "")), (character) =>
+      character.charCodeAt(0),
+    );
     const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", der));
     return [...digest].map((byte) => byte.toString(16).toUpperCase().padStart(2, "0")).join(" ");
   } catch {
@@ -43,11 +52,19 @@ async function fetchAuthorityFingerprint() {
  */
 function authoritySection(link, fingerprint) {
   const address = `http://${new URL(link).hostname}:${new URL(link).port || 443}/authority.crt`;
-  return nest(make("section", "link-step"), make("h3", "", "1. Install the certificate (once per tablet)"),
-    qrPicture(address, "QR code of the certificate"), make("p", "link-text", address),
-    make("p", "", "iPad: install the profile in Settings, then turn it on under General > About > Certificate Trust Settings. " +
-      'Android: search Settings for "CA certificate".'),
-    nest(make("p", "quiet"), "Check that its SHA-256 fingerprint is ", make("span", "fingerprint", fingerprint)));
+  return nest(
+    make("section", "link-step"),
+    make("h3", "", "1. Install the certificate (once per tablet)"),
+    qrPicture(address, "QR code of the certificate"),
+    make("p", "link-text", address),
+    make(
+      "p",
+      "",
+      "iPad: install the profile in Settings, then turn it on under General > About > Certificate Trust Settings. " +
+        'Android: search Settings for "CA certificate".',
+    ),
+    nest(make("p", "quiet"), "Check that its SHA-256 fingerprint is ", make("span", "fingerprint", fingerprint)),
+  );
 }
 
 /** @param {string} address */
@@ -60,10 +77,21 @@ function linkSteps(link, fingerprint) {
     getSelection()?.selectAllChildren(text);
     setText(copy, document.execCommand("copy") ? "Copied" : "Copy the link manually"); // navigator.clipboard needs TLS
   });
-  const warning = "A tablet cannot reach this address. Run \"yoke control --start\" on the server, then create a new link.";
-  const signIn = nest(make("section", "link-step"), fingerprint ? make("h3", "", "2. Sign in") : "",
-    isLoopbackAddress(link) ? make("p", "form-problem", warning) : "", qrPicture(link, "QR code of the sign-in link"), text, nest(make("div", "toolbar"), copy),
-    make("p", "", "Scan the code to sign the tablet in permanently. The link is shown only once; treat it like a password. To test it here, use a private window."));
+  const warning =
+    'A tablet cannot reach this address. Run "yoke control --start" on the server, then create a new link.';
+  const signIn = nest(
+    make("section", "link-step"),
+    fingerprint ? make("h3", "", "2. Sign in") : "",
+    isLoopbackAddress(link) ? make("p", "form-problem", warning) : "",
+    qrPicture(link, "QR code of the sign-in link"),
+    text,
+    nest(make("div", "toolbar"), copy),
+    make(
+      "p",
+      "",
+      "Scan the code to sign the tablet in permanently. The link is shown only once; treat it like a password. To test it here, use a private window.",
+    ),
+  );
   return [fingerprint ? authoritySection(link, fingerprint) : "", signIn];
 }
 
@@ -73,12 +101,24 @@ function linkSteps(link, fingerprint) {
  * @param {{name: string, token: string, link: string}} account
  */
 async function showLink({ name, token, link: serversLink }) {
-  const link = new URL(isLoopbackAddress(location.href) ? serversLink : `${location.origin}${location.pathname}#token=${token}`);
+  const link = new URL(
+    isLoopbackAddress(location.href) ? serversLink : `${location.origin}${location.pathname}#token=${token}`,
+  );
   const fingerprint = location.protocol === "https:" ? await fetchAuthorityFingerprint() : null;
-  const hosts = webHosts().filter(({ certified }) => certified).map(({ host }) => host);
+  const hosts = webHosts()
+    .filter(({ certified }) => certified)
+    .map(({ host }) => host);
   const choices = hosts.includes(link.hostname) ? hosts : [...hosts, link.hostname];
-  const hintOf = (/** @type {string} */ host) => !hosts.includes(host) ? "not in the certificate" : /^[\d.]+$/.test(host) ? "also for older Android" : "survives a new router";
-  const select = selectOf(choices.map((host) => [host, `${plain(host)} (${hintOf(host)})`]), hosts.includes(link.hostname) ? link.hostname : choices[0]);
+  const hintOf = (/** @type {string} */ host) =>
+    !hosts.includes(host)
+      ? "not in the certificate"
+      : /^[\d.]+$/.test(host)
+        ? "also for older Android"
+        : "survives a new router";
+  const select = selectOf(
+    choices.map((host) => [host, `${plain(host)} (${hintOf(host)})`]),
+    hosts.includes(link.hostname) ? link.hostname : choices[0],
+  );
   const steps = make("div", "link-steps");
   function renderSteps() {
     link.hostname = select.value;

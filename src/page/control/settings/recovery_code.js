@@ -29,16 +29,37 @@ const recoveryCode = (() => {
         window.print();
       }
     });
-    const dialog = openDialog("Your recovery code", [
-      make("p", "", `For ${model.site.name ? nameText(model.site.name) : "the yoke site"} at ${location.host}, made on ${dateText(Date.now())}.`),
-      make("p", "recovery-code", code),
-      make("p", "", "If the password is lost, choose \u201cForgot your password?\u201d on the sign-in page."),
-      make("p", "", "If the first box is dead, start a new one, open the address on its TV, and choose \u201cContinue a site\u201d. " +
-        "That needs a second box; for a site of one box, also download backups under Settings > Backup."),
-      make("p", "", "Anyone on your network who has this code can take over the site, so lock it away. It is shown only now."),
-      make("p", "quiet not-printed", "It works once you press \u201cPrint\u201d or \u201cI have saved it\u201d." +
-        (hasKey() ? " Keep the old code until Settings > Backup says that the boxes hold the newest copy." : "")),
-    ], "I have saved it", confirm);
+    const dialog = openDialog(
+      "Your recovery code",
+      [
+        make(
+          "p",
+          "",
+          `For ${model.site.name ? nameText(model.site.name) : "the yoke site"} at ${location.host}, made on ${dateText(Date.now())}.`,
+        ),
+        make("p", "recovery-code", code),
+        make("p", "", "If the password is lost, choose \u201cForgot your password?\u201d on the sign-in page."),
+        make(
+          "p",
+          "",
+          "If the first box is dead, start a new one, open the address on its TV, and choose \u201cContinue a site\u201d. " +
+            "That needs a second box; for a site of one box, also download backups under Settings > Backup.",
+        ),
+        make(
+          "p",
+          "",
+          "Anyone on your network who has this code can take over the site, so lock it away. It is shown only now.",
+        ),
+        make(
+          "p",
+          "quiet not-printed",
+          "It works once you press \u201cPrint\u201d or \u201cI have saved it\u201d." +
+            (hasKey() ? " Keep the old code until Settings > Backup says that the boxes hold the newest copy." : ""),
+        ),
+      ],
+      "I have saved it",
+      confirm,
+    );
     dialog.classList.add("recovery-sheet");
     document.body.classList.add("shows-recovery-code");
     dialog.addEventListener("close", () => document.body.classList.remove("shows-recovery-code"));
@@ -61,17 +82,31 @@ const recoveryCode = (() => {
   function renew() {
     const password = forMember("password", inputOf({ type: "password", autocomplete: "current-password" }));
     const account = inputOf({ autocomplete: "username", value: model.me.account, hidden: true }); // for password managers
-    const text = hasKey() ? "The old code ends when you print or confirm the new one." : "The code can sign in as admin, so enter your password again.";
-    openDialog("Make a recovery code", [make("p", "", text), account, labelled("Your password", password)], "Make code", () => makeNew(password.value));
+    const text = hasKey()
+      ? "The old code ends when you print or confirm the new one."
+      : "The code can sign in as admin, so enter your password again.";
+    openDialog(
+      "Make a recovery code",
+      [make("p", "", text), account, labelled("Your password", password)],
+      "Make code",
+      () => makeNew(password.value),
+    );
   }
 
   /** @param {Recovery} now */
   function copiesText({ holders, missing, is_current, needs_backup }) {
     const total = holders + missing.length;
-    const problems = missing.filter(({ problem }) => problem).map(({ name, problem }) => `${nameText(name)}: ${plain(problem)}.`);
-    return [total > 0 ? `${holders} of ${count(total, "box holds", "boxes hold")} the newest copy.` : "", ...problems.slice(0, 5),
+    const problems = missing
+      .filter(({ problem }) => problem)
+      .map(({ name, problem }) => `${nameText(name)}: ${plain(problem)}.`);
+    return [
+      total > 0 ? `${holders} of ${count(total, "box holds", "boxes hold")} the newest copy.` : "",
+      ...problems.slice(0, 5),
       total > 0 && !is_current && problems.length === 0 ? "The last changes follow within a minute." : "",
-      needs_backup ? "No copy would outlive the server's disk, so download backups." : ""].filter(Boolean).join(" ");
+      needs_backup ? "No copy would outlive the server's disk, so download backups." : "",
+    ]
+      .filter(Boolean)
+      .join(" ");
   }
 
   const codeRow = settingsRow("Printed code", "", button("Make a new code", renew));
@@ -80,19 +115,36 @@ const recoveryCode = (() => {
   function render() {
     const now = recovery();
     if (now) {
-      setRowHint(codeRow, !hasKey() ? "The site has none." : `Made on ${dateText(now.made_ms ?? 0)}.${now.state === "used" ? " It has been used, and no longer signs in." : ""}`);
+      setRowHint(
+        codeRow,
+        !hasKey()
+          ? "The site has none."
+          : `Made on ${dateText(now.made_ms ?? 0)}.${now.state === "used" ? " It has been used, and no longer signs in." : ""}`,
+      );
       setRowHint(copiesRow, hasKey() ? copiesText(now) : "Boxes keep copies once the site has a recovery code.");
     }
   }
 
   function bars() {
     const now = recovery();
-    const actions = now?.state === "ready" ? { "Open Backup": () => { location.hash = "setup/backup"; } } : { "Make a code": renew };
+    const actions =
+      now?.state === "ready"
+        ? {
+            "Open Backup": () => {
+              location.hash = "setup/backup";
+            },
+          }
+        : { "Make a code": renew };
     return now?.notice ? [{ text: sentence(now.notice), actions }] : [];
   }
 
-  const section = () => settingsSection("Recovery code",
-    "It replaces a lost password, and opens the copy of the database that every box keeps.", codeRow, copiesRow);
+  const section = () =>
+    settingsSection(
+      "Recovery code",
+      "It replaces a lost password, and opens the copy of the database that every box keeps.",
+      codeRow,
+      copiesRow,
+    );
 
   return { makeNew, renew, section, render, bars };
 })();

@@ -15,8 +15,17 @@
   function askForNewPassword() {
     const password = passwordFields();
     const account = inputOf({ value: model.me.account, autocomplete: "username", hidden: true }); // for password managers
-    const hint = make("p", "", `A code signs you in only once. From now on, sign in as ${nameText(model.me.account)} with this password.`);
-    openDialog("Choose a new password", [hint, account, ...password.parts], "Save password", () => password.check() ?? save(password.value()));
+    const hint = make(
+      "p",
+      "",
+      `A code signs you in only once. From now on, sign in as ${nameText(model.me.account)} with this password.`,
+    );
+    openDialog(
+      "Choose a new password",
+      [hint, account, ...password.parts],
+      "Save password",
+      () => password.check() ?? save(password.value()),
+    );
   }
 
   // After "Cancel", it returns with the next load of the page.

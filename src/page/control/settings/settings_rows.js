@@ -20,8 +20,11 @@ function settingsRow(label, hint, ...controls) {
     controls[0].setAttribute("aria-label", label);
   }
   const fixed = Object.assign(nest(make("p", "quiet settings-fixed"), glyph("locked"), make("span")), { hidden: true });
-  return nest(make("div", "settings-row"),
-    nest(make("div"), make("b", "", label), make("p", "quiet settings-hint", hint), fixed), nest(make("div", "toolbar"), ...controls));
+  return nest(
+    make("div", "settings-row"),
+    nest(make("div"), make("b", "", label), make("p", "quiet settings-hint", hint), fixed),
+    nest(make("div", "toolbar"), ...controls),
+  );
 }
 
 /**
@@ -41,5 +44,7 @@ function setFixed(row, member) {
   const note = row.querySelector(".settings-fixed");
   setHidden(note, member === null);
   setText(note.lastChild, member === null ? "" : `Set by ${member} in /etc/yoke/control.json`);
-  row.querySelectorAll("input, select").forEach((field) => setAttribute(field, "disabled", member === null ? null : ""));
+  row
+    .querySelectorAll("input, select")
+    .forEach((field) => setAttribute(field, "disabled", member === null ? null : ""));
 }

@@ -37,18 +37,37 @@ const setupParts = [];
   function buildList(part, root) {
     const [heading, text] = [make("h2"), make("p", "quiet")];
     const tools = Object.entries(part.tools ?? {}).map(([label, act], index) =>
-      label.startsWith("New ") ? iconButton("plus", label, () => act(), index === 0 ? "primary" : "") : button(label, () => act()));
+      label.startsWith("New ")
+        ? iconButton("plus", label, () => act(), index === 0 ? "primary" : "")
+        : button(label, () => act()),
+    );
     const list = listTable(part.title, part.columns);
     list.root.id = "setup-" + part.id;
-    nest(root, nest(make("header", "settings-list-head"), nest(make("div"), heading, text), nest(make("div", "toolbar"), ...tools)), list.root);
+    nest(
+      root,
+      nest(
+        make("header", "settings-list-head"),
+        nest(make("div"), heading, text),
+        nest(make("div", "toolbar"), ...tools),
+      ),
+      list.root,
+    );
     return () => {
       const [title, sentence, severity] = part.hint();
       setText(heading, title);
       setText(text, sentence ?? "");
       heading.classList.toggle("amber", Boolean(severity));
-      setRows(list.body, part.items(), (/** @type {{id: string}} */ item) => item.id,
+      setRows(
+        list.body,
+        part.items(),
+        (/** @type {{id: string}} */ item) => item.id,
         (/** @type {{id: string}} */ item) => list.row(...part.cells(item.id)),
-        (/** @type {HTMLTableRowElement} */ row, /** @type {object} */ item) => part.update([...row.cells].map((cell) => cell.firstChild), item));
+        (/** @type {HTMLTableRowElement} */ row, /** @type {object} */ item) =>
+          part.update(
+            [...row.cells].map((cell) => cell.firstChild),
+            item,
+          ),
+      );
       setHidden(list.root, list.body.rows.length === 0);
     };
   }
@@ -67,7 +86,9 @@ const setupParts = [];
   function render() {
     const parts = setupParts.filter((one) => one.isShown?.() ?? true).sort((a, b) => a.step - b.step);
     const part = parts.find(({ id }) => id === addressPart()) ?? parts[0];
-    renderSegments(chooser, parts, part.id, (id) => { location.hash = "setup/" + id; });
+    renderSegments(chooser, parts, part.id, (id) => {
+      location.hash = "setup/" + id;
+    });
     if (part !== shown) {
       showPart(part);
     }

@@ -9,7 +9,9 @@ const browserTimeZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZo
  */
 function timeIn(timeZone) {
   try {
-    return new Intl.DateTimeFormat("en-GB", { timeZone, weekday: "long", hour: "2-digit", minute: "2-digit" }).format(serverNow() * 1000);
+    return new Intl.DateTimeFormat("en-GB", { timeZone, weekday: "long", hour: "2-digit", minute: "2-digit" }).format(
+      serverNow() * 1000,
+    );
   } catch {
     return "";
   }
@@ -21,14 +23,17 @@ function timeIn(timeZone) {
  * @returns {HTMLOptGroupElement[]}
  */
 function timeZoneOptions(more) {
-  const listed = /** @type {{supportedValuesOf?: (key: string) => string[]}} */ (Intl).supportedValuesOf?.("timeZone") ?? [];
+  const listed =
+    /** @type {{supportedValuesOf?: (key: string) => string[]}} */ (Intl).supportedValuesOf?.("timeZone") ?? [];
   /** @type {Map<string, HTMLOptionElement[]>} */
   const regions = new Map();
   for (const zone of [...new Set([...listed, "UTC", ...more.filter(Boolean)])].sort()) {
     const [region, ...places] = (zone.includes("/") ? zone : "Other/" + zone).replaceAll("_", " ").split("/");
-    regions.set(region, [...regions.get(region) ?? [], new Option(places.reverse().join(", "), zone)]);
+    regions.set(region, [...(regions.get(region) ?? []), new Option(places.reverse().join(", "), zone)]);
   }
-  return [...regions].map(([label, options]) => nest(Object.assign(make("optgroup"), { label }), ...options.sort((a, b) => natural(a.text, b.text))));
+  return [...regions].map(([label, options]) =>
+    nest(Object.assign(make("optgroup"), { label }), ...options.sort((a, b) => natural(a.text, b.text))),
+  );
 }
 
 /**
@@ -36,11 +41,22 @@ function timeZoneOptions(more) {
  * @returns {{parts: HTMLElement[], select: HTMLSelectElement}}
  */
 function timeZoneField(value) {
-  const select = nest(make("select"), new Option("Same as the server", ""), ...timeZoneOptions([value, browserTimeZone()]));
+  const select = nest(
+    make("select"),
+    new Option("Same as the server", ""),
+    ...timeZoneOptions([value, browserTimeZone()]),
+  );
   const note = make("p", "quiet");
   const describe = () => {
     const now = select.value && timeIn(select.value);
-    setText(note, select.disabled ? "Set by site.time_zone in /etc/yoke/control.json." : now ? `It is ${now} there.` : "Each browser then shows its own time.");
+    setText(
+      note,
+      select.disabled
+        ? "Set by site.time_zone in /etc/yoke/control.json."
+        : now
+          ? `It is ${now} there.`
+          : "Each browser then shows its own time.",
+    );
   };
   Object.assign(select, { value, disabled: isTimeZoneFixed() });
   select.addEventListener("change", describe);
