@@ -90,7 +90,7 @@ STAGES = [
     check("check-pure", "src/core/* src/servers/control/core/* tests/check-pure tests/*.allow"),
     check("layers", "tests/check-words tests/check-layers tests/check-cycles tests/lib/source_tree.py", scans="src/*", goals="programs"),
     check("gen", "src/core/wire/* src/lib/net/network.h tools/gen-* tools/dissector.lua docs/wireshark/* docs/protocol.md "
-          "docs/reference/fault-codes.md", scans="src/*.def src/page/*setting*"),
+          "docs/reference/fault-codes.md", scans="src/*.def src/page/control/setting_defaults.js"),
     check("man", f"{CODE} tools/gen-man docs/man/* docs/reference/configuration.md", goals="programs"),
     check("docs", "*.md docs/* LICENSE tests/check-docs tests/check-openapi", scans="*", packages="docs"),
     check("protocol", "tests/check-protocol", scans="*", packages="docs"),
