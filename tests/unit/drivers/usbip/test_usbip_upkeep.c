@@ -3,7 +3,6 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/filter.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -54,12 +53,10 @@ static void import_both(void)
     rig_wait(&rig, YK_REPORT_ACTIVE);
 }
 
+/* Newer kernels allow a filter on a TCP socket only with CAP_NET_ADMIN. A minimum TTL needs none. */
 static void drop_packets(void)
 {
-    struct sock_filter drop = BPF_STMT(BPF_RET | BPF_K, 0);
-    const struct sock_fprog program = {.len = 1, .filter = &drop};
-
-    ck_assert_int_eq(setsockopt(source, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program), 0);
+    ck_assert_int_eq(setsockopt(source, IPPROTO_IP, IP_MINTTL, &(int){255}, sizeof(int)), 0);
 }
 
 static void make_first_a_keyboard(void)
