@@ -143,12 +143,15 @@ RUN_DEMO = BUILD=$(BUILD) exec setpriv --pdeathsig TERM tools/demo
 CAN_PLAY_VIDEO = [ "$$(id -u)" = 0 ] && tests/lib/check-namespaces && YOKE_INSTALL=0 tools/deps screen encoder
 demo: ## build: pair real agents, with video if libmpv, FFmpeg and Xvfb are installed; STAY=1 runs a site with video and a web UI
 ifeq ($(STAY),1)
-	$(Q)tests/lib/check-namespaces --sudo || { echo 'Only STAY=1 needs them; "make demo" runs here.' >&2; exit 69; }
+	$(Q)tests/lib/check-namespaces --sudo || { echo 'Without STAY=1, make demo needs no namespaces.' >&2; exit 69; }
 	$(Q)tools/deps demo-site
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(DEMO_SITE)
+	@echo 'Building yoke with video; the first build takes a few minutes.'
+	$(Q)$(MAKE) -s $(SUBMAKE_FLAGS) $(DEMO_SITE)
 	$(Q)$(RUN_DEMO) --stay
 else
+	$(if $(filter-out 0,$(STAY)),$(error STAY is '$(STAY)'; set it to 1 for the site with a web UI))
 	$(Q)tools/deps demo
+	@echo 'Building yoke; the first build takes a minute or two.'
 	$(Q)$(MAKE) -s $(SUBMAKE_FLAGS) agent-programs
 	$(Q)! { $(CAN_PLAY_VIDEO); } 2>/dev/null || $(MAKE) -s $(SUBMAKE_FLAGS) $(addprefix $(BUILD)/yoke-,screen player.so encoder)
 	$(Q)$(RUN_DEMO)

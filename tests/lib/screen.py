@@ -250,7 +250,7 @@ class Screen:
         self.folder.mkdir()
         self.program = self.folder / "yoke-screen"
         for name in ("yoke-screen", "yoke-player.so"):
-            shutil.copy(self.programs / name, self.folder)  # where another user may look
+            os.chmod(shutil.copy(self.programs / name, self.folder), 0o755)  # where another user may look
         self.config = self.folder / "agent.json"
         self.config.write_text(json.dumps({"node": {"id": self.node}, "driver": driver or {}}))
         self.display = self.start_server()

@@ -31,7 +31,7 @@ def is_current(channel: channels.Channel) -> bool:
 
 def render(channel: channels.Channel, scratch: pathlib.Path) -> None:
     FOLDER.mkdir(exist_ok=True)
-    draft = path_of(channel).with_suffix(".part")
+    draft = path_of(channel).with_suffix(f".{os.getpid()}.part")  # another demo may render it too
     with tempfile.TemporaryDirectory(dir=scratch) as frames:
         for number in range(RATE * SECONDS):
             drawing = channels.frame(channel, number / (RATE * SECONDS), WIDTH, HEIGHT)

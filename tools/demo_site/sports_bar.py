@@ -114,7 +114,7 @@ def start_source(host: Host, source: Source, number: int) -> Agent:
 def start_screens(lab: Lab) -> list[video_wall.Display]:
     """Returns the displays of the wall, if it plays video."""
     if missing := video_wall.missing():
-        say(f"Starting {len(SCREENS)} simulated screens; real players, which the fallback of TV 3 needs, require {missing} STAY=1")
+        say(f"Starting {len(SCREENS)} simulated screens; real players require {missing}")
     else:
         say(f"Starting {len(SCREENS)} screens: {len(PLAYERS)} players on virtual displays, the others simulated")
     displays = {} if missing else {screen: video_wall.Display(lab, screen) for screen in PLAYERS}

@@ -1,5 +1,6 @@
 """The demo's 2x2 video wall: yoke's player on four X servers without a graphics card."""
 
+import os
 import pathlib
 import subprocess
 import tempfile
@@ -28,15 +29,15 @@ class Display(Screen):
 def missing() -> str | None:
     """What the player needs and does not have here. It runs as a user of its own."""
     folder = pathlib.Path(tempfile.gettempdir())
-    if not all(each.stat().st_mode & 0o001 for each in (folder, *folder.parents)):
-        return "a directory that the player's user can access: TMPDIR=/tmp make demo"
+    if os.statvfs(folder).f_flag & os.ST_NOEXEC or not all(each.stat().st_mode & 0o001 for each in (folder, *folder.parents)):
+        return "a TMPDIR in which other users can run programs"
     other_user = subprocess.run(["setpriv", f"--reuid={USER}", "--clear-groups", "true"], capture_output=True, check=False)
-    return "root: sudo make demo" if other_user.returncode != 0 else None
+    return "root" if other_user.returncode != 0 else None
 
 
 def save_screenshot(displays: list[Display]) -> None:
     """All screens side by side, as they hang on the wall."""
-    draft = SCREENSHOT.with_suffix(".part")
+    draft = SCREENSHOT.with_suffix(f".{os.getpid()}.part")
     subprocess.run(["ffmpeg", "-nostdin", "-loglevel", "error", "-y", "-f", "rawvideo", "-pix_fmt", "bgr0", "-s", Display.size, "-i", "-",
                     "-vf", f"tile={COLUMNS}x{ROWS}:margin={GAP}:padding={GAP}", "-c:v", "png", "-f", "image2pipe", draft],
                    input=b"".join(display.eye.picture() for display in displays), check=True, timeout=TOOL_LIMIT_S, start_new_session=True)
