@@ -5,13 +5,12 @@ A folder that its group can write counts like one that another user owns, so mos
 
 import json
 import os
-import pathlib
 import re
 
 from box_host import adopted_box
 from box_keys import expect
 from box_sources import Admin
-from case import Skip, equal, exits, true
+from case import equal, exits, need_root, true
 
 NODE = json.dumps({"node": {"role": "producer", "kind": "hdmi", "name": "Private"}, "driver": {"type": "null"}})
 NOBODY = 65534
@@ -67,8 +66,7 @@ def test_a_key_rotation_reads_no_link(lab):
 
 
 def test_a_file_of_a_third_user_is_not_read(lab):
-    if "4294967295" not in pathlib.Path("/proc/self/uid_map").read_text(encoding="ascii"):
-        raise Skip("only root can give a file to another user")
+    need_root()
     control, box = adopted_box(lab)
     os.chown(box.box.write("foreign.json", NODE.encode()), NOBODY, NOBODY)
     nodes = control.call("GET", f"/boxes/{box.id}")["nodes"]

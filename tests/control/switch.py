@@ -2,7 +2,6 @@
 tests/unit/control/core."""
 
 import json
-import os
 import pathlib
 import re
 import shutil
@@ -31,8 +30,7 @@ def bar(lab, env=None):
 
 
 def as_anna(control, *words, is_member=True):
-    if os.geteuid() != 0 or len(open("/proc/self/uid_map", encoding="ascii").read().split()[2]) < 5:
-        raise case.Skip("another user needs root")
+    case.need_root()
     shutil.copy(agent.YOKE, control.host.root / "run/yoke-tool")  # where she may look
     group = (control.host.root / "run/yoke-control").stat().st_gid if is_member else ANNA
     return agent.Result(control.host.call(["setpriv", f"--reuid={ANNA}", f"--regid={group}", "--clear-groups", "/run/yoke-tool", *words],

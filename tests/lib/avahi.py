@@ -1,6 +1,5 @@
 """avahi-daemon and its D-Bus on a host of the lab."""
 
-import os
 
 import case
 from lab import Host, Process
@@ -11,8 +10,7 @@ BUS = """<busconfig><listen>unix:path=/run/dbus/system_bus_socket</listen><polic
 
 def need_avahi() -> None:
     case.need_program("avahi-browse")
-    if os.stat("/usr/sbin/avahi-daemon").st_uid != 0:
-        raise case.Skip(case.NEEDS_ROOT)
+    case.need_root()
 
 
 def start_bus(host: Host) -> None:

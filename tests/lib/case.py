@@ -16,13 +16,11 @@ from lab import DEADLINE_S, PATIENCE, ROOT, SANITIZED, wait_for
 
 MEDIA = {"group": "239.10.0.5", "port": 5004}
 OTHER_MEDIA = {"group": "239.10.0.6", "port": 5004}
-# Common reasons for Skip. `make check` sums up the tests that have the same one.
-NEEDS_ROOT = "requires a second user; run as root"
 NEEDS_SHARED = "requires an independent implementation; set YOKE_SHARED to its directory"
 
 
 class Skip(Exception):
-    """The test cannot be done here; says why, and after a semicolon the remedy."""
+    """The test cannot be done here; says why, and after a semicolon the remedy. Equal texts are summed up."""
 
 
 class Failure(Exception):
@@ -50,6 +48,13 @@ def early(test):
 def need_program(name):
     if shutil.which(name) is None:
         raise Skip(f"{name} is not installed; install it")
+
+
+def need_root():
+    """The user ID does not tell: in a user namespace, it is 0 and the only one."""
+    with open("/proc/self/uid_map", encoding="ascii") as ranges:
+        if os.geteuid() != 0 or sum(int(line.split()[2]) for line in ranges) == 1:
+            raise Skip("requires a second user; run as root")
 
 
 def need_plain_build(reason):

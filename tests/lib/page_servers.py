@@ -2,7 +2,6 @@
 
 import contextlib
 import http.server
-import os
 import pathlib
 import shutil
 import socket
@@ -20,8 +19,7 @@ SOCKET = "run/yoke-web.sock"
 def need_browser() -> None:
     for program in ("chromium", "Xvfb", "bwrap"):
         case.need_program(program)
-    if os.geteuid() != 0:
-        raise case.Skip("another user for the browser needs root")
+    case.need_root()
     if not (BUILD / "yoke-web").exists():
         raise case.Skip("yoke-web is not built; run make web")
 

@@ -32,8 +32,7 @@ COLOUR_ROW = HEIGHT // 20  # above the words
 def need_everything():
     for program in ("ffmpeg", "Xvfb", "setpriv"):
         case.need_program(program)
-    if os.geteuid() != 0:
-        raise case.Skip("another user for the player needs root")
+    case.need_root()
     if not (BUILD / "yoke-player.so").exists():
         raise case.Skip("yoke-player.so is not built; run make screen")
 

@@ -81,7 +81,7 @@ def test_a_lease_that_cannot_be_made_now_is_tried_again(lab):
     made.host.run(["mount", "-t", "tmpfs", "-o", "nr_inodes=2,mode=0700", "tmpfs", made.state_dir])
     (made.host.root / str(made.state_file).lstrip("/")).write_bytes(state)
     case.refused(case.run_agent(made), 75, f"{made.state_file}.lock", FULL, "try again")
-    made.host.run(["mount", "-o", "remount,ro", made.state_dir])
+    made.host.run(["mount", "--options-mode=ignore", "-o", "remount,ro", made.state_dir])
     case.refused(case.run_agent(made), 75, f"{made.state_file}.lock", READ_ONLY, "try again")
     equal(listing(made.host, made.state_dir), {"state.json"}, "files")
     exits(case.run_agent(made, "--check"), 0, "a check, which writes nothing")
@@ -107,6 +107,7 @@ def test_a_missing_directory_is_named(lab):
 
 
 def test_what_a_user_may_not_read_or_write_is_named(lab):
+    case.need_root()
     made = case.offline(lab)
     user = ("setpriv", "--reuid", "1234", "--regid", "1234", "--clear-groups", agent.YOKE)
     for directory in (made.dir.parent, made.dir.parent.parent):

@@ -76,8 +76,7 @@ def test_a_stream_process_reaches_neither_key_nor_state(lab):
 
 
 def test_a_stream_process_of_the_agents_own_user_reaches_neither(lab):
-    if os.geteuid() != 0:
-        raise case.Skip(case.NEEDS_ROOT)
+    case.need_root()
     enc, report = attacked(lab)
     for path in [lab.dir, *lab.dir.rglob("*"), lab.agent_dir, *lab.agent_dir.rglob("*")]:
         os.chown(path, OTHER_USER, OTHER_USER)

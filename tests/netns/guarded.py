@@ -95,9 +95,7 @@ def test_the_key_file_is_nowhere_in_memory_once_read(lab):
 def test_an_agent_without_privilege_is_closed_to_its_own_user(lab):
     """The kernel gives what belongs to such a process to root, and dumps no core of it."""
     case.need_plain_build("an undumpable process")
-    if os.geteuid() != 0 or "0 4294967295" not in " ".join(
-            open("/proc/self/uid_map", encoding="ascii").read().split()[1:]):
-        raise case.Skip(case.NEEDS_ROOT)
+    case.need_root()
     if any(folder.stat().st_mode & 0o001 == 0 for folder in [BUILD, *BUILD.parents]):
         raise case.Skip(f"{BUILD} is closed to other users; move the source to a folder such as /srv")
     made = case.decoder(lab, start=False)

@@ -95,6 +95,7 @@ def test_a_disk_that_fills_half_way_leaves_nothing(lab):
 
 
 def test_who_may_not_write_is_sent_to_root_before_the_key_is_asked_for(lab):
+    case.need_root()
     host = Box(lab, "two").host
     done = host.call(["setpriv", "--reuid=1000", "--regid=1000", "--clear-groups", agent.YOKE, "join"])
     equal(done.returncode, 73, done.stderr)

@@ -110,8 +110,7 @@ def test_a_new_state_goes_where_its_directory_exists(lab):
 
 
 def test_permissions_are_checked_at_the_old_location(lab):
-    if os.geteuid() != 0:
-        raise case.Skip(case.NEEDS_ROOT)
+    case.need_root()
     node, old = legacy_node(lab, on_change=["./hook"])
     (old / "hook").touch(0o755)
     os.chown(old / "hook", OTHER_USER, OTHER_USER)

@@ -23,8 +23,7 @@ def somebody():
 
 def owned(lab, make=case.decoder, **options):
     """An agent, not started, all of whose files belong to somebody; and whom."""
-    if os.geteuid() != 0:
-        raise case.Skip(case.NEEDS_ROOT)
+    case.need_root()
     user, made = somebody(), make(lab, start=False, **options)
     lab.dir.chmod(0o777)
     give(lab.agent_dir, user)

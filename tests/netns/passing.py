@@ -84,6 +84,7 @@ def test_a_status_socket_waits_for_its_folder(lab):
 def test_without_threads_a_pairing_is_taken(lab):
     """As TasksMax= or LimitNPROC= may have it."""
     case.need_plain_build("a limit of threads")
+    case.need_root()
     user = "4321"
     dec, enc = case.decoder(lab, start=False).commission(), case.encoder(lab)
     for folder in (lab.dir, lab.agent_dir.parent):
@@ -107,12 +108,12 @@ def test_a_disk_that_is_read_only_at_the_start_is_waited_for(lab):
     true("warning" not in dec.process.log(), "a start on a good disk warns of nothing")
     case.pair(enc, "dec", "enc")
     equal(dec.stop(), 0, "exit status")
-    dec.host.run(["mount", "-o", "remount,ro", dec.state_dir])
+    dec.host.run(["mount", "--options-mode=ignore", "-o", "remount,ro", dec.state_dir])
     dec.start(wait=False)
     dec.wait_state("active")
     dec.wait_status("it says so", lambda status: "Read-only file system" in causes(status).get("numbers", ""))
     enc.wait_status("dec is not heard", lambda status: not status["nodes"][0]["live"])
-    dec.host.run(["mount", "-o", "remount,rw", dec.state_dir])
+    dec.host.run(["mount", "--options-mode=ignore", "-o", "remount,rw", dec.state_dir])
     since = time.monotonic()
     enc.wait_hears("dec")
     case.within(time.monotonic() - since, 20, "until it is heard")

@@ -155,6 +155,7 @@ def test_a_tool_that_is_held_up_does_not_blame_the_player(lab):
 
 def test_another_users_program_is_not_taken_for_the_player(lab):
     """It holds the stream's port too, and reads nothing."""
+    case.need_root()
     enc = igmp.sending(lab)
     dec = case.decoder(lab, driver=igmp.igmp())
     case.wait_both(enc, dec)

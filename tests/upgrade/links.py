@@ -2,7 +2,6 @@
 
 import hmac
 import json
-import pathlib
 import re
 import struct
 
@@ -204,8 +203,7 @@ def start_desk(office, tap_host, start):
 
 def input_link(lab, start=Installation.start_agents):
     """The bytes between a desk and a computer. Encrypted USB has the same handshake, request and reply."""
-    if "4294967295" not in pathlib.Path("/proc/self/uid_map").read_text(encoding="ascii"):
-        raise case.Skip(case.NEEDS_ROOT)
+    case.need_root()
     surface, office, host = Surface(), Installation(lab), lab.host("tap")
     address = (office.host.address, INPUT_PORT)
     tap = tls_tap.Tap(host, host, address, link_key)
