@@ -6,7 +6,12 @@ import hotel_probes
 import hotel_readers
 import links
 import probes
+import pub_fixtures
+import pub_probes
+import pub_readers
 import readers
+import studio
+import studio_probes
 import venue_fixtures
 import venue_probes
 import venue_readers
@@ -16,10 +21,24 @@ def by_version(steps):
     return {step: version for version, group in steps.items() for step in group}
 
 
-WRITERS = by_version({"0.1.0": [fixtures.write], "0.2.0": [venue_fixtures.write],
-                      "0.3.0": [hotel_fixtures.write_hotel, hotel_fixtures.write_new_boxes, links.write_stream]})
-READERS = by_version({"0.1.0": readers.READERS, "0.2.0": venue_readers.READERS, "0.3.0": [*hotel_readers.READERS, links.encrypted_stream]})
-PROBES = by_version({"0.1.0": probes.PROBES, "0.2.0": venue_probes.PROBES, "0.3.0": [*hotel_probes.PROBES, *links.PROBES]})
+WRITERS = by_version({
+    "0.1.0": [fixtures.write],
+    "0.2.0": [venue_fixtures.write],
+    "0.3.0": [hotel_fixtures.write_hotel, hotel_fixtures.write_new_boxes, links.write_stream],
+    "0.4.0": [pub_fixtures.write_pub, studio.write_studio],
+})
+READERS = by_version({
+    "0.1.0": readers.READERS,
+    "0.2.0": venue_readers.READERS,
+    "0.3.0": [*hotel_readers.READERS, links.encrypted_stream],
+    "0.4.0": [*pub_readers.READERS, studio.studio_nodes],
+})
+PROBES = by_version({
+    "0.1.0": probes.PROBES,
+    "0.2.0": venue_probes.PROBES,
+    "0.3.0": [*hotel_probes.PROBES, *links.PROBES],
+    "0.4.0": [pub_probes.pub_link, *studio_probes.PROBES],
+})
 HELPERS = {"journals": "0.1.0", "streams": "0.3.0"}  # C programs
 
 

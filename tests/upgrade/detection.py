@@ -10,11 +10,14 @@ import hotel_probes
 import hotel_readers
 import links
 import probes
+import pub_readers
 import readers
+import studio
+import studio_probes
 import venue_network
 import venue_probes
 import venue_readers
-from case import equal, true
+from case import early, equal, true
 from compare import Surface, differences
 from fixtures import DATABASE
 from promises import lost_items, lost_values
@@ -149,6 +152,76 @@ def test_another_stream_key_and_another_partition_layout_are_reported(lab):
         replace(release / "surface/image_layout.txt", old, new)
     equal([line.rpartition(": ")[2] for line in lost_items(lab, [release], hotel_probes.image_layout)],
           ["Label=data", "u yoke-box 806", "yoke-update 0"], "reported")
+
+
+def test_a_damaged_sealed_copy_is_reported(lab):
+    release = copy_release(lab, "0.4.0")
+    copy = release / "pub/bar/var/lib/yoke-sealed/copy"
+    copy.write_bytes(copy.read_bytes()[:-1])
+    expect_losses(lab, release, pub_readers.sealed_copy, "/error", "/presets", "/key")
+
+
+@early
+def test_a_backup_without_exports_or_favourites_is_reported(lab):
+    release = copy_release(lab, "0.4.0")
+    with contextlib.closing(sqlite3.connect(release / "pub/backup.db")) as database, database:
+        database.execute("UPDATE records SET value = json_remove(value, '$.export', '$.favourites') WHERE kind IN ('box_nodes', 'settings')")
+    expect_losses(lab, release, pub_readers.pub_backup, "/favourites/Sky", "/heirs/Door/state", "/nodes/Menu/seconds", "/lost")
+
+
+def test_lost_codes_and_node_settings_of_a_first_box_are_reported(lab):
+    release = copy_release(lab, "0.4.0")
+    files, nodes = release / "pub/office", readers.context_of(release / "pub")["nodes"]
+    delete_records(files, "kind = 'recovery'")
+    next(files.glob("var/lib/yoke-box/used-*")).unlink()
+    replace(files / f"etc/yoke/{nodes['Board']}.json", '"zoom": 150', '"zoom": 100')
+    replace(files / f"etc/yoke/appliances/{nodes['Pool']}.json", "true", "false")
+    expect_losses(lab, release, pub_readers.pub_first_box, "/signs in/recovery code", "/signs in/used code",
+                  f"/nodes/{nodes['Board']}/zoom", f"/nodes/{nodes['Pool']}/analog_volume")
+
+
+def test_lost_files_of_a_replacement_box_are_reported(lab):
+    release = copy_release(lab, "0.4.0")
+    files, nodes = release / "pub/spare/var/lib", readers.context_of(release / "pub")["nodes"]
+    shutil.rmtree(files / "yoke-box/kept")
+    next(files.glob("yoke-media/*/.lost.json")).unlink()
+    replace(files / "yoke-box/box.json", '"rescue"', '"ignored"')
+    expect_losses(lab, release, pub_readers.pub_spare, f"/nodes/{nodes['Door']}", "/lost", "/new code signs in")
+
+
+def test_lost_records_of_a_recovery_are_reported(lab):
+    release = copy_release(lab, "0.4.0")
+    delete_records(release / "pub/spare", "kind IN ('continued', 'heirs', 'rescues', 'recovery_drafts')")
+    expect_losses(lab, release, pub_readers.pub_control, "/continued", "/heirs/Board", "/rescued", "/confirmed draft")
+
+
+def test_ignored_hours_are_reported(lab):
+    release = copy_release(lab, "0.4.0")
+    replace(next(release.glob("pub/office/var/lib/yoke-media/*/.playlist.json")), '"hours"', '"ignored"')
+    expect_losses(lab, release, pub_readers.playlist_hours, "/colours/0")
+
+
+def test_an_ignored_update_key_is_reported(lab):
+    release = copy_release(lab, "0.4.0")
+    replace(release / "new-boxes/boot/efi/yoke.txt", "update_key =", "# update_key =")
+    expect_losses(lab, release, pub_readers.update_key, "/root")
+
+
+def test_a_lost_mode_channel_or_wake_address_is_reported(lab):
+    release = copy_release(lab, "0.4.0")
+    files = release / "studio/var/lib/yoke"
+    for name in ("desk.json.settings", "antenna.json.channel"):
+        (files / name).unlink()
+    (files / "desk-input.json.wake").write_text('{"cable":"02:00:00:00:00:01"}')
+    replace(release / "studio/etc/yoke/lg.json", "hdmi3", "hdmi1")
+    expect_losses(lab, release, studio.studio_nodes, "/mode", "/antenna/channel", "/woken", "/inputs/lg")
+
+
+def test_a_renamed_trait_is_reported(lab):
+    release = copy_release(lab, "0.4.0")
+    replace(release / "surface/studio_api.txt", "tuned.title", "tuned.programme")
+    equal(lost_items(lab, [release], studio_probes.studio_api),
+          [f"{release.name}: {subject}: tuned.programme:string" for subject in ("studio: devices in the state", "announcements")], "reported")
 
 
 def test_a_reply_may_gain_members_but_a_request_no_arguments(_lab):

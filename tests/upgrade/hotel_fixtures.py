@@ -2,10 +2,8 @@
 
 import concurrent.futures
 import datetime
-import http.client
 import json
 import shutil
-import ssl
 import time
 import zoneinfo
 
@@ -21,11 +19,13 @@ from fixtures import record_types
 from hotel import AGENTS, BOX_KEY, CODE, NEXT_KEY, Hotel, add_image, ask_box, fingerprint, save_box, signing_key, site_key
 from image_host import NEW
 from installation import PASSWORD, PATIENT, Installation
-from lab import ROOT, wait_for
+from lab import ROOT, command, wait_for
 from venue import wait_look
+from webclient import TlsClient
 
 RECORD_TYPES = {"alert_destinations", "alert_queue", "box_nodes", "box_secrets", "box_update", "boxes", "key_rotation", "mail_queue",
                 "problem_clock", "problems", "schedule_deferrals", "silences", "walls"}
+SETUP_PORT = 443
 ZONE = "Europe/Lisbon"
 SOURCES = (
     {"type": "stream", "name": "Door", "url": "rtsps://127.0.0.1:8554/main", "user": "guard", "password": "p@ss word",
@@ -177,10 +177,10 @@ def add_outage(hotel, admin):
     office.start_control()
 
 
-def pack_update(lab):
+def pack_update(lab, features=""):
     for part in updates.PARTS:
         (lab.dir / part).write_text(f"This is the part {part}.\n")
-    return updates.pack(lab.dir, signing_key(lab), NEW)
+    return updates.pack(lab.dir, signing_key(lab), NEW, features)
 
 
 def leave_bar_busy(hotel, admin, box, host):
@@ -229,20 +229,18 @@ def write_hotel(lab, release):
     (target / "context.json").write_text(json.dumps(context, indent=1) + "\n")
 
 
-def start_site(host, box):
-    """Posts the form of the box's setup page, whose certificate is new at each start."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    with host.entered():
-        connection = http.client.HTTPSConnection(box.host.address, context=context)
-        connection.connect()
-    connection.request("POST", "/start", json.dumps({"code": box.code, "time": int(time.time())}))
-    return json.load(connection.getresponse())
+def start_site(host, box, code=None, **members):
+    """Posts the form of the box's setup page. Returns the reply, which is empty if the page is closed."""
+    form = {"code": code or box.code, "time": int(time.time()), **members}
+    response = TlsClient(host, box.host.address, SETUP_PORT).request("POST", "/start", form)
+    return {} if response.status == 307 else json.load(response)
 
 
 def write_settings_files(admin, target):
     """The image's sample with every line in use, and the web UI's file, as editors save them."""
     sample = (ROOT / "image/yoke.txt").read_text().replace("XXXX-XXXX-XXXX", CODE).replace("ssh-ed25519 AAAA...", SSH_KEY)
+    update_key = command(["openssl", "pkey", "-in", signing_key(admin.host.lab), "-pubout"]).splitlines()[1]
+    sample = sample.replace("MCowBQYDK2VwAyEA...", update_key)
     sample = "".join(f"{line.removeprefix('# ') if ' = ' in line else line}\r\n" for line in sample.splitlines())
     offered = admin.call("POST", "/box-file", {})["text"]
     for name, content in {

@@ -50,7 +50,7 @@ def hotel_records(admin, recorded_at):
     values = pick(state, "site", "rooms", "screens", "sources", "walls", "salvos", "schedules", "upcoming")
     del values["site"]["time"]
     values |= pick(admin.call("GET", "/alerts"), "alerts", "destinations", "silences", "queued")
-    values |= {"boxes": stable(state["boxes"], {"waiting"}), "accounts": admin.call("GET", "/accounts")["accounts"],
+    values |= {"boxes": stable(state["boxes"], {"waiting", "recovery"}), "accounts": admin.call("GET", "/accounts")["accounts"],
                "exceptions": admin.call("GET", "/exceptions")["exceptions"], "log": admin.call("GET", "/log?problems=false&limit=200")["rows"]}
     # A problem that lasts may still grow, and on a slow machine new ones begin.
     problems = {str(row["request"]): row["problem"] for row in admin.call("GET", "/log?problems=true")["rows"] if row["time"] < recorded_at}
@@ -171,9 +171,14 @@ def playlist(_lab, release):
 def update_file(lab, release):
     """The image's script verifies and unpacks the release's file."""
     box = equipped_box(lab, "box")
-    host = add_image(box)
-    shutil.copy(release / "hotel/yoke.update", box.media / "@update/.0-0.part")
-    box.host.run(["env", f"PATH={box.env['PATH']}", "/usr/libexec/yoke-image/update", "begin", "0"])
+    return install_update(box, add_image(box), release / "hotel/yoke.update")
+
+
+def install_update(box, host, file):
+    shutil.copy(file, box.media / "@update/.0-0.part")
+    begun = box.host.call(["env", f"PATH={box.env['PATH']}", "/usr/libexec/yoke-image/update", "begin", "0"])
+    if begun.returncode != 0:
+        return dict.fromkeys(updates.PARTS, f"refused: {begun.stdout}{begun.stderr}")
     case.equal(host.run("install").returncode, 0, "exit status of the installation")
     parts = host.root / "var/lib/yoke-image/update"
     return {part: (parts / f"yoke_{NEW}.{part}").read_text() for part in updates.PARTS}

@@ -25,6 +25,7 @@ EV_SYN, EV_KEY, EV_REL = 0, 1, 2
 # Shift and A, the left button, and then motion and both wheels.
 INPUT = ((EV_KEY, 42, 1), (EV_KEY, 30, 1), (EV_KEY, 0x110, 1), (EV_REL, 0, 300), (EV_REL, 1, -2), (EV_REL, 8, 1), (EV_REL, 6, -1), (EV_SYN, 0, 0))
 DATAGRAMS = 8
+ERRANDS = {"export", "keep", "time", "zone"}  # a server sends these in the background; pub_link waits for them
 # A name in braces stands for a value from an earlier response.
 BOX_CALLS = (
     ("POST", "/boxes/{box}/try", {"type": "stream", "url": "rtsps://127.0.0.1/"}),
@@ -79,7 +80,7 @@ class BoxClient:
         self.surface.add(subject, *causes(answer))
         if method != "GET":
             drop_node_views(self.surface, subject)
-        self.names |= {name: answer[name] for name in ("id", "revision") if name in answer}
+        self.names |= {name: answer[name] for name in ("id", "revision", "code") if name in answer}
         if "node" in answer and "type" in body:
             self.names[body["type"]] = answer["node"]
 
@@ -91,6 +92,13 @@ def causes(reply):
 def drop_node_views(surface, subject):
     """Most replies list the nodes. Their members are recorded once, for `describe`."""
     surface.items[subject] = {item for item in surface.items[subject] if not re.search(r"nodes\[]\.(?!id:)", item)}
+
+
+def without_varying_types(surface):
+    """Keeps only the names of members that depend on this machine's Chromium, the time of day, or a background request."""
+    for subject, items in surface.items.items():
+        surface.items[subject] = {re.sub(r"\b(browser_built|gaps|next_local|time_zone)[:[].*", r"\1", item) for item in items}
+    return surface
 
 
 def first_line(data):
@@ -117,9 +125,9 @@ def tap_box(hotel, box):
     return tls_tap.Tap(host, hotel.rack.host, (address, PORT), key_of)
 
 
-def add_adoption(surface, office, box):
+def add_adoption(surface, office, box, place="--name 'Bar TV' --room Bar"):
     """The proxy runs scrypt too, so on a busy machine the server can give up on the handshake."""
-    line, results = f"adopt {CODE} --name 'Bar TV' --room Bar --address {box.host.address} --json", []
+    line, results = f"adopt {CODE} {place} --address {box.host.address} --json", []
 
     def adopt():
         results.append(office.attempt(line))
@@ -169,11 +177,11 @@ def manage_box(hotel, box):
     client.add("POST", "/boxes/{box}/reset", {})
     office.stop_control()
     for conversation in tap.conversations:
-        if conversation.answered:
+        if conversation.answered and first_line(conversation.sent)["request"] not in ERRANDS:
             add_exchange(surface, conversation.identity.partition(":")[0], first_line(conversation.sent), first_line(conversation.answered))
     add_key_rounds(surface, hotel.rack.host, box)
     box.cut_power()
-    return surface
+    return without_varying_types(surface)
 
 
 def messages(data, start):
@@ -181,12 +189,20 @@ def messages(data, start):
     return [data[at:at + 1] + data[at + 9:at + MESSAGE_BYTES] for at in range(start, len(data) - MESSAGE_BYTES + 1, MESSAGE_BYTES)]
 
 
-def start_desk(office, tap_host, start):
+def isolate_input(office):
     """Both the keyboard and /dev/uinput are FIFOs, in a /dev without this machine's devices."""
     office.host.run(["sh", "-ec", """
         mkdir /run/dev; mount --rbind /dev /run/dev; mount -t tmpfs -o mode=755 tmpfs /dev
         for name in null zero random urandom; do ln -s /run/dev/$name /dev; done
         mkfifo /dev/keyboard /dev/uinput"""])
+
+
+def preload_keyboard(office):
+    office.env |= {"LD_PRELOAD": str(BUILD / "tests/preload/mock_keyboard.so"), "ASAN_OPTIONS": office.env["ASAN_OPTIONS"] + ":verify_asan_link_order=0"}
+
+
+def start_desk(office, tap_host, start):
+    isolate_input(office)
     office.write("site.psk", agent.KEY, 0o600)
     office.write("site.json", {"psk_file": "site.psk"})
     for node, role, kind, more in (
@@ -195,7 +211,7 @@ def start_desk(office, tap_host, start):
             ("pc-input", "consumer", "usb", {"driver": {"type": "input"}})):
         office.write(f"{node}.json", {"node": {"role": role, "kind": kind}, "driver": {"type": "null"}, **more})
     office.start_control()
-    office.env |= {"LD_PRELOAD": str(BUILD / "tests/preload/mock_keyboard.so"), "ASAN_OPTIONS": office.env["ASAN_OPTIONS"] + ":verify_asan_link_order=0"}
+    preload_keyboard(office)
     for nodes in (("desk", "desk-input"), ("pc", "pc-input")):
         start(office, *nodes)
     return office.client(token=office.run("account boss --role admin --token --json").json()[0]["token"])

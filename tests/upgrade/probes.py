@@ -70,6 +70,8 @@ def add_command(surface, box, line):
     for value in result.json() if "json" in line.replace("--", "").split() else ():
         if value.get("what") == "problem" and "--problems" not in line:
             continue
+        if value["type"] == "log" and "--problems" not in line:
+            value["rows"] = without_problems(value["rows"])
         # On a busy machine these may be null, so their types are not recorded.
         surface.add_json(f"yoke {line}", value | dict.fromkeys(value.keys() & {"state", "reason", "next"}))
 

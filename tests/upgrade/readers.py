@@ -13,7 +13,7 @@ from installation import NODES, PATIENT, Installation, wait_online
 from lab import BUILD, wait_for
 
 # The control server derives these members when it is asked. The probes cover their names.
-DERIVED = {"verdict", "problem_group", "preview_status", "summary", "replaceable", "spares", "discovering"}
+DERIVED = {"verdict", "diagnosis", "problem_group", "preview_status", "summary", "replaceable", "spares", "discovering"}
 
 
 def context_of(release):

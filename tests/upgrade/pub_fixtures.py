@@ -1,0 +1,145 @@
+"""Has the programs under test write the files of the pub."""
+
+import contextlib
+import json
+import shutil
+import sqlite3
+import time
+
+import case
+from fake_systemd import CONTROL_UNIT
+from file_source import image
+from fixtures import DATABASE
+from hotel import CODE, save_box
+from hotel_fixtures import pack_update, start_site, upload
+from installation import PASSWORD, PATIENT
+from lab import wait_for
+from pub import HOSTS, RESCUE_CODE, ZONE, Pub, boxes_of, replace_box
+from venue import devices_of
+
+RECORD_TYPES = {"continued", "heirs", "recovery", "recovery_copy", "recovery_drafts", "rescues"}
+PAGE = {"url": "https://127.0.0.1/board", "token": "t0ken", "seconds": 60, "zoom": 150, "allow": "10.0.5.9:8086", "time_zone": "Europe/London"}
+ANTENNA = {"url": "http://127.0.0.1:5004/auto/v{channel}", "first_channel": "5.1"}
+SOURCES = {"Menu": {"type": "files", "seconds": 8}, "Board": {"type": "page", **PAGE}, "Antenna": {"type": "stream", **ANTENNA},
+           "Door": {"type": "stream", "url": "rtsp://127.0.0.1:8554/door", "user": "guard", "password": "secret", "encrypt": True}}
+APPLIANCES = {
+    "Sky": {"audio_channel": 7, "tuner": "directv:127.0.0.1"},
+    "Pool": {"mode": "unified", "video_wall": True, "analog_volume": True,
+             "power": "samsung", "power_host": "127.0.0.1", "power_input": "hdmi2", "power_id": 0},
+}
+# On a Monday at 08:00, only the last is due. In UTC, the white one would be.
+POSTERS = {"red": {"days": ["sat", "sun"]}, "yellow": {"first_day": "2099-01-01"}, "white": {"hours": "11:00-15:00"},
+           "blue": {"first_day": "2020-02-29", "last_day": "2099-01-01", "days": ["mon"], "hours": "07:00-11:00", "seconds": 600}}
+FAVOURITES = [{"channel": "206", "name": "Fußball"}, {"channel": "5.1"}]
+
+
+def stored_records(box):
+    with contextlib.closing(sqlite3.connect(f"file:{box.etc.parents[1] / DATABASE}?mode=ro", uri=True, timeout=60)) as database:
+        return {(kind, key): value for kind, key, value in database.execute("SELECT kind, key, value FROM records")}
+
+
+def start_pub(pub, office, bar):
+    link = start_site(pub.laptop, office)["link"]
+    pub.sign_in(office, token=link.partition("#token=")[2]).call("PUT", "/accounts/admin", {"password": PASSWORD})
+    admin = pub.sign_in(office)
+    for box in (office, bar):
+        admin.call("POST", "/boxes", {"code": box.code, "name": f"{box.host.name.title()} TV", "room": "Bar", "address": box.host.address})
+    admin.call("PUT", "/site", {"name": "The Anchor", "time_zone": ZONE, "wait_for_screen": True})
+    return admin
+
+
+def add_nodes(admin, box):
+    """Returns their IDs by name."""
+    path = f"/boxes/{box.id}"
+    admin.call("DELETE", f"{path}/nodes/{box.id}-test")  # each video source takes seconds to restore
+    nodes = {name: admin.call("POST", f"{path}/nodes", {"name": name, **body})["node"] for name, body in SOURCES.items()}
+    found = admin.call("POST", f"{path}/scan", {"range": "10.78.0.0/30"})["appliances"]
+    for name, node in zip(APPLIANCES, admin.call("POST", f"{path}/import", {"appliances": found})["imported"], strict=True):
+        nodes[name] = admin.call("PUT", f"{path}/nodes/{node['id']}", APPLIANCES[name])["node"]
+    menu = f"/sources/{nodes['Menu']}"
+    for colour, times in POSTERS.items():
+        admin.call("PUT", f"{menu}/files/{upload(admin, menu, f'{colour}.png', image(colour))}", times)
+    wait_for("the last export", lambda: POSTERS["blue"]["hours"] in stored_records(box).get(("box_nodes", nodes["Menu"]), ""))
+    return nodes
+
+
+def add_records(admin, screen, nodes):
+    sky = nodes["Sky"]
+    wait_for("the tuner", lambda: devices_of(admin)[sky].get("tuned"))
+    admin.call("PUT", f"/sources/{sky}", {"favourites": FAVOURITES})
+    admin.call("PUT", "/salvos/Match", {"lines": [{"screen": nodes["Pool"], "source": sky}, {"screen": screen, "set": {"mode": "1920x1080@50"}}],
+                                        "channels": {sky: "206"}})
+    admin.call("POST", "/salvos/Match/run", {"partial": True, **PATIENT})
+
+
+def draft_code(admin):
+    return admin.call("POST", "/recovery-code", {"password": PASSWORD})["code"]
+
+
+def make_code(admin):
+    code = draft_code(admin)
+    admin.call("PUT", "/recovery-code", {"code": code})
+    return code
+
+
+def save_first_box(box, target):
+    box.systemd.unit(CONTROL_UNIT).stop()
+    box.cut_power()
+    save_box(box, target)
+    shutil.copy(box.host.root / DATABASE, target / DATABASE)
+
+
+def boot_with_code(box, code):
+    box.cut_power()
+    box.settings_file.write_text(f"code = {code}\n")
+    box.boot()
+    wait_for("the box has erased the code", lambda: code not in box.settings_file.read_text())
+
+
+def continue_on_spare(pub, backup):
+    """The owner replaces all keys while the bar is off, and uses a new recovery code. Returns that session, and the draft of a further code."""
+    office, bar, spare = pub.boxes.values()
+    case.equal(pub.restore_backup(spare.boot(), backup).get("error"), None, "the restore's error")
+    admin = pub.sign_in(spare)
+    replace_box(admin, office.id, spare)
+    bar.cut_power()
+    admin.call("POST", "/key-rotation", {"lost": True})
+    wait_for("the rotation stops at the bar", lambda: boxes_of(admin)["key_rotation"]["state"] == "failed")
+    code, draft = make_code(admin), draft_code(admin)
+    cookie = pub.sign_in(spare, recovery_code=code).cookie
+    boot_with_code(spare, RESCUE_CODE)
+    return {"rescued session": cookie, "draft": draft}
+
+
+def move_disk(box):
+    """Returns the folder with the streams and pages that it keeps."""
+    box.state_file.write_text(json.dumps(box.state() | {"mac": "copy"}))
+    box.boot().cut_power()
+    return box.state_file.with_name("kept")
+
+
+def write_pub(lab, release):
+    if (release / "pub").exists():
+        return
+    pub, target = Pub(lab, *HOSTS), lab.dir / "pub"
+    office, bar, spare = pub.boxes.values()
+    office.settings_file.write_text(f"code = {CODE}\n")
+    admin = start_pub(pub, office.boot(), bar.boot())
+    nodes = add_nodes(admin, office)
+    add_records(admin, bar.id, nodes)
+    context = {"office": office.id, "nodes": nodes, "token": admin.call("PUT", "/accounts/boss", {"role": "admin", "token": True})["token"],
+               "recovery code": make_code(admin)}
+    wait_for("both boxes hold the newest copy", lambda: boxes_of(admin)["recovery"]["is_current"])
+    backup = admin.request("POST", "/api/v1/backup", {"password": PASSWORD}).read()
+    office.settings_file.write_text(f"code = {CODE}\n")  # the box has erased it
+    save_first_box(office, target / "office")
+    save_box(bar, target / "bar")
+
+    context |= continue_on_spare(pub, backup) | {"time": int(time.time())}
+    save_first_box(spare, target / "spare")
+    case.equal(RECORD_TYPES - {kind for kind, _ in stored_records(spare)}, set(), "missing record types")
+    shutil.copytree(move_disk(office), target / "spare/var/lib/yoke-box/kept")
+    (target / "backup.db").write_bytes(backup)
+    (target / "yoke.update").write_bytes(pack_update(lab, "yoke-web"))
+    (target / "context.json").write_text(json.dumps(context, indent=1) + "\n")
+    shutil.copytree(target, release / "pub")

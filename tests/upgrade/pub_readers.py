@@ -1,0 +1,163 @@
+"""Opens a release's pub with the programs under test. Each reader returns the values that they report.
+
+The boxes have the real clock, because they refuse one that is before their build. So no value may depend on the date.
+"""
+
+import datetime
+import json
+import os
+import shutil
+import time
+import unittest.mock
+import zoneinfo
+
+import case
+from clock import Clock
+from compare import stable
+from file_source import FileSource
+from fixtures import DATABASE
+from hotel import CODE, equipped_box, fingerprint, restore_box, site_key
+from hotel_fixtures import start_site
+from hotel_readers import digest, install_update
+from image_host import Builder, ImageHost
+from installation import Installation
+from lab import wait_for
+from pub import RESCUE_CODE, ZONE, Pub, boxes_of, replace_box
+from readers import context_of, pick, without_problems
+
+FILE_MEMBERS = ("name", "seconds", "first_day", "last_day", "days", "hours")
+
+
+def boot_recorded(pub, release, name):
+    box = restore_box(pub.boxes[name], release / "pub" / name)
+    if (box.host.root / DATABASE).exists():
+        case.exits(box.yoke("control", "--make-certificate"), 0, "a new certificate")  # none is recorded
+    return box.boot()
+
+
+def site_records(admin):
+    state = admin.call("GET", "/state")
+    return {"site": pick(state["site"], "name", "time_zone", "wait_for_screen"),
+            "rooms": {room["name"]: room["screens"] for room in state["rooms"]},
+            "presets": [pick(preset, "name", "lines", "channels") for preset in state["salvos"]],
+            "favourites": {source["name"]: source.get("favourites") for source in state["sources"]},
+            "recovery": pick(state["boxes"]["recovery"], "state", "made_ms")}
+
+
+def nodes_of(admin, box):
+    return {node["id"]: stable(node, {"revision"}) for node in admin.call("GET", f"/boxes/{box.id}")["nodes"]}
+
+
+def files_of(admin, box, context):
+    """The menu keeps the end of its ID on another box."""
+    listing = admin.call("GET", f"/sources/{context['nodes']['Menu'].replace(context['office'], box.id)}/files")
+    return {part: [{name: file.get(name) for name in FILE_MEMBERS} for file in listing[part]] for part in ("files", "lost")}
+
+
+def heir_values(heirs):
+    return {heir["name"]: pick(heir, "former", "type", "state", "needs", "export") for heir in heirs}
+
+
+def pub_first_box(lab, release):
+    """Its yoke.txt has the code of its adoption again, which must not sign in."""
+    pub, context = Pub(lab, "office"), context_of(release / "pub")
+    office = boot_recorded(pub, release, "office")
+    admin, menu = pub.client(office, token=context["token"]), f"/sources/{context['nodes']['Menu']}/files"
+    values = site_records(admin) | files_of(admin, office, context) | {"nodes": nodes_of(admin, office)}
+    values["downloads"] = [digest(admin.request("GET", f"/api/v1{menu}/{file['id']}/download").read()) for file in admin.call("GET", menu)["files"]]
+    values["box"] = pick(admin.call("GET", f"/boxes/{office.id}"), "runs_control")
+    wait_for("the box has erased the code", lambda: CODE not in office.settings_file.read_text())
+    values["signs in"] = {
+        "used code": "link" in start_site(pub.laptop, office, CODE),
+        "recovery code": pub.client(office).request("POST", "/api/v1/session", {"recovery_code": context["recovery code"]}).status == 200}
+    pub.cut_power()
+    return values
+
+
+def continued_site(pub, admin):
+    """The spare has the bar's site key, and can derive its box key."""
+    return site_records(admin) | {"continued": pick(boxes_of(admin)["continued"], "old_box", "backup_ms"),
+                                  "key": fingerprint(site_key(pub.boxes["spare"])), "bar": nodes_of(admin, pub.boxes["bar"])}
+
+
+def sealed_copy(lab, release):
+    """A new box continues the site with only the recovery code and the bar's copy."""
+    pub = Pub(lab, "bar", "spare")
+    boot_recorded(pub, release, "bar")
+    spare = pub.boxes["spare"].boot()
+    reply = start_site(pub.laptop, spare, restore=True, recovery_code=context_of(release / "pub")["recovery code"])
+    values = {"error": reply.get("error")}
+    if "link" in reply:
+        values |= continued_site(pub, pub.sign_in(spare))
+    pub.cut_power()
+    return values
+
+
+@case.early
+def pub_backup(lab, release):
+    """A new box restores the backup, and recreates the nodes of the first box from their exports."""
+    pub, context = Pub(lab, "bar", "spare"), context_of(release / "pub")
+    boot_recorded(pub, release, "bar")
+    spare = pub.boxes["spare"].boot()
+    case.equal(pub.restore_backup(spare, (release / "pub/backup.db").read_bytes()).get("error"), None, "the restore's error")
+    admin = pub.client(spare, token=context["token"])
+    values = continued_site(pub, admin)
+    values["heirs"] = heir_values(replace_box(admin, context["office"], spare))
+    values["nodes"] = {node["name"]: stable(node, {"id"}) for node in nodes_of(admin, spare).values()}
+    values |= files_of(admin, spare, context)
+    pub.cut_power()
+    return values
+
+
+def pub_spare(lab, release):
+    """The bar has missed "Replace all keys", so the server reaches it only with the old secret."""
+    pub, context = Pub(lab, "bar", "spare"), context_of(release / "pub")
+    bar, spare = (boot_recorded(pub, release, name) for name in pub.boxes)
+    admin = pub.client(spare, token=context["token"])
+    wait_for("the bar has its new key", lambda: not any("unlocked" in box for box in boxes_of(admin)["adopted"]))
+    values = files_of(admin, spare, context) | {"nodes": nodes_of(admin, spare), "key of the bar": bar.state()["key"]}
+    values["new code signs in"] = "link" in start_site(pub.laptop, spare, RESCUE_CODE)
+    pub.cut_power()
+    return values
+
+
+def pub_control(lab, release):
+    """The spare's database, on a host whose clock is just after the recording."""
+    office, context, files = Installation(lab), context_of(release / "pub"), release / "pub/spare"
+    office.run("keygen")
+    shutil.copyfile(files / DATABASE, office.root / DATABASE)
+    office.env |= Clock(lab, "site", context["time"] + 10 - time.time()).env
+    office.start_control()
+    admin, spare = office.client(token=context["token"]), json.loads((files / "var/lib/yoke-box/box.json").read_text())["id"]
+    boxes = boxes_of(admin)
+    values = site_records(admin) | {name: boxes.get(name) for name in ("continued", "lost", "replacements")}
+    values["heirs"] = heir_values(admin.call("GET", f"/boxes/{spare}/replacement")["nodes"])
+    values["log"] = {str(row["request"]): stable(row, {"summary", "text"}) for row in without_problems(admin.call("GET", "/log?limit=200")["rows"])}
+    rescued = office.client(cookie=context["rescued session"].removeprefix("__Host-"))  # the prefix is only for TLS
+    values["rescued"] = rescued.call("GET", "/state")["me"].get("rescued")
+    values["confirmed draft"] = admin.request("PUT", "/api/v1/recovery-code", {"code": context["draft"]}).status
+    office.stop_control()
+    return values
+
+
+def playlist_hours(lab, release):
+    """The encoder follows first days, weekdays and hours in the stored zone. It is 08:00 on the Monday after the recording."""
+    context = context_of(release / "pub")
+    day = datetime.datetime.fromtimestamp(context["time"], zoneinfo.ZoneInfo(ZONE))
+    monday = day.replace(hour=8, minute=0) + datetime.timedelta(days=7 - day.weekday())
+    with unittest.mock.patch.dict(os.environ, Clock(lab, "site", monday.timestamp() - time.time()).env):
+        source = FileSource(release / "pub/office/var/lib/yoke-media" / context["nodes"]["Menu"])
+    with source:
+        return {"colours": [colour for colour, _ in source.colours(1)]}
+
+
+def update_key(lab, release):
+    """An image with another key accepts an update that has web pages, and is signed with the key in yoke.txt."""
+    box = equipped_box(lab, "box")
+    host = ImageHost(box, Builder(lab))
+    shutil.copy(release / "new-boxes/boot/efi/yoke.txt", box.settings_file)
+    case.exits(box.yoke("box", "--settings"), 0, "--settings")
+    return install_update(box, host, release / "pub/yoke.update")
+
+
+READERS = (pub_first_box, sealed_copy, pub_backup, pub_spare, pub_control, playlist_hours, update_key)
