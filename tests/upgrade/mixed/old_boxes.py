@@ -6,6 +6,7 @@ import agent
 import catalog
 import history
 import links
+import pub_probes
 from case import equal
 from compare import Surface
 from hotel import Hotel
@@ -14,25 +15,43 @@ from old_nodes import released_yoke, repeat_for_later_releases
 
 
 def expect_recorded(version, probe, surface):
-    recorded = Surface(catalog.surface_file(history.folder("0.3.0"), probe).read_text(encoding="utf-8"))
+    releases = history.recorded(catalog.PROBES[probe])
+    files = [catalog.surface_file(release, probe) for release in releases[:releases.index(history.folder(version)) + 1]]
+    recorded = Surface("".join(file.read_text(encoding="utf-8") for file in files))
     equal(recorded.missing_from(surface), [], f"lost beside {version}")
 
 
-def test_the_new_server_manages_an_old_box(lab, version="0.3.0"):
+def with_old_box(lab, version):
     programs = history.unpack(history.COMMITS[version], lab.agent_dir / "box-programs").parent  # where a BoxHost looks first
     (programs / "yoke-encoder").unlink(missing_ok=True)
     (programs / "yoke-player.so").touch()
     hotel = Hotel(lab)
     box = hotel.box("bar")
     equal(box.yoke("version", "--json").json()[0]["yoke"], version, "the box's version")
-    expect_recorded(version, links.box_link, links.manage_box(hotel, box))
+    return hotel, box
 
 
-def test_an_old_server_manages_a_new_box(lab, version="0.3.0"):
+def with_old_server(lab, version):
     hotel = Hotel(lab)
     hotel.office.host.run(["mount", "--bind", released_yoke(lab, version).parent, BUILD])
     equal(hotel.office.run("version --json").json()[0]["yoke"], version, "the server's version")
-    expect_recorded(version, links.box_link, links.manage_box(hotel, hotel.box("bar")))
+    return hotel, hotel.box("bar")
+
+
+def test_the_new_server_manages_an_old_box(lab, version="0.3.0"):
+    expect_recorded(version, links.box_link, links.manage_box(*with_old_box(lab, version)))
+
+
+def test_an_old_server_manages_a_new_box(lab, version="0.3.0"):
+    expect_recorded(version, links.box_link, links.manage_box(*with_old_server(lab, version)))
+
+
+def test_the_new_server_recreates_nodes_on_an_old_box(lab, version="0.4.0"):
+    expect_recorded(version, pub_probes.pub_link, pub_probes.replace_first_box(*with_old_box(lab, version)))
+
+
+def test_an_old_server_recreates_nodes_on_a_new_box(lab, version="0.4.0"):
+    expect_recorded(version, pub_probes.pub_link, pub_probes.replace_first_box(*with_old_server(lab, version)))
 
 
 def connect_desk(lab, version, old_node):
