@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import socket
 import time
 
@@ -72,6 +73,14 @@ def yoke(host, *args, timeout=lab_module.TOOL_LIMIT_S, env=None):
     return result
 
 
+def public_yoke(host):
+    """A copy of yoke and the agent that any user of the host can run. The build may be in a private home."""
+    (host.root / "run/programs").mkdir()
+    for name in ("yoke", "yoke-agent"):
+        os.chmod(shutil.copy(BUILD / name, host.root / "run/programs"), 0o755)
+    return "/run/programs/yoke"
+
+
 def missed_an_agent(lab, result):
     """The tool gave up on a local agent after 1 s, although the test has stopped none: the machine is busy."""
     return "the agent is hung or suspended" in result.out + result.err and not any(process.is_stopped() for process in lab.processes)
@@ -123,13 +132,13 @@ class Agent:
             raise LabError(f"{self.id}: commission: {result!r}")
         return self
 
-    def start(self, wait=True, through=(), env=None):
+    def start(self, wait=True, through=(), env=None, program=None):
         """Starts it (`through`: a command line it is started by, like a tracer)."""
         if not os.path.lexists(self.state_file):
             self.commission()
         self.lives += 1
         self.process = self.host.spawn(f"{self.id}.{self.lives}",
-                                       [*through, YOKE, "agent", "--config", self.config_file],
+                                       [*through, program or YOKE, "agent", "--config", self.config_file],
                                        {**SANITIZER_ENV, **(env or {})})
         if wait:
             self.wait_started()

@@ -16,6 +16,7 @@ from lab import DEADLINE_S, PATIENCE, ROOT, SANITIZED, wait_for
 
 MEDIA = {"group": "239.10.0.5", "port": 5004}
 OTHER_MEDIA = {"group": "239.10.0.6", "port": 5004}
+CAP_SYS_PTRACE = 19
 NEEDS_SHARED = "requires an independent implementation; set YOKE_SHARED to its directory"
 
 
@@ -55,6 +56,19 @@ def need_root():
     with open("/proc/self/uid_map", encoding="ascii") as ranges:
         if os.geteuid() != 0 or sum(int(line.split()[2]) for line in ranges) == 1:
             raise Skip("requires a second user; run as root")
+
+
+def need_tracing():
+    """A program that holds a key is undumpable, so looking into it takes this capability."""
+    with open("/proc/self/status", encoding="utf-8") as status:
+        capabilities = next(int(line.split()[1], 16) for line in status if line.startswith("CapEff:"))
+    if not capabilities >> CAP_SYS_PTRACE & 1:
+        raise Skip("cannot look into yoke's processes; give the container CAP_SYS_PTRACE")
+
+
+def need_strace():
+    need_program("strace")
+    need_tracing()
 
 
 def need_plain_build(reason):

@@ -109,7 +109,7 @@ def test_a_missing_directory_is_named(lab):
 def test_what_a_user_may_not_read_or_write_is_named(lab):
     case.need_root()
     made = case.offline(lab)
-    user = ("setpriv", "--reuid", "1234", "--regid", "1234", "--clear-groups", agent.YOKE)
+    user = ("setpriv", "--reuid", "1234", "--regid", "1234", "--clear-groups", agent.public_yoke(made.host))
     for directory in (made.dir.parent, made.dir.parent.parent):
         if directory.name.startswith("yoke-"):  # the runner's own, closed to others
             directory.chmod(0o755)

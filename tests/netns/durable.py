@@ -13,7 +13,7 @@ from syscalls import first, traced_calls
 
 
 def test_the_ack_is_sent_after_write_fsync_rename_and_directory_fsync(lab):
-    case.need_program("strace")
+    case.need_strace()
     enc, dec = case.encoder(lab), case.decoder(lab, start=False).commission()
     trace = lab.dir / "trace"
     dec.start(through=["strace", "-f", "-y", "-s", "2000", "-o", trace, "-e",

@@ -81,7 +81,7 @@ def test_a_stream_process_of_the_agents_own_user_reaches_neither(lab):
     for path in [lab.dir, *lab.dir.rglob("*"), lab.agent_dir, *lab.agent_dir.rglob("*")]:
         os.chown(path, OTHER_USER, OTHER_USER)
     enc.host.run(["install", "-d", "-o", str(OTHER_USER), "/run/yoke"])
-    enc.start(through=("setpriv", "--reuid", str(OTHER_USER), "--clear-groups"))
+    enc.start(through=("setpriv", "--reuid", str(OTHER_USER), "--clear-groups"), program=agent.public_yoke(enc.host))
     nothing_works(enc, report)
 
 

@@ -81,6 +81,7 @@ def test_the_key_is_locked_into_memory(lab):
 
 def test_the_key_file_is_nowhere_in_memory_once_read(lab):
     case.need_plain_build("looking for bytes in memory")
+    case.need_tracing()
     made = case.decoder(lab)
     made.process.signal(signal.SIGSTOP)  # so that no memory is given back while it is read
     tasks = pathlib.Path(f"/proc/{made.process.pid}/task")
@@ -96,8 +97,6 @@ def test_an_agent_without_privilege_is_closed_to_its_own_user(lab):
     """The kernel gives what belongs to such a process to root, and dumps no core of it."""
     case.need_plain_build("an undumpable process")
     case.need_root()
-    if any(folder.stat().st_mode & 0o001 == 0 for folder in [BUILD, *BUILD.parents]):
-        raise case.Skip(f"{BUILD} is closed to other users; move the source to a folder such as /srv")
     made = case.decoder(lab, start=False)
     socket = made.dir / "s"
     socket.mkdir()
@@ -109,7 +108,7 @@ def test_an_agent_without_privilege_is_closed_to_its_own_user(lab):
     above = lab.agent_dir.parent
     if above.stat().st_mode & 0o001 == 0:
         above.chmod(above.stat().st_mode | 0o011)
-    made.start(through=("setpriv", "--reuid", str(OTHER_USER), "--clear-groups"))
+    made.start(through=("setpriv", "--reuid", str(OTHER_USER), "--clear-groups"), program=agent.public_yoke(made.host))
     owner = os.stat(f"/proc/{made.process.pid}/environ").st_uid
     case.equal(owner, 0, "owner of what belongs to the process")
     sleeper = made.host.spawn("other", ["setpriv", "--reuid", str(OTHER_USER), "--clear-groups",

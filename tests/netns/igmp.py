@@ -75,6 +75,7 @@ def state_of(pid):
 
 def opened(pid):
     """What the descriptors of a process are. One can be closed between its listing and its reading."""
+    case.need_tracing()
     found = {}
     for number in os.listdir(f"/proc/{pid}/fd"):
         with contextlib.suppress(FileNotFoundError):

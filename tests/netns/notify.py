@@ -91,7 +91,7 @@ def test_a_trouble_comes_first_in_the_status(lab):
 
 
 def test_a_first_save_under_way_is_no_alarm(lab):
-    case.need_program("strace")
+    case.need_strace()
     manager, lines = Manager(lab), lab.dir / "changes"
     made = case.decoder(lab, start=False, more={
         "on_change": ["sh", "-c", f"echo \"[$YOKE_FORMER_STATE] [$YOKE_STATE]\" >>{lines}"]}).commission()

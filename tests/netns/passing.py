@@ -92,7 +92,8 @@ def test_without_threads_a_pairing_is_taken(lab):
     for path in (dec.host.root / "run/yoke", lab.agent_dir, *lab.agent_dir.rglob("*")):
         if path.exists():
             os.chown(path, int(user), int(user))
-    dec.start(through=("prlimit", "--nproc=1", "setpriv", "--reuid", user, "--regid", user, "--clear-groups"))
+    dec.start(through=("prlimit", "--nproc=1", "setpriv", "--reuid", user, "--regid", user, "--clear-groups"),
+              program=agent.public_yoke(dec.host))
     case.wait_both(enc, dec)
     true("cannot start a thread" in causes(dec.status()).get("threads", ""), dec.status()["findings"])
     case.pair(enc, "dec", "enc")
@@ -121,7 +122,7 @@ def test_a_disk_that_is_read_only_at_the_start_is_waited_for(lab):
 
 def test_a_file_that_cannot_be_opened_now_is_tried_again(lab):
     """No file of the three is blamed for a system without descriptors: nobody commissions the node again for that."""
-    case.need_program("strace")
+    case.need_strace()
     case.need_plain_build("strace")
     dec = case.decoder(lab, start=False).commission()
     for path in (dec.config_file, dec.key_file, dec.state_file):

@@ -16,7 +16,7 @@ SLEEP = re.compile(r"nanosleep\(.*tv_nsec=(\d+)000000\}")
 
 
 def tracer(trace: pathlib.Path) -> list[object]:
-    case.need_program("strace")
+    case.need_strace()
     case.need_plain_build("strace")
     return ["strace", "-f", "-o", trace, "-e", "trace=/nanosleep,/^send,write,fsync,/^rename"]
 

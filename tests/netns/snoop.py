@@ -345,7 +345,7 @@ def test_the_switch_sees_no_frame_of_it(lab):
 
 
 def test_a_trace_shows_no_call_that_sends(lab):
-    case.need_program("strace")
+    case.need_strace()
     case.need_plain_build("strace")
     trace = lab.dir / "trace"
     monitor = Snooper(lab, lab.host("mon"), key_of(lab), "--json",

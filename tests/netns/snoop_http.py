@@ -364,7 +364,7 @@ def test_the_switch_sees_no_frame_of_it_while_others_read(lab):
 
 
 def test_a_trace_shows_answers_to_readers_and_nothing_else(lab):
-    case.need_program("strace")
+    case.need_strace()
     case.need_plain_build("strace")
     trace = lab.dir / "trace"
     served = Served(lab, through=["strace", "-f", "-o", trace, "-e",

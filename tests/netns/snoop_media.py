@@ -210,7 +210,7 @@ def test_no_frame_leaves_while_streams_are_measured(lab):
 
 
 def test_payload_is_never_read(lab):
-    case.need_program("strace")
+    case.need_strace()
     case.need_plain_build("strace")
     trace, host = lab.dir / "trace", lab.host("enc")
     producer(lab, host)

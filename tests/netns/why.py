@@ -143,7 +143,7 @@ def test_a_player_that_hangs_is_the_broken_link(lab):
 
 def test_a_tool_that_is_held_up_does_not_blame_the_player(lab):
     """Its own queue overflows meanwhile."""
-    case.need_program("strace")
+    case.need_strace()
     case.need_plain_build("strace")
     enc, dec = igmp.sending(lab), case.decoder(lab, driver=igmp.igmp())
     case.wait_both(enc, dec)
