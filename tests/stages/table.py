@@ -64,8 +64,6 @@ RECOVERY_BASICS = "replacement.a_new_box_gets stolen.nothing_on surroundings.a_t
 VENUE = f"{CODE} {RIGS} systemd/* tests/venue/*"
 RELAY = f"{CODE} {RIGS} tests/relay/* tests/upgrade/*"
 BROWSER = f"{SRC} {RIGS} systemd/* image/* tests/browser/* tools/demo*"
-BROWSER_BASICS = ("adoption bar_day box_sources connection content desks device_list grid_and_log impact messages monitoring page "
-                  "presets results rules screens tv_actions verdicts video_walls week_view")
 
 # Stages that run side by side must not install packages, or build the same files.
 STAGES = [
@@ -112,8 +110,7 @@ STAGES = [
     check("netns", f"{CODE} {RIGS} {INSTALLED} docs/man/* tests/netns/* tests/vectors/* tools/demo*", packages="ci", goals=PROGRAMS,
           **suite("tests/netns")),
 
-    Stage("browser-basics", "make browser TESTS='{tests}'", "browser", BROWSER, default=BROWSER_BASICS, **suite("tests/browser"),
-          nice=0, waits_for="scale sim"),
+    Stage("browser", "make browser TESTS='{tests}'", "browser", BROWSER, **suite("tests/browser"), nice=0, waits_for="scale sim"),
     # In the background, because it mostly waits for boxes to start and to fall silent.
     Stage("recovery-basics", "make recovery-test TESTS='{tests}'", "control-test browser", RECOVERY, default=RECOVERY_BASICS,
           **suite("tests/recovery"), nice=0),
@@ -123,7 +120,7 @@ STAGES = [
     Stage("demo", "make demo", "demo", DEMO, sources="tools/demo"),
 
     Stage("deb", "make deb", "deb", f"{SRC} {INSTALLED}", scans="*.md docs/*", long=True, output="build/deb",
-          waits_for="browser-basics lint stages"),
+          waits_for="browser lint stages"),
     # -o deb: reuse the packages of the stage "deb".
     Stage("package", "make -o deb package-test", "docs", f"{CODE} {INSTALLED} tests/package/* tests/lib/* tests/check-docs",
           scans="*.md docs/*", long=True, needs="deb"),
@@ -150,7 +147,6 @@ STAGES = [
     Stage("screen", "make -o deb screen-test TESTS='{tests}'", "screen-test",
           f"{SRC} {RIGS} {INSTALLED} image/* tests/screen/* tests/lab/* tests/netns/*.c tests/upgrade/releases/* tools/demo*",
           long=True, needs="deb", **suite("tests/screen")),
-    Stage("browser", "make browser TESTS='{tests}'", "browser", BROWSER, long=True, **suite("tests/browser")),
     Stage("pictures", "make pictures TESTS='{tests}'", "browser", BROWSER, long=True),
     Stage("upgrade-packages", "tests/upgrade/packages $(for version in {tests}; do echo --from $version; done)", "deb screen-test",
           UPGRADE, long=True, goals=UPGRADE_PROGRAMS, needs="deb"),
