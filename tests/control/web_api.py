@@ -10,7 +10,7 @@ from api import Client, until
 from case import equal, true
 from control import Control
 from fake_previews import FakePreviews
-from lab import wait_for
+from lab import ROOT, wait_for
 
 PATIENT = {"timeout_ms": 60000}
 FORWARDED = [key for key in api.OPERATIONS if re.match(r"/boxes/|/sources/{id}/(files|uploads)", key[1])]
@@ -189,7 +189,7 @@ def test_no_state_is_older_than_what_256_streams_were_told(lab):
 
 def test_the_lines_of_the_guide_do_what_it_says(lab):
     control = api.bar(lab)
-    guide = (api.OPENAPI.parents[2] / "docs/reference/control-api.md").read_text()
+    guide = (ROOT / "docs/reference/control-api.md").read_text()
     start = re.search(r"^    (API=.*)", guide, re.M)[1].replace("https://10.0.9.5", "http://127.0.0.1")  # start.py uses TLS
     lines = re.findall(r"^    # .*: (.*)\n    (curl .*)", guide, re.M)
     env = {"TOKEN": re.search(r"once\): (\w+)", control.yoke("account", "bridge", "--role", "operator", "--token").out)[1], "no_proxy": "*"}
