@@ -80,7 +80,8 @@ STAGES = [
           scans="*.c *.h src/page/*.js", incremental="tools/format/run --check {changed}"),
     Stage("scripts", "git grep -lE '^#!.*[/ ](ba|da)?sh$' | xargs shellcheck", "ci", ".ci/*",
           scans="* !src/* !*.md !*.py !*.c !*.h !*.png !*.svg !docs/man/*"),
-    Stage("build", f"make {JOBS} programs tests", "check", is_setup=True),
+    # The upgrade tests play the recorded playlists with the encoder.
+    Stage("build", f"make {JOBS} programs tests $BUILD/yoke-encoder", "check encoder", is_setup=True),
 
     # These use virtual time, so they can run while the other steps wait.
     check("scale", f"{CORE} tests/scale/* tests/sim/*", goals="$(SCALE)", nice=5, shares_session=True),
