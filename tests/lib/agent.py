@@ -19,7 +19,8 @@ ATTEMPTS = 3 * lab_module.PATIENCE  # of a read-only command, see missed_an_agen
 
 # Instrumented programs have to fail loudly; what a tracer makes impossible is left out by its test.
 SANITIZER_ENV = {
-    "ASAN_OPTIONS": "abort_on_error=0:exitcode=99:detect_leaks=1",
+    # gcc 12 can guess wrong bounds for the thread-local storage of a loaded library, and its leak check then crashes.
+    "ASAN_OPTIONS": "abort_on_error=0:exitcode=99:detect_leaks=1:intercept_tls_get_addr=0",
     "UBSAN_OPTIONS": "print_stacktrace=1:exitcode=99",
 }
 SANITIZER_WORDS = ("ERROR: AddressSanitizer", "runtime error:", "ERROR: LeakSanitizer")
