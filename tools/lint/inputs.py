@@ -5,9 +5,10 @@ import glob
 import os
 import re
 
+import source_tree
 import sources
 
-INCLUDE_PATH = ["src", "src/lib", "src/servers", "src/tools", "src/tv", "src/video", "tests", "bench"]
+INCLUDE_PATH = ["src", *(f"src/{group}" for group in source_tree.GROUPS), "tests", "bench"]
 SYSTEM_INCLUDE_PATH = ["/usr/local/include", *glob.glob("/usr/include/*-linux-*"), "/usr/include"]
 INCLUDE = re.compile(r'^\s*#\s*include(?:_next)?\s*["<]([^">]+)', re.MULTILINE)
 # Folders that scripts add to sys.path.
