@@ -59,6 +59,19 @@ def test_two_run_on_loopback_without_meeting_the_hosts_site(lab):
     case.equal(real.saved()["pairing"]["version"], [0, ""], "the real screen's pairing")
 
 
+def test_a_standalone_program_needs_its_own_network_and_key(lab):
+    node, env = case.offline(lab).commission(), {"YOKE_STANDALONE": "1"}
+    case.exits(node.yoke("agent", "--check", env=env), 0, "a complete file")
+    node.host.run(["sh", "-ec", f"mkdir -p /run/etc/yoke; cp /etc/ld.so.cache /run/etc; cp {node.config_file} /run/etc/yoke; mount --bind /run/etc /etc"])
+    case.refused(agent.yoke(node.host, "list", env=env), 78, "YOKE_STANDALONE", "--config")
+    complete = node.config
+    for member in ("network", "psk_file"):
+        node.config = {name: value for name, value in complete.items() if name != member}
+        node.write_config()
+        for command in (["agent", "--check"], ["list"]):
+            case.refused(node.yoke(*command, env=env), 78, "YOKE_STANDALONE", member)
+
+
 def interrupt(lab, through):
     host, env = lab.host("pc"), bare_system(lab)
     for stop, status in ((Demo.press_ctrl_c, 128 + signal.SIGINT), (lambda demo: demo.process.kill(), -signal.SIGKILL)):

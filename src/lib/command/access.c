@@ -87,7 +87,7 @@ static bool read_network(struct yk_access *access, const struct yk_options *opti
     glob_t found = {0};
     bool good;
 
-    if (path == NULL && options->network_option == NULL) {
+    if (path == NULL && options->network_option == NULL && !yk_config_is_standalone()) {
         path = first_configuration(&found);
     } else if (path != NULL && yk_folder_list(&folder, path, &ignored) && folder.count > 0) {
         path = folder.paths[0]; /* the nodes of a folder share network and key */

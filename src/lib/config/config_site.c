@@ -273,7 +273,18 @@ bool yk_config_add_site(struct yk_config *config, json_t *root, const char *site
     json_t *document;
     bool good;
 
-    if (site == NULL || !json_is_object(root) || yk_config_is_standalone() || !counts(site)) {
+    if (site == NULL || !json_is_object(root)) {
+        return true;
+    }
+    if (yk_config_is_standalone()) { /* the defaults would mean unsigned frames in the site's group */
+        return (json_object_get(root, "network") != NULL &&
+                json_object_get(root, "psk_file") != NULL) ||
+               yk_refuse(
+                   why, YK_EXIT_CONFIG,
+                   "YOKE_STANDALONE=1 ignores this host's site; use --config "
+                   "with a file that has \"network\" and \"psk_file\", or unset the variable");
+    }
+    if (!counts(site)) {
         return true;
     }
     document = yk_config_read(site, why);
