@@ -94,6 +94,9 @@ static bool uses_cache(const struct yk_encoder_settings *encoder)
 
 static void append_options(json_t *command, const struct yk_encoder_settings *encoder)
 {
+    if (encoder->is_auto) {
+        json_array_append_new(command, json_string(YK_ENCODER_SIZE_AUTO));
+    }
     if (encoder->max_pixels != 0) {
         json_array_append_new(command, json_sprintf("max_pixels=%d", encoder->max_pixels));
     }

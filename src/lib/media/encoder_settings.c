@@ -30,7 +30,7 @@ bool yk_encoder_follows_content(const struct yk_encoder_settings *settings)
 bool yk_encoder_follows_size(const struct yk_encoder_settings *settings)
 {
     return settings->kind != NULL && !yk_encoder_follows_content(settings) &&
-           settings->max_pixels != 0 && !settings->has_size;
+           (settings->is_auto || settings->max_pixels != 0) && !settings->has_size;
 }
 
 static void set_page_defaults(struct yk_encoder_settings *settings)
@@ -53,12 +53,15 @@ void yk_encoder_settings_set_defaults(struct yk_encoder_settings *settings)
     }
     /* A card that does not tell its input's size is asked for this one. */
     if (!settings->has_size) {
-        settings->width = follows_size ? 1920 : YK_WIDTH_DEFAULT;
-        settings->height = follows_size ? 1080 : YK_HEIGHT_DEFAULT;
+        settings->width = follows_size ? YK_FULL_HD_WIDTH : YK_WIDTH_DEFAULT;
+        settings->height = follows_size ? YK_FULL_HD_HEIGHT : YK_HEIGHT_DEFAULT;
     }
     if (!settings->has_frame_rate) {
-        settings->frame_rate = YK_FRAME_RATE_DEFAULT;
-        settings->has_frame_rate = follows_size; /* only the size is followed */
+        const bool follows_rate =
+            follows_size && settings->is_auto && settings->kind->type == YK_SOURCE_CAPTURE;
+
+        settings->frame_rate = follows_rate ? YK_FRAME_RATE_MAX : YK_FRAME_RATE_DEFAULT;
+        settings->has_frame_rate = follows_size && !follows_rate;
     }
     if (settings->seconds == 0) {
         settings->seconds =
@@ -170,6 +173,10 @@ static bool read_option(struct yk_encoder_settings *settings, const char *text)
     if (strcmp(text, YK_ENCODER_KEY_ON_INPUT) == 0) {
         settings->is_encrypted = true;
         return true;
+    }
+    if (strcmp(text, YK_ENCODER_SIZE_AUTO) == 0) {
+        settings->is_auto = true;
+        return !settings->has_size;
     }
     if (skip_prefix(&text, "max_pixels=")) {
         return read_positive(&settings->max_pixels, text);

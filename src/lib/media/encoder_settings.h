@@ -3,7 +3,8 @@
  *   yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS SIZE FRAME-RATE KBITS-PER-S [NAME=VALUE]...
  *
  * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is max_pixels, seconds, audio, program,
- * language, certificate, ttl, key, cache or cache_mb.
+ * language, certificate, ttl, key, cache, cache_mb or size. A SIZE of "auto" stands for a node
+ * without "driver.size"; "size=auto" follows for one that sets it to "auto".
  * If SOURCE is "-", the first packet on standard input holds it, which keeps a password out of ps.
  * For a web page, lines of NAME=VALUE follow in that packet.
  * With "key=-", the next packet is a struct yk_sealer, and the stream is encrypted. */
@@ -20,15 +21,18 @@
 #define YK_ENCODER_USAGE                                                                 \
     "usage: yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS WIDTHxHEIGHT FRAME-RATE "   \
     "KBITS-PER-S [max_pixels=N] [seconds=N] [audio=DEVICE] [program=N] [language=CODE] " \
-    "[certificate=SHA256] [ttl=N] [key=-] [cache=FOLDER] [cache_mb=N]\n"
+    "[certificate=SHA256] [ttl=N] [key=-] [cache=FOLDER] [cache_mb=N] [size=auto]\n"
 #define YK_ENCODER_KEY_ON_INPUT "key=-"
 #define YK_ENCODER_CACHE "cache="
 #define YK_ENCODER_AUTO "auto"
+#define YK_ENCODER_SIZE_AUTO "size=auto"
 #define YK_ENCODER_SOURCE_ON_INPUT "-"
 #define YK_SOURCE_PACKET_MAX (2 * YK_URL_MAX) /* bytes, terminated */
 
 #define YK_WIDTH_DEFAULT 1280
 #define YK_HEIGHT_DEFAULT 720
+#define YK_FULL_HD_WIDTH 1920
+#define YK_FULL_HD_HEIGHT 1080
 #define YK_PIXELS_MAX (3840 * 2160)
 #define YK_LONG_SIDE_MIN 160
 #define YK_SHORT_SIDE_MIN 90
@@ -47,6 +51,7 @@ struct yk_encoder_settings {
     double frame_rate; /* the same */
     int kbits_per_s;
     bool has_size, has_frame_rate, has_kbits_per_s; /* the user gave them */
+    bool is_auto;                                   /* "size": "auto", which excludes has_size */
     int max_pixels;   /* of a frame that has the content's size; 0: see video_format.c */
     int seconds;      /* per image of a folder, or between snapshots or reloads */
     char audio[128];  /* ALSA capture device; "": no audio */
@@ -64,7 +69,8 @@ struct yk_encoder_settings {
 double yk_encoder_frame_rate(double number);
 /* True for the kinds of source whose content has a size and rate of its own. */
 bool yk_encoder_follows_content(const struct yk_encoder_settings *settings);
-/* True for a desktop or capture card that is sent at its own size, as a computer's is. */
+/* True for a desktop or capture card that is sent at its own size: with "auto", or as a
+ * computer's is. */
 bool yk_encoder_follows_size(const struct yk_encoder_settings *settings);
 /* Sets the size, frame rate and seconds that were not given. */
 void yk_encoder_settings_set_defaults(struct yk_encoder_settings *settings);

@@ -33,6 +33,9 @@ static double pixel_limit(const struct yk_encoder_settings *settings, double fra
     if (settings->max_pixels != 0) {
         return settings->max_pixels;
     }
+    if (settings->is_auto) {
+        return YK_FULL_HD_WIDTH * YK_FULL_HD_HEIGHT;
+    }
     return settings->has_frame_rate ? DEFAULT_PIXELS
                                     : DEFAULT_PIXELS * fmin(1, YK_FRAME_RATE_DEFAULT / frame_rate);
 }
