@@ -101,6 +101,20 @@ static void set_rate_and_area(const struct yk_v4l2 *device, const struct v4l2_pi
     (void)yk_v4l2_ioctl(device, VIDIOC_S_SELECTION, &whole_buffer);
 }
 
+static double rate_of(struct v4l2_fract interval)
+{
+    return interval.numerator > 0 ? (double)interval.denominator / interval.numerator : 0;
+}
+
+static double announced_rate(const struct yk_v4l2 *device, const struct yk_signal *signal)
+{
+    struct v4l2_streamparm parameters = {.type = device->type};
+
+    return signal->frame_rate > 0 || yk_v4l2_ioctl(device, VIDIOC_G_PARM, &parameters) < 0
+               ? signal->frame_rate
+               : rate_of(parameters.parm.capture.timeperframe);
+}
+
 /* ---- geometry */
 
 static AVRational pixel_aspect(const struct v4l2_pix_format *pix, const struct yk_signal *signal)
@@ -168,6 +182,7 @@ int yk_v4l2_format_select(struct yk_v4l2_format *format, const struct yk_v4l2 *d
         return error == AVERROR(EINVAL) ? AVERROR_DECODER_NOT_FOUND : error;
     }
     set_rate_and_area(device, &format->pix, (int)lround(wanted->frame_rate));
+    format->frame_rate = announced_rate(device, signal);
     format->pixel_aspect = pixel_aspect(&format->pix, signal);
     format->is_bottom_field_first = is_bottom_field_first(format->pix.field, signal);
     return 0;

@@ -16,6 +16,7 @@ struct yk_v4l2_format {
     struct v4l2_pix_format pix;
     const struct yk_v4l2_encoding *encoding;
     AVRational pixel_aspect;
+    double frame_rate; /* as the device announces it, in frames, not fields; 0: unknown */
     bool is_bottom_field_first;
 };
 

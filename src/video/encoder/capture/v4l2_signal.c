@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #define CLOCK_TOLERANCE_PERCENT 3 /* receivers measure the pixel clock */
+#define NTSC_DIVISOR 1.001
 #define LOST (V4L2_IN_ST_NO_POWER | V4L2_IN_ST_NO_SIGNAL | V4L2_IN_ST_NO_H_LOCK)
 
 /* Other errors mean that the driver cannot detect timings, or not at the moment. */
@@ -20,6 +21,14 @@ static bool is_same_mode(const struct v4l2_bt_timings *a, const struct v4l2_bt_t
            difference * 100 <= a->pixelclock * CLOCK_TOLERANCE_PERCENT;
 }
 
+static double frame_rate_of(const struct v4l2_bt_timings *mode)
+{
+    double pixels = (double)V4L2_DV_BT_FRAME_WIDTH(mode) * V4L2_DV_BT_FRAME_HEIGHT(mode);
+    double rate = pixels > 0 ? (double)mode->pixelclock / pixels : 0;
+
+    return mode->flags & V4L2_DV_FL_REDUCED_FPS ? rate / NTSC_DIVISOR : rate;
+}
+
 static int lock_digital(struct yk_signal *signal, const struct yk_v4l2 *device)
 {
     const struct v4l2_bt_timings *mode = &signal->timings.bt;
@@ -28,6 +37,7 @@ static int lock_digital(struct yk_signal *signal, const struct yk_v4l2 *device)
 
     signal->kind = YK_SIGNAL_DIGITAL;
     signal->size = (struct v4l2_area){mode->width, mode->height};
+    signal->frame_rate = frame_rate_of(mode);
     signal->is_ntsc = mode->interlaced && mode->height < 576;
     if (mode->flags & V4L2_DV_FL_HAS_PICTURE_ASPECT) {
         signal->aspect =
@@ -65,6 +75,7 @@ static int lock_analog(struct yk_signal *signal, const struct yk_v4l2 *device)
     }
     signal->kind = YK_SIGNAL_ANALOG;
     signal->is_ntsc = !(signal->standard & V4L2_STD_625_50);
+    signal->frame_rate = signal->is_ntsc ? 30 / NTSC_DIVISOR : 25;
     if (yk_v4l2_ioctl(device, VIDIOC_G_SELECTION, &visible) == 0) {
         signal->size = (struct v4l2_area){visible.r.width, visible.r.height};
     }

@@ -18,6 +18,7 @@ struct yk_signal {
     enum yk_signal_kind kind;
     struct v4l2_area size; /* 0x0: unknown */
     AVRational aspect;     /* of the whole frame; 0/0: unknown */
+    double frame_rate;     /* frames, not fields; 0: unknown */
     bool is_ntsc;          /* 525 lines, so the bottom field comes first */
     struct v4l2_dv_timings timings;
     v4l2_std_id standard;
