@@ -299,7 +299,7 @@ static const struct yk_option rows[] = {
     {YK_TAKES_NODE, "--stream", "ADDR:PORT",
      "source: multicast address or URL (default: a free group)", TEXT(stream),
      .nodes = YK_FOR_VIDEO},
-    {YK_TAKES_NODE, "--size", "WxH", "source: video size (default: the content's, or 1280x720)",
+    {YK_TAKES_NODE, "--size", "WxH", "source: size, or auto (default: the content's, or 1280x720)",
      TEXT(size), .nodes = YK_FOR_VIDEO},
     {YK_TAKES_NODE, "--frame-rate", "FPS",
      "source: 1 to 60, or 29.97 (default: the content's, or 30)", TEXT(frame_rate),

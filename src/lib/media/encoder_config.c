@@ -46,18 +46,29 @@ static bool is_valid_size(int width, int height)
 
 static bool read_size(struct yk_encoder_settings *settings, const struct input *input)
 {
+    const bool has_own_size = settings->kind == NULL || (settings->kind->type != YK_SOURCE_TEST &&
+                                                         settings->kind->type != YK_SOURCE_PAGE);
     char extra;
 
+    settings->is_auto = strcmp(input->text, YK_ENCODER_AUTO) == 0;
+    if (settings->is_auto) {
+        settings->has_size = false;
+        return has_own_size ||
+               yk_refuse(input->why, YK_EXIT_CONFIG,
+                         "%s: \"auto\" does not apply to a test pattern or web page, which has no "
+                         "size of its own; use a size such as \"1920x1080\"",
+                         input->place);
+    }
     settings->has_size =
         (sscanf(input->text, "%5dx%5d%c", &settings->width, &settings->height, &extra) == 2 ||
          sscanf(input->text, "%5d\u00d7%5d%c", &settings->width, &settings->height, &extra) == 2) &&
         is_valid_size(settings->width, settings->height);
     return settings->has_size ||
            yk_refuse(input->why, YK_EXIT_CONFIG,
-                     "%s: invalid size %s; use even numbers, such as \"1280x720\" or "
+                     "%s: invalid size %s; use %seven numbers, such as \"1280x720\" or "
                      "\"1080x1920\", from %dx%d up to the pixel count of 3840x2160 and %d a side",
-                     input->place, YK_SHOWN(input->value), YK_LONG_SIDE_MIN, YK_SHORT_SIDE_MIN,
-                     SIDE_MAX);
+                     input->place, YK_SHOWN(input->value), has_own_size ? "\"auto\" or " : "",
+                     YK_LONG_SIDE_MIN, YK_SHORT_SIDE_MIN, SIDE_MAX);
 }
 
 static bool read_max_pixels(struct yk_encoder_settings *settings, const struct input *input)
