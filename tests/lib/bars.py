@@ -17,14 +17,19 @@ def decode(stream, *options):
                           input=stream, stdout=subprocess.PIPE, check=False, timeout=120).stdout
 
 
-def frames(stream):
+def frames(stream, *options):
     """As RGB, one after the other."""
-    return decode(stream, "-an", "-fps_mode", "passthrough", "-sws_flags", "accurate_rnd+full_chroma_int",
+    return decode(stream, "-an", *options, "-fps_mode", "passthrough", "-sws_flags", "accurate_rnd+full_chroma_int",
                   "-pix_fmt", "rgb24", "-f", "rawvideo")
 
 
 def last_frame(stream):
     return frames(stream)[-WIDTH * HEIGHT * 3:]
+
+
+def first_frame(stream):
+    """Of a stream of any size, stretched to WIDTH x HEIGHT."""
+    return frames(stream, "-frames:v", "1", "-s", f"{WIDTH}x{HEIGHT}")
 
 
 def pixel(frame, x, y):

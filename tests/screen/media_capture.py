@@ -24,12 +24,13 @@ GREEN = bars.BARS[3]
 class Encoder:
     """Runs yoke-encoder in place of its agent, and records the stream."""
 
-    def __init__(self, host, source, env, *options):
+    def __init__(self, host, source, env, *options, size=f"{bars.WIDTH}x{bars.HEIGHT}", rate=10):
         self.receiver, self.stream, self.last_status = join(host, RED), b"", ""
+        self.statuses = []
         self.link, other_end = socket.socketpair(type=socket.SOCK_SEQPACKET)
         with other_end:
             self.process = host.spawn("encoder", [BUILD / "yoke-encoder", source, RED, PORT, host.address,
-                                                  f"{bars.WIDTH}x{bars.HEIGHT}", 10, 500, *options], env, other_end)
+                                                  size, rate, 500, *options], env, other_end)
 
     def __enter__(self):
         return self
@@ -49,6 +50,7 @@ class Encoder:
         with contextlib.suppress(BlockingIOError):
             while packet := self.link.recv(2048, socket.MSG_DONTWAIT):
                 self.last_status = packet.decode()
+                self.statuses.append(self.last_status)
         return self.last_status
 
     def wait_status(self, *words):
@@ -74,12 +76,19 @@ class Camera:
         with open(os.open(self.path, os.O_WRONLY | os.O_CREAT), "wb") as file:
             file.writelines(data.ljust(SLOT_SIZE - 4, b"\0") + struct.pack("I", len(data)) for data in buffers)
 
-    def start(self, fourcc, buffers, *options, size=(WIDTH, HEIGHT), stride=0, field=PROGRESSIVE, quantization=0):
+    def plug_in(self, fourcc, buffers, size=(WIDTH, HEIGHT), stride=0, field=PROGRESSIVE, quantization=0, **mock):
+        """Returns the encoder's environment. `mock` has the variables MOCK_CAMERA_*, such as `modes`."""
         self.fill(buffers)
         mode = (int.from_bytes(fourcc.encode(), "little"), *size, stride, field, quantization, len(buffers))
-        return Encoder(self.host, "capture:/dev/video0", {
-            "LD_PRELOAD": str(BUILD / "tests/preload/mock_camera.so"), "MOCK_CAMERA": " ".join(map(str, mode)),
-            "HOME": "/run"}, *options)
+        return {"LD_PRELOAD": str(BUILD / "tests/preload/mock_camera.so"), "MOCK_CAMERA": " ".join(map(str, mode)), "HOME": "/run",
+                **{f"MOCK_CAMERA_{name.upper()}": str(value) for name, value in mock.items()}}
+
+    def start(self, fourcc, buffers, *options, **device):
+        return Encoder(self.host, "capture:/dev/video0", self.plug_in(fourcc, buffers, **device), *options)
+
+    def start_auto(self, fourcc, buffers, *options, frame_rate="auto", **device):
+        return Encoder(self.host, "capture:/dev/video0", self.plug_in(fourcc, buffers, **device), "size=auto", *options,
+                       size="auto", rate=frame_rate)
 
 
 def row(colors=bars.BARS):

@@ -18,6 +18,7 @@
 struct capture {
     struct stat node; /* the device node that the sandbox allows; zeroed if there was none */
     struct yk_audio_input *audio;
+    bool has_had_frame, avoids_raw;
 };
 
 /* Lasts from opening the device until it fails or its mode changes. */
@@ -107,8 +108,20 @@ static bool is_new_node(const struct capture *capture, const char *path)
 
 /* ---- a session */
 
+/* True if the error can mean that USB lacks the bandwidth for raw video, and a compressed format is
+ * left to try. uvcvideo drops incomplete frames, but silence after a frame is a lost signal. */
+static bool can_fall_back(const struct session *session, int error)
+{
+    const struct capture *capture = session->source->state;
+
+    return session->unpacker.format.has_fallback && session->output_error >= 0 &&
+           (error == AVERROR(ENOSPC) || error == AVERROR_INVALIDDATA ||
+            (!capture->has_had_frame && (error == AVERROR(EIO) || error == AVERROR(ETIME))));
+}
+
 static int open_session(struct session *session)
 {
+    const struct capture *capture = session->source->state;
     const struct yk_encoder_settings *settings = session->source->settings;
     struct yk_v4l2 *device = &session->device;
     struct yk_v4l2_format format;
@@ -118,9 +131,10 @@ static int open_session(struct session *session)
         return error;
     }
     /* An input that rejects the EDID may still have a signal. */
-    (void)yk_v4l2_provide_edid(device, settings->height > 720 && settings->frame_rate <= 30);
+    (void)yk_v4l2_provide_edid(device, settings);
     if ((error = yk_signal_lock(&session->signal, device)) < 0 ||
-        (error = yk_v4l2_format_select(&format, device, &session->signal, settings)) < 0 ||
+        (error = yk_v4l2_format_select(&format, device, &session->signal, settings,
+                                       capture->avoids_raw)) < 0 ||
         (error = yk_unpacker_open(&session->unpacker, &format)) < 0) {
         return error;
     }
@@ -177,6 +191,9 @@ static int check_stall(struct session *session)
     } else if (now - session->frame_at < STALL_US) {
         return 0;
     }
+    if (can_fall_back(session, error)) {
+        return error;
+    }
     if (session->is_sending || error != session->reported_error) {
         session->is_sending = false;
         session->load = (struct yk_load){0};
@@ -213,10 +230,12 @@ static int step(struct session *session)
 /* Returns the libav error that ended the session. */
 static int run_session(struct session *session)
 {
+    struct capture *capture = session->source->state;
     int error = open_session(session);
 
     while (error >= 0) {
         error = step(session);
+        capture->has_had_frame |= session->is_sending;
     }
     yk_status_overload(NULL);
     yk_unpacker_close(&session->unpacker);
@@ -252,6 +271,10 @@ static void run(struct yk_source *source, struct yk_failure *failure)
     do {
         session = (struct session){.source = source};
         error = run_session(&session);
+        if (can_fall_back(&session, error)) {
+            capture->avoids_raw = true;
+            error = AVERROR_INPUT_CHANGED;
+        }
     } while (error == AVERROR_INPUT_CHANGED);
 
     if (session.output_error < 0) {

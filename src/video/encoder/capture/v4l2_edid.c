@@ -93,8 +93,10 @@ static const struct v4l2_dv_timings modes[] = {V4L2_DV_BT_CEA_1280X720P60,
                                                V4L2_DV_BT_CEA_1920X1080P30};
 #pragma GCC diagnostic pop
 
-int yk_v4l2_provide_edid(const struct yk_v4l2 *device, bool prefers_1080p)
+int yk_v4l2_provide_edid(const struct yk_v4l2 *device, const struct yk_encoder_settings *wanted)
 {
+    bool prefers_1080p =
+        wanted->height > 720 && (!wanted->has_frame_rate || wanted->frame_rate <= 30);
     uint8_t bytes[2 * BLOCK_SIZE] = {0};
     struct v4l2_edid edid = {.pad = device->input}; /* asks for the number of blocks */
     int error = yk_v4l2_ioctl(device, VIDIOC_G_EDID, &edid);

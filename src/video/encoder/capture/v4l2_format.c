@@ -3,7 +3,8 @@
 #include <errno.h>
 #include <math.h>
 
-#define ENUMERATION_MAX 256 /* in case a driver ignores the index */
+#include "encoder/capture/v4l2_mode.h"
+
 #define RAW(fourcc, pixels)                                              \
     {                                                                    \
         V4L2_PIX_FMT_##fourcc, AV_CODEC_ID_RAWVIDEO, AV_PIX_FMT_##pixels \
@@ -30,6 +31,13 @@ static const struct yk_v4l2_encoding encodings[] = {
     RAW(Z16, GRAY16LE),
 };
 
+/* Those whose listed modes "auto" compares, the cheapest to convert first. */
+static const struct yk_v4l2_encoding auto_encodings[] = {
+    RAW(NV12, NV12),         RAW(YUV420, YUV420P),   RAW(YUYV, YUYV422), RAW(UYVY, UYVY422),
+    RAW(XBGR32, BGR0),       RAW(BGR24, BGR24),      RAW(RGB24, RGB24),  COMPRESSED(MJPEG, MJPEG),
+    COMPRESSED(JPEG, MJPEG), COMPRESSED(H264, H264),
+};
+
 /* ---- size and rate */
 
 static bool is_too_slow(const struct yk_v4l2 *device, const struct v4l2_frmsizeenum *size, int rate)
@@ -38,7 +46,7 @@ static bool is_too_slow(const struct yk_v4l2 *device, const struct v4l2_frmsizee
                                         .width = size->discrete.width,
                                         .height = size->discrete.height};
 
-    for (; interval.index < ENUMERATION_MAX &&
+    for (; interval.index < YK_V4L2_LIST_MAX &&
            yk_v4l2_ioctl(device, VIDIOC_ENUM_FRAMEINTERVALS, &interval) == 0;
          interval.index++) {
         /* 29.97 counts as 30. In a range, this member is the shortest interval. */
@@ -57,7 +65,7 @@ static struct v4l2_area matching_size(const struct yk_v4l2 *device, uint32_t fou
     struct v4l2_area output = {(uint32_t)wanted->width, (uint32_t)wanted->height}, best = {0, 0};
     struct v4l2_frmsizeenum size = {.pixel_format = fourcc};
 
-    for (; size.index < ENUMERATION_MAX &&
+    for (; size.index < YK_V4L2_LIST_MAX &&
            yk_v4l2_ioctl(device, VIDIOC_ENUM_FRAMESIZES, &size) == 0 &&
            size.type == V4L2_FRMSIZE_TYPE_DISCRETE;
          size.index++) {
@@ -89,10 +97,12 @@ static struct v4l2_area size_to_request(const struct yk_v4l2 *device, uint32_t f
 
 /* Both requests are optional for drivers. */
 static void set_rate_and_area(const struct yk_v4l2 *device, const struct v4l2_pix_format *pix,
-                              int rate)
+                              double rate)
 {
-    struct v4l2_streamparm parameters = {.type = device->type,
-                                         .parm.capture.timeperframe = {1, (uint32_t)rate}};
+    AVRational period = av_d2q(1 / rate, UINT16_MAX);
+    struct v4l2_streamparm parameters = {
+        .type = device->type,
+        .parm.capture.timeperframe = {(uint32_t)period.num, (uint32_t)period.den}};
     struct v4l2_selection whole_buffer = {.type = V4L2_BUF_TYPE_VIDEO_CAPTURE,
                                           .target = V4L2_SEL_TGT_COMPOSE,
                                           .r = {0, 0, pix->width, pix->height}};
@@ -101,18 +111,13 @@ static void set_rate_and_area(const struct yk_v4l2 *device, const struct v4l2_pi
     (void)yk_v4l2_ioctl(device, VIDIOC_S_SELECTION, &whole_buffer);
 }
 
-static double rate_of(struct v4l2_fract interval)
-{
-    return interval.numerator > 0 ? (double)interval.denominator / interval.numerator : 0;
-}
-
 static double announced_rate(const struct yk_v4l2 *device, const struct yk_signal *signal)
 {
     struct v4l2_streamparm parameters = {.type = device->type};
 
     return signal->frame_rate > 0 || yk_v4l2_ioctl(device, VIDIOC_G_PARM, &parameters) < 0
                ? signal->frame_rate
-               : rate_of(parameters.parm.capture.timeperframe);
+               : yk_v4l2_rate_of(parameters.parm.capture.timeperframe);
 }
 
 /* ---- geometry */
@@ -147,10 +152,9 @@ static bool is_bottom_field_first(enum v4l2_field field, const struct yk_signal 
 
 /* AVERROR(EINVAL) if the driver rejects or replaces the pixel format. */
 static int try_encoding(struct yk_v4l2_format *format, const struct yk_v4l2 *device,
-                        const struct yk_signal *signal, const struct yk_encoder_settings *wanted)
+                        const struct yk_signal *signal, struct v4l2_area size)
 {
     uint32_t fourcc = format->encoding->fourcc;
-    struct v4l2_area size = size_to_request(device, fourcc, signal, wanted);
     struct v4l2_pix_format *pix = &format->pix;
     int error = yk_v4l2_set_format(device, fourcc, size);
 
@@ -169,19 +173,65 @@ static int try_encoding(struct yk_v4l2_format *format, const struct yk_v4l2 *dev
     return error == 0 && pix->pixelformat != fourcc ? AVERROR(EINVAL) : error;
 }
 
-int yk_v4l2_format_select(struct yk_v4l2_format *format, const struct yk_v4l2 *device,
-                          const struct yk_signal *signal, const struct yk_encoder_settings *wanted)
+/* Sets the format's encoding and has_fallback, if the device lists a mode. */
+static struct yk_v4l2_mode choose_listed(struct yk_v4l2_format *format,
+                                         const struct yk_v4l2 *device,
+                                         const struct yk_signal *signal,
+                                         const struct yk_encoder_settings *wanted, bool avoids_raw)
 {
+    struct yk_v4l2_mode best = {.rate = 0};
+
+    for (size_t i = 0; i < FF_ARRAY_ELEMS(auto_encodings); i++) {
+        struct yk_v4l2_format trial = {.encoding = &auto_encodings[i]};
+        struct yk_v4l2_mode mode = yk_v4l2_mode_find(device, trial.encoding->fourcc, wanted);
+        bool is_raw = trial.encoding->codec == AV_CODEC_ID_RAWVIDEO;
+
+        /* Some devices list a format that they then replace. */
+        if (mode.rate == 0 || (is_raw && avoids_raw) ||
+            try_encoding(&trial, device, signal, mode.size) < 0) {
+            continue;
+        }
+        if (best.rate == 0 || yk_v4l2_mode_is_better(mode, best, wanted)) {
+            best = mode;
+            format->encoding = trial.encoding;
+        }
+        format->has_fallback = !is_raw && format->encoding->codec == AV_CODEC_ID_RAWVIDEO;
+    }
+    return best;
+}
+
+/* If a device offers both 59.94 and 60, its driver takes the one nearer to the request. */
+static double rate_to_request(double offered, const struct yk_encoder_settings *wanted)
+{
+    if (!wanted->is_auto) {
+        return round(wanted->frame_rate);
+    }
+    return offered == 0 || (wanted->has_frame_rate && round(offered) == round(wanted->frame_rate))
+               ? wanted->frame_rate
+               : offered;
+}
+
+int yk_v4l2_format_select(struct yk_v4l2_format *format, const struct yk_v4l2 *device,
+                          const struct yk_signal *signal, const struct yk_encoder_settings *wanted,
+                          bool avoids_raw)
+{
+    struct yk_v4l2_mode mode = {signal->size, signal->frame_rate};
     int error = AVERROR(EINVAL);
 
+    format->has_fallback = false;
+    if (wanted->is_auto && signal->kind == YK_SIGNAL_HIDDEN) {
+        mode = choose_listed(format, device, signal, wanted, avoids_raw);
+        error = mode.rate > 0 ? try_encoding(format, device, signal, mode.size) : error;
+    }
     for (size_t i = 0; i < FF_ARRAY_ELEMS(encodings) && error == AVERROR(EINVAL); i++) {
         format->encoding = &encodings[i];
-        error = try_encoding(format, device, signal, wanted);
+        error = try_encoding(format, device, signal,
+                             size_to_request(device, encodings[i].fourcc, signal, wanted));
     }
     if (error < 0) {
         return error == AVERROR(EINVAL) ? AVERROR_DECODER_NOT_FOUND : error;
     }
-    set_rate_and_area(device, &format->pix, (int)lround(wanted->frame_rate));
+    set_rate_and_area(device, &format->pix, rate_to_request(mode.rate, wanted));
     format->frame_rate = announced_rate(device, signal);
     format->pixel_aspect = pixel_aspect(&format->pix, signal);
     format->is_bottom_field_first = is_bottom_field_first(format->pix.field, signal);

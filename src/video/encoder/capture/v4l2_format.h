@@ -18,10 +18,13 @@ struct yk_v4l2_format {
     AVRational pixel_aspect;
     double frame_rate; /* as the device announces it, in frames, not fields; 0: unknown */
     bool is_bottom_field_first;
+    bool has_fallback; /* "auto" chose raw video, and the device also lists compressed video */
 };
 
-/* Returns 0 or a libav error: AVERROR_DECODER_NOT_FOUND if the device has no supported format. */
+/* Returns 0 or a libav error: AVERROR_DECODER_NOT_FOUND if the device has no supported format.
+ * `avoids_raw` selects the fallback. */
 int yk_v4l2_format_select(struct yk_v4l2_format *format, const struct yk_v4l2 *device,
-                          const struct yk_signal *signal, const struct yk_encoder_settings *wanted);
+                          const struct yk_signal *signal, const struct yk_encoder_settings *wanted,
+                          bool avoids_raw);
 /* True if the driver now reports another size, pixel format or color space. */
 bool yk_v4l2_format_has_changed(const struct yk_v4l2_format *format, const struct yk_v4l2 *device);
