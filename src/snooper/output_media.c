@@ -18,7 +18,7 @@ struct output {
     yk_time report_due;
     int ifindex; /* the interface on which groups are joined */
     struct in_addr address;
-    bool received, full_reported, far_reported;
+    bool received, full_reported, far_reported, interface_reported;
 };
 
 static bool is_wanted(const struct yk_options *options)
@@ -211,6 +211,23 @@ static bool is_out_of_reach(struct output *output, const struct yk_snoop *snoop,
     return true;
 }
 
+/* Repeated at each announcement, because the interface may appear later or be replaced. */
+static void join_media_interface(struct output *output, const struct yk_snoop *snoop,
+                                 const struct yk_stream *stream)
+{
+    const char *interface = snoop->access.media_interface;
+    struct yk_refusal why;
+
+    if (interface[0] == '\0' || stream == NULL || stream->socket.fd < 0 ||
+        stream->socket.reserved) {
+        return;
+    }
+    if (!yk_stream_join_also(&stream->socket, interface, &why) && !output->interface_reported) {
+        output->interface_reported = true;
+        yk_print_error("--media: not measuring on driver.interface: %s", why.text);
+    }
+}
+
 static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
                      const struct yk_received_frame *received)
 {
@@ -243,6 +260,7 @@ static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timesta
     } else if (stream != NULL && stream->socket.fd < 0 && media == YK_STREAM_GROUP) {
         join(output, snoop, stream, at);
     }
+    join_media_interface(output, snoop, find(output, &received->frame.origin));
 }
 
 /* A stream is left when its producer says bye. A producer that only becomes silent may still

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/interface.h"
 #include "snooper/silence.h"
 
 #define BATCH 64       /* datagrams counted in one system call */
@@ -108,6 +109,18 @@ bool yk_stream_open(struct yk_stream_socket *socket_, const struct yk_stream_add
         return false;
     }
     return true;
+}
+
+bool yk_stream_join_also(const struct yk_stream_socket *socket_, const char *interface,
+                         struct yk_refusal *why)
+{
+    struct ip_mreqn second = socket_->membership;
+
+    return yk_interface_find(interface, &second.imr_ifindex, &second.imr_address, why) &&
+           (setsockopt(socket_->fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &second, sizeof second) == 0 ||
+            errno == EADDRINUSE ||
+            yk_refuse(why, YK_EXIT_CONFIG, "cannot join on %s: %s; check ip -br address", interface,
+                      strerror(errno)));
 }
 
 /* Keeps a raw socket for later use, as no new one can be opened. Returns false when it cannot be

@@ -26,6 +26,9 @@ struct yk_stream_socket {
  * leads). Returns false and fills `why` with the cause and the next step on an error. */
 bool yk_stream_open(struct yk_stream_socket *socket, const struct yk_stream_address *target,
                     int ifindex, struct in_addr address, struct yk_refusal *why);
+/* Joins an open socket's group on a second interface, unless it has done so already. */
+bool yk_stream_join_also(const struct yk_stream_socket *socket, const char *interface,
+                         struct yk_refusal *why);
 void yk_stream_close(struct yk_stream_socket *socket);
 
 /* Reads what has arrived, up to a limit for one call. Sets the numbers of datagrams and of bytes

@@ -256,3 +256,16 @@ def test_what_cannot_stand_beside_it_is_refused(lab):
     help_text = exits(snoop(host, None, "--help"), 0, "help").out
     for words in ("all UDP traffic to the group", "CAP_NET_RAW", "--media [SOURCE]", "64 groups", "0.5 s"):
         true(words in help_text, f"{words!r} in the help")
+
+
+def test_streams_on_the_control_interface_and_on_the_drivers_are_measured(lab):
+    host, device = lab.host("tv"), lab.host("enc")
+    lab_module.command(["ip", "link", "add", "eth1", "netns", str(host.keeper.pid), "type", "veth", "peer", "name", "eth1", "netns", str(device.keeper.pid)])
+    for number, end in enumerate((host, device), 1):
+        end.run(["sh", "-ec", f"ip addr add 10.78.0.{number}/24 dev eth1; ip link set eth1 up"])
+    screen = case.decoder(lab, host=host, driver={"type": "igmp", "interface": "eth1"})
+    monitor = host.spawn("snoop", [lab_module.BUILD / "yoke", "snoop", "--config", screen.config_file, "--media"], agent.SANITIZER_ENV)
+    for count, (media, address) in enumerate(((case.MEDIA, "10.78.0.2"), (case.OTHER_MEDIA, device.address)), 1):
+        producer(lab, device, f"enc-{count}", media)
+        device.spawn(f"stream-{count}", [*STREAM, "send", media["group"], media["port"], address])
+        monitor.wait_until(f"the stream from {address}", lambda count=count: monitor.log().count("first packet received") == count)

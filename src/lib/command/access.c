@@ -71,6 +71,7 @@ static bool read_config(struct yk_access *access, const struct yk_options *optio
                               strcmp(config->network.interface, YK_INTERFACE_ANY) != 0;
     access->open = options->psk_file == NULL && config->psk_file[0] == '\0';
     memcpy(access->status_socket, config->status_socket, sizeof access->status_socket);
+    memcpy(access->media_interface, config->media_interface, sizeof access->media_interface);
     memcpy(access->psk_file, config->psk_file, sizeof access->psk_file);
     free(config);
     return good;

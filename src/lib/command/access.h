@@ -8,8 +8,9 @@
 
 struct yk_access {
     struct yk_network network;
-    bool interface_given;       /* by the command line or the file that it names */
-    const char *interface_from; /* the site's file, when the interface comes from there */
+    bool interface_given;              /* by the command line or the file that it names */
+    const char *interface_from;        /* the site's file, when the interface comes from there */
+    char media_interface[IF_NAMESIZE]; /* the node file's "driver.interface"; "": none */
     /* No key was given: frames are neither signed nor verified. */
     bool open;
     /* The caller wipes it with yk_auth_fini, also after a failure. */

@@ -27,8 +27,9 @@ struct yk_config {
     struct yk_id id;
     char name[YK_NAME_BYTES_MAX + 1];
     struct yk_network network;
-    char psk_file[YK_PATH_MAX];      /* "": open mode, without a key */
-    char psk_file_next[YK_PATH_MAX]; /* "": no second key */
+    char media_interface[IF_NAMESIZE]; /* "driver.interface", only for tools; "": none */
+    char psk_file[YK_PATH_MAX];        /* "": open mode, without a key */
+    char psk_file_next[YK_PATH_MAX];   /* "": no second key */
     /* The site's file, when interface or key come from there; else NULL. */
     const char *interface_from, *key_from;
     char state_file[YK_PATH_MAX];

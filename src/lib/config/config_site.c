@@ -318,6 +318,17 @@ static void find_status_socket(struct yk_config *config, const json_t *root)
     }
 }
 
+static void find_media_interface(struct yk_config *config, const json_t *root)
+{
+    const char *name =
+        json_string_value(json_object_get(json_object_get(root, "driver"), "interface"));
+    struct yk_network network = {0};
+
+    if (name != NULL && yk_network_set_interface(&network, name, "", &(struct yk_refusal){0})) {
+        memcpy(config->media_interface, network.interface, sizeof config->media_interface);
+    }
+}
+
 static bool read_shared(struct yk_config *config, const json_t *root, struct yk_refusal *why)
 {
     return json_is_object(root)
@@ -340,6 +351,7 @@ bool yk_config_load_network(struct yk_config *config, const char *path, const ch
     ok = yk_config_add_site(config, root, site, why) &&
          (read_shared(config, root, why) || yk_config_refuse_from(path, why));
     find_status_socket(config, root);
+    find_media_interface(config, root);
     json_decref(root);
     return ok;
 }
