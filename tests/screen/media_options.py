@@ -46,7 +46,7 @@ def process_list():
 def test_options_become_settings(lab):
     box = make_box(lab)
     exits(box.yoke(*ADD, "tv", "--stream", "rtp://10.0.0.9@232.1.2.3:1234", "--program", "2", "--language", "DE"), 0, "add")
-    equal(written(box, "tv")["media"], {"group": "232.1.2.3", "port": 1234, "sender": "10.0.0.9", "program": 2, "language": "deu"}, "media")
+    equal(written(box, "tv")["media"], {"group": "232.1.2.3", "port": 1234, "sender": "10.0.0.9", "rtp": True, "program": 2, "language": "deu"}, "media")
     exits(box.yoke(*ADD, "pc", *"--from desktop --display :9 --audio hw:1,0 --size 640x360 --frame-rate 25".split()), 0, "add")
     equal(written(box, "pc")["driver"], {"type": "igmp", "source": "desktop", "audio": "hw:1,0", "size": "640x360", "frame_rate": 25}, "driver")
     exits(box.yoke(*ADD, "menu", *f"--from file:{FOLDER} --size 2160x3840 --frame-rate 29.97".split()), 0, "add")

@@ -76,3 +76,10 @@ const char *yk_stream_url_parse(struct yk_stream_url *url, const char *text)
     }
     return problem != NULL ? problem : read_query(url, text);
 }
+
+json_t *yk_stream_url_media(const struct yk_stream_url *url)
+{
+    return json_pack("{s:s, s:i, s:s*, s:o*}", "group", url->group, "port", url->port, "sender",
+                     url->sender[0] != '\0' ? url->sender : NULL, "rtp",
+                     url->is_rtp ? json_true() : NULL);
+}

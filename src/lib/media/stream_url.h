@@ -4,6 +4,7 @@
  */
 #pragma once
 
+#include <jansson.h>
 #include <netinet/in.h>
 #include <stdbool.h>
 
@@ -16,3 +17,5 @@ struct yk_stream_url {
 
 /* Returns NULL, or what is wrong with the text. Ignores tuning parameters such as pkt_size. */
 const char *yk_stream_url_parse(struct yk_stream_url *url, const char *text);
+/* Returns a new object with the members of media that the address sets. */
+json_t *yk_stream_url_media(const struct yk_stream_url *url);

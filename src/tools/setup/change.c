@@ -115,7 +115,7 @@ static bool check_draft(struct changing *changing, struct yk_refusal *why)
     json_t *after = json_deep_copy(announced.document);
     const struct yk_options *options = changing->options;
     bool concerns_site = options->name != NULL || options->stream != NULL ||
-                         options->computers != NULL ||
+                         announced.needs_group || options->computers != NULL ||
                          (announced.source == NULL && differs(announced.before, after, "media"));
 
     yk_config_resolve_paths(announced.file, after, NULL);

@@ -436,7 +436,7 @@ static bool check_changes(const char *id, unsigned nodes, const struct yk_option
     for (const char *rest = options->reset; rest != NULL && *rest != '\0';) {
         struct yk_slice name = yk_option_list_next(&rest);
 
-        if (yk_option_list_has("stream", name) ||
+        if ((yk_option_list_has("stream", name) && options->from == NULL) ||
             !(yk_option_list_has("name", name) || yk_option_list_has(allowed, name))) {
             return yk_refuse(why, YK_EXIT_USAGE,
                              "--reset: \"%.*s\" is not an option of %s that has a default; see "

@@ -66,9 +66,8 @@ static bool set_stream(struct yk_draft *draft, const struct yk_options *options,
                          problem);
     }
     json_object_del(media_of(draft), "sender");
-    json_object_update_new(media_of(draft),
-                           json_pack("{s:s, s:i, s:s*}", "group", url.group, "port", url.port,
-                                     "sender", url.sender[0] != '\0' ? url.sender : NULL));
+    json_object_del(media_of(draft), "rtp");
+    json_object_update_new(media_of(draft), yk_stream_url_media(&url));
     return true;
 }
 
@@ -333,6 +332,7 @@ static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settin
     }
     if (draft->before != NULL && yk_source_before(draft) == NULL && settings.kind != NULL) {
         drop(media_of(draft), "sender");
+        drop(media_of(draft), "rtp");
         drop(media_of(draft), "program");
         drop(media_of(draft), "language");
     }
@@ -448,7 +448,8 @@ bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
         (draft->before == NULL ? options->stream != NULL
                                : stored == NULL || yk_option_is_reset(options, "--from"));
 
-    draft->needs_group = draft->before == NULL && options->stream == NULL;
+    draft->needs_group =
+        draft->before == NULL ? options->stream == NULL : yk_option_is_reset(options, "--stream");
     if (yk_option_is_reset(options, "--ttl")) {
         json_object_del(media_of(draft), "ttl");
     }

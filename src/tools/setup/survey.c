@@ -270,12 +270,14 @@ static bool check_media(const struct yk_peers *peers, const struct yk_peer *self
         json_dumps(json_object_get(draft->document, "media"), JSON_COMPACT | JSON_SORT_KEYS);
     const struct yk_peer *peer =
         media == NULL ? NULL : yk_peers_with_media(peers, yk_slice_of(media), self);
+    char label[YK_LABEL_MAX];
 
     free(media);
     return peer == NULL ||
            yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                      "%s: already uses the same stream; choose another group, channel or --program",
-                     peer->entry.id.text);
+                     yk_label(label, peers, &peer->entry.id)) ||
+           yk_blame(why, YK_REFUSED_CONFLICT, peer->stream.port != 0 ? "--stream" : NULL);
 }
 
 static bool is_announced(const struct yk_peers *peers, const uint8_t group[4])
