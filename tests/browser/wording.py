@@ -15,7 +15,7 @@ from venue import SIZES, Venue
 ALL_SIZES = (*SIZES, (1024, 768), (768, 1024))
 # No node reports these itself.
 OBSERVED = ("relay-down", "network-cut-off", "host-down", "offline", "duplicate-id", "source-offline", "source-failed",
-            "port-outdated", "usb-in-use")
+            "source-silent", "port-outdated", "usb-in-use")
 REPORTED = list({label: code for code, label in FAULT_LABELS.items() if code not in OBSERVED}.values())
 
 

@@ -9,7 +9,7 @@
 #include "core/wire/stream_address.h"
 
 /* Hash indexes, so that a verdict on every node does not compare every pair of nodes. */
-enum yk_peer_index { YK_BY_MEDIA, YK_BY_HOST, YK_PEER_INDEXES };
+enum yk_peer_index { YK_BY_MEDIA, YK_BY_HOST, YK_BY_SOURCE, YK_BY_FALLBACK, YK_PEER_INDEXES };
 #define YK_PEER_BUCKETS 251
 struct yk_peer_link {
     uint32_t bucket; /* counted from 1; 0: not in this index */
@@ -32,10 +32,11 @@ struct yk_peer {
     enum yk_presence presence;
     bool has_clock; /* `clock_ahead_ms` is set */
     bool has_err, has_evidence, has_media, has_faults;
-    bool is_confined;       /* see struct yk_place; kept while it announces no media */
-    bool is_counted;        /* in yk_peers.census */
-    bool is_asked_on;       /* a newer power=on was heard since its last announcement */
-    yk_faults faults;       /* as announced; read them with yk_faults_of (diagnosis/verdict.h) */
+    bool is_confined;  /* see struct yk_place; kept while it announces no media */
+    bool is_counted;   /* in yk_peers.census */
+    bool is_asked_on;  /* a newer power=on was heard since its last announcement */
+    bool lacks_stream; /* it reports no-stream, and not because it has only just joined the group */
+    yk_faults faults;  /* as announced; read them with yk_faults_of (diagnosis/verdict.h) */
     int64_t clock_ahead_ms; /* timestamp of its last announcement minus our clock */
     yk_time last_ann;
     struct yk_source source;       /* where its frames come from */
@@ -47,6 +48,7 @@ struct yk_peer {
     enum yk_state event_state;
     yk_time state_since;   /* when it first announced this state for this pairing */
     yk_time showing_since; /* when traits.showing last changed; 0: never */
+    yk_time stream_due;    /* from then on, no-stream sets `lacks_stream` */
     struct yk_traits traits;
     struct yk_setting_values settings; /* saved by the peer, as announced */
     int64_t message_end;

@@ -3,6 +3,8 @@
 #include <assert.h>
 #include <string.h>
 
+#define JOIN_TIME YK_SECOND /* a screen gets the first datagram of a working stream within this */
+
 size_t yk_peers_memory(uint32_t tracked)
 {
     return yk_table_memory(tracked, sizeof(struct yk_peer));
@@ -176,6 +178,16 @@ static void reindex_host(struct yk_peers *peers, struct yk_peer *peer)
             host_bucket(yk_peer_host(peer), peer->presence == YK_PRESENCE_LIVE));
 }
 
+/* Screens without the stream have a bucket of their own, so that "does any receive it?" skips them. */
+static uint32_t source_bucket(const struct yk_id *source, bool lacks_stream)
+{
+    return source->size > 0
+               ? (bucket_of(0, (const uint8_t *)source->text, source->size) + lacks_stream) %
+                         YK_PEER_BUCKETS +
+                     1
+               : 0;
+}
+
 static void set_presence(struct yk_peers *peers, struct yk_peer *peer, enum yk_presence presence)
 {
     struct yk_network_count before = count_of(peer);
@@ -186,6 +198,9 @@ static void set_presence(struct yk_peers *peers, struct yk_peer *peer, enum yk_p
     peer->presence = presence;
     if (presence == YK_PRESENCE_LIVE) {
         live_add(peers, peer);
+    } else {
+        reindex(peers, peer, YK_BY_SOURCE, 0);
+        reindex(peers, peer, YK_BY_FALLBACK, 0);
     }
     recount(peers, peer, before);
     reindex_host(peers, peer);
@@ -218,6 +233,24 @@ static struct yk_peer *find_or_add(struct yk_peers *peers, const struct yk_id *o
     return peer;
 }
 
+/* Call this while `peer` still has the previous announcement. */
+static void note_reception(struct yk_peers *peers, struct yk_peer *peer, const struct yk_ann *ann,
+                           const struct yk_peer_change *change)
+{
+    bool is_same_route = !change->has_returned &&
+                         yk_version_compare(&ann->pairing.version, &peer->pairing.version) == 0;
+    bool had_joined =
+        peer->state == YK_STATE_ACTIVE || yk_faults_has(peer->faults, YK_FAULT_NO_STREAM);
+
+    if (!change->is_new && !(is_same_route && had_joined)) {
+        peer->stream_due = peer->last_ann + JOIN_TIME;
+    }
+    peer->lacks_stream =
+        yk_faults_has(ann->faults, YK_FAULT_NO_STREAM) && peer->last_ann >= peer->stream_due;
+    reindex(peers, peer, YK_BY_SOURCE, source_bucket(&ann->pairing.producer, peer->lacks_stream));
+    reindex(peers, peer, YK_BY_FALLBACK, source_bucket(&ann->traits.showing, false));
+}
+
 void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const struct yk_ann *ann,
                        const char *key, yk_time now, struct yk_peer_change *change)
 {
@@ -230,6 +263,7 @@ void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const
     yk_table_touch(&peers->table, peer);
     peer->last_ann = now;
     peer->is_asked_on = false;
+    note_reception(peers, peer, ann, change);
     if (change->is_new || change->has_returned || ann->state != peer->state ||
         yk_version_compare(&ann->pairing.version, &peer->pairing.version) != 0) {
         peer->state_since = now;
@@ -466,6 +500,36 @@ const struct yk_peer *yk_peers_next_at(const struct yk_peers *peers, const uint8
 
     peer = next_at(peers, ip, is_live, peer);
     return peer == NULL && is_live ? next_at(peers, ip, false, NULL) : peer;
+}
+
+static const struct yk_peer *next_paired(const struct yk_peers *peers, const struct yk_id *producer,
+                                         bool lacks_stream, const struct yk_peer *peer)
+{
+    uint32_t bucket = source_bucket(producer, lacks_stream);
+
+    do {
+        peer = next_in_bucket(peers, YK_BY_SOURCE, bucket, peer);
+    } while (peer != NULL && !yk_id_equal(&peer->pairing.producer, producer));
+    return peer;
+}
+
+const struct yk_peer *yk_peers_next_paired(const struct yk_peers *peers,
+                                           const struct yk_id *producer, const struct yk_peer *peer)
+{
+    bool lacks_stream = peer != NULL && peer->lacks_stream;
+
+    peer = next_paired(peers, producer, lacks_stream, peer);
+    return peer == NULL && !lacks_stream ? next_paired(peers, producer, true, NULL) : peer;
+}
+
+bool yk_peers_show_as_fallback(const struct yk_peers *peers, const struct yk_id *producer)
+{
+    const struct yk_peer *peer = NULL;
+
+    do {
+        peer = next_in_bucket(peers, YK_BY_FALLBACK, source_bucket(producer, false), peer);
+    } while (peer != NULL && !yk_id_equal(&peer->traits.showing, producer));
+    return peer != NULL;
 }
 
 static bool can_meet(const struct yk_peer *peer, const struct yk_stream_address *address,

@@ -85,6 +85,13 @@ bool yk_peers_is_live(const struct yk_peers *peers, const struct yk_id *id);
  * others. Start with `peer` NULL. */
 const struct yk_peer *yk_peers_next_at(const struct yk_peers *peers, const uint8_t ip[4],
                                        const struct yk_peer *peer);
+/* Iterates over the live consumers that are paired with this producer; those with `lacks_stream`
+ * come last. Start with `peer` NULL. */
+const struct yk_peer *yk_peers_next_paired(const struct yk_peers *peers,
+                                           const struct yk_id *producer,
+                                           const struct yk_peer *peer);
+/* True if a live screen shows this producer as its fallback. */
+bool yk_peers_show_as_fallback(const struct yk_peers *peers, const struct yk_id *producer);
 /* Finds a live producer that announces the same group and port as this media (canonical JSON),
  * other than `except`, which may be NULL. Media without an address are compared byte by byte. Gives
  * NULL when there is none, or when `media` is empty. The media are sent in the network of `except`,

@@ -395,7 +395,10 @@ static void at_source(const struct yk_walk *walk, char *next)
 {
     const struct yk_peer *source = walk->producer;
 
-    if (source->traits.device[0] != '\0' && source->state == YK_STATE_ERROR) {
+    if (yk_verdict_of(walk->peers, source).fault == YK_FAULT_SOURCE_SILENT) {
+        snprintf(next, YK_CHECK_NEXT_MAX, "yoke snoop --media %s --for 5 -q%s",
+                 source->entry.id.text, walk->facts->options);
+    } else if (source->traits.device[0] != '\0' && source->state == YK_STATE_ERROR) {
         at_device(walk, source, next);
     } else {
         yk_walk_unit_command(walk, source, &source->entry.id, "journalctl -n 20 -u", next);
@@ -412,6 +415,10 @@ static bool check_source(struct yk_walk *walk)
                yk_walk_unchecked(walk, "source", "", "%s", text);
     }
     yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now);
+    if (verdict->fault == YK_FAULT_NO_STREAM && walk->facts->is_here) {
+        /* The later checks may find a cause in the network, such as a missing querier. */
+        return yk_walk_unchecked(walk, "source", "", "%s", text);
+    }
     at_source(walk, next);
     return yk_walk_broken(walk, "source", next, "%s", text);
 }

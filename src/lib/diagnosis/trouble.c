@@ -312,7 +312,7 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
         writer->out->cause_at = owner != NULL ? strlen(peer->traits.device) + strlen(": ") : 0;
     } else if (yk_faults_has(YK_DISPLAY_FAULTS, fault) || fault == YK_FAULT_PORT_OUTDATED ||
                fault == YK_FAULT_USB_IN_USE || fault == YK_FAULT_STATE_NOT_SAVED ||
-               fault == YK_FAULT_OTHER_NETWORK) {
+               fault == YK_FAULT_OTHER_NETWORK || fault == YK_FAULT_SOURCE_SILENT) {
         PUT(writer, "%s", info->detail);
     } else {
         return false;
@@ -341,6 +341,12 @@ static void describe(const struct writer *writer, const struct yk_peer *peer)
     }
     if (verdict->fault == YK_FAULT_DUPLICATE_ID) {
         describe_twins(writer, verdict->is_inherited ? source : peer);
+    } else if (verdict->is_inherited && verdict->fault == YK_FAULT_NO_STREAM) {
+        char label[YK_LABEL_MAX];
+
+        PUT(writer, "no screen receives the stream of %s",
+            yk_label(label, &writer->site->peers, &verdict->node));
+        advise(writer, yk_fault_info(YK_FAULT_SOURCE_SILENT)->remedy);
     } else if (verdict->is_inherited && verdict->fault != YK_FAULT_SOURCE_OFFLINE) {
         describe_source(writer, source);
     } else if (describe_own(writer, peer)) {

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/refusal.h"
+#include "diagnosis/audience.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
@@ -238,6 +239,17 @@ static struct yk_node_verdict own_verdict(const struct yk_peers *peers, const st
     return with_state(verdict, peer);
 }
 
+static struct yk_node_verdict source_verdict(const struct yk_peers *peers,
+                                             const struct yk_peer *source)
+{
+    struct yk_node_verdict verdict = own_verdict(peers, source, source);
+    bool is_explained = verdict.fault != YK_FAULT_NONE && verdict.fault != YK_FAULT_STATE_NOT_SAVED;
+
+    return !is_explained && yk_audience_of(peers, source) == YK_AUDIENCE_GETS_NOTHING
+               ? yk_verdict_make(YK_FAULT_SOURCE_SILENT, &source->entry.id, source->role)
+               : verdict;
+}
+
 static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
                                              const struct yk_peer *screen)
 {
@@ -268,6 +280,11 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
     if (verdict.fault == YK_FAULT_NO_STREAM && source->state == YK_STATE_PENDING) {
         return inherit(YK_FAULT_SOURCE_NOT_READY, id);
     }
+    if (verdict.fault == YK_FAULT_NO_STREAM &&
+        source_verdict(peers, source).fault == YK_FAULT_SOURCE_SILENT) {
+        verdict = inherit(YK_FAULT_NO_STREAM, id);
+        verdict.owner = YK_BLAME_SOURCE;
+    }
     return verdict;
 }
 
@@ -286,7 +303,7 @@ static struct yk_node_verdict find_fault(const struct yk_peers *peers, const str
                           peer);
     }
     if (peer->role == YK_ROLE_PRODUCER) {
-        return own_verdict(peers, peer, peer);
+        return source_verdict(peers, peer);
     }
     return peer->pairing.producer.size > 0 ? paired_verdict(peers, peer)
                                            : own_verdict(peers, peer, NULL);

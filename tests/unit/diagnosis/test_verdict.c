@@ -419,21 +419,90 @@ START_TEST(a_screen_that_is_known_to_be_dark_is_not_uncontrolled)
 }
 END_TEST
 
+/* The screen tv-N runs at 10.0.0.`host`. */
+static void report_tv(int number, uint8_t host, uint64_t version, enum yk_fault fault)
+{
+    char id[16];
+
+    snprintf(id, sizeof id, "tv-%d", number);
+    rig.from.ip[3] = host;
+    report(cli_consumer(id, "", fault == YK_FAULT_NONE ? YK_STATE_ACTIVE : YK_STATE_PENDING, "sky",
+                        version, "op"),
+           fault);
+}
+
+static void expect_suspect(const char *id)
+{
+    struct yk_node_verdict found = verdict("tv-1");
+
+    ck_assert_int_eq(found.fault, YK_FAULT_NO_STREAM);
+    ck_assert_str_eq(found.node.text, id);
+    ck_assert_int_eq(verdict("sky").fault,
+                     strcmp(id, "sky") == 0 ? YK_FAULT_SOURCE_SILENT : YK_FAULT_NONE);
+}
+
+START_TEST(a_stream_that_two_hosts_miss_and_none_receives_is_the_sources_problem)
+{
+    struct yk_frame on_fallback = cli_consumer("lobby", "", YK_STATE_PENDING, "news", 1, "op");
+
+    cli_rig_init(&rig);
+    cli_hear(&rig, source());
+    report_tv(1, 11, 1, YK_FAULT_NO_STREAM);
+    report_tv(2, 11, 1, YK_FAULT_NO_STREAM);
+    expect_suspect("tv-1");
+    report_tv(3, 13, 1, YK_FAULT_NONE);
+    report_tv(3, 13, 1, YK_FAULT_NO_STREAM);
+    expect_only_problem("sky \"Sky\": No signal; affects 3 screens: tv-1, tv-2, tv-3");
+    report_tv(4, 14, 1, YK_FAULT_PLAYER_MISSING);
+    expect_suspect("sky");
+    ck_assert(!verdict("tv-4").is_inherited);
+    report_tv(4, 14, 1, YK_FAULT_SCRAMBLED);
+    expect_suspect("tv-1");
+    report_tv(4, 14, 1, YK_FAULT_NONE);
+    expect_suspect("tv-1");
+    yk_peers_bye(&rig.observer.site.peers, &peer_of("tv-4")->entry.id);
+    expect_suspect("sky");
+    on_fallback.as.ann.traits.showing = cli_id("sky");
+    cli_hear(&rig, on_fallback);
+    expect_suspect("tv-1");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(screens_that_have_just_been_switched_do_not_blame_the_source)
+{
+    cli_rig_init(&rig);
+    cli_hear(&rig, source());
+    report_tv(1, 11, 1, YK_FAULT_NONE);
+    report_tv(2, 12, 1, YK_FAULT_NONE);
+    for (int round = 0; round < 2; round++) {
+        report_tv(1, 11, 2, YK_FAULT_NO_STREAM);
+        report_tv(2, 12, 2, YK_FAULT_NO_STREAM);
+        expect_suspect(round == 0 ? "tv-1" : "sky");
+        rig.now += YK_ANN_INTERVAL;
+    }
+    cli_rig_fini(&rig);
+}
+END_TEST
+
 int main(void)
 {
-    const TTest *const tests[] = {rewording_a_sentence_changes_no_verdict,
-                                  agents_without_codes_are_understood,
-                                  a_screen_inherits_the_fault_of_its_source,
-                                  a_host_is_down_while_all_its_nodes_are_silent,
-                                  a_tv_that_is_off_keeps_its_fault_but_is_no_problem,
-                                  a_tv_whose_receiver_gets_no_commands_is_off_only_if_it_says_so,
-                                  a_fallback_does_not_hide_the_fault,
-                                  only_formats_that_are_known_to_differ_are_refused,
-                                  a_host_that_is_down_is_one_problem,
-                                  a_host_whose_agents_were_stopped_is_one_problem,
-                                  appliances_without_their_agents_are_uncontrolled,
-                                  a_screen_that_is_known_to_be_dark_is_not_uncontrolled,
-                                  NULL};
+    const TTest *const tests[] = {
+        rewording_a_sentence_changes_no_verdict,
+        agents_without_codes_are_understood,
+        a_screen_inherits_the_fault_of_its_source,
+        a_host_is_down_while_all_its_nodes_are_silent,
+        a_tv_that_is_off_keeps_its_fault_but_is_no_problem,
+        a_tv_whose_receiver_gets_no_commands_is_off_only_if_it_says_so,
+        a_fallback_does_not_hide_the_fault,
+        only_formats_that_are_known_to_differ_are_refused,
+        a_host_that_is_down_is_one_problem,
+        a_host_whose_agents_were_stopped_is_one_problem,
+        appliances_without_their_agents_are_uncontrolled,
+        a_screen_that_is_known_to_be_dark_is_not_uncontrolled,
+        a_stream_that_two_hosts_miss_and_none_receives_is_the_sources_problem,
+        screens_that_have_just_been_switched_do_not_blame_the_source,
+        NULL};
 
     return suite_main("verdict", tests);
 }

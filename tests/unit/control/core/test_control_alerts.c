@@ -55,6 +55,34 @@ START_TEST(a_dead_host_is_one_alert_also_when_it_died_while_control_was_down)
 }
 END_TEST
 
+static void show_on_tvs(const char *source, enum yk_fault fault)
+{
+    for (uint8_t i = 0; i < 3; i++) {
+        bar.nodes[i].driver = fault != YK_FAULT_NONE ? YK_REPORT_PENDING : YK_REPORT_ACTIVE;
+        bar.nodes[i].fault = fault;
+    }
+    bar_wait(
+        bar_call("anna POST /switch {'screens':['tv-1','tv-2','tv-10'],'source':'%s'}", source));
+    pass(2 * NOTICED);
+}
+
+START_TEST(a_dead_encoder_is_one_alert_until_a_screen_receives_it_again)
+{
+    open_site();
+    bar_node("tv-2")->host = 99;
+    show_on_tvs("news", YK_FAULT_NO_STREAM);
+    POSTED("problem source-silent news / tv-1 tv-2 tv-10");
+    bar_control(true);
+    pass(NOTICED);
+    show_on_tvs("sat", YK_FAULT_NONE);
+    bar_control(true);
+    pass(2 * NOTICED);
+    POSTED("");
+    show_on_tvs("news", YK_FAULT_NONE);
+    POSTED("resolved source-silent news / tv-1 tv-2 tv-10");
+}
+END_TEST
+
 static void move_to(const char *id, uint16_t network, const char *address)
 {
     bar_node(id)->network = network;
@@ -282,6 +310,7 @@ int main(void)
     const TTest *const tests[] = {
         a_dead_source_is_one_alert_with_its_screens_also_across_a_restart,
         a_dead_host_is_one_alert_also_when_it_died_while_control_was_down,
+        a_dead_encoder_is_one_alert_until_a_screen_receives_it_again,
         a_cut_off_network_is_one_alert_also_when_control_starts_during_the_cut,
         a_dead_relay_is_one_alert_and_equal_addresses_are_not_one_host,
         tvs_that_were_switched_off_raise_nothing_until_they_should_be_on,

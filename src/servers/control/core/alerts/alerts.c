@@ -112,15 +112,13 @@ static void restore_alerts(struct yk_control *control)
     void *next = NULL;
 
     json_object_foreach_safe (yk_records(control, YK_ALERTS), next, key, alert) {
-        json_t *keys = yk_alert_keys(alert);
         json_int_t id = yk_integer_of(alert, "id");
 
         if (json_object_get(known, key) == NULL &&
             (!yk_text_is(key, YK_KEY_OF(id)) ||
-             yk_reports_restore(&alerts->open, &alerts->tracker, id, keys) == NULL)) {
+             yk_reports_restore(&alerts->open, &alerts->tracker, id, alert) == NULL)) {
             yk_record_drop(control, YK_ALERTS, key);
         }
-        json_decref(keys);
     }
     json_decref(known);
 }

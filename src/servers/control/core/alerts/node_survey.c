@@ -2,6 +2,7 @@
 #include "control/core/model/device_status.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/outages.h"
+#include "diagnosis/audience.h"
 
 /* A screen announces "source-unreachable" for a moment after its source has returned. */
 static bool is_starting(enum yk_fault fault)
@@ -108,6 +109,29 @@ static void ignore_empty_sources(const struct yk_tracker *tracker)
     }
 }
 
+/* Switching its screens to another source does not repair a dead encoder. */
+static void keep_silent_sources(const struct yk_control *control, const struct yk_tracker *tracker)
+{
+    const struct yk_peers *peers = &control->observer.site.peers;
+
+    for (size_t i = 0; i < tracker->count; i++) {
+        struct yk_tracked *problem = tracker->list[i];
+        const char *id = yk_problem_key(problem);
+
+        problem->awaits_stream |= problem->found.fault == YK_FAULT_SOURCE_SILENT;
+        if (problem->awaits_stream && problem->found.state == YK_PROBLEM_RECOVERED) {
+            const struct yk_device *device = yk_device_find(control, id);
+            const struct yk_peer *source =
+                device != NULL ? yk_peers_find(peers, &device->entry.id) : NULL;
+
+            problem->awaits_stream = source != NULL && !yk_is_removed(control, id) &&
+                                     yk_audience_of(peers, source) != YK_AUDIENCE_RECEIVES;
+            problem->found.state =
+                problem->awaits_stream ? YK_PROBLEM_EXCUSED : YK_PROBLEM_RECOVERED;
+        }
+    }
+}
+
 static void mark_unneeded(const struct yk_control *control, const struct yk_tracker *tracker)
 {
     for (size_t i = 0; i < tracker->count; i++) {
@@ -115,7 +139,8 @@ static void mark_unneeded(const struct yk_control *control, const struct yk_trac
         const struct yk_device *device = yk_device_find(control, yk_problem_key(tracker->list[i]));
 
         finding->is_unneeded = device != NULL && device->role == YK_ROLE_PRODUCER &&
-                               (finding->is_offline || device->is_unplugged) &&
+                               (finding->is_offline || device->is_unplugged ||
+                                finding->fault == YK_FAULT_SOURCE_SILENT) &&
                                json_array_size(finding->screens) == 0;
     }
 }
@@ -134,6 +159,7 @@ void yk_survey_nodes(struct yk_control *control, struct yk_tracker *tracker, boo
         note_disk(control, tracker, *at, &verdict);
     }
     ignore_empty_sources(tracker);
+    keep_silent_sources(control, tracker);
     if (waits_for_screen) {
         mark_unneeded(control, tracker);
     }

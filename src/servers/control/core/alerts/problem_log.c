@@ -268,15 +268,13 @@ static void restore_entry(struct yk_control *control, struct yk_reports *reports
 {
     const json_t *record = yk_record(control, ENTRIES, key);
     json_t *row = json_object_get(record, "row"), *problem = json_object_get(row, "problem");
-    json_t *keys = yk_alert_keys(problem);
     json_int_t id = yk_integer_of(row, "request");
     int64_t age_ms = within(then_ms - yk_integer_of(record, "began_ms"), INT64_MAX);
     int64_t down_ms = within(
         yk_integer_of(record, "down_ms") + then_ms - yk_integer_of(record, "written_ms"), age_ms);
     struct yk_problem_report *report =
-        yk_text_is(key, YK_KEY_OF(id)) ? yk_reports_restore(reports, tracker, id, keys) : NULL;
+        yk_text_is(key, YK_KEY_OF(id)) ? yk_reports_restore(reports, tracker, id, problem) : NULL;
 
-    json_decref(keys);
     if (report == NULL) { /* a new entry was opened while the database was unavailable */
         if (problem != NULL) {
             set_end(control, problem, ms_of(control->now) - age_ms, ms_of(control->now), down_ms);

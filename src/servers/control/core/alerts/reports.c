@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "control/core/alerts/alert_text.h"
+
 #define SEPARATE_MAX 5 /* more problems of nodes that begin together are one alert */
 
 static struct yk_problem_report *new_report(json_int_t id, size_t capacity)
@@ -56,8 +58,9 @@ static void append(struct yk_reports *reports, struct yk_problem_report *report)
 }
 
 struct yk_problem_report *yk_reports_restore(struct yk_reports *reports, struct yk_tracker *tracker,
-                                             json_int_t id, const json_t *keys)
+                                             json_int_t id, const json_t *alert)
 {
+    json_t *keys = yk_alert_keys(alert);
     struct yk_problem_report *report = new_report(id, json_array_size(keys));
 
     for (size_t i = 0; i < json_array_size(keys); i++) {
@@ -65,9 +68,14 @@ struct yk_problem_report *yk_reports_restore(struct yk_reports *reports, struct 
         struct yk_tracked *problem = key != NULL ? yk_problem_restore(tracker, key) : NULL;
 
         if (problem != NULL && !problem->is_reported[reports->outlet]) {
+            const json_t *node = json_array_get(json_object_get(alert, "nodes"), i);
+
+            problem->awaits_stream |=
+                yk_text_is(yk_text_of(node, "code"), yk_fault_info(YK_FAULT_SOURCE_SILENT)->code);
             add_member(report, problem, reports->outlet);
         }
     }
+    json_decref(keys);
     if (report->count == 0) {
         free(report);
         return NULL;

@@ -34,9 +34,9 @@ void yk_reports_free(struct yk_reports *reports);
 void yk_reports_abandon(struct yk_reports *reports);
 /* Returns a new object that has the YK_KEY_OF of each open report. */
 json_t *yk_reports_keys(const struct yk_reports *reports);
-/* Adds a saved report, given the keys of its members. NULL: all of them are in other reports. */
+/* Adds a saved report, given its description. NULL: all its members are in other reports. */
 struct yk_problem_report *yk_reports_restore(struct yk_reports *reports, struct yk_tracker *tracker,
-                                             json_int_t id, const json_t *keys);
+                                             json_int_t id, const json_t *alert);
 /* To be called after each survey. True when something will be due without a further change. */
 bool yk_reports_review(struct yk_control *control, struct yk_reports *reports,
                        const struct yk_tracker *tracker);

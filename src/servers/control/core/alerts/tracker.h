@@ -34,7 +34,7 @@ struct yk_finding {
     enum yk_fault fault;
     bool is_offline;  /* and its host may be too */
     bool is_shown;    /* a screen is paired with it, even one that is off */
-    bool is_unneeded; /* an offline source whose alert waits for a screen */
+    bool is_unneeded; /* an offline or silent source whose alert waits for a screen */
 
     /* Other subjects only. */
     const char *code; /* static */
@@ -59,6 +59,7 @@ struct yk_tracked {
     unsigned failures;
     yk_time longest_gap; /* between two of them */
     bool was_unneeded;   /* in the previous survey */
+    bool awaits_stream;  /* a source that was silent, and that no screen has received since */
     bool is_silenced;
     struct yk_tally tallies[YK_OUTLETS];
     bool is_reported[YK_OUTLETS]; /* it is a member of an open report; see reports.h */

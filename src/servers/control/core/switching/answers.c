@@ -435,8 +435,8 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
 static void on_announcement(struct yk_control *control, const struct yk_peer *peer)
 {
     const struct yk_decoder *decoder = &control->observer.site.receiver.decoder;
-    json_int_t checksum =
-        yk_checksum(peer->source.is_two, yk_json_encoded(&decoder->json, decoder->body_token));
+    json_int_t checksum = yk_checksum(peer->source.is_two | peer->lacks_stream << 1,
+                                      yk_json_encoded(&decoder->json, decoder->body_token));
     struct yk_device *device = NULL;
 
     yk_answers_announced(control, peer);

@@ -1,0 +1,41 @@
+#include "diagnosis/audience.h"
+
+#include "diagnosis/location.h"
+#include "diagnosis/verdict.h"
+
+/* A screen can have these only while datagrams arrive. */
+#define PAYLOAD_FAULTS                                                                         \
+    YK_FAULTS(YK_FAULT_DECRYPTION_FAILED, YK_FAULT_UNSUPPORTED_PAYLOAD, YK_FAULT_EMPTY_STREAM, \
+              YK_FAULT_PROGRAM_MISSING, YK_FAULT_SCRAMBLED, YK_FAULT_NO_VIDEO,                 \
+              YK_FAULT_DECODER_TOO_SLOW, YK_FAULT_SHARED_GROUP, YK_FAULT_PICTURE_FROZEN,       \
+              YK_FAULT_PACKET_LOSS)
+
+static bool receives(const struct yk_peer *screen)
+{
+    return screen->state == YK_STATE_ACTIVE ||
+           yk_faults_any(yk_faults_common(yk_faults_of(screen), PAYLOAD_FAULTS));
+}
+
+enum yk_audience yk_audience_of(const struct yk_peers *peers, const struct yk_peer *source)
+{
+    const struct yk_peer *screen = NULL, *first = NULL;
+
+    if (yk_peers_show_as_fallback(peers, &source->entry.id)) {
+        return YK_AUDIENCE_RECEIVES;
+    }
+    while ((screen = yk_peers_next_paired(peers, &source->entry.id, screen)) != NULL) {
+        if (!yk_can_reach(source, screen)) {
+            continue;
+        }
+        if (!screen->lacks_stream) {
+            if (receives(screen)) {
+                return YK_AUDIENCE_RECEIVES;
+            }
+        } else if (first == NULL) {
+            first = screen;
+        } else if (!yk_same_host(first, screen)) {
+            return YK_AUDIENCE_GETS_NOTHING;
+        }
+    }
+    return YK_AUDIENCE_UNKNOWN;
+}

@@ -1,0 +1,13 @@
+/* audience.h - what a source's screens tell about its stream. The agent of a hardware encoder only
+ * announces an address, and cannot know whether the device sends. No I/O, no clock. */
+#pragma once
+
+#include "core/site/peers.h"
+
+enum yk_audience {
+    YK_AUDIENCE_UNKNOWN,
+    YK_AUDIENCE_RECEIVES,    /* at least one screen does */
+    YK_AUDIENCE_GETS_NOTHING /* none does, and screens on two or more hosts report that */
+};
+
+enum yk_audience yk_audience_of(const struct yk_peers *peers, const struct yk_peer *source);
