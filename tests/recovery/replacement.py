@@ -23,6 +23,7 @@ from signage import Lg
 from uploads import FileSource
 
 CAMERA = "rtsp://127.0.0.1:8554"
+IPTV = {"url": "rtp://10.0.7.9@232.1.1.5:1234", "program": 2, "language": "deu"}
 
 
 class Site:
@@ -75,6 +76,11 @@ class Site:
 
 def driver(box, node):
     return json.loads((box.etc / f"{node}.json").read_text())["driver"]
+
+
+def check_iptv(box, node):
+    equal(json.loads((box.etc / f"{node}.json").read_text())["media"],
+          {"group": "232.1.1.5", "port": 1234, "sender": "10.0.7.9", "rtp": True, "program": 2, "language": "deu"}, "the channel's address")
 
 
 def changes(box):
@@ -300,6 +306,7 @@ def test_a_database_of_0_3_0_has_only_names_and_types(lab):
 def test_the_first_box_is_replaced_after_a_restore(lab):
     office, spare = (BoxHost(lab, name, encoder=FAKE_ENCODER).boot() for name in ("office", "spare"))
     owner = Owner(lab, office)
+    iptv = owner.api.call("POST", f"/boxes/{office.id}/nodes", {"type": "stream", "name": "IPTV", **IPTV})["node"]
     door = owner.api.call("POST", f"/boxes/{office.id}/nodes", {"type": "stream", "name": "Door", "url": f"{CAMERA}/door"})["node"]
     wait_for("the camera", lambda: any(source["id"] == door for source in owner.state()["sources"]))
     owner.api.call("PUT", "/salvos/Open", {"lines": [{"screen": office.id, "source": door}]})
@@ -310,9 +317,11 @@ def test_the_first_box_is_replaced_after_a_restore(lab):
     owner.sign_in(spare)
     wait_for("Office can be replaced", lambda: any(screen.get("replaceable") for screen in owner.state()["screens"]))
     owner.adopt(spare, replaces=office.id)
-    for count in (1, 2):
+    for count in (1, 2, 3):
         wait_for(f"{count} sources", lambda count=count: owner.state()["boxes"]["replacements"][0]["restored"] >= count)
-    equal({source["name"]: source["id"] for source in owner.state()["sources"]}, {"Door": heir(door, spare), "Test pattern": f"{spare.id}-test"}, "the sources")
+    equal({source["name"]: source["id"] for source in owner.state()["sources"]},
+          {"Door": heir(door, spare), "IPTV": heir(iptv, spare), "Test pattern": f"{spare.id}-test"}, "the sources")
+    check_iptv(spare, heir(iptv, spare))
     equal(owner.api.call("GET", "/salvos/Open")["lines"], [{"screen": spare.id, "source": heir(door, spare)}], "the preset")
 
 
@@ -353,11 +362,12 @@ def test_a_moved_disk_keeps_its_cameras_and_files(lab):
     old, url = box.id, "rtsp://me:secret@127.0.0.1/door?token=1"
     door, menu = site.add(box, "Door", "stream", url=url, encrypt=True), FileSource(site.client, box)
     yard, shed = (site.add(box, name, "stream", url=url, encrypt=True) for name in ("Yard", "Shed"))
+    iptv = site.add(box, "IPTV", "stream", **IPTV)
     menu.upload("a.jpg", JPEG)
     site.wait_saved(menu.id, listed)
     site.switch_off(box)
     boot_as_copy(box)
-    for node in (yard, shed):
+    for node in (yard, shed, iptv):
         site.call("PUT", f"/sources/{node}", {"number": None})
 
     site.adopt(box, replaces=old)
@@ -366,10 +376,11 @@ def test_a_moved_disk_keeps_its_cameras_and_files(lab):
     menu.id = heir(menu.id, box)
     equal(([file["name"] for file in menu.listing()["files"]], menu.listing()["lost"]), (["a.jpg"], []), "the files")
     nodes = site.call("GET", f"/boxes/{box.id}")["nodes"]
-    true({node["id"] for node in nodes if node["type"] == "kept"} == {yard, shed} and "secret" not in json.dumps(nodes), nodes)
+    true({node["id"] for node in nodes if node["type"] == "kept"} == {yard, shed, iptv} and "secret" not in json.dumps(nodes), nodes)
     equal(site.call("POST", f"/boxes/{box.id}/nodes", {"type": "files", "name": "Yard", "kept": yard}, 400)["field"], "kept", "the wrong type")
     restored = driver(box, site.add(box, "Yard", "stream", kept=yard))
     equal((restored["source"], restored["encrypt"]), (url, True), "a camera that is restored by hand")
+    check_iptv(box, site.add(box, "IPTV", "stream", kept=iptv))
     site.call("DELETE", f"/boxes/{box.id}/nodes/{shed}")
     equal(list((box.state_file.parent / "kept").iterdir()), [], "the cameras that are set aside")
 

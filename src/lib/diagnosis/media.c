@@ -5,6 +5,7 @@
 
 #include "base/refusal.h"
 #include "core/wire/json.h"
+#include "core/wire/scanner.h"
 #include "core/wire/stream_address.h"
 #include "diagnosis/label.h"
 
@@ -136,5 +137,31 @@ bool yk_media_group(struct yk_slice media, uint8_t group[4], uint16_t *port)
     }
     memcpy(group, address.group, sizeof address.group);
     *port = address.port;
+    return true;
+}
+
+bool yk_media_url(char out[YK_MEDIA_TEXT_MAX], struct yk_slice media)
+{
+    struct yk_json json;
+    uint8_t group[4], ip[4];
+    uint16_t port;
+
+    if (!yk_media_group(media, group, &port) || yk_media_is_sealed(media) ||
+        !yk_json_index_canonical(&json, media)) {
+        return false;
+    }
+
+    size_t token = yk_json_member(&json, 0, "sender");
+    struct yk_slice sender = json.tokens[token].type == YK_JSON_STRING
+                                 ? yk_json_raw_string(&json, token)
+                                 : yk_slice_of("");
+    bool is_rtp = json.tokens[yk_json_member(&json, 0, "rtp")].type == YK_JSON_TRUE;
+
+    snprintf(out, YK_MEDIA_TEXT_MAX, "%s://", is_rtp ? "rtp" : "udp");
+    if (yk_scan_ipv4(&sender, ip) && sender.size == 0) {
+        yk_append(out, YK_MEDIA_TEXT_MAX, "", "%u.%u.%u.%u", ip[0], ip[1], ip[2], ip[3]);
+    }
+    yk_append(out, YK_MEDIA_TEXT_MAX, "@", "%u.%u.%u.%u:%u", group[0], group[1], group[2], group[3],
+              port);
     return true;
 }

@@ -1,5 +1,6 @@
 #include "box/site.h"
 
+#include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -69,6 +70,19 @@ void yk_box_site_leave(void)
         unlink(YK_SITE_KEY);
         unlink(YK_BOX_NEXT_KEY);
     }
+}
+
+void yk_box_site_group(uint8_t out[4])
+{
+    json_t *site = read_site();
+    const char *group =
+        json_string_value(json_object_get(json_object_get(site, "network"), "group"));
+    struct yk_network network = YK_NETWORK_DEFAULT;
+
+    if (group == NULL || inet_pton(AF_INET, group, out) != 1) {
+        memcpy(out, network.group, sizeof network.group);
+    }
+    json_decref(site);
 }
 
 void yk_box_site_interface(char out[IF_NAMESIZE], const char *otherwise)

@@ -4,6 +4,7 @@
 #include <jansson.h>
 #include <net/if.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/stat.h>
 
 #include "base/refusal.h"
@@ -26,6 +27,8 @@ json_t *yk_box_site_describe_host(void);
 /* Removes both files, unless a node or the control server of this host uses them. */
 void yk_box_site_leave(void);
 
+/* Writes the control group. */
+void yk_box_site_group(uint8_t out[4]);
 /* Writes network.interface of site.json, or `otherwise` if there is no such file. */
 void yk_box_site_interface(char out[IF_NAMESIZE], const char *otherwise);
 bool yk_box_site_set_interface(const char *name, struct yk_refusal *why);

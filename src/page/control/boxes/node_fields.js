@@ -20,6 +20,7 @@ const NODE_TYPES = (() => {
   /** @typedef {NodeFields & {control: HTMLInputElement | HTMLSelectElement}} Field */
   /** @typedef {Partial<BoxNode>} Stored */
 
+  const MULTICAST = /^(udp:|rtp:|([\d.]*@)?2(2[4-9]|3\d)\.)/i; // only selects the fields to show
   const HOTKEYS = [
     ["", "Right Ctrl"],
     ["right-alt", "Right Alt"],
@@ -192,14 +193,34 @@ const NODE_TYPES = (() => {
 
   /** @param {Stored} stored */
   function stream(stored) {
-    const { address, login, removals } = urlFields(stored, "rtsp://10.0.5.30/stream1");
-    const all = rows(address, login, row(size(stored), ...removals), tuner(stored, address.control));
+    const { address, login, removals } = urlFields(stored, "rtsp://10.0.5.30/stream1 or udp://@239.255.42.42:5004");
+    const relayed = rows(login, row(size(stored), ...removals));
+    const selection = row(
+      text(stored, "program", "Program", { type: "number", placeholder: "First with video" }),
+      text(stored, "language", "Audio language", { placeholder: "Optional, such as en" }),
+    );
+    const outdated = note("This box is too old for multicast addresses. Update it, or choose another box.");
+    const all = rows(address, relayed, selection, outdated, tuner(stored, address.control));
     let trusted = {};
+    let isOutdated = false;
+    const update = () => {
+      const isMulticast = MULTICAST.test(address.control.value.trim() || (stored.host ?? ""));
+      setHidden(relayed.root, isMulticast);
+      setHidden(selection.root, !isMulticast || isOutdated);
+      setHidden(outdated.root, !isMulticast || !isOutdated);
+    };
     address.control.addEventListener("input", () => {
       trusted = {};
+      update();
     });
+    update();
     return {
       ...all,
+      offer(/** @type {BoxDescription} */ box) {
+        isOutdated = !box.can_multicast;
+        all.offer(box);
+        update();
+      },
       read: () => ({ ...all.read(), ...trusted }),
       trust(/** @type {string} */ certificate) {
         trusted = { certificate };
@@ -416,7 +437,7 @@ const NODE_TYPES = (() => {
       isTried: true,
       adding: {
         icon: "camera",
-        hint: "Enter its address and login",
+        hint: "Also HDMI encoders and IPTV",
         heading: "Add a camera or stream",
         example: "Front door",
       },

@@ -67,6 +67,8 @@ const boxPanel = (() => {
         : {
             Type: nodeTypeOf(node).title,
             Address: node.host,
+            Program: node.program?.toString(),
+            "Audio language": node.language,
             "Switching mode": node.mode && APPLIANCE_MODES[node.mode],
             Channel: node.channel?.toString(),
             "Audio channel": node.audio_channel?.toString(),

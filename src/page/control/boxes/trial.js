@@ -22,7 +22,7 @@ function trialParts(trial) {
   if (trial.picture) {
     return [
       Object.assign(make("img"), { src: "data:image/jpeg;base64," + trial.picture, alt: "The input's picture" }),
-      make("small", "", `The input works: ${trial.width} \u00d7 ${trial.height}`),
+      make("small", "", trial.width ? `The input works: ${trial.width} \u00d7 ${trial.height}` : "The input works."),
     ];
   }
   const notice = noticeBox();

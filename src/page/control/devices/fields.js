@@ -344,6 +344,7 @@ const DEVICE_FIELDS = (() => {
         fields.offered,
         fields.linked,
         fields.preview,
+        fact("Stream address", (source) => source.stream_url ?? ""),
       ],
       title: "Advanced",
       advanced: [fields.number, ...facts],

@@ -11,6 +11,7 @@ static const struct place {
     const char *option, *field, *remedy;
 } places[] = {
     {"--from", "url", "check the address"},
+    {"--stream", "url", "use that source, or give this device another group"},
     {"--certificate", "certificate", "use an address with TLS"},
     {"--first-channel", "first_channel", "use " YK_TV_CHANNEL_FORMS},
     {"--tuner", "tuner", "check the receiver's address"},

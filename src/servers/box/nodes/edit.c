@@ -82,8 +82,14 @@ static void set_power(struct line *line, const struct yk_box_form *form)
 static void set_form(struct line *line, const struct yk_box_form *form)
 {
     const char *token = form->page.page.token;
+    bool is_new_input = strcmp(form->source, form->stored.source) != 0;
+    bool was_multicast = form->stored.multicast.port != 0;
 
-    if (strcmp(form->source, form->stored.source) != 0) {
+    if (form->multicast.port != 0) {
+        set(line, "stream", is_new_input ? form->source : NULL);
+        set(line, "from", was_multicast ? NULL : "");
+    } else if (is_new_input) {
+        set(line, "stream", was_multicast ? "" : NULL); /* that group is the device's */
         set(line, "from", "-");
         yk_append(line->input, sizeof line->input, "", "%s", form->source);
     }

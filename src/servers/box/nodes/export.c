@@ -35,9 +35,13 @@ bool yk_box_export(struct yk_box_reply *reply)
 
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         json_t *view = json_array_get(nodes, i);
+        bool is_stream =
+            yk_box_node_read(&node, yk_box_text_of(view, "id"), &(struct yk_box_reply){0}) &&
+            node.type == YK_BOX_NODE_STREAM;
 
-        if (yk_box_node_read(&node, yk_box_text_of(view, "id"), &(struct yk_box_reply){0}) &&
-            node.type == YK_BOX_NODE_STREAM && yk_box_url_without_secrets(url, node.source)) {
+        if (is_stream && node.multicast.port != 0) {
+            json_object_set_new(view, "url", json_string(node.source));
+        } else if (is_stream && yk_box_url_without_secrets(url, node.source)) {
             json_object_update_new(
                 view, json_pack("{s:s, s:b, s:s*}", "url", url, "has_query",
                                 strchr(node.source, '?') != NULL, "certificate",

@@ -153,6 +153,18 @@ static bool check_size(const struct yk_box_form *form, const json_t *size,
            yk_box_fail(reply, YK_BOX_INVALID, "size", "%s", why.text);
 }
 
+static void keep_selection(struct yk_box_form *form, const struct yk_igmp_media *kept)
+{
+    form->stored.multicast = *kept;
+    if (!form->program.is_given && kept->program != 0) {
+        form->program = (struct yk_box_value){.is_given = true, .number = kept->program};
+    }
+    if (!form->language.is_given && kept->language[0] != '\0') {
+        form->language =
+            (struct yk_box_value){.is_given = true, .text = form->stored.multicast.language};
+    }
+}
+
 /* A kept stream or page supplies the address, and stays encrypted. */
 static bool resolve_kept(struct yk_box_form *form, struct yk_box_reply *reply)
 {
@@ -175,6 +187,7 @@ static bool resolve_kept(struct yk_box_form *form, struct yk_box_reply *reply)
         memcpy(form->source, kept.source, sizeof form->source);
         memcpy(form->fingerprint, kept.fingerprint, sizeof form->fingerprint);
         form->channel = kept.first_channel;
+        keep_selection(form, &kept.multicast);
         memcpy(form->page.page.token, kept.token, sizeof kept.token);
     }
     return kept.kept_type == form->stored.type ||
@@ -332,7 +345,7 @@ bool yk_box_form_read(struct yk_box_form *form, const struct yk_box_request *req
            check_tuner(YK_BOX_FORM_TEXT(form, tuner), reply) &&
            resolve(form, request->arguments, reply) &&
            ((!yk_box_node_types[form->stored.type].is_video && form->source[0] == '\0') ||
-            yk_box_can_encode() ||
+            form->multicast.port != 0 || yk_box_can_encode() ||
             yk_box_fail(reply, YK_BOX_FAILED, NULL,
                         "this host lacks the package yoke-encoder; choose another box"));
 }

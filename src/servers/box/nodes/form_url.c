@@ -5,6 +5,7 @@
 #include "base/name.h"
 #include "box/host.h"
 #include "box/nodes/login.h"
+#include "box/nodes/multicast.h"
 #include "media/encoder_config.h"
 
 static bool resolve_url(struct yk_box_form *form, struct yk_box_reply *reply)
@@ -16,12 +17,19 @@ static bool resolve_url(struct yk_box_form *form, struct yk_box_reply *reply)
 
     snprintf(typed, sizeof typed, "%s%.*s",
              is_page && yk_url_prefix_size(start) == 0 ? YK_PAGE_PREFIX : "", (int)size, start);
+    if (!is_page && yk_box_is_multicast(typed)) {
+        return yk_box_multicast_resolve(form, typed, reply);
+    }
+    if (form->program.number != 0 || (form->language.is_given && form->language.text[0] != '\0')) {
+        return INVALID("url", "program and language need a udp:// or rtp:// address; remove them");
+    }
 
     const struct yk_source_kind *kind = yk_source_kind_of(typed);
 
     if (kind == NULL || kind->type != (is_page ? YK_SOURCE_PAGE : YK_SOURCE_NETWORK)) {
         return INVALID("url", "must begin with %shttp:// or https://",
-                       is_page ? "" : "rtsp://, rtsps://, rtmp://, rtmps://, srt://, ");
+                       is_page ? ""
+                               : "rtsp://, rtsps://, rtmp://, rtmps://, srt://, udp://, rtp://, ");
     }
     if (!yk_url_normalize(url, typed) ||
         !yk_box_url_set_login(form->source, url, form->stored.source, form->user.text,

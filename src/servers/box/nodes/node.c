@@ -7,6 +7,7 @@
 #include "box/nodes/hardware.h"
 #include "box/nodes/login.h"
 #include "box/nodes/media.h"
+#include "box/nodes/multicast.h"
 #include "box/site.h"
 #include "box/state.h"
 #include "config/folder.h"
@@ -169,6 +170,18 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
     return input.kind->type == YK_SOURCE_TEST ? YK_BOX_NODE_TEST : YK_BOX_NODE_MANUAL;
 }
 
+static enum yk_box_node_type read_multicast(struct yk_box_node *node, const json_t *media)
+{
+    if (!yk_box_multicast_read(&node->multicast, node->source, media, &(struct yk_refusal){0})) {
+        return YK_BOX_NODE_OTHER;
+    }
+    show(node, "host", json_string(node->source));
+    show(node, "has_login", json_false());
+    show(node, "program", copy(media, "program"));
+    show(node, "language", copy(media, "language"));
+    return YK_BOX_NODE_STREAM;
+}
+
 static enum yk_box_node_type read_document(struct yk_box_node *node, const json_t *document)
 {
     const json_t *driver = json_object_get(document, "driver");
@@ -198,6 +211,10 @@ static enum yk_box_node_type read_document(struct yk_box_node *node, const json_
     }
     if (strcmp(yk_box_text_of(driver, "player"), "screen") == 0) {
         return read_screen(node, document);
+    }
+    if (strcmp(type, "igmp") == 0 && is_producer && json_object_get(driver, "source") == NULL &&
+        json_object_get(driver, "command") == NULL) {
+        return read_multicast(node, json_object_get(document, "media"));
     }
     return exports != NULL && json_object_get(driver, "sockets") == NULL
                ? read_usb(node, exports)

@@ -5,6 +5,7 @@
 #include "box/link/form.def"
 #include "core/wire/tv_channel.h"
 #include "media/fingerprint.h"
+#include "media/multicast.h"
 #include "media/page.h"
 
 /* Has the node files of a moved disk's streams, which only root may read. */
@@ -27,6 +28,7 @@ struct yk_box_node {
     char source[YK_URL_MAX]; /* "driver.source", which may hold secrets */
     char fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* "driver.certificate" */
     struct yk_tv_channel first_channel;
+    struct yk_igmp_media multicast; /* if its port is set, `source` is an external stream's URL */
     char token[YK_PAGE_TOKEN_MAX + 1];
 };
 

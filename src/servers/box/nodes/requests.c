@@ -12,6 +12,7 @@
 #include "box/nodes/export.h"
 #include "box/nodes/hardware.h"
 #include "box/nodes/image.h"
+#include "box/nodes/multicast.h"
 #include "box/nodes/rack.h"
 #include "box/nodes/site_key.h"
 #include "box/probe.h"
@@ -33,6 +34,7 @@ static bool describe(struct yk_box_reply *reply)
         yk_box_sound_inputs(), "sound_outputs", yk_box_sound_outputs(), "usb_devices",
         yk_box_usb_devices(), "nodes", yk_box_node_list(), "image", yk_box_image_describe());
     json_object_set_new(reply->result, "can_tune", json_true());
+    json_object_set_new(reply->result, "can_multicast", json_true());
     json_object_set_new(reply->result, "browser_built", yk_box_browser_date());
     json_object_update_new(reply->result, yk_box_site_describe_host());
     return true;
@@ -58,6 +60,8 @@ static bool try_input(const struct yk_box_form *form, struct yk_box_reply *reply
         reply->result = json_pack("{s:b, s:n, s:s}", "works", true, "picture", "cause",
                                   "This source holds the card, so it was not tried. The source's "
                                   "preview shows its picture.");
+    } else if (form->multicast.port != 0) {
+        reply->result = yk_box_multicast_try(&form->multicast);
     } else if (yk_probe_input(&probe, source, size, form->fingerprint)) {
         EVP_EncodeBlock(picture, probe.jpeg, (int)probe.jpeg_size);
         reply->result = json_pack("{s:b, s:s, s:i, s:i}", "works", true, "picture", picture,

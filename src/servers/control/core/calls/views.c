@@ -27,6 +27,7 @@
 #include "control/core/switching/route.h"
 #include "control/core/switching/tuning.h"
 #include "diagnosis/label.h"
+#include "diagnosis/media.h"
 #include "diagnosis/remedy.h"
 #include "diagnosis/trouble.h"
 #include "diagnosis/usb.h"
@@ -228,7 +229,13 @@ static void add_source(json_t *view, const struct yk_rights *rights, const struc
 {
     const struct yk_control *control = rights->control;
     const json_t *settings = device->settings;
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
+    char url[YK_MEDIA_TEXT_MAX];
 
+    if (rights->rank == YK_RANK_ADMIN && peer != NULL &&
+        yk_media_url(url, yk_peer_text(peer).media)) {
+        json_object_set_new(view, "stream_url", json_string(url));
+    }
     if (device->kind == YK_KIND_USB) {
         json_object_set_new(view, "max_screens", json_integer(1));
     }
