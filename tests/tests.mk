@@ -61,7 +61,7 @@ soak: screen ## test: run random simulations, fuzzers and slow tests [MINUTES=60
 
 browser: ## test: test the web UI and the monitoring page in Chromium
 	$(Q)tools/deps browser
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules $(TEST_PRELOADS)
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-preview $(BUILD)/tests/flood $(BUILD)/browser/node_modules $(TEST_PRELOADS)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run $(TESTS)
 
 pictures: ## test: take and check screenshots of the web UI, in build/pictures

@@ -81,7 +81,7 @@ STAGES = [
     Stage("scripts", "git grep -lE '^#!.*[/ ](ba|da)?sh$' | xargs shellcheck", "ci", ".ci/*",
           scans="* !src/* !*.md !*.py !*.c !*.h !*.png !*.svg !docs/man/*"),
     # The upgrade tests play the recorded playlists with the encoder.
-    Stage("build", f"make {JOBS} programs tests $BUILD/yoke-encoder", "check encoder", is_setup=True),
+    Stage("build", f"make {JOBS} programs tests $BUILD/yoke-encoder $BUILD/yoke-preview", "check encoder preview", is_setup=True),
 
     # These use virtual time, so they can run while the other steps wait.
     check("scale", f"{CORE} tests/scale/* tests/sim/*", goals="$(SCALE)", nice=5, shares_session=True),
