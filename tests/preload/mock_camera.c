@@ -182,7 +182,7 @@ static int set_rate(struct v4l2_streamparm *parameters)
 }
 
 /* A format that is not listed leaves the current one. */
-static int set_format(const struct v4l2_format *request)
+static int set_format(struct v4l2_format *request)
 {
     const struct v4l2_pix_format *pix = &request->fmt.pix;
 
@@ -197,6 +197,7 @@ static int set_format(const struct v4l2_format *request)
     if (request->fmt.pix.pixelformat == format.pixelformat) {
         fprintf(stderr, "mock_camera: %ux%u\n", request->fmt.pix.width, request->fmt.pix.height);
     }
+    request->fmt.pix = format;
     return 0;
 }
 
