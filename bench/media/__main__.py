@@ -5,6 +5,8 @@ Prints `name key=value` lines and applies no thresholds. The parts:
   latency   desktop to screen at 720p30 and 720p60, CPU time and SSIM, for yoke and for GStreamer
   typing    the same at 1080p30, for a still desktop with four small changes a second
   moving    the same at 1080p30, for a desktop that scrolls
+  yuyv      frames, pixels, CPU time and SSIM of a 1080p60 capture card, set to that mode and to auto, beside ffmpeg
+  mjpeg     the same for a card that delivers MJPEG, set to 1080p60
   image     CPU time for a still image at 1080p30, beside release 0.2.0, which is built once from the git history
   sync      skew of three screens, wire-to-screen delay, lip sync and audio dropouts, for several senders
   wall      skew of a 2x2 video wall, with and without sound
@@ -26,20 +28,23 @@ sys.dont_write_bytecode = True
 import lab
 from case import Skip
 from figures import describe_machine, say
-from media import image, latency, loss, studio, switching, sync, wall
+from media import card, image, latency, loss, studio, switching, sync, wall
 
 PARTS = {"latency": latency.run, "typing": latency.run_typing, "moving": latency.run_moving, "image": image.run,
          "sync": sync.run, "wall": wall.run, "loss": loss.run, "cable": loss.run_bad_cable, "switch": switching.run}
+CARD_PARTS = {"yuyv": card.run_yuyv, "mjpeg": card.run_mjpeg}
+NAMES = [*PARTS, *CARD_PARTS]
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="bench/media", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("parts", metavar="PART", nargs="*", help="default: all")
-    parser.add_argument("--rounds", type=int, default=3, help="default: 3; a round of all parts takes about 4 minutes")
+    parser.add_argument("--rounds", type=int, default=3, help="default: 3; a round of all parts takes about 6 minutes")
+    parser.add_argument("--clip", type=pathlib.Path, help="a video whose first frames the capture card delivers; default: a pan")
     options = parser.parse_args()
     for part in options.parts:
-        if part not in PARTS:
-            parser.error(f"unknown part {part!r}; choose from {', '.join(PARTS)}")
+        if part not in NAMES:
+            parser.error(f"unknown part {part!r}; choose from {', '.join(NAMES)}")
     if options.rounds < 1:
         parser.error(f"--rounds is {options.rounds}; give 1 or more")
     return options
@@ -51,9 +56,12 @@ def main() -> int:
     describe_machine()
     status = 0
     with studio.files_in_memory():
-        for part in options.parts or PARTS:
+        for part in options.parts or NAMES:
             try:
-                PARTS[part](options.rounds)
+                if part in CARD_PARTS:
+                    CARD_PARTS[part](options.rounds, options.clip)
+                else:
+                    PARTS[part](options.rounds)
             except (lab.LabError, Skip) as error:
                 print(f"bench/media: {part}: {error}", file=sys.stderr)
                 status = 1

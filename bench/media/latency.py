@@ -13,11 +13,12 @@ from lab import Host
 from media import quality, tap
 from media.display import FULL_HD, HD, Display, Sighting, Size
 from media.studio import GROUP, KEYFRAME_PERIOD_S, Studio, processes_of
-from media.summary import median, p95
+from media.summary import mean, median, p95
 from rest import cpu_s
 
 RATES = (30, 60)
-SETTLE_S = 0.5  # before and after starting the CPU meters, which pauses the animation
+WARM_UP_S = KEYFRAME_PERIOD_S  # yoke adapts to the host
+SETTLE_S = 0.5  # after starting the CPU meters, which pauses the animation
 
 Pipeline = Callable[[Studio, Display, int], Display]
 
@@ -33,6 +34,9 @@ class Round:
 
     def cpu_pct(self) -> float:
         return self.source_cpu_pct + self.screen_cpu_pct
+
+    def mean_ssim(self) -> float:
+        return mean([value.luma for value in self.ssim])
 
 
 def default_kbits_per_s(size: Size, rate: int) -> int:
@@ -95,7 +99,7 @@ def measure(pipeline: Pipeline, size: Size, rate: int, is_typing: bool) -> Round
     with Studio(size) as studio:
         painter = studio.add_desktop(is_typing)
         display = pipeline(studio, painter.display, rate)
-        studio.watch(SETTLE_S)
+        studio.watch(WARM_UP_S)
         meters = CpuMeter(painter.display.host), CpuMeter(display.host)
         studio.watch(SETTLE_S)
         start = time.monotonic()
@@ -126,7 +130,8 @@ def compare(part: str, rounds: int, size: Size, rate: int, is_typing: bool = Fal
     say(f"{name}.ratio", latency=median(ratios), latency_min=min(ratios), latency_max=max(ratios),
         p95=median([p95(yoke.latencies_ms) / p95(gstreamer.latencies_ms) for yoke, gstreamer in pairs]),
         cpu=median([yoke.cpu_pct() / gstreamer.cpu_pct() for yoke, gstreamer in pairs]),
-        source_cpu=median([yoke.source_cpu_pct / gstreamer.source_cpu_pct for yoke, gstreamer in pairs]))
+        source_cpu=median([yoke.source_cpu_pct / gstreamer.source_cpu_pct for yoke, gstreamer in pairs]),
+        ssim_difference=median([yoke.mean_ssim() - gstreamer.mean_ssim() for yoke, gstreamer in pairs]))
 
 
 def run(rounds: int) -> None:

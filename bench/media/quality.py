@@ -1,11 +1,12 @@
 """Picture quality: the SSIM of a screen's picture against the desktop picture with the same stamp."""
 
 import dataclasses
+import pathlib
 import re
 import time
 
 from lab import LabError, command
-from media.display import Display
+from media.display import Display, Size
 from media.painter import Painter
 from media.studio import Studio
 from media.summary import mean
@@ -41,17 +42,21 @@ def ssim(painter: Painter, screenshots: dict[int, bytes]) -> list[Ssim]:
     """One value per screenshot."""
     if not screenshots:
         raise LabError("the screen showed no complete frame to compare")
-    shown, original = (painter.display.folder / name for name in ("shown.raw", "original.raw"))
-    shown.write_bytes(b"".join(screenshots.values()))
-    original.write_bytes(b"".join(map(painter.original, screenshots)))
-    raw = ["-f", "rawvideo", "-pix_fmt", "bgr0", "-s", painter.display.size, "-i"]
+    return compare(painter.display.folder, painter.display.dimensions, list(screenshots.values()), list(map(painter.original, screenshots)))
 
-    def compare(conversion: str) -> list[float]:
+
+def compare(folder: pathlib.Path, size: Size, pictures: list[bytes], originals: list[bytes]) -> list[Ssim]:
+    shown, original = folder / "shown.raw", folder / "original.raw"
+    shown.write_bytes(b"".join(pictures))
+    original.write_bytes(b"".join(originals))
+    raw = ["-f", "rawvideo", "-pix_fmt", "bgr0", "-s", str(size), "-i"]
+
+    def measure(conversion: str) -> list[float]:
         graph = f"[0]{conversion}[shown];[1]{conversion}[original];[shown][original]ssim=stats_file=-"
         report = command(["ffmpeg", "-nostdin", "-v", "error", *raw, shown, *raw, original, "-filter_complex", graph, "-f", "null", "-"])
         return [float(value) for value in re.findall(r"All:(\S+)", report)]
 
-    return [Ssim(luma, rgb) for luma, rgb in zip(compare(LUMA), compare(RGB), strict=True)]
+    return [Ssim(luma, rgb) for luma, rgb in zip(measure(LUMA), measure(RGB), strict=True)]
 
 
 def figures(values: list[Ssim]) -> dict[str, float]:
