@@ -145,7 +145,8 @@ def measure(card: Card, start_sender: Callable[[Card], Process], warm_up_s: floa
 
 def report(name: str, rounds: list[Round]) -> None:
     figures = {field.name: median([getattr(one, field.name) for one in rounds]) for field in dataclasses.fields(Round)}
-    say(name, **{**figures, "kbits_per_s": round(figures["kbits_per_s"])})
+    figures["kbits_per_s"] = round(figures["kbits_per_s"])
+    say(name, **figures)
 
 
 def compare(name: str, card: Card, senders: dict[str, Callable[[Card], Process]], rounds: int) -> None:
