@@ -11,6 +11,7 @@ import http.server
 import json
 import sys
 import threading
+import time
 import urllib.parse
 from typing import Any
 
@@ -18,7 +19,7 @@ PORT = 8080
 NO_MINOR = 65535
 CHANNELS = {"202": ("CNN", "Newsroom"), "206": ("ESPN", "SportsCenter"), "209": ("ESPN2", "College Basketball"),
             "212": ("NFL", "Game Day"), "5.1": ("KTLA", "Morning News")}
-MESSAGES = {200: "OK.", 403: "Forbidden.", 404: "Not found.", 500: "Request conflict."}
+MESSAGES = {200: "OK.", 403: "Forbidden.", 404: "Not found.", 500: "Request conflict.", 501: "Not implemented."}
 
 Json = dict[str, Any]
 
@@ -52,7 +53,8 @@ class DirecTV(http.server.HTTPServer):
         self.receiver_id = "0288 7745 5858"
         self.is_standby = False
         self.allows_access = True
-        self.conflicts = 0  # so many tunes are answered with 500
+        self.refusals: dict[str, list[int]] = {}  # the next statuses of each path, until a tune succeeds
+        self.delays: dict[str, float] = {}  # seconds before the next answer to each path
         self.unknown = 403  # with 200, it accepts an unknown channel and stays where it is
         self.encoding = "utf-8"
         self.tunes: list[str] = []  # that have changed or kept the channel
@@ -76,6 +78,9 @@ class DirecTV(http.server.HTTPServer):
         return {"type": "directv", "host": self.address, "port": self.port, **more}
 
     def answer(self, path: str, query: dict[str, str]) -> tuple[int, Json]:
+        time.sleep(self.delays.pop(path, 0))
+        if self.refusals.get(path):
+            return self.refusals[path].pop(0), {}
         if not self.allows_access or query.get("clientAddr", "0") != "0":
             return 403, {}
         if path == "/info/getVersion":
@@ -97,13 +102,11 @@ class DirecTV(http.server.HTTPServer):
     def tune(self, query: dict[str, str]) -> tuple[int, Json]:
         minor = query.get("minor", str(NO_MINOR))
         channel = query.get("major", "") + ("" if minor == str(NO_MINOR) else f".{minor}")
-        if self.conflicts > 0:
-            self.conflicts -= 1
-            return 500, {}
         if channel not in self.channels:
             return self.unknown, {}
         self.channel = channel
         self.tunes.append(channel)
+        self.refusals = {}
         return 200, {}
 
     def describe(self) -> tuple[int, Json]:

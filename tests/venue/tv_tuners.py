@@ -68,7 +68,7 @@ def test_boxes_are_tuned_once_and_say_why_not(lab: Lab) -> None:
     folder.wait("the first readings", lambda nodes: [nodes.get(node, {}).get("tuned") for node in ("sat", "cable")] ==
                 [{"channel": "202", "name": "CNN", "title": "Newsroom"}, {"standby": True}])
 
-    box.is_standby, box.conflicts = True, 1
+    box.is_standby, box.refusals = True, {"/remote/processKey": [500], "/tv/tune": [403, 500]}
     espn = {"channel": "206", "name": "ESPN", "title": "SportsCenter"}
     equal((tune(folder, "sat", "206"), box.keys), (espn, ["poweron"]), "from standby")
     equal(tune(folder, "sat", "999", "unknown-channel"), espn, "after an unknown channel")
@@ -100,6 +100,24 @@ def test_boxes_are_tuned_once_and_say_why_not(lab: Lab) -> None:
     desk.send("evt", {"event": "set", "detail": {"screen": "sat", "settings": {"tv_channel": [stamp + 1, "209"]}}}, ts=round(time.time() + 60))
     folder.wait("a resent entry", lambda nodes: nodes["sat"]["tuned"].get("result") == "late")
     equal((box.tunes, box.channel), (["206", "5.1"], "212"), "the tunes")
+
+
+def test_only_the_identity_check_prevents_a_tune(lab: Lab) -> None:
+    folder = Folder(lab.host("server"))
+    box, always = DirecTV(folder.host), 1000
+    folder.add_source("sat", tuner=box.config(receiver_id=box.receiver_id))
+    folder.start()
+    folder.wait("the first reading", lambda nodes: nodes.get("sat", {}).get("tuned"))
+    box.delays = {"/info/getVersion": 4.2}
+    box.refusals = {"/tv/getTuned": [501] * always, "/tv/tune": [500]}
+    tune(folder, "sat", "206")
+    box.is_standby, box.refusals = True, {"/info/mode": [500] * always}
+    tune(folder, "sat", "209")
+    box.refusals = {"/tv/getTuned": [403] * always, "/tv/tune": [403]}
+    tune(folder, "sat", "212", "refused")
+    box.is_standby, box.refusals = True, {"/info/getVersion": [500] * always}
+    tune(folder, "sat", "212", "busy")
+    equal((box.tunes, box.keys), (["206", "209"], ["poweron"]), "the commands")
 
 
 def test_a_tuner_is_added_to_a_transmitter_and_removed(lab: Lab) -> None:

@@ -7,9 +7,9 @@
 
 #define YK_TUNED_NAME_MAX 32 /* bytes */
 #define YK_TUNED_TITLE_MAX 64
-/* A tuner has this long for one request, so its author waits a little longer for the result. */
-#define YK_TUNE_LIMIT (20 * YK_SECOND)
-#define YK_TUNE_WAIT (30 * YK_SECOND)
+/* How long the author of a request waits for its result. A slow receiver takes 8 s for each answer:
+ * three for a read in progress, five to wake up and tune, and six to read the channel back twice. */
+#define YK_TUNE_WAIT (120 * YK_SECOND)
 
 /* NAME, name on the wire, "cause; remedy" for people */
 #define YK_TUNE_RESULTS(X)                                                                         \

@@ -71,7 +71,9 @@ static void check_tuner(struct yk_set_request *request, const struct yk_peer *pe
         request->outcome = YK_SET_SUPERSEDED;
         request->superseded = YK_SETTING_BIT(YK_SETTING_TV_CHANNEL);
     } else if (request->tuned == YK_TUNE_TUNING) {
-        request->outcome = now < request->until ? YK_SET_RUNNING : YK_SET_UNANSWERED;
+        bool may_finish = peer->presence == YK_PRESENCE_LIVE && now < request->until;
+
+        request->outcome = may_finish ? YK_SET_RUNNING : YK_SET_UNANSWERED;
         request->send_at = now + YK_RESEND_MIN; /* for the next step; nothing is sent */
     } else if (request->tuned != YK_TUNE_DONE) {
         request->outcome = YK_SET_NOT_TUNED;

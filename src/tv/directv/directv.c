@@ -7,21 +7,27 @@
 #include "tv_tuner/tv_tuner.h"
 
 #define BODY_MAX 16384
-#define REQUEST_MS 4000
+#define REQUEST_MS 8000
 #define RETRY_MS 500
 #define CONFLICTS_MAX 3
+/* How long a refused request is repeated. A read must end before an order that waits for it expires. */
+#define READ_RETRY_TIME (4 * YK_SECOND)
+#define TUNE_RETRY_TIME (15 * YK_SECOND) /* for each step */
 #define NO_MINOR "65535"
 #define FORBIDDEN 403
 
-/* A read ends with PROGRAM. A tune reads it too: only then does a 403 mean a bad channel. */
-enum step { VERSION, MODE, POWER_ON, PROGRAM, TUNE };
+enum { ACTIVE, STANDBY }; /* the values of "mode" */
+
+/* A read is VERSION, MODE and PROGRAM. In a tune, only VERSION can prevent TUNE, and PROGRAM follows
+ * a 403, to tell a bad channel from forbidden access. */
+enum step { VERSION, MODE, POWER_ON, TUNE, PROGRAM };
 
 static const char *const paths[] = {
     [VERSION] = "info/getVersion",
     [MODE] = "info/mode?clientAddr=0",
     [POWER_ON] = "remote/processKey?key=poweron&hold=keyPress&clientAddr=0",
-    [PROGRAM] = "tv/getTuned?clientAddr=0",
     [TUNE] = "tv/tune?clientAddr=0",
+    [PROGRAM] = "tv/getTuned?clientAddr=0",
 };
 
 struct directv {
@@ -34,9 +40,9 @@ struct directv {
     struct yk_tv_channel channel;     /* not set: this is a read */
     struct yk_tv_answer answer;
     enum step step;
-    unsigned conflicts;
+    unsigned conflicts; /* in this step */
     bool is_waking;
-    yk_time until; /* for the last request to start */
+    yk_time retry_until;
     size_t size;
     char body[BODY_MAX + 1];
 };
@@ -99,14 +105,18 @@ static void send_request(uv_timer_t *timer)
     }
 }
 
-static void go_to(struct directv *self, enum step step, uint64_t delay_ms)
+static void go_to(struct directv *self, enum step step)
 {
-    if (uv_hrtime() >= self->until) {
-        finish(self, YK_TUNE_FAILED, "did not become ready in time; switch it on, or restart it");
-        return;
-    }
     self->step = step;
-    uv_timer_start(&self->timer, send_request, delay_ms, 0);
+    self->conflicts = 0;
+    uv_timer_start(&self->timer, send_request, 0, 0);
+}
+
+/* False if there is no time left. */
+static bool retry(struct directv *self)
+{
+    return uv_hrtime() < self->retry_until &&
+           uv_timer_start(&self->timer, send_request, RETRY_MS, 0) == 0;
 }
 
 /* ---- responses */
@@ -162,21 +172,23 @@ static void on_version(struct directv *self, const json_t *body)
         finish(self, YK_TUNE_WRONG_DEVICE,
                "is another receiver; correct the address, or remove the tuner and add it again");
     } else {
-        go_to(self, MODE, 0);
+        go_to(self, MODE);
     }
 }
 
-static void on_mode(struct directv *self, const json_t *body)
+/* `mode` is the answer to MODE, or -1. "poweron" does not toggle, so it is also sent in doubt. */
+static void prepare_tune(struct directv *self, json_int_t mode)
 {
-    self->answer.seen.is_standby = number_of(body, "mode") == 1;
-    if (!self->answer.seen.is_standby) {
-        go_to(self, PROGRAM, 0);
-    } else if (!yk_tv_channel_is_set(&self->channel)) {
-        finish(self, YK_TUNE_DONE, NULL);
-    } else {
-        go_to(self, self->is_waking ? MODE : POWER_ON, self->is_waking ? RETRY_MS : 0);
+    if (self->step == POWER_ON) {
         self->is_waking = true;
+        go_to(self, self->answer.seen.is_standby ? MODE : TUNE);
+    } else if (self->is_waking && mode == STANDBY && retry(self)) {
+        return;
+    } else {
+        self->answer.seen.is_standby = mode == STANDBY;
+        go_to(self, self->is_waking || mode == ACTIVE ? TUNE : POWER_ON);
     }
+    self->retry_until = uv_hrtime() + TUNE_RETRY_TIME;
 }
 
 /* A recording or an app has no valid channel. */
@@ -196,31 +208,28 @@ static void on_success(struct directv *self, const json_t *body)
 {
     if (self->step == VERSION) {
         on_version(self, body);
-    } else if (self->step == MODE) {
-        on_mode(self, body);
-    } else if (self->step == POWER_ON) {
-        go_to(self, MODE, 0);
-    } else if (self->step == TUNE) {
+    } else if (self->step == MODE && number_of(body, "mode") != STANDBY) {
+        go_to(self, PROGRAM);
+    } else if (self->step != PROGRAM) {
+        self->answer.seen.is_standby = self->step == MODE;
         finish(self, YK_TUNE_DONE, NULL);
-    } else if (yk_tv_channel_is_set(&self->channel)) {
-        go_to(self, TUNE, 0);
     } else {
         read_program(&self->answer.seen, body);
         finish(self, YK_TUNE_DONE, NULL);
     }
 }
 
-static void on_refusal(struct directv *self, long status, bool has_result)
+static void on_refusal(struct directv *self, long status, bool is_conflict)
 {
-    bool is_starting = self->is_waking && (self->step == MODE || self->step == PROGRAM);
-    bool is_conflict = status == 500 || (status != FORBIDDEN && has_result);
-
-    if (is_starting || (is_conflict && ++self->conflicts < CONFLICTS_MAX)) {
-        go_to(self, self->step, RETRY_MS);
+    if (self->is_waking && retry(self)) {
+        return;
+    }
+    if (self->answer.seen.is_standby) {
+        finish(self, YK_TUNE_FAILED, "did not become ready in time; switch it on, or restart it");
     } else if (is_conflict) {
         finish(self, YK_TUNE_BUSY, "is busy, or cannot show the channel; check its picture");
     } else if (status == FORBIDDEN && self->step == TUNE) {
-        finish(self, YK_TUNE_UNKNOWN_CHANNEL, "rejects the channel; check the number");
+        go_to(self, PROGRAM);
     } else if (status == FORBIDDEN) {
         finish(self, YK_TUNE_REFUSED,
                "refuses requests; allow External Access and Current Program in its settings");
@@ -233,6 +242,7 @@ static void on_refusal(struct directv *self, long status, bool has_result)
 static void on_response(void *owner, CURLcode code)
 {
     struct directv *self = owner;
+    bool is_tune = yk_tv_channel_is_set(&self->channel);
     long status = 0, sent = 0;
     json_t *body;
     json_int_t result;
@@ -240,20 +250,31 @@ static void on_response(void *owner, CURLcode code)
     curl_easy_getinfo(self->transfer.easy, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_getinfo(self->transfer.easy, CURLINFO_REQUEST_SIZE, &sent);
     end_transfer(self);
-    if (code != CURLE_OK) { /* a tune whose response was lost may have worked: a read will tell */
-        finish(self, self->step == TUNE && sent > 0 ? YK_TUNE_DONE : YK_TUNE_UNREACHABLE,
-               "does not respond; check its power, cable and address");
-        return;
-    }
     body = parse_body(self);
-    if (status != 200 || self->step == TUNE || !yk_tv_channel_is_set(&self->channel)) {
+    if (code == CURLE_OK && (status != 200 || self->step == TUNE || !is_tune)) {
         report_raw(self, status, body);
     }
     result = number_of(json_object_get(body, "status"), "commandResult");
-    if (status == 200 && json_is_object(body) && result <= 0) {
+
+    bool is_conflict = status == 500 || (status > 500 && self->step != VERSION) ||
+                       (status != FORBIDDEN && result > 0);
+
+    if (is_conflict && ++self->conflicts < CONFLICTS_MAX && retry(self)) {
+        json_decref(body);
+        return;
+    }
+    if (is_tune && (self->step == MODE || self->step == POWER_ON)) {
+        prepare_tune(self, number_of(body, "mode"));
+    } else if (is_tune && self->step == PROGRAM && status != FORBIDDEN) {
+        finish(self, YK_TUNE_UNKNOWN_CHANNEL, "rejects the channel; check the number");
+    } else if (code != CURLE_OK) {
+        /* A tune whose response was lost may have worked: a read will tell. */
+        finish(self, self->step == TUNE && sent > 0 ? YK_TUNE_DONE : YK_TUNE_UNREACHABLE,
+               "does not respond; check its power, cable and address");
+    } else if (status == 200 && json_is_object(body) && result <= 0) {
         on_success(self, body);
     } else {
-        on_refusal(self, status, result > 0);
+        on_refusal(self, status, is_conflict);
     }
     json_decref(body);
 }
@@ -266,10 +287,9 @@ static void start(void *context, const struct yk_tv_channel *channel)
 
     self->channel = channel != NULL ? *channel : (struct yk_tv_channel){0};
     self->answer = (struct yk_tv_answer){0};
-    self->conflicts = 0;
     self->is_waking = false;
-    self->until = uv_hrtime() + YK_TUNE_LIMIT - (REQUEST_MS + RETRY_MS) * YK_MS;
-    go_to(self, VERSION, 0);
+    self->retry_until = uv_hrtime() + (channel != NULL ? TUNE_RETRY_TIME : READ_RETRY_TIME);
+    go_to(self, VERSION);
 }
 
 static void *open_directv(const struct yk_tv_tuner_settings *settings,

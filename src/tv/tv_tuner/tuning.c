@@ -89,7 +89,7 @@ static void on_read(struct yk_tuning *tuning, const struct yk_tv_answer *answer,
     if (tuning->phase == YK_TUNING_CONFIRMING) {
         if (is_read && yk_tv_channel_equal(&answer->seen.channel, &tuning->sent)) {
             finish(tuning, YK_TUNE_DONE);
-        } else if (now >= tuning->until) {
+        } else if (tuning->read_at >= tuning->until) { /* a slow read may have begun too early */
             finish(tuning, is_read ? YK_TUNE_FAILED : answer->result);
         }
     }

@@ -20,7 +20,7 @@ struct yk_tv_tuner_ops {
     /* Does not contact the tuner. The JSON of `settings` must last until `close`. Returns the `self`
      * of the other calls, or NULL when memory is short. */
     void *(*open)(const struct yk_tv_tuner_settings *settings, const struct yk_tv_tuner_env *env);
-    /* Tunes this channel, or reads the tuner if it is NULL. Takes at most YK_TUNE_LIMIT. */
+    /* Tunes this channel, or reads the tuner if it is NULL. See YK_TUNE_WAIT for the time. */
     void (*start)(void *self, const struct yk_tv_channel *channel);
     /* Cancels the request without an answer. The loop frees `self` later. Not for use in `done`. */
     void (*close)(void *self);

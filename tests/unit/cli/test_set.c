@@ -218,6 +218,10 @@ START_TEST(a_tv_channel_waits_for_the_result_of_its_own_stamp)
         ck_assert((finish(&peer) >= request.until) == (cases[i].outcome == YK_SET_UNANSWERED));
         ck_assert_int_eq(request.outcome, cases[i].outcome);
     }
+    request.outcome = YK_SET_RUNNING;
+    peer.traits.tuned.stamp = 0;
+    peer.presence = YK_PRESENCE_LOST;
+    ck_assert(finish(&peer) < request.until && request.outcome == YK_SET_UNANSWERED);
 }
 END_TEST
 

@@ -90,6 +90,18 @@ START_TEST(an_order_without_effect_fails_and_is_not_repeated)
 }
 END_TEST
 
+START_TEST(one_slow_read_does_not_fail_an_order)
+{
+    start();
+    accept_order(7, "206");
+    expect(YK_TUNING_READ);
+    now += YK_TUNING_CONFIRM;
+    answer(YK_TUNE_DONE, "202");
+    read_as(YK_TUNE_DONE, "206");
+    ck_assert_int_eq(tuning.tuned.result, YK_TUNE_DONE);
+}
+END_TEST
+
 START_TEST(only_the_newest_order_follows_a_running_one)
 {
     start();
@@ -185,6 +197,7 @@ int main(void)
     const TTest *const tests[] = {
         an_order_is_done_when_it_is_read_back_and_the_remote_has_the_last_word,
         an_order_without_effect_fails_and_is_not_repeated,
+        one_slow_read_does_not_fail_an_order,
         only_the_newest_order_follows_a_running_one,
         an_order_that_has_waited_too_long_and_a_reset_tune_nothing,
         the_second_failed_read_is_a_warning_and_hides_the_channel,
