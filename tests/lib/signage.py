@@ -24,6 +24,8 @@ class Quirks:
     has_network_standby: bool = True  # otherwise it drops every connection while it is off
     refuses: str = ""  # the commands for "power" or "input"
     reply: bytes | None = None  # instead of each answer
+    neighbours: bytes = b""  # what other displays on its line send before each answer
+    busy: int = 0  # so many connections are closed at once, as by a serial server that has a client
 
 
 class Display:
@@ -96,12 +98,16 @@ class Display:
                 self._is_connected = False
 
     def _converse(self, client: socket.socket) -> None:
+        if self.quirks.busy > 0:
+            self.quirks.busy -= 1
+            return
         pending = b""
         while not self._is_deaf() and (part := client.recv(256)):
             pending += part
             while command := self.COMMAND.search(pending):
                 pending = pending[command.end():]
                 answer = self.answer(command) if self.quirks.reply is None else self.quirks.reply
+                client.sendall(self.quirks.neighbours)
                 for piece in [bytes([byte]) for byte in answer] if self.quirks.splits else [answer]:
                     client.sendall(piece)
                     time.sleep(0.001 * self.quirks.splits)

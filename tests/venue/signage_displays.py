@@ -75,6 +75,16 @@ def test_each_make_is_switched_set_to_its_input_and_read_back(lab: Lab) -> None:
     wait_display(screens[0], "on")
 
 
+def test_a_request_outlasts_the_neighbours_on_a_serial_line(lab: Lab) -> None:
+    host = lab.host("screens")
+    for make, neighbours in ((Samsung, bytes.fromhex("aaff07034111015c") * 90), (Lg, b"a 07 OK01x" * 90), (Lg, b"K01x")):
+        display = make(host, Quirks(busy=2, neighbours=neighbours))
+        tv = screen(lab, display.config(), f"tv-{len(neighbours)}", host)
+        said = case.exits(case.run_agent(tv, "--check", "--device"), 0, "--device").out
+        case.true("display: off\n" in said and said.count("->") == 1 and display.quirks.busy == 0, said)
+        display.close()
+
+
 def test_setup_finds_the_id_and_refuses_mistakes(lab: Lab) -> None:
     box = ScreenHost(lab)
     samsung, lg = Samsung(box.host, Quirks(id=1, hangs_up=True)), Lg(box.host)

@@ -15,14 +15,16 @@
 #define TLS_GREETING "MDCSTART<<TLS>>"
 #define RECEIVED_MAX 512
 #define SHOWN_MAX 80
+#define NO_ID (-1)
 
 struct signage {
     struct yk_display_worker worker;
     struct yk_signage_settings settings;
     char name[YK_ENDPOINT_TEXT_MAX];
     int fd;
-    uint8_t received[RECEIVED_MAX]; /* since the last command */
+    uint8_t received[RECEIVED_MAX]; /* since the last command, or another display's answer */
     size_t size;
+    int other_id; /* of that display, or NO_ID */
     struct yk_signage_message answer;
 };
 
@@ -43,9 +45,10 @@ static const char *show(char out[SHOWN_MAX], const uint8_t *bytes, size_t size)
 }
 #define SHOWN(bytes, size) show((char[SHOWN_MAX]){0}, bytes, size)
 
-/* Skips notices, and the noise of a serial line. False and errno without an answer. */
-static bool receive(struct signage *self, enum yk_signage_topic topic, yk_time until)
+/* Skips notices, other displays' answers and noise. False and errno without an answer. */
+static bool receive(struct signage *self, enum yk_signage_topic topic, yk_time deadline)
 {
+    yk_time until = deadline;
     size_t start = 0;
 
     while (self->size < RECEIVED_MAX &&
@@ -54,13 +57,22 @@ static bool receive(struct signage *self, enum yk_signage_topic topic, yk_time u
         enum yk_signage_frame frame = self->settings.protocol->read(
             &self->answer, (struct yk_slice){self->received + start, self->size - start});
 
-        if (frame == YK_SIGNAGE_COMPLETE && self->answer.topic == topic) {
+        if (frame == YK_SIGNAGE_COMPLETE && self->answer.id != self->settings.id) {
+            self->other_id = self->answer.id;
+            self->size = 0;
+            until =
+                deadline; /* any noise was the end of an answer that began before we connected */
+        } else if (frame == YK_SIGNAGE_COMPLETE && self->answer.topic == topic) {
             return true;
         }
         if (frame == YK_SIGNAGE_INVALID && byte != '\r' && byte != '\n' && byte != 0) {
             until = yk_earlier(until, yk_now() + SHORT_LIMIT);
         }
-        start = frame == YK_SIGNAGE_PARTIAL ? start : self->size;
+        if (frame == YK_SIGNAGE_INVALID && self->size - start > 1) {
+            start = self->size - 1; /* the byte that broke this frame may begin the next */
+        } else if (frame != YK_SIGNAGE_PARTIAL) {
+            start = self->size;
+        }
     }
     return false;
 }
@@ -72,6 +84,7 @@ static bool exchange(struct signage *self, const struct yk_signage_message *comm
     size_t size = self->settings.protocol->write(frame, command);
 
     self->size = 0;
+    self->other_id = NO_ID;
     if ((self->fd < 0 && !yk_display_connect(&self->worker, &self->settings.at, &self->fd)) ||
         send(self->fd, frame, size, MSG_NOSIGNAL) != (ssize_t)size) {
         return false;
@@ -91,6 +104,12 @@ static bool fail_exchange(struct signage *self)
     struct yk_display_result *result = &self->worker.result;
     const struct yk_signage_protocol *protocol = self->settings.protocol;
 
+    if (self->other_id != NO_ID) {
+        return yk_display_fail(result, YK_FAULT_DISPLAY_UNREACHABLE,
+                               "display %s answers with the ID %d instead of %d; correct its ID, "
+                               "or check its power and cable if displays share the line",
+                               self->name, self->other_id, self->settings.id);
+    }
     if (self->size == 0) {
         return yk_display_fail(result, YK_FAULT_DISPLAY_UNREACHABLE,
                                "display %s does not respond: %s; " ADVICE ", and its address%s",
@@ -112,18 +131,23 @@ static bool fail_exchange(struct signage *self)
 static bool ask(struct signage *self, enum yk_signage_topic topic, int value, yk_time limit)
 {
     const struct yk_signage_message command = {topic, self->settings.id, value, false};
+    char *raw_end = strchr(self->worker.result.raw, '\0');
+    yk_time until = yk_now() + limit;
     bool was_connected = self->fd >= 0;
 
-    /* Some displays disconnect after each command. */
-    if (!exchange(self, &command, limit) &&
-        !(was_connected && (errno == ECONNRESET || errno == EPIPE) &&
-          yk_display_pause(&self->worker, &self->fd) && exchange(self, &command, limit))) {
-        return fail_exchange(self);
+    /* Some displays disconnect after each command, and many serial servers accept only one client. */
+    while (!exchange(self, &command, limit)) {
+        bool is_closed = errno == ECONNREFUSED || errno == ECONNRESET || errno == EPIPE;
+        bool may_be_busy = self->size == 0 && self->other_id == NO_ID && yk_now() < until;
+
+        if (!is_closed || !(was_connected || may_be_busy) ||
+            !yk_display_pause(&self->worker, &self->fd)) {
+            return fail_exchange(self);
+        }
+        was_connected = false;
+        *raw_end = '\0';
     }
-    return self->answer.id == command.id ||
-           yk_display_fail(&self->worker.result, YK_FAULT_DISPLAY_UNREACHABLE,
-                           "display %s answers with the ID %d instead of %d; correct its ID",
-                           self->name, self->answer.id, command.id);
+    return true;
 }
 
 /* False if no answer comes. */

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <netinet/in.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -10,6 +11,7 @@
 #include "base/clock.h"
 
 #define RECONNECT_PAUSE (200 * YK_MS)
+#define RECONNECT_SPREAD_MS 200 /* so that the agents of one serial line do not retry in step */
 
 bool yk_display_connect(const struct yk_display_worker *worker, const struct yk_endpoint *at,
                         int *fd)
@@ -41,7 +43,9 @@ void yk_display_disconnect(int *fd)
 bool yk_display_pause(const struct yk_display_worker *worker, int *fd)
 {
     yk_display_disconnect(fd);
-    yk_display_worker_wait(worker, -1, 0, yk_now() + RECONNECT_PAUSE);
+    yk_display_worker_wait(worker, -1, 0,
+                           yk_now() + RECONNECT_PAUSE +
+                               arc4random_uniform(RECONNECT_SPREAD_MS) * YK_MS);
     return errno != ECANCELED;
 }
 

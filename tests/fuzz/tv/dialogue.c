@@ -7,10 +7,12 @@
 #include "fuzz/fuzz.h"
 
 #define CONNECTION 1000 /* stands for a descriptor */
+#define PAUSES_MAX 8    /* no time passes, so the request is then cancelled */
 
 static struct dialogue dialogue;
 static struct yk_slice unread;
 static bool is_open;
+static unsigned pauses;
 
 static bool take(const char *mark)
 {
@@ -45,8 +47,8 @@ bool yk_display_pause(const struct yk_display_worker *worker, int *fd)
 {
     (void)worker;
     yk_display_disconnect(fd);
-    errno = ETIMEDOUT;
-    return true;
+    errno = ++pauses <= PAUSES_MAX ? ETIMEDOUT : ECANCELED;
+    return errno != ECANCELED;
 }
 
 bool yk_display_receive(const struct yk_display_worker *worker, int fd, uint8_t *byte,
@@ -102,6 +104,7 @@ const struct dialogue *dialogue_run(const struct yk_display_ops *ops,
     FUZZ_CHECK(self != NULL, "there is memory");
     dialogue = (struct dialogue){0};
     unread = answers;
+    pauses = 0;
     ops->start(self, request);
     FUZZ_CHECK(!is_open, "a request releases its connection");
     ops->close(self);
