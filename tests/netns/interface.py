@@ -62,6 +62,19 @@ def test_a_default_interface_that_is_loopback_is_warned_of(lab):
     true(any("loopback" in w for w in dec.status()["warnings"]), dec.status()["warnings"])
 
 
+def test_a_vpn_that_takes_the_route_is_named(lab):
+    enc, dec = case.encoder(lab), case.decoder(lab, interface="0.0.0.0")
+    neighbour = case.decoder(lab, "neighbour", dec.host, interface="0.0.0.0")
+    case.wait_both(enc, dec)
+    dec.wait_hears(neighbour.id)
+    case.pair(enc, "dec", "enc")
+    dec.host.run(["sh", "-ec", "ip link add tun0 up type veth peer name far; ip link set far up;"
+                               "ip address add 10.8.0.2/24 dev tun0; ip route replace 224.0.0.0/4 dev tun0"])
+    dec.process.wait_log("moved from eth0 to tun0")
+    said = exits(dec.yoke("why", "dec"), 1, "why").out
+    true("network.interface" in said and "querier" not in said, said)
+
+
 def test_a_cable_that_flaps_is_survived(lab):
     observer = case.observe(lab)
     enc, dec = case.encoder(lab), case.decoder(lab)

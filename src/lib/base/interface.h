@@ -8,6 +8,13 @@
 
 #define YK_INTERFACE_ANY "0.0.0.0" /* let the kernel choose, by its route to the group */
 
+/* The last time that the route to a group led a program to another interface. */
+struct yk_interface_move {
+    uint64_t at; /* of yk_now; 0: never */
+    char from[IF_NAMESIZE], to[IF_NAMESIZE];
+    struct in_addr address; /* of `to` */
+};
+
 /* True for 169.254.0.0/16, which a host assigns to itself while DHCP does not respond. */
 _Bool yk_address_is_link_local(struct in_addr address);
 /* Finds an interface by one of its names or IPv4 addresses; a port stands for its bridge or bond.

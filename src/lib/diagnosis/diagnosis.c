@@ -312,6 +312,25 @@ static bool fell_silent_at_once(const struct yk_peers *peers, yk_time *last)
     return false;
 }
 
+/* True if the last node of another host was heard at about the time of the move. Other nodes of
+ * this host may have moved too. */
+static bool fell_silent_by_move(const struct yk_peers *peers, const struct yk_interface_move *move)
+{
+    const struct yk_peer *peer = NULL;
+    bool is_any_lost = false;
+
+    while (move->at != 0 && (peer = yk_peers_next(peers, peer)) != NULL) {
+        if (memcmp(peer->source.address.ip, &move->address, sizeof move->address) == 0) {
+            continue;
+        }
+        if (peer->presence == YK_PRESENCE_LIVE || peer->last_ann >= move->at + AT_ONCE) {
+            return false;
+        }
+        is_any_lost |= peer->presence == YK_PRESENCE_LOST && peer->last_ann + AT_ONCE > move->at;
+    }
+    return is_any_lost;
+}
+
 static void explain_silence(struct yk_findings *findings, const struct yk_evidence *evidence)
 {
     char time[YK_DURATION_MAX], queries[YK_DURATION_MAX] = "";
@@ -340,12 +359,18 @@ static void explain_silence(struct yk_findings *findings, const struct yk_eviden
 static void check_hearing(struct yk_findings *findings, const struct yk_evidence *evidence)
 {
     bool is_heard = evidence->site->peers.live_count > 0;
+    const struct yk_interface_move *move = &evidence->move;
 
     if (evidence->network_problem[0] != '\0' || evidence->receive_error != 0 ||
         evidence->blocked.port != 0 || (!is_heard && explain_drops(findings, evidence))) {
         return;
     }
-    if (evidence->filtered > 0) {
+    if (fell_silent_by_move(&evidence->site->peers, move)) {
+        report(findings, YK_CAUSE_SILENCE, NULL,
+               "all nodes went offline at once when this host's route to them moved from %s to %s, "
+               "as it can with a VPN; check that %s is connected, and set network.interface to it",
+               move->from, move->to, move->from);
+    } else if (evidence->filtered > 0) {
         report(findings, YK_CAUSE_PATH_FILTER, NULL,
                "the kernel's reverse path filter (rp_filter) drops packets from hosts with no "
                "route via %s (%" PRIu64 " recently); if they belong to the site, add a route, or "

@@ -3,6 +3,7 @@
  * from the present facts. */
 #pragma once
 
+#include "base/interface.h"
 #include "core/site/site.h"
 #include "media/stream.h"
 
@@ -59,6 +60,7 @@ struct yk_evidence {
     /* errno: why the stream process runs without a fence (base/fence.h); 0: it has one,
      * or there is no process */
     int unfenced;
+    struct yk_interface_move move;
     const struct yk_querier_seen *querier; /* NULL: not known */
     const struct yk_stream_seen *stream;   /* that this host shows; NULL: not known */
 

@@ -11,6 +11,7 @@ void yk_reception_update(struct yk_reception *reception, const struct yk_join *j
     reception->blocked = yk_socket_blocked(join->socket);
     reception->network_problem = join->problem;
     reception->is_loopback = join->is_loopback;
+    reception->move = join->move;
 }
 
 void yk_reception_diagnose(const struct yk_reception *reception, const struct yk_site *site,
@@ -24,6 +25,7 @@ void yk_reception_diagnose(const struct yk_reception *reception, const struct yk
                                    .interface = reception->network->interface,
                                    .network_problem = reception->network_problem,
                                    .is_loopback = reception->is_loopback,
+                                   .move = reception->move,
                                    .receive_error = reception->receive_error,
                                    .blocked = reception->blocked,
                                    .send_failure = "",

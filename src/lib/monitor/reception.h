@@ -23,6 +23,7 @@ struct yk_reception {
     /* Why the group is not joined or that the cable is unplugged; "": all is well. */
     const char *network_problem;
     bool is_loopback;
+    struct yk_interface_move move;
 };
 
 /* Takes over what `join` and its socket know now. `network_problem` points into `join` then. */

@@ -41,6 +41,17 @@ static void log_waiting(struct yk_join *join, const char *cause)
     log_change(join, YK_LOG_WARNING, text);
 }
 
+static void note_move(struct yk_join *join, const char name[IF_NAMESIZE])
+{
+    if (strcmp(join->interface, YK_INTERFACE_ANY) == 0 && join->joined_name[0] != 0 &&
+        strcmp(join->joined_name, name) != 0) {
+        join->move.at = yk_now();
+        join->move.address = join->socket->joined_address;
+        memcpy(join->move.from, join->joined_name, IF_NAMESIZE);
+        memcpy(join->move.to, name, IF_NAMESIZE);
+    }
+}
+
 static void log_joined(struct yk_join *join)
 {
     char text[YK_REFUSAL_MAX] = "";
@@ -52,6 +63,7 @@ static void log_joined(struct yk_join *join)
         return; /* the interface has just vanished; netlink will report it */
     }
     join->problem[0] = 0;
+    note_move(join, name);
     memcpy(join->joined_name, name, sizeof name);
     join->is_loopback = strcmp(join->interface, YK_INTERFACE_ANY) == 0 &&
                         yk_interface_is_loopback(join->socket->joined_ifindex);

@@ -5,6 +5,7 @@
 
 #include <net/if.h>
 
+#include "base/interface.h"
 #include "core/wire/mac.h"
 #include "net/socket.h"
 #include "net/watch.h"
@@ -30,6 +31,7 @@ struct yk_join {
     char joined_name[IF_NAMESIZE];
     /* The kernel chose the loopback interface: only this host can be reached. */
     bool is_loopback;
+    struct yk_interface_move move;
     uint8_t prefix;              /* of the socket's joined_address */
     struct yk_mac mac;           /* of that interface; none unless it has six bytes */
     char logged[YK_REFUSAL_MAX]; /* the last line logged */

@@ -261,6 +261,20 @@ START_TEST(all_that_fall_silent_at_once_have_one_cause)
 }
 END_TEST
 
+START_TEST(a_move_explains_only_the_silence_that_follows_it)
+{
+    for (int apart = -1; apart <= 1; apart++) {
+        begin();
+        evidence.move = (struct yk_interface_move){
+            .at = rig.now + (yk_time)apart * YK_PEER_TIMEOUT, .from = "eth0", .to = "tun0"};
+        yk_diagnose(&findings, &evidence);
+        ck_assert_uint_eq(findings.count, 0);
+        fall_silent();
+        expect(YK_CAUSE_SILENCE, apart == 0 ? "moved from eth0 to tun0" : "no querier");
+    }
+}
+END_TEST
+
 START_TEST(nothing_at_all_is_said_when_everybody_had_the_time_to_announce_itself)
 {
     begin_alone();
@@ -343,6 +357,7 @@ int main(void)
         frames_from_the_future_mean_that_the_own_clock_is_behind,
         frames_that_only_count_ahead_accuse_no_clock,
         all_that_fall_silent_at_once_have_one_cause,
+        a_move_explains_only_the_silence_that_follows_it,
         one_silent_host_is_no_missing_querier,
         nothing_at_all_is_said_when_everybody_had_the_time_to_announce_itself,
         own_faults_come_first,
