@@ -5,9 +5,11 @@ import shutil
 import subprocess
 
 import agent
+import case
 from adding import DEVICES, add, files, plug_in, written
 from box import Box
 from case import equal, exits, refused, true
+from installer import Installer
 
 WARNING = "anyone on the network can attach and read"
 
@@ -141,3 +143,25 @@ def test_a_terminal_lists_sockets_and_asks_only_for_the_devices(lab):
     exits(box.yoke("remove", "a"), 0, "remove")
     true(WARNING not in answer(box, "b", b"socket:1-3\n", "--encrypt"), "no warning")
     true(written(box, "b")["driver"]["encrypt"], "the transport")
+
+
+def test_the_suggested_pairing_takes_nothing_from_another_port(lab):
+    server = Installer(lab)
+    plug_in(server.box, ("1-1", "c31c", "A1"))
+    for program in ("usbip", "usbipd", "modprobe", "systemd-tmpfiles"):
+        (server.host.root / "run/bin" / program).symlink_to(shutil.which("true"))
+    archive, first = case.encoder(lab, "archive", kind="usb"), case.decoder(lab, "first", kind="usb")
+    case.wait_both(archive, first)
+    case.pair(first, "first", "archive")
+
+    def suggestion(kind, node_id, *words):
+        def use_null_driver(command):
+            if f"@{node_id}" in command:
+                server.box.write(f"{node_id}.json", {**server.config(node_id), "driver": {"type": "null"}})
+        server.systemd.before_command = use_null_driver
+        return server.succeed("add", kind, node_id, *words).out.splitlines()[-1]
+
+    equal(suggestion("usb-device", "keys", "--device", "1-1"), "next: yoke pair PORT keys", "without a free port")
+    equal(suggestion("usb-port", "second"), "next: yoke pair second keys", "with a free source")
+    case.pair(first, "second", "keys", wait="applied")
+    equal(suggestion("usb-port", "third"), "next: yoke pair third SOURCE", "without a free source")

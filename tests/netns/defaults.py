@@ -48,6 +48,17 @@ def test_a_host_without_a_site_uses_its_first_configuration(lab):
     true("player-1" in done.out and "OPEN" not in done.err, repr(done))
 
 
+def test_sudo_is_not_advised_on_a_host_without_a_site(lab):
+    box = Box(lab, "one")
+    words = ["unshare", "--user", agent.YOKE, "snoop", "--interface", "eth0", "--for", "0.1"]  # not as root
+    said = box.host.call(words).stderr
+    true("--config" in said and "sudo" not in said, said)
+    box.etc.chmod(0)
+    said = box.host.call(words).stderr
+    box.etc.chmod(0o755)
+    true("sudo" in said, said)
+
+
 def test_a_check_says_what_comes_from_the_site(lab):
     box = two_hosts(lab)[0]
     made = box.node("screen-1", "consumer").commission()

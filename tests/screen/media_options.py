@@ -54,7 +54,8 @@ def test_options_become_settings(lab):
     for line, message in (("--from test --size 720p", '--size: invalid size "720p"'), ("--from test --frame-rate 29.5", "1 to 60, or 23.976"),
                           ("--from test --audio hw:1", "--audio: applies only"), (f"--from file:{FOLDER} --seconds 0", "--seconds"),
                           ("--stream 239.1.1.1:1 --size 640x360", "requires --from"), ("--stream 239.1.1.1:1 --program 65536", "65535"),
-                          ("--stream 239.1.1.1:1 --language german", "ISO 639"), ("--from udp://@239.1.1.1:1", "with --stream")):
+                          ("--stream 239.1.1.1:1 --language german", "ISO 639"), ("--from udp://@239.1.1.1:1", "with --stream"),
+                          ("--from rtp://0.0.0.0:5004", "only as multicast")):
         refused(box.yoke(*ADD, "bad", *line.split()), 64, message)
     true("--frame-rate" in box.yoke("complete", "--", "add", "source", "a", "--").out, "completion")
 

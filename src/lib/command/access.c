@@ -1,5 +1,6 @@
 #include "command/access.h"
 
+#include <errno.h>
 #include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -102,6 +103,11 @@ static bool read_network(struct yk_access *access, const struct yk_options *opti
     return good;
 }
 
+static bool may_root_have_key(void)
+{
+    return geteuid() != 0 && (access(YK_SITE_FILE, F_OK) == 0 || errno != ENOENT);
+}
+
 bool yk_access_read(struct yk_access *access, const struct yk_options *options,
                     struct yk_refusal *why)
 {
@@ -110,9 +116,9 @@ bool yk_access_read(struct yk_access *access, const struct yk_options *options,
         return false;
     }
     if (access->open && !options->may_lack_key) {
-        yk_print_error("OPEN: no site key, so messages are not signed or verified; %s",
-                       geteuid() == 0 ? "specify a key with --psk-file or --config"
-                                      : "run as root (sudo) to use this host's key");
+        yk_print_error("OPEN: no site key, so messages are not signed or verified; %sspecify a "
+                       "key with --psk-file or --config",
+                       may_root_have_key() ? "run as root (sudo) to use this host's key, or " : "");
     }
     return true;
 }

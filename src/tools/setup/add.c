@@ -262,17 +262,30 @@ static bool wait_for_nodes(struct adding *adding, struct yk_refusal *why)
            (!has_video(adding) || wait_for_node(adding, &adding->video, why));
 }
 
-/* Returns the node to suggest for a pairing; NULL: there is none. A screen that shows something is
- * left alone. */
+/* A USB source serves one port, which keeps its pairing while it is offline. */
+static bool is_taken(const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    const struct yk_peer *port = NULL;
+
+    while (peer->kind == YK_KIND_USB && (port = yk_peers_next(peers, port)) != NULL) {
+        if (yk_id_equal(&port->pairing.producer, &peer->entry.id)) {
+            return true;
+        }
+    }
+    return peer->pairing.producer.size != 0;
+}
+
+/* Returns a free node to suggest for a pairing; NULL: there is none. */
 static const char *find_partner(const struct adding *adding)
 {
+    const struct yk_peers *peers = &adding->context->observer->site.peers;
     const struct yk_peer *peer = NULL;
 
-    while ((peer = yk_peers_next_live(&adding->context->observer->site.peers, peer)) != NULL) {
+    while ((peer = yk_peers_next_live(peers, peer)) != NULL) {
         bool is_screen = peer->role == YK_ROLE_CONSUMER;
 
         if (peer->kind == adding->node.peer->kind && peer->role != adding->node.peer->role &&
-            peer->pairing.producer.size == 0 &&
+            !is_taken(peers, peer) &&
             yk_can_decode(is_screen ? peer : adding->node.peer,
                           is_screen ? adding->node.peer : peer)) {
             return peer->entry.id.text;
@@ -318,7 +331,9 @@ static void print_next(const struct adding *adding)
     } else if (adding->node.peer->role == YK_ROLE_CONSUMER) {
         yk_print(stdout, "next: yoke pair %s %s", draft->id, partner != NULL ? partner : "SOURCE");
     } else {
-        yk_print(stdout, "next: yoke pair %s %s", partner != NULL ? partner : "SCREEN", draft->id);
+        const char *any = adding->node.peer->kind == YK_KIND_USB ? "PORT" : "SCREEN";
+
+        yk_print(stdout, "next: yoke pair %s %s", partner != NULL ? partner : any, draft->id);
     }
 }
 

@@ -1,5 +1,6 @@
 #include "setup/source.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -142,9 +143,12 @@ static bool check_input(const char *from, struct yk_refusal *why)
     struct yk_stream_url stream;
 
     if (yk_stream_url_parse(&stream, from) == NULL) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "--from: %s:%d is a stream address; pass it with --stream instead",
-                         stream.group, stream.port);
+        return yk_refuse(
+            why, YK_EXIT_USAGE, "--from: %s:%d is %s", stream.group, stream.port,
+            IN_MULTICAST(ntohl(inet_addr(stream.group)))
+                ? "a stream address; pass it with --stream instead"
+                : "not a multicast group, and UDP and RTP work only as multicast; set the "
+                  "sender to a group such as 239.10.0.5");
     }
     if (!yk_encoder_config_source(&settings, from, "--from", why)) {
         return as_usage_error("--from", why);
