@@ -60,7 +60,8 @@ def test_the_first_node_begins_a_site_and_remove_leaves_only_that(lab):
     refused(add(box, *CAMERA), 73, "camera-1", "yoke remove camera-1")
     refused(box.yoke("remove", "camera-1"), 75, "in use")
     process.end()
-    true("/etc/yoke/camera-1.json" in exits(box.yoke("remove", "camera-1", "--dry-run"), 0, "dry").out, "its file is named")
+    planned = exits(box.yoke("remove", "camera-1", "--dry-run"), 0, "dry").out
+    true("/etc/yoke/camera-1.json" in planned and ",.wake,.lock,}" in planned, planned)
     exits(box.yoke("remove", "camera-1"), 0, "remove")
     refused(box.yoke("remove", "camera-1"), 64, "no such node")
     box.write("odd.json", {"state_file": "site.psk"})

@@ -19,6 +19,10 @@
 
 #define COMMAND_LIMIT_S 120 /* systemd itself gives up on a start after 90 s */
 
+static const char *const state_endings[] = {YK_IDENTITY_SUFFIX, ".usbip", ".settings", ".display",
+                                            ".channel",         ".wake",  ".lock",     ""};
+#define STATE_ENDINGS (sizeof state_endings / sizeof *state_endings)
+
 static volatile sig_atomic_t is_interrupted;
 
 struct yk_step *yk_plan_add(struct yk_plan *plan, enum yk_step_kind kind, const char *with,
@@ -87,6 +91,16 @@ static void print_state(const struct yk_step *step)
     print_private_file(step->what, text);
 }
 
+static void print_forget(const char *state)
+{
+    char endings[128] = "";
+
+    for (size_t i = 0; i < STATE_ENDINGS; i++) {
+        yk_append(endings, sizeof endings, ",", "%s", state_endings[i]);
+    }
+    yk_print(stdout, "rm -f %s{%s}", state, endings);
+}
+
 void yk_plan_print(const struct yk_plan *plan)
 {
     for (const struct yk_step *step = plan->steps; step < plan->steps + plan->count; step++) {
@@ -118,8 +132,7 @@ void yk_plan_print(const struct yk_plan *plan)
         case YK_STEP_ON_UNDO:
             break;
         case YK_STEP_FORGET:
-            yk_print(stdout, "rm -f %s{,.channel,.device,.display,.lock,.settings,.usbip}",
-                     step->what);
+            print_forget(step->what);
             break;
         case YK_STEP_UNCACHE:
             yk_print(stdout, "rm -r %s", step->what);
@@ -313,13 +326,11 @@ static bool write_record(const char *path, const char *text, struct yk_refusal *
 /* With the files that its agent has made beside it. */
 static bool remove_state(const char *state, struct yk_refusal *why)
 {
-    static const char *const endings[] = {YK_IDENTITY_SUFFIX, ".usbip", ".settings", ".display",
-                                          ".channel",         ".wake",  ".lock",     ""};
     char path[YK_PATH_MAX + sizeof ".settings"];
     bool good = true;
 
-    for (size_t i = 0; i < sizeof endings / sizeof *endings && good; i++) {
-        snprintf(path, sizeof path, "%s%s", state, endings[i]);
+    for (size_t i = 0; i < STATE_ENDINGS && good; i++) {
+        snprintf(path, sizeof path, "%s%s", state, state_endings[i]);
         good = remove_path(path, why);
     }
     return good;
