@@ -12,12 +12,13 @@ import sys
 
 import agent
 import peer
+import skips
 from lab import DEADLINE_S, PATIENCE, ROOT, SANITIZED, wait_for
 
 MEDIA = {"group": "239.10.0.5", "port": 5004}
 OTHER_MEDIA = {"group": "239.10.0.6", "port": 5004}
 CAP_SYS_PTRACE = 19
-NEEDS_SHARED = "requires an independent implementation; set YOKE_SHARED to its directory"
+NEEDS_SHARED = skips.NEEDS["SHARED"]
 
 
 class Skip(Exception):
@@ -55,7 +56,7 @@ def need_root():
     """The user ID does not tell: in a user namespace, it is 0 and the only one."""
     with open("/proc/self/uid_map", encoding="ascii") as ranges:
         if os.geteuid() != 0 or sum(int(line.split()[2]) for line in ranges) == 1:
-            raise Skip("requires a second user; run as root")
+            raise Skip(skips.NEEDS["ROOT"])
 
 
 def need_tracing():

@@ -1,9 +1,13 @@
 """Sums up skipped tests. Each suite reports them as `skip NAME: CAUSE; REMEDY`, or `skip N tests of NAME: ...`."""
 
 import collections
+import pathlib
 import re
 
 LINE = re.compile(r"^skip (?:(\d+) tests of )?[^:\n]+: (.+)$", re.MULTILINE)
+# The causes that unit tests have too, by name: the summary groups only equal texts.
+NEEDS: dict[str, str] = dict(re.findall(r'#define SUITE_NEEDS_(\w+)[^"]+"(.+)"',
+                                        pathlib.Path(__file__).with_name("suite.h").read_text(encoding="utf-8")))
 
 
 def summary(output: str, total: int) -> list[str]:

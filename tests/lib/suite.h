@@ -30,7 +30,12 @@ static inline void suite_skip(const char *why)
     fflush(stdout);
 }
 
+/* skips.py reads these for the Python suites. */
 #define SUITE_NEEDS_ROOT "requires a second user; run as root"
+#define SUITE_NEEDS_LANDLOCK \
+    "Landlock is unavailable; use Linux 5.13 or later, with landlock in lsm="
+#define SUITE_NEEDS_SHARED \
+    "requires an independent implementation; set YOKE_SHARED to its directory"
 
 /* True, with a reported skip, unless the test runs as root. */
 static inline int suite_lacks_root(void)

@@ -8,6 +8,7 @@ import agent
 import case
 import igmp
 import reload
+import skips
 from case import equal, true
 from lab import BUILD, wait_for
 
@@ -60,7 +61,7 @@ def outcomes(enc, report):
     """What came of each attempt."""
     wait_for("the stream process has tried it all", report.exists)
     if "is not sandboxed" in enc.process.log():
-        raise case.Skip("Landlock is unavailable; use Linux 5.13 or later, with landlock in lsm=")
+        raise case.Skip(skips.NEEDS["LANDLOCK"])
     return dict(line.split() for line in report.read_text().splitlines())
 
 

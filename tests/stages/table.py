@@ -105,7 +105,7 @@ STAGES = [
     check("bench", f"{CODE} !src/drivers/* bench/* tests/lib/* tests/preload/*", goals=f"{PROGRAMS} $(BENCH_PROGRAMS)"),
     check("vectors", f"{CORE} tests/vectors/* tests/lib/* docs/protocol.md", goals="$(BUILD)/tests/verdict"),
     check("wireshark", "docs/wireshark/* tests/wireshark/* tests/vectors/* tests/lib/*", packages="ci"),
-    check("systemd", "systemd/* tests/systemd/* docs/install/systemd.md"),
+    check("systemd", "systemd/* tests/systemd/* tests/lib/skips.py docs/install/systemd.md"),
     check("loopback-demo", DEMO, packages="demo", goals="agent-programs", nice=0),
     check("upgrade", UPGRADE, packages="ci", goals=UPGRADE_PROGRAMS, **suite("tests/upgrade")),
     check("netns", f"{CODE} {RIGS} {INSTALLED} docs/man/* tests/netns/* tests/vectors/* tools/demo*", packages="ci", goals=PROGRAMS,

@@ -48,7 +48,7 @@ static void make_folders(void)
 static bool has_fence(void)
 {
     if (yk_fence_absent() != 0) {
-        suite_skip("Landlock is unavailable; use Linux 5.13 or later, with landlock in lsm=");
+        suite_skip(SUITE_NEEDS_LANDLOCK);
     }
     return yk_fence_absent() == 0;
 }

@@ -456,7 +456,7 @@ START_TEST(every_output_may_be_cut_anywhere_and_doubled)
     ck_assert_uint_gt(feed_folder("tests/fuzz/corpus/usbip"), 10);
     snprintf(folder, sizeof folder, "%s/fixtures/usbip", shared != NULL ? shared : "../shared");
     if (feed_folder(folder) == 0) {
-        suite_skip("requires an independent implementation; set YOKE_SHARED to its directory");
+        suite_skip(SUITE_NEEDS_SHARED);
     }
 }
 END_TEST
