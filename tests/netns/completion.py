@@ -159,6 +159,7 @@ def test_the_place_on_the_line_decides_what_is_offered(lab):
             (["pair", ""], []),  # the site has a key
             (["snoop", "--config", config, "--media", ""], ["enc"]),
             (["snoop", "--media", "--topology", ""], ["text", "dot", "svg", "json"]),
+            (["add", "source", "x", "--size", ""], ["auto", "1280x720", "1920x1080"]),
             (["pair", "--wait", "=", ""], ["applied", "active"]),
             (["list", "--for", ""], []),
             (["agent", "--conf", ""], [":files"]),

@@ -139,6 +139,29 @@ def test_a_damaged_input_file_is_named(lab: Lab) -> None:
     equal(host.files(), before, "the files after the removal")
 
 
+def test_a_source_with_auto_has_max_pixels_while_it_is_a_computer(lab: Lab) -> None:
+    host, own, commands = Host(lab), 3840 * 2160, []
+    host.systemd.before_command = commands.append
+    added = exits(host.run("add source pc --from capture:/dev/null --json"), 0, "add")
+    equal((json.loads(added.out), added.err.count("yoke change pc --size auto")), ({"saved": True}, 1), "the result and the hint")
+    equal(host.config("pc")["driver"], {"type": "igmp", "source": "capture:/dev/null"}, "the default")
+    for line, pixels in (("change pc --size auto", None), ("add computer pc", own), ("remove pc-input", None)):
+        commands.clear()
+        exits(host.run(line), 0, line)
+        equal(host.config("pc")["driver"].get("max_pixels"), pixels, f"max_pixels after {line}")
+        true(any(command.startswith("restart yoke-agent@pc.") for command in commands), commands)
+    host.systemd.before_command = lambda line: "planted failure" if line.startswith("enable") else None
+    exits(host.run("add computer pc"), 78, "a failed start")
+    true("max_pixels" not in host.config("pc")["driver"], "the source is restored")
+
+    refused(host.run("change pc --from test --size auto"), 64, 'use a size such as "1920x1080"')
+    for line, pixels in (("add computer b --size auto", own), ("change b --from rtsp://127.0.0.1/a", 1920 * 1080), ("change b --from desktop", own),
+                         ("change b --from test", None), ("change b --from desktop --size auto", own), ("change b --reset size", own),
+                         ("remove b-input", own), ("change b --size auto", None)):
+        result = exits(host.run(line if line.startswith("remove") else f"{line} --no-service"), 0, line)
+        equal((host.config("b")["driver"].get("max_pixels"), "--size auto" in result.out), (pixels, False), f"max_pixels and the hint after {line}")
+
+
 def test_a_computers_output_suits_its_picture(lab: Lab) -> None:
     host = Host(lab)
     before = host.files()

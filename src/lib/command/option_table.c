@@ -230,6 +230,8 @@ static const struct yk_choice until_active[] = {
 static const struct yk_choice until_idle[] = {
     {"applied", YK_STATE_NONE}, {"idle", YK_STATE_IDLE}, {NULL, 0}};
 /* Only for completion. */
+static const struct yk_choice common_sizes[] = {
+    {"auto", 0}, {"1280x720", 0}, {"1920x1080", 0}, {NULL, 0}};
 static const struct yk_choice common_walls[] = {{"1x2", 0}, {"1x3", 0}, {"2x1", 0}, {"2x2", 0},
                                                 {"2x3", 0}, {"3x3", 0}, {"4x4", 0}, {NULL, 0}};
 
@@ -299,8 +301,8 @@ static const struct yk_option rows[] = {
     {YK_TAKES_NODE, "--stream", "ADDR:PORT",
      "source: multicast address or URL (default: a free group)", TEXT(stream),
      .nodes = YK_FOR_VIDEO},
-    {YK_TAKES_NODE, "--size", "WxH", "source: size, or auto (default: the content's, or 1280x720)",
-     TEXT(size), .nodes = YK_FOR_VIDEO},
+    {YK_TAKES_NODE, "--size", "WxH", "source: size, or auto (default: the content's, or 720p)",
+     TEXT(size), .choices = common_sizes, .nodes = YK_FOR_VIDEO},
     {YK_TAKES_NODE, "--frame-rate", "FPS",
      "source: 1 to 60, or 29.97 (default: the content's, or 30)", TEXT(frame_rate),
      .nodes = YK_FOR_VIDEO},

@@ -192,8 +192,11 @@ static int print_value(const struct yk_options *options, enum yk_value value)
     case YK_VALUE_INTERFACE:
         print_interfaces();
         break;
+    case YK_VALUE_TEXT:
     case YK_VALUE_CHOICE:
-        print_choices(options->open->choices);
+        if (options->open != NULL && options->open->choices != NULL) {
+            print_choices(options->open->choices);
+        }
         break;
     case YK_VALUE_ADD_KIND:
         print_choices(yk_add_kinds);
@@ -220,7 +223,6 @@ static int print_value(const struct yk_options *options, enum yk_value value)
         print_own_nodes();
         break;
     case YK_VALUE_NONE:
-    case YK_VALUE_TEXT:
         break;
     }
     return YK_EXIT_OK;

@@ -182,10 +182,18 @@ static bool plan_node(struct adding *adding, struct new_node *node, struct yk_re
 
 static bool plan_video(struct adding *adding, struct yk_refusal *why)
 {
-    return adding->node.draft.video_id.size == 0 ||
-           (yk_desk_complete(&adding->node.draft, &adding->video.draft,
-                             &adding->context->observer->site.peers, adding->options, why) &&
-            (!has_video(adding) || plan_node(adding, &adding->video, why)));
+    if (adding->node.draft.video_id.size == 0) {
+        return true;
+    }
+    if (!yk_desk_complete(&adding->node.draft, &adding->video.draft,
+                          &adding->context->observer->site.peers, adding->options, why)) {
+        return false;
+    }
+    if (!has_video(adding) && adding->node.draft.kind == YK_ADD_COMPUTER) {
+        yk_source_plan_computer(&adding->plan, adding->node.draft.video_id.text, true,
+                                adding->options->no_service);
+    }
+    return !has_video(adding) || plan_node(adding, &adding->video, why);
 }
 
 /* Comes before the agent starts, because this terminal may then lose its keyboard. */
@@ -389,6 +397,7 @@ static int finish(struct adding *adding)
 
     works = report(adding, &adding->node) && works;
     adopt_routes(adding);
+    yk_source_suggest_auto(&adding->node.draft);
     if (adding->options->no_service) {
         if (has_video(adding)) {
             print_next_without_service(&adding->video.draft);

@@ -18,6 +18,7 @@
 #include "setup/removal_notice.h"
 #include "setup/service.h"
 #include "setup/setup.h"
+#include "setup/source.h"
 
 /* Another place than the usual one counts only when a state is there: it could be the key's. */
 static void find_state(char state[YK_PATH_MAX], const char *file, const char *id)
@@ -256,12 +257,31 @@ static bool is_local(const char *id)
            yk_file_is_there(node_file(file, YK_APPLIANCE_FOLDER, id)) || yk_service_is_enabled(id);
 }
 
+/* Comes after the removal, which a full disk must not prevent. */
+static void release_source(const struct yk_id *input, bool is_dry_run)
+{
+    struct yk_plan plan = {0};
+    struct yk_refusal why;
+
+    yk_source_plan_computer(&plan, yk_video_id(input).text, false, false);
+    if (is_dry_run) {
+        yk_plan_print(&plan);
+    } else if (!yk_plan_run(&plan, &why)) {
+        yk_print_error("warning: %s", why.text);
+        yk_plan_undo(&plan);
+    }
+    yk_plan_free(&plan);
+}
+
 /* The screen or source of an input node may run on another host. */
 static bool remove_with_input(struct yk_context *site, const char *id, bool is_dry_run,
                               struct yk_refusal *why)
 {
     struct yk_refusal damage;
     struct yk_id node, input;
+    char file[YK_PATH_MAX];
+    const bool is_computer_input =
+        yk_input_file_read(node_file(file, YK_SITE_FOLDER, id), &damage) == YK_INPUT_FILE_COMPUTER;
 
     yk_id_parse(&node, yk_slice_of(id));
     if (!yk_input_file_find(&input, id, &damage)) {
@@ -272,7 +292,13 @@ static bool remove_with_input(struct yk_context *site, const char *id, bool is_d
     if (input.size > 0 && !remove_and_report(site, &input, is_dry_run, why)) {
         return false;
     }
-    return (input.size > 0 && !is_local(id)) || remove_and_report(site, &node, is_dry_run, why);
+    if ((input.size == 0 || is_local(id)) && !remove_and_report(site, &node, is_dry_run, why)) {
+        return false;
+    }
+    if (is_computer_input) {
+        release_source(&node, is_dry_run);
+    }
+    return true;
 }
 
 static int run_remove(const struct yk_options *options)

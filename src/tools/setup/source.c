@@ -17,6 +17,7 @@
 #include "media/url.h"
 #include "setup/ask.h"
 #include "setup/input_file.h"
+#include "setup/node_file.h"
 #include "setup/option_list.h"
 
 #define BLANKS " \t\r\n"
@@ -247,6 +248,10 @@ static bool apply(json_t *object, struct yk_encoder_settings *settings,
 static bool prompt_for(json_t *object, struct yk_encoder_settings *settings, struct setting setting,
                        struct yk_refusal *why)
 {
+    if (strcmp(setting.member, "frame_rate") == 0 && settings->is_auto &&
+        settings->kind->type == YK_SOURCE_CAPTURE) {
+        setting.fallback = "original";
+    }
     for (int left = YK_ASK_TRIES_MAX;
          yk_ask(&setting.value, setting.prompt, setting.fallback, setting.option, why);
          setting.value = NULL) {
@@ -285,11 +290,68 @@ static bool is_recorded(const struct yk_source_kind *kind)
     return kind != NULL && (kind->type == YK_SOURCE_CAPTURE || kind->type == YK_SOURCE_DESKTOP);
 }
 
+static bool has_auto_size(const json_t *driver)
+{
+    const char *size = json_string_value(json_object_get(driver, "size"));
+
+    return size != NULL && strcmp(size, YK_ENCODER_AUTO) == 0;
+}
+
+/* With "max_pixels", a slow host never lowers the size. Keeps a user's own limit. True if it has
+ * changed the member. */
+static bool set_own_size(json_t *driver, bool is_wanted)
+{
+    const json_t *limit = json_object_get(driver, "max_pixels");
+
+    if (is_wanted) {
+        return limit == NULL &&
+               json_object_set_new(driver, "max_pixels", json_integer(YK_PIXELS_MAX)) == 0;
+    }
+    return json_integer_value(limit) == (json_int_t)YK_PIXELS_MAX &&
+           json_object_del(driver, "max_pixels") == 0;
+}
+
 void yk_source_use_own_size(const struct yk_draft *draft)
 {
+    if (is_recorded(draft->source) &&
+        (json_object_get(draft->driver, "size") == NULL || has_auto_size(draft->driver))) {
+        set_own_size(draft->driver, true);
+    }
+}
+
+void yk_source_plan_computer(struct yk_plan *plan, const char *id, bool is_computer,
+                             bool no_service)
+{
+    char path[YK_PATH_MAX], unit[YK_UNIT_MAX];
+    struct yk_encoder_settings input;
+    struct yk_node_file file = {0};
+    struct yk_refusal ignored;
+    json_t *driver;
+
+    snprintf(path, sizeof path, YK_SITE_FOLDER "/%s.json", id);
+    driver =
+        yk_node_file_open(&file, path, &ignored) ? json_object_get(file.document, "driver") : NULL;
+    if (yk_encoder_config_read(&input, driver, &ignored) && input.is_auto &&
+        is_recorded(input.kind) && set_own_size(driver, is_computer)) {
+        if (!no_service && yk_service_find_unit(unit, path)) {
+            yk_service_begin_change(plan, unit);
+            yk_node_file_save(&file, plan);
+            yk_service_end_change(plan, unit, "restart");
+        } else {
+            yk_node_file_save(&file, plan);
+            yk_print_error("warning: %s changes too; restart its agent afterwards", path);
+        }
+    }
+    yk_node_file_free(&file);
+}
+
+void yk_source_suggest_auto(const struct yk_draft *draft)
+{
     if (is_recorded(draft->source) && json_object_get(draft->driver, "size") == NULL) {
-        json_object_update_missing_new(draft->driver,
-                                       json_pack("{s:i}", "max_pixels", YK_PIXELS_MAX));
+        yk_print(stdout,
+                 "optional, for full HD instead of 1280x720, with more bandwidth: yoke change %s "
+                 "--size auto",
+                 draft->id);
     }
 }
 
@@ -367,7 +429,7 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
          .fallback = "10"},
         {"--audio", "audio", options->audio, records ? "Audio device (see arecord -L)" : NULL,
          .fallback = "none"},
-        {"--size", "size", options->size, "Video size",
+        {"--size", "size", options->size, records ? "Video size, or auto" : "Video size",
          .fallback = follows   ? "original"
                      : is_page ? "1920x1080"
                                : "1280x720"},
@@ -402,8 +464,10 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
         (!keeps_type(draft) || has_format(json_object_get(draft->before, "driver")))) {
         json_object_update_missing_new(object, json_pack("{s:i}", "max_pixels", NEW_SOURCE_PIXELS));
     }
-    if (yk_option_is_reset(options, "--size") && is_computer(draft)) {
+    if ((yk_option_is_reset(options, "--size") || has_auto_size(object)) && is_computer(draft)) {
         yk_source_use_own_size(draft);
+    } else if (options->size != NULL && has_auto_size(object) && is_recorded(kind)) {
+        set_own_size(object, false); /* it may have been a computer */
     }
     /* One spelling per language, so that duplicate sources are recognized. */
     return is_valid && (options->language == NULL ||

@@ -140,6 +140,10 @@ START_TEST(a_source_becomes_a_command_of_the_encoder)
                    "- auto auto auto program=2 language=deu");
     expect_encoder("{\"source\": \"capture:/dev/video0\", \"size\": \"1920x1080\"}",
                    "capture:/dev/video0 1920x1080 auto auto");
+    expect_encoder("{\"source\": \"capture:/dev/video0\", \"size\": \"auto\", \"frame_rate\": 50}",
+                   "capture:/dev/video0 auto 50 auto size=auto");
+    expect_encoder("{\"source\": \"rtsp://cam\", \"size\": \"auto\"}",
+                   "- auto auto auto size=auto");
     expect_encoder("{\"source\": \"file:/srv/a film.mp4\", \"size\": \"160x90\", "
                    "\"frame_rate\": 60, \"kbits_per_s\": 50000, \"cache_mb\": 0}",
                    "file:/srv/a film.mp4 160x90 60 50000");
@@ -177,7 +181,7 @@ START_TEST(a_picture_has_bounds)
         "\"size\": \"-1x720\"",   "\"size\": \"720p\"",      "\"size\": \"1280x720p\"",
         "\"size\": 720",          "\"frame_rate\": 0",       "\"frame_rate\": 61",
         "\"frame_rate\": \"30\"", "\"kbits_per_s\": 199",    "\"kbits_per_s\": 50001",
-        "\"frame_rate\": 29.5",   "\"max_pixels\": 2073600"};
+        "\"frame_rate\": 29.5",   "\"max_pixels\": 2073600", "\"size\": \"auto\""};
     char config[128], place[64];
 
     for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
