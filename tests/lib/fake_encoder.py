@@ -61,6 +61,13 @@ def probe_file(head: bytes) -> None:
         refuse("file-unreadable", "the file is incomplete, damaged or in an unsupported format; export it again as MP4, JPEG or PNG")
 
 
+def read_warning() -> str:
+    """A test may put the two lines of a warning beside the installed program."""
+    with contextlib.suppress(OSError):
+        return pathlib.Path(__file__).with_name("warning").read_text()
+    return "ok\n"
+
+
 def main(first: str) -> None:
     if first == "--probe-file":
         probe_file(os.read(0, 24))
@@ -70,7 +77,7 @@ def main(first: str) -> None:
     if first != "--probe":
         status = ("waiting", *fault) if fault else ("sending", "ok", "")
         with contextlib.suppress(ConnectionError):
-            while os.write(0, "\n".join([*status, "ok", ""]).encode()):
+            while os.write(0, "\n".join([*status, read_warning()]).encode()):
                 time.sleep(1)
     elif source.startswith("rtsps:") and sys.argv[3:] != [FINGERPRINT]:
         refuse("server-error", "the TLS certificate is untrusted or expired", FINGERPRINT)

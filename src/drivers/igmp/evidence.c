@@ -128,7 +128,9 @@ static void add_encoder_problems(const struct yk_igmp *self, yk_faults *faults,
         if (problems[i]->code == YK_FAULT_NONE) {
             continue;
         }
-        if (!yk_faults_any(*faults)) {
+        if (!yk_faults_any(*faults) && problems[i]->code == YK_FAULT_REDUCED_QUALITY) {
+            text[0] = '\0'; /* the web UI shows it as it is */
+        } else if (!yk_faults_any(*faults)) {
             snprintf(text, YK_REFUSAL_MAX, "%s announced", self->media.text);
         }
         yk_faults_add(faults, problems[i]->code);

@@ -114,13 +114,15 @@ function entryCause(entry) {
   if (deskWords(device)?.isWarning) {
     return { severity, ...deskCause(device) };
   }
-  const warnings = /** @type {FaultyDevice["verdict"][]} */ (device.warnings);
+  const warnings = /** @type {(FaultyDevice["verdict"] & {report?: string})[]} */ (device.warnings);
   return warnings.length === 0
     ? null
     : {
         severity,
         title: fewText(warnings.map(({ label }) => label)),
         link: warnings.map(({ code }) => remedyLink(device, code)).find(Boolean),
-        text: warnings.map(({ detail, remedy }) => `${sentence(detail)} ${sentence(remedy)}`).join("\n"),
+        text: warnings
+          .map(({ report, detail, remedy }) => (report ? sentence(report) : `${sentence(detail)} ${sentence(remedy)}`))
+          .join("\n"),
       };
 }

@@ -159,6 +159,20 @@ static json_t *view_asked(const struct yk_control *control, const struct yk_devi
                      seconds_ago(control, control->now + YK_INTENT_CACHE_TTL - asked->until));
 }
 
+static json_t *view_warning(const struct yk_control *control, const struct yk_peer *peer,
+                            struct yk_node_verdict warning)
+{
+    json_t *view = yk_verdict_value(control, warning);
+    char report[YK_TROUBLE_MAX];
+
+    /* Only the source knows what it sends, and why. */
+    if (warning.fault == YK_FAULT_REDUCED_QUALITY &&
+        yk_plain(report, sizeof report, yk_peer_text(peer).evidence)[0] != '\0') {
+        json_object_set_new(view, "report", json_string(report));
+    }
+    return view;
+}
+
 static json_t *view_warnings(const struct yk_control *control, const struct yk_peer *peer)
 {
     json_t *warnings = json_array();
@@ -169,7 +183,7 @@ static json_t *view_warnings(const struct yk_control *control, const struct yk_p
             yk_verdict_make(yk_faults_next(&faults), &peer->entry.id, peer->role);
 
         if (warning.fault != YK_FAULT_NONE && warning.impact == YK_IMPACT_NONE) {
-            json_array_append_new(warnings, yk_verdict_value(control, warning));
+            json_array_append_new(warnings, view_warning(control, peer, warning));
         }
     }
     return warnings;
