@@ -23,6 +23,7 @@ def add_a_computer(admin, box):
     admin.does(SUBMIT, answer=f"Done Added {COMPUTER}")
     node = next(box.etc.glob("*-input.json")).stem.removesuffix("-input")
     equal((driver(box, node)["encrypt"], driver(box, f"{node}-input")["output"]), (True, "gadget"), "the computer")
+    equal((driver(box, node)["size"], driver(box, node)["max_pixels"]), ("auto", 3840 * 2160), "its size")
     admin.wait("the page to list it", lambda: admin.run("return model.sources.has(arguments[0])", node))
     return node
 

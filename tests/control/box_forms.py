@@ -101,7 +101,7 @@ def test_commands_files_and_views_equal_their_recordings(lab):
 
 
 def test_openapi_has_the_fields_and_types_of_the_table(_lab):
-    kinds = {"TEXT": "string", "INTEGER": "integer", "BOOLEAN": "boolean", "ARRAY": "array"}
+    kinds = {"TEXT": "string", "INTEGER": "integer", "NUMBER": "number", "BOOLEAN": "boolean", "ARRAY": "array"}
     for route, column in ((("POST", "/boxes/{id}/try"), TRY), (("POST", "/boxes/{id}/nodes"), ADD), (("PUT", "/boxes/{id}/nodes/{node}"), CHANGE)):
         members = api.OPERATIONS[route]["requestBody"]["content"]["application/json"]["schema"]["properties"]
         equal({name: member["type"][0] if isinstance(member["type"], list) else member["type"] for name, member in members.items()},

@@ -152,7 +152,7 @@ def test_every_type_of_node_returns_or_says_what_it_lacks(lab):
     site.add(bar, "Port", "usb_port")
     site.add(bar, "Query", "stream", url=f"{CAMERA}/live?token=Planted2")
     token = site.add(bar, "Token", "stream", url=f"{CAMERA}/user=me&password=Planted3")
-    computer = site.add(bar, "PC", "computer", device=CARD).removesuffix("-input")
+    computer = site.add(bar, "PC", "computer", device=CARD, frame_rate=59.94).removesuffix("-input")
     site.add(bar, None, "desk", computers=[test, computer], hotkey="menu")
     other_desk = site.add(desk, None, "desk", computers=[computer, "elsewhere"])
     exits(bar.yoke("add", "source", "lectern", "--from", "desktop", "--display", ":7"), 0, "add")
@@ -180,6 +180,7 @@ def test_every_type_of_node_returns_or_says_what_it_lacks(lab):
     nodes = {node["id"]: node for node in site.call("GET", f"/boxes/{spare.id}")["nodes"]}
     equal((nodes[spare.id]["power_input"], nodes[heir(test, spare)]["size"], nodes[heir(computer, spare)]["encrypt"], nodes[f"{spare.id}-input"]["hotkey"]),
           ("32", "1280x720", True, "menu"), "the settings")
+    equal([driver(spare, heir(computer, spare)).get(member) for member in ("size", "frame_rate", "max_pixels")], [None, 59.94, 3840 * 2160], "the computer's format")
     true(not any(b"Planted" in file.read_bytes() for file in site.control.folder.iterdir()), "the database has no secret")
 
 

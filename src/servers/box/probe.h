@@ -20,7 +20,7 @@ struct yk_probe {
     uint8_t jpeg[YK_PROBE_JPEG_MAX]; /* the content's shape, within the pixel count of 640x360 */
 };
 
-/* `source` is a stream URL, a page's packet, "capture:/dev/..." or "test". `size` is "WxH" or "", and
+/* `source` is a stream URL, a page's packet, "capture:/dev/..." or "test". `size` is "WxH", "auto" or "", and
  * `certificate` the fingerprint to trust or "". Takes up to 20 s, or 50 s for a page. */
 bool yk_probe_input(struct yk_probe *probe, const char *source, const char *size,
                     const char *certificate);

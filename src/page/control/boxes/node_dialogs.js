@@ -70,7 +70,7 @@ const boxNodes = (() => {
 
   /**
    * Adds a node, and opens it once the server has heard it.
-   * @type {(dialog: HTMLDialogElement, box: string, source: {type: string, name?: string, kept?: string, size?: string}, showProgress: (text: string) => void) => Promise<FormAnswer>}
+   * @type {(dialog: HTMLDialogElement, box: string, source: {type: string, name?: string, kept?: string, size?: string, frame_rate?: number}, showProgress: (text: string) => void) => Promise<FormAnswer>}
    */
   async function create(dialog, box, source, showProgress) {
     showProgress("Adding.");
@@ -137,7 +137,7 @@ const boxNodes = (() => {
         ? "This source was set aside when the disk was moved or copied. It becomes a new source, with its login."
         : "These files were uploaded before the disk was moved or copied. They become a new source.",
     );
-    const { seconds, zoom, allow, time_zone } = kept;
+    const { size, frame_rate, seconds, zoom, allow, time_zone } = kept;
     const type = kept.kept_type ?? (kept.host ? "stream" : "files"); // a box of 0.3.0 does not say
     const typed = type === "page" ? { type, seconds, zoom, allow, time_zone } : { type };
     /** @type {HTMLDialogElement} */
@@ -146,7 +146,7 @@ const boxNodes = (() => {
       [hint, labelled("Name", name)],
       "Restore",
       (showProgress) =>
-        create(dialog, box, { ...typed, name: name.value.trim(), kept: kept.id, size: kept.size }, showProgress),
+        create(dialog, box, { ...typed, name: name.value.trim(), kept: kept.id, size, frame_rate }, showProgress),
     );
   }
 

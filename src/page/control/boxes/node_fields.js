@@ -36,8 +36,8 @@ const NODE_TYPES = (() => {
     ["3600", "Hour"],
     ["86400", "Day"],
   ];
+  const RATES = ["60", "50", "30", "25"].map((rate) => [rate, rate + " per second"]);
   const SIZES = [
-    ["", "Automatic"],
     ...["1280x720", "1920x1080", "3840x2160"].map((size) => [size, size.replace("x", " \u00d7 ")]),
     ...["720x1280", "1080x1920"].map((size) => [size, size.replace("x", " \u00d7 ") + " (portrait)"]),
   ];
@@ -99,7 +99,8 @@ const NODE_TYPES = (() => {
   const rows = (/** @type {NodeFields[]} */ ...parts) => group("field-rows", parts);
   const row = (/** @type {NodeFields[]} */ ...parts) => group("field-row", parts);
   const note = (/** @type {string} */ words) => ({ root: make("p", "quiet", words), read: () => ({}) });
-  const size = (/** @type {Stored} */ stored) => choice(stored, "size", "Picture size", () => SIZES, "");
+  const size = (/** @type {Stored} */ stored) =>
+    choice(stored, "size", "Picture size", () => [["", "Automatic"], ...SIZES], "");
 
   /** @type {(stored: Stored, member: string, label: string) => NodeFields & {control: HTMLInputElement}} */
   function flag(stored, member, label) {
@@ -265,14 +266,57 @@ const NODE_TYPES = (() => {
   const files = (stored) =>
     row(text(stored, "seconds", "Seconds per image", { type: "number", placeholder: "10" }), size(stored));
 
+  /**
+   * A capture card's size and rate. A new source gets "auto" if its box supports that.
+   * @param {Stored} stored
+   * @returns {NodeFields}
+   */
+  function captureFormat(stored) {
+    const select = make("select");
+    const rate = choice(
+      { frame_rate: stored.frame_rate?.toString() },
+      "frame_rate",
+      "Frame rate",
+      () => [["", "Automatic"], ...RATES],
+      " per second",
+    );
+    const outdated = note("Update this box to send the input at its own size and frame rate.");
+    const all = rows(row(field(stored, "size", "Picture size", select), rate), outdated);
+    const [automatic, standard] = stored.has_own_size
+      ? ["Automatic", "Own size, at a fixed rate"]
+      : ["Automatic (up to 1080p)", "Standard (720p)"];
+    let wanted = stored.type ? (stored.size ?? "") : "auto";
+    const nameRate = () =>
+      setText(rate.control.firstElementChild, select.value === "auto" ? "Automatic" : "Standard (30)");
+    select.addEventListener("change", () => {
+      wanted = select.value;
+      nameRate();
+    });
+    setHidden(outdated.root, true);
+    return {
+      root: all.root,
+      offer(box) {
+        const sizes = withStored([["auto", automatic], ["", standard], ...SIZES], [stored.size], "");
+        setOptions(select, box.can_auto_size ? sizes : sizes.slice(1));
+        select.value = wanted === "auto" && !box.can_auto_size ? "" : wanted;
+        rate.offer(box);
+        nameRate();
+        setHidden(rate.root, !box.can_auto_size);
+        setHidden(outdated.root, Boolean(box.can_auto_size));
+      },
+      read() {
+        const values = all.read();
+        return values.frame_rate ? { ...values, frame_rate: Number(values.frame_rate) } : values;
+      },
+    };
+  }
+
   /** @param {Stored} stored */
   const capture = (stored) =>
     rows(
       choice(stored, "device", "Capture card", (box) => hardwareOptions(box.capture_devices)),
-      row(
-        choice(stored, "sound_input", "Sound input", (box) => [["", "None"], ...hardwareOptions(box.sound_inputs)]),
-        size(stored),
-      ),
+      choice(stored, "sound_input", "Sound input", (box) => [["", "None"], ...hardwareOptions(box.sound_inputs)]),
+      captureFormat(stored),
     );
 
   /** @param {Stored} stored */
@@ -311,7 +355,7 @@ const NODE_TYPES = (() => {
     ]);
     const source = rows(
       text({}, "name", "Name", { placeholder: "For example, Edit PC", autocapitalize: "sentences" }),
-      capture({}),
+      capture({ has_own_size: true }),
     );
     const update = () => setHidden(source.root, picture.control.value !== "");
     picture.control.addEventListener("change", update);

@@ -97,7 +97,8 @@ const boxPanel = (() => {
                   "Browser built": browserAge,
                 }
               : { "Seconds per image": node.seconds }),
-            "Picture size": node.size?.replace("x", " \u00d7 "),
+            "Picture size": node.size === "auto" ? "Automatic" : node.size?.replace("x", " \u00d7 "),
+            "Frame rate": node.frame_rate && node.frame_rate + " per second",
           };
     return Object.entries(facts)
       .filter(([, value]) => value)

@@ -19,6 +19,7 @@ static bool read_value(struct yk_box_value *value, const struct yk_box_argument 
 {
     static const char *const expected[] = {[YK_BOX_TEXT] = "text without control characters",
                                            [YK_BOX_INTEGER] = "a whole number",
+                                           [YK_BOX_NUMBER] = "a number",
                                            [YK_BOX_BOOLEAN] = "true or false",
                                            [YK_BOX_ARRAY] = "an array"};
     const char *name = argument->name, *text = json_string_value(json);
@@ -35,6 +36,10 @@ static bool read_value(struct yk_box_value *value, const struct yk_box_argument 
     if (argument->type == YK_BOX_INTEGER && json_is_integer(json)) {
         value->number = json_integer_value(json);
         return check_range(argument, value->number, "", reply);
+    }
+    if (argument->type == YK_BOX_NUMBER && json_is_number(json)) {
+        value->real = json_number_value(json);
+        return true;
     }
     if (argument->type == YK_BOX_ARRAY && json_is_array(json)) {
         value->array = json;

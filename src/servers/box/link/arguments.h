@@ -6,6 +6,7 @@
 enum yk_box_type {
     YK_BOX_TEXT = 1, /* without control characters */
     YK_BOX_INTEGER,
+    YK_BOX_NUMBER, /* may have a fraction; the caller checks its range */
     YK_BOX_BOOLEAN,
     YK_BOX_ARRAY
 };
@@ -17,6 +18,7 @@ struct yk_box_value {
     bool is_given; /* also for null, which leaves the rest zero */
     const char *text;
     int64_t number; /* a boolean is 0 or 1 */
+    double real;    /* of YK_BOX_NUMBER */
     const json_t *array;
 };
 

@@ -54,6 +54,9 @@ static void set_field(struct line *line, const char *option, enum yk_box_type ty
     if (type == YK_BOX_INTEGER && value->text == NULL) {
         snprintf(text, sizeof text, "%d", (int)value->number);
     }
+    if (type == YK_BOX_NUMBER && value->text == NULL) {
+        snprintf(text, sizeof text, "%g", value->real);
+    }
     if (type == YK_BOX_BOOLEAN && value->number != 0) {
         add_option(line, option, NULL);
     } else if (option != NULL && value->is_given) {

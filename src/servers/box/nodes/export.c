@@ -27,10 +27,16 @@ static const struct requirement {
     [YK_BOX_NODE_COMPUTER] = {"picture", "it returns together with the computer's video source"},
 };
 
+/* Reads the video source of a computer. The caller frees its view. */
+static bool read_picture(struct yk_box_node *source, const struct yk_id *computer)
+{
+    return yk_box_node_read(source, yk_video_id(computer).text, &(struct yk_box_reply){0});
+}
+
 bool yk_box_export(struct yk_box_reply *reply)
 {
     json_t *nodes = yk_box_node_list();
-    struct yk_box_node node;
+    struct yk_box_node node, source;
     char url[YK_URL_MAX];
 
     for (size_t i = 0; i < json_array_size(nodes); i++) {
@@ -46,6 +52,10 @@ bool yk_box_export(struct yk_box_reply *reply)
                 view, json_pack("{s:s, s:b, s:s*}", "url", url, "has_query",
                                 strchr(node.source, '?') != NULL, "certificate",
                                 node.fingerprint[0] != '\0' ? node.fingerprint : NULL));
+        }
+        if (node.type == YK_BOX_NODE_COMPUTER && read_picture(&source, &node.id)) {
+            json_object_set(view, "has_own_size", json_object_get(source.view, "has_own_size"));
+            json_decref(source.view);
         }
         json_decref(node.view);
     }
@@ -161,6 +171,24 @@ static bool change_appliance(struct order order, struct yk_box_reply *reply)
     return submit_form(&order, reply);
 }
 
+/* A computer's source returns first, as an ordinary one. Only now does its default size change. */
+static bool restore_own_size(const struct order *order, struct yk_box_reply *reply)
+{
+    struct yk_box_form form = {.size = {.is_given = true, .text = ""}};
+    bool good = true;
+
+    if (json_is_true(json_object_get(order->export, "has_own_size")) &&
+        read_picture(&form.stored, &order->id) &&
+        yk_box_text_of(form.stored.view, "size")[0] == '\0') {
+        memcpy(form.source, form.stored.source, sizeof form.source);
+        json_decref(reply->result);
+        reply->result = NULL;
+        good = yk_box_change(&form, reply);
+    }
+    json_decref(form.stored.view);
+    return good;
+}
+
 static bool create(const struct order *order, struct yk_box_reply *reply)
 {
     if (order->verb == YK_BOX_ADD && type_of(order->id.text) == order->type) {
@@ -219,6 +247,7 @@ bool yk_box_recreate(const char *box, json_t *arguments, struct yk_box_reply *re
     order.verb = strcmp(id, box) == 0 ? YK_BOX_CHANGE : YK_BOX_ADD;
     if (!create(&order, reply) ||
         (order.type == YK_BOX_NODE_APPLIANCE && !change_appliance(order, reply)) ||
+        (order.type == YK_BOX_NODE_COMPUTER && !restore_own_size(&order, reply)) ||
         !yk_box_node_read(&node, id, reply)) {
         return false;
     }

@@ -71,7 +71,7 @@ static bool check_field(struct yk_box_form *form, size_t field,
         *value = (struct yk_box_value){0};
         return true;
     }
-    if (value->text == NULL ? !json_is_integer(given)
+    if (value->text == NULL ? !json_is_number(given)
                             : value == &form->sound_output && strcmp(value->text, "auto") == 0) {
         value->text = "";
     }
@@ -143,14 +143,17 @@ static bool check_name(const struct yk_box_form *form, struct yk_box_reply *repl
     return yk_name_problem(name) == NULL || INVALID("name", "%s", yk_name_problem(name));
 }
 
-static bool check_size(const struct yk_box_form *form, const json_t *size,
-                       struct yk_box_reply *reply)
+/* Checks the size or the frame rate, once the input is known. */
+static bool check_format(const struct yk_box_form *form, const char *name, const json_t *arguments,
+                         struct yk_box_reply *reply)
 {
+    struct yk_encoder_settings input = {.kind = yk_source_kind_of(form->source)};
+    const json_t *value = json_object_get(arguments, name);
     struct yk_refusal why;
 
-    return !form->size.is_given || form->size.text[0] == '\0' ||
-           yk_encoder_config_member(&(struct yk_encoder_settings){0}, "size", size, "size", &why) ||
-           yk_box_fail(reply, YK_BOX_INVALID, "size", "%s", why.text);
+    return (!json_is_number(value) && json_string_length(value) == 0) ||
+           yk_encoder_config_member(&input, name, value, name, &why) ||
+           yk_box_fail(reply, YK_BOX_INVALID, name, "%s", why.text);
 }
 
 static void keep_selection(struct yk_box_form *form, const struct yk_igmp_media *kept)
@@ -246,9 +249,11 @@ static bool resolve_computer(struct yk_box_form *form, struct yk_box_reply *repl
     if (!form->picture.is_given) {
         return resolve_capture(form, reply);
     }
-    if (form->device.is_given || form->sound_input.is_given || form->size.is_given) {
-        return INVALID("picture",
-                       "that source keeps its settings; omit device, sound_input and size");
+    if (form->device.is_given || form->sound_input.is_given || form->size.is_given ||
+        form->frame_rate.is_given) {
+        return INVALID(
+            "picture",
+            "that source keeps its settings; omit device, sound_input, size and frame_rate");
     }
 
     bool is_source = yk_box_node_read(&source, form->picture.text, &(struct yk_box_reply){0}) &&
@@ -341,9 +346,10 @@ bool yk_box_form_read(struct yk_box_form *form, const struct yk_box_request *req
         good = check_field(form, i, request, reply);
     }
     return good && (request->verb != YK_BOX_ADD || check_name(form, reply)) &&
-           check_size(form, json_object_get(request->arguments, "size"), reply) &&
            check_tuner(YK_BOX_FORM_TEXT(form, tuner), reply) &&
            resolve(form, request->arguments, reply) &&
+           check_format(form, "size", request->arguments, reply) &&
+           check_format(form, "frame_rate", request->arguments, reply) &&
            ((!yk_box_node_types[form->stored.type].is_video && form->source[0] == '\0') ||
             form->multicast.port != 0 || yk_box_can_encode() ||
             yk_box_fail(reply, YK_BOX_FAILED, NULL,

@@ -148,6 +148,12 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
     memcpy(node->fingerprint, input.certificate, sizeof node->fingerprint);
     node->first_channel = input.first_channel;
     show(node, "size", copy(driver, "size")); /* also where the form cannot change it */
+    if (input.has_frame_rate) {
+        show(node, "frame_rate", copy(driver, "frame_rate"));
+    }
+    if (yk_encoder_follows_size(&input) && input.max_pixels == YK_PIXELS_MAX) {
+        show(node, "has_own_size", json_true());
+    }
     if (yk_source_kind_has_url(input.kind)) {
         size_t prefix = yk_url_prefix_size(input.source);
         size_t scheme = strlen(input.kind->prefix) - prefix;
