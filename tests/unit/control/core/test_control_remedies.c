@@ -181,6 +181,20 @@ START_TEST(a_new_warning_is_shown_but_is_no_problem)
 }
 END_TEST
 
+START_TEST(a_reduced_picture_raises_no_alert)
+{
+    open_boxes();
+    report(MENU, YK_FAULT_REDUCED_QUALITY, NULL);
+
+    const json_t *warning =
+        json_array_get(json_object_get(view_of("sources", MENU), "warnings"), 0);
+
+    ck_assert_pstr_eq(yk_text_of(warning, "code"), "reduced-quality");
+    ck_assert_pstr_eq(yk_text_of(view_of("screens", BOX), "look"), "ok");
+    POSTED("");
+}
+END_TEST
+
 START_TEST(a_server_on_a_box_reports_its_database_without_a_shell)
 {
     open_boxes();
@@ -246,6 +260,7 @@ int main(void)
                                   a_node_on_another_host_keeps_its_advice,
                                   an_offline_box_needs_no_shell,
                                   a_new_warning_is_shown_but_is_no_problem,
+                                  a_reduced_picture_raises_no_alert,
                                   a_server_on_a_box_reports_its_database_without_a_shell,
                                   a_caller_from_the_web_is_sent_to_settings,
                                   an_admin_can_ignore_unused_sources_unless_the_configuration_does,
