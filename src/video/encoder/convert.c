@@ -2,6 +2,7 @@
 
 #include <libavutil/pixdesc.h>
 #include <math.h>
+#include <string.h>
 
 #include "base/refusal.h"
 #include "encoder/compat.h"
@@ -157,6 +158,29 @@ static const char *wide_primaries_of(const AVFrame *frame)
     }
 }
 
+static bool needs_colour_mapping(const AVFrame *frame, const struct matrix *matrix)
+{
+    return yk_is_hdr(frame) || frame->color_trc == AVCOL_TRC_LINEAR ||
+           wide_primaries_of(frame) != NULL || matrix->name == NULL;
+}
+
+static bool is_same_matrix(const struct matrix *a, const struct matrix *b)
+{
+    return strcmp(a->name, b->name) == 0;
+}
+
+enum AVColorSpace yk_convert_own_matrix(const AVFrame *frame)
+{
+    const struct matrix *matrix = matrix_of(frame, bt601);
+
+    if (needs_colour_mapping(frame, matrix)) {
+        return AVCOL_SPC_UNSPECIFIED;
+    }
+    return is_same_matrix(matrix, bt601) ? bt601->tag
+           : matrix == bt709             ? bt709->tag
+                                         : AVCOL_SPC_UNSPECIFIED;
+}
+
 /* Converts primaries and transfer function by way of linear light. */
 static void add_colour_mapping(char *chain, const AVFrame *frame, const struct matrix *matrix)
 {
@@ -203,10 +227,9 @@ static void add_scaling_and_colour(char *chain, const AVFrame *frame, struct yk_
     ADD(chain, "scale=%d:%d:flags=bicubic:in_color_matrix=%s:out_color_matrix=%s:out_range=tv%s",
         size.width, size.height, target->name, target->name,
         is_full_range_yuv ? ":in_range=pc" : "");
-    if (yk_is_hdr(frame) || frame->color_trc == AVCOL_TRC_LINEAR ||
-        wide_primaries_of(frame) != NULL || matrix->name == NULL) {
+    if (needs_colour_mapping(frame, matrix)) {
         add_colour_mapping(chain, frame, matrix);
-    } else if (matrix != target) {
+    } else if (!is_same_matrix(matrix, target)) {
         ADD(chain, "format=yuv420p,colormatrix=%s:%s", matrix->name, target->name);
     } else {
         ADD(chain, "format=yuv420p");

@@ -16,6 +16,9 @@ struct yk_size {
  * that are RGB or have that matrix. */
 int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height,
                enum AVColorSpace matrix);
+/* That one of yk_convert's matrices for which the frame's colours need no mapping, or else
+ * AVCOL_SPC_UNSPECIFIED. For RGB, it is BT.601. */
+enum AVColorSpace yk_convert_own_matrix(const AVFrame *frame);
 /* Removes the properties that conversion has applied, so that nothing applies them again. */
 void yk_mark_converted(AVFrame *frame, enum AVColorSpace matrix);
 /* The largest even size within the limits that has this aspect ratio. */
