@@ -116,6 +116,9 @@ def test_raw_formats_keep_their_colors(lab):
             ("YV12", convert("-vf", "format=yuv420p,swapuv,pad=384"), {"stride": 384}),
             ("YU12", convert("-pix_fmt", "yuv420p"), {"stride": WIDTH * 3 // 2}),  # a driver's mistake
             ("NV12", convert("-vf", "pad=384", "-pix_fmt", "nv12"), {"stride": 384}),
+            ("NV21", convert("-pix_fmt", "nv21"), {}),
+            ("422P", convert("-pix_fmt", "yuv422p"), {}),
+            ("BGR3", convert("-pix_fmt", "bgr24"), {}),
             ("AR24", convert("-vf", "format=bgra,lut=a=0"), {}),
             ("RGBP", convert("-pix_fmt", "rgb565le"), {}),
             ("RGB3", row(limited) * HEIGHT, {"quantization": LIMITED_RANGE}),

@@ -325,9 +325,13 @@ def test_a_slow_host_sends_a_video_smaller_until_it_is_prepared(lab):
         source.wait("a smaller picture", starve)
         source.recording(source.times[-1] - source.times[0] + 3)
         case.true(size() < 960, "the next loop is as small")
+        source.wait_status("sending", "reduced-quality", "instead of 960x540")
+        source.wait("its own size", lambda: size() == 960)
+        source.wait("a smaller picture again", starve)
         os.close(turn)
         source.wait_kind("stored")
         case.equal(size(), 960, "the width once it is prepared")
+        source.wait_healthy()
         case.equal({status[1] for status in source.statuses}, {"ok"}, "faults")
 
 

@@ -1,40 +1,97 @@
 #include "encoder/load.h"
 
-#include <libavutil/common.h>
-#include <math.h>
+#include <libavutil/avutil.h>
+#include <libavutil/time.h>
+#include <stdio.h>
 
 #include "encoder/status.h"
 
-#define SLOW_PERCENT 20 /* of the frames of one second, dropped */
-#define SLOW_SECONDS 4  /* until that is reported, and until the report is withdrawn */
+#define REDUCED_PIXELS_MIN (480.0 * 270)
+#define REDUCED_RATE_MIN 23
+#define KEYFRAME_SLACK_US 100000 /* sending one is paced, however fast the host is */
 
-/* A single stall counts as one second, however long it was. */
-void yk_load_count(struct yk_load *load, int dropped, double frame_rate)
+static void report(const struct yk_video_format *video, const struct yk_video_format *full)
 {
-    bool is_slow;
+    static const char *const efforts[] = {
+        [YK_EFFORT_HIGH] = "high", [YK_EFFORT_MEDIUM] = "medium", [YK_EFFORT_LOW] = "low"};
+    struct yk_failure warning;
 
-    load->sent++;
-    load->dropped += FFMIN(dropped, (int)ceil(frame_rate));
-    if (load->sent + load->dropped < frame_rate) {
-        return;
-    }
-    is_slow = 100 * load->dropped > SLOW_PERCENT * frame_rate;
-    load->slow_seconds = av_clip(load->slow_seconds + (is_slow ? 1 : -1), 0, SLOW_SECONDS);
-    if (load->slow_seconds == 0 || load->slow_seconds == SLOW_SECONDS) {
-        load->is_too_slow = is_slow;
-    }
-    load->sent = load->dropped = 0;
+    fprintf(stderr, "%s: sending %dx%d at %.4g frames per second, with %s encoding effort\n",
+            yk_video_format_is_same(video, full) ? "full quality again" : "this host is busy",
+            video->width, video->height, video->frame_rate, efforts[video->effort]);
+    yk_fail(&warning, YK_FAULT_REDUCED_QUALITY, "run fewer sources or programs on it",
+            "sending %dx%d at %.4g frames per second instead of %dx%d at %.4g, because this host "
+            "is too slow",
+            video->width, video->height, video->frame_rate, full->width, full->height,
+            full->frame_rate);
+    yk_status_set(YK_CONCERN_REDUCED,
+                  video->width < full->width || video->frame_rate < full->frame_rate ? &warning
+                                                                                     : NULL);
 }
 
-void yk_load_count_live(struct yk_load *load, int dropped, double frame_rate, const char *input)
+struct yk_video_format yk_load_adapt(struct yk_load *load, const struct yk_video_format *full,
+                                     struct yk_leeway leeway)
 {
-    struct yk_failure overload;
-    bool was_too_slow = load->is_too_slow;
+    struct yk_governor *governor = &load->governor;
 
-    yk_load_count(load, dropped, frame_rate);
-    if (load->is_too_slow != was_too_slow) {
+    governor->first_effort = full->effort;
+    governor->most = (struct yk_reduction){
+        .effort = leeway.effort ? YK_EFFORT_LOW : full->effort,
+        .scale = leeway.size ? fmin(1, sqrt(REDUCED_PIXELS_MIN / full->width / full->height)) : 1,
+        .rate_divisor = leeway.rate && full->frame_rate / 2 > REDUCED_RATE_MIN ? 2 : 1};
+
+    struct yk_video_format video = yk_video_format_reduce(full, yk_governor_reduction(governor));
+    bool is_reduced = !yk_video_format_is_same(&video, full);
+
+    if (is_reduced != load->is_reduced ||
+        (is_reduced && !yk_video_format_is_same(&video, &load->video))) {
+        report(&video, full);
+    }
+    load->is_reduced = is_reduced;
+    load->video = video;
+    return video;
+}
+
+static int64_t period_of(const struct yk_load *load)
+{
+    return load->video.frame_rate > 0 ? (int64_t)(AV_TIME_BASE / load->video.frame_rate) : 0;
+}
+
+void yk_load_sent(struct yk_load *load, bool is_keyframe)
+{
+    load->sent += period_of(load);
+    load->has_keyframe |= is_keyframe;
+}
+
+void yk_load_stop(struct yk_load *load)
+{
+    *load = (struct yk_load){.governor = load->governor};
+    yk_governor_restart(&load->governor);
+    yk_status_set(YK_CONCERN_REDUCED, NULL);
+    yk_status_set(YK_CONCERN_OVERLOAD, NULL);
+}
+
+bool yk_load_count(struct yk_load *load, int64_t busy, int64_t slack)
+{
+    int64_t allowed = period_of(load) + slack + (load->has_keyframe ? KEYFRAME_SLACK_US : 0);
+    struct yk_work work = {.busy = busy, .stalled = FFMAX(busy - allowed, 0), .sent = load->sent};
+
+    load->sent = 0;
+    load->has_keyframe = false;
+    return period_of(load) > 0 && yk_governor_count(&load->governor, work, av_gettime_relative());
+}
+
+/* The slack covers an input that has only half the expected rate. */
+bool yk_load_count_live(struct yk_load *load, int64_t busy, const char *input)
+{
+    bool was_too_slow = load->governor.is_too_slow;
+    bool has_changed = yk_load_count(load, busy, period_of(load));
+    struct yk_failure overload;
+
+    if (load->governor.is_too_slow != was_too_slow) {
         yk_fail(&overload, YK_FAULT_SOURCE_TOO_SLOW, "lower driver.size or driver.frame_rate",
                 "%s: this host is too slow to encode every frame", input);
-        yk_status_overload(load->is_too_slow ? &overload : NULL);
+        yk_status_set(YK_CONCERN_OVERLOAD, was_too_slow ? NULL : &overload);
     }
+    return has_changed;
 }

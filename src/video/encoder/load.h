@@ -1,16 +1,37 @@
-/* load.h - notices a source that keeps dropping frames because its host is too slow. */
+/* load.h - applies the governor to a stream: gives it the limits and the measured work, and reports
+ * what it decides. Only for the thread that sends video. Times are microseconds. */
 #pragma once
 
-#include <stdbool.h>
+#include "encoder/governor.h"
+
+/* What a slow host may lower. */
+struct yk_leeway {
+    bool effort, size, rate;
+};
 
 /* Zero this at the start. */
 struct yk_load {
-    int sent, dropped; /* frames in the current second */
-    int slow_seconds;
-    bool is_too_slow;
+    struct yk_governor governor;
+    /* private */
+    struct yk_video_format video; /* as it is sent; without a rate while nothing is */
+    bool is_reduced;
+    int64_t sent; /* since work was last counted, and so is the following */
+    bool has_keyframe;
 };
 
-/* Counts one frame that was sent, and those that were dropped after it. */
-void yk_load_count(struct yk_load *load, int dropped, double frame_rate);
-/* The same for a live source, whose overload is reported at once. `input` names it. */
-void yk_load_count_live(struct yk_load *load, int dropped, double frame_rate, const char *input);
+/* ---- for the output */
+
+/* The format to encode in place of `full`. Logs a change, and warns of a lower size or rate. */
+struct yk_video_format yk_load_adapt(struct yk_load *load, const struct yk_video_format *full,
+                                     struct yk_leeway leeway);
+void yk_load_sent(struct yk_load *load, bool is_keyframe);
+/* Withdraws the reports. */
+void yk_load_stop(struct yk_load *load);
+
+/* ---- for sources */
+
+/* Counts the time that a frame took, of which the input could wait for `slack`. True if the next
+ * frame may get another format. */
+bool yk_load_count(struct yk_load *load, int64_t busy, int64_t slack);
+/* The same for an input that does not wait. Reports a host that is too slow, and names `input`. */
+bool yk_load_count_live(struct yk_load *load, int64_t busy, const char *input);

@@ -11,12 +11,13 @@
 #include "encoder/cadence.h"
 #include "encoder/closed_captions.h"
 #include "encoder/compat.h"
-#include "encoder/convert.h"
 #include "encoder/dvb_subtitles.h"
+#include "encoder/fast_convert.h"
 #include "encoder/frame_rate.h"
 #include "encoder/x264.h"
 
-#define SKIP_OFFSET ((AVRational){1, 5}) /* of the range of quantizers */
+#define SKIP_OFFSET ((AVRational){1, 5})                          /* of the range of quantizers */
+#define HIGH_EFFORT_PIXELS (YK_WIDTH_DEFAULT * YK_HEIGHT_DEFAULT) /* at most, for a live frame */
 
 /* What the frames have shown so far, for format.follows_frames. */
 struct observed {
@@ -26,18 +27,21 @@ struct observed {
 };
 
 struct yk_output {
-    pthread_mutex_t lock;
+    pthread_mutex_t lock; /* for `sender` and `audio`, so that audio never waits for x264 */
     struct yk_sender *sender;
     int (*on_frame)(const AVFrame *frame);
     struct yk_output_format format;
     struct observed observed;
-    AVCodecContext *encoder; /* NULL while stored frames are sent */
-    struct yk_audio *audio;  /* NULL without audio */
+    struct yk_load load;
+    struct yk_video_format video; /* format.video, as the load permits */
+    AVCodecContext *encoder;      /* NULL while stored frames are sent */
+    struct yk_audio *audio;       /* NULL without audio */
     struct yk_filter deinterlacer, converter;
     AVFrame *frame; /* being converted */
     AVFrame *last;  /* the last frame sent; empty before the first */
     AVPacket *packet;
     int64_t next_frame_at, next_keyframe_at;
+    _Atomic int64_t needed_from;
     struct yk_cadence cadence;
 };
 
@@ -73,6 +77,8 @@ static void release(struct yk_output *output)
     yk_filter_reset(&output->converter);
     av_frame_unref(output->last);
     output->next_frame_at = output->next_keyframe_at = 0;
+    output->needed_from = 0;
+    yk_load_stop(&output->load);
 }
 
 void yk_output_stop(struct yk_output *output)
@@ -95,16 +101,31 @@ void yk_output_free(struct yk_output *output)
     free(output);
 }
 
-static enum AVColorSpace colorspace_of(const struct yk_output_format *format)
+struct yk_load *yk_output_load(struct yk_output *output)
 {
-    return format->is_bt601 ? AVCOL_SPC_BT470BG : AVCOL_SPC_BT709;
+    return &output->load;
 }
 
-static int open_encoder(struct yk_output *output)
+/* The muxer needs no restart, because H.264 carries its format in each keyframe. */
+static int update_encoder(struct yk_output *output, struct yk_leeway leeway,
+                          enum AVColorSpace matrix)
 {
-    return yk_x264_open(&output->encoder, &output->format.video,
-                        output->format.is_live ? YK_X264_INTERACTIVE : YK_X264_PLAYBACK,
-                        colorspace_of(&output->format));
+    struct yk_video_format full = output->format.video, old = output->video;
+
+    /* This saves a third of the time, and changes the SSIM by less than 0.001. */
+    if (output->format.is_live && (full.frame_rate > YK_FRAME_RATE_DEFAULT ||
+                                   full.width * full.height > HIGH_EFFORT_PIXELS)) {
+        full.effort = YK_EFFORT_MEDIUM;
+    }
+    output->video = yk_load_adapt(&output->load, &full, leeway);
+    if (yk_video_format_is_same(&output->video, &old) && output->encoder != NULL &&
+        avcodec_is_open(output->encoder) && output->encoder->colorspace == matrix) {
+        return 0;
+    }
+    avcodec_free_context(&output->encoder);
+    av_frame_unref(output->last);
+    output->next_frame_at = 0;
+    return yk_x264_open(&output->encoder, &output->video, YK_X264_LIVE, matrix);
 }
 
 int yk_output_start(struct yk_output *output, const struct yk_output_format *format)
@@ -124,9 +145,14 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
     pthread_mutex_lock(&output->lock);
     release(output);
     output->format = *format;
+    if (format->listed_rate > 0) {
+        output->observed = (struct observed){0};
+    }
     output->cadence =
-        (struct yk_cadence){.video = &output->format.video, .is_immediate = marker.hold_ms == 0};
-    result = video == NULL ? AVERROR(ENOMEM) : open_encoder(output);
+        (struct yk_cadence){.video = &output->video, .is_immediate = marker.hold_ms == 0};
+    result = video == NULL ? AVERROR(ENOMEM)
+                           : update_encoder(output, (struct yk_leeway){0},
+                                            format->is_live ? AVCOL_SPC_BT470BG : AVCOL_SPC_BT709);
     if (result >= 0) {
         result = avcodec_parameters_from_context(video, output->encoder);
     }
@@ -143,45 +169,31 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
     return result;
 }
 
-/* The muxer needs no restart, because H.264 carries its format in each keyframe. */
-static int set_video(struct yk_output *output, const struct yk_video_format *video)
+void yk_output_set_video(struct yk_output *output, const struct yk_video_format *video,
+                         struct yk_leeway leeway)
 {
-    bool is_same = yk_video_format_is_same(&output->format.video, video);
-
     output->format.video = *video;
-    if (is_same && output->encoder != NULL && avcodec_is_open(output->encoder)) {
-        return 0;
-    }
-    avcodec_free_context(&output->encoder);
-    av_frame_unref(output->last);
-    output->next_frame_at = 0;
-    return open_encoder(output);
+    output->format.leeway = leeway;
 }
 
-int yk_output_set_video(struct yk_output *output, const struct yk_video_format *video)
-{
-    int result;
-
-    pthread_mutex_lock(&output->lock);
-    result = set_video(output, video);
-    pthread_mutex_unlock(&output->lock);
-    return result;
-}
-
-static int follow(struct yk_output *output, const AVFrame *frame)
+static void follow(struct yk_output *output, const AVFrame *frame)
 {
     struct observed *observed = &output->observed;
     struct yk_content content;
-    struct yk_video_format video;
 
     if (frame->width != observed->width || frame->height != observed->height) {
-        *observed = (struct observed){.width = frame->width, .height = frame->height};
+        *observed = (struct observed){.width = frame->width,
+                                      .height = frame->height,
+                                      .meter.rate = output->format.listed_rate};
     }
+    /* The frames of a card that were skipped before they got here do not make it a slow one. */
+    observed->meter.only_rises =
+        output->format.listed_rate > 0 &&
+        (output->load.governor.is_overloaded || !output->video.has_own_rate);
     observed->is_interlaced |= yk_frame_is_interlaced(frame);
     yk_rate_meter_add(&observed->meter, frame->pts);
     content = yk_content_of(frame, observed->meter.rate, observed->is_interlaced);
-    video = yk_video_format_choose(output->format.follows_frames, &content);
-    return set_video(output, &video);
+    output->format.video = yk_video_format_choose(output->format.follows_frames, &content);
 }
 
 /* The content's own rate is an estimate, and must not cost frames when it is too low. */
@@ -197,13 +209,40 @@ static int64_t shortest_period(const struct yk_video_format *video)
 /* Limits the average rate, but lets a frame be early by most of a period to allow for jitter. */
 int64_t yk_output_ready_at(const struct yk_output *output)
 {
-    return output->next_frame_at - shortest_period(&output->format.video) * 3 / 4;
+    return output->next_frame_at - shortest_period(&output->video) * 3 / 4;
+}
+
+int64_t yk_output_needed_from(const struct yk_output *output)
+{
+    return output->needed_from;
 }
 
 static int fill_audio(struct yk_output *output, int64_t pts)
 {
-    return output->audio == NULL ? 0
-                                 : yk_audio_fill(output->audio, pts - output->format.audio_wait_us);
+    int result;
+
+    pthread_mutex_lock(&output->lock);
+    result = output->audio == NULL
+                 ? 0
+                 : yk_audio_fill(output->audio, pts - output->format.audio_wait_us);
+    pthread_mutex_unlock(&output->lock);
+    return result;
+}
+
+static int write_video(struct yk_output *output, AVPacket *packet)
+{
+    bool is_encoding = output->encoder != NULL;
+    int result;
+
+    yk_load_sent(&output->load, (packet->flags & AV_PKT_FLAG_KEY) != 0);
+    pthread_mutex_lock(&output->lock);
+    yk_sender_offer_keyframes(output->sender, is_encoding);
+    result = yk_sender_write(output->sender, YK_TRACK_VIDEO, packet);
+    if (is_encoding && yk_cadence_is_slow(&output->cadence)) {
+        yk_sender_pause(output->sender);
+    }
+    pthread_mutex_unlock(&output->lock);
+    return result;
 }
 
 /* With a coarser quantizer, x264 skips all blocks without a search, in two thirds of the time. */
@@ -258,8 +297,7 @@ static int send_packet(struct yk_output *output, int64_t pts, enum yk_frame_reas
         output->next_keyframe_at = pts + YK_KEYFRAME_PERIOD_S * (int64_t)AV_TIME_BASE;
         result = output->format.has_variable_rate ? declare_variable_rate(packet) : 0;
     }
-    yk_sender_offer_keyframes(output->sender, true);
-    return result < 0 ? result : yk_sender_write(output->sender, YK_TRACK_VIDEO, packet);
+    return result < 0 ? result : write_video(output, packet);
 }
 
 static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
@@ -275,8 +313,11 @@ static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason
     } else if (reason == YK_FRAME_REPEAT && !yk_cadence_is_due(&output->cadence, pts)) {
         return fill_audio(output, pts);
     }
-    output->next_frame_at =
-        FFMAX(output->next_frame_at, pts) + shortest_period(&output->format.video);
+    output->next_frame_at = FFMAX(output->next_frame_at, pts) + shortest_period(&output->video);
+    /* The rate meter and the deinterlacer also need the frames that are not sent. */
+    output->needed_from = output->video.has_own_rate || output->deinterlacer.graph != NULL
+                              ? 0
+                              : yk_output_ready_at(output);
     output->last->pts = pts;
     output->last->pict_type = is_keyframe ? AV_PICTURE_TYPE_I : AV_PICTURE_TYPE_NONE;
     set_skipping(output->last, reason == YK_FRAME_REPEAT && output->cadence.is_sharp);
@@ -285,9 +326,6 @@ static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason
     while (result >= 0 && (result = avcodec_receive_packet(output->encoder, output->packet)) >= 0) {
         result = send_packet(output, pts, reason);
     }
-    if (yk_cadence_is_slow(&output->cadence)) {
-        yk_sender_pause(output->sender);
-    }
     return result == AVERROR(EAGAIN) ? fill_audio(output, pts) : result;
 }
 
@@ -295,15 +333,16 @@ static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason
 static int send_frame(struct yk_output *output)
 {
     AVFrame *frame = output->frame;
+    struct yk_size size = {output->video.width, output->video.height};
+    enum AVColorSpace matrix = output->encoder->colorspace;
     int result;
 
     if (frame->pts < yk_output_ready_at(output)) {
         av_frame_unref(frame);
         return 0;
     }
-    result = yk_convert(&output->converter, frame, output->format.video.width,
-                        output->format.video.height, colorspace_of(&output->format));
-    if (result < 0) {
+    if (!yk_fast_convert(frame, size, matrix, output->video.effort == YK_EFFORT_LOW) &&
+        (result = yk_convert(&output->converter, frame, size.width, size.height, matrix)) < 0) {
         return result;
     }
     av_frame_unref(output->last);
@@ -316,7 +355,7 @@ static int send_video(struct yk_output *output, const AVFrame *frame)
     int result;
 
     if (yk_needs_deinterlacing(&output->deinterlacer, frame)) {
-        result = yk_deinterlace(&output->deinterlacer, frame, output->format.video.keeps_fields);
+        result = yk_deinterlace(&output->deinterlacer, frame, output->video.keeps_fields);
         while (result >= 0 && yk_filter_receive(&output->deinterlacer, output->frame) >= 0) {
             result = send_frame(output);
         }
@@ -328,31 +367,26 @@ static int send_video(struct yk_output *output, const AVFrame *frame)
 
 int yk_output_video(struct yk_output *output, const AVFrame *frame)
 {
+    bool is_bt601 = output->format.is_live && yk_convert_own_matrix(frame) == AVCOL_SPC_BT470BG;
     int result;
 
     if (output->on_frame != NULL) {
         return output->on_frame(frame);
     }
-    pthread_mutex_lock(&output->lock);
-    assert(output->encoder != NULL || output->format.follows_frames != NULL);
-    result = output->format.follows_frames != NULL ? follow(output, frame) : 0;
-    if (result >= 0) {
-        result = send_video(output, frame);
+    assert(output->format.video.frame_rate > 0);
+    if (output->format.follows_frames != NULL) {
+        follow(output, frame);
     }
-    pthread_mutex_unlock(&output->lock);
-    return result;
+    result = update_encoder(output, output->format.leeway,
+                            is_bt601 ? AVCOL_SPC_BT470BG : AVCOL_SPC_BT709);
+    return result < 0 ? result : send_video(output, frame);
 }
 
 static int send_again(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
 {
-    int result;
-
-    pthread_mutex_lock(&output->lock);
-    result = output->last->buf[0] != NULL && pts >= yk_output_ready_at(output)
-                 ? send_last(output, pts, reason)
-                 : 0;
-    pthread_mutex_unlock(&output->lock);
-    return result;
+    return output->last->buf[0] != NULL && pts >= yk_output_ready_at(output)
+               ? send_last(output, pts, reason)
+               : 0;
 }
 
 int yk_output_repeat(struct yk_output *output, int64_t pts)
@@ -365,21 +399,19 @@ int yk_output_rest(struct yk_output *output, int64_t pts)
     return send_again(output, pts, YK_FRAME_REPEAT);
 }
 
-int yk_output_stored_video(struct yk_output *output, AVPacket *packet)
+int yk_output_stored_video(struct yk_output *output, const struct yk_video_format *video,
+                           AVPacket *packet)
 {
     int result;
 
-    pthread_mutex_lock(&output->lock);
+    output->video = yk_load_adapt(&output->load, video, (struct yk_leeway){0});
     avcodec_free_context(&output->encoder);
     av_frame_unref(output->last);
     if ((packet->flags & AV_PKT_FLAG_KEY) != 0) {
         (void)yk_status_wants_keyframe();
     }
-    yk_sender_offer_keyframes(output->sender, false);
     result = yk_closed_captions_insert(packet);
-    result = result < 0 ? result : yk_sender_write(output->sender, YK_TRACK_VIDEO, packet);
-    pthread_mutex_unlock(&output->lock);
-    return result;
+    return result < 0 ? result : write_video(output, packet);
 }
 
 int yk_output_stored_audio(struct yk_output *output, struct yk_slice frame, int64_t pts,

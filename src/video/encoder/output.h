@@ -2,25 +2,28 @@
  *
  * Each pts is the time at which the frame is due, in microseconds on the clock of yk_sender_now,
  * so the timeline continues when a source is reopened. Nothing here waits or queues video, except
- * that deinterlacing needs the following frame. Frames remain the caller's. Video and audio may
- * come from different threads. Functions that return int return 0 or a libav error. */
+ * that deinterlacing needs the following frame. Frames remain the caller's. Audio may come from
+ * another thread than all else. Functions that return int return 0 or a libav error. */
 #pragma once
 
 #include <libavutil/frame.h>
 #include <stdbool.h>
 
+#include "encoder/load.h"
 #include "encoder/sender.h"
-#include "encoder/video_format.h"
 
 struct yk_output_format {
     struct yk_video_format video;
     /* If set, `video` is chosen again for each frame, with these settings and the measured rate. */
     const struct yk_encoder_settings *follows_frames;
+    double listed_rate; /* that a capture card claims, until its rate is measured; otherwise 0 */
+    struct yk_leeway leeway;
     bool has_own_shape; /* see struct yk_marker */
     bool has_audio;
     bool has_variable_rate; /* the headers then state no frame rate */
-    bool is_live;           /* somebody waits for each frame, as opposed to a file */
-    bool is_bt601; /* encode with that matrix, which the frames have already; otherwise BT.709 */
+    /* Somebody waits for each frame, as opposed to a file. To save time, BT.601 is then not
+     * converted to BT.709, and a large or fast picture gets less effort. */
+    bool is_live;
     int64_t audio_wait_us; /* audio that lags the video by more is replaced with silence */
 };
 
@@ -35,7 +38,8 @@ void yk_output_divert(struct yk_output *output, int (*on_frame)(const AVFrame *f
 /* Call this each time a source was opened, before its first frame. Starts with a keyframe. */
 int yk_output_start(struct yk_output *output, const struct yk_output_format *format);
 /* Changes the video format from the next frame on, without interrupting the audio. */
-int yk_output_set_video(struct yk_output *output, const struct yk_video_format *video);
+void yk_output_set_video(struct yk_output *output, const struct yk_video_format *video,
+                         struct yk_leeway leeway);
 /* Frees the encoders and all references to the caller's frames. The main loop calls it after a run. */
 void yk_output_stop(struct yk_output *output);
 /* Sends a frame. Drops it if it exceeds the frame rate or is older than the previous one. */
@@ -46,11 +50,15 @@ int yk_output_repeat(struct yk_output *output, int64_t pts);
 int yk_output_rest(struct yk_output *output, int64_t pts);
 /* The lowest pts that would not be dropped. Only for the thread that sends video. */
 int64_t yk_output_ready_at(const struct yk_output *output);
+/* A frame with a lower pts need not be decoded. For any thread. */
+int64_t yk_output_needed_from(const struct yk_output *output);
+/* Takes the time that each frame costs the source, and adapts the video format to it. */
+struct yk_load *yk_output_load(struct yk_output *output);
 /* Sends audio; see yk_audio_write. Ignored unless the format has audio. */
 int yk_output_audio(struct yk_output *output, const AVFrame *frame);
-/* Sends a frame that was encoded earlier, and unreferences it. The first one must be a keyframe.
- * Call yk_output_set_video before encoding again. */
-int yk_output_stored_video(struct yk_output *output, AVPacket *packet);
+/* Sends a frame that was encoded earlier, and unreferences it. The first one must be a keyframe. */
+int yk_output_stored_video(struct yk_output *output, const struct yk_video_format *video,
+                           AVPacket *packet);
 /* Sends audio that was encoded earlier; see yk_audio_splice. Ignored unless the format has audio. */
 int yk_output_stored_audio(struct yk_output *output, struct yk_slice frame, int64_t pts,
                            int64_t end);

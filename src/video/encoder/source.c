@@ -20,6 +20,7 @@ struct yk_output_format yk_source_format(const struct yk_source *source)
 {
     const struct yk_encoder_settings *settings = source->settings;
     const bool follows_size = yk_encoder_follows_size(settings);
+    const bool is_computer = follows_size && settings->max_pixels != 0;
     const bool is_grabbed =
         settings->kind->type == YK_SOURCE_DESKTOP || settings->kind->type == YK_SOURCE_PAGE;
 
@@ -27,11 +28,13 @@ struct yk_output_format yk_source_format(const struct yk_source *source)
         .video = yk_video_format_choose(settings, NULL),
         .follows_frames =
             settings->kind->type == YK_SOURCE_NETWORK || follows_size ? settings : NULL,
+        .leeway = {.effort = true,
+                   .size = settings->is_auto && !is_computer,
+                   .rate = settings->is_auto && !settings->has_frame_rate},
         .has_own_shape =
             follows_size || (yk_encoder_follows_content(settings) && !settings->has_size),
         .has_variable_rate = is_grabbed,
-        .is_live = is_grabbed || settings->kind->type == YK_SOURCE_CAPTURE,
-        .is_bt601 = is_grabbed};
+        .is_live = is_grabbed || settings->kind->type == YK_SOURCE_CAPTURE};
 }
 
 bool yk_fail_encoding(struct yk_failure *failure, int error)

@@ -114,11 +114,6 @@ void yk_status_warn(const struct yk_failure *warning)
     yk_status_set(YK_CONCERN_GENERAL, warning);
 }
 
-void yk_status_overload(const struct yk_failure *overload)
-{
-    yk_status_set(YK_CONCERN_OVERLOAD, overload);
-}
-
 void yk_status_sending(void)
 {
     pthread_mutex_lock(&agent.lock);

@@ -27,6 +27,7 @@ enum yk_concern {
     YK_CONCERN_OVERLOAD,
     YK_CONCERN_PICTURE,
     YK_CONCERN_AUDIO,
+    YK_CONCERN_REDUCED,
     YK_CONCERN_VARIANT,
     YK_CONCERN_SUBTITLES,
     YK_CONCERN_COUNT
@@ -56,8 +57,6 @@ void yk_status_failed(const struct yk_failure *failure);
 void yk_status_set(enum yk_concern concern, const struct yk_failure *problem);
 /* The same for YK_CONCERN_GENERAL. */
 void yk_status_warn(const struct yk_failure *warning);
-/* Reports that frames are dropped, independently of a warning. NULL or a failure clears it. */
-void yk_status_overload(const struct yk_failure *overload);
 /* Reports that video was sent. */
 void yk_status_sending(void);
 /* True if the agent has requested a keyframe since the previous call. */

@@ -14,7 +14,7 @@ struct pattern {
     struct yk_decoder *decoders[YK_TRACK_COUNT];
     AVPacket *packet;
     AVFrame *frame;
-    int64_t origin;
+    int64_t origin, busy_since;
 };
 
 static bool prepare(struct yk_source *source, struct yk_failure *failure)
@@ -50,17 +50,20 @@ static int send_packet(struct pattern *pattern, struct yk_output *output)
     int track = pattern->packet->stream_index;
     AVFrame *frame = pattern->frame;
     int result = yk_decoder_send(pattern->decoders[track], pattern->packet);
-    int64_t late;
+    int64_t now, late;
 
     av_packet_unref(pattern->packet);
     if (result < 0 || (result = yk_decoder_receive(pattern->decoders[track], frame)) < 0) {
         return result;
     }
-    late = av_gettime_relative() - pattern->origin - frame->pts;
+    now = av_gettime_relative();
+    late = now - pattern->origin - frame->pts;
     if (late > LATE_MAX_US) {
         pattern->origin += late;
     }
     frame->pts += pattern->origin;
+    (void)yk_load_count(yk_output_load(output), now - pattern->busy_since, LATE_MAX_US);
+    pattern->busy_since = FFMAX(now, frame->pts);
     yk_sleep_until(frame->pts);
     if (track == YK_TRACK_AUDIO) {
         return yk_output_audio(output, frame);
@@ -79,7 +82,7 @@ static void run(struct yk_source *source, struct yk_failure *failure)
     if (result >= 0) {
         result = yk_output_start(source->output, &format);
     }
-    pattern.origin = yk_sender_now(source->sender);
+    pattern.origin = pattern.busy_since = yk_sender_now(source->sender);
     while (result >= 0 && (result = av_read_frame(pattern.input, pattern.packet)) >= 0) {
         result = send_packet(&pattern, source->output);
     }

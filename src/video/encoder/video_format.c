@@ -75,6 +75,17 @@ static void choose_size(struct yk_video_format *format, const struct yk_content 
     format->height = content->width >= content->height ? short_side : long_side;
 }
 
+/* Fits 1920x1080, or 1080x1920 if it is upright. */
+static struct yk_content within_full_hd(struct yk_content content)
+{
+    double scale = fmin(1, fmin(YK_FULL_HD_WIDTH / fmax(content.width, content.height),
+                                YK_FULL_HD_HEIGHT / fmin(content.width, content.height)));
+
+    content.width *= scale;
+    content.height *= scale;
+    return content;
+}
+
 struct yk_video_format yk_video_format_choose(const struct yk_encoder_settings *settings,
                                               const struct yk_content *content)
 {
@@ -82,6 +93,7 @@ struct yk_video_format yk_video_format_choose(const struct yk_encoder_settings *
                                      .height = settings->height,
                                      .frame_rate = settings->frame_rate,
                                      .kbits_per_s = settings->kbits_per_s,
+                                     .keeps_bit_rate = settings->has_kbits_per_s,
                                      .keeps_fields = settings->frame_rate > INTERLACED_RATE_MAX};
 
     assert(content == NULL || (content->width > 0 && content->height > 0));
@@ -89,7 +101,10 @@ struct yk_video_format yk_video_format_choose(const struct yk_encoder_settings *
         choose_rate(&format, content, rate_limit(settings));
     }
     if (content != NULL && !settings->has_size) {
-        choose_size(&format, content, pixel_limit(settings, format.frame_rate));
+        struct yk_content wanted =
+            settings->is_auto && settings->max_pixels == 0 ? within_full_hd(*content) : *content;
+
+        choose_size(&format, &wanted, pixel_limit(settings, format.frame_rate));
     }
     if (!settings->has_kbits_per_s) {
         double rate = fmax(format.frame_rate, settings->has_frame_rate ? 0 : BIT_RATE_RATE_MIN);
@@ -100,8 +115,31 @@ struct yk_video_format yk_video_format_choose(const struct yk_encoder_settings *
     return format;
 }
 
+struct yk_video_format yk_video_format_reduce(const struct yk_video_format *full,
+                                              struct yk_reduction reduction)
+{
+    struct yk_video_format format = *full;
+    struct yk_content smaller = {.width = full->width * reduction.scale,
+                                 .height = full->height * reduction.scale};
+
+    assert(reduction.scale > 0 && reduction.scale <= 1 && reduction.rate_divisor >= 1);
+    format.effort = reduction.effort;
+    if (reduction.scale < 1) {
+        choose_size(&format, &smaller, INFINITY);
+    }
+    if (reduction.rate_divisor > 1) {
+        format.frame_rate /= reduction.rate_divisor;
+        format.keeps_fields = format.has_own_rate = false;
+    }
+    if (!format.keeps_bit_rate) {
+        format.kbits_per_s = KBITS_BASE + (int)((full->kbits_per_s - KBITS_BASE) * reduction.scale *
+                                                reduction.scale / reduction.rate_divisor);
+    }
+    return format;
+}
+
 bool yk_video_format_is_same(const struct yk_video_format *a, const struct yk_video_format *b)
 {
-    return a->width == b->width && a->height == b->height &&
+    return a->width == b->width && a->height == b->height && a->effort == b->effort &&
            fabs(a->frame_rate - b->frame_rate) < ROUNDING && a->kbits_per_s == b->kbits_per_s;
 }

@@ -7,20 +7,20 @@
 
 #define STORED_KEYFRAME_PERIOD_S 0.79 /* a switch waits for the next one */
 #define STORED_BUFFER_BITS 3200000    /* take 45 ms to send, which a screen's hold covers */
-#define FAST_FRAME_RATE 30
-#define RATE_TERM_MAX 100000 /* of the frame rate as a fraction */
+#define RATE_TERM_MAX 100000          /* of the frame rate as a fraction */
 
-/* All uses have the same preset, so that a decoder sees the same profile and reference frames. */
-static const char *parameters_for(const struct yk_video_format *video, enum yk_x264_use use)
-{
-    if (use == YK_X264_STORAGE) {
-        /* Looking ahead wins back the bits that the additional keyframes take. */
-        return "threads=1:sliced-threads=0:mbtree=1:rc-lookahead=24";
-    }
-    /* This saves a quarter of the time, and changes the SSIM by less than 0.001. */
-    return use == YK_X264_INTERACTIVE && video->frame_rate > FAST_FRAME_RATE ? "subme=1:weightp=0"
-                                                                             : NULL;
-}
+/* Looking ahead wins back the bits that the additional keyframes take. */
+#define STORED_PARAMETERS "threads=1:sliced-threads=0:mbtree=1:rc-lookahead=24"
+
+/* All give the High profile with one reference frame, so that a decoder need not start anew. */
+static const struct {
+    const char *preset, *parameters;
+} efforts[] = {
+    [YK_EFFORT_HIGH] = {"veryfast", ""},
+    [YK_EFFORT_MEDIUM] = {"superfast", "weightp=0"},
+    /* The preset alone has no sub-pixel motion, which blurs slow pans. */
+    [YK_EFFORT_LOW] = {"ultrafast", "subme=1:aq-mode=1:8x8dct=1:deblock=-1,-1"},
+};
 
 /* A small buffer keeps keyframes from becoming bursts that a switch would drop. But stored ones
  * come too often for a detailed still scene to be sharpened between them. */
@@ -37,7 +37,8 @@ int yk_x264_open(AVCodecContext **encoder, const struct yk_video_format *video,
 {
     const AVCodec *codec = avcodec_find_encoder_by_name("libx264");
     AVCodecContext *context = codec == NULL ? NULL : avcodec_alloc_context3(codec);
-    const char *parameters = parameters_for(video, use);
+    const char *parameters =
+        use == YK_X264_STORAGE ? STORED_PARAMETERS : efforts[video->effort].parameters;
     int result;
 
     *encoder = context;
@@ -61,9 +62,12 @@ int yk_x264_open(AVCodecContext **encoder, const struct yk_video_format *video,
     context->qmin = YK_QUANTIZER_MIN;
     context->bit_rate = context->rc_max_rate = video->kbits_per_s * INT64_C(1000);
     context->rc_buffer_size = buffer_bits(video, use);
-    result = av_set_options_string(
-        context, "preset=veryfast:tune=zerolatency:forced-idr=1:sc_threshold=0", "=", ":");
-    if (result >= 0 && parameters != NULL) {
+    result =
+        av_set_options_string(context, "tune=zerolatency:forced-idr=1:sc_threshold=0", "=", ":");
+    if (result >= 0) {
+        result = av_opt_set(context->priv_data, "preset", efforts[video->effort].preset, 0);
+    }
+    if (result >= 0) {
         result = av_opt_set(context->priv_data, "x264-params", parameters, 0);
     }
     return result < 0 ? result : avcodec_open2(context, NULL, NULL);

@@ -8,9 +8,8 @@
 #define YK_KEYFRAME_PERIOD_S 5 /* of live encoding, unless a screen requests a keyframe */
 
 enum yk_x264_use {
-    YK_X264_PLAYBACK,    /* returns each frame at once */
-    YK_X264_INTERACTIVE, /* the same, where somebody waits for each frame */
-    YK_X264_STORAGE      /* looks ahead, has frequent keyframes, and must be drained */
+    YK_X264_LIVE,   /* returns each frame at once */
+    YK_X264_STORAGE /* looks ahead, has frequent keyframes, and must be drained */
 };
 
 /* Returns 0 or a libav error. Free `encoder` in either case. */

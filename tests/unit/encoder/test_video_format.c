@@ -163,6 +163,38 @@ START_TEST(a_computer_keeps_its_size_and_an_existing_desktop_does_not_change)
 }
 END_TEST
 
+START_TEST(auto_keeps_size_and_rate_within_full_hd)
+{
+    struct yk_encoder_settings settings = {.kind = yk_source_kind_of("capture:/dev/video0"),
+                                           .is_auto = true};
+
+    EXPECT(settings, {{1920, 1080, 60, false}, "1920x1080 60"},
+           {{1280, 720, 50, false}, "1280x720 50"}, {{1920, 1080, 25, true}, "1920x1080 50 fields"},
+           {{3840, 2160, NTSC, false}, "1920x1080 29.97"},
+           {{2560, 1440, 120, false}, "1920x1080 60"});
+    settings.kind = yk_source_kind_of("desktop");
+    EXPECT(settings, {{1366, 768, 7, false}, "1366x768 30"},
+           {{1920, 1200, 0, false}, "1728x1080 30"}, {{2560, 1080, 0, false}, "1920x810 30"},
+           {{2160, 3840, 0, false}, "1080x1920 30"});
+}
+END_TEST
+
+START_TEST(a_reduction_keeps_the_shape_and_a_given_bit_rate)
+{
+    struct yk_video_format full = {1920, 1080, 50, 18200, .keeps_fields = true};
+    struct yk_reduction reduction = {YK_EFFORT_LOW, 2.0 / 3, 2};
+    struct yk_video_format less = yk_video_format_reduce(&full, reduction);
+
+    ck_assert(less.width == 1280 && less.height == 720 && less.frame_rate == 25 &&
+              !less.keeps_fields);
+    ck_assert_int_eq(less.kbits_per_s, 4200);
+    less = yk_video_format_reduce(&full, (struct yk_reduction){YK_EFFORT_HIGH, 1, 1});
+    ck_assert(yk_video_format_is_same(&less, &full));
+    full.keeps_bit_rate = true;
+    ck_assert_int_eq(yk_video_format_reduce(&full, reduction).kbits_per_s, 18200);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_new_source_keeps_shape_and_rate_up_to_its_pixel_count,
@@ -173,6 +205,8 @@ int main(void)
                                   a_file_with_a_variable_rate_gets_room_for_its_fast_parts,
                                   the_meter_follows_only_lasting_changes,
                                   a_computer_keeps_its_size_and_an_existing_desktop_does_not_change,
+                                  auto_keeps_size_and_rate_within_full_hd,
+                                  a_reduction_keeps_the_shape_and_a_given_bit_rate,
                                   NULL};
 
     return suite_main("video format", tests);

@@ -5,10 +5,10 @@
 #include <sys/stat.h>
 
 #include "encoder/audio_input.h"
+#include "encoder/capture/pipeline.h"
 #include "encoder/capture/v4l2_edid.h"
 #include "encoder/capture/v4l2_unpack.h"
 #include "encoder/decoder.h"
-#include "encoder/load.h"
 
 #define CHECK_PERIOD_US 500000 /* not every driver sends events */
 #define SETTLE_US 1000000      /* starting a receiver can itself cause an event */
@@ -28,9 +28,7 @@ struct session {
     struct yk_signal signal;
     struct yk_unpacker unpacker;
     int64_t started_at, checked_at, buffer_at, frame_at;
-    bool is_sending;
-    struct yk_load load;
-    int64_t missed; /* time for which no frame was sent, below one frame */
+    struct yk_pipeline pipeline;
     int reported_error, output_error;
 };
 
@@ -161,21 +159,23 @@ static int check_input(struct session *session, bool has_event)
     return error;
 }
 
+static int start_sending(struct session *session)
+{
+    struct yk_source *source = session->source;
+    double rate = session->unpacker.format.frame_rate;
+    int error = yk_audio_input_start_output(source, rate > 0 ? rate : source->settings->frame_rate);
+
+    return error < 0 ? error : yk_pipeline_start(&session->pipeline, source);
+}
+
 static int send_frame(struct session *session, const AVFrame *frame)
 {
-    double frame_rate = session->source->settings->frame_rate;
-    int64_t period = (int64_t)(AV_TIME_BASE / frame_rate), busy;
-    int error = session->is_sending ? 0 : yk_audio_input_start_output(session->source);
+    int64_t decoding_us = av_gettime_relative() - session->buffer_at;
+    int error = session->pipeline.is_running ? 0 : start_sending(session);
 
-    session->is_sending = true;
-    session->output_error = error < 0 ? error : yk_output_video(session->source->output, frame);
+    session->output_error =
+        error < 0 ? error : yk_pipeline_send(&session->pipeline, frame, decoding_us);
     session->frame_at = av_gettime_relative();
-    busy = session->frame_at - session->buffer_at;
-    /* Of what the card has delivered meanwhile, only the newest frame is used. */
-    session->missed += FFMIN(FFMAX(busy - period, 0), AV_TIME_BASE);
-    yk_load_count_live(&session->load, (int)(session->missed / period), frame_rate,
-                       session->source->path);
-    session->missed %= period;
     return session->output_error;
 }
 
@@ -194,9 +194,8 @@ static int check_stall(struct session *session)
     if (can_fall_back(session, error)) {
         return error;
     }
-    if (session->is_sending || error != session->reported_error) {
-        session->is_sending = false;
-        session->load = (struct yk_load){0};
+    if (session->pipeline.is_running || error != session->reported_error) {
+        yk_pipeline_stop(&session->pipeline);
         session->reported_error = error;
         yk_output_stop(session->source->output);
         describe(&failure, session->source->path, error);
@@ -218,7 +217,8 @@ static int step(struct session *session)
     }
     if (batch.count > 0 && !session->signal.is_lost) {
         session->buffer_at = av_gettime_relative();
-        frame = yk_unpacker_newest(&session->unpacker, &batch);
+        frame = yk_unpacker_newest(&session->unpacker, &batch,
+                                   yk_output_needed_from(session->source->output));
     }
     error = yk_v4l2_requeue(&session->device, &batch);
     if (error < 0) {
@@ -235,9 +235,9 @@ static int run_session(struct session *session)
 
     while (error >= 0) {
         error = step(session);
-        capture->has_had_frame |= session->is_sending;
+        capture->has_had_frame |= session->pipeline.is_running;
     }
-    yk_status_overload(NULL);
+    yk_pipeline_stop(&session->pipeline);
     yk_unpacker_close(&session->unpacker);
     yk_v4l2_close(&session->device);
     if (error == AVERROR_INPUT_CHANGED &&

@@ -9,7 +9,7 @@
 
 struct yk_v4l2_buffer {
     unsigned index;
-    const uint8_t *data;
+    uint8_t *data;
     size_t size; /* 0: damaged */
     enum v4l2_field field;
     int64_t time_us; /* of the capture, on the monotonic clock */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "encoder/decoder.h"
+#include "encoder/fast_convert.h"
 
 #define PIXELS_MAX (YK_VIDEO_MEGAPIXELS_MAX * INT64_C(1000000))
 
@@ -13,9 +14,11 @@ int yk_unpacker_open(struct yk_unpacker *unpacker, const struct yk_v4l2_format *
 {
     const AVCodec *codec = avcodec_find_decoder(format->encoding->codec);
 
-    *unpacker = (struct yk_unpacker){
-        .format = *format, .partial = av_frame_alloc(), .complete = av_frame_alloc()};
-    if (unpacker->partial == NULL || unpacker->complete == NULL) {
+    *unpacker = (struct yk_unpacker){.format = *format,
+                                     .view = av_frame_alloc(),
+                                     .partial = av_frame_alloc(),
+                                     .complete = av_frame_alloc()};
+    if (unpacker->view == NULL || unpacker->partial == NULL || unpacker->complete == NULL) {
         return AVERROR(ENOMEM);
     }
     if ((uint64_t)format->pix.width * format->pix.height > PIXELS_MAX) {
@@ -40,6 +43,7 @@ int yk_unpacker_open(struct yk_unpacker *unpacker, const struct yk_v4l2_format *
 void yk_unpacker_close(struct yk_unpacker *unpacker)
 {
     avcodec_free_context(&unpacker->decoder);
+    av_frame_free(&unpacker->view);
     av_frame_free(&unpacker->partial);
     av_frame_free(&unpacker->complete);
 }
@@ -70,6 +74,11 @@ static enum AVColorSpace matrix_of(const struct v4l2_pix_format *pix)
 }
 
 /* HDMI often carries RGB from 16 to 235, but swscale treats all RGB as full range. */
+static bool is_limited_rgb(const AVFrame *frame)
+{
+    return frame->colorspace == AVCOL_SPC_RGB && frame->color_range == AVCOL_RANGE_MPEG;
+}
+
 static void expand_rgb(AVFrame *frame)
 {
     int row_size = av_image_get_linesize(frame->format, frame->width, 0);
@@ -85,6 +94,7 @@ static void expand_rgb(AVFrame *frame)
             row[x] = levels[row[x]];
         }
     }
+    frame->color_range = AVCOL_RANGE_JPEG;
 }
 
 static void set_colors(AVFrame *frame, const struct v4l2_pix_format *pix)
@@ -96,10 +106,8 @@ static void set_colors(AVFrame *frame, const struct v4l2_pix_format *pix)
     if (pix->quantization == V4L2_QUANTIZATION_DEFAULT) {
         is_full = is_rgb || layout->nb_components == 1 || pix->colorspace == V4L2_COLORSPACE_JPEG;
     }
-    if (is_rgb && !is_full && layout->comp[0].depth == 8) {
-        expand_rgb(frame);
-    }
-    frame->color_range = is_rgb || is_full ? AVCOL_RANGE_JPEG : AVCOL_RANGE_MPEG;
+    frame->color_range =
+        is_full || (is_rgb && layout->comp[0].depth != 8) ? AVCOL_RANGE_JPEG : AVCOL_RANGE_MPEG;
     frame->colorspace = is_rgb ? AVCOL_SPC_RGB : matrix_of(pix);
     if (pix->colorspace == V4L2_COLORSPACE_BT2020) {
         frame->color_primaries = AVCOL_PRI_BT2020;
@@ -109,13 +117,13 @@ static void set_colors(AVFrame *frame, const struct v4l2_pix_format *pix)
     }
 }
 
-static void complete_frame(struct yk_unpacker *unpacker)
+static void complete_frame(struct yk_unpacker *unpacker, AVFrame *unpacked)
 {
     const struct yk_v4l2_format *format = &unpacker->format;
     AVFrame *frame = unpacker->complete;
 
     av_frame_unref(frame);
-    av_frame_move_ref(frame, unpacker->partial);
+    av_frame_move_ref(frame, unpacked);
     /* JPEG encoders write 1:1 whatever the signal is. */
     if (frame->sample_aspect_ratio.num == 0 || format->encoding->codec == AV_CODEC_ID_MJPEG) {
         frame->sample_aspect_ratio = format->pixel_aspect;
@@ -129,6 +137,7 @@ static void complete_frame(struct yk_unpacker *unpacker)
         frame->top_field_first = !format->is_bottom_field_first;
 #endif
     }
+    (void)yk_fast_repack(frame);
 }
 
 /* ---- raw video */
@@ -148,8 +157,8 @@ static ptrdiff_t frame_row(enum v4l2_field order, const struct yk_v4l2_buffer *b
     return row;
 }
 
-/* False if the buffer is too short. */
-static bool copy_planes(AVFrame *frame, const struct v4l2_pix_format *pix,
+/* Points the planes of `frame`, which has the buffer's format, into it. False if it is too short. */
+static bool find_planes(AVFrame *frame, const struct v4l2_pix_format *pix,
                         const struct yk_v4l2_buffer *buffer)
 {
     const AVPixFmtDescriptor *layout = av_pix_fmt_desc_get(frame->format);
@@ -169,47 +178,76 @@ static bool copy_planes(AVFrame *frame, const struct v4l2_pix_format *pix,
             (size_t)av_image_get_buffer_size(frame->format, frame->width, (int)pix->height, 1)) {
             stride = row_size;
         }
-        for (int row = 0; row < rows; row++, offset += stride) {
-            ptrdiff_t y = frame_row(pix->field, buffer, row, rows);
+        if (stride > INT_MAX || offset + (rows - 1) * stride + row_size > buffer->size) {
+            return false;
+        }
+        frame->data[plane] = buffer->data + offset;
+        frame->linesize[plane] = (int)stride;
+        offset += rows * stride;
+    }
+    return true;
+}
 
-            if (offset + row_size > buffer->size) {
-                return false;
-            }
+static void copy_planes(AVFrame *frame, const AVFrame *view, enum v4l2_field order,
+                        const struct yk_v4l2_buffer *buffer)
+{
+    for (int plane = 0; plane < av_pix_fmt_count_planes(frame->format); plane++) {
+        int shift = plane > 0 ? av_pix_fmt_desc_get(frame->format)->log2_chroma_h : 0;
+        int rows = AV_CEIL_RSHIFT(view->height, shift);
+        size_t row_size = (size_t)av_image_get_linesize(frame->format, frame->width, plane);
+
+        for (int row = 0; row < rows; row++) {
+            ptrdiff_t y = frame_row(order, buffer, row, rows);
+
             if (y < AV_CEIL_RSHIFT(frame->height, shift)) {
-                memcpy(frame->data[plane] + y * frame->linesize[plane], buffer->data + offset,
-                       row_size);
+                memcpy(frame->data[plane] + y * frame->linesize[plane],
+                       view->data[plane] + (ptrdiff_t)row * view->linesize[plane], row_size);
             }
         }
     }
-    return true;
 }
 
 /* True if the buffer completes a frame. */
 static bool unpack_raw(struct yk_unpacker *unpacker, const struct yk_v4l2_buffer *buffer)
 {
     const struct yk_v4l2_format *format = &unpacker->format;
-    AVFrame *frame = unpacker->partial;
+    AVFrame *frame = unpacker->partial, *view = unpacker->view;
     bool is_field = format->pix.field == V4L2_FIELD_ALTERNATE;
     bool is_second =
         is_field && (buffer->field == V4L2_FIELD_BOTTOM) != format->is_bottom_field_first;
 
-    if (!is_second) {
-        av_frame_unref(frame);
-        frame->format = format->encoding->pixel_format;
-        frame->width = (int)format->pix.width;
-        frame->height = (int)format->pix.height * (is_field ? 2 : 1);
-        frame->pts = buffer->time_us;
-        (void)av_frame_get_buffer(frame, 0);
-    }
-    if (frame->buf[0] == NULL || !copy_planes(frame, &format->pix, buffer)) {
+    view->format = format->encoding->pixel_format;
+    view->width = (int)format->pix.width;
+    view->height = (int)format->pix.height;
+    view->pts = buffer->time_us;
+    if (view->width <= 0 || view->height <= 0 || !find_planes(view, &format->pix, buffer)) {
         av_frame_unref(frame);
         return false;
     }
+    set_colors(view, &format->pix);
+    if (format->pix.field == V4L2_FIELD_NONE && !is_limited_rgb(view) && yk_fast_repack(view)) {
+        complete_frame(unpacker, view);
+        return true;
+    }
+    if (!is_second) {
+        av_frame_unref(frame);
+        frame->format = view->format;
+        frame->width = view->width;
+        frame->height = view->height * (is_field ? 2 : 1);
+        (void)av_frame_copy_props(frame, view);
+        (void)av_frame_get_buffer(frame, 0);
+    }
+    if (frame->buf[0] == NULL) {
+        return false;
+    }
+    copy_planes(frame, view, format->pix.field, buffer);
     if (is_field && !is_second) {
         return false;
     }
-    set_colors(frame, &format->pix);
-    complete_frame(unpacker);
+    if (is_limited_rgb(frame)) {
+        expand_rgb(frame);
+    }
+    complete_frame(unpacker, frame);
     return true;
 }
 
@@ -227,13 +265,14 @@ static bool unpack_compressed(struct yk_unpacker *unpacker, const struct yk_v4l2
     av_packet_free(&packet);
     while (avcodec_receive_frame(unpacker->decoder, unpacker->partial) == 0) {
         unpacker->partial->pts = buffer->time_us;
-        complete_frame(unpacker);
+        complete_frame(unpacker, unpacker->partial);
         has_frame = true;
     }
     return has_frame;
 }
 
-const AVFrame *yk_unpacker_newest(struct yk_unpacker *unpacker, const struct yk_v4l2_batch *batch)
+const AVFrame *yk_unpacker_newest(struct yk_unpacker *unpacker, const struct yk_v4l2_batch *batch,
+                                  int64_t needed_from)
 {
     const struct yk_v4l2_format *format = &unpacker->format;
     bool is_raw = unpacker->decoder == NULL, has_frame = false;
@@ -245,6 +284,9 @@ const AVFrame *yk_unpacker_newest(struct yk_unpacker *unpacker, const struct yk_
         const struct yk_v4l2_buffer *buffer =
             &batch->buffers[is_independent ? batch->count - 1 - i : i];
 
+        if (is_independent && buffer->time_us < needed_from) {
+            break;
+        }
         has_frame |= is_raw ? unpack_raw(unpacker, buffer) : unpack_compressed(unpacker, buffer);
     }
     return has_frame ? unpacker->complete : NULL;

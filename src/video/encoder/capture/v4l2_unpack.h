@@ -7,6 +7,7 @@
 struct yk_unpacker {
     struct yk_v4l2_format format;
     AVCodecContext *decoder; /* NULL for raw video */
+    AVFrame *view;           /* of the pixels in a raw buffer */
     AVFrame *partial;        /* between calls: empty, or waiting for its second field */
     AVFrame *complete;
 };
@@ -14,5 +15,7 @@ struct yk_unpacker {
 /* Returns 0 or a libav error: EFBIG above the size limit. Call yk_unpacker_close in any case. */
 int yk_unpacker_open(struct yk_unpacker *unpacker, const struct yk_v4l2_format *format);
 void yk_unpacker_close(struct yk_unpacker *unpacker);
-/* The newest intact frame of the batch, or NULL. It is a copy, valid until the next call. */
-const AVFrame *yk_unpacker_newest(struct yk_unpacker *unpacker, const struct yk_v4l2_batch *batch);
+/* The newest intact frame of the batch, or NULL. It is a copy, valid until the next call.
+ * Frames that are older than `needed_from` may be skipped. */
+const AVFrame *yk_unpacker_newest(struct yk_unpacker *unpacker, const struct yk_v4l2_batch *batch,
+                                  int64_t needed_from);

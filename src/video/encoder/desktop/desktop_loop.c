@@ -4,22 +4,9 @@
 
 #include "encoder/audio_input.h"
 
-/* A period in which a frame could have been sent counts as a frame. */
-static void count_load(struct yk_desktop_loop *loop, double frame_rate)
-{
-    int64_t now = av_gettime_relative(), period = loop->period;
-
-    loop->missed += av_clip64(now - loop->due - period, 0, AV_TIME_BASE);
-    if (now >= loop->next_count_at) {
-        yk_load_count_live(&loop->load, (int)(loop->missed / period), frame_rate, loop->name);
-        loop->missed %= period;
-        loop->next_count_at = FFMAX(loop->next_count_at + period, now);
-    }
-}
-
 int yk_desktop_loop_start(struct yk_desktop_loop *loop, struct yk_source *source)
 {
-    int error = yk_audio_input_start_output(source);
+    int error = yk_audio_input_start_output(source, 0);
 
     loop->period = (int64_t)(AV_TIME_BASE / source->settings->frame_rate);
     loop->due = loop->earliest = av_gettime_relative();
@@ -47,7 +34,10 @@ int yk_desktop_loop_step(struct yk_desktop_loop *loop, struct yk_source *source)
                     : yk_output_rest(source->output, now);
         loop->has_sent = true;
     }
-    count_load(loop, source->settings->frame_rate);
+    if (yk_load_count_live(yk_output_load(source->output), av_gettime_relative() - loop->due,
+                           loop->name)) {
+        loop->has_sent = false; /* in the new format, which a still picture needs too */
+    }
     loop->earliest = FFMAX(yk_output_ready_at(source->output),
                            grab == YK_GRAB_REDRAWN ? loop->due + loop->period : 0);
     loop->due = FFMAX3(loop->due + loop->period / 2, loop->earliest, av_gettime_relative());

@@ -3,7 +3,6 @@
 #pragma once
 
 #include "encoder/desktop/desktop_grab.h"
-#include "encoder/load.h"
 #include "encoder/source.h"
 
 struct yk_desktop_loop {
@@ -14,8 +13,6 @@ struct yk_desktop_loop {
 
     bool has_sent;
     int64_t period, due, earliest;
-    struct yk_load load;
-    int64_t missed, next_count_at; /* for `load` */
 };
 
 /* Starts the output. */

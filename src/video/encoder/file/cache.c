@@ -6,21 +6,13 @@
 #include "base/file.h"
 #include "encoder/file/cache_server.h"
 
-#define NOTES_MAX 256
-#define SMALL_PIXELS_MIN (480 * 270)
-
-/* What is known about a video that is encoded live. */
-struct note {
-    struct yk_copy_key key;
-    int pixels; /* 0: its own size */
-    bool is_refused;
-};
+#define REFUSED_MAX 256
 
 static struct {
     const struct yk_encoder_settings *settings; /* NULL: there is no cache */
     int folder, socket;
-    struct note notes[NOTES_MAX];
-    size_t note_count;
+    struct yk_copy_key refused[REFUSED_MAX]; /* videos that are not being prepared */
+    size_t refused_count;
 } cache;
 
 const char *yk_cache_start(const char *path, const struct yk_encoder_settings *settings)
@@ -90,57 +82,27 @@ void yk_cache_discard(struct yk_clip *clip)
     request(clip, true);
 }
 
-/* ---- playing meanwhile */
-
-static struct note *note_for(struct yk_copy_key key)
+static bool is_refused(struct yk_copy_key key)
 {
-    struct note *note;
-
-    for (note = cache.notes; note < cache.notes + NOTES_MAX; note++) {
-        if (memcmp(&note->key, &key, sizeof key) == 0) {
-            return note;
+    for (size_t i = 0; i < FFMIN(cache.refused_count, REFUSED_MAX); i++) {
+        if (memcmp(&cache.refused[i], &key, sizeof key) == 0) {
+            return true;
         }
     }
-    note = &cache.notes[cache.note_count++ % NOTES_MAX];
-    *note = (struct note){.key = key};
-    return note;
+    return false;
 }
 
-/* NULL unless the clip may be smaller. One that is never prepared keeps its size, and the source
- * reports that it is too slow. */
-static struct note *note_if_waiting(const struct yk_clip *clip)
+bool yk_cache_expects_copy(const struct yk_clip *clip)
 {
-    struct yk_copy_key refused;
-    struct note *note;
+    struct yk_copy_key key;
 
-    if (cache.settings == NULL || cache.settings->has_size || yk_clip_is_still(clip)) {
-        return NULL;
-    }
-    while (recv(cache.socket, &refused, sizeof refused, MSG_DONTWAIT) == sizeof refused) {
-        note_for(refused)->is_refused = true;
-    }
-    note = note_for(key_of(yk_clip_fd(clip)));
-    return note->is_refused ? NULL : note;
-}
-
-bool yk_cache_shrink(struct yk_clip *clip)
-{
-    struct note *note = note_if_waiting(clip);
-    int pixels = yk_clip_format(clip)->width * yk_clip_format(clip)->height / 2;
-
-    if (note == NULL || pixels < SMALL_PIXELS_MIN) {
+    if (cache.settings == NULL) {
         return false;
     }
-    note->pixels = pixels;
-    yk_clip_limit(clip, pixels);
-    return true;
-}
-
-void yk_cache_keep_small(struct yk_clip *clip)
-{
-    const struct note *note = note_if_waiting(clip);
-
-    if (note != NULL && note->pixels != 0) {
-        yk_clip_limit(clip, note->pixels);
+    while (recv(cache.socket, &key, sizeof key, MSG_DONTWAIT) == sizeof key) {
+        if (!is_refused(key)) {
+            cache.refused[cache.refused_count++ % REFUSED_MAX] = key;
+        }
     }
+    return !is_refused(key_of(yk_clip_fd(clip)));
 }

@@ -17,7 +17,5 @@ struct yk_clip *yk_cache_stand_in(int fd, const char *path);
 struct yk_copy *yk_cache_open(struct yk_clip *clip);
 /* Has the clip's copy replaced. */
 void yk_cache_discard(struct yk_clip *clip);
-/* Makes a clip that is too slow smaller, if a copy of it is to be expected. False if it does not. */
-bool yk_cache_shrink(struct yk_clip *clip);
-/* Makes a clip that begins as small as it was the last time, on the same condition. */
-void yk_cache_keep_small(struct yk_clip *clip);
+/* False if the video is going to stay without a copy. */
+bool yk_cache_expects_copy(const struct yk_clip *clip);

@@ -27,7 +27,7 @@ struct yk_clip {
     char path[PATH_MAX];
     int fd;
     int seconds;
-    int pixels_max;  /* 0: as the settings say */
+    double scale;    /* of the frames, relative to `format` */
     int page, pages; /* of a PDF; otherwise 0 */
     const struct yk_encoder_settings *settings;
     struct track video, audio;
@@ -56,12 +56,7 @@ static struct yk_video_format format_for(const struct yk_clip *clip, const AVFra
                                          bool is_interlaced)
 {
     struct yk_content content = yk_content_of(frame, clip->meter.rate, is_interlaced);
-    double scale = clip->pixels_max == 0
-                       ? 1
-                       : fmin(1, sqrt(clip->pixels_max / content.width / content.height));
 
-    content.width *= scale;
-    content.height *= scale;
     return yk_video_format_choose(clip->settings, &content);
 }
 
@@ -168,11 +163,14 @@ static int read_first_frames(struct yk_clip *clip)
 
 static int convert(struct yk_clip *clip)
 {
+    struct yk_reduction reduction = {.scale = clip->scale, .rate_divisor = 1};
+    struct yk_video_format reduced;
     int width, height;
 
     clip->format = format_for(clip, clip->due, clip->deinterlacer.graph != NULL);
-    width = clip->format.width;
-    height = clip->format.height;
+    reduced = yk_video_format_reduce(&clip->format, reduction);
+    width = reduced.width;
+    height = reduced.height;
     clip->is_converted = true;
     if (clip->is_still) {
         yk_cmyk_correct(clip->due, clip->fd, FFMAX(width, height));
@@ -253,6 +251,7 @@ struct yk_clip *yk_clip_open_page(int fd, const char *path, int page, bool may_d
     }
     snprintf(clip->path, sizeof clip->path, page == 0 ? "%s" : "%s: page %d", path, page + 1);
     clip->page = page;
+    clip->scale = 1;
     clip->fd = fd;
     clip->settings = settings;
     yk_oversize_reset();
@@ -314,13 +313,9 @@ void yk_clip_set_seconds(struct yk_clip *clip, int seconds)
     clip->seconds = seconds;
 }
 
-/* A frame that is already converted would need a keyframe of its own. */
-void yk_clip_limit(struct yk_clip *clip, int pixels)
+void yk_clip_set_scale(struct yk_clip *clip, double scale)
 {
-    clip->pixels_max = pixels;
-    if (clip->is_converted) {
-        av_frame_unref(clip->due);
-    }
+    clip->scale = scale;
 }
 
 bool yk_clip_is_stand_in(const struct yk_clip *clip)

@@ -28,8 +28,8 @@ struct yk_clip *yk_clip_stand_in(int fd, const char *path,
 void yk_clip_close(struct yk_clip *clip);
 /* How long an image is shown; 0: as the settings say. */
 void yk_clip_set_seconds(struct yk_clip *clip, int seconds);
-/* Makes the following frames no larger than this, unless the settings give a size. */
-void yk_clip_limit(struct yk_clip *clip, int pixels);
+/* Makes the next frames smaller than the format says, which saves converting them in full. */
+void yk_clip_set_scale(struct yk_clip *clip, double scale);
 
 bool yk_clip_is_stand_in(const struct yk_clip *clip);
 int yk_clip_fd(const struct yk_clip *clip);

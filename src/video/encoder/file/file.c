@@ -11,13 +11,11 @@
 #include "encoder/file/playlist.h"
 #include "encoder/file/renderer.h"
 #include "encoder/file/ticks.h"
-#include "encoder/load.h"
 #include "encoder/source.h"
 
 #define FIRST_CLIP_POLL_US 10000
 #define GRACE_US 2000000   /* for a file that is being replaced, before the source fails */
 #define LATE_MAX_US 200000 /* frames that are later than this are dropped */
-#define SHRINK_SECONDS 2   /* of overload, until a video that is being prepared gets smaller */
 
 struct player {
     struct yk_source *source;
@@ -31,8 +29,10 @@ struct player {
     struct yk_ticks ticks;
     /* When the clip began. Audio follows the previous clip exactly, video at the nearest tick. */
     int64_t audio_start, video_start;
-    int64_t playable_at;            /* when the playlist last had something to play */
-    struct yk_load load, clip_load; /* the latter since the file changed */
+    int64_t playable_at; /* when the playlist last had something to play */
+    struct yk_load *load;
+    int64_t busy_since; /* the end of the last wait for a tick */
+    int64_t file_start; /* when the last other file ended */
     struct yk_damage damage;
 };
 
@@ -59,20 +59,18 @@ static void next_tick(struct player *player)
 {
     struct yk_ticks *ticks = &player->ticks;
     int64_t late = av_gettime_relative() - yk_ticks_time(ticks) - LATE_MAX_US;
-    int64_t dropped = FFMAX(late / ticks->period, 0);
-    int counted = (int)FFMIN(dropped, YK_FRAME_RATE_MAX);
 
-    ticks->count += 1 + dropped;
-    yk_load_count(&player->load, counted, ticks->format.frame_rate);
-    yk_load_count(&player->clip_load, counted, ticks->format.frame_rate);
-    if (player->clip_load.slow_seconds >= SHRINK_SECONDS && player->copy == NULL &&
-        yk_cache_shrink(player->clip)) {
-        player->load = player->clip_load = (struct yk_load){.is_too_slow = false};
-    }
-    /* A file that has just played a second in time ends the overload of those before it. */
-    if (player->clip_load.sent == 0 && player->clip_load.slow_seconds == 0) {
-        player->load = player->clip_load;
-    }
+    ticks->count += 1 + FFMAX(late / ticks->period, 0);
+}
+
+/* All other time counts as work. */
+static void wait_for_tick(struct player *player, int64_t time)
+{
+    int64_t now = av_gettime_relative();
+
+    (void)yk_load_count(player->load, now - player->busy_since, LATE_MAX_US);
+    player->busy_since = FFMAX(now, time);
+    yk_sleep_until(time);
 }
 
 /* ---- clips */
@@ -127,9 +125,6 @@ static void begin_clip(struct player *player, bool may_use_copy)
     if (player->copy == NULL && (!may_use_copy || yk_clip_is_stand_in(player->clip))) {
         open_original(player);
     }
-    if (player->copy == NULL) {
-        yk_cache_keep_small(player->clip);
-    }
 }
 
 /* A new version of an image only gets the remaining time, or one that is updated regularly would
@@ -165,7 +160,8 @@ static int switch_if_due(struct player *player, int64_t time)
         player->audio_start = llabs(end - time) <= period ? end : time;
     }
     if (strcmp(yk_clip_path(player->clip), yk_clip_path(next)) != 0) {
-        player->clip_load = (struct yk_load){.is_too_slow = false};
+        player->file_start = time;
+        yk_governor_next_file(&player->load->governor);
     }
     yk_clip_close(player->clip);
     player->clip = next;
@@ -257,8 +253,8 @@ static int send_stored(struct player *player, int64_t time)
     av_frame_unref(player->frame);
     play_subtitles(player);
     packet->pts = packet->dts = time;
-    yk_sleep_until(time);
-    return yk_output_stored_video(player->source->output, packet);
+    wait_for_tick(player, time);
+    return yk_output_stored_video(player->source->output, clip_format(player), packet);
 }
 
 /* The full rate resumes before the next file, so that all screens change to it together. */
@@ -268,24 +264,33 @@ static bool may_rest(const struct player *player, int64_t time)
            (!player->state.has_next || clip_end(player) - time > YK_SETTLE_US);
 }
 
+/* A video that is never prepared keeps its size, and the source reports that it is too slow. */
+static struct yk_leeway leeway_of(const struct player *player)
+{
+    bool is_video = player->copy == NULL && !yk_clip_is_still(player->clip);
+
+    return (struct yk_leeway){.effort = is_video,
+                              .size = is_video && !player->source->settings->has_size &&
+                                      yk_cache_expects_copy(player->clip)};
+}
+
 static int send_live(struct player *player, int64_t time)
 {
     struct yk_output *output = player->source->output;
     AVFrame *frame = player->frame;
-    int result;
+    struct yk_leeway leeway = leeway_of(player);
 
+    yk_clip_set_scale(player->clip,
+                      leeway.size ? yk_governor_reduction(&player->load->governor).scale : 1);
     if (player->copy != NULL ? yk_copy_next_picture(player->copy, frame)
                              : yk_clip_next_video(player->clip, frame)) {
         (void)yk_ticks_follow(&player->ticks, clip_format(player),
                               frame->pts + player->video_start - time);
-        result = yk_output_set_video(output, &player->ticks.format);
-        if (result < 0) {
-            return result;
-        }
+        yk_output_set_video(output, &player->ticks.format, leeway);
     }
     play_subtitles(player);
     frame->pts = time;
-    yk_sleep_until(time);
+    wait_for_tick(player, time);
     return frame->buf[0] != NULL    ? yk_output_video(output, frame)
            : may_rest(player, time) ? yk_output_rest(output, time)
                                     : yk_output_repeat(output, time);
@@ -315,7 +320,9 @@ static int play_tick(struct player *player)
 /* Only a video that was too slow by itself is named. An image is decoded once, before it plays. */
 static void describe_overload(const struct player *player, struct yk_failure *overload)
 {
-    if (player->clip_load.is_too_slow && !yk_clip_is_still(player->clip)) {
+    int64_t played = av_gettime_relative() - player->file_start;
+
+    if (played >= YK_TOO_SLOW_SECONDS * (int64_t)AV_TIME_BASE && !yk_clip_is_still(player->clip)) {
         yk_fail_at(overload, YK_FAULT_SOURCE_TOO_SLOW, yk_clip_path(player->clip),
                    "this host is too slow to play it in real time",
                    "scale it down, or lower driver.size or driver.frame_rate");
@@ -331,7 +338,7 @@ static void report_warning(const struct player *player)
 {
     struct yk_failure warning;
 
-    if (player->load.is_too_slow) {
+    if (player->load->governor.is_too_slow) {
         describe_overload(player, &warning);
     } else if (!yk_clip_audio_failed(player->clip, &warning)) {
         warning = player->state.skipped;
@@ -390,7 +397,7 @@ static int play(struct player *player)
     yk_ticks_start(&player->ticks, clip_format(player), 0);
     result = start_output(player);
     player->ticks.origin = yk_sender_now(player->source->sender);
-    player->audio_start = player->video_start = player->ticks.origin;
+    player->audio_start = player->video_start = player->busy_since = player->ticks.origin;
     while (result >= 0 && has_something_to_play(player)) {
         result = play_tick(player);
         report_warning(player);
@@ -405,6 +412,7 @@ static void run(struct yk_source *source, struct yk_failure *failure)
     struct player player = {.source = source,
                             .playlist = source->state,
                             .format = yk_source_format(source),
+                            .load = yk_output_load(source->output),
                             .frame = av_frame_alloc()};
     int result = player.frame == NULL ? AVERROR(ENOMEM) : play(&player);
 

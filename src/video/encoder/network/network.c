@@ -58,6 +58,7 @@ static void check_lateness(struct network *network, const struct yk_queued *fram
 static bool send_packet(struct network *network, struct yk_queued *item, struct yk_failure *failure)
 {
     const char *url = network->remux.source->settings->source;
+    int64_t start = av_gettime_relative();
     int result;
 
     yk_still_note(&network->still, item);
@@ -68,6 +69,8 @@ static bool send_packet(struct network *network, struct yk_queued *item, struct 
     yk_clues.has_oversized_frames = false;
     result = network->is_skipping ? 0 : yk_remux_write(&network->remux, item->track, item->packet);
     av_packet_free(&item->packet);
+    (void)yk_load_count(yk_output_load(network->remux.source->output),
+                        av_gettime_relative() - start, LATE_MAX_US);
     if (yk_clues.has_oversized_frames && network->remux.undecoded > 0) {
         return yk_cause_fail(failure, url, YK_CAUSE_TOO_LARGE);
     }

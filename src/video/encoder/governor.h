@@ -1,0 +1,45 @@
+/* governor.h - decides how much a live encoder gives up on a host that is too slow, and when it
+ * tries for more again (ADR 90). Does no I/O and has no clock. Times are microseconds. */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "encoder/video_format.h"
+
+#define YK_GOVERNOR_STEPS 8
+#define YK_TOO_SLOW_SECONDS 4 /* until lost frames are reported, and until that is withdrawn */
+
+/* One frame's work, or the sum of several. */
+struct yk_work {
+    int64_t busy;    /* without the waits for the input, so that a slow input is no overload */
+    int64_t stalled; /* the part of it for which the input could not wait */
+    int64_t sent;    /* the duration of the frames that were sent */
+};
+
+/* Zero this at the start, and set the first two members whenever the content changes. */
+struct yk_governor {
+    enum yk_effort first_effort; /* on a fast host */
+    struct yk_reduction most;    /* on the slowest */
+
+    bool is_overloaded; /* in the last second */
+    bool is_too_slow;   /* it keeps losing frames, and has nothing left to give up */
+
+    /* private */
+    int step;
+    int64_t second_start; /* 0: nothing was counted yet */
+    struct yk_work second;
+    int overloaded_seconds, losing_seconds; /* each other second subtracts one */
+    int roomy_seconds, easy_seconds;        /* in a row */
+    double peak;                            /* the highest load of the roomy seconds */
+    int trial_seconds;                      /* until the last step up has succeeded */
+    int failures[YK_GOVERNOR_STEPS];        /* of the attempts at each step, in a row */
+};
+
+/* Counts work that ended at `now`. True if that changes the step. */
+bool yk_governor_count(struct yk_governor *governor, struct yk_work work, int64_t now);
+struct yk_reduction yk_governor_reduction(const struct yk_governor *governor);
+/* After a gap in the stream: keeps the step, and measures anew. */
+void yk_governor_restart(struct yk_governor *governor);
+/* For the next file of a folder, whose first good second ends `is_too_slow`. */
+void yk_governor_next_file(struct yk_governor *governor);

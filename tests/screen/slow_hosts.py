@@ -1,0 +1,100 @@
+"""What a live source gives up on a slow host, and what screens show meanwhile. The unit tests cover the timing."""
+
+import os
+import signal
+import time
+
+import bars
+import case
+from defaults import DRIVER
+from encoding import MEDIA, child_of, source
+from lab import wait_for
+from media_capture import Camera, Desktop, Encoder, convert
+from prepared import probe
+from wall import Panel
+
+SIZE = (768, 432)
+RED, BLUE = (255, 0, 0), (0, 0, 255)
+
+
+def starve_until(what, pid, check):
+    def starve():
+        os.kill(pid, signal.SIGSTOP)
+        time.sleep(0.9)
+        os.kill(pid, signal.SIGCONT)
+        time.sleep(0.1)
+        return check()
+
+    wait_for(what, starve)
+
+
+def card(camera, colors=bars.BARS, delivers=60):
+    """The environment of a stick that lists 60 frames per second."""
+    data = convert("-vf", "scale={}:{}".format(*SIZE), "-pix_fmt", "yuyv422", frames=[colors])
+    return camera.plug_in("YUYV", [data] * 2, size=SIZE, modes="YUYV:{}x{}@60".format(*SIZE), rate=delivers)
+
+
+def widths(encoder):
+    return [int(frame[0]) for frame in probe(encoder.recording(), "v", "frame=width")]
+
+
+def test_an_encrypted_wall_is_never_black_while_its_source_shrinks_and_returns(lab):
+    def warning():
+        return str(encoder.status()["self"])
+
+    camera = Camera(lab)
+    driver = {**source("capture:/dev/video0", encrypt=True), "size": "auto"}
+    encoder = case.encoder(lab, "enc", camera.host, media=MEDIA, driver=driver, start=False)
+    encoder.start(env=card(camera, [BLUE, RED, RED] + [BLUE] * 5))
+    panel = Panel(lab, "tv-1", has_agent=True)
+    agent = case.decoder(lab, panel.name, panel.host, driver=DRIVER)
+    other = Panel(lab, "tv-2", has_agent=True)
+    case.decoder(lab, other.name, other.host, driver=DRIVER)
+    for name in ("tv-2", "enc"):
+        agent.wait_hears(name)
+    case.exits(agent.yoke("pair", panel.name, "tv-2", "enc", "--wall", "1x2", "--timeout", "60"), 0, "pair")
+    other.eye.wait("blue")
+    panel.eye.wait("red")
+    start = time.monotonic()
+
+    starve_until("a lower rate", child_of(encoder), lambda: "at 30 frames per second instead of 768x432 at 60" in warning())
+    case.equal(encoder.status()["self"]["faults"], ["reduced-quality"], "faults")
+    agent.wait_status("a smaller picture", lambda status: status["self"]["stream"]["width"] < SIZE[0])
+    encoder.wait_status("the full picture", lambda status: status["self"]["faults"] == [])
+    agent.wait_status("its own size", lambda status: status["self"]["stream"]["width"] == SIZE[0])
+    case.equal([each.eye.seen_since(start) for each in (panel, other)], [["red"], ["blue"]], "the middle of each tile")
+
+
+def test_a_given_value_and_the_size_of_a_computer_are_kept(lab):
+    camera = Camera(lab)
+    for options, size, rate, wanted in (
+            ((), "768x432", 60, "768x432 at 60"),
+            (("size=auto",), "auto", 60, "480x270 at 60"),
+            (("size=auto", "max_pixels=2073600"), "auto", "auto", "768x432 at 30")):
+        with Encoder(camera.host, "capture:/dev/video0", card(camera), *options, size=size, rate=rate) as encoder:
+            encoder.wait_status("sending")
+            starve_until("the last step", encoder.process.pid, lambda: encoder.recording() and "source-too-slow" in encoder.status())
+            encoder.process.wait_log(f"sending {wanted} frames per second, with low encoding effort")
+            case.equal("reduced-quality" in encoder.status(), bool(options), "a warning")
+            case.equal(min(widths(encoder)), int(wanted[:3]), "the smallest width")
+            last = bars.frames(encoder.recording(), "-s", f"{bars.WIDTH}x{bars.HEIGHT}")[-bars.WIDTH * bars.HEIGHT * 3:]
+            case.equal(bars.mismatch(last), None, "the picture")
+
+
+def test_a_card_that_delivers_half_its_rate_is_no_slow_host(lab):
+    camera = Camera(lab)
+    with Encoder(camera.host, "capture:/dev/video0", card(camera, delivers=30), "size=auto", size="auto", rate="auto") as encoder:
+        encoder.wait_status("sending")
+        wait_for("ten seconds of video", lambda: len(widths(encoder)) > 300)
+        case.equal(encoder.status().split(), ["sending", "ok", "ok"], "status")
+        starve_until("a warning", encoder.process.pid, lambda: "reduced-quality" in encoder.status())
+        encoder.wait_status("instead of 768x432 at 30")
+
+
+def test_a_still_desktop_returns_to_its_size(lab):
+    desktop = Desktop(lab, options=("-screen", 0, "{}x{}x24".format(*SIZE)))
+    with Encoder(desktop.host, "desktop", {"DISPLAY": desktop.display}, "size=auto", size="auto", rate="auto") as encoder:
+        encoder.wait_status("sending")
+        starve_until("a smaller picture", encoder.process.pid, lambda: "reduced-quality" in encoder.status())
+        wait_for("the own size again", lambda: min(found := widths(encoder)) < found[-1] == SIZE[0])
+        encoder.wait_status("sending\nok\n\nok")

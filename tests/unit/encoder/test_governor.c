@@ -1,0 +1,223 @@
+/* What a live encoder gives up on a slow host, and when it returns. */
+#include "encoder/governor.h"
+
+#include <math.h>
+
+#include "lib/suite.h"
+
+#define SECOND 1000000
+#define HOUR 3600
+
+static const struct yk_reduction everything = {YK_EFFORT_LOW, 0.25, 2};
+static const struct yk_reduction only_effort = {YK_EFFORT_LOW, 1, 1};
+
+struct source {
+    struct yk_governor governor;
+    int64_t now;
+    int changes;
+};
+
+static struct source source_with(struct yk_reduction most)
+{
+    return (struct source){.governor.most = most, .now = 5 * (int64_t)SECOND};
+}
+
+/* The share of the full work that is left. It differs from the governor's own estimate. */
+static double share_of(const struct source *source)
+{
+    static const double efforts[] = {1, 0.65, 0.5};
+    struct yk_reduction now = yk_governor_reduction(&source->governor);
+
+    return efforts[now.effort] * now.scale * now.scale / now.rate_divisor;
+}
+
+static void count(struct source *source, struct yk_work work, int64_t length)
+{
+    (void)yk_governor_count(&source->governor, (struct yk_work){0}, source->now);
+    source->changes += yk_governor_count(&source->governor, work, source->now += length);
+}
+
+/* One second, whose work would take `load` seconds. */
+static void work(struct source *source, double load)
+{
+    count(source,
+          (struct yk_work){.busy = llround(fmin(load, 1) * SECOND),
+                           .sent = llround(SECOND / fmax(load, 1))},
+          SECOND);
+}
+
+/* `load` is that of the full quality. Returns the number of changes. */
+static int run(struct source *source, int seconds, double load)
+{
+    int before = source->changes;
+
+    for (int i = 0; i < seconds; i++) {
+        work(source, load * share_of(source));
+    }
+    return source->changes - before;
+}
+
+static void expect(const struct source *source, enum yk_effort effort, int height, int rate)
+{
+    struct yk_reduction now = yk_governor_reduction(&source->governor);
+
+    ck_assert_int_eq(now.effort, effort);
+    ck_assert_int_eq(lround(1080 * now.scale), height);
+    ck_assert_int_eq(60 / now.rate_divisor, rate);
+}
+
+START_TEST(a_fast_host_a_slow_input_and_a_single_stall_change_nothing)
+{
+    struct source source = source_with(everything);
+
+    run(&source, HOUR, 0.85);
+    count(&source, (struct yk_work){.busy = 9000000, .stalled = 9000000}, 9000000);
+    for (int i = 0; i < HOUR; i++) {
+        count(&source, (struct yk_work){.busy = SECOND * 3 / 4, .sent = SECOND / 2}, SECOND);
+    }
+    ck_assert_int_eq(source.changes, 0);
+    ck_assert(!source.governor.is_too_slow);
+}
+END_TEST
+
+START_TEST(effort_goes_first_and_the_fault_comes_last)
+{
+    static const int formats[][2] = {{1080, 60}, {720, 60}, {720, 30},
+                                     {540, 30},  {360, 30}, {270, 30}};
+    struct source source = source_with(everything);
+
+    run(&source, 2, 1000);
+    expect(&source, YK_EFFORT_MEDIUM, 1080, 60);
+    for (size_t i = 0; i < sizeof formats / sizeof *formats; i++) {
+        run(&source, 2, 1000);
+        expect(&source, YK_EFFORT_LOW, formats[i][0], formats[i][1]);
+        ck_assert(!source.governor.is_too_slow);
+    }
+    ck_assert_int_eq(run(&source, YK_TOO_SLOW_SECONDS, 1000), 0);
+    ck_assert(source.governor.is_too_slow);
+    run(&source, 30, 0.6);
+    expect(&source, YK_EFFORT_HIGH, 1080, 60);
+    ck_assert(!source.governor.is_too_slow);
+}
+END_TEST
+
+START_TEST(only_what_may_be_lowered_takes_a_step)
+{
+    struct source fixed = source_with(only_effort);
+    struct source computer = source_with((struct yk_reduction){YK_EFFORT_LOW, 1, 2});
+
+    ck_assert_int_eq(run(&fixed, HOUR, 1000), 2);
+    expect(&fixed, YK_EFFORT_LOW, 1080, 60);
+    computer.governor.first_effort = YK_EFFORT_MEDIUM;
+    ck_assert_int_eq(run(&computer, 4, 1000), 2);
+    expect(&computer, YK_EFFORT_LOW, 1080, 30);
+    ck_assert_int_eq(run(&computer, HOUR, 0.1), 1);
+    expect(&computer, YK_EFFORT_MEDIUM, 1080, 60);
+}
+END_TEST
+
+START_TEST(repeated_stalls_are_an_overload_until_the_stream_or_the_file_ends)
+{
+    struct source source = source_with(only_effort), next;
+
+    for (int i = 0; i < 4 + YK_TOO_SLOW_SECONDS; i++) {
+        count(&source, (struct yk_work){SECOND / 2, SECOND / 3, SECOND / 2}, SECOND);
+    }
+    ck_assert(source.governor.is_too_slow);
+    next = source;
+    yk_governor_next_file(&next.governor);
+    work(&next, 0.1);
+    work(&source, 0.1);
+    ck_assert(source.governor.is_too_slow && !next.governor.is_too_slow);
+    yk_governor_restart(&source.governor);
+    ck_assert(!source.governor.is_too_slow);
+    expect(&source, YK_EFFORT_LOW, 1080, 60);
+}
+END_TEST
+
+static int seconds_until_full(struct source *source, double load)
+{
+    int seconds = 0;
+
+    for (; share_of(source) < 1 && seconds < HOUR; seconds++) {
+        work(source, load);
+    }
+    return seconds;
+}
+
+START_TEST(each_failed_attempt_doubles_the_wait_and_a_success_resets_it)
+{
+    static const int waits[] = {8, 16, 32, 64, 128, 256, 512, 512};
+    struct source source = source_with(everything);
+
+    for (size_t i = 0; i < sizeof waits / sizeof *waits; i++) {
+        run(&source, 6, 1000);
+        ck_assert_int_eq(seconds_until_full(&source, 0.1), waits[i]);
+    }
+    run(&source, 120, 0.1);
+    run(&source, 2, 1000);
+    ck_assert_int_eq(seconds_until_full(&source, 0.75), 48); /* there seems to be no room */
+}
+END_TEST
+
+START_TEST(failed_attempts_at_more_effort_do_not_delay_the_return_of_the_size)
+{
+    struct source source = source_with(everything);
+
+    run(&source, HOUR, 1.45);
+    expect(&source, YK_EFFORT_LOW, 1080, 60);
+    run(&source, 6, 1000);
+    run(&source, 30, 1.45);
+    expect(&source, YK_EFFORT_LOW, 1080, 60);
+}
+END_TEST
+
+START_TEST(a_load_that_comes_and_goes_settles)
+{
+    for (int seconds = 2; seconds <= 60; seconds++) {
+        struct source source = source_with(everything);
+
+        for (int time = 0; time < 600 + HOUR; time += 2 * seconds) {
+            source.changes = time < 600 ? 0 : source.changes;
+            run(&source, seconds, 3);
+            run(&source, seconds, 0.3);
+        }
+        ck_assert_msg(source.changes <= 10, "%d changes, with turns of %d s", source.changes,
+                      seconds);
+    }
+}
+END_TEST
+
+START_TEST(two_sources_on_one_host_settle)
+{
+    for (int tenths = 3; tenths < 100; tenths++) {
+        struct source a = source_with(everything), b = source_with(everything);
+        int overloaded = 0;
+
+        for (int time = 0; time < 2 * HOUR; time++) {
+            double load = tenths / 10.0 * (share_of(&a) + (time < 31 ? 0 : share_of(&b)));
+
+            work(&a, load);
+            work(&b, time < 31 ? 0 : load);
+            overloaded += time >= HOUR && load > 1;
+        }
+        ck_assert_msg(overloaded < HOUR / 100, "%d s of overload at %d", overloaded, tenths);
+    }
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        a_fast_host_a_slow_input_and_a_single_stall_change_nothing,
+        effort_goes_first_and_the_fault_comes_last,
+        only_what_may_be_lowered_takes_a_step,
+        repeated_stalls_are_an_overload_until_the_stream_or_the_file_ends,
+        each_failed_attempt_doubles_the_wait_and_a_success_resets_it,
+        failed_attempts_at_more_effort_do_not_delay_the_return_of_the_size,
+        a_load_that_comes_and_goes_settles,
+        two_sources_on_one_host_settle,
+        NULL};
+
+    return suite_main("governor", tests);
+}
