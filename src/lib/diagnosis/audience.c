@@ -1,7 +1,6 @@
 #include "diagnosis/audience.h"
 
 #include "diagnosis/location.h"
-#include "diagnosis/verdict.h"
 
 /* A screen can have these only while datagrams arrive. */
 #define PAYLOAD_FAULTS                                                                         \
@@ -13,7 +12,7 @@
 static bool receives(const struct yk_peer *screen)
 {
     return screen->state == YK_STATE_ACTIVE ||
-           yk_faults_any(yk_faults_common(yk_faults_of(screen), PAYLOAD_FAULTS));
+           yk_faults_any(yk_faults_common(screen->faults, PAYLOAD_FAULTS));
 }
 
 enum yk_audience yk_audience_of(const struct yk_peers *peers, const struct yk_peer *source)

@@ -1,6 +1,7 @@
 #include "diagnosis/location.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "core/site/clocks.h"
 #include "core/wire/relay_port.h"
@@ -80,4 +81,10 @@ const char *yk_reach_refusal(yk_formats formats)
                ? "it is in another network, and a Just Add Power channel does not cross routers"
                : "it is in another network, and its stream has TTL 1; route multicast and set the "
                  "source's media.ttl, or carry the stream over SRT";
+}
+
+bool yk_same_host(const struct yk_peer *a, const struct yk_peer *b)
+{
+    return yk_peer_host(a)[0] != 0 && memcmp(yk_peer_host(a), yk_peer_host(b), 4) == 0 &&
+           yk_peer_place(a).network == yk_peer_place(b).network;
 }

@@ -33,3 +33,5 @@ bool yk_is_too_late_for_relays(const struct yk_peers *peers, const struct yk_pee
 #define YK_TOO_LATE_TEXT "its clock is over 5 min behind, so it is offline for all other networks"
 /* Why a source with these formats cannot reach a screen, and the remedy; without names. */
 const char *yk_reach_refusal(yk_formats formats);
+/* True when both nodes are known to run at one address in one network. */
+bool yk_same_host(const struct yk_peer *a, const struct yk_peer *b);

@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "diagnosis/location.h"
+
 #define OPAQUE_DIGITS 32
 
 struct yk_problem_group yk_problem_group_of(const struct yk_node_verdict *verdict,

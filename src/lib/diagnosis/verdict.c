@@ -83,12 +83,6 @@ yk_faults yk_faults_of(const struct yk_peer *peer)
     return faults;
 }
 
-bool yk_same_host(const struct yk_peer *a, const struct yk_peer *b)
-{
-    return yk_peer_host(a)[0] != 0 && memcmp(yk_peer_host(a), yk_peer_host(b), 4) == 0 &&
-           yk_peer_place(a).network == yk_peer_place(b).network;
-}
-
 const char *yk_fault_offline(enum yk_fault fault)
 {
     static const char *const subjects[YK_FAULT_END] = {

@@ -77,5 +77,3 @@ const char *yk_fault_owner_name(enum yk_fault_owner owner);
 const char *yk_fault_offline(enum yk_fault fault);
 /* True for the verdicts on a node whose whole network is out of reach. */
 bool yk_is_cut_off(enum yk_fault fault);
-/* True when both nodes are known to run at one address in one network. */
-bool yk_same_host(const struct yk_peer *a, const struct yk_peer *b);
