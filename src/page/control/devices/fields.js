@@ -290,6 +290,10 @@ const DEVICE_FIELDS = (() => {
         askForFavourites,
       ),
     },
+    stream: {
+      ...fact("Stream address", (/** @type {Device & {stream_url?: string}} */ source) => source.stream_url ?? ""),
+      create: () => make("span", "stream-address"),
+    },
     preview: {
       label: "Preview",
       applies: (source) => isPicture(source) && hasPreviews() && maySetUp(),
@@ -344,7 +348,7 @@ const DEVICE_FIELDS = (() => {
         fields.offered,
         fields.linked,
         fields.preview,
-        fact("Stream address", (source) => source.stream_url ?? ""),
+        fields.stream,
       ],
       title: "Advanced",
       advanced: [fields.number, ...facts],
