@@ -282,12 +282,10 @@ const NODE_TYPES = (() => {
     );
     const outdated = note("Update this box to send the input at its own size and frame rate.");
     const all = rows(row(field(stored, "size", "Picture size", select), rate), outdated);
-    const [automatic, standard] = stored.has_own_size
-      ? ["Automatic", "Own size, at a fixed rate"]
-      : ["Automatic (up to 1080p)", "Standard (720p)"];
+    const standard = stored.has_own_size ? "Own size" : "Default (720p)";
     let wanted = stored.type ? (stored.size ?? "") : "auto";
     const nameRate = () =>
-      setText(rate.control.firstElementChild, select.value === "auto" ? "Automatic" : "Standard (30)");
+      setText(rate.control.firstElementChild, select.value === "auto" ? "Automatic" : "Default (30)");
     select.addEventListener("change", () => {
       wanted = select.value;
       nameRate();
@@ -296,7 +294,7 @@ const NODE_TYPES = (() => {
     return {
       root: all.root,
       offer(box) {
-        const sizes = withStored([["auto", automatic], ["", standard], ...SIZES], [stored.size], "");
+        const sizes = withStored([["auto", "Automatic"], ["", standard], ...SIZES], [stored.size], "");
         setOptions(select, box.can_auto_size ? sizes : sizes.slice(1));
         select.value = wanted === "auto" && !box.can_auto_size ? "" : wanted;
         rate.offer(box);

@@ -46,6 +46,7 @@ static bool check_fields(const struct yk_box_form *form, struct yk_box_reply *re
                          : has_text(&form->certificate)   ? "certificate"
                          : has_text(&form->first_channel) ? "first_channel"
                          : has_text(&form->size)          ? "size"
+                         : form->frame_rate.real != 0     ? "frame_rate"
                                                           : NULL;
 
     if (unused != NULL) {
