@@ -78,6 +78,22 @@ def test_a_terminal_is_prompted_for_the_settings(lab):
                                           "max_pixels": 1920 * 1080}, "driver")
 
 
+@case.light
+def test_a_prompted_rate_of_30_is_kept_beside_auto(lab):
+    box = make_box(lab)
+    ours, theirs = os.openpty()
+    with subprocess.Popen(box.host.inside([agent.YOKE, *ADD, "card"]), stdin=theirs, stdout=theirs, stderr=theirs) as process:
+        os.close(theirs)
+        output = b""
+        for prompt, answer in ((b"Input (", b"capture:/dev/null"), (b"Audio device", b""), (b"Video size, or auto", b"auto"), (b"Frame rate", b"30")):
+            while prompt not in output:
+                output += os.read(ours, 4096)
+            os.write(ours, answer + b"\n")
+        equal(process.wait(), 0, "add")
+    os.close(ours)
+    equal(written(box, "card")["driver"], {"type": "igmp", "source": "capture:/dev/null", "size": "auto", "frame_rate": 30}, "driver")
+
+
 def test_a_password_is_shown_nowhere(lab):
     box, secret = make_box(lab), "q" + secrets.token_hex(3)
     url = f"rtsp://admin:{secret}@/#{secret}@{box.host.address}:8554/live?token={secret}"
