@@ -118,9 +118,9 @@ def check_off_and_on(box: ScreenHost, clock: Clock, display: Display, *words: st
     display.is_on, display.commands = True, []
     with subprocess.Popen(box.host.inside([box.program, *words]), stdin=theirs, stdout=theirs, stderr=theirs, env={**os.environ, **clock.env}) as process:
         def has_ended() -> bool:
-            if display.commands and display.is_idle():
+            if display.commands and display.is_idle() and not display.is_booting:
                 clock.leap(2)
-            if display.dropped > 2:
+            if display.dropped > 3:  # more than the request for "on" retries
                 display.settle()
             return process.poll() is not None
         wait_for("the check", has_ended, 60)
