@@ -8,7 +8,7 @@ from engineer import choose, write
 from networks import keep
 from venue import SIZES, Venue
 
-DETAIL = "sending {} at 60 frames per second instead of 1920x1080 at 60, because this host is too slow; stop other programs, or use a faster host"
+DETAIL = "sending {} at 60 frames per second instead of 1920x1080 at 60, because the source's host is too slow; run fewer sources or programs on it"
 # What a form sends if nobody touches it, after each of these boxes was chosen.
 UNTOUCHED = """
     const fields = NODE_TYPES.capture.fields(arguments[0]);

@@ -11,10 +11,9 @@ from encoding import MEDIA, child_of, source
 from lab import wait_for
 from media_capture import Camera, Desktop, Encoder, convert
 from prepared import probe
-from wall import Panel
+from wall import LOW, RISE, Panel, sight, tiles
 
 SIZE = (768, 432)
-RED, BLUE = (255, 0, 0), (0, 0, 255)
 
 
 def starve_until(what, pid, check):
@@ -45,7 +44,7 @@ def test_an_encrypted_wall_is_never_black_while_its_source_shrinks_and_returns(l
     camera = Camera(lab)
     driver = {**source("capture:/dev/video0", encrypt=True), "size": "auto"}
     encoder = case.encoder(lab, "enc", camera.host, media=MEDIA, driver=driver, start=False)
-    encoder.start(env=card(camera, [BLUE, RED, RED] + [BLUE] * 5))
+    encoder.start(env=card(camera, [(LOW + RISE * x // 32, LOW + RISE // 2, 10) for x in range(32)]))
     panel = Panel(lab, "tv-1", has_agent=True)
     agent = case.decoder(lab, panel.name, panel.host, driver=DRIVER)
     other = Panel(lab, "tv-2", has_agent=True)
@@ -53,8 +52,9 @@ def test_an_encrypted_wall_is_never_black_while_its_source_shrinks_and_returns(l
     for name in ("tv-2", "enc"):
         agent.wait_hears(name)
     case.exits(agent.yoke("pair", panel.name, "tv-2", "enc", "--wall", "1x2", "--timeout", "60"), 0, "pair")
-    other.eye.wait("blue")
-    panel.eye.wait("red")
+    left, right = (sight("first", tile) for tile in tiles(1, 2))
+    panel.eye.wait(left)
+    other.eye.wait(right)
     start = time.monotonic()
 
     starve_until("a lower rate", child_of(encoder), lambda: "at 30 frames per second instead of 768x432 at 60" in warning())
@@ -62,7 +62,7 @@ def test_an_encrypted_wall_is_never_black_while_its_source_shrinks_and_returns(l
     agent.wait_status("a smaller picture", lambda status: status["self"]["stream"]["width"] < SIZE[0])
     encoder.wait_status("the full picture", lambda status: status["self"]["faults"] == [])
     agent.wait_status("its own size", lambda status: status["self"]["stream"]["width"] == SIZE[0])
-    case.equal([each.eye.seen_since(start) for each in (panel, other)], [["red"], ["blue"]], "the middle of each tile")
+    case.equal([each.eye.seen_since(start) for each in (panel, other)], [[left], [right]], "the middle of each tile")
 
 
 def test_a_given_value_and_the_size_of_a_computer_are_kept(lab):

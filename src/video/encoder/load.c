@@ -20,8 +20,8 @@ static void report(const struct yk_video_format *video, const struct yk_video_fo
             yk_video_format_is_same(video, full) ? "full quality again" : "this host is busy",
             video->width, video->height, video->frame_rate, efforts[video->effort]);
     yk_fail(&warning, YK_FAULT_REDUCED_QUALITY, "run fewer sources or programs on it",
-            "sending %dx%d at %.4g frames per second instead of %dx%d at %.4g, because this host "
-            "is too slow",
+            "sending %dx%d at %.4g frames per second instead of %dx%d at %.4g, because the "
+            "source's host is too slow",
             video->width, video->height, video->frame_rate, full->width, full->height,
             full->frame_rate);
     yk_status_set(YK_CONCERN_REDUCED,

@@ -40,11 +40,11 @@ bool yk_copy_key_of(struct yk_copy_key *key, int fd, const char *name,
     char text[512];
 
     (void)fstatat(fd, name, &info, AT_EMPTY_PATH);
-    snprintf(text, sizeof text, "%s %d %ju %jd %jd.%ld %jd.%ld %d:%dx%d %d:%f %d %d", YK_VERSION,
+    snprintf(text, sizeof text, "%s %d %ju %jd %jd.%ld %jd.%ld %d:%dx%d %d:%f %d %d %d", YK_VERSION,
              LAYOUT, (uintmax_t)info.st_ino, (intmax_t)info.st_size, (intmax_t)info.st_mtim.tv_sec,
              info.st_mtim.tv_nsec, (intmax_t)info.st_ctim.tv_sec, info.st_ctim.tv_nsec,
              settings->has_size, settings->width, settings->height, settings->has_frame_rate,
-             settings->frame_rate, settings->kbits_per_s, settings->max_pixels);
+             settings->frame_rate, settings->kbits_per_s, settings->max_pixels, settings->is_auto);
     av_md5_sum(digest, (const uint8_t *)text, strlen(text));
     snprintf(key->name, sizeof key->name, "%016" PRIx64 "%016" PRIx64, AV_RB64(digest),
              AV_RB64(digest + 8));
