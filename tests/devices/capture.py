@@ -15,8 +15,11 @@ FRAME_RATE = 25
 
 
 def start(guest, **driver):
-    config = image.node("card", "producer", {"source": "capture:/dev/video0", "size": f"{bars.WIDTH}x{bars.HEIGHT}",
-                                             "frame_rate": 5, "kbits_per_s": 300, **driver})
+    start_with(guest, {"size": f"{bars.WIDTH}x{bars.HEIGHT}", "frame_rate": 5, "kbits_per_s": 300, **driver})
+
+
+def start_with(guest, driver):
+    config = image.node("card", "producer", {"source": "capture:/dev/video0", **driver})
     (guest.shared / "card.json").write_text(json.dumps(config))
     guest.run("cp /shared/card.json /etc/yoke && systemctl restart yoke-agent@card")
 
@@ -145,6 +148,52 @@ def a_busy_card_is_named_and_its_edid_is_kept(guest):
     case.equal(guest.run("v4l2-ctl --get-edid"), edid, "EDID")
 
 
+def first_mode_with_auto(guest):
+    """Sends color bars, and returns their size and rate, such as "1280x720@50". A slow host may reduce later frames."""
+    def mismatch():
+        return bars.mismatch(bars.first_frame(stream()))
+
+    stream = record(guest)
+    start_with(guest, {"size": "auto"})
+    guest.wait_for("color bars", lambda: not mismatch(), mismatch)
+    guest.run("systemctl stop yoke-agent@card && sleep 1")  # the recorder catches up
+    path = guest.shared / "first.h264"
+    path.write_bytes(bars.decode(stream(), "-c:v", "copy", "-frames:v", "1", "-f", "h264"))
+    report = image.run("sh", "-c", 'ffmpeg -i "$0" -c copy -bsf trace_headers -f null - 2>&1', path)
+    scale, tick = (int(re.search(rf" {name} .*= (\d+)", report)[1]) for name in ("time_scale", "num_units_in_tick"))
+    size = re.search(r"Video: .*, (\d+x\d+)", report)[1]
+    return f"{size}@{scale / tick / 2:.4g}"
+
+
+def auto_sends_the_size_and_rate_of_the_signal(guest):
+    guest.run("systemctl stop yoke-agent@card")
+    plug_card(guest, HDMI)
+    guest.run(f"v4l2-ctl --clear-edid && v4l2-ctl -c dv_timings_signal_mode={SELECTED}")
+    for signal, sent in (("1920x1080p60", "1920x1080@60"), ("1280x720p50", "1280x720@50"), ("640x480p59", "640x480@59.94"),
+                         ("3840x2160p25", "1920x1080@25"), ("1920x1080i25", "1920x1080@50")):
+        select(guest, "dv_timings", signal)
+        case.equal(first_mode_with_auto(guest), sent, f"the stream of {signal}")
+    guest.run("v4l2-ctl --get-edid format=raw,file=/shared/edid")
+    report = image.run("edid-decode", "--check", guest.shared / "edid")
+    case.true(re.search(r"DTD 1: +1920x1080 +30", report), report)
+
+
+def auto_sends_each_field_of_an_analog_signal(guest):
+    plug_card(guest, S_VIDEO)
+    case.equal(first_mode_with_auto(guest), "768x576@50", "the stream of PAL")
+
+
+def auto_takes_the_largest_fluid_mode_of_a_webcam(guest):
+    """vivid lists lower rates for larger sizes, and its list depends on the kernel."""
+    plug_card(guest, WEBCAM)
+    for width, height in ((1920, 1080), (1280, 720), (640, 480)):
+        listed = guest.run(f"v4l2-ctl --list-frameintervals width={width},height={height},pixelformat=NV12")
+        if (rate := max(map(float, re.findall(r"([\d.]+) fps", listed)))) >= 24:
+            break
+    case.equal(first_mode_with_auto(guest), f"{width}x{height}@{rate:g}", "the stream")
+    case.true("NV12" in guest.run("v4l2-ctl -V"), "the pixel format is not NV12")
+
+
 def plug_audio(guest, *parameters):
     guest.run(f"rmmod snd_aloop; insmod /shared/snd-aloop.ko pcm_substreams=1 {' '.join(parameters)}")
 
@@ -232,6 +281,7 @@ def a_shared_audio_device_works_in_the_sandbox(guest):
 VIDEO_TESTS = (a_bridge_gets_an_edid_and_the_timings_of_its_signal, mode_changes_are_followed,
                a_change_of_matrix_and_range_is_followed, a_lost_signal_is_reported, a_stalled_or_failed_queue_recovers,
                an_unplugged_card_may_be_replaced, an_analog_signal_may_return_with_another_standard,
-               a_busy_card_is_named_and_its_edid_is_kept)
+               a_busy_card_is_named_and_its_edid_is_kept, auto_sends_the_size_and_rate_of_the_signal,
+               auto_sends_each_field_of_an_analog_signal, auto_takes_the_largest_fluid_mode_of_a_webcam)
 AUDIO_TESTS = (video_is_sent_until_the_audio_device_appears, clock_drift_is_resampled_away, audio_and_video_are_in_sync,
                video_survives_an_unplugged_stalled_or_busy_audio_device, a_shared_audio_device_works_in_the_sandbox)
