@@ -3,12 +3,12 @@
 #include <errno.h>
 #include <netinet/in.h>
 #include <poll.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/refusal.h"
 
 #define RECONNECT_PAUSE (200 * YK_MS)
 #define RECONNECT_SPREAD_MS 200 /* so that the agents of one serial line do not retry in step */
@@ -42,10 +42,12 @@ void yk_display_disconnect(int *fd)
 
 bool yk_display_pause(const struct yk_display_worker *worker, int *fd)
 {
+    unsigned dice = 0;
+
+    (void)yk_random(&dice, sizeof dice, &(struct yk_refusal){0});
     yk_display_disconnect(fd);
     yk_display_worker_wait(worker, -1, 0,
-                           yk_now() + RECONNECT_PAUSE +
-                               arc4random_uniform(RECONNECT_SPREAD_MS) * YK_MS);
+                           yk_now() + RECONNECT_PAUSE + dice % RECONNECT_SPREAD_MS * YK_MS);
     return errno != ECANCELED;
 }
 
