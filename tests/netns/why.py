@@ -126,7 +126,10 @@ def test_a_stream_that_does_not_come_is_the_broken_link(lab):
         broken(dec, dec.id, "stream", "no packets received", "yoke snoop --media enc")
         for at in (dec, enc):
             true(re.search(rf"^{dec.id} .*pending", exits(at.yoke("list"), 0, "list").out, re.MULTILINE), f"list on {at.id}")
-        broken(enc, dec.id, "driver", "no stream received;")
+        if dec is decoders[0]:
+            broken(enc, dec.id, "driver", "no stream received;")
+    wait_for("two screens blame the source", lambda: "[source-silent]" in enc.yoke("why", "enc").out)
+    broken(enc, "dec", "source", "no screen receives the stream of enc", "yoke snoop --media enc")
     enc.stream = case.send_stream(enc)
     for dec in decoders:
         dec.wait_state("active")
