@@ -202,6 +202,12 @@ MUTANTS = [
      "    attachment->is_attach_deferred = true;", "    ask_attach(attachment, outbox);"),
     ("attach-before-release", "node/attachment.c",
      "    if (is_releasing(attachment)) {", "    if (attachment->phase == YK_ATTACHMENT_STUCK) {"),
+    ("parking-blocks-a-new-source", "node/attachment.c",
+     "    attachment->reason = YK_DETACH_REPLACE;\n", ""),
+    ("new-source-skips-a-failed-release", "node/attachment.c",
+     "retry);\n    ask_detach(attachment, outbox);", "retry);\n    ask_attach(attachment, outbox);"),
+    ("new-source-hides-a-failed-release", "node/attachment.c",
+     "YK_DETACH_REPLACE;\n    yk_backoff_reset(&attachment->retry);", "YK_DETACH_REPLACE;\n    start_afresh(attachment);"),
     ("anything-confirms-a-release", "node/attachment.c",
      "    if (status == YK_REPORT_IDLE) {\n        if (attachment->phase",
      "    if (status != YK_REPORT_ERROR) {\n        if (attachment->phase"),
@@ -221,8 +227,8 @@ MUTANTS = [
      "        yk_attachment_cancel_next(&consumer->attachment);\n        if",
      "        yk_attachment_release(&consumer->attachment, YK_DETACH_REPLACE, outbox);\n        if"),
     ("active-without-the-producer", "node/consumer.c",
-     "        consumer->readiness == YK_READINESS_READY) {\n        yk_attachment_status",
-     "        consumer->readiness == YK_READINESS_READY || consumer->readiness == YK_READINESS_ABSENT) {\n"
+     "consumer->readiness == YK_READINESS_READY) {\n        yk_attachment_status",
+     "consumer->readiness == YK_READINESS_READY || consumer->readiness == YK_READINESS_ABSENT) {\n"
      "        yk_attachment_status"),
     ("changed-media-not-noticed", "site/peers.c",
      "!yk_slice_equal(media, yk_peer_text(peer).media);", "media.size != peer->media_size;"),

@@ -131,7 +131,8 @@ static enum yk_report end_detach(struct backend *backend)
 {
     bool keeps = backend->lazy && backend->reason != YK_DETACH_UNPAIR;
 
-    if (backend->fail_detach) {
+    /* An appliance can fail only to park. Any other driver can fail every release. */
+    if (backend->fail_detach && !keeps) {
         backend->let_go = false;
         return YK_REPORT_ERROR;
     }

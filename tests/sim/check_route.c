@@ -13,8 +13,10 @@ enum question { ASKED_NOTHING, ASKED_ATTACH, ASKED_DETACH };
 struct record {
     enum question question;
     uint64_t generation;
-    bool evidence; /* the last answer to the attach was "active" */
-    bool played;   /* the driver was active since this media was first attached */
+    enum yk_detach_reason reason; /* of the last detach */
+    bool stuck;                   /* a release has failed, and is not confirmed yet */
+    bool evidence;                /* the last answer to the attach was "active" */
+    bool played;                  /* the driver was active since this media was first attached */
     /* The driver holds nothing: a release was confirmed, or nothing was ever attached. */
     bool clean;
     struct yk_id producer; /* of the last attach */
@@ -69,6 +71,10 @@ static void see_report(struct record *record, const struct yk_input *input)
     }
     if (record->question == ASKED_DETACH && input->as.report.status == YK_REPORT_IDLE) {
         record->clean = true;
+        record->stuck = false;
+    }
+    if (record->question == ASKED_DETACH && input->as.report.status == YK_REPORT_ERROR) {
+        record->stuck = !record->clean;
     }
     record->evidence =
         record->question == ASKED_ATTACH && input->as.report.status == YK_REPORT_ACTIVE;
@@ -134,6 +140,9 @@ static void see_detach(struct record *record, struct world *world, const struct 
                "picture-outlives", agent, "a producer lets go without being stopped");
     check_that(world, reason == YK_DETACH_STOP || !plays_on(record, world, agent, step),
                "picture-outlives", agent, "a picture that plays is torn down");
+    /* A new unpairing or a stop is another release. */
+    record->stuck = record->stuck && (reason == record->reason || reason == YK_DETACH_REPLACE);
+    record->reason = reason;
     record->question = ASKED_DETACH;
     record->generation = effect->as.detach.generation;
     record->evidence = record->played = record->clean = false;
@@ -169,6 +178,8 @@ static void see_announcement(struct record *record, struct world *world, const s
     }
     check_that(world, ann->state != YK_STATE_IDLE || record->clean, "idle-is-released", agent,
                "announces idle before a release is confirmed");
+    check_that(world, ann->state == YK_STATE_ERROR || !record->stuck, "failed-release-is-visible",
+               agent, "announces %s after a failed release", yk_state_name(ann->state));
     if (ann->state != YK_STATE_ACTIVE) {
         return;
     }
@@ -198,6 +209,21 @@ static void see_media(const struct record *record, struct world *world, const st
                "announces-at-once", agent, "has other media and does not say so");
 }
 
+static void see_parking(const struct record *record, struct world *world, const struct agent *agent)
+{
+    const struct yk_peer *source;
+
+    if (record->reason != YK_DETACH_UNPAIR || record->question != ASKED_DETACH) {
+        return;
+    }
+    source = yk_peers_find(agent->view.peers, &agent->view.pairing->producer);
+    check_that(world,
+               source == NULL || source->presence != YK_PRESENCE_LIVE ||
+                   source->role != YK_ROLE_PRODUCER || source->kind != agent->kind ||
+                   !source->has_media,
+               "source-replaces-parking", agent, "could show its source, and waits to be parked");
+}
+
 static void step(void *self, struct world *world, struct agent *agent, const struct step *step)
 {
     struct record *record = (struct record *)self + agent->number;
@@ -221,6 +247,7 @@ static void step(void *self, struct world *world, struct agent *agent, const str
     }
     record->stopping = record->stopping || step->input->kind == YK_INPUT_STOP;
     see_media(record, world, agent, step);
+    see_parking(record, world, agent);
 }
 
 const struct checker check_route = {.rule = "route", .make = make, .boot = boot, .step = step};

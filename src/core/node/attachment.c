@@ -60,6 +60,11 @@ static bool is_releasing(const struct yk_attachment *attachment)
     return attachment->phase == YK_ATTACHMENT_RELEASING || attachment->phase == YK_ATTACHMENT_STUCK;
 }
 
+bool yk_attachment_has_failed_release(const struct yk_attachment *attachment)
+{
+    return attachment->failing && is_releasing(attachment);
+}
+
 static void start_afresh(struct yk_attachment *attachment)
 {
     attachment->failing = false;
@@ -93,6 +98,15 @@ static void change_media(struct yk_attachment *attachment, struct yk_outbox *out
     attachment->is_attach_deferred = true;
 }
 
+/* An appliance that cannot be parked can still confirm a replacement. An earlier failure stays
+ * visible until it does. */
+static void repeat_as_replacement(struct yk_attachment *attachment, struct yk_outbox *outbox)
+{
+    attachment->reason = YK_DETACH_REPLACE;
+    yk_backoff_reset(&attachment->retry);
+    ask_detach(attachment, outbox);
+}
+
 void yk_attachment_attach(struct yk_attachment *attachment, struct yk_slice media,
                           struct yk_outbox *outbox)
 {
@@ -104,6 +118,9 @@ void yk_attachment_attach(struct yk_attachment *attachment, struct yk_slice medi
         memcpy(attachment->media, media.data, media.size);
     }
     if (is_releasing(attachment)) {
+        if (attachment->reason == YK_DETACH_UNPAIR) {
+            repeat_as_replacement(attachment, outbox);
+        }
         return; /* it is attached after the driver confirms the release */
     }
     if (may_hold_media(attachment) && !same) {
@@ -124,11 +141,10 @@ void yk_attachment_announced(struct yk_attachment *attachment, struct yk_outbox 
 
 /* Some backends (an appliance) are released only by tuning them to something else. A
  * detach for another reason leaves their old picture on the screen, so an unpair after it
- * needs a detach of its own. */
+ * needs a detach of its own. So does the first, for a picture that yoke did not select. */
 static bool unpair_needs_more(const struct yk_attachment *attachment, enum yk_detach_reason reason)
 {
-    return reason == YK_DETACH_UNPAIR && attachment->reason != 0 &&
-           attachment->reason != YK_DETACH_UNPAIR;
+    return reason == YK_DETACH_UNPAIR && attachment->reason != YK_DETACH_UNPAIR;
 }
 
 void yk_attachment_release(struct yk_attachment *attachment, enum yk_detach_reason reason,

@@ -54,7 +54,8 @@ void yk_attachment_init(struct yk_attachment *attachment, yk_time now);
 /* Attaches this media. If the same media is attached already, the driver is asked again at once: an
  * attach is idempotent. Other media is attached after the driver has released what it holds, or,
  * if the media are divisible, by yk_attachment_announced without a release. Either way the
- * retry wait starts again from the shortest. */
+ * retry wait starts again from the shortest. An unconfirmed release for an unpairing is repeated
+ * as one for a replacement. */
 void yk_attachment_attach(struct yk_attachment *attachment, struct yk_slice media,
                           struct yk_outbox *outbox);
 /* To be called at the end of each step, after the announcement. */
@@ -80,6 +81,8 @@ void yk_attachment_tick(struct yk_attachment *attachment, bool may_attach,
                         struct yk_outbox *outbox);
 yk_time yk_attachment_deadline(const struct yk_attachment *attachment);
 
+/* True from the failure of a release until its confirmation, also while it is repeated. */
+bool yk_attachment_has_failed_release(const struct yk_attachment *attachment);
 /* Gives the state to announce, with its text, as far as the driver determines it. When nothing is
  * held, the state is idle unless `should_hold` is true. */
 void yk_attachment_status(const struct yk_attachment *attachment, bool should_hold,

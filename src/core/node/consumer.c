@@ -233,8 +233,8 @@ void yk_consumer_status(const struct yk_consumer *consumer, struct yk_status_tex
     const struct yk_attachment *attachment = &consumer->attachment;
 
     status->err_size = status->evidence_size = 0;
-    if (attachment->phase == YK_ATTACHMENT_STUCK || consumer->readiness == YK_READINESS_UNPAIRED ||
-        consumer->readiness == YK_READINESS_READY) {
+    if (yk_attachment_has_failed_release(attachment) ||
+        consumer->readiness == YK_READINESS_UNPAIRED || consumer->readiness == YK_READINESS_READY) {
         yk_attachment_status(attachment, consumer->readiness != YK_READINESS_UNPAIRED, status);
         return;
     }

@@ -169,6 +169,53 @@ START_TEST(stop_does_not_wait_longer_for_the_driver_than_its_limit)
 }
 END_TEST
 
+static void fail_to_unpair(void)
+{
+    rig_start_paired(&rig);
+    rig.answer_detach = false;
+    rig_intent(&rig, "dec-1", NULL, 8, "op-b");
+    rig_report(&rig, YK_REPORT_ERROR, "busy");
+    rig_hear_producer(&rig, "enc-2", YK_KIND_HDMI, MEDIA_6);
+    rig_forget(&rig);
+}
+
+START_TEST(a_new_source_repeats_a_failed_release_and_waits_for_it)
+{
+    fail_to_unpair();
+    rig_intent(&rig, "dec-1", "enc-2", 9, "op-c");
+    rig_expect_has(&rig, "detach replace\n");
+    rig_expect_has(&rig, "ann error enc-2 9/op-c err=\"busy\"\n");
+    rig_report(&rig, YK_REPORT_ERROR, "still busy");
+    rig_pass(&rig, YK_SECOND);
+    rig_expect_has(&rig, "evt driver-retry\ndetach replace\n");
+    rig_expect_not(&rig, "attach");
+    rig_expect_not(&rig, "ann pending");
+    rig_report(&rig, YK_REPORT_IDLE, "");
+    rig_expect_has(&rig, "attach " MEDIA_6 "\n");
+}
+END_TEST
+
+START_TEST(parking_goes_on_until_the_new_source_is_available)
+{
+    fail_to_unpair();
+    rig_intent(&rig, "dec-1", "enc-9", 9, "op-c");
+    rig_pass(&rig, YK_SECOND);
+    rig_expect_has(&rig, "detach unpair\n");
+    rig_expect_not(&rig, "detach replace");
+    rig_expect_not(&rig, "ann pending");
+    rig_hear_producer(&rig, "enc-9", YK_KIND_HDMI, MEDIA_6);
+    rig_expect_has(&rig, "detach replace\n");
+}
+END_TEST
+
+START_TEST(the_first_unpair_releases_what_others_have_selected)
+{
+    rig_start_consumer(&rig);
+    rig_intent(&rig, "dec-1", NULL, 1, "op-a");
+    rig_expect_has(&rig, "detach unpair\n");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -185,6 +232,9 @@ int main(void)
         never_paired_consumer_asks_for_no_teardown,
         stop_quiesces_keeps_the_pairing_and_says_bye,
         stop_does_not_wait_longer_for_the_driver_than_its_limit,
+        a_new_source_repeats_a_failed_release_and_waits_for_it,
+        parking_goes_on_until_the_new_source_is_available,
+        the_first_unpair_releases_what_others_have_selected,
         NULL,
     };
 
