@@ -312,6 +312,17 @@ def test_a_parking_that_is_not_confirmed_is_an_error_and_tried_again(lab):
         equal(box.channel, PARK, "channel")
 
 
+def test_a_new_source_replaces_a_failed_parking(lab):
+    encoder(lab)
+    box = appliance.Appliance(lab.host("box"), channel=3, flexible=appliance.Flexible(channel="no audio"))
+    dec = decoder(lab, "dec", box)
+    wait_error(dec, f"audio to channel {CHANNEL}")
+    exits(dec.yoke("unpair", "dec"), 0, "unpair")
+    wait_error(dec, f"audio to channel {PARK}")
+    exits(dec.yoke("pair", "dec", "enc"), 0, "pair")
+    wait_for("the picture", lambda: box.channel == CHANNEL)
+
+
 def test_an_unpaired_decoder_parks_when_it_starts(lab):
     box = appliance.Appliance(lab.host("box"), channel=3)
     dec = decoder(lab, "dec", box, paired=False, start=False)
@@ -320,6 +331,9 @@ def test_an_unpaired_decoder_parks_when_it_starts(lab):
     dec.start()
     dec.wait_state("idle", NOTICED_S)
     equal(box.channel, PARK, "what a former life may have left is let go")
+    box.turn(3)
+    wait_for("it is parked again", lambda: box.channel == PARK)
+    dec.wait_state("idle", NOTICED_S)
 
 
 def test_a_channel_that_others_change_is_set_again_and_not_fought_over(lab):

@@ -9,6 +9,11 @@ static yk_faults faults_of(const struct jap *self)
     yk_faults faults =
         self->site.role == YK_ROLE_CONSUMER ? YK_FAULTS(self->tuner.health) : YK_NO_FAULTS;
 
+    /* Until its first switch. This also keeps other hosts from adopting a route by its reading. */
+    if (self->site.role == YK_ROLE_CONSUMER && self->settings.mode == YK_JAP_FLEXIBLE &&
+        self->generation == 0) {
+        yk_faults_add(&faults, YK_FAULT_CHANNEL_UNCONFIRMED);
+    }
     if (progress_of(self, YK_JAP_POWER) == YK_JAP_FAILED) {
         yk_faults_add(&faults, YK_FAULT_DISPLAY_NOT_SWITCHED);
     }

@@ -172,6 +172,10 @@ static bool inspect_channel(struct inspection *inspection, const struct yk_jap_s
         snprintf(line, sizeof line, "channel: %u", answer->channel);
     }
     fact(line);
+    if (settings->mode == YK_JAP_FLEXIBLE) {
+        fact("mode: flexible, so that channel may be an old number");
+        return true;
+    }
     return announced < 0 || announced == answer->channel ||
            yk_refuse(why, YK_EXIT_CONFIG,
                      "media.channel: %d is announced, but %s sends on %u; change one to match",

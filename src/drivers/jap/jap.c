@@ -299,7 +299,7 @@ static void tuner_answered(struct jap *self, const struct yk_jap_answer *answer)
         }
     }
     /* With a route, the report is logged. */
-    if (self->tuner.goal != YK_JAP_LEAVE || self->tuner.health == health) {
+    if (!yk_jap_tuner_is_idle(&self->tuner) || self->tuner.health == health) {
         return;
     }
     if (self->tuner.health != YK_FAULT_NONE) {

@@ -9,10 +9,20 @@
 
 /* ---- reports, and the time of the next poll */
 
+static bool is_parked(const struct yk_jap_tuner *tuner)
+{
+    return tuner->goal == YK_JAP_PARK && tuner->status == YK_REPORT_IDLE;
+}
+
+bool yk_jap_tuner_is_idle(const struct yk_jap_tuner *tuner)
+{
+    return tuner->goal == YK_JAP_LEAVE || is_parked(tuner);
+}
+
 /* Returns 0.75 to 1.25 of the poll interval, from its own random generator (splitmix64). */
 static yk_time next_poll(struct yk_jap_tuner *tuner)
 {
-    bool is_idle = tuner->goal == YK_JAP_LEAVE && tuner->health == YK_FAULT_NONE;
+    bool is_idle = yk_jap_tuner_is_idle(tuner) && tuner->health == YK_FAULT_NONE;
     yk_time interval = is_idle ? YK_JAP_IDLE_POLL : YK_JAP_POLL;
     uint64_t z = tuner->random += UINT64_C(0x9e3779b97f4a7c15);
 
@@ -61,7 +71,7 @@ static void failed(struct yk_jap_tuner *tuner, enum yk_jap_fate fate, yk_time no
     watch(tuner, now);
 }
 
-/* Records that the device cannot be used. Without a goal there is no route to report on. */
+/* Records that the device cannot be used. An idle one has no route to report on. */
 __attribute__((format(printf, 3, 4))) static void
 set_health(struct yk_jap_tuner *tuner, enum yk_fault fault, const char *format, ...)
 {
@@ -71,7 +81,7 @@ set_health(struct yk_jap_tuner *tuner, enum yk_fault fault, const char *format, 
     vsnprintf(tuner->health_detail, sizeof tuner->health_detail, format, arguments);
     va_end(arguments);
     tuner->health = fault;
-    if (tuner->goal != YK_JAP_LEAVE) {
+    if (!yk_jap_tuner_is_idle(tuner)) {
         set_detail(tuner, YK_REPORT_ERROR, fault, "%s", tuner->health_detail);
     }
 }
@@ -115,7 +125,8 @@ static bool wants(const struct yk_jap_tuner *tuner, uint16_t channel, uint16_t a
 /* True when the last report was that of a device on its channel, with or without an input. */
 static bool is_on_channel(const struct yk_jap_tuner *tuner)
 {
-    return tuner->status == YK_REPORT_ACTIVE || tuner->fault == YK_FAULT_NO_STREAM ||
+    return tuner->status == YK_REPORT_ACTIVE || is_parked(tuner) ||
+           tuner->fault == YK_FAULT_NO_STREAM ||
            (tuner->input != YK_FAULT_NONE && tuner->fault == tuner->input);
 }
 
@@ -175,6 +186,10 @@ void yk_jap_tuner_park(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now
 
     snprintf(text, sizeof text, "park channel %u", channel);
     set_goal(tuner, YK_JAP_PARK, channel, channel, text, now);
+    if (now < tuner->hold) { /* a new source must not wait for the end of this pause */
+        tuner->event_log = true;
+        return;
+    }
     set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: requested %s", tuner->host,
                tuner->what);
     tuner->event_log = false;
@@ -232,7 +247,7 @@ bool yk_jap_tuner_next(struct yk_jap_tuner *tuner, yk_time now, enum yk_jap_ask 
         *ask = yk_jap_method_command(&tuner->method);
         *channel = *ask == YK_JAP_ASK_AUDIO ? tuner->want_audio : tuner->want;
         tuner->step = YK_JAP_SETTLE_DOWN;
-    } else if ((is_showing(tuner) || tuner->goal == YK_JAP_LEAVE) && tuner->channel_polls == 0) {
+    } else if ((is_showing(tuner) || yk_jap_tuner_is_idle(tuner)) && tuner->channel_polls == 0) {
         *ask = YK_JAP_ASK_DEVICE;
     } else {
         *ask =
@@ -295,7 +310,8 @@ static void arrived(struct yk_jap_tuner *tuner, yk_time now)
     }
     watch(tuner, now);
     if (tuner->goal == YK_JAP_PARK) {
-        yk_jap_tuner_leave(tuner, now);
+        set_detail(tuner, YK_REPORT_IDLE, YK_FAULT_NONE, "%s", "");
+        watch(tuner, now); /* at the idle interval */
     } else if (tuner->role == YK_ROLE_PRODUCER) {
         report_encoder(tuner, now);
     } else {
@@ -371,6 +387,8 @@ static void on_device(struct yk_jap_tuner *tuner, const struct yk_jap_device *de
         if (tuner->health == YK_FAULT_NONE && !tuner->is_retrying) {
             watch(tuner, now);
         }
+    } else if (is_parked(tuner)) {
+        tuner->channel_polls = YK_JAP_IDLE_STATUS_EVERY;
     } else if (tuner->role == YK_ROLE_PRODUCER) {
         note_input(tuner, tuner->device.input);
         if (tuner->step == YK_JAP_WATCH && tuner->status_polls > 0) {
@@ -386,6 +404,8 @@ static void on_device(struct yk_jap_tuner *tuner, const struct yk_jap_device *de
  * again after a pause, which grows each time this happens. */
 static void drifted(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now)
 {
+    /* Of a release, the node announces the cause only with an error. */
+    enum yk_report status = tuner->goal == YK_JAP_PARK ? YK_REPORT_ERROR : YK_REPORT_PENDING;
     yk_time wait = YK_RETRY_MAX;
 
     tuner->left = now - tuner->arrived < YK_JAP_STEADY ? tuner->left + 1 : 1;
@@ -396,12 +416,12 @@ static void drifted(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now)
     tuner->dark_since = 0;
     watch(tuner, now);
     if (tuner->left > 1) {
-        set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_WRONG_CHANNEL,
+        set_detail(tuner, status, YK_FAULT_WRONG_CHANNEL,
                    "%s: changed from %s to channel %u, %u times in a row: another system is also "
                    "switching it",
                    tuner->host, tuner->what, channel, tuner->left);
     } else {
-        set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_WRONG_CHANNEL,
+        set_detail(tuner, status, YK_FAULT_WRONG_CHANNEL,
                    "%s: changed from %s to channel %u; switching it back", tuner->host, tuner->what,
                    channel);
     }
@@ -466,7 +486,7 @@ static void found_elsewhere(struct yk_jap_tuner *tuner, int channel, yk_time now
     }
     switch (tuner->step) {
     case YK_JAP_WATCH:
-        if (is_on_channel(tuner) && channel != YK_JAP_UNREAD) {
+        if (is_on_channel(tuner) && !tuner->lost && channel != YK_JAP_UNREAD) {
             drifted(tuner, (uint16_t)channel, now);
         } else if (tuner->lost || is_on_channel(tuner)) {
             command(tuner, now); /* it answers again */
@@ -485,7 +505,7 @@ static void found_elsewhere(struct yk_jap_tuner *tuner, int channel, yk_time now
 }
 
 /* Returns the device's channel, or YK_JAP_UNREAD if the answer does not tell. An encoder is never
- * switched, so its reading cannot be tested. */
+ * switched, so its reading cannot be tested; in Flexible mode, it may be an old number. */
 static int weigh(struct yk_jap_tuner *tuner, const struct yk_jap_answer *answer)
 {
     int channel = answer->fate == YK_JAP_ANSWERED ? answer->channel : YK_JAP_UNREAD;
@@ -493,7 +513,10 @@ static int weigh(struct yk_jap_tuner *tuner, const struct yk_jap_answer *answer)
                                           tuner->goal != YK_JAP_LEAVE ? tuner->want : INT_MAX,
                                           tuner->step == YK_JAP_SETTLE_DOWN);
 
-    return is_trusted || tuner->role == YK_ROLE_PRODUCER ? channel : YK_JAP_UNREAD;
+    if (tuner->role == YK_ROLE_PRODUCER) {
+        is_trusted = tuner->method.setting != YK_JAP_FLEXIBLE || channel == tuner->want;
+    }
+    return is_trusted ? channel : YK_JAP_UNREAD;
 }
 
 /* True when nothing is left to do for the goal. */

@@ -32,7 +32,7 @@
 enum yk_jap_goal {
     YK_JAP_LEAVE = 1, /* no command is sent; a decoder is only polled for its health */
     YK_JAP_TUNE,      /* consumer: switch to this channel; producer: only check that it is set */
-    YK_JAP_PARK       /* switch to the parking channel, then LEAVE */
+    YK_JAP_PARK       /* switch to the parking channel, and keep the decoder there */
 };
 
 enum yk_jap_step {
@@ -107,6 +107,8 @@ void yk_jap_tuner_answer(struct yk_jap_tuner *tuner, const struct yk_jap_answer 
 void yk_jap_tuner_reject(struct yk_jap_tuner *tuner, const char *reason, yk_time now);
 /* The same while that is undecided. Nothing is reported, and the device is asked again. */
 void yk_jap_tuner_postpone(struct yk_jap_tuner *tuner, yk_time now);
+/* True when the device has no route: it is left alone, or has been parked. */
+bool yk_jap_tuner_is_idle(const struct yk_jap_tuner *tuner);
 /* True while a switch is in progress. */
 bool yk_jap_tuner_is_switching(const struct yk_jap_tuner *tuner);
 /* True when the device may be given other commands: it is the right one, it responds, and no

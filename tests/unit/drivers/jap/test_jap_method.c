@@ -210,9 +210,9 @@ static void check_working(bool is_confirmed)
     yk_jap_tuner_park(&tuner, PARK, now);
     finish_switch();
     EXPECT(tuner.status == YK_REPORT_IDLE && device.video == PARK && device.audio == PARK);
-    sent = shell_lines();
+    sent = commands();
     pass(100);
-    EXPECT(tuner.health == YK_FAULT_NONE && shell_lines() == sent);
+    EXPECT(tuner.health == YK_FAULT_NONE && tuner.status == YK_REPORT_IDLE && commands() == sent);
 }
 
 static void check_variant(struct device model, enum yk_jap_mode setting)
@@ -421,6 +421,99 @@ START_TEST(a_transmitter_without_a_reading_is_unconfirmed_and_never_commanded)
 }
 END_TEST
 
+static const struct device models[] = {{.refusal = IS_UNIFIED},
+                                       {.reading = FOLLOWS},
+                                       {.refusal = SAYS_OK},
+                                       {.reading = STALE},
+                                       {.reading = STALE, .parameter = LACKS},
+                                       {.reading = MISSING, .parameter = LACKS}};
+#define MODELS (sizeof models / sizeof *models)
+
+static void request(uint16_t channel)
+{
+    if (channel == PARK) {
+        yk_jap_tuner_park(&tuner, PARK, now);
+    } else {
+        yk_jap_tuner_tune(
+            &tuner, &(struct yk_jap_media){.channel = channel, .audio_channel = channel}, now);
+    }
+}
+
+static void restart(unsigned seconds_away)
+{
+    if (seconds_away > 0) {
+        device.is_away = true;
+        pass(seconds_away);
+        EXPECT(tuner.health == YK_FAULT_DEVICE_OFFLINE);
+    }
+    device.is_away = false;
+    device.video = device.audio = device.uptime = 1;
+}
+
+static void check_restart(struct device model, uint16_t channel, unsigned requests,
+                          unsigned seconds_away)
+{
+    enum yk_report wanted = channel == PARK ? YK_REPORT_IDLE : YK_REPORT_ACTIVE;
+
+    start(model, YK_JAP_MODE_AUTO);
+    tune(4, 4);
+    request(channel);
+    for (unsigned i = 0; i < requests; i++) {
+        serve_one();
+    }
+    restart(seconds_away);
+    for (unsigned polls = 0; polls < 10; polls++) {
+        pass(1);
+        if (tuner.status != wanted) { /* like the core's retry */
+            request(channel);
+        }
+    }
+    EXPECT(device.video == channel && device.audio == channel);
+    EXPECT(tuner.status == wanted && tuner.health == YK_FAULT_NONE);
+}
+
+START_TEST(the_last_request_survives_a_restart_during_or_after_its_switch)
+{
+    for (size_t i = 0; i < MODELS; i++) {
+        for (unsigned requests = 0; requests < 10; requests++) {
+            for (unsigned seconds_away = 0; seconds_away <= 90; seconds_away += 90) {
+                check_restart(models[i], 5, requests, seconds_away);
+                check_restart(models[i], PARK, requests, seconds_away);
+            }
+        }
+    }
+}
+END_TEST
+
+START_TEST(a_receiver_that_was_never_switched_gets_no_command_after_a_restart)
+{
+    for (size_t i = 0; i < 2 * MODELS; i++) {
+        start(models[i / 2], i % 2 == 0 ? YK_JAP_MODE_AUTO : YK_JAP_FLEXIBLE);
+        pass(60);
+        restart(90);
+        pass(60);
+        EXPECT(tuner.status == YK_REPORT_IDLE && commands() + shell_lines() == 0);
+    }
+}
+END_TEST
+
+START_TEST(another_reading_of_a_flexible_transmitter_is_only_a_warning)
+{
+    for (enum yk_jap_mode mode = YK_JAP_MODE_AUTO; mode <= YK_JAP_FLEXIBLE; mode++) {
+        start(blind, mode);
+        device.video = device.audio = 2;
+        yk_jap_tuner_init(&tuner, YK_ROLE_PRODUCER, "box", mode, 7);
+        tune(2, 2);
+        pass(60);
+        if (mode == YK_JAP_FLEXIBLE) {
+            expect_active(2, 2, false);
+        } else {
+            expect_failure();
+        }
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -433,6 +526,9 @@ int main(void)
         a_stale_number_is_no_proof,
         only_a_separate_audio_channel_is_sent_to_a_device_that_is_there,
         a_transmitter_without_a_reading_is_unconfirmed_and_never_commanded,
+        the_last_request_survives_a_restart_during_or_after_its_switch,
+        a_receiver_that_was_never_switched_gets_no_command_after_a_restart,
+        another_reading_of_a_flexible_transmitter_is_only_a_warning,
         NULL};
 
     return suite_main("jap method", tests);

@@ -423,8 +423,10 @@ START_TEST(parking_says_nothing_before_it_is_read_back)
     CONSUMER(TUNED, {UNPAIR, 0, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 7, SETS, PARK, 0, NULL},
              {OK, 0, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 7, NOTHING, 0, 0, NULL},
              {WAIT, 500, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, PARK, NOTHING, 0, IDLE, ""});
-    /* After that a remote control may change its channel. */
-    THEN({WAIT, 7500, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 5, NOTHING, 0, 0, ""});
+    /* During the pause before it is parked again, a detach is answered at once. */
+    THEN({WAIT, 7500, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 5, NOTHING, 0, ERROR, "to channel 5"},
+         {UNPAIR, 0, ASKS_CHANNEL, 0, ERROR, "to channel 5"}, {CHANNEL, 5, NOTHING, 0, 0, NULL},
+         {WAIT, 950, SETS, PARK, 0, NULL});
 }
 END_TEST
 
