@@ -1,5 +1,6 @@
 """An admin manages the sources, settings and appliances of a real box, whose encoder is a stand-in."""
 
+from appliance import Flexible
 from appliance_rack import Rack
 from box_host import FAKE_ENCODER, BoxHost
 from case import equal, exits, true
@@ -119,6 +120,23 @@ def import_a_rack_on_a_phone(venue, admin, rack):
              {"Bar TV": "Bar", "Sky 1": None, "Right": None, "Odd": None, "Terrace TV": "Terrace"})
 
 
+def import_a_transmitter_with_an_old_reading(venue, admin, box, rack):
+    sender = rack.encoder(channel=8, name="News", flexible=Flexible(reading="stale"))
+    sender.stale = 0
+    add(admin, "Appliances")
+    admin.press(SUBMIT)
+    admin.wait_text("dialog tbody", "channel 0")
+    choose(admin, "Flexible")
+    admin.wait_text("dialog", "may be old numbers")
+    keep(admin, "review-flexible")
+    admin.press(SUBMIT)
+    wait_focus(admin, f"{sender.address}/channel")
+    admin.keys("8")
+    admin.does(SUBMIT, answer="Done Imported 1 appliance")
+    nodes = venue.control.call("GET", f"/boxes/{box.id}")["nodes"]
+    equal([(node["mode"], node["channel"]) for node in nodes if node["name"] == "News"], [("flexible", 8)], "the transmitter")
+
+
 def make_a_wall_and_change_a_receiver(venue, admin, box):
     ids = {device["name"]: device["id"] for device in venue.control.devices().values()}
     receivers = [ids["Right"], ids["Terrace TV"]]
@@ -168,6 +186,7 @@ def test_an_admin_manages_a_box_without_a_shell(lab):
         maintain_the_box(venue, admin, box)
         remove_the_camera(admin, box)
         import_a_rack_on_a_phone(venue, admin, rack)
+        import_a_transmitter_with_an_old_reading(venue, admin, box, rack)
         make_a_wall_and_change_a_receiver(venue, admin, box)
         admin.tab("log")
         admin.wait_text("#tab-log", f"Added {CAMERA} on Bar TV")

@@ -81,6 +81,36 @@ def test_a_mixed_rack_is_imported_and_switches(lab: Lab) -> None:
     server.systemd.unit().process.wait_log('raw answer to command/channel, for channel 1002: 404 {"error":')  # yoke report has these
 
 
+def test_old_readings_change_no_tv_and_no_channel(lab: Lab) -> None:
+    server, other = Installer(lab), Installer(lab, "other")
+    rack = Rack(lab.host("rack"))
+    old = Flexible(reading="stale")
+    devices = {f"sky-{number}": rack.encoder(channel=number, flexible=old) for number in (1, 3)}
+    tvs = {name: rack.decoder(channel=3, flexible=old) for name in ("typed", "scanned", "empty")}
+    devices |= tvs
+    for device in devices.values():
+        device.stale = 1
+    cells = {"sky-1": 1, "sky-3": 3, "typed": 3, "scanned": 1, "empty": ""}
+    sheet = "id,host,channel,switching\n" + "".join(f"{name},{device.address},{cells[name]},flexible\n" for name, device in devices.items())
+    true("scanned reports channel 1, which may be an old number" in server.add_sheet(sheet).err, "the warning")
+    server.wait_showing({"typed": "sky-3"})
+    true("0 added, 0 updated" in server.add_sheet(server.succeed("scan", "10.78.0.0/29").out).out, "a new scan changes nothing")
+    server.succeed("agent", "--config", "/etc/yoke/appliances/sky-3.json", "--check", "--device")
+    other.add_sheet(f"id,host\nnews,{rack.encoder(channel=7).address}\n")  # it looks for receivers to adopt
+    nodes = server.nodes()
+    equal((nodes["sky-3"]["state"], nodes["sky-3"]["faults"]), UNCONFIRMED, "the transmitter")
+    equal([nodes[name]["pairing"]["producer"] for name in tvs], ["sky-3", None, None], "the routes")
+    equal([tv.channel for tv in tvs.values()], [3, 3, 3], "the channels")
+
+    spare = rack.encoder(channel=3, flexible=old)
+    spare.stale = 0
+    server.succeed("replace", "sky-3", "--host", spare.address)
+    equal(server.config("sky-3")["media"]["channel"], 3, "the channel of a replaced transmitter")
+    server.succeed("pair", "scanned", "sky-1")
+    server.succeed("unpair", "empty")
+    wait_for("the first switches", lambda: [tv.channel for tv in tvs.values()] == [3, 1, 9999])
+
+
 def test_the_analog_volume_is_left_alone_until_it_is_enabled_and_set(lab: Lab) -> None:
     folder, control = Folder(lab.host("server")), Control(lab.host("office"))
     rack = Rack(lab.host("rack"))

@@ -63,9 +63,10 @@ const struct yk_verb yk_verb_add = {
              "\n"
              "--csv replaces KIND and ID. It adds all appliances in the file to\n"
              "/etc/yoke/appliances, or none if a row has an error. The columns are id, host,\n"
-             "and optionally name, role, channel, room, number and video_wall (yes or no);\n"
-             "\"yoke scan\" writes such a file. Importing again updates existing nodes in place\n"
-             "and never removes one. After addresses have changed, import a new scan.\n"
+             "and optionally name, role, channel, room, number, video_wall (yes or no) and\n"
+             "switching (unified or flexible); \"yoke scan\" writes such a file. Importing again\n"
+             "updates existing nodes in place and never removes one. After addresses have\n"
+             "changed, import a new scan.\n"
              "\n"
              "A host without a site key listens for 3 s and creates a new site if it finds\n"
              "none. If a site exists, run \"yoke join\" first.\n",

@@ -14,6 +14,12 @@ enum yk_jap_mode {
     YK_JAP_FLEXIBLE   /* a channel for each service, switched with command/cli */
 };
 
+/* Returns NULL for YK_JAP_MODE_AUTO. */
+static inline const char *yk_jap_mode_name(enum yk_jap_mode mode)
+{
+    return mode == YK_JAP_UNIFIED ? "unified" : mode == YK_JAP_FLEXIBLE ? "flexible" : NULL;
+}
+
 /* Returns YK_JAP_MODE_AUTO for an unknown name. */
 static inline enum yk_jap_mode yk_jap_mode_of(const char *name)
 {

@@ -55,7 +55,7 @@ static bool is_waiting(const struct yk_context *context, const struct yk_known_n
     struct yk_durable state;
     bool is_unpaired = !node->is_offline;
 
-    if (node->role != YK_ROLE_CONSUMER || node->address.port == 0 ||
+    if (node->role != YK_ROLE_CONSUMER || node->address.port == 0 || node->is_flexible ||
         yk_observer_version(context->observer, &node->id, NULL).n > 0) {
         return false;
     }

@@ -130,6 +130,12 @@ bool yk_appliance_set_walls(json_t *document, bool has_walls)
                      : json_object_del(driver, "wall") == 0;
 }
 
+bool yk_appliance_set_mode(json_t *document, enum yk_jap_mode mode)
+{
+    return set_member(json_object_get(document, "driver"), "mode",
+                      json_string(yk_jap_mode_name(mode)));
+}
+
 bool yk_appliance_enable_preview(json_t *document)
 {
     return set_member(json_object_get(document, "driver"), "preview", json_true());

@@ -26,4 +26,5 @@ const char *yk_appliance_role_word(enum yk_role role);
 bool yk_appliance_set_address(json_t *document, const struct yk_endpoint *address);
 bool yk_appliance_set_channel(json_t *document, int channel);
 bool yk_appliance_set_walls(json_t *document, bool has_walls);
+bool yk_appliance_set_mode(json_t *document, enum yk_jap_mode mode);
 bool yk_appliance_enable_preview(json_t *document);

@@ -292,6 +292,9 @@ static void report_updated(const struct yk_import_item *item, const struct yk_im
     if (change->changes_channel) {
         yk_append(line, sizeof line, ", ", "channel %d", item->channel);
     }
+    if (change->changes_mode) {
+        yk_append(line, sizeof line, ", ", "switching %s", yk_jap_mode_name(item->row->mode));
+    }
     if (change->changes_preview) {
         yk_append(line, sizeof line, ", ", "preview enabled");
     }

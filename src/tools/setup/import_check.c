@@ -85,10 +85,21 @@ static bool keeps_address(const struct yk_import_item *item)
 
 /* ---- a row and its device */
 
+static bool is_flexible(const struct yk_import_item *item)
+{
+    return item->row->mode != YK_JAP_MODE_AUTO ? item->row->mode == YK_JAP_FLEXIBLE
+                                               : item->node != NULL && item->node->is_flexible;
+}
+
 static void check_channel(const struct yk_import_item *item, struct yk_roster *roster)
 {
     const struct yk_roster_row *row = item->row;
 
+    if (is_flexible(item) && item->place == YK_IMPORT_NEW && row->channel != item->channel) {
+        yk_print_error("warning: row %zu: %s reports channel %d, which may be an old number; it "
+                       "keeps its picture, and is listed without a source until you switch it",
+                       row->line, row->id.text, row->channel);
+    }
     if (row->channel == YK_NO_CHANNEL || row->channel == item->channel ||
         item->channel == YK_NO_CHANNEL) {
         return;
@@ -96,7 +107,8 @@ static void check_channel(const struct yk_import_item *item, struct yk_roster *r
     if (item->role == YK_ROLE_PRODUCER) {
         yk_roster_refuse(roster, row, YK_FIELD_CHANNEL,
                          "the transmitter is on channel %d, not %d; correct the cell, or change "
-                         "the channel in the device's web interface",
+                         "the channel in the device's web interface, or if it is in Flexible "
+                         "mode, enter flexible in the column \"switching\"",
                          item->channel, row->channel);
     } else if (item->place == YK_IMPORT_NEW) {
         yk_print_error("warning: row %zu: %s stays on channel %d, not %d; an import never switches "
@@ -123,10 +135,22 @@ static const struct yk_known_node *find_owner(const struct yk_import_item *item,
     return NULL;
 }
 
-/* A transmitter that reports no channel has the row's, or keeps that of its node. */
+/* The agent tunes a Flexible receiver to the route that it adopts. So an old number must not count,
+ * even if a scan has copied it into the row. */
+static int flexible_receiver_channel(const struct yk_import_item *item,
+                                     const struct yk_probe *probe)
+{
+    return item->place == YK_IMPORT_NEW && item->row->channel != probe->channel ? item->row->channel
+                                                                                : YK_NO_CHANNEL;
+}
+
+/* A transmitter without a reliable reading has the row's channel, or keeps that of its node. */
 static int channel_of(const struct yk_import_item *item, const struct yk_probe *probe)
 {
-    if (probe->channel != YK_NO_CHANNEL || probe->role != YK_ROLE_PRODUCER) {
+    if (probe->role != YK_ROLE_PRODUCER) {
+        return is_flexible(item) ? flexible_receiver_channel(item, probe) : probe->channel;
+    }
+    if (probe->channel != YK_NO_CHANNEL && !is_flexible(item)) {
         return probe->channel;
     }
     if (item->row->channel != YK_NO_CHANNEL) {
@@ -150,9 +174,11 @@ static void check_device(struct yk_import_item *item, struct yk_roster *roster,
     }
     if (probe->outcome == YK_PROBE_USABLE && probe->role == YK_ROLE_PRODUCER &&
         item->role != YK_ROLE_CONSUMER && channel_of(item, probe) == YK_NO_CHANNEL) {
-        yk_mark_plain(yk_roster_refuse(roster, row, YK_FIELD_CHANNEL,
-                                       "the transmitter does not report its channel; enter the "
-                                       "video channel from its web interface"));
+        yk_mark_plain(yk_roster_refuse(
+            roster, row, YK_FIELD_CHANNEL,
+            "the transmitter %s; enter the video channel from its web interface",
+            probe->channel == YK_NO_CHANNEL ? "does not report its channel"
+                                            : "may report an old channel in Flexible mode"));
         return;
     }
     if (probe->problem[0] != '\0') {

@@ -18,8 +18,8 @@ struct yk_import_item {
     enum yk_import_place place;
     const struct yk_known_node *node; /* NULL for a new one */
     enum yk_role role;
-    bool is_replaced; /* the row would undo a replacement, so it is not checked further */
-    int channel;      /* as the device reports it, else as configured, else YK_NO_CHANNEL */
+    bool is_replaced;          /* the row would undo a replacement, so it is not checked further */
+    int channel;               /* from the device, the row or the node; YK_NO_CHANNEL: not known */
     struct yk_identity device; /* at the row's address; zeroed unless it is usable */
     bool is_role_assumed;      /* the device states none */
 };

@@ -12,7 +12,7 @@ static bool edits_file(const struct yk_import_change *change)
 {
     return change->file.before != NULL &&
            (change->changes_name || change->changes_address || change->changes_channel ||
-            change->changes_walls || change->changes_preview);
+            change->changes_mode || change->changes_walls || change->changes_preview);
 }
 
 bool yk_import_updates(const struct yk_import_change *change)
@@ -48,6 +48,8 @@ static void apply_row(struct yk_import_change *change, const struct yk_import_it
     change->changes_address = yk_appliance_set_address(document, &item->row->address);
     change->changes_channel =
         item->role == YK_ROLE_PRODUCER && yk_appliance_set_channel(document, item->channel);
+    change->changes_mode =
+        item->row->mode != YK_JAP_MODE_AUTO && yk_appliance_set_mode(document, item->row->mode);
     change->changes_walls = item->role == YK_ROLE_CONSUMER && item->row->has_wall_cell &&
                             yk_appliance_set_walls(document, item->row->has_walls);
 }

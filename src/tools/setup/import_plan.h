@@ -8,7 +8,8 @@
 /* What the import does for one row. */
 struct yk_import_change {
     struct yk_node_file file; /* zeroed unless the node is on this host */
-    bool changes_name, changes_address, changes_channel, changes_walls, changes_preview;
+    bool changes_name, changes_address, changes_channel, changes_mode, changes_walls,
+        changes_preview;
     bool changes_device; /* the node gets another appliance, or one that its agent would refuse */
     bool was_edited, was_renamed; /* by an import that did not finish */
     /* A node in the folder can lack its state after an interrupted import. */

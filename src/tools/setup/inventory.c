@@ -16,6 +16,7 @@
 #include "diagnosis/successor.h"
 #include "diagnosis/verdict.h"
 #include "drivers/identity_file.h"
+#include "media/jap.h"
 #include "setup/address.h"
 #include "setup/memory.h"
 
@@ -80,6 +81,7 @@ static void read_document(struct yk_known_node *node, const json_t *root)
     if (strcmp(text_of(driver, "type"), "jap") != 0) {
         return;
     }
+    node->is_flexible = yk_jap_mode_of(text_of(driver, "mode")) == YK_JAP_FLEXIBLE;
     if (yk_address_parse(&node->address, text_of(driver, "host")) != NULL) {
         node->role = YK_ROLE_NONE;
     } else if (port > 0 && port <= UINT16_MAX) {
@@ -150,6 +152,7 @@ void yk_known_node_from_peer(struct yk_known_node *node, const struct yk_peer *p
                                    .is_offline = peer->presence != YK_PRESENCE_LIVE};
     yk_plain(node->name, sizeof node->name, text.name);
     yk_host_text(node->host, peer);
+    node->is_flexible = yk_faults_has(peer->faults, YK_FAULT_CHANNEL_UNCONFIRMED);
     if (is_near) {
         yk_address_parse(&node->address, peer->traits.device);
         node->record.device = (struct yk_identity){peer->role, peer->traits.mac};

@@ -20,6 +20,7 @@ struct yk_known_node {
     char *file, *state_file;              /* NULL: it runs on another host */
     char host[YK_LOCATION_MAX];           /* of that other host */
     bool is_in_folder;
+    bool is_flexible;       /* the channel that its appliance reports may be an old number */
     bool state_not_found;   /* its relative path may start in the agent's working directory */
     bool is_offline;        /* that other host has stopped announcing it */
     bool is_unplugged;      /* its agent runs on this host, but its appliance does not respond */

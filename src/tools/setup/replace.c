@@ -252,6 +252,12 @@ static bool check_device(struct replacing *replacing, struct yk_refusal *why)
     if (!yk_appliance_probe_all(&replacing->device, 1, why)) {
         return false;
     }
+    if (node->is_flexible && node->role == YK_ROLE_PRODUCER && device->channel != node->channel) {
+        yk_print_error("warning: %s keeps channel %d in Flexible mode; set that video channel in "
+                       "the new transmitter's web interface",
+                       node->id.text, node->channel);
+        replacing->device.channel = node->channel;
+    }
     other = yk_inventory_find_mac(&replacing->inventory, device->parsed_mac);
     if (!yk_appliance_check_usable(&replacing->device, other != NULL ? other->role : node->role,
                                    why)) {

@@ -18,8 +18,8 @@
 #define LETTERS 26
 #define SHOWN_MAX 80
 
-const char *const yk_field_names[YK_FIELD_END] = {"id",      "name", "host",   "role",
-                                                  "channel", "room", "number", "video_wall"};
+const char *const yk_field_names[YK_FIELD_END] = {
+    "id", "name", "host", "role", "channel", "room", "number", "video_wall", "switching"};
 
 /* ---- errors */
 
@@ -119,6 +119,9 @@ static const char *headers_of(const struct yk_sheet_row *row, enum yk_field fiel
     if (field == YK_FIELD_WALL) {
         return "video_wall,video wall,video-wall,videowall";
     }
+    if (field == YK_FIELD_SWITCHING) {
+        return "switching,switching mode,switching-mode,switching_mode";
+    }
     return field == YK_FIELD_HOST && find_column(row, yk_field_names[field], 0) == 0
                ? "ip,ip address,ip-address,ip_address,address"
                : yk_field_names[field];
@@ -217,6 +220,17 @@ static const char *read_wall(struct yk_roster_row *row, const char *cell)
                                 "wall layout, or leave it empty";
 }
 
+static const char *read_mode(struct yk_roster_row *row, const char *cell)
+{
+    char *name = yk_name_fold(cell);
+
+    row->mode = yk_jap_mode_of(name);
+    free(name);
+    return row->mode != YK_JAP_MODE_AUTO ? NULL
+                                         : "is not a mode; use " YK_JAP_MODE_NAMES
+                                           ", or leave it empty";
+}
+
 static bool read_between(int *value, const char *cell, int min, int max)
 {
     int number;
@@ -252,6 +266,8 @@ static const char *read_cell(struct yk_roster_row *row, enum yk_field field, con
                    : "is not a valid number; use 1 to 9999, without separators";
     case YK_FIELD_WALL:
         return read_wall(row, cell);
+    case YK_FIELD_SWITCHING:
+        return read_mode(row, cell);
     case YK_FIELD_END:
         break;
     }

@@ -16,6 +16,7 @@ enum yk_field {
     YK_FIELD_ROOM,
     YK_FIELD_NUMBER,
     YK_FIELD_WALL,
+    YK_FIELD_SWITCHING,
     YK_FIELD_END
 };
 #define YK_SCAN_FIELDS YK_FIELD_WALL /* `yoke scan` writes the fields before this one */
@@ -32,6 +33,7 @@ struct yk_roster_row {
     struct yk_endpoint address;
     struct yk_mac mac;
     enum yk_role role;
+    enum yk_jap_mode mode;
     int channel, number;
     bool has_wall_cell, has_walls;
 };

@@ -89,7 +89,8 @@ static void note_shared_channel(struct yk_scan_row *rows, size_t count, struct y
         if (other != probe && other->role == YK_ROLE_PRODUCER && probe->channel != YK_NO_CHANNEL &&
             other->channel == probe->channel) {
             yk_append(probe->problem, sizeof probe->problem, "; it also ",
-                      "uses the same channel as %s; change one in its web interface",
+                      "uses the same channel as %s; change one in its web interface, or if they "
+                      "are in Flexible mode, import them with that mode and their real channels",
                       YK_ADDRESS_TEXT(&other->address));
             return;
         }
@@ -142,6 +143,9 @@ static void match_nodes(struct yk_scan_row *rows, size_t count, struct yk_invent
         if (node != NULL) {
             yk_cell_make_name(row->name, node->name);
             yk_appliance_assume_role(row->probe, match != BY_ADDRESS ? node->role : YK_ROLE_NONE);
+            if (node->is_flexible) { /* an import of this list must not bring an old number back */
+                row->probe->channel = node->channel;
+            }
             row->id = node->id;
             row->is_added = node->is_excluded = true;
         }

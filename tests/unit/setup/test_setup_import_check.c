@@ -61,7 +61,8 @@ static void check(const char *rows, const char *error)
     struct yk_refusal why;
     char text[1024];
 
-    snprintf(text, sizeof text, "id,host,name,room,number,role,channel,MAC\n%s\n", rows);
+    snprintf(text, sizeof text, "id,host,name,room,number,role,channel,MAC,Switching mode\n%s\n",
+             rows);
     yk_roster_free(&roster);
     ck_assert(yk_roster_parse(&roster, text, "site.csv", &why));
     for (size_t i = 0; i < roster.count; i++) {
@@ -159,6 +160,18 @@ START_TEST(each_row_finds_its_place_and_its_source)
 }
 END_TEST
 
+START_TEST(the_row_has_the_channel_of_a_flexible_transmitter)
+{
+    check("a,10.0.5.100,,,,,1,,flexible\nb,10.0.5.110,,,,,2,, FLEXIBLE ", "");
+    ck_assert(items[0].channel == 1 && items[1].channel == 2);
+    check("sky,10.0.5.109,,,,,,,flexible", "");
+    ck_assert_int_eq(items[0].channel, 9);
+    check("a,10.0.5.100,,,,,,,flexible", "row 2, column G (channel): the transmitter may report");
+    check("a,10.0.5.100,,,,,1,,unified", "row 2, column G (channel): the transmitter is on");
+    check("a,10.0.5.100,,,,,,,flex", "row 2, column I (switching): \"flex\" is not a mode; use");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -169,6 +182,7 @@ int main(void)
         a_device_stays_with_its_node_when_it_moves,
         the_mac_column_reveals_an_outdated_scan,
         each_row_finds_its_place_and_its_source,
+        the_row_has_the_channel_of_a_flexible_transmitter,
         NULL,
     };
 

@@ -15,6 +15,7 @@ const boxAppliances = (() => {
 
   // What was typed outlives the dialogs, so that a second scan does not discard a rack's names.
   const range = forMember("range", inputOf({ placeholder: "10.0.5.0/24", required: true, spellcheck: false }));
+  const mode = selectOf(Object.entries(APPLIANCE_MODES), "");
   /** @type {Map<string, ReviewRow>} */
   const drafts = new Map();
 
@@ -51,6 +52,10 @@ const boxAppliances = (() => {
     return row;
   }
 
+  /** @type {(row: ReviewRow) => boolean} */
+  const needsChannel = ({ appliance, role }) =>
+    role.value === "source" && (appliance.channel === null || mode.value === "flexible");
+
   /** @type {(row: ReviewRow) => HTMLElement[]} */
   function cellsOf({ appliance, chosen, name, room, role, channel }) {
     const facts = [
@@ -64,7 +69,7 @@ const boxAppliances = (() => {
       make("div"),
       appliance.role ? role.selectedOptions[0].text : role,
       make("small", "", plain(facts)),
-      appliance.channel === null ? channel : "",
+      channel,
       appliance.problem ? make("p", "form-warning", sentence("it " + appliance.problem)) : "",
     );
     return [labelled(plain(appliance.host), chosen), device, name, room];
@@ -94,21 +99,23 @@ const boxAppliances = (() => {
       added,
       name: added ? known : name.value.trim() || null,
       role: role.value || null,
-      channel: channel.value === "" ? null : Number(channel.value),
+      channel: channel.hidden || channel.value === "" ? null : Number(channel.value),
+      switching: mode.value || null,
       force: isForced,
     }));
     const answer = await askBox("POST", box, "/import", { appliances });
     if (answer.error) {
       const row = rows[answer.field?.split(".")[1]];
-      const lacksChannel = row?.role.value === "source" && row.appliance.channel === null && row.channel.value === "";
+      const lacksChannel = row && needsChannel(row) && row.channel.value === "";
       return { ...answer, field: (lacksChannel ? row.channel : row?.name)?.dataset.member };
     }
     const rooms = await assignRooms(rows, idsOf(answer.imported));
-    say(
-      "Imported " + count(rows.length, "appliance"),
-      rooms.error ? `Set their rooms under Devices. ${sentence(rooms.text)}` : "",
-      rooms.error ? "bad" : "good",
-    );
+    const lacksMode = mode.value && answer.imported.some((/** @type {BoxNode} */ node) => node.mode !== mode.value);
+    const remaining = [
+      rooms.error && `Set their rooms under Devices. ${sentence(rooms.text)}`,
+      lacksMode && "To set their switching mode, update the box and import them again.",
+    ].filter(Boolean);
+    say("Imported " + count(rows.length, "appliance"), remaining.join(" "), remaining.length > 0 ? "bad" : "good");
     rows.forEach(({ appliance }) => drafts.delete(appliance.mac ?? appliance.host));
     boxPanel.reload();
     return answer;
@@ -132,10 +139,24 @@ const boxAppliances = (() => {
       "quiet",
       "Appliances that have a problem, or were added before, are not selected. Importing one again updates its address.",
     );
+    const modeHint = make(
+      "p",
+      "quiet",
+      "In Flexible mode, the channels found may be old numbers. Enter each transmitter's video channel from its web interface. " +
+        "New receivers keep their picture, and are listed without a source until you switch them.",
+    );
     table.body.append(...rows.map((row) => table.row(...cellsOf(row))));
     const dialog = openBoxDialog(
       "Import appliances",
-      [hint, labelled(`All ${rows.length} found`, all), table.root, consent, rooms],
+      [
+        labelled("Switching mode", mode),
+        modeHint,
+        hint,
+        labelled(`All ${rows.length} found`, all),
+        table.root,
+        consent,
+        rooms,
+      ],
       "Import",
       async (showProgress) => {
         showProgress("Importing. This can take a few minutes.");
@@ -152,7 +173,8 @@ const boxAppliances = (() => {
       all.checked = picked().length === rows.length;
       all.indeterminate = !all.checked && picked().length > 0;
       rows.forEach(({ room, role }) => setHidden(room, role.value !== "screen"));
-      rows.forEach(({ channel, role }) => setHidden(channel, role.value !== "source"));
+      rows.forEach((row) => setHidden(row.channel, !needsChannel(row)));
+      setHidden(modeHint, mode.value !== "flexible");
       setText(dialog.querySelector(".primary"), "Import " + picked().length);
     }
     all.addEventListener("change", () =>

@@ -157,6 +157,7 @@ static bool import_appliance(const struct order *order, struct yk_box_reply *rep
     if (yk_jap_mode_of(yk_box_text_of(order->export, "mode")) != YK_JAP_FLEXIBLE) {
         json_object_del(order->export, "channel");
     }
+    json_object_set(order->export, "switching", json_object_get(order->export, "mode"));
     json_object_del(order->export, "id");
     json_object_set_new(order->export, "name", json_string(order->name));
     return yk_box_import_as(order->box, &order->id, order->export, reply);

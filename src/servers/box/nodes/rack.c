@@ -42,7 +42,7 @@ bool yk_box_scan(const json_t *arguments, struct yk_box_reply *reply)
 }
 
 struct row {
-    struct yk_box_value host, name, id, role, mac, channel;
+    struct yk_box_value host, name, id, role, mac, channel, switching;
     bool has_channel;
     struct yk_id node;
     bool is_new;
@@ -58,6 +58,7 @@ static bool read_row(struct row *row, const json_t *object, const char *box,
         YK_BOX_ARGUMENT(struct row, role, TEXT, OPTIONAL, 0, 16),
         YK_BOX_ARGUMENT(struct row, mac, TEXT, OPTIONAL, 0, 32),
         YK_BOX_ARGUMENT(struct row, channel, INTEGER, OPTIONAL, 0, YK_JAP_CHANNEL_MAX),
+        YK_BOX_ARGUMENT(struct row, switching, TEXT, OPTIONAL, 0, 16),
         {0}};
     json_t *known = json_object(); /* a scan's row has more members */
     struct yk_box_node node = {0};
@@ -99,13 +100,14 @@ static char *make_sheet(const struct row *rows, size_t count)
     if (sheet == NULL) {
         abort();
     }
-    fputs("channel,id,name,host,mac,role\n", sheet);
+    fputs("channel,id,name,host,mac,switching,role\n", sheet);
     for (const struct row *row = rows; row < rows + count; row++) {
         fprintf(sheet, row->has_channel ? "%d," : ",", (int)row->channel.number);
         write_cell(sheet, row->node.text, ',');
         write_cell(sheet, row->name.text, ',');
         write_cell(sheet, row->host.text, ',');
         write_cell(sheet, row->mac.text, ',');
+        write_cell(sheet, row->switching.text, ',');
         write_cell(sheet, row->role.text, '\n');
     }
     fclose(sheet);
