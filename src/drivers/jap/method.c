@@ -81,7 +81,10 @@ static void on_set(struct yk_jap_method *method, const struct yk_jap_answer *ans
         try_flexible(method);
     } else if (is_flexible(method)) {
         method->mode = YK_JAP_MODE_AUTO;
-        distrust_parameter(method);
+        /* An unfinished switch may have moved the picture without moving an untested reading. */
+        if (method->reading != YK_JAP_BY_DETAILS) {
+            method->reading = YK_JAP_UNREADABLE;
+        }
     }
 }
 

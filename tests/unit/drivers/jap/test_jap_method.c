@@ -485,6 +485,24 @@ START_TEST(the_last_request_survives_a_restart_during_or_after_its_switch)
 }
 END_TEST
 
+START_TEST(a_switch_to_the_stale_number_replaces_an_unfinished_parking)
+{
+    for (size_t i = 0; i <= MODELS; i++) {
+        for (unsigned requests = 0; requests < 40; requests++) {
+            struct device agreeable = {.refusal = SAYS_OK, .reading = STALE, .parameter = LACKS};
+
+            start(i < MODELS ? models[i] : agreeable, YK_JAP_MODE_AUTO);
+            request(PARK);
+            for (unsigned served = 0; served < requests; served++) {
+                serve_one();
+            }
+            switch_to(1, 1);
+            EXPECT(tuner.status == YK_REPORT_ACTIVE && device.video == 1 && device.audio == 1);
+        }
+    }
+}
+END_TEST
+
 START_TEST(a_receiver_that_was_never_switched_gets_no_command_after_a_restart)
 {
     for (size_t i = 0; i < 2 * MODELS; i++) {
@@ -527,6 +545,7 @@ int main(void)
         only_a_separate_audio_channel_is_sent_to_a_device_that_is_there,
         a_transmitter_without_a_reading_is_unconfirmed_and_never_commanded,
         the_last_request_survives_a_restart_during_or_after_its_switch,
+        a_switch_to_the_stale_number_replaces_an_unfinished_parking,
         a_receiver_that_was_never_switched_gets_no_command_after_a_restart,
         another_reading_of_a_flexible_transmitter_is_only_a_warning,
         NULL};
