@@ -173,6 +173,20 @@ static void fill(struct item *item, const struct plan *plan, struct dice *dice)
     }
 }
 
+/* Pairs a consumer, unpairs it and pairs it again while its releases fail. Independent operations
+ * would hardly ever do that. */
+static void add_failed_unpairing(struct plan *plan, const struct item *failure)
+{
+    int64_t source = plan->consumers + failure->who % (plan->nodes - plan->consumers);
+
+    for (unsigned third = 0; third < 3 && plan->count < PLAN_ITEMS_MAX; third++) {
+        plan->items[plan->count++] = (struct item){.kind = PLAN_OPERATE,
+                                                   .at = failure->at + failure->lasts * third / 3,
+                                                   .who = failure->who,
+                                                   .x = third == 1 ? PLAN_UNPAIR : source};
+    }
+}
+
 static void add_item(struct plan *plan, struct dice *dice, enum plan_kind kind, uint64_t begin)
 {
     struct item *item = &plan->items[plan->count++];
@@ -186,6 +200,9 @@ static void add_item(struct plan *plan, struct dice *dice, enum plan_kind kind, 
     }
     item->who = concerns_everybody(kind) ? PLAN_EVERYBODY : (uint32_t)dice_below(dice, plan->nodes);
     fill(item, plan, dice);
+    if (kind == PLAN_DRIVER_FAIL && item->x != 0 && item->who < plan->consumers) {
+        add_failed_unpairing(plan, item);
+    }
 }
 
 /* Adds a key rotation at a time without faults: everything has to converge while two keys are
