@@ -9,6 +9,7 @@ import threading
 import urllib.parse
 
 import api
+from appliance import Flexible
 from appliance_rack import Rack
 from avahi import start_bus
 from box_host import CARD, FAKE_ENCODER, BoxHost
@@ -331,8 +332,10 @@ def test_the_first_boxs_receivers_keep_what_they_show_after_a_restore(lab):
     owner, rack = Owner(lab, office), Rack(lab.host("rack"))
     tvs = [rack.decoder(channel=1, name=name) for name in ("Bar", "Patio")]
     for channel in (1, 2, 3):
-        rack.encoder(channel=channel, name=f"Sky {channel}")
+        rack.encoder(channel=channel, name=f"Sky {channel}", flexible=Flexible(reading="stale")).stale = 0
     rows = owner.api.call("POST", f"/boxes/{office.id}/scan", {"range": "10.78.0.0/29"})["appliances"]
+    for channel, row in enumerate(rows[len(tvs):], 1):
+        row.update(channel=channel, switching="flexible")
     bar, patio, *sky = [node["id"] for node in owner.api.call("POST", f"/boxes/{office.id}/import", {"appliances": rows})["imported"]]
 
     def shown(*screens):
