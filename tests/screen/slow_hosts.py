@@ -9,7 +9,7 @@ import case
 from defaults import DRIVER
 from encoding import MEDIA, child_of, source
 from lab import wait_for
-from media_capture import Camera, Desktop, Encoder, convert
+from media_capture import Camera, Desktop, Encoder, convert, jpeg
 from prepared import probe
 from wall import LOW, RISE, Panel, sight, tiles
 
@@ -74,8 +74,7 @@ def test_a_given_value_and_the_size_of_a_computer_are_kept(lab):
         with Encoder(camera.host, "capture:/dev/video0", card(camera), *options, size=size, rate=rate) as encoder:
             encoder.wait_status("sending")
             starve_until("the last step", encoder.process.pid, lambda: encoder.recording() and "source-too-slow" in encoder.status())
-            encoder.process.wait_log(f"sending {wanted} frames per second, with low encoding effort")
-            case.equal("reduced-quality" in encoder.status(), bool(options), "a warning")
+            encoder.wait_status("reduced-quality", f"sending {wanted} frames per second", "instead of" if options else "less detail")
             case.equal(min(widths(encoder)), int(wanted[:3]), "the smallest width")
             last = bars.frames(encoder.recording(), "-s", f"{bars.WIDTH}x{bars.HEIGHT}")[-bars.WIDTH * bars.HEIGHT * 3:]
             case.equal(bars.mismatch(last), None, "the picture")
@@ -87,14 +86,23 @@ def test_a_card_that_delivers_half_its_rate_is_no_slow_host(lab):
         encoder.wait_status("sending")
         wait_for("ten seconds of video", lambda: len(widths(encoder)) > 300)
         case.equal(encoder.status().split(), ["sending", "ok", "ok"], "status")
-        starve_until("a warning", encoder.process.pid, lambda: "reduced-quality" in encoder.status())
+        starve_until("a warning", encoder.process.pid, lambda: "instead of" in encoder.status())
         encoder.wait_status("instead of 768x432 at 30")
+
+
+def test_a_damaged_jpeg_does_not_change_the_size(lab):
+    camera, good = Camera(lab), jpeg()
+    at = good.index(b"\xff\xc0") + 5  # the height
+    with camera.start_auto("MJPG", [good, good[:at] + b"\0\x40" + good[at + 2:], good, good[:len(good) // 2], good], rate=10) as encoder:
+        encoder.wait_status("sending")
+        wait_for("two turns", lambda: len(widths(encoder)) > 16)
+        case.equal({frame[0] for frame in probe(encoder.recording(), "v", "frame=height")}, {"180"}, "heights")
 
 
 def test_a_still_desktop_returns_to_its_size(lab):
     desktop = Desktop(lab, options=("-screen", 0, "{}x{}x24".format(*SIZE)))
     with Encoder(desktop.host, "desktop", {"DISPLAY": desktop.display}, "size=auto", size="auto", rate="auto") as encoder:
         encoder.wait_status("sending")
-        starve_until("a smaller picture", encoder.process.pid, lambda: "reduced-quality" in encoder.status())
+        starve_until("a smaller picture", encoder.process.pid, lambda: "instead of" in encoder.status())
         wait_for("the own size again", lambda: min(found := widths(encoder)) < found[-1] == SIZE[0])
         encoder.wait_status("sending\nok\n\nok")

@@ -40,7 +40,7 @@ static struct {
     struct layout layout;
     /* A decoder keeps the first display size that it sees. Other PIDs make screens open a new one. */
     int generation;
-    bool wants_keyframe;
+    _Atomic bool wants_keyframe;
 } state;
 
 void yk_dvb_add(int track, int64_t time, const uint8_t *data, size_t size)

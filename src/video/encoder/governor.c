@@ -9,6 +9,7 @@
 #define LOAD_MAX 0.9
 #define LOAD_TARGET 0.8
 #define STALLED_MAX 0.1
+#define UNSENT_MAX 0.03
 #define LOST_MAX 0.2
 
 #define STEP_DOWN_SECONDS 2
@@ -22,9 +23,11 @@
 #define SCALE_EXPONENT 1.5 /* below 2, because decoding gets no cheaper */
 
 static const struct yk_reduction steps[YK_GOVERNOR_STEPS] = {
-    {YK_EFFORT_HIGH, 1, 1},      {YK_EFFORT_MEDIUM, 1, 1},    {YK_EFFORT_LOW, 1, 1},
-    {YK_EFFORT_LOW, 2.0 / 3, 1}, {YK_EFFORT_LOW, 2.0 / 3, 2}, {YK_EFFORT_LOW, 1.0 / 2, 2},
-    {YK_EFFORT_LOW, 1.0 / 3, 2}, {YK_EFFORT_LOW, 1.0 / 4, 2},
+    {YK_EFFORT_HIGH, 1, 1},          {YK_EFFORT_MEDIUM, 1, 1},
+    {YK_EFFORT_LOW, 1, 1},           {YK_EFFORT_MINIMAL, 1, 1},
+    {YK_EFFORT_MINIMAL, 2.0 / 3, 1}, {YK_EFFORT_MINIMAL, 2.0 / 3, 2},
+    {YK_EFFORT_MINIMAL, 1.0 / 2, 2}, {YK_EFFORT_MINIMAL, 1.0 / 3, 2},
+    {YK_EFFORT_MINIMAL, 1.0 / 4, 2},
 };
 
 static int clamp(int value, int low, int high)
@@ -38,10 +41,17 @@ static struct yk_reduction reduction_at(const struct yk_governor *governor, int 
 
     assert(step >= 0 && step < YK_GOVERNOR_STEPS && governor->first_effort <= most->effort &&
            most->scale > 0);
-    return (struct yk_reduction){
+
+    struct yk_reduction reduction = {
         .effort = clamp((int)steps[step].effort, (int)governor->first_effort, (int)most->effort),
         .scale = fmax(steps[step].scale, most->scale),
         .rate_divisor = clamp(steps[step].rate_divisor, 1, most->rate_divisor)};
+
+    /* A smaller picture leaves the time not to blur it as well. */
+    if (reduction.scale < 1 && reduction.effort == YK_EFFORT_MINIMAL) {
+        reduction.effort = YK_EFFORT_LOW;
+    }
+    return reduction;
 }
 
 struct yk_reduction yk_governor_reduction(const struct yk_governor *governor)
@@ -133,10 +143,15 @@ static void end_second(struct yk_governor *governor, double length)
     double stalled = (double)governor->second.stalled / length;
     double unsent = load > LOAD_MAX ? 1 - (double)governor->second.sent / length : 0;
     bool can_step_down = cost_of(governor, YK_GOVERNOR_STEPS - 1) < 1;
+    /* A step that viewers can see is taken only when frames are lost. */
+    bool needs_step =
+        stalled > STALLED_MAX ||
+        (yk_governor_reduction(governor).effort < YK_EFFORT_LOW ? load > LOAD_MAX
+                                                                : unsent > UNSENT_MAX);
 
     governor->is_overloaded = load > LOAD_MAX || stalled > STALLED_MAX;
-    governor->overloaded_seconds = clamp(
-        governor->overloaded_seconds + (governor->is_overloaded ? 1 : -1), 0, STEP_DOWN_SECONDS);
+    governor->overloaded_seconds =
+        clamp(governor->overloaded_seconds + (needs_step ? 1 : -1), 0, STEP_DOWN_SECONDS);
     count_losses(governor, !can_step_down && fmax(stalled, unsent) > LOST_MAX);
     if (governor->trial_seconds > 0 && --governor->trial_seconds == 0) {
         for (int step = governor->step; step < YK_GOVERNOR_STEPS; step++) {

@@ -7,7 +7,7 @@
 
 #include "encoder/video_format.h"
 
-#define YK_GOVERNOR_STEPS 8
+#define YK_GOVERNOR_STEPS 9
 #define YK_TOO_SLOW_SECONDS 4 /* until lost frames are reported, and until that is withdrawn */
 
 /* One frame's work, or the sum of several. */

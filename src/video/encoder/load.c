@@ -12,21 +12,27 @@
 
 static void report(const struct yk_video_format *video, const struct yk_video_format *full)
 {
-    static const char *const efforts[] = {
-        [YK_EFFORT_HIGH] = "high", [YK_EFFORT_MEDIUM] = "medium", [YK_EFFORT_LOW] = "low"};
+    static const char *const efforts[] = {[YK_EFFORT_HIGH] = "high",
+                                          [YK_EFFORT_MEDIUM] = "medium",
+                                          [YK_EFFORT_LOW] = "low",
+                                          [YK_EFFORT_MINIMAL] = "minimal"};
+    bool is_less = video->width < full->width || video->frame_rate < full->frame_rate;
+    char sent[80], loss[80] = "with less detail in motion";
     struct yk_failure warning;
 
-    fprintf(stderr, "%s: sending %dx%d at %.4g frames per second, with %s encoding effort\n",
-            yk_video_format_is_same(video, full) ? "full quality again" : "this host is busy",
-            video->width, video->height, video->frame_rate, efforts[video->effort]);
+    snprintf(sent, sizeof sent, "sending %dx%d at %.4g frames per second", video->width,
+             video->height, video->frame_rate);
+    fprintf(stderr, "%s, with %s encoding effort, %s\n", sent, efforts[video->effort],
+            yk_video_format_is_same(video, full) ? "which is the full quality"
+                                                 : "to suit the host's load");
+    if (is_less) {
+        snprintf(loss, sizeof loss, "instead of %dx%d at %.4g", full->width, full->height,
+                 full->frame_rate);
+    }
     yk_fail(&warning, YK_FAULT_REDUCED_QUALITY, "run fewer sources or programs on it",
-            "sending %dx%d at %.4g frames per second instead of %dx%d at %.4g, because the "
-            "source's host is too slow",
-            video->width, video->height, video->frame_rate, full->width, full->height,
-            full->frame_rate);
+            "%s %s, because the source's host is too slow", sent, loss);
     yk_status_set(YK_CONCERN_REDUCED,
-                  video->width < full->width || video->frame_rate < full->frame_rate ? &warning
-                                                                                     : NULL);
+                  is_less || video->effort == YK_EFFORT_MINIMAL ? &warning : NULL);
 }
 
 struct yk_video_format yk_load_adapt(struct yk_load *load, const struct yk_video_format *full,
@@ -36,7 +42,7 @@ struct yk_video_format yk_load_adapt(struct yk_load *load, const struct yk_video
 
     governor->first_effort = full->effort;
     governor->most = (struct yk_reduction){
-        .effort = leeway.effort ? YK_EFFORT_LOW : full->effort,
+        .effort = leeway.effort ? YK_EFFORT_MINIMAL : full->effort,
         .scale = leeway.size ? fmin(1, sqrt(REDUCED_PIXELS_MIN / full->width / full->height)) : 1,
         .rate_divisor = leeway.rate && full->frame_rate / 2 > REDUCED_RATE_MIN ? 2 : 1};
 

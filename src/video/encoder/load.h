@@ -21,7 +21,7 @@ struct yk_load {
 
 /* ---- for the output */
 
-/* The format to encode in place of `full`. Logs a change, and warns of a lower size or rate. */
+/* The format to encode in place of `full`. Logs a change, and warns if viewers can see it. */
 struct yk_video_format yk_load_adapt(struct yk_load *load, const struct yk_video_format *full,
                                      struct yk_leeway leeway);
 void yk_load_sent(struct yk_load *load, bool is_keyframe);

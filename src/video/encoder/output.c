@@ -14,6 +14,7 @@
 #include "encoder/dvb_subtitles.h"
 #include "encoder/fast_convert.h"
 #include "encoder/frame_rate.h"
+#include "encoder/stage.h"
 #include "encoder/x264.h"
 
 #define SKIP_OFFSET ((AVRational){1, 5})                          /* of the range of quantizers */
@@ -29,6 +30,7 @@ struct observed {
 struct yk_output {
     pthread_mutex_t lock; /* for `sender` and `audio`, so that audio never waits for x264 */
     struct yk_sender *sender;
+    struct yk_stage sending; /* runs for format.has_sending_thread */
     int (*on_frame)(const AVFrame *frame);
     struct yk_output_format format;
     struct observed observed;
@@ -69,8 +71,10 @@ void yk_output_divert(struct yk_output *output, int (*on_frame)(const AVFrame *f
     output->on_frame = on_frame;
 }
 
-static void release(struct yk_output *output)
+void yk_output_stop(struct yk_output *output)
 {
+    yk_stage_stop(&output->sending);
+    pthread_mutex_lock(&output->lock);
     avcodec_free_context(&output->encoder);
     yk_audio_close(&output->audio);
     yk_filter_reset(&output->deinterlacer);
@@ -79,12 +83,6 @@ static void release(struct yk_output *output)
     output->next_frame_at = output->next_keyframe_at = 0;
     output->needed_from = 0;
     yk_load_stop(&output->load);
-}
-
-void yk_output_stop(struct yk_output *output)
-{
-    pthread_mutex_lock(&output->lock);
-    release(output);
     pthread_mutex_unlock(&output->lock);
 }
 
@@ -93,7 +91,7 @@ void yk_output_free(struct yk_output *output)
     if (output == NULL) {
         return;
     }
-    release(output);
+    yk_output_stop(output);
     av_frame_free(&output->frame);
     av_frame_free(&output->last);
     av_packet_free(&output->packet);
@@ -128,6 +126,52 @@ static int update_encoder(struct yk_output *output, struct yk_leeway leeway,
     return yk_x264_open(&output->encoder, &output->video, YK_X264_LIVE, matrix);
 }
 
+static int fill_audio(struct yk_output *output, int64_t pts)
+{
+    int result;
+
+    pthread_mutex_lock(&output->lock);
+    result = output->audio == NULL
+                 ? 0
+                 : yk_audio_fill(output->audio, pts - output->format.audio_wait_us);
+    pthread_mutex_unlock(&output->lock);
+    return result;
+}
+
+static int write_video(struct yk_output *output, AVPacket *packet, bool offers_keyframes)
+{
+    int result;
+
+    pthread_mutex_lock(&output->lock);
+    yk_sender_offer_keyframes(output->sender, offers_keyframes);
+    result = yk_sender_write(output->sender, YK_TRACK_VIDEO, packet);
+    pthread_mutex_unlock(&output->lock);
+    return result;
+}
+
+static int write_encoded(struct yk_output *output, AVPacket *packet, bool is_before_pause)
+{
+    int64_t pts = packet->pts;
+    int result = write_video(output, packet, true);
+
+    if (is_before_pause) {
+        pthread_mutex_lock(&output->lock);
+        yk_sender_pause(output->sender);
+        pthread_mutex_unlock(&output->lock);
+    }
+    return result < 0 ? result : fill_audio(output, pts);
+}
+
+static int write_in_thread(void *output, void *item, int64_t late_us)
+{
+    AVPacket *packet = item;
+    int result = write_encoded(output, packet, false);
+
+    (void)late_us;
+    av_packet_free(&packet);
+    return result;
+}
+
 int yk_output_start(struct yk_output *output, const struct yk_output_format *format)
 {
     AVCodecParameters *video;
@@ -141,9 +185,9 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
     if (output->on_frame != NULL) {
         return 0;
     }
+    yk_output_stop(output);
     video = avcodec_parameters_alloc();
     pthread_mutex_lock(&output->lock);
-    release(output);
     output->format = *format;
     if (format->listed_rate > 0) {
         output->observed = (struct observed){0};
@@ -166,7 +210,9 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
     }
     pthread_mutex_unlock(&output->lock);
     avcodec_parameters_free(&video);
-    return result;
+    return result >= 0 && format->has_sending_thread
+               ? yk_stage_start(&output->sending, write_in_thread, output)
+               : result;
 }
 
 void yk_output_set_video(struct yk_output *output, const struct yk_video_format *video,
@@ -217,34 +263,6 @@ int64_t yk_output_needed_from(const struct yk_output *output)
     return output->needed_from;
 }
 
-static int fill_audio(struct yk_output *output, int64_t pts)
-{
-    int result;
-
-    pthread_mutex_lock(&output->lock);
-    result = output->audio == NULL
-                 ? 0
-                 : yk_audio_fill(output->audio, pts - output->format.audio_wait_us);
-    pthread_mutex_unlock(&output->lock);
-    return result;
-}
-
-static int write_video(struct yk_output *output, AVPacket *packet)
-{
-    bool is_encoding = output->encoder != NULL;
-    int result;
-
-    yk_load_sent(&output->load, (packet->flags & AV_PKT_FLAG_KEY) != 0);
-    pthread_mutex_lock(&output->lock);
-    yk_sender_offer_keyframes(output->sender, is_encoding);
-    result = yk_sender_write(output->sender, YK_TRACK_VIDEO, packet);
-    if (is_encoding && yk_cadence_is_slow(&output->cadence)) {
-        yk_sender_pause(output->sender);
-    }
-    pthread_mutex_unlock(&output->lock);
-    return result;
-}
-
 /* With a coarser quantizer, x264 skips all blocks without a search, in two thirds of the time. */
 static void set_skipping(AVFrame *frame, bool is_skipping)
 {
@@ -292,12 +310,18 @@ static int send_packet(struct yk_output *output, int64_t pts, enum yk_frame_reas
     AVPacket *packet = output->packet;
     int result = 0;
 
+    yk_load_sent(&output->load, packet->flags & AV_PKT_FLAG_KEY);
     yk_cadence_sent(&output->cadence, reason, packet->size, quantizer_of(packet), pts);
     if ((packet->flags & AV_PKT_FLAG_KEY) != 0) {
         output->next_keyframe_at = pts + YK_KEYFRAME_PERIOD_S * (int64_t)AV_TIME_BASE;
         result = output->format.has_variable_rate ? declare_variable_rate(packet) : 0;
     }
-    return result < 0 ? result : write_video(output, packet);
+    if (result < 0) {
+        return result;
+    }
+    return output->sending.is_running
+               ? yk_stage_give(&output->sending, av_packet_clone(packet))
+               : write_encoded(output, packet, yk_cadence_is_slow(&output->cadence));
 }
 
 static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
@@ -326,7 +350,7 @@ static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason
     while (result >= 0 && (result = avcodec_receive_packet(output->encoder, output->packet)) >= 0) {
         result = send_packet(output, pts, reason);
     }
-    return result == AVERROR(EAGAIN) ? fill_audio(output, pts) : result;
+    return result == AVERROR(EAGAIN) ? 0 : result;
 }
 
 /* Consumes output->frame. */
@@ -341,7 +365,7 @@ static int send_frame(struct yk_output *output)
         av_frame_unref(frame);
         return 0;
     }
-    if (!yk_fast_convert(frame, size, matrix, output->video.effort == YK_EFFORT_LOW) &&
+    if (!yk_fast_convert(frame, size, matrix, output->video.effort >= YK_EFFORT_LOW) &&
         (result = yk_convert(&output->converter, frame, size.width, size.height, matrix)) < 0) {
         return result;
     }
@@ -410,8 +434,9 @@ int yk_output_stored_video(struct yk_output *output, const struct yk_video_forma
     if ((packet->flags & AV_PKT_FLAG_KEY) != 0) {
         (void)yk_status_wants_keyframe();
     }
+    yk_load_sent(&output->load, packet->flags & AV_PKT_FLAG_KEY);
     result = yk_closed_captions_insert(packet);
-    return result < 0 ? result : write_video(output, packet);
+    return result < 0 ? result : write_video(output, packet, false);
 }
 
 int yk_output_stored_audio(struct yk_output *output, struct yk_slice frame, int64_t pts,

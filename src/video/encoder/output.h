@@ -20,6 +20,8 @@ struct yk_output_format {
     struct yk_leeway leeway;
     bool has_own_shape; /* see struct yk_marker */
     bool has_audio;
+    bool
+        has_sending_thread; /* so that the pauses between bursts of datagrams do not hold up x264 */
     bool has_variable_rate; /* the headers then state no frame rate */
     /* Somebody waits for each frame, as opposed to a file. To save time, BT.601 is then not
      * converted to BT.709, and a large or fast picture gets less effort. */

@@ -33,6 +33,7 @@ struct yk_output_format yk_source_format(const struct yk_source *source)
                    .rate = settings->is_auto && !settings->has_frame_rate},
         .has_own_shape =
             follows_size || (yk_encoder_follows_content(settings) && !settings->has_size),
+        .has_sending_thread = settings->kind->type == YK_SOURCE_CAPTURE,
         .has_variable_rate = is_grabbed,
         .is_live = is_grabbed || settings->kind->type == YK_SOURCE_CAPTURE};
 }

@@ -10,8 +10,8 @@ struct yk_content {
     bool is_interlaced;
 };
 
-/* How much time x264 spends on a frame. */
-enum yk_effort { YK_EFFORT_HIGH, YK_EFFORT_MEDIUM, YK_EFFORT_LOW };
+/* How much time x264 spends on a frame. Only the last one blurs visibly. */
+enum yk_effort { YK_EFFORT_HIGH, YK_EFFORT_MEDIUM, YK_EFFORT_LOW, YK_EFFORT_MINIMAL };
 
 /* What a slow host gives up; see governor.h. */
 struct yk_reduction {

@@ -20,6 +20,7 @@ static const struct {
     [YK_EFFORT_MEDIUM] = {"superfast", "weightp=0"},
     /* The preset alone has no sub-pixel motion, which blurs slow pans. */
     [YK_EFFORT_LOW] = {"ultrafast", "subme=1:aq-mode=1:8x8dct=1:deblock=-1,-1"},
+    [YK_EFFORT_MINIMAL] = {"ultrafast", "8x8dct=1:deblock=-2,-2"},
 };
 
 /* A small buffer keeps keyframes from becoming bursts that a switch would drop. But stored ones

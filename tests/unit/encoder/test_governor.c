@@ -8,8 +8,8 @@
 #define SECOND 1000000
 #define HOUR 3600
 
-static const struct yk_reduction everything = {YK_EFFORT_LOW, 0.25, 2};
-static const struct yk_reduction only_effort = {YK_EFFORT_LOW, 1, 1};
+static const struct yk_reduction everything = {YK_EFFORT_MINIMAL, 0.25, 2};
+static const struct yk_reduction only_effort = {YK_EFFORT_MINIMAL, 1, 1};
 
 struct source {
     struct yk_governor governor;
@@ -25,7 +25,7 @@ static struct source source_with(struct yk_reduction most)
 /* The share of the full work that is left. It differs from the governor's own estimate. */
 static double share_of(const struct source *source)
 {
-    static const double efforts[] = {1, 0.65, 0.5};
+    static const double efforts[] = {1, 0.65, 0.5, 0.4};
     struct yk_reduction now = yk_governor_reduction(&source->governor);
 
     return efforts[now.effort] * now.scale * now.scale / now.rate_divisor;
@@ -82,12 +82,13 @@ END_TEST
 
 START_TEST(effort_goes_first_and_the_fault_comes_last)
 {
-    static const int formats[][2] = {{1080, 60}, {720, 60}, {720, 30},
-                                     {540, 30},  {360, 30}, {270, 30}};
+    static const int formats[][2] = {{720, 60}, {720, 30}, {540, 30}, {360, 30}, {270, 30}};
     struct source source = source_with(everything);
 
-    run(&source, 2, 1000);
-    expect(&source, YK_EFFORT_MEDIUM, 1080, 60);
+    for (enum yk_effort effort = YK_EFFORT_MEDIUM; effort <= YK_EFFORT_MINIMAL; effort++) {
+        run(&source, 2, 1000);
+        expect(&source, effort, 1080, 60);
+    }
     for (size_t i = 0; i < sizeof formats / sizeof *formats; i++) {
         run(&source, 2, 1000);
         expect(&source, YK_EFFORT_LOW, formats[i][0], formats[i][1]);
@@ -101,16 +102,25 @@ START_TEST(effort_goes_first_and_the_fault_comes_last)
 }
 END_TEST
 
+START_TEST(a_busy_host_that_loses_no_frames_keeps_its_picture)
+{
+    struct source source = source_with(everything);
+
+    ck_assert_int_eq(run(&source, HOUR, 1.98), 2);
+    expect(&source, YK_EFFORT_LOW, 1080, 60);
+}
+END_TEST
+
 START_TEST(only_what_may_be_lowered_takes_a_step)
 {
     struct source fixed = source_with(only_effort);
-    struct source computer = source_with((struct yk_reduction){YK_EFFORT_LOW, 1, 2});
+    struct source computer = source_with((struct yk_reduction){YK_EFFORT_MINIMAL, 1, 2});
 
-    ck_assert_int_eq(run(&fixed, HOUR, 1000), 2);
-    expect(&fixed, YK_EFFORT_LOW, 1080, 60);
+    ck_assert_int_eq(run(&fixed, HOUR, 1000), 3);
+    expect(&fixed, YK_EFFORT_MINIMAL, 1080, 60);
     computer.governor.first_effort = YK_EFFORT_MEDIUM;
-    ck_assert_int_eq(run(&computer, 4, 1000), 2);
-    expect(&computer, YK_EFFORT_LOW, 1080, 30);
+    ck_assert_int_eq(run(&computer, 6, 1000), 3);
+    expect(&computer, YK_EFFORT_MINIMAL, 1080, 30);
     ck_assert_int_eq(run(&computer, HOUR, 0.1), 1);
     expect(&computer, YK_EFFORT_MEDIUM, 1080, 60);
 }
@@ -120,7 +130,7 @@ START_TEST(repeated_stalls_are_an_overload_until_the_stream_or_the_file_ends)
 {
     struct source source = source_with(only_effort), next;
 
-    for (int i = 0; i < 4 + YK_TOO_SLOW_SECONDS; i++) {
+    for (int i = 0; i < 6 + YK_TOO_SLOW_SECONDS; i++) {
         count(&source, (struct yk_work){SECOND / 2, SECOND / 3, SECOND / 2}, SECOND);
     }
     ck_assert(source.governor.is_too_slow);
@@ -131,7 +141,7 @@ START_TEST(repeated_stalls_are_an_overload_until_the_stream_or_the_file_ends)
     ck_assert(source.governor.is_too_slow && !next.governor.is_too_slow);
     yk_governor_restart(&source.governor);
     ck_assert(!source.governor.is_too_slow);
-    expect(&source, YK_EFFORT_LOW, 1080, 60);
+    expect(&source, YK_EFFORT_MINIMAL, 1080, 60);
 }
 END_TEST
 
@@ -199,7 +209,7 @@ START_TEST(two_sources_on_one_host_settle)
 
             work(&a, load);
             work(&b, time < 31 ? 0 : load);
-            overloaded += time >= HOUR && load > 1;
+            overloaded += time >= HOUR && 1 - 1 / load > 0.03; /* of the frames are lost */
         }
         ck_assert_msg(overloaded < HOUR / 100, "%d s of overload at %d", overloaded, tenths);
     }
@@ -212,6 +222,7 @@ int main(void)
         a_fast_host_a_slow_input_and_a_single_stall_change_nothing,
         effort_goes_first_and_the_fault_comes_last,
         only_what_may_be_lowered_takes_a_step,
+        a_busy_host_that_loses_no_frames_keeps_its_picture,
         repeated_stalls_are_an_overload_until_the_stream_or_the_file_ends,
         each_failed_attempt_doubles_the_wait_and_a_success_resets_it,
         failed_attempts_at_more_effort_do_not_delay_the_return_of_the_size,

@@ -1,14 +1,15 @@
-/* The source "capture:DEVICE": a V4L2 capture card or camera. */
+/* The source "capture:DEVICE": a V4L2 capture card or camera. One thread reads and decodes a
+ * frame, while a second encodes the one before, and a third sends. */
 #include <errno.h>
 #include <libavutil/time.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
 #include "encoder/audio_input.h"
-#include "encoder/capture/pipeline.h"
 #include "encoder/capture/v4l2_edid.h"
 #include "encoder/capture/v4l2_unpack.h"
 #include "encoder/decoder.h"
+#include "encoder/stage.h"
 
 #define CHECK_PERIOD_US 500000 /* not every driver sends events */
 #define SETTLE_US 1000000      /* starting a receiver can itself cause an event */
@@ -28,7 +29,8 @@ struct session {
     struct yk_signal signal;
     struct yk_unpacker unpacker;
     int64_t started_at, checked_at, buffer_at, frame_at;
-    struct yk_pipeline pipeline;
+    struct yk_stage encoding;
+    _Atomic int64_t decoding_us; /* of the latest frame */
     int reported_error, output_error;
 };
 
@@ -159,24 +161,45 @@ static int check_input(struct session *session, bool has_event)
     return error;
 }
 
+/* The slower of the two threads limits the frame rate. */
+static int encode(void *context, void *item, int64_t late_us)
+{
+    const struct session *session = context;
+    struct yk_output *output = session->source->output;
+    AVFrame *frame = item;
+    int64_t start = av_gettime_relative() - late_us, decoding_us = session->decoding_us;
+    int error = yk_output_video(output, frame);
+    int64_t encoding_us = av_gettime_relative() - start;
+
+    av_frame_free(&frame);
+    (void)yk_load_count_live(yk_output_load(output), FFMAX(encoding_us, decoding_us),
+                             session->source->path);
+    return error;
+}
+
 static int start_sending(struct session *session)
 {
     struct yk_source *source = session->source;
     double rate = session->unpacker.format.frame_rate;
     int error = yk_audio_input_start_output(source, rate > 0 ? rate : source->settings->frame_rate);
 
-    return error < 0 ? error : yk_pipeline_start(&session->pipeline, source);
+    return error < 0 ? error : yk_stage_start(&session->encoding, encode, session);
 }
 
 static int send_frame(struct session *session, const AVFrame *frame)
 {
-    int64_t decoding_us = av_gettime_relative() - session->buffer_at;
-    int error = session->pipeline.is_running ? 0 : start_sending(session);
+    int error;
 
-    session->output_error =
-        error < 0 ? error : yk_pipeline_send(&session->pipeline, frame, decoding_us);
+    session->decoding_us = av_gettime_relative() - session->buffer_at;
+    error = session->encoding.is_running ? 0 : start_sending(session);
+    if (error >= 0) {
+        error = yk_stage_give(&session->encoding, av_frame_clone(frame));
+        /* Of what the card delivers meanwhile, only the newest frame is decoded. */
+        yk_stage_wait(&session->encoding);
+    }
     session->frame_at = av_gettime_relative();
-    return session->output_error;
+    session->output_error = error;
+    return error;
 }
 
 /* Reports a stall well before giving up, because some cameras take seconds to start. */
@@ -194,8 +217,8 @@ static int check_stall(struct session *session)
     if (can_fall_back(session, error)) {
         return error;
     }
-    if (session->pipeline.is_running || error != session->reported_error) {
-        yk_pipeline_stop(&session->pipeline);
+    if (session->encoding.is_running || error != session->reported_error) {
+        yk_stage_stop(&session->encoding);
         session->reported_error = error;
         yk_output_stop(session->source->output);
         describe(&failure, session->source->path, error);
@@ -235,9 +258,9 @@ static int run_session(struct session *session)
 
     while (error >= 0) {
         error = step(session);
-        capture->has_had_frame |= session->pipeline.is_running;
+        capture->has_had_frame |= session->encoding.is_running;
     }
-    yk_pipeline_stop(&session->pipeline);
+    yk_stage_stop(&session->encoding);
     yk_unpacker_close(&session->unpacker);
     yk_v4l2_close(&session->device);
     if (error == AVERROR_INPUT_CHANGED &&

@@ -253,6 +253,18 @@ static bool unpack_raw(struct yk_unpacker *unpacker, const struct yk_v4l2_buffer
 
 /* ---- compressed video, which carries its own color space */
 
+/* A damaged header may state any size, so an unexpected one counts only when it is repeated. */
+static bool has_plausible_size(struct yk_unpacker *unpacker, const AVFrame *frame)
+{
+    const struct v4l2_pix_format *pix = &unpacker->format.pix;
+    struct v4l2_area size = {(uint32_t)frame->width, (uint32_t)frame->height},
+                     last = unpacker->last_size;
+
+    unpacker->last_size = size;
+    return (size.width == pix->width && size.height == pix->height) ||
+           (size.width == last.width && size.height == last.height);
+}
+
 static bool unpack_compressed(struct yk_unpacker *unpacker, const struct yk_v4l2_buffer *buffer)
 {
     AVPacket *packet = av_packet_alloc();
@@ -264,6 +276,9 @@ static bool unpack_compressed(struct yk_unpacker *unpacker, const struct yk_v4l2
     }
     av_packet_free(&packet);
     while (avcodec_receive_frame(unpacker->decoder, unpacker->partial) == 0) {
+        if (!has_plausible_size(unpacker, unpacker->partial)) {
+            continue;
+        }
         unpacker->partial->pts = buffer->time_us;
         complete_frame(unpacker, unpacker->partial);
         has_frame = true;

@@ -10,6 +10,7 @@ struct yk_unpacker {
     AVFrame *view;           /* of the pixels in a raw buffer */
     AVFrame *partial;        /* between calls: empty, or waiting for its second field */
     AVFrame *complete;
+    struct v4l2_area last_size; /* that the decoder returned */
 };
 
 /* Returns 0 or a libav error: EFBIG above the size limit. Call yk_unpacker_close in any case. */
