@@ -17,7 +17,8 @@ static const struct {
     const char *preset, *parameters;
 } efforts[] = {
     [YK_EFFORT_HIGH] = {"veryfast", ""},
-    [YK_EFFORT_MEDIUM] = {"superfast", "weightp=0"},
+    /* With the finer quantizer, a still picture becomes as sharp as with high effort. */
+    [YK_EFFORT_MEDIUM] = {"superfast", "weightp=0:qpmin=10"},
     /* The preset alone has no sub-pixel motion, which blurs slow pans. */
     [YK_EFFORT_LOW] = {"ultrafast", "subme=1:aq-mode=1:8x8dct=1:deblock=-1,-1"},
     [YK_EFFORT_MINIMAL] = {"ultrafast", "8x8dct=1:deblock=-2,-2"},
