@@ -106,6 +106,7 @@ static void on_report(uv_poll_t *connection, int status, int events)
     if (encoder->connection != NULL &&
         (before.is_sending != encoder->status.is_sending ||
          !yk_encoder_problem_equal(&before.fault, &encoder->status.fault) ||
+         !yk_encoder_problem_equal(&before.reduction, &encoder->status.reduction) ||
          !yk_encoder_problem_equal(&before.warning, &encoder->status.warning))) {
         encoder->changed(encoder->owner);
     }

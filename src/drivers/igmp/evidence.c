@@ -122,9 +122,10 @@ static void add_encoder_problems(const struct yk_igmp *self, yk_faults *faults,
                                  char text[YK_REFUSAL_MAX])
 {
     const struct yk_encoder_status *status = yk_igmp_encoder_status(self->encoder);
-    const struct yk_encoder_problem *problems[] = {&status->fault, &status->warning};
+    const struct yk_encoder_problem *problems[] = {&status->fault, &status->reduction,
+                                                   &status->warning};
 
-    for (size_t i = 0; i < 2; i++) {
+    for (size_t i = 0; i < 3; i++) {
         if (problems[i]->code == YK_FAULT_NONE) {
             continue;
         }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <sys/socket.h>
 
+#include "base/refusal.h"
 #include "core/wire/json.h"
 
 /* The size of the printable character at the start of `text`; 0 when there is none. */
@@ -76,10 +77,15 @@ void yk_encoder_link_report(struct yk_encoder_link *link, const struct yk_encode
     link->last.is_sending = status->is_sending;
     update_problem(fault, &status->fault);
     update_problem(warning, &status->warning);
+    update_problem(&link->last.reduction, &status->reduction);
     if (link->takes_status) {
         snprintf(packet, sizeof packet, "%s\n%s\n%s\n%s\n%s",
                  status->is_sending ? "sending" : "waiting", yk_fault_info(fault->code)->code,
                  fault->detail, yk_fault_info(warning->code)->code, warning->detail);
+        if (status->reduction.code != YK_FAULT_NONE) {
+            yk_append(packet, sizeof packet, "\n", "%s\n%s",
+                      yk_fault_info(status->reduction.code)->code, link->last.reduction.detail);
+        }
         (void)!send(link->socket, packet, strlen(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
     } else if (status->is_sending) {
         (void)!send(link->socket, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
@@ -114,6 +120,10 @@ bool yk_encoder_status_read(struct yk_encoder_status *status, struct yk_slice pa
     }
     memcpy(text, packet.data, packet.size);
     status->is_sending = strcmp(strsep(&lines, "\n"), "sending") == 0;
-    return read_problem(&status->fault, &lines, yk_fault_parse) &&
-           read_problem(&status->warning, &lines, yk_warning_parse);
+    if (!read_problem(&status->fault, &lines, yk_fault_parse) ||
+        !read_problem(&status->warning, &lines, yk_warning_parse)) {
+        return false;
+    }
+    (void)read_problem(&status->reduction, &lines, yk_warning_parse);
+    return true;
 }

@@ -3,7 +3,7 @@
  * Its standard input is a SOCK_SEQPACKET socket. Each packet from the agent requests a keyframe.
  * Each packet to the agent is a complete status of five lines: "sending" or "waiting", the code and
  * detail of the fault, and the code and detail of the warning. "sending" expires after 3 s; a fault
- * or warning holds until the next status.
+ * or warning holds until the next status. Two more lines may follow, with a second warning.
  *
  * A packet from the agent with more than one byte is instead the URL of another TV channel. It is
  * answered with YK_ENCODER_TUNED and the name of the result.
@@ -23,9 +23,10 @@ struct yk_encoder_problem {
 };
 
 struct yk_encoder_status {
-    bool is_sending;                   /* datagrams were sent in the last second */
-    struct yk_encoder_problem fault;   /* why the video is missing or damaged */
-    struct yk_encoder_problem warning; /* the video is fine: a skipped file, no audio */
+    bool is_sending;                     /* datagrams were sent in the last second */
+    struct yk_encoder_problem fault;     /* why the video is missing or damaged */
+    struct yk_encoder_problem warning;   /* the video is fine: a skipped file, no audio */
+    struct yk_encoder_problem reduction; /* of the picture, if `warning` is something else */
 };
 
 /* The encoder's end of the connection. Not thread-safe. */

@@ -261,11 +261,10 @@ void yk_audio_input_close(struct yk_audio_input *input)
     }
 }
 
-int yk_audio_input_start_output(struct yk_source *source, double listed_rate)
+int yk_audio_input_start_output(struct yk_source *source)
 {
     struct yk_output_format format = yk_source_format(source);
 
-    format.listed_rate = listed_rate;
     format.has_audio = source->settings->audio[0] != '\0';
     format.audio_wait_us = AUDIO_WAIT_US;
     return yk_output_start(source->output, &format);

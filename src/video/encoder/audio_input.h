@@ -12,5 +12,5 @@ struct yk_audio_input *yk_audio_input_confine(struct yk_source *source, const ch
 /* Stops recording. `input` may be NULL. */
 void yk_audio_input_close(struct yk_audio_input *input);
 /* Starts the output, with an audio track if a device is configured. The track is silent while the
- * device fails. See struct yk_output_format for `listed_rate`. Returns 0 or a libav error. */
-int yk_audio_input_start_output(struct yk_source *source, double listed_rate);
+ * device fails. Returns 0 or a libav error. */
+int yk_audio_input_start_output(struct yk_source *source);

@@ -70,6 +70,9 @@ static void report(void)
         bool is_warning = yk_fault_info(agent.concerns[i].code)->impact == YK_IMPACT_NONE;
         struct yk_encoder_problem *reported = is_warning ? &status.warning : &status.fault;
 
+        if (i == YK_CONCERN_REDUCED && status.warning.code != YK_FAULT_NONE) {
+            reported = &status.reduction;
+        }
         /* The other concerns describe a stream, so they wait while there is none. */
         if (reported->code == YK_FAULT_NONE &&
             (i == YK_CONCERN_GENERAL || agent.failure.code == YK_FAULT_NONE)) {

@@ -19,7 +19,7 @@ struct yk_failure {
 };
 
 /* Problems that do not stop the video, and come and go independently. The agent gets the first
- * warning in this order, and the first problem that is worse. */
+ * warning in this order, the first problem that is worse, and YK_CONCERN_REDUCED. */
 enum yk_concern {
     YK_CONCERN_HOURS,
     YK_CONCERN_PACE,
