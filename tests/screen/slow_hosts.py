@@ -9,19 +9,19 @@ import case
 from defaults import DRIVER
 from encoding import MEDIA, child_of, source
 from lab import wait_for
-from media_capture import Camera, Desktop, Encoder, convert, jpeg
+from media_capture import GREEN, Camera, Desktop, Encoder, convert, jpeg
 from prepared import probe
 from wall import LOW, RISE, Panel, sight, tiles
 
 SIZE = (768, 432)
 
 
-def starve_until(what, pid, check):
+def starve_until(what, pid, check, stopped_s=0.9, running_s=0.1):
     def starve():
         os.kill(pid, signal.SIGSTOP)
-        time.sleep(0.9)
+        time.sleep(stopped_s)
         os.kill(pid, signal.SIGCONT)
-        time.sleep(0.1)
+        time.sleep(running_s)
         return check()
 
     wait_for(what, starve)
@@ -90,13 +90,25 @@ def test_a_card_that_delivers_half_its_rate_is_no_slow_host(lab):
         encoder.wait_status("instead of 768x432 at 30")
 
 
-def test_a_damaged_jpeg_does_not_change_the_size(lab):
-    camera, good = Camera(lab), jpeg()
+def test_a_damaged_jpeg_is_skipped_unless_all_are(lab):
+    camera, good, green = Camera(lab), jpeg(), jpeg(colors=[GREEN])
     at = good.index(b"\xff\xc0") + 5  # the height
-    with camera.start_auto("MJPG", [good, good[:at] + b"\0\x40" + good[at + 2:], good, good[:len(good) // 2], good], rate=10) as encoder:
+    with camera.start_auto("MJPG", [good, good[:at] + b"\0\x40" + good[at + 2:], good, green[:-300], good], rate=10) as encoder:
         encoder.wait_status("sending")
         wait_for("two turns", lambda: len(widths(encoder)) > 16)
         case.equal({frame[0] for frame in probe(encoder.recording(), "v", "frame=height")}, {"180"}, "heights")
+        case.true(min(bars.frames(encoder.recording(), "-vf", "crop=2:2:8:8")) > 150, "a part of the green frame was sent")
+    with camera.start("MJPG", [good[:-30]] * 2, rate=30) as encoder:
+        encoder.wait_status("sending")
+
+
+def test_short_stalls_are_not_taken_for_a_slow_card(lab):
+    """As under a CPU quota. The missing audio device must not hide the warning."""
+    camera = Camera(lab)
+    with Encoder(camera.host, "capture:/dev/video0", card(camera), "size=auto", "audio=missing", size="auto", rate="auto") as encoder:
+        encoder.wait_status("sending")
+        starve_until("a warning", encoder.process.pid, lambda: "instead of 768x432 at 60" in encoder.status(), 0.06, 0)
+        encoder.wait_status("reduced-quality", "audio-input-failed")
 
 
 def test_a_still_desktop_returns_to_its_size(lab):

@@ -12,8 +12,8 @@
 #define UNSENT_MAX 0.03
 #define LOST_MAX 0.2
 
-#define STEP_DOWN_SECONDS 2
-#define STEP_UP_SECONDS 8 /* doubled by each failure */
+#define STEP_DOWN_PRESSURE 3 /* two bad seconds out of three */
+#define STEP_UP_SECONDS 8    /* doubled by each failure */
 #define FAILURES_MAX 6
 #define TRIAL_SECONDS 120
 /* The estimate of a step's cost may be too high, so a step that seems not to fit is also tried. */
@@ -83,7 +83,7 @@ static int next_step(const struct yk_governor *governor, int direction)
 static void move_to(struct yk_governor *governor, int step)
 {
     governor->step = step;
-    governor->overloaded_seconds = governor->roomy_seconds = governor->easy_seconds = 0;
+    governor->pressure = governor->roomy_seconds = governor->easy_seconds = 0;
 }
 
 static void step_down(struct yk_governor *governor)
@@ -150,15 +150,15 @@ static void end_second(struct yk_governor *governor, double length)
                                                                 : unsent > UNSENT_MAX);
 
     governor->is_overloaded = load > LOAD_MAX || stalled > STALLED_MAX;
-    governor->overloaded_seconds =
-        clamp(governor->overloaded_seconds + (needs_step ? 1 : -1), 0, STEP_DOWN_SECONDS);
+    governor->is_at_last_step = !can_step_down;
+    governor->pressure = clamp(governor->pressure + (needs_step ? 2 : -1), 0, STEP_DOWN_PRESSURE);
     count_losses(governor, !can_step_down && fmax(stalled, unsent) > LOST_MAX);
     if (governor->trial_seconds > 0 && --governor->trial_seconds == 0) {
         for (int step = governor->step; step < YK_GOVERNOR_STEPS; step++) {
             governor->failures[step] = 0;
         }
     }
-    if (can_step_down && governor->overloaded_seconds == STEP_DOWN_SECONDS) {
+    if (can_step_down && governor->pressure == STEP_DOWN_PRESSURE) {
         step_down(governor);
     } else if (governor->step > 0) {
         look_for_room(governor, load);

@@ -23,17 +23,18 @@ struct yk_governor {
     struct yk_reduction most;    /* on the slowest */
 
     bool is_overloaded; /* in the last second */
-    bool is_too_slow;   /* it keeps losing frames, and has nothing left to give up */
+    bool is_at_last_step;
+    bool is_too_slow; /* it keeps losing frames at the last step */
 
     /* private */
     int step;
     int64_t second_start; /* 0: nothing was counted yet */
     struct yk_work second;
-    int overloaded_seconds, losing_seconds; /* each other second subtracts one */
-    int roomy_seconds, easy_seconds;        /* in a row */
-    double peak;                            /* the highest load of the roomy seconds */
-    int trial_seconds;                      /* until the last step up has succeeded */
-    int failures[YK_GOVERNOR_STEPS];        /* of the attempts at each step, in a row */
+    int pressure, losing_seconds;    /* each good second subtracts one */
+    int roomy_seconds, easy_seconds; /* in a row */
+    double peak;                     /* the highest load of the roomy seconds */
+    int trial_seconds;               /* until the last step up has succeeded */
+    int failures[YK_GOVERNOR_STEPS]; /* of the attempts at each step, in a row */
 };
 
 /* Counts work that ended at `now`. True if that changes the step. */

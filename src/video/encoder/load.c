@@ -87,15 +87,16 @@ bool yk_load_count(struct yk_load *load, int64_t busy, int64_t slack)
     return period_of(load) > 0 && yk_governor_count(&load->governor, work, av_gettime_relative());
 }
 
-/* The slack covers an input that has only half the expected rate. */
-bool yk_load_count_live(struct yk_load *load, int64_t busy, const char *input)
+/* The slack covers an input that has only half the expected rate. A late start is the host's. */
+bool yk_load_count_live(struct yk_load *load, int64_t busy, int64_t late, const char *input)
 {
     bool was_too_slow = load->governor.is_too_slow;
-    bool has_changed = yk_load_count(load, busy, period_of(load));
+    bool has_changed = yk_load_count(load, busy, late > period_of(load) ? 0 : period_of(load));
     struct yk_failure overload;
 
     if (load->governor.is_too_slow != was_too_slow) {
-        yk_fail(&overload, YK_FAULT_SOURCE_TOO_SLOW, "lower driver.size or driver.frame_rate",
+        yk_fail(&overload, YK_FAULT_SOURCE_TOO_SLOW,
+                "stop other programs, or lower driver.size or driver.frame_rate",
                 "%s: this host is too slow to encode every frame", input);
         yk_status_set(YK_CONCERN_OVERLOAD, was_too_slow ? NULL : &overload);
     }

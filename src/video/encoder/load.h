@@ -33,5 +33,6 @@ void yk_load_stop(struct yk_load *load);
 /* Counts the time that a frame took, of which the input could wait for `slack`. True if the next
  * frame may get another format. */
 bool yk_load_count(struct yk_load *load, int64_t busy, int64_t slack);
-/* The same for an input that does not wait. Reports a host that is too slow, and names `input`. */
-bool yk_load_count_live(struct yk_load *load, int64_t busy, const char *input);
+/* The same for an input that does not wait. `late` is the part of `busy` before the work began.
+ * Reports a host that is too slow, and names `input`. */
+bool yk_load_count_live(struct yk_load *load, int64_t busy, int64_t late, const char *input);

@@ -34,6 +34,7 @@ struct yk_output {
     int (*on_frame)(const AVFrame *frame);
     struct yk_output_format format;
     struct observed observed;
+    double input_rate; /* 0: see `observed` */
     struct yk_load load;
     struct yk_video_format video; /* format.video, as the load permits */
     AVCodecContext *encoder;      /* NULL while stored frames are sent */
@@ -189,9 +190,7 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
     video = avcodec_parameters_alloc();
     pthread_mutex_lock(&output->lock);
     output->format = *format;
-    if (format->listed_rate > 0) {
-        output->observed = (struct observed){0};
-    }
+    output->observed.is_interlaced = false;
     output->cadence =
         (struct yk_cadence){.video = &output->video, .is_immediate = marker.hold_ms == 0};
     result = video == NULL ? AVERROR(ENOMEM)
@@ -222,23 +221,24 @@ void yk_output_set_video(struct yk_output *output, const struct yk_video_format 
     output->format.leeway = leeway;
 }
 
+void yk_output_set_input_rate(struct yk_output *output, double frame_rate)
+{
+    output->input_rate = frame_rate;
+}
+
 static void follow(struct yk_output *output, const AVFrame *frame)
 {
     struct observed *observed = &output->observed;
     struct yk_content content;
 
     if (frame->width != observed->width || frame->height != observed->height) {
-        *observed = (struct observed){.width = frame->width,
-                                      .height = frame->height,
-                                      .meter.rate = output->format.listed_rate};
+        *observed = (struct observed){.width = frame->width, .height = frame->height};
     }
-    /* The frames of a card that were skipped before they got here do not make it a slow one. */
-    observed->meter.only_rises =
-        output->format.listed_rate > 0 &&
-        (output->load.governor.is_overloaded || !output->video.has_own_rate);
     observed->is_interlaced |= yk_frame_is_interlaced(frame);
     yk_rate_meter_add(&observed->meter, frame->pts);
-    content = yk_content_of(frame, observed->meter.rate, observed->is_interlaced);
+    content =
+        yk_content_of(frame, output->input_rate > 0 ? output->input_rate : observed->meter.rate,
+                      observed->is_interlaced);
     output->format.video = yk_video_format_choose(output->format.follows_frames, &content);
 }
 
@@ -338,10 +338,8 @@ static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason
         return fill_audio(output, pts);
     }
     output->next_frame_at = FFMAX(output->next_frame_at, pts) + shortest_period(&output->video);
-    /* The rate meter and the deinterlacer also need the frames that are not sent. */
-    output->needed_from = output->video.has_own_rate || output->deinterlacer.graph != NULL
-                              ? 0
-                              : yk_output_ready_at(output);
+    /* The deinterlacer also needs the frames that are not sent. */
+    output->needed_from = output->deinterlacer.graph != NULL ? 0 : yk_output_ready_at(output);
     output->last->pts = pts;
     output->last->pict_type = is_keyframe ? AV_PICTURE_TYPE_I : AV_PICTURE_TYPE_NONE;
     set_skipping(output->last, reason == YK_FRAME_REPEAT && output->cadence.is_sharp);

@@ -16,7 +16,6 @@ struct yk_output_format {
     struct yk_video_format video;
     /* If set, `video` is chosen again for each frame, with these settings and the measured rate. */
     const struct yk_encoder_settings *follows_frames;
-    double listed_rate; /* that a capture card claims, until its rate is measured; otherwise 0 */
     struct yk_leeway leeway;
     bool has_own_shape; /* see struct yk_marker */
     bool has_audio;
@@ -42,6 +41,8 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
 /* Changes the video format from the next frame on, without interrupting the audio. */
 void yk_output_set_video(struct yk_output *output, const struct yk_video_format *video,
                          struct yk_leeway leeway);
+/* For a source that skips frames, and so has to measure the rate for `follows_frames` itself. */
+void yk_output_set_input_rate(struct yk_output *output, double frame_rate);
 /* Frees the encoders and all references to the caller's frames. The main loop calls it after a run. */
 void yk_output_stop(struct yk_output *output);
 /* Sends a frame. Drops it if it exceeds the frame rate or is older than the previous one. */

@@ -4,7 +4,7 @@
 #include <libavutil/avutil.h>
 #include <libavutil/time.h>
 
-#define WAIT_US 40000
+#define WAIT_US 10000
 
 /* Returns how late the thread woke up, which tells a stalled host from a stalled input. */
 static int64_t wait_for_item(struct yk_stage *stage)

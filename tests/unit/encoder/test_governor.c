@@ -184,7 +184,7 @@ END_TEST
 
 START_TEST(a_load_that_comes_and_goes_settles)
 {
-    for (int seconds = 2; seconds <= 60; seconds++) {
+    for (int seconds = 1; seconds <= 60; seconds++) {
         struct source source = source_with(everything);
 
         for (int time = 0; time < 600 + HOUR; time += 2 * seconds) {
@@ -192,6 +192,7 @@ START_TEST(a_load_that_comes_and_goes_settles)
             run(&source, seconds, 3);
             run(&source, seconds, 0.3);
         }
+        ck_assert(share_of(&source) < 1);
         ck_assert_msg(source.changes <= 10, "%d changes, with turns of %d s", source.changes,
                       seconds);
     }

@@ -9,6 +9,7 @@
 #include "encoder/capture/v4l2_edid.h"
 #include "encoder/capture/v4l2_unpack.h"
 #include "encoder/decoder.h"
+#include "encoder/frame_rate.h"
 #include "encoder/stage.h"
 
 #define CHECK_PERIOD_US 500000 /* not every driver sends events */
@@ -29,9 +30,13 @@ struct session {
     struct yk_signal signal;
     struct yk_unpacker unpacker;
     int64_t started_at, checked_at, buffer_at, frame_at;
-    struct yk_stage encoding;
-    _Atomic int64_t decoding_us; /* of the latest frame */
     int reported_error, output_error;
+    struct yk_rate_meter meter;
+    struct yk_stage encoding;
+    /* Shared with that thread. */
+    _Atomic int64_t decoding_us; /* of the latest frame */
+    _Atomic double frame_rate;
+    _Atomic bool is_overloaded;
 };
 
 /* ---- failures */
@@ -138,6 +143,7 @@ static int open_session(struct session *session)
         (error = yk_unpacker_open(&session->unpacker, &format)) < 0) {
         return error;
     }
+    session->meter.rate = format.frame_rate > 0 ? format.frame_rate : settings->frame_rate;
     error = yk_v4l2_start(device);
     session->started_at = session->frame_at = av_gettime_relative();
     return error;
@@ -161,27 +167,41 @@ static int check_input(struct session *session, bool has_event)
     return error;
 }
 
+/* A card may deliver fewer frames than it lists. But an overloaded host also makes it drop some. */
+static void measure_rate(struct session *session, const struct yk_v4l2_batch *batch)
+{
+    session->meter.only_rises = session->is_overloaded;
+    for (unsigned i = 0; i < batch->count; i++) {
+        if (session->unpacker.format.pix.field != V4L2_FIELD_ALTERNATE ||
+            batch->buffers[i].field != V4L2_FIELD_BOTTOM) {
+            yk_rate_meter_add(&session->meter, batch->buffers[i].time_us);
+        }
+    }
+    session->frame_rate = session->meter.rate;
+}
+
 /* The slower of the two threads limits the frame rate. */
 static int encode(void *context, void *item, int64_t late_us)
 {
-    const struct session *session = context;
-    struct yk_output *output = session->source->output;
+    struct session *session = context;
+    const struct yk_source *source = session->source;
+    struct yk_load *load = yk_output_load(source->output);
     AVFrame *frame = item;
-    int64_t start = av_gettime_relative() - late_us, decoding_us = session->decoding_us;
-    int error = yk_output_video(output, frame);
-    int64_t encoding_us = av_gettime_relative() - start;
+    int64_t start = av_gettime_relative(), decoding_us = session->decoding_us, encoding_us;
+    int error;
 
+    yk_output_set_input_rate(source->output, session->frame_rate);
+    error = yk_output_video(source->output, frame);
     av_frame_free(&frame);
-    (void)yk_load_count_live(yk_output_load(output), FFMAX(encoding_us, decoding_us),
-                             session->source->path);
+    encoding_us = late_us + av_gettime_relative() - start;
+    (void)yk_load_count_live(load, FFMAX(encoding_us, decoding_us), late_us, source->path);
+    session->is_overloaded = load->governor.is_overloaded;
     return error;
 }
 
 static int start_sending(struct session *session)
 {
-    struct yk_source *source = session->source;
-    double rate = session->unpacker.format.frame_rate;
-    int error = yk_audio_input_start_output(source, rate > 0 ? rate : source->settings->frame_rate);
+    int error = yk_audio_input_start_output(session->source);
 
     return error < 0 ? error : yk_stage_start(&session->encoding, encode, session);
 }
@@ -240,6 +260,7 @@ static int step(struct session *session)
     }
     if (batch.count > 0 && !session->signal.is_lost) {
         session->buffer_at = av_gettime_relative();
+        measure_rate(session, &batch);
         frame = yk_unpacker_newest(&session->unpacker, &batch,
                                    yk_output_needed_from(session->source->output));
     }

@@ -9,6 +9,7 @@
 #include "encoder/fast_convert.h"
 
 #define PIXELS_MAX (YK_VIDEO_MEGAPIXELS_MAX * INT64_C(1000000))
+#define STRICT_TRIES 10
 
 int yk_unpacker_open(struct yk_unpacker *unpacker, const struct yk_v4l2_format *format)
 {
@@ -37,6 +38,10 @@ int yk_unpacker_open(struct yk_unpacker *unpacker, const struct yk_v4l2_format *
     unpacker->decoder->width = (int)format->pix.width;
     unpacker->decoder->height = (int)format->pix.height;
     unpacker->decoder->max_pixels = PIXELS_MAX;
+    if (codec->id == AV_CODEC_ID_MJPEG) {
+        unpacker->decoder->err_recognition = AV_EF_EXPLODE;
+        unpacker->strict_tries = STRICT_TRIES;
+    }
     return avcodec_open2(unpacker->decoder, codec, NULL);
 }
 
@@ -282,6 +287,11 @@ static bool unpack_compressed(struct yk_unpacker *unpacker, const struct yk_v4l2
         unpacker->partial->pts = buffer->time_us;
         complete_frame(unpacker, unpacker->partial);
         has_frame = true;
+        unpacker->strict_tries = 0;
+    }
+    /* A device that has a flaw in every JPEG may still have a usable picture. */
+    if (unpacker->strict_tries > 0 && buffer->size > 0 && --unpacker->strict_tries == 0) {
+        unpacker->decoder->err_recognition = 0;
     }
     return has_frame;
 }

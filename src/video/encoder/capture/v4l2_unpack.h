@@ -11,6 +11,7 @@ struct yk_unpacker {
     AVFrame *partial;        /* between calls: empty, or waiting for its second field */
     AVFrame *complete;
     struct v4l2_area last_size; /* that the decoder returned */
+    int strict_tries;           /* that are left to find a first flawless JPEG */
 };
 
 /* Returns 0 or a libav error: EFBIG above the size limit. Call yk_unpacker_close in any case. */

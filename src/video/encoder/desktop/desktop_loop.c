@@ -6,7 +6,7 @@
 
 int yk_desktop_loop_start(struct yk_desktop_loop *loop, struct yk_source *source)
 {
-    int error = yk_audio_input_start_output(source, 0);
+    int error = yk_audio_input_start_output(source);
 
     loop->period = (int64_t)(AV_TIME_BASE / source->settings->frame_rate);
     loop->due = loop->earliest = av_gettime_relative();
@@ -35,7 +35,7 @@ int yk_desktop_loop_step(struct yk_desktop_loop *loop, struct yk_source *source)
         loop->has_sent = true;
     }
     if (yk_load_count_live(yk_output_load(source->output), av_gettime_relative() - loop->due,
-                           loop->name)) {
+                           now - loop->due, loop->name)) {
         loop->has_sent = false; /* in the new format, which a still picture needs too */
     }
     loop->earliest = FFMAX(yk_output_ready_at(source->output),

@@ -45,7 +45,8 @@ static void check_lateness(struct network *network, const struct yk_queued *fram
     } else if (late < LATE_MAX_US / 4 && (frame->packet->flags & AV_PKT_FLAG_KEY) != 0) {
         network->is_skipping = false;
     }
-    if (late > LATE_MAX_US && network->remux.video.decoder != NULL) {
+    if (late > LATE_MAX_US && network->remux.video.decoder != NULL &&
+        yk_output_load(network->remux.source->output)->governor.is_at_last_step) {
         network->slow_until = now + SLOW_WARNING_US;
         yk_cause_fail(&warning, network->remux.source->settings->source, YK_CAUSE_TOO_SLOW);
         yk_status_warn(&warning);
