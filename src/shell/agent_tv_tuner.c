@@ -149,7 +149,7 @@ void yk_agent_tv_tuner_update(struct yk_agent_node *node, const struct yk_node_v
          !yk_tv_channel_equal(&saved->tv_channel, &control->tuning.wanted)) &&
         yk_setting_compare(saved, view->received, YK_SETTING_TV_CHANNEL) == 0) {
         control->stamp = stamp;
-        yk_tuning_order(&control->tuning, stamp, &saved->tv_channel, view->tune_until);
+        yk_tuning_order(&control->tuning, stamp, &saved->tv_channel, view->tune_until, uv_hrtime());
         settle(control);
     }
 }

@@ -9,11 +9,12 @@ static void finish(struct yk_tuning *tuning, enum yk_tune_result result)
 }
 
 void yk_tuning_order(struct yk_tuning *tuning, uint64_t stamp, const struct yk_tv_channel *channel,
-                     yk_time until)
+                     yk_time until, yk_time now)
 {
     tuning->phase = YK_TUNING_WAITING;
     tuning->wanted = *channel;
     tuning->until = until;
+    tuning->ordered_at = now;
     tuning->tuned.stamp = stamp;
     tuning->tuned.result = YK_TUNE_TUNING;
     if (!yk_tv_channel_is_set(channel)) {
@@ -62,6 +63,9 @@ static void on_tuned(struct yk_tuning *tuning, enum yk_tune_result result, yk_ti
         show(tuning, (struct yk_tuned){.channel = tuning->sent, .is_assumed = true});
     } else if (result == YK_TUNE_FAILED && !tuning->can_read) {
         show(tuning, (struct yk_tuned){0}); /* it may have got a part of the number */
+    }
+    if (tuning->phase == YK_TUNING_WAITING && result != YK_TUNE_UNREACHABLE) {
+        tuning->until += now - tuning->ordered_at;
     }
     if (tuning->phase != YK_TUNING_SENT) {
         return; /* a newer order has come */

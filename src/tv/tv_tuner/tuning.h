@@ -27,14 +27,15 @@ struct yk_tuning {
     enum yk_tuning_phase phase;
     struct yk_tv_channel wanted, sent;
     yk_time until; /* the end of WAITING or CONFIRMING */
-    yk_time read_at;
+    yk_time ordered_at, read_at;
     enum yk_tuning_request in_flight;
     bool has_missed; /* the last read has failed */
 };
 
-/* A new order replaces the previous one. It is not sent at `until` or later. */
+/* A new order replaces the previous one. It is not sent at `until` or later, but the time that
+ * it waits for a reachable tuner to finish an earlier order does not count. */
 void yk_tuning_order(struct yk_tuning *tuning, uint64_t stamp, const struct yk_tv_channel *channel,
-                     yk_time until);
+                     yk_time until, yk_time now);
 /* Returns the request to start now. TUNE is for `sent`. Each is answered by one yk_tuning_done. */
 enum yk_tuning_request yk_tuning_next(struct yk_tuning *tuning, yk_time now);
 void yk_tuning_done(struct yk_tuning *tuning, const struct yk_tv_answer *answer, yk_time now);

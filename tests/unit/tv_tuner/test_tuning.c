@@ -12,7 +12,7 @@ static void order(uint64_t stamp, const char *channel)
     struct yk_tv_channel wanted = {{0}};
 
     yk_tv_channel_parse(yk_slice_of(channel), &wanted);
-    yk_tuning_order(&tuning, stamp, &wanted, now + 30 * YK_SECOND);
+    yk_tuning_order(&tuning, stamp, &wanted, now + 30 * YK_SECOND, now);
 }
 
 /* Waits for the next request. */
@@ -120,6 +120,29 @@ START_TEST(only_the_newest_order_follows_a_running_one)
 }
 END_TEST
 
+static bool follows_slow_tune(yk_time time_left, enum yk_tune_result result)
+{
+    start();
+    order(7, "212");
+    expect(YK_TUNING_TUNE);
+    now += 2 * YK_SECOND;
+    yk_tuning_order(&tuning, 8, &(struct yk_tv_channel){"300"}, now + time_left, now);
+    now += 33 * YK_SECOND;
+    answer(result, "");
+    return yk_tuning_next(&tuning, now) == YK_TUNING_TUNE;
+}
+
+START_TEST(an_order_does_not_expire_behind_a_slow_tune)
+{
+    ck_assert(follows_slow_tune(30 * YK_SECOND, YK_TUNE_DONE));
+    ck_assert_str_eq(tuning.sent.text, "300");
+    ck_assert(follows_slow_tune(YK_SECOND, YK_TUNE_UNKNOWN_CHANNEL));
+    ck_assert(!follows_slow_tune(0, YK_TUNE_DONE));
+    ck_assert(!follows_slow_tune(30 * YK_SECOND, YK_TUNE_UNREACHABLE));
+    ck_assert_int_eq(yk_tuned_result(&tuning.tuned, 8), YK_TUNE_LATE);
+}
+END_TEST
+
 START_TEST(an_order_that_has_waited_too_long_and_a_reset_tune_nothing)
 {
     start();
@@ -199,6 +222,7 @@ int main(void)
         an_order_without_effect_fails_and_is_not_repeated,
         one_slow_read_does_not_fail_an_order,
         only_the_newest_order_follows_a_running_one,
+        an_order_does_not_expire_behind_a_slow_tune,
         an_order_that_has_waited_too_long_and_a_reset_tune_nothing,
         the_second_failed_read_is_a_warning_and_hides_the_channel,
         bad_settings_are_refused_with_their_place,
