@@ -532,6 +532,23 @@ bool yk_peers_show_as_fallback(const struct yk_peers *peers, const struct yk_id 
     return peer != NULL;
 }
 
+const struct yk_peer *yk_peers_next_sibling(const struct yk_peers *peers,
+                                            const struct yk_peer *source,
+                                            const struct yk_peer *peer)
+{
+    uint32_t bucket = source->stream.is_usable ? source->links[YK_BY_MEDIA].bucket : 0;
+
+    while ((peer = next_in_bucket(peers, YK_BY_MEDIA, bucket, peer)) != NULL) {
+        if (peer != source && peer->presence == YK_PRESENCE_LIVE &&
+            peer->source.address.network == source->source.address.network &&
+            yk_stream_address_equal(&peer->stream, &source->stream) &&
+            yk_stream_senders_equal(yk_peer_text(peer).media, yk_peer_text(source).media)) {
+            return peer;
+        }
+    }
+    return NULL;
+}
+
 static bool can_meet(const struct yk_peer *peer, const struct yk_stream_address *address,
                      struct yk_slice media, uint16_t network)
 {

@@ -92,6 +92,11 @@ const struct yk_peer *yk_peers_next_paired(const struct yk_peers *peers,
                                            const struct yk_peer *peer);
 /* True if a live screen shows this producer as its fallback. */
 bool yk_peers_show_as_fallback(const struct yk_peers *peers, const struct yk_id *producer);
+/* Iterates over the other live peers with this source's network, group, port and sender, such as
+ * the programs of a multiplex. Start with `peer` NULL. */
+const struct yk_peer *yk_peers_next_sibling(const struct yk_peers *peers,
+                                            const struct yk_peer *source,
+                                            const struct yk_peer *peer);
 /* Finds a live producer that announces the same group and port as this media (canonical JSON),
  * other than `except`, which may be NULL. Media without an address are compared byte by byte. Gives
  * NULL when there is none, or when `media` is empty. The media are sent in the network of `except`,

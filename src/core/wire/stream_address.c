@@ -106,6 +106,11 @@ bool yk_stream_selections_differ(struct yk_slice a, struct yk_slice b)
            !yk_slice_equal(one.language, other.language);
 }
 
+bool yk_stream_senders_equal(struct yk_slice a, struct yk_slice b)
+{
+    return yk_slice_equal(read_selection(a).sender, read_selection(b).sender);
+}
+
 uint8_t yk_media_ttl(struct yk_slice media)
 {
     struct yk_json json;

@@ -32,6 +32,8 @@ bool yk_stream_address_equal(const struct yk_stream_address *a, const struct yk_
 /* True when two media can use one address without conflict: they name different senders, or select
  * different programs or languages of one stream. */
 bool yk_stream_selections_differ(struct yk_slice a, struct yk_slice b);
+/* True when two media name the same sender, or both name none. */
+bool yk_stream_senders_equal(struct yk_slice a, struct yk_slice b);
 /* The member "ttl" of media (canonical JSON); 0 when it is absent or not from 1 to 255. */
 uint8_t yk_media_ttl(struct yk_slice media);
 /* True if media (canonical JSON) have the member "seal", valid or not: the stream is encrypted. */

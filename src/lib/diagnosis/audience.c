@@ -15,9 +15,11 @@ static bool receives(const struct yk_peer *screen)
            yk_faults_any(yk_faults_common(screen->faults, PAYLOAD_FAULTS));
 }
 
-enum yk_audience yk_audience_of(const struct yk_peers *peers, const struct yk_peer *source)
+/* `*first` is the first screen without the stream, of this call or an earlier one. */
+static enum yk_audience survey_screens(const struct yk_peers *peers, const struct yk_peer *source,
+                                       const struct yk_peer **first)
 {
-    const struct yk_peer *screen = NULL, *first = NULL;
+    const struct yk_peer *screen = NULL;
 
     if (yk_peers_show_as_fallback(peers, &source->entry.id)) {
         return YK_AUDIENCE_RECEIVES;
@@ -30,11 +32,28 @@ enum yk_audience yk_audience_of(const struct yk_peers *peers, const struct yk_pe
             if (receives(screen)) {
                 return YK_AUDIENCE_RECEIVES;
             }
-        } else if (first == NULL) {
-            first = screen;
-        } else if (!yk_same_host(first, screen)) {
+        } else if (*first == NULL) {
+            *first = screen;
+        } else if (!yk_same_host(*first, screen)) {
             return YK_AUDIENCE_GETS_NOTHING;
         }
     }
     return YK_AUDIENCE_UNKNOWN;
+}
+
+enum yk_audience yk_audience_of(const struct yk_peers *peers, const struct yk_peer *source)
+{
+    const struct yk_peer *sibling = NULL, *first = NULL;
+    enum yk_audience audience = survey_screens(peers, source, &first);
+    bool is_missed = first != NULL; /* the unwatched programs of a multiplex are not problems */
+
+    while (audience != YK_AUDIENCE_RECEIVES &&
+           (sibling = yk_peers_next_sibling(peers, source, sibling)) != NULL) {
+        enum yk_audience other = survey_screens(peers, sibling, &first);
+
+        if (other == YK_AUDIENCE_RECEIVES || (other == YK_AUDIENCE_GETS_NOTHING && is_missed)) {
+            audience = other;
+        }
+    }
+    return audience;
 }

@@ -10,4 +10,5 @@ enum yk_audience {
     YK_AUDIENCE_GETS_NOTHING /* none does, and screens on two or more hosts report that */
 };
 
+/* The screens of other sources with the same stream count too. */
 enum yk_audience yk_audience_of(const struct yk_peers *peers, const struct yk_peer *source);

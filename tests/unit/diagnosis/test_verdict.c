@@ -469,6 +469,40 @@ START_TEST(a_stream_that_two_hosts_miss_and_none_receives_is_the_sources_problem
 }
 END_TEST
 
+static void announce_program(const char *id, int port, int program, int sender)
+{
+    char media[128];
+
+    snprintf(media, sizeof media,
+             "{\"group\":\"232.1.1.5\",\"port\":%d,\"program\":%d,\"sender\":\"10.0.7.%d\"}", port,
+             program, sender);
+    rig.from.ip[3] = 1;
+    cli_hear(&rig, cli_producer(id, "", YK_KIND_HDMI, media));
+}
+
+START_TEST(the_programs_of_a_multiplex_share_their_evidence)
+{
+    cli_rig_init(&rig);
+    announce_program("sky", 5000, 1, 9);
+    announce_program("unwatched", 5000, 3, 9);
+    report_tv(1, 11, 1, YK_FAULT_NO_STREAM);
+    rig.from.ip[3] = 12;
+    report(cli_consumer("tv-2", "", YK_STATE_PENDING, "news", 1, "op"), YK_FAULT_NO_STREAM);
+    announce_program("news", 5002, 2, 9);
+    expect_suspect("tv-1");
+    announce_program("news", 5000, 2, 8);
+    expect_suspect("tv-1");
+    announce_program("news", 5000, 2, 9);
+    expect_suspect("sky");
+    ck_assert_int_eq(verdict("news").fault, YK_FAULT_SOURCE_SILENT);
+    ck_assert_int_eq(verdict("unwatched").fault, YK_FAULT_NONE);
+    report_tv(3, 13, 1, YK_FAULT_NO_STREAM);
+    report(cli_consumer("tv-4", "", YK_STATE_ACTIVE, "news", 1, "op"), YK_FAULT_NONE);
+    expect_suspect("tv-1");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(screens_that_have_just_been_switched_do_not_blame_the_source)
 {
     cli_rig_init(&rig);
@@ -501,6 +535,7 @@ int main(void)
         appliances_without_their_agents_are_uncontrolled,
         a_screen_that_is_known_to_be_dark_is_not_uncontrolled,
         a_stream_that_two_hosts_miss_and_none_receives_is_the_sources_problem,
+        the_programs_of_a_multiplex_share_their_evidence,
         screens_that_have_just_been_switched_do_not_blame_the_source,
         NULL};
 
