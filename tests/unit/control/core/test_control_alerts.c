@@ -66,6 +66,27 @@ static void show_on_tvs(const char *source, enum yk_fault fault)
     pass(2 * NOTICED);
 }
 
+START_TEST(the_last_screen_of_a_dead_encoder_is_blamed_only_once_another_receives_it)
+{
+    open_site();
+    bar_node("tv-2")->host = 99;
+    show_on_tvs("news", YK_FAULT_NO_STREAM);
+    POSTED("problem source-silent news / tv-1 tv-2 tv-10");
+    for (size_t i = 0; i < 2; i++) {
+        bar.nodes[i].driver = YK_REPORT_ACTIVE;
+        bar.nodes[i].fault = YK_FAULT_NONE;
+    }
+    bar_wait(bar_call("anna POST /switch {'screens':['tv-1','tv-2'],'source':'sat'}"));
+    pass(2 * NOTICED);
+    bar_control(true);
+    pass(2 * NOTICED);
+    POSTED("");
+    bar_wait(bar_call("anna POST /switch {'screens':['tv-1'],'source':'news'}"));
+    pass(2 * NOTICED);
+    POSTED("resolved source-silent news / tv-1 tv-2 tv-10, problem no-stream tv-10 / tv-10");
+}
+END_TEST
+
 START_TEST(a_dead_encoder_is_one_alert_until_a_screen_receives_it_again)
 {
     open_site();
@@ -310,6 +331,7 @@ int main(void)
     const TTest *const tests[] = {
         a_dead_source_is_one_alert_with_its_screens_also_across_a_restart,
         a_dead_host_is_one_alert_also_when_it_died_while_control_was_down,
+        the_last_screen_of_a_dead_encoder_is_blamed_only_once_another_receives_it,
         a_dead_encoder_is_one_alert_until_a_screen_receives_it_again,
         a_cut_off_network_is_one_alert_also_when_control_starts_during_the_cut,
         a_dead_relay_is_one_alert_and_equal_addresses_are_not_one_host,

@@ -132,6 +132,24 @@ static void keep_silent_sources(const struct yk_control *control, const struct y
     }
 }
 
+/* The last screen of a dead encoder is too little evidence for a verdict, but is no new problem. */
+static void blame_silent_source(const struct yk_control *control, const struct yk_tracker *tracker,
+                                struct yk_node_verdict *verdict)
+{
+    const struct yk_peers *peers = &control->observer.site.peers;
+    const struct yk_peer *screen = yk_peers_find(peers, &verdict->node);
+    const struct yk_peer *source =
+        screen != NULL ? yk_peers_find(peers, &screen->pairing.producer) : NULL;
+    const struct yk_tracked *problem =
+        source != NULL ? yk_problem_find(tracker, source->entry.id.text) : NULL;
+
+    if (problem != NULL && problem->awaits_stream &&
+        yk_audience_of(peers, source) != YK_AUDIENCE_RECEIVES) {
+        verdict->fault = YK_FAULT_SOURCE_SILENT;
+        verdict->node = source->entry.id;
+    }
+}
+
 static void mark_unneeded(const struct yk_control *control, const struct yk_tracker *tracker)
 {
     for (size_t i = 0; i < tracker->count; i++) {
@@ -152,6 +170,9 @@ void yk_survey_nodes(struct yk_control *control, struct yk_tracker *tracker, boo
 
         if (verdict.fault != YK_FAULT_NONE && yk_is_removed(control, yk_device_id(*at))) {
             continue;
+        }
+        if (verdict.fault == YK_FAULT_NO_STREAM && !verdict.is_inherited) {
+            blame_silent_source(control, tracker, &verdict);
         }
         if (verdict.fault != YK_FAULT_NONE && !yk_is_removed(control, verdict.node.text)) {
             note_verdict(control, tracker, *at, &verdict);
