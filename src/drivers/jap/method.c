@@ -182,10 +182,13 @@ enum yk_jap_sequel yk_jap_method_conclude(struct yk_jap_method *method, int want
     return yk_jap_method_may_assume(method, want) ? YK_JAP_ASSUME : YK_JAP_GIVE_UP;
 }
 
-void yk_jap_method_succeeded(struct yk_jap_method *method)
+void yk_jap_method_succeeded(struct yk_jap_method *method, bool is_parking)
 {
+    /* A device in Unified mode may decline the park channel alone. */
+    bool is_proven = yk_jap_method_has_reading(method) || (method->is_certain && !is_parking);
+
     method->refuses_audio = false;
-    if (is_flexible(method) && (method->is_certain || yk_jap_method_has_reading(method))) {
+    if (is_flexible(method) && is_proven) {
         method->first = YK_JAP_ASK_VIDEO;
     }
 }

@@ -503,6 +503,21 @@ START_TEST(a_switch_to_the_stale_number_replaces_an_unfinished_parking)
 }
 END_TEST
 
+START_TEST(a_unified_device_that_declined_its_first_parking_follows_the_next_switch)
+{
+    for (unsigned channel = 1; channel <= 2; channel++) { /* it has stayed on 1 */
+        start((struct device){.shell = NOT_FOUND, .output = ALWAYS_OK}, YK_JAP_MODE_AUTO);
+        request(PARK);
+        pass(60);
+        device.refusal = IS_UNIFIED;
+        switch_to(channel, channel);
+        EXPECT(tuner.status == YK_REPORT_ACTIVE && device.video == channel);
+        switch_to(3, 3);
+        expect_active(3, 3, true);
+    }
+}
+END_TEST
+
 START_TEST(a_receiver_that_was_never_switched_gets_no_command_after_a_restart)
 {
     for (size_t i = 0; i < 2 * MODELS; i++) {
@@ -546,6 +561,7 @@ int main(void)
         a_transmitter_without_a_reading_is_unconfirmed_and_never_commanded,
         the_last_request_survives_a_restart_during_or_after_its_switch,
         a_switch_to_the_stale_number_replaces_an_unfinished_parking,
+        a_unified_device_that_declined_its_first_parking_follows_the_next_switch,
         a_receiver_that_was_never_switched_gets_no_command_after_a_restart,
         another_reading_of_a_flexible_transmitter_is_only_a_warning,
         NULL};
