@@ -96,6 +96,8 @@ def test_old_readings_change_no_tv_and_no_channel(lab: Lab) -> None:
     server.wait_showing({"typed": "sky-3"})
     true("0 added, 0 updated" in server.add_sheet(server.succeed("scan", "10.78.0.0/29").out).out, "a new scan changes nothing")
     server.succeed("agent", "--config", "/etc/yoke/appliances/sky-3.json", "--check", "--device")
+    early = f"id,host,channel,switching\nearly,{rack.decoder(channel=5, flexible=old).address},6,flexible\n"
+    true("without a source until you switch it" in server.add_sheet(early).err, "no adoption is promised")
     other.add_sheet(f"id,host\nnews,{rack.encoder(channel=7).address}\n")  # it looks for receivers to adopt
     nodes = server.nodes()
     equal((nodes["sky-3"]["state"], nodes["sky-3"]["faults"]), UNCONFIRMED, "the transmitter")

@@ -9,6 +9,7 @@
 #include "config/guard.h"
 #include "diagnosis/decoding.h"
 #include "drivers/input/devices.h"
+#include "media/jap.h"
 #include "setup/address.h"
 #include "setup/adopt.h"
 #include "setup/await.h"
@@ -377,7 +378,10 @@ static void adopt_routes(struct adding *adding)
     } else if (adding->pairing.producer.size > 0) {
         yk_print(stdout, "adopted: %s is showing %s", draft->id, adding->pairing.producer.text);
     } else if (draft->appliance.role == YK_ROLE_CONSUMER) {
-        yk_adopt_warn_unknown(draft->id, draft->appliance.channel);
+        const char *mode = adding->options->switching;
+
+        yk_adopt_warn_unknown(draft->id, draft->appliance.channel,
+                              mode != NULL && yk_jap_mode_of(mode) == YK_JAP_FLEXIBLE);
     }
 }
 

@@ -31,12 +31,12 @@ bool yk_adopt_pairing(struct yk_pairing *pairing, const struct yk_context *conte
     return yk_make_id(&pairing->version.author, AUTHOR, why);
 }
 
-void yk_adopt_warn_unknown(const char *id, int channel)
+void yk_adopt_warn_unknown(const char *id, int channel, bool is_flexible)
 {
     if (channel != YK_JAP_PARK_CHANNEL && channel != YK_NO_CHANNEL) {
         yk_print_error("warning: %s is on channel %d, which no known source uses; it stays there "
-                       "and is listed without a source until you add that transmitter",
-                       id, channel);
+                       "and is listed without a source until you %s",
+                       id, channel, is_flexible ? "switch it" : "add that transmitter");
     }
 }
 

@@ -19,4 +19,4 @@ bool yk_adopt_pairing(struct yk_pairing *pairing, const struct yk_context *conte
 void yk_adopt_waiting(struct yk_context *context);
 
 /* Warns that a new receiver is on the channel of no known transmitter, unless it is parked. */
-void yk_adopt_warn_unknown(const char *id, int channel);
+void yk_adopt_warn_unknown(const char *id, int channel, bool is_flexible);

@@ -264,7 +264,8 @@ static void report_added(const struct yk_import_item *item, const struct yk_impo
     } else if (change->pairing.producer.size > 0) {
         snprintf(detail, sizeof detail, ", showing %s", change->pairing.producer.text);
     } else if (item->channel != YK_NO_CHANNEL) {
-        yk_adopt_warn_unknown(item->row->id.text, item->channel);
+        yk_adopt_warn_unknown(item->row->id.text, item->channel,
+                              item->row->mode == YK_JAP_FLEXIBLE);
     }
     yk_print(stdout, "%s: %s%s%s%s, %s at %s%s", is_dry_run ? "would add" : "added",
              item->row->id.text, item->row->name[0] != '\0' ? " \"" : "", item->row->name,
