@@ -26,6 +26,7 @@ def add_the_encoder(admin, device):
     admin.keys("Sky", "Tab", "Tab", "udp://10.0.5.30:5004", "Enter")
     admin.wait_text(PROBLEM, "is not a multicast address")
     wait_focus(admin, "url")
+    admin.wait("no offer to encrypt", lambda: admin.run(f"return document.querySelector({field('encrypt')!r}).offsetParent === null"))
     keep(admin, "multicast-refused")
     admin.chord("Control", "a")
     admin.keys(URL, "Enter")

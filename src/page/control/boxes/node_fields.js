@@ -6,6 +6,7 @@
  * @property {() => Record<string, unknown>} read the settings that differ from the stored ones
  * @property {(box: BoxDescription) => void} [offer] lists the box's hardware
  * @property {(fingerprint: string) => void} [trust] accepts a certificate until the address is edited
+ * @property {() => boolean} [isMulticast] screens receive it directly, so the box cannot encrypt it
  * @typedef {object} NodeType
  * @property {string} title
  * @property {(stored: Partial<BoxNode>) => NodeFields} [fields]
@@ -117,8 +118,13 @@ const NODE_TYPES = (() => {
     const [fields, encrypt] = [fieldsOf(stored), flag(stored, "encrypt", "Encrypt the video sent to screens")];
     const box = encrypt.control;
     const hint = note("Only this site's screens can show it. They need yoke's own player, 0.3.0 or later.");
-    setHidden(hint.root, !box.checked);
-    box.addEventListener("input", () => setHidden(hint.root, !box.checked));
+    const update = () => {
+      setHidden(hint.root, !box.checked);
+      setHidden(encrypt.root, Boolean(fields.isMulticast?.()) && !box.checked && !stored.encrypt);
+    };
+    box.addEventListener("input", update);
+    fields.root.addEventListener("input", update);
+    update();
     return { ...fields, ...rows(fields, encrypt, hint) };
   };
 
@@ -223,6 +229,7 @@ const NODE_TYPES = (() => {
         update();
       },
       read: () => ({ ...all.read(), ...trusted }),
+      isMulticast: () => Boolean(relayed.root.hidden),
       trust(/** @type {string} */ certificate) {
         trusted = { certificate };
       },
