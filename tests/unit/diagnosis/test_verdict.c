@@ -462,6 +462,14 @@ START_TEST(a_stream_that_two_hosts_miss_and_none_receives_is_the_sources_problem
     expect_suspect("tv-1");
     yk_peers_bye(&rig.observer.site.peers, &peer_of("tv-4")->entry.id);
     expect_suspect("sky");
+    for (int i = 0; i < 2000; i++) { /* some share a bucket with "sky" */
+        char other[32];
+
+        snprintf(other, sizeof other, "other-%d", i);
+        on_fallback.as.ann.traits.showing = cli_id(other);
+        cli_hear(&rig, on_fallback);
+        expect_suspect("sky");
+    }
     on_fallback.as.ann.traits.showing = cli_id("sky");
     cli_hear(&rig, on_fallback);
     expect_suspect("tv-1");
@@ -488,8 +496,10 @@ START_TEST(the_programs_of_a_multiplex_share_their_evidence)
     report_tv(1, 11, 1, YK_FAULT_NO_STREAM);
     rig.from.ip[3] = 12;
     report(cli_consumer("tv-2", "", YK_STATE_PENDING, "news", 1, "op"), YK_FAULT_NO_STREAM);
-    announce_program("news", 5002, 2, 9);
-    expect_suspect("tv-1");
+    for (int port = 5001; port < 6000; port++) { /* some share a bucket with 5000 */
+        announce_program("news", port, 2, 9);
+        expect_suspect("tv-1");
+    }
     announce_program("news", 5000, 2, 8);
     expect_suspect("tv-1");
     announce_program("news", 5000, 2, 9);
@@ -499,6 +509,8 @@ START_TEST(the_programs_of_a_multiplex_share_their_evidence)
     report_tv(3, 13, 1, YK_FAULT_NO_STREAM);
     report(cli_consumer("tv-4", "", YK_STATE_ACTIVE, "news", 1, "op"), YK_FAULT_NONE);
     expect_suspect("tv-1");
+    yk_peers_bye(&rig.observer.site.peers, &peer_of("news")->entry.id);
+    expect_suspect("sky");
     cli_rig_fini(&rig);
 }
 END_TEST
