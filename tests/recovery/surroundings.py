@@ -152,7 +152,9 @@ def test_a_tablet_that_trusted_0_3_0_keeps_working(lab):
     site.move(address)
     site.wait_accepted("and returns again", old)
 
-    site.owner().call("POST", f"/boxes/{site.first.id}/authority")
+    owner = site.owner()
+    wait_for("the server has the box's last address", lambda: "error" not in owner.call("GET", f"/boxes/{site.first.id}", status=None))
+    owner.call("POST", f"/boxes/{site.first.id}/authority")
     site.wait_accepted("the admin's new authority", site.authority(), NAME)
     equal((site.accepts(site.authority()), site.accepts(old), sorted(path.name for path in site.folder.glob("authority*"))),
           (True, False, ["authority.crt", "authority.key"]), "what is left of the earlier ones")
