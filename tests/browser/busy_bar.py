@@ -55,7 +55,7 @@ def name_the_day(anna):
     for hours, status, wanted in ((-1, "on-time", "runs at 04:00"), (1, "on-time", "tomorrow at 04:00"), (48, "on-time", "30 May at 04:00"),
                                   (-1, "skipped", "skipped at 04:00"), (1, "skipped", "skipped tomorrow"), (48, "skipped", "skipped 30 May")):
         equal(anna.run("""const from = serverNow() + arguments[0] * 3600, times = {time: from + 4 * 3600, time_local: "2030-05-30 04:00", today_from: from};
-                          model.upcoming = {runs: [{...model.upcoming.runs[0], ...times, status: arguments[1]}]};
+                          model.upcoming = {...model.upcoming, runs: [{...model.upcoming.runs[0], ...times, status: arguments[1]}]};
                           renderFrame();
                           const [name, when] = document.querySelector("#next-run .run-title").children;
                           return [when.textContent, name.scrollWidth - name.clientWidth]""", hours, status), [wanted, 0], "the next run, and what its name loses")

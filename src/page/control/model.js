@@ -16,7 +16,7 @@ const model = {
   salvos: new Map(),
   schedules: new Map(),
   walls: new Map(),
-  upcoming: { runs: [] },
+  upcoming: { runs: [], missed_channels: [] },
   boxes: null, // {waiting, problem}, only for admins of all rooms
   former: new Map(), // screens that this account saw and sees no more: an undo may name them
   clockOffset: 0, // seconds that the server's clock is ahead of ours

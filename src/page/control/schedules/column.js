@@ -48,8 +48,8 @@ function scheduleRemark({ enabled, problem, conflicts, last, except, deferred, n
   if (problem || conflicts.length > 0) {
     return [problem ? sentence(problem) : "Conflicts with another schedule", true];
   }
-  if (enabled && ["failed", "missed"].includes(last?.result)) {
-    return [`Last run ${last.result}`, true];
+  if (enabled && (last?.incomplete || ["failed", "missed"].includes(last?.result))) {
+    return [`Last run ${last.incomplete ? "incomplete" : last.result}`, true];
   }
   if (enabled && deferred.length > 0) {
     return [`One run ${deferred[0].status} by ${nameText(deferred[0].by)}`, false];

@@ -2,7 +2,9 @@
 
 /**
  * @typedef {{schedule: string, title: string, due: number, due_local: string, time: number, time_local: string, today_from: number,
- *   status: "on-time" | "delayed" | "skipped", by: string | null, screens: string[], may_change: boolean}} UpcomingRun
+ *   status: "on-time" | "delayed" | "skipped", by: string | null, screens: string[], watchers: string[], may_change: boolean,
+ *   room?: string}} UpcomingRun `room` is the one that the list has limited it to
+ * @typedef {{title: string, channels: {source: string, channel: string, cause: string, screens: string[]}[]}} MissedRun
  * @typedef {HTMLElement & {run: UpcomingRun}} RunRow
  * @typedef {"delay" | "skip" | "restore"} RunAction
  */
@@ -48,8 +50,20 @@ const runWords = (run) => ({
   title: `${run.status === "skipped" ? "is skipped" : "runs"} ${runTimeText(run)}`,
 });
 
-/** "Close ran at 01:00", or "". */
+/** @param {MissedRun} run */
+const missedChannelTexts = ({ title, channels }) =>
+  channels.map(
+    ({ source, channel, cause, screens }) =>
+      `${nameText(title)} left ${screensText(screens).replaceAll("All of ", "")} without channel ${channel}: ${cause}. ` +
+      `To change it, press ${sourceName(source)}, then Channel.`,
+  );
+
+/** "Close ran at 01:00", "Wrong channel for Match", or "". */
 function lastRunText() {
+  const [missed] = model.upcoming.missed_channels;
+  if (missed) {
+    return `Wrong channel for ${nameText(missed.title)}`;
+  }
   const { last } = /** @type {{last?: {title: string, time: number, time_local: string} | null}} */ (model.upcoming);
   return last && serverNow() - last.time < RUN_RECALL_S
     ? `${nameText(last.title)} ran at ${last.time_local.slice(11)}`
@@ -75,11 +89,11 @@ function reportRunChange(bold, text, severity) {
  * Names the screens only if the run has others too, because a list has a limit.
  * @param {UpcomingRun} run
  */
-function runSelection({ schedule, due_local: due, screens }) {
+function runSelection({ schedule, due_local: due, screens, watchers, room }) {
   const all = model.upcoming.runs
     .filter((other) => other.schedule === schedule && other.due_local === due)
     .flatMap((other) => other.screens);
-  return { due_local: due, ...(all.length > screens.length && { screens }) };
+  return { due_local: due, ...((all.length > screens.length || (room && watchers.length > 0)) && { screens }) };
 }
 
 /**
@@ -109,7 +123,7 @@ async function changeRun(run, action) {
   );
   const outcome =
     now?.status === "skipped" ? "is skipped once" : `runs ${now && now.time > serverNow() ? runTimeText(now) : "now"}`;
-  const others = run.screens.filter((id) => !changed.includes(id));
+  const others = run.screens.filter((id) => !changed.includes(id) && !run.watchers.includes(id));
   reportRunChange(
     `${nameText(run.title)} ${outcome}`,
     screensText(changed) + (others.length > 0 ? `\nNot changed: ${screensText(others)}` : ""),
@@ -186,10 +200,17 @@ function openNextRuns() {
   ]);
   nextRuns.room.addEventListener("change", wantRender);
   nextRuns.list = make("div", "next-runs");
-  nextRuns.result = make("p", "quiet run-result", "A delay or skip applies to one run. Other screens run on time.");
+  nextRuns.result = make(
+    "p",
+    "quiet run-result",
+    "A delay or skip applies to one run. Other screens run on time, but a TV channel waits for all that show it.",
+  );
   nextRuns.result.setAttribute("role", "status");
   openDialog("Next runs", [
     lastRunText() ? make("p", "", lastRunText()) : "",
+    ...model.upcoming.missed_channels
+      .flatMap(missedChannelTexts)
+      .map((/** @type {string} */ text) => make("p", "missed-channel", text)),
     rooms.length > 1 ? labelled("Room", nextRuns.room) : "",
     nextRuns.list,
     nextRuns.result,
@@ -198,14 +219,12 @@ function openNextRuns() {
 
 function renderRunList() {
   const room = nextRuns.room.value;
-  const own = new Set(
-    screenList()
-      .filter((screen) => screen.room === room)
-      .flatMap(({ id, shows }) => [id, shows]),
-  ); // a source stands for its channel
   const runs = model.upcoming.runs.map((run) => ({
     ...run,
-    screens: run.screens.filter((/** @type {string} */ id) => !room || own.has(id)),
+    room,
+    screens: room
+      ? [...run.screens, ...run.watchers].filter((id) => model.screens.get(id)?.room === room)
+      : run.screens,
   }));
   setRows(
     nextRuns.list,
@@ -241,7 +260,7 @@ function barDetail(run) {
   const isPart = [...runs, last].some(
     (other) => other !== run && other?.schedule === run.schedule && other.due_local === run.due_local,
   );
-  return run.status === "on-time"
+  return run.status === "on-time" || model.upcoming.missed_channels.length > 0
     ? lastRunText()
     : isPart
       ? "Only " + screensText(run.screens).replaceAll("All of ", "")
@@ -256,6 +275,7 @@ function renderNextRun() {
   const detail = run ? barDetail(run) : "";
   const isSoon = Boolean(run) && (run.status !== "on-time" || run.time - serverNow() <= RUN_NOTICE_S);
   bar.classList.toggle("vacant", !run && !ran);
+  bar.classList.toggle("missed-channel", model.upcoming.missed_channels.length > 0);
   bar.classList.toggle("soon", isSoon);
   bar.firstElementChild.classList.toggle("subtitle-button", PHONE.matches);
   if (run) {

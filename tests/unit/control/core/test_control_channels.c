@@ -338,7 +338,8 @@ START_TEST(a_run_that_is_caught_up_switches_but_does_not_tune)
     trace_restart();
     SHOWS("tv-10", "sat");
     ck_assert_str_eq(LAST("match", "text"),
-                     "3 of 5 screens and channels; 2 too late for the channel");
+                     "3 of 5 screens and channels; 2 too late for the channel; "
+                     "3 screens got Satellite without channel 206 (a late run changes no channel)");
 
     trace_reach("2027-01-16T10:05Z"); /* the server has run all the time */
     ck_assert_str_eq(LAST("match", "due_local"), "2027-01-16 10:00");

@@ -2,6 +2,7 @@
 #include "control/core/alerts/survey.h"
 #include "control/core/model/continued.h"
 #include "control/core/model/notes.h"
+#include "control/core/schedules/run_channels.h"
 #include "control/core/schedules/schedule.h"
 
 #define KEY_SIZE 96
@@ -31,21 +32,42 @@ static struct yk_finding *note_run(struct yk_tracker *tracker, const char *key, 
     return finding;
 }
 
+static void add_missed_channels(const struct yk_control *control, struct yk_finding *finding,
+                                const json_t *missed)
+{
+    char remedy[YK_REFUSAL_MAX] = "";
+    const json_t *item = NULL;
+    size_t i = 0;
+
+    json_array_foreach (missed, i, item) {
+        yk_append(remedy, sizeof remedy, ", ", "%s%s to channel %s",
+                  i == 0 ? "if it is still needed, change " : "",
+                  yk_device_name(yk_device_find(control, yk_text_of(item, "source"))),
+                  yk_text_of(item, "channel"));
+        json_array_extend(finding->screens, json_object_get(item, "screens"));
+    }
+    if (i > 0) {
+        json_decref(finding->remedy);
+        finding->remedy = yk_text_value(remedy);
+    }
+}
+
 /* A partial run is a failure only if it was incomplete. Otherwise its screens were locked, changed
  * by hand, or have problems of their own. */
 static void survey_schedule(struct yk_control *control, struct yk_tracker *tracker,
-                            const char *name, json_int_t serial)
+                            const char *name, json_int_t serial, const json_t *missed)
 {
     const json_t *progress = yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(serial));
     const json_t *last = json_object_get(progress, "last");
     const json_t *incomplete = json_object_get(progress, "incomplete");
+    bool is_incomplete = incomplete != NULL || json_array_size(missed) > 0;
     bool is_running = has_result(last, YK_RUN_RUNNING);
     bool has_failed = has_result(last, YK_RUN_FAILED) || has_result(last, YK_RUN_MISSED);
     bool was_locked =
         json_equal(json_object_get(progress, "locked_run"), json_object_get(last, "request"));
     char key[KEY_SIZE] = "";
 
-    if (!is_running && !has_failed && incomplete == NULL) {
+    if (!is_running && !has_failed && !is_incomplete) {
         return;
     }
 
@@ -66,16 +88,19 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
                  json_sprintf("schedule %s failed at %s: %s", name, due, text),
                  json_sprintf("run the preset %s by hand if it is still needed", preset));
     }
-    if (incomplete == NULL) {
+    if (!is_incomplete) {
         return;
     }
-    yk_append(key, sizeof key, " ", "%" JSON_INTEGER_FORMAT, yk_integer_of(incomplete, "since"));
+    yk_append(key, sizeof key, " ", "%" JSON_INTEGER_FORMAT,
+              incomplete != NULL ? yk_integer_of(incomplete, "since")
+                                 : yk_integer_of(progress, "channels_run"));
 
     struct yk_finding *finding = note_run(
         tracker, key, has_result(last, YK_RUN_PARTIAL),
         json_sprintf("schedule %s was incomplete at %s: %s", name, due, text),
         json_sprintf("correct the preset %s, and run it by hand if it is still needed", preset));
 
+    add_missed_channels(control, finding, missed);
     json_object_foreach (json_object_get(incomplete, "screens"), screen, value) {
         if (yk_device_find(control, screen) != NULL) {
             json_array_append_new(finding->screens, json_string(screen));
@@ -146,6 +171,7 @@ static void survey_rescue(struct yk_control *control, struct yk_tracker *tracker
 
 void yk_survey_server(struct yk_control *control, struct yk_tracker *tracker)
 {
+    struct yk_rights root = yk_rights_of(control, YK_CONTROL_ROOT);
     const char *name = NULL;
     json_t *record = NULL;
 
@@ -157,6 +183,9 @@ void yk_survey_server(struct yk_control *control, struct yk_tracker *tracker)
         survey_note(control, tracker, name, "server-port");
     }
     json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
-        survey_schedule(control, tracker, name, yk_integer_of(record, "serial"));
+        json_t *missed = yk_run_channels_missed(&root, yk_integer_of(record, "serial"));
+
+        survey_schedule(control, tracker, name, yk_integer_of(record, "serial"), missed);
+        json_decref(missed);
     }
 }

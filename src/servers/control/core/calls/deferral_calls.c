@@ -3,6 +3,7 @@
 #include "control/core/access/names.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/upcoming.h"
+#include "control/core/switching/tuning.h"
 
 #define DELAY_MINUTES_DEFAULT 30
 
@@ -58,6 +59,24 @@ static json_t *name_devices(struct yk_call *call, const json_t *words)
     return named;
 }
 
+static bool is_named(const struct request *request, const char *id)
+{
+    return request->named == NULL || yk_flag_of(request->named, id);
+}
+
+/* A screen also stands for the channel that it shows. */
+static bool is_meant(const struct request *request, const char *id)
+{
+    const struct yk_device *device = yk_device_find(request->call->control, id);
+    json_t *watchers = device->role == YK_ROLE_PRODUCER
+                           ? yk_watchers(&request->call->rights, device, request->named)
+                           : NULL;
+    bool is_watched = json_array_size(watchers) > 0;
+
+    json_decref(watchers);
+    return is_watched || is_named(request, id);
+}
+
 static json_t *choose_screens(const struct request *request, struct yk_occurrence occurrence)
 {
     const struct yk_rights *rights = &request->call->rights;
@@ -69,7 +88,7 @@ static json_t *choose_screens(const struct request *request, struct yk_occurrenc
     void *next = NULL;
 
     json_object_foreach_safe (screens, next, id, value) {
-        if ((request->named != NULL && !yk_flag_of(request->named, id)) ||
+        if (!is_meant(request, id) ||
             (request->action == RESTORE && json_object_get(deferred, id) == NULL)) {
             json_object_del(screens, id);
         }
@@ -106,10 +125,19 @@ static bool find_run(struct request *request)
     return false;
 }
 
-static bool check_walls(const struct request *request)
+static struct yk_targets targets_of(const struct request *request)
 {
-    yk_targets_keep_whole_walls(
-        yk_timetable_targets(request->call->control, request->occurrence.entry), request->screens);
+    return yk_timetable_targets(request->call->control, request->occurrence.entry);
+}
+
+static bool check_walls(struct request *request)
+{
+    if (request->named != NULL) { /* a part of a wall does not hold its channel either */
+        yk_targets_keep_whole_walls(targets_of(request), request->named);
+        json_decref(request->screens);
+        request->screens = choose_screens(request, request->occurrence);
+    }
+    yk_targets_keep_whole_walls(targets_of(request), request->screens);
     return json_object_size(request->screens) > 0 ||
            yk_call_refuse(request->call, YK_ERROR_WALL,
                           "%s shows a video wall on these and other screens; change the run for "
@@ -146,8 +174,54 @@ static struct yk_deferral changed(const struct request *request, struct yk_defer
         deferral.delay_ms = !request->occurrence.has_started ? 0 : late_ms > 0 ? late_ms : 1;
     }
     deferral.is_skipped = request->action == SKIP;
+    deferral.is_over = false;
     deferral.by = request->call->rights.account;
     return deferral;
+}
+
+/* A restored screen needs the channel of the source that it will get. */
+static void add_needed_channels(const struct request *request, const json_t *deferred)
+{
+    struct yk_targets targets = targets_of(request);
+
+    for (const struct yk_target *at = targets.list; at < targets.list + targets.count; at++) {
+        const json_t *value = json_object_get(deferred, yk_device_id(at->source));
+        struct yk_deferral deferral = yk_deferral_read(value);
+
+        if (value != NULL && yk_flag_of(request->screens, yk_device_id(at->screen)) &&
+            yk_sees_device(&request->call->rights, at->source) &&
+            (!request->occurrence.has_started || yk_deferral_is_waiting(&deferral))) {
+            json_object_set(request->screens, yk_device_id(at->source), json_true());
+        }
+    }
+}
+
+/* Returns a new {SCREEN: true} of the screens that the run reaches only through a channel. They get
+ * deferrals too, so that one room's request cannot shorten another's. */
+static json_t *find_bystanders(const struct request *request, const json_t *deferred)
+{
+    const struct yk_rights *rights = &request->call->rights;
+    struct yk_targets targets = targets_of(request);
+    json_t *screens = json_object();
+
+    for (struct yk_device **at = yk_devices_in_order(rights->control); *at != NULL; at++) {
+        const char *id = yk_device_id(*at);
+        bool is_affected = is_named(request, id) && json_object_get(deferred, id) != NULL;
+        size_t i = 0;
+
+        for (; i < targets.count && targets.list[i].screen != *at; i++) {
+            const struct yk_device *source = targets.list[i].screen;
+
+            is_affected |= source->role == YK_ROLE_PRODUCER &&
+                           yk_flag_of(request->screens, yk_device_id(source)) &&
+                           (is_named(request, id) || is_named(request, yk_device_id(source))) &&
+                           yk_is_watching(rights->control, *at, source);
+        }
+        if (i == targets.count && is_affected && yk_sees_device(rights, *at)) {
+            json_object_set(screens, id, json_true());
+        }
+    }
+    return screens;
 }
 
 static void change_record(const struct request *request)
@@ -155,10 +229,15 @@ static void change_record(const struct request *request)
     json_t *record =
         yk_call_edit(request->call, YK_DEFERRALS, YK_KEY_OF(request->occurrence.entry->serial));
     json_t *deferred = yk_object_in(record, YK_KEY_OF(request->occurrence.due));
+    json_t *screens = find_bystanders(request, deferred);
     const char *id = NULL;
     json_t *value = NULL;
 
-    json_object_foreach (request->screens, id, value) {
+    if (request->action == RESTORE) {
+        add_needed_channels(request, deferred);
+    }
+    json_object_update(screens, request->screens);
+    json_object_foreach (screens, id, value) {
         struct yk_deferral deferral =
             changed(request, yk_deferral_read(json_object_get(deferred, id)));
 
@@ -168,6 +247,9 @@ static void change_record(const struct request *request)
             json_object_del(deferred, id);
         }
     }
+    json_decref(screens);
+    yk_deferrals_hold_channels(request->call->control, targets_of(request), deferred,
+                               request->occurrence.has_started);
     if (json_object_size(deferred) == 0) {
         json_object_del(record, YK_KEY_OF(request->occurrence.due));
     }

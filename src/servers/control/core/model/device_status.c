@@ -76,12 +76,18 @@ void yk_device_read_volume(const struct yk_device *screen, struct yk_settings *v
     }
 }
 
+bool yk_device_is_tuning(const struct yk_control *control, const struct yk_device *source)
+{
+    return yk_device_is_live(control, source) &&
+           (yk_setting_in(source->setting_state.asked, YK_SETTING_TV_CHANNEL) ||
+            source->setting_state.watched[YK_SETTING_TV_CHANNEL] != NULL);
+}
+
 bool yk_device_read_channel(const struct yk_control *control, const struct yk_device *source,
                             struct yk_settings *values)
 {
     const struct yk_setting_state *state = &source->setting_state;
-    bool is_changing = yk_setting_in(state->asked, YK_SETTING_TV_CHANNEL) ||
-                       state->watched[YK_SETTING_TV_CHANNEL] != NULL;
+    bool is_changing = yk_device_is_tuning(control, source);
 
     return yk_settings_set_channel(values, !yk_device_is_live(control, source)
                                                ? (struct yk_tv_channel){0}

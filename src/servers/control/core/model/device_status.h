@@ -23,3 +23,5 @@ bool yk_device_read_channel(const struct yk_control *control, const struct yk_de
 /* Records the network that an announcement came from. */
 void yk_device_note_place(struct yk_control *control, struct yk_device *device,
                           const struct yk_peer *peer);
+/* True while a change of the source's channel waits for its result. */
+bool yk_device_is_tuning(const struct yk_control *control, const struct yk_device *source);

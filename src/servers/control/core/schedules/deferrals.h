@@ -3,10 +3,12 @@
  *   schedule_deferrals  SERIAL: {DUE: {SCREEN: a struct yk_deferral}}; DUE is a yk_local_time
  *
  * The run starts on time without these screens. Those with the same delay then get a run of their
- * own. The record is kept for as long as a run that was delayed past this one may still start. */
+ * own. The record is kept for as long as a run that was delayed past this one may still start.
+ * A source stands for its channel, so that is sent in at most one of these runs. */
 #pragma once
 
 #include "control/core/schedules/schedule.h"
+#include "control/core/schedules/timetable.h"
 
 #define YK_DEFERRALS "schedule_deferrals"
 #define YK_DELAY_MINUTES_MAX (YK_CATCH_UP_HOURS * 60)
@@ -40,6 +42,9 @@ json_t *yk_deferrals_explain(const struct yk_zone *zone, yk_local_time due, json
  * Returns a new object {SCREEN: true} of those that were not skipped. */
 json_t *yk_deferrals_end(struct yk_control *control, json_int_t serial, yk_local_time due,
                          json_int_t delay_ms);
+/* Defers each channel that is still to come for at least as long as every screen on its source. */
+void yk_deferrals_hold_channels(const struct yk_control *control, struct yk_targets targets,
+                                json_t *screens, bool has_started);
 /* Removes the runs that are too old to matter. */
 void yk_deferrals_prune(struct yk_control *control, json_int_t serial);
 /* For a call that edits a schedule: removes the runs that `record` does not have. That is NULL if

@@ -6,7 +6,8 @@
  *   schedule_runs  SERIAL: handled (spans of local time, valid for this from_ms), last,
  *                  past: see history.h; incomplete: the `screens` that the last run was refused
  *                  for, and the request `since` which no further screen was;
- *                  locked_run: the request of a run that failed only because of locks
+ *                  locked_run: the request of a run that failed only because of locks;
+ *                  channels and channels_run: see run_channels.h
  *
  * People edit the first and the scheduler the second, so neither overwrites the other. */
 #pragma once

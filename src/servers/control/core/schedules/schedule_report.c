@@ -5,6 +5,7 @@
 
 #include "control/core/access/names.h"
 #include "control/core/schedules/history.h"
+#include "control/core/schedules/run_channels.h"
 #include "control/core/schedules/schedule_problem.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/later_runs.h"
@@ -60,10 +61,11 @@ static bool has_failed_since(const json_t *last, double due)
 }
 
 void yk_report_started(struct yk_control *control, const struct yk_schedule *schedule,
-                       const struct yk_due_run *run, json_int_t request)
+                       const struct yk_due_run *run, const struct yk_switch *request)
 {
     double due = (double)yk_zone_instant(yk_scheduler_zone(control), run->due) / 1000;
 
+    yk_run_channels_expect(yk_schedule_save_progress(control, schedule), run, request);
     if (run->delay_ms > 0 && has_failed_since(yk_schedule_last(control, schedule->serial), due)) {
         return;
     }
@@ -71,7 +73,7 @@ void yk_report_started(struct yk_control *control, const struct yk_schedule *sch
     json_t *last = set_last(control, schedule, run->due, YK_RUN_RUNNING,
                             json_string("waiting for the screens"));
 
-    json_object_set_new(last, "request", json_integer(request));
+    json_object_set_new(last, "request", json_integer(request->request));
 }
 
 /* ---- the result of a run */
@@ -105,7 +107,23 @@ struct tally {
     size_t lacking;      /* screens that skipped a setting, whatever else became of them */
     yk_setting_set lacked;
     json_t *refused; /* {SCREEN: true}; those that are not allowed too */
+    json_t *causes;  /* for yk_run_channels_judge */
 };
+
+/* Why a channel was not set; NULL: it was. It names nothing, because any room may read it. */
+static const char *cause_of(enum fate fate)
+{
+    static const char *const causes[FATES] = {[DEFERRED] = "the channel was delayed or skipped",
+                                              [LATER] = "a later run has another channel",
+                                              [TOO_LATE] = "a late run changes no channel",
+                                              [CHANGED] = "somebody has chosen another channel",
+                                              [UNCONFIRMED] = "the tuner has not confirmed it",
+                                              [LOCKED] = "a screen on that source is locked",
+                                              [UNANSWERED] = "the source did not respond",
+                                              [FORBIDDEN] = "another room shows that source"};
+
+    return fate == DONE ? NULL : causes[fate] != NULL ? causes[fate] : "the tuner did not change";
+}
 
 static enum fate fate_of(const json_t *result)
 {
@@ -162,7 +180,7 @@ static json_t *screens_of(const struct yk_rights *rights, const json_t *result,
 
 static struct tally count_fates(const struct yk_rights *rights, const json_t *results)
 {
-    struct tally tally = {.refused = json_object()};
+    struct tally tally = {.refused = json_object(), .causes = json_object()};
     json_t *screens = json_object(), *routed = json_object();
     const char *screen = NULL;
     json_t *item = NULL;
@@ -180,7 +198,11 @@ static struct tally count_fates(const struct yk_rights *rights, const json_t *re
         json_t *ids = screens_of(rights, item, routed);
 
         tally.has_effect = tally.has_effect || (fate >= LATER && fate <= FAULTY);
-        tally.channels += yk_sets_channel(json_object_get(item, "set"));
+        if (yk_sets_channel(json_object_get(item, "set"))) {
+            tally.channels++;
+            json_object_set_new(tally.causes, yk_text_of(item, "screen"),
+                                json_pack("s?", cause_of(fate)));
+        }
         if (fate == LACKING) {
             tally.lacking++;
             tally.lacked |=
@@ -310,6 +332,18 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
     json_t *progress = yk_schedule_save_progress(control, &schedule);
     json_t *last = json_object_get(progress, "last");
     bool is_last = yk_integer_of(last, "request") == yk_integer_of(answer, "request");
+    bool lacks_channel = yk_run_channels_judge(control, progress, tally.causes, text);
+    const char *source = NULL;
+    json_t *need = NULL;
+
+    /* Unlike a refusal, a missed channel is a problem only until somebody corrects it. */
+    json_object_foreach (json_object_get(progress, "channels"), source, need) {
+        json_object_del(tally.refused, source);
+    }
+    if (lacks_channel && (result != YK_RUN_FAILED || yk_flag_of(last, "incomplete"))) {
+        result = YK_RUN_PARTIAL;
+    }
+
     bool has_run = result == YK_RUN_OK || result == YK_RUN_PARTIAL;
     bool is_refused = json_object_size(tally.refused) > 0;
 
@@ -328,7 +362,9 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
         json_object_set(progress, "locked_run", json_object_get(answer, "request"));
     }
     json_decref(tally.refused);
-    if (!is_last && result != YK_RUN_FAILED && !is_refused) {
+    json_decref(tally.causes);
+    yk_run_channels_review(control, name);
+    if (!is_last && result != YK_RUN_FAILED && !is_refused && !lacks_channel) {
         return; /* see yk_report_started */
     }
     json_object_update_new(last, json_pack("{s:O, s:s, s:o, s:{s:I, s:I}}", "request",
@@ -336,6 +372,10 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
                                            yk_run_result_name(result), "text", yk_text_value(text),
                                            "count", "done", (json_int_t)tally.screens[DONE],
                                            "total", (json_int_t)tally.total));
+    json_object_set_new(
+        last, "incomplete",
+        json_boolean(result == YK_RUN_PARTIAL &&
+                     (lacks_channel || json_object_get(progress, "incomplete") != NULL)));
     yk_record_show(control, YK_SCHEDULES, name);
     /* The journal is then the only place that keeps it. */
     if (json_object_get(control->notes, "database") != NULL) {

@@ -2,13 +2,14 @@
 #pragma once
 
 #include "control/core/schedules/agenda.h"
+#include "control/core/switching/switch.h"
 
 /* These two also save the schedule's `handled`. The first takes over `text`. */
 void yk_report_not_run(struct yk_control *control, const struct yk_schedule *schedule,
                        yk_local_time due, enum yk_run_result result, json_t *text);
 /* The delayed part of a run does not hide a failure on the other screens, unless it fails too. */
 void yk_report_started(struct yk_control *control, const struct yk_schedule *schedule,
-                       const struct yk_due_run *run, json_int_t request);
+                       const struct yk_due_run *run, const struct yk_switch *request);
 /* `answer` is that of the switch. The schedule may have been renamed or deleted meanwhile. */
 void yk_report_result(struct yk_control *control, json_int_t serial, const char *old_name,
                       const json_t *answer);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "control/core/schedules/history.h"
+#include "control/core/schedules/run_channels.h"
 #include "control/core/schedules/schedule_report.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/upcoming.h"
@@ -136,7 +137,7 @@ static void start(struct yk_control *control, const struct yk_schedule *schedule
     json_int_t time_ms = due_ms + run->delay_ms;
     json_t *spared = yk_changed_screens(control, &scheduler->timeline, time_ms, run->stamp);
     json_t *problem = yk_schedule_obstacle(control, schedule);
-    json_int_t request = 0;
+    struct yk_switch *request = NULL;
 
     preset.preset = schedule->salvo;
     preset.who = yk_schedule_caller(schedule);
@@ -211,6 +212,19 @@ static void start_delayed(struct yk_control *control, const struct yk_due_run *r
     json_decref(only);
 }
 
+/* Screens may have been switched since they were deferred. */
+static void hold_channels(struct yk_control *control, const struct yk_due_run *run)
+{
+    json_int_t serial = yk_schedule_read(control, run->name).serial;
+    json_t *deferred = yk_deferrals_at(control, serial, run->due);
+
+    if (deferred != NULL) {
+        yk_deferrals_hold_channels(control, targets_of(control, run->name), deferred,
+                                   run->delay_ms > 0);
+        yk_record_save(control, YK_DEFERRALS, YK_KEY_OF(serial));
+    }
+}
+
 static void follow_agenda(struct yk_control *control)
 {
     struct yk_agenda *agenda = &control->scheduler->agenda;
@@ -219,6 +233,7 @@ static void follow_agenda(struct yk_control *control)
     if (run == NULL) {
         return;
     }
+    hold_channels(control, run);
     if (run->delay_ms > 0) {
         start_delayed(control, run);
     } else if (run->due > yk_catch_up_start(control)) {
@@ -285,6 +300,22 @@ static bool waits_for_deferral(struct yk_control *control)
            !yk_control_is_due(control, control->job_at + DEFERRAL_WAIT);
 }
 
+static void review_channels(struct yk_control *control)
+{
+    struct yk_scheduler *scheduler = control->scheduler;
+    const char *name = NULL;
+    json_t *record = NULL;
+
+    if (scheduler->running != 0 || control->now < control->heard_at ||
+        control->now < scheduler->channels_at) {
+        return;
+    }
+    scheduler->channels_at = control->now + YK_SECOND;
+    json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
+        yk_run_channels_review(control, name);
+    }
+}
+
 void yk_scheduler_advance(struct yk_control *control)
 {
     struct yk_scheduler *scheduler = control->scheduler;
@@ -294,6 +325,7 @@ void yk_scheduler_advance(struct yk_control *control)
     } else if (scheduler->heard_since == YK_TIME_NEVER) {
         scheduler->heard_since = control->now;
     }
+    review_channels(control);
     if (!control->is_loaded || control->is_stopping || scheduler->running != 0 ||
         !yk_control_is_due(control, scheduler->review_at) || waits_for_deferral(control)) {
         return;

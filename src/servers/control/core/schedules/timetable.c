@@ -125,7 +125,8 @@ static void add_targets(struct yk_targets *targets, const struct yk_switch_line 
     }
     if (line->set == NULL) {
         targets->list[targets->count++] =
-            (struct yk_target){screen, YK_TARGET_SOURCE, line->wall, checksum_picture(line)};
+            (struct yk_target){screen, YK_TARGET_SOURCE, line->wall, checksum_picture(line),
+                               yk_device_find(line->of->control, line->wanted.source.text)};
         return;
     }
 
@@ -135,7 +136,7 @@ static void add_targets(struct yk_targets *targets, const struct yk_switch_line 
     YK_EACH_SETTING (key, line->set->keys) {
         json_int_t value = yk_checksum(0, yk_slice_of(yk_setting_format(&values, key, text)));
 
-        targets->list[targets->count++] = (struct yk_target){screen, key, 0, value};
+        targets->list[targets->count++] = (struct yk_target){screen, key, 0, value, NULL};
     }
 }
 

@@ -14,8 +14,9 @@
 struct yk_target {
     const struct yk_device *screen;
     enum yk_setting member;
-    unsigned wall;    /* as in a line of a switch */
-    json_int_t value; /* a checksum */
+    unsigned wall;                  /* as in a line of a switch */
+    json_int_t value;               /* a checksum */
+    const struct yk_device *source; /* that YK_TARGET_SOURCE gives; otherwise NULL */
 };
 
 struct yk_targets {

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "control/core/schedules/history.h"
+#include "control/core/schedules/run_channels.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/tuning.h"
 
@@ -60,14 +61,14 @@ static json_t *view_run(const struct yk_control *control, struct yk_occurrence o
                          : deferral->delay_ms > 0 ? "delayed"
                                                   : "on-time";
 
-    return json_pack("{s:s, s:s, s:f, s:s, s:f, s:s, s:f, s:s, s:s?, s:[], s:b}", "schedule",
+    return json_pack("{s:s, s:s, s:f, s:s, s:f, s:s, s:f, s:s, s:s?, s:[], s:[], s:b}", "schedule",
                      occurrence.entry->name, "title",
                      yk_schedule_title(control, occurrence.entry->name), "due",
                      (double)yk_zone_instant(zone, occurrence.due) / 1000, "due_local",
                      YK_LOCAL_TEXT(occurrence.due), "time", (double)time_ms / 1000, "time_local",
                      YK_LOCAL_TEXT(yk_zone_local(zone, time_ms)), "today_from",
                      (double)yk_zone_instant(zone, midnight) / 1000, "status", status, "by",
-                     deferral->by, "screens", "may_change", false);
+                     deferral->by, "screens", "watchers", "may_change", false);
 }
 
 static double time_of(const json_t *run)
@@ -83,6 +84,23 @@ static void insert_by_time(json_t *runs, json_t *run)
         place--;
     }
     json_array_insert(runs, place, run);
+}
+
+/* Adds the screens on a source, except the run's own `screens`. */
+static void add_watchers(json_t *run, const struct yk_rights *rights, const char *id,
+                         const json_t *screens)
+{
+    const struct yk_device *device = yk_device_find(rights->control, id);
+    json_t *watchers = device->role == YK_ROLE_PRODUCER ? yk_watchers(rights, device, NULL) : NULL;
+    json_t *watcher = NULL;
+    size_t i = 0;
+
+    json_array_foreach (watchers, i, watcher) {
+        if (!yk_flag_of(screens, json_string_value(watcher))) {
+            json_array_append(json_object_get(run, "watchers"), watcher);
+        }
+    }
+    json_decref(watchers);
 }
 
 /* Screens that were deferred alike share an item. Returns true when it has added any. */
@@ -110,6 +128,7 @@ static bool add_runs(json_t *runs, const struct yk_rights *rights, struct yk_occ
         }
         json_array_append_new(json_object_get(json_object_get(groups, key), "screens"),
                               json_string(id));
+        add_watchers(json_object_get(groups, key), rights, id, screens);
         if (may_change) {
             json_object_set(json_object_get(groups, key), "may_change", json_true());
         }
@@ -215,6 +234,27 @@ static json_t *view_last(const struct yk_rights *rights)
     return last;
 }
 
+static json_t *view_missed_channels(const struct yk_rights *rights)
+{
+    struct yk_control *control = rights->control;
+    const struct yk_timetable *timetable = yk_scheduler_timetable(control);
+    json_t *runs = json_array();
+
+    for (size_t i = 0; i < timetable->count; i++) {
+        const struct yk_timetable_entry *entry = &timetable->entries[i];
+        json_t *missed = yk_run_channels_missed(rights, entry->serial);
+
+        if (json_array_size(missed) > 0 && entry->is_enabled &&
+            yk_history_last_due(control, entry->serial) > yk_catch_up_start(control)) {
+            json_array_append_new(runs, json_pack("{s:s, s:s, s:O}", "schedule", entry->name,
+                                                  "title", yk_schedule_title(control, entry->name),
+                                                  "channels", missed));
+        }
+        json_decref(missed);
+    }
+    return runs;
+}
+
 /* ---- the views */
 
 json_t *yk_upcoming_view(const struct yk_rights *rights)
@@ -239,7 +279,8 @@ json_t *yk_upcoming_view(const struct yk_rights *rights)
         }
     }
     free(firsts);
-    return json_pack("{s:o, s:o?}", "runs", runs, "last", view_last(rights));
+    return json_pack("{s:o, s:o?, s:o}", "runs", runs, "last", view_last(rights), "missed_channels",
+                     view_missed_channels(rights));
 }
 
 json_t *yk_upcoming_deferred(const struct yk_rights *rights, const char *name)

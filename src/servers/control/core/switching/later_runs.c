@@ -118,3 +118,11 @@ void yk_later_skip(struct yk_switch *run, const json_t *later, json_int_t positi
         }
     }
 }
+
+bool yk_later_has_source(const json_t *later, const struct yk_switch_line *line,
+                         json_int_t position)
+{
+    const json_t *wanted = json_object_get(later, line->screen.text);
+
+    return position_in(json_object_get(wanted, SOURCE), POSITION) > position;
+}

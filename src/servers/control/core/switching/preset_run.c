@@ -12,7 +12,7 @@ static json_t *lines_of(struct yk_control *control, const char *preset, const js
 }
 
 json_t *yk_preset_run(struct yk_control *control, const struct yk_preset_run *run,
-                      json_int_t *request)
+                      struct yk_switch **request)
 {
     struct yk_switch *started = NULL;
     json_t *own = lines_of(control, run->preset, run->who);
@@ -31,7 +31,7 @@ json_t *yk_preset_run(struct yk_control *control, const struct yk_preset_run *ru
 
     if (started != NULL) {
         started->report_at = control->now;
-        *request = started->request;
+        *request = started;
     }
     json_decref(own);
     return problem;

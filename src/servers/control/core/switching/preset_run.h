@@ -1,7 +1,7 @@
 /* preset_run.h - runs a preset for the core itself, as a schedule does. */
 #pragma once
 
-#include "control/core/model/state.h"
+#include "control/core/switching/switch.h"
 
 #define YK_PRESET_RUN_PANEL 2 /* of all such runs; those of callers are odd (yk_checksum) */
 
@@ -21,7 +21,7 @@ struct yk_preset_run {
 /* Starts the run, and has its row logged in this step. A line that cannot go stops no other. Returns
  * NULL and sets `request`; or a new string that says why nothing was sent, and there is no answer. */
 json_t *yk_preset_run(struct yk_control *control, const struct yk_preset_run *run,
-                      json_int_t *request);
+                      struct yk_switch **request);
 /* Returns the switch that a run would make now, to be freed; NULL: none. */
 struct yk_switch *yk_preset_plan(struct yk_control *control, const char *preset, json_t *who,
                                  bool passes_locks);

@@ -1,5 +1,6 @@
 #include "control/core/switching/tuning.h"
 
+#include "control/core/model/device_status.h"
 #include "control/core/model/hosts.h"
 #include "control/core/switching/goal.h"
 #include "core/wire/times.h"
@@ -18,6 +19,36 @@ static bool shows(const struct yk_control *control, const struct yk_device *scre
     }
     return yk_id_equal(&yk_route_goal(control, screen)->source, source) ||
            (yk_id_equal(&screen->traits.showing, source) && yk_device_is_live(control, screen));
+}
+
+bool yk_is_watching(const struct yk_control *control, const struct yk_device *screen,
+                    const struct yk_device *source)
+{
+    return screen != NULL && shows(control, screen, NULL, &source->entry.id);
+}
+
+json_t *yk_watchers(const struct yk_rights *rights, const struct yk_device *source,
+                    const json_t *among)
+{
+    json_t *screens = json_array();
+
+    for (struct yk_device **at = yk_devices_in_order(rights->control); *at != NULL; at++) {
+        if ((among == NULL || json_object_get(among, yk_device_id(*at)) != NULL) &&
+            yk_is_watching(rights->control, *at, source) && yk_sees_device(rights, *at)) {
+            json_array_append_new(screens, json_string(yk_device_id(*at)));
+        }
+    }
+    return screens;
+}
+
+bool yk_tuner_has(const struct yk_control *control, const struct yk_device *source,
+                  const char *channel)
+{
+    const struct yk_tuned *tuned = &source->traits.tuned;
+
+    return yk_device_is_live(control, source) && !yk_device_is_tuning(control, source) &&
+           tuned->result != YK_TUNE_TUNING && !tuned->is_standby &&
+           yk_text_is(channel, tuned->channel.text);
 }
 
 const struct yk_device *yk_tuning_list_screens(struct yk_switch_line *line, const json_t *who)
@@ -48,6 +79,7 @@ static bool is_late(const struct yk_switch *request)
 
 void yk_tuning_admit(struct yk_switch_line *line, const struct yk_rights *rights)
 {
+    const struct yk_device *source = yk_device_find(rights->control, line->screen.text);
     const struct yk_device *locked = yk_tuning_list_screens(line, line->of->row);
     json_t *visible = yk_visible_devices(rights, line->set->screens);
     bool has_other_rooms = !json_equal(visible, line->set->screens);
@@ -68,6 +100,13 @@ void yk_tuning_admit(struct yk_switch_line *line, const struct yk_rights *rights
         json_object_update_new(line->more, yk_lock_view(rights->control, lock));
         json_object_set_new(line->more, "holder", json_string(yk_device_id(locked)));
         json_decref(text);
+    }
+    /* A line that may go is sent all the same, because the report can be 10 s old. */
+    if (line->result != YK_RESULT_OPEN && !source->traits.tuned.is_assumed &&
+        yk_tuner_has(rights->control, source, line->set->values.tv_channel.text)) {
+        line->set->earlier = line->set->values;
+        line->set->has_earlier = !line->of->is_dry;
+        yk_switch_decide(line, line->of->is_dry ? YK_RESULT_ACTIVE : YK_RESULT_SAVED, NULL, NULL);
     }
 }
 

@@ -25,10 +25,20 @@ static inline bool yk_stays_forbidden(const struct yk_switch_line *line)
     return line->result == YK_RESULT_FORBIDDEN && !yk_is_tuning(line);
 }
 
+/* True when `screen`, which may be NULL, is switched to the source or shows it as its fallback. */
+bool yk_is_watching(const struct yk_control *control, const struct yk_device *screen,
+                    const struct yk_device *source);
+/* Returns a new list of the account's screens that do so, among {SCREEN: any} unless that is NULL. */
+json_t *yk_watchers(const struct yk_rights *rights, const struct yk_device *source,
+                    const json_t *among);
+/* True when the source announces this channel, even an assumed one, and is not about to leave it. */
+bool yk_tuner_has(const struct yk_control *control, const struct yk_device *source,
+                  const char *channel);
+
 /* Lists the screens that the line affects, and returns the one with a lock against `who`, or NULL.
  * The pairings of its request must have been admitted. */
 const struct yk_device *yk_tuning_list_screens(struct yk_switch_line *line, const json_t *who);
-/* Decides an open line that may not go. */
+/* Decides an open line that may not go. It succeeds unsent if the tuner reports its channel. */
 void yk_tuning_admit(struct yk_switch_line *line, const struct yk_rights *rights);
 /* True when a change of this screen, or of this source's channel, concerns the account's screens.
  * Unless `room` is NULL, only the screens in it count. */

@@ -1,0 +1,250 @@
+/* A scheduled run gives its screens their TV channel, or raises one alert. */
+#include "control/core/model/state.h"
+#include "unit/alert_trace.h"
+
+#define ON_CHANNEL(wanted) ck_assert_str_eq(bar_node("sat")->traits.tuned.channel.text, wanted)
+#define RESULT_IS(wanted) ck_assert_str_eq(LAST("match", "result"), wanted)
+#define MISSED(who) trace_get(who " GET /upcoming", "missed_channels")
+#define DEFER(action, room, more) \
+    "root POST /schedules/match/" action " {'screens':['room:" room "']" more "}"
+#define BAR(outcome) "tv-1> " outcome ", tv-2> " outcome ", tv-10> " outcome
+#define ALERT "problem schedule-failed  / tv-1 tv-2 tv-10"
+
+/* At 10:00, the Bar goes from news to sat, on 206. Tom's patio shows sat, and is not in the preset. */
+static void schedule_match(void)
+{
+    open_site();
+    bar_add_tuner("sat");
+    CALL("root PUT /rooms/Yard {'screens':['patio']}", "ok");
+    CALL("root PUT /accounts/tom {'role':'staff','rooms':['Yard']}", "ok");
+    CALL(SWITCH("root", "tv-*", "news"), "tv-1>news saved, tv-2>news saved, tv-10>news saved");
+    CALL(SWITCH("root", "patio", "sat"), "patio>sat saved");
+    CALL("marc PUT /salvos/Match {'lines':[{'screen':'room:Bar','source':'sat'}],"
+         "'channels':{'sat':'206'}}",
+         "ok");
+    CALL("marc PUT /schedules/match {'salvo':'Match','times':['10:00']," DAILY "}", "ok");
+    trace_leap("2027-01-15T09:50Z");
+}
+
+static void run_at(const char *utc)
+{
+    trace_reach(utc);
+    pass(NOTICED);
+}
+
+static void run(void)
+{
+    run_at("2027-01-15T10:00Z");
+}
+
+static void run_with_lock(void)
+{
+    CALL("marc PUT /locks {'screens':['patio'],'reason':'wedding'}", "ok");
+    run();
+}
+
+static void run_with_skip(void)
+{
+    CALL(DEFER("skip", "Yard", ""), "sat> skipped");
+    run();
+}
+
+static void run_for_one_room(void)
+{
+    CALL("anna PUT /schedules/match {'salvo':'Match'}", "ok");
+    run();
+}
+
+static void run_after_outage(void)
+{
+    trace_leap("2027-01-15T09:59:58Z");
+    bar_control(false);
+    bar_pass(5 * YK_SECOND);
+    trace_restart();
+    pass(NOTICED);
+}
+
+static void run_unanswered(void)
+{
+    bar_node("sat")->is_deaf = true;
+    run();
+}
+
+static void run_with_crash(void)
+{
+    bar_node("sat")->is_deaf = true;
+    trace_reach("2027-01-15T10:00Z");
+    trace_restart();
+    pass(NOTICED);
+}
+
+static const struct {
+    void (*run)(void);
+    const char *cause;
+} obstacles[] = {{run_with_lock, "(a screen on that source is locked)"},
+                 {run_with_skip, "(the channel was delayed or skipped)"},
+                 {run_for_one_room, "(another room shows that source)"},
+                 {run_after_outage, "(a late run changes no channel)"},
+                 {run_unanswered, "(the source did not respond)"},
+                 {run_with_crash, "(the control server stopped during the run)"}};
+
+START_TEST(a_missed_channel_alerts_once_until_it_is_corrected)
+{
+    for (size_t i = 0; i < sizeof obstacles / sizeof *obstacles; i++) {
+        schedule_match();
+        obstacles[i].run();
+        ON_CHANNEL("1");
+        POSTED(ALERT);
+        MENTIONS(last_text(), "change Satellite to channel 206");
+        MENTIONS(last_text(), obstacles[i].cause);
+        MENTIONS(LAST("match", "text"), "3 screens got Satellite without channel 206");
+        ck_assert(!strstr(last_text(), "atio") && !strstr(last_text(), "wedding"));
+        trace_restart();
+        pass(NOTICED);
+        POSTED("");
+        ck_assert_uint_eq(json_array_size(MISSED("anna")), 1);
+        ck_assert_uint_eq(json_array_size(MISSED("tom")), 0);
+
+        bar_zap("sat", "206");
+        pass(SETTLED);
+        bar_zap("sat", "7");
+        pass(10 * NOTICED);
+        POSTED("resolved schedule-failed  / tv-1 tv-2 tv-10");
+        ck_assert_uint_eq(json_array_size(MISSED("anna")), 0);
+        RESULT_IS("partial");
+        ck_assert(yk_flag_of(SCHEDULE("match", "last"), "incomplete"));
+    }
+}
+END_TEST
+
+START_TEST(a_channel_that_plays_already_is_not_missed)
+{
+    for (size_t i = 0; i < sizeof obstacles / sizeof *obstacles; i++) {
+        schedule_match();
+        bar_zap("sat", "206");
+        obstacles[i].run();
+        POSTED("");
+        RESULT_IS(bar_node("sat")->is_deaf ? "partial" : "ok");
+        ck_assert_uint_eq(bar_node("sat")->tunes, 0);
+    }
+}
+END_TEST
+
+START_TEST(only_a_reported_channel_passes_other_rooms)
+{
+    schedule_match();
+    for (int i = 0; i < 3; i++) {
+        bar_node("sat")->traits.tuned.is_assumed = i == 0;
+        bar_node("sat")->traits.tuned.is_standby = i == 1;
+        bar_zap("sat", "206");
+        pass(YK_SECOND);
+        CALL("anna POST /switch {'screens':['sat'],'set':{'tv_channel':'206'}}",
+             i < 2 ? "403 forbidden, sat tv_channel=206 forbidden" : "sat tv_channel=206 saved");
+    }
+    ck_assert_uint_eq(bar_node("sat")->tunes, 0);
+}
+END_TEST
+
+START_TEST(a_slow_tuner_alerts_only_if_it_fails)
+{
+    for (int fails = 0; fails < 2; fails++) {
+        schedule_match();
+        bar_node("sat")->is_tuner_slow = true;
+        run();
+        POSTED("");
+        bar_node("sat")->traits.tuned.result = fails ? YK_TUNE_FAILED : YK_TUNE_DONE;
+        bar_zap("sat", fails ? "7" : "206");
+        pass(NOTICED);
+        POSTED(fails ? ALERT : "");
+        RESULT_IS(fails ? "partial" : "ok");
+    }
+}
+END_TEST
+
+START_TEST(a_channel_waits_for_the_last_room_that_shows_it)
+{
+    schedule_match();
+    CALL(SWITCH("root", "tv-1", "sat"), "tv-1>sat saved");
+    CALL(DEFER("delay", "Yard", ",'minutes':60"), "sat> delayed");
+    CALL(DEFER("delay", "Bar", ""), BAR("delayed") ", sat> delayed");
+    run();
+    POSTED("");
+    run_at("2027-01-15T10:30Z");
+    ON_CHANNEL("1");
+    POSTED(ALERT);
+    run_at("2027-01-15T11:00Z");
+    ON_CHANNEL("206");
+    ck_assert_uint_eq(json_array_size(MISSED("root")), 0);
+}
+END_TEST
+
+START_TEST(a_screen_that_is_switched_after_its_delay_holds_the_channel)
+{
+    schedule_match();
+    CALL(DEFER("delay", "Bar", ""), BAR("delayed"));
+    CALL(SWITCH("root", "tv-1", "sat"), "tv-1>sat saved");
+    run();
+    ON_CHANNEL("1");
+    run_at("2027-01-15T10:30Z");
+    ON_CHANNEL("206");
+    RESULT_IS("ok");
+    POSTED("");
+}
+END_TEST
+
+START_TEST(a_delayed_part_does_not_overrule_the_remote_control)
+{
+    schedule_match();
+    CALL(DEFER("delay", "Bar", ""), BAR("delayed"));
+    run();
+    ON_CHANNEL("206");
+    bar_zap("sat", "7");
+    run_at("2027-01-15T10:30Z");
+    ON_CHANNEL("7");
+    POSTED(ALERT);
+    CALL(SWITCH("root", "tv-*", "news"), "tv-1>news saved, tv-2>news saved, tv-10>news saved");
+    ck_assert_uint_eq(json_array_size(MISSED("root")), 0);
+}
+END_TEST
+
+START_TEST(a_restored_room_gets_the_channel_that_it_needs)
+{
+    schedule_match();
+    CALL(SWITCH("root", "tv-1", "sat"), "tv-1>sat saved");
+    CALL("anna POST /schedules/match/skip {}", BAR("skipped") ", sat> skipped");
+    CALL(SWITCH("root", "tv-1", "news"), "tv-1>news saved");
+    CALL("anna POST /schedules/match/restore {}", BAR("restored") ", sat> restored");
+    run();
+    ON_CHANNEL("206");
+    RESULT_IS("ok");
+}
+END_TEST
+
+START_TEST(only_the_last_run_on_a_screen_needs_its_channel)
+{
+    schedule_match();
+    CALL("marc PUT /salvos/Open {'lines':[{'screen':'tv-1','source':'sat'},"
+         "{'screen':'patio','source':'sat'}],'channels':{'sat':'202'}}",
+         "ok");
+    CALL("marc PUT /schedules/first {'salvo':'Open','times':['10:00']," DAILY "}", "ok");
+    run();
+    ON_CHANNEL("206");
+    POSTED("problem schedule-failed  / patio");
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {a_missed_channel_alerts_once_until_it_is_corrected,
+                                  a_channel_that_plays_already_is_not_missed,
+                                  only_a_reported_channel_passes_other_rooms,
+                                  a_slow_tuner_alerts_only_if_it_fails,
+                                  a_channel_waits_for_the_last_room_that_shows_it,
+                                  a_screen_that_is_switched_after_its_delay_holds_the_channel,
+                                  a_delayed_part_does_not_overrule_the_remote_control,
+                                  a_restored_room_gets_the_channel_that_it_needs,
+                                  only_the_last_run_on_a_screen_needs_its_channel,
+                                  NULL};
+
+    return suite_main("control run channels", tests);
+}
