@@ -36,10 +36,10 @@ def locked() -> bytes:
     return pdf(filled("1 0 0"), trailer=f"/ID[<00><00>]/Encrypt<</Filter/Standard/V 1/R 2/P -4/O<{zeros}>/U<{zeros}>>>")
 
 
-def endless(*before: tuple[str, str]) -> bytes:
-    """Its last page fills itself a million million times."""
+def endless(*before: tuple[str, str], after: tuple[tuple[str, str], ...] = ()) -> bytes:
+    """The page between the others fills itself a million million times."""
     forms = [stream(f"/X{number + 1} Do ".encode() * 100, "/Subtype/Form/BBox[0 0 320 180]") for number in range(3, 9)]
-    return pdf(*before, ("/X3 Do", PAGE), objects=(*forms, stream(b"0 0 320 180 re f", "/Subtype/Form/BBox[0 0 320 180]")))
+    return pdf(*before, ("/X3 Do", PAGE), *after, objects=(*forms, stream(b"0 0 320 180 re f", "/Subtype/Form/BBox[0 0 320 180]")))
 
 
 def greedy(jpeg: bytes, *before: tuple[str, str]) -> bytes:

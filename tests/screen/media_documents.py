@@ -15,6 +15,7 @@ from media_images import card, expect, shown, write
 from probes import Prober
 
 RED, LIME, BLUE = "1 0 0", "0 1 0", "0 0 1"
+FLAT = filled(LIME, "/MediaBox[0 0 320 0]")  # a page that cannot be drawn
 # Red on the left and blue on the right, from heif-enc
 HEIC = base64.b64decode("""
 AAAAHGZ0eXBoZWljAAAAAG1pZjFoZWljbWlhZgAAAUJtZXRhAAAAAAAAACFoZGxyAAAAAAAAAABwaWN0AAAAAAAAAAAAAAAAAAAAAA5waXRtAAAAAAABAAAA
@@ -61,6 +62,33 @@ def test_other_files_play_while_a_page_never_finishes(lab: Lab) -> None:
         source.wait_colour("lime")
         source.wait_status("sending", "file-skipped", "1.pdf: page 2: drawing it takes longer")
         source.wait_colour("blue")
+
+
+def test_a_bad_page_costs_only_itself(lab: Lab) -> None:
+    with FileSource(write(lab.dir / "menu.pdf", pdf(FLAT, filled(RED), FLAT, FLAT, filled(BLUE), FLAT)), "seconds=2") as source:
+        source.wait_status("sending", "file-skipped", "menu.pdf: page 1 and others: ")
+        first = len(source.statuses) - 1
+        expect_runs(source.colours(9), [("red", 2), ("blue", 2)] * 2, "the good pages")
+        case.equal(len({tuple(status) for status in source.statuses[first:]}), 1, "different statuses")
+
+
+@case.light
+def test_a_pdf_plays_while_any_page_does(lab: Lab) -> None:
+    folder = make_folder(lab, {"1.pdf": pdf(FLAT, FLAT, FLAT)})
+    with FileSource(folder, "seconds=1") as source:
+        source.wait_status("no playable file", "1.pdf: page 1 and others: ")
+        write(folder / "2.pdf", pdf(filled(RED), FLAT))
+        source.wait_status("sending", "1.pdf: page 1 and others: ", "also skipped: part of 2.pdf")
+        source.wait_colour("red")
+
+
+def test_a_first_page_that_never_finishes_is_skipped(lab: Lab) -> None:
+    with FileSource(write(lab.dir / "menu.pdf", documents.endless(after=(filled(BLUE),))), "seconds=1") as source:
+        source.wait_status("sending", "file-skipped", "menu.pdf: page 1: drawing it takes longer")
+        source.wait_colour("blue")
+        before = source.proc("io", "rchar")
+        source.recording(source.times[-1] - source.times[0] + 3)
+        case.equal(source.proc("io", "rchar"), before, "bytes read while the only good page stays")
 
 
 def test_heic_and_avif_are_shown(lab: Lab) -> None:

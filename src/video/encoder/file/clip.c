@@ -27,8 +27,8 @@ struct yk_clip {
     char path[PATH_MAX];
     int fd;
     int seconds;
-    double scale;    /* of the frames, relative to `format` */
-    int page, pages; /* of a PDF; otherwise 0 */
+    double scale; /* of the frames, relative to `format` */
+    struct yk_page page;
     const struct yk_encoder_settings *settings;
     struct track video, audio;
     struct yk_clip_subtitles subtitles;
@@ -179,16 +179,16 @@ static int convert(struct yk_clip *clip)
                           : yk_convert(&clip->converter, clip->due, width, height, AVCOL_SPC_BT709);
 }
 
-static int load_page(struct yk_clip *clip, enum yk_file_kind kind, bool may_defer)
+static int load_page(struct yk_clip *clip, enum yk_file_kind kind)
 {
-    struct yk_render_request request = {kind, clip->page, .settings = *clip->settings};
-    struct yk_render_result page;
-    int result = yk_page_read(clip->fd, &request, may_defer, &page, clip->due);
+    struct yk_render_request request = {kind, clip->page.number, .settings = *clip->settings};
+    struct yk_render_result page = {.pages = 0};
+    int result = yk_page_read(clip->fd, &request, clip->page.may_defer, &page, clip->due);
 
+    clip->page.count = kind == YK_FILE_PDF && page.pages <= YK_PAGES_MAX ? page.pages : 0;
     if (result >= 0) {
         (void)yk_render_format(&request, &page, &clip->format);
         clip->content = (struct yk_content){.width = ceil(page.width), .height = ceil(page.height)};
-        clip->pages = kind == YK_FILE_PDF ? page.pages : 0;
         clip->video.result = clip->audio.result = AVERROR_EOF;
         clip->subtitles.read_until = INT64_MAX;
         clip->is_still = clip->is_converted = true;
@@ -196,7 +196,7 @@ static int load_page(struct yk_clip *clip, enum yk_file_kind kind, bool may_defe
     return result;
 }
 
-static int load(struct yk_clip *clip, enum yk_file_kind kind, bool may_defer)
+static int load(struct yk_clip *clip, enum yk_file_kind kind)
 {
     int result;
 
@@ -207,7 +207,7 @@ static int load(struct yk_clip *clip, enum yk_file_kind kind, bool may_defer)
         return AVERROR(ENOMEM);
     }
     if (kind != YK_FILE_MEDIA) {
-        return kind == YK_FILE_FOREIGN ? AVERROR_INVALIDDATA : load_page(clip, kind, may_defer);
+        return kind == YK_FILE_FOREIGN ? AVERROR_INVALIDDATA : load_page(clip, kind);
     }
     result = yk_reader_open(&clip->video.reader, clip->fd, clip->path, AVMEDIA_TYPE_VIDEO);
     if (result >= 0) {
@@ -233,10 +233,10 @@ static bool may_be_unsupported(enum yk_file_kind kind, int error)
 struct yk_clip *yk_clip_open(int fd, const char *path, const struct yk_encoder_settings *settings,
                              struct yk_failure *failure)
 {
-    return yk_clip_open_page(fd, path, 0, false, settings, failure);
+    return yk_clip_open_page(fd, path, &(struct yk_page){.number = 0}, settings, failure);
 }
 
-struct yk_clip *yk_clip_open_page(int fd, const char *path, int page, bool may_defer,
+struct yk_clip *yk_clip_open_page(int fd, const char *path, struct yk_page *page,
                                   const struct yk_encoder_settings *settings,
                                   struct yk_failure *failure)
 {
@@ -246,23 +246,25 @@ struct yk_clip *yk_clip_open_page(int fd, const char *path, int page, bool may_d
 
     if (clip == NULL) {
         close(fd);
-        yk_fail_file(failure, path, AVERROR(ENOMEM));
+        page->error = AVERROR(ENOMEM);
+        yk_fail_file(failure, path, page->error);
         return NULL;
     }
-    snprintf(clip->path, sizeof clip->path, page == 0 ? "%s" : "%s: page %d", path, page + 1);
-    clip->page = page;
+    snprintf(clip->path, sizeof clip->path, page->number == 0 ? "%s" : "%s: page %d", path,
+             page->number + 1);
+    clip->page = *page;
     clip->scale = 1;
     clip->fd = fd;
     clip->settings = settings;
     yk_oversize_reset();
-    result = load(clip, kind, may_defer);
+    result = load(clip, kind);
+    page->error = FFMIN(result, 0);
+    page->count = clip->page.count;
     if (result >= 0) {
         return clip;
     }
-    if (result == YK_ERROR_DEFERRED) {
-        failure->fault = YK_FAULT_NONE;
-    } else if (!yk_oversize_found(failure, path) &&
-               !(may_be_unsupported(kind, result) && yk_signature_explain(fd, path, failure))) {
+    if (!yk_oversize_found(failure, path) &&
+        !(may_be_unsupported(kind, result) && yk_signature_explain(fd, path, failure))) {
         yk_fail_file(failure, clip->path, result);
     }
     yk_clip_close(clip);
@@ -341,12 +343,12 @@ struct yk_probe_facts yk_clip_facts(const struct yk_clip *clip)
         clip->is_still ? duration <= SLIDE_MIN_US : yk_container_is(&reader->container, ANIMATIONS);
 
     return (struct yk_probe_facts){clip->content, is_image, is_image ? 0 : FFMAX(duration, 0),
-                                   clip->pages};
+                                   clip->page.count};
 }
 
-int yk_clip_next_page(const struct yk_clip *clip)
+int yk_clip_page(const struct yk_clip *clip)
 {
-    return clip->page + 1 < clip->pages ? clip->page + 1 : 0;
+    return clip->page.number;
 }
 
 bool yk_clip_is_still(const struct yk_clip *clip)

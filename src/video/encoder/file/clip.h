@@ -11,12 +11,20 @@
 
 struct yk_clip;
 
+struct yk_page {
+    int number; /* from 0 */
+    bool
+        may_defer; /* a page that takes long gives YK_ERROR_DEFERRED; a later call has the outcome */
+    /* Results: */
+    int error;
+    int count; /* of the PDF, also if this page is bad; 0: unknown, or not a PDF */
+};
+
 /* Takes over `fd`, and decodes and converts the first frame. NULL and `failure` on an error. */
 struct yk_clip *yk_clip_open(int fd, const char *path, const struct yk_encoder_settings *settings,
                              struct yk_failure *failure);
-/* The same for any page of a PDF, which is a still image; the first is 0. With `may_defer`, a page
- * that takes long gives NULL and YK_FAULT_NONE, and a later call has the outcome. */
-struct yk_clip *yk_clip_open_page(int fd, const char *path, int page, bool may_defer,
+/* The same for any page of a PDF, which is a still image. */
+struct yk_clip *yk_clip_open_page(int fd, const char *path, struct yk_page *page,
                                   const struct yk_encoder_settings *settings,
                                   struct yk_failure *failure);
 /* Takes over `fd`, and reads nothing: a video that has ended, in place of one that plays from its
@@ -36,8 +44,7 @@ int yk_clip_fd(const struct yk_clip *clip);
 const char *yk_clip_path(const struct yk_clip *clip);
 /* Call this before playing. */
 struct yk_probe_facts yk_clip_facts(const struct yk_clip *clip);
-/* The number of the page that follows in its file; 0 after the last. */
-int yk_clip_next_page(const struct yk_clip *clip);
+int yk_clip_page(const struct yk_clip *clip);
 /* True for a single frame without audio. */
 bool yk_clip_is_still(const struct yk_clip *clip);
 bool yk_clip_has_audio(const struct yk_clip *clip);

@@ -17,8 +17,8 @@ static bool check_pages(const char *path, int count, const struct yk_encoder_set
     int64_t deadline = av_gettime_relative() + PAGES_MAX_US;
 
     for (int page = 1; page < count && av_gettime_relative() < deadline; page++) {
-        struct yk_clip *clip =
-            yk_clip_open_page(dup(STDIN_FILENO), path, page, false, settings, failure);
+        struct yk_clip *clip = yk_clip_open_page(
+            dup(STDIN_FILENO), path, &(struct yk_page){.number = page}, settings, failure);
 
         if (clip == NULL) {
             return false;

@@ -16,6 +16,11 @@
 
 /* ---- names */
 
+const char *yk_file_label(const struct yk_file *file, const char *otherwise)
+{
+    return file->label[0] != '\0' ? file->label : otherwise;
+}
+
 /* Hidden files, and what file managers, editors and downloads leave in a folder. */
 static bool is_ignored(const char *name)
 {
@@ -184,11 +189,13 @@ int yk_listing_update(struct yk_listing *listing, const struct yk_broker *broker
 
         if (entry != NULL && entry->phase == YK_HOURS_DUE &&
             strcmp(entry->file.label, old.entries[i].file.label) == 0) {
-            entry->is_checked = old.entries[i].is_checked;
+            entry->check = old.entries[i].check;
+            entry->pages = old.entries[i].pages;
             entry->failure = old.entries[i].failure;
             entry->retry_at = old.entries[i].retry_at;
         } else {
             free(old.entries[i].failure);
+            free(old.entries[i].pages);
         }
     }
     free(old.entries);

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "encoder/file/broker.h"
+#include "encoder/file/page_results.h"
 #include "encoder/status.h"
 #include "media/hours.h"
 
@@ -19,13 +20,16 @@ struct yk_file {
     int seconds;              /* the same, or 0 */
 };
 
+/* A PDF is good if any page is. */
+enum yk_entry_check { YK_ENTRY_UNCHECKED, YK_ENTRY_GOOD, YK_ENTRY_BAD };
+
 struct yk_entry {
     struct yk_file file;
     enum yk_hours_phase phase;
-    bool is_checked;
-    struct yk_failure *failure; /* owned; NULL unless it cannot be played */
-    int failed_page;            /* of a PDF; a retry starts with it */
-    int64_t retry_at;           /* when to try again although it has not changed */
+    enum yk_entry_check check;
+    struct yk_failure *failure;    /* owned; why the file or a page of it is skipped, or NULL */
+    struct yk_page_results *pages; /* owned; NULL unless it has several */
+    int64_t retry_at;              /* when to try again although it has not changed */
 };
 
 /* Starts zeroed. */
@@ -36,6 +40,7 @@ struct yk_listing {
     size_t count;
 };
 
+const char *yk_file_label(const struct yk_file *file, const char *otherwise);
 /* Natural order: ignores case, and compares numbers by value. 0 only for equal names. */
 int yk_compare_names(const char *a, const char *b);
 /* True if both describe the same inode with the same size and modification time. */

@@ -49,10 +49,10 @@ static int receive_page(int socket, const struct yk_render_request *request,
                         struct yk_render_result *result, AVFrame *frame)
 {
     struct yk_video_format format;
-    int error = 0;
+    int error;
 
-    if (!receive(socket, &error, sizeof error) || !receive(socket, result, sizeof *result)) {
-        return error < 0 ? error : YK_ERROR_CRASHED;
+    if (!receive(socket, result, sizeof *result)) {
+        return YK_ERROR_CRASHED;
     }
     if (result->error < 0) {
         return result->error == AVERROR(ENOMEM) ? YK_ERROR_CRASHED : result->error;

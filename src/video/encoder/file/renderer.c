@@ -41,7 +41,6 @@ static void write_drawing(const struct yk_drawing *drawing, int output)
 {
     const AVFrame *frame = drawing->frame;
 
-    (void)!write(output, &drawing->result, sizeof drawing->result);
     for (int plane = 0; drawing->result.error == 0 && plane < 3; plane++) {
         for (ptrdiff_t y = 0; y < frame->height >> (plane > 0); y++) {
             (void)!write(output, frame->data[plane] + y * frame->linesize[plane],
@@ -65,49 +64,55 @@ static void confine(void)
 }
 
 /* The only process that looks at the request and the file. */
-static _Noreturn void run_child(int socket, int output)
+static _Noreturn void run_child(int socket, struct yk_drawing *drawing, int output)
 {
     struct yk_render_request request;
-    struct yk_drawing drawing = {&request, .result.pages = 1, .frame = av_frame_alloc()};
     uint8_t *file;
 
+    *drawing = (struct yk_drawing){&request, .result.pages = 1, .frame = av_frame_alloc()};
     confine();
     if (recv(socket, &request, sizeof request, MSG_WAITALL) != sizeof request ||
-        drawing.frame == NULL || (file = malloc(request.size)) == NULL ||
+        drawing->frame == NULL || (file = malloc(request.size)) == NULL ||
         recv(socket, file, request.size, MSG_WAITALL) != (ssize_t)request.size) {
         _exit(EXIT_FAILURE);
     }
-    drawing.file = file;
-    drawing.result.error = draw(&drawing);
-    write_drawing(&drawing, output);
+    drawing->file = file;
+    drawing->result.error = draw(drawing);
+    write_drawing(drawing, output);
     _exit(EXIT_SUCCESS);
 }
 
 /* ---- the processes that parse nothing */
 
-/* The child's output waits in memory, so its time does not depend on when the encoder reads. */
+/* The child's output waits in memory, so its time does not depend on when the encoder reads. The
+ * result is shared, so that the number of pages is known even if the child is killed. */
 static _Noreturn void supervise(int socket)
 {
-    int output = memfd_create("page", 0), alive[2], status = 0, error;
+    int output = memfd_create("page", 0), alive[2], status = 0;
+    struct yk_drawing *drawing =
+        mmap(NULL, sizeof *drawing, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     pid_t child;
     bool is_late;
 
     signal(SIGCHLD, SIG_DFL);
-    if (output < 0 || pipe(alive) != 0 || (child = fork()) < 0) {
+    if (output < 0 || drawing == MAP_FAILED || pipe(alive) != 0 || (child = fork()) < 0) {
         _exit(EXIT_FAILURE);
     }
     if (child == 0) {
-        run_child(socket, output);
+        run_child(socket, drawing, output);
     }
     close(alive[1]);
     is_late = poll((struct pollfd[]){{.fd = alive[0]}, {.fd = socket}}, 2,
                    YK_RENDER_SECONDS_MAX * 1000) == 0;
     kill(child, SIGKILL);
     waitpid(child, &status, 0);
-    error = is_late ? YK_ERROR_TOO_SLOW : status != 0 ? YK_ERROR_CRASHED : 0;
+    if (is_late || status != 0) {
+        drawing->result.error = is_late ? YK_ERROR_TOO_SLOW : YK_ERROR_CRASHED;
+    }
     shutdown(socket, SHUT_RD);
-    (void)!write(socket, &error, sizeof error);
-    for (off_t sent = 0; error == 0 && sendfile(socket, output, &sent, INT_MAX) > 0;) {}
+    (void)!write(socket, &drawing->result, sizeof drawing->result);
+    for (off_t sent = 0;
+         drawing->result.error == 0 && sendfile(socket, output, &sent, INT_MAX) > 0;) {}
     _exit(EXIT_SUCCESS);
 }
 

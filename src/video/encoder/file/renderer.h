@@ -1,9 +1,9 @@
 /* renderer.h - draws a page of a PDF, HEIF or SVG file in a sandboxed process with limited time and
  * memory. The encoder may not start processes, so it asks one that it has forked beforehand.
  *
- * Each page has a stream socket. The encoder writes a request and the file. It then reads an int, 0
- * or the error with which the process was ended; after 0 a result; and unless that has an error, the
- * converted frame, packed. Closing the socket ends the process. */
+ * Each page has a stream socket. The encoder writes a request and the file. It then reads a result
+ * and, unless that has an error, the converted frame, packed.
+ * Closing the socket ends the process. */
 #pragma once
 
 #include "encoder/file/draw.h"
