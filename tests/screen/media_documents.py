@@ -100,6 +100,15 @@ def test_heic_and_avif_are_shown(lab: Lab) -> None:
         source.wait_colour("blue")
 
 
+def test_an_avif_that_is_too_large_for_libheif_is_shown(lab: Lab) -> None:
+    """It also exceeds the limit for video frames."""
+    path = ffmpeg("-f lavfi -i color=red:s=7680x5120 -frames:v 1 -pix_fmt yuv444p10le -still-picture 1 -usage realtime -cpu-used 8", lab.dir / "large.avif")
+    case.equal(colour_name(pixel(shown(path), 0.5, 0.5)), "red", "its colour")
+    prober = Prober(lab)
+    case.equal(prober.file(path.read_bytes()), "image 7680x5120 0 ms", "as an upload")
+    case.true("AVIF image is incomplete" in (found := prober.file(path.read_bytes()[:-20])), found)
+
+
 @case.light
 def test_a_bad_document_is_refused_with_its_cause(lab: Lab) -> None:
     prober, archive, photos = Prober(lab), io.BytesIO(), jpeg("red") + jpeg("blue") + jpeg("red")

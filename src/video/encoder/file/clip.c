@@ -196,20 +196,10 @@ static int load_page(struct yk_clip *clip, enum yk_file_kind kind)
     return result;
 }
 
-static int load(struct yk_clip *clip, enum yk_file_kind kind)
+static int load_media(struct yk_clip *clip)
 {
-    int result;
+    int result = yk_reader_open(&clip->video.reader, clip->fd, clip->path, AVMEDIA_TYPE_VIDEO);
 
-    clip->due = av_frame_alloc();
-    clip->video.next = av_frame_alloc();
-    clip->audio.next = av_frame_alloc();
-    if (clip->due == NULL || clip->video.next == NULL || clip->audio.next == NULL) {
-        return AVERROR(ENOMEM);
-    }
-    if (kind != YK_FILE_MEDIA) {
-        return kind == YK_FILE_FOREIGN ? AVERROR_INVALIDDATA : load_page(clip, kind);
-    }
-    result = yk_reader_open(&clip->video.reader, clip->fd, clip->path, AVMEDIA_TYPE_VIDEO);
     if (result >= 0) {
         yk_clip_subtitles_open(&clip->subtitles, &clip->video.reader, clip->fd, clip->path);
     }
@@ -222,6 +212,30 @@ static int load(struct yk_clip *clip, enum yk_file_kind kind)
     }
     clip->content = yk_content_of(clip->due, 0, false);
     return convert(clip);
+}
+
+/* libheif needs several times the memory of libav, and may report a lack of it as damage. */
+static bool may_suit_libav(enum yk_file_kind kind, int error)
+{
+    return kind == YK_FILE_HEIF &&
+           (error == YK_ERROR_BAD_HEIF || error == YK_ERROR_CRASHED || error == YK_ERROR_TOO_SLOW);
+}
+
+static int load(struct yk_clip *clip, enum yk_file_kind kind)
+{
+    int result;
+
+    clip->due = av_frame_alloc();
+    clip->video.next = av_frame_alloc();
+    clip->audio.next = av_frame_alloc();
+    if (clip->due == NULL || clip->video.next == NULL || clip->audio.next == NULL) {
+        return AVERROR(ENOMEM);
+    }
+    if (kind == YK_FILE_MEDIA) {
+        return load_media(clip);
+    }
+    result = kind == YK_FILE_FOREIGN ? AVERROR_INVALIDDATA : load_page(clip, kind);
+    return may_suit_libav(kind, result) && load_media(clip) >= 0 ? 0 : result;
 }
 
 static bool may_be_unsupported(enum yk_file_kind kind, int error)

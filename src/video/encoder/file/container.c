@@ -4,8 +4,10 @@
 #include <libavutil/intreadwrite.h>
 #include <unistd.h>
 
+#include "encoder/compat.h"
 #include "encoder/decoder.h"
 #include "encoder/file/listing.h"
+#include "encoder/file/signature.h"
 
 #define BUFFER_SIZE 65536
 #define HEAD_SIZE 128
@@ -75,6 +77,18 @@ static bool index_exceeds_file(const struct yk_container *container)
 }
 
 /* ---- opening */
+
+/* Each tile of a grid is a track, which would be shown as if it were the image. FFmpeg 5 fails on
+ * a grid by itself. */
+static bool is_untiled_avif(const AVFormatContext *input)
+{
+#if YK_FFMPEG_7
+    if (input->nb_stream_groups > 0) {
+        return false;
+    }
+#endif
+    return input->nb_streams > 0 && input->streams[0]->codecpar->codec_id == AV_CODEC_ID_AV1;
+}
 
 /* A recording may begin with a clear part, after which its video would simply end. */
 static bool is_scrambled_midway(const struct yk_container *container)
@@ -182,6 +196,10 @@ int yk_container_open(struct yk_container *container, int fd, const char *name)
     }
     if (index_exceeds_file(container)) {
         return YK_ERROR_INCOMPLETE;
+    }
+    container->is_heif = yk_signature_kind(fd) == YK_FILE_HEIF;
+    if (container->is_heif) {
+        return is_untiled_avif(container->input) ? 0 : YK_ERROR_BAD_HEIF;
     }
     if (has_asf_drm(container)) {
         return YK_ERROR_ENCRYPTED;

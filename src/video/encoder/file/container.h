@@ -25,6 +25,7 @@
 struct yk_container {
     AVFormatContext *input;
     bool is_image; /* the whole file is one packet */
+    bool is_heif;  /* a still image too, but read through its demuxer */
     AVIOContext *io;
     int fd;
     struct stat info;

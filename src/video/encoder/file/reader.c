@@ -61,8 +61,9 @@ int yk_reader_open(struct yk_reader *reader, int fd, const char *name, enum AVMe
     if (type == AVMEDIA_TYPE_SUBTITLE) {
         return 0;
     }
-    return yk_decoder_open(&reader->decoder, reader->stream,
-                           reader->container.is_image ? YK_DECODE_IMAGE : YK_DECODE_FILE);
+    return yk_decoder_open(
+        &reader->decoder, reader->stream,
+        reader->container.is_image || reader->container.is_heif ? YK_DECODE_IMAGE : YK_DECODE_FILE);
 }
 
 void yk_reader_close(struct yk_reader *reader)
