@@ -57,7 +57,7 @@ def pts_of(packet):
 class FileSource:
     """A context manager that takes the agent's place."""
 
-    def __init__(self, path, *options, size=f"{WIDTH}x{HEIGHT}", rate=RATE, kbits="1000", program=BUILD / "yoke-encoder"):
+    def __init__(self, path, *options, size=f"{WIDTH}x{HEIGHT}", rate=RATE, kbits="1000", program=BUILD / "yoke-encoder", log=subprocess.DEVNULL):
         if not program.exists():
             raise case.Skip("yoke-encoder is not built; run make encoder")
         self.packets, self.times, self.starts = [], [], []  # the last two per frame: PTS, and index of its first packet
@@ -68,7 +68,7 @@ class FileSource:
         self.link, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
         with theirs:
             self.process = subprocess.Popen([program, f"file:{path}", *map(str, self.tap.getsockname()), "127.0.0.1",
-                                             size, str(rate), kbits, *options], stdin=theirs, stderr=subprocess.DEVNULL)
+                                             size, str(rate), kbits, *options], stdin=theirs, stderr=log)
         self.thread = threading.Thread(target=self._record, daemon=True)
         self.thread.start()
 

@@ -34,6 +34,20 @@ def test_the_list_gives_order_and_times(lab: Lab) -> None:
 
 
 @case.light
+def test_an_unknown_member_is_logged_once(lab: Lab) -> None:
+    folder, path = make_folder(lab, "red", "blue"), lab.dir / "log"
+    save(folder, {"file": "blue", "bytes": 5}, v=1)
+    with path.open("w") as log, FileSource(folder, log=log) as source:
+        source.wait_colour("blue")
+        save(folder, {"file": "red", "first-day": "2999-01-01", "a\nb": 1}, {"file": "blue", "until": 1, "first-day": None}, timezone="UTC")
+        source.wait_colour("red")
+        source.recording(source.times[-1] - source.times[0] + 1.5)
+    case.equal([line.removeprefix(".playlist.json: ") for line in path.read_text().splitlines() if "member" in line],
+               ['the unknown member "revision" is ignored', 'the unknown member "timezone" is ignored; did you mean "time_zone"?',
+                'entry 1: the unknown member "first-day" is ignored; did you mean "first_day"?', 'entry 1: the unknown member "a\\nb" is ignored'], "the log")
+
+
+@case.light
 def test_only_a_change_to_the_current_item_ends_it(lab: Lab) -> None:
     folder = make_folder(lab, "red", "lime", "blue", "white", "yellow")
     save(folder, "red", "white")

@@ -6,11 +6,14 @@
 #include <unistd.h>
 
 #include "base/document.h"
+#include "base/escape.h"
+#include "base/nearest.h"
 #include "base/zone_file.h"
 #include "base/zone_json.h"
 
 #define BYTES_MAX (1 << 20)
 #define FILES_MAX 1000
+#define UNKNOWN_LOGGED_MAX 10
 #define SECONDS_MAX 86400
 #define UNTIL_MAX 300000000000 /* after the year 9999; rejects milliseconds */
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
@@ -106,8 +109,52 @@ static void add_black_if_off_hours(struct yk_listing *listing)
     }
 }
 
+/* `logged` has the names so far, so that a mistake in every entry takes one line. */
+static void log_unknown(json_t *object, const char *place, const char *const *known, size_t count,
+                        json_t *logged)
+{
+    const char *name;
+    const json_t *value;
+
+    json_object_foreach (object, name, value) {
+        const char *nearest = yk_nearest(name, known, count);
+        char shown[64], advice[64] = "";
+
+        if ((nearest != NULL && strcmp(nearest, name) == 0) ||
+            json_object_get(logged, name) != NULL ||
+            json_object_size(logged) == UNKNOWN_LOGGED_MAX) {
+            continue;
+        }
+        json_object_set_new(logged, name, json_true());
+        yk_escape(shown, sizeof shown, name, strlen(name));
+        if (nearest != NULL) {
+            snprintf(advice, sizeof advice, "; did you mean \"%s\"?", nearest);
+        }
+        fprintf(stderr, YK_PLAYLIST_NAME ": %sthe unknown member \"%s\" is ignored%s\n", place,
+                shown, advice);
+    }
+}
+
+static void log_unknown_members(json_t *document)
+{
+    static const char *const of_list[] = {"files", "time_zone", "utc_offsets"};
+    static const char *const of_entry[] = {"file",      "name",     "seconds", "until",
+                                           "first_day", "last_day", "days",    "hours"};
+    json_t *logged = json_object(), *row;
+    size_t index;
+
+    log_unknown(document, "", of_list, sizeof of_list / sizeof *of_list, logged);
+    json_array_foreach (json_object_get(document, "files"), index, row) {
+        char place[32];
+
+        snprintf(place, sizeof place, "entry %zu: ", index + 1);
+        log_unknown(row, place, of_entry, sizeof of_entry / sizeof *of_entry, logged);
+    }
+    json_decref(logged);
+}
+
 static void parse(struct yk_listing *listing, const struct yk_broker *broker, const char *text,
-                  size_t size)
+                  size_t size, bool is_new)
 {
     size_t start = size >= 3 && memcmp(text, BYTE_ORDER_MARK, 3) == 0 ? 3 : 0;
     json_error_t error;
@@ -127,12 +174,16 @@ static void parse(struct yk_listing *listing, const struct yk_broker *broker, co
              i++) {}
         add_black_if_off_hours(listing);
     }
+    if (is_new && json_object_get(document, "v") == NULL) { /* a box adds members of its own */
+        log_unknown_members(document);
+    }
     json_decref(document);
 }
 
 bool yk_playlist_file_read(struct yk_listing *listing, const struct yk_broker *broker)
 {
     static char text[BYTES_MAX + 1]; /* only the playlist's thread reads */
+    static struct stat parsed;
     char path[PATH_MAX];
 
     if (!yk_broker_path(broker, YK_PLAYLIST_NAME, path) || lstat(path, &(struct stat){0}) != 0) {
@@ -151,7 +202,10 @@ bool yk_playlist_file_read(struct yk_listing *listing, const struct yk_broker *b
     } else if (size > BYTES_MAX) {
         DAMAGE(listing, "larger than %d MiB", BYTES_MAX >> 20);
     } else {
-        parse(listing, broker, text, (size_t)size);
+        struct stat before = parsed;
+
+        parse(listing, broker, text, (size_t)size,
+              fstat(fd, &parsed) == 0 && !yk_same_content(&parsed, &before));
     }
     if (fd >= 0) {
         close(fd);
