@@ -169,7 +169,8 @@ $(BUILD)/tests/test_usbip_link $(BUILD)/tests/test_input_driver: $(BUILD)/tests/
 $(BUILD)/tests/yoke-usb-link: $(BUILD)/yoke-usb-link
 	$(Q)install -D $< $@
 # These parts of the encoder need no FFmpeg, and have unit tests.
-PURE_ENCODER = cadence damage governor $(addprefix network/network_,jitter ladder pace timeline)
+PURE_ENCODER = cadence damage governor file/page_results \
+	$(addprefix network/network_,jitter ladder pace timeline)
 $(foreach file,$(PURE_ENCODER),$(eval $(BUILD)/tests/test_$(notdir $(file)): $(BUILD)/encoder/$(file).o))
 $(PURE_ENCODER:%=$(BUILD)/encoder/%.o): FOLDER_PKGS =
 $(BUILD)/tests/test_video_format: $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o
