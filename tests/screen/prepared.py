@@ -11,6 +11,7 @@ import subprocess
 import time
 
 import case
+import playlists
 import repair
 import wall
 from captioned import ERASE, captioned, dvd, pop_on, sent_pairs
@@ -224,6 +225,48 @@ def test_preparing_has_low_priority_and_a_power_cut_leaves_no_copy(lab):
         source.wait_kind("stored")
         case.equal([name for name, _ in source.colours()], ["blue"], "colours")
         case.equal(list(cache.iterdir()), copies(cache), "the cache")
+
+
+@case.light
+def test_a_killed_preparation_is_logged_and_repeated(lab):
+    folder, path = make_folder(lab), lab.dir / "log"
+    long_video(lab).rename(folder / "long.mp4")
+    (folder / "blue").write_bytes(image("blue"))
+    playlists.save(folder, "blue")
+    with path.open("w") as log, PreparedSource(folder, lab.dir / "cache", kbits="200", log=log) as source:
+        for count in (1, 2, 3):
+            source.wait_colour("blue")
+            playlists.save(folder, "long.mp4")
+            os.kill(source.wait("a preparation", lambda: descendants(source.process.pid).get("yoke-prepare")), signal.SIGKILL)
+            source.wait("its log line", lambda count=count: path.read_text().count("long.mp4 is encoded live: preparing it ended with signal 9") == count)
+            source.wait_colour("red")
+            playlists.save(folder, "blue")
+    case.equal(path.read_text().count("tried again"), 2, "repetitions")
+
+
+def test_copies_of_ended_and_unlisted_files_give_way(lab):
+    """Three of these videos fit."""
+    def play(*rows):
+        before = set(copies(source.cache))
+        playlists.save(folder, *rows)
+        return source.wait(f"a copy of {rows[0]}", lambda: set(copies(source.cache)) - before).pop()
+
+    folder, names = make_folder(lab), ("waiting", "ended", "unlisted", "new", "newer", "extra")
+    data = video(lab.dir / "noise.mp4", "red", 5, "-vf noise=alls=90:allf=t -crf 10").read_bytes()
+    for name in names:
+        write(folder / name, data)
+    playlists.save(folder)
+    others = [{"file": "waiting", "first_day": "2099-01-01"}, {"file": "ended", "until": 1}]
+    with PreparedSource(folder, lab.dir / "cache", "cache_mb=1", kbits="330") as source:
+        kept = [play(name) for name in names[:3]][:1]
+        case.equal(len(copies(source.cache)), 3, "copies while there is room")
+        for name in ("new", "newer"):
+            kept.append(play(name, *others))
+            case.equal(len(copies(source.cache)), 3, f"copies with {name}")
+            others.append({"file": name, "first_day": "2099-01-01"})
+        playlists.save(folder, "extra", *others)
+        source.recording(source.times[-1] - source.times[0] + 7)
+        case.equal(set(copies(source.cache)), set(kept), "the copies of files that wait for their days")
 
 
 @contextlib.contextmanager

@@ -1,6 +1,9 @@
 #include "encoder/file/cache.h"
 
+#include <dirent.h>
 #include <fcntl.h>
+#include <libavutil/avstring.h>
+#include <pthread.h>
 #include <sys/socket.h>
 
 #include "base/file.h"
@@ -11,9 +14,12 @@
 static struct {
     const struct yk_encoder_settings *settings; /* NULL: there is no cache */
     int folder, socket;
+    _Atomic bool expects_copy;               /* of `requested` */
+    pthread_mutex_t lock;                    /* for all that follows */
+    struct yk_copy_key requested;            /* last */
     struct yk_copy_key refused[REFUSED_MAX]; /* videos that are not being prepared */
     size_t refused_count;
-} cache;
+} cache = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
 const char *yk_cache_start(const char *path, const struct yk_encoder_settings *settings)
 {
@@ -28,10 +34,10 @@ const char *yk_cache_start(const char *path, const struct yk_encoder_settings *s
 
 static struct yk_copy_key key_of(int original)
 {
-    struct yk_copy_key key;
+    struct stat info = {.st_mode = 0};
 
-    (void)yk_copy_key_of(&key, original, "", cache.settings);
-    return key;
+    (void)fstat(original, &info);
+    return yk_copy_key_of(&info, cache.settings);
 }
 
 static struct yk_copy *open_copy(int original, bool *exists)
@@ -54,10 +60,29 @@ struct yk_clip *yk_cache_stand_in(int fd, const char *path)
     return clip;
 }
 
+static bool contains(const struct yk_copy_key *keys, size_t count, const struct yk_copy_key *key)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(keys[i].name, key->name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_refused(const struct yk_copy_key *key)
+{
+    return contains(cache.refused, FFMIN(cache.refused_count, REFUSED_MAX), key);
+}
+
 static void request(const struct yk_clip *clip, bool is_damaged)
 {
     struct yk_cache_request request = {.key = key_of(yk_clip_fd(clip)), .is_damaged = is_damaged};
 
+    pthread_mutex_lock(&cache.lock);
+    cache.requested = request.key;
+    cache.expects_copy = !is_refused(&request.key);
+    pthread_mutex_unlock(&cache.lock);
     snprintf(request.label, sizeof request.label, "%s", yk_file_base(yk_clip_path(clip)));
     (void)send(cache.socket, &request, sizeof request, MSG_DONTWAIT | MSG_NOSIGNAL);
 }
@@ -82,27 +107,56 @@ void yk_cache_discard(struct yk_clip *clip)
     request(clip, true);
 }
 
-static bool is_refused(struct yk_copy_key key)
+bool yk_cache_expects_copy(void)
 {
-    for (size_t i = 0; i < FFMIN(cache.refused_count, REFUSED_MAX); i++) {
-        if (memcmp(&cache.refused[i], &key, sizeof key) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return cache.expects_copy;
 }
 
-bool yk_cache_expects_copy(const struct yk_clip *clip)
-{
-    struct yk_copy_key key;
+/* ---- refusals */
 
-    if (cache.settings == NULL) {
+/* A copy whose file has ended or is not listed. Without a playlist file, every file plays. */
+static bool find_unused(const struct yk_listing *listing, struct yk_copy_key *unused)
+{
+    struct yk_copy_key *used =
+        listing->has_playlist && listing->count > 0 ? calloc(listing->count, sizeof *used) : NULL;
+    DIR *folder = used != NULL ? opendir(cache.settings->cache) : NULL;
+    bool is_found = false;
+
+    if (folder == NULL) {
+        free(used);
         return false;
     }
-    while (recv(cache.socket, &key, sizeof key, MSG_DONTWAIT) == sizeof key) {
-        if (!is_refused(key)) {
-            cache.refused[cache.refused_count++ % REFUSED_MAX] = key;
+    for (size_t i = 0; i < listing->count; i++) {
+        if (listing->entries[i].phase != YK_HOURS_ENDED) {
+            used[i] = yk_copy_key_of(&listing->entries[i].file.info, cache.settings);
         }
     }
-    return !is_refused(key_of(yk_clip_fd(clip)));
+    for (const struct dirent *file; !is_found && (file = readdir(folder)) != NULL;) {
+        av_strlcpy(unused->name, file->d_name, sizeof unused->name);
+        is_found = strlen(file->d_name) == sizeof unused->name - 1 &&
+                   !contains(used, listing->count, unused);
+    }
+    closedir(folder);
+    free(used);
+    return is_found;
+}
+
+void yk_cache_read_refusals(const struct yk_listing *listing)
+{
+    struct yk_cache_refusal refusal;
+    struct yk_cache_request *again = &refusal.request;
+
+    while (cache.settings != NULL &&
+           recv(cache.socket, &refusal, sizeof refusal, MSG_DONTWAIT) == sizeof refusal) {
+        if (refusal.lacks_room && find_unused(listing, &again->unused)) {
+            (void)send(cache.socket, again, sizeof *again, MSG_DONTWAIT | MSG_NOSIGNAL);
+            continue;
+        }
+        pthread_mutex_lock(&cache.lock);
+        if (!is_refused(&again->key)) {
+            cache.refused[cache.refused_count++ % REFUSED_MAX] = again->key;
+        }
+        cache.expects_copy = !is_refused(&cache.requested);
+        pthread_mutex_unlock(&cache.lock);
+    }
 }

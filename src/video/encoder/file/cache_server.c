@@ -27,9 +27,16 @@
 #define NICENESS 10 /* with less weight, a host that live encoding saturates would never finish */
 #define REFUSALS_MAX 256
 #define PART "part" /* the copy that is being written */
+#define KILLS_MAX 3 /* in a row; then the video stays live */
 
 /* Descriptors, after those of the encoder were closed. */
 enum { SOCKET = STDERR_FILENO + 1, FOLDER, FIRST_FREE };
+
+struct refusal {
+    struct yk_copy_key key;
+    bool lacks_room;
+    int64_t retry_room;
+};
 
 struct server {
     const struct yk_encoder_settings *settings;
@@ -40,10 +47,8 @@ struct server {
     int part;
     int turn;     /* the parent folder; the host's sources lock it to prepare one video at a time */
     int64_t room; /* when the job began */
-    struct {
-        struct yk_copy_key key;
-        int64_t retry_room;
-    } refusals[REFUSALS_MAX];
+    int kills;
+    struct refusal refusals[REFUSALS_MAX];
     size_t refusal_count;
 };
 
@@ -104,21 +109,22 @@ static void sweep(struct server *server, bool is_for_space)
 
 /* ---- jobs */
 
-static void refuse(const struct yk_copy_key *key)
+static void refuse(const struct yk_cache_request *request, bool lacks_room)
 {
-    (void)send(SOCKET, key, sizeof *key, MSG_DONTWAIT | MSG_NOSIGNAL);
+    struct yk_cache_refusal refusal = {*request, lacks_room};
+
+    (void)send(SOCKET, &refusal, sizeof refusal, MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
 /* A video that did not fit is tried again when there is clearly more room. */
 static void end_job(struct server *server, enum yk_preparation outcome)
 {
     if (outcome != YK_PREPARED) {
-        size_t at = server->refusal_count++ % REFUSALS_MAX;
+        bool lacks_room = outcome == YK_PREPARATION_LACKS_ROOM;
 
-        server->refusals[at].key = server->job.key;
-        server->refusals[at].retry_room =
-            outcome == YK_PREPARATION_UNSUITABLE ? INT64_MAX : server->room / 4 * 5 + (1 << 20);
-        refuse(&server->job.key);
+        server->refusals[server->refusal_count++ % REFUSALS_MAX] = (struct refusal){
+            server->job.key, lacks_room, .retry_room = server->room / 4 * 5 + (1 << 20)};
+        refuse(&server->job, lacks_room);
     }
     (void)unlinkat(FOLDER, PART, 0);
     close(server->part);
@@ -204,8 +210,17 @@ static void start_job(struct server *server)
 /* A copy gets its name only when all of it is on the disk. */
 static void finish_job(struct server *server, int status)
 {
-    if (!WIFEXITED(status) || WEXITSTATUS(status) != YK_PREPARED) {
-        end_job(server, WIFEXITED(status) && WEXITSTATUS(status) == YK_PREPARATION_LACKS_ROOM
+    server->kills = WIFSIGNALED(status) ? server->kills + 1 : 0;
+    if (WIFSIGNALED(status)) {
+        bool may_repeat = server->kills < KILLS_MAX;
+
+        fprintf(stderr, "%s is encoded live: preparing it ended with signal %d (%s); %s\n",
+                server->job.label, WTERMSIG(status), strsignal(WTERMSIG(status)),
+                may_repeat ? "it is tried again in its next turn"
+                           : "check the host's free memory, and restart the source");
+        end_job(server, may_repeat ? YK_PREPARED : YK_PREPARATION_UNSUITABLE);
+    } else if (WEXITSTATUS(status) != YK_PREPARED) {
+        end_job(server, WEXITSTATUS(status) == YK_PREPARATION_LACKS_ROOM
                             ? YK_PREPARATION_LACKS_ROOM
                             : YK_PREPARATION_UNSUITABLE);
     } else if (fdatasync(server->part) != 0 ||
@@ -219,15 +234,35 @@ static void finish_job(struct server *server, int status)
 
 /* ---- requests */
 
-static bool is_refused(const struct server *server, const struct yk_copy_key *key)
+static const struct refusal *find_refusal(const struct server *server,
+                                          const struct yk_copy_key *key)
 {
     for (size_t i = 0; i < FFMIN(server->refusal_count, REFUSALS_MAX); i++) {
-        if (is_named(key, server->refusals[i].key.name) &&
-            spare_bytes(server, true) < server->refusals[i].retry_room) {
-            return true;
+        const struct refusal *refusal = &server->refusals[i];
+
+        if (is_named(key, refusal->key.name) &&
+            (!refusal->lacks_room || spare_bytes(server, true) < refusal->retry_room)) {
+            return refusal;
         }
     }
-    return false;
+    return NULL;
+}
+
+/* A running job could not use the room, and would not be repeated for so little. */
+static void delete_unused(struct server *server, const char *name)
+{
+    if (server->child == 0 && unlinkat(FOLDER, name, 0) == 0) {
+        server->used = yk_cache_folder_bytes(FOLDER);
+        for (size_t i = 0; i < REFUSALS_MAX; i++) {
+            server->refusals[i].retry_room = 0;
+        }
+    }
+}
+
+static void clean_key(struct yk_copy_key *key)
+{
+    key->name[sizeof key->name - 1] = '\0';
+    key->name[strspn(key->name, "0123456789abcdef")] = '\0';
 }
 
 /* Only the latest request waits: each video asks again when it plays. The request comes from the
@@ -235,19 +270,22 @@ static bool is_refused(const struct server *server, const struct yk_copy_key *ke
 static bool read_request(struct server *server)
 {
     struct yk_cache_request request;
-    char *name = request.key.name;
+    const char *name = request.key.name;
+    const struct refusal *refusal;
 
     if (recv(SOCKET, &request, sizeof request, 0) != sizeof request) {
         return false;
     }
-    name[sizeof request.key.name - 1] = '\0';
-    name[strspn(name, "0123456789abcdef")] = '\0';
+    clean_key(&request.key);
+    clean_key(&request.unused);
     request.label[NAME_MAX] = '\0';
     if (request.is_damaged && unlinkat(FOLDER, name, 0) == 0) {
         fprintf(stderr, "%s is encoded live: its prepared copy is damaged\n", request.label);
     }
-    if (is_refused(server, &request.key)) {
-        refuse(&request.key);
+    delete_unused(server, request.unused.name);
+    if ((refusal = find_refusal(server, &request.key)) != NULL) {
+        /* If one copy was not deleted, asking for another would loop. */
+        refuse(&request, refusal->lacks_room && request.unused.name[0] == '\0');
     } else if (!is_named(&server->job.key, name) &&
                (request.is_damaged || faccessat(FOLDER, name, F_OK, 0) != 0)) {
         server->wanted = request;

@@ -7,12 +7,19 @@
 
 #include "encoder/file/copy.h"
 
-/* The encoder sends this when it plays a video live. If the video will not be prepared, the server
- * answers with its key. */
+/* The encoder sends this when it plays a video live. */
 struct yk_cache_request {
     struct yk_copy_key key;
     char label[NAME_MAX + 1];
-    uint8_t is_damaged; /* there is a copy, which is to be deleted */
+    uint8_t is_damaged;        /* there is a copy, which is to be deleted */
+    struct yk_copy_key unused; /* the copy of a file that no longer plays, or empty */
+};
+
+/* The answer, if the video will not be prepared. Only the encoder reads the playlist, so it may
+ * repeat a request that lacks room with a copy to delete. */
+struct yk_cache_refusal {
+    struct yk_cache_request request;
+    bool lacks_room;
 };
 
 /* Call this before starting threads. `path` is the source's, and `folder` the open cache folder.

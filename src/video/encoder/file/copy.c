@@ -32,23 +32,23 @@ static_assert(SUMMARY_SIZE == 64, "there is no padding");
 
 /* The change time reveals a file that was overwritten with the same size and modification time.
  * The device's number is left out, because it may differ after a reboot. */
-bool yk_copy_key_of(struct yk_copy_key *key, int fd, const char *name,
-                    const struct yk_encoder_settings *settings)
+struct yk_copy_key yk_copy_key_of(const struct stat *info,
+                                  const struct yk_encoder_settings *settings)
 {
-    struct stat info = {.st_mode = 0};
+    struct yk_copy_key key;
     uint8_t digest[16];
     char text[512];
 
-    (void)fstatat(fd, name, &info, AT_EMPTY_PATH);
     snprintf(text, sizeof text, "%s %d %ju %jd %jd.%ld %jd.%ld %d:%dx%d %d:%f %d %d %d", YK_VERSION,
-             LAYOUT, (uintmax_t)info.st_ino, (intmax_t)info.st_size, (intmax_t)info.st_mtim.tv_sec,
-             info.st_mtim.tv_nsec, (intmax_t)info.st_ctim.tv_sec, info.st_ctim.tv_nsec,
-             settings->has_size, settings->width, settings->height, settings->has_frame_rate,
-             settings->frame_rate, settings->kbits_per_s, settings->max_pixels, settings->is_auto);
+             LAYOUT, (uintmax_t)info->st_ino, (intmax_t)info->st_size,
+             (intmax_t)info->st_mtim.tv_sec, info->st_mtim.tv_nsec, (intmax_t)info->st_ctim.tv_sec,
+             info->st_ctim.tv_nsec, settings->has_size, settings->width, settings->height,
+             settings->has_frame_rate, settings->frame_rate, settings->kbits_per_s,
+             settings->max_pixels, settings->is_auto);
     av_md5_sum(digest, (const uint8_t *)text, strlen(text));
-    snprintf(key->name, sizeof key->name, "%016" PRIx64 "%016" PRIx64, AV_RB64(digest),
+    snprintf(key.name, sizeof key.name, "%016" PRIx64 "%016" PRIx64, AV_RB64(digest),
              AV_RB64(digest + 8));
-    return S_ISREG(info.st_mode);
+    return key;
 }
 
 static uint32_t checksum_of(const struct yk_copy_key *key, int64_t offset, struct head head,

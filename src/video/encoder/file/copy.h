@@ -5,6 +5,7 @@
 
 #include <libavcodec/packet.h>
 #include <libavutil/frame.h>
+#include <sys/stat.h>
 
 #include "encoder/cues.h"
 #include "encoder/video_format.h"
@@ -35,10 +36,8 @@ struct yk_copy_summary {
     int32_t has_subtitles; /* tracks, which are read from the original */
 };
 
-/* The key of the file that `fd` or, if it is not "", `name` in that folder refers to. False if that
- * is not a regular file. */
-bool yk_copy_key_of(struct yk_copy_key *key, int fd, const char *name,
-                    const struct yk_encoder_settings *settings);
+struct yk_copy_key yk_copy_key_of(const struct stat *info,
+                                  const struct yk_encoder_settings *settings);
 
 /* Set the first two members, and zero the rest. Functions return 0 or a libav error. */
 struct yk_copy_writer {

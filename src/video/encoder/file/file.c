@@ -271,7 +271,7 @@ static struct yk_leeway leeway_of(const struct player *player)
 
     return (struct yk_leeway){.effort = is_video,
                               .size = is_video && !player->source->settings->has_size &&
-                                      yk_cache_expects_copy(player->clip)};
+                                      yk_cache_expects_copy()};
 }
 
 static int send_live(struct player *player, int64_t time)

@@ -6,15 +6,20 @@
 static bool add(struct yk_originals *originals, int folder, const char *name,
                 const struct yk_encoder_settings *settings)
 {
-    struct yk_original *all = reallocarray(originals->items, originals->count + 1, sizeof *all);
+    struct yk_original *all;
+    struct stat info;
 
+    if (fstatat(folder, name[0] != '\0' ? name : originals->path, &info, 0) != 0 ||
+        !S_ISREG(info.st_mode)) {
+        return true;
+    }
+    all = reallocarray(originals->items, originals->count + 1, sizeof *all);
     if (all != NULL) {
-        struct yk_original *added = &all[originals->count];
+        struct yk_original *added = &all[originals->count++];
 
         originals->items = all;
         snprintf(added->name, sizeof added->name, "%s", name);
-        originals->count +=
-            yk_copy_key_of(&added->key, folder, name[0] != '\0' ? name : originals->path, settings);
+        added->key = yk_copy_key_of(&info, settings);
     }
     return all != NULL;
 }

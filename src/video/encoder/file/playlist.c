@@ -4,6 +4,7 @@
 #include <pthread.h>
 #include <semaphore.h>
 
+#include "encoder/file/cache.h"
 #include "encoder/file/entry.h"
 #include "encoder/file/file_error.h"
 #include "encoder/file/playlist_file.h"
@@ -219,6 +220,7 @@ static bool update(struct yk_playlist *playlist)
     }
     publish(playlist, &position, &state);
     report_hours(&playlist->listing);
+    yk_cache_read_refusals(&playlist->listing);
     return !state.failure.needs_restart;
 }
 
