@@ -6,6 +6,7 @@
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
 #include "diagnosis/usb.h"
+#include "diagnosis/warnings.h"
 #include "media/playback.h"
 
 __attribute__((format(printf, 3, 4))) static void add(struct yk_notes *notes, const char *topic,
@@ -72,13 +73,14 @@ static bool is_of_playback(enum yk_fault fault)
     return false;
 }
 
-static void add_warnings(struct yk_notes *notes, const struct yk_peer *screen)
+static void add_warnings(struct yk_notes *notes, const struct yk_peers *peers,
+                         const struct yk_peer *screen)
 {
-    for (yk_faults faults = yk_faults_of(screen); yk_faults_any(faults);) {
+    for (yk_faults faults = yk_warnings_of(peers, screen); yk_faults_any(faults);) {
         enum yk_fault fault = yk_faults_next(&faults);
         const struct yk_fault_info *info = yk_fault_info(fault);
 
-        if (info->impact == YK_IMPACT_NONE && !is_of_playback(fault)) {
+        if (!is_of_playback(fault)) {
             add(notes, "warning", "%s; %s [%s]", info->detail, yk_peer_remedy(screen, fault).text,
                 info->code);
         }
@@ -147,7 +149,7 @@ void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const str
         add_usb(notes, peers, peer);
     }
     add_refusals(notes, peer);
-    add_warnings(notes, peer);
+    add_warnings(notes, peers, peer);
 }
 
 enum yk_unshown yk_unshown_of(const struct yk_peer *peer)

@@ -13,6 +13,7 @@
 #include "diagnosis/path_playback.h"
 #include "diagnosis/path_walk.h"
 #include "diagnosis/usb.h"
+#include "diagnosis/warnings.h"
 #include "media/protocol.h"
 
 /* Fails if this host has a problem that `is_meant` selects, because all
@@ -395,7 +396,10 @@ static void at_source(const struct yk_walk *walk, char *next)
 {
     const struct yk_peer *source = walk->producer;
 
-    if (yk_verdict_of(walk->peers, source).fault == YK_FAULT_SOURCE_SILENT) {
+    if (walk->checks->verdict.is_from_standby) {
+        snprintf(next, YK_CHECK_NEXT_MAX, "yoke set %s tv_channel=CHANNEL%s", source->entry.id.text,
+                 walk->facts->options);
+    } else if (yk_verdict_of(walk->peers, source).fault == YK_FAULT_SOURCE_SILENT) {
         snprintf(next, YK_CHECK_NEXT_MAX, "yoke snoop --media %s --for 5 -q%s",
                  source->entry.id.text, walk->facts->options);
     } else if (source->traits.device[0] != '\0' && source->state == YK_STATE_ERROR) {
@@ -500,21 +504,6 @@ static bool check_screens(struct yk_walk *walk)
 
 /* ---- the whole path */
 
-static yk_faults warnings_of(const struct yk_peer *peer)
-{
-    yk_faults warnings = YK_NO_FAULTS;
-
-    for (yk_faults faults = peer != NULL ? yk_faults_of(peer) : YK_NO_FAULTS;
-         yk_faults_any(faults);) {
-        enum yk_fault fault = yk_faults_next(&faults);
-
-        if (yk_fault_info(fault)->impact == YK_IMPACT_NONE) {
-            yk_faults_add(&warnings, fault);
-        }
-    }
-    return warnings;
-}
-
 /* Problems that prevent this host's node from sending or receiving, whatever other nodes do. */
 static bool is_own_fault(enum yk_cause cause)
 {
@@ -535,7 +524,7 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
         walk.producer =
             checks->is_of_source ? consumer : yk_peers_find(peers, &consumer->pairing.producer);
     }
-    checks->warnings = warnings_of(consumer);
+    checks->warnings = yk_warnings_of(peers, consumer);
     checks->count = 0;
     checks->is_host_at_fault = checks->is_wall_incomplete = false;
     checks->verdict = consumer != NULL
@@ -565,7 +554,7 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
 void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks,
                     const char *source)
 {
-    enum yk_fault fault = checks->verdict.fault;
+    enum yk_fault fault = yk_verdict_cause(&checks->verdict);
     const struct yk_fault_info *info =
         yk_fault_info(fault != YK_FAULT_NONE ? fault : YK_FAULT_NO_PICTURE);
 

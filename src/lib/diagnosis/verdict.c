@@ -186,6 +186,21 @@ static struct yk_node_verdict source_fault(const struct yk_peer *source)
     return verdict;
 }
 
+bool yk_is_in_standby(const struct yk_peer *peer)
+{
+    return peer != NULL && peer->presence == YK_PRESENCE_LIVE && peer->traits.tuned.is_standby;
+}
+
+/* The faults that an encoder or transmitter can cause when its HDMI input goes dark. */
+static bool suggests_no_input(enum yk_fault fault)
+{
+    return fault == YK_FAULT_SOURCE_SILENT ||
+           yk_faults_has(YK_FAULTS(YK_FAULT_NO_SIGNAL, YK_FAULT_ENCODER_SILENT, YK_FAULT_NO_STREAM,
+                                   YK_FAULT_EMPTY_STREAM, YK_FAULT_NO_VIDEO,
+                                   YK_FAULT_PICTURE_FROZEN),
+                         fault);
+}
+
 /* `node` is the one that the verdict names, or NULL. */
 static struct yk_node_verdict located(struct yk_node_verdict verdict, const struct yk_peer *node)
 {
@@ -193,6 +208,7 @@ static struct yk_node_verdict located(struct yk_node_verdict verdict, const stru
         verdict.fault != YK_FAULT_NONE && node != NULL && node->traits.device[0] != '\0';
     verdict.is_relayed = verdict.fault != YK_FAULT_NONE && node != NULL &&
                          yk_peer_place(node).network != YK_OWN_NETWORK;
+    verdict.is_from_standby = yk_is_in_standby(node) && suggests_no_input(verdict.fault);
     return verdict;
 }
 
@@ -410,9 +426,14 @@ const char *yk_fault_owner_name(enum yk_fault_owner owner)
     return names[owner];
 }
 
+enum yk_fault yk_verdict_cause(const struct yk_node_verdict *verdict)
+{
+    return verdict->is_from_standby ? YK_FAULT_TUNER_STANDBY : verdict->fault;
+}
+
 struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict)
 {
-    enum yk_fault fault = verdict->fault;
+    enum yk_fault fault = yk_verdict_cause(verdict);
     struct yk_remedy remedy = yk_remedy_fill(yk_remedy_choose(fault, verdict->is_on_box),
                                              verdict->node.text, verdict->is_appliance);
 
@@ -445,7 +466,8 @@ const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdi
     if (verdict->is_uncontrolled && yk_fault_offline(verdict->fault) != NULL) {
         return verdict->is_inherited ? &inherited : &own;
     }
-    return yk_fault_info(verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE : verdict->fault);
+    return yk_fault_info(verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE
+                                                      : yk_verdict_cause(verdict));
 }
 
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict)

@@ -9,7 +9,7 @@
 enum yk_off { YK_OFF_NO, YK_OFF_BY_SETTING, YK_OFF_BY_REMOTE };
 
 struct yk_node_verdict {
-    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next nine members are zero */
+    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next ten members are zero */
     enum yk_impact impact;
     enum yk_fault_owner owner; /* never YK_BLAME_NODE for a fault */
     struct yk_id node;         /* where to look: the node itself or its source */
@@ -18,6 +18,7 @@ struct yk_node_verdict {
     bool is_on_box;            /* `node` runs on a box; only the control server knows and sets it */
     bool is_relayed;           /* `node` is known to be in another network */
     bool is_source_unplugged;  /* it is inherited from an appliance that does not respond */
+    bool is_from_standby;      /* `node` gives no picture while its tuner is in standby */
     /* `node` is an appliance that only lacks its agent, so its picture probably continues. */
     bool is_uncontrolled;
     /* These three describe a screen with or without a fault. */
@@ -59,11 +60,15 @@ enum yk_off yk_off_of(const struct yk_peer *peer);
 const char *yk_off_name(enum yk_off off);
 /* True when the node is not live, or its appliance does not respond. */
 bool yk_is_offline(const struct yk_peer *peer);
+/* True for a live source whose TV tuner is in standby. `peer` may be NULL. */
+bool yk_is_in_standby(const struct yk_peer *peer);
 /* The verdict that every screen of this source inherits; healthy when `source` is NULL. */
 struct yk_node_verdict yk_verdict_from_source(const struct yk_peer *source);
 /* The verdict on a node without a current announcement. */
 struct yk_node_verdict yk_verdict_make(enum yk_fault fault, const struct yk_id *node,
                                        enum yk_role role);
+/* The fault whose label, detail and remedy explain the verdict. Its code stays that of `fault`. */
+enum yk_fault yk_verdict_cause(const struct yk_node_verdict *verdict);
 struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict);
 /* True if that remedy takes the place of any other advice, which may need a shell. */
 bool yk_verdict_replaces_advice(const struct yk_node_verdict *verdict);

@@ -75,16 +75,16 @@ static struct common find_common(const struct yk_control *control,
 
     for (size_t i = 0; i < report->count; i++) {
         const struct yk_finding *found = &report->members[i]->found;
-        const struct yk_fault_info *info = yk_fault_info(found->fault);
-        const char *remedy = yk_remedy_choose(found->fault, on_box != NULL);
+        const char *code = yk_fault_info(found->fault)->code;
+        const char *detail = yk_fault_info(found->cause)->detail;
+        const char *remedy = yk_remedy_choose(found->cause, on_box != NULL);
         const char *host = found->is_offline && !yk_is_cut_off(found->fault)
                                ? yk_host_of(control, yk_problem_key(report->members[i]))
                                : NULL;
 
-        all = i == 0
-                  ? (struct common){info->code, info->detail, remedy, host, on_box}
-                  : (struct common){shared(all.code, info->code), shared(all.detail, info->detail),
-                                    shared(all.remedy, remedy), shared(all.host, host), on_box};
+        all = i == 0 ? (struct common){code, detail, remedy, host, on_box}
+                     : (struct common){shared(all.code, code), shared(all.detail, detail),
+                                       shared(all.remedy, remedy), shared(all.host, host), on_box};
     }
     return all;
 }

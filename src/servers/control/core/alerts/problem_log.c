@@ -77,11 +77,11 @@ static const char *detail_of(const struct yk_problem_report *report)
                                                  : "the control server has a problem";
     }
     for (size_t i = 1; i < report->count; i++) {
-        if (report->members[i]->found.fault != first->fault) {
+        if (report->members[i]->found.cause != first->cause) {
             return "several faults";
         }
     }
-    return first->fault == YK_FAULT_OFFLINE ? "offline" : yk_fault_info(first->fault)->detail;
+    return first->fault == YK_FAULT_OFFLINE ? "offline" : yk_fault_info(first->cause)->detail;
 }
 
 /* Marks a screen that is not dark, because it shows its fallback. Returns `screen`. */
@@ -104,9 +104,9 @@ static void add_impact(const struct yk_control *control, const struct yk_problem
     size_t i = 0;
 
     json_array_foreach (nodes, i, item) {
-        struct yk_node_verdict verdict = {.fault = report->members[i]->found.fault,
+        struct yk_node_verdict verdict = {.fault = report->members[i]->found.cause,
                                           .is_uncontrolled = yk_flag_of(item, "uncontrolled")};
-        const struct yk_fault_info *info = yk_fault_info(verdict.fault);
+        const struct yk_fault_info *info = yk_fault_info(report->members[i]->found.fault);
 
         json_object_set_new(item, "label", json_string(yk_verdict_words(&verdict)->label));
         json_object_set_new(item, "offline", json_string(yk_verdict_offline(&verdict)));

@@ -31,6 +31,7 @@
 #include "diagnosis/remedy.h"
 #include "diagnosis/trouble.h"
 #include "diagnosis/usb.h"
+#include "diagnosis/warnings.h"
 
 /* ---- devices */
 
@@ -178,13 +179,13 @@ static json_t *view_warnings(const struct yk_control *control, const struct yk_p
     json_t *warnings = json_array();
     bool is_live = peer != NULL && peer->presence == YK_PRESENCE_LIVE;
 
-    for (yk_faults faults = is_live ? yk_faults_of(peer) : YK_NO_FAULTS; yk_faults_any(faults);) {
+    for (yk_faults faults = is_live ? yk_warnings_of(&control->observer.site.peers, peer)
+                                    : YK_NO_FAULTS;
+         yk_faults_any(faults);) {
         struct yk_node_verdict warning =
             yk_verdict_make(yk_faults_next(&faults), &peer->entry.id, peer->role);
 
-        if (warning.fault != YK_FAULT_NONE && warning.impact == YK_IMPACT_NONE) {
-            json_array_append_new(warnings, view_warning(control, peer, warning));
-        }
+        json_array_append_new(warnings, view_warning(control, peer, warning));
     }
     return warnings;
 }

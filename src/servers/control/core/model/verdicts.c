@@ -24,6 +24,7 @@ json_t *yk_verdict_value(const struct yk_control *control, struct yk_node_verdic
         json_object_set_new(view, members.list[i].name, json_string(members.list[i].value));
     }
     json_object_set(view, "uncontrolled", verdict.is_uncontrolled ? json_true() : NULL);
+    json_object_set(view, "standby", verdict.is_from_standby ? json_true() : NULL);
     return view;
 }
 

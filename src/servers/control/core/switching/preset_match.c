@@ -121,7 +121,7 @@ static bool has_named_routes(const struct yk_rights *rights, const json_t *lines
     return true;
 }
 
-/* A channel that is not known does not count. */
+/* A channel that is not known does not count, but a tuner in standby is on none. */
 static bool has_channels(struct match *match, json_t *channels)
 {
     const char *id = NULL;
@@ -136,6 +136,9 @@ static bool has_channels(struct match *match, json_t *channels)
                 return false;
             }
             match->has_compared = true;
+        } else if (source != NULL && source->traits.tuned.is_standby &&
+                   yk_device_is_live(match->control, source)) {
+            return false;
         }
     }
     return true;

@@ -81,9 +81,9 @@ void yk_result_add_source_verdict(const struct yk_switch_line *line, json_t *res
     if (source != NULL) {
         bool is_unplugged = source->is_unplugged && verdict.fault == YK_FAULT_SOURCE_FAILED;
 
-        json_object_set_new(
-            result, "text",
-            describe_fault(source, is_unplugged ? YK_FAULT_DEVICE_OFFLINE : verdict.fault));
+        json_object_set_new(result, "text",
+                            describe_fault(source, is_unplugged ? YK_FAULT_DEVICE_OFFLINE
+                                                                : yk_verdict_cause(&verdict)));
     }
 }
 

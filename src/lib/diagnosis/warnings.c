@@ -1,0 +1,47 @@
+#include "diagnosis/warnings.h"
+
+#include "diagnosis/verdict.h"
+
+/* The source on the screen's TV; NULL: there is none, or the TV is off. */
+static const struct yk_peer *watched_source(const struct yk_peers *peers,
+                                            const struct yk_peer *screen)
+{
+    if (screen->presence != YK_PRESENCE_LIVE || yk_off_of(screen) != YK_OFF_NO) {
+        return NULL;
+    }
+    return yk_peers_find(peers, screen->traits.showing.size > 0 ? &screen->traits.showing
+                                                                : &screen->pairing.producer);
+}
+
+static bool is_watched(const struct yk_peers *peers, const struct yk_peer *source)
+{
+    const struct yk_peer *screen = NULL;
+
+    while ((screen = yk_peers_next(peers, screen)) != NULL) {
+        if (watched_source(peers, screen) == source) {
+            return true;
+        }
+    }
+    return false;
+}
+
+yk_faults yk_warnings_of(const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    yk_faults warnings = YK_NO_FAULTS;
+
+    if (peer == NULL) {
+        return warnings;
+    }
+    for (yk_faults faults = yk_faults_of(peer); yk_faults_any(faults);) {
+        enum yk_fault fault = yk_faults_next(&faults);
+
+        if (yk_fault_info(fault)->impact == YK_IMPACT_NONE) {
+            yk_faults_add(&warnings, fault);
+        }
+    }
+    if (yk_is_in_standby(watched_source(peers, peer)) ||
+        (yk_is_in_standby(peer) && is_watched(peers, peer))) {
+        yk_faults_add(&warnings, YK_FAULT_TUNER_STANDBY);
+    }
+    return warnings;
+}
