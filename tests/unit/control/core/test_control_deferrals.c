@@ -369,6 +369,39 @@ START_TEST(a_delay_is_real_time_when_the_clocks_go_back)
 }
 END_TEST
 
+/* The titles of the runs that a lock of this screen would stop. */
+static const char *stopped_by(const char *screen, int minutes)
+{
+    const json_t *answer = bar_wait(
+        bar_call("marc PUT /locks {'screens':['%s'],'minutes':%d,'dry':true}", screen, minutes));
+
+    ck_assert(json_is_array(json_object_get(answer, "runs")));
+    return trace_members(json_object_get(answer, "runs"), "title");
+}
+
+START_TEST(a_lock_names_the_runs_that_it_would_stop)
+{
+    open_two_rooms();
+    bar_add_tuner("sat");
+    CALL(SWITCH("root", "patio", "sat"), "patio>sat saved");
+    CALL("marc PUT /salvos/Match {'channels':{'sat':'206'}}", "ok");
+    CALL("marc PUT /schedules/match {'salvo':'Match','times':['02:00','03:00']," DAILY "}", "ok");
+    ck_assert_str_eq(stopped_by("patio", 240), "match match");
+    ck_assert_str_eq(stopped_by("tv-1", 5), "");
+    ck_assert_str_eq(stopped_by("tv-1", 240), "close");
+    DOES("tom POST /schedules/close/skip {}", "tv-10");
+    DOES("sam POST /schedules/close/delay {'minutes':30}", "tv-1 tv-2");
+    ck_assert_str_eq(stopped_by("tv-10", 240), "");
+    ck_assert_str_eq(stopped_by("tv-1", 30), "");
+    trace_reach("2027-01-16T01:05:00Z");
+    ck_assert_str_eq(stopped_by("tv-1", 1440), "close close");
+    ck_assert_str_eq(stopped_by("tv-10", 1440), "close");
+    CALL("marc PUT /schedules/close {'enabled':false}", "ok");
+    ck_assert_str_eq(stopped_by("tv-1", 1440), "");
+    CALL(SWITCH("sam", "tv-1", "pc"), "tv-1>pc saved");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_run_in_the_night_belongs_to_the_day_before,
@@ -384,6 +417,7 @@ int main(void)
                                   a_deferral_lasts_as_long_as_its_run_exists,
                                   a_skip_in_the_last_moment_counts,
                                   a_delay_is_real_time_when_the_clocks_go_back,
+                                  a_lock_names_the_runs_that_it_would_stop,
                                   NULL};
 
     return suite_main("control deferrals", tests);

@@ -1,6 +1,7 @@
 /* The calls that begin and end locks. */
 #include "control/core/access/names.h"
 #include "control/core/calls/handlers.h"
+#include "control/core/schedules/locked_runs.h"
 #include "control/core/switching/switch.h"
 
 #define MINUTES_DEFAULT 30
@@ -58,11 +59,20 @@ void yk_put_locks(struct yk_call *call)
     json_t *screens = NULL, *value;
 
     reason = yk_text_is(reason, "") ? NULL : reason;
-    if (yk_call_integer(call, "minutes", 1, MINUTES_MAX, &minutes) &&
-        yk_call_check_text(call, "reason", reason, REASON_MAX) &&
-        (screens = yk_call_screens(call, json_object_get(call->body, "screens"), YK_KIND_NONE)) !=
-            NULL &&
-        check_free(call, screens)) {
+
+    bool good = yk_call_integer(call, "minutes", 1, MINUTES_MAX, &minutes) &&
+                yk_call_check_text(call, "reason", reason, REASON_MAX) &&
+                (screens = yk_call_screens(call, json_object_get(call->body, "screens"),
+                                           YK_KIND_NONE)) != NULL &&
+                check_free(call, screens);
+
+    if (good && yk_flag_of(call->body, "dry")) {
+        json_int_t until_ms = yk_control_wall_ms(control) + minutes * YK_MINUTE_MS;
+
+        yk_call_answer(call, "locks",
+                       json_pack("{s:[], s:o}", "locks", "runs",
+                                 yk_locked_runs(&call->rights, screens, until_ms)));
+    } else if (good) {
         call->row = yk_row_new(control, call->who, "lock");
         call->then = answer_lines;
         json_object_foreach (screens, id, value) {
