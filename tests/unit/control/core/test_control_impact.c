@@ -192,7 +192,99 @@ START_TEST(bad_requests_are_refused)
 }
 END_TEST
 
+START_TEST(a_skipped_setting_is_no_loss_and_a_lost_one_is_only_a_part)
+{
+    open_site();
+    bar_node("patio")->traits.can &= (yk_setting_set)~YK_SETTING_BIT(YK_SETTING_VOLUME);
+    bar_describe("patio");
+    pass(YK_SECOND);
+    schedule("marc", "{'screen':'*','source':'news','set':{'volume':30}}");
+
+    const json_t *dependents =
+        trace_get("root POST /impact {'edits':[" PUT("/salvos/Open",
+                                                     "{'lines':[{'screen':'tv-1','source':'news'},{"
+                                                     "'screen':'patio','source':'news'}]}") "]}",
+                  "dependents");
+
+    ck_assert_int_eq(yk_integer_of(json_array_get(dependents, 0), "lost"), 3);
+    ck_assert_int_eq(yk_integer_of(json_array_get(dependents, 0), "partly"), 1);
+}
+END_TEST
+
 /* ---- after the edit */
+
+#define HAS_LOST_SCREENS(who) MENTIONS(PROBLEM(who), "no longer has access to some of its screens")
+
+/* Marc has these rooms when he schedules news for all screens. The patio is in the Yard. */
+static void schedule_with_rooms(const char *rooms)
+{
+    open_site();
+    CALL("root PUT /rooms/Yard {'screens':['patio']}", "ok");
+    ANSWER(bar_call("root PUT /accounts/marc {'rooms':%s}", rooms), "ok");
+    schedule("marc", "{'screen':'*','source':'news'}");
+    ck_assert_ptr_null(PROBLEM("root"));
+}
+
+START_TEST(a_schedule_whose_owner_loses_a_room_says_so_and_runs_in_the_others)
+{
+    schedule_with_rooms("null");
+    CALL("root PUT /accounts/marc {'rooms':['Bar']}", "ok");
+    MENTIONS(PROBLEM("marc"), "some of its screens; save");
+    MENTIONS(PROBLEM("root"), "some of its screens, such as Patio in Yard; save");
+    CALL("root PUT /rooms/Yard {'name':'Garden'}", "ok");
+    CALL("marc PUT /schedules/open {'enabled':true}", "ok");
+    trace_restart();
+    HAS_LOST_SCREENS("root");
+    run_at("2027-01-15T10:00:00Z");
+    ck_assert_str_eq(LAST("open", "result"), "partial");
+    ck_assert_str_eq(LAST("open", "text"),
+                     "3 of 3 screens; its owner no longer has access to its other screens");
+    POSTED("problem schedule-failed  / patio");
+    MENTIONS(last_text(), "save the schedule again");
+    CALL("root PUT /accounts/marc {'rooms':['Bar','Garden']}", "ok");
+    ck_assert_ptr_null(PROBLEM("root"));
+    run_at("2027-01-15T11:00:00Z");
+    POSTED("resolved schedule-failed  / patio");
+}
+END_TEST
+
+START_TEST(every_way_of_losing_a_room_is_a_problem_until_the_schedule_is_saved)
+{
+    static const char *const edits[][2] = {
+        {"PUT /salvos/Open {'by_room':true}", "PUT /accounts/marc {'rooms':['Bar']}"},
+        {"PUT /accounts/marc {'rooms':['Bar'],'name':'mark'}",
+         "PUT /accounts/mark {'name':'marc'}"},
+        {"DELETE /rooms/Yard", "PUT /accounts/marc {'rooms':['Bar']}"},
+        {"DELETE /accounts/marc", "PUT /accounts/marc {'role':'operator','rooms':['Bar']}"},
+        {"PUT /accounts/marc {'rooms':['Bar']}", "PUT /screens/tv-10 {'replaces':'patio'}"}};
+
+    for (size_t i = 0; i < sizeof edits / sizeof *edits; i++) {
+        schedule_with_rooms("['Bar','Yard']");
+        trace_switch_off("patio");
+        for (size_t step = 0; step < 2; step++) {
+            ck_assert_pstr_eq(yk_text_of(bar_wait(bar_call("root %s", edits[i][step])), "error"),
+                              NULL);
+        }
+        HAS_LOST_SCREENS("root");
+        CALL("marc PUT /schedules/open {}", "ok");
+        ck_assert_ptr_null(PROBLEM("root"));
+    }
+}
+END_TEST
+
+START_TEST(a_schedule_does_not_miss_screens_that_it_was_not_meant_for)
+{
+    schedule_with_rooms("['Bar']");
+    CALL("root PUT /accounts/marc {'rooms':['Bar']}", "ok");
+    CALL("root PUT /rooms/Yard {'screens':['patio','tv-10']}", "ok");
+    ck_assert_ptr_null(PROBLEM("root"));
+
+    schedule_with_rooms("null");
+    CALL("root PUT /accounts/marc {'rooms':['Bar']}", "ok");
+    CALL("root PUT /salvos/Open {'lines':[{'screen':'tv-*','source':'news'}]}", "ok");
+    ck_assert_ptr_null(PROBLEM("root"));
+}
+END_TEST
 
 START_TEST(a_removed_source_is_a_problem_and_then_an_alert_that_counts_screens)
 {
@@ -307,6 +399,10 @@ int main(void)
         rooms_presets_and_accounts_have_schedules,
         an_account_with_rooms_learns_no_other_names,
         bad_requests_are_refused,
+        a_skipped_setting_is_no_loss_and_a_lost_one_is_only_a_part,
+        a_schedule_whose_owner_loses_a_room_says_so_and_runs_in_the_others,
+        every_way_of_losing_a_room_is_a_problem_until_the_schedule_is_saved,
+        a_schedule_does_not_miss_screens_that_it_was_not_meant_for,
         a_removed_source_is_a_problem_and_then_an_alert_that_counts_screens,
         a_run_that_is_refused_for_more_screens_is_news,
         a_deleted_room_and_a_node_removed_from_its_host_are_problems,

@@ -2,6 +2,7 @@
 #include "control/core/alerts/survey.h"
 #include "control/core/model/continued.h"
 #include "control/core/model/notes.h"
+#include "control/core/schedules/lost_screens.h"
 #include "control/core/schedules/run_channels.h"
 #include "control/core/schedules/schedule.h"
 
@@ -98,7 +99,10 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
     struct yk_finding *finding = note_run(
         tracker, key, has_result(last, YK_RUN_PARTIAL),
         json_sprintf("schedule %s was incomplete at %s: %s", name, due, text),
-        json_sprintf("correct the preset %s, and run it by hand if it is still needed", preset));
+        yk_lost_screens_find(control, &schedule, NULL) > 0
+            ? json_string(YK_LOST_SCREENS_REMEDY)
+            : json_sprintf("correct the preset %s, and run it by hand if it is still needed",
+                           preset));
 
     add_missed_channels(control, finding, missed);
     json_object_foreach (json_object_get(incomplete, "screens"), screen, value) {

@@ -7,6 +7,7 @@
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/box_nodes.h"
+#include "control/core/schedules/lost_screens.h"
 
 static bool set_rooms(struct yk_call *call, json_t *account, const json_t *words)
 {
@@ -118,6 +119,10 @@ static void edit_account(struct yk_call *call)
         yk_check_new_record(call) && yk_rename(call) && check_role(call, account) &&
         (rooms == NULL || set_rooms(call, account, rooms)) &&
         (content == NULL || set_content(call, account, content))) {
+        if (rooms != NULL) {
+            yk_lost_screens_record(
+                call, call->renamed_from[0] != 0 ? call->renamed_from : call->name, account);
+        }
         yk_call_omit(call, "old_password");
         yk_keep_edit(call);
         set_secrets(call, account);
@@ -147,6 +152,7 @@ void yk_delete_account(struct yk_call *call)
 {
     if (yk_check_record(call)) {
         yk_sessions_end(call, call->name);
+        yk_lost_screens_record(call, call->name, NULL); /* another may get its name */
         yk_call_put(call, "accounts", call->name, NULL);
         yk_keep_edit(call);
     }

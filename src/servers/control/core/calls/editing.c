@@ -6,6 +6,7 @@
 #include "control/core/calls/views.h"
 #include "control/core/model/desks.h"
 #include "control/core/schedules/conflicts.h"
+#include "control/core/schedules/lost_screens.h"
 #include "control/core/switching/preset_notes.h"
 #include "control/core/switching/setting_lines.h"
 #include "control/core/switching/switching.h"
@@ -175,6 +176,9 @@ static void answer_with_notes(struct yk_call *call, json_t *result)
     }
     view = yk_view(&call->rights, call->table, call->name);
     notes = yk_preset_notes(&call->rights, json_object_get(view, "lines"));
+    if (yk_flag_of(call->body, "record_channels")) {
+        yk_preset_note_unrecorded(call->control, view, notes);
+    }
     yk_conflicts_add_notes(call, notes);
     if (json_array_size(notes) > 0) {
         json_object_set(view, "notes", notes);
@@ -330,7 +334,10 @@ void yk_delete_room(struct yk_call *call)
     json_object_foreach (yk_records(call->control, "accounts"), name, account) {
         if (yk_list_has(json_object_get(account, "rooms"),
                         call->name)) { /* an empty list is no room, not all */
-            remove_from(yk_call_edit(call, "accounts", name), "rooms", call->name);
+            json_t *edited = yk_call_edit(call, "accounts", name);
+
+            remove_from(edited, "rooms", call->name);
+            yk_lost_screens_record(call, name, edited);
         }
     }
     yk_call_put(call, "rooms", call->name, NULL);

@@ -132,17 +132,23 @@ static json_t *rehearse(struct rehearsal *rehearsal, json_t *who, const json_t *
 
 /* ---- the differences */
 
+/* Numbers of screens. */
+struct loss {
+    size_t lost, total;
+    size_t partly; /* those of `lost` that still get something */
+};
+
 /* `name` is NULL for what the account does not see. */
-static void add(struct rehearsal *rehearsal, const char *type, const char *name, size_t lost,
-                size_t total)
+static void add(struct rehearsal *rehearsal, const char *type, const char *name, struct loss loss)
 {
     if (name == NULL) {
         rehearsal->hidden++;
         return;
     }
     json_array_append_new(rehearsal->dependents,
-                          json_pack("{s:s, s:s, s:i, s:i}", "type", type, "name", name, "lost",
-                                    (int)lost, "total", (int)total));
+                          json_pack("{s:s, s:s, s:i, s:i, s:i}", "type", type, "name", name, "lost",
+                                    (int)loss.lost, "total", (int)loss.total, "partly",
+                                    (int)loss.partly));
 }
 
 /* Returns a new object, as yk_preset_check fills it. */
@@ -170,7 +176,7 @@ static void compare_work(struct rehearsal *rehearsal, const char *type, const ch
     const struct yk_rights *rights = rehearsal->rights;
     json_t *before = work_of(rights->control, table, name), *bits = NULL;
     json_t *after = work_of(&rehearsal->after, table, name);
-    size_t lost = 0, total = 0;
+    struct loss loss = {0};
     bool has_loss = false;
     const char *id = NULL;
 
@@ -181,12 +187,13 @@ static void compare_work(struct rehearsal *rehearsal, const char *type, const ch
             (yk_device_find(&rehearsal->after, id) != NULL || json_object_get(after, id) != NULL);
 
         has_loss = has_loss || is_lost;
-        lost += is_seen && is_lost;
-        total += is_seen && json_integer_value(bits) != 0;
+        loss.lost += is_seen && is_lost;
+        loss.partly += is_seen && is_lost && yk_integer_of(after, id) != 0;
+        loss.total += is_seen && json_integer_value(bits) != 0;
     }
     if (has_loss) {
-        add(rehearsal, type, lost > 0 && yk_view_type(rights, table, name) != NULL ? name : NULL,
-            lost, total);
+        add(rehearsal, type,
+            loss.lost > 0 && yk_view_type(rights, table, name) != NULL ? name : NULL, loss);
     }
     json_decref(before);
     json_decref(after);
@@ -245,8 +252,8 @@ static void compare_walls(struct rehearsal *rehearsal)
         size_t after = count_gaps(&rehearsal->after, yk_record(&rehearsal->after, YK_WALLS, name));
 
         if (after > before) {
-            add(rehearsal, "wall", yk_sees_wall(rights, wall) ? name : NULL, after - before,
-                yk_wall_cells(wall) - before);
+            add(rehearsal, "wall", yk_sees_wall(rights, wall) ? name : NULL,
+                (struct loss){.lost = after - before, .total = yk_wall_cells(wall) - before});
         }
     }
 }
@@ -264,7 +271,8 @@ static void compare_devices(struct rehearsal *rehearsal)
             if (uses[i][1] != NULL && yk_flag_of(rehearsal->removed, uses[i][1]) &&
                 yk_device_find(&rehearsal->after, yk_device_id(*at)) != NULL) {
                 add(rehearsal, uses[i][0],
-                    yk_sees_device(rehearsal->rights, *at) ? yk_device_name(*at) : NULL, 1, 1);
+                    yk_sees_device(rehearsal->rights, *at) ? yk_device_name(*at) : NULL,
+                    (struct loss){.lost = 1, .total = 1});
             }
         }
     }

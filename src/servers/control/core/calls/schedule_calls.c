@@ -7,6 +7,7 @@
 #include "control/core/calls/views.h"
 #include "control/core/schedules/deferrals.h"
 #include "control/core/schedules/exception_dates.h"
+#include "control/core/schedules/lost_screens.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/week.h"
 
@@ -376,6 +377,9 @@ void yk_put_schedule(struct yk_call *call)
         set_night(call, record) && set_exceptions(call, record) && check_complete(call, record) &&
         set_start(call, record, old) && yk_rename(call)) {
         set_owner(call, record);
+        if (may_create(call->body)) { /* it is now meant for the rooms that its owner has */
+            json_object_del(record, YK_LOST_SCREENS);
+        }
         yk_exceptions_follow(call, record, old);
         yk_deferrals_follow(call, yk_integer_of(record, "serial"), record);
         yk_keep_edit(call);

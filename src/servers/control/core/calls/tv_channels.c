@@ -86,6 +86,34 @@ void yk_preset_record_channels(const struct yk_control *control, json_t *preset)
     }
 }
 
+void yk_preset_note_unrecorded(const struct yk_control *control, const json_t *preset,
+                               json_t *notes)
+{
+    json_t *handled = json_object();
+    const json_t *line = NULL;
+    size_t i = 0;
+
+    json_object_update(handled, json_object_get(preset, "channels"));
+    json_array_foreach (json_object_get(preset, "lines"), i, line) {
+        const struct yk_device *source = yk_device_find(control, yk_text_of(line, "source"));
+
+        if (source != NULL && yk_setting_in(source->traits.can, YK_SETTING_TV_CHANNEL) &&
+            json_object_get(handled, yk_device_id(source)) == NULL) {
+            const char *state = !yk_device_is_live(control, source) ? "is offline"
+                                : source->traits.tuned.is_standby   ? "is in standby"
+                                                                    : "does not report its channel";
+            json_t *text = json_sprintf(
+                "no channel was saved for %s, which %s; add one to the preset's TV channels",
+                yk_device_name(source), state);
+
+            json_array_append_new(
+                notes, json_pack("{s:s, s:o}", "what", "channel-not-recorded", "text", text));
+            json_object_set(handled, yk_device_id(source), json_true());
+        }
+    }
+    json_decref(handled);
+}
+
 void yk_tuner_view(const struct yk_control *control, const struct yk_device *source, json_t *view)
 {
     if (!yk_setting_in(source->traits.can, YK_SETTING_TV_CHANNEL)) {

@@ -1,5 +1,6 @@
 #include "control/core/schedules/schedule_problem.h"
 
+#include "control/core/schedules/lost_screens.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/preset_check.h"
 
@@ -30,6 +31,27 @@ const char *yk_schedule_flaw(struct yk_control *control, const struct yk_schedul
                              yk_preset_check(control, schedule->salvo, schedule->owner, NULL)));
     }
     return yk_text_of(known, "text");
+}
+
+/* Only an account with all rooms gets an example. */
+static json_t *describe_loss(const struct yk_rights *rights, const struct yk_schedule *schedule)
+{
+    json_t *lost = json_object(), *text = NULL;
+
+    if (yk_lost_screens_find(rights->control, schedule, lost) > 0) {
+        const struct yk_device *first =
+            yk_device_find(rights->control, json_object_iter_key(json_object_iter(lost)));
+        char example[YK_REFUSAL_MAX] = "";
+
+        if (rights->rooms == NULL) {
+            yk_append(example, sizeof example, "", ", such as %s in %s", yk_device_name(first),
+                      first->room != NULL ? first->room : "no room");
+        }
+        text = json_sprintf("its owner %s no longer has access to some of its screens%s; %s",
+                            schedule->owner, example, YK_LOST_SCREENS_REMEDY);
+    }
+    json_decref(lost);
+    return text;
 }
 
 /* The flaw can name anything in the owner's rooms. */
@@ -74,6 +96,7 @@ json_t *yk_schedule_problem(const struct yk_rights *rights, const struct yk_sche
     if (obstacle == NULL && yk_zone_instant(zone, next) <= wall_ms) {
         obstacle = json_string(yk_scheduler_delay(control));
     }
+    obstacle = obstacle != NULL ? obstacle : describe_loss(rights, schedule);
     return obstacle != NULL ? obstacle : describe_flaw(rights, schedule);
 }
 

@@ -5,6 +5,7 @@
 
 #include "control/core/access/names.h"
 #include "control/core/schedules/history.h"
+#include "control/core/schedules/lost_screens.h"
 #include "control/core/schedules/run_channels.h"
 #include "control/core/schedules/schedule_problem.h"
 #include "control/core/schedules/scheduler_state.h"
@@ -345,6 +346,11 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
     }
 
     bool has_run = result == YK_RUN_OK || result == YK_RUN_PARTIAL;
+
+    if (has_run && yk_lost_screens_find(control, &schedule, tally.refused) > 0) {
+        yk_append(text, sizeof text, "; ", "its owner no longer has access to its other screens");
+    }
+
     bool is_refused = json_object_size(tally.refused) > 0;
 
     /* A flaw has no refused screen if, for example, a room is empty. */

@@ -84,7 +84,8 @@ json_t *yk_preset_check(struct yk_control *control, const char *preset, const ch
         const char *unknown = yk_text_of(line->more, "screen");
         const char *word = unknown != NULL ? unknown : line->screen.text;
         json_t *flaw = find_flaw(line, word);
-        bool works = flaw == NULL && json_object_get(line->more, "blocked_by") == NULL;
+        bool works = flaw == NULL && line->result != YK_RESULT_SKIPPED &&
+                     json_object_get(line->more, "blocked_by") == NULL;
         json_int_t bits = line->set != NULL ? line->set->keys : SOURCE_BIT;
 
         if (work != NULL) {

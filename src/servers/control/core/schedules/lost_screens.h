@@ -1,0 +1,18 @@
+/* lost_screens.h - the screens that a schedule has lost because its owner has lost their room.
+ *
+ * A pattern or a room's part means only the owner's screens, so no line of the preset fails. The
+ * edit that limits the owner therefore stores them in the schedule, as {SCREEN: true}. */
+#pragma once
+
+#include "control/core/schedules/schedule.h"
+
+#define YK_LOST_SCREENS "lost_screens"
+#define YK_LOST_SCREENS_REMEDY \
+    "save the schedule again from an account with the rooms that it should cover"
+
+/* For a call that gives the account `owner` the record `account`, or deletes it (NULL). */
+void yk_lost_screens_record(struct yk_call *call, const char *owner, const json_t *account);
+/* Counts those that its preset still means and its owner still lacks, and adds them to the object
+ * `screens` unless that is NULL. */
+size_t yk_lost_screens_find(struct yk_control *control, const struct yk_schedule *schedule,
+                            json_t *screens);
