@@ -73,6 +73,7 @@ bool yk_box_admin_prepare(struct yk_refusal *why)
     if (!yk_box_state_open(&state, why)) {
         return false;
     }
+    yk_box_restore_clean();
     if (!await_own_interface(&wired, &state) && yk_wired_find(&wired, NULL)) {
         return forget_original(&state, why);
     }
@@ -183,6 +184,7 @@ static bool confirm(struct yk_box_state *state, struct yk_refusal *why)
     bool good = remove_unconfirmed_screen(state, why) && show_notice(false, why) &&
                 yk_box_add_node(state->id, state->name, NULL, why);
 
+    yk_box_restore_clean();
     yk_box_sync();
     good = good && yk_box_rescue_exclude(state, why) && yk_box_state_save(&adopted, why);
     if (good) {
@@ -235,7 +237,11 @@ static bool execute(struct yk_box_state *state, const struct yk_box_request *req
         state->key = request->key;
         return yk_box_state_save(state, why);
     case YK_BOX_START_SITE:
-        return yk_box_restore_check_finished(why) && yk_first_box_start(state, request, reply, why);
+        if (!yk_box_restore_check_finished(why)) {
+            return false;
+        }
+        yk_box_restore_clean();
+        return yk_first_box_start(state, request, reply, why);
     case YK_BOX_TIME:
         return yk_box_time_execute(request, reply) ||
                yk_refuse(why, YK_EXIT_NO, "%s", reply->error);

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/atomic.h"
 #include "base/file.h"
 #include "box/clock.h"
 #include "box/first_box.h"
@@ -19,6 +20,14 @@ bool yk_box_restore_check_finished(struct yk_refusal *why)
 {
     return !yk_file_is_there(JOINING_FILE) ||
            yk_refuse(why, YK_EXIT_NO, "A restore was interrupted. Choose Continue a site again.");
+}
+
+void yk_box_restore_clean(void)
+{
+    unlink(YK_RESTORE_UPLOAD);
+    unlink(YK_RESTORE_STAGED);
+    unlink(YK_RESTORE_STAGED "-journal");
+    yk_atomic_sweep(YK_RESTORE_STAGED);
 }
 
 bool yk_box_invite(struct yk_box_reply *reply, struct yk_refusal *why)

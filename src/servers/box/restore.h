@@ -11,5 +11,7 @@ bool yk_box_restore(struct yk_box_state *state, const struct yk_box_request *req
                     struct yk_box_reply *reply, struct yk_refusal *why);
 /* Refuses while a plain start would give a restored site the wrong key. */
 bool yk_box_restore_check_finished(struct yk_refusal *why);
+/* Deletes what a check or an interrupted restore has left, because it has the site's secrets. */
+void yk_box_restore_clean(void);
 /* The other boxes' part: replies with the token of this box's site. */
 bool yk_box_invite(struct yk_box_reply *reply, struct yk_refusal *why);
