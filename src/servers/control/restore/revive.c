@@ -18,6 +18,16 @@ static void drop_pending_switches(json_t *device)
     }
 }
 
+/* The TV may be in use by now. A screen that is still off announces that itself. */
+static void drop_power_off(json_t *settings)
+{
+    const char *power = yk_setting_name(YK_SETTING_POWER);
+
+    if (yk_text_is(yk_text_of(json_object_get(settings, power), "value"), "off")) {
+        json_object_del(settings, power);
+    }
+}
+
 static json_t *end_unfinished(const struct yk_archive *archive, json_int_t now_ms)
 {
     json_t *devices = json_object_get(archive->records, "devices");
@@ -36,6 +46,7 @@ static json_t *end_unfinished(const struct yk_archive *archive, json_int_t now_m
     }
     json_object_foreach (devices, key, record) {
         drop_pending_switches(record);
+        drop_power_off(json_object_get(record, "settings"));
     }
     json_object_foreach (schedules, key, record) { /* earlier occurrences do not count */
         json_object_set_new(record, "from_ms", json_integer(now_ms));
