@@ -1,5 +1,6 @@
 #include "control/core/saving.h"
 
+#include "control/core/alerts/alerts.h"
 #include "control/core/api.h"
 #include "control/core/boxes/adoption.h"
 #include "control/core/boxes/box_calls.h"
@@ -169,6 +170,7 @@ static void load(struct yk_control *control, const json_t *result)
     yk_hosts_loaded(control);
     yk_scheduler_loaded(control);
     yk_key_rotation_loaded(control);
+    yk_sealed_copies_schedule(control, records);
 }
 
 static void serve(struct yk_call *call, const char *problem, json_t *result)
@@ -243,6 +245,7 @@ static bool handle(struct yk_control *control, struct yk_call *call, bool has_hu
     if (control->is_stopping) {
         yk_call_refuse(call, YK_ERROR_WAIT, "the control server is shutting down; try again later");
     } else if (!yk_control_is_due(control, control->open_at) || call->waits_for_hash ||
+               (needs_store && yk_alerts_is_rescue_pending(control)) ||
                (needs_store && control->job != NULL && !has_hung)) {
         return false;
     } else if (!needs_store || (control->is_loaded && !has_hung)) {

@@ -68,6 +68,7 @@ static void run(unsigned seconds)
 static void restart(void)
 {
     box.job = 0;
+    posts_ended = json_array_size(posts);
     bar_control(true);
     run(20);
 }
@@ -145,6 +146,7 @@ START_TEST(a_code_signs_in_once_with_an_alert_and_within_the_limit)
     ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "summary"),
                      "the recovery code was used to sign in as admin");
     ANSWER(bar_call("session=a%u PUT /accounts/admin {'password':'new'}", (unsigned)session), "ok");
+    run(2);
     restart();
     run(20);
     POSTED("problem server-rescue  / ");
@@ -159,6 +161,58 @@ START_TEST(a_code_signs_in_once_with_an_alert_and_within_the_limit)
     ANSWER(sign_in(code), "429 wait");
     run(31);
     ANSWER(sign_in(code), "ok");
+}
+END_TEST
+
+START_TEST(the_alert_is_sent_before_any_edit_can_prevent_it)
+{
+    for (int has_just_started = 0; has_just_started < 2; has_just_started++) {
+        open_with_box();
+
+        const char *code = make_code();
+
+        if (has_just_started) {
+            bar_control(true);
+        }
+        ANSWER(sign_in(code), "ok");
+        CALL("root PUT /site {'name':'Any edit'}", "ok");
+        POSTED("problem server-rescue  / ");
+    }
+}
+END_TEST
+
+START_TEST(admin_settings_tiles_and_locks_are_edits_and_other_switches_wait)
+{
+    static const struct {
+        const char *call;
+        bool is_edit;
+    } steps[] = {
+        {"POST /switch {'screens':['tv-1'],'set':{'rotate':90}}", true},
+        {"POST /switch {'screens':['tv-1'],'set':{'volume':9}}", false},
+        {"POST /switch {'screens':['tv-1'],'set':{'fallback':'sat'}}", true},
+        {"POST /switch {'screens':['tv-1'],'set':{'rotate':null}}", true},
+        {"POST /switch {'screens':['tv-1','tv-2'],'source':'sat','wall':'1x2'}", true},
+        {"POST /switch {'screens':['tv-2','tv-1'],'source':'sat','wall':'1x2'}", true},
+        {"POST /switch {'screens':['tv-1','tv-2'],'source':'sat'}", true},
+        {"POST /switch {'screens':['tv-1'],'source':null}", false},
+        {"PUT /locks {'screens':['tv-1'],'minutes':120}", true},
+    };
+
+    open_with_box();
+    make_code();
+    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
+        restart();
+        box.copies = 0;
+        bar_wait(bar_call("root %s", steps[i].call));
+        run(2);
+        ck_assert_msg(yk_flag_of(status(), "is_current") != steps[i].is_edit, "%s", steps[i].call);
+        run(40);
+        ck_assert_uint_eq(box.copies, steps[i].is_edit);
+        run(steps[i].is_edit ? 0 : 3500);
+        ck_assert_uint_eq(box.copies, 1);
+    }
+    run(3600);
+    ck_assert_uint_eq(box.copies, 1);
 }
 END_TEST
 
@@ -269,6 +323,8 @@ int main(void)
     const TTest *const tests[] = {
         a_code_counts_once_it_is_confirmed_also_after_a_power_cut,
         a_code_signs_in_once_with_an_alert_and_within_the_limit,
+        the_alert_is_sent_before_any_edit_can_prevent_it,
+        admin_settings_tiles_and_locks_are_edits_and_other_switches_wait,
         edits_are_sealed_and_switches_are_not,
         the_counter_passes_that_of_a_newer_copy_and_no_box_can_exhaust_it,
         a_site_without_another_holder_is_reminded_to_download_a_backup,

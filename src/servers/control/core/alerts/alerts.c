@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "control/core/access/sessions.h"
 #include "control/core/alerts/alert_queue.h"
 #include "control/core/alerts/alert_text.h"
 #include "control/core/alerts/destinations.h"
@@ -19,6 +20,7 @@
 
 struct yk_alerts {
     uint64_t revision; /* of the core at the last survey */
+    json_int_t rescue; /* last_rescue() at the last survey */
     bool is_timing;    /* something will be due without a further change */
     bool is_restored;  /* from the database */
     struct yk_tracker tracker;
@@ -185,6 +187,16 @@ static void follow_destinations(struct yk_control *control)
     }
 }
 
+static json_int_t last_rescue(const struct yk_control *control)
+{
+    return yk_integer_of(yk_record(control, YK_RESCUES, YK_RESCUE_RECORD), "request");
+}
+
+bool yk_alerts_is_rescue_pending(const struct yk_control *control)
+{
+    return is_on(control) && last_rescue(control) > control->alerts->rescue;
+}
+
 static void survey(struct yk_control *control)
 {
     struct yk_alerts *alerts = control->alerts;
@@ -202,6 +214,7 @@ static void survey(struct yk_control *control)
         alerts->is_timing |= yk_reports_review(control, &alerts->open, tracker);
     }
     alerts->revision = control->revision;
+    alerts->rescue = last_rescue(control);
 }
 
 void yk_alerts_advance(struct yk_control *control)
@@ -227,8 +240,9 @@ void yk_alerts_advance(struct yk_control *control)
         yk_problem_log_restore(control, &alerts->entries, &alerts->tracker);
         restore_alerts(control);
     }
-    if (must_restore || yk_control_is_due(control, alerts->tracker.surveyed_at +
-                                                       (is_busy ? BUSY_INTERVAL : IDLE_INTERVAL))) {
+    if (must_restore || yk_alerts_is_rescue_pending(control) ||
+        yk_control_is_due(control, alerts->tracker.surveyed_at +
+                                       (is_busy ? BUSY_INTERVAL : IDLE_INTERVAL))) {
         survey(control);
         yk_control_is_due(control, control->now + BUSY_INTERVAL);
     }

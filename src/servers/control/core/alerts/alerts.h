@@ -11,6 +11,9 @@ void yk_alerts_free(struct yk_alerts *alerts);
 void yk_alerts_advance(struct yk_control *control);
 void yk_alerts_post(struct yk_control *control);
 void yk_alerts_posted(struct yk_control *control, const struct yk_post_result *result);
+/* True from a sign-in without a password until its alert is raised. Edits wait meanwhile, because
+ * one could remove the alert's destination. */
+bool yk_alerts_is_rescue_pending(const struct yk_control *control);
 
 /* Calls of the API; see handlers.h. */
 void yk_get_alerts(struct yk_call *call);

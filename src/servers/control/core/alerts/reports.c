@@ -191,6 +191,7 @@ struct group {
     size_t count;
     size_t order;
     yk_time down; /* the longest */
+    bool is_urgent;
 };
 
 static int compare_sizes(size_t a, size_t b)
@@ -232,6 +233,7 @@ static size_t find_groups(struct group *groups, struct yk_tracked **candidates, 
         struct group *group = &groups[used - 1];
 
         group->count++;
+        group->is_urgent |= outlet == YK_OUTLET_ALERTS && found->is_urgent;
         group->down = down > group->down ? down : group->down;
     }
     qsort(groups, used, sizeof *groups, by_order);
@@ -301,7 +303,7 @@ static void open_due(struct yk_control *control, struct yk_reports *reports,
         open_together(control, reports, groups, count);
     }
     for (size_t i = 0, opened = 0; i < count && opened < reports->burst; i++) {
-        if (groups[i].down >= reports->after) {
+        if (groups[i].down >= reports->after || groups[i].is_urgent) {
             struct yk_problem_report *report =
                 new_report(yk_control_next_request(control), groups[i].count);
 

@@ -168,6 +168,7 @@ static void survey_rescue(struct yk_control *control, struct yk_tracker *tracker
         yk_tracker_note(tracker, key, YK_SUBJECT_SERVER, YK_PROBLEM_FAILING);
 
     finding->code = "server-rescue";
+    finding->is_urgent = true;
     finding->summary = json_sprintf("control server: %s", yk_text_of(record, "summary"));
     finding->remedy = json_string("if that was not you, change the admin passwords, make a new "
                                   "recovery code, and check who can reach the first box");

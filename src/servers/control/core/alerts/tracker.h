@@ -40,6 +40,7 @@ struct yk_finding {
     /* Other subjects only. */
     const char *code; /* static */
     json_t *summary, *remedy;
+    bool is_urgent; /* its alert is sent without the usual delay */
 };
 
 /* Where problems are reported. */

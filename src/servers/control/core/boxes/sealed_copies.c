@@ -1,23 +1,49 @@
 #include "control/core/boxes/sealed_copies.h"
 
+#include "control/core/model/devices.h"
 #include "control/core/model/record_types.h"
 #include "control/core/model/recovery.h"
 #include "core/wire/times.h"
 
-#define DELAY (30 * YK_SECOND)      /* from an edit to its copy, which takes later ones along */
-#define LEAP_MAX (INT64_C(1) << 32) /* of the counter, on one box's word */
+#define DELAY (30 * YK_SECOND)          /* from an edit to its copy, which takes later ones along */
+#define SWITCH_DELAY (3000 * YK_SECOND) /* leaves time for retries within the hour */
+#define LEAP_MAX (INT64_C(1) << 32)     /* of the counter, on one box's word */
 
-static bool has_edits(json_t *records)
+/* True if one of these settings has changed since the last call. A tile ends with its pairing, and
+ * keeps its stamp then. */
+static bool update_setup(struct yk_device *device, yk_setting_set keys)
 {
-    const char *table = NULL;
-    json_t *keys = NULL;
+    json_int_t old = device->setup;
+
+    device->setup = yk_tile_is_set(device->position.tile);
+    YK_EACH_SETTING (key, keys) {
+        const uint64_t *stamp = &device->setting_state.confirmed.stamps[key];
+
+        device->setup =
+            yk_checksum(device->setup, (struct yk_slice){(const uint8_t *)stamp, sizeof *stamp});
+    }
+    return device->setup != old;
+}
+
+void yk_sealed_copies_schedule(struct yk_control *control, json_t *records)
+{
+    struct yk_sealing *sealing = &control->sealing;
+    const char *table = NULL, *key = NULL;
+    json_t *keys = NULL, *record = NULL;
 
     json_object_foreach (records, table, keys) {
-        if (!yk_record_type_of(table)->is_routine && json_object_size(keys) > 0) {
-            return true;
+        const struct yk_record_type *type = yk_record_type_of(table);
+
+        json_object_foreach (keys, key, record) {
+            struct yk_device *device = type->is_device ? yk_device_find(control, key) : NULL;
+
+            if (!type->is_routine || (device != NULL && update_setup(device, type->edits))) {
+                sealing->due_at = yk_earlier(sealing->due_at, control->now + DELAY);
+            } else if (type->is_device) {
+                sealing->refresh_at = yk_earlier(sealing->refresh_at, control->now + SWITCH_DELAY);
+            }
         }
     }
-    return false;
 }
 
 void yk_sealed_copies_saved(struct yk_control *control, json_t *records)
@@ -32,9 +58,8 @@ void yk_sealed_copies_saved(struct yk_control *control, json_t *records)
     }
     if (json_object_get(records, YK_RECOVERY) != NULL) {
         sealing->due_at = control->now;
-    } else if (has_edits(records)) {
-        sealing->due_at = yk_earlier(sealing->due_at, control->now + DELAY);
     }
+    yk_sealed_copies_schedule(control, records);
 }
 
 /* A restored database has an old counter. The clock, as a lower bound, then puts it above the copies
@@ -44,7 +69,7 @@ void yk_sealed_copies_advance(struct yk_control *control)
     struct yk_sealing *sealing = &control->sealing;
 
     if (control->is_stopping || yk_recovery_state(control) == YK_RECOVERY_NONE ||
-        !yk_control_is_due(control, sealing->due_at)) {
+        !yk_control_is_due(control, yk_earlier(sealing->due_at, sealing->refresh_at))) {
         return;
     }
 
@@ -58,7 +83,7 @@ void yk_sealed_copies_advance(struct yk_control *control)
                                   now_ms / 1000 > last ? now_ms / 1000 : last + 1, "time_ms",
                                   now_ms));
     yk_record_save(control, YK_RECOVERY_COPY, YK_RECOVERY_SEALED);
-    sealing->due_at = YK_TIME_NEVER;
+    sealing->due_at = sealing->refresh_at = YK_TIME_NEVER;
 }
 
 /* ---- the errand */

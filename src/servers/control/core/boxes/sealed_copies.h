@@ -8,6 +8,8 @@
 
 extern const struct yk_box_errand yk_keep_errand;
 
+/* Schedules a copy for these records, by record_types.h. To be called with the loaded ones. */
+void yk_sealed_copies_schedule(struct yk_control *control, json_t *records);
 /* Takes note of the `records` of a job that has succeeded. */
 void yk_sealed_copies_saved(struct yk_control *control, json_t *records);
 /* To be called in each step, before yk_saving_advance. */

@@ -41,6 +41,7 @@ struct yk_device {
     char announced_name[YK_NAME_BYTES_MAX + 1];
     char announced_alias[YK_NAME_BYTES_MAX + 1];
     json_int_t announced; /* a checksum of its last announcement's body */
+    json_int_t setup;     /* a checksum of its saved edits; see sealed_copies.c */
     bool is_heard;        /* since the start */
     enum yk_fault fault;  /* of its verdict, at the last review */
     yk_time fault_since;

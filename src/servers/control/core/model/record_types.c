@@ -5,7 +5,9 @@
 const struct yk_record_type yk_record_types[] = {
     {"rooms", "room", "name", YK_VISIBLE_WITH_ROOM, .is_saved = true, .changes_rights = true},
     {"devices", NULL, NULL, YK_VISIBLE_WITH_DEVICE, YK_VIEW_AS_DEVICE, .is_saved = true,
-     .is_device = true, .is_routine = true},
+     .is_device = true, .is_routine = true,
+     .edits =
+         YK_ADMIN_SETTINGS | YK_SETTING_BIT(YK_SETTING_NAME) | YK_SETTING_BIT(YK_SETTING_TILE)},
     {"walls", "wall", NULL, YK_VISIBLE_WITH_SCREENS, YK_VIEW_AS_WALL, .is_saved = true},
     {"unnamed_walls", "wall", NULL, YK_VISIBLE_WITH_SCREENS, .is_saved = false},
     {"salvos", "salvo", "name", YK_VISIBLE_WITH_LINES, YK_VIEW_AS_PRESET, .is_saved = true},
@@ -13,7 +15,7 @@ const struct yk_record_type yk_record_types[] = {
      .is_saved = true},
     {"upcoming", "upcoming", NULL, YK_VISIBLE_ALWAYS, YK_VIEW_AS_UPCOMING, .is_saved = false},
     {"locks", "lock", "screen", YK_VISIBLE_WITH_DEVICE, YK_VIEW_AS_LOCK, .is_saved = true,
-     .expires = true, .is_part_of_device = true, .is_routine = true},
+     .expires = true, .is_part_of_device = true},
     {"accounts", "account", "name", YK_VISIBLE_TO_OWNER, YK_VIEW_AS_ACCOUNT, .is_saved = true,
      .changes_rights = true},
     {"surfaces", "surface", "name", YK_VISIBLE_ALWAYS, .is_saved = false},

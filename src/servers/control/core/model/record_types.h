@@ -3,6 +3,8 @@
 
 #include <stdbool.h>
 
+#include "control/core/model/setting_values.h"
+
 /* Which accounts see a record. */
 enum yk_visibility {
     YK_VISIBLE_NEVER,
@@ -40,9 +42,11 @@ struct yk_record_type {
     bool expires;           /* at its "until_ms" */
     bool is_device;         /* kept as a struct yk_device, not as JSON */
     bool is_part_of_device; /* the view of the device with the same key includes it */
-    bool is_routine;        /* changes without an edit, so a change causes no sealed copy */
+    bool is_routine;        /* changes without an edit, so the sealed copies stay current */
     bool ends_at_restore;   /* work in progress; a sealed copy leaves it out */
     bool changes_rights;    /* a change can alter what an account sees */
+
+    yk_setting_set edits; /* the values of a device that count as edits in spite of `is_routine` */
 };
 
 /* In the order in which changes are sent. The last row has no `table`. */

@@ -20,7 +20,8 @@ enum {
 #define YK_SETTING(KEY, name, role, ...) (YK_SET_BY_##role == YK_SET_BY_STAFF) << YK_SETTING_##KEY |
     YK_STAFF_SETTINGS =
 #include "core/wire/settings.def"
-        0
+        0,
+    YK_ADMIN_SETTINGS = YK_LINE_SETTINGS & ~YK_STAFF_SETTINGS
 };
 // NOLINTEND(bugprone-macro-parentheses)
 #define YK_TV_CHANNEL YK_SETTING_BIT(YK_SETTING_TV_CHANNEL)

@@ -99,6 +99,7 @@ struct yk_control {
     struct yk_site_clock *site_clock;
     struct yk_sealing { /* see sealed_copies.h */
         yk_time due_at; /* of the next copy; at first 0, as the last run may have left an edit */
+        yk_time refresh_at;      /* of a copy for switches alone */
         json_int_t counter;      /* the last that this run has saved; 0: none */
         json_int_t highest_seen; /* on a box */
     } sealing;
