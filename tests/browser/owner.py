@@ -58,8 +58,6 @@ class Owner(Person):
     def continue_site(self, box: NewBox, recovery_code: str) -> None:
         self.open_setup(*box)
         self.click("#mode-continue")
-        self.click("#code")
-        self.keys("Tab", "The")  # recovery code
         self.click("#recovery-code")
         self.keys(recovery_code)
         self.submit_setup("#summary")

@@ -54,6 +54,13 @@ class Owner:
     def download(self) -> bytes:
         return self.api.call("POST", "/backup", {"password": PASSWORD})
 
+    def print_code(self) -> str:
+        """Makes a recovery code, and waits until every box has a copy for it."""
+        code = self.api.call("POST", "/recovery-code", {"password": PASSWORD})["code"]
+        self.api.call("PUT", "/recovery-code", {"code": code})
+        wait_for("every box has a copy", lambda: self.state()["boxes"]["recovery"]["is_current"])
+        return code
+
     def state(self) -> dict:
         return self.api.call("GET", "/state")
 

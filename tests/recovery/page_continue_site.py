@@ -6,6 +6,40 @@ from continuing import PASSWORD, Owner, destroy, new_box
 from venue import Person
 
 
+def check_backup(person, spare, backup):
+    person.devtools("Security.setIgnoreCertificateErrors", ignore=True)
+    person.open(f"https://{spare.host.address}/")
+    person.click("#mode-continue")
+    equal(person.run("return setupPart('source').value"), "recovery-code", "the default")
+    person.click("#code")
+    person.keys("Tab", "A")  # downloaded backup
+    person.click("#code")
+    person.keys(spare.code, "Enter")
+    person.wait_text("#problem", "Choose the backup file")
+    chooser = person.command("POST", "/element", {"using": "css selector", "value": "#backup"})
+    person.command("POST", f"/element/{chooser[ELEMENT]}/value", {"text": str(backup)})
+    person.click("#start")
+
+
+def test_the_page_leads_from_an_old_backup_to_the_newer_copy(lab):
+    office, bar, spare = (new_box(lab, name) for name in ("office", "bar", "spare"))
+    owner = Owner(lab, office, bar)
+    backup = lab.dir / "backup.db"
+    backup.write_bytes(owner.download())
+    owner.api.call("PUT", "/site", {"name": "Renamed"})
+    code = owner.print_code()
+    destroy(office)
+    with Person(lab, owner.laptop) as person:
+        check_backup(person, spare, backup)
+        person.wait_text("#summary", "Bar has a newer copy")
+        person.wait_text("#summary", "The newer copy is from")
+        equal(person.text("#start"), "Erase newer copies and continue", "the button")
+        person.click("#code")
+        person.keys("Enter", code, "Enter")
+        person.wait_text("#summary", "Backup of Renamed")
+        equal(person.text("#start"), "Continue the site", "the button")
+
+
 def test_a_backup_continues_the_site_and_the_new_box_replaces_the_old_one(lab):
     office, spare = new_box(lab, "office"), new_box(lab, "spare")
     owner = Owner(lab, office)
@@ -13,15 +47,7 @@ def test_a_backup_continues_the_site_and_the_new_box_replaces_the_old_one(lab):
     backup.write_bytes(owner.download())
     destroy(office)
     with Person(lab, owner.laptop) as person:
-        person.devtools("Security.setIgnoreCertificateErrors", ignore=True)
-        person.open(f"https://{spare.host.address}/")
-        person.click("#mode-continue")
-        person.click("#code")
-        person.keys(spare.code, "Enter")
-        person.wait_text("#problem", "Choose the backup file")
-        chooser = person.command("POST", "/element", {"using": "css selector", "value": "#backup"})
-        person.command("POST", f"/element/{chooser[ELEMENT]}/value", {"text": str(backup)})
-        person.click("#start")
+        check_backup(person, spare, backup)
         person.wait_text("#summary", "Not found: Office")
         person.click("#again")
         person.wait_text("#summary", "No box of this site responds")

@@ -166,6 +166,7 @@ def test_the_code_continues_the_site_from_the_newest_copy_that_opens(lab):
     patio.boot()
     found = check(code.lower())
     true(f"{patio.host.address} is older" in found["remark"] and f"{den.host.address} is damaged" in found["remark"], found)
+    equal(found.get("newer_copy"), None, "the claim of a copy that does not open")
     true(abs(found["backup_ms"] / 1000 - time.time()) < 3600, f"the copy's date: {found}")
 
     true("link" in owner.enter(spare, spare.code, restore=True, recovery_code=code), "the site continues")

@@ -104,6 +104,50 @@ def test_bad_files_are_refused_and_can_be_followed_by_a_good_one(lab):
     expect_refusal(owner.restore(spare, other_site, alone=True), "already has a site with an owner")
 
 
+def test_an_old_backup_gets_a_warning_and_restores_all_but_power_off(lab):
+    office, bar, spare = (new_box(lab, name) for name in ("office", "bar", "spare"))
+    owner = Owner(lab, office, bar)
+
+    def settings_of(box):
+        return next((one["settings"] for one in owner.state()["screens"] if one["id"] == box.id), {})
+
+    kept = {"rotate": 90, "volume": 20, "mute": True}
+    owner.api.call("POST", "/switch", {"screens": [office.id, bar.id], "set": kept | {"power": "off"}})
+    wait_for("the TVs are off", lambda: all(settings_of(box).get("power") == "off" for box in (office, bar)))
+    backup = owner.download()
+    owner.print_code()
+    destroy(office)
+    newer = owner.restore(spare, backup, check=True)["newer_copy"]
+    true(newer["box"] == bar.id and abs(newer["time_ms"] / 1000 - time.time()) < 3600, newer)
+
+    with (bar.box.state.parent / "yoke-sealed/copy").open("r+b") as copy:
+        copy.seek(72)  # the counter
+        copy.write(b"\x7f" + b"\xff" * 7)
+    equal(owner.start(spare, restore=True).get("error"), None, "the error of a released client, beside an absurd claim")
+    owner.sign_in(spare)
+    owner.replace(office, spare)
+    wait_for("the settings have returned", lambda: kept.items() <= settings_of(spare).items())
+    equal([settings_of(box).get("power") == "off" for box in (spare, bar)], [False, True], "which TVs are off")
+
+
+def test_a_checked_backup_is_deleted_at_boot_adoption_and_the_start_of_a_site(lab):
+    office, spare, other = (new_box(lab, name) for name in ("office", "spare", "other"))
+    owner = Owner(lab, office)
+    backup = owner.download()
+
+    def restart(box):
+        box.cut_power()
+        box.boot()
+
+    for box, step in ((spare, restart), (spare, owner.adopt), (other, owner.start)):
+        owner.put(box, backup)
+        upload, staged = box.state_file.with_name("backup"), database_of(box).with_suffix(".db.restored")
+        staged.parent.mkdir(exist_ok=True)
+        staged.write_bytes(upload.read_bytes())  # as a check that was interrupted leaves it
+        step(box)
+        equal((upload.exists(), staged.exists()), (False, False), f"the files after {step.__name__}")
+
+
 def test_a_backup_of_0_3_0_needs_consent_without_boxes_and_resumes_nothing(lab):
     office, spare = new_box(lab, "office"), new_box(lab, "spare")
     owner = Owner(lab, office)

@@ -26,17 +26,10 @@ def unlocked(owner):
     return {one["name"]: one["unlocked"] for one in owner.state()["boxes"]["adopted"] if "unlocked" in one}
 
 
-def make_code(owner):
-    code = owner.api.call("POST", "/recovery-code", {"password": PASSWORD})["code"]
-    owner.api.call("PUT", "/recovery-code", {"code": code})
-    wait_for("the boxes hold a copy", lambda: owner.state()["boxes"]["recovery"]["is_current"])
-    return code
-
-
 def test_nothing_on_the_old_disk_works_after_all_keys_are_replaced(lab):
     office, bar, patio, spare, thiefs = (new_box(lab, name) for name in ("office", "bar", "patio", "spare", "thiefs"))
     owner = Owner(lab, office, bar, patio)
-    old_code, backup, old_key = make_code(owner), owner.download(), site_key(office)
+    old_code, backup, old_key = owner.print_code(), owner.download(), site_key(office)
     destroy(office)
     disk = records_of(shutil.copytree(office.box.state.parent, lab.dir / "disk", ignore=shutil.ignore_patterns("*.sock")))
     thief = Site(lab, "thief", old_key)
@@ -71,7 +64,7 @@ def test_nothing_on_the_old_disk_works_after_all_keys_are_replaced(lab):
         owner.expect_managed(box)
 
     owner.api.call("POST", "/session", {"recovery_code": old_code}, 401)
-    new_code = make_code(owner)
+    new_code = owner.print_code()
     destroy(office)
     destroy(spare)
     true("error" in owner.restore(thiefs, backup), "the old backup is refused")

@@ -11,6 +11,7 @@
  * @property {string} [question] the member that says yes to `warning`
  * @property {string} [warning]
  * @property {string | null} [remark] about sealed copies that were passed over
+ * @property {{box: string, time_ms?: number}} [newer_copy] a sealed copy that continuing would erase
  */
 
 const PIECE_BYTES = 1 << 20;
@@ -78,20 +79,29 @@ async function checkBackup() {
     : postStart("Checking the backup, and looking for its boxes.", { ...restoreSource(), check: true });
 }
 
+/** @param {number} ms */
+const setupDate = (ms) => new Date(ms).toLocaleString([], { dateStyle: "long", timeStyle: "short" });
+
 /** @param {SetupReply} check */
-function summaryOf({ site, backup_ms = 0, found = [], missing = [], remark, warning }) {
-  const date = new Date(backup_ms).toLocaleString([], { dateStyle: "long", timeStyle: "short" });
+function summaryOf({ site, backup_ms = 0, found = [], missing = [], remark, warning, newer_copy }) {
   return [
     [
-      `Backup ${site ? `of ${site} ` : ""}from ${date}. Later changes are lost, and accounts that were removed since then return.`,
+      `Backup ${site ? `of ${site} ` : ""}from ${setupDate(backup_ms)}. Later changes are lost. The accounts, passwords and recovery code of that time return.`,
     ],
     [found.length > 0 ? `Boxes found: ${found.join(", ")}.` : ""],
     [missing.length > 0 ? `Not found: ${missing.join(", ")}. The old first box should be the only one.` : ""],
-    [remark],
+    [remark, newer_copy ? "amber" : ""],
+    [newer_copy?.time_ms ? `The newer copy is from ${setupDate(newer_copy.time_ms)}.` : ""],
     [warning, "amber"],
   ]
     .filter(([text]) => text)
     .map(([textContent, className = ""]) => Object.assign(document.createElement("p"), { textContent, className }));
+}
+
+function continueLabel() {
+  if (!checkedBackup) return "Check the backup";
+  if (checkedBackup.newer_copy) return "Erase newer copies and continue";
+  return checkedBackup.question ? "Continue with a new site key" : "Continue the site";
 }
 
 function renderSetup() {
@@ -103,15 +113,10 @@ function renderSetup() {
   }
   setupPart("summary").replaceChildren(...(checkedBackup ? summaryOf(checkedBackup) : []));
   setupPart("again").hidden = !checkedBackup;
-  setupPart("start").classList.toggle("primary", !checkedBackup?.question);
-  setupPart("start").textContent =
-    mode === "start"
-      ? "Start the site"
-      : !checkedBackup
-        ? "Check the backup"
-        : checkedBackup.question
-          ? "Continue with a new site key"
-          : "Continue the site";
+  setupPart("keep").hidden = !checkedBackup?.newer_copy;
+  setupPart("keep").type = checkedBackup?.newer_copy ? "submit" : "button"; // so that Enter erases nothing
+  setupPart("start").classList.toggle("primary", !checkedBackup?.question && !checkedBackup?.newer_copy);
+  setupPart("start").textContent = mode === "start" ? "Start the site" : continueLabel();
 }
 
 function forgetCheck() {
@@ -124,7 +129,7 @@ function forgetCheck() {
 async function submitSetup(event) {
   const [choices, button] = ["choices", "start"].map(setupPart);
   event.preventDefault();
-  choices.disabled = button.disabled = setupPart("again").hidden = true;
+  choices.disabled = button.disabled = setupPart("again").hidden = setupPart("keep").hidden = true;
   setupPart("problem").textContent = "";
   const reply = await (setupPart("mode-start").checked
     ? postStart("Starting the site.")
@@ -140,11 +145,17 @@ async function submitSetup(event) {
   checkedBackup = reply.backup_ms === undefined ? null : reply;
   renderSetup();
   if (reply.link) location.assign(reply.link);
-  else setupPart(reply.error ? "code" : "start").focus();
+  else setupPart(reply.error ? "code" : reply.newer_copy ? "keep" : "start").focus();
 }
 
 setupPart("start-form").addEventListener("submit", submitSetup);
 setupPart("start-form").addEventListener("input", forgetCheck);
+setupPart("keep").addEventListener("click", (event) => {
+  event.preventDefault();
+  setupPart("source").value = "recovery-code";
+  forgetCheck();
+  setupPart("recovery-code").focus();
+});
 setupPart("again").addEventListener("click", (event) => {
   forgetCheck();
   submitSetup(event);

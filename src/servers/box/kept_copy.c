@@ -41,6 +41,15 @@ struct yk_box_key yk_kept_copy_psk(void)
     return yk_box_key_is_valid(psk.hex) ? psk : (struct yk_box_key){""};
 }
 
+json_int_t yk_kept_copy_counter(void)
+{
+    struct yk_box_payload start = read_part(PSK_BYTES, YK_SEALED_OVERHEAD + 1);
+    json_int_t counter = yk_sealed_counter(start);
+
+    free(start.bytes);
+    return counter;
+}
+
 /* Returns 0 or an errno. */
 static int store(const char *psk, struct yk_box_payload sealed)
 {
@@ -83,18 +92,16 @@ void yk_kept_copy_keep(const struct yk_box_request *request, bool runs_control,
         return;
     }
 
-    struct yk_box_payload old = read_part(PSK_BYTES, YK_SEALED_OVERHEAD + 1);
+    json_int_t previous = yk_kept_copy_counter();
     int error = store(psk.text, request->payload);
 
     if (error == 0) {
-        reply->result = json_pack("{s:I, s:b}", "previous", (json_int_t)yk_sealed_counter(old),
-                                  "runs_control", runs_control);
+        reply->result = json_pack("{s:I, s:b}", "previous", previous, "runs_control", runs_control);
     } else {
         yk_box_fail(reply, YK_BOX_FAILED, NULL,
                     "cannot store the copy: %s; delete some uploads, or restart the box",
                     strerror(error));
     }
-    free(old.bytes);
 }
 
 void yk_kept_copy_fetch(struct yk_box_reply *reply)

@@ -6,6 +6,8 @@
 
 /* Returns the key that may fetch the copy; "": there is no copy. */
 struct yk_box_key yk_kept_copy_psk(void);
+/* 0: there is no copy. */
+json_int_t yk_kept_copy_counter(void);
 /* Replaces the copy and its key together. A request without a payload erases both. */
 void yk_kept_copy_keep(const struct yk_box_request *request, bool runs_control,
                        struct yk_box_reply *reply);

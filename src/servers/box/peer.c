@@ -42,6 +42,8 @@ static void manage(const struct yk_box_request *request, const struct yk_box_sta
             yk_lost_export(reply);
         } else if (request->verb == YK_BOX_RECREATE) {
             yk_lost_expect(request->arguments, reply);
+        } else if (request->verb == YK_BOX_INVITE) {
+            json_object_set_new(reply->result, "copy", json_integer(yk_kept_copy_counter()));
         }
     }
 }

@@ -1,4 +1,4 @@
-"""A new box continues a site whose boxes run 0.3.0."""
+"""A new box continues a site whose boxes run an earlier release."""
 
 import history
 from case import equal, true
@@ -7,15 +7,34 @@ from box_host import BoxHost
 from lab import BUILD
 
 
-def test_old_boxes_get_a_new_key_also_after_an_interruption(lab):
-    programs = history.unpack(history.COMMITS["0.3.0"], lab.dir / "0.3.0").parent
+def released_boxes(lab, version, *names):
+    programs = history.unpack(history.COMMITS[version], lab.dir / version).parent
     (programs / "yoke-encoder").unlink(missing_ok=True)
     (programs / "yoke-player.so").touch()
-    office, bar, patio = old = [BoxHost(lab, name) for name in ("office", "bar", "patio")]
+    old = [BoxHost(lab, name) for name in names]
     for box in old:
         for folder in (box.programs, BUILD):
             box.host.run(["mount", "--bind", programs, folder])
-        equal(box.boot().yoke("version", "--json").json()[0]["yoke"], "0.3.0", "the box's version")
+        equal(box.boot().yoke("version", "--json").json()[0]["yoke"], version, "the box's version")
+    return old
+
+
+def test_boxes_of_0_4_0_may_have_a_newer_copy_which_their_code_opens(lab):
+    office, bar = released_boxes(lab, "0.4.0", "office", "bar")
+    spare = new_box(lab, "spare")
+    owner = Owner(lab, office, bar)
+    backup, code = owner.download(), owner.print_code()
+    destroy(office)
+    check = owner.restore(spare, backup, check=True)
+    true("Bar may have a newer copy" in check["remark"], check)
+    equal(owner.start(spare, restore=True, recovery_code=code, check=True).get("newer_copy"), None, "the warning for the code")
+    equal(owner.start(spare, restore=True, recovery_code=code).get("error"), None, "the error")
+    owner.sign_in(spare, recovery_code=code)
+    owner.expect_managed(bar)
+
+
+def test_old_boxes_get_a_new_key_also_after_an_interruption(lab):
+    office, bar, patio = old = released_boxes(lab, "0.3.0", "office", "bar", "patio")
     spare = new_box(lab, "spare")
     owner = Owner(lab, *old)
     backup, old_key = owner.download(), site_key(office)

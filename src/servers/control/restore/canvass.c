@@ -82,6 +82,8 @@ static void ask(void *item)
 
     if (token != NULL && yk_token_read(&ballot->token, token, &(struct yk_refusal){0})) {
         ballot->kind = YK_BALLOT_TOKEN;
+        ballot->copy_counter = yk_integer_of(reply.result, "copy");
+        ballot->is_copy_unknown = json_object_get(reply.result, "copy") == NULL;
         set_fingerprint(ballot);
     } else if (outcome == YK_BOX_REFUSED && yk_box_is_outdated(&reply)) {
         ask_for_fingerprint(ballot);

@@ -66,7 +66,7 @@ static bool store(const struct offer *best, const char *path, struct yk_refusal 
 }
 
 bool yk_copies_fetch(const char *recovery_code, const struct yk_box_search *search,
-                     const char *path, json_t *outcome, struct yk_refusal *why)
+                     const char *path, json_t *outcome, json_t *fetched, struct yk_refusal *why)
 {
     struct yk_recovery_code code;
 
@@ -95,6 +95,9 @@ bool yk_copies_fetch(const char *recovery_code, const struct yk_box_search *sear
             yk_append(remark, YK_REFUSAL_MAX, " ", "The copy on %s at %s is %s, and is not used.",
                       at->box.id, at->box.address,
                       at->kind == DAMAGED ? "damaged or forged" : "older");
+        }
+        if (at->kind >= DAMAGED) {
+            json_array_append_new(fetched, json_string(at->box.id));
         }
         free(at->database.bytes);
     }

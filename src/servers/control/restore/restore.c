@@ -7,13 +7,16 @@
 #include <sys/sendfile.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/owner.h"
 #include "box/link/restore_files.h"
 #include "config/guard.h"
 #include "control/core/model/boxes.h"
+#include "control/core/model/recovery.h"
 #include "control/restore/canvass.h"
 #include "control/restore/copies.h"
+#include "control/restore/newer_copy.h"
 #include "control/restore/revive.h"
 
 struct order {
@@ -34,6 +37,7 @@ struct restore {
     size_t count; /* of the ballots that were cast */
     bool has_heard_other_site;
     enum yk_vote vote;
+    json_t *fetched; /* see yk_copies_fetch */
     json_t *outcome;
 };
 
@@ -123,7 +127,7 @@ static bool obtain(const struct restore *restore, struct yk_refusal *why)
 
     if (order->recovery_code != NULL) {
         return yk_copies_fetch(order->recovery_code, &restore->search, YK_RESTORE_STAGED,
-                               restore->outcome, why);
+                               restore->outcome, restore->fetched, why);
     }
 
     int from = order->is_automatic ? open_automatic() : restore->upload;
@@ -171,10 +175,11 @@ static bool check_vacant(struct restore *restore, struct yk_refusal *why)
     return restore->is_installed || !yk_archive_has_owner(present) ||
            (restore->order.is_adopted &&
             yk_archive_record(present, YK_BOXES, restore->order.box) == NULL) ||
-           yk_refuse(
-               why, YK_EXIT_NO,
-               "This box already has a site with an owner, which a restore would destroy. "
-               "To open it, choose Start a new site. To restore the backup, use another box.");
+           yk_refuse(why, YK_EXIT_NO,
+                     "This box already has a site with an owner, which a restore would destroy. "
+                     "To open it, choose Start a new site. To restore the backup here, first press "
+                     "Factory reset for this box under Devices; adopt it if it is not listed. That "
+                     "erases its site, sources, uploads and automatic backups.");
 }
 
 /* ---- the boxes */
@@ -330,6 +335,21 @@ static void summarize(const struct restore *restore)
                   "found", found, "missing", missing));
 }
 
+/* Released clients show `remark`, but cannot answer a new question, so only the page asks. */
+static void report_newer_copy(const struct restore *restore)
+{
+    const json_t *sealed =
+        yk_archive_record(&restore->backup, YK_RECOVERY_COPY, YK_RECOVERY_SEALED);
+    json_int_t now_s = yk_wall_now() / (int64_t)YK_SECOND;
+    const struct yk_ballot *holder =
+        yk_newer_copy_find(restore->ballots, restore->count, yk_integer_of(sealed, "counter"),
+                           restore->fetched, now_s);
+
+    if (holder != NULL) {
+        yk_newer_copy_report(restore->outcome, holder, name_of(restore, holder->box.id), now_s);
+    }
+}
+
 /* The backup does not say where it was made. That box is silent now, and it has either continued
  * the site itself or had the test pattern. NULL: it cannot be told. */
 static const char *find_old_box(const struct restore *restore)
@@ -410,6 +430,7 @@ static bool run(struct restore *restore, struct yk_refusal *why)
     }
     hold_vote(restore);
     summarize(restore);
+    report_newer_copy(restore);
     return check_vote(restore, why) && check_answers(restore, why) &&
            (order->only_checks || (revive(restore, why) && settle_key(restore, why)));
 }
@@ -420,6 +441,7 @@ void yk_restore_serve(FILE *in, FILE *out)
     struct yk_refusal why = {.text = "The order names no box."};
 
     restore.upload = open(YK_RESTORE_UPLOAD, O_RDONLY | O_CLOEXEC);
+    restore.fetched = json_array();
     restore.outcome = json_object();
 
     bool may_write = drop_privileges(&why);

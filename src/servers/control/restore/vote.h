@@ -21,6 +21,8 @@ struct yk_ballot {
     char fingerprint[YK_FINGERPRINT_SIZE];
     struct yk_token token;
     bool serves_web_ui;
+    json_int_t copy_counter; /* of its sealed copy, unproved; 0: it has none */
+    bool is_copy_unknown;    /* 0.4.0 keeps a copy, but does not report it */
 };
 
 enum yk_vote { YK_VOTE_EMPTY, YK_VOTE_TIED, YK_VOTE_WON };
