@@ -1,12 +1,14 @@
 """Staff change a TV channel on a phone, and an admin adds tuners on a box."""
 
 from appliance_rack import Rack
+from bar_day import schedule_close
 from box_host import FAKE_ENCODER, BoxHost
 from case import equal, exits, true
 from directv_sim import DirecTV
 from engineer import press, write
 from lab import wait_for
 from networks import keep
+from surroundings import shared_clock, step
 from switch import ANNA, as_anna
 from venue import SIZES, Venue
 
@@ -86,6 +88,38 @@ def test_a_channel_is_changed_on_a_phone_by_command_and_by_a_preset(lab):
         anna.tab("log")
         anna.wait_text("#tab-log", "TV 2 is locked by Marc")
         keep(anna, "channel-log")
+
+
+def test_a_rooms_skip_holds_the_channel_and_the_other_room_is_told(lab):
+    clock = shared_clock(lab)
+    venue = Venue(lab, {"Bar": ["TV 1", "TV 2"], "Terrace": ["TV 1"]}, [])
+    receiver = DirecTV(venue.host)
+    venue.control.wait_heard(venue.add("sat-1", "producer", "Sat 1", more={"tuner": receiver.config()}))
+    venue.control.switch(["terrace-tv-1"], "sat-1")
+    venue.put("salvos", "Close", lines=[{"screen": "room:Bar", "source": "sat-1"}], channels={"sat-1": "206"})
+    schedule_close(venue, 10)
+    with venue.page() as anna:
+        anna.press(".run-words")
+        anna.run("nextRuns.room.value = 'Terrace'; nextRuns.room.dispatchEvent(new Event('change'))")
+        anna.wait_text(".next-runs", "Terrace TV 1")
+        anna.does(".next-runs [name=skip]", answer="Close is skipped once")
+        keep(anna, "channel-skipped")
+        anna.keys("Escape")
+        step(clock, 600)
+        anna.wait_text("#next-run", "Wrong channel for Close")
+        keep(anna, "channel-missed")
+        true("2 screens got Sat 1 without channel 206" in venue.control.yoke("schedule", "Close").out, "the command's result")
+        anna.tab("schedules")
+        anna.wait_text(".schedule-row", "Last run incomplete")
+        keep(anna, "channel-schedule")
+        anna.tab("screens")
+        anna.resize(SIZES[2])
+        anna.press(".run-words")
+        anna.wait_text("dialog[open]", "Close left Bar without channel 206: the channel was delayed or skipped")
+        keep(anna, "channel-cause")
+        equal(receiver.tunes, [], "what the receiver has tuned")
+        venue.control.call("POST", "/switch", {"screens": ["sat-1"], "set": {"tv_channel": "206"}})
+        anna.wait("the warning's end", lambda: not anna.texts("#next-run.missed-channel"))
 
 
 def test_tuners_are_added_to_a_stream_and_a_transmitter(lab):

@@ -233,6 +233,16 @@ START_TEST(only_the_last_run_on_a_screen_needs_its_channel)
 }
 END_TEST
 
+START_TEST(a_later_run_without_a_channel_excuses_nothing)
+{
+    schedule_match();
+    CALL("marc PUT /salvos/Sat {'lines':[{'screen':'room:Bar','source':'sat'}]}", "ok");
+    CALL("marc PUT /schedules/second {'salvo':'Sat','times':['10:00']," DAILY "}", "ok");
+    run_after_outage();
+    POSTED(ALERT);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_missed_channel_alerts_once_until_it_is_corrected,
@@ -244,6 +254,7 @@ int main(void)
                                   a_delayed_part_does_not_overrule_the_remote_control,
                                   a_restored_room_gets_the_channel_that_it_needs,
                                   only_the_last_run_on_a_screen_needs_its_channel,
+                                  a_later_run_without_a_channel_excuses_nothing,
                                   NULL};
 
     return suite_main("control run channels", tests);

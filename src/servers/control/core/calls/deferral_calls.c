@@ -67,10 +67,7 @@ static bool is_named(const struct request *request, const char *id)
 /* A screen also stands for the channel that it shows. */
 static bool is_meant(const struct request *request, const char *id)
 {
-    const struct yk_device *device = yk_device_find(request->call->control, id);
-    json_t *watchers = device->role == YK_ROLE_PRODUCER
-                           ? yk_watchers(&request->call->rights, device, request->named)
-                           : NULL;
+    json_t *watchers = yk_watchers(&request->call->rights, id, request->named);
     bool is_watched = json_array_size(watchers) > 0;
 
     json_decref(watchers);
@@ -198,28 +195,29 @@ static void add_needed_channels(const struct request *request, const json_t *def
 
 /* Returns a new {SCREEN: true} of the screens that the run reaches only through a channel. They get
  * deferrals too, so that one room's request cannot shorten another's. */
-static json_t *find_bystanders(const struct request *request, const json_t *deferred)
+static json_t *find_bystanders(const struct request *request, json_t *deferred)
 {
     const struct yk_rights *rights = &request->call->rights;
     struct yk_targets targets = targets_of(request);
     json_t *screens = json_object();
+    const char *id = NULL;
+    json_t *value = NULL;
 
-    for (struct yk_device **at = yk_devices_in_order(rights->control); *at != NULL; at++) {
-        const char *id = yk_device_id(*at);
-        bool is_affected = is_named(request, id) && json_object_get(deferred, id) != NULL;
-        size_t i = 0;
-
-        for (; i < targets.count && targets.list[i].screen != *at; i++) {
-            const struct yk_device *source = targets.list[i].screen;
-
-            is_affected |= source->role == YK_ROLE_PRODUCER &&
-                           yk_flag_of(request->screens, yk_device_id(source)) &&
-                           (is_named(request, id) || is_named(request, yk_device_id(source))) &&
-                           yk_is_watching(rights->control, *at, source);
-        }
-        if (i == targets.count && is_affected && yk_sees_device(rights, *at)) {
+    json_object_foreach (deferred, id, value) {
+        if (is_named(request, id) && yk_sees_device(rights, yk_device_find(rights->control, id))) {
             json_object_set(screens, id, json_true());
         }
+    }
+    json_object_foreach (request->screens, id, value) {
+        json_t *watchers = yk_watchers(rights, id, is_named(request, id) ? NULL : request->named);
+
+        for (size_t i = 0; i < json_array_size(watchers); i++) {
+            json_object_set(screens, json_string_value(json_array_get(watchers, i)), json_true());
+        }
+        json_decref(watchers);
+    }
+    for (size_t i = 0; i < targets.count; i++) {
+        json_object_del(screens, yk_device_id(targets.list[i].screen));
     }
     return screens;
 }

@@ -35,7 +35,7 @@ void yk_run_channels_expect(json_t *progress, const struct yk_due_run *run,
         json_t *channel = json_object_get(json_object_get(preset, "channels"), source);
 
         if (channel != NULL && gives_source(line) &&
-            !yk_later_has_source(control->scheduler->agenda.later, line, run->position)) {
+            !yk_later_takes_over(control->scheduler->agenda.later, line, run->position)) {
             json_t *need = yk_object_in(yk_object_in(progress, "channels"), source);
 
             json_object_set(need, "channel", channel);
@@ -158,21 +158,15 @@ void yk_run_channels_review(struct yk_control *control, const char *schedule)
 
 json_t *yk_run_channels_missed(const struct yk_rights *rights, json_int_t serial)
 {
-    struct yk_control *control = rights->control;
-    const json_t *progress = yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(serial));
+    const json_t *progress = yk_record(rights->control, YK_SCHEDULE_RUNS, YK_KEY_OF(serial));
     json_t *missed = json_array();
     const char *id = NULL;
     json_t *need = NULL;
 
     json_object_foreach (json_object_get(progress, "channels"), id, need) {
-        const struct yk_device *source = yk_device_find(control, id);
-
-        if (yk_integer_of(need, "state") != MISSED || source == NULL ||
-            !yk_sees_device(rights, source)) {
-            continue;
-        }
-
-        json_t *screens = yk_watchers(rights, source, json_object_get(need, "screens"));
+        json_t *screens = yk_integer_of(need, "state") == MISSED
+                              ? yk_watchers(rights, id, json_object_get(need, "screens"))
+                              : NULL;
 
         if (json_array_size(screens) > 0) {
             json_array_append_new(missed, json_pack("{s:s, s:s, s:s, s:O}", "source", id, "channel",

@@ -90,8 +90,7 @@ static void insert_by_time(json_t *runs, json_t *run)
 static void add_watchers(json_t *run, const struct yk_rights *rights, const char *id,
                          const json_t *screens)
 {
-    const struct yk_device *device = yk_device_find(rights->control, id);
-    json_t *watchers = device->role == YK_ROLE_PRODUCER ? yk_watchers(rights, device, NULL) : NULL;
+    json_t *watchers = yk_watchers(rights, id, NULL);
     json_t *watcher = NULL;
     size_t i = 0;
 

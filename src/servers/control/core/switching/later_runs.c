@@ -119,10 +119,13 @@ void yk_later_skip(struct yk_switch *run, const json_t *later, json_int_t positi
     }
 }
 
-bool yk_later_has_source(const json_t *later, const struct yk_switch_line *line,
+bool yk_later_takes_over(const json_t *later, const struct yk_switch_line *line,
                          json_int_t position)
 {
     const json_t *wanted = json_object_get(later, line->screen.text);
+    const json_t *channel = json_object_get(json_object_get(later, line->wanted.source.text),
+                                            yk_setting_name(YK_SETTING_TV_CHANNEL));
 
-    return position_in(json_object_get(wanted, SOURCE), POSITION) > position;
+    return position_in(json_object_get(wanted, SOURCE), POSITION) > position &&
+           position_in(channel, POSITION) > position;
 }

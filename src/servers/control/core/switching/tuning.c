@@ -27,9 +27,14 @@ bool yk_is_watching(const struct yk_control *control, const struct yk_device *sc
     return screen != NULL && shows(control, screen, NULL, &source->entry.id);
 }
 
-json_t *yk_watchers(const struct yk_rights *rights, const struct yk_device *source,
-                    const json_t *among)
+json_t *yk_watchers(const struct yk_rights *rights, const char *id, const json_t *among)
 {
+    const struct yk_device *source = yk_device_find(rights->control, id);
+
+    if (source == NULL || source->role != YK_ROLE_PRODUCER || !yk_sees_device(rights, source)) {
+        return NULL;
+    }
+
     json_t *screens = json_array();
 
     for (struct yk_device **at = yk_devices_in_order(rights->control); *at != NULL; at++) {

@@ -28,9 +28,9 @@ static inline bool yk_stays_forbidden(const struct yk_switch_line *line)
 /* True when `screen`, which may be NULL, is switched to the source or shows it as its fallback. */
 bool yk_is_watching(const struct yk_control *control, const struct yk_device *screen,
                     const struct yk_device *source);
-/* Returns a new list of the account's screens that do so, among {SCREEN: any} unless that is NULL. */
-json_t *yk_watchers(const struct yk_rights *rights, const struct yk_device *source,
-                    const json_t *among);
+/* Returns a new list of the account's screens that do so, among {SCREEN: any} unless that is NULL.
+ * Returns NULL if `id` is no source that the account sees. */
+json_t *yk_watchers(const struct yk_rights *rights, const char *id, const json_t *among);
 /* True when the source announces this channel, even an assumed one, and is not about to leave it. */
 bool yk_tuner_has(const struct yk_control *control, const struct yk_device *source,
                   const char *channel);
