@@ -16,6 +16,7 @@
 #include "setup/desk.h"
 #include "setup/desk_options.h"
 #include "setup/node_file.h"
+#include "setup/own_size.h"
 #include "setup/placement.h"
 #include "setup/power.h"
 #include "setup/setup.h"

@@ -6,8 +6,8 @@
 #include "setup/ask.h"
 #include "setup/input_file.h"
 #include "setup/inventory.h"
+#include "setup/own_size.h"
 #include "setup/power.h"
-#include "setup/source.h"
 
 #define NAME_SUFFIX " keyboard"
 

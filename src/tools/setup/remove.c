@@ -14,11 +14,11 @@
 #include "setup/import_marker.h"
 #include "setup/input_file.h"
 #include "setup/inventory.h"
+#include "setup/own_size.h"
 #include "setup/power.h"
 #include "setup/removal_notice.h"
 #include "setup/service.h"
 #include "setup/setup.h"
-#include "setup/source.h"
 
 /* Another place than the usual one counts only when a state is there: it could be the key's. */
 static void find_state(char state[YK_PATH_MAX], const char *file, const char *id)
