@@ -60,20 +60,23 @@ def test_options_become_settings(lab):
     true("--frame-rate" in box.yoke("complete", "--", "add", "source", "a", "--").out, "completion")
 
 
+def add_in_terminal(box, name, answers):
+    ours, theirs = os.openpty()
+    with subprocess.Popen(box.host.inside([agent.YOKE, *ADD, name]), stdin=theirs, stdout=theirs, stderr=theirs) as process:
+        os.close(theirs)
+        output = b""
+        for prompt, answer in answers.items():
+            while prompt.encode() not in output:
+                output += os.read(ours, 4096)
+            os.write(ours, answer.encode() + b"\n")
+        equal(process.wait(), 0, "add")
+    os.close(ours)
+
+
 @case.light
 def test_a_terminal_is_prompted_for_the_settings(lab):
     box = make_box(lab)
-    ours, theirs = os.openpty()
-    with subprocess.Popen(box.host.inside([agent.YOKE, *ADD, "ads"]), stdin=theirs, stdout=theirs, stderr=theirs) as process:
-        os.close(theirs)
-        output = b""
-        for prompt, answer in ((b"Input (", f"file:{FOLDER}".encode()), (b"Seconds per image", b"soon"), (b"invalid value", b"8"),
-                               (b"Video size", b""), (b"Frame rate", b"25")):
-            while prompt not in output:
-                output += os.read(ours, 4096)
-            os.write(ours, answer + b"\n")
-        equal(process.wait(), 0, "add")
-    os.close(ours)
+    add_in_terminal(box, "ads", {"Input (": f"file:{FOLDER}", "Seconds per image": "soon", "invalid value": "8", "Video size": "", "Frame rate": "25"})
     equal(written(box, "ads")["driver"], {"type": "igmp", "source": f"file:{FOLDER}", "seconds": 8, "frame_rate": 25,
                                           "max_pixels": 1920 * 1080}, "driver")
 
@@ -81,16 +84,7 @@ def test_a_terminal_is_prompted_for_the_settings(lab):
 @case.light
 def test_a_prompted_rate_of_30_is_kept_beside_auto(lab):
     box = make_box(lab)
-    ours, theirs = os.openpty()
-    with subprocess.Popen(box.host.inside([agent.YOKE, *ADD, "card"]), stdin=theirs, stdout=theirs, stderr=theirs) as process:
-        os.close(theirs)
-        output = b""
-        for prompt, answer in ((b"Input (", b"capture:/dev/null"), (b"Audio device", b""), (b"Video size, or auto", b"auto"), (b"Frame rate", b"30")):
-            while prompt not in output:
-                output += os.read(ours, 4096)
-            os.write(ours, answer + b"\n")
-        equal(process.wait(), 0, "add")
-    os.close(ours)
+    add_in_terminal(box, "card", {"Input (": "capture:/dev/null", "Audio device": "", "Video size, or auto": "auto", "Frame rate": "30"})
     equal(written(box, "card")["driver"], {"type": "igmp", "source": "capture:/dev/null", "size": "auto", "frame_rate": 30}, "driver")
 
 
