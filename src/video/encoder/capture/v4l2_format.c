@@ -1,5 +1,6 @@
 #include "encoder/capture/v4l2_format.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <math.h>
 
@@ -32,11 +33,22 @@ static const struct yk_v4l2_encoding encodings[] = {
 };
 
 /* Those whose listed modes "auto" compares, the cheapest to convert first. */
-static const struct yk_v4l2_encoding auto_encodings[] = {
-    RAW(NV12, NV12),         RAW(YUV420, YUV420P),   RAW(YUYV, YUYV422), RAW(UYVY, UYVY422),
-    RAW(XBGR32, BGR0),       RAW(BGR24, BGR24),      RAW(RGB24, RGB24),  COMPRESSED(MJPEG, MJPEG),
-    COMPRESSED(JPEG, MJPEG), COMPRESSED(H264, H264),
+static const uint32_t auto_fourccs[] = {
+    V4L2_PIX_FMT_NV12,   V4L2_PIX_FMT_YUV420, V4L2_PIX_FMT_YUYV,  V4L2_PIX_FMT_UYVY,
+    V4L2_PIX_FMT_XBGR32, V4L2_PIX_FMT_BGR24,  V4L2_PIX_FMT_RGB24, V4L2_PIX_FMT_MJPEG,
+    V4L2_PIX_FMT_JPEG,   V4L2_PIX_FMT_H264,
 };
+
+static const struct yk_v4l2_encoding *encoding_of(uint32_t fourcc)
+{
+    const struct yk_v4l2_encoding *encoding = encodings;
+
+    while (encoding->fourcc != fourcc) {
+        encoding++;
+        assert(encoding < encodings + FF_ARRAY_ELEMS(encodings));
+    }
+    return encoding;
+}
 
 /* ---- size and rate */
 
@@ -181,8 +193,8 @@ static struct yk_v4l2_mode choose_listed(struct yk_v4l2_format *format,
 {
     struct yk_v4l2_mode best = {.rate = 0};
 
-    for (size_t i = 0; i < FF_ARRAY_ELEMS(auto_encodings); i++) {
-        struct yk_v4l2_format trial = {.encoding = &auto_encodings[i]};
+    for (size_t i = 0; i < FF_ARRAY_ELEMS(auto_fourccs); i++) {
+        struct yk_v4l2_format trial = {.encoding = encoding_of(auto_fourccs[i])};
         struct yk_v4l2_mode mode = yk_v4l2_mode_find(device, trial.encoding->fourcc, wanted);
         bool is_raw = trial.encoding->codec == AV_CODEC_ID_RAWVIDEO;
 
