@@ -4,17 +4,15 @@
 #include <libavcodec/bsf.h>
 #include <libavutil/intreadwrite.h>
 #include <math.h>
-#include <pthread.h>
 #include <stdlib.h>
 
-#include "encoder/audio.h"
 #include "encoder/cadence.h"
 #include "encoder/closed_captions.h"
 #include "encoder/compat.h"
 #include "encoder/dvb_subtitles.h"
 #include "encoder/fast_convert.h"
 #include "encoder/frame_rate.h"
-#include "encoder/stage.h"
+#include "encoder/tracks.h"
 #include "encoder/x264.h"
 
 #define SKIP_OFFSET ((AVRational){1, 5})                          /* of the range of quantizers */
@@ -28,9 +26,7 @@ struct observed {
 };
 
 struct yk_output {
-    pthread_mutex_t lock; /* for `sender` and `audio`, so that audio never waits for x264 */
-    struct yk_sender *sender;
-    struct yk_stage sending; /* runs for format.has_sending_thread */
+    struct yk_tracks tracks;
     int (*on_frame)(const AVFrame *frame);
     struct yk_output_format format;
     struct observed observed;
@@ -38,7 +34,6 @@ struct yk_output {
     struct yk_load load;
     struct yk_video_format video; /* format.video, as the load permits */
     AVCodecContext *encoder;      /* NULL while stored frames are sent */
-    struct yk_audio *audio;       /* NULL without audio */
     struct yk_filter deinterlacer, converter;
     AVFrame *frame; /* being converted */
     AVFrame *last;  /* the last frame sent; empty before the first */
@@ -55,8 +50,7 @@ struct yk_output *yk_output_new(struct yk_sender *sender)
     if (output == NULL) {
         return NULL;
     }
-    pthread_mutex_init(&output->lock, NULL);
-    output->sender = sender;
+    output->tracks = (struct yk_tracks){sender, .lock = PTHREAD_MUTEX_INITIALIZER};
     output->frame = av_frame_alloc();
     output->last = av_frame_alloc();
     output->packet = av_packet_alloc();
@@ -74,17 +68,14 @@ void yk_output_divert(struct yk_output *output, int (*on_frame)(const AVFrame *f
 
 void yk_output_stop(struct yk_output *output)
 {
-    yk_stage_stop(&output->sending);
-    pthread_mutex_lock(&output->lock);
+    yk_tracks_stop(&output->tracks);
     avcodec_free_context(&output->encoder);
-    yk_audio_close(&output->audio);
     yk_filter_reset(&output->deinterlacer);
     yk_filter_reset(&output->converter);
     av_frame_unref(output->last);
     output->next_frame_at = output->next_keyframe_at = 0;
     output->needed_from = 0;
     yk_load_stop(&output->load);
-    pthread_mutex_unlock(&output->lock);
 }
 
 void yk_output_free(struct yk_output *output)
@@ -96,7 +87,6 @@ void yk_output_free(struct yk_output *output)
     av_frame_free(&output->frame);
     av_frame_free(&output->last);
     av_packet_free(&output->packet);
-    pthread_mutex_destroy(&output->lock);
     free(output);
 }
 
@@ -127,55 +117,8 @@ static int update_encoder(struct yk_output *output, struct yk_leeway leeway,
     return yk_x264_open(&output->encoder, &output->video, YK_X264_LIVE, matrix);
 }
 
-static int fill_audio(struct yk_output *output, int64_t pts)
-{
-    int result;
-
-    pthread_mutex_lock(&output->lock);
-    result = output->audio == NULL
-                 ? 0
-                 : yk_audio_fill(output->audio, pts - output->format.audio_wait_us);
-    pthread_mutex_unlock(&output->lock);
-    return result;
-}
-
-static int write_video(struct yk_output *output, AVPacket *packet, bool offers_keyframes)
-{
-    int result;
-
-    pthread_mutex_lock(&output->lock);
-    yk_sender_offer_keyframes(output->sender, offers_keyframes);
-    result = yk_sender_write(output->sender, YK_TRACK_VIDEO, packet);
-    pthread_mutex_unlock(&output->lock);
-    return result;
-}
-
-static int write_encoded(struct yk_output *output, AVPacket *packet, bool is_before_pause)
-{
-    int64_t pts = packet->pts;
-    int result = write_video(output, packet, true);
-
-    if (is_before_pause) {
-        pthread_mutex_lock(&output->lock);
-        yk_sender_pause(output->sender);
-        pthread_mutex_unlock(&output->lock);
-    }
-    return result < 0 ? result : fill_audio(output, pts);
-}
-
-static int write_in_thread(void *output, void *item, int64_t late_us)
-{
-    AVPacket *packet = item;
-    int result = write_encoded(output, packet, false);
-
-    (void)late_us;
-    av_packet_free(&packet);
-    return result;
-}
-
 int yk_output_start(struct yk_output *output, const struct yk_output_format *format)
 {
-    AVCodecParameters *video;
     struct yk_marker marker = {.has_whole_frames = true,
                                .has_own_shape = format->has_own_shape,
                                .hold_ms =
@@ -187,31 +130,13 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
         return 0;
     }
     yk_output_stop(output);
-    video = avcodec_parameters_alloc();
-    pthread_mutex_lock(&output->lock);
     output->format = *format;
     output->observed.is_interlaced = false;
     output->cadence =
         (struct yk_cadence){.video = &output->video, .is_immediate = marker.hold_ms == 0};
-    result = video == NULL ? AVERROR(ENOMEM)
-                           : update_encoder(output, (struct yk_leeway){0},
-                                            format->is_live ? AVCOL_SPC_BT470BG : AVCOL_SPC_BT709);
-    if (result >= 0) {
-        result = avcodec_parameters_from_context(video, output->encoder);
-    }
-    if (result >= 0 && format->has_audio) {
-        result = yk_audio_open(&output->audio, output->sender);
-    }
-    if (result >= 0) {
-        result =
-            yk_sender_start(output->sender, video,
-                            format->has_audio ? yk_audio_parameters(output->audio) : NULL, marker);
-    }
-    pthread_mutex_unlock(&output->lock);
-    avcodec_parameters_free(&video);
-    return result >= 0 && format->has_sending_thread
-               ? yk_stage_start(&output->sending, write_in_thread, output)
-               : result;
+    result = update_encoder(output, (struct yk_leeway){0},
+                            format->is_live ? AVCOL_SPC_BT470BG : AVCOL_SPC_BT709);
+    return result < 0 ? result : yk_tracks_start(&output->tracks, format, output->encoder, marker);
 }
 
 void yk_output_set_video(struct yk_output *output, const struct yk_video_format *video,
@@ -229,16 +154,18 @@ void yk_output_set_input_rate(struct yk_output *output, double frame_rate)
 static void follow(struct yk_output *output, const AVFrame *frame)
 {
     struct observed *observed = &output->observed;
+    double rate = output->input_rate;
     struct yk_content content;
 
     if (frame->width != observed->width || frame->height != observed->height) {
         *observed = (struct observed){.width = frame->width, .height = frame->height};
     }
     observed->is_interlaced |= yk_frame_is_interlaced(frame);
-    yk_rate_meter_add(&observed->meter, frame->pts);
-    content =
-        yk_content_of(frame, output->input_rate > 0 ? output->input_rate : observed->meter.rate,
-                      observed->is_interlaced);
+    if (rate <= 0) {
+        yk_rate_meter_add(&observed->meter, frame->pts);
+        rate = observed->meter.rate;
+    }
+    content = yk_content_of(frame, rate, observed->is_interlaced);
     output->format.video = yk_video_format_choose(output->format.follows_frames, &content);
 }
 
@@ -319,9 +246,7 @@ static int send_packet(struct yk_output *output, int64_t pts, enum yk_frame_reas
     if (result < 0) {
         return result;
     }
-    return output->sending.is_running
-               ? yk_stage_give(&output->sending, av_packet_clone(packet))
-               : write_encoded(output, packet, yk_cadence_is_slow(&output->cadence));
+    return yk_tracks_video(&output->tracks, packet, yk_cadence_is_slow(&output->cadence));
 }
 
 static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
@@ -335,7 +260,7 @@ static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason
     } else if (reason == YK_FRAME_REPEAT && is_keyframe) {
         reason = YK_FRAME_REFRESH;
     } else if (reason == YK_FRAME_REPEAT && !yk_cadence_is_due(&output->cadence, pts)) {
-        return fill_audio(output, pts);
+        return yk_tracks_fill_audio(&output->tracks, pts);
     }
     output->next_frame_at = FFMAX(output->next_frame_at, pts) + shortest_period(&output->video);
     /* The deinterlacer also needs the frames that are not sent. */
@@ -434,26 +359,16 @@ int yk_output_stored_video(struct yk_output *output, const struct yk_video_forma
     }
     yk_load_sent(&output->load, packet->flags & AV_PKT_FLAG_KEY);
     result = yk_closed_captions_insert(packet);
-    return result < 0 ? result : write_video(output, packet, false);
+    return result < 0 ? result : yk_tracks_stored_video(&output->tracks, packet);
 }
 
 int yk_output_stored_audio(struct yk_output *output, struct yk_slice frame, int64_t pts,
                            int64_t end)
 {
-    int result;
-
-    pthread_mutex_lock(&output->lock);
-    result = output->audio == NULL ? 0 : yk_audio_splice(output->audio, frame, pts, end);
-    pthread_mutex_unlock(&output->lock);
-    return result;
+    return yk_tracks_stored_audio(&output->tracks, frame, pts, end);
 }
 
 int yk_output_audio(struct yk_output *output, const AVFrame *frame)
 {
-    int result;
-
-    pthread_mutex_lock(&output->lock);
-    result = output->audio == NULL ? 0 : yk_audio_write(output->audio, frame);
-    pthread_mutex_unlock(&output->lock);
-    return result;
+    return yk_tracks_audio(&output->tracks, frame);
 }

@@ -12,6 +12,11 @@ static int64_t wait_for_item(struct yk_stage *stage)
     int64_t late = 0;
 
     while (stage->is_running && stage->item == NULL) {
+        if (!stage->measures_lateness) {
+            pthread_cond_wait(&stage->has_changed, &stage->lock);
+            continue;
+        }
+
         int64_t until = av_gettime_relative() + WAIT_US, now;
         struct timespec time = {.tv_sec = until / AV_TIME_BASE,
                                 .tv_nsec = (long)(until % AV_TIME_BASE * 1000)};
@@ -44,14 +49,18 @@ static void *run(void *argument)
     }
 }
 
-int yk_stage_start(struct yk_stage *stage, yk_stage_work *work, void *context)
+int yk_stage_start(struct yk_stage *stage, yk_stage_work *work, void *context,
+                   bool measures_lateness)
 {
     pthread_condattr_t attributes;
     int error;
 
     assert(!stage->is_running);
-    *stage = (struct yk_stage){
-        .is_running = true, .work = work, .context = context, .lock = PTHREAD_MUTEX_INITIALIZER};
+    *stage = (struct yk_stage){.is_running = true,
+                               .measures_lateness = measures_lateness,
+                               .work = work,
+                               .context = context,
+                               .lock = PTHREAD_MUTEX_INITIALIZER};
     pthread_condattr_init(&attributes);
     pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
     pthread_cond_init(&stage->has_changed, &attributes);

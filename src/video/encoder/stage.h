@@ -13,6 +13,7 @@ typedef int yk_stage_work(void *context, void *item, int64_t late_us);
 struct yk_stage {
     bool is_running;
     /* private */
+    bool measures_lateness;
     yk_stage_work *work;
     void *context, *item;
     pthread_t thread;
@@ -21,7 +22,9 @@ struct yk_stage {
     int error; /* the first */
 };
 
-int yk_stage_start(struct yk_stage *stage, yk_stage_work *work, void *context);
+/* Without `measures_lateness`, `late_us` is 0, and the thread sleeps until it has work. */
+int yk_stage_start(struct yk_stage *stage, yk_stage_work *work, void *context,
+                   bool measures_lateness);
 /* Waits until the thread has begun the last item. */
 void yk_stage_wait(struct yk_stage *stage);
 /* Does the same, and then hands over the next; NULL counts as a lack of memory. An error may be

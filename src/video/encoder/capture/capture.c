@@ -203,7 +203,7 @@ static int start_sending(struct session *session)
 {
     int error = yk_audio_input_start_output(session->source);
 
-    return error < 0 ? error : yk_stage_start(&session->encoding, encode, session);
+    return error < 0 ? error : yk_stage_start(&session->encoding, encode, session, true);
 }
 
 static int send_frame(struct session *session, const AVFrame *frame)
