@@ -48,7 +48,7 @@ static const struct {
       "export or copy it again"}},
     {YK_ERROR_BAD_HEIF,
      {YK_FAULT_FILE_UNREADABLE,
-      .cause = "the HEIC or AVIF image is incomplete, damaged or of an unsupported type",
+      .cause = "the HEIC or AVIF image is incomplete, damaged, too large or unsupported",
       "copy it again, or convert it to JPEG"}},
     {YK_ERROR_PASSWORD,
      {YK_FAULT_FILE_UNREADABLE, .cause = "the PDF needs a password", "save a copy without one"}},
