@@ -243,19 +243,44 @@ START_TEST(a_later_run_without_a_channel_excuses_nothing)
 }
 END_TEST
 
+START_TEST(two_tuners_share_an_alert_which_includes_a_screen_that_was_offline)
+{
+    schedule_match();
+    bar_add_tuner("news");
+    CALL("marc PUT /salvos/Match {'lines':[{'screen':'room:Bar','source':'sat'},"
+         "{'screen':'patio','source':'news'}],'channels':{'sat':'999','news':'999'}}",
+         "ok");
+    trace_leap("2027-01-15T09:59:50Z");
+    trace_switch_off("patio");
+    pass(SETTLED);
+    bar_power("patio", true);
+    pass(NOTICED);
+    MENTIONS(LAST("match", "text"), "1 offline");
+    MENTIONS(LAST("match", "text"), "2 channels were missed in all");
+    MENTIONS(list_posts(), "problem schedule-failed  / patio tv-1 tv-2 tv-10");
+    bar_zap("sat", "999");
+    pass(NOTICED);
+    POSTED("");
+    ck_assert_uint_eq(json_array_size(MISSED("anna")), 0);
+    ck_assert_uint_eq(json_array_size(MISSED("tom")), 1);
+}
+END_TEST
+
 int main(void)
 {
-    const TTest *const tests[] = {a_missed_channel_alerts_once_until_it_is_corrected,
-                                  a_channel_that_plays_already_is_not_missed,
-                                  only_a_reported_channel_passes_other_rooms,
-                                  a_slow_tuner_alerts_only_if_it_fails,
-                                  a_channel_waits_for_the_last_room_that_shows_it,
-                                  a_screen_that_is_switched_after_its_delay_holds_the_channel,
-                                  a_delayed_part_does_not_overrule_the_remote_control,
-                                  a_restored_room_gets_the_channel_that_it_needs,
-                                  only_the_last_run_on_a_screen_needs_its_channel,
-                                  a_later_run_without_a_channel_excuses_nothing,
-                                  NULL};
+    const TTest *const tests[] = {
+        a_missed_channel_alerts_once_until_it_is_corrected,
+        a_channel_that_plays_already_is_not_missed,
+        only_a_reported_channel_passes_other_rooms,
+        a_slow_tuner_alerts_only_if_it_fails,
+        a_channel_waits_for_the_last_room_that_shows_it,
+        a_screen_that_is_switched_after_its_delay_holds_the_channel,
+        a_delayed_part_does_not_overrule_the_remote_control,
+        a_restored_room_gets_the_channel_that_it_needs,
+        only_the_last_run_on_a_screen_needs_its_channel,
+        a_later_run_without_a_channel_excuses_nothing,
+        two_tuners_share_an_alert_which_includes_a_screen_that_was_offline,
+        NULL};
 
     return suite_main("control run channels", tests);
 }
