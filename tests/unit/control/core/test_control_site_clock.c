@@ -2,8 +2,7 @@
 #include "control/core/model/state.h"
 #include "unit/schedule_trace.h"
 
-#define FIRST "box-00000001"
-#define OTHER "box-00000002"
+#define BOXES_MAX 100
 
 static struct fake_box {
     enum { CURRENT, OFF, OLD } state;
@@ -11,7 +10,8 @@ static struct fake_box {
     json_int_t ahead_s;
     unsigned requests, times;
     uint64_t job;
-} boxes[2];
+    yk_time reply_at;
+} boxes[BOXES_MAX];
 
 static json_int_t wall_s(void)
 {
@@ -20,10 +20,11 @@ static json_int_t wall_s(void)
 
 static void on_errand(const struct yk_box_job *job)
 {
-    struct fake_box *box = &boxes[yk_text_is(job->request.box, OTHER)];
+    struct fake_box *box = &boxes[strtoul(job->request.box + strlen("box-"), NULL, 10)];
 
     ck_assert_uint_eq(box->job, 0);
     box->job = job->number;
+    box->reply_at = bar.now + (box->state == OFF ? YK_BOX_CONNECT_LIMIT : 0);
     box->requests += job->request.verb == YK_BOX_TIME;
     if (box->state == CURRENT && json_object_get(job->request.arguments, "time") != NULL) {
         box->times++;
@@ -52,29 +53,42 @@ static void pass(unsigned seconds)
 {
     for (unsigned i = 0; i < 2 * seconds; i++) {
         bar_pass(YK_SECOND / 2);
-        for (struct fake_box *box = boxes; box < boxes + 2; box++) {
-            if (box->job != 0) {
+        for (struct fake_box *box = boxes; box < boxes + BOXES_MAX; box++) {
+            if (box->job != 0 && bar.now >= box->reply_at) {
                 reply(box);
             }
         }
     }
 }
 
-static void open_site(struct fake_box first, struct fake_box other)
+static void open_boxes(unsigned count)
 {
+    json_t *records = json_object();
+
+    for (unsigned i = 0; i < count; i++) {
+        char id[YK_BOX_ID_SIZE] = "";
+
+        yk_append(id, sizeof id, "", "box-%08u", i);
+        json_object_set_new(
+            records, id,
+            json_pack("{s:b, s:o}", "adopted", true, "address", json_sprintf("10.0.1.%u", i + 1)));
+    }
     bar_open(1);
     bar_control(false);
-    json_object_set_new(bar.disk, "records",
-                        json_pack("{s:{s:{s:b, s:s}, s:{s:b, s:s}}}", "boxes", FIRST, "adopted",
-                                  true, "address", "10.0.1.1", OTHER, "adopted", true, "address",
-                                  "10.0.1.2"));
-    boxes[0] = first;
-    boxes[1] = other;
+    json_object_set_new(bar.disk, "records", json_pack("{s:o}", "boxes", records));
     bar.on_box_errand = on_errand;
     bar.alert_after = 60 * YK_SECOND;
     bar_control(true);
-    bar.control->is_on_box = first.is_first;
+    bar.control->is_on_box = boxes[0].is_first;
     pass(15);
+}
+
+static void open_site(struct fake_box first, struct fake_box other)
+{
+    memset(boxes, 0, sizeof boxes);
+    boxes[0] = first;
+    boxes[1] = other;
+    open_boxes(2);
 }
 
 static uint64_t press(json_int_t ahead_s)
@@ -98,6 +112,28 @@ START_TEST(an_errand_is_repeated_until_the_box_replies)
     boxes[1].state = CURRENT;
     pass(120);
     ck_assert_uint_eq(boxes[1].requests, before + 1);
+}
+
+START_TEST(boxes_that_are_off_starve_no_other)
+{
+    struct fake_box *last = &boxes[BOXES_MAX - 1], *late = last - 1;
+
+    for (struct fake_box *box = boxes; box < last; box++) {
+        *box = (struct fake_box){.state = OFF};
+    }
+    *last = (struct fake_box){0};
+    open_boxes(BOXES_MAX);
+    pass(60);
+    ck_assert_uint_eq(last->requests, 1);
+    pass(300);
+    late->state = CURRENT; /* its nodes stay unheard */
+
+    uint64_t ticket = press(0);
+
+    ck_assert_uint_eq(last->times, 1);
+    pass(60);
+    ck_assert_uint_eq(late->times, 1);
+    ANSWER(ticket, "ok");
 }
 
 START_TEST(an_old_box_is_left_alone_and_named)
@@ -159,6 +195,7 @@ START_TEST(a_restored_time_raises_an_alert_that_names_the_button)
 int main(void)
 {
     const TTest *const tests[] = {an_errand_is_repeated_until_the_box_replies,
+                                  boxes_that_are_off_starve_no_other,
                                   an_old_box_is_left_alone_and_named,
                                   no_box_gets_a_time_that_the_server_cannot_take,
                                   a_restored_time_yields_only_to_a_plausible_clock,

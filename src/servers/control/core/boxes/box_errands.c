@@ -6,6 +6,7 @@
 #include "core/wire/times.h"
 
 #define JOBS_MAX 8
+#define JOBS_RESERVED 2 /* for boxes that respond */
 #define ERRANDS_MAX 8
 #define REVIEW_INTERVAL YK_SECOND
 #define REVIEW_DELAY_MAX (4 * YK_SECOND)
@@ -18,6 +19,8 @@ struct yk_errand_box {
     char id[YK_BOX_ID_SIZE];
     char address[INET_ADDRSTRLEN];
     bool is_live;
+    bool responds; /* to its last errand, or its nodes have returned since */
+    uint64_t last_job;
     const struct yk_box_errand *const *errands;
     struct attempt {
         yk_time at; /* YK_TIME_NEVER: not due */
@@ -56,25 +59,55 @@ static void notice_return(struct yk_control *control, struct yk_errand_box *box)
 
     if ((is_live && !box->is_live) || !yk_text_is(address, box->address)) {
         memset(box->attempts, 0, sizeof box->attempts);
+        box->responds = is_live;
     }
     box->is_live = is_live;
     snprintf(box->address, sizeof box->address, "%s", address);
+}
+
+/* The index of the errand that is due first. */
+static size_t next_errand(const struct yk_errand_box *box)
+{
+    size_t next = 0;
+
+    for (size_t i = 0; box->errands[i] != NULL; i++) {
+        assert(i < ERRANDS_MAX);
+        next = box->attempts[i].at < box->attempts[next].at ? i : next;
+    }
+    return next;
+}
+
+static bool precedes(const struct yk_errand_box *a, const struct yk_errand_box *b)
+{
+    return a->responds != b->responds ? a->responds : a->last_job < b->last_job;
+}
+
+/* NULL: no idle box has an errand due. */
+static struct yk_errand_box *next_box(const struct yk_control *control)
+{
+    struct yk_errand_box *next = NULL;
+
+    for (struct yk_errand_box *box = control->errand_boxes; box != NULL; box = box->next) {
+        if (box->job.number == 0 && (next == NULL || precedes(box, next)) &&
+            box->attempts[next_errand(box)].at <= control->now &&
+            yk_box_of(control, box->id) != NULL) {
+            next = box;
+        }
+    }
+    return next;
 }
 
 static bool begin_job(struct yk_control *control, struct yk_errand_box *box)
 {
     struct yk_box_job *job = &box->job;
 
-    for (size_t i = 0; box->errands[i] != NULL; i++) {
-        assert(i < ERRANDS_MAX);
-        if (box->attempts[i].at > control->now) {
-            continue;
-        }
+    for (size_t i = next_errand(box); box->attempts[i].at <= control->now; i = next_errand(box)) {
         box->attempts[i].at = YK_TIME_NEVER;
         memcpy(job->request.box, box->id, sizeof box->id);
         yk_box_job_aim(control, job);
         if (box->errands[i]->prepare(control, job)) {
             box->running = i;
+            box->last_job = job->number;
             yk_control_emit(control, YK_CONTROL_BOX_JOB, NULL)->box_job = job;
             return true;
         }
@@ -115,8 +148,11 @@ void yk_box_errands_advance(struct yk_control *control, const struct yk_box_erra
 
             box->errands = errands;
             notice_return(control, box);
-            running += running < JOBS_MAX && box->job.number == 0 && begin_job(control, box);
         }
+    }
+    for (struct yk_errand_box *box; (box = next_box(control)) != NULL &&
+                                    running < JOBS_MAX - (box->responds ? 0 : JOBS_RESERVED);) {
+        running += begin_job(control, box);
     }
 }
 
@@ -174,6 +210,7 @@ void yk_box_errands_job_ended(struct yk_control *control, const struct yk_box_re
     if (problem[0] != 0) {
         snprintf(result.reply.error, sizeof result.reply.error, "%s", problem);
     }
+    box->responds = outcome != YK_ERRAND_SILENT;
     attempt->pause =
         outcome == YK_ERRAND_DONE ? 0
         : outcome == YK_ERRAND_OUTDATED

@@ -2,7 +2,8 @@
  *
  * An errand is due at each box when the server starts, when the box is adopted or returns, and
  * after yk_box_errand_want. It stays due until it has succeeded, with growing pauses between
- * attempts. A box gets one errand at a time. Nothing is saved or logged here. */
+ * attempts. A box gets one errand at a time. Boxes take turns, and those that respond go first.
+ * Nothing is saved or logged here. */
 #pragma once
 
 #include "control/core/model/box_nodes.h"
