@@ -140,6 +140,17 @@ def test_a_corrected_clock_stays_and_a_box_that_was_off_needs_another_press(lab:
     venue.check_all_is_well()
 
 
+def test_a_box_returns_whose_accepted_numbers_were_under_an_hour_ahead(lab: Lab) -> None:
+    venue = Venue(lab)
+    venue.bar.restart(HOUR_S / 2)
+    venue.wait_heard(venue.bar.id)
+    venue.switch()
+    venue.bar.restart(2 * HOUR_S)
+    wait_for("the numbers are ahead", lambda: venue.bar.saved_state()["seq"] > (time.time() + HOUR_S) * 1e9)
+    equal(flagged(venue.press(), "recommission"), ["Bar"], "the boxes")
+    venue.check_all_is_well()
+
+
 def test_a_restored_time_is_served_only_once_it_is_confirmed(lab: Lab) -> None:
     venue = Venue(lab)
     office, bar = venue.boxes

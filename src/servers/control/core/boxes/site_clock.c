@@ -47,6 +47,7 @@ struct yk_site_clock {
         uint64_t ticket;
         json_t *who;
         int64_t zero_s, step_s;
+        int64_t start_s; /* the time that the admin gave */
     } setting;
 };
 
@@ -285,7 +286,8 @@ static bool has_open_orders(const struct yk_site_clock *site)
     return box != NULL;
 }
 
-/* Whoever has accepted the high numbers would drop the lowered ones. */
+/* Whoever has accepted the high numbers would drop the lowered ones. Those start at the box's own
+ * time when it was set, which can be a little behind the admin's. */
 static void forget_high_numbers(struct yk_control *control)
 {
     struct yk_site_clock *site = control->site_clock;
@@ -298,8 +300,7 @@ static void forget_high_numbers(struct yk_control *control)
         return;
     }
     yk_replay_forget_above(&control->observer.site.receiver.replay,
-                           (uint64_t)time_now(control, site->setting.zero_s) * YK_SECOND +
-                               YK_SEQ_FUTURE);
+                           (uint64_t)(site->setting.start_s - AGREES_S) * YK_SECOND);
     for (struct box_clock *box = site->boxes; box != NULL; box = box->next) {
         box->needs_restart = !box->was_recommissioned;
         if (box->needs_restart && box->is_heard) {
@@ -361,8 +362,12 @@ void yk_post_clock(struct yk_call *call)
     } else {
         int64_t zero_s = time_s - time_now(control, 0);
 
-        site->setting = (struct setting){FINDING_FIRST, call->ticket, json_incref(call->who),
-                                         zero_s, ahead_of_us(control, zero_s)};
+        site->setting = (struct setting){FINDING_FIRST,
+                                         call->ticket,
+                                         json_incref(call->who),
+                                         zero_s,
+                                         ahead_of_us(control, zero_s),
+                                         time_s};
         call->ticket = 0;
         for (struct box_clock *box = site->boxes; box != NULL; box = box->next) {
             box->was_recommissioned = false;
