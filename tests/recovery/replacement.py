@@ -151,6 +151,8 @@ def test_every_type_of_node_returns_or_says_what_it_lacks(lab):
     site.call("PUT", f"/boxes/{bar.id}/nodes/{bar.id}", {"power": "pjlink", "power_host": "127.0.0.1", "power_password": "Planted1", "power_input": "32"})
     test, keys = site.add(bar, "Test", "test", size="1280x720"), site.add(bar, "Keys", "usb", devices=["1-1"])
     site.add(bar, "Port", "usb_port")
+    plain = {"url": f"{CAMERA}/v{{channel}}?subtype=0", "first_channel": "5.1"}
+    tuner = site.add(bar, "Tuner", "stream", **plain)
     site.add(bar, "Query", "stream", url=f"{CAMERA}/live?token=Planted2")
     token = site.add(bar, "Token", "stream", url=f"{CAMERA}/user=me&password=Planted3")
     computer = site.add(bar, "PC", "computer", device=CARD, frame_rate=59.94).removesuffix("-input")
@@ -165,7 +167,8 @@ def test_every_type_of_node_returns_or_says_what_it_lacks(lab):
     site.adopt(spare, replaces=bar.id)
     restored, failed = ("restored", None), ("failed", None)
     equal(site.settled(spare), {"Bar TV": failed, "Test": restored, "Keys": failed, "Port": restored, "Query": ("restored", "url"), "Token": failed, "PC": failed,
-                                "PC keyboard": failed, "Bar TV keyboard": restored, "lectern": failed, "yard": restored}, "the report")
+                                "PC keyboard": failed, "Bar TV keyboard": restored, "lectern": failed, "yard": restored, "Tuner": restored}, "the report")
+    equal(driver(spare, heir(tuner, spare))["source"], plain["url"], "an address without a secret")
     true("capture card" in site.heirs(spare)["PC"]["cause"], site.heirs(spare))
     equal(site.set_up(spare, keys, 400, devices=["1-9"])["field"], "devices", "a device that is not connected")
     equal(site.set_up(spare, test, 404)["field"], "node", "a node that is back")

@@ -45,6 +45,17 @@ START_TEST(an_exported_address_has_no_secret)
         {"http://camera/live;session", "refused"},
         {"rtsps://camera:7441/Ab3dEf6hIj9lMn2p?enableSrtp", "refused"},
         {"rtsp://me.too:1234/secret@camera/main", "refused"},
+        {"rtsp://me:a#b@camera/live?channel=3#secret", "rtsp://camera/live?channel=3"},
+        {"rtsp://camera/live?channel=3&password=1234", "rtsp://camera/live"},
+        {"rtsp://camera/live?pin=1&channel=3", "rtsp://camera/live"},
+        {"rtsp://camera/live?channel=3;pin=1", "rtsp://camera/live"},
+        {"rtsp://camera/live?channel=3%26pin%3D1", "rtsp://camera/live"},
+        {"rtsp://camera/live?channel=73519046", "rtsp://camera/live"},
+        {"http://server/live?stream=secret", "http://server/live"},
+        {"http://tuner/v{channel}?key=1", "http://tuner/v{channel}"},
+        {"http://tuner/{secret}", "refused"},
+        {"http://tuner/Ab3dEf6hIj9lMn2p/{channel}", "refused"},
+        {"http://iptv.example/live/me/secret/{channel}.ts", "refused"},
         {"me:secret@camera", "refused"},
         {"", "refused"}};
     char out[YK_URL_MAX];
@@ -56,12 +67,32 @@ START_TEST(an_exported_address_has_no_secret)
 }
 END_TEST
 
+START_TEST(a_plain_address_is_exported_whole)
+{
+    static const char *const urls[] = {
+        "http://tuner:5004/auto/v{channel}",
+        "http://tuner:5004/auto/v{channel}?transcode=internet480",
+        "http://tuner:9981/stream/channelnumber/{channel}?profile=pass",
+        "http://tuner/live?ch={channel}",
+        "rtsp://camera/cam/realmonitor?channel=3&subtype=0&unicast=true&proto=Onvif",
+        "rtsp://camera/Streaming/Channels/101?transportmode=unicast&profile=Profile_1",
+        "rtsp://camera/axis-media/media.amp?videocodec=h264&resolution=1920x1080",
+        "srt://encoder:9000?mode=caller&latency=200000"};
+    char out[YK_URL_MAX];
+
+    for (size_t i = 0; i < sizeof urls / sizeof *urls; i++) {
+        ck_assert_str_eq(yk_box_url_without_secrets(out, urls[i]) ? out : "refused", urls[i]);
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
         user_and_password_change_separately,
         only_the_same_server_inherits_the_login,
         an_exported_address_has_no_secret,
+        a_plain_address_is_exported_whole,
         NULL,
     };
 

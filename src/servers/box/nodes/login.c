@@ -1,14 +1,32 @@
 #include "box/nodes/login.h"
 
 #include <ctype.h>
+#include <regex.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/refusal.h"
 #include "core/wire/types.h"
 
 #define JOINED_MAX (2 * YK_URL_MAX)
-#define TOKEN_MIN 16 /* letters and digits in a row */
+
+#define CHANNEL "\\{channel\\}"
+#define PLAIN_PATH "^([a-z0-9/._-]|" CHANNEL ")*$"
+#define TOKEN "[a-z0-9]{16}"
+#define IPTV_LOGIN "/[^/]+/[^/]+/" CHANNEL /* /USER/PASSWORD/{channel} */
+#define CHANNEL_FOLDER "/channel(s|id|number)?/" CHANNEL
+
+/* Values are limited too, because a name such as "stream" can also carry a key. */
+#define PLAIN_NAME                                                                              \
+    "(action|audio|camera|ch|channel|chn|codec|compression|fps|inst|line|mode|profile|program|" \
+    "proto|quality|resolution|stream|streamtype|subtype|transcode|transportmode|unicast|"       \
+    "videocodec)"
+#define PLAIN_WORD                                                                                \
+    "(caller|false|h26[45]|heavy|internet|listener|m?jpeg|main|mobile|none|onvif|pass|profile_?|" \
+    "stream|sub|true|unicast)"
+#define PLAIN_VALUE PLAIN_WORD "?([0-9]{1,4}([.x][0-9]{1,4})?|" CHANNEL ")?"
+#define PLAIN_QUERY "^([?&](" PLAIN_NAME "=" PLAIN_VALUE "|latency=[0-9]{1,7}))+$"
 
 struct parts {
     struct yk_slice scheme, user, password, host;
@@ -41,26 +59,40 @@ bool yk_box_url_has_login(const char *url)
     return split(url).user.size + split(url).password.size > 0;
 }
 
+static bool matches(const char *text, const char *pattern)
+{
+    regex_t regex;
+
+    if (regcomp(&regex, pattern, REG_EXTENDED | REG_ICASE | REG_NOSUB) != 0) {
+        abort(); /* out of memory */
+    }
+
+    bool is_match = regexec(&regex, text, 0, NULL, 0) == 0;
+
+    regfree(&regex);
+    return is_match;
+}
+
 bool yk_box_url_without_secrets(char out[YK_URL_MAX], const char *url)
 {
-    char normal[YK_URL_MAX];
-    size_t run = 0;
+    char normal[YK_URL_MAX], path[YK_URL_MAX];
 
     if (!yk_url_normalize(normal, url) || strstr(YK_URL_REDACTED(url), "://...") != NULL) {
         return false;
     }
+    normal[strcspn(normal, "#")] = '\0';
 
     struct parts parts = split(normal);
-    const char *host = (const char *)parts.host.data, *end = host + strcspn(host, "?#");
+    const char *host = (const char *)parts.host.data, *rest = host + parts.host.size;
+    const char *query = rest + strcspn(rest, "?");
 
-    for (const char *at = host + parts.host.size; at < end; at++) {
-        run = isalnum((unsigned char)*at) ? run + 1 : 0;
-        if (run == TOKEN_MIN || (run == 0 && strchr("/._-", *at) == NULL)) {
-            return false;
-        }
+    snprintf(path, sizeof path, "%.*s", (int)(query - rest), rest);
+    if (!matches(path, PLAIN_PATH) || matches(path, TOKEN) ||
+        (matches(path, IPTV_LOGIN) && !matches(path, CHANNEL_FOLDER))) {
+        return false;
     }
-    snprintf(out, YK_URL_MAX, "%.*s//%.*s", (int)parts.scheme.size, normal, (int)(end - host),
-             host);
+    snprintf(out, YK_URL_MAX, "%.*s//%.*s%s", (int)parts.scheme.size, normal, (int)(query - host),
+             host, matches(query, PLAIN_QUERY) ? query : "");
     return true;
 }
 

@@ -3,8 +3,9 @@
 
 #include "media/url.h"
 
-/* Writes the URL without login, query and fragment. Accepts any text. False if the rest may still
- * hold a secret: the host is ambiguous, or the path looks like parameters or a token. */
+/* Writes the URL without login and fragment, and without its query unless all of that is known to
+ * be harmless. Accepts any text. False if the rest may still hold a secret: the host is ambiguous,
+ * or the path looks like parameters, a login or a token. */
 bool yk_box_url_without_secrets(char out[YK_URL_MAX], const char *url);
 
 bool yk_box_url_has_login(const char *url);
