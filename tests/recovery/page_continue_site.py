@@ -5,6 +5,30 @@ from case import equal
 from continuing import PASSWORD, Owner, destroy, new_box
 from venue import Person
 
+# A new server is "Checking" for under 3 s. This shows the page that state until `isChecking` is cleared.
+KEEP_CHECKING = """const [id, oldBox] = arguments;
+window.isChecking = true;
+onChange(() => {
+  if (isChecking) {
+    Object.assign(model.screens.get(id), {replaceable: false, discovering: true});
+    model.boxes.continued.old_box = oldBox;
+  }
+});
+reportChange("state");"""
+REPLACED = "return byId('adopt-replaces')?.value"
+
+
+def press_adopt_while_checking(person, office, known_as):
+    person.run(KEEP_CHECKING, office.id, known_as)
+    person.settle()
+    person.press("Adopt this box")
+    person.wait_text(".adopt-progress", "Checking which screens are offline")
+    equal(person.run("return byId('adopt-name').disabled"), True, "no name is asked for")
+
+
+def end_checking(person):
+    person.run("isChecking = false; connect()")
+
 
 def check_backup(person, spare, backup):
     person.devtools("Security.setIgnoreCertificateErrors", ignore=True)
@@ -57,11 +81,18 @@ def test_a_backup_continues_the_site_and_the_new_box_replaces_the_old_one(lab):
         person.wait("the sign-in page", lambda: person.text("#sign-in"))
         person.keys("admin", "Tab", PASSWORD, "Enter")
         person.wait_text(".alert", "Adopt it in place of Office")
-        person.wait("that Office can be replaced", lambda: person.run("return model.screens.get(arguments[0]).replaceable", office.id))
-        person.press("Adopt this box")
-        person.wait("Office under Replaces", lambda: person.run("return byId('adopt-replaces')?.value") == office.id)
+        press_adopt_while_checking(person, office, None)  # as from a backup that does not name its box
+        end_checking(person)
+        person.wait("Office under Replaces", lambda: person.run(REPLACED) == office.id)
+        person.command("POST", "/refresh")
+        person.wait_status("live")
+        press_adopt_while_checking(person, office, office.id)
+        equal(person.run(REPLACED), office.id, "the choice")
         person.click("#adopt-code")
         person.keys(spare.code, "Enter")
+        person.wait_text(".adopt-progress", "Adopting the box")
+        equal([url for url in person.requested() if url.endswith("/boxes")], [], "adoptions that the server would refuse")
+        end_checking(person)
         person.wait("the advice on tablets", lambda: "Each tablet" in person.run("return byId('notices').textContent"))
         equal(person.run("return model.screens.get(arguments[0]).name", spare.id), "Office", "the new screen's name")
 

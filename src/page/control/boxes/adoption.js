@@ -1,6 +1,7 @@
 // adoption.js - the dialog that adopts a box. The server checks every value.
 const boxAdoption = (() => {
   const RETRY = { label: "Try again", act: open };
+  const CHECK_POLL_MS = 100;
 
   /** @typedef {FormAnswer & {reason?: string, id?: string, screen?: {name: string} | null, problem?: string | null}} Adoption */
 
@@ -22,6 +23,11 @@ const boxAdoption = (() => {
   /** @type {HTMLDialogElement | null} */
   let dialog = null;
   let isRunning = false;
+  /** @type {(() => string) | null} gives the screen to replace, until the server knows which are offline */
+  let findReplaced = null;
+
+  const isChecking = () =>
+    Boolean(findReplaced || replaces.value) && screenList().some((/** @type {Device} */ screen) => screen.discovering);
 
   Object.entries({ code, name, room, replaces, address }).forEach(([member, field]) => forMember(member, field));
   code.setAttribute("autocorrect", "off");
@@ -45,11 +51,15 @@ const boxAdoption = (() => {
       }
       setText(
         progress,
-        isRunning ? "Adopting the box. This can take a minute or more, and continues if you close this dialog." : "",
+        isRunning
+          ? "Adopting the box. This can take a minute or more, and continues if you close this dialog."
+          : isChecking()
+            ? "Checking which screens are offline."
+            : "",
       );
       setText(dialog.querySelector("form > .toolbar > .button"), isRunning ? "Close" : "Cancel");
       setUsable(dialog.querySelector("#adopt-submit"), !isRunning);
-      name.disabled = room.disabled = replaces.value !== "";
+      name.disabled = room.disabled = replaces.value !== "" || isChecking();
     }
   }
 
@@ -102,11 +112,17 @@ const boxAdoption = (() => {
 
   /** The dialog may have been closed, or opened again, by the time that the server responds. */
   async function adopt() {
+    isRunning = true;
+    render();
+    while (isChecking() && model.status !== "signed-out") {
+      await new Promise((resolve) => {
+        setTimeout(resolve, CHECK_POLL_MS);
+      });
+    }
+    renderReplaces();
     const place = replaces.value
       ? { replaces: replaces.value }
       : { name: name.value.trim() || null, room: room.value.trim() || null };
-    isRunning = true;
-    render();
     const answer = await api(
       "POST",
       "/boxes",
@@ -119,15 +135,19 @@ const boxAdoption = (() => {
     return { keepsOpen: true };
   }
 
-  // A screen may go offline while the dialog is open.
+  // A screen may go offline while the dialog is open. If the chosen one returns, the server refuses.
   function renderReplaces() {
+    const wanted = findReplaced?.() ?? replaces.value;
     /** @type {Device[]} */
-    const offline = screenList().filter((/** @type {Device} */ screen) => screen.replaceable && isPicture(screen));
+    const offline = screenList().filter(
+      (/** @type {Device} */ screen) => (screen.replaceable || screen.id === wanted) && isPicture(screen),
+    );
     const options = [["", "Nothing: it is a new screen"], ...offline.map(({ id }) => [id, screenName(id)])];
-    const chosen = offline.find(({ id }) => id === replaces.value)?.id ?? "";
+    const chosen = offline.find(({ id }) => id === wanted)?.id ?? "";
     if (setOptions(replaces, options).value !== chosen) {
       replaces.value = chosen;
     }
+    findReplaced = isChecking() ? findReplaced : null;
   }
 
   function placeParts() {
@@ -177,6 +197,10 @@ const boxAdoption = (() => {
   }
 
   function open() {
+    if (!isRunning && !model.screens.get(replaces.value)?.replaceable) {
+      findReplaced = null;
+      replaces.value = "";
+    }
     dialog = openDialog(
       "Add a box",
       [discovery, labelled("Code shown on its TV", code), ...placeParts(), foldedParts()],
@@ -190,17 +214,20 @@ const boxAdoption = (() => {
   }
 
   /**
-   * @param {string} screen the ID of an offline screen
+   * @param {() => string} findScreen gives the ID of an offline screen, or ""
    * @param {string} [at] the new box's address
    */
-  function openToReplace(screen, at) {
+  function openToReplace(findScreen, at) {
     address.value = at ?? address.value;
     open();
-    replaces.value = screen;
+    findReplaced = findScreen;
     render();
   }
 
-  replaces.addEventListener("change", render);
+  replaces.addEventListener("change", () => {
+    findReplaced = null;
+    render();
+  });
   onChange(render);
   return { open, openToReplace };
 })();

@@ -4,14 +4,16 @@ const CONTINUED_ADVICE_MS = 7 * 24 * 3600 * 1000;
 
 /** @typedef {{time_ms: number, backup_ms: number, box: string, old_box: string | null}} Continued */
 
+function onlyOfflineBox() {
+  const offline = adoptedBoxes().filter(({ id }) => model.screens.get(id)?.replaceable);
+  return offline.length === 1 ? offline[0].id : "";
+}
+
 /** @param {Continued} continued */
 function adoptThisBox({ box, old_box }) {
-  const offline = adoptedBoxes()
-    .map(({ id }) => id)
-    .filter((id) => model.screens.get(id)?.replaceable);
   const isFound = waitingBoxes().some(({ id }) => id === box);
   boxAdoption.openToReplace(
-    old_box ?? (offline.length === 1 ? offline[0] : ""),
+    () => old_box ?? onlyOfflineBox(),
     isFound || !/^[\d.]+$/.test(location.hostname) ? "" : location.hostname,
   );
 }

@@ -86,7 +86,7 @@ const deviceDialogs = (() => {
   function newBoxOffer(gone) {
     const offer = iconButton("plus", "Use a new box", () => {
       offer.closest("dialog").close();
-      boxAdoption.openToReplace(gone.id);
+      boxAdoption.openToReplace(() => gone.id);
     });
     return !gone.device && tableOf(gone) === "screens" && isPicture(gone) && maySetUp() ? [buttonRow(offer)] : [];
   }
