@@ -6,11 +6,7 @@
   async function download(password) {
     const answer = await api("POST", "/backup", { password }, DOWNLOAD_LIMIT_MS);
     if (!answer.error) {
-      const now = new Date();
-      const day = [now.getFullYear(), now.getMonth() + 1, now.getDate()]
-        .map((number) => String(number).padStart(2, "0"))
-        .join("-");
-      const name = `control-backup-${day}.db`;
+      const name = `control-backup-${todayText()}.db`;
       saveFile(answer.file, name);
       say("Backup ready", `Look for ${name} in your downloads.`, "good");
     }
@@ -36,7 +32,11 @@
     step: 9,
     id: "backup",
     title: "Backup",
-    render: recoveryCode.render,
+    load: uploadedFiles.reload,
+    render() {
+      recoveryCode.render();
+      uploadedFiles.render();
+    },
     build: (/** @type {HTMLElement} */ root) =>
       nest(
         root,
@@ -50,6 +50,7 @@
           ),
         ),
         recoveryCode.section(),
+        uploadedFiles.section,
         settingsSection(
           "What a backup holds",
           "",
