@@ -153,6 +153,7 @@ def test_a_tablet_that_trusted_0_3_0_keeps_working(lab):
     site.wait_accepted("and returns again", old)
 
     owner = site.owner()
+    # Listeners keep an address for YK_SOURCE_HOLD, so that a host that repeats frames cannot take it over.
     wait_for("the server has the box's last address", lambda: "error" not in owner.call("GET", f"/boxes/{site.first.id}", status=None))
     owner.call("POST", f"/boxes/{site.first.id}/authority")
     site.wait_accepted("the admin's new authority", site.authority(), NAME)
