@@ -12,5 +12,3 @@ bool yk_box_is_multicast(const char *text);
 /* Sets the form's `source` and `multicast`. */
 bool yk_box_multicast_resolve(struct yk_box_form *form, const char *text,
                               struct yk_box_reply *reply);
-/* Returns the result of `try`, with a picture from this host's preview service. */
-json_t *yk_box_multicast_try(const struct yk_igmp_media *media);

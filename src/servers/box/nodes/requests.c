@@ -12,7 +12,7 @@
 #include "box/nodes/export.h"
 #include "box/nodes/hardware.h"
 #include "box/nodes/image.h"
-#include "box/nodes/multicast.h"
+#include "box/nodes/multicast_trial.h"
 #include "box/nodes/rack.h"
 #include "box/nodes/site_key.h"
 #include "box/probe.h"
