@@ -40,7 +40,7 @@ const NODE_TYPES = (() => {
   const RATES = ["60", "50", "30", "25"].map((rate) => [rate, rate + " per second"]);
   const SIZES = [
     ...["1280x720", "1920x1080", "3840x2160"].map((size) => [size, size.replace("x", " \u00d7 ")]),
-    ...["720x1280", "1080x1920"].map((size) => [size, size.replace("x", " \u00d7 ") + " (portrait)"]),
+    ...["720x1280", "1080x1920", "2160x3840"].map((size) => [size, size.replace("x", " \u00d7 ") + " (portrait)"]),
   ];
 
   /** @type {(stored: Stored, member: string, label: string, control: Field["control"]) => Field} */
