@@ -1,7 +1,6 @@
 """An admin adds a capture card to a real box, whose stand-in encoder then reports a reduced picture."""
 
-from box_desks import driver
-from box_host import FAKE_ENCODER, BoxHost
+from box_desks import adopt_box_with_card, driver
 from box_sources import SUBMIT, add, field
 from case import equal, exits, true
 from engineer import choose, write
@@ -48,11 +47,8 @@ def check_a_reduced_picture(venue, admin, box, card):
 
 
 def test_a_new_card_is_automatic_and_a_reduction_is_explained(lab):
-    venue, box = Venue(lab, {"Bar": ["Left"]}, []), BoxHost(lab, encoder=FAKE_ENCODER)
-    box.isolate_devices()
-    box.plug_in_card()
-    box.boot()
-    venue.control.call("POST", "/boxes", {"code": box.code, "name": "Bar TV", "room": "Bar", "address": box.host.address})
+    venue = Venue(lab, {"Bar": ["Left"]}, [])
+    box = adopt_box_with_card(venue)
     with venue.page("admin") as admin:
         admin.tab("devices")
         check_defaults(admin)

@@ -15,6 +15,15 @@ def driver(box, node):
     return json.loads((box.etc / f"{node}.json").read_text())["driver"]
 
 
+def adopt_box_with_card(venue):
+    box = BoxHost(venue.lab, encoder=FAKE_ENCODER)
+    box.isolate_devices()
+    box.plug_in_card()
+    box.boot()
+    venue.control.call("POST", "/boxes", {"code": box.code, "name": "Bar TV", "room": "Bar", "address": box.host.address})
+    return box
+
+
 def add_a_computer(admin, box):
     add(admin, "Computer")
     admin.wait_text(field("device"), "video0")
@@ -42,11 +51,8 @@ def add_a_desk(admin):
 
 
 def test_an_admin_sets_up_a_desk_without_a_shell(lab):
-    venue, box = Venue(lab, {}, ["News"]), BoxHost(lab, encoder=FAKE_ENCODER)
-    box.isolate_devices()
-    box.plug_in_card()
-    box.boot()
-    venue.control.call("POST", "/boxes", {"code": box.code, "name": "Bar TV", "room": "Bar", "address": box.host.address})
+    venue = Venue(lab, {}, ["News"])
+    box = adopt_box_with_card(venue)
     with venue.page("admin") as admin:
         admin.tab("devices")
         computer = add_a_computer(admin, box)
