@@ -9,7 +9,7 @@ import sqlite3
 from box_keys import outcome
 from boxes import Site
 from case import equal, true
-from continuing import PASSWORD, Owner, destroy, expect_refusal, new_box, site_key
+from continuing import Owner, destroy, expect_refusal, new_box, site_key
 from lab import wait_for
 
 
