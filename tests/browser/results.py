@@ -35,7 +35,7 @@ def check_tv_off(venue: Venue, admin: Person) -> None:
 
 
 def check_notes(venue: Venue, admin: Person) -> None:
-    admin.does("Quiet", answer="Quiet: done Bar TV 1-4: volume 20 Bar TV 5: skipped (does not support volume)")
+    admin.does("Quiet", answer="4 of 5 screens Bar TV 5: skipped (does not support volume) Bar TV 1-4: volume 20")
     admin.tab("log")
     admin.wait_text(".listing", "Done Bar TV 5: skipped (does not support volume)")
     admin.tab("screens")

@@ -6,7 +6,7 @@ const SAVE_ATTEMPTS = 5;
 /** What a record shows of a request's member, if not the member itself. @type {Record<string, string[]>} */
 const SHOWN_AS = {
   layout: ["rows", "columns"],
-  record: ["lines"],
+  record: ["lines", "channels"],
   changes: ["schedules"],
   url: ["host"],
   password: ["host", "port", "tls", "user"],

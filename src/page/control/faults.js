@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{id: string, look: string, why: string | null, since: number | null, device: string | null, box?: string | null,
- *   verdict: {code: string, node: string, label: string, detail: string, remedy: string, uncontrolled?: boolean}, diagnosis?: {offline?: string, remedy?: string | null}}} FaultyDevice
+ *   verdict: {code: string, node: string, label: string, detail: string, remedy: string, uncontrolled?: boolean, standby?: boolean}, diagnosis?: {offline?: string, remedy?: string | null}}} FaultyDevice
  */
 
 const offlineAdvice = () =>
@@ -28,7 +28,7 @@ const applianceText = (appliance) =>
 function adviceText(device) {
   const { code } = device.verdict;
   const cause = reportText(device);
-  if (isCutOff(device)) {
+  if (isCutOff(device) || device.verdict.standby) {
     return sentence(device.verdict.remedy);
   }
   if (code === "other-network") {
@@ -68,6 +68,9 @@ function faultText(screen) {
     return "";
   }
   const { code, node, label } = screen.verdict;
+  if (screen.verdict.standby) {
+    return deviceFaultText(screen);
+  }
   const source = model.sources.get(screen.shows);
   const sourceAdvice = source?.verdict ? adviceText(source) : reportText(screen);
   switch (code) {

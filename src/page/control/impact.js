@@ -2,12 +2,14 @@
 
 /**
  * @typedef {{method: string, path: string, body?: object}} PlannedEdit
- * @typedef {{type: string, name: string, lost: number, total: number}} Dependent
+ * @typedef {{type: string, name: string, lost: number, total: number, partly: number}} Dependent
  */
 
 /** @type {(item: Dependent) => string} */
-const lostScreensText = ({ name, lost, total }) =>
-  `${nameText(name)} (${lost === total ? "completely" : `for ${lost} of ${total} screens`})`;
+function lostScreensText({ name, lost, total, partly }) {
+  const extent = `${partly > 0 ? "in part, " : ""}for ${lost} of ${count(total, "screen")}`;
+  return `${nameText(name)} (${lost === total && partly === 0 ? "completely" : extent})`;
+}
 
 /** @type {[type: string, heading: string, textOf?: (item: Dependent) => string][]} */
 const IMPACT_LINES = [

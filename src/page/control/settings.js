@@ -140,6 +140,7 @@ function settingSentences(screen) {
     screen.settings.captions && "Captions are on.",
     screen.settings.message && `Has the ${messageText(screen.settings.message)}.`,
     ...settingWarnings(screen).map(({ detail }) => sentence(detail)),
+    showsStandby(screen) && !faultOf(screen) && "The tuner is in standby. Choose a channel to wake it.",
     pending && `Not confirmed yet: ${pending}.`,
   ].filter(Boolean);
 }

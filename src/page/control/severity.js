@@ -12,6 +12,12 @@ const isOnFallback = (screen) => Boolean(screen.showing) && screen.look !== "unr
 const isOffHours = (device) => Boolean(device.warnings?.some(({ code }) => code === "off-hours"));
 
 /**
+ * A screen that is on and shows a tuner in standby, or its source.
+ * @param {{warnings?: {code: string}[]}} device
+ */
+const showsStandby = (device) => Boolean(device.warnings?.some(({ code }) => code === "tuner-standby"));
+
+/**
  * It has no fallback, so it shows the black picture of a source that has no file due.
  * @param {ScreenView} screen
  */
@@ -48,7 +54,11 @@ function screenSeverity(screen) {
   if (hasProblem(screen)) {
     return "amber";
   }
-  return isOff(screen) ? "off" : (isOnFallback(screen) && !isOffHours(screen)) || degradedText(screen) ? "amber" : null;
+  return isOff(screen)
+    ? "off"
+    : (isOnFallback(screen) && !isOffHours(screen)) || degradedText(screen) || showsStandby(screen)
+      ? "amber"
+      : null;
 }
 
 /**
@@ -62,9 +72,8 @@ function deviceSeverity(device) {
   if ("shows" in device) {
     return screenSeverity(device);
   }
-  return !faultOf(device)
-    ? null
-    : device.look === "broken" || isUncontrolled(device) || !isPicture(device)
-      ? "amber"
-      : "red";
+  if (!faultOf(device)) {
+    return showsStandby(device) ? "amber" : null;
+  }
+  return device.look === "broken" || isUncontrolled(device) || !isPicture(device) ? "amber" : "red";
 }

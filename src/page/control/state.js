@@ -12,6 +12,14 @@
 const HEALTHY = { severity: null, label: "", detail: "", icon: null, picture: null };
 /** @type {DeviceState} */
 const DISCOVERING = { ...HEALTHY, label: "Checking", icon: "unknown" };
+/** @type {DeviceState} */
+const STANDBY = {
+  ...HEALTHY,
+  severity: "amber",
+  label: "Tuner in standby",
+  detail: "Choose a channel",
+  icon: "warning",
+};
 
 /** @param {ScreenView} screen */
 const faultLabel = ({ verdict, diagnosis }) => (diagnosis?.offline === "device" ? "Screen offline" : verdict.label);
@@ -51,6 +59,9 @@ function screenState(screen) {
   if (screen.display === "changing" || (isOff(screen) && !hasProblem(screen))) {
     const detail = fault ? faultLabel(screen) : ["off", "changing"].includes(screen.display) ? "" : "Not confirmed";
     return { ...HEALTHY, severity: "off", label: tvStateOf(screen).label, detail, icon: "power" };
+  }
+  if (showsStandby(screen) && !fault) {
+    return STANDBY;
   }
   if (isOnFallback(screen) && isOffHours(screen) && !fault) {
     return {
@@ -114,7 +125,11 @@ function sourceState(source) {
   }
   const severity = deviceSeverity(source);
   if (source.look === "ok") {
-    return { ...HEALTHY, label: isOffHours(source) ? "Outside hours" : "Online", picture: source.id };
+    return showsStandby(source)
+      ? { ...STANDBY, detail: "" }
+      : isOffHours(source)
+        ? { ...HEALTHY, label: "Outside hours", icon: "clock" }
+        : { ...HEALTHY, label: "Online", picture: source.id };
   }
   const hasPicture = source.look === "broken";
   return {

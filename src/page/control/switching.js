@@ -99,6 +99,27 @@ function successHeading(lines) {
   return changes.size === 1 && heading.length <= HEADING_MAX ? heading : `${screens} ${isSetting ? "changed" : "switched"}`;
 }
 
+// "1 of 9 screens" if some have skipped everything, or a message; otherwise undefined.
+function skippedHeading(lines) {
+  const screens = [...groupBy(lines.filter((line) => !isTuning(line)), (line) => line.screen).values()];
+  const reached = screens.filter((own) => !own.every(isSkipped) && !own.some((line) => isSkipped(line) && line.set?.message));
+  return reached.length < screens.length ? `${reached.length} of ${count(screens.length, "screen")}` : undefined;
+}
+
+// Reports a switch to a source that works, but has nothing to show. Returns undefined if there is none.
+function reportIdleSource(lines, undoOffer) {
+  const tuned = new Set(lines.filter(isTuning).map((line) => line.screen));
+  const turnedOff = new Set(lines.filter((line) => line.set?.power === "off").map((line) => line.screen));
+  const routes = lines.filter((line) => isApplied(line) && !isSettingResult(line) && !turnedOff.has(line.screen) && model.sources.has(line.source));
+  const asleep = routes.filter(({ source }) => model.sources.get(source).tuned?.standby && !tuned.has(source));
+  const offHours = routes.filter(({ source }) => isOffHours(model.sources.get(source)));
+  if (asleep.length > 0) {
+    const wake = { label: "Channel", act: () => askForChannel(asleep[0].source) };
+    return say(STANDBY.label, `${linesText(asleep)}\nChoose a channel to wake it.`, "waiting", wake, undoOffer);
+  }
+  return offHours.length > 0 ? say("Outside hours", `${linesText(offHours)}\nSwitched, but nothing is due now.`, "waiting", undoOffer) : undefined;
+}
+
 function reportOutcome({ title, lines, mayUndo: isUndoable }) {
   const undoOffer = isUndoable && hasUndoStep(lines) && { label: "Undo", act: () => undo() };
   // The toast has room for the cause, but not also for the screens of a wall that it holds back.
@@ -120,7 +141,11 @@ function reportOutcome({ title, lines, mayUndo: isUndoable }) {
     const [bold, subject] = unseen.length === 1 ? ["TV off", "the TV is"] : [`${unseen.length} TVs off`, "the TVs are"];
     return say(bold, `${linesText(unseen)}\nSwitched, but ${subject} off.`, "waiting", offerToTurnOn(unseen), undoOffer);
   }
-  return say(title ?? successHeading(lines), [linesText(lines.filter(isApplied)), linesText(lines.filter(isSkipped), skippedText)].filter(Boolean).join("\n"), "good", undoOffer);
+  const texts = [linesText(lines.filter(isApplied)), linesText(lines.filter(isSkipped), skippedText)].filter(Boolean);
+  const shortfall = skippedHeading(lines);
+  return reportIdleSource(lines, undoOffer) ?? (shortfall
+    ? say(shortfall, texts.reverse().join("\n"), "waiting", undoOffer)
+    : say(title ?? successHeading(lines), texts.join("\n"), "good", undoOffer));
 }
 
 function reportError(bold, answer) {

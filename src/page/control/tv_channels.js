@@ -42,6 +42,18 @@ function tunedTexts(source) {
 }
 
 /**
+ * The channel that a source is on, or "".
+ * @param {string | null} id
+ */
+function currentChannelText(id) {
+  /** @type {Tuner | undefined} */
+  const source = model.sources.get(id);
+  return source?.tuned?.channel
+    ? channelText(source, source.tuned.channel) + (source.tuned.assumed ? " (not confirmed)" : "")
+    : "";
+}
+
+/**
  * "206 ESPN, on Bar TV 1-3"
  * @param {Line & {screens?: string[]}} result
  */

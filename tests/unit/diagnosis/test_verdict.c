@@ -3,6 +3,7 @@
 #include "diagnosis/decoding.h"
 #include "diagnosis/notes.h"
 #include "diagnosis/problems.h"
+#include "diagnosis/trouble.h"
 #include "diagnosis/verdict.h"
 #include "lib/suite.h"
 #include "unit/cli_rig.h"
@@ -531,6 +532,33 @@ START_TEST(screens_that_have_just_been_switched_do_not_blame_the_source)
 }
 END_TEST
 
+START_TEST(a_tuner_in_standby_is_noted_and_explains_a_missing_signal)
+{
+    struct yk_frame asleep = source();
+    struct yk_notes notes;
+    char text[YK_TROUBLE_MAX];
+
+    asleep.as.ann.traits.can = YK_SETTING_BIT(YK_SETTING_TV_CHANNEL);
+    asleep.as.ann.traits.tuned.is_standby = true;
+    cli_rig_init(&rig);
+    cli_hear(&rig, asleep);
+    cli_hear(&rig, screen());
+
+    struct yk_node_verdict found = verdict("tv");
+
+    ck_assert_int_eq(found.fault, YK_FAULT_NONE);
+    yk_notes_of(&notes, &rig.observer.site.peers, peer_of("tv"), &found);
+    ck_assert_uint_eq(notes.count, 1);
+    ck_assert_ptr_nonnull(strstr(notes.list[0].text, "in standby; choose a channel"));
+    report(saying(asleep, YK_STATE_ERROR, "no signal; check the cable"), YK_FAULT_NO_SIGNAL);
+    found = verdict("tv");
+    ck_assert_int_eq(found.fault, YK_FAULT_NO_SIGNAL);
+    yk_verdict_text(text, &rig.observer.site, peer_of("tv"), &found, rig.now);
+    ck_assert_ptr_nonnull(strstr(text, "in standby; choose a channel"));
+    cli_rig_fini(&rig);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -549,6 +577,7 @@ int main(void)
         a_stream_that_two_hosts_miss_and_none_receives_is_the_sources_problem,
         the_programs_of_a_multiplex_share_their_evidence,
         screens_that_have_just_been_switched_do_not_blame_the_source,
+        a_tuner_in_standby_is_noted_and_explains_a_missing_signal,
         NULL};
 
     return suite_main("verdict", tests);

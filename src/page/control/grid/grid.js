@@ -191,7 +191,7 @@
     setCutText(head.firstChild, id === undefined ? "Screen" : sourceName(id));
     setStyle(head.children[1], "visibility", source ? "" : "hidden");
     setStyle(head.children[1], "--colour", colourOf(id));
-    setText(head.lastChild, source && source.look !== "ok" ? sourceState(source).label : "");
+    setText(head.lastChild, source && (source.look !== "ok" || !sourceState(source).picture) ? sourceState(source).label : "");
     setAttribute(head.lastChild, "data-tone", source ? deviceSeverity(source) : null);
   }
 

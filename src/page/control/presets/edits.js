@@ -150,11 +150,11 @@ function updatePresetFromCurrent() {
     hasChannels(preset),
   );
   const { chosen } = presetTab;
-  let seen = preset.lines;
+  let seen = preset;
   /** @type {(current: Preset, body: object) => object} */
-  const change = ({ lines }, body) => {
-    const isAsSeen = isSameValue(lines, seen);
-    seen = lines;
+  const change = (current, body) => {
+    const isAsSeen = isSameValue([current.lines, current.channels], [seen.lines, seen.channels]);
+    seen = current;
     return isAsSeen ? body : conflictError("this preset");
   };
   openDialog(

@@ -45,7 +45,7 @@ function presetReportView() {
       ? "Preview: nothing was switched"
       : lines.some(refusalText)
         ? failureHeading(lines)
-        : "Done";
+        : (skippedHeading(lines) ?? "Done");
     setParts(table.body, JSON.stringify(judged), () => [...groups.values()].map(createRow));
     setNotice(
       notice,

@@ -66,33 +66,42 @@ function showScreenDetails() {
 
 // ---- the summary
 
+/** @param {ScreenView} screen */
+function summaryKind(screen) {
+  const severity = deviceSeverity(screen);
+  if (severity === "red" || severity === "off") {
+    return severity === "red" ? "dark" : "off";
+  }
+  if (showsStandby(screen)) {
+    return "standby";
+  }
+  if (severity) {
+    return isOnFallback(screen) ? "fallback" : isUncontrolled(screen) ? "uncontrolled" : "degraded";
+  }
+  return screen.shows === null ? "idle" : isBlackOffHours(screen) ? "offHours" : "playing";
+}
+
 /** @param {ScreenView[]} screens */
 function renderSummary(screens) {
-  const totals = { playing: 0, degraded: 0, fallback: 0, uncontrolled: 0, dark: 0, off: 0, offHours: 0, idle: 0 };
+  const totals = {
+    playing: 0,
+    degraded: 0,
+    standby: 0,
+    fallback: 0,
+    uncontrolled: 0,
+    dark: 0,
+    off: 0,
+    offHours: 0,
+    idle: 0,
+  };
   for (const screen of screens.filter((one) => isPicture(one) && !one.discovering)) {
-    const severity = deviceSeverity(screen);
-    const kind =
-      severity === "red"
-        ? "dark"
-        : severity === "off"
-          ? "off"
-          : severity && isOnFallback(screen)
-            ? "fallback"
-            : isUncontrolled(screen)
-              ? "uncontrolled"
-              : severity
-                ? "degraded"
-                : screen.shows === null
-                  ? "idle"
-                  : isBlackOffHours(screen)
-                    ? "offHours"
-                    : "playing";
-    totals[kind]++;
+    totals[summaryKind(screen)]++;
   }
   /** @type {[number, string, string, string | null][]} */
   const parts = [
     [totals.playing, "playing", "", null],
     [totals.degraded, "degraded", "amber", "warning"],
+    [totals.standby, "on a tuner in standby", "amber", "warning"],
     [totals.fallback, "on fallback", "amber", "warning"],
     [totals.uncontrolled, "cannot be controlled", "amber", "warning"],
     [totals.dark, "without picture", "red", "nopicture"],

@@ -1,5 +1,7 @@
 // lock_dialog.js - the dialog that locks the selected screens for a time, or unlocks them.
 
+/** @typedef {{title: string, time: number}} LockedRun */
+
 const LOCK_MINUTES = [30, 60, 120, 240, 480, 1440];
 
 const lockableScreens = () => targetScreens().filter((screen) => !lockedOut(screen));
@@ -36,8 +38,33 @@ async function unlockScreens(screens, reason) {
   return failure ?? {};
 }
 
-function openLockDialog() {
+/**
+ * The scheduled runs that the longest lock would stop, earliest first; null if the server does not say.
+ * @param {string[]} screens
+ * @returns {Promise<LockedRun[] | null>}
+ */
+async function runsStoppedByLock(screens) {
+  /** @type {{runs?: LockedRun[]}} */
+  const { runs } = await api("PUT", "/locks", { screens, minutes: Math.max(...LOCK_MINUTES), dry: true });
+  return runs?.sort((a, b) => a.time - b.time) ?? null;
+}
+
+/** @type {(runs: LockedRun[], minutes: number) => HTMLElement | ""} */
+function stoppedRunsLabel(runs, minutes) {
+  const stopped = runs.filter(({ time }) => time < serverNow() + 60 * minutes);
+  const names = [...groupBy(stopped, (/** @type {LockedRun} */ run) => run.title)].map(
+    ([title, own]) =>
+      `${nameText(title)} (${own.length > 1 ? own.length + " runs from " : ""}${timeText(own[0].time)})`,
+  );
+  return names.length > 0 ? make("small", "lock-stops", "Stops " + fewText(names)) : "";
+}
+
+async function openLockDialog() {
   const [free, held] = [idsOf(lockableScreens()), releasableScreens()];
+  const runs = free.length > 0 ? await runsStoppedByLock(free) : [];
+  if (document.querySelector("dialog[open]")) {
+    return;
+  }
   const reason = inputOf({ maxLength: 200, required: true, pattern: ".*\\S.*" });
   const times = nest(
     make("div", "lock-times"),
@@ -49,6 +76,7 @@ function openLockDialog() {
         }),
         make("span", "", minutes < 60 ? count(minutes, "minute") : count(minutes / 60, "hour")),
         make("small", "", "until " + timeText(serverNow() + 60 * minutes)),
+        stoppedRunsLabel(runs ?? [], minutes),
       ),
     ),
   );
@@ -61,6 +89,9 @@ function openLockDialog() {
             `Select a duration. Only you will be able to switch ${free.length === 1 ? "it" : "them"}.`,
           ),
           times,
+          runs?.length === 0
+            ? ""
+            : make("p", "quiet", "Schedules skip locked screens, and do not catch up afterwards."),
         ]
       : []),
     held.some(lockedOut) ? labelled("Reason for unlocking (shown to the lock's owner)", reason) : "",

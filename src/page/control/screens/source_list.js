@@ -34,7 +34,7 @@ function sourceRemark(source) {
     ? nameText(source.note)
     : source.kind === "usb"
       ? "USB"
-      : lacksPreview && !hasTuner(source)
+      : lacksPreview && !hasTuner(source) && !isOffHours(source)
         ? "No preview"
         : "";
 }
@@ -48,6 +48,7 @@ function updateSourceButton(element, source, use = "") {
   const [picture, words] = /** @type {HTMLElement[]} */ ([...element.children]);
   const [name, remark, tuned, usage] = words.children;
   const state = sourceState(source);
+  const programme = source.look === "ok" && isOffHours(source) ? [state.label] : tunedTexts(source);
   element.findBy = sourceName(source.id);
   updatePicture(picture, { ...state, label: "" });
   setAttribute(element, "data-tone", state.severity);
@@ -55,12 +56,8 @@ function updateSourceButton(element, source, use = "") {
   setCutName(name.firstElementChild, element.findBy);
   setText(remark, sourceRemark(source));
   setText(usage, use);
-  [...tuned.children].forEach((line, index) => setText(line, tunedTexts(source)[index] ?? ""));
-  setAttribute(
-    element,
-    "title",
-    [element.findBy, remark.textContent, ...tunedTexts(source), use].filter(Boolean).join(", "),
-  );
+  [...tuned.children].forEach((line, index) => setText(line, programme[index] ?? ""));
+  setAttribute(element, "title", [element.findBy, remark.textContent, ...programme, use].filter(Boolean).join(", "));
 }
 
 /**

@@ -3,7 +3,7 @@
 /**
  * @typedef {HTMLElement & {ids: string[], findBy: string, screen?: ScreenView, marking?: number,
  *   picture?: PictureBox, marks?: HTMLElement, caption?: HTMLElement, seams?: HTMLElement}} TileButton a blank one has no parts
- * @typedef {{kind: "warning" | "warning mark-long" | "message" | "lock" | "note" | "desk" | "desk mark-warning", icon: string, text: string}} TileMark
+ * @typedef {{kind: "warning" | "warning mark-long" | "message" | "lock" | "note" | "channel" | "desk" | "desk mark-warning", icon?: string, text: string}} TileMark
  */
 
 /** @param {ScreenView} screen */
@@ -42,7 +42,7 @@ const hasOnlyKeyboard = (screen, state) =>
   state.severity === "red" && screen?.desk?.state === "connected" && screen.look !== "unreached";
 
 /**
- * What lies on the picture: the reason for amber, a message, a lock, a place in a wall, a desk's keyboard.
+ * What lies on the picture: the reason for amber, a message, a lock, the TV channel, a place in a wall, a desk's keyboard.
  * @param {ScreenView[]} screens
  * @param {DeviceState} state
  * @returns {TileMark[]}
@@ -62,6 +62,7 @@ function tileMarks(screens, state) {
   /** @type {TileMark[]} */
   const marks = [
     { kind: "lock", icon: "locked", text: lock && nameText(lock.by) },
+    { kind: "channel", text: !(warning && message) && currentChannelText(state.picture) },
     { kind: "note", icon: "alert", text: note },
     { kind: "message", icon: "message", text: message && nameText(message.text) },
     {
@@ -132,7 +133,7 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
   );
   setParts(tile.marks, JSON.stringify(marks), () =>
     marks.map(({ kind, icon, text }) =>
-      nest(make("span", "mark-" + kind), glyph(icon), make("span", "cut", text), " "),
+      nest(make("span", "mark-" + kind), icon ? glyph(icon) : "", make("span", "cut", text), " "),
     ),
   );
   setParts(sound, String(volume), () =>

@@ -1,0 +1,56 @@
+"""What the page says about channels, sources with nothing to show, and the runs that a lock stops."""
+
+import time
+
+from case import equal
+from venue import SIZES, Venue
+
+TILE = "[data-screen=bar-tv-1]"
+
+
+def check_idle_sources(venue, anna):
+    anna.wait_text(TILE, "206 Sport 1")
+    venue.crowd.warn("menu", "off-hours")
+    anna.wait_text("[data-source=menu]", "Outside hours")
+    anna.switch("menu", "bar-tv-3", answer="Outside hours Bar TV 3: Menu")
+    anna.audit("a channel, and a source outside its hours", axe=False)
+    venue.crowd.update("sky", tuned={"standby": True})
+    anna.wait_text(f"{TILE}[data-tone=amber]", "Tuner in standby")
+    anna.switch("sky", "bar-tv-3", answer="Tuner in standby Bar TV 3: Sky")
+    anna.select()
+    anna.wait_text(".totals", "3 on a tuner in standby")
+    anna.audit("standby")
+
+
+def check_lock(venue, anna):
+    due = time.gmtime(time.time() + 3 * 3600)
+    venue.put("schedules", "Match", salvo="Match", days="mon tue wed thu fri sat sun".split(), times=[time.strftime("%R", due)])
+    anna.select("bar-tv-1")
+    anna.act("Lock")
+    anna.wait_text("dialog", "2 hours until HH:MM 4 hours until HH:MM Stops Match (HH:MM)")
+    anna.audit("the runs that a lock stops")
+    anna.keys("Escape")
+
+
+def check_recording(venue, anna):
+    anna.resize(SIZES[0])
+    anna.tab("salvos")
+    anna.press("Update from current")
+    venue.put("salvos", "Match", channels={"sky": "209"})
+    anna.press("Update")
+    anna.wait_text("dialog", "has changed this preset")
+    equal(venue.control.call("GET", "/salvos/Match")["channels"], {"sky": "209"}, "the other manager's channel")
+    anna.press("Save anyway")
+    anna.wait_text("dialog", "Match (in part, for")
+    anna.does("[aria-label='Save this change?'] .danger", answer="No channel was saved for Sky, which is in standby")
+
+
+def test_the_page_says_what_nobody_will_see(lab):
+    venue = Venue(lab, {"Bar": ["TV 1", "TV 2", "TV 3"]}, ["Sky", "Menu"], real=False)
+    venue.crowd.update("sky", can=["tv_channel"], tuned={"channel": "206", "name": "Sport 1"})
+    venue.crowd.update("bar-tv-1", can=["captions"])
+    venue.control.switch(["*"], "sky")
+    venue.put("salvos", "Match", lines=[{"screen": "*", "source": "sky"}, {"screen": "bar-tv-1", "set": {"captions": True}}], channels={"sky": "206"})
+    with venue.page(size=SIZES[2]) as anna:
+        for check in (check_idle_sources, check_lock, check_recording):
+            check(venue, anna)
