@@ -266,6 +266,21 @@ START_TEST(two_tuners_share_an_alert_which_includes_a_screen_that_was_offline)
 }
 END_TEST
 
+START_TEST(an_old_reading_does_not_hide_a_failed_change)
+{
+    schedule_match();
+    bar_zap("sat", "206");
+    bar_node("sat")->is_tuner_slow = true;
+    trace_reach("2027-01-15T10:00Z");
+    bar_node("sat")->traits.tuned.result = YK_TUNE_UNREACHABLE;
+    bar_describe("sat");
+    pass(SETTLED);
+    bar_zap("sat", "7");
+    pass(3 * NOTICED);
+    POSTED(ALERT);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -280,6 +295,7 @@ int main(void)
         only_the_last_run_on_a_screen_needs_its_channel,
         a_later_run_without_a_channel_excuses_nothing,
         two_tuners_share_an_alert_which_includes_a_screen_that_was_offline,
+        an_old_reading_does_not_hide_a_failed_change,
         NULL};
 
     return suite_main("control run channels", tests);

@@ -6,6 +6,8 @@
 #include "control/core/switching/later_runs.h"
 #include "control/core/switching/tuning.h"
 
+#define STALE_MS 35000 /* from a change that times out until two reads have too */
+
 /* These numbers are stored. */
 enum state {
     EXPECTED, /* the run has no result yet */
@@ -47,7 +49,17 @@ void yk_run_channels_expect(json_t *progress, const struct yk_due_run *run,
     }
 }
 
-/* A tuner that cannot be read is trusted only if it was tuned since the scheduled time. */
+/* A tuner that cannot be read is trusted only if it was tuned since the scheduled time. One that
+ * has just failed may still announce an old reading. */
+static bool is_trusted(const struct yk_control *control, const struct yk_tuned *tuned, double due)
+{
+    if (tuned->result > YK_TUNE_DONE &&
+        (uint64_t)yk_control_wall_ms(control) < tuned->stamp + STALE_MS) {
+        return false;
+    }
+    return !tuned->is_assumed || (double)tuned->stamp >= due * 1000;
+}
+
 static bool is_lacking(const struct yk_control *control, const json_t *progress, const char *id,
                        const json_t *need)
 {
@@ -56,9 +68,8 @@ static bool is_lacking(const struct yk_control *control, const json_t *progress,
     const char *screen = NULL;
     json_t *value = NULL;
 
-    if (source == NULL ||
-        (yk_tuner_has(control, source, yk_text_of(need, "channel")) &&
-         (!source->traits.tuned.is_assumed || (double)source->traits.tuned.stamp >= due * 1000))) {
+    if (source == NULL || (yk_tuner_has(control, source, yk_text_of(need, "channel")) &&
+                           is_trusted(control, &source->traits.tuned, due))) {
         return false;
     }
     json_object_foreach (json_object_get(need, "screens"), screen, value) {
