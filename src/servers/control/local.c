@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "box/link/restore_files.h"
 #include "command/place.h"
 #include "control/core/model/values.h"
 #include "control/page.h"
@@ -56,6 +57,7 @@ static int listen_alone(struct yk_refusal *why)
                   "a control server is already running on this host; stop it first");
         return -1;
     }
+    unlink(YK_RESTORE_DAMAGE_MARK);
     unlink(YK_CONTROL_SOCKET);
     fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (fd < 0 || bind(fd, (const struct sockaddr *)&address, sizeof address) != 0 ||

@@ -7,6 +7,7 @@
 #include "box/link/sealed.h"
 #include "control/core/model/record_types.h"
 #include "control/core/model/recovery.h"
+#include "control/database/damage.h"
 
 #define BUSY_MS 2000
 
@@ -60,6 +61,17 @@ static char *copying_statements(void)
     return sqlite3_str_finish(sql);
 }
 
+/* A plain read of a damaged page can silently omit rows. */
+static void check_table(struct snapshot *snapshot)
+{
+    char *verdict = ask(snapshot, "PRAGMA live.integrity_check(records)");
+
+    if (snapshot->code == SQLITE_OK && verdict != NULL && strcmp(verdict, "ok") != 0) {
+        snapshot->code = SQLITE_CORRUPT;
+    }
+    sqlite3_free(verdict);
+}
+
 static struct snapshot make_snapshot(const char *database)
 {
     struct snapshot snapshot = {0};
@@ -67,19 +79,22 @@ static struct snapshot make_snapshot(const char *database)
     snapshot.code = sqlite3_open_v2(":memory:", &snapshot.db, SQLITE_OPEN_READWRITE, NULL);
     sqlite3_busy_timeout(snapshot.db, BUSY_MS);
     run(&snapshot, sqlite3_mprintf("ATTACH %Q AS live; BEGIN", database));
+    check_table(&snapshot);
     run(&snapshot, ask(&snapshot, "SELECT group_concat(sql, ';') FROM live.sqlite_schema"));
     run(&snapshot, copying_statements());
     run(&snapshot, sqlite3_mprintf("PRAGMA application_id = %z; PRAGMA user_version = %z; COMMIT",
                                    ask(&snapshot, "PRAGMA live.application_id"),
                                    ask(&snapshot, "PRAGMA live.user_version")));
+    run(&snapshot, sqlite3_mprintf("DETACH live"));
     return snapshot;
 }
 
-static bool seal(struct yk_box_request *request, sqlite3 *db, const struct yk_box_key *key,
-                 int64_t counter, struct yk_refusal *why)
+/* Damage must not replace the intact copies on the boxes. */
+static bool seal(struct yk_box_request *request, struct snapshot *snapshot,
+                 const struct yk_box_key *key, int64_t counter, struct yk_refusal *why)
 {
     sqlite3_int64 size = 0;
-    uint8_t *bytes = sqlite3_serialize(db, "main", &size, 0);
+    uint8_t *bytes = sqlite3_serialize(snapshot->db, "main", &size, 0);
     bool good = false;
 
     if (bytes == NULL) {
@@ -89,7 +104,7 @@ static bool seal(struct yk_box_request *request, sqlite3 *db, const struct yk_bo
                   "the database has %lld KiB without its log, and a copy must be below %zu KiB; "
                   "download backups instead",
                   size / 1024, YK_SEALED_MAX / 1024);
-    } else {
+    } else if ((snapshot->code = yk_database_verify(snapshot->db)) == SQLITE_OK) {
         request->payload =
             yk_sealed_make(key, counter, (struct yk_box_payload){bytes, (size_t)size});
         request->arguments = json_pack("{s:s}", "psk", yk_sealed_psk(key).hex);
@@ -107,18 +122,26 @@ bool yk_sealing_fill(struct yk_box_request *request, const char *database, struc
 
     struct snapshot snapshot = make_snapshot(database);
     char *hex = ask(&snapshot, MEMBER(YK_RECOVERY, YK_RECOVERY_CODE, "key"));
+    char *record = ask(&snapshot, MEMBER(YK_RECOVERY, YK_RECOVERY_CODE, "$"));
     char *number = ask(&snapshot, MEMBER(YK_RECOVERY_COPY, YK_RECOVERY_SEALED, "counter"));
     int64_t counter = number != NULL ? strtoll(number, NULL, 10) : 0;
-    bool good = snapshot.code == SQLITE_OK && hex != NULL && counter > 0;
+    bool good = snapshot.code == SQLITE_OK && yk_text_is(record, "{}"); /* the code is discarded */
 
     yk_owner_end();
-    if (!good) {
-        yk_refuse(why, YK_EXIT_NOT_YET, "cannot copy the database: %s",
-                  sqlite3_errstr(snapshot.code != SQLITE_OK ? snapshot.code : SQLITE_CORRUPT));
-    } else if (yk_box_key_is_valid(hex)) {
+    if (snapshot.code == SQLITE_OK && hex != NULL && yk_box_key_is_valid(hex) && counter > 0) {
         memcpy(key.hex, hex, sizeof key.hex);
-        good = seal(request, snapshot.db, &key, counter, why);
+        good = seal(request, &snapshot, &key, counter, why);
+    } else if (snapshot.code == SQLITE_OK && !good) {
+        snapshot.code = SQLITE_CORRUPT;
     }
+    if (snapshot.code != SQLITE_OK) {
+        yk_refuse(why, YK_EXIT_NOT_YET, "cannot copy the database: %s",
+                  sqlite3_errstr(snapshot.code));
+    }
+    if (yk_database_is_damage(snapshot.code)) {
+        yk_database_mark_damaged(database);
+    }
+    sqlite3_free(record);
     sqlite3_free(hex);
     sqlite3_free(number);
     sqlite3_close(snapshot.db);

@@ -5,5 +5,5 @@
 
 /* Sets the request's arguments and payload, which the caller frees. Key and counter come from the
  * same snapshot as the content, so nothing is ever sealed with a key that ended before it was saved.
- * Without a key, the request stays empty, and erases the box's copy. */
+ * If the code is discarded, the request stays empty, and erases the box's copy. */
 bool yk_sealing_fill(struct yk_box_request *request, const char *database, struct yk_refusal *why);

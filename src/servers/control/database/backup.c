@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "control/database/damage.h"
 #include "core/wire/types.h"
 
 #define NAME_MAX_BYTES (PATH_MAX + 32)
@@ -20,9 +21,6 @@
 #define BUSY_MS 2000
 #define STEP_PAGES 256 /* saves can run between two steps */
 #define NO_SPACE "not enough free disk space"
-#define IS_INTACT                                                                \
-    "SELECT quick_check = 'ok' AND NOT EXISTS (SELECT 1 FROM records WHERE NOT " \
-    "json_valid(value)) FROM pragma_quick_check, stamp"
 
 static const char *name_of(char out[NAME_MAX_BYTES], const char *database, const char *kind,
                            unsigned number)
@@ -39,43 +37,43 @@ static int wait_for_lock(void *unused, int attempts)
     return attempts < BUSY_MS;
 }
 
-/* Returns the number that a query gives; -1 on an error. */
-static int64_t ask(sqlite3 *db, const char *sql)
-{
-    sqlite3_stmt *statement = NULL;
-    int64_t number = -1;
-
-    if (sqlite3_prepare_v2(db, sql, -1, &statement, NULL) == SQLITE_OK &&
-        sqlite3_step(statement) == SQLITE_ROW) {
-        number = sqlite3_column_int64(statement, 0);
-    }
-    sqlite3_finalize(statement);
-    return number;
-}
-
-/* The same for a file, which may be missing or unreadable. */
-static int64_t query(const char *path, const char *sql)
+/* Returns NULL if the file is missing or unreadable. */
+static sqlite3 *open_to_read(const char *path)
 {
     sqlite3 *db = NULL;
-    int64_t number = -1;
 
-    if (sqlite3_open_v2(path, &db, SQLITE_OPEN_READONLY, NULL) == SQLITE_OK &&
-        sqlite3_busy_handler(db, wait_for_lock, NULL) == SQLITE_OK) {
-        number = ask(db, sql);
+    if (sqlite3_open_v2(path, &db, SQLITE_OPEN_READONLY, NULL) == SQLITE_OK) {
+        sqlite3_busy_handler(db, wait_for_lock, NULL);
+        return db;
     }
     sqlite3_close(db);
-    return number;
+    return NULL;
 }
 
 static bool is_intact(const char *path)
 {
-    return query(path, IS_INTACT) == 1;
+    sqlite3 *db = open_to_read(path);
+    bool good = db != NULL && yk_database_verify(db) == SQLITE_OK;
+
+    sqlite3_close(db);
+    return good;
 }
 
-/* Every edit, lock and switch adds an entry with a higher number. */
+/* Every edit, lock and switch adds an entry with a higher number. Returns -1 on an error. */
 static int64_t last_entry(const char *path)
 {
-    return query(path, "SELECT max(request) FROM log");
+    sqlite3 *db = open_to_read(path);
+    sqlite3_stmt *statement = NULL;
+    int64_t number = -1;
+
+    if (db != NULL &&
+        sqlite3_prepare_v2(db, "SELECT max(request) FROM log", -1, &statement, NULL) == SQLITE_OK &&
+        sqlite3_step(statement) == SQLITE_ROW) {
+        number = sqlite3_column_int64(statement, 0);
+    }
+    sqlite3_finalize(statement);
+    sqlite3_close(db);
+    return number;
 }
 
 /* ---- making a backup */
@@ -119,13 +117,15 @@ static const char *copy_database(const char *database, const char *copy, enum co
         code = copy_pages(to, from);
     }
     sqlite3_close(from);
-
-    const char *problem = code != SQLITE_OK         ? sqlite3_errstr(code)
-                          : ask(to, IS_INTACT) != 1 ? "the database is damaged"
-                                                    : NULL;
-
+    if (code == SQLITE_OK) {
+        code = yk_database_verify(to);
+    }
     sqlite3_close(to);
-    return problem;
+    if (yk_database_is_damage(code)) {
+        yk_database_mark_damaged(database);
+        return "the database is damaged";
+    }
+    return code != SQLITE_OK ? sqlite3_errstr(code) : NULL;
 }
 
 /* Takes over the descriptor, which may be -1. Returns the problem, or NULL. */
@@ -288,6 +288,27 @@ static bool find_intact(char out[NAME_MAX_BYTES], const char *database)
         }
     }
     return false;
+}
+
+bool yk_backup_import(const char *database, const char *backup, enum yk_backup_part part)
+{
+    static const char *const statements[] = {
+        [YK_BACKUP_RECORDS] = ("DELETE FROM main.records; "
+                               "INSERT INTO main.records SELECT * FROM backup.records"),
+        [YK_BACKUP_LOG] = ("INSERT INTO main.log SELECT * FROM backup.log WHERE is_object(value); "
+                           "INSERT INTO main.log_screens SELECT * FROM backup.log_screens")};
+    char *sql = sqlite3_mprintf("ATTACH %Q AS backup; BEGIN; %s; COMMIT", backup, statements[part]);
+    sqlite3 *db = NULL;
+    bool good = sql != NULL && (part != YK_BACKUP_LOG || has_space(backup)) &&
+                sqlite3_open_v2(database, &db, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK;
+
+    if (good) {
+        yk_database_define_is_object(db);
+        good = sqlite3_exec(db, sql, NULL, NULL, NULL) == SQLITE_OK;
+    }
+    sqlite3_close(db);
+    sqlite3_free(sql);
+    return good;
 }
 
 void yk_backups_advise(const char *database, char advice[YK_REFUSAL_MAX])

@@ -12,6 +12,7 @@
 #include "command/place.h"
 #include "control/core/model/values.h"
 #include "control/database/backup.h"
+#include "control/database/damage.h"
 #include "control/database/store_log.h"
 
 #define APPLICATION_ID 2037345125 /* "yoke" */
@@ -45,7 +46,12 @@ static struct yk_sql_session open_session(struct yk_store *store, struct yk_refu
                                                                   SQLITE_OPEN_READWRITE, NULL))) {
         sqlite3_busy_timeout(session.db, BUSY_MS);
     }
-    if (yk_sql_ask(&session, "PRAGMA user_version", NULL) > VERSION) {
+
+    int64_t version = yk_sql_ask(&session, "PRAGMA user_version", NULL);
+
+    if (version < 0 || yk_sql_ask(&session, "PRAGMA application_id", NULL) != APPLICATION_ID) {
+        yk_sql_report_damage(&session, "not a yoke database (left unmodified)");
+    } else if (version > VERSION) {
         store->is_newer = true;
         yk_sql_leave_alone(&session, "created by a newer version of yoke (left unmodified)",
                            "install that version again");
@@ -130,6 +136,9 @@ static bool create(struct yk_store *store, struct yk_refusal *why)
             "check that its directory exists, is writable and has free space (retrying)");
     }
     yk_backups_preserve(store->path, &store->warning);
+    if (store->warning.text[0] != 0) {
+        yk_database_mark_damaged(store->path);
+    }
     return true;
 }
 
@@ -140,9 +149,6 @@ static void upgrade(struct yk_sql_session *session)
     sqlite3_int64 size = 0;
     unsigned char *bytes;
 
-    if (version < 0 || yk_sql_ask(session, "PRAGMA application_id", NULL) != APPLICATION_ID) {
-        yk_sql_report_damage(session, "not a yoke database (left unmodified)");
-    }
     if (!session->is_good || version == VERSION) {
         return;
     }

@@ -6,6 +6,7 @@
 #include "command/place.h"
 #include "control/core/model/values.h"
 #include "control/database/backup.h"
+#include "control/database/damage.h"
 
 bool yk_sql_refuse(struct yk_sql_session *session, const char *cause, const char *remedy)
 {
@@ -31,13 +32,13 @@ void yk_sql_report_damage(struct yk_sql_session *session, const char *cause)
     if (session->is_good) {
         yk_backups_advise(session->store->path, advice);
         yk_sql_leave_alone(session, cause, advice);
+        yk_database_mark_damaged(session->store->path);
     }
 }
 
 bool yk_sql_check(struct yk_sql_session *session, int code)
 {
-    if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB ||
-        code == SQLITE_ERROR) { /* the last: a table is missing */
+    if (yk_database_is_damage(code)) {
         yk_sql_report_damage(session, "file is damaged (left unmodified)");
     } else if (code == SQLITE_BUSY) {
         yk_sql_refuse(session, "locked by another process", "stop that process");

@@ -1,0 +1,52 @@
+#include "control/database/damage.h"
+
+#include <jansson.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/file.h"
+#include "box/link/restore_files.h"
+#include "config/first_box_files.h"
+
+static void is_object(sqlite3_context *context, int count, sqlite3_value **values)
+{
+    json_t *value = json_loads((const char *)sqlite3_value_text(values[0]), 0, NULL);
+
+    (void)count;
+    sqlite3_result_int(context, json_is_object(value));
+    json_decref(value);
+}
+
+void yk_database_define_is_object(sqlite3 *db)
+{
+    sqlite3_create_function(db, "is_object", 1, SQLITE_UTF8, NULL, is_object, NULL, NULL);
+}
+
+int yk_database_verify(sqlite3 *db)
+{
+    sqlite3_stmt *statement = NULL;
+
+    yk_database_define_is_object(db);
+
+    int code =
+        sqlite3_prepare_v2(db,
+                           "SELECT 1 FROM pragma_quick_check, stamp WHERE quick_check = 'ok' "
+                           "AND NOT EXISTS (SELECT 1 FROM records WHERE NOT is_object(value))",
+                           -1, &statement, NULL);
+
+    if (code == SQLITE_OK) {
+        code = sqlite3_step(statement);
+    }
+    sqlite3_finalize(statement);
+    if (code == SQLITE_DONE) {
+        return SQLITE_CORRUPT;
+    }
+    return code == SQLITE_ROW ? SQLITE_OK : code;
+}
+
+void yk_database_mark_damaged(const char *path)
+{
+    if (strcmp(path, YK_RESTORE_DATABASE) == 0 && yk_file_is_there(YK_FIRST_BOX_FILE)) {
+        (void)mknod(YK_RESTORE_DAMAGE_MARK, S_IFREG | 0600, 0);
+    }
+}
