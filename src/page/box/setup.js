@@ -4,6 +4,7 @@
  * @typedef {object} SetupReply
  * @property {string} [link]
  * @property {string} [error]
+ * @property {boolean} [damaged] the box has a site, and its database needs a repair
  * @property {number} [backup_ms] this and the rest: what a check of the backup has found
  * @property {string | null} [site]
  * @property {string[]} [found]
@@ -145,9 +146,21 @@ async function submitSetup(event) {
   checkedBackup = reply.backup_ms === undefined ? null : reply;
   renderSetup();
   if (reply.link) location.assign(reply.link);
-  else setupPart(reply.error ? "code" : reply.newer_copy ? "keep" : "start").focus();
+  else if (reply.error) /** @type {HTMLElement} */ (choices.querySelector(".field:not([hidden]) input")).focus();
+  else setupPart(reply.newer_copy ? "keep" : "start").focus();
 }
 
+function offerRepair() {
+  document.title = "Continue a site - yoke";
+  for (const part of document.querySelectorAll("[data-damaged]")) part.textContent = part.getAttribute("data-damaged");
+  setupPart("mode-continue").checked = setupPart("modes").hidden = true;
+  setupPart("code").required = setupPart("repair-help").hidden = false;
+  setupPart("choices").append(setupPart("code-field"));
+  renderSetup();
+  setupPart("recovery-code").focus();
+}
+
+askSetup("state", {}).then(({ damaged }) => damaged && offerRepair());
 setupPart("start-form").addEventListener("submit", submitSetup);
 setupPart("start-form").addEventListener("input", forgetCheck);
 setupPart("keep").addEventListener("click", (event) => {

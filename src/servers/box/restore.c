@@ -73,8 +73,10 @@ bool yk_box_restore_receive(const struct yk_box_request *request, struct yk_refu
 static bool examine(const struct yk_box_state *state, const struct yk_box_request *request,
                     struct yk_box_reply *reply, struct yk_refusal *why)
 {
-    json_t *order = json_pack("{s:s, s:s, s:b}", "box", state->id, "interface",
-                              request->origin.interface, "adopted", state->stage == YK_BOX_ADOPTED);
+    json_t *order =
+        json_pack("{s:s, s:s, s:b, s:b, s:b}", "box", state->id, "interface",
+                  request->origin.interface, "adopted", state->stage == YK_BOX_ADOPTED, "damaged",
+                  yk_box_state_needs_repair(state), "unattended", request->verb == YK_BOX_REFRESH);
 
     json_object_update_missing(order, request->arguments);
 
@@ -144,10 +146,34 @@ static bool continue_site(struct yk_box_state *state, const struct yk_box_reques
     return true;
 }
 
+/* The server starts even after a failure, so that it reports the damage again. */
 static bool repair(struct yk_refusal *why)
 {
-    return YK_BOX_RUN(why, "systemctl", "stop", YK_BOX_CONTROL_UNIT) && install(why) &&
-           YK_BOX_RUN(why, "systemctl", "start", YK_BOX_CONTROL_UNIT);
+    bool good = YK_BOX_RUN(why, "systemctl", "stop", YK_BOX_CONTROL_UNIT) && install(why);
+
+    return YK_BOX_RUN(why, "systemctl", "start", YK_BOX_CONTROL_UNIT) && good;
+}
+
+bool yk_box_repair(const struct yk_box_state *state, struct yk_refusal *why)
+{
+    struct yk_box_request request = {.verb = YK_BOX_REFRESH};
+    struct yk_box_reply reply = {0};
+
+    yk_box_site_interface(request.origin.interface, "");
+
+    bool good =
+        !yk_box_state_needs_repair(state) || (examine(state, &request, &reply, why) && repair(why));
+
+    yk_box_reply_clear(&reply);
+    return good;
+}
+
+const char *yk_box_repair_code(const struct yk_box_state *state,
+                               const struct yk_box_request *request)
+{
+    return request->verb == YK_BOX_RESTORE && yk_box_state_needs_repair(state)
+               ? json_string_value(json_object_get(request->arguments, "recovery_code"))
+               : NULL;
 }
 
 bool yk_box_restore(struct yk_box_state *state, const struct yk_box_request *request,

@@ -46,6 +46,7 @@ struct service {
     unsigned retry_doublings;
     struct yk_wired refreshed_for;
     unsigned refreshed_cables;
+    bool is_repairing; /* each refresh also tries to repair the database */
     struct yk_wall_watch wall;
     struct yk_work refresh_work;
     struct yk_box_reply refresh_reply; /* the thread's, while it runs */
@@ -84,7 +85,8 @@ static void update_offer(struct service *service, const struct yk_box_state *sta
     bool has_page = is_waiting || state->site == YK_BOX_SITE_STARTED;
     struct yk_refusal why;
 
-    service->page.leads_to_web_ui = !is_waiting && state->rescue.text[0] == '\0';
+    service->page.leads_to_web_ui =
+        !is_waiting && state->rescue.text[0] == '\0' && !yk_box_state_needs_repair(state);
     if (!has_page) {
         yk_setup_page_close(&service->page);
     } else if (service->page.identity.key[0] == '\0' &&
@@ -118,10 +120,16 @@ static void update(struct service *service)
 
 /* ---- periodic work */
 
+/* Root does not repair by itself, because this service serves the sealed copy only once a first
+ * refresh has told it the state. */
 static void refresh(void *owner)
 {
-    yk_box_admin_call(&(struct yk_box_request){.verb = YK_BOX_REFRESH},
-                      &((struct service *)owner)->refresh_reply);
+    struct service *service = owner;
+    struct yk_box_request request = {
+        .verb = YK_BOX_REFRESH, .arguments = json_pack("{s:b}", "repair", service->is_repairing)};
+
+    yk_box_admin_call(&request, &service->refresh_reply);
+    yk_box_request_clear(&request);
 }
 
 static void on_refreshed(void *owner)
@@ -137,6 +145,7 @@ static void on_refreshed(void *owner)
     }
     memcpy(service->host_problem, error, sizeof service->host_problem);
     service->is_refreshing = false;
+    service->is_repairing &= error[0] != '\0';
     if (service->refresh_at == YK_TIME_NEVER) {
         service->refresh_at = yk_now() + (error[0] != '\0' ? RETRY_TIME << service->retry_doublings
                                                            : REFRESH_INTERVAL);
@@ -168,15 +177,18 @@ static void on_tick(uv_timer_t *timer)
     struct service *service = timer->data;
     struct yk_box_state state = yk_box_admin_state();
     unsigned cables = yk_wired_count_cables(&(struct yk_wired){0});
+    bool needs_repair = yk_box_state_needs_repair(&state);
 
     yk_box_state_find_wired(&service->wired, &state);
     if (!service->is_refreshing &&
         (yk_now() >= service->refresh_at || cables != service->refreshed_cables ||
+         needs_repair != service->is_repairing ||
          !yk_wired_equal(&service->wired, &service->refreshed_for))) {
         service->is_refreshing = true;
         service->refresh_at = YK_TIME_NEVER;
         service->refreshed_for = service->wired;
         service->refreshed_cables = cables;
+        service->is_repairing = needs_repair;
         yk_work_begin(&service->refresh_work, &service->loop, service, refresh, on_refreshed);
     }
     if (yk_now() >= service->sweep_at) {

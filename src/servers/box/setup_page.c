@@ -12,7 +12,10 @@
 #include "base/listen.h"
 #include "base/module.h"
 #include "box/admin_client.h"
+#include "box/kept_copy.h"
 #include "box/link/restore_files.h"
+#include "box/link/sealed.h"
+#include "box/restore.h"
 #include "box/web_ui.h"
 #include "page/embed.h"
 #include "service/log.h"
@@ -32,7 +35,7 @@ static const struct yk_http_file files[] = {
     {"/icon.svg", "image/svg+xml", page_icon, page_icon_end},
 };
 
-/* ---- POST /start and PUT /backup */
+/* ---- GET /state, POST /start and PUT /backup */
 
 static void answer(struct yk_setup_page *page, struct yk_http_request *caller, unsigned status,
                    const struct yk_box_reply *reply)
@@ -110,6 +113,23 @@ static bool read_bearer(const struct yk_setup_page *page, struct yk_http_request
     return read_code(origin, is_bearer ? header + strlen(BEARER) : NULL, why);
 }
 
+/* If the box has lost its own copy, only the restore can tell whether the code is the site's. */
+static bool check_recovery_code(const char *text, struct yk_refusal *why)
+{
+    struct yk_recovery_code code;
+
+    if (!yk_recovery_code_parse(&code, text, "Recovery code", why)) {
+        return false;
+    }
+
+    struct yk_box_key key = yk_recovery_sealing_key(&code), psk = yk_kept_copy_psk();
+
+    return psk.hex[0] == '\0' || yk_box_proof_matches(yk_sealed_psk(&key).hex, psk.hex) ||
+           yk_refuse(why, YK_EXIT_NO,
+                     "This is not the recovery code that this box knows. Check each character, and "
+                     "use the newest code. If it is right, also enter a new code from yoke.txt.");
+}
+
 /* A restore takes the other members of the body as its arguments. */
 static bool read_start(struct yk_box_request *request, const struct yk_http_request *caller,
                        struct yk_refusal *why)
@@ -127,7 +147,11 @@ static bool read_start(struct yk_box_request *request, const struct yk_http_requ
         json_object_del(body, "code");
     }
     json_decref(body);
-    return good;
+
+    struct yk_box_state state = yk_box_admin_state();
+    const char *recovery_code = yk_box_repair_code(&state, request);
+
+    return good || (recovery_code != NULL && check_recovery_code(recovery_code, why));
 }
 
 static void read_offset(void *owner, const char *name, const char *value)
@@ -214,7 +238,13 @@ static void on_call(void *owner, struct yk_http_request *caller)
     bool is_piece = is_route(caller, "PUT", "/backup");
     struct yk_refusal why;
 
-    if (!is_piece && !is_route(caller, "POST", "/start")) {
+    if (is_route(caller, "GET", "/state")) {
+        struct yk_box_state state = yk_box_admin_state();
+
+        page->secure.table->answer(caller, 200, "application/json",
+                                   yk_box_state_needs_repair(&state) ? "{\"damaged\":true}" : "{}",
+                                   NULL);
+    } else if (!is_piece && !is_route(caller, "POST", "/start")) {
         refuse(page, caller, 404, "not found");
     } else if (page->is_busy) {
         refuse(page, caller, 429, "The box is starting a site. Wait a minute, and try again.");

@@ -10,6 +10,7 @@
 #include "base/document.h"
 #include "base/file.h"
 #include "box/link/members.h"
+#include "box/link/restore_files.h"
 
 #define FORMAT 1
 #define REMEDY "write the image again, or on a Debian host, remove the file"
@@ -42,6 +43,12 @@ bool yk_box_state_opens_page(const struct yk_box_state *state, const char *code)
 {
     return yk_box_proof_matches(code, state->code.text) ||
            yk_box_proof_matches(code, state->rescue.text);
+}
+
+bool yk_box_state_needs_repair(const struct yk_box_state *state)
+{
+    return state->stage == YK_BOX_ADOPTED && state->site == YK_BOX_SITE_STARTED &&
+           access(YK_RESTORE_DAMAGE_MARK, F_OK) == 0;
 }
 
 void yk_box_state_find_wired(struct yk_wired *wired, const struct yk_box_state *state)

@@ -33,6 +33,9 @@ struct yk_box_state {
 /* True for a code that the setup page accepts. */
 bool yk_box_state_opens_page(const struct yk_box_state *state, const char *code);
 
+/* True for an adopted first box whose control server has found its database damaged. */
+bool yk_box_state_needs_repair(const struct yk_box_state *state);
+
 /* Describes the interface that the box uses for its site, or else the best one. */
 void yk_box_state_find_wired(struct yk_wired *wired, const struct yk_box_state *state);
 

@@ -1,5 +1,6 @@
 #include "control/restore/archive.h"
 
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "control/core/model/boxes.h"
@@ -8,6 +9,11 @@
 #define PAGE_BYTES 4096    /* SQLite can miss that the end of the last page is gone */
 #define FOREVER_DAYS 36500 /* the server prunes the log by its own settings */
 #define FOREVER_ROWS 100000000
+
+static json_int_t sealed_number(const struct yk_archive *archive, const char *member)
+{
+    return yk_integer_of(yk_archive_record(archive, YK_RECOVERY_COPY, YK_RECOVERY_SEALED), member);
+}
 
 bool yk_archive_open(struct yk_archive *archive, const char *path, struct yk_refusal *why)
 {
@@ -21,11 +27,8 @@ bool yk_archive_open(struct yk_archive *archive, const char *path, struct yk_ref
 
     if (good) {
         archive->records = json_incref(json_object_get(result, "records"));
-        archive->time_ms = yk_integer_of(result, "last"); /* requests are numbered by time */
-        if (archive->time_ms == 0) {                      /* a sealed copy has no log */
-            archive->time_ms = yk_integer_of(
-                yk_archive_record(archive, YK_RECOVERY_COPY, YK_RECOVERY_SEALED), "time_ms");
-        }
+        /* Requests are numbered by time. A sealed copy has no log, or an older one. */
+        archive->time_ms = MAX(yk_integer_of(result, "last"), sealed_number(archive, "time_ms"));
     } else {
         yk_refuse(why, YK_EXIT_CONFIG, "%s",
                   archive->store.is_newer
@@ -57,6 +60,11 @@ bool yk_archive_has_owner(const struct yk_archive *archive)
         }
     }
     return false;
+}
+
+json_int_t yk_archive_counter(const struct yk_archive *archive)
+{
+    return sealed_number(archive, "counter");
 }
 
 struct yk_box_key yk_archive_secret(const struct yk_archive *archive)

@@ -15,5 +15,7 @@ bool yk_archive_open(struct yk_archive *archive, const char *path, struct yk_ref
 json_t *yk_archive_record(const struct yk_archive *archive, const char *table, const char *key);
 /* True if an admin of all rooms can sign in. */
 bool yk_archive_has_owner(const struct yk_archive *archive);
+/* Returns the counter of the last sealed copy that it knows of, or 0. */
+json_int_t yk_archive_counter(const struct yk_archive *archive);
 /* Returns "" if it has none. */
 struct yk_box_key yk_archive_secret(const struct yk_archive *archive);

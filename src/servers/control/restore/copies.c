@@ -65,16 +65,9 @@ static bool store(const struct offer *best, const char *path, struct yk_refusal 
                      "The box cannot store the copy: %s. Use another box.", strerror(error));
 }
 
-bool yk_copies_fetch(const char *recovery_code, const struct yk_box_search *search,
+bool yk_copies_fetch(struct yk_box_key sealing_key, const struct yk_box_search *search,
                      const char *path, json_t *outcome, json_t *fetched, struct yk_refusal *why)
 {
-    struct yk_recovery_code code;
-
-    if (!yk_recovery_code_parse(&code, recovery_code, "Recovery code", why)) {
-        return false;
-    }
-
-    struct yk_box_key sealing_key = yk_recovery_sealing_key(&code);
     struct offer *offers = yk_allocate((search->count + 1) * sizeof *offers);
     struct offer *end = offers + search->count;
     const struct offer *best = end; /* a silent one */

@@ -11,18 +11,24 @@
 #include "base/file.h"
 #include "base/owner.h"
 #include "box/link/restore_files.h"
+#include "box/link/sealed.h"
 #include "config/guard.h"
 #include "control/core/model/boxes.h"
-#include "control/core/model/recovery.h"
+#include "control/restore/automatic.h"
 #include "control/restore/canvass.h"
 #include "control/restore/copies.h"
 #include "control/restore/newer_copy.h"
 #include "control/restore/revive.h"
 
+#define OWN_ADDRESS "127.0.0.1"
+#define NEEDS_OWNER "The database is damaged, and %s. Use Continue a site on the setup page."
+
 struct order {
     const char *box, *interface; /* this box's */
     bool is_adopted;             /* so it has its site's key, and only the database is missing */
-    const char *recovery_code;   /* NULL: the backup is a file */
+    const char *recovery_code;   /* or NULL */
+    bool is_damaged;             /* the control server says so of its database */
+    bool is_unattended;          /* the box repairs it by itself */
     bool only_checks, is_automatic;
     bool may_be_alone, may_rekey; /* the owner's answers */
 };
@@ -30,8 +36,9 @@ struct order {
 struct restore {
     struct order order;
     int upload;
-    struct yk_archive present, backup;
-    bool is_installed; /* by an earlier attempt, which was then interrupted */
+    struct yk_archive present, automatic, backup;
+    struct yk_box_key sealing_key; /* "": the backup is a file */
+    bool is_installed;             /* by an earlier attempt, which was then interrupted */
     struct yk_box_search search;
     struct yk_ballot ballots[YK_SEARCH_MAX], winner;
     size_t count; /* of the ballots that were cast */
@@ -47,6 +54,8 @@ static struct order read_order(const json_t *object)
                           .interface = yk_text_of(object, "interface"),
                           .is_adopted = yk_flag_of(object, "adopted"),
                           .recovery_code = yk_text_of(object, "recovery_code"),
+                          .is_damaged = yk_flag_of(object, "damaged"),
+                          .is_unattended = yk_flag_of(object, "unattended"),
                           .only_checks = yk_flag_of(object, "check"),
                           .is_automatic = yk_flag_of(object, "automatic"),
                           .may_be_alone = yk_flag_of(object, "alone"),
@@ -95,29 +104,31 @@ static bool stage(int from, struct yk_refusal *why)
     return good;
 }
 
-/* Returns the descriptor of the newest one that has an owner, or -1. */
-static int open_automatic(void)
+static bool fetch_copy(const struct restore *restore, struct yk_refusal *why)
 {
-    glob_t found = {0};
-    const char *newest = "";
-    json_int_t newest_ms = -1;
+    return yk_copies_fetch(restore->sealing_key, &restore->search, YK_RESTORE_STAGED,
+                           restore->outcome, restore->fetched, why);
+}
 
-    yk_file_glob_guarded(YK_RESTORE_DATABASE ".{backup,previous}-[1-9]", &found);
-    for (size_t i = 0; i < found.gl_pathc; i++) {
-        struct yk_archive archive;
+/* The search has only this box yet. Its copy shows that the automatic backup's key is still valid;
+ * the backup alone could bring back revoked access. */
+static bool find_sealing_key(struct restore *restore, struct yk_refusal *why)
+{
+    struct yk_recovery_code code;
 
-        if (yk_archive_open(&archive, found.gl_pathv[i], &(struct yk_refusal){0}) &&
-            yk_archive_has_owner(&archive) && archive.time_ms > newest_ms) {
-            newest = found.gl_pathv[i];
-            newest_ms = archive.time_ms;
-        }
-        json_decref(archive.records);
+    if (restore->order.is_unattended) {
+        restore->sealing_key = yk_automatic_sealing_key(&restore->automatic);
+        return (restore->sealing_key.hex[0] != '\0' && fetch_copy(restore, why)) ||
+               yk_refuse(why, YK_EXIT_NO, NEEDS_OWNER,
+                         "no automatic backup opens this box's sealed copy, or the disk is full");
     }
-
-    int fd = open(newest, O_RDONLY | O_CLOEXEC);
-
-    globfree(&found);
-    return fd;
+    if (restore->order.recovery_code != NULL) {
+        if (!yk_recovery_code_parse(&code, restore->order.recovery_code, "Recovery code", why)) {
+            return false;
+        }
+        restore->sealing_key = yk_recovery_sealing_key(&code);
+    }
+    return true;
 }
 
 /* Leaves a database at YK_RESTORE_STAGED. */
@@ -125,12 +136,12 @@ static bool obtain(const struct restore *restore, struct yk_refusal *why)
 {
     const struct order *order = &restore->order;
 
-    if (order->recovery_code != NULL) {
-        return yk_copies_fetch(order->recovery_code, &restore->search, YK_RESTORE_STAGED,
-                               restore->outcome, restore->fetched, why);
+    if (restore->sealing_key.hex[0] != '\0') {
+        return fetch_copy(restore, why);
     }
 
-    int from = order->is_automatic ? open_automatic() : restore->upload;
+    int from = order->is_automatic ? open(restore->automatic.store.path, O_RDONLY | O_CLOEXEC)
+                                   : restore->upload;
 
     return from >= 0 ? stage(from, why)
                      : yk_refuse(why, YK_EXIT_NO, "%s",
@@ -142,6 +153,8 @@ static bool obtain(const struct restore *restore, struct yk_refusal *why)
 static bool open_backup(struct restore *restore, struct yk_refusal *why)
 {
     return yk_archive_open(&restore->backup, YK_RESTORE_STAGED, why) &&
+           (restore->sealing_key.hex[0] == '\0' ||
+            yk_automatic_merge(&restore->automatic, &restore->backup, why)) &&
            (yk_archive_has_owner(&restore->backup) ||
             yk_refuse(why, YK_EXIT_NO,
                       "No admin of this backup has a password, so nobody could sign in. Choose a "
@@ -164,6 +177,9 @@ static bool check_vacant(struct restore *restore, struct yk_refusal *why)
 {
     struct yk_archive *present = &restore->present;
 
+    if (restore->order.is_damaged) { /* even if it loads: some damage shows only in a later read */
+        return true;
+    }
     if (yk_file_is_there(YK_RESTORE_DATABASE) &&
         !yk_archive_open(present, YK_RESTORE_DATABASE, why) &&
         present->store.damage.text[0] == '\0') {
@@ -243,9 +259,11 @@ static void hold_vote(struct restore *restore)
     yk_canvass_reunite(restore->ballots, restore->count, &secret);
 
     const struct yk_ballot *own = find_ballot(restore, restore->order.box);
+    /* Any host can claim this box's ID, and vote for a site of its own. */
+    bool is_genuine = own != NULL && strcmp(own->box.address, OWN_ADDRESS) == 0;
 
     restore->vote = restore->order.is_adopted /* then only its own key counts */
-                        ? yk_vote_count(own, own != NULL, &restore->winner)
+                        ? yk_vote_count(own, is_genuine, &restore->winner)
                         : yk_vote_count(restore->ballots, restore->count, &restore->winner);
 }
 
@@ -336,18 +354,19 @@ static void summarize(const struct restore *restore)
 }
 
 /* Released clients show `remark`, but cannot answer a new question, so only the page asks. */
-static void report_newer_copy(const struct restore *restore)
+static bool check_newer_copy(const struct restore *restore, struct yk_refusal *why)
 {
-    const json_t *sealed =
-        yk_archive_record(&restore->backup, YK_RECOVERY_COPY, YK_RECOVERY_SEALED);
     json_int_t now_s = yk_wall_now() / (int64_t)YK_SECOND;
     const struct yk_ballot *holder =
-        yk_newer_copy_find(restore->ballots, restore->count, yk_integer_of(sealed, "counter"),
+        yk_newer_copy_find(restore->ballots, restore->count, yk_archive_counter(&restore->backup),
                            restore->fetched, now_s);
 
     if (holder != NULL) {
         yk_newer_copy_report(restore->outcome, holder, name_of(restore, holder->box.id), now_s);
     }
+    return !restore->order.is_unattended || holder == NULL || holder->is_copy_unknown ||
+           yk_refuse(why, YK_EXIT_NO, NEEDS_OWNER,
+                     "another box has a copy for a newer recovery code");
 }
 
 /* The backup does not say where it was made. That box is silent now, and it has either continued
@@ -422,7 +441,11 @@ static bool run(struct restore *restore, struct yk_refusal *why)
     const struct order *order = &restore->order;
 
     if (order->is_adopted) {
-        yk_box_search_add(&restore->search, order->box, "127.0.0.1");
+        yk_box_search_add(&restore->search, order->box, OWN_ADDRESS);
+    }
+    restore->automatic = yk_automatic_open();
+    if (!find_sealing_key(restore, why)) {
+        return false;
     }
     yk_box_search_listen(&restore->search, order->interface);
     if (!obtain(restore, why) || !open_backup(restore, why) || !check_vacant(restore, why)) {
@@ -430,8 +453,8 @@ static bool run(struct restore *restore, struct yk_refusal *why)
     }
     hold_vote(restore);
     summarize(restore);
-    report_newer_copy(restore);
-    return check_vote(restore, why) && check_answers(restore, why) &&
+    return check_newer_copy(restore, why) && check_vote(restore, why) &&
+           check_answers(restore, why) &&
            (order->only_checks || (revive(restore, why) && settle_key(restore, why)));
 }
 

@@ -1,13 +1,16 @@
 #include "control/core/access/sessions.h"
 #include "control/core/alerts/survey.h"
+#include "control/core/model/boxes.h"
 #include "control/core/model/continued.h"
 #include "control/core/model/notes.h"
 #include "control/core/schedules/lost_screens.h"
 #include "control/core/schedules/run_channels.h"
 #include "control/core/schedules/schedule.h"
+#include "control/core/schedules/scheduler_state.h"
 
 #define KEY_SIZE 96
 #define LAST_RUN_MS (24 * 60 * YK_MINUTE_MS) /* how long a failure counts if no run follows it */
+#define REPAIR_MS (24 * 60 * YK_MINUTE_MS)   /* how long a repair is reported */
 
 /* ---- schedules */
 
@@ -174,6 +177,32 @@ static void survey_rescue(struct yk_control *control, struct yk_tracker *tracker
                                   "recovery code, and check who can reach the first box");
 }
 
+/* A box continues its own site only if its database was damaged or missing. */
+static void survey_repair(struct yk_control *control, struct yk_tracker *tracker)
+{
+    const json_t *record = yk_record(control, YK_CONTINUED, YK_CONTINUED_RECORD);
+    json_int_t time_ms = yk_integer_of(record, "time_ms");
+    char key[KEY_SIZE] = "";
+
+    if (record == NULL || !yk_text_is(yk_text_of(record, "old_box"), yk_text_of(record, "box")) ||
+        llabs(yk_control_wall_ms(control) - time_ms) >= REPAIR_MS) {
+        return;
+    }
+    yk_append(key, sizeof key, "", "repair %" JSON_INTEGER_FORMAT, time_ms);
+
+    struct yk_finding *finding =
+        yk_tracker_note(tracker, key, YK_SUBJECT_SERVER, YK_PROBLEM_FAILING);
+
+    finding->code = "server-database";
+    finding->is_urgent = true;
+    finding->summary =
+        json_sprintf("control server: the database was damaged, and has been restored to %s",
+                     YK_LOCAL_TEXT(yk_zone_local(yk_scheduler_zone(control),
+                                                 yk_integer_of(record, "backup_ms"))));
+    finding->remedy = json_string("sign in again, give each tablet a new link, and repeat any "
+                                  "later changes; if this happens again, replace the first box");
+}
+
 void yk_survey_server(struct yk_control *control, struct yk_tracker *tracker)
 {
     struct yk_rights root = yk_rights_of(control, YK_CONTROL_ROOT);
@@ -184,6 +213,7 @@ void yk_survey_server(struct yk_control *control, struct yk_tracker *tracker)
         survey_note(control, tracker, notes[i].note, notes[i].code);
     }
     survey_rescue(control, tracker);
+    survey_repair(control, tracker);
     json_object_foreach (yk_records(control, "surfaces"), name, record) {
         survey_note(control, tracker, name, "server-port");
     }

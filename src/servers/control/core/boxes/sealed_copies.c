@@ -56,7 +56,9 @@ void yk_sealed_copies_saved(struct yk_control *control, json_t *records)
         sealing->counter = yk_integer_of(sealed, "counter");
         yk_box_errand_want(control, &yk_keep_errand, NULL);
     }
-    if (json_object_get(records, YK_RECOVERY) != NULL) {
+    /* A repair must not bring back revoked access. */
+    if (json_object_get(records, YK_RECOVERY) != NULL ||
+        json_object_get(records, "accounts") != NULL) {
         sealing->due_at = control->now;
     }
     yk_sealed_copies_schedule(control, records);

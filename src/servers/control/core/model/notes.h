@@ -10,9 +10,9 @@
 
 #define YK_CONTINUE_REMEDY \
     "use Continue a site, as the manual describes under When something breaks"
-#define YK_DATABASE_BOX_REMEDY                                                                   \
-    "switch the control server's box off and on; if this persists, delete some of its uploads, " \
-    "or " YK_CONTINUE_REMEDY
+#define YK_DATABASE_BOX_REMEDY                                                             \
+    "wait a minute, then open the web UI's address without :9755; if that does not offer " \
+    "Continue a site, switch the control server's box off and on, or delete some of its uploads"
 
 struct yk_server_note {
     const char *text;  /* NULL: there is no such note */
