@@ -5,6 +5,7 @@ const zipOf = (() => {
   const UTF8_NAMES = 0x800;
   const FILE_MODE = 0o100644;
   const IN_ZIP64 = -1;
+  const SLICE_BYTES = 512 << 10; // a stream that always has data would freeze the page
   const CRC_TABLE = Int32Array.from({ length: 256 }, (_, byte) =>
     Array.from({ length: 8 }).reduce((/** @type {number} */ crc) => (crc >>> 1) ^ (crc & 1 ? 0xedb88320 : 0), byte),
   );
@@ -17,11 +18,11 @@ const zipOf = (() => {
 
   /** @param {Blob} blob */
   async function crcOf(blob) {
-    const reader = blob.stream().getReader();
     let crc = -1;
-    for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
-      for (let at = 0; at < piece.value.length; at++) {
-        crc = CRC_TABLE[(crc ^ piece.value[at]) & 255] ^ (crc >>> 8);
+    for (let start = 0; start < blob.size; start += SLICE_BYTES) {
+      const bytes = new Uint8Array(await blob.slice(start, start + SLICE_BYTES).arrayBuffer());
+      for (let at = 0; at < bytes.length; at++) {
+        crc = CRC_TABLE[(crc ^ bytes[at]) & 255] ^ (crc >>> 8);
       }
     }
     return ~crc;
