@@ -71,7 +71,7 @@ function startPage() {
   addEventListener("keydown", (event) => {
     if (event.key === "Escape" && document.querySelector(".popup[open]")) {
       closePopups();
-    } else {
+    } else if (!document.querySelector("dialog[open]")) { // a dialog loses the focus when its focused button is hidden
       frame.shown?.key?.(event);
     }
   });
