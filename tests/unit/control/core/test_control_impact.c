@@ -143,7 +143,7 @@ START_TEST(rooms_presets_and_accounts_have_schedules)
     IMPACT("root", DELETE("/accounts/marc"), "schedule open 4/4");
     IMPACT("root", PUT("/accounts/marc", "{'role':'staff','password':'a long password'}"),
            "schedule open 4/4");
-    IMPACT("root", PUT("/accounts/marc", "{'rooms':['Bar']}"), "schedule open 4/4");
+    IMPACT("root", PUT("/accounts/marc", "{'rooms':['Bar']}"), "schedule open 1/4");
     IMPACT("root", PUT("/accounts/marc", "{'name':'marcus'}"), "");
     IMPACT("root", DELETE("/accounts/anna"), "");
     CALL("root PUT /accounts/ada {'role':'admin'}", "ok");
@@ -245,6 +245,36 @@ START_TEST(a_schedule_whose_owner_loses_a_room_says_so_and_runs_in_the_others)
     ck_assert_ptr_null(PROBLEM("root"));
     run_at("2027-01-15T11:00:00Z");
     POSTED("resolved schedule-failed  / patio");
+}
+END_TEST
+
+START_TEST(a_preset_that_names_the_lost_room_still_runs_in_the_others)
+{
+    static const char *const words[][2] = {
+        {"room:Bar", "room:Yard"}, {"tv-1", "patio"}, {"*", "patio"}};
+
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
+        schedule_with_rooms("null");
+        bar_add_tuner("sat");
+        bar_add_tuner("news");
+        ANSWER(bar_call("marc PUT /salvos/Open {'lines':[{'screen':'%s','source':'sat'},"
+                        "{'screen':'%s','source':'news'}],'channels':{'sat':'206','news':'7'}}",
+                        words[i][0], words[i][1]),
+               "ok");
+        CALL("root PUT /accounts/marc {'rooms':['Bar']}", "ok");
+        MENTIONS(PROBLEM("marc"), "some of its screens; save");
+        CALL("marc POST /salvos/Open/run {}", "404 unknown");
+        CALL("marc PUT /schedules/open {'times':['10:00']}", "ok");
+        run_at("2027-01-15T10:00:00Z");
+        ck_assert_str_eq(bar_node("tv-1")->disk.pairing.producer.text, "sat");
+        ck_assert_str_eq(bar_node("sat")->traits.tuned.channel.text, "206");
+        ck_assert_str_eq(bar_node("patio")->disk.pairing.producer.text, "");
+        ck_assert_uint_eq(bar_node("news")->tunes, 0);
+        MENTIONS(LAST("open", "text"), "and channels; its owner no longer has access");
+        POSTED("problem schedule-failed  / patio");
+        CALL("root PUT /accounts/marc {'rooms':[]}", "ok");
+        MENTIONS(PROBLEM("root"), "may no longer schedule");
+    }
 }
 END_TEST
 
@@ -401,6 +431,7 @@ int main(void)
         bad_requests_are_refused,
         a_skipped_setting_is_no_loss_and_a_lost_one_is_only_a_part,
         a_schedule_whose_owner_loses_a_room_says_so_and_runs_in_the_others,
+        a_preset_that_names_the_lost_room_still_runs_in_the_others,
         every_way_of_losing_a_room_is_a_problem_until_the_schedule_is_saved,
         a_schedule_does_not_miss_screens_that_it_was_not_meant_for,
         a_removed_source_is_a_problem_and_then_an_alert_that_counts_screens,

@@ -377,7 +377,9 @@ void yk_put_schedule(struct yk_call *call)
         set_night(call, record) && set_exceptions(call, record) && check_complete(call, record) &&
         set_start(call, record, old) && yk_rename(call)) {
         set_owner(call, record);
-        if (may_create(call->body)) { /* it is now meant for the rooms that its owner has */
+        /* It is now meant for its owner's rooms, unless its preset names others. */
+        if (may_create(call->body) &&
+            yk_view_type(&call->rights, "salvos", yk_text_of(record, "salvo")) != NULL) {
             json_object_del(record, YK_LOST_SCREENS);
         }
         yk_exceptions_follow(call, record, old);

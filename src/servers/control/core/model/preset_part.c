@@ -143,8 +143,8 @@ static json_t *make_part(const struct yk_rights *rights, const json_t *preset, b
 
 json_t *yk_preset_lines(const struct yk_rights *rights, const json_t *preset)
 {
-    return yk_preset_is_in_part(rights, preset) ? make_part(rights, preset, false)
-                                                : json_incref(json_object_get(preset, "lines"));
+    return yk_sees_salvo(rights, preset) ? json_incref(json_object_get(preset, "lines"))
+                                         : make_part(rights, preset, false);
 }
 
 json_t *yk_preset_channels(const struct yk_rights *rights, const json_t *preset,
@@ -153,7 +153,7 @@ json_t *yk_preset_channels(const struct yk_rights *rights, const json_t *preset,
     json_t *all = json_object_get(preset, "channels");
     json_t *channels = json_object();
 
-    if (!yk_preset_is_in_part(rights, preset)) {
+    if (yk_sees_salvo(rights, preset)) {
         json_object_update(channels, all);
     }
     for (size_t i = 0; all != NULL && i < json_array_size(lines); i++) {
@@ -181,17 +181,19 @@ json_t *yk_preset_run_lines(const struct yk_rights *rights, const json_t *preset
     return lines;
 }
 
-bool yk_sees_preset(const struct yk_rights *rights, const json_t *preset)
+bool yk_preset_has_part(const struct yk_rights *rights, const json_t *preset)
 {
-    if (!yk_preset_is_in_part(rights, preset)) {
-        return yk_sees_salvo(rights, preset);
-    }
-
     json_t *lines = make_part(rights, preset, true);
     bool has_any = json_array_size(lines) > 0;
 
     json_decref(lines);
     return has_any;
+}
+
+bool yk_sees_preset(const struct yk_rights *rights, const json_t *preset)
+{
+    return yk_preset_is_in_part(rights, preset) ? yk_preset_has_part(rights, preset)
+                                                : yk_sees_salvo(rights, preset);
 }
 
 bool yk_sees_schedule_in_part(const struct yk_rights *rights, const json_t *schedule)

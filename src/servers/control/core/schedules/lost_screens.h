@@ -1,7 +1,7 @@
 /* lost_screens.h - the screens that a schedule has lost because its owner has lost their room.
  *
- * A pattern or a room's part means only the owner's screens, so no line of the preset fails. The
- * edit that limits the owner therefore stores them in the schedule, as {SCREEN: true}. */
+ * It then runs on the owner's remaining screens, so no line of the preset fails. The edit that
+ * limits the owner therefore stores the lost ones in the schedule, as {SCREEN: true}. */
 #pragma once
 
 #include "control/core/schedules/schedule.h"

@@ -5,6 +5,7 @@
 
 #include "control/core/access/visibility.h"
 #include "control/core/model/preset_part.h"
+#include "control/core/schedules/lost_screens.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/preset_run.h"
 
@@ -243,7 +244,12 @@ json_t *yk_schedule_obstacle(struct yk_control *control, const struct yk_schedul
         return json_sprintf("preset %s was deleted; choose another preset, or remove the schedule",
                             schedule->salvo);
     }
-    if (rights.rank < YK_RANK_OPERATOR || !yk_sees_preset(&rights, salvo)) {
+
+    bool has_preset =
+        yk_sees_preset(&rights, salvo) ||
+        (yk_lost_screens_find(control, schedule, NULL) > 0 && yk_preset_has_part(&rights, salvo));
+
+    if (rights.rank < YK_RANK_OPERATOR || !has_preset) {
         return json_sprintf("its owner %s %s; save the schedule again to take it over",
                             schedule->owner,
                             rights.rank == YK_RANK_NONE ? "no longer has an account"

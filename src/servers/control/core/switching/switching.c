@@ -382,7 +382,8 @@ static void run_lines(struct yk_call *call, const struct yk_run *run)
     making.request = request;
     request->is_preset = run->preset != NULL;
     request->is_part =
-        yk_preset_is_in_part(&call->rights, yk_record(call->control, "salvos", run->preset));
+        run->preset != NULL &&
+        !yk_sees_salvo(&call->rights, yk_record(call->control, "salvos", run->preset));
     request->passes_locks = run->passes_locks;
     request->spared = json_deep_copy(run->spared);
     request->left_out = run->only != NULL ? json_object() : NULL;
