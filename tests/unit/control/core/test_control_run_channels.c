@@ -178,23 +178,64 @@ START_TEST(a_channel_waits_for_the_last_room_that_shows_it)
 }
 END_TEST
 
-START_TEST(a_screen_that_is_switched_after_its_delay_holds_the_channel)
+START_TEST(a_channel_waits_for_the_first_screen_that_needs_it)
 {
     schedule_match();
-    CALL(DEFER("delay", "Bar", ""), BAR("delayed"));
-    CALL(SWITCH("root", "tv-1", "sat"), "tv-1>sat saved");
+    CALL(DEFER("delay", "Bar", ",'minutes':90"), BAR("delayed"));
     run();
-    ON_CHANNEL("1");
+    CALL(DEFER("delay", "Bar", ""), BAR("delayed") ", sat> delayed");
+    CALL(DEFER("delay", "Bar", ",'minutes':60"), BAR("delayed"));
     run_at("2027-01-15T10:30Z");
+    ON_CHANNEL("1");
+    CALL("anna POST /schedules/match/restore {}", BAR("restored") ", sat> restored");
+    pass(NOTICED);
     ON_CHANNEL("206");
     RESULT_IS("ok");
     POSTED("");
 }
 END_TEST
 
-START_TEST(a_delayed_part_does_not_overrule_the_remote_control)
+START_TEST(a_channel_that_no_screen_needs_is_skipped)
+{
+    void (*const runs[])(void) = {run, run_for_one_room};
+
+    for (size_t i = 0; i < sizeof runs / sizeof *runs; i++) {
+        schedule_match();
+        CALL("anna POST /schedules/match/skip {}", BAR("skipped"));
+        runs[i]();
+        ON_CHANNEL("1");
+        RESULT_IS("skipped");
+        POSTED("");
+    }
+}
+END_TEST
+
+/* The patio needs the channel on time. */
+static void schedule_match_everywhere(void)
 {
     schedule_match();
+    CALL(
+        "marc PUT /salvos/Match {'lines':[{'screen':'*','source':'sat'}],'channels':{'sat':'206'}}",
+        "ok");
+}
+
+START_TEST(a_screen_that_is_switched_after_its_delay_holds_the_channel)
+{
+    schedule_match_everywhere();
+    CALL(DEFER("delay", "Bar", ""), BAR("delayed"));
+    CALL(SWITCH("root", "tv-1", "sat"), "tv-1>sat saved");
+    run();
+    ON_CHANNEL("1");
+    POSTED("problem schedule-failed  / patio");
+    run_at("2027-01-15T10:30Z");
+    ON_CHANNEL("206");
+    POSTED("resolved schedule-failed  / patio");
+}
+END_TEST
+
+START_TEST(a_delayed_part_does_not_overrule_the_remote_control)
+{
+    schedule_match_everywhere();
     CALL(DEFER("delay", "Bar", ""), BAR("delayed"));
     run();
     ON_CHANNEL("206");
@@ -289,6 +330,8 @@ int main(void)
         only_a_reported_channel_passes_other_rooms,
         a_slow_tuner_alerts_only_if_it_fails,
         a_channel_waits_for_the_last_room_that_shows_it,
+        a_channel_waits_for_the_first_screen_that_needs_it,
+        a_channel_that_no_screen_needs_is_skipped,
         a_screen_that_is_switched_after_its_delay_holds_the_channel,
         a_delayed_part_does_not_overrule_the_remote_control,
         a_restored_room_gets_the_channel_that_it_needs,

@@ -176,16 +176,17 @@ static struct yk_deferral changed(const struct request *request, struct yk_defer
     return deferral;
 }
 
-/* A restored screen needs the channel of the source that it will get. */
+/* A screen that now runs sooner needs the channel of the source that it will get. */
 static void add_needed_channels(const struct request *request, const json_t *deferred)
 {
     struct yk_targets targets = targets_of(request);
 
     for (const struct yk_target *at = targets.list; at < targets.list + targets.count; at++) {
-        const json_t *value = json_object_get(deferred, yk_device_id(at->source));
-        struct yk_deferral deferral = yk_deferral_read(value);
+        struct yk_deferral deferral =
+            yk_deferral_read(json_object_get(deferred, yk_device_id(at->source)));
 
-        if (value != NULL && yk_flag_of(request->screens, yk_device_id(at->screen)) &&
+        if ((deferral.is_skipped || deferral.delay_ms > request->delay_ms) &&
+            yk_flag_of(request->screens, yk_device_id(at->screen)) &&
             yk_sees_device(&request->call->rights, at->source) &&
             (!request->occurrence.has_started || yk_deferral_is_waiting(&deferral))) {
             json_object_set(request->screens, yk_device_id(at->source), json_true());
@@ -231,7 +232,7 @@ static void change_record(const struct request *request)
     const char *id = NULL;
     json_t *value = NULL;
 
-    if (request->action == RESTORE) {
+    if (request->action != SKIP) {
         add_needed_channels(request, deferred);
     }
     json_object_update(screens, request->screens);
@@ -304,7 +305,7 @@ static void handle(struct yk_call *call, enum action action)
         (words != NULL && (request.named = name_devices(call, words)) == NULL)) {
         return;
     }
-    request.delay_ms = minutes * YK_MINUTE_MS;
+    request.delay_ms = action == DELAY ? minutes * YK_MINUTE_MS : 0;
     if (find_run(&request) && check_walls(&request) && check_time(&request)) {
         change_record(&request);
         call->row = make_row(&request);

@@ -109,6 +109,24 @@ static json_int_t length_of(const json_t *value)
     return deferral.is_skipped ? INT64_MAX : deferral.is_over ? 0 : deferral.delay_ms;
 }
 
+/* The deferral of the first screen that gets the source; NULL: it runs on time, or there is none. */
+static json_t *find_first_need(struct yk_targets targets, const json_t *screens,
+                               const struct yk_device *source)
+{
+    json_t *shortest = NULL;
+    json_int_t length = INT64_MAX;
+
+    for (size_t i = 0; i < targets.count; i++) {
+        json_t *value = json_object_get(screens, yk_device_id(targets.list[i].screen));
+
+        if (targets.list[i].source == source && length_of(value) <= length) {
+            shortest = value;
+            length = length_of(value);
+        }
+    }
+    return shortest;
+}
+
 void yk_deferrals_hold_channels(const struct yk_control *control, struct yk_targets targets,
                                 json_t *screens, bool has_started)
 {
@@ -122,9 +140,12 @@ void yk_deferrals_hold_channels(const struct yk_control *control, struct yk_targ
             (has_started && length_of(longest) == 0)) {
             continue;
         }
+
+        const json_t *first = find_first_need(targets, screens, source);
+
         json_object_foreach (screens, id, value) {
             if (length_of(value) > length_of(longest) &&
-                yk_is_watching(control, yk_device_find(control, id), source)) {
+                (value == first || yk_is_watching(control, yk_device_find(control, id), source))) {
                 longest = value;
             }
         }

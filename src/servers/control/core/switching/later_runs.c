@@ -1,5 +1,7 @@
 #include "control/core/switching/later_runs.h"
 
+#include "control/core/switching/tuning.h"
+
 #define SOURCE "source"
 #define PREVIOUS "previous"
 
@@ -74,7 +76,7 @@ void yk_later_defer(struct yk_switch *run, const json_t *deferred)
     for (struct yk_switch_line *line = run->lines; line != NULL; line = line->next) {
         json_t *text = json_object_get(deferred, line->screen.text);
 
-        if (text != NULL && line->result != YK_RESULT_FORBIDDEN) {
+        if (text != NULL && !yk_stays_forbidden(line)) {
             yk_switch_decide(line, YK_RESULT_SKIPPED, YK_DEFERRED, json_incref(text));
         }
     }
