@@ -20,6 +20,11 @@ def check_idle_sources(venue, anna):
     anna.select()
     anna.wait_text(".totals", "3 on a tuner in standby")
     anna.audit("standby")
+    anna.tab("monitoring")
+    anna.wait_text(".monitor-sums", "Tuner in standby")
+    anna.wait_text(".monitor-node[data-id=bar-tv-1]", "Tuner in standby Set to Sky")
+    anna.audit("standby in Monitoring", axe=False)
+    anna.tab("screens")
 
 
 def check_lock(venue, anna):

@@ -5,6 +5,7 @@
 #include "base/natural.h"
 #include "diagnosis/media.h"
 #include "diagnosis/trouble.h"
+#include "diagnosis/warnings.h"
 #include "monitor/change_json.h"
 #include "monitor/http_view.h"
 #include "monitor/line.h"
@@ -189,6 +190,9 @@ static void write_node(const struct yk_http_view *view, struct yk_json_writer *l
     yk_line_verdict(line, verdict);
     yk_line_name(line, "problem_group", problem_group(view, &verdict).text);
     yk_line_text(line, "trouble", troubled, yk_slice_of(troubled ? trouble : ""));
+    if (yk_faults_has(yk_warnings_of(&observer->site.peers, peer), YK_FAULT_TUNER_STANDBY)) {
+        yk_line_bool(line, "standby", true);
+    }
     if (peer->has_media) {
         yk_media_brief(brief, yk_peer_text(peer).media);
     }

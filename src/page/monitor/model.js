@@ -26,6 +26,7 @@ const monitor = {
     gone: { word: "Offline", glyph: "nopicture", severity: "bad", isTrouble: true },
     uncontrolled: { word: "Cannot be controlled", glyph: "warning", severity: "waiting", isTrouble: true },
     disturbed: { word: "Duplicate ID", glyph: "warning", severity: "waiting", isTrouble: true },
+    standby: { word: "Tuner in standby", glyph: "warning", severity: "waiting" },
     switching: { word: "Switching", glyph: "asked", severity: "neutral" },
     unknown: { word: "Unknown", glyph: "unknown", severity: "neutral" },
     off: { word: "Off", glyph: "power", severity: "neutral" },
@@ -57,8 +58,8 @@ const monitor = {
     if (monitor.isUnsure || monitor.nodes.size === 0) {
       return { text: monitor.state.up_ms < SILENCE_MS ? "Discovering" : "Unknown", severity: "neutral" };
     }
-    return [...monitor.nodes.values()].some((node) => node.look === "switching")
-      ? { text: "Switching", severity: "neutral" } : { text: "No problems", severity: "good" };
+    const look = ["standby", "switching"].find((one) => [...monitor.nodes.values()].some((node) => node.look === one));
+    return look ? { text: LOOKS[look].word, severity: LOOKS[look].severity } : { text: "No problems", severity: "good" };
   };
 
   function lookOf(node, isSwitched) {
@@ -83,7 +84,7 @@ const monitor = {
     if (node.state === "pending" || node.state === "error") {
       return node.state === "pending" && isSwitched ? "switching" : node.state;
     }
-    return node.verdict || node.also_at ? "disturbed" : node.state;
+    return node.verdict || node.also_at ? "disturbed" : node.standby ? "standby" : node.state;
   }
 
   function reasonOf(node) {
