@@ -16,6 +16,28 @@ static void call(json_t *all, const char *method, const char *path, json_t *body
     json_decref(answer);
 }
 
+static json_t *request_of(const struct yk_options *options, bool is_dry)
+{
+    return json_pack("{s:o, s:o*, s:s, s:o*}", "screens", yk_client_words(options, 0), "minutes",
+                     options->minutes != 0 ? json_integer(options->minutes) : NULL, "reason",
+                     options->reason != NULL ? options->reason : "", "dry",
+                     is_dry ? json_true() : NULL);
+}
+
+/* An older server refuses the question, and nothing is printed. */
+static void print_stopped_runs(const struct yk_options *options)
+{
+    struct yk_refusal why;
+    json_t *answer = yk_client_ask("PUT", "/locks", request_of(options, true), &why), *run;
+    size_t i;
+
+    json_array_foreach (json_object_get(answer, "runs"), i, run) {
+        yk_print(stdout, "the lock stops schedule %s at %s on these screens",
+                 yk_client_text(run, "schedule", ""), yk_client_text(run, "time_local", ""));
+    }
+    json_decref(answer);
+}
+
 static int run_lock(const struct yk_options *options)
 {
     char text[YK_REFUSAL_MAX];
@@ -28,11 +50,7 @@ static int run_lock(const struct yk_options *options)
     locks = json_array();
     all = json_pack("{s:o}", "locks", locks);
     if (!options->end) {
-        call(all, "PUT", "/locks",
-             json_pack("{s:o, s:o*, s:s}", "screens", yk_client_words(options, 0), "minutes",
-                       options->minutes != 0 ? json_integer(options->minutes) : NULL, "reason",
-                       options->reason != NULL ? options->reason : ""),
-             &status);
+        call(all, "PUT", "/locks", request_of(options, false), &status);
     }
     for (size_t i = 0; options->end && i < options->word_count && status != YK_EXIT_UNANSWERED;
          i++) {
@@ -47,6 +65,9 @@ static int run_lock(const struct yk_options *options)
     }
     for (size_t i = 0; !options->json && i < json_array_size(locks); i++) {
         yk_print(stdout, "%s", yk_client_line(text, json_array_get(locks, i)));
+    }
+    if (!options->json && !options->end && status == YK_EXIT_OK) {
+        print_stopped_runs(options);
     }
     json_decref(all);
     return status;

@@ -31,7 +31,8 @@ static void add_runs(json_t *runs, struct yk_control *control, struct yk_timetab
     struct yk_schedule schedule = yk_schedule_read(control, entry->name);
     struct yk_targets targets = yk_timetable_targets(control, entry);
     yk_local_time next = yk_schedule_next(control, &schedule);
-    yk_local_time end = yk_zone_reached(yk_scheduler_zone(control), until_ms);
+    const struct yk_zone *zone = yk_scheduler_zone(control);
+    yk_local_time end = yk_zone_reached(zone, until_ms);
     json_t *devices = json_object();
 
     for (size_t i = 0; i < targets.count; i++) {
@@ -46,9 +47,10 @@ static void add_runs(json_t *runs, struct yk_control *control, struct yk_timetab
         json_int_t time_ms = first_time(control, run, devices);
 
         if (time_ms < until_ms) {
-            json_array_append_new(runs, json_pack("{s:s, s:s, s:f}", "schedule", entry->name,
+            json_array_append_new(runs, json_pack("{s:s, s:s, s:f, s:s}", "schedule", entry->name,
                                                   "title", yk_schedule_title(control, entry->name),
-                                                  "time", (double)time_ms / 1000));
+                                                  "time", (double)time_ms / 1000, "time_local",
+                                                  YK_LOCAL_TEXT(yk_zone_local(zone, time_ms))));
         }
     }
     json_decref(devices);
