@@ -83,20 +83,8 @@ function summaryKind(screen) {
 
 /** @param {ScreenView[]} screens */
 function renderSummary(screens) {
-  const totals = {
-    playing: 0,
-    degraded: 0,
-    standby: 0,
-    fallback: 0,
-    uncontrolled: 0,
-    dark: 0,
-    off: 0,
-    offHours: 0,
-    idle: 0,
-  };
-  for (const screen of screens.filter((one) => isPicture(one) && !one.discovering)) {
-    totals[summaryKind(screen)]++;
-  }
+  const pictures = screens.filter((one) => isPicture(one) && !one.discovering);
+  const totals = Object.fromEntries([...groupBy(pictures, summaryKind)].map(([kind, own]) => [kind, own.length]));
   /** @type {[number, string, string, string | null][]} */
   const parts = [
     [totals.playing, "playing", "", null],

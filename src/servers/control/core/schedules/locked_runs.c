@@ -5,19 +5,19 @@
 #include "control/core/switching/goal.h"
 
 /* When the run first reaches one of these devices, in Unix ms; INT64_MAX: it will not. */
-static json_int_t first_time(const struct yk_control *control, struct yk_occurrence run,
-                             json_t *devices)
+static json_int_t first_time(struct yk_control *control, struct yk_occurrence run,
+                             const json_t *devices)
 {
+    struct yk_targets targets = yk_timetable_targets(control, run.entry);
     const json_t *deferred = yk_deferrals_at(control, run.entry->serial, run.due);
     json_int_t delay_ms = INT64_MAX;
-    const char *id = NULL;
-    json_t *value = NULL;
 
-    json_object_foreach (devices, id, value) {
+    for (size_t i = 0; i < targets.count; i++) {
+        const char *id = yk_device_id(targets.list[i].screen);
         struct yk_deferral deferral = yk_deferral_read(json_object_get(deferred, id));
 
-        if (!deferral.is_skipped && (!run.has_started || yk_deferral_is_waiting(&deferral)) &&
-            deferral.delay_ms < delay_ms) {
+        if (yk_flag_of(devices, id) && !deferral.is_skipped && deferral.delay_ms < delay_ms &&
+            (!run.has_started || yk_deferral_is_waiting(&deferral))) {
             delay_ms = deferral.delay_ms;
         }
     }
@@ -29,22 +29,15 @@ static void add_runs(json_t *runs, struct yk_control *control, struct yk_timetab
                      const json_t *held, json_int_t until_ms)
 {
     struct yk_schedule schedule = yk_schedule_read(control, entry->name);
-    struct yk_targets targets = yk_timetable_targets(control, entry);
     yk_local_time next = yk_schedule_next(control, &schedule);
     const struct yk_zone *zone = yk_scheduler_zone(control);
     yk_local_time end = yk_zone_reached(zone, until_ms);
-    json_t *devices = json_object();
 
-    for (size_t i = 0; i < targets.count; i++) {
-        const char *id = yk_device_id(targets.list[i].screen);
-
-        json_object_set(devices, id, json_object_get(held, id));
-    }
     for (struct yk_occurrence run = yk_occurrence_next(control, entry, 0);
          run.entry != NULL && run.due <= end; run.due = yk_timing_next(&entry->timing, run.due)) {
         run.has_started = run.due < next;
 
-        json_int_t time_ms = first_time(control, run, devices);
+        json_int_t time_ms = first_time(control, run, held);
 
         if (time_ms < until_ms) {
             json_array_append_new(runs, json_pack("{s:s, s:s, s:f, s:s}", "schedule", entry->name,
@@ -53,7 +46,6 @@ static void add_runs(json_t *runs, struct yk_control *control, struct yk_timetab
                                                   YK_LOCAL_TEXT(yk_zone_local(zone, time_ms))));
         }
     }
-    json_decref(devices);
 }
 
 json_t *yk_locked_runs(const struct yk_rights *rights, json_t *screens, json_int_t until_ms)
