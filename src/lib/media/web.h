@@ -8,6 +8,9 @@
 #define YK_WEB_SOCKET "/run/yoke-web.sock"
 #define YK_WEB_BROWSER "/usr/lib/chromium/chromium"
 #define YK_WEB_INSTALL "install the package yoke-web, and enable yoke-web.socket"
+#define YK_WEB_CHECK_PAGE "check that the page works on a computer"
+#define YK_WEB_LOGIN_REMEDY "use the page's public link, an HTTP login or a valid token"
+#define YK_WEB_NAME_REMEDY "use the full name or the IP address, not a short or .local name"
 #define YK_WEB_LOAD_SECONDS 30
 #define YK_WEB_DETAIL_SIZE 80
 
@@ -21,7 +24,7 @@ enum yk_web_event {
     YK_WEB_UNKNOWN_HOST,
     YK_WEB_UNREACHABLE,
     YK_WEB_DENIED,
-    YK_WEB_UNTRUSTED,
+    YK_WEB_UNTRUSTED, /* detail: the fingerprint of the certificate, if it is known */
     YK_WEB_SERVER_ERROR,
     YK_WEB_LOGIN_REFUSED,
     YK_WEB_LOGIN_FORM,
@@ -29,7 +32,10 @@ enum yk_web_event {
     YK_WEB_STALLED,
     YK_WEB_HUNG,
     YK_WEB_CRASHED,
-    YK_WEB_NOT_INSTALLED, /* in place of YK_WEB_DISPLAY */
+    YK_WEB_NOT_INSTALLED,     /* in place of YK_WEB_DISPLAY */
+    YK_WEB_OTHER_CERTIFICATE, /* detail: its fingerprint */
+    YK_WEB_UNTRUSTED_ELSEWHERE,
+    YK_WEB_FRAME_FAILED,
     YK_WEB_EVENT_END
 };
 

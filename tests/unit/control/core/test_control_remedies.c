@@ -3,6 +3,7 @@
 
 #include "control/core/model/state.h"
 #include "diagnosis/remedy.h"
+#include "media/web.h"
 #include "unit/alert_trace.h"
 
 #define BOX "box-00000001"
@@ -149,6 +150,23 @@ START_TEST(a_node_on_another_host_keeps_its_advice)
 }
 END_TEST
 
+START_TEST(a_page_with_a_login_form_is_not_called_a_camera)
+{
+    open_boxes();
+    report(MENU, YK_FAULT_LOGIN_REFUSED,
+           "page:http://a: it shows a login form; " YK_WEB_LOGIN_REMEDY);
+    ck_assert_pstr_eq(part_of(view_of("sources", MENU), "diagnosis", "remedy"),
+                      YK_WEB_LOGIN_REMEDY);
+    MENTIONS(part_of(view_of("screens", BOX), "verdict", "detail"), "web page");
+    MENTIONS(alert_remedy(), "public link");
+    ck_assert(strstr(last_text(), "camera") == NULL && strstr(last_text(), "password") == NULL);
+    report(MENU, YK_FAULT_SERVER_ERROR, "page:https://a: not trusted; set driver.certificate");
+    expect_no_shell(yk_text_of(view_of("sources", MENU), "why"));
+    report(MENU, YK_FAULT_LOGIN_REFUSED, "rtsp://a: refused; correct it");
+    MENTIONS(part_of(view_of("sources", MENU), "verdict", "remedy"), "password");
+}
+END_TEST
+
 START_TEST(an_offline_box_needs_no_shell)
 {
     open_boxes();
@@ -258,6 +276,7 @@ int main(void)
     const TTest *const tests[] = {no_remedy_for_a_box_names_a_command_a_unit_or_a_path,
                                   views_and_alerts_replace_the_advice_of_a_node_on_a_box,
                                   a_node_on_another_host_keeps_its_advice,
+                                  a_page_with_a_login_form_is_not_called_a_camera,
                                   an_offline_box_needs_no_shell,
                                   a_new_warning_is_shown_but_is_no_problem,
                                   a_reduced_picture_raises_no_alert,

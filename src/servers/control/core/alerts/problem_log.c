@@ -81,7 +81,8 @@ static const char *detail_of(const struct yk_problem_report *report)
             return "several faults";
         }
     }
-    return first->fault == YK_FAULT_OFFLINE ? "offline" : yk_fault_info(first->cause)->detail;
+    return first->fault == YK_FAULT_OFFLINE ? "offline"
+                                            : yk_fault_words(first->cause, first->is_page)->detail;
 }
 
 /* Marks a screen that is not dark, because it shows its fallback. Returns `screen`. */

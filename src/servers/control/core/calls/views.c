@@ -110,7 +110,7 @@ static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
     if (verdict.is_inherited &&
         !yk_sees_device(rights, yk_device_find(rights->control, verdict.node.text))) {
         /* The name and the error text of another room's source are not for this account. */
-        yk_append(why, YK_TROUBLE_MAX, "", "%s", yk_fault_info(verdict.fault)->detail);
+        yk_append(why, YK_TROUBLE_MAX, "", "%s", yk_verdict_words(&verdict)->detail);
     } else {
         yk_control_locate(rights->control, &verdict);
         yk_trouble_describe(trouble, site, peer, &verdict, rights->control->now,
