@@ -134,6 +134,12 @@ static bool read_audio(struct yk_encoder_settings *settings, const struct input 
 
 static bool read_language(struct yk_encoder_settings *settings, const struct input *input)
 {
+    if (settings->kind != NULL && settings->kind->type == YK_SOURCE_PAGE) {
+        return yk_language_parse_tag(settings->language, input->text) ||
+               yk_refuse(input->why, YK_EXIT_CONFIG,
+                         "%s: invalid language %s; use a tag such as \"nl\" or \"en-GB\"",
+                         input->place, YK_SHOWN(input->value));
+    }
     return yk_language_parse(settings->language, input->text) ||
            yk_refuse(input->why, YK_EXIT_CONFIG,
                      "%s: invalid language %s; use an ISO 639 code, such as \"en\" or \"eng\"",

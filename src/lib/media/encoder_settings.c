@@ -117,10 +117,12 @@ static bool read_page_option(struct yk_encoder_settings *settings, const char *t
 {
     struct yk_page_options *page = &settings->page;
 
-    return skip_prefix(&text, "size=")      ? read_size(settings, text)
-           : skip_prefix(&text, "seconds=") ? read_positive(&settings->seconds, text)
-           : skip_prefix(&text, "zoom=")    ? read_positive(&page->zoom, text)
-           : skip_prefix(&text, "token=")   ? read_text(page->token, sizeof page->token, text)
+    return skip_prefix(&text, "size=")          ? read_size(settings, text)
+           : skip_prefix(&text, "seconds=")     ? read_positive(&settings->seconds, text)
+           : skip_prefix(&text, "zoom=")        ? read_positive(&page->zoom, text)
+           : skip_prefix(&text, "token=")       ? read_text(page->token, sizeof page->token, text)
+           : skip_prefix(&text, "certificate=") ? yk_fingerprint_parse(settings->certificate, text)
+           : skip_prefix(&text, "language=")    ? yk_language_parse_tag(settings->language, text)
            : skip_prefix(&text, "allow=")
                ? read_text(page->allow, sizeof page->allow, text)
                : skip_prefix(&text, "time_zone=") &&
@@ -139,6 +141,12 @@ const char *yk_encoder_settings_write_source(char out[YK_SOURCE_PACKET_MAX],
                   "size=%dx%d\nseconds=%d\nzoom=%d\ntoken=%s\nallow=%s\ntime_zone=%s", full.width,
                   full.height, full.seconds, full.page.zoom, full.page.token, full.page.allow,
                   full.page.time_zone);
+        if (full.certificate[0] != '\0') {
+            yk_append(out, YK_SOURCE_PACKET_MAX, "\n", "certificate=%s", full.certificate);
+        }
+        if (full.language[0] != '\0') {
+            yk_append(out, YK_SOURCE_PACKET_MAX, "\n", "language=%s", full.language);
+        }
     }
     return out;
 }

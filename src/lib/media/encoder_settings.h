@@ -14,6 +14,7 @@
 
 #include "core/wire/tv_channel.h"
 #include "media/fingerprint.h"
+#include "media/language.h"
 #include "media/page.h"
 #include "media/source_kind.h"
 #include "media/url.h"
@@ -52,11 +53,12 @@ struct yk_encoder_settings {
     int kbits_per_s;
     bool has_size, has_frame_rate, has_kbits_per_s; /* the user gave them */
     bool is_auto;                                   /* "size": "auto", which excludes has_size */
-    int max_pixels;   /* of a frame that has the content's size; 0: see video_format.c */
-    int seconds;      /* per image of a folder, or between snapshots or reloads */
-    char audio[128];  /* ALSA capture device; "": no audio */
-    int program;      /* MPEG-TS program number; 0: the first one with video */
-    char language[4]; /* of the preferred audio track, ISO 639; "": the main track */
+    int max_pixels;  /* of a frame that has the content's size; 0: see video_format.c */
+    int seconds;     /* per image of a folder, or between snapshots or reloads */
+    char audio[128]; /* ALSA capture device; "": no audio */
+    int program;     /* MPEG-TS program number; 0: the first one with video */
+    /* Of the preferred audio track, ISO 639, or of a page, BCP 47; "": the default. */
+    char language[YK_LANGUAGE_TAG_MAX];
     char certificate[YK_TLS_FINGERPRINT_SIZE]; /* the only one to trust; "": those of known CAs */
     bool is_encrypted;
     const char *cache; /* the folder for prepared videos, borrowed; NULL: none are prepared */

@@ -48,6 +48,48 @@ bool yk_language_parse(char out[YK_LANGUAGE_MAX], const char *code)
     return parse(out, code, strlen(code));
 }
 
+/* Moves a subtag of `size` characters from `text` to `out`, if one is next. */
+static bool take_subtag(char *out, const char **text, int (*is_valid)(int), size_t size,
+                        size_t capitals)
+{
+    char subtag[sizeof "-Hant"] = "-";
+
+    if (**text == '\0' || strcspn(*text + 1, "-_") != size) {
+        return false;
+    }
+    for (size_t i = 1; i <= size; i++) {
+        unsigned char letter = (unsigned char)(*text)[i];
+
+        if (!is_valid(letter)) {
+            return false;
+        }
+        subtag[i] = (char)(i <= capitals ? toupper(letter) : tolower(letter));
+    }
+    memcpy(out + strlen(out), subtag, size + 2);
+    *text += size + 1;
+    return true;
+}
+
+bool yk_language_parse_tag(char out[YK_LANGUAGE_TAG_MAX], const char *text)
+{
+    const char *rest = text + strcspn(text, "-_");
+    char key[1 + YK_LANGUAGE_MAX] = "=";
+
+    if (!parse(key + 1, text, (size_t)(rest - text))) {
+        return false;
+    }
+
+    const char *alias = strstr(aliases, key); /* those with two letters come first */
+
+    snprintf(out, YK_LANGUAGE_TAG_MAX, alias != NULL ? "%.2s" : "%.3s",
+             alias != NULL ? alias - 2 : key + 1);
+    take_subtag(out, &rest, isalpha, 4, 1);
+    if (!take_subtag(out, &rest, isalpha, 2, 2)) {
+        take_subtag(out, &rest, isdigit, 3, 0);
+    }
+    return *rest == '\0';
+}
+
 bool yk_language_matches(const char *wanted, const char *tag)
 {
     char a[YK_LANGUAGE_MAX], b[YK_LANGUAGE_MAX];

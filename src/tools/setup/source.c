@@ -306,8 +306,10 @@ static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settin
             drop(draft->driver, members[i]);
         }
     }
-    if (!keeps_type(draft)) { /* it means one thing for a folder, and another for a URL */
+    if (!keeps_type(draft)) { /* they mean other things for a folder, a stream and a page */
         drop(draft->driver, "seconds");
+        drop(draft->driver, "language");
+        drop(draft->driver, "certificate");
     }
     if (keeps_type(draft) &&
         !yk_page_keeps_token(json_string_value(yk_draft_before(draft, "driver", "source")),

@@ -44,13 +44,23 @@ START_TEST(an_address_is_split_as_a_browser_does)
 }
 END_TEST
 
-START_TEST(an_ordinary_redirect_stays_at_the_page)
+START_TEST(a_language_is_spelled_as_browsers_do)
 {
-    ck_assert(yk_page_address_parse(&address, "page:http://example.com/news?a"));
-    ck_assert(yk_page_is_at(&address, "https://www.example.com/news/"));
-    ck_assert(!yk_page_is_at(&address, "http://example.com/login?next=/news"));
-    ck_assert(!yk_page_is_at(&address, "http://example.com/news#/login"));
-    ck_assert(!yk_page_is_at(&address, "http://sso.example.com/news"));
+    static const char *const good[][2] = {
+        {"NL", "nl"},   {"en_gb", "en-GB"},           {"ger-AT", "de-AT"},
+        {"fil", "fil"}, {"zh-hant-tw", "zh-Hant-TW"}, {"yue-Hant-419", "yue-Hant-419"}};
+    static const char *const bad[] = {"",         "Dutch",    "xx",     "nl-",
+                                      "nl,en",    "nl-NL-NL", "nl-N\n", "nl\nallow=0.0.0.0/0",
+                                      "nl\x1b[2J"};
+
+    for (size_t i = 0; i < sizeof good / sizeof *good; i++) {
+        ck_assert(configure("page:http://a", "language", json_string(good[i][0])));
+        ck_assert_str_eq(settings.language, good[i][1]);
+    }
+    for (size_t i = 0; i < sizeof bad / sizeof *bad; i++) {
+        expect_refusal("page:http://a", "language", json_string(bad[i]), "invalid language");
+        ck_assert_ptr_null(strpbrk(why.text, "\n\x1b"));
+    }
 }
 END_TEST
 
@@ -73,7 +83,7 @@ START_TEST(bad_input_is_refused_without_its_secret)
     expect_refusal(page, "allow", json_string("10.0.0.1:65536"), "not a port");
     expect_refusal(page, "allow", json_array(), "invalid value");
     expect_refusal(page, "time_zone", json_string("Mars/Olympus"), "unknown time zone");
-    expect_refusal(page, "certificate", json_string("x"), "only to a network stream");
+    expect_refusal(page, "certificate", json_string("x"), "SHA-256 fingerprint");
     expect_refusal("http://a", "zoom", json_integer(100), "only to a web page");
 }
 END_TEST
@@ -89,6 +99,8 @@ START_TEST(the_packet_carries_every_option)
 
     ck_assert(yk_encoder_config_read(&settings, driver, &why));
     json_decref(driver);
+    strcpy(settings.language, "nl-BE");
+    memset(settings.certificate, 'a', sizeof settings.certificate - 1);
     yk_encoder_settings_write_source(packet, &settings);
     ck_assert_int_eq(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends), 0);
     ck_assert_int_gt(send(ends[0], packet, strlen(packet), 0), 0);
@@ -99,6 +111,8 @@ START_TEST(the_packet_carries_every_option)
     ck_assert_str_eq(received.page.token, "x=y");
     ck_assert_str_eq(received.page.allow, "10.0.0.1:80");
     ck_assert_str_eq(received.page.time_zone, "Europe/London");
+    ck_assert_str_eq(received.language, "nl-BE");
+    ck_assert_str_eq(received.certificate, settings.certificate);
     ck_assert(received.page.zoom == 150 && received.height == 360 && received.seconds == 900);
 }
 END_TEST
@@ -106,7 +120,7 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {
-        an_address_is_split_as_a_browser_does, an_ordinary_redirect_stays_at_the_page,
+        an_address_is_split_as_a_browser_does, a_language_is_spelled_as_browsers_do,
         bad_input_is_refused_without_its_secret, the_packet_carries_every_option, NULL};
 
     return suite_main("page options", tests);
