@@ -10,8 +10,8 @@ int main(int argc, char **argv)
 {
     static struct yk_encoder_settings settings;
 
-    if (argc == 4 && strcmp(argv[1], YK_BROWSER_OPTION) == 0) {
-        yk_browser_run(argv[2], argv[3]);
+    if (argc == 6 && strcmp(argv[1], YK_BROWSER_OPTION) == 0) {
+        yk_browser_run(argv[2], argv[3], argv[4], argv[5]);
         return YK_EXIT_INTERNAL;
     }
     if (argc != 1 ||

@@ -5,6 +5,7 @@ import http.server
 import pathlib
 import shutil
 import socket
+import ssl
 import threading
 from collections.abc import Callable
 from typing import Any
@@ -95,17 +96,27 @@ class Site(http.server.ThreadingHTTPServer):
 
     request_queue_size = 64
 
-    def __init__(self, host: Host, routes: dict[str, str | Callable[[Request], object]], port: int = 80, address: str | None = None) -> None:
+    def __init__(self, host: Host, routes: dict[str, str | Callable[[Request], object]], port: int = 80, address: str | None = None,
+                 certificate: pathlib.Path | None = None) -> None:
         with host.entered():
             super().__init__((address or host.address, port), Request)
-        self.routes = routes
+        self.routes, self.certificate = routes, certificate
         self.requests: list[tuple[str, str | None]] = []
-        self.url = f"http://{address or host.address}:{port}"
+        self.url = f"{'https' if certificate else 'http'}://{address or host.address}:{port}"
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def server_bind(self) -> None:
         self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         self.socket.bind(self.server_address)  # the base class would look its name up
+
+    def finish_request(self, request: Any, client_address: Any) -> None:
+        if self.certificate is None:
+            super().finish_request(request, client_address)
+            return
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(self.certificate, self.certificate.with_suffix(".key"))
+        with contextlib.suppress(OSError), context.wrap_socket(request, server_side=True) as secure:
+            super().finish_request(secure, client_address)
 
     def count(self, path: str) -> int:
         return sum(requested == path for requested, _ in self.requests)

@@ -44,7 +44,7 @@ bool yk_page_address_parse(struct yk_page_address *address, const char *url)
     bool is_secure = skip(&at, "https://");
     int usual_port = is_secure ? HTTPS_PORT : HTTP_PORT;
 
-    *address = (struct yk_page_address){.port = usual_port};
+    *address = (struct yk_page_address){.port = usual_port, .is_secure = is_secure};
     if (strlen(url) + 1 >= YK_URL_MAX || (!is_secure && !skip(&at, "http://"))) {
         return false;
     }
@@ -83,24 +83,9 @@ bool yk_page_keeps_token(const char *old_url, const char *new_url)
            strcmp(before.origin, after.origin) == 0 && after.user[0] == '\0';
 }
 
-static const char *write_place(char out[2 * YK_URL_MAX], const struct yk_page_address *address)
+bool yk_page_has_origin(const struct yk_page_address *page, const char *url)
 {
-    const char *host = address->host, *fragment = address->path + strcspn(address->path, "#");
-    int size = (int)strcspn(address->path, "?#");
-
-    skip(&host, "www.");
-    snprintf(out, 2 * YK_URL_MAX, "%s%.*s%s", host, size - (address->path[size - 1] == '/'),
-             address->path, fragment);
-    return out;
-}
-
-bool yk_page_is_at(const struct yk_page_address *page, const char *location)
-{
-    char wanted[2 * YK_URL_MAX], found[2 * YK_URL_MAX];
-    struct yk_page_address address;
-
-    return yk_page_address_parse(&address, location) &&
-           strcmp(write_place(wanted, page), write_place(found, &address)) == 0;
+    return page->origin[0] != '\0' && skip(&url, page->origin) && (*url == '/' || *url == '\0');
 }
 
 bool yk_page_rules_parse(struct yk_page_rules *rules, const char *text, const char *place,

@@ -26,6 +26,7 @@ struct yk_page_options {
 struct yk_page_address {
     char host[YK_PAGE_HOST_SIZE]; /* in lower case, and without brackets */
     int port;
+    bool is_secure;
     char origin[YK_PAGE_HOST_SIZE + 32];         /* as a browser writes it */
     char path[YK_URL_MAX];                       /* with query and fragment; begins with "/" */
     char user[YK_URL_MAX], password[YK_URL_MAX]; /* decoded */
@@ -44,9 +45,8 @@ struct yk_page_rules {
 bool yk_page_address_parse(struct yk_page_address *address, const char *url);
 /* A stored token stays until the page gets a login, or another scheme, host or port. */
 bool yk_page_keeps_token(const char *old_url, const char *new_url);
-/* True if the browser's `location` is that page. Scheme, port, "www.", query and a final slash do not
- * count, because ordinary redirects change them. */
-bool yk_page_is_at(const struct yk_page_address *page, const char *location);
+/* True if a URL or an origin, as a browser writes it, has the page's scheme, host and port. */
+bool yk_page_has_origin(const struct yk_page_address *page, const char *url);
 /* Reads "10.0.5.9:8086, 10.0.6.0/24", or "". `place` names the value in a refusal. */
 bool yk_page_rules_parse(struct yk_page_rules *rules, const char *text, const char *place,
                          struct yk_refusal *why);

@@ -1,7 +1,9 @@
 #include "web/browser.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <math.h>
+#include <seccomp.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -73,32 +75,50 @@ static int start_x_server(int width, int height)
                : -1;
 }
 
-/* Debian's wrapper script is left out: it adds extensions and the host's options. */
-static void run_chromium(int width, int height, double scale, int proxy_port)
+/* Chromium tells pages that they are offline if it finds only a loopback interface. If it cannot
+ * look, it assumes that they are online. */
+static bool hide_interfaces(void)
 {
-    char window[64], factor[64], proxy[64];
+    scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ALLOW);
+    bool is_loaded = filter != NULL &&
+                     seccomp_rule_add(filter, SCMP_ACT_ERRNO(EAFNOSUPPORT), SCMP_SYS(socket), 1,
+                                      SCMP_A0(SCMP_CMP_EQ, AF_NETLINK, 0)) == 0 &&
+                     seccomp_load(filter) == 0;
+
+    seccomp_release(filter);
+    return is_loaded;
+}
+
+/* Debian's wrapper script is left out: it adds extensions and the host's options. */
+static void run_chromium(int width, int height, double scale, int proxy_port, const char *language,
+                         const char *key_hash)
+{
+    char window[64], factor[64], proxy[64], languages[64], key[128];
 
     /* A window of exactly the screen's size is made one pixel smaller. */
     snprintf(window, sizeof window, "--window-size=%.0f,%.0f", ceil((width + 1) / scale),
              ceil((height + 1) / scale));
     snprintf(factor, sizeof factor, "--force-device-scale-factor=%.2f", scale);
     snprintf(proxy, sizeof proxy, "--proxy-server=socks5://127.0.0.1:%d", proxy_port);
+    snprintf(languages, sizeof languages, "--accept-lang=%s",
+             language[0] != '\0' ? language : "en-US,en");
+    snprintf(key, sizeof key, "--ignore-certificate-errors-spki-list=%s", key_hash);
     setenv("DISPLAY", ":0", 1);
     execl(
         YK_WEB_BROWSER, YK_WEB_BROWSER, "--remote-debugging-pipe", "--user-data-dir=/tmp/profile",
         proxy, "--proxy-bypass-list=<-loopback>", "--kiosk", "--window-position=0,0", window,
-        factor, "--disable-gpu", "--no-first-run", "--noerrdialogs", "--deny-permission-prompts",
-        "--disable-background-networking", "--disable-extensions", "--disable-sync",
-        "--disable-component-extensions-with-background-pages", "--disable-hang-monitor",
-        "--disable-back-forward-cache", "--password-store=basic", "--disk-cache-size=33554432",
-        "--mute-audio", "--autoplay-policy=no-user-gesture-required",
+        factor, languages, key, "--disable-gpu", "--no-first-run", "--noerrdialogs",
+        "--deny-permission-prompts", "--disable-background-networking", "--disable-extensions",
+        "--disable-sync", "--disable-component-extensions-with-background-pages",
+        "--disable-hang-monitor", "--disable-back-forward-cache", "--password-store=basic",
+        "--disk-cache-size=33554432", "--mute-audio", "--autoplay-policy=no-user-gesture-required",
         "--js-flags=--max-old-space-size=512",
         "--disable-features=SpareRendererForSitePerProcess,OptimizationHints,MediaRouter,"
         "AutofillServerCommunication,WebUIOmniboxPopup,WebUIOmniboxAimPopup,PreloadTopChromeWebUI",
         "about:blank", (char *)NULL);
 }
 
-void yk_browser_run(const char *size, const char *zoom)
+void yk_browser_run(const char *size, const char *zoom, const char *language, const char *key_hash)
 {
     struct yk_endpoint proxy = {.ip = {127, 0, 0, 1}};
     int listener = yk_listen_with(&proxy, &(struct yk_listen_options){.backlog = SOMAXCONN});
@@ -106,8 +126,9 @@ void yk_browser_run(const char *size, const char *zoom)
     int width = (int)strtol(size, &rest, 10), height = (int)strtol(rest + (*rest == 'x'), NULL, 10);
 
     if (fcntl(listener, F_SETFL, 0) == 0 && write_policies() && hand_over(listener) &&
-        hand_over(start_x_server(width, height)) && close(YK_BROWSER_HANDOVER) == 0) {
-        run_chromium(width, height, strtod(zoom, NULL) / 100, proxy.port);
+        hand_over(start_x_server(width, height)) && close(YK_BROWSER_HANDOVER) == 0 &&
+        hide_interfaces()) {
+        run_chromium(width, height, strtod(zoom, NULL) / 100, proxy.port, language, key_hash);
     }
     perror("cannot start Xvfb and " YK_WEB_BROWSER);
 }

@@ -1,5 +1,5 @@
-/* browser.h - what runs inside the jail: "yoke-web --browser WIDTHxHEIGHT ZOOM" starts an X server
- * and becomes Chromium, with its debugging pipe on descriptors 3 and 4. */
+/* browser.h - what runs inside the jail: "yoke-web --browser WIDTHxHEIGHT ZOOM LANGUAGE KEY"
+ * starts an X server and becomes Chromium, with its debugging pipe on descriptors 3 and 4. */
 #pragma once
 
 #define YK_BROWSER_OPTION "--browser"
@@ -9,5 +9,5 @@
 /* The jail makes it read-only, because each dump would take memory. */
 #define YK_BROWSER_CRASH_DUMPS "/tmp/.config/chromium/Crash Reports/new"
 
-/* Returns only after a failure, which it prints. */
-void yk_browser_run(const char *size, const char *zoom);
+/* Returns only after a failure, which it prints. `language` and `key_hash` (pin.h) may be "". */
+void yk_browser_run(const char *size, const char *zoom, const char *language, const char *key_hash);

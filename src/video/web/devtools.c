@@ -1,6 +1,7 @@
 #include "web/devtools.h"
 
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -8,6 +9,8 @@
 #include "base/clock.h"
 #include "core/wire/types.h"
 
+#define NOTES_MAX 4096
+#define ESCAPE_SIZE 6 /* \uXXXX */
 #define MESSAGE_MAX \
     (16 << 20) /* a request's event includes its body; only used pages take memory */
 
@@ -27,11 +30,21 @@ const char *yk_devtools_text(json_t *object, const char *path)
     return text != NULL ? text : "";
 }
 
-void yk_devtools_send(struct yk_devtools *devtools, const char *method, json_t *params)
+void yk_devtools_note(json_t **map, const char *id, json_t *value)
 {
-    json_t *command =
-        json_pack("{s:I, s:s, s:o*, s:s*}", "id", ++devtools->last_id, "method", method, "params",
-                  params, "sessionId", devtools->session[0] != '\0' ? devtools->session : NULL);
+    *map = *map != NULL ? *map : json_object();
+    json_object_del(*map, id);
+    if (value != NULL && json_object_set(*map, id, value) == 0 &&
+        json_object_size(*map) > NOTES_MAX) {
+        json_object_del(*map, json_object_iter_key(json_object_iter(*map)));
+    }
+}
+
+void yk_devtools_send(struct yk_devtools *devtools, const char *session, const char *method,
+                      json_t *params)
+{
+    json_t *command = json_pack("{s:I, s:s, s:o*, s:s*}", "id", ++devtools->last_id, "method",
+                                method, "params", params, "sessionId", session);
     char *text = json_dumps(command, JSON_COMPACT);
 
     if (text == NULL ||
@@ -61,6 +74,35 @@ static bool read_more(struct yk_devtools *devtools, uint64_t deadline)
     return true;
 }
 
+/* `digits` are those that may follow "\ud". */
+static bool is_surrogate(const char *text, const char *digits)
+{
+    return strncasecmp(text, "\\ud", 3) == 0 && strnlen(text, ESCAPE_SIZE) == ESCAPE_SIZE &&
+           strchr(digits, text[3]) != NULL;
+}
+
+/* Chromium writes some binary data as lone surrogates, which jansson rejects. */
+static json_t *parse(char *text)
+{
+    json_error_t error;
+
+    for (char *at = text; (at = strchr(at, '\\')) != NULL && at[1] != '\0'; at += 2) {
+        if (is_surrogate(at, "89abAB") && is_surrogate(at + ESCAPE_SIZE, "cdefCDEF")) {
+            at += ESCAPE_SIZE;
+        } else if (is_surrogate(at, "89abcdefABCDEF")) {
+            memcpy(at + 2, (char[]){'f', 'f', 'f', 'd'}, 4);
+        }
+    }
+
+    json_t *message = json_loads(text, JSON_ALLOW_NUL, &error);
+
+    if (message == NULL) { /* the error's text could quote a secret */
+        fprintf(stderr, "ignored a message from the browser: invalid JSON at byte %d\n",
+                error.position);
+    }
+    return message;
+}
+
 bool yk_devtools_wait(struct yk_devtools *devtools, uint64_t deadline)
 {
     const char *end = NULL;
@@ -72,7 +114,7 @@ bool yk_devtools_wait(struct yk_devtools *devtools, uint64_t deadline)
         }
     }
 
-    json_t *message = json_loads(devtools->buffer, JSON_ALLOW_NUL, NULL);
+    json_t *message = parse(devtools->buffer);
     json_t *id = json_object_get(message, "id");
 
     devtools->size -= (size_t)(end + 1 - devtools->buffer);
@@ -87,10 +129,10 @@ bool yk_devtools_wait(struct yk_devtools *devtools, uint64_t deadline)
     return continues;
 }
 
-json_t *yk_devtools_call(struct yk_devtools *devtools, const char *method, json_t *params,
-                         uint64_t deadline)
+json_t *yk_devtools_call(struct yk_devtools *devtools, const char *session, const char *method,
+                         json_t *params, uint64_t deadline)
 {
-    yk_devtools_send(devtools, method, params);
+    yk_devtools_send(devtools, session, method, params);
     json_decref(devtools->reply);
     devtools->reply = NULL;
     devtools->awaited_id = devtools->last_id;

@@ -23,6 +23,17 @@ static bool is_listed(const struct yk_page_rules *rules, const struct sockaddr *
     return false;
 }
 
+static bool is_home(const struct yk_gate *gate, const struct sockaddr *address)
+{
+    struct sockaddr_in6 secure; /* IPv4 has its port in the same place */
+
+    memcpy(&secure, &gate->home, sizeof secure);
+    secure.sin6_port = htons((uint16_t)gate->secure_port);
+    return address->sa_family == gate->home.ss_family &&
+           (memcmp(address, &gate->home, gate->home_size) == 0 ||
+            (gate->secure_port != 0 && memcmp(address, &secure, gate->home_size) == 0));
+}
+
 bool yk_gate_admits(const struct yk_gate *gate, const struct sockaddr *address, bool is_own_name,
                     const struct ifaddrs *own)
 {
@@ -31,9 +42,7 @@ bool yk_gate_admits(const struct yk_gate *gate, const struct sockaddr *address, 
     if (class == YK_ADDRESS_NOT_UNICAST) {
         return false;
     }
-    if (gate->home_size == 0 ? is_own_name
-                             : address->sa_family == gate->home.ss_family &&
-                                   memcmp(address, &gate->home, gate->home_size) == 0) {
+    if (gate->home_size == 0 ? is_own_name : is_home(gate, address)) {
         return true;
     }
     /* Another server under the same name could send scripts that use the private one. */

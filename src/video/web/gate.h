@@ -11,6 +11,7 @@ struct yk_gate {
      * address later would take the page there. */
     struct sockaddr_storage home;
     socklen_t home_size; /* 0: there was no connection yet */
+    int secure_port;     /* of the same address, if that has redirected the page to HTTPS; or 0 */
 };
 
 /* `is_own_name`: the browser asked for the page's own host and port. `own` lists the interfaces. */

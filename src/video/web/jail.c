@@ -26,7 +26,7 @@ static const char *host_time_zone(char path[PATH_MAX])
 }
 
 /* The jail shares the host's process IDs: a container may forbid mounting a new /proc. */
-static void run_bubblewrap(const struct yk_encoder_settings *settings)
+static void run_bubblewrap(const struct yk_encoder_settings *settings, const char *key_hash)
 {
     const struct yk_page_options *page = &settings->page;
     char program[PATH_MAX] = "", zone[PATH_MAX], size[32], zoom[16];
@@ -44,7 +44,8 @@ static void run_bubblewrap(const struct yk_encoder_settings *settings)
           "--dir", YK_BROWSER_POLICIES, "--perms", "0500", "--dir", YK_BROWSER_CRASH_DUMPS,
           "--clearenv", "--setenv", "HOME", "/tmp", "--setenv", "LANG", "C.UTF-8",
           "--setenv", "TZ", page->time_zone[0] != '\0' ? page->time_zone : host_time_zone(zone),
-          "--ro-bind", program, PROGRAM, PROGRAM, YK_BROWSER_OPTION, size, zoom, (char *)NULL);
+          "--ro-bind", program, PROGRAM, PROGRAM, YK_BROWSER_OPTION, size, zoom,
+          settings->language, key_hash, (char *)NULL);
     /* clang-format on */
     perror("bwrap");
 }
@@ -61,7 +62,8 @@ static void renumber(int *descriptors, int count)
     closefrom(count);
 }
 
-bool yk_jail_start(struct yk_jail *jail, const struct yk_encoder_settings *settings)
+bool yk_jail_start(struct yk_jail *jail, const struct yk_encoder_settings *settings,
+                   const char *key_hash)
 {
     int devtools[2], handover[2], log[2];
 
@@ -76,7 +78,7 @@ bool yk_jail_start(struct yk_jail *jail, const struct yk_encoder_settings *setti
 
         renumber((int[]){null, null, log[1], devtools[1], devtools[1], handover[1]},
                  YK_BROWSER_HANDOVER + 1);
-        run_bubblewrap(settings);
+        run_bubblewrap(settings, key_hash);
         _exit(YK_EXIT_INTERNAL);
     }
     close(devtools[1]);

@@ -11,7 +11,9 @@ struct yk_jail {
     int log;      /* the start of what the jail writes to standard error */
 };
 
-/* Call this before starting threads. False if the jail or its X server did not start. */
-bool yk_jail_start(struct yk_jail *jail, const struct yk_encoder_settings *settings);
+/* Call this before starting threads. False if the jail or its X server did not start.
+ * `key_hash` is from yk_pin_init, or "". */
+bool yk_jail_start(struct yk_jail *jail, const struct yk_encoder_settings *settings,
+                   const char *key_hash);
 /* Copies the log to standard error. Call this only before the browser knows the page's address. */
 void yk_jail_print_log(const struct yk_jail *jail);

@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <pthread.h>
 #include <semaphore.h>
+#include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
@@ -14,6 +15,7 @@
 #include "base/address_class.h"
 #include "base/connect.h"
 #include "web/gate.h"
+#include "web/pin.h"
 
 #define CONNECTIONS_MAX 128 /* further ones wait */
 #define OUTCOMES_MAX 32
@@ -32,6 +34,7 @@ struct outcome {
 static struct {
     int listener;
     const struct yk_page_address *page;
+    const char *certificate;
     sem_t slots;
     atomic_bool has_moved;
     pthread_mutex_t gate_lock;
@@ -175,6 +178,29 @@ static int open_server(struct outcome *outcome)
     return seeks_home ? server : connect_through(&gate, outcome);
 }
 
+void yk_proxy_upgrade(int port)
+{
+    pthread_mutex_lock(&proxy.gate_lock);
+    proxy.gate.secure_port = port;
+    pthread_mutex_unlock(&proxy.gate_lock);
+}
+
+struct yk_web_report yk_proxy_untrusted(int port)
+{
+    struct outcome outcome = {.port = port};
+
+    memcpy(outcome.host, proxy.page->host, sizeof outcome.host);
+
+    int server = open_server(&outcome);
+
+    if (server >= 0) {
+        outcome.failure.event = YK_WEB_UNTRUSTED;
+        SSL_free(yk_pin_connect(server, outcome.host, outcome.failure.detail));
+        close(server);
+    }
+    return outcome.failure;
+}
+
 /* ---- the browser's side */
 
 static bool read_all(int socket, void *out, size_t size)
@@ -208,8 +234,6 @@ static void relay(int browser, int server)
     struct pollfd ends[] = {{browser, POLLIN, 0}, {server, POLLIN, 0}};
     char buffer[BUFFER_SIZE];
 
-    setsockopt(browser, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
-    setsockopt(server, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
     while (poll(ends, 2, -1) > 0) {
         int from = ends[0].revents != 0 ? 0 : 1;
         ssize_t size = recv(ends[from].fd, buffer, sizeof buffer, 0);
@@ -218,6 +242,35 @@ static void relay(int browser, int server)
             return;
         }
     }
+}
+
+static bool is_pinned(int browser, const struct outcome *outcome)
+{
+    uint8_t first = 0;
+
+    return proxy.certificate[0] != '\0' && strcmp(outcome->host, proxy.page->host) == 0 &&
+           (recv(browser, &first, 1, MSG_PEEK) != 1 || first == SSL3_RT_HANDSHAKE);
+}
+
+/* The outcome is recorded only once it is final, because the browser connects several times. */
+static void serve_connected(int browser, int server, struct outcome *outcome)
+{
+    struct yk_web_report other = {.event = YK_WEB_OTHER_CERTIFICATE};
+    bool has_pin = is_pinned(browser, outcome);
+    SSL *tls = has_pin ? yk_pin_connect(server, outcome->host, other.detail) : NULL;
+
+    if (tls != NULL && strcmp(other.detail, proxy.certificate) != 0) {
+        outcome->failure = other;
+    }
+    record(outcome);
+    setsockopt(browser, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+    setsockopt(server, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+    if (!has_pin) {
+        relay(browser, server);
+    } else if (tls != NULL && outcome->failure.event == 0) {
+        yk_pin_relay(browser, tls);
+    }
+    SSL_free(tls);
 }
 
 static void serve(int browser)
@@ -231,9 +284,11 @@ static void serve(int browser)
     int server = open_server(&outcome);
     const uint8_t reply[10] = {SOCKS_VERSION, server < 0 ? SOCKS_FAILURE : 0, 0, SOCKS_IPV4};
 
-    record(&outcome);
+    if (server < 0) {
+        record(&outcome);
+    }
     if (write_all(browser, reply, sizeof reply) && server >= 0) {
-        relay(browser, server);
+        serve_connected(browser, server, &outcome);
     }
     close(server);
 }
@@ -258,8 +313,10 @@ static void *accept_one(void *unused)
 }
 
 bool yk_proxy_start(int listener, const struct yk_page_address *page,
-                    const struct yk_page_rules *rules)
+                    const struct yk_page_rules *rules, const char *certificate)
 {
+    signal(SIGPIPE, SIG_IGN); /* for OpenSSL */
+    proxy.certificate = certificate;
     proxy.listener = listener;
     proxy.page = page;
     proxy.gate.rules = *rules;

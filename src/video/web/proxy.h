@@ -5,9 +5,14 @@
 #include "media/page.h"
 #include "media/web.h"
 
-/* Serves `listener` in threads of its own. `page` must stay valid. */
+/* Serves `listener` in threads of its own. `certificate` is the fingerprint of the only one that
+ * the page's host may present, or "". It and `page` must stay valid. */
 bool yk_proxy_start(int listener, const struct yk_page_address *page,
-                    const struct yk_page_rules *rules);
+                    const struct yk_page_rules *rules, const char *certificate);
+/* Opens the port to which the page's server has redirected it for HTTPS. */
+void yk_proxy_upgrade(int port);
+/* Returns YK_WEB_UNTRUSTED with the certificate that the page's host presents at this port. */
+struct yk_web_report yk_proxy_untrusted(int port);
 /* Why the latest connection to this host and port failed. The event is 0 if it did not. */
 struct yk_web_report yk_proxy_failure(const struct yk_page_address *server);
 /* Writes the latest address that was denied, or "". */

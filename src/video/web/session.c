@@ -9,7 +9,9 @@
 #include "base/clock.h"
 #include "base/packet.h"
 #include "core/wire/types.h"
+#include "web/inspect.h"
 #include "web/jail.h"
+#include "web/pin.h"
 #include "web/proxy.h"
 #include "web/tab.h"
 
@@ -22,33 +24,18 @@
 #define ANSWER_LIMIT (15 * YK_SECOND)
 #define RETRY_FIRST (2 * YK_SECOND)
 #define RETRY_MAX (32 * YK_SECOND)
-#define FINE ((struct yk_web_report){.event = YK_WEB_SHOW})
+#define REPORT(what) ((struct yk_web_report){.event = (what)})
+#define FINE REPORT(YK_WEB_SHOW)
 
 #define TWO_FRAMES "new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))"
-#define INSPECTION                                                            \
-    "({location: location.href.slice(0, 2000),"                               \
-    " status: performance.getEntriesByType('navigation')[0]?.responseStatus," \
-    " has_password: [...document.querySelectorAll('input[type=password]')]"   \
-    ".some((field) => field.checkVisibility({visibilityProperty: true}))})"
-
-enum { HTTP_BAD_REQUEST = 400, HTTP_UNAUTHORIZED = 401, HTTP_FORBIDDEN = 403 };
 
 static struct yk_page_address page;
 static struct yk_tab tab;
 static struct yk_web_report reported;
-static bool was_without_password; /* the page has been shown without such a field */
 
 static uint64_t after(uint64_t duration)
 {
     return yk_now() + duration;
-}
-
-static struct yk_web_report failure(enum yk_web_event event, const char *detail)
-{
-    struct yk_web_report report = {.event = event};
-
-    snprintf(report.detail, sizeof report.detail, "%s", detail);
-    return report;
 }
 
 /* ---- the encoder */
@@ -74,59 +61,23 @@ static void hold_picture(void)
 /* The verdict on a wait that has ended without its result. */
 static struct yk_web_report unanswered(enum yk_web_event otherwise)
 {
-    return failure(tab.has_crashed ? YK_WEB_CRASHED : otherwise, "");
+    return REPORT(tab.has_crashed ? YK_WEB_CRASHED : otherwise);
 }
 
-/* `error` is Chromium's name for it, if that is known. */
-static struct yk_web_report explain_error(const char *error)
+/* False while the browser draws nothing, as when it waits for a style sheet. */
+static bool await_frames(void)
 {
-    struct yk_web_report refusal = yk_proxy_failure(&tab.requested);
-
-    return refusal.event != 0                       ? refusal
-           : strstr(error, "ERR_CERT") != NULL      ? failure(YK_WEB_UNTRUSTED, error)
-           : strcmp(error, "net::ERR_ABORTED") == 0 ? failure(YK_WEB_NOT_A_PAGE, "")
-                                                    : failure(YK_WEB_SERVER_ERROR, error);
-}
-
-static struct yk_web_report check_facts(json_t *facts)
-{
-    const char *location = yk_devtools_text(facts, "location");
-    int status = (int)json_integer_value(json_object_get(facts, "status"));
-    bool has_password = json_is_true(json_object_get(facts, "has_password"));
-    char text[32];
-
-    if (status >= HTTP_BAD_REQUEST) {
-        snprintf(text, sizeof text, "HTTP %d", status);
-        return failure(status == HTTP_UNAUTHORIZED || status == HTTP_FORBIDDEN
-                           ? YK_WEB_LOGIN_REFUSED
-                           : YK_WEB_SERVER_ERROR,
-                       text);
-    }
-    if (facts != NULL && strncmp(location, "http", strlen("http")) != 0) {
-        return explain_error("");
-    }
-    if (has_password && (was_without_password || !yk_page_is_at(&page, location))) {
-        return failure(YK_WEB_LOGIN_FORM, "");
-    }
-    was_without_password |= facts != NULL && !has_password;
-    return FINE;
-}
-
-static json_t *evaluate(const char *expression, uint64_t limit)
-{
-    return yk_devtools_call(&tab.devtools, "Runtime.evaluate",
-                            json_pack("{s:s, s:b, s:b}", "expression", expression, "returnByValue",
-                                      true, "awaitPromise", true),
-                            after(limit));
+    return yk_devtools_call(&tab.devtools, tab.session, "Runtime.evaluate",
+                            json_pack("{s:s, s:b}", "expression", TWO_FRAMES, "awaitPromise", true),
+                            after(FRAMES_LIMIT)) != NULL;
 }
 
 static struct yk_web_report inspect(void)
 {
-    json_t *reply = tab.is_loading || tab.has_crashed ? NULL : evaluate(INSPECTION, ANSWER_LIMIT);
+    struct yk_web_report verdict =
+        tab.is_loading || tab.has_crashed ? FINE : yk_inspect(&tab, after(ANSWER_LIMIT));
 
-    return reply != NULL    ? check_facts(yk_devtools_member(reply, "result.result.value"))
-           : tab.is_loading ? FINE
-                            : unanswered(YK_WEB_HUNG);
+    return tab.is_loading ? FINE : tab.has_crashed ? REPORT(YK_WEB_CRASHED) : verdict;
 }
 
 /* ---- loading */
@@ -144,22 +95,25 @@ static struct yk_web_report await_page(uint64_t deadline)
     uint64_t idle_by = deadline;
 
     while (!tab.has_crashed && !tab.devtools.is_closed) {
-        bool has_loaded = tab.has_stopped && !tab.is_blank;
+        bool has_own_parts = tab.has_content && json_object_size(tab.awaited) == 0;
+        bool has_loaded = (tab.has_stopped || has_own_parts) && !tab.is_blank;
 
         if (has_loaded && idle_by > after(IDLE_LIMIT)) {
             idle_by = after(IDLE_LIMIT);
         }
 
-        bool is_drawing = !tab.is_idle && yk_now() < idle_by;
+        bool is_drawing = !(tab.has_stopped && tab.is_idle) && yk_now() < idle_by;
         bool is_complete = has_loaded && !is_drawing;
 
         if (is_complete) {
-            tab.is_loading = false;
-            evaluate(TWO_FRAMES, FRAMES_LIMIT);
+            yk_tab_end_load(&tab);
 
-            struct yk_web_report verdict = inspect();
+            struct yk_web_report verdict =
+                await_frames() || tab.has_stopped ? inspect() : REPORT(YK_WEB_STALLED);
 
-            if (verdict.event != YK_WEB_SHOW || pass_time(PAINT_TIME)) {
+            if (verdict.event == YK_WEB_STALLED) {
+                pass_time(PAINT_TIME);
+            } else if (verdict.event != YK_WEB_SHOW || pass_time(PAINT_TIME)) {
                 return verdict;
             }
         }
@@ -179,9 +133,10 @@ static struct yk_web_report load(void)
     char url[sizeof page.origin + sizeof page.path];
 
     /* A cached page would hide both a change and a dead server. */
-    yk_devtools_call(&tab.devtools, "Network.clearBrowserCache", NULL, deadline);
-    yk_devtools_send(&tab.devtools, "Page.resetNavigationHistory", NULL);
+    yk_devtools_call(&tab.devtools, tab.session, "Network.clearBrowserCache", NULL, deadline);
+    yk_devtools_send(&tab.devtools, tab.session, "Page.resetNavigationHistory", NULL);
     yk_proxy_forget();
+    yk_requests_reset(&tab.requests);
     snprintf(url, sizeof url, "%s%s", page.origin, page.path);
 
     json_t *reply = yk_tab_navigate(&tab, url, deadline);
@@ -189,9 +144,9 @@ static struct yk_web_report load(void)
     bool has_status = strstr(error, "ERR_HTTP_RESPONSE_CODE") || strstr(error, "ERR_INVALID_AUTH");
 
     if (json_object_get(reply, "error") != NULL) {
-        return failure(YK_WEB_NOT_A_PAGE, "");
+        return REPORT(YK_WEB_NOT_A_PAGE);
     }
-    return error[0] == '\0' || has_status ? await_page(deadline) : explain_error(error);
+    return error[0] == '\0' || has_status ? await_page(deadline) : yk_inspect_error(&tab, error);
 }
 
 /* Stops whatever the page does. Without this, an address with a fragment would not be loaded again. */
@@ -202,7 +157,7 @@ static bool unload(bool is_hung)
     hold_picture();
     tab.is_loading = true;
     if (is_hung) {
-        yk_devtools_send(&tab.devtools, "Page.crash", NULL);
+        yk_devtools_send(&tab.devtools, tab.session, "Page.crash", NULL);
         while (!tab.has_crashed && yk_devtools_wait(&tab.devtools, deadline)) {}
     }
     tab.is_blank = false;
@@ -215,22 +170,23 @@ static bool unload(bool is_hung)
 }
 
 /* Returns when the page has failed, or should be loaded again. */
-static struct yk_web_report show(uint64_t reload_at)
+static struct yk_web_report watch(uint64_t reload_at, bool is_shown)
 {
     struct yk_web_report verdict = FINE;
 
     for (uint64_t now; verdict.event == YK_WEB_SHOW && (now = yk_now()) < reload_at;) {
-        if (!tab.is_loading) {
+        if (is_shown && !tab.is_loading) {
             yk_proxy_denied(verdict.detail);
             report(verdict);
         }
         if (!tab.is_loading &&
             pass_time(reload_at - now < CHECK_INTERVAL ? reload_at - now : CHECK_INTERVAL)) {
             verdict = inspect();
+            verdict = verdict.event == YK_WEB_STALLED ? FINE : verdict; /* as between two slides */
         } else {
             verdict = await_page(after(YK_WEB_LOAD_SECONDS * YK_SECOND));
         }
-        if (yk_proxy_failure(&page).event != 0) {
+        if (yk_proxy_failure(&page).event != 0 || yk_proxy_failure(&tab.requested).event != 0) {
             break; /* the page cannot update itself, and a load tells whether that lasts */
         }
     }
@@ -246,24 +202,34 @@ static time_t browser_date(void)
     return stat(YK_WEB_BROWSER, &facts) == 0 ? facts.st_mtime : 0;
 }
 
-/* The browser is replaced after an upgrade, which usually has security fixes. */
+/* The browser is replaced after an upgrade, which usually has security fixes.
+ *
+ * After a fault, one load is a trial that is not shown. It lasts as long as the fault took to
+ * appear. So a page that fails late, or at every other load, has one steady fault. */
 static void keep_showing(uint64_t reload_interval)
 {
     const time_t date = browser_date();
+    bool is_trial = false;
 
-    for (uint64_t retry = RETRY_FIRST; browser_date() == date;) {
+    for (uint64_t retry = RETRY_FIRST, trial_time = 0; browser_date() == date;) {
         struct yk_web_report verdict = load();
         uint64_t loaded_at = yk_now();
 
         if (verdict.event == YK_WEB_SHOW) {
-            verdict = show(loaded_at + reload_interval);
+            verdict = watch(loaded_at + (is_trial ? trial_time : reload_interval), !is_trial);
+
+            uint64_t lasted = yk_now() - loaded_at;
+
+            trial_time =
+                verdict.event != YK_WEB_SHOW && lasted <= RETRY_MAX ? lasted + CHECK_INTERVAL : 0;
         }
         if (tab.devtools.is_closed || (verdict.event != YK_WEB_SHOW && yk_proxy_has_moved())) {
             return;
         }
-        if (verdict.event == YK_WEB_SHOW || yk_now() - loaded_at > RETRY_MAX) {
+        if (!is_trial && (verdict.event == YK_WEB_SHOW || yk_now() - loaded_at > RETRY_MAX)) {
             retry = RETRY_FIRST;
         }
+        is_trial = verdict.event != YK_WEB_SHOW;
         if (verdict.event != YK_WEB_SHOW) {
             report(verdict);
         }
@@ -281,18 +247,21 @@ void yk_session_run(const struct yk_encoder_settings *settings)
 {
     const int zoom = settings->page.zoom;
     struct yk_page_rules rules;
+    char key_hash[YK_PIN_KEY_HASH_SIZE] = "";
     struct yk_jail jail = {.log = -1};
     const bool is_installed = access(YK_WEB_BROWSER, F_OK) == 0;
     bool has_started =
         is_installed && yk_page_address_parse(&page, settings->source) &&
         yk_page_rules_parse(&rules, settings->page.allow, "", &(struct yk_refusal){0}) &&
-        yk_jail_start(&jail, settings) && yk_proxy_start(jail.listener, &page, &rules) &&
+        (settings->certificate[0] == '\0' || yk_pin_init(key_hash)) &&
+        yk_jail_start(&jail, settings, key_hash) &&
+        yk_proxy_start(jail.listener, &page, &rules, settings->certificate) &&
         yk_packet_send(ENCODER, &(struct yk_web_report){.event = YK_WEB_DISPLAY}, sizeof reported,
                        jail.display, 0);
 
     tab = (struct yk_tab){.devtools = {.socket = jail.devtools, .client = ENCODER},
-                          .page = &page,
-                          .token = settings->page.token,
+                          .requests = {.page = &page, .token = settings->page.token},
+                          .language = settings->language,
                           .before_load = hold_picture};
     if (has_started &&
         yk_tab_attach(&tab, (100 * settings->width + zoom - 1) / zoom,
@@ -301,6 +270,6 @@ void yk_session_run(const struct yk_encoder_settings *settings)
         return;
     }
     yk_jail_print_log(&jail);
-    report(failure(is_installed ? YK_WEB_NO_BROWSER : YK_WEB_NOT_INSTALLED, ""));
+    report(REPORT(is_installed ? YK_WEB_NO_BROWSER : YK_WEB_NOT_INSTALLED));
     poll(&(struct pollfd){ENCODER, POLLRDHUP, 0}, 1, RETRY_MAX / YK_MS);
 }

@@ -2,82 +2,119 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
+
+#include "web/proxy.h"
 
 #define TEXT yk_devtools_text
 /* Even a dialog that is dismissed at once would be seen. */
 #define NO_DIALOGS "alert = print = () => {}; confirm = () => false; prompt = () => null;"
+/* For page/web/inspect.js. */
+#define RECORD_SHADOWS                                                                   \
+    "Element.prototype.attachShadow = new Proxy(Element.prototype.attachShadow, {apply:" \
+    " (attach, host, options) => host[Symbol.for('yoke.shadow')] = attach.apply(host, options)});"
 
 static bool is_equal(const char *a, const char *b)
 {
     return strcmp(a, b) == 0;
 }
 
+static void command(struct yk_tab *tab, const char *session, const char *method, const char *params)
+{
+    yk_devtools_send(&tab->devtools, session, method, json_loads(params, 0, NULL));
+}
+
+/* Network events are on only during a load: they copy every message of a live feed, and the
+ * browser keeps a record of each request until they are turned off. */
 static void begin_load(struct yk_tab *tab)
 {
     tab->before_load();
     tab->is_loading = true;
-    tab->has_stopped = false;
+    tab->has_stopped = tab->has_content = false;
+    command(tab, tab->session, "Network.enable",
+            "{\"maxTotalBufferSize\": 1, \"maxResourceBufferSize\": 1, \"maxPostDataSize\": 1}");
+    /* A service worker would answer for a dead server. */
+    command(tab, tab->session, "Network.setBypassServiceWorker", "{\"bypass\": true}");
 }
 
-static bool is_for_origin(const struct yk_tab *tab, json_t *params)
+void yk_tab_end_load(struct yk_tab *tab)
 {
-    const char *url = TEXT(params, "request.url");
-    size_t size = strlen(tab->page->origin);
-
-    return strncmp(url, tab->page->origin, size) == 0 && url[size] == '/';
-}
-
-/* The browser does not carry these over to the target of a redirect. */
-static json_t *headers_with_token(const struct yk_tab *tab, json_t *params)
-{
-    json_t *headers =
-        json_pack("[{s:s, s:s+}]", "name", "Authorization", "value", "Bearer ", tab->token);
-    const char *name;
-    json_t *value;
-
-    json_object_foreach (yk_devtools_member(params, "request.headers"), name, value) {
-        if (strcasecmp(name, "Authorization") != 0) {
-            json_array_append_new(headers, json_pack("{s:s, s:O}", "name", name, "value", value));
-        }
-    }
-    return headers;
+    tab->is_loading = false;
+    command(tab, tab->session, "Network.disable", "{}");
 }
 
 /* A page that reloads itself waits here until the picture is held. */
+static void on_top_request(struct yk_tab *tab, json_t *params)
+{
+    const struct yk_page_address *page = tab->requests.page;
+    bool is_own_redirect = tab->is_blank && is_equal(tab->requested.origin, page->origin);
+
+    begin_load(tab);
+    json_object_clear(tab->awaited);
+    if (json_object_get(params, "networkId") != NULL) {
+        yk_devtools_note(&tab->awaited, TEXT(params, "networkId"), json_true());
+    }
+    yk_page_address_parse(&tab->requested, TEXT(params, "request.url"));
+    if (is_own_redirect && !page->is_secure && tab->requested.is_secure &&
+        is_equal(tab->requested.host, page->host)) {
+        yk_proxy_upgrade(tab->requested.port);
+    }
+}
+
 static void on_request(struct yk_tab *tab, json_t *params)
 {
-    bool gets_token = tab->token[0] != '\0' && is_for_origin(tab, params);
+    bool is_top_document = is_equal(TEXT(params, "resourceType"), "Document") &&
+                           is_equal(TEXT(params, "frameId"), tab->frame);
 
-    if (is_equal(TEXT(params, "resourceType"), "Document") &&
-        is_equal(TEXT(params, "frameId"), tab->frame)) {
-        begin_load(tab);
-        yk_page_address_parse(&tab->requested, TEXT(params, "request.url"));
+    if (is_top_document) {
+        on_top_request(tab, params);
     }
-    yk_devtools_send(&tab->devtools, "Fetch.continueRequest",
-                     json_pack("{s:s, s:o*}", "requestId", TEXT(params, "requestId"), "headers",
-                               gets_token ? headers_with_token(tab, params) : NULL));
+    yk_devtools_send(&tab->devtools, NULL, "Fetch.continueRequest",
+                     yk_requests_continue(&tab->requests, params, is_top_document));
 }
 
-/* A second challenge for one request means that the login is wrong. */
 static void on_challenge(struct yk_tab *tab, json_t *params)
 {
-    const char *request = TEXT(params, "requestId");
-    json_t *response = NULL;
-
-    if (tab->page->user[0] != '\0' && is_for_origin(tab, params) &&
-        !is_equal(request, tab->challenged)) {
-        snprintf(tab->challenged, sizeof tab->challenged, "%s", request);
-        response = json_pack("{s:s, s:s, s:s}", "response", "ProvideCredentials", "username",
-                             tab->page->user, "password", tab->page->password);
-    }
-    yk_devtools_send(
-        &tab->devtools, "Fetch.continueWithAuth",
-        json_pack("{s:s, s:o}", "requestId", request, "authChallengeResponse",
-                  response != NULL ? response : json_pack("{s:s}", "response", "CancelAuth")));
+    yk_devtools_send(&tab->devtools, NULL, "Fetch.continueWithAuth",
+                     yk_requests_authenticate(&tab->requests, params));
 }
 
-/* A document that a service worker provides had no request. */
+/* A request has begun, was redirected, or has ended and so names no URL. Those for data may never
+ * end. */
+static void on_progress(struct yk_tab *tab, json_t *params)
+{
+    const char *type = TEXT(params, "type");
+    bool is_awaited = yk_page_has_origin(&tab->requested, TEXT(params, "request.url")) &&
+                      (is_equal(type, "Document") || is_equal(type, "Script") ||
+                       is_equal(type, "Stylesheet") || is_equal(type, "Image"));
+
+    yk_devtools_note(&tab->awaited, TEXT(params, "requestId"), is_awaited ? json_true() : NULL);
+}
+
+/* The tab needs this, and so does each frame that runs in another process. */
+static void prepare_session(struct yk_tab *tab, const char *session)
+{
+    command(tab, session, "Page.enable", "{}");
+    command(tab, session, "Page.addScriptToEvaluateOnNewDocument",
+            "{\"source\": \"" NO_DIALOGS RECORD_SHADOWS "\"}");
+    if (tab->language[0] != '\0') {
+        yk_devtools_send(&tab->devtools, session, "Emulation.setLocaleOverride",
+                         json_pack("{s:s}", "locale", tab->language));
+    }
+    command(tab, session, "Target.setAutoAttach",
+            "{\"autoAttach\": true, \"waitForDebuggerOnStart\": true, \"flatten\": true}");
+}
+
+static void on_attached(struct yk_tab *tab, json_t *params)
+{
+    if (is_equal(TEXT(params, "targetInfo.type"), "iframe")) {
+        yk_devtools_note(&tab->sessions, TEXT(params, "targetInfo.targetId"),
+                         json_object_get(params, "sessionId"));
+        prepare_session(tab, TEXT(params, "sessionId"));
+    }
+    command(tab, TEXT(params, "sessionId"), "Runtime.runIfWaitingForDebugger", "{}");
+}
+
+/* A document such as about:blank had no request. */
 static void on_navigated(struct yk_tab *tab, json_t *params)
 {
     if (is_equal(TEXT(params, "frame.id"), tab->frame)) {
@@ -95,13 +132,18 @@ static void on_stopped(struct yk_tab *tab, json_t *params)
 
 static void on_lifecycle(struct yk_tab *tab, json_t *params)
 {
-    tab->is_idle |= is_equal(TEXT(params, "name"), "networkIdle") &&
-                    is_equal(TEXT(params, "loaderId"), tab->loader);
+    const char *name = TEXT(params, "name");
+
+    if (is_equal(TEXT(params, "loaderId"), tab->loader)) {
+        tab->is_idle |= is_equal(name, "networkIdle");
+        tab->has_content |=
+            is_equal(name, "DOMContentLoaded") || is_equal(name, "firstContentfulPaint");
+    }
 }
 
 static void on_dialog(struct yk_tab *tab, json_t *params)
 {
-    yk_devtools_send(&tab->devtools, "Page.handleJavaScriptDialog",
+    yk_devtools_send(&tab->devtools, tab->session, "Page.handleJavaScriptDialog",
                      json_pack("{s:b}", "accept", is_equal(TEXT(params, "type"), "beforeunload")));
 }
 
@@ -117,9 +159,11 @@ static bool on_event(void *owner, const char *method, json_t *params)
         const char *method;
         void (*handle)(struct yk_tab *tab, json_t *params);
     } handlers[] = {
-        {"Fetch.requestPaused", on_request},   {"Fetch.authRequired", on_challenge},
-        {"Page.frameNavigated", on_navigated}, {"Page.frameStoppedLoading", on_stopped},
-        {"Page.lifecycleEvent", on_lifecycle}, {"Page.javascriptDialogOpening", on_dialog},
+        {"Fetch.requestPaused", on_request},        {"Fetch.authRequired", on_challenge},
+        {"Page.frameNavigated", on_navigated},      {"Page.frameStoppedLoading", on_stopped},
+        {"Page.lifecycleEvent", on_lifecycle},      {"Page.javascriptDialogOpening", on_dialog},
+        {"Network.requestWillBeSent", on_progress}, {"Network.loadingFinished", on_progress},
+        {"Network.loadingFailed", on_progress},     {"Target.attachedToTarget", on_attached},
         {"Target.targetCrashed", on_crash}, /* also for a frame from another site */
     };
     struct yk_tab *tab = owner;
@@ -139,32 +183,32 @@ static bool on_event(void *owner, const char *method, json_t *params)
 bool yk_tab_attach(struct yk_tab *tab, int width, int height, uint64_t deadline)
 {
     static const char *const commands[][2] = {
-        {"Page.enable", "{}"},
         {"Page.setLifecycleEventsEnabled", "{\"enabled\": true}"},
-        {"Page.addScriptToEvaluateOnNewDocument", "{\"source\": \"" NO_DIALOGS "\"}"},
         {"Emulation.setScrollbarsHidden", "{\"hidden\": true}"},
         {"Input.setIgnoreInputEvents", "{\"ignore\": true}"}, /* the pointer rests on the page */
-        {"Fetch.enable", "{\"handleAuthRequests\": true}"},
     };
     struct yk_devtools *devtools = &tab->devtools;
     json_t *reply;
 
     devtools->on_event = on_event;
     devtools->owner = tab;
-    tab->is_loading = true;
-    yk_devtools_send(devtools, "Target.setDiscoverTargets", json_pack("{s:b}", "discover", true));
+    tab->is_loading = tab->is_blank = true;
+    command(tab, NULL, "Fetch.enable", "{\"handleAuthRequests\": true}");
+    yk_devtools_send(devtools, NULL, "Target.setDiscoverTargets",
+                     json_pack("{s:b}", "discover", true));
     while (tab->frame[0] == '\0' && yk_devtools_wait(devtools, deadline)) {}
-    reply = yk_devtools_call(devtools, "Target.attachToTarget",
+    reply = yk_devtools_call(devtools, NULL, "Target.attachToTarget",
                              json_pack("{s:s, s:b}", "targetId", tab->frame, "flatten", true),
                              deadline);
-    snprintf(devtools->session, sizeof devtools->session, "%s", TEXT(reply, "result.sessionId"));
+    snprintf(tab->session, sizeof tab->session, "%s", TEXT(reply, "result.sessionId"));
+    prepare_session(tab, tab->session);
     /* The window is larger than the screen, and never narrower than 500 pixels. */
-    yk_devtools_send(devtools, "Emulation.setDeviceMetricsOverride",
+    yk_devtools_send(devtools, tab->session, "Emulation.setDeviceMetricsOverride",
                      json_pack("{s:i, s:i, s:i, s:b}", "width", width, "height", height,
                                "deviceScaleFactor", 0, "mobile", false));
     for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
-        reply = yk_devtools_call(devtools, commands[i][0], json_loads(commands[i][1], 0, NULL),
-                                 deadline);
+        reply = yk_devtools_call(devtools, tab->session, commands[i][0],
+                                 json_loads(commands[i][1], 0, NULL), deadline);
         if (json_object_get(reply, "result") == NULL) {
             return false;
         }
@@ -176,6 +220,6 @@ json_t *yk_tab_navigate(struct yk_tab *tab, const char *url, uint64_t deadline)
 {
     begin_load(tab);
     tab->has_crashed = false;
-    return yk_devtools_call(&tab->devtools, "Page.navigate", json_pack("{s:s}", "url", url),
-                            deadline);
+    return yk_devtools_call(&tab->devtools, tab->session, "Page.navigate",
+                            json_pack("{s:s}", "url", url), deadline);
 }

@@ -2,29 +2,35 @@
  * to its dialogs, requests and login prompts. */
 #pragma once
 
-#include "media/page.h"
 #include "web/devtools.h"
+#include "web/requests.h"
 
 struct yk_tab {
     /* Set by the owner, with the sockets of `devtools`; the rest starts as zero. */
     struct yk_devtools devtools;
-    const struct yk_page_address *page;
-    const char *token;
+    struct yk_requests requests;
+    const char *language;      /* "": the browser's own */
     void (*before_load)(void); /* returns when the picture may change */
 
-    char frame[YK_DEVTOOLS_ID_SIZE];      /* the main frame */
-    char loader[YK_DEVTOOLS_ID_SIZE];     /* of its document */
-    char challenged[YK_DEVTOOLS_ID_SIZE]; /* the last request that was given the login */
-    struct yk_page_address requested;     /* for the main frame, last */
+    char session[YK_DEVTOOLS_ID_SIZE];
+    char frame[YK_DEVTOOLS_ID_SIZE];  /* the main frame */
+    char loader[YK_DEVTOOLS_ID_SIZE]; /* of its document */
+    struct yk_page_address requested; /* for the main frame, last */
+    json_t *sessions;                 /* by frame, for those that run in another process */
+    json_t *
+        awaited; /* while it loads: the requests for its parts that its own server has not finished */
 
-    bool is_loading; /* cleared by the owner. When it or `has_crashed` is set, a wait ends */
+    bool is_loading; /* when it or `has_crashed` is set, a wait ends */
     bool has_crashed;
     bool is_blank;
+    bool has_content; /* the document is parsed, or partly drawn */
     bool has_stopped; /* the document and its images have loaded, or failed */
     bool is_idle;     /* its requests have paused for half a second */
 };
 
 /* `width` and `height` are in CSS pixels. */
 bool yk_tab_attach(struct yk_tab *tab, int width, int height, uint64_t deadline);
+/* Clears `is_loading`. */
+void yk_tab_end_load(struct yk_tab *tab);
 /* Returns the reply, as yk_devtools_call does. */
 json_t *yk_tab_navigate(struct yk_tab *tab, const char *url, uint64_t deadline);

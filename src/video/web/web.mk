@@ -1,5 +1,8 @@
-# yoke-web links no library of its own, but runs Chromium, Xvfb and bubblewrap.
+# yoke-web runs Chromium, Xvfb and bubblewrap.
 $(BUILD)/tests/test_web_gate: $(BUILD)/web/gate.o
+$(BUILD)/tests/test_web_requests: $(BUILD)/web/requests.o $(BUILD)/web/devtools.o
+$(BUILD)/web/inspect.o: ALL_CPPFLAGS += -DYK_PAGE_FOLDER='"src/page/web/"'
+$(BUILD)/web/inspect.o: src/page/web/inspect.js
 
 .PHONY: web install-web
 
@@ -8,7 +11,7 @@ web: encoder ## build: build the service for web pages (installs Chromium first)
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(BUILD)/yoke-web
 
 $(BUILD)/yoke-web: $(BUILD)/programs/web.o $(call objects,web) $(COMMON_LIBS)
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(COMMON_PKG_LIBS) -lm
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libssl libseccomp) $(COMMON_PKG_LIBS) -lm
 
 install-web: $(BUILD)/yoke-web
 	$(Q)install -D $< '$(DESTDIR)$(LIBEXECDIR)/yoke-web'

@@ -99,6 +99,19 @@ START_TEST(the_own_name_may_lead_anywhere_but_only_once)
 }
 END_TEST
 
+START_TEST(a_redirect_to_https_opens_one_port_of_the_same_address)
+{
+    start("10.0.5.5", "");
+    ck_assert(!admits("10.0.5.5", "443", false));
+    gate.secure_port = 443;
+    ck_assert(admits("10.0.5.5", "443", false) && admits("10.0.5.5", "80", true));
+    ck_assert(!admits("10.0.5.6", "443", false) && !admits("10.0.5.5", "444", false));
+    start("fd00::5", "");
+    gate.secure_port = 8443;
+    ck_assert(admits("fd00::5", "8443", false) && !admits("fd00::6", "8443", false));
+}
+END_TEST
+
 START_TEST(listed_addresses_are_open_but_a_range_spares_the_host)
 {
     start("10.0.5.5", "10.0.5.9:8086, 10.0.9.0/24,127.0.0.1:9090");
@@ -114,6 +127,7 @@ int main(void)
 {
     const TTest *const tests[] = {only_public_addresses_are_open_to_every_page,
                                   the_own_name_may_lead_anywhere_but_only_once,
+                                  a_redirect_to_https_opens_one_port_of_the_same_address,
                                   listed_addresses_are_open_but_a_range_spares_the_host, NULL};
 
     return suite_main("web gate", tests);

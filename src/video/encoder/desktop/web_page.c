@@ -7,8 +7,8 @@
 #include "encoder/desktop/desktop_loop.h"
 #include "media/web.h"
 
-#define CHECK_PAGE "check that the page works on a computer"
 #define INSTALL_UPDATE "install an update that was built with WEB=1"
+#define TRUST "check the address, and trust the certificate only if the server is yours"
 #define ALLOW "if you trust the page, add that address to the source's allowed addresses"
 
 /* A process has one source. */
@@ -26,35 +26,48 @@ static const struct yk_failure_type causes[YK_WEB_EVENT_END] = {
     [YK_WEB_ENDED] = {YK_FAULT_PAGE_FAILED, "the browser has ended", "wait while it restarts",
                       NULL},
     [YK_WEB_UNKNOWN_HOST] = {YK_FAULT_SERVER_UNREACHABLE, "cannot find the server's name",
-                             "check the address and the DNS server", NULL},
+                             "check the DNS server, and " YK_WEB_NAME_REMEDY, NULL},
     [YK_WEB_UNREACHABLE] = {YK_FAULT_SERVER_UNREACHABLE, "cannot connect to the server",
                             "check its power, network and address", NULL},
     [YK_WEB_DENIED] = {YK_FAULT_PAGE_FAILED, "the page leads to a private address", ALLOW, NULL},
     [YK_WEB_UNTRUSTED] = {YK_FAULT_SERVER_ERROR, "the server's certificate is not trusted",
-                          "give the server one from a public authority, or use http://", NULL},
+                          "check this host's date", TRUST},
+    [YK_WEB_OTHER_CERTIFICATE] = {YK_FAULT_SERVER_ERROR,
+                                  "the server's certificate is not the trusted one",
+                                  "find out why it has changed", TRUST},
+    [YK_WEB_UNTRUSTED_ELSEWHERE] =
+        {YK_FAULT_SERVER_ERROR,
+         "the page leads to another server, whose certificate is not trusted",
+         "use the address that it leads to", NULL},
+    [YK_WEB_FRAME_FAILED] = {YK_FAULT_SERVER_ERROR, "the frame that fills the page did not load",
+                             "check the frame's server, or use the frame's own address", NULL},
     [YK_WEB_SERVER_ERROR] = {YK_FAULT_SERVER_ERROR, "the server did not provide the page",
                              "check the address and the server", NULL},
     [YK_WEB_LOGIN_REFUSED] = {YK_FAULT_LOGIN_REFUSED, "the server refused access",
                               "correct the login or token", NULL},
     [YK_WEB_LOGIN_FORM] = {YK_FAULT_LOGIN_REFUSED,
                            "the page shows a login form, which yoke cannot fill in",
-                           "use the page's public link, an HTTP login or a valid token", NULL},
+                           YK_WEB_LOGIN_REMEDY, NULL},
     [YK_WEB_NOT_A_PAGE] = {YK_FAULT_SERVER_ERROR, "the address is a download or has no content",
                            "use the address of a web page", NULL},
     [YK_WEB_STALLED] = {YK_FAULT_SERVER_STALLED,
                         "the page did not finish loading in " AV_STRINGIFY(
                             YK_WEB_LOAD_SECONDS) " s",
-                        CHECK_PAGE, NULL},
-    [YK_WEB_HUNG] = {YK_FAULT_PAGE_FAILED, "the page stopped responding", CHECK_PAGE, NULL},
-    [YK_WEB_CRASHED] = {YK_FAULT_PAGE_FAILED, "the page crashed or ran out of memory", CHECK_PAGE,
-                        NULL},
+                        YK_WEB_CHECK_PAGE, NULL},
+    [YK_WEB_HUNG] = {YK_FAULT_PAGE_FAILED, "the page stopped responding", YK_WEB_CHECK_PAGE, NULL},
+    [YK_WEB_CRASHED] = {YK_FAULT_PAGE_FAILED, "the page crashed or ran out of memory",
+                        YK_WEB_CHECK_PAGE, NULL},
 };
 
 static bool describe(struct yk_failure *failure, const struct yk_source *source,
                      const struct yk_failure_type *type, const char *detail)
 {
+    char fingerprint[YK_TLS_FINGERPRINT_SIZE];
+
     yk_fail_as(failure, YK_URL_REDACTED(source->settings->source), type);
-    if (detail[0] != '\0') {
+    if (yk_fingerprint_parse(fingerprint, detail)) {
+        memcpy(failure->certificate, fingerprint, sizeof fingerprint);
+    } else if (detail[0] != '\0') {
         yk_append(failure->cause, sizeof failure->cause, " ", "(%s)", detail);
     }
     failure->needs_restart = type == &causes[YK_WEB_ENDED]; /* the sandbox forbids connecting */

@@ -1,0 +1,192 @@
+"""Pages as they are in practice: which ones are shown, HTTPS, languages, and requests that a browser must make."""
+
+import hashlib
+import pathlib
+import ssl
+import threading
+import urllib.parse
+
+import case
+from lab import Lab, wait_for
+from page_servers import Request, Site, WebService, painted, redirect
+from probes import Prober
+from servers import make_certificate, make_issued_certificate
+from web_pages import RED_PAGE, SECRET, Board, set_names
+
+MENU = "<p>Soup of the day with bread and butter, 4.50</p>" * 60
+FORM = "<form><input name=user> <input type=password> <button>OK</button></form>"
+CENTRE = "position: fixed; inset: 0; display: grid; place-content: center"
+FULL = "position: absolute; inset: 0; width: 100%; height: 100%; border: 0"
+SHOWN, LOGIN, STALLED = "video", "login form", "did not finish loading"
+
+
+def never(request: Request) -> None:
+    threading.Event().wait()
+
+
+def frame(url: str, style: str = FULL) -> str:
+    return f"<iframe src={url} style='{style}'></iframe>"
+
+
+def expect_verdicts(lab: Lab, pages: dict[str, tuple[str, str]]) -> None:
+    """Tries each page. OTHER stands for another site, whose port 81 is closed."""
+    host, elsewhere = lab.host("pc"), lab.host("other")
+    WebService(host)
+    routes = {"/login": FORM, "/menu": MENU, "/never": never, "/503": lambda request: request.send("Sorry", 503), "/nested": frame("/login")}
+    site, prober, wrong = Site(lab.host("server"), routes), Prober(lab, host), {}
+    Site(elsewhere, routes)
+    for name, (html, words) in pages.items():
+        routes["/"] = "<!doctype html>" + html.replace("OTHER", f"http://{elsewhere.address}")
+        found = prober.run(f"page:{site.url}\nsize=640x360\nallow={elsewhere.address}")
+        if words not in found:
+            wrong[name] = found
+    case.equal(wrong, {}, "pages that were misjudged")
+
+
+def test_a_page_that_is_mainly_a_login_form_is_a_fault(lab: Lab) -> None:
+    expect_verdicts(lab, {name: (html, LOGIN) for name, html in {
+        "in a closed shadow tree": f"<div id=a></div><script>a.attachShadow({{mode: 'closed'}}).innerHTML = '{FORM}'</script>",
+        "in nested frames of another site": frame("OTHER/nested"),
+        "in a small frame": "<h1>Acme</h1>" + frame("/login", ""),
+        "the account first": "<form>Sign in <input type=email><button>Next</button></form>",
+        "only a button": "<title>Sign in</title><button>Sign in with Acme</button>",
+        "on a wallpaper": f"<canvas style='{FULL}'></canvas><div style='position: absolute; left: 40%; top: 45%; width: 0'>{FORM}</div>",
+        "over the content": f"{MENU}<div style='{CENTRE}; background: #0008'>{FORM}</div>",
+        "below a legal notice": f"<title>Log in</title>{MENU[:1000]}{FORM}"}.items()})
+
+
+def test_a_page_with_its_own_content_is_shown(lab: Lab) -> None:
+    expect_verdicts(lab, {name: (html, SHOWN) for name, html in {
+        "a login above a menu": FORM + MENU,
+        "a login in the header": f"<header>{FORM}</header><h1>Room free</h1>",
+        "a login beside a picture": f"{FORM}<canvas width=600 height=300></canvas>",
+        "a login frame beside a menu": frame("OTHER/login", "float: right") + MENU,
+        "search and newsletter": "Open <input name=user_search><form>Newsletter <input type=email autocomplete=email> or log in</form>",
+        "hidden logins": f"Open <dialog>{FORM}</dialog>" + "".join(f"<div style='{style}'>{FORM}</div>" for style in (
+            "opacity: 0", "height: 0; overflow: hidden", "translate: -100%", "margin-top: 200vh")),
+        "a covered login": f"{FORM}<div style='{FULL}; background: red'>Open</div>"}.items()})
+
+
+def test_only_a_failed_frame_that_fills_the_picture_is_a_fault(lab: Lab) -> None:
+    expect_verdicts(lab, {
+        "no server": (frame("OTHER:81/"), "did not load (Connection refused)"),
+        "an error": (frame("/503", FULL + "; pointer-events: none"), "did not load (HTTP 503)"),
+        "a small one": ("Open" + frame("OTHER:81/", ""), SHOWN),
+        "behind another slide": (frame("OTHER:81/") + frame("OTHER/menu"), SHOWN),
+        "behind the text": (frame("OTHER:81/", FULL + "; z-index: -1") + MENU, SHOWN)})
+
+
+def test_a_silent_third_party_matters_only_if_nothing_is_drawn(lab: Lab) -> None:
+    expect_verdicts(lab, {
+        "trackers": (f"{MENU}<img src=OTHER/never?1>{frame('OTHER/never?2', '')}<script src=OTHER/never></script>", SHOWN),
+        "a style sheet": (f"<link rel=stylesheet href=OTHER/never>{MENU}", STALLED),
+        "the only frame": (frame("OTHER/never"), STALLED)})
+
+
+def test_a_page_that_fails_late_or_at_every_other_load_has_a_steady_fault(lab: Lab) -> None:
+    def alternate(request: Request) -> None:
+        request.send(RED_PAGE, 503 if site.count("/") % 2 else 200)
+
+    board = Board(lab)
+    site = Site(board.server, {})
+    late = painted("red", f"<script>setTimeout(() => document.body.innerHTML = '{FORM}', 3000)</script>")
+    for answer, code, words in ((alternate, "server-error", "HTTP 503"), (late, "login-refused", LOGIN)):
+        site.routes["/"] = answer
+        board.show(site.url, seconds=6)
+        board.wait_fault(code, words)
+        start, loads = board.eye.wait("blue"), site.count("/")
+        wait_for("three more loads", lambda loads=loads: site.count("/") >= loads + 3, 120)
+        case.equal(board.eye.seen_since(start), ["blue"], "colours")
+    site.routes["/"] = RED_PAGE
+    board.wait_shown()
+
+
+def fingerprint(certificate: pathlib.Path) -> str:
+    first = certificate.read_text().partition(ssl.PEM_FOOTER)[0] + ssl.PEM_FOOTER
+    return hashlib.sha256(ssl.PEM_cert_to_DER_cert(first)).hexdigest()
+
+
+def test_a_page_over_https_has_only_the_trusted_certificate(lab: Lab) -> None:
+    board, first = Board(lab), lab.dir / "first.pem"
+    make_issued_certificate(first, "another-name.test")
+    second = make_certificate(lab.dir / "second.pem", "board.test")
+    second.write_text(second.read_text() + first.read_text())  # only the server's own certificate counts
+    set_names(board, board=board.server.address, other=board.server.address)
+    Site(board.server, {"/": redirect("https://board.test:8443/")})
+    site = Site(board.server, {"/": f"<!--{'x' * 2_000_000}-->{RED_PAGE}<img src=https://other.test:8443/other>"}, 8443, certificate=first)
+    board.show("http://board.test/", certificate=fingerprint(first))
+    board.wait_shown()
+    case.equal(site.count("/other"), 0, "requests to another name with that certificate")
+    board.show("http://board.test/")
+    board.wait_fault("server-error", f"set driver.certificate to {fingerprint(first)}")
+
+    board.show("https://board.test:8443/", certificate=fingerprint(first), token=SECRET, seconds=2)
+    board.wait_shown()
+    case.true(("/", f"Bearer {SECRET}") in site.requests, "the token arrives")
+    site.certificate = second
+    board.wait_fault("server-error", f"not the trusted one; find out why it has changed, or set driver.certificate to {fingerprint(second)}")
+    board.eye.wait("blue")
+    site.certificate = first
+    board.wait_shown()
+
+
+def test_a_page_and_its_frames_are_online_and_have_the_language(lab: Lab) -> None:
+    def note(request: Request) -> None:
+        facts.append(f"{urllib.parse.unquote(request.path)} {request.headers['Accept-Language']}")
+        request.send("")
+
+    script = """<script>const pen = new OffscreenCanvas(40, 40).getContext("2d");
+        pen.font = "32px sans-serif";
+        pen.fillText("\\u{1F7E5}", 0, 30);
+        const isRed = pen.getImageData(20, 20, 1, 1).data[0] > 150;
+        fetch(`/facts?${navigator.onLine} ${navigator.language} ${new Date(2026, 11, 31).toLocaleDateString()} ${isRed}`)</script>"""
+    board, facts = Board(lab, has_fallback=False), []
+    other = Site(lab.host("other"), {"/": script, "/facts": note})
+    site = Site(board.server, {"/": script + frame(other.url), "/facts": note})
+    for members, wanted in (({}, "en-US 12/31/2026 true en-US,en;q=0.9"), ({"language": "nl-NL"}, "nl-NL 31-12-2026 true nl-NL,nl;q=0.9")):
+        facts.clear()
+        board.show(site.url, allow=other.server_address[0], **members)
+        wait_for("both documents report", lambda: len(facts) == 2)
+        case.equal(facts, [f"/facts?true {wanted}"] * 2, "online, language, date, colour emoji and Accept-Language")
+
+
+def test_a_service_worker_hides_neither_the_token_nor_a_dead_server(lab: Lab) -> None:
+    board = Board(lab)
+    worker = "onactivate = () => clients.claim(); onfetch = (event) => event.respondWith(fetch(event.request).catch(() => new Response('Offline')))"
+    site = Site(board.host, {"/worker.js": lambda request: request.send(worker, Content_Type="text/javascript"), "/": painted("red", """<script>
+        navigator.serviceWorker.register('/worker.js');
+        navigator.serviceWorker.ready.then(() => setInterval(() => fetch('/data'), 300))</script>""")}, 8000, "127.0.0.1")
+    board.show(site.url, token=SECRET, seconds=2)
+    board.wait_shown()
+    wait_for("three loads", lambda: site.count("/") >= 3 and site.count("/data"), explain=lambda: site.requests)
+    case.equal({header for path, header in site.requests if path != "/worker.js"}, {f"Bearer {SECRET}"}, "what the server gets")
+    site.stop()
+    board.wait_fault("server-unreachable", "Connection refused")
+
+
+def test_binary_requests_arrive_and_a_refused_login_is_sent_once(lab: Lab) -> None:
+    board = Board(lab, has_fallback=False)
+    refusals = {f"/{name}/": lambda request: request.send("", 401, WWW_Authenticate=f'Basic realm="{request.path}"') for name in "abc"}
+    site = Site(board.server, {**refusals, "/": f"""<script>Promise.all({list(refusals)}.map((path) => fetch(path))).then(
+        () => fetch('/binary', {{method: 'POST', body: new Uint8Array([0x41, 0xed, 0xa0, 0xbd, 0x41])}}))</script>"""})
+    board.show(f"http://me:{SECRET}@{board.server.address}/")
+    wait_for("the binary request", lambda: site.count("/binary"))
+    case.equal([site.count(path) for path in refusals], [2] * 3, "requests, without and with the login")
+
+
+def test_another_site_gets_no_token_for_its_requests(lab: Lab) -> None:
+    def requests(path: str, then: str = "") -> str:
+        return f"""<script>Promise.allSettled(["GET", "POST"].flatMap((method) => ["origin", "no-referrer"].map((referrerPolicy) =>
+            fetch("{site.url}{path}", {{method, referrerPolicy, mode: "no-cors", cache: "no-store"}})))).then(() => {{ {then} }})</script>"""
+
+    board = Board(lab, has_fallback=False)
+    site = Site(board.server, {})
+    other = Site(lab.host("other"), {"/frame": requests("/theirs"), "/back": redirect(f"{site.url}/theirs"),
+                                     "/": f"<form method=post action={site.url}/theirs></form>" + requests("/theirs", "document.forms[0].submit()")})
+    own = f"{frame(other.url + '/frame')}<img src={other.url}/back><script src=/slow></script>{requests('/ours')}"
+    site.routes["/slow"] = lambda request: (wait_for("the frame", lambda: other.count("/frame")), request.send(""))
+    for answer, count in ((own, 5), (redirect(other.url), 10)):
+        site.routes["/"] = answer
+        board.show(site.url, token=SECRET, allow=other.server_address[0])
+        wait_for("all requests", lambda count=count: site.count("/theirs") >= count and site.count("/ours") == 4, explain=lambda: site.requests)
+    case.equal({one for one in site.requests if one[0] in ("/ours", "/theirs")}, {("/ours", f"Bearer {SECRET}"), ("/theirs", None)}, "tokens")
