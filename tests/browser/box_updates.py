@@ -24,10 +24,14 @@ def add_a_web_page(admin: Person, box: BoxHost) -> None:
     (box.programs / "yoke-web").touch()
     admin.press("Check again")
     admin.press(field("name"))
-    admin.keys("Board", "Tab", "Tab", "https://127.0.0.1/menu", "Enter")
+    admin.keys("Board", "Tab", "Tab", "https://127.0.0.1:8443/menu")
+    admin.press(field("language"))
+    admin.keys("nl-be", "Enter")
+    admin.press("Trust this certificate")
     admin.wait_text(".box-trial", "The input works")
     admin.does(SUBMIT, answer="Done Added Board")
     admin.wait_text(".box-panel", "Reload every 15 minutes Browser built")
+    admin.wait_text(".box-panel", "Language nl-BE")
 
 
 def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:

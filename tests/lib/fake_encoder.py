@@ -79,7 +79,7 @@ def main(first: str) -> None:
         with contextlib.suppress(ConnectionError):
             while os.write(0, "\n".join([*status, read_warning()]).encode()):
                 time.sleep(1)
-    elif source.startswith("rtsps:") and sys.argv[3:] != [FINGERPRINT]:
+    elif source.startswith(("rtsps:", "page:https://127.0.0.1:8443")) and sys.argv[3:] != [FINGERPRINT]:
         refuse("server-error", "the TLS certificate is untrusted or expired", FINGERPRINT)
     elif fault:
         refuse(*fault)

@@ -195,6 +195,15 @@ const NODE_TYPES = (() => {
       text({}, "user", "Username", { placeholder: stored.has_login ? "Unchanged" : "Optional" }),
       password("password", stored.has_login),
     );
+    const readUrl = address.read;
+    let trusted = {};
+    address.read = () => ({ ...readUrl(), ...trusted });
+    address.trust = (certificate) => {
+      trusted = { certificate };
+    };
+    address.control.addEventListener("input", () => {
+      trusted = {};
+    });
     return { address, login, removals: stored.has_login ? [removal("Remove the stored login", "user", login)] : [] };
   }
 
@@ -208,7 +217,6 @@ const NODE_TYPES = (() => {
     );
     const outdated = note("This box is too old for multicast addresses. Update it, or choose another box.");
     const all = rows(address, relayed, selection, outdated, tuner(stored, address.control));
-    let trusted = {};
     let isOutdated = false;
     const update = () => {
       const isMulticast = MULTICAST.test(address.control.value.trim() || (stored.host ?? ""));
@@ -216,10 +224,7 @@ const NODE_TYPES = (() => {
       setHidden(selection.root, !isMulticast || isOutdated);
       setHidden(outdated.root, !isMulticast || !isOutdated);
     };
-    address.control.addEventListener("input", () => {
-      trusted = {};
-      update();
-    });
+    address.control.addEventListener("input", update);
     update();
     return {
       ...all,
@@ -228,11 +233,8 @@ const NODE_TYPES = (() => {
         all.offer(box);
         update();
       },
-      read: () => ({ ...all.read(), ...trusted }),
       isMulticast: () => Boolean(relayed.root.hidden),
-      trust(/** @type {string} */ certificate) {
-        trusted = { certificate };
-      },
+      trust: address.trust,
     };
   }
 
@@ -255,7 +257,9 @@ const NODE_TYPES = (() => {
       // a box does not know the site's
       zone.control.value ||= model.site.schedule_time_zone;
     }
-    return rows(
+    const language = text(stored, "language", "Language", { placeholder: "en-US" });
+    const outdated = note("Update this box to set a page's language, or to trust a private certificate.");
+    const all = rows(
       address,
       login,
       ...removals,
@@ -263,10 +267,22 @@ const NODE_TYPES = (() => {
       ...(stored.has_token ? [removal("Remove the stored token", "token", token)] : []),
       row(size(stored), text(stored, "zoom", "Zoom (%)", { type: "number", placeholder: "100" })),
       row(interval, zone),
+      language,
       text(stored, "allow", "Other private addresses that it may use", {
         placeholder: "Optional, such as 10.0.5.9:8086",
       }),
+      outdated,
     );
+    setHidden(outdated.root, true);
+    return {
+      ...all,
+      trust: address.trust,
+      offer(/** @type {BoxDescription} */ box) {
+        all.offer(box);
+        setHidden(language.root, !box.can_page_language);
+        setHidden(outdated.root, Boolean(box.can_page_language));
+      },
+    };
   }
 
   /** @param {Stored} stored */

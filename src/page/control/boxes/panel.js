@@ -68,7 +68,7 @@ const boxPanel = (() => {
             Type: nodeTypeOf(node).title,
             Address: node.host,
             Program: node.program?.toString(),
-            "Audio language": node.language,
+            [node.type === "page" ? "Language" : "Audio language"]: node.language,
             "Switching mode": node.mode && APPLIANCE_MODES[node.mode],
             Channel: node.channel?.toString(),
             "Audio channel": node.audio_channel?.toString(),

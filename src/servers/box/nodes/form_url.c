@@ -20,7 +20,8 @@ static bool resolve_url(struct yk_box_form *form, struct yk_box_reply *reply)
     if (!is_page && yk_box_is_multicast(typed)) {
         return yk_box_multicast_resolve(form, typed, reply);
     }
-    if (form->program.number != 0 || (form->language.is_given && form->language.text[0] != '\0')) {
+    if (form->program.number != 0 ||
+        (!is_page && form->language.is_given && form->language.text[0] != '\0')) {
         return INVALID("url", "program and language need a udp:// or rtp:// address; remove them");
     }
 
@@ -113,7 +114,8 @@ static bool resolve_options(struct yk_box_form *form, const json_t *arguments,
 bool yk_box_form_resolve_page(struct yk_box_form *form, const json_t *arguments,
                               struct yk_box_reply *reply)
 {
-    return resolve_url(form, reply) && resolve_options(form, arguments, reply) &&
+    return resolve_url(form, reply) && resolve_certificate(form, reply) &&
+           resolve_options(form, arguments, reply) &&
            (yk_box_has_browser() ||
             yk_box_fail(reply, YK_BOX_FAILED, NULL,
                         "this box has no web browser; install an update that was "

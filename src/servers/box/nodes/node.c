@@ -133,6 +133,9 @@ static enum yk_box_node_type read_page(struct yk_box_node *node, struct yk_encod
     memcpy(node->token, input->page.token, sizeof node->token);
     show(node, "seconds", json_integer(input->seconds));
     show(node, "has_token", json_boolean(node->token[0] != '\0'));
+    if (input->language[0] != '\0') {
+        show(node, "language", json_string(input->language));
+    }
     return YK_BOX_NODE_PAGE;
 }
 
