@@ -246,6 +246,23 @@ START_TEST(edits_are_sealed_and_switches_are_not)
 }
 END_TEST
 
+START_TEST(no_pending_copy_gets_a_higher_counter_than_a_download)
+{
+    open_with_box();
+    make_code();
+    run(5);
+    CALL(SWITCH("marc", "tv-1", "sat"), "tv-1>sat saved");
+    run(5);
+    CALL("root PUT /site {'name':'Inn'}", "ok");
+    CALL("boss POST /backup {'password':'secret'}", "ok");
+    run(1);
+    ck_assert_uint_eq(box.copies, 2);
+    CALL("boss POST /backup {'password':'secret'}", "ok");
+    run(3600);
+    ck_assert_uint_eq(box.copies, 2);
+}
+END_TEST
+
 START_TEST(the_counter_passes_that_of_a_newer_copy_and_no_box_can_exhaust_it)
 {
     open_with_box();
@@ -326,6 +343,7 @@ int main(void)
         the_alert_is_sent_before_any_edit_can_prevent_it,
         admin_settings_tiles_and_locks_are_edits_and_other_switches_wait,
         edits_are_sealed_and_switches_are_not,
+        no_pending_copy_gets_a_higher_counter_than_a_download,
         the_counter_passes_that_of_a_newer_copy_and_no_box_can_exhaust_it,
         a_site_without_another_holder_is_reminded_to_download_a_backup,
         a_box_of_0_3_0_keeps_its_old_key_and_is_named_until_it_is_updated,

@@ -64,28 +64,14 @@ void yk_sealed_copies_saved(struct yk_control *control, json_t *records)
     yk_sealed_copies_schedule(control, records);
 }
 
-/* A restored database has an old counter. The clock, as a lower bound, then puts it above the copies
- * on boxes that are off; if the clock is wrong, the boxes that respond do. */
 void yk_sealed_copies_advance(struct yk_control *control)
 {
     struct yk_sealing *sealing = &control->sealing;
 
-    if (control->is_stopping || yk_recovery_state(control) == YK_RECOVERY_NONE ||
-        !yk_control_is_due(control, yk_earlier(sealing->due_at, sealing->refresh_at))) {
-        return;
+    if (!control->is_stopping && yk_recovery_state(control) != YK_RECOVERY_NONE &&
+        yk_control_is_due(control, yk_earlier(sealing->due_at, sealing->refresh_at))) {
+        yk_recovery_begin_copy(control);
     }
-
-    json_int_t now_ms = yk_control_wall_ms(control);
-    json_int_t last =
-        yk_integer_of(yk_record(control, YK_RECOVERY_COPY, YK_RECOVERY_SEALED), "counter");
-
-    last = sealing->highest_seen > last ? sealing->highest_seen : last;
-    json_object_set_new(yk_records(control, YK_RECOVERY_COPY), YK_RECOVERY_SEALED,
-                        json_pack("{s:I, s:I}", "counter",
-                                  now_ms / 1000 > last ? now_ms / 1000 : last + 1, "time_ms",
-                                  now_ms));
-    yk_record_save(control, YK_RECOVERY_COPY, YK_RECOVERY_SEALED);
-    sealing->due_at = sealing->refresh_at = YK_TIME_NEVER;
 }
 
 /* ---- the errand */

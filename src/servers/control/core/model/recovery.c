@@ -30,6 +30,23 @@ static json_int_t copy_number(const struct yk_control *control, const char *key,
     return yk_integer_of(yk_record(control, YK_RECOVERY_COPY, key), member);
 }
 
+/* A restored database has an old counter. The clock, as a lower bound, then puts it above the copies
+ * on boxes that are off; if the clock is wrong, the boxes that respond do. */
+void yk_recovery_begin_copy(struct yk_control *control)
+{
+    struct yk_sealing *sealing = &control->sealing;
+    json_int_t now_ms = yk_control_wall_ms(control);
+    json_int_t last = copy_number(control, YK_RECOVERY_SEALED, "counter");
+
+    last = sealing->highest_seen > last ? sealing->highest_seen : last;
+    json_object_set_new(yk_records(control, YK_RECOVERY_COPY), YK_RECOVERY_SEALED,
+                        json_pack("{s:I, s:I}", "counter",
+                                  now_ms / 1000 > last ? now_ms / 1000 : last + 1, "time_ms",
+                                  now_ms));
+    yk_record_save(control, YK_RECOVERY_COPY, YK_RECOVERY_SEALED);
+    sealing->due_at = sealing->refresh_at = YK_TIME_NEVER;
+}
+
 /* Moves the boxes that hold the newest copy out of `boxes`, and returns how many those are. */
 static size_t remove_holders(const struct yk_control *control, json_t *boxes, bool *has_other_disk)
 {

@@ -25,5 +25,7 @@ enum yk_recovery_state {
 };
 
 enum yk_recovery_state yk_recovery_state(const struct yk_control *control);
+/* Raises the counter. The boxes get a new copy once that is saved. */
+void yk_recovery_begin_copy(struct yk_control *control);
 /* Returns a new object: `boxes.recovery` in the state. */
 json_t *yk_recovery_view(const struct yk_control *control);
