@@ -96,7 +96,13 @@ function closePopups(except) {
 // ---- bars: {text, isGrave, isUrgent, actions: {label: function}}. Grave and urgent ones lie over the top bar,
 // and the others are listed under the problem button.
 
+const openSetupPage = () => location.assign(`https://${location.hostname}/`);
+const repairActions = (problem) => problem.on_box ? { Repair: openSetupPage } : {};
+
 function statusBars() {
+  if (model.status === "lost" && server.databaseError) {
+    return [{ isGrave: true, text: `${sentence(server.databaseError.text)} Screens keep playing.`, actions: repairActions(server.databaseError) }];
+  }
   if (model.status === "lost") {
     const since = timeText(server.heardAt / 1000 + model.clockOffset, true);
     const then = model.me ? " Showing the last known state." : "";
@@ -120,7 +126,7 @@ function noteBar(note) {
   if (note.what !== "lock-ended") {
     // Without a network or with a wrong clock, every device appears offline.
     const isUrgent = ["network", "clock", "box-clock"].includes(note.what) && !frame.read.has(note.what);
-    const remedies = ["clock", "box-clock", "clock-jump"].includes(note.what) ? clockActions() : {};
+    const remedies = ["clock", "box-clock", "clock-jump"].includes(note.what) ? clockActions() : repairActions(note);
     return { text: sentence(note.text), isUrgent, actions: { ...remedies, ...(isUrgent && { Close: () => frame.read.add(note.what) }) } };
   }
   const text = plain(note.text);
@@ -235,6 +241,7 @@ function renderFrame() {
   setHidden(byId("head"), !wanted);
   setHidden(byId("tabs"), !wanted);
   setHidden(byId("foot"), !wanted || Boolean(wanted.toastArea));
+  setHidden(byId("repair"), !server.databaseError?.on_box);
   if (byId("sign-in").hidden === signsIn) {
     byId("sign-in").hidden = !signsIn;
     byId("sign-in").querySelector("input").focus();

@@ -4,6 +4,7 @@
 async function signIn(body, wrong, problem = byId("sign-in-problem")) {
   setText(problem, "");
   const answer = await api("POST", "/session", body);
+  noteDatabaseError(answer);
   if (answer.error) {
     const wait = `Too many attempts. Try again in ${count(Number(answer.retryAfter), "second")}.`;
     setText(problem, { "sign-in": wrong, wait }[answer.error] || sentence(answer.field === "recovery_code" ? "Recovery code: " + answer.detail : answer.text));
@@ -57,6 +58,7 @@ function listenToForm(form) {
 function startPage() {
   byId("too-old").remove();
   buildThemeChoice();
+  onPressOf(byId("repair"), openSetupPage);
   byId("sign-out").addEventListener("click", pressSignOut);
   listenToForm(byId("sign-in").firstElementChild);
   byId("recovery-form").addEventListener("submit", async (event) => {

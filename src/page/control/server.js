@@ -8,6 +8,7 @@ const server = {
   events: null, // the EventSource
   early: null, // its changes, while the state has not come yet
   heardAt: Date.now(), // by the wall clock, which goes on while a tablet sleeps
+  databaseError: null, // if that is why the last attempt to connect or sign in has failed
   failures: 0,
   timer: 0,
 };
@@ -27,6 +28,7 @@ async function api(method, path, body, limitMs = CALL_LIMIT_MS) {
         : body && { body: JSON.stringify(body), headers: { "Content-Type": "application/json" } }),
     });
     if (response.status === 401 && path !== "/session") {
+      server.databaseError = null;
       disconnect("signed-out");
     }
     const answer = response.headers.has("Content-Disposition") ? { file: await response.blob() } : await response.json();
@@ -36,6 +38,11 @@ async function api(method, path, body, limitMs = CALL_LIMIT_MS) {
   } finally {
     clearTimeout(timer);
   }
+}
+
+function noteDatabaseError(answer) {
+  server.databaseError = answer.error === "database" ? answer : null;
+  wantRender();
 }
 
 function disconnect(status) {
@@ -77,6 +84,7 @@ async function loadState(events) {
   if (events !== server.events) {
     return;
   }
+  noteDatabaseError(state);
   if (state.error || events.readyState !== EventSource.OPEN) {
     loseServer();
     return;

@@ -146,12 +146,15 @@ bool yk_call_lacks_shell(const struct yk_call *call)
 
 bool yk_call_refuse_database(struct yk_call *call)
 {
-    return yk_call_refuse(
-        call, YK_ERROR_DATABASE, "%s",
+    const char *text =
         yk_text_of(call->who, "account") != NULL ? yk_note_get(call->control, "database").text
         : call->control->is_on_box
             ? "cannot sign in: the database is unavailable; " YK_DATABASE_BOX_REMEDY
-            : "cannot sign in: the database is unavailable; see \"journalctl -u yoke-control\"");
+            : "cannot sign in: the database is unavailable; see \"journalctl -u yoke-control\"";
+
+    return yk_call_refuse_with(call, YK_ERROR_DATABASE,
+                               json_pack("{s:s?, s:o*}", "text", text, "on_box",
+                                         call->control->is_on_box ? json_true() : NULL));
 }
 
 /* ---- what is given */

@@ -616,9 +616,11 @@ json_t *yk_view_notes(const struct yk_rights *rights)
 
     json_object_foreach (rights->control->notes, key, value) {
         json_t *text = view_note(rights, key, value);
+        bool is_on_box = rights->control->is_on_box && yk_text_is(key, "database");
 
         if (text != NULL) {
-            json_array_append_new(notes, json_pack("{s:s, s:o}", "what", key, "text", text));
+            json_array_append_new(notes, json_pack("{s:s, s:o, s:o*}", "what", key, "text", text,
+                                                   "on_box", is_on_box ? json_true() : NULL));
         }
     }
     json_object_foreach (yk_records(rights->control, "notices"), key, value) {
