@@ -96,9 +96,10 @@ def test_damage_is_repaired_while_the_server_runs(lab):
     site.expect_repaired(["Patio", "Terrace"])
     site.api.call("GET", "/log")
 
+    site.api.call("PUT", "/accounts/guest", {"role": "staff"})
     site.wait_copies()
     site.execute("UPDATE records SET value = '{' WHERE kind = 'rooms'")
-    site.api.call("PUT", "/accounts/guest", {"role": "staff"})  # only its sealed copy meets the damage
+    site.api.call("DELETE", "/accounts/guest", status=503)  # a repair would undo it
     site.expect_repaired(["Patio", "Terrace"])
 
 
@@ -111,6 +112,9 @@ def test_a_newer_database_stays_and_a_missing_one_returns(lab):
     true(not site.mark.exists(), "no repair is requested")
     site.first.cut_power()
     site.database.unlink()
+    site.server.start()
+    site.server.process.wait_log("missing")
+    site.first.cut_power()  # before the repair
     site.first.boot()
     site.expect_repaired()
 
@@ -162,13 +166,37 @@ def test_after_a_new_recovery_code_only_that_code_continues_the_site(lab):
 
     with Person(lab, site.laptop) as person:
         person.devtools("Security.setIgnoreCertificateErrors", ignore=True)
-        person.open(f"https://{site.first.host.address}/")
+        person.open(f"https://{site.first.host.address}:9755/")
+        person.wait_text("#bars", "the database is unavailable")
+        person.press("Repair")
         person.wait_text("main", "The site's database is damaged")
         person.keys(site.code, "Enter")
         person.wait_text("#summary", "Boxes found: Office")
         person.click("#start")
         person.wait("the sign-in page", lambda: person.text("#sign-in"))
     site.expect_repaired()
+
+
+def test_a_running_server_offers_the_repair_in_its_notice_and_at_sign_in(lab):
+    site = Site(lab, "office")
+    site.renew_code()
+    with Person(lab, site.laptop) as person:
+        def sign_in():
+            person.open(f"https://{site.first.host.address}:9755/")
+            person.wait("the sign-in page", lambda: person.text("#sign-in"))
+            person.keys("admin", "Tab", PASSWORD, "Enter")
+
+        person.devtools("Security.setIgnoreCertificateErrors", ignore=True)
+        sign_in()
+        person.wait_status("live")
+        site.execute("UPDATE records SET value = '{' WHERE kind = 'rooms'")
+        site.api.call("PUT", "/site", {"name": "Inn"}, status=503)
+        person.wait("Repair", lambda: person.run("return [...byId('notices').querySelectorAll('button')].some((one) => one.textContent === 'Repair')"))
+        site.first.service.wait_log("no automatic backup opens")
+        person.devtools("Network.clearBrowserCookies")
+        sign_in()
+        person.press("Repair")
+        person.wait_text("main", "The site's database is damaged")
 
 
 def test_a_stale_or_lost_own_copy_needs_the_code_of_this_site(lab):

@@ -57,7 +57,7 @@ START_TEST(a_copy_has_no_log_a_size_limit_and_no_discarded_key)
     free(copy.bytes);
     yk_box_request_clear(&request);
 
-    execute(path, "INSERT INTO records SELECT 'salvos', 'large', value FROM log");
+    execute(path, "INSERT INTO records SELECT 'salvos', 'large', json_object('a', value) FROM log");
     ck_assert(!yk_sealing_fill(&request, path, &why));
     ck_assert_ptr_nonnull(strstr(why.text, "below 4096 KiB; download backups"));
 

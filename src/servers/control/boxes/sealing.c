@@ -61,17 +61,7 @@ static char *copying_statements(void)
     return sqlite3_str_finish(sql);
 }
 
-/* A plain read of a damaged page can silently omit rows. */
-static void check_table(struct snapshot *snapshot)
-{
-    char *verdict = ask(snapshot, "PRAGMA live.integrity_check(records)");
-
-    if (snapshot->code == SQLITE_OK && verdict != NULL && strcmp(verdict, "ok") != 0) {
-        snapshot->code = SQLITE_CORRUPT;
-    }
-    sqlite3_free(verdict);
-}
-
+/* Damage must not replace the intact copies on the boxes. */
 static struct snapshot make_snapshot(const char *database)
 {
     struct snapshot snapshot = {0};
@@ -79,7 +69,9 @@ static struct snapshot make_snapshot(const char *database)
     snapshot.code = sqlite3_open_v2(":memory:", &snapshot.db, SQLITE_OPEN_READWRITE, NULL);
     sqlite3_busy_timeout(snapshot.db, BUSY_MS);
     run(&snapshot, sqlite3_mprintf("ATTACH %Q AS live; BEGIN", database));
-    check_table(&snapshot);
+    if (snapshot.code == SQLITE_OK) { /* only `live` has tables yet */
+        snapshot.code = yk_database_verify_records(snapshot.db);
+    }
     run(&snapshot, ask(&snapshot, "SELECT group_concat(sql, ';') FROM live.sqlite_schema"));
     run(&snapshot, copying_statements());
     run(&snapshot, sqlite3_mprintf("PRAGMA application_id = %z; PRAGMA user_version = %z; COMMIT",
@@ -89,12 +81,11 @@ static struct snapshot make_snapshot(const char *database)
     return snapshot;
 }
 
-/* Damage must not replace the intact copies on the boxes. */
-static bool seal(struct yk_box_request *request, struct snapshot *snapshot,
-                 const struct yk_box_key *key, int64_t counter, struct yk_refusal *why)
+static bool seal(struct yk_box_request *request, sqlite3 *db, const struct yk_box_key *key,
+                 int64_t counter, struct yk_refusal *why)
 {
     sqlite3_int64 size = 0;
-    uint8_t *bytes = sqlite3_serialize(snapshot->db, "main", &size, 0);
+    uint8_t *bytes = sqlite3_serialize(db, "main", &size, 0);
     bool good = false;
 
     if (bytes == NULL) {
@@ -104,7 +95,7 @@ static bool seal(struct yk_box_request *request, struct snapshot *snapshot,
                   "the database has %lld KiB without its log, and a copy must be below %zu KiB; "
                   "download backups instead",
                   size / 1024, YK_SEALED_MAX / 1024);
-    } else if ((snapshot->code = yk_database_verify(snapshot->db)) == SQLITE_OK) {
+    } else {
         request->payload =
             yk_sealed_make(key, counter, (struct yk_box_payload){bytes, (size_t)size});
         request->arguments = json_pack("{s:s}", "psk", yk_sealed_psk(key).hex);
@@ -130,7 +121,7 @@ bool yk_sealing_fill(struct yk_box_request *request, const char *database, struc
     yk_owner_end();
     if (snapshot.code == SQLITE_OK && hex != NULL && yk_box_key_is_valid(hex) && counter > 0) {
         memcpy(key.hex, hex, sizeof key.hex);
-        good = seal(request, &snapshot, &key, counter, why);
+        good = seal(request, snapshot.db, &key, counter, why);
     } else if (snapshot.code == SQLITE_OK && !good) {
         snapshot.code = SQLITE_CORRUPT;
     }

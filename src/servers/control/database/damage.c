@@ -8,6 +8,8 @@
 #include "box/link/restore_files.h"
 #include "config/first_box_files.h"
 
+#define RECORDS_LOAD "NOT EXISTS (SELECT 1 FROM records WHERE NOT is_object(value))"
+
 static void is_object(sqlite3_context *context, int count, sqlite3_value **values)
 {
     json_t *value = json_loads((const char *)sqlite3_value_text(values[0]), 0, NULL);
@@ -22,17 +24,14 @@ void yk_database_define_is_object(sqlite3 *db)
     sqlite3_create_function(db, "is_object", 1, SQLITE_UTF8, NULL, is_object, NULL, NULL);
 }
 
-int yk_database_verify(sqlite3 *db)
+/* `sql` returns a row if all is intact. */
+static int verify(sqlite3 *db, const char *sql)
 {
     sqlite3_stmt *statement = NULL;
 
     yk_database_define_is_object(db);
 
-    int code =
-        sqlite3_prepare_v2(db,
-                           "SELECT 1 FROM pragma_quick_check, stamp WHERE quick_check = 'ok' "
-                           "AND NOT EXISTS (SELECT 1 FROM records WHERE NOT is_object(value))",
-                           -1, &statement, NULL);
+    int code = sqlite3_prepare_v2(db, sql, -1, &statement, NULL);
 
     if (code == SQLITE_OK) {
         code = sqlite3_step(statement);
@@ -44,9 +43,27 @@ int yk_database_verify(sqlite3 *db)
     return code == SQLITE_ROW ? SQLITE_OK : code;
 }
 
+int yk_database_verify(sqlite3 *db)
+{
+    return verify(db, "SELECT 1 FROM pragma_quick_check, stamp "
+                      "WHERE quick_check = 'ok' AND " RECORDS_LOAD);
+}
+
+/* A plain read of a damaged page can silently omit rows. */
+int yk_database_verify_records(sqlite3 *db)
+{
+    return verify(db, "SELECT 1 FROM pragma_integrity_check('records'), stamp "
+                      "WHERE integrity_check = 'ok' AND " RECORDS_LOAD);
+}
+
+bool yk_database_is_on_first_box(const char *path)
+{
+    return strcmp(path, YK_RESTORE_DATABASE) == 0 && yk_file_is_there(YK_FIRST_BOX_FILE);
+}
+
 void yk_database_mark_damaged(const char *path)
 {
-    if (strcmp(path, YK_RESTORE_DATABASE) == 0 && yk_file_is_there(YK_FIRST_BOX_FILE)) {
+    if (yk_database_is_on_first_box(path)) {
         (void)mknod(YK_RESTORE_DAMAGE_MARK, S_IFREG | 0600, 0);
     }
 }

@@ -15,5 +15,8 @@ static inline bool yk_database_is_damage(int code)
 void yk_database_define_is_object(sqlite3 *db);
 /* Checks the file's structure and every record. Returns an SQLite result code. */
 int yk_database_verify(sqlite3 *db);
+/* The same without the log, which can be large. */
+int yk_database_verify_records(sqlite3 *db);
+bool yk_database_is_on_first_box(const char *path);
 /* Creates YK_RESTORE_DAMAGE_MARK if `path` is the database of a first box. */
 void yk_database_mark_damaged(const char *path);

@@ -9,7 +9,9 @@
 
 #include "base/atomic.h"
 #include "base/file.h"
+#include "box/link/restore_files.h"
 #include "command/place.h"
+#include "control/core/model/record_types.h"
 #include "control/core/model/values.h"
 #include "control/database/backup.h"
 #include "control/database/damage.h"
@@ -117,6 +119,12 @@ static bool create(struct yk_store *store, struct yk_refusal *why)
     unsigned char *bytes;
     int error;
 
+    /* After a restart, a new database would hide the loss from the repair. */
+    if (yk_database_is_on_first_box(store->path) &&
+        yk_file_is_there(YK_RESTORE_DATABASE ".backup-1")) {
+        yk_sql_report_damage(&session, "file is missing");
+        return false;
+    }
     /* The path may be a symbolic link to a file that does not exist yet. */
     if ((files->xFullPathname(files, store->path, sizeof target, target) & 0xff) != SQLITE_OK) {
         return yk_sql_refuse(&session, "invalid path", "correct \"database\" in the configuration");
@@ -136,9 +144,6 @@ static bool create(struct yk_store *store, struct yk_refusal *why)
             "check that its directory exists, is writable and has free space (retrying)");
     }
     yk_backups_preserve(store->path, &store->warning);
-    if (store->warning.text[0] != 0) {
-        yk_database_mark_damaged(store->path);
-    }
     return true;
 }
 
@@ -228,6 +233,19 @@ static void save_records(struct yk_sql_session *session, json_t *tables)
     sqlite3_finalize(drop);
 }
 
+static bool has_edit(json_t *tables)
+{
+    const char *table;
+    json_t *records;
+
+    json_object_foreach (tables, table, records) {
+        if (!yk_record_type_of(table)->is_routine) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void save(struct yk_sql_session *session, json_t *records, json_t *rows)
 {
     struct yk_store *store = session->store;
@@ -235,6 +253,10 @@ static void save(struct yk_sql_session *session, json_t *records, json_t *rows)
 
     yk_sql_run(session, "BEGIN IMMEDIATE");
     check_stamp(session);
+    /* Damaged records get no sealed copy, so the repair would undo this edit, even a revocation. */
+    if (session->is_good && has_edit(records) && yk_database_is_on_first_box(store->path)) {
+        yk_sql_check(session, yk_database_verify_records(session->db));
+    }
     clock = yk_store_log_advance_clock(session);
     save_records(session, records);
     yk_store_log_save(session, rows, &clock);
