@@ -1,6 +1,7 @@
 """An admin replaces a dead box, and supplies what it could not get back."""
 
 from box_host import FAKE_ENCODER, BoxHost
+from content import choose_files
 from fake_encoder import JPEG
 from lab import wait_for
 from networks import keep
@@ -19,7 +20,7 @@ def test_the_page_lists_what_returns_and_asks_for_the_rest(lab):
     control = venue.control
     control.call("POST", "/boxes", {"code": old.code, "name": "Bar TV", "address": old.host.address})
     menu = control.call("POST", f"/boxes/{old.id}/nodes", {"type": "files", "name": "Menu"})["node"]
-    for name in ("<b>lunch.jpg", "dinner.jpg"):
+    for name in ("<b>menü.jpg", "dinner.jpg"):
         upload(control, menu, name)
     door = control.call("POST", f"/boxes/{old.id}/nodes", {"type": "stream", "name": "Door", "url": "rtsp://127.0.0.1/key=1"})["node"]
     old.cut_power()
@@ -31,7 +32,7 @@ def test_the_page_lists_what_returns_and_asks_for_the_rest(lab):
         admin.run(f"document.querySelector('#adopt-code').value = '{new.code}'; document.querySelector('#adopt-address').value = '{new.host.address}'")
         admin.press("#adopt-submit")
         admin.wait_text(".heirs", "Its address was not saved")
-        admin.wait_text(".heirs", "Lost with the old box: <b>lunch.jpg, dinner.jpg.")
+        admin.wait_text(".heirs", "Lost with the old box: <b>menü.jpg, dinner.jpg.")
         admin.audit("the report")
         keep(admin, "box-replacement")
         admin.press("Set up")
@@ -47,3 +48,9 @@ def test_the_page_lists_what_returns_and_asks_for_the_rest(lab):
         admin.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(lab.dir))
         admin.press("Download dinner.jpg")
         wait_for("the download", lambda: (lab.dir / "dinner.jpg").exists() and (lab.dir / "dinner.jpg").read_bytes() == JPEG)
+
+        unpacked = lab.dir / "_b_menu\u0308.jpg"
+        unpacked.write_bytes(JPEG)
+        choose_files(admin, unpacked)
+        listing = f"/sources/{menu.replace(old.id, new.id)}/files"
+        wait_for("the old name and order", lambda: [file["name"] for file in control.call("GET", listing)["files"]] == ["<b>menü.jpg", "dinner.jpg"])

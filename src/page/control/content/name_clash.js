@@ -1,4 +1,4 @@
-// name_clash.js - what becomes of an upload whose name its source already has.
+// name_clash.js - what becomes of an upload whose name its source already has, or had.
 
 /** @typedef {"replace" | "keep" | "cancel"} ClashChoice */
 
@@ -48,4 +48,19 @@ function withFreeName(file, { files, uploads, lost = [] }) {
       return new File([file], name, { lastModified: file.lastModified });
     }
   }
+}
+
+/** @type {(name: string) => string} without the characters that Windows forbids */
+const portableName = (name) => name.replace(/[\\/:*?"<>|]|[. ]$/g, "_");
+
+/**
+ * Gives a lost file its name back, if the download has replaced characters or macOS has decomposed accents.
+ * @param {File} file
+ * @param {Partial<Listing>} listing
+ */
+function withLostName(file, { files = [], lost = [] }) {
+  const matches = [...files, ...lost].filter(({ name }) => portableName(name).normalize() === file.name.normalize());
+  return matches.length === 1 && lost.includes(matches[0])
+    ? new File([file], matches[0].name, { lastModified: file.lastModified })
+    : file;
 }

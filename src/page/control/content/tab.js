@@ -9,7 +9,9 @@ const contentTab = (() => {
 
   /** @param {FileList} files */
   function upload(files) {
-    [...files].sort((a, b) => natural(a.name, b.name)).forEach((file) => contentUploads.add(view.sourceId, file));
+    [...files]
+      .sort((a, b) => natural(a.name, b.name))
+      .forEach((file) => contentUploads.add(view.sourceId, withLostName(file, playlist?.listing ?? {})));
     requestAnimationFrame(() => view.list.lastElementChild?.scrollIntoView({ block: "nearest" }));
   }
 

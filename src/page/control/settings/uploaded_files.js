@@ -25,7 +25,7 @@ const uploadedFiles = (() => {
   function namer() {
     const taken = new Set();
     return (name) => {
-      let safe = name.replace(/[\\/:*?"<>|]|[. ]$/g, "_");
+      let safe = portableName(name);
       while (taken.has(safe.toLowerCase())) {
         safe = "_" + safe;
       }
