@@ -395,6 +395,26 @@ START_TEST(a_schedule_has_a_problem_only_if_its_tuner_is_gone)
 }
 END_TEST
 
+START_TEST(the_log_hides_a_sender_in_another_room)
+{
+    static const char *const senders[][2] = {{"patio", "unknown"},
+                                             {"desk-patio-0123456789abcdef", "unknown"},
+                                             {"tv-1", "tv-1"},
+                                             {"cli-office", "cli-office"}};
+
+    open_site();
+    bar_set("sat", YK_SETTING_TV_CHANNEL, "4");
+    bar_pass(SETTLED);
+    for (size_t i = 0; i < sizeof senders / sizeof *senders; i++) {
+        json_object_set_new(json_array_get(json_object_get(bar.disk, "log"), 0), "sender",
+                            json_string(senders[i][0]));
+        ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "sender"), senders[i][0]);
+        ck_assert_str_eq(yk_text_of(NEWEST_ROW("anna"), "sender"), senders[i][1]);
+        ck_assert_ptr_null(strstr(as_text(NEWEST_ROW("anna")), "patio"));
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_change_names_its_screens_is_logged_and_can_be_undone,
@@ -411,6 +431,7 @@ int main(void)
                                   runs_of_the_same_minute_all_tune,
                                   a_room_can_delay_or_skip_the_channel_that_it_shows,
                                   a_schedule_has_a_problem_only_if_its_tuner_is_gone,
+                                  the_log_hides_a_sender_in_another_room,
                                   NULL};
 
     return suite_main("control channels", tests);

@@ -560,6 +560,17 @@ static json_t *with_sender(json_t *row, struct yk_origin_parts sender)
     return view;
 }
 
+/* Any node may pass on a change, and a desk's ID contains that of its screen. */
+static void hide_sender(const struct yk_rights *rights, json_t *view, struct yk_origin_parts sender)
+{
+    const char *id = yk_text_is(sender.program, "desk") ? sender.name : yk_text_of(view, "sender");
+
+    if (yk_device_find(rights->control, id) != NULL && is_hidden(rights, id)) {
+        json_object_set_new(view, "sender", json_string("unknown"));
+        json_object_del(view, "sent_by");
+    }
+}
+
 json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
 {
     struct yk_origin_parts sender = yk_origin_parse(yk_text_of(row, "sender"));
@@ -587,6 +598,7 @@ json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
     }
     view = json_array_size(lines) > 0 ? with_sender(row, sender) : NULL;
     json_object_set_new(view, "lines", lines);
+    hide_sender(rights, view, sender);
     if (yk_view_type(rights, "salvos", yk_text_of(row, "salvo")) == NULL) {
         json_object_del(view, "salvo");
         json_object_del(view, "schedule");
