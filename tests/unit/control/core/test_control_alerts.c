@@ -244,7 +244,8 @@ START_TEST(a_webhook_that_hangs_fills_only_its_queue)
     ck_assert_uint_eq(queue.lanes[YK_CHANNEL_WEBHOOK].dropped, 1);
     ck_assert_int_eq(json_integer_value(trace_get("root GET /alerts", "queued")),
                      YK_ALERT_QUEUE_MAX);
-    pass(YK_SECOND); /* the message that hung was the one that was dropped */
+    bar_pass(YK_SECOND); /* for the database */
+    pass(YK_SECOND);     /* the message that hung was the one that was dropped */
     ck_assert_uint_eq(json_array_size(posts), YK_ALERT_QUEUE_MAX + 1);
 }
 END_TEST
@@ -326,6 +327,22 @@ START_TEST(a_disk_that_silences_the_only_host_is_one_alert_with_its_cause)
 }
 END_TEST
 
+START_TEST(an_alert_is_resolved_even_if_control_crashes_as_it_is_sent)
+{
+    open_site();
+    bar_stop("pc");
+    for (yk_time end = bar.now + NOTICED; json_array_size(posts) == 0 && bar.now < end;) {
+        bar_pass(YK_MS);
+    }
+    POSTED("problem offline pc / ");
+    end_post(false);
+    bar_control(true);
+    bar_power("pc", true);
+    pass(NOTICED);
+    MENTIONS(list_posts(), "resolved offline pc");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -344,6 +361,7 @@ int main(void)
         an_alert_has_the_room_the_unit_and_the_address,
         only_a_removal_from_its_own_host_ends_the_alerts_of_a_node,
         a_disk_that_silences_the_only_host_is_one_alert_with_its_cause,
+        an_alert_is_resolved_even_if_control_crashes_as_it_is_sent,
         NULL};
 
     return suite_main("control alerts", tests);

@@ -209,6 +209,17 @@ static void answer_test(struct yk_control *control, struct yk_alert_queue *queue
 
 /* ---- posting */
 
+/* A crash must not lose an alert that was sent: it would never be resolved. A database that fails
+ * holds nothing back. */
+static bool is_being_saved(const struct yk_control *control, const char *table, const char *key)
+{
+    const json_t *writing = json_object_get(control->job, "records");
+
+    return json_object_get(control->notes, "database") == NULL &&
+           (json_object_get(json_object_get(control->unsaved, table), key) != NULL ||
+            json_object_get(json_object_get(writing, table), key) != NULL);
+}
+
 static void post_next(struct yk_control *control, struct yk_alert_lane *lane,
                       enum yk_channel channel)
 {
@@ -218,7 +229,8 @@ static void post_next(struct yk_control *control, struct yk_alert_lane *lane,
     if (lane->test == YK_TEST_PENDING) {
         lane->posting = YK_POSTING_TEST;
         message = message_of(control, channel, "test", "test alert; no action is needed", NULL);
-    } else if (key != NULL && yk_control_is_due(control, lane->retry_at)) {
+    } else if (key != NULL && !is_being_saved(control, tables[channel], key) &&
+               yk_control_is_due(control, lane->retry_at)) {
         lane->attempts = yk_text_is(key, lane->key) ? lane->attempts : 0;
         snprintf(lane->key, sizeof lane->key, "%s", key);
         lane->posting = YK_POSTING_ALERT;
