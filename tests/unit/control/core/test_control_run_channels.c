@@ -322,6 +322,101 @@ START_TEST(an_old_reading_does_not_hide_a_failed_change)
 }
 END_TEST
 
+START_TEST(a_later_run_with_the_same_channel_excuses_nothing)
+{
+    schedule_match();
+    CALL("marc PUT /schedules/second {'salvo':'Match','times':['10:00']," DAILY "}", "ok");
+    run_after_outage();
+    RESULT_IS("partial");
+}
+END_TEST
+
+START_TEST(a_later_run_that_has_missed_its_channel_excuses_nothing)
+{
+    schedule_match();
+    CALL("marc PUT /salvos/Golf {'lines':[{'screen':'room:Bar','source':'sat'}],"
+         "'channels':{'sat':'207'}}",
+         "ok");
+    CALL("marc PUT /schedules/golf {'salvo':'Golf','times':['10:10']," DAILY "}", "ok");
+    CALL("root POST /schedules/match/delay {}", BAR("delayed") ", sat> delayed");
+    CALL("marc PUT /locks {'screens':['patio'],'minutes':60}", "ok");
+    run();
+    run_at("2027-01-15T10:10Z");
+    CALL("marc DELETE /locks/patio", "ok");
+    run_at("2027-01-15T10:30Z");
+    ON_CHANNEL("1");
+    RESULT_IS("partial");
+}
+END_TEST
+
+START_TEST(a_delayed_part_that_fails_in_another_way_continues_the_alert)
+{
+    schedule_match();
+    CALL("root POST /schedules/match/delay {'screens':['tv-1']}", "tv-1> delayed");
+    run_with_lock();
+    POSTED("problem schedule-failed  / tv-2 tv-10");
+    CALL("root DELETE /accounts/marc", "ok");
+    trace_restart();
+    run_at("2027-01-15T10:30Z");
+    RESULT_IS("failed");
+    ck_assert(yk_flag_of(NEWEST_ROW("root"), "delayed"));
+    POSTED("");
+}
+END_TEST
+
+START_TEST(a_slow_delayed_part_does_not_hide_a_locked_screen)
+{
+    schedule_match();
+    CALL(DEFER("delay", "Yard", ""), "sat> delayed");
+    CALL("marc PUT /locks {'screens':['tv-1']}", "ok");
+    run();
+    bar_node("sat")->is_tuner_slow = true;
+    run_at("2027-01-15T10:30Z");
+    bar_node("sat")->traits.tuned.result = YK_TUNE_DONE;
+    bar_zap("sat", "206");
+    pass(NOTICED);
+    SHOWS("tv-1", "news");
+    RESULT_IS("partial");
+}
+END_TEST
+
+static void pass_until_switched(void)
+{
+    while (!yk_text_is(bar_node("tv-10")->disk.pairing.producer.text, "sat")) {
+        bar_pass(YK_MS);
+    }
+}
+
+START_TEST(a_run_that_a_crash_has_erased_still_needs_its_channel)
+{
+    schedule_match();
+    trace_leap("2027-01-15T09:59:58Z");
+    bar_node("sat")->is_tuner_slow = true;
+    pass_until_switched();
+    bar_node("sat")->traits.tuned.result = YK_TUNE_FAILED;
+    bar_describe("sat");
+    trace_restart();
+    pass(NOTICED);
+    ON_CHANNEL("1");
+    RESULT_IS("partial");
+    POSTED(ALERT);
+}
+END_TEST
+
+START_TEST(a_run_is_saved_together_with_its_log_entry)
+{
+    schedule_match();
+    trace_leap("2027-01-15T09:59:58Z");
+    bar.disk_time = 3 * YK_SECOND;
+    bar_call("root POST /schedules/match/skip {'screens':['tv-1']}"); /* the run waits for this */
+    bar_wait(bar_call("root PUT /site {'name':'Anchor'}"));
+    bar.disk_time = YK_MS;
+    trace_restart();
+    ck_assert_ptr_nonnull(
+        strstr(trace_members(trace_get("root GET /log", "rows"), "what"), "salvo"));
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -339,6 +434,12 @@ int main(void)
         a_later_run_without_a_channel_excuses_nothing,
         two_tuners_share_an_alert_which_includes_a_screen_that_was_offline,
         an_old_reading_does_not_hide_a_failed_change,
+        a_later_run_with_the_same_channel_excuses_nothing,
+        a_later_run_that_has_missed_its_channel_excuses_nothing,
+        a_delayed_part_that_fails_in_another_way_continues_the_alert,
+        a_run_that_a_crash_has_erased_still_needs_its_channel,
+        a_run_is_saved_together_with_its_log_entry,
+        a_slow_delayed_part_does_not_hide_a_locked_screen,
         NULL};
 
     return suite_main("control run channels", tests);

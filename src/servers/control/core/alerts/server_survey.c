@@ -1,4 +1,7 @@
+#include <stdlib.h>
+
 #include "control/core/access/sessions.h"
+#include "control/core/alerts/alert_text.h"
 #include "control/core/alerts/survey.h"
 #include "control/core/model/boxes.h"
 #include "control/core/model/continued.h"
@@ -9,6 +12,7 @@
 #include "control/core/schedules/scheduler_state.h"
 
 #define KEY_SIZE 96
+#define SCHEDULE_KEY "schedule "             /* and its serial */
 #define LAST_RUN_MS (24 * 60 * YK_MINUTE_MS) /* how long a failure counts if no run follows it */
 #define REPAIR_MS (24 * 60 * YK_MINUTE_MS)   /* how long a repair is reported */
 
@@ -24,12 +28,35 @@ static const char *text_or_unknown(const char *text)
     return text != NULL ? text : "?";
 }
 
+/* A run has one alert, even if a delayed part fails in another way. Returns the key of the alert that
+ * the last run has raised, or else `key`. */
+static const char *key_of_run(const struct yk_control *control, json_int_t serial,
+                              const json_t *last, const char *key)
+{
+    double due = json_number_value(json_object_get(last, "due"));
+    const char *id = NULL;
+    json_t *alert = NULL;
+
+    json_object_foreach (yk_records(control, YK_ALERTS), id, alert) {
+        const char *subject = text_or_unknown(yk_text_of(alert, "subject"));
+
+        if (strncmp(subject, SCHEDULE_KEY, strlen(SCHEDULE_KEY)) == 0 &&
+            strtoll(subject + strlen(SCHEDULE_KEY), NULL, 10) == serial &&
+            json_number_value(json_object_get(alert, "since")) >= due) {
+            return subject;
+        }
+    }
+    return key;
+}
+
 static struct yk_finding *note_run(struct yk_tracker *tracker, const char *key, bool is_failing,
                                    json_t *summary, json_t *remedy)
 {
     struct yk_finding *finding = yk_tracker_note(
         tracker, key, YK_SUBJECT_SCHEDULE, is_failing ? YK_PROBLEM_FAILING : YK_PROBLEM_EXCUSED);
 
+    json_decref(finding->summary);
+    json_decref(finding->remedy);
     finding->code = "schedule-failed";
     finding->summary = summary;
     finding->remedy = remedy;
@@ -66,6 +93,7 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
     const json_t *incomplete = json_object_get(progress, "incomplete");
     bool is_incomplete = incomplete != NULL || json_array_size(missed) > 0;
     bool is_running = has_result(last, YK_RUN_RUNNING);
+    bool is_partial = has_result(last, YK_RUN_PARTIAL);
     bool has_failed = has_result(last, YK_RUN_FAILED) || has_result(last, YK_RUN_MISSED);
     bool was_locked =
         json_equal(json_object_get(progress, "locked_run"), json_object_get(last, "request"));
@@ -86,9 +114,9 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
                                  (double)(yk_control_wall_ms(control) - LAST_RUN_MS) > ran_ms)) {
         return;
     }
-    yk_append(key, sizeof key, "", "schedule %" JSON_INTEGER_FORMAT, serial);
+    yk_append(key, sizeof key, "", SCHEDULE_KEY "%" JSON_INTEGER_FORMAT, serial);
     if (is_running || has_failed) {
-        note_run(tracker, key, has_failed && !was_locked,
+        note_run(tracker, key_of_run(control, serial, last, key), has_failed && !was_locked,
                  json_sprintf("schedule %s failed at %s: %s", name, due, text),
                  json_sprintf("run the preset %s by hand if it is still needed", preset));
     }
@@ -100,7 +128,7 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
                                  : yk_integer_of(progress, "channels_run"));
 
     struct yk_finding *finding = note_run(
-        tracker, key, has_result(last, YK_RUN_PARTIAL),
+        tracker, is_partial ? key_of_run(control, serial, last, key) : key, is_partial,
         json_sprintf("schedule %s was incomplete at %s: %s", name, due, text),
         yk_lost_screens_find(control, &schedule, NULL) > 0
             ? json_string(YK_LOST_SCREENS_REMEDY)

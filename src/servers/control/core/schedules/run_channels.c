@@ -1,10 +1,12 @@
 #include "control/core/schedules/run_channels.h"
 
+#include "control/core/model/author.h"
 #include "control/core/model/device_status.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/upcoming.h"
 #include "control/core/switching/later_runs.h"
 #include "control/core/switching/tuning.h"
+#include "diagnosis/label.h"
 
 #define STALE_MS 35000 /* from a change that times out until two reads have too */
 
@@ -16,10 +18,22 @@ enum state {
     OVER /* the run stays incomplete, but no screen lacks the channel any more */
 };
 
+/* A run that a crash has erased is caught up, and finds the screens changed that it had switched. */
+static bool was_switched_before_restart(const struct yk_switch_line *line)
+{
+    const struct yk_device *screen = yk_device_find(line->of->control, line->screen.text);
+
+    return line->result == YK_RESULT_SUPERSEDED &&
+           yk_id_equal(&screen->position.source, &line->wanted.source) &&
+           yk_text_is(yk_origin_parse(screen->version.author.text).program, "control") &&
+           !yk_author_is_ours(line->of->control, screen, &screen->version);
+}
+
 static bool gives_source(const struct yk_switch_line *line)
 {
     return line->set == NULL &&
-           (line->result < YK_RESULT_REFUSED || line->result == YK_RESULT_WAITING);
+           (line->result < YK_RESULT_REFUSED || line->result == YK_RESULT_WAITING ||
+            was_switched_before_restart(line));
 }
 
 void yk_run_channels_expect(json_t *progress, const struct yk_due_run *run,
@@ -37,7 +51,7 @@ void yk_run_channels_expect(json_t *progress, const struct yk_due_run *run,
         json_t *channel = json_object_get(json_object_get(preset, "channels"), source);
 
         if (channel != NULL && gives_source(line) &&
-            !yk_later_takes_over(control->scheduler->agenda.later, line, run->position)) {
+            !yk_later_takes_over(control->scheduler->agenda.later, line, channel, run->position)) {
             json_t *need = yk_object_in(yk_object_in(progress, "channels"), source);
 
             json_object_set(need, "channel", channel);
@@ -91,7 +105,7 @@ static void describe(const struct yk_control *control, const char *id, const jso
               yk_text_of(need, "channel"), yk_text_of(need, "cause"));
 }
 
-bool yk_run_channels_judge(const struct yk_control *control, json_t *progress, const json_t *causes,
+bool yk_run_channels_check(const struct yk_control *control, json_t *progress, const json_t *causes,
                            char text[YK_REFUSAL_MAX])
 {
     json_t *needs = json_object_get(progress, "channels");

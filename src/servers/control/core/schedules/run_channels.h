@@ -14,7 +14,7 @@ void yk_run_channels_expect(json_t *progress, const struct yk_due_run *run,
                             const struct yk_switch *request);
 /* `causes` has the run's channel lines: {SOURCE: why it was not tuned, or null if it was}. Returns
  * true if a screen lacks its channel, and appends that to `text`. */
-bool yk_run_channels_judge(const struct yk_control *control, json_t *progress, const json_t *causes,
+bool yk_run_channels_check(const struct yk_control *control, json_t *progress, const json_t *causes,
                            char text[YK_REFUSAL_MAX]);
 /* Follows the tuners and screens after a run. */
 void yk_run_channels_review(struct yk_control *control, const char *schedule);

@@ -32,15 +32,16 @@ static json_t *set_last(struct yk_control *control, const struct yk_schedule *sc
 }
 
 void yk_report_not_run(struct yk_control *control, const struct yk_schedule *schedule,
-                       yk_local_time due, enum yk_run_result result, json_t *text)
+                       const struct yk_due_run *run, enum yk_run_result result, json_t *text)
 {
-    json_t *last = set_last(control, schedule, due, result, text);
+    json_t *last = set_last(control, schedule, run->due, result, text);
     json_t *summary = json_sprintf("schedule %s did not run at %s: %s", schedule->name,
-                                   YK_LOCAL_TEXT(due), json_string_value(text));
+                                   YK_LOCAL_TEXT(run->due), json_string_value(text));
     json_t *members =
-        json_pack("{s:s?, s:s, s:s, s:s?, s:O, s:O, s:O}", "account", schedule->owner, "surface",
-                  "schedule", "schedule", schedule->name, "salvo", schedule->salvo, "due",
-                  json_object_get(last, "due"), "text", summary, "summary", summary);
+        json_pack("{s:s?, s:s, s:s, s:s?, s:O, s:O, s:O, s:o*}", "account", schedule->owner,
+                  "surface", "schedule", "schedule", schedule->name, "salvo", schedule->salvo,
+                  "due", json_object_get(last, "due"), "text", summary, "summary", summary,
+                  "delayed", run->delay_ms > 0 ? json_true() : NULL);
     json_t *row = yk_row_new(control, members, "schedule");
 
     json_object_set(last, "request", json_object_get(row, "request"));
@@ -108,7 +109,7 @@ struct tally {
     size_t lacking;      /* screens that skipped a setting, whatever else became of them */
     yk_setting_set lacked;
     json_t *refused; /* {SCREEN: true}; those that are not allowed too */
-    json_t *causes;  /* for yk_run_channels_judge */
+    json_t *causes;  /* for yk_run_channels_check */
 };
 
 /* Why a channel was not set; NULL: it was. It names nothing, because any room may read it. */
@@ -333,7 +334,7 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
     json_t *progress = yk_schedule_save_progress(control, &schedule);
     json_t *last = json_object_get(progress, "last");
     bool is_last = yk_integer_of(last, "request") == yk_integer_of(answer, "request");
-    bool lacks_channel = yk_run_channels_judge(control, progress, tally.causes, text);
+    bool lacks_channel = yk_run_channels_check(control, progress, tally.causes, text);
     const char *source = NULL;
     json_t *need = NULL;
 
@@ -343,6 +344,15 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
     }
     if (lacks_channel && (result != YK_RUN_FAILED || yk_flag_of(last, "incomplete"))) {
         result = YK_RUN_PARTIAL;
+    }
+
+    /* A slow device may revise a delayed part, which must not hide the other screens' failure then. */
+    if (!is_last) {
+        json_object_set(progress, "follows_failure", json_object_get(answer, "request"));
+    } else if (result == YK_RUN_OK &&
+               yk_integer_of(progress, "follows_failure") == yk_integer_of(answer, "request")) {
+        result = YK_RUN_PARTIAL;
+        yk_append(text, sizeof text, "; ", "an earlier part did not fully succeed");
     }
 
     bool has_run = result == YK_RUN_OK || result == YK_RUN_PARTIAL;

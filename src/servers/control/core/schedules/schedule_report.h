@@ -6,7 +6,7 @@
 
 /* These two also save the schedule's `handled`. The first takes over `text`. */
 void yk_report_not_run(struct yk_control *control, const struct yk_schedule *schedule,
-                       yk_local_time due, enum yk_run_result result, json_t *text);
+                       const struct yk_due_run *run, enum yk_run_result result, json_t *text);
 /* The delayed part of a run does not hide a failure on the other screens, unless it fails too. */
 void yk_report_started(struct yk_control *control, const struct yk_schedule *schedule,
                        const struct yk_due_run *run, const struct yk_switch *request);

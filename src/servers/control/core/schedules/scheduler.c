@@ -122,7 +122,7 @@ static void report_missed(struct yk_control *control, struct yk_schedule *schedu
         yk_schedule_save_progress(control, schedule);
         return;
     }
-    yk_report_not_run(control, schedule, first, YK_RUN_MISSED,
+    yk_report_not_run(control, schedule, &(struct yk_due_run){.due = first}, YK_RUN_MISSED,
                       json_sprintf("%s%d run%s more than %d h late; " MISSED_CAUSES,
                                    count == MISSED_COUNT_MAX ? "at least " : "", count,
                                    count > 1 ? "s were" : " was", YK_CATCH_UP_HOURS));
@@ -152,11 +152,12 @@ static void start(struct yk_control *control, const struct yk_schedule *schedule
     preset.ticket = TICKET;
     problem = problem != NULL ? problem : yk_preset_run(control, &preset, &request);
     if (problem != NULL) {
-        yk_report_not_run(control, schedule, run->due, YK_RUN_FAILED, problem);
+        yk_report_not_run(control, schedule, run, YK_RUN_FAILED, problem);
     } else {
         scheduler->running = schedule->serial;
         snprintf(scheduler->running_name, sizeof scheduler->running_name, "%s", schedule->name);
         yk_report_started(control, schedule, run, request);
+        yk_switches_report(control); /* its log entry must be saved with its progress */
     }
     json_decref(spared);
     json_decref(preset.who);
@@ -203,7 +204,7 @@ static void start_delayed(struct yk_control *control, const struct yk_due_run *r
         return;
     }
     if (late_ms >= YK_CATCH_UP_HOURS * 60 * YK_MINUTE_MS) {
-        yk_report_not_run(control, &schedule, run->due, YK_RUN_MISSED,
+        yk_report_not_run(control, &schedule, run, YK_RUN_MISSED,
                           json_sprintf("a delayed run was more than %d h late; " MISSED_CAUSES,
                                        YK_CATCH_UP_HOURS));
     } else {

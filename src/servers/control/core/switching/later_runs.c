@@ -4,6 +4,7 @@
 
 #define SOURCE "source"
 #define PREVIOUS "previous"
+#define CHANNEL "channel"
 
 enum { VALUE, POSITION, OTHER_POSITION };
 
@@ -48,6 +49,26 @@ static json_t *picture_of(const struct yk_switch_line *line)
     return json_pack("[s, o*]", line->wanted.source.text, yk_tile_value(line->wanted.tile));
 }
 
+/* Notes a channel for the screens to which its run gives the source. */
+static void add_channel(json_t *later, const struct yk_switch_line *tuning, json_int_t position,
+                        bool has_run)
+{
+    const struct yk_switch *run = tuning->of;
+    const char *channel = tuning->set->values.tv_channel.text;
+
+    if (has_run &&
+        !yk_tuner_has(run->control, yk_device_find(run->control, tuning->screen.text), channel)) {
+        return;
+    }
+    for (const struct yk_switch_line *line = run->lines; line != NULL; line = line->next) {
+        if (line->set == NULL && line->result == YK_RESULT_OPEN &&
+            yk_id_equal(&line->wanted.source, &tuning->screen) &&
+            !yk_flag_of(run->left_out, line->screen.text)) {
+            add(yk_object_in(later, line->screen.text), CHANNEL, json_string(channel), position);
+        }
+    }
+}
+
 void yk_later_add(json_t *later, const struct yk_switch *run, json_int_t position, bool has_run)
 {
     for (const struct yk_switch_line *line = run->lines; line != NULL; line = line->next) {
@@ -66,6 +87,9 @@ void yk_later_add(json_t *later, const struct yk_switch *run, json_int_t positio
             YK_EACH_SETTING (key, line->set->keys) {
                 add(wanted, yk_setting_name(key), yk_setting_value(&line->set->values, key),
                     position);
+            }
+            if (yk_is_tuning(line)) {
+                add_channel(later, line, position, has_run);
             }
         }
     }
@@ -121,13 +145,9 @@ void yk_later_skip(struct yk_switch *run, const json_t *later, json_int_t positi
     }
 }
 
-bool yk_later_takes_over(const json_t *later, const struct yk_switch_line *line,
+bool yk_later_takes_over(const json_t *later, const struct yk_switch_line *line, json_t *channel,
                          json_int_t position)
 {
-    const json_t *wanted = json_object_get(later, line->screen.text);
-    const json_t *channel = json_object_get(json_object_get(later, line->wanted.source.text),
-                                            yk_setting_name(YK_SETTING_TV_CHANNEL));
-
-    return position_in(json_object_get(wanted, SOURCE), POSITION) > position &&
-           position_in(channel, POSITION) > position;
+    return differs(json_object_get(later, line->screen.text), CHANNEL, json_incref(channel),
+                   position);
 }

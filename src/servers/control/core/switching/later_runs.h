@@ -19,6 +19,7 @@ void yk_later_defer(struct yk_switch *run, const json_t *deferred);
 /* Decides the open lines, or their keys, for which `later` has another value after `position`.
  * `later` may be NULL. */
 void yk_later_skip(struct yk_switch *run, const json_t *later, json_int_t position);
-/* True when runs after `position` give the line's screen a source, and its source a TV channel. */
-bool yk_later_takes_over(const json_t *later, const struct yk_switch_line *line,
+/* True when a run after `position` gives the line's screen another TV channel. A run that is over
+ * counts only if the tuner has its channel. */
+bool yk_later_takes_over(const json_t *later, const struct yk_switch_line *line, json_t *channel,
                          json_int_t position);
