@@ -46,6 +46,8 @@ CONTROL_MUTANTS = [
     Mutant("staff-rotates", "switching/setting_lines.c", "rights->rank == YK_RANK_ADMIN ?", "true ?"),
     Mutant("any-announcement-confirms", "switching/setting_sender.c", "ours = state->asked & current", "ours = state->asked"),
     Mutant("undo-overrides-a-later-setting", "switching/setting_undo.c", "state->origins[key].panel != undo->panel", "false"),
+    # schedules
+    Mutant("run-needs-no-channel", "schedules/run_channels.c", "channel != NULL && gives_source(line)", "false"),
     # events
     Mutant("only-noted-records-are-sent", "calls/events.c", "if (rights.rank != YK_RANK_NONE) {\n            compare(", "if (false) {\n            compare("),
     Mutant("a-new-state-is-not-noticed", "switching/answers.c", "device->announced != checksum", "false"),

@@ -41,7 +41,7 @@ SIM_CONTROL = $(BUILD)/tests/sim/sim-control
 sim-control: $(SIM_CONTROL) ## test: simulate the control server and check its invariants [SEED=1] [RUNS=1]
 	$(Q)$(SIM_CONTROL) $(or $(SEED),1) $(or $(RUNS),1)
 
-$(SIM_CONTROL): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/sim/control/*.c)) $(BUILD)/tests/unit/control_rig.o $(BUILD)/libcontrol.a $(BOX_REQUEST_OBJECTS) $(LIBS)
+$(SIM_CONTROL): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/sim/control/*.c tests/sim/control/*/*.c)) $(BUILD)/tests/unit/control_rig.o $(BUILD)/libcontrol.a $(BOX_REQUEST_OBJECTS) $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(SIM_OPT) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
 # The nodes of a folder behind the agent's filter.

@@ -108,6 +108,7 @@ static void tune(struct bar_node *node)
                     : yk_text_is(node->settings.tv_channel.text, "999") ? YK_TUNE_UNKNOWN_CHANNEL
                                                                         : YK_TUNE_DONE;
     tuned->channel = tuned->result == YK_TUNE_DONE ? node->settings.tv_channel : tuned->channel;
+    tuned->is_standby = tuned->is_standby && tuned->result != YK_TUNE_DONE;
     node->tunes += tuned->result != YK_TUNE_LATE;
 }
 
@@ -154,14 +155,24 @@ static void step_node(struct bar_node *node, struct yk_input input)
     }
 }
 
-struct bar_node *bar_node(const char *id)
+static struct bar_node *find_node(const char *id)
 {
     for (struct bar_node *node = bar.nodes; node < bar.nodes + BAR_NODES; node++) {
         if (yk_text_is(node->id, id)) {
             return node;
         }
     }
-    abort();
+    return NULL;
+}
+
+struct bar_node *bar_node(const char *id)
+{
+    struct bar_node *node = find_node(id);
+
+    if (node == NULL) {
+        abort();
+    }
+    return node;
 }
 
 void bar_power(const char *id, bool on)
@@ -270,9 +281,9 @@ static void send_for_control(struct yk_slice bytes)
 {
     struct yk_frame frame = frame_in(bytes);
     const struct yk_intent *intent = &frame.as.intent;
-    struct yk_version *last = frame.type == YK_TYPE_INTENT
-                                  ? &last_sent[bar_node(intent->consumer.text) - bar.nodes]
-                                  : NULL;
+    const struct bar_node *screen =
+        frame.type == YK_TYPE_INTENT ? find_node(intent->consumer.text) : NULL;
+    struct yk_version *last = screen != NULL ? &last_sent[screen - bar.nodes] : NULL;
 
     send_bytes(bytes, BAR_NODES);
     bar.set_events += frame.type == YK_TYPE_EVT && frame.as.evt.event == YK_EVENT_SET;
@@ -538,6 +549,9 @@ static void turn(yk_time until)
         if (node->core != NULL && has_come(yk_node_deadline(node->core), &until)) {
             step_node(node, (struct yk_input){.kind = YK_INPUT_TICK});
         }
+    }
+    if (bar.on_turn != NULL) {
+        bar.on_turn();
     }
     bar.now = until > bar.now ? until : bar.now;
 }

@@ -64,6 +64,7 @@ struct bar {
     void (*on_sent)(const struct yk_frame *frame);     /* any frame of control, after on_intent */
     void (*on_heard)(const struct yk_frame *frame);    /* control receives a frame */
     void (*on_saved)(const struct bar_node *node);
+    void (*on_turn)(void); /* before time goes on; it may only look */
     void (*on_answer)(uint64_t ticket, const json_t *answer);
     /* Changes the results, in which all boxes are unreachable. */
     void (*on_box_job)(const struct yk_box_job *job, struct yk_box_results *results);

@@ -2,10 +2,10 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "control/core/switching/goal.h"
 #include "control/core/switching/switch.h"
+#include "history.h"
 #include "setting_laws.h"
 
 #define EVENTS_MAX 4096 /* of one screen */
@@ -31,14 +31,12 @@ static struct screen {
 } screens[BAR_SCREENS];
 
 static struct {
-    uint64_t seed;
     size_t first_call;  /* of this run of control */
     size_t followed;    /* the leader's pairing that was followed last */
     json_t *refused;    /* "REQUEST SCREEN" */
     json_t *operations; /* {AUTHOR: [screen, counter, source]} of all runs */
     json_t *sequences;  /* {ORIGIN: the last sequence number} */
     unsigned run;
-    unsigned saved, stopped, undone, follows, settings, channels;
 } laws;
 
 static void print_events(const struct screen *screen)
@@ -62,9 +60,7 @@ static void require(bool holds, const char *law, const char *screen)
                 print_events(&screens[i]);
             }
         }
-        printf("FAILED %s: %s at %.3f s; again: make sim-control SEED=%" PRIu64 "\n", law, screen,
-               (double)bar.now / 1e9, laws.seed);
-        exit(1);
+        history_fail(law, "%s", screen);
     }
 }
 
@@ -147,7 +143,7 @@ static void check_undo(const struct yk_switch *undo, const char *id)
                 "undo-takes-back-nothing-of-others", id);
         event->changes = false;
     }
-    laws.undone++;
+    history_count(EVENT_UNDO, true);
 }
 
 /* tv-2 follows tv-1: to a source that this has saved, and to none before the last. */
@@ -161,7 +157,7 @@ static void check_follower(const struct yk_intent *intent)
     }
     require(laws.followed < leader->saved_count, "a-follower-goes-where-its-leader-went",
             intent->consumer.text);
-    laws.follows++;
+    history_count(EVENT_FOLLOWER, true);
 }
 
 static json_t *operation_of(const struct yk_intent *intent)
@@ -215,7 +211,7 @@ static void check_channel(const struct yk_frame *frame)
                     "nobody-leaves-their-rooms", id);
         }
     }
-    laws.channels++;
+    history_count(EVENT_CHANNEL_SENT, true);
 }
 
 /* A lock stops the requests that come after it. */
@@ -308,12 +304,12 @@ static void check_result(json_int_t request, const json_t *line)
     }
     if (strstr("saved active pending error", outcome) != NULL) {
         require(was_saved, "what-was-answered-saved-is-so", id);
-        laws.saved++;
+        history_count(EVENT_SWITCH_SAVED, true);
     } else if (strstr("locked forbidden refused", outcome) != NULL) {
         require(!was_sent, "what-was-refused-never-happened", id);
         json_object_update_missing_new(laws.refused, json_pack("{s:[]}", YK_KEY_OF(request)));
         json_array_append_new(json_object_get(laws.refused, YK_KEY_OF(request)), json_string(id));
-        laws.stopped++;
+        history_count(EVENT_SWITCH_REFUSED, true);
     } else if (was_superseded) {
         require(yk_text_is(outcome, "superseded"), "superseded-is-an-answer", id);
     }
@@ -330,7 +326,7 @@ static void on_answer(uint64_t ticket, const json_t *answer)
             check_result(request, line);
         } else {
             require_none(setting_laws_result(line), yk_text_of(line, "screen"));
-            laws.settings += yk_text_is(yk_text_of(line, "outcome"), "saved");
+            history_count(EVENT_SETTING_SAVED, yk_text_is(yk_text_of(line, "outcome"), "saved"));
         }
     }
     json_array_foreach (
@@ -349,7 +345,7 @@ static void on_answer(uint64_t ticket, const json_t *answer)
     }
 }
 
-void laws_begin(uint64_t seed)
+void laws_begin(void)
 {
     static const char *const calls[] = {
         "rooms/Bar {'screens':['tv-1','tv-10']}",
@@ -361,7 +357,6 @@ void laws_begin(uint64_t seed)
     json_decref(laws.sequences);
     memset(&laws, 0, sizeof laws);
     setting_laws_begin();
-    laws.seed = seed;
     laws.refused = json_object();
     laws.operations = json_object();
     laws.sequences = json_object();
@@ -396,9 +391,8 @@ void laws_killed(yk_time lost)
     }
 }
 
-const char *laws_end(void)
+void laws_end(void)
 {
-    static char counts[128];
     const json_t *state = bar_wait(bar_call("root GET /state")), *screen;
     size_t i;
 
@@ -416,8 +410,4 @@ const char *laws_end(void)
                 "the-state-is-true", yk_text_of(screen, "id"));
         require_none(setting_laws_end(screen), yk_text_of(screen, "id"));
     }
-    snprintf(counts, sizeof counts,
-             "saved=%u refused=%u undone=%u followed=%u settings=%u channels=%u", laws.saved,
-             laws.stopped, laws.undone, laws.follows, laws.settings, laws.channels);
-    return counts;
 }

@@ -5,10 +5,9 @@
 #include "unit/control_rig.h"
 
 /* Sets up rooms, accounts and a follower, and watches from now on. */
-void laws_begin(uint64_t seed);
+void laws_begin(void);
 /* To be called before control is killed. `lost`: what it learnt within this time may not be on its
  * disk. */
 void laws_killed(yk_time lost);
-/* After a quiet time: all is answered, and control's state is the truth. Returns how often the laws
- * had something to judge. */
-const char *laws_end(void);
+/* After a quiet time: all is answered, and control's state is the truth. */
+void laws_end(void);

@@ -1,10 +1,9 @@
 #include "page_law.h"
 
-#include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "base/refusal.h"
+#include "history.h"
 
 #define PAGES 2
 #define LOOK_INTERVAL (100 * YK_MS)
@@ -55,10 +54,8 @@ static struct page {
 } pages[PAGES];
 
 static struct dice dice;
-static uint64_t run_seed;
-static unsigned checked;
 
-#define ONE_OF(list) (list)[dice_below(&dice, sizeof(list) / sizeof *(list))]
+#define ITEM_OF(list) (list)[dice_below(&dice, sizeof(list) / sizeof *(list))]
 
 /* Removes what changes with time alone, and is only sent once a minute. */
 static void remove_clocks(json_t *view)
@@ -189,10 +186,7 @@ static void check_page(struct page *page)
         }
         if (look == LOOKS_MAX) {
             print_differences("", page->model, fresh);
-            printf("FAILED an-open-page-equals-a-fresh-one: %s at %.3f s; again: make sim-control "
-                   "SEED=%" PRIu64 "\n",
-                   page->account, (double)bar.now / 1e9, run_seed);
-            exit(1);
+            history_fail("an-open-page-equals-a-fresh-one", "%s", page->account);
         }
         json_decref(fresh);
         bar_pass(LOOK_INTERVAL);
@@ -202,7 +196,7 @@ static void check_page(struct page *page)
 static void close_page(struct page *page)
 {
     check_page(page);
-    checked++;
+    history_count(EVENT_PAGE_CHECKED, true);
     bar_step((struct yk_control_input){.kind = YK_CONTROL_UNWATCH, .as.account = page->account});
     json_decref(page->model);
     *page = (struct page){0};
@@ -211,12 +205,9 @@ static void close_page(struct page *page)
 void page_law_begin(uint64_t seed)
 {
     dice = dice_of(seed, 2);
-    run_seed = seed;
-    checked = 0;
     for (size_t i = 0; i < sizeof setup / sizeof *setup; i++) {
         if (yk_integer_of(bar_wait(bar_call("root PUT /%s", setup[i])), "status") != 200) {
-            printf("FAILED set-up: %s\n", setup[i]);
-            exit(1);
+            history_fail("set-up", "%s", setup[i]);
         }
     }
 }
@@ -227,15 +218,15 @@ void page_law_act(void)
     const char *other = pages[(page - pages + 1) % PAGES].account;
 
     if (page->account == NULL && dice_chance(&dice, 40)) {
-        open_page(page, other != NULL && dice_chance(&dice, 500) ? other : ONE_OF(accounts));
+        open_page(page, other != NULL && dice_chance(&dice, 500) ? other : ITEM_OF(accounts));
     } else if (page->account != NULL && dice_chance(&dice, 150)) {
         close_page(page);
     } else if (page->account != NULL && dice_chance(&dice, 200)) {
-        bar_call("root %s", ONE_OF(edits));
+        bar_call("root %s", ITEM_OF(edits));
     } else if (page->account != NULL && dice_chance(&dice, 200)) {
-        const char *account = ONE_OF(accounts);
+        const char *account = ITEM_OF(accounts);
 
-        bar_call("%s POST /schedules/%s", account, ONE_OF(deferrals));
+        bar_call("%s POST /schedules/%s", account, ITEM_OF(deferrals));
     }
 }
 
@@ -246,9 +237,4 @@ void page_law_end(void)
             close_page(page);
         }
     }
-}
-
-unsigned page_law_count(void)
-{
-    return checked;
 }

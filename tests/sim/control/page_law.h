@@ -10,5 +10,3 @@ void page_law_begin(uint64_t seed);
 void page_law_act(void);
 /* Checks and closes all pages. To be called before control is killed. */
 void page_law_end(void);
-/* The number of pages that were checked in this run. */
-unsigned page_law_count(void);

@@ -24,15 +24,26 @@ void setting_laws_begin(void)
     announced = json_object();
 }
 
-void setting_laws_heard(const struct yk_frame *frame)
+static void note_announced(const char *id, const struct yk_settings *settings, yk_setting_set keys)
 {
     char name[KEY_SIZE];
 
-    YK_EACH_SETTING (key, frame->type == YK_TYPE_ANN ? yk_settings_written(&frame->as.ann.settings)
-                                                     : 0) {
-        json_object_set_new(announced,
-                            key_of(name, frame->origin.text, &frame->as.ann.settings, key),
+    YK_EACH_SETTING (key, keys) {
+        json_object_set_new(announced, key_of(name, id, settings, key),
                             json_integer((json_int_t)(bar.now / YK_MS)));
+    }
+}
+
+/* A channel that the tuner reports need not be sent. */
+void setting_laws_heard(const struct yk_frame *frame)
+{
+    if (frame->type == YK_TYPE_ANN) {
+        const struct yk_ann *ann = &frame->as.ann;
+        const struct yk_settings tuned = {.tv_channel = ann->traits.tuned.channel,
+                                          .has_value = YK_TV_CHANNEL};
+
+        note_announced(frame->origin.text, &ann->settings, yk_settings_written(&ann->settings));
+        note_announced(frame->origin.text, &tuned, ann->traits.can & YK_TV_CHANNEL);
     }
 }
 

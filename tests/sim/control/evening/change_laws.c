@@ -1,0 +1,134 @@
+#include "change_laws.h"
+
+#include "orders.h"
+#include "run_laws.h"
+#include "timetable.h"
+
+static struct {
+    int value;
+    yk_time since;
+} seen[BAR_NODES][ASPECTS];
+
+void change_laws_adopt(int place)
+{
+    for (enum aspect aspect = 0; aspect < ASPECTS; aspect++) {
+        seen[place][aspect].value = venue_read(place, aspect);
+        seen[place][aspect].since = bar.now;
+    }
+}
+
+yk_time change_laws_last(int place)
+{
+    yk_time last = 0;
+
+    for (enum aspect aspect = 0; aspect < ASPECTS; aspect++) {
+        last = seen[place][aspect].since > last ? seen[place][aspect].since : last;
+    }
+    return last;
+}
+
+void change_laws_begin(void)
+{
+    EACH_PLACE (place, EVERYWHERE) {
+        change_laws_adopt(place);
+    }
+}
+
+/* A lock stops the orders that come after it, and a schedule obeys even its owner's. */
+static bool is_locked_against(int screen, const struct order *order)
+{
+    const struct place *place = &venue.places[screen];
+
+    return order->who != NULL && (order->run != NULL || order->who != place->lock.owner) &&
+           place->installed_at < order->given_at && place->lock.since < order->given_at &&
+           bar.now < place->lock.until;
+}
+
+/* After a crash, the server knows of an unsaved switch only when the screen announces itself. */
+static bool is_forgotten(int screen, yk_time at)
+{
+    return seen[screen][SOURCE].since + YK_SECOND > venue.crashed_at &&
+           at - YK_LISTEN_TIME < venue.started_at;
+}
+
+/* Whether the screen has shown the source since then, and nobody has called it away. */
+static bool has_watched(int screen, int source, yk_time since)
+{
+    EACH_ORDER (order, screen, SOURCE) {
+        if (order->expires_at > since && order->value != source &&
+            !is_locked_against(screen, order)) {
+            return false;
+        }
+    }
+    return yk_text_is(bar.nodes[screen].disk.pairing.producer.text, id_of(source)) &&
+           seen[screen][SOURCE].since < since && venue.places[screen].installed_at < since;
+}
+
+/* Returns the law that the order would break, or NULL. A channel changes all screens that show it. */
+static const char *objection_to(const struct order *order)
+{
+    if (order->aspect != CHANNEL || order->who == NULL) {
+        return is_locked_against(order->place, order) ? "nobody-passes-a-lock" : NULL;
+    }
+    EACH_PLACE (screen, SCREENS) {
+        const struct turn *turn = order->run != NULL ? &order->run->turns[screen] : NULL;
+
+        if (!has_watched(screen, order->place, order->given_at) ||
+            is_forgotten(screen, order->given_at)) {
+            continue;
+        }
+        if (is_locked_against(screen, order)) {
+            return "nobody-passes-a-lock";
+        }
+        if (!is_in(order->who->screens, screen)) {
+            return "nobody-leaves-their-rooms";
+        }
+        if (turn != NULL && !turn->has_come && turn->deferred_at < order->given_at &&
+            !turn->is_lost) {
+            return "a-deferred-screen-keeps-its-channel";
+        }
+    }
+    return NULL;
+}
+
+static void check_change(int place, enum aspect aspect, int value)
+{
+    const char *law = "nothing-changes-unasked";
+    const struct order *cause = NULL;
+    int causes = 0;
+
+    history_trace("  %s has %s %d", id_of(place), venue_aspect_name(aspect), value);
+    EACH_ORDER (order, place, aspect) {
+        /* A pairing may arrive before its tile. */
+        if (!order_is_open(order) ||
+            !(order_allows(order, value) || (aspect == TILE && value == NOTHING))) {
+            continue;
+        }
+        law = objection_to(order);
+        if (law == NULL) {
+            cause = order;
+            causes++;
+        }
+    }
+    if (causes == 0) {
+        history_fail(law, "%s got %s %d", id_of(place), venue_aspect_name(aspect), value);
+    }
+    if (causes == 1 && aspect == SOURCE && cause->run != NULL) {
+        run_laws_switched(cause->run, place);
+    }
+}
+
+void change_laws_check(void)
+{
+    EACH_PLACE (place, EVERYWHERE) {
+        for (enum aspect aspect = 0; aspect < ASPECTS; aspect++) {
+            int value = venue_read(place, aspect);
+
+            if (value != seen[place][aspect].value) {
+                check_change(place, aspect, value);
+                seen[place][aspect].value = value;
+                seen[place][aspect].since = bar.now;
+            }
+        }
+    }
+}
