@@ -35,7 +35,8 @@ def check_lock(venue, anna):
     anna.wait_text("dialog", "2 hours until HH:MM 4 hours until HH:MM Stops Match (HH:MM)")
     anna.audit("the runs that a lock stops")
     anna.keys("Escape")
-    for minutes, runs in (("240", [f"the lock stops schedule Match at {time.strftime('%F %R', due)} on these screens"]), ("120", [])):
+    stopped = f"schedule Match at {time.strftime('%F %R', due)} will not change these screens or their TV channel"
+    for minutes, runs in (("240", [stopped]), ("120", [])):
         equal(venue.control.yoke("lock", "bar-tv-1", "--minutes", minutes).out.splitlines()[1:], runs, "what the command names")
 
 

@@ -32,7 +32,7 @@ static void print_stopped_runs(const struct yk_options *options)
     size_t i;
 
     json_array_foreach (json_object_get(answer, "runs"), i, run) {
-        yk_print(stdout, "the lock stops schedule %s at %s on these screens",
+        yk_print(stdout, "schedule %s at %s will not change these screens or their TV channel",
                  yk_client_text(run, "schedule", ""), yk_client_text(run, "time_local", ""));
     }
     json_decref(answer);
