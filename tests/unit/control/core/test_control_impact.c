@@ -278,6 +278,20 @@ START_TEST(a_preset_that_names_the_lost_room_still_runs_in_the_others)
 }
 END_TEST
 
+START_TEST(a_room_that_returns_during_a_run_was_still_left_out)
+{
+    schedule_with_rooms("null");
+    CALL("root PUT /accounts/marc {'rooms':['Bar']}", "ok");
+    bar_node("tv-1")->is_deaf = true;
+    trace_reach("2027-01-15T10:00:00Z");
+    ck_assert_str_eq(LAST("open", "result"), "running");
+    CALL("root PUT /accounts/marc {'rooms':null}", "ok");
+    bar_node("tv-1")->is_deaf = false;
+    pass(NOTICED);
+    POSTED("problem schedule-failed  / patio");
+}
+END_TEST
+
 START_TEST(every_way_of_losing_a_room_is_a_problem_until_the_schedule_is_saved)
 {
     static const char *const edits[][2] = {
@@ -432,6 +446,7 @@ int main(void)
         a_skipped_setting_is_no_loss_and_a_lost_one_is_only_a_part,
         a_schedule_whose_owner_loses_a_room_says_so_and_runs_in_the_others,
         a_preset_that_names_the_lost_room_still_runs_in_the_others,
+        a_room_that_returns_during_a_run_was_still_left_out,
         every_way_of_losing_a_room_is_a_problem_until_the_schedule_is_saved,
         a_schedule_does_not_miss_screens_that_it_was_not_meant_for,
         a_removed_source_is_a_problem_and_then_an_alert_that_counts_screens,

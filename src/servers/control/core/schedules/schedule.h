@@ -9,6 +9,7 @@
  *                  for, and the request `since` which no further screen was;
  *                  locked_run: the request of a run that failed only because of locks;
  *                  follows_failure: that of a delayed part whose run had failed on other screens;
+ *                  lost_screens: those that the owner lacked when the last run started;
  *                  channels and channels_run: see run_channels.h
  *
  * People edit the first and the scheduler the second, so neither overwrites the other. */

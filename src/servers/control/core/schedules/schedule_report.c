@@ -66,8 +66,11 @@ void yk_report_started(struct yk_control *control, const struct yk_schedule *sch
                        const struct yk_due_run *run, const struct yk_switch *request)
 {
     double due = (double)yk_zone_instant(yk_scheduler_zone(control), run->due) / 1000;
+    json_t *progress = yk_schedule_save_progress(control, schedule);
 
-    yk_run_channels_expect(yk_schedule_save_progress(control, schedule), run, request);
+    json_object_del(progress, YK_LOST_SCREENS);
+    yk_lost_screens_find(control, schedule, yk_object_in(progress, YK_LOST_SCREENS));
+    yk_run_channels_expect(progress, run, request);
     if (run->delay_ms > 0 && has_failed_since(yk_schedule_last(control, schedule->serial), due)) {
         return;
     }
@@ -356,8 +359,10 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
     }
 
     bool has_run = result == YK_RUN_OK || result == YK_RUN_PARTIAL;
+    json_t *lost = json_object_get(progress, YK_LOST_SCREENS);
 
-    if (has_run && yk_lost_screens_find(control, &schedule, tally.refused) > 0) {
+    if (has_run && json_object_size(lost) > 0) {
+        json_object_update(tally.refused, lost);
         yk_append(text, sizeof text, "; ", "its owner no longer has access to its other screens");
     }
 
