@@ -23,15 +23,6 @@ static yk_time within(yk_time seconds)
     return bar.now + dice_between(&history_dice, YK_MS, seconds * YK_SECOND);
 }
 
-/* True once, when the time has come. */
-static bool take_due(yk_time *at)
-{
-    bool is_due = *at != 0 && *at <= bar.now;
-
-    *at = is_due ? 0 : *at;
-    return is_due;
-}
-
 /* ---- the server */
 
 static void start_server(void)
@@ -94,7 +85,7 @@ static void advance_slow_tuner(int tuner)
         mishaps.tuned_at[tuner] = 0;
     } else if (mishaps.tuned_at[tuner] == 0) {
         mishaps.tuned_at[tuner] = within(12);
-    } else if (take_due(&mishaps.tuned_at[tuner])) {
+    } else if (venue_take_due(&mishaps.tuned_at[tuner])) {
         tuned->result = chance(750) ? YK_TUNE_DONE : YK_TUNE_UNREACHABLE;
         if (tuned->result == YK_TUNE_DONE) {
             tuned->channel = node->settings.tv_channel;
@@ -208,22 +199,22 @@ bool mishaps_repair(void)
 {
     bool is_all_on = true;
 
-    if (take_due(&mishaps.server_at)) {
+    if (venue_take_due(&mishaps.server_at)) {
         start_server();
         clients_connect();
     }
-    if (take_due(&mishaps.network_at)) {
+    if (venue_take_due(&mishaps.network_at)) {
         bar.loss = 0;
     }
     EACH_PLACE (place, EVERYWHERE) {
-        if (take_due(&mishaps.power_at[place])) {
+        if (venue_take_due(&mishaps.power_at[place])) {
             history_trace("%s returns", id_of(place));
             bar_power(id_of(place), true);
         }
         advance_slow_tuner(place);
         is_all_on = is_all_on && bar.nodes[place].core != NULL;
     }
-    if (venue_uptime(0) > 10 * YK_SECOND && bar.loss == 0 && take_due(&mishaps.dead.at)) {
+    if (venue_uptime(0) > 10 * YK_SECOND && bar.loss == 0 && venue_take_due(&mishaps.dead.at)) {
         advance_dead(mishaps.dead.place);
     }
     return is_all_on && bar.control != NULL && bar.loss == 0 && mishaps.dead.stage == NONE;

@@ -179,6 +179,11 @@ static void defer(const struct account *who)
     EACH_PLACE (place, places & (chosen.screens | TUNERS)) {
         change_turn(run, place, kinds[kind].action, kinds[kind].minutes);
     }
+    if (kinds[kind].action == EVENT_DELAY && (places & TUNERS) != 0) {
+        EACH_PLACE (screen, chosen.screens & ~places) {
+            run->turns[screen].holds_until = run_due(run) + (yk_time)kinds[kind].minutes * MINUTE;
+        }
+    }
     history_count(kinds[kind].action, places != 0);
 }
 

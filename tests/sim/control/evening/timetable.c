@@ -183,6 +183,9 @@ void timetable_advance(void)
                 places |= ONLY(place);
             }
         }
+        EACH_PLACE (screen, SCREENS) {
+            places |= venue_take_due(&run->turns[screen].holds_until) ? ONLY(screen) : 0;
+        }
         run->has_come = run_due(run) <= bar.now;
         if (places != 0) {
             timetable_order(run->schedule, places, run->schedule->owner, run);

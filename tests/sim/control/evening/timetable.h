@@ -26,6 +26,7 @@ struct run {
         yk_time deferred_at; /* YK_TIME_NEVER: neither delayed nor skipped */
         bool is_skipped, has_come;
         bool is_lost; /* a new device does not inherit a delay or skip, and may run on time */
+        yk_time holds_until; /* a screen that is not in the run has delayed its channel; 0: no */
     } turns[BAR_NODES];
 };
 

@@ -114,3 +114,11 @@ yk_time venue_uptime(yk_time since)
     since = venue.started_at > since ? venue.started_at : since;
     return bar.now > since ? bar.now - since : 0;
 }
+
+bool venue_take_due(yk_time *at)
+{
+    bool is_due = *at != 0 && *at <= bar.now;
+
+    *at = is_due ? 0 : *at;
+    return is_due;
+}

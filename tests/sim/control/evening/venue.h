@@ -79,3 +79,5 @@ int venue_read(int place, enum aspect aspect);
 const char *venue_aspect_name(enum aspect aspect);
 /* How long the server has been running without a break, counted from `since` at the earliest. */
 yk_time venue_uptime(yk_time since);
+/* True once, when the time has come. 0 is never due. */
+bool venue_take_due(yk_time *at);
