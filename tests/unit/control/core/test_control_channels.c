@@ -395,6 +395,18 @@ START_TEST(a_schedule_has_a_problem_only_if_its_tuner_is_gone)
 }
 END_TEST
 
+START_TEST(an_undone_channel_names_a_screen_that_the_undo_leaves_on_it)
+{
+    open_site();
+    CALL("root POST /switch {'lines':[{'screen':'patio','source':'sat'},"
+         "{'screen':'sat','set':{'tv_channel':'2'}}]}",
+         "patio>sat saved, sat tv_channel=2 saved");
+    CALL(SWITCH("marc", "patio", "pc"), "patio>pc saved");
+    CALL(SWITCH("marc", "patio", "sat"), "patio>sat saved");
+    MENTIONS(as_text(trace_get("root POST /undo", "results")), "'screens':['patio','tv-1','tv-2']");
+}
+END_TEST
+
 START_TEST(the_log_hides_a_sender_in_another_room)
 {
     static const char *const senders[][2] = {{"patio", "unknown"},
@@ -431,6 +443,7 @@ int main(void)
                                   runs_of_the_same_minute_all_tune,
                                   a_room_can_delay_or_skip_the_channel_that_it_shows,
                                   a_schedule_has_a_problem_only_if_its_tuner_is_gone,
+                                  an_undone_channel_names_a_screen_that_the_undo_leaves_on_it,
                                   the_log_hides_a_sender_in_another_room,
                                   NULL};
 

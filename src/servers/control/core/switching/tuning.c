@@ -14,7 +14,9 @@ static bool shows(const struct yk_control *control, const struct yk_device *scre
     if (screen->role != YK_ROLE_CONSUMER || yk_is_removed(control, yk_device_id(screen))) {
         return false;
     }
-    if (pairing != NULL && pairing->result == YK_RESULT_OPEN) {
+    /* An undo leaves a screen alone that somebody has switched since. */
+    if (pairing != NULL && pairing->result == YK_RESULT_OPEN &&
+        (pairing->of->undoes == 0 || !yk_is_switched_since(pairing->of, screen))) {
         return yk_id_equal(&pairing->wanted.source, source);
     }
     return yk_id_equal(&yk_route_goal(control, screen)->source, source) ||
