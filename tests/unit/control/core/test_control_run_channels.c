@@ -380,6 +380,24 @@ START_TEST(a_slow_delayed_part_does_not_hide_a_locked_screen)
 }
 END_TEST
 
+START_TEST(a_delayed_part_does_not_hide_screens_that_were_changed_since)
+{
+    schedule_match();
+    CALL(SWITCH("root", "tv-1", "sat"), "tv-1>sat saved");
+    CALL("root POST /schedules/match/delay {'screens':['tv-1']}", "tv-1> delayed, sat> delayed");
+    trace_leap("2027-01-15T09:59:58Z");
+    bar_control(false);
+    bar_pair("tv-2", "pc");
+    bar_pair("tv-10", "pc");
+    bar_pass(5 * YK_SECOND);
+    trace_restart();
+    RESULT_IS("skipped");
+    run_at("2027-01-15T10:30Z");
+    RESULT_IS("partial");
+    POSTED("");
+}
+END_TEST
+
 static void pass_until_switched(void)
 {
     while (!yk_text_is(bar_node("tv-10")->disk.pairing.producer.text, "sat")) {
@@ -440,6 +458,7 @@ int main(void)
         a_run_that_a_crash_has_erased_still_needs_its_channel,
         a_run_is_saved_together_with_its_log_entry,
         a_slow_delayed_part_does_not_hide_a_locked_screen,
+        a_delayed_part_does_not_hide_screens_that_were_changed_since,
         NULL};
 
     return suite_main("control run channels", tests);

@@ -8,7 +8,7 @@
  *                  past: see history.h; incomplete: the `screens` that the last run was refused
  *                  for, and the request `since` which no further screen was;
  *                  locked_run: the request of a run that failed only because of locks;
- *                  follows_failure: that of a delayed part whose run had failed on other screens;
+ *                  partial_due: the time of a run that no further part can make ok;
  *                  lost_screens: those that the owner lacked when the last run started;
  *                  channels and channels_run: see run_channels.h
  *

@@ -349,11 +349,11 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
         result = YK_RUN_PARTIAL;
     }
 
-    /* A slow device may revise a delayed part, which must not hide the other screens' failure then. */
-    if (!is_last) {
-        json_object_set(progress, "follows_failure", json_object_get(answer, "request"));
+    /* A delayed part is not ok if another has failed or found screens changed, even once revised. */
+    if (!is_last || tally.screens[CHANGED] > 0) {
+        json_object_set(progress, "partial_due", json_object_get(last, "due"));
     } else if (result == YK_RUN_OK &&
-               yk_integer_of(progress, "follows_failure") == yk_integer_of(answer, "request")) {
+               json_equal(json_object_get(progress, "partial_due"), json_object_get(last, "due"))) {
         result = YK_RUN_PARTIAL;
         yk_append(text, sizeof text, "; ", "an earlier part did not fully succeed");
     }
