@@ -113,8 +113,8 @@ static void check_change(int place, enum aspect aspect, int value)
     if (causes == 0) {
         history_fail(law, "%s got %s %d", id_of(place), venue_aspect_name(aspect), value);
     }
-    if (causes == 1 && aspect == SOURCE && cause->run != NULL) {
-        run_laws_switched(cause->run, place);
+    if (aspect == SOURCE) {
+        run_laws_switched(causes == 1 ? cause->run : NULL, place);
     }
 }
 

@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "alert_laws.h"
-#include "core/wire/times.h"
 #include "orders.h"
 
 #define SETTLE_TIME (20 * YK_SECOND)   /* longer than a slow tuner takes */
@@ -53,7 +52,15 @@ void run_laws_shown(const json_t *view)
 
 void run_laws_switched(const struct run *run, int screen)
 {
-    report_of(run)->switched_at[screen] = bar.now;
+    EACH_RUN (any) {
+        report_of(any)->switched_at[screen] = any == run ? bar.now : 0;
+    }
+}
+
+/* The earliest time at which the run may reach the screen. */
+static yk_time time_of(const struct run *run, int screen)
+{
+    return run->turns[screen].is_lost ? run_due(run) : run->turns[screen].at;
 }
 
 /* Whether the order has the last word over what the run gives the screen. */
@@ -69,7 +76,7 @@ static bool overrules(const struct order *order, const struct run *run, int scre
         return true; /* the screen is left to that run, which has its own result */
     }
     return order_allows(order, venue_read(order->place, order->aspect)) &&
-           order->given_at + (order->who == NULL ? REMOTE_UNSEEN : 0) >= run->turns[screen].at;
+           order->given_at + (order->who == NULL ? REMOTE_UNSEEN : 0) >= time_of(run, screen);
 }
 
 static bool has_value(const struct run *run, int place, enum aspect aspect)
@@ -156,11 +163,9 @@ static void check_alerted(const struct run *run, int screen)
     if (*switched_at == 0 || bar.now < *switched_at + SETTLE_TIME) {
         return;
     }
-    if (!lacks_channel(run, screen) ||
-        has_run_again(run, yk_earlier(run->turns[screen].at, *switched_at))) {
+    if (!lacks_channel(run, screen) || has_run_again(run, time_of(run, screen))) {
         *switched_at = 0;
-    } else if (alert_laws_was_open(run->schedule,
-                                   yk_earlier(run->turns[screen].at, *switched_at))) {
+    } else if (alert_laws_was_open(run->schedule, time_of(run, screen))) {
         history_count(EVENT_RUN_WITHOUT_CHANNEL, true);
         *switched_at = 0;
     } else if (is_alert_overdue(run, *switched_at)) {

@@ -6,7 +6,7 @@
 void run_laws_begin(void);
 /* Takes a schedule as the API shows it. */
 void run_laws_shown(const json_t *view);
-/* The screen has changed its source, and only this run can be the cause. */
+/* The screen has changed its source. `run` is NULL unless only that can be the cause. */
 void run_laws_switched(const struct run *run, int screen);
 /* To be called every second. */
 void run_laws_check(void);
