@@ -1,4 +1,4 @@
-/* log_clock.h - the time by which log entries expire (docs/reference/clocks.md). It advances while
+/* log_clock.h - the time by which log entries expire (docs/install/time.md). It advances while
  * the server runs, and follows a jump of the wall clock only when there is reason to trust it. */
 #pragma once
 
