@@ -46,7 +46,7 @@ def test_nothing_on_the_old_disk_works_after_all_keys_are_replaced(lab):
 
     destroy(patio)
     owner.api.call("POST", "/key-rotation", {"lost": True})
-    true("not yet locked" in outcome(owner.api), "the outcome while a box is off")
+    true("did not get their new key" in outcome(owner.api), "the outcome while a box is off")
     equal((unlocked(owner), invite(bar), invite(spare), site_key(bar)), ({"Patio": "offline"}, None, None, old_key), "the boxes that are on")
 
     patio.host.plug()
@@ -79,7 +79,7 @@ def test_a_box_whose_reply_was_lost_is_locked_after_a_power_cut(lab):
     owner = Owner(lab, office, bar)
     destroy(bar)
     owner.api.call("POST", "/key-rotation", {"lost": True})
-    true("not yet locked" in outcome(owner.api), "the outcome")
+    true("did not get their new key" in outcome(owner.api), "the outcome")
     office.cut_power()
     bar.state_file.write_text(json.dumps({**bar.state(), "key": box_key(records_of(office.box.state.parent), bar)}))
     bar.host.plug()

@@ -37,7 +37,7 @@ function lostKeysText() {
   return rotation?.state === "running"
     ? "Replacing all keys."
     : open.length > 0
-      ? `The lost keys still work. Not yet locked: ${open.join(", ")}.`
+      ? `The lost keys still work. Waiting for a new key: ${open.join(", ")}.`
       : "The lost site key still works. Finish with Replace site key.";
 }
 

@@ -54,7 +54,7 @@ bool yk_box_lock_put(struct yk_call *call)
     if (yk_box_lock_progress(control) != YK_LOCK_DONE) { /* they could have a third key */
         return yk_call_refuse(call, YK_ERROR_IN_USE,
                               "the last replacement of all keys is unfinished; first turn on, "
-                              "update or remove the boxes that are not yet locked");
+                              "update or remove the boxes that lack their new key");
     }
     if (old_box != NULL && !yk_text_is(old_box, yk_text_of(continued, "box"))) {
         yk_call_put(call, YK_BOXES, old_box, NULL);

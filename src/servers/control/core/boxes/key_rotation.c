@@ -239,8 +239,8 @@ static void await_locks(struct yk_control *control, struct yk_key_rotation *rota
     if (locks == YK_LOCK_DONE) {
         begin_step(control, rotation, CHECK);
     } else if (locks == YK_LOCK_STALLED) {
-        FAIL(rotation, "some boxes were not yet locked; they must be on and up to date, or have "
-                       "all their devices removed");
+        FAIL(rotation, "some boxes did not get their new key; they must be on and up to date, or "
+                       "have all their devices removed");
     }
 }
 
