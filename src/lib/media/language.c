@@ -49,7 +49,7 @@ bool yk_language_parse(char out[YK_LANGUAGE_MAX], const char *code)
 }
 
 /* Moves a subtag of `size` characters from `text` to `out`, if one is next. */
-static bool take_subtag(char *out, const char **text, int (*is_valid)(int), size_t size,
+static bool next_subtag(char *out, const char **text, int (*is_valid)(int), size_t size,
                         size_t capitals)
 {
     char subtag[sizeof "-Hant"] = "-";
@@ -83,9 +83,9 @@ bool yk_language_parse_tag(char out[YK_LANGUAGE_TAG_MAX], const char *text)
 
     snprintf(out, YK_LANGUAGE_TAG_MAX, alias != NULL ? "%.2s" : "%.3s",
              alias != NULL ? alias - 2 : key + 1);
-    take_subtag(out, &rest, isalpha, 4, 1);
-    if (!take_subtag(out, &rest, isalpha, 2, 2)) {
-        take_subtag(out, &rest, isdigit, 3, 0);
+    next_subtag(out, &rest, isalpha, 4, 1);
+    if (!next_subtag(out, &rest, isalpha, 2, 2)) {
+        next_subtag(out, &rest, isdigit, 3, 0);
     }
     return *rest == '\0';
 }
