@@ -407,6 +407,19 @@ START_TEST(an_undone_channel_names_a_screen_that_the_undo_leaves_on_it)
 }
 END_TEST
 
+START_TEST(a_replacement_spares_a_screen_that_is_switched_meanwhile)
+{
+    open_site();
+    trace_switch_off("sat");
+    bar.disk_time = YK_SECOND;
+    bar_call("root PUT /sources/pc {'replaces':'sat'}");
+    CALL(SWITCH("root", "tv-1", "news"), "tv-1>news saved");
+    bar_pass(SETTLED);
+    SHOWS("tv-1", "news");
+    SHOWS("tv-2", "pc");
+}
+END_TEST
+
 START_TEST(the_log_hides_a_sender_in_another_room)
 {
     static const char *const senders[][2] = {{"patio", "unknown"},
@@ -444,6 +457,7 @@ int main(void)
                                   a_room_can_delay_or_skip_the_channel_that_it_shows,
                                   a_schedule_has_a_problem_only_if_its_tuner_is_gone,
                                   an_undone_channel_names_a_screen_that_the_undo_leaves_on_it,
+                                  a_replacement_spares_a_screen_that_is_switched_meanwhile,
                                   the_log_hides_a_sender_in_another_room,
                                   NULL};
 

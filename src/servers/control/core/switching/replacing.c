@@ -182,6 +182,8 @@ static void hand_over_place(struct yk_call *call, const struct yk_device *gone,
 
 /* ---- routes and settings */
 
+#define OLD_SOURCE "old_source" /* in a line, until the edit is saved */
+
 /* It owns `source` and `set`, and adds nothing if both are NULL. */
 static void add_line(json_t *lines, const struct yk_device *screen, json_t *source,
                      struct yk_tile tile, json_t *set)
@@ -225,12 +227,38 @@ static void add_source_lines(struct yk_call *call, const struct yk_device *gone,
         }
         add_line(call->lines, *at, source, successor != NULL ? goal->tile : (struct yk_tile){0},
                  is_fallback ? json_pack("{s:s?}", "fallback", successor) : NULL);
+        if (source != NULL) {
+            json_object_set_new(json_array_get(call->lines, json_array_size(call->lines) - 1),
+                                OLD_SOURCE, json_string(yk_device_id(gone)));
+        }
+    }
+}
+
+/* A screen that was switched away while the edit was being saved keeps its new source. */
+static void spare_switched_screens(struct yk_call *call)
+{
+    for (size_t i = json_array_size(call->lines); i-- > 0;) {
+        json_t *line = json_array_get(call->lines, i);
+        const struct yk_device *screen = yk_device_find(call->control, yk_text_of(line, "screen"));
+        const char *old = yk_text_of(line, OLD_SOURCE);
+
+        if (old != NULL && screen != NULL &&
+            !yk_text_is(old, yk_route_goal(call->control, screen)->source.text)) {
+            json_object_del(line, "source");
+            json_object_del(line, "tile");
+        }
+        json_object_del(line, OLD_SOURCE);
+        if (json_object_get(line, "source") == NULL && json_object_get(line, "set") == NULL) {
+            json_array_remove(call->lines, i);
+        }
     }
 }
 
 /* The screens go on showing the same thing, so their locks do not hold. */
 void yk_hand_over_finish(struct yk_call *call)
 {
+    spare_switched_screens(call);
+
     const struct yk_run run = {
         .lines = call->lines, .is_partial = true, .passes_locks = true, .continues_walls = true};
     json_t *problem = json_array_size(call->lines) > 0
