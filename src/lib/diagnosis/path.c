@@ -555,8 +555,8 @@ void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks
                     const char *source)
 {
     enum yk_fault fault = yk_verdict_cause(&checks->verdict);
-    const struct yk_fault_info *info = yk_fault_words(
-        fault != YK_FAULT_NONE ? fault : YK_FAULT_NO_PICTURE, checks->verdict.is_page);
+    const struct yk_fault_info *info =
+        yk_fault_info(fault != YK_FAULT_NONE ? fault : YK_FAULT_NO_PICTURE);
 
     /* A host that receives nobody cannot tell whether its source is offline. */
     if (checks->is_host_at_fault) {

@@ -12,12 +12,8 @@ struct yk_remedy {
     char text[YK_REMEDY_MAX];
 };
 
-/* A fault's label, detail and remedies. A web page has its own for the codes that it shares with
- * cameras. */
-const struct yk_fault_info *yk_fault_words(enum yk_fault fault, bool is_page);
 /* Chooses between the two remedies of the fault table. */
 const char *yk_remedy_choose(enum yk_fault fault, bool is_on_box);
-const char *yk_remedy_of(const struct yk_fault_info *info, bool is_on_box);
 /* `general` is a remedy of the fault table. An appliance usually runs in the unit yoke-appliances,
  * but may have one of its own, so it gets both. */
 struct yk_remedy yk_remedy_fill(const char *general, const char *id, bool is_appliance);

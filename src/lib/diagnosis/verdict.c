@@ -8,7 +8,6 @@
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
 #include "diagnosis/usb.h"
-#include "media/url.h"
 
 /* No source causes these, and no other source would give such a screen a picture. */
 #define BROKEN_SCREEN yk_faults_merge(YK_FAULTS(YK_FAULT_PLAYER_MISSING), YK_DEVICE_FAULTS)
@@ -202,21 +201,11 @@ static bool suggests_no_input(enum yk_fault fault)
                          fault);
 }
 
-/* An encoder's error begins with its source (media/encoder_status.h). */
-static bool reports_page(const struct yk_peer *node)
-{
-    char start[2 * sizeof YK_PAGE_PREFIX];
-
-    return node->has_err && strncmp(yk_plain(start, sizeof start, yk_peer_text(node).err),
-                                    YK_PAGE_PREFIX, strlen(YK_PAGE_PREFIX)) == 0;
-}
-
 /* `node` is the one that the verdict names, or NULL. */
 static struct yk_node_verdict located(struct yk_node_verdict verdict, const struct yk_peer *node)
 {
     verdict.is_appliance =
         verdict.fault != YK_FAULT_NONE && node != NULL && node->traits.device[0] != '\0';
-    verdict.is_page = verdict.owner == YK_BLAME_SOURCE && node != NULL && reports_page(node);
     verdict.is_relayed = verdict.fault != YK_FAULT_NONE && node != NULL &&
                          yk_peer_place(node).network != YK_OWN_NETWORK;
     verdict.is_from_standby = yk_is_in_standby(node) && suggests_no_input(verdict.fault);
@@ -445,9 +434,8 @@ enum yk_fault yk_verdict_cause(const struct yk_node_verdict *verdict)
 struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict)
 {
     enum yk_fault fault = yk_verdict_cause(verdict);
-    struct yk_remedy remedy =
-        yk_remedy_fill(yk_remedy_of(yk_fault_words(fault, verdict->is_page), verdict->is_on_box),
-                       verdict->node.text, verdict->is_appliance);
+    struct yk_remedy remedy = yk_remedy_fill(yk_remedy_choose(fault, verdict->is_on_box),
+                                             verdict->node.text, verdict->is_appliance);
 
     if (verdict->is_relayed && (fault == YK_FAULT_OFFLINE || fault == YK_FAULT_HOST_DOWN ||
                                 fault == YK_FAULT_SOURCE_OFFLINE)) {
@@ -462,8 +450,7 @@ struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict)
 
 bool yk_verdict_replaces_advice(const struct yk_node_verdict *verdict)
 {
-    return verdict->is_on_box &&
-           yk_fault_words(verdict->fault, verdict->is_page)->box_remedy[0] != '\0';
+    return verdict->is_on_box && yk_fault_info(verdict->fault)->box_remedy[0] != '\0';
 }
 
 /* The codes stay, because programs may test for them. */
@@ -479,9 +466,8 @@ const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdi
     if (verdict->is_uncontrolled && yk_fault_offline(verdict->fault) != NULL) {
         return verdict->is_inherited ? &inherited : &own;
     }
-    return yk_fault_words(verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE
-                                                       : yk_verdict_cause(verdict),
-                          verdict->is_page);
+    return yk_fault_info(verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE
+                                                      : yk_verdict_cause(verdict));
 }
 
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict)

@@ -9,13 +9,12 @@
 enum yk_off { YK_OFF_NO, YK_OFF_BY_SETTING, YK_OFF_BY_REMOTE };
 
 struct yk_node_verdict {
-    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next 11 members are zero */
+    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next ten members are zero */
     enum yk_impact impact;
     enum yk_fault_owner owner; /* never YK_BLAME_NODE for a fault */
     struct yk_id node;         /* where to look: the node itself or its source */
     bool is_inherited;         /* it follows from the source's state, not from the node's own */
     bool is_appliance;         /* `node` is known to be one */
-    bool is_page;              /* `node` reports the fault of a web page */
     bool is_on_box;            /* `node` runs on a box; only the control server knows and sets it */
     bool is_relayed;           /* `node` is known to be in another network */
     bool is_source_unplugged;  /* it is inherited from an appliance that does not respond */

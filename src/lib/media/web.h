@@ -8,9 +8,6 @@
 #define YK_WEB_SOCKET "/run/yoke-web.sock"
 #define YK_WEB_BROWSER "/usr/lib/chromium/chromium"
 #define YK_WEB_INSTALL "install the package yoke-web, and enable yoke-web.socket"
-#define YK_WEB_CHECK_PAGE "check that the page works on a computer"
-#define YK_WEB_LOGIN_REMEDY "use the page's public link, an HTTP login or a valid token"
-#define YK_WEB_NAME_REMEDY "use the full name or the IP address, not a short or .local name"
 #define YK_WEB_LOAD_SECONDS 30
 #define YK_WEB_DETAIL_SIZE 80
 

@@ -8,6 +8,7 @@
 #include "media/web.h"
 
 #define INSTALL_UPDATE "install an update that was built with WEB=1"
+#define CHECK_PAGE "check that the page works on a computer"
 #define TRUST "check the address, and trust the certificate only if the server is yours"
 #define ALLOW "if you trust the page, add that address to the source's allowed addresses"
 
@@ -26,7 +27,9 @@ static const struct yk_failure_type causes[YK_WEB_EVENT_END] = {
     [YK_WEB_ENDED] = {YK_FAULT_PAGE_FAILED, "the browser has ended", "wait while it restarts",
                       NULL},
     [YK_WEB_UNKNOWN_HOST] = {YK_FAULT_SERVER_UNREACHABLE, "cannot find the server's name",
-                             "check the DNS server, and " YK_WEB_NAME_REMEDY, NULL},
+                             "check the DNS server, and use the full name or the IP address, "
+                             "not a short or .local name",
+                             NULL},
     [YK_WEB_UNREACHABLE] = {YK_FAULT_SERVER_UNREACHABLE, "cannot connect to the server",
                             "check its power, network and address", NULL},
     [YK_WEB_DENIED] = {YK_FAULT_PAGE_FAILED, "the page leads to a private address", ALLOW, NULL},
@@ -47,16 +50,16 @@ static const struct yk_failure_type causes[YK_WEB_EVENT_END] = {
                               "correct the login or token", NULL},
     [YK_WEB_LOGIN_FORM] = {YK_FAULT_LOGIN_REFUSED,
                            "the page shows a login form, which yoke cannot fill in",
-                           YK_WEB_LOGIN_REMEDY, NULL},
+                           "use the page's public link, an HTTP login or a valid token", NULL},
     [YK_WEB_NOT_A_PAGE] = {YK_FAULT_SERVER_ERROR, "the address is a download or has no content",
                            "use the address of a web page", NULL},
     [YK_WEB_STALLED] = {YK_FAULT_SERVER_STALLED,
                         "the page did not finish loading in " AV_STRINGIFY(
                             YK_WEB_LOAD_SECONDS) " s",
-                        YK_WEB_CHECK_PAGE, NULL},
-    [YK_WEB_HUNG] = {YK_FAULT_PAGE_FAILED, "the page stopped responding", YK_WEB_CHECK_PAGE, NULL},
-    [YK_WEB_CRASHED] = {YK_FAULT_PAGE_FAILED, "the page crashed or ran out of memory",
-                        YK_WEB_CHECK_PAGE, NULL},
+                        CHECK_PAGE, NULL},
+    [YK_WEB_HUNG] = {YK_FAULT_PAGE_FAILED, "the page stopped responding", CHECK_PAGE, NULL},
+    [YK_WEB_CRASHED] = {YK_FAULT_PAGE_FAILED, "the page crashed or ran out of memory", CHECK_PAGE,
+                        NULL},
 };
 
 static bool describe(struct yk_failure *failure, const struct yk_source *source,

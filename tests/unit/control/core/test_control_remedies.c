@@ -3,7 +3,6 @@
 
 #include "control/core/model/state.h"
 #include "diagnosis/remedy.h"
-#include "media/web.h"
 #include "unit/alert_trace.h"
 
 #define BOX "box-00000001"
@@ -154,16 +153,16 @@ START_TEST(a_page_with_a_login_form_is_not_called_a_camera)
 {
     open_boxes();
     report(MENU, YK_FAULT_LOGIN_REFUSED,
-           "page:http://a: it shows a login form; " YK_WEB_LOGIN_REMEDY);
-    ck_assert_pstr_eq(part_of(view_of("sources", MENU), "diagnosis", "remedy"),
-                      YK_WEB_LOGIN_REMEDY);
-    MENTIONS(part_of(view_of("screens", BOX), "verdict", "detail"), "web page");
+           "page:http://a: it shows a login form; use another address");
+    MENTIONS(yk_text_of(view_of("sources", MENU), "why"), "it shows a login form");
+    MENTIONS(part_of(view_of("sources", MENU), "diagnosis", "remedy"), "public link");
+    ck_assert_ptr_null(strstr(part_of(view_of("screens", BOX), "verdict", "detail"), "camera"));
     MENTIONS(alert_remedy(), "public link");
     ck_assert(strstr(last_text(), "camera") == NULL && strstr(last_text(), "password") == NULL);
     report(MENU, YK_FAULT_SERVER_ERROR, "page:https://a: not trusted; set driver.certificate");
     expect_no_shell(yk_text_of(view_of("sources", MENU), "why"));
     report(MENU, YK_FAULT_LOGIN_REFUSED, "rtsp://a: refused; correct it");
-    MENTIONS(part_of(view_of("sources", MENU), "verdict", "remedy"), "password");
+    MENTIONS(part_of(view_of("sources", MENU), "verdict", "remedy"), "correct the login");
 }
 END_TEST
 

@@ -76,9 +76,8 @@ static struct common find_common(const struct yk_control *control,
     for (size_t i = 0; i < report->count; i++) {
         const struct yk_finding *found = &report->members[i]->found;
         const char *code = yk_fault_info(found->fault)->code;
-        const struct yk_fault_info *words = yk_fault_words(found->cause, found->is_page);
-        const char *detail = words->detail;
-        const char *remedy = yk_remedy_of(words, on_box != NULL);
+        const char *detail = yk_fault_info(found->cause)->detail;
+        const char *remedy = yk_remedy_choose(found->cause, on_box != NULL);
         const char *host = found->is_offline && !yk_is_cut_off(found->fault)
                                ? yk_host_of(control, yk_problem_key(report->members[i]))
                                : NULL;

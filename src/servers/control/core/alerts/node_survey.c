@@ -32,7 +32,6 @@ static void set_cause(struct yk_finding *finding, const struct yk_device *own,
     struct yk_problem_group group = yk_problem_group_of(verdict, suspect);
 
     finding->fault = verdict->fault;
-    finding->is_page = verdict->is_page;
     finding->cause = yk_verdict_cause(verdict);
     finding->group = yk_problem_group_key(&group);
 }

@@ -81,8 +81,7 @@ static const char *detail_of(const struct yk_problem_report *report)
             return "several faults";
         }
     }
-    return first->fault == YK_FAULT_OFFLINE ? "offline"
-                                            : yk_fault_words(first->cause, first->is_page)->detail;
+    return first->fault == YK_FAULT_OFFLINE ? "offline" : yk_fault_info(first->cause)->detail;
 }
 
 /* Marks a screen that is not dark, because it shows its fallback. Returns `screen`. */

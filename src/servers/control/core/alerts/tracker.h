@@ -33,7 +33,6 @@ struct yk_finding {
     /* Nodes only. */
     enum yk_fault fault;
     enum yk_fault cause; /* see yk_verdict_cause */
-    bool is_page;        /* as in the verdict */
     bool is_offline;     /* and its host may be too */
     bool is_shown;       /* a screen is paired with it, even one that is off */
     bool is_unneeded;    /* an offline or silent source whose alert waits for a screen */
