@@ -15,6 +15,8 @@ from web_pages import RED_PAGE, SECRET, Board, set_names
 
 MENU = "<p>Soup of the day with bread and butter, 4.50</p>" * 60
 FORM = "<form><input name=user> <input type=password> <button>OK</button></form>"
+SHORT_MENU = "<p>Soup<p>Burger<p>Salad<p>Coffee</p>"
+LEGAL = f"<p>{'Only for authorised use. ' * 40}</p>" * 4
 CENTRE = "position: fixed; inset: 0; display: grid; place-content: center"
 FULL = "position: absolute; inset: 0; width: 100%; height: 100%; border: 0"
 SHOWN, LOGIN, STALLED = "video", "login form", "did not finish loading"
@@ -52,13 +54,17 @@ def test_a_page_that_is_mainly_a_login_form_is_a_fault(lab: Lab) -> None:
         "only a button": "<title>Sign in</title><button>Sign in with Acme</button>",
         "on a wallpaper": f"<canvas style='{FULL}'></canvas><div style='position: absolute; left: 40%; top: 45%; width: 0'>{FORM}</div>",
         "over the content": f"{MENU}<div style='{CENTRE}; background: #0008'>{FORM}</div>",
-        "below a legal notice": f"<title>Log in</title>{MENU[:1000]}{FORM}"}.items()})
+        "in Japanese": "<meta charset=utf-8><h1>ログイン</h1><form><input name=a></form>",
+        "above a legal notice": f"<div style='margin: 45vh 40% 0; width: 0'>{FORM}</div>{LEGAL}",
+        "below a legal notice": f"<title>Log in</title>{MENU[:1000]}{LEGAL}{FORM}"}.items()})
 
 
 def test_a_page_with_its_own_content_is_shown(lab: Lab) -> None:
     expect_verdicts(lab, {name: (html, SHOWN) for name, html in {
         "a login above a menu": FORM + MENU,
         "a login in the header": f"<header>{FORM}</header><h1>Room free</h1>",
+        "logins around a short menu": f"{FORM}{SHORT_MENU}<div style='position: fixed; bottom: 0'>{FORM}</div>",
+        "a login with its own heading": f"<h2>Member login</h2>{FORM}<h1>Lunch</h1>{MENU[:1000]}",
         "a login beside a picture": f"{FORM}<canvas width=600 height=300></canvas>",
         "a login frame beside a menu": frame("OTHER/login", "float: right") + MENU,
         "search and newsletter": "Open <input name=user_search><form>Newsletter <input type=email autocomplete=email> or log in</form>",
@@ -78,8 +84,9 @@ def test_only_a_failed_frame_that_fills_the_picture_is_a_fault(lab: Lab) -> None
 
 def test_a_silent_third_party_matters_only_if_nothing_is_drawn(lab: Lab) -> None:
     expect_verdicts(lab, {
-        "trackers": (f"{MENU}<img src=OTHER/never?1>{frame('OTHER/never?2', '')}<script src=OTHER/never></script>", SHOWN),
-        "a style sheet": (f"<link rel=stylesheet href=OTHER/never>{MENU}", STALLED),
+        "trackers": (f"{MENU}<img src=OTHER/never?1>{frame('OTHER/never?2', '')}<script async src=OTHER/never></script>", SHOWN),
+        "a style sheet and a script": (f"<link rel=stylesheet href=OTHER/never?1><script src=OTHER/never></script>{MENU}", SHOWN),
+        "the script that draws the page": ("<script src=OTHER/never></script>", STALLED),
         "the only frame": (frame("OTHER/never"), STALLED)})
 
 
@@ -184,9 +191,10 @@ def test_another_site_gets_no_token_for_its_requests(lab: Lab) -> None:
     other = Site(lab.host("other"), {"/frame": requests("/theirs"), "/back": redirect(f"{site.url}/theirs"),
                                      "/": f"<form method=post action={site.url}/theirs></form>" + requests("/theirs", "document.forms[0].submit()")})
     own = f"{frame(other.url + '/frame')}<img src={other.url}/back><script src=/slow></script>{requests('/ours')}"
+    own += "<iframe src=/ours referrerpolicy=no-referrer></iframe>"
     site.routes["/slow"] = lambda request: (wait_for("the frame", lambda: other.count("/frame")), request.send(""))
     for answer, count in ((own, 5), (redirect(other.url), 10)):
         site.routes["/"] = answer
         board.show(site.url, token=SECRET, allow=other.server_address[0])
-        wait_for("all requests", lambda count=count: site.count("/theirs") >= count and site.count("/ours") == 4, explain=lambda: site.requests)
+        wait_for("all requests", lambda count=count: site.count("/theirs") >= count and site.count("/ours") == 5, explain=lambda: site.requests)
     case.equal({one for one in site.requests if one[0] in ("/ours", "/theirs")}, {("/ours", f"Bearer {SECRET}"), ("/theirs", None)}, "tokens")

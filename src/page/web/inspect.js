@@ -2,12 +2,18 @@
 
 /** Describes this document and its largest visible frame. In doubt, a document is not a login form. */
 function inspectDocument() {
-  const SIGN_IN = /\b((log|sign)[ _-]?(in|on)|sso|anmeld(en|ung)|inloggen|connexion|accedi|iniciar sesi.n)\b/i;
-  const MARGINS = "header, footer, nav, aside";
+  const SIGN_IN = new RegExp(
+    "\\b((log|logga?|sign)[ _-]?(in|on)|sso|anmeld(en|ung)|inloggen|aanmelden|connexion|se connecter|accedi|" +
+      "iniciar ses(i.n|s.o)|zaloguj|logowanie)\\b|войти|ログイン|サインイン|登录|登入|로그인",
+    "i",
+  );
+  const MARGINS = "header, footer, nav, aside, #header, #footer, .header, .footer, .navbar";
   const FRAMES = "iframe, frame, object, embed";
   const PICTURES = "img, svg, canvas, video, " + FRAMES;
   /** The characters of text that a login page may have, by the evidence for it. */
   const TEXT_MAX = { plain: 200, central: 500, titled: 2000 };
+  /** With such evidence, a paragraph counts as one line, because it is probably a legal notice. */
+  const LINE_LENGTH = 60;
   const PICTURE_SHARE = 0.3;
 
   /** @type {(element: Element) => ShadowRoot | undefined} tab.c records the closed ones */
@@ -55,17 +61,25 @@ function inspectDocument() {
     return front === element || getComputedStyle(element).pointerEvents === "none";
   }
 
-  /** @type {(elements: Element[], limit: number) => boolean} */
-  function hasText(elements, limit) {
+  /** @type {(elements: Element[], limit: number, paragraphMax?: number) => boolean} */
+  function hasText(elements, limit, paragraphMax = limit > TEXT_MAX.plain ? LINE_LENGTH : Infinity) {
     let length = 0;
     return elements.some((element) => {
-      const nodes = [...element.childNodes, ...(shadowOf(element)?.childNodes ?? [])];
-      const text = nodes
-        .map((node) => (node.nodeName === "#text" ? node.nodeValue?.replace(/\s+/g, " ").trim() : ""))
-        .join("");
-      length += text && isDrawn(element) && !isWithin(element, "label, button, select, footer") ? text.length : 0;
+      const own = [...element.childNodes, ...(shadowOf(element)?.childNodes ?? [])]
+        .filter((node) => node instanceof Text)
+        .reduce((sum, node) => sum + Math.min(node.data.replace(/\s+/g, " ").trim().length, paragraphMax), 0);
+      length += own && isDrawn(element) && !isWithin(element, "label, button, select, footer") ? own : 0;
       return length > limit;
     });
+  }
+
+  /** @type {(part: Element) => boolean} true if it is at the top or bottom edge, with a heading or a list beyond it */
+  function isInBar(part) {
+    const { y } = placeOf(part);
+    const side = Math.sign(innerHeight / 2 - y);
+    const beyond = all.filter((one) => !one.closest("form, a") && side * (placeOf(one).y - y) > 20);
+    const hasHeading = side > 0 && beyond.some((one) => one.matches("h1, h2") && isDrawn(one));
+    return Math.abs(y / innerHeight - 0.5) > 0.35 && (hasHeading || hasText(beyond, 3, 1));
   }
 
   /** @type {(part: Element) => boolean} true if the document shows little besides this field or frame */
@@ -78,7 +92,8 @@ function inspectDocument() {
         (isCentral && getComputedStyle(outer).position === "fixed" && placeOf(outer).share > 0.9),
     );
     const others = all.filter((one) => one !== part && (!dialog || ancestors(one).includes(dialog)));
-    if ((!dialog && isWithin(part, MARGINS)) || hasText(others, isCentral ? TEXT_MAX.central : TEXT_MAX.plain)) {
+    const textMax = isCentral ? TEXT_MAX.central : TEXT_MAX.plain;
+    if (hasText(others, textMax) || (!dialog && (isWithin(part, MARGINS) || isInBar(part)))) {
       return false;
     }
     // The pictures around a central form are decoration.
@@ -103,15 +118,18 @@ function inspectDocument() {
   }
 
   function isLogin() {
-    const heading = all.find((one) => one.matches("h1, h2") && isDrawn(one));
+    const [heading] = ["h1", "h2"].flatMap((name) => all.filter((one) => one.matches(name) && isDrawn(one)));
     const headline = heading && isSeen(heading) && !isWithin(heading, MARGINS) ? heading.textContent : "";
     const isTitled = SIGN_IN.test(`${document.title} ${location.pathname} ${location.hash} ${headline}`);
     const fields = all.filter((one) => one instanceof HTMLInputElement && isDrawn(one) && asksForLogin(one, isTitled));
     if (isTitled && fields.length > 0 && !hasText(all, TEXT_MAX.titled)) {
       return true;
     }
-    const buttons = all.filter((one) => isTitled && one.matches("a, button") && SIGN_IN.test(one.textContent ?? ""));
-    return [...fields, ...buttons].filter(isSeen).slice(0, 3).some(isAllContent);
+    const controls = all.filter(
+      (one) =>
+        isTitled && (one.matches("form input") || (one.matches("a, button") && SIGN_IN.test(one.textContent ?? ""))),
+    );
+    return [...fields, ...controls].filter(isSeen).slice(0, 3).some(isAllContent);
   }
 
   /** @param {Element} frame */

@@ -10,6 +10,7 @@
 #include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/queue.h>
 #include <unistd.h>
 
 #include "base/address_class.h"
@@ -31,6 +32,12 @@ struct outcome {
     struct yk_web_report failure;
 };
 
+struct connection {
+    int browser;
+    const struct outcome *outcome;
+    LIST_ENTRY(connection) link;
+};
+
 static struct {
     int listener;
     const struct yk_page_address *page;
@@ -40,6 +47,7 @@ static struct {
     pthread_mutex_t gate_lock;
     struct yk_gate gate;
     pthread_mutex_t lock; /* for the rest */
+    LIST_HEAD(, connection) connections;
     struct outcome outcomes[OUTCOMES_MAX];
     size_t outcome_count; /* the oldest are overwritten */
     char denied[YK_WEB_DETAIL_SIZE];
@@ -276,10 +284,14 @@ static void serve_connected(int browser, int server, struct outcome *outcome)
 static void serve(int browser)
 {
     struct outcome outcome = {.port = 0};
+    struct connection connection = {.browser = browser, .outcome = &outcome};
 
     if (!read_request(browser, &outcome)) {
         return;
     }
+    pthread_mutex_lock(&proxy.lock);
+    LIST_INSERT_HEAD(&proxy.connections, &connection, link);
+    pthread_mutex_unlock(&proxy.lock);
 
     int server = open_server(&outcome);
     const uint8_t reply[10] = {SOCKS_VERSION, server < 0 ? SOCKS_FAILURE : 0, 0, SOCKS_IPV4};
@@ -291,6 +303,21 @@ static void serve(int browser)
         serve_connected(browser, server, &outcome);
     }
     close(server);
+    pthread_mutex_lock(&proxy.lock);
+    LIST_REMOVE(&connection, link);
+    pthread_mutex_unlock(&proxy.lock);
+}
+
+void yk_proxy_disconnect(const struct yk_page_address *server)
+{
+    pthread_mutex_lock(&proxy.lock);
+    for (struct connection *at = LIST_FIRST(&proxy.connections); at != NULL;
+         at = LIST_NEXT(at, link)) {
+        if (is_about(at->outcome, server)) {
+            shutdown(at->browser, SHUT_RDWR);
+        }
+    }
+    pthread_mutex_unlock(&proxy.lock);
 }
 
 /* Each thread accepts one connection, and starts its successor before it serves that. */

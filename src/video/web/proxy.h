@@ -11,6 +11,8 @@ bool yk_proxy_start(int listener, const struct yk_page_address *page,
                     const struct yk_page_rules *rules, const char *certificate);
 /* Opens the port to which the page's server has redirected it for HTTPS. */
 void yk_proxy_upgrade(int port);
+/* Closes the connections to this host and port, which fails their requests. */
+void yk_proxy_disconnect(const struct yk_page_address *server);
 /* Returns YK_WEB_UNTRUSTED with the certificate that the page's host presents at this port. */
 struct yk_web_report yk_proxy_untrusted(int port);
 /* Why the latest connection to this host and port failed. The event is 0 if it did not. */

@@ -15,6 +15,14 @@ void yk_requests_reset(struct yk_requests *requests)
     *requests = (struct yk_requests){.page = requests->page, .token = requests->token};
 }
 
+/* A known frame is attached again when it moves to another process. */
+void yk_requests_add_frame(struct yk_requests *requests, const char *id, const char *parent)
+{
+    if (json_object_get(requests->own_frames, id) == NULL) {
+        yk_devtools_note(&requests->own_frames, id, json_object_get(requests->own_frames, parent));
+    }
+}
+
 /* A site can suppress Origin and Referer, but cannot forge them. */
 static bool is_from_page(const struct yk_requests *requests, json_t *event)
 {
@@ -31,7 +39,7 @@ static bool is_from_page(const struct yk_requests *requests, json_t *event)
         return yk_page_has_origin(requests->page, sender);
     }
     return !requests->has_other_site ||
-           json_object_get(requests->own_frames, TEXT(event, "frameId")) != NULL;
+           json_is_true(json_object_get(requests->own_frames, TEXT(event, "frameId")));
 }
 
 /* True for the request that a reload makes too. A sign-in service may lead back to it. */
@@ -70,8 +78,7 @@ json_t *yk_requests_continue(struct yk_requests *requests, json_t *event, bool i
 
     yk_devtools_note(&requests->own_requests, id, gets_token ? json_true() : NULL);
     if (strcmp(TEXT(event, "resourceType"), "Document") == 0) {
-        yk_devtools_note(&requests->own_frames, TEXT(event, "frameId"),
-                         is_own ? json_true() : NULL);
+        yk_devtools_note(&requests->own_frames, TEXT(event, "frameId"), json_boolean(is_own));
         requests->has_other_site |= !is_own;
     }
     return json_pack("{s:s, s:o*}", "requestId", id, "headers",

@@ -89,14 +89,22 @@ static bool pass_time(uint64_t duration)
     return !tab.has_crashed && !tab.is_loading;
 }
 
-/* A page may load several documents in a row. All of them share the deadline. */
+/* A page may load several documents in a row. All of them share the deadline.
+ *
+ * If a page is empty without the scripts that were abandoned, it needed them. */
 static struct yk_web_report await_page(uint64_t deadline)
 {
     uint64_t idle_by = deadline;
+    bool needs_content = false;
 
     while (!tab.has_crashed && !tab.devtools.is_closed) {
-        bool has_own_parts = tab.has_content && json_object_size(tab.awaited) == 0;
-        bool has_loaded = (tab.has_stopped || has_own_parts) && !tab.is_blank;
+        needs_content |= yk_tab_abandon_silent(&tab) && !tab.is_parsed;
+
+        bool has_body = json_object_size(tab.silent) == 0 ? tab.is_parsed || tab.has_content
+                                                          : tab.is_parsed && tab.has_content;
+        bool has_own_parts = has_body && json_object_size(tab.awaited) == 0;
+        bool has_loaded = (tab.has_stopped || has_own_parts) && !tab.is_blank &&
+                          (tab.has_content || !needs_content);
 
         if (has_loaded && idle_by > after(IDLE_LIMIT)) {
             idle_by = after(IDLE_LIMIT);
@@ -121,7 +129,7 @@ static struct yk_web_report await_page(uint64_t deadline)
             break;
         }
         if (!is_complete) {
-            yk_devtools_wait(&tab.devtools, is_drawing ? idle_by : deadline);
+            yk_devtools_wait(&tab.devtools, after(PAINT_TIME));
         }
     }
     return unanswered(YK_WEB_STALLED);

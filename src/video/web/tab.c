@@ -3,9 +3,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
+#include "core/wire/types.h"
 #include "web/proxy.h"
 
 #define TEXT yk_devtools_text
+#define SILENCE_LIMIT (14 * YK_SECOND) /* two in a row fit into a load */
 /* Even a dialog that is dismissed at once would be seen. */
 #define NO_DIALOGS "alert = print = () => {}; confirm = () => false; prompt = () => null;"
 /* For page/web/inspect.js. */
@@ -29,7 +32,7 @@ static void begin_load(struct yk_tab *tab)
 {
     tab->before_load();
     tab->is_loading = true;
-    tab->has_stopped = tab->has_content = false;
+    tab->has_stopped = tab->is_parsed = tab->has_content = false;
     command(tab, tab->session, "Network.enable",
             "{\"maxTotalBufferSize\": 1, \"maxResourceBufferSize\": 1, \"maxPostDataSize\": 1}");
     /* A service worker would answer for a dead server. */
@@ -39,6 +42,7 @@ static void begin_load(struct yk_tab *tab)
 void yk_tab_end_load(struct yk_tab *tab)
 {
     tab->is_loading = false;
+    json_object_clear(tab->silent);
     command(tab, tab->session, "Network.disable", "{}");
 }
 
@@ -50,6 +54,7 @@ static void on_top_request(struct yk_tab *tab, json_t *params)
 
     begin_load(tab);
     json_object_clear(tab->awaited);
+    json_object_clear(tab->silent);
     if (json_object_get(params, "networkId") != NULL) {
         yk_devtools_note(&tab->awaited, TEXT(params, "networkId"), json_true());
     }
@@ -83,11 +88,40 @@ static void on_challenge(struct yk_tab *tab, json_t *params)
 static void on_progress(struct yk_tab *tab, json_t *params)
 {
     const char *type = TEXT(params, "type");
-    bool is_awaited = yk_page_has_origin(&tab->requested, TEXT(params, "request.url")) &&
-                      (is_equal(type, "Document") || is_equal(type, "Script") ||
-                       is_equal(type, "Stylesheet") || is_equal(type, "Image"));
+    bool is_own = yk_page_has_origin(&tab->requested, TEXT(params, "request.url"));
+    bool can_block = is_equal(type, "Script") || is_equal(type, "Stylesheet");
+    bool is_awaited =
+        is_own && (can_block || is_equal(type, "Document") || is_equal(type, "Image"));
+    uint64_t deadline = yk_now() + SILENCE_LIMIT;
+    json_t *request = json_pack("{s:O, s:I}", "url", yk_devtools_member(params, "request.url"),
+                                "deadline", (json_int_t)deadline);
 
     yk_devtools_note(&tab->awaited, TEXT(params, "requestId"), is_awaited ? json_true() : NULL);
+    yk_devtools_note(&tab->silent, TEXT(params, "requestId"),
+                     can_block && !is_own ? request : NULL);
+    json_decref(request);
+}
+
+static void on_response(struct yk_tab *tab, json_t *params)
+{
+    json_object_del(tab->silent, TEXT(params, "requestId"));
+}
+
+bool yk_tab_abandon_silent(struct yk_tab *tab)
+{
+    struct yk_page_address server;
+    const char *id;
+    json_t *request;
+    bool has_abandoned = false;
+
+    json_object_foreach (tab->silent, id, request) {
+        if (yk_now() >= (uint64_t)json_integer_value(json_object_get(request, "deadline")) &&
+            yk_page_address_parse(&server, TEXT(request, "url"))) {
+            has_abandoned = true;
+            yk_proxy_disconnect(&server);
+        }
+    }
+    return has_abandoned;
 }
 
 /* The tab needs this, and so does each frame that runs in another process. */
@@ -114,6 +148,11 @@ static void on_attached(struct yk_tab *tab, json_t *params)
     command(tab, TEXT(params, "sessionId"), "Runtime.runIfWaitingForDebugger", "{}");
 }
 
+static void on_new_frame(struct yk_tab *tab, json_t *params)
+{
+    yk_requests_add_frame(&tab->requests, TEXT(params, "frameId"), TEXT(params, "parentFrameId"));
+}
+
 /* A document such as about:blank had no request. */
 static void on_navigated(struct yk_tab *tab, json_t *params)
 {
@@ -136,8 +175,8 @@ static void on_lifecycle(struct yk_tab *tab, json_t *params)
 
     if (is_equal(TEXT(params, "loaderId"), tab->loader)) {
         tab->is_idle |= is_equal(name, "networkIdle");
-        tab->has_content |=
-            is_equal(name, "DOMContentLoaded") || is_equal(name, "firstContentfulPaint");
+        tab->is_parsed |= is_equal(name, "DOMContentLoaded");
+        tab->has_content |= is_equal(name, "firstContentfulPaint");
     }
 }
 
@@ -164,6 +203,7 @@ static bool on_event(void *owner, const char *method, json_t *params)
         {"Page.lifecycleEvent", on_lifecycle},      {"Page.javascriptDialogOpening", on_dialog},
         {"Network.requestWillBeSent", on_progress}, {"Network.loadingFinished", on_progress},
         {"Network.loadingFailed", on_progress},     {"Target.attachedToTarget", on_attached},
+        {"Network.responseReceived", on_response},  {"Page.frameAttached", on_new_frame},
         {"Target.targetCrashed", on_crash}, /* also for a frame from another site */
     };
     struct yk_tab *tab = owner;

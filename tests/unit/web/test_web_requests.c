@@ -43,6 +43,11 @@ START_TEST(only_the_page_itself_uses_its_token)
     ck_assert(!GETS_TOKEN(.url = "http://a.b/", .frame = "advert", .is_document = true));
     ck_assert(GETS_TOKEN(.url = "http://a/x", .origin = "null"));
     ck_assert(GETS_TOKEN(.url = "http://a/x", .frame = "worker", .referer = "http://a/w.js"));
+    yk_requests_add_frame(&requests, "panel", "");
+    yk_requests_add_frame(&requests, "advert", "");
+    yk_requests_add_frame(&requests, "pixel", "advert");
+    ck_assert(GETS_TOKEN(.url = "http://a/x", .frame = "panel", .is_document = true));
+    ck_assert(!GETS_TOKEN(.url = "http://a/x", .frame = "pixel", .is_document = true));
     ck_assert(!GETS_TOKEN(.url = "http://a/x", .frame = "advert"));
     ck_assert(!GETS_TOKEN(.url = "http://a/x", .origin = "http://a:81"));
     ck_assert(!GETS_TOKEN(.url = "http://a/x", .referer = "http://a/", .after = "http://a.b/"));
