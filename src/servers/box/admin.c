@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "box/clock.h"
 #include "box/first_box.h"
@@ -18,7 +19,9 @@
 #include "service/log.h"
 
 #define INTERFACE_WAIT_S 15 /* for a USB adapter, or a driver that loads firmware */
-#define COPY "copy"         /* stored as the MAC address */
+#define CLOCKS_WAIT (20 * YK_SECOND)
+#define CLOCKS_PAUSE_S 3
+#define COPY "copy" /* stored as the MAC address */
 
 static bool show_notice(bool is_shown, struct yk_refusal *why)
 {
@@ -170,6 +173,21 @@ static bool adopt(struct yk_box_state *state, const struct yk_box_request *reque
     return yk_box_state_save(state, why);
 }
 
+/* `yoke add` refuses while clocks differ. After a restore, the other boxes need some seconds to get
+ * the time of their new first box. */
+static bool add_screen(const struct yk_box_state *state, struct yk_refusal *why)
+{
+    yk_time deadline = yk_now() + (state->site == YK_BOX_SITE_STARTED ? CLOCKS_WAIT : 0);
+
+    while (!yk_box_add_node(state->id, state->name, NULL, why)) {
+        if (yk_now() >= deadline || yk_box_has_node(state->id)) {
+            return false;
+        }
+        sleep(CLOCKS_PAUSE_S);
+    }
+    return true;
+}
+
 static bool confirm(struct yk_box_state *state, struct yk_refusal *why)
 {
     struct yk_box_state adopted = *state;
@@ -181,8 +199,8 @@ static bool confirm(struct yk_box_state *state, struct yk_refusal *why)
     adopted.stage = YK_BOX_ADOPTED;
     adopted.code = adopted.rescue = (struct yk_box_code){0};
 
-    bool good = remove_unconfirmed_screen(state, why) && show_notice(false, why) &&
-                yk_box_add_node(state->id, state->name, NULL, why);
+    bool good =
+        remove_unconfirmed_screen(state, why) && show_notice(false, why) && add_screen(state, why);
 
     yk_box_restore_clean();
     yk_box_sync();
