@@ -1,5 +1,6 @@
 """Wrong clocks in a site of boxes. chrony is a stand-in, so no box gets the time from NTP."""
 
+import concurrent.futures
 import json
 import os
 import pathlib
@@ -8,8 +9,9 @@ import time
 
 import agent
 import box_keys
-from box_host import WITHOUT_CLOCK, BoxHost
+from box_host import FAKE_ENCODER, WITHOUT_CLOCK, BoxHost
 from case import equal, true
+from continuing import Owner, destroy
 from lab import BUILD, Lab, wait_for
 
 HOUR_S, YEAR_S = 3600, 365 * 86400
@@ -53,14 +55,18 @@ class ClockBox(BoxHost):
         return json.loads((self.box.state / f"{self.id}.json").read_text())
 
 
+def use_own_clocks(lab):
+    preload = shutil.copy(BUILD / "tests/preload/clock.so", lab.dir)
+    pathlib.Path("/run/clock").write_bytes(bytes(16))  # for nsenter, until it is on the box
+    before = dict(agent.SANITIZER_ENV)
+    lab.on_close(lambda: (agent.SANITIZER_ENV.clear(), agent.SANITIZER_ENV.update(before)))
+    agent.SANITIZER_ENV.update(LD_PRELOAD=preload, YOKE_TEST_CLOCK="/run/clock",
+                               ASAN_OPTIONS=before["ASAN_OPTIONS"] + ":verify_asan_link_order=0")
+
+
 class Venue(box_keys.Venue):
     def __init__(self, lab):
-        preload = shutil.copy(BUILD / "tests/preload/clock.so", lab.dir)
-        pathlib.Path("/run/clock").write_bytes(bytes(16))  # for nsenter, until it is on the box
-        before = dict(agent.SANITIZER_ENV)
-        lab.on_close(lambda: (agent.SANITIZER_ENV.clear(), agent.SANITIZER_ENV.update(before)))
-        agent.SANITIZER_ENV.update(LD_PRELOAD=preload, YOKE_TEST_CLOCK="/run/clock",
-                                   ASAN_OPTIONS=before["ASAN_OPTIONS"] + ":verify_asan_link_order=0")
+        use_own_clocks(lab)
         super().__init__(lab, ClockBox)
         self.boxes = [self.office, self.bar]
 
@@ -180,3 +186,20 @@ def test_a_time_server_outranks_a_browser(lab: Lab) -> None:
     venue.bar.set_clock(-10 * HOUR_S)  # it is synchronized, but to a wrong server
     venue.press()
     venue.check_all_is_well()
+
+
+def test_a_new_first_box_is_adopted_once_the_others_have_its_time(lab: Lab) -> None:
+    use_own_clocks(lab)
+    office, bar, spare = (ClockBox(lab, name, encoder=FAKE_ENCODER).boot() for name in ("office", "bar", "spare"))
+    owner = Owner(lab, office, bar)
+    code = owner.print_code()
+    destroy(office)
+    bar.set_clock(-420)
+    equal(owner.start(spare, restore=True, recovery_code=code).get("error"), None, "the restore's error")
+    owner.sign_in(spare)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        adoption = pool.submit(owner.replace, office, spare)
+        spare._admin.wait_log("clocks differ")
+        bar.set_clock(0)
+        adoption.result()
+    owner.expect_managed(spare)
