@@ -48,10 +48,10 @@ def add_a_camera_and_correct_its_password(admin, box):
     admin.audit("a camera that refuses the login")
     admin.does("Add anyway", answer=f"Done Added {CAMERA}")
 
-    admin.wait_text(".device-panel", "Correct the login")
+    admin.wait_text(".device-panel", "Correct the login, or if")
     keep(admin, "box-fault-panel")
     admin.press("1 problem")
-    admin.wait_text(".problem", "(status 401); correct the login")
+    admin.wait_text(".problem", "(status 401); correct the login, or if")
     keep(admin, "box-fault-problem")
     admin.keys("Escape")
 
