@@ -83,6 +83,10 @@ static void add_event(const struct yk_intent *intent, json_int_t request, json_i
     bool is_new = !last->is_lost && !yk_id_equal(&last->pairing.producer, &intent->producer) &&
                   (panel == 0 || !yk_id_equal(&shown->producer, &intent->producer));
 
+    /* The numbers of requests that a crash has lost can be used again. */
+    for (struct event *old = screen->events; last->run != laws.run && old <= last; old++) {
+        old->request = old->request > bar.control->last_request ? 0 : old->request;
+    }
     require(screen->event_count < EVENTS_MAX, "bounded", intent->consumer.text);
     screen->events[screen->event_count++] = (struct event){{intent->producer, intent->version},
                                                            bar.now,
