@@ -182,8 +182,8 @@ static void parse(struct yk_listing *listing, const struct yk_broker *broker, co
 
 bool yk_playlist_file_read(struct yk_listing *listing, const struct yk_broker *broker)
 {
-    static char text[BYTES_MAX + 1]; /* only the playlist's thread reads */
-    static struct stat parsed;
+    static char text[BYTES_MAX + 1];   /* only the playlist's thread reads */
+    static struct timespec changed_at; /* of the version that was parsed last */
     char path[PATH_MAX];
 
     if (!yk_broker_path(broker, YK_PLAYLIST_NAME, path) || lstat(path, &(struct stat){0}) != 0) {
@@ -202,10 +202,13 @@ bool yk_playlist_file_read(struct yk_listing *listing, const struct yk_broker *b
     } else if (size > BYTES_MAX) {
         DAMAGE(listing, "larger than %d MiB", BYTES_MAX >> 20);
     } else {
-        struct stat before = parsed;
+        struct stat info = {.st_mode = 0};
 
+        (void)fstat(fd, &info);
         parse(listing, broker, text, (size_t)size,
-              fstat(fd, &parsed) == 0 && !yk_same_content(&parsed, &before));
+              info.st_ctim.tv_sec != changed_at.tv_sec ||
+                  info.st_ctim.tv_nsec != changed_at.tv_nsec);
+        changed_at = info.st_ctim;
     }
     if (fd >= 0) {
         close(fd);
