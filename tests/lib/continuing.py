@@ -4,6 +4,7 @@ import http.client
 import json
 import ssl
 import time
+from collections.abc import Callable
 
 from api import Client
 from box_host import FAKE_ENCODER, BoxHost
@@ -25,6 +26,15 @@ def destroy(box: BoxHost) -> None:
 
 def site_key(box: BoxHost) -> bytes:
     return (box.etc / "site.psk").read_bytes().strip()
+
+
+def wait_heirs(call: Callable[..., dict], box: BoxHost) -> None:
+    """Waits until a replacement box has tried to restore each node."""
+    def states() -> list[str]:
+        return [node["state"] for node in call("GET", f"/boxes/{box.id}/replacement")["nodes"]]
+
+    for count in range(len(states())):  # each gets its own time limit
+        wait_for(f"{count + 1} nodes", lambda count=count: sum(state in ("restored", "failed") for state in states()) > count)
 
 
 class Owner:
@@ -50,6 +60,7 @@ class Owner:
     def replace(self, old: BoxHost, box: BoxHost) -> None:
         wait_for(f"{old.host.name} can be replaced", lambda: any(one["id"] == old.id and one["replaceable"] for one in self.state()["screens"]))
         self.api.call("POST", "/boxes", {"code": box.code, "address": box.host.address, "replaces": old.id})
+        wait_heirs(self.api.call, box)
 
     def download(self) -> bytes:
         return self.api.call("POST", "/backup", {"password": PASSWORD})

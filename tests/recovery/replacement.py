@@ -15,7 +15,7 @@ from avahi import start_bus
 from box_host import CARD, FAKE_ENCODER, BoxHost
 from box_sources import boot_as_copy, plug_in_hardware
 from case import equal, exits, true
-from continuing import Owner, destroy
+from continuing import Owner, destroy, wait_heirs
 from control import Control
 from fake_encoder import JPEG
 from lab import DEADLINE_S, wait_for
@@ -67,8 +67,7 @@ class Site:
 
     def settled(self, box):
         """Name -> (state, what it needs), once nothing is left to do."""
-        for count in range(len(self.heirs(box))):  # each gets its own time limit
-            wait_for(f"{count + 1} nodes", lambda count=count: sum(heir["state"] in ("restored", "failed") for heir in self.heirs(box).values()) > count)
+        wait_heirs(self.call, box)
         return {name: (heir["state"], heir["needs"]) for name, heir in self.heirs(box).items()}
 
     def set_up(self, box, former, status=200, **settings):
