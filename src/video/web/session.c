@@ -162,7 +162,6 @@ static bool unload(bool is_hung)
 {
     uint64_t deadline = after(ANSWER_LIMIT);
 
-    hold_picture();
     tab.is_loading = true;
     if (is_hung) {
         yk_devtools_send(&tab.devtools, tab.session, "Page.crash", NULL);
@@ -238,6 +237,7 @@ static void keep_showing(uint64_t reload_interval)
             retry = RETRY_FIRST;
         }
         is_trial = verdict.event != YK_WEB_SHOW;
+        hold_picture(); /* the encoder may grab one more frame before it reads a fault */
         if (verdict.event != YK_WEB_SHOW) {
             report(verdict);
         }
