@@ -119,7 +119,6 @@ def test_a_bad_document_is_refused_with_its_cause(lab: Lab) -> None:
             (documents.locked(), "the PDF needs a password"),
             (pdf(*[filled(RED)] * 5000), "the PDF has more than 200 pages"),
             (pdf(filled(RED), filled(BLUE))[:-30], "the PDF is incomplete"),
-            (documents.greedy(jpeg("red"), filled(RED)), "page 2: drawing it needs more than 512 MiB"),
             (HEIC[:size] + struct.pack(">II", 31623, 31623) + HEIC[size + 8:], "70 megapixels"),
             (archive.getvalue(), "office document"),
             (b"Some other document\0" + photos, "unsupported format")):
@@ -128,3 +127,10 @@ def test_a_bad_document_is_refused_with_its_cause(lab: Lab) -> None:
     case.true(prober.file(photos, "camera.mjpg").startswith("video"), "raw MJPEG plays")
     case.equal(prober.file(pdf(filled(RED), filled(BLUE))), "image 320x180 0 ms", "a good PDF")
     prober.expect_picture("640x360", (255, 0, 0))
+
+
+@case.light
+def test_a_page_that_needs_too_much_memory_is_refused(lab: Lab) -> None:
+    case.need_plain_build("the renderer's memory limit")
+    found = Prober(lab).file(documents.greedy(jpeg("red"), filled(RED)), "menu.mp4")
+    case.true("page 2: drawing it needs more than 512 MiB" in found, found)
