@@ -29,6 +29,24 @@ enum fate {
     FATES
 };
 
+static const struct {
+    const char *summary, *channel_cause;
+} texts[FATES] = {
+    [DEFERRED] = {"delayed or skipped on request", "the channel was delayed or skipped"},
+    [LATER] = {"left to a later run", "a later run has another channel"},
+    [ENDED] = {"too late for the message", NULL},
+    [TOO_LATE] = {"too late for the channel", "a late run changes no channel"},
+    [CHANGED] = {"changed since", "somebody has chosen another channel"},
+    [OFFLINE] = {"offline", NULL},
+    [NO_SOURCE] = {"with a failed source", NULL},
+    [FAULTY] = {"with a fault", NULL},
+    [LOCKED] = {"locked", "a screen on that source is locked"},
+    [UNANSWERED] = {"no response", "the source did not respond"},
+    [FORBIDDEN] = {"not allowed", "another room shows that source"},
+    [REFUSED] = {"refused", NULL},
+    [UNCONFIRMED] = {"not confirmed by the device", "the tuner has not confirmed it"},
+};
+
 struct tally {
     size_t total, screens[FATES];
     size_t channels;     /* of `total` */
@@ -43,16 +61,9 @@ struct tally {
 /* Why a channel was not set; NULL: it was. It names nothing, because any room may read it. */
 static const char *cause_of(enum fate fate)
 {
-    static const char *const causes[FATES] = {[DEFERRED] = "the channel was delayed or skipped",
-                                              [LATER] = "a later run has another channel",
-                                              [TOO_LATE] = "a late run changes no channel",
-                                              [CHANGED] = "somebody has chosen another channel",
-                                              [UNCONFIRMED] = "the tuner has not confirmed it",
-                                              [LOCKED] = "a screen on that source is locked",
-                                              [UNANSWERED] = "the source did not respond",
-                                              [FORBIDDEN] = "another room shows that source"};
+    const char *cause = texts[fate].channel_cause;
 
-    return fate == DONE ? NULL : causes[fate] != NULL ? causes[fate] : "the tuner did not change";
+    return fate == DONE ? NULL : cause != NULL ? cause : "the tuner did not change";
 }
 
 static enum fate fate_of(const json_t *result)
@@ -167,19 +178,6 @@ static struct tally count_fates(const struct yk_rights *rights, const json_t *re
 
 static enum yk_run_result summarize(struct tally tally, char text[YK_REFUSAL_MAX])
 {
-    static const char *const words[FATES] = {[DEFERRED] = "delayed or skipped on request",
-                                             [LATER] = "left to a later run",
-                                             [ENDED] = "too late for the message",
-                                             [TOO_LATE] = "too late for the channel",
-                                             [CHANGED] = "changed since",
-                                             [OFFLINE] = "offline",
-                                             [NO_SOURCE] = "with a failed source",
-                                             [FAULTY] = "with a fault",
-                                             [LOCKED] = "locked",
-                                             [UNANSWERED] = "no response",
-                                             [FORBIDDEN] = "not allowed",
-                                             [REFUSED] = "refused",
-                                             [UNCONFIRMED] = "not confirmed by the device"};
     size_t left = tally.screens[LACKING] + tally.screens[DEFERRED] + tally.screens[LATER] +
                   tally.screens[ENDED] + tally.screens[TOO_LATE];
     const char *separator = "; ";
@@ -192,7 +190,8 @@ static enum yk_run_result summarize(struct tally tally, char text[YK_REFUSAL_MAX
               tally.total == 1 ? "" : "s");
     for (enum fate fate = DEFERRED; fate < FATES; fate++) {
         if (fate != DONE && tally.screens[fate] > 0) {
-            yk_append(text, YK_REFUSAL_MAX, separator, "%zu %s", tally.screens[fate], words[fate]);
+            yk_append(text, YK_REFUSAL_MAX, separator, "%zu %s", tally.screens[fate],
+                      texts[fate].summary);
             separator = ", ";
         }
     }
