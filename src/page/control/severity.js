@@ -5,17 +5,20 @@
 /** @param {ScreenView} screen */
 const isOnFallback = (screen) => Boolean(screen.showing) && screen.look !== "unreached";
 
+/** @type {(device: {warnings?: {code: string}[]}, wanted: string) => boolean} */
+const hasWarning = (device, wanted) => Boolean(device.warnings?.some(({ code }) => code === wanted));
+
 /**
  * A source that has no file due, or a screen that shows its fallback for that reason.
  * @param {{warnings?: {code: string}[]}} device
  */
-const isOffHours = (device) => Boolean(device.warnings?.some(({ code }) => code === "off-hours"));
+const isOffHours = (device) => hasWarning(device, "off-hours");
 
 /**
  * A screen that is on and shows a tuner in standby, or its source.
  * @param {{warnings?: {code: string}[]}} device
  */
-const showsStandby = (device) => Boolean(device.warnings?.some(({ code }) => code === "tuner-standby"));
+const showsStandby = (device) => hasWarning(device, "tuner-standby");
 
 /**
  * It has no fallback, so it shows the black picture of a source that has no file due.
