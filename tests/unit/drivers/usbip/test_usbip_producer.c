@@ -339,14 +339,20 @@ static void open_producer(const char *config)
     yk_driver_usbip_producer.attach(driver, 1, (struct yk_slice){NULL, 0});
 }
 
+/* One turn of a wait, which fails after 30 s. */
+static void poll_driver(unsigned turn)
+{
+    ck_assert_msg(turn < 1500, "status %d: %s", status, detail);
+    uv_run(&loop, UV_RUN_NOWAIT);
+    usleep(20000);
+    yk_driver_usbip_producer.poll(driver);
+}
+
 /* Waits until the driver reports this, in words that have `part`. */
 static void wait_report(enum yk_report wanted, const char *part)
 {
     for (unsigned i = 0; status != wanted || strstr(detail, part) == NULL; i++) {
-        ck_assert_msg(i < 1500, "status %d: %s", status, detail);
-        uv_run(&loop, UV_RUN_NOWAIT);
-        usleep(20000);
-        yk_driver_usbip_producer.poll(driver);
+        poll_driver(i);
     }
 }
 
@@ -641,7 +647,9 @@ START_TEST(a_mounted_device_is_taken_only_after_it_was_unmounted)
     ck_assert(stat(taken, &facts) == 0 && facts.st_size == 0);
     put("self/mountinfo", "", 0600);
     wait_report(YK_REPORT_PENDING, "binding the devices");
-    ck_assert(stat(taken, &facts) == 0 && facts.st_size > 0);
+    for (unsigned i = 0; stat(taken, &facts) != 0 || facts.st_size == 0; i++) {
+        poll_driver(i);
+    }
     close_producer();
 }
 END_TEST
