@@ -73,9 +73,9 @@ def _build(commit):
         work, result = pathlib.Path(name), pathlib.Path(staging) / commit
         command([*git, "archive", "--prefix=yoke/", "-o", work / "source.tar", commit])
         command(["tar", "-C", work, "-xf", work / "source.tar"])
-        # -w: an old release may use -Werror, and a newer compiler has new warnings. The other flags shorten the build.
+        # -w: an old release may use -Werror, and a newer compiler has new warnings.
         machine.run(["env", "-C", work / "yoke", *machine.ENV, f"COMMIT={found.stdout.strip()}",
-                     "DEB_BUILD_OPTIONS=noautodbgsym", "DEB_CFLAGS_APPEND=-w -g0 -O0", "dpkg-buildpackage", "-b", "-us", "-uc"],
+                     "DEB_BUILD_OPTIONS=noautodbgsym", "DEB_CFLAGS_APPEND=-w", "dpkg-buildpackage", "-b", "-us", "-uc"],
                     f"building the packages of {commit}")
         result.mkdir()
         for path in (*work.glob("*.deb"), *work.glob("yoke/build/*.a")):
