@@ -45,6 +45,11 @@ def clang_tidy(program: str, paths: list[str]) -> str:
                      *C_FLAGS, *QUICK_ANALYSIS], GLIBC_TUNABLES="glibc.malloc.hugetlb=1")  # huge pages speed up the analyzer
 
 
+def clang_tidy_batch(path: str) -> str:
+    """The analyzer recognizes va_start and va_end only in the first file of a process, so their users are checked alone."""
+    return path if b"va_list" in pathlib.Path(path).read_bytes() else os.path.dirname(path)
+
+
 def ruff(program: str, paths: list[str]) -> str:
     return findings([program, "check", "--quiet", "--no-cache", "--config", str(HERE / "ruff.toml"), "--", *paths])
 
@@ -150,5 +155,6 @@ LINTERS = [
            batch_name=lambda path: "" if has_suffix(path) else path),
     Linter("tsc", Language.JAVASCRIPT, lambda: toolchain.npm("tsc"), tsc, inputs.with_scripts, checks_tests=False),
     # Last, because it can use all processors once the other stages of a run have ended.
-    Linter("clang-tidy", Language.C, lambda: toolchain.system("clang-tidy"), clang_tidy, inputs.with_headers),
+    Linter("clang-tidy", Language.C, lambda: toolchain.system("clang-tidy"), clang_tidy, inputs.with_headers,
+           batch_name=clang_tidy_batch),
 ]

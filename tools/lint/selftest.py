@@ -116,6 +116,12 @@ def cache_tests(folder: pathlib.Path) -> Iterator[tuple[str, str]]:
     yield "--since checks a changed header and its users", expect(output, "src/outer.h", "\n2 passed, 1 failed")
 
 
+def leak_in_a_later_file(root: pathlib.Path) -> str:
+    start = "#include <stdarg.h>\nvoid skip(int n, ...) { va_list more; va_start(more, n); "
+    write(root, {"src/ends.c": start + "va_end(more); }\n", "src/leaks.c": start + "}\n", EXEMPT_LIST: ""})
+    return expect(lint(root), "FAIL clang-tidy src/leaks.c", "valist.Unterminated", "\n1 passed, 1 failed")
+
+
 def run() -> Iterator[tuple[str, str]]:
     """Yields the name of each test and what went wrong, or "" if it passed."""
     with tempfile.TemporaryDirectory() as folder:
@@ -141,3 +147,4 @@ def run() -> Iterator[tuple[str, str]]:
         (tarball / "tools/old.py").unlink()
         yield "a listed file must exist", expect(lint(tarball, "src/old.h"), "tools/old.py does not exist", "exit 1")
         yield from cache_tests(pathlib.Path(folder))
+        yield "a batch hides no finding", leak_in_a_later_file(pathlib.Path(folder, "batch"))
