@@ -19,12 +19,13 @@ from lab import Process, wait_for
 FOLDER_UNIT = "yoke-appliances.service"
 CONTROL_UNIT = "yoke-control.service"
 SOCKET = "run/systemctl.sock"
+# Boxes call it often, and importing `socket` would double its start-up time.
 CLIENT = f"""#!{sys.executable} -IS
-import socket, sys
-with socket.socket(socket.AF_UNIX) as server:
-    server.connect("/{SOCKET}")
-    server.sendall(" ".join(sys.argv[1:]).encode())
-    sys.exit(server.recv(4096).decode() or 0)
+import _socket, sys
+server = _socket.socket(_socket.AF_UNIX)
+server.connect("/{SOCKET}")
+server.sendall(" ".join(sys.argv[1:]).encode())
+sys.exit(server.recv(4096).decode() or 0)
 """
 
 
