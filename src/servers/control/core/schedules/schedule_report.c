@@ -116,7 +116,7 @@ struct outcome {
     struct yk_run_tally tally;
     enum yk_run_result result;
     bool is_last; /* its request is the one that the schedule shows */
-    bool has_run, lacks_channel, is_refused, is_incomplete;
+    bool has_run, lacks_channel, follows_partial, has_lost_screens, is_refused, is_incomplete;
 };
 
 static struct outcome assess(struct yk_control *control, const struct yk_schedule *schedule,
@@ -129,10 +129,6 @@ static struct outcome assess(struct yk_control *control, const struct yk_schedul
         .tally = tally,
         .is_last = yk_integer_of(last, "request") == yk_integer_of(answer, "request"),
         .lacks_channel = yk_run_channels_check(control, progress, tally.causes, text)};
-    /* A delayed part is not ok if another has failed or found screens changed, even once revised. */
-    bool follows_partial =
-        tally.result == YK_RUN_OK && tally.changed == 0 && run.is_last && !run.lacks_channel &&
-        json_equal(json_object_get(progress, "partial_due"), json_object_get(last, "due"));
     json_t *lost = json_object_get(progress, YK_LOST_SCREENS), *need = NULL;
     const char *source = NULL;
 
@@ -140,28 +136,40 @@ static struct outcome assess(struct yk_control *control, const struct yk_schedul
     json_object_foreach (json_object_get(progress, "channels"), source, need) {
         json_object_del(tally.refused, source);
     }
-    if (follows_partial) {
-        yk_append(text, YK_REFUSAL_MAX, "; ", "an earlier part did not fully succeed");
-    }
+    /* A delayed part is not ok if another has failed or found screens changed, even once revised. */
+    run.follows_partial =
+        tally.result == YK_RUN_OK && tally.changed == 0 && run.is_last && !run.lacks_channel &&
+        json_equal(json_object_get(progress, "partial_due"), json_object_get(last, "due"));
     run.has_run = run.lacks_channel
                       ? tally.result != YK_RUN_FAILED || yk_flag_of(last, "incomplete")
                       : tally.result == YK_RUN_OK || tally.result == YK_RUN_PARTIAL;
-    if (run.has_run && json_object_size(lost) > 0) {
+    run.has_lost_screens = run.has_run && json_object_size(lost) > 0;
+    if (run.has_lost_screens) {
         json_object_update(tally.refused, lost);
-        yk_append(text, YK_REFUSAL_MAX, "; ",
-                  "its owner no longer has access to its other screens");
     }
     run.is_refused = json_object_size(tally.refused) > 0;
     /* A flaw has no refused screen if, for example, a room is empty. */
     run.is_incomplete =
         run.has_run && (run.is_refused || yk_schedule_flaw(control, schedule) != NULL);
-    if (run.is_incomplete && !run.is_refused && !tally.names_refusal) {
-        yk_append(text, YK_REFUSAL_MAX, "; ", "its preset cannot run completely");
-    }
-    run.result = run.has_run && (run.lacks_channel || follows_partial || run.is_incomplete)
+    run.result = run.has_run && (run.lacks_channel || run.follows_partial || run.is_incomplete)
                      ? YK_RUN_PARTIAL
                      : tally.result;
     return run;
+}
+
+/* Appends the reasons for a partial run that the results of its screens do not show. */
+static void append_reasons(char text[YK_REFUSAL_MAX], const struct outcome *run)
+{
+    if (run->follows_partial) {
+        yk_append(text, YK_REFUSAL_MAX, "; ", "an earlier part did not fully succeed");
+    }
+    if (run->has_lost_screens) {
+        yk_append(text, YK_REFUSAL_MAX, "; ",
+                  "its owner no longer has access to its other screens");
+    }
+    if (run->is_incomplete && !run->is_refused && !run->tally.names_refusal) {
+        yk_append(text, YK_REFUSAL_MAX, "; ", "its preset cannot run completely");
+    }
 }
 
 void yk_report_result(struct yk_control *control, json_int_t serial, const char *old_name,
@@ -179,6 +187,7 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
     json_t *last = json_object_get(progress, "last"), *request = json_object_get(answer, "request");
     const struct outcome run = assess(control, &schedule, progress, answer, text);
 
+    append_reasons(text, &run);
     if (!run.is_last || run.tally.changed > 0) {
         json_object_set(progress, "partial_due", json_object_get(last, "due"));
     }
