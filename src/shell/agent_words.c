@@ -136,7 +136,9 @@ static void write_words(struct yk_agent_node *node)
     topic = yk_words_choose(&node->words, &view, uv_hrtime());
     name = view.settings->name[0] != '\0' ? view.settings->name : node->reload.name;
 
-    bool shows_web_ui = is_web_ui_due(&node->words, topic);
+    /* The address is for the box's own TV. Its browser screens can be anywhere. */
+    bool shows_web_ui =
+        (view.traits->decodes & YK_FORMAT_BROWSER) == 0 && is_web_ui_due(&node->words, topic);
 
     if (topic == node->words.topic && shows_web_ui == node->words.shows_web_ui &&
         (topic == YK_TOPIC_NOTHING || topic == YK_TOPIC_NAME) &&

@@ -93,3 +93,12 @@ def test_it_refuses_what_it_cannot_do(lab):
     for command in ("pair patio secret", "set patio fallback=secret"):
         says(screen, command, "a browser screen cannot show an encrypted source")
     equal(gateway.last("play", "decrypt"), played, "the last stream that the gateway got")
+
+
+def test_a_first_box_does_not_show_the_web_uis_address_on_it(lab):
+    host = lab.host("box")
+    (host.root / "run/yoke-box").mkdir()
+    (host.root / "run/yoke-box/web-ui").write_text("Web UI: https://192.168.8.20:9755")
+    gateway, screen = FakeGateway(host), BrowserScreen(host, "patio").start()
+    texts = screen.process.wait_until("a text", lambda: {order["text"] for order in gateway.orders if order.get("text")})
+    equal(texts, {"patio\nNo source"}, "the texts")
