@@ -62,11 +62,10 @@ class Room:
         self.guest.run(f"kill {monitor}")
 
     def claims_during_off(self) -> int:
-        """Sets power=off on a TV that ignores it. Returns the number of Active Source messages."""
-        with self.listening():
-            self.set_power("off")
-            self.guest.wait_for("four attempts", "[ $(grep -c STANDBY /run/bus.log) -ge 4 ]")
-            self.wait("on", "display-not-switched")
+        """Sets power=off on a TV that ignores it. Returns the number of Active Source messages since listening began."""
+        self.set_power("off")
+        self.guest.wait_for("four attempts", "[ $(grep -c STANDBY /run/bus.log) -ge 4 ]")
+        self.wait("on", "display-not-switched")
         return int(self.guest.call(CLAIMS).out)
 
     def set_power(self, value: str) -> None:
@@ -142,10 +141,12 @@ def test_a_tv_that_ignores_standby_is_not_pulled_from_another_input(building: Bu
         guest.wait_for("the screen is the active source", ASK_FOR_SOURCE)
         guest.run(f"{ROUTE_TO}2.0.0.0")
         room.wait("on", "display-wrong-input")
-        case.equal(room.claims_during_off(), 0, "selections while somebody watches another input")
+        with room.listening():
+            case.equal(room.claims_during_off(), 0, "selections while somebody watches another input")
         room.node.wait_log("never switch off by CEC")
-        guest.run(f"{ROUTE_TO}1.0.0.0")
-        case.equal(room.claims_during_off(), 1, "selections while the TV may show our input")
+        with room.listening():  # before the TV returns, because a retry of the first "off" may select the input
+            guest.run(f"{ROUTE_TO}1.0.0.0")
+            case.equal(room.claims_during_off(), 1, "selections while the TV may show our input")
 
 
 def test_a_tv_without_hot_plug_is_woken_and_an_unplugged_adapter_is_a_fault(building: Building) -> None:
