@@ -6,6 +6,7 @@
 #   make V=1 ...                     show the commands
 #   make RELEASE=1 ...               what goes to a host: optimised as a whole
 
+MAKEFLAGS += --no-builtin-rules
 VERSION := $(shell cat VERSION)
 CC ?= gcc
 PKG_CONFIG ?= pkg-config
@@ -21,9 +22,15 @@ BINDIR ?= $(PREFIX)/bin
 LIBEXECDIR ?= $(PREFIX)/libexec/yoke
 # What it is built from; a source without its history is given COMMIT.
 COMMIT ?= $(shell git describe --always --dirty --abbrev=12 --exclude '*' 2>/dev/null || echo unknown)
-# Of when the source is, Unix seconds.
-BUILD_TIME ?= $(or $(SOURCE_DATE_EPOCH),$(shell git log -1 --format=%ct 2>/dev/null || \
+# Programs refuse a clock before this time (Unix seconds). It is the source's date, so that builds
+# are reproducible, unless this machine's clock is earlier.
+SOURCE_TIME = $(or $(SOURCE_DATE_EPOCH),$(shell git log -1 --format=%ct 2>/dev/null || \
     date +%s -d "$$(sed -n '/^ -- /{s/.*>//p;q}' debian/changelog)" || echo 0))
+BUILD_TIME ?= $(shell printf '%s\n' $(SOURCE_TIME) $$(date +%s) | sort -n | head -n 1)
+# Sources that are dated in the future, as from an archive, would be rebuilt by every make.
+ifneq ($(shell find Makefile -newermt now 2>/dev/null),)
+$(shell find . -path ./build -prune -o -type f -newermt now -exec touch {} +)
+endif
 # Silent before there is a compiler: the commands install one, and make is started again.
 MACHINE := $(shell $(CC) -dumpmachine 2>/dev/null)
 IS_CLANG := $(findstring clang,$(shell $(CC) --version 2>/dev/null))
@@ -117,7 +124,7 @@ MODULES := $(BUILD)/yoke-directv.so $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so $
 .SECONDARY:
 
 # Each of these starts a make that builds the programs, so they run in turn. That make is parallel.
-ifneq ($(filter all agent screen encoder gateway web screen-test devices-test bench-scenarios,$(MAKECMDGOALS)),)
+ifneq ($(filter all agent screen encoder gateway web check-dev screen-test devices-test bench-scenarios,$(MAKECMDGOALS)),)
 .NOTPARALLEL:
 endif
 
@@ -268,4 +275,4 @@ help: ## maintenance: list the targets
 	    sed -nE "s/^([a-z_.-]+):.*## $$group: /  make \1\t/p" $(filter-out %.d,$(MAKEFILE_LIST)) | LC_ALL=C sort | expand -t 30; \
 	done
 
--include $(shell find $(BUILD) $(foreach other,deb debian cross devices image lint packages release releases roots san,-path $(BUILD)/$(other) -prune -o) -name '*.d' -type f -print 2>/dev/null)
+-include $(shell find $(BUILD) $(foreach other,anywhere deb debian cross devices failed image lint packages release releases roots san,-path $(BUILD)/$(other) -prune -o) -name '*.d' -type f -print 2>/dev/null)

@@ -8,7 +8,8 @@ goals:
 # With YOKE_CACHE, ccache stands in for the compilers. Relative paths let checkouts share the folder.
 ifneq ($(YOKE_CACHE),)
 export PATH := /usr/lib/ccache:$(PATH)
-export CCACHE_DIR ?= $(abspath $(YOKE_CACHE))/ccache
+CACHE_FOLDER := $(shell realpath -m '$(YOKE_CACHE)')
+export CCACHE_DIR ?= $(CACHE_FOLDER)/ccache
 export CCACHE_BASEDIR ?= $(CURDIR)
 export CCACHE_NOHASHDIR ?= 1
 endif
