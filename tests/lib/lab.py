@@ -17,9 +17,11 @@ Standard library only. Everything waits for conditions with a deadline; nothing 
 
 import contextlib
 import ctypes
+import functools
 import itertools
 import os
 import pathlib
+import re
 import shutil
 import signal
 import socket
@@ -31,6 +33,9 @@ import time
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = (ROOT / os.environ.get("BUILD", "build")).resolve()
 SANITIZED = bool(os.environ.get("SAN"))
+FAILS_FAST = os.environ.get("FAIL_FAST") == "1"  # a run stops at its first failure
+# For the number of tests that run together. They mostly wait, and more would exceed the kernel's default limits.
+PROCESSORS = min(len(os.sched_getaffinity(0)), 4)
 
 # A user's PATH, which a plain su keeps, lacks bridge and nft.
 os.environ["PATH"] = ":".join(dict.fromkeys([*os.get_exec_path(), "/usr/sbin", "/sbin"]))
@@ -60,7 +65,9 @@ NET_PREFIX = "10.77.0."
 
 _libc = ctypes.CDLL(None, use_errno=True)
 _launches = itertools.count()
+_CLONE_NEWNS = 0x20000
 _CLONE_NEWNET = 0x40000000
+_PR_SET_PDEATHSIG = 1
 _PR_SET_CHILD_SUBREAPER = 36
 
 
@@ -104,6 +111,18 @@ def enter():
         if problem := namespace_problem():
             sys.exit(problem)
         os.execvp(command[0], command + [sys.executable, *sys.argv])
+    _furnish()
+
+
+def enter_forked():
+    """After enter() and a fork: gives this process namespaces of its own, and ends it with its parent."""
+    _libc.prctl(_PR_SET_PDEATHSIG, signal.SIGKILL, 0, 0, 0)
+    if _libc.unshare(_CLONE_NEWNS | _CLONE_NEWNET) != 0:
+        raise OSError(ctypes.get_errno(), "unshare")
+    _furnish()
+
+
+def _furnish():
     subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True)
     if pathlib.Path("/etc/yoke").is_dir():  # this machine's own site is not ours
         subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/etc/yoke"], check=True)
@@ -140,12 +159,27 @@ def wait_for_count(what, count, target):
         reached = count()
 
 
+@functools.cache
+def _preload_links():
+    """A temporary folder that all users can enter, and whose path needs no quoting."""
+    parent = tempfile.gettempdir()
+    folder = tempfile.TemporaryDirectory(prefix="yoke-preload-", dir=parent if re.fullmatch(r"[\w./-]+", parent) else "/tmp")
+    os.chmod(folder.name, 0o755)
+    os.symlink(BUILD / "tests/preload", f"{folder.name}/built")
+    return folder
+
+
+def preload(name):
+    """The value of LD_PRELOAD for a library of tests/preload. The loader would split the checkout's path at a space."""
+    return f"{_preload_links().name}/built/{name}.so"
+
+
 def environment(additions):
     """The environment for a program under test. With a seed for pauses, each program gets its own sequence."""
     env = {**os.environ, **(additions or {})}
     if PAUSES in os.environ:
         env[PAUSES] = str(int(os.environ[PAUSES]) * 10**6 + next(_launches))
-        env["LD_PRELOAD"] = f"{PAUSES_LIBRARY} {env.get('LD_PRELOAD', '')}".strip()
+        env["LD_PRELOAD"] = f"{preload('pauses')} {env.get('LD_PRELOAD', '')}".strip()
     return env
 
 

@@ -4,7 +4,7 @@ import signal
 
 import agent
 import case
-from lab import wait_for
+from lab import preload, wait_for
 
 
 def test_a_cable_out_and_in_before_anybody_looked_is_reported_anew(lab):
@@ -23,6 +23,22 @@ def test_a_cable_out_and_in_before_anybody_looked_is_reported_anew(lab):
     # Within the next look: a switch may pass nothing on at first.
     wait_for("the group is reported again", lambda: lab.forwards(agent.GROUP, dec.host), 20)
     case.pair(enc, "dec", "enc")
+
+
+@case.early
+def test_without_notices_from_the_kernel_an_agent_says_so_once_and_follows_its_link(lab):
+    case.need_plain_build("a preloaded library")
+    enc, dec = case.encoder(lab), case.decoder(lab, start=False).start(env={"LD_PRELOAD": preload("no_notices")})
+    case.wait_both(enc, dec)
+    dec.host.change_address("10.77.0.99")
+    dec.process.wait_log("on eth0 (10.77.0.99)")
+    dec.host.unplug()
+    dec.process.wait_log("has no carrier")
+    dec.host.plug()
+    case.pair(enc, "dec", "enc")
+    for subject in ("clock", "network"):
+        case.equal(dec.process.log().count(f"does not report changes of the {subject}"), 1, f"lines about the {subject}")
+        case.true(f"changes of the {subject}" not in enc.process.log(), "an ordinary kernel reports them")
 
 
 def test_more_changes_than_the_kernel_keeps_are_survived(lab):

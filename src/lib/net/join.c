@@ -158,7 +158,8 @@ static void network_changed(void *owner)
     join->changed(join->owner);
 }
 
-/* Retries after conditions that netlink does not report, such as a temporary lack of memory. */
+/* Retries after conditions that netlink does not report, such as a temporary lack of memory. If it
+ * reports nothing, each turn checks the network. */
 static void retry(uv_timer_t *timer)
 {
     struct yk_join *join = timer->data;
@@ -172,7 +173,7 @@ static void retry(uv_timer_t *timer)
         }
         log_waiting(join, why.text);
     }
-    if (join->problem[0] != 0 || join->socket->joined_ifindex == 0) {
+    if (join->problem[0] != 0 || join->socket->joined_ifindex == 0 || join->watch.refusal != 0) {
         check_network(join);
         if (join->problem[0] == 0) {
             join->changed(join->owner);
@@ -206,6 +207,11 @@ bool yk_join_open(struct yk_join *join, uv_loop_t *loop, struct yk_socket *socke
         return yk_refuse(why, YK_EXIT_INTERNAL,
                          "cannot open a netlink socket: %s; allow AF_NETLINK for this program",
                          uv_strerror(error));
+    }
+    if (join->watch.refusal != 0) {
+        yk_log(YK_LOG_WARNING,
+               "this kernel does not report changes of the network (%s); checking every %d s",
+               strerror(join->watch.refusal), YK_JOIN_RETRY_MS / 1000);
     }
     uv_timer_init(loop, &join->retry);
     join->retry.data = join;

@@ -76,9 +76,9 @@ int yk_watch_open(struct yk_watch *watch, uv_loop_t *loop, void *owner,
     if (watch->fd < 0) {
         return -errno;
     }
-    error = bind(watch->fd, (const struct sockaddr *)&address, sizeof address) == 0
-                ? yk_poll_open(loop, &watch->poll, watch->fd, watch, readable)
-                : -errno;
+    watch->refusal =
+        bind(watch->fd, (const struct sockaddr *)&address, sizeof address) == 0 ? 0 : errno;
+    error = yk_poll_open(loop, &watch->poll, watch->fd, watch, readable);
     if (error != 0) {
         close(watch->fd);
     }

@@ -11,6 +11,7 @@
 struct yk_watch {
     uv_poll_t poll;
     int fd;
+    int refusal; /* errno if the kernel sends no notices, so that no callback is called; else 0 */
     void *owner;
     void (*carrier_lost)(void *owner, int ifindex);
     void (*changed)(void *owner);

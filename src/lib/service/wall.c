@@ -1,11 +1,13 @@
 #include "service/wall.h"
 
 #include <errno.h>
+#include <string.h>
 #include <sys/timerfd.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "base/handle.h"
+#include "service/log.h"
 
 /* Arms a timer that never expires; the kernel cancels it when the clock is set. */
 static int arm(int fd)
@@ -41,8 +43,13 @@ int yk_wall_open(struct yk_wall_watch *watch, uv_loop_t *loop, void *owner,
     if (watch->fd < 0) {
         return -errno;
     }
-    error =
-        arm(watch->fd) == 0 ? yk_poll_open(loop, &watch->poll, watch->fd, watch, readable) : -errno;
+    if (arm(watch->fd) != 0) {
+        yk_log(YK_LOG_WARNING,
+               "this kernel does not report changes of the clock (%s); restart this program after "
+               "setting the clock",
+               strerror(errno));
+    }
+    error = yk_poll_open(loop, &watch->poll, watch->fd, watch, readable);
     if (error != 0) {
         close(watch->fd);
     }

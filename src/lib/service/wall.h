@@ -13,7 +13,7 @@ struct yk_wall_watch {
 };
 
 /* Returns 0 or a negative libuv error. `stepped` is called from the loop after the clock was
- * set. */
+ * set. If the kernel cannot report that, this is logged, and `stepped` is never called. */
 int yk_wall_open(struct yk_wall_watch *watch, uv_loop_t *loop, void *owner,
                  void (*stepped)(void *owner));
 /* The memory must stay until the loop has run once more. */
