@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import shutil
+import subprocess
 import sys
 from typing import cast
 
@@ -114,10 +115,31 @@ class Packets:
         return 0
 
 
-Stream = Pictures | Pattern | Packets
+class NoStream:
+    """The null driver, for a kernel on which a stream cannot arrive."""
+
+    what = "no stream"
+
+    def __init__(self, lab: Lab | Loopback) -> None:
+        self.decoder = lab.host("screen")
+        self.send = self.send_other = self.receive = {"type": "null"}
+
+    @staticmethod
+    def reason() -> str:
+        """What the kernel lacks for the igmp driver, or nothing."""
+        # gVisor allows PR_SET_CHILD_SUBREAPER only in the first process, so a child tries it.
+        probe = subprocess.run([sys.executable, "-Sc", "import ctypes, sys; sys.exit(ctypes.CDLL(None).prctl(36, 1, 0, 0, 0))"], check=False)
+        features = {"/proc/net/igmp": os.path.exists("/proc/net/igmp"), "child subreapers": probe.returncode == 0}
+        return " and ".join(name for name, is_present in features.items() if not is_present)
+
+
+Stream = Pictures | Pattern | Packets | NoStream
 
 
 def make_stream(lab: Lab | Loopback) -> Stream:
+    if reason := NoStream.reason():
+        print(f"No stream can arrive here, because this kernel lacks {reason}. The nodes pair without one.", flush=True)
+        return NoStream(lab)
     if isinstance(lab, Lab):
         missing = Pictures.missing()
         if not missing:
@@ -131,11 +153,15 @@ def make_stream(lab: Lab | Loopback) -> Stream:
 
 def show_moving(stream: Stream, source: Agent) -> None:
     """Waits until more has arrived from the source, and says how much."""
+    if isinstance(stream, NoStream):
+        print(f"The screen is paired with {source.id}, without a stream.", flush=True)
+        return
     group = cast(dict[str, str], source.config["media"])["group"]
+    count = stream.count
     counts: list[int] = []
 
     def has_grown() -> bool:
-        counts.append(stream.count(group))
+        counts.append(count(group))
         return counts[-1] >= min(counts) + MORE_PICTURES  # a new player counts from 0
     wait_for(stream.unit, has_grown)
     print(f"The screen plays {source.id}: {counts[-1]} {stream.unit} so far.", flush=True)
