@@ -2,6 +2,7 @@
 #pragma once
 
 #include <check.h>
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -54,12 +55,38 @@ static inline int suite_margin(void)
     return text != NULL && atoi(text) > 1 ? atoi(text) : 1;
 }
 
+#define SUITE_FOLDER_MAX 32
+#define SUITE_FOLDER_PREFIX "/tmp/yoke-%d-" /* with the process ID of the runner */
+
+/* Creates a folder that the running test removes at its end. After a failure it stays, and
+ * suite_main names it. */
+static inline char *suite_make_folder(char path[SUITE_FOLDER_MAX])
+{
+    snprintf(path, SUITE_FOLDER_MAX, SUITE_FOLDER_PREFIX "XXXXXX", (int)getppid());
+    ck_assert_ptr_nonnull(mkdtemp(path));
+    return path;
+}
+
+static inline void suite_print_folders(void)
+{
+    char pattern[SUITE_FOLDER_MAX];
+    glob_t found;
+
+    snprintf(pattern, sizeof pattern, SUITE_FOLDER_PREFIX "*", (int)getpid());
+    if (glob(pattern, 0, NULL, &found) == 0) {
+        for (size_t i = 0; i < found.gl_pathc; i++) {
+            printf("A failed test's files are in %s\n", found.gl_pathv[i]);
+        }
+        globfree(&found);
+    }
+}
+
 /* Runs `tests`, which end with NULL, each in a process of its own (Check's default); gives the exit
- * status of the program. */
+ * status of the program. $CK_RUN_CASE selects one test by its name. */
 static inline int suite_main(const char *name, const TTest *const *tests)
 {
     Suite *suite = suite_create(name);
-    TCase *tcase = tcase_create(name);
+    const char *chosen = getenv("CK_RUN_CASE");
     SRunner *runner;
     int failed;
 
@@ -67,13 +94,23 @@ static inline int suite_main(const char *name, const TTest *const *tests)
         if (suite_skips((*tests)->name)) {
             printf("skip %s\n", (*tests)->name);
         } else {
+            TCase *tcase = tcase_create((*tests)->name);
+
             tcase_add_test(tcase, *tests);
+            suite_add_tcase(suite, tcase);
         }
     }
-    suite_add_tcase(suite, tcase);
     runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    failed = srunner_ntests_failed(runner);
+    if (chosen != NULL && !suite_tcase(suite, chosen)) {
+        printf("CK_RUN_CASE: no test is named %s; see the list in this program's main\n", chosen);
+        failed = 1;
+    } else {
+        srunner_run_all(runner, CK_NORMAL);
+        failed = srunner_ntests_failed(runner);
+    }
+    if (failed > 0) {
+        suite_print_folders();
+    }
     srunner_free(runner);
     return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

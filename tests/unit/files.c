@@ -11,7 +11,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static char directory[] = "/tmp/yoke-test-XXXXXX";
+#include "lib/suite.h"
+
+static char directory[SUITE_FOLDER_MAX];
 
 static int remove_entry(const char *path, const struct stat *facts, int type, struct FTW *place)
 {
@@ -21,9 +23,14 @@ static int remove_entry(const char *path, const struct stat *facts, int type, st
     return remove(path);
 }
 
+void files_remove(const char *folder)
+{
+    nftw(folder, remove_entry, 8, FTW_DEPTH | FTW_PHYS);
+}
+
 static void remove_all(void)
 {
-    nftw(directory, remove_entry, 8, FTW_DEPTH | FTW_PHYS);
+    files_remove(directory);
 }
 
 const char *files_path(const char *name)
@@ -35,7 +42,7 @@ const char *files_path(const char *name)
 
     if (!made) {
         made = true;
-        ck_assert_ptr_nonnull(mkdtemp(directory));
+        suite_make_folder(directory);
         atexit(remove_all);
     }
     snprintf(path, sizeof paths[0], "%s/%s", directory, name);

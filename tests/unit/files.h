@@ -14,3 +14,5 @@ const char *files_text(const char *name, const char *text);
 size_t files_read(const char *name, char *out, size_t capacity);
 /* How many entries the directory has. */
 size_t files_count(void);
+/* Removes another folder with all that it contains. */
+void files_remove(const char *folder);

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "base/keeper.h"
+#include "kernel.h"
 
 int spawn_status(const char *const argv[], const struct yk_spawn_how *how)
 {
@@ -12,6 +13,7 @@ int spawn_status(const char *const argv[], const struct yk_spawn_how *how)
     bool failed = false;
     int status = -1;
 
+    kernel_need(KERNEL_SUBREAPER);
     if (yk_spawn(&spawned, argv, how) != 0) {
         return -1;
     }

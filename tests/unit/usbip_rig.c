@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "files.h"
+#include "kernel.h"
 
 #define PORTS 4
 #define KERNEL_US 2000
@@ -216,6 +217,7 @@ void usbip_make_places(void)
 
 void usbip_start_kernel(void)
 {
+    kernel_need(KERNEL_SUBREAPER);
     kernel_runs = true;
     ck_assert_int_eq(pthread_create(&kernel, NULL, run_kernel, NULL), 0);
     atexit(stop_kernel);

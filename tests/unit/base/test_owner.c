@@ -17,6 +17,7 @@
 #include "base/file.h"
 #include "lib/suite.h"
 #include "unit/files.h"
+#include "unit/kernel.h"
 #include "unit/spawn_rig.h"
 
 #define SOMEBODY 12345 /* has no account */
@@ -25,6 +26,7 @@
  * use the test's directory. */
 static bool act(void)
 {
+    kernel_need(KERNEL_FSUID);
     if (geteuid() != 0 || yk_owner_set(SOMEBODY) == YK_OWNER_DENIED) {
         suite_skip(SUITE_NEEDS_ROOT);
         return false;
@@ -166,6 +168,7 @@ START_TEST(a_process_of_the_configuration_neither_types_nor_reads_at_our_termina
     int terminal, status;
     pid_t pid = forkpty(&terminal, NULL, NULL, NULL);
 
+    kernel_need(KERNEL_SUBREAPER);
     ck_assert_int_ge(pid, 0);
     if (pid == 0) {
         _exit(spawn_status(argv, &YK_SPAWN_STREAM));
@@ -207,6 +210,7 @@ START_TEST(who_may_not_act_for_others_is_told)
     if (suite_lacks_root()) {
         return;
     }
+    kernel_need(KERNEL_FSUID);
     files_text("secret", "of root");
     ck_assert_int_eq(syscall(SYS_capget, &header, sets), 0);
     sets[0].effective &= ~(1u << CAP_SETUID);

@@ -12,6 +12,7 @@
 
 #include "lib/suite.h"
 #include "unit/driver_rig.h"
+#include "unit/kernel.h"
 
 #define TEXT_MAX 4096
 
@@ -54,6 +55,7 @@ static void start_as(const char *const argv[], const struct yk_spawn_how *how_to
 {
     struct yk_refusal why;
 
+    kernel_need(KERNEL_SUBREAPER);
     make_loop();
     settled = overdue = ended = false;
     said[0] = 0;
@@ -603,6 +605,7 @@ START_TEST(no_process_outlives_a_killed_agent)
     int from_agent[2];
     pid_t agent, started;
 
+    kernel_need(KERNEL_SUBREAPER);
     ck_assert_int_eq(pipe(from_agent), 0);
     agent = fork();
     if (agent == 0) {

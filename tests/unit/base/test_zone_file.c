@@ -101,10 +101,10 @@ END_TEST
 
 START_TEST(a_zone_is_read_again_when_its_file_is_replaced)
 {
-    char folder[] = "/tmp/yoke-zone-XXXXXX";
+    char folder[SUITE_FOLDER_MAX];
     char path[sizeof folder + sizeof "/localtime"] = "";
 
-    yk_append(path, sizeof path, "", "%s/localtime", mkdtemp(folder));
+    yk_append(path, sizeof path, "", "%s/localtime", suite_make_folder(folder));
     ck_assert_int_eq(symlink("/usr/share/zoneinfo/Asia/Tokyo", path), 0);
     yk_zone_file_open(&file, "UTC");
     file.tz[0] = 0;

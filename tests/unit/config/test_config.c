@@ -12,6 +12,7 @@
 #include "config/config.h"
 #include "lib/suite.h"
 #include "unit/files.h"
+#include "unit/kernel.h"
 
 #define SOMEBODY 12345          /* has no account */
 #define EXCHANGE_NS 1500000000u /* nearly always enough to find a wrong load */
@@ -566,6 +567,7 @@ START_TEST(what_belongs_to_the_owner_of_the_folder_is_taken)
     if (suite_lacks_root()) {
         return;
     }
+    kernel_need(KERNEL_FSUID);
     ck_assert_int_eq(chown(files_text("agent.json", "{" DECODER_NODE REST "}"), SOMEBODY, 0), 0);
     ck_assert_int_eq(chown(files_path("."), SOMEBODY, 0), 0);
     ck_assert_msg(yk_config_load(&config, files_path("agent.json"), NULL, &why), "%s", why.text);
@@ -579,6 +581,7 @@ START_TEST(a_link_of_the_folders_owner_leads_root_to_no_file_that_he_may_not_rea
     if (suite_lacks_root()) {
         return;
     }
+    kernel_need(KERNEL_FSUID);
     files_write("secret", "{\"password\":1}", 14, 0600);
     ck_assert_int_eq(symlink("secret", files_path("agent.json")), 0);
     ck_assert_int_eq(chown(files_path("."), SOMEBODY, 0), 0);
@@ -616,6 +619,7 @@ START_TEST(a_folder_that_is_reached_by_somebodys_link_is_his)
     if (suite_lacks_root()) {
         return;
     }
+    kernel_need(KERNEL_FSUID);
     make_folders("roots");
     ck_assert_int_eq(symlink("../roots", files_path("theirs/link")), 0);
     ck_assert_int_eq(symlink("theirs/link", files_path("start")), 0);
@@ -628,6 +632,7 @@ START_TEST(a_folder_of_roots_in_one_of_somebody_is_his)
     if (suite_lacks_root()) {
         return;
     }
+    kernel_need(KERNEL_FSUID);
     make_folders("theirs/roots");
     belongs_to_somebody("theirs/roots/agent.json");
 }

@@ -21,10 +21,10 @@ static void expect_database(const char *name, bool in_working_directory, const c
 
 START_TEST(a_database_stays_where_it_was_created)
 {
-    char directory[] = "/tmp/yoke-paths-XXXXXX";
+    char directory[SUITE_FOLDER_MAX];
     int previous = open(".", O_PATH | O_CLOEXEC);
 
-    ck_assert(mkdtemp(directory) != NULL && chdir(directory) == 0);
+    ck_assert_int_eq(chdir(suite_make_folder(directory)), 0);
     expect_database("a.db", true, "etc/a.db");
     expect_database("\u00e9.db", false, "etc/\u00e9.db");
     expect_database("\u00e9.db", true, "./\u00e9.db");

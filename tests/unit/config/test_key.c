@@ -9,6 +9,7 @@
 #include "config/key.h"
 #include "lib/suite.h"
 #include "unit/files.h"
+#include "unit/kernel.h"
 
 static uint8_t key[YK_KEY_MAX];
 static size_t size;
@@ -212,6 +213,7 @@ START_TEST(a_fork_of_ours_has_no_key)
     int status;
     pid_t child;
 
+    kernel_need(KERNEL_WIPE_ON_FORK);
     strcpy(secret, "secret");
     child = fork();
     if (child == 0) {

@@ -7,6 +7,7 @@
 #include "config/site_file.h"
 #include "lib/suite.h"
 #include "unit/files.h"
+#include "unit/kernel.h"
 
 #define KEY "a key"
 #define NODE "{\"node\":{\"role\":\"consumer\",\"kind\":\"hdmi\"},\"driver\":{\"type\":\"null\"}"
@@ -68,6 +69,7 @@ END_TEST
 
 START_TEST(a_crash_between_the_two_files_is_mended_by_the_next_try)
 {
+    kernel_need(KERNEL_RENAME_FLAGS);
     ck_assert(write_site(KEY));
     ck_assert_int_eq(unlink(files_path("site.json")), 0);
     ck_assert_msg(write_site(KEY), "%s", why.text);

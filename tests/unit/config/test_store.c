@@ -13,6 +13,7 @@
 #include "base/saver.h"
 #include "lib/suite.h"
 #include "unit/files.h"
+#include "unit/kernel.h"
 
 static uv_loop_t loop;
 static struct yk_saver saver;
@@ -297,6 +298,7 @@ START_TEST(root_writes_through_no_link_that_others_may_change)
     if (suite_lacks_root()) {
         return;
     }
+    kernel_need(KERNEL_NOFOLLOW);
     ck_assert_int_eq(mkdir(files_path("theirs"), 0755), 0);
     ck_assert_int_eq(mkdir(files_path("roots"), 0755), 0);
     ck_assert_int_eq(symlink("../roots", files_path("theirs/link")), 0);

@@ -24,15 +24,14 @@ static bool holds(struct yk_box_payload bytes, const char *text)
     return memmem(bytes.bytes, bytes.size, text, strlen(text)) != NULL;
 }
 
-static char folder[32], path[64];
+static char folder[SUITE_FOLDER_MAX], path[64];
 
 static void create_database(void)
 {
     json_t *load = json_pack("{s:b}", "load", true);
     struct yk_refusal why;
 
-    snprintf(folder, sizeof folder, "/tmp/yoke-sealing-XXXXXX");
-    ck_assert_ptr_nonnull(mkdtemp(folder));
+    suite_make_folder(folder);
     snprintf(path, sizeof path, "%s/it's.db", folder);
     json_decref(yk_store_do(&(struct yk_store){.path = path}, load, &why));
     execute(path, "INSERT INTO records VALUES ('recovery', 'code', json_object('key', '" KEY "')), "

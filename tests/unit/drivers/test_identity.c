@@ -131,11 +131,11 @@ static void write_file(const char *path, const char *text)
 START_TEST(records_are_read_back_and_name_their_node)
 {
     const struct yk_identity_record written = {{SOURCE, mac_of(OWN)}, mac_of(SPARE), true, true};
-    char directory[] = "/tmp/yoke-identity-XXXXXX", text[YK_IDENTITY_TEXT_MAX], cause[YK_CAUSE_MAX];
+    char directory[SUITE_FOLDER_MAX], text[YK_IDENTITY_TEXT_MAX], cause[YK_CAUSE_MAX];
     struct yk_identity_record record;
     struct yk_id owner;
 
-    ck_assert(mkdtemp(directory) != NULL && chdir(directory) == 0);
+    ck_assert_int_eq(chdir(suite_make_folder(directory)), 0);
     ck_assert(yk_identity_load("sky.json", &record, cause) && record.device.role == YK_ROLE_NONE);
     write_file("sky.json.device", yk_identity_encode(text, "sky", &written));
     ck_assert(yk_identity_load("sky.json", &record, cause) && record.device.role == SOURCE);

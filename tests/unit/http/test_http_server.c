@@ -12,6 +12,7 @@
 #include "base/module.h"
 #include "http/http.h"
 #include "lib/suite.h"
+#include "unit/kernel.h"
 
 #define LIMIT_MS (20000 * suite_margin()) /* the longest wait, generous for a busy machine */
 #define LARGE (32 * 1024 * 1024)
@@ -373,6 +374,7 @@ START_TEST(streams_are_bounded_and_those_of_clients_that_are_gone_count_no_more)
 {
     int fds[YK_HTTP_STREAMS_MAX];
 
+    kernel_need(KERNEL_TCP_HANGUP);
     start();
     for (size_t i = 0; i < YK_HTTP_STREAMS_MAX; i++) {
         fds[i] = ask("/news");
@@ -426,6 +428,7 @@ START_TEST(it_takes_a_quarter_of_the_time)
     uint64_t begun, spent_us = 0, elapsed;
     int fds[32];
 
+    kernel_need(KERNEL_CPU_CLOCK);
     start();
     for (size_t i = 0; i < 32; i++) {
         fds[i] = ask(i % 2 == 0 ? "/slow" : "/large");

@@ -5,6 +5,7 @@
 
 #include "lib/suite.h"
 #include "media/protocol.h"
+#include "unit/kernel.h"
 
 static uint8_t message[YK_SCREEN_MESSAGE_MAX];
 
@@ -184,6 +185,7 @@ START_TEST(the_descriptor_of_an_empty_message_is_closed)
     int ends[2], pipe_ends[2], got;
     char byte;
 
+    kernel_need(KERNEL_EMPTY_PACKETS);
     ck_assert_int_eq(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends), 0);
     ck_assert_int_eq(pipe(pipe_ends), 0);
     ck_assert(yk_screen_send(ends[0], yk_slice_of(""), pipe_ends[1]));

@@ -11,6 +11,7 @@
 
 #include "core/site/refresh.h"
 #include "lib/suite.h"
+#include "unit/kernel.h"
 
 /* Uses the loopback interface, and a group and port that nothing else uses. */
 #define GROUP "239.255.77.13"
@@ -67,6 +68,7 @@ static int option(int level, int name)
 
 START_TEST(ttl_is_1_loopback_enabled_and_other_groups_unheard)
 {
+    kernel_need(KERNEL_MULTICAST_ALL);
     open_both();
     ck_assert_int_eq(option(IPPROTO_IP, IP_MULTICAST_TTL), 1);
     ck_assert_int_eq(option(IPPROTO_IP, IP_MULTICAST_LOOP), 1);
@@ -139,6 +141,7 @@ START_TEST(what_the_kernel_drops_is_counted)
     uint8_t bytes[1000] = {0};
     size_t read = 0, got;
 
+    kernel_need(KERNEL_DROP_COUNTS);
     open_both();
     ck_assert_int_eq(setsockopt(rx.fd, SOL_SOCKET, SO_RCVBUF, &small, sizeof small), 0);
     for (int i = 0; i < 50; i++) {
@@ -156,6 +159,7 @@ END_TEST
 
 START_TEST(nothing_is_sent_or_heard_before_the_join)
 {
+    kernel_need(KERNEL_MULTICAST_ALL);
     set_network();
     ck_assert(yk_socket_open(&rx, &network, &why));
     ck_assert(yk_socket_open(&tx, &network, &why));
@@ -204,6 +208,7 @@ START_TEST(the_group_is_left_for_a_moment_after_each_even_minute)
 {
     const int64_t leaving = 1800000030 * (int64_t)YK_SECOND;
 
+    kernel_need(KERNEL_MULTICAST_ALL);
     open_both();
     ck_assert_uint_eq(yk_socket_refresh(&rx, leaving - (int64_t)YK_SECOND), YK_SECOND);
     ck_assert_uint_eq(receives(), 1);

@@ -12,6 +12,7 @@
 
 #include "lib/suite.h"
 #include "unit/files.h"
+#include "unit/kernel.h"
 
 #define LIMIT_MS 30000
 
@@ -163,6 +164,7 @@ START_TEST(the_socket_of_root_is_for_the_directorys_owner)
     if (suite_lacks_root()) {
         return;
     }
+    kernel_need(KERNEL_SOCKET_OWNER);
     ck_assert_int_eq(chown(files_path("."), 12345, 23456), 0);
     open_server();
     ck_assert_int_eq(stat(files_path("sock"), &facts), 0);
@@ -237,6 +239,7 @@ START_TEST(readers_who_stand_still_hold_up_nobody)
 {
     pid_t others[YK_STATUS_TEXTS_MAX];
 
+    kernel_need(KERNEL_PEER_CREDENTIALS);
     padding = 1024 * 1024;
     open_server();
     for (unsigned i = 0; i < YK_STATUS_TEXTS_MAX; i++) {
@@ -255,6 +258,7 @@ END_TEST
 
 START_TEST(nothing_is_made_for_who_has_left_already)
 {
+    kernel_need(KERNEL_UNIX_HANGUP);
     open_server();
     for (int i = 0; i < 100; i++) {
         close(connect_client());

@@ -11,6 +11,7 @@
 #include "lib/suite.h"
 #include "unit/capture_rig.h"
 #include "unit/files.h"
+#include "unit/kernel.h"
 
 static void expect_broken(const char *word)
 {
@@ -119,6 +120,7 @@ START_TEST(a_name_that_leads_to_a_file_a_moment_later_is_not_written_to)
     char path[512];
     pid_t child;
 
+    kernel_need(KERNEL_RENAME_FLAGS);
     files_text("victim", "");
     ck_assert_int_eq(symlink("victim", files_path("other")), 0);
     ck_assert_int_eq(symlink("/dev/null", files_path("link")), 0);

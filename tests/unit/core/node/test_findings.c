@@ -1,15 +1,9 @@
 /* Errors that the simulator found. Each test is named after the rule that was broken
  * (docs/simulator.md). */
-#include <stdlib.h>
-
+#include "lib/suite.h"
 #include "unit/rig.h"
 
 static struct rig rig;
-
-static void end(void)
-{
-    rig_fini(&rig);
-}
 
 static void started(enum yk_role role)
 {
@@ -27,6 +21,7 @@ START_TEST(no_retry_is_shown_before_the_first_save)
     rig_start(&rig);
     yk_node_view(rig.node, &view);
     ck_assert_uint_eq(view.retry_at, YK_TIME_NEVER);
+    rig_fini(&rig);
 }
 END_TEST
 
@@ -46,6 +41,7 @@ START_TEST(reissue_is_suppressed_by_any_intent_that_is_not_older_cachable_or_not
     rig_hear_consumer(&rig, "dec-9", "", 0, "");
     rig_pass(&rig, 2 * YK_SECOND);
     rig_expect_has(&rig, "int pair dec-9 enc-1 7/op-a\n");
+    rig_fini(&rig);
 }
 END_TEST
 
@@ -63,29 +59,16 @@ START_TEST(feedback_of_no_open_save_lets_nothing_out_that_is_due)
     input.kind = YK_INPUT_TICK;
     yk_node_step(rig.node, &input, &effects);
     ck_assert_uint_gt(effects.count, 0);
+    rig_fini(&rig);
 }
 END_TEST
 
-static Suite *suite(void)
-{
-    Suite *s = suite_create("findings");
-    TCase *t = tcase_create("simulator");
-
-    tcase_add_checked_fixture(t, NULL, end);
-    tcase_add_test(t, no_retry_is_shown_before_the_first_save);
-    tcase_add_test(t, reissue_is_suppressed_by_any_intent_that_is_not_older_cachable_or_not);
-    tcase_add_test(t, feedback_of_no_open_save_lets_nothing_out_that_is_due);
-    suite_add_tcase(s, t);
-    return s;
-}
-
 int main(void)
 {
-    SRunner *runner = srunner_create(suite());
-    int failed;
+    const TTest *const tests[] = {
+        no_retry_is_shown_before_the_first_save,
+        reissue_is_suppressed_by_any_intent_that_is_not_older_cachable_or_not,
+        feedback_of_no_open_save_lets_nothing_out_that_is_due, NULL};
 
-    srunner_run_all(runner, CK_NORMAL);
-    failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+    return suite_main("findings", tests);
 }

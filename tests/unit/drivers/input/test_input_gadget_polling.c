@@ -6,6 +6,7 @@
 
 #include "drivers/input/output_internal.h"
 #include "lib/suite.h"
+#include "unit/kernel.h"
 
 #define WAIT(holds) for (deadline = uv_hrtime() + LIMIT; !(holds); step(#holds))
 #define LIMIT (20 * YK_SECOND * (yk_time)suite_margin())
@@ -95,6 +96,7 @@ static void tap(unsigned code)
 
 static void start(void)
 {
+    kernel_need(KERNEL_PIPE_SLOTS);
     connects = letters = 0;
     polls[YK_OUTPUT_KEYBOARD] = polls[YK_OUTPUT_MOUSE] = true;
     ck_assert_int_eq(uv_loop_init(&loop), 0);

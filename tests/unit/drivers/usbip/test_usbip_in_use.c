@@ -85,7 +85,8 @@ END_TEST
 START_TEST(a_swap_file_counts_for_its_disk)
 {
     make_host("touch file; echo $PWD/file file >proc/swaps\n"
-              "stat -c %Hd:%Ld file >sys/class/block/ykb1/dev");
+              "d=$(find file -printf %D)\n"
+              "echo $((d >> 8 & 4095)):$((d & 255 | d >> 12 & ~255)) >sys/class/block/ykb1/dev");
     ck_assert_ptr_nonnull(strstr(use_of("1-2.1", "yketh0"), "ykb1 is used as swap; run swapoff /"));
 }
 END_TEST

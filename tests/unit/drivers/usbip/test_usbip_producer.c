@@ -14,6 +14,7 @@
 #include "drivers/usbip/usbip.h"
 #include "lib/suite.h"
 #include "unit/driver_rig.h"
+#include "unit/kernel.h"
 
 static const struct yk_driver_facts site = {.role = YK_ROLE_PRODUCER,
                                             .kind = YK_KIND_USB,
@@ -376,6 +377,7 @@ static void close_producer(void)
 
 START_TEST(what_is_bound_and_listed_is_ready_and_announced)
 {
+    kernel_need(KERNEL_SUBREAPER);
     make_tree();
     put("usbip",
         "#!/bin/sh\n[ \"$*\" = '--tcp-port 3240 list -r 127.0.0.1' ] || exit 1\n"
@@ -404,6 +406,7 @@ static void put_listener(const char *name, const char *address, unsigned user)
 
 START_TEST(no_other_user_takes_the_place_of_usbipd)
 {
+    kernel_need(KERNEL_SUBREAPER);
     make_tree();
     put("usbip", "#!/bin/sh\necho '        1-1: QEMU : Tablet (0627:0001)'\n", 0700);
     put_listener("tcp", "00000000", 0);
@@ -467,6 +470,7 @@ END_TEST
 
 START_TEST(what_is_missing_is_said_device_by_device)
 {
+    kernel_need(KERNEL_SUBREAPER);
     make_tree();
     put("usbip", "#!/bin/sh\nexit 1\n", 0700);
     open_producer("{\"busids\":[\"1-1\",\"1-9\"],\"host\":\"10.0.5.3\"}");
@@ -491,6 +495,7 @@ END_TEST
 
 START_TEST(a_usbipd_that_cannot_be_started_is_said)
 {
+    kernel_need(KERNEL_SUBREAPER);
     make_tree();
     put("usbip", "#!/bin/sh\nexit 1\n", 0700);
     open_producer("{\"busids\":[\"1-1\"],\"host\":\"10.0.5.3\",\"usbipd\":true}");
@@ -505,6 +510,7 @@ START_TEST(a_usbipd_of_its_own_runs_until_the_release)
     char args[64] = "", path[128];
     FILE *file;
 
+    kernel_need(KERNEL_SUBREAPER);
     make_tree();
     snprintf(server, sizeof server, "%s/usbipd", root);
     put("usbipd",
@@ -528,6 +534,7 @@ END_TEST
 
 START_TEST(a_usbipd_that_ends_is_an_error_that_says_how)
 {
+    kernel_need(KERNEL_SUBREAPER);
     make_tree();
     snprintf(server, sizeof server, "%s/usbipd", root);
     put("usbipd", "#!/bin/sh\nexit 3\n", 0700);
@@ -704,6 +711,7 @@ static void finish_withdrawal(yk_faults faults)
 
 START_TEST(a_stop_does_not_wait_for_a_disk_that_is_not_imported)
 {
+    kernel_need(KERNEL_SUBREAPER);
     open_bound(CLASS_STORAGE, false);
     ck_assert(yk_driver_usbip_producer.withdraw(driver));
     close_producer();

@@ -15,6 +15,7 @@
 #include "drivers/usbip/tool.h"
 #include "lib/suite.h"
 #include "unit/files.h"
+#include "unit/kernel.h"
 
 #define BOOT_ID "01234567-89ab-cdef-0123-456789abcdef"
 #define LIMIT_MS (20000 * suite_margin())
@@ -43,6 +44,7 @@ static struct yk_usbip_tool *start(const char *script, unsigned limit_ms, int lo
     struct yk_usbip_tool *tool;
     struct yk_refusal why;
 
+    kernel_need(KERNEL_SUBREAPER);
     ck_assert_int_eq(uv_loop_init(&loop), 0);
     ends = 0;
     tool = yk_usbip_tool_start(&loop, argv, limit_ms, lock, &loop, ended, &why);
@@ -136,6 +138,7 @@ START_TEST(a_program_that_is_not_there_is_told_by_its_errno)
     const char *argv[] = {"no-such-program", NULL};
     struct yk_refusal why;
 
+    kernel_need(KERNEL_SUBREAPER);
     ck_assert_int_eq(uv_loop_init(&loop), 0);
     ck_assert_ptr_nonnull(yk_usbip_tool_start(&loop, argv, LIMIT_MS, -1, &loop, ended, &why));
     run();
@@ -167,6 +170,7 @@ START_TEST(a_tool_whose_agent_is_killed_goes_on_and_keeps_the_lock)
     pid_t child;
     int lock;
 
+    kernel_need(KERNEL_SUBREAPER);
     snprintf(script, sizeof script, "until [ -e %s ]; do sleep 0.05; done; echo done >%s",
              files_path("asked"), files_path("made"));
     (void)files_path("lock");
@@ -305,6 +309,7 @@ START_TEST(root_has_its_journal_only_where_the_configurations_owner_may)
     struct yk_refusal why;
     struct stat facts;
 
+    kernel_need(KERNEL_FSUID);
     if (geteuid() != 0 || yk_owner_set(SOMEBODY) == YK_OWNER_DENIED) {
         suite_skip(SUITE_NEEDS_ROOT);
         return;
