@@ -13,7 +13,7 @@ from appliance_rack import Rack
 from control import Control
 from figures import BUILD, Samples, say
 from installer import Installer
-from lab import Lab, Process, wait_for
+from lab import Lab, Process, preload, wait_for
 from node_folder import Folder
 from rest import cpu_s
 
@@ -131,7 +131,7 @@ def large_venue(rounds: int) -> None:
         say("rack-memory", nodes=len(venue.ids), peak_rss_mib=mib(process, "VmHWM", "status"), wanted_mib=60,
             pss_mib=mib(process, "Pss", "smaps_rollup"))
         process.end()
-        folder.start({"LD_PRELOAD": str(BUILD / "tests/preload/disk.so"), "YOKE_TEST_FSYNC_MS": str(SLOW_FSYNC_MS)})
+        folder.start({"LD_PRELOAD": preload("disk"), "YOKE_TEST_FSYNC_MS": str(SLOW_FSYNC_MS)})
         folder.wait_active(*venue.ids)
         control.wait_heard(*venue.ids)
         presets("rack-preset-slow-disk", min(rounds, 3), control, venue, fsync_ms=SLOW_FSYNC_MS)

@@ -14,7 +14,7 @@ import peer
 from case import equal, exits, refused, true
 from clock import Clock
 from control import Control, many_screens, outcomes
-from lab import BUILD, wait_for
+from lab import preload, wait_for
 
 ANNA = "4711"  # a user without a name has the account of the number
 
@@ -238,7 +238,7 @@ def test_400_screens_of_which_half_are_off_have_a_line_each(lab):
 def test_60_screens_are_all_asked_before_one_has_answered(lab):
     """`make bench-processes ONLY=control` measures the time."""
     control, observer, hangs = Control(lab.host("office")).start(), case.observe(lab), lab.dir / "disk-hangs"
-    screens = many_screens(lab.host("wall"), 60, {"LD_PRELOAD": str(BUILD / "tests/preload/disk.so"), "YOKE_TEST_DISK": str(hangs),
+    screens = many_screens(lab.host("wall"), 60, {"LD_PRELOAD": preload("disk"), "YOKE_TEST_DISK": str(hangs),
                                                   "ASAN_OPTIONS": agent.SANITIZER_ENV["ASAN_OPTIONS"] + ":verify_asan_link_order=0"})
     case.encoder(lab, "sat", control.host)
     control.wait_heard("sat", *(one.id for one in screens))

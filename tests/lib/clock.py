@@ -4,7 +4,7 @@ import os
 import struct
 
 import agent
-from lab import BUILD
+from lab import preload
 
 
 class Clock:
@@ -16,7 +16,7 @@ class Clock:
         os.mkfifo(self.fifo)
         self.monotonic_s = 0
         self.put(wall_s)
-        self.env = {"LD_PRELOAD": str(BUILD / "tests/preload/clock.so"), "YOKE_TEST_CLOCK": str(self.path),
+        self.env = {"LD_PRELOAD": preload("clock"), "YOKE_TEST_CLOCK": str(self.path),
                     "ASAN_OPTIONS": agent.SANITIZER_ENV["ASAN_OPTIONS"] + ":verify_asan_link_order=0"}
 
     def put(self, wall_s):

@@ -9,15 +9,15 @@ import time
 
 import agent
 import case
-from lab import BUILD, DEADLINE_S, Lab, wait_for
+from lab import DEADLINE_S, Lab, preload, wait_for
 from snoop_check import keeps_all, started
 
 EV_KEY, RIGHT_CTRL = 1, 97
 KEYS = {"1": 2, "2": 3, "space": 57}
-ENV = {
-    "LD_PRELOAD": str(BUILD / "tests/preload/mock_keyboard.so"),
-    "ASAN_OPTIONS": agent.SANITIZER_ENV["ASAN_OPTIONS"] + ":verify_asan_link_order=0",
-}
+
+
+def mock_keyboard() -> dict[str, str]:
+    return {"LD_PRELOAD": preload("mock_keyboard"), "ASAN_OPTIONS": agent.SANITIZER_ENV["ASAN_OPTIONS"] + ":verify_asan_link_order=0"}
 
 
 class Desk:
@@ -26,7 +26,7 @@ class Desk:
         os.mkfifo(self.keyboard)
         driver = {"type": "input", "computers": ["pc-1", "pc-2"], "devices": [str(self.keyboard)]}
         self.screen = case.decoder(lab, name)
-        self.input = agent.Agent(self.screen.host, f"{name}-input", "producer", "usb", driver=driver).start(env=ENV)
+        self.input = agent.Agent(self.screen.host, f"{name}-input", "producer", "usb", driver=driver).start(env=mock_keyboard())
 
     def press(self, *keys: str, ports: tuple[str, ...] = ("pc-1-input", "pc-2-input")) -> None:
         """Presses these keys while the hotkey is held."""
@@ -81,7 +81,7 @@ def test_a_desk_catches_up_after_a_power_cut_and_unpairs_a_returning_port(lab: L
     desk.input.kill()  # first, so that it repeats no request to a dead port
     one.kill()
     case.pair(desk.screen, "desk", "pc-2")
-    desk.input.start(env=ENV)
+    desk.input.start(env=mock_keyboard())
     desk.wait_has(two)
     case.equal(one.saved()["pairing"]["producer"], "desk-input", "the old pairing")
     one.start()
@@ -106,13 +106,13 @@ def test_the_hotkey_works_with_a_new_site_key(lab: Lab) -> None:
 
 def test_the_hotkey_wakes_a_computer_that_was_last_heard_before_a_restart(lab: Lab) -> None:
     source = case.encoder(lab, "pc-1")
-    port = agent.Agent(source.host, "pc-1-input", "consumer", "usb", driver={"type": "input"}).start(env=ENV)
+    port = agent.Agent(source.host, "pc-1-input", "consumer", "usb", driver={"type": "input"}).start(env=mock_keyboard())
     mac = json.loads(source.host.run(["ip", "-j", "link", "show", "eth0"]))[0]["address"]
     desk = Desk(lab, "desk")
     wait_for("the saved address", lambda: any(lab.agent_dir.rglob("*.wake")))
     for node in (port, source, desk.input):
         node.stop()
-    desk.input.start(env=ENV)
+    desk.input.start(env=mock_keyboard())
     with source.host.entered(), socket.socket(type=socket.SOCK_DGRAM) as card:
         card.bind(("", 9))
         card.settimeout(DEADLINE_S)

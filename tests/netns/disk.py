@@ -5,7 +5,7 @@ import signal
 import agent
 import case
 from case import equal, exits, true
-from lab import BUILD
+from lab import preload
 
 SAYS = "saving {}"
 ANNOUNCEMENTS = 6  # take longer than the time after which a silent node is lost
@@ -16,7 +16,7 @@ class Disk:
 
     def __init__(self, lab):
         self.path = lab.dir / "disk-hangs"
-        self.env = {"LD_PRELOAD": str(BUILD / "tests/preload/disk.so"), "YOKE_TEST_DISK": str(self.path),
+        self.env = {"LD_PRELOAD": preload("disk"), "YOKE_TEST_DISK": str(self.path),
                     "ASAN_OPTIONS": agent.SANITIZER_ENV["ASAN_OPTIONS"] + ":verify_asan_link_order=0"}
 
     def hang(self):

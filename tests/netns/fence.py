@@ -10,7 +10,7 @@ import igmp
 import reload
 import skips
 from case import equal, true
-from lab import BUILD, wait_for
+from lab import preload, wait_for
 
 OTHER_USER = 1234
 
@@ -114,7 +114,7 @@ def test_a_script_beside_the_configuration_runs(lab):
 def test_a_kernel_without_landlock_plays_and_says_so_once(lab):
     case.need_plain_build("a preloaded library")
     enc, report = attacked(lab, lambda made: {"key": f"cat {made.key_file}"})
-    enc.start(env={"LD_PRELOAD": str(BUILD / "tests/preload/no_landlock.so")})
+    enc.start(env={"LD_PRELOAD": preload("no_landlock")})
     wait_for("the stream process has tried it all", report.exists)
     true("key worked" in report.read_text(), "the process does not find the hole that is there")
     enc.process.wait_log("is not sandboxed (Function not implemented)")

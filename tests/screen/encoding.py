@@ -7,7 +7,7 @@ import subprocess
 import time
 
 import case
-from lab import BUILD, wait_for
+from lab import BUILD, preload, wait_for
 from screen import BLUE, COLOURS, HEIGHT, PORT, RED, WIDTH, Keys, Screen, Source, make_picture, need_everything, paint_over
 
 MEDIA = {"group": RED, "port": PORT}
@@ -98,7 +98,7 @@ def test_who_takes_the_encoder_over_sends_to_its_group_only(lab):
     host = lab.host("enc")
     host.run(["sh", "-c", "mount -t tmpfs tmpfs /dev && mkdir /dev/snd && touch /dev/snd/microphone"])
     encoder = host.spawn("encoder", [BUILD / "yoke-encoder", "test", RED, PORT, host.address, "320x180", 25, 500],
-                         {"LD_PRELOAD": str(BUILD / "tests/preload/exploit_encoder.so"), "EXPLOIT_DEVICE": "/dev/snd/microphone"})
+                         {"LD_PRELOAD": preload("exploit_encoder"), "EXPLOIT_DEVICE": "/dev/snd/microphone"})
     encoder.wait_log("to listen to the room")
     tried = [line for line in encoder.log().splitlines() if "exploit: " in line]
     case.equal((len(tried), [line for line in tried if not line.endswith(": refused")]), (5, []), "attempts, and what is possible")

@@ -11,7 +11,7 @@ import time
 import bars
 import case
 from encoding import need_encoder
-from lab import BUILD, wait_for
+from lab import BUILD, preload, wait_for
 from screen import PORT, RED, hide_devices, join, make_displays_private
 
 WIDTH, HEIGHT = 320, 180
@@ -80,7 +80,7 @@ class Camera:
         """Returns the encoder's environment. `mock` has the variables MOCK_CAMERA_*, such as `modes`."""
         self.fill(buffers)
         mode = (int.from_bytes(fourcc.encode(), "little"), *size, stride, field, quantization, len(buffers))
-        return {"LD_PRELOAD": str(BUILD / "tests/preload/mock_camera.so"), "MOCK_CAMERA": " ".join(map(str, mode)), "HOME": "/run",
+        return {"LD_PRELOAD": preload("mock_camera"), "MOCK_CAMERA": " ".join(map(str, mode)), "HOME": "/run",
                 **{f"MOCK_CAMERA_{name.upper()}": str(value) for name, value in mock.items()}}
 
     def start(self, fourcc, buffers, *options, **device):

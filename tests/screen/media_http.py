@@ -8,7 +8,7 @@ import time
 
 import case
 from encoding import need_encoder
-from lab import BUILD, wait_for
+from lab import preload, wait_for
 from relay import AUDIO_PID, VIDEO_PID, Relay, pid_of, ts_packets
 from screen import held_by
 from servers import AAC, AUDIO, B_FRAMES, H264, HEVC, RATE, VIDEO, WebServer, ffmpeg, make_certificate, start_dns
@@ -282,7 +282,7 @@ def test_the_sandbox_allows_only_outgoing_connections(lab):
     host, web = start(lab)
     case.need_plain_build("a preloaded library")
     ffmpeg(f"{VIDEO} -t 1 {H264}", lab.dir / "clip.ts")
-    relay = Relay(host, f"{web.url}/clip.ts", env={"LD_PRELOAD": str(BUILD / "tests/preload/probe_network.so"), "PROBE_FILE": str(lab.dir / "clip.ts")})
+    relay = Relay(host, f"{web.url}/clip.ts", env={"LD_PRELOAD": preload("probe_network"), "PROBE_FILE": str(lab.dir / "clip.ts")})
     relay.wait_frames(1)
     case.equal(dict(re.findall(r"probe (\S+): (\w+)", relay.process.log())),
                {"tcp": "allowed", "udp": "allowed", **dict.fromkeys(("listen", "unix", "netlink", "raw", "file", "exec"), "denied")}, "results")

@@ -7,7 +7,7 @@ import time
 
 import case
 import transport as ts
-from lab import BUILD, wait_for
+from lab import BUILD, preload, wait_for
 from preview import HEIGHT, WIDTH, Client, Service, need_service
 from screen import PORT
 
@@ -220,7 +220,7 @@ def test_bad_options_and_sockets_are_refused(lab):
 @case.light
 def test_broken_decoders_are_contained(lab):
     case.need_plain_build("a preloaded library")
-    rig = Rig(lab, env={"LD_PRELOAD": str(BUILD / "tests/preload/exploit_preview.so")})
+    rig = Rig(lab, env={"LD_PRELOAD": preload("exploit_preview")})
     asked = {port: rig.client.ask("239.10.9.9", port) for port in (ENDLESS, STALL, CRASH, ESCAPE, GARBAGE, SHORT)}
     expect_halves(rig.client.picture(rig.ask(encode(f"{halves()} {X264}")), "beside them"), "beside them")
     case.equal(rig.client.answer(asked[ESCAPE]).body, b"." * 11, "attempts to leave the sandbox (a dot for each that failed)")

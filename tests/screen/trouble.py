@@ -9,7 +9,7 @@ import threading
 import time
 
 import case
-from lab import BUILD, DEADLINE_S, wait_for
+from lab import DEADLINE_S, preload, wait_for
 from screen import (BLUE, BLUE, COLOURS, FOLDER, HEIGHT, PORT, RED, USER, WIDTH, Keys, Screen, Source, join, make_picture, need_everything, paint_over, red_and_blue,
                     time_stamp)
 
@@ -174,7 +174,7 @@ def test_time_stamps_that_begin_again_are_not_seen(lab):
 def test_a_kernel_without_landlock_shows_the_picture_and_says_so(lab):
     case.need_plain_build("a preloaded library")
     red_and_blue(lab)
-    screen = Screen(lab, {"LD_PRELOAD": str(BUILD / "tests/preload/no_landlock.so")})
+    screen = Screen(lab, {"LD_PRELOAD": preload("no_landlock")})
     screen.play(RED)
     screen.eye.wait("red")
     screen.eye.wait_moving()
@@ -295,7 +295,7 @@ def test_who_takes_the_player_over_has_nothing_of_it(lab):
     key = lab.dir / "site.psk"
     key.write_text("everybody may read it\n")
     key.chmod(0o644)
-    screen = Screen(lab, {"LD_PRELOAD": str(BUILD / "tests/preload/exploit.so"), "EXPLOIT_KEY": str(key)})
+    screen = Screen(lab, {"LD_PRELOAD": preload("exploit"), "EXPLOIT_KEY": str(key)})
     screen.play(RED)
     screen.eye.wait("red")  # the attempts did not hinder it
     tried = [line for line in screen.process.log().splitlines() if "exploit: " in line]

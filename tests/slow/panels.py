@@ -7,7 +7,7 @@ import re
 import time
 
 from case import equal, true
-from lab import BUILD, wait_for
+from lab import preload, wait_for
 from panel import LOCKS, ROUTING, SOURCES, Hub, Line, Site
 
 LASTING_S = 60 * max(11, int(os.environ.get("MINUTES", "60")))
@@ -69,7 +69,7 @@ def play_round(site, panels, dice, may_restart_control):
     screen.start(wait=False)
     if may_restart_control:
         dice.choice((site.control.process.kill, site.control.process.end))()
-        site.control.start({"LD_PRELOAD": str(BUILD / "tests/preload/heap.so")})
+        site.control.start({"LD_PRELOAD": preload("heap")})
     dice.choice(panels[:5]).client = None
     play(panels, dice, 10)
     wait_in_step(site, panels)

@@ -15,7 +15,7 @@ from fake_encoder import JPEG
 from hotel import CODE, NEXT_KEY, Hotel, add_image, ask_box, fingerprint, key_from_code, site_key
 from hotel_fixtures import POWER, SOURCES, pack_update
 from installation import Installation
-from lab import BUILD, DEADLINE_S, command, wait_for
+from lab import BUILD, DEADLINE_S, command, preload, wait_for
 from probes import add_answer, add_command, add_route
 from projector import PASSWORD, Model, Projector
 from venue import wait_look
@@ -198,7 +198,7 @@ def isolate_input(office):
 
 
 def preload_keyboard(office):
-    office.env |= {"LD_PRELOAD": str(BUILD / "tests/preload/mock_keyboard.so"), "ASAN_OPTIONS": office.env["ASAN_OPTIONS"] + ":verify_asan_link_order=0"}
+    office.env |= {"LD_PRELOAD": preload("mock_keyboard"), "ASAN_OPTIONS": office.env["ASAN_OPTIONS"] + ":verify_asan_link_order=0"}
 
 
 def start_desk(office, tap_host, start):

@@ -15,7 +15,7 @@ from appliance_rack import Rack
 from case import equal, exits, true
 from clock import Clock
 from control import Control
-from lab import BUILD, DEADLINE_S, Lab, wait_for
+from lab import DEADLINE_S, Lab, preload, wait_for
 from node_folder import Folder
 
 THREADS_MAX = 32  # YK_WORK_THREADS_MAX
@@ -209,7 +209,7 @@ def test_a_hanging_disk_takes_a_bounded_number_of_threads(lab: Lab) -> None:
     case.need_plain_build("counting threads")
     folder, ids = bar(lab, 2 * THREADS_MAX)
     hangs = lab.dir / "hangs"
-    process = folder.start({"LD_PRELOAD": str(BUILD / "tests/preload/disk.so"), "YOKE_TEST_DISK": str(hangs)})
+    process = folder.start({"LD_PRELOAD": preload("disk"), "YOKE_TEST_DISK": str(hangs)})
     folder.wait_active(*ids)
     hangs.touch()
 
@@ -232,7 +232,7 @@ def test_hanging_saves_of_settings_delay_no_pairing(lab: Lab) -> None:
     case.need_plain_build("a preloaded disk")
     folder, ids = bar(lab, THREADS_MAX + 2)
     hangs = lab.dir / "hangs"
-    env = {"LD_PRELOAD": str(BUILD / "tests/preload/disk.so"), "YOKE_TEST_DISK": str(hangs), "YOKE_TEST_DISK_ONLY": ".settings"}
+    env = {"LD_PRELOAD": preload("disk"), "YOKE_TEST_DISK": str(hangs), "YOKE_TEST_DISK_ONLY": ".settings"}
     single = case.decoder(lab, "single", start=False).commission()
     single.start(env=env)
     folder.start(env)
