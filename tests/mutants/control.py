@@ -52,7 +52,7 @@ def build(command: list[str], replacements: dict[str, list[str]]) -> None:
 
 def prepare() -> dict[str, int]:
     """Builds the checks and returns the CPU limit of each. Raises SystemExit if one fails without a mutant."""
-    subprocess.run([*MAKE, "-s", f"-j{os.cpu_count()}", *(argv[0] for argv in checks())], cwd=ROOT, check=True)
+    subprocess.run([*MAKE, "-s", f"-j{len(os.sched_getaffinity(0))}", *(argv[0] for argv in checks())], cwd=ROOT, check=True)
     return {argv[0]: verdict.cpu_limit(verdict.measure_unmutated(argv[0], argv)) for argv in checks()}
 
 
