@@ -1,4 +1,4 @@
-# What is measured; `make check` asserts of it only what no load can change.
+# What is measured; `make check-dev` asserts of it only what no load can change.
 
 BENCH_CORE := $(BUILD)/bench/frames $(BUILD)/bench/growth
 # Beside whole processes: the least that one could do, and who takes their times.

@@ -21,9 +21,9 @@ TEST_MODULES += $(TEST_PRELOADS)
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
-.PHONY: tests test-programs check check-quick check-run check-all soak model
+.PHONY: tests test-programs check check-dev check-quick check-run check-all soak model
 .PHONY: check-format check-pure check-layers check-gen
-.PHONY: screen-test browser pictures control-test recovery-test venue-test relay-test gateway-test
+.PHONY: screen-test screen-basics browser pictures control-test recovery-test venue-test relay-test gateway-test
 .PHONY: lab debian-test devices-test devices-armhf
 
 tests: $(UNIT_TESTS) $(TEST_MODULES) $(TEST_TOOLS) $(CORPUS_PROGRAMS) $(SIM) $(SIM_CONTROL) $(SCALE) $(BENCH_PROGRAMS)
@@ -33,9 +33,23 @@ screen-test: screen encoder gateway preview web deb ## test: test playback with 
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(TEST_PRELOADS) $(BUILD)/tests/probe_input
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run $(TESTS)
 
-check: ## test: run the unit, vector and network tests, and print the totals
+screen-basics: ## test: run single video tests without building packages first: TESTS=NAME
+	$(Q)tools/deps screen-basics
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(addprefix $(BUILD)/yoke-,player.so encoder web) $(TEST_PRELOADS)
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run $(or $(TESTS),$(error name the tests, as in TESTS=media_capture; make screen-test runs all))
+
+check: ## test: run the unit, vector and network tests, and print the totals [FAIL_FAST=1]
 	$(Q)tools/deps check
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) check-run
+
+check-dev: test-programs ## test: check the source tree, the benchmarks and the test tools, and simulate more seeds
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run $(or $(STAGES),--dev)
+
+.PHONY: anywhere-test
+anywhere-test: ## test: run the README's commands on other dates, in a path with a space, and under gVisor; needs root
+	$(Q)tools/deps check demo-site anywhere-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(TEST_MODULES) $(TEST_TOOLS) $(UPGRADE_HELPERS)
+	$(Q)BUILD=$(BUILD) tests/anywhere/run $(TESTS)
 
 test-programs: ## build: build the programs and the tests, without running them
 	$(Q)tools/deps check
@@ -47,7 +61,7 @@ check-quick: ## test: run only the source checks and the unit tests
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run check-pure layers gen man docs protocol silent mutants unit
 
 # In a whole run, tests/run builds the other test programs while the network tests wait.
-check-run: programs $(if $(STAGES)$(SAN),tests,$(TEST_MODULES) $(TEST_TOOLS) $(UPGRADE_HELPERS))
+check-run: programs $(if $(STAGES)$(SAN)$(filter 1,$(FAIL_FAST)),tests,$(TEST_MODULES) $(TEST_TOOLS) $(UPGRADE_HELPERS))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run $(STAGES)
 
 check-all: ## test: run all suites, including virtual machines, ARM, mutants, Debian 12 and 13 (several hours)
@@ -184,8 +198,13 @@ $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o: FOLDER_PKGS =
 $(BUILD)/tests/test_dvb_segments: $(BUILD)/encoder/dvb_segments.o
 $(BUILD)/encoder/dvb_segments.o: FOLDER_PKGS =
 $(BUILD)/tests/test_control_sealing: private PKG_LIBS += $(shell $(PKG_CONFIG) --libs sqlite3)
-$(UNIT_TESTS): $(UNIT_RIG) $(ARCHIVES)
-	$(Q)$(CC) $(ALL_CFLAGS) $(TEST_LINKER) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(foreach name,setup control box snooper cli shell screen,$(BUILD)/lib$(name).a) $(LIBS) $(PKG_LIBS) $(SETUP_LIBS) $(SNOOP_LIBS) $(shell $(PKG_CONFIG) --libs check)
+# Copying debug information takes most of a link's time. DEBUG=1 keeps it, and links the programs again.
+TEST_STRIP = $(if $(SAN)$(filter 1,$(DEBUG)),,-Xlinker -S)
+$(BUILD)/tests/strip: force
+	@mkdir -p $(@D)
+	@echo '$(TEST_STRIP)' | cmp -s - $@ || echo '$(TEST_STRIP)' >$@
+$(UNIT_TESTS): $(UNIT_RIG) $(ARCHIVES) $(BUILD)/tests/strip
+	$(Q)$(CC) $(ALL_CFLAGS) $(TEST_LINKER) $(TEST_STRIP) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(foreach name,setup control box snooper cli shell screen,$(BUILD)/lib$(name).a) $(LIBS) $(PKG_LIBS) $(SETUP_LIBS) $(SNOOP_LIBS) $(shell $(PKG_CONFIG) --libs check)
 
 $(BUILD)/tests/%: tests/vectors/%.c $(ARCHIVES)
 	@mkdir -p $(@D)

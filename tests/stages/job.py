@@ -151,6 +151,9 @@ class Job:
             self.journal.tests |= passed
             self.journal.save()
 
+    def has_ended(self) -> bool:
+        return not self.follower.is_alive()
+
     def finish(self) -> tuple[Totals, int]:
         """Waits for the command. Returns the totals and its exit status."""
         assert self.process

@@ -31,6 +31,20 @@ from stage import Stage, matches
 PAUSES_LIBRARY = "$(BUILD)/tests/preload/pauses.so"
 
 
+class FirstFailure(Exception):
+    """Ends a run with --fail-fast."""
+
+
+def default_cache() -> str:
+    """All checkouts of a contributor share one. CI builds and lints everything."""
+    if os.environ.get("CI"):
+        return ""
+    folder = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "yoke")
+    with contextlib.suppress(OSError):
+        os.makedirs(folder, exist_ok=True)
+    return folder if os.access(folder, os.W_OK) else ""
+
+
 class Run:
     """A full run has all stages of .ci/run or --long. Its setup stages build first, so that the others can overlap."""
 
@@ -48,6 +62,10 @@ class Run:
         if not self.options.long and not stage.long:
             # A change is judged by the same random histories and frames each time.
             environment |= {"SAME_SEEDS": "1", "LINT_QUICK": "1"}
+            if "YOKE_CACHE" not in environment:
+                environment["YOKE_CACHE"] = default_cache()
+        if self.options.fail_fast:
+            environment["FAIL_FAST"] = "1"
         return Job(stage, names, environment, self.snapshot)
 
     def count(self, name: str, totals: Totals, remark: str, lines: list[str]) -> None:
@@ -55,6 +73,8 @@ class Run:
         if totals[1]:
             self.failures += [f"==== failed: {name}", *job.excerpt(lines)]
         print(f"---- {name}: {totals[0]} passed, {totals[1]} failed, {totals[2]} skipped {remark}", flush=True)
+        if totals[1] and self.options.fail_fast:
+            raise FirstFailure
 
     def start(self, new: Job, resume: bool, title: str = "") -> None:
         stage, title = new.stage, title or new.stage.name
@@ -98,7 +118,7 @@ class Run:
 
     def wait(self, names: str) -> None:
         for old in sorted(self.running, key=lambda each: each.stage.nice or 0):
-            if matches(names, old.stage.name):
+            if matches(names, old.stage.name) or (self.options.fail_fast and old.has_ended()):
                 self.finish(old, old.stage.name)
 
     def repeat(self, stage: Stage, names: list[str]) -> None:
@@ -184,6 +204,7 @@ def main(stages: list[Stage], focus: dict[str, str]) -> int:
     choice.add_argument("--since", metavar="COMMIT", help="run what depends on the files that differ from COMMIT")
     parser.add_argument("--resume", action="store_true", help="skip what has passed, unless its files have changed since")
     parser.add_argument("--repeat", type=int, metavar="N", help="with --only: run N times each alone, under load and with pauses")
+    parser.add_argument("--fail-fast", action="store_true", default=os.environ.get("FAIL_FAST") == "1", help="stop at the first failure")
     parser.add_argument("--list", action="store_true", help="print what would run")
     options = parser.parse_args()
     if options.repeat is not None and (options.repeat < 1 or not options.only or options.resume):
@@ -202,7 +223,8 @@ def main(stages: list[Stage], focus: dict[str, str]) -> int:
         if signal.getsignal(number) != signal.SIG_IGN:
             signal.signal(number, lambda received, _: sys.exit(128 + received))
     try:
-        run.execute()
+        with contextlib.suppress(FirstFailure):
+            run.execute()
     finally:
         for unfinished in run.running:
             unfinished.stop()

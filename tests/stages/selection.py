@@ -62,14 +62,15 @@ def since(stages: list[Stage], focus: dict[str, str], commit: str, changed: list
         elif "{tests}" not in stage.command and names:
             chosen[stage] = []
         elif names := [name for name in names if has_tests(stage, name)]:
-            chosen[stage] = names
+            chosen[stage] = [test for test in stage.default.split() if test.split(".")[0] in names] or names
     return chosen
 
 
 def has_tests(stage: Stage, name: str) -> bool:
     """False for a file of helpers, and for one that the stage does not run."""
     source = next(source for source in tree.sources(stage) if source.name == name)
-    return name in (stage.default.split() or [name]) and (not source.path.endswith(".py") or "def test_" in tree.text(source.path))
+    files = [test.split(".")[0] for test in stage.default.split()]
+    return name in (files or [name]) and (not source.path.endswith(".py") or "def test_" in tree.text(source.path))
 
 
 def expand(names: list[str], listed: list[str]) -> list[str]:

@@ -45,7 +45,12 @@ FOCUS = {
 def check(name: str, paths: str, step: str = "", packages: str = "check", **more: Any) -> Stage:
     """A step of `make check`."""
     tests = " -- {tests}" if more.pop("takes_tests", "lister" in more) else ""
-    return Stage(name, f"tests/run {step or name}{tests}", packages, paths, group="check", **more)
+    return Stage(name, f"tests/run {step or name}{tests}", packages, paths, **{"group": "check", **more})
+
+
+def dev(name: str, paths: str, **more: Any) -> Stage:
+    """A step of `make check-dev`."""
+    return check(name, paths, group="check-dev", **more)
 
 
 def suite(folder: str, has_pauses: bool = True) -> dict[str, Any]:
@@ -65,6 +70,9 @@ VENUE = f"{CODE} {RIGS} systemd/* tests/venue/*"
 RELAY = f"{CODE} {RIGS} tests/relay/* tests/upgrade/*"
 RELEASE = "tools/release/* tests/release/* tests/lib/*"
 GATEWAY = f"{SRC} !src/page/control/* !src/page/box/* !src/page/monitor/* {RIGS} tests/gateway/*"
+SCREEN_BASICS = ("encoding.a_film_is_shown agents.active_means_a_picture media_capture.raw_formats_keep "
+                 "media_capture_modes.auto_takes_the_best web_content.a_page_over_https")
+ANYWHERE = f"{CODE} {RIGS} tests/anywhere/* tests/netns/* tests/upgrade/* tools/demo*"
 BROWSER = f"{SRC} {RIGS} systemd/* image/* tests/browser/* tools/demo*"
 
 # Stages that run side by side must not install packages, or build the same files.
@@ -88,23 +96,25 @@ STAGES = [
     # These use virtual time, so they can run while the other steps wait.
     check("scale", f"{CORE} tests/scale/* tests/sim/*", goals="$(SCALE)", nice=5, shares_session=True),
     check("sim", SIM, goals="$(SIM) $(SIM_CONTROL) $(SIM_FOLDER)", nice=5, shares_session=True),
-    check("check-pure", "src/core/* src/servers/control/core/* tests/check-pure tests/*.allow"),
-    check("layers", "tests/check-words tests/check-layers tests/check-cycles tests/lib/source_tree.py", scans="src/*", goals="programs"),
-    check("gen", "src/core/wire/* src/lib/net/network.h tools/gen-* tools/dissector.lua docs/wireshark/* docs/protocol.md "
-          "docs/reference/fault-codes.md", scans="src/*.def src/page/control/setting_defaults.js"),
-    check("man", f"{CODE} tools/gen-man docs/man/* docs/reference/configuration.md", goals="programs"),
-    check("docs", "*.md docs/* LICENSE tests/check-docs tests/check-openapi", scans="*", packages="docs"),
-    check("protocol", "tests/check-protocol", scans="*", packages="docs"),
-    check("silent", f"{CODE} tests/check-silent", goals="programs"),
-    check("mutant-texts", "src/core/* src/servers/control/core/* tests/mutants/*", step="mutants"),
-    check("makefile", "tests/makefile/* tests/lib/source_tree.py tools/compile-commands debian/changelog CHANGELOG.md docs/install/*",
-          scans="*.mk src/*.[ch]", goals="programs", takes_tests=True),
-    check("stages", "tests/stages/* tests/all docs/testing.md", packages="ci", takes_tests=True, nice=19, builds_nothing=True),
+    dev("sim-more", SIM, goals="$(SIM) $(SIM_CONTROL) $(SIM_FOLDER)", nice=5, shares_session=True),
+    dev("check-pure", "src/core/* src/servers/control/core/* tests/check-pure tests/*.allow"),
+    dev("layers", "tests/check-words tests/check-layers tests/check-cycles tests/lib/source_tree.py", scans="src/*", goals="programs"),
+    dev("gen", "src/core/wire/* src/lib/net/network.h tools/gen-* tools/dissector.lua docs/wireshark/* docs/protocol.md "
+        "docs/reference/fault-codes.md", scans="src/*.def src/page/control/setting_defaults.js"),
+    dev("man", f"{CODE} tools/gen-man docs/man/* docs/reference/configuration.md", goals="programs"),
+    dev("docs", "*.md docs/* LICENSE tests/check-docs tests/check-openapi", scans="*", packages="docs"),
+    dev("protocol", "tests/check-protocol", scans="*", packages="docs"),
+    dev("silent", f"{CODE} tests/check-silent", goals="programs"),
+    dev("mutant-texts", "src/core/* src/servers/control/core/* tests/mutants/*", step="mutants"),
+    dev("makefile", "tests/makefile/* tests/lib/source_tree.py tests/lib/unittests.py tools/compile-commands debian/changelog CHANGELOG.md docs/install/*",
+        scans="*.mk src/*.[ch]", goals="programs", takes_tests=True),
+    dev("stages", "tests/stages/* tests/lib/unittests.py tests/all docs/testing.md", packages="ci", takes_tests=True, nice=19, builds_nothing=True),
+    dev("runners", "tests/runners/* tests/run tests/sim/run tests/lib/*", takes_tests=True),
     check("unit", f"{CODE} {UNIT}", sources="tests/unit/*/test_*.c", lister="tests/run --list-unit",
           goals="programs $(TEST_MODULES) $(or $(addprefix $(BUILD)/tests/,{tests}),$(UNIT_TESTS))"),
     check("corpus", f"{CODE} tests/fuzz/* tests/unit/control_rig.*", sources="tests/fuzz/fuzz_*.c", takes_tests=True,
           goals="$(or $(addprefix $(BUILD)/corpus/,$(patsubst fuzz_%,%,{tests})),$(CORPUS_PROGRAMS))"),
-    check("bench", f"{CODE} !src/drivers/* bench/* tests/lib/* tests/preload/*", goals=f"{PROGRAMS} $(BENCH_PROGRAMS)"),
+    dev("bench", f"{CODE} !src/drivers/* bench/* tests/lib/* tests/preload/*", goals=f"{PROGRAMS} $(BENCH_PROGRAMS)"),
     check("vectors", f"{CORE} tests/vectors/* tests/lib/* docs/protocol.md", goals="$(BUILD)/tests/verdict"),
     check("wireshark", "docs/wireshark/* tests/wireshark/* tests/vectors/* tests/lib/*", packages="ci"),
     check("systemd", "systemd/* tests/systemd/* tests/lib/skips.py docs/install/systemd.md"),
@@ -113,7 +123,7 @@ STAGES = [
     check("netns", f"{CODE} {RIGS} {INSTALLED} docs/man/* tests/netns/* tests/vectors/* tools/demo*", packages="ci", goals=PROGRAMS,
           **suite("tests/netns")),
 
-    Stage("browser", "make browser TESTS='{tests}'", "browser", BROWSER, **suite("tests/browser"), nice=0, waits_for="scale sim"),
+    Stage("browser", "make browser TESTS='{tests}'", "browser", BROWSER, **suite("tests/browser"), nice=0, waits_for="scale sim sim-more"),
     # In the background, because it mostly waits for boxes to start and to fall silent.
     Stage("recovery-basics", "make recovery-test TESTS='{tests}'", "control-test browser", RECOVERY, default=RECOVERY_BASICS,
           **suite("tests/recovery"), nice=0),
@@ -122,7 +132,12 @@ STAGES = [
     Stage("relay-basics", "make relay-test TESTS='{tests}'", "relay-test", RELAY, default="basics", **suite("tests/relay")),
     Stage("release-basics", "tests/release/run {tests}", "release-basics", RELEASE, default="basics",
           **suite("tests/release", has_pauses=False)),
-    Stage("gateway-basics", "make gateway-test TESTS='{tests}'", "gateway-test", GATEWAY, default="basics", **suite("tests/gateway")),
+    Stage("gateway-basics", "make gateway-test TESTS='{tests}'", "gateway-test", GATEWAY, default="basics limits.wrong_links",
+          **suite("tests/gateway")),
+    Stage("screen-basics", "make screen-basics TESTS='{tests}'", "screen-basics", f"{SRC} {RIGS} tests/screen/*", default=SCREEN_BASICS,
+          **suite("tests/screen")),
+    Stage("anywhere-basics", "make anywhere-test TESTS='{tests}'", "check demo-site anywhere-test", ANYWHERE, default="basics",
+          **suite("tests/anywhere", has_pauses=False)),
     Stage("demo", "make demo", "demo", DEMO, sources="tools/demo"),
 
     Stage("deb", "make deb", "deb", f"{SRC} {INSTALLED}", scans="*.md docs/*", long=True, output="build/deb",
@@ -163,6 +178,8 @@ STAGES = [
     Stage("relay", "make relay-test TESTS='{tests}'", "relay-test", RELAY, long=True, **suite("tests/relay")),
     Stage("gateway", "make gateway-test TESTS='{tests}'", "gateway-test gateway-long", GATEWAY, long=True, **suite("tests/gateway")),
     Stage("recovery", "make recovery-test TESTS='{tests}'", "control-test browser", RECOVERY, long=True, **suite("tests/recovery")),
+    Stage("anywhere", "make anywhere-test TESTS='{tests}'", "check demo-site anywhere-test", f"{ANYWHERE} {UNIT}", long=True, default="readme",
+          **suite("tests/anywhere", has_pauses=False)),
     Stage("clients", "make clients-test TESTS='{tests}'", "clients-test", f"{CODE} {RIGS} tests/clients/*", long=True,
           **suite("tests/clients", has_pauses=False)),
     Stage("sandbox-on-armhf", "make devices-armhf", "devices-armhf",
