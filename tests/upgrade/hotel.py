@@ -4,19 +4,18 @@ import functools
 import hashlib
 import json
 import shutil
-import time
 import types
+import unittest.mock
 
 import agent
 import tls_tap
 from appliance_rack import Rack
 from box_host import FAKE_ENCODER, PORT, BoxHost
-from clock import Clock
 from fixtures import plug_in_keyboard
 from image_host import ImageHost
 from installation import Installation
 from lab import command
-from readers import context_of, copy_files
+from readers import context_of, copy_files, keep_patch, recorded_clock
 from venue import WEBHOOK_PORT
 from webhook import DIRECT, SECRET
 
@@ -48,6 +47,11 @@ class Hotel:
         box = equipped_box(self.lab, name)
         self.rack.connect(box.host)
         return box
+
+    def boot(self, box):
+        """Its nodes get the office's clock. The box service keeps the real one, which its files' times follow."""
+        keep_patch(self.lab, unittest.mock.patch.dict(agent.SANITIZER_ENV, self.office.env))
+        return box.boot()
 
 
 def equipped_box(lab, name):
@@ -88,10 +92,10 @@ def restore_box(box, source):
 
 
 def restore_hotel(lab, release):
-    """Returns the hotel and its admin's client. The office's clock is just after the recording. Boxes keep the real one."""
+    """Returns the hotel and its admin's client. The office's clock is just after the recording."""
     hotel, context = Hotel(lab), context_of(release / "hotel")
     copy_files(release / "hotel/office", hotel.office.root)
-    hotel.office.env |= Clock(lab, "site", context["time"] + 10 - time.time()).env
+    hotel.office.env |= recorded_clock(lab, release / "hotel").env
     return hotel, hotel.office.client(token=context["token"])
 
 

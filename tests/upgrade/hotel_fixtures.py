@@ -3,6 +3,7 @@
 import concurrent.futures
 import datetime
 import json
+import shlex
 import shutil
 import time
 import zoneinfo
@@ -81,7 +82,7 @@ def start_office(hotel):
     office.start_control()
     office.start_agents(*AGENTS, "news", "gone")
     admin = office.client(token=office.run("account boss --role admin --token --json").json()[0]["token"])
-    office.host.run(["sh", "-c", f"echo {PASSWORD} | {agent.YOKE} account boss --password"])
+    office.host.run(["sh", "-c", f"echo {PASSWORD} | {shlex.quote(str(agent.YOKE))} account boss --password"])
     wait_look(admin, "ok", *AGENTS, "news", "gone")
     admin.call("PUT", "/site", {"time_zone": ZONE})
     return admin

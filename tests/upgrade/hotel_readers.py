@@ -2,10 +2,10 @@
 
 import hashlib
 import json
+import os
 import shutil
 import unittest.mock
 
-import agent
 import case
 import updates
 from box_host import BoxHost
@@ -17,7 +17,7 @@ from image_host import NEW
 from installation import Installation
 from lab import wait_for
 from mail_server import MailServer
-from readers import DERIVED, context_of, node_values, pick
+from readers import DERIVED, context_of, node_values, pick, recorded_clock
 from venue import WEBHOOK_PORT, restore_venue
 from venue_readers import stored_by
 from webhook import Webhook
@@ -77,8 +77,9 @@ def hotel_alerts(lab, release):
     """No route shows the secrets of the destinations, so the queued alert must arrive. Then control.json sets both."""
     hotel, admin = restore_hotel(lab, release)
     office, address = hotel.office, hotel.rack.host.address
-    hotel.use_real_clock()  # for the mail server's new certificate
-    webhook, mail = Webhook(hotel.rack.host, port=WEBHOOK_PORT, address=address), MailServer(hotel.rack.host, address, "mail.example")
+    webhook = Webhook(hotel.rack.host, port=WEBHOOK_PORT, address=address)
+    with unittest.mock.patch.dict(os.environ, office.env):  # its new certificate must be valid at the office's time
+        mail = MailServer(hotel.rack.host, address, "mail.example")
     (office.root / "etc/hosts").write_text(f"{address} mail.example\n")
     (office.root / "etc/ssl/certs").mkdir(parents=True)
     authorities = shutil.copy(mail.certificate, office.root / "etc/ssl/certs/ca-certificates.crt")
@@ -130,7 +131,7 @@ def hotel_box(lab, release):
     hotel, admin = restore_hotel(lab, release)
     box, menu = hotel.box("bar"), context_of(release / "hotel")["menu"]
     host = add_image(box)
-    restore_box(box, release / "hotel/bar").boot()
+    hotel.boot(restore_box(box, release / "hotel/bar"))
     hotel.office.start_control()
     values = {"nodes": {node["id"]: stable(node, {"revision"}) for node in admin.call("GET", f"/boxes/{box.id}")["nodes"]}}
     values["listed"] = sorted(values["nodes"])
@@ -151,9 +152,7 @@ def hotel_adoption(lab, release):
     """The box has dropped its code, so only the stored record can finish its adoption. The other box is being updated."""
     hotel, admin = restore_hotel(lab, release)
     lab.host("bar")
-    box = restore_box(BoxHost(lab, "patio"), release / "hotel/patio")
-    with unittest.mock.patch.dict(agent.SANITIZER_ENV, hotel.office.env):  # the server hears its screen only with the same clock
-        box.boot()
+    box = hotel.boot(restore_box(BoxHost(lab, "patio"), release / "hotel/patio"))
     hotel.office.start_control()
     answer = admin.call("POST", "/boxes", {"code": CODE, "name": "Patio TV", "address": box.host.address})
     refusal = json.load(admin.request("POST", f"/api/v1/boxes/{box.id}/update", {"file": "0" * 16}))
@@ -162,9 +161,11 @@ def hotel_adoption(lab, release):
     return pick(answer, "id", "problem") | {"screen": pick(answer["screen"], "name", "number", "box"), "second update": refusal["reason"]}
 
 
-def playlist(_lab, release):
+def playlist(lab, release):
     """The encoder follows order, durations and last days."""
-    with FileSource(release / "hotel/bar/var/lib/yoke-media" / context_of(release / "hotel")["menu"]) as source:
+    with unittest.mock.patch.dict(os.environ, recorded_clock(lab, release / "hotel").env):
+        source = FileSource(release / "hotel/bar/var/lib/yoke-media" / context_of(release / "hotel")["menu"])
+    with source:
         return {"colours": [colour for colour, _ in source.colours(3)]}
 
 

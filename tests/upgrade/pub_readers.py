@@ -1,6 +1,6 @@
 """Opens a release's pub with the programs under test. Each reader returns the values that they report.
 
-The boxes have the real clock, because they refuse one that is before their build. So no value may depend on the date.
+Boxes refuse a clock that is before their build, so theirs may be long after the recording. No value may depend on the date.
 """
 
 import datetime
@@ -23,9 +23,14 @@ from image_host import Builder, ImageHost
 from installation import Installation
 from lab import wait_for
 from pub import RESCUE_CODE, ZONE, Pub, boxes_of, replace_box
-from readers import context_of, pick, without_problems
+from readers import advance_to_recording, context_of, pick, recorded_clock, without_problems
 
 FILE_MEMBERS = ("name", "seconds", "first_day", "last_day", "days", "hours")
+
+
+def empty_pub(lab, release, *names):
+    advance_to_recording(lab, release / "pub")
+    return Pub(lab, *names)
 
 
 def boot_recorded(pub, release, name):
@@ -60,7 +65,7 @@ def heir_values(heirs):
 
 def pub_first_box(lab, release):
     """Its yoke.txt has the code of its adoption again, which must not sign in."""
-    pub, context = Pub(lab, "office"), context_of(release / "pub")
+    pub, context = empty_pub(lab, release, "office"), context_of(release / "pub")
     office = boot_recorded(pub, release, "office")
     admin, menu = pub.client(office, token=context["token"]), f"/sources/{context['nodes']['Menu']}/files"
     values = site_records(admin) | files_of(admin, office, context) | {"nodes": nodes_of(admin, office)}
@@ -82,7 +87,7 @@ def continued_site(pub, admin):
 
 def sealed_copy(lab, release):
     """A new box continues the site with only the recovery code and the bar's copy."""
-    pub = Pub(lab, "bar", "spare")
+    pub = empty_pub(lab, release, "bar", "spare")
     boot_recorded(pub, release, "bar")
     spare = pub.boxes["spare"].boot()
     reply = start_site(pub.laptop, spare, restore=True, recovery_code=context_of(release / "pub")["recovery code"])
@@ -96,7 +101,7 @@ def sealed_copy(lab, release):
 @case.early
 def pub_backup(lab, release):
     """A new box restores the backup, and recreates the nodes of the first box from their exports."""
-    pub, context = Pub(lab, "bar", "spare"), context_of(release / "pub")
+    pub, context = empty_pub(lab, release, "bar", "spare"), context_of(release / "pub")
     boot_recorded(pub, release, "bar")
     spare = pub.boxes["spare"].boot()
     case.equal(pub.restore_backup(spare, (release / "pub/backup.db").read_bytes()).get("error"), None, "the restore's error")
@@ -111,7 +116,7 @@ def pub_backup(lab, release):
 
 def pub_spare(lab, release):
     """The bar has missed "Replace all keys", so the server reaches it only with the old secret."""
-    pub, context = Pub(lab, "bar", "spare"), context_of(release / "pub")
+    pub, context = empty_pub(lab, release, "bar", "spare"), context_of(release / "pub")
     bar, spare = (boot_recorded(pub, release, name) for name in pub.boxes)
     admin = pub.client(spare, token=context["token"])
     wait_for("the bar has its new key", lambda: not any("unlocked" in box for box in boxes_of(admin)["adopted"]))
@@ -126,7 +131,7 @@ def pub_control(lab, release):
     office, context, files = Installation(lab), context_of(release / "pub"), release / "pub/spare"
     office.run("keygen")
     shutil.copyfile(files / DATABASE, office.root / DATABASE)
-    office.env |= Clock(lab, "site", context["time"] + 10 - time.time()).env
+    office.env |= recorded_clock(lab, release / "pub").env
     office.start_control()
     admin, spare = office.client(token=context["token"]), json.loads((files / "var/lib/yoke-box/box.json").read_text())["id"]
     boxes = boxes_of(admin)

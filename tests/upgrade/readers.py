@@ -3,7 +3,9 @@
 import json
 import shutil
 import time
+import unittest.mock
 
+import agent
 import case
 import panel
 from clock import Clock
@@ -18,6 +20,28 @@ DERIVED = {"verdict", "diagnosis", "problem_group", "preview_status", "summary",
 
 def context_of(release):
     return json.loads((release / "context.json").read_text())
+
+
+def recorded_clock(lab, folder):
+    """A clock that is just after the recording."""
+    return Clock(lab, "site", context_of(folder)["time"] + 10 - time.time())
+
+
+def keep_patch(lab, patch):
+    """Until the lab ends."""
+    patch.start()
+    lab.on_close(patch.stop)
+
+
+def advance_to_recording(lab, folder):
+    """If today is before the recording, the test and the hosts that it creates from now on get the recording's clock.
+
+    This is for programs that refuse a clock before their build, which may be long after the recording."""
+    if time.time() > context_of(folder)["time"]:
+        return
+    clock, real_time = recorded_clock(lab, folder), time.time
+    keep_patch(lab, unittest.mock.patch.dict(agent.SANITIZER_ENV, clock.env))
+    keep_patch(lab, unittest.mock.patch("time.time", lambda: real_time() + clock.wall_s))
 
 
 def copy_files(source, target):
@@ -101,7 +125,7 @@ def control_records(box, context):
 def control(lab, release):
     """Locks, sessions and log rows expire, so the programs' clock is set to just after the recording."""
     box, context = restore(lab, release), context_of(release)
-    box.env |= Clock(lab, "site", context["time"] + 10 - time.time()).env
+    box.env |= recorded_clock(lab, release).env
     box.start_control()
     values = control_records(box, context)
     box.stop_control()

@@ -15,7 +15,7 @@ from http_tuner_sim import HttpTuner
 from installation import Installation
 from lab import DEADLINE_S, wait_for
 from links import EV_KEY, isolate_input, preload_keyboard
-from readers import copy_files, pick
+from readers import advance_to_recording, copy_files, pick
 from signage import Lg, Quirks, Samsung, Sony
 
 RIGHT_CTRL, KEY_1 = 97, 2
@@ -54,7 +54,9 @@ class Studio(Installation):
     def __init__(self, lab):
         super().__init__(lab)
         isolate_input(self)
+        clock_library = self.env.get("LD_PRELOAD", "")
         preload_keyboard(self)
+        self.env["LD_PRELOAD"] += f" {clock_library}"
         rack = Rack(lab.host("rack"))
         rack.encoder(channel=1, name="Sky")
         self.receiver = rack.decoder(channel=9999, name="Pool", flexible=Flexible(answer="OK"), volume=0)
@@ -102,6 +104,7 @@ def write_studio(lab, release):
 
 
 def restore_studio(lab, release):
+    advance_to_recording(lab, release / "pub")  # both are recorded within minutes
     studio = Studio(lab)
     copy_files(release / "studio", studio.root)
     return studio

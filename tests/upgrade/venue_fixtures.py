@@ -2,6 +2,7 @@
 
 import datetime
 import json
+import shlex
 import shutil
 import time
 import zoneinfo
@@ -59,7 +60,7 @@ def add_nodes(box):
     for node, config in HANDWRITTEN.items():
         box.write(f"{node}.json", config)
         box.run(f"agent --config /etc/yoke/{node}.json --commission")
-    box.host.run(["sh", "-c", f"echo {projector.PASSWORD} | {agent.YOKE} add screen hall --display :0 --no-service "
+    box.host.run(["sh", "-c", f"echo {projector.PASSWORD} | {shlex.quote(str(agent.YOKE))} add screen hall --display :0 --no-service "
                               f"--power pjlink:127.0.0.1:{PROJECTOR_PORT} --input 32"])
     null = {"driver": {"type": "null"}}
     box.write("hall.json", json.loads((box.etc / "hall.json").read_text()) | null)
