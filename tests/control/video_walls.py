@@ -66,8 +66,8 @@ def test_the_shell_makes_a_wall_and_a_panel_ends_it(lab: Lab) -> None:
     for words in (["pair", "Main wall", "sat"], ["set", "Main wall", "mute=on"], ["identify", "Main wall"], ["why", "Main wall"]):
         says([*words, "--config", str(control.config_file)], 64, "for a wall, use yoke switch")
     for typed, offered in (("Main\\ w", "Main\\ wall"), ('"Main w', "Main wall")):
-        script = f'source {ROOT}/completions/yoke.bash; COMP_WORDS=("$@"); COMP_CWORD=2; _yoke; echo "${{COMPREPLY[@]}}"'
-        equal(control.host.run(["bash", "-c", script, "-", str(BUILD / "yoke"), "switch", typed]), offered + "\n", f"the completion of {typed}")
+        script = 'source "$0"; COMP_WORDS=("$@"); COMP_CWORD=2; _yoke; echo "${COMPREPLY[@]}"'
+        equal(control.host.run(["bash", "-c", script, ROOT / "completions/yoke.bash", str(BUILD / "yoke"), "switch", typed]), offered + "\n", f"the completion of {typed}")
     says(["switch", "Main wall", "--split", "--off"], 64, "WALL --split")
     says(["switch", "Main wall", "--split", "--to", "sat"], 0, "saved: wall-2 to sat\n")
     says(["log"], 0, "created wall Main wall")

@@ -18,7 +18,7 @@ ANNA = {"name": "anna", "password": "correct h\u00f6rse"}
 def office(lab, **more):
     clock = Clock(lab, "office")
     control = Control(lab.host("office"), **more).start(clock.env)
-    made = control.host.call(["sh", "-c", f"echo {ANNA['password']} | {agent.YOKE} account anna --role operator --password"])
+    made = control.host.call(["sh", "-c", f"echo {ANNA['password']} | {agent.QUOTED_YOKE} account anna --role operator --password"])
     equal(made.stdout, "anna: operator in all rooms; has a password\n", made.stderr)
     return control, clock
 

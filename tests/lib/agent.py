@@ -2,6 +2,7 @@
 
 import json
 import os
+import shlex
 import shutil
 import socket
 import time
@@ -11,6 +12,7 @@ import peer
 from lab import BUILD, DEADLINE_S, LabError, waiter
 
 YOKE = BUILD / "yoke"
+QUOTED_YOKE = shlex.quote(str(YOKE))  # for a shell
 KEY = b"a site key for tests only"
 GROUP = "239.121.111.107"
 PORT = 9753

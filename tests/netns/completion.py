@@ -3,12 +3,14 @@
 import json
 import os
 import select
+import shlex
 import subprocess
 
 import agent
 import case
 from lab import BUILD, DEADLINE_S, ROOT, wait_for
 
+FOLDER = shlex.quote(str(ROOT / "completions"))
 ZSH = r"""
 autoload -Uz compinit; compinit -u -D
 source %(folder)s/_yoke 2>/dev/null
@@ -20,20 +22,20 @@ _yoke
 
 
 def bash(host, words):
-    quoted = " ".join(f"'{w}'" for w in words)
-    return host.run(["bash", "-c", f"source {ROOT}/completions/yoke.bash; COMP_WORDS=({quoted}); "
+    quoted = shlex.join(words)
+    return host.run(["bash", "-c", f"source {FOLDER}/yoke.bash; COMP_WORDS=({quoted}); "
                      f"COMP_CWORD={len(words) - 1}; _yoke; printf '%s\\n' \"${{COMPREPLY[@]}}\""])
 
 
 def fish(host, words):
     line = " ".join(words)
     return host.run(["env", f"PATH={BUILD}:{os.environ['PATH']}", "HOME=/nonexistent", "fish", "--no-config",
-                     "-c", f"source {ROOT}/completions/yoke.fish; complete -C '{line}'"])
+                     "-c", f"source {FOLDER}/yoke.fish; complete -C '{line}'"])
 
 
 def zsh(host, words):
-    quoted = " ".join(f"'{w}'" for w in words)
-    return host.run(["zsh", "-f", "-c", ZSH % {"folder": ROOT / "completions", "words": quoted}])
+    quoted = shlex.join(words)
+    return host.run(["zsh", "-f", "-c", ZSH % {"folder": FOLDER, "words": quoted}])
 
 
 def offered(shell, host, *words):
@@ -126,7 +128,7 @@ def test_bash_completes_file_names_with_quotes(lab):
                           stdout=theirs, stderr=theirs, start_new_session=True) as shell:
         os.close(theirs)
         read_until(ours, b"ready> ")
-        os.write(ours, f"source {ROOT}/completions/yoke.bash; cd {lab.dir}\n".encode())
+        os.write(ours, f"source {FOLDER}/yoke.bash; cd {lab.dir}\n".encode())
         read_until(ours, b"ready> ")
         os.write(ours, b"yoke agent --config unl\t")
         read_until(ours, b"unlike\\ \\$\\(true\\).json ")

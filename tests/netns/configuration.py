@@ -30,9 +30,9 @@ def test_relative_paths_are_beside_the_configuration(lab):
     made.write_config()
     (made.dir / "site.psk").write_bytes(agent.KEY)
     (made.dir / "site.psk").chmod(0o600)
-    made.host.run(["sh", "-c", f"cd {made.dir} && {agent.YOKE} agent --config agent.json --commission"])
+    made.host.run(["sh", "-c", f"cd {made.dir} && {agent.QUOTED_YOKE} agent --config agent.json --commission"])
     true((made.dir / "own.json").exists(), "the state is beside the configuration")
-    made.host.run(["sh", "-c", f"cd / && {agent.YOKE} agent --config {made.config_file} --check"])
+    made.host.run(["sh", "-c", f"cd / && {agent.QUOTED_YOKE} agent --config {made.config_file} --check"])
 
 
 def test_a_check_names_what_this_host_does_not_have(lab):
@@ -49,7 +49,7 @@ def test_a_check_names_what_this_host_does_not_have(lab):
     made.host.run(["mount", "--bind", state, state])
     true("is a mount point" in case.run_agent(made, "--check").err, "a state that is mounted")
     for words in ("--help", f"agent --check --config {made.config_file}"):
-        done = made.host.call(["sh", "-c", f"{agent.YOKE} {words} >/dev/full"])
+        done = made.host.call(["sh", "-c", f"{agent.QUOTED_YOKE} {words} >/dev/full"])
         true(done.returncode == 70 and "standard output: cannot be written (No space left" in done.stderr, f"{words}: {done}")
     made.start(wait=False).process.wait_log("is a mount point; mount its directory")
 

@@ -232,7 +232,7 @@ def test_what_cannot_be_is_refused(lab):
 def test_no_standard_output_left_exits_70(lab):
     host = lab.host("mon")
     case.join(lab, host, "enc-1", "producer", key=b"")
-    done = host.call(["sh", "-c", f"{agent.YOKE} snoop --interface eth0 --for 20 --json >/dev/full"])
+    done = host.call(["sh", "-c", f"{agent.QUOTED_YOKE} snoop --interface eth0 --for 20 --json >/dev/full"])
     equal(done.returncode, 70, f"to a full device: {done.stderr}")
     equal(done.stderr.count("standard output"), 1, f"said once: {done.stderr}")
     true("No space left" in done.stderr, f"the cause: {done.stderr}")

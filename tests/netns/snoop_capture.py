@@ -4,6 +4,7 @@ import gzip
 import json
 import struct
 import subprocess
+import time
 
 import agent
 import case
@@ -108,7 +109,7 @@ def test_the_captures_clock_decides_who_is_lost(lab):
             "pairing": None, "media": None}
     raws = [json.dumps(rogue.make("ann", body), sort_keys=True, separators=(",", ":")).encode()
             for _ in range(2)]
-    start = 1796018523 + 86400 * 3650
+    start = int(time.time()) + 86400 * 3650
     path.write_bytes(pcap.pcap([(start, pcap.udp(raws[0])), (start + 3600, pcap.udp(raws[1]))]))
     done = exits(read(host, key_of(lab), path, "--json", "-q"), 0, "read")
     equal([(line["what"], line["time"] - start) for line in done.json()],

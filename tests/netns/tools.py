@@ -113,7 +113,7 @@ def test_progress_is_said_on_a_terminal_and_only_there(lab):
 
 def test_no_standard_output_left_exits_70(lab):
     dec = case.decoder(lab)
-    done = dec.host.call(["sh", "-c", f"{agent.YOKE} list --config {dec.config_file} >/dev/full"])
+    done = dec.host.call(["sh", "-c", f"{agent.QUOTED_YOKE} list --config {dec.config_file} >/dev/full"])
     equal(done.returncode, 70, f"list to a full device: {done.stderr}")
 
 

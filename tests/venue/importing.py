@@ -111,7 +111,7 @@ def test_all_errors_are_reported_at_once_and_nothing_changes(lab: Lab) -> None:
                 "9 errors; nothing was changed"]), done.err)
     refused(server.yoke("add", "--csv", server.write_sheet(b"PK\3\4\0\0")), 78, ".xlsx", "save it as CSV")
     for content in ("PK\\3\\4", "id,host\\nbar 1,10.78.0.3"):
-        done = server.host.call(["sh", "-c", f"printf '{content}' | {agent.YOKE} add --csv -"], server.systemd.env)
+        done = server.host.call(["sh", "-c", f"printf '{content}' | {agent.QUOTED_YOKE} add --csv -"], server.systemd.env)
         equal((done.returncode, {line.split(": ")[1] for line in done.stderr.splitlines()}), (78, {"standard input"}), done.stderr)
     refused(server.yoke("add", "appliance", "--csv", server.write_sheet(SMALL)), 64, "--csv")
     equal((server.snapshot(), server.systemd.commands), (before, []), "the host")
@@ -188,7 +188,7 @@ def test_files_belong_to_the_agents_user_whatever_the_umask(lab: Lab) -> None:
         raise Skip(f"there is no second user: {error}") from None
     server.box.etc.chmod(0o750)
     for sheet in (SMALL, SMALL.replace("Bar 1", "Door")):
-        server.host.run(["sh", "-c", f"umask 077; exec {agent.YOKE} add --no-service --csv {server.write_sheet(sheet)}"])
+        server.host.run(["sh", "-c", f"umask 077; exec {agent.QUOTED_YOKE} add --no-service --csv {server.write_sheet(sheet)}"])
     made = (server.file("bar-1").parent, server.file("bar-1"), server.box.state / "bar-1.json")
     equal([(path.stat().st_uid, path.stat().st_mode & 0o777) for path in made],
           [(OTHER_USER, 0o750), (OTHER_USER, 0o644), (OTHER_USER, 0o600)], "owners and modes")
