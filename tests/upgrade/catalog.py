@@ -1,5 +1,7 @@
 """What is recorded of a release. Each writer, reader and probe applies from the version given here."""
 
+import club
+import club_probes
 import fixtures
 import hotel_fixtures
 import hotel_probes
@@ -26,18 +28,21 @@ WRITERS = by_version({
     "0.2.0": [venue_fixtures.write],
     "0.3.0": [hotel_fixtures.write_hotel, hotel_fixtures.write_new_boxes, links.write_stream],
     "0.4.0": [pub_fixtures.write_pub, studio.write_studio],
+    "0.5.0": [club.write_club],
 })
 READERS = by_version({
     "0.1.0": readers.READERS,
     "0.2.0": venue_readers.READERS,
     "0.3.0": [*hotel_readers.READERS, links.encrypted_stream],
     "0.4.0": [*pub_readers.READERS, studio.studio_nodes],
+    "0.5.0": [club.club_schedules, pub_readers.browser_link, pub_readers.repaired_database],
 })
 PROBES = by_version({
     "0.1.0": probes.PROBES,
     "0.2.0": venue_probes.PROBES,
     "0.3.0": [*hotel_probes.PROBES, *links.PROBES],
     "0.4.0": [pub_probes.pub_link, *studio_probes.PROBES],
+    "0.5.0": club_probes.PROBES,
 })
 HELPERS = {"journals": "0.1.0", "streams": "0.3.0"}  # C programs
 

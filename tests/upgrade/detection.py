@@ -5,6 +5,7 @@ import json
 import shutil
 import sqlite3
 
+import club
 import history
 import hotel_probes
 import hotel_readers
@@ -19,6 +20,7 @@ import venue_probes
 import venue_readers
 from case import early, equal, true
 from compare import Surface, differences
+from fake_encoder import FINGERPRINT
 from fixtures import DATABASE
 from promises import lost_items, lost_values
 
@@ -222,6 +224,38 @@ def test_a_renamed_trait_is_reported(lab):
     replace(release / "surface/studio_api.txt", "tuned.title", "tuned.programme")
     equal(lost_items(lab, [release], studio_probes.studio_api),
           [f"{release.name}: {subject}: tuned.programme:string" for subject in ("studio: devices in the state", "announcements")], "reported")
+
+
+def test_lost_records_of_runs_and_a_lost_skip_are_reported(lab):
+    release = copy_release(lab, "0.5.0")
+    with contextlib.closing(sqlite3.connect(release / "club/files" / DATABASE)) as database, database:
+        database.execute("UPDATE records SET value = json_remove(value, '$.channels', '$.lost_screens') WHERE kind IN ('schedules', 'schedule_runs')")
+    delete_records(release / "club/files", "kind = 'schedule_deferrals' AND value NOT LIKE '%lounge%'")  # of Match
+    expect_losses(lab, release, club.club_schedules, "/upcoming/missed_channels", "/have a problem", "/schedules/Match/deferred",
+                  "/on time/terrace", "/on time/tunes")
+
+
+def test_a_lost_certificate_or_size_is_reported(lab):
+    release = copy_release(lab, "0.5.0")
+    for file in release.glob("pub/office/etc/yoke/box-*.json"):
+        replace(file, FINGERPRINT, "0" * 64)
+        replace(file, '"size": "auto"', '"size": "1280x720"')
+    nodes = json.loads((release / "values/pub_first_box.json").read_text())["nodes"]
+    card = next(node["id"] for node in nodes.values() if node["name"] == "Card")
+    expect_losses(lab, release, pub_readers.pub_first_box, "/pages/Rota/fault", f"/nodes/{card}/size")
+
+
+def test_a_lost_repair_is_reported(lab):
+    release = copy_release(lab, "0.5.0")
+    delete_records(release / "pub/office", "kind = 'continued'")
+    expect_losses(lab, release, pub_readers.repaired_database, "/continued")
+
+
+def test_a_lost_link_is_reported(lab):
+    release = copy_release(lab, "0.5.0")
+    file = release / f"pub/office/etc/yoke/{readers.context_of(release / 'pub')['browser screen']}.json"
+    replace(file, json.loads(file.read_text())["driver"]["link_sha256"], "0" * 64)
+    expect_losses(lab, release, pub_readers.browser_link, "/stream")
 
 
 def test_a_reply_may_gain_members_but_a_request_no_arguments(_lab):

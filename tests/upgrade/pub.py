@@ -15,8 +15,9 @@ RESCUE_CODE = "4TFB-7KQ2-M9XD"
 
 
 def equip(box):
-    """Gives it a browser, and a display and a DirecTV receiver on its loopback interface."""
+    """Gives it a browser and a gateway, and a display and a DirecTV receiver on its loopback interface."""
     (box.programs / "yoke-web").touch()  # the box and `yoke add` only look for it
+    box.pretend_gateway()
     Samsung(box.host)
     DirecTV(box.host)
     return box

@@ -7,6 +7,9 @@ import sqlite3
 import time
 
 import case
+import history
+from box_host import CARD
+from fake_encoder import FINGERPRINT
 from fake_systemd import CONTROL_UNIT
 from file_source import image
 from fixtures import DATABASE
@@ -16,12 +19,17 @@ from installation import PASSWORD, PATIENT
 from lab import wait_for
 from pub import HOSTS, RESCUE_CODE, ZONE, Pub, boxes_of, replace_box
 from venue import devices_of
+from webclient import CONTROL_PORT
 
 RECORD_TYPES = {"continued", "heirs", "recovery", "recovery_copy", "recovery_drafts", "rescues"}
 PAGE = {"url": "https://127.0.0.1/board", "token": "t0ken", "seconds": 60, "zoom": 150, "allow": "10.0.5.9:8086", "time_zone": "Europe/London"}
 ANTENNA = {"url": "http://127.0.0.1:5004/auto/v{channel}", "first_channel": "5.1"}
 SOURCES = {"Menu": {"type": "files", "seconds": 8}, "Board": {"type": "page", **PAGE}, "Antenna": {"type": "stream", **ANTENNA},
            "Door": {"type": "stream", "url": "rtsp://127.0.0.1:8554/door", "user": "guard", "password": "secret", "encrypt": True}}
+# From 0.5.0.
+TRUSTED_PAGE = {"url": "https://127.0.0.1:8443/rota", "certificate": FINGERPRINT, "language": "nl-BE"}
+IPTV = {"url": "rtp://10.0.7.9@232.1.1.5:1234", "program": 2, "language": "deu"}
+CARD_FORM = {"device": CARD, "size": "auto", "frame_rate": 50}
 APPLIANCES = {
     "Sky": {"audio_channel": 7, "tuner": "directv:127.0.0.1"},
     "Pool": {"mode": "unified", "video_wall": True, "analog_volume": True,
@@ -63,6 +71,17 @@ def add_nodes(admin, box):
     return nodes
 
 
+def add_later_nodes(admin, box):
+    """What 0.5.0 added. Returns the browser screen's ID and link."""
+    path = f"/boxes/{box.id}/nodes"
+    admin.call("POST", path, {"type": "page", "name": "Rota", **TRUSTED_PAGE})
+    admin.call("POST", path, {"type": "stream", "name": "IPTV", **IPTV})
+    admin.call("POST", path, {"type": "capture", "name": "Card", **CARD_FORM})
+    added = admin.call("POST", path, {"type": "browser_screen", "name": "Patio"})
+    wait_for("its export", lambda: "link_sha256" in stored_records(box).get(("box_nodes", added["node"]), ""))
+    return {"browser screen": added["node"], "link": added["link"]}
+
+
 def add_records(admin, screen, nodes):
     sky = nodes["Sky"]
     wait_for("the tuner", lambda: devices_of(admin)[sky].get("tuned"))
@@ -80,6 +99,26 @@ def make_code(admin):
     code = draft_code(admin)
     admin.call("PUT", "/recovery-code", {"code": code})
     return code
+
+
+def wait_copies(admin):
+    wait_for("both boxes hold the newest copy", lambda: boxes_of(admin)["recovery"]["is_current"])
+
+
+def download_backup(admin):
+    return admin.request("POST", "/api/v1/backup", {"password": PASSWORD}).read()
+
+
+def repair_database(pub, admin, office):
+    """From 0.5.0, the first box repairs it from its sealed copy and an automatic backup. Returns a new session."""
+    make_code(admin)
+    wait_copies(admin)
+    (office.host.root / f"{DATABASE}.backup-1").write_bytes(download_backup(admin))
+    office.cut_power()
+    (office.host.root / DATABASE).write_bytes(b"damaged")
+    office.boot()
+    wait_for("the repair", lambda: office.systemd.unit(CONTROL_UNIT).starts > 2 and office.listens(CONTROL_PORT))
+    return pub.sign_in(office)
 
 
 def save_first_box(box, target):
@@ -124,13 +163,19 @@ def write_pub(lab, release):
     pub, target = Pub(lab, *HOSTS), lab.dir / "pub"
     office, bar, spare = pub.boxes.values()
     office.settings_file.write_text(f"code = {CODE}\n")
+    has_later_features = release in history.recorded("0.5.0")
+    office.isolate_devices()
+    office.plug_in_card()
     admin = start_pub(pub, office.boot(), bar.boot())
+    if has_later_features:
+        admin = repair_database(pub, admin, office)
     nodes = add_nodes(admin, office)
+    context = add_later_nodes(admin, office) if has_later_features else {}
     add_records(admin, bar.id, nodes)
-    context = {"office": office.id, "nodes": nodes, "token": admin.call("PUT", "/accounts/boss", {"role": "admin", "token": True})["token"],
-               "recovery code": make_code(admin)}
-    wait_for("both boxes hold the newest copy", lambda: boxes_of(admin)["recovery"]["is_current"])
-    backup = admin.request("POST", "/api/v1/backup", {"password": PASSWORD}).read()
+    context |= {"office": office.id, "nodes": nodes, "token": admin.call("PUT", "/accounts/boss", {"role": "admin", "token": True})["token"],
+                "recovery code": make_code(admin)}
+    wait_copies(admin)
+    backup = download_backup(admin)
     office.settings_file.write_text(f"code = {CODE}\n")  # the box has erased it
     save_first_box(office, target / "office")
     save_box(bar, target / "bar")

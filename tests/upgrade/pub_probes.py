@@ -102,7 +102,8 @@ def replace_first_box(hotel, box):
     wait_answered("rekey")
     office.stop_control()
     for request, reply in sorted(exchanges(), key=lambda exchange: (exchange[0]["request"], sorted(members(exchange[0])))):
-        if request["request"] in REQUESTS:
+        is_erasure = request["request"] == "keep" and not request.get("arguments")  # the server may stop before it sends this
+        if request["request"] in REQUESTS and not is_erasure:
             add_exchange(surface, "key", request, reply)
     box.cut_power()
     return without_varying_types(surface)

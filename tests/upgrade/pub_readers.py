@@ -9,9 +9,11 @@ import os
 import shutil
 import time
 import unittest.mock
+import urllib.parse
 import zoneinfo
 
 import case
+import gateway
 from clock import Clock
 from compare import stable
 from file_source import FileSource
@@ -23,7 +25,8 @@ from image_host import Builder, ImageHost
 from installation import Installation
 from lab import wait_for
 from pub import RESCUE_CODE, ZONE, Pub, boxes_of, replace_box
-from readers import advance_to_recording, context_of, pick, recorded_clock, without_problems
+from readers import advance_to_recording, context_of, copy_files, pick, recorded_clock, without_problems
+from webclient import WebClient
 
 FILE_MEMBERS = ("name", "seconds", "first_day", "last_day", "days", "hours")
 
@@ -59,6 +62,14 @@ def files_of(admin, box, context):
     return {part: [{name: file.get(name) for name in FILE_MEMBERS} for file in listing[part]] for part in ("files", "lost")}
 
 
+def tried_pages(admin, box):
+    """No route shows a stored certificate, but the encoder needs it for the page on port 8443."""
+    def tried(node):
+        response = admin.request("POST", f"/api/v1/boxes/{box.id}/try", {"node": node["id"]})
+        return {"status": response.status, "fault": json.load(response).get("fault")}
+    return {node["name"]: tried(node) for node in nodes_of(admin, box).values() if node.get("host", "").endswith(":8443")}
+
+
 def heir_values(heirs):
     return {heir["name"]: pick(heir, "former", "type", "state", "needs", "export") for heir in heirs}
 
@@ -68,7 +79,7 @@ def pub_first_box(lab, release):
     pub, context = empty_pub(lab, release, "office"), context_of(release / "pub")
     office = boot_recorded(pub, release, "office")
     admin, menu = pub.client(office, token=context["token"]), f"/sources/{context['nodes']['Menu']}/files"
-    values = site_records(admin) | files_of(admin, office, context) | {"nodes": nodes_of(admin, office)}
+    values = site_records(admin) | files_of(admin, office, context) | {"nodes": nodes_of(admin, office), "pages": tried_pages(admin, office)}
     values["downloads"] = [digest(admin.request("GET", f"/api/v1{menu}/{file['id']}/download").read()) for file in admin.call("GET", menu)["files"]]
     values["box"] = pick(admin.call("GET", f"/boxes/{office.id}"), "runs_control")
     wait_for("the box has erased the code", lambda: CODE not in office.settings_file.read_text())
@@ -126,13 +137,18 @@ def pub_spare(lab, release):
     return values
 
 
-def pub_control(lab, release):
-    """The spare's database, on a host whose clock is just after the recording."""
-    office, context, files = Installation(lab), context_of(release / "pub"), release / "pub/spare"
+def serve_database(lab, release, box):
+    """Returns a host that runs the server with this box's database. Its clock is just after the recording."""
+    office = Installation(lab)
     office.run("keygen")
-    shutil.copyfile(files / DATABASE, office.root / DATABASE)
+    shutil.copyfile(release / "pub" / box / DATABASE, office.root / DATABASE)
     office.env |= recorded_clock(lab, release / "pub").env
     office.start_control()
+    return office
+
+
+def pub_control(lab, release):
+    office, context, files = serve_database(lab, release, "spare"), context_of(release / "pub"), release / "pub/spare"
     admin, spare = office.client(token=context["token"]), json.loads((files / "var/lib/yoke-box/box.json").read_text())["id"]
     boxes = boxes_of(admin)
     values = site_records(admin) | {name: boxes.get(name) for name in ("continued", "lost", "replacements")}
@@ -143,6 +159,29 @@ def pub_control(lab, release):
     values["confirmed draft"] = admin.request("PUT", "/api/v1/recovery-code", {"code": context["draft"]}).status
     office.stop_control()
     return values
+
+
+def repaired_database(lab, release):
+    office = serve_database(lab, release, "office")
+    admin = office.client(token=context_of(release / "pub")["token"])
+    values = {"continued": boxes_of(admin).get("continued"),
+              "log": [stable(row, {"summary", "text"}) for row in admin.call("GET", "/log?limit=200")["rows"] if row["what"] == "backup"]}
+    office.stop_control()
+    return values
+
+
+def browser_link(lab, release):
+    """The gateway serves the link that the release has shown, and no other."""
+    host, context = Installation(lab), context_of(release / "pub")
+    gateway.Gateway(host.host)
+    for folder in ("etc/yoke", "var/lib/yoke"):
+        copy_files(release / "pub/office" / folder, host.root / folder)
+    host.env |= recorded_clock(lab, release / "pub").env
+    host.start_agents(context["browser screen"])
+    link = urllib.parse.urlsplit(context["link"])
+    tablet = WebClient(host.host, link.port)
+    return {name: tablet.request("GET", path).status
+            for name, path in {"page": link.path, "stream": f"{link.path}/stream?page=1", "another link": f"{link.path}0/stream?page=1"}.items()}
 
 
 def playlist_hours(lab, release):

@@ -40,6 +40,7 @@ def advance_to_recording(lab, folder):
     if time.time() > context_of(folder)["time"]:
         return
     clock, real_time = recorded_clock(lab, folder), time.time
+    lab.dir.chmod(0o711)  # a box tries a source as another user, who also reads the clock
     keep_patch(lab, unittest.mock.patch.dict(agent.SANITIZER_ENV, clock.env))
     keep_patch(lab, unittest.mock.patch("time.time", lambda: real_time() + clock.wall_s))
 

@@ -4,6 +4,7 @@ import unittest.mock
 
 import agent
 import catalog
+import club_probes
 import history
 import links
 import pub_probes
@@ -52,6 +53,14 @@ def test_the_new_server_recreates_nodes_on_an_old_box(lab, version="0.4.0"):
 
 def test_an_old_server_recreates_nodes_on_a_new_box(lab, version="0.4.0"):
     expect_recorded(version, pub_probes.pub_link, pub_probes.replace_first_box(*with_old_server(lab, version)))
+
+
+def test_the_new_server_adds_a_browser_screen_to_an_old_box(lab, version="0.5.0"):
+    expect_recorded(version, club_probes.club_link, club_probes.add_new_nodes(*with_old_box(lab, version)))
+
+
+def test_an_old_server_adds_a_browser_screen_to_a_new_box(lab, version="0.5.0"):
+    expect_recorded(version, club_probes.club_link, club_probes.add_new_nodes(*with_old_server(lab, version)))
 
 
 def connect_desk(lab, version, old_node):
