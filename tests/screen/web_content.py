@@ -73,6 +73,21 @@ def test_a_page_with_its_own_content_is_shown(lab: Lab) -> None:
         "a covered login": f"{FORM}<div style='{FULL}; background: red'>Open</div>"}.items()})
 
 
+def test_a_word_in_the_title_makes_no_login_form(lab: Lab) -> None:
+    sign = "<title>Visitors, please sign in at reception</title><h1>Visitors, please sign in at reception</h1>"
+    account = "<form><input name=user></form>"
+    expect_verdicts(lab, {
+        "a dashboard": (f"<title>Login activity</title>User <input name=user>{'<p>12:00 Office 42' * 30}", SHOWN),
+        "a dashboard without text": ("<title>Login activity</title><p style='margin: 45vh 40% 0'><input name=user>", SHOWN),
+        "a programme": (f"<title>Anmeldung | Sommerfest</title>{MENU[:1000]}<footer><input type=email name=mail></footer>", SHOWN),
+        "a sign with a link": (f"{sign}<a href=/login>Staff login</a>", SHOWN),
+        "a sign with a button": (f"{sign}<button>Staff login</button>", SHOWN),
+        "a part that only says so": (f"<title>Acme - Log in</title>{account}", LOGIN),
+        "the name of a service": ("<title>Sign in to Acme</title><a href=/sso>Sign in with Acme</a>", LOGIN),
+        "a path": (f"<script>history.replaceState(0, '', '/users/sign_in.php')</script>{account}", LOGIN),
+        "a word and a password": (f"<title>Acme staff login</title>{MENU[:1000]}{FORM}", LOGIN)})
+
+
 def test_only_a_failed_frame_that_fills_the_picture_is_a_fault(lab: Lab) -> None:
     expect_verdicts(lab, {
         "no server": (frame("OTHER:81/"), "did not load (Connection refused)"),

@@ -101,6 +101,13 @@ function inspectDocument() {
     return pictures.reduce((sum, one) => sum + placeOf(one).share, 0) < PICTURE_SHARE;
   }
 
+  /** @type {(title: string) => boolean} true for "Sign in to Acme" and "Acme - Login", but not for "Login activity" */
+  const isSignInTitle = (title) =>
+    title
+      .split(/\s[-–—]\s|[|·•‹»/#?]/)
+      .map((part) => part.trim().replace(/\sto\s.*|\.\w+$/, ""))
+      .some((part) => SIGN_IN.exec(part)?.[0] === part);
+
   /** @type {(field: HTMLInputElement, isTitled: boolean) => boolean} */
   function asksForLogin(field, isTitled) {
     if (field.type === "password") {
@@ -120,9 +127,14 @@ function inspectDocument() {
   function isLogin() {
     const [heading] = ["h1", "h2"].flatMap((name) => all.filter((one) => one.matches(name) && isDrawn(one)));
     const headline = heading && isSeen(heading) && !isWithin(heading, MARGINS) ? heading.textContent : "";
-    const isTitled = SIGN_IN.test(`${document.title} ${location.pathname} ${location.hash} ${headline}`);
+    const titles = [document.title, location.pathname, location.hash, headline].join(" | ");
+    const isTitled = isSignInTitle(titles);
     const fields = all.filter((one) => one instanceof HTMLInputElement && isDrawn(one) && asksForLogin(one, isTitled));
-    if (isTitled && fields.length > 0 && !hasText(all, TEXT_MAX.titled)) {
+    if (
+      SIGN_IN.test(titles) &&
+      fields.some((one) => one.matches("[type=password]")) &&
+      !hasText(all, TEXT_MAX.titled)
+    ) {
       return true;
     }
     const controls = all.filter(
