@@ -24,13 +24,14 @@ def add_a_web_page(admin: Person, box: BoxHost) -> None:
     (box.programs / "yoke-web").touch()
     admin.press("Check again")
     admin.press(field("name"))
-    admin.keys("Board", "Tab", "Tab", "https://127.0.0.1:8443/menu")
+    admin.keys("Board", "Tab", "Tab", "https://127.0.0.1:8443/visitors")
+    admin.press(field("show_as_is"))
     admin.press(field("language"))
     admin.keys("nl-be", "Enter")
     admin.press("Trust this certificate")
     admin.wait_text(".box-trial", "The input works")
     admin.does(SUBMIT, answer="Done Added Board")
-    admin.wait_text(".box-panel", "Reload every 15 minutes Browser built")
+    admin.wait_text(".box-panel", "Reload every 15 minutes Show as is On Browser built")
     admin.wait_text(".box-panel", "Language nl-BE")
 
 

@@ -81,6 +81,8 @@ def main(first: str) -> None:
                 time.sleep(1)
     elif source.startswith(("rtsps:", "page:https://127.0.0.1:8443")) and sys.argv[3:] != [FINGERPRINT]:
         refuse("server-error", "the TLS certificate is untrusted or expired", FINGERPRINT)
+    elif source.startswith("page:") and "/visitors" in source and "\nshow_as_is=1" not in source:
+        refuse("login-refused", "the page shows a login form")
     elif fault:
         refuse(*fault)
     else:

@@ -4,6 +4,7 @@ import hashlib
 import pathlib
 import ssl
 import threading
+import time
 import urllib.parse
 
 import case
@@ -19,7 +20,8 @@ SHORT_MENU = "<p>Soup<p>Burger<p>Salad<p>Coffee</p>"
 LEGAL = f"<p>{'Only for authorised use. ' * 40}</p>" * 4
 CENTRE = "position: fixed; inset: 0; display: grid; place-content: center"
 FULL = "position: absolute; inset: 0; width: 100%; height: 100%; border: 0"
-SHOWN, LOGIN, STALLED = "video", "login form", "did not finish loading"
+SHOWN, LOGIN, AS_IS = "video", "login form", "or select Show as is"
+PART_STALLED = f"did not finish loading in 30 s; check the servers of its scripts and frames, {AS_IS}"
 
 
 def never(request: Request) -> None:
@@ -30,16 +32,20 @@ def frame(url: str, style: str = FULL) -> str:
     return f"<iframe src={url} style='{style}'></iframe>"
 
 
-def expect_verdicts(lab: Lab, pages: dict[str, tuple[str, str]]) -> None:
+GUESSES = {"a login form": FORM, "a failed frame": frame("/503"), "a refused frame": frame("OTHER/403")}
+
+
+def expect_verdicts(lab: Lab, pages: dict[str, tuple[str, str]], options: str = "") -> None:
     """Tries each page. OTHER stands for another site, whose port 81 is closed."""
     host, elsewhere = lab.host("pc"), lab.host("other")
     WebService(host)
-    routes = {"/login": FORM, "/menu": MENU, "/never": never, "/503": lambda request: request.send("Sorry", 503), "/nested": frame("/login")}
+    routes = {"/login": FORM, "/menu": MENU, "/never": never, "/503": lambda request: request.send("Sorry", 503), "/nested": frame("/login"),
+              "/403": lambda request: request.send("Sorry", 403)}
     site, prober, wrong = Site(lab.host("server"), routes), Prober(lab, host), {}
     Site(elsewhere, routes)
     for name, (html, words) in pages.items():
         routes["/"] = "<!doctype html>" + html.replace("OTHER", f"http://{elsewhere.address}")
-        found = prober.run(f"page:{site.url}\nsize=640x360\nallow={elsewhere.address}")
+        found = prober.run(f"page:{site.url}\nsize=640x360\nallow={elsewhere.address}{options}")
         if words not in found:
             wrong[name] = found
     case.equal(wrong, {}, "pages that were misjudged")
@@ -101,8 +107,35 @@ def test_a_silent_third_party_matters_only_if_nothing_is_drawn(lab: Lab) -> None
     expect_verdicts(lab, {
         "trackers": (f"{MENU}<img src=OTHER/never?1>{frame('OTHER/never?2', '')}<script async src=OTHER/never></script>", SHOWN),
         "a style sheet and a script": (f"<link rel=stylesheet href=OTHER/never?1><script src=OTHER/never></script>{MENU}", SHOWN),
-        "the script that draws the page": ("<script src=OTHER/never></script>", STALLED),
-        "the only frame": (frame("OTHER/never"), STALLED)})
+        "the script that draws the page": ("<script src=OTHER/never></script>", PART_STALLED),
+        "the only frame": (frame("OTHER/never"), PART_STALLED)})
+
+
+def test_a_guess_names_the_option_that_turns_it_off(lab: Lab) -> None:
+    expect_verdicts(lab, {name: (html, AS_IS) for name, html in GUESSES.items()})
+
+
+def test_a_page_that_is_shown_as_is_fails_only_for_facts(lab: Lab) -> None:
+    expect_verdicts(lab, {
+        **{name: (html, SHOWN) for name, html in GUESSES.items()},
+        "an empty frame": (frame("OTHER/never"), SHOWN),
+        "its own error": ("<script>location = '/503'</script>", "HTTP 503"),
+        "its own refusal": ("<script>location = '/403'</script>", "HTTP 403")}, "\nshow_as_is=1")
+
+
+def test_a_page_that_is_shown_as_is_waits_for_a_slow_script(lab: Lab) -> None:
+    def answer_late(request: Request) -> None:
+        time.sleep(17)  # longer than any other page waits
+        request.send("document.body.style.background = 'red'", Content_Type="text/javascript")
+
+    board = Board(lab, has_fallback=False)
+    other = Site(lab.host("other"), {"/data.js": answer_late})
+    site = Site(board.server, {"/": FORM})
+    board.show(site.url)
+    board.wait_fault("login-refused", "or turn on show-as-is")
+    site.routes["/"] = painted("white", f"Loading<script src={other.url}/data.js></script>")
+    board.show(site.url, allow=other.server_address[0], show_as_is=True)
+    board.wait_shown()
 
 
 def test_a_page_that_fails_late_or_at_every_other_load_has_a_steady_fault(lab: Lab) -> None:

@@ -135,6 +135,7 @@ struct yk_options {
     const char *size, *frame_rate, *seconds, *audio, *program, *language, *certificate, *ttl;
     const char *csv, *room, *sockets, *reset, *computers, *hotkey, *switching, *audio_channel;
     const char *zoom, *allow, *time_zone;
+    bool show_as_is;
     enum yk_add_output output;
     const char *first_channel, *tuner, *link_sha256;
     bool no_service, test_power, video_wall, analog_volume, preview, encrypt, browser, renew_link;

@@ -36,6 +36,14 @@ static bool read_integer(int *out, int least, int most, const struct input *inpu
     return true;
 }
 
+static bool read_boolean(bool *out, const struct input *input)
+{
+    *out = json_is_true(input->value);
+    return json_is_boolean(input->value) ||
+           yk_refuse(input->why, YK_EXIT_CONFIG, "%s: invalid value %s; use true or false",
+                     input->place, YK_SHOWN(input->value));
+}
+
 static bool is_valid_size(int width, int height)
 {
     int longer = width > height ? width : height, shorter = width > height ? height : width;
@@ -164,10 +172,7 @@ static bool read_certificate(struct yk_encoder_settings *settings, const struct 
 
 static bool read_encrypt(struct yk_encoder_settings *settings, const struct input *input)
 {
-    settings->is_encrypted = json_is_true(input->value);
-    return json_is_boolean(input->value) ||
-           yk_refuse(input->why, YK_EXIT_CONFIG, "%s: invalid value %s; use true or false",
-                     input->place, YK_SHOWN(input->value));
+    return read_boolean(&settings->is_encrypted, input);
 }
 
 static bool read_first_channel(struct yk_encoder_settings *settings, const struct input *input)
@@ -232,6 +237,11 @@ static bool read_time_zone(struct yk_encoder_settings *settings, const struct in
     }
     memcpy(settings->page.time_zone, entry.zone, sizeof entry.zone);
     return true;
+}
+
+static bool read_show_as_is(struct yk_encoder_settings *settings, const struct input *input)
+{
+    return read_boolean(&settings->page.shows_as_is, input);
 }
 
 static const struct member {

@@ -30,7 +30,8 @@
     X(zoom, TYPE(PAGE), "a web page")                                            \
     X(token, TYPE(PAGE), "a web page")                                           \
     X(allow, TYPE(PAGE), "a web page")                                           \
-    X(time_zone, TYPE(PAGE), "a web page")
+    X(time_zone, TYPE(PAGE), "a web page")                                       \
+    X(show_as_is, TYPE(PAGE), "a web page")
 #define YK_ENCODER_MEMBER_NAME(name, ...) #name,
 #define YK_ENCODER_MEMBER_NAMES YK_ENCODER_MEMBERS(YK_ENCODER_MEMBER_NAME)
 

@@ -9,6 +9,7 @@
 enum { SOURCE = 1, GROUP, PORT, INTERFACE, SIZE, FRAME_RATE, KBITS_PER_S, FIRST_OPTION };
 
 #define RATE_PRECISION 0.005 /* 23.976 is also written as 23.98 */
+#define SHOW_AS_IS "show_as_is=1"
 
 double yk_encoder_frame_rate(double number)
 {
@@ -117,6 +118,10 @@ static bool read_page_option(struct yk_encoder_settings *settings, const char *t
 {
     struct yk_page_options *page = &settings->page;
 
+    if (strcmp(text, SHOW_AS_IS) == 0) {
+        page->shows_as_is = true;
+        return true;
+    }
     return skip_prefix(&text, "size=")          ? read_size(settings, text)
            : skip_prefix(&text, "seconds=")     ? read_positive(&settings->seconds, text)
            : skip_prefix(&text, "zoom=")        ? read_positive(&page->zoom, text)
@@ -146,6 +151,9 @@ const char *yk_encoder_settings_write_source(char out[YK_SOURCE_PACKET_MAX],
         }
         if (full.language[0] != '\0') {
             yk_append(out, YK_SOURCE_PACKET_MAX, "\n", "language=%s", full.language);
+        }
+        if (full.page.shows_as_is) {
+            yk_append(out, YK_SOURCE_PACKET_MAX, "\n", SHOW_AS_IS);
         }
     }
     return out;

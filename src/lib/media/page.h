@@ -21,6 +21,7 @@ struct yk_page_options {
     char token[YK_PAGE_TOKEN_MAX + 1];
     char allow[YK_PAGE_ALLOW_MAX + 1]; /* for yk_page_rules_parse */
     char time_zone[YK_TIME_ZONE_NAME_MAX];
+    bool shows_as_is; /* without the guesses about login forms, frames and slow scripts */
 };
 
 struct yk_page_address {

@@ -33,6 +33,8 @@ enum yk_web_event {
     YK_WEB_OTHER_CERTIFICATE, /* detail: its fingerprint */
     YK_WEB_UNTRUSTED_ELSEWHERE,
     YK_WEB_FRAME_FAILED,
+    YK_WEB_FRAME_REFUSED,
+    YK_WEB_PART_STALLED, /* a frame that fills the picture, or another server's script */
     YK_WEB_EVENT_END
 };
 

@@ -24,7 +24,7 @@ static const char public_members[] =
     " id name role kind type player interface group port host sender channel ttl hold_ms size "
     "frame_rate max_pixels kbits_per_s seconds audio audio_output program language blank_after "
     "device address input encrypt usbipd sockets listen time_zone log_level mode "
-    "audio_channel analog_volume cache_mb first_channel zoom allow ";
+    "audio_channel analog_volume cache_mb first_channel zoom allow show_as_is ";
 
 static void print_first_line(const char *path)
 {

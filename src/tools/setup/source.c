@@ -32,6 +32,7 @@ struct setting {
     const char *fallback;   /* the answer that leaves the member out */
     bool selects_in_stream; /* also applies to an external stream */
     bool is_text;           /* even if it looks like a number */
+    bool is_flag;           /* any value stands for true */
 };
 
 static bool as_usage_error(const char *option, struct yk_refusal *why)
@@ -235,7 +236,9 @@ static bool apply(json_t *object, struct yk_encoder_settings *settings,
                          "%s: requires --from; an external stream is played as it is sent",
                          setting->option);
     }
-    value = setting->is_text ? json_string(setting->value) : value_of(setting->value);
+    value = setting->is_flag   ? json_true()
+            : setting->is_text ? json_string(setting->value)
+                               : value_of(setting->value);
     if (!yk_encoder_config_member(settings, setting->member, value, setting->option, why)) {
         json_decref(value);
         return as_usage_error(setting->option, why);
@@ -369,6 +372,7 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
         {"--token", "token", token, .is_text = true},
         {"--allow", "allow", options->allow, .is_text = true},
         {"--time-zone", "time_zone", options->time_zone, .is_text = true},
+        {"--show-as-is", "show_as_is", options->show_as_is ? "" : NULL, .is_flag = true},
         {"--first-channel", "first_channel", options->first_channel,
          prompts && strstr(settings->source, YK_CHANNEL_MARK) != NULL ? "First TV channel" : NULL,
          "none", .is_text = true},

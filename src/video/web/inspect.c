@@ -55,18 +55,20 @@ static struct yk_web_report check(const struct place *at, json_t *facts, bool is
 
     if (fills && status >= HTTP_BAD_REQUEST) {
         snprintf(report.detail, sizeof report.detail, "HTTP %d", status);
-        report.event = status == HTTP_UNAUTHORIZED || status == HTTP_FORBIDDEN
-                           ? YK_WEB_LOGIN_REFUSED
-                       : is_frame ? YK_WEB_FRAME_FAILED
-                                  : YK_WEB_SERVER_ERROR;
+        if (status == HTTP_UNAUTHORIZED || status == HTTP_FORBIDDEN) {
+            report.event = is_frame ? YK_WEB_FRAME_REFUSED : YK_WEB_LOGIN_REFUSED;
+        } else {
+            report.event = is_frame ? YK_WEB_FRAME_FAILED : YK_WEB_SERVER_ERROR;
+        }
     } else if (!is_frame && facts != NULL && strncmp(scheme, "http", strlen("http")) != 0) {
         report = yk_inspect_error(at->tab, TEXT(facts, "error"));
     } else if (fills && strcmp(scheme, "chrome-error:") == 0) {
         report = yk_proxy_failure(&at->server);
         report.event = report.event == YK_WEB_DENIED ? YK_WEB_DENIED : YK_WEB_FRAME_FAILED;
     } else if (fills && strcmp(scheme, "about:") == 0 && at->server.port != 0) {
-        report.event = YK_WEB_STALLED;
-    } else if ((fills || at->is_all_content) && json_is_true(json_object_get(facts, "isLogin"))) {
+        report.event = YK_WEB_PART_STALLED;
+    } else if ((fills || at->is_all_content) && !at->tab->shows_as_is &&
+               json_is_true(json_object_get(facts, "isLogin"))) {
         report.event = YK_WEB_LOGIN_FORM;
     }
     return report;
@@ -144,8 +146,9 @@ struct yk_web_report yk_inspect(struct yk_tab *tab, uint64_t deadline)
         json_t *frame = json_object_get(facts, "frame");
 
         report = check(&at, facts, depth > 0);
-        document =
-            report.event == YK_WEB_SHOW && frame != NULL ? enter_frame(&at, found, frame) : NULL;
+        document = report.event == YK_WEB_SHOW && frame != NULL && !tab->shows_as_is
+                       ? enter_frame(&at, found, frame)
+                       : NULL;
         json_decref(found);
     }
     if (tab->devtools.reply == NULL && strcmp(at.session, tab->session) == 0) {

@@ -95,10 +95,11 @@ static bool pass_time(uint64_t duration)
 static struct yk_web_report await_page(uint64_t deadline)
 {
     uint64_t idle_by = deadline;
+    enum yk_web_event stall = YK_WEB_STALLED;
     bool needs_content = false;
 
     while (!tab.has_crashed && !tab.devtools.is_closed) {
-        needs_content |= yk_tab_abandon_silent(&tab) && !tab.is_parsed;
+        needs_content |= !tab.shows_as_is && yk_tab_abandon_silent(&tab) && !tab.is_parsed;
 
         bool has_body = json_object_size(tab.silent) == 0 ? tab.is_parsed || tab.has_content
                                                           : tab.is_parsed && tab.has_content;
@@ -119,7 +120,8 @@ static struct yk_web_report await_page(uint64_t deadline)
             struct yk_web_report verdict =
                 await_frames() || tab.has_stopped ? inspect() : REPORT(YK_WEB_STALLED);
 
-            if (verdict.event == YK_WEB_STALLED) {
+            if (verdict.event == YK_WEB_STALLED || verdict.event == YK_WEB_PART_STALLED) {
+                stall = verdict.event;
                 pass_time(PAINT_TIME);
             } else if (verdict.event != YK_WEB_SHOW || pass_time(PAINT_TIME)) {
                 return verdict;
@@ -132,7 +134,7 @@ static struct yk_web_report await_page(uint64_t deadline)
             yk_devtools_wait(&tab.devtools, after(PAINT_TIME));
         }
     }
-    return unanswered(YK_WEB_STALLED);
+    return unanswered(needs_content ? YK_WEB_PART_STALLED : stall);
 }
 
 static struct yk_web_report load(void)
@@ -189,7 +191,7 @@ static struct yk_web_report watch(uint64_t reload_at, bool is_shown)
         if (!tab.is_loading &&
             pass_time(reload_at - now < CHECK_INTERVAL ? reload_at - now : CHECK_INTERVAL)) {
             verdict = inspect();
-            verdict = verdict.event == YK_WEB_STALLED ? FINE : verdict; /* as between two slides */
+            verdict = verdict.event == YK_WEB_PART_STALLED ? FINE : verdict; /* between slides */
         } else {
             verdict = await_page(after(YK_WEB_LOAD_SECONDS * YK_SECOND));
         }
@@ -270,6 +272,7 @@ void yk_session_run(const struct yk_encoder_settings *settings)
     tab = (struct yk_tab){.devtools = {.socket = jail.devtools, .client = ENCODER},
                           .requests = {.page = &page, .token = settings->page.token},
                           .language = settings->language,
+                          .shows_as_is = settings->page.shows_as_is,
                           .before_load = hold_picture};
     if (has_started &&
         yk_tab_attach(&tab, (100 * settings->width + zoom - 1) / zoom,

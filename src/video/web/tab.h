@@ -10,6 +10,7 @@ struct yk_tab {
     struct yk_devtools devtools;
     struct yk_requests requests;
     const char *language;      /* "": the browser's own */
+    bool shows_as_is;          /* see media/page.h */
     void (*before_load)(void); /* returns when the picture may change */
 
     char session[YK_DEVTOOLS_ID_SIZE];

@@ -84,15 +84,17 @@ START_TEST(bad_input_is_refused_without_its_secret)
     expect_refusal(page, "allow", json_array(), "invalid value");
     expect_refusal(page, "time_zone", json_string("Mars/Olympus"), "unknown time zone");
     expect_refusal(page, "certificate", json_string("x"), "SHA-256 fingerprint");
+    expect_refusal(page, "show_as_is", json_string("yes"), "use true or false");
+    expect_refusal("http://a", "show_as_is", json_true(), "only to a web page");
     expect_refusal("http://a", "zoom", json_integer(100), "only to a web page");
 }
 END_TEST
 
 START_TEST(the_packet_carries_every_option)
 {
-    json_t *driver = json_pack("{s:s, s:s, s:i, s:s, s:s, s:s}", "source", "page:http://a/b",
+    json_t *driver = json_pack("{s:s, s:s, s:i, s:s, s:s, s:s, s:b}", "source", "page:http://a/b",
                                "token", "x=y", "zoom", 150, "allow", "10.0.0.1:80", "time_zone",
-                               "europe/london", "size", "640x360");
+                               "europe/london", "size", "640x360", "show_as_is", true);
     struct yk_encoder_settings received;
     char packet[YK_SOURCE_PACKET_MAX];
     int ends[2];
@@ -113,6 +115,7 @@ START_TEST(the_packet_carries_every_option)
     ck_assert_str_eq(received.page.time_zone, "Europe/London");
     ck_assert_str_eq(received.language, "nl-BE");
     ck_assert_str_eq(received.certificate, settings.certificate);
+    ck_assert(received.page.shows_as_is);
     ck_assert(received.page.zoom == 150 && received.height == 360 && received.seconds == 900);
 }
 END_TEST

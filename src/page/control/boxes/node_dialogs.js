@@ -144,9 +144,9 @@ const boxNodes = (() => {
         ? "This source was set aside when the disk was moved or copied. It becomes a new source, with its login."
         : "These files were uploaded before the disk was moved or copied. They become a new source.",
     );
-    const { size, frame_rate, seconds, zoom, allow, time_zone, language } = kept;
+    const { size, frame_rate, seconds, zoom, allow, time_zone, language, show_as_is } = kept;
     const type = kept.kept_type ?? (kept.host ? "stream" : "files"); // a box of 0.3.0 does not say
-    const typed = type === "page" ? { type, seconds, zoom, allow, time_zone, language } : { type };
+    const typed = type === "page" ? { type, seconds, zoom, allow, time_zone, language, show_as_is } : { type };
     /** @type {HTMLDialogElement} */
     const dialog = openBoxDialog(
       "Restore " + boxNodeName(kept),

@@ -259,6 +259,7 @@ const NODE_TYPES = (() => {
       zone.control.value ||= model.site.schedule_time_zone;
     }
     const language = text(stored, "language", "Language", { placeholder: "en-US" });
+    const asIs = flag(stored, "show_as_is", "Show as is: do not check for login forms, failed frames or slow scripts");
     const outdated = note("Update this box to set a page's language, or to trust a private certificate.");
     const all = rows(
       address,
@@ -272,6 +273,7 @@ const NODE_TYPES = (() => {
       text(stored, "allow", "Other private addresses that it may use", {
         placeholder: "Optional, such as 10.0.5.9:8086",
       }),
+      asIs,
       outdated,
     );
     setHidden(outdated.root, true);
@@ -281,6 +283,7 @@ const NODE_TYPES = (() => {
       offer(/** @type {BoxDescription} */ box) {
         all.offer(box);
         setHidden(language.root, !box.can_page_language);
+        setHidden(asIs.root, !box.can_show_as_is);
         setHidden(outdated.root, Boolean(box.can_page_language));
       },
     };

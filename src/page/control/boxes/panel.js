@@ -95,6 +95,7 @@ const boxPanel = (() => {
                   "Reload every": messageDurationText(node.seconds),
                   Zoom: node.zoom && node.zoom + " %",
                   "May also use": node.allow,
+                  "Show as is": node.show_as_is && "On",
                   "Browser built": browserAge,
                 }
               : { "Seconds per image": node.seconds }),

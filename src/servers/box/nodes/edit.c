@@ -10,7 +10,7 @@
 #include "drivers/input/settings.h"
 #include "media/desk_id.h"
 
-#define OPTIONS_MAX 12
+#define OPTIONS_MAX 13
 #define VALUE_MAX (YK_INPUT_COMPUTERS_MAX * (YK_ID_MAX + 1))
 #define SET_FIELD(name, type, min, max, types, try, add, change, spare, option, member) \
     set_field(line, option, YK_BOX_##type, &form->name);

@@ -103,7 +103,7 @@ static bool resolve_options(struct yk_box_form *form, const json_t *arguments,
     for (size_t i = 0; i < sizeof members / sizeof *members && good; i++) {
         const json_t *value = json_object_get(values, members[i]);
 
-        good = (!json_is_integer(value) && json_string_length(value) == 0) ||
+        good = (!json_is_integer(value) && !json_is_true(value) && json_string_length(value) == 0) ||
                yk_encoder_config_member(&form->page, members[i], value, members[i], &why) ||
                yk_box_fail(reply, YK_BOX_INVALID, members[i], "%s", why.text);
     }

@@ -11,6 +11,9 @@
 #define CHECK_PAGE "check that the page works on a computer"
 #define TRUST "check the address, and trust the certificate only if the server is yours"
 #define ALLOW "if you trust the page, add that address to the source's allowed addresses"
+#define NOT_LOADED "the page did not finish loading in " AV_STRINGIFY(YK_WEB_LOAD_SECONDS) " s"
+/* Both remedies of a fault that is only a guess. The web UI may show the first one too. */
+#define OR_AS_IS(remedy) remedy ", or turn on show-as-is", remedy ", or select Show as is"
 
 /* A process has one source. */
 static struct yk_desktop_loop loop = {.name = "web page"};
@@ -43,20 +46,21 @@ static const struct yk_failure_type causes[YK_WEB_EVENT_END] = {
          "the page leads to another server, whose certificate is not trusted",
          "use the address that it leads to", NULL},
     [YK_WEB_FRAME_FAILED] = {YK_FAULT_SERVER_ERROR, "the frame that fills the page did not load",
-                             "check the frame's server, or use the frame's own address", NULL},
+                             OR_AS_IS("check the frame's server, use the frame's own address")},
+    [YK_WEB_FRAME_REFUSED] = {YK_FAULT_LOGIN_REFUSED, "the server refused access to a frame",
+                              OR_AS_IS("correct the login or token")},
     [YK_WEB_SERVER_ERROR] = {YK_FAULT_SERVER_ERROR, "the server did not provide the page",
                              "check the address and the server", NULL},
     [YK_WEB_LOGIN_REFUSED] = {YK_FAULT_LOGIN_REFUSED, "the server refused access",
                               "correct the login or token", NULL},
     [YK_WEB_LOGIN_FORM] = {YK_FAULT_LOGIN_REFUSED,
                            "the page shows a login form, which yoke cannot fill in",
-                           "use the page's public link, an HTTP login or a valid token", NULL},
+                           OR_AS_IS("use its public link, an HTTP login or a valid token")},
     [YK_WEB_NOT_A_PAGE] = {YK_FAULT_SERVER_ERROR, "the address is a download or has no content",
                            "use the address of a web page", NULL},
-    [YK_WEB_STALLED] = {YK_FAULT_SERVER_STALLED,
-                        "the page did not finish loading in " AV_STRINGIFY(
-                            YK_WEB_LOAD_SECONDS) " s",
-                        CHECK_PAGE, NULL},
+    [YK_WEB_STALLED] = {YK_FAULT_SERVER_STALLED, NOT_LOADED, CHECK_PAGE, NULL},
+    [YK_WEB_PART_STALLED] = {YK_FAULT_SERVER_STALLED, NOT_LOADED,
+                             OR_AS_IS("check the servers of its scripts and frames")},
     [YK_WEB_HUNG] = {YK_FAULT_PAGE_FAILED, "the page stopped responding", CHECK_PAGE, NULL},
     [YK_WEB_CRASHED] = {YK_FAULT_PAGE_FAILED, "the page crashed or ran out of memory", CHECK_PAGE,
                         NULL},

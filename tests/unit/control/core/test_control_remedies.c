@@ -158,9 +158,11 @@ START_TEST(a_page_with_a_login_form_is_not_called_a_camera)
     MENTIONS(part_of(view_of("sources", MENU), "diagnosis", "remedy"), "public link");
     ck_assert_ptr_null(strstr(part_of(view_of("screens", BOX), "verdict", "detail"), "camera"));
     MENTIONS(alert_remedy(), "public link");
+    MENTIONS(alert_remedy(), "Show as is");
     ck_assert(strstr(last_text(), "camera") == NULL && strstr(last_text(), "password") == NULL);
     report(MENU, YK_FAULT_SERVER_ERROR, "page:https://a: not trusted; set driver.certificate");
     expect_no_shell(yk_text_of(view_of("sources", MENU), "why"));
+    MENTIONS(part_of(view_of("sources", MENU), "diagnosis", "remedy"), "Show as is");
     report(MENU, YK_FAULT_LOGIN_REFUSED, "rtsp://a: refused; correct it");
     MENTIONS(part_of(view_of("sources", MENU), "verdict", "remedy"), "correct the login");
 }
