@@ -42,6 +42,9 @@ SSL *yk_pin_connect(int server, const char *host, char fingerprint[YK_TLS_FINGER
     unsigned char *der = NULL;
     int size;
 
+    if (tls != NULL) { /* Chromium also accepts a server that lacks the extension of RFC 5746 */
+        SSL_set_options(tls, SSL_OP_LEGACY_SERVER_CONNECT);
+    }
     setsockopt(server, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
     if (tls != NULL && SSL_set_fd(tls, server) &&
         (ip != NULL || SSL_set_tlsext_host_name(tls, host)) && SSL_connect(tls) == 1 &&
