@@ -216,6 +216,14 @@ def trust_certificate(admin: Admin, node: str) -> None:
     true(not admin.call("POST", "/try", {"node": node, "url": "rtsps://127.0.0.2/"})["works"], "a try of another address")
     admin.change(node, url=before["source"])
     equal(admin.driver(node), before, "the source at its former address")
+    for settings, members in (({"user": "me"}, ["former_certificate"]), ({"certificate": certificate}, ["certificate"]),
+                              ({"certificate": None}, []), ({"url": "rtsps://127.0.0.3/"}, [])):
+        admin.change(node, url=url, certificate=certificate)
+        exits(admin.box.yoke("change", node, "--from", "rtsps://127.0.0.2/"), 0, "a move in a shell")
+        equal(admin.call("POST", "/try", {"node": node, **settings})["works"], bool(members), f"a try of the moved camera with {settings}")
+        admin.change(node, **settings)
+        equal([name for name in admin.driver(node) if "certificate" in name], members, f"the moved camera after {settings}")
+    admin.change(node, url=before["source"])
 
 
 @early

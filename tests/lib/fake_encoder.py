@@ -74,12 +74,13 @@ def main(first: str) -> None:
         return
     source = os.read(0, 4096).decode() if first in ("-", "--probe") else first
     fault = next((fault for word, fault in SOURCE_FAULTS.items() if word in source and "://" in source), None)
+    former = source.partition("\nformer_certificate=")[2]
     if first != "--probe":
         status = ("waiting", *fault) if fault else ("sending", "ok", "")
         with contextlib.suppress(ConnectionError):
             while os.write(0, "\n".join([*status, read_warning()]).encode()):
                 time.sleep(1)
-    elif source.startswith(("rtsps:", "page:https://127.0.0.1:8443")) and sys.argv[3:] != [FINGERPRINT]:
+    elif source.startswith(("rtsps:", "page:https://127.0.0.1:8443")) and FINGERPRINT not in (*sys.argv[3:], former):
         refuse("server-error", "the TLS certificate is untrusted or expired", FINGERPRINT)
     elif source.startswith("page:") and "/visitors" in source and "\nshow_as_is=1" not in source:
         refuse("login-refused", "the page shows a login form")

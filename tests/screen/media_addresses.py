@@ -105,10 +105,41 @@ def test_a_server_with_a_wrong_certificate_receives_nothing(lab):
         expect_faults(host, {
             f"{scheme}://{LOGIN}@localhost:{stranger.port}/a/s3cret": ("server-error", "untrusted"),
             f"{scheme}://{LOGIN}@127.0.0.1:{vouched.port}/a/s3cret": ("server-error", "does not match"),
-            f"{scheme}://{LOGIN}@localhost:{vouched.port}/a/s3cret certificate={fingerprint(own)}": ("server-error", fingerprint(known))})
+            f"{scheme}://{LOGIN}@localhost:{vouched.port}/a/s3cret certificate={fingerprint(own)}": ("server-error", fingerprint(known)),
+            f"{scheme}://{LOGIN}@localhost:{stranger.port}/a/s3cret former_certificate={fingerprint(known)}": ("server-error", fingerprint(own)),
+            f"{scheme}://{LOGIN}@127.0.0.1:{vouched.port}/a/s3cret former_certificate={fingerprint(own)}": ("server-error", "does not match"),
+            f"{scheme}://{LOGIN}@localhost:{stranger.port}/a/s3cret certificate={fingerprint(known)} former_certificate={fingerprint(own)}":
+                ("server-error", "not the trusted one")})
     case.equal(b"".join(received), b"", "what the servers received")
     Relay(host, f"rtsps://{LOGIN}@127.0.0.1:{stranger.port}/a", f"certificate={fingerprint(own)}")
     wait_for("a request to the trusted server", lambda: b"OPTIONS" in b"".join(received))
+
+
+@case.light
+def test_a_former_certificate_is_trusted_beside_the_authorities(lab):
+    need_encoder()
+    host, received = lab.host("enc"), []
+    own, known, third = (make_certificate(lab.dir / f"{stem}.pem", name)
+                         for stem, name in (("own", "other.test"), ("known", "localhost"), ("third", "localhost")))
+    trust(host, known)
+    option = f"former_certificate={fingerprint(own)}"
+    for scheme in ("rtsps", "rtmps"):
+        for certificate in (own, known):
+            requests = []
+            server = Listener(host, lambda connection, requests=requests: requests.append(connection.recv(4096)), certificate)
+            relay = Relay(host, f"{scheme}://localhost:{server.port}/a/b", option)
+            wait_for(f"a request by {scheme} to the server with {certificate.name}", lambda requests=requests: any(requests))
+            relay.process.kill()
+
+    ffmpeg(f"{VIDEO} -t 2 {H264}", lab.dir / "clip.ts")
+    replaced = WebServer(host, certificate=known)
+    stranger = Listener(host, lambda connection: received.append(connection.recv(4096)), third)
+    moved = Listener(host, answer("HTTP/1.1 302 Found", f"Location: https://localhost:{stranger.port}/"), own)
+    expect_faults(host, {f"https://127.0.0.1:{moved.port}/ {option}": ("server-error", fingerprint(third))})
+    case.equal(b"".join(received), b"", "what a server received behind a redirect from the trusted one")
+    for name, server in (("moved", WebServer(host, certificate=own)), ("replaced", replaced)):
+        driver = {"type": "igmp", "interface": "eth0", "source": f"{server.url}/clip.ts", "former_certificate": fingerprint(own)}
+        case.encoder(lab, name, host, media={**MEDIA, "port": server.server_port}, driver=driver).wait_state("active")
 
 
 @case.light

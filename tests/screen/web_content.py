@@ -185,6 +185,30 @@ def test_a_page_over_https_has_only_the_trusted_certificate(lab: Lab) -> None:
     board.wait_shown()
 
 
+def test_a_page_with_a_former_certificate_leaves_any_other_to_the_browser(lab: Lab) -> None:
+    board = Board(lab, has_fallback=False)
+    first, second = (make_certificate(lab.dir / f"{name}.pem", "board.test") for name in ("first", "second"))
+    site = Site(board.server, {"/": RED_PAGE}, 8443, certificate=second)
+    board.show(site.url, former_certificate=fingerprint(first))
+    board.wait_fault("server-error", f"is not trusted; check this host's date, or set driver.certificate to {fingerprint(second)}")
+    case.equal(site.requests, [], "requests to the server with another certificate")
+    site.certificate = first
+    board.wait_shown()
+
+
+def test_an_older_tls_server_can_be_trusted(lab: Lab) -> None:
+    case.need_program("gnutls-serv")
+    host, server = lab.host("pc"), lab.host("server")
+    WebService(host)
+    certificate, prober = make_certificate(lab.dir / "server.pem", "board.test"), Prober(lab, host)
+    process = server.spawn("gnutls-serv", ["gnutls-serv", "--http", "-a", "-p", "443", "--x509certfile", certificate, "--x509keyfile",
+                                           certificate.with_suffix(".key"), "--priority", "NORMAL:-VERS-TLS1.3:%DISABLE_SAFE_RENEGOTIATION"])
+    wait_for("the server listens", lambda: "listening" in process.log())
+    page = f"page:https://{server.address}/\nsize=640x360"
+    case.true(fingerprint(certificate) in (found := prober.run(page)), f"the fingerprint to trust: {found}")
+    case.true(SHOWN in (found := prober.run(page, TRUST=fingerprint(certificate))), f"the page: {found}")
+
+
 def test_a_page_and_its_frames_are_online_and_have_the_language(lab: Lab) -> None:
     def note(request: Request) -> None:
         facts.append(f"{urllib.parse.unquote(request.path)} {request.headers['Accept-Language']}")

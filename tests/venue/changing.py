@@ -95,15 +95,28 @@ def test_a_source_changes_its_kind_and_keeps_the_rest(lab: Lab) -> None:
     equal((host.changed("--reset", "from")["driver"], host.drop_ins()), ({"type": "igmp"}, set()), "an external stream")
 
 
-def test_a_certificate_is_trusted_only_for_its_server(lab: Lab) -> None:
+def test_a_certificate_is_the_only_trusted_one_only_for_its_server(lab: Lab) -> None:
     host, trusted = Host(lab), "ab" * 32
-    for scheme in ("rtsps", "page:https"):
-        for rest, is_kept in (("me:new@127.0.0.1/b", True), ("127.0.0.2/a", False), ("127.0.0.1:8443/a", False),
-                              (f"127.0.0.2/a --certificate {trusted}", True)):
-            host.configure("producer", {"type": "igmp", "source": f"{scheme}://127.0.0.1/a", "certificate": trusted}, media=MEDIA)
-            done = exits(host.change(*f"--from {scheme}://{rest}".split()), 0, rest)
-            equal((trusted in (host.etc / "a.json").read_text(), '"certificate"' in done.err), (is_kept, not is_kept),
-                  f"the certificate and its warning for {scheme}://{rest}")
+    only, former = "certificate", "former_certificate"
+    for scheme, other in (("rtsps", "page:https"), ("page:https", "https")):
+        for before, words, after, warns in (
+                (only, f"--from {scheme}://me:new@127.0.0.1/b", only, False),
+                (only, f"--from {scheme}://127.0.0.2/a", former, True),
+                (only, f"--from {scheme}://127.0.0.1:8443/a", former, True),
+                (only, f"--from {scheme}://127.0.0.2/a --certificate {trusted}", only, False),
+                (only, f"--from {scheme}://127.0.0.2/a --reset certificate", None, False),
+                (only, f"--from {other}://127.0.0.1/a", None, True),
+                (only, "--from rtsp://127.0.0.2/a", None, True),
+                (former, f"--from {scheme}://127.0.0.3/a", former, False),
+                (former, f"--from {other}://127.0.0.1/a", None, True),
+                (former, "--size 640x360", former, False),
+                (former, f"--certificate {trusted}", only, False),
+                (former, "--reset certificate", None, False)):
+            host.configure("producer", {"type": "igmp", "source": f"{scheme}://127.0.0.1/a", before: trusted}, media=MEDIA)
+            done = exits(host.change(*words.split()), 0, words)
+            driver = json.loads((host.etc / "a.json").read_text())["driver"]
+            equal(([name for name, value in driver.items() if value == trusted], f'"{before}"' in done.err), ([after] if after else [], warns),
+                  f"the {before} of {scheme} and its warning after {words}")
 
 
 def test_only_our_encoder_in_a_site_with_a_key_encrypts(lab: Lab) -> None:

@@ -141,6 +141,10 @@ static void append_options(json_t *command, const struct yk_encoder_settings *en
     if (encoder->certificate[0] != 0) {
         json_array_append_new(command, json_sprintf("certificate=%s", encoder->certificate));
     }
+    if (encoder->former_certificate[0] != 0) {
+        json_array_append_new(command,
+                              json_sprintf(YK_ENCODER_FORMER "%s", encoder->former_certificate));
+    }
     if (encoder->is_encrypted) {
         json_array_append_new(command, json_string(YK_ENCODER_KEY_ON_INPUT));
     }

@@ -154,7 +154,8 @@ static bool read_language(struct yk_encoder_settings *settings, const struct inp
                      input->place, YK_SHOWN(input->value));
 }
 
-static bool read_certificate(struct yk_encoder_settings *settings, const struct input *input)
+static bool read_fingerprint(char out[YK_TLS_FINGERPRINT_SIZE],
+                             const struct yk_encoder_settings *settings, const struct input *input)
 {
     if (strncmp(settings->source, "rtsp:", 5) == 0 || strncmp(settings->source, "rtmp:", 5) == 0 ||
         strncmp(settings->source, "srt:", 4) == 0) {
@@ -163,11 +164,21 @@ static bool read_certificate(struct yk_encoder_settings *settings, const struct 
                          input->place, YK_URL_REDACTED(settings->source)) ||
                yk_mark_plain(input->why);
     }
-    return yk_fingerprint_parse(settings->certificate, input->text) ||
+    return yk_fingerprint_parse(out, input->text) ||
            yk_refuse(input->why, YK_EXIT_CONFIG,
                      "%s: invalid value %s; use the certificate's SHA-256 fingerprint (64 hex "
                      "digits), or give yoke add a readable PEM or DER file",
                      input->place, YK_SHOWN(input->value));
+}
+
+static bool read_certificate(struct yk_encoder_settings *settings, const struct input *input)
+{
+    return read_fingerprint(settings->certificate, settings, input);
+}
+
+static bool read_former_certificate(struct yk_encoder_settings *settings, const struct input *input)
+{
+    return read_fingerprint(settings->former_certificate, settings, input);
 }
 
 static bool read_encrypt(struct yk_encoder_settings *settings, const struct input *input)

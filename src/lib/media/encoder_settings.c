@@ -128,6 +128,8 @@ static bool read_page_option(struct yk_encoder_settings *settings, const char *t
            : skip_prefix(&text, "token=")       ? read_text(page->token, sizeof page->token, text)
            : skip_prefix(&text, "certificate=") ? yk_fingerprint_parse(settings->certificate, text)
            : skip_prefix(&text, "language=")    ? yk_language_parse_tag(settings->language, text)
+           : skip_prefix(&text, YK_ENCODER_FORMER)
+               ? yk_fingerprint_parse(settings->former_certificate, text)
            : skip_prefix(&text, "allow=")
                ? read_text(page->allow, sizeof page->allow, text)
                : skip_prefix(&text, "time_zone=") &&
@@ -148,6 +150,10 @@ const char *yk_encoder_settings_write_source(char out[YK_SOURCE_PACKET_MAX],
                   full.page.time_zone);
         if (full.certificate[0] != '\0') {
             yk_append(out, YK_SOURCE_PACKET_MAX, "\n", "certificate=%s", full.certificate);
+        }
+        if (full.former_certificate[0] != '\0') {
+            yk_append(out, YK_SOURCE_PACKET_MAX, "\n", YK_ENCODER_FORMER "%s",
+                      full.former_certificate);
         }
         if (full.language[0] != '\0') {
             yk_append(out, YK_SOURCE_PACKET_MAX, "\n", "language=%s", full.language);
@@ -215,6 +221,9 @@ static bool read_option(struct yk_encoder_settings *settings, const char *text)
     }
     if (skip_prefix(&text, "certificate=")) {
         return yk_fingerprint_parse(settings->certificate, text);
+    }
+    if (skip_prefix(&text, YK_ENCODER_FORMER)) {
+        return yk_fingerprint_parse(settings->former_certificate, text);
     }
     if (skip_prefix(&text, "audio=")) {
         return read_text(settings->audio, sizeof settings->audio, text);

@@ -3,10 +3,10 @@
  *   yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS SIZE FRAME-RATE KBITS-PER-S [NAME=VALUE]...
  *
  * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is max_pixels, seconds, audio, program,
- * language, certificate, ttl, key, cache, cache_mb or size. A SIZE of "auto" stands for a node
- * without "driver.size"; "size=auto" follows for one that sets it to "auto".
+ * language, certificate, former_certificate, ttl, key, cache, cache_mb or size. A SIZE of "auto"
+ * stands for a node without "driver.size"; "size=auto" follows for one that sets it to "auto".
  * If SOURCE is "-", the first packet on standard input holds it, which keeps a password out of ps.
- * For a web page, lines of NAME=VALUE follow in that packet.
+ * For a web page or a probe, lines of NAME=VALUE may follow in that packet.
  * With "key=-", the next packet is a struct yk_sealer, and the stream is encrypted. */
 #pragma once
 
@@ -22,9 +22,11 @@
 #define YK_ENCODER_USAGE                                                                 \
     "usage: yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS WIDTHxHEIGHT FRAME-RATE "   \
     "KBITS-PER-S [max_pixels=N] [seconds=N] [audio=DEVICE] [program=N] [language=CODE] " \
-    "[certificate=SHA256] [ttl=N] [key=-] [cache=FOLDER] [cache_mb=N] [size=auto]\n"
+    "[certificate=SHA256] [former_certificate=SHA256] [ttl=N] [key=-] [cache=FOLDER] "   \
+    "[cache_mb=N] [size=auto]\n"
 #define YK_ENCODER_KEY_ON_INPUT "key=-"
 #define YK_ENCODER_CACHE "cache="
+#define YK_ENCODER_FORMER "former_certificate="
 #define YK_ENCODER_AUTO "auto"
 #define YK_ENCODER_SIZE_AUTO "size=auto"
 #define YK_ENCODER_SOURCE_ON_INPUT "-"
@@ -60,6 +62,7 @@ struct yk_encoder_settings {
     /* Of the preferred audio track, ISO 639, or of a page, BCP 47; "": the default. */
     char language[YK_LANGUAGE_TAG_MAX];
     char certificate[YK_TLS_FINGERPRINT_SIZE]; /* the only one to trust; "": those of known CAs */
+    char former_certificate[YK_TLS_FINGERPRINT_SIZE]; /* trusted together with those of the CAs */
     bool is_encrypted;
     const char *cache; /* the folder for prepared videos, borrowed; NULL: none are prepared */
     int cache_mb;      /* its limit; 0 in a configuration turns it off */

@@ -294,6 +294,22 @@ static void drop(json_t *object, const char *member)
     }
 }
 
+static bool sets_certificate(const struct yk_options *options)
+{
+    return options->certificate != NULL || yk_option_is_reset(options, "--certificate");
+}
+
+/* Only a connection can tell whether the server has moved or was replaced, so both may play. */
+static void move_certificate(json_t *driver)
+{
+    if (json_object_set(driver, "former_certificate", json_object_get(driver, "certificate")) ==
+        0) {
+        json_object_del(driver, "certificate");
+        yk_print_error("warning: the address has changed, so \"certificate\" is no longer the only "
+                       "trusted one; repeat --certificate to reject all others");
+    }
+}
+
 /* Removes the members that only made sense for the former input. */
 static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settings,
                        const struct yk_options *options)
@@ -315,9 +331,11 @@ static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settin
         drop(draft->driver, "seconds");
         drop(draft->driver, "language");
     }
-    if (options->certificate == NULL &&
-        !(keeps_type(draft) && yk_url_has_same_origin(former, settings.source))) {
+    if (!sets_certificate(options) && !keeps_type(draft)) {
         drop(draft->driver, "certificate");
+        drop(draft->driver, "former_certificate");
+    } else if (!sets_certificate(options) && !yk_url_has_same_origin(former, settings.source)) {
+        move_certificate(draft->driver);
     }
     if (keeps_type(draft) && !yk_page_keeps_token(former, settings.source)) {
         drop(draft->driver, "token");
@@ -387,6 +405,9 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
         } else if (prompts && all[i].prompt != NULL) {
             is_valid = prompt_for(object, settings, all[i], why);
         }
+    }
+    if (sets_certificate(options)) {
+        json_object_del(object, "former_certificate");
     }
     if (is_valid && !yk_encoder_config_check_channel(settings, object, "--first-channel", why)) {
         return as_usage_error("--first-channel", why);

@@ -42,6 +42,7 @@ static struct {
     int listener;
     const struct yk_page_address *page;
     const char *certificate;
+    bool is_exclusive;
     sem_t slots;
     atomic_bool has_moved;
     pthread_mutex_t gate_lock;
@@ -260,25 +261,33 @@ static bool is_pinned(int browser, const struct outcome *outcome)
            (recv(browser, &first, 1, MSG_PEEK) != 1 || first == SSL3_RT_HANDSHAKE);
 }
 
-/* The outcome is recorded only once it is final, because the browser connects several times. */
-static void serve_connected(int browser, int server, struct outcome *outcome)
+/* The outcome is recorded only once it is final, because the browser connects several times.
+ * Returns the server's socket, which it may have replaced. */
+static int serve_connected(int browser, int server, struct outcome *outcome)
 {
     struct yk_web_report other = {.event = YK_WEB_OTHER_CERTIFICATE};
     bool has_pin = is_pinned(browser, outcome);
     SSL *tls = has_pin ? yk_pin_connect(server, outcome->host, other.detail) : NULL;
 
-    if (tls != NULL && strcmp(other.detail, proxy.certificate) != 0) {
-        outcome->failure = other;
+    if (has_pin && strcmp(other.detail, proxy.certificate) != 0) {
+        if (!proxy.is_exclusive) { /* the browser's handshake needs a new connection */
+            close(server);
+            server = open_server(outcome);
+            has_pin = false;
+        } else if (tls != NULL) {
+            outcome->failure = other;
+        }
     }
     record(outcome);
     setsockopt(browser, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
     setsockopt(server, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
-    if (!has_pin) {
+    if (!has_pin && server >= 0) {
         relay(browser, server);
     } else if (tls != NULL && outcome->failure.event == 0) {
         yk_pin_relay(browser, tls);
     }
     SSL_free(tls);
+    return server;
 }
 
 static void serve(int browser)
@@ -300,7 +309,7 @@ static void serve(int browser)
         record(&outcome);
     }
     if (write_all(browser, reply, sizeof reply) && server >= 0) {
-        serve_connected(browser, server, &outcome);
+        server = serve_connected(browser, server, &outcome);
     }
     close(server);
     pthread_mutex_lock(&proxy.lock);
@@ -340,10 +349,11 @@ static void *accept_one(void *unused)
 }
 
 bool yk_proxy_start(int listener, const struct yk_page_address *page,
-                    const struct yk_page_rules *rules, const char *certificate)
+                    const struct yk_page_rules *rules, const char *certificate, bool is_exclusive)
 {
     signal(SIGPIPE, SIG_IGN); /* for OpenSSL */
     proxy.certificate = certificate;
+    proxy.is_exclusive = is_exclusive;
     proxy.listener = listener;
     proxy.page = page;
     proxy.gate.rules = *rules;

@@ -5,10 +5,11 @@
 #include "media/page.h"
 #include "media/web.h"
 
-/* Serves `listener` in threads of its own. `certificate` is the fingerprint of the only one that
- * the page's host may present, or "". It and `page` must stay valid. */
+/* Serves `listener` in threads of its own. `certificate` is the fingerprint of one that the page's
+ * host may present, or "". It and `page` must stay valid. Unless `is_exclusive`, the browser
+ * verifies any other. */
 bool yk_proxy_start(int listener, const struct yk_page_address *page,
-                    const struct yk_page_rules *rules, const char *certificate);
+                    const struct yk_page_rules *rules, const char *certificate, bool is_exclusive);
 /* Opens the port to which the page's server has redirected it for HTTPS. */
 void yk_proxy_upgrade(int port);
 /* Closes the connections to this host and port, which fails their requests. */

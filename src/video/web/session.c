@@ -256,6 +256,8 @@ static void keep_showing(uint64_t reload_interval)
 void yk_session_run(const struct yk_encoder_settings *settings)
 {
     const int zoom = settings->page.zoom;
+    const bool is_exclusive = settings->certificate[0] != '\0';
+    const char *certificate = is_exclusive ? settings->certificate : settings->former_certificate;
     struct yk_page_rules rules;
     char key_hash[YK_PIN_KEY_HASH_SIZE] = "";
     struct yk_jail jail = {.log = -1};
@@ -263,9 +265,9 @@ void yk_session_run(const struct yk_encoder_settings *settings)
     bool has_started =
         is_installed && yk_page_address_parse(&page, settings->source) &&
         yk_page_rules_parse(&rules, settings->page.allow, "", &(struct yk_refusal){0}) &&
-        (settings->certificate[0] == '\0' || yk_pin_init(key_hash)) &&
+        (certificate[0] == '\0' || yk_pin_init(key_hash)) &&
         yk_jail_start(&jail, settings, key_hash) &&
-        yk_proxy_start(jail.listener, &page, &rules, settings->certificate) &&
+        yk_proxy_start(jail.listener, &page, &rules, certificate, is_exclusive) &&
         yk_packet_send(ENCODER, &(struct yk_web_report){.event = YK_WEB_DISPLAY}, sizeof reported,
                        jail.display, 0);
 

@@ -84,6 +84,7 @@ START_TEST(bad_input_is_refused_without_its_secret)
     expect_refusal(page, "allow", json_array(), "invalid value");
     expect_refusal(page, "time_zone", json_string("Mars/Olympus"), "unknown time zone");
     expect_refusal(page, "certificate", json_string("x"), "SHA-256 fingerprint");
+    expect_refusal(page, "former_certificate", json_string("x"), "SHA-256 fingerprint");
     expect_refusal(page, "show_as_is", json_string("yes"), "use true or false");
     expect_refusal("http://a", "show_as_is", json_true(), "only to a web page");
     expect_refusal("http://a", "zoom", json_integer(100), "only to a web page");
@@ -103,6 +104,7 @@ START_TEST(the_packet_carries_every_option)
     json_decref(driver);
     strcpy(settings.language, "nl-BE");
     memset(settings.certificate, 'a', sizeof settings.certificate - 1);
+    memset(settings.former_certificate, 'b', sizeof settings.former_certificate - 1);
     yk_encoder_settings_write_source(packet, &settings);
     ck_assert_int_eq(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends), 0);
     ck_assert_int_gt(send(ends[0], packet, strlen(packet), 0), 0);
@@ -115,6 +117,7 @@ START_TEST(the_packet_carries_every_option)
     ck_assert_str_eq(received.page.time_zone, "Europe/London");
     ck_assert_str_eq(received.language, "nl-BE");
     ck_assert_str_eq(received.certificate, settings.certificate);
+    ck_assert_str_eq(received.former_certificate, settings.former_certificate);
     ck_assert(received.page.shows_as_is);
     ck_assert(received.page.zoom == 150 && received.height == 360 && received.seconds == 900);
 }

@@ -106,8 +106,8 @@ static void set_form(struct line *line, const struct yk_box_form *form)
         set(line, "token", "");
     }
     line->command.input = line->input[0] != '\0' ? line->input : NULL;
-    if (strcmp(form->fingerprint, form->stored.fingerprint) != 0 ||
-        (is_new_input && form->fingerprint[0] != '\0')) { /* --from may drop it */
+    if (strcmp(form->fingerprint, form->stored.fingerprint) != 0 || form->drops_former ||
+        (is_new_input && form->fingerprint[0] != '\0')) { /* it stays the only trusted one */
         set(line, "certificate", form->fingerprint);
     }
     if (form->link_hash.hex[0] != '\0') {

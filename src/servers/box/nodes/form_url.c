@@ -54,6 +54,8 @@ static bool resolve_certificate(struct yk_box_form *form, struct yk_box_reply *r
                        : form->url.is_given       ? ""
                                                   : form->stored.fingerprint;
 
+    form->drops_former = form->stored.former_fingerprint[0] != '\0' &&
+                         (form->certificate.is_given || form->url.is_given);
     return text[0] == '\0' || yk_fingerprint_parse(form->fingerprint, text) ||
            INVALID("certificate", "use its SHA-256 fingerprint, which has 64 hex digits");
 }
@@ -103,9 +105,10 @@ static bool resolve_options(struct yk_box_form *form, const json_t *arguments,
     for (size_t i = 0; i < sizeof members / sizeof *members && good; i++) {
         const json_t *value = json_object_get(values, members[i]);
 
-        good = (!json_is_integer(value) && !json_is_true(value) && json_string_length(value) == 0) ||
-               yk_encoder_config_member(&form->page, members[i], value, members[i], &why) ||
-               yk_box_fail(reply, YK_BOX_INVALID, members[i], "%s", why.text);
+        good =
+            (!json_is_integer(value) && !json_is_true(value) && json_string_length(value) == 0) ||
+            yk_encoder_config_member(&form->page, members[i], value, members[i], &why) ||
+            yk_box_fail(reply, YK_BOX_INVALID, members[i], "%s", why.text);
     }
     json_decref(values);
     return good;

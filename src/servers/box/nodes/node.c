@@ -162,6 +162,7 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
     }
     memcpy(node->source, input.source, sizeof node->source);
     memcpy(node->fingerprint, input.certificate, sizeof node->fingerprint);
+    memcpy(node->former_fingerprint, input.former_certificate, sizeof node->former_fingerprint);
     node->first_channel = input.first_channel;
     show(node, "size", copy(driver, "size")); /* also where the form cannot change it */
     if (input.has_frame_rate) {

@@ -26,7 +26,8 @@ struct yk_box_node {
     bool is_transmitter;             /* tells the two kinds of appliance apart */
     json_t *view;            /* as `describe` lists it, without secrets; the caller frees it */
     char source[YK_URL_MAX]; /* "driver.source", which may hold secrets */
-    char fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* "driver.certificate" */
+    char fingerprint[YK_TLS_FINGERPRINT_SIZE];        /* "driver.certificate" */
+    char former_fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* "driver.former_certificate" */
     struct yk_tv_channel first_channel;
     struct yk_igmp_media multicast; /* if its port is set, `source` is an external stream's URL */
     char token[YK_PAGE_TOKEN_MAX + 1];

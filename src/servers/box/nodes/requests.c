@@ -57,6 +57,10 @@ static bool try_input(const struct yk_box_form *form, struct yk_box_reply *reply
     } else {
         yk_tv_channel_insert(source, form->source, &form->channel);
     }
+    if (form->stored.former_fingerprint[0] != '\0' && !form->drops_former) {
+        yk_append(source, sizeof source, "\n", YK_ENCODER_FORMER "%s",
+                  form->stored.former_fingerprint);
+    }
     if (!yk_box_node_types[form->stored.type].can_try || form->source[0] == '\0') {
         return yk_box_fail(reply, YK_BOX_INVALID, "type",
                            "type: only stream, page, capture and test can be tried");

@@ -25,7 +25,7 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
     int result;
 
     yk_clues_collect();
-    yk_tls_init(source->settings->certificate);
+    yk_tls_init(source->settings->certificate, source->settings->former_certificate);
     yk_source_confine(YK_SANDBOX_NETWORK, (const char *const[]){NULL});
     source->state = yk_queue_new();
     result = source->state == NULL ? AVERROR(ENOMEM) : avformat_network_init();

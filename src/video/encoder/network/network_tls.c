@@ -2,6 +2,7 @@
 
 #include <dlfcn.h>
 #include <gnutls/gnutls.h>
+#include <gnutls/x509.h>
 #include <libavformat/avformat.h>
 #include <libavutil/avstring.h>
 #include <string.h>
@@ -9,22 +10,28 @@
 #include "encoder/network/network_cause.h"
 
 static int (*library_handshake)(gnutls_session_t session);
-static const char *trusted = "";
+static const char *trusted = "", *also_trusted = "";
 static bool is_intercepting;
+static _Thread_local bool is_also_trusted;    /* the server of this thread's latest handshake */
 static _Thread_local char expected_host[256]; /* "": FFmpeg verifies the server */
 
 static enum yk_cause check_server(gnutls_session_t session)
 {
+    char fingerprint[YK_TLS_FINGERPRINT_SIZE];
     unsigned count = 0, status = 0;
     const gnutls_datum_t *chain = gnutls_certificate_get_peers(session, &count);
 
     if (chain == NULL || count == 0) {
         return YK_CAUSE_TLS;
     }
-    yk_fingerprint_of(yk_clues.certificate, chain[0].data, chain[0].size);
+    yk_fingerprint_of(fingerprint, chain[0].data, chain[0].size);
+    memcpy(yk_clues.certificate, fingerprint, sizeof fingerprint); /* all threads share that */
     if (trusted[0] != '\0') {
-        return strcmp(yk_clues.certificate, trusted) == 0 ? YK_CAUSE_NONE
-                                                          : YK_CAUSE_OTHER_CERTIFICATE;
+        return strcmp(fingerprint, trusted) == 0 ? YK_CAUSE_NONE : YK_CAUSE_OTHER_CERTIFICATE;
+    }
+    is_also_trusted = strcmp(fingerprint, also_trusted) == 0;
+    if (is_also_trusted) {
+        return YK_CAUSE_NONE;
     }
     if (expected_host[0] == '\0') {
         return YK_CAUSE_NONE; /* FFmpeg verifies it next; only FFmpeg knows a redirect's host */
@@ -48,6 +55,21 @@ __attribute__((visibility("default"))) int gnutls_handshake(gnutls_session_t ses
     return result;
 }
 
+/* FFmpeg verifies a server with these two calls, right after the handshake. GnuTLS implements them
+ * with the more general functions that they call here. */
+__attribute__((visibility("default"))) int
+gnutls_certificate_verify_peers2(gnutls_session_t session, unsigned *status)
+{
+    *status = 0;
+    return is_also_trusted ? 0 : gnutls_certificate_verify_peers(session, NULL, 0, status);
+}
+
+__attribute__((visibility("default"))) unsigned
+gnutls_x509_crt_check_hostname(gnutls_x509_crt_t cert, const char *hostname)
+{
+    return is_also_trusted || gnutls_x509_crt_check_hostname2(cert, hostname, 0);
+}
+
 /* False if libavformat has a copy of GnuTLS inside it, whose handshake cannot be replaced. */
 static bool libavformat_uses(const void *handshake)
 {
@@ -63,12 +85,13 @@ static bool libavformat_uses(const void *handshake)
     return is_linked && strstr(configuration, "--enable-gnutls") != NULL;
 }
 
-void yk_tls_init(const char *fingerprint)
+void yk_tls_init(const char *only, const char *also)
 {
     void *library = dlsym(RTLD_NEXT, "gnutls_handshake");
 
     memcpy(&library_handshake, &library, sizeof library_handshake);
-    trusted = fingerprint;
+    trusted = only;
+    also_trusted = also;
     is_intercepting = library != NULL && dlsym(RTLD_DEFAULT, "gnutls_handshake") != library &&
                       libavformat_uses(library);
 }

@@ -8,9 +8,9 @@
 #include <libavutil/dict.h>
 #include <stdbool.h>
 
-/* `fingerprint` names the only certificate to accept; "": those of the host's authorities. Keeps
- * it. Call this before entering the sandbox. */
-void yk_tls_init(const char *fingerprint);
+/* `only` is the fingerprint of the only certificate to accept; "": those of the host's authorities,
+ * and the one that `also` names. Keeps both. Call this before entering the sandbox. */
+void yk_tls_init(const char *only, const char *also);
 /* Call this before connecting to `url`. False if this build of FFmpeg would not check the server. */
 bool yk_tls_expect(const char *url);
 /* Adds the options that every HTTP and RTMP request needs. Returns 0 or a libav error. */
