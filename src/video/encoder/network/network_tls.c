@@ -29,7 +29,7 @@ static enum yk_cause check_server(gnutls_session_t session)
     if (trusted[0] != '\0') {
         return strcmp(fingerprint, trusted) == 0 ? YK_CAUSE_NONE : YK_CAUSE_OTHER_CERTIFICATE;
     }
-    is_also_trusted = strcmp(fingerprint, also_trusted) == 0;
+    is_also_trusted = also_trusted[0] != '\0' && strcmp(fingerprint, also_trusted) == 0;
     if (is_also_trusted) {
         return YK_CAUSE_NONE;
     }
