@@ -90,8 +90,9 @@ STAGES = [
           scans="*.c *.h src/page/*.js", incremental="tools/format/run --check {changed}"),
     Stage("scripts", "git grep -lE '^#!.*[/ ](ba|da)?sh$' | xargs shellcheck", "ci", ".ci/* .shellcheckrc",
           scans="* !src/* !*.md !*.py !*.c !*.h !*.png !*.svg !docs/man/*"),
-    # The upgrade tests play the recorded playlists with the encoder.
-    Stage("build", f"make {JOBS} programs tests $BUILD/yoke-encoder $BUILD/yoke-preview", "check encoder preview", is_setup=True),
+    # The upgrade tests play the recorded playlists with the encoder, and open the recorded links with the gateway.
+    Stage("build", f"make {JOBS} programs tests $BUILD/yoke-encoder $BUILD/yoke-gateway $BUILD/yoke-preview", "check encoder gateway preview",
+          is_setup=True),
 
     # These use virtual time, so they can run while the other steps wait.
     check("scale", f"{CORE} tests/scale/* tests/sim/*", goals="$(SCALE)", nice=5, shares_session=True),
