@@ -126,6 +126,26 @@ def test_a_rooms_skip_holds_the_channel_and_the_other_room_is_told(lab):
         anna.wait("the warning's end", lambda: not anna.texts("#next-run.missed-channel"))
 
 
+def test_a_skip_of_one_row_does_not_hold_a_channel_that_its_screens_have_left(lab):
+    venue = Venue(lab, {"Bar": ["TV 1"], "Terrace": ["TV 1"]}, ["News"], real=False)
+    venue.control.wait_heard(venue.add("sat-1", "producer", "Sat 1", more={"tuner": DirecTV(venue.host).config()}))
+    venue.control.switch(["terrace-tv-1"], "sat-1")
+    venue.put("salvos", "Close", lines=[{"screen": "*", "source": "sat-1"}], channels={"sat-1": "206"})
+    schedule_close(venue, 10)
+    venue.control.call("POST", "/schedules/Close/delay", {"screens": ["room:Terrace"]})
+
+    def tuner_status():
+        return next(run["status"] for run in venue.control.call("GET", "/upcoming")["runs"] if run["tuners"])
+
+    with venue.page() as anna:
+        anna.press(".run-words")
+        anna.wait_text(".next-runs", "Delayed by")
+        anna.does(".next-runs > :last-child [name=skip]", answer="Close is skipped once")
+    equal(tuner_status(), "skipped", "the channel while Terrace shows it")
+    venue.control.switch(["terrace-tv-1"], "news")
+    wait_for("the channel is on time again", lambda: tuner_status() == "on-time")
+
+
 def test_tuners_are_added_to_a_stream_and_a_transmitter(lab):
     venue, box = Venue(lab, {}, []), BoxHost(lab, encoder=FAKE_ENCODER).boot()
     cabinet = lab.host("rack")

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{schedule: string, title: string, due: number, due_local: string, time: number, time_local: string, today_from: number,
- *   status: "on-time" | "delayed" | "skipped", by: string | null, screens: string[], watchers: string[], may_change: boolean,
+ *   status: "on-time" | "delayed" | "skipped", by: string | null, screens: string[], tuners: string[], watchers: string[], may_change: boolean,
  *   room?: string}} UpcomingRun `room` is the one that the list has limited it to
  * @typedef {{title: string, channels: {source: string, channel: string, cause: string, screens: string[]}[]}} MissedRun
  * @typedef {HTMLElement & {run: UpcomingRun}} RunRow
@@ -86,14 +86,19 @@ function reportRunChange(bold, text, severity) {
 }
 
 /**
- * Names the screens only if the run has others too, because a list has a limit.
+ * Names the screens only if the run has others too, because a list has a limit. A tuner that is named
+ * stays deferred when nobody shows it any more, so its screens stand in for it.
  * @param {UpcomingRun} run
  */
-function runSelection({ schedule, due_local: due, screens, watchers, room }) {
+function runSelection({ schedule, due_local: due, screens, tuners, watchers, room }) {
   const all = model.upcoming.runs
     .filter((other) => other.schedule === schedule && other.due_local === due)
     .flatMap((other) => other.screens);
-  return { due_local: due, ...((all.length > screens.length || (room && watchers.length > 0)) && { screens }) };
+  const reached = room ? screens : [...screens, ...watchers];
+  const shown = reached.map((id) => model.screens.get(id)?.shows);
+  const named = reached.filter((id) => !(tuners.includes(id) && shown.includes(id)));
+  const isPart = all.length > screens.length || (room && watchers.length > 0);
+  return { due_local: due, ...(isPart && { screens: named }) };
 }
 
 /**

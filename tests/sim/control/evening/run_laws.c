@@ -8,6 +8,7 @@
 #define SETTLE_TIME (20 * YK_SECOND)   /* longer than a slow tuner takes */
 #define REMOTE_UNSEEN (10 * YK_SECOND) /* until the server knows what a remote control did */
 #define ALERT_WAIT (35 * YK_SECOND)
+#define DEFERRAL_CAUSE "(the channel was delayed or skipped)"
 
 static struct report {
     char result[16];
@@ -15,6 +16,8 @@ static struct report {
     yk_time shown_at;
     yk_time check_at; /* 0: nothing to check */
     yk_time switched_at[BAR_SCREENS];
+    yk_time held_at[BAR_NODES]; /* when a deferred screen may last have shown that source */
+    bool blames_deferral;       /* for a missed channel */
 } reports[RUNS_MAX];
 
 static struct report *report_of(const struct run *run)
@@ -30,7 +33,7 @@ void run_laws_begin(void)
 void run_laws_shown(const json_t *view)
 {
     const json_t *last = json_object_get(view, "last");
-    const char *result = yk_text_of(last, "result");
+    const char *result = yk_text_of(last, "result"), *text = yk_text_of(last, "text");
 
     if (result == NULL) {
         return;
@@ -41,9 +44,10 @@ void run_laws_shown(const json_t *view)
     yk_time started_at = timetable_time(json_object_get(last, "time"));
 
     report->shown_at = bar.now;
+    report->blames_deferral = text != NULL && strstr(text, DEFERRAL_CAUSE) != NULL;
     if (!yk_text_is(result, report->result) || started_at != report->started_at) {
         history_trace("  %s of minute %d is %s: %s", run->schedule->name, run->minute, result,
-                      yk_text_of(last, "text"));
+                      text);
         snprintf(report->result, sizeof report->result, "%s", result);
         report->started_at = started_at;
         report->check_at = yk_text_is(result, "ok") ? bar.now + SETTLE_TIME : 0;
@@ -156,6 +160,45 @@ static bool is_alert_overdue(const struct run *run, yk_time switched_at)
            ALERT_WAIT + (is_reported ? 0 : CATCH_UP_WAIT);
 }
 
+/* The server may know of a switch before or after the screen makes it. */
+static void note_holds(const struct run *run)
+{
+    EACH_PLACE (screen, run->deferred) {
+        report_of(run)->held_at[venue_read(screen, SOURCE)] = bar.now;
+        EACH_ORDER (order, screen, SOURCE) {
+            EACH_PLACE (tuner, order_is_open(order) ? TUNERS : 0) {
+                if (order->run != run && order_allows(order, tuner)) {
+                    report_of(run)->held_at[tuner] = bar.now;
+                }
+            }
+        }
+    }
+}
+
+static bool was_held(const struct run *run, int screen)
+{
+    return report_of(run)->held_at[run->schedule->values[screen][SOURCE]] + 2 * YK_SECOND >=
+           time_of(run, screen);
+}
+
+/* The text names one cause, so the preset must have one tuner. */
+static void check_held(const struct run *run, int screen)
+{
+    int source = run->schedule->values[screen][SOURCE];
+
+    if ((run->schedule->places & TUNERS) != ONLY(source)) {
+        return;
+    }
+    if (!lacks_channel(run, screen)) {
+        history_count(EVENT_CHANNEL_RELEASED,
+                      run->turns[source].is_skipped && has_value(run, source, CHANNEL));
+    } else if (report_of(run)->blames_deferral && !was_held(run, screen)) {
+        fail("only-a-watching-screen-holds-a-channel", run, screen, CHANNEL);
+    } else {
+        history_count(EVENT_CHANNEL_HELD, report_of(run)->blames_deferral);
+    }
+}
+
 static void check_alerted(const struct run *run, int screen)
 {
     yk_time *switched_at = &report_of(run)->switched_at[screen];
@@ -163,6 +206,7 @@ static void check_alerted(const struct run *run, int screen)
     if (*switched_at == 0 || bar.now < *switched_at + SETTLE_TIME) {
         return;
     }
+    check_held(run, screen);
     if (!lacks_channel(run, screen) || has_run_again(run, time_of(run, screen))) {
         *switched_at = 0;
     } else if (alert_laws_was_open(run->schedule, time_of(run, screen))) {
@@ -179,6 +223,7 @@ void run_laws_check(void)
         struct report *report = report_of(run);
         bool is_settled = report->check_at != 0 && bar.now >= report->check_at;
 
+        note_holds(run);
         EACH_PLACE (screen, run->schedule->places & SCREENS) {
             if (is_settled) {
                 check_ok(run, screen);

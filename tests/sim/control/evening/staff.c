@@ -179,12 +179,16 @@ static void defer(const struct account *who)
     EACH_PLACE (place, places & (chosen.screens | TUNERS)) {
         change_turn(run, place, kinds[kind].action, kinds[kind].minutes);
     }
+    run->deferred |= kinds[kind].action != EVENT_RESTORE ? chosen.screens : 0;
     if (kinds[kind].action == EVENT_DELAY && (places & TUNERS) != 0) {
         EACH_PLACE (screen, chosen.screens & ~places) {
             run->turns[screen].holds_until = run_due(run) + (yk_time)kinds[kind].minutes * MINUTE;
         }
     }
     history_count(kinds[kind].action, places != 0);
+    if (kinds[kind].action != EVENT_RESTORE && (places & TUNERS) != 0 && chance(300)) {
+        switch_to(who, chosen, PC); /* they no longer watch the channel that they have held */
+    }
 }
 
 static void look(const struct account *who)

@@ -21,6 +21,7 @@ struct run {
     const struct schedule *schedule;
     int minute;
     bool has_come;
+    unsigned deferred; /* the screens for which anybody has asked to delay or skip it */
     struct turn {
         yk_time at;          /* later than the minute if it is delayed */
         yk_time deferred_at; /* YK_TIME_NEVER: neither delayed nor skipped */

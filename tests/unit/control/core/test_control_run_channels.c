@@ -261,6 +261,108 @@ START_TEST(a_restored_room_gets_the_channel_that_it_needs)
 }
 END_TEST
 
+static void leave_tuner(void)
+{
+    CALL(SWITCH("root", "patio", "pc"), "patio>pc saved");
+}
+
+#define STATUSES(wanted) \
+    ck_assert_str_eq(trace_members(trace_get("root GET /upcoming", "runs"), "status"), wanted)
+
+START_TEST(a_screen_that_has_left_the_source_no_longer_holds_its_channel)
+{
+    static const char *const calls[] = {DEFER("skip", "Yard", ""), DEFER("delay", "Yard", ""),
+                                        "tom POST /schedules/match/skip {}"};
+
+    for (size_t i = 0; i < sizeof calls / sizeof *calls; i++) {
+        schedule_match();
+        bar_wait(bar_call("%s", calls[i]));
+        STATUSES(i == 1 ? "on-time delayed" : "on-time skipped");
+        trace_restart();
+        leave_tuner();
+        bar_pass(2 * YK_SECOND);
+        STATUSES("on-time");
+        run();
+        ON_CHANNEL("206");
+        RESULT_IS("ok");
+        POSTED("");
+    }
+}
+END_TEST
+
+START_TEST(a_screen_that_returns_to_the_source_holds_its_channel_again)
+{
+    schedule_match();
+    CALL(DEFER("skip", "Yard", ""), "sat> skipped");
+    leave_tuner();
+    trace_leap("2027-01-15T09:59:59Z");
+    CALL(SWITCH("root", "patio", "sat"), "patio>sat saved");
+    run_at("2027-01-15T10:00:30Z");
+    ON_CHANNEL("1");
+}
+END_TEST
+
+START_TEST(a_released_channel_goes_with_the_next_part_of_the_run)
+{
+    static const char *const calls[] = {DEFER("skip", "Yard", ""),
+                                        DEFER("delay", "Yard", ",'minutes':60")};
+
+    for (size_t i = 0; i < sizeof calls / sizeof *calls; i++) {
+        schedule_match();
+        CALL("root POST /schedules/match/delay {}", BAR("delayed") ", sat> delayed");
+        bar_wait(bar_call("%s", calls[i]));
+        run();
+        leave_tuner();
+        run_at("2027-01-15T10:30Z");
+        ON_CHANNEL("206");
+        POSTED("");
+        run_at("2027-01-15T11:00Z");
+        ck_assert_uint_eq(bar_node("sat")->tunes, 1);
+    }
+}
+END_TEST
+
+START_TEST(a_source_that_was_named_keeps_its_own_delay)
+{
+    schedule_match();
+    CALL("root POST /schedules/match/delay {'screens':['sat']}", "sat> delayed");
+    CALL(DEFER("skip", "Yard", ""), "sat> skipped");
+    leave_tuner();
+    run();
+    ON_CHANNEL("1");
+    run_at("2027-01-15T10:30Z");
+    ON_CHANNEL("206");
+}
+END_TEST
+
+/* 0.5.0 did not note why it deferred a source. */
+START_TEST(a_stored_skip_without_a_reason_holds_until_it_is_taken_back)
+{
+    for (int restores = 0; restores < 2; restores++) {
+        const char *serial = NULL, *due = NULL;
+        json_t *runs = NULL, *deferred = NULL;
+
+        schedule_match();
+        CALL(DEFER("skip", "Yard", ""), "sat> skipped");
+        bar_control(false);
+        json_object_foreach (
+            json_object_get(json_object_get(bar.disk, "records"), "schedule_deferrals"), serial,
+            runs) {
+            json_object_foreach (runs, due, deferred) {
+                json_object_del(json_object_get(deferred, "sat"), "own");
+            }
+        }
+        trace_restart();
+        if (restores) {
+            CALL(DEFER("restore", "Yard", ""), "sat> restored");
+        }
+        leave_tuner();
+        run();
+        ON_CHANNEL(restores ? "206" : "1");
+    }
+}
+END_TEST
+
 START_TEST(only_the_last_run_on_a_screen_needs_its_channel)
 {
     schedule_match();
@@ -448,6 +550,11 @@ int main(void)
         a_screen_that_is_switched_after_its_delay_holds_the_channel,
         a_delayed_part_does_not_overrule_the_remote_control,
         a_restored_room_gets_the_channel_that_it_needs,
+        a_screen_that_has_left_the_source_no_longer_holds_its_channel,
+        a_screen_that_returns_to_the_source_holds_its_channel_again,
+        a_released_channel_goes_with_the_next_part_of_the_run,
+        a_source_that_was_named_keeps_its_own_delay,
+        a_stored_skip_without_a_reason_holds_until_it_is_taken_back,
         only_the_last_run_on_a_screen_needs_its_channel,
         a_later_run_without_a_channel_excuses_nothing,
         two_tuners_share_an_alert_which_includes_a_screen_that_was_offline,

@@ -161,6 +161,20 @@ static struct yk_deferral changed(const struct request *request, struct yk_defer
     return deferral;
 }
 
+/* A request for the whole run names its sources too, unless the account has only some rooms. */
+static enum yk_deferral_scope scope_of(const struct request *request, const char *id)
+{
+    const struct yk_device *device = yk_device_find(request->call->control, id);
+    bool is_named = request->named != NULL ? yk_flag_of(request->named, id)
+                                           : request->call->rights.rooms == NULL;
+
+    if (request->action == RESTORE) {
+        return YK_DEFER_AS_BEFORE;
+    }
+    return is_named || device == NULL || device->role != YK_ROLE_PRODUCER ? YK_DEFER_ITSELF
+                                                                          : YK_DEFER_BY_SCREENS;
+}
+
 static void change_record(const struct request *request)
 {
     json_t *record =
@@ -181,11 +195,7 @@ static void change_record(const struct request *request)
         struct yk_deferral deferral =
             changed(request, yk_deferral_read(json_object_get(deferred, id)));
 
-        if (deferral.delay_ms > 0 || deferral.is_skipped) {
-            json_object_set_new(deferred, id, yk_deferral_write(&deferral));
-        } else {
-            json_object_del(deferred, id);
-        }
+        yk_deferrals_put(deferred, id, &deferral, scope_of(request, id));
     }
     json_decref(screens);
     yk_deferrals_hold_channels(request->call->control, targets_of(request), deferred,

@@ -83,30 +83,104 @@ static json_t *find_first_need(struct yk_targets targets, const json_t *screens,
     return shortest;
 }
 
-void yk_deferrals_hold_channels(const struct yk_control *control, struct yk_targets targets,
+static bool is_held(const json_t *value)
+{
+    return json_object_get(value, "own") != NULL;
+}
+
+/* Returns what was requested for the source itself, or NULL. */
+static json_t *own_of(json_t *value)
+{
+    json_t *own = is_held(value) ? json_object_get(value, "own") : value;
+
+    return json_is_object(own) ? own : NULL;
+}
+
+/* Returns a new deferral, which is `value` for as long as a screen holds the channel. */
+static json_t *hold(json_t *value, json_t *own)
+{
+    json_t *held = json_copy(value);
+
+    json_object_set(held, "own", own != NULL ? own : json_null());
+    return held;
+}
+
+void yk_deferrals_put(json_t *deferred, const char *id, const struct yk_deferral *deferral,
+                      enum yk_deferral_scope scope)
+{
+    json_t *old = json_object_get(deferred, id), *value = yk_deferral_write(deferral);
+    json_t *own = own_of(old);
+
+    if (scope == YK_DEFER_BY_SCREENS) {
+        json_object_set_new(deferred, id,
+                            hold(value, length_of(own) <= length_of(value) ? own : NULL));
+    } else if (scope == YK_DEFER_AS_BEFORE && is_held(old)) {
+        json_object_set_new(deferred, id, hold(value, own));
+    } else if (length_of(value) > 0) {
+        json_object_set(deferred, id, value);
+    } else {
+        json_object_del(deferred, id);
+    }
+    json_decref(value);
+}
+
+/* The shortest deferral with which a part of the run is still to come, or else `value`. */
+static json_t *find_next_part(json_t *screens, json_t *value)
+{
+    const char *id = NULL;
+    json_t *other = NULL;
+
+    json_object_foreach (screens, id, other) {
+        if (!is_held(other) && length_of(other) > 0 && length_of(other) < length_of(value)) {
+            value = other;
+        }
+    }
+    return value;
+}
+
+/* Returns the source's new deferral, or NULL. Once the run has started, a channel that nothing
+ * holds any more goes with the next part. */
+static json_t *derive(const struct yk_control *control, struct yk_targets targets, json_t *screens,
+                      const struct yk_device *source, bool has_started)
+{
+    json_t *old = json_object_get(screens, yk_device_id(source)), *own = own_of(old);
+    json_t *next = has_started ? find_next_part(screens, old) : NULL;
+    json_t *longest = length_of(next) > length_of(own) ? next : own;
+    const json_t *first = find_first_need(targets, screens, source);
+    const char *id = NULL;
+    json_t *value = NULL;
+
+    json_object_foreach (screens, id, value) {
+        if (length_of(value) > length_of(longest) &&
+            (value == first || yk_is_watching(control, yk_device_find(control, id), source))) {
+            longest = value;
+        }
+    }
+    return longest == own ? json_incref(own) : hold(longest, own);
+}
+
+bool yk_deferrals_hold_channels(const struct yk_control *control, struct yk_targets targets,
                                 json_t *screens, bool has_started)
 {
+    bool has_changed = false;
+
     for (size_t i = 0; i < targets.count; i++) {
-        const struct yk_device *source = targets.list[i].screen;
-        json_t *longest = json_object_get(screens, yk_device_id(source));
-        const char *id = NULL;
-        json_t *value = NULL;
+        const char *id = yk_device_id(targets.list[i].screen);
+        json_t *old = json_object_get(screens, id);
 
         if (targets.list[i].member != YK_SETTING_TV_CHANNEL ||
-            (has_started && length_of(longest) == 0)) {
+            (has_started && length_of(old) == 0)) {
             continue;
         }
 
-        const json_t *first = find_first_need(targets, screens, source);
+        json_t *value = derive(control, targets, screens, targets.list[i].screen, has_started);
 
-        json_object_foreach (screens, id, value) {
-            if (length_of(value) > length_of(longest) &&
-                (value == first || yk_is_watching(control, yk_device_find(control, id), source))) {
-                longest = value;
-            }
-        }
-        if (longest != NULL) {
-            json_object_set_new(screens, yk_device_id(source), json_copy(longest));
+        has_changed |= value != old && !json_equal(value, old);
+        if (value != NULL) {
+            json_object_set_new(screens, id, value);
+        } else {
+            json_object_del(screens, id);
         }
     }
+    return has_changed;
 }

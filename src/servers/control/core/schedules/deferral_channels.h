@@ -14,7 +14,17 @@ void yk_deferrals_add_channels(const struct yk_rights *rights, struct yk_targets
  * deferrals too, so that one room's request cannot shorten another's. */
 json_t *yk_deferrals_bystanders(const struct yk_rights *rights, struct yk_targets targets,
                                 json_t *deferred, json_t *chosen, const json_t *named);
-/* Defers each channel that is still to come for at least as long as every screen on its source,
- * and until the first screen gets that source. */
-void yk_deferrals_hold_channels(const struct yk_control *control, struct yk_targets targets,
+
+enum yk_deferral_scope {
+    YK_DEFER_ITSELF,     /* a screen, or a source that the request names */
+    YK_DEFER_BY_SCREENS, /* a source, for as long as a screen holds its channel */
+    YK_DEFER_AS_BEFORE,
+};
+
+/* Changes the deferral of one device. Call yk_deferrals_hold_channels afterwards. */
+void yk_deferrals_put(json_t *deferred, const char *id, const struct yk_deferral *deferral,
+                      enum yk_deferral_scope scope);
+/* Defers each channel that is still to come for as long as any screen that shows its source now,
+ * and until the first screen gets that source. Returns true if that changes anything. */
+bool yk_deferrals_hold_channels(const struct yk_control *control, struct yk_targets targets,
                                 json_t *screens, bool has_started);

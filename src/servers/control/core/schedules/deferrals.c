@@ -91,8 +91,7 @@ json_t *yk_deferrals_end(struct yk_control *control, json_int_t serial, yk_local
             if (!deferral.is_skipped) {
                 json_object_set(to_run, id, json_true());
             }
-            deferral.is_over = true;
-            json_object_set_new(screens, id, yk_deferral_write(&deferral));
+            json_object_set(value, "over", json_true());
         }
     }
     yk_record_save(control, YK_DEFERRALS, YK_KEY_OF(serial));

@@ -4,7 +4,9 @@
  *
  * The run starts on time without these screens. Those with the same delay then get a run of their
  * own. The record is kept for as long as a run that was delayed past this one may still start.
- * A source stands for its channel, so that is sent in at most one of these runs. */
+ * A source stands for its channel, so that is sent in at most one of these runs.
+ * If a source's deferral only follows its screens', it also has `own`: the deferral that was
+ * requested for the source itself, or null. */
 #pragma once
 
 #include "control/core/schedules/schedule.h"

@@ -215,15 +215,22 @@ static void start_delayed(struct yk_control *control, const struct yk_due_run *r
 }
 
 /* Screens may have been switched since they were deferred. */
-static void hold_channels(struct yk_control *control, const struct yk_due_run *run)
+static void hold_channels(struct yk_control *control, const char *name)
 {
-    json_int_t serial = yk_schedule_read(control, run->name).serial;
-    json_t *deferred = yk_deferrals_at(control, serial, run->due);
+    json_int_t serial = yk_integer_of(yk_record(control, YK_SCHEDULES, name), "serial");
+    const char *key = NULL;
+    json_t *deferred = NULL;
 
-    if (deferred != NULL) {
-        yk_deferrals_hold_channels(control, targets_of(control, run->name), deferred,
-                                   run->delay_ms > 0);
-        yk_record_save(control, YK_DEFERRALS, YK_KEY_OF(serial));
+    json_object_foreach (yk_deferrals_of(control, serial), key, deferred) {
+        struct yk_schedule schedule = yk_schedule_read(control, name);
+        yk_local_time due = yk_deferrals_due(key);
+        bool has_started = due <= yk_schedule_start(control, &schedule) ||
+                           yk_handled_next(&schedule.handled, &schedule.timing, due - 1) != due;
+
+        if (yk_deferrals_hold_channels(control, targets_of(control, name), deferred, has_started)) {
+            yk_record_save(control, YK_DEFERRALS, YK_KEY_OF(serial));
+            yk_record_show(control, YK_UPCOMING, YK_UPCOMING_RECORD);
+        }
     }
 }
 
@@ -235,7 +242,7 @@ static void follow_agenda(struct yk_control *control)
     if (run == NULL) {
         return;
     }
-    hold_channels(control, run);
+    hold_channels(control, run->name);
     if (run->delay_ms > 0) {
         start_delayed(control, run);
     } else if (run->due > yk_catch_up_start(control)) {
@@ -314,6 +321,7 @@ static void review_channels(struct yk_control *control)
     }
     scheduler->channels_at = control->now + YK_SECOND;
     json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
+        hold_channels(control, name);
         yk_run_channels_review(control, name);
     }
 }

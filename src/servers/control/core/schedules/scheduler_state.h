@@ -14,7 +14,7 @@ struct yk_scheduler {
     struct yk_agenda agenda;
     json_t *flaws;            /* {OWNER: {PRESET: {record, text}}}: a cache, see yk_schedule_flaw */
     json_int_t flaws_devices; /* the timetable's `devices` for which that is valid */
-    yk_time channels_at;      /* the earliest time for the next review of missed channels */
+    yk_time channels_at; /* the earliest time for the next review of held and missed channels */
     yk_time review_at;
     yk_time heard_since; /* some node, without a break; YK_TIME_NEVER: none is heard */
     json_int_t running;  /* the serial of the schedule whose answer is awaited; 0: none */
