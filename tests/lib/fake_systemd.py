@@ -37,6 +37,7 @@ class Unit:
         self.id = name
         self.process: Process | None = None
         self.starts = 0
+        self.env: dict[str, str] = {}
         box.host.lab.agents.append(self)
 
     def is_active(self) -> bool:
@@ -51,7 +52,7 @@ class Unit:
         self.starts += 1
         name = f"{self.box.host.name}-{self.id}.{self.starts}"
         words = ["control"] if self.id == CONTROL_UNIT else ["agent", "--config", f"/etc/yoke/{config}"]
-        process = self.process = self.box.host.spawn(name, [agent.YOKE, *words], agent.SANITIZER_ENV)
+        process = self.process = self.box.host.spawn(name, [agent.YOKE, *words], agent.SANITIZER_ENV | self.env)
         wait_for(f"{self.id} is ready", lambda: "started" in process.log() or not process.running())
         return process.running()
 

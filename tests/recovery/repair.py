@@ -6,6 +6,7 @@ import sqlite3
 import threading
 import time
 
+from agent import BUILD
 from case import equal, true
 from continuing import PASSWORD, Owner, expect_refusal, new_box
 from fake_systemd import CONTROL_UNIT
@@ -15,6 +16,7 @@ from venue import Person
 from webhook import Webhook
 
 NO_CODE = "0000-0000-0000"
+INTACT, LOG_ONLY = "the file is intact", "only log entries may be missing"
 
 
 class Site(Owner):
@@ -61,10 +63,57 @@ class Site(Owner):
     def enter(self, code, **more):
         return self.start(self.first, code=NO_CODE, restore=True, recovery_code=code, **more)
 
+    def zero_pages(self, *tables):
+        """Cuts the power, and destroys the first page of each table or index."""
+        self.first.cut_power()
+        with contextlib.closing(sqlite3.connect(self.database)) as database:
+            pages = dict(database.execute("SELECT name, rootpage FROM sqlite_schema"))
+        with open(self.database, "r+b") as file:
+            for table in tables:
+                file.seek((pages[table] - 1) * 4096)
+                file.write(bytes(4096))
+
+    def use_failing_disk(self):
+        """Reboots. Returns the link that controls tests/preload/bad_read.c."""
+        self.first.cut_power()
+        self.server.env = {"LD_PRELOAD": shutil.copy(BUILD / "tests/preload/bad_read.so", self.first.host.lab.agent_dir),
+                           "ASAN_OPTIONS": self.first.env["ASAN_OPTIONS"] + ":verify_asan_link_order=0"}
+        self.first.env |= self.server.env
+        self.first.boot()
+        return self.first.host.root / "run/bad-read"
+
+    def cut_power_at(self, verb):
+        """Boots, and cuts the power when the repair stops or starts the server."""
+        is_cut = threading.Event()
+
+        def cut(line):
+            if line != f"{verb} {CONTROL_UNIT}":
+                return None
+            self.first.cut_power()
+            is_cut.set()
+            return "power cut"
+
+        self.first.systemd.before_command = cut
+        self.first.boot()
+        wait_for(f"the power cut at {verb}", is_cut.is_set)
+        self.first.systemd.before_command = lambda _: None
+
+    def wait_alert(self, words):
+        while words not in (alert := self.hook.next())["text"] or alert["event"] != "problem":
+            pass
+        return alert
+
+    def expect_kept(self, words, rooms=("Terrace",)):
+        """The owner is told, and stays signed in."""
+        self.wait_alert(words)
+        state = self.state()
+        equal(sorted(room["name"] for room in state["rooms"]), sorted(rooms), "the rooms")
+        true("continued" not in state["boxes"], "the site has not been restored")
+        return str(self.api.call("GET", "/log"))
+
     def expect_repaired(self, rooms=("Terrace",)):
         """Returns the alert."""
-        while "has been restored to" not in (alert := self.hook.next())["text"] or alert["event"] != "problem":
-            pass
+        alert = self.wait_alert("has been restored to")
         old_session = self.api.headers["Cookie"]
         self.sign_in(self.first)
         self.api.call("GET", "/state", status=401, Cookie=old_session)
@@ -93,14 +142,120 @@ def test_damage_is_repaired_while_the_server_runs(lab):
     site.execute("UPDATE log SET value = '{' WHERE place = 1")
     site.file("backup-1").write_bytes(site.download())  # newer than the copy, but with the same damage
     site.api.call("GET", "/log", status=503)
-    site.expect_repaired(["Patio", "Terrace"])
-    site.api.call("GET", "/log")
+    true("Patio" in site.expect_kept(LOG_ONLY, ["Patio", "Terrace"]), "the log's other entries stay")
 
     site.api.call("PUT", "/accounts/guest", {"role": "staff"})
     site.wait_copies()
     site.execute("UPDATE records SET value = '{' WHERE kind = 'rooms'")
     site.api.call("DELETE", "/accounts/guest", status=503)  # a repair would undo it
     site.expect_repaired(["Patio", "Terrace"])
+
+
+def test_a_failed_read_only_restarts_the_server(lab):
+    site = Site(lab, "office")
+    fault, file = site.use_failing_disk(), site.database.stat().st_ino
+    site.api.call("PUT", "/rooms/Patio", {"screens": []})
+
+    def read_fails():
+        if not fault.is_symlink():  # the automatic backup may have taken it
+            fault.symlink_to("once")
+        return "error" in site.api.call("GET", "/log", status=None)
+
+    wait_for("a read fails", read_fails)
+    true("Patio" in site.expect_kept(INTACT, ["Patio", "Terrace"]), "the log stays")
+    equal(site.database.stat().st_ino, file, "the database's inode")
+
+
+def test_reads_that_fail_at_each_start_cause_three_restarts_and_no_loss(lab):
+    site = Site(lab, "office")
+    fault = site.use_failing_disk()
+    site.first.cut_power()
+    fault.symlink_to("first")  # including the first read of each verification
+    starts = site.server.starts
+    site.first.boot()
+    site.first.service.wait_log("failed again after 3 repairs")
+    equal(site.server.starts - starts, 4, "the server's starts")
+    site.first.cut_power()
+    fault.unlink()
+    site.first.boot()
+    site.expect_kept(INTACT)
+    true(not site.file("replaced-1").exists(), "the file was never replaced")
+
+
+def test_reads_that_always_fail_end_the_repairs_and_destroy_nothing(lab):
+    site = Site(lab, "office")
+    fault = site.use_failing_disk()
+    site.first.cut_power()
+    original, backup = site.database.read_bytes(), site.file("backup-1").read_bytes()
+    copy = site.copy.read_bytes()
+    fault.symlink_to("always")
+    site.first.boot()
+    for number in (1, 2, 3):
+        wait_for(f"repair {number}", site.file(f"replaced-{number}").exists)
+    site.first.service.wait_log("failed again after 3 repairs")
+    true(not site.file("replaced-4").exists(), "there is no further repair")
+    true([file.read_bytes() for file in (site.file("replaced-1"), site.file("backup-1"), site.copy)] == [original, backup, copy],
+         "the database, its backup and the copy are unchanged")
+    site.first.cut_power()
+    fault.unlink()
+    site.first.boot()
+    site.expect_repaired()
+
+
+def test_damage_outside_the_records_keeps_them_without_a_backup_or_copy(lab):
+    site = Site(lab, "office")
+    site.renew_code()  # no backup opens the copy now
+    for table, entry in (("sqlite_autoindex_log_1", "Terrace"), ("stamp", "Terrace"), ("log", "made a new recovery code")):
+        site.zero_pages(table)
+        site.hook.messages.queue.clear()
+        site.first.boot()
+        true(entry in site.expect_kept(LOG_ONLY), f"the log after damage to {table}")
+
+
+def test_a_repair_of_the_log_keeps_the_last_edit_before_the_server_stops(lab):
+    site = Site(lab, "office")
+    site.execute("UPDATE log SET value = '{' WHERE place = 1")
+    with site.first.systemd.held() as is_waiting:
+        site.mark.touch()  # as after a failed backup, when the server still saves
+        wait_for("the stop", is_waiting.is_set)
+        site.api.call("PUT", "/rooms/Patio", {"screens": []})
+    site.expect_kept(LOG_ONLY, ["Patio", "Terrace"])
+
+
+def test_power_cuts_only_delay_the_repair_of_the_log(lab):
+    site = Site(lab, "office")
+    site.zero_pages("log")
+    damaged = site.database.read_bytes()
+    site.cut_power_at("stop")
+    site.file("restored").write_bytes(damaged[:5000])  # what a cut during the next steps leaves
+    site.file("restored-journal").write_bytes(b"partial")
+    site.file("replaced-1").hardlink_to(site.database)
+    site.cut_power_at("start")
+    site.first.boot()
+    site.expect_kept(LOG_ONLY)
+    equal(site.file("replaced-2").read_bytes(), damaged, "the damaged file")
+    equal(site.database.stat().st_mode & 0o777, 0o600, "the new file's mode")
+
+
+def test_damaged_records_and_log_return_with_skips_and_delays(lab):
+    site = Site(lab, "office")
+    site.api.call("PUT", "/salvos/Close", {"lines": [{"screen": site.first.id, "source": None}]})
+    due = time.gmtime(time.time() + (9 + 2) * 3600)
+    for name, action in (("Close", "skip"), ("Late", "delay")):
+        site.api.call("PUT", f"/schedules/{name}", {"salvo": "Close", "date": time.strftime("%F", due), "times": [time.strftime("%R", due)]})
+        site.api.call("POST", f"/schedules/{name}/{action}", {})
+    backup = site.download()  # also seals a copy
+    wait_for("the copy", lambda: site.state()["boxes"]["recovery"]["is_current"])
+    site.zero_pages("records", "log")
+    site.first.boot()
+    site.expect_repaired()
+    equal([run["status"] for run in site.api.call("GET", "/upcoming")["runs"]], ["skipped", "delayed"], "the runs")
+
+    site.first.cut_power()
+    spare = new_box(lab, "spare")
+    true("link" in (reply := site.restore(spare, backup, alone=True)), reply)
+    with contextlib.closing(sqlite3.connect(database_of(spare))) as database:
+        equal(database.execute("SELECT key FROM records WHERE kind = 'schedule_deferrals'").fetchall(), [], "the deferrals on a new box")
 
 
 def test_damage_that_only_sealing_finds_is_repaired(lab):
@@ -152,18 +307,7 @@ def test_a_full_disk_and_power_cuts_only_delay_the_repair(lab):
     site.file("filler").unlink()
 
     for verb in ("stop", "start"):
-        is_cut = threading.Event()
-
-        def cut(line, verb=verb, is_cut=is_cut):
-            if line != f"{verb} {CONTROL_UNIT}":
-                return None
-            box.cut_power()
-            is_cut.set()
-            return "power cut"
-
-        box.systemd.before_command = cut
-        box.boot()
-        wait_for(f"the power cut at {verb}", is_cut.is_set)
+        site.cut_power_at(verb)
         true((site.file("backup-1").read_bytes(), site.copy.read_bytes()) == (backup, copy), "backup and copy are unchanged")
     box.boot()
     site.expect_repaired()

@@ -146,10 +146,26 @@ static bool continue_site(struct yk_box_state *state, const struct yk_box_reques
     return true;
 }
 
-/* The server starts even after a failure, so that it reports the damage again. */
-static bool repair(struct yk_refusal *why)
+/* Only the stopped server's file is sure to have its last edit. */
+static bool salvage(const struct yk_box_state *state, struct yk_box_request request,
+                    struct yk_box_reply *reply, struct yk_refusal *why)
 {
-    bool good = YK_BOX_RUN(why, "systemctl", "stop", YK_BOX_CONTROL_UNIT) && install(why);
+    request.arguments = json_pack("{s:b}", "stopped", true);
+    yk_box_reply_clear(reply);
+
+    bool good = examine(state, &request, reply, why);
+
+    json_decref(request.arguments);
+    return good;
+}
+
+/* The server starts even after a failure, so that it reports the damage again. */
+static bool repair(const struct yk_box_state *state, const struct yk_box_request *request,
+                   struct yk_box_reply *reply, struct yk_refusal *why)
+{
+    bool is_kept = json_is_true(json_object_get(reply->result, "kept"));
+    bool good = YK_BOX_RUN(why, "systemctl", "stop", YK_BOX_CONTROL_UNIT) &&
+                (!is_kept || salvage(state, *request, reply, why)) && install(why);
 
     return YK_BOX_RUN(why, "systemctl", "start", YK_BOX_CONTROL_UNIT) && good;
 }
@@ -161,7 +177,7 @@ bool yk_box_repair(const struct yk_box_state *state, struct yk_box_reply *reply,
 
     yk_box_site_interface(request.origin.interface, "");
     return !yk_box_state_needs_repair(state) ||
-           (examine(state, &request, reply, why) && repair(why));
+           (examine(state, &request, reply, why) && repair(state, &request, reply, why));
 }
 
 const char *yk_box_repair_code(const struct yk_box_state *state,
@@ -186,8 +202,8 @@ bool yk_box_restore(struct yk_box_state *state, const struct yk_box_request *req
     }
 
     const char *token = json_string_value(json_object_get(reply->result, "token"));
-    bool good =
-        state->stage == YK_BOX_ADOPTED ? repair(why) : continue_site(state, request, token, why);
+    bool good = state->stage == YK_BOX_ADOPTED ? repair(state, request, reply, why)
+                                               : continue_site(state, request, token, why);
 
     yk_box_reply_clear(reply); /* the token must not reach the browser */
     if (!good || !yk_first_box_start(state, request, reply, why)) {

@@ -9,7 +9,7 @@ bool yk_box_restore_receive(const struct yk_box_request *request, struct yk_refu
 /* Safe to repeat, also after a power cut. */
 bool yk_box_restore(struct yk_box_state *state, const struct yk_box_request *request,
                     struct yk_box_reply *reply, struct yk_refusal *why);
-/* Restores a damaged database without the owner, if that is needed and safe. */
+/* Verifies the database, and repairs it without the owner, if that is needed and safe. */
 bool yk_box_repair(const struct yk_box_state *state, struct yk_box_reply *reply,
                    struct yk_refusal *why);
 /* Returns the request's recovery code if it may stand in for the box's code, or NULL. The restore

@@ -1,5 +1,6 @@
 #include "control/database/damage.h"
 
+#include <errno.h>
 #include <jansson.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -8,6 +9,7 @@
 #include "box/link/restore_files.h"
 #include "config/first_box_files.h"
 
+#define BUSY_MS 2000
 #define RECORDS_LOAD "NOT EXISTS (SELECT 1 FROM records WHERE NOT is_object(value))"
 
 static void is_object(sqlite3_context *context, int count, sqlite3_value **values)
@@ -54,6 +56,35 @@ int yk_database_verify_records(sqlite3 *db)
 {
     return verify(db, "SELECT 1 FROM pragma_integrity_check('records'), stamp "
                       "WHERE integrity_check = 'ok' AND " RECORDS_LOAD);
+}
+
+/* Naming the log's columns also finds damage to their definitions. */
+int yk_database_verify_file(const char *path, enum yk_database_part part)
+{
+    static const char *const checks[] = {
+        [YK_DATABASE_RECORDS] = ("SELECT 1 FROM pragma_integrity_check('records') "
+                                 "WHERE integrity_check = 'ok' AND " RECORDS_LOAD),
+        [YK_DATABASE_WHOLE] =
+            ("SELECT 1 FROM pragma_integrity_check, stamp WHERE integrity_check = 'ok' "
+             "AND NOT EXISTS (SELECT place, request, time, account FROM log WHERE NOT "
+             "is_object(value)) AND NOT EXISTS (SELECT request, screen FROM log_screens LIMIT 0)")};
+    sqlite3 *db = NULL;
+    struct stat facts;
+
+    /* SQLite would delete the journal of an empty file. */
+    if (stat(path, &facts) == 0 ? facts.st_size <= 1 : errno == ENOENT) {
+        return SQLITE_CORRUPT;
+    }
+
+    /* It needs write access to roll back an interrupted save. */
+    int code = sqlite3_open_v2(path, &db, SQLITE_OPEN_READWRITE, NULL);
+
+    if (code == SQLITE_OK) {
+        sqlite3_busy_timeout(db, BUSY_MS);
+        code = verify(db, checks[part]);
+    }
+    sqlite3_close(db);
+    return code;
 }
 
 bool yk_database_is_on_first_box(const char *path)

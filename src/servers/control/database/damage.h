@@ -17,6 +17,11 @@ void yk_database_define_is_object(sqlite3 *db);
 int yk_database_verify(sqlite3 *db);
 /* The same without the log, which can be large. */
 int yk_database_verify_records(sqlite3 *db);
+
+enum yk_database_part { YK_DATABASE_RECORDS, YK_DATABASE_WHOLE };
+
+/* Opens the file, and checks that part thoroughly. A missing file is damaged too. */
+int yk_database_verify_file(const char *path, enum yk_database_part part);
 bool yk_database_is_on_first_box(const char *path);
 /* Creates YK_RESTORE_DAMAGE_MARK if `path` is the database of a first box. */
 void yk_database_mark_damaged(const char *path);

@@ -5,10 +5,13 @@
 
 #include "control/core/model/boxes.h"
 #include "control/core/model/recovery.h"
+#include "control/database/backup.h"
+#include "control/database/damage.h"
 
 #define PAGE_BYTES 4096    /* SQLite can miss that the end of the last page is gone */
 #define FOREVER_DAYS 36500 /* the server prunes the log by its own settings */
 #define FOREVER_ROWS 100000000
+#define BUSY_MS 2000
 
 static json_int_t sealed_number(const struct yk_archive *archive, const char *member)
 {
@@ -71,4 +74,41 @@ struct yk_box_key yk_archive_secret(const struct yk_archive *archive)
 {
     return yk_box_secret_read(yk_archive_record(archive, YK_BOX_SECRETS, YK_BOX_SECRET_RECORD),
                               "secret");
+}
+
+struct yk_box_key yk_archive_sealing_key(const struct yk_archive *archive)
+{
+    return yk_box_secret_read(yk_archive_record(archive, YK_RECOVERY, YK_RECOVERY_CODE), "key");
+}
+
+static bool import(const struct yk_archive *archive, const char *from, const char *statements)
+{
+    char *sql = sqlite3_mprintf("ATTACH %Q AS other; BEGIN; %s; COMMIT", from, statements);
+    sqlite3 *db = NULL;
+    bool good = sql != NULL &&
+                sqlite3_open_v2(archive->store.path, &db, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK;
+
+    if (good) {
+        sqlite3_busy_timeout(db, BUSY_MS);
+        yk_database_define_is_object(db);
+        good = sqlite3_exec(db, sql, NULL, NULL, NULL) == SQLITE_OK;
+    }
+    sqlite3_close(db);
+    sqlite3_free(sql);
+    return good;
+}
+
+bool yk_archive_import_records(const struct yk_archive *archive, const char *from)
+{
+    return import(archive, from,
+                  "DELETE FROM main.records; INSERT INTO main.records SELECT * FROM other.records");
+}
+
+/* Without a WHERE, SQLite copies rows without checking their order. */
+bool yk_archive_import_log(const struct yk_archive *archive, const char *from)
+{
+    return yk_backup_has_space(from) &&
+           import(archive, from,
+                  "INSERT INTO main.log SELECT * FROM other.log WHERE is_object(value); "
+                  "INSERT INTO main.log_screens SELECT * FROM other.log_screens WHERE true");
 }

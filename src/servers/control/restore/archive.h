@@ -19,3 +19,10 @@ bool yk_archive_has_owner(const struct yk_archive *archive);
 json_int_t yk_archive_counter(const struct yk_archive *archive);
 /* Returns "" if it has none. */
 struct yk_box_key yk_archive_secret(const struct yk_archive *archive);
+/* Returns the key of the sealed copies at its time, or "". */
+struct yk_box_key yk_archive_sealing_key(const struct yk_archive *archive);
+
+/* These copy from another database into its file; open it again to see the result. A failure changes
+ * nothing. The records are replaced. The log is added, if there is ample space. */
+bool yk_archive_import_records(const struct yk_archive *archive, const char *from);
+bool yk_archive_import_log(const struct yk_archive *archive, const char *from);

@@ -2,16 +2,6 @@
 
 #include "base/file.h"
 #include "box/link/restore_files.h"
-#include "control/core/model/boxes.h"
-#include "control/core/model/recovery.h"
-#include "control/database/backup.h"
-#include "control/database/damage.h"
-
-#define RECORDS_SQL \
-    "DELETE FROM main.records; INSERT INTO main.records SELECT * FROM backup.records"
-#define LOG_SQL                                                              \
-    "INSERT INTO main.log SELECT * FROM backup.log WHERE is_object(value); " \
-    "INSERT INTO main.log_screens SELECT * FROM backup.log_screens"
 
 struct yk_archive yk_automatic_open(void)
 {
@@ -33,34 +23,12 @@ struct yk_archive yk_automatic_open(void)
     return newest;
 }
 
-struct yk_box_key yk_automatic_sealing_key(const struct yk_archive *automatic)
-{
-    return yk_box_secret_read(yk_archive_record(automatic, YK_RECOVERY, YK_RECOVERY_CODE), "key");
-}
-
 /* The counter decides before the time, because it also rises while the clock is wrong. */
 static bool is_newer(const struct yk_archive *automatic, const struct yk_archive *copy)
 {
     json_int_t ours = yk_archive_counter(automatic), theirs = yk_archive_counter(copy);
 
     return ours != theirs ? ours > theirs : automatic->time_ms > copy->time_ms;
-}
-
-/* A failure changes nothing. */
-static bool import(const char *database, const char *backup, const char *statements)
-{
-    char *sql = sqlite3_mprintf("ATTACH %Q AS backup; BEGIN; %s; COMMIT", backup, statements);
-    sqlite3 *db = NULL;
-    bool good =
-        sql != NULL && sqlite3_open_v2(database, &db, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK;
-
-    if (good) {
-        yk_database_define_is_object(db);
-        good = sqlite3_exec(db, sql, NULL, NULL, NULL) == SQLITE_OK;
-    }
-    sqlite3_close(db);
-    sqlite3_free(sql);
-    return good;
 }
 
 bool yk_automatic_merge(const struct yk_archive *automatic, struct yk_archive *copy,
@@ -72,13 +40,11 @@ bool yk_automatic_merge(const struct yk_archive *automatic, struct yk_archive *c
     if (!yk_box_proof_matches(yk_archive_secret(copy).hex, yk_archive_secret(automatic).hex)) {
         return true;
     }
-    if (is_newer(automatic, copy) && !import(to, from, RECORDS_SQL)) {
+    if (is_newer(automatic, copy) && !yk_archive_import_records(copy, from)) {
         return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                          "This box's disk is full or failing. Use another box.");
     }
-    if (yk_backup_has_space(from)) {
-        import(to, from, LOG_SQL); /* the site also works without its log */
-    }
+    yk_archive_import_log(copy, from); /* the site also works without its log */
     json_decref(copy->records);
     return yk_archive_open(copy, to, why);
 }

@@ -5,8 +5,6 @@
 
 /* Opens the newest intact one that has an owner. If there is none, its path is "". */
 struct yk_archive yk_automatic_open(void);
-/* Returns the key of the sealed copies at the backup's time, or "". */
-struct yk_box_key yk_automatic_sealing_key(const struct yk_archive *automatic);
 /* Adds the backup's log to an opened sealed copy of the same site, and its records if those are
  * newer. */
 bool yk_automatic_merge(const struct yk_archive *automatic, struct yk_archive *copy,

@@ -14,6 +14,7 @@
 #include "control/restore/canvass.h"
 #include "control/restore/newer_copy.h"
 #include "control/restore/revive.h"
+#include "control/restore/salvage.h"
 #include "control/restore/staging.h"
 
 #define OWN_ADDRESS "127.0.0.1"
@@ -38,6 +39,7 @@ static struct yk_restore_order read_order(const json_t *object)
                                      .recovery_code = yk_text_of(object, "recovery_code"),
                                      .is_damaged = yk_flag_of(object, "damaged"),
                                      .is_unattended = yk_flag_of(object, "unattended"),
+                                     .has_stopped = yk_flag_of(object, "stopped"),
                                      .only_checks = yk_flag_of(object, "check"),
                                      .is_automatic = yk_flag_of(object, "automatic"),
                                      .may_be_alone = yk_flag_of(object, "alone"),
@@ -338,7 +340,12 @@ static bool settle_key(struct restore *restore, struct yk_refusal *why)
 static bool run(struct restore *restore, struct yk_refusal *why)
 {
     const struct yk_restore_order *order = &restore->order;
+    enum yk_salvage salvage = order->is_unattended ? yk_salvage(order, why) : YK_SALVAGE_LOST;
 
+    if (salvage != YK_SALVAGE_LOST) {
+        json_object_set(restore->outcome, "kept", json_true());
+        return salvage == YK_SALVAGE_KEPT;
+    }
     if (order->is_adopted) {
         yk_box_search_add(&restore->staging.search, order->box, OWN_ADDRESS);
     }

@@ -6,5 +6,6 @@
 
 /* Reads one JSON object, the order, and writes one, the outcome. Unless that has `error` or the
  * order has `check`, the database to install is YK_RESTORE_STAGED; without that file, it is
- * installed already. `token` is the site to join, if there is one. */
+ * installed already. `token` is the site to join, if there is one. With `kept`, the box's own
+ * records are intact: stop the server, and repeat the order with `stopped` before installing. */
 void yk_restore_serve(FILE *in, FILE *out);

@@ -58,7 +58,7 @@ static bool find_sealing_key(struct yk_staging *staging, struct yk_refusal *why)
     struct yk_recovery_code code;
 
     if (staging->order->is_unattended) {
-        staging->sealing_key = yk_automatic_sealing_key(&staging->automatic);
+        staging->sealing_key = yk_archive_sealing_key(&staging->automatic);
         return (staging->sealing_key.hex[0] != '\0' && fetch_copy(staging, why)) ||
                yk_refuse(why, YK_EXIT_NO, YK_NEEDS_OWNER,
                          "no automatic backup opens this box's sealed copy, or the disk is full");

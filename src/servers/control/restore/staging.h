@@ -12,6 +12,7 @@ struct yk_restore_order {
     const char *recovery_code;   /* or NULL */
     bool is_damaged;             /* the control server says so of its database */
     bool is_unattended;          /* the box repairs it by itself */
+    bool has_stopped;            /* the server, for a repair that keeps the records */
     bool only_checks, is_automatic;
     bool may_be_alone, may_rekey; /* the owner's answers */
 };

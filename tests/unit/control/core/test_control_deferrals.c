@@ -101,6 +101,27 @@ START_TEST(staff_delay_their_own_screens_and_the_others_run_on_time)
 }
 END_TEST
 
+/* A repair lets each schedule count from its own time, here 01:40. */
+START_TEST(after_a_repair_only_the_delays_that_have_not_ended_run)
+{
+    open_two_rooms();
+    DOES("sam POST /schedules/close/delay {'minutes':30}", "tv-1 tv-2");
+    DOES("tom POST /schedules/close/delay {'minutes':60}", "tv-10");
+    bar_control(false);
+    trace_leap("2027-01-16T01:40Z");
+
+    json_t *schedules = json_object_get(json_object_get(bar.disk, "records"), "schedules");
+
+    json_object_set_new(json_object_get(schedules, "close"), "from_ms",
+                        json_integer(RIG_EPOCH_MS + (json_int_t)(bar.now / YK_MS)));
+    trace_restart();
+    SENT("");
+    trace_reach("2027-01-16T02:00Z");
+    SENT("tv-10>news");
+    ck_assert_str_eq(LAST("close", "result"), "ok");
+}
+END_TEST
+
 START_TEST(a_skip_is_no_failure_and_both_can_be_taken_back)
 {
     open_two_rooms();
@@ -406,6 +427,7 @@ int main(void)
 {
     const TTest *const tests[] = {a_run_in_the_night_belongs_to_the_day_before,
                                   staff_delay_their_own_screens_and_the_others_run_on_time,
+                                  after_a_repair_only_the_delays_that_have_not_ended_run,
                                   a_skip_is_no_failure_and_both_can_be_taken_back,
                                   an_open_page_follows_the_runs,
                                   nothing_of_other_rooms_is_shown_or_changed,

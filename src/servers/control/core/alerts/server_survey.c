@@ -69,16 +69,15 @@ static void survey_rescue(struct yk_control *control, struct yk_tracker *tracker
                                   "recovery code, and check who can reach the first box");
 }
 
-/* A box continues its own site only if its database was damaged or missing. */
-static void survey_repair(struct yk_control *control, struct yk_tracker *tracker)
+/* Returns NULL unless the repair in this record is recent. */
+static struct yk_finding *note_repair(struct yk_control *control, struct yk_tracker *tracker,
+                                      const json_t *record)
 {
-    const json_t *record = yk_record(control, YK_CONTINUED, YK_CONTINUED_RECORD);
     json_int_t time_ms = yk_integer_of(record, "time_ms");
     char key[YK_SURVEY_KEY_SIZE] = "";
 
-    if (record == NULL || !yk_text_is(yk_text_of(record, "old_box"), yk_text_of(record, "box")) ||
-        llabs(yk_control_wall_ms(control) - time_ms) >= REPAIR_MS) {
-        return;
+    if (record == NULL || llabs(yk_control_wall_ms(control) - time_ms) >= REPAIR_MS) {
+        return NULL;
     }
     yk_append(key, sizeof key, "", "repair %" JSON_INTEGER_FORMAT, time_ms);
 
@@ -87,12 +86,42 @@ static void survey_repair(struct yk_control *control, struct yk_tracker *tracker
 
     finding->code = "server-database";
     finding->is_urgent = true;
+    return finding;
+}
+
+/* A box continues its own site only if its records were damaged or missing. */
+static void survey_restore(struct yk_control *control, struct yk_tracker *tracker)
+{
+    const json_t *record = yk_record(control, YK_CONTINUED, YK_CONTINUED_RECORD);
+    bool is_repair = yk_text_is(yk_text_of(record, "old_box"), yk_text_of(record, "box"));
+    struct yk_finding *finding = note_repair(control, tracker, is_repair ? record : NULL);
+
+    if (finding == NULL) {
+        return;
+    }
     finding->summary =
         json_sprintf("control server: the database was damaged, and has been restored to %s",
                      YK_LOCAL_TEXT(yk_zone_local(yk_scheduler_zone(control),
                                                  yk_integer_of(record, "backup_ms"))));
     finding->remedy = json_string("sign in again, give each tablet a new link, and repeat any "
                                   "later changes; if this happens again, replace the first box");
+}
+
+static void survey_salvage(struct yk_control *control, struct yk_tracker *tracker)
+{
+    const json_t *record = yk_record(control, YK_REPAIRS, YK_REPAIR_RECORD);
+    struct yk_finding *finding = note_repair(control, tracker, record);
+
+    if (finding == NULL) {
+        return;
+    }
+    finding->summary = json_sprintf(
+        "control server: %s",
+        yk_flag_of(record, "intact")
+            ? "the disk failed to read the database; the file is intact, and the server has "
+              "restarted"
+            : "the database was damaged, and has been repaired; only log entries may be missing");
+    finding->remedy = json_string("if this happens again, replace the first box");
 }
 
 void yk_survey_server(struct yk_control *control, struct yk_tracker *tracker)
@@ -104,7 +133,8 @@ void yk_survey_server(struct yk_control *control, struct yk_tracker *tracker)
         survey_note(control, tracker, notes[i].note, notes[i].code);
     }
     survey_rescue(control, tracker);
-    survey_repair(control, tracker);
+    survey_restore(control, tracker);
+    survey_salvage(control, tracker);
     json_object_foreach (yk_records(control, "surfaces"), name, record) {
         survey_note(control, tracker, name, "server-port");
     }

@@ -21,6 +21,8 @@
 #define YK_BOX_UPDATE_TABLE "box_update"
 #define YK_CONTINUED "continued"
 #define YK_CONTINUED_RECORD "site"
+#define YK_REPAIRS "repairs" /* the last one that kept the records: time_ms, intact */
+#define YK_REPAIR_RECORD "database"
 #define YK_BOX_DISCOVERY "box_discovery"
 #define YK_BOX_DISCOVERY_RECORD "discovery"
 

@@ -197,10 +197,11 @@ static void start_delayed(struct yk_control *control, const struct yk_due_run *r
 {
     struct yk_schedule schedule = yk_schedule_read(control, run->name);
     json_t *only = yk_deferrals_end(control, schedule.serial, run->due, run->delay_ms);
-    json_int_t late_ms = yk_control_wall_ms(control) -
-                         yk_deferral_time(&control->scheduler->zone, run->due, run->delay_ms);
+    json_int_t time_ms = yk_deferral_time(&control->scheduler->zone, run->due, run->delay_ms);
+    json_int_t late_ms = yk_control_wall_ms(control) - time_ms;
 
-    if (!concerns(targets_of(control, run->name), only)) {
+    /* A repair's copy may be older than the end of a delay, so that run may have taken place. */
+    if (time_ms < schedule.from_ms || !concerns(targets_of(control, run->name), only)) {
         json_decref(only);
         return;
     }
