@@ -198,12 +198,14 @@ $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o: FOLDER_PKGS =
 $(BUILD)/tests/test_dvb_segments: $(BUILD)/encoder/dvb_segments.o
 $(BUILD)/encoder/dvb_segments.o: FOLDER_PKGS =
 $(BUILD)/tests/test_control_sealing: private PKG_LIBS += $(shell $(PKG_CONFIG) --libs sqlite3)
-# Copying debug information takes most of a link's time. DEBUG=1 keeps it, and links the programs again.
-TEST_STRIP = $(if $(SAN)$(filter 1,$(DEBUG)),,-Xlinker -S)
+# Debug information takes most of a link's time. DEBUG=1 keeps it, and builds the programs again.
+TEST_STRIP = $(if $(SAN)$(filter 1,$(DEBUG)),,-g0 -Xlinker -S)
 $(BUILD)/tests/strip: force
 	@mkdir -p $(@D)
 	@echo '$(TEST_STRIP)' | cmp -s - $@ || echo '$(TEST_STRIP)' >$@
-$(UNIT_TESTS): $(UNIT_RIG) $(ARCHIVES) $(BUILD)/tests/strip
+$(UNIT_SOURCES:%.c=$(BUILD)/%.o): OPT += $(filter -g0,$(TEST_STRIP))
+$(UNIT_SOURCES:%.c=$(BUILD)/%.o): $(BUILD)/tests/strip
+$(UNIT_TESTS): $(UNIT_RIG) $(ARCHIVES)
 	$(Q)$(CC) $(ALL_CFLAGS) $(TEST_LINKER) $(TEST_STRIP) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(foreach name,setup control box snooper cli shell screen,$(BUILD)/lib$(name).a) $(LIBS) $(PKG_LIBS) $(SETUP_LIBS) $(SNOOP_LIBS) $(shell $(PKG_CONFIG) --libs check)
 
 $(BUILD)/tests/%: tests/vectors/%.c $(ARCHIVES)
