@@ -151,43 +151,71 @@ static void change_turn(struct run *run, int place, enum history_event action, i
     history_trace("  for %s", id_of(place));
 }
 
-static void defer(const struct account *who)
+struct request {
+    const char *verb, *more;
+    enum history_event action;
+    int minutes;
+};
+
+static const struct request skip = {"skip", "", EVENT_SKIP, 0};
+
+static void defer_run(const struct account *who, struct run *run, struct selection chosen,
+                      struct request request)
 {
-    static const struct {
-        const char *verb, *more;
-        enum history_event action;
-        int minutes;
-    } kinds[] = {{"delay", ",'minutes':1", EVENT_DELAY, 1},
-                 {"delay", ",'minutes':2", EVENT_DELAY, 2},
-                 {"skip", "", EVENT_SKIP, 0},
-                 {"restore", "", EVENT_RESTORE, 0},
-                 {"restore", "", EVENT_RESTORE, 0}};
-    int kind = roll(sizeof kinds / sizeof *kinds);
-    struct selection chosen = select_screens(who);
-    struct run *run = pick_run();
-
-    if (run == NULL) {
-        return;
-    }
-
     unsigned places = places_in(
         ASK("%s POST /schedules/%s/%s {'due_local':'" DUE_FORMAT "','screens':['%s']%s}", who->name,
-            run->schedule->name, kinds[kind].verb, run->minute, chosen.word, kinds[kind].more),
+            run->schedule->name, request.verb, run->minute, chosen.word, request.more),
         "results");
 
     /* Nobody has asked to defer another screen, so its turn stays. */
     EACH_PLACE (place, places & (chosen.screens | TUNERS)) {
-        change_turn(run, place, kinds[kind].action, kinds[kind].minutes);
+        change_turn(run, place, request.action, request.minutes);
     }
-    run->deferred |= kinds[kind].action != EVENT_RESTORE ? chosen.screens : 0;
-    if (kinds[kind].action == EVENT_DELAY && (places & TUNERS) != 0) {
-        EACH_PLACE (screen, chosen.screens & ~places) {
-            run->turns[screen].holds_until = run_due(run) + (yk_time)kinds[kind].minutes * MINUTE;
+    run->deferred |= request.action != EVENT_RESTORE ? chosen.screens : 0;
+    EACH_PLACE (screen, (places & TUNERS) != 0 ? chosen.screens & ~places : 0) {
+        struct turn *turn = &run->turns[screen];
+
+        if (request.action == EVENT_DELAY) {
+            turn->holds_until = run_due(run) + (yk_time)request.minutes * MINUTE;
         }
+        /* The answer omits a screen that the schedule's owner has lost for the moment. */
+        turn->is_lost |= request.action == EVENT_RESTORE &&
+                         run->schedule->owner == &accounts[MARC] && is_in(DECK, screen) &&
+                         turn->deferred_at != YK_TIME_NEVER;
     }
-    history_count(kinds[kind].action, places != 0);
-    if (kinds[kind].action != EVENT_RESTORE && (places & TUNERS) != 0 && chance(300)) {
-        switch_to(who, chosen, PC); /* they no longer watch the channel that they have held */
+    history_count(request.action, places != 0);
+}
+
+static void defer(const struct account *who)
+{
+    const struct request requests[] = {{"delay", ",'minutes':1", EVENT_DELAY, 1},
+                                       {"delay", ",'minutes':2", EVENT_DELAY, 2},
+                                       skip,
+                                       {"restore", "", EVENT_RESTORE, 0},
+                                       {"restore", "", EVENT_RESTORE, 0}};
+    struct request request = requests[roll(sizeof requests / sizeof *requests)];
+    struct selection chosen = select_screens(who);
+    struct run *run = pick_run();
+
+    if (run != NULL) {
+        defer_run(who, run, chosen, request);
+    }
+}
+
+/* A screen skips a run while it shows the run's tuner. It may then switch to another source. */
+static void skip_while_watching(const struct account *who)
+{
+    int screen = venue_pick(who->screens & ~WALL);
+    struct selection chosen = {id_of(screen), ONLY(screen)};
+    struct run *run = pick_run();
+
+    if (run == NULL || (run->schedule->places & TUNERS) == 0) {
+        return;
+    }
+    switch_to(who, chosen, venue_pick(run->schedule->places & TUNERS));
+    defer_run(who, run, chosen, skip);
+    if (chance(600)) {
+        switch_to(who, chosen, PC);
     }
 }
 
@@ -205,8 +233,10 @@ static void limit_marc(bool is_limited)
 void staff_act(void)
 {
     static void (*const actions[])(const struct account *who) = {
-        switch_screens, switch_screens, switch_screens, set_volume, tune,  tune,  run_preset, undo,
-        lock,           unlock,         defer,          defer,      defer, defer, look};
+        switch_screens, switch_screens, switch_screens, set_volume,
+        tune,           tune,           run_preset,     undo,
+        lock,           unlock,         defer,          defer,
+        defer,          defer,          look,           skip_while_watching};
     const struct account *who = &accounts[roll(ACCOUNTS)];
 
     if (chance(50)) {
