@@ -65,7 +65,7 @@ def lab(release: int) -> Stage:
 
 CONTROL = f"{CODE} {RIGS} systemd/* image/* tests/control/*"
 RECOVERY = f"{SRC} {RIGS} systemd/* image/* tests/recovery/* tests/upgrade/releases/*"
-RECOVERY_BASICS = "repair.a_truncated replacement.a_new_box_gets stolen.nothing_on surroundings.a_tablet restore.an_old_backup"
+RECOVERY_BASICS = "repair.a_truncated repair.a_failed_read replacement.a_new_box_gets stolen.nothing_on surroundings.a_tablet restore.an_old_backup"
 VENUE = f"{CODE} {RIGS} systemd/* tests/venue/*"
 RELAY = f"{CODE} {RIGS} tests/relay/* tests/upgrade/*"
 RELEASE = "tools/release/* tests/release/* tests/lib/*"
