@@ -182,6 +182,21 @@ def test_reads_that_fail_at_each_start_cause_three_restarts_and_no_loss(lab):
     true(not site.file("replaced-1").exists(), "the file was never replaced")
 
 
+def test_a_read_that_fails_at_every_second_start_loses_nothing(lab):
+    site = Site(lab, "office")
+    fault = site.use_failing_disk()
+    for _ in range(3):
+        site.first.cut_power()
+        site.hook.messages.queue.clear()
+        fault.symlink_to("once")
+        starts = site.server.starts
+        site.first.boot()
+        wait_for("the restart", lambda before=starts: site.server.starts == before + 2)
+        site.expect_kept(INTACT)
+        equal(site.server.starts - starts, 2, "the server's starts")
+    true(not site.file("replaced-1").exists(), "the file was never replaced")
+
+
 def test_reads_that_always_fail_end_the_repairs_and_destroy_nothing(lab):
     site = Site(lab, "office")
     fault = site.use_failing_disk()
