@@ -14,7 +14,8 @@ def run_readme(lab: Lab, date: str) -> None:
     checkout.env["HOME"] = str(home := lab.agent_dir / "home")
     home.mkdir()
     output = checkout.run("make demo")
-    case.true("The screen plays player-1" in output and "before this program was built" not in output, output)
+    case.true("The screen plays player-1" in output, output)
+    case.true("before this program was built" not in output and "Clock skew" not in output, output)
     print_skips_and_totals(checkout.run("make check"))
     case.equal([str(path) for path in home.rglob("*") if path.is_file()], [], "files outside the checkout")
 

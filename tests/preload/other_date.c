@@ -148,6 +148,15 @@ SHIFT_STATUS(fstat64, (int fd, struct stat64 *out), fd, out)
 SHIFT_STATUS(fstatat, (int at, const char *path, struct stat *out, int how), at, path, out, how)
 SHIFT_STATUS(fstatat64, (int at, const char *path, struct stat64 *out, int how), at, path, out, how)
 
+/* Programs that were built before glibc 2.33 call this for stat, as Debian 12's make does. */
+int old_stat(int version, const char *path, struct stat *out) __asm__("__xstat");
+
+int old_stat(int version, const char *path, struct stat *out)
+{
+    (void)version;
+    return stat(path, out);
+}
+
 /* The kernel ignores the seconds of UTIME_NOW and UTIME_OMIT. */
 static const struct timespec *unshift(const struct timespec *times, struct timespec real[2])
 {

@@ -49,8 +49,9 @@ def club_api(lab):
 
 def club_setup(lab):
     """The results of these commands have no type."""
-    if not (BUILD / "yoke-encoder").exists():
-        raise case.Skip("yoke-encoder is not built; run make encoder")
+    for name in ("encoder", "gateway"):
+        if not (BUILD / f"yoke-{name}").exists():
+            raise case.Skip(f"yoke-{name} is not built; run make {name}")
     surface, host = Surface(), Installation(lab)
     host.run("keygen")
     for node, lines in SETUP_COMMANDS.items():
