@@ -28,9 +28,7 @@ SOURCE_TIME = $(or $(SOURCE_DATE_EPOCH),$(shell git log -1 --format=%ct 2>/dev/n
     date +%s -d "$$(sed -n '/^ -- /{s/.*>//p;q}' debian/changelog)" || echo 0))
 BUILD_TIME ?= $(shell printf '%s\n' $(SOURCE_TIME) $$(date +%s) | sort -n | head -n 1)
 # Sources that are dated in the future, as from an archive, would be rebuilt by every make.
-ifneq ($(shell find Makefile -newermt now 2>/dev/null),)
-$(shell find . -path ./build -prune -o -type f -newermt now -exec touch {} +)
-endif
+$(shell find . -path ./build -prune -o -path ./.git -prune -o -type f -newermt now -exec touch {} + 2>/dev/null)
 # Silent before there is a compiler: the commands install one, and make is started again.
 MACHINE := $(shell $(CC) -dumpmachine 2>/dev/null)
 IS_CLANG := $(findstring clang,$(shell $(CC) --version 2>/dev/null))
@@ -275,4 +273,4 @@ help: ## maintenance: list the targets
 	    sed -nE "s/^([a-z_.-]+):.*## $$group: /  make \1\t/p" $(filter-out %.d,$(MAKEFILE_LIST)) | LC_ALL=C sort | expand -t 30; \
 	done
 
--include $(shell find $(BUILD) $(foreach other,anywhere deb debian cross devices failed image lint packages release releases roots san,-path $(BUILD)/$(other) -prune -o) -name '*.d' -type f -print 2>/dev/null)
+-include $(shell find $(BUILD) $(foreach other,deb debian cross devices failed image lint packages release releases roots san,-path $(BUILD)/$(other) -prune -o) -name '*.d' -type f -print 2>/dev/null)
