@@ -11,7 +11,7 @@ import appliance
 import case
 from appliance_rack import Rack
 from control import Control
-from figures import BUILD, Samples, say
+from figures import Samples, say
 from installer import Installer
 from lab import Lab, Process, preload, wait_for
 from node_folder import Folder

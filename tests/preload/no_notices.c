@@ -1,5 +1,5 @@
 /* no_notices.so - a kernel that reports changes of neither the clock nor the network, like gVisor. */
-#define _DEFAULT_SOURCE
+#define _GNU_SOURCE
 #include <errno.h>
 #include <linux/netlink.h>
 #include <sys/socket.h>
@@ -16,10 +16,11 @@ int timerfd_settime(int fd, int flags, const struct itimerspec *value, struct it
     return (int)syscall(SYS_timerfd_settime, fd, flags, value, old);
 }
 
-int bind(int fd, const struct sockaddr *address, socklen_t size)
-{
-    const struct sockaddr_nl *netlink = (const void *)address;
+/* glibc declares bind with a union that standard C cannot define. */
+int bind_without_groups(int fd, const struct sockaddr_nl *netlink, socklen_t size) __asm__("bind");
 
+int bind_without_groups(int fd, const struct sockaddr_nl *netlink, socklen_t size)
+{
     if (netlink->nl_family == AF_NETLINK && netlink->nl_groups != 0) {
         errno = EACCES;
         return -1;
