@@ -101,6 +101,7 @@ def test_a_certificate_is_the_only_trusted_one_only_for_its_server(lab: Lab) -> 
     for scheme, other in (("rtsps", "page:https"), ("page:https", "https")):
         for before, words, after, warns in (
                 (only, f"--from {scheme}://me:new@127.0.0.1/b", only, False),
+                (only, f"--from {scheme}://127.0.0.1:{322 if scheme == 'rtsps' else 443}/a", only, False),
                 (only, f"--from {scheme}://127.0.0.2/a", former, True),
                 (only, f"--from {scheme}://127.0.0.1:8443/a", former, True),
                 (only, f"--from {scheme}://127.0.0.2/a --certificate {trusted}", only, False),

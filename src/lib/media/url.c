@@ -171,12 +171,35 @@ static bool is_same_text(const char *a, const char *a_end, const char *b, const 
     return a_end - a == b_end - b && strncasecmp(a, b, (size_t)(a_end - a)) == 0;
 }
 
+static bool ends_with(const char *text, const char *end, const char *suffix)
+{
+    size_t size = strlen(suffix);
+
+    return (size_t)(end - text) >= size && strncasecmp(end - size, suffix, size) == 0;
+}
+
+/* Where host and port end, or only the host if the port is the scheme's default. */
+static const char *origin_end(const struct parts *parts, const char *url)
+{
+    static const char *const defaults[][2] = {{"http://", ":80"},   {"https://", ":443"},
+                                              {"rtmp://", ":1935"}, {"rtmps://", ":443"},
+                                              {"rtsp://", ":554"},  {"rtsps://", ":322"}};
+
+    for (size_t i = 0; i < sizeof defaults / sizeof *defaults; i++) {
+        if (ends_with(url, parts->login, defaults[i][0]) &&
+            ends_with(parts->host, parts->rest, defaults[i][1])) {
+            return parts->rest - strlen(defaults[i][1]);
+        }
+    }
+    return parts->rest;
+}
+
 bool yk_url_has_same_origin(const char *a, const char *b)
 {
     struct parts of_a, of_b;
 
     return split(&of_a, a) && split(&of_b, b) && is_same_text(a, of_a.login, b, of_b.login) &&
-           is_same_text(of_a.host, of_a.rest, of_b.host, of_b.rest);
+           is_same_text(of_a.host, origin_end(&of_a, a), of_b.host, origin_end(&of_b, b));
 }
 
 bool yk_url_resolve(char out[YK_URL_MAX], const char *base, const char *entry)

@@ -22,7 +22,8 @@ const char *yk_url_redact(char out[YK_URL_REDACTED_MAX], const char *url);
  * or is too long. */
 bool yk_url_normalize(char out[YK_URL_MAX], const char *url);
 
-/* True if both URLs spell scheme, host and port alike, in any case. */
+/* True if both URLs spell scheme, host and port alike, in any case. A default port may be
+ * left out. */
 bool yk_url_has_same_origin(const char *a, const char *b);
 
 /* Writes the normalized URL of an entry in the playlist at the normalized URL `base`. An entry
