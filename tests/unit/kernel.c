@@ -164,7 +164,7 @@ static const struct {
     [KERNEL_PEER_CREDENTIALS] = {"the peer's ID in SO_PEERCRED", names_peers},
     [KERNEL_PIPE_SLOTS] = {"pipes that one write fills", fills_pipes_by_slot},
     [KERNEL_RENAME_FLAGS] = {"the flags of renameat2", has_rename_flags},
-    [KERNEL_SOCKET_OWNER] = {"fchownat for sockets", gives_sockets_away},
+    [KERNEL_SOCKET_OWNER] = {"fchownat with O_PATH", gives_sockets_away},
     [KERNEL_SUBREAPER] = {"child subreapers", has_subreapers},
     [KERNEL_TCP_HANGUP] = {"POLLRDHUP", reports_tcp_hangups},
     [KERNEL_UNIX_HANGUP] = {"POLLHUP on Unix sockets", reports_unix_hangups},
