@@ -27,8 +27,8 @@ def test_a_cable_out_and_in_before_anybody_looked_is_reported_anew(lab):
 
 @case.early
 def test_without_notices_from_the_kernel_an_agent_says_so_once_and_follows_its_link(lab):
-    case.need_plain_build("a preloaded library")
-    enc, dec = case.encoder(lab), case.decoder(lab, start=False).start(env={"LD_PRELOAD": preload("no_notices")})
+    env = {"LD_PRELOAD": preload("no_notices"), "ASAN_OPTIONS": agent.SANITIZER_ENV["ASAN_OPTIONS"] + ":verify_asan_link_order=0"}
+    enc, dec = case.encoder(lab), case.decoder(lab, start=False).start(env=env)
     case.wait_both(enc, dec)
     dec.host.change_address("10.77.0.99")
     dec.process.wait_log("on eth0 (10.77.0.99)")
