@@ -7,7 +7,7 @@
 #include "setup/roster.h"
 #include "setup/sheet_text.h"
 
-static void check_roster(const struct yk_roster *roster)
+static void check_roster(const struct yk_setup_roster *roster)
 {
     FUZZ_CHECK(roster->count <= YK_ROSTER_ROWS_MAX, "the rows are within the limit");
     for (size_t i = 0; i < roster->error_count; i++) {
@@ -33,7 +33,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct yk_refusal why = {.text = ""};
     char *text = yk_sheet_text_decode((struct yk_slice){data, size}, "site.csv", &why);
-    struct yk_roster roster = {.count = 0};
+    struct yk_setup_roster roster = {.count = 0};
 
     FUZZ_CHECK(text == NULL || yk_utf8_valid(yk_slice_of(text), NULL), "the text is UTF-8");
     if (text != NULL && yk_roster_parse(&roster, text, "site.csv", &why)) {

@@ -8,7 +8,7 @@
 
 int main(int argc, char **argv)
 {
-    static struct yk_probe probe;
+    static struct yk_box_probe probe;
     const char *trusted = getenv("TRUST"), *size = getenv("SIZE");
     FILE *jpeg = argc >= 3 ? fopen(argv[1], "w") : NULL;
 

@@ -88,7 +88,7 @@ static pid_t start(const char *program, const struct job *job, int socket)
 }
 
 /* The encoder has parsed media, so its result is not trusted. */
-static void read_result(struct yk_probe *probe, const char *packet, size_t size)
+static void read_result(struct yk_box_probe *probe, const char *packet, size_t size)
 {
     const char *end = memchr(packet, '\n', size), *fault, *cause, *remedy = "", *certificate = "";
     size_t line = end == NULL ? size : (size_t)(end + 1 - packet);
@@ -116,7 +116,7 @@ static void read_result(struct yk_probe *probe, const char *packet, size_t size)
 }
 
 /* False if the time ran out. */
-static bool collect(struct yk_probe *probe, int socket, int seconds)
+static bool collect(struct yk_box_probe *probe, int socket, int seconds)
 {
     uint64_t deadline = yk_now() + (uint64_t)seconds * YK_SECOND;
     char packet[YK_PROBE_LINE_MAX + YK_PROBE_JPEG_MAX];
@@ -134,14 +134,14 @@ static bool collect(struct yk_probe *probe, int socket, int seconds)
     return probe->jpeg_size > 0;
 }
 
-static bool fail_to_start(struct yk_probe *probe, const char *cause)
+static bool fail_to_start(struct yk_box_probe *probe, const char *cause)
 {
     return yk_encoder_problem_set(&probe->fault, YK_FAULT_PROCESS_FAILED,
                                   "cannot start the check: %s; try again, or restart the box",
                                   cause);
 }
 
-static void finish(struct yk_probe *probe, const struct job *job, pid_t child, int socket)
+static void finish(struct yk_box_probe *probe, const struct job *job, pid_t child, int socket)
 {
     bool is_in_time = collect(probe, socket, job->seconds);
     int status = 0;
@@ -164,7 +164,7 @@ static void finish(struct yk_probe *probe, const struct job *job, pid_t child, i
     }
 }
 
-static bool run(struct yk_probe *probe, const struct job *job)
+static bool run(struct yk_box_probe *probe, const struct job *job)
 {
     char program[PATH_MAX];
     struct yk_refusal why;
@@ -191,7 +191,7 @@ static bool run(struct yk_probe *probe, const struct job *job)
     return probe->jpeg_size > 0;
 }
 
-bool yk_probe_input(struct yk_probe *probe, const char *source, const char *size,
+bool yk_probe_input(struct yk_box_probe *probe, const char *source, const char *size,
                     const char *certificate)
 {
     const struct yk_source_kind *kind = yk_source_kind_of(source);
@@ -202,7 +202,7 @@ bool yk_probe_input(struct yk_probe *probe, const char *source, const char *size
                                     certificate[0] != '\0' ? certificate : NULL});
 }
 
-bool yk_probe_file(struct yk_probe *probe, const char *path, const char *label)
+bool yk_probe_file(struct yk_box_probe *probe, const char *path, const char *label)
 {
     int file = open(path, O_RDONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC);
     bool plays;

@@ -6,7 +6,7 @@
 #include "media/fingerprint.h"
 #include "media/probe.h"
 
-struct yk_probe {
+struct yk_box_probe {
     /* The detail has cause and remedy for an owner without a shell, and no secret or file name.
      * YK_FAULT_PROCESS_FAILED means that the check failed, and the input may be fine. */
     struct yk_encoder_problem fault;
@@ -22,7 +22,7 @@ struct yk_probe {
 
 /* `source` is a stream URL, a page's packet, "capture:/dev/..." or "test". `size` is "WxH", "auto" or "", and
  * `certificate` the fingerprint to trust or "". Takes up to 20 s, or 50 s for a page. */
-bool yk_probe_input(struct yk_probe *probe, const char *source, const char *size,
+bool yk_probe_input(struct yk_box_probe *probe, const char *source, const char *size,
                     const char *certificate);
 /* `label` is the user's name of the file at `path`. Takes up to 60 s. */
-bool yk_probe_file(struct yk_probe *probe, const char *path, const char *label);
+bool yk_probe_file(struct yk_box_probe *probe, const char *path, const char *label);

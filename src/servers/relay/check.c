@@ -52,7 +52,7 @@ static void on_end(uv_timer_t *timer)
 static void on_link(void *owner)
 {
     struct check *check = owner;
-    const struct yk_link *link = &check->relay.link;
+    const struct yk_relay_link *link = &check->relay.link;
 
     if (yk_link_is_up(link)) {
         check->up_since = yk_now();
@@ -70,7 +70,7 @@ static void on_link(void *owner)
 
 static void report_link(struct check *check)
 {
-    const struct yk_link *link = &check->relay.link;
+    const struct yk_relay_link *link = &check->relay.link;
     const struct yk_relay_settings *settings = link->settings;
     const struct yk_addresses *known = &link->resolver.known;
     const char *const rows[][2] = {
@@ -84,7 +84,7 @@ static void report_link(struct check *check)
         [YK_LINK_PUBLISH] = {"publish", link->topic},
     };
 
-    for (enum yk_link_stage stage = 0; stage < link->stage; stage++) {
+    for (enum yk_relay_link_stage stage = 0; stage < link->stage; stage++) {
         if (stage == YK_LINK_SUBSCRIBE && yk_link_is_up(link) && !check->has_echo) {
             FAIL("subscribe", "\"%s\" receives nothing from %s; allow it to read %s/+",
                  settings->user, link->topic, settings->topic);

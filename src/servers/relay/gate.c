@@ -7,7 +7,7 @@
 
 #define NOTE(kind, ...) yk_relay_problem_note(gate->problems, kind, now, __VA_ARGS__)
 
-bool yk_gate_open(struct yk_gate *gate, const struct yk_auth *auth,
+bool yk_gate_open(struct yk_relay_gate *gate, const struct yk_auth *auth,
                   struct yk_relay_problems *problems, struct yk_refusal *why)
 {
     size_t first = yk_aligned(yk_receiver_memory(YK_GATE_TRACKED));
@@ -29,7 +29,7 @@ bool yk_gate_open(struct yk_gate *gate, const struct yk_auth *auth,
     return true;
 }
 
-void yk_gate_close(struct yk_gate *gate)
+void yk_gate_close(struct yk_relay_gate *gate)
 {
     free(gate->memory);
     gate->memory = NULL;
@@ -40,8 +40,8 @@ const char *yk_gate_place(const struct yk_id *network)
     return network->size == 0 ? "this network" : network->text;
 }
 
-static void explain_unverified(struct yk_gate *gate, const struct yk_id *network, enum yk_drop drop,
-                               size_t size, yk_time now)
+static void explain_unverified(struct yk_relay_gate *gate, const struct yk_id *network,
+                               enum yk_drop drop, size_t size, yk_time now)
 {
     if (network->size == 0) {
         if (drop == YK_DROP_AUTH) {
@@ -64,7 +64,7 @@ static void explain_unverified(struct yk_gate *gate, const struct yk_id *network
     }
 }
 
-static void note_twin(struct yk_gate *gate, struct yk_gate_origin *origin,
+static void note_twin(struct yk_relay_gate *gate, struct yk_gate_origin *origin,
                       const struct yk_id *network, yk_time now)
 {
     if (!origin->has_twin || !yk_id_equal(network, &origin->network)) {
@@ -87,8 +87,8 @@ static bool is_twin(const struct yk_gate_origin *origin, const struct yk_id *net
             (origin->seq - frame->seq > YK_SEQ_BLOCK && !yk_id_equal(network, &origin->network)));
 }
 
-static void explain_repeat(struct yk_gate *gate, const struct yk_id *network, enum yk_drop drop,
-                           const struct yk_frame *frame, yk_time now)
+static void explain_repeat(struct yk_relay_gate *gate, const struct yk_id *network,
+                           enum yk_drop drop, const struct yk_frame *frame, yk_time now)
 {
     struct yk_gate_origin *origin = yk_table_find(&gate->origins, &frame->origin);
     const char *id = frame->origin.text, *here = yk_gate_place(network);
@@ -114,7 +114,7 @@ static void explain_repeat(struct yk_gate *gate, const struct yk_id *network, en
     }
 }
 
-static void remember(struct yk_gate *gate, const struct yk_id *network,
+static void remember(struct yk_relay_gate *gate, const struct yk_id *network,
                      const struct yk_frame *frame, yk_time now)
 {
     struct yk_gate_origin *origin = yk_table_find(&gate->origins, &frame->origin);
@@ -141,7 +141,7 @@ static void remember(struct yk_gate *gate, const struct yk_id *network,
 
 /* Nodes and tools recognize a second sender by its stale announcements, so those pass too. Each
  * must be later than every frame that has passed, which no copy is. */
-static bool admit_twin(struct yk_gate *gate, const struct yk_frame *frame)
+static bool admit_twin(struct yk_relay_gate *gate, const struct yk_frame *frame)
 {
     struct yk_gate_origin *origin = yk_table_find(&gate->origins, &frame->origin);
 
@@ -152,7 +152,7 @@ static bool admit_twin(struct yk_gate *gate, const struct yk_frame *frame)
     return true;
 }
 
-static void explain_age(struct yk_gate *gate, const struct yk_id *network, const char *id,
+static void explain_age(struct yk_relay_gate *gate, const struct yk_id *network, const char *id,
                         int64_t age_ms, yk_time now)
 {
     char age[YK_DURATION_MAX];
@@ -171,7 +171,7 @@ static void explain_age(struct yk_gate *gate, const struct yk_id *network, const
     }
 }
 
-bool yk_gate_is_relayed(struct yk_gate *gate, struct yk_slice raw, struct yk_address from)
+bool yk_gate_is_relayed(struct yk_relay_gate *gate, struct yk_slice raw, struct yk_address from)
 {
     struct yk_frame frame;
 
@@ -181,7 +181,7 @@ bool yk_gate_is_relayed(struct yk_gate *gate, struct yk_slice raw, struct yk_add
     return yk_relays_locate(&gate->relays, from).network != 0;
 }
 
-bool yk_gate_admit(struct yk_gate *gate, const struct yk_id *network, struct yk_slice raw,
+bool yk_gate_admit(struct yk_relay_gate *gate, const struct yk_id *network, struct yk_slice raw,
                    yk_time now)
 {
     struct yk_frame frame;

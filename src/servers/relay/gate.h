@@ -20,7 +20,7 @@ struct yk_gate_origin {
     struct yk_id twin_networks[2];
 };
 
-struct yk_gate {
+struct yk_relay_gate {
     struct yk_receiver receiver; /* the owner keeps its `wall` current */
     struct yk_table origins;
     struct yk_relays relays; /* other relays that send to this network */
@@ -28,15 +28,15 @@ struct yk_gate {
     void *memory;
 };
 
-bool yk_gate_open(struct yk_gate *gate, const struct yk_auth *auth,
+bool yk_gate_open(struct yk_relay_gate *gate, const struct yk_auth *auth,
                   struct yk_relay_problems *problems, struct yk_refusal *why);
-void yk_gate_close(struct yk_gate *gate);
+void yk_gate_close(struct yk_relay_gate *gate);
 
 /* True when a datagram of the group comes from a relay. Does not admit the frame, so the broker's
  * copy still passes. */
-bool yk_gate_is_relayed(struct yk_gate *gate, struct yk_slice raw, struct yk_address from);
+bool yk_gate_is_relayed(struct yk_relay_gate *gate, struct yk_slice raw, struct yk_address from);
 /* True when the frame is to be passed on. `network` is where it comes from; "none": the group. */
-bool yk_gate_admit(struct yk_gate *gate, const struct yk_id *network, struct yk_slice raw,
+bool yk_gate_admit(struct yk_relay_gate *gate, const struct yk_id *network, struct yk_slice raw,
                    yk_time now);
 /* The network's name for people. */
 const char *yk_gate_place(const struct yk_id *network);

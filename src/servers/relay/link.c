@@ -42,7 +42,7 @@ static void on_socket_closed(uv_handle_t *poll)
     free(poll);
 }
 
-static void disconnect(struct yk_link *link)
+static void disconnect(struct yk_relay_link *link)
 {
     if (link->socket != NULL) {
         /* What has not been sent yet must not arrive minutes later. */
@@ -56,7 +56,7 @@ static void disconnect(struct yk_link *link)
     link->client = NULL;
 }
 
-static void fail(struct yk_link *link, int result, int error)
+static void fail(struct yk_relay_link *link, int result, int error)
 {
     if (link->trace.certificate != NULL || link->trace.protocol != NULL ||
         (link->stage == YK_LINK_CONNECTION &&
@@ -73,13 +73,13 @@ static void fail(struct yk_link *link, int result, int error)
     link->callbacks.changed(link->owner);
 }
 
-static void enter(struct yk_link *link, enum yk_link_stage stage)
+static void enter(struct yk_relay_link *link, enum yk_relay_link_stage stage)
 {
     link->stage = stage;
     link->deadline = yk_now() + (stage == YK_LINK_CONNECTION ? CONNECT_TIME : STAGE_TIME);
 }
 
-static int send_heartbeat(struct yk_link *link)
+static int send_heartbeat(struct yk_relay_link *link)
 {
     mosquitto_property *properties = NULL;
     int result;
@@ -101,7 +101,7 @@ static int send_heartbeat(struct yk_link *link)
 
 static void on_connect(struct mosquitto *client, void *owner, int reason)
 {
-    struct yk_link *link = owner;
+    struct yk_relay_link *link = owner;
     const struct yk_relay_settings *settings = link->settings;
     size_t listed = link->subscribes_to_all ? 0 : settings->filter.count;
     char texts[YK_RELAY_FILTER_MAX + 1][sizeof link->topic], *topics[YK_RELAY_FILTER_MAX + 1];
@@ -128,7 +128,7 @@ static void on_connect(struct mosquitto *client, void *owner, int reason)
 static void on_subscribe(struct mosquitto *client, void *owner, int id, int count,
                          const int *granted)
 {
-    struct yk_link *link = owner;
+    struct yk_relay_link *link = owner;
 
     (void)client, (void)id;
     for (int i = 0; i < count; i++) {
@@ -144,7 +144,7 @@ static void on_subscribe(struct mosquitto *client, void *owner, int id, int coun
 static void on_publish(struct mosquitto *client, void *owner, int id, int reason,
                        const mosquitto_property *properties)
 {
-    struct yk_link *link = owner;
+    struct yk_relay_link *link = owner;
 
     (void)client, (void)properties;
     if (id != link->heartbeat_id) {
@@ -182,7 +182,7 @@ static void on_message(struct mosquitto *client, void *owner,
                        const struct mosquitto_message *message,
                        const mosquitto_property *properties)
 {
-    struct yk_link *link = owner;
+    struct yk_relay_link *link = owner;
     size_t size = strlen(link->settings->topic) + 1;
     struct yk_id network;
 
@@ -203,14 +203,14 @@ static void on_message(struct mosquitto *client, void *owner,
 
 static void on_socket(uv_poll_t *poll, int status, int events);
 
-static bool may_read(const struct yk_link *link)
+static bool may_read(const struct yk_relay_link *link)
 {
     return link->stage < YK_LINK_SUBSCRIBE ||
            (!link->is_paused && link->callbacks.may_read(link->owner));
 }
 
 /* The library reads one packet in each call. */
-static int read_batch(struct yk_link *link)
+static int read_batch(struct yk_relay_link *link)
 {
     uint64_t first = link->received, before;
     int result;
@@ -230,7 +230,7 @@ static int read_batch(struct yk_link *link)
 }
 
 /* Ends each use of the library: handles its result, and waits for what it needs next. */
-static void settle(struct yk_link *link, int result, int error)
+static void settle(struct yk_relay_link *link, int result, int error)
 {
     SSL *ssl = mosquitto_ssl_get(link->client);
     int events = 0;
@@ -261,7 +261,7 @@ static void settle(struct yk_link *link, int result, int error)
 
 static void on_socket(uv_poll_t *poll, int status, int events)
 {
-    struct yk_link *link = poll->data;
+    struct yk_relay_link *link = poll->data;
     int result = MOSQ_ERR_SUCCESS, error = 0;
 
     (void)events;
@@ -285,7 +285,7 @@ static void on_socket(uv_poll_t *poll, int status, int events)
     settle(link, result, result == MOSQ_ERR_ERRNO ? errno : 0);
 }
 
-static int watch_socket(struct yk_link *link)
+static int watch_socket(struct yk_relay_link *link)
 {
     struct yk_link_socket *socket = calloc(1, sizeof *socket);
     int fd = fcntl(mosquitto_socket(link->client), F_DUPFD_CLOEXEC, 0);
@@ -305,7 +305,7 @@ static int watch_socket(struct yk_link *link)
 
 /* ---- connecting */
 
-static int configure(struct yk_link *link)
+static int configure(struct yk_relay_link *link)
 {
     struct mosquitto *client = link->client;
     mosquitto_property *properties = NULL;
@@ -330,7 +330,7 @@ static int configure(struct yk_link *link)
                : mosquitto_username_pw_set(client, link->settings->user, link->settings->password);
 }
 
-static void attempt(struct yk_link *link, yk_time now)
+static void attempt(struct yk_relay_link *link, yk_time now)
 {
     const struct yk_addresses *known = &link->resolver.known;
     int result;
@@ -363,7 +363,7 @@ static void attempt(struct yk_link *link, yk_time now)
 
 static void on_tick(uv_timer_t *timer)
 {
-    struct yk_link *link = timer->data;
+    struct yk_relay_link *link = timer->data;
     yk_time now = yk_now();
     /* If this process was kept waiting, the answer may be there unread. */
     bool is_late = now - link->ticked_at > 2 * TICK_MS * YK_MS;
@@ -384,7 +384,7 @@ static void on_tick(uv_timer_t *timer)
     }
 }
 
-void yk_link_open(struct yk_link *link)
+void yk_link_open(struct yk_relay_link *link)
 {
     mosquitto_lib_init();
     uv_timer_init(link->loop, &link->timer);
@@ -392,7 +392,7 @@ void yk_link_open(struct yk_link *link)
     uv_timer_start(&link->timer, on_tick, 0, TICK_MS);
 }
 
-void yk_link_close(struct yk_link *link)
+void yk_link_close(struct yk_relay_link *link)
 {
     if (yk_link_is_up(link)) {
         mosquitto_disconnect(link->client);
@@ -402,7 +402,7 @@ void yk_link_close(struct yk_link *link)
     mosquitto_lib_cleanup();
 }
 
-static bool has_changed(const struct yk_link *link, const struct yk_relay_settings *fresh,
+static bool has_changed(const struct yk_relay_link *link, const struct yk_relay_settings *fresh,
                         const char *member)
 {
     const json_t *old = json_object_get(link->settings->document, member);
@@ -411,7 +411,7 @@ static bool has_changed(const struct yk_link *link, const struct yk_relay_settin
     return old != new && !json_equal(old, new);
 }
 
-void yk_link_reconfigure(struct yk_link *link, const struct yk_relay_settings *settings)
+void yk_link_reconfigure(struct yk_relay_link *link, const struct yk_relay_settings *settings)
 {
     if (strcmp(link->settings->host, settings->host) != 0) {
         link->resolver.known = (struct yk_addresses){0};
@@ -425,7 +425,7 @@ void yk_link_reconfigure(struct yk_link *link, const struct yk_relay_settings *s
     link->trace = (struct yk_tls_trace){.host = settings->host};
 }
 
-void yk_link_cork(struct yk_link *link, bool is_corked)
+void yk_link_cork(struct yk_relay_link *link, bool is_corked)
 {
     if (link->socket != NULL && link->socket->is_corked != is_corked) {
         link->socket->is_corked = is_corked;
@@ -433,7 +433,7 @@ void yk_link_cork(struct yk_link *link, bool is_corked)
     }
 }
 
-bool yk_link_publish(struct yk_link *link, struct yk_slice frame)
+bool yk_link_publish(struct yk_relay_link *link, struct yk_slice frame)
 {
     int result;
 

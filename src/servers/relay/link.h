@@ -11,7 +11,7 @@
 #define YK_RELAY_PAUSE_MS 2
 
 /* What a connection is waiting for, in order. */
-enum yk_link_stage {
+enum yk_relay_link_stage {
     YK_LINK_NAME,
     YK_LINK_CONNECTION,
     YK_LINK_CERTIFICATE,
@@ -33,7 +33,7 @@ struct yk_link_callbacks {
 };
 
 /* Zeroed before use. */
-struct yk_link {
+struct yk_relay_link {
     /* Set by the owner; the pointers are borrowed. */
     uv_loop_t *loop;
     const struct yk_relay_settings *settings;
@@ -44,9 +44,9 @@ struct yk_link {
     void *owner;
     struct yk_link_callbacks callbacks;
 
-    enum yk_link_stage stage;     /* after a failure: where it failed */
-    char problem[YK_REFUSAL_MAX]; /* the last failure; "" before the first, and while up */
-    unsigned failures;            /* since it was last up */
+    enum yk_relay_link_stage stage; /* after a failure: where it failed */
+    char problem[YK_REFUSAL_MAX];   /* the last failure; "" before the first, and while up */
+    unsigned failures;              /* since it was last up */
 
     struct yk_resolver resolver;
     unsigned address; /* counts through the resolver's */
@@ -65,17 +65,17 @@ struct yk_link {
     char topic[YK_RELAY_TOPIC_MAX + 1 + YK_ID_MAX + 1];
 };
 
-void yk_link_open(struct yk_link *link);
-void yk_link_close(struct yk_link *link);
+void yk_link_open(struct yk_relay_link *link);
+void yk_link_close(struct yk_relay_link *link);
 /* Replaces the settings, and connects again if the broker's part or `hear` has changed. */
-void yk_link_reconfigure(struct yk_link *link, const struct yk_relay_settings *settings);
+void yk_link_reconfigure(struct yk_relay_link *link, const struct yk_relay_settings *settings);
 
-static inline bool yk_link_is_up(const struct yk_link *link)
+static inline bool yk_link_is_up(const struct yk_relay_link *link)
 {
     return link->client != NULL && link->stage == YK_LINK_UP;
 }
 
 /* While corked, published frames are collected into full TCP segments. */
-void yk_link_cork(struct yk_link *link, bool is_corked);
+void yk_link_cork(struct yk_relay_link *link, bool is_corked);
 /* Publishes at QoS 0, if connected. False when the frame was dropped because too much is waiting. */
-bool yk_link_publish(struct yk_link *link, struct yk_slice frame);
+bool yk_link_publish(struct yk_relay_link *link, struct yk_slice frame);

@@ -7,7 +7,7 @@
 
 #define REPORT(...) yk_append(link->problem, sizeof link->problem, ": ", __VA_ARGS__)
 
-static void explain_refusal(struct yk_link *link)
+static void explain_refusal(struct yk_relay_link *link)
 {
     const struct yk_relay_settings *settings = link->settings;
     const char *reason = mosquitto_reason_string(link->refusal);
@@ -45,7 +45,7 @@ static const char *cause_of(int result, int error)
                : "closed by the broker";
 }
 
-void yk_link_explain(struct yk_link *link, int result, int error)
+void yk_link_explain(struct yk_relay_link *link, int result, int error)
 {
     const struct yk_relay_settings *settings = link->settings;
     const struct yk_tls_trace *trace = &link->trace;

@@ -6,4 +6,4 @@
 #define YK_LINK_TIMED_OUT (-1)
 
 /* Fills `link->problem`. `result` is libmosquitto's or YK_LINK_TIMED_OUT, and `error` an errno. */
-void yk_link_explain(struct yk_link *link, int result, int error);
+void yk_link_explain(struct yk_relay_link *link, int result, int error);

@@ -58,14 +58,14 @@ bool yk_relay_open(struct yk_relay *relay, const char *path, bool is_check,
              relay->instance);
     yk_heartbeat_write(relay->heartbeat, relay->settings, relay->instance, is_check);
     relay->network = relay->settings->shared.network;
-    relay->link = (struct yk_link){.loop = &relay->loop,
-                                   .settings = relay->settings,
-                                   .client_id = relay->client_id,
-                                   .heartbeat = relay->heartbeat,
-                                   .receives = relay->receives,
-                                   .subscribes_to_all = is_check,
-                                   .owner = relay,
-                                   .callbacks = callbacks};
+    relay->link = (struct yk_relay_link){.loop = &relay->loop,
+                                         .settings = relay->settings,
+                                         .client_id = relay->client_id,
+                                         .heartbeat = relay->heartbeat,
+                                         .receives = relay->receives,
+                                         .subscribes_to_all = is_check,
+                                         .owner = relay,
+                                         .callbacks = callbacks};
     relay->group.coalescer.pause_max_ms = YK_RELAY_PAUSE_MS;
     yk_link_open(&relay->link);
     return yk_group_open(&relay->group, &relay->network, is_check ? mute : NULL, why) &&

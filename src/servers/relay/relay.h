@@ -13,8 +13,8 @@ struct yk_relay {
     struct yk_relay_settings *settings;
     struct yk_network network; /* as it was at the start */
     struct yk_group group;
-    struct yk_link link;
-    struct yk_gate gate;
+    struct yk_relay_link link;
+    struct yk_relay_gate gate;
     struct yk_networks networks;
     struct yk_relay_problems problems;
     char instance[17]; /* random, for each process */

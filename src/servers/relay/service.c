@@ -97,7 +97,7 @@ static bool may_read(void *owner)
 static void on_link(void *owner)
 {
     struct service *service = owner;
-    const struct yk_link *link = &service->relay.link;
+    const struct yk_relay_link *link = &service->relay.link;
 
     if (yk_link_is_up(link)) {
         service->up_since = yk_now();

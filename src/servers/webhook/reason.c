@@ -13,7 +13,7 @@
 #define DOTS 3
 #define SHOWN_MAX 200
 
-void yk_reason_add(struct yk_reason *reason, const char *bytes, size_t size)
+void yk_reason_add(struct yk_webhook_reason *reason, const char *bytes, size_t size)
 {
     size_t used = strlen(reason->text);
 
@@ -28,9 +28,9 @@ void yk_reason_add(struct yk_reason *reason, const char *bytes, size_t size)
     reason->text[used] = 0;
 }
 
-static void replace(struct yk_reason *reason, const char *text, size_t size)
+static void replace(struct yk_webhook_reason *reason, const char *text, size_t size)
 {
-    struct yk_reason other = {0};
+    struct yk_webhook_reason other = {0};
 
     yk_reason_add(&other, text, size);
     *reason = other;
@@ -48,7 +48,7 @@ static const json_t *find_message(const json_t *document)
     return json_string_length(message) > 0 ? message : NULL;
 }
 
-void yk_reason_extract(struct yk_reason *reason)
+void yk_reason_extract(struct yk_webhook_reason *reason)
 {
     json_t *document = json_loads(reason->text, 0, NULL);
     const json_t *message = find_message(document);
@@ -63,7 +63,7 @@ void yk_reason_extract(struct yk_reason *reason)
     json_decref(document);
 }
 
-void yk_reason_hide(struct yk_reason *reason, const char *secret, size_t size)
+void yk_reason_hide(struct yk_webhook_reason *reason, const char *secret, size_t size)
 {
     size_t dots = size < DOTS ? size : DOTS;
 
@@ -92,7 +92,7 @@ static bool is_common_word(const char *part, size_t size)
     return false;
 }
 
-static void hide_parts_of_size(struct yk_reason *reason, const char *url, size_t wanted)
+static void hide_parts_of_size(struct yk_webhook_reason *reason, const char *url, size_t wanted)
 {
     static const char separators[] = ":/@?&=#";
     const char *part = url + strcspn(url, ":");
@@ -115,14 +115,14 @@ static void hide_parts_of_size(struct yk_reason *reason, const char *url, size_t
 }
 
 /* The longest first: a short part may also occur inside a longer one. */
-void yk_reason_hide_url(struct yk_reason *reason, const char *url)
+void yk_reason_hide_url(struct yk_webhook_reason *reason, const char *url)
 {
     for (size_t size = reason->text[0] != 0 ? strlen(url) : 0; size > 0; size--) {
         hide_parts_of_size(reason, url, size);
     }
 }
 
-const char *yk_reason_quote(char out[YK_REASON_QUOTED_SIZE], const struct yk_reason *reason)
+const char *yk_reason_quote(char out[YK_REASON_QUOTED_SIZE], const struct yk_webhook_reason *reason)
 {
     char line[sizeof reason->text];
     char shown[SHOWN_MAX + 1];

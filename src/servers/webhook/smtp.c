@@ -41,7 +41,7 @@ struct session {
     /* The last refusal, if `reply` has a text. */
     enum stage refused_stage;
     size_t refused_recipient, refused_count;
-    struct yk_reason reply;
+    struct yk_webhook_reason reply;
 };
 
 /* ---- following the dialogue */
@@ -69,7 +69,7 @@ static void on_reply(struct session *session, const char *line, size_t size)
         return;
     }
     if (!session->is_in_reply) {
-        session->reply = (struct yk_reason){0};
+        session->reply = (struct yk_webhook_reason){0};
         session->refused_stage = session->stage;
         session->refused_recipient = session->recipients - 1;
         session->refused_count += session->stage == RECIPIENT;

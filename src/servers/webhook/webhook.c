@@ -13,7 +13,8 @@ static size_t collect(char *data, size_t size, size_t count, void *reason)
 }
 
 /* libcurl's detailed messages name the host, so only its fixed ones are used. */
-static void explain(struct yk_send_result *result, CURLcode code, const struct yk_reason *reason)
+static void explain(struct yk_send_result *result, CURLcode code,
+                    const struct yk_webhook_reason *reason)
 {
     char *out = result->problem;
     size_t size = sizeof result->problem;
@@ -54,7 +55,7 @@ static void post(const struct yk_webhook_request *request, const struct yk_send_
     CURL *curl = yk_transfer_new(&transfer, request->url, "http,https", YK_WEBHOOK_TIMEOUT_S);
     struct curl_slist *headers = curl_slist_append(NULL, request->headers[0]);
     CURLcode code = CURLE_OUT_OF_MEMORY;
-    struct yk_reason reason = {0};
+    struct yk_webhook_reason reason = {0};
 
     if (curl != NULL && headers != NULL &&
         (request->headers[1] == NULL || curl_slist_append(headers, request->headers[1]) != NULL)) {
@@ -68,7 +69,7 @@ static void post(const struct yk_webhook_request *request, const struct yk_send_
         curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &result->status);
     }
     if (terms->is_restricted) {
-        reason = (struct yk_reason){0};
+        reason = (struct yk_webhook_reason){0};
     } else if (code != CURLE_OK) { /* a response that broke off may end inside a secret */
         reason.is_cut = true;
         yk_reason_add(&reason, "", 0);

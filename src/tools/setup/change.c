@@ -28,7 +28,7 @@
 
 struct changing {
     const struct yk_options *options;
-    struct yk_node_file file; /* owns the draft's document */
+    struct yk_setup_node_file file; /* owns the draft's document */
     struct yk_draft draft;
     struct yk_id input; /* is changed instead of the screen that was named, unless it is "none" */
     struct yk_config config; /* the draft, as its agent will read it */

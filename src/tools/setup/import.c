@@ -97,7 +97,7 @@ static size_t find_probe(const struct yk_probe *probes, size_t count,
 static bool check_rows(struct yk_import *import, struct yk_placements *placements,
                        struct yk_refusal *why)
 {
-    struct yk_roster *roster = &import->roster;
+    struct yk_setup_roster *roster = &import->roster;
     struct yk_probe *distinct = yk_array_new(roster->count, sizeof *distinct);
     struct yk_probe *by_row = yk_array_new(roster->count, sizeof *by_row);
     size_t count = 0;
@@ -157,7 +157,7 @@ static bool check_placements(struct yk_import *import, struct yk_placements *pla
 static bool prepare(struct yk_import *import, struct yk_placements *placements,
                     struct yk_refusal *why)
 {
-    const struct yk_roster *roster = &import->roster;
+    const struct yk_setup_roster *roster = &import->roster;
     const char *file = yk_sheet_name(import->options->csv);
     bool is_checked = check_options(import->options, why) && read_roster(import, why) &&
                       survey(import, why) && check_rows(import, placements, why) &&

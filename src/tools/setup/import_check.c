@@ -21,7 +21,7 @@ static bool is_replaced(const struct yk_known_node *node, const struct yk_roster
 }
 
 static void refuse_replaced(const struct yk_known_node *node, const struct yk_roster_row *row,
-                            struct yk_roster *roster, const struct yk_inventory *inventory)
+                            struct yk_setup_roster *roster, const struct yk_inventory *inventory)
 {
     const struct yk_known_node *successor =
         node->successor.size > 0 ? yk_inventory_find_id(inventory, node->successor.text) : NULL;
@@ -40,7 +40,7 @@ static void refuse_replaced(const struct yk_known_node *node, const struct yk_ro
     }
 }
 
-static void find_node(struct yk_import_item *item, struct yk_roster *roster,
+static void find_node(struct yk_import_item *item, struct yk_setup_roster *roster,
                       struct yk_inventory *inventory)
 {
     const struct yk_roster_row *row = item->row;
@@ -91,7 +91,7 @@ static bool is_flexible(const struct yk_import_item *item)
                                                : item->node != NULL && item->node->is_flexible;
 }
 
-static void check_channel(const struct yk_import_item *item, struct yk_roster *roster)
+static void check_channel(const struct yk_import_item *item, struct yk_setup_roster *roster)
 {
     const struct yk_roster_row *row = item->row;
 
@@ -161,7 +161,7 @@ static int channel_of(const struct yk_import_item *item, const struct yk_probe *
 }
 
 /* One dead TV must not block changes to the others, so a known device need not respond. */
-static void check_device(struct yk_import_item *item, struct yk_roster *roster,
+static void check_device(struct yk_import_item *item, struct yk_setup_roster *roster,
                          const struct yk_probe *probe)
 {
     const struct yk_roster_row *row = item->row;
@@ -218,7 +218,7 @@ static bool gives_up_device(const struct yk_known_node *node, const struct yk_im
     return false;
 }
 
-static bool is_mac_listed(const struct yk_roster *roster, struct yk_mac mac)
+static bool is_mac_listed(const struct yk_setup_roster *roster, struct yk_mac mac)
 {
     for (size_t i = 0; i < roster->count; i++) {
         if (yk_mac_matches(roster->rows[i].mac, mac)) {
@@ -230,7 +230,7 @@ static bool is_mac_listed(const struct yk_roster *roster, struct yk_mac mac)
 
 /* A new node may take the device of a node whose host is down, since this host may be replacing that
  * one. A node that has a device of its own may not. */
-static bool check_absent_owner(const struct yk_import_item *item, struct yk_roster *roster,
+static bool check_absent_owner(const struct yk_import_item *item, struct yk_setup_roster *roster,
                                struct yk_mac mac)
 {
     const struct yk_roster_row *row = item->row;
@@ -261,8 +261,9 @@ static bool check_absent_owner(const struct yk_import_item *item, struct yk_rost
 
 /* Refuses a row whose address has gone to another node's or row's device. A row takes such a device
  * only on purpose: by a new address, while its owner gets another. */
-static bool check_identity(const struct yk_import_item *items, size_t at, struct yk_roster *roster,
-                           const struct yk_probe *probes, const struct yk_known_node *owner)
+static bool check_identity(const struct yk_import_item *items, size_t at,
+                           struct yk_setup_roster *roster, const struct yk_probe *probes,
+                           const struct yk_known_node *owner)
 {
     const struct yk_roster_row *row = items[at].row;
     const char *address = YK_ADDRESS_TEXT(&row->address);
@@ -345,7 +346,7 @@ static bool is_same_key(const char *a, const char *b)
     return a[0] != '\0' && strcmp(a, b) == 0;
 }
 
-static void compare_names(struct yk_roster *roster, const struct yk_import_item *items,
+static void compare_names(struct yk_setup_roster *roster, const struct yk_import_item *items,
                           const struct keys *keys, size_t at, size_t other)
 {
     const struct yk_roster_row *row = items[at].row;
@@ -374,7 +375,7 @@ static enum yk_role likely_role(const struct yk_import_item *item)
     return item->role != YK_ROLE_NONE ? item->role : item->row->role;
 }
 
-static void compare_devices(struct yk_roster *roster, const struct yk_import_item *item,
+static void compare_devices(struct yk_setup_roster *roster, const struct yk_import_item *item,
                             const struct yk_import_item *earlier)
 {
     const struct yk_roster_row *row = item->row;
@@ -407,7 +408,7 @@ static void compare_devices(struct yk_roster *roster, const struct yk_import_ite
     }
 }
 
-static void compare_rows(struct yk_roster *roster, const struct yk_import_item *items)
+static void compare_rows(struct yk_setup_roster *roster, const struct yk_import_item *items)
 {
     size_t count = roster->count;
     struct keys *keys = yk_array_new(count, sizeof *keys);
@@ -433,7 +434,7 @@ static void compare_rows(struct yk_roster *roster, const struct yk_import_item *
 
 /* ---- a row and the nodes that are not in the file */
 
-static void check_address(const struct yk_import_item *item, struct yk_roster *roster,
+static void check_address(const struct yk_import_item *item, struct yk_setup_roster *roster,
                           const struct yk_probe *probe, const struct yk_inventory *inventory)
 {
     const struct yk_known_node *other = yk_inventory_find_address(inventory, &item->row->address);
@@ -453,7 +454,7 @@ static void check_address(const struct yk_import_item *item, struct yk_roster *r
     }
 }
 
-static void refuse_name(const struct yk_roster_row *row, struct yk_roster *roster,
+static void refuse_name(const struct yk_roster_row *row, struct yk_setup_roster *roster,
                         const struct yk_known_node *holder)
 {
     if (holder->new_name[0] != '\0' && !yk_name_equal(row->name, holder->new_name) &&
@@ -468,7 +469,7 @@ static void refuse_name(const struct yk_roster_row *row, struct yk_roster *roste
     }
 }
 
-static void check_unused(const struct yk_import_item *item, struct yk_roster *roster,
+static void check_unused(const struct yk_import_item *item, struct yk_setup_roster *roster,
                          const struct yk_inventory *inventory)
 {
     const struct yk_roster_row *row = item->row;
@@ -493,7 +494,7 @@ static void check_unused(const struct yk_import_item *item, struct yk_roster *ro
     }
 }
 
-void yk_import_check(struct yk_import_item *items, struct yk_roster *roster,
+void yk_import_check(struct yk_import_item *items, struct yk_setup_roster *roster,
                      struct yk_probe *probes, struct yk_inventory *inventory)
 {
     for (size_t i = 0; i < roster->count; i++) {

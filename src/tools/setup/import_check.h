@@ -26,7 +26,7 @@ struct yk_import_item {
 
 /* Fills one item for each row, and records all errors in `roster`. `probes` has the result for
  * each row's address, and gets the role of a device that states none. Nodes that a row names become excluded in `inventory`. */
-void yk_import_check(struct yk_import_item *items, struct yk_roster *roster,
+void yk_import_check(struct yk_import_item *items, struct yk_setup_roster *roster,
                      struct yk_probe *probes, struct yk_inventory *inventory);
 
 /* Returns the transmitter that uses a channel after the import; NULL: none is known. */

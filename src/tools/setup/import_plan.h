@@ -7,7 +7,7 @@
 
 /* What the import does for one row. */
 struct yk_import_change {
-    struct yk_node_file file; /* zeroed unless the node is on this host */
+    struct yk_setup_node_file file; /* zeroed unless the node is on this host */
     bool changes_name, changes_address, changes_channel, changes_mode, changes_walls,
         changes_preview;
     bool changes_device; /* the node gets another appliance, or one that its agent would refuse */
@@ -21,7 +21,7 @@ struct yk_import_change {
 
 struct yk_import {
     const struct yk_options *options;
-    struct yk_roster roster;
+    struct yk_setup_roster roster;
     struct yk_inventory inventory;
     struct yk_context *context;
     json_t *site; /* members that each new node file needs */

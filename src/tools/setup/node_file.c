@@ -7,7 +7,7 @@
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
 /* yk_config_read makes relative paths absolute, so it serves only for its checks and messages. */
-bool yk_node_file_open(struct yk_node_file *file, const char *path, struct yk_refusal *why)
+bool yk_node_file_open(struct yk_setup_node_file *file, const char *path, struct yk_refusal *why)
 {
     json_t *checked = yk_config_read(path, why);
     char cause[YK_CAUSE_MAX] = "is not a JSON object";
@@ -15,7 +15,7 @@ bool yk_node_file_open(struct yk_node_file *file, const char *path, struct yk_re
     struct stat facts;
     size_t size;
 
-    *file = (struct yk_node_file){.path = yk_checked(strdup(path))};
+    *file = (struct yk_setup_node_file){.path = yk_checked(strdup(path))};
     if (checked == NULL) {
         return false;
     }
@@ -32,15 +32,15 @@ bool yk_node_file_open(struct yk_node_file *file, const char *path, struct yk_re
            yk_refuse(why, YK_EXIT_CONFIG, "%s: %s; repair or remove it", path, cause);
 }
 
-void yk_node_file_free(struct yk_node_file *file)
+void yk_node_file_free(struct yk_setup_node_file *file)
 {
     free(file->path);
     free(file->before);
     json_decref(file->document);
-    *file = (struct yk_node_file){0};
+    *file = (struct yk_setup_node_file){0};
 }
 
-bool yk_node_file_check(const struct yk_node_file *file, struct yk_refusal *why)
+bool yk_node_file_check(const struct yk_setup_node_file *file, struct yk_refusal *why)
 {
     struct yk_config *config = yk_array_new(1, sizeof *config);
     json_t *copy = json_deep_copy(file->document);
@@ -53,7 +53,7 @@ bool yk_node_file_check(const struct yk_node_file *file, struct yk_refusal *why)
     return is_valid;
 }
 
-void yk_node_file_save(const struct yk_node_file *file, struct yk_plan *plan)
+void yk_node_file_save(const struct yk_setup_node_file *file, struct yk_plan *plan)
 {
     size_t size = json_dumpb(file->document, NULL, 0, YK_NODE_FILE_DUMP);
     char *text = yk_array_new(size + 1, 1);

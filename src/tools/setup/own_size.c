@@ -47,7 +47,7 @@ void yk_source_plan_computer(struct yk_plan *plan, const char *id, bool is_compu
 {
     char path[YK_PATH_MAX], unit[YK_UNIT_MAX];
     struct yk_encoder_settings input;
-    struct yk_node_file file = {0};
+    struct yk_setup_node_file file = {0};
     struct yk_refusal ignored;
     json_t *driver;
 

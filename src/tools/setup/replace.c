@@ -25,7 +25,7 @@ struct replacing {
     struct yk_known_node *node;
     struct yk_known_node *spare; /* the node that has the new device now; NULL: none */
     struct yk_probe device;
-    struct yk_node_file file;
+    struct yk_setup_node_file file;
     struct yk_plan plan;
     bool is_managed; /* systemd runs the node's agent */
 };
@@ -284,7 +284,7 @@ static bool check_device(struct replacing *replacing, struct yk_refusal *why)
 static bool make_plan(struct replacing *replacing, struct yk_refusal *why)
 {
     const struct yk_known_node *node = replacing->node;
-    struct yk_node_file *file = &replacing->file;
+    struct yk_setup_node_file *file = &replacing->file;
     char unit[YK_UNIT_MAX];
 
     yk_appliance_set_address(file->document, &replacing->device.address);

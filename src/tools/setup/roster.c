@@ -35,7 +35,7 @@ static void append_letters(char *text, size_t capacity, size_t column)
 }
 
 /* `column` counts from 1, and is 0 for one that the file lacks. `header` may be NULL. */
-static struct yk_refusal *add_error(struct yk_roster *roster, size_t line, size_t column,
+static struct yk_refusal *add_error(struct yk_setup_roster *roster, size_t line, size_t column,
                                     const char *header, const char *cause)
 {
     size_t at = roster->error_count;
@@ -71,7 +71,7 @@ static struct yk_refusal *add_error(struct yk_roster *roster, size_t line, size_
     return &roster->first;
 }
 
-struct yk_refusal *yk_roster_refuse(struct yk_roster *roster, const struct yk_roster_row *row,
+struct yk_refusal *yk_roster_refuse(struct yk_setup_roster *roster, const struct yk_roster_row *row,
                                     enum yk_field field, const char *format, ...)
 {
     struct yk_refusal why, *added;
@@ -157,7 +157,7 @@ static const struct yk_sheet_row *find_header(struct yk_sheet *sheet, const char
     return NULL;
 }
 
-static bool is_field_column(const struct yk_roster *roster, size_t column)
+static bool is_field_column(const struct yk_setup_roster *roster, size_t column)
 {
     for (enum yk_field field = 0; field < YK_FIELD_END; field++) {
         if (roster->columns[field] == column) {
@@ -167,7 +167,7 @@ static bool is_field_column(const struct yk_roster *roster, size_t column)
     return false;
 }
 
-static void read_header(struct yk_roster *roster, const struct yk_sheet_row *header)
+static void read_header(struct yk_setup_roster *roster, const struct yk_sheet_row *header)
 {
     for (enum yk_field field = 0; field < YK_FIELD_END; field++) {
         const char *headers = headers_of(header, field);
@@ -276,13 +276,13 @@ static const char *read_cell(struct yk_roster_row *row, enum yk_field field, con
 
 /* ---- rows */
 
-static const char *cell_of(const struct yk_roster *roster, const struct yk_sheet_row *cells,
+static const char *cell_of(const struct yk_setup_roster *roster, const struct yk_sheet_row *cells,
                            enum yk_field field)
 {
     return roster->columns[field] != 0 ? yk_sheet_cell(cells, roster->columns[field] - 1) : "";
 }
 
-static void read_row(struct yk_roster *roster, const struct yk_sheet_row *cells)
+static void read_row(struct yk_setup_roster *roster, const struct yk_sheet_row *cells)
 {
     struct yk_roster_row *row;
 
@@ -309,7 +309,7 @@ static void read_row(struct yk_roster *roster, const struct yk_sheet_row *cells)
 }
 
 /* True for a row with nothing to import: a comment, the header again, or extra columns only. */
-static bool is_skipped(const struct yk_roster *roster, const struct yk_sheet_row *cells)
+static bool is_skipped(const struct yk_setup_roster *roster, const struct yk_sheet_row *cells)
 {
     bool is_empty = true, repeats_header = true;
 
@@ -326,7 +326,8 @@ static bool is_skipped(const struct yk_roster *roster, const struct yk_sheet_row
 }
 
 /* A delimiter in an unquoted cell shifts the cells after it into the wrong columns. */
-static void check_width(struct yk_roster *roster, const struct yk_sheet_row *cells, size_t width)
+static void check_width(struct yk_setup_roster *roster, const struct yk_sheet_row *cells,
+                        size_t width)
 {
     for (size_t i = width; i < cells->count; i++) {
         if (cells->cells[i][0] != '\0') {
@@ -338,7 +339,7 @@ static void check_width(struct yk_roster *roster, const struct yk_sheet_row *cel
     }
 }
 
-static bool read_rows(struct yk_roster *roster, const struct yk_sheet *sheet,
+static bool read_rows(struct yk_setup_roster *roster, const struct yk_sheet *sheet,
                       const struct yk_sheet_row *header, const char *file, struct yk_refusal *why)
 {
     read_header(roster, header);
@@ -384,14 +385,14 @@ static bool refuse_no_header(const char *text, const char *file, struct yk_refus
                      file);
 }
 
-bool yk_roster_parse(struct yk_roster *roster, const char *text, const char *file,
+bool yk_roster_parse(struct yk_setup_roster *roster, const char *text, const char *file,
                      struct yk_refusal *why)
 {
     struct yk_sheet sheet;
     const struct yk_sheet_row *header = find_header(&sheet, text);
     bool is_usable;
 
-    *roster = (struct yk_roster){0};
+    *roster = (struct yk_setup_roster){0};
     if (header == NULL) {
         return refuse_no_header(text, file, why);
     }
@@ -400,12 +401,12 @@ bool yk_roster_parse(struct yk_roster *roster, const char *text, const char *fil
     return is_usable;
 }
 
-void yk_roster_free(struct yk_roster *roster)
+void yk_roster_free(struct yk_setup_roster *roster)
 {
     for (size_t i = 0; i < roster->error_count; i++) {
         free(roster->errors[i].text);
     }
     free(roster->errors);
     free(roster->rows);
-    *roster = (struct yk_roster){0};
+    *roster = (struct yk_setup_roster){0};
 }

@@ -43,7 +43,7 @@ struct yk_roster_error {
     char *text; /* starts with row and column */
 };
 
-struct yk_roster {
+struct yk_setup_roster {
     size_t columns[YK_FIELD_END];     /* counted from 1; 0: the file lacks it */
     size_t mac_column;                /* likewise; it is not a field, because it has no errors */
     char ignored[YK_REFUSAL_MAX / 2]; /* headers of unknown columns, as a list */
@@ -56,11 +56,11 @@ struct yk_roster {
 
 /* Reads text as yk_sheet_text_decode returns it. Errors in cells are collected in `roster`. False
  * and `why` if the file as a whole is unusable. The caller frees the roster in either case. */
-bool yk_roster_parse(struct yk_roster *roster, const char *text, const char *file,
+bool yk_roster_parse(struct yk_setup_roster *roster, const char *text, const char *file,
                      struct yk_refusal *why);
-void yk_roster_free(struct yk_roster *roster);
+void yk_roster_free(struct yk_setup_roster *roster);
 
 /* Records an error in a cell, unless that has one already. Returns it for yk_mark_plain. */
 __attribute__((format(printf, 4, 5))) struct yk_refusal *
-yk_roster_refuse(struct yk_roster *roster, const struct yk_roster_row *row, enum yk_field field,
-                 const char *format, ...);
+yk_roster_refuse(struct yk_setup_roster *roster, const struct yk_roster_row *row,
+                 enum yk_field field, const char *format, ...);

@@ -250,7 +250,7 @@ void yk_mark_converted(AVFrame *frame, enum AVColorSpace matrix)
     frame->color_range = AVCOL_RANGE_MPEG;
 }
 
-int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height,
+int yk_convert(struct yk_encoder_filter *filter, AVFrame *frame, int width, int height,
                enum AVColorSpace matrix)
 {
     struct orientation orientation = orientation_of(frame);
@@ -275,12 +275,12 @@ int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height,
     return result;
 }
 
-bool yk_needs_deinterlacing(const struct yk_filter *deinterlacer, const AVFrame *frame)
+bool yk_needs_deinterlacing(const struct yk_encoder_filter *deinterlacer, const AVFrame *frame)
 {
     return deinterlacer->graph != NULL || yk_frame_is_interlaced(frame);
 }
 
-int yk_deinterlace(struct yk_filter *deinterlacer, const AVFrame *frame, bool keeps_fields)
+int yk_deinterlace(struct yk_encoder_filter *deinterlacer, const AVFrame *frame, bool keeps_fields)
 {
     return yk_filter_send(deinterlacer,
                           keeps_fields ? "yadif=send_field:deint=interlaced"

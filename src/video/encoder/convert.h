@@ -14,7 +14,7 @@ struct yk_size {
 /* Replaces `frame` with an upright, opaque, letterboxed frame of that size with square pixels, in
  * limited-range BT.709 yuv420p. `matrix` is AVCOL_SPC_BT709, or AVCOL_SPC_BT470BG for opaque frames
  * that are RGB or have that matrix. */
-int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height,
+int yk_convert(struct yk_encoder_filter *filter, AVFrame *frame, int width, int height,
                enum AVColorSpace matrix);
 /* That one of yk_convert's matrices for which the frame's colours need no mapping, or else
  * AVCOL_SPC_UNSPECIFIED. For RGB, it is BT.601. */
@@ -30,6 +30,6 @@ struct yk_content yk_content_of(const AVFrame *frame, double frame_rate, bool is
 bool yk_is_hdr(const AVFrame *frame);
 
 /* True from the first interlaced frame on, because the deinterlacer holds one frame back. */
-bool yk_needs_deinterlacing(const struct yk_filter *deinterlacer, const AVFrame *frame);
+bool yk_needs_deinterlacing(const struct yk_encoder_filter *deinterlacer, const AVFrame *frame);
 /* Passes a frame to the deinterlacer; see yk_filter_receive. */
-int yk_deinterlace(struct yk_filter *deinterlacer, const AVFrame *frame, bool keeps_fields);
+int yk_deinterlace(struct yk_encoder_filter *deinterlacer, const AVFrame *frame, bool keeps_fields);

@@ -15,7 +15,7 @@
 #define EXPIRY_MIN_US (60 * SECOND)
 #define EXPIRY_MAX_US (600 * SECOND)
 
-static void count_frames(struct yk_damage *damage, struct yk_tally tally, int64_t now)
+static void count_frames(struct yk_encoder_damage *damage, struct yk_tally tally, int64_t now)
 {
     if (now >= damage->second_ends_at) {
         bool is_bad = damage->bad_frames >= MAX(BAD_FRAMES_MIN, damage->frames / BAD_SHARE);
@@ -28,7 +28,7 @@ static void count_frames(struct yk_damage *damage, struct yk_tally tally, int64_
     damage->bad_frames += tally.bad_frames;
 }
 
-static void count_keyframes(struct yk_damage *damage, struct yk_tally tally, int64_t now)
+static void count_keyframes(struct yk_encoder_damage *damage, struct yk_tally tally, int64_t now)
 {
     if (damage->bad_keyframes == 0) {
         damage->bad_keyframes_since = damage->last_bad_keyframe_at = now;
@@ -45,7 +45,7 @@ static void count_keyframes(struct yk_damage *damage, struct yk_tally tally, int
             : MIN(damage->bad_keyframes + tally.bad_keyframes, BAD_KEYFRAMES_MIN);
 }
 
-void yk_damage_update(struct yk_damage *damage, struct yk_tally tally, int64_t now)
+void yk_damage_update(struct yk_encoder_damage *damage, struct yk_tally tally, int64_t now)
 {
     unsigned bad_keyframes;
 

@@ -12,7 +12,7 @@ struct yk_tally {
 };
 
 /* All zeros is the initial state. */
-struct yk_damage {
+struct yk_encoder_damage {
     bool is_damaged;
     /* private */
     int64_t second_ends_at;
@@ -22,4 +22,4 @@ struct yk_damage {
     int64_t bad_keyframes_since, last_bad_keyframe_at, bad_keyframes_expire_at;
 };
 
-void yk_damage_update(struct yk_damage *damage, struct yk_tally tally, int64_t now);
+void yk_damage_update(struct yk_encoder_damage *damage, struct yk_tally tally, int64_t now);

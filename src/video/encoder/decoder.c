@@ -13,7 +13,7 @@
 #define DEFAULT_DURATION_US 40000 /* of a frame in a stream without a frame rate */
 #define TIME_MAX (INT64_MAX / 8)  /* keeps sums of timestamps from overflowing */
 
-struct yk_decoder {
+struct yk_encoder_decoder {
     const AVStream *stream;
     AVCodecContext *context;
     int64_t end;
@@ -118,7 +118,7 @@ static const AVCodec *find_codec(const AVStream *stream)
     return codec != NULL ? codec : avcodec_find_decoder(id);
 }
 
-static void keep_matrix(struct yk_decoder *decoder, const uint8_t *matrix)
+static void keep_matrix(struct yk_encoder_decoder *decoder, const uint8_t *matrix)
 {
     if (matrix != NULL) {
         decoder->has_matrix = true;
@@ -126,7 +126,7 @@ static void keep_matrix(struct yk_decoder *decoder, const uint8_t *matrix)
     }
 }
 
-static int init(struct yk_decoder *decoder, const AVStream *stream, enum yk_decoding mode)
+static int init(struct yk_encoder_decoder *decoder, const AVStream *stream, enum yk_decoding mode)
 {
     const AVCodec *codec = find_codec(stream);
     AVCodecContext *context = codec == NULL ? NULL : avcodec_alloc_context3(codec);
@@ -161,7 +161,8 @@ static int init(struct yk_decoder *decoder, const AVStream *stream, enum yk_deco
     return result < 0 ? result : avcodec_open2(context, codec, NULL);
 }
 
-int yk_decoder_open(struct yk_decoder **decoder, const AVStream *stream, enum yk_decoding mode)
+int yk_decoder_open(struct yk_encoder_decoder **decoder, const AVStream *stream,
+                    enum yk_decoding mode)
 {
     int result;
 
@@ -173,7 +174,7 @@ int yk_decoder_open(struct yk_decoder **decoder, const AVStream *stream, enum yk
     return result;
 }
 
-void yk_decoder_close(struct yk_decoder **decoder)
+void yk_decoder_close(struct yk_encoder_decoder **decoder)
 {
     if (*decoder != NULL) {
         avcodec_free_context(&(*decoder)->context);
@@ -185,14 +186,14 @@ void yk_decoder_close(struct yk_decoder **decoder)
 /* ---- frames */
 
 /* Errors before the first keyframe are normal for a start in the middle of a stream. */
-static int count_error(struct yk_decoder *decoder, int result)
+static int count_error(struct yk_encoder_decoder *decoder, int result)
 {
     decoder->tally.bad_frames +=
         decoder->has_keyframe && result < 0 && result != AVERROR(EAGAIN) && result != AVERROR_EOF;
     return result;
 }
 
-static void count_frame(struct yk_decoder *decoder, const AVFrame *frame)
+static void count_frame(struct yk_encoder_decoder *decoder, const AVFrame *frame)
 {
     bool is_bad = decoder->has_keyframe && yk_frame_is_damaged(frame);
 
@@ -203,7 +204,7 @@ static void count_frame(struct yk_decoder *decoder, const AVFrame *frame)
     }
 }
 
-int yk_decoder_send(struct yk_decoder *decoder, const AVPacket *packet)
+int yk_decoder_send(struct yk_encoder_decoder *decoder, const AVPacket *packet)
 {
     if (packet == NULL) {
         return avcodec_send_packet(decoder->context, NULL);
@@ -224,7 +225,7 @@ int64_t yk_microseconds(int64_t count, AVRational unit)
     return av_clip64(av_rescale_q(count, unit, AV_TIME_BASE_Q), -TIME_MAX, TIME_MAX);
 }
 
-static int64_t duration_of(const struct yk_decoder *decoder, const AVFrame *frame)
+static int64_t duration_of(const struct yk_encoder_decoder *decoder, const AVFrame *frame)
 {
     AVRational rate = decoder->stream->avg_frame_rate;
 
@@ -256,7 +257,7 @@ static void apply_container_crop(const AVStream *stream, AVFrame *frame)
 }
 
 /* A display matrix in the bitstream comes with some frames only, and holds for those after it. */
-static int set_geometry(struct yk_decoder *decoder, AVFrame *frame)
+static int set_geometry(struct yk_encoder_decoder *decoder, AVFrame *frame)
 {
     AVFrameSideData *side = av_frame_get_side_data(frame, AV_FRAME_DATA_DISPLAYMATRIX);
 
@@ -277,7 +278,7 @@ static int set_geometry(struct yk_decoder *decoder, AVFrame *frame)
     return 0;
 }
 
-int yk_decoder_receive(struct yk_decoder *decoder, AVFrame *frame)
+int yk_decoder_receive(struct yk_encoder_decoder *decoder, AVFrame *frame)
 {
     int result = decoder->is_encrypted
                      ? YK_ERROR_ENCRYPTED
@@ -296,12 +297,12 @@ int yk_decoder_receive(struct yk_decoder *decoder, AVFrame *frame)
     return decoder->context->codec_type == AVMEDIA_TYPE_VIDEO ? set_geometry(decoder, frame) : 0;
 }
 
-int64_t yk_decoder_end(const struct yk_decoder *decoder)
+int64_t yk_decoder_end(const struct yk_encoder_decoder *decoder)
 {
     return decoder->end;
 }
 
-struct yk_tally yk_decoder_pop_tally(struct yk_decoder *decoder)
+struct yk_tally yk_decoder_pop_tally(struct yk_encoder_decoder *decoder)
 {
     struct yk_tally tally = decoder->tally;
 
@@ -312,7 +313,7 @@ struct yk_tally yk_decoder_pop_tally(struct yk_decoder *decoder)
 struct yk_tally yk_check_keyframe(const AVStream *stream, const AVPacket *keyframe)
 {
     struct yk_tally tally = {.frames = 0};
-    struct yk_decoder *decoder = NULL;
+    struct yk_encoder_decoder *decoder = NULL;
     AVFrame *frame = av_frame_alloc();
 
     if (frame != NULL && yk_decoder_open(&decoder, stream, YK_DECODE_CHECK) >= 0) {

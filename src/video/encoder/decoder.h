@@ -34,22 +34,23 @@ bool yk_is_encrypted(const AVStream *stream, const AVPacket *packet);
 /* Converts a timestamp, and limits it so that a few of them can be added without overflow. */
 int64_t yk_microseconds(int64_t count, AVRational unit);
 
-struct yk_decoder;
+struct yk_encoder_decoder;
 
 /* `stream` must outlive the decoder. */
-int yk_decoder_open(struct yk_decoder **decoder, const AVStream *stream, enum yk_decoding mode);
+int yk_decoder_open(struct yk_encoder_decoder **decoder, const AVStream *stream,
+                    enum yk_decoding mode);
 /* Sets *decoder to NULL, which it may be already. */
-void yk_decoder_close(struct yk_decoder **decoder);
+void yk_decoder_close(struct yk_encoder_decoder **decoder);
 /* Takes a packet, or NULL at the end of the input. Decoding may continue after an error. */
-int yk_decoder_send(struct yk_decoder *decoder, const AVPacket *packet);
+int yk_decoder_send(struct yk_encoder_decoder *decoder, const AVPacket *packet);
 /* Like avcodec_receive_frame. The frame gets the container's rotation and pixel aspect ratio. Its
  * pts is always set, in microseconds on the input's own clock. Returns YK_ERROR_ENCRYPTED from
  * the first encrypted packet on. */
-int yk_decoder_receive(struct yk_decoder *decoder, AVFrame *frame);
+int yk_decoder_receive(struct yk_encoder_decoder *decoder, AVFrame *frame);
 /* The time at which the last received frame ends, on the same clock. */
-int64_t yk_decoder_end(const struct yk_decoder *decoder);
+int64_t yk_decoder_end(const struct yk_encoder_decoder *decoder);
 /* Counts the frames and errors since the previous call, from the first keyframe on. */
-struct yk_tally yk_decoder_pop_tally(struct yk_decoder *decoder);
+struct yk_tally yk_decoder_pop_tally(struct yk_encoder_decoder *decoder);
 
 /* Decodes one keyframe of H.264 or HEVC. The tally has no keyframe if that proves nothing. */
 struct yk_tally yk_check_keyframe(const AVStream *stream, const AVPacket *keyframe);

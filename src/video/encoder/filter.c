@@ -7,13 +7,13 @@
 #include "base/refusal.h"
 #include "encoder/compat.h"
 
-void yk_filter_reset(struct yk_filter *filter)
+void yk_filter_reset(struct yk_encoder_filter *filter)
 {
     avfilter_graph_free(&filter->graph);
-    *filter = (struct yk_filter){.graph = NULL};
+    *filter = (struct yk_encoder_filter){.graph = NULL};
 }
 
-static int build(struct yk_filter *filter)
+static int build(struct yk_encoder_filter *filter)
 {
     AVFilterInOut *inputs = NULL, *outputs = NULL;
     int result;
@@ -34,7 +34,7 @@ static int build(struct yk_filter *filter)
     return avfilter_graph_config(filter->graph, NULL);
 }
 
-int yk_filter_send(struct yk_filter *filter, const char *chain, const AVFrame *frame)
+int yk_filter_send(struct yk_encoder_filter *filter, const char *chain, const AVFrame *frame)
 {
     char text[sizeof filter->description] = "";
     int result = 0;
@@ -63,12 +63,12 @@ int yk_filter_send(struct yk_filter *filter, const char *chain, const AVFrame *f
     return av_buffersrc_write_frame(filter->source, frame);
 }
 
-int yk_filter_flush(struct yk_filter *filter)
+int yk_filter_flush(struct yk_encoder_filter *filter)
 {
     return filter->graph == NULL ? 0 : av_buffersrc_add_frame(filter->source, NULL);
 }
 
-int yk_filter_receive(struct yk_filter *filter, AVFrame *frame)
+int yk_filter_receive(struct yk_encoder_filter *filter, AVFrame *frame)
 {
     int result =
         filter->graph == NULL ? AVERROR(EAGAIN) : av_buffersink_get_frame(filter->sink, frame);
@@ -80,7 +80,7 @@ int yk_filter_receive(struct yk_filter *filter, AVFrame *frame)
     return result;
 }
 
-int yk_filter_apply(struct yk_filter *filter, const char *chain, AVFrame *frame)
+int yk_filter_apply(struct yk_encoder_filter *filter, const char *chain, AVFrame *frame)
 {
     int result = yk_filter_send(filter, chain, frame);
 

@@ -165,7 +165,7 @@ static void end_second(struct yk_governor *governor, double length)
     }
 }
 
-bool yk_governor_count(struct yk_governor *governor, struct yk_work work, int64_t now)
+bool yk_governor_count(struct yk_governor *governor, struct yk_governor_work work, int64_t now)
 {
     int step = governor->step;
 
@@ -177,7 +177,7 @@ bool yk_governor_count(struct yk_governor *governor, struct yk_work work, int64_
     governor->second.sent += work.sent;
     if (now - governor->second_start >= SECOND) {
         end_second(governor, (double)(now - governor->second_start));
-        governor->second = (struct yk_work){0};
+        governor->second = (struct yk_governor_work){0};
         governor->second_start = now;
     }
     return governor->step != step;
@@ -186,7 +186,7 @@ bool yk_governor_count(struct yk_governor *governor, struct yk_work work, int64_
 void yk_governor_restart(struct yk_governor *governor)
 {
     governor->is_overloaded = governor->is_too_slow = false;
-    governor->second = (struct yk_work){0};
+    governor->second = (struct yk_governor_work){0};
     governor->second_start = governor->losing_seconds = 0;
     move_to(governor, governor->step);
 }

@@ -11,7 +11,7 @@
 #define YK_TOO_SLOW_SECONDS 4 /* until lost frames are reported, and until that is withdrawn */
 
 /* One frame's work, or the sum of several. */
-struct yk_work {
+struct yk_governor_work {
     int64_t busy;    /* without the waits for the input, so that a slow input is no overload */
     int64_t stalled; /* the part of it for which the input could not wait */
     int64_t sent;    /* the duration of the frames that were sent */
@@ -29,7 +29,7 @@ struct yk_governor {
     /* private */
     int step;
     int64_t second_start; /* 0: nothing was counted yet */
-    struct yk_work second;
+    struct yk_governor_work second;
     int pressure, losing_seconds;    /* each good second subtracts one */
     int roomy_seconds, easy_seconds; /* in a row */
     double peak;                     /* the highest load of the roomy seconds */
@@ -38,7 +38,7 @@ struct yk_governor {
 };
 
 /* Counts work that ended at `now`. True if that changes the step. */
-bool yk_governor_count(struct yk_governor *governor, struct yk_work work, int64_t now);
+bool yk_governor_count(struct yk_governor *governor, struct yk_governor_work work, int64_t now);
 struct yk_reduction yk_governor_reduction(const struct yk_governor *governor);
 /* After a gap in the stream: keeps the step, and measures anew. */
 void yk_governor_restart(struct yk_governor *governor);

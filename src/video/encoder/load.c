@@ -80,7 +80,8 @@ void yk_load_stop(struct yk_load *load)
 bool yk_load_count(struct yk_load *load, int64_t busy, int64_t slack)
 {
     int64_t allowed = period_of(load) + slack + (load->has_keyframe ? KEYFRAME_SLACK_US : 0);
-    struct yk_work work = {.busy = busy, .stalled = FFMAX(busy - allowed, 0), .sent = load->sent};
+    struct yk_governor_work work = {
+        .busy = busy, .stalled = FFMAX(busy - allowed, 0), .sent = load->sent};
 
     load->sent = 0;
     load->has_keyframe = false;

@@ -34,7 +34,7 @@ struct yk_output {
     struct yk_load load;
     struct yk_video_format video; /* format.video, as the load permits */
     AVCodecContext *encoder;      /* NULL while stored frames are sent */
-    struct yk_filter deinterlacer, converter;
+    struct yk_encoder_filter deinterlacer, converter;
     AVFrame *frame; /* being converted */
     AVFrame *last;  /* the last frame sent; empty before the first */
     AVPacket *packet;

@@ -60,7 +60,7 @@ void yk_probe_accept(AVFrame *frame, struct yk_probe_facts facts)
     int quantizer = QUANTIZER_BEST;
 
     require(encoder == NULL || jpeg == NULL ? AVERROR(ENOMEM) : 0);
-    require(yk_filter_apply(&(struct yk_filter){0}, TO_JPEG_COLOURS, frame));
+    require(yk_filter_apply(&(struct yk_encoder_filter){0}, TO_JPEG_COLOURS, frame));
     encoder->width = frame->width;
     encoder->height = frame->height;
     encoder->pix_fmt = frame->format;
@@ -88,7 +88,8 @@ static int on_frame(const AVFrame *frame)
     AVFrame *copy = av_frame_clone(frame);
 
     require(copy == NULL ? AVERROR(ENOMEM) : 0);
-    require(yk_convert(&(struct yk_filter){0}, copy, format.width, format.height, AVCOL_SPC_BT709));
+    require(yk_convert(&(struct yk_encoder_filter){0}, copy, format.width, format.height,
+                       AVCOL_SPC_BT709));
     yk_probe_accept(copy, (struct yk_probe_facts){.content = content});
 }
 

@@ -11,7 +11,7 @@
 
 struct pattern {
     AVFormatContext *input;
-    struct yk_decoder *decoders[YK_TRACK_COUNT];
+    struct yk_encoder_decoder *decoders[YK_TRACK_COUNT];
     AVPacket *packet;
     AVFrame *frame;
     int64_t origin, busy_since;

@@ -45,7 +45,7 @@ void yk_mp4_close(AVFormatContext **muxer)
     *muxer = NULL;
 }
 
-static void finish_record(AVFormatContext *muxer, enum yk_record_type type, uint32_t value,
+static void finish_record(AVFormatContext *muxer, enum yk_gateway_record_type type, uint32_t value,
                           struct yk_bytes *out)
 {
     uint8_t *bytes;
@@ -66,7 +66,8 @@ static void clear_display_size(uint8_t *header, size_t size)
     memset(box + AV_RB32(box) - DISPLAY_SIZE_BYTES, 0, DISPLAY_SIZE_BYTES);
 }
 
-void yk_mp4_write_header(AVFormatContext *muxer, enum yk_record_type type, struct yk_bytes *out)
+void yk_mp4_write_header(AVFormatContext *muxer, enum yk_gateway_record_type type,
+                         struct yk_bytes *out)
 {
     size_t start = out->size;
 

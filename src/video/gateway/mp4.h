@@ -10,10 +10,11 @@
 AVFormatContext *yk_mp4_create(enum AVCodecID codec, int rate, struct yk_slice extradata);
 void yk_mp4_close(AVFormatContext **muxer);
 /* These add a record of this type to `out`. They exit if libavformat refuses. */
-void yk_mp4_write_header(AVFormatContext *muxer, enum yk_record_type type, struct yk_bytes *out);
+void yk_mp4_write_header(AVFormatContext *muxer, enum yk_gateway_record_type type,
+                         struct yk_bytes *out);
 
 struct yk_mp4_frame {
-    enum yk_record_type type;
+    enum yk_gateway_record_type type;
     struct yk_slice bytes;
     int64_t dts, pts, duration; /* each frame must start where the last one has ended */
 };

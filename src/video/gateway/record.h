@@ -12,7 +12,7 @@
 #define YK_RECORD_INTRA_REFRESH (1U << 16)
 #define YK_RECORD_MAX ((size_t)4 << 20) /* bytes after the header */
 
-enum yk_record_type {
+enum yk_gateway_record_type {
     /* The value is the H.264 profile from a child, and the sequence's number to the page. */
     YK_RECORD_VIDEO_HEADER = 'V',
     YK_RECORD_AUDIO_HEADER = 'A', /* empty: there is no audio from now on */
@@ -28,7 +28,7 @@ enum yk_record_type {
 };
 
 struct yk_record {
-    enum yk_record_type type;
+    enum yk_gateway_record_type type;
     uint32_t value;
     struct yk_slice bytes;
 };

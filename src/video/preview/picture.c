@@ -58,7 +58,7 @@ AVCodecContext *yk_preview_open_decoder(enum AVCodecID codec)
 
 void yk_preview_scale(struct yk_preview_image *image, AVFrame *frame)
 {
-    struct yk_filter filter = {.graph = NULL};
+    struct yk_encoder_filter filter = {.graph = NULL};
     struct yk_size content = yk_convert_content_size(frame, YK_PREVIEW_WIDTH, YK_PREVIEW_HEIGHT);
     int result;
 

@@ -6,12 +6,12 @@
 #define SECOND INT64_C(1000000)
 #define RATE 25
 
-static struct yk_damage damage;
+static struct yk_encoder_damage damage;
 static int64_t now;
 
 static void begin(void)
 {
-    damage = (struct yk_damage){.is_damaged = false};
+    damage = (struct yk_encoder_damage){.is_damaged = false};
     now = SECOND;
 }
 

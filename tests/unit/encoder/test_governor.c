@@ -31,9 +31,9 @@ static double share_of(const struct source *source)
     return efforts[now.effort] * now.scale * now.scale / now.rate_divisor;
 }
 
-static void count(struct source *source, struct yk_work work, int64_t length)
+static void count(struct source *source, struct yk_governor_work work, int64_t length)
 {
-    (void)yk_governor_count(&source->governor, (struct yk_work){0}, source->now);
+    (void)yk_governor_count(&source->governor, (struct yk_governor_work){0}, source->now);
     source->changes += yk_governor_count(&source->governor, work, source->now += length);
 }
 
@@ -41,8 +41,8 @@ static void count(struct source *source, struct yk_work work, int64_t length)
 static void work(struct source *source, double load)
 {
     count(source,
-          (struct yk_work){.busy = llround(fmin(load, 1) * SECOND),
-                           .sent = llround(SECOND / fmax(load, 1))},
+          (struct yk_governor_work){.busy = llround(fmin(load, 1) * SECOND),
+                                    .sent = llround(SECOND / fmax(load, 1))},
           SECOND);
 }
 
@@ -71,9 +71,10 @@ START_TEST(a_fast_host_a_slow_input_and_a_single_stall_change_nothing)
     struct source source = source_with(everything);
 
     run(&source, HOUR, 0.85);
-    count(&source, (struct yk_work){.busy = 9000000, .stalled = 9000000}, 9000000);
+    count(&source, (struct yk_governor_work){.busy = 9000000, .stalled = 9000000}, 9000000);
     for (int i = 0; i < HOUR; i++) {
-        count(&source, (struct yk_work){.busy = SECOND * 3 / 4, .sent = SECOND / 2}, SECOND);
+        count(&source, (struct yk_governor_work){.busy = SECOND * 3 / 4, .sent = SECOND / 2},
+              SECOND);
     }
     ck_assert_int_eq(source.changes, 0);
     ck_assert(!source.governor.is_too_slow);
@@ -131,7 +132,7 @@ START_TEST(repeated_stalls_are_an_overload_until_the_stream_or_the_file_ends)
     struct source source = source_with(only_effort), next;
 
     for (int i = 0; i < 6 + YK_TOO_SLOW_SECONDS; i++) {
-        count(&source, (struct yk_work){SECOND / 2, SECOND / 3, SECOND / 2}, SECOND);
+        count(&source, (struct yk_governor_work){SECOND / 2, SECOND / 3, SECOND / 2}, SECOND);
     }
     ck_assert(source.governor.is_too_slow);
     next = source;

@@ -6,12 +6,12 @@
 #define SECOND INT64_C(1000000)
 #define FRAME (SECOND / 25)
 
-static struct yk_pace pace;
+static struct yk_network_pace pace;
 static int64_t now, lag;
 
 static void begin(void)
 {
-    pace = (struct yk_pace){.is_slow = false};
+    pace = (struct yk_network_pace){.is_slow = false};
     now = lag = SECOND;
 }
 

@@ -6,7 +6,7 @@
 #define SECOND INT64_C(1000000)
 #define FRAME (SECOND / 25)
 
-static struct yk_timeline timeline;
+static struct yk_network_timeline timeline;
 
 static int64_t video(int64_t time, int64_t elapsed)
 {
@@ -94,7 +94,7 @@ START_TEST(decoding_times_are_derived_even_if_the_depth_is_understated)
     static const int order[] = {4, 2, 1, 3};
 
     for (int depth = 0; depth <= 2; depth++) {
-        struct yk_reorder reorder = {.depth = depth};
+        struct yk_network_reorder reorder = {.depth = depth};
         int64_t last = yk_reorder_dts(&reorder, 0, false);
 
         for (int i = 0; i < 40; i++) {

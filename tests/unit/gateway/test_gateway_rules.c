@@ -16,7 +16,8 @@ static void offer(const char *types, size_t size)
 
     for (; *types != '\0'; types++) {
         bool is_frame = *types == YK_RECORD_KEYFRAME || *types == YK_RECORD_VIDEO;
-        struct yk_record record = {(enum yk_record_type) * types, frames * FRAME_MS, {bytes, size}};
+        struct yk_record record = {
+            (enum yk_gateway_record_type) * types, frames * FRAME_MS, {bytes, size}};
 
         frames += is_frame;
         now += is_frame ? FRAME_MS * YK_MS : 0;

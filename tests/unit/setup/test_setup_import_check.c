@@ -36,7 +36,7 @@ static struct yk_known_node nodes[] = {
     {.id = {4, "lost"}, .role = YK_ROLE_CONSUMER, .address = AT(70), .is_offline = true}};
 static struct yk_inventory inventory = {sizeof nodes / sizeof *nodes, nodes};
 static struct yk_import_item items[ROWS_MAX];
-static struct yk_roster roster;
+static struct yk_setup_roster roster;
 
 /* The last octet of an address says what the device is, and its last digit is the channel. */
 static struct yk_probe probe_of(const struct yk_endpoint *address)

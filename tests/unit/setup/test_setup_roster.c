@@ -14,7 +14,7 @@ static const char *read_bytes(struct yk_slice bytes)
 {
     static char out[TEXT_MAX];
     static struct yk_refusal why;
-    struct yk_roster roster = {0};
+    struct yk_setup_roster roster = {0};
     char *text = yk_sheet_text_decode(bytes, "site.csv", &why);
     bool is_usable = text != NULL && yk_roster_parse(&roster, text, "site.csv", &why);
 

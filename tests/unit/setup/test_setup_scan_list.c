@@ -59,7 +59,7 @@ END_TEST
 START_TEST(the_list_is_imported_unedited)
 {
     struct yk_import_item items[COUNT];
-    struct yk_roster roster;
+    struct yk_setup_roster roster;
     struct yk_refusal why;
     char csv[TEXT_MAX], *text;
     FILE *out = fmemopen(csv, sizeof csv, "w");

@@ -175,7 +175,7 @@ bool yk_upload_begin(struct yk_content_store *store, const char *name, json_int_
 
 /* The part stays until the playlist names the file. Writing the thumbnail syncs the folder. */
 static bool publish(struct yk_content_store *store, struct yk_content_item *file,
-                    const struct yk_probe *probe)
+                    const struct yk_box_probe *probe)
 {
     struct yk_content_item *upload = yk_content_find(&store->uploads, file->id);
     struct yk_content_item *place = find_place(store, file->name);
@@ -220,7 +220,7 @@ static bool publish(struct yk_content_store *store, struct yk_content_item *file
 static bool finish(struct yk_content_store *store, struct yk_content_item *file)
 {
     const char *part = YK_CONTENT_PATH(store, file, PARTIAL);
-    struct yk_probe probe;
+    struct yk_box_probe probe;
 
     yk_content_unlock(store);
     pthread_mutex_lock(&probing);

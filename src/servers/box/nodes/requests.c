@@ -47,7 +47,7 @@ static bool describe(struct yk_box_reply *reply)
 
 static bool try_input(const struct yk_box_form *form, struct yk_box_reply *reply)
 {
-    static struct yk_probe probe; /* a process serves one request */
+    static struct yk_box_probe probe; /* a process serves one request */
     static unsigned char picture[EVP_ENCODE_LENGTH(YK_PROBE_JPEG_MAX)];
     const char *size = YK_BOX_FORM_TEXT(form, size);
     char source[YK_SOURCE_PACKET_MAX];

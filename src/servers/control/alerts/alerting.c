@@ -9,7 +9,7 @@
 #include "control/alerts/mail_message.h"
 #include "control/core/model/values.h"
 
-static bool load_module(struct yk_sender *sender, struct yk_refusal *why)
+static bool load_module(struct yk_alert_sender *sender, struct yk_refusal *why)
 {
     if (sender->table == NULL) {
         sender->table = yk_module_table(YK_WEBHOOK_MODULE, sizeof *sender->table, why);
@@ -31,7 +31,7 @@ bool yk_alerting_load(struct yk_alerting *alerting, struct yk_refusal *why)
     return good;
 }
 
-static void send_to_webhook(struct yk_sender *sender, const struct yk_alert_config *config)
+static void send_to_webhook(struct yk_alert_sender *sender, const struct yk_alert_config *config)
 {
     struct yk_webhook_request request =
         yk_webhook_request_new(config->format, config->url, sender->message);
@@ -41,7 +41,7 @@ static void send_to_webhook(struct yk_sender *sender, const struct yk_alert_conf
     yk_webhook_annotate(config->format, config->url, &sender->result);
 }
 
-static bool send_mail(struct yk_sender *sender, const struct yk_mail_config *config,
+static bool send_mail(struct yk_alert_sender *sender, const struct yk_mail_config *config,
                       struct yk_refusal *why)
 {
     char password[YK_MAIL_PASSWORD_SIZE];
@@ -57,7 +57,7 @@ static bool send_mail(struct yk_sender *sender, const struct yk_mail_config *con
     return good;
 }
 
-static bool try_to_send(struct yk_sender *sender, struct yk_refusal *why)
+static bool try_to_send(struct yk_alert_sender *sender, struct yk_refusal *why)
 {
     struct yk_alert_config stored;
     const struct yk_alert_config *config =
@@ -82,7 +82,7 @@ static bool try_to_send(struct yk_sender *sender, struct yk_refusal *why)
 
 static void send_message(void *owner)
 {
-    struct yk_sender *sender = owner;
+    struct yk_alert_sender *sender = owner;
     struct yk_refusal why;
 
     sender->result = (struct yk_send_result){0};
@@ -97,7 +97,7 @@ static void send_message(void *owner)
 
 static void on_sent(void *owner)
 {
-    struct yk_sender *sender = owner;
+    struct yk_alert_sender *sender = owner;
     struct yk_send_result result = sender->result; /* the owner may begin the next post */
 
     json_decref(sender->message);
@@ -129,7 +129,7 @@ static struct yk_appliances find_appliances(const struct yk_control *control)
 void yk_alerting_post(struct yk_alerting *alerting, const struct yk_control *control,
                       enum yk_channel channel, const json_t *message)
 {
-    struct yk_sender *sender = &alerting->senders[channel];
+    struct yk_alert_sender *sender = &alerting->senders[channel];
 
     assert(sender->message == NULL);
     sender->destination = json_deep_copy(yk_control_destination(control, channel));

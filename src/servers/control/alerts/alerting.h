@@ -5,7 +5,7 @@
 #include "control/alerts/alert_config.h"
 
 /* Sends the messages of one channel. All of it is the thread's, while that runs. */
-struct yk_sender {
+struct yk_alert_sender {
     struct yk_alerting *alerting;
     enum yk_channel channel;
     uv_thread_t loop_thread;
@@ -25,7 +25,7 @@ struct yk_alerting {
     void (*posted)(void *owner, const struct yk_post_result *result);
 
     atomic_bool is_cancelled;
-    struct yk_sender senders[YK_CHANNELS];
+    struct yk_alert_sender senders[YK_CHANNELS];
 };
 
 /* Loads the module if a channel is configured, and checks the password file. After a failure, each

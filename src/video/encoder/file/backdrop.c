@@ -66,7 +66,7 @@ static void blend(AVFrame *rgba, int level)
 
 int yk_backdrop_add(AVFrame *frame)
 {
-    struct yk_filter filter = {.graph = NULL};
+    struct yk_encoder_filter filter = {.graph = NULL};
     AVFrame *rgba;
     int result, level;
 

@@ -35,7 +35,7 @@ struct yk_clip {
     struct yk_rate_meter meter;
     struct yk_content content; /* of the first frame */
     struct yk_video_format format;
-    struct yk_filter deinterlacer, converter;
+    struct yk_encoder_filter deinterlacer, converter;
     AVFrame *due;      /* the frame to show; empty once it was taken */
     bool is_converted; /* `due` */
     bool is_still, has_audio, is_stand_in;
@@ -98,7 +98,7 @@ static int read_repeating(struct yk_clip *clip, AVFrame *frame)
 
 static int read_deinterlaced(struct yk_clip *clip, AVFrame *frame)
 {
-    struct yk_filter *filter = &clip->deinterlacer;
+    struct yk_encoder_filter *filter = &clip->deinterlacer;
     int result;
 
     while ((result = yk_filter_receive(filter, frame)) == AVERROR(EAGAIN)) {
@@ -428,7 +428,7 @@ bool yk_clip_audio_failed(const struct yk_clip *clip, struct yk_failure *warning
 
 struct yk_tally yk_clip_pop_tally(struct yk_clip *clip)
 {
-    struct yk_decoder *decoder = clip->video.reader.decoder;
+    struct yk_encoder_decoder *decoder = clip->video.reader.decoder;
 
     return decoder != NULL ? yk_decoder_pop_tally(decoder) : (struct yk_tally){.good_keyframes = 1};
 }

@@ -69,7 +69,7 @@ static int picture_size(int width, int height)
 
 /* ---- writing */
 
-int yk_copy_write(struct yk_copy_writer *writer, struct yk_record record, const void *data,
+int yk_copy_write(struct yk_copy_writer *writer, struct yk_copy_record record, const void *data,
                   size_t size)
 {
     int64_t offset = record.type == YK_RECORD_SUMMARY ? 0 : SUMMARY_SIZE + writer->bytes;
@@ -90,7 +90,7 @@ int yk_copy_write(struct yk_copy_writer *writer, struct yk_record record, const 
     return AVERROR(error != 0 ? error : yk_file_write_all(writer->fd, data, size));
 }
 
-int yk_copy_finish(struct yk_copy_writer *writer, const AVFrame *last, struct yk_record record,
+int yk_copy_finish(struct yk_copy_writer *writer, const AVFrame *last, struct yk_copy_record record,
                    struct yk_copy_summary summary)
 {
     int size = picture_size(last->width, last->height);
@@ -153,12 +153,12 @@ static bool read_record(struct yk_copy *copy)
         return false;
     }
     copy->offset += (int64_t)(sizeof head + head.size);
-    copy->record = (struct yk_record){head.type,
-                                      head.time,
-                                      {.width = head.width,
-                                       .height = head.height,
-                                       .frame_rate = head.frame_rate,
-                                       .kbits_per_s = head.kbits_per_s}};
+    copy->record = (struct yk_copy_record){head.type,
+                                           head.time,
+                                           {.width = head.width,
+                                            .height = head.height,
+                                            .frame_rate = head.frame_rate,
+                                            .kbits_per_s = head.kbits_per_s}};
     packet->flags = head.type == YK_RECORD_KEYFRAME ? AV_PKT_FLAG_KEY : 0;
     return true;
 }
@@ -169,7 +169,7 @@ bool yk_copy_advance(struct yk_copy *copy)
         return true;
     }
     for (int i = 0; i < RECORDS_PER_FRAME_MAX && read_record(copy); i++) {
-        enum yk_record_type type = copy->record.type;
+        enum yk_copy_record_type type = copy->record.type;
 
         if (type != YK_RECORD_AUDIO && type != YK_RECORD_CAPTIONS) {
             return type != YK_RECORD_SUMMARY;

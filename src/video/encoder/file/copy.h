@@ -15,7 +15,7 @@ struct yk_copy_key {
     char name[33]; /* of the copy in the cache folder */
 };
 
-enum yk_record_type {
+enum yk_copy_record_type {
     YK_RECORD_SUMMARY = 1,
     YK_RECORD_KEYFRAME,
     YK_RECORD_FRAME,
@@ -24,8 +24,8 @@ enum yk_record_type {
     YK_RECORD_PICTURE   /* the last frame, not encoded, to be shown until the next clip is ready */
 };
 
-struct yk_record {
-    enum yk_record_type type;
+struct yk_copy_record {
+    enum yk_copy_record_type type;
     int64_t time;
     struct yk_video_format format;
 };
@@ -46,16 +46,16 @@ struct yk_copy_writer {
     int64_t bytes; /* of the records after the summary */
 };
 
-int yk_copy_write(struct yk_copy_writer *writer, struct yk_record record, const void *data,
+int yk_copy_write(struct yk_copy_writer *writer, struct yk_copy_record record, const void *data,
                   size_t size);
 /* Writes `last` as the picture, and then the summary, whose `bytes` it sets. */
-int yk_copy_finish(struct yk_copy_writer *writer, const AVFrame *last, struct yk_record record,
+int yk_copy_finish(struct yk_copy_writer *writer, const AVFrame *last, struct yk_copy_record record,
                    struct yk_copy_summary summary);
 
 struct yk_copy {
     struct yk_copy_summary summary;
-    struct yk_record record; /* of the frame or picture that was read last */
-    AVPacket *packet;        /* its data; empty once it was taken */
+    struct yk_copy_record record; /* of the frame or picture that was read last */
+    AVPacket *packet;             /* its data; empty once it was taken */
     struct yk_cues audio, captions;
     /* private */
     int fd;

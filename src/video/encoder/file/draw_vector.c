@@ -151,6 +151,6 @@ int yk_draw_svg(struct yk_drawing *drawing)
     if (!rsvg_handle_render_document(svg, canvas, &shape, NULL)) {
         return AVERROR_INVALIDDATA;
     }
-    return yk_filter_apply(&(struct yk_filter){0}, "scale,format=gbrap,unpremultiply=inplace=1",
-                           drawing->frame);
+    return yk_filter_apply(&(struct yk_encoder_filter){0},
+                           "scale,format=gbrap,unpremultiply=inplace=1", drawing->frame);
 }

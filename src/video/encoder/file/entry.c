@@ -62,7 +62,8 @@ static bool is_being_written(const struct yk_file *file, const char *path)
 }
 
 /* `failure` is NULL for a playable file. */
-static void record_check(struct yk_entry *entry, const struct yk_failure *failure, int64_t retry_us)
+static void record_check(struct yk_listing_entry *entry, const struct yk_failure *failure,
+                         int64_t retry_us)
 {
     free(entry->failure);
     entry->failure = failure == NULL ? NULL : malloc(sizeof *failure);
@@ -87,7 +88,8 @@ static int open_black(void)
     return fd;
 }
 
-static void record_page(struct yk_entry *entry, const struct yk_page *page, const char *label)
+static void record_page(struct yk_listing_entry *entry, const struct yk_page *page,
+                        const char *label)
 {
     struct yk_failure failure;
 
@@ -100,7 +102,8 @@ static void record_page(struct yk_entry *entry, const struct yk_page *page, cons
 }
 
 /* A page that may never finish must not hold up the other files, so it is deferred. */
-static struct yk_clip *open_page(struct yk_opener *opener, struct yk_entry *entry, int number)
+static struct yk_clip *open_page(struct yk_opener *opener, struct yk_listing_entry *entry,
+                                 int number)
 {
     struct yk_page page = {.number = number,
                            .needs_libav = entry->needs_libav,
@@ -148,7 +151,7 @@ static struct yk_clip *open_page(struct yk_opener *opener, struct yk_entry *entr
     return clip;
 }
 
-int yk_entry_next_page(const struct yk_entry *entry, int page)
+int yk_entry_next_page(const struct yk_listing_entry *entry, int page)
 {
     if (entry->phase != YK_HOURS_DUE ||
         (entry->check == YK_ENTRY_BAD && av_gettime_relative() < entry->retry_at)) {
@@ -160,7 +163,7 @@ int yk_entry_next_page(const struct yk_entry *entry, int page)
     return page == 0 ? 0 : YK_NO_PAGE;
 }
 
-struct yk_clip *yk_entry_open(struct yk_opener *opener, struct yk_entry *entry, int page)
+struct yk_clip *yk_entry_open(struct yk_opener *opener, struct yk_listing_entry *entry, int page)
 {
     struct yk_clip *clip = open_page(opener, entry, page);
     int64_t deadline = av_gettime_relative() + SKIPPING_US;
@@ -172,7 +175,7 @@ struct yk_clip *yk_entry_open(struct yk_opener *opener, struct yk_entry *entry, 
     return clip;
 }
 
-void yk_entry_check(struct yk_opener *opener, struct yk_entry *entry)
+void yk_entry_check(struct yk_opener *opener, struct yk_listing_entry *entry)
 {
     int page = entry->check == YK_ENTRY_UNCHECKED ? 0 : YK_NO_PAGE;
 
@@ -184,7 +187,7 @@ void yk_entry_check(struct yk_opener *opener, struct yk_entry *entry)
     }
 }
 
-void yk_entry_reject(struct yk_entry *entry, const struct yk_failure *failure)
+void yk_entry_reject(struct yk_listing_entry *entry, const struct yk_failure *failure)
 {
     record_check(entry, failure, RETRY_US);
 }

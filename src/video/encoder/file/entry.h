@@ -13,10 +13,10 @@ struct yk_opener {
 
 /* The first page from `page` on that is worth opening now, or YK_NO_PAGE. A file that is not a PDF
  * has only page 0. */
-int yk_entry_next_page(const struct yk_entry *entry, int page);
+int yk_entry_next_page(const struct yk_listing_entry *entry, int page);
 /* Opens that page or, if it is bad, a later one. NULL if none is ready. */
-struct yk_clip *yk_entry_open(struct yk_opener *opener, struct yk_entry *entry, int page);
+struct yk_clip *yk_entry_open(struct yk_opener *opener, struct yk_listing_entry *entry, int page);
 /* Tries a new file or a doubtful page before its turn. */
-void yk_entry_check(struct yk_opener *opener, struct yk_entry *entry);
+void yk_entry_check(struct yk_opener *opener, struct yk_listing_entry *entry);
 /* Records a failure during playback. */
-void yk_entry_reject(struct yk_entry *entry, const struct yk_failure *failure);
+void yk_entry_reject(struct yk_listing_entry *entry, const struct yk_failure *failure);

@@ -33,7 +33,7 @@ struct player {
     struct yk_load *load;
     int64_t busy_since; /* the end of the last wait for a tick */
     int64_t file_start; /* when the last other file ended */
-    struct yk_damage damage;
+    struct yk_encoder_damage damage;
 };
 
 static bool prepare(struct yk_source *source, struct yk_failure *failure)

@@ -158,7 +158,8 @@ void yk_image_apply(cmsHTRANSFORM transform, AVFrame *frame)
 }
 
 /* Takes a converted frame, and leaves it in RGB. */
-static int apply_transform(struct yk_filter *filter, AVFrame *frame, cmsHTRANSFORM transform)
+static int apply_transform(struct yk_encoder_filter *filter, AVFrame *frame,
+                           cmsHTRANSFORM transform)
 {
     int result = yk_filter_apply(
         filter, "scale=flags=bicubic+accurate_rnd+full_chroma_int,format=rgb24", frame);
@@ -174,7 +175,7 @@ int yk_image_convert(AVFrame *frame, int width, int height)
     int result = yk_backdrop_add(frame);
     cmsHTRANSFORM transform =
         result < 0 || yk_is_hdr(frame) ? NULL : yk_image_transform(frame, TYPE_RGB_8, TYPE_RGB_8);
-    struct yk_filter filter = {.graph = NULL};
+    struct yk_encoder_filter filter = {.graph = NULL};
 
     if (transform != NULL) {
         frame->color_primaries = AVCOL_PRI_BT709; /* the profile overrides these tags */

@@ -108,7 +108,8 @@ size_t yk_listing_position(const struct yk_listing *listing, const char *name)
     return low;
 }
 
-struct yk_entry *yk_listing_find(const struct yk_listing *listing, const struct yk_file *file)
+struct yk_listing_entry *yk_listing_find(const struct yk_listing *listing,
+                                         const struct yk_file *file)
 {
     size_t at = yk_listing_position(listing, file->name);
 
@@ -119,7 +120,7 @@ struct yk_entry *yk_listing_find(const struct yk_listing *listing, const struct 
 
 static int compare_entries(const void *a, const void *b)
 {
-    const struct yk_entry *first = a, *second = b;
+    const struct yk_listing_entry *first = a, *second = b;
 
     return yk_compare_names(first->file.name, second->file.name);
 }
@@ -138,7 +139,7 @@ static int add(struct yk_listing *listing, const struct yk_file *file)
         }
         listing->entries = grown;
     }
-    listing->entries[listing->count++] = (struct yk_entry){.file = *file};
+    listing->entries[listing->count++] = (struct yk_listing_entry){.file = *file};
     return 0;
 }
 
@@ -185,7 +186,7 @@ int yk_listing_update(struct yk_listing *listing, const struct yk_broker *broker
         listing->count = 0;
     }
     for (size_t i = 0; i < old.count; i++) {
-        struct yk_entry *entry = yk_listing_find(listing, &old.entries[i].file);
+        struct yk_listing_entry *entry = yk_listing_find(listing, &old.entries[i].file);
 
         if (entry != NULL && entry->phase == YK_HOURS_DUE &&
             strcmp(entry->file.label, old.entries[i].file.label) == 0) {

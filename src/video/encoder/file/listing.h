@@ -23,7 +23,7 @@ struct yk_file {
 /* A PDF is good if any page is. */
 enum yk_entry_check { YK_ENTRY_UNCHECKED, YK_ENTRY_GOOD, YK_ENTRY_BAD };
 
-struct yk_entry {
+struct yk_listing_entry {
     struct yk_file file;
     enum yk_hours_phase phase;
     enum yk_entry_check check;
@@ -37,7 +37,7 @@ struct yk_entry {
 struct yk_listing {
     bool is_folder, has_playlist, is_off_hours;
     struct yk_failure damage; /* of the playlist file, or YK_FAULT_NONE */
-    struct yk_entry *entries;
+    struct yk_listing_entry *entries;
     size_t count;
 };
 
@@ -55,4 +55,5 @@ int yk_listing_update(struct yk_listing *listing, const struct yk_broker *broker
  * playlist file, that of the entry with this name, or else the count. */
 size_t yk_listing_position(const struct yk_listing *listing, const char *name);
 /* NULL if the file was changed or removed. */
-struct yk_entry *yk_listing_find(const struct yk_listing *listing, const struct yk_file *file);
+struct yk_listing_entry *yk_listing_find(const struct yk_listing *listing,
+                                         const struct yk_file *file);

@@ -65,7 +65,7 @@ static bool needs_opening(struct yk_playlist *playlist, const struct position *p
 
 /* False if the entry has nothing to play from that page on. */
 static bool offer_entry(struct yk_playlist *playlist, const struct position *position,
-                        struct yk_entry *entry, int first_page)
+                        struct yk_listing_entry *entry, int first_page)
 {
     int page = yk_entry_next_page(entry, first_page);
     struct yk_clip *clip = NULL;
@@ -89,7 +89,7 @@ static bool offer_entry(struct yk_playlist *playlist, const struct position *pos
 static bool prepare_next(struct yk_playlist *playlist, const struct position *position)
 {
     const struct yk_listing *listing = &playlist->listing;
-    struct yk_entry *current = yk_listing_find(listing, &position->file);
+    struct yk_listing_entry *current = yk_listing_find(listing, &position->file);
     size_t place = yk_listing_position(listing, position->file.name), first;
 
     if (place < listing->count || !listing->has_playlist) {
@@ -127,7 +127,7 @@ static void describe_files(const struct yk_playlist *playlist, struct yk_playlis
     size_t bad = 0, idle = 0;
 
     for (size_t i = 0; i < listing->count; i++) {
-        const struct yk_entry *entry = &listing->entries[i];
+        const struct yk_listing_entry *entry = &listing->entries[i];
 
         idle += entry->phase != YK_HOURS_DUE;
         bad += entry->check == YK_ENTRY_BAD;
@@ -165,7 +165,7 @@ static void describe_files(const struct yk_playlist *playlist, struct yk_playlis
 static void publish(struct yk_playlist *playlist, const struct position *position,
                     struct yk_playlist_state *state)
 {
-    const struct yk_entry *current = yk_listing_find(&playlist->listing, &position->file);
+    const struct yk_listing_entry *current = yk_listing_find(&playlist->listing, &position->file);
 
     state->has_playlist = playlist->listing.has_playlist;
     state->is_folder = playlist->listing.is_folder;
@@ -196,7 +196,7 @@ static bool update(struct yk_playlist *playlist)
     int error = yk_listing_update(&playlist->listing, &playlist->opener.broker);
     struct yk_playlist_state state = {.is_folder = false};
     struct position position;
-    struct yk_entry *current;
+    struct yk_listing_entry *current;
 
     pthread_mutex_lock(&playlist->lock);
     position = playlist->position;

@@ -58,7 +58,7 @@ static bool add_entry(struct yk_listing *listing, const struct yk_broker *broker
     const char *name = json_string_value(json_object_get(row, "file"));
     const char *label = json_string_value(json_object_get(row, "name"));
     const json_t *seconds = json_object_get(row, "seconds"), *until = json_object_get(row, "until");
-    struct yk_entry *entry = &listing->entries[listing->count];
+    struct yk_listing_entry *entry = &listing->entries[listing->count];
     size_t number = ++listing->count;
     int64_t until_s = json_integer_value(until);
     struct yk_hours hours = {0};
@@ -70,7 +70,7 @@ static bool add_entry(struct yk_listing *listing, const struct yk_broker *broker
         return DAMAGE(listing, "entry %zu: \"file\" must name a visible file in this folder",
                       number);
     }
-    for (const struct yk_entry *other = listing->entries; other < entry; other++) {
+    for (const struct yk_listing_entry *other = listing->entries; other < entry; other++) {
         if (strcmp(other->file.name, name) == 0) {
             return DAMAGE(listing, "entry %zu: \"%s\" is listed twice", number, name);
         }

@@ -19,10 +19,10 @@ struct job {
     AVPacket *packet;
 };
 
-static int store(struct job *job, enum yk_record_type type, int64_t time, const void *data,
+static int store(struct job *job, enum yk_copy_record_type type, int64_t time, const void *data,
                  size_t size)
 {
-    return yk_copy_write(&job->writer, (struct yk_record){type, time, job->ticks.format}, data,
+    return yk_copy_write(&job->writer, (struct yk_copy_record){type, time, job->ticks.format}, data,
                          size);
 }
 
@@ -137,7 +137,7 @@ static int encode_clip(struct job *job)
     }
     return yk_copy_finish(
         &job->writer, job->last,
-        (struct yk_record){YK_RECORD_PICTURE, yk_ticks_time(&job->ticks), job->ticks.format},
+        (struct yk_copy_record){YK_RECORD_PICTURE, yk_ticks_time(&job->ticks), job->ticks.format},
         (struct yk_copy_summary){.end = yk_clip_end(job->clip),
                                  .has_audio = yk_clip_has_audio(job->clip),
                                  .has_subtitles =

@@ -13,7 +13,7 @@ struct yk_reader {
     const AVStream *stream;        /* the one that is decoded */
     int64_t end;                   /* of the frames read so far */
 
-    struct yk_decoder *decoder;
+    struct yk_encoder_decoder *decoder;
     AVPacket *packet;
     int64_t start;        /* the file's first timestamp */
     unsigned orientation; /* EXIF */

@@ -13,7 +13,7 @@
 #define SLOW_WARNING_US 30000000
 
 struct network {
-    struct yk_remux remux;
+    struct yk_network_remux remux;
     struct yk_picture_watch picture;
     struct yk_still still;
     bool is_skipping;

@@ -10,7 +10,7 @@
 
 static void report(struct yk_bandwidth *self)
 {
-    enum yk_cause warning = YK_CAUSE_NONE;
+    enum yk_network_cause warning = YK_CAUSE_NONE;
 
     if (self->pace.is_slow) {
         warning = YK_CAUSE_SLOW_INPUT;
@@ -64,7 +64,7 @@ void yk_bandwidth_start(struct yk_bandwidth *self, struct yk_selection *selectio
 static void begin_switch(struct yk_bandwidth *self)
 {
     self->is_switching = true;
-    self->pace = (struct yk_pace){.is_slow = false};
+    self->pace = (struct yk_network_pace){.is_slow = false};
 }
 
 bool yk_bandwidth_wants_switch(struct yk_bandwidth *self, const AVPacket *frame)

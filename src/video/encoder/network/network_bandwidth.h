@@ -13,9 +13,9 @@ struct yk_bandwidth {
     const struct yk_upstream *input;
     bool is_switching; /* until the next connection has resumed */
     /* private */
-    struct yk_pace pace;
+    struct yk_network_pace pace;
     struct yk_ladder ladder;
-    enum yk_cause warning;
+    enum yk_network_cause warning;
     bool may_step_up;     /* false: not before an on-demand stream starts again */
     int64_t counted_wait; /* of input->wait */
     int64_t last_pts;     /* the highest recent one in the input */

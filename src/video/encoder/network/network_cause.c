@@ -16,7 +16,7 @@ struct yk_clues yk_clues;
 
 struct clue {
     const char *text; /* NULL ends a table */
-    enum yk_cause cause;
+    enum yk_network_cause cause;
 };
 
 static const struct clue libav_clues[] = {
@@ -357,7 +357,7 @@ static const struct yk_failure_type causes[] = {
                             "set the sender to AAC or G.711"},
 };
 
-bool yk_cause_fail(struct yk_failure *failure, const char *url, enum yk_cause cause)
+bool yk_cause_fail(struct yk_failure *failure, const char *url, enum yk_network_cause cause)
 {
     assert(causes[cause].cause != NULL);
     yk_fail_as(failure, YK_URL_REDACTED(url), &causes[cause]);
@@ -370,7 +370,7 @@ bool yk_cause_fail(struct yk_failure *failure, const char *url, enum yk_cause ca
     return false;
 }
 
-void yk_cause_report(enum yk_concern concern, const char *url, enum yk_cause cause)
+void yk_cause_report(enum yk_concern concern, const char *url, enum yk_network_cause cause)
 {
     struct yk_failure problem;
 

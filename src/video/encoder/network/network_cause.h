@@ -8,7 +8,7 @@
 #include "encoder/status.h"
 #include "media/fingerprint.h"
 
-enum yk_cause {
+enum yk_network_cause {
     YK_CAUSE_NONE,
     YK_CAUSE_UNKNOWN_HOST,
     YK_CAUSE_NO_ANSWER,
@@ -77,13 +77,13 @@ enum yk_cause {
 
 /* What the libraries have logged. */
 struct yk_clues {
-    _Atomic enum yk_cause cause;
+    _Atomic enum yk_network_cause cause;
     _Atomic int status;                /* for YK_CAUSE_STATUS */
     _Atomic bool is_connecting;        /* a TCP handshake is under way */
     _Atomic bool needs_fallback;       /* to UDP for RTSP, or to HLS for an unrecognized playlist */
     _Atomic bool has_oversized_frames; /* a decoder has rejected them */
-    _Atomic enum yk_cause challenge;   /* why the server's login method cannot be used */
-    _Atomic bool has_challenge;        /* it offers Basic or Digest */
+    _Atomic enum yk_network_cause challenge; /* why the server's login method cannot be used */
+    _Atomic bool has_challenge;              /* it offers Basic or Digest */
     /* For the thread that connects only: */
     char certificate[YK_TLS_FINGERPRINT_SIZE]; /* the last one that a server presented */
     enum { YK_REPLY_NONE, YK_REPLY_HTTP, YK_REPLY_OTHER } reply; /* to the last RTSP request */
@@ -101,8 +101,8 @@ void yk_clues_collect(void);
 /* Forgets the clues of the previous connection. */
 void yk_clues_reset(void);
 /* Reports a cause that does not stop the video. YK_CAUSE_NONE clears the concern. */
-void yk_cause_report(enum yk_concern concern, const char *url, enum yk_cause cause);
+void yk_cause_report(enum yk_concern concern, const char *url, enum yk_network_cause cause);
 /* These fill `failure`, with the URL redacted, and return false. */
-bool yk_cause_fail(struct yk_failure *failure, const char *url, enum yk_cause cause);
+bool yk_cause_fail(struct yk_failure *failure, const char *url, enum yk_network_cause cause);
 bool yk_cause_fail_status(struct yk_failure *failure, const char *url, int status, bool is_segment);
 bool yk_cause_fail_error(struct yk_failure *failure, const char *url, int libav_error);

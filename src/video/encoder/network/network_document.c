@@ -3,7 +3,7 @@
 #include <libavformat/avformat.h>
 #include <libavutil/avstring.h>
 
-const char *yk_document_demuxer(const struct yk_download *download)
+const char *yk_document_demuxer(const struct yk_network_download *download)
 {
     if (download->kind == YK_DOCUMENT_MULTIPART) {
         return "mpjpeg";
@@ -11,7 +11,8 @@ const char *yk_document_demuxer(const struct yk_download *download)
     return download->kind == YK_DOCUMENT_JPEG_SEQUENCE ? "mjpeg" : NULL;
 }
 
-static enum yk_cause follow_playlist(char url[YK_URL_MAX], const struct yk_download *download)
+static enum yk_network_cause follow_playlist(char url[YK_URL_MAX],
+                                             const struct yk_network_download *download)
 {
     char entry[YK_URL_MAX], resolved[YK_URL_MAX], scheme[16];
     size_t count =
@@ -41,7 +42,8 @@ static enum yk_cause follow_playlist(char url[YK_URL_MAX], const struct yk_downl
     return YK_CAUSE_NONE;
 }
 
-enum yk_cause yk_document_follow(char url[YK_URL_MAX], const struct yk_download *download)
+enum yk_network_cause yk_document_follow(char url[YK_URL_MAX],
+                                         const struct yk_network_download *download)
 {
     switch (download->kind) {
     case YK_DOCUMENT_M3U:
@@ -67,7 +69,7 @@ enum yk_cause yk_document_follow(char url[YK_URL_MAX], const struct yk_download 
     }
 }
 
-bool yk_document_is_webrtc(const char *url, enum yk_cause cause)
+bool yk_document_is_webrtc(const char *url, enum yk_network_cause cause)
 {
     bool is_refused =
         cause == YK_CAUSE_STATUS && yk_clues.status / 100 == 4 && yk_clues.status != 401;

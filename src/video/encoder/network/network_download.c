@@ -10,7 +10,7 @@
 #define PLAYLIST_BYTES_MAX (256 << 10)
 #define IMAGE_BYTES_MAX (32 << 20)
 
-enum AVCodecID yk_download_image_codec(const struct yk_download *download)
+enum AVCodecID yk_download_image_codec(const struct yk_network_download *download)
 {
     switch (download->kind) {
     case YK_DOCUMENT_JPEG:
@@ -26,7 +26,7 @@ enum AVCodecID yk_download_image_codec(const struct yk_download *download)
     }
 }
 
-static int size_limit(const struct yk_download *download)
+static int size_limit(const struct yk_network_download *download)
 {
     if (yk_download_image_codec(download) != AV_CODEC_ID_NONE) {
         return IMAGE_BYTES_MAX;
@@ -44,7 +44,7 @@ static bool is_end(AVIOContext *io, int error)
 }
 
 /* Doubles the content with each step, so that identifying it takes linear time. */
-static int read_content(struct yk_download *download, AVIOContext *io)
+static int read_content(struct yk_network_download *download, AVIOContext *io)
 {
     AVPacket *content = download->content;
 
@@ -63,14 +63,15 @@ static int read_content(struct yk_download *download, AVIOContext *io)
     return io->error < 0 && !is_end(io, io->error) ? io->error : 0;
 }
 
-int yk_download(struct yk_download *download, const char *url, const AVIOInterruptCB *interrupt)
+int yk_download(struct yk_network_download *download, const char *url,
+                const AVIOInterruptCB *interrupt)
 {
     AVDictionary *options = NULL;
     AVIOContext *io = NULL;
     uint8_t *location = NULL;
     int result = av_dict_set(&options, "protocol_whitelist", YK_HTTP_PROTOCOLS, 0);
 
-    *download = (struct yk_download){.content = av_packet_alloc()};
+    *download = (struct yk_network_download){.content = av_packet_alloc()};
     if (result >= 0) {
         result = download->content == NULL ? AVERROR(ENOMEM) : yk_tls_set_options(&options);
     }

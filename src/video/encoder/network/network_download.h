@@ -9,7 +9,7 @@
 
 #define YK_HTTP_PROTOCOLS "http,https,httpproxy,tcp,tls"
 
-struct yk_download {
+struct yk_network_download {
     AVPacket *content; /* followed by a zero byte; the caller frees it, also after an error */
     enum yk_document_kind kind;
     bool is_complete;
@@ -17,6 +17,7 @@ struct yk_download {
 };
 
 /* Returns 0 or a libav error. */
-int yk_download(struct yk_download *download, const char *url, const AVIOInterruptCB *interrupt);
+int yk_download(struct yk_network_download *download, const char *url,
+                const AVIOInterruptCB *interrupt);
 /* AV_CODEC_ID_NONE unless this is an image that can be shown. */
-enum AVCodecID yk_download_image_codec(const struct yk_download *download);
+enum AVCodecID yk_download_image_codec(const struct yk_network_download *download);

@@ -26,7 +26,7 @@ static const struct pacing {
 
 /* ---- pacing */
 
-static int64_t schedule(struct yk_feed *feed, enum yk_track track, int64_t dts)
+static int64_t schedule(struct yk_network_feed *feed, enum yk_track track, int64_t dts)
 {
     const struct pacing *pacing = &pacings[feed->input->delivery];
     int64_t now = av_gettime_relative(), ahead = dts + feed->delay - now;
@@ -48,8 +48,8 @@ static int64_t schedule(struct yk_feed *feed, enum yk_track track, int64_t dts)
 }
 
 /* MPEG-TS timestamps wrap every 26.5 hours, and libavformat corrects only the first wrap. */
-static struct yk_times times_of(const struct yk_feed *feed, const struct yk_feed_track *track,
-                                const AVPacket *packet)
+static struct yk_times times_of(const struct yk_network_feed *feed,
+                                const struct yk_feed_track *track, const AVPacket *packet)
 {
     struct yk_times times = {packet->pts, packet->dts, packet->duration};
 
@@ -59,7 +59,7 @@ static struct yk_times times_of(const struct yk_feed *feed, const struct yk_feed
     return times;
 }
 
-static bool enqueue(struct yk_feed *feed, enum yk_track track, AVPacket *packet,
+static bool enqueue(struct yk_network_feed *feed, enum yk_track track, AVPacket *packet,
                     const struct yk_times *times)
 {
     const AVBufferRef *format = track == YK_TRACK_VIDEO ? feed->video.format : feed->audio.format;
@@ -95,14 +95,14 @@ static bool set_track(struct yk_feed_track *track, const AVStream *stream)
     return track->format != NULL;
 }
 
-void yk_feed_connect(struct yk_feed *feed, struct yk_selection *selection)
+void yk_feed_connect(struct yk_network_feed *feed, struct yk_selection *selection)
 {
     feed->selection = selection;
     feed->bandwidth.input = feed->input;
     yk_bandwidth_start(&feed->bandwidth, selection);
 }
 
-void yk_feed_disconnect(struct yk_feed *feed)
+void yk_feed_disconnect(struct yk_network_feed *feed)
 {
     yk_bitstream_close(&feed->bitstream);
     yk_decoder_close(&feed->audio_probe);
@@ -111,7 +111,7 @@ void yk_feed_disconnect(struct yk_feed *feed)
     set_track(&feed->audio, NULL);
 }
 
-void yk_feed_retune(struct yk_feed *feed)
+void yk_feed_retune(struct yk_network_feed *feed)
 {
     yk_queue_hold(feed->queue);
     feed->is_retuned = true;
@@ -122,7 +122,7 @@ void yk_feed_retune(struct yk_feed *feed)
 
 /* ---- audio */
 
-static void warn_about_audio(struct yk_feed *feed, enum yk_cause cause)
+static void warn_about_audio(struct yk_network_feed *feed, enum yk_network_cause cause)
 {
     if (cause != feed->audio_warning) {
         feed->audio_warning = cause;
@@ -132,7 +132,7 @@ static void warn_about_audio(struct yk_feed *feed, enum yk_cause cause)
 
 /* A scrambled track delivers nothing. Any other silent track is normal: many encoders announce
  * audio although their input has none. */
-static void check_silent_audio(struct yk_feed *feed)
+static void check_silent_audio(struct yk_network_feed *feed)
 {
     const AVStream *audio = yk_select_announced(feed->selection, YK_TRACK_AUDIO);
 
@@ -144,7 +144,7 @@ static void check_silent_audio(struct yk_feed *feed)
 }
 
 /* MPEG-TS does not state the sample rate, which the muxer needs. */
-static bool decode_audio(struct yk_feed *feed, const AVPacket *packet)
+static bool decode_audio(struct yk_network_feed *feed, const AVPacket *packet)
 {
     AVCodecParameters *codec = yk_track_format_of(feed->audio.format)->stream->codecpar;
     AVFrame *frame = av_frame_alloc();
@@ -162,7 +162,8 @@ static bool decode_audio(struct yk_feed *feed, const AVPacket *packet)
     return is_decoded;
 }
 
-bool yk_feed_probe_audio(struct yk_feed *feed, const AVStream *stream, const AVPacket *packet)
+bool yk_feed_probe_audio(struct yk_network_feed *feed, const AVStream *stream,
+                         const AVPacket *packet)
 {
     if (yk_is_encrypted(stream, packet)) {
         set_track(&feed->audio, NULL);
@@ -187,7 +188,7 @@ bool yk_feed_probe_audio(struct yk_feed *feed, const AVStream *stream, const AVP
     return feed->audio.is_started;
 }
 
-static void feed_audio_frame(struct yk_feed *feed, const AVStream *stream, AVPacket *packet)
+static void feed_audio_frame(struct yk_network_feed *feed, const AVStream *stream, AVPacket *packet)
 {
     if (yk_feed_probe_audio(feed, stream, packet) && feed->video.is_started) {
         struct yk_times times = times_of(feed, &feed->audio, packet);
@@ -199,7 +200,7 @@ static void feed_audio_frame(struct yk_feed *feed, const AVStream *stream, AVPac
     }
 }
 
-void yk_feed_audio(struct yk_feed *feed, const AVStream *stream, AVPacket *packet)
+void yk_feed_audio(struct yk_network_feed *feed, const AVStream *stream, AVPacket *packet)
 {
     AVPacket *frame;
 
@@ -219,7 +220,7 @@ static uint64_t fingerprint(const AVPacket *packet)
 
 /* Each connection to a live playlist starts a few segments back. Without this check, a playlist
  * that has stopped would loop and look healthy. */
-static bool is_repeated(const struct yk_feed *feed, const AVPacket *keyframe)
+static bool is_repeated(const struct yk_network_feed *feed, const AVPacket *keyframe)
 {
     for (size_t i = 0; i < FFMIN(feed->history_count, YK_FEED_HISTORY); i++) {
         if (feed->history[i] == fingerprint(keyframe)) {
@@ -230,7 +231,7 @@ static bool is_repeated(const struct yk_feed *feed, const AVPacket *keyframe)
 }
 
 /* libavformat decrypts SAMPLE-AES even with a wrong or missing key. */
-static bool fails_to_decrypt(const struct yk_feed *feed, const AVPacket *keyframe)
+static bool fails_to_decrypt(const struct yk_network_feed *feed, const AVPacket *keyframe)
 {
     const AVStream *stream = yk_track_format_of(feed->video.format)->stream;
 
@@ -238,7 +239,7 @@ static bool fails_to_decrypt(const struct yk_feed *feed, const AVPacket *keyfram
            yk_check_keyframe(stream, keyframe).bad_frames > 0;
 }
 
-static bool open_video(struct yk_feed *feed, const AVStream *stream)
+static bool open_video(struct yk_network_feed *feed, const AVStream *stream)
 {
     yk_bitstream_close(&feed->bitstream);
     if (yk_bitstream_supports(stream->codecpar->codec_id) &&
@@ -249,7 +250,7 @@ static bool open_video(struct yk_feed *feed, const AVStream *stream)
 }
 
 /* MPEG-TS cannot carry a pixel aspect ratio that only the container states. */
-static bool loses_aspect(const struct yk_feed *feed, AVRational coded)
+static bool loses_aspect(const struct yk_network_feed *feed, AVRational coded)
 {
     AVRational stated = feed->video.stream->sample_aspect_ratio;
 
@@ -259,12 +260,12 @@ static bool loses_aspect(const struct yk_feed *feed, AVRational coded)
     return fabs(av_q2d(stated) / av_q2d(coded) - 1) > ASPECT_TOLERANCE;
 }
 
-static void start_video(struct yk_feed *feed, const AVPacket *keyframe,
+static void start_video(struct yk_network_feed *feed, const AVPacket *keyframe,
                         const struct yk_frame_facts *facts)
 {
     struct yk_track_format *format = yk_track_format_of(feed->video.format);
 
-    feed->reorder = (struct yk_reorder){.depth = 0};
+    feed->reorder = (struct yk_network_reorder){.depth = 0};
     if (feed->bitstream != NULL) {
         struct yk_sequence_facts probe = yk_bitstream_probe(feed->bitstream, keyframe);
         int depth = av_clip(probe.reorder_depth, 0, YK_REORDER_MAX);
@@ -289,7 +290,7 @@ static void start_video(struct yk_feed *feed, const AVPacket *keyframe,
 }
 
 /* In an open GOP, the frames that are shown before the first keyframe lack their references. */
-static bool is_leading(struct yk_feed *feed, int64_t pts)
+static bool is_leading(struct yk_network_feed *feed, int64_t pts)
 {
     if (feed->first_pts == AV_NOPTS_VALUE || pts == AV_NOPTS_VALUE) {
         return false;
@@ -300,7 +301,7 @@ static bool is_leading(struct yk_feed *feed, int64_t pts)
     return pts < feed->first_pts;
 }
 
-static int64_t derive_dts(struct yk_feed *feed, const AVPacket *packet, bool is_b_frame)
+static int64_t derive_dts(struct yk_network_feed *feed, const AVPacket *packet, bool is_b_frame)
 {
     /* libavformat loses the time of the first RTP frame, which is usually 0. */
     if (!feed->reorder.is_started && (packet->flags & AV_PKT_FLAG_KEY) == 0) {
@@ -312,7 +313,7 @@ static int64_t derive_dts(struct yk_feed *feed, const AVPacket *packet, bool is_
 }
 
 /* A frame without a timestamp of its own gets the time at which it is due. */
-static void place_real_time_frame(struct yk_feed *feed, struct yk_times *times)
+static void place_real_time_frame(struct yk_network_feed *feed, struct yk_times *times)
 {
     const struct yk_upstream *input = feed->input;
 
@@ -325,7 +326,7 @@ static void place_real_time_frame(struct yk_feed *feed, struct yk_times *times)
     }
 }
 
-static bool enqueue_video(struct yk_feed *feed, AVPacket *packet, bool is_b_frame)
+static bool enqueue_video(struct yk_network_feed *feed, AVPacket *packet, bool is_b_frame)
 {
     const struct yk_upstream *input = feed->input;
     struct yk_times times = times_of(feed, &feed->video, packet);
@@ -352,7 +353,7 @@ static bool enqueue_video(struct yk_feed *feed, AVPacket *packet, bool is_b_fram
     return enqueue(feed, YK_TRACK_VIDEO, packet, &times);
 }
 
-enum yk_fed yk_feed_video(struct yk_feed *feed, const AVStream *stream, AVPacket *packet)
+enum yk_fed yk_feed_video(struct yk_network_feed *feed, const AVStream *stream, AVPacket *packet)
 {
     struct yk_frame_facts facts = {stream->codecpar->width, stream->codecpar->height,
                                    (packet->flags & AV_PKT_FLAG_KEY) == 0};

@@ -28,12 +28,12 @@ struct yk_feed_track {
     bool is_started;
 };
 
-struct yk_feed {
+struct yk_network_feed {
     struct yk_queue *queue;
     const struct yk_upstream *input;
     const struct yk_selection *selection;
     struct yk_bandwidth bandwidth;
-    struct yk_timeline timeline;
+    struct yk_network_timeline timeline;
     struct yk_jitter jitter; /* paces real-time input */
     int64_t delay;           /* from a packet's dts to the time at which it is due */
     int64_t lag;             /* the same for the last frame, whatever the delivery */
@@ -43,7 +43,7 @@ struct yk_feed {
 
     struct yk_feed_track video;
     struct yk_bitstream *bitstream; /* NULL for codecs that it does not support */
-    struct yk_reorder reorder;
+    struct yk_network_reorder reorder;
     int64_t first_pts;                 /* AV_NOPTS_VALUE once no earlier frame can follow */
     int64_t frame_at;                  /* when the last frame was read */
     uint64_t history[YK_FEED_HISTORY]; /* fingerprints of the last keyframes */
@@ -52,19 +52,20 @@ struct yk_feed {
     struct yk_network_subtitles subtitles;
 
     struct yk_feed_track audio;
-    struct yk_decoder *audio_probe;
+    struct yk_encoder_decoder *audio_probe;
     int audio_errors;
     int64_t audio_duration; /* of a packet */
-    enum yk_cause audio_warning;
+    enum yk_network_cause audio_warning;
 };
 
 /* Call these when a connection is open, and when it ends. `selection` is kept. */
-void yk_feed_connect(struct yk_feed *feed, struct yk_selection *selection);
-void yk_feed_disconnect(struct yk_feed *feed);
+void yk_feed_connect(struct yk_network_feed *feed, struct yk_selection *selection);
+void yk_feed_disconnect(struct yk_network_feed *feed);
 /* Call this between two connections that show different channels. */
-void yk_feed_retune(struct yk_feed *feed);
+void yk_feed_retune(struct yk_network_feed *feed);
 /* These may take the packet's content, and wait while enough is queued. */
-enum yk_fed yk_feed_video(struct yk_feed *feed, const AVStream *stream, AVPacket *packet);
-void yk_feed_audio(struct yk_feed *feed, const AVStream *stream, AVPacket *packet);
+enum yk_fed yk_feed_video(struct yk_network_feed *feed, const AVStream *stream, AVPacket *packet);
+void yk_feed_audio(struct yk_network_feed *feed, const AVStream *stream, AVPacket *packet);
 /* True once the audio track has proved decodable. Only then is it announced to screens. */
-bool yk_feed_probe_audio(struct yk_feed *feed, const AVStream *stream, const AVPacket *packet);
+bool yk_feed_probe_audio(struct yk_network_feed *feed, const AVStream *stream,
+                         const AVPacket *packet);

@@ -9,7 +9,7 @@
 #define MEMORY_US (60 * SECOND)
 #define RECOVERY_MIN_US (10 * SECOND)
 
-static void note_setback(struct yk_pace *pace, int64_t now)
+static void note_setback(struct yk_network_pace *pace, int64_t now)
 {
     memmove(pace->setbacks + 1, pace->setbacks, sizeof pace->setbacks - sizeof *pace->setbacks);
     pace->setbacks[0] = now;
@@ -19,14 +19,14 @@ static void note_setback(struct yk_pace *pace, int64_t now)
 }
 
 /* The rarer the setbacks were, the longer it takes to be sure that they have ended. */
-static bool has_recovered(const struct yk_pace *pace, int64_t now)
+static bool has_recovered(const struct yk_network_pace *pace, int64_t now)
 {
     int64_t span = pace->setbacks[0] - pace->setbacks[YK_PACE_SETBACKS - 1];
 
     return now - pace->setbacks[0] > MIN(MAX(span, RECOVERY_MIN_US), MEMORY_US);
 }
 
-static void end_period(struct yk_pace *pace, int64_t now)
+static void end_period(struct yk_network_pace *pace, int64_t now)
 {
     if (!pace->has_reference || pace->lowest < pace->reference) {
         pace->has_reference = true;
@@ -37,7 +37,7 @@ static void end_period(struct yk_pace *pace, int64_t now)
     }
 }
 
-void yk_pace_note(struct yk_pace *pace, int64_t lag, int64_t now)
+void yk_pace_note(struct yk_network_pace *pace, int64_t lag, int64_t now)
 {
     if (pace->is_measuring && now < pace->period_ends_at) {
         pace->lowest = MIN(pace->lowest, lag);
@@ -55,7 +55,7 @@ void yk_pace_note(struct yk_pace *pace, int64_t lag, int64_t now)
     pace->lowest = lag;
 }
 
-void yk_pace_restart(struct yk_pace *pace)
+void yk_pace_restart(struct yk_network_pace *pace)
 {
     pace->is_measuring = pace->has_reference = false;
 }

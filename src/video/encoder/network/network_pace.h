@@ -9,7 +9,7 @@
 #define YK_PACE_SETBACKS 3
 
 /* All zeros is the initial state. */
-struct yk_pace {
+struct yk_network_pace {
     bool is_slow;
     /* private */
     bool is_measuring, has_reference;
@@ -20,6 +20,6 @@ struct yk_pace {
 };
 
 /* Call this for each frame. */
-void yk_pace_note(struct yk_pace *pace, int64_t lag, int64_t now);
+void yk_pace_note(struct yk_network_pace *pace, int64_t lag, int64_t now);
 /* The next lag is unrelated to the previous ones, as after an outage. */
-void yk_pace_restart(struct yk_pace *pace);
+void yk_pace_restart(struct yk_network_pace *pace);

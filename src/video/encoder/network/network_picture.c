@@ -57,7 +57,7 @@ static struct yk_tally sample(struct yk_picture_watch *watch, const AVPacket *pa
 }
 
 void yk_picture_watch(struct yk_picture_watch *watch, const char *url, const AVPacket *packet,
-                      struct yk_decoder *decoder)
+                      struct yk_encoder_decoder *decoder)
 {
     int64_t now = av_gettime_relative();
     bool was_damaged = watch->damage.is_damaged;

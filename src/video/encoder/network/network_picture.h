@@ -9,7 +9,7 @@
 
 /* All zeros is the initial state. */
 struct yk_picture_watch {
-    struct yk_damage damage;
+    struct yk_encoder_damage damage;
     int64_t next_sample_at;
     struct {
         AVPacket *keyframe; /* NULL: no thread exists */
@@ -21,5 +21,5 @@ struct yk_picture_watch {
 
 /* Call this for each queued video packet, before it is sent. `decoder` is NULL for copied video. */
 void yk_picture_watch(struct yk_picture_watch *watch, const char *url, const AVPacket *packet,
-                      struct yk_decoder *decoder);
+                      struct yk_encoder_decoder *decoder);
 void yk_picture_watch_stop(struct yk_picture_watch *watch);

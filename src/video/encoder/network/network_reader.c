@@ -37,13 +37,13 @@ struct connection {
     int64_t frame_at, queued_at; /* when a frame last arrived, and was last queued */
     int64_t frame_gap;           /* the longest recent one */
     int64_t packets, packets_since_frame, frames, queued_frames;
-    enum yk_cause verdict; /* ends the connection */
-    bool must_switch;      /* to another variant */
+    enum yk_network_cause verdict; /* ends the connection */
+    bool must_switch;              /* to another variant */
 };
 
 struct reader {
     struct yk_encoder_settings settings; /* a retune changes the source */
-    struct yk_feed feed;
+    struct yk_network_feed feed;
     struct connection connection;
     AVPacket *packet;
 };
@@ -236,7 +236,7 @@ static bool is_scrambled(const struct connection *connection)
 }
 
 /* What the packets say about a connection that has stalled or ended. */
-static enum yk_cause find_cause(const struct connection *connection)
+static enum yk_network_cause find_cause(const struct connection *connection)
 {
     const AVIOContext *io = connection->input.format->pb;
     bool is_finished = yk_upstream_is_finished(&connection->input);
@@ -272,7 +272,7 @@ static bool play(struct reader *reader, struct yk_failure *failure)
 {
     struct connection *connection = &reader->connection;
     const struct yk_encoder_settings *settings = &reader->settings;
-    enum yk_cause cause;
+    enum yk_network_cause cause;
 
     *connection = (struct connection){
         .selection = {.program = settings->program, .language = settings->language}};

@@ -46,7 +46,7 @@ static void keep_if_new(struct yk_snapshots *snapshots, AVPacket *fetched)
 
 static int fetch(struct yk_snapshots *snapshots)
 {
-    struct yk_download download;
+    struct yk_network_download download;
     int result;
 
     snapshots->fetch_deadline = av_gettime_relative() + FETCH_US;
@@ -79,7 +79,7 @@ static void *fetch_until_error(void *context)
 }
 
 struct yk_snapshots *yk_snapshots_open(AVFormatContext *format, const char *url,
-                                       const struct yk_download *first,
+                                       const struct yk_network_download *first,
                                        const struct yk_encoder_settings *settings)
 {
     AVStream *stream = avformat_new_stream(format, NULL);

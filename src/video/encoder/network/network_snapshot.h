@@ -12,7 +12,7 @@ struct yk_snapshots;
 /* Starts with the image in `first`, and adds its track to `format`. Keeps `url`. NULL when out of
  * memory. */
 struct yk_snapshots *yk_snapshots_open(AVFormatContext *format, const char *url,
-                                       const struct yk_download *first,
+                                       const struct yk_network_download *first,
                                        const struct yk_encoder_settings *settings);
 void yk_snapshots_close(struct yk_snapshots **snapshots);
 /* Waits until the next frame is due. Packets share one buffer until the image changes. Returns 0,

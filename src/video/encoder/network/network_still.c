@@ -25,7 +25,7 @@ void yk_still_note(struct yk_still *still, const struct yk_queued *item)
 static bool decode(const AVPacket *keyframe, AVFrame *frame)
 {
     const AVStream *stream = yk_track_format_of(keyframe->opaque_ref)->stream;
-    struct yk_decoder *decoder = NULL;
+    struct yk_encoder_decoder *decoder = NULL;
     bool is_decoded = yk_decoder_open(&decoder, stream, YK_DECODE_LIVE) >= 0 &&
                       yk_decoder_send(decoder, keyframe) >= 0 &&
                       yk_decoder_send(decoder, NULL) >= 0 &&
@@ -35,7 +35,7 @@ static bool decode(const AVPacket *keyframe, AVFrame *frame)
     return is_decoded;
 }
 
-static bool start(struct yk_still *still, struct yk_remux *remux)
+static bool start(struct yk_still *still, struct yk_network_remux *remux)
 {
     struct yk_output_format format = yk_source_format(remux->source);
 
@@ -49,7 +49,7 @@ static bool start(struct yk_still *still, struct yk_remux *remux)
     return yk_output_start(remux->source->output, &format) >= 0;
 }
 
-void yk_still_show(struct yk_still *still, struct yk_remux *remux)
+void yk_still_show(struct yk_still *still, struct yk_network_remux *remux)
 {
     int64_t pts = av_gettime_relative() - still->lag;
 

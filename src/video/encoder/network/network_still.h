@@ -15,6 +15,6 @@ struct yk_still {
 /* Call this before each packet is sent. It ends the still picture. */
 void yk_still_note(struct yk_still *still, const struct yk_queued *item);
 /* Sends one frame. The first one stops `remux`, which the next keyframe starts again. */
-void yk_still_show(struct yk_still *still, struct yk_remux *remux);
+void yk_still_show(struct yk_still *still, struct yk_network_remux *remux);
 /* Frees the picture. */
 void yk_still_forget(struct yk_still *still);

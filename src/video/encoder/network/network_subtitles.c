@@ -10,7 +10,7 @@
 #define LATE_MAX_US 10000000 /* an older subtitle belongs to the content before a jump */
 
 void yk_network_subtitles_add(struct yk_network_subtitles *subtitles,
-                              const struct yk_timeline *timeline, const AVStream *stream,
+                              const struct yk_network_timeline *timeline, const AVStream *stream,
                               const AVPacket *packet)
 {
     struct yk_times times = {packet->pts, YK_NO_TIME, 0};
@@ -59,7 +59,7 @@ static void begin(struct yk_network_subtitles *subtitles, const struct yk_subtit
 /* Packets wait in the input's time until the video reaches them, because the tracks arrive at a
  * jump of the timestamps at different moments. */
 void yk_network_subtitles_follow(struct yk_network_subtitles *subtitles,
-                                 const struct yk_timeline *timeline,
+                                 const struct yk_network_timeline *timeline,
                                  const struct yk_upstream *input, const AVStream *video,
                                  int64_t pts)
 {

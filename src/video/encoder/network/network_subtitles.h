@@ -18,11 +18,11 @@ struct yk_network_subtitles {
 
 /* Takes a packet of any track other than the chosen video and audio. */
 void yk_network_subtitles_add(struct yk_network_subtitles *subtitles,
-                              const struct yk_timeline *timeline, const AVStream *stream,
+                              const struct yk_network_timeline *timeline, const AVStream *stream,
                               const AVPacket *packet);
 /* Passes on what is due at a frame of `video` that the timeline has just placed at `pts`. */
 void yk_network_subtitles_follow(struct yk_network_subtitles *subtitles,
-                                 const struct yk_timeline *timeline,
+                                 const struct yk_network_timeline *timeline,
                                  const struct yk_upstream *input, const AVStream *video,
                                  int64_t pts);
 void yk_network_subtitles_disconnect(struct yk_network_subtitles *subtitles);

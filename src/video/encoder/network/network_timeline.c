@@ -12,7 +12,7 @@
 #define STEP_MAX (60 * SECOND)       /* a larger gap always is */
 #define INTERLEAVE_MAX (15 * SECOND) /* an MP4 fragment holds one track after the other */
 
-int64_t yk_reorder_dts(struct yk_reorder *reorder, int64_t pts, bool is_b_frame)
+int64_t yk_reorder_dts(struct yk_network_reorder *reorder, int64_t pts, bool is_b_frame)
 {
     int64_t *pending = reorder->pending;
 
@@ -40,13 +40,13 @@ int64_t yk_reorder_dts(struct yk_reorder *reorder, int64_t pts, bool is_b_frame)
     return pts;
 }
 
-void yk_timeline_init(struct yk_timeline *timeline, int64_t start)
+void yk_timeline_init(struct yk_network_timeline *timeline, int64_t start)
 {
-    *timeline = (struct yk_timeline){.video = {.dts = start, .pts = start, .step = DEFAULT_STEP},
-                                     .audio = {.last = start}};
+    *timeline = (struct yk_network_timeline){
+        .video = {.dts = start, .pts = start, .step = DEFAULT_STEP}, .audio = {.last = start}};
 }
 
-void yk_timeline_restart(struct yk_timeline *timeline)
+void yk_timeline_restart(struct yk_network_timeline *timeline)
 {
     if (timeline->audio.last > timeline->video.pts + TOLERANCE) {
         timeline->video.pts = timeline->audio.last; /* the audio track was longer */
@@ -64,14 +64,15 @@ static int64_t unwrap(int64_t time, int64_t near)
     return time + (near - time + (near > time ? period : -period) / 2) / period * period;
 }
 
-void yk_timeline_unwrap(const struct yk_timeline *timeline, struct yk_times *times)
+void yk_timeline_unwrap(const struct yk_network_timeline *timeline, struct yk_times *times)
 {
     times->dts = unwrap(times->dts, timeline->video.input);
     times->pts = unwrap(times->pts, times->dts != YK_NO_TIME ? times->dts : timeline->video.input);
 }
 
 /* A gap is real if the frame rate, the time of arrival or the audio accounts for it. */
-static bool is_continuous(const struct yk_timeline *timeline, int64_t delta, int64_t elapsed)
+static bool is_continuous(const struct yk_network_timeline *timeline, int64_t delta,
+                          int64_t elapsed)
 {
     int64_t expected = MAX(MAX(timeline->video.step, timeline->video.delta),
                            MAX(elapsed, timeline->audio.last - timeline->video.dts));
@@ -79,7 +80,8 @@ static bool is_continuous(const struct yk_timeline *timeline, int64_t delta, int
     return delta >= 0 && delta <= MIN(expected + TOLERANCE, STEP_MAX);
 }
 
-void yk_timeline_video(struct yk_timeline *timeline, struct yk_times *times, int64_t elapsed)
+void yk_timeline_video(struct yk_network_timeline *timeline, struct yk_times *times,
+                       int64_t elapsed)
 {
     int64_t dts = times->dts != YK_NO_TIME ? times->dts : times->pts;
     int64_t pts = MAX(times->pts, dts), step = timeline->video.step;
@@ -111,7 +113,7 @@ void yk_timeline_video(struct yk_timeline *timeline, struct yk_times *times, int
 
 /* The tracks reach a discontinuity at different moments. In between, and when the audio has an
  * unrelated clock, it continues with an offset of its own. */
-static int64_t place_audio(const struct yk_timeline *timeline, int64_t pts, bool is_jump)
+static int64_t place_audio(const struct yk_network_timeline *timeline, int64_t pts, bool is_jump)
 {
     int64_t video = timeline->video.dts, synced = pts + timeline->video.offset;
     int64_t own = (is_jump ? timeline->audio.input_end : pts) + timeline->audio.offset;
@@ -128,7 +130,7 @@ static int64_t place_audio(const struct yk_timeline *timeline, int64_t pts, bool
     return own;
 }
 
-bool yk_timeline_audio(struct yk_timeline *timeline, struct yk_times *times)
+bool yk_timeline_audio(struct yk_network_timeline *timeline, struct yk_times *times)
 {
     if (!timeline->video.has_offset || (times->pts == YK_NO_TIME && !timeline->audio.has_offset)) {
         return false;

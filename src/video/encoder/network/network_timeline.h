@@ -16,15 +16,15 @@ struct yk_times {
 
 /* Derives decoding times from presentation times, which are all that RTP carries. Initialize it
  * with the depth alone. */
-struct yk_reorder {
+struct yk_network_reorder {
     int depth;
     bool is_started;
     int64_t last, pending[YK_REORDER_MAX]; /* ascending */
 };
 
-int64_t yk_reorder_dts(struct yk_reorder *reorder, int64_t pts, bool is_b_frame);
+int64_t yk_reorder_dts(struct yk_network_reorder *reorder, int64_t pts, bool is_b_frame);
 
-struct yk_timeline {
+struct yk_network_timeline {
     struct {
         bool has_offset;
         int64_t offset;       /* from input to output */
@@ -42,13 +42,14 @@ struct yk_timeline {
     } audio;
 };
 
-void yk_timeline_init(struct yk_timeline *timeline, int64_t start);
+void yk_timeline_init(struct yk_network_timeline *timeline, int64_t start);
 /* The following timestamps are unrelated to the previous ones. */
-void yk_timeline_restart(struct yk_timeline *timeline);
+void yk_timeline_restart(struct yk_network_timeline *timeline);
 /* Undoes the wrap of 33-bit timestamps at 90 kHz. Call this before the next two. */
-void yk_timeline_unwrap(const struct yk_timeline *timeline, struct yk_times *times);
+void yk_timeline_unwrap(const struct yk_network_timeline *timeline, struct yk_times *times);
 /* Rewrites pts and dts. `elapsed` is the time since the previous frame arrived, or 0 if frames do
  * not arrive in real time. */
-void yk_timeline_video(struct yk_timeline *timeline, struct yk_times *times, int64_t elapsed);
+void yk_timeline_video(struct yk_network_timeline *timeline, struct yk_times *times,
+                       int64_t elapsed);
 /* Rewrites pts and dts; needs a duration. False if the packet must be dropped. */
-bool yk_timeline_audio(struct yk_timeline *timeline, struct yk_times *times);
+bool yk_timeline_audio(struct yk_network_timeline *timeline, struct yk_times *times);

@@ -15,7 +15,7 @@ static bool is_intercepting;
 static _Thread_local bool is_also_trusted;    /* the server of this thread's latest handshake */
 static _Thread_local char expected_host[256]; /* "": FFmpeg verifies the server */
 
-static enum yk_cause check_server(gnutls_session_t session)
+static enum yk_network_cause check_server(gnutls_session_t session)
 {
     char fingerprint[YK_TLS_FINGERPRINT_SIZE];
     unsigned count = 0, status = 0;
@@ -46,7 +46,8 @@ static enum yk_cause check_server(gnutls_session_t session)
 __attribute__((visibility("default"))) int gnutls_handshake(gnutls_session_t session)
 {
     int result = library_handshake != NULL ? library_handshake(session) : GNUTLS_E_INTERNAL_ERROR;
-    enum yk_cause cause = result == GNUTLS_E_SUCCESS ? check_server(session) : YK_CAUSE_NONE;
+    enum yk_network_cause cause =
+        result == GNUTLS_E_SUCCESS ? check_server(session) : YK_CAUSE_NONE;
 
     if (cause != YK_CAUSE_NONE) {
         yk_clues.cause = cause;

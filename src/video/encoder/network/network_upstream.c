@@ -224,7 +224,7 @@ static bool open_document(struct yk_upstream *input, char url[YK_URL_MAX],
                           const struct yk_encoder_settings *settings)
 {
     bool was_opened = input->error >= 0, is_playlist = false;
-    struct yk_download download;
+    struct yk_network_download download;
 
     yk_upstream_close(input);
     reset(input, url);
@@ -268,7 +268,7 @@ static bool open_address(struct yk_upstream *input, const struct yk_encoder_sett
     return false;
 }
 
-static enum yk_delivery find_delivery(const struct yk_upstream *input)
+static enum yk_network_delivery find_delivery(const struct yk_upstream *input)
 {
     int64_t size;
 
@@ -386,7 +386,7 @@ static bool needs_ranges(const struct yk_upstream *input)
            input->format->pb->seekable == 0 && input->read_at == 0;
 }
 
-static enum yk_cause cause_of_error(const struct yk_upstream *input, int error)
+static enum yk_network_cause cause_of_error(const struct yk_upstream *input, int error)
 {
     if (!input->is_connected && input->is_listener) {
         return error == AVERROR(EINVAL) ? YK_CAUSE_NONE : YK_CAUSE_PORT_IN_USE;
@@ -430,18 +430,18 @@ static enum yk_cause cause_of_error(const struct yk_upstream *input, int error)
 }
 
 /* A server that is stopping or starting may cut any answer short. */
-static bool is_gone(const struct yk_upstream *input, enum yk_cause cause)
+static bool is_gone(const struct yk_upstream *input, enum yk_network_cause cause)
 {
     return yk_clues.has_played && input->read_at == 0 &&
            (cause == YK_CAUSE_FORMAT || cause == YK_CAUSE_TLS || cause == YK_CAUSE_EMPTY ||
             cause == YK_CAUSE_RTMP_REJECTED);
 }
 
-void yk_upstream_explain(const struct yk_upstream *input, enum yk_cause finding,
+void yk_upstream_explain(const struct yk_upstream *input, enum yk_network_cause finding,
                          struct yk_failure *failure)
 {
     int error = input->open_error < 0 ? input->open_error : input->error;
-    enum yk_cause cause = yk_tap_has_drm(&input->tap) ? YK_CAUSE_DRM : yk_clues.cause;
+    enum yk_network_cause cause = yk_tap_has_drm(&input->tap) ? YK_CAUSE_DRM : yk_clues.cause;
 
     if (cause == YK_CAUSE_NONE) {
         cause = input->aborted != YK_CAUSE_NONE ? input->aborted : cause_of_error(input, error);

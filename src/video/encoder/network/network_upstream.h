@@ -10,7 +10,7 @@
 
 #define YK_UPSTREAM_START_US 12000000 /* some servers send nothing until their next keyframe */
 
-enum yk_delivery {
+enum yk_network_delivery {
     YK_DELIVERY_REAL_TIME, /* RTSP, SRT, MJPEG and snapshots: each frame arrives when it is due */
     YK_DELIVERY_STREAM,    /* live over HTTP or RTMP, possibly in bursts */
     YK_DELIVERY_SEGMENTS,  /* live HLS */
@@ -20,7 +20,7 @@ enum yk_delivery {
 struct yk_upstream {
     char url[YK_URL_MAX]; /* the source's, or that of its playlist's entry */
     AVFormatContext *format;
-    enum yk_delivery delivery;
+    enum yk_network_delivery delivery;
     bool is_hls;
     bool lacks_dts, is_untimed;
     int64_t deadline; /* when waiting is aborted; the caller extends it */
@@ -29,7 +29,7 @@ struct yk_upstream {
     struct yk_tap tap;
     /* private */
     struct yk_snapshots *snapshots; /* NULL unless the URL is that of an image */
-    enum yk_cause aborted;
+    enum yk_network_cause aborted;
     int error, open_error, open_count;
     bool is_connected, is_listener;
     bool is_entry; /* `url` comes from a playlist */
@@ -52,5 +52,5 @@ bool yk_upstream_is_finished(const struct yk_upstream *input);
 bool yk_upstream_is_trickling(const struct yk_upstream *input);
 /* Says why opening or reading failed. Unless it is YK_CAUSE_NONE, `finding` replaces a plain stall
  * or end of the stream. */
-void yk_upstream_explain(const struct yk_upstream *input, enum yk_cause finding,
+void yk_upstream_explain(const struct yk_upstream *input, enum yk_network_cause finding,
                          struct yk_failure *failure);

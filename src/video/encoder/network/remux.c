@@ -16,13 +16,13 @@ static bool must_transcode(const struct yk_encoder_settings *settings)
 /* ---- transcoding */
 
 /* A snapshot that has not changed need not be decoded again. */
-static bool is_shown(const struct yk_remux *remux, const AVPacket *packet)
+static bool is_shown(const struct yk_network_remux *remux, const AVPacket *packet)
 {
     return packet != NULL && remux->shown != NULL && packet->data == remux->shown->data;
 }
 
 /* NULL drains the decoder. */
-static int transcode_video(struct yk_remux *remux, const AVPacket *packet)
+static int transcode_video(struct yk_network_remux *remux, const AVPacket *packet)
 {
     int result = 0;
 
@@ -43,7 +43,7 @@ static int transcode_video(struct yk_remux *remux, const AVPacket *packet)
     return remux->undecoded == UNDECODED_MAX ? AVERROR_INVALIDDATA : result;
 }
 
-static void transcode_audio(struct yk_remux *remux, const AVPacket *packet)
+static void transcode_audio(struct yk_network_remux *remux, const AVPacket *packet)
 {
     (void)yk_decoder_send(remux->audio.decoder, packet);
     while (yk_decoder_receive(remux->audio.decoder, remux->frame) >= 0) {
@@ -79,7 +79,7 @@ static int open_track(struct yk_remux_track *track, const AVBufferRef *reference
     return result;
 }
 
-void yk_remux_stop(struct yk_remux *remux)
+void yk_remux_stop(struct yk_network_remux *remux)
 {
     close_track(&remux->video);
     close_track(&remux->audio);
@@ -100,7 +100,7 @@ static struct yk_marker marker_of(const AVCodecParameters *video, const AVCodecP
         .hold_ms = audio == NULL && video->video_delay == 0 ? 0 : COPY_HOLD_MS};
 }
 
-static int start_copying(struct yk_remux *remux)
+static int start_copying(struct yk_network_remux *remux)
 {
     struct yk_sender *sender = remux->source->sender;
     const AVCodecParameters *video = yk_track_format_of(remux->video.format)->stream->codecpar;
@@ -120,7 +120,7 @@ static int start_copying(struct yk_remux *remux)
 }
 
 /* Sets the audio track, which may be NULL, and starts the output for both tracks. */
-static int start(struct yk_remux *remux, const AVBufferRef *audio, bool is_encoding)
+static int start(struct yk_network_remux *remux, const AVBufferRef *audio, bool is_encoding)
 {
     struct yk_output_format format = yk_source_format(remux->source);
     bool had_audio = remux->audio.format != NULL;
@@ -137,7 +137,7 @@ static int start(struct yk_remux *remux, const AVBufferRef *audio, bool is_encod
                : yk_output_start(remux->source->output, &format);
 }
 
-static int change_video(struct yk_remux *remux, const AVBufferRef *reference)
+static int change_video(struct yk_network_remux *remux, const AVBufferRef *reference)
 {
     const struct yk_track_format *format = yk_track_format_of(reference);
     bool is_encoding = remux->video.decoder != NULL;
@@ -162,7 +162,8 @@ static bool belongs_to(const struct yk_remux_track *track, const AVPacket *packe
     return track->format != NULL && track->format->data == packet->opaque_ref->data;
 }
 
-static int follow_format(struct yk_remux *remux, enum yk_track track, const AVPacket *packet)
+static int follow_format(struct yk_network_remux *remux, enum yk_track track,
+                         const AVPacket *packet)
 {
     uint64_t serial = yk_track_format_of(packet->opaque_ref)->serial;
 
@@ -177,7 +178,7 @@ static int follow_format(struct yk_remux *remux, enum yk_track track, const AVPa
     return 0;
 }
 
-int yk_remux_write(struct yk_remux *remux, enum yk_track track, AVPacket *packet)
+int yk_remux_write(struct yk_network_remux *remux, enum yk_track track, AVPacket *packet)
 {
     int result = follow_format(remux, track, packet);
 

@@ -7,12 +7,12 @@
 #include "encoder/source.h"
 
 struct yk_remux_track {
-    AVBufferRef *format;        /* see remux_format.h; NULL: no track */
-    struct yk_decoder *decoder; /* NULL: copied */
+    AVBufferRef *format;                /* see remux_format.h; NULL: no track */
+    struct yk_encoder_decoder *decoder; /* NULL: copied */
 };
 
 /* Initialize it with the source alone. */
-struct yk_remux {
+struct yk_network_remux {
     const struct yk_source *source;
     struct yk_remux_track video, audio;
     struct yk_audio *aac;  /* for transcoded audio beside copied video */
@@ -24,6 +24,6 @@ struct yk_remux {
 
 /* Returns 0 or a libav error: AVERROR_INVALIDDATA or AVERROR_DECODER_NOT_FOUND when the video cannot
  * be decoded. Later packets may succeed. */
-int yk_remux_write(struct yk_remux *remux, enum yk_track track, AVPacket *packet);
+int yk_remux_write(struct yk_network_remux *remux, enum yk_track track, AVPacket *packet);
 /* Frees everything. The next keyframe starts it again. */
-void yk_remux_stop(struct yk_remux *remux);
+void yk_remux_stop(struct yk_network_remux *remux);

@@ -9,7 +9,7 @@
 
 static void see_picture(struct yk_keyframe_scan *scan, bool is_intra)
 {
-    enum yk_entry entry = YK_ENTRY_NONE;
+    enum yk_keyframe_entry entry = YK_ENTRY_NONE;
 
     if (scan->has_parameters) {
         entry = is_intra || scan->is_marked ? YK_ENTRY_KEYFRAME : YK_ENTRY_POSSIBLE;

@@ -4,7 +4,7 @@
 
 #include "screen/ts/codec.h"
 
-enum yk_entry {
+enum yk_keyframe_entry {
     YK_ENTRY_UNDECIDED, /* no picture data yet */
     YK_ENTRY_NONE,
     YK_ENTRY_POSSIBLE, /* has the decoder's parameters, but may refer to earlier frames */
@@ -13,7 +13,7 @@ enum yk_entry {
 
 /* Zero this at the start of each frame. */
 struct yk_keyframe_scan {
-    enum yk_entry entry;
+    enum yk_keyframe_entry entry;
     uint64_t window; /* the last bytes, inverted so that the initial zeros are not a start code */
     bool has_parameters, is_marked;
 };

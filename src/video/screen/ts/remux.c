@@ -206,7 +206,7 @@ static bool stage(struct yk_remux *remux, const uint8_t *packet)
 
 static void handle_video(struct yk_remux *remux, const uint8_t *packet, yk_time now)
 {
-    enum yk_entry entry = stage(remux, packet) ? remux->scan.entry : YK_ENTRY_NONE;
+    enum yk_keyframe_entry entry = stage(remux, packet) ? remux->scan.entry : YK_ENTRY_NONE;
     bool is_overdue;
 
     remux->has_608 |= ts_get_unitstart(packet) &&

@@ -30,7 +30,7 @@ END_TEST
 START_TEST(the_next_occurrence_may_be_a_week_away_or_never)
 {
     yk_local_time friday = yk_date_parse("2027-12-31") * YK_DAY_MINUTES;
-    struct yk_timing timing = {.weekdays = 1 << 4, .count = 2, .times = {0, 1439}};
+    struct yk_calendar_timing timing = {.weekdays = 1 << 4, .count = 2, .times = {0, 1439}};
 
     ck_assert_str_eq(YK_LOCAL_TEXT(yk_timing_next(&timing, friday)), "2027-12-31 23:59");
     ck_assert_str_eq(YK_LOCAL_TEXT(yk_timing_next(&timing, friday + 1439)), "2028-01-07 00:00");
@@ -44,12 +44,12 @@ END_TEST
 #define HOURS (24 * 2 * DAYS)
 
 /* Also marks the hours in which it is due. */
-static struct yk_timing random_timing(struct dice *dice, bool is_due[HOURS])
+static struct yk_calendar_timing random_timing(struct dice *dice, bool is_due[HOURS])
 {
-    struct yk_timing timing = {.weekdays =
-                                   (uint8_t)(dice_below(dice, 4) > 0 ? dice_below(dice, 128) : 0),
-                               .date = (int64_t)dice_below(dice, DAYS),
-                               .exception_count = 3};
+    struct yk_calendar_timing timing = {
+        .weekdays = (uint8_t)(dice_below(dice, 4) > 0 ? dice_below(dice, 128) : 0),
+        .date = (int64_t)dice_below(dice, DAYS),
+        .exception_count = 3};
 
     yk_timing_add(&timing, (uint16_t)(60 * dice_between(dice, 23, 26)));
     yk_timing_add(&timing,
@@ -79,8 +79,8 @@ START_TEST(nights_and_exceptions_agree_with_a_list_of_all_hours)
         struct dice dice = dice_of(seed, 2);
         bool in_a[HOURS] = {false};
         bool in_b[HOURS] = {false};
-        struct yk_timing a = random_timing(&dice, in_a);
-        struct yk_timing b = random_timing(&dice, in_b);
+        struct yk_calendar_timing a = random_timing(&dice, in_a);
+        struct yk_calendar_timing b = random_timing(&dice, in_b);
         yk_local_time next = YK_LOCAL_NEVER;
         yk_local_time common = YK_LOCAL_NEVER;
 
@@ -99,7 +99,7 @@ END_TEST
 /* Beyond YK_SPANS_MAX, gaps are closed; but nothing that was handled ever comes back. */
 START_TEST(spans_agree_with_a_list_of_all_occurrences)
 {
-    const struct yk_timing noon = {.weekdays = 0x7f, .count = 1, .times = {720}};
+    const struct yk_calendar_timing noon = {.weekdays = 0x7f, .count = 1, .times = {720}};
 
     for (uint64_t seed = 0; seed < 100; seed++) {
         struct dice dice = dice_of(seed, 0);
@@ -111,7 +111,7 @@ START_TEST(spans_agree_with_a_list_of_all_occurrences)
             int64_t end = first + (int64_t)dice_below(&dice, 3);
 
             yk_handled_add(&handled,
-                           (struct yk_span){first * YK_DAY_MINUTES, end * YK_DAY_MINUTES});
+                           (struct yk_calendar_span){first * YK_DAY_MINUTES, end * YK_DAY_MINUTES});
             memset(&is_handled[first], true, (size_t)(end - first));
             ck_assert_uint_le(handled.count, YK_SPANS_MAX);
             for (int64_t day = 0; day < DAYS; day++) {

@@ -74,7 +74,7 @@ static struct common find_common(const struct yk_control *control,
     const char *on_box = find_on_box(control, report);
 
     for (size_t i = 0; i < report->count; i++) {
-        const struct yk_finding *found = &report->members[i]->found;
+        const struct yk_alert_finding *found = &report->members[i]->found;
         const char *code = yk_fault_info(found->fault)->code;
         const char *detail = yk_fault_info(found->cause)->detail;
         const char *remedy = yk_remedy_choose(found->cause, on_box != NULL);

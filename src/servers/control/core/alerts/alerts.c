@@ -50,7 +50,7 @@ static void publish(struct yk_control *control, const char *event, const char *t
 
 static void open_alert(struct yk_control *control, struct yk_problem_report *report)
 {
-    struct yk_tally tally = yk_report_tally(report, YK_OUTLET_ALERTS);
+    struct yk_alert_tally tally = yk_report_tally(report, YK_OUTLET_ALERTS);
     json_int_t since_ms =
         yk_control_wall_ms(control) - (json_int_t)((control->now - tally.since) / YK_MS);
     json_t *alert = json_pack("{s:I, s:f}", "id", report->id, "since", (double)since_ms / 1000);

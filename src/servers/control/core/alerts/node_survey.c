@@ -19,7 +19,7 @@ static bool is_disk_fault(enum yk_fault fault)
 
 /* Unlike in lists, the offline nodes of one host are one problem even if other nodes there are
  * online. So are the nodes that cannot save, since they share a disk. */
-static void set_cause(struct yk_finding *finding, const struct yk_device *own,
+static void set_cause(struct yk_alert_finding *finding, const struct yk_device *own,
                       const struct yk_node_verdict *verdict)
 {
     struct yk_suspect suspect = {.fault = YK_FAULT_NONE};
@@ -55,7 +55,7 @@ static enum yk_problem_state state_of(const struct yk_control *control,
 static void note_verdict(struct yk_control *control, struct yk_tracker *tracker,
                          const struct yk_device *device, const struct yk_node_verdict *verdict)
 {
-    struct yk_finding *finding =
+    struct yk_alert_finding *finding =
         yk_tracker_note(tracker, YK_NODE_KEY(verdict->node.text, verdict->fault), YK_SUBJECT_NODE,
                         state_of(control, tracker, device, verdict));
 
@@ -102,7 +102,7 @@ static void note_disk(struct yk_control *control, struct yk_tracker *tracker,
 static void ignore_empty_sources(const struct yk_tracker *tracker)
 {
     for (size_t i = 0; i < tracker->count; i++) {
-        struct yk_finding *finding = &tracker->list[i]->found;
+        struct yk_alert_finding *finding = &tracker->list[i]->found;
 
         if (finding->fault == YK_FAULT_FOLDER_EMPTY && !finding->is_shown) {
             finding->state = YK_PROBLEM_RECOVERED;
@@ -154,7 +154,7 @@ static void blame_silent_source(const struct yk_control *control, const struct y
 static void mark_unneeded(const struct yk_control *control, const struct yk_tracker *tracker)
 {
     for (size_t i = 0; i < tracker->count; i++) {
-        struct yk_finding *finding = &tracker->list[i]->found;
+        struct yk_alert_finding *finding = &tracker->list[i]->found;
         const struct yk_device *device = yk_device_find(control, yk_problem_key(tracker->list[i]));
 
         finding->is_unneeded = device != NULL && device->role == YK_ROLE_PRODUCER &&

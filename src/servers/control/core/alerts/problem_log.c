@@ -70,7 +70,7 @@ static void write_row(struct yk_control *control, struct yk_problem_report *repo
 /* The cause without names, for accounts that may not see them. */
 static const char *detail_of(const struct yk_problem_report *report)
 {
-    const struct yk_finding *first = &report->members[0]->found;
+    const struct yk_alert_finding *first = &report->members[0]->found;
 
     if (first->subject != YK_SUBJECT_NODE) {
         return first->subject == YK_SUBJECT_WALL ? "a video wall is incomplete"
@@ -287,9 +287,9 @@ static void restore_entry(struct yk_control *control, struct yk_reports *reports
     report->entry.began_ms = ms_of(control->now) - age_ms;
     for (size_t i = 0; i < report->count; i++) {
         report->members[i]->tallies[YK_OUTLET_LOG] =
-            (struct yk_tally){.failures = (unsigned)yk_integer_of(problem, "failures"),
-                              .since = control->now,
-                              .down = (yk_time)down_ms * YK_MS};
+            (struct yk_alert_tally){.failures = (unsigned)yk_integer_of(problem, "failures"),
+                                    .since = control->now,
+                                    .down = (yk_time)down_ms * YK_MS};
     }
     save_entry(control, report, row);
 }

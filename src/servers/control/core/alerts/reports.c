@@ -17,7 +17,7 @@ static struct yk_problem_report *new_report(json_int_t id, size_t capacity)
 }
 
 static void add_member(struct yk_problem_report *report, struct yk_tracked *problem,
-                       enum yk_outlet outlet)
+                       enum yk_alert_outlet outlet)
 {
     problem->is_reported[outlet] = true;
     report->members[report->count++] = problem;
@@ -85,12 +85,13 @@ struct yk_problem_report *yk_reports_restore(struct yk_reports *reports, struct 
     return report;
 }
 
-struct yk_tally yk_report_tally(const struct yk_problem_report *report, enum yk_outlet outlet)
+struct yk_alert_tally yk_report_tally(const struct yk_problem_report *report,
+                                      enum yk_alert_outlet outlet)
 {
-    struct yk_tally all = {.since = YK_TIME_NEVER};
+    struct yk_alert_tally all = {.since = YK_TIME_NEVER};
 
     for (size_t i = 0; i < report->count; i++) {
-        const struct yk_tally *own = &report->members[i]->tallies[outlet];
+        const struct yk_alert_tally *own = &report->members[i]->tallies[outlet];
 
         all.since = own->since < all.since ? own->since : all.since;
         all.down = own->down > all.down ? own->down : all.down;
@@ -138,14 +139,14 @@ static bool is_over(const struct yk_reports *reports, const struct yk_problem_re
     return recovered > 0;
 }
 
-static void release_members(const struct yk_problem_report *report, enum yk_outlet outlet)
+static void release_members(const struct yk_problem_report *report, enum yk_alert_outlet outlet)
 {
     for (size_t i = 0; i < report->count; i++) {
         struct yk_tracked *problem = report->members[i];
 
         problem->is_reported[outlet] = false;
         if (problem->state == YK_PROBLEM_RECOVERED) {
-            problem->tallies[outlet] = (struct yk_tally){0};
+            problem->tallies[outlet] = (struct yk_alert_tally){0};
         }
     }
 }
@@ -175,7 +176,7 @@ static void review_open(struct yk_control *control, struct yk_reports *reports)
 /* The log has an entry for each run of a schedule already. A minor problem waits until the report
  * of the major one has ended, so that a node that alternates between them is reported once. */
 static bool is_candidate(const struct yk_tracker *tracker, const struct yk_tracked *problem,
-                         enum yk_outlet outlet)
+                         enum yk_alert_outlet outlet)
 {
     const struct yk_tracked *major = yk_problem_major(tracker, problem);
 
@@ -201,8 +202,8 @@ static int compare_sizes(size_t a, size_t b)
 
 static int by_group(const void *a, const void *b)
 {
-    const struct yk_finding *left = &(*(struct yk_tracked *const *)a)->found;
-    const struct yk_finding *right = &(*(struct yk_tracked *const *)b)->found;
+    const struct yk_alert_finding *left = &(*(struct yk_tracked *const *)a)->found;
+    const struct yk_alert_finding *right = &(*(struct yk_tracked *const *)b)->found;
     int order = strcmp(left->group.text, right->group.text);
 
     return order != 0 ? order : compare_sizes(left->order, right->order);
@@ -215,13 +216,13 @@ static int by_order(const void *a, const void *b)
 
 /* Sorts the candidates, and returns the number of groups, which are in the order of the survey. */
 static size_t find_groups(struct group *groups, struct yk_tracked **candidates, size_t count,
-                          enum yk_outlet outlet)
+                          enum yk_alert_outlet outlet)
 {
     size_t used = 0;
 
     qsort(candidates, count, sizeof(struct yk_tracked *), by_group);
     for (size_t i = 0; i < count; i++) {
-        const struct yk_finding *found = &candidates[i]->found;
+        const struct yk_alert_finding *found = &candidates[i]->found;
         bool waits = outlet == YK_OUTLET_ALERTS && found->is_unneeded;
         yk_time down = waits ? 0 : candidates[i]->tallies[outlet].down;
 
@@ -241,7 +242,8 @@ static size_t find_groups(struct group *groups, struct yk_tracked **candidates, 
 }
 
 /* Moves the members of the group to the report. */
-static void move_group(struct yk_problem_report *report, struct group *group, enum yk_outlet outlet)
+static void move_group(struct yk_problem_report *report, struct group *group,
+                       enum yk_alert_outlet outlet)
 {
     for (size_t i = 0; i < group->count; i++) {
         add_member(report, group->members[i], outlet);
@@ -318,7 +320,7 @@ static void open_due(struct yk_control *control, struct yk_reports *reports,
 }
 
 static bool is_timing(const struct yk_tracker *tracker, const struct yk_tracked *problem,
-                      enum yk_outlet outlet)
+                      enum yk_alert_outlet outlet)
 {
     if (is_candidate(tracker, problem, outlet)) {
         return outlet == YK_OUTLET_LOG || !problem->found.is_unneeded;

@@ -18,7 +18,7 @@ struct yk_problem_report {
 };
 
 struct yk_reports {
-    enum yk_outlet outlet;
+    enum yk_alert_outlet outlet;
     yk_time after;    /* how long the failures of a problem must last in total */
     yk_time recovery; /* how long it must be gone */
     size_t burst;     /* a review opens at most this many, and closes as many; the rest wait */
@@ -42,6 +42,7 @@ bool yk_reports_review(struct yk_control *control, struct yk_reports *reports,
                        const struct yk_tracker *tracker);
 
 /* The earliest start of its members, and their highest count and downtime. */
-struct yk_tally yk_report_tally(const struct yk_problem_report *report, enum yk_outlet outlet);
+struct yk_alert_tally yk_report_tally(const struct yk_problem_report *report,
+                                      enum yk_alert_outlet outlet);
 /* Returns a new list with the keys of the members that have not recovered. */
 json_t *yk_report_remaining(const struct yk_problem_report *report);

@@ -40,10 +40,10 @@ static const char *key_of_run(const struct yk_control *control, json_int_t seria
     return key;
 }
 
-static struct yk_finding *note_run(struct yk_tracker *tracker, const char *key, bool is_failing,
-                                   json_t *summary, json_t *remedy)
+static struct yk_alert_finding *note_run(struct yk_tracker *tracker, const char *key,
+                                         bool is_failing, json_t *summary, json_t *remedy)
 {
-    struct yk_finding *finding = yk_tracker_note(
+    struct yk_alert_finding *finding = yk_tracker_note(
         tracker, key, YK_SUBJECT_SCHEDULE, is_failing ? YK_PROBLEM_FAILING : YK_PROBLEM_EXCUSED);
 
     json_decref(finding->summary);
@@ -54,7 +54,7 @@ static struct yk_finding *note_run(struct yk_tracker *tracker, const char *key, 
     return finding;
 }
 
-static void add_missed_channels(const struct yk_control *control, struct yk_finding *finding,
+static void add_missed_channels(const struct yk_control *control, struct yk_alert_finding *finding,
                                 const json_t *missed)
 {
     char remedy[YK_REFUSAL_MAX] = "";
@@ -118,7 +118,7 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
               incomplete != NULL ? yk_integer_of(incomplete, "since")
                                  : yk_integer_of(progress, "channels_run"));
 
-    struct yk_finding *finding = note_run(
+    struct yk_alert_finding *finding = note_run(
         tracker, is_partial ? key_of_run(control, serial, last, key) : key, is_partial,
         json_sprintf("schedule %s was incomplete at %s: %s", name, due, text),
         yk_lost_screens_find(control, &schedule, NULL) > 0

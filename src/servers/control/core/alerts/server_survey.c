@@ -23,7 +23,7 @@ static void survey_note(struct yk_control *control, struct yk_tracker *tracker, 
     /* Database and backups share a disk. */
     bool is_excused =
         yk_text_is(word, "backup") && json_object_get(control->notes, "database") != NULL;
-    struct yk_finding *finding = yk_tracker_note(
+    struct yk_alert_finding *finding = yk_tracker_note(
         tracker, key, YK_SUBJECT_SERVER, is_excused ? YK_PROBLEM_EXCUSED : YK_PROBLEM_FAILING);
     const char *general =
         control->is_on_box ? YK_SERVER_BOX_REMEDY : "see \"journalctl -u yoke-control\"";
@@ -59,7 +59,7 @@ static void survey_rescue(struct yk_control *control, struct yk_tracker *tracker
     yk_append(key, sizeof key, "", "rescue %" JSON_INTEGER_FORMAT,
               yk_integer_of(record, "request"));
 
-    struct yk_finding *finding =
+    struct yk_alert_finding *finding =
         yk_tracker_note(tracker, key, YK_SUBJECT_SERVER, YK_PROBLEM_FAILING);
 
     finding->code = "server-rescue";
@@ -70,8 +70,8 @@ static void survey_rescue(struct yk_control *control, struct yk_tracker *tracker
 }
 
 /* Returns NULL unless the repair in this record is recent. */
-static struct yk_finding *note_repair(struct yk_control *control, struct yk_tracker *tracker,
-                                      const json_t *record)
+static struct yk_alert_finding *note_repair(struct yk_control *control, struct yk_tracker *tracker,
+                                            const json_t *record)
 {
     json_int_t time_ms = yk_integer_of(record, "time_ms");
     char key[YK_SURVEY_KEY_SIZE] = "";
@@ -81,7 +81,7 @@ static struct yk_finding *note_repair(struct yk_control *control, struct yk_trac
     }
     yk_append(key, sizeof key, "", "repair %" JSON_INTEGER_FORMAT, time_ms);
 
-    struct yk_finding *finding =
+    struct yk_alert_finding *finding =
         yk_tracker_note(tracker, key, YK_SUBJECT_SERVER, YK_PROBLEM_FAILING);
 
     finding->code = "server-database";
@@ -94,7 +94,7 @@ static void survey_restore(struct yk_control *control, struct yk_tracker *tracke
 {
     const json_t *record = yk_record(control, YK_CONTINUED, YK_CONTINUED_RECORD);
     bool is_repair = yk_text_is(yk_text_of(record, "old_box"), yk_text_of(record, "box"));
-    struct yk_finding *finding = note_repair(control, tracker, is_repair ? record : NULL);
+    struct yk_alert_finding *finding = note_repair(control, tracker, is_repair ? record : NULL);
 
     if (finding == NULL) {
         return;
@@ -110,7 +110,7 @@ static void survey_restore(struct yk_control *control, struct yk_tracker *tracke
 static void survey_salvage(struct yk_control *control, struct yk_tracker *tracker)
 {
     const json_t *record = yk_record(control, YK_REPAIRS, YK_REPAIR_RECORD);
-    struct yk_finding *finding = note_repair(control, tracker, record);
+    struct yk_alert_finding *finding = note_repair(control, tracker, record);
 
     if (finding == NULL) {
         return;

@@ -29,7 +29,7 @@ void yk_silences_apply(const struct yk_control *control, struct yk_tracker *trac
 
         /* Failures that have ended during a silence do not count towards the next alert. */
         if (problem->is_silenced && problem->state == YK_PROBLEM_RECOVERED) {
-            problem->tallies[YK_OUTLET_ALERTS] = (struct yk_tally){0};
+            problem->tallies[YK_OUTLET_ALERTS] = (struct yk_alert_tally){0};
         }
         /* A node's ID also covers its minor problem. */
         problem->is_silenced = yk_flag_of(silenced, json_string_value(problem->key)) ||

@@ -9,12 +9,12 @@ void yk_tracker_init(struct yk_tracker *tracker, yk_time settle_time)
     *tracker = (struct yk_tracker){.places = json_object(), .settle_time = settle_time};
 }
 
-static void clear_finding(struct yk_finding *finding)
+static void clear_finding(struct yk_alert_finding *finding)
 {
     json_decref(finding->screens);
     json_decref(finding->summary);
     json_decref(finding->remedy);
-    *finding = (struct yk_finding){0};
+    *finding = (struct yk_alert_finding){0};
 }
 
 static void put(struct yk_tracker *tracker, size_t place, struct yk_tracked *problem)
@@ -123,10 +123,10 @@ void yk_tracker_begin(struct yk_tracker *tracker)
     }
 }
 
-struct yk_finding *yk_tracker_note(struct yk_tracker *tracker, const char *key,
-                                   enum yk_subject subject, enum yk_problem_state state)
+struct yk_alert_finding *yk_tracker_note(struct yk_tracker *tracker, const char *key,
+                                         enum yk_subject subject, enum yk_problem_state state)
 {
-    struct yk_finding *finding = &find_or_add(tracker, key)->found;
+    struct yk_alert_finding *finding = &find_or_add(tracker, key)->found;
 
     assert(state != YK_PROBLEM_RECOVERED);
     if (finding->state == YK_PROBLEM_RECOVERED) {
@@ -158,7 +158,7 @@ static void begin_failure(struct yk_tracked *problem, yk_time now)
         problem->longest_gap = problem->failed_at - problem->recovered_at;
     }
     for (size_t i = 0; i < YK_OUTLETS; i++) {
-        struct yk_tally *tally = &problem->tallies[i];
+        struct yk_alert_tally *tally = &problem->tallies[i];
 
         tally->since = tally->failures == 0 ? problem->failed_at : tally->since;
         tally->failures += is_new || tally->failures == 0;

@@ -23,7 +23,7 @@ enum yk_problem_state {
 };
 
 /* What one survey has found. Zeroed: nothing is wrong. */
-struct yk_finding {
+struct yk_alert_finding {
     enum yk_problem_state state;
     enum yk_subject subject;
     size_t order;                  /* in the survey */
@@ -44,10 +44,10 @@ struct yk_finding {
 };
 
 /* Where problems are reported. */
-enum yk_outlet { YK_OUTLET_LOG, YK_OUTLET_ALERTS, YK_OUTLETS };
+enum yk_alert_outlet { YK_OUTLET_LOG, YK_OUTLET_ALERTS, YK_OUTLETS };
 
 /* The failures of a problem since its last report in one outlet was closed. */
-struct yk_tally {
+struct yk_alert_tally {
     unsigned failures;
     yk_time since; /* the start of the first */
     yk_time down;  /* their total duration */
@@ -55,7 +55,7 @@ struct yk_tally {
 
 struct yk_tracked {
     json_t *key; /* a YK_NODE_KEY, or another string with a space for other subjects */
-    struct yk_finding found;
+    struct yk_alert_finding found;
     enum yk_problem_state state;
     yk_time failed_at, recovered_at; /* most recently */
     unsigned failures;
@@ -63,7 +63,7 @@ struct yk_tracked {
     bool was_unneeded;   /* in the previous survey */
     bool awaits_stream;  /* a source that was silent, and that no screen has received since */
     bool is_silenced;
-    struct yk_tally tallies[YK_OUTLETS];
+    struct yk_alert_tally tallies[YK_OUTLETS];
     bool is_reported[YK_OUTLETS]; /* it is a member of an open report; see reports.h */
 };
 
@@ -97,8 +97,8 @@ struct yk_tracked *yk_problem_restore(struct yk_tracker *tracker, const char *ke
 /* A survey is one call of begin, any number of note, and one of end. */
 void yk_tracker_begin(struct yk_tracker *tracker);
 /* Returns the finding for the caller to fill in. Of several states, the worst counts. */
-struct yk_finding *yk_tracker_note(struct yk_tracker *tracker, const char *key,
-                                   enum yk_subject subject, enum yk_problem_state state);
+struct yk_alert_finding *yk_tracker_note(struct yk_tracker *tracker, const char *key,
+                                         enum yk_subject subject, enum yk_problem_state state);
 void yk_tracker_end(struct yk_tracker *tracker, yk_time now);
 
 /* How long a problem must be gone before it counts as over: `usual`, or more if it is flapping. */

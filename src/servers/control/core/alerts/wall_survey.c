@@ -23,7 +23,7 @@ static void survey_wall(struct yk_control *control, struct yk_tracker *tracker, 
                                : json_sprintf("wall %s %s", yk_text_of(wall, "layout"),
                                               yk_text_of(wall, "shows"));
     /* `yoke pair` switches the screens one after the other. */
-    struct yk_finding *finding =
+    struct yk_alert_finding *finding =
         yk_tracker_note(tracker, json_string_value(key), YK_SUBJECT_WALL,
                         json_array_size(affected) > 0 ? YK_PROBLEM_SETTLING : YK_PROBLEM_EXCUSED);
 

@@ -114,9 +114,9 @@ static bool read_times(const struct edit *edit, size_t index, const json_t *give
                        const json_t *record, struct yk_evening *times)
 {
     yk_local_time now = yk_schedule_now(edit->call->control);
-    struct yk_timing old = yk_timing_read(record);
-    struct yk_timing usual = old;
-    struct yk_timing sorted = {0};
+    struct yk_calendar_timing old = yk_timing_read(record);
+    struct yk_calendar_timing usual = old;
+    struct yk_calendar_timing sorted = {0};
     const json_t *item = NULL;
     size_t i = 0;
 
@@ -317,7 +317,7 @@ static bool read_changes(struct edit *edit)
  * exception dates. */
 static void copy_times(json_t *record, const json_t *times)
 {
-    struct yk_timing sorted = {0};
+    struct yk_calendar_timing sorted = {0};
     int night_until = YK_DAWN - 1;
     json_t *list = json_array();
 
@@ -383,7 +383,7 @@ static bool change_dates(const struct edit *edit, const char *name, json_t *reco
 static bool has_new_past(const struct yk_control *control, const char *name, const json_t *record)
 {
     struct yk_schedule old = yk_schedule_read(control, name);
-    struct yk_timing timing = yk_timing_read(record);
+    struct yk_calendar_timing timing = yk_timing_read(record);
     yk_local_time now = yk_schedule_now(control);
     yk_local_time from = yk_zone_reached(yk_scheduler_zone(control), old.from_ms);
     yk_local_time start = yk_handled_until(&old.handled, yk_catch_up_start(control), from);

@@ -134,7 +134,7 @@ static bool set_times(struct yk_call *call, json_t *record)
 {
     const json_t *given = json_object_get(call->body, "times");
     const json_t *item = NULL;
-    struct yk_timing timing = {0};
+    struct yk_calendar_timing timing = {0};
     size_t i = 0;
 
     if (given == NULL) {
@@ -281,7 +281,7 @@ static bool check_date(struct yk_call *call, const json_t *record)
 {
     const struct yk_zone *zone = yk_scheduler_zone(call->control);
     yk_local_time now = yk_schedule_now(call->control);
-    struct yk_timing timing = yk_timing_read(record);
+    struct yk_calendar_timing timing = yk_timing_read(record);
 
     timing.change_count = 0; /* an exception date may skip it for now */
 

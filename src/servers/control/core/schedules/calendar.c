@@ -50,7 +50,7 @@ int64_t yk_evening_of(yk_local_time local, int night_until)
 
 /* ---- occurrences */
 
-bool yk_timing_add(struct yk_timing *timing, uint16_t minute)
+bool yk_timing_add(struct yk_calendar_timing *timing, uint16_t minute)
 {
     size_t place = 0;
 
@@ -70,7 +70,7 @@ bool yk_timing_add(struct yk_timing *timing, uint16_t minute)
 }
 
 /* The last day of an exception that includes `day`; -1: there is none. */
-static int64_t excepted_until(const struct yk_timing *timing, int64_t day)
+static int64_t excepted_until(const struct yk_calendar_timing *timing, int64_t day)
 {
     for (size_t i = 0; i < timing->exception_count; i++) {
         if (timing->exceptions[i].first <= day && day <= timing->exceptions[i].last) {
@@ -80,7 +80,7 @@ static int64_t excepted_until(const struct yk_timing *timing, int64_t day)
     return -1;
 }
 
-static yk_local_time next_usual(const struct yk_timing *timing, yk_local_time after)
+static yk_local_time next_usual(const struct yk_calendar_timing *timing, yk_local_time after)
 {
     bool is_once = timing->weekdays == 0;
     int64_t day = is_once ? timing->date : after / YK_DAY_MINUTES - 1;
@@ -103,7 +103,7 @@ static yk_local_time next_usual(const struct yk_timing *timing, yk_local_time af
     return YK_LOCAL_NEVER;
 }
 
-static bool is_changed(const struct yk_timing *timing, int64_t evening)
+static bool is_changed(const struct yk_calendar_timing *timing, int64_t evening)
 {
     for (size_t i = 0; i < timing->change_count; i++) {
         if (timing->changes[i].evening == evening) {
@@ -114,7 +114,7 @@ static bool is_changed(const struct yk_timing *timing, int64_t evening)
 }
 
 /* The first occurrence after `after` that an exception date adds. */
-static yk_local_time next_added(const struct yk_timing *timing, yk_local_time after)
+static yk_local_time next_added(const struct yk_calendar_timing *timing, yk_local_time after)
 {
     yk_local_time next = YK_LOCAL_NEVER;
 
@@ -127,7 +127,7 @@ static yk_local_time next_added(const struct yk_timing *timing, yk_local_time af
     return next;
 }
 
-yk_local_time yk_timing_next(const struct yk_timing *timing, yk_local_time after)
+yk_local_time yk_timing_next(const struct yk_calendar_timing *timing, yk_local_time after)
 {
     yk_local_time added = next_added(timing, after);
     yk_local_time usual = next_usual(timing, after);
@@ -139,7 +139,7 @@ yk_local_time yk_timing_next(const struct yk_timing *timing, yk_local_time after
 }
 
 /* An exception date can put a run into the morning after, so the time alone does not tell. */
-int64_t yk_timing_evening(const struct yk_timing *timing, yk_local_time due)
+int64_t yk_timing_evening(const struct yk_calendar_timing *timing, yk_local_time due)
 {
     for (size_t i = 0; i < timing->change_count; i++) {
         const struct yk_timing_change *change = &timing->changes[i];
@@ -152,7 +152,7 @@ int64_t yk_timing_evening(const struct yk_timing *timing, yk_local_time due)
     return yk_evening_of(due, timing->night_until);
 }
 
-struct yk_evening yk_timing_usual(const struct yk_timing *timing, int64_t evening)
+struct yk_evening yk_timing_usual(const struct yk_calendar_timing *timing, int64_t evening)
 {
     yk_local_time midnight = evening * YK_DAY_MINUTES;
     struct yk_evening usual = {0};
@@ -168,14 +168,15 @@ struct yk_evening yk_timing_usual(const struct yk_timing *timing, int64_t evenin
 }
 
 /* The weekdays on whose calendar day a time falls; all for a single date. */
-static unsigned weekdays_of(const struct yk_timing *timing, uint16_t time)
+static unsigned weekdays_of(const struct yk_calendar_timing *timing, uint16_t time)
 {
     unsigned weekdays = timing->weekdays != 0 ? timing->weekdays : 0x7f;
 
     return time < YK_DAY_MINUTES ? weekdays : (weekdays << 1 | weekdays >> 6) & 0x7f;
 }
 
-static bool share_weekly_time(const struct yk_timing *a, const struct yk_timing *b)
+static bool share_weekly_time(const struct yk_calendar_timing *a,
+                              const struct yk_calendar_timing *b)
 {
     for (size_t i = 0; i < a->count; i++) {
         for (size_t j = 0; j < b->count; j++) {
@@ -189,8 +190,8 @@ static bool share_weekly_time(const struct yk_timing *a, const struct yk_timing 
 }
 
 /* The first occurrence that an exception date adds to `a`, and that `b` has too. */
-static yk_local_time next_added_common(const struct yk_timing *a, const struct yk_timing *b,
-                                       yk_local_time after)
+static yk_local_time next_added_common(const struct yk_calendar_timing *a,
+                                       const struct yk_calendar_timing *b, yk_local_time after)
 {
     yk_local_time next = next_added(a, after);
 
@@ -201,8 +202,8 @@ static yk_local_time next_added_common(const struct yk_timing *a, const struct y
 }
 
 /* The search ends, because a shared time returns within a week of the last exception. */
-yk_local_time yk_timing_next_common(const struct yk_timing *a, const struct yk_timing *b,
-                                    yk_local_time after)
+yk_local_time yk_timing_next_common(const struct yk_calendar_timing *a,
+                                    const struct yk_calendar_timing *b, yk_local_time after)
 {
     if (!share_weekly_time(a, b)) {
         yk_local_time of_a = next_added_common(a, b, after);
@@ -226,8 +227,8 @@ yk_local_time yk_timing_next_common(const struct yk_timing *a, const struct yk_t
 
 /* ---- spans */
 
-yk_local_time yk_handled_next(const struct yk_handled *handled, const struct yk_timing *timing,
-                              yk_local_time after)
+yk_local_time yk_handled_next(const struct yk_handled *handled,
+                              const struct yk_calendar_timing *timing, yk_local_time after)
 {
     yk_local_time next = yk_timing_next(timing, after);
 
@@ -255,13 +256,13 @@ static int64_t gap_after(const struct yk_handled *handled, size_t span)
 
 static void join_with_next(struct yk_handled *handled, size_t index)
 {
-    struct yk_span *span = &handled->spans[index];
+    struct yk_calendar_span *span = &handled->spans[index];
 
     span->until = span[1].until > span->until ? span[1].until : span->until;
     memmove(span + 1, span + 2, (--handled->count - index - 1) * sizeof *span);
 }
 
-void yk_handled_add(struct yk_handled *handled, struct yk_span span)
+void yk_handled_add(struct yk_handled *handled, struct yk_calendar_span span)
 {
     size_t place = handled->count++;
 

@@ -36,7 +36,7 @@ struct yk_evening {
 };
 
 /* A time of 24:00 or more is in the night after its day, and runs only if that day is chosen. */
-struct yk_timing {
+struct yk_calendar_timing {
     uint8_t weekdays; /* bit 0 is Monday; 0: once, on `date` */
     int64_t date;     /* days since 1970-01-01 */
     size_t count;
@@ -49,7 +49,7 @@ struct yk_timing {
 };
 
 /* The occurrences after `after`, up to and including `until`. */
-struct yk_span {
+struct yk_calendar_span {
     yk_local_time after, until;
 };
 
@@ -57,7 +57,7 @@ struct yk_span {
  * there is one. Missed occurrences stay in a gap, so they still run if the clock was only ahead. */
 struct yk_handled {
     size_t count;
-    struct yk_span spans[YK_SPANS_MAX + 1];
+    struct yk_calendar_span spans[YK_SPANS_MAX + 1];
 };
 
 /* Returns the minute of an evening. Times before dawn are in its night, as are "24:00" to "35:59". */
@@ -70,22 +70,22 @@ bool yk_dates_parse(const char *text, struct yk_dates *dates);
 int64_t yk_evening_of(yk_local_time local, int night_until);
 
 /* Inserts a time in order, unless it is there. False: there are too many. */
-bool yk_timing_add(struct yk_timing *timing, uint16_t minute);
+bool yk_timing_add(struct yk_calendar_timing *timing, uint16_t minute);
 /* The first occurrence after `after`; YK_LOCAL_NEVER: there is none. */
-yk_local_time yk_timing_next(const struct yk_timing *timing, yk_local_time after);
+yk_local_time yk_timing_next(const struct yk_calendar_timing *timing, yk_local_time after);
 /* The evening that an occurrence belongs to. */
-int64_t yk_timing_evening(const struct yk_timing *timing, yk_local_time due);
+int64_t yk_timing_evening(const struct yk_calendar_timing *timing, yk_local_time due);
 /* An evening's occurrences without its changes. */
-struct yk_evening yk_timing_usual(const struct yk_timing *timing, int64_t evening);
+struct yk_evening yk_timing_usual(const struct yk_calendar_timing *timing, int64_t evening);
 /* The first one that both have. */
-yk_local_time yk_timing_next_common(const struct yk_timing *a, const struct yk_timing *b,
-                                    yk_local_time after);
+yk_local_time yk_timing_next_common(const struct yk_calendar_timing *a,
+                                    const struct yk_calendar_timing *b, yk_local_time after);
 
 /* The first occurrence after `after` that has not been handled. */
-yk_local_time yk_handled_next(const struct yk_handled *handled, const struct yk_timing *timing,
-                              yk_local_time after);
+yk_local_time yk_handled_next(const struct yk_handled *handled,
+                              const struct yk_calendar_timing *timing, yk_local_time after);
 /* The end of the last span that has begun by `local`, and `least` at least. */
 yk_local_time yk_handled_until(const struct yk_handled *handled, yk_local_time local,
                                yk_local_time least);
 /* Adds a span, which may be empty. If there are too many, the smallest gap is closed. */
-void yk_handled_add(struct yk_handled *handled, struct yk_span span);
+void yk_handled_add(struct yk_handled *handled, struct yk_calendar_span span);

@@ -120,7 +120,7 @@ void yk_deferrals_prune(struct yk_control *control, json_int_t serial)
 
 void yk_deferrals_follow(struct yk_call *call, json_int_t serial, const json_t *record)
 {
-    struct yk_timing timing = yk_timing_read(record);
+    struct yk_calendar_timing timing = yk_timing_read(record);
     json_t *runs = yk_deferrals_of(call->control, serial);
     const char *key = NULL;
     json_t *screens = NULL;

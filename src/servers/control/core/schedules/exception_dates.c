@@ -181,7 +181,7 @@ static void inherit(const struct yk_call *call, json_t *record,
     const json_t *change =
         yk_exception_of(yk_record(call->control, YK_SCHEDULES, entry->name), evening);
     const json_t *own = json_object_get(yk_exception_of(record, evening), "times");
-    struct yk_timing timing = yk_timing_read(record);
+    struct yk_calendar_timing timing = yk_timing_read(record);
     struct yk_evening usual = yk_timing_usual(&timing, evening), kept = {0};
     struct yk_evening theirs = yk_timing_usual(&entry->timing, evening);
     size_t count = own != NULL ? json_array_size(own) : usual.count;
@@ -208,7 +208,7 @@ static void inherit(const struct yk_call *call, json_t *record,
 /* A moved run goes when its evening is no longer the schedule's. An exception date wins over `except`. */
 static void drop_moved_runs(json_t *record, const json_t *old, int64_t today)
 {
-    struct yk_timing timing = yk_timing_read(record), before = yk_timing_read(old);
+    struct yk_calendar_timing timing = yk_timing_read(record), before = yk_timing_read(old);
     json_t *dates = json_object_get(record, YK_EXCEPTION_DATES), *change = NULL;
     const char *date = NULL;
     void *next = NULL;
@@ -232,7 +232,7 @@ void yk_exceptions_follow(const struct yk_call *call, json_t *record, const json
 {
     const struct yk_timetable *timetable = yk_scheduler_timetable(call->control);
     int64_t today = yk_evening_of(yk_schedule_now(call->control), 0);
-    struct yk_timing before = yk_timing_read(old);
+    struct yk_calendar_timing before = yk_timing_read(old);
     json_t *woken = find_woken(call, yk_text_of(record, "salvo")), *change = NULL;
     bool is_weekly = yk_timing_read(record).weekdays != 0;
     const char *date = NULL;

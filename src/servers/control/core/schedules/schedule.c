@@ -28,7 +28,7 @@ json_t *yk_time_value(int minute)
     return json_sprintf("%02d:%02d", minute / 60, minute % 60);
 }
 
-static void add_change(struct yk_timing *timing, const char *date, int minute)
+static void add_change(struct yk_calendar_timing *timing, const char *date, int minute)
 {
     if (timing->change_count < YK_TIMING_CHANGES_MAX) {
         timing->changes[timing->change_count++] =
@@ -36,7 +36,7 @@ static void add_change(struct yk_timing *timing, const char *date, int minute)
     }
 }
 
-static void read_changes(struct yk_timing *timing, json_t *dates)
+static void read_changes(struct yk_calendar_timing *timing, json_t *dates)
 {
     const char *date = NULL;
     json_t *change = NULL;
@@ -54,11 +54,11 @@ static void read_changes(struct yk_timing *timing, json_t *dates)
     }
 }
 
-struct yk_timing yk_timing_read(const json_t *record)
+struct yk_calendar_timing yk_timing_read(const json_t *record)
 {
     int night_until = yk_time_of_day_parse(yk_text_of(record, "night_until"));
-    struct yk_timing timing = {.date = yk_date_parse(yk_text_of(record, "date")),
-                               .night_until = night_until < YK_NOON ? night_until : 0};
+    struct yk_calendar_timing timing = {.date = yk_date_parse(yk_text_of(record, "date")),
+                                        .night_until = night_until < YK_NOON ? night_until : 0};
     const json_t *item = NULL;
     size_t i = 0;
 
@@ -114,7 +114,7 @@ static void keep_run(struct yk_schedule *schedule, yk_local_time from, yk_local_
 {
     if (due > from &&
         json_number_value(json_object_get(run, "time")) * 1000 <= (double)schedule->from_ms) {
-        yk_handled_add(&schedule->handled, (struct yk_span){due - 1, due});
+        yk_handled_add(&schedule->handled, (struct yk_calendar_span){due - 1, due});
     }
 }
 
@@ -155,8 +155,8 @@ struct yk_schedule yk_schedule_read(const struct yk_control *control, const char
         return schedule;
     }
     json_array_foreach (json_object_get(progress, "handled"), i, pair) {
-        struct yk_span span = {json_integer_value(json_array_get(pair, 0)),
-                               json_integer_value(json_array_get(pair, 1))};
+        struct yk_calendar_span span = {json_integer_value(json_array_get(pair, 0)),
+                                        json_integer_value(json_array_get(pair, 1))};
 
         if (span.after <= span.until) {
             yk_handled_add(&schedule.handled, span);
@@ -172,7 +172,7 @@ json_t *yk_schedule_save_progress(struct yk_control *control, const struct yk_sc
     json_t *spans = json_array();
 
     for (size_t i = 0; i < schedule->handled.count; i++) {
-        const struct yk_span *span = &schedule->handled.spans[i];
+        const struct yk_calendar_span *span = &schedule->handled.spans[i];
 
         json_array_append_new(
             spans, json_pack("[I, I]", (json_int_t)span->after, (json_int_t)span->until));

@@ -29,7 +29,7 @@ struct yk_schedule {
     const char *name, *salvo, *owner;
     bool is_enabled;
     json_int_t serial, from_ms;
-    struct yk_timing timing;
+    struct yk_calendar_timing timing;
     struct yk_handled handled;
 };
 
@@ -45,7 +45,7 @@ const char *yk_run_result_name(enum yk_run_result result);
 
 /* Returns a new string such as "07:30". */
 json_t *yk_time_value(int minute);
-struct yk_timing yk_timing_read(const json_t *record);
+struct yk_calendar_timing yk_timing_read(const json_t *record);
 /* True when the account sees its preset and times. Its results also need yk_sees_schedule. */
 bool yk_schedule_is_visible(const struct yk_rights *rights, const char *name);
 /* What people call a schedule: its name, or its preset's if that only has a number added. */

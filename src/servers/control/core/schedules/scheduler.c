@@ -118,7 +118,7 @@ static void report_missed(struct yk_control *control, struct yk_schedule *schedu
             yk_history_add_missed(control, schedule->serial, at);
         }
     }
-    yk_handled_add(&schedule->handled, (struct yk_span){start, start});
+    yk_handled_add(&schedule->handled, (struct yk_calendar_span){start, start});
     if (count == 0) {
         yk_schedule_save_progress(control, schedule);
         return;
@@ -177,7 +177,7 @@ static void start_on_time(struct yk_control *control, const struct yk_due_run *r
     if (json_object_size(deferred) > 0) { /* the preset may have got its walls since */
         yk_targets_keep_whole_walls(targets_of(control, run->name), deferred);
     }
-    yk_handled_add(&schedule.handled, (struct yk_span){after, run->due});
+    yk_handled_add(&schedule.handled, (struct yk_calendar_span){after, run->due});
     start(control, &schedule, run, (struct yk_preset_run){.deferred = deferred});
     json_decref(deferred);
 }

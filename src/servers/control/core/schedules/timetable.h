@@ -28,7 +28,7 @@ struct yk_timetable_entry {
     const char *name;
     json_int_t serial;
     bool is_enabled;
-    struct yk_timing timing;
+    struct yk_calendar_timing timing;
     struct yk_targets targets; /* see yk_timetable_targets */
 
     /* See conflicts.h. */

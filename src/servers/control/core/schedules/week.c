@@ -215,10 +215,10 @@ static void mark_all(uint8_t marks[YK_EVENING_END], struct yk_evening evening, e
 static void mark_evening(uint8_t marks[YK_EVENING_END], const struct subject *subject,
                          int64_t evening)
 {
-    const struct yk_timing *timing = &subject->schedule.timing;
+    const struct yk_calendar_timing *timing = &subject->schedule.timing;
     yk_local_time midnight = evening * YK_DAY_MINUTES;
     yk_local_time end = midnight + YK_EVENING_END;
-    struct yk_timing ordinary = *timing;
+    struct yk_calendar_timing ordinary = *timing;
 
     ordinary.exception_count = 0;
     if (!yk_flag_of(subject->record, "added")) {
