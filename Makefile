@@ -175,7 +175,7 @@ format: ## maintenance: format the sources with clang-format and Prettier
 	$(Q)tools/deps format
 	$(Q)tools/format/run
 
-gen: ## maintenance: regenerate the dissector, the table of powers of ten, the manual's fault codes and the page's defaults
+gen: ## maintenance: regenerate the dissector, the table of powers of ten, the manual's fault codes and the page's tables
 	$(Q)tools/gen-protocol
 	$(Q)tools/gen-powers
 	$(Q)tools/gen-faults

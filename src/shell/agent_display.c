@@ -345,7 +345,7 @@ static bool is_applying(const struct yk_agent_node *node, const struct yk_driver
     bool is_appliance = node->host.ops->set_power != NULL;
 
     if ((display->config == NULL && !is_appliance) ||
-        yk_faults_any(yk_faults_common(driver->faults, YK_DEVICE_FAULTS))) {
+        yk_faults_any(yk_faults_in(driver->faults, YK_IS_OF_DEVICE))) {
         return false;
     }
     return driver->traits.is_applying || yk_setting_in(display->unsaved, YK_SETTING_POWER) ||

@@ -2,10 +2,15 @@
 
 #include "core/wire/json.h"
 
+/* Only tools/gen-faults reads the links. */
+#define LINK_LOG
+#define LINK_FILES
+#define LINK_FIELD(text, field)
+
 static const struct yk_fault_info table[YK_FAULT_END] = {
-    {"ok", YK_BLAME_NODE, YK_IMPACT_NONE, "", "", "", ""},
-#define YK_FAULT(NAME, code, owner, impact, ...) \
-    {code, YK_BLAME_##owner, YK_IMPACT_##impact, __VA_ARGS__},
+    {.code = "ok", .label = "", .detail = "", .remedy = "", .box_remedy = ""},
+#define YK_FAULT(NAME, CODE, OWNER, IMPACT, ...) \
+    {.code = CODE, .owner = YK_BLAME_##OWNER, .impact = YK_IMPACT_##IMPACT, .label = __VA_ARGS__},
 #include "core/wire/faults.def"
 #undef YK_FAULT
 };
@@ -13,6 +18,11 @@ static const struct yk_fault_info table[YK_FAULT_END] = {
 const struct yk_fault_info *yk_fault_info(enum yk_fault fault)
 {
     return &table[fault];
+}
+
+bool yk_fault_is(enum yk_fault fault, unsigned classes)
+{
+    return (table[fault].is & classes) != 0;
 }
 
 enum yk_fault yk_fault_parse(struct yk_slice code)
@@ -32,8 +42,9 @@ enum yk_fault yk_warning_parse(struct yk_slice code)
     return table[fault].impact == YK_IMPACT_NONE ? fault : YK_FAULT_UNKNOWN_WARNING;
 }
 
-#define WORD(fault) ((unsigned)(fault) / 64)
-#define BIT(fault) (UINT64_C(1) << ((unsigned)(fault) % 64))
+#define WORDS (sizeof(yk_faults) / sizeof(uint32_t))
+#define WORD(fault) ((unsigned)(fault) / 32)
+#define BIT(fault) (UINT32_C(1) << ((unsigned)(fault) % 32))
 
 yk_faults yk_faults_from(const enum yk_fault *list)
 {
@@ -59,33 +70,60 @@ bool yk_faults_has(yk_faults faults, enum yk_fault fault)
 
 bool yk_faults_any(yk_faults faults)
 {
-    return (faults.words[0] | faults.words[1]) != 0;
+    return !yk_faults_equal(faults, YK_NO_FAULTS);
 }
 
 bool yk_faults_equal(yk_faults a, yk_faults b)
 {
-    return ((a.words[0] ^ b.words[0]) | (a.words[1] ^ b.words[1])) == 0;
+    uint32_t difference = 0;
+
+    for (size_t i = 0; i < WORDS; i++) {
+        difference |= a.words[i] ^ b.words[i];
+    }
+    return difference == 0;
 }
 
 yk_faults yk_faults_merge(yk_faults a, yk_faults b)
 {
-    return (yk_faults){{a.words[0] | b.words[0], a.words[1] | b.words[1]}};
+    for (size_t i = 0; i < WORDS; i++) {
+        a.words[i] |= b.words[i];
+    }
+    return a;
 }
 
 yk_faults yk_faults_common(yk_faults a, yk_faults b)
 {
-    return (yk_faults){{a.words[0] & b.words[0], a.words[1] & b.words[1]}};
+    for (size_t i = 0; i < WORDS; i++) {
+        a.words[i] &= b.words[i];
+    }
+    return a;
 }
 
 enum yk_fault yk_faults_next(yk_faults *faults)
 {
-    for (enum yk_fault fault = YK_FAULT_FIRST_ANNOUNCED; fault < YK_FAULT_END; fault++) {
-        if (yk_faults_has(*faults, fault)) {
-            faults->words[WORD(fault)] &= ~BIT(fault);
+    for (unsigned i = 0; i < WORDS; i++) {
+        if (faults->words[i] != 0) {
+            enum yk_fault fault = 32 * i + (unsigned)__builtin_ctz(faults->words[i]);
+
+            faults->words[i] &= ~BIT(fault);
             return fault;
         }
     }
     return YK_FAULT_NONE;
+}
+
+yk_faults yk_faults_in(yk_faults faults, unsigned classes)
+{
+    yk_faults found = YK_NO_FAULTS;
+
+    while (yk_faults_any(faults)) {
+        enum yk_fault fault = yk_faults_next(&faults);
+
+        if (yk_fault_is(fault, classes)) {
+            yk_faults_add(&found, fault);
+        }
+    }
+    return found;
 }
 
 yk_faults yk_faults_split(yk_faults *faults)

@@ -129,7 +129,7 @@ static void add_encoder_problems(const struct yk_igmp *self, yk_faults *faults,
         if (problems[i]->code == YK_FAULT_NONE) {
             continue;
         }
-        if (!yk_faults_any(*faults) && yk_faults_has(YK_SELF_DESCRIBED, problems[i]->code)) {
+        if (!yk_faults_any(*faults) && yk_fault_is(problems[i]->code, YK_IS_SELF_DESCRIBED)) {
             text[0] = '\0';
         } else if (!yk_faults_any(*faults)) {
             snprintf(text, YK_REFUSAL_MAX, "%s announced", self->media.text);
@@ -154,7 +154,7 @@ static void report_evidence(struct yk_igmp *self)
     }
     if (self->role == YK_ROLE_CONSUMER) {
         has_stream(self, &faults, stream);
-        if (yk_faults_any(yk_faults_common(faults, YK_SELF_DESCRIBED))) {
+        if (yk_faults_any(yk_faults_in(faults, YK_IS_SELF_DESCRIBED))) {
             yk_igmp_report(self, YK_REPORT_ACTIVE, faults, stream);
             return;
         }

@@ -23,13 +23,9 @@ static enum yk_fault append_problem(char text[YK_REFUSAL_MAX], enum yk_playback_
 /* A player may report only faults of the stream. A code from a newer player is ignored. */
 static enum yk_fault reported_cause(const struct yk_screen_facts *facts)
 {
-    const yk_faults allowed =
-        YK_FAULTS(YK_FAULT_UNSUPPORTED_PAYLOAD, YK_FAULT_EMPTY_STREAM, YK_FAULT_PROGRAM_MISSING,
-                  YK_FAULT_SCRAMBLED, YK_FAULT_NO_VIDEO, YK_FAULT_DECODER_TOO_SLOW,
-                  YK_FAULT_PACKET_LOSS, YK_FAULT_DECRYPTION_FAILED);
     enum yk_fault fault = yk_fault_parse(yk_slice_of(facts->cause));
 
-    return yk_faults_has(allowed, fault) ? fault : YK_FAULT_NONE;
+    return yk_fault_is(fault, YK_IS_FROM_PLAYER) ? fault : YK_FAULT_NONE;
 }
 
 /* Why the stream that arrives has no picture, or a bad one. */

@@ -2,17 +2,10 @@
 
 #include "diagnosis/location.h"
 
-/* A screen can have these only while datagrams arrive. */
-#define PAYLOAD_FAULTS                                                                         \
-    YK_FAULTS(YK_FAULT_DECRYPTION_FAILED, YK_FAULT_UNSUPPORTED_PAYLOAD, YK_FAULT_EMPTY_STREAM, \
-              YK_FAULT_PROGRAM_MISSING, YK_FAULT_SCRAMBLED, YK_FAULT_NO_VIDEO,                 \
-              YK_FAULT_DECODER_TOO_SLOW, YK_FAULT_SHARED_GROUP, YK_FAULT_PICTURE_FROZEN,       \
-              YK_FAULT_PACKET_LOSS, YK_FAULT_BROWSER_VIDEO_UNSUPPORTED)
-
 static bool receives(const struct yk_peer *screen)
 {
     return screen->state == YK_STATE_ACTIVE ||
-           yk_faults_any(yk_faults_common(screen->faults, PAYLOAD_FAULTS));
+           yk_faults_any(yk_faults_in(screen->faults, YK_IS_OF_PAYLOAD));
 }
 
 /* `*first` is the first screen without the stream, of this call or an earlier one. */

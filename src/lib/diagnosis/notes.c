@@ -139,7 +139,7 @@ void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const str
     }
     if (verdict->fallback.size > 0) {
         add(notes, "fallback", "%s the fallback %s until %s has a picture again",
-            yk_caution_in(peer->faults) != NULL ? "switched to" : "showing",
+            yk_caution_in(peer->faults) != YK_FAULT_NONE ? "switched to" : "showing",
             yk_label(label, peers, &verdict->fallback), peer->pairing.producer.text);
     }
     if (!yk_can_reach(yk_peers_find(peers, &peer->settings.fallback), peer)) {

@@ -347,7 +347,7 @@ static bool check_device(struct yk_walk *walk)
         verdict->fault == YK_FAULT_WRONG_CHANNEL && walk->consumer->pairing.producer.size == 0;
     char text[YK_TROUBLE_MAX], next[YK_CHECK_NEXT_MAX];
 
-    if ((!yk_faults_has(YK_DEVICE_FAULTS, verdict->fault) && !cannot_park) ||
+    if ((!yk_fault_is(verdict->fault, YK_IS_OF_DEVICE) && !cannot_park) ||
         walk->consumer->traits.device[0] == '\0') {
         return true;
     }
@@ -562,8 +562,8 @@ void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks
     if (checks->is_host_at_fault) {
         snprintf(out, YK_NOTICE_MAX, "%s: No signal" YK_SCREEN_SMALL_PRINT "%s", source,
                  "this screen has a network or system problem");
-    } else if (fault == YK_FAULT_SOURCE_OFFLINE || fault == YK_FAULT_SERVER_UNREACHABLE ||
-               fault == YK_FAULT_SERVER_STALLED || checks->verdict.is_source_unplugged) {
+    } else if ((info->offline != NULL && strcmp(info->offline, "source") == 0) ||
+               checks->verdict.is_source_unplugged) {
         snprintf(out, YK_NOTICE_MAX, "%s is offline", source);
     } else if (fault == YK_FAULT_SOURCE_FAILED) {
         snprintf(out, YK_NOTICE_MAX, "%s has failed", source);

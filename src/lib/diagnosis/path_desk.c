@@ -34,8 +34,7 @@ static bool explain_no_keyboard(struct yk_walk *walk, const struct yk_peer *scre
 /* Of one of the two input nodes. Its evidence explains the first. */
 static void add_warnings(struct yk_walk *walk, const struct yk_peer *node)
 {
-    const yk_faults all = yk_faults_common(
-        node->faults, YK_FAULTS(YK_FAULT_INPUT_DISCARDED, YK_FAULT_POINTER_UNSUPPORTED));
+    const yk_faults all = yk_faults_in(node->faults, YK_IS_OF_DESK);
     const enum yk_fault first = yk_faults_next((yk_faults[]){all});
     char text[YK_REPORT_DETAIL_MAX + 1];
 

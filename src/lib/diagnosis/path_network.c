@@ -32,7 +32,7 @@ bool yk_walk_relayed(struct yk_walk *walk, const struct yk_peer *peer, const cha
     enum yk_fault fault = peer != NULL ? yk_verdict_of(walk->peers, peer).fault : YK_FAULT_OFFLINE;
     char label[YK_LABEL_MAX], age[YK_DURATION_MAX], next[YK_CHECK_NEXT_MAX];
 
-    if (peer == NULL || !yk_is_cut_off(fault)) {
+    if (peer == NULL || !yk_fault_is(fault, YK_IS_CUT_OFF)) {
         return hint_at_relays(walk, peer);
     }
     snprintf(next, sizeof next, "on %s%s: yoke relay --check", YK_RELAY_TEXT(peer),

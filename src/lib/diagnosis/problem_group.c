@@ -33,7 +33,7 @@ enum yk_fault yk_outage_of(const struct yk_peers *peers, struct yk_suspect suspe
 {
     const struct yk_peer *peer = NULL;
 
-    if (suspect.fault == YK_FAULT_HOST_DOWN || yk_is_cut_off(suspect.fault)) {
+    if (suspect.fault == YK_FAULT_HOST_DOWN || yk_fault_is(suspect.fault, YK_IS_CUT_OFF)) {
         return suspect.fault;
     }
     if (suspect.fault != YK_FAULT_OFFLINE || suspect.host[0] == 0) {

@@ -209,7 +209,7 @@ const char *yk_problem_text(char out[YK_PROBLEM_TEXT_MAX], const struct yk_probl
     if (count > SCREENS_NAMED_MAX) {
         yk_append(out, YK_PROBLEM_TEXT_MAX, " ", "and %zu more", count - SCREENS_NAMED_MAX);
     }
-    if (yk_is_cut_off(problem->fault)) {
+    if (yk_fault_is(problem->fault, YK_IS_CUT_OFF)) {
         yk_append(out, YK_PROBLEM_TEXT_MAX, "; ", "%s", yk_fault_info(problem->fault)->remedy);
     }
     if (successor != NULL) {

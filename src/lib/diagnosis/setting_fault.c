@@ -1,10 +1,8 @@
 #include "diagnosis/setting_fault.h"
 
-#include "diagnosis/verdict.h"
-
 static yk_faults faults_against(const struct yk_peer *screen, enum yk_setting key)
 {
-    yk_faults device = YK_DEVICE_FAULTS;
+    yk_faults device = yk_faults_in(screen->faults, YK_IS_OF_DEVICE);
 
     if (key == YK_SETTING_ROTATE) {
         return yk_faults_merge(device, YK_FAULTS(YK_FAULT_ROTATE_FAILED));
@@ -16,10 +14,7 @@ static yk_faults faults_against(const struct yk_peer *screen, enum yk_setting ke
         return YK_NO_FAULTS;
     }
     /* Another input is a person's choice, so it is no failure of the setting. */
-    return yk_faults_merge(device,
-                           YK_FAULTS(YK_FAULT_DISPLAY_NOT_SWITCHED, YK_FAULT_DISPLAY_UNREACHABLE,
-                                     YK_FAULT_DISPLAY_PASSWORD, YK_FAULT_DISPLAY_CONTROL_FAILED,
-                                     YK_FAULT_POWER_UNSUPPORTED));
+    return yk_faults_merge(device, yk_faults_in(screen->faults, YK_IS_AGAINST_POWER));
 }
 
 enum yk_fault yk_setting_fault(const struct yk_peer *screen, yk_setting_set keys)

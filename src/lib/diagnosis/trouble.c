@@ -154,7 +154,7 @@ static void describe_silence(const struct writer *writer, const struct yk_peer *
         return;
     }
 
-    bool is_wider = fault == YK_FAULT_HOST_DOWN || yk_is_cut_off(fault);
+    bool is_wider = fault == YK_FAULT_HOST_DOWN || yk_fault_is(fault, YK_IS_CUT_OFF);
 
     PUT(writer, "%s %s ago; last state: %s%s",
         peer->presence == YK_PRESENCE_GONE ? "agent stopped; last seen" : "last seen",
@@ -300,7 +300,7 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
             yk_reach_refusal(yk_formats_of(source)));
         return true;
     }
-    if (yk_faults_has(YK_DEVICE_FAULTS, fault) && peer->state != YK_STATE_ERROR &&
+    if (yk_fault_is(fault, YK_IS_OF_DEVICE) && peer->state != YK_STATE_ERROR &&
         peer->traits.device[0] != '\0') {
         const struct yk_peer *owner =
             fault == YK_FAULT_WRONG_DEVICE ? find_device_owner(peers, peer) : NULL;
@@ -310,9 +310,7 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
             owner != NULL ? owner->entry.id.text : "");
         writer->out->is_about_appliance = owner != NULL;
         writer->out->cause_at = owner != NULL ? strlen(peer->traits.device) + strlen(": ") : 0;
-    } else if (yk_faults_has(YK_DISPLAY_FAULTS, fault) || fault == YK_FAULT_PORT_OUTDATED ||
-               fault == YK_FAULT_USB_IN_USE || fault == YK_FAULT_STATE_NOT_SAVED ||
-               fault == YK_FAULT_OTHER_NETWORK || fault == YK_FAULT_SOURCE_SILENT) {
+    } else if (yk_fault_is(fault, YK_IS_OF_DISPLAY | YK_IS_UNMENTIONED)) {
         PUT(writer, "%s", info->detail);
     } else {
         return false;
@@ -442,8 +440,7 @@ bool yk_source_warning(char out[YK_TROUBLE_MAX], const struct yk_peer *peer)
     if (fault == YK_FAULT_NONE || info->impact != YK_IMPACT_NONE) {
         return false;
     }
-    /* The evidence is the driver's, which knows nothing of a set-top box. */
-    if (fault == YK_FAULT_TUNER_UNREACHABLE || fault == YK_FAULT_TUNER_FAILED ||
+    if (yk_fault_is(fault, YK_IS_OF_TUNER) ||
         yk_plain(out, YK_TROUBLE_MAX, yk_peer_text(peer).evidence)[0] == '\0') {
         snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, yk_peer_remedy(peer, fault).text);
     }

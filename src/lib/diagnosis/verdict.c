@@ -10,8 +10,7 @@
 #include "diagnosis/usb.h"
 
 /* No source causes these, and no other source would give such a screen a picture. */
-#define BROKEN_SCREEN \
-    yk_faults_merge(YK_FAULTS(YK_FAULT_PLAYER_MISSING, YK_FAULT_GATEWAY_MISSING), YK_DEVICE_FAULTS)
+#define BROKEN_SCREEN (YK_IS_NO_PLAYER | YK_IS_OF_DEVICE)
 
 /* COMPATIBILITY: agents up to 9424c83 announce no codes. Only this function and usb.c derive
  * a fault from a node's sentences. These are that release's: never update or extend them. */
@@ -82,22 +81,6 @@ yk_faults yk_faults_of(const struct yk_peer *peer)
         yk_faults_add(&faults, fault_of_state(peer));
     }
     return faults;
-}
-
-const char *yk_fault_offline(enum yk_fault fault)
-{
-    static const char *const subjects[YK_FAULT_END] = {
-        [YK_FAULT_HOST_DOWN] = "device",          [YK_FAULT_OFFLINE] = "device",
-        [YK_FAULT_DEVICE_OFFLINE] = "device",     [YK_FAULT_SOURCE_OFFLINE] = "source",
-        [YK_FAULT_SERVER_UNREACHABLE] = "source", [YK_FAULT_SERVER_STALLED] = "source",
-        [YK_FAULT_INPUT_LINK_FAILED] = "keyboard"};
-
-    return subjects[fault];
-}
-
-bool yk_is_cut_off(enum yk_fault fault)
-{
-    return fault == YK_FAULT_NETWORK_CUT_OFF || fault == YK_FAULT_RELAY_DOWN;
 }
 
 /* True when several nodes at this address timed out and none there is live. */
@@ -192,16 +175,6 @@ bool yk_is_in_standby(const struct yk_peer *peer)
     return peer != NULL && peer->presence == YK_PRESENCE_LIVE && peer->traits.tuned.is_standby;
 }
 
-/* The faults that an encoder or transmitter can cause when its HDMI input goes dark. */
-static bool suggests_no_input(enum yk_fault fault)
-{
-    return fault == YK_FAULT_SOURCE_SILENT ||
-           yk_faults_has(YK_FAULTS(YK_FAULT_NO_SIGNAL, YK_FAULT_ENCODER_SILENT, YK_FAULT_NO_STREAM,
-                                   YK_FAULT_EMPTY_STREAM, YK_FAULT_NO_VIDEO,
-                                   YK_FAULT_PICTURE_FROZEN),
-                         fault);
-}
-
 /* `node` is the one that the verdict names, or NULL. */
 static struct yk_node_verdict located(struct yk_node_verdict verdict, const struct yk_peer *node)
 {
@@ -209,7 +182,7 @@ static struct yk_node_verdict located(struct yk_node_verdict verdict, const stru
         verdict.fault != YK_FAULT_NONE && node != NULL && node->traits.device[0] != '\0';
     verdict.is_relayed = verdict.fault != YK_FAULT_NONE && node != NULL &&
                          yk_peer_place(node).network != YK_OWN_NETWORK;
-    if (yk_is_in_standby(node) && suggests_no_input(verdict.fault)) {
+    if (yk_is_in_standby(node) && yk_fault_is(verdict.fault, YK_IS_DARK_INPUT)) {
         verdict.cause = YK_FAULT_TUNER_STANDBY;
     }
     return verdict;
@@ -282,7 +255,7 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
         verdict = yk_verdict_make(YK_FAULT_CANNOT_DECRYPT, &screen->entry.id, screen->role);
     }
     if (verdict.fault != YK_FAULT_NONE &&
-        !yk_faults_any(yk_faults_common(yk_faults_of(screen), BROKEN_SCREEN))) {
+        !yk_faults_any(yk_faults_in(yk_faults_of(screen), BROKEN_SCREEN))) {
         return verdict;
     }
     verdict = own_verdict(peers, screen, source);
@@ -325,11 +298,9 @@ static struct yk_node_verdict find_fault(const struct yk_peers *peers, const str
 bool yk_has_power_fault(const struct yk_peer *peer)
 {
     /* Not device-offline: a receiver may lose its power together with the TV. */
-    bool gets_no_commands = yk_faults_has(peer->faults, YK_FAULT_WRONG_DEVICE) ||
-                            yk_faults_has(peer->faults, YK_FAULT_DEVICE_REFUSED);
+    bool gets_no_commands = yk_faults_any(yk_faults_in(peer->faults, YK_IS_UNCOMMANDED));
 
-    return yk_faults_any(yk_faults_common(peer->faults, YK_DISPLAY_FAULTS)) ||
-           yk_faults_has(peer->faults, YK_FAULT_POWER_UNSUPPORTED) ||
+    return yk_faults_any(yk_faults_in(peer->faults, YK_IS_OF_DISPLAY | YK_IS_AGAINST_POWER)) ||
            (gets_no_commands && peer->traits.display != YK_DISPLAY_OFF);
 }
 
@@ -466,7 +437,7 @@ const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdi
         .label = "Source cannot be controlled",
         .detail = "the host that controls its source is offline, but it stays on its last channel"};
 
-    if (verdict->is_uncontrolled && yk_fault_offline(verdict->fault) != NULL) {
+    if (verdict->is_uncontrolled && yk_fault_info(verdict->fault)->offline != NULL) {
         return verdict->is_inherited ? &inherited : &own;
     }
     return yk_fault_info(verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE

@@ -27,15 +27,6 @@ struct yk_node_verdict {
     struct yk_id fallback; /* the source that it shows instead of its own */
 };
 
-/* Faults of an appliance itself, which it has with or without a route. */
-#define YK_DEVICE_FAULTS \
-    YK_FAULTS(YK_FAULT_DEVICE_OFFLINE, YK_FAULT_DEVICE_REFUSED, YK_FAULT_WRONG_DEVICE)
-/* The display may not be in the state that was set. */
-#define YK_DISPLAY_FAULTS                                                  \
-    YK_FAULTS(YK_FAULT_DISPLAY_NOT_SWITCHED, YK_FAULT_DISPLAY_UNREACHABLE, \
-              YK_FAULT_DISPLAY_PASSWORD, YK_FAULT_DISPLAY_CONTROL_FAILED,  \
-              YK_FAULT_DISPLAY_WRONG_INPUT)
-
 /* A verdict's members in JSON, in the same form for every writer. */
 #define YK_VERDICT_MEMBERS 6
 struct yk_verdict_members {
@@ -77,8 +68,3 @@ const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdi
 /* The values are valid as long as `verdict` is. */
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict);
 const char *yk_fault_owner_name(enum yk_fault_owner owner);
-
-/* What a fault reports as offline: "device", "source" or "keyboard"; NULL: nothing. */
-const char *yk_fault_offline(enum yk_fault fault);
-/* True for the verdicts on a node whose whole network is out of reach. */
-bool yk_is_cut_off(enum yk_fault fault);

@@ -4,21 +4,19 @@
 #include "diagnosis/label.h"
 #include "diagnosis/verdict.h"
 
-static const struct yk_caution cautions[] = {
-    {YK_FAULT_BROWSER_CLOSED, "Open its link", "with the browser closed"},
-    {YK_FAULT_BROWSER_HIDDEN, "Show its page", "with the browser hidden"},
-    {YK_FAULT_BROWSER_STALLED, "Reload its page", "with the browser stalled"},
-    {YK_FAULT_TUNER_STANDBY, "Choose a channel", "on a tuner in standby"},
-};
-
-const struct yk_caution *yk_caution_in(yk_faults warnings)
+enum yk_fault yk_caution_in(yk_faults warnings)
 {
-    for (size_t i = 0; i < sizeof cautions / sizeof *cautions; i++) {
-        if (yk_faults_has(warnings, cautions[i].fault)) {
-            return &cautions[i];
+    enum yk_fault caution = YK_FAULT_NONE;
+
+    while (yk_faults_any(warnings)) {
+        enum yk_fault warning = yk_faults_next(&warnings);
+
+        if (yk_fault_info(warning)->hint != NULL &&
+            (caution == YK_FAULT_NONE || yk_fault_info(caution)->owner == YK_BLAME_SOURCE)) {
+            caution = warning;
         }
     }
-    return NULL;
+    return caution;
 }
 
 static bool is_on(const struct yk_peer *screen)
@@ -26,11 +24,11 @@ static bool is_on(const struct yk_peer *screen)
     return screen != NULL && screen->presence == YK_PRESENCE_LIVE && yk_off_of(screen) == YK_OFF_NO;
 }
 
-const struct yk_caution *yk_caution_with(const struct yk_peer *screen, const struct yk_peer *source)
+enum yk_fault yk_caution_with(const struct yk_peer *screen, const struct yk_peer *source)
 {
     yk_faults shared = yk_is_in_standby(source) ? YK_FAULTS(YK_FAULT_TUNER_STANDBY) : YK_NO_FAULTS;
 
-    return is_on(screen) ? yk_caution_in(yk_faults_merge(screen->faults, shared)) : NULL;
+    return is_on(screen) ? yk_caution_in(yk_faults_merge(screen->faults, shared)) : YK_FAULT_NONE;
 }
 
 /* The source on the screen's TV; NULL: there is none, or the TV is off. */
@@ -60,13 +58,13 @@ static bool is_watched(const struct yk_peers *peers, const struct yk_peer *sourc
 static bool is_relevant(const struct yk_peer *peer, enum yk_fault warning)
 {
     return warning == YK_FAULT_NO_TV ? !yk_is_browser(peer)
-                                     : yk_caution_in(YK_FAULTS(warning)) == NULL || is_on(peer);
+                                     : yk_fault_info(warning)->hint == NULL || is_on(peer);
 }
 
 bool yk_warning_report(char out[YK_REPORT_DETAIL_MAX + 1], const struct yk_peer *peer,
                        enum yk_fault warning)
 {
-    return yk_faults_has(YK_SELF_DESCRIBED, warning) &&
+    return yk_fault_is(warning, YK_IS_SELF_DESCRIBED) &&
            yk_plain(out, YK_REPORT_DETAIL_MAX + 1, yk_peer_text(peer).evidence)[0] != '\0';
 }
 

@@ -89,14 +89,14 @@ void yk_line_verdict(struct yk_json_writer *line, struct yk_node_verdict verdict
     yk_json_close(line, '}');
 }
 
-void yk_line_caution(struct yk_json_writer *line, const struct yk_caution *caution)
+void yk_line_caution(struct yk_json_writer *line, enum yk_fault caution)
 {
-    if (caution != NULL) {
+    if (caution != YK_FAULT_NONE) {
         yk_json_key(line, "caution");
         yk_json_open(line, '{');
-        yk_line_name(line, "code", yk_fault_info(caution->fault)->code);
-        yk_line_name(line, "label", yk_fault_info(caution->fault)->label);
-        yk_line_name(line, "hint", caution->hint);
+        yk_line_name(line, "code", yk_fault_info(caution)->code);
+        yk_line_name(line, "label", yk_fault_info(caution)->label);
+        yk_line_name(line, "hint", yk_fault_info(caution)->hint);
         yk_json_close(line, '}');
     }
 }

@@ -8,7 +8,6 @@
 #include "core/site/peers.h"
 #include "core/wire/json.h"
 #include "diagnosis/verdict.h"
-#include "diagnosis/warnings.h"
 
 /* Bytes for one line. A peer's texts fit a frame, and grow up to six times when they consist of
  * control characters. */
@@ -36,7 +35,7 @@ void yk_line_tile(struct yk_json_writer *line, struct yk_tile tile);
 /* "verdict": an object, or null when it is healthy */
 void yk_line_verdict(struct yk_json_writer *line, struct yk_node_verdict verdict);
 /* Writes nothing for NULL. */
-void yk_line_caution(struct yk_json_writer *line, const struct yk_caution *caution);
+void yk_line_caution(struct yk_json_writer *line, enum yk_fault caution);
 /* Adds all members of a node. */
 void yk_line_node(struct yk_json_writer *line, const struct yk_peer *peer, yk_time now);
 /* The same, with these texts instead of the node's own. */

@@ -27,18 +27,6 @@ const SETTING_TEXTS = {
   tv_channel: (channel) => "channel " + (channel ?? "unknown"),
 };
 const SETTING_KEYS = /** @type {SettingKey[]} */ (Object.keys(SETTING_TEXTS));
-// These last as long as the receiver or its mode, so they give way to a tile's other notes.
-const MODEL_WARNINGS = ["power-unsupported", "rotate-unsupported", "channel-unconfirmed"];
-const SETTING_WARNINGS = [
-  "no-tv",
-  "mode-unavailable",
-  "settings-not-saved",
-  "rotate-failed",
-  "fallback-failed",
-  "no-osd",
-  "volume-failed",
-  ...MODEL_WARNINGS,
-];
 
 /**
  * The newest value, whether or not the screen has confirmed it.
@@ -106,7 +94,8 @@ const hasProblem = (screen) => Boolean(faultOf(screen)) && !screen.off;
  * Other warnings, such as slow decoding, are left to Monitoring.
  * @param {ScreenView} screen
  */
-const settingWarnings = (screen) => screen.warnings.filter(({ code }) => SETTING_WARNINGS.includes(code));
+const settingWarnings = (screen) =>
+  screen.warnings.filter(({ code }) => SETTING_WARNINGS.includes(code) || MODEL_WARNINGS.includes(code));
 
 /**
  * What people see instead of the screen's source, or null.

@@ -361,15 +361,14 @@ void yk_explain_failed_device(const struct yk_request *operation)
     const struct yk_peer *consumer = yk_peers_find(&site->peers, &operation->consumer.id);
     char label[YK_LABEL_MAX], reason[YK_TROUBLE_MAX];
 
-    if (consumer != NULL &&
-        yk_faults_any(yk_faults_common(yk_faults_of(consumer), YK_DEVICE_FAULTS)) &&
+    if (consumer != NULL && yk_faults_any(yk_faults_in(yk_faults_of(consumer), YK_IS_OF_DEVICE)) &&
         yk_trouble_of(reason, site, consumer, operation->ended)) {
         yk_print_error("%s: saved, but not switched until its device works: %s",
                        yk_label(label, &site->peers, &operation->consumer.id), reason);
     }
 }
 
-const struct yk_caution *yk_pairing_caution(const struct yk_request *operation)
+enum yk_fault yk_pairing_caution(const struct yk_request *operation)
 {
     const struct yk_peers *peers = &operation->observer->site.peers;
     bool is_saved =
@@ -378,7 +377,7 @@ const struct yk_caution *yk_pairing_caution(const struct yk_request *operation)
     return is_saved && operation->options.op == YK_OP_PAIR
                ? yk_caution_with(yk_peers_find(peers, &operation->consumer.id),
                                  yk_peers_find(peers, &operation->producer.id))
-               : NULL;
+               : YK_FAULT_NONE;
 }
 
 bool yk_is_left_off(const struct yk_request *operation)

@@ -25,8 +25,8 @@ void yk_explain_absent_producer(const struct yk_request *operation);
 void yk_explain_failed_producer(const struct yk_request *operation);
 /* Warns if the pairing was saved, but the consumer's appliance is down. */
 void yk_explain_failed_device(const struct yk_request *operation);
-/* The caution of a screen that was paired; NULL: none. */
-const struct yk_caution *yk_pairing_caution(const struct yk_request *operation);
+/* The caution of a screen that was paired, or YK_FAULT_NONE. */
+enum yk_fault yk_pairing_caution(const struct yk_request *operation);
 /* True when the consumer's TV is off and a pairing does not switch it on. */
 bool yk_is_left_off(const struct yk_request *operation);
 /* Warns that `count` TVs are off, and names the first. Prints nothing for none. */

@@ -274,13 +274,13 @@ static int explain(struct run *run)
     }
     for (size_t i = 0; i < run->screens.count; i++) {
         const struct yk_request *operation = &run->targets[i].operation;
-        const struct yk_caution *caution = yk_pairing_caution(operation);
+        enum yk_fault caution = yk_pairing_caution(operation);
 
         if (operation->outcome == YK_OUTCOME_APPLIED) {
             yk_explain_failed_device(operation);
         }
-        if (caution != NULL) {
-            const struct yk_fault_info *info = yk_fault_info(caution->fault);
+        if (caution != YK_FAULT_NONE) {
+            const struct yk_fault_info *info = yk_fault_info(caution);
 
             yk_print_error("%s: %s; %s", operation->consumer.id.text, info->detail, info->remedy);
         }

@@ -8,6 +8,7 @@
 #include "control/core/model/values.h"
 #include "control/panels/extron.h"
 #include "control/panels/panel.h"
+#include "core/wire/fault.h"
 
 #define DIGITS "0123456789"
 #define BLANKS " \t"
@@ -67,8 +68,8 @@ static bool is_not_applied(const json_t *line)
            yk_text_is(yk_text_of(line, "outcome"), "saved") &&
            (yk_flag_of(line, "unconfirmed") ||
             (yk_text_is(yk_text_of(verdict, "node"), yk_text_of(line, "screen")) &&
-             !yk_text_is(yk_text_of(verdict, "code"), "player-missing") &&
-             !yk_text_is(yk_text_of(verdict, "code"), "gateway-missing")));
+             !yk_fault_is(yk_fault_parse(yk_slice_of(yk_text_of(verdict, "code"))),
+                          YK_IS_NO_PLAYER)));
 }
 
 /* The line of a switch that went worst; NULL: all succeeded. */

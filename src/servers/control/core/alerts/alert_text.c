@@ -78,7 +78,7 @@ static struct common find_common(const struct yk_control *control,
         const char *code = yk_fault_info(found->fault)->code;
         const char *detail = yk_fault_info(found->cause)->detail;
         const char *remedy = yk_remedy_choose(found->cause, on_box != NULL);
-        const char *host = found->is_offline && !yk_is_cut_off(found->fault)
+        const char *host = found->is_offline && !yk_fault_is(found->fault, YK_IS_CUT_OFF)
                                ? yk_host_of(control, yk_problem_key(report->members[i]))
                                : NULL;
 
@@ -215,7 +215,7 @@ static json_t *describe_nodes(struct yk_control *control, const struct yk_proble
         json_array_append_new(nodes, node);
     }
 
-    json_t *alert = all.code != NULL && yk_is_cut_off(report->members[0]->found.fault)
+    json_t *alert = all.code != NULL && yk_fault_is(report->members[0]->found.fault, YK_IS_CUT_OFF)
                         ? describe_cut(control, report, nodes)
                         : describe_cause(control, all, nodes);
 

@@ -4,19 +4,6 @@
 #include "control/core/model/outages.h"
 #include "diagnosis/audience.h"
 
-/* A screen announces "source-unreachable" for a moment after its source has returned. */
-static bool is_starting(enum yk_fault fault)
-{
-    return fault == YK_FAULT_NO_PICTURE || fault == YK_FAULT_USB_NOT_ATTACHED ||
-           fault == YK_FAULT_NOT_READY || fault == YK_FAULT_SOURCE_NOT_READY ||
-           fault == YK_FAULT_SOURCE_UNREACHABLE;
-}
-
-static bool is_disk_fault(enum yk_fault fault)
-{
-    return fault == YK_FAULT_STATE_NOT_SAVED || fault == YK_FAULT_SETTINGS_NOT_SAVED;
-}
-
 /* Unlike in lists, the offline nodes of one host are one problem even if other nodes there are
  * online. So are the nodes that cannot save, since they share a disk. */
 static void set_cause(struct yk_alert_finding *finding, const struct yk_device *own,
@@ -24,9 +11,9 @@ static void set_cause(struct yk_alert_finding *finding, const struct yk_device *
 {
     struct yk_suspect suspect = {.fault = YK_FAULT_NONE};
 
-    if (own != NULL && (finding->is_offline || is_disk_fault(verdict->fault))) {
-        suspect = yk_device_suspect(own, yk_is_cut_off(verdict->fault) ? verdict->fault
-                                                                       : YK_FAULT_HOST_DOWN);
+    if (own != NULL && (finding->is_offline || yk_fault_is(verdict->fault, YK_IS_OF_DISK))) {
+        suspect = yk_device_suspect(
+            own, yk_fault_is(verdict->fault, YK_IS_CUT_OFF) ? verdict->fault : YK_FAULT_HOST_DOWN);
     }
 
     struct yk_problem_group group = yk_problem_group_of(verdict, suspect);
@@ -47,7 +34,8 @@ static enum yk_problem_state state_of(const struct yk_control *control,
     if (!yk_verdict_is_problem(verdict)) {
         return YK_PROBLEM_EXCUSED;
     }
-    return is_starting(verdict->fault) || (was_switched && verdict->impact != YK_IMPACT_OFFLINE)
+    return yk_fault_is(verdict->fault, YK_IS_STARTING) ||
+                   (was_switched && verdict->impact != YK_IMPACT_OFFLINE)
                ? YK_PROBLEM_SETTLING
                : YK_PROBLEM_FAILING;
 }
@@ -61,7 +49,8 @@ static void note_verdict(struct yk_control *control, struct yk_tracker *tracker,
 
     /* The node's own verdict is more exact than what its screens conclude. */
     if (yk_id_equal(&verdict->node, &device->entry.id)) {
-        finding->is_offline = !yk_device_is_live(control, device) && !is_disk_fault(verdict->fault);
+        finding->is_offline =
+            !yk_device_is_live(control, device) && !yk_fault_is(verdict->fault, YK_IS_OF_DISK);
         set_cause(finding, device, verdict);
     } else if (finding->fault == YK_FAULT_NONE) {
         set_cause(finding, NULL, verdict);

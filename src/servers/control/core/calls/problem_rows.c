@@ -45,9 +45,9 @@ static void add_offline(const json_t *problem)
     json_array_foreach (json_object_get(problem, "nodes"), i, node) {
         for (enum yk_fault fault = YK_FAULT_NONE;
              fault < YK_FAULT_END && json_object_get(node, "offline") == NULL; fault++) {
-            if (yk_fault_offline(fault) != NULL && !yk_flag_of(node, "uncontrolled") &&
+            if (yk_fault_info(fault)->offline != NULL && !yk_flag_of(node, "uncontrolled") &&
                 yk_text_is(yk_text_of(node, "code"), yk_fault_info(fault)->code)) {
-                json_object_set_new(node, "offline", json_string(yk_fault_offline(fault)));
+                json_object_set_new(node, "offline", json_string(yk_fault_info(fault)->offline));
             }
         }
     }

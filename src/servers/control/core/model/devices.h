@@ -5,11 +5,6 @@
 #include "control/core/model/setting_state.h"
 #include "diagnosis/verdict.h"
 
-/* Faults of a screen that no switch cures, apart from an offline appliance. */
-#define YK_OWN_FAULTS                                                                     \
-    YK_FAULTS(YK_FAULT_PLAYER_MISSING, YK_FAULT_GATEWAY_MISSING, YK_FAULT_DEVICE_REFUSED, \
-              YK_FAULT_WRONG_DEVICE)
-
 /* What a screen shows, and how that came about. */
 struct yk_position {
     struct yk_id source;              /* "none": nothing */
@@ -57,9 +52,10 @@ struct yk_device {
     uint8_t host[4]; /* see hosts.h; zero: not known */
     struct yk_setting_state setting_state;
 
-    bool is_unplugged;    /* its agent runs, but its appliance does not respond */
-    yk_faults own_faults; /* those of YK_OWN_FAULTS, also while its driver tries again */
-    struct yk_id played;  /* the source with which a screen last worked */
+    bool is_unplugged; /* its agent runs, but its appliance does not respond */
+    /* Those that no switch cures, apart from an offline appliance; also while its driver retries. */
+    yk_faults own_faults;
+    struct yk_id played; /* the source with which a screen last worked */
 
     /* From the records, by yk_devices_index. */
     const json_t *settings;

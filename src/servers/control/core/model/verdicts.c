@@ -30,25 +30,22 @@ json_t *yk_verdict_value(const struct yk_control *control, struct yk_node_verdic
     return view;
 }
 
-void yk_add_caution(json_t *view, const struct yk_caution *caution)
+void yk_add_caution(json_t *view, enum yk_fault caution)
 {
-    if (caution != NULL) {
-        const struct yk_fault_info *info = yk_fault_info(caution->fault);
+    if (caution != YK_FAULT_NONE) {
+        const struct yk_fault_info *info = yk_fault_info(caution);
 
         json_object_set_new(view, "caution",
                             json_pack("{s:s, s:s, s:s, s:s}", "code", info->code, "label",
-                                      info->label, "hint", caution->hint, "summary",
-                                      caution->summary));
+                                      info->label, "hint", info->hint, "summary", info->summary));
     }
 }
 
 const char *yk_verdict_offline(const struct yk_node_verdict *verdict)
 {
-    if (verdict->is_uncontrolled) {
-        return NULL;
-    }
-    return yk_fault_offline(verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE
-                                                         : verdict->fault);
+    enum yk_fault fault = verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE : verdict->fault;
+
+    return verdict->is_uncontrolled ? NULL : yk_fault_info(fault)->offline;
 }
 
 json_t *yk_fault_text(const struct yk_control *control, const struct yk_peer *peer,

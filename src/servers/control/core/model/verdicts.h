@@ -7,9 +7,9 @@
 
 /* JSON null when healthy. */
 json_t *yk_verdict_value(const struct yk_control *control, struct yk_node_verdict verdict);
-/* Sets the member "caution", unless that is NULL. */
-void yk_add_caution(json_t *view, const struct yk_caution *caution);
-/* What its label reports as offline; see yk_fault_offline. */
+/* Sets the member "caution", unless that is YK_FAULT_NONE. */
+void yk_add_caution(json_t *view, enum yk_fault caution);
+/* What its label reports as offline; see struct yk_fault_info. */
 const char *yk_verdict_offline(const struct yk_node_verdict *verdict);
 /* Returns a new string "DETAIL; REMEDY" for a fault of this node itself. */
 json_t *yk_fault_text(const struct yk_control *control, const struct yk_peer *peer,

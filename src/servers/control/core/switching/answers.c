@@ -343,8 +343,8 @@ static void note_appliance(struct yk_device *device, const struct yk_peer *peer)
         device->played = peer->pairing.producer;
     }
     device->own_faults = yk_faults_merge(
-        yk_faults_common(yk_faults_of(peer), YK_OWN_FAULTS),
-        peer->state == YK_STATE_PENDING ? yk_faults_common(device->own_faults, YK_DEVICE_FAULTS)
+        yk_faults_in(yk_faults_of(peer), YK_IS_NO_PLAYER | YK_IS_UNCOMMANDED),
+        peer->state == YK_STATE_PENDING ? yk_faults_in(device->own_faults, YK_IS_OF_DEVICE)
                                         : YK_NO_FAULTS);
     device->is_unplugged = is_unplugged;
 }

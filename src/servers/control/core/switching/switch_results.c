@@ -190,18 +190,17 @@ static void report_caution(const struct yk_switch_line *line, const json_t *powe
     const struct yk_line_settings *set = line->set;
     const struct yk_id *source = &line->wanted.source;
     const struct yk_peer *screen = yk_peers_find(peers, &line->screen);
-    const struct yk_caution *caution = yk_caution_with(
-        screen,
-        set != NULL || yk_flag_of(powered, source->text) ? NULL : yk_peers_find(peers, source));
+    enum yk_fault caution = yk_caution_with(screen, set != NULL || yk_flag_of(powered, source->text)
+                                                        ? NULL
+                                                        : yk_peers_find(peers, source));
     bool is_for_viewers =
         set == NULL ? source->size > 0
                     : set->values.power == YK_POWER_ON || set->values.message.text[0] != 0;
 
-    if (caution != NULL && is_for_viewers && json_object_get(result, "verdict") == NULL &&
+    if (caution != YK_FAULT_NONE && is_for_viewers && json_object_get(result, "verdict") == NULL &&
         !json_is_false(json_object_get(powered, line->screen.text))) {
         yk_add_caution(result, caution);
-        json_object_set_new(result, "text",
-                            yk_fault_text(line->of->control, screen, caution->fault));
+        json_object_set_new(result, "text", yk_fault_text(line->of->control, screen, caution));
     }
 }
 
@@ -217,7 +216,7 @@ static void report_screen(const struct yk_switch_line *line, const struct yk_dev
     yk_faults faults = screen->own_faults;
 
     if (is_watched && json_object_get(result, "verdict") == NULL) {
-        faults = yk_faults_merge(faults, yk_faults_common(peer->faults, YK_DISPLAY_FAULTS));
+        faults = yk_faults_merge(faults, yk_faults_in(peer->faults, YK_IS_OF_DISPLAY));
     }
     if (line->set != NULL) {
         yk_faults_add(&faults, line->set->fault);
