@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdalign.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -10,23 +9,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* A request is a terminated name. The reply is an errno, or 0 with a descriptor. */
-struct reply {
-    int error;
-    struct iovec data;
-    struct msghdr message;
-    alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(int))];
-};
+#include "base/packet.h"
 
-static struct cmsghdr *init_reply(struct reply *reply)
-{
-    *reply = (struct reply){.data = {&reply->error, sizeof reply->error},
-                            .message = {.msg_iov = &reply->data,
-                                        .msg_iovlen = 1,
-                                        .msg_control = reply->control,
-                                        .msg_controllen = sizeof reply->control}};
-    return CMSG_FIRSTHDR(&reply->message);
-}
+/* A request is a terminated name. The reply is an errno, or 0 with a descriptor. */
 
 bool yk_broker_path(const struct yk_broker *broker, const char *name, char path[PATH_MAX])
 {
@@ -54,25 +39,18 @@ static int open_entry(const struct yk_broker *broker, const char *name)
 static bool serve_request(const struct yk_broker *broker)
 {
     char name[NAME_MAX + 1] = "";
-    struct reply reply;
-    struct cmsghdr *header = init_reply(&reply);
     bool is_sent;
-    int fd;
+    int fd, error;
 
     if (recv(broker->socket, name, NAME_MAX, 0) <= 0) {
         return false;
     }
     fd = open_entry(broker, name);
-    if (fd < 0) {
-        reply.error = errno;
-        return send(broker->socket, &reply.error, sizeof reply.error, MSG_NOSIGNAL) > 0;
+    error = fd < 0 ? errno : 0;
+    is_sent = yk_packet_send(broker->socket, &error, sizeof error, fd, 0);
+    if (fd >= 0) {
+        close(fd);
     }
-    header->cmsg_len = CMSG_LEN(sizeof fd);
-    header->cmsg_level = SOL_SOCKET;
-    header->cmsg_type = SCM_RIGHTS;
-    memcpy(CMSG_DATA(header), &fd, sizeof fd);
-    is_sent = sendmsg(broker->socket, &reply.message, MSG_NOSIGNAL) > 0;
-    close(fd);
     return is_sent;
 }
 
@@ -101,17 +79,13 @@ bool yk_broker_start(struct yk_broker *broker, const char *path)
 
 int yk_broker_open(const struct yk_broker *broker, const char *name)
 {
-    struct reply reply;
-    struct cmsghdr *header = init_reply(&reply);
-    int fd = -1;
+    int fd = -1, error = 0;
 
     if (send(broker->socket, name, strlen(name) + 1, MSG_NOSIGNAL) < 0 ||
-        recvmsg(broker->socket, &reply.message, MSG_CMSG_CLOEXEC) <= 0) {
+        yk_packet_receive(broker->socket, &error, sizeof error, &fd, 0) <= 0) {
         errno = EPIPE;
-    } else if (header->cmsg_len == CMSG_LEN(sizeof fd)) {
-        memcpy(&fd, CMSG_DATA(header), sizeof fd);
-    } else {
-        errno = reply.error != 0 ? reply.error : EMFILE;
+    } else if (fd < 0) {
+        errno = error != 0 ? error : EMFILE;
     }
     return fd;
 }
