@@ -123,33 +123,18 @@ static bool uses_cache(const struct yk_encoder_settings *encoder)
 
 static void append_options(json_t *command, const struct yk_encoder_settings *encoder)
 {
+    char option[YK_ENCODER_OPTION_MAX];
+
     if (encoder->is_auto) {
         json_array_append_new(command, json_string(YK_ENCODER_SIZE_AUTO));
-    }
-    if (encoder->max_pixels != 0) {
-        json_array_append_new(command, json_sprintf("max_pixels=%d", encoder->max_pixels));
-    }
-    if (encoder->seconds != 0) {
-        json_array_append_new(command, json_sprintf("seconds=%d", encoder->seconds));
-    }
-    if (encoder->audio[0] != 0) {
-        json_array_append_new(command, json_sprintf("audio=%s", encoder->audio));
-    }
-    if (encoder->program != 0) {
-        json_array_append_new(command, json_sprintf("program=%d", encoder->program));
-    }
-    if (encoder->certificate[0] != 0) {
-        json_array_append_new(command, json_sprintf("certificate=%s", encoder->certificate));
-    }
-    if (encoder->former_certificate[0] != 0) {
-        json_array_append_new(command,
-                              json_sprintf(YK_ENCODER_FORMER "%s", encoder->former_certificate));
     }
     if (encoder->is_encrypted) {
         json_array_append_new(command, json_string(YK_ENCODER_KEY_ON_INPUT));
     }
-    if (encoder->language[0] != 0) {
-        json_array_append_new(command, json_sprintf("language=%s", encoder->language));
+    for (const struct yk_encoder_member *at = yk_encoder_members; at->name != NULL; at++) {
+        if (yk_encoder_member_write(option, encoder, at, YK_AS_ARGUMENT)) {
+            json_array_append_new(command, json_string(option));
+        }
     }
 }
 

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 #include <ctype.h>
-#include <stdint.h>
 #include <string.h>
 #include <strings.h>
 
@@ -11,20 +10,21 @@
 #include "media/language.h"
 
 #define SIDE_MAX 16384 /* x264's limit */
-#define TYPE(name) (1U << YK_SOURCE_##name)
-#define ALL_TYPES (~0U)
-#define MEMBER(name, types, scope) {#name, read_##name, types, scope},
+#define CHECK(name, check, ...) read_##check,
 
 /* A value to validate. */
 struct input {
+    const struct yk_encoder_member *member;
     const json_t *value;
     const char *text; /* "": the value is not a string */
     const char *place;
     struct yk_refusal *why;
 };
 
-static bool read_integer(int *out, int least, int most, const struct input *input)
+static bool read_number(struct yk_encoder_settings *settings, const struct input *input)
 {
+    const int least = input->member->least, most = input->member->most;
+    int *out = yk_encoder_member_in(settings, input->member);
     json_int_t number = json_integer_value(input->value);
 
     if (!json_is_integer(input->value) || number < least || number > most) {
@@ -36,8 +36,10 @@ static bool read_integer(int *out, int least, int most, const struct input *inpu
     return true;
 }
 
-static bool read_boolean(bool *out, const struct input *input)
+static bool read_flag(struct yk_encoder_settings *settings, const struct input *input)
 {
+    bool *out = yk_encoder_member_in(settings, input->member);
+
     *out = json_is_true(input->value);
     return json_is_boolean(input->value) ||
            yk_refuse(input->why, YK_EXIT_CONFIG, "%s: invalid value %s; use true or false",
@@ -79,12 +81,6 @@ static bool read_size(struct yk_encoder_settings *settings, const struct input *
                      YK_LONG_SIDE_MIN, YK_SHORT_SIDE_MIN, SIDE_MAX);
 }
 
-static bool read_max_pixels(struct yk_encoder_settings *settings, const struct input *input)
-{
-    return read_integer(&settings->max_pixels, YK_LONG_SIDE_MIN * YK_SHORT_SIDE_MIN, YK_PIXELS_MAX,
-                        input);
-}
-
 static bool read_frame_rate(struct yk_encoder_settings *settings, const struct input *input)
 {
     settings->frame_rate = yk_encoder_frame_rate(json_number_value(input->value));
@@ -97,7 +93,7 @@ static bool read_frame_rate(struct yk_encoder_settings *settings, const struct i
 
 static bool read_kbits_per_s(struct yk_encoder_settings *settings, const struct input *input)
 {
-    settings->has_kbits_per_s = read_integer(&settings->kbits_per_s, 200, 50000, input);
+    settings->has_kbits_per_s = read_number(settings, input);
     return settings->has_kbits_per_s;
 }
 
@@ -109,17 +105,7 @@ static bool read_seconds(struct yk_encoder_settings *settings, const struct inpu
                          "%s: applies only to a folder or a snapshot URL, not to %s; remove it",
                          input->place, settings->kind->prefix);
     }
-    return read_integer(&settings->seconds, 1, 24 * 60 * 60, input);
-}
-
-static bool read_cache_mb(struct yk_encoder_settings *settings, const struct input *input)
-{
-    return read_integer(&settings->cache_mb, 0, 1000000, input);
-}
-
-static bool read_program(struct yk_encoder_settings *settings, const struct input *input)
-{
-    return read_integer(&settings->program, 1, UINT16_MAX, input);
+    return read_number(settings, input);
 }
 
 static bool read_audio(struct yk_encoder_settings *settings, const struct input *input)
@@ -154,8 +140,7 @@ static bool read_language(struct yk_encoder_settings *settings, const struct inp
                      input->place, YK_SHOWN(input->value));
 }
 
-static bool read_fingerprint(char out[YK_TLS_FINGERPRINT_SIZE],
-                             const struct yk_encoder_settings *settings, const struct input *input)
+static bool read_fingerprint(struct yk_encoder_settings *settings, const struct input *input)
 {
     if (strncmp(settings->source, "rtsp:", 5) == 0 || strncmp(settings->source, "rtmp:", 5) == 0 ||
         strncmp(settings->source, "srt:", 4) == 0) {
@@ -164,26 +149,11 @@ static bool read_fingerprint(char out[YK_TLS_FINGERPRINT_SIZE],
                          input->place, YK_URL_REDACTED(settings->source)) ||
                yk_mark_plain(input->why);
     }
-    return yk_fingerprint_parse(out, input->text) ||
+    return yk_fingerprint_parse(yk_encoder_member_in(settings, input->member), input->text) ||
            yk_refuse(input->why, YK_EXIT_CONFIG,
                      "%s: invalid value %s; use the certificate's SHA-256 fingerprint (64 hex "
                      "digits), or give yoke add a readable PEM or DER file",
                      input->place, YK_SHOWN(input->value));
-}
-
-static bool read_certificate(struct yk_encoder_settings *settings, const struct input *input)
-{
-    return read_fingerprint(settings->certificate, settings, input);
-}
-
-static bool read_former_certificate(struct yk_encoder_settings *settings, const struct input *input)
-{
-    return read_fingerprint(settings->former_certificate, settings, input);
-}
-
-static bool read_encrypt(struct yk_encoder_settings *settings, const struct input *input)
-{
-    return read_boolean(&settings->is_encrypted, input);
 }
 
 static bool read_first_channel(struct yk_encoder_settings *settings, const struct input *input)
@@ -199,11 +169,6 @@ static bool read_first_channel(struct yk_encoder_settings *settings, const struc
            yk_refuse(input->why, YK_EXIT_CONFIG,
                      "%s: invalid value %s; use " YK_TV_CHANNEL_FORMS ", as a string", input->place,
                      YK_SHOWN(input->value));
-}
-
-static bool read_zoom(struct yk_encoder_settings *settings, const struct input *input)
-{
-    return read_integer(&settings->page.zoom, YK_PAGE_ZOOM_MIN, YK_PAGE_ZOOM_MAX, input);
 }
 
 static bool read_token(struct yk_encoder_settings *settings, const struct input *input)
@@ -250,17 +215,9 @@ static bool read_time_zone(struct yk_encoder_settings *settings, const struct in
     return true;
 }
 
-static bool read_show_as_is(struct yk_encoder_settings *settings, const struct input *input)
-{
-    return read_boolean(&settings->page.shows_as_is, input);
-}
-
-static const struct member {
-    const char *name;
-    bool (*read)(struct yk_encoder_settings *settings, const struct input *input);
-    unsigned types;
-    const char *scope;
-} members[] = {YK_ENCODER_MEMBERS(MEMBER){.name = NULL}};
+/* In the order of yk_encoder_members. */
+static bool (*const checks[])(struct yk_encoder_settings *settings,
+                              const struct input *input) = {YK_ENCODER_MEMBERS(CHECK)};
 
 static bool refuse_unknown(const char *place, const char *shown, struct yk_refusal *why)
 {
@@ -318,19 +275,16 @@ bool yk_encoder_config_source(struct yk_encoder_settings *settings, const char *
 bool yk_encoder_config_member(struct yk_encoder_settings *settings, const char *name,
                               const json_t *value, const char *place, struct yk_refusal *why)
 {
-    const struct input input = {value, json_is_string(value) ? json_string_value(value) : "", place,
-                                why};
-    const struct member *member = members;
+    const struct yk_encoder_member *member = yk_encoder_member_find(name);
+    const struct input input = {member, value,
+                                json_is_string(value) ? json_string_value(value) : "", place, why};
 
-    while (strcmp(member->name, name) != 0) {
-        member++;
-        assert(member->name != NULL);
-    }
+    assert(member != NULL);
     if (settings->kind != NULL && (member->types & (1U << settings->kind->type)) == 0) {
         return yk_refuse(why, YK_EXIT_CONFIG, "%s: applies only to %s; remove it", place,
                          member->scope);
     }
-    return member->read(settings, &input);
+    return checks[member - yk_encoder_members](settings, &input);
 }
 
 bool yk_encoder_config_read(struct yk_encoder_settings *settings, const json_t *driver,
@@ -346,7 +300,8 @@ bool yk_encoder_config_read(struct yk_encoder_settings *settings, const json_t *
         !yk_encoder_config_source(settings, json_string_value(source), "driver.source", why)) {
         return false;
     }
-    for (const struct member *member = members; member->name != NULL; member++) {
+    for (const struct yk_encoder_member *member = yk_encoder_members; member->name != NULL;
+         member++) {
         const json_t *value = json_object_get(driver, member->name);
         char place[YK_JSON_PATH_MAX];
 
@@ -354,9 +309,8 @@ bool yk_encoder_config_read(struct yk_encoder_settings *settings, const json_t *
         if (value != NULL && source == NULL) {
             return yk_refuse(why, YK_EXIT_CONFIG,
                              "%s: requires driver.source, which is missing; %s", place,
-                             member->read == read_program || member->read == read_language
-                                 ? "for an external stream, move it to \"media\""
-                                 : "add a source or remove this member");
+                             member->is_in_media ? "for an external stream, move it to \"media\""
+                                                 : "add a source or remove this member");
         }
         if (value != NULL && !yk_encoder_config_member(settings, member->name, value, place, why)) {
             return false;

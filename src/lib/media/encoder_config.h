@@ -5,36 +5,11 @@
 #include <jansson.h>
 
 #include "base/refusal.h"
-#include "media/encoder_settings.h"
+#include "media/encoder_members.h"
 
 #define YK_SOURCE_FORMS                                                                         \
     "test, desktop, capture:/dev/video0, page:URL, file:/PATH, or an rtsp(s), rtmp(s), srt or " \
     "http(s) URL"
-
-/* The members that describe a source: name, the types that it applies to, and the same in words. */
-#define YK_ENCODER_MEMBERS(X)                                                           \
-    X(size, ALL_TYPES, "")                                                              \
-    X(frame_rate, ALL_TYPES, "")                                                        \
-    X(kbits_per_s, ALL_TYPES, "")                                                       \
-    X(encrypt, ALL_TYPES, "")                                                           \
-    X(max_pixels, ~(TYPE(TEST) | TYPE(PAGE)),                                           \
-      "a file, a network stream, a capture device or the desktop")                      \
-    X(seconds, TYPE(FILE) | TYPE(NETWORK) | TYPE(PAGE),                                 \
-      "a web page, a folder (file:/PATH) or a snapshot URL")                            \
-    X(cache_mb, TYPE(FILE), "a file or folder (file:/PATH)")                            \
-    X(audio, TYPE(CAPTURE) | TYPE(DESKTOP), "a capture device or the desktop")          \
-    X(program, TYPE(NETWORK), "a network stream")                                       \
-    X(language, TYPE(NETWORK) | TYPE(PAGE), "a network stream or a web page")           \
-    X(certificate, TYPE(NETWORK) | TYPE(PAGE), "a network stream or a web page")        \
-    X(former_certificate, TYPE(NETWORK) | TYPE(PAGE), "a network stream or a web page") \
-    X(first_channel, TYPE(NETWORK), "a network stream")                                 \
-    X(zoom, TYPE(PAGE), "a web page")                                                   \
-    X(token, TYPE(PAGE), "a web page")                                                  \
-    X(allow, TYPE(PAGE), "a web page")                                                  \
-    X(time_zone, TYPE(PAGE), "a web page")                                              \
-    X(show_as_is, TYPE(PAGE), "a web page")
-#define YK_ENCODER_MEMBER_NAME(name, ...) #name,
-#define YK_ENCODER_MEMBER_NAMES YK_ENCODER_MEMBERS(YK_ENCODER_MEMBER_NAME)
 
 /* Resets `settings`, and sets its kind and source. */
 bool yk_encoder_config_source(struct yk_encoder_settings *settings, const char *source,

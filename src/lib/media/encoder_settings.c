@@ -6,10 +6,11 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "media/encoder_members.h"
+
 enum { SOURCE = 1, GROUP, PORT, INTERFACE, SIZE, FRAME_RATE, KBITS_PER_S, FIRST_OPTION };
 
 #define RATE_PRECISION 0.005 /* 23.976 is also written as 23.98 */
-#define SHOW_AS_IS "show_as_is=1"
 
 double yk_encoder_frame_rate(double number)
 {
@@ -70,23 +71,11 @@ void yk_encoder_settings_set_defaults(struct yk_encoder_settings *settings)
     }
 }
 
-static bool read_positive(int *value, const char *text)
-{
-    char extra;
-
-    return sscanf(text, "%7d%c", value, &extra) == 1 && *value > 0;
-}
-
 static bool read_rate(double *rate, const char *text)
 {
     char extra;
 
     return sscanf(text, "%lf%c", rate, &extra) == 1 && (*rate = yk_encoder_frame_rate(*rate)) > 0;
-}
-
-static bool read_text(char *out, size_t capacity, const char *text)
-{
-    return (size_t)snprintf(out, capacity, "%s", text) < capacity;
 }
 
 static bool read_size(struct yk_encoder_settings *settings, const char *text)
@@ -103,7 +92,8 @@ static bool read_video(struct yk_encoder_settings *settings, char **argv)
     settings->has_kbits_per_s = strcmp(argv[KBITS_PER_S], YK_ENCODER_AUTO) != 0;
     return read_size(settings, argv[SIZE]) &&
            (!settings->has_frame_rate || read_rate(&settings->frame_rate, argv[FRAME_RATE])) &&
-           (!settings->has_kbits_per_s || read_positive(&settings->kbits_per_s, argv[KBITS_PER_S]));
+           (!settings->has_kbits_per_s ||
+            yk_encoder_number_parse(&settings->kbits_per_s, argv[KBITS_PER_S]));
 }
 
 static bool skip_prefix(const char **text, const char *prefix)
@@ -116,50 +106,25 @@ static bool skip_prefix(const char **text, const char *prefix)
 
 static bool read_page_option(struct yk_encoder_settings *settings, const char *text)
 {
-    struct yk_page_options *page = &settings->page;
-
-    if (strcmp(text, SHOW_AS_IS) == 0) {
-        page->shows_as_is = true;
-        return true;
-    }
-    return skip_prefix(&text, "size=")          ? read_size(settings, text)
-           : skip_prefix(&text, "seconds=")     ? read_positive(&settings->seconds, text)
-           : skip_prefix(&text, "zoom=")        ? read_positive(&page->zoom, text)
-           : skip_prefix(&text, "token=")       ? read_text(page->token, sizeof page->token, text)
-           : skip_prefix(&text, "certificate=") ? yk_fingerprint_parse(settings->certificate, text)
-           : skip_prefix(&text, "language=")    ? yk_language_parse_tag(settings->language, text)
-           : skip_prefix(&text, YK_ENCODER_FORMER)
-               ? yk_fingerprint_parse(settings->former_certificate, text)
-           : skip_prefix(&text, "allow=")
-               ? read_text(page->allow, sizeof page->allow, text)
-               : skip_prefix(&text, "time_zone=") &&
-                     read_text(page->time_zone, sizeof page->time_zone, text);
+    return skip_prefix(&text, "size=") ? read_size(settings, text)
+                                       : yk_encoder_member_parse(settings, text, YK_WITH_PAGE);
 }
 
 const char *yk_encoder_settings_write_source(char out[YK_SOURCE_PACKET_MAX],
                                              const struct yk_encoder_settings *settings)
 {
     struct yk_encoder_settings full = *settings;
+    char option[YK_ENCODER_OPTION_MAX];
 
     snprintf(out, YK_SOURCE_PACKET_MAX, "%s", full.source);
-    if (full.kind->type == YK_SOURCE_PAGE) {
-        set_page_defaults(&full);
-        yk_append(out, YK_SOURCE_PACKET_MAX, "\n",
-                  "size=%dx%d\nseconds=%d\nzoom=%d\ntoken=%s\nallow=%s\ntime_zone=%s", full.width,
-                  full.height, full.seconds, full.page.zoom, full.page.token, full.page.allow,
-                  full.page.time_zone);
-        if (full.certificate[0] != '\0') {
-            yk_append(out, YK_SOURCE_PACKET_MAX, "\n", "certificate=%s", full.certificate);
-        }
-        if (full.former_certificate[0] != '\0') {
-            yk_append(out, YK_SOURCE_PACKET_MAX, "\n", YK_ENCODER_FORMER "%s",
-                      full.former_certificate);
-        }
-        if (full.language[0] != '\0') {
-            yk_append(out, YK_SOURCE_PACKET_MAX, "\n", "language=%s", full.language);
-        }
-        if (full.page.shows_as_is) {
-            yk_append(out, YK_SOURCE_PACKET_MAX, "\n", SHOW_AS_IS);
+    if (full.kind->type != YK_SOURCE_PAGE) {
+        return out;
+    }
+    set_page_defaults(&full);
+    yk_append(out, YK_SOURCE_PACKET_MAX, "\n", "size=%dx%d", full.width, full.height);
+    for (const struct yk_encoder_member *at = yk_encoder_members; at->name != NULL; at++) {
+        if (yk_encoder_member_write(option, &full, at, YK_WITH_PAGE)) {
+            yk_append(out, YK_SOURCE_PACKET_MAX, "\n", "%s", option);
         }
     }
     return out;
@@ -180,7 +145,8 @@ static bool read_source(struct yk_encoder_settings *settings, char *argument, in
         return false;
     }
     if (!yk_source_kind_has_url(settings->kind)) {
-        return read_text(settings->source, sizeof settings->source, source);
+        return (size_t)snprintf(settings->source, sizeof settings->source, "%s", source) <
+               sizeof settings->source;
     }
     is_valid = yk_url_normalize(settings->source, source);
     while (is_valid && lines != NULL) {
@@ -200,36 +166,17 @@ static bool read_option(struct yk_encoder_settings *settings, const char *text)
         settings->is_auto = true;
         return !settings->has_size;
     }
-    if (skip_prefix(&text, "max_pixels=")) {
-        return read_positive(&settings->max_pixels, text);
-    }
     if (skip_prefix(&text, YK_ENCODER_CACHE)) {
         settings->cache = text;
         return true;
     }
     if (skip_prefix(&text, "cache_mb=")) {
-        return read_positive(&settings->cache_mb, text);
-    }
-    if (skip_prefix(&text, "seconds=")) {
-        return read_positive(&settings->seconds, text);
-    }
-    if (skip_prefix(&text, "program=")) {
-        return read_positive(&settings->program, text);
+        return yk_encoder_number_parse(&settings->cache_mb, text);
     }
     if (skip_prefix(&text, "ttl=")) {
-        return read_positive(&settings->ttl, text) && settings->ttl <= UINT8_MAX;
+        return yk_encoder_number_parse(&settings->ttl, text) && settings->ttl <= UINT8_MAX;
     }
-    if (skip_prefix(&text, "certificate=")) {
-        return yk_fingerprint_parse(settings->certificate, text);
-    }
-    if (skip_prefix(&text, YK_ENCODER_FORMER)) {
-        return yk_fingerprint_parse(settings->former_certificate, text);
-    }
-    if (skip_prefix(&text, "audio=")) {
-        return read_text(settings->audio, sizeof settings->audio, text);
-    }
-    return skip_prefix(&text, "language=") &&
-           read_text(settings->language, sizeof settings->language, text);
+    return yk_encoder_member_parse(settings, text, YK_AS_ARGUMENT);
 }
 
 bool yk_encoder_settings_read(struct yk_encoder_settings *settings, int argc, char **argv,
@@ -241,7 +188,7 @@ bool yk_encoder_settings_read(struct yk_encoder_settings *settings, int argc, ch
         .group.sin_family = AF_INET, .ttl = 1, .cache_mb = YK_CACHE_MB_DEFAULT};
     if (argc < FIRST_OPTION || !read_source(settings, argv[SOURCE], input) ||
         inet_pton(AF_INET, argv[GROUP], &settings->group.sin_addr) != 1 ||
-        !read_positive(&port, argv[PORT]) || port > UINT16_MAX ||
+        !yk_encoder_number_parse(&port, argv[PORT]) || port > UINT16_MAX ||
         inet_pton(AF_INET, argv[INTERFACE], &settings->interface) != 1 ||
         !read_video(settings, argv)) {
         return false;

@@ -2,9 +2,9 @@
  *
  *   yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS SIZE FRAME-RATE KBITS-PER-S [NAME=VALUE]...
  *
- * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is max_pixels, seconds, audio, program,
- * language, certificate, former_certificate, ttl, key, cache, cache_mb or size. A SIZE of "auto"
- * stands for a node without "driver.size"; "size=auto" follows for one that sets it to "auto".
+ * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is ttl, key, cache, cache_mb, size, or a
+ * member that encoder_members.h passes as an argument. A SIZE of "auto" stands for a node without
+ * "driver.size"; "size=auto" follows for one that sets it to "auto".
  * If SOURCE is "-", the first packet on standard input holds it, which keeps a password out of ps.
  * For a web page or a probe, lines of NAME=VALUE may follow in that packet.
  * With "key=-", the next packet is a struct yk_sealer, and the stream is encrypted. */
@@ -19,11 +19,9 @@
 #include "media/source_kind.h"
 #include "media/url.h"
 
-#define YK_ENCODER_USAGE                                                                 \
-    "usage: yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS WIDTHxHEIGHT FRAME-RATE "   \
-    "KBITS-PER-S [max_pixels=N] [seconds=N] [audio=DEVICE] [program=N] [language=CODE] " \
-    "[certificate=SHA256] [former_certificate=SHA256] [ttl=N] [key=-] [cache=FOLDER] "   \
-    "[cache_mb=N] [size=auto]\n"
+#define YK_ENCODER_USAGE                                                               \
+    "usage: yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS WIDTHxHEIGHT FRAME-RATE " \
+    "KBITS-PER-S [NAME=VALUE]...\n"
 #define YK_ENCODER_KEY_ON_INPUT "key=-"
 #define YK_ENCODER_CACHE "cache="
 #define YK_ENCODER_FORMER "former_certificate="
@@ -39,6 +37,7 @@
 #define YK_PIXELS_MAX (3840 * 2160)
 #define YK_LONG_SIDE_MIN 160
 #define YK_SHORT_SIDE_MIN 90
+#define YK_PIXELS_MIN (YK_LONG_SIDE_MIN * YK_SHORT_SIDE_MIN)
 #define YK_FRAME_RATE_DEFAULT 30
 #define YK_FRAME_RATE_MAX 60
 #define YK_CACHE_MB_DEFAULT 4000

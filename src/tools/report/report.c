@@ -6,6 +6,7 @@
 #include "base/members.h"
 #include "command/verbs.h"
 #include "config/guard.h"
+#include "media/encoder_members.h"
 #include "media/source_kind.h"
 #include "media/url.h"
 #include "report/files.h"
@@ -19,12 +20,12 @@
     COMMAND(title, "journalctl", "--no-pager", "--no-hostname", "--reverse", "--lines=200", \
             "--output=short-iso", __VA_ARGS__)
 
-/* The members whose values are shown, by the last part of their names. */
+/* The members whose values are shown, by the last part of their names. Those of a source are in
+ * encoder_members.h. */
 static const char public_members[] =
-    " id name role kind type player interface group port host sender channel ttl hold_ms size "
-    "frame_rate max_pixels kbits_per_s seconds audio audio_output program language blank_after "
-    "device address input encrypt usbipd sockets listen time_zone log_level mode "
-    "audio_channel analog_volume cache_mb first_channel zoom allow show_as_is ";
+    " id name role kind type player interface group port host sender channel ttl hold_ms "
+    "audio_output program language blank_after device address input encrypt usbipd sockets listen "
+    "time_zone log_level mode audio_channel analog_volume ";
 
 static void print_first_line(const char *path)
 {
@@ -42,20 +43,27 @@ static void print_files(const char *const *patterns)
     }
 }
 
-static void print_member(const char *name, const json_t *value)
+static bool is_public(const char *name)
 {
-    const char *dot = strrchr(name, '.'), *text = json_string_value(value);
+    const char *dot = strrchr(name, '.'), *last = dot != NULL ? dot + 1 : name;
+    const struct yk_encoder_member *member = yk_encoder_member_find(last);
     char word[YK_JSON_PATH_MAX + 2];
 
-    snprintf(word, sizeof word, " %s ", dot != NULL ? dot + 1 : name);
+    snprintf(word, sizeof word, " %s ", last);
+    return strstr(public_members, word) != NULL || (member != NULL && member->is_public);
+}
+
+static void print_member(const char *name, const json_t *value)
+{
+    const char *text = json_string_value(value);
+
     if (text != NULL && strcmp(name, "driver.source") == 0) {
         const struct yk_source_kind *kind = yk_source_kind_of(text);
 
         text = kind != NULL && !yk_source_kind_has_url(kind) ? text : YK_URL_REDACTED(text);
         printf("  %s: %s\n", name, text);
     } else {
-        printf("  %s: %s\n", name,
-               strstr(public_members, word) != NULL ? YK_SHOWN(value) : "(set)");
+        printf("  %s: %s\n", name, is_public(name) ? YK_SHOWN(value) : "(set)");
     }
 }
 

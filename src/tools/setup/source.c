@@ -27,12 +27,10 @@
 /* An option that becomes a member of the configuration. */
 struct setting {
     const char *option, *member;
-    const char *value;      /* NULL: not given */
-    const char *prompt;     /* NULL: it is not prompted for */
-    const char *fallback;   /* the answer that leaves the member out */
-    bool selects_in_stream; /* also applies to an external stream */
-    bool is_text;           /* even if it looks like a number */
-    bool is_flag;           /* any value stands for true */
+    const char *value;    /* NULL: not given */
+    const char *prompt;   /* NULL: it is not prompted for */
+    const char *fallback; /* the answer that leaves the member out */
+    bool is_text;         /* even if it looks like a number */
 };
 
 static bool as_usage_error(const char *option, struct yk_refusal *why)
@@ -229,16 +227,17 @@ static json_t *value_of(const char *text)
 static bool apply(json_t *object, struct yk_encoder_settings *settings,
                   const struct setting *setting, struct yk_refusal *why)
 {
+    const struct yk_encoder_member *member = yk_encoder_member_find(setting->member);
     json_t *value;
 
-    if (settings->kind == NULL && !setting->selects_in_stream) {
+    if (settings->kind == NULL && !member->is_in_media) {
         return yk_refuse(why, YK_EXIT_USAGE,
                          "%s: requires --from; an external stream is played as it is sent",
                          setting->option);
     }
-    value = setting->is_flag   ? json_true()
-            : setting->is_text ? json_string(setting->value)
-                               : value_of(setting->value);
+    value = member->form == YK_FORM_FLAG ? json_true()
+            : setting->is_text           ? json_string(setting->value)
+                                         : value_of(setting->value);
     if (!yk_encoder_config_member(settings, setting->member, value, setting->option, why)) {
         json_decref(value);
         return as_usage_error(setting->option, why);
@@ -383,14 +382,14 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
                                : "1280x720"},
         {"--frame-rate", "frame_rate", options->frame_rate, "Frame rate",
          .fallback = follows ? "original" : "30"},
-        {"--program", "program", options->program, .selects_in_stream = true},
-        {"--language", "language", options->language, .selects_in_stream = true},
+        {"--program", "program", .value = options->program},
+        {"--language", "language", .value = options->language},
         {"--certificate", "certificate", .value = has_file ? fingerprint : options->certificate},
         {"--zoom", "zoom", .value = options->zoom},
         {"--token", "token", token, .is_text = true},
         {"--allow", "allow", options->allow, .is_text = true},
         {"--time-zone", "time_zone", options->time_zone, .is_text = true},
-        {"--show-as-is", "show_as_is", options->show_as_is ? "" : NULL, .is_flag = true},
+        {"--show-as-is", "show_as_is", .value = options->show_as_is ? "" : NULL},
         {"--first-channel", "first_channel", options->first_channel,
          prompts && strstr(settings->source, YK_CHANNEL_MARK) != NULL ? "First TV channel" : NULL,
          "none", .is_text = true},
