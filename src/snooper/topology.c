@@ -78,7 +78,7 @@ static void print_node(const struct yk_topology *topology, FILE *out, const stru
 {
     const struct yk_peers *peers = &topology->snoop->observer->site.peers;
     char label[YK_LABEL_MAX], media[YK_MEDIA_TEXT_MAX] = "", trouble[YK_TROUBLE_MAX];
-    struct yk_node_verdict verdict = yk_verdict_of(peers, peer);
+    struct yk_condition condition = yk_condition_of(peers, peer);
     struct yk_peer_text text;
     struct yk_notes notes;
 
@@ -89,10 +89,11 @@ static void print_node(const struct yk_topology *topology, FILE *out, const stru
     yk_print(out, "%s%s  %s %s  %s%s%s", before, yk_label(label, peers, &peer->entry.id),
              yk_kind_name(peer->kind), yk_role_label(peer), yk_presence_label(peer),
              media[0] != '\0' ? "  " : "", media);
-    if (yk_verdict_text(trouble, &topology->snoop->observer->site, peer, &verdict, topology->now)) {
+    if (yk_verdict_text(trouble, &topology->snoop->observer->site, peer, &condition.verdict,
+                        topology->now)) {
         yk_print(out, "        %s", trouble);
     }
-    yk_notes_of(&notes, peers, peer, &verdict);
+    yk_notes_of(&notes, peers, peer, &condition);
     for (size_t i = 0; i < notes.count; i++) {
         yk_print(out, "        %s", notes.list[i].text);
     }

@@ -36,6 +36,7 @@ struct yk_peer {
     bool is_counted;   /* in yk_peers.census */
     bool is_asked_on;  /* a newer power=on was heard since its last announcement */
     bool lacks_stream; /* it reports no-stream, and not because it has only just joined the group */
+    bool was_silent;   /* see yk_peers_remember_silence */
     yk_faults faults;  /* as announced; read them with yk_faults_of (diagnosis/verdict.h) */
     int64_t clock_ahead_ms; /* timestamp of its last announcement minus our clock */
     yk_time last_ann;

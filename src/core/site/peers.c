@@ -522,6 +522,15 @@ const struct yk_peer *yk_peers_next_paired(const struct yk_peers *peers,
     return peer == NULL && !lacks_stream ? next_paired(peers, producer, true, NULL) : peer;
 }
 
+void yk_peers_remember_silence(struct yk_peers *peers, const struct yk_id *source, bool was_silent)
+{
+    struct yk_peer *peer = yk_table_find(&peers->table, source);
+
+    if (peer != NULL) {
+        peer->was_silent = was_silent;
+    }
+}
+
 bool yk_peers_show_as_fallback(const struct yk_peers *peers, const struct yk_id *producer)
 {
     const struct yk_peer *peer = NULL;

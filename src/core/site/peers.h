@@ -92,6 +92,9 @@ const struct yk_peer *yk_peers_next_paired(const struct yk_peers *peers,
                                            const struct yk_peer *peer);
 /* True if a live screen shows this producer as its fallback. */
 bool yk_peers_show_as_fallback(const struct yk_peers *peers, const struct yk_id *producer);
+/* For an observer that keeps a history: the source was found to send nothing, and no screen has
+ * received its stream since. */
+void yk_peers_remember_silence(struct yk_peers *peers, const struct yk_id *source, bool was_silent);
 /* Iterates over the other live peers with this source's network, group, port and sender, such as
  * the programs of a multiplex. Start with `peer` NULL. */
 const struct yk_peer *yk_peers_next_sibling(const struct yk_peers *peers,

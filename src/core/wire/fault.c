@@ -99,6 +99,14 @@ yk_faults yk_faults_common(yk_faults a, yk_faults b)
     return a;
 }
 
+yk_faults yk_faults_without(yk_faults a, yk_faults b)
+{
+    for (size_t i = 0; i < WORDS; i++) {
+        a.words[i] &= ~b.words[i];
+    }
+    return a;
+}
+
 enum yk_fault yk_faults_next(yk_faults *faults)
 {
     for (unsigned i = 0; i < WORDS; i++) {
@@ -124,6 +132,21 @@ yk_faults yk_faults_in(yk_faults faults, unsigned classes)
         }
     }
     return found;
+}
+
+enum yk_fault yk_caution_in(yk_faults warnings)
+{
+    enum yk_fault caution = YK_FAULT_NONE;
+
+    while (yk_faults_any(warnings)) {
+        enum yk_fault warning = yk_faults_next(&warnings);
+
+        if (yk_fault_info(warning)->hint != NULL &&
+            (caution == YK_FAULT_NONE || yk_fault_info(caution)->owner == YK_BLAME_SOURCE)) {
+            caution = warning;
+        }
+    }
+    return caution;
 }
 
 yk_faults yk_faults_split(yk_faults *faults)

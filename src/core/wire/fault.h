@@ -100,10 +100,13 @@ bool yk_faults_any(yk_faults faults);
 bool yk_faults_equal(yk_faults a, yk_faults b);
 yk_faults yk_faults_merge(yk_faults a, yk_faults b);
 yk_faults yk_faults_common(yk_faults a, yk_faults b);
+yk_faults yk_faults_without(yk_faults a, yk_faults b);
 /* Those that are in any of the classes. */
 yk_faults yk_faults_in(yk_faults faults, unsigned classes);
 /* Removes and returns the first fault of a set; YK_FAULT_NONE when it is empty. */
 enum yk_fault yk_faults_next(yk_faults *faults);
+/* The first caution of a set, or YK_FAULT_NONE. A screen's own comes before its source's. */
+enum yk_fault yk_caution_in(yk_faults warnings);
 /* Removes and returns those that are announced in `warnings`. */
 yk_faults yk_faults_split(yk_faults *faults);
 /* Writes a member that is an array of codes. */

@@ -48,5 +48,7 @@ enum yk_audience yk_audience_of(const struct yk_peers *peers, const struct yk_pe
             audience = other;
         }
     }
-    return audience;
+    return audience == YK_AUDIENCE_UNKNOWN && is_missed && source->was_silent
+               ? YK_AUDIENCE_GETS_NOTHING
+               : audience;
 }

@@ -6,8 +6,9 @@
 
 enum yk_audience {
     YK_AUDIENCE_UNKNOWN,
-    YK_AUDIENCE_RECEIVES,    /* at least one screen does */
-    YK_AUDIENCE_GETS_NOTHING /* none does, and screens on two or more hosts report that */
+    YK_AUDIENCE_RECEIVES, /* at least one screen does */
+    /* None does, and screens on two hosts report that. One is enough if the source `was_silent`. */
+    YK_AUDIENCE_GETS_NOTHING
 };
 
 /* The screens of other sources with the same stream count too. */

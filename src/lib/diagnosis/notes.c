@@ -6,7 +6,6 @@
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
 #include "diagnosis/usb.h"
-#include "diagnosis/warnings.h"
 #include "media/playback.h"
 
 __attribute__((format(printf, 3, 4))) static void add(struct yk_notes *notes, const char *topic,
@@ -17,7 +16,7 @@ __attribute__((format(printf, 3, 4))) static void add(struct yk_notes *notes, co
     if (notes->count == YK_NOTES_MAX) {
         return;
     }
-    notes->list[notes->count].topic = topic;
+    notes->list[notes->count] = (struct yk_note){.topic = topic};
     va_start(arguments, format);
     vsnprintf(notes->list[notes->count++].text, YK_NOTE_MAX, format, arguments);
     va_end(arguments);
@@ -73,21 +72,44 @@ static bool is_of_playback(enum yk_fault fault)
     return false;
 }
 
-static void add_warnings(struct yk_notes *notes, const struct yk_peers *peers,
-                         const struct yk_peer *screen)
+/* A source's evidence describes the warnings of its driver, unless the verdict's text has it. */
+static enum yk_fault quoted_warning(const struct yk_peer *peer, yk_faults warnings)
 {
-    for (yk_faults faults = yk_warnings_of(peers, screen); yk_faults_any(faults);) {
-        enum yk_fault fault = yk_faults_next(&faults);
-        const struct yk_fault_info *info = yk_fault_info(fault);
-        char report[YK_NOTE_MAX];
+    yk_faults announced = yk_faults_of(peer);
+    enum yk_fault first = yk_faults_next(&announced);
 
-        if (yk_warning_report(report, screen, fault)) {
-            add(notes, "warning", "%s [%s]", report, info->code);
-        } else if (!is_of_playback(fault)) {
-            add(notes, "warning", "%s; %s [%s]", info->detail, yk_peer_remedy(screen, fault).text,
+    return peer->role == YK_ROLE_PRODUCER && peer->state == YK_STATE_ACTIVE &&
+                   yk_faults_has(warnings, first) && !yk_fault_is(first, YK_IS_OF_TUNER)
+               ? first
+               : YK_FAULT_NONE;
+}
+
+static void add_warnings(struct yk_notes *notes, const struct yk_peer *peer, yk_faults warnings)
+{
+    const enum yk_fault quoted = quoted_warning(peer, warnings);
+
+    while (yk_faults_any(warnings) && notes->count < YK_NOTES_MAX) {
+        enum yk_fault fault = yk_faults_next(&warnings);
+        const struct yk_fault_info *info = yk_fault_info(fault);
+        char own[YK_REPORT_DETAIL_MAX + 1];
+
+        if (fault == quoted && yk_plain(own, sizeof own, yk_peer_text(peer).evidence)[0] != '\0') {
+            add(notes, "warning", "%s [%s]", own, info->code);
+            notes->list[notes->count - 1].remedy =
+                yk_fault_is(fault, YK_IS_SELF_DESCRIBED) ? YK_FAULT_NONE : fault;
+        } else if (peer->role == YK_ROLE_CONSUMER && yk_warning_report(own, peer, fault)) {
+            add(notes, "warning", "%s [%s]", own, info->code);
+        } else if (peer->role == YK_ROLE_PRODUCER || !is_of_playback(fault)) {
+            add(notes, "warning", "%s; %s [%s]", info->detail, yk_peer_remedy(peer, fault).text,
                 info->code);
         }
     }
+}
+
+void yk_warning_notes(struct yk_notes *notes, const struct yk_peer *peer, yk_faults warnings)
+{
+    notes->count = 0;
+    add_warnings(notes, peer, warnings);
 }
 
 /* Explains why a USB port without a fault lacks devices. */
@@ -119,8 +141,9 @@ static void add_channel(struct yk_notes *notes, const struct yk_tuned *tuned)
 }
 
 void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const struct yk_peer *peer,
-                 const struct yk_node_verdict *verdict)
+                 const struct yk_condition *condition)
 {
+    const struct yk_node_verdict *verdict = &condition->verdict;
     char label[YK_LABEL_MAX];
 
     notes->count = 0;
@@ -128,6 +151,7 @@ void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const str
         add_channel(notes, &peer->traits.tuned);
     }
     if (peer->role != YK_ROLE_CONSUMER) {
+        add_warnings(notes, peer, condition->warnings);
         return;
     }
     add_power(notes, peer, verdict->off);
@@ -139,7 +163,7 @@ void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const str
     }
     if (verdict->fallback.size > 0) {
         add(notes, "fallback", "%s the fallback %s until %s has a picture again",
-            yk_caution_in(peer->faults) != YK_FAULT_NONE ? "switched to" : "showing",
+            condition->playing.size > 0 ? "showing" : "switched to",
             yk_label(label, peers, &verdict->fallback), peer->pairing.producer.text);
     }
     if (!yk_can_reach(yk_peers_find(peers, &peer->settings.fallback), peer)) {
@@ -153,7 +177,7 @@ void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const str
         add_usb(notes, peers, peer);
     }
     add_refusals(notes, peer);
-    add_warnings(notes, peers, peer);
+    add_warnings(notes, peer, condition->warnings);
 }
 
 enum yk_unshown yk_unshown_of(const struct yk_peer *peer)

@@ -2,7 +2,7 @@
  * is muted or shows its fallback, its TV channel, and its warnings. */
 #pragma once
 
-#include "diagnosis/verdict.h"
+#include "diagnosis/condition.h"
 
 #define YK_NOTES_MAX 8
 #define YK_NOTE_MAX 512       /* bytes */
@@ -13,12 +13,15 @@ struct yk_notes {
     struct yk_note {
         const char *topic;      /* "display", "volume", "fallback", "tuner", "media" or "warning" */
         char text[YK_NOTE_MAX]; /* not escaped */
+        enum yk_fault remedy;   /* a warning whose remedy the text may lack, or YK_FAULT_NONE */
     } list[YK_NOTES_MAX];
 };
 
-/* Leaves out what yk_playback_warning and yk_source_warning (trouble.h) report. */
+/* Leaves out what yk_playback_warning (trouble.h) reports. */
 void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const struct yk_peer *peer,
-                 const struct yk_node_verdict *verdict);
+                 const struct yk_condition *condition);
+/* Only the notes about these warnings of the node. */
+void yk_warning_notes(struct yk_notes *notes, const struct yk_peer *peer, yk_faults warnings);
 
 /* Why a screen does not show its name when asked, as far as it announces that. */
 enum yk_unshown {

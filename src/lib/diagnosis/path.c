@@ -13,7 +13,6 @@
 #include "diagnosis/path_playback.h"
 #include "diagnosis/path_walk.h"
 #include "diagnosis/usb.h"
-#include "diagnosis/warnings.h"
 #include "media/protocol.h"
 
 /* Fails if this host has a problem that `is_meant` selects, because all
@@ -316,11 +315,11 @@ static bool check_tv(struct yk_walk *walk)
 }
 
 /* Comes before the route's checks, so that it is shown whichever of them fails. */
-static bool check_notes(struct yk_walk *walk)
+static bool check_notes(struct yk_walk *walk, const struct yk_condition *condition)
 {
     struct yk_notes notes;
 
-    yk_notes_of(&notes, walk->peers, walk->consumer, &walk->checks->verdict);
+    yk_notes_of(&notes, walk->peers, walk->consumer, condition);
     for (size_t i = 0; i < notes.count; i++) {
         if (strcmp(notes.list[i].topic, YK_NOTE_MEDIA) != 0) {
             yk_walk_unchecked(walk, notes.list[i].topic, "", "%s", notes.list[i].text);
@@ -395,11 +394,12 @@ static bool check_producer(struct yk_walk *walk)
 static void at_source(const struct yk_walk *walk, char *next)
 {
     const struct yk_peer *source = walk->producer;
+    const struct yk_node_verdict own = yk_verdict_of(walk->peers, source);
 
     if (walk->checks->verdict.cause == YK_FAULT_TUNER_STANDBY) {
         snprintf(next, YK_CHECK_NEXT_MAX, "yoke set %s tv_channel=CHANNEL%s", source->entry.id.text,
                  walk->facts->options);
-    } else if (yk_verdict_of(walk->peers, source).fault == YK_FAULT_SOURCE_SILENT) {
+    } else if (own.fault == YK_FAULT_SOURCE_SILENT || own.is_from_screens) {
         snprintf(next, YK_CHECK_NEXT_MAX, "yoke snoop --media %s --for 5 -q%s",
                  source->entry.id.text, walk->facts->options);
     } else if (source->traits.device[0] != '\0' && source->state == YK_STATE_ERROR) {
@@ -409,14 +409,30 @@ static void at_source(const struct yk_walk *walk, char *next)
     }
 }
 
+/* Adds a check for each warning of the source, apart from those in `known`. Only the first is
+ * called `name`. False if there is none. */
+static bool warn_of_source(struct yk_walk *walk, const char *name, yk_faults known)
+{
+    struct yk_condition condition = yk_condition_of(walk->peers, walk->producer);
+    struct yk_notes notes;
+
+    yk_warning_notes(&notes, walk->producer, yk_faults_without(condition.warnings, known));
+    for (size_t i = 0; i < notes.count; i++) {
+        yk_walk_unchecked(walk, i == 0 ? name : "warning",
+                          yk_peer_remedy(walk->producer, notes.list[i].remedy).text, "%s",
+                          notes.list[i].text);
+    }
+    return notes.count > 0;
+}
+
 static bool check_source(struct yk_walk *walk)
 {
     const struct yk_node_verdict *verdict = &walk->checks->verdict;
     char text[YK_TROUBLE_MAX], next[YK_CHECK_NEXT_MAX];
 
     if (!verdict->is_inherited) {
-        return !yk_source_warning(text, walk->producer) ||
-               yk_walk_unchecked(walk, "source", "", "%s", text);
+        warn_of_source(walk, "source", YK_FAULTS(YK_FAULT_TUNER_STANDBY)); /* the notes have it */
+        return true;
     }
     yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now);
     if (verdict->fault == YK_FAULT_NO_STREAM && walk->facts->is_here) {
@@ -466,11 +482,12 @@ static bool check_own_health(struct yk_walk *walk)
         return false;
     }
     if (yk_verdict_text(text, walk->facts->site, source, verdict, walk->facts->now)) {
+        warn_of_source(walk, "warning", YK_NO_FAULTS);
         at_source(walk, next);
         return yk_walk_broken(walk, "source", next, "%s", text);
     }
-    if (yk_source_warning(text, source)) {
-        return yk_walk_unchecked(walk, "source", "", "%s", text);
+    if (warn_of_source(walk, "source", YK_NO_FAULTS)) {
+        return true;
     }
     yk_plain(text, sizeof text, yk_peer_text(source).evidence);
     return yk_walk_ok(walk, "source", "%s%s%s", yk_state_name(source->state),
@@ -524,12 +541,18 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
         walk.producer =
             checks->is_of_source ? consumer : yk_peers_find(peers, &consumer->pairing.producer);
     }
-    checks->warnings = yk_warnings_of(peers, consumer);
+
+    const struct yk_condition condition =
+        consumer != NULL
+            ? yk_condition_of(peers, consumer)
+            : (struct yk_condition){
+                  .verdict = yk_verdict_make(YK_FAULT_OFFLINE, &facts->consumer, YK_ROLE_CONSUMER)};
+
+    checks->verdict = condition.verdict;
+    checks->warnings = condition.warnings;
+    checks->playing = condition.playing;
     checks->count = 0;
     checks->is_host_at_fault = checks->is_wall_incomplete = false;
-    checks->verdict = consumer != NULL
-                          ? yk_verdict_of(peers, consumer)
-                          : yk_verdict_make(YK_FAULT_OFFLINE, &facts->consumer, YK_ROLE_CONSUMER);
     if ((facts->is_here && !check_host(&walk, is_own_fault)) ||
         !check_received(&walk, consumer, &facts->consumer, "heard") || !check_key(&walk) ||
         !check_one_sender(&walk, consumer) || !yk_walk_relayed_clock(&walk) ||
@@ -541,7 +564,7 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
                yk_walk_desk(&walk);
     }
 
-    bool has_passed = check_tv(&walk) && check_notes(&walk) && yk_walk_wall(&walk) &&
+    bool has_passed = check_tv(&walk) && check_notes(&walk, &condition) && yk_walk_wall(&walk) &&
                       check_version(&walk) && check_device(&walk) && check_paired(&walk) &&
                       check_producer(&walk) && yk_walk_reach(&walk) && check_source(&walk) &&
                       check_media(&walk) &&

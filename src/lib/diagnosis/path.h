@@ -6,8 +6,8 @@
 #include "diagnosis/notes.h"
 #include "diagnosis/trouble.h"
 
-#define YK_PATH_CHECKS_MAX (25 + YK_NOTES_MAX)
-#define YK_CHECK_NEXT_MAX 512 /* bytes of a command to run next */
+#define YK_PATH_CHECKS_MAX (25 + 2 * YK_NOTES_MAX) /* the notes of a screen and of its source */
+#define YK_CHECK_NEXT_MAX 512                      /* bytes of a command to run next */
 enum yk_verdict {
     YK_CHECK_OK = 1,
     YK_CHECK_BROKEN,   /* the check failed; it is the last one, except for a desk's keyboard */
@@ -55,6 +55,7 @@ struct yk_path_facts {
 struct yk_path_checks {
     struct yk_node_verdict verdict;
     bool is_of_source, is_usb;
+    struct yk_id playing;    /* see struct yk_condition */
     yk_faults warnings;      /* of the node itself; they fail no check */
     bool is_host_at_fault;   /* the broken check is a finding about this host */
     bool is_wall_incomplete; /* also only a warning */

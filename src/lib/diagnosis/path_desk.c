@@ -40,9 +40,9 @@ static void add_warnings(struct yk_walk *walk, const struct yk_peer *node)
 
     if (first != YK_FAULT_NONE && node != walk->consumer) {
         walk->checks->warnings = yk_faults_merge(walk->checks->warnings, all);
-        yk_walk_unchecked(walk, "warning", "", "%s: %s [%s]", node->entry.id.text,
-                          yk_plain(text, sizeof text, yk_peer_text(node).evidence),
-                          yk_fault_info(first)->code);
+        yk_walk_unchecked(
+            walk, "warning", yk_peer_remedy(node, first).text, "%s: %s [%s]", node->entry.id.text,
+            yk_plain(text, sizeof text, yk_peer_text(node).evidence), yk_fault_info(first)->code);
     }
 }
 

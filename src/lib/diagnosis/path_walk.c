@@ -1,5 +1,6 @@
 #include "diagnosis/path_walk.h"
 
+#include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -10,6 +11,8 @@ __attribute__((format(printf, 5, 0))) static void add(struct yk_walk *walk, cons
                                                       enum yk_verdict verdict, const char *next,
                                                       const char *format, va_list arguments)
 {
+    assert(walk->checks->count < YK_PATH_CHECKS_MAX);
+
     struct yk_check *check = &walk->checks->checks[walk->checks->count++];
 
     *check = (struct yk_check){.name = name, .verdict = verdict};

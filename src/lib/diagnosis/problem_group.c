@@ -64,7 +64,7 @@ struct yk_suspect yk_suspect_of(const struct yk_peers *peers, const struct yk_pe
 {
     struct yk_suspect suspect = {.fault = YK_FAULT_NONE};
 
-    if (peer != NULL) {
+    if (peer != NULL && peer->presence != YK_PRESENCE_LIVE) {
         suspect.fault = yk_verdict_of(peers, peer).fault;
         suspect.network = yk_peer_place(peer).network;
         memcpy(suspect.host, yk_peer_host(peer), sizeof suspect.host);

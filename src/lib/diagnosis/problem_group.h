@@ -34,8 +34,8 @@ struct yk_problem_group yk_problem_group_of(const struct yk_node_verdict *verdic
 /* The fault of the node's host or network, or YK_FAULT_NONE. Unlike the verdict `host-down`, this
  * counts every node that is not live: timed out, stopped, or not among `peers`. */
 enum yk_fault yk_outage_of(const struct yk_peers *peers, struct yk_suspect suspect);
-/* Describes a node from its announcements. The only node of a host keeps its own fault. `peer` may
- * be NULL. */
+/* Describes an offline node from its announcements. The only node of a host keeps its own fault.
+ * `peer` may be NULL or live, and is then part of no outage. */
 struct yk_suspect yk_suspect_of(const struct yk_peers *peers, const struct yk_peer *peer);
 /* The group of a verdict on one of `peers`. */
 struct yk_problem_group yk_problem_group_in(const struct yk_peers *peers,

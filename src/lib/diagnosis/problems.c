@@ -56,12 +56,24 @@ static int by_size_and_id(const void *a, const void *b)
     return yk_natural_compare(left->id.text, right->id.text);
 }
 
+/* A live node's own verdict is more exact than what its screens conclude. It can take all of them
+ * into account, so it is asked for once for each problem. */
+static struct yk_problem with_own_fault(const struct yk_peers *peers, struct yk_problem problem)
+{
+    if (problem.peer != NULL && problem.peer->presence == YK_PRESENCE_LIVE) {
+        enum yk_fault own = yk_verdict_of(peers, problem.peer).fault;
+
+        problem.fault = own != YK_FAULT_NONE ? own : problem.fault;
+    }
+    return problem;
+}
+
 static void group(struct yk_problems *problems, struct member *members, size_t count)
 {
     qsort(members, count, sizeof *members, by_cause_and_id);
     for (size_t i = 0; i < count; i++) {
         if (i == 0 || compare_causes(&members[i - 1], &members[i]) != 0) {
-            problems->list[problems->count] = members[i].cause;
+            problems->list[problems->count] = with_own_fault(problems->peers, members[i].cause);
             problems->list[problems->count++].screens = problems->screens + problems->screen_count;
         }
         if (members[i].peer->role == YK_ROLE_CONSUMER) {

@@ -310,7 +310,8 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
             owner != NULL ? owner->entry.id.text : "");
         writer->out->is_about_appliance = owner != NULL;
         writer->out->cause_at = owner != NULL ? strlen(peer->traits.device) + strlen(": ") : 0;
-    } else if (yk_fault_is(fault, YK_IS_OF_DISPLAY | YK_IS_UNMENTIONED)) {
+    } else if (yk_fault_is(fault, YK_IS_OF_DISPLAY | YK_IS_UNMENTIONED) ||
+               writer->verdict->is_from_screens) {
         PUT(writer, "%s", info->detail);
     } else {
         return false;
@@ -426,24 +427,4 @@ bool yk_playback_warning(char out[YK_PLAYBACK_TEXT_MAX], const struct yk_peer *p
 
     return yk_playback_describe(
         out, feature, yk_playback_find(feature, plays ? yk_faults_of(peer) : YK_NO_FAULTS));
-}
-
-bool yk_source_warning(char out[YK_TROUBLE_MAX], const struct yk_peer *peer)
-{
-    bool sends = peer->role == YK_ROLE_PRODUCER && peer->presence == YK_PRESENCE_LIVE &&
-                 peer->state == YK_STATE_ACTIVE;
-    yk_faults faults = sends ? yk_faults_of(peer) : YK_NO_FAULTS;
-    enum yk_fault fault = yk_faults_next(&faults);
-    const struct yk_fault_info *info = yk_fault_info(fault);
-
-    /* Warnings sort last. With a worse fault, the verdict's text already has the evidence. */
-    if (fault == YK_FAULT_NONE || info->impact != YK_IMPACT_NONE) {
-        return false;
-    }
-    if (yk_fault_is(fault, YK_IS_OF_TUNER) ||
-        yk_plain(out, YK_TROUBLE_MAX, yk_peer_text(peer).evidence)[0] == '\0') {
-        snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, yk_peer_remedy(peer, fault).text);
-    }
-    yk_append(out, YK_TROUBLE_MAX, " ", "[%s]", info->code);
-    return true;
 }

@@ -45,5 +45,3 @@ struct yk_slice yk_trouble_cause(const struct yk_trouble *trouble);
  * does not. */
 bool yk_playback_warning(char out[YK_PLAYBACK_TEXT_MAX], const struct yk_peer *peer,
                          enum yk_playback_feature feature);
-/* Writes the warning of an active source, such as a skipped file. False when it has none. */
-bool yk_source_warning(char out[YK_TROUBLE_MAX], const struct yk_peer *peer);

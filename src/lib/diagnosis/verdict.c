@@ -225,15 +225,58 @@ static struct yk_node_verdict own_verdict(const struct yk_peers *peers, const st
     return with_state(verdict, peer);
 }
 
+/* The first fault of the stream that the source's screens announce, unless one of them plays it. A
+ * screen whose TV is off raises no problem, not even its source's. */
+static enum yk_fault fault_from_screens(const struct yk_peers *peers, const struct yk_peer *source)
+{
+    const struct yk_peer *screen = NULL;
+    yk_faults announced = YK_NO_FAULTS;
+
+    while ((screen = yk_peers_next_paired(peers, &source->entry.id, screen)) != NULL) {
+        if (!yk_can_reach(source, screen)) {
+            continue;
+        }
+
+        enum yk_fault fault = worst(yk_faults_of(screen));
+
+        if (yk_fault_is(fault, YK_IS_OF_PAYLOAD) &&
+            yk_fault_info(fault)->owner == YK_BLAME_SOURCE) {
+            yk_faults_add(&announced, yk_off_of(screen) == YK_OFF_NO ? fault : YK_FAULT_NONE);
+        } else if (screen->state == YK_STATE_ACTIVE &&
+                   yk_caution_in(screen->faults) == YK_FAULT_NONE) {
+            return YK_FAULT_NONE;
+        }
+    }
+    return yk_peers_show_as_fallback(peers, &source->entry.id) ? YK_FAULT_NONE : worst(announced);
+}
+
+/* Its screens may know better than a source without a fault of its own. */
+static bool seems_to_send(const struct yk_peers *peers, const struct yk_peer *source)
+{
+    enum yk_fault own = own_verdict(peers, source, source).fault;
+
+    return own == YK_FAULT_NONE || own == YK_FAULT_STATE_NOT_SAVED;
+}
+
+static bool is_silent(const struct yk_peers *peers, const struct yk_peer *source)
+{
+    return seems_to_send(peers, source) &&
+           yk_audience_of(peers, source) == YK_AUDIENCE_GETS_NOTHING;
+}
+
 static struct yk_node_verdict source_verdict(const struct yk_peers *peers,
                                              const struct yk_peer *source)
 {
-    struct yk_node_verdict verdict = own_verdict(peers, source, source);
-    bool is_explained = verdict.fault != YK_FAULT_NONE && verdict.fault != YK_FAULT_STATE_NOT_SAVED;
+    if (is_silent(peers, source)) {
+        return yk_verdict_make(YK_FAULT_SOURCE_SILENT, &source->entry.id, source->role);
+    }
 
-    return !is_explained && yk_audience_of(peers, source) == YK_AUDIENCE_GETS_NOTHING
-               ? yk_verdict_make(YK_FAULT_SOURCE_SILENT, &source->entry.id, source->role)
-               : verdict;
+    enum yk_fault fault =
+        seems_to_send(peers, source) ? fault_from_screens(peers, source) : YK_FAULT_NONE;
+    struct yk_node_verdict verdict = yk_verdict_make(fault, &source->entry.id, source->role);
+
+    verdict.is_from_screens = true;
+    return fault != YK_FAULT_NONE ? verdict : own_verdict(peers, source, source);
 }
 
 static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
@@ -266,8 +309,7 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
     if (verdict.fault == YK_FAULT_NO_STREAM && source->state == YK_STATE_PENDING) {
         return inherit(YK_FAULT_SOURCE_NOT_READY, id);
     }
-    if (verdict.fault == YK_FAULT_NO_STREAM &&
-        source_verdict(peers, source).fault == YK_FAULT_SOURCE_SILENT) {
+    if (verdict.fault == YK_FAULT_NO_STREAM && is_silent(peers, source)) {
         verdict = inherit(YK_FAULT_NO_STREAM, id);
         verdict.owner = YK_BLAME_SOURCE;
     }
@@ -373,14 +415,21 @@ struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct 
     if (peer->presence == YK_PRESENCE_LIVE) {
         verdict.is_muted = (yk_setting_in(in_effect, YK_SETTING_MUTE) && settings->mute) ||
                            (yk_setting_in(in_effect, YK_SETTING_VOLUME) && settings->volume == 0);
-        verdict.fallback = peer->traits.showing;
     }
+    verdict.fallback = *yk_fallback_of(peer);
     return verdict;
 }
 
 bool yk_verdict_is_problem(const struct yk_node_verdict *verdict)
 {
     return verdict->fault != YK_FAULT_NONE && verdict->off == YK_OFF_NO;
+}
+
+const struct yk_id *yk_fallback_of(const struct yk_peer *peer)
+{
+    static const struct yk_id none;
+
+    return peer != NULL && peer->presence == YK_PRESENCE_LIVE ? &peer->traits.showing : &none;
 }
 
 bool yk_is_offline(const struct yk_peer *peer)

@@ -9,11 +9,12 @@
 enum yk_off { YK_OFF_NO, YK_OFF_BY_SETTING, YK_OFF_BY_REMOTE };
 
 struct yk_node_verdict {
-    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next ten members are zero */
+    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next eleven members are zero */
     enum yk_impact impact;
     enum yk_fault_owner owner; /* never YK_BLAME_NODE for a fault */
     struct yk_id node;         /* where to look: the node itself or its source */
     bool is_inherited;         /* it follows from the source's state, not from the node's own */
+    bool is_from_screens;      /* a source has it because its screens announce it */
     bool is_appliance;         /* `node` is known to be one */
     bool is_on_box;            /* `node` runs on a box; only the control server knows and sets it */
     bool is_relayed;           /* `node` is known to be in another network */
@@ -49,6 +50,8 @@ bool yk_has_power_fault(const struct yk_peer *peer);
 enum yk_off yk_off_of(const struct yk_peer *peer);
 /* "", "setting" or "remote". */
 const char *yk_off_name(enum yk_off off);
+/* The fallback that a live screen shows instead of its source, or "none". `peer` may be NULL. */
+const struct yk_id *yk_fallback_of(const struct yk_peer *peer);
 /* True when the node is not live, or its appliance does not respond. */
 bool yk_is_offline(const struct yk_peer *peer);
 /* True for a live source whose TV tuner is in standby. `peer` may be NULL. */

@@ -3,9 +3,9 @@
 #include <stdlib.h>
 
 #include "base/natural.h"
+#include "diagnosis/condition.h"
 #include "diagnosis/media.h"
 #include "diagnosis/trouble.h"
-#include "diagnosis/warnings.h"
 #include "monitor/change_json.h"
 #include "monitor/http_view.h"
 #include "monitor/line.h"
@@ -175,7 +175,8 @@ static void write_node(const struct yk_http_view *view, struct yk_json_writer *l
 {
     const struct yk_observer *observer = view->observer;
     char trouble[YK_TROUBLE_MAX], brief[YK_MEDIA_TEXT_MAX] = "";
-    struct yk_node_verdict verdict = yk_verdict_of(&observer->site.peers, peer);
+    struct yk_condition condition = yk_condition_of(&observer->site.peers, peer);
+    struct yk_node_verdict verdict = condition.verdict;
 
     if (view->locate != NULL) {
         view->locate(view->context, &verdict);
@@ -190,7 +191,8 @@ static void write_node(const struct yk_http_view *view, struct yk_json_writer *l
     yk_line_verdict(line, verdict);
     yk_line_name(line, "problem_group", problem_group(view, &verdict).text);
     yk_line_text(line, "trouble", troubled, yk_slice_of(troubled ? trouble : ""));
-    yk_line_caution(line, yk_caution_in(yk_warnings_of(&observer->site.peers, peer)));
+    yk_line_caution(line, condition.caution);
+    yk_line_name(line, "playing", condition.playing.text);
     if (peer->has_media) {
         yk_media_brief(brief, yk_peer_text(peer).media);
     }

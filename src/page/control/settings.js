@@ -5,7 +5,7 @@
  * @typedef {{power?: string, volume?: number, mute?: boolean, rotate?: number, mode?: string, fallback?: string, bezel?: string,
  *   captions?: boolean, message?: Message, tv_channel?: string}} Settings null resets a key
  * @typedef {{id: string, name: string, kind: string, look: string, shows: string | null, can: string[], decodes: string[] | null,
- *   settings: Settings, asked_settings: Settings, display: string | null, off: string | null, showing: string | null, tile: Tile | null,
+ *   settings: Settings, asked_settings: Settings, display: string | null, off: string | null, showing: string | null, playing: string | null, tile: Tile | null,
  *   room: string | null, note: string | null, before: string | null, follows: string | null, removed?: boolean, discovering?: boolean, faults: string[],
  *   verdict: FaultyDevice["verdict"] | null, lock: {by: string, until: number} | null, desk?: Desk, desk_part?: boolean,
  *   warnings: {code: string, label: string, detail: string}[], caution?: Caution, diagnosis?: {offline?: string},
@@ -113,7 +113,7 @@ function tvStateOf(screen) {
       screen.display === "unknown" ? "Off, not confirmed: the TV does not report its state." : "Off, not confirmed.";
     return { label: "Off", text: screen.display === "off" ? "The TV is off." : doubt };
   }
-  const verb = screen.caution ? "Switched to" : "Showing";
+  const verb = screen.playing ? "Showing" : "Switched to";
   return screen.showing ? { label: "Fallback", text: `${verb} the fallback, ${sourceName(screen.showing)}.` } : null;
 }
 

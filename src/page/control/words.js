@@ -122,7 +122,7 @@ function sentencesOf(screen) {
   const { lock, shows } = screen;
   return [
     asked && askedText(screen, asked) + ".",
-    !awaitsPicture(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : tvStateOf(screen) || screen.caution ? "Source:" : "Showing"} ${sourceName(shows)}.`),
+    !awaitsPicture(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : screen.playing === shows ? "Showing" : "Source:"} ${sourceName(shows)}.`),
     wallSentence(screen),
     faultText(screen),
     screen.desk && deskWords(screen).text + ".",

@@ -72,7 +72,7 @@
       Address: node.also_at ? node.address + " and " + node.also_at : node.address,
       Network: node.relay && `${node.subnet ?? "Another network"}, through the relay ${node.relay}`,
       Device: node.device && plain(node.device),
-      Fallback: node.showing && (node.caution ? "" : "Showing ") + monitor.titleOf(node.showing),
+      Fallback: node.showing && (node.playing ? "Showing " : "") + monitor.titleOf(node.showing),
       Key: node.key,
       "Last seen": (node.address || node.relay) && monitor.duration(node.age_ms) + " ago",
       Messages: (node.address || node.relay) && node.frames_per_s.toFixed(1) + " per second",

@@ -4,7 +4,7 @@
 
 #include "cli/context.h"
 #include "cli/request.h"
-#include "diagnosis/warnings.h"
+#include "diagnosis/condition.h"
 
 /* `send_error` is the errno of the last send, 0 when it succeeded. Prints nothing after a
  * success. */

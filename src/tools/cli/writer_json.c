@@ -86,6 +86,7 @@ static void node(FILE *out, const struct yk_roster *roster, const struct yk_peer
     uint8_t bytes[YK_LINE_MAX];
     struct yk_json_writer line;
     struct yk_wall_report wall;
+    struct yk_condition condition = yk_condition_of(&roster->context->observer->site.peers, peer);
 
     yk_line_open(&line, bytes, sizeof bytes, "node");
     yk_line_node(&line, peer, roster->now);
@@ -97,8 +98,10 @@ static void node(FILE *out, const struct yk_roster *roster, const struct yk_peer
     }
     stream(&line,
            roster->local != NULL ? yk_local_stream_of(roster->local, &peer->entry.id) : NULL);
-    yk_line_verdict(&line, yk_verdict_of(&roster->context->observer->site.peers, peer));
+    yk_line_verdict(&line, condition.verdict);
     problem(&line, yk_problem_of(&roster->problems, &peer->entry.id));
+    yk_faults_write(&line, "warnings", condition.warnings);
+    yk_line_name(&line, "playing", condition.playing.text);
     if (yk_wall_report(&wall, roster->problems.peers, peer) && wall.gaps > 0) {
         yk_line_bool(&line, "wall_incomplete", true);
     }
@@ -140,6 +143,8 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
     yk_line_name(&line, "off", yk_off_name(checks->verdict.off));
     yk_line_bool(&line, "muted", checks->verdict.is_muted);
     yk_line_name(&line, "showing", checks->verdict.fallback.text);
+    yk_faults_write(&line, "warnings", checks->warnings);
+    yk_line_name(&line, "playing", checks->playing.text);
     if (checks->is_wall_incomplete) {
         yk_line_bool(&line, "wall_incomplete", true);
     }

@@ -110,22 +110,19 @@ static void print_reasons(FILE *out, const struct yk_roster *roster, const struc
 {
     char reason[YK_TROUBLE_MAX];
     const struct yk_site *site = &roster->context->observer->site;
-    struct yk_node_verdict verdict = yk_verdict_of(&site->peers, peer);
+    struct yk_condition condition = yk_condition_of(&site->peers, peer);
     struct yk_wall_report wall;
     struct yk_notes notes;
 
-    if (yk_verdict_text(reason, site, peer, &verdict, roster->now)) {
-        yk_print(out, "    %s [%s]", reason, yk_fault_info(verdict.fault)->code);
+    if (yk_verdict_text(reason, site, peer, &condition.verdict, roster->now)) {
+        yk_print(out, "    %s [%s]", reason, yk_fault_info(condition.verdict.fault)->code);
     }
-    yk_notes_of(&notes, &site->peers, peer, &verdict);
+    yk_notes_of(&notes, &site->peers, peer, &condition);
     for (size_t i = 0; i < notes.count; i++) {
         yk_print(out, "    %s", notes.list[i].text);
     }
     if (yk_wall_report(&wall, &site->peers, peer)) {
         yk_print(out, "    %s", wall.text);
-    }
-    if (yk_source_warning(reason, peer)) {
-        yk_print(out, "    %s", reason);
     }
     for (enum yk_playback_feature feature = 0; feature < YK_PLAYBACK_FEATURE_END; feature++) {
         if (yk_playback_warning(reason, peer, feature)) {
@@ -355,10 +352,6 @@ static void print_passed(FILE *out, const struct yk_id *node, const struct yk_pa
         const struct yk_fault_info *info = yk_fault_info(yk_faults_next(&left));
 
         yk_append(warnings, sizeof warnings, ", ", "%s [%s]", info->label, info->code);
-        if (checks->is_of_source) { /* a screen's notes explain its warnings */
-            yk_print(out, "%-17s %s; %s", "warning", info->detail,
-                     yk_remedy_fill(info->remedy, node->text, false).text);
-        }
     }
     if (checks->is_wall_incomplete) {
         yk_append(warnings, sizeof warnings, ", ", "the video wall is incomplete");

@@ -2,6 +2,7 @@
 
 #include "cli/local.h"
 #include "command/print.h"
+#include "diagnosis/notes.h"
 #include "diagnosis/trouble.h"
 #include "setup/memory.h"
 #include "setup/plan.h"
@@ -93,6 +94,8 @@ int yk_await_report(const struct yk_context *context, const struct yk_peer *peer
 {
     const struct yk_site *site = &context->observer->site;
     char label[YK_LABEL_MAX], trouble[YK_TROUBLE_MAX];
+    const struct yk_condition condition = yk_condition_of(&site->peers, peer);
+    struct yk_notes notes;
 
     yk_label(label, &site->peers, &peer->entry.id);
     if (is_paired && peer->state != YK_STATE_ERROR) { /* pending until its source next announces */
@@ -102,10 +105,15 @@ int yk_await_report(const struct yk_context *context, const struct yk_peer *peer
     yk_print(stdout, "%s: %s is online %s%s", done, label,
              peer->state == YK_STATE_ERROR ? "but " : "and ",
              peer->state == YK_STATE_ERROR ? "not working yet" : yk_state_name(peer->state));
-    if (yk_trouble_of(trouble, site, peer, yk_now()) || yk_source_warning(trouble, peer)) {
+    if (yk_verdict_text(trouble, site, peer, &condition.verdict, yk_now())) {
         yk_print(stdout, "    %s", trouble);
     }
-    if (yk_verdict_of(&site->peers, peer).fault == YK_FAULT_LOGIN_REFUSED) {
+    yk_warning_notes(&notes, peer,
+                     peer->role == YK_ROLE_PRODUCER ? condition.warnings : YK_NO_FAULTS);
+    for (size_t i = 0; i < notes.count; i++) {
+        yk_print(stdout, "    %s", notes.list[i].text);
+    }
+    if (condition.verdict.fault == YK_FAULT_LOGIN_REFUSED) {
         yk_print(stdout, "next, to enter the URL again: yoke change %s --from -",
                  peer->entry.id.text);
     }

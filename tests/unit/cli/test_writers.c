@@ -85,7 +85,7 @@ START_TEST(a_node_line_has_the_members_of_the_contract)
            "\"detail\":\"the device reported an error\","
            "\"remedy\":\"check the log of yoke-agent@dec-1\"},"
            "\"problem\":{\"id\":\"dec-1\",\"name\":\"Room 3\",\"device\":null,"
-           "\"code\":\"driver-failed\",\"screens\":1}}\n");
+           "\"code\":\"driver-failed\",\"screens\":1},\"warnings\":[],\"playing\":null}\n");
 }
 END_TEST
 
@@ -101,7 +101,7 @@ START_TEST(what_is_unknown_is_null_and_an_array_stays_an_array)
            "\"driver_status\":null,\"faults\":[],"
            "\"live\":true,\"age_ms\":0,\"address\":null,\"also_at\":null,"
            "\"key\":null," NO_TRAITS "\"clock_ahead_ms\":null,"
-           "\"stream\":null,\"verdict\":null,\"problem\":null}\n");
+           "\"stream\":null,\"verdict\":null,\"problem\":null,\"warnings\":[],\"playing\":null}\n");
 }
 END_TEST
 
@@ -554,21 +554,6 @@ START_TEST(usb_ports_are_not_called_screens)
 }
 END_TEST
 
-START_TEST(a_sources_warning_has_its_remedy)
-{
-    const struct yk_path_checks checks = {.warnings = YK_FAULTS(YK_FAULT_USB_UNKNOWN_IMPORTER),
-                                          .is_of_source = true,
-                                          .count = 1,
-                                          .checks = {{"key", YK_CHECK_OK, "", ""}}};
-    char shown[512] = "";
-    FILE *stream = fmemopen(shown, sizeof shown, "w");
-
-    yk_writer(false)->checks(stream, &(struct yk_id){4, "keys"}, &checks, &(struct yk_problems){0});
-    fclose(stream);
-    ck_assert_ptr_nonnull(strstr(shown, "find its address in the log of yoke-agent@keys"));
-}
-END_TEST
-
 START_TEST(a_warning_is_not_reported_as_no_problems)
 {
     const struct yk_path_checks checks = {.warnings = YK_FAULTS(YK_FAULT_SETTINGS_NOT_SAVED),
@@ -612,7 +597,6 @@ int main(void)
         a_port_of_an_empty_source_says_so_and_is_no_problem,
         a_skipped_device_does_not_fail_its_source,
         usb_ports_are_not_called_screens,
-        a_sources_warning_has_its_remedy,
         NULL,
     };
 

@@ -2,6 +2,7 @@
 
 #include "diagnosis/decoding.h"
 #include "diagnosis/notes.h"
+#include "diagnosis/path.h"
 #include "diagnosis/problems.h"
 #include "diagnosis/trouble.h"
 #include "diagnosis/verdict.h"
@@ -191,10 +192,10 @@ static struct yk_frame with_power(struct yk_frame frame, const char *power, enum
 
 static void expect_note(size_t index, const char *words)
 {
-    struct yk_node_verdict found = verdict("tv");
+    struct yk_condition condition = yk_condition_of(&rig.observer.site.peers, peer_of("tv"));
     struct yk_notes notes;
 
-    yk_notes_of(&notes, &rig.observer.site.peers, peer_of("tv"), &found);
+    yk_notes_of(&notes, &rig.observer.site.peers, peer_of("tv"), &condition);
     ck_assert_uint_gt(notes.count, index);
     ck_assert_msg(strstr(notes.list[index].text, words) != NULL, "%s", notes.list[index].text);
 }
@@ -458,7 +459,8 @@ START_TEST(a_stream_that_two_hosts_miss_and_none_receives_is_the_sources_problem
     expect_suspect("sky");
     ck_assert(!verdict("tv-4").is_inherited);
     report_tv(4, 14, 1, YK_FAULT_SCRAMBLED);
-    expect_suspect("tv-1");
+    ck_assert_str_eq(verdict("tv-1").node.text, "tv-1");
+    ck_assert_int_eq(verdict("sky").fault, YK_FAULT_SCRAMBLED);
     report_tv(4, 14, 1, YK_FAULT_NONE);
     expect_suspect("tv-1");
     yk_peers_bye(&rig.observer.site.peers, &peer_of("tv-4")->entry.id);
@@ -474,6 +476,105 @@ START_TEST(a_stream_that_two_hosts_miss_and_none_receives_is_the_sources_problem
     on_fallback.as.ann.traits.showing = cli_id("sky");
     cli_hear(&rig, on_fallback);
     expect_suspect("tv-1");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(one_screen_is_enough_for_a_source_that_was_silent)
+{
+    cli_rig_init(&rig);
+    cli_hear(&rig, source());
+    report_tv(1, 11, 1, YK_FAULT_NO_STREAM);
+    yk_peers_remember_silence(&rig.observer.site.peers, &peer_of("sky")->entry.id, true);
+    expect_suspect("sky");
+    report_tv(2, 12, 1, YK_FAULT_NONE);
+    expect_suspect("tv-1");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
+static void expect_stream_fault(enum yk_fault fault)
+{
+    struct yk_frame other = cli_consumer("tv-2", "", YK_STATE_ACTIVE, "sky", 1, "op");
+    char text[YK_TROUBLE_MAX];
+
+    cli_rig_init(&rig);
+    report(saying(source(), YK_STATE_ACTIVE, "announced"), YK_FAULT_NONE);
+    report_tv(1, 11, 1, fault);
+    ck_assert_int_eq(verdict("sky").fault, fault);
+    ck_assert(yk_trouble_of(text, &rig.observer.site, peer_of("sky"), rig.now));
+    ck_assert_ptr_eq(strstr(text, yk_fault_info(fault)->detail), text);
+    report_tv(2, 12, 1, YK_FAULT_NO_PICTURE); /* it has just been switched */
+    ck_assert_int_eq(verdict("sky").fault, fault);
+    report(other, YK_FAULT_BROWSER_HIDDEN);
+    ck_assert_int_eq(verdict("sky").fault, fault);
+    report(other, YK_FAULT_PACKET_LOSS);
+    ck_assert_int_eq(verdict("sky").fault, YK_FAULT_NONE);
+    yk_peers_bye(&rig.observer.site.peers, &peer_of("tv-1")->entry.id);
+    other.as.ann.traits.display = YK_DISPLAY_OFF;
+    report(other, fault);
+    ck_assert_int_eq(verdict("sky").fault, YK_FAULT_NONE);
+    cli_rig_fini(&rig);
+}
+
+START_TEST(a_source_has_the_stream_fault_that_its_screens_announce)
+{
+    expect_stream_fault(YK_FAULT_NO_VIDEO);
+    expect_stream_fault(YK_FAULT_EMPTY_STREAM);
+    expect_stream_fault(YK_FAULT_UNSUPPORTED_PAYLOAD);
+    expect_stream_fault(YK_FAULT_PROGRAM_MISSING);
+    expect_stream_fault(YK_FAULT_SCRAMBLED);
+    expect_stream_fault(YK_FAULT_PICTURE_FROZEN);
+}
+END_TEST
+
+static void expect_playing(struct yk_frame frame, enum yk_fault fault, const char *id)
+{
+    report(frame, fault);
+
+    struct yk_condition condition = yk_condition_of(&rig.observer.site.peers, peer_of("tv"));
+
+    ck_assert_str_eq(condition.playing.text, id);
+}
+
+START_TEST(a_screen_plays_only_what_people_can_see)
+{
+    struct yk_frame tv = screen();
+
+    begin();
+    expect_playing(tv, YK_FAULT_NONE, "sky");
+    expect_playing(tv, YK_FAULT_PACKET_LOSS, "sky");
+    expect_playing(tv, YK_FAULT_BROWSER_CLOSED, "");
+    expect_playing(tv, YK_FAULT_NO_STREAM, "");
+    tv.as.ann.traits.showing = cli_id("menu");
+    expect_playing(tv, YK_FAULT_NO_STREAM, "menu");
+    expect_playing(tv, YK_FAULT_BROWSER_HIDDEN, "");
+    tv.as.ann.traits.display = YK_DISPLAY_CHANGING;
+    expect_playing(tv, YK_FAULT_NO_STREAM, "");
+    tv.as.ann.traits.display = YK_DISPLAY_OFF;
+    expect_playing(tv, YK_FAULT_NO_STREAM, "");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_sources_warning_has_its_remedy)
+{
+    static struct yk_path_checks checks;
+    const struct yk_path_facts facts = {.site = &rig.observer.site,
+                                        .consumer = cli_id("sky"),
+                                        .host = &(struct yk_findings){0},
+                                        .key = "",
+                                        .options = ""};
+    size_t remedies = 0;
+
+    begin();
+    report(saying(source(), YK_STATE_ACTIVE, "in use"), YK_FAULT_USB_UNKNOWN_IMPORTER);
+    ck_assert(yk_path_check(&checks, &facts));
+    for (size_t i = 0; i < checks.count; i++) {
+        remedies +=
+            strstr(checks.checks[i].next, "find its address in the log of yoke-agent@sky") != NULL;
+    }
+    ck_assert_uint_eq(remedies, 1);
     cli_rig_fini(&rig);
 }
 END_TEST
@@ -544,10 +645,11 @@ START_TEST(a_tuner_in_standby_is_noted_and_explains_a_missing_signal)
     cli_hear(&rig, asleep);
     cli_hear(&rig, screen());
 
-    struct yk_node_verdict found = verdict("tv");
+    struct yk_condition condition = yk_condition_of(&rig.observer.site.peers, peer_of("tv"));
+    struct yk_node_verdict found = condition.verdict;
 
     ck_assert_int_eq(found.fault, YK_FAULT_NONE);
-    yk_notes_of(&notes, &rig.observer.site.peers, peer_of("tv"), &found);
+    yk_notes_of(&notes, &rig.observer.site.peers, peer_of("tv"), &condition);
     ck_assert_uint_eq(notes.count, 1);
     ck_assert_ptr_nonnull(strstr(notes.list[0].text, "in standby; choose a channel"));
     report(saying(asleep, YK_STATE_ERROR, "no signal; check the cable"), YK_FAULT_NO_SIGNAL);
@@ -575,6 +677,10 @@ int main(void)
         appliances_without_their_agents_are_uncontrolled,
         a_screen_that_is_known_to_be_dark_is_not_uncontrolled,
         a_stream_that_two_hosts_miss_and_none_receives_is_the_sources_problem,
+        one_screen_is_enough_for_a_source_that_was_silent,
+        a_source_has_the_stream_fault_that_its_screens_announce,
+        a_screen_plays_only_what_people_can_see,
+        a_sources_warning_has_its_remedy,
         the_programs_of_a_multiplex_share_their_evidence,
         screens_that_have_just_been_switched_do_not_blame_the_source,
         a_tuner_in_standby_is_noted_and_explains_a_missing_signal,

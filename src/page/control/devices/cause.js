@@ -43,7 +43,7 @@ function faultCause(device) {
     : device.verdict.label;
   return {
     title:
-      device.showing && !device.caution
+      device.showing && device.playing
         ? `${fault}${source?.verdict && !source.diagnosis.offline ? ";" : ":"} showing ${sourceName(device.showing)}`
         : fault,
     text: source?.verdict ? `${deviceName(source)}: ${diagnosisText(source)}` : diagnosisText(device),

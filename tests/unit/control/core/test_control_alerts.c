@@ -66,6 +66,20 @@ static void show_on_tvs(const char *source, enum yk_fault fault)
     pass(2 * NOTICED);
 }
 
+/* The node that the API names for the fault of tv-10. */
+static void expect_blamed(const char *id)
+{
+    const json_t *screens = trace_get("root GET /state", "screens"), *screen, *verdict = NULL;
+    size_t i;
+
+    json_array_foreach (screens, i, screen) {
+        if (yk_text_is(yk_text_of(screen, "id"), "tv-10")) {
+            verdict = json_object_get(screen, "verdict");
+        }
+    }
+    ck_assert_pstr_eq(yk_text_of(verdict, "node"), id);
+}
+
 START_TEST(the_last_screen_of_a_dead_encoder_is_blamed_only_once_another_receives_it)
 {
     open_site();
@@ -78,11 +92,14 @@ START_TEST(the_last_screen_of_a_dead_encoder_is_blamed_only_once_another_receive
     }
     bar_wait(bar_call("anna POST /switch {'screens':['tv-1','tv-2'],'source':'sat'}"));
     pass(2 * NOTICED);
+    expect_blamed("news");
     bar_control(true);
     pass(2 * NOTICED);
     POSTED("");
+    expect_blamed("news");
     bar_wait(bar_call("anna POST /switch {'screens':['tv-1'],'source':'news'}"));
     pass(2 * NOTICED);
+    expect_blamed("tv-10");
     POSTED("resolved source-silent news / tv-1 tv-2 tv-10, problem no-stream tv-10 / tv-10");
 }
 END_TEST

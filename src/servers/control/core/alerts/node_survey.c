@@ -34,7 +34,8 @@ static enum yk_problem_state state_of(const struct yk_control *control,
     if (!yk_verdict_is_problem(verdict)) {
         return YK_PROBLEM_EXCUSED;
     }
-    return yk_fault_is(verdict->fault, YK_IS_STARTING) ||
+    /* The screens that announce a fault of their source also decide when it has settled. */
+    return yk_fault_is(verdict->fault, YK_IS_STARTING) || verdict->is_from_screens ||
                    (was_switched && verdict->impact != YK_IMPACT_OFFLINE)
                ? YK_PROBLEM_SETTLING
                : YK_PROBLEM_FAILING;
@@ -122,21 +123,16 @@ static void keep_silent_sources(const struct yk_control *control, const struct y
     }
 }
 
-/* The last screen of a dead encoder is too little evidence for a verdict, but is no new problem. */
-static void blame_silent_source(const struct yk_control *control, const struct yk_tracker *tracker,
-                                struct yk_node_verdict *verdict)
+/* Only with this history is the last screen of a dead encoder enough evidence for a verdict. */
+static void recall_silent_sources(struct yk_control *control, const struct yk_tracker *tracker)
 {
-    const struct yk_peers *peers = &control->observer.site.peers;
-    const struct yk_peer *screen = yk_peers_find(peers, &verdict->node);
-    const struct yk_peer *source =
-        screen != NULL ? yk_peers_find(peers, &screen->pairing.producer) : NULL;
-    const struct yk_tracked *problem =
-        source != NULL ? yk_problem_find(tracker, source->entry.id.text) : NULL;
+    for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
+        if ((*at)->role == YK_ROLE_PRODUCER) {
+            const struct yk_tracked *problem = yk_problem_find(tracker, yk_device_id(*at));
 
-    if (problem != NULL && problem->awaits_stream &&
-        yk_audience_of(peers, source) != YK_AUDIENCE_RECEIVES) {
-        verdict->fault = YK_FAULT_SOURCE_SILENT;
-        verdict->node = source->entry.id;
+            yk_peers_remember_silence(&control->observer.site.peers, &(*at)->entry.id,
+                                      problem != NULL && problem->awaits_stream);
+        }
     }
 }
 
@@ -155,14 +151,12 @@ static void mark_unneeded(const struct yk_control *control, const struct yk_trac
 
 void yk_survey_nodes(struct yk_control *control, struct yk_tracker *tracker, bool waits_for_screen)
 {
+    recall_silent_sources(control, tracker);
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
         struct yk_node_verdict verdict = yk_device_verdict(control, *at);
 
         if (verdict.fault != YK_FAULT_NONE && yk_is_removed(control, yk_device_id(*at))) {
             continue;
-        }
-        if (verdict.fault == YK_FAULT_NO_STREAM && !verdict.is_inherited) {
-            blame_silent_source(control, tracker, &verdict);
         }
         if (verdict.fault != YK_FAULT_NONE && !yk_is_removed(control, verdict.node.text)) {
             note_verdict(control, tracker, *at, &verdict);

@@ -2,6 +2,7 @@
 
 #include "control/core/access/call.h"
 #include "control/core/alerts/alert_text.h"
+#include "control/core/model/device_status.h"
 #include "control/core/model/verdicts.h"
 
 #define ENTRIES "problems"
@@ -89,7 +90,7 @@ static json_t *mark_fallback(const struct yk_control *control, json_t *screen)
 {
     const struct yk_device *device = yk_device_find(control, yk_text_of(screen, "id"));
 
-    if (device != NULL && yk_device_is_live(control, device) && device->traits.showing.size > 0) {
+    if (device != NULL && yk_device_fallback(control, device)->size > 0) {
         json_object_set(screen, "fallback", json_true());
     }
     return screen;

@@ -26,12 +26,12 @@
 #include "control/core/schedules/upcoming.h"
 #include "control/core/switching/route.h"
 #include "control/core/switching/tuning.h"
+#include "diagnosis/condition.h"
 #include "diagnosis/label.h"
 #include "diagnosis/media.h"
 #include "diagnosis/remedy.h"
 #include "diagnosis/trouble.h"
 #include "diagnosis/usb.h"
-#include "diagnosis/warnings.h"
 
 /* ---- devices */
 
@@ -172,14 +172,13 @@ static json_t *view_warning(const struct yk_control *control, const struct yk_pe
     return view;
 }
 
-static void add_warnings(json_t *view, const struct yk_control *control, const struct yk_peer *peer)
+static void add_warnings(json_t *view, const struct yk_control *control, const struct yk_peer *peer,
+                         const struct yk_condition *condition)
 {
     json_t *warnings = json_array();
-    bool is_live = peer != NULL && peer->presence == YK_PRESENCE_LIVE;
-    yk_faults faults = is_live ? yk_warnings_of(&control->observer.site.peers, peer) : YK_NO_FAULTS;
 
-    yk_add_caution(view, yk_caution_in(faults));
-    while (yk_faults_any(faults)) {
+    yk_add_caution(view, condition->caution);
+    for (yk_faults faults = condition->warnings; yk_faults_any(faults);) {
         struct yk_node_verdict warning =
             yk_verdict_make(yk_faults_next(&faults), &peer->entry.id, peer->role);
 
@@ -227,10 +226,11 @@ static json_t *view_traits(const struct yk_rights *rights, const struct yk_devic
 
     if (device->role == YK_ROLE_CONSUMER) {
         json_object_update_new(
-            view, json_pack("{s:o, s:o, s:o}", "settings",
-                            yk_settings_value(&shown, saved & YK_LINE_SETTINGS), "display",
-                            yk_text_value(is_live ? yk_display_name(device->traits.display) : ""),
-                            "showing", yk_text_value(is_live ? device->traits.showing.text : "")));
+            view,
+            json_pack("{s:o, s:o, s:o}", "settings",
+                      yk_settings_value(&shown, saved & YK_LINE_SETTINGS), "display",
+                      yk_text_value(is_live ? yk_display_name(device->traits.display) : ""),
+                      "showing", yk_text_value(yk_device_fallback(rights->control, device)->text)));
         if (is_live && yk_tv_is_set(&device->traits.tv)) {
             json_object_set_new(view, "tv", view_tv(&device->traits.tv));
         }
@@ -266,12 +266,13 @@ static void add_source(json_t *view, const struct yk_rights *rights, const struc
 }
 
 static void add_screen(json_t *view, const struct yk_rights *rights, const struct yk_device *device,
-                       const struct yk_node_verdict *verdict)
+                       const struct yk_condition *condition)
 {
     const struct yk_control *control = rights->control;
     const json_t *lock = yk_record(control, "locks", yk_device_id(device));
 
-    json_object_set_new(view, "off", yk_text_value(yk_off_name(verdict->off)));
+    json_object_set_new(view, "off", yk_text_value(yk_off_name(condition->verdict.off)));
+    json_object_set_new(view, "playing", yk_text_value(condition->playing.text));
     json_object_set_new(view, "identified",
                         device->identified_ms != 0 ? json_real((double)device->identified_ms / 1000)
                                                    : json_null());
@@ -292,6 +293,8 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     const json_t *settings = device->settings;
     struct yk_trouble trouble = {0};
     struct yk_node_verdict verdict = verdict_of(rights, device, peer, &trouble);
+    const struct yk_condition condition =
+        yk_condition_given(&control->observer.site.peers, peer, verdict);
     json_t *since =
         peer == NULL
             ? NULL
@@ -323,13 +326,13 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     json_object_set_new(view, "problem_group",
                         yk_text_value(yk_control_problem_group(control, &verdict).text));
     json_object_set_new(view, "faults", view_faults(peer));
-    add_warnings(view, control, peer);
+    add_warnings(view, control, peer, &condition);
     json_object_update_new(view, view_traits(rights, device));
     yk_device_place_view(device, view);
     yk_hearing_view(control, device, view);
     yk_link_view(rights, device, view);
     if (device->role == YK_ROLE_CONSUMER) {
-        add_screen(view, rights, device, &verdict);
+        add_screen(view, rights, device, &condition);
     } else {
         add_source(view, rights, device);
     }

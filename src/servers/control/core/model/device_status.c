@@ -68,6 +68,12 @@ struct yk_node_verdict yk_device_verdict(const struct yk_control *control,
     return verdict;
 }
 
+const struct yk_id *yk_device_fallback(const struct yk_control *control,
+                                       const struct yk_device *screen)
+{
+    return yk_fallback_of(yk_peers_find(&control->observer.site.peers, &screen->entry.id));
+}
+
 void yk_device_read_volume(const struct yk_device *screen, struct yk_settings *values)
 {
     if (screen->traits.has_volume) {

@@ -10,6 +10,9 @@ bool yk_is_awaited(const struct yk_control *control, const struct yk_id *id);
 /* Like yk_verdict_of, but also for a device that was not heard since the start. */
 struct yk_node_verdict yk_device_verdict(const struct yk_control *control,
                                          const struct yk_device *device);
+/* See yk_fallback_of. */
+const struct yk_id *yk_device_fallback(const struct yk_control *control,
+                                       const struct yk_device *screen);
 /* Corrects the power in `values` where the display reports something else, as after the use of its
  * remote control. `auto` stays. */
 void yk_device_read_back(const struct yk_control *control, const struct yk_device *screen,

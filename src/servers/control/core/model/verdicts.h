@@ -3,7 +3,7 @@
 #pragma once
 
 #include "control/core/model/state.h"
-#include "diagnosis/warnings.h"
+#include "diagnosis/condition.h"
 
 /* JSON null when healthy. */
 json_t *yk_verdict_value(const struct yk_control *control, struct yk_node_verdict verdict);

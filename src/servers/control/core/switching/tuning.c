@@ -20,7 +20,7 @@ static bool shows(const struct yk_control *control, const struct yk_device *scre
         return yk_id_equal(&pairing->wanted.source, source);
     }
     return yk_id_equal(&yk_route_goal(control, screen)->source, source) ||
-           (yk_id_equal(&screen->traits.showing, source) && yk_device_is_live(control, screen));
+           yk_id_equal(yk_device_fallback(control, screen), source);
 }
 
 bool yk_is_watching(const struct yk_control *control, const struct yk_device *screen,

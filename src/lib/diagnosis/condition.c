@@ -1,22 +1,12 @@
-#include "diagnosis/warnings.h"
+#include "diagnosis/condition.h"
 
 #include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
-#include "diagnosis/verdict.h"
 
-enum yk_fault yk_caution_in(yk_faults warnings)
+/* The fallback while it is on the screen, or else the source. */
+static const struct yk_id *shown_source(const struct yk_peer *screen)
 {
-    enum yk_fault caution = YK_FAULT_NONE;
-
-    while (yk_faults_any(warnings)) {
-        enum yk_fault warning = yk_faults_next(&warnings);
-
-        if (yk_fault_info(warning)->hint != NULL &&
-            (caution == YK_FAULT_NONE || yk_fault_info(caution)->owner == YK_BLAME_SOURCE)) {
-            caution = warning;
-        }
-    }
-    return caution;
+    return yk_fallback_of(screen)->size > 0 ? yk_fallback_of(screen) : &screen->pairing.producer;
 }
 
 static bool is_on(const struct yk_peer *screen)
@@ -35,11 +25,7 @@ enum yk_fault yk_caution_with(const struct yk_peer *screen, const struct yk_peer
 static const struct yk_peer *watched_source(const struct yk_peers *peers,
                                             const struct yk_peer *screen)
 {
-    if (!is_on(screen)) {
-        return NULL;
-    }
-    return yk_peers_find(peers, screen->traits.showing.size > 0 ? &screen->traits.showing
-                                                                : &screen->pairing.producer);
+    return is_on(screen) ? yk_peers_find(peers, shown_source(screen)) : NULL;
 }
 
 static bool is_watched(const struct yk_peers *peers, const struct yk_peer *source)
@@ -68,13 +54,10 @@ bool yk_warning_report(char out[YK_REPORT_DETAIL_MAX + 1], const struct yk_peer 
            yk_plain(out, YK_REPORT_DETAIL_MAX + 1, yk_peer_text(peer).evidence)[0] != '\0';
 }
 
-yk_faults yk_warnings_of(const struct yk_peers *peers, const struct yk_peer *peer)
+static yk_faults warnings_of(const struct yk_peers *peers, const struct yk_peer *peer)
 {
     yk_faults warnings = YK_NO_FAULTS;
 
-    if (peer == NULL) {
-        return warnings;
-    }
     for (yk_faults faults = yk_faults_of(peer); yk_faults_any(faults);) {
         enum yk_fault fault = yk_faults_next(&faults);
 
@@ -87,4 +70,29 @@ yk_faults yk_warnings_of(const struct yk_peers *peers, const struct yk_peer *pee
         yk_faults_add(&warnings, YK_FAULT_TUNER_STANDBY);
     }
     return warnings;
+}
+
+struct yk_condition yk_condition_given(const struct yk_peers *peers, const struct yk_peer *peer,
+                                       struct yk_node_verdict verdict)
+{
+    struct yk_condition condition = {.verdict = verdict};
+
+    if (peer == NULL || peer->presence != YK_PRESENCE_LIVE) {
+        return condition;
+    }
+    condition.warnings = warnings_of(peers, peer);
+    condition.caution = yk_caution_in(condition.warnings);
+
+    bool has_picture = verdict.impact <= YK_IMPACT_DEGRADED || yk_fallback_of(peer)->size > 0;
+
+    if (has_picture && condition.caution == YK_FAULT_NONE && is_on(peer) &&
+        peer->traits.display != YK_DISPLAY_CHANGING) {
+        condition.playing = *shown_source(peer);
+    }
+    return condition;
+}
+
+struct yk_condition yk_condition_of(const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    return yk_condition_given(peers, peer, yk_verdict_of(peers, peer));
 }
