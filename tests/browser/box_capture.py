@@ -1,5 +1,6 @@
 """An admin adds a capture card to a real box, whose stand-in encoder then reports a reduced picture."""
 
+import usb_sound
 from box_desks import adopt_box_with_card, driver
 from box_sources import SUBMIT, add, field
 from case import equal, exits, true
@@ -15,6 +16,20 @@ UNTOUCHED = """
       fields.offer({can_auto_size, capture_devices: [], sound_inputs: []});
       return fields.read();
     });"""
+# The sound that a form sends for a card with sound, for one without, and for the first again; then after a refresh.
+SOUNDS = """
+    const [type, stored, chosen] = arguments;
+    const fields = NODE_TYPES[type].fields(stored);
+    const box = {capture_devices: [{id: "a", name: "A", has_sound: true}, {id: "b", name: "B"}], sound_inputs: [{id: "mic", name: "Mic"}], nodes: []};
+    const choose = (member, value) => {
+      Object.assign(fields.root.querySelector(`[data-member="${member}"]`), {value}).dispatchEvent(new Event("change"));
+      return fields.read().sound_input ?? null;
+    };
+    fields.offer(box);
+    if (chosen !== null) choose("sound_input", chosen);
+    const sent = ["a", "b", "a"].map((card) => choose("device", card));
+    fields.offer(box);
+    return [...sent, fields.read().sound_input ?? null];"""
 
 
 def try_and_save(admin, action, answer):
@@ -29,6 +44,13 @@ def check_defaults(admin):
                          ({"type": "capture", "size": "640x360", "frame_rate": 59.94}, [{}, {}, {}]),
                          ({"type": "capture", "size": "auto", "frame_rate": 50}, [{}, {"size": None}, {}])):
         equal(admin.run(UNTOUCHED, stored), sent, f"the request for {stored} to a current, an old and a current box")
+
+
+def check_the_proposed_sound(admin):
+    for kind, stored, chosen, sent in (("capture", {}, None, ["auto", None, "auto", "auto"]), ("capture", {}, "", [None] * 4),
+                                       ("capture", {}, "mic", ["mic"] * 4), ("computer", {}, None, [None] * 4),
+                                       ("capture", {"type": "capture", "device": "a"}, None, [None] * 4)):
+        equal(admin.run(SOUNDS, kind, stored, chosen), sent, f"the sound of {kind} {stored} after choosing {chosen}")
 
 
 def check_a_reduced_picture(venue, admin, box, card):
@@ -49,9 +71,11 @@ def check_a_reduced_picture(venue, admin, box, card):
 def test_a_new_card_is_automatic_and_a_reduction_is_explained(lab):
     venue = Venue(lab, {"Bar": ["Left"]}, [])
     box = adopt_box_with_card(venue)
+    usb_sound.plug_in(box.host, 2, 1)
     with venue.page("admin") as admin:
         admin.tab("devices")
         check_defaults(admin)
+        check_the_proposed_sound(admin)
         add(admin, "Capture card")
         admin.wait_text(field("device"), "video0")
         write(admin, field("name"), "Sky")
@@ -59,7 +83,7 @@ def test_a_new_card_is_automatic_and_a_reduction_is_explained(lab):
         keep(admin, "capture-form")
         try_and_save(admin, "Add", "Done Added Sky")
         card = next(box.etc.glob(f"{box.id}-*.json")).stem
-        equal([driver(box, card).get(member) for member in ("size", "frame_rate", "max_pixels")], ["auto", 50, None], "the new source")
+        equal([driver(box, card).get(member) for member in ("size", "frame_rate", "max_pixels", "audio")], ["auto", 50, None, "auto"], "the new source")
         admin.wait_text(".box-panel", "Picture size Automatic Frame rate 50 per second")
         check_a_reduced_picture(venue, admin, box, card)
 
@@ -69,4 +93,4 @@ def test_a_new_card_is_automatic_and_a_reduction_is_explained(lab):
         admin.audit("a card's form on a phone")
         keep(admin, "capture-phone")
         try_and_save(admin, "Save", "Done Saved")
-        equal([driver(box, card).get(member) for member in ("size", "frame_rate")], ["auto", None], "the changed source")
+        equal([driver(box, card).get(member) for member in ("size", "frame_rate", "audio")], ["auto", None, "auto"], "the changed source")

@@ -20,7 +20,7 @@ const struct yk_verb yk_verb_add = {
              "  yoke add screen menu --power samsung:10.0.5.8 --input hdmi1 --test-power\n"
              "  yoke add screen patio --browser\n"
              "  yoke add source player-1 --from desktop --size auto --encrypt\n"
-             "  yoke add source hdmi-1 --from capture:/dev/video0 --size auto --audio hw:1,0\n"
+             "  yoke add source hdmi-1 --from capture:/dev/video0 --size auto --audio auto\n"
              "  yoke add source adverts --from file:/srv/adverts --seconds 8\n"
              "  yoke add source camera-1 --from rtsp://10.0.5.30/stream1\n"
              "  yoke add source tv-1 --stream udp://@239.10.0.5:5004 --program 2\n"

@@ -374,7 +374,10 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
     const struct setting all[] = {
         {"--seconds", "seconds", options->seconds, has_images ? "Seconds per image" : NULL,
          .fallback = "10"},
-        {"--audio", "audio", options->audio, records ? "Audio device (see arecord -L)" : NULL,
+        {"--audio", "audio", options->audio,
+         !records                          ? NULL
+         : kind->type == YK_SOURCE_CAPTURE ? "Audio device (see arecord -L), or auto"
+                                           : "Audio device (see arecord -L)",
          .fallback = "none"},
         {"--size", "size", options->size, records ? "Video size, or auto" : "Video size",
          .fallback = follows   ? "original"

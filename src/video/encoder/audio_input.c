@@ -6,6 +6,7 @@
 #include <stdatomic.h>
 
 #include "media/alsa.h"
+#include "media/card_sound.h"
 
 #define CHANNELS 2
 #define PREFERRED_RATE 48000
@@ -22,8 +23,9 @@
 #define MEASUREMENT_MAX_US 5000
 
 struct yk_audio_input {
-    const char *name;
-    struct yk_output *output;
+    const struct yk_source *source;
+    const char *name; /* the configured device, or `own` */
+    char own[YK_CARD_SOUND_MAX];
     pthread_t thread;
     atomic_bool is_closing;
     snd_pcm_t *pcm;
@@ -70,17 +72,34 @@ static int start(struct yk_audio_input *input)
 }
 
 /* The plug layer converts any sample format and channel count. */
-static int open_device(struct yk_audio_input *input)
+static int open_named(struct yk_audio_input *input, const char *device)
 {
-    snd_pcm_hw_params_t *params = NULL;
     char name[512] = "plug:'";
-    int error;
 
-    for (const char *c = input->name; *c != '\0'; c++) {
+    input->name = device;
+    for (const char *c = device; *c != '\0'; c++) {
         yk_append(name, sizeof name, *c == '\'' || *c == '\\' ? "\\" : "", "%c", *c);
     }
     yk_append(name, sizeof name, "", "'");
-    error = snd_pcm_open(&input->pcm, name, SND_PCM_STREAM_CAPTURE, SND_PCM_NONBLOCK);
+    return snd_pcm_open(&input->pcm, name, SND_PCM_STREAM_CAPTURE, SND_PCM_NONBLOCK);
+}
+
+/* A device that ALSA's configuration calls "auto" takes precedence over the card's own. */
+static bool lacks_own_sound(const struct yk_audio_input *input, int error)
+{
+    return error == -ENOENT && strcmp(input->name, YK_CARD_SOUND) == 0;
+}
+
+static int open_device(struct yk_audio_input *input)
+{
+    const struct yk_source *source = input->source;
+    snd_pcm_hw_params_t *params = NULL;
+    int error = open_named(input, source->settings->audio);
+
+    if (lacks_own_sound(input, error) && source->settings->kind->type == YK_SOURCE_CAPTURE &&
+        yk_card_sound_find(input->own, source->path)) {
+        error = open_named(input, input->own);
+    }
     if (error < 0) {
         input->pcm = NULL;
         return error;
@@ -111,7 +130,10 @@ static void warn(const struct yk_audio_input *input, int error)
         "choose a sound card from \"arecord -L\"; PipeWire and PulseAudio are not supported";
     struct yk_failure warning;
 
-    if (error == -EBUSY) {
+    if (lacks_own_sound(input, error)) {
+        cause = "the input has no sound of its own on USB";
+        remedy = "choose a device from \"arecord -L\", or none";
+    } else if (error == -EBUSY) {
         cause = "device is busy";
         remedy = "stop the program that is using it (fuser -v /dev/snd/*)";
     } else if (error == -ETIMEDOUT || error == -EIO) {
@@ -173,7 +195,7 @@ static int forward_samples(struct yk_audio_input *input)
     if (count > 0) {
         frame->nb_samples = count;
         frame->pts = capture_time(input, count);
-        (void)yk_output_audio(input->output, frame); /* the video reports a broken output */
+        (void)yk_output_audio(input->source->output, frame); /* the video reports a broken output */
     }
     return count == -EAGAIN || count == -EINTR ? 0 : count;
 }
@@ -225,8 +247,7 @@ static struct yk_audio_input *start_thread(struct yk_source *source)
     struct yk_failure warning;
 
     if (input != NULL) {
-        input->name = source->settings->audio;
-        input->output = source->output;
+        input->source = source;
         input->frame = av_frame_alloc();
         if (input->frame != NULL && pthread_create(&input->thread, NULL, run_thread, input) == 0) {
             return input;

@@ -336,13 +336,43 @@ const NODE_TYPES = (() => {
     };
   }
 
-  /** @param {Stored} stored */
-  const capture = (stored) =>
-    rows(
-      choice(stored, "device", "Capture card", (box) => hardwareOptions(box.capture_devices)),
-      choice(stored, "sound_input", "Sound input", (box) => [["", "None"], ...hardwareOptions(box.sound_inputs)]),
-      captureFormat(stored),
-    );
+  /**
+   * A new source gets its card's own sound, until somebody chooses another.
+   * @param {Stored} stored
+   * @param {Field} card
+   * @param {boolean} isProposed
+   * @returns {NodeFields}
+   */
+  function soundInput(stored, card, isProposed) {
+    /** @type {BoxDescription} */
+    let offered;
+    let isChosen = !isProposed;
+    const hasSound = () => offered.capture_devices.some(({ id, has_sound }) => has_sound && id === card.control.value);
+    const sound = choice(stored, "sound_input", "Sound input", (box) => [
+      ["", "None"],
+      ...(hasSound() || stored.sound_input === "auto" ? [["auto", "The card's own"]] : []),
+      ...hardwareOptions(box.sound_inputs),
+    ]);
+    const offer = (/** @type {BoxDescription} */ box) => {
+      offered = box;
+      sound.offer(box);
+      if (!isChosen && hasSound()) {
+        sound.control.value = "auto";
+      }
+    };
+    card.control.addEventListener("change", () => offer(offered));
+    sound.control.addEventListener("change", () => (isChosen = true));
+    return { ...sound, offer };
+  }
+
+  /**
+   * @param {Stored} stored
+   * @param {boolean} proposesSound
+   */
+  function capture(stored, proposesSound = !stored.type) {
+    const card = choice(stored, "device", "Capture card", (box) => hardwareOptions(box.capture_devices));
+    return rows(card, soundInput(stored, card, proposesSound), captureFormat(stored));
+  }
 
   /** @param {Stored} stored */
   function usb({ devices = [] }) {
@@ -380,7 +410,7 @@ const NODE_TYPES = (() => {
     ]);
     const source = rows(
       text({}, "name", "Name", { placeholder: "For example, Edit PC", autocapitalize: "sentences" }),
-      capture({ has_own_size: true }),
+      capture({ has_own_size: true }, false), // sound would delay the pointer
     );
     const update = () => setHidden(source.root, picture.control.value !== "");
     picture.control.addEventListener("change", update);

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{id: string, name: string, address: string, unlocked?: string}} AdoptedBox
- * @typedef {{id: string, name: string}} BoxHardware
+ * @typedef {{id: string, name: string, has_sound?: boolean}} BoxHardware
  * @typedef {{id: string, name: string, type: string, revision: string} & Record<string, any>} BoxNode with the settings of its type
  * @typedef {FormAnswer & {version: string, free_bytes: number, total_bytes: number, can_encode: boolean, has_cec: boolean, has_usb_controller: boolean, nodes: BoxNode[], image?: BoxImage,
  *   host_name?: string, mac?: string, runs_control?: boolean, can_tune?: boolean, can_multicast?: boolean, browser_built?: string | null,

@@ -13,6 +13,7 @@
 #include "drivers/input/controller.h"
 #include "drivers/input/settings.h"
 #include "media/audio_output.h"
+#include "media/card_sound.h"
 #include "media/encoder_config.h"
 #include "media/jap.h"
 
@@ -45,7 +46,8 @@ static bool check_listed(const struct yk_box_form *form, const char *name,
                    : value == &form->sound_output ? yk_box_sound_outputs()
                    : value == &form->devices      ? yk_box_usb_devices()
                                                   : NULL;
-    bool is_listed = value->text[0] == '\0' || find(list, "id", value->text) != NULL;
+    bool is_listed = value->text[0] == '\0' || find(list, "id", value->text) != NULL ||
+                     (value == &form->sound_input && strcmp(value->text, YK_CARD_SOUND) == 0);
 
     for (size_t i = 0; i < json_array_size(value->array); i++) {
         const char *id = json_string_value(json_array_get(value->array, i));

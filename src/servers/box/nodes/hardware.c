@@ -10,18 +10,20 @@
 
 #include "base/escape.h"
 #include "drivers/usbip/source/binder_sysfs.h"
+#include "media/card_sound.h"
 #include "screen/hdmi.h"
 
 #define TEXT_MAX 128
 
-/* `place` tells identical devices apart. */
-static void add(json_t *list, const char *id, const char *name, const char *place)
+/* `place` tells identical devices apart. Returns the new element. */
+static json_t *add(json_t *list, const char *id, const char *name, const char *place)
 {
     char text[2 * TEXT_MAX], safe[YK_ESCAPED_MAX(sizeof text)];
 
     snprintf(text, sizeof text, "%s (%s)", name, place);
     yk_escape(safe, sizeof safe, text, strlen(text));
     json_array_append_new(list, json_pack("{s:s, s:s}", "id", id, "name", safe));
+    return json_array_get(list, json_array_size(list) - 1);
 }
 
 static bool can_capture(const char *path, struct v4l2_capability *info)
@@ -50,8 +52,12 @@ json_t *yk_box_capture_devices(void)
         struct v4l2_capability info = {.card = "Capture card"};
 
         if (path != NULL && json_object_get(seen, path) == NULL && can_capture(path, &info)) {
+            json_t *card = add(list, found.gl_pathv[i] + strlen("/dev/"), (const char *)info.card,
+                               basename(path));
+            char sound[YK_CARD_SOUND_MAX];
+
+            json_object_set_new(card, "has_sound", json_boolean(yk_card_sound_find(sound, path)));
             json_object_set_new(seen, path, json_true());
-            add(list, found.gl_pathv[i] + strlen("/dev/"), (const char *)info.card, basename(path));
         }
         free(path);
     }
