@@ -9,8 +9,6 @@
 #include "control/core/model/recovery.h"
 #include "control/database/damage.h"
 
-#define BUSY_MS 2000
-
 #define MEMBER(table, key, member) \
     "SELECT value ->> '" member "' FROM main.records WHERE kind = '" table "' AND key = '" key "'"
 
@@ -66,8 +64,7 @@ static struct snapshot make_snapshot(const char *database)
 {
     struct snapshot snapshot = {0};
 
-    snapshot.code = sqlite3_open_v2(":memory:", &snapshot.db, SQLITE_OPEN_READWRITE, NULL);
-    sqlite3_busy_timeout(snapshot.db, BUSY_MS);
+    snapshot.code = yk_database_open(":memory:", &snapshot.db);
     run(&snapshot, sqlite3_mprintf("ATTACH %Q AS live; BEGIN", database));
     if (snapshot.code == SQLITE_OK) { /* only `live` has tables yet */
         snapshot.code = yk_database_verify_records(snapshot.db);

@@ -18,7 +18,6 @@
 #define NAME_MAX_BYTES (PATH_MAX + 32)
 #define COPY_INTERVAL_S (6 * 3600)
 #define ROTATION_INTERVAL (24 * YK_HOUR)
-#define BUSY_MS 2000
 #define STEP_PAGES 256 /* saves can run between two steps */
 #define NO_SPACE "not enough free disk space"
 
@@ -34,7 +33,7 @@ static int wait_for_lock(void *unused, int attempts)
 {
     (void)unused;
     sqlite3_sleep(1);
-    return attempts < BUSY_MS;
+    return attempts < YK_DATABASE_BUSY_MS;
 }
 
 /* Returns NULL if the file is missing or unreadable. */

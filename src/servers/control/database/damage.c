@@ -9,8 +9,9 @@
 #include "box/link/restore_files.h"
 #include "config/first_box_files.h"
 
-#define BUSY_MS 2000
 #define RECORDS_LOAD "NOT EXISTS (SELECT 1 FROM records WHERE NOT is_object(value))"
+#define RECORDS_INTACT \
+    "pragma_integrity_check('records') WHERE integrity_check = 'ok' AND " RECORDS_LOAD
 
 static void is_object(sqlite3_context *context, int count, sqlite3_value **values)
 {
@@ -21,9 +22,20 @@ static void is_object(sqlite3_context *context, int count, sqlite3_value **value
     json_decref(value);
 }
 
-void yk_database_define_is_object(sqlite3 *db)
+static void define_is_object(sqlite3 *db)
 {
     sqlite3_create_function(db, "is_object", 1, SQLITE_UTF8, NULL, is_object, NULL, NULL);
+}
+
+int yk_database_open(const char *path, sqlite3 **db)
+{
+    int code = sqlite3_open_v2(path, db, SQLITE_OPEN_READWRITE, NULL);
+
+    if (code == SQLITE_OK) {
+        sqlite3_busy_timeout(*db, YK_DATABASE_BUSY_MS);
+        define_is_object(*db);
+    }
+    return code;
 }
 
 /* `sql` returns a row if all is intact. */
@@ -31,7 +43,7 @@ static int verify(sqlite3 *db, const char *sql)
 {
     sqlite3_stmt *statement = NULL;
 
-    yk_database_define_is_object(db);
+    define_is_object(db);
 
     int code = sqlite3_prepare_v2(db, sql, -1, &statement, NULL);
 
@@ -54,16 +66,14 @@ int yk_database_verify(sqlite3 *db)
 /* A plain read of a damaged page can silently omit rows. */
 int yk_database_verify_records(sqlite3 *db)
 {
-    return verify(db, "SELECT 1 FROM pragma_integrity_check('records'), stamp "
-                      "WHERE integrity_check = 'ok' AND " RECORDS_LOAD);
+    return verify(db, "SELECT 1 FROM stamp, " RECORDS_INTACT);
 }
 
 /* Naming the log's columns also finds damage to their definitions. */
 int yk_database_verify_file(const char *path, enum yk_database_part part)
 {
     static const char *const checks[] = {
-        [YK_DATABASE_RECORDS] = ("SELECT 1 FROM pragma_integrity_check('records') "
-                                 "WHERE integrity_check = 'ok' AND " RECORDS_LOAD),
+        [YK_DATABASE_RECORDS] = ("SELECT 1 FROM " RECORDS_INTACT),
         [YK_DATABASE_WHOLE] =
             ("SELECT 1 FROM pragma_integrity_check, stamp WHERE integrity_check = 'ok' "
              "AND NOT EXISTS (SELECT place, request, time, account FROM log WHERE NOT "
@@ -77,10 +87,9 @@ int yk_database_verify_file(const char *path, enum yk_database_part part)
     }
 
     /* It needs write access to roll back an interrupted save. */
-    int code = sqlite3_open_v2(path, &db, SQLITE_OPEN_READWRITE, NULL);
+    int code = yk_database_open(path, &db);
 
     if (code == SQLITE_OK) {
-        sqlite3_busy_timeout(db, BUSY_MS);
         code = verify(db, checks[part]);
     }
     sqlite3_close(db);

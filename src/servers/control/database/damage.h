@@ -4,15 +4,18 @@
 #include <sqlite3.h>
 #include <stdbool.h>
 
+#define YK_DATABASE_BUSY_MS 2000 /* waiting for somebody else's lock */
+
 /* SQLITE_ERROR means that a table is missing, or that stored JSON is malformed. */
 static inline bool yk_database_is_damage(int code)
 {
     return code == SQLITE_CORRUPT || code == SQLITE_NOTADB || code == SQLITE_ERROR;
 }
 
-/* Defines the SQL function is_object(text), which is true for a value that the server can load.
- * SQLite's json_valid also accepts invalid UTF-8. */
-void yk_database_define_is_object(sqlite3 *db);
+/* Opens an existing file for writing, with the SQL function is_object(text). That is true for a value
+ * that the server can load; SQLite's json_valid also accepts invalid UTF-8. Returns an SQLite result
+ * code. Close `*db` in any case. */
+int yk_database_open(const char *path, sqlite3 **db);
 /* Checks the file's structure and every record. Returns an SQLite result code. */
 int yk_database_verify(sqlite3 *db);
 /* The same without the log, which can be large. */

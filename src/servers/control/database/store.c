@@ -18,7 +18,6 @@
 #include "control/database/store_log.h"
 
 #define APPLICATION_ID 2037345125 /* "yoke" */
-#define BUSY_MS 2000              /* waiting for somebody else's lock */
 
 /* Each brings the database to the next version. Append only. */
 static const char *const upgrades[] = {
@@ -44,9 +43,8 @@ static struct yk_sql_session open_session(struct yk_store *store, struct yk_refu
     if (stat(store->path, &facts) == 0 && S_ISREG(facts.st_mode) && facts.st_size <= 1) {
         yk_sql_report_damage(&session, "file is damaged: it is empty (left unmodified)");
     }
-    if (session.is_good && yk_sql_check(&session, sqlite3_open_v2(store->path, &session.db,
-                                                                  SQLITE_OPEN_READWRITE, NULL))) {
-        sqlite3_busy_timeout(session.db, BUSY_MS);
+    if (session.is_good) {
+        yk_sql_check(&session, yk_database_open(store->path, &session.db));
     }
 
     int64_t version = yk_sql_ask(&session, "PRAGMA user_version", NULL);

@@ -11,7 +11,6 @@
 #define PAGE_BYTES 4096    /* SQLite can miss that the end of the last page is gone */
 #define FOREVER_DAYS 36500 /* the server prunes the log by its own settings */
 #define FOREVER_ROWS 100000000
-#define BUSY_MS 2000
 
 static json_int_t sealed_number(const struct yk_archive *archive, const char *member)
 {
@@ -85,14 +84,9 @@ static bool import(const struct yk_archive *archive, const char *from, const cha
 {
     char *sql = sqlite3_mprintf("ATTACH %Q AS other; BEGIN; %s; COMMIT", from, statements);
     sqlite3 *db = NULL;
-    bool good = sql != NULL &&
-                sqlite3_open_v2(archive->store.path, &db, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK;
+    bool good = sql != NULL && yk_database_open(archive->store.path, &db) == SQLITE_OK &&
+                sqlite3_exec(db, sql, NULL, NULL, NULL) == SQLITE_OK;
 
-    if (good) {
-        sqlite3_busy_timeout(db, BUSY_MS);
-        yk_database_define_is_object(db);
-        good = sqlite3_exec(db, sql, NULL, NULL, NULL) == SQLITE_OK;
-    }
     sqlite3_close(db);
     sqlite3_free(sql);
     return good;
