@@ -106,6 +106,12 @@ def jpeg(*options, colors=bars.BARS):
     return convert(*options, "-pix_fmt", "yuvj422p", "-c:v", "mjpeg", "-huffman", "default", "-q:v", "2", frames=[colors])
 
 
+def nv16(stride):
+    """FFmpeg 5.1 cannot write it. YUYV has the same samples in the same order."""
+    packed = convert("-vf", f"pad={stride}", "-pix_fmt", "yuyv422")
+    return packed[0::2] + packed[1::2]
+
+
 def test_raw_formats_keep_their_colors(lab):
     camera = Camera(lab)
     limited = [[16 + level * 219 // 255 for level in color] for color in bars.BARS]
@@ -117,6 +123,8 @@ def test_raw_formats_keep_their_colors(lab):
             ("YU12", convert("-pix_fmt", "yuv420p"), {"stride": WIDTH * 3 // 2}),  # a driver's mistake
             ("NV12", convert("-vf", "pad=384", "-pix_fmt", "nv12"), {"stride": 384}),
             ("NV21", convert("-pix_fmt", "nv21"), {}),
+            ("NV16", nv16(WIDTH), {}),
+            ("NV16", nv16(384), {"stride": 384}),
             ("422P", convert("-pix_fmt", "yuv422p"), {}),
             ("BGR3", convert("-pix_fmt", "bgr24"), {}),
             ("AR24", convert("-vf", "format=bgra,lut=a=0"), {}),

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <libavutil/imgutils.h>
 #include <libavutil/pixdesc.h>
+#include <libyuv.h>
 #include <string.h>
 
 #include "encoder/decoder.h"
@@ -193,20 +194,31 @@ static bool find_planes(AVFrame *frame, const struct v4l2_pix_format *pix,
     return true;
 }
 
+static void copy_row(AVFrame *frame, ptrdiff_t y, const AVFrame *view, ptrdiff_t row, int plane)
+{
+    const uint8_t *from = view->data[plane] + row * view->linesize[plane];
+    uint8_t *to = frame->data[plane] + y * frame->linesize[plane];
+    int size = av_image_get_linesize(frame->format, frame->width, plane);
+
+    if (view->format == AV_PIX_FMT_NV16 && plane > 0) {
+        SplitUVPlane(from, 0, to, 0, frame->data[2] + y * frame->linesize[2], 0, size, 1);
+    } else {
+        memcpy(to, from, (size_t)size);
+    }
+}
+
 static void copy_planes(AVFrame *frame, const AVFrame *view, enum v4l2_field order,
                         const struct yk_v4l2_buffer *buffer)
 {
-    for (int plane = 0; plane < av_pix_fmt_count_planes(frame->format); plane++) {
+    for (int plane = 0; plane < av_pix_fmt_count_planes(view->format); plane++) {
         int shift = plane > 0 ? av_pix_fmt_desc_get(frame->format)->log2_chroma_h : 0;
         int rows = AV_CEIL_RSHIFT(view->height, shift);
-        size_t row_size = (size_t)av_image_get_linesize(frame->format, frame->width, plane);
 
         for (int row = 0; row < rows; row++) {
             ptrdiff_t y = frame_row(order, buffer, row, rows);
 
             if (y < AV_CEIL_RSHIFT(frame->height, shift)) {
-                memcpy(frame->data[plane] + y * frame->linesize[plane],
-                       view->data[plane] + (ptrdiff_t)row * view->linesize[plane], row_size);
+                copy_row(frame, y, view, row, plane);
             }
         }
     }
@@ -236,7 +248,8 @@ static bool unpack_raw(struct yk_unpacker *unpacker, const struct yk_v4l2_buffer
     }
     if (!is_second) {
         av_frame_unref(frame);
-        frame->format = view->format;
+        /* The filters of FFmpeg 5.1 cannot read NV16. */
+        frame->format = view->format == AV_PIX_FMT_NV16 ? AV_PIX_FMT_YUV422P : view->format;
         frame->width = view->width;
         frame->height = view->height * (is_field ? 2 : 1);
         (void)av_frame_copy_props(frame, view);
