@@ -16,6 +16,7 @@ def listed(fourcc, sizes, *rates):
 
 USB2_STICK = (listed("MJPG", "1920x1080 1600x1200 1360x768 1280x1024", 30, 25, 10) + listed("MJPG", "1280x960", 50, 30) +
               listed("MJPG", "1280x720 1024x768", 60, 50, 30) + "YUYV:1920x1080@5 YUYV:1280x720@10 YUYV:640x480@30")
+MS2109_STICK = listed("MJPG", "1920x1080", 60, 30, 25) + listed("MJPG", "1280x720 1024x768", 60, 50, 30)
 USB3_STICK = "MJPG:3840x2160@30 " + "".join(listed(fourcc, "1600x1200 1920x1080 1280x720", 60, 50, 30, 10) for fourcc in ("MJPG", "YUYV"))
 SMALL_STICK = "YUYV:320x180@60 MJPG:320x180@30"
 
@@ -42,6 +43,11 @@ def test_auto_takes_the_best_listed_mode(lab):
             (USB2_STICK, "auto", "MJPG:1920x1080@30"),
             (USB2_STICK, 50, "MJPG:1280x720@50"),
             (USB2_STICK, 25, "MJPG:1920x1080@25"),
+            (MS2109_STICK, "auto", "MJPG:1920x1080@60"),
+            (MS2109_STICK, 50, "MJPG:1280x720@50"),
+            (MS2109_STICK, 30, "MJPG:1920x1080@30"),
+            ("MJPG:1920x1080@30 MJPG:1280x720@50", 25, "MJPG:1280x720@50"),
+            ("MJPG:3840x2160@50 MJPG:1920x1080@60 MJPG:1024x768@50", 50, "MJPG:1920x1080@60"),
             (USB3_STICK, "auto", "YUYV:1920x1080@60"),
             (USB3_STICK, 50, "YUYV:1920x1080@50"),
             (USB3_STICK, 25, "YUYV:1920x1080@50"),

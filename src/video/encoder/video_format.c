@@ -52,6 +52,19 @@ static void choose_rate(struct yk_video_format *format, const struct yk_content 
     format->keeps_fields = format->has_own_rate = divisor == 1;
 }
 
+/* A card's rate is only divided by a whole number. A stick that turns 50 frames into 60 repeats
+ * some, and dropping every sixth would lose others than those. */
+static void raise_to_even_rate(struct yk_video_format *format, double card_rate)
+{
+    double divisor = floor(card_rate * RATE_SLACK / format->frame_rate);
+    double rate = card_rate / fmax(divisor, 1);
+
+    if (rate > format->frame_rate * RATE_SLACK && rate <= YK_FRAME_RATE_MAX * RATE_SLACK) {
+        format->frame_rate = fmin(rate, YK_FRAME_RATE_MAX);
+        format->has_own_rate = divisor == 1;
+    }
+}
+
 /* The long side follows from the short one, as it does in yk_convert, which then adds no bars. */
 static void choose_size(struct yk_video_format *format, const struct yk_content *content,
                         double limit)
@@ -99,6 +112,8 @@ struct yk_video_format yk_video_format_choose(const struct yk_encoder_settings *
     assert(content == NULL || (content->width > 0 && content->height > 0));
     if (content != NULL && !settings->has_frame_rate) {
         choose_rate(&format, content, rate_limit(settings));
+    } else if (content != NULL && settings->is_auto && settings->kind->type == YK_SOURCE_CAPTURE) {
+        raise_to_even_rate(&format, content->frame_rate);
     }
     if (content != NULL && !settings->has_size) {
         struct yk_content wanted =

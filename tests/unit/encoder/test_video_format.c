@@ -179,6 +179,27 @@ START_TEST(auto_keeps_size_and_rate_within_full_hd)
 }
 END_TEST
 
+START_TEST(auto_divides_the_rate_of_a_card_only_by_a_whole_number)
+{
+    struct yk_encoder_settings settings = {.kind = yk_source_kind_of("capture:/dev/video0"),
+                                           .is_auto = true,
+                                           .has_frame_rate = true,
+                                           .frame_rate = 50};
+
+    EXPECT(settings, {{1280, 720, 60, false}, "1280x720 60"},
+           {{1280, 720, YK_NTSC_RATE(60), false}, "1280x720 59.94"},
+           {{1280, 720, 100, false}, "1280x720 50"}, {{1280, 720, 75, false}, "1280x720 50"},
+           {{1280, 720, 25, false}, "1280x720 50"}, {{1280, 720, 0, false}, "1280x720 50"});
+    settings.frame_rate = 25;
+    EXPECT(settings, {{1280, 720, 60, false}, "1280x720 30"},
+           {{1280, 720, 30, false}, "1280x720 30"}, {{1280, 720, 50, false}, "1280x720 25"});
+    settings.frame_rate = 30;
+    EXPECT(settings, {{1280, 720, YK_NTSC_RATE(60), false}, "1280x720 30"});
+    settings.kind = yk_source_kind_of("rtsp://camera/");
+    EXPECT(settings, {{1280, 720, 50, false}, "1280x720 30"});
+}
+END_TEST
+
 START_TEST(a_reduction_keeps_the_shape_and_a_given_bit_rate)
 {
     struct yk_video_format full = {1920, 1080, 50, 18200, .keeps_fields = true};
@@ -206,6 +227,7 @@ int main(void)
                                   the_meter_follows_only_lasting_changes,
                                   a_computer_keeps_its_size_and_an_existing_desktop_does_not_change,
                                   auto_keeps_size_and_rate_within_full_hd,
+                                  auto_divides_the_rate_of_a_card_only_by_a_whole_number,
                                   a_reduction_keeps_the_shape_and_a_given_bit_rate,
                                   NULL};
 

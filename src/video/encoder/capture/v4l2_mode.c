@@ -30,9 +30,9 @@ static struct score score_of(struct yk_v4l2_mode mode, const struct yk_encoder_s
         fmin(rate, fmin(full_rate, FLUID_RATE)),
         is_wide_hd,
         fits,
+        wanted->has_frame_rate && moves_evenly,
         fits ? width * height : -width * height,
         rate >= full_rate,
-        wanted->has_frame_rate && moves_evenly,
         -fabs(rate - full_rate),
     }};
 }
