@@ -1,5 +1,6 @@
 #include "encoder/fast_convert.h"
 
+#include <assert.h>
 #include <libyuv.h>
 #include <string.h>
 
@@ -113,6 +114,37 @@ bool yk_fast_repack(AVFrame *frame)
     return true;
 }
 
+/* Turns each three pixels into two, with the weights of a bilinear filter. libyuv's scaler has no
+ * special case for this ratio, and takes over twice as long for the same result. */
+static void scale_to_two_thirds(const AVFrame *from, AVFrame *to, int plane)
+{
+    const int quarter = 64, shift = plane > 0, pairs = (to->width >> shift) / 2;
+    uint8_t row[WIDTH_MAX], left[WIDTH_MAX / 3], middle[WIDTH_MAX / 3], right[WIDTH_MAX / 3];
+
+    for (ptrdiff_t y = 0; y < to->height >> shift; y++) {
+        const uint8_t *inner = from->data[plane] + (y / 2 * 3 + 1) * from->linesize[plane];
+        const uint8_t *outer = inner + (y % 2 == 0 ? -1 : 1) * (ptrdiff_t)from->linesize[plane];
+
+        InterpolatePlane(outer, 0, inner, 0, row, 0, 3 * pairs, 1, quarter);
+        SplitRGBPlane(row, 0, left, 0, middle, 0, right, 0, pairs, 1);
+        InterpolatePlane(left, 0, middle, 0, left, 0, pairs, 1, quarter);
+        InterpolatePlane(right, 0, middle, 0, right, 0, pairs, 1, quarter);
+        MergeUVPlane(left, 0, right, 0, to->data[plane] + y * to->linesize[plane], 0, pairs, 1);
+    }
+}
+
+static void scale(const AVFrame *from, AVFrame *to)
+{
+    if (2 * from->width != 3 * to->width || 2 * from->height != 3 * to->height) {
+        I420Scale(PICTURE(from), PICTURE(to), kFilterBox);
+        return;
+    }
+    assert(from->width <= WIDTH_MAX && to->width % 4 == 0 && to->height % 4 == 0);
+    for (int plane = 0; plane < 3; plane++) {
+        scale_to_two_thirds(from, to, plane);
+    }
+}
+
 bool yk_fast_convert(AVFrame *frame, struct yk_size size, enum AVColorSpace matrix, bool may_scale)
 {
     struct yk_size content = yk_convert_content_size(frame, size.width, size.height);
@@ -131,7 +163,7 @@ bool yk_fast_convert(AVFrame *frame, struct yk_size size, enum AVColorSpace matr
         if (scaled == NULL) {
             return false;
         }
-        I420Scale(PICTURE(frame), PICTURE(scaled), kFilterBox);
+        scale(frame, scaled);
         replace(frame, scaled);
     }
     yk_mark_converted(frame, matrix);
