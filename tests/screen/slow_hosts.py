@@ -28,9 +28,9 @@ def starve_until(what, pid, check, stopped_s=0.9, running_s=0.1):
 
 
 def card(camera, colors=bars.BARS, delivers=60):
-    """The environment of a stick that lists 60 frames per second."""
+    """The environment of a stick that lists 60 frames per second. One pixel flickers, so that the picture never rests."""
     data = convert("-vf", "scale={}:{}".format(*SIZE), "-pix_fmt", "yuyv422", frames=[colors])
-    return camera.plug_in("YUYV", [data] * 2, size=SIZE, modes="YUYV:{}x{}@60".format(*SIZE), rate=delivers)
+    return camera.plug_in("YUYV", [data, bytes([data[0] ^ 1]) + data[1:]], size=SIZE, modes="YUYV:{}x{}@60".format(*SIZE), rate=delivers)
 
 
 def widths(encoder):

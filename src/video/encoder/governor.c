@@ -11,6 +11,7 @@
 #define STALLED_MAX 0.1
 #define UNSENT_MAX 0.03
 #define LOST_MAX 0.2
+#define RESTED_MAX 0.75 /* a film of 24 frames in a signal of 60 stays below it */
 
 #define STEP_DOWN_PRESSURE 3 /* two bad seconds out of three */
 #define STEP_UP_SECONDS 8    /* doubled by each failure */
@@ -139,9 +140,10 @@ static void count_losses(struct yk_governor *governor, bool is_losing)
 /* A single stall counts as one second, however long it was. */
 static void end_second(struct yk_governor *governor, double length)
 {
-    double load = (double)governor->second.busy / length;
-    double stalled = (double)governor->second.stalled / length;
-    double unsent = load > LOAD_MAX ? 1 - (double)governor->second.sent / length : 0;
+    const struct yk_governor_second *second = &governor->second;
+    double load = (double)second->busy / length;
+    double stalled = (double)second->stalled / length;
+    double unsent = load > LOAD_MAX ? 1 - (double)second->sent / length : 0;
     bool can_step_down = cost_of(governor, YK_GOVERNOR_STEPS - 1) < 1;
     /* A step that viewers can see is taken only when frames are lost. */
     bool needs_step =
@@ -161,8 +163,17 @@ static void end_second(struct yk_governor *governor, double length)
     if (can_step_down && governor->pressure == STEP_DOWN_PRESSURE) {
         step_down(governor);
     } else if (governor->step > 0) {
-        look_for_room(governor, load);
+        look_for_room(governor, (double)(second->busy - second->busy_at_rest) /
+                                    (length - (double)second->rested));
     }
+}
+
+/* A still picture loses no frames, and leaves open what motion would cost. */
+static void end_still_second(struct yk_governor *governor)
+{
+    governor->is_overloaded = false;
+    governor->pressure = 0;
+    count_losses(governor, false);
 }
 
 bool yk_governor_count(struct yk_governor *governor, struct yk_governor_work work, int64_t now)
@@ -170,23 +181,36 @@ bool yk_governor_count(struct yk_governor *governor, struct yk_governor_work wor
     int step = governor->step;
 
     if (governor->second_start == 0) {
-        governor->second_start = now - work.busy;
+        governor->second_start = governor->counted_at = now - work.busy;
     }
     governor->second.busy += work.busy;
     governor->second.stalled += work.stalled;
     governor->second.sent += work.sent;
-    if (now - governor->second_start >= SECOND) {
-        end_second(governor, (double)(now - governor->second_start));
-        governor->second = (struct yk_governor_work){0};
-        governor->second_start = now;
+    if (work.is_rest) {
+        governor->second.rested += now - governor->counted_at;
+        governor->second.busy_at_rest += work.busy;
     }
+    governor->counted_at = now;
+
+    double length = (double)(now - governor->second_start);
+
+    if (length < SECOND) {
+        return false;
+    }
+    if ((double)governor->second.rested > RESTED_MAX * length) {
+        end_still_second(governor);
+    } else {
+        end_second(governor, length);
+    }
+    governor->second = (struct yk_governor_second){0};
+    governor->second_start = now;
     return governor->step != step;
 }
 
 void yk_governor_restart(struct yk_governor *governor)
 {
     governor->is_overloaded = governor->is_too_slow = false;
-    governor->second = (struct yk_governor_work){0};
+    governor->second = (struct yk_governor_second){0};
     governor->second_start = governor->losing_seconds = 0;
     move_to(governor, governor->step);
 }

@@ -10,11 +10,18 @@
 #define YK_GOVERNOR_STEPS 9
 #define YK_TOO_SLOW_SECONDS 4 /* until lost frames are reported, and until that is withdrawn */
 
-/* One frame's work, or the sum of several. */
+/* One frame's work. */
 struct yk_governor_work {
     int64_t busy;    /* without the waits for the input, so that a slow input is no overload */
     int64_t stalled; /* the part of it for which the input could not wait */
     int64_t sent;    /* the duration of the frames that were sent */
+    bool is_rest;    /* the picture has not changed, so this says nothing about a moving one */
+};
+
+/* The sums of about a second's work. */
+struct yk_governor_second {
+    int64_t busy, stalled, sent;
+    int64_t rested, busy_at_rest;
 };
 
 /* Zero this at the start, and set the first two members whenever the content changes. */
@@ -29,7 +36,8 @@ struct yk_governor {
     /* private */
     int step;
     int64_t second_start; /* 0: nothing was counted yet */
-    struct yk_governor_work second;
+    int64_t counted_at;
+    struct yk_governor_second second;
     int pressure, losing_seconds;    /* each good second subtracts one */
     int roomy_seconds, easy_seconds; /* in a row */
     double peak;                     /* the highest load of the roomy seconds */

@@ -77,14 +77,23 @@ void yk_load_stop(struct yk_load *load)
     yk_status_set(YK_CONCERN_OVERLOAD, NULL);
 }
 
+void yk_load_received(struct yk_load *load, int64_t decoding, bool is_rest)
+{
+    load->decoding = decoding;
+    load->is_rest = is_rest;
+}
+
 bool yk_load_count(struct yk_load *load, int64_t busy, int64_t slack)
 {
     int64_t allowed = period_of(load) + slack + (load->has_keyframe ? KEYFRAME_SLACK_US : 0);
-    struct yk_governor_work work = {
-        .busy = busy, .stalled = FFMAX(busy - allowed, 0), .sent = load->sent};
+    int64_t longest = FFMAX(busy, load->decoding);
+    struct yk_governor_work work = {.busy = longest,
+                                    .stalled = FFMAX(longest - allowed, 0),
+                                    .sent = load->sent,
+                                    .is_rest = load->is_rest};
 
-    load->sent = 0;
-    load->has_keyframe = false;
+    load->sent = load->decoding = 0;
+    load->has_keyframe = load->is_rest = false;
     return period_of(load) > 0 && yk_governor_count(&load->governor, work, av_gettime_relative());
 }
 

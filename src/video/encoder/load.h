@@ -16,7 +16,8 @@ struct yk_load {
     struct yk_video_format video; /* as it is sent; without a rate while nothing is */
     bool is_reduced;
     int64_t sent; /* since work was last counted, and so is the following */
-    bool has_keyframe;
+    bool has_keyframe, is_rest;
+    int64_t decoding;
 };
 
 /* ---- for the output */
@@ -30,6 +31,9 @@ void yk_load_stop(struct yk_load *load);
 
 /* ---- for sources */
 
+/* Describes the frame that is counted next: how long another thread took to decode it, and whether
+ * its picture is unchanged. The slower of the two threads counts. */
+void yk_load_received(struct yk_load *load, int64_t decoding, bool is_rest);
 /* Counts the time that a frame took, of which the input could wait for `slack`. True if the next
  * frame may get another format. */
 bool yk_load_count(struct yk_load *load, int64_t busy, int64_t slack);

@@ -35,8 +35,9 @@ struct yk_output {
     struct yk_video_format video; /* format.video, as the load permits */
     AVCodecContext *encoder;      /* NULL while stored frames are sent */
     struct yk_encoder_filter deinterlacer, converter;
-    AVFrame *frame; /* being converted */
-    AVFrame *last;  /* the last frame sent; empty before the first */
+    AVFrame *frame;        /* being converted */
+    AVFrame *last;         /* the last frame sent; empty before the first */
+    bool is_last_outdated; /* a newer frame was dropped */
     AVPacket *packet;
     int64_t next_frame_at, next_keyframe_at;
     _Atomic int64_t needed_from;
@@ -284,7 +285,8 @@ static int send_frame(struct yk_output *output)
     enum AVColorSpace matrix = output->encoder->colorspace;
     int result;
 
-    if (frame->pts < yk_output_ready_at(output)) {
+    output->is_last_outdated = frame->pts < yk_output_ready_at(output);
+    if (output->is_last_outdated) {
         av_frame_unref(frame);
         return 0;
     }
@@ -312,7 +314,7 @@ static int send_video(struct yk_output *output, const AVFrame *frame)
     return result;
 }
 
-int yk_output_video(struct yk_output *output, const AVFrame *frame)
+static int take_video(struct yk_output *output, const AVFrame *frame, bool is_unchanged)
 {
     bool is_bt601 = output->format.is_live && yk_convert_own_matrix(frame) == AVCOL_SPC_BT470BG;
     int result;
@@ -326,7 +328,24 @@ int yk_output_video(struct yk_output *output, const AVFrame *frame)
     }
     result = update_encoder(output, output->format.leeway,
                             is_bt601 ? AVCOL_SPC_BT470BG : AVCOL_SPC_BT709);
-    return result < 0 ? result : send_video(output, frame);
+    if (result < 0) {
+        return result;
+    }
+    if (is_unchanged && output->last->buf[0] != NULL && !output->is_last_outdated &&
+        !yk_needs_deinterlacing(&output->deinterlacer, frame)) {
+        return yk_output_rest(output, frame->pts);
+    }
+    return send_video(output, frame);
+}
+
+int yk_output_video(struct yk_output *output, const AVFrame *frame)
+{
+    return take_video(output, frame, false);
+}
+
+int yk_output_unchanged_video(struct yk_output *output, const AVFrame *frame)
+{
+    return take_video(output, frame, true);
 }
 
 static int send_again(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)

@@ -47,6 +47,8 @@ void yk_output_set_input_rate(struct yk_output *output, double frame_rate);
 void yk_output_stop(struct yk_output *output);
 /* Sends a frame. Drops it if it exceeds the frame rate or is older than the previous one. */
 int yk_output_video(struct yk_output *output, const AVFrame *frame);
+/* For a frame with the same picture as the one before: rests, once that picture has been sent. */
+int yk_output_unchanged_video(struct yk_output *output, const AVFrame *frame);
 /* Sends the previous frame again, if there is one. */
 int yk_output_repeat(struct yk_output *output, int64_t pts);
 /* The same for a still picture, at a lower rate (cadence.h). Call it at least once per period. */

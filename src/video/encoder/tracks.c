@@ -34,10 +34,11 @@ static int write_encoded(struct yk_tracks *tracks, AVPacket *packet, bool is_bef
     return result < 0 ? result : yk_tracks_fill_audio(tracks, pts);
 }
 
+/* A packet that comes before a pause has `opaque` set. */
 static int write_in_thread(void *tracks, void *item, int64_t late_us)
 {
     AVPacket *packet = item;
-    int result = write_encoded(tracks, packet, false);
+    int result = write_encoded(tracks, packet, packet->opaque != NULL);
 
     (void)late_us;
     av_packet_free(&packet);
@@ -77,6 +78,7 @@ void yk_tracks_stop(struct yk_tracks *tracks)
 
 int yk_tracks_video(struct yk_tracks *tracks, AVPacket *packet, bool is_before_pause)
 {
+    packet->opaque = is_before_pause ? tracks : NULL;
     return tracks->sending.is_running ? yk_stage_give(&tracks->sending, av_packet_clone(packet))
                                       : write_encoded(tracks, packet, is_before_pause);
 }

@@ -132,7 +132,8 @@ START_TEST(repeated_stalls_are_an_overload_until_the_stream_or_the_file_ends)
     struct source source = source_with(only_effort), next;
 
     for (int i = 0; i < 6 + YK_TOO_SLOW_SECONDS; i++) {
-        count(&source, (struct yk_governor_work){SECOND / 2, SECOND / 3, SECOND / 2}, SECOND);
+        count(&source, (struct yk_governor_work){SECOND / 2, SECOND / 3, .sent = SECOND / 2},
+              SECOND);
     }
     ck_assert(source.governor.is_too_slow);
     next = source;
@@ -183,6 +184,44 @@ START_TEST(failed_attempts_at_more_effort_do_not_delay_the_return_of_the_size)
 }
 END_TEST
 
+/* One second of 60 frames, of which each `nth` is new and takes `load` of its period. */
+static void show(struct source *source, int nth, double load)
+{
+    const int64_t period = SECOND / 60 + 1;
+
+    for (int i = 0; i < 60; i++) {
+        struct yk_governor_work frame = {.sent = period, .is_rest = i % nth != 0};
+
+        frame.busy = frame.is_rest ? 100 : llround(load * (double)period);
+        source->changes += yk_governor_count(&source->governor, frame, source->now += period);
+    }
+}
+
+START_TEST(a_rest_is_neither_room_nor_overload)
+{
+    struct source source = source_with(only_effort);
+
+    run(&source, 6 + YK_TOO_SLOW_SECONDS, 1000);
+    ck_assert(source.governor.is_too_slow);
+    for (int i = 0; i < 600; i++) {
+        show(&source, 60, 0.1); /* typing */
+    }
+    ck_assert(!source.governor.is_too_slow && !source.governor.is_overloaded);
+    for (int i = 0; i < 600; i++) {
+        show(&source, 2, 0.85); /* a film, which would leave no room at the full rate */
+    }
+    expect(&source, YK_EFFORT_MINIMAL, 1080, 60);
+    for (int i = 0; i < 10; i++) {
+        show(&source, 3, 0.2);
+    }
+    expect(&source, YK_EFFORT_HIGH, 1080, 60);
+    for (int i = 0; i < 10; i++) {
+        count(&source, (struct yk_governor_work){SECOND, SECOND, .is_rest = true}, SECOND);
+    }
+    expect(&source, YK_EFFORT_HIGH, 1080, 60);
+}
+END_TEST
+
 START_TEST(a_load_that_comes_and_goes_settles)
 {
     for (int seconds = 1; seconds <= 60; seconds++) {
@@ -228,6 +267,7 @@ int main(void)
         repeated_stalls_are_an_overload_until_the_stream_or_the_file_ends,
         each_failed_attempt_doubles_the_wait_and_a_success_resets_it,
         failed_attempts_at_more_effort_do_not_delay_the_return_of_the_size,
+        a_rest_is_neither_room_nor_overload,
         a_load_that_comes_and_goes_settles,
         two_sources_on_one_host_settle,
         NULL};

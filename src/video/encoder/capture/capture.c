@@ -180,21 +180,22 @@ static void measure_rate(struct session *session, const struct yk_v4l2_batch *ba
     session->frame_rate = session->meter.rate;
 }
 
-/* The slower of the two threads limits the frame rate. */
 static int encode(void *context, void *item, int64_t late_us)
 {
     struct session *session = context;
     const struct yk_source *source = session->source;
     struct yk_load *load = yk_output_load(source->output);
     AVFrame *frame = item;
-    int64_t start = av_gettime_relative(), decoding_us = session->decoding_us, encoding_us;
+    bool is_repeat = yk_unpacker_is_repeat(frame);
+    int64_t start = av_gettime_relative();
     int error;
 
+    yk_load_received(load, session->decoding_us, is_repeat);
     yk_output_set_input_rate(source->output, session->frame_rate);
-    error = yk_output_video(source->output, frame);
+    error = is_repeat ? yk_output_unchanged_video(source->output, frame)
+                      : yk_output_video(source->output, frame);
     av_frame_free(&frame);
-    encoding_us = late_us + av_gettime_relative() - start;
-    (void)yk_load_count_live(load, FFMAX(encoding_us, decoding_us), late_us, source->path);
+    (void)yk_load_count_live(load, late_us + av_gettime_relative() - start, late_us, source->path);
     session->is_overloaded = load->governor.is_overloaded;
     return error;
 }

@@ -1,5 +1,6 @@
 #include "encoder/capture/v4l2_unpack.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <libavutil/imgutils.h>
 #include <libavutil/pixdesc.h>
@@ -52,6 +53,7 @@ void yk_unpacker_close(struct yk_unpacker *unpacker)
     av_frame_free(&unpacker->view);
     av_frame_free(&unpacker->partial);
     av_frame_free(&unpacker->complete);
+    av_freep(&unpacker->original);
 }
 
 /* ---- properties */
@@ -309,6 +311,46 @@ static bool unpack_compressed(struct yk_unpacker *unpacker, const struct yk_v4l2
     return has_frame;
 }
 
+/* ---- batches */
+
+const AVFrame *yk_unpacker_repeat(struct yk_unpacker *unpacker, int64_t time_us)
+{
+    assert(unpacker->complete->buf[0] != NULL);
+    unpacker->complete->pts = time_us;
+    unpacker->complete->opaque = unpacker;
+    return unpacker->complete;
+}
+
+bool yk_unpacker_is_repeat(const AVFrame *frame)
+{
+    return frame->opaque != NULL;
+}
+
+static bool unpack(struct yk_unpacker *unpacker, const struct yk_v4l2_buffer *buffer)
+{
+    return unpacker->decoder == NULL ? unpack_raw(unpacker, buffer)
+                                     : unpack_compressed(unpacker, buffer);
+}
+
+static bool unpack_unless_repeated(struct yk_unpacker *unpacker,
+                                   const struct yk_v4l2_buffer *buffer)
+{
+    if (buffer->size > 0 && buffer->size == unpacker->original_size &&
+        memcmp(buffer->data, unpacker->original, buffer->size) == 0) {
+        (void)yk_unpacker_repeat(unpacker, buffer->time_us);
+        return true;
+    }
+    if (!unpack(unpacker, buffer)) {
+        return false;
+    }
+    av_fast_malloc(&unpacker->original, &unpacker->original_capacity, buffer->size);
+    unpacker->original_size = unpacker->original != NULL ? buffer->size : 0;
+    if (unpacker->original_size > 0) {
+        memcpy(unpacker->original, buffer->data, buffer->size);
+    }
+    return true;
+}
+
 const AVFrame *yk_unpacker_newest(struct yk_unpacker *unpacker, const struct yk_v4l2_batch *batch,
                                   int64_t needed_from)
 {
@@ -325,7 +367,8 @@ const AVFrame *yk_unpacker_newest(struct yk_unpacker *unpacker, const struct yk_
         if (is_independent && buffer->time_us < needed_from) {
             break;
         }
-        has_frame |= is_raw ? unpack_raw(unpacker, buffer) : unpack_compressed(unpacker, buffer);
+        has_frame |=
+            is_independent ? unpack_unless_repeated(unpacker, buffer) : unpack(unpacker, buffer);
     }
     return has_frame ? unpacker->complete : NULL;
 }

@@ -10,6 +10,9 @@ struct yk_unpacker {
     AVFrame *view;           /* of the pixels in a raw buffer */
     AVFrame *partial;        /* between calls: empty, or waiting for its second field */
     AVFrame *complete;
+    uint8_t *original; /* a copy of the buffer that gave `complete`, if it needed no others */
+    size_t original_size;
+    unsigned original_capacity;
     struct v4l2_area last_size; /* that the decoder returned */
     int strict_tries;           /* that are left to find a first flawless JPEG */
 };
@@ -18,6 +21,11 @@ struct yk_unpacker {
 int yk_unpacker_open(struct yk_unpacker *unpacker, const struct yk_v4l2_format *format);
 void yk_unpacker_close(struct yk_unpacker *unpacker);
 /* The newest intact frame of the batch, or NULL. It is a copy, valid until the next call.
- * Frames that are older than `needed_from` may be skipped. */
+ * Frames that are older than `needed_from` may be skipped. A buffer that equals the last one is not
+ * decoded, and gives a repeat. */
 const AVFrame *yk_unpacker_newest(struct yk_unpacker *unpacker, const struct yk_v4l2_batch *batch,
                                   int64_t needed_from);
+/* The last frame again, with a new time. There must be one. */
+const AVFrame *yk_unpacker_repeat(struct yk_unpacker *unpacker, int64_t time_us);
+/* True for a repeat, and for its clones. */
+bool yk_unpacker_is_repeat(const AVFrame *frame);
