@@ -1,6 +1,7 @@
 """What a live source gives up on a slow host, and what screens show meanwhile. The unit tests cover the timing."""
 
 import os
+import re
 import signal
 import time
 
@@ -57,7 +58,7 @@ def test_an_encrypted_wall_is_never_black_while_its_source_shrinks_and_returns(l
     other.eye.wait(right)
     start = time.monotonic()
 
-    starve_until("a lower rate", child_of(encoder), lambda: "at 30 frames per second instead of 768x432 at 60" in warning())
+    starve_until("a lower size and rate", child_of(encoder), lambda: re.search(r"(512x288|480x270) at 30 frames per second instead of 768x432 at 60", warning()))
     case.equal(encoder.status()["self"]["faults"], ["reduced-quality"], "faults")
     agent.wait_status("a smaller picture", lambda status: status["self"]["stream"]["width"] < SIZE[0])
     encoder.wait_status("the full picture", lambda status: status["self"]["faults"] == [])

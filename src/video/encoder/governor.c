@@ -11,6 +11,7 @@
 #define STALLED_MAX 0.1
 #define UNSENT_MAX 0.03
 #define LOST_MAX 0.2
+#define WAITED_MIN 0.5  /* if decoding is the limit */
 #define RESTED_MAX 0.75 /* a film of 24 frames in a signal of 60 stays below it */
 
 #define STEP_DOWN_PRESSURE 3 /* two bad seconds out of three */
@@ -20,15 +21,19 @@
 /* The estimate of a step's cost may be too high, so a step that seems not to fit is also tried. */
 #define UNLIKELY_WAIT_FACTOR 6
 
+/* Of the frames that the last step sends. The gap between the two absorbs the noise. */
+#define AS_GOOD_MIN 0.9
+#define STILL_AS_GOOD_MIN 0.8
+
 #define EFFORT_COST 0.8    /* of each effort, relative to the one before */
-#define SCALE_EXPONENT 1.5 /* below 2, because decoding gets no cheaper */
+#define SCALE_EXPONENT 1.5 /* below 2, because decoding may get no cheaper */
 
 static const struct yk_reduction steps[YK_GOVERNOR_STEPS] = {
     {YK_EFFORT_HIGH, 1, 1},          {YK_EFFORT_MEDIUM, 1, 1},
     {YK_EFFORT_LOW, 1, 1},           {YK_EFFORT_MINIMAL, 1, 1},
-    {YK_EFFORT_MINIMAL, 2.0 / 3, 1}, {YK_EFFORT_MINIMAL, 2.0 / 3, 2},
-    {YK_EFFORT_MINIMAL, 1.0 / 2, 2}, {YK_EFFORT_MINIMAL, 1.0 / 3, 2},
-    {YK_EFFORT_MINIMAL, 1.0 / 4, 2},
+    {YK_EFFORT_MINIMAL, 2.0 / 3, 1}, {YK_EFFORT_LOW, 1, 2},
+    {YK_EFFORT_MINIMAL, 2.0 / 3, 2}, {YK_EFFORT_MINIMAL, 1.0 / 2, 2},
+    {YK_EFFORT_MINIMAL, 1.0 / 3, 2}, {YK_EFFORT_MINIMAL, 1.0 / 4, 2},
 };
 
 static int clamp(int value, int low, int high)
@@ -42,6 +47,9 @@ static struct yk_reduction reduction_at(const struct yk_governor *governor, int 
 
     assert(step >= 0 && step < YK_GOVERNOR_STEPS && governor->first_effort <= most->effort &&
            most->scale > 0);
+    if (steps[step].scale == 1 && steps[step].rate_divisor > most->rate_divisor) {
+        step--; /* the size must not return unless the rate falls */
+    }
 
     struct yk_reduction reduction = {
         .effort = clamp((int)steps[step].effort, (int)governor->first_effort, (int)most->effort),
@@ -97,6 +105,18 @@ static void step_down(struct yk_governor *governor)
     move_to(governor, next);
 }
 
+/* Less encoding does not help a slow decoder. Returns to the first step that sent as much. */
+static void undo_vain_steps(struct yk_governor *governor, double share)
+{
+    for (int step = 0; step < governor->step; step++) {
+        if (governor->shares[step] >= AS_GOOD_MIN * share) {
+            governor->best_share = share;
+            move_to(governor, step);
+            return;
+        }
+    }
+}
+
 static int wait_for(const struct yk_governor *governor, int step)
 {
     return STEP_UP_SECONDS << governor->failures[step];
@@ -143,8 +163,10 @@ static void end_second(struct yk_governor *governor, double length)
     const struct yk_governor_second *second = &governor->second;
     double load = (double)second->busy / length;
     double stalled = (double)second->stalled / length;
-    double unsent = load > LOAD_MAX ? 1 - (double)second->sent / length : 0;
-    bool can_step_down = cost_of(governor, YK_GOVERNOR_STEPS - 1) < 1;
+    double share = (double)second->sent / length;
+    double unsent = load > LOAD_MAX ? 1 - share : 0;
+    bool is_at_best = governor->best_share > 0 && share >= STILL_AS_GOOD_MIN * governor->best_share;
+    bool can_step_down = !is_at_best && cost_of(governor, YK_GOVERNOR_STEPS - 1) < 1;
     /* A step that viewers can see is taken only when frames are lost. */
     bool needs_step =
         stalled > STALLED_MAX ||
@@ -161,7 +183,12 @@ static void end_second(struct yk_governor *governor, double length)
         }
     }
     if (can_step_down && governor->pressure == STEP_DOWN_PRESSURE) {
+        governor->shares[governor->step] = share;
+        governor->best_share = 0;
         step_down(governor);
+    } else if (!is_at_best && governor->pressure == STEP_DOWN_PRESSURE &&
+               (double)second->waited > WAITED_MIN * length) {
+        undo_vain_steps(governor, share);
     } else if (governor->step > 0) {
         look_for_room(governor, (double)(second->busy - second->busy_at_rest) /
                                     (length - (double)second->rested));
@@ -186,6 +213,7 @@ bool yk_governor_count(struct yk_governor *governor, struct yk_governor_work wor
     governor->second.busy += work.busy;
     governor->second.stalled += work.stalled;
     governor->second.sent += work.sent;
+    governor->second.waited += work.waited;
     if (work.is_rest) {
         governor->second.rested += now - governor->counted_at;
         governor->second.busy_at_rest += work.busy;
@@ -212,6 +240,7 @@ void yk_governor_restart(struct yk_governor *governor)
     governor->is_overloaded = governor->is_too_slow = false;
     governor->second = (struct yk_governor_second){0};
     governor->second_start = governor->losing_seconds = 0;
+    governor->best_share = 0;
     move_to(governor, governor->step);
 }
 

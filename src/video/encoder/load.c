@@ -90,6 +90,7 @@ bool yk_load_count(struct yk_load *load, int64_t busy, int64_t slack)
     struct yk_governor_work work = {.busy = longest,
                                     .stalled = FFMAX(longest - allowed, 0),
                                     .sent = load->sent,
+                                    .waited = longest - busy,
                                     .is_rest = load->is_rest};
 
     load->sent = load->decoding = 0;

@@ -83,7 +83,8 @@ END_TEST
 
 START_TEST(effort_goes_first_and_the_fault_comes_last)
 {
-    static const int formats[][2] = {{720, 60}, {720, 30}, {540, 30}, {360, 30}, {270, 30}};
+    static const int formats[][2] = {{720, 60}, {1080, 30}, {720, 30},
+                                     {540, 30}, {360, 30},  {270, 30}};
     struct source source = source_with(everything);
 
     for (enum yk_effort effort = YK_EFFORT_MEDIUM; effort <= YK_EFFORT_MINIMAL; effort++) {
@@ -120,7 +121,7 @@ START_TEST(only_what_may_be_lowered_takes_a_step)
     ck_assert_int_eq(run(&fixed, HOUR, 1000), 3);
     expect(&fixed, YK_EFFORT_MINIMAL, 1080, 60);
     computer.governor.first_effort = YK_EFFORT_MEDIUM;
-    ck_assert_int_eq(run(&computer, 6, 1000), 3);
+    ck_assert_int_eq(run(&computer, 8, 1000), 4);
     expect(&computer, YK_EFFORT_MINIMAL, 1080, 30);
     ck_assert_int_eq(run(&computer, HOUR, 0.1), 1);
     expect(&computer, YK_EFFORT_MEDIUM, 1080, 60);
@@ -222,6 +223,64 @@ START_TEST(a_rest_is_neither_room_nor_overload)
 }
 END_TEST
 
+/* `decoding` is the load of a second thread at the full size and rate. The card has no mode below
+ * the scale `smallest`. Returns the number of changes. */
+static int run_card(struct source *source, int seconds, double decoding, double smallest)
+{
+    int before = source->changes;
+
+    for (int i = 0; i < seconds; i++) {
+        struct yk_reduction now = yk_governor_reduction(&source->governor);
+        double noise = 1 + 0.02 * (i % 3 - 1), encoding = 0.8 * share_of(source);
+        double load = noise * decoding * pow(fmax(now.scale, smallest), 2) / now.rate_divisor;
+        double sent = SECOND / fmax(load, 1);
+
+        count(source,
+              (struct yk_governor_work){.busy = llround(sent * fmax(load, encoding)),
+                                        .sent = llround(sent),
+                                        .waited = llround(sent * fmax(load - encoding, 0))},
+              SECOND);
+    }
+    return source->changes - before;
+}
+
+START_TEST(a_slow_decoder_costs_the_size_or_the_rate_but_not_both)
+{
+    struct source two_modes = source_with(everything), one_mode = source_with(everything);
+
+    run_card(&two_modes, 15, 1.5, 2.0 / 3);
+    expect(&two_modes, YK_EFFORT_LOW, 720, 60);
+    run_card(&one_mode, 15, 1.5, 1);
+    expect(&one_mode, YK_EFFORT_LOW, 1080, 30);
+}
+END_TEST
+
+START_TEST(steps_that_gain_nothing_are_not_kept)
+{
+    static const struct {
+        double decoding, smallest;
+        int rate_divisor;
+        enum yk_effort effort;
+        int height, rate;
+    } hosts[] = {{1.5, 1, 1, YK_EFFORT_HIGH, 1080, 60},
+                 {3.5, 2.0 / 3, 1, YK_EFFORT_LOW, 720, 60},
+                 {3, 1, 2, YK_EFFORT_LOW, 1080, 30},
+                 {7, 2.0 / 3, 2, YK_EFFORT_LOW, 720, 30}};
+
+    for (size_t i = 0; i < sizeof hosts / sizeof *hosts; i++) {
+        struct source source =
+            source_with((struct yk_reduction){YK_EFFORT_MINIMAL, 0.25, hosts[i].rate_divisor});
+
+        run_card(&source, 30, hosts[i].decoding, hosts[i].smallest);
+        ck_assert_int_eq(run_card(&source, HOUR, hosts[i].decoding, hosts[i].smallest), 0);
+        expect(&source, hosts[i].effort, hosts[i].height, hosts[i].rate);
+        ck_assert(source.governor.is_too_slow);
+        run(&source, 30, 1000); /* now the encoder is the limit */
+        expect(&source, YK_EFFORT_LOW, 270, 60 / hosts[i].rate_divisor);
+    }
+}
+END_TEST
+
 START_TEST(a_load_that_comes_and_goes_settles)
 {
     for (int seconds = 1; seconds <= 60; seconds++) {
@@ -268,6 +327,8 @@ int main(void)
         each_failed_attempt_doubles_the_wait_and_a_success_resets_it,
         failed_attempts_at_more_effort_do_not_delay_the_return_of_the_size,
         a_rest_is_neither_room_nor_overload,
+        a_slow_decoder_costs_the_size_or_the_rate_but_not_both,
+        steps_that_gain_nothing_are_not_kept,
         a_load_that_comes_and_goes_settles,
         two_sources_on_one_host_settle,
         NULL};
