@@ -13,6 +13,8 @@
  * MOCK_CAMERA_RATE=N delivers N buffers a second, one at a time, whichever rate is listed. They are
  *     played forward and backward. A reader that is late misses some.
  * MOCK_CAMERA_RAW_ERROR=ERRNO fails the start of any format but MJPG. With EAGAIN, it starts and stalls.
+ * MOCK_CAMERA_SMALL_ERROR=ERRNO does the same for any size below that of MOCK_CAMERA. With EINVAL, the
+ *     device keeps its size instead.
  * MOCK_CAMERA_SLOT_MIB=N gives each buffer N MiB of the file. */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -40,7 +42,7 @@ struct mode {
 };
 
 static struct v4l2_pix_format format = {.colorspace = V4L2_COLORSPACE_SRGB};
-static unsigned buffer_count, next_index, slot_size;
+static unsigned buffer_count, next_index, slot_size, own_width;
 static struct mode modes[MODES_MAX];
 static unsigned mode_count;
 static double selected_rate;
@@ -102,11 +104,18 @@ static int describe(struct v4l2_capability *info)
     next_index = 0;
     slot_size = MAX(1, (unsigned)option("MOCK_CAMERA_SLOT_MIB")) << 20;
     read_modes(getenv("MOCK_CAMERA_MODES"));
-    return text != NULL && sscanf(text, "%u %u %u %u %u %u %u", &format.pixelformat, &format.width,
-                                  &format.height, &format.bytesperline, &format.field,
-                                  &format.quantization, &buffer_count) == 7
-               ? 0
-               : ENODEV;
+    if (text == NULL ||
+        sscanf(text, "%u %u %u %u %u %u %u", &format.pixelformat, &format.width, &format.height,
+               &format.bytesperline, &format.field, &format.quantization, &buffer_count) != 7) {
+        return ENODEV;
+    }
+    own_width = format.width;
+    return 0;
+}
+
+static int small_error(unsigned width)
+{
+    return width < own_width ? (int)option("MOCK_CAMERA_SMALL_ERROR") : 0;
 }
 
 static int list_default_size(struct v4l2_frmsizeenum *size)
@@ -187,7 +196,8 @@ static int set_format(struct v4l2_format *request)
     const struct v4l2_pix_format *pix = &request->fmt.pix;
 
     for (const struct mode *mode = modes; mode < modes + mode_count; mode++) {
-        if (offers(mode, pix->pixelformat, pix->width, pix->height)) {
+        if (offers(mode, pix->pixelformat, pix->width, pix->height) &&
+            small_error(pix->width) != EINVAL) {
             format.pixelformat = pix->pixelformat;
             format.width = pix->width;
             format.height = pix->height;
@@ -203,8 +213,11 @@ static int set_format(struct v4l2_format *request)
 
 /* ---- buffers */
 
-static int raw_error(void)
+static int start_error(void)
 {
+    if (small_error(format.width) != 0) {
+        return small_error(format.width);
+    }
     return format.pixelformat == V4L2_PIX_FMT_MJPEG ? 0 : (int)option("MOCK_CAMERA_RAW_ERROR");
 }
 
@@ -214,7 +227,7 @@ static int start(void)
             format.width, format.height, selected_rate);
     started_at = now_us();
     next_frame = 1;
-    return raw_error() == EAGAIN ? 0 : raw_error();
+    return start_error() == EAGAIN ? 0 : start_error();
 }
 
 /* Sets next_index and the buffer's time. poll() does not wait for a file, so a non-blocking reader is
@@ -254,7 +267,7 @@ static int dequeue(int fd, struct v4l2_buffer *buffer)
     if (rate == 0 && next_index == 0) {
         usleep(100000);
     }
-    if (raw_error() != 0 ||
+    if (start_error() != 0 ||
         pread(fd, &buffer->bytesused, 4, (off_t)(next_index + 1) * slot_size - 4) != 4) {
         return EAGAIN;
     }

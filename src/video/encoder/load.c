@@ -53,6 +53,7 @@ struct yk_video_format yk_load_adapt(struct yk_load *load, const struct yk_video
         (is_reduced && !yk_video_format_is_same(&video, &load->video))) {
         report(&video, full);
     }
+    load->scale = yk_governor_reduction(governor).scale;
     load->is_reduced = is_reduced;
     load->video = video;
     return video;

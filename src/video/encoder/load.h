@@ -12,6 +12,7 @@ struct yk_leeway {
 /* Zero this at the start. */
 struct yk_load {
     struct yk_governor governor;
+    double scale; /* of each side of the picture that is sent; 0 while nothing is */
     /* private */
     struct yk_video_format video; /* as it is sent; without a rate while nothing is */
     bool is_reduced;

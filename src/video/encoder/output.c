@@ -31,6 +31,7 @@ struct yk_output {
     struct yk_output_format format;
     struct observed observed;
     double input_rate; /* 0: see `observed` */
+    int input_width;   /* 0: that of the frames */
     struct yk_load load;
     struct yk_video_format video; /* format.video, as the load permits */
     AVCodecContext *encoder;      /* NULL while stored frames are sent */
@@ -147,8 +148,9 @@ void yk_output_set_video(struct yk_output *output, const struct yk_video_format 
     output->format.leeway = leeway;
 }
 
-void yk_output_set_input_rate(struct yk_output *output, double frame_rate)
+void yk_output_set_input(struct yk_output *output, double frame_rate, int width)
 {
+    output->input_width = width;
     output->input_rate = frame_rate;
 }
 
@@ -167,6 +169,10 @@ static void follow(struct yk_output *output, const AVFrame *frame)
         rate = observed->meter.rate;
     }
     content = yk_content_of(frame, rate, observed->is_interlaced);
+    if (output->input_width > 0) {
+        content.width = content.width * output->input_width / frame->width;
+        content.height = content.height * output->input_width / frame->width;
+    }
     output->format.video = yk_video_format_choose(output->format.follows_frames, &content);
 }
 

@@ -41,8 +41,9 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
 /* Changes the video format from the next frame on, without interrupting the audio. */
 void yk_output_set_video(struct yk_output *output, const struct yk_video_format *video,
                          struct yk_leeway leeway);
-/* For a source that skips frames, and so has to measure the rate for `follows_frames` itself. */
-void yk_output_set_input_rate(struct yk_output *output, double frame_rate);
+/* Tells `follows_frames` what the frames do not show: the rate, if the source skips frames, and the
+ * full width, if it reads smaller ones to suit the load. Each may be 0. */
+void yk_output_set_input(struct yk_output *output, double frame_rate, int width);
 /* Frees the encoders and all references to the caller's frames. The main loop calls it after a run. */
 void yk_output_stop(struct yk_output *output);
 /* Sends a frame. Drops it if it exceeds the frame rate or is older than the previous one. */

@@ -2,17 +2,20 @@
  * frame, while a second encodes the one before, and a third sends. */
 #include <errno.h>
 #include <libavutil/time.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
 #include "encoder/audio_input.h"
 #include "encoder/capture/v4l2_edid.h"
+#include "encoder/capture/v4l2_mode.h"
 #include "encoder/capture/v4l2_unpack.h"
 #include "encoder/decoder.h"
 #include "encoder/frame_rate.h"
 #include "encoder/stage.h"
 
 #define CHECK_PERIOD_US 500000 /* not every driver sends events */
+#define REPEAT_PERIOD_US 20000 /* of the last picture, while the device starts in another size */
 #define SETTLE_US 1000000      /* starting a receiver can itself cause an event */
 #define STALL_US 2000000       /* without a frame, until that is reported */
 #define REOPEN_US 8000000      /* without a frame, until the device is reopened */
@@ -20,10 +23,10 @@
 struct capture {
     struct stat node; /* the device node that the sandbox allows; zeroed if there was none */
     struct yk_audio_input *audio;
-    bool has_had_frame, avoids_raw;
+    bool has_had_frame, avoids_raw, avoids_smaller_modes;
 };
 
-/* Lasts from opening the device until it fails or its mode changes. */
+/* Lasts from opening the device until it fails or its signal changes. */
 struct session {
     struct yk_source *source;
     struct yk_v4l2 device;
@@ -31,11 +34,17 @@ struct session {
     struct yk_unpacker unpacker;
     int64_t started_at, checked_at, buffer_at, frame_at;
     int reported_error, output_error;
+    struct yk_v4l2_mode full; /* as it was opened */
+    double fitted_scale;      /* the one that the device's size was chosen for */
+    bool is_shrunk;           /* a smaller size was requested */
+    int64_t resized_at;       /* 0 unless the first frame in that size is awaited */
     struct yk_rate_meter meter;
     struct yk_stage encoding;
     /* Shared with that thread. */
     _Atomic int64_t decoding_us; /* of the latest frame */
     _Atomic double frame_rate;
+    _Atomic int full_width; /* 0 until the device is resized */
+    _Atomic double scale;   /* see struct yk_load */
     _Atomic bool is_overloaded;
 };
 
@@ -144,6 +153,7 @@ static int open_session(struct session *session)
         return error;
     }
     session->meter.rate = format.frame_rate > 0 ? format.frame_rate : settings->frame_rate;
+    session->full = (struct yk_v4l2_mode){{format.pix.width, format.pix.height}, format.frame_rate};
     error = yk_v4l2_start(device);
     session->started_at = session->frame_at = av_gettime_relative();
     return error;
@@ -191,12 +201,13 @@ static int encode(void *context, void *item, int64_t late_us)
     int error;
 
     yk_load_received(load, session->decoding_us, is_repeat);
-    yk_output_set_input_rate(source->output, session->frame_rate);
+    yk_output_set_input(source->output, session->frame_rate, session->full_width);
     error = is_repeat ? yk_output_unchanged_video(source->output, frame)
                       : yk_output_video(source->output, frame);
     av_frame_free(&frame);
     (void)yk_load_count_live(load, late_us + av_gettime_relative() - start, late_us, source->path);
     session->is_overloaded = load->governor.is_overloaded;
+    session->scale = load->scale;
     return error;
 }
 
@@ -248,11 +259,69 @@ static int check_stall(struct session *session)
     return now - session->frame_at < REOPEN_US ? 0 : error;
 }
 
+/* Restarts only the device, so the sound continues. */
+static int resize(struct session *session, struct v4l2_area size)
+{
+    struct yk_v4l2 *device = &session->device;
+    int error;
+
+    session->full_width = (int)session->full.size.width;
+    session->started_at = session->resized_at = av_gettime_relative();
+    session->is_shrunk = size.width < session->full.size.width;
+    yk_v4l2_close(device);
+    error = yk_v4l2_open(device, session->source->path);
+    if (error == 0) {
+        error = yk_v4l2_format_resize(&session->unpacker.format, device, &session->signal, size);
+    }
+    return error < 0 ? error : yk_v4l2_start(device);
+}
+
+/* A stick scales for free, and its smaller frames take less time to decode. */
+static int follow_scale(struct session *session)
+{
+    const struct capture *capture = session->source->state;
+    const struct v4l2_pix_format *pix = &session->unpacker.format.pix;
+    double scale = session->scale;
+    struct v4l2_area size;
+
+    if (scale == 0 || scale == session->fitted_scale || capture->avoids_smaller_modes ||
+        session->signal.kind != YK_SIGNAL_HIDDEN || session->full.rate == 0) {
+        return 0;
+    }
+    session->fitted_scale = scale;
+    size = yk_v4l2_mode_shrink(&session->device, pix->pixelformat, session->full, scale);
+    return size.width != pix->width ? resize(session, size) : 0;
+}
+
+static int give_up_smaller_modes(struct session *session, int error)
+{
+    struct capture *capture = session->source->state;
+
+    fprintf(stderr, "%s: cannot capture in a smaller mode: %s; scaling the full picture instead\n",
+            session->source->path, av_err2str(error));
+    capture->avoids_smaller_modes = true;
+    return resize(session, session->full.size);
+}
+
+/* Screens keep getting the last picture. */
+static int await_resized_frame(struct session *session)
+{
+    int64_t now = av_gettime_relative();
+
+    if (now - session->resized_at >= STALL_US) {
+        return AVERROR(ETIME);
+    }
+    session->buffer_at = now; /* the wait is no time spent on decoding */
+    return send_frame(session, yk_unpacker_repeat(&session->unpacker, now));
+}
+
 static int step(struct session *session)
 {
+    bool is_resizing = session->resized_at != 0;
+    int timeout_us = is_resizing ? REPEAT_PERIOD_US : CHECK_PERIOD_US;
     const AVFrame *frame = NULL;
     struct yk_v4l2_batch batch;
-    int error = yk_v4l2_dequeue(&session->device, CHECK_PERIOD_US / 1000, &batch);
+    int error = yk_v4l2_dequeue(&session->device, timeout_us / 1000, &batch);
     /* Some drivers fail the queue when the signal is lost, so the signal is the better cause. */
     int input_error = check_input(session, batch.has_source_change || error == AVERROR(EIO));
 
@@ -262,14 +331,21 @@ static int step(struct session *session)
     if (batch.count > 0 && !session->signal.is_lost) {
         session->buffer_at = av_gettime_relative();
         measure_rate(session, &batch);
-        frame = yk_unpacker_newest(&session->unpacker, &batch,
-                                   yk_output_needed_from(session->source->output));
+        /* A new size's frames are needed, even if they were captured before the last repeat. */
+        frame =
+            yk_unpacker_newest(&session->unpacker, &batch,
+                               is_resizing ? 0 : yk_output_needed_from(session->source->output));
     }
     error = yk_v4l2_requeue(&session->device, &batch);
     if (error < 0) {
         return error;
     }
-    return frame != NULL ? send_frame(session, frame) : check_stall(session);
+    if (frame == NULL) {
+        return is_resizing ? await_resized_frame(session) : check_stall(session);
+    }
+    session->resized_at = 0;
+    error = send_frame(session, frame);
+    return error < 0 ? error : follow_scale(session);
 }
 
 /* Returns the libav error that ended the session. */
@@ -280,6 +356,10 @@ static int run_session(struct session *session)
 
     while (error >= 0) {
         error = step(session);
+        if (error < 0 && session->resized_at != 0 && session->is_shrunk &&
+            session->output_error >= 0) {
+            error = give_up_smaller_modes(session, error);
+        }
         capture->has_had_frame |= session->encoding.is_running;
     }
     yk_stage_stop(&session->encoding);

@@ -250,6 +250,21 @@ int yk_v4l2_format_select(struct yk_v4l2_format *format, const struct yk_v4l2 *d
     return 0;
 }
 
+int yk_v4l2_format_resize(struct yk_v4l2_format *format, const struct yk_v4l2 *device,
+                          const struct yk_signal *signal, struct v4l2_area size)
+{
+    int error = try_encoding(format, device, signal, size);
+
+    if (error < 0) {
+        return error;
+    }
+    set_rate_and_area(device, &format->pix, format->frame_rate);
+    return format->pix.width == size.width && format->pix.height == size.height &&
+                   round(announced_rate(device, signal)) == round(format->frame_rate)
+               ? 0
+               : AVERROR(EINVAL);
+}
+
 bool yk_v4l2_format_has_changed(const struct yk_v4l2_format *format, const struct yk_v4l2 *device)
 {
     const struct v4l2_pix_format *old = &format->pix;

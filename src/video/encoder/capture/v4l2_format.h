@@ -26,5 +26,9 @@ struct yk_v4l2_format {
 int yk_v4l2_format_select(struct yk_v4l2_format *format, const struct yk_v4l2 *device,
                           const struct yk_signal *signal, const struct yk_encoder_settings *wanted,
                           bool avoids_raw);
+/* Selects another listed size, with the same encoding and rate. The device must not have been
+ * started since it was opened. AVERROR(EINVAL) if the driver takes another mode. */
+int yk_v4l2_format_resize(struct yk_v4l2_format *format, const struct yk_v4l2 *device,
+                          const struct yk_signal *signal, struct v4l2_area size);
 /* True if the driver now reports another size, pixel format or color space. */
 bool yk_v4l2_format_has_changed(const struct yk_v4l2_format *format, const struct yk_v4l2 *device);

@@ -94,3 +94,39 @@ struct yk_v4l2_mode yk_v4l2_mode_find(const struct yk_v4l2 *device, uint32_t fou
     }
     return best;
 }
+
+static bool lists_rate(const struct yk_v4l2 *device, uint32_t fourcc, struct yk_v4l2_mode mode)
+{
+    struct v4l2_frmivalenum interval = {
+        .pixel_format = fourcc, .width = mode.size.width, .height = mode.size.height};
+
+    for (; interval.index < YK_V4L2_LIST_MAX &&
+           yk_v4l2_ioctl(device, VIDIOC_ENUM_FRAMEINTERVALS, &interval) == 0;
+         interval.index++) {
+        if (round(listed_rate(&interval, mode.rate)) == round(mode.rate)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct v4l2_area yk_v4l2_mode_shrink(const struct yk_v4l2 *device, uint32_t fourcc,
+                                     struct yk_v4l2_mode full, double scale)
+{
+    struct v4l2_frmsizeenum entry = {.pixel_format = fourcc};
+    struct v4l2_area best = full.size;
+
+    for (; entry.index < YK_V4L2_LIST_MAX &&
+           yk_v4l2_ioctl(device, VIDIOC_ENUM_FRAMESIZES, &entry) == 0 &&
+           entry.type == V4L2_FRMSIZE_TYPE_DISCRETE;
+         entry.index++) {
+        struct v4l2_area size = {entry.discrete.width, entry.discrete.height};
+
+        if (size.width < best.width && size.width >= round(scale * full.size.width) &&
+            (uint64_t)size.width * full.size.height == (uint64_t)size.height * full.size.width &&
+            lists_rate(device, fourcc, (struct yk_v4l2_mode){size, full.rate})) {
+            best = size;
+        }
+    }
+    return best;
+}

@@ -1,4 +1,4 @@
-/* v4l2_mode.h - ranks the sizes and frame rates that a device lists, for the size "auto". */
+/* v4l2_mode.h - chooses among the sizes and rates that a device lists, for the size "auto". */
 #pragma once
 
 #include "encoder/capture/v4l2.h"
@@ -16,6 +16,10 @@ double yk_v4l2_rate_of(struct v4l2_fract interval);
 /* Rates such as 59.94 and 60 are equally good. */
 bool yk_v4l2_mode_is_better(struct yk_v4l2_mode mode, struct yk_v4l2_mode other,
                             const struct yk_encoder_settings *wanted);
+/* The smallest listed size that has the shape and the rate of `full`, and at least `scale` of each
+ * side. That of `full` if there is no other. */
+struct v4l2_area yk_v4l2_mode_shrink(const struct yk_v4l2 *device, uint32_t fourcc,
+                                     struct yk_v4l2_mode full, double scale);
 /* The best one that is listed for a pixel format, if any. */
 struct yk_v4l2_mode yk_v4l2_mode_find(const struct yk_v4l2 *device, uint32_t fourcc,
                                       const struct yk_encoder_settings *wanted);
