@@ -9,7 +9,7 @@ bench-media: ## benchmark: benchmark latency, sync, loss and switching of the pi
 	$(Q)BUILD=$(BUILD) python3 -B bench/media $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS)) $(if $(CLIP),--clip "$(CLIP)") $(ONLY)
 
 bench-full-hd: ## benchmark: compare a 1080p60 capture card with ffmpeg, and a 1080p desktop with GStreamer [ROUNDS=2 CLIP=file]
-	$(Q)$(MAKE) --no-print-directory bench-media ONLY="yuyv mjpeg moving" $(if $(filter file,$(origin ROUNDS)),ROUNDS=2)
+	$(Q)$(MAKE) --no-print-directory bench-media ONLY="yuyv mjpeg slide moving" $(if $(filter file,$(origin ROUNDS)),ROUNDS=2)
 
 $(BUILD)/bench/sound_card.so: bench/media/sound_card.c
 	@mkdir -p $(@D)

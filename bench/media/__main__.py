@@ -7,6 +7,7 @@ Prints `name key=value` lines and applies no thresholds. The parts:
   moving    the same at 1080p30, for a desktop that scrolls
   yuyv      frames, pixels, CPU time and SSIM of a 1080p60 capture card, set to that mode and to auto, beside ffmpeg
   mjpeg     the same for a card that delivers MJPEG, set to 1080p60
+  slide     CPU time for a slide and a dense still picture from both cards, relative to a moving picture
   image     CPU time for a still image at 1080p30, beside release 0.2.0, which is built once from the git history
   sync      skew of three screens, wire-to-screen delay, lip sync and audio dropouts, for several senders
   wall      skew of a 2x2 video wall, with and without sound
@@ -32,7 +33,7 @@ from media import card, image, latency, loss, studio, switching, sync, wall
 
 PARTS = {"latency": latency.run, "typing": latency.run_typing, "moving": latency.run_moving, "image": image.run,
          "sync": sync.run, "wall": wall.run, "loss": loss.run, "cable": loss.run_bad_cable, "switch": switching.run}
-CARD_PARTS = {"yuyv": card.run_yuyv, "mjpeg": card.run_mjpeg}
+CARD_PARTS = {"yuyv": card.run_yuyv, "mjpeg": card.run_mjpeg, "slide": card.run_slide}
 NAMES = [*PARTS, *CARD_PARTS]
 
 

@@ -27,7 +27,9 @@ CELL_SIZE = ROW_SIZE // stamp.CELLS
 FRAME_SIZE = ROW_SIZE * FULL_HD.height
 YOKE_WARM_UP_S = 10  # it adapts to the host
 FFMPEG_WARM_UP_S = 2
+SLIDE_WARM_UP_S = 4  # the period then begins and ends at rest
 SSIM_STEP = 17  # frames
+FONT = "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf"
 FFMPEG = ["ffmpeg", "-nostdin", "-y", "-v", "error"]
 RAW = ["-f", "rawvideo", "-pix_fmt", "bgr0"]
 ENCODINGS = {"YUYV": "-c:v rawvideo -pix_fmt yuyv422", "MJPG": "-c:v mjpeg -pix_fmt yuvj422p -huffman default -q:v 4"}
@@ -75,20 +77,26 @@ class Card:
     """A host whose /dev/video0 offers the footage in one format."""
 
     def __init__(self, studio: Studio, fourcc: str, footage: list[bytes]) -> None:
-        self.studio, self.footage = studio, footage
+        self.studio, self.fourcc, self.footage = studio, fourcc, footage
         self.host = studio.host("card")
         screen.hide_devices(self.host)
-        subprocess.run([*FFMPEG, *RAW, "-s", str(FULL_HD), "-i", "-", *ENCODINGS[fourcc].split(), "-f", "image2", studio.dir / "%02d.buffer"],
-                       input=b"".join(footage), check=True)
-        with open(self.host.root / "dev/video0", "wb") as device:
-            for path in sorted(studio.dir.glob("*.buffer")):
-                data = path.read_bytes()
-                device.write(data.ljust((SLOT_MIB << 20) - 4, b"\0") + struct.pack("I", len(data)))
+        self.fill(self.encode(footage))
         mock = studio.dir / "mock_camera.so"  # BUILD may be that of another release
         command(["cc", "-O2", "-shared", "-fPIC", "-o", mock, ROOT / "tests/preload/mock_camera.c"])
         self.env = {"LD_PRELOAD": str(mock), "MOCK_CAMERA_MODES": f"{fourcc}:{FULL_HD}@{RATE}",
                     "MOCK_CAMERA": f"{int.from_bytes(fourcc.encode(), 'little')} {FULL_HD.width} {FULL_HD.height} 0 1 0 {FRAMES}",
                     "MOCK_CAMERA_RATE": str(RATE), "MOCK_CAMERA_SLOT_MIB": str(SLOT_MIB)}
+
+    def encode(self, frames: list[bytes]) -> list[bytes]:
+        paths = [self.studio.dir / f"{number + 1:02}.buffer" for number in range(len(frames))]
+        subprocess.run([*FFMPEG, *RAW, "-s", str(FULL_HD), "-i", "-", *ENCODINGS[self.fourcc].split(), "-f", "image2", self.studio.dir / "%02d.buffer"],
+                       input=b"".join(frames), check=True)
+        return [path.read_bytes() for path in paths]
+
+    def fill(self, buffers: list[bytes]) -> None:
+        """No sender may be running."""
+        with open(self.host.root / "dev/video0", "wb") as device:
+            device.writelines(data.ljust((SLOT_MIB << 20) - 4, b"\0") + struct.pack("I", len(data)) for data in buffers)
 
 
 def start_yoke(card: Card, size: str = str(FULL_HD), rate: str = str(RATE), options: tuple[str, ...] = ()) -> Process:
@@ -164,6 +172,42 @@ def compare(name: str, card: Card, senders: dict[str, Callable[[Card], Process]]
             pixels=median([yoke.megapixels_per_s / peer.megapixels_per_s for yoke, peer in pairs]),
             cpu_per_frame=median([yoke.cpu_ms_per_frame / peer.cpu_ms_per_frame for yoke, peer in pairs]),
             ssim_difference=median([yoke.ssim - peer.ssim for yoke, peer in pairs]))
+
+
+def cpu_pct(card: Card, buffers: list[bytes]) -> float:
+    """Over one keyframe period, so that a slide's figure includes sharpening it again."""
+    card.fill(buffers)
+    launched_at, sender = time.monotonic(), start_yoke(card)
+    sender.wait_until("the first frame", lambda: card.studio.tap.between(launched_at, time.monotonic()), explain=sender.log)
+    time.sleep(SLIDE_WARM_UP_S)
+    start, used_s = time.monotonic(), cpu_s(sender.pid)
+    time.sleep(KEYFRAME_PERIOD_S)
+    end, used_s = time.monotonic(), cpu_s(sender.pid) - used_s
+    sender.kill()
+    if not card.studio.tap.between(end - 1, end):
+        raise LabError(f"{sender.name} stopped sending\n{sender.log()}")
+    return 100 * used_s / (end - start)
+
+
+def make_slide(picture: bytes) -> bytes:
+    """A title, eight lines of text, and the picture on a ninth of the area."""
+    lines = [f"drawtext=fontfile={FONT}:fontsize=44:x=120:y={280 + 90 * number}:text='{number + 1}. Doors open at {number + 9} in the main hall'"
+             for number in range(8)]
+    graph = ",".join(["scale=640:360,pad=1920:1080:1180:400:white,drawbox=h=180:c=navy:t=fill",
+                      f"drawtext=fontfile={FONT}:fontsize=88:fontcolor=white:x=120:y=50:text=Programme of the day", *lines])
+    return subprocess.run([*FFMPEG, *RAW, "-s", str(FULL_HD), "-i", "-", "-vf", graph, *RAW, "-"], input=picture, stdout=subprocess.PIPE, check=True).stdout
+
+
+def run_slide(rounds: int, clip: pathlib.Path | None) -> None:
+    footage = make_footage(clip)
+    for name, fourcc in (("mjpeg", "MJPG"), ("yuyv", "YUYV")):
+        with Studio(FULL_HD) as studio:
+            card = Card(studio, fourcc, footage)
+            slide, dense = card.encode([make_slide(footage[0]), studio.add_desktop().original(0)])
+            scenes = {"slide": [slide] * FRAMES, "dense": [dense] * FRAMES, "moving": card.encode(footage)}
+            results = [{scene: cpu_pct(card, buffers) for scene, buffers in scenes.items()} for _ in range(rounds)]
+        say(f"slide.{name}.cpu_pct", **{scene: median([one[scene] for one in results]) for scene in scenes})
+        say(f"slide.{name}.ratio", **{scene: median([one[scene] / one["moving"] for one in results]) for scene in ("slide", "dense")})
 
 
 def run_yuyv(rounds: int, clip: pathlib.Path | None) -> None:
