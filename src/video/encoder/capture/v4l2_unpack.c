@@ -12,6 +12,8 @@
 
 #define PIXELS_MAX (YK_VIDEO_MEGAPIXELS_MAX * INT64_C(1000000))
 #define STRICT_TRIES 10
+/* In frames of a moving picture. Copying each raw buffer for the comparison would cost 5 %. */
+#define COPY_INTERVAL 7
 
 int yk_unpacker_open(struct yk_unpacker *unpacker, const struct yk_v4l2_format *format)
 {
@@ -338,14 +340,17 @@ static bool unpack_unless_repeated(struct yk_unpacker *unpacker,
     if (buffer->size > 0 && buffer->size == unpacker->original_size &&
         memcmp(buffer->data, unpacker->original, buffer->size) == 0) {
         (void)yk_unpacker_repeat(unpacker, buffer->time_us);
+        unpacker->changes = 0;
+        unpacker->last_size = (struct v4l2_area){0, 0}; /* no unexpected size was repeated */
         return true;
     }
     if (!unpack(unpacker, buffer)) {
         return false;
     }
     av_fast_malloc(&unpacker->original, &unpacker->original_capacity, buffer->size);
-    unpacker->original_size = unpacker->original != NULL ? buffer->size : 0;
-    if (unpacker->original_size > 0) {
+    unpacker->original_size = 0;
+    if (unpacker->changes++ % COPY_INTERVAL == 0 && unpacker->original != NULL) {
+        unpacker->original_size = buffer->size;
         memcpy(unpacker->original, buffer->data, buffer->size);
     }
     return true;

@@ -10,9 +10,10 @@ struct yk_unpacker {
     AVFrame *view;           /* of the pixels in a raw buffer */
     AVFrame *partial;        /* between calls: empty, or waiting for its second field */
     AVFrame *complete;
-    uint8_t *original; /* a copy of the buffer that gave `complete`, if it needed no others */
-    size_t original_size;
+    uint8_t *original;    /* a copy of the buffer that gave `complete`, if it needed no others */
+    size_t original_size; /* 0: there is no such copy */
     unsigned original_capacity;
+    unsigned changes;           /* frames since the last repeat */
     struct v4l2_area last_size; /* that the decoder returned */
     int strict_tries;           /* that are left to find a first flawless JPEG */
 };
@@ -21,8 +22,8 @@ struct yk_unpacker {
 int yk_unpacker_open(struct yk_unpacker *unpacker, const struct yk_v4l2_format *format);
 void yk_unpacker_close(struct yk_unpacker *unpacker);
 /* The newest intact frame of the batch, or NULL. It is a copy, valid until the next call.
- * Frames that are older than `needed_from` may be skipped. A buffer that equals the last one is not
- * decoded, and gives a repeat. */
+ * Frames that are older than `needed_from` may be skipped. Once the picture stands still, a buffer
+ * that equals the last one is not decoded, and gives a repeat. */
 const AVFrame *yk_unpacker_newest(struct yk_unpacker *unpacker, const struct yk_v4l2_batch *batch,
                                   int64_t needed_from);
 /* The last frame again, with a new time. There must be one. */
