@@ -119,6 +119,16 @@ struct yk_supply yk_feed_supply(struct yk_feed *feed, yk_time now)
     return supply;
 }
 
+unsigned yk_feed_frames_after(struct yk_feed *feed, double position)
+{
+    unsigned frames;
+
+    pthread_mutex_lock(&feed->lock);
+    frames = yk_receiver_frames_after(&feed->receiver, position);
+    pthread_mutex_unlock(&feed->lock);
+    return frames;
+}
+
 /* The kernel's time is the same on all screens, however late this process runs. */
 static yk_time arrival_of(struct msghdr *message, yk_time now)
 {

@@ -38,6 +38,7 @@ struct yk_captions yk_feed_captions(struct yk_feed *feed, const struct yk_captio
 void yk_feed_follow_captions(struct yk_feed *feed, const struct yk_caption_goal *goal,
                              const struct yk_captions *loaded);
 struct yk_supply yk_feed_supply(struct yk_feed *feed, yk_time now);
+unsigned yk_feed_frames_after(struct yk_feed *feed, double position);
 void yk_feed_report(struct yk_feed *feed, struct yk_screen_facts *facts, yk_time since,
                     yk_time now);
 

@@ -24,11 +24,6 @@ static const char *yes_or_no(bool is_true)
     return is_true ? "yes" : "no";
 }
 
-static const char *framedrop_of(struct yk_pace pace)
-{
-    return pace.drops_late_frames ? "vo" : "no";
-}
-
 struct option {
     const char *name, *value; /* value NULL: not set */
 };
@@ -75,7 +70,8 @@ bool yk_loader_stream(mpv_handle *mpv, const char *url, bool has_whole_frames, s
         {"speed", speed},
         {"pause", yes_or_no(pace.is_paused)},
         {"mute", yes_or_no(pace.is_muted)},
-        {"framedrop", framedrop_of(pace)},
+        {"framedrop", "no"},
+        {"video-latency-hacks", "yes"},
         {"vf", entry.filters},
         {"hwdec", entry.decoders},
         {"audio-delay", entry.audio_delay},
@@ -112,9 +108,6 @@ void yk_loader_set_pace(mpv_handle *mpv, struct yk_pace *current, struct yk_pace
     if (pace.is_muted != current->is_muted) {
         yk_loader_set(mpv, "mute", yes_or_no(pace.is_muted));
     }
-    if (pace.drops_late_frames != current->drops_late_frames) {
-        yk_loader_set(mpv, "framedrop", framedrop_of(pace));
-    }
     if (fabs(pace.speed - current->speed) < SPEED_STEP) {
         pace.speed = current->speed;
     } else {
@@ -124,4 +117,11 @@ void yk_loader_set_pace(mpv_handle *mpv, struct yk_pace *current, struct yk_pace
         yk_loader_set(mpv, "pause", yes_or_no(pace.is_paused));
     }
     *current = pace;
+}
+
+/* Without the hacks, mpv decodes one frame ahead, and so knows when the frame before it ends. */
+void yk_loader_set_dropping(mpv_handle *mpv, bool is_dropping)
+{
+    yk_loader_set(mpv, "framedrop", is_dropping ? "vo" : "no");
+    yk_loader_set(mpv, "video-latency-hacks", yes_or_no(!is_dropping));
 }

@@ -22,3 +22,5 @@ void yk_loader_overlay(struct mpv_handle *mpv, const char *events);
 void yk_loader_set(struct mpv_handle *mpv, const char *property, const char *value);
 /* Changes the pace of a loaded stream from `current`, which is updated. */
 void yk_loader_set_pace(struct mpv_handle *mpv, struct yk_pace *current, struct yk_pace pace);
+/* Sets whether late frames are decoded but not drawn. Each stream starts without that. */
+void yk_loader_set_dropping(struct mpv_handle *mpv, bool is_dropping);

@@ -133,6 +133,7 @@ void yk_picture_play(struct yk_picture *picture, const struct yk_screen_selectio
     snprintf(url, sizeof url, YK_READER_URL "%" PRIu64, picture->stream);
     pace.is_muted |= picture->is_muted;
     picture->pace = pace;
+    picture->is_dropping = false;
     picture->is_expecting = false;
     picture->replaced = picture->stream - 1;
     picture->loads += yk_loader_stream(picture->mpv, url, has_whole_frames, pace, entry);
@@ -163,6 +164,14 @@ void yk_picture_set_pace(struct yk_picture *picture, struct yk_pace pace)
     pace.is_muted |= picture->is_muted;
     if (picture->stream != 0 && is_current(picture)) {
         yk_loader_set_pace(picture->mpv, &picture->pace, pace);
+    }
+}
+
+void yk_picture_set_dropping(struct yk_picture *picture, bool is_dropping)
+{
+    if (picture->stream != 0 && is_current(picture) && is_dropping != picture->is_dropping) {
+        picture->is_dropping = is_dropping;
+        yk_loader_set_dropping(picture->mpv, is_dropping);
     }
 }
 
@@ -370,7 +379,10 @@ static void handle_answer(struct yk_picture *picture, const mpv_event *event, yk
     const mpv_event_property *answer = event->data;
     enum yk_question question = (enum yk_question)event->reply_userdata;
 
-    if (yk_question_is_text(question)) {
+    if (question == ASK_DEMUXER) {
+        picture->reports.has_no_packets =
+            event->error >= 0 && yk_question_is_demuxer_empty(answer->data);
+    } else if (yk_question_is_text(question)) {
         handle_text(picture, question, event->error >= 0 ? *(char **)answer->data : "");
     } else {
         handle_number(picture, question, event->error >= 0 ? *(double *)answer->data : 0, now);

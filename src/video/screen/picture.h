@@ -19,7 +19,8 @@ struct mpv_handle;
 /* What mpv has reported. The caller clears it. */
 struct yk_picture_reports {
     bool has_progress;
-    bool has_underrun; /* of the sound card */
+    bool has_underrun;   /* of the sound card */
+    bool has_no_packets; /* the decoders have taken all that the demuxer has read */
     bool has_position[YK_SLOT_SUBTITLES];
     double positions[YK_SLOT_SUBTITLES]; /* of video and audio, at this moment */
 };
@@ -45,6 +46,7 @@ struct yk_picture {
     struct yk_progress progress;
     struct yk_picture_reports reports;
     struct yk_pace pace; /* that mpv was told */
+    bool is_dropping;    /* the same */
     bool is_deinterlacing, has_dropped_audio;
     bool is_oversized; /* the decoder refused the frame size */
     double delay;      /* seconds from the newest data to the picture, smoothed; 0: not known */
@@ -83,6 +85,8 @@ bool yk_picture_suspects_decoder(const struct yk_picture *picture);
 void yk_picture_drop_audio(struct yk_picture *picture);
 /* May be called repeatedly. */
 void yk_picture_set_pace(struct yk_picture *picture, struct yk_pace pace);
+/* Sets whether late frames are dropped. May be called repeatedly. */
+void yk_picture_set_dropping(struct yk_picture *picture, bool is_dropping);
 /* Shows the logo. */
 void yk_picture_stop(struct yk_picture *picture, yk_time now);
 /* Sets volume and rotation, also of later streams. */

@@ -16,6 +16,7 @@
 #include "screen/check.h"
 #include "screen/damage.h"
 #include "screen/devices.h"
+#include "screen/dropper.h"
 #include "screen/hotplug.h"
 #include "screen/kms.h"
 #include "screen/logo.h"
@@ -45,6 +46,7 @@ struct player {
     struct yk_picture picture;
     struct yk_watchdog watchdog;
     struct yk_servo servo;
+    struct yk_dropper dropper;
     struct yk_damage damage;
     struct yk_output output;
     struct yk_hotplug hotplug;
@@ -293,6 +295,27 @@ static void keep_time(struct player *player, const struct yk_supply *supply, yk_
     yk_picture_set_pace(&player->picture, player->servo.pace);
 }
 
+static void drop_late_frames(struct player *player, const struct yk_supply *supply)
+{
+    const struct yk_picture_reports *reports = &player->picture.reports;
+    struct yk_dropper *dropper = &player->dropper;
+    struct yk_dropper_sample sample = {.is_new_position = reports->has_position[YK_SLOT_VIDEO]};
+
+    if (sample.is_new_position) {
+        dropper->has_position = true;
+        dropper->position = reports->positions[YK_SLOT_VIDEO];
+    }
+    if (dropper->has_position && supply->is_timed) {
+        double lag = yk_timestamp_diff(supply->due, dropper->position);
+
+        sample.frames = yk_feed_frames_after(&player->feed, dropper->position);
+        sample.is_starved =
+            reports->has_no_packets && (supply->is_immediate || lag > supply->frame_interval);
+    }
+    yk_dropper_see(dropper, sample);
+    yk_picture_set_dropping(&player->picture, dropper->is_dropping);
+}
+
 /* The output stays on for pictures and messages, and for somebody who looks for this screen. */
 static void save_output(struct player *player, const struct yk_screen_facts *facts, yk_time at)
 {
@@ -352,11 +375,13 @@ static bool follow_stream(struct player *player, yk_time at)
     }
     if (picture->is_expecting) {
         yk_servo_start(&player->servo, supply.is_immediate);
+        yk_dropper_start(&player->dropper);
         picture->view.has_own_shape = supply.has_own_shape;
         picture->view.captions = yk_feed_captions(&player->feed, &goal);
         yk_picture_play(picture, &player->selection, supply.has_whole_frames, player->servo.pace);
     }
     keep_time(player, &supply, at);
+    drop_late_frames(player, &supply);
     if (picture->reports.has_progress) {
         recover(player, &supply, at);
     }

@@ -1,6 +1,7 @@
 #include "screen/question.h"
 
 #include <mpv/client.h>
+#include <string.h>
 
 static const struct {
     const char *name;
@@ -20,6 +21,7 @@ static const struct {
     [ASK_DROPPED] = {"frame-drop-count", MPV_FORMAT_DOUBLE},
     [ASK_DECODED_RATE] = {"estimated-vf-fps", MPV_FORMAT_DOUBLE},
     [ASK_DISPLAY_RATE] = {"display-fps", MPV_FORMAT_DOUBLE},
+    [ASK_DEMUXER] = {"demuxer-cache-state", MPV_FORMAT_NODE},
     [ASK_POSITION] = {"time-pos", MPV_FORMAT_DOUBLE},
     [ASK_ARRIVED] = {"demuxer-cache-time", MPV_FORMAT_DOUBLE},
     [ASK_DISPLAYS] = {"display-names", MPV_FORMAT_STRING},
@@ -38,4 +40,14 @@ void yk_question_observe(mpv_handle *mpv, enum yk_question question)
 bool yk_question_is_text(enum yk_question question)
 {
     return questions[question].format == MPV_FORMAT_STRING;
+}
+
+bool yk_question_is_demuxer_empty(const mpv_node *answer)
+{
+    for (int i = 0; answer->format == MPV_FORMAT_NODE_MAP && i < answer->u.list->num; i++) {
+        if (strcmp(answer->u.list->keys[i], "fw-bytes") == 0) {
+            return answer->u.list->values[i].u.int64 == 0;
+        }
+    }
+    return false;
 }

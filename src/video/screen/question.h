@@ -4,6 +4,7 @@
 #include <stdbool.h>
 
 struct mpv_handle;
+struct mpv_node;
 
 /* Those before ASK_END are asked several times a second. The last answer shows that mpv's
  * core works. */
@@ -22,6 +23,7 @@ enum yk_question {
     ASK_DROPPED,
     ASK_DECODED_RATE,
     ASK_DISPLAY_RATE,
+    ASK_DEMUXER,
     ASK_POSITION,
     ASK_ARRIVED,
     ASK_END,
@@ -32,5 +34,7 @@ enum yk_question {
 void yk_question_ask(struct mpv_handle *mpv, enum yk_question question);
 /* The same for each change of the property. */
 void yk_question_observe(struct mpv_handle *mpv, enum yk_question question);
-/* Otherwise the answer is a double. */
+/* Otherwise the answer is a double, or a node for ASK_DEMUXER. */
 bool yk_question_is_text(enum yk_question question);
+/* True when the answer to ASK_DEMUXER says that no packet waits for its decoder. */
+bool yk_question_is_demuxer_empty(const struct mpv_node *answer);

@@ -300,6 +300,16 @@ struct yk_supply yk_receiver_supply(const struct yk_receiver *receiver, yk_time 
         .due = yk_timing_position(timing, now)};
 }
 
+unsigned yk_receiver_frames_after(const struct yk_receiver *receiver, double position)
+{
+    const struct yk_remux *remux = &receiver->remux;
+    unsigned begun = yk_pid_count_after(pid_of(receiver, YK_SLOT_VIDEO), position);
+    unsigned unfinished = remux->video_counter >= 0, in_parser = !remux->has_whole_frames;
+    unsigned held = unfinished + in_parser + receiver->timing.held_frames;
+
+    return begun > held ? begun - held : 0;
+}
+
 static void report_cause(const struct yk_receiver *receiver, struct yk_screen_facts *facts)
 {
     yk_time delay = receiver->remux.frames > 0 ? CAUSE_DELAY_PLAYING : YK_CAUSE_DELAY;

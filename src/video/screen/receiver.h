@@ -73,6 +73,8 @@ bool yk_receiver_handle(struct yk_receiver *receiver, struct yk_address from,
 /* Call this several times a second, for datagrams that wait for a lost one. Returns the same. */
 bool yk_receiver_tick(struct yk_receiver *receiver, yk_time now);
 struct yk_supply yk_receiver_supply(const struct yk_receiver *receiver, yk_time now);
+/* How many video frames after the timestamp `position` the decoder could have returned by now. */
+unsigned yk_receiver_frames_after(const struct yk_receiver *receiver, double position);
 /* Fills in the facts about datagrams and packets. `since` is when the stream was ordered. */
 void yk_receiver_report(const struct yk_receiver *receiver, struct yk_screen_facts *facts,
                         yk_time since, yk_time now);

@@ -5,8 +5,7 @@
 
 #include "base/clamp.h"
 
-#define IMMEDIATE_SPEED 100   /* mpv's maximum: no frame waits for its time */
-#define IMMEDIATE_BACKLOG 1.5 /* frames; with more, only the newest is drawn */
+#define IMMEDIATE_SPEED 100 /* mpv's maximum: no frame waits for its time */
 
 /* Nobody sees small changes of speed, so video is corrected quickly. */
 #define VIDEO_PERIOD (100 * YK_MS)
@@ -36,6 +35,7 @@
 #define CHECK_PERIOD (100 * YK_MS)
 #define JUMP_MAX_S 4.0 /* more than any hold; the lag is then measured again */
 #define JUMPS_MAX 6
+#define JUMP_PROGRESS 0.75 /* a jump that leaves less than this share of the lag does not count */
 #define JUMP_RETRY (15 * YK_SECOND)
 
 #define UNDERRUN_MEMORY (20 * YK_SECOND)
@@ -65,12 +65,12 @@ static void wait_until(struct yk_servo *servo, yk_time until)
 {
     servo->phase = YK_SERVO_WAITING;
     servo->until = until;
-    servo->pace = (struct yk_pace){.speed = 1, .is_paused = true, .drops_late_frames = true};
+    servo->pace = (struct yk_pace){.speed = 1, .is_paused = true};
 }
 
-static void run_freely(struct yk_servo *servo, bool is_behind)
+static void run_freely(struct yk_servo *servo)
 {
-    servo->pace = (struct yk_pace){.speed = IMMEDIATE_SPEED, .drops_late_frames = is_behind};
+    servo->pace = (struct yk_pace){.speed = IMMEDIATE_SPEED};
     measure_from(servo, YK_SERVO_FOLLOWING, 0);
 }
 
@@ -79,7 +79,7 @@ void yk_servo_start(struct yk_servo *servo, bool is_immediate)
     servo->audio_at = 0;
     servo->jumps = 0;
     if (is_immediate) {
-        run_freely(servo, false);
+        run_freely(servo);
     } else {
         wait_until(servo, YK_TIME_NEVER);
     }
@@ -89,7 +89,7 @@ void yk_servo_start(struct yk_servo *servo, bool is_immediate)
 
 static void follow(struct yk_servo *servo, double speed, yk_time now)
 {
-    servo->pace = (struct yk_pace){.speed = speed, .drops_late_frames = true};
+    servo->pace = (struct yk_pace){.speed = speed};
     measure_from(servo, YK_SERVO_FOLLOWING, now);
 }
 
@@ -123,11 +123,15 @@ static double audio_speed(double lag)
     return lag < 0 ? 1 - change : 1 + change;
 }
 
-/* A host that cannot keep up is better off late than muted. */
+/* A host that cannot keep up is better off late than muted. A skip does not speed up the audio that
+ * is buffered already, so a sound card with a long buffer needs many. */
 static void correct_audio(struct yk_servo *servo, double lag, yk_time now)
 {
     double limit = servo->phase == YK_SERVO_CHECKING ? AUDIO_ERROR_START_S : AUDIO_ERROR_MAX_S;
 
+    if (fabs(lag) <= limit || fabs(lag) < JUMP_PROGRESS * servo->jump_lag) {
+        servo->jumps = 0;
+    }
     if (servo->jumps == JUMPS_MAX) {
         servo->may_jump_at = now + JUMP_RETRY;
     }
@@ -137,6 +141,7 @@ static void correct_audio(struct yk_servo *servo, double lag, yk_time now)
         return;
     }
     servo->jumps++;
+    servo->jump_lag = fabs(lag);
     if (lag < 0) {
         wait_until(servo, now + time_of(-lag));
     } else {
@@ -169,8 +174,7 @@ void yk_servo_see(struct yk_servo *servo, const struct yk_servo_sample *sample, 
     double lag;
 
     if (sample->is_immediate) {
-        run_freely(servo, sample->backlog > IMMEDIATE_BACKLOG * sample->frame_interval &&
-                              sample->frame_interval > 0);
+        run_freely(servo);
         return;
     }
     if (servo->pace.speed == IMMEDIATE_SPEED) {

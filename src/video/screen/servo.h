@@ -8,8 +8,7 @@
 struct yk_pace {
     double speed;
     bool is_paused;
-    bool is_muted;          /* the audio plays too fast to be listened to */
-    bool drops_late_frames; /* decodes them, but does not draw them */
+    bool is_muted; /* the audio plays too fast to be listened to */
 };
 
 /* A position that the player has reported. Lengths are in seconds. */
@@ -38,7 +37,8 @@ struct yk_servo {
     yk_time since;    /* the start of the current measurement */
     double least_lag; /* in it, as of `since` */
     yk_time audio_at; /* the last audio sample */
-    unsigned jumps;   /* consecutive waits and skips */
+    unsigned jumps;   /* consecutive waits and skips that gained little */
+    double jump_lag;  /* before the last one */
     yk_time may_jump_at;
     double clock_offset; /* at the last step of the stream clock */
 

@@ -8,6 +8,7 @@
 #define STUCK_S 4.0    /* doubles with each failure: intra refresh can take long */
 #define STUCK_FRAMES 8
 #define STALLED_S 1.0
+#define ASLEEP_S 0.4 /* Xorg takes one frame a second for an output that is off */
 #define FAILURES_MAX 3
 #define AUDIO_IDLE_S 0.9
 #define AUDIO_START_S 0.5
@@ -24,13 +25,20 @@
 #define SLOW_PERIOD_S 2.5
 #define SLOW_PERIODS 2 /* one may be a stall */
 #define SLOW_RATE 0.95
-#define SLOW_DROPS 0.3 /* of the frames */
+#define SLOW_DROPS 0.3      /* of the frames */
+#define DISPLAY_RATE_MIN 24 /* of a TV; assumed while mpv does not know the rate */
 #define SLOW_MEMORY (20 * YK_SECOND)
 
 void yk_watchdog_next_stream(struct yk_watchdog *watchdog)
 {
     watchdog->failures += watchdog->stream.is_stuck && watchdog->failures < FAILURES_MAX;
     watchdog->stream = (struct yk_watched_stream){0};
+}
+
+static void discard_evidence(struct yk_watchdog *watchdog)
+{
+    watchdog->slow_periods = watchdog->dropping_periods = 0;
+    watchdog->busy = watchdog->played = watchdog->watched = watchdog->dropped = watchdog->late = 0;
 }
 
 static void check_video(struct yk_watchdog *watchdog, const struct yk_supply *supply,
@@ -41,6 +49,10 @@ static void check_video(struct yk_watchdog *watchdog, const struct yk_supply *su
 
     if (has_moved) {
         watchdog->failures = 0;
+    }
+    /* A slow decoder would have had nothing to drop after such a pause. */
+    if (stream->video_idle > ASLEEP_S && progress->dropped > stream->progress.dropped) {
+        discard_evidence(watchdog);
     }
     if (has_moved || stream->frames == 0) {
         stream->frames = supply->frames;
@@ -102,8 +114,8 @@ static void check_drops(struct yk_watchdog *watchdog, const struct yk_progress *
 {
     uint64_t before = watchdog->stream.progress.dropped;
     double rate = progress->decoded_rate;
-    double surplus =
-        progress->display_rate > 0 ? yk_clamp(rate - progress->display_rate, 0, rate) : 0;
+    double display_rate = progress->display_rate > 0 ? progress->display_rate : DISPLAY_RATE_MIN;
+    double surplus = yk_clamp(rate - display_rate, 0, rate);
 
     watchdog->watched += step;
     watchdog->dropped +=
@@ -185,8 +197,7 @@ bool yk_watchdog_is_slow(const struct yk_watchdog *watchdog, yk_time now)
 void yk_watchdog_forget_slowness(struct yk_watchdog *watchdog)
 {
     watchdog->slow_until = 0;
-    watchdog->slow_periods = watchdog->dropping_periods = 0;
-    watchdog->busy = watchdog->played = watchdog->watched = watchdog->dropped = watchdog->late = 0;
+    discard_evidence(watchdog);
 }
 
 bool yk_watchdog_is_undecodable(const struct yk_watchdog *watchdog, bool has_errors)

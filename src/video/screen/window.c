@@ -75,6 +75,8 @@ static const char *const our_options[] = {
     "ao=alsa",
     /* Nobody hears one percent, and the filter that corrects the pitch adds a delay. */
     "audio-pitch-correction=no",
+    /* Some sound cards report their position once a period. Most frames would then seem late. */
+    "autosync=30",
 };
 
 static bool set_option(mpv_handle *mpv, const char *option, struct yk_refusal *why)

@@ -13,8 +13,9 @@
 #define YK_FRAME_PIXELS_MAX "35651584"
 
 #define YK_ASPECT_ASSUMED (16.0 / 9) /* of the window, until mpv has reported it */
-/* Seconds, as mpv's audio-delay. Drawing then starts when a frame is due, and takes about this long. */
-#define YK_AUDIO_DELAY "0.005"
+/* Seconds, as mpv's audio-delay. Drawing starts when a frame is due, and then waits for the display's
+ * refresh. Together they take about this long. */
+#define YK_AUDIO_DELAY "0.015"
 
 struct mpv_handle;
 

@@ -268,6 +268,30 @@ START_TEST(a_late_player_may_catch_up_between_the_frames_of_a_still_picture)
 }
 END_TEST
 
+static unsigned frames_after(double position)
+{
+    return yk_receiver_frames_after(&mux.receiver, position);
+}
+
+START_TEST(frames_are_counted_whatever_their_distance)
+{
+    double at_rest;
+
+    start(false);
+    play_encoder(20, 40);
+    at_rest = supply().video_ready;
+    ck_assert_uint_eq(frames_after(at_rest), 0);
+    play_encoder(1, 200);
+    ck_assert_uint_eq(frames_after(at_rest), 1);
+    play_encoder(2, 40);
+    ck_assert_uint_eq(frames_after(at_rest), 3);
+    mux_play(40); /* without its marker, this frame is incomplete */
+    ck_assert_uint_eq(frames_after(at_rest), 3);
+    mux.receiver.timing.held_frames = 2;
+    ck_assert_uint_eq(frames_after(at_rest), 1);
+}
+END_TEST
+
 START_TEST(the_clock_restarts_when_timestamps_jump)
 {
     static const yk_time jumps[] = {YK_HOUR, (yk_time)0 - YK_HOUR, (yk_time)0 - 5 * YK_SECOND};
@@ -298,6 +322,7 @@ int main(void)
                                   reordered_timestamps_without_dts_are_followed,
                                   the_hold_comes_from_the_source_or_the_marker_or_a_default,
                                   a_tile_always_has_a_hold_whatever_its_audio,
+                                  frames_are_counted_whatever_their_distance,
                                   late_audio_raises_even_a_hold_of_zero,
                                   a_still_picture_does_not_raise_the_hold_of_a_copying_decoder,
                                   a_late_player_may_catch_up_between_the_frames_of_a_still_picture,

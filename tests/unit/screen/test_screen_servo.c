@@ -15,10 +15,11 @@ static struct {
     double drift;   /* of the clock against the player */
     double buffers; /* seconds; mpv's audio position assumes that they play at the current speed */
     double top_speed;
+    double skip_share; /* of a skip's speed-up that takes effect */
     double backlog;
     unsigned muted_ms, paused_ms;
     double audible_change; /* the largest change of speed */
-} player = {.buffers = 0.2, .top_speed = 100, .backlog = 5};
+} player = {.buffers = 0.2, .top_speed = 100, .skip_share = 1, .backlog = 5};
 
 static void run(unsigned ms)
 {
@@ -30,6 +31,7 @@ static void run(unsigned ms)
         double delay = now / YK_MS / FRAME_MS % 3 == 0 ? 0 : 0.004; /* of a report */
         struct yk_servo_sample sample = {.backlog = player.backlog, .frame_interval = 0.033};
 
+        speed = servo.phase == YK_SERVO_SKIPPING ? 1 + (speed - 1) * player.skip_share : speed;
         player.lag += 0.001 * (1 + player.drift - speed);
         player.muted_ms += pace.is_muted;
         player.paused_ms += pace.is_paused;
@@ -147,6 +149,19 @@ START_TEST(a_host_that_cannot_catch_up_keeps_its_sound)
 }
 END_TEST
 
+/* As with a long buffer, whose audio plays at the old speed. */
+START_TEST(skips_go_on_while_each_gains_a_part)
+{
+    player.skip_share = 0.35;
+    start(true, 0);
+    for (int stalls = 0; stalls < 2; stalls++) {
+        player.lag += 0.8;
+        run(5000);
+        ck_assert_double_eq_tol(player.lag, 0, 0.008);
+    }
+}
+END_TEST
+
 START_TEST(a_player_without_data_is_not_hurried)
 {
     player.backlog = 0;
@@ -202,18 +217,14 @@ START_TEST(only_a_tile_skips_audio_to_follow_a_step_of_the_clock)
 }
 END_TEST
 
-START_TEST(without_a_hold_only_the_newest_frame_is_drawn)
+START_TEST(without_a_hold_no_frame_waits)
 {
     struct yk_servo_sample sample = {.is_immediate = true, .frame_interval = 0.02};
 
     yk_servo_start(&servo, true);
-    ck_assert(servo.pace.speed == 100 && !servo.pace.is_paused && !servo.pace.drops_late_frames);
-    sample.backlog = 0.04;
+    ck_assert(servo.pace.speed == 100 && !servo.pace.is_paused);
     yk_servo_see(&servo, &sample, now);
-    ck_assert(servo.pace.drops_late_frames);
-    sample.backlog = 0.02;
-    yk_servo_see(&servo, &sample, now);
-    ck_assert(servo.pace.speed == 100 && !servo.pace.drops_late_frames);
+    ck_assert_double_eq(servo.pace.speed, 100);
     sample.is_immediate = false;
     yk_servo_see(&servo, &sample, now);
     ck_assert_double_eq(servo.pace.speed, 1);
@@ -229,11 +240,12 @@ int main(void)
                                   a_sender_that_is_two_percent_fast_is_followed_without_gaps,
                                   a_longer_hold_pauses_the_player,
                                   a_host_that_cannot_catch_up_keeps_its_sound,
+                                  skips_go_on_while_each_gains_a_part,
                                   a_player_without_data_is_not_hurried,
                                   repeated_underruns_buy_time_for_a_while,
                                   underruns_do_not_change_a_fixed_hold,
                                   only_a_tile_skips_audio_to_follow_a_step_of_the_clock,
-                                  without_a_hold_only_the_newest_frame_is_drawn,
+                                  without_a_hold_no_frame_waits,
                                   NULL};
 
     return suite_main("screen servo", tests);

@@ -102,6 +102,30 @@ START_TEST(dropped_frames_are_reported_unless_the_display_is_slower)
 }
 END_TEST
 
+START_TEST(a_display_of_unknown_rate_may_be_as_slow_as_24_hz)
+{
+    progress.decoded_rate = 60;
+    dropped_per_step = 4;
+    run(20, 1, 1, 1);
+    ck_assert(!yk_watchdog_is_slow(&watchdog, now));
+    dropped_per_step = 5;
+    run(8, 1, 1, 1);
+    ck_assert(yk_watchdog_is_slow(&watchdog, now));
+}
+END_TEST
+
+START_TEST(a_display_that_takes_one_frame_a_second_is_not_a_slow_decoder)
+{
+    progress.decoded_rate = progress.display_rate = 50;
+    for (int i = 0; i < 20; i++) {
+        run(1, 1, 0, 1);
+        progress.video += 1;
+        progress.dropped += 49;
+        ck_assert(!yk_watchdog_is_slow(&watchdog, now));
+    }
+}
+END_TEST
+
 START_TEST(audio_that_waits_for_its_time_is_not_rejected)
 {
     run(1, 1, 1, 1);
@@ -169,6 +193,8 @@ int main(void)
                                   a_slow_decoder_is_reported_until_it_keeps_up,
                                   slow_drawing_of_a_blank_screen_leaves_no_fault,
                                   one_stall_is_not_a_slow_decoder,
+                                  a_display_of_unknown_rate_may_be_as_slow_as_24_hz,
+                                  a_display_that_takes_one_frame_a_second_is_not_a_slow_decoder,
                                   NULL};
 
     return suite_main("screen watchdog", tests);

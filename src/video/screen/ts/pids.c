@@ -15,6 +15,7 @@
 #define CLOCK_HZ 90000.0
 #define WRAP_S ((double)(UINT64_C(1) << 33) / CLOCK_HZ)
 #define JUMP_S 0.6
+#define SAME_TIME_S 0.001 /* allows for rounding */
 #define PES_SCRAMBLING_BITS 0x30
 
 void yk_pids_init(struct yk_pids *pids)
@@ -79,6 +80,18 @@ double yk_timestamp_diff(double a, double b)
 double yk_pid_clock(const struct yk_pid *pid, yk_time flow)
 {
     return pid->timestamp + (double)(flow - pid->stamped_at) / YK_SECOND;
+}
+
+unsigned yk_pid_count_after(const struct yk_pid *pid, double timestamp)
+{
+    double distance = yk_timestamp_diff(pid->timestamp, timestamp);
+    unsigned count = 0;
+
+    for (size_t i = 0; i < YK_PID_STEPS && pid->steps[i] != 0; i++) {
+        count += distance > SAME_TIME_S;
+        distance -= pid->steps[i];
+    }
+    return count;
 }
 
 static int compare_steps(const void *a, const void *b)

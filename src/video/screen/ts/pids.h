@@ -56,6 +56,8 @@ bool yk_pid_is_present(const struct yk_pid *pid, yk_time flow);
 bool yk_pid_is_scrambled(const struct yk_pid *pid, yk_time flow);
 /* The usual seconds between timestamps; 0: unknown. */
 double yk_pid_interval(const struct yk_pid *pid);
+/* How many of the recent timestamps are later than `timestamp`; at most YK_PID_STEPS. */
+unsigned yk_pid_count_after(const struct yk_pid *pid, double timestamp);
 /* The timestamp that a packet arriving now would have. */
 double yk_pid_clock(const struct yk_pid *pid, yk_time flow);
 /* a - b in seconds, allowing for the wrap of 33-bit timestamps. */
