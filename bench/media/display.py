@@ -4,8 +4,9 @@ import dataclasses
 import time
 
 import screen
+import sound_card
 from lab import Lab
-from media import sound, stamp
+from media import stamp
 
 PIXEL_SIZE = 4  # blue, green, red, unused
 GREEN = 1
@@ -57,7 +58,7 @@ class Display(screen.Screen):
 
     def start_player(self, has_sound: bool) -> None:
         if has_sound:
-            self.env = sound.install_card(self.host)
+            self.env |= sound_card.install_card(self.host)
         super().start()
 
     def number(self) -> int | None:

@@ -9,9 +9,10 @@ import signal
 import sys
 
 import screen
+import sound_card
 from figures import say
 from lab import Host
-from media import bursts, film, sound, tap
+from media import bursts, film, tap
 from media.display import Display
 from media.studio import GROUP, KEYFRAME_PERIOD_S, Studio, processes_of
 from media.summary import median, p95, percent, worst
@@ -73,7 +74,7 @@ class Results:
             self.shown += len(times)
             self.skipped += sum(max(0, later - earlier - 1) for earlier, later in itertools.pairwise(times))
 
-    def add_sound(self, times: dict[int, float], heard: sound.Heard, seconds: float) -> None:
+    def add_sound(self, times: dict[int, float], heard: sound_card.Heard, seconds: float) -> None:
         """Lip sync is positive when the sound is late."""
         due = [at for number, at in times.items() if number % film.RATE == 0]
         offsets = [1000 * (beep - at) for at in due for beep in heard.beeps if abs(beep - at) < LIP_SYNC_MAX_S]
@@ -127,7 +128,7 @@ def play_round(studio: Studio, source: Host, scenario: Scenario, results: Result
     if scenario.has_sound:
         studio.watch(LIP_SYNC_MAX_S + 0.05)  # the sound cards log with a delay
         for display, times in zip(studio.displays, shown, strict=True):
-            results.add_sound(times, sound.heard(display.host, start, end), end - start)
+            results.add_sound(times, sound_card.heard(display.host, start, end), end - start)
     for request in [studio.request("unpair", display.name) for display in studio.displays]:
         request.wait()
     frames = tap.video_frames(studio.tap.between(start - KEYFRAME_PERIOD_S - 1, end))

@@ -5,6 +5,7 @@ import time
 
 import case
 from screen import BLUE, COLOURS, KEY_INTERVAL_S, RED, Screen, held_by, red_and_blue
+from tv import Tv
 
 SWITCHES = 40
 QUICK_SWITCHES = 500
@@ -12,7 +13,7 @@ QUICK_SWITCHES = 500
 
 def test_no_switch_is_black_and_the_picture_follows_its_key_frame(lab):
     keys = red_and_blue(lab)
-    screen = Screen(lab)
+    screen = Tv(lab)
     screen.play(RED)
     screen.eye.wait("red")
     after_key, whole = [], []

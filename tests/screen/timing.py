@@ -11,15 +11,11 @@ import time
 import case
 from encoding import MEDIA, child_of, need_encoder, source
 from lab import PATIENCE, wait_for
-from screen import RED, Desktop, Screen, Source, join, make_picture, need_everything
+from screen import RED, Desktop, Source, join, make_picture, need_everything
+from tv import Tv
 
 DRIVER = {"type": "igmp", "interface": "eth0", "player": "screen"}
 MARKER = b"yoke\x01"
-
-
-class OtherScreen(Screen):
-    name = "other"
-    node = "screen-2"
 
 
 class FrameEnds(threading.Thread):
@@ -50,7 +46,7 @@ def start_encoder(lab, name, env=None, **members):
 def test_a_live_frame_is_shown_before_the_next_one_arrives(lab):
     need_encoder()
     case.need_program("xsetroot")
-    desktop, screen = Desktop(lab), Screen(lab)
+    desktop, screen = Desktop(lab), Tv(lab)
     start_encoder(lab, "desktop", {"DISPLAY": desktop.display}, frame_rate=1)
     ends = FrameEnds(lab.host("tap"))
     screen.play(RED)
@@ -74,7 +70,7 @@ def test_frames_over_200_kib_are_shown_whole(lab):
     subprocess.run(["ffmpeg", "-nostdin", "-loglevel", "error", "-f", "rawvideo", "-pix_fmt", "gray", "-s", "1280x720", "-r", "2",
                     "-i", noise, "-vf", "format=yuv420p,drawbox=h=80:color=red:t=fill", "-c:v", "rawvideo", film], check=True)
     start_encoder(lab, f"file:{film}", size="1280x720", frame_rate=2, kbits_per_s=20000)
-    ends, screen = FrameEnds(lab.host("tap")), Screen(lab)
+    ends, screen = FrameEnds(lab.host("tap")), Tv(lab)
     screen.play(RED)
     screen.eye.wait("red")
     first = len(ends.frames)
@@ -102,7 +98,7 @@ def wait_in_step(screens):
 
 
 def stay_in_step(lab, *options):
-    screens = Screen(lab, options=options), OtherScreen(lab)
+    screens = Tv(lab, options=options), Tv(lab, name="other")
     for screen in screens:
         screen.play(RED)
         screen.eye.wait("red")
@@ -130,7 +126,7 @@ def test_screens_show_the_encoders_stream_in_step(lab):
 def test_the_source_sets_the_hold(lab):
     need_everything()
     Source(lab, RED, make_picture(lab.dir / "red.ts", "red"), what="0:v")
-    screen = Screen(lab, has_agent=True)
+    screen = Tv(lab, has_agent=True)
     decoder = case.decoder(lab, "screen-1", screen.host, driver=DRIVER)
     for hold in (0, 1200):
         encoder = case.encoder(lab, f"hold-{hold}", media={**MEDIA, "hold_ms": hold})

@@ -71,7 +71,8 @@ RELAY = f"{CODE} {RIGS} tests/relay/* tests/upgrade/*"
 RELEASE = "tools/release/* tests/release/* tests/lib/*"
 GATEWAY = f"{SRC} !src/page/control/* !src/page/box/* !src/page/monitor/* {RIGS} tests/gateway/*"
 SCREEN_BASICS = ("encoding.a_film_is_shown agents.active_means_a_picture media_capture.raw_formats_keep "
-                 "card_sound.identical_cards media_capture_modes.auto_takes_the_best web_content.a_page_over_https")
+                 "card_sound.identical_cards media_capture_modes.auto_takes_the_best web_content.a_page_over_https "
+                 "refresh.a_slower_tv_keeps")
 ANYWHERE = f"{CODE} {RIGS} tests/anywhere/* tests/netns/* tests/upgrade/* tools/demo*"
 BROWSER = f"{SRC} {RIGS} systemd/* image/* tests/browser/* tools/demo*"
 

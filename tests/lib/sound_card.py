@@ -4,9 +4,11 @@ import dataclasses
 import os
 import shutil
 
+import case
 import screen
 from lab import BUILD, Host
 
+PLUGIN = BUILD / "tests/sound_card.so"
 # The player's sandbox lets it read below /usr and write below /dev/snd. Both are the host's private mounts here.
 FOLDER = "usr/src"
 LOG = "dev/snd/events"
@@ -19,12 +21,29 @@ class Heard:
     dropouts: int
 
 
-def install_card(host: Host) -> dict[str, str]:
+@dataclasses.dataclass(frozen=True)
+class Traits:
+    """How a card differs from an ideal one."""
+
+    fast_ppm: int = 0  # its clock against the host's
+    buffer_ms: int = 0  # the shortest buffer that it grants
+    latency_ms: int = 0  # after the buffer; the card reports it
+    is_batch: bool = False  # its position moves in whole periods
+
+
+IDEAL = Traits()
+
+
+def install_card(host: Host, traits: Traits = IDEAL) -> dict[str, str]:
     """Returns the environment that makes it ALSA's default device. The host needs a private /dev."""
+    if not PLUGIN.exists():
+        raise case.Skip(f"{PLUGIN.name} is not built; run make screen-basics")
+    settings = " ".join(f"{name} {value:d}" for name, value in dataclasses.asdict(traits).items())
     host.run(["mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", f"/{FOLDER}"])
-    shutil.copy(BUILD / "bench/sound_card.so", host.root / FOLDER)
+    shutil.copy(PLUGIN, host.root / FOLDER)
     (host.root / FOLDER / "alsa.conf").write_text(f'pcm_type.simulated.lib "/{FOLDER}/sound_card.so"\n'
-                                                  f'pcm.default {{ type simulated log "/{LOG}" }}\n')
+                                                  f'pcm.default {{ type simulated log "/{LOG}" {settings} }}\n'
+                                                  "pcm.plug { @args [ NAME ] @args.NAME.type string type plug slave.pcm $NAME }\n")
     log = host.root / LOG
     log.parent.mkdir()
     log.touch()
