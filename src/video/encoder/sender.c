@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <libavutil/fifo.h>
 #include <libavutil/intreadwrite.h>
 #include <libavutil/opt.h>
 #include <libavutil/time.h>
@@ -19,6 +20,7 @@
 #define TS_PID_COUNT 8192
 #define TS_VERSION_COUNT 32
 #define BUFFER_SIZE (32 * YK_TS_SIZE)
+#define FRAME_PACKETS_MAX (1 << 17) /* 23 MiB */
 #define FIRST_TIME_US 10000000 /* leaves room for packets that are due before the first frame */
 #define PCR_LEAD_US 200000     /* a frame must have arrived before it is due: ISO 13818-1, 2.4.2 */
 #define SEND_TIMEOUT_US 3000000
@@ -34,6 +36,8 @@ struct yk_sender {
     int tables_version;
     uint8_t counters[TS_PID_COUNT];
     struct yk_marker marker;
+    AVFifo *frame;   /* the packets of a frame that lets audio pass */
+    bool is_staging; /* the muxer writes to `frame` */
     struct yk_packer packer;
     struct yk_pacer pacer;
     struct yk_sealer sealer;
@@ -103,6 +107,7 @@ struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr
     struct yk_sender *sender = calloc(1, sizeof *sender);
 
     if (sender == NULL || (sender->socket = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)) < 0 ||
+        (sender->frame = av_fifo_alloc2(1, YK_TS_SIZE, AV_FIFO_FLAG_AUTO_GROW)) == NULL ||
         setsockopt(sender->socket, IPPROTO_IP, IP_MULTICAST_IF, &interface, sizeof interface) !=
             0 ||
         setsockopt(sender->socket, IPPROTO_IP, IP_MULTICAST_TTL, &ttl, sizeof ttl) != 0 ||
@@ -112,6 +117,7 @@ struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr
         return NULL;
     }
     sender->origin = av_gettime_relative() - FIRST_TIME_US;
+    av_fifo_auto_grow_limit(sender->frame, FRAME_PACKETS_MAX);
     sender->tables_version = -1;
     sender->packer.send = send_datagram;
     sender->packer.context = sender;
@@ -133,6 +139,7 @@ void yk_sender_close(struct yk_sender *sender)
         return;
     }
     free_muxer(sender->muxer);
+    av_fifo_freep2(&sender->frame);
     if (sender->socket >= 0) {
         close(sender->socket);
     }
@@ -158,6 +165,30 @@ static void renumber(struct yk_sender *sender, uint8_t *packet)
     packet[3] = (packet[3] & 0xf0) | *counter;
 }
 
+static void add_packet(struct yk_sender *sender, uint8_t *packet)
+{
+    renumber(sender, packet);
+    yk_packer_add(&sender->packer, packet);
+}
+
+/* Releases the lock for the pauses between bursts. */
+static void add_staged_packets(struct yk_sender *sender, pthread_mutex_t *lock)
+{
+    uint8_t packet[YK_TS_SIZE];
+
+    while (av_fifo_read(sender->frame, packet, 1) >= 0) {
+        int64_t due = yk_pacer_due(&sender->pacer, YK_SEALED_MAX);
+        int64_t pause = due != 0 ? due - av_gettime_relative() : 0;
+
+        if (pause > 0) {
+            pthread_mutex_unlock(lock);
+            av_usleep((unsigned)pause);
+            pthread_mutex_lock(lock);
+        }
+        add_packet(sender, packet);
+    }
+}
+
 /* Never returns an error, because that would stop the muxer permanently. */
 static int write_packets(void *context,
 #if YK_FFMPEG_7
@@ -172,8 +203,9 @@ static int write_packets(void *context,
     assert(size % YK_TS_SIZE == 0);
     for (int at = 0; at < size; at += YK_TS_SIZE) {
         memcpy(packet, bytes + at, sizeof packet);
-        renumber(sender, packet);
-        yk_packer_add(&sender->packer, packet);
+        if (!sender->is_staging || av_fifo_write(sender->frame, packet, 1) < 0) {
+            add_packet(sender, packet);
+        }
     }
     return size;
 }
@@ -313,7 +345,8 @@ static yk_time packer_now(void)
     return (yk_time)av_gettime_relative() * (YK_MS / 1000);
 }
 
-int yk_sender_write(struct yk_sender *sender, enum yk_track track, AVPacket *packet)
+static int write_packet(struct yk_sender *sender, enum yk_track track, AVPacket *packet,
+                        pthread_mutex_t *lock)
 {
     int result;
 
@@ -328,8 +361,13 @@ int yk_sender_write(struct yk_sender *sender, enum yk_track track, AVPacket *pac
     }
     set_timestamps(sender, track, packet);
     packet->stream_index = (int)track;
+    sender->is_staging = lock != NULL;
     result = av_write_frame(sender->muxer, packet);
+    sender->is_staging = false;
     av_packet_unref(packet);
+    if (lock != NULL) {
+        add_staged_packets(sender, lock);
+    }
     if (result >= 0 && track == YK_TRACK_AUDIO) {
         result = av_write_frame(sender->muxer, NULL); /* or it collects audio for half the lead */
     }
@@ -348,6 +386,16 @@ int yk_sender_write(struct yk_sender *sender, enum yk_track track, AVPacket *pac
         handle_send_error(sender);
     }
     return FFMIN(result, 0);
+}
+
+int yk_sender_write(struct yk_sender *sender, enum yk_track track, AVPacket *packet)
+{
+    return write_packet(sender, track, packet, NULL);
+}
+
+int yk_sender_write_yielding(struct yk_sender *sender, AVPacket *packet, pthread_mutex_t *lock)
+{
+    return write_packet(sender, YK_TRACK_VIDEO, packet, lock);
 }
 
 void yk_sender_pause(struct yk_sender *sender)

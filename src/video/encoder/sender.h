@@ -4,6 +4,7 @@
 
 #include <libavcodec/avcodec.h>
 #include <netinet/in.h>
+#include <pthread.h>
 
 #include "encoder/status.h"
 #include "media/inband.h"
@@ -38,5 +39,8 @@ void yk_sender_offer_keyframes(struct yk_sender *sender, bool is_offered);
  * and is reported to the agent. Exits the process
  * if the host keeps rejecting all datagrams. */
 int yk_sender_write(struct yk_sender *sender, enum yk_track track, AVPacket *packet);
+/* The same for video. It releases `lock`, which the caller holds, while the pacer waits: a keyframe
+ * takes longer to send than audio can wait. Meanwhile, other threads may write only audio. */
+int yk_sender_write_yielding(struct yk_sender *sender, AVPacket *packet, pthread_mutex_t *lock);
 /* Call this after a video packet if the next one is far off. Sends the pending repair data. */
 void yk_sender_pause(struct yk_sender *sender);

@@ -16,7 +16,7 @@ static int write_video(struct yk_tracks *tracks, AVPacket *packet, bool offers_k
 
     pthread_mutex_lock(&tracks->lock);
     yk_sender_offer_keyframes(tracks->sender, offers_keyframes);
-    result = yk_sender_write(tracks->sender, YK_TRACK_VIDEO, packet);
+    result = yk_sender_write_yielding(tracks->sender, packet, &tracks->lock);
     pthread_mutex_unlock(&tracks->lock);
     return result;
 }
