@@ -2,13 +2,14 @@
 
 import contextlib
 import os
+import re
 import signal
 import time
 
 import case
 from encoding import MEDIA, child_of, need_encoder, source
 from lab import PATIENCE, wait_for
-from screen import PORT, RED
+from screen import PORT, RED, join
 from sound_card import IDEAL, Traits
 from stick import Stick
 from tv import ASLEEP_HZ, Tv
@@ -16,6 +17,7 @@ from tv import ASLEEP_HZ, Tv
 PERIOD_S = 2  # that is judged at once
 LOG_DELAY_S = 0.2  # of the sound card
 STALL_S = 0.3
+VIDEO_PID, AUDIO_PID = 0x100, 0x101
 SLOW_VERDICT_S = 6  # the player needs 5 s to blame its decoder
 
 
@@ -194,3 +196,22 @@ def test_a_sound_card_with_a_long_latency_raises_the_hold(lab):
     room = Room(lab, Tv(lab, 60, Traits(latency_ms=150))).send(audio="default")
     room.tv.wait_fact("a longer hold", lambda facts: facts["hold_ms"] > 150)
     room.expect_lip_sync(40, 55)
+
+
+def test_sound_is_sent_in_the_pauses_of_a_large_frame(lab):
+    need_encoder()
+    stick, tap, kinds = Stick(lab.host("enc"), "640x360", 10), join(lab.host("tap"), RED), []
+    driver = source("capture:/dev/video0", size="640x360", frame_rate=10, kbits_per_s=20000, audio="default")
+    case.encoder(lab, host=stick.host, media=MEDIA, driver=driver, start=False).start(env=stick.env)
+    tap.setblocking(False)
+
+    def has_sound_within_a_frame():
+        """An upper-case letter is the first packet of a frame."""
+        with contextlib.suppress(BlockingIOError):
+            while datagram := tap.recv(2048):
+                for header in (int.from_bytes(datagram[at + 1:at + 3], "big") for at in range(0, len(datagram), 188)):
+                    kind = {VIDEO_PID: "v", AUDIO_PID: "a"}.get(header & 0x1fff, "")
+                    kinds.append(kind.upper() if header & 0x4000 else kind)
+        return re.search("vAa*v", "".join(kinds))
+
+    wait_for("sound between the packets of a frame", has_sound_within_a_frame)

@@ -177,15 +177,17 @@ static bool receive_one(struct yk_feed *feed, int socket)
 
 void yk_feed_receive(struct yk_feed *feed, int socket)
 {
-    const struct yk_remux *remux = &feed->receiver.remux;
+    struct yk_remux *remux = &feed->receiver.remux;
     int count = 0;
 
     pthread_mutex_lock(&feed->lock);
+    remux->has_new_audio = false;
     while (count < TURN_MAX && receive_one(feed, socket)) {
         count++;
     }
     /* Part of a frame is of no use to the reader, and each wake-up costs time. */
-    if (remux->has_whole_frames && remux->video_counter >= 0 && count < TURN_MAX) {
+    if (remux->has_whole_frames && remux->video_counter >= 0 && !remux->has_new_audio &&
+        count < TURN_MAX) {
         pthread_mutex_unlock(&feed->lock);
     } else {
         wake_and_unlock(feed);

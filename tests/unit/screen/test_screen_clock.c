@@ -97,6 +97,22 @@ START_TEST(one_stall_changes_nothing)
 }
 END_TEST
 
+START_TEST(a_late_keyframe_every_five_seconds_changes_nothing)
+{
+    struct yk_clock clock = {0};
+
+    for (int frame = 1; frame < 1800; frame++) {
+        double time = (double)frame / RATE;
+
+        arrive(&clock, YK_HOUR, time, time);
+        if (frame % (5 * RATE) == 0) {
+            yk_clock_limit(&clock, time - 0.3, host_time(YK_HOUR, time));
+        }
+        ck_assert_double_eq(yk_clock_hold(&clock, HOLD), HOLD);
+    }
+}
+END_TEST
+
 START_TEST(the_hold_grows_while_data_is_regularly_late)
 {
     struct yk_clock clock = {0};
@@ -317,6 +333,7 @@ int main(void)
                                   screens_agree_three_seconds_after_joining_a_bursty_sender,
                                   a_sender_that_drifts_for_days_is_followed,
                                   one_stall_changes_nothing,
+                                  a_late_keyframe_every_five_seconds_changes_nothing,
                                   the_hold_grows_while_data_is_regularly_late,
                                   a_sender_that_resumes_where_it_paused_is_followed_again,
                                   reordered_timestamps_without_dts_are_followed,

@@ -7,7 +7,7 @@
 #define PERIOD_S 0.5
 #define PERIOD_MIN (100 * YK_MS) /* of arrival time */
 #define EARLIEST_PERIODS 5       /* with the current one, which may have just begun */
-#define OUTLIERS_MAX 3           /* periods; a stall must not raise the hold */
+#define OUTLIERS_MAX 4           /* periods; stalls and keyframes must not raise the hold */
 #define PERIODS_PER_OUTLIER 3
 
 static double seconds_since(yk_time origin, yk_time at)
@@ -88,7 +88,7 @@ static double earliest(const struct yk_clock *clock)
 static double usual_latest(const struct yk_clock *clock)
 {
     size_t count = period_count(clock, YK_CLOCK_PERIODS), outliers = count / PERIODS_PER_OUTLIER;
-    double top[OUTLIERS_MAX + 1] = {-DBL_MAX, -DBL_MAX, -DBL_MAX, -DBL_MAX};
+    double top[OUTLIERS_MAX + 1] = {-DBL_MAX, -DBL_MAX, -DBL_MAX, -DBL_MAX, -DBL_MAX};
 
     for (size_t i = 0; i < count; i++) {
         double value = clock->periods[i].latest;

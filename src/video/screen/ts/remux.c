@@ -242,6 +242,7 @@ static void handle_audio(struct yk_remux *remux, const uint8_t *packet, bool has
     }
     if (remux->has_audio_started && !remux->has_audio_ended) {
         put(remux, packet, YK_REMUX_FIRST_PID + YK_SLOT_AUDIO);
+        remux->has_new_audio = true;
     }
 }
 

@@ -20,6 +20,7 @@ struct yk_remux {
     bool wants_restart;                  /* at the next keyframe; set by the caller */
     bool has_jumped;                     /* its video timestamps were discontinuous */
     bool has_audio_started;
+    bool has_new_audio;    /* was written; the caller clears this */
     bool has_audio_ended;  /* the player must stop waiting for the audio track */
     bool is_marked_whole;  /* by the last marker */
     bool has_whole_frames; /* the same for the current stream: its demuxer needs no parser */
