@@ -93,9 +93,9 @@ class Studio(Lab):
         self.displays.append(Display(self, f"screen-{len(self.displays) + 1}", self.size))
         return self.displays[-1]
 
-    def add_screen(self, has_sound: bool = False) -> Display:
-        """A display with yoke's agent and player."""
-        display = self.add_display()
+    def add_screen(self, has_sound: bool = False, display: Display | None = None) -> Display:
+        """Starts yoke's agent and player on a display, by default a new one."""
+        display = display or self.add_display()
         display.start_player(has_sound)
         Agent(display.host, display.name, "consumer", driver={**IGMP, "player": "screen"}, more=LOGGING).start()
         self._operator.wait_hears(display.name)
