@@ -130,7 +130,8 @@ static int dequeue(int fd, struct v4l2_buffer *buffer)
     buffer->field = V4L2_FIELD_NONE;
     buffer->sequence = (unsigned)frame;
     buffer->flags = V4L2_BUF_FLAG_TIMESTAMP_MONOTONIC | V4L2_BUF_FLAG_TSTAMP_SRC_SOE;
-    buffer->timestamp = (struct timeval){start_us / 1000000, start_us % 1000000};
+    buffer->timestamp =
+        (struct timeval){(time_t)(start_us / 1000000), (suseconds_t)(start_us % 1000000)};
     next_frame = frame + 1;
     return 0;
 }
