@@ -309,7 +309,7 @@ static const struct yk_option rows[] = {
     {YK_TAKES_NODE, "--seconds", "N", "folder, snapshot URL, page: interval (default: 10, 1, 900)",
      TEXT(seconds), .nodes = YK_FOR_VIDEO},
     {YK_TAKES_NODE, "--audio", "DEVICE",
-     "screen: output (default: hdmi); source: ALSA input, or auto", TEXT(audio),
+     "output (default: hdmi); input: ALSA device, or auto (card's own)", TEXT(audio),
      .nodes = YK_FOR_PLAYER | YK_FOR_VIDEO},
     {YK_TAKES_NODE, "--program", "NUMBER",
      "stream, URL: program to play (default: the first with video)", TEXT(program),

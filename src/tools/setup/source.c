@@ -12,6 +12,7 @@
 #include "base/redact.h"
 #include "cli/secret.h"
 #include "command/print.h"
+#include "media/card_sound.h"
 #include "media/encoder_config.h"
 #include "media/stream_url.h"
 #include "media/url.h"
@@ -351,6 +352,17 @@ static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settin
     }
 }
 
+/* It is not refused, because ALSA may have a device of that name. */
+static void warn_of_missing_sound(const struct yk_source_kind *kind, const char *audio)
+{
+    if (kind != NULL && kind->type == YK_SOURCE_DESKTOP && audio != NULL &&
+        strcmp(audio, YK_CARD_SOUND) == 0) {
+        yk_print_error("warning: the audio \"" YK_CARD_SOUND
+                       "\" is a capture card's own, and a desktop has none; name an ALSA device "
+                       "with --audio, or use yoke change ID --reset audio");
+    }
+}
+
 static bool apply_all(const struct yk_draft *draft, json_t *object,
                       struct yk_encoder_settings *settings, const struct yk_options *options,
                       struct yk_refusal *why)
@@ -408,6 +420,7 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
             is_valid = prompt_for(object, settings, all[i], why);
         }
     }
+    warn_of_missing_sound(kind, json_string_value(json_object_get(object, "audio")));
     if (sets_certificate(options)) {
         json_object_del(object, "former_certificate");
     }

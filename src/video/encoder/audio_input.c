@@ -132,7 +132,7 @@ static void warn(const struct yk_audio_input *input, int error)
 
     if (lacks_own_sound(input, error)) {
         cause = "the input has no sound of its own on USB";
-        remedy = "choose a device from \"arecord -L\", or none";
+        remedy = "choose a device from \"arecord -L\", or remove driver.audio";
     } else if (error == -EBUSY) {
         cause = "device is busy";
         remedy = "stop the program that is using it (fuser -v /dev/snd/*)";
