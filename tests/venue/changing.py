@@ -133,6 +133,13 @@ def test_only_our_encoder_in_a_site_with_a_key_encrypts(lab: Lab) -> None:
     refused(host.change("--from", "test", "--encrypt"), 78, "no key")
 
 
+def test_a_desktop_is_warned_that_it_has_no_sound_of_its_own(lab: Lab) -> None:
+    host = Host(lab)
+    host.configure("producer", {"type": "igmp", "source": "capture:/dev/null"}, media={"group": "239.10.0.5", "port": 5004})
+    for words, is_warned in ((("--audio", "auto"), False), (("--from", "desktop", "--display", ":3"), True), (("--reset", "audio"), False)):
+        equal("a desktop has none" in exits(host.change(*words), 0, words).err, is_warned, f"a warning for {words}")
+
+
 def test_a_running_screen_keeps_its_route_and_changes_its_projector(lab: Lab) -> None:
     host = Host(lab)
     Projector(host.host, Model(PASSWORD))
