@@ -320,7 +320,7 @@ static int send_video(struct yk_output *output, const AVFrame *frame)
     return result;
 }
 
-static int take_video(struct yk_output *output, const AVFrame *frame, bool is_unchanged)
+static int handle_video(struct yk_output *output, const AVFrame *frame, bool is_unchanged)
 {
     bool is_bt601 = output->format.is_live && yk_convert_own_matrix(frame) == AVCOL_SPC_BT470BG;
     int result;
@@ -346,12 +346,12 @@ static int take_video(struct yk_output *output, const AVFrame *frame, bool is_un
 
 int yk_output_video(struct yk_output *output, const AVFrame *frame)
 {
-    return take_video(output, frame, false);
+    return handle_video(output, frame, false);
 }
 
 int yk_output_unchanged_video(struct yk_output *output, const AVFrame *frame)
 {
-    return take_video(output, frame, true);
+    return handle_video(output, frame, true);
 }
 
 static int send_again(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
