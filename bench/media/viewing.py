@@ -15,7 +15,7 @@ from media.latency import default_kbits_per_s
 from media.studio import GROUP, KEYFRAME_PERIOD_S, Studio
 from media.summary import mean, worst
 from stick import Stick, Viewing
-from tv import Refresh
+from tv_rig import Refresh
 
 RATE = 60
 FULL_HD_RATE = 20  # that two slow cores can encode and play; the bit rate, and so a keyframe's size, is that of RATE

@@ -9,7 +9,7 @@ import case
 import sound_card
 from lab import TOOL_LIMIT_S, Host, preload
 from screen import hide_devices
-from tv import Refresh
+from tv_rig import Refresh
 
 BUFFERS = 8
 SLOT_SIZE = 4 << 20

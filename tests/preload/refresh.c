@@ -1,5 +1,5 @@
 /* refresh.so - makes an X server without a card take one frame for each refresh, for a program
- * under LD_PRELOAD. $REFRESH_FILE holds a struct display, which tests/lib/tv.py sets and reads. */
+ * under LD_PRELOAD. $REFRESH_FILE holds a struct display, which tests/lib/tv_rig.py sets and reads. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>

@@ -12,7 +12,7 @@ from lab import PATIENCE, wait_for
 from screen import PORT, RED, join
 from sound_card import IDEAL, Traits
 from stick import Stick
-from tv import ASLEEP_HZ, Tv
+from tv_rig import ASLEEP_HZ, Tv
 
 PERIOD_S = 2  # that is judged at once
 LOG_DELAY_S = 0.2  # of the sound card

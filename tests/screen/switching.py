@@ -5,7 +5,7 @@ import time
 
 import case
 from screen import BLUE, COLOURS, KEY_INTERVAL_S, RED, Screen, held_by, red_and_blue
-from tv import Tv
+from tv_rig import Tv
 
 SWITCHES = 40
 QUICK_SWITCHES = 500

@@ -12,7 +12,7 @@ import case
 from encoding import MEDIA, child_of, need_encoder, source
 from lab import PATIENCE, wait_for
 from screen import RED, Desktop, Source, join, make_picture, need_everything
-from tv import Tv
+from tv_rig import Tv
 
 DRIVER = {"type": "igmp", "interface": "eth0", "player": "screen"}
 MARKER = b"yoke\x01"
