@@ -273,6 +273,24 @@ def test_replacing_and_restarting_never_park(lab):
     equal(box.commands(), [CHANNEL, 1001], "commands after two restarts: it was there already")
 
 
+def test_a_switch_to_an_offline_source_parks_until_it_appears(lab):
+    encoder(lab)
+    boxes, hosts = lab.host("boxes"), lab.host("decoders")
+    good, stuck = (appliance.Appliance(boxes, channel=CHANNEL) for _ in range(2))
+    decoders = [decoder(lab, name, box, hosts) for name, box in (("good", good), ("stuck", stuck))]
+    for dec in decoders:
+        wait_active(dec)
+    stuck.trouble("stuck")
+    for dec in decoders:
+        exits(dec.yoke("pair", dec.id, "enc2", "--blind"), 0, "pair")
+    wait_for("the parking", lambda: good.channel == PARK)
+    wait_error(decoders[1], f"not park channel {PARK}")
+    encoder(lab, "enc2", OTHER_MEDIA)
+    wait_for("the switch, although the parking has failed", lambda: 1001 in stuck.commands())
+    decoders[0].wait_shows("enc2")
+    equal(good.commands(), [PARK, 1001], "commands")
+
+
 def test_unpairing_parks_and_reads_back(lab):
     encoder(lab)
     box = appliance.Appliance(lab.host("box"), channel=3)

@@ -2,7 +2,7 @@
  * consumer is active only while the driver proves it for the present call; a changed producer is
  * first announced as pending; an old route is released, and the release confirmed, before
  * another one is attached; a picture that plays is not interrupted because its producer is
- * silent, stops or restarts. */
+ * silent, stops or restarts; a switch that no attach follows parks, and nothing else does. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -31,6 +31,9 @@ struct record {
     bool stopping;
     /* The last tick after which nothing was due: silence until then was noticed. */
     yk_time ticked;
+    /* The producer that an appliance would still show; empty: none that yoke has selected. */
+    struct yk_id shown;
+    yk_time left_at; /* since when another producer is paired; 0: it is not */
 };
 
 static void *make(const struct world *world)
@@ -46,6 +49,9 @@ static void boot(void *self, struct world *world, struct agent *agent)
     *record = (struct record){0};
     /* After an earlier pairing the driver may still hold something from before the start. */
     record->clean = agent->role == YK_ROLE_PRODUCER || agent->disk.seen.pairing.version.n == 0;
+    if (agent->role == YK_ROLE_CONSUMER) {
+        record->shown = agent->disk.seen.pairing.producer;
+    }
 }
 
 static struct yk_slice media_of(const struct record *record)
@@ -107,7 +113,8 @@ static void see_attach(struct record *record, struct world *world, const struct 
     check_that(world, !other || record->announced != YK_STATE_ACTIVE || agent->view.seq_left == 0,
                "pending-first", agent, "attaches other media while it is announced as active");
     if (agent->role == YK_ROLE_CONSUMER) {
-        record->producer = agent->view.pairing->producer;
+        record->producer = record->shown = agent->view.pairing->producer;
+        record->left_at = 0;
     }
     record->question = ASKED_ATTACH;
     record->generation = effect->as.attach.generation;
@@ -131,6 +138,45 @@ static bool plays_on(const struct record *record, const struct world *world,
            yk_slice_equal(received->media_ann->frame.as.ann.media, media_of(record));
 }
 
+static void see_switch(struct record *record, const struct agent *agent, yk_time now)
+{
+    if (record->shown.size == 0 || yk_id_equal(&record->shown, &agent->view.pairing->producer)) {
+        record->left_at = 0;
+    } else if (record->left_at == 0) {
+        record->left_at = now;
+    }
+}
+
+/* The reason of the detach differs from that of the last call. */
+static void see_new_reason(struct record *record, struct world *world, const struct agent *agent,
+                           enum yk_detach_reason reason, yk_time now)
+{
+    if (reason == YK_DETACH_UNPAIR) {
+        check_that(world,
+                   agent->view.pairing->producer.size == 0 ||
+                       (agent->kind != YK_KIND_USB && record->left_at != 0 &&
+                        now >= record->left_at + YK_REPLACE_WAIT),
+                   "parks-for-cause", agent, "is parked, and no switch has waited for an attach");
+        record->shown = (struct yk_id){0};
+        record->left_at = 0;
+    } else if (reason == YK_DETACH_REPLACE && record->question == ASKED_DETACH &&
+               record->reason == YK_DETACH_UNPAIR) {
+        yk_id_parse(&record->shown, yk_slice_of("unknown")); /* the parking was given up */
+        record->left_at = now;
+    }
+}
+
+static void see_old_route(const struct record *record, struct world *world,
+                          const struct agent *agent, const struct step *step)
+{
+    check_that(world,
+               step->input->kind != YK_INPUT_TICK || record->left_at == 0 || !record->clean ||
+                   step->input->now < record->left_at + YK_REPLACE_WAIT ||
+                   agent->kind == YK_KIND_USB || agent->view.settings->fallback.size > 0 ||
+                   record->stopping,
+               "switch-leaves-the-old-source", agent, "is still on %s", record->shown.text);
+}
+
 static void see_detach(struct record *record, struct world *world, const struct agent *agent,
                        const struct step *step, const struct yk_effect *effect)
 {
@@ -140,6 +186,9 @@ static void see_detach(struct record *record, struct world *world, const struct 
                "picture-outlives", agent, "a producer lets go without being stopped");
     check_that(world, reason == YK_DETACH_STOP || !plays_on(record, world, agent, step),
                "picture-outlives", agent, "a picture that plays is torn down");
+    if (record->question != ASKED_DETACH || reason != record->reason) {
+        see_new_reason(record, world, agent, reason, step->input->now);
+    }
     /* A new unpairing or a stop is another release. */
     record->stuck = record->stuck && (reason == record->reason || reason == YK_DETACH_REPLACE);
     record->reason = reason;
@@ -234,6 +283,7 @@ static void step(void *self, struct world *world, struct agent *agent, const str
     if (step->input->kind == YK_INPUT_REPORT) {
         see_report(record, step->input);
     }
+    see_switch(record, agent, step->input->now);
     for (size_t i = 0; i < step->effects->count; i++) {
         const struct yk_effect *effect = &step->effects->list[i];
 
@@ -248,6 +298,7 @@ static void step(void *self, struct world *world, struct agent *agent, const str
     record->stopping = record->stopping || step->input->kind == YK_INPUT_STOP;
     see_media(record, world, agent, step);
     see_parking(record, world, agent);
+    see_old_route(record, world, agent, step);
 }
 
 const struct checker check_route = {.rule = "route", .make = make, .boot = boot, .step = step};

@@ -7,6 +7,7 @@ void yk_attachment_init(struct yk_attachment *attachment, yk_time now)
     memset(attachment, 0, sizeof *attachment);
     attachment->phase = YK_ATTACHMENT_FREE;
     attachment->poll_due = now + YK_DRIVER_POLL;
+    attachment->old_route_until = YK_TIME_NEVER;
     yk_backoff_reset(&attachment->retry);
 }
 
@@ -40,6 +41,7 @@ static void clear_detail(struct yk_attachment *attachment)
 static void ask_attach(struct yk_attachment *attachment, struct yk_outbox *outbox)
 {
     attachment->phase = YK_ATTACHMENT_ATTACHING;
+    attachment->old_route_until = YK_TIME_NEVER;
     yk_outbox_attach(outbox, ++attachment->generation,
                      (struct yk_slice){attachment->media, attachment->media_size});
 }
@@ -78,6 +80,9 @@ static void begin_release(struct yk_attachment *attachment, enum yk_detach_reaso
     start_afresh(attachment);
     attachment->is_attach_deferred = false;
     attachment->reason = reason;
+    if (reason == YK_DETACH_UNPAIR || reason == YK_DETACH_STOP) {
+        attachment->old_route_until = YK_TIME_NEVER;
+    }
     ask_detach(attachment, outbox);
 }
 
@@ -98,11 +103,28 @@ static void change_media(struct yk_attachment *attachment, struct yk_outbox *out
     attachment->is_attach_deferred = true;
 }
 
+void yk_attachment_limit_old_route(struct yk_attachment *attachment, yk_time now)
+{
+    /* USB devices are released whatever the reason. */
+    if (!attachment->is_divisible &&
+        (attachment->reason == YK_DETACH_REPLACE || attachment->reason == YK_DETACH_RESTART)) {
+        attachment->old_route_until = now + YK_REPLACE_WAIT;
+    }
+}
+
+void yk_attachment_expire_old_route(struct yk_attachment *attachment, struct yk_outbox *outbox)
+{
+    if (attachment->phase == YK_ATTACHMENT_FREE && outbox->now >= attachment->old_route_until) {
+        begin_release(attachment, YK_DETACH_UNPAIR, outbox);
+    }
+}
+
 /* An appliance that cannot be parked can still confirm a replacement. An earlier failure stays
  * visible until it does. */
 static void repeat_as_replacement(struct yk_attachment *attachment, struct yk_outbox *outbox)
 {
     attachment->reason = YK_DETACH_REPLACE;
+    yk_attachment_limit_old_route(attachment, outbox->now);
     yk_backoff_reset(&attachment->retry);
     ask_detach(attachment, outbox);
 }

@@ -41,6 +41,8 @@ struct yk_attachment {
     enum yk_detach_reason reason; /* of the last release; 0 before the first */
     struct yk_backoff retry;
     yk_time poll_due;
+    /* until when the route that a switch has left may stay; YK_TIME_NEVER: there is none */
+    yk_time old_route_until;
     /* ATTACHED: the evidence; failing: the error; otherwise what it waits for */
     struct yk_text detail;
     yk_faults faults; /* reported together with `detail` */
@@ -67,6 +69,12 @@ void yk_attachment_release(struct yk_attachment *attachment, enum yk_detach_reas
  * run of the agent may have left something attached. */
 void yk_attachment_demand_release(struct yk_attachment *attachment, enum yk_detach_reason reason,
                                   struct yk_outbox *outbox);
+/* To be called after the release for a switch to another producer. An appliance confirms that
+ * release and keeps its route, which may now stay for YK_REPLACE_WAIT. */
+void yk_attachment_limit_old_route(struct yk_attachment *attachment, yk_time now);
+/* Releases as for an unpairing if that time has passed without an attach. It has no deadline of its
+ * own, because a poll is due every second. */
+void yk_attachment_expire_old_route(struct yk_attachment *attachment, struct yk_outbox *outbox);
 /* Attaches nothing after a release that is in progress. What is attached now stays attached. */
 void yk_attachment_cancel_next(struct yk_attachment *attachment);
 

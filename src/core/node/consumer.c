@@ -136,10 +136,27 @@ enum yk_intent_verdict yk_consumer_check_intent(const struct yk_consumer *consum
     return *reason == YK_REASON_APPLIED ? YK_INTENT_ACCEPT : YK_INTENT_REJECT;
 }
 
+/* Releases the route of `before`, after a switch to another producer. Further switches do not
+ * extend the time for which an appliance may keep that route, and a switch back lets it stay. */
+static void leave_producer(struct yk_consumer *consumer, const struct yk_id *before,
+                           struct yk_outbox *outbox)
+{
+    struct yk_attachment *attachment = &consumer->attachment;
+
+    yk_attachment_release(attachment, YK_DETACH_REPLACE, outbox);
+    if (attachment->old_route_until == YK_TIME_NEVER) {
+        consumer->left = *before;
+        yk_attachment_limit_old_route(attachment, outbox->now);
+    } else if (yk_id_equal(&consumer->left, &consumer->pairing.producer)) {
+        attachment->old_route_until = YK_TIME_NEVER;
+    }
+}
+
 void yk_consumer_commit(struct yk_consumer *consumer, const struct yk_pairing *pairing,
                         const struct yk_peers *peers, struct yk_outbox *outbox)
 {
-    bool same = yk_id_equal(&consumer->pairing.producer, &pairing->producer);
+    struct yk_id before = consumer->pairing.producer;
+    bool same = yk_id_equal(&before, &pairing->producer);
 
     consumer->pairing = *pairing;
     if (!is_paired(consumer)) {
@@ -147,7 +164,7 @@ void yk_consumer_commit(struct yk_consumer *consumer, const struct yk_pairing *p
         yk_attachment_release(&consumer->attachment, YK_DETACH_UNPAIR, outbox);
     } else if (!same) {
         consumer->readiness = YK_READINESS_ABSENT; /* nothing is known of the new producer yet */
-        yk_attachment_release(&consumer->attachment, YK_DETACH_REPLACE, outbox);
+        leave_producer(consumer, &before, outbox);
         follow_producer(consumer, false, peers, outbox);
     } else {
         /* The same producer as before: a picture that plays is left alone, and a failed
@@ -173,8 +190,11 @@ void yk_consumer_peer_changed(struct yk_consumer *consumer, const struct yk_id *
     }
 }
 
-void yk_consumer_tick(struct yk_consumer *consumer, struct yk_outbox *outbox)
+void yk_consumer_tick(struct yk_consumer *consumer, bool has_fallback, struct yk_outbox *outbox)
 {
+    if (!has_fallback) { /* another detach would restart the driver's wait for the fallback */
+        yk_attachment_expire_old_route(&consumer->attachment, outbox);
+    }
     yk_attachment_tick(&consumer->attachment, consumer->readiness == YK_READINESS_READY, outbox);
 }
 

@@ -22,6 +22,7 @@ struct yk_consumer {
     enum yk_kind kind;
     struct yk_pairing pairing; /* committed, and saved on disk */
     enum yk_readiness readiness;
+    struct yk_id left; /* the producer of the attachment's old route */
     struct yk_attachment attachment;
 };
 
@@ -56,5 +57,6 @@ void yk_consumer_reconfirm(struct yk_consumer *consumer, const struct yk_peers *
 void yk_consumer_peer_changed(struct yk_consumer *consumer, const struct yk_id *peer, bool renewed,
                               const struct yk_peers *peers, struct yk_outbox *outbox);
 
-void yk_consumer_tick(struct yk_consumer *consumer, struct yk_outbox *outbox);
+/* `has_fallback`: the driver replaces the picture of an absent producer itself. */
+void yk_consumer_tick(struct yk_consumer *consumer, bool has_fallback, struct yk_outbox *outbox);
 void yk_consumer_status(const struct yk_consumer *consumer, struct yk_status_text *status);

@@ -201,7 +201,7 @@ static void tick(struct yk_node *node)
     stop_listening(node);
     yk_node_on_timeout(node);
     if (yk_node_is_consumer(node)) {
-        yk_consumer_tick(&node->consumer, &node->outbox);
+        yk_consumer_tick(&node->consumer, node->extras.settings.fallback.size > 0, &node->outbox);
     } else {
         yk_producer_tick(&node->producer, &node->site.peers, &node->outbox);
     }

@@ -8,7 +8,7 @@
 /* Why a driver has to release what it holds (docs/protocol.md#driver). */
 enum yk_detach_reason {
     YK_DETACH_UNPAIR = 1, /* show nothing from now on */
-    YK_DETACH_REPLACE,    /* other media follows */
+    YK_DETACH_REPLACE,    /* other media follows, or else a detach for UNPAIR */
     /* the agent started with a saved pairing: release what an earlier run may have left */
     YK_DETACH_RESTART,
     YK_DETACH_STOP /* orderly shutdown */

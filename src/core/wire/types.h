@@ -53,6 +53,8 @@ static inline yk_time yk_time_of_ms(uint64_t ms)
 /* with more nodes than this, most wait longer before they re-issue (ADR 22) */
 #define YK_REISSUE_CROWD 16
 #define YK_DRIVER_POLL YK_SECOND
+/* after a switch to another producer, until the old route is released without a new one */
+#define YK_REPLACE_WAIT (5 * YK_SECOND)
 
 /* Borrowed bytes. The function that gives them says how long they are valid. If the size is
  * 0, `data` may be NULL. */

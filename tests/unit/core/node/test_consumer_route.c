@@ -216,6 +216,164 @@ START_TEST(the_first_unpair_releases_what_others_have_selected)
 }
 END_TEST
 
+#define LONG_WAIT (4 * YK_REPLACE_WAIT)
+
+/* Lets the wait end, and expects one release for an unpairing. `passed` of it is over. */
+static void expect_parking(yk_time passed)
+{
+    rig_pass(&rig, YK_REPLACE_WAIT - passed - 1);
+    rig_expect_not(&rig, "detach unpair");
+    rig_pass(&rig, YK_DRIVER_POLL + 1);
+    rig_expect_has(&rig, "detach unpair\n");
+    rig_pass(&rig, LONG_WAIT);
+    ck_assert_uint_eq(rig_count(&rig, "detach unpair"), 1);
+    rig_forget(&rig);
+}
+
+static void expect_no_parking(void)
+{
+    rig_pass(&rig, LONG_WAIT);
+    rig_expect_not(&rig, "detach unpair");
+}
+
+static void switch_to_an_absent_source(void)
+{
+    rig_start_paired(&rig);
+    rig_intent(&rig, "dec-1", "enc-9", 8, "op-b");
+}
+
+START_TEST(a_switch_without_an_attach_parks_once)
+{
+    switch_to_an_absent_source();
+    expect_parking(0);
+    rig_intent(&rig, "dec-1", "enc-8", 9, "op-c");
+    expect_no_parking();
+    rig_hear_producer(&rig, "enc-8", YK_KIND_HDMI, MEDIA_6);
+    rig_expect_has(&rig, "attach " MEDIA_6 "\n");
+}
+END_TEST
+
+START_TEST(further_switches_do_not_put_off_the_parking)
+{
+    switch_to_an_absent_source();
+    rig_pass(&rig, 3 * YK_SECOND);
+    rig_intent(&rig, "dec-1", "enc-9", 9, "op-c");
+    rig_intent(&rig, "dec-1", "enc-8", 10, "op-d");
+    expect_parking(3 * YK_SECOND);
+}
+END_TEST
+
+START_TEST(a_restart_does_not_park_but_a_switch_after_it_does)
+{
+    rig_start_paired(&rig);
+    rig_restart(&rig);
+    expect_no_parking();
+    rig_intent(&rig, "dec-1", "enc-1", 8, "op-b");
+    expect_no_parking();
+    rig_intent(&rig, "dec-1", "enc-9", 9, "op-c");
+    expect_parking(0);
+}
+END_TEST
+
+START_TEST(an_attach_in_time_prevents_the_parking)
+{
+    switch_to_an_absent_source();
+    rig_pass(&rig, YK_REPLACE_WAIT - 1);
+    rig_hear_producer(&rig, "enc-9", YK_KIND_HDMI, MEDIA_6);
+    expect_no_parking();
+}
+END_TEST
+
+START_TEST(a_switch_to_the_source_that_it_shows_never_parks)
+{
+    rig_start_paired(&rig);
+    rig_bye(&rig, "enc-1");
+    rig_intent(&rig, "dec-1", "enc-1", 8, "op-b");
+    expect_no_parking();
+    rig_intent(&rig, "dec-1", "enc-9", 9, "op-c");
+    rig_intent(&rig, "dec-1", "enc-1", 10, "op-d");
+    expect_no_parking();
+}
+END_TEST
+
+START_TEST(a_source_that_changes_its_media_and_leaves_does_not_park)
+{
+    rig_start_paired(&rig);
+    rig.answer_detach = false;
+    rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, MEDIA_6);
+    rig_bye(&rig, "enc-1");
+    rig_report(&rig, YK_REPORT_IDLE, "");
+    expect_no_parking();
+}
+END_TEST
+
+START_TEST(a_screen_that_was_never_attached_is_left_alone)
+{
+    rig_start_consumer(&rig);
+    rig_intent(&rig, "dec-1", "enc-9", 1, "op-a");
+    rig_intent(&rig, "dec-1", "enc-8", 2, "op-b");
+    rig_pass(&rig, LONG_WAIT);
+    rig_expect_not(&rig, "detach");
+}
+END_TEST
+
+START_TEST(a_stop_does_not_park)
+{
+    switch_to_an_absent_source();
+    rig_pass(&rig, YK_REPLACE_WAIT - 1);
+    rig.answer_detach = false;
+    rig_stop(&rig);
+    rig_pass(&rig, YK_SECOND);
+    ck_assert(rig.stopped);
+    rig_expect_not(&rig, "detach unpair");
+}
+END_TEST
+
+START_TEST(an_unconfirmed_parking_gives_way_to_the_source_and_resumes_without_it)
+{
+    switch_to_an_absent_source();
+    rig.answer_detach = false;
+    expect_parking(0);
+    rig_hear_producer(&rig, "enc-9", YK_KIND_HDMI, MEDIA_6);
+    rig_expect_has(&rig, "detach replace\n");
+    rig_bye(&rig, "enc-9");
+    rig_report(&rig, YK_REPORT_IDLE, "");
+    expect_parking(0);
+    rig_report(&rig, YK_REPORT_ERROR, "cannot park");
+    rig_hear_producer(&rig, "enc-9", YK_KIND_HDMI, MEDIA_6);
+    rig_report(&rig, YK_REPORT_IDLE, "");
+    rig_expect_has(&rig, "attach " MEDIA_6 "\n");
+}
+END_TEST
+
+START_TEST(a_usb_port_gets_no_second_detach)
+{
+    rig_init(&rig, YK_ROLE_CONSUMER);
+    rig.options.kind = YK_KIND_USB;
+    rig_start(&rig);
+    rig_hear_producer(&rig, "enc-1", YK_KIND_USB, MEDIA_5);
+    rig_intent(&rig, "dec-1", "enc-1", 1, "op-a");
+    rig_intent(&rig, "dec-1", "enc-9", 2, "op-b");
+    rig_expect_has(&rig, "detach replace\n");
+    expect_no_parking();
+}
+END_TEST
+
+START_TEST(a_screen_with_a_fallback_gets_no_second_detach)
+{
+    rig_init(&rig, YK_ROLE_CONSUMER);
+    rig.settings.stamps[YK_SETTING_FALLBACK] = 1;
+    ck_assert(yk_id_parse(&rig.settings.fallback, yk_slice_of("spare")));
+    rig_start(&rig);
+    rig_traits(&rig, &(struct yk_traits){.can = YK_SETTING_BIT(YK_SETTING_FALLBACK)}, YK_NO_FAULTS);
+    rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, MEDIA_5);
+    rig_intent(&rig, "dec-1", "enc-1", 1, "op-a");
+    rig_intent(&rig, "dec-1", "enc-9", 2, "op-b");
+    rig_expect_has(&rig, "detach replace\n");
+    expect_no_parking();
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -235,6 +393,17 @@ int main(void)
         a_new_source_repeats_a_failed_release_and_waits_for_it,
         parking_goes_on_until_the_new_source_is_available,
         the_first_unpair_releases_what_others_have_selected,
+        a_switch_without_an_attach_parks_once,
+        further_switches_do_not_put_off_the_parking,
+        a_restart_does_not_park_but_a_switch_after_it_does,
+        an_attach_in_time_prevents_the_parking,
+        a_switch_to_the_source_that_it_shows_never_parks,
+        a_source_that_changes_its_media_and_leaves_does_not_park,
+        a_screen_that_was_never_attached_is_left_alone,
+        a_stop_does_not_park,
+        an_unconfirmed_parking_gives_way_to_the_source_and_resumes_without_it,
+        a_usb_port_gets_no_second_detach,
+        a_screen_with_a_fallback_gets_no_second_detach,
         NULL,
     };
 
