@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/handle.h"
 #include "diagnosis/verdict.h"
 #include "display/display.h"
 #include "service/log.h"
@@ -79,17 +80,9 @@ static void on_due(uv_timer_t *timer);
 /* Follows every input to the machine. */
 static void settle(struct yk_display_control *control)
 {
-    yk_time deadline = yk_power_deadline(&control->machine), now = uv_hrtime();
-
     yk_mark_store_save(control->marks, &control->machine.mark);
     log_changes(control);
-    if (deadline == YK_TIME_NEVER) {
-        uv_timer_stop(&control->timer);
-    } else {
-        uv_update_time(control->timer.loop);
-        uv_timer_start(&control->timer, on_due, deadline > now ? (deadline - now) / YK_MS + 1 : 0,
-                       0);
-    }
+    yk_timer_start_at(&control->timer, on_due, yk_power_deadline(&control->machine));
 }
 
 static void on_done(void *owner, const struct yk_display_result *result)

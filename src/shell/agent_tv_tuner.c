@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "base/handle.h"
 #include "shell/agent_internal.h"
 #include "tv_tuner/tuning.h"
 #include "tv_tuner/tv_tuner.h"
@@ -23,19 +24,13 @@ static void settle(struct yk_tv_control *control)
 {
     const struct yk_tuning *tuning = &control->tuning;
     enum yk_tune_result result = tuning->tuned.result;
-    yk_time deadline = yk_tuning_deadline(tuning), now = uv_hrtime();
 
     if (result != control->logged_result && result > YK_TUNE_DONE) {
         yk_log_from(&control->node->log, YK_LOG_WARNING, "tuner: channel %s: %s",
                     tuning->wanted.text, yk_tune_result_name(result));
     }
     control->logged_result = result;
-    uv_timer_stop(&control->timer);
-    if (deadline != YK_TIME_NEVER) {
-        uv_update_time(control->timer.loop);
-        uv_timer_start(&control->timer, on_due, deadline > now ? (deadline - now) / YK_MS + 1 : 0,
-                       0);
-    }
+    yk_timer_start_at(&control->timer, on_due, yk_tuning_deadline(tuning));
 }
 
 /* The timer announces the answer, because the driver may be in the middle of a call. */

@@ -99,9 +99,7 @@ static void start(struct yk_hook *hook, const json_t *command, const struct yk_n
     const char *words[YK_COMMAND_WORDS_MAX + 1] = {NULL};
     struct yk_refusal why;
 
-    for (size_t i = 0; i < json_array_size(command); i++) {
-        words[i] = json_string_value(json_array_get(command, i));
-    }
+    yk_command_words(command, words);
     set_environment(hook, view);
     hook->process = yk_process_start(hook->loop, words, &how, hook, on_output, &why);
     for (int i = 0; i < VARIABLE_COUNT; i++) {

@@ -12,7 +12,8 @@
 static const char *const live[] = {"psk_file", "psk_file_next", "log_level", "on_change",
                                    "display"};
 
-/* Denies the stream process access to the current keys, the state and this configuration. */
+/* Denies the stream process access to the current keys, the state and this configuration. In
+ * a folder, the files of all nodes add up. */
 static void fence_files(const struct yk_reload *reload)
 {
     const char *const files[] = {
@@ -24,7 +25,7 @@ static void fence_files(const struct yk_reload *reload)
             json_object_get(json_object_get(reload->in_force, "display"), "password_file")),
     };
 
-    yk_fence_close(YK_STATUS_DIRECTORY, files, sizeof files / sizeof *files);
+    yk_fence_add(files, sizeof files / sizeof *files);
 }
 
 void yk_reload_init(struct yk_reload *reload, const char *path, const struct yk_config *config,

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/handle.h"
 #include "base/module.h"
 #include "drivers/jap/firmware.h"
 #include "drivers/jap/inspect.h"
@@ -92,14 +93,7 @@ static void due(uv_timer_t *timer);
 
 static void wait_until(struct jap *self, yk_time deadline)
 {
-    yk_time now = uv_hrtime();
-
-    if (deadline == YK_TIME_NEVER) {
-        uv_timer_stop(&self->timer);
-    } else {
-        uv_update_time(self->env.loop); /* the timer is relative to the loop's time */
-        uv_timer_start(&self->timer, due, deadline > now ? (deadline - now) / YK_MS + 1 : 0, 0);
-    }
+    yk_timer_start_at(&self->timer, due, deadline);
 }
 
 static void tune(struct jap *self, yk_time now)

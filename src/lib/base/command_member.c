@@ -31,3 +31,11 @@ bool yk_command_check(const json_t *command, const char *json_path, struct yk_re
     }
     return true;
 }
+
+size_t yk_command_words(const json_t *command, const char *argv[])
+{
+    for (size_t i = 0; i < json_array_size(command); i++) {
+        argv[i] = json_string_value(json_array_get(command, i));
+    }
+    return json_array_size(command);
+}

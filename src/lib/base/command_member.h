@@ -11,3 +11,5 @@
 
 /* Refuses a value that is not a valid command. NULL, an absent member, is valid. */
 bool yk_command_check(const json_t *command, const char *json_path, struct yk_refusal *why);
+/* Puts the words of a valid command into `argv`, which borrows them, and returns their number. */
+size_t yk_command_words(const json_t *command, const char *argv[]);

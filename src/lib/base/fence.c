@@ -76,12 +76,16 @@ static void close_resolved(const char *path)
     close_directory(realpath(path, found) != NULL ? found : path);
 }
 
-void yk_fence_close(const char *directory, const char *const files[], size_t count)
+void yk_fence_close(const char *directory)
+{
+    closed_count = 0;
+    close_resolved(directory);
+}
+
+void yk_fence_add(const char *const files[], size_t count)
 {
     char path[PATH_MAX], found[PATH_MAX];
 
-    closed_count = 0;
-    close_resolved(directory);
     for (size_t i = 0; i < count; i++) {
         if (files[i] == NULL || files[i][0] == 0) {
             continue;

@@ -6,9 +6,10 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Sets the directories that are forbidden for processes fenced after this call: `directory`, and
- * the directories of `files`. NULL and "" in `files` are ignored. Replaces the earlier list. */
-void yk_fence_close(const char *directory, const char *const files[], size_t count);
+/* Forbids `directory`, and no other, for the processes that are fenced after this call. */
+void yk_fence_close(const char *directory);
+/* Also forbids the directories of `files`, up to 16 in all. NULL and "" are ignored. */
+void yk_fence_add(const char *const files[], size_t count);
 
 /* 0 if this kernel supports fences, otherwise the errno that says why not. */
 int yk_fence_absent(void);

@@ -26,7 +26,7 @@ struct yk_spawn_how {
     /* 0: the command ends when we end, for whatever reason. Otherwise it may continue without us,
      * and is ended this long after its start. */
     unsigned limit_ms;
-    const char *folder; /* that the fence leaves open; NULL: none */
+    const char *folder; /* or file that the fence leaves open; NULL: none */
 };
 /* For commands that read streams from the network. */
 #define YK_SPAWN_STREAM ((struct yk_spawn_how){.named = true, .fenced = true, .keep = -1})

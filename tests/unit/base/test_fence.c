@@ -32,6 +32,12 @@ static void expect(const char *script, bool wanted)
 }
 
 /* Makes a forbidden directory with a key and a state file, and an allowed one beside it. */
+static void fence_only(const char *const files[], size_t count)
+{
+    yk_fence_close("/run/yoke");
+    yk_fence_add(files, count);
+}
+
 static void make_folders(void)
 {
     const char *files[] = {NULL, "", NULL};
@@ -42,7 +48,7 @@ static void make_folders(void)
     files_text("closed/key", "secret");
     files_text("open/file", "text");
     files[0] = files_path("closed/key");
-    yk_fence_close("/run/yoke", files, sizeof files / sizeof *files);
+    fence_only(files, sizeof files / sizeof *files);
 }
 
 static bool has_fence(void)
@@ -95,10 +101,10 @@ START_TEST(a_folder_is_closed_under_all_its_names)
     expect("cat link/key", false);
     expect("cat open/key", false);
     files[0] = files_path("link/key"); /* a link in the path: its target is forbidden */
-    yk_fence_close("/run/yoke", files, 1);
+    fence_only(files, 1);
     expect("cat closed/key", false);
     files[0] = files_path("open/key"); /* a file that is a link: both directories are forbidden */
-    yk_fence_close("/run/yoke", files, 1);
+    fence_only(files, 1);
     expect("cat closed/key", false);
     expect("cat open/file", false);
 }
@@ -112,7 +118,7 @@ START_TEST(one_closed_folder_may_lie_in_another)
     files_text("closed/below/key", "secret");
     files[0] = files_path("closed/below/key");
     files[1] = files_path("closed/key");
-    yk_fence_close("/run/yoke", files, 2);
+    fence_only(files, 2);
     if (has_fence()) {
         expect("cat closed/below/key", false);
         expect("cat closed/key", false);
@@ -147,7 +153,7 @@ END_TEST
 START_TEST(a_folder_that_is_not_there_closes_nothing_else)
 {
     make_folders();
-    yk_fence_close("/absent", NULL, 0);
+    yk_fence_close("/absent");
     expect("cat closed/key", true);
 }
 END_TEST
