@@ -40,7 +40,7 @@ CONTROL_MUTANTS = [
     Mutant("dry-run-switches", "switching/route.c", "if (line->of->is_dry) {", "if (false) {"),
     Mutant("offline-screen-is-not-promised", "switching/route.c", "if (peers->live_count > 0) {", "if (false) {"),
     Mutant("control-ignores-its-pause", "control.c", "    yk_peers_resume(peers, yk_peers_deadline(peers), control->now);\n", ""),
-    Mutant("any-source-can-be-decoded", "switching/switch.c", "yk_decoding_refusal(screen->formats, source->formats)", "NULL"),
+    Mutant("any-source-can-be-decoded", "switching/switch.c", "yk_decoding_misfit(decoding_of(screen), decoding_of(source))", "yk_decoding_misfit(decoding_of(source), decoding_of(source))"),
     Mutant("undo-darkens-an-appliance", "model/devices.c", "return position->is_unset &&", "return false &&"),
     # settings
     Mutant("staff-rotates", "switching/setting_lines.c", "rights->rank == YK_RANK_ADMIN ?", "true ?"),

@@ -107,6 +107,7 @@ static void drop(struct yk_ann *ann, enum optional what)
         ann->traits.tuned = (struct yk_tuned){0};
     } else if (what == DECODES) {
         ann->traits.decodes = 0;
+        ann->traits.system = (struct yk_id){0};
     } else if (what == FAULTS) {
         ann->has_faults = false;
     } else {

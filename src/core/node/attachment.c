@@ -256,10 +256,9 @@ static void report_while_not_held(struct yk_attachment *attachment, enum yk_repo
         if (attachment->phase != YK_ATTACHMENT_FREE) {
             released(attachment, outbox);
         }
-        if (attachment->is_divisible) { /* a warning, such as that a disk was still mounted */
-            detail.text.size = yk_faults_any(detail.faults) ? detail.text.size : 0;
-            set_detail(attachment, detail);
-        }
+        /* The text describes a fault, such as that a disk was still mounted. */
+        detail.text.size = yk_faults_any(detail.faults) ? detail.text.size : 0;
+        set_detail(attachment, detail);
         return;
     }
     if (attachment->phase == YK_ATTACHMENT_FREE) {

@@ -32,6 +32,7 @@ enum ann {
     ANN_PARTIAL,
     ANN_SHOWING,
     ANN_STATE,
+    ANN_SYSTEM,
     ANN_TUNED,
     ANN_TV,
     ANN_VOLUME,
@@ -51,9 +52,9 @@ static const char *const ann_names[] = {"address",   "alias",
                                         "private",   "role",
                                         "settings",  "settings_partial",
                                         "showing",   "state",
-                                        "tuned",     "tv",
-                                        "volume",    "wake",
-                                        "warnings"};
+                                        "system",    "tuned",
+                                        "tv",        "volume",
+                                        "wake",      "warnings"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -358,6 +359,7 @@ static void read_traits(const struct yk_decoder *decoder, const size_t members[A
     traits->mac_found = yk_mac_parse(word(decoder, members[ANN_MAC_FOUND]));
     traits->wake = yk_mac_parse(word(decoder, members[ANN_WAKE]));
     yk_id_parse(&traits->showing, word(decoder, members[ANN_SHOWING]));
+    yk_id_parse(&traits->system, word(decoder, members[ANN_SYSTEM]));
     if (members[ANN_TUNED] != 0) {
         yk_tuned_read(&decoder->json, members[ANN_TUNED], &traits->tuned);
     }

@@ -161,6 +161,9 @@ void yk_ann_write(struct yk_json_writer *writer, const struct yk_ann *ann)
     write_name(writer, "role", yk_role_name(ann->role));
     write_settings(writer, ann);
     write_name(writer, "state", yk_state_name(ann->state));
+    if (ann->traits.system.size > 0) {
+        write_id(writer, "system", &ann->traits.system);
+    }
     yk_tuned_write(writer, &ann->traits.tuned);
     yk_tv_write(writer, &ann->traits.tv);
     if (ann->traits.has_volume) {

@@ -73,15 +73,26 @@ void yk_traits_set_device(struct yk_traits *traits, struct yk_slice address)
     }
 }
 
+const char *yk_device_text(const struct yk_traits *traits)
+{
+    return traits->system.size > 0 ? traits->system.text : traits->device;
+}
+
+bool yk_is_appliance(const struct yk_traits *traits)
+{
+    return yk_device_text(traits)[0] != '\0';
+}
+
 bool yk_traits_equal(const struct yk_traits *a, const struct yk_traits *b)
 {
     return a->display == b->display && a->is_applying == b->is_applying &&
            a->decodes == b->decodes && a->can == b->can && a->preview_port == b->preview_port &&
            a->is_private == b->is_private && a->has_volume == b->has_volume &&
            a->volume == b->volume && memcmp(&a->address, &b->address, sizeof a->address) == 0 &&
-           yk_id_equal(&a->showing, &b->showing) && yk_mac_equal(a->mac, b->mac) &&
-           yk_mac_equal(a->mac_found, b->mac_found) && yk_mac_equal(a->wake, b->wake) &&
-           yk_tv_equal(&a->tv, &b->tv) && yk_tuned_equal(&a->tuned, &b->tuned) &&
+           yk_id_equal(&a->showing, &b->showing) && yk_id_equal(&a->system, &b->system) &&
+           yk_mac_equal(a->mac, b->mac) && yk_mac_equal(a->mac_found, b->mac_found) &&
+           yk_mac_equal(a->wake, b->wake) && yk_tv_equal(&a->tv, &b->tv) &&
+           yk_tuned_equal(&a->tuned, &b->tuned) &&
            yk_slice_equal(yk_slice_of(a->device), yk_slice_of(b->device));
 }
 

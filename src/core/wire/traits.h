@@ -46,6 +46,7 @@ struct yk_traits {
     yk_formats decodes;   /* 0: not stated, so the screen is offered every source */
     yk_setting_set can;   /* 0: the node is too old for settings */
     struct yk_id showing; /* the fallback source, while the screen plays it */
+    struct yk_id system;  /* the switcher of which the node is an input or output */
     /* host or host:port of the appliance that the node drives; "": none */
     char device[YK_DEVICE_MAX + 1];
     struct yk_mac mac;       /* of the node's own appliance */
@@ -72,6 +73,10 @@ const char *yk_host_address_format(char out[YK_HOST_ADDRESS_TEXT_MAX],
 /* Sets `device`. It stays empty if the address is too long or has other characters than printable
  * ASCII without space, quote and backslash. */
 void yk_traits_set_device(struct yk_traits *traits, struct yk_slice address);
+/* True for a node that stands for a device, which keeps working without the node's agent. */
+bool yk_is_appliance(const struct yk_traits *traits);
+/* The address of that device, or the name of its switcher; "" for other nodes. */
+const char *yk_device_text(const struct yk_traits *traits);
 bool yk_traits_equal(const struct yk_traits *a, const struct yk_traits *b);
 
 /* Write an array of names. */

@@ -2,9 +2,14 @@
 
 #include "diagnosis/location.h"
 
+bool yk_confirms_picture(const struct yk_peer *screen)
+{
+    return screen->state == YK_STATE_ACTIVE && screen->traits.system.size == 0;
+}
+
 static bool receives(const struct yk_peer *screen)
 {
-    return screen->state == YK_STATE_ACTIVE ||
+    return yk_confirms_picture(screen) ||
            yk_faults_any(yk_faults_in(screen->faults, YK_IS_OF_PAYLOAD));
 }
 

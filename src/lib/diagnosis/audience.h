@@ -13,3 +13,5 @@ enum yk_audience {
 
 /* The screens of other sources with the same stream count too. */
 enum yk_audience yk_audience_of(const struct yk_peers *peers, const struct yk_peer *source);
+/* True for an active screen, unless it is a switcher's output, which confirms only its route. */
+bool yk_confirms_picture(const struct yk_peer *screen);

@@ -80,7 +80,8 @@ struct yk_condition yk_condition_given(const struct yk_peers *peers, const struc
     if (peer == NULL || peer->presence != YK_PRESENCE_LIVE) {
         return condition;
     }
-    condition.warnings = warnings_of(peers, peer);
+    condition.warnings = yk_faults_without(
+        warnings_of(peers, peer), yk_faults_in(YK_FAULTS(verdict.cause), YK_IS_OF_SWITCHER));
     condition.caution = yk_caution_in(condition.warnings);
 
     bool has_picture = verdict.impact <= YK_IMPACT_DEGRADED || yk_fallback_of(peer)->size > 0;

@@ -26,8 +26,7 @@ bool yk_formats_fit(yk_formats decodes, yk_formats source)
 
 bool yk_can_decode(const struct yk_peer *screen, const struct yk_peer *source)
 {
-    return screen == NULL || screen->kind == YK_KIND_USB ||
-           yk_formats_fit(screen->traits.decodes, yk_formats_of(source));
+    return yk_decoding_refusal(screen, source) == NULL;
 }
 
 bool yk_is_browser(const struct yk_peer *screen)
@@ -41,7 +40,7 @@ bool yk_lacks_decryption(const struct yk_peer *screen, const struct yk_peer *sou
            screen->kind == YK_KIND_HDMI && yk_formats_of(source) == YK_FORMAT_SEALED;
 }
 
-const char *yk_decoding_refusal(yk_formats decodes, yk_formats source)
+static const char *format_refusal(yk_formats decodes, yk_formats source)
 {
     if (yk_formats_fit(decodes, source)) {
         return NULL;
@@ -55,4 +54,32 @@ const char *yk_decoding_refusal(yk_formats decodes, yk_formats source)
     return source == YK_FORMAT_CHANNEL
                ? "only a Just Add Power receiver can show a Just Add Power transmitter"
                : "a Just Add Power receiver can show only Just Add Power transmitters";
+}
+
+const char *yk_decoding_misfit(struct yk_decoding screen, struct yk_decoding source)
+{
+    if (source.system->size > 0) {
+        return yk_id_equal(screen.system, source.system)
+                   ? NULL
+                   : "the source is an input of a switcher, and only its outputs can show it";
+    }
+    if (screen.system->size == 0) {
+        return format_refusal(screen.formats, source.formats);
+    }
+    if (source.formats == 0 || (screen.formats & source.formats) != 0) {
+        return NULL;
+    }
+    return screen.formats == 0
+               ? "the screen is an output of a switcher, and can show only its inputs"
+               : "the screen is an output of a switcher, and can show only its inputs and "
+                 "unencrypted streams";
+}
+
+const char *yk_decoding_refusal(const struct yk_peer *screen, const struct yk_peer *source)
+{
+    if (screen == NULL || source == NULL || screen->kind == YK_KIND_USB) {
+        return NULL;
+    }
+    return yk_decoding_misfit((struct yk_decoding){screen->traits.decodes, &screen->traits.system},
+                              (struct yk_decoding){yk_formats_of(source), &source->traits.system});
 }

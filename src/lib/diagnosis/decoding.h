@@ -6,6 +6,12 @@
 
 #define YK_CANNOT_DECODE "cannot-decode" /* the reason of a refused switch, in JSON */
 
+/* What a screen decodes, or what a source sends. */
+struct yk_decoding {
+    yk_formats formats;
+    const struct yk_id *system; /* its switcher, or "none" */
+};
+
 /* The formats that a source's media can be received in. 0 when `source` is NULL, or its media are
  * missing or of another kind. */
 yk_formats yk_formats_of(const struct yk_peer *source);
@@ -16,5 +22,7 @@ bool yk_can_decode(const struct yk_peer *screen, const struct yk_peer *source);
 bool yk_is_browser(const struct yk_peer *screen);
 /* True when only the encryption of `source`, which may be NULL, keeps the screen from showing it. */
 bool yk_lacks_decryption(const struct yk_peer *screen, const struct yk_peer *source);
-/* Why the formats do not fit, in a sentence without names; NULL when they do. */
-const char *yk_decoding_refusal(yk_formats decodes, yk_formats source);
+/* Why the screen cannot show the source, in a sentence without names; NULL when it can. */
+const char *yk_decoding_misfit(struct yk_decoding screen, struct yk_decoding source);
+/* The same for two nodes. Either may be NULL. */
+const char *yk_decoding_refusal(const struct yk_peer *screen, const struct yk_peer *source);

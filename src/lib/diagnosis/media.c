@@ -71,6 +71,15 @@ static void write_input(char *out, const struct yk_json *json, const size_t *val
              start_of(host));
 }
 
+static void write_switcher(char *out, const struct yk_json *json, const size_t *values)
+{
+    struct yk_slice input = yk_json_raw_string(json, values[0]);
+    struct yk_slice system = yk_json_raw_string(json, values[1]);
+
+    snprintf(out, YK_MEDIA_TEXT_MAX, "input %.*s of %.*s", size_of(input), start_of(input),
+             size_of(system), start_of(system));
+}
+
 /* Values are printed as announced, valid or not. */
 static const struct shape shapes[] = {
     {2, {"group", "port"}, {YK_JSON_STRING, YK_JSON_INTEGER}, write_igmp},
@@ -81,6 +90,7 @@ static const struct shape shapes[] = {
      {YK_JSON_ARRAY, YK_JSON_STRING, YK_JSON_INTEGER},
      write_usbip},
     {2, {"host", "input_port"}, {YK_JSON_STRING, YK_JSON_INTEGER}, write_input},
+    {2, {"input", "system"}, {YK_JSON_STRING, YK_JSON_STRING}, write_switcher},
 };
 
 static bool has_shape(const struct yk_json *json, const struct shape *shape, size_t *values)

@@ -333,8 +333,8 @@ static void at_device(const struct yk_walk *walk, const struct yk_peer *peer, ch
 {
     struct yk_node_verdict verdict = yk_verdict_of(walk->peers, peer);
 
-    snprintf(next, YK_CHECK_NEXT_MAX, "at %s (%s): %s", peer->entry.id.text, peer->traits.device,
-             yk_verdict_remedy(&verdict).text);
+    snprintf(next, YK_CHECK_NEXT_MAX, "at %s (%s): %s", peer->entry.id.text,
+             yk_device_text(&peer->traits), yk_verdict_remedy(&verdict).text);
 }
 
 /* No pairing and no source would give a picture to a screen whose appliance is down, or refuses
@@ -347,7 +347,7 @@ static bool check_device(struct yk_walk *walk)
     char text[YK_TROUBLE_MAX], next[YK_CHECK_NEXT_MAX];
 
     if ((!yk_fault_is(verdict->fault, YK_IS_OF_DEVICE) && !cannot_park) ||
-        walk->consumer->traits.device[0] == '\0') {
+        !yk_is_appliance(&walk->consumer->traits)) {
         return true;
     }
     yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now);

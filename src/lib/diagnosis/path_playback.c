@@ -32,7 +32,7 @@ static bool check_driver(struct yk_walk *walk)
     snprintf(journal, sizeof journal, "journalctl -n 20 -u 'yoke-*@%s.service'",
              walk->consumer->entry.id.text);
     yk_walk_at_node(walk, walk->consumer, next, journal);
-    if (walk->consumer->traits.device[0] != '\0') {
+    if (yk_is_appliance(&walk->consumer->traits)) {
         yk_walk_unit_command(walk, walk->consumer, &walk->consumer->entry.id, "journalctl -n 20 -u",
                              next);
     }
@@ -209,6 +209,11 @@ bool yk_walk_playback(struct yk_walk *walk)
 {
     if (walk->checks->verdict.fault == YK_FAULT_CANNOT_DECRYPT) { /* whatever the driver reports */
         return check_picture(walk);
+    }
+    if (walk->consumer->traits.system.size > 0) {
+        return check_driver(walk) && check_picture(walk) &&
+               yk_walk_unchecked(walk, "picture", "",
+                                 "not checked: a switcher reports only its route; look at the TV");
     }
     return (waits_for_stream(walk) || check_driver(walk)) && check_stream(walk) &&
            check_picture(walk) && check_playback(walk, "sound", YK_PLAYBACK_SOUND) &&

@@ -70,7 +70,7 @@ void yk_walk_unit_command(const struct yk_walk *walk, const struct yk_peer *peer
 {
     char command[YK_CHECK_NEXT_MAX / 2];
 
-    if (peer != NULL && peer->traits.device[0] != '\0') {
+    if (peer != NULL && yk_is_appliance(&peer->traits)) {
         snprintf(command, sizeof command,
                  "%s yoke-appliances  # or yoke-agent@%s, if it has its own unit", verb, id->text);
     } else {

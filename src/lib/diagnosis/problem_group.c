@@ -26,6 +26,9 @@ struct yk_problem_group yk_problem_group_of(const struct yk_node_verdict *verdic
         memcpy(group.host, suspect.host, sizeof group.host);
         return group;
     }
+    if (verdict->switcher.size > 0) {
+        return (struct yk_problem_group){.scope = YK_SCOPE_SWITCHER, .node = verdict->switcher};
+    }
     return (struct yk_problem_group){.scope = YK_SCOPE_NODE, .node = verdict->node};
 }
 
@@ -89,8 +92,8 @@ int yk_problem_group_compare(const struct yk_problem_group *a, const struct yk_p
     if (a->network != b->network) {
         return a->network < b->network ? -1 : 1;
     }
-    return a->scope == YK_SCOPE_NODE ? strcmp(a->node.text, b->node.text)
-                                     : memcmp(a->host, b->host, sizeof a->host);
+    return a->node.size > 0 ? strcmp(a->node.text, b->node.text)
+                            : memcmp(a->host, b->host, sizeof a->host);
 }
 
 struct yk_problem_label yk_problem_group_key(const struct yk_problem_group *group)

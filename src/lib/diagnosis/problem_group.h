@@ -10,14 +10,15 @@ enum yk_problem_scope {
     YK_SCOPE_NODE,
     YK_SCOPE_HOST,
     YK_SCOPE_NETWORK,
-    YK_SCOPE_ALL_RELAYED
+    YK_SCOPE_ALL_RELAYED,
+    YK_SCOPE_SWITCHER
 };
 
 /* Members that the scope does not use are zero. */
 struct yk_problem_group {
     enum yk_problem_scope scope;
-    struct yk_id node;
-    uint16_t network; /* of a host or a network */
+    struct yk_id node; /* or the name of a switcher */
+    uint16_t network;  /* of a host or a network */
     uint8_t host[4];
 };
 

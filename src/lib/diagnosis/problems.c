@@ -190,6 +190,10 @@ static void write_box(char *out, const struct yk_peers *peers, const struct yk_p
         snprintf(out, YK_PROBLEM_TEXT_MAX, "the relay %s and the broker", YK_RELAY_TEXT(peer));
         return;
     }
+    if (problem->group.scope == YK_SCOPE_SWITCHER) {
+        snprintf(out, YK_PROBLEM_TEXT_MAX, "the switcher %s", problem->group.node.text);
+        return;
+    }
     snprintf(out, YK_PROBLEM_TEXT_MAX, "%s", yk_label(label, peers, &problem->id));
     if (peer != NULL && peer->traits.device[0] != '\0') {
         /* The device of a stopped agent may be fine. */

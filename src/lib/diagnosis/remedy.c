@@ -33,5 +33,5 @@ struct yk_remedy yk_remedy_fill(const char *general, const char *id, bool is_app
 struct yk_remedy yk_peer_remedy(const struct yk_peer *peer, enum yk_fault fault)
 {
     return yk_remedy_fill(yk_fault_info(fault)->remedy, peer->entry.id.text,
-                          peer->traits.device[0] != '\0');
+                          yk_is_appliance(&peer->traits));
 }

@@ -292,7 +292,7 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
     if ((fault == YK_FAULT_BAD_MEDIA || fault == YK_FAULT_CANNOT_DECRYPT) &&
         !yk_can_decode(peer, source)) {
         PUT(writer, "cannot decode %s: %s", yk_label(label, peers, &peer->pairing.producer),
-            yk_decoding_refusal(peer->traits.decodes, yk_formats_of(source)));
+            yk_decoding_refusal(peer, source));
         return true;
     }
     if (fault == YK_FAULT_OTHER_NETWORK && !writer->verdict->is_on_box) {
@@ -335,7 +335,9 @@ static void describe(const struct writer *writer, const struct yk_peer *peer)
     const struct yk_node_verdict *verdict = writer->verdict;
     const struct yk_peer *source = yk_peers_find(&writer->site->peers, &verdict->node);
 
-    if (verdict->cause != YK_FAULT_NONE) { /* the driver does not know it */
+    /* A driver knows nothing of a tuner, and its text may be about a source that is missing. */
+    if (yk_fault_is(verdict->cause, YK_IS_OF_TUNER) ||
+        (verdict->switcher.size > 0 && peer->state == YK_STATE_PENDING)) {
         PUT(writer, "%s", yk_verdict_words(verdict)->detail);
         advise(writer, yk_verdict_remedy(verdict).text);
         return;

@@ -179,11 +179,20 @@ bool yk_is_in_standby(const struct yk_peer *peer)
 static struct yk_node_verdict located(struct yk_node_verdict verdict, const struct yk_peer *node)
 {
     verdict.is_appliance =
-        verdict.fault != YK_FAULT_NONE && node != NULL && node->traits.device[0] != '\0';
+        verdict.fault != YK_FAULT_NONE && node != NULL && yk_is_appliance(&node->traits);
     verdict.is_relayed = verdict.fault != YK_FAULT_NONE && node != NULL &&
                          yk_peer_place(node).network != YK_OWN_NETWORK;
     if (yk_is_in_standby(node) && yk_fault_is(verdict.fault, YK_IS_DARK_INPUT)) {
         verdict.cause = YK_FAULT_TUNER_STANDBY;
+    }
+    if (node != NULL &&
+        (verdict.fault == YK_FAULT_DEVICE_OFFLINE || verdict.fault == YK_FAULT_WRONG_CHANNEL)) {
+        yk_faults causes = yk_faults_in(node->faults, YK_IS_OF_SWITCHER);
+
+        verdict.cause = yk_faults_next(&causes);
+        if (verdict.cause == YK_FAULT_SWITCHER_FAILED) {
+            verdict.switcher = node->traits.system;
+        }
     }
     return verdict;
 }
@@ -242,8 +251,7 @@ static enum yk_fault fault_from_screens(const struct yk_peers *peers, const stru
         if (yk_fault_is(fault, YK_IS_OF_PAYLOAD) &&
             yk_fault_info(fault)->owner == YK_BLAME_SOURCE) {
             yk_faults_add(&announced, yk_off_of(screen) == YK_OFF_NO ? fault : YK_FAULT_NONE);
-        } else if (screen->state == YK_STATE_ACTIVE &&
-                   yk_caution_in(screen->faults) == YK_FAULT_NONE) {
+        } else if (yk_confirms_picture(screen) && yk_caution_in(screen->faults) == YK_FAULT_NONE) {
             return YK_FAULT_NONE;
         }
     }
@@ -379,7 +387,7 @@ const char *yk_off_name(enum yk_off off)
  * failed. A receiver's report about its source may be the first sign of the same outage. */
 static bool runs_without_agent(const struct yk_peer *peer)
 {
-    if (peer == NULL || peer->presence == YK_PRESENCE_LIVE || peer->traits.device[0] == '\0') {
+    if (peer == NULL || peer->presence == YK_PRESENCE_LIVE || !yk_is_appliance(&peer->traits)) {
         return false;
     }
 
@@ -394,7 +402,7 @@ static bool is_uncontrolled(const struct yk_peers *peers, const struct yk_peer *
     const struct yk_peer *source = yk_peers_find(peers, &peer->pairing.producer);
 
     if (peer->presence == YK_PRESENCE_LIVE) {
-        return fault == YK_FAULT_SOURCE_OFFLINE && peer->traits.device[0] != '\0' &&
+        return fault == YK_FAULT_SOURCE_OFFLINE && yk_is_appliance(&peer->traits) &&
                runs_without_agent(source);
     }
     return runs_without_agent(peer) &&

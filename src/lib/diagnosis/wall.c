@@ -23,6 +23,9 @@ const char *yk_wall_remedy(const struct yk_peer *screen)
     if (yk_is_browser(screen)) {
         return "is a browser screen, which cannot keep in step with a video wall";
     }
+    if (screen->traits.system.size > 0) {
+        return "is an output of a switcher, which cannot show a part of a picture";
+    }
     if (screen->traits.can == 0) {
         return "is too old for video walls; upgrade yoke on its host";
     }

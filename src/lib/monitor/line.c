@@ -86,6 +86,9 @@ void yk_line_verdict(struct yk_json_writer *line, struct yk_node_verdict verdict
         yk_json_key(line, "uncontrolled");
         yk_json_raw(line, yk_slice_of("true"));
     }
+    if (verdict.cause != YK_FAULT_NONE) {
+        yk_line_name(line, "cause", yk_fault_info(verdict.cause)->code);
+    }
     yk_json_close(line, '}');
 }
 
@@ -152,6 +155,9 @@ static void optional_traits(struct yk_json_writer *line, const struct yk_traits 
     }
     if (yk_mac_is_set(traits->mac_found)) {
         yk_line_name(line, "mac_found", YK_MAC_TEXT(traits->mac_found));
+    }
+    if (traits->system.size > 0) {
+        yk_line_name(line, "system", traits->system.text);
     }
     yk_tuned_write(line, &traits->tuned);
     yk_tv_write(line, &traits->tv);

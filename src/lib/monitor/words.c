@@ -58,6 +58,9 @@ static void add_traits(struct words *words, const struct yk_ann *ann)
     if (ann->traits.device[0] != '\0') {
         add(words, ", device %s", ann->traits.device);
     }
+    if (ann->traits.system.size > 0) {
+        add(words, ", switcher %s", ann->traits.system.text);
+    }
     if (keys != 0) {
         add(words, ", %s", yk_settings_format(&ann->settings, keys, settings, sizeof settings));
     }

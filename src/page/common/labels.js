@@ -32,10 +32,18 @@ const REJECTION_TEXTS = new Map([
   ["no-previous", "no previous source"],
 ]);
 
-/** @typedef {{id: string, network?: number, subnet?: string | null, problem_group?: string | null, verdict?: {code: string, node: string, remedy?: string}}} PlacedDevice */
+/** @typedef {{id: string, network?: number, subnet?: string | null, system?: string, problem_group?: string | null,
+ *   verdict?: {code: string, node: string, remedy?: string, cause?: string}}} PlacedDevice */
 
 /** @param {PlacedDevice | undefined} device */
 const isCutOff = (device) => ["network-cut-off", "relay-down"].includes(device?.verdict?.code ?? "");
+
+/**
+ * "Switcher bar" for a screen whose switcher has failed as a whole; otherwise "".
+ * @param {PlacedDevice | undefined} device
+ */
+const failedSwitcherTitle = (device) =>
+  device?.verdict?.cause === "switcher-failed" ? "Switcher " + device.system : "";
 
 /**
  * Names the networks of a problem whose `own` device is cut off.
@@ -52,7 +60,7 @@ function cutOffTitle({ own, affected }) {
 /**
  * Collects faulty devices by their `problem_group`.
  * `id` is the first node to check, and `own` is that node if it is among the devices.
- * `isOutage` is true if the problem has several nodes to check: a host or a network is down.
+ * `isOutage` is true if the problem has several nodes to check: a host, a switcher or a network is down.
  * @template {PlacedDevice} Device
  * @param {Device[]} faulty
  * @returns {{key: string, id: string, own: Device | undefined, affected: Device[], isOutage: boolean}[]}

@@ -204,15 +204,18 @@ const isEncrypted = (source) => Boolean(source?.formats?.includes("sealed"));
 
 /**
  * Why the screen cannot play the source, as the API names it. Formats that are not announced fit all unencrypted ones.
- * @param {DeviceInNetwork & {decodes?: string[] | null}} screen
+ * @param {DeviceInNetwork & {decodes?: string[] | null, system?: string}} screen
  * @param {string | null | undefined} sourceId
  * @returns {"other-network" | "cannot-decode" | null}
  */
 function playObstacle(screen, sourceId) {
   const source = model.sources.get(sourceId);
-  const decodes = screen.decodes ?? (isEncrypted(source) ? [] : null);
+  const decodes = screen.decodes ?? (screen.system || isEncrypted(source) ? [] : null);
   if (source && isOutOfReach(screen, source)) {
     return "other-network";
+  }
+  if (source?.system) {
+    return source.system === screen.system ? null : "cannot-decode";
   }
   return !decodes || !source?.formats || source.formats.some((format) => decodes.includes(format)) ? null : "cannot-decode";
 }

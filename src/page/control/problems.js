@@ -16,7 +16,7 @@ problemPopup.addEventListener("toggle", wantRender);
 /** @typedef {{key: string, id: string, own?: FaultyDevice, affected: FaultyDevice[], isOutage: boolean}} ProblemGroup */
 
 /**
- * Describes a host or a network that is down.
+ * Describes a host, a switcher or a network that is down.
  * @param {ProblemGroup} group
  * @returns {Problem}
  */
@@ -26,6 +26,10 @@ function describeOutage({ key, id, own, affected }) {
   const impact = screens.length > 0 ? `\nAffected: ${screensText(screens)}` : "";
   if (own && isCutOff(own)) {
     return { id: key, title: cutOffTitle({ own, affected }), text: deviceFaultText(own) + impact, screens };
+  }
+  if (own && failedSwitcherTitle(own)) {
+    const title = `${failedSwitcherTitle(own)} (${count(screens.length, "screen")})`;
+    return { id: key, title, text: deviceFaultText(own) + impact, screens };
   }
   if (!own) {
     // the sources belong to other rooms

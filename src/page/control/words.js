@@ -154,7 +154,7 @@ function refusalText(line) {
     return screen?.kind === "usb" ? "requires a USB source" : "requires a video source";
   case "cannot-decode": {
     const source = line.set?.fallback ?? line.source;
-    return isEncrypted(model.sources.get(source)) && !screen?.device
+    return isEncrypted(model.sources.get(source)) && !screen?.device && !screen?.system
       ? `cannot decrypt ${sourceName(source)} ${screen?.decodes?.includes("browser") ? "in a browser" : "without yoke's own player, 0.3.0 or later"}` : "cannot decode " + sourceName(source);
   }
   case "other-network":

@@ -72,6 +72,7 @@
       Address: node.also_at ? node.address + " and " + node.also_at : node.address,
       Network: node.relay && `${node.subnet ?? "Another network"}, through the relay ${node.relay}`,
       Device: node.device && plain(node.device),
+      Switcher: node.system,
       Fallback: node.showing && (node.playing ? "Showing " : "") + monitor.titleOf(node.showing),
       Key: node.key,
       "Last seen": (node.address || node.relay) && monitor.duration(node.age_ms) + " ago",
@@ -84,7 +85,7 @@
     if (isOutage && own && !isCutOff(own)) {
       const nodes = [own, ...affected];
       const screens = nodes.filter((node) => node.isScreen).length;
-      return [own.address ? "Host " + own.address : "Host of " + own.title, deviceCountText(nodes.length - screens, screens)];
+      return [failedSwitcherTitle(own) || (own.address ? "Host " + own.address : "Host of " + own.title), deviceCountText(nodes.length - screens, screens)];
     }
     const impact = affected.length > 1 ? count(affected.length, isCutOff(own) ? "more node" : "screen") : affected[0]?.title;
     return [isCutOff(own) ? cutOffTitle({ own, affected }) : monitor.titleOf(id), impact];

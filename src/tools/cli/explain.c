@@ -406,9 +406,7 @@ static void explain_cannot_decode(const struct yk_request *operation, const char
 {
     const struct yk_peers *peers = &operation->observer->site.peers;
     const struct yk_peer *screen = yk_peers_find(peers, &operation->consumer.id);
-    const char *reason =
-        yk_decoding_refusal(screen != NULL ? screen->traits.decodes : 0,
-                            yk_formats_of(yk_peers_find(peers, &operation->producer.id)));
+    const char *reason = yk_decoding_refusal(screen, yk_peers_find(peers, &operation->producer.id));
 
     yk_print_error("%s: %s; its pairing is unchanged, choose another source (see yoke list)",
                    consumer, reason != NULL ? reason : "cannot decode this source");

@@ -88,7 +88,7 @@ static void parse_traits_and_settings(struct yk_ann *ann, const json_t *object)
 {
     static const char *const names[] = {"can",     "decodes",   "device",  "display",
                                         "mac",     "mac_found", "preview", "private",
-                                        "showing", "tuned",     "tv"};
+                                        "showing", "system",    "tuned",   "tv"};
     json_t *traits = json_object();
     struct yk_decoder decoder;
 

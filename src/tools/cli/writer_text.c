@@ -78,7 +78,8 @@ static void fill(struct row *row, const struct yk_roster *roster, const struct y
     }
     set_cell(row, AGE, yk_slice_of(yk_duration(age, roster->now - peer->last_ann)));
     set_cell(row, ADDRESS, yk_slice_of(address));
-    set_cell(row, DEVICE, yk_slice_of(peer->traits.device[0] != '\0' ? peer->traits.device : "-"));
+    set_cell(row, DEVICE,
+             yk_slice_of(yk_is_appliance(&peer->traits) ? yk_device_text(&peer->traits) : "-"));
     set_cell(row, NAME, text.name);
 }
 
@@ -211,7 +212,7 @@ static void roster(FILE *out, const struct yk_roster *roster)
         for (size_t i = 0; i < roster->count; i++) {
             fill(&row, roster, roster->peers[i]);
             widen(widths, &row);
-            has_devices = has_devices || roster->peers[i]->traits.device[0] != '\0';
+            has_devices = has_devices || yk_is_appliance(&roster->peers[i]->traits);
         }
         if (!has_devices) {
             widths[DEVICE] = 0;

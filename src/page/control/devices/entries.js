@@ -2,7 +2,7 @@
 
 /**
  * @typedef {ScreenView & PreviewSource & FaultyDevice & {host?: string | null, alias?: string, number: number | null, belongs?: string | null,
- *   everywhere?: boolean, replaceable: boolean, spares: string[], subnet?: string | null, box?: string | null, content?: boolean,
+ *   everywhere?: boolean, replaceable: boolean, spares: string[], subnet?: string | null, box?: string | null, content?: boolean, system?: string,
  *   diagnosis?: {offline?: string, cause: string | null, remedy: string | null, about_appliance: boolean, presence: "lost" | "gone" | null}}} Device a screen or a source
  * @typedef {object} DeviceEntry
  * @property {string} key its address after "#devices/"
@@ -35,7 +35,7 @@ const isUnnamed = (device) => device.name === device.id;
 const deviceName = (device) => (tableOf(device) === "screens" ? screenName(device.id) : sourceName(device.id));
 
 /** @param {Device} device */
-const addressOf = (device) => plain(device.device ?? device.host ?? "");
+const addressOf = (device) => plain(device.device ?? device.system ?? device.host ?? "");
 
 /**
  * The names of the rooms that can show a source, or null for all.
@@ -81,9 +81,11 @@ function screenEntry(screen) {
     ? wallPlaceText(screen.id)
     : screen.device
       ? "receiver"
-      : screen.decodes?.includes("browser")
-        ? "browser"
-        : screen.box === screen.id && "box";
+      : screen.system
+        ? "switcher"
+        : screen.decodes?.includes("browser")
+          ? "browser"
+          : screen.box === screen.id && "box";
   return {
     key: screen.id,
     table: "screens",
@@ -116,9 +118,11 @@ function sourceEntry(source, users) {
       ? "Source" +
         (source.device
           ? " \u00b7 transmitter"
-          : model.screens.has(source.box)
-            ? " \u00b7 on " + screenName(source.box)
-            : "")
+          : source.system
+            ? " \u00b7 switcher"
+            : model.screens.has(source.box)
+              ? " \u00b7 on " + screenName(source.box)
+              : "")
       : "USB device",
     room: source.everywhere ? "All" : offeredText(roomsOffering(source)),
     address: addressOf(source),

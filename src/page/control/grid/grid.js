@@ -158,7 +158,7 @@
   // Only a row that has changed is drawn: there may be ten thousand cells.
   function renderRow(element, row) {
     const signature = JSON.stringify([isOpen(row.room), row.wall, row.screens.map((screen) =>
-      [screen.shows, deviceSeverity(screen), screen.verdict?.code, askedOf(screen), String(held.get(screen.id)), screen.lock?.by, tvStateOf(screen), screen.decodes, screen.network])]);
+      [screen.shows, deviceSeverity(screen), screen.verdict?.code, askedOf(screen), String(held.get(screen.id)), screen.lock?.by, tvStateOf(screen), screen.decodes, screen.system, screen.network])]);
     if (element.signature !== signature || element.row.room !== row.room) {
       setRows(element, [undefined, ...columns], (source) => source,
         (source) => Object.assign(make(source === undefined ? "th" : "td"), { tabIndex: -1 }, source === undefined && { scope: "row" }),

@@ -105,8 +105,9 @@ static const char *write_remedy(char out[YK_REFUSAL_MAX], const struct yk_contro
     const char *host = yk_host_of(control, id);
 
     out[0] = 0;
-    yk_append(out, YK_REFUSAL_MAX, "", "%s (",
-              yk_remedy_fill(all.remedy, id, appliance[0] != 0).text);
+    yk_append(
+        out, YK_REFUSAL_MAX, "", "%s (",
+        yk_remedy_fill(all.remedy, id, device != NULL && yk_is_appliance(&device->traits)).text);
     if (all.on_box != NULL && device != NULL) {
         yk_append(out, YK_REFUSAL_MAX, "", "open Devices in the web UI and select %s; ",
                   yk_device_name(device));
@@ -151,6 +152,17 @@ static json_t *describe_cut(const struct yk_control *control,
     yk_append(summary, sizeof summary, ", ", "with %s", list_names(names, nodes));
     return cause_of(yk_fault_info(fault)->code, summary,
                     yk_remedy_choose(fault, find_on_box(control, report) != NULL), NULL);
+}
+
+/* Returns the cause for the screens of one switcher, which has failed. */
+static json_t *describe_switcher(const struct yk_control *control, const char *id,
+                                 struct common all, const json_t *nodes)
+{
+    char summary[SUMMARY_SIZE] = "", names[NAMES_SIZE];
+
+    yk_append(summary, sizeof summary, "", "switcher %s is offline, with %s",
+              yk_device_find(control, id)->traits.system.text, list_names(names, nodes));
+    return cause_of(all.code, summary, all.remedy, NULL);
 }
 
 static bool is_host_offline(struct yk_control *control, const char *id)
@@ -202,6 +214,18 @@ static json_t *describe_cause(struct yk_control *control, struct common all, con
                     host);
 }
 
+static bool is_one_switcher(const struct yk_problem_report *report)
+{
+    const struct yk_alert_finding *first = &report->members[0]->found;
+
+    for (size_t i = 1; i < report->count; i++) {
+        if (!yk_text_is(report->members[i]->found.group.text, first->group.text)) {
+            return false;
+        }
+    }
+    return first->cause == YK_FAULT_SWITCHER_FAILED;
+}
+
 static json_t *describe_nodes(struct yk_control *control, const struct yk_problem_report *report)
 {
     struct common all = find_common(control, report);
@@ -215,8 +239,11 @@ static json_t *describe_nodes(struct yk_control *control, const struct yk_proble
         json_array_append_new(nodes, node);
     }
 
-    json_t *alert = all.code != NULL && yk_fault_is(report->members[0]->found.fault, YK_IS_CUT_OFF)
+    const struct yk_tracked *first = report->members[0];
+    json_t *alert = all.code != NULL && yk_fault_is(first->found.fault, YK_IS_CUT_OFF)
                         ? describe_cut(control, report, nodes)
+                    : is_one_switcher(report)
+                        ? describe_switcher(control, yk_problem_key(first), all, nodes)
                         : describe_cause(control, all, nodes);
 
     json_object_set_new(alert, "nodes", nodes);

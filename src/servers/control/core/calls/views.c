@@ -224,6 +224,9 @@ static json_t *view_traits(const struct yk_rights *rights, const struct yk_devic
         yk_is_replaceable(rights->control, device), "spares", yk_spares_for(rights, device),
         "asked_settings", yk_settings_value(&state->newest, asked & YK_SETTINGS_TYPED));
 
+    if (device->traits.system.size > 0) {
+        json_object_set_new(view, "system", json_string(device->traits.system.text));
+    }
     if (device->role == YK_ROLE_CONSUMER) {
         json_object_update_new(
             view,

@@ -52,15 +52,15 @@ struct yk_node_verdict yk_device_verdict(const struct yk_control *control,
                                                            &device->entry.id, device->role);
 
     if (peer == NULL) {
-        verdict.is_appliance = device->traits.device[0] != 0;
+        verdict.is_appliance = yk_is_appliance(&device->traits);
         verdict.is_relayed = device->place.network != YK_OWN_NETWORK;
     }
     /* Only the records know that a node which was not heard since the start is an appliance. */
-    if (verdict.fault != YK_FAULT_NONE && device->traits.device[0] != 0 &&
+    if (verdict.fault != YK_FAULT_NONE && yk_is_appliance(&device->traits) &&
         yk_peers_find(peers, &verdict.node) == NULL) {
         const struct yk_device *unheard = yk_device_find(control, verdict.node.text);
 
-        verdict.is_uncontrolled = unheard != NULL && unheard->traits.device[0] != 0;
+        verdict.is_uncontrolled = unheard != NULL && yk_is_appliance(&unheard->traits);
     }
     if (!yk_device_is_live(control, device)) {
         verdict.off = off_while_offline(control, device, verdict.off);

@@ -168,7 +168,7 @@ bool yk_is_foreign_route(const struct yk_control *control, const struct yk_devic
     const struct yk_device *source = yk_table_find(&control->devices, other);
     yk_formats formats = screen->formats != 0 || source == NULL ? screen->formats : source->formats;
 
-    return position->is_unset && (screen->traits.device[0] != 0 || formats == YK_FORMAT_CHANNEL);
+    return position->is_unset && (yk_is_appliance(&screen->traits) || formats == YK_FORMAT_CHANNEL);
 }
 
 bool yk_is_asked(const struct yk_control *control, const struct yk_asked *asked)
@@ -268,9 +268,12 @@ static json_t *write_asked(const struct yk_control *control, const struct yk_ask
 
 static json_t *write_traits(const struct yk_device *device)
 {
+    const struct yk_id *system = &device->traits.system;
+
     return device->has_traits
-               ? json_pack("{s:o, s:o, s:s}", "can", yk_keys_value(device->traits.can), "formats",
-                           yk_formats_value(device->formats), "device", device->traits.device)
+               ? json_pack("{s:o, s:o, s:s, s:s*}", "can", yk_keys_value(device->traits.can),
+                           "formats", yk_formats_value(device->formats), "device",
+                           device->traits.device, "system", system->size > 0 ? system->text : NULL)
                : NULL;
 }
 
@@ -323,6 +326,7 @@ static void read_traits(struct yk_device *device, const json_t *written)
     device->has_traits = written != NULL;
     device->traits.can = yk_keys_from(json_object_get(written, "can"));
     device->formats = yk_formats_from(json_object_get(written, "formats"));
+    device->traits.system = yk_id_from(yk_text_of(written, "system"));
     yk_traits_set_device(&device->traits, slice_of(written, "device"));
 }
 

@@ -110,6 +110,7 @@ static bool fits(const struct yk_device *dead, const struct yk_device *spare)
     return spare != NULL && spare->role == dead->role && spare->kind == dead->kind &&
            spare->place.network == dead->place.network &&
            (spare->position.source.size == 0 || dead->room != NULL) &&
+           yk_id_equal(&spare->traits.system, &dead->traits.system) &&
            yk_formats_fit(spare->formats, dead->formats);
 }
 
@@ -137,11 +138,12 @@ json_t *yk_spares_for(const struct yk_rights *rights, const struct yk_device *de
 
     json_t *cache = current_cache(rights->control);
     json_t *fitting = json_object_get(cache, "fitting");
-    char class[YK_NAME_BYTES_MAX + 64] = "";
+    char class[YK_NAME_BYTES_MAX + YK_ID_MAX + 64] = "";
 
     /* All that find_fitting reads of the device and the account. */
-    yk_append(class, sizeof class, "", "%d %d %d %d %lu %s", (int)device->role, (int)device->kind,
-              device->place.network, device->room != NULL, (unsigned long)device->formats,
+    yk_append(class, sizeof class, "", "%d %d %d %d %lu %s %s", (int)device->role,
+              (int)device->kind, device->place.network, device->room != NULL,
+              (unsigned long)device->formats, device->traits.system.text,
               rights->rooms != NULL ? rights->account : "");
     if (json_object_get(fitting, class) == NULL) {
         json_object_set_new(fitting, class,

@@ -55,5 +55,5 @@ json_t *yk_fault_text(const struct yk_control *control, const struct yk_peer *pe
     const char *general = yk_remedy_choose(fault, yk_box_of(control, id) != NULL);
 
     return json_sprintf("%s; %s", yk_fault_info(fault)->detail,
-                        yk_remedy_fill(general, id, peer->traits.device[0] != 0).text);
+                        yk_remedy_fill(general, id, yk_is_appliance(&peer->traits)).text);
 }

@@ -35,6 +35,7 @@ static json_int_t checksum_devices(struct yk_control *control)
         sum = yk_checksum(sum, (struct yk_slice){(const uint8_t *)facts, sizeof facts});
         sum = yk_checksum(sum, yk_slice_of(yk_device_name(device)));
         sum = yk_checksum(sum, yk_slice_of(yk_device_alias(device)));
+        sum = yk_checksum(sum, yk_slice_of(device->traits.system.text));
     }
     return sum;
 }

@@ -245,6 +245,11 @@ static struct yk_objection refusal(const char *reason, json_t *text)
     return (struct yk_objection){YK_RESULT_REFUSED, reason, text};
 }
 
+static struct yk_decoding decoding_of(const struct yk_device *device)
+{
+    return (struct yk_decoding){device->formats, &device->traits.system};
+}
+
 struct yk_objection yk_source_objection(const struct yk_rights *rights,
                                         const struct yk_device *screen, const struct yk_id *id)
 {
@@ -271,7 +276,7 @@ struct yk_objection yk_source_objection(const struct yk_rights *rights,
     if (unreached != NULL) {
         return refusal(YK_OTHER_NETWORK, unreached);
     }
-    why = yk_decoding_refusal(screen->formats, source->formats);
+    why = yk_decoding_misfit(decoding_of(screen), decoding_of(source));
     return refusal(YK_CANNOT_DECODE,
                    why != NULL ? json_sprintf("cannot show %s: %s", yk_device_name(source), why)
                                : NULL);

@@ -55,7 +55,7 @@ void yk_result_add_screen_fault(const struct yk_control *control, json_t *result
     struct yk_node_verdict verdict = yk_verdict_make(fault, &screen->entry.id, screen->role);
 
     if (fault != YK_FAULT_NONE) {
-        verdict.is_appliance = screen->traits.device[0] != 0;
+        verdict.is_appliance = yk_is_appliance(&screen->traits);
         json_object_set_new(result, "verdict", yk_verdict_value(control, verdict));
         json_object_set_new(result, "text", describe_fault(screen, fault));
     }
