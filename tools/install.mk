@@ -34,6 +34,7 @@ install-agent: install-agent-programs install-units install-manuals install-comp
 install-agent-programs: agent-programs
 	$(Q)install -D -t '$(DESTDIR)$(BINDIR)' $(BUILD)/yoke
 	$(Q)install -D -t '$(DESTDIR)$(LIBEXECDIR)' $(AGENT_PROGRAMS)
+	$(Q)install -D -t '$(DESTDIR)$(SHAREDIR)/switchers' examples/switchers/*
 
 install-programs: programs install-agent-programs
 	$(Q)install $(SETUP_PROGRAMS) '$(DESTDIR)$(LIBEXECDIR)'

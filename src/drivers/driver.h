@@ -136,6 +136,11 @@ struct yk_driver_ops {
      * size 0 is null). `why` names members like "media.group". Not called for a consumer. */
     bool (*check_media)(void *self, struct yk_slice media, struct yk_refusal *why);
 
+    /* True when the node can run in one process with `neighbor`, the `self` of a node that has the
+     * same ops and is configured in `file`. NULL: it always can. */
+    bool (*check_beside)(const void *self, const void *neighbor, const char *file,
+                         struct yk_refusal *why);
+
     /* For a producer's driver that makes its media itself: returns the longest media that it can
      * announce. The member or its result is NULL if the configured media are announced. */
     const char *(*longest_media)(void *self);
@@ -217,5 +222,5 @@ struct yk_driver_ops {
  * there is none or its module cannot be loaded. */
 const struct yk_driver_ops *yk_driver_find(const char *name, enum yk_role role,
                                            struct yk_refusal *why);
-/* Returns the names of all drivers, for messages: "igmp, input, jap, null, usbip". */
+/* Returns the names of all drivers, for messages: "command, igmp, input, jap, null, usbip". */
 const char *yk_driver_names(void);

@@ -5,6 +5,7 @@
 
 #include "base/module.h"
 #include "base/nearest.h"
+#include "drivers/command/command.h"
 #include "drivers/igmp/igmp.h"
 #include "drivers/input/input.h"
 #include "drivers/null/null.h"
@@ -15,7 +16,8 @@
 static const struct {
     const char *name;
     const struct yk_driver_ops *producer, *consumer; /* NULL: loaded from the module of that name */
-} drivers[] = {{"igmp", &yk_driver_igmp, &yk_driver_igmp},
+} drivers[] = {{"command", &yk_driver_command_source, &yk_driver_command_screen},
+               {"igmp", &yk_driver_igmp, &yk_driver_igmp},
                {"input", &yk_driver_input_desk, &yk_driver_input_computer},
                {"jap", NULL, NULL},
                {"null", &yk_driver_null, &yk_driver_null},

@@ -85,7 +85,8 @@ bool yk_node_check_can_share(const struct yk_config *config, struct yk_refusal *
 {
     const char *driver = config->driver->name;
 
-    return strcmp(driver, "jap") == 0 || strcmp(driver, "null") == 0 ||
+    return strcmp(driver, "jap") == 0 || strcmp(driver, "command") == 0 ||
+           strcmp(driver, "null") == 0 ||
            yk_refuse(why, YK_EXIT_CONFIG,
                      "driver.type: \"%s\" needs a process of its own; move the file to /etc/yoke "
                      "and run it as yoke-agent@%s",
@@ -138,6 +139,11 @@ bool yk_node_check_distinct(const struct yk_config *config, const struct yk_conf
                          "driver.host: %s is already used by %s; remove one file or correct its "
                          "address",
                          host, yk_file_base(other_path));
+    }
+    if (config->driver == other->driver && config->driver->check_beside != NULL &&
+        !config->driver->check_beside(config->driver_self, other->driver_self,
+                                      yk_file_base(other_path), why)) {
+        return false;
     }
     return strcmp(config->state_file, other->state_file) != 0 ||
            yk_refuse(why, YK_EXIT_CONFIG,

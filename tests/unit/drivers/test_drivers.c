@@ -17,8 +17,9 @@ START_TEST(other_names_are_refused)
     ck_assert_ptr_null(yk_driver_find("igpm", YK_ROLE_CONSUMER, &why));
     ck_assert_str_eq(why.text, "driver.type: \"igpm\" is unknown; did you mean \"igmp\"?");
     ck_assert_ptr_null(yk_driver_find("vnc", YK_ROLE_CONSUMER, &why));
-    ck_assert_str_eq(why.text,
-                     "driver.type: \"vnc\" is unknown; use one of: igmp, input, jap, null, usbip");
+    ck_assert_str_eq(
+        why.text,
+        "driver.type: \"vnc\" is unknown; use one of: command, igmp, input, jap, null, usbip");
     ck_assert_ptr_null(yk_driver_find("", YK_ROLE_CONSUMER, &why));
     ck_assert_int_eq(why.exit, YK_EXIT_CONFIG);
 }
@@ -37,8 +38,8 @@ END_TEST
 
 START_TEST(messages_can_list_the_drivers)
 {
-    ck_assert_str_eq(yk_driver_names(), "igmp, input, jap, null, usbip");
-    ck_assert_str_eq(yk_driver_names(), "igmp, input, jap, null, usbip");
+    ck_assert_str_eq(yk_driver_names(), "command, igmp, input, jap, null, usbip");
+    ck_assert_str_eq(yk_driver_names(), "command, igmp, input, jap, null, usbip");
 }
 END_TEST
 
