@@ -164,7 +164,7 @@ def test_the_place_on_the_line_decides_what_is_offered(lab):
             (["add", "source", "x", "--size", ""], ["auto", "1280x720", "1920x1080"]),
             (["pair", "--wait", "=", ""], ["applied", "active"]),
             (["list", "--for", ""], []),
-            (["agent", "--conf", ""], [":files"]),
+            (["agent", "--conf", ""], [":files"]), (["add", "source", "a", "--from", ""], [":files"]),
             (["keygen", ""], [":files"]), (["agent", "--config", ""], [":files"]),
             (["nonsense", ""], [])):
         wait_completed(host, words, wanted)

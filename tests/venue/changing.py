@@ -60,6 +60,28 @@ class Host(Box):
         equal(self.files(), before, f"the files after {words} has failed")
 
 
+def test_a_path_is_an_input_unless_it_is_a_valid_one_already(lab: Lab) -> None:
+    host = Host(lab)
+    host.configure("producer", {"type": "igmp", "source": "desktop"}, media=MEDIA)
+    media = host.host.root / "run/media"
+    (media / "a folder").mkdir(parents=True)
+    for name in ("promo.mp4", "test"):
+        (media / name).touch()
+    (media / "latest").symlink_to("promo.mp4")
+
+    def change(typed: str) -> agent.Result:
+        return agent.Result(host.host.call(["env", "-C", "/run/media", host.program, "a", "--from", typed, "--no-service"], agent.SANITIZER_ENV), 0)
+
+    for typed, stored in (("promo.mp4", "file:/run/media/promo.mp4"), ("test", "test"), ("./test", "file:/run/media/test"),
+                          ("file:promo.mp4", "file:/run/media/promo.mp4"), ("/run/media/a folder", "file:/run/media/a folder"),
+                          ("latest", "file:/run/media/latest"), ("/dev/zero", "capture:/dev/zero")):
+        exits(change(typed), 0, typed)
+        equal(json.loads((host.etc / "a.json").read_text())["driver"]["source"], stored, typed)
+    refused(change("/run/media/gone.mp4"), 78, "/run/media/gone.mp4: No such file or directory; check the path")
+    refused(change("tset"), 64, '"tset" is unknown')
+    refused(change(str(lab.dir)), 78, "cannot access /tmp; move the files")
+
+
 def test_a_source_changes_its_kind_and_keeps_the_rest(lab: Lab) -> None:
     host = Host(lab)
     host.configure("producer", {"type": "igmp"}, media={**MEDIA, "sender": "10.0.0.9"}, state_file="own.state")

@@ -213,8 +213,6 @@ const struct yk_choice yk_add_kinds[] = {
     {"usb-port", YK_ADD_USB_PORT},   {"usb-device", YK_ADD_USB_DEVICE},
     {"desk", YK_ADD_DESK},           {"computer", YK_ADD_COMPUTER},
     {"appliance", YK_ADD_APPLIANCE}, {NULL, 0}};
-static const struct yk_choice outputs[] = {
-    {"uinput", YK_ADD_OUTPUT_UINPUT}, {"gadget", YK_ADD_OUTPUT_GADGET}, {NULL, 0}};
 static const struct yk_choice log_levels[] = {{"error", YK_LOG_ERROR},
                                               {"warning", YK_LOG_WARNING},
                                               {"info", YK_LOG_INFO},
@@ -230,6 +228,7 @@ static const struct yk_choice until_active[] = {
 static const struct yk_choice until_idle[] = {
     {"applied", YK_STATE_NONE}, {"idle", YK_STATE_IDLE}, {NULL, 0}};
 /* Only for completion. */
+static const struct yk_choice computer_outputs[] = {{"uinput", 0}, {"gadget", 0}, {NULL, 0}};
 static const struct yk_choice common_sizes[] = {
     {"auto", 0}, {"1280x720", 0}, {"1920x1080", 0}, {NULL, 0}};
 static const struct yk_choice common_walls[] = {{"1x2", 0}, {"1x3", 0}, {"2x1", 0}, {"2x2", 0},
@@ -296,7 +295,7 @@ static const struct yk_option rows[] = {
     {YK_TAKES_NODE, "--room", "NAME", "room, if the control server runs on this host", TEXT(room),
      .nodes = YK_FOR_ANY},
     {YK_TAKES_NODE, "--from", "INPUT",
-     "test, desktop, capture:DEVICE, file:PATH, page:URL, a URL, or -", TEXT(from),
+     "a file, folder, URL, capture:DEVICE, page:URL, desktop, test or -", FILE_NAME(from),
      .nodes = YK_FOR_VIDEO},
     {YK_TAKES_NODE, "--stream", "ADDR:PORT",
      "source: multicast address or URL (default: a free group)", TEXT(stream),
@@ -339,7 +338,7 @@ static const struct yk_option rows[] = {
      .nodes = YK_FOR_SOURCE},
     {YK_TAKES_NODE, "--tuner", "HOW",
      "source: set-top box: directv:ADDRESS[:PORT], command:PATH or none", TEXT(tuner),
-     .nodes = YK_FOR_SOURCE | YK_FOR_NEW_APPLIANCE | YK_FOR_TRANSMITTER},
+     .nodes = YK_FOR_SOURCE | YK_FOR_NEW_APPLIANCE | YK_FOR_TRANSMITTER | YK_FOR_SWITCHER_INPUT},
     {YK_TAKES_NODE, "--display", "NAME",
      "screen, desktop: X display, such as :0 (default: detected)", TEXT(display),
      .nodes = YK_FOR_PLAYER | YK_FOR_VIDEO},
@@ -354,8 +353,8 @@ static const struct yk_option rows[] = {
      "screen: TV control: cec[:DEVICE], TYPE:ADDRESS[:PORT] or none", TEXT(power),
      .nodes = YK_FOR_TV},
     {YK_TAKES_NODE, "--input", "CODE",
-     "screen: the input to select, such as hdmi1, or 31 for PJLink", TEXT(input),
-     .nodes = YK_FOR_TV},
+     "screen: the TV's, such as hdmi1 or 31; source: the switcher's", TEXT(input),
+     .nodes = YK_FOR_TV | YK_FOR_SWITCHER_INPUT},
     {YK_TAKES_NODE, "--display-id", "N", "screen: ID of a Samsung or LG display (default: 0 or 1)",
      TEXT(display_id), .nodes = YK_FOR_TV},
     {YK_TAKES_NODE, "--test-power", NULL,
@@ -374,8 +373,17 @@ static const struct yk_option rows[] = {
      .nodes = YK_FOR_DESK},
     {YK_TAKES_NODE, "--hotkey", "KEY", "desk: key to hold, such as caps-lock (default: right-ctrl)",
      TEXT(hotkey), .nodes = YK_FOR_DESK},
-    {YK_TAKES_ADD, "--output", "HOW", "computer: uinput (default for the desktop) or gadget",
-     CHOICE(output, outputs), .nodes = YK_FOR_COMPUTER},
+    {YK_TAKES_NODE, "--system", "NAME", "screen, source: the switcher that it belongs to",
+     TEXT(system), .nodes = YK_FOR_SWITCHER_OUTPUT | YK_FOR_SWITCHER_INPUT},
+    {YK_TAKES_NODE, "--output", "NAME",
+     "screen: the switcher's output; new computer: uinput or gadget", TEXT(output),
+     .choices = computer_outputs, .nodes = YK_FOR_SWITCHER_OUTPUT | YK_FOR_COMPUTER},
+    {YK_TAKES_NODE, "--command", "PROGRAM", "screen: the switcher's program, and its arguments",
+     FILE_NAME(command), .nodes = YK_FOR_SWITCHER_OUTPUT},
+    {YK_TAKES_NODE, "--park-input", "NAME", "screen: the switcher's input for \"No source\"",
+     TEXT(park_input), .nodes = YK_FOR_SWITCHER_OUTPUT},
+    {YK_TAKES_NODE, "--streams", NULL, "screen: the switcher's output also plays multicast streams",
+     FLAG(streams), .nodes = YK_FOR_SWITCHER_OUTPUT},
     {YK_TAKES_ADD, "--host", "ADDRESS", "appliance: IPv4 address", TEXT(host),
      .nodes = YK_FOR_NEW_APPLIANCE},
     {YK_TAKES_NODE, "--video-wall", NULL,

@@ -11,7 +11,7 @@
 #define YK_SECONDS_MAX 86400 /* the most for --timeout and --for: one day */
 #define YK_TIMEOUT_DEFAULT (5 * YK_SECOND)
 #define YK_LISTEN_DEFAULT (3 * YK_SECOND)
-#define YK_OPTIONS_MAX 160 /* rows of the table */
+#define YK_OPTIONS_MAX 176 /* rows of the table */
 #define YK_MPV_OPTIONS_MAX 32
 #define YK_WORD_KINDS_MAX 2
 #define YK_SCREENS_MAX 1000               /* consumers that one command line names */
@@ -68,7 +68,9 @@ enum yk_option_nodes {
     YK_FOR_TRANSMITTER = 1 << 10,
     YK_FOR_CSV = 1 << 11, /* all appliances of a spreadsheet */
     YK_FOR_NEW_BROWSER = 1 << 12,
-    YK_FOR_BROWSER = 1 << 13 /* an existing browser screen */
+    YK_FOR_BROWSER = 1 << 13, /* an existing browser screen */
+    YK_FOR_SWITCHER_OUTPUT = 1 << 14,
+    YK_FOR_SWITCHER_INPUT = 1 << 15
 };
 
 /* The kind of a word or of an option's value, for completion. */
@@ -98,8 +100,6 @@ enum yk_topology_form {
     YK_TOPOLOGY_SVG,
     YK_TOPOLOGY_JSON
 };
-
-enum yk_add_output { YK_ADD_OUTPUT_DEFAULT, YK_ADD_OUTPUT_UINPUT, YK_ADD_OUTPUT_GADGET };
 
 /* The values of all options. Strings point into the command line. */
 struct yk_options {
@@ -135,8 +135,8 @@ struct yk_options {
     const char *size, *frame_rate, *seconds, *audio, *program, *language, *certificate, *ttl;
     const char *csv, *room, *sockets, *reset, *computers, *hotkey, *switching, *audio_channel;
     const char *zoom, *allow, *time_zone;
-    bool show_as_is;
-    enum yk_add_output output;
+    const char *system, *output, *command, *park_input;
+    bool show_as_is, streams;
     const char *first_channel, *tuner, *link_sha256;
     bool no_service, test_power, video_wall, analog_volume, preview, encrypt, browser, renew_link;
 
@@ -199,7 +199,9 @@ enum yk_add_kind {
     YK_ADD_DESK,
     YK_ADD_COMPUTER,
     YK_ADD_APPLIANCE,
-    YK_ADD_BROWSER_SCREEN /* "screen" with --browser */
+    YK_ADD_BROWSER_SCREEN,  /* "screen" with --browser */
+    YK_ADD_SWITCHER_OUTPUT, /* "screen" with --system */
+    YK_ADD_SWITCHER_INPUT   /* "source" with --system */
 };
 extern const struct yk_choice yk_add_kinds[];
 /* Of the accounts of control. */

@@ -7,6 +7,7 @@
 #include "base/redact.h"
 #include "command/print.h"
 #include "command/result.h"
+#include "config/folder.h"
 #include "config/guard.h"
 #include "diagnosis/decoding.h"
 #include "drivers/input/devices.h"
@@ -24,6 +25,7 @@
 #include "setup/show_link.h"
 #include "setup/source.h"
 #include "setup/survey.h"
+#include "setup/switcher.h"
 #include "setup/usb_host.h"
 
 #define FILE_TEXT_MAX (2 * YK_PATH_MAX)
@@ -163,6 +165,12 @@ static bool make_plan(struct adding *adding, const struct new_node *node, struct
         return yk_refuse(why, YK_EXIT_USAGE, "add: the values are too long; shorten them");
     }
     strcpy(text + size, "\n");
+    if (draft->is_imported && !adding->options->no_service) {
+        yk_service_begin_change(&adding->plan, YK_APPLIANCE_UNIT);
+    }
+    if (draft->is_imported && !yk_file_is_there(YK_APPLIANCE_FOLDER)) {
+        yk_plan_add(&adding->plan, YK_STEP_SUBFOLDER, "", YK_APPLIANCE_FOLDER);
+    }
     yk_power_plan(&adding->plan, draft);
     yk_plan_add(&adding->plan, has_url ? YK_STEP_SECRET : YK_STEP_FILE, text, "%s", draft->file);
     yk_plan_add(&adding->plan, YK_STEP_STATE, draft->file, "%s", node->config.state_file)->pairing =
@@ -172,15 +180,22 @@ static bool make_plan(struct adding *adding, const struct new_node *node, struct
                            (struct yk_identity){draft->appliance.role, draft->appliance.parsed_mac},
                            NULL);
     }
-    if (!adding->options->no_service) {
-        yk_service_add(&adding->plan, draft->id, &draft->service);
+    if (adding->options->no_service) {
+        return true;
     }
-    return true;
+    if (!draft->is_imported) {
+        yk_service_add(&adding->plan, draft->id, &draft->service);
+        return true;
+    }
+    yk_service_enable_folder(&adding->plan);
+    yk_service_end_change(&adding->plan, YK_APPLIANCE_UNIT, "reload-or-restart");
+    return yk_service_check_folder_unit(why);
 }
 
 static bool plan_node(struct adding *adding, struct new_node *node, struct yk_refusal *why)
 {
-    return yk_survey_fit(adding->context, &node->draft, why) && check_draft(node, why) &&
+    return yk_switcher_check_site(&node->draft, &adding->context->observer->site.peers, why) &&
+           yk_survey_fit(adding->context, &node->draft, why) && check_draft(node, why) &&
            make_plan(adding, node, why);
 }
 
@@ -367,7 +382,7 @@ static void print_next_without_service(const struct yk_draft *draft)
                  gateway);
     }
     yk_print(stdout, "next, at each boot: %syoke agent --config %s",
-             service->has_screen ? "" : display, draft->file);
+             service->has_screen ? "" : display, yk_draft_agent_config(draft));
     if (service->has_screen) {
         yk_print(
             stdout,

@@ -85,8 +85,9 @@ const char *yk_await_explain(struct yk_context *context, const struct yk_id *id)
 
 bool yk_await_is_starting(const struct yk_peer *peer)
 {
-    return peer == NULL || (peer->role == YK_ROLE_PRODUCER && peer->state != YK_STATE_ACTIVE &&
-                            peer->state != YK_STATE_ERROR);
+    return peer == NULL || yk_faults_has(peer->faults, YK_FAULT_SWITCHER_UNREAD) ||
+           (peer->role == YK_ROLE_PRODUCER && peer->state != YK_STATE_ACTIVE &&
+            peer->state != YK_STATE_ERROR);
 }
 
 int yk_await_report(const struct yk_context *context, const struct yk_peer *peer, const char *done,
@@ -96,15 +97,16 @@ int yk_await_report(const struct yk_context *context, const struct yk_peer *peer
     char label[YK_LABEL_MAX], trouble[YK_TROUBLE_MAX];
     const struct yk_condition condition = yk_condition_of(&site->peers, peer);
     struct yk_notes notes;
+    bool has_failed =
+        peer->state == YK_STATE_ERROR || (peer->traits.system.size > 0 && yk_is_offline(peer));
 
     yk_label(label, &site->peers, &peer->entry.id);
-    if (is_paired && peer->state != YK_STATE_ERROR) { /* pending until its source next announces */
+    if (is_paired && !has_failed) { /* pending until its source next announces */
         yk_print(stdout, "%s: %s is online", done, label);
         return YK_EXIT_OK;
     }
-    yk_print(stdout, "%s: %s is online %s%s", done, label,
-             peer->state == YK_STATE_ERROR ? "but " : "and ",
-             peer->state == YK_STATE_ERROR ? "not working yet" : yk_state_name(peer->state));
+    yk_print(stdout, "%s: %s is online %s%s", done, label, has_failed ? "but " : "and ",
+             has_failed ? "not working yet" : yk_state_name(peer->state));
     if (yk_verdict_text(trouble, site, peer, &condition.verdict, yk_now())) {
         yk_print(stdout, "    %s", trouble);
     }
@@ -117,6 +119,5 @@ int yk_await_report(const struct yk_context *context, const struct yk_peer *peer
         yk_print(stdout, "next, to enter the URL again: yoke change %s --from -",
                  peer->entry.id.text);
     }
-    return yk_await_is_starting(peer) || peer->state == YK_STATE_ERROR ? YK_EXIT_NOT_YET
-                                                                       : YK_EXIT_OK;
+    return yk_await_is_starting(peer) || has_failed ? YK_EXIT_NOT_YET : YK_EXIT_OK;
 }

@@ -14,7 +14,8 @@ bool yk_await_online(struct yk_context *context, const struct yk_id *ids, size_t
  * until the next call. */
 const char *yk_await_explain(struct yk_context *context, const struct yk_id *id);
 
-/* True for NULL, and for a source until it sends or knows why it cannot. */
+/* True for NULL, for a source until it sends or knows why it cannot, and for a switcher's output
+ * until it is read. */
 bool yk_await_is_starting(const struct yk_peer *peer);
 /* Prints `done`, such as "added", with the node's state. Returns the command's exit status. */
 int yk_await_report(const struct yk_context *context, const struct yk_peer *peer, const char *done,

@@ -22,6 +22,7 @@
 #include "setup/show_link.h"
 #include "setup/source.h"
 #include "setup/survey.h"
+#include "setup/switcher.h"
 #include "setup/usb_host.h"
 
 #define RELOAD "systemctl daemon-reload"
@@ -117,6 +118,7 @@ static bool check_draft(struct changing *changing, struct yk_refusal *why)
     const struct yk_options *options = changing->options;
     bool concerns_site = options->name != NULL || options->stream != NULL ||
                          announced.needs_group || options->computers != NULL ||
+                         options->system != NULL || options->output != NULL ||
                          (announced.source == NULL && differs(announced.before, after, "media"));
 
     yk_config_resolve_paths(announced.file, after, NULL);
@@ -131,7 +133,9 @@ static bool check_draft(struct changing *changing, struct yk_refusal *why)
         yk_survey_learn(changing->context);
         yk_desk_warn_unknown(&announced, &changing->context->observer->site.peers);
     }
-    return !concerns_site || yk_survey_fit(changing->context, &announced, why);
+    return !concerns_site ||
+           (yk_switcher_check_site(&announced, &changing->context->observer->site.peers, why) &&
+            yk_survey_fit(changing->context, &announced, why));
 }
 
 /* The drop-in of an external player already allows all devices. */
@@ -212,6 +216,10 @@ static bool plan_files(struct changing *changing)
     }
     if (changing->is_edited) {
         plan_file(changing);
+    }
+    if (changing->options->command != NULL && yk_switcher_plan_program(plan, draft)) {
+        changing->is_edited = true;
+        changing->is_only_renamed = false;
     }
     reloads |= has_units &&
                yk_service_change(plan, draft->id, &before, &draft->service, YK_SERVICE_REVOKE);
@@ -335,7 +343,8 @@ static int apply(struct changing *changing)
         status = report_running(changing);
     } else {
         yk_print(stdout, "changed: %s (not restarted)", changing->draft.id);
-        yk_print(stdout, "next, start or restart: yoke agent --config %s", changing->draft.file);
+        yk_print(stdout, "next, start or restart: yoke agent --config %s",
+                 yk_draft_agent_config(&changing->draft));
         if (differs(json_object_get(changing->draft.before, "driver"), changing->draft.driver,
                     "link_sha256")) {
             yk_print_error(

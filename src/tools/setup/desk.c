@@ -70,8 +70,7 @@ static struct yk_options video_options(const struct yk_draft *input, struct yk_o
 {
     options.words[0] = input->kind == YK_ADD_DESK ? "screen" : "source";
     options.words[1] = input->video_id.text;
-    options.computers = options.hotkey = NULL;
-    options.output = YK_ADD_OUTPUT_DEFAULT;
+    options.computers = options.hotkey = options.output = NULL;
     options.name = json_string_value(json_object_get(input->node, "name"));
     return options;
 }
@@ -155,9 +154,8 @@ bool yk_desk_complete(struct yk_draft *input, struct yk_draft *video, const stru
     }
     if (good && input->kind == YK_ADD_COMPUTER) {
         good = set_output(input,
-                          options->output == YK_ADD_OUTPUT_DEFAULT
-                              ? !is_own_desktop(video, node)
-                              : options->output == YK_ADD_OUTPUT_GADGET,
+                          options->output == NULL ? !is_own_desktop(video, node)
+                                                  : strcmp(options->output, "gadget") == 0,
                           why);
     }
     yk_inventory_free(&inventory);

@@ -18,6 +18,7 @@
 #include "setup/option_list.h"
 #include "setup/set_top_box.h"
 #include "setup/source.h"
+#include "setup/switcher.h"
 #include "setup/usb.h"
 
 #define KINDS "screen, source, usb-port, usb-device, desk, computer or appliance"
@@ -36,6 +37,11 @@ static bool need_own_package(const char *file, const char *package, struct yk_re
 
     return yk_module_path(path, sizeof path, file, why) &&
            yk_draft_need_package(yk_file_is_there(path), package, why);
+}
+
+const char *yk_draft_agent_config(const struct yk_draft *draft)
+{
+    return draft->is_imported ? YK_APPLIANCE_FOLDER "/" : draft->file;
 }
 
 /* True unless a change leaves this option alone. */
@@ -168,6 +174,17 @@ static bool make_usb_device(struct yk_draft *draft, const struct yk_options *opt
            yk_usb_choose(draft->driver, options->devices, options->sockets, why);
 }
 
+static bool make_computer(struct yk_draft *draft, const struct yk_options *options,
+                          struct yk_refusal *why)
+{
+    const char *output = options->output;
+
+    (void)draft;
+    return output == NULL || strcmp(output, "uinput") == 0 || strcmp(output, "gadget") == 0 ||
+           yk_refuse(why, YK_EXIT_USAGE,
+                     "--output: \"%.64s\" is unknown; expected uinput or gadget", output);
+}
+
 /* ---- appliances */
 
 static bool make_appliance(struct yk_draft *draft, const struct yk_options *options,
@@ -201,17 +218,6 @@ static bool make_appliance(struct yk_draft *draft, const struct yk_options *opti
     return yk_answer_store(draft->node, "role", yk_role_name(device->role), why);
 }
 
-/* Older releases refuse these members, so a reset removes them. Owns `value`; NULL: not given. */
-static void change_member(json_t *object, const char *member, json_t *value,
-                          const struct yk_options *options, const char *option)
-{
-    if (value != NULL) {
-        json_object_set_new(object, member, value);
-    } else if (yk_option_is_reset(options, option)) {
-        json_object_del(object, member);
-    }
-}
-
 static bool change_appliance(struct yk_draft *draft, const struct yk_options *options,
                              struct yk_refusal *why)
 {
@@ -227,13 +233,13 @@ static bool change_appliance(struct yk_draft *draft, const struct yk_options *op
                          "--audio-channel: \"%.64s\" is not a channel; use 0 to %d", audio,
                          YK_JAP_CHANNEL_MAX);
     }
-    change_member(draft->driver, "mode", json_string(mode), options, "--switching");
-    change_member(draft->driver, "wall", options->video_wall ? json_true() : NULL, options,
-                  "--video-wall");
-    change_member(draft->driver, "analog_volume", options->analog_volume ? json_true() : NULL,
-                  options, "--analog-volume");
-    change_member(json_object_get(draft->document, "media"), "audio_channel",
-                  audio != NULL ? json_integer(channel) : NULL, options, "--audio-channel");
+    yk_option_set_member(draft->driver, "mode", json_string(mode), options, "--switching");
+    yk_option_set_member(draft->driver, "wall", options->video_wall ? json_true() : NULL, options,
+                         "--video-wall");
+    yk_option_set_member(draft->driver, "analog_volume",
+                         options->analog_volume ? json_true() : NULL, options, "--analog-volume");
+    yk_option_set_member(json_object_get(draft->document, "media"), "audio_channel",
+                         audio != NULL ? json_integer(channel) : NULL, options, "--audio-channel");
     return true;
 }
 
@@ -250,11 +256,15 @@ static const struct recipe {
     [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", YK_FOR_USB_DEVICE, make_usb_device},
     [YK_ADD_DESK] = {"producer", "usb", "input", YK_FOR_PLAYER | YK_FOR_TV | YK_FOR_DESK,
                      yk_desk_draft},
-    [YK_ADD_COMPUTER] = {"consumer", "usb", "input", YK_FOR_VIDEO | YK_FOR_COMPUTER, NULL},
+    [YK_ADD_COMPUTER] = {"consumer", "usb", "input", YK_FOR_VIDEO | YK_FOR_COMPUTER, make_computer},
     [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", YK_FOR_NEW_APPLIANCE | YK_FOR_TV,
                           make_appliance},
     [YK_ADD_BROWSER_SCREEN] = {"consumer", "hdmi", "igmp", YK_FOR_NEW_BROWSER | YK_FOR_TV,
                                make_browser_screen},
+    [YK_ADD_SWITCHER_OUTPUT] = {"consumer", "hdmi", "command", YK_FOR_SWITCHER_OUTPUT | YK_FOR_TV,
+                                yk_switcher_draft_screen},
+    [YK_ADD_SWITCHER_INPUT] = {"producer", "hdmi", "command", YK_FOR_SWITCHER_INPUT,
+                               yk_switcher_draft_source},
 };
 
 /* Iterates over the options that only some nodes take, like yk_option_next. */
@@ -330,6 +340,13 @@ static const struct recipe *choose_recipe(const struct yk_options *options, stru
     if (recipe == &recipes[YK_ADD_SCREEN] && options->browser) {
         recipe = &recipes[YK_ADD_BROWSER_SCREEN];
         word = "screen --browser";
+    } else if (recipe == &recipes[YK_ADD_SCREEN] &&
+               (options->system != NULL || options->command != NULL)) {
+        recipe = &recipes[YK_ADD_SWITCHER_OUTPUT];
+        word = "screen --system";
+    } else if (recipe == &recipes[YK_ADD_SOURCE] && options->system != NULL) {
+        recipe = &recipes[YK_ADD_SWITCHER_INPUT];
+        word = "source --system";
     }
     return check_options(recipe, word, options, why) ? recipe : NULL;
 }
@@ -391,8 +408,7 @@ bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options, str
     draft->node = json_object_get(draft->document, "node");
     draft->driver = json_object_get(draft->document, "driver");
     return (name == NULL || yk_answer_store(draft->node, "name", name, why)) &&
-           (recipe->make == NULL || recipe->make(draft, options, why)) &&
-           yk_set_top_box_draft(draft, options, why);
+           recipe->make(draft, options, why) && yk_set_top_box_draft(draft, options, why);
 }
 
 bool yk_draft_check_key(const struct yk_draft *draft, const struct yk_options *options,
@@ -426,6 +442,9 @@ static struct recipe recipe_of(const struct yk_draft *draft)
     if (has_text(draft->driver, "player", "browser")) {
         return (struct recipe){.nodes = YK_FOR_BROWSER | YK_FOR_TV, .make = yk_browser_draft};
     }
+    if (has_text(draft->driver, "type", "command")) {
+        return recipes[is_screen ? YK_ADD_SWITCHER_OUTPUT : YK_ADD_SWITCHER_INPUT];
+    }
     if (has_text(draft->driver, "type", "jap")) {
         return (struct recipe){.nodes =
                                    is_screen ? YK_FOR_RECEIVER | YK_FOR_TV : YK_FOR_TRANSMITTER,
@@ -458,7 +477,7 @@ static bool check_changes(const char *id, unsigned nodes, const struct yk_option
         struct yk_slice name = yk_option_list_next(&rest);
 
         if ((yk_option_list_has("stream", name) && options->from == NULL) ||
-            yk_option_list_has("renew-link link-sha256", name) ||
+            yk_option_list_has("renew-link link-sha256 command", name) ||
             !(yk_option_list_has("name", name) || yk_option_list_has(allowed, name))) {
             return yk_refuse(why, YK_EXIT_USAGE,
                              "--reset: \"%.*s\" is not an option of %s that has a default; see "

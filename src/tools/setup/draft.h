@@ -19,6 +19,8 @@ struct yk_draft {
     json_t *node, *driver; /* its members */
     json_t *before;   /* the document before a change, with absolute paths; NULL: the node is new */
     bool is_imported; /* its file is in the folder of appliances */
+    struct yk_id system; /* its switcher, or "none" */
+    bool is_switcher_input;
     struct yk_service service;
     const struct yk_source_kind *source;               /* NULL: it does not run yoke-encoder */
     char display_password[YK_PJLINK_PASSWORD_MAX + 1]; /* "": none */
@@ -42,6 +44,9 @@ bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options,
 /* The same for an existing node, whose `id`, `file`, `document` and `before` the caller has set. */
 bool yk_draft_change(struct yk_draft *draft, const struct yk_options *options,
                      struct yk_refusal *why);
+
+/* The file or folder that the node's agent is started with. */
+const char *yk_draft_agent_config(const struct yk_draft *draft);
 
 /* Returns a member as it was before the change; NULL: there was none. */
 static inline json_t *yk_draft_before(const struct yk_draft *draft, const char *object,

@@ -19,6 +19,7 @@
 #include "media/jap.h"
 #include "setup/address.h"
 #include "setup/memory.h"
+#include "setup/node_file.h"
 
 bool yk_inventory_lock(struct yk_refusal *why)
 {
@@ -37,13 +38,6 @@ bool yk_inventory_lock(struct yk_refusal *why)
 }
 
 /* ---- loading */
-
-static const char *text_of(const json_t *object, const char *member)
-{
-    const char *text = json_string_value(json_object_get(object, member));
-
-    return text != NULL ? text : "";
-}
 
 static int channel_of(const json_t *media)
 {
@@ -71,19 +65,27 @@ static void read_document(struct yk_known_node *node, const json_t *root)
                                   &(struct yk_refusal){0})) {
         node->display = display.signage;
     }
-    if (yk_id_parse(&id, yk_slice_of(text_of(member, "id")))) {
+    if (yk_id_parse(&id, yk_slice_of(yk_node_text(member, "id")))) {
         node->id = id;
     }
-    snprintf(node->name, sizeof node->name, "%s", text_of(member, "name"));
-    node->role = (enum yk_role)yk_role_from_string(yk_slice_of(text_of(member, "role")));
+    snprintf(node->name, sizeof node->name, "%s", yk_node_text(member, "name"));
+    node->role = (enum yk_role)yk_role_from_string(yk_slice_of(yk_node_text(member, "role")));
     node->channel = channel_of(json_object_get(root, "media"));
-    node->state_file = yk_checked(strdup(text_of(root, "state_file")));
-    yk_fingerprint_parse(node->link.hex, text_of(driver, "link_sha256"));
-    if (strcmp(text_of(driver, "type"), "jap") != 0) {
+    node->state_file = yk_checked(strdup(yk_node_text(root, "state_file")));
+    yk_fingerprint_parse(node->link.hex, yk_node_text(driver, "link_sha256"));
+    if (strcmp(yk_node_text(driver, "type"), "command") == 0) {
+        bool is_input = node->role == YK_ROLE_PRODUCER;
+        const json_t *object = is_input ? json_object_get(root, "media") : driver;
+
+        yk_id_parse(&node->system, yk_slice_of(yk_node_text(object, "system")));
+        snprintf(node->port, sizeof node->port, "%s",
+                 yk_node_text(object, is_input ? "input" : "output"));
+    }
+    if (strcmp(yk_node_text(driver, "type"), "jap") != 0) {
         return;
     }
-    node->is_flexible = yk_jap_mode_of(text_of(driver, "mode")) == YK_JAP_FLEXIBLE;
-    if (yk_address_parse(&node->address, text_of(driver, "host")) != NULL) {
+    node->is_flexible = yk_jap_mode_of(yk_node_text(driver, "mode")) == YK_JAP_FLEXIBLE;
+    if (yk_address_parse(&node->address, yk_node_text(driver, "host")) != NULL) {
         node->role = YK_ROLE_NONE;
     } else if (port > 0 && port <= UINT16_MAX) {
         node->address.port = (uint16_t)port;
@@ -153,6 +155,8 @@ void yk_known_node_from_peer(struct yk_known_node *node, const struct yk_peer *p
                                    .is_offline = peer->presence != YK_PRESENCE_LIVE};
     yk_plain(node->name, sizeof node->name, text.name);
     yk_host_text(node->host, peer);
+    node->system = peer->traits.system;
+    snprintf(node->port, sizeof node->port, "%s", yk_node_text(media, "input"));
     node->is_flexible = yk_faults_has(peer->faults, YK_FAULT_CHANNEL_UNCONFIRMED);
     if (is_near) {
         yk_address_parse(&node->address, peer->traits.device);

@@ -5,6 +5,7 @@
 #include "core/site/peers.h"
 #include "diagnosis/location.h"
 #include "display/settings.h"
+#include "drivers/command/settings.h"
 #include "drivers/identity.h"
 #include "drivers/probe.h"
 #include "media/browser_link.h"
@@ -19,6 +20,8 @@ struct yk_known_node {
     int channel;                          /* of a transmitter, or YK_NO_CHANNEL */
     struct yk_signage_settings display;   /* zeroed: it has none, or runs on another host */
     struct yk_link_hash link;             /* of a browser screen on this host, or "" */
+    struct yk_id system;                  /* its switcher, or "none" */
+    char port[YK_SWITCHER_NAME_MAX + 1];  /* of that; "" for an output on another host */
     char *file, *state_file;              /* NULL: it runs on another host */
     char host[YK_LOCATION_MAX];           /* of that other host */
     bool is_in_folder;

@@ -67,3 +67,18 @@ void yk_node_file_save(const struct yk_setup_node_file *file, struct yk_plan *pl
     }
     free(text);
 }
+
+const char *yk_node_text(const json_t *object, const char *member)
+{
+    const char *text = json_string_value(json_object_get(object, member));
+
+    return text != NULL ? text : "";
+}
+
+json_t *yk_node_media(json_t *document)
+{
+    if (!json_is_object(json_object_get(document, "media"))) {
+        json_object_set_new(document, "media", json_object());
+    }
+    return json_object_get(document, "media");
+}

@@ -19,3 +19,8 @@ void yk_node_file_free(struct yk_setup_node_file *file);
 bool yk_node_file_check(const struct yk_setup_node_file *file, struct yk_refusal *why);
 /* Appends the step that writes the document. */
 void yk_node_file_save(const struct yk_setup_node_file *file, struct yk_plan *plan);
+
+/* Returns a string member of a part of a document; "" if there is none. */
+const char *yk_node_text(const json_t *object, const char *member);
+/* Returns the member "media" of a document, which it creates if needed. */
+json_t *yk_node_media(json_t *document);

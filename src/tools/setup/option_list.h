@@ -9,3 +9,6 @@ struct yk_slice yk_option_list_next(const char **list);
 bool yk_option_list_has(const char *list, struct yk_slice name);
 /* True when --reset lists `option`, such as "--size". */
 bool yk_option_is_reset(const struct yk_options *options, const char *option);
+/* Sets a member to `value`, which it owns, or removes it if `option` is reset. NULL: not given. */
+void yk_option_set_member(json_t *object, const char *member, json_t *value,
+                          const struct yk_options *options, const char *option);

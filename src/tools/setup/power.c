@@ -99,9 +99,11 @@ static bool check_cec(struct yk_draft *draft, const struct yk_display_settings *
     struct yk_display_result result;
 
     if (draft->is_imported) { /* the unit that they share cannot be given access to an adapter */
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "--power: a CEC adapter does not apply to an imported receiver; choose "
-                         "none, which uses the receiver's own CEC") ||
+        return yk_refuse(
+                   why, YK_EXIT_USAGE, "--power: a CEC adapter does not apply to %s",
+                   draft->system.size > 0
+                       ? "an output of a switcher; control the display over the network"
+                       : "an imported receiver; choose none, which uses the receiver's own CEC") ||
                yk_mark_plain(why);
     }
     draft->service.has_cec = true;
@@ -362,6 +364,10 @@ static bool apply_details(json_t *display, const struct yk_options *options, str
 bool yk_power_draft(struct yk_draft *draft, const struct yk_options *options,
                     struct yk_refusal *why)
 {
+    if (draft->is_switcher_input) {
+        return true; /* --input is not that of a TV */
+    }
+
     bool is_none = options->power != NULL ? strcmp(options->power, "none") == 0
                                           : yk_option_is_reset(options, "--power");
     json_t *before = json_object_get(draft->document, "display");

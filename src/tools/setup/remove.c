@@ -81,6 +81,7 @@ static void forget_in_folder(struct yk_plan *plan, const char *file, const char 
         yk_service_begin_change(plan, unit);
         yk_plan_add(plan, YK_STEP_RUN, "", "systemctl stop %s", unit);
     }
+    yk_power_plan_removal(plan, id, NULL);
     forget_node(plan, file, id);
     if (has_only_one_file(YK_APPLIANCE_FOLDER)) {
         yk_plan_add(plan, YK_STEP_DELETE, "", YK_APPLIANCE_FOLDER);

@@ -17,6 +17,8 @@
 #include "media/stream_url.h"
 #include "media/url.h"
 #include "setup/ask.h"
+#include "setup/input_path.h"
+#include "setup/node_file.h"
 #include "setup/option_list.h"
 #include "setup/own_size.h"
 
@@ -40,14 +42,6 @@ static bool as_usage_error(const char *option, struct yk_refusal *why)
     return yk_blame(why, YK_REFUSED_INVALID, option);
 }
 
-static json_t *media_of(struct yk_draft *draft)
-{
-    if (!json_is_object(json_object_get(draft->document, "media"))) {
-        json_object_set_new(draft->document, "media", json_object());
-    }
-    return json_object_get(draft->document, "media");
-}
-
 static bool set_stream(struct yk_draft *draft, const struct yk_options *options, bool is_external,
                        struct yk_refusal *why)
 {
@@ -66,16 +60,15 @@ static bool set_stream(struct yk_draft *draft, const struct yk_options *options,
                              : YK_REDACTED(options->stream),
                          problem);
     }
-    json_object_del(media_of(draft), "sender");
-    json_object_del(media_of(draft), "rtp");
-    json_object_update_new(media_of(draft), yk_stream_url_media(&url));
+    json_object_del(yk_node_media(draft->document), "sender");
+    json_object_del(yk_node_media(draft->document), "rtp");
+    json_object_update_new(yk_node_media(draft->document), yk_stream_url_media(&url));
     return true;
 }
 
 /* ---- the input */
 
-/* Returns the folder of this path that the agent's unit or its fence hides; NULL: none. */
-static const char *hidden_folder(const char *path)
+const char *yk_hidden_folder(const char *path)
 {
     static const char *const hidden[] = {"/home",    "/root",        "/tmp",
                                          "/var/tmp", YK_SITE_FOLDER, YK_STATE_DIRECTORY};
@@ -102,10 +95,10 @@ static void warn_if_unreadable(const char *path)
     char target[PATH_MAX];
     int mode = is_folder(path) ? R_OK | X_OK : R_OK;
 
-    if (realpath(path, target) != NULL && hidden_folder(target) != NULL) {
+    if (realpath(path, target) != NULL && yk_hidden_folder(target) != NULL) {
         yk_print_error("warning: %s leads to %s, which the service cannot access; move the files "
                        "to a folder such as /srv/media",
-                       path, hidden_folder(target));
+                       path, yk_hidden_folder(target));
         return;
     }
     yk_owner_begin();
@@ -125,11 +118,11 @@ static bool check_path(const struct yk_source_kind *kind, const char *path, stru
                                                       : "connect the device or check the path") ||
                yk_mark_plain(why);
     }
-    if (hidden_folder(path) != NULL) {
+    if (yk_hidden_folder(path) != NULL) {
         return yk_refuse(
             why, YK_EXIT_CONFIG,
             "--from: the encoder cannot access %s; move the files to a folder such as /srv/media",
-            hidden_folder(path));
+            yk_hidden_folder(path));
     }
     if (kind->type == YK_SOURCE_FILE) { /* the unit grants access to devices */
         warn_if_unreadable(path);
@@ -137,8 +130,9 @@ static bool check_path(const struct yk_source_kind *kind, const char *path, stru
     return true;
 }
 
-static bool check_input(const char *from, struct yk_refusal *why)
+static bool check_input(const char *typed, struct yk_refusal *why)
 {
+    const char *from = YK_INPUT_OF(typed);
     struct yk_encoder_settings settings;
     struct yk_stream_url stream;
 
@@ -203,7 +197,7 @@ static bool set_input(struct yk_draft *draft, struct yk_encoder_settings *settin
     from = from != NULL ? trim_url(trimmed, from) : NULL;
     if (!yk_ask_checked(&from, "Input (" YK_SOURCE_FORMS ")", "test",
                         "--stream, or --from with " YK_SOURCE_FORMS, check_input, why) ||
-        !yk_encoder_config_source(settings, from, "--from", why)) {
+        !yk_encoder_config_source(settings, YK_INPUT_OF(from), "--from", why)) {
         return false;
     }
     draft->source = settings->kind;
@@ -345,10 +339,10 @@ static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settin
         drop(draft->driver, "max_pixels");
     }
     if (draft->before != NULL && yk_source_before(draft) == NULL && settings.kind != NULL) {
-        drop(media_of(draft), "sender");
-        drop(media_of(draft), "rtp");
-        drop(media_of(draft), "program");
-        drop(media_of(draft), "language");
+        drop(yk_node_media(draft->document), "sender");
+        drop(yk_node_media(draft->document), "rtp");
+        drop(yk_node_media(draft->document), "program");
+        drop(yk_node_media(draft->document), "language");
     }
 }
 
@@ -449,7 +443,7 @@ static bool set_ttl(struct yk_draft *draft, const char *text, struct yk_refusal 
                          "the number of routers on the way, such as 8",
                          text);
     }
-    json_object_set_new(media_of(draft), "ttl", json_integer(ttl));
+    json_object_set_new(yk_node_media(draft->document), "ttl", json_integer(ttl));
     return true;
 }
 
@@ -482,7 +476,7 @@ bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
     draft->needs_group =
         draft->before == NULL ? options->stream == NULL : yk_option_is_reset(options, "--stream");
     if (yk_option_is_reset(options, "--ttl")) {
-        json_object_del(media_of(draft), "ttl");
+        json_object_del(yk_node_media(draft->document), "ttl");
     }
     if (options->stream != NULL && !set_stream(draft, options, is_external, why)) {
         return false;
@@ -496,7 +490,7 @@ bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
     if (is_external) {
         json_object_del(draft->driver, "source");
         drop_stale(draft, settings, options);
-        return apply_all(draft, media_of(draft), &settings, options, why);
+        return apply_all(draft, yk_node_media(draft->document), &settings, options, why);
     }
     if (options->from == NULL && stored != NULL) { /* its device may be unplugged just now */
         draft->source = yk_source_before(draft);

@@ -11,3 +11,5 @@ bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
 const struct yk_source_kind *yk_source_before(const struct yk_draft *draft);
 /* Shortens the URL and says so, because the output of a dry run ends up in logs and bug reports. */
 void yk_source_redact_url(json_t *driver);
+/* Returns the folder of this path that the agent's unit or its fence hides; NULL: none. */
+const char *yk_hidden_folder(const char *path);
