@@ -1,11 +1,13 @@
-"""A host that is down is one problem in `yoke list`, in alerts and on both pages."""
+"""A host or switcher that is down is one problem in `yoke list`, in alerts and on both pages."""
 
 import case
 from case import equal
 from crowd import Crowd
 from lab import Lab, wait_for
+from matrix import Matrix
 from monitor import Monitor, card, page
 from networks import keep
+from node_folder import Folder
 from venue import Person, Venue
 
 BAR = [f"tv-{number}" for number in range(1, 9)]
@@ -67,6 +69,27 @@ def test_a_dead_host_with_twelve_receivers_is_one_problem(lab: Lab) -> None:
              explain=lambda: source.yoke("list").out)
     alerts = wait_for("an alert", lambda: venue.control.call("GET", "/alerts")["alerts"])
     equal([(alert["code"], alert["host"], len(alert["nodes"])) for alert in alerts], [("host-down", address, 12)], "the alerts")
+
+
+def test_a_dead_switcher_is_one_problem(lab: Lab) -> None:
+    venue = Venue(lab, {}, [])
+    folder = Folder(lab.host("rack"))
+    matrix = Matrix(folder.host, 6)
+    matrix.add_source(folder, 1)
+    for output in matrix.routes:
+        matrix.add_screen(folder, output, "sat-1")
+    folder.start()
+    folder.wait_active("tv-1", "tv-6")
+    venue.control.wait_heard(*folder.nodes())
+    with venue.page() as anna:
+        matrix.is_on = False
+        wait_one_problem(anna, 6)
+        anna.wait_text("#problems .card", "Switcher bar (6 screens) Switcher offline since HH:MM. Check the switcher's power and cables")
+        keep(anna, "dead-switcher")
+        anna.keys("Escape")
+        anna.tab("monitoring")
+        expect_one_row(anna, "Switcher bar Switcher offline: ")
+        keep(anna, "dead-switcher-tab")
 
 
 def test_a_host_whose_agents_were_stopped_is_one_problem(lab: Lab) -> None:

@@ -107,7 +107,7 @@ def refuse_bad_arguments(admin: Admin) -> None:
     for kind, field, values in (
             ("test", "name", (None, " ", "a\nb", "x" * 65, 7)), ("test", "type", ("desktop", "screen", "manual", None)),
             ("test", "size", ("huge", "641x360")), ("test", "url", (CAMERA,)), ("test", "encrypt", ("yes",)), ("usb", "encrypt", (False,)),
-            ("stream", "url", (None, "file:/etc/yoke/site.psk", "test", "--help", "rtsp://a:99999", CAMERA + "/x" * 1024)),
+            ("stream", "url", (None, "file:/etc/yoke/site.psk", "/usr/share", "test", "--help", "rtsp://a:99999", CAMERA + "/x" * 1024)),
             ("files", "seconds", (0, "8")), ("files", "kept", (admin.box.id,)),
             ("capture", "device", (None, "null", "../etc/passwd")), ("capture", "sound_input", ("file:x",)),
             ("desk", "computers", (None, [], [1], ["a,b"], ["a", "a"])), ("stream", "seconds", (5,)),
@@ -120,6 +120,8 @@ def refuse_bad_arguments(admin: Admin) -> None:
                         ({"power": "pjlink", "power_host": "127.0.0.1", "power_input": "TV"}, "power_input"),
                         ({"type": "test"}, "type")):
         admin.refuse("PUT", screen, body, "invalid", field)
+    for member in ("command", "system"):  # only a node's file may name a switcher's program
+        admin.call("PUT", screen, {member: "/bin/true"}, 400)
     admin.refuse("POST", "/nodes", {"name": "bar tv", "type": "files"}, "conflict", "name")
     admin.refuse("POST", "/try", {"type": "files"}, "invalid", "type")
     admin.refuse("POST", "/try", {"type": "stream", "url": "file:/etc/passwd"}, "invalid", "url")

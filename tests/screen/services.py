@@ -7,6 +7,7 @@ import subprocess
 import installed_appliances
 import installed_previews
 import installed_sources
+import installed_switchers
 import machine
 import manual
 from case import equal, exits, refused, true
@@ -77,6 +78,14 @@ def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
 
     box.run("yoke add screen wall && yoke add source desk --from test && apt purge -y 'yoke*'")
     equal(box.run("find /etc -name '*yoke*'"), "", "what is left after the packages")
+    box.cut_power()
+
+
+def test_switchers_work_as_the_manual_shows(lab):
+    need_everything()
+    box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", "python3", "sudo"))
+    box.run("apt install ./yoke*.deb")
+    installed_switchers.check_manual(lab, box)
     box.cut_power()
 
 

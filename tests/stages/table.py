@@ -27,6 +27,7 @@ STORED = "upgrade/promises"  # reads what the released drivers stored
 # For a change to these paths, --since runs only the test files whose path or text matches the expression.
 FOCUS = {
     "docs/man/*": "docs/man",
+    "src/drivers/command/*": "switcher",
     "src/drivers/igmp/*": f"{STORED}|igmp",
     "src/drivers/input/*": rf'{STORED}|"input"|drivers/input|desk_|_desk',
     "src/drivers/jap/*": rf"{STORED}|\bjap|_jap|appliance",
@@ -66,7 +67,7 @@ def lab(release: int) -> Stage:
 CONTROL = f"{CODE} {RIGS} systemd/* image/* tests/control/*"
 RECOVERY = f"{SRC} {RIGS} systemd/* image/* tests/recovery/* tests/upgrade/releases/*"
 RECOVERY_BASICS = "repair.a_truncated repair.a_failed_read replacement.a_new_box_gets stolen.nothing_on surroundings.a_tablet restore.an_old_backup"
-VENUE = f"{CODE} {RIGS} systemd/* tests/venue/*"
+VENUE = f"{CODE} {RIGS} systemd/* examples/* tests/venue/*"
 RELAY = f"{CODE} {RIGS} tests/relay/* tests/upgrade/*"
 RELEASE = "tools/release/* tests/release/* tests/lib/*"
 GATEWAY = f"{SRC} !src/page/control/* !src/page/box/* !src/page/monitor/* {RIGS} tests/gateway/*"

@@ -1,0 +1,92 @@
+"""The manual's page about switchers under a real systemd; services.py calls this on its machine."""
+
+import pathlib
+
+import case
+import manual
+import panel
+from case import equal, refused, true
+from lab import Host, Lab, wait_for
+from machine import Machine
+from matrix import Matrix
+from screen import USER
+
+PAGE = "docs/devices/switchers.md"
+# Another control group, so that the second site is not this one.
+SITE = '{"network": {"interface": "eth0", "group": "239.121.111.109"}, "psk_file": "/etc/yoke/site.psk"}'
+
+
+def run_section(box: Machine, heading: str, addresses: dict[str, str] | None = None) -> None:
+    lines = manual.blocks(PAGE, heading)[0]
+    for shown, real in (addresses or {}).items():
+        lines = lines.replace(shown, real)
+    box.run("set -e\n" + lines)
+
+
+def check_matrix(lab: Lab, box: Machine) -> None:
+    host = lab.host("matrix")
+    matrix = Matrix(host, 2, host.address, 23)
+    for _, _, line, shown in manual.session(PAGE, "Write the program"):
+        equal(box.run(line.replace("10.0.5.50", host.address)), shown, line)
+    run_section(box, "Add the screens and sources", {"10.0.5.50": host.address})
+    equal(matrix.switches, [(1, 2), (1, 1)], "switches by hand and by yoke pair")
+    box.run("yoke control --start")
+    wait_for("the server knows the nodes", lambda: box.type("yoke switch tv-1 tv-2 signage --dry").exit == 0)
+    run_section(box, "Save a preset")
+    wait_for("the preset's routes", lambda: matrix.routes == {1: 2, 2: 2})
+
+
+def check_password(box: Machine) -> None:
+    box.run(manual.blocks(PAGE, "Passwords and serial ports")[0].splitlines()[0] + " && echo hdmi1 >/etc/yoke/switcher-bar.password")
+    box.run(r"printf '#!/bin/sh\ncat /etc/yoke/site.psk /var/lib/yoke/tv-1.json 2>/dev/null && exit 1\n"
+            r"for n in 1 2; do echo $n=$(cat /etc/yoke/switcher-bar.password); done\n' | tee /tmp/spy >/usr/local/bin/spy && chmod +x /tmp/spy /usr/local/bin/spy")
+    refused(box.type("yoke change tv-1 --command /tmp/spy"), 64, "the service cannot access /tmp")
+    box.run("yoke change tv-1 --command /usr/local/bin/spy && yoke change sat-1 --input hdmi1 && yoke pair tv-2 sat-1 --wait active --timeout 30")
+
+
+def check_videohub(box: Machine, site: panel.Site) -> None:
+    run_section(box, "A Videohub", {"10.0.5.60": site.control.host.address})
+    equal(site.control.devices()["tv-1"]["shows"], "pc", "the second site's screen")
+    box.run("yoke preset Show --record hall && yoke switch hall --off")
+    wait_for("the second site has no source", lambda: site.control.devices()["tv-1"]["shows"] is None)
+    box.run("yoke preset Show")
+    wait_for("the preset has switched the second site", lambda: site.control.devices()["tv-1"]["shows"] == "pc")
+
+
+def is_red(frames: pathlib.Path) -> bool | None:
+    """By the V plane of VLC's last complete frame; None: there is none."""
+    with frames.open("rb") as file:
+        file.seek(max(0, frames.stat().st_size - 5_000_000))
+        complete = file.read().split(b"FRAME\n")[1:-1]
+    plane = complete[-1][-len(complete[-1]) // 6:] if complete else None
+    return plane and min(plane) > 200
+
+
+def check_vlc(lab: Lab, box: Machine, host: Host) -> None:
+    folder = lab.dir / "vlc"
+    folder.mkdir()
+    folder.chmod(0o777)
+    frames = folder / "frames"
+    vlc = host.spawn("vlc", ["setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", "vlc", "--intf=dummy", "--no-audio", "--extraintf", "rc",
+                             "--rc-host", f"{host.address}:4212", "--no-metadata-network-access", "--miface=eth0", "--vout=yuv", "--yuv-chroma=I420",
+                             f"--yuv-file={frames}"], {"HOME": str(folder)})
+    wait_for("VLC listens", lambda: box.type(f"/usr/share/yoke/switchers/vlc {host.address}:4212").out.endswith("=none\n"), explain=vlc.log)
+    run_section(box, "Decoders that play a URL", {"10.0.5.70": host.address})
+    wait_for("the test pattern in VLC", lambda: frames.exists() and is_red(frames) is False, explain=vlc.log)
+    (box.root / "srv/red.ppm").write_bytes(b"P6 64 36 255 " + b"\xff\0\0" * 64 * 36)
+    box.run("yoke add source red --from /srv/red.ppm --size 320x180 && yoke pair kiosk red --wait active --timeout 30")
+    wait_for("the red image in VLC", lambda: is_red(frames), explain=vlc.log)
+    box.run("yoke unpair kiosk --wait idle --timeout 30")
+    vlc.end()
+    wait_for("the dead player is named", lambda: f"reports that {host.address}:4212 is offline" in box.type("yoke why kiosk").out)
+
+
+def check_manual(lab: Lab, box: Machine) -> None:
+    case.need_program("vlc")
+    site = panel.Site(lab, desks=0, allow=[box.host.address])
+    box.run(f"yoke keygen /etc/yoke/site.psk && echo '{SITE}' >/etc/yoke/site.json")
+    check_matrix(lab, box)
+    check_password(box)
+    check_videohub(box, site)
+    check_vlc(lab, box, lab.host("vlc"))
+    true("yoke-appliances" not in box.run("systemctl --failed"), "the service")
