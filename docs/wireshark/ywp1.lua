@@ -61,6 +61,7 @@ local words = {
     ["network"] = "a relay names its network and those that it hears",
     ["removed"] = "a tool has removed a node from its host",
     ["cannot-save"] = "a node cannot announce itself because it cannot save its state",
+    ["announce"] = "a tool asks a node to announce itself early",
   },
 }
 

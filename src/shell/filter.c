@@ -109,7 +109,7 @@ static bool read_event_target(const struct yk_frame *frame, struct yk_id *target
 
     return frame->type == YK_TYPE_EVT && frame->as.evt.event == YK_EVENT_SET
                ? yk_set_event_read(frame->as.evt.detail, target, &settings)
-               : yk_removed_event_read(frame, target);
+               : yk_removed_event_read(frame, target) || yk_announce_event_read(frame, target);
 }
 
 bool yk_filter_read(struct yk_filter *filter, struct yk_slice bytes, struct yk_address from,

@@ -11,7 +11,7 @@
 static const struct checker *const checkers[] = {
     &check_sequence, &check_durable,    &check_barrier,  &check_hostile, &check_route,
     &check_retry,    &check_reissue,    &check_traffic,  &check_bounds,  &check_converge,
-    &check_observer, &check_key_frames, &check_settings, &check_walls,
+    &check_observer, &check_key_frames, &check_settings, &check_walls,   &check_announce,
 };
 #define CHECKERS (sizeof checkers / sizeof *checkers)
 

@@ -48,6 +48,7 @@ extern const struct checker check_converge;
 extern const struct checker check_observer;
 extern const struct checker check_settings;
 extern const struct checker check_walls;
+extern const struct checker check_announce;
 
 struct checks *checks_make(const struct world *world);
 void checks_free(struct checks *checks);

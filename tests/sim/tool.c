@@ -4,12 +4,14 @@
 #include <string.h>
 
 #include "core/wire/json.h"
+#include "core/wire/node_event.h"
 #include "sim/check.h"
 #include "sim/world.h"
 
 #define RETRY_MIN (10 * YK_MS)
 #define RETRY_MAX (250 * YK_MS)
 #define LISTENS (2600 * YK_MS)
+#define ASKS_APART (300 * YK_MS)
 #define GIVES_UP (5 * YK_SECOND)
 
 static struct yk_id producer_of(struct world *world, const struct tool *tool, uint32_t producer)
@@ -56,6 +58,7 @@ struct tool *tool_start(struct world *world, const struct item *item)
 {
     struct tool *tool;
     char author[YK_ID_MAX];
+    int64_t wall;
 
     if (world->tool_count == world->tool_capacity) {
         return NULL;
@@ -66,6 +69,8 @@ struct tool *tool_start(struct world *world, const struct item *item)
         world->first_active_tool++;
     }
     tool->host = (uint32_t)dice_below(&tool->dice, world->agent_count);
+    wall = clock_wall(&world->agents[tool->host].clock, world->now);
+    tool->seq = wall > 0 ? (uint64_t)wall : 1;
     tool->consumer = item->who;
     tool->care = (unsigned)item->y;
     tool->intent.op = item->x == PLAN_UNPAIR ? YK_OP_UNPAIR : YK_OP_PAIR;
@@ -76,6 +81,8 @@ struct tool *tool_start(struct world *world, const struct item *item)
         world_id((tool->care & PLAN_LEGACY) != 0 ? "legacy-author" : author);
     tool->phase = TOOL_LISTENS;
     tool->act_at = world->now + ((tool->care & PLAN_BLIND) != 0 ? 0 : LISTENS);
+    tool->asks = (unsigned)dice_below(&tool->dice, 2) * 3; /* released tools never ask */
+    wake(world, tool, 0);
     wake(world, tool, tool->act_at - world->now);
     return tool;
 }
@@ -87,6 +94,7 @@ void tool_flood(struct world *world, const struct item *item)
 
     if (tool != NULL) {
         tool->floods = (unsigned)item->x;
+        tool->floods_requests = dice_chance(&tool->dice, 300);
     }
 }
 
@@ -179,43 +187,52 @@ static void send_intent(struct world *world, struct tool *tool)
     network_send(world, sent);
     archive_add(&world->archive, sent);
     sent_release(sent);
-    tool->tries++;
 }
 
-static void send_set_event(struct world *world, struct tool *tool, struct yk_settings *rest)
+static void send_event(struct world *world, struct tool *tool, enum yk_event event,
+                       struct yk_slice detail)
 {
     const struct agent *host = &world->agents[tool->host];
     struct yk_frame frame = {.type = YK_TYPE_EVT, .origin = tool->id, .seq = ++tool->seq};
-    uint8_t detail[YK_FRAME_MAX], bytes[YK_FRAME_MAX];
+    uint8_t bytes[YK_FRAME_MAX];
     struct sent *sent;
 
     frame.ts_ms = clock_wall(&host->clock, world->now) / (int64_t)YK_MS;
-    frame.as.evt.event = YK_EVENT_SET;
-    frame.as.evt.detail =
-        (struct yk_slice){detail, yk_set_event_next(&tool->intent.consumer, rest, detail)};
+    frame.as.evt = (struct yk_evt){.event = event, .detail = detail};
     sent = sent_make(&host->keys, tool->number, ++world->sent_count,
                      (struct yk_slice){bytes, yk_frame_encode(&frame, &host->keys.auth, bytes)});
-    check_that(world, sent != NULL, "encodes", NULL, "a set event does not fit a frame");
+    check_that(world, sent != NULL, "encodes", NULL, "a tool's event does not fit a frame");
     network_send(world, sent);
     archive_add(&world->archive, sent);
     sent_release(sent);
 }
 
+/* Asks both nodes of the intent to announce themselves. */
+static void send_requests(struct world *world, struct tool *tool)
+{
+    const struct yk_id *nodes[] = {&tool->intent.consumer, &tool->intent.producer};
+    uint8_t detail[YK_FRAME_MAX];
+
+    for (size_t i = 0; i < 2 && nodes[i]->size > 0; i++) {
+        send_event(world, tool, YK_EVENT_ANNOUNCE, yk_node_event_write(nodes[i], NULL, detail));
+    }
+}
+
 static void send_settings(struct world *world, struct tool *tool)
 {
     struct yk_settings rest = tool->settings;
+    uint8_t detail[YK_FRAME_MAX];
 
     do {
-        send_set_event(world, tool, &rest);
+        size_t size = yk_set_event_next(&tool->intent.consumer, &rest, detail);
+
+        send_event(world, tool, YK_EVENT_SET, (struct yk_slice){detail, size});
     } while (yk_settings_written(&rest) != 0);
 }
 
 static void author(struct world *world, struct tool *tool)
 {
-    int64_t wall = clock_wall(&world->agents[tool->host].clock, world->now);
-
     tool->intent.version.n = tool->known_n < YK_INT_MAX ? tool->known_n + 1 : YK_INT_MAX;
-    tool->seq = wall > 0 ? (uint64_t)wall : 1;
     tool->has_settings =
         settings_draw(world, &tool->dice, &world->agents[tool->host],
                       &world->agents[tool->consumer], &tool->intent.version, &tool->settings);
@@ -238,6 +255,11 @@ static void decide(struct world *world, struct tool *tool)
 
 void tool_go_on(struct world *world, struct tool *tool)
 {
+    if (tool->phase == TOOL_LISTENS && tool->asks > 0) {
+        tool->asks--;
+        send_requests(world, tool);
+        wake(world, tool, ASKS_APART);
+    }
     if (tool->phase == TOOL_DONE || world->now < tool->act_at) {
         return;
     }
@@ -255,7 +277,12 @@ void tool_go_on(struct world *world, struct tool *tool)
     if (tool->has_settings && tool->floods == 0) {
         send_settings(world, tool);
     }
-    send_intent(world, tool);
+    if (tool->floods_requests) {
+        send_requests(world, tool);
+    } else {
+        send_intent(world, tool);
+    }
+    tool->tries++;
     tool->wait = tool->floods > 0 ? YK_MS : tool->wait;
     tool->act_at = world->now + tool->wait;
     wake(world, tool, tool->wait);

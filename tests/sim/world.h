@@ -112,7 +112,9 @@ struct tool {
     uint64_t known_n, seq;
     uint64_t act_at, give_up_at, wait;
     unsigned tries;
-    unsigned floods; /* number of intents to send without regard to answers */
+    unsigned floods;      /* number of intents to send without regard to answers */
+    bool floods_requests; /* it sends as many requests to announce instead */
+    unsigned asks;        /* how often it still sends such requests while it listens */
     bool answered, applied;
     bool must_be_answered; /* no fault can prevent an answer */
     struct dice dice;

@@ -22,6 +22,9 @@
 
 /* the shortest time between two announcements, when one is sent early */
 #define YK_CATCH_UP (250 * YK_MS)
+/* Early announcements in a row on request. Together with those after a return of the network, they
+ * stay below the row that released snoopers report as `cadence-fast`. */
+#define YK_REQUESTED_MAX 5
 
 /* After its network returned, a node sends this many early announcements, the first after a random
  * delay. A node that has an intent which this one missed then offers it. Several are needed because
@@ -90,6 +93,7 @@ struct yk_node {
     yk_time announced_at;
     /* early announcements still to send after the network returned */
     unsigned return_announces_left;
+    unsigned requested;    /* early announcements on request since a regular interval or a commit */
     uint64_t own_received; /* our own frames, looped back by the kernel */
     yk_time drops_due; /* when to report the drop counters; YK_TIME_NEVER: they did not change */
     yk_time drops_reported_at;
@@ -159,6 +163,8 @@ bool yk_node_is_clock_ahead(const struct yk_node *node);
 yk_time yk_node_return_time(const struct yk_node *node, yk_time among_few);
 /* Moves the next announcement forward to `due`, but not closer than YK_CATCH_UP to the last one. */
 void yk_node_announce_by(struct yk_node *node, yk_time due);
+/* Announces early for a tool, unless that has happened too often in a row. */
+void yk_node_announce_on_request(struct yk_node *node);
 /* Asks the producer for a key frame, in an early announcement (docs/protocol.md#key-frames). */
 void yk_node_request_key_frame(struct yk_node *node);
 /* When the next announcement or report of drop counters is due. */

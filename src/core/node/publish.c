@@ -183,6 +183,9 @@ static void announce(struct yk_node *node)
                                node->outbox.now,
                                yk_rng_between(&node->rng, YK_REISSUE_MIN, YK_REISSUE_MAX));
     }
+    if (node->outbox.now >= node->announced_at + YK_ANN_INTERVAL - YK_ANN_INTERVAL / 4) {
+        node->requested = 0;
+    }
     node->announced_at = node->outbox.now;
     node->marked_seq = node->outbox.sequence.next;
     node->announce_due = node->outbox.now + until_next(node);
@@ -194,6 +197,16 @@ void yk_node_announce_by(struct yk_node *node, yk_time due)
 
     due = due > earliest ? due : earliest;
     node->announce_due = due < node->announce_due ? due : node->announce_due;
+}
+
+void yk_node_announce_on_request(struct yk_node *node)
+{
+    yk_time due = node->announce_due;
+
+    if (node->requested < YK_REQUESTED_MAX) {
+        yk_node_announce_by(node, node->outbox.now);
+        node->requested += node->announce_due != due;
+    }
 }
 
 void yk_node_request_key_frame(struct yk_node *node)

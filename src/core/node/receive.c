@@ -40,6 +40,7 @@ void yk_node_commit(struct yk_node *node, const struct yk_intent *intent)
                            settings->tile_version.n >= node->consumer.pairing.version.n;
 
     node->return_announces_left = 0; /* it has received what it missed */
+    node->requested = 0;
     yk_node_pin(node, &pairing.producer);
     yk_consumer_commit(&node->consumer, &pairing, &node->site.peers, &node->outbox);
     if (may_change_tile) {
@@ -297,6 +298,15 @@ static void on_removed(struct yk_node *node, const struct yk_frame *frame)
     }
 }
 
+static void on_announce_request(struct yk_node *node, const struct yk_frame *frame)
+{
+    struct yk_id asked;
+
+    if (yk_announce_event_read(frame, &asked) && yk_id_equal(&asked, &node->options.id)) {
+        yk_node_announce_on_request(node);
+    }
+}
+
 static void handle(struct yk_node *node, const struct yk_frame *frame,
                    const struct yk_peer_change *change)
 {
@@ -326,6 +336,8 @@ static void handle(struct yk_node *node, const struct yk_frame *frame,
             yk_node_on_set_event(node, frame);
         } else if (frame->as.evt.event == YK_EVENT_REMOVED) {
             on_removed(node, frame);
+        } else if (frame->as.evt.event == YK_EVENT_ANNOUNCE) {
+            on_announce_request(node, frame);
         }
         break;
     case YK_TYPE_NONE:

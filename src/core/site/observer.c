@@ -130,9 +130,9 @@ static void on_event(struct yk_observer *observer, const struct yk_peer *peer,
     }
 }
 
-static bool is_periodic(enum yk_event event)
+static bool is_routine(enum yk_event event)
 {
-    return event == YK_EVENT_NETWORK || event == YK_EVENT_CANNOT_SAVE;
+    return event == YK_EVENT_NETWORK || event == YK_EVENT_CANNOT_SAVE || event == YK_EVENT_ANNOUNCE;
 }
 
 static void record(struct yk_observer *observer, const struct yk_received_frame *received,
@@ -155,7 +155,7 @@ static void record(struct yk_observer *observer, const struct yk_received_frame 
     case YK_TYPE_EVT:
         if (peer->is_silenced) {
             add_change(observer, YK_CHANGE_LOST, &peer->peer->entry.id)->event = YK_EVENT_PEER_LOST;
-        } else if (!is_periodic(received->frame.as.evt.event)) {
+        } else if (!is_routine(received->frame.as.evt.event)) {
             on_event(observer, peer->peer, &received->frame);
         }
         break;

@@ -32,12 +32,22 @@ static bool is_event(const struct yk_frame *frame, enum yk_event event)
     return frame->type == YK_TYPE_EVT && frame->as.evt.event == event;
 }
 
-bool yk_removed_event_read(const struct yk_frame *frame, struct yk_id *node)
+static bool read_event(const struct yk_frame *frame, enum yk_event event, struct yk_id *node)
 {
     struct yk_json json;
 
-    return is_event(frame, YK_EVENT_REMOVED) &&
-           yk_json_index_canonical(&json, frame->as.evt.detail) && read_node(&json, 0, node);
+    return is_event(frame, event) && yk_json_index_canonical(&json, frame->as.evt.detail) &&
+           read_node(&json, 0, node);
+}
+
+bool yk_removed_event_read(const struct yk_frame *frame, struct yk_id *node)
+{
+    return read_event(frame, YK_EVENT_REMOVED, node);
+}
+
+bool yk_announce_event_read(const struct yk_frame *frame, struct yk_id *node)
+{
+    return read_event(frame, YK_EVENT_ANNOUNCE, node);
 }
 
 bool yk_cannot_save_event_read(const struct yk_frame *frame, struct yk_decoder *decoder,

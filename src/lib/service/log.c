@@ -259,6 +259,7 @@ static enum yk_log_level event_level(enum yk_event event)
     case YK_EVENT_NETWORK:
     case YK_EVENT_REMOVED:
     case YK_EVENT_CANNOT_SAVE:
+    case YK_EVENT_ANNOUNCE:
     case YK_NOTE_SETTINGS_APPLIED:
     case YK_NOTE_SETTINGS_RESENT:
     case YK_NOTE_PEER_NEW:

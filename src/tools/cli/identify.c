@@ -103,7 +103,10 @@ static void learn_named(struct run *run)
     yk_time until = run->context->joined + (run->context->is_complete ? 0 : YK_LISTEN_TIME);
 
     while (!knows_named(run) && yk_now() < until) {
-        yk_context_listen(run->context, until, NULL, NULL);
+        yk_time next = yk_transmitter_ask(&run->transmitter, run->options->words,
+                                          run->options->word_count, until);
+
+        yk_context_listen(run->context, next, NULL, NULL);
     }
 }
 

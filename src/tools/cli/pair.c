@@ -143,6 +143,10 @@ static void drive(struct run *run)
     yk_time next;
 
     while ((next = serve_all(run)) != YK_TIME_NEVER) {
+        if (!run->is_released) {
+            next = yk_transmitter_ask(&run->transmitter, run->options->words,
+                                      run->options->word_count, next);
+        }
         yk_context_listen(run->context, next, run, received);
     }
 }

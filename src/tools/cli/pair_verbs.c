@@ -41,7 +41,7 @@ const struct yk_verb yk_verb_pair = {
     .about = "Pairs a screen with a source, or a USB port with a USB device. Each argument is\n"
              "a node ID or a unique display name. The screen saves the pairing, so it survives\n"
              "a power failure. Nodes are looked up through a local agent; without one, the\n"
-             "command listens on the network for up to 2.6 s.\n"
+             "command asks them by ID, and listens for up to 2.6 s for a name or pattern.\n"
              "\n"
              "Up to 1000 screens can be switched at once; one result is printed per screen. A\n"
              "quoted pattern such as 'bar-*' selects the known screens that have a matching ID\n"

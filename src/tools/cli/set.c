@@ -64,7 +64,10 @@ static void learn(struct run *run)
     yk_time until = run->context->joined + (run->context->is_complete ? 0 : YK_LISTEN_TIME);
 
     while (!knows_enough(run) && yk_now() < until) {
-        yk_context_listen(run->context, until, NULL, NULL);
+        yk_time next =
+            yk_transmitter_ask(&run->transmitter, run->words.nodes, run->words.node_count, until);
+
+        yk_context_listen(run->context, next, NULL, NULL);
     }
 }
 

@@ -5,7 +5,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "core/wire/node_event.h"
+#include "core/wire/times.h"
+
 #define RANDOM_BYTES 8 /* in an id that we make: 16 hex digits */
+#define ASK_TIMES 3
+#define ASK_APART (300 * YK_MS) /* a node may take 250 ms to answer */
 
 bool yk_make_id(struct yk_id *id, const char *prefix, struct yk_refusal *why)
 {
@@ -64,4 +69,33 @@ void yk_transmitter_send_settings(struct yk_transmitter *transmitter, const stru
         frame.as.evt.detail = (struct yk_slice){detail, yk_set_event_next(node, &rest, detail)};
         yk_transmitter_send(transmitter, &frame);
     } while (yk_settings_written(&rest) != 0);
+}
+
+static void ask_node(struct yk_transmitter *transmitter, const char *word)
+{
+    struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_ANNOUNCE};
+    uint8_t detail[YK_FRAME_MAX];
+    struct yk_id id;
+
+    if (yk_id_parse(&id, yk_slice_of(word)) &&
+        !yk_peers_is_live(&transmitter->context->observer->site.peers, &id)) {
+        frame.as.evt.detail = yk_node_event_write(&id, NULL, detail);
+        yk_transmitter_send(transmitter, &frame);
+    }
+}
+
+yk_time yk_transmitter_ask(struct yk_transmitter *transmitter, const char *const *words,
+                           size_t count, yk_time until)
+{
+    if (transmitter->context->is_complete || transmitter->asked == ASK_TIMES) {
+        return until;
+    }
+    if (yk_now() >= transmitter->ask_at) {
+        for (size_t i = 0; i < count; i++) {
+            ask_node(transmitter, words[i]);
+        }
+        transmitter->asked++;
+        transmitter->ask_at = yk_now() + ASK_APART;
+    }
+    return yk_earlier(transmitter->ask_at, until);
 }

@@ -5,8 +5,10 @@
 
 struct yk_transmitter {
     struct yk_context *context;
-    uint64_t seq; /* the last sequence number used */
-    int error;    /* errno of the last send; 0: it succeeded */
+    uint64_t seq;   /* the last sequence number used */
+    int error;      /* errno of the last send; 0: it succeeded */
+    unsigned asked; /* how often yk_transmitter_ask has sent its events */
+    yk_time ask_at; /* when it may send them again */
 };
 
 /* Makes an unpredictable id "PREFIX-HEX". Returns false and fills `why` on an error. */
@@ -21,3 +23,8 @@ void yk_transmitter_send(struct yk_transmitter *transmitter, struct yk_frame *fr
 /* Sends a `set` event with the keys that have a stamp. */
 void yk_transmitter_send_settings(struct yk_transmitter *transmitter, const struct yk_id *node,
                                   const struct yk_settings *settings);
+/* Asks each node whose ID is among `words`, and which may only not be heard yet, to announce itself
+ * (docs/protocol.md#announce). To be called while waiting for them. Returns when to call it again,
+ * or `until` if that is earlier. */
+yk_time yk_transmitter_ask(struct yk_transmitter *transmitter, const char *const *words,
+                           size_t count, yk_time until);

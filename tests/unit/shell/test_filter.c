@@ -250,6 +250,8 @@ START_TEST(a_setting_reaches_its_target_and_those_who_could_resend_it)
     init();
     ck_assert(gets(&tv, "op", SET("tv")));
     ck_assert(!gets(&tv, "op", event(YK_EVENT_SET, "{}")));
+    ck_assert(gets(&tv, "op", event(YK_EVENT_ANNOUNCE, "{\"node\":\"tv\"}")));
+    ck_assert(!gets(&tv, "op", event(YK_EVENT_ANNOUNCE, "{\"node\":\"sky\"}")));
     ck_assert(gets(&sky, "op", SET("sky")));
     ck_assert(!gets(&sky, "op", SET("cam")));
     ck_assert(gets(&sky, "cam", producer()));

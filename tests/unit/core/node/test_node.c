@@ -568,6 +568,54 @@ START_TEST(producer_reports_its_drivers_health_and_retries)
 }
 END_TEST
 
+static void ask_to_announce(const char *detail)
+{
+    struct yk_frame frame = {.type = YK_TYPE_EVT,
+                             .as.evt = {.event = YK_EVENT_ANNOUNCE, .detail = yk_slice_of(detail)}};
+
+    rig_hear(&rig, "cli-1", &frame);
+}
+
+START_TEST(only_a_request_for_its_id_makes_a_node_announce_early)
+{
+    rig_start_paired(&rig);
+    rig_pass(&rig, 250 * YK_MS);
+    ask_to_announce("{\"node\":\"dec-2\"}");
+    ask_to_announce("{\"node\":[\"dec-1\"]}");
+    ask_to_announce("{}");
+    rig_expect(&rig, "");
+    ask_to_announce("{\"node\":\"dec-1\"}");
+    rig_expect(&rig, "ann active enc-1 7/op-a evidence=\"joined\"\n");
+    ask_to_announce("{\"node\":\"dec-1\"}");
+    rig_pass(&rig, 250 * YK_MS - 1);
+    rig_expect(&rig, "");
+    rig_pass(&rig, 1);
+    rig_expect_has(&rig, "ann active");
+}
+END_TEST
+
+/* Returns the number of announcements during so many requests, 10 ms apart. */
+static unsigned flood_with_requests(unsigned count)
+{
+    rig_forget(&rig);
+    for (unsigned i = 0; i < count; i++) {
+        ask_to_announce("{\"node\":\"dec-1\"}");
+        rig_pass(&rig, 10 * YK_MS);
+    }
+    return rig_count(&rig, "ann ");
+}
+
+START_TEST(five_requested_announcements_need_a_regular_interval_or_a_commit)
+{
+    rig_start_paired(&rig);
+    ck_assert_uint_eq(flood_with_requests(270), 5);
+    rig_intent(&rig, "dec-1", "enc-1", 8, "op-b");
+    ck_assert_uint_eq(flood_with_requests(270), 5);
+    rig_pass(&rig, YK_ANN_INTERVAL);
+    ck_assert_uint_ge(flood_with_requests(100), 4);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -601,6 +649,8 @@ int main(void)
         consumer_that_comes_a_day_later_converges_within_24_hours_and_not_after,
         producer_applies_no_intent_addressed_to_it,
         producer_reports_its_drivers_health_and_retries,
+        only_a_request_for_its_id_makes_a_node_announce_early,
+        five_requested_announcements_need_a_regular_interval_or_a_commit,
         NULL,
     };
 

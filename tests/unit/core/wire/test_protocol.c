@@ -62,7 +62,7 @@ END_TEST
 
 START_TEST(notes_have_words_but_are_no_events_of_the_wire)
 {
-    for (int note = YK_EVENT_CANNOT_SAVE + 1; note < YK_EVENT_END; note++) {
+    for (int note = YK_EVENT_ANNOUNCE + 1; note < YK_EVENT_END; note++) {
         const char *word = yk_event_name((enum yk_event)note);
 
         ck_assert_str_ne(word, "");
