@@ -64,10 +64,11 @@ def test_a_mixed_rack_is_imported_and_switches(lab: Lab) -> None:
     for name in working:
         requests = tvs[name].requests[seen[name]:]
         commands = [at for at, one in enumerate(requests) if re.fullmatch(rb"(channel -[va] )?1", one.body)]
-        equal(len(commands), 1 if name == "unified" else 2, f"commands to {name}")
+        tries = RECEIVERS[name][1] == UNCONFIRMED  # without a reading, command/channel and its identity check come first
+        equal(len(commands), 1 if name == "unified" else 2 + tries, f"commands to {name}")
         # A poll may come before or after. The identity check is first, and one reading is last.
         last = next(at for at, one in enumerate(requests) if at > commands[-1] and one.path != "/details/device")
-        true(last - commands[0] + 2 <= UNIFIED_REQUESTS + (-1 if name == "unified" else 2), f"{name}: {requests}")
+        true(last - commands[0] + 2 <= UNIFIED_REQUESTS + (-1 if name == "unified" else 2 + 2 * tries), f"{name}: {requests}")
     for tv in tvs.values():
         for before, request in itertools.pairwise(tv.requests):
             if request.path == "/command/cli":

@@ -182,13 +182,11 @@ enum yk_jap_sequel yk_jap_method_conclude(struct yk_jap_method *method, int want
     return yk_jap_method_may_assume(method, want) ? YK_JAP_ASSUME : YK_JAP_GIVE_UP;
 }
 
-void yk_jap_method_succeeded(struct yk_jap_method *method, bool is_parking)
+void yk_jap_method_succeeded(struct yk_jap_method *method)
 {
-    /* A device in Unified mode may decline the park channel alone. */
-    bool is_proven = yk_jap_method_has_reading(method) || (method->is_certain && !is_parking);
-
     method->refuses_audio = false;
-    if (is_flexible(method) && is_proven) {
+    /* A refusal proves nothing: a device in Unified mode may decline one switch. */
+    if (is_flexible(method) && yk_jap_method_has_reading(method)) {
         method->first = YK_JAP_ASK_VIDEO;
     }
 }

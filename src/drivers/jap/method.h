@@ -62,5 +62,5 @@ bool yk_jap_method_may_assume(const struct yk_jap_method *method, int want);
 enum yk_jap_sequel { YK_JAP_TRY_FLEXIBLE = 1, YK_JAP_ASSUME, YK_JAP_GIVE_UP };
 enum yk_jap_sequel yk_jap_method_conclude(struct yk_jap_method *method, int want, bool was_ok);
 /* End a switch. */
-void yk_jap_method_succeeded(struct yk_jap_method *method, bool is_parking);
+void yk_jap_method_succeeded(struct yk_jap_method *method);
 void yk_jap_method_failed(struct yk_jap_method *method);

@@ -301,7 +301,7 @@ static void report_decoder(struct yk_jap_tuner *tuner, yk_time now)
 static void arrived(struct yk_jap_tuner *tuner, yk_time now)
 {
     tuner->lost = tuner->check = tuner->is_retrying = false;
-    yk_jap_method_succeeded(&tuner->method, tuner->goal == YK_JAP_PARK);
+    yk_jap_method_succeeded(&tuner->method);
     if (!is_on_channel(tuner)) {
         tuner->arrived = now;
         tuner->channel_polls = 1; /* its status may still be that of the last channel */

@@ -187,6 +187,8 @@ static void expect_failure(void)
 static void check_working(bool is_confirmed)
 {
     unsigned sent = commands();
+    /* Without a reading, each switch tries command/channel first, after an identity check. */
+    unsigned tries = !is_confirmed && tuner.method.setting == YK_JAP_MODE_AUTO;
 
     expect_active(1004, 2004, is_confirmed);
     pass(300);
@@ -194,10 +196,10 @@ static void check_working(bool is_confirmed)
     expect_active(1004, 2004, is_confirmed);
     EXPECT(commands() == sent);
     for (unsigned channel = 0; channel < 3; channel++) { /* including the stale number */
-        EXPECT(switch_to(channel, channel) <= UNIFIED_REQUESTS + 2);
+        EXPECT(switch_to(channel, channel) <= UNIFIED_REQUESTS + 2 + 2 * tries);
         expect_active(channel, channel, is_confirmed);
     }
-    EXPECT(commands() == sent + 3 * 2);
+    EXPECT(commands() == sent + 3 * (2 + tries));
 
     device.is_away = true;
     pass(20);
@@ -503,11 +505,13 @@ START_TEST(a_switch_to_the_stale_number_replaces_an_unfinished_parking)
 }
 END_TEST
 
-START_TEST(a_unified_device_that_declined_its_first_parking_follows_the_next_switch)
+START_TEST(a_unified_device_that_declined_its_first_command_follows_the_next_switch)
 {
-    for (unsigned channel = 1; channel <= 2; channel++) { /* it has stayed on 1 */
+    for (unsigned i = 0; i < 4; i++) {
+        unsigned channel = 1 + i % 2; /* it has stayed on 1 */
+
         start((struct device){.shell = NOT_FOUND, .output = ALWAYS_OK}, YK_JAP_MODE_AUTO);
-        request(PARK);
+        request(i < 2 ? PARK : 9);
         pass(60);
         device.refusal = IS_UNIFIED;
         switch_to(channel, channel);
@@ -561,7 +565,7 @@ int main(void)
         a_transmitter_without_a_reading_is_unconfirmed_and_never_commanded,
         the_last_request_survives_a_restart_during_or_after_its_switch,
         a_switch_to_the_stale_number_replaces_an_unfinished_parking,
-        a_unified_device_that_declined_its_first_parking_follows_the_next_switch,
+        a_unified_device_that_declined_its_first_command_follows_the_next_switch,
         a_receiver_that_was_never_switched_gets_no_command_after_a_restart,
         another_reading_of_a_flexible_transmitter_is_only_a_warning,
         NULL};
