@@ -23,6 +23,9 @@ static const struct hint {
     {"version mismatch", false, "is unavailable: the service at %s is not usbipd; check the port"},
     {"tcp connect", false,
      "is unavailable: no connection to %s; check usbipd and the firewall on that host"},
+    {"not found for kernel", false,
+     "from %s cannot be imported: this host has no usbip for its kernel; run apt install "
+     "linux-tools-$(uname -r)"},
     {"record connection", false,
      "from %s was imported but not recorded: cannot write to /var/run/vhci_hcd; free some space "
      "there"},

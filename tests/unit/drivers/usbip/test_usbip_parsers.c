@@ -349,6 +349,8 @@ START_TEST(what_usbip_says_is_told_with_what_helps)
     expect_words("usbip: error: USBIP Kernel and tool version mismatch: 26725 273:\n"
                  "usbip: error: Attach Request for 1-1 failed - Request Completed Successfully\n",
                  "is not usbipd");
+    expect_words("WARNING: usbip not found for kernel 6.8.0-50\n\n    linux-cloud-tools-generic\n",
+                 "this host has no usbip for its kernel");
     expect_words("usbip: error: record connection\n", "was imported but not recorded");
     expect_words("usbip: error: import device\n", "run as root");
 }
