@@ -39,16 +39,37 @@ static const struct yk_verb verb_complete = {
 };
 
 static const struct yk_verb *const verbs[] = {
-    &yk_verb_scan,   &yk_verb_add,      &yk_verb_change,  &yk_verb_adopt,    &yk_verb_replace,
-    &yk_verb_remove, &yk_verb_invite,   &yk_verb_join,    &yk_verb_pair,     &yk_verb_unpair,
-    &yk_verb_set,    &yk_verb_list,     &yk_verb_why,     &yk_verb_identify, &yk_verb_snoop,
-    &yk_verb_switch, &yk_verb_undo,     &yk_verb_preset,  &yk_verb_salvo,    &yk_verb_lock,
-    &yk_verb_link,   &yk_verb_unlink,   &yk_verb_log,     &yk_verb_account,  &yk_verb_schedule,
-    &yk_verb_alert,  &yk_verb_previews, &yk_verb_control, &yk_verb_agent,    &yk_verb_screen,
-    &yk_verb_relay,  &yk_verb_box,      &yk_verb_keygen,  &yk_verb_report,   &yk_verb_version,
+    &yk_verb_list,     &yk_verb_pair,   &yk_verb_unpair,   &yk_verb_set,    &yk_verb_why,
+    &yk_verb_identify, &yk_verb_add,    &yk_verb_change,   &yk_verb_remove, &yk_verb_scan,
+    &yk_verb_replace,  &yk_verb_keygen, &yk_verb_invite,   &yk_verb_join,   &yk_verb_box,
+    &yk_verb_control,  &yk_verb_switch, &yk_verb_undo,     &yk_verb_preset, &yk_verb_salvo,
+    &yk_verb_schedule, &yk_verb_lock,   &yk_verb_link,     &yk_verb_unlink, &yk_verb_adopt,
+    &yk_verb_account,  &yk_verb_alert,  &yk_verb_previews, &yk_verb_log,    &yk_verb_agent,
+    &yk_verb_screen,   &yk_verb_relay,  &yk_verb_snoop,    &yk_verb_report, &yk_verb_version,
     &verb_complete,
 };
 #define VERB_COUNT (sizeof verbs / sizeof verbs[0])
+
+/* A group of the help goes from its first verb to that of the next. */
+static const struct {
+    const struct yk_verb *first;
+    const char *title;
+} groups[] = {
+    {&yk_verb_list, "Switch and check screens"},
+    {&yk_verb_add, "Set up nodes and hosts"},
+    {&yk_verb_control, "With the control server (web UI, presets, schedules)"},
+    {&yk_verb_agent, "Services and diagnostics"},
+};
+
+/* What other programs call a verb. */
+static const struct {
+    const char *word;
+    const struct yk_verb *verb;
+} synonyms[] = {
+    {"status", &yk_verb_list}, {"ls", &yk_verb_list},       {"show", &yk_verb_list},
+    {"rm", &yk_verb_remove},   {"delete", &yk_verb_remove}, {"create", &yk_verb_add},
+    {"edit", &yk_verb_change}, {"play", &yk_verb_pair},     {"connect", &yk_verb_pair},
+};
 
 static int run_complete(const struct yk_options *options)
 {
@@ -61,17 +82,25 @@ static void print_help(FILE *out)
                  "\n"
                  "Route HDMI and USB sources to screens over an IP network.\n"
                  "\n"
-                 "Commands:\n");
+                 "To show a test pattern on this host's display:\n"
+                 "  $ sudo yoke add screen tv\n"
+                 "  $ sudo yoke add source pattern --from test\n"
+                 "  $ sudo yoke pair tv pattern\n");
     for (size_t i = 0; i < VERB_COUNT; i++) {
         char left[64];
 
+        for (size_t j = 0; j < sizeof groups / sizeof groups[0]; j++) {
+            if (groups[j].first == verbs[i]) {
+                fprintf(out, "\n%s:\n", groups[j].title);
+            }
+        }
         snprintf(left, sizeof left, "%s %s", verbs[i]->name, verbs[i]->words);
         if (verbs[i]->summary != NULL) {
             fprintf(out, "  %-28s %s\n", left, verbs[i]->summary);
         }
     }
     fprintf(out, "\n"
-                 "Run \"yoke COMMAND --help\" for details.\n");
+                 "Run \"yoke help COMMAND\" for details.\n");
 }
 
 /* Replaces this process with the verb's program: the one in the same folder, so that a build
@@ -105,6 +134,9 @@ static int refuse_verb(const char *name)
         known[i] = verbs[i]->name;
     }
     nearest = yk_nearest(name, known, VERB_COUNT);
+    for (size_t i = 0; i < sizeof synonyms / sizeof synonyms[0]; i++) {
+        nearest = strcmp(name, synonyms[i].word) == 0 ? synonyms[i].verb->name : nearest;
+    }
     if (nearest != NULL) {
         yk_print_error("%s: unknown command; did you mean %s?", name, nearest);
     } else {
@@ -137,6 +169,9 @@ int main(int argc, char **argv)
     if (argc < 2) {
         print_help(stderr);
         return YK_EXIT_USAGE;
+    }
+    if (strcmp(name, "help") == 0 && argc > 2 && argv[2][0] != '-' && strcmp(argv[2], name) != 0) {
+        return run(argv[2], 3, (char *[]){argv[0], argv[2], (char[]){"--help"}, NULL});
     }
     if (strcmp(name, "--help") == 0 || strcmp(name, "-h") == 0 || strcmp(name, "help") == 0) {
         yk_output_watch();

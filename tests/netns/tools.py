@@ -52,7 +52,8 @@ def test_a_misspelt_option_is_refused_with_the_nearest(lab):
     host = lab.host("h")
     for args, near in ((["agent", "--confg", "x"], "--config"), (["agent", "--comission"], "--commission"),
                        (["pair", "--timout", "5", "a", "b"], "--timeout"), (["snoop", "--recrod", "x"], "--record"),
-                       (["list", "--jsno"], "--json"), (["lst"], "list")):
+                       (["list", "--jsno"], "--json"), (["lst"], "list"), (["ls"], "list"), (["status"], "list"),
+                       (["rm", "tv"], "remove"), (["help", "piar"], "pair")):
         done = exits(agent.yoke(host, *args), 64, " ".join(args))
         true(f"did you mean {near}" in done.err.replace('"', "").replace("yoke ", ""), f"{args}: {done.err}")
 
@@ -62,7 +63,11 @@ def test_help_is_asked_for_on_every_command(lab):
     for verb in ("agent", "pair", "unpair", "list", "why", "identify", "snoop", "keygen", "version", "complete"):
         done = exits(agent.yoke(host, verb, "--help"), 0, f"{verb} --help")
         true(verb in done.out and done.err == "", f"{verb} --help: {done!r}")
-    exits(agent.yoke(host, "--help"), 0, "--help")
+        equal(exits(agent.yoke(host, "help", verb), 0, f"help {verb}").out, done.out, f"help {verb}")
+    overview = exits(agent.yoke(host, "--help"), 0, "--help").out
+    equal([part.count("\n  ") >= 3 for part in overview.split("\n\n")[2:-1]], [True] * 5, "an example and four groups")
+    for words in (["help"], ["help", "help"], ["help", "--help"]):
+        equal(exits(agent.yoke(host, *words), 0, words).out, overview, " ".join(words))
     version = exits(agent.yoke(host, "version"), 0, "version")
     true((lab_module.ROOT / "VERSION").read_text().strip() in version.out, version.out)
 
