@@ -108,6 +108,20 @@ static bool may_root_have_key(void)
     return geteuid() != 0 && (access(YK_SITE_FILE, F_OK) == 0 || errno != ENOENT);
 }
 
+bool yk_access_is_denied(const struct yk_options *options)
+{
+    return options->config == NULL && options->psk_file == NULL && options->network.group[0] == 0 &&
+           options->network.port == 0 && !yk_config_is_standalone() && geteuid() != 0 &&
+           access(YK_SITE_FILE, F_OK) != 0 && errno == EACCES;
+}
+
+void yk_access_warn_open(void)
+{
+    yk_print_error("OPEN: no site key, so messages are not signed or verified; %sspecify a key "
+                   "with --psk-file or --config",
+                   may_root_have_key() ? "run as root (sudo) to use this host's key, or " : "");
+}
+
 bool yk_access_read(struct yk_access *access, const struct yk_options *options,
                     struct yk_refusal *why)
 {
@@ -116,9 +130,7 @@ bool yk_access_read(struct yk_access *access, const struct yk_options *options,
         return false;
     }
     if (access->open && !options->may_lack_key) {
-        yk_print_error("OPEN: no site key, so messages are not signed or verified; %sspecify a "
-                       "key with --psk-file or --config",
-                       may_root_have_key() ? "run as root (sudo) to use this host's key, or " : "");
+        yk_access_warn_open();
     }
     return true;
 }

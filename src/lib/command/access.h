@@ -24,6 +24,12 @@ struct yk_access {
 bool yk_access_read(struct yk_access *access, const struct yk_options *options,
                     struct yk_refusal *why);
 
+/* True when the command line leaves the site to this host's files, and this user may not read them.
+ * The tool then has no key, although the site may have one. */
+bool yk_access_is_denied(const struct yk_options *options);
+/* Prints the warning of yk_access_read. */
+void yk_access_warn_open(void);
+
 /* Finds the interface of the control group, like yk_interface_find. */
 bool yk_access_find_interface(const struct yk_access *access, int *ifindex, struct in_addr *address,
                               struct yk_refusal *why);

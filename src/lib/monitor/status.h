@@ -30,7 +30,9 @@
  *   folder: its path,
  *   members: the running nodes, [{"id", "retry_ms"}],
  *   `member` in each finding that concerns one node only: its id. The cause "agent" means that its
- *     file was refused. */
+ *     file was refused.
+ *
+ * `nodes` and `intents` come last, so that a client can leave them unparsed. */
 #pragma once
 
 #include <jansson.h>
@@ -55,7 +57,18 @@ struct yk_status *yk_status_open(uv_loop_t *loop, const char *path, void *owner,
                                  bool (*write)(void *owner, FILE *out), struct yk_refusal *why);
 void yk_status_close(struct yk_status *status, void (*closed)(void *owner));
 
+/* The end of an answer, `nodes` and `intents`, before it is parsed. That takes most of a client's
+ * time, and is much the same for all agents of a host. */
+struct yk_status_site {
+    char *answer;     /* the caller frees it */
+    const char *text; /* within `answer`; NULL: the object is complete */
+    size_t entries;   /* how many nodes and intents there are */
+};
+
 /* The client. Returns the object of the agent at `path`, which the caller owns, or NULL. Waits at
  * most `timeout_ms` for a place, and then as long for the answer. With NULL, errno is EBUSY when
- * the agent is serving too many others: try again; and ETIMEDOUT when it did not answer. */
-json_t *yk_status_ask(const char *path, int timeout_ms);
+ * the agent is serving too many others: try again; and ETIMEDOUT when it did not answer. Otherwise
+ * `site` has what the object still lacks. */
+json_t *yk_status_ask(const char *path, int timeout_ms, struct yk_status_site *site);
+/* Completes the object. False when the text is invalid. */
+bool yk_status_add_site(json_t *status, const struct yk_status_site *site);

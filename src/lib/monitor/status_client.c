@@ -1,5 +1,6 @@
 #include <errno.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -8,6 +9,10 @@
 
 #include "base/clock.h"
 #include "monitor/status.h"
+
+#define SITE_START ",\"nodes\":["
+#define PARSE_FLAGS (JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL)
+#define FIRST_CAPACITY (256 * 1024)
 
 static int64_t now_ms(void)
 {
@@ -52,30 +57,72 @@ static bool wait_readable(int fd, int64_t deadline_ms)
     return ready > 0;
 }
 
-/* What arrives, for json_load_callback. */
-struct answer {
-    int fd;
-    int64_t deadline_ms;
-    size_t size;
-    int error; /* why nothing came */
-};
-
-static size_t receive(void *out, size_t room, void *data)
+static ssize_t receive(int fd, char *out, size_t room, int64_t deadline_ms)
 {
-    struct answer *answer = data;
     ssize_t got;
 
     do {
-        got = recv(answer->fd, out, room, MSG_DONTWAIT);
-    } while (got < 0 && (errno == EINTR ||
-                         (errno == EAGAIN && wait_readable(answer->fd, answer->deadline_ms))));
-    if (got < 0) {
-        answer->error = errno == EAGAIN || errno == EINTR ? ETIMEDOUT : errno;
-    } else if (got == 0 && answer->size == 0) {
-        answer->error = EBUSY;
+        got = recv(fd, out, room, MSG_DONTWAIT);
+    } while (got < 0 && (errno == EINTR || (errno == EAGAIN && wait_readable(fd, deadline_ms))));
+    if (got < 0 && (errno == EAGAIN || errno == EINTR)) {
+        errno = ETIMEDOUT;
     }
-    answer->size += got > 0 ? (size_t)got : 0;
-    return got < 0 || answer->size > YK_STATUS_BYTES_MAX ? (size_t)-1 : (size_t)got;
+    return got;
+}
+
+/* Reads all that arrives into a terminated `*text`. Returns 0 or an errno. */
+static int receive_all(int fd, char **text, int64_t deadline_ms)
+{
+    size_t size = 0;
+
+    for (size_t capacity = FIRST_CAPACITY; capacity <= YK_STATUS_BYTES_MAX; capacity *= 2) {
+        char *larger = realloc(*text, capacity + 1);
+
+        if (larger == NULL) {
+            return ENOMEM;
+        }
+        *text = larger;
+        while (size < capacity) {
+            ssize_t got = receive(fd, larger + size, capacity - size, deadline_ms);
+
+            if (got <= 0) {
+                larger[size] = '\0';
+                return got < 0 ? errno : size == 0 ? EBUSY : 0;
+            }
+            size += (size_t)got;
+        }
+    }
+    return EFBIG;
+}
+
+static size_t count_in(const char *text, const char *word)
+{
+    size_t count = 0;
+
+    for (; (text = strstr(text, word)) != NULL; text++) {
+        count++;
+    }
+    return count;
+}
+
+/* Parses what precedes the site. If media have a member "nodes", that is no whole object, and
+ * everything is parsed. */
+static json_t *parse_start(struct yk_status_site *site)
+{
+    char *cut = strstr(site->answer, SITE_START);
+    json_t *object;
+
+    if (cut != NULL) {
+        *cut = '}';
+        object = json_loadb(site->answer, (size_t)(cut - site->answer) + 1, PARSE_FLAGS, NULL);
+        *cut = object != NULL ? '{' : ',';
+        if (object != NULL) {
+            site->text = cut;
+            site->entries = count_in(cut, "\"age_ms\":") + count_in(cut, "{\"consumer\":");
+            return object;
+        }
+    }
+    return json_loads(site->answer, PARSE_FLAGS, NULL);
 }
 
 static bool is_status(const json_t *object)
@@ -86,21 +133,31 @@ static bool is_status(const json_t *object)
            strcmp(type, "status") == 0;
 }
 
-json_t *yk_status_ask(const char *path, int timeout_ms)
+json_t *yk_status_ask(const char *path, int timeout_ms, struct yk_status_site *site)
 {
-    struct answer answer = {.fd = connect_to(path, timeout_ms)};
+    int fd = connect_to(path, timeout_ms), error;
     json_t *object;
 
-    if (answer.fd < 0) {
+    *site = (struct yk_status_site){0};
+    if (fd < 0) {
         return NULL;
     }
-    answer.deadline_ms = now_ms() + timeout_ms; /* the wait for a place does not count */
-    object = json_load_callback(receive, &answer, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, NULL);
-    close(answer.fd);
-    if (object != NULL && !is_status(object)) {
+    /* The wait for a place does not count. */
+    error = receive_all(fd, &site->answer, now_ms() + timeout_ms);
+    close(fd);
+    object = error == 0 ? parse_start(site) : NULL;
+    if (!is_status(object)) {
         json_decref(object);
         object = NULL;
+        free(site->answer);
+        *site = (struct yk_status_site){0};
     }
-    errno = answer.error;
+    errno = error;
     return object;
+}
+
+bool yk_status_add_site(json_t *status, const struct yk_status_site *site)
+{
+    return site->text == NULL ||
+           json_object_update_new(status, json_loads(site->text, PARSE_FLAGS, NULL)) == 0;
 }

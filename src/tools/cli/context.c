@@ -14,13 +14,16 @@
 struct yk_context *yk_context_open(const struct yk_options *options, struct yk_refusal *why)
 {
     struct yk_context *context = yk_new(sizeof *context, why);
+    struct yk_options own = *options;
 
     if (context == NULL) {
         return NULL;
     }
     context->socket.fd = -1;
     context->about = options->words[0];
-    if (yk_access_read(&context->access, options, why)) {
+    context->may_need_root = !options->may_lack_key && yk_access_is_denied(options);
+    own.may_lack_key = options->may_lack_key || context->may_need_root;
+    if (yk_access_read(&context->access, &own, why)) {
         context->observer =
             yk_access_observe(&context->access, YK_TRACKED_DEFAULT, yk_wall_now(), yk_now(), why);
     }
@@ -39,6 +42,32 @@ void yk_context_close(struct yk_context *context)
     yk_auth_fini(&context->access.auth);
     free(context->observer);
     free(context);
+}
+
+void yk_context_found_site(struct yk_context *context)
+{
+    if (context->may_need_root) {
+        context->may_need_root = false;
+        yk_access_warn_open();
+    }
+}
+
+static bool await_open_site(struct yk_context *context, struct yk_refusal *why)
+{
+    const struct yk_peers *peers = &context->observer->site.peers;
+    yk_time until = context->joined + YK_LISTEN_TIME;
+
+    while (peers->live_count == 0 && yk_now() < until) {
+        yk_context_listen(context, until, NULL, NULL);
+    }
+    if (peers->live_count == 0) {
+        context->is_isolated = true;
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "this user cannot read the site's key and settings in /etc/yoke; run "
+                         "this as root (sudo)");
+    }
+    yk_context_found_site(context);
+    return true;
 }
 
 bool yk_context_join(struct yk_context *context, struct yk_refusal *why)
@@ -63,7 +92,7 @@ bool yk_context_join(struct yk_context *context, struct yk_refusal *why)
     context->joined = yk_now();
     /* The filter's count starts here. */
     yk_path_filter_recent(&context->path_filter, context->joined);
-    return true;
+    return !context->may_need_root || await_open_site(context, why);
 }
 
 static void wait_readable(struct yk_context *context, yk_time until)

@@ -22,7 +22,9 @@ struct yk_context {
     /* Fingerprint of the other key that a local agent uses with our group; "": unknown. */
     char other_key[YK_FINGERPRINT_SIZE];
     bool has_other_key; /* a local agent uses our group with another key */
-    bool is_isolated;   /* yk_local_print_isolation has printed a cause */
+    bool is_isolated;   /* the cause of this host's isolation has been printed */
+    /* This user may not read the host's files, and nothing shows yet that the site is open. */
+    bool may_need_root;
 };
 
 /* Reads the configuration and the key; opens no socket yet. Prints a warning on standard error
@@ -30,8 +32,11 @@ struct yk_context {
 struct yk_context *yk_context_open(const struct yk_options *options, struct yk_refusal *why);
 void yk_context_close(struct yk_context *context);
 
-/* Opens the socket and joins the group, unless that is done. Fills `why` on an error. */
+/* Opens the socket and joins the group, unless that is done. With `may_need_root`, it then waits for
+ * a frame of an open site, and fails without one. Fills `why` on an error. */
 bool yk_context_join(struct yk_context *context, struct yk_refusal *why);
+/* To be called when a node has been found that the tool can talk to. */
+void yk_context_found_site(struct yk_context *context);
 
 /* Waits until a datagram arrives or the time `until` is reached. Records each accepted frame
  * that is not our own, then calls `on_frame` with it (may be NULL). Returns how many datagrams of

@@ -178,8 +178,9 @@ const struct yk_verb yk_verb_list = {
     .summary = "list nodes and their state",
     .about = "Lists all nodes with their state, their source and any faults. If an agent is\n"
              "running on this host, the result is immediate (one second if its stream is\n"
-             "missing). Otherwise, or with --for, the command listens on the network. If no\n"
-             "nodes are found, the list is empty and a hint is printed to standard error.\n"
+             "missing). Otherwise, or with --for, the command listens on the network. Only\n"
+             "an agent knows offline nodes. If no nodes are found, the list is empty and a\n"
+             "hint is printed to standard error.\n"
              "\n"
              "ADDRESS is the agent's host, and DEVICE the appliance that it controls. The list\n"
              "ends with one line per problem: the node to check and the screens that it\n"

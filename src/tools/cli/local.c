@@ -170,9 +170,16 @@ static void learn_reports(struct yk_context *context, struct reports *reports, y
     yk_peers_expire_all(&context->observer->site.peers, now);
 }
 
+struct answer {
+    json_t *status; /* NULL: it is not used */
+    struct yk_status_site site;
+    int ifindex;
+    bool has_site; /* `status` is complete */
+};
+
 /* The answers of the agents. The reports point into them. */
 struct answers {
-    json_t *list[YK_LOCAL_AGENTS_MAX];
+    struct answer list[YK_LOCAL_AGENTS_MAX];
     size_t count;
     unsigned asked;
     struct yk_local *local; /* gets a finding for each agent that hangs */
@@ -213,14 +220,14 @@ static void add_silent(struct yk_local *local, const char *path, bool is_full)
 }
 
 /* Asks again while the agent is busy with other tools. */
-static json_t *ask_in_turn(const char *path, yk_time until)
+static json_t *ask_in_turn(const char *path, yk_time until, struct yk_status_site *site)
 {
     const struct timespec pause = {.tv_nsec = YK_LOCAL_PAUSE};
-    json_t *status = yk_status_ask(path, YK_LOCAL_ANSWER_MS);
+    json_t *status = yk_status_ask(path, YK_LOCAL_ANSWER_MS, site);
 
     while (status == NULL && errno == EBUSY && yk_now() < until) {
         nanosleep(&pause, NULL);
-        status = yk_status_ask(path, YK_LOCAL_ANSWER_MS);
+        status = yk_status_ask(path, YK_LOCAL_ANSWER_MS, site);
     }
     return status;
 }
@@ -228,6 +235,7 @@ static json_t *ask_in_turn(const char *path, yk_time until)
 static void ask(struct answers *answers, const char *path, yk_time until)
 {
     yk_time now = yk_now();
+    struct yk_status_site site;
     json_t *status;
 
     if (answers->asked == YK_LOCAL_AGENTS_MAX || now >= until) {
@@ -235,9 +243,9 @@ static void ask(struct answers *answers, const char *path, yk_time until)
     }
     answers->asked++;
     /* An agent that hangs may use the time of a few others, not of all. */
-    status = ask_in_turn(path, now + YK_LOCAL_ANSWER_MS * YK_MS);
+    status = ask_in_turn(path, now + YK_LOCAL_ANSWER_MS * YK_MS, &site);
     if (status != NULL) {
-        answers->list[answers->count++] = status;
+        answers->list[answers->count++] = (struct answer){.status = status, .site = site};
     } else if (errno == ETIMEDOUT || errno == EBUSY) {
         add_silent(answers->local, path, errno == EBUSY);
     }
@@ -294,49 +302,101 @@ static int agent_ifindex(const struct yk_context *context, const json_t *status)
                            json_string_value(json_is_string(address) ? address : interface));
 }
 
+static void drop(struct answer *answer)
+{
+    json_decref(answer->status);
+    free(answer->site.answer);
+    *answer = (struct answer){0};
+}
+
 /* Keeps the agents of one network: that of the given interface, else that of an agent which knows
  * the node on the command line, else that of the site's file, else that of the first agent. */
 static void keep_one_network(const struct yk_context *context, struct answers *answers)
 {
-    size_t kept = 0, first = 0;
+    const struct answer *first = NULL, *knowing = NULL;
     int ifindex;
 
-    while (first < answers->count &&
-           yk_local_find_called(answers->list[first], context->about) == NULL) {
-        first++;
+    for (size_t i = 0; i < answers->count && knowing == NULL; i++) {
+        const struct answer *answer = &answers->list[i];
+
+        first = first == NULL && answer->status != NULL ? answer : first;
+        knowing = yk_local_find_called(answer->status, context->about) != NULL ? answer : NULL;
     }
-    if (context->access.interface_given ||
-        (first == answers->count && context->access.interface_from != NULL)) {
-        ifindex = interface_index(context, context->access.network.interface);
-    } else if (answers->count > 0) {
-        ifindex = agent_ifindex(context, answers->list[first < answers->count ? first : 0]);
-    } else {
+    if (first == NULL) {
         return;
     }
+    if (context->access.interface_given ||
+        (knowing == NULL && context->access.interface_from != NULL)) {
+        ifindex = interface_index(context, context->access.network.interface);
+    } else {
+        ifindex = knowing != NULL ? knowing->ifindex : first->ifindex;
+    }
     for (size_t i = 0; i < answers->count; i++) {
-        if (agent_ifindex(context, answers->list[i]) == ifindex) {
-            answers->list[kept++] = answers->list[i];
-        } else {
-            json_decref(answers->list[i]);
+        if (answers->list[i].ifindex != ifindex) {
+            drop(&answers->list[i]);
         }
     }
-    answers->count = kept;
 }
 
 /* Keeps the agents that use our group and port. Their keys are compared later, as another key is
  * reported. */
 static void keep_ours(const struct yk_context *context, struct answers *answers)
 {
-    size_t kept = 0;
-
     for (size_t i = 0; i < answers->count; i++) {
-        if (is_ours(context, answers->list[i])) {
-            answers->list[kept++] = answers->list[i];
+        struct answer *answer = &answers->list[i];
+
+        if (is_ours(context, answer->status)) {
+            answer->ifindex = agent_ifindex(context, answer->status);
         } else {
-            json_decref(answers->list[i]);
+            drop(answer);
         }
     }
-    answers->count = kept;
+}
+
+/* ---- choosing the answers that describe the site */
+
+static int longest_running_first(const void *a, const void *b)
+{
+    const struct answer *const *left = a, *const *right = b;
+    json_int_t one = json_integer_value(json_object_get((*left)->status, "up_ms"));
+    json_int_t other = json_integer_value(json_object_get((*right)->status, "up_ms"));
+
+    return (one < other) - (one > other);
+}
+
+/* True when `older` has heard all that `answer` has. It has not if it lists less, as with smaller
+ * tables or without the second key. Only a folder knows its own nodes while the network is down. */
+static bool covers(const struct answer *older, const struct answer *answer)
+{
+    return older->has_site && older->ifindex == answer->ifindex &&
+           json_equal(json_object_get(older->status, "key"),
+                      json_object_get(answer->status, "key")) &&
+           older->site.entries >= answer->site.entries &&
+           json_object_get(answer->status, "folder") == NULL;
+}
+
+/* Parses the nodes and intents of the answers that no older agent covers. */
+static void add_sites(struct answers *answers)
+{
+    struct answer *by_age[YK_LOCAL_AGENTS_MAX];
+
+    for (size_t i = 0; i < answers->count; i++) {
+        by_age[i] = &answers->list[i];
+    }
+    qsort(by_age, answers->count, sizeof *by_age, longest_running_first);
+    for (size_t i = 0; i < answers->count; i++) {
+        size_t older = 0;
+
+        while (older < i && !covers(by_age[older], by_age[i])) {
+            older++;
+        }
+        if (older == i && by_age[i]->status != NULL) {
+            by_age[i]->has_site = true;
+            if (!yk_status_add_site(by_age[i]->status, &by_age[i]->site)) {
+                drop(by_age[i]);
+            }
+        }
+    }
 }
 
 void yk_local_learn(struct yk_local *local, struct yk_context *context)
@@ -349,10 +409,13 @@ void yk_local_learn(struct yk_local *local, struct yk_context *context)
     ask_all(&answers, context, yk_now() + YK_LOCAL_BUDGET);
     now = yk_now();
     keep_ours(context, &answers);
+    add_sites(&answers);
     keep_one_network(context, &answers);
     for (size_t i = 0; i < answers.count; i++) {
-        if (has_our_key(context, answers.list[i])) {
-            handle_status(local, context, &reports, answers.list[i], now);
+        const json_t *status = answers.list[i].status;
+
+        if (status != NULL && has_our_key(context, status)) {
+            handle_status(local, context, &reports, status, now);
         }
     }
     if (reports.count > 0) {
@@ -360,7 +423,10 @@ void yk_local_learn(struct yk_local *local, struct yk_context *context)
     }
     free(reports.list);
     for (size_t i = 0; i < answers.count; i++) {
-        json_decref(answers.list[i]);
+        drop(&answers.list[i]);
+    }
+    if (local->agents > 0) {
+        yk_context_found_site(context);
     }
     context->is_complete = local->agents > 0 && local->up_longest >= YK_LISTEN_TIME;
 }

@@ -230,6 +230,9 @@ static void roster(FILE *out, const struct yk_roster *roster)
     }
     print_problems(out, roster);
     print_summary(out, roster);
+    if (roster->count > 0 && roster->local != NULL && roster->local->agents == 0) {
+        yk_print(out, "offline nodes are not listed; run yoke list on a host with an agent");
+    }
 }
 
 /* Writes what the request is about, such as "dec-1 is paired with enc-1". */

@@ -93,8 +93,11 @@ struct asking {
 static void ask(uv_work_t *work)
 {
     struct asking *asking = work->data;
+    struct yk_status_site site;
 
-    asking->answer = yk_status_ask(asking->path, asking->timeout_ms);
+    asking->answer = yk_status_ask(asking->path, asking->timeout_ms, &site);
+    ck_assert(yk_status_add_site(asking->answer, &site));
+    free(site.answer);
 }
 
 static void asked(uv_work_t *work, int status)
@@ -336,11 +339,11 @@ START_TEST(asking_nobody_gives_nothing)
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     int fd = socket(AF_UNIX, SOCK_STREAM, 0);
 
-    ck_assert_ptr_null(yk_status_ask(files_path("absent"), 1000));
+    ck_assert_ptr_null(yk_status_ask(files_path("absent"), 1000, &(struct yk_status_site){0}));
     snprintf(address.sun_path, sizeof address.sun_path, "%s", files_path("silent"));
     ck_assert_int_eq(bind(fd, (struct sockaddr *)&address, sizeof address), 0);
     ck_assert_int_eq(listen(fd, 1), 0);
-    ck_assert_ptr_null(yk_status_ask(files_path("silent"), 50));
+    ck_assert_ptr_null(yk_status_ask(files_path("silent"), 50, &(struct yk_status_site){0}));
     ck_assert_int_eq(errno, ETIMEDOUT);
 }
 END_TEST
