@@ -350,6 +350,15 @@ _Bool yk_interface_has_carrier(int ifindex)
     return has_flag(ifindex, IFF_RUNNING);
 }
 
+_Bool yk_interface_is_wireless(int ifindex)
+{
+    char name[IF_NAMESIZE], path[sizeof "/sys/class/net//wireless" + IF_NAMESIZE];
+
+    return if_indextoname((unsigned)ifindex, name) != NULL &&
+           snprintf(path, sizeof path, "/sys/class/net/%s/wireless", name) > 0 &&
+           access(path, F_OK) == 0;
+}
+
 _Bool yk_interface_is_loopback(int ifindex)
 {
     return has_flag(ifindex, IFF_LOOPBACK);

@@ -41,5 +41,7 @@ unsigned yk_interface_list(char *names, size_t capacity);
 /* False while there is no carrier. The kernel then stays a member of its groups, but does not
  * report them to the switch when the carrier returns. */
 _Bool yk_interface_has_carrier(int ifindex);
+/* True for Wi-Fi. */
+_Bool yk_interface_is_wireless(int ifindex);
 /* True for loopback, where only programs on this host can be reached. */
 _Bool yk_interface_is_loopback(int ifindex);

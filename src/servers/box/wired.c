@@ -105,7 +105,7 @@ static bool has_attribute(const char *interface, const char *attribute)
 
 static bool is_port(const char *name)
 {
-    return !has_attribute(name, "wireless") &&
+    return !yk_interface_is_wireless((int)if_nametoindex(name)) &&
            (has_attribute(name, "device") || !has_attribute(name, "."));
 }
 

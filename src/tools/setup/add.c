@@ -424,7 +424,7 @@ static int finish(struct adding *adding)
     bool works = !has_video(adding) || report(adding, &adding->video);
 
     works = report(adding, &adding->node) && works;
-    yk_show_link(&adding->node.draft, &adding->node.config.network, adding->options->json);
+    yk_show_link(&adding->node.draft, &adding->context->access.network, adding->options->json);
     adopt_routes(adding);
     yk_source_suggest_auto(&adding->node.draft);
     if (adding->options->no_service) {

@@ -7,6 +7,7 @@
 #include "base/file.h"
 #include "base/module.h"
 #include "base/redact.h"
+#include "command/print.h"
 #include "config/folder.h"
 #include "media/audio_output.h"
 #include "media/desk_id.h"
@@ -84,11 +85,14 @@ static bool choose_display(struct yk_draft *draft, const char *given, struct yk_
                      "--display: \"%.64s\" is not a local X display; use a name such as :0", given);
 }
 
-static bool refuse_no_display(const char *missing, struct yk_refusal *why)
+/* /etc/default/yoke-screen may name a display, and a box needs none. */
+static bool choose_screen_display(struct yk_draft *draft, const char *given, struct yk_refusal *why)
 {
-    return yk_refuse(
-        why, YK_EXIT_CONFIG,
-        "this host has %s; start the desktop, or specify its display with --display :0", missing);
+    if (given == NULL && find_display() == NULL && !yk_file_is_there("/dev/dri")) {
+        yk_print_error("warning: this host has no X server and no graphics card; to get a picture, "
+                       "start the desktop, and specify its display with --display :0");
+    }
+    return choose_display(draft, given, why);
 }
 
 /* Whoever wrote /etc/asound.conf has chosen the default device. */
@@ -108,9 +112,7 @@ static bool make_screen(struct yk_draft *draft, const struct yk_options *options
     draft->service.has_screen = true;
     return need_own_package("yoke-player.so", "yoke-screen", why) &&
            (!sets(draft, options, "--display", options->display) ||
-            (choose_display(draft, options->display, why) &&
-             (draft->service.display != NULL || yk_file_is_there("/dev/dri") ||
-              refuse_no_display("no X server and no graphics card", why)))) &&
+            choose_screen_display(draft, options->display, why)) &&
            yk_answer_store(draft->driver, "player", "screen", why) &&
            (!sets(draft, options, "--audio", options->audio) ||
             choose_audio_output(draft, options->audio, why));
@@ -144,7 +146,10 @@ static bool make_source(struct yk_draft *draft, const struct yk_options *options
     if (draft->source->needs_display &&
         (!had_display || sets(draft, options, "--display", options->display))) {
         return choose_display(draft, options->display, why) &&
-               (draft->service.display != NULL || refuse_no_display("no X server", why));
+               (draft->service.display != NULL ||
+                yk_refuse(why, YK_EXIT_CONFIG,
+                          "this host has no X server; start the desktop, or specify its display "
+                          "with --display :0"));
     }
     return true;
 }

@@ -11,7 +11,8 @@
 #include "setup/memory.h"
 
 #define URL_SIZE (sizeof "http://255.255.255.255:65535/" + YK_LINK_CODE_LENGTH)
-#define QUIET_ZONE 4 /* modules */
+#define ELSEWHERE 0xc0000201 /* 192.0.2.1, which only a default route leads to */
+#define QUIET_ZONE 4         /* modules */
 /* Themes change only the first 16 colours. */
 #define WHITE_ON_BLACK "\033[38;5;231;48;5;16m"
 #define DEFAULT_COLOURS "\033[0m"
@@ -54,6 +55,47 @@ static void format_url(char url[URL_SIZE], const struct yk_link_code *code, cons
     snprintf(url, URL_SIZE, "http://%s:%d/%s", host, YK_GATEWAY_PORT, code->text);
 }
 
+/* Tablets are on Wi-Fi. The default route tells a real network from one of containers. */
+static int rank_of(const char *name)
+{
+    struct in_addr address;
+    int ifindex, routed = 0;
+
+    if (!yk_interface_find(name, &ifindex, &address, &(struct yk_refusal){0}) ||
+        !yk_interface_has_carrier(ifindex)) {
+        return 1;
+    }
+    yk_interface_towards((struct in_addr){htonl(ELSEWHERE)}, &routed, &address);
+    return yk_interface_is_wireless(ifindex) ? 4 : ifindex == routed ? 3 : 2;
+}
+
+/* The site's interface, unless that is loopback. `names` holds the result. */
+static const char *choose_interface(char names[YK_PRINT_MAX], const struct yk_network *network)
+{
+    const char *best = network->interface;
+    char *rest = NULL;
+    int ifindex, best_rank = 0;
+
+    if (!yk_interface_for_group(best, network->group, &ifindex, &(struct in_addr){0}) ||
+        !yk_interface_is_loopback(ifindex)) {
+        return best;
+    }
+    if (yk_interface_list(names, YK_PRINT_MAX) == 0) {
+        yk_print_error("warning: this host has no network address, so only its own browser can "
+                       "open the link; once it has one, use that address in the link");
+    }
+    for (const char *name = strtok_r(names, ", ", &rest); name != NULL;
+         name = strtok_r(NULL, ", ", &rest)) {
+        const int rank = rank_of(name);
+
+        if (rank > best_rank) {
+            best = name;
+            best_rank = rank;
+        }
+    }
+    return best;
+}
+
 /* Wi-Fi is often not on the site's network. */
 static void print_other_urls(const char *first, const struct yk_link_code *code,
                              const struct yk_network *network)
@@ -72,12 +114,12 @@ static void print_other_urls(const char *first, const struct yk_link_code *code,
 
 void yk_show_link(const struct yk_draft *draft, const struct yk_network *network, bool is_json)
 {
-    char url[URL_SIZE];
+    char names[YK_PRINT_MAX], url[URL_SIZE];
 
     if (draft->link.text[0] == '\0') {
         return;
     }
-    format_url(url, &draft->link, network->interface, network);
+    format_url(url, &draft->link, choose_interface(names, network), network);
     if (is_json) {
         yk_result_set_link(url);
         return;

@@ -49,7 +49,8 @@ static bool choose_interface(struct yk_network *network, struct yk_refusal *why)
     if (count == 0) {
         return yk_refuse(
             why, YK_EXIT_CONFIG,
-            "add: no network interface is available; connect one and assign an IPv4 address");
+            "add: no network interface is available; connect one and assign an IPv4 address, or "
+            "use --interface lo for a site of one computer");
     }
     snprintf(question, sizeof question, "Network interface for the site (%s)", names);
     snprintf(missing, sizeof missing, "the site's network with --interface: %s", names);
@@ -101,6 +102,21 @@ static bool settle_site(struct yk_context *context, json_t *document, struct yk_
     return true;
 }
 
+static void warn_of_wifi(const struct yk_network *network)
+{
+    char name[IF_NAMESIZE];
+    int ifindex;
+
+    if (yk_interface_for_group(network->interface, network->group, &ifindex,
+                               &(struct in_addr){0}) &&
+        yk_interface_is_wireless(ifindex) && if_indextoname((unsigned)ifindex, name) != NULL) {
+        yk_print_error("warning: %s is Wi-Fi, which multicast video overloads; use a cable, or "
+                       "keep a site of one computer on --interface lo (see "
+                       "docs/install/one-computer.md)",
+                       name);
+    }
+}
+
 struct yk_context *yk_survey_open(json_t *document, struct yk_plan *plan,
                                   const struct yk_options *options, struct yk_refusal *why)
 {
@@ -109,11 +125,14 @@ struct yk_context *yk_survey_open(json_t *document, struct yk_plan *plan,
                                  .may_lack_key = !yk_file_is_there(YK_SITE_FILE)};
     struct yk_context *context = yk_context_open(&of_host, why);
 
-    if (context != NULL &&
-        (!settle_site(context, document, plan, why) || !yk_context_join(context, why))) {
+    if (context == NULL) {
+        return NULL;
+    }
+    if (!settle_site(context, document, plan, why) || !yk_context_join(context, why)) {
         yk_context_close(context);
         return NULL;
     }
+    warn_of_wifi(&context->access.network);
     return context;
 }
 
