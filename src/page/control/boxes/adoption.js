@@ -27,7 +27,8 @@ const boxAdoption = (() => {
   let findReplaced = null;
 
   const isChecking = () =>
-    Boolean(findReplaced || replaces.value) && screenList().some((/** @type {Device} */ screen) => screen.discovering);
+    Boolean(findReplaced || replaces.value) &&
+    screensAndBoxes().some((/** @type {Device} */ screen) => screen.discovering);
 
   Object.entries({ code, name, room, replaces, address }).forEach(([member, field]) => forMember(member, field));
   code.setAttribute("autocorrect", "off");
@@ -139,7 +140,7 @@ const boxAdoption = (() => {
   function renderReplaces() {
     const wanted = findReplaced?.() ?? replaces.value;
     /** @type {Device[]} */
-    const offline = screenList().filter(
+    const offline = screensAndBoxes().filter(
       (/** @type {Device} */ screen) => (screen.replaceable || screen.id === wanted) && isPicture(screen),
     );
     const options = [["", "Nothing: it is a new screen"], ...offline.map(({ id }) => [id, screenName(id)])];
@@ -158,7 +159,7 @@ const boxAdoption = (() => {
     renderReplaces();
     return [
       nest(make("div", "field-row"), labelled("Name", name), labelled("Room", room), rooms),
-      ...(screenList().length > 0
+      ...(screensAndBoxes().length > 0
         ? [
             labelled("Replaces", replaces),
             make(
@@ -188,6 +189,7 @@ const boxAdoption = (() => {
         ),
         buttonRow(iconButton("download", "Download yoke.txt", downloadFile)),
         fileResult,
+        make("p", "quiet", "If it will never have a TV, say so after the adoption, with Change in its details."),
       ),
     );
     setText(discoveryProblem, problem ? sentence(problem) : "");

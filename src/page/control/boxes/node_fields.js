@@ -479,14 +479,29 @@ const NODE_TYPES = (() => {
   }
 
   /** @param {Stored} stored */
-  const screen = (stored) =>
-    rows(
+  function screen(stored) {
+    const tv = rows(
       choice(stored, "sound_output", "Sound output", (box) => [
         ["auto", "Automatic"],
         ...hardwareOptions(box.sound_outputs),
       ]),
       displayControl(stored),
     );
+    if (!("no_tv" in stored)) {
+      return tv;
+    }
+    const noTv = flag(stored, "no_tv", "This box has no TV");
+    const hint = note(
+      "It is then not a screen, and shows no source. Its own sources and browser screens keep working.",
+    );
+    const update = () => {
+      setHidden(hint.root, !noTv.control.checked);
+      setHidden(tv.root, noTv.control.checked);
+    };
+    noTv.control.addEventListener("input", update);
+    update();
+    return rows(noTv, hint, tv);
+  }
 
   /** @returns {NodeFields} */
   function newBrowserScreen() {

@@ -60,9 +60,15 @@ const boxPanel = (() => {
             ...boxUpdates.facts(description.image),
             "Browser built": browserAge,
             "Free space": `${bytesText(description.free_bytes)} of ${bytesText(description.total_bytes)}`,
-            "Sound output":
-              node.sound_output === "auto" ? "Automatic" : hardwareName(description.sound_outputs, node.sound_output),
-            "Display control": displayControlName(node),
+            ...(node.no_tv
+              ? { TV: "None" }
+              : {
+                  "Sound output":
+                    node.sound_output === "auto"
+                      ? "Automatic"
+                      : hardwareName(description.sound_outputs, node.sound_output),
+                  "Display control": displayControlName(node),
+                }),
           }
         : {
             Type: nodeTypeOf(node).title,
@@ -249,7 +255,7 @@ const boxPanel = (() => {
       device.id,
       isBoxOffline(box),
       boxOf(device).address,
-      [...screenList(), ...sourceList()].filter((/** @type {Device} */ other) => other.box === box).length,
+      [...screensAndBoxes(), ...sourceList()].filter((/** @type {Device} */ other) => other.box === box).length,
     ].join();
     if (signature !== shown?.signature) {
       shown = {

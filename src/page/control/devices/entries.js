@@ -2,12 +2,13 @@
 
 /**
  * @typedef {ScreenView & PreviewSource & FaultyDevice & {host?: string | null, alias?: string, number: number | null, belongs?: string | null,
- *   everywhere?: boolean, replaceable: boolean, spares: string[], subnet?: string | null, box?: string | null, content?: boolean, system?: string,
+ *   everywhere?: boolean, replaceable: boolean, spares: string[], subnet?: string | null, box?: string | null, content?: boolean,
+ *   no_tv?: boolean, system?: string,
  *   diagnosis?: {offline?: string, cause: string | null, remedy: string | null, about_appliance: boolean, presence: "lost" | "gone" | null}}} Device a screen or a source
  * @typedef {object} DeviceEntry
  * @property {string} key its address after "#devices/"
  * @property {"screens" | "sources" | "walls"} table
- * @property {"screens" | "sources" | "walls" | "usb"} group the filter that it is under
+ * @property {"screens" | "sources" | "walls" | "usb" | "boxes"} group the filter that it is under; boxes have none
  * @property {Device} [device]
  * @property {VideoWall} [wall]
  * @property {string} name
@@ -18,6 +19,12 @@
  */
 
 const maySetUp = () => isAdmin() && hasAllRooms();
+
+/**
+ * Includes the boxes without a TV, which the server lists as screens.
+ * @returns {Device[]}
+ */
+const screensAndBoxes = () => [...new Set([...screenList(), ...model.screens.values()])];
 
 /** @param {string} key */
 const deviceHref = (key) => "#devices/" + encodeURIComponent(key).replace("%2F", "/");
@@ -100,6 +107,17 @@ function screenEntry(screen) {
 }
 
 /**
+ * @param {Device} box one without a TV
+ * @returns {DeviceEntry}
+ */
+function boxEntry(box) {
+  const entry = screenEntry(box);
+  const label = box.discovering ? entry.state.label : box.replaceable ? "Offline" : (box.verdict?.label ?? "Online");
+  const state = { ...entry.state, label, detail: "", icon: "box" };
+  return { ...entry, group: "boxes", kind: "Box \u00b7 no TV", room: "", state };
+}
+
+/**
  * @param {Device} source
  * @param {number} users the screens or ports that show it
  * @returns {DeviceEntry}
@@ -169,10 +187,10 @@ function wallEntry(wall) {
 
 /** @returns {DeviceEntry[]} */
 function deviceEntries() {
-  const screens = screenList();
+  const screens = screensAndBoxes();
   const users = groupBy(screens, (/** @type {Device} */ screen) => screen.showing ?? screen.shows);
   return [
-    ...screens.map(screenEntry),
+    ...screens.map((screen) => (screen.no_tv ? boxEntry : screenEntry)(screen)),
     ...sourceList().map((/** @type {Device} */ source) => sourceEntry(source, users.get(source.id)?.length ?? 0)),
     ...wallList()
       .filter((/** @type {VideoWall} */ wall) => wall.name)

@@ -11,7 +11,7 @@
  * @typedef {Pick<DeviceField, "create" | "update">} DeviceControl
  */
 
-/** @type {Record<DeviceEntry["table"], {main: DeviceField[], title: string, advanced: DeviceField[]}>} */
+/** @type {Record<DeviceEntry["table"] | "boxes", {main: DeviceField[], title: string, advanced: DeviceField[]}>} */
 const DEVICE_FIELDS = (() => {
   /** @type {Choices} */
   const PREVIEW_CHOICES = [
@@ -353,6 +353,7 @@ const DEVICE_FIELDS = (() => {
       title: "Advanced",
       advanced: [fields.number, ...facts],
     },
+    boxes: { main: [fields.name], title: "Advanced", advanced: [fields.note, ...facts] }, // without a TV
     walls: { main: [fields.bezel], title: "", advanced: /** @type {DeviceField[]} */ ([]) }, // of the wall's first screen; its dialog offers all
   };
 })();

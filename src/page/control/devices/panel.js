@@ -78,7 +78,7 @@ const devicePanel = (() => {
 
   /** @param {DeviceEntry} entry */
   function renderSettings({ table, group, device, wall }) {
-    const { main, title, advanced } = DEVICE_FIELDS[table];
+    const { main, title, advanced } = DEVICE_FIELDS[group === "boxes" ? group : table];
     renderDeviceFields(view.main, main, device ?? membersOf(wall)[0]);
     renderDeviceFields(view.advanced, advanced, device);
     setText(

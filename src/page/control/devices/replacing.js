@@ -38,7 +38,7 @@ const deviceDialogs = (() => {
     const others = gone.device
       ? []
       : [...table.values()]
-          .filter((other) => other.kind === gone.kind && !other.replaceable)
+          .filter((other) => other.kind === gone.kind && !other.replaceable && (gone.no_tv || !other.no_tv))
           .sort((a, b) => natural(a.id, b.id));
     return [...new Set([...gone.spares.map((id) => table.get(id)).filter(Boolean), ...others])];
   }

@@ -6,6 +6,7 @@
 #include "box/nodes/cleanup.h"
 #include "box/nodes/command.h"
 #include "box/nodes/media.h"
+#include "box/nodes/tv.h"
 #include "display/settings.h"
 #include "drivers/input/settings.h"
 #include "media/desk_id.h"
@@ -163,6 +164,10 @@ bool yk_box_add(const char *box, struct yk_box_form *form, struct yk_box_reply *
         .command.argv = {"yoke", "add", kind, existing != NULL ? existing : id.text, "--json"},
         .words = 5};
 
+    if (form->stored.type == YK_BOX_NODE_DESK && !yk_box_has_tv(box)) {
+        return yk_box_fail(reply, YK_BOX_CONFLICT, NULL,
+                           "this box has no TV, which a desk needs; choose another box");
+    }
     if (!(existing != NULL ? choose_input_id(&id, existing, reply)
                            : id.size > 0 || yk_box_node_make_id(&id, box, reply)) ||
         !yk_box_cleanup_note(YK_BOX_CLEANUP_NODE, json_pack("[s]", id.text), reply)) {
@@ -188,12 +193,15 @@ bool yk_box_change(const struct yk_box_form *form, struct yk_box_reply *reply)
 {
     struct line line = {.command.argv = {"yoke", "change", form->stored.id.text, "--json"},
                         .words = 4};
+    const char *id = form->stored.id.text;
+    bool removes_tv = form->no_tv.number != 0, adds_tv = form->no_tv.is_given && !removes_tv;
     size_t bare = line.words;
 
     set_form(&line, form);
     set(&line, "reset", line.resets[0] != '\0' ? line.resets : NULL);
-    return (line.words == bare || yk_box_save(&line.command, &(size_t){0}, reply)) &&
-           finish(form->stored.id.text, false, NULL, reply);
+    return (!adds_tv || yk_box_tv_add(id, reply)) &&
+           (line.words == bare || yk_box_save(&line.command, &(size_t){0}, reply)) &&
+           (!removes_tv || yk_box_tv_remove(id, reply)) && finish(id, false, NULL, reply);
 }
 
 bool yk_box_remove(const char *box, const struct yk_box_node *node, struct yk_box_reply *reply)

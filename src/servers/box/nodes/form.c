@@ -8,6 +8,7 @@
 #include "box/nodes/browser_screen.h"
 #include "box/nodes/form_url.h"
 #include "box/nodes/hardware.h"
+#include "box/nodes/tv.h"
 #include "display/pjlink_auth.h"
 #include "display/settings.h"
 #include "drivers/input/controller.h"
@@ -330,7 +331,7 @@ static bool resolve(struct yk_box_form *form, const json_t *arguments, struct yk
         if (form->sound_output.is_given && form->sound_output.text[0] == '\0') {
             form->sound_output.text = YK_AUDIO_OUTPUT_TV;
         }
-        return check_power(form, reply);
+        return yk_box_form_resolve_tv(form, reply) && check_power(form, reply);
     case YK_BOX_NODE_APPLIANCE:
         return check_mode(YK_BOX_FORM_TEXT(form, mode), reply) && check_power(form, reply);
     default:

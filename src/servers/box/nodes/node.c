@@ -105,8 +105,12 @@ static void show_display(struct yk_box_node *node, const json_t *document)
 
 static enum yk_box_node_type read_screen(struct yk_box_node *node, const json_t *document)
 {
-    const char *output = yk_box_text_of(json_object_get(document, "driver"), "audio_output");
+    const json_t *driver = json_object_get(document, "driver");
+    const char *output = yk_box_text_of(driver, "audio_output");
 
+    if (yk_box_id_is_valid(node->id.text)) {
+        show(node, "no_tv", json_boolean(json_object_get(driver, "player") == NULL));
+    }
     show(node, "sound_output",
          json_string(output[0] == '\0' || yk_audio_output_is_tv(output) ? "auto" : output));
     show_display(node, document);
@@ -232,7 +236,8 @@ static enum yk_box_node_type read_document(struct yk_box_node *node, const json_
     if (strcmp(type, "usbip") == 0 && !is_producer) {
         return YK_BOX_NODE_USB_PORT;
     }
-    if (strcmp(yk_box_text_of(driver, "player"), "screen") == 0) {
+    if (strcmp(yk_box_text_of(driver, "player"), "screen") == 0 ||
+        (strcmp(type, "null") == 0 && yk_box_id_is_valid(node->id.text))) {
         return read_screen(node, document);
     }
     if (strcmp(yk_box_text_of(driver, "player"), "browser") == 0) {

@@ -6,8 +6,8 @@
 #include "base/nearest.h"
 #include "base/pattern.h"
 #include "control/core/access/visibility.h"
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/edit_summary.h"
-#include "control/core/model/hosts.h"
 #include "control/core/model/name_index.h"
 #include "control/core/model/wall_record.h"
 
@@ -245,7 +245,7 @@ static json_t *match_screens(const struct yk_rights *rights, const char *word, c
     for (struct yk_device **at = yk_devices_in_order(rights->control); *at != NULL; at++) {
         if (is_candidate(rights, *at, YK_ROLE_CONSUMER) &&
             (kind == YK_KIND_NONE ||
-             ((*at)->kind == kind && !yk_is_removed(rights->control, yk_device_id(*at)))) &&
+             ((*at)->kind == kind && !yk_is_left_out(rights->control, yk_device_id(*at)))) &&
             (room != NULL ? yk_text_is((*at)->room, room)
                           : yk_index_matches(rights->control, &pattern, *at))) {
             json_array_append_new(ids, json_string(yk_device_id(*at)));

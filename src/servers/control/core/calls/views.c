@@ -274,6 +274,9 @@ static void add_screen(json_t *view, const struct yk_rights *rights, const struc
     const struct yk_control *control = rights->control;
     const json_t *lock = yk_record(control, "locks", yk_device_id(device));
 
+    if (yk_box_lacks_tv(control, yk_device_id(device))) {
+        json_object_set(view, "no_tv", json_true());
+    }
     json_object_set_new(view, "off", yk_text_value(yk_off_name(condition->verdict.off)));
     json_object_set_new(view, "playing", yk_text_value(condition->playing.text));
     json_object_set_new(view, "identified",

@@ -6,6 +6,7 @@
 #include "control/core/access/name_check.h"
 #include "control/core/access/names.h"
 #include "control/core/calls/handlers.h"
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/name_index.h"
 #include "control/core/switching/wall_presets.h"
@@ -82,6 +83,8 @@ static bool check_screen(struct yk_call *call, const struct yk_device *screen)
 {
     const char *misfit = yk_is_removed(call->control, yk_device_id(screen))
                              ? "was removed from its host; choose another screen"
+                         : yk_box_lacks_tv(call->control, yk_device_id(screen))
+                             ? "is a box without a TV; choose another screen"
                              : yk_wall_misfit(call->control, screen);
 
     return misfit != NULL

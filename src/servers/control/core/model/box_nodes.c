@@ -245,6 +245,16 @@ bool yk_box_node_is_deleted(const struct yk_control *control, const char *node)
     return json_object_get(yk_record(control, YK_BOX_NODES, node), "deleted") != NULL;
 }
 
+bool yk_box_lacks_tv(const struct yk_control *control, const char *node)
+{
+    return yk_flag_of(json_object_get(yk_record(control, YK_BOX_NODES, node), "export"), "no_tv");
+}
+
+bool yk_is_left_out(const struct yk_control *control, const char *node)
+{
+    return yk_is_removed(control, node) || yk_box_lacks_tv(control, node);
+}
+
 bool yk_has_content(const struct yk_control *control, const char *source)
 {
     return yk_text_is(yk_text_of(yk_record(control, YK_BOX_NODES, source), "type"), "files") &&

@@ -44,6 +44,12 @@ void yk_box_node_set_deleted(struct yk_control *control, const char *box, const 
                              json_t *who);
 bool yk_box_node_is_deleted(const struct yk_control *control, const char *node);
 
+/* True for the own node of a box whose export says that it has no TV. */
+bool yk_box_lacks_tv(const struct yk_control *control, const char *node);
+/* True for a device that patterns, rooms, presets and walls leave out: a box without a TV, or a
+ * node that was removed from its host. */
+bool yk_is_left_out(const struct yk_control *control, const char *node);
+
 /* True for a source that plays uploaded files. */
 bool yk_has_content(const struct yk_control *control, const char *source);
 /* True if it does, and the account may manage them. */

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "control/core/model/hosts.h"
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/name_index.h"
 
 /* A line for a room or a pattern. */
@@ -127,7 +127,7 @@ static bool includes(struct yk_control *control, const struct group *group,
                        ? yk_text_is(screen->room, group->room)
                        : group->is_all || yk_index_matches(control, &group->pattern, screen);
 
-    return matches && !yk_is_removed(control, yk_device_id(screen));
+    return matches && !yk_is_left_out(control, yk_device_id(screen));
 }
 
 static bool visit_screen(const struct walk *walk, const struct yk_device *screen,

@@ -1,6 +1,6 @@
 #include "control/core/model/wall_record.h"
 
-#include "control/core/model/hosts.h"
+#include "control/core/model/box_nodes.h"
 #include "diagnosis/wall.h"
 
 static bool is_side(json_int_t screens)
@@ -37,7 +37,7 @@ struct yk_device *yk_wall_screen(const struct yk_control *control, const json_t 
     struct yk_device *screen = yk_device_find(control, id_at(wall, cell));
 
     return screen != NULL && screen->role == YK_ROLE_CONSUMER &&
-                   !yk_is_removed(control, yk_device_id(screen))
+                   !yk_is_left_out(control, yk_device_id(screen))
                ? screen
                : NULL;
 }

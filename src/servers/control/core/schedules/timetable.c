@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "base/natural.h"
-#include "control/core/model/hosts.h"
+#include "control/core/model/box_nodes.h"
 #include "control/core/schedules/schedule.h"
 #include "control/core/switching/tuning.h"
 
@@ -30,7 +30,7 @@ static json_int_t checksum_devices(struct yk_control *control)
                                   device->has_traits,
                                   device->traits.can,
                                   device->formats,
-                                  yk_is_removed(control, yk_device_id(device))};
+                                  yk_is_left_out(control, yk_device_id(device))};
 
         sum = yk_checksum(sum, (struct yk_slice){(const uint8_t *)facts, sizeof facts});
         sum = yk_checksum(sum, yk_slice_of(yk_device_name(device)));

@@ -41,7 +41,7 @@ static void put_screen_heir(struct yk_call *call, const char *old, const char *b
         heir.state = YK_HEIR_RESTORED;
         heir.needs = "power";
     }
-    if (!yk_text_is(yk_text_of(export, "power"), "none") ||
+    if (yk_box_lacks_tv(call->control, old) || !yk_text_is(yk_text_of(export, "power"), "none") ||
         !yk_text_is(yk_text_of(export, "sound_output"), "auto")) {
         put_heir(call, heir, box);
     }

@@ -1,7 +1,7 @@
 #include "control/core/switching/preset_match.h"
 
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/device_status.h"
-#include "control/core/model/hosts.h"
 #include "control/core/model/message_values.h"
 #include "control/core/model/preset_walk.h"
 #include "control/core/switching/goal.h"
@@ -93,7 +93,7 @@ static bool matches(const struct yk_preset_target *target, void *context)
 {
     struct match *match = context;
 
-    if (yk_is_removed(match->control, yk_device_id(target->screen))) {
+    if (yk_is_left_out(match->control, yk_device_id(target->screen))) {
         return true;
     }
     match->has_compared |= target->route != NULL;
@@ -114,7 +114,7 @@ static bool has_named_routes(const struct yk_rights *rights, const json_t *lines
         if (screen != NULL && json_object_get(line, "source") != NULL &&
             !has_route(rights->control, screen, line) && screen->role == YK_ROLE_CONSUMER &&
             yk_sees_device(rights, screen) &&
-            !yk_is_removed(rights->control, yk_device_id(screen))) {
+            !yk_is_left_out(rights->control, yk_device_id(screen))) {
             return false;
         }
     }

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/networks.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/switching/switch_results.h"
@@ -266,6 +267,9 @@ struct yk_objection yk_source_objection(const struct yk_rights *rights,
     }
     if (source == NULL || source->role != YK_ROLE_PRODUCER) {
         return refusal("unknown", json_sprintf("source %s does not exist", id->text));
+    }
+    if (yk_box_lacks_tv(rights->control, yk_device_id(screen))) {
+        return refusal(YK_CANNOT_DECODE, json_string("is a box without a TV; choose a screen"));
     }
     if (source->kind != screen->kind) {
         return refusal("kind-mismatch", json_sprintf("requires a source of kind %s, but %s is %s",

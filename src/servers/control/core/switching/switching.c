@@ -2,6 +2,7 @@
 #include "control/core/switching/switching.h"
 
 #include "control/core/access/names.h"
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/preset_part.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/switching/later_runs.h"
@@ -212,6 +213,9 @@ static json_t *find_screens(const struct making *making, const char *word, enum 
         *problem = json_pack("{s:o, s:[]}", "text",
                              json_sprintf("%s: no such screen; edit the preset", word), "near");
         return NULL;
+    }
+    if (making->is_stored && yk_box_lacks_tv(making->call->control, word)) {
+        return json_array();
     }
     return yk_name_screens(&making->call->rights, word, kind, problem);
 }

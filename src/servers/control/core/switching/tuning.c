@@ -1,7 +1,7 @@
 #include "control/core/switching/tuning.h"
 
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/device_status.h"
-#include "control/core/model/hosts.h"
 #include "control/core/switching/goal.h"
 #include "core/wire/times.h"
 
@@ -11,7 +11,7 @@
 static bool shows(const struct yk_control *control, const struct yk_device *screen,
                   const struct yk_switch_line *pairing, const struct yk_id *source)
 {
-    if (screen->role != YK_ROLE_CONSUMER || yk_is_removed(control, yk_device_id(screen))) {
+    if (screen->role != YK_ROLE_CONSUMER || yk_is_left_out(control, yk_device_id(screen))) {
         return false;
     }
     /* An undo leaves a screen alone that somebody has switched since. */

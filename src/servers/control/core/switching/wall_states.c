@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/device_status.h"
-#include "control/core/model/hosts.h"
 #include "control/core/switching/goal.h"
 
 enum wall_state { WALL_JOINED, WALL_INCOMPLETE, WALL_SPLIT };
@@ -223,7 +223,7 @@ static void add_former_screens(const struct search *search, struct wall *wall)
             before.columns == wall->columns && wall->screens[yk_wall_cell(before)] == NULL &&
             yk_id_equal(&goal->before, &wall->source) && !yk_tile_is_set(goal->tile) &&
             !is_taken(search, *at) && json_object_get(search->members, yk_device_id(*at)) == NULL &&
-            !yk_is_removed(search->control, yk_device_id(*at))) {
+            !yk_is_left_out(search->control, yk_device_id(*at))) {
             wall->screens[yk_wall_cell(before)] = *at;
         }
     }
@@ -268,7 +268,7 @@ static void list_tiled(struct search *search)
         const struct yk_position *goal = goal_of(search, *at);
 
         if (yk_tile_is_valid(goal->tile) && goal->source.size > 0 &&
-            !yk_is_removed(control, yk_device_id(*at))) {
+            !yk_is_left_out(control, yk_device_id(*at))) {
             search->tiled[search->tiled_count++] = *at;
         }
     }
