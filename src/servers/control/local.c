@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <grp.h>
 #include <pwd.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/socket.h>
@@ -16,6 +17,7 @@
 #include "control/core/model/values.h"
 #include "control/page.h"
 
+#define SOCKET_VARIABLE "YOKE_CONTROL_SOCKET"
 #define LOCK YK_CONTROL_FOLDER "/lock"
 #define PANEL "socket " /* and the account */
 
@@ -23,6 +25,14 @@ struct local {
     struct yk_server server;
     const char *origin;
 };
+
+/* The socket of a server that is not this host's own, such as a trial; NULL: it is. */
+static const char *private_socket(void)
+{
+    const char *path = getenv(SOCKET_VARIABLE);
+
+    return path != NULL && path[0] != '\0' ? path : NULL;
+}
 
 static int refuse(const char *path, struct yk_refusal *why)
 {
@@ -67,6 +77,29 @@ static int listen_alone(struct yk_refusal *why)
     return fd;
 }
 
+/* Touches nothing of the host's own server, and replaces no file. */
+static int listen_privately(const char *path, struct yk_refusal *why)
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    int fd;
+
+    if (strlen(path) >= sizeof address.sun_path) {
+        yk_refuse(why, YK_EXIT_CONFIG, SOCKET_VARIABLE ": %s is too long; use at most %zu bytes",
+                  path, sizeof address.sun_path - 1);
+        return -1;
+    }
+    memcpy(address.sun_path, path, strlen(path));
+    fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (fd < 0 || bind(fd, (const struct sockaddr *)&address, sizeof address) != 0 ||
+        listen(fd, SOMAXCONN) != 0) {
+        yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                  SOCKET_VARIABLE ": cannot create %s: %s; name a new file in a folder of your own",
+                  path, strerror(errno));
+        return -1;
+    }
+    return fd;
+}
+
 /* A user without a name that an account can have goes by the number. */
 static bool identify(struct yk_exchange *exchange)
 {
@@ -74,7 +107,7 @@ static bool identify(struct yk_exchange *exchange)
     const struct passwd *user = number != 0 ? getpwuid(number) : NULL;
     char *account = stpcpy(exchange->name, PANEL);
 
-    if (number == 0) {
+    if (number == 0 || (private_socket() != NULL && number == geteuid())) {
         strcpy(account, YK_CONTROL_ROOT);
     } else if (user != NULL && strlen(user->pw_name) <= YK_NAME_MAX &&
                yk_utf8_valid(yk_slice_of(user->pw_name), NULL) &&
@@ -92,7 +125,7 @@ static bool identify(struct yk_exchange *exchange)
 
 static void close_local(struct yk_surface *surface)
 {
-    unlink(YK_CONTROL_SOCKET);
+    unlink(private_socket() != NULL ? private_socket() : YK_CONTROL_SOCKET);
     yk_server_close(surface);
 }
 
@@ -101,8 +134,9 @@ bool yk_local_open(struct yk_surfaces *all, struct yk_monitoring *monitoring, co
 {
     const struct yk_http_content content = {.files = yk_control_page_files,
                                             .file_count = yk_control_page_file_count};
+    const char *path = private_socket();
     mode_t before = umask(0007);
-    int listener = listen_alone(why);
+    int listener = path != NULL ? listen_privately(path, why) : listen_alone(why);
     struct local *local;
 
     umask(before);

@@ -3,7 +3,8 @@
 
 #include "control/server.h"
 
-/* Adds the surface, listening at YK_CONTROL_SOCKET. `origin` is the page's, for links; it and
- * `monitoring` are borrowed. False and `why` on an error, or when another control runs here. */
+/* Adds the surface, listening at YK_CONTROL_SOCKET. If $YOKE_CONTROL_SOCKET names another, the
+ * server's own user counts as root there. `origin` is the page's, for links; it and `monitoring`
+ * are borrowed. False and `why` on an error, or when another control runs here. */
 bool yk_local_open(struct yk_surfaces *all, struct yk_monitoring *monitoring, const char *origin,
                    struct yk_refusal *why);
