@@ -7,6 +7,8 @@
 #   make RELEASE=1 ...               what goes to a host: optimised as a whole
 
 MAKEFLAGS += --no-builtin-rules
+# File names may contain a $, which make would expand when it exports them.
+override FILES := $(value FILES)
 VERSION := $(shell cat VERSION)
 CC ?= gcc
 PKG_CONFIG ?= pkg-config
@@ -117,7 +119,7 @@ PROGRAMS := $(BUILD)/yoke $(AGENT_PROGRAMS) $(SETUP_PROGRAMS) $(BUILD)/yoke-box 
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
 MODULES := $(BUILD)/yoke-directv.so $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so $(BUILD)/yoke-webhook.so
 
-.PHONY: all agent agent-programs programs encoder screen deps demo format gen clean help
+.PHONY: all agent agent-programs programs encoder screen deps demo try format gen clean help
 .DEFAULT_GOAL := all
 .SECONDARY:
 
@@ -145,9 +147,11 @@ encoder: ## build: build the encoder (installs FFmpeg's libraries first)
 	$(Q)tools/deps encoder
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-encoder
 
-DEMO_SITE = programs $(BUILD)/yoke-encoder $(BUILD)/yoke-gateway $(BUILD)/yoke-player.so $(BUILD)/yoke-preview
-# The demo also ends if make is killed.
-RUN_DEMO = BUILD=$(BUILD) exec setpriv --pdeathsig TERM tools/demo
+TRY_SITE = programs $(BUILD)/yoke-encoder $(BUILD)/yoke-gateway $(BUILD)/yoke-preview
+DEMO_SITE = $(TRY_SITE) $(BUILD)/yoke-player.so
+# The site also ends if make is killed.
+RUN_SITE = BUILD=$(BUILD) exec setpriv --pdeathsig TERM
+RUN_DEMO = $(RUN_SITE) tools/demo
 CAN_PLAY_VIDEO = [ "$$(id -u)" = 0 ] && tests/lib/check-namespaces && YOKE_INSTALL=0 tools/deps screen encoder
 demo: ## build: pair real agents, with video if libmpv, FFmpeg and Xvfb are installed; STAY=1 runs a site with video and a web UI
 ifeq ($(STAY),1)
@@ -164,6 +168,15 @@ else
 	$(Q)! { $(CAN_PLAY_VIDEO); } 2>/dev/null || $(MAKE) -s $(SUBMAKE_FLAGS) $(addprefix $(BUILD)/yoke-,screen player.so encoder)
 	$(Q)$(RUN_DEMO)
 endif
+
+try: export TRY_FILES := $(FILES)
+try: export TRY_SCREENS := $(or $(value SCREENS),1)
+try: ## build: show your own files on a tablet, with a web UI [FILES="promo.mp4 menu.pdf" SCREENS=1 HTTPS=1]
+	$(if $(filter-out 0 1,$(HTTPS)),$(error HTTPS is '$(HTTPS)'; set it to 1 to open the web UI to other devices))
+	$(Q)tools/deps try
+	@echo 'Building yoke with video; the first build takes a few minutes.'
+	$(Q)$(MAKE) -s $(SUBMAKE_FLAGS) $(TRY_SITE)
+	$(Q)$(RUN_SITE) tools/try --files="$$TRY_FILES" --screens="$$TRY_SCREENS" $(if $(filter 1,$(HTTPS)),--https)
 
 readme-pictures: ## maintenance: take the README's pictures from the site of `make demo STAY=1`
 	$(Q)tools/deps demo-site

@@ -42,8 +42,8 @@ bench-web: web ## benchmark: compare a still web page with a still desktop, and 
 	$(Q)BUILD=$(BUILD) bench/web
 
 .PHONY: bench-gateway
-bench-gateway: gateway encoder ## benchmark: measure browser screens [ONLY="change switch one sixteen long" MINUTES=30]
-	$(Q)tools/deps gateway-test gateway-long
+bench-gateway: gateway encoder preview ## benchmark: measure browser screens [ONLY="change switch try one sixteen long" MINUTES=30]
+	$(Q)tools/deps gateway-test gateway-long try
 	$(Q)BUILD=$(BUILD) bench/gateway --rounds $(ROUNDS) $(addprefix --minutes ,$(MINUTES)) $(ONLY)
 
 bench-network: encoder ## benchmark: compare the CPU time of RTSP, SRT and HLS relaying with ffmpeg

@@ -25,7 +25,7 @@ TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vec
 .PHONY: tests test-programs check check-dev check-quick check-run check-all soak model
 .PHONY: check-format check-pure check-layers check-gen
 .PHONY: screen-test screen-basics browser pictures control-test recovery-test venue-test relay-test gateway-test
-.PHONY: lab debian-test devices-test devices-armhf
+.PHONY: try-test lab debian-test devices-test devices-armhf
 
 tests: $(UNIT_TESTS) $(TEST_MODULES) $(TEST_TOOLS) $(CORPUS_PROGRAMS) $(SIM) $(SIM_CONTROL) $(SCALE) $(BENCH_PROGRAMS)
 
@@ -123,6 +123,11 @@ gateway-test: ## test: test browser screens in Chromium and Firefox; TESTS=basic
 	$(Q)tools/deps gateway-test $(if $(filter-out basics% limits%,$(or $(TESTS),all)),gateway-long)
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-gateway $(BUILD)/yoke-encoder
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/gateway/run $(TESTS)
+
+try-test: ## test: test make try, with Chromium as the tablet
+	$(Q)tools/deps try-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(TRY_SITE)
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/trial/run $(TESTS)
 
 lab: ## test: test USB/IP, CEC, link loss and power cuts in virtual machines, on Debian's kernels [DEBIAN="12 13"]
 	$(Q)tools/deps lab

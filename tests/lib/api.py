@@ -59,19 +59,19 @@ def token(control, account="boss", role="admin", rooms=None):
 class Client:
     seen = set()  # (method, path of the document, status), of all clients
 
-    def __init__(self, host, bearer=None, address="127.0.0.1", tls=None, source=""):
-        self.host, self.address, self.tls, self.source = host, address, tls, source
+    def __init__(self, host, bearer=None, address="127.0.0.1", tls=None, source="", port=PORT):
+        self.host, self.address, self.tls, self.source, self.port = host, address, tls, source, port
         self.headers = {"Content-Type": "application/json", "Authorization": bearer and f"Bearer {bearer}"}
         self.response = None  # the last
 
     def connect(self):
         with self.host.entered():
-            sock = socket.create_connection((self.address, PORT), 2 * DEADLINE_S, (self.source, 0))
+            sock = socket.create_connection((self.address, self.port), 2 * DEADLINE_S, (self.source, 0))
         return self.tls.wrap_socket(sock, server_hostname=self.address) if self.tls else sock
 
     def send(self, method, target, body=None, **headers):
         """Gives the connection. A header has _ for -; None leaves it out."""
-        connection = http.client.HTTPConnection(self.address, PORT)
+        connection = http.client.HTTPConnection(self.address, self.port)
         connection.sock = self.connect()
         headers = {**self.headers, **{name.replace("_", "-"): value for name, value in headers.items()}}
         connection.request(method, target, json.dumps(body) if isinstance(body, dict) else body,
@@ -101,7 +101,7 @@ class Client:
         """From now on it calls as the page does."""
         self.call("POST", "/session", body)
         self.headers.update(Cookie=self.response.headers["Set-Cookie"].split(";")[0],
-                            Origin=f"{'https' if self.tls else 'http'}://{self.address}:{PORT}")
+                            Origin=f"{'https' if self.tls else 'http'}://{self.address}:{self.port}")
         return self
 
 

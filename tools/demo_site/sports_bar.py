@@ -17,6 +17,7 @@ import satellite
 import video_wall
 from agent import Agent
 from control import Control
+from foreground import say
 from lab import BUILD, ROOT, Host, Lab, LabError, Process, wait_for
 
 Json = dict[str, Any]
@@ -55,10 +56,6 @@ PROGRAMS = ("yoke-encoder", "yoke-gateway", "yoke-player.so", "yoke-preview")  #
 QUIET = {"log_level": "info"}
 POLL_S = 1
 REFRESH_S = 5  # of the screenshot, because a picture also changes without a switch, as with the TV channel
-
-
-def say(text: str) -> None:
-    print(text, flush=True)
 
 
 def each(group: str, *sources: str) -> list[Json]:
