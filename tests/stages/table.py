@@ -66,7 +66,7 @@ def lab(release: int) -> Stage:
 
 CONTROL = f"{CODE} {RIGS} systemd/* image/* tests/control/*"
 RECOVERY = f"{SRC} {RIGS} systemd/* image/* tests/recovery/* tests/upgrade/releases/*"
-RECOVERY_BASICS = "repair.a_truncated repair.a_failed_read replacement.a_new_box_gets stolen.nothing_on surroundings.a_tablet restore.an_old_backup"
+RECOVERY_BASICS = "repair.a_truncated repair.a_failed_read replacement.a_new_box_gets stolen.nothing_on surroundings.a_tablet restore.an_old_backup without_tv"
 VENUE = f"{CODE} {RIGS} systemd/* examples/* tests/venue/*"
 RELAY = f"{CODE} {RIGS} tests/relay/* tests/upgrade/*"
 RELEASE = "tools/release/* tests/release/* tests/lib/*"
@@ -137,6 +137,8 @@ STAGES = [
           **suite("tests/release", has_pauses=False)),
     Stage("gateway-basics", "make gateway-test TESTS='{tests}'", "gateway-test", GATEWAY, default="basics limits.wrong_links",
           **suite("tests/gateway")),
+    Stage("try", "make try-test TESTS='{tests}'", "try-test", f"{SRC} {RIGS} tests/trial/* tools/try tools/demo_site/*",
+          **suite("tests/trial", has_pauses=False)),
     Stage("screen-basics", "make screen-basics TESTS='{tests}'", "screen-basics", f"{SRC} {RIGS} tests/screen/*", default=SCREEN_BASICS,
           **suite("tests/screen")),
     Stage("anywhere-basics", "make anywhere-test TESTS='{tests}'", "check demo-site anywhere-test", ANYWHERE, default="basics",
