@@ -26,7 +26,7 @@ class Control:
         self.config_file = host.lab.agent_dir / f"{self.id}.json"
         self.config_file.write_text(json.dumps({"network": {"interface": "eth0"}, "database": str(self.database),
                                                 "psk_file": str(agent.key_file(host.lab.agent_dir)), **more}))
-        self.socket = host.root / SOCKET
+        self.socket = SOCKET  # on its host
         self.process = None
         self.lives = 0
         host.lab.agents.append(self)  # so that it is seen to stop in an orderly way
@@ -44,7 +44,7 @@ class Control:
         """Gives the connection, on which the answer will come."""
         connection = http.client.HTTPConnection("localhost")
         connection.sock = socket.socket(socket.AF_UNIX)
-        connection.sock.connect(str(self.socket))
+        connection.sock.connect(str(self.host.root / self.socket))
         connection.sock.settimeout(2 * DEADLINE_S)
         connection.request(method, f"/api/v1{path}", body if body is None or isinstance(body, bytes) else json.dumps(body))
         return connection
