@@ -23,10 +23,15 @@ def test_the_box_stays_under_devices_and_can_be_replaced(lab: Lab) -> None:
         equal(admin.run("return [...document.querySelectorAll('.device-settings > div > [data-field]')].map((e) => e.dataset.field)"),
               ["Name"], "the settings")
         keep(admin, "no-tv-device")
+        admin.tab("screens")
+        admin.wait_text(".no-screens", "No screens yet")
+        keep(admin, "no-tv-screens")
+        admin.tab("devices/" + old.id)
 
         old.cut_power()
         venue.control.wait_heard(old.id, heard=False)
         admin.wait_text(f"[data-device={old.id}]", "Offline")
+        admin.wait_text("#problems summary", "1 problem")
         keep(admin, "no-tv-offline")
         admin.activate("Replace")
         admin.press("Use a new box")

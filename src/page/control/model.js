@@ -66,7 +66,7 @@ function handleScreen(screen, old) {
   if (screen.asked || screen.look === "nostream" || screen.tile) {
     wantBatch(PICTURE_WITHIN_MS);
   }
-  if (model.lists && ["name", "room", "place", "kind"].every((member) => screen[member] === old[member])) {
+  if (model.lists && !screen.no_tv && !old.no_tv && ["name", "room", "place", "kind"].every((member) => screen[member] === old[member])) {
     const room = model.lists.rooms.find(({ name }) => name === screen.room);
     room.screens = Object.freeze(room.screens.map((other) => other === old ? screen : other));
   } else {
@@ -142,7 +142,7 @@ function sourceColours(sources) {
 // The same object until more changes than the state of a screen. Its lists are frozen, so a caller can keep one.
 function ordered() {
   if (!model.lists) {
-    const members = groupBy(inOrder(model.screens), (screen) => screen.room);
+    const members = groupBy(inOrder(model.screens).filter((screen) => !screen.no_tv), (screen) => screen.room);
     const names = new Set([...inOrder(model.rooms).map((room) => room.name), ...members.keys()]);
     const rest = members.size > 1 ? "Other screens" : "Screens";
     const sources = inOrder(model.sources).sort((a, b) => natural(a.kind, b.kind));

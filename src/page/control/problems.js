@@ -121,7 +121,7 @@ function renderProblems(notices) {
   ] = problemPopup.children;
   // Without a network every device appears offline. A bar names the real cause.
   const isBlind = model.notes.some((note) => note.what === "network");
-  const affected = isBlind ? [] : screenList().filter(hasProblem);
+  const affected = isBlind ? [] : screensAndBoxes().filter(hasProblem);
   // A source that none of this account's screens needs is marked on its button only, except for those who run the site.
   const sources = isBlind
     ? []

@@ -219,7 +219,7 @@
       return [name + (pointed.cellIndex > 0 ? " \u2190 " + sourceName(sourceAt(pointed)) : ""),
         screen ? sentencesOf(screen) : "Current sources: " + fewText(screens.map((one) => sourceName(one.shows)))];
     }
-    if (model.screens.size === 0) {
+    if (roomList().length === 0) {
       return ["No screens yet", "They appear here automatically once they are online"];
     }
     return maySwitch() ? ["Select a cell to switch a screen", view.hold.checked ? "Changes apply when you press Take" : "Changes apply immediately"]

@@ -29,7 +29,7 @@ const selectedScreens = () => [...selection.screens].map((id) => model.screens.g
  * A USB port that follows a screen or is part of a computer is switched with a screen, and needs no tile.
  * @param {ScreenView} screen
  */
-const hasTile = (screen) => isPicture(screen) || !(screen.follows || screen.desk_part);
+const hasTile = (screen) => !screen.no_tv && (isPicture(screen) || !(screen.follows || screen.desk_part));
 
 /**
  * The screens that sources and actions apply to. An account's only screen needs no selection.
