@@ -46,7 +46,7 @@ CONTROL_SCRIPTS += control/boxes/continued.js
 CONTROL_SCRIPTS += control/boxes/key_rotation.js
 
 # Schedules
-CONTROL_SCRIPTS += $(addprefix control/schedules/,words.js editor.js exception_editor.js layout.js week.js column.js tab.js)
+CONTROL_SCRIPTS += $(addprefix control/schedules/,words.js first_run.js editor.js exception_editor.js layout.js week.js column.js tab.js)
 CONTROL_STYLES += control/schedules/schedules.css
 
 # Content

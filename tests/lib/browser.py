@@ -66,6 +66,7 @@ class Browser:
                 "args": [*FLAGS, f"--user-data-dir={self.profile}", f"--window-size={width},{height}"],
                 "excludeSwitches": self.omitted_flags,
                 "perfLoggingPrefs": {"enableNetwork": self.logs_requests, "enablePage": False}}}}})["sessionId"]
+        self.devtools("Emulation.setLocaleOverride", locale="en-GB")  # for 24-hour times
         self.size(width, height)
 
     def __enter__(self):

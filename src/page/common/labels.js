@@ -111,3 +111,14 @@ function senderText({ sender, sent_by: by }, nameOf) {
   if (by.program === "desk") return by.name ? "keyboard of " + nameOf(by.name) : "a desk's keyboard";
   return (by.program === "cli" ? "command line" : "control server") + (by.name ? " on " + by.name : "");
 }
+
+const HAS_AM_PM = Boolean(new Intl.DateTimeFormat([], { hour: "numeric" }).resolvedOptions().hour12);
+
+/**
+ * Gives the 24-hour time in a text the browser's hour format: "Fri 11:30 PM" for "Fri 23:30".
+ * @param {string} text
+ */
+const clockText = (text) =>
+  HAS_AM_PM
+    ? text.replace(/(\d\d)(:[\d:]+)/, (_, hour, rest) => `${hour % 12 || 12}${rest}\u00a0${hour < 12 ? "AM" : "PM"}`)
+    : text;

@@ -65,7 +65,10 @@ function otherValueText(member, value) {
     member === "channels"
       ? Object.values(value ?? {})
       : [value ?? []].flat().map((/** @type {any} */ item) => item.channel ?? item);
-  const text = value === null && member === "rooms" ? "all" : fewText(items.map((item) => nameText(String(item))));
+  const text =
+    value === null && member === "rooms"
+      ? "all"
+      : fewText(items.map((item) => (member === "times" ? clockText(item) : nameText(String(item)))));
   return `\u201c${member === "salvo" ? "preset" : plain(member).replace(/^(\w+)_/, "$1 ")}\u201d to ${text || "none"}`;
 }
 

@@ -72,22 +72,6 @@ const nameInput = (properties) => inputOf({ maxLength: NAME_LENGTH_MAX, dir: "au
 const newNameInput = (placeholder, value = "") => nameInput({ placeholder, value, required: true, pattern: ".*\\S.*" });
 const checkbox = (checked = false) => inputOf({ type: "checkbox", checked });
 
-/**
- * yoke shows 24-hour times, but a browser's time field may have AM and PM. There, it also says the time as yoke shows it.
- * @param {HTMLInputElement} input
- * @returns {HTMLElement}
- */
-function withClockTime(input) {
-  if (!new Intl.DateTimeFormat([], { hour: "numeric" }).resolvedOptions().hour12) {
-    return input;
-  }
-  const clock = make("small", "quiet");
-  const update = () => setText(clock, input.value && "24 h: " + input.value);
-  input.addEventListener("input", update);
-  update();
-  return nest(make("span", "clock-field"), input, clock);
-}
-
 function labelled(text, field) {
   return field.type === "checkbox" ? nest(make("label", "check"), field, text) : nest(make("label", "field"), text, field);
 }

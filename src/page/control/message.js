@@ -34,7 +34,7 @@ function messageText(message) {
   }
   const end = message.for
     ? "for " + messageDurationText(message.for)
-    : "until " + (message.until ?? timeText(message.end));
+    : "until " + (message.until ? clockText(message.until) : timeText(message.end));
   return `${message.style === "full" ? "full-screen message" : "message"} \u201c${nameText(message.text)}\u201d ${end}`;
 }
 
@@ -56,7 +56,7 @@ function messageFields(old) {
   );
   const end = selectOf([...MESSAGE_DURATIONS, ...other, ["until", "Until a time"]], old?.until ? "until" : seconds);
   const until = inputOf({ type: "time", value: old?.until ?? "" });
-  const untilField = labelled("Until", withClockTime(until));
+  const untilField = labelled("Until", until);
   const update = () => {
     until.required = end.value === "until";
     setHidden(untilField, !until.required);

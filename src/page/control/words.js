@@ -31,7 +31,7 @@ function formatTime(unixSeconds, options) {
       timeFormats.set(key, new Intl.DateTimeFormat("en-GB", options));
     }
   }
-  return timeFormats.get(key).format(unixSeconds * 1000);
+  return clockText(timeFormats.get(key).format(unixSeconds * 1000));
 }
 
 // "22:00" within twelve hours from now; beyond them with the day, unless that is today.

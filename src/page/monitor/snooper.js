@@ -3,7 +3,7 @@
 monitor.build(byId("tab-monitoring"), {
   statePath: "api/v1/state",
   titleOf: () => null,
-  timeText: (unix) => new Date(unix * 1000).toLocaleTimeString("en-GB"),
+  timeText: (unix) => clockText(new Date(unix * 1000).toLocaleTimeString("en-GB")),
   showsNote: () => false,
   onRender: () => {
     document.title = (monitor.isCurrent ? monitor.verdict().text : "Not connected") + " - yoke";

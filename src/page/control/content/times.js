@@ -11,7 +11,7 @@ const fileTimes = (() => {
   function lines({ first_day: first, last_day: last, days, hours, expired }) {
     return [
       days && daysText(days),
-      hours?.replace("-", " to "),
+      hours?.split("-").map(clockText).join(" to "),
       first && "From " + dayText(first),
       last && `${expired ? "Ended" : "Until"} ${dayText(last)}`,
     ].filter(Boolean);
@@ -22,6 +22,9 @@ const fileTimes = (() => {
    * @type {(playlist: Playlist, file: ContentFile) => string}
    */
   function stateText(playlist, file) {
+    if (file.paused) {
+      return "Paused";
+    }
     if (file.expired || playlist.files.every((other) => playsNow(other) && !other.days && !other.hours)) {
       return "";
     }
@@ -46,7 +49,9 @@ const fileTimes = (() => {
       "amber",
       last &&
         (last.from_local ? "Nothing will play from " + localTimeText(last.from_local) : "Nothing is left to play"),
-      "Add a file, or set a later last day.",
+      listing?.files.some(({ paused }) => paused)
+        ? "Switch a paused file on, or add a file."
+        : "Add a file, or set a later last day.",
     );
   }
 
@@ -59,10 +64,7 @@ const fileTimes = (() => {
     const [from, to] = [0, 1].map((index) => inputOf({ type: "time", value: file.hours?.split("-")[index] ?? "" }));
     return {
       first: inputOf({ type: "date", value: file.first_day ?? "", max: "9999-12-31" }),
-      parts: [
-        days.root,
-        nest(make("div", "field-row"), labelled("From", withClockTime(from)), labelled("To", withClockTime(to))),
-      ],
+      parts: [days.root, nest(make("div", "field-row"), labelled("From", from), labelled("To", to))],
       value: () => ({
         days: days.isAll() ? null : days.value(),
         hours: from.value || to.value ? `${from.value || "00:00"}-${to.value || "00:00"}` : null,

@@ -19,7 +19,7 @@ function nextRunLine(today) {
       : date === dateAfter(today, 1)
         ? "tomorrow"
         : "on " + localTimeText(date);
-  return `Next: ${nameText(run.title)} runs ${day} at ${time}`;
+  return `Next: ${nameText(run.title)} runs ${day} at ${clockText(time)}`;
 }
 
 // ---- schedules
@@ -160,7 +160,7 @@ function scheduleColumn({ close, openDate, addDate }) {
       setHidden(onceTitle, once.childElementCount === 0);
       setHidden(add, !hasRole("operator"));
       setUsable(add, mayOperate() && model.salvos.size > 0);
-      setText(zone, `${timeZoneText()} A run before ${DAWN} is shown under the evening before.`);
+      setText(zone, `${timeZoneText()} A run before ${clockText(DAWN)} is shown under the evening before.`);
       setHidden(zoneLink, !isAdmin() || !hasAllRooms());
       panel.setOpen(isOpen);
     },

@@ -17,7 +17,7 @@ function timeFields(times) {
   /** @param {string} value */
   const add = (value) => {
     const input = inputOf({ type: "time", value });
-    more.before(labelled(inputs().length === 0 ? "Time" : `Time ${inputs().length + 1}`, withClockTime(input)));
+    more.before(labelled(inputs().length === 0 ? "Time" : `Time ${inputs().length + 1}`, input));
     setUsable(more, inputs().length < SCHEDULE_TIMES_MAX);
     return input;
   };
@@ -91,13 +91,16 @@ function nightField(old) {
     ],
     old.night_until ?? "",
   );
-  const root = labelled(`Times until ${until} are`, select);
+  const label = make("span");
+  const root = labelled(label, select);
   let isChosen = Boolean(old.times?.some((time) => time <= until));
   select.addEventListener("input", () => {
     isChosen = true;
   });
   const update = (/** @type {string[]} */ times, /** @type {boolean} */ isWeekly) => {
-    root.hidden = !times.some((time) => time <= until);
+    const early = times.filter((time) => time <= until);
+    root.hidden = early.length === 0;
+    setText(label, `${fewText(early.map(clockText))} ${early.length > 1 ? "are" : "is"}`);
     if (!isChosen) {
       select.value = old.night_until ?? (isWeekly && times.some((time) => time < DAWN) ? until : "");
     }
@@ -259,11 +262,6 @@ function editSchedule(old, run) {
   const remove = deleteFromDialog("Delete schedule", () =>
     confirmDelete("schedules", old.name, "The preset is kept, but this schedule will no longer run it."),
   );
-  const updateNight = () => night.update(times.value(), Boolean(days.value().days));
-  [times.root, ...days.parts].forEach((part) =>
-    ["input", "change"].forEach((type) => part.addEventListener(type, updateNight)),
-  );
-  updateNight();
   salvo.required = true;
   const read = () => ({
     salvo: salvo.value,
@@ -276,7 +274,7 @@ function editSchedule(old, run) {
   const send = old.name
     ? recordSaver(pathOf("schedules", old.name), old, () => ({ days: null, date: null, ...read(), name: name() }))
     : () => api("PUT", pathOf("schedules", name()), { ...read(), create: true });
-  openDialog(
+  const dialog = openDialog(
     old.name ? "Edit schedule " + nameText(old.name) : "New schedule",
     [
       ...scheduleFacts(model.schedules.get(old.name), run),
@@ -295,6 +293,8 @@ function editSchedule(old, run) {
       return missing ? pageError(missing) : saveSchedule(old, name(), send);
     },
   );
+  followForm(dialog, () => night.update(times.value(), Boolean(days.value().days)));
+  showBesideSave(dialog, () => (old.enabled === false ? "" : firstRunText(read())));
 }
 
 /**
@@ -310,6 +310,6 @@ function openSchedule(name, run) {
   }
   const about = schedule
     ? `Runs ${nameText(schedule.salvo)}: ${scheduleWhenText(schedule)}.`
-    : `Runs at ${run.time_local.slice(11)}. Only an account with all rooms can edit it.`;
+    : `Runs at ${localClockText(run.time_local)}. Only an account with all rooms can edit it.`;
   openDialog(nameText(name), [make("p", "", about), ...scheduleFacts(schedule, run)]);
 }

@@ -13,7 +13,7 @@ function eveningTimeField(label, time) {
   const input = inputOf({ type: "time", value: clock, required: true });
   const nextMorning = checkbox(isNextMorning || (clock !== "" && clock < DAWN)); // a closing that is moved past dawn
   const question = labelled("Next morning", nextMorning);
-  const root = nest(make("div", "evening-time"), withClockTime(input), question);
+  const root = nest(make("div", "evening-time"), input, question);
   const update = () => setHidden(question, input.value < DAWN || input.value >= "12:00");
   input.setAttribute("aria-label", label);
   input.addEventListener("input", update);
@@ -38,7 +38,7 @@ function eveningTimeField(label, time) {
  * @returns {{root: HTMLElement, skip: () => void, value: () => string[]}}
  */
 function changedRunRow(title, usual, time) {
-  const label = usual ? `${title} at ${splitEveningTime(usual).clock}` : title;
+  const label = usual ? `${title} at ${eveningTimeText(usual)}` : title;
   const choices = [
     ["usual", "As usual"],
     ["skip", "Skip"],
@@ -53,11 +53,7 @@ function changedRunRow(title, usual, time) {
   return {
     root: nest(
       make("div", "exception-run"),
-      nest(
-        make("span"),
-        make("b", "", title),
-        make("small", "", usual ? "Usually " + splitEveningTime(usual).clock : ""),
-      ),
+      nest(make("span"), make("b", "", title), make("small", "", usual ? "Usually " + eveningTimeText(usual) : "")),
       choice,
       field.root,
     ),
@@ -139,7 +135,7 @@ function addedRunFields(parts) {
 
 /**
  * @param {ExceptionDate} exception
- * @returns {{parts: (HTMLElement | string)[], value: () => Record<string, string[]>}} the times under the names of exceptionValues()
+ * @returns {{parts: (HTMLElement | string)[], value: () => Record<string, string[]>, newTimes: () => string[]}} the times under the names of exceptionValues()
  */
 function exceptionRunFields({ schedules }) {
   const own = schedules.filter((part) => part.may_edit);
@@ -168,6 +164,12 @@ function exceptionRunFields({ schedules }) {
     ],
     value: () =>
       Object.fromEntries([...changes(), ...added.value().map(({ salvo, times }) => ["preset " + salvo, times])]),
+    newTimes: () => [
+      ...usual.flatMap(({ part, rows: its }) =>
+        its.flatMap((row) => row.value()).filter((time) => !part.usual.includes(time)),
+      ),
+      ...added.value().flatMap(({ times }) => times),
+    ],
   };
 }
 
@@ -260,11 +262,12 @@ function editException(first, today) {
   });
   const runs = make("div", "field-rows");
   const formFor = (/** @type {ExceptionDate} */ exception) => {
-    const { parts, value } = exceptionRunFields(exception);
+    const { parts, value, newTimes } = exceptionRunFields(exception);
     const saved = exceptionValues(exception);
     return {
       date: exception.date,
       parts,
+      newTimes,
       editsOf: trackEdits(() => ({ ...value(), name: nameField.value.trim() }), saved, {
         ...value(),
         name: saved?.name,
@@ -279,16 +282,17 @@ function editException(first, today) {
       shown = formFor(answer);
       nameField.value ||= answer.name ?? "";
       runs.replaceChildren(...shown.parts);
+      updateFirstRun();
     }
   };
   date.addEventListener("input", follow);
   runs.append(...shown.parts);
-  openDialog(
+  const dialog = openDialog(
     exists ? "Edit exception date" : "New exception date",
     [
       nest(make("div", "field-row"), labelled("Name", nameField), labelled("Date", date)),
       runs,
-      make("p", "quiet", `${timeZoneText()} A time before ${DAWN} is in the night after this date.`),
+      make("p", "quiet", `${timeZoneText()} A time before ${clockText(DAWN)} is in the night after this date.`),
       exists ? deleteFromDialog("Delete exception date", () => confirmDeleteException(first)) : "",
     ],
     "Save",
@@ -300,6 +304,7 @@ function editException(first, today) {
       return pageError("the runs of that date have not loaded yet; check them, and save again");
     },
   );
+  const updateFirstRun = showBesideSave(dialog, () => firstNewRunText(shown.date, shown.newTimes()));
 }
 
 /**

@@ -29,7 +29,7 @@ function blockState({ run, isContinued }) {
   }
   /** @type {Schedule | undefined} */
   const schedule = model.schedules.get(name);
-  const clock = time.slice(11);
+  const clock = localClockText(time);
   const warning = (/** @type {string} */ words) => ({ text: words, icon: "warning", isWarning: true });
   if (
     status === "planned" &&
@@ -112,7 +112,7 @@ function updateBlock(element, block, isOver, style) {
   const { run, isContinued, top, height, lane, lanes } = block;
   const [clock, title, state, source, detail] = /** @type {HTMLElement[]} */ ([...element.children]);
   const { text, icon, isWarning } = blockState(block);
-  const time = run.time_local.slice(11);
+  const time = localClockText(run.time_local);
   const words = style.isList ? text.replace(time, "").trim() || RUN_STATUS_WORDS[run.status] || "" : text;
   element.run = run;
   setAttribute(element, "data-look", blockLook(block, isWarning, isOver));
@@ -236,7 +236,7 @@ function renderHours(hours, { from, to, scale }) {
     hours,
     minutes,
     String,
-    (/** @type {number} */ minute) => make("small", "", minuteText(minute)),
+    (/** @type {number} */ minute) => make("small", "", clockText(minuteText(minute)).replace(/:00(?=\s)/, "")),
     (/** @type {HTMLElement} */ label, /** @type {number} */ minute) =>
       setStyle(label, "--top", `${(minute - from) * scale}px`),
   );

@@ -72,8 +72,14 @@ const dateAfter = (date, days) => new Date(Date.parse(date) + days * 86400000).t
  */
 function localTimeText(local) {
   const { weekday, day, shortMonth, year } = dateParts(local);
-  return `${weekday} ${day} ${shortMonth} ${year}${local.slice(10)}`;
+  return `${weekday} ${day} ${shortMonth} ${year}${clockText(local.slice(10))}`;
 }
+
+/**
+ * "10:30" for "2026-12-28 10:30"
+ * @param {string} local
+ */
+const localClockText = (local) => clockText(local.slice(11));
 
 /**
  * "21 to 27 December", or "28 Dec to 3 Jan"
@@ -104,6 +110,13 @@ const splitEveningTime = (time) => ({
   clock: minuteText(60 * Number(time.slice(0, 2)) + Number(time.slice(3))),
   isNextMorning: time >= "24:00",
 });
+
+/** @param {string} time */
+const eveningTimeText = (time) => clockText(splitEveningTime(time).clock);
+
+/** @type {(evening: string, time: string, isAtNight: boolean) => string} */
+const eveningLocal = (evening, time, isAtNight) =>
+  `${dateAfter(evening, Number(isAtNight || time >= "24:00"))} ${splitEveningTime(time).clock}`;
 
 // ---- schedules
 
@@ -136,8 +149,8 @@ function scheduleWhenText({ days, date, times, night_until: nightUntil }) {
   const late = times.filter((time) => time <= (nightUntil ?? ""));
   const early = times
     .slice(late.length)
-    .map((time) => (time < DAWN && days?.length !== WEEKDAYS.length ? `${time} that morning` : time));
-  return `${days ? daysText(days) : localTimeText(date)}, ${fewText([...early, ...late.map((time) => (time < DAWN && days ? time : `${time} that night`))])}`;
+    .map((time) => clockText(time < DAWN && days?.length !== WEEKDAYS.length ? `${time} that morning` : time));
+  return `${days ? daysText(days) : localTimeText(date)}, ${fewText([...early, ...late.map((time) => clockText(time < DAWN && days ? time : `${time} that night`))])}`;
 }
 
 /** @param {Schedule} schedule */
@@ -165,8 +178,7 @@ function weekRunText({ status, text, partly_deferred: isPartlyDeferred }) {
  */
 function exceptionText(parts) {
   const textOf = (/** @type {ExceptionPart} */ { title, times }) =>
-    nameText(title) +
-    (times.length > 0 ? ` runs at ${fewText(times.map((time) => splitEveningTime(time).clock))}` : " skipped");
+    nameText(title) + (times.length > 0 ? ` runs at ${fewText(times.map(eveningTimeText))}` : " skipped");
   return fewText([...parts].sort((a, b) => Number(b.times.length > 0) - Number(a.times.length > 0)).map(textOf));
 }
 

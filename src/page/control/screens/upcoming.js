@@ -29,7 +29,7 @@ const isRunToday = (run) => !needsDate(run) && serverNow() >= run.today_from;
 function runTimeText(run) {
   return needsDate(run)
     ? "on " + localTimeText(run.time_local).replace(/ \d{4} /, " at ")
-    : `${isRunToday(run) ? "" : "tomorrow "}at ${run.time_local.slice(11)}`;
+    : `${isRunToday(run) ? "" : "tomorrow "}at ${localClockText(run.time_local)}`;
 }
 
 /**
@@ -66,7 +66,7 @@ function lastRunText() {
   }
   const { last } = /** @type {{last?: {title: string, time: number, time_local: string} | null}} */ (model.upcoming);
   return last && serverNow() - last.time < RUN_RECALL_S
-    ? `${nameText(last.title)} ran at ${last.time_local.slice(11)}`
+    ? `${nameText(last.title)} ran at ${localClockText(last.time_local)}`
     : "";
 }
 

@@ -9,9 +9,8 @@ const browserTimeZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZo
  */
 function timeIn(timeZone) {
   try {
-    return new Intl.DateTimeFormat("en-GB", { timeZone, weekday: "long", hour: "2-digit", minute: "2-digit" }).format(
-      serverNow() * 1000,
-    );
+    const format = new Intl.DateTimeFormat("en-GB", { timeZone, weekday: "long", hour: "2-digit", minute: "2-digit" });
+    return clockText(format.format(serverNow() * 1000));
   } catch {
     return "";
   }
