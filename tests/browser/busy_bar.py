@@ -18,8 +18,6 @@ def tell_names_apart(anna):
     for size in SIZES:
         anna.resize(size)
         anna.wait(f"the ends of the names at {size}", lambda: anna.run(ENDS) == ["Event 1", "Event 2", "TV 1", "TV 2", "Tuesday", "Wednesday"])
-    anna.devtools("Input.dispatchMouseEvent", type="mouseWheel", deltaX=0, deltaY=120, **anna.find("Champions League Tuesday"))
-    anna.wait("presets that a wheel has scrolled", lambda: anna.run("return byId('salvo-buttons').scrollLeft") > 0)
 
 
 def tap_twice(anna):

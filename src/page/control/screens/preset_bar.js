@@ -1,6 +1,6 @@
 // preset_bar.js - the presets' buttons in the top bar.
 
-const PHONE_PRESETS = 4; // with more, the edge of the next one shows that they scroll
+const FEW_PRESETS = 4; // with more, "Save as preset" shows only its icon
 
 /** @typedef {{id: string, name: string, active?: boolean}} PresetButton */
 
@@ -24,7 +24,8 @@ function renderPresetBar(list) {
       glyph("done"),
       make("span", "cut"),
     );
-  list.classList.toggle("many", salvoList().length > PHONE_PRESETS);
+  list.classList.toggle("many", salvoList().length > FEW_PRESETS);
+  setStyle(list, "--count", salvoList().length);
   setRows(
     list,
     salvoList(),

@@ -26,7 +26,7 @@ const PHONE = matchMedia("(max-width: 700px)");
     Object.assign(parts, {
       tools,
       subtitle,
-      presets: scrollsSideways(makeRegion("salvo-buttons", "Presets")),
+      presets: makeRegion("salvo-buttons", "Presets"),
       save: iconButton("plus", "Save as preset", savePreset, "plain save-preset"),
       filter: segments("Rooms", "pills"),
       sources: makeRegion("sources", "Sources"),
