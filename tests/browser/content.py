@@ -187,6 +187,34 @@ def manage_on_a_phone(menu: Menu, chef: Person) -> None:
     equal(chef.text("#tab-content .notice"), None, "the notice once the box is back")
 
 
+def test_a_file_is_paused_and_resumed(lab: Lab) -> None:
+    menu = Menu(lab)
+    with menu.venue.page("admin", size=(1280, 800)) as admin:
+        admin.tab(f"content/{menu.id}")
+        choose_files(admin, menu.file("lunch.png", IMAGE), menu.file("Sold-out offer of the week.png", IMAGE))
+        menu.wait_order(admin, "lunch.png", "Sold-out offer of the week.png")
+        admin.does("[aria-label^='Play Sold-out']", answer="Paused Sold-out")
+        equal((menu.stored("paused"), menu.stored("plays_now")), ([False, True], [True, False]), "what the box lists")
+        admin.wait_text(".file-state", "Paused")
+        admin.wait_text("#tab-content .detail", "1 file in a loop")
+        for size in ((1280, 800), (1420, 900), (768, 1024), *SIZES):
+            admin.resize(size)
+            take_shot(admin, f"content-paused-{size[0]}")
+            admin.audit(f"a paused file at {size}", axe=size == SIZES[2])
+        admin.press("[aria-label='Play lunch.png']")
+        admin.wait_text(".notice", "Nothing is left to play Switch a paused file on")
+        menu.call("PUT", f"{menu.path}/{menu.stored('id')[1]}", {"paused": False})
+        admin.wait("another person's change", lambda: len(admin.texts(".file .switch:checked")) == 1)
+        admin.does("[aria-label='Play lunch.png']", answer="Resumed lunch.png")
+        equal(menu.stored("plays_now"), [True, True], "the files that play")
+
+        admin.run("""const send = fetch; fetch = async (...request) => {
+          const response = await send(...request), isList = request[0].endsWith("/files");
+          return isList ? new Response((await response.text()).replaceAll('"paused"', '"other"'), response) : response;
+        }""")
+        admin.wait("no switches for an older box", lambda: len(admin.texts(".file .switch[hidden]")) == 2)
+
+
 def test_an_admin_uploads_files_and_lets_staff_manage_them(lab: Lab) -> None:
     menu = Menu(lab)
     link = menu.venue.control.link("Chef", "staff", ["Bar"])

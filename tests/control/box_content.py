@@ -78,6 +78,13 @@ def check_hours(menu: FileSource) -> None:
           {**times, "plays_now": False, "next_local": "2090-01-06 22:00"}, "a replaced file")
     equal(playlist(menu)[0]["until"], datetime.datetime.fromisoformat("2090-01-09T02:00+09:00").timestamp(), "its end")
     equal([list(gap.values()) for gap in listing["gaps"]], [[None, "2090-01-06 22:00"], ["2090-01-07 02:00", None]], "the gaps")
+    true("paused" in menu.call("PUT", path, {"paused": 1}, 400)["text"], "a bad value")
+    menu.call("PUT", path, {"paused": True})
+    path = f"/files/{menu.upload('late', JPEG + b'3')['id']}"
+    listing = menu.listing()
+    equal(([listing["files"][0][key] for key in ("paused", "hours", "next_local")], playlist(menu)[0]["paused"], listing["gaps"]),
+          ([True, times["hours"], None], True, [{"from_local": None, "until_local": None}]), "a paused file that was replaced")
+    equal(menu.call("PUT", path, {"paused": False})["files"][0]["next_local"], "2090-01-06 22:00", "a resumed file")
     menu.call("DELETE", path)
 
 

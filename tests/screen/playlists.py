@@ -95,6 +95,20 @@ def test_a_list_with_nothing_to_play_names_the_cause(lab: Lab) -> None:
 
 
 @case.light
+def test_a_paused_file_is_left_out(lab: Lab) -> None:
+    folder = make_folder(lab, "red", "lime")
+    save(folder, {"file": "red", "paused": True}, {"file": "lime", "paused": False})
+    with FileSource(folder, "seconds=3600") as source:
+        source.wait_colour("lime")
+        save(folder, {"file": "red", "paused": True}, {"file": "lime", "paused": True})
+        source.wait_status("sending ok", "off-hours")
+        source.wait_colour("black")
+        save(folder, {"file": "red"}, {"file": "lime", "paused": True})
+        source.wait_colour("red")
+        case.equal([colour for colour, _ in source.colours()], ["lime", "black", "red"], "all that was shown")
+
+
+@case.light
 def test_hours_follow_the_zone_and_leave_black(lab: Lab) -> None:
     folder = make_folder(lab, "red", "lime")
     now = datetime.datetime.now(zoneinfo.ZoneInfo("Asia/Tokyo"))

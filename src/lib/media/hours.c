@@ -1,6 +1,5 @@
 #include "media/hours.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -56,6 +55,12 @@ static bool read_hours(struct yk_hours *hours, const json_t *value)
     return true;
 }
 
+static bool read_paused(struct yk_hours *hours, const json_t *value)
+{
+    hours->is_paused = json_is_true(value);
+    return json_is_boolean(value) || json_is_null(value);
+}
+
 const char *yk_hours_read(struct yk_hours *hours, const json_t *row, struct yk_refusal *why)
 {
     static const struct member {
@@ -66,6 +71,7 @@ const char *yk_hours_read(struct yk_hours *hours, const json_t *row, struct yk_r
         {"last_day", "a date such as \"2030-12-31\"", read_last_day},
         {"days", "a list such as [\"sat\", \"sun\"]", read_days},
         {"hours", "24-hour times such as \"07:00-11:30\"", read_hours},
+        {"paused", "true or false", read_paused},
     };
 
     for (const struct member *at = members; at < members + sizeof members / sizeof *at; at++) {
@@ -114,6 +120,9 @@ void yk_hours_write(json_t *row, const struct yk_hours *hours, json_t *unset)
                        hours->minutes != 0 ? json_sprintf("%02d:%02d-%02d:%02d", start / 60,
                                                           start % 60, end / 60, end % 60)
                                            : unset));
+    if (hours->is_paused) {
+        json_object_set_new(row, "paused", json_true());
+    }
 }
 
 /* ---- one file */
@@ -135,7 +144,7 @@ int64_t yk_hours_until(const struct yk_hours *hours, const struct yk_zone *zone)
 struct yk_hours_span yk_hours_next(const struct yk_hours *hours, yk_local_time now)
 {
     for (int64_t day = MAX(now / DAY - 1, hours->first_day);
-         hours->end_day == 0 || day < hours->end_day; day++) {
+         !hours->is_paused && (hours->end_day == 0 || day < hours->end_day); day++) {
         if ((hours->weekdays == 0 || (hours->weekdays >> yk_weekday_of(day) & 1) != 0) &&
             span_on(hours, day).until > now) {
             return span_on(hours, day);
@@ -179,7 +188,7 @@ struct yk_hours_span yk_hours_next_gap(const struct yk_hours *files, size_t coun
 yk_local_time yk_hours_last_stop(const struct yk_hours *files, size_t count, yk_local_time now)
 {
     for (const struct yk_hours *file = files; file < files + count; file++) {
-        if (file->end_day == 0) {
+        if (file->end_day == 0 && !file->is_paused) {
             return YK_LOCAL_NEVER;
         }
         for (struct yk_hours_span span = {.until = MAX(now, (file->end_day - WEEK) * DAY)};

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <jansson.h>
+#include <stdbool.h>
 
 #include "base/dates.h"
 #include "base/refusal.h"
@@ -15,6 +16,7 @@ struct yk_hours {
     int32_t first_day, end_day; /* the latter is the day after the last */
     int16_t start, minutes;     /* after midnight, and from then on */
     uint8_t weekdays;           /* bit 0 is Monday */
+    bool is_paused;             /* it waits, whatever the other members say */
 };
 
 enum yk_hours_phase { YK_HOURS_DUE, YK_HOURS_WAITING, YK_HOURS_ENDED };
@@ -24,10 +26,11 @@ struct yk_hours_span {
     yk_local_time from, until;
 };
 
-/* Applies the members `first_day`, `last_day`, `days` and `hours` that `row` has; null resets one.
- * Returns NULL, or the name of a bad member and `why`. */
+/* Applies the members `first_day`, `last_day`, `days`, `hours` and `paused` that `row` has; null
+ * resets one. Returns NULL, or the name of a bad member and `why`. */
 const char *yk_hours_read(struct yk_hours *hours, const json_t *row, struct yk_refusal *why);
-/* Adds those members. `unset` is the value of one that is not set; NULL omits it. */
+/* Adds those members. `unset` is the value of one that is not set; NULL omits it.
+ * `paused` is added only if it is true. */
 void yk_hours_write(json_t *row, const struct yk_hours *hours, json_t *unset);
 
 /* The Unix time at which the last day and its hours are over; 0: there is no last day. */

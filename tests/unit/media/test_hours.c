@@ -144,6 +144,23 @@ START_TEST(a_gap_is_where_no_file_plays)
 }
 END_TEST
 
+START_TEST(a_paused_file_waits_and_keeps_its_times)
+{
+    struct yk_hours files[] = {hours_of("{'paused':true}"), hours_of("{'last_day':'2027-01-05'}")};
+    yk_local_time monday = local("2027-01-04T08:00Z");
+    json_t *row = json_object();
+
+    ck_assert_int_eq(yk_hours_next(&files[0], monday).from, YK_LOCAL_NEVER);
+    ck_assert_str_eq(YK_LOCAL_TEXT(yk_hours_last_stop(files, 2, monday)), "2027-01-06 00:00");
+    ck_assert_ptr_null(apply(&files[1], "{'paused':true}"));
+    ck_assert_int_eq(yk_hours_last_stop(files, 2, monday), monday);
+    ck_assert_ptr_null(apply(&files[1], "{'paused':false}"));
+    yk_hours_write(row, &files[1], NULL);
+    ck_assert(json_object_size(row) == 1 && json_object_get(row, "last_day") != NULL);
+    json_decref(row);
+}
+END_TEST
+
 START_TEST(an_edit_changes_only_its_members)
 {
     struct yk_hours hours =
@@ -165,6 +182,7 @@ START_TEST(a_bad_value_is_named)
         {"{'first_day':'04/01/2027'}", "first_day: invalid value \"04/01/2027\"; use a date"},
         {"{'last_day':20270104}", "last_day: invalid value 20270104"},
         {"{'first_day':'2027-01-05','last_day':'2027-01-04'}", "is after the last day, 2027-01-04"},
+        {"{'paused':'yes'}", "paused: invalid value \"yes\"; use true or false"},
         {"{'days':[]}", "days: "},
         {"{'days':'mon'}", "days: "},
         {"{'days':['mon-fri']}", "days: "},
@@ -201,6 +219,7 @@ int main(void)
                                   a_night_belongs_to_the_day_on_which_it_begins,
                                   hours_follow_the_clock_over_its_changes,
                                   a_gap_is_where_no_file_plays,
+                                  a_paused_file_waits_and_keeps_its_times,
                                   an_edit_changes_only_its_members,
                                   a_bad_value_is_named,
                                   bad_rules_are_refused,

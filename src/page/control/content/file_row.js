@@ -83,6 +83,13 @@ const fileRow = (() => {
     );
   }
 
+  /** @type {(playlist: Playlist, file: ContentFile) => HTMLElement} */
+  function playSwitch(playlist, file) {
+    const input = savingField(switchInput(), (/** @type {boolean} */ plays) => playlist.setPaused(file, !plays));
+    input.setAttribute("aria-label", "Play " + nameText(file.name));
+    return input;
+  }
+
   /** @type {(playlist: Playlist, file: ContentFile) => FileRow} */
   function create(playlist, file) {
     const row = make("li", "file");
@@ -105,7 +112,8 @@ const fileRow = (() => {
           make("small", "", "Whole video"),
         );
     loadThumbnail(picture, "api/v1" + contentPath(playlist.sourceId, "files", file.id, "picture"));
-    row.parts = { place, day, state: make("small", "file-state"), input: seconds.querySelector("input") };
+    const plays = playSwitch(playlist, file);
+    row.parts = { place, day, plays, state: make("small", "file-state"), input: seconds.querySelector("input") };
     return nest(
       row,
       reorderHandle(playlist, file),
@@ -113,6 +121,7 @@ const fileRow = (() => {
       picture,
       nest(make("div", "file-words"), name, make("small", "", facts), row.parts.state),
       nest(make("div", "file-times"), seconds, day),
+      nest(make("span", "file-plays"), plays),
       iconButton("download", "Download " + nameText(file.name), () => download(playlist, file), "icon file-download"),
       iconButton("trash", "Remove " + nameText(file.name), () => askToRemove(playlist, row.file), "icon file-remove"),
     );
@@ -120,7 +129,7 @@ const fileRow = (() => {
 
   /** @type {(row: FileRow, playlist: Playlist, file: ContentFile, index: number) => void} */
   function update(row, playlist, file, index) {
-    const { place, day, state, input } = row.parts;
+    const { place, day, plays, state, input } = row.parts;
     setText(place, String(index + 1));
     if (file !== row.file) {
       const lines = fileTimes.lines(file);
@@ -134,6 +143,8 @@ const fileRow = (() => {
       );
       row.file = file;
     }
+    setHidden(plays, file.paused === undefined); // a box of 0.5.0 cannot pause
+    setField(plays, !file.paused);
     if (input) {
       setField(input, String(playlist.secondsOf(file) ?? ""));
     }

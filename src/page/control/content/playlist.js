@@ -3,7 +3,7 @@
 /**
  * @typedef {{id: string, name: string, kind: "image" | "video", bytes: number, width: number, height: number,
  *   duration_ms: number | null, pages?: number | null, seconds: number | null, last_day: string | null, expired: boolean,
- *   first_day?: string | null, days?: string[] | null, hours?: string | null, plays_now?: boolean, next_local?: string | null}} ContentFile
+ *   first_day?: string | null, days?: string[] | null, hours?: string | null, paused?: boolean, plays_now?: boolean, next_local?: string | null}} ContentFile
  * @typedef {{from_local: string | null, until_local: string | null}} Gap
  * @typedef {{id: string, name: string, bytes: number, offset: number}} PartialFile
  * @typedef {{files: ContentFile[], uploads: PartialFile[], lost?: ContentFile[], gaps?: Gap[], revision: number, default_seconds?: number,
@@ -120,6 +120,16 @@ class Playlist {
    */
   edit({ id, name }, change) {
     return this.save(`Updated ${nameText(name)}.`, () => api("PUT", contentPath(this.sourceId, "files", id), change));
+  }
+
+  /**
+   * @param {ContentFile} file
+   * @param {boolean} paused
+   */
+  setPaused({ id, name }, paused) {
+    return this.save(`${paused ? "Paused" : "Resumed"} ${nameText(name)}.`, () =>
+      api("PUT", contentPath(this.sourceId, "files", id), { paused }),
+    );
   }
 
   /** @param {ContentFile | PartialFile} file */

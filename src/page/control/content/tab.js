@@ -53,7 +53,7 @@ const contentTab = (() => {
     });
     view.head = nest(
       make("div", "file-head"),
-      ...["Order", "File", "Seconds", "Times"].map((title) => make("span", "", title)),
+      ...["Order", "File", "Seconds", "Times", "Play"].map((title) => make("span", "", title)),
     );
     view.drop = nest(
       button("", () => chooser.click(), "plain file-drop"),

@@ -15,7 +15,7 @@
 
 struct arguments {
     struct yk_box_value node, file, name, bytes, stamp, offset, revision, order, seconds, last_day,
-        until, first_day, days, hours, time_zone, utc_offsets;
+        until, first_day, days, hours, paused, time_zone, utc_offsets;
     const json_t *all;
     struct yk_box_payload piece;
 };
@@ -35,6 +35,7 @@ static json_t *describe_file(const struct yk_content_store *store,
 
     json_object_set_new(row, "pages", number_or_null(file->pages));
     yk_hours_write(row, &file->hours, json_null());
+    json_object_set_new(row, "paused", json_boolean(file->hours.is_paused));
     yk_forecast_add_file(row, store, file);
     return row;
 }
@@ -262,14 +263,15 @@ static bool read_piece(struct yk_content_store *store, const struct arguments *g
 #define EDITS                                                                          \
     NODE_ID, FILE_ID, ARGUMENT(seconds, INTEGER, OPTIONAL, 1, YK_CONTENT_SECONDS_MAX), \
         ARGUMENT(last_day, TEXT, OPTIONAL, 1, 10),                                     \
-        ARGUMENT(until, INTEGER, OPTIONAL, 1, YK_CONTENT_UNTIL_MAX)
+        ARGUMENT(until, INTEGER, OPTIONAL, 1, YK_CONTENT_UNTIL_MAX),                   \
+        ARGUMENT(paused, BOOLEAN, OPTIONAL, 0, 1)
 #define ZONE                                                       \
     ARGUMENT(time_zone, TEXT, REQUIRED, 1, YK_ZONE_NAME_SIZE - 1), \
         ARGUMENT(utc_offsets, ARRAY, REQUIRED, 1, YK_ZONE_PERIODS_MAX)
 
 static const struct handler {
     bool (*run)(struct yk_content_store *store, const struct arguments *given);
-    struct yk_box_argument table[11];
+    struct yk_box_argument table[12];
 } handlers[YK_BOX_VERB_END] = {
     [YK_BOX_FILES] = {list_files, {NODE_ID}},
     [YK_BOX_UPLOAD] = {begin_upload,

@@ -138,8 +138,8 @@ static void log_unknown(json_t *object, const char *place, const char *const *kn
 static void log_unknown_members(json_t *document)
 {
     static const char *const of_list[] = {"files", "time_zone", "utc_offsets"};
-    static const char *const of_entry[] = {"file",      "name",     "seconds", "until",
-                                           "first_day", "last_day", "days",    "hours"};
+    static const char *const of_entry[] = {"file",     "name", "seconds", "until", "first_day",
+                                           "last_day", "days", "hours",   "paused"};
     json_t *logged = json_object(), *row;
     size_t index;
 
