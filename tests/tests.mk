@@ -119,7 +119,7 @@ relay-test: ## test: test relays between routed networks with mosquitto; TESTS=b
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/preload/clock.so
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/relay/run $(TESTS)
 
-gateway-test: ## test: test browser screens in Chromium and Firefox; TESTS=basics runs the quick ones
+gateway-test: ## test: test browser screens in Chromium, Firefox and WebKitGTK; TESTS=basics runs the quick ones
 	$(Q)tools/deps gateway-test $(if $(filter-out basics% limits%,$(or $(TESTS),all)),gateway-long)
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-gateway $(BUILD)/yoke-encoder
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/gateway/run $(TESTS)

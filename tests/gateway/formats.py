@@ -5,7 +5,7 @@ import time
 
 import case
 from lab import wait_for
-from patio import codes_of, in_both_browsers, is_audible, video, wait_moving
+from patio import in_both_browsers, is_audible, video, wait_moving
 from transport import AUDIO, channel, joined_at, without
 
 UNSUPPORTED = "browser-video-unsupported"
@@ -69,8 +69,8 @@ def unplayable_video_is_named(patio, tablet):
             ("H.264 High 4:2:2", "libx264", "-pix_fmt yuv422p", True))):
         packets = joined_at(stream(patio, "blue", options, encoder=encoder), 1)
         patio.tune(f"tuner-{number}")(packets)
-        verdict = patio.wait("a verdict", lambda body: UNSUPPORTED in codes_of(body) or (body["state"] == "active" and not codes_of(body)))
-        if depends_on_browser and not codes_of(verdict):
+        verdict = patio.wait("a verdict", lambda body: UNSUPPORTED in patio.codes(body) or (body["state"] == "active" and not patio.codes(body)))
+        if depends_on_browser and not patio.codes(verdict):
             wait_moving(tablet, "blue")
         else:
             patio.expect_why(name, "--size")

@@ -3,6 +3,7 @@
 import itertools
 import re
 import sys
+from collections.abc import Set
 
 import case
 import viewer
@@ -13,20 +14,26 @@ from screen import PORT, Source, make_displays_private, make_picture
 from transport import Sender
 
 BAR = (0.5, 0.8)  # white in every other frame of make_picture
-CLOSED, HIDDEN, STALLED = ({f"browser-{state}", "no-tv"} for state in ("closed", "hidden", "stalled"))
+CLOSED, HIDDEN, STALLED, SLOW = ({f"browser-{state}", "no-tv"} for state in ("closed", "hidden", "stalled", "slow"))
 MUTED = {"browser-sound-blocked"}
 
 
-def in_both_browsers(steps):
-    """Makes two tests of a function (patio, tablet). The link is not open yet."""
-    for kind in (viewer.Chromium, viewer.Firefox):
-        def test(lab, kind=kind):
-            patio = Patio(lab)
-            with kind(lab, lab.host("tablet")) as tablet:
-                steps(patio, tablet)
-        test.__module__ = steps.__module__
-        setattr(sys.modules[steps.__module__], f"test_{steps.__name__}_in_{kind.__name__.lower()}", test)
-    return steps
+def in_browsers(*kinds):
+    """Makes a test for each browser of a function (patio, tablet). The link is not open yet."""
+    def add_tests(steps):
+        for kind in kinds:
+            def test(lab, kind=kind):
+                patio = Patio(lab)
+                with kind(lab, lab.host("tablet")) as tablet:
+                    steps(patio, tablet)
+            test.__module__ = steps.__module__
+            setattr(sys.modules[steps.__module__], f"test_{steps.__name__}_in_{kind.__name__.lower()}", test)
+        return steps
+    return add_tests
+
+
+in_both_browsers = in_browsers(viewer.Chromium, viewer.Firefox)
+in_all_browsers = in_browsers(viewer.Chromium, viewer.Firefox, viewer.WebKit)
 
 
 def wait_moving(tablet, colour):
@@ -43,7 +50,8 @@ def video(tablet, expression):
 
 
 def is_audible(tablet):
-    return video(tablet, "!video.paused && !video.muted && video.volume > 0 && (video.mozHasAudio || video.webkitAudioDecodedByteCount > 0)")
+    return video(tablet, "!video.paused && !video.muted && video.volume > 0 && "
+                         "(video.mozHasAudio || video.webkitAudioDecodedByteCount > 0 || video.audioTracks?.length > 0)")
 
 
 def codes_of(announcement):
@@ -51,6 +59,8 @@ def codes_of(announcement):
 
 
 class Patio:
+    ignores_slow = True  # a busy machine makes any browser slow
+
     def __init__(self, lab):
         case.need_program("ffmpeg")
         make_displays_private()
@@ -132,8 +142,12 @@ class Patio:
     def announced(self, since=0, node="patio"):
         return [heard.frame["body"] for heard in self.observer.select("ann", node, since=since)]
 
+    def codes(self, announcement: dict) -> Set[str]:
+        codes = codes_of(announcement)
+        return codes - SLOW if self.ignores_slow and "browser-slow" in codes else codes
+
     def codes_since(self, mark):
-        return set().union(*map(codes_of, self.announced(mark)))
+        return set().union(*map(self.codes, self.announced(mark)))
 
     def wait(self, what, check, node="patio"):
         """Returns a new announcement that passes the check."""
@@ -142,10 +156,17 @@ class Patio:
                         explain=lambda: self.announced(node=node)[-1:])
 
     def wait_active(self, codes=frozenset(), node="patio"):
-        return self.wait(f"active, with {set(codes) or 'no fault'}", lambda body: body["state"] == "active" and codes_of(body) == codes, node)
+        return self.wait(f"active, with {set(codes) or 'no fault'}", lambda body: body["state"] == "active" and self.codes(body) == codes, node)
 
     def wait_fault(self, code, node="patio"):
         return self.wait(code, lambda body: code in codes_of(body), node)
+
+    def expect_lasting(self, codes):
+        """For longer than the fallback waits."""
+        self.wait_active(codes)
+        mark = self.observer.mark()
+        wait_for("more announcements", lambda: len(self.announced(mark)) >= 6)
+        case.equal([body for body in self.announced(mark) if self.codes(body) != codes], [], f"announcements without {codes}")
 
     def wait_playing(self, tablet, colour):
         seen = wait_moving(tablet, colour)

@@ -3,16 +3,10 @@
 import signal
 
 import case
+import viewer
 from lab import wait_for
-from patio import CLOSED, HIDDEN, MUTED, STALLED, codes_of, in_both_browsers, video, wait_moving
-
-
-def expect_lasting(patio, codes):
-    """For longer than the fallback waits."""
-    patio.wait_active(codes)
-    mark = patio.observer.mark()
-    wait_for("more announcements", lambda: len(patio.announced(mark)) >= 6)
-    case.equal([body for body in patio.announced(mark) if codes_of(body) != codes], [], f"announcements without {codes}")
+from patio import CLOSED, HIDDEN, MUTED, STALLED, Patio, in_both_browsers, is_audible, video, wait_moving
+from reader import Reader, request
 
 
 @in_both_browsers
@@ -22,13 +16,13 @@ def closed_hidden_and_stalled_pages(patio, tablet):
     patio.image("yellow")
     patio.set("fallback=yellow")
     patio.switch("red")
-    expect_lasting(patio, CLOSED)
+    patio.expect_lasting(CLOSED)
     mark = patio.observer.mark()
     patio.open(tablet)
     patio.wait_playing(tablet, "red")
 
     tab = tablet.new_tab()
-    expect_lasting(patio, HIDDEN)
+    patio.expect_lasting(HIDDEN)
     patio.switch("blue")
     patio.wait_active(HIDDEN)
     tablet.show_tab(tab)
@@ -36,7 +30,7 @@ def closed_hidden_and_stalled_pages(patio, tablet):
 
     patio.set("mute=on")
     video(tablet, "video.play = () => Promise.reject({name: 'NotAllowedError'}), video.pause()")  # as if all autoplay were blocked
-    expect_lasting(patio, STALLED)
+    patio.expect_lasting(STALLED)
     case.true(tablet.text("#hint"), "the page asks for a press")
     video(tablet, "delete video.play")
     patio.wait_playing(tablet, "blue")
@@ -62,11 +56,46 @@ def the_newest_browser_takes_over(patio, tablet):
         tablet.wait_colour("black")
         case.true("Another browser" in tablet.text("#notice"), "the previous browser says so")
         wait_moving(phone, "red")
-        patio.wait_active(MUTED)
-    expect_lasting(patio, CLOSED)
-    tablet.keys("Enter")
-    patio.wait("a browser", lambda body: codes_of(body) <= MUTED)
-    wait_moving(tablet, "red")
+        patio.expect_lasting(MUTED)
+        case.equal(tablet.run("return document.body.dataset.state"), "replaced", "the previous browser waits")
+
+        tab = phone.new_tab()
+        patio.wait_playing(tablet, "red")
+        patio.expect_lasting(set())
+        phone.show_tab(tab)
+        phone.wait_state("replaced")
+        phone.keys("Enter")
+        tablet.wait_state("replaced")
+        patio.wait_playing(phone, "red")
+    patio.wait_playing(tablet, "red")
+    case.true(is_audible(tablet), "the picture returns with sound, without a press")
+
+
+def test_a_page_that_loads_in_the_background_waits(lab):
+    patio = Patio(lab)
+    holder = Reader(lab.host("tv"), patio.screen)
+    with viewer.Chromium(lab, lab.host("phone")) as phone:
+        phone.devtools("Page.addScriptToEvaluateOnNewDocument", source="Object.defineProperty(document, 'hidden', {value: true, configurable: true})")
+        phone.open(patio.screen.link)
+        phone.wait_state("replaced")
+        case.equal(holder.report(), 200, "the other page keeps the screen")
+        phone.run("delete document.hidden")
+        phone.wait_state("connected")
+
+
+def test_only_a_visible_page_replaces_one_that_has_left(lab):
+    patio, phone = Patio(lab), lab.host("phone")
+
+    def resume(query):
+        return request(phone, patio.screen, f"/{patio.screen.code}/stream?page=other&{query}").status
+
+    holder = Reader(phone, patio.screen)
+    case.equal(resume("resume=visible"), 409, "before the first report")
+    holder.report(hidden=True)
+    case.equal([resume("resume"), resume("resume=visible")], [409, 200], "a hidden page")
+    holder = Reader(phone, patio.screen)
+    holder.report()
+    wait_for("a silent page is replaced", lambda: resume("resume=visible") == 200)
 
 
 @in_both_browsers

@@ -1,12 +1,14 @@
 """A browser screen obeys like any other screen."""
 
 import concurrent.futures
+import time
 
 import case
 import viewer
-from patio import MUTED, Patio, codes_of, in_both_browsers, is_audible, video, wait_moving
+from patio import MUTED, Patio, in_all_browsers, in_both_browsers, is_audible, video, wait_moving
 from reader import Reader
 
+PRESS_LASTS_S = 6  # for 5 s, a browser still treats scripts as part of the press
 TEXTS = ("<img src=x onerror=\"document.title='x'\"> &amp; \\n", "Последний заказ! الطلب الأخير 🍺", "W" * 160)
 
 
@@ -46,7 +48,7 @@ def the_fallback_comes_and_goes(patio, tablet):
     patio.watch(tablet, "red")
     red.kill()
     case.equal(tablet.wait_colour("blue"), {"red", "blue"}, "colours until the fallback")
-    patio.wait("the fallback", lambda body: body.get("showing") == "blue" and "no-tv" not in codes_of(body))
+    patio.wait("the fallback", lambda body: body.get("showing") == "blue" and "no-tv" not in patio.codes(body))
     red.start()
     case.equal(patio.wait_playing(tablet, "red"), {"red", "blue"}, "colours until the return")
 
@@ -105,6 +107,29 @@ def sound_needs_one_press(patio, tablet):
     patio.switch("blue")
     patio.wait_playing(tablet, "blue")
     case.equal((is_audible(tablet), video(tablet, "video.volume")), (True, 0.125), "sound after a switch")
+
+
+@in_all_browsers
+def a_press_before_the_sound_is_remembered(patio, tablet):
+    patio.film("red")
+    patio.image("blue")
+    patio.open(tablet)
+    time.sleep(PRESS_LASTS_S)
+    patio.switch("red")
+    patio.wait_playing(tablet, "red")
+    case.true(is_audible(tablet), "sound after a press without a source")
+
+    patio.set("mute=on")
+    tablet.open(patio.screen.link)
+    wait_moving(tablet, "red")
+    tablet.keys("Enter")
+    time.sleep(PRESS_LASTS_S)
+    patio.switch("blue")
+    tablet.wait_colour("blue")
+    patio.set("mute=off")
+    patio.switch("red")
+    patio.wait_playing(tablet, "red")
+    case.true(is_audible(tablet), "sound after a press while muted")
 
 
 @in_both_browsers

@@ -348,6 +348,10 @@ class Host:
                   "add chain ip lab in { type filter hook input priority 0; }; "
                   f"add rule ip lab in udp dport {port} numgen random mod 100 < {percent} drop"])
 
+    def throttle(self, kbits: int) -> None:
+        """Limits the rate from the switch to this host."""
+        command(["tc", "qdisc", "replace", "dev", self.leg, "root", "tbf", "rate", f"{kbits}kbit", "burst", "16k", "latency", "100ms"])
+
     def ignore(self, address):
         """Datagrams that come in from that address are lost; None: from nobody."""
         self.run(["nft", "add table ip ignored; flush table ip ignored; "

@@ -1,10 +1,10 @@
-"""Chromium and Firefox as viewers of a browser screen, with their default autoplay and background policies.
+"""Chromium, Firefox and WebKitGTK as viewers of a browser screen, with their default autoplay and background policies.
 
     with viewer.Firefox(lab, lab.host("tablet")) as tablet:
         tablet.open(link)
         tablet.wait_colour("red")
 
-Both also have run, text, wait and keys of browser.Browser.
+All also have run, text, wait and keys of browser.Browser.
 """
 
 import base64
@@ -12,12 +12,13 @@ import contextlib
 import ctypes
 import json
 import os
+import re
 import socket
 
 import browser
 import case
 from file_source import colour_name
-from lab import wait_for
+from lab import Host, Lab, wait_for
 from page_servers import family
 
 WIDTH, HEIGHT = 640, 360
@@ -54,7 +55,7 @@ class Screenshot:
 
 
 class Viewer(browser.Browser):
-    """What both browsers do alike."""
+    """What all browsers do alike."""
 
     def screenshot(self):
         return Screenshot(base64.b64decode(self.command("GET", "/screenshot")))
@@ -165,3 +166,21 @@ class Firefox(Viewer):
     def command(self, method, path, body=None):
         name, defaults = MARIONETTE_COMMANDS[f"{method} {path}"]
         return self.call(f"WebDriver:{name}", **defaults, **(body or {}))
+
+
+class WebKit(Viewer):
+    """WebKitGTK's MiniBrowser on an X server of its own. It has Safari's engine, but plays with GStreamer."""
+
+    port = 4444
+
+    def __init__(self, lab: Lab, host: Host) -> None:
+        for program in ("WebKitWebDriver", "Xvfb"):
+            case.need_program(program)
+        self.host, self.connection, self.session = host, None, None
+        server = host.spawn(f"Xvfb-{host.name}", ["Xvfb", "-displayfd", 1, "-ac", "-nolisten", "tcp", "-screen", 0, "800x600x24"])
+        display = server.wait_until("the X server", lambda: re.search(r"^\d+$", server.log(), re.MULTILINE))[0]
+        self.driver = host.spawn(f"webkit-{host.name}", ["WebKitWebDriver", f"--port={self.port}"], {
+            "DISPLAY": f":{display}", "HOME": str(lab.dir), "DBUS_SESSION_BUS_ADDRESS": "disabled:", "NO_AT_BRIDGE": "1",
+            "WEBKIT_DISABLE_COMPOSITING_MODE": "1"})
+        self.driver.wait_until("WebKitWebDriver listens", lambda: host.run(["ss", "-Hltn", f"sport = {self.port}"]))
+        self.session = self.command("POST", "", {"capabilities": {"alwaysMatch": {"proxy": {"proxyType": "direct"}}}})["sessionId"]

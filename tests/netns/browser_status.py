@@ -34,6 +34,9 @@ def test_it_is_healthy_only_while_a_browser_shows_it(lab):
     for state in ("hidden", "stalled"):
         gateway.viewer = {"viewer": state}
         equal(wait_faults(screen, "no-tv", f"browser-{state}")["verdict"], None, f"the verdict while {state}")
+    gateway.viewer = {"viewer": "stalled", "slow": 1}
+    equal(wait_faults(screen, "no-tv", "browser-slow")["verdict"], None, "the verdict while slow")
+    says(source, "why patio", "Picture stutters", "Wi-Fi", "smaller picture size")
     gateway.viewer = {"viewer": "visible", "sound_blocked": 1}
     equal(wait_faults(screen, "browser-sound-blocked")["verdict"], None, "the verdict without sound")
     gateway.viewer = {"viewer": "visible", "unplayable_audio": "AC-3"}

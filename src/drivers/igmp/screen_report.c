@@ -76,7 +76,7 @@ static yk_faults describe_picture(const struct yk_igmp_screen *screen, char text
     yk_faults faults = YK_NO_FAULTS;
     int used = screen->tv.state == YK_TV_ABSENT
                    ? snprintf(text, YK_REFUSAL_MAX, "receiving video, no TV connected")
-               : screen->is_browser && viewer->state != YK_VIEWER_VISIBLE
+               : screen->is_browser && viewer->state != YK_VIEWER_VISIBLE && !viewer->is_slow
                    ? snprintf(text, YK_REFUSAL_MAX, "receiving video, not shown in a browser")
                : facts->width == 0
                    ? snprintf(text, YK_REFUSAL_MAX, "playing video")

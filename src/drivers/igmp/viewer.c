@@ -12,7 +12,8 @@ void yk_igmp_viewer_new_stream(struct yk_igmp_viewer *viewer)
 
 static bool is_same(const struct yk_screen_viewer *a, const struct yk_screen_viewer *b)
 {
-    return a->state == b->state && a->is_sound_blocked == b->is_sound_blocked &&
+    return a->state == b->state && a->is_slow == b->is_slow &&
+           a->is_sound_blocked == b->is_sound_blocked &&
            strcmp(a->unplayable_video, b->unplayable_video) == 0 &&
            strcmp(a->unplayable_audio, b->unplayable_audio) == 0;
 }
@@ -60,5 +61,5 @@ enum yk_fault yk_igmp_viewer_caution(const struct yk_igmp_viewer *viewer)
         [YK_VIEWER_HIDDEN] = YK_FAULT_BROWSER_HIDDEN,
         [YK_VIEWER_STALLED] = YK_FAULT_BROWSER_STALLED};
 
-    return cautions[viewer->accepted.state];
+    return viewer->accepted.is_slow ? YK_FAULT_BROWSER_SLOW : cautions[viewer->accepted.state];
 }

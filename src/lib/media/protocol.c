@@ -169,6 +169,7 @@ size_t yk_screen_viewer_write(const struct yk_screen_viewer *viewer, uint8_t *ou
 
     yk_json_writer_init(&writer, out, YK_SCREEN_MESSAGE_MAX);
     yk_json_open(&writer, '{');
+    write_number(&writer, "slow", viewer->is_slow);
     write_number(&writer, "sound_blocked", viewer->is_sound_blocked);
     write_text(&writer, "unplayable_audio", viewer->unplayable_audio);
     write_text(&writer, "unplayable_video", viewer->unplayable_video);
@@ -364,6 +365,7 @@ bool yk_screen_viewer_read(struct yk_screen_viewer *viewer, struct yk_slice mess
     read_fact(&json, "unplayable_audio", viewer->unplayable_audio, YK_VIEWER_CODEC_SIZE);
     read_fact(&json, "unplayable_video", viewer->unplayable_video, YK_VIEWER_CODEC_SIZE);
     viewer->is_sound_blocked = read_number(&json, "sound_blocked") != 0;
+    viewer->is_slow = read_number(&json, "slow") != 0;
     return true;
 }
 

@@ -152,6 +152,7 @@ struct yk_screen_viewer {
     /* A codec of the ordered stream that the gateway or the browser cannot play: "MPEG-2", "AC-3". */
     char unplayable_video[YK_VIEWER_CODEC_SIZE], unplayable_audio[YK_VIEWER_CODEC_SIZE];
     bool is_sound_blocked; /* there is sound to play, but the browser waits for a key press */
+    bool is_slow; /* refines YK_VIEWER_STALLED: the picture moves, but stays late or skips */
 };
 
 /* The facts, in the order of the message. All but `output`, `revision`, `starts` and `trouble` are

@@ -23,7 +23,8 @@ const pageId = window.crypto.getRandomValues(new Uint32Array(3)).join("-");
 let sequence = null;
 /** @type {GatewayRecord | null} */
 let videoHeader = null;
-let heardAt = 0; // 0: this page has never been connected
+let heardAt = 0;
+let takesOver = true; // until it has the screen, after it was opened or pressed
 let isReporting = false;
 
 /**
@@ -131,19 +132,24 @@ function withTimeout(promise) {
   });
 }
 
+/** @returns {string} Only a person makes one visible page replace another, so two never take turns. */
+function claim() {
+  return document.hidden ? "&resume" : takesOver ? "" : "&resume=visible";
+}
+
 /** @returns {Promise<number>} the HTTP status, once the stream has ended */
 async function readStream() {
   const abort = window.AbortController ? new AbortController() : null;
 
   try {
-    const url = urlOf("stream") + (heardAt > 0 ? "&resume" : "");
-    const response = await withTimeout(fetch(url, abort ? { signal: abort.signal } : {}));
+    const response = await withTimeout(fetch(urlOf("stream") + claim(), abort ? { signal: abort.signal } : {}));
 
     if (response.ok && response.body) {
       const reader = response.body.getReader();
       let rest = joinBytes([]);
       let part;
 
+      takesOver = false;
       sequence = null; // a restarted gateway uses its number again
       setState("connected", "");
       while ((part = (await withTimeout(reader.read())).value)) {
@@ -162,7 +168,7 @@ async function readStream() {
 
 async function stayConnected() {
   setState("connecting", "");
-  while (document.body.dataset.state !== "replaced") {
+  for (;;) {
     const startedAt = performance.now();
     const refusal = REFUSALS[await readStream().catch(() => 0)];
 
@@ -185,9 +191,10 @@ function handlePress() {
   const { state } = document.body.dataset;
 
   if (state === "replaced") {
-    location.reload(); // a page in full screen has no button for this
-  } else if (state !== "unknown-link") {
-    blocked = "";
+    takesOver = true;
+  }
+  if (state !== "unknown-link") {
+    allowSound();
     advance();
     enterFullScreen();
   }

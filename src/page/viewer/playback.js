@@ -7,9 +7,22 @@ const DELAY_DECAY_S = 0.01; // per second
 const JUMP_S = 1.5; // a larger excess is skipped, and a smaller one played faster
 const JUMP_PERIOD_MS = 5000; // a jump decodes all frames since the keyframe
 const KEPT_S = 10; // of played data
+// WebKit stalls at each change of speed, so it only jumps. Chromium calls itself AppleWebKit/537.
+const HAS_FIXED_SPEED = /AppleWebKit\/6/.test(navigator.userAgent);
 
 /** @type {"" | "sound" | "video"} what the browser refuses to play until a press */
 let blocked = "";
+
+/** Call this during a press. WebKit remembers a press only if the video is told to play in it. */
+function allowSound() {
+  const wasPaused = video.paused;
+
+  blocked = "";
+  video.play().catch(() => {}); // there may be nothing to play yet
+  if (wasPaused) {
+    video.pause();
+  }
+}
 
 /**
  * @param {Uint8Array[]} parts
@@ -91,7 +104,7 @@ class Playback {
     video.src = URL.createObjectURL(source);
   }
 
-  /** @param {GatewayRecord} fragment */
+  /** @param {GatewayRecord} record a fragment, or a further header of the video */
   add({ type, value, bytes }) {
     const track = this.tracks[type === "a" ? 1 : 0];
     const time = value / 1000;
@@ -99,7 +112,7 @@ class Playback {
     if (track) {
       track.queue.push(bytes);
     }
-    if (type !== "a") {
+    if (type === "K" || type === "v") {
       this.frameStep = time - (this.frameTime || time);
       this.frameTime = Math.max(this.frameTime, time);
       this.reordering = Math.max(this.reordering, -this.frameStep);
@@ -184,7 +197,9 @@ class Playback {
     this.delay = Math.min(Math.max(delay, DELAY_S + this.reordering, 2 * this.frameStep), DELAY_MAX_S);
     const excess = this.lead - this.delay;
 
-    video.playbackRate = Math.abs(excess) < 0.06 ? 1 : 1 + Math.min(Math.max(excess / 2, -0.1), 0.25);
+    if (!HAS_FIXED_SPEED) {
+      video.playbackRate = Math.abs(excess) < 0.06 ? 1 : 1 + Math.min(Math.max(excess / 2, -0.1), 0.25);
+    }
     this.pacedAt = now;
     this.lead = 0;
     this.isStarved = false;

@@ -42,7 +42,8 @@ class Sequence {
     this.videoHeader = videoHeader.bytes;
     this.audioHeader = audioHeader.bytes;
     this.onReady = onReady;
-    this.lacksVideo = !Source.isTypeSupported(videoType(this.videoHeader));
+    this.videoType = ""; // with which the last playback started
+    this.lacksVideo = false;
     this.lacksAudio = !Source.isTypeSupported(AUDIO_TYPE);
     this.failures = 0;
     this.lost = 0; // at the last failure
@@ -55,8 +56,14 @@ class Sequence {
 
   start() {
     const source = new Source();
-    const tracks = [new Track(videoType(this.videoHeader), this.videoHeader)];
+    const type = videoType(this.videoHeader);
+    const tracks = [new Track(type, this.videoHeader)];
 
+    if (type !== this.videoType) {
+      this.videoType = type;
+      this.lacksVideo = !Source.isTypeSupported(type);
+      this.isProven = false;
+    }
     if (this.audioHeader.length > 0 && !this.lacksAudio) {
       tracks.push(new Track(AUDIO_TYPE, this.audioHeader));
     }
@@ -66,13 +73,15 @@ class Sequence {
     this.movedAt = performance.now();
   }
 
-  /** @param {GatewayRecord} fragment */
-  add(fragment) {
-    if (fragment.type === "K" && (!this.playback || performance.now() - this.movedAt >= STUCK_MS)) {
+  /** @param {GatewayRecord} record */
+  add(record) {
+    if (record.type === "H") {
+      this.videoHeader = record.bytes;
+    } else if (record.type === "K" && (!this.playback || performance.now() - this.movedAt >= STUCK_MS)) {
       this.start();
     }
     if (this.playback) {
-      this.playback.add(fragment);
+      this.playback.add(record);
     }
   }
 

@@ -6,6 +6,9 @@ void yk_backlog_add(struct yk_backlog *backlog, struct yk_record record)
 
     if (record.type == YK_RECORD_VIDEO_HEADER) {
         yk_backlog_clear(backlog);
+    }
+    if (record.type == YK_RECORD_VIDEO_HEADER || record.type == YK_RECORD_NEXT_HEADER) {
+        backlog->video_header.size = fragments->size = 0;
         yk_bytes_add(&backlog->video_header, record.bytes);
         backlog->profile = (int)record.value;
     } else if (record.type == YK_RECORD_AUDIO_HEADER) {

@@ -1,6 +1,7 @@
 #include "gateway/copier.h"
 
 #include <bitstream/mpeg/aac.h>
+#include <bitstream/mpeg/h264.h>
 #include <bitstream/mpeg/ts.h>
 
 #define HZ INT64_C(90000)
@@ -12,6 +13,8 @@
 #define AUDIO_TIMEOUT HZ
 #define AAC_SAMPLES INT64_C(1024)         /* in a frame */
 #define AUDIO_ERROR_MAX (6 * AAC_SAMPLES) /* that repeated or dropped frames correct */
+#define START_CODE "\0\0\1"
+#define START_CODE_SIZE 3
 
 /* Of two timestamps that may have wrapped. */
 static int64_t difference(int64_t later, int64_t earlier)
@@ -112,29 +115,67 @@ static void handle_audio(void *owner, struct yk_slice bytes)
 
 /* ---- video */
 
-static bool needs_header(const struct yk_copier *copier)
+/* Copies the SPS and PPS units before the first slice. True for an IDR frame that has both: only
+ * there can a decoder start again without losing references. */
+static bool read_parameter_sets(struct yk_bytes *sets, struct yk_slice frame)
+{
+    const uint8_t *end = frame.data + frame.size, *next = NULL;
+    bool has_sps = false, has_pps = false;
+
+    sets->size = 0;
+    for (const uint8_t *unit = memmem(frame.data, frame.size, START_CODE, START_CODE_SIZE);
+         unit != NULL && end - unit > START_CODE_SIZE; unit = next) {
+        const uint8_t *header = unit + START_CODE_SIZE;
+        unsigned type = h264nalst_get_type(*header);
+
+        if (type <= H264NAL_TYPE_IDR) {
+            return type == H264NAL_TYPE_IDR && has_sps && has_pps;
+        }
+        next = memmem(header, (size_t)(end - header), START_CODE, START_CODE_SIZE);
+        if (next != NULL && (type == H264NAL_TYPE_SPS || type == H264NAL_TYPE_PPS)) {
+            /* A start code may have one more zero before it. */
+            yk_bytes_add(sets, (struct yk_slice){unit, (size_t)(next - unit) - (next[-1] == 0)});
+            has_sps |= type == H264NAL_TYPE_SPS;
+            has_pps |= type == H264NAL_TYPE_PPS;
+        }
+    }
+    return false;
+}
+
+/* Apple's decoder takes the parameter sets from the header alone. */
+static bool needs_header(struct yk_copier *copier, struct yk_slice keyframe)
 {
     const struct yk_splitter *splitter = &copier->video_splitter;
     const AVCodecParameters *parameters = copier->video->streams[0]->codecpar;
 
     return splitter->parser->width != parameters->width ||
            splitter->parser->height != parameters->height ||
-           splitter->context->profile != parameters->profile || copier->held.dts > TIMELINE_MAX;
+           splitter->context->profile != parameters->profile ||
+           (read_parameter_sets(&copier->frame_sets, keyframe) &&
+            !yk_slice_equal(yk_bytes_slice(&copier->frame_sets),
+                            yk_bytes_slice(&copier->header_sets)));
 }
 
 /* The muxer finds the parameter sets in the frame. */
-static void start_video(struct yk_copier *copier, struct yk_slice frame)
+static void write_video_header(struct yk_copier *copier, enum yk_gateway_record_type type,
+                               struct yk_slice frame)
 {
     const struct yk_splitter *splitter = &copier->video_splitter;
     AVCodecParameters *parameters;
 
+    read_parameter_sets(&copier->header_sets, frame);
     yk_mp4_close(&copier->video);
     copier->video = yk_mp4_create(AV_CODEC_ID_H264, HZ, frame);
     parameters = copier->video->streams[0]->codecpar;
     parameters->width = splitter->parser->width;
     parameters->height = splitter->parser->height;
     parameters->profile = splitter->context->profile;
-    yk_mp4_write_header(copier->video, YK_RECORD_VIDEO_HEADER, copier->out);
+    yk_mp4_write_header(copier->video, type, copier->out);
+}
+
+static void start_video(struct yk_copier *copier, struct yk_slice frame)
+{
+    write_video_header(copier, YK_RECORD_VIDEO_HEADER, frame);
     copier->held = (struct yk_mp4_frame){
         .type = YK_RECORD_KEYFRAME, .dts = START, .pts = START, .duration = ASSUMED_DURATION};
     copier->audio_state = YK_AUDIO_AWAITED;
@@ -170,11 +211,14 @@ static void handle_video(void *owner, struct yk_slice bytes)
     if (copier->has_intra_refresh || parser->width <= 0 || parser->height <= 0) {
         return;
     }
-    if (copier->video == NULL || (parser->key_frame == 1 && needs_header(copier))) {
+    if (copier->video == NULL || (parser->key_frame == 1 && held->dts > TIMELINE_MAX)) {
         start_video(copier, bytes);
     } else {
         release_held(copier, parser->dts);
         held->type = parser->key_frame == 1 ? YK_RECORD_KEYFRAME : YK_RECORD_VIDEO;
+        if (held->type == YK_RECORD_KEYFRAME && needs_header(copier, bytes)) {
+            write_video_header(copier, YK_RECORD_NEXT_HEADER, bytes);
+        }
     }
     if (parser->dts != AV_NOPTS_VALUE) {
         copier->source_dts = parser->dts;
@@ -209,6 +253,8 @@ void yk_copier_close(struct yk_copier *copier)
     yk_mp4_close(&copier->video);
     yk_mp4_close(&copier->audio);
     yk_bytes_free(&copier->held_bytes);
+    yk_bytes_free(&copier->header_sets);
+    yk_bytes_free(&copier->frame_sets);
     *copier = (struct yk_copier){0};
 }
 

@@ -19,6 +19,8 @@ struct yk_copier {
     bool has_intra_refresh; /* instead of keyframes; browsers cannot start such video */
     struct yk_splitter video_splitter, audio_splitter;
     AVFormatContext *video, *audio; /* NULL: not started */
+    struct yk_bytes header_sets,
+        frame_sets; /* the SPS and PPS of the header and of the last keyframe */
 
     struct yk_mp4_frame held; /* the last video frame, until the next one gives its duration */
     struct yk_bytes held_bytes;

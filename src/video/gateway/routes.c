@@ -22,9 +22,12 @@ YK_PAGE_EMBED(html, "index.html");
 YK_PAGE_EMBED(css, "page.css");
 YK_PAGE_EMBED(js, "page.js");
 
+/* From which other page a request takes the screen. */
+enum claim { FROM_ANY, FROM_ONE_THAT_LEFT, FROM_NONE };
+
 struct query {
     char page[YK_PAGE_ID_SIZE];
-    bool resumes;
+    enum claim claim;
 };
 
 static void answer(struct yk_gateway *gateway, struct yk_http_request *request, enum status status,
@@ -76,7 +79,10 @@ void yk_gateway_drop_viewer(struct yk_gateway *gateway, struct yk_gateway_screen
 static void begin_stream(struct yk_gateway *gateway, struct yk_gateway_screen *screen,
                          struct yk_http_request *request, const struct query *query)
 {
-    if (query->resumes && screen->response != NULL && strcmp(query->page, screen->page) != 0) {
+    bool takes_over = query->claim == FROM_ANY || (query->claim == FROM_ONE_THAT_LEFT &&
+                                                   yk_viewer_has_left(&screen->viewer, yk_now()));
+
+    if (!takes_over && screen->response != NULL && strcmp(query->page, screen->page) != 0) {
         answer(gateway, request, CONFLICT, "another browser shows this screen; reload the page\n");
         return;
     }
@@ -180,8 +186,9 @@ static void on_query(void *owner, const char *name, const char *value)
 
     if (strcmp(name, "page") == 0) {
         snprintf(query->page, sizeof query->page, "%s", value);
+    } else if (strcmp(name, "resume") == 0) {
+        query->claim = strcmp(value, "visible") == 0 ? FROM_ONE_THAT_LEFT : FROM_NONE;
     }
-    query->resumes |= strcmp(name, "resume") == 0;
 }
 
 static void on_begin(void *owner, struct yk_http_request *request)

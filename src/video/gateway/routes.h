@@ -3,6 +3,7 @@
  *   GET /CODE                         the page
  *   GET /CODE/stream?page=ID          records without end; takes the screen from any other page
  *   GET /CODE/stream?page=ID&resume   the same, but 409 if another page has the screen
+ *   GET /CODE/stream?page=ID&resume=visible   409 only if that page is not hidden or silent
  *   POST /CODE/report?page=ID         a struct yk_page_report as JSON
  *
  * A wrong CODE gives 404, and too many give 429. */

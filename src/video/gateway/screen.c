@@ -123,6 +123,7 @@ void yk_gateway_screen_update(struct yk_gateway_screen *screen, yk_time now)
     yk_viewer_update(&screen->viewer,
                      is_playable && facts->picture_ms != 0 && facts->still_ms < YK_STILL_MS, now);
     report.state = screen->viewer.state;
+    report.is_slow = screen->viewer.is_slow;
     inform_agent(screen, &report, now);
     yk_gateway_display_follow(&screen->display, facts, is_playable, now);
     if (screen->response != NULL) {

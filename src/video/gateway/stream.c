@@ -78,6 +78,7 @@ static bool handle_record(struct yk_gateway_stream *stream, struct yk_record rec
         return stream->video_codec < YK_CODEC_END && stream->audio_codec < YK_CODEC_END &&
                yk_screen_facts_read(&stream->facts, record.bytes);
     case YK_RECORD_VIDEO_HEADER:
+    case YK_RECORD_NEXT_HEADER:
     case YK_RECORD_AUDIO_HEADER:
     case YK_RECORD_KEYFRAME:
     case YK_RECORD_VIDEO:

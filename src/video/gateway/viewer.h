@@ -24,6 +24,13 @@ enum yk_delivery {
     YK_DELIVERY_RUNNING,
 };
 
+/* How well a moving picture keeps up with the stream. Zeroed: well. */
+struct yk_viewer_pace {
+    yk_time moved_at, delay; /* of the last report in which the picture had moved */
+    yk_time strain;          /* grows while the picture is late or skips, and shrinks otherwise */
+    bool is_poor;            /* from full strain until none is left */
+};
+
 /* Zeroed: there is no browser. */
 struct yk_viewer {
     enum yk_delivery delivery;
@@ -37,8 +44,12 @@ struct yk_viewer {
     yk_time frame_at;    /* when the stream last had a frame */
     yk_time unshown;     /* how long the stream has moved since the picture did */
     uint64_t delay_ms;
-    bool has_shown;             /* a frame of this stream */
-    enum yk_viewer_state state; /* as of the last yk_viewer_update */
+    bool has_shown; /* a frame of this stream */
+    struct yk_viewer_pace pace;
+
+    /* As of the last yk_viewer_update; see struct yk_screen_viewer. */
+    enum yk_viewer_state state;
+    bool is_slow;
 };
 
 void yk_viewer_open(struct yk_viewer *viewer);
@@ -52,5 +63,7 @@ void yk_viewer_offer(struct yk_viewer *viewer, struct yk_record record,
 void yk_viewer_send(struct yk_viewer *viewer, struct yk_record record, yk_time now);
 void yk_viewer_handle_report(struct yk_viewer *viewer, struct yk_page_report report,
                              const struct yk_backlog *backlog, yk_time now);
-/* Sets `state`. `is_live`: there is moving video that the browser should show. */
+/* Sets `state` and `is_slow`. `is_live`: there is moving video that the browser should show. */
 void yk_viewer_update(struct yk_viewer *viewer, bool is_live, yk_time now);
+/* True if the page has reported before, and is now hidden or silent. */
+bool yk_viewer_has_left(const struct yk_viewer *viewer, yk_time now);

@@ -92,6 +92,18 @@ START_TEST(a_late_browser_and_new_audio_start_at_the_last_keyframe)
 }
 END_TEST
 
+START_TEST(a_next_header_continues_the_sequence_and_replaces_the_first)
+{
+    begin_playing();
+    offer("vH", 2);
+    ck_assert_str_eq(read_outbox(), "vH");
+    ck_assert_uint_eq(backlog.video_header.size, 2);
+    yk_viewer_open(&viewer);
+    offer("aKa", 1);
+    ck_assert_str_eq(read_outbox(), "VAKa");
+}
+END_TEST
+
 START_TEST(a_slow_reader_skips_to_a_keyframe)
 {
     begin_playing();
@@ -129,6 +141,52 @@ START_TEST(only_new_and_recent_frames_of_this_stream_count)
         pass_video(1);
         ck_assert_int_eq(report(playing(), true), YK_VIEWER_VISIBLE);
     }
+}
+END_TEST
+
+/* Reports once a second. Of each second's ten frames, the page drops `dropped`. */
+static bool is_slow_after(unsigned seconds, uint32_t delay_ms, uint32_t dropped)
+{
+    for (; seconds > 0; seconds--) {
+        struct yk_page_report page = viewer.report;
+
+        pass_video(1);
+        page.frames += 10 - dropped;
+        page.dropped_frames += dropped;
+        page.position_ms = backlog.newest_ms - delay_ms;
+        report(page, true);
+    }
+    ck_assert_int_eq(viewer.state, viewer.is_slow ? YK_VIEWER_STALLED : YK_VIEWER_VISIBLE);
+    return viewer.is_slow;
+}
+
+START_TEST(a_picture_is_slow_while_it_stays_late_or_drops_most_frames)
+{
+    begin_playing();
+    ck_assert(!is_slow_after(10, 0, 0) && !is_slow_after(60, 2500, 5));
+    ck_assert(!is_slow_after(4, 3000, 0) && is_slow_after(1, 3000, 0));
+    ck_assert(is_slow_after(60, 9000, 0));
+    ck_assert(is_slow_after(14, 500, 0) && !is_slow_after(4, 500, 0));
+    ck_assert(is_slow_after(5, 500, 8));
+    yk_viewer_switch(&viewer);
+    yk_viewer_update(&viewer, true, now);
+    ck_assert(!viewer.is_slow);
+}
+END_TEST
+
+START_TEST(repeated_skips_are_slow_but_one_outage_or_a_standstill_is_not)
+{
+    begin_playing();
+    is_slow_after(10, 500, 0);
+    pass_video(4);
+    ck_assert(!is_slow_after(1, 4000, 0) && !is_slow_after(15, 500, 0));
+    for (int skips = 0; skips < 4; skips++) {
+        is_slow_after(2, 2500, 0);
+        is_slow_after(1, 500, 0);
+    }
+    ck_assert(viewer.is_slow);
+    pass_video(8);
+    ck_assert(report(viewer.report, true) == YK_VIEWER_STALLED && !viewer.is_slow);
 }
 END_TEST
 
@@ -187,7 +245,10 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {a_late_browser_and_new_audio_start_at_the_last_keyframe,
+                                  a_next_header_continues_the_sequence_and_replaces_the_first,
                                   a_slow_reader_skips_to_a_keyframe,
+                                  a_picture_is_slow_while_it_stays_late_or_drops_most_frames,
+                                  repeated_skips_are_slow_but_one_outage_or_a_standstill_is_not,
                                   only_new_and_recent_frames_of_this_stream_count,
                                   a_pause_of_the_source_is_no_stall,
                                   a_silent_page_stalls_and_is_then_gone,

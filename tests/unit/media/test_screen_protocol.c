@@ -213,8 +213,9 @@ END_TEST
 
 START_TEST(a_viewer_report_is_read_back_and_an_unknown_state_is_absent)
 {
-    const char *text = "{\"sound_blocked\":1,\"unplayable_audio\":\"AC-3\",\"unplayable_video\":"
-                       "\"HEVC\",\"viewer\":\"stalled\"}";
+    const char *text =
+        "{\"slow\":1,\"sound_blocked\":1,\"unplayable_audio\":\"AC-3\",\"unplayable_video\":"
+        "\"HEVC\",\"viewer\":\"stalled\"}";
     struct yk_screen_viewer viewer;
 
     ck_assert(yk_screen_viewer_read(&viewer, yk_slice_of(text)));
