@@ -31,7 +31,8 @@ def check_matrix(lab: Lab, box: Machine) -> None:
     run_section(box, "Add the screens and sources", {"10.0.5.50": host.address})
     equal(matrix.switches, [(1, 2), (1, 1)], "switches by hand and by yoke pair")
     box.run("yoke control --start")
-    wait_for("the server knows the nodes", lambda: box.type("yoke switch tv-1 tv-2 signage --dry").exit == 0)
+    wait_for("the server knows the nodes", lambda: box.type("yoke switch tv-1 tv-2 signage --dry").exit == 0,
+             explain=lambda: repr(box.type("yoke switch tv-1 tv-2 signage --dry")))
     run_section(box, "Save a preset")
     wait_for("the preset's routes", lambda: matrix.routes == {1: 2, 2: 2})
 
