@@ -12,7 +12,7 @@ struct record {
     yk_time owed_at;      /* when an answer is due; 0: none is */
     yk_time deadline;     /* the node's, after its last step */
     unsigned requests;    /* since the last regular interval or commit */
-    unsigned answers;     /* immediate ones, in the same time */
+    unsigned answers;     /* requests that it has obeyed, in the same time */
 };
 
 static void *make(const struct world *world)
@@ -51,7 +51,9 @@ static void step(void *self, struct world *world, struct agent *agent, const str
     struct record *record = (struct record *)self + agent->number;
     yk_time now = step->input->now;
     bool is_asked = record->announced_at != 0 && is_request(agent, step);
-    bool was_due = now >= record->deadline;
+    /* It announces now, or has moved its next announcement forward. */
+    bool obeys = is_asked && now < record->deadline &&
+                 (announces(step) || agent->deadline < record->deadline);
 
     record->deadline = agent->deadline;
     if (step->input->kind == YK_INPUT_STOP || step->after->seq_left == 0) {
@@ -64,6 +66,8 @@ static void step(void *self, struct world *world, struct agent *agent, const str
     if (version_order(&step->pairing_before.version, &agent->view.pairing->version) != 0) {
         record->answers = 0;
     }
+    check_that(world, !obeys || ++record->answers <= ROW_MAX, "requested-announcements-few", agent,
+               "answers too many requests in a row");
     if (!announces(step)) {
         check_that(world, record->owed_at == 0 || now < record->owed_at, "request-is-answered",
                    agent, "was asked to announce itself, and does not");
@@ -71,10 +75,9 @@ static void step(void *self, struct world *world, struct agent *agent, const str
     }
     if (now >= record->announced_at + REGULAR) {
         record->requests = record->answers = 0;
-    } else if (is_asked && !was_due) {
-        check_that(world, now >= record->announced_at + APART && ++record->answers <= ROW_MAX,
-                   "requested-announcements-few", agent, "answers too many requests");
     }
+    check_that(world, !obeys || now >= record->announced_at + APART, "requested-announcements-few",
+               agent, "answers a request too soon");
     record->announced_at = now;
     record->owed_at = 0;
 }

@@ -186,7 +186,10 @@ static void see_detach(struct record *record, struct world *world, const struct 
                "picture-outlives", agent, "a producer lets go without being stopped");
     check_that(world, reason == YK_DETACH_STOP || !plays_on(record, world, agent, step),
                "picture-outlives", agent, "a picture that plays is torn down");
-    if (record->question != ASKED_DETACH || reason != record->reason) {
+    /* A first call may also answer a driver that claims to hold something. */
+    if (record->question == ASKED_ATTACH ||
+        (record->question == ASKED_NOTHING ? step->input->kind != YK_INPUT_REPORT
+                                           : reason != record->reason)) {
         see_new_reason(record, world, agent, reason, step->input->now);
     }
     /* A new unpairing or a stop is another release. */
