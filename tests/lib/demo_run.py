@@ -49,14 +49,14 @@ class Demo:
 
 
 class Trial(Demo):
-    """tools/try, started in `folder`."""
+    """tools/try, started in `folder`. A test run in a shell's background would pass on an ignored SIGINT."""
 
     def __init__(self, host: Host, *words: str, folder: pathlib.Path = ROOT, is_root: bool = False,
                  program: pathlib.Path | str = ROOT / "tools/try") -> None:
         case.need_program("qrencode")
         if not all((BUILD / f"yoke-{name}").exists() for name in ("encoder", "gateway", "preview")):
             raise case.Skip("it needs the video programs; run make encoder gateway preview")
-        super().__init__(host, *words, through=("env", "-C", folder, *(() if is_root else AS_USER)), program=program,
+        super().__init__(host, *words, through=("env", "--default-signal=INT", "-C", folder, *(() if is_root else AS_USER)), program=program,
                          env={"MAKEFLAGS": "", "YOKE_INSTALL": "0", "LC_ALL": "C", "PYTHONUTF8": "0"})
 
     @classmethod

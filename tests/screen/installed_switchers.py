@@ -31,15 +31,14 @@ def check_matrix(lab: Lab, box: Machine) -> None:
     run_section(box, "Add the screens and sources", {"10.0.5.50": host.address})
     equal(matrix.switches, [(1, 2), (1, 1)], "switches by hand and by yoke pair")
     box.run("yoke control --start")
-    wait_for("the server knows the nodes", lambda: box.type("yoke switch tv-1 tv-2 signage --dry").exit == 0,
-             explain=lambda: repr(box.type("yoke switch tv-1 tv-2 signage --dry")))
+    wait_for("the server knows the nodes", lambda: box.type("yoke switch tv-1 tv-2 --to signage --dry").exit == 0)
     run_section(box, "Save a preset")
     wait_for("the preset's routes", lambda: matrix.routes == {1: 2, 2: 2})
 
 
 def check_password(box: Machine) -> None:
     box.run(manual.blocks(PAGE, "Passwords and serial ports")[0].splitlines()[0] + " && echo hdmi1 >/etc/yoke/switcher-bar.password")
-    box.run(r"printf '#!/bin/sh\ncat /etc/yoke/site.psk /var/lib/yoke/tv-1.json 2>/dev/null && exit 1\n"
+    box.run(r"printf '#!/bin/sh\n{ cat /etc/yoke/site.psk || cat /var/lib/yoke/tv-1.json; } >/dev/null 2>&1 && exit 1\n"
             r"for n in 1 2; do echo $n=$(cat /etc/yoke/switcher-bar.password); done\n' | tee /tmp/spy >/usr/local/bin/spy && chmod +x /tmp/spy /usr/local/bin/spy")
     refused(box.type("yoke change tv-1 --command /tmp/spy"), 64, "the service cannot access /tmp")
     box.run("yoke change tv-1 --command /usr/local/bin/spy && yoke change sat-1 --input hdmi1 && yoke pair tv-2 sat-1 --wait active --timeout 30")
