@@ -1,11 +1,13 @@
 """The manual's page about switchers under a real systemd; services.py calls this on its machine."""
 
 import pathlib
+import shutil
 
 import case
 import manual
 import panel
 from case import equal, refused, true
+from file_source import ffmpeg, solid
 from lab import Host, Lab, wait_for
 from machine import Machine
 from matrix import Matrix
@@ -63,6 +65,7 @@ def is_red(frames: pathlib.Path) -> bool | None:
 
 
 def check_vlc(lab: Lab, box: Machine, host: Host) -> None:
+    lab.dir.chmod(0o711)  # VLC refuses to run as root
     folder = lab.dir / "vlc"
     folder.mkdir()
     folder.chmod(0o777)
@@ -73,8 +76,9 @@ def check_vlc(lab: Lab, box: Machine, host: Host) -> None:
     wait_for("VLC listens", lambda: box.type(f"/usr/share/yoke/switchers/vlc {host.address}:4212").out.endswith("=none\n"), explain=vlc.log)
     run_section(box, "Decoders that play a URL", {"10.0.5.70": host.address})
     wait_for("the test pattern in VLC", lambda: frames.exists() and is_red(frames) is False, explain=vlc.log)
-    (box.root / "srv/red.ppm").write_bytes(b"P6 64 36 255 " + b"\xff\0\0" * 64 * 36)
-    box.run("yoke add source red --from /srv/red.ppm --size 320x180 && yoke pair kiosk red --wait active --timeout 30")
+    ffmpeg(f"{solid('red', 1)} -frames:v 1", lab.dir / "red.png")
+    shutil.copyfile(lab.dir / "red.png", box.root / "srv/red.png")
+    box.run("yoke add source red --from /srv/red.png --size 320x180 && yoke pair kiosk red --wait active --timeout 30")
     wait_for("the red image in VLC", lambda: is_red(frames), explain=vlc.log)
     box.run("yoke unpair kiosk --wait idle --timeout 30")
     vlc.end()
