@@ -56,7 +56,7 @@ static const char *format_refusal(yk_formats decodes, yk_formats source)
                : "a Just Add Power receiver can show only Just Add Power transmitters";
 }
 
-const char *yk_decoding_misfit(struct yk_decoding screen, struct yk_decoding source)
+const char *yk_decoding_misfit(struct yk_decoding_end screen, struct yk_decoding_end source)
 {
     if (source.system->size > 0) {
         return yk_id_equal(screen.system, source.system)
@@ -80,6 +80,7 @@ const char *yk_decoding_refusal(const struct yk_peer *screen, const struct yk_pe
     if (screen == NULL || source == NULL || screen->kind == YK_KIND_USB) {
         return NULL;
     }
-    return yk_decoding_misfit((struct yk_decoding){screen->traits.decodes, &screen->traits.system},
-                              (struct yk_decoding){yk_formats_of(source), &source->traits.system});
+    return yk_decoding_misfit(
+        (struct yk_decoding_end){screen->traits.decodes, &screen->traits.system},
+        (struct yk_decoding_end){yk_formats_of(source), &source->traits.system});
 }

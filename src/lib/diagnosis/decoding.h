@@ -7,7 +7,7 @@
 #define YK_CANNOT_DECODE "cannot-decode" /* the reason of a refused switch, in JSON */
 
 /* What a screen decodes, or what a source sends. */
-struct yk_decoding {
+struct yk_decoding_end {
     yk_formats formats;
     const struct yk_id *system; /* its switcher, or "none" */
 };
@@ -23,6 +23,6 @@ bool yk_is_browser(const struct yk_peer *screen);
 /* True when only the encryption of `source`, which may be NULL, keeps the screen from showing it. */
 bool yk_lacks_decryption(const struct yk_peer *screen, const struct yk_peer *source);
 /* Why the screen cannot show the source, in a sentence without names; NULL when it can. */
-const char *yk_decoding_misfit(struct yk_decoding screen, struct yk_decoding source);
+const char *yk_decoding_misfit(struct yk_decoding_end screen, struct yk_decoding_end source);
 /* The same for two nodes. Either may be NULL. */
 const char *yk_decoding_refusal(const struct yk_peer *screen, const struct yk_peer *source);

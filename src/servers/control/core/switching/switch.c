@@ -246,9 +246,9 @@ static struct yk_objection refusal(const char *reason, json_t *text)
     return (struct yk_objection){YK_RESULT_REFUSED, reason, text};
 }
 
-static struct yk_decoding decoding_of(const struct yk_device *device)
+static struct yk_decoding_end decoding_of(const struct yk_device *device)
 {
-    return (struct yk_decoding){device->formats, &device->traits.system};
+    return (struct yk_decoding_end){device->formats, &device->traits.system};
 }
 
 struct yk_objection yk_source_objection(const struct yk_rights *rights,
