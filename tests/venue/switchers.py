@@ -96,7 +96,8 @@ def test_a_dead_switcher_is_one_problem_and_one_alert_and_catches_up(lab: Lab) -
     why = exits(folder.yoke("why", "tv-12"), 1, "yoke why").out
     true("the program of the switcher bar" in why and "run its program by hand" in why, why)
 
-    equal(control.switch(["tv-1"], "sat-2"), {"tv-1": "waiting"}, "a switch meanwhile")
+    result, = control.call("POST", "/switch", {"lines": [{"screen": "tv-1", "source": "sat-2"}]})["results"]
+    equal((result["outcome"], result["verdict"]["cause"]), ("waiting", "switcher-failed"), "a switch meanwhile")
     matrix.is_on = True
     equal(webhook.next()["event"], "resolved", "the next message")
     folder.wait_active(*screens[:-1])
@@ -159,7 +160,7 @@ def test_one_refused_switch_does_not_fail_the_others_of_its_run(lab: Lab) -> Non
 def test_a_bad_program_is_named_and_delays_no_other_switcher(lab: Lab) -> None:
     folder, _ = make_bar(lab, 1)
     failures = {"hanging": ("sleep 600", "timed out after 10 s"), "endless": ("yes out=in", "printed more than 10000 lines"),
-                "mute": ("echo ready", "printed no line OUTPUT=INPUT"), "omitting": ("echo other=in", "does not list the output out"),
+                "mute": ("echo out = in", "printed no line OUTPUT=INPUT: out = in;"), "omitting": ("echo other=in", "does not list the output out"),
                 "unplugged": ("echo out=offline", "reports that out is offline"), "killed": ("kill -9 $$", "was killed by signal 9"),
                 "failing": ("echo no login >&2; echo out=in; exit 3", "failed with exit status 3: no login;")}
     for name, (script, _) in failures.items():
@@ -173,6 +174,7 @@ def test_a_bad_program_is_named_and_delays_no_other_switcher(lab: Lab) -> None:
     true("[channel-unconfirmed]" in folder.yoke("why", "blind").out, "the warning")
     for name, (_, text) in {**failures, "missing": ("", "cannot be started: No such file")}.items():
         wait_fault(folder, name, text, "device-offline")
+    true("compare the output's name" in folder.yoke("why", "omitting").out, "the remedy")
     equal((process.end(), lab.strays()), (0, []), "the agent's exit status, and the processes that it has left")
 
 
@@ -266,7 +268,9 @@ def test_bad_options_change_nothing(lab: Lab) -> None:
             ((*screen, "--output", "3", "--power", "cec"), 64, "output of a switcher"),
             ((*screen, "--output", "3", "--video-wall"), 64, "no such option"),
             (screen, 64, "--output"),
-            (("add", "screen", "new", "--system", "hall", "--output", "1"), 64, "--command"),
+            (("add", "screen", "new", "--system", "hall", "--output", "1"), 64, "no screen of the switcher hall"),
+            (("add", "screen", "new", "--system", "hall", "--output", "1", "--command", "/etc/passwd"), 64, "chmod +x"),
+            (("add", "screen", "new", "--output", "1"), 64, "specify --system"),
             (("add", "screen", "new", "--system", "../x", "--output", "1"), 64, '--system: "../x" is invalid'),
             (("add", "screen", "new", "--system", "hall", "--output", "1", "--command", "matrix"), 64, "full path"),
             (("add", "screen", "new", "--output", "1", "--command", "/bin/true"), 64, "--system"),

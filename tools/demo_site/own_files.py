@@ -12,6 +12,7 @@ from foreground import Refusal
 NAME_MAX = 40
 FULL_HD = 1920 * 1080
 CACHE_MB = 500  # of one source; /tmp may be in memory
+NAME_HELP = """check the name; in FILES, write FILES="'my film.mp4' Tom\\'s.pdf", and a folder in place of *"""
 QUOTED = re.compile(r"""\\.|'[^']*'|"(?:\\.|[^"\\])*\"""", re.DOTALL)
 
 
@@ -57,7 +58,7 @@ def read_path(word: str) -> Input:
     try:
         mode = os.stat(path).st_mode
     except OSError as error:
-        raise Refusal(f"{printable(path)}: {error.strerror}; check the name, and put it in quotes if it has spaces") from None
+        raise Refusal(f"{printable(path)}: {error.strerror}; {NAME_HELP}") from None
     if stat.S_ISCHR(mode):
         return Input(label, name, {"source": f"capture:{path}", "size": "auto"})
     if not (stat.S_ISREG(mode) or stat.S_ISDIR(mode)):

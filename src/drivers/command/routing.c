@@ -106,6 +106,7 @@ void yk_switcher_begin_run(struct yk_switcher *switcher, struct yk_switcher_run 
     assert(!switcher->is_running);
     switcher->is_running = true;
     switcher->has_routes = false;
+    switcher->message[0] = '\0';
     for (struct yk_switcher_output *at = switcher->outputs; at != NULL; at = at->next) {
         at->printed.kind = YK_SWITCHER_OMITTED;
     }
@@ -116,7 +117,7 @@ void yk_switcher_begin_run(struct yk_switcher *switcher, struct yk_switcher_run 
     }
 }
 
-bool yk_switcher_read_line(struct yk_switcher *switcher, const char *line)
+void yk_switcher_read_line(struct yk_switcher *switcher, const char *line)
 {
     size_t name_size = strcspn(line, "= ");
     const char *input = line + name_size + (line[name_size] == '=');
@@ -124,7 +125,8 @@ bool yk_switcher_read_line(struct yk_switcher *switcher, const char *line)
 
     if (name_size == 0 || size == 0 || size > YK_SWITCHER_NAME_MAX ||
         input[size + strspn(input + size, " ")] != '\0') {
-        return false;
+        snprintf(switcher->message, sizeof switcher->message, "%s", line);
+        return;
     }
     switcher->has_routes = true;
     for (struct yk_switcher_output *at = switcher->outputs; at != NULL; at = at->next) {
@@ -138,7 +140,6 @@ bool yk_switcher_read_line(struct yk_switcher *switcher, const char *line)
                                                                    : YK_SWITCHER_HAS_INPUT;
         }
     }
-    return true;
 }
 
 /* ---- a run ends */
@@ -222,6 +223,16 @@ static void schedule(struct yk_switcher *switcher, yk_time now)
     }
 }
 
+static void store_failure(struct yk_switcher *switcher, const char *failure)
+{
+    char text[2 * sizeof switcher->message];
+
+    snprintf(text, sizeof text, "%s%s%s", failure, switcher->message[0] != '\0' ? ": " : "",
+             switcher->message);
+    snprintf(switcher->failure, sizeof switcher->failure, "%.*s",
+             (int)yk_utf8_cut(yk_slice_of(text), sizeof switcher->failure - 1), text);
+}
+
 void yk_switcher_end_run(struct yk_switcher *switcher, const char *failure, yk_time now)
 {
     assert(switcher->is_running);
@@ -230,8 +241,7 @@ void yk_switcher_end_run(struct yk_switcher *switcher, const char *failure, yk_t
         failure = "printed no line OUTPUT=INPUT";
     }
     if (failure != NULL) {
-        snprintf(switcher->failure, sizeof switcher->failure, "%.*s",
-                 (int)yk_utf8_cut(yk_slice_of(failure), sizeof switcher->failure - 1), failure);
+        store_failure(switcher, failure);
     }
     switcher->health = failure == NULL                      ? YK_SWITCHER_UP
                        : switcher->health == YK_SWITCHER_UP ? YK_SWITCHER_DOUBTFUL
@@ -270,6 +280,9 @@ yk_faults yk_switcher_device_faults(const struct yk_switcher *switcher,
     }
     if (output->reading.kind == YK_SWITCHER_UNREAD) {
         return YK_FAULTS(YK_FAULT_SWITCHER_UNREAD);
+    }
+    if (output->reading.kind == YK_SWITCHER_OMITTED) {
+        return YK_FAULTS(YK_FAULT_DEVICE_OFFLINE, YK_FAULT_SWITCHER_UNLISTED);
     }
     return responds(output) ? YK_NO_FAULTS : YK_FAULTS(YK_FAULT_DEVICE_OFFLINE);
 }

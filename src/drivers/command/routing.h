@@ -78,8 +78,9 @@ struct yk_switcher {
     enum yk_switcher_health health;
     char failure[YK_SWITCHER_FAILURE_MAX]; /* of the last run that failed */
     bool is_running;
-    bool has_routes; /* the current run has printed a line OUTPUT=INPUT */
-    yk_time due;     /* of the next run */
+    bool has_routes;                       /* the current run has printed a line OUTPUT=INPUT */
+    char message[YK_SWITCHER_FAILURE_MAX]; /* its last other line */
+    yk_time due;                           /* of the next run */
 };
 
 /* Without switches, it is a poll. */
@@ -107,8 +108,8 @@ void yk_switcher_set_goal(struct yk_switcher *switcher, struct yk_switcher_outpu
 yk_time yk_switcher_deadline(const struct yk_switcher *switcher);
 /* Begins that run, and chooses its switches. */
 void yk_switcher_begin_run(struct yk_switcher *switcher, struct yk_switcher_run *run);
-/* Handles a line that the program has printed. False if it is not OUTPUT=INPUT. */
-bool yk_switcher_read_line(struct yk_switcher *switcher, const char *line);
+/* Handles a line that the program has printed. */
+void yk_switcher_read_line(struct yk_switcher *switcher, const char *line);
 /* `failure` follows "the program" in a sentence; NULL: it has exited with status 0. */
 void yk_switcher_end_run(struct yk_switcher *switcher, const char *failure, yk_time now);
 

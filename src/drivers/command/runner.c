@@ -19,7 +19,6 @@ struct yk_switcher_runner {
     uv_timer_t timer;
     struct yk_process *process; /* NULL: the program is not running */
     unsigned lines;
-    char message[YK_PROCESS_LINE_MAX + 1]; /* its last line that is not OUTPUT=INPUT */
     /* Set when the last member has left. */
     void (*left)(void *host);
     void *host;
@@ -75,7 +74,7 @@ static void timer_closed(uv_handle_t *timer)
 
 static void process_ended(struct yk_switcher_runner *runner)
 {
-    char failure[YK_DEVICE_COMMAND_CAUSE_MAX + sizeof runner->message];
+    char failure[YK_DEVICE_COMMAND_CAUSE_MAX];
     bool has_failed = yk_device_command_failure(yk_process_end(runner->process), failure);
 
     runner->process = NULL;
@@ -85,9 +84,6 @@ static void process_ended(struct yk_switcher_runner *runner)
         snprintf(failure, sizeof failure, "printed more than %d lines", LINES_MAX);
         end_run(runner, failure);
     } else {
-        if (has_failed && runner->message[0] != '\0') {
-            yk_append(failure, sizeof failure, ": ", "%s", runner->message);
-        }
         end_run(runner, has_failed ? failure : NULL);
     }
 }
@@ -102,8 +98,8 @@ static void on_process(void *owner, enum yk_process_event event, const char *tex
         yk_process_abandon(runner->process);
     } else if (event == YK_PROCESS_OUTPUT && ++runner->lines > LINES_MAX) {
         yk_process_stop(runner->process);
-    } else if (event == YK_PROCESS_OUTPUT && !yk_switcher_read_line(&runner->switcher, text)) {
-        snprintf(runner->message, sizeof runner->message, "%s", text);
+    } else if (event == YK_PROCESS_OUTPUT) {
+        yk_switcher_read_line(&runner->switcher, text);
     }
 }
 
@@ -130,7 +126,6 @@ static void start_run(uv_timer_t *timer)
     how.folder = password_file;
     how.limit_ms = YK_DEVICE_COMMAND_LIMIT_MS;
     runner->lines = 0;
-    runner->message[0] = '\0';
     runner->process = yk_process_start(env->loop, argv, &how, runner, on_process, &why);
     if (runner->process == NULL) {
         env->log(env->host, YK_LOG_WARNING, "%s", why.text);

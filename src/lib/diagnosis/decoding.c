@@ -59,8 +59,11 @@ static const char *format_refusal(yk_formats decodes, yk_formats source)
 const char *yk_decoding_misfit(struct yk_decoding_end screen, struct yk_decoding_end source)
 {
     if (source.system->size > 0) {
-        return yk_id_equal(screen.system, source.system)
-                   ? NULL
+        if (yk_id_equal(screen.system, source.system)) {
+            return NULL;
+        }
+        return screen.system->size > 0
+                   ? "the source and the screen belong to different switchers"
                    : "the source is an input of a switcher, and only its outputs can show it";
     }
     if (screen.system->size == 0) {

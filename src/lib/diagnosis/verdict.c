@@ -175,6 +175,19 @@ bool yk_is_in_standby(const struct yk_peer *peer)
     return peer != NULL && peer->presence == YK_PRESENCE_LIVE && peer->traits.tuned.is_standby;
 }
 
+void yk_verdict_add_switcher(struct yk_node_verdict *verdict, const struct yk_peer *node)
+{
+    if (node != NULL &&
+        (verdict->fault == YK_FAULT_DEVICE_OFFLINE || verdict->fault == YK_FAULT_WRONG_CHANNEL)) {
+        yk_faults causes = yk_faults_in(node->faults, YK_IS_OF_SWITCHER);
+
+        verdict->cause = yk_faults_next(&causes);
+        if (verdict->cause == YK_FAULT_SWITCHER_FAILED) {
+            verdict->switcher = node->traits.system;
+        }
+    }
+}
+
 /* `node` is the one that the verdict names, or NULL. */
 static struct yk_node_verdict located(struct yk_node_verdict verdict, const struct yk_peer *node)
 {
@@ -185,15 +198,7 @@ static struct yk_node_verdict located(struct yk_node_verdict verdict, const stru
     if (yk_is_in_standby(node) && yk_fault_is(verdict.fault, YK_IS_DARK_INPUT)) {
         verdict.cause = YK_FAULT_TUNER_STANDBY;
     }
-    if (node != NULL &&
-        (verdict.fault == YK_FAULT_DEVICE_OFFLINE || verdict.fault == YK_FAULT_WRONG_CHANNEL)) {
-        yk_faults causes = yk_faults_in(node->faults, YK_IS_OF_SWITCHER);
-
-        verdict.cause = yk_faults_next(&causes);
-        if (verdict.cause == YK_FAULT_SWITCHER_FAILED) {
-            verdict.switcher = node->traits.system;
-        }
-    }
+    yk_verdict_add_switcher(&verdict, node);
     return verdict;
 }
 

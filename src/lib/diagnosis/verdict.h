@@ -62,6 +62,8 @@ struct yk_node_verdict yk_verdict_from_source(const struct yk_peer *source);
 /* The verdict on a node without a current announcement. */
 struct yk_node_verdict yk_verdict_make(enum yk_fault fault, const struct yk_id *node,
                                        enum yk_role role);
+/* Adds the cause that a switcher's screen announces for its fault. `node` may be NULL. */
+void yk_verdict_add_switcher(struct yk_node_verdict *verdict, const struct yk_peer *node);
 /* The fault whose label, detail and remedy explain the verdict. Its code stays that of `fault`. */
 enum yk_fault yk_verdict_cause(const struct yk_node_verdict *verdict);
 struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict);

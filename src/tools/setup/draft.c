@@ -346,7 +346,7 @@ static const struct recipe *choose_recipe(const struct yk_options *options, stru
         recipe = &recipes[YK_ADD_BROWSER_SCREEN];
         word = "screen --browser";
     } else if (recipe == &recipes[YK_ADD_SCREEN] &&
-               (options->system != NULL || options->command != NULL)) {
+               (options->system != NULL || options->command != NULL || options->output != NULL)) {
         recipe = &recipes[YK_ADD_SWITCHER_OUTPUT];
         word = "screen --system";
     } else if (recipe == &recipes[YK_ADD_SOURCE] && options->system != NULL) {

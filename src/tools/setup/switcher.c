@@ -131,11 +131,15 @@ static bool check_program(const json_t *words, const struct yk_options *options,
 {
     const char *program = json_string_value(json_array_get(words, 0));
 
-    if (program == NULL || program[0] != '/' || !yk_file_is_program(program)) {
+    if (program == NULL || program[0] != '/' || !yk_file_is_there(program)) {
         return yk_refuse(why, YK_EXIT_USAGE,
-                         "--command: \"%.200s\" is not an executable file; give the full path of "
-                         "the switcher's program",
+                         "--command: \"%.200s\" was not found; give the full path of the "
+                         "switcher's program",
                          program != NULL ? program : "");
+    }
+    if (!yk_file_is_program(program)) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--command: %.200s is not an executable file; use chmod +x", program);
     }
     return options->no_service || yk_hidden_folder(program) == NULL ||
            yk_refuse(why, YK_EXIT_USAGE,
@@ -154,7 +158,10 @@ static bool choose_program(struct yk_draft *draft, json_t *shared, const struct 
         return true;
     }
     if (!yk_ask(&given, "Full path of the switcher's program", NULL, "--command", why)) {
-        return false;
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--system: this host has no screen of the switcher %s; check the name, or "
+                         "specify --command for a new switcher",
+                         draft->system.text);
     }
 
     json_t *words = words_of(given);

@@ -254,7 +254,7 @@ START_TEST(an_offline_or_omitted_output_is_switched_when_it_returns)
     route(2, "b");
     RUN("", "1=offline,21=a,2 =a,2=a b");
     EXPECT(1, YK_REPORT_ERROR, YK_FAULT_DEVICE_OFFLINE);
-    EXPECT(2, YK_REPORT_ERROR, YK_FAULT_DEVICE_OFFLINE);
+    EXPECT(2, YK_REPORT_ERROR, YK_FAULT_DEVICE_OFFLINE, YK_FAULT_SWITCHER_UNLISTED);
     ck_assert_uint_eq(time_to_run(), YK_SWITCHER_POLL);
     RUN("", "1=a,2=a");
     RUN("1=b 2=b", "1=b,2=b");

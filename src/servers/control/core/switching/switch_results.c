@@ -53,11 +53,13 @@ void yk_result_add_screen_fault(const struct yk_control *control, json_t *result
                                 const struct yk_device *screen, enum yk_fault fault)
 {
     struct yk_node_verdict verdict = yk_verdict_make(fault, &screen->entry.id, screen->role);
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &screen->entry.id);
 
     if (fault != YK_FAULT_NONE) {
         verdict.is_appliance = yk_is_appliance(&screen->traits);
+        yk_verdict_add_switcher(&verdict, peer);
         json_object_set_new(result, "verdict", yk_verdict_value(control, verdict));
-        json_object_set_new(result, "text", describe_fault(screen, fault));
+        json_object_set_new(result, "text", describe_fault(screen, yk_verdict_cause(&verdict)));
     }
 }
 
