@@ -118,7 +118,8 @@ def test_a_source_is_refused_on_screens_that_cannot_show_it_also_after_a_restart
     misfits = [("plain", "sat-1"), ("hall", "sat-1"), ("tv-1", "hall-in"), ("tv-1", "stream"), ("tv-2", "sealed"), ("tv-2", "transmitter")]
     for screen, source in misfits:
         result = folder.yoke("pair", screen, source)
-        true(result.exit != 0 and "of a switcher" in result.err and "its pairing is unchanged" in result.err, result)
+        reason = "different switchers" if "hall" in screen + source else "of a switcher"
+        true(result.exit != 0 and reason in result.err and "its pairing is unchanged" in result.err, result)
     equal((process.end(), control.process.end()), (0, 0), "exit statuses")
     control.start().devices()
     for screen, source in [*misfits, ("tv-1", "sat-2"), ("tv-2", "stream")]:
@@ -269,7 +270,7 @@ def test_bad_options_change_nothing(lab: Lab) -> None:
             ((*screen, "--output", "3", "--video-wall"), 64, "no such option"),
             (screen, 64, "--output"),
             (("add", "screen", "new", "--system", "hall", "--output", "1"), 64, "no screen of the switcher hall"),
-            (("add", "screen", "new", "--system", "hall", "--output", "1", "--command", "/etc/passwd"), 64, "chmod +x"),
+            (("add", "screen", "new", "--system", "hall", "--output", "1", "--command", "/usr/bin"), 64, "chmod +x"),
             (("add", "screen", "new", "--output", "1"), 64, "specify --system"),
             (("add", "screen", "new", "--system", "../x", "--output", "1"), 64, '--system: "../x" is invalid'),
             (("add", "screen", "new", "--system", "hall", "--output", "1", "--command", "matrix"), 64, "full path"),

@@ -53,13 +53,11 @@ void yk_result_add_screen_fault(const struct yk_control *control, json_t *result
                                 const struct yk_device *screen, enum yk_fault fault)
 {
     struct yk_node_verdict verdict = yk_verdict_make(fault, &screen->entry.id, screen->role);
-    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &screen->entry.id);
 
     if (fault != YK_FAULT_NONE) {
         verdict.is_appliance = yk_is_appliance(&screen->traits);
-        yk_verdict_add_switcher(&verdict, peer);
         json_object_set_new(result, "verdict", yk_verdict_value(control, verdict));
-        json_object_set_new(result, "text", describe_fault(screen, yk_verdict_cause(&verdict)));
+        json_object_set_new(result, "text", describe_fault(screen, fault));
     }
 }
 
@@ -149,6 +147,8 @@ static void report_unplugged(const struct yk_control *control, const struct yk_d
         yk_verdict_make(YK_FAULT_DEVICE_OFFLINE, &screen->entry.id, screen->role);
     const char *address = screen->traits.device;
 
+    yk_verdict_add_switcher(&verdict,
+                            yk_peers_find(&control->observer.site.peers, &screen->entry.id));
     json_object_update_new(
         result,
         json_pack("{s:s, s:s, s:o, s:o}", "outcome", yk_result_name(YK_RESULT_WAITING), "reason",
