@@ -6,7 +6,7 @@ import time
 
 import machine
 from control import Control
-from figures import Samples, say
+from figures import Samples, cpu_s, say
 from lab import Lab, Process, wait_for
 from matrix import Matrix
 from node_folder import Folder
@@ -36,11 +36,13 @@ def idle(process: Process) -> None:
     """A control group also counts the processes that have ended."""
     group = machine._make_group("switcher")  # noqa: SLF001
     (group / "cgroup.procs").write_text(str(process.pid))
+    before = cpu_s([process.pid])
     time.sleep(IDLE_S)
+    agent_s = cpu_s([process.pid]) - before
     used_us = int((group / "cpu.stat").read_text().split()[1])
     process.end()
     group.rmdir()
-    say("switcher-idle", cpu_percent=100 * used_us / 1e6 / IDLE_S, wanted=1.5)
+    say("switcher-idle", cpu_percent=100 * used_us / 1e6 / IDLE_S, agent_percent=100 * agent_s / IDLE_S, wanted=1.5)
 
 
 def switcher(args: argparse.Namespace) -> None:
