@@ -59,8 +59,9 @@ def script_for(words):
 
 
 def is_refused(done):
-    """A node that does not exist has the status of a usage error, but is looked up only for a valid command line."""
-    return (done.exit == USAGE and "no such node on this host" not in done.err) or not 0 <= done.exit <= 78
+    """A node or program that does not exist has the status of a usage error, but is looked up only for a valid command line."""
+    is_absent = "no such node on this host" in done.err or re.search(r'--command: "/[^"]*" was not found', done.err)
+    return (done.exit == USAGE and not is_absent) or not 0 <= done.exit <= 78
 
 
 def run_isolated(lab, script):

@@ -256,6 +256,9 @@ static void report_while_not_held(struct yk_attachment *attachment, enum yk_repo
         if (attachment->phase != YK_ATTACHMENT_FREE) {
             released(attachment, outbox);
         }
+        if (!attachment->is_divisible) { /* a stream's faults end with it */
+            detail.faults = yk_faults_in(detail.faults, YK_IS_OF_DEVICE | YK_IS_OF_MODEL);
+        }
         /* The text describes a fault, such as that a disk was still mounted. */
         detail.text.size = yk_faults_any(detail.faults) ? detail.text.size : 0;
         set_detail(attachment, detail);
