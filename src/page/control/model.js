@@ -161,6 +161,11 @@ function ordered() {
 // The rooms that have screens: {name, title, screens}. Screens without a room come last, under the name null.
 const roomList = () => ordered().rooms;
 const screenList = () => [].concat(...roomList().map((room) => room.screens));
+/**
+ * Includes the boxes without a TV, which the server lists as screens.
+ * @returns {Device[]}
+ */
+const screensAndBoxes = () => [...new Set([...screenList(), ...model.screens.values()])];
 const sourceList = () => ordered().sources;
 const salvoList = () => ordered().salvos;
 

@@ -20,12 +20,6 @@
 
 const maySetUp = () => isAdmin() && hasAllRooms();
 
-/**
- * Includes the boxes without a TV, which the server lists as screens.
- * @returns {Device[]}
- */
-const screensAndBoxes = () => [...new Set([...screenList(), ...model.screens.values()])];
-
 /** @param {string} key */
 const deviceHref = (key) => "#devices/" + encodeURIComponent(key).replace("%2F", "/");
 
