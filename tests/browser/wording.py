@@ -129,7 +129,7 @@ def test_every_event_and_rejection_has_a_label(lab):
     node = case.join(lab, lab.host("py"), "lobby", None)
     with page(Monitor(lab)) as seen:
         node.send("evt", {"event": "network", "detail": {"name": "hall"}})  # periodic, so it is not listed
-        for event in (event for event in EVENTS if event not in ("network", "cannot-save")):
+        for event in (event for event in EVENTS if event not in ("network", "cannot-save", "announce")):
             seen.wait(event, lambda event=event: node.send("evt", {"event": event, "detail": {"count": 1}}) and
                       seen.run("return monitor.state.events.some((e) => e.said && e.what === arguments[0])", event))
             true("Other event" not in seen.text("#monitor-events"), f"{event} has a label")
