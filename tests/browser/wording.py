@@ -129,12 +129,14 @@ def test_every_event_and_rejection_has_a_label(lab):
     node = case.join(lab, lab.host("py"), "lobby", None)
     with page(Monitor(lab)) as seen:
         node.send("evt", {"event": "network", "detail": {"name": "hall"}})  # periodic, so it is not listed
+        node.send("evt", {"event": "announce", "detail": {"node": "tv-1"}})
         for event in (event for event in EVENTS if event not in ("network", "cannot-save", "announce")):
             seen.wait(event, lambda event=event: node.send("evt", {"event": event, "detail": {"count": 1}}) and
                       seen.run("return monitor.state.events.some((e) => e.said && e.what === arguments[0])", event))
             true("Other event" not in seen.text("#monitor-events"), f"{event} has a label")
             equal(text_audit.findings(seen, ())["jargon"], [], event)
             true(not seen.run("return monitor.state.events.some((e) => e.what === 'network')"), "a relay's event is listed")
+            true(not seen.run("return monitor.state.events.some((e) => e.what === 'announce')"), "a request to announce is listed")
         equal(seen.run("return arguments[0].filter((reason) => !REJECTION_TEXTS.has(reason))", REASONS), ["applied"], "reasons without a text")
         for node_id in ("sat-1", "tv-1"):
             seen.press(card(node_id))
