@@ -9,7 +9,8 @@ enum yk_source_type {
     YK_SOURCE_CAPTURE,
     YK_SOURCE_FILE,
     YK_SOURCE_NETWORK,
-    YK_SOURCE_PAGE
+    YK_SOURCE_PAGE,
+    YK_SOURCE_SHARE /* a Laptop source: what somebody presents from a browser */
 };
 
 struct yk_source_kind {
