@@ -1,5 +1,5 @@
-"""README's first room, followed to the letter on bare Debian machines with recommended packages: the commands are taken
-out of README.md, and have to print what stands there.
+"""The manual's first room, followed to the letter on bare Debian machines with recommended packages: the commands are taken
+out of its page, and have to print what stands there.
 
 YOKE_PACKAGES=FOLDER has the packages for the release under test (default: build/deb, for the host's release only).
 PICTURES=FOLDER keeps what was seen at the end."""
@@ -16,6 +16,7 @@ from debian import HOST_RELEASE
 from lab import ROOT, wait_for
 from screen import Desktop, need_everything
 
+PAGE = "docs/install/two-computers.md"
 CHAPTER = "Set up a source and a screen"
 DESKTOP_USER = 1000  # Debian's first one
 COMMANDS_MAX = 8
@@ -35,7 +36,7 @@ def packages_for(release):
 
 def commands():
     """(machine, prompt, command, what it prints)"""
-    return manual.session("README.md", CHAPTER)
+    return manual.session(PAGE, CHAPTER)
 
 
 def without_figures(text):
@@ -78,7 +79,7 @@ def follow_on(lab, debian, release):
     case.true("by signal" not in log, f"the player crashed: {log}")
     if os.environ.get("PICTURES"):  # for a person to look at
         screen.eye.save(f"{os.environ['PICTURES']}/first-room-debian-{release}.png")
-    for name, _, line, _ in manual.session("README.md", "Next steps"):
+    for name, _, line, _ in manual.session(PAGE, "Next steps"):
         machines[name].run(line)
     for one in machines.values():
         one.cut_power()
