@@ -53,17 +53,21 @@ CONTROL_STYLES += control/schedules/schedules.css
 CONTROL_SCRIPTS += $(addprefix control/content/,playlist.js name_clash.js uploads.js reorder.js times.js file_row.js upload_row.js panel.js tab.js)
 CONTROL_STYLES += control/content/content.css
 
+# Capturing and sending a presentation
+CONTROL_SCRIPTS += $(addprefix control/present/,records.js levels.js tracks.js codecs.js video.js sound.js uplink.js capture.js)
+
 # Monitoring
 MONITOR_SCRIPTS := $(addprefix monitor/,labels.js model.js nodes.js panels.js view.js)
 CONTROL_SCRIPTS += $(MONITOR_SCRIPTS) monitor/authors.js monitor/tab.js
 CONTROL_STYLES += monitor/monitor.css
 
 CONTROL_SCRIPTS += $(addprefix control/,notes.js sign_out.js reload.js main.js)
-CONTROL_PAGE := $(addprefix $(BUILD)/page/control/,index.html page.css page.js icon.svg manifest.json openapi.json)
+CONTROL_PAGE := $(addprefix $(BUILD)/page/control/,index.html page.css page.js ticker.js icon.svg manifest.json openapi.json)
 
 $(BUILD)/page/control/page.js: $(addprefix src/page/,$(CONTROL_SCRIPTS)) $(QRCODE_JS)
 $(BUILD)/page/control/page.css: $(addprefix src/page/,$(CONTROL_STYLES))
 $(BUILD)/page/control/index.html: src/page/control/index.html
+$(BUILD)/page/control/ticker.js: src/page/control/present/ticker.js
 $(BUILD)/page/control/manifest.json: src/page/control/manifest.json
 $(BUILD)/page/control/openapi.json: src/servers/control/openapi.json
 $(BUILD)/page/control/icon.svg: src/page/common/icon.svg

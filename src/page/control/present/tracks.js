@@ -1,0 +1,43 @@
+// tracks.js - reads the frames and samples of a shared tab, window or monitor, with times by performance.now().
+
+const CAN_READ_TRACKS = "MediaStreamTrackProcessor" in window;
+
+/**
+ * Passes each item to `onItem`, which must close it, until the track ends.
+ * Each track has a clock of its own. The item that arrived fastest gives its offset from the page's clock.
+ * @template {VideoFrame | AudioData} Item
+ * @param {MediaStreamTrack} track
+ * @param {number} maxBufferSize how many items the browser keeps while the page is busy
+ * @param {(item: Item, timeMs: number) => void} onItem
+ */
+async function readTrack(track, maxBufferSize, onItem) {
+  const DRIFT_MAX = 0.001;
+  const JUMP_MS = 1000;
+  const reader = new MediaStreamTrackProcessor({ track, maxBufferSize }).readable.getReader();
+  let offsetMs = Infinity;
+  let readAt = 0;
+  for (let next = await reader.read(); !next.done; next = await reader.read()) {
+    const now = performance.now();
+    const stampMs = next.value.timestamp / 1000;
+    offsetMs += (now - readAt) * DRIFT_MAX;
+    readAt = now;
+    const ageMs = now - (stampMs + offsetMs);
+    if (ageMs < 0 || ageMs > JUMP_MS) {
+      offsetMs = now - stampMs;
+    }
+    onItem(next.value, stampMs + offsetMs);
+  }
+}
+
+/**
+ * For browsers that cannot read a track, and so do not report when the picture changes.
+ * @param {MediaStreamTrack} track
+ * @returns {() => VideoFrame | null} takes the current picture, if there is one
+ */
+function trackSampler(track) {
+  const video = document.createElement("video");
+  video.muted = true;
+  video.srcObject = new MediaStream([track]);
+  video.play().catch(() => {}); // The capture reports that no picture arrives.
+  return () => (video.readyState >= video.HAVE_CURRENT_DATA ? new VideoFrame(video, { timestamp: 0 }) : null);
+}
