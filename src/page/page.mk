@@ -55,6 +55,8 @@ CONTROL_STYLES += control/content/content.css
 
 # Capturing and sending a presentation
 CONTROL_SCRIPTS += $(addprefix control/present/,records.js levels.js tracks.js codecs.js video.js sound.js uplink.js capture.js)
+CONTROL_SCRIPTS += $(addprefix control/present/,audience.js bar.js presentation.js dialogs.js)
+CONTROL_STYLES += control/present/bar.css
 
 # Monitoring
 MONITOR_SCRIPTS := $(addprefix monitor/,labels.js model.js nodes.js panels.js view.js)

@@ -4,7 +4,17 @@ const SLOW_START_MS = 1000;
 const BATCH = { leastMs: 40, mostMs: 500, timesCost: 25 };
 const PASSED_LOCKS_MAX = 3;
 
+/**
+ * What goes on while the page is hidden: a presentation. It keeps the event stream open and defers a reload.
+ * @typedef {object} Activity
+ * @property {string} title begins the document's title, unless it is empty
+ * @property {() => Promise<void>} end
+ * @property {() => void} abandon ends it without waiting for an answer, because the page is closing
+ */
+
 const frame = {
+  /** @type {Activity | null} */
+  activity: null,
   tabs: [],
   shown: null, // the tab
   isDue: false,

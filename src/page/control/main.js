@@ -77,7 +77,8 @@ function startPage() {
       frame.shown?.key?.(event);
     }
   });
-  document.addEventListener("visibilitychange", () => model.status === "signed-out" || connect());
+  document.addEventListener("visibilitychange", () => model.status === "signed-out" || frame.activity || connect());
+  addEventListener("pagehide", () => frame.activity?.abandon());
   wantBatch(SLOW_START_MS);
   setInterval(noticeSleep, 500);
   if (!followLink()) {

@@ -132,15 +132,23 @@ function renderMenu(hasSidebar) {
   setText(byId("person-facts"), `Signed in as ${nameText(account)} (${role})${panel ? " on " + nameText(panel) : ""}`);
 }
 
+const siteTitle = () => plain(model.me.rooms?.length === 1 ? model.me.rooms[0] : model.site.name || "yoke");
+
+function renderTitle() {
+  setText(
+    document.querySelector("title"),
+    `${frame.activity?.title || frame.shown?.title || "Sign in"} - ${siteTitle()}`,
+  );
+}
+
 /** @param {Tab[]} tabs */
 function renderNavigation(tabs) {
-  const { rooms } = model.me;
   const { title, hidesTitle = false } = frame.shown;
-  const site = plain(rooms?.length === 1 ? rooms[0] : model.site.name || "yoke");
+  const site = siteTitle();
   const hasSidebar = !NARROW.matches && model.me.role !== "staff";
   document.body.classList.toggle("has-sidebar", hasSidebar);
   setHidden(byId("sidebar"), !hasSidebar);
-  setText(document.querySelector("title"), `${title} - ${site}`);
+  renderTitle();
   setCutText(byId("brand").lastElementChild, site);
   setCutText(byId("site"), hidesTitle && !hasSidebar ? site : title);
   setAttribute(byId("site"), "class", !hidesTitle ? "cut" : hasSidebar ? "unseen" : "cut site-name");

@@ -12,6 +12,7 @@
   function reloadWhenIdle() {
     const isBusy =
       Date.now() - usedAt < IDLE_MS ||
+      frame.activity ||
       document.querySelector("dialog[open]") ||
       /** @type {{isTyped?: boolean}} */ (document.activeElement)?.isTyped ||
       !dispatchEvent(new Event("beforeunload", { cancelable: true }));

@@ -18,12 +18,12 @@ const pathOf = (table, name) => `/${table}/${encodeURIComponent(/^\.\.?$/.test(n
 
 // Resolves to the answer, which has `error` and `text` when the call has failed. It never rejects.
 // A download is in its `file`. A body is sent as JSON, unless it is an ArrayBuffer.
-async function api(method, path, body, limitMs = CALL_LIMIT_MS) {
+async function api(method, path, body, limitMs = CALL_LIMIT_MS, { keepalive = false } = {}) {
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), limitMs);
   try {
     const response = await fetch("api/v1" + path, {
-      method, cache: "no-store", signal: limit.signal,
+      method, keepalive, cache: "no-store", signal: limit.signal,
       ...(body instanceof ArrayBuffer ? { body, headers: { "Content-Type": "application/octet-stream" } }
         : body && { body: JSON.stringify(body), headers: { "Content-Type": "application/json" } }),
     });
@@ -96,10 +96,10 @@ async function loadState(events) {
   newer.forEach(handleMessage);
 }
 
-// The stream is opened before the state is fetched, so no change falls between them. A hidden page has none.
+// The stream is opened before the state is fetched, so no change falls between them. A hidden, idle page has none.
 function connect() {
   disconnect(model.status === "lost" ? "lost" : "connecting");
-  if (document.hidden) {
+  if (document.hidden && !frame.activity) {
     return;
   }
   const events = new EventSource("api/v1/events");

@@ -5,17 +5,30 @@
 /** @param {ScreenView} screen */
 const isOnFallback = (screen) => Boolean(screen.showing) && screen.look !== "unreached";
 
-/**
- * A source that has no file due, or a screen that shows its fallback for that reason.
- * @param {{warnings?: {code: string}[]}} device
- */
-const isOffHours = (device) => Boolean(device.warnings?.some(({ code }) => code === "off-hours"));
+/** The warnings with which a healthy source sends black. */
+const SOURCE_PAUSES = [
+  { code: "off-hours", label: "Outside hours", summary: "outside hours", cause: "nothing is due now", icon: "clock" },
+  {
+    code: "no-presenter",
+    label: "Nobody presenting",
+    summary: "without presenter",
+    cause: "nobody is presenting",
+    icon: "laptop",
+  },
+];
 
 /**
- * It has no fallback, so it shows the black picture of a source that has no file due.
+ * Why a source has nothing to show, or a screen shows its fallback. The server knows of a presenter before the source does.
+ * @param {Pick<SiteSource, "warnings" | "laptop">} device
+ */
+const pauseOf = ({ warnings, laptop } = {}) =>
+  SOURCE_PAUSES.find((pause) => !laptop?.presenter && warnings?.some(({ code }) => code === pause.code));
+
+/**
+ * The pause of a screen's source, if the screen has no fallback and so shows black.
  * @param {ScreenView} screen
  */
-const isBlackOffHours = (screen) => !isOnFallback(screen) && isOffHours(model.sources.get(screen.shows) ?? {});
+const blackPauseOf = (screen) => (isOnFallback(screen) ? undefined : pauseOf(model.sources.get(screen.shows)));
 
 /**
  * An appliance goes on playing or sending while the host that controls it is offline.
@@ -48,7 +61,7 @@ function screenSeverity(screen) {
   if (hasProblem(screen)) {
     return "amber";
   }
-  return isOff(screen) ? "off" : (isOnFallback(screen) && !isOffHours(screen)) || degradedText(screen) ? "amber" : null;
+  return isOff(screen) ? "off" : (isOnFallback(screen) && !pauseOf(screen)) || degradedText(screen) ? "amber" : null;
 }
 
 /**

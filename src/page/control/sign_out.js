@@ -1,6 +1,7 @@
 // sign_out.js - signing out. A shared panel asks first, because anybody can press its buttons.
 
 async function signOut() {
+  await frame.activity?.end();
   const answer = await api("DELETE", "/session");
   if (answer.error && answer.error !== "sign-in") {
     return answer;

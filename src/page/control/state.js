@@ -4,7 +4,7 @@
  * `picture` is the source whose preview to draw. Without one, the box shows `icon`, `label` and `detail`.
  * @typedef {{severity: "red" | "amber" | "off" | null, label: string, detail: string, icon: string | null, picture: string | null}} DeviceState
  * @typedef {{id: string | null, kind?: string, look: string, note?: string | null, removed?: boolean, discovering?: boolean, desk_part?: boolean,
- *   warnings?: {code: string}[], caution?: Caution, verdict?: FaultyDevice["verdict"] | null}} SiteSource
+ *   laptop?: {ready: boolean, presenter: string | null}, warnings?: {code: string}[], caution?: Caution, verdict?: FaultyDevice["verdict"] | null}} SiteSource
  * @typedef {{code: string, label: string, hint: string, summary: string}} Caution
  * @typedef {HTMLElement & {frame?: HTMLElement}} PictureBox
  */
@@ -58,11 +58,11 @@ function screenState(screen) {
   if (screen.caution && screen.shows !== null && (!fault || isOnFallback(screen))) {
     return cautionState(screen.caution);
   }
-  if (isOnFallback(screen) && isOffHours(screen) && !fault) {
+  if (isOnFallback(screen) && pauseOf(screen) && !fault) {
     return {
       ...HEALTHY,
       label: "Fallback",
-      detail: sourceName(screen.shows) + ": outside hours",
+      detail: `${sourceName(screen.shows)}: ${pauseOf(screen).label.toLowerCase()}`,
       picture: screen.showing,
     };
   }
@@ -93,8 +93,9 @@ function screenState(screen) {
   }
   const asked = askedOf(screen);
   const detail = degradedText(screen);
-  if (!asked && !detail && isBlackOffHours(screen)) {
-    return { ...HEALTHY, label: "Outside hours", detail: sourceName(screen.shows), icon: "clock" };
+  const pause = blackPauseOf(screen);
+  if (!asked && !detail && pause) {
+    return { ...HEALTHY, label: pause.label, detail: sourceName(screen.shows), icon: pause.icon };
   }
   const label = asked
     ? askedText(screen, asked)
@@ -120,10 +121,11 @@ function sourceState(source) {
   }
   const severity = deviceSeverity(source);
   if (source.look === "ok") {
+    const pause = pauseOf(source);
     return source.caution
       ? { ...cautionState(source.caution), detail: "" }
-      : isOffHours(source)
-        ? { ...HEALTHY, label: "Outside hours", icon: "clock" }
+      : pause
+        ? { ...HEALTHY, label: pause.label, icon: pause.icon }
         : { ...HEALTHY, label: "Online", picture: source.id };
   }
   const hasPicture = source.look === "broken";

@@ -111,7 +111,7 @@ function reportIdleSource(lines, undoOffer) {
   const turnedOff = new Set(lines.filter((line) => line.set?.power === "off").map((line) => line.screen));
   const routes = lines.filter((line) => isApplied(line) && !isSettingResult(line) && !turnedOff.has(line.screen) && model.sources.has(line.source));
   const cautioned = lines.filter((line) => isApplied(line) && line.caution);
-  const offHours = routes.filter(({ source }) => isOffHours(model.sources.get(source)));
+  const [[pause, paused] = []] = [...groupBy(routes, ({ source }) => pauseOf(model.sources.get(source)))].filter(([key]) => key);
   if (cautioned.length > 0) {
     const [{ caution, source }] = cautioned;
     const wake = model.sources.get(source)?.tuned?.standby && { label: "Channel", act: () => askForChannel(source) };
@@ -119,7 +119,7 @@ function reportIdleSource(lines, undoOffer) {
       ? say(caution.label, `${linesText(cautioned)}\n${caution.hint}.`, "waiting", wake, undoOffer)
       : say("Not playing", linesText(cautioned, (line) => line.caution.label), "waiting", undoOffer);
   }
-  return offHours.length > 0 ? say("Outside hours", `${linesText(offHours)}\nSwitched, but nothing is due now.`, "waiting", undoOffer) : undefined;
+  return pause && say(pause.label, `${linesText(paused)}\nSwitched, but ${pause.cause}.`, "waiting", undoOffer);
 }
 
 function reportOutcome({ title, lines, mayUndo: isUndoable }) {
@@ -243,6 +243,6 @@ function runSalvo(name) {
 const mayUndo = () => maySwitch() && Boolean(model.me.may_undo);
 
 // This panel's last request, or that one of the log.
-function undo(request) {
-  return sendSwitch("/undo", typeof request === "number" ? { request } : {}, say("Undoing", "", "busy"), "Undone");
+function undo(request, title = "Undone") {
+  return sendSwitch("/undo", typeof request === "number" ? { request } : {}, say("Undoing", "", "busy"), title);
 }

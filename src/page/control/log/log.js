@@ -156,6 +156,10 @@
     if (row.problem) {
       return problemResult(row.problem);
     }
+    if (row.presentation) {
+      const { reason } = row.presentation;
+      return [reason ? "Ended" : "Started", sentence(lines[0].text), reason && reason !== "stopped" ? "waiting" : "good"];
+    }
     if (row.what === "lock") {
       return ["Locked until " + timeText(lines[0].until), plain(lines[0].reason ?? "")];
     }
@@ -194,8 +198,9 @@
       return;
     }
     Object.assign(element, { row, names: ordered(), isDark });
-    const screens = screensText(row.problem ? idsOf(row.problem.screens) : row.lines.map((line) => line.screen));
+    const screens = screensText(row.problem ? idsOf(row.problem.screens) : row.lines.flatMap((line) => row.presentation ? line.screens ?? [] : line.screen));
     const sources = isSwitch(row) ? [...groupBy(row.lines.filter((line) => !isSettingResult(line)), (line) => line.source_hidden ?? line.source).values()].map(([line]) => line)
+      : row.presentation ? [{ source: row.lines[0].screen }]
       : (row.problem?.nodes ?? []).filter(({ role }) => role === "source").map(({ id }) => ({ source: id }));
     const [bold, small, severity] = answerOf(row);
     who.replaceChildren(make("b", "", userText(row)), make("small", "", nameText(whereOf(row))));

@@ -78,7 +78,7 @@ function summaryKind(screen) {
   if (severity) {
     return isOnFallback(screen) ? "fallback" : isUncontrolled(screen) ? "uncontrolled" : "degraded";
   }
-  return screen.shows === null ? "idle" : isBlackOffHours(screen) ? "offHours" : "playing";
+  return screen.shows === null ? "idle" : (blackPauseOf(screen)?.code ?? "playing");
 }
 
 /** @param {ScreenView[]} screens */
@@ -96,7 +96,7 @@ function renderSummary(screens) {
     [totals.uncontrolled, "cannot be controlled", "amber", "warning"],
     [totals.dark, "without picture", "red", "nopicture"],
     [totals.off, "off", "", "power"],
-    [totals.offHours, "outside hours", "", "clock"],
+    ...SOURCE_PAUSES.map(({ code, summary, icon }) => /** @type {Part} */ ([totals[code], summary, "", icon])),
     [totals.idle, "without source", "", null],
   ];
   setParts(actionBar.totals, JSON.stringify(totals), () =>
@@ -211,6 +211,7 @@ function renderActionBar(screens) {
   element.classList.toggle("count-only", !canAct);
   setHidden(more, targets.length === 0);
   setHidden(actionBar.channel, !isSourceFirst() || !targetTuner() || !maySwitch());
+  setHidden(actionBar.stop, !selectedSource()?.laptop?.presenter || !maySwitch() || isPresenting());
   setHidden(actionBar.channelInMenu, !canAct || !targetTuner());
   renderCount(targets);
   renderTvActions(targets.filter(isPicture));
@@ -242,6 +243,7 @@ function buildActionBar() {
     secondWall: action("edit", "", () => pressWallAction(1)),
     captions: action("message", "Show captions", () => pressSetting({ captions: !allTargetsHave("captions") })),
     channel: button("Channel", pressChannel, "primary channel"),
+    stop: button("Stop presentation", () => askToStopPresentation(selectedSource())),
     channelInMenu: action("screen", "Change channel", pressChannel),
     identify: action("eye", "Identify", () => identify(idsOf(targetScreens()))),
     clear: action("close", "Clear", clearSelection, "plain clear"),
@@ -264,7 +266,7 @@ function buildActionBar() {
     action("alert", "Details", showScreenDetails),
   );
   actionBar.element = Object.assign(
-    nest(make("div"), count, actionBar.channel, on, off, mute, volume, actionBar.more, clear),
+    nest(make("div"), count, actionBar.channel, actionBar.stop, on, off, mute, volume, actionBar.more, clear),
     { id: "actions" },
   );
   actionBar.element.setAttribute("role", "group");

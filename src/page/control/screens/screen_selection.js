@@ -22,6 +22,9 @@ const selection = {
 const isSourceFirst = () => selection.source !== undefined;
 const hasSelection = () => selection.screens.size > 0 || isSourceFirst();
 
+/** @type {() => SiteSource | undefined} */
+const selectedSource = () => model.sources.get(selection.source);
+
 /** @type {() => ScreenView[]} */
 const selectedScreens = () => [...selection.screens].map((id) => model.screens.get(id)).filter(Boolean);
 
@@ -158,7 +161,7 @@ function selectionHint() {
     const namesOf = (/** @type {ScreenView[]} */ some) =>
       screensText(idsOf(some)).replace(/All (?=of|screens)/g, "all ");
     const unable = namesOf(undecodable(screenList(), selection.source));
-    const tuned = tunedTexts(model.sources.get(selection.source)).join(": ");
+    const tuned = tunedTexts(selectedSource()).join(": ");
     return [
       sourceName(selection.source),
       (tuned && tuned + ". ") + `On ${namesOf(showing) || "no screens"}.` + (unable && ` Not available for ${unable}.`),

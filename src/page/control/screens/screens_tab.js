@@ -3,12 +3,15 @@
 const PHONE = matchMedia("(max-width: 700px)");
 
 {
+  const NO_SOURCE_HEADING = matchMedia("(max-width: 700px), (max-height: 500px)");
+
   /** @type {Record<string, HTMLElement>} */
   const parts = {};
   /** @type {ReturnType<typeof firstBoxOffer>} */
   let firstBox;
 
   const savePreset = () => saveAsPreset([...selection.screens]);
+  const present = () => askToPresent(tvTargets(), selectedSource(), clearSelection);
 
   function buildMenu() {
     parts.undo = button("Undo last change", () => undo());
@@ -30,6 +33,8 @@ const PHONE = matchMedia("(max-width: 700px)");
       save: iconButton("plus", "Save as preset", savePreset, "plain save-preset"),
       filter: segments("Rooms", "pills"),
       sources: makeRegion("sources", "Sources"),
+      sourceHeading: nest(make("div", "source-heading"), make("h2", "", "Sources")),
+      present: Object.assign(button("Present", present), { id: "present" }),
       empty: nest(
         make("p", "no-screens"),
         glyph("screen"),
@@ -50,7 +55,7 @@ const PHONE = matchMedia("(max-width: 700px)");
       parts.filterRow,
       buildRoomList(),
       parts.empty,
-      nest(make("div", "source-panel"), make("h2", "", "Sources"), parts.sources),
+      nest(make("div", "source-panel"), parts.sourceHeading, parts.sources),
       buildActionBar(),
       nest(make("div", "result-area"), parts.toastArea, parts.clear),
     );
@@ -83,6 +88,9 @@ const PHONE = matchMedia("(max-width: 700px)");
     [parts.save, parts.saveInMenu, parts.identify].forEach((element) =>
       setUsable(element, mayOperate() && screens > 0),
     );
+    setHidden(parts.present, !hasRole("staff") || laptopSources().length === 0);
+    setUsable(parts.present, maySwitch() && !isPresenting());
+    setParent(parts.present, NO_SOURCE_HEADING.matches ? parts.menu : parts.sourceHeading, null);
     setParent(parts.nextRun, PHONE.matches ? parts.subtitle : NARROW.matches ? parts.filterRow : parts.tools, null);
   }
 

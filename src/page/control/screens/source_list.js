@@ -34,9 +34,20 @@ function sourceRemark(source) {
     ? nameText(source.note)
     : source.kind === "usb"
       ? "USB"
-      : lacksPreview && !hasTuner(source) && !isOffHours(source)
+      : lacksPreview && !hasTuner(source) && !source.laptop && !pauseOf(source)
         ? "No preview"
         : "";
+}
+
+/**
+ * What is on a source now.
+ * @param {SiteSource} source
+ */
+function programmeTexts(source) {
+  if (source.laptop?.presenter) {
+    return [nameText(source.laptop.presenter), "is presenting"];
+  }
+  return source.look === "ok" && pauseOf(source) ? [sourceState(source).label] : tunedTexts(source);
 }
 
 /**
@@ -48,7 +59,7 @@ function updateSourceButton(element, source, use = "") {
   const [picture, words] = /** @type {HTMLElement[]} */ ([...element.children]);
   const [name, remark, tuned, usage] = words.children;
   const state = sourceState(source);
-  const programme = source.look === "ok" && isOffHours(source) ? [state.label] : tunedTexts(source);
+  const programme = programmeTexts(source);
   element.findBy = sourceName(source.id);
   updatePicture(picture, { ...state, label: "" });
   setAttribute(element, "data-tone", state.severity);

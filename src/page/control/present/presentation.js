@@ -1,0 +1,163 @@
+// presentation.js - this page's presentation, from the picker until its screens are switched back.
+
+/** @param {string} sourceId */
+const presentationPath = (sourceId) => pathOf("sources", sourceId) + "/presentation";
+
+/** @type {(ids: string[], sourceId: string) => string[]} */
+const screensToSwitch = (ids, sourceId) => ids.filter((id) => model.screens.get(id)?.shows !== sourceId);
+
+/** @implements {Activity} */
+class OwnPresentation {
+  static DRAW_MS = 250;
+  static RETRY_MS = 3000;
+
+  title = "";
+  /** @type {"choosing" | "running" | "ended"} */
+  state = "choosing";
+  #source;
+  #number = 0;
+  /** @type {Capture | null} */
+  #capture = null;
+  /** @type {SendingQuality} */
+  #quality = "good";
+  /** @type {Promise<void> | undefined} */
+  #switching;
+  /** @type {{request: number, screens: string[]} | undefined} */
+  #switched;
+  #bar = createPresenterBar(() => this.end());
+  #drawnAt = 0;
+
+  /** @param {string} sourceId */
+  constructor(sourceId) {
+    this.#source = sourceId;
+  }
+
+  /**
+   * Opens the picker, so call it from a click. Resolves like api(), and to {} if the user has cancelled.
+   * @param {string[]} selected
+   */
+  async start(selected) {
+    frame.activity?.end();
+    frame.activity = this;
+    const answer = await this.#open(selected).catch((error) => ({ error: "capture", text: error.message }));
+    this.#number = answer.presentation;
+    if (this.state !== "choosing" || !this.#number) {
+      this.#dismiss();
+      await this.#release();
+      return answer;
+    }
+    this.state = "running";
+    this.#capture.send(`${presentationPath(this.#source)}/${this.#number}`, {
+      // Answers also drive the drawing, because a hidden page gets no animation frames.
+      onAnswer: (audience) => performance.now() - this.#drawnAt > OwnPresentation.DRAW_MS && this.#draw(audience),
+      onQuality: (quality) => {
+        this.#quality = quality;
+      },
+      onEnd: (reason) => (reason ? this.#fail(reason) : this.end()),
+    });
+    this.#switching = this.#switch(screensToSwitch(selected, this.#source));
+    this.#draw(answer);
+    return answer;
+  }
+
+  async end() {
+    const wasRunning = this.state === "running";
+    this.#dismiss();
+    if (wasRunning) {
+      say("Presentation stopped", "", "good");
+      await this.#release();
+    }
+  }
+
+  abandon() {
+    if (this.state === "running") {
+      api("DELETE", this.#stopPath(), undefined, CALL_LIMIT_MS, { keepalive: true });
+      if (this.#switched) {
+        api("POST", "/undo", { request: this.#switched.request }, CALL_LIMIT_MS, { keepalive: true });
+      }
+    }
+    this.#dismiss();
+  }
+
+  #stopPath() {
+    return `${presentationPath(this.#source)}?presentation=${this.#number}`;
+  }
+
+  /** @param {string[]} selected */
+  async #open(selected) {
+    this.#capture = await openCapture();
+    if (!this.#capture || this.state !== "choosing") {
+      return {};
+    }
+    const screens = screensToSwitch(selected, this.#source);
+    return api("POST", presentationPath(this.#source), { sound: this.#capture.hasSound, screens });
+  }
+
+  /** @param {string[]} screens */
+  async #switch(screens) {
+    if (screens.length > 0) {
+      const { request } = await switchLines(screens.map((screen) => ({ screen, source: this.#source })));
+      this.#switched = request && { request, screens };
+    }
+  }
+
+  async #release() {
+    if (this.#number) {
+      await Promise.all([api("DELETE", this.#stopPath()), this.#switching]);
+    }
+    if (this.#switched) {
+      await this.#switchBack();
+    }
+  }
+
+  // After a sleep, the model is old, and the next presenter may be using these screens.
+  async #switchBack() {
+    /** @type {{error?: string, sources: SiteSource[], screens: (ScreenView & {asked?: {source: string}})[]}} */
+    const { error, sources, screens } = await api("GET", "/state");
+    if (error) {
+      if (error !== "sign-in") {
+        setTimeout(() => this.#release(), OwnPresentation.RETRY_MS);
+      }
+      return;
+    }
+    const isTaken = sources.some(({ id, laptop }) => id === this.#source && laptop?.presenter);
+    const own = screens.filter(({ id }) => this.#switched.screens.includes(id));
+    if (!isTaken && own.some(({ shows, asked }) => [shows, asked?.source].includes(this.#source))) {
+      await undo(this.#switched.request, "Switched back");
+    }
+  }
+
+  /** @param {string} reason */
+  #fail(reason) {
+    this.state = "ended";
+    this.#show({ heading: "Presentation ended", text: "", notice: reason, action: "Close" });
+    this.#release();
+  }
+
+  #dismiss() {
+    this.state = "ended";
+    this.#capture?.close();
+    this.#bar.remove();
+    if (frame.activity === this) {
+      frame.activity = null;
+      renderTitle();
+    }
+  }
+
+  /** @param {Audience} audience */
+  #draw(audience) {
+    const [heading, absent] = audienceTexts(audience, this.#source);
+    const text = `${this.#capture.hasSound ? "With sound." : "No sound."} ${absent}`;
+    this.#drawnAt = performance.now();
+    this.#show({ heading, text, notice: QUALITY_NOTICES[this.#quality], action: "Stop" });
+  }
+
+  /** @param {Parameters<typeof updatePresenterBar>[1]} content */
+  #show(content) {
+    updatePresenterBar(this.#bar, content);
+    this.title = [content.heading, content.notice].filter(Boolean).join(". ");
+    renderTitle();
+  }
+}
+
+const isPresenting = () => frame.activity instanceof OwnPresentation && frame.activity.state !== "ended";
