@@ -479,7 +479,7 @@ uint64_t bar_call(const char *format, ...)
     input.as.call.watches = bar.watches;
     input.as.call.caller = caller_of(account, panel);
     input.as.call.body = line[used] != 0 ? json_loads(line + used, 0, NULL) : json_object();
-    input.as.call.piece = yk_control_is_piece(method, path)
+    input.as.call.piece = yk_control_body_kind(method, path) != YK_BODY_JSON
                               ? yk_piece_hold(yk_allocate(sizeof(struct yk_piece)))
                               : NULL;
     json_array_append(bar.answers, json_null());

@@ -26,8 +26,7 @@ struct local {
     const char *origin;
 };
 
-/* The socket of a server that is not this host's own, such as a trial; NULL: it is. */
-static const char *private_socket(void)
+const char *yk_local_private_socket(void)
 {
     const char *path = getenv(SOCKET_VARIABLE);
 
@@ -50,12 +49,20 @@ static bool give_to_group(const char *path)
     return group == NULL || lchown(path, (uid_t)-1, group->gr_gid) == 0;
 }
 
+/* As under systemd, all users may pass through it: the agents need the encoders' socket. */
+static bool make_folder(void)
+{
+    return mkdir(YK_CONTROL_FOLDER, 0750) == 0
+               ? give_to_group(YK_CONTROL_FOLDER) && chmod(YK_CONTROL_FOLDER, 0751) == 0
+               : errno == EEXIST;
+}
+
 static int listen_alone(struct yk_refusal *why)
 {
     const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = YK_CONTROL_SOCKET};
     int fd;
 
-    if (mkdir(YK_CONTROL_FOLDER, 0750) == 0 ? !give_to_group(YK_CONTROL_FOLDER) : errno != EEXIST) {
+    if (!make_folder()) {
         return refuse(YK_CONTROL_FOLDER, why);
     }
     fd = open(LOCK, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600); /* stays open */
@@ -107,7 +114,7 @@ static bool identify(struct yk_exchange *exchange)
     const struct passwd *user = number != 0 ? getpwuid(number) : NULL;
     char *account = stpcpy(exchange->name, PANEL);
 
-    if (number == 0 || (private_socket() != NULL && number == geteuid())) {
+    if (number == 0 || (yk_local_private_socket() != NULL && number == geteuid())) {
         strcpy(account, YK_CONTROL_ROOT);
     } else if (user != NULL && strlen(user->pw_name) <= YK_NAME_MAX &&
                yk_utf8_valid(yk_slice_of(user->pw_name), NULL) &&
@@ -125,7 +132,7 @@ static bool identify(struct yk_exchange *exchange)
 
 static void close_local(struct yk_surface *surface)
 {
-    unlink(private_socket() != NULL ? private_socket() : YK_CONTROL_SOCKET);
+    unlink(yk_local_private_socket() != NULL ? yk_local_private_socket() : YK_CONTROL_SOCKET);
     yk_server_close(surface);
 }
 
@@ -134,7 +141,7 @@ bool yk_local_open(struct yk_surfaces *all, struct yk_monitoring *monitoring, co
 {
     const struct yk_http_content content = {.files = yk_control_page_files,
                                             .file_count = yk_control_page_file_count};
-    const char *path = private_socket();
+    const char *path = yk_local_private_socket();
     mode_t before = umask(0007);
     int listener = path != NULL ? listen_privately(path, why) : listen_alone(why);
     struct local *local;

@@ -17,6 +17,7 @@
 #include "control/database/backup.h"
 #include "control/database/log_clock.h"
 #include "control/database/store.h"
+#include "control/encoders.h"
 #include "control/local.h"
 #include "control/panels/server.h"
 #include "control/previews/preview_client.h"
@@ -46,6 +47,7 @@ struct service {
     struct yk_monitoring monitoring;
     struct yk_alerting alerting;
     struct yk_preview_client previews;
+    struct yk_encoders encoders;
     struct yk_box_browser box_browser;
     struct yk_box_worker box_worker;
     struct yk_zone_file zone_file;
@@ -284,6 +286,9 @@ static void perform(struct service *service, const struct yk_control_effect *eff
         case YK_CONTROL_BOX_JOB:
             yk_box_worker_begin(&service->box_worker, effect->box_job);
             break;
+        case YK_CONTROL_LAPTOP_ORDER:
+            yk_encoders_perform(&service->encoders, effect->laptop_order);
+            break;
         case YK_CONTROL_NOTE:
             yk_log(YK_LOG_WARNING, "%s", json_string_value(effect->json));
             break;
@@ -349,6 +354,7 @@ static void step(void *owner, struct yk_control_input *input)
     }
     input->now = yk_now();
     perform(service, yk_control_step(service->core, input));
+    yk_encoders_report(&service->encoders);
     yk_preview_client_review(&service->previews);
     back_up_if_due(service, input->now);
     due = json_array_size(service->held) > 0 ||
@@ -463,6 +469,7 @@ static void close_all(struct service *service)
     yk_box_threads_close(&service->box_browser.threads);
     yk_box_threads_close(&service->box_worker.threads);
     yk_surfaces_close(&service->surfaces);
+    yk_encoders_close(&service->encoders);
     yk_notify_close(&service->notify);
     yk_monitoring_close(&service->monitoring);
     yk_group_close(&service->group);
@@ -524,6 +531,7 @@ bool yk_control_run(const struct yk_control_config *config, struct yk_auth *auth
         .path = config->database, .log_days = config->log_days, .log_rows = config->log_rows};
     service.backups.database = config->database;
     yk_notify_open(&service.notify, &service.loop);
+    yk_encoders_open(&service.encoders, &service.surfaces);
     open_alerting(&service, &config->alerts);
     open_boxes(&service, &config->shared, auth);
     service.previews.auth = auth;

@@ -21,11 +21,15 @@
 #define STRANGERS_BODY_MAX 4096
 #define DROPPED_MAX (8 * BODY_MAX) /* read to its end, so that the client sees the refusal */
 #define PARSED_MAX (8 * BODY_MAX)  /* ten times that of the largest call */
-#define PIECE_TOO_LARGE "upload piece too large; send at most 4 MiB at a time"
 #define HEARTBEAT_MS 2000
 #define LINGER_HEARTBEATS 15 /* a feed waits this long for its next stream */
 #define WAKE_MS 20           /* events are collected, and a switch's answer leaves before them */
 #define COOKIE_LASTS "; Max-Age=34560000" /* browsers allow 400 days; each state renews it */
+
+static const char *const too_large[] = {
+    [YK_BODY_JSON] = YK_CONTROL_TOO_LARGE,
+    [YK_BODY_PIECE] = "upload piece too large; send at most 4 MiB at a time",
+    [YK_BODY_BATCH] = "batch too large; send at most 512 KiB at a time"};
 
 const char *yk_secret_make(char out[YK_SECRET_TEXT])
 {
@@ -313,8 +317,7 @@ static bool check_length(struct yk_exchange *exchange)
             "ambiguous request body length; send exactly one Content-Length header");
     }
     return size <= DROPPED_MAX ||
-           yk_exchange_refuse(exchange, 413, "too-large",
-                              exchange->is_piece ? PIECE_TOO_LARGE : YK_CONTROL_TOO_LARGE);
+           yk_exchange_refuse(exchange, 413, "too-large", too_large[exchange->body_kind]);
 }
 
 static bool check_share(struct yk_exchange *exchange)
@@ -346,6 +349,21 @@ static void begin_piece(struct yk_exchange *exchange)
     exchange->bytes = 0;
 }
 
+/* A presentation has a share of its own, because a room's tablets use the same account. Anybody
+ * else's batch is dropped. */
+static void begin_batch(struct yk_exchange *exchange)
+{
+    struct yk_http_request *request = exchange->request;
+    json_int_t presentation = yk_control_presentation_of(
+        exchange->server->surface.all->core, &exchange->caller, path_for_core(request->path));
+
+    request->body_max = presentation != 0 ? YK_CONTROL_BATCH_MAX : 0;
+    if (presentation != 0) {
+        request->pace = YK_HTTP_STEADY;
+        exchange->share = (uint64_t)presentation;
+    }
+}
+
 static void begin_request(void *owner, struct yk_http_request *request)
 {
     struct yk_exchange *exchange = request->data = yk_allocate(sizeof *exchange);
@@ -355,19 +373,22 @@ static void begin_request(void *owner, struct yk_http_request *request)
     *exchange = (struct yk_exchange){
         .server = server,
         .request = request,
-        .is_piece = yk_control_is_piece(request->method, path_for_core(request->path)),
+        .body_kind = yk_control_body_kind(request->method, path_for_core(request->path)),
         .caller = {.surface = server->surface.name, .is_read_only = server->surface.is_read_only}};
     LIST_INSERT_HEAD(&server->exchanges, exchange, link);
     if (!server->identify(exchange)) {
         return;
     }
     account = yk_control_account_of(server->surface.all->core, &exchange->caller);
-    request->body_max = exchange->is_piece ? YK_CONTROL_PIECE_MAX
-                        : account != NULL  ? BODY_MAX
-                                           : STRANGERS_BODY_MAX;
+    request->body_max = exchange->body_kind == YK_BODY_PIECE ? YK_CONTROL_PIECE_MAX
+                        : account != NULL                    ? BODY_MAX
+                                                             : STRANGERS_BODY_MAX;
     exchange->share = (uint64_t)yk_checksum(
         account != NULL, yk_slice_of(account != NULL ? account : exchange->caller.address));
-    if (check_length(exchange) && check_share(exchange) && exchange->is_piece) {
+    if (exchange->body_kind == YK_BODY_BATCH) {
+        begin_batch(exchange);
+    }
+    if (check_length(exchange) && check_share(exchange) && exchange->body_kind == YK_BODY_PIECE) {
         begin_piece(exchange);
     }
 }
@@ -384,22 +405,23 @@ static void make_call(void *owner, struct yk_http_request *request)
 {
     struct yk_exchange *exchange = request->data;
     struct yk_server *server = owner;
-    struct yk_control_input input = {
-        .kind = YK_CONTROL_CALL,
-        .as.call = {.caller = exchange->caller,
-                    .method = request->method,
-                    .path = path_for_core(request->path),
-                    .is_too_large = !exchange->is_piece && request->size > request->body_max,
-                    .secret = yk_secret_make(exchange->secret),
-                    .watches = true}};
-    bool has_body = request->size > 0 && !exchange->is_piece && !input.as.call.is_too_large;
+    bool is_json = exchange->body_kind == YK_BODY_JSON;
+    bool is_dropped = request->size > request->body_max;
+    struct yk_control_input input = {.kind = YK_CONTROL_CALL,
+                                     .as.call = {.caller = exchange->caller,
+                                                 .method = request->method,
+                                                 .path = path_for_core(request->path),
+                                                 .is_too_large = is_json && is_dropped,
+                                                 .secret = yk_secret_make(exchange->secret),
+                                                 .watches = true}};
+    bool has_body = request->size > 0 && is_json && !is_dropped;
     uint64_t began = yk_time_worked();
     struct yk_refusal why = {.text = ""};
 
     exchange->query = json_object();
     server->table->query(request, exchange->query, add_value);
     /* Logs keep queries, so what may have a password takes none. */
-    if (json_object_size(exchange->query) > 0 && !exchange->is_piece &&
+    if (json_object_size(exchange->query) > 0 && is_json &&
         (has_body || yk_text_is(request->method, "POST") || yk_text_is(request->method, "PUT"))) {
         yk_exchange_refuse(exchange, 400, "syntax",
                            "query parameters are not accepted here; use the request body");
@@ -414,11 +436,12 @@ static void make_call(void *owner, struct yk_http_request *request)
     if (!check_share(exchange)) {
         return;
     }
-    if (request->pace == YK_HTTP_STEADY && request->size > request->body_max) {
-        yk_exchange_refuse(exchange, 413, "too-large", PIECE_TOO_LARGE);
+    if (exchange->body_kind == YK_BODY_PIECE && request->pace == YK_HTTP_STEADY && is_dropped) {
+        yk_exchange_refuse(exchange, 413, "too-large", too_large[YK_BODY_PIECE]);
         return;
     }
-    input.as.call.piece = request->pace == YK_HTTP_STEADY ? yk_piece_acquire(exchange) : NULL;
+    input.as.call.piece =
+        request->pace == YK_HTTP_STEADY && !is_dropped ? yk_piece_acquire(exchange) : NULL;
     input.as.call.body =
         has_body ? yk_body_parse(request->body, request->size, &why) : json_incref(exchange->query);
     input.as.call.body_problem = why.text;
@@ -435,7 +458,7 @@ static void end_request(void *server, struct yk_http_request *request)
 
     (void)server;
     LIST_REMOVE(exchange, link);
-    if (request->pace != YK_HTTP_PROMPT) {
+    if (exchange->body_kind == YK_BODY_PIECE && request->pace != YK_HTTP_PROMPT) {
         yk_piece_end(exchange);
     }
     yk_backup_answer_abandon(exchange);

@@ -22,7 +22,7 @@ struct yk_exchange {
     char cookie[sizeof "yoke-65535"];          /* its name; "": there are none */
 
     LIST_ENTRY(yk_exchange) link;
-    bool is_piece;                       /* of an upload */
+    enum yk_body_kind body_kind;
     TAILQ_ENTRY(yk_exchange) piece_link; /* see pieces.h */
     uint64_t share;                      /* requests with the same number share their limits */
     size_t bytes;                        /* that it may hold */

@@ -143,7 +143,7 @@ static bool check_page(struct yk_exchange *exchange)
     } else if (exchange->caller.session == NULL) {
         return true;
     }
-    if (exchange->is_piece) {
+    if (exchange->body_kind != YK_BODY_JSON) {
         return type == NULL || strcasecmp(type, BYTES) == 0 ||
                yk_exchange_refuse(exchange, 400, "syntax",
                                   "unsupported Content-Type; expected " BYTES);

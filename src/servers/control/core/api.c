@@ -21,6 +21,7 @@
 #include "control/core/calls/exception_calls.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/impact.h"
+#include "control/core/calls/presentation_calls.h"
 #include "control/core/calls/previews.h"
 #include "control/core/calls/schedule_calls.h"
 #include "control/core/calls/site_settings.h"
@@ -128,6 +129,11 @@ static const struct yk_api_row rows[] = {
     {"PUT", "/sources/#", YK_RANK_STAFF, EDIT, yk_put_source, "devices",
      SETTINGS " belongs:sn everywhere:b preview:bn favourites:a"},
     {"GET", "/sources/#/preview", YK_RANK_VIEWER, MEMORY, yk_get_preview, "devices", ""},
+    {"POST", "/sources/#/presentation", YK_RANK_STAFF, MEMORY, yk_post_presentation, "devices",
+     "sound:b screens:l dry:b"},
+    {"PUT", "/sources/#/presentation/#", YK_RANK_NONE, MEMORY, yk_put_batch, "devices", "offset:s"},
+    {"DELETE", "/sources/#/presentation", YK_RANK_STAFF, MEMORY, yk_delete_presentation, "devices",
+     "presentation:s"},
     {"PUT", "/devices", YK_RANK_ADMIN, STORE, yk_put_devices, NULL, "devices:a dry:b"},
     {"PUT", "/site", YK_RANK_ADMIN, STORE, yk_put_site, NULL,
      "name:sn time_zone:sn wait_for_screen:b expect:o"},
@@ -231,11 +237,24 @@ static bool find_row(struct yk_call *call, const char *method, const char *path)
     return false;
 }
 
-bool yk_control_is_piece(const char *method, const char *path)
+enum yk_body_kind yk_control_body_kind(const char *method, const char *path)
 {
     struct yk_call call = {0};
 
-    return find_row(&call, method, path) && call.verb == YK_BOX_PUT;
+    if (!find_row(&call, method, path)) {
+        return YK_BODY_JSON;
+    }
+    return call.verb == YK_BOX_PUT            ? YK_BODY_PIECE
+           : call.api->handle == yk_put_batch ? YK_BODY_BATCH
+                                              : YK_BODY_JSON;
+}
+
+json_int_t yk_control_presentation_of(const struct yk_control *control,
+                                      const struct yk_caller *caller, const char *path)
+{
+    struct yk_call call = {0};
+
+    return find_row(&call, "PUT", path) ? yk_presentation_of(control, caller, call.item) : 0;
 }
 
 bool yk_control_may_upload(struct yk_control *control, const struct yk_caller *caller,

@@ -8,6 +8,7 @@
 #include "control/core/api.h"
 #include "control/core/boxes/management.h"
 #include "control/core/calls/events.h"
+#include "control/core/calls/presentations.h"
 #include "control/core/calls/previews.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/boxes.h"
@@ -91,6 +92,8 @@ static void clear_effects(struct yk_control *control)
         json_decref(effect->json);
         json_decref(effect->account);
         free(effect->change);
+        yk_piece_drop(effect->laptop_order != NULL ? effect->laptop_order->batch : NULL);
+        free(effect->laptop_order);
     }
     control->effects_end = &control->effects;
 }
@@ -120,6 +123,7 @@ void yk_control_free(struct yk_control *control)
     yk_box_management_fini(control);
     yk_alerts_free(control->alerts);
     yk_destinations_free(control);
+    yk_laptops_free(control);
     yk_events_free(control->events);
     yk_stated_networks_free(control);
     yk_scheduler_free(control->scheduler);
@@ -260,6 +264,9 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
     case YK_CONTROL_BOX_RESULTS:
         yk_box_management_job_ended(control, input->as.box_results);
         break;
+    case YK_CONTROL_LAPTOP_REPORT:
+        yk_laptops_receive(control, input->as.laptop_report);
+        break;
     case YK_CONTROL_STOP:
         control->is_stopping = true;
         break;
@@ -275,6 +282,7 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
     }
     control->now = input->now > control->now ? input->now : control->now;
     on_input(control, input);
+    yk_laptops_review(control, input->kind);
     yk_devices_review(control);
     yk_continued_review(control);
     yk_scheduler_advance(control);

@@ -19,12 +19,15 @@
 #define YK_SECRET_TEXT 33   /* 128 bits in hex digits */
 
 #define YK_CONTROL_PIECE_MAX ((size_t)4 * 1024 * 1024) /* of an upload */
+#define YK_CONTROL_BATCH_MAX ((size_t)512 * 1024)      /* of a presentation */
 #define YK_ALERT_AFTER_DEFAULT_S 60
 
 struct yk_box_discovery; /* this and the next two: see box_job.h */
 struct yk_box_job;
 struct yk_box_results;
 struct yk_control;
+struct yk_laptop_order; /* this and the next: see laptop_link.h */
+struct yk_laptop_report;
 struct yk_piece;
 struct yk_refusal;
 
@@ -106,6 +109,7 @@ enum yk_control_input_kind {
     YK_CONTROL_PREVIEW_PROBLEM,
     YK_CONTROL_BOX_DISCOVERY, /* the waiting boxes have changed */
     YK_CONTROL_BOX_RESULTS,   /* the job of YK_CONTROL_BOX_JOB has ended */
+    YK_CONTROL_LAPTOP_REPORT, /* from the encoder of a Laptop source */
     YK_CONTROL_STOP           /* save what is left; YK_CONTROL_STOPPED follows */
 };
 
@@ -131,7 +135,7 @@ struct yk_control_input {
             const char *secret;       /* new and random, for a call that makes a token or session */
             bool watches;             /* a state counts as a stream, and its answer has `account` */
             const char *body_problem; /* why `body` is NULL; may be NULL */
-            struct yk_piece *piece;   /* the raw body; see yk_control_is_piece */
+            struct yk_piece *piece;   /* the raw body; NULL: it was dropped, or is JSON */
         } call;
         struct {
             const char *what, *text;
@@ -148,6 +152,7 @@ struct yk_control_input {
         struct yk_preview_problem preview_problem;
         const struct yk_box_discovery *box_discovery;
         const struct yk_box_results *box_results;
+        const struct yk_laptop_report *laptop_report;
     } as;
 };
 
@@ -172,6 +177,7 @@ enum yk_control_effect_kind {
     YK_CONTROL_NOTE,     /* a string for the local log */
     YK_CONTROL_RECEIVED, /* for monitoring: the datagram `received` */
     YK_CONTROL_OBSERVED, /* for monitoring: the observer has reported `change` */
+    YK_CONTROL_LAPTOP_ORDER,
     YK_CONTROL_STOPPED
 };
 
@@ -186,6 +192,7 @@ struct yk_control_effect {
     const struct yk_received_frame *received;
     struct yk_change *change;
     const struct yk_box_job *box_job;
+    struct yk_laptop_order *laptop_order;
 };
 
 struct yk_control *yk_control_new(const struct yk_control_options *options);
@@ -217,9 +224,13 @@ struct yk_problem_label yk_control_problem_group(const struct yk_control *contro
 json_t *yk_control_outcomes(const struct yk_control *control);
 /* The caller's account, valid until the next step; NULL: it is not signed in. */
 const char *yk_control_account_of(const struct yk_control *control, const struct yk_caller *caller);
-/* True for the call whose body is a piece of an upload, and whose members are in the query. */
-bool yk_control_is_piece(const char *method, const char *path);
-/* Whether such a body is worth reading. Without it, the call gets its refusal. */
+/* A piece of an upload and a batch of a presentation are raw bytes, with members in the query. */
+enum yk_body_kind { YK_BODY_JSON, YK_BODY_PIECE, YK_BODY_BATCH };
+enum yk_body_kind yk_control_body_kind(const char *method, const char *path);
+/* The caller's running presentation that a batch is for; 0: the body is not worth reading. */
+json_int_t yk_control_presentation_of(const struct yk_control *control,
+                                      const struct yk_caller *caller, const char *path);
+/* Whether a piece is worth reading. Without it, the call gets its refusal. */
 bool yk_control_may_upload(struct yk_control *control, const struct yk_caller *caller,
                            const char *path);
 struct yk_preview_source yk_control_preview_source(const struct yk_control *control,

@@ -38,7 +38,7 @@ const char *yk_caller_digest(char out[YK_DIGEST_TEXT], const struct yk_caller *c
 }
 
 /* The time that comparing digests takes tells nothing about a secret. */
-static const char *account_of(const struct yk_control *control, const char *digest)
+const char *yk_session_account(const struct yk_control *control, const char *digest)
 {
     const char *name;
     json_t *account;
@@ -56,7 +56,7 @@ const char *yk_control_account_of(const struct yk_control *control, const struct
     char digest[YK_DIGEST_TEXT];
 
     return caller->account != NULL ? caller->account
-                                   : account_of(control, yk_caller_digest(digest, caller));
+                                   : yk_session_account(control, yk_caller_digest(digest, caller));
 }
 
 static void note_use(struct yk_control *control, const char *digest, json_t *session)
@@ -75,7 +75,7 @@ static void note_use(struct yk_control *control, const char *digest, json_t *ses
 bool yk_session_check(struct yk_call *call, bool is_use)
 {
     json_t *session = yk_record(call->control, "sessions", call->digest);
-    const char *account = account_of(call->control, call->digest);
+    const char *account = yk_session_account(call->control, call->digest);
 
     if (account == NULL) {
         return !call->control->is_loaded
@@ -303,7 +303,7 @@ void yk_post_session(struct yk_call *call)
     } else if (has_password) {
         name = yk_name_account(call->control, name);
         account = yk_password_check(call, name) ? name : NULL;
-    } else if ((account = account_of(call->control, token_digest(digest, token)))) {
+    } else if ((account = yk_session_account(call->control, token_digest(digest, token)))) {
         lasts = true;
     } else {
         account = admit_by_link(call, digest);

@@ -15,6 +15,8 @@ const char *yk_secret_digest(char out[YK_DIGEST_TEXT], const char *kind, const c
 /* The same for the caller's token, or else its session; "" when it has neither. */
 const char *yk_caller_digest(char out[YK_DIGEST_TEXT], const struct yk_caller *caller);
 
+/* The account of a token's or session's digest, valid until the records change; NULL: none. */
+const char *yk_session_account(const struct yk_control *control, const char *digest);
 /* Sets account and panel of a call from the network, or refuses it. A call that `is_use` keeps its
  * session alive. */
 bool yk_session_check(struct yk_call *call, bool is_use);

@@ -10,7 +10,6 @@
 #include "control/core/schedules/calendar.h"
 #include "control/core/switching/replacing.h"
 
-#define OFFSET_DIGITS_MAX 15
 #define REVIEW_INTERVAL (500 * YK_MS)
 #define ASK_INTERVAL (20 * YK_SECOND) /* for a node that its box has not listed */
 
@@ -18,9 +17,9 @@ static bool read_piece_query(struct yk_call *call, json_t *arguments)
 {
     const char *text = yk_text_of(arguments, "offset");
     const char *wait = yk_text_of(arguments, "wait");
-    size_t digits = text != NULL ? strspn(text, "0123456789") : 0;
+    json_int_t offset = yk_count_from(text);
 
-    if (digits == 0 || digits > OFFSET_DIGITS_MAX || text[digits] != 0) {
+    if (offset < 0) {
         return yk_call_refuse(call, YK_ERROR_SYNTAX,
                               "offset: invalid value \"%s\"; expected the number of bytes that "
                               "%s",
@@ -33,7 +32,7 @@ static bool read_piece_query(struct yk_call *call, json_t *arguments)
                               wait);
     }
     json_object_del(arguments, "wait"); /* is for the queue */
-    json_object_set_new(arguments, "offset", json_integer(strtoll(text, NULL, 10)));
+    json_object_set_new(arguments, "offset", json_integer(offset));
     return true;
 }
 

@@ -1,6 +1,7 @@
 #include "control/core/calls/previews.h"
 
 #include "control/core/access/names.h"
+#include "control/core/calls/presentations.h"
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/device_status.h"
 
@@ -18,6 +19,7 @@ enum barrier {
     APPLIANCE_OFF,
     NO_STREAM,
     PRIVATE,
+    NO_PRESENTER,
     OLD_AGENT,
     FAULT
 };
@@ -40,6 +42,7 @@ static const struct reason barriers[] = {
                                         "driver.preview to true in its configuration"},
     [NO_STREAM] = {"unsupported", "the source does not announce a video stream"},
     [PRIVATE] = {"private", "the source shows a desktop; an admin can turn its preview on"},
+    [NO_PRESENTER] = {"no-signal", "nobody is presenting"},
     [OLD_AGENT] = {"old-agent", "the source may be a desktop, and its agent is too old to say; "
                                 "upgrade it, or have an admin turn its preview on"},
     [FAULT] = {"fault", "the source is starting or has a fault"},
@@ -73,6 +76,9 @@ static enum barrier barrier_of_live(const struct yk_control *control,
     if (yk_device_verdict(control, source).fault != YK_FAULT_NONE) {
         return FAULT;
     }
+    if (yk_is_laptop(control, source) && yk_presentation_on(control, source) == NULL) {
+        return NO_PRESENTER;
+    }
     if (!peer->stream.is_usable) {
         return NO_STREAM;
     }
@@ -103,6 +109,7 @@ struct yk_preview_source yk_control_preview_source(const struct yk_control *cont
 {
     const struct yk_device *source = yk_device_find(control, id);
     const struct yk_peer *peer;
+    const struct yk_presenting *presentation;
     json_int_t series;
 
     if (source == NULL || barrier_of(control, source) != NO_BARRIER) {
@@ -110,6 +117,8 @@ struct yk_preview_source yk_control_preview_source(const struct yk_control *cont
     }
     peer = peer_of(control, source);
     series = yk_checksum((json_int_t)(peer->state_since / 2), yk_peer_text(peer).media);
+    presentation = yk_presentation_on(control, source);
+    series ^= presentation != NULL ? presentation->number : 0;
     series = yk_checksum(series ^ peer->traits.preview_port, yk_slice_of(peer->traits.device));
     return (struct yk_preview_source){peer, (uint32_t)series | 1};
 }

@@ -2,6 +2,7 @@
 
 #include "base/natural.h"
 #include "control/core/calls/link_view.h"
+#include "control/core/calls/presentations.h"
 #include "control/core/calls/preset_view.h"
 #include "control/core/calls/previews.h"
 #include "control/core/calls/problem_rows.h"
@@ -265,6 +266,7 @@ static void add_source(json_t *view, const struct yk_rights *rights, const struc
     json_object_update_new(view,
                            json_pack("{s:O?, s:o}", "preview", json_object_get(settings, "preview"),
                                      "preview_status", yk_preview_status(control, device)));
+    json_object_set_new(view, "laptop", yk_laptop_view(control, device));
     yk_tuner_view(control, device, view);
 }
 

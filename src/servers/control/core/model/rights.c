@@ -105,6 +105,15 @@ json_t *yk_visible_devices(const struct yk_rights *rights, const json_t *ids)
     return visible;
 }
 
+bool yk_sees_all(const struct yk_rights *rights, const json_t *ids)
+{
+    json_t *visible = yk_visible_devices(rights, ids);
+    bool sees_all = json_array_size(visible) == json_array_size(ids);
+
+    json_decref(visible);
+    return sees_all;
+}
+
 /* What does not exist any more is nobody's. */
 static bool is_anothers(const struct yk_rights *rights, const char *word)
 {

@@ -25,6 +25,7 @@ bool yk_has_room(const struct yk_rights *rights, const char *room);
 bool yk_sees_device(const struct yk_rights *rights, const struct yk_device *device);
 /* Returns a new list with those of the IDs that the account sees. */
 json_t *yk_visible_devices(const struct yk_rights *rights, const json_t *ids);
+bool yk_sees_all(const struct yk_rights *rights, const json_t *ids);
 /* True when the source, NULL for none, is offered to this screen. */
 bool yk_is_offered(const struct yk_rights *rights, const struct yk_device *screen,
                    const struct yk_device *source);

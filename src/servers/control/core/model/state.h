@@ -91,6 +91,8 @@ struct yk_control {
     struct yk_destinations *destinations;
     bool has_channel[YK_CHANNELS];
     struct yk_preview_service previews;
+    struct yk_laptop *laptops; /* this list and the next: see presentations.h */
+    struct yk_presenting *presentations;
     struct yk_adoption *adoption;
     struct yk_key_rotation *key_rotation; /* NULL: none is running */
     struct yk_box_order *box_orders;      /* oldest first; see box_queue.h */

@@ -37,6 +37,13 @@ struct yk_id yk_id_from(const char *text)
     return id;
 }
 
+json_int_t yk_count_from(const char *text)
+{
+    size_t digits = text != NULL ? strspn(text, "0123456789") : 0;
+
+    return digits > 0 && digits <= 15 && text[digits] == 0 ? strtoll(text, NULL, 10) : -1;
+}
+
 bool yk_text_is(const char *a, const char *b)
 {
     return a != NULL && b != NULL && strcmp(a, b) == 0;

@@ -14,6 +14,8 @@ json_int_t yk_integer_of(const json_t *object, const char *member); /* 0: none *
 bool yk_flag_of(const json_t *object, const char *member);
 /* The id with this text; "none" when it is not one. */
 struct yk_id yk_id_from(const char *text);
+/* The value of 1 to 15 decimal digits; -1 for any other text. */
+json_int_t yk_count_from(const char *text);
 /* True when both are there and equal. */
 bool yk_text_is(const char *a, const char *b);
 /* A checksum above 0 of `bytes`, after those whose checksum was `before`. */

@@ -453,6 +453,28 @@ struct yk_switch *yk_plan_own(struct yk_control *control, json_t *who, const jso
     return NULL;
 }
 
+bool yk_check_switch_to(struct yk_call *call, const struct yk_device *source)
+{
+    struct making making = {.call = call,
+                            .request = yk_switch_new(call->control, call->who, "switch")};
+    json_t *lines = json_array(), *word;
+    bool is_good;
+    size_t i;
+
+    json_array_foreach (json_object_get(call->body, "screens"), i, word) {
+        json_array_append_new(
+            lines, json_pack("{s:O, s:s}", "screen", word, "source", yk_device_id(source)));
+    }
+    is_good = (i == 0 || yk_check_lines(call, lines)) && add_lines(&making, lines);
+    if (is_good) {
+        yk_admit_walls(making.request, YK_WALL_NOW);
+        is_good = check_whole(call, making.request);
+    }
+    yk_switch_free(making.request);
+    json_decref(lines);
+    return is_good;
+}
+
 /* Returns new lines for a body with `screens`, or refuses the call and returns NULL. */
 static json_t *lines_of_screens(struct yk_call *call)
 {

@@ -5,6 +5,7 @@
 #include "control/core/switching/goal.h"
 #include "core/wire/times.h"
 
+#define OTHER_ROOM "also shown in another room; ask somebody who has all rooms"
 #define LATE_MAX (60 * YK_SECOND) /* runs that are due together wait for each other */
 
 /* `pairing` is the screen's line in the same request, or NULL. */
@@ -58,19 +59,72 @@ bool yk_tuner_has(const struct yk_control *control, const struct yk_device *sour
            yk_text_is(channel, tuned->channel.text);
 }
 
-const struct yk_device *yk_tuning_list_screens(struct yk_switch_line *line, const json_t *who)
+/* The pairings of `request`, which may be NULL, count as done. */
+static json_t *list_screens(struct yk_control *control, const struct yk_switch *request,
+                            const struct yk_id *source)
 {
-    struct yk_control *control = line->of->control;
-    const struct yk_device *locked = NULL;
+    json_t *screens = json_array();
 
-    line->set->screens = json_array();
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
-        if (shows(control, *at, yk_switch_find(line->of, *at), &line->screen)) {
-            json_array_append_new(line->set->screens, json_string(yk_device_id(*at)));
-            locked = locked == NULL && yk_lock_against(control, *at, who) != NULL ? *at : locked;
+        if (shows(control, *at, request != NULL ? yk_switch_find(request, *at) : NULL, source)) {
+            json_array_append_new(screens, json_string(yk_device_id(*at)));
         }
     }
-    return locked;
+    return screens;
+}
+
+static const struct yk_device *first_locked(const struct yk_control *control, const json_t *screens,
+                                            const json_t *who)
+{
+    for (size_t i = 0; i < json_array_size(screens); i++) {
+        const struct yk_device *screen =
+            yk_device_find(control, json_string_value(json_array_get(screens, i)));
+
+        if (yk_lock_against(control, screen, who) != NULL) {
+            return screen;
+        }
+    }
+    return NULL;
+}
+
+/* Returns the new members of a refusal. */
+static json_t *describe_lock(const struct yk_control *control, const struct yk_device *locked)
+{
+    const json_t *lock = yk_record(control, "locks", yk_device_id(locked));
+    json_t *text = yk_lock_text(control, lock);
+    json_t *members = json_pack(
+        "{s:o}", "text", json_sprintf("%s is %s", yk_device_name(locked), json_string_value(text)));
+
+    json_object_update_new(members, yk_lock_view(control, lock));
+    json_object_set_new(members, "holder", json_string(yk_device_id(locked)));
+    json_decref(text);
+    return members;
+}
+
+json_t *yk_screens_on(struct yk_control *control, const struct yk_id *source)
+{
+    return list_screens(control, NULL, source);
+}
+
+bool yk_check_watchers(struct yk_call *call, const struct yk_device *source)
+{
+    json_t *screens = yk_screens_on(call->control, &source->entry.id);
+    const struct yk_device *locked = first_locked(call->control, screens, call->who);
+    bool is_forbidden = !yk_sees_all(&call->rights, screens);
+
+    json_decref(screens);
+    if (is_forbidden) {
+        return yk_call_refuse(call, YK_ERROR_FORBIDDEN, "%s is " OTHER_ROOM,
+                              yk_device_name(source));
+    }
+    return locked == NULL ||
+           yk_call_refuse_with(call, YK_ERROR_LOCKED, describe_lock(call->control, locked));
+}
+
+const struct yk_device *yk_tuning_list_screens(struct yk_switch_line *line, const json_t *who)
+{
+    line->set->screens = list_screens(line->of->control, line->of, &line->screen);
+    return first_locked(line->of->control, line->set->screens, who);
 }
 
 /* After the scheduled time, somebody may have used the remote control unseen. */
@@ -88,25 +142,15 @@ void yk_tuning_admit(struct yk_switch_line *line, const struct yk_rights *rights
 {
     const struct yk_device *source = yk_device_find(rights->control, line->screen.text);
     const struct yk_device *locked = yk_tuning_list_screens(line, line->of->row);
-    json_t *visible = yk_visible_devices(rights, line->set->screens);
-    bool has_other_rooms = !json_equal(visible, line->set->screens);
 
-    json_decref(visible);
-    if (has_other_rooms) {
-        yk_switch_decide(line, YK_RESULT_FORBIDDEN, NULL,
-                         json_string("also shown in another room; ask somebody who has all rooms"));
+    if (!yk_sees_all(rights, line->set->screens)) {
+        yk_switch_decide(line, YK_RESULT_FORBIDDEN, NULL, json_string(OTHER_ROOM));
     } else if (is_late(line->of)) {
         yk_switch_decide(line, YK_RESULT_SKIPPED, YK_TUNING_LATE,
                          json_string("a late run changes no channel"));
     } else if (locked != NULL && !line->of->passes_locks) {
-        const json_t *lock = yk_record(rights->control, "locks", yk_device_id(locked));
-        json_t *text = yk_lock_text(rights->control, lock);
-
-        yk_switch_decide(line, YK_RESULT_LOCKED, NULL,
-                         json_sprintf("%s is %s", yk_device_name(locked), json_string_value(text)));
-        json_object_update_new(line->more, yk_lock_view(rights->control, lock));
-        json_object_set_new(line->more, "holder", json_string(yk_device_id(locked)));
-        json_decref(text);
+        yk_switch_decide(line, YK_RESULT_LOCKED, NULL, NULL);
+        line->more = describe_lock(rights->control, locked);
     }
     /* A line that may go is sent all the same, because the report can be 10 s old. */
     if (line->result != YK_RESULT_OPEN && !source->traits.tuned.is_assumed &&

@@ -35,6 +35,11 @@ json_t *yk_watchers(const struct yk_rights *rights, const char *id, const json_t
 bool yk_tuner_has(const struct yk_control *control, const struct yk_device *source,
                   const char *channel);
 
+/* Returns a new list of the screens of all rooms that watch the source. */
+json_t *yk_screens_on(struct yk_control *control, const struct yk_id *source);
+/* Refuses the call unless their rooms and locks let it change what the source shows. */
+bool yk_check_watchers(struct yk_call *call, const struct yk_device *source);
+
 /* Lists the screens that the line affects, and returns the one with a lock against `who`, or NULL.
  * The pairings of its request must have been admitted. */
 const struct yk_device *yk_tuning_list_screens(struct yk_switch_line *line, const json_t *who);

@@ -1,0 +1,59 @@
+/* presentations.h - Laptop sources, and the life of a presentation on one
+ * (docs/reference/control-api.md#presentations). Only its start and end are saved, in the log. */
+#pragma once
+
+#include "control/core/access/call.h"
+#include "control/core/model/laptop_link.h"
+
+struct yk_presenting {
+    struct yk_presenting *next; /* older */
+    json_int_t number;          /* the request of its first log entry */
+    struct yk_id source;
+    json_t *who;                 /* as in a call */
+    char digest[YK_DIGEST_TEXT]; /* of the presenter's session or token; "": a local user */
+    enum yk_presentation_end end;
+
+    json_int_t offset; /* bytes that the pipe has taken */
+    size_t unread;     /* by the encoder, after the last write */
+    uint64_t ticket;   /* of the batch that is being written; 0: none */
+    bool wants_keyframe;
+    yk_time ends_at; /* unless it makes progress */
+    enum yk_presentation_end timeout_cause;
+
+    json_t *audience;           /* see yk_audience_view */
+    uint64_t audience_revision; /* of the core, when that was made */
+};
+
+/* A source whose encoder is connected. */
+struct yk_laptop {
+    struct yk_laptop *next;
+    struct yk_id source;
+    struct yk_presenting *running; /* NULL: none */
+};
+
+/* All three return NULL if there is none. Only the latest of the ended presentations are found. */
+struct yk_laptop *yk_laptop_find(const struct yk_control *control, const struct yk_id *source);
+struct yk_presenting *yk_presentation_on(const struct yk_control *control,
+                                         const struct yk_device *source);
+struct yk_presenting *yk_presentation_find(const struct yk_control *control, json_int_t number);
+
+bool yk_is_laptop(const struct yk_control *control, const struct yk_device *source);
+/* Returns the new member `laptop` of a source's view; NULL for other sources. */
+json_t *yk_laptop_view(const struct yk_control *control, const struct yk_device *source);
+/* Returns a new object with the `screens` and `other_screens` of an answer. */
+json_t *yk_audience_view(const struct yk_rights *rights, const struct yk_id *source);
+
+/* These three answer the call, which has been checked. */
+void yk_presentation_start(struct yk_call *call, struct yk_laptop *laptop);
+void yk_presentation_take(struct yk_call *call, struct yk_presenting *presentation,
+                          json_int_t offset);
+void yk_presentation_answer_end(struct yk_call *call, json_int_t number,
+                                enum yk_presentation_end end);
+/* `who` is for the log. */
+void yk_presentation_end(struct yk_control *control, struct yk_presenting *presentation,
+                         enum yk_presentation_end end, json_t *who);
+
+void yk_laptops_receive(struct yk_control *control, const struct yk_laptop_report *report);
+/* Ends the presentations that may not go on. To be called after each input. */
+void yk_laptops_review(struct yk_control *control, enum yk_control_input_kind input);
+void yk_laptops_free(struct yk_control *control);
