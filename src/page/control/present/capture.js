@@ -73,7 +73,7 @@ class Capture {
   #stream;
   #picture;
   #sound = new SoundPacker();
-  #levels = new LevelChooser();
+  #levels;
   #ticker = new Worker("ticker.js");
   /** @type {(() => VideoFrame | null) | undefined} */
   #sample;
@@ -97,9 +97,10 @@ class Capture {
     const [audio] = stream.getAudioTracks();
     const fail = this.#fail.bind(this);
     this.hasSound = Boolean(audio);
+    this.#levels = new LevelChooser(this.hasSound);
     this.#stream = stream;
     this.#listener = listener;
-    this.#picture = new PictureEncoder(codec, this.#handleEncoded.bind(this), fail);
+    this.#picture = new PictureEncoder(codec, mislabelsColours(video), this.#handleEncoded.bind(this), fail);
     video.addEventListener("ended", () => this.#end(null));
     if (CAN_READ_TRACKS) {
       readTrack(video, 1, this.#handleFrame.bind(this)).catch(fail);
@@ -195,8 +196,12 @@ class Capture {
     }
   }
 
-  /** @param {any} answer */
-  #handleAnswer(answer) {
+  /**
+   * @param {any} answer
+   * @param {Transfer} transfer
+   */
+  #handleAnswer(answer, transfer) {
+    this.#levels.noteTransfer(transfer);
     if (answer.ended) {
       this.#end(sentence(answer.ended.text));
     } else if (answer.error === "sign-in") {
@@ -220,7 +225,7 @@ class Capture {
       // A late tick counts as one tick: a busy page says nothing about the network.
       const now = performance.now();
       const before = this.#levels.quality;
-      this.#levels.observe(Capture.TICK_MS, this.#uplink.backlogMs(now), this.#picture.isBusy(now));
+      this.#levels.advance(Capture.TICK_MS, this.#uplink.backlogMs(now), this.#picture.isBusy(now));
       if (this.#levels.quality !== before) {
         this.#listener.onQuality(this.#levels.quality);
       }

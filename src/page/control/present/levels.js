@@ -11,25 +11,49 @@ const SENDING_LEVELS = [
   { kbits: 2000, lines: 1080, frameRate: 20, sound: { channels: 1, rate: 48000 } },
   { kbits: 1000, lines: 720, frameRate: 15, sound: { channels: 1, rate: 24000 } },
   { kbits: 400, lines: 720, frameRate: 10, sound: { channels: 1, rate: 16000 } },
-  { kbits: 200, lines: 360, frameRate: 5, sound: null },
+  { kbits: 200, lines: 540, frameRate: 5, sound: null },
 ];
 const BACKLOG_MAX_MS = 200; // Beyond this, frames are skipped.
 
 class LevelChooser {
   static PERIOD_MS = 2000;
-  static CALM_MS = 6000; // includes a keyframe, which tests the link
+  // Shares of a period during which frames were skipped:
+  static TIGHT_SHARE = 0.25;
+  static JAMMED_SHARE = 0.6;
+  static HOLD_MS = 4000; // after a tight period, before the level may rise
+  static PROBE_MS = 20000; // Small requests understate a link. After this long without a backlog, the level rises anyway.
+  static LATE_PROBE_MS = 60000; // the same, if there were only brief backlogs
   static WARNING_MS = 10000; // how long a warning outlasts its cause
-  static FIRST_SLOW_LEVEL = 2;
+  static FIRST_SLOW_INDEX = 2;
 
+  #hasSound;
   #index = 0;
-  #period = { ms: 0, congestedMs: 0, encodingMs: 0 };
-  #calmMs = 0;
-  #warningMs = 0;
+  #period = LevelChooser.#emptyPeriod();
+  // Times count from the start of the presentation.
+  #now = 0;
+  #loweredAt = 0;
+  #backlogAt = 0;
+  #warnedAt = 0;
   /** @type {SendingQuality} */
   quality = "good";
 
+  /** @param {boolean} hasSound */
+  constructor(hasSound) {
+    this.#hasSound = hasSound;
+  }
+
+  static #emptyPeriod() {
+    return { ms: 0, backlogMs: 0, encodingMs: 0, requestMs: 0, bytes: 0 };
+  }
+
   get level() {
     return SENDING_LEVELS[this.#index];
+  }
+
+  /** @param {Transfer} transfer */
+  noteTransfer({ bytes, ms }) {
+    this.#period.bytes += bytes;
+    this.#period.requestMs += ms;
   }
 
   /**
@@ -37,27 +61,61 @@ class LevelChooser {
    * @param {number} backlogMs
    * @param {boolean} isEncoderBusy
    */
-  observe(ms, backlogMs, isEncoderBusy) {
-    const period = this.#period;
-    period.ms += ms;
-    period.congestedMs += backlogMs > BACKLOG_MAX_MS ? ms : 0;
-    period.encodingMs += isEncoderBusy ? ms : 0;
-    this.#calmMs = backlogMs > BACKLOG_MAX_MS ? 0 : this.#calmMs + ms;
-    this.#warningMs -= ms;
-    if (period.congestedMs > LevelChooser.PERIOD_MS / 3) {
-      this.#index = Math.min(this.#index + 1, SENDING_LEVELS.length - 1);
-    } else if (period.ms < LevelChooser.PERIOD_MS) {
-      return;
-    } else if (this.#calmMs >= LevelChooser.CALM_MS) {
-      this.#index = Math.max(this.#index - 1, 0);
+  advance(ms, backlogMs, isEncoderBusy) {
+    this.#now += ms;
+    this.#period.ms += ms;
+    this.#period.encodingMs += isEncoderBusy ? ms : 0;
+    // What was queued at a higher level does not count against this one.
+    if (backlogMs > BACKLOG_MAX_MS && backlogMs < this.#now - this.#loweredAt) {
+      this.#period.backlogMs += ms;
+      this.#backlogAt = this.#now;
     }
-    const isLinkSlow = this.#index >= LevelChooser.FIRST_SLOW_LEVEL;
-    if (isLinkSlow || period.encodingMs > 0.8 * LevelChooser.PERIOD_MS) {
+    if (this.#period.ms >= LevelChooser.PERIOD_MS) {
+      this.#chooseLevel();
+      this.#chooseQuality();
+      this.#period = LevelChooser.#emptyPeriod();
+    }
+  }
+
+  /**
+   * The best level that needs at most this share of the measured rate.
+   * @param {number} share
+   */
+  #fittingIndex(share) {
+    const linkKbits = (8 * this.#period.bytes) / Math.max(1, this.#period.requestMs);
+    const soundKbits = (/** @type {SoundLimits} */ { channels, rate }) =>
+      this.#hasSound ? (16 * channels * rate) / 1000 : 0;
+    return SENDING_LEVELS.slice(0, -1).filter(({ kbits, sound }) => kbits + soundKbits(sound) > share * linkKbits)
+      .length;
+  }
+
+  #chooseLevel() {
+    const share = this.#period.backlogMs / this.#period.ms;
+    const last = SENDING_LEVELS.length - 1; // It has no sound, so it is used only if the level above it jams.
+    if (share > LevelChooser.JAMMED_SHARE) {
+      this.#index =
+        this.#index >= last - 1 ? last : Math.max(this.#index + 1, Math.min(this.#fittingIndex(0.9), last - 1));
+      this.#loweredAt = this.#now;
+    } else if (share > LevelChooser.TIGHT_SHARE) {
+      this.#index += this.#index < last - 1 ? 1 : 0;
+      this.#loweredAt = this.#now;
+    } else if (
+      this.#now - this.#backlogAt >= LevelChooser.PROBE_MS ||
+      this.#now - this.#loweredAt >= LevelChooser.LATE_PROBE_MS
+    ) {
+      this.#index = Math.max(this.#index - 1, 0);
+    } else if (this.#now - this.#loweredAt >= LevelChooser.HOLD_MS) {
+      this.#index = Math.min(this.#index, this.#fittingIndex(0.6));
+    }
+  }
+
+  #chooseQuality() {
+    const isLinkSlow = this.#index >= LevelChooser.FIRST_SLOW_INDEX;
+    if (isLinkSlow || this.#period.encodingMs / this.#period.ms > LevelChooser.JAMMED_SHARE) {
       this.quality = isLinkSlow ? "slow-network" : "slow-computer";
-      this.#warningMs = LevelChooser.WARNING_MS;
-    } else if (this.#warningMs <= 0) {
+      this.#warnedAt = this.#now;
+    } else if (this.#now - this.#warnedAt >= LevelChooser.WARNING_MS) {
       this.quality = "good";
     }
-    this.#period = { ms: 0, congestedMs: 0, encodingMs: 0 };
   }
 }

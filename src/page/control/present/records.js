@@ -1,6 +1,7 @@
 // records.js - the records of a presentation (docs/reference/presenting.md#records).
 
 const RECORD_TYPE = { h264: 1, vp8: 2, sound: 3 };
+const RECORD_MATRIX = { asEncoded: 0, bt709: 1, bt601: 6 };
 const RECORD_HEADER_BYTES = 20;
 
 /** @typedef {{type: number, timeMs: number, bytes: Uint8Array}} MediaRecord */

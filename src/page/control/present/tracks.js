@@ -41,3 +41,16 @@ function trackSampler(track) {
   video.play().catch(() => {}); // The capture reports that no picture arrives.
   return () => (video.readyState >= video.HAVE_CURRENT_DATA ? new VideoFrame(video, { timestamp: 0 }) : null);
 }
+
+/**
+ * Chromium labels a tab's frames as BT.709, but converts them with BT.601 unless it uses a GPU.
+ * @param {MediaStreamTrack} track
+ */
+function mislabelsColours(track) {
+  if (track.getSettings().displaySurface !== "browser") {
+    return false;
+  }
+  const gpu = new OffscreenCanvas(1, 1).getContext("webgl", { failIfMajorPerformanceCaveat: true });
+  gpu?.getExtension("WEBGL_lose_context")?.loseContext();
+  return !gpu;
+}

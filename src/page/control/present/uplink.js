@@ -1,5 +1,7 @@
 // uplink.js - sends a presentation's records to the server as one byte stream, one request at a time.
 
+/** @typedef {{bytes: number, ms: number}} Transfer what one request delivered, and how long it took */
+
 class Uplink {
   static BODY_BYTES_MAX = 128 * 1024;
   static REQUEST_LIMIT_MS = 3000; // leaves time for a new connection before the source gives up
@@ -21,7 +23,7 @@ class Uplink {
 
   /**
    * @param {string} path
-   * @param {(answer: any) => void} onAnswer also receives errors, after which the request is repeated
+   * @param {(answer: any, transfer: Transfer) => void} onAnswer also receives errors, after which the request is repeated
    */
   constructor(path, onAnswer) {
     this.#path = path;
@@ -75,12 +77,13 @@ class Uplink {
 
   async #request() {
     this.#nextRequestAt = Infinity;
+    const startedAt = performance.now();
     const body = this.#batch.slice(0, Uplink.BODY_BYTES_MAX).buffer;
     const answer = await api("PUT", `${this.#path}?offset=${this.#offset}`, body, Uplink.REQUEST_LIMIT_MS);
     const taken = (answer.offset ?? this.#offset) - this.#offset;
     this.#batch = this.#batch.subarray(taken);
     this.#offset += taken;
     this.#nextRequestAt = taken > 0 ? 0 : performance.now() + Uplink.RETRY_MS;
-    this.#onAnswer(answer);
+    this.#onAnswer(answer, { bytes: taken, ms: performance.now() - startedAt });
   }
 }

@@ -7,6 +7,8 @@ class PictureEncoder {
   static PENDING_LIMIT_MS = 1000; // An encoder may drop a frame without reporting it.
 
   #codec;
+  #isMislabelled;
+  #matrix = RECORD_MATRIX.asEncoded;
   #encoder;
   #config = "";
   /** @type {VideoFrame | null} */
@@ -23,15 +25,22 @@ class PictureEncoder {
 
   /**
    * @param {VideoCodec} codec
+   * @param {boolean} isMislabelled frames that claim to be BT.709 are BT.601
    * @param {(record: MediaRecord, isKeyframe: boolean) => void} onRecord
    * @param {(error: Error) => void} onError
    */
-  constructor(codec, onRecord, onError) {
+  constructor(codec, isMislabelled, onRecord, onError) {
     this.#codec = codec;
+    this.#isMislabelled = isMislabelled;
     this.#encoder = new VideoEncoder({
       output: (chunk) => {
         this.#pending = this.#pending.filter((timestamp) => timestamp > chunk.timestamp);
-        const header = { type: codec.type, detail: 6, size: chunk.byteLength, timeMs: chunk.timestamp / 1000 };
+        const header = {
+          type: codec.type,
+          detail: this.#matrix,
+          size: chunk.byteLength,
+          timeMs: chunk.timestamp / 1000,
+        };
         const record = mediaRecord(header, (payload) => chunk.copyTo(payload));
         onRecord(record, chunk.type === "key");
       },
@@ -78,6 +87,7 @@ class PictureEncoder {
     const { x, y, width, height } = this.#frame.visibleRect;
     const visibleRect = { x, y, width: width & ~1 || 1, height: height & ~1 || 1 };
     this.#configure(visibleRect, level);
+    this.#matrix = this.#matrixOf(this.#frame);
 
     const intervalMs = 1000 / level.frameRate;
     this.#timeMs = Math.max(this.#capturedAt ?? now, now - PictureEncoder.REPEAT_MS, this.#timeMs + 1);
@@ -91,6 +101,14 @@ class PictureEncoder {
     this.#encodedAt = now;
     // One frame may be early, so that a new slide does not wait after a repetition.
     this.#nextAt = Math.max(this.#nextAt + intervalMs, now);
+  }
+
+  /** @param {VideoFrame} frame */
+  #matrixOf({ colorSpace }) {
+    if (colorSpace.matrix === "rgb") {
+      return RECORD_MATRIX.asEncoded;
+    }
+    return colorSpace.matrix === "bt709" && !this.#isMislabelled ? RECORD_MATRIX.bt709 : RECORD_MATRIX.bt601;
   }
 
   /**
