@@ -25,7 +25,7 @@ TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vec
 .PHONY: tests test-programs check check-dev check-quick check-run check-all soak model
 .PHONY: check-format check-pure check-layers check-gen
 .PHONY: screen-test screen-basics browser pictures control-test recovery-test venue-test relay-test gateway-test
-.PHONY: try-test lab debian-test devices-test devices-armhf
+.PHONY: present-test try-test lab debian-test devices-test devices-armhf
 
 tests: $(UNIT_TESTS) $(TEST_MODULES) $(TEST_TOOLS) $(CORPUS_PROGRAMS) $(SIM) $(SIM_CONTROL) $(SCALE) $(BENCH_PROGRAMS)
 
@@ -124,6 +124,11 @@ gateway-test: ## test: test browser screens in Chromium, Firefox and WebKitGTK; 
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-gateway $(BUILD)/yoke-encoder
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/gateway/run $(TESTS)
 
+present-test: ## test: test presenting from a browser, on a player and a browser screen
+	$(Q)tools/deps present-test $(if $(TESTS),,gateway-long)
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(addprefix $(BUILD)/yoke-,player.so encoder gateway)
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/present/run $(TESTS)
+
 try-test: ## test: test make try, with Chromium as the tablet
 	$(Q)tools/deps try-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(TRY_SITE)
@@ -201,7 +206,7 @@ $(BUILD)/tests/test_usbip_link $(BUILD)/tests/test_input_driver: $(BUILD)/tests/
 $(BUILD)/tests/yoke-usb-link: $(BUILD)/yoke-usb-link
 	$(Q)install -D $< $@
 # These parts of the encoder need no FFmpeg, and have unit tests.
-PURE_ENCODER = cadence damage governor file/page_results \
+PURE_ENCODER = cadence damage governor file/page_results share/playout share/records \
 	$(addprefix network/network_,jitter ladder pace timeline)
 $(foreach file,$(PURE_ENCODER),$(eval $(BUILD)/tests/test_$(notdir $(file)): $(BUILD)/encoder/$(file).o))
 $(PURE_ENCODER:%=$(BUILD)/encoder/%.o): FOLDER_PKGS =

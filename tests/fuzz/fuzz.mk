@@ -27,6 +27,7 @@ $(call fuzz_programs,box_request box_settings): $(addprefix $(BUILD)/box/,settin
 $(call fuzz_programs,invitation): $(BUILD)/cli/token.o
 $(call fuzz_programs,sheet): $(addprefix $(BUILD)/setup/,roster.o sheet.o sheet_text.o cell.o address.o)
 $(call fuzz_programs,capture): $(BUILD)/snooper/capture_read.o $(BUILD)/snooper/capture_blocks.o
+$(call fuzz_programs,records): $(addprefix $(BUILD)/encoder/share/,records.o playout.o)
 $(call fuzz_programs,cookie): $(BUILD)/http/cookie.o
 $(BUILD)/corpus/fuzz_cookie.o: FOLDER_PKGS = libmicrohttpd
 $(call fuzz_programs,display): $(BUILD)/corpus/tv/dialogue.o

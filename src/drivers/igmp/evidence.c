@@ -137,6 +137,9 @@ static void add_encoder_problems(const struct yk_igmp *self, yk_faults *faults,
         yk_faults_add(faults, problems[i]->code);
         yk_append(text, YK_REFUSAL_MAX, ", ", "%s", problems[i]->detail);
     }
+    if (yk_faults_has(*faults, YK_FAULT_NO_PRESENTER)) {
+        yk_faults_add(faults, YK_FAULT_OFF_HOURS); /* sends screens to their fallback */
+    }
 }
 
 static void report_evidence(struct yk_igmp *self)

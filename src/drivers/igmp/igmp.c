@@ -251,8 +251,7 @@ static void describe(void *context, struct yk_driver_traits *out)
 {
     const struct yk_igmp *self = context;
 
-    out->traits.is_private =
-        self->settings.has_encoder && self->settings.encoder.kind->type == YK_SOURCE_DESKTOP;
+    out->traits.is_private = self->settings.has_encoder && self->settings.encoder.kind->is_private;
     out->traits.tuned.channel = self->tv.playing;
     if (self->screen == NULL) {
         return;

@@ -128,6 +128,9 @@ static void append_options(json_t *command, const struct yk_encoder_settings *en
     if (encoder->is_auto) {
         json_array_append_new(command, json_string(YK_ENCODER_SIZE_AUTO));
     }
+    if (encoder->kind->type == YK_SOURCE_SHARE) {
+        json_array_append_new(command, json_string(YK_ENCODER_NODE "{id}"));
+    }
     if (encoder->is_encrypted) {
         json_array_append_new(command, json_string(YK_ENCODER_KEY_ON_INPUT));
     }

@@ -127,7 +127,7 @@ static void log_phase(const struct yk_igmp_standby *standby)
 
     if (standby->applied == YK_FAILOVER_SOURCE) {
         env->log(env->host, YK_LOG_INFO, "%s; switching to the fallback %s",
-                 standby->is_off_hours ? "outside hours" : "no video", standby->media.text);
+                 standby->is_off_hours ? "the source is idle" : "no video", standby->media.text);
     } else if (phase == YK_FAILOVER_SOURCE) {
         env->log(env->host, YK_LOG_INFO, "%s",
                  standby->failover.has_failed ? "the fallback has no video" : "fallback ended");
@@ -318,7 +318,7 @@ bool yk_igmp_standby_source_arrives(const struct yk_igmp_standby *standby)
 yk_faults yk_igmp_standby_explain(const struct yk_igmp_standby *standby, char text[YK_REFUSAL_MAX])
 {
     if (standby->failover.is_planned) {
-        snprintf(text, YK_REFUSAL_MAX, "the source is outside its hours");
+        snprintf(text, YK_REFUSAL_MAX, "the source has nothing to show now");
         return YK_FAULTS(YK_FAULT_OFF_HOURS);
     }
     if (!standby->source_arrives) {

@@ -54,6 +54,21 @@ bool yk_warning_report(char out[YK_REPORT_DETAIL_MAX + 1], const struct yk_peer 
            yk_plain(out, YK_REPORT_DETAIL_MAX + 1, yk_peer_text(peer).evidence)[0] != '\0';
 }
 
+/* A Laptop source announces off-hours only so that screens fall back, and they then repeat it. */
+static enum yk_fault meaning_of(const struct yk_peers *peers, const struct yk_peer *peer,
+                                enum yk_fault warning)
+{
+    if (warning != YK_FAULT_OFF_HOURS) {
+        return warning;
+    }
+
+    const struct yk_peer *source =
+        peer->role == YK_ROLE_PRODUCER ? peer : yk_peers_find(peers, &peer->pairing.producer);
+
+    /* No other private source has hours. A screen's warning outlasts the source's for a moment. */
+    return source != NULL && source->traits.is_private ? YK_FAULT_NO_PRESENTER : warning;
+}
+
 static yk_faults warnings_of(const struct yk_peers *peers, const struct yk_peer *peer)
 {
     yk_faults warnings = YK_NO_FAULTS;
@@ -62,7 +77,7 @@ static yk_faults warnings_of(const struct yk_peers *peers, const struct yk_peer 
         enum yk_fault fault = yk_faults_next(&faults);
 
         if (yk_fault_info(fault)->impact == YK_IMPACT_NONE && is_relevant(peer, fault)) {
-            yk_faults_add(&warnings, fault);
+            yk_faults_add(&warnings, meaning_of(peers, peer, fault));
         }
     }
     if (yk_is_in_standby(watched_source(peers, peer)) ||

@@ -8,8 +8,8 @@
 #include "media/encoder_members.h"
 
 #define YK_SOURCE_FORMS                                                                         \
-    "test, desktop, capture:/dev/video0, page:URL, file:/PATH, or an rtsp(s), rtmp(s), srt or " \
-    "http(s) URL"
+    "test, desktop, share, capture:/dev/video0, page:URL, file:/PATH, or an rtsp(s), rtmp(s), " \
+    "srt or http(s) URL"
 
 /* Resets `settings`, and sets its kind and source. */
 bool yk_encoder_config_source(struct yk_encoder_settings *settings, const char *source,

@@ -7,11 +7,13 @@
 /* X(name, its check: read_CHECK in encoder_config.c, the types of source that it applies to,
  *   the same in words, its place in struct yk_encoder_settings, optional members...) */
 #define YK_ENCODER_MEMBERS(X)                                                                      \
-    X(size, size, ALL_TYPES, "", OWN_CODE, .is_public = true)                                      \
-    X(frame_rate, frame_rate, ALL_TYPES, "", OWN_CODE, .is_public = true)                          \
-    X(kbits_per_s, kbits_per_s, ALL_TYPES, "", NUMBER(kbits_per_s, 200, 50000), .is_public = true) \
+    X(size, size, ~TYPE(SHARE), "sources other than a laptop", OWN_CODE, .is_public = true)        \
+    X(frame_rate, frame_rate, ~TYPE(SHARE), "sources other than a laptop", OWN_CODE,               \
+      .is_public = true)                                                                           \
+    X(kbits_per_s, kbits_per_s, ~TYPE(SHARE), "sources other than a laptop",                       \
+      NUMBER(kbits_per_s, 200, 50000), .is_public = true)                                          \
     X(encrypt, flag, ALL_TYPES, "", FLAG(is_encrypted), .is_public = true)                         \
-    X(max_pixels, number, ~(TYPE(TEST) | TYPE(PAGE)),                                              \
+    X(max_pixels, number, ~(TYPE(TEST) | TYPE(PAGE) | TYPE(SHARE)),                                \
       "a file, a network stream, a capture device or the desktop",                                 \
       NUMBER(max_pixels, YK_PIXELS_MIN, YK_PIXELS_MAX), .goes = YK_AS_ARGUMENT, .is_public = true) \
     X(seconds, seconds, TYPE(FILE) | TYPE(NETWORK) | TYPE(PAGE),                                   \

@@ -170,6 +170,10 @@ static bool read_option(struct yk_encoder_settings *settings, const char *text)
         settings->cache = text;
         return true;
     }
+    if (skip_prefix(&text, YK_ENCODER_NODE)) {
+        settings->node_id = text;
+        return true;
+    }
     if (skip_prefix(&text, "cache_mb=")) {
         return yk_encoder_number_parse(&settings->cache_mb, text);
     }
@@ -200,7 +204,7 @@ bool yk_encoder_settings_read(struct yk_encoder_settings *settings, int argc, ch
         }
     }
     yk_encoder_settings_set_defaults(settings);
-    return true;
+    return settings->kind->type != YK_SOURCE_SHARE || settings->node_id != NULL;
 }
 
 bool yk_encoder_settings_read_probe(struct yk_encoder_settings *settings, const char *size,
@@ -214,5 +218,5 @@ bool yk_encoder_settings_read_probe(struct yk_encoder_settings *settings, const 
     }
     settings->is_auto = size[0] != '\0' && !settings->has_size;
     yk_encoder_settings_set_defaults(settings);
-    return settings->kind->type != YK_SOURCE_FILE && settings->kind->type != YK_SOURCE_DESKTOP;
+    return settings->kind->type != YK_SOURCE_FILE && !settings->kind->is_private;
 }

@@ -2,8 +2,8 @@
  *
  *   yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS SIZE FRAME-RATE KBITS-PER-S [NAME=VALUE]...
  *
- * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is ttl, key, cache, cache_mb, size, or a
- * member that encoder_members.h passes as an argument. A SIZE of "auto" stands for a node without
+ * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is ttl, key, cache, cache_mb, size, node, or
+ * a member that encoder_members.h passes as an argument. A SIZE of "auto" stands for a node without
  * "driver.size"; "size=auto" follows for one that sets it to "auto".
  * If SOURCE is "-", the first packet on standard input holds it, which keeps a password out of ps.
  * For a web page or a probe, lines of NAME=VALUE may follow in that packet.
@@ -25,6 +25,7 @@
 #define YK_ENCODER_KEY_ON_INPUT "key=-"
 #define YK_ENCODER_CACHE "cache="
 #define YK_ENCODER_FORMER "former_certificate="
+#define YK_ENCODER_NODE "node="
 #define YK_ENCODER_AUTO "auto"
 #define YK_ENCODER_SIZE_AUTO "size=auto"
 #define YK_ENCODER_SOURCE_ON_INPUT "-"
@@ -67,6 +68,7 @@ struct yk_encoder_settings {
     int cache_mb;      /* its limit; 0 in a configuration turns it off */
     struct yk_tv_channel first_channel; /* only for the agent, which puts a channel in the URL */
     struct yk_page_options page;
+    const char *node_id; /* of a Laptop source, borrowed */
 };
 
 /* The exact rate that a number stands for, such as 30000/1001 for 29.97; 0 if it is not allowed. */
@@ -85,7 +87,7 @@ const char *yk_encoder_settings_write_source(char out[YK_SOURCE_PACKET_MAX],
  * `argv`. False on a usage error. */
 bool yk_encoder_settings_read(struct yk_encoder_settings *settings, int argc, char **argv,
                               int input);
-/* The same for a probe (probe.h), whose source must not be a file or a desktop.
+/* The same for a probe (probe.h), whose source must not be a file, a desktop or a laptop.
  * `certificate` may be NULL. */
 bool yk_encoder_settings_read_probe(struct yk_encoder_settings *settings, const char *size,
                                     const char *certificate, int input);

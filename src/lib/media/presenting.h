@@ -16,8 +16,9 @@
 #define YK_PRESENTING_SILENCE_S 5
 
 enum yk_presenting_event {
+    YK_PRESENTING_OK, /* never sent */
     /* From the server, with the reading end of the pipe: */
-    YK_PRESENTING_START = 1,
+    YK_PRESENTING_START,
     YK_PRESENTING_START_WITH_SOUND,
     /* From the encoder: */
     YK_PRESENTING_KEYFRAME, /* is wanted */

@@ -6,8 +6,8 @@
 
 static const struct yk_source_kind kinds[] = {
     {"test", YK_SOURCE_TEST, .is_live = false},
-    {"desktop", YK_SOURCE_DESKTOP, .is_live = true, .needs_display = true},
-    {"share", YK_SOURCE_SHARE, .is_live = true},
+    {"desktop", YK_SOURCE_DESKTOP, .is_live = true, .needs_display = true, .is_private = true},
+    {"share", YK_SOURCE_SHARE, .is_live = true, .is_private = true},
     {"capture:", YK_SOURCE_CAPTURE, .is_live = true, .has_path = true},
     {"file:", YK_SOURCE_FILE, .is_live = false, .has_path = true},
     {"rtsp://", YK_SOURCE_NETWORK, .is_live = true},

@@ -19,6 +19,7 @@ struct yk_source_kind {
     bool has_path;      /* of a device or file, which the sandbox must allow */
     bool is_live;       /* delivers each picture when it is due, so it needs no pacing */
     bool needs_display; /* connects to an X server, so it is opened before entering the sandbox */
+    bool is_private;    /* shows somebody's own computer */
 };
 
 /* NULL when the name is unknown, or its path is not absolute. */

@@ -16,6 +16,7 @@ static const struct yk_source_ops *const sources[] = {
     [YK_SOURCE_TEST] = &yk_test_source,       [YK_SOURCE_DESKTOP] = &yk_desktop_source,
     [YK_SOURCE_CAPTURE] = &yk_capture_source, [YK_SOURCE_FILE] = &yk_file_source,
     [YK_SOURCE_NETWORK] = &yk_network_source, [YK_SOURCE_PAGE] = &yk_page_source,
+    [YK_SOURCE_SHARE] = &yk_share_source,
 };
 
 /* Returns only after a failure that needs a new process. */

@@ -1,11 +1,11 @@
 #include "encoder/output.h"
 
 #include <assert.h>
-#include <libavcodec/bsf.h>
 #include <libavutil/intreadwrite.h>
 #include <math.h>
 #include <stdlib.h>
 
+#include "encoder/bitstream.h"
 #include "encoder/cadence.h"
 #include "encoder/closed_captions.h"
 #include "encoder/compat.h"
@@ -222,23 +222,6 @@ static int quantizer_of(const AVPacket *packet)
     return stats == NULL ? INT_MAX : (int)(AV_RL32(stats) / FF_QP2LAMBDA);
 }
 
-/* FFmpeg probes five seconds of frames at the stated rate, so ffplay would wait half a minute for a
- * still picture without audio. x264's own mode for variable rates delays each frame. */
-static int declare_variable_rate(AVPacket *keyframe)
-{
-    AVBSFContext *filter = NULL;
-    int result = av_bsf_list_parse_str("h264_metadata=tick_rate=180000", &filter);
-
-    if (result >= 0) {
-        filter->par_in->codec_id = AV_CODEC_ID_H264;
-        result = av_bsf_init(filter);
-    }
-    result = result < 0 ? result : av_bsf_send_packet(filter, keyframe);
-    result = result < 0 ? result : av_bsf_receive_packet(filter, keyframe);
-    av_bsf_free(&filter);
-    return result;
-}
-
 static int send_packet(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
 {
     AVPacket *packet = output->packet;
@@ -248,7 +231,10 @@ static int send_packet(struct yk_output *output, int64_t pts, enum yk_frame_reas
     yk_cadence_sent(&output->cadence, reason, packet->size, quantizer_of(packet), pts);
     if ((packet->flags & AV_PKT_FLAG_KEY) != 0) {
         output->next_keyframe_at = pts + YK_KEYFRAME_PERIOD_S * (int64_t)AV_TIME_BASE;
-        result = output->format.has_variable_rate ? declare_variable_rate(packet) : 0;
+        /* x264's own mode for variable rates delays each frame. */
+        if (output->format.has_variable_rate) {
+            result = yk_bitstream_relabel(packet, AVCOL_SPC_UNSPECIFIED);
+        }
     }
     if (result < 0) {
         return result;
@@ -385,6 +371,16 @@ int yk_output_stored_video(struct yk_output *output, const struct yk_video_forma
     yk_load_sent(&output->load, packet->flags & AV_PKT_FLAG_KEY);
     result = yk_closed_captions_insert(packet);
     return result < 0 ? result : yk_tracks_stored_video(&output->tracks, packet);
+}
+
+int yk_output_copied_video(struct yk_output *output, AVPacket *packet)
+{
+    return yk_tracks_video(&output->tracks, packet, false);
+}
+
+int yk_output_fill_audio(struct yk_output *output, int64_t pts)
+{
+    return yk_tracks_fill_audio(&output->tracks, pts);
 }
 
 int yk_output_stored_audio(struct yk_output *output, struct yk_slice frame, int64_t pts,

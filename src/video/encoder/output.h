@@ -65,6 +65,11 @@ int yk_output_audio(struct yk_output *output, const AVFrame *frame);
 /* Sends a frame that was encoded earlier, and unreferences it. The first one must be a keyframe. */
 int yk_output_stored_video(struct yk_output *output, const struct yk_video_format *video,
                            AVPacket *packet);
+/* The same for a frame of another live encoder, which the caller asks for the keyframes that
+ * screens request. No other kind of frame may be sent until the next start. */
+int yk_output_copied_video(struct yk_output *output, AVPacket *packet);
+/* Sends silence for the audio that is overdue at `pts`, as each live frame does. */
+int yk_output_fill_audio(struct yk_output *output, int64_t pts);
 /* Sends audio that was encoded earlier; see yk_audio_splice. Ignored unless the format has audio. */
 int yk_output_stored_audio(struct yk_output *output, struct yk_slice frame, int64_t pts,
                            int64_t end);

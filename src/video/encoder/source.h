@@ -25,7 +25,7 @@ struct yk_source_ops {
 };
 
 extern const struct yk_source_ops yk_capture_source, yk_desktop_source, yk_file_source,
-    yk_network_source, yk_page_source, yk_test_source;
+    yk_network_source, yk_page_source, yk_share_source, yk_test_source;
 
 /* Enters the sandbox of a role, with access to `paths`, which ends with NULL. Logs a warning if the
  * kernel lacks a feature. */

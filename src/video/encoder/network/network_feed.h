@@ -2,6 +2,7 @@
  * it is due. Lasts across connections. Times are microseconds of av_gettime_relative(). */
 #pragma once
 
+#include "encoder/bitstream.h"
 #include "encoder/decoder.h"
 #include "encoder/network/network_bandwidth.h"
 #include "encoder/network/network_jitter.h"
@@ -9,7 +10,6 @@
 #include "encoder/network/network_subtitles.h"
 #include "encoder/network/network_timeline.h"
 #include "encoder/network/network_upstream.h"
-#include "encoder/network/remux_video.h"
 
 #define YK_FEED_HISTORY 1024 /* keyframes */
 

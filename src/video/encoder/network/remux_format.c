@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "encoder/bitstream.h"
 #include "encoder/compat.h"
-#include "encoder/network/remux_video.h"
 
 #define MATRIX_SIZE (9 * sizeof(int32_t))
 

@@ -1,6 +1,7 @@
-#include "encoder/network/remux_video.h"
+#include "encoder/bitstream.h"
 
 #include <libavcodec/bsf.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -231,4 +232,23 @@ struct yk_sequence_facts yk_bitstream_probe(const struct yk_bitstream *bitstream
     }
     avcodec_free_context(&decoder);
     return facts;
+}
+
+int yk_bitstream_relabel(AVPacket *keyframe, enum AVColorSpace matrix)
+{
+    AVBSFContext *filter = NULL;
+    char options[80];
+    int result;
+
+    snprintf(options, sizeof options, "h264_metadata=tick_rate=180000:matrix_coefficients=%d",
+             matrix == AVCOL_SPC_UNSPECIFIED ? -1 : (int)matrix);
+    result = av_bsf_list_parse_str(options, &filter);
+    if (result >= 0) {
+        filter->par_in->codec_id = AV_CODEC_ID_H264;
+        result = av_bsf_init(filter);
+    }
+    result = result < 0 ? result : av_bsf_send_packet(filter, keyframe);
+    result = result < 0 ? result : av_bsf_receive_packet(filter, keyframe);
+    av_bsf_free(&filter);
+    return result;
 }
