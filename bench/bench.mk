@@ -6,7 +6,7 @@ BENCH_BARE := $(BUILD)/bench/bare $(BUILD)/bench/spawn
 BENCH_PROGRAMS := $(BENCH_CORE) $(BENCH_BARE)
 ROUNDS ?= 15
 
-.PHONY: bench bench-network bench-retune bench-sources bench-web bench-frames bench-processes bench-page bench-scenarios bench-upload bench-usb bench-usb-link bench-compare
+.PHONY: bench bench-network bench-multiview bench-retune bench-sources bench-web bench-frames bench-processes bench-page bench-scenarios bench-upload bench-usb bench-usb-link bench-compare
 
 bench: bench-frames bench-processes ## benchmark: run the message and process benchmarks [ROUNDS=15 QUICK=1]
 
@@ -32,6 +32,10 @@ bench-sources: encoder ## benchmark: measure the CPU time of image sources and o
 	$(Q)tools/deps screen-test
 	$(Q)BUILD=$(BUILD) bench/sources
 	$(Q)BUILD=$(BUILD) bench/loops
+
+bench-multiview: screen ## benchmark: measure four 1080p tiles on one display
+	$(Q)tools/deps screen-test
+	$(Q)BUILD=$(BUILD) bench/multiview
 
 bench-retune: screen encoder ## benchmark: measure a change of TV channel, from the request to the picture
 	$(Q)tools/deps screen-test
