@@ -82,6 +82,18 @@ def test_a_path_is_an_input_unless_it_is_a_valid_one_already(lab: Lab) -> None:
     refused(change(str(lab.dir)), 78, "cannot access /tmp; move the files")
 
 
+def test_a_laptop_source_keeps_only_its_encryption(lab: Lab) -> None:
+    host = Host(lab)
+    host.configure("producer", {"type": "igmp", "source": "desktop", "size": "640x360", "frame_rate": 25, "kbits_per_s": 900,
+                                "max_pixels": 921600, "audio": "hw:1", "encrypt": True}, media=MEDIA)
+    done = exits(host.change("--from", "share"), 0, "change")
+    true("press Present" in done.out and "only on the control server's host" in done.err, done)
+    equal(host.changed("--name", "Laptop")["driver"], {"type": "igmp", "source": "share", "encrypt": True}, "the driver")
+    for option, value in (("--size", "auto"), ("--frame-rate", "30"), ("--audio", "auto"), ("--seconds", "5")):
+        refused(host.change(option, value), 64, option, "remove it")
+    equal(host.changed("--reset", "encrypt")["driver"], {"type": "igmp", "source": "share"}, "the driver")
+
+
 def test_a_source_changes_its_kind_and_keeps_the_rest(lab: Lab) -> None:
     host = Host(lab)
     host.configure("producer", {"type": "igmp"}, media={**MEDIA, "sender": "10.0.0.9"}, state_file="own.state")

@@ -295,7 +295,7 @@ static const struct yk_option rows[] = {
     {YK_TAKES_NODE, "--room", "NAME", "room, if the control server runs on this host", TEXT(room),
      .nodes = YK_FOR_ANY},
     {YK_TAKES_NODE, "--from", "INPUT",
-     "a file, folder, URL, capture:DEVICE, page:URL, desktop, test or -", FILE_NAME(from),
+     "a path, URL, capture:DEVICE, page:URL, desktop, share, test or -", FILE_NAME(from),
      .nodes = YK_FOR_VIDEO},
     {YK_TAKES_NODE, "--stream", "ADDR:PORT",
      "source: multicast address or URL (default: a free group)", TEXT(stream),

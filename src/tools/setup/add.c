@@ -435,6 +435,7 @@ static int finish(struct adding *adding)
     } else if (adding->pairing.producer.size == 0) {
         print_next(adding);
     }
+    yk_source_explain_presenting(&adding->node.draft);
     if (adding->video.draft.source != NULL && adding->video.draft.source->needs_display) {
         print_login_step();
     }

@@ -352,6 +352,7 @@ static int apply(struct changing *changing)
         }
     }
     yk_show_link(&changing->draft, &changing->config.network, changing->options->json);
+    yk_source_explain_presenting(&changing->draft);
     if (changing->leaves_player) {
         yk_print(stdout, "next: restart its player with a new copy of %s", changing->draft.file);
     }

@@ -8,12 +8,14 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/owner.h"
 #include "base/redact.h"
 #include "cli/secret.h"
 #include "command/print.h"
 #include "media/card_sound.h"
 #include "media/encoder_config.h"
+#include "media/presenting.h"
 #include "media/stream_url.h"
 #include "media/url.h"
 #include "setup/ask.h"
@@ -363,7 +365,7 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
 {
     const struct yk_source_kind *kind = settings->kind;
     bool prompts = draft->before == NULL && options->from == NULL && kind != NULL &&
-                   kind->type != YK_SOURCE_TEST;
+                   kind->type != YK_SOURCE_TEST && kind->type != YK_SOURCE_SHARE;
     bool has_images = prompts && is_folder(yk_source_kind_path(kind, settings->source));
     bool records = prompts && yk_source_is_recorded(kind);
     bool follows = kind != NULL && yk_encoder_follows_content(settings);
@@ -502,6 +504,22 @@ bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
     }
     drop_stale(draft, settings, options);
     return apply_all(draft, draft->driver, &settings, options, why);
+}
+
+/* A missing server is not refused, because a new site gets its sources first. */
+void yk_source_explain_presenting(const struct yk_draft *draft)
+{
+    struct sockaddr_un server;
+
+    if (draft->source == NULL || draft->source->type != YK_SOURCE_SHARE || keeps_type(draft)) {
+        return;
+    }
+    if (!yk_presenting_address(&server) || !yk_file_is_there(server.sun_path)) {
+        yk_print_error("warning: a Laptop source works only on the control server's host, and no "
+                       "server is running here; run \"yoke control --start\", or add the source on "
+                       "the server's host instead");
+    }
+    yk_print(stdout, "next, on a laptop: sign in to the web UI, select screens, and press Present");
 }
 
 void yk_source_redact_url(json_t *driver)

@@ -13,3 +13,5 @@ const struct yk_source_kind *yk_source_before(const struct yk_draft *draft);
 void yk_source_redact_url(json_t *driver);
 /* Returns the folder of this path that the agent's unit or its fence hides; NULL: none. */
 const char *yk_hidden_folder(const char *path);
+/* Prints what to do next if the node has just become a Laptop source. */
+void yk_source_explain_presenting(const struct yk_draft *draft);
