@@ -82,6 +82,7 @@ def test_commands_files_and_views_equal_their_recordings(lab):
     Appliance(admin.box.host, address="127.0.0.1", port=80)  # a receiver that does not answer would give up its display
     exits(admin.box.yoke("add", "source", "lectern", "--from", "desktop", "--display", ":7", "--size", "640x360"), 0, "add")
     write_appliances(admin.box)
+    (admin.box.etc.parent / "systemd/system/multi-user.target.wants/yoke-control.service").touch()  # for the Laptop source
     ids, seen = {"<box>": admin.box.id}, []
     recorded = [json.loads(line) for line in RECORDING.read_text().splitlines()]
     for line in recorded:

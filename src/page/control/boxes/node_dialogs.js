@@ -19,6 +19,12 @@ const boxNodes = (() => {
     if (type === NODE_TYPES.computer && !box.has_usb_controller) {
       return "This box has no USB device port, so it cannot act as a keyboard. Choose another box.";
     }
+    if (type === NODE_TYPES.laptop && !box.can_present) {
+      return (
+        "A Laptop source must run on the control server's host. Choose that box, " +
+        'or run "yoke add source laptop --from share" in a shell there.'
+      );
+    }
     if (type === NODE_TYPES.page && !box.browser_built) {
       return (
         "This box has no web browser. " +
@@ -100,7 +106,7 @@ const boxNodes = (() => {
     const type = NODE_TYPES[typeId];
     const [name, box, fields] = [
       forMember("name", newNameInput("For example, " + type.adding.example)),
-      boxSelect(),
+      boxSelect(type.adding.boxes?.()),
       (type.adding.fields ?? type.fields)({}),
     ];
     const settings = () => ({ type: typeId, ...fields.read() });

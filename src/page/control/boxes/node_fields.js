@@ -11,7 +11,7 @@
  * @typedef {object} NodeType
  * @property {string} title
  * @property {(stored: Partial<BoxNode>) => NodeFields} [fields]
- * @property {{title?: string, icon: string, hint: string, heading: string, example?: string, fields?: () => NodeFields}} [adding] without an example, no name is asked for
+ * @property {{title?: string, icon: string, hint: string, heading: string, example?: string, fields?: () => NodeFields, boxes?: () => AdoptedBox[]}} [adding] without an example, no name is asked for
  * @property {boolean} [isTried] its input is tried before it is saved
  * @property {boolean} [isUsb] it needs no encoder
  * @property {"capture_devices" | "usb_devices"} [needs]
@@ -616,6 +616,19 @@ const NODE_TYPES = (() => {
         hint: "Use an HDMI input on a box",
         heading: "Add a capture card",
         example: "Satellite 1",
+      },
+    },
+    laptop: {
+      title: "Laptop",
+      fields: withEncryption(() =>
+        note("To use it, sign in on a laptop, select screens, and press Present. It serves one presenter at a time."),
+      ),
+      adding: {
+        icon: "laptop",
+        hint: "Present from a laptop's browser",
+        heading: "Add a Laptop source",
+        example: "Boardroom laptop",
+        boxes: serverBoxes,
       },
     },
     test: {

@@ -6,7 +6,7 @@
  * @typedef {{id: string, name: string, type: string, revision: string} & Record<string, any>} BoxNode with the settings of its type
  * @typedef {FormAnswer & {version: string, free_bytes: number, total_bytes: number, can_encode: boolean, has_cec: boolean, has_usb_controller: boolean, nodes: BoxNode[], image?: BoxImage,
  *   host_name?: string, mac?: string, runs_control?: boolean, can_tune?: boolean, can_multicast?: boolean, browser_built?: string | null,
- *   can_auto_size?: boolean, can_page_language?: boolean, can_show_as_is?: boolean, has_gateway?: boolean} & Record<"capture_devices" | "sound_inputs" | "sound_outputs" | "usb_devices", BoxHardware[]>} BoxDescription
+ *   can_auto_size?: boolean, can_page_language?: boolean, can_show_as_is?: boolean, can_present?: boolean, has_gateway?: boolean} & Record<"capture_devices" | "sound_inputs" | "sound_outputs" | "usb_devices", BoxHardware[]>} BoxDescription
  */
 
 const BOX_LIMIT_MS = 250 * 1000; // the server responds within 4 minutes
@@ -31,15 +31,21 @@ const isBoxOffline = (box) =>
 const askBox = (method, box, path = "", body = undefined) =>
   api(method, pathOf("boxes", box) + path, body, BOX_LIMIT_MS);
 
+/** @returns {AdoptedBox[]} those that may be the server's: the first box if its address is known, and otherwise all */
+function serverBoxes() {
+  const first = adoptedBoxes().filter(({ address }) => webHosts().some(({ host }) => host === address));
+  return first.length > 0 ? first : adoptedBoxes();
+}
+
 /** @returns {HTMLSelectElement} with the box of the open panel chosen, or else one that is online */
-function boxSelect() {
-  const boxes = [...adoptedBoxes()].sort(
+function boxSelect(offered = adoptedBoxes()) {
+  const boxes = [...offered].sort(
     (a, b) => Number(isBoxOffline(a.id)) - Number(isBoxOffline(b.id)) || natural(a.name, b.name),
   );
   const open = boxOf(model.screens.get(addressPart()) ?? model.sources.get(addressPart()));
   return selectOf(
     boxes.map(({ id, name, address }) => [id, `${nameText(name)} (${isBoxOffline(id) ? "offline" : plain(address)})`]),
-    open?.id,
+    boxes.includes(open) ? open.id : undefined,
   );
 }
 

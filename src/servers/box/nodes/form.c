@@ -9,6 +9,7 @@
 #include "box/nodes/form_url.h"
 #include "box/nodes/hardware.h"
 #include "box/nodes/tv.h"
+#include "box/site.h"
 #include "display/pjlink_auth.h"
 #include "display/settings.h"
 #include "drivers/input/controller.h"
@@ -314,6 +315,10 @@ static bool resolve(struct yk_box_form *form, const json_t *arguments, struct yk
     case YK_BOX_NODE_TEST:
         strcpy(form->source, "test");
         return true;
+    case YK_BOX_NODE_LAPTOP:
+        strcpy(form->source, "share");
+        return form->stored.view != NULL || yk_box_site_has_control() ||
+               INVALID("type", "a Laptop source must run on the control server's box; add it there");
     case YK_BOX_NODE_USB:
         if (form->stored.view == NULL) { /* a new source is always encrypted */
             form->encrypt = (struct yk_box_value){.is_given = true, .number = 1};

@@ -194,6 +194,9 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
         show(node, "device", json_string(input.source + strlen(YK_BOX_CAPTURE_PREFIX)));
         return YK_BOX_NODE_CAPTURE;
     }
+    if (input.kind->type == YK_SOURCE_SHARE) {
+        return YK_BOX_NODE_LAPTOP;
+    }
     return input.kind->type == YK_SOURCE_TEST ? YK_BOX_NODE_TEST : YK_BOX_NODE_MANUAL;
 }
 
