@@ -24,7 +24,6 @@
     "KBITS-PER-S [NAME=VALUE]...\n"
 #define YK_ENCODER_KEY_ON_INPUT "key=-"
 #define YK_ENCODER_CACHE "cache="
-#define YK_ENCODER_FORMER "former_certificate="
 #define YK_ENCODER_NODE "node="
 #define YK_ENCODER_AUTO "auto"
 #define YK_ENCODER_SIZE_AUTO "size=auto"

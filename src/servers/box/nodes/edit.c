@@ -100,14 +100,15 @@ static void set_form(struct line *line, const struct yk_box_form *form)
         set(line, "from", "-");
         yk_append(line->input, sizeof line->input, "", "%s", form->source);
     }
-    if (token[0] != '\0' && (line->input[0] != '\0' || strcmp(token, form->stored.token) != 0)) {
+    if (token[0] != '\0' &&
+        (line->input[0] != '\0' || strcmp(token, form->stored.input.page.token) != 0)) {
         add_option(line, "token", NULL);
         yk_append(line->input, sizeof line->input, "\n", "%s", token);
-    } else if (strcmp(token, form->stored.token) != 0) {
+    } else if (strcmp(token, form->stored.input.page.token) != 0) {
         set(line, "token", "");
     }
     line->command.input = line->input[0] != '\0' ? line->input : NULL;
-    if (strcmp(form->fingerprint, form->stored.fingerprint) != 0 || form->drops_former ||
+    if (strcmp(form->fingerprint, form->stored.input.certificate) != 0 || form->drops_former ||
         (is_new_input && form->fingerprint[0] != '\0')) { /* it stays the only trusted one */
         set(line, "certificate", form->fingerprint);
     }

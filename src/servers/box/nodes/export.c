@@ -51,7 +51,7 @@ bool yk_box_export(struct yk_box_reply *reply)
             json_object_update_new(
                 view, json_pack("{s:s, s:b, s:s*}", "url", url, "has_query",
                                 strchr(node.source, '?') != NULL, "certificate",
-                                node.fingerprint[0] != '\0' ? node.fingerprint : NULL));
+                                node.input.certificate[0] != '\0' ? node.input.certificate : NULL));
         }
         if (node.type == YK_BOX_NODE_COMPUTER && read_picture(&source, &node.id)) {
             json_object_set(view, "has_own_size", json_object_get(source.view, "has_own_size"));

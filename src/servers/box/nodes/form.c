@@ -193,10 +193,10 @@ static bool resolve_kept(struct yk_box_form *form, struct yk_box_reply *reply)
     }
     if (!form->url.is_given) {
         memcpy(form->source, kept.source, sizeof form->source);
-        memcpy(form->fingerprint, kept.fingerprint, sizeof form->fingerprint);
-        form->channel = kept.first_channel;
+        memcpy(form->fingerprint, kept.input.certificate, sizeof form->fingerprint);
+        form->channel = kept.input.first_channel;
         keep_selection(form, &kept.multicast);
-        memcpy(form->page.page.token, kept.token, sizeof kept.token);
+        memcpy(form->page.page.token, kept.input.page.token, sizeof kept.input.page.token);
     }
     return kept.kept_type == form->stored.type ||
            INVALID("kept", "restore it with the type %s", yk_box_node_types[kept.kept_type].name);
@@ -318,7 +318,8 @@ static bool resolve(struct yk_box_form *form, const json_t *arguments, struct yk
     case YK_BOX_NODE_LAPTOP:
         strcpy(form->source, "share");
         return form->stored.view != NULL || yk_box_site_has_control() ||
-               INVALID("type", "a Laptop source must run on the control server's box; add it there");
+               INVALID("type",
+                       "a Laptop source must run on the control server's box; add it there");
     case YK_BOX_NODE_USB:
         if (form->stored.view == NULL) { /* a new source is always encrypted */
             form->encrypt = (struct yk_box_value){.is_given = true, .number = 1};

@@ -52,9 +52,9 @@ static bool resolve_certificate(struct yk_box_form *form, struct yk_box_reply *r
 {
     const char *text = form->certificate.is_given ? form->certificate.text
                        : form->url.is_given       ? ""
-                                                  : form->stored.fingerprint;
+                                                  : form->stored.input.certificate;
 
-    form->drops_former = form->stored.former_fingerprint[0] != '\0' &&
+    form->drops_former = form->stored.input.former_certificate[0] != '\0' &&
                          (form->certificate.is_given || form->url.is_given);
     return text[0] == '\0' || yk_fingerprint_parse(form->fingerprint, text) ||
            INVALID("certificate", "use its SHA-256 fingerprint, which has 64 hex digits");
@@ -70,7 +70,7 @@ static bool resolve_channel(struct yk_box_form *form, struct yk_box_reply *reply
     }
     return yk_tv_channel_parse(yk_slice_of(form->first_channel.is_given
                                                ? form->first_channel.text
-                                               : form->stored.first_channel.text),
+                                               : form->stored.input.first_channel.text),
                                &form->channel) ||
            INVALID("first_channel", "enter " YK_TV_CHANNEL_FORMS);
 }
@@ -84,7 +84,8 @@ bool yk_box_form_resolve_stream(struct yk_box_form *form, struct yk_box_reply *r
 static const char *resulting_token(const struct yk_box_form *form)
 {
     const char *old_url = form->kept.is_given ? form->source : form->stored.source;
-    const char *old_token = form->kept.is_given ? form->page.page.token : form->stored.token;
+    const char *old_token =
+        form->kept.is_given ? form->page.page.token : form->stored.input.page.token;
 
     return form->token.is_given                         ? form->token.text
            : yk_page_keeps_token(old_url, form->source) ? old_token

@@ -147,9 +147,8 @@ static enum yk_box_node_type read_usb(struct yk_box_node *node, const json_t *ex
 static enum yk_box_node_type read_page(struct yk_box_node *node, struct yk_encoder_settings *input)
 {
     yk_encoder_settings_set_defaults(input);
-    memcpy(node->token, input->page.token, sizeof node->token);
     show(node, "seconds", json_integer(input->seconds));
-    show(node, "has_token", json_boolean(node->token[0] != '\0'));
+    show(node, "has_token", json_boolean(input->page.token[0] != '\0'));
     if (input->language[0] != '\0') {
         show(node, "language", json_string(input->language));
     }
@@ -165,9 +164,7 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
         return YK_BOX_NODE_OTHER;
     }
     memcpy(node->source, input.source, sizeof node->source);
-    memcpy(node->fingerprint, input.certificate, sizeof node->fingerprint);
-    memcpy(node->former_fingerprint, input.former_certificate, sizeof node->former_fingerprint);
-    node->first_channel = input.first_channel;
+    node->input = input;
     show(node, "size", copy(driver, "size")); /* also where the form cannot change it */
     if (input.has_frame_rate) {
         show(node, "frame_rate", copy(driver, "frame_rate"));

@@ -3,10 +3,8 @@
 
 #include "box/link/arguments.h"
 #include "box/link/form.def"
-#include "core/wire/tv_channel.h"
-#include "media/fingerprint.h"
+#include "media/encoder_settings.h"
 #include "media/multicast.h"
-#include "media/page.h"
 
 /* Has the node files of a moved disk's streams, which only root may read. */
 #define YK_BOX_KEPT_FOLDER YK_BOX_STATE_FOLDER "/kept"
@@ -26,11 +24,8 @@ struct yk_box_node {
     bool is_transmitter;             /* tells the two kinds of appliance apart */
     json_t *view;            /* as `describe` lists it, without secrets; the caller frees it */
     char source[YK_URL_MAX]; /* "driver.source", which may hold secrets */
-    char fingerprint[YK_TLS_FINGERPRINT_SIZE];        /* "driver.certificate" */
-    char former_fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* "driver.former_certificate" */
-    struct yk_tv_channel first_channel;
-    struct yk_igmp_media multicast; /* if its port is set, `source` is an external stream's URL */
-    char token[YK_PAGE_TOKEN_MAX + 1];
+    struct yk_encoder_settings input; /* as its file has them; zeroed if it has no encoder */
+    struct yk_igmp_media multicast;   /* if its port is set, `source` is an external stream's URL */
 };
 
 /* `field` is the index of a row of YK_BOX_FIELDS. */

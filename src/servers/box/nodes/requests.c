@@ -21,6 +21,7 @@
 #include "config/folder.h"
 #include "display/settings.h"
 #include "drivers/input/controller.h"
+#include "media/encoder_members.h"
 #include "report/filter.h"
 
 static bool describe(struct yk_box_reply *reply)
@@ -51,16 +52,17 @@ static bool try_input(const struct yk_box_form *form, struct yk_box_reply *reply
     static struct yk_box_probe probe; /* a process serves one request */
     static unsigned char picture[EVP_ENCODE_LENGTH(YK_PROBE_JPEG_MAX)];
     const char *size = YK_BOX_FORM_TEXT(form, size);
-    char source[YK_SOURCE_PACKET_MAX];
+    char source[YK_SOURCE_PACKET_MAX], option[YK_ENCODER_OPTION_MAX];
 
     if (form->stored.type == YK_BOX_NODE_PAGE) {
         yk_encoder_settings_write_source(source, &form->page);
     } else {
         yk_tv_channel_insert(source, form->source, &form->channel);
     }
-    if (form->stored.former_fingerprint[0] != '\0' && !form->drops_former) {
-        yk_append(source, sizeof source, "\n", YK_ENCODER_FORMER "%s",
-                  form->stored.former_fingerprint);
+    if (!form->drops_former &&
+        yk_encoder_member_write(option, &form->stored.input,
+                                yk_encoder_member_find("former_certificate"), YK_WITH_PAGE)) {
+        yk_append(source, sizeof source, "\n", "%s", option);
     }
     if (!yk_box_node_types[form->stored.type].can_try || form->source[0] == '\0') {
         return yk_box_fail(reply, YK_BOX_INVALID, "type",
