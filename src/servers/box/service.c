@@ -14,6 +14,7 @@
 #include "box/link/link.h"
 #include "box/notice.h"
 #include "box/peer.h"
+#include "box/repairs.h"
 #include "box/setup_page.h"
 #include "net/mdns.h"
 #include "service/log.h"
@@ -26,8 +27,6 @@
 #define REFRESH_INTERVAL (24 * 3600 * YK_SECOND) /* for the certificate */
 #define RETRY_TIME (10 * YK_SECOND)
 #define RETRY_DOUBLINGS_MAX 8 /* about 43 minutes */
-#define REPAIRS_MAX 3
-#define REPAIRS_TIME (24 * 3600 * YK_SECOND)
 
 struct connection {
     struct service *service; /* NULL: this one is free */
@@ -48,9 +47,7 @@ struct service {
     unsigned retry_doublings;
     struct yk_wired refreshed_for;
     unsigned refreshed_cables;
-    bool is_repairing;     /* each refresh also tries to repair the database */
-    unsigned damages;      /* found lately; a failing disk must not cause endless restarts */
-    yk_time damages_until; /* when that count starts again */
+    struct yk_box_repairs repairs; /* each refresh attempts one if it is needed */
     struct yk_wall_watch wall;
     struct yk_work refresh_work;
     struct yk_box_reply refresh_reply; /* the thread's, while it runs */
@@ -131,15 +128,7 @@ static void refresh(void *owner)
     struct service *service = owner;
     struct yk_box_reply repair_reply = {0};
 
-    if (service->is_repairing && service->damages > REPAIRS_MAX) {
-        yk_box_fail(&repair_reply, YK_BOX_FAILED, "",
-                    "The database has failed again after %d repairs, so this box's disk is "
-                    "probably failing. Switch the box off and on, or continue the site on another "
-                    "box.",
-                    REPAIRS_MAX);
-    } else if (service->is_repairing) {
-        yk_box_admin_call(&(struct yk_box_request){.verb = YK_BOX_REPAIR}, &repair_reply);
-    }
+    yk_box_repairs_attempt(&service->repairs, &repair_reply);
     yk_box_admin_call(&(struct yk_box_request){.verb = YK_BOX_REFRESH}, &service->refresh_reply);
     if (service->refresh_reply.error[0] == '\0') {
         service->refresh_reply = repair_reply;
@@ -159,7 +148,7 @@ static void on_refreshed(void *owner)
     }
     memcpy(service->host_problem, error, sizeof service->host_problem);
     service->is_refreshing = false;
-    service->is_repairing &= error[0] != '\0';
+    service->repairs.is_needed &= error[0] != '\0';
     if (service->refresh_at == YK_TIME_NEVER) {
         service->refresh_at = yk_now() + (error[0] != '\0' ? RETRY_TIME << service->retry_doublings
                                                            : REFRESH_INTERVAL);
@@ -186,16 +175,6 @@ static void on_sweep_done(void *owner)
     ((struct service *)owner)->sweep_at = yk_now() + SWEEP_INTERVAL;
 }
 
-static void count_damage(struct service *service, bool is_new)
-{
-    if (yk_now() >= service->damages_until) {
-        service->damages = 0;
-    }
-    if (is_new && service->damages++ == 0) {
-        service->damages_until = yk_now() + REPAIRS_TIME;
-    }
-}
-
 static void on_tick(uv_timer_t *timer)
 {
     struct service *service = timer->data;
@@ -206,14 +185,13 @@ static void on_tick(uv_timer_t *timer)
     yk_box_state_find_wired(&service->wired, &state);
     if (!service->is_refreshing &&
         (yk_now() >= service->refresh_at || cables != service->refreshed_cables ||
-         needs_repair != service->is_repairing ||
+         needs_repair != service->repairs.is_needed ||
          !yk_wired_equal(&service->wired, &service->refreshed_for))) {
         service->is_refreshing = true;
         service->refresh_at = YK_TIME_NEVER;
         service->refreshed_for = service->wired;
         service->refreshed_cables = cables;
-        count_damage(service, needs_repair && !service->is_repairing);
-        service->is_repairing = needs_repair;
+        yk_box_repairs_note(&service->repairs, needs_repair, yk_now());
         yk_work_begin(&service->refresh_work, &service->loop, service, refresh, on_refreshed);
     }
     if (yk_now() >= service->sweep_at) {
