@@ -169,14 +169,16 @@ else
 	$(Q)$(RUN_DEMO)
 endif
 
+RUN_TRY = $(RUN_SITE) tools/try --files="$$TRY_FILES" --screens="$$TRY_SCREENS" $(if $(filter 1,$(HTTPS)),--https)
 try: export TRY_FILES := $(FILES)
 try: export TRY_SCREENS := $(or $(value SCREENS),1)
 try: ## build: show your own files on a tablet, with a web UI [FILES="promo.mp4 menu.pdf" SCREENS=1 HTTPS=1]
 	$(if $(filter-out 0 1,$(HTTPS)),$(error HTTPS is '$(HTTPS)'; set it to 1 to open the web UI to other devices))
 	$(Q)tools/deps try
+	$(Q)$(RUN_TRY) --check
 	@echo 'Building yoke with video; the first build takes a few minutes.'
 	$(Q)$(MAKE) -s $(SUBMAKE_FLAGS) $(TRY_SITE)
-	$(Q)$(RUN_SITE) tools/try --files="$$TRY_FILES" --screens="$$TRY_SCREENS" $(if $(filter 1,$(HTTPS)),--https)
+	$(Q)$(RUN_TRY)
 
 readme-pictures: ## maintenance: take the README's pictures from the site of `make demo STAY=1`
 	$(Q)tools/deps demo-site

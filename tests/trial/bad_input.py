@@ -55,6 +55,11 @@ def test_each_mistake_gets_one_sentence(lab: Lab) -> None:
         true(wanted in output and output.count("\n") == 1 and "secret" not in output, f"{words}: {output}")
 
 
+def test_make_reports_a_wrong_name_before_the_build(lab: Lab) -> None:
+    output = Trial.by_make(lab.host("pc"), "FILES=missing.mp4", f"BUILD={lab.dir}/unbuilt").expect_end(2)
+    true("missing.mp4: No such file" in output and "Building" not in output, output)
+
+
 def test_names_are_split_but_not_evaluated(lab: Lab) -> None:
     host, folder = lab.host("pc"), lab.dir / "files"
     folder.mkdir()
