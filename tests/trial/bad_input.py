@@ -69,7 +69,7 @@ def test_names_are_split_but_not_evaluated(lab: Lab) -> None:
     words = [r"my\ film.png", r'''"Tom's \"best\".png"''', r'"\$5 $HOME.png"', "'$(error a)`exit`;*.png'", "-{id}#ü.png"]
     for files, wanted in ((" ".join(f"'{folder}'/{word}" for word in words), names), (f"{folder}/{names[1]}", names[1:2])):
         trial = Trial.by_make(host, f"FILES={files}")
-        equal(source_names(host, trial.wait_links()[1]), wanted, "the sources")
+        equal(source_names(host, trial.wait_links()[1]), [*wanted, "Laptop"], "the sources")
         trial.press_ctrl_c()
         trial.expect_end(-signal.SIGINT)
 
@@ -87,7 +87,7 @@ def test_two_runs_avoid_taken_ports_each_other_and_the_hosts_site(lab: Lab) -> N
     for trial in trials:
         (screen_link,), admin_link = trial.wait_links()
         expect_page(host, screen_link)
-        equal(source_names(host, admin_link), ["Test pattern"], "the sources")
+        equal(source_names(host, admin_link), ["Test pattern", "Laptop"], "the sources")
     for trial in trials:
         trial.press_ctrl_c()
         trial.expect_end(0)
