@@ -40,6 +40,6 @@ def test_each_ends_with_its_reason_and_the_next_presenter_starts_at_once(lab):
         presenter = meeting.presenter(sound=number % 2 == 0)
         presenter.send(data)
         case.equal(presenter.wait_ended(), reason, name)
-    meeting.presenter().play(slide("red"))
+    meeting.present(slide("red"))
     tv.eye.wait("red")
     case.equal(meeting.encoder_pid(), pid, "the encoder")

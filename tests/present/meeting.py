@@ -76,6 +76,9 @@ class Meeting:
         self.lab.on_close(presenter.is_halted.set)
         return presenter
 
+    def present(self, frames, sound=False, **options):
+        return self.presenter(sound=sound).play(frames, **options)
+
     def encoder_pid(self):
         """Its child yoke-connect has the same command line."""
         return next(pid for pid, line in descendants(self.source.process.pid).items() if line.startswith(str(BUILD / "yoke-encoder")))
@@ -92,5 +95,5 @@ class Meeting:
 
 
 def warnings_of(view):
-    """The players have no sound card."""
-    return {warning["code"] for warning in view.get("warnings", ())} - {"sound-no-device"}
+    """The players have no sound card and no GPU."""
+    return {warning["code"] for warning in view.get("warnings", ())} - {"sound-no-device", "hwdec-no-device"}

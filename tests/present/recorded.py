@@ -25,7 +25,7 @@ def test_screens_show_slides_of_any_size_and_then_their_fallback(lab):
         for sound in (False, True):
             wait_colour("blue")
             meeting.wait_healthy("tv", ["no-presenter"])
-            anna = meeting.presenter(sound=sound).play(slide("red"))
+            anna = meeting.present(slide("red"), sound)
             wait_colour("red")
             meeting.wait_healthy("tv")
             meeting.wait_healthy("laptop")
@@ -55,7 +55,7 @@ def test_no_slide_outlives_its_presentation(lab):
     with viewer.Chromium(lab, lab.host("tablet")) as tablet:
         screen = meeting.add_browser_screen(tablet)
         for number, (name, end) in enumerate(endings.items()):
-            anna = meeting.presenter(sound=number % 2 == 0).play(slide("red"))
+            anna = meeting.present(slide("red"), sound=number % 2 == 0)
             tv.eye.wait("red")
             tablet.wait_colour("red")
             end(anna)
@@ -98,11 +98,16 @@ def test_the_source_stays_healthy_while_the_server_restarts(lab):
 def test_an_encrypted_presentation_fills_a_wall_that_joins_it(lab):
     meeting = Meeting(lab, encrypt=True)
     left, right = (meeting.add_player(name, shows="menu") for name in ("left", "right"))
-    meeting.presenter().play(encode("color=red:s=640x180,drawbox=x=320:color=white:t=fill", 2000))
+    anna = meeting.present(encode("color=red:s=128x36,drawbox=x=64:color=white:t=fill", 2000))
     meeting.wait_healthy("laptop")
-    meeting.control.call("POST", "/switch", {"screens": ["left", "right"], "source": "laptop", "wall": "2x1", "timeout_ms": 60000})
+    meeting.control.call("POST", "/switch", {"screens": ["left", "right"], "source": "laptop", "wall": "1x2", "timeout_ms": 60000})
     left.eye.wait("red")
     right.eye.wait("white")
+    anna.stop()
+    left.eye.wait("black")
+    meeting.present(encode("color=white:s=640x180,drawbox=x=320:color=red:t=fill"))
+    left.eye.wait("white")
+    right.eye.wait("red")
     case.equal(bars.first_frame(record_stream(lab.host("tap"), 3)), b"", "what a host without the key decodes")
 
 
@@ -118,8 +123,9 @@ def record_stream(host, seconds):
 def test_both_codecs_keep_colours_and_sound(lab):
     meeting, tap = Meeting(lab), lab.host("tap")
     graph = "pal75bars=s=1280x720,drawbox=w=160:color=0xbfbfbf:t=fill"  # in BT.601
-    for frames, options in ((encode(graph, options="-colorspace bt709"), {"matrix": 6}), (encode(graph, kind=VP8), {"kind": VP8})):
-        anna = meeting.presenter(sound=True).play(frames, **options)
+    for frames, options in ((encode(graph, options="-colorspace bt709"), {"matrix": 6}),
+                            (encode(graph, kind=VP8, options="-b:v 8M -qmax 4 -crf 4"), {"kind": VP8})):
+        anna = meeting.present(frames, sound=True, **options)
         meeting.wait_healthy("laptop")
         case.equal(bars.mismatch(wait_for("a keyframe", lambda: bars.first_frame(record_stream(tap, 6)))), None, f"the bars with {options}")
         wait_for("two seconds of the tone without a gap",
