@@ -71,6 +71,7 @@ VENUE = f"{CODE} {RIGS} systemd/* examples/* tests/venue/*"
 RELAY = f"{CODE} {RIGS} tests/relay/* tests/upgrade/*"
 RELEASE = "tools/release/* tests/release/* tests/lib/*"
 GATEWAY = f"{SRC} !src/page/control/* !src/page/box/* !src/page/monitor/* {RIGS} tests/gateway/*"
+PRESENT = f"{SRC} !src/page/box/* !src/page/monitor/* {RIGS} tests/present/*"
 SCREEN_BASICS = ("encoding.a_film_is_shown agents.active_means_a_picture media_capture.raw_formats_keep "
                  "card_sound.identical_cards media_capture_modes.auto_takes_the_best web_content.a_page_over_https "
                  "refresh.a_slower_tv_keeps")
@@ -137,6 +138,8 @@ STAGES = [
           **suite("tests/release", has_pauses=False)),
     Stage("gateway-basics", "make gateway-test TESTS='{tests}'", "gateway-test", GATEWAY, default="basics limits.wrong_links",
           **suite("tests/gateway")),
+    Stage("present-basics", "make present-test TESTS='{tests}'", "present-test", PRESENT, default="a_slide_is_shown_until_stop",
+          **suite("tests/present")),
     Stage("try", "make try-test TESTS='{tests}'", "try-test", f"{SRC} {RIGS} tests/trial/* tools/try tools/demo_site/*",
           **suite("tests/trial", has_pauses=False)),
     Stage("screen-basics", "make screen-basics TESTS='{tests}'", "screen-basics", f"{SRC} {RIGS} tests/screen/*", default=SCREEN_BASICS,
@@ -163,6 +166,8 @@ STAGES = [
           default="basics broker", **suite("tests/relay", has_pauses=False)),
     Stage("gateway-instrumented", f"make {SAN} gateway-test TESTS='{{tests}}'", "gateway-test gateway-long", GATEWAY, long=True,
           default="basics limits in_chromium", **suite("tests/gateway", has_pauses=False)),
+    Stage("present-instrumented", f"make {SAN} present-test TESTS='{{tests}}'", "present-test", PRESENT, long=True,
+          default="recorded bad_records a_slide_is_shown_until_stop", **suite("tests/present", has_pauses=False)),
     Stage("pauses", "make pauses TESTS='{tests}'", "ci control-test venue-test relay-test",
           f"{CONTROL} {VENUE} {RELAY} {INSTALLED} tests/netns/* tests/pauses/*", scans="docs/*", long=True),
     lab(12),
@@ -182,6 +187,7 @@ STAGES = [
           goals=f"{UPGRADE_PROGRAMS} $(BUILD)/yoke-gateway", **suite("tests/upgrade/mixed")),
     Stage("relay", "make relay-test TESTS='{tests}'", "relay-test", RELAY, long=True, **suite("tests/relay")),
     Stage("gateway", "make gateway-test TESTS='{tests}'", "gateway-test gateway-long", GATEWAY, long=True, **suite("tests/gateway")),
+    Stage("present", "make present-test TESTS='{tests}'", "present-test gateway-long", PRESENT, long=True, **suite("tests/present")),
     Stage("recovery", "make recovery-test TESTS='{tests}'", "control-test browser", RECOVERY, long=True, **suite("tests/recovery")),
     Stage("anywhere", "make anywhere-test TESTS='{tests}'", "check demo-site anywhere-test", f"{ANYWHERE} {UNIT}", long=True, default="readme",
           **suite("tests/anywhere", has_pauses=False)),
