@@ -6,16 +6,18 @@ import random
 import signal
 import socket
 import struct
+import sys
 
 import api
+import case
 from case import equal, exits, true
 from control import Control
 from crowd import Crowd
+from fake_laptop import SOCKET, connect_encoder
 from fake_previews import FakePreviews, announce
-from lab import DEADLINE_S, wait_for
+from lab import wait_for
 
 PATH = "/sources/laptop/presentation"
-SOCKET = "run/yoke-control/present.sock"
 BATCH_MAX = 512 * 1024
 MESSAGE = struct.Struct("=II")
 START, START_WITH_SOUND, KEYFRAME, FIRST_END = 1, 2, 3, 4
@@ -43,16 +45,8 @@ class Site:
     def staff(self, name, room):
         return api.Client(self.control.host, api.token(self.control, name, "staff", [room]))
 
-    def connect(self, *packets):
-        sock = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        sock.connect(str(self.control.host.root / SOCKET))
-        sock.settimeout(DEADLINE_S)
-        for packet in packets:
-            sock.send(packet)
-        return sock
-
     def connect_encoder(self):
-        self.encoder = self.connect(b"laptop")
+        self.encoder = connect_encoder(self.control, b"laptop")
         wait_for("the encoder's connection", lambda: self.view() == {"ready": True, "presenter": None})
 
     def view(self):
@@ -189,12 +183,12 @@ def test_the_encoder_ends_a_presentation_or_misbehaves(lab):
         old.pipe.close()
         equal(old.put(b"x")["ended"]["reason"], reason, "the encoder's reason")
 
-    nameless = [site.connect() for _ in range(130)]
+    nameless = [connect_encoder(site.control) for _ in range(130)]
     equal(nameless[0].recv(1), b"", "the oldest of too many connections")
     talk = Presentation(site, site.anna)
     old.tell(FIRST_END)
     for name in (b"laptop", b"a b", b"sat\0", b"x" * 4000):
-        equal(site.connect(name).recv(1), b"", f"a connection as {name[:9]}")
+        equal(connect_encoder(site.control, name).recv(1), b"", f"a connection as {name[:9]}")
     equal(talk.put(b"x")["offset"], 1, "the running presentation")
     talk.pipe.close()
     equal(talk.put(b"x")["ended"]["reason"], "encoder-failed", "a pipe that is closed without a reason")
@@ -257,6 +251,26 @@ def test_the_server_restarts(lab):
         site.connect_encoder()
         talk.wait_end("unknown")
     equal(control.call("GET", "/log?q=presentation")["rows"][0]["lines"][0]["text"], "the control server was stopped", "the log")
+
+
+def test_only_the_agents_user_may_connect(lab):
+    case.need_root()
+    control = Control(lab.host("office"))
+    users = control.folder / "passwd"
+    users.write_text("root:x:0:0::/:/bin/sh\nyoke:x:901:901::/:/bin/false\n")
+    control.host.run(["mount", "--bind", users, "/etc/passwd"])  # in its own mount namespace
+    control.start()
+    Crowd(lab.host("rack")).add("laptop", "producer", "Laptop")
+    control.wait_heard("laptop")
+
+    def connect_as(user):
+        script = (f"import os, socket; os.setgroups([]); os.setgid({user}); os.setuid({user}); "
+                  f"s = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET); s.connect('/{SOCKET}'); s.send(b'laptop'); s.recv(1)")
+        return control.host.spawn(f"user-{user}", [sys.executable, "-c", script])
+    connect_as(902).wait()
+    control.process.wait_log("refused a Laptop source of user 902")
+    connect_as(901)
+    wait_for("the connection of the user yoke", lambda: "laptop" in control.devices()["laptop"])
 
 
 def test_a_socket_that_cannot_be_made_stops_nothing_else(lab):

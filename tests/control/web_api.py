@@ -9,6 +9,7 @@ import case
 from api import Client, until
 from case import equal, true
 from control import Control
+from fake_laptop import connect_encoder
 from fake_previews import FakePreviews
 from lab import ROOT, wait_for
 
@@ -112,6 +113,19 @@ def get_a_preview(lab, control, boss):
     wait_for("a preview", lambda: isinstance(boss.call("GET", "/sources/camera/preview", status=None), bytes))
 
 
+def present(control, boss):
+    path = "/sources/news/presentation"
+    with connect_encoder(control, b"news"):
+        wait_for("the encoder", lambda: "laptop" in control.devices()["news"])
+        number = boss.call("POST", path, {})["presentation"]
+        boss.call("PUT", f"{path}/{number}?offset=0", b"x")
+        boss.call("PUT", f"{path}/{'9' * 999}", None, 404)
+        boss.call("POST", path, {}, 409)
+        boss.call("POST", "/switch", {"screens": ["tv"], "source": "news", **PATIENT})
+        Client(control.host, api.token(control, "sam", "staff")).call("DELETE", path, None, 409)  # boss has locked tv
+        boss.call("DELETE", path)
+
+
 def test_every_call_gives_every_status_of_the_openapi_document(lab):
     control = api.bar(lab)
     boss, stranger = Client(control.host, api.token(control)), Client(control.host)
@@ -119,6 +133,7 @@ def test_every_call_gives_every_status_of_the_openapi_document(lab):
     stream = boss.call("GET", "/events")
     go_well_and_badly(control, boss)
     get_a_preview(lab, control, boss)
+    present(control, boss)
     until(stream, account={"id": "den", "name": "den", "gone": True})
     for method, path in each_call():
         stranger.call(method, path, {"token": "0" * 32}, 401)
@@ -147,7 +162,7 @@ def test_the_document_has_the_calls_and_members_that_the_core_takes(lab):
     rows = re.findall(r'{"([A-Z]+)", "/?(.*?)"', (api.OPENAPI.parent / "core/api.c").read_text())
     equal({(method, "/" + path.replace("#", "nothing")) for method, path in rows} - set(each_call()), {("POST", "/link")}, "root's own")
     for call, operation in zip(each_call(), api.OPERATIONS.values()):
-        if operation["operationId"] in ("putPiece", "putUpdatePiece"):  # its members are in the query
+        if operation["operationId"] in ("putPiece", "putUpdatePiece", "putBatch"):  # its members are in the query
             call, operation = (call[0], call[1] + "?surplus=1"), {"parameters": operation["parameters"]}
         names = (operation["requestBody"]["content"]["application/json"]["schema"]["properties"] if "requestBody" in operation
                  else [parameter["name"] for parameter in operation.get("parameters", [{"name": "none"}])])

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "control/body.h"
+#include "control/core/model/laptop_link.h"
 #include "control/core/model/state.h"
 #include "fuzz/control/site.h"
 #include "fuzz/fuzz.h"
@@ -96,10 +97,14 @@ static void run_line(char *line)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+    const struct yk_laptop_report laptop = {.kind = YK_LAPTOP_CONNECTED,
+                                            .source = yk_id_from("pc")};
     char *text = strndup((const char *)data, size), *rest = text;
 
     FUZZ_CHECK(text != NULL, "there is memory");
     fuzz_site_open();
+    bar_step(
+        (struct yk_control_input){.kind = YK_CONTROL_LAPTOP_REPORT, .as.laptop_report = &laptop});
     for (unsigned i = 0; i < CALLS_MAX && rest != NULL; i++) {
         run_line(strsep(&rest, "\n"));
     }

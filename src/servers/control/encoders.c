@@ -142,7 +142,7 @@ static void close_link(struct yk_encoder_peer *link)
 }
 
 /* The first connection keeps its source, so that no other one can interrupt a presentation. */
-static bool take_name(struct yk_encoder_peer *link, const char *packet, size_t size)
+static bool handle_name(struct yk_encoder_peer *link, const char *packet, size_t size)
 {
     struct yk_id source = yk_id_from(packet);
 
@@ -154,7 +154,7 @@ static bool take_name(struct yk_encoder_peer *link, const char *packet, size_t s
     return true;
 }
 
-static bool take_message(const struct yk_encoder_peer *link, const char *packet, size_t size)
+static bool handle_message(const struct yk_encoder_peer *link, const char *packet, size_t size)
 {
     static const enum yk_presentation_end ends[YK_PRESENTING_EVENT_END] = {
         [YK_PRESENTING_SILENT] = YK_ENDED_SILENT,
@@ -198,8 +198,8 @@ static void read_packets(struct yk_encoder_peer *link)
         if (size < 0 && errno == EAGAIN) {
             return;
         }
-        if (size <= 0 || !(link->source.size == 0 ? take_name(link, packet, (size_t)size)
-                                                  : take_message(link, packet, (size_t)size))) {
+        if (size <= 0 || !(link->source.size == 0 ? handle_name(link, packet, (size_t)size)
+                                                  : handle_message(link, packet, (size_t)size))) {
             disconnect(link);
         }
     }

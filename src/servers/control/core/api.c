@@ -131,7 +131,8 @@ static const struct yk_api_row rows[] = {
     {"GET", "/sources/#/preview", YK_RANK_VIEWER, MEMORY, yk_get_preview, "devices", ""},
     {"POST", "/sources/#/presentation", YK_RANK_STAFF, MEMORY, yk_post_presentation, "devices",
      "sound:b screens:l dry:b"},
-    {"PUT", "/sources/#/presentation/#", YK_RANK_NONE, MEMORY, yk_put_batch, "devices", "offset:s"},
+    {"PUT", "/sources/#/presentation/#", YK_RANK_STAFF, MEMORY, yk_put_batch, "devices",
+     "offset:s"},
     {"DELETE", "/sources/#/presentation", YK_RANK_STAFF, MEMORY, yk_delete_presentation, "devices",
      "presentation:s"},
     {"PUT", "/devices", YK_RANK_ADMIN, STORE, yk_put_devices, NULL, "devices:a dry:b"},
@@ -347,6 +348,7 @@ bool yk_api_admit(struct yk_call *call)
                   json_object_get(call->body, "all") == NULL;
 
     return call->api->rank == YK_RANK_NONE ||
+           (call->api->handle == yk_put_batch && yk_is_own_batch(call)) ||
            (find_account(call, is_use) && yk_call_check_rank(call, call->api->rank) &&
             check_surface(call));
 }

@@ -77,17 +77,10 @@ void yk_post_presentation(struct yk_call *call)
     }
 }
 
-static void answer_stranger(struct yk_call *call, json_int_t number, bool is_known)
+bool yk_is_own_batch(const struct yk_call *call)
 {
-    if (call->is_remote && !yk_session_check(call, false)) {
-        return;
-    }
-    if (is_known) {
-        yk_call_refuse(call, YK_ERROR_FORBIDDEN,
-                       "presentation %lld belongs to another session; start your own", number);
-    } else {
-        yk_presentation_answer_end(call, number, YK_ENDED_UNKNOWN);
-    }
+    return is_presenter(yk_presentation_find(call->control, yk_count_from(call->item)),
+                        call->digest, yk_text_of(call->who, "account"));
 }
 
 void yk_put_batch(struct yk_call *call)
@@ -102,14 +95,17 @@ void yk_put_batch(struct yk_call *call)
 
     struct yk_presenting *presentation = yk_presentation_find(call->control, number);
 
-    if (!is_presenter(presentation, call->digest, yk_text_of(call->who, "account"))) {
-        answer_stranger(call, number, presentation != NULL);
+    if (presentation == NULL) {
+        yk_presentation_answer_end(call, number, YK_ENDED_UNKNOWN);
+    } else if (!yk_is_own_batch(call)) {
+        yk_call_refuse(call, YK_ERROR_FORBIDDEN,
+                       "presentation %lld belongs to another session; start your own", number);
     } else if (presentation->end != YK_ENDED_NOT_YET) {
         yk_presentation_answer_end(call, number, presentation->end);
     } else if (presentation->ticket != 0) {
         yk_call_refuse(call, YK_ERROR_WAIT, "another batch is in progress; send one at a time");
     } else {
-        yk_presentation_take(call, presentation, offset);
+        yk_presentation_feed(call, presentation, offset);
     }
 }
 

@@ -237,7 +237,7 @@ static void update_audience(struct yk_control *control, struct yk_presenting *pr
     }
 }
 
-void yk_presentation_take(struct yk_call *call, struct yk_presenting *presentation,
+void yk_presentation_feed(struct yk_call *call, struct yk_presenting *presentation,
                           json_int_t offset)
 {
     struct yk_control *control = call->control;

@@ -45,7 +45,7 @@ json_t *yk_audience_view(const struct yk_rights *rights, const struct yk_id *sou
 
 /* These three answer the call, which has been checked. */
 void yk_presentation_start(struct yk_call *call, struct yk_laptop *laptop);
-void yk_presentation_take(struct yk_call *call, struct yk_presenting *presentation,
+void yk_presentation_feed(struct yk_call *call, struct yk_presenting *presentation,
                           json_int_t offset);
 void yk_presentation_answer_end(struct yk_call *call, json_int_t number,
                                 enum yk_presentation_end end);
