@@ -1,6 +1,7 @@
 """The package yoke-gateway under its units, with a real systemd and a real browser."""
 
 import re
+import shlex
 
 import machine
 import manual
@@ -87,4 +88,29 @@ def test_a_browser_screen_runs_from_the_installed_packages(lab):
     box.cut_power()
 
 
+def test_the_tutorials_permanent_site_plays_on_a_tablet(lab):
+    need_everything()
+    box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", "sudo", pattern="yoke[_-][0-9cegp]*.deb"))
+    ffmpeg("-f lavfi -i color=red:320x180 -t 2", box.root / machine.PACKAGES / "promo.mp4")
+    ffmpeg("-f lavfi -i color=blue:320x180 -frames:v 1", box.root / machine.PACKAGES / "menu.png")
+
+    def follow(heading):
+        commands = "".join(manual.blocks("docs/install/one-computer.md", heading))
+        for shown, real in {"make deb\n": "", "build/deb/": "", "menu.pdf": "menu.png", "192.168.1.20": box.host.address}.items():
+            commands = commands.replace(shown, real)
+        return box.run(f"bash -ec {shlex.quote(commands)}", pasted="y\n")
+
+    said = follow("Make it permanent")
+    true(f"https://{box.host.address}:9755/#token=" in said, said)
+    with viewer.Chromium(lab, lab.host("tablet")) as tablet:
+        tablet.open(link_in(said))
+        tablet.wait_colour("red")
+        wait_for("the server switches the tablet", lambda: box.type("yoke switch tablet --to menu").exit == 0)
+        tablet.wait_colour("blue")
+    follow("Remove everything")
+    equal(box.run("find /etc /var/lib /var/cache -maxdepth 1 -name 'yoke*'; ls /srv/media"), "menu.png\npromo.mp4\n", "what is left")
+    box.cut_power()
+
+
+test_the_tutorials_permanent_site_plays_on_a_tablet.limit_s = machine.INSTALL_LIMIT_S
 test_a_browser_screen_runs_from_the_installed_packages.limit_s = machine.INSTALL_LIMIT_S
