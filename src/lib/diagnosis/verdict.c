@@ -264,32 +264,34 @@ static enum yk_fault fault_from_screens(const struct yk_peers *peers, const stru
 }
 
 /* Its screens may know better than a source without a fault of its own. */
-static bool seems_to_send(const struct yk_peers *peers, const struct yk_peer *source)
+static bool seems_to_send(enum yk_fault own)
 {
-    enum yk_fault own = own_verdict(peers, source, source).fault;
-
     return own == YK_FAULT_NONE || own == YK_FAULT_STATE_NOT_SAVED;
 }
 
 static bool is_silent(const struct yk_peers *peers, const struct yk_peer *source)
 {
-    return seems_to_send(peers, source) &&
+    return seems_to_send(own_verdict(peers, source, source).fault) &&
            yk_audience_of(peers, source) == YK_AUDIENCE_GETS_NOTHING;
 }
 
 static struct yk_node_verdict source_verdict(const struct yk_peers *peers,
                                              const struct yk_peer *source)
 {
-    if (is_silent(peers, source)) {
+    const struct yk_node_verdict own = own_verdict(peers, source, source);
+
+    if (!seems_to_send(own.fault)) {
+        return own;
+    }
+    if (yk_audience_of(peers, source) == YK_AUDIENCE_GETS_NOTHING) {
         return yk_verdict_make(YK_FAULT_SOURCE_SILENT, &source->entry.id, source->role);
     }
 
-    enum yk_fault fault =
-        seems_to_send(peers, source) ? fault_from_screens(peers, source) : YK_FAULT_NONE;
+    enum yk_fault fault = fault_from_screens(peers, source);
     struct yk_node_verdict verdict = yk_verdict_make(fault, &source->entry.id, source->role);
 
     verdict.is_from_screens = true;
-    return fault != YK_FAULT_NONE ? verdict : own_verdict(peers, source, source);
+    return fault != YK_FAULT_NONE ? verdict : own;
 }
 
 static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
