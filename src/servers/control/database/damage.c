@@ -42,9 +42,6 @@ int yk_database_open(const char *path, sqlite3 **db)
 static int verify(sqlite3 *db, const char *sql)
 {
     sqlite3_stmt *statement = NULL;
-
-    define_is_object(db);
-
     int code = sqlite3_prepare_v2(db, sql, -1, &statement, NULL);
 
     if (code == SQLITE_OK) {
@@ -59,6 +56,7 @@ static int verify(sqlite3 *db, const char *sql)
 
 int yk_database_verify(sqlite3 *db)
 {
+    define_is_object(db);
     return verify(db, "SELECT 1 FROM pragma_quick_check, stamp "
                       "WHERE quick_check = 'ok' AND " RECORDS_LOAD);
 }

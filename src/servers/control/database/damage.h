@@ -18,7 +18,7 @@ static inline bool yk_database_is_damage(int code)
 int yk_database_open(const char *path, sqlite3 **db);
 /* Checks the file's structure and every record. Returns an SQLite result code. */
 int yk_database_verify(sqlite3 *db);
-/* The same without the log, which can be large. */
+/* The same without the log, which can be large. `db` must be from yk_database_open. */
 int yk_database_verify_records(sqlite3 *db);
 
 enum yk_database_part { YK_DATABASE_RECORDS, YK_DATABASE_WHOLE };
