@@ -36,8 +36,7 @@ struct session {
     int reported_error, output_error;
     struct yk_v4l2_mode full; /* as it was opened */
     double fitted_scale;      /* the one that the device's size was chosen for */
-    bool is_shrunk;           /* a smaller size was requested */
-    int64_t resized_at;       /* 0 unless the first frame in that size is awaited */
+    enum { STEADY, AWAITS_SMALLER_FRAME, AWAITS_FULL_FRAME } sizing;
     struct yk_rate_meter meter;
     struct yk_stage encoding;
     /* Shared with that thread. */
@@ -266,8 +265,9 @@ static int resize(struct session *session, struct v4l2_area size)
     int error;
 
     session->full_width = (int)session->full.size.width;
-    session->started_at = session->resized_at = av_gettime_relative();
-    session->is_shrunk = size.width < session->full.size.width;
+    session->started_at = av_gettime_relative();
+    session->sizing =
+        size.width < session->full.size.width ? AWAITS_SMALLER_FRAME : AWAITS_FULL_FRAME;
     yk_v4l2_close(device);
     error = yk_v4l2_open(device, session->source->path);
     if (error == 0) {
@@ -308,7 +308,7 @@ static int await_resized_frame(struct session *session)
 {
     int64_t now = av_gettime_relative();
 
-    if (now - session->resized_at >= STALL_US) {
+    if (now - session->started_at >= STALL_US) {
         return AVERROR(ETIME);
     }
     session->buffer_at = now; /* the wait is no time spent on decoding */
@@ -317,7 +317,7 @@ static int await_resized_frame(struct session *session)
 
 static int step(struct session *session)
 {
-    bool is_resizing = session->resized_at != 0;
+    bool is_resizing = session->sizing != STEADY;
     int timeout_us = is_resizing ? REPEAT_PERIOD_US : CHECK_PERIOD_US;
     const AVFrame *frame = NULL;
     struct yk_v4l2_batch batch;
@@ -343,7 +343,7 @@ static int step(struct session *session)
     if (frame == NULL) {
         return is_resizing ? await_resized_frame(session) : check_stall(session);
     }
-    session->resized_at = 0;
+    session->sizing = STEADY;
     error = send_frame(session, frame);
     return error < 0 ? error : follow_scale(session);
 }
@@ -356,8 +356,7 @@ static int run_session(struct session *session)
 
     while (error >= 0) {
         error = step(session);
-        if (error < 0 && session->resized_at != 0 && session->is_shrunk &&
-            session->output_error >= 0) {
+        if (error < 0 && session->sizing == AWAITS_SMALLER_FRAME && session->output_error >= 0) {
             error = give_up_smaller_modes(session, error);
         }
         capture->has_had_frame |= session->encoding.is_running;
