@@ -11,7 +11,7 @@ static int64_t wait_for_item(struct yk_stage *stage)
 {
     int64_t late = 0;
 
-    while (stage->is_running && stage->item == NULL) {
+    while (stage->is_running && stage->item.frame == NULL) {
         if (!stage->measures_lateness) {
             pthread_cond_wait(&stage->has_changed, &stage->lock);
             continue;
@@ -37,12 +37,12 @@ static void *run(void *argument)
         stage->error = stage->error < 0 ? stage->error : error;
 
         int64_t late = wait_for_item(stage);
-        void *item = stage->item;
+        struct yk_stage_item item = stage->item;
 
-        stage->item = NULL;
+        stage->item.frame = NULL;
         pthread_mutex_unlock(&stage->lock);
         pthread_cond_broadcast(&stage->has_changed);
-        if (item == NULL) {
+        if (item.frame == NULL) {
             return NULL;
         }
         error = stage->work(stage->context, item, late);
@@ -75,20 +75,20 @@ void yk_stage_wait(struct yk_stage *stage)
 {
     assert(stage->is_running);
     pthread_mutex_lock(&stage->lock);
-    while (stage->item != NULL) {
+    while (stage->item.frame != NULL) {
         pthread_cond_wait(&stage->has_changed, &stage->lock);
     }
     pthread_mutex_unlock(&stage->lock);
 }
 
-int yk_stage_give(struct yk_stage *stage, void *item)
+int yk_stage_give(struct yk_stage *stage, struct yk_stage_item item)
 {
     int error;
 
     yk_stage_wait(stage);
     pthread_mutex_lock(&stage->lock);
     stage->item = item;
-    error = item == NULL ? AVERROR(ENOMEM) : stage->error;
+    error = item.frame == NULL ? AVERROR(ENOMEM) : stage->error;
     pthread_mutex_unlock(&stage->lock);
     pthread_cond_broadcast(&stage->has_changed);
     return error;

@@ -6,8 +6,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct yk_stage_item {
+    void *frame;   /* an AVFrame or an AVPacket */
+    bool is_still; /* the picture does not move */
+};
+
 /* Takes over `item`. `late_us` is how long the host kept the thread from running while it waited. */
-typedef int yk_stage_work(void *context, void *item, int64_t late_us);
+typedef int yk_stage_work(void *context, struct yk_stage_item item, int64_t late_us);
 
 /* Zero this at the start. */
 struct yk_stage {
@@ -15,7 +20,8 @@ struct yk_stage {
     /* private */
     bool measures_lateness;
     yk_stage_work *work;
-    void *context, *item;
+    void *context;
+    struct yk_stage_item item;
     pthread_t thread;
     pthread_mutex_t lock;
     pthread_cond_t has_changed;
@@ -27,8 +33,8 @@ int yk_stage_start(struct yk_stage *stage, yk_stage_work *work, void *context,
                    bool measures_lateness);
 /* Waits until the thread has begun the last item. */
 void yk_stage_wait(struct yk_stage *stage);
-/* Does the same, and then hands over the next; NULL counts as a lack of memory. An error may be
- * that of an earlier item. */
-int yk_stage_give(struct yk_stage *stage, void *item);
+/* Does the same, and then hands over the next; a NULL frame counts as a lack of memory. An error
+ * may be that of an earlier item. */
+int yk_stage_give(struct yk_stage *stage, struct yk_stage_item item);
 /* Waits until all work is done. Does nothing if the stage is not running. */
 void yk_stage_stop(struct yk_stage *stage);

@@ -34,11 +34,10 @@ static int write_encoded(struct yk_tracks *tracks, AVPacket *packet, bool is_bef
     return result < 0 ? result : yk_tracks_fill_audio(tracks, pts);
 }
 
-/* A packet that comes before a pause has `opaque` set. */
-static int write_in_thread(void *tracks, void *item, int64_t late_us)
+static int write_in_thread(void *tracks, struct yk_stage_item item, int64_t late_us)
 {
-    AVPacket *packet = item;
-    int result = write_encoded(tracks, packet, packet->opaque != NULL);
+    AVPacket *packet = item.frame;
+    int result = write_encoded(tracks, packet, item.is_still);
 
     (void)late_us;
     av_packet_free(&packet);
@@ -78,9 +77,10 @@ void yk_tracks_stop(struct yk_tracks *tracks)
 
 int yk_tracks_video(struct yk_tracks *tracks, AVPacket *packet, bool is_before_pause)
 {
-    packet->opaque = is_before_pause ? tracks : NULL;
-    return tracks->sending.is_running ? yk_stage_give(&tracks->sending, av_packet_clone(packet))
-                                      : write_encoded(tracks, packet, is_before_pause);
+    return tracks->sending.is_running
+               ? yk_stage_give(&tracks->sending,
+                               (struct yk_stage_item){av_packet_clone(packet), is_before_pause})
+               : write_encoded(tracks, packet, is_before_pause);
 }
 
 int yk_tracks_stored_video(struct yk_tracks *tracks, AVPacket *packet)

@@ -189,20 +189,19 @@ static void measure_rate(struct session *session, const struct yk_v4l2_batch *ba
     session->frame_rate = session->meter.rate;
 }
 
-static int encode(void *context, void *item, int64_t late_us)
+static int encode(void *context, struct yk_stage_item item, int64_t late_us)
 {
     struct session *session = context;
     const struct yk_source *source = session->source;
     struct yk_load *load = yk_output_load(source->output);
-    AVFrame *frame = item;
-    bool is_repeat = yk_unpacker_is_repeat(frame);
+    AVFrame *frame = item.frame;
     int64_t start = av_gettime_relative();
     int error;
 
-    yk_load_received(load, session->decoding_us, is_repeat);
+    yk_load_received(load, session->decoding_us, item.is_still);
     yk_output_set_input(source->output, session->frame_rate, session->full_width);
-    error = is_repeat ? yk_output_unchanged_video(source->output, frame)
-                      : yk_output_video(source->output, frame);
+    error = item.is_still ? yk_output_unchanged_video(source->output, frame)
+                          : yk_output_video(source->output, frame);
     av_frame_free(&frame);
     (void)yk_load_count_live(load, late_us + av_gettime_relative() - start, late_us, source->path);
     session->is_overloaded = load->governor.is_overloaded;
@@ -224,7 +223,9 @@ static int send_frame(struct session *session, const AVFrame *frame)
     session->decoding_us = av_gettime_relative() - session->buffer_at;
     error = session->encoding.is_running ? 0 : start_sending(session);
     if (error >= 0) {
-        error = yk_stage_give(&session->encoding, av_frame_clone(frame));
+        struct yk_stage_item item = {av_frame_clone(frame), session->unpacker.is_repeat};
+
+        error = yk_stage_give(&session->encoding, item);
         /* Of what the card delivers meanwhile, only the newest frame is decoded. */
         yk_stage_wait(&session->encoding);
     }

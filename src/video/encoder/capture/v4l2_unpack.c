@@ -134,6 +134,7 @@ static void complete_frame(struct yk_unpacker *unpacker, AVFrame *unpacked)
 
     av_frame_unref(frame);
     av_frame_move_ref(frame, unpacked);
+    unpacker->is_repeat = false;
     /* JPEG encoders write 1:1 whatever the signal is. */
     if (frame->sample_aspect_ratio.num == 0 || format->encoding->codec == AV_CODEC_ID_MJPEG) {
         frame->sample_aspect_ratio = format->pixel_aspect;
@@ -319,13 +320,8 @@ const AVFrame *yk_unpacker_repeat(struct yk_unpacker *unpacker, int64_t time_us)
 {
     assert(unpacker->complete->buf[0] != NULL);
     unpacker->complete->pts = time_us;
-    unpacker->complete->opaque = unpacker;
+    unpacker->is_repeat = true;
     return unpacker->complete;
-}
-
-bool yk_unpacker_is_repeat(const AVFrame *frame)
-{
-    return frame->opaque != NULL;
 }
 
 static bool unpack(struct yk_unpacker *unpacker, const struct yk_v4l2_buffer *buffer)

@@ -10,6 +10,7 @@ struct yk_unpacker {
     AVFrame *view;           /* of the pixels in a raw buffer */
     AVFrame *partial;        /* between calls: empty, or waiting for its second field */
     AVFrame *complete;
+    bool is_repeat;       /* `complete` has been returned before */
     uint8_t *original;    /* a copy of the buffer that gave `complete`, if it needed no others */
     size_t original_size; /* 0: there is no such copy */
     unsigned original_capacity;
@@ -28,5 +29,3 @@ const AVFrame *yk_unpacker_newest(struct yk_unpacker *unpacker, const struct yk_
                                   int64_t needed_from);
 /* The last frame again, with a new time. There must be one. */
 const AVFrame *yk_unpacker_repeat(struct yk_unpacker *unpacker, int64_t time_us);
-/* True for a repeat, and for its clones. */
-bool yk_unpacker_is_repeat(const AVFrame *frame);
