@@ -50,8 +50,9 @@ def video(tablet, expression):
 
 
 def is_audible(tablet):
-    return video(tablet, "!video.paused && !video.muted && video.volume > 0 && "
-                         "(video.mozHasAudio || video.webkitAudioDecodedByteCount > 0 || video.audioTracks?.length > 0)")
+    """Only Chromium shows whether it has decoded sound."""
+    has_sound = "video.audioTracks.length > 0" if isinstance(tablet, viewer.WebKit) else "video.mozHasAudio || video.webkitAudioDecodedByteCount > 0"
+    return video(tablet, f"!video.paused && !video.muted && video.volume > 0 && ({has_sound})")
 
 
 def codes_of(announcement):
