@@ -92,13 +92,14 @@ static void add_warnings(struct yk_notes *notes, const struct yk_peer *peer, yk_
         enum yk_fault fault = yk_faults_next(&warnings);
         const struct yk_fault_info *info = yk_fault_info(fault);
         char own[YK_REPORT_DETAIL_MAX + 1];
+        bool has_own = fault == quoted
+                           ? yk_plain(own, sizeof own, yk_peer_text(peer).evidence)[0] != '\0'
+                           : peer->role == YK_ROLE_CONSUMER && yk_warning_report(own, peer, fault);
 
-        if (fault == quoted && yk_plain(own, sizeof own, yk_peer_text(peer).evidence)[0] != '\0') {
+        if (has_own) {
             add(notes, "warning", "%s [%s]", own, info->code);
             notes->list[notes->count - 1].remedy =
                 yk_fault_is(fault, YK_IS_SELF_DESCRIBED) ? YK_FAULT_NONE : fault;
-        } else if (peer->role == YK_ROLE_CONSUMER && yk_warning_report(own, peer, fault)) {
-            add(notes, "warning", "%s [%s]", own, info->code);
         } else if (peer->role == YK_ROLE_PRODUCER || !is_of_playback(fault)) {
             add(notes, "warning", "%s; %s [%s]", info->detail, yk_peer_remedy(peer, fault).text,
                 info->code);
