@@ -1,7 +1,6 @@
 #include "gateway/copier.h"
 
 #include <bitstream/mpeg/aac.h>
-#include <bitstream/mpeg/h264.h>
 #include <bitstream/mpeg/ts.h>
 
 #define HZ INT64_C(90000)
@@ -13,8 +12,6 @@
 #define AUDIO_TIMEOUT HZ
 #define AAC_SAMPLES INT64_C(1024)         /* in a frame */
 #define AUDIO_ERROR_MAX (6 * AAC_SAMPLES) /* that repeated or dropped frames correct */
-#define START_CODE "\0\0\1"
-#define START_CODE_SIZE 3
 
 /* Of two timestamps that may have wrapped. */
 static int64_t difference(int64_t later, int64_t earlier)
@@ -115,33 +112,6 @@ static void handle_audio(void *owner, struct yk_slice bytes)
 
 /* ---- video */
 
-/* Copies the SPS and PPS units before the first slice. True for an IDR frame that has both: only
- * there can a decoder start again without losing references. */
-static bool read_parameter_sets(struct yk_bytes *sets, struct yk_slice frame)
-{
-    const uint8_t *end = frame.data + frame.size, *next = NULL;
-    bool has_sps = false, has_pps = false;
-
-    sets->size = 0;
-    for (const uint8_t *unit = memmem(frame.data, frame.size, START_CODE, START_CODE_SIZE);
-         unit != NULL && end - unit > START_CODE_SIZE; unit = next) {
-        const uint8_t *header = unit + START_CODE_SIZE;
-        unsigned type = h264nalst_get_type(*header);
-
-        if (type <= H264NAL_TYPE_IDR) {
-            return type == H264NAL_TYPE_IDR && has_sps && has_pps;
-        }
-        next = memmem(header, (size_t)(end - header), START_CODE, START_CODE_SIZE);
-        if (next != NULL && (type == H264NAL_TYPE_SPS || type == H264NAL_TYPE_PPS)) {
-            /* A start code may have one more zero before it. */
-            yk_bytes_add(sets, (struct yk_slice){unit, (size_t)(next - unit) - (next[-1] == 0)});
-            has_sps |= type == H264NAL_TYPE_SPS;
-            has_pps |= type == H264NAL_TYPE_PPS;
-        }
-    }
-    return false;
-}
-
 /* Apple's decoder takes the parameter sets from the header alone. */
 static bool needs_header(struct yk_copier *copier, struct yk_slice keyframe)
 {
@@ -151,7 +121,7 @@ static bool needs_header(struct yk_copier *copier, struct yk_slice keyframe)
     return splitter->parser->width != parameters->width ||
            splitter->parser->height != parameters->height ||
            splitter->context->profile != parameters->profile ||
-           (read_parameter_sets(&copier->frame_sets, keyframe) &&
+           (yk_splitter_parameter_sets(&copier->frame_sets, keyframe) &&
             !yk_slice_equal(yk_bytes_slice(&copier->frame_sets),
                             yk_bytes_slice(&copier->header_sets)));
 }
@@ -163,7 +133,7 @@ static void write_video_header(struct yk_copier *copier, enum yk_gateway_record_
     const struct yk_splitter *splitter = &copier->video_splitter;
     AVCodecParameters *parameters;
 
-    read_parameter_sets(&copier->header_sets, frame);
+    yk_splitter_parameter_sets(&copier->header_sets, frame);
     yk_mp4_close(&copier->video);
     copier->video = yk_mp4_create(AV_CODEC_ID_H264, HZ, frame);
     parameters = copier->video->streams[0]->codecpar;

@@ -1,11 +1,14 @@
 #include "gateway/splitter.h"
 
+#include <bitstream/mpeg/h264.h>
 #include <bitstream/mpeg/pes.h>
 #include <bitstream/mpeg/ts.h>
 
 #include "screen/ts/framing.h"
 
 #define PES_MAX (YK_RECORD_MAX / 4 * 3) /* leaves room for the fragment's boxes */
+#define START_CODE "\0\0\1"
+#define START_CODE_SIZE 3
 
 void yk_splitter_open(struct yk_splitter *splitter, enum AVCodecID codec, void *owner,
                       void (*handle)(void *owner, struct yk_slice frame))
@@ -78,4 +81,29 @@ void yk_splitter_handle(struct yk_splitter *splitter, const uint8_t *packet)
         pes->size == PES_HEADER_SIZE + (size_t)pes_get_length(pes->data)) {
         parse_pes(splitter);
     }
+}
+
+bool yk_splitter_parameter_sets(struct yk_bytes *sets, struct yk_slice frame)
+{
+    const uint8_t *end = frame.data + frame.size, *next = NULL;
+    bool has_sps = false, has_pps = false;
+
+    sets->size = 0;
+    for (const uint8_t *unit = memmem(frame.data, frame.size, START_CODE, START_CODE_SIZE);
+         unit != NULL && end - unit > START_CODE_SIZE; unit = next) {
+        const uint8_t *header = unit + START_CODE_SIZE;
+        unsigned type = h264nalst_get_type(*header);
+
+        if (type <= H264NAL_TYPE_IDR) {
+            return type == H264NAL_TYPE_IDR && has_sps && has_pps;
+        }
+        next = memmem(header, (size_t)(end - header), START_CODE, START_CODE_SIZE);
+        if (next != NULL && (type == H264NAL_TYPE_SPS || type == H264NAL_TYPE_PPS)) {
+            /* A start code may have one more zero before it. */
+            yk_bytes_add(sets, (struct yk_slice){unit, (size_t)(next - unit) - (next[-1] == 0)});
+            has_sps |= type == H264NAL_TYPE_SPS;
+            has_pps |= type == H264NAL_TYPE_PPS;
+        }
+    }
+    return false;
 }
