@@ -129,6 +129,8 @@ def test_a_screen_gets_the_cause_from_a_waiting_encoder(lab):
     decoder.wait_state("active")
     encoder.wait_status("the warning", lambda status: status["self"]["faults"] == ["file-skipped"])
     wait_for("yoke list names the file", lambda: "broken.mp4" in decoder.yoke("list").out, explain=lambda: decoder.yoke("list").out)
+    said = decoder.yoke("why", "enc").out
+    true("[file-skipped]" in said and "replace or remove the file" in said, f"the warning and its remedy: {said}")
     equal(encoder.process.log().count("started yoke-encoder"), 1, "starts of the encoder")
 
 
