@@ -67,6 +67,7 @@ class Client:
     def connect(self):
         with self.host.entered():
             sock = socket.create_connection((self.address, self.port), 2 * DEADLINE_S, (self.source, 0))
+        sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # as browsers do; a body would wait 40 ms
         return self.tls.wrap_socket(sock, server_hostname=self.address) if self.tls else sock
 
     def send(self, method, target, body=None, **headers):
