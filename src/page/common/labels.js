@@ -115,10 +115,10 @@ function senderText({ sender, sent_by: by }, nameOf) {
 const HAS_AM_PM = Boolean(new Intl.DateTimeFormat([], { hour: "numeric" }).resolvedOptions().hour12);
 
 /**
- * Gives the 24-hour time in a text the browser's hour format: "Fri 11:30 PM" for "Fri 23:30".
- * @param {string} text
+ * A time of day in the browser's hour format: "11:30 PM" for "23:30".
+ * @param {string} time HH:MM or HH:MM:SS
  */
-const clockText = (text) =>
-  HAS_AM_PM
-    ? text.replace(/(\d\d)(:[\d:]+)/, (_, hour, rest) => `${hour % 12 || 12}${rest}\u00a0${hour < 12 ? "AM" : "PM"}`)
-    : text;
+function clockText(time) {
+  const hour = Number(time.slice(0, 2));
+  return HAS_AM_PM ? `${hour % 12 || 12}${time.slice(2)}\u00a0${hour < 12 ? "AM" : "PM"}` : time;
+}

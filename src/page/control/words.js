@@ -31,12 +31,14 @@ function formatTime(unixSeconds, options) {
       timeFormats.set(key, new Intl.DateTimeFormat("en-GB", options));
     }
   }
-  return clockText(timeFormats.get(key).format(unixSeconds * 1000));
+  return timeFormats.get(key).format(unixSeconds * 1000);
 }
+
+const timeOfDayText = (unixSeconds, timeStyle = "short") => clockText(formatTime(unixSeconds, { timeStyle }));
 
 // "22:00" within twelve hours from now; beyond them with the day, unless that is today.
 function timeText(unixSeconds, withSeconds) {
-  const clock = formatTime(unixSeconds, { timeStyle: withSeconds ? "medium" : "short" });
+  const clock = timeOfDayText(unixSeconds, withSeconds ? "medium" : "short");
   if (Math.abs(unixSeconds - serverNow()) < DAY_S / 2) {
     return clock;
   }

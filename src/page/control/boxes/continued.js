@@ -41,7 +41,7 @@ function continuedBars() {
     ];
   }
   const text =
-    `The site was restored from the backup of ${formatTime(continued.backup_ms / 1000, { dateStyle: "medium", timeStyle: "short" })}. Check its accounts. Each tablet that opens the web UI needs a new sign-in link` +
+    `The site was restored from the backup of ${formatTime(continued.backup_ms / 1000, { dateStyle: "medium" })}, ${timeOfDayText(continued.backup_ms / 1000)}. Check its accounts. Each tablet that opens the web UI needs a new sign-in link` +
     (continued.box === continued.old_box ? "." : ", and this box's certificate authority.");
   const isRecent = serverNow() * 1000 < continued.time_ms + CONTINUED_ADVICE_MS;
   const offersKeys = continued.box !== continued.old_box && !(model.boxes.lost?.time_ms > continued.time_ms);

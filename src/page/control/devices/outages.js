@@ -65,7 +65,7 @@ const deviceOutages = (() => {
             time,
             Math.abs(serverNow() - time) < 6 * DAY_S ? { weekday: "short" } : { day: "numeric", month: "short" },
           );
-    return `${day} ${formatTime(time, { timeStyle: "short" })}`;
+    return `${day} ${timeOfDayText(time)}`;
   }
 
   /**

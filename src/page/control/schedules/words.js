@@ -72,7 +72,7 @@ const dateAfter = (date, days) => new Date(Date.parse(date) + days * 86400000).t
  */
 function localTimeText(local) {
   const { weekday, day, shortMonth, year } = dateParts(local);
-  return `${weekday} ${day} ${shortMonth} ${year}${clockText(local.slice(10))}`;
+  return `${weekday} ${day} ${shortMonth} ${year}` + (local.length > 10 ? " " + localClockText(local) : "");
 }
 
 /**
@@ -149,8 +149,8 @@ function scheduleWhenText({ days, date, times, night_until: nightUntil }) {
   const late = times.filter((time) => time <= (nightUntil ?? ""));
   const early = times
     .slice(late.length)
-    .map((time) => clockText(time < DAWN && days?.length !== WEEKDAYS.length ? `${time} that morning` : time));
-  return `${days ? daysText(days) : localTimeText(date)}, ${fewText([...early, ...late.map((time) => clockText(time < DAWN && days ? time : `${time} that night`))])}`;
+    .map((time) => clockText(time) + (time < DAWN && days?.length !== WEEKDAYS.length ? " that morning" : ""));
+  return `${days ? daysText(days) : localTimeText(date)}, ${fewText([...early, ...late.map((time) => clockText(time) + (time < DAWN && days ? "" : " that night"))])}`;
 }
 
 /** @param {Schedule} schedule */

@@ -9,8 +9,9 @@ const browserTimeZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZo
  */
 function timeIn(timeZone) {
   try {
-    const format = new Intl.DateTimeFormat("en-GB", { timeZone, weekday: "long", hour: "2-digit", minute: "2-digit" });
-    return clockText(format.format(serverNow() * 1000));
+    const now = new Date(serverNow() * 1000);
+    const weekday = now.toLocaleDateString("en-GB", { timeZone, weekday: "long" });
+    return `${weekday} ${clockText(now.toLocaleTimeString("en-GB", { timeZone, timeStyle: "short" }))}`;
   } catch {
     return "";
   }
