@@ -240,3 +240,21 @@ function openDialog(title, parts, action, submit, className = "primary") {
   }
   return dialog;
 }
+
+/**
+ * Calls `update` now, and after each edit. A button may add or remove a field.
+ * @type {(dialog: HTMLElement, update: () => void) => void}
+ */
+function followForm(dialog, update) {
+  ["input", "change", "click"].forEach((type) => dialog.addEventListener(type, update));
+  update();
+}
+
+/** @type {(dialog: HTMLElement, textOf: () => string) => () => void} returns a function that refreshes it */
+function showBesideSave(dialog, textOf) {
+  const note = make("output", "beside-save");
+  const update = () => setText(note, textOf());
+  dialog.querySelector("form > .toolbar").prepend(note);
+  followForm(dialog, update);
+  return update;
+}

@@ -2,24 +2,6 @@
 
 const FIRST_RUN_DAYS = 368; // from last evening on
 
-/**
- * Calls `update` now, and after each edit. A button may add or remove a field.
- * @type {(dialog: HTMLElement, update: () => void) => void}
- */
-function followForm(dialog, update) {
-  ["input", "change", "click"].forEach((type) => dialog.addEventListener(type, update));
-  update();
-}
-
-/** @type {(dialog: HTMLElement, textOf: () => string) => () => void} returns a function that refreshes it */
-function showBesideSave(dialog, textOf) {
-  const note = make("output", "beside-save");
-  const update = () => setText(note, textOf());
-  dialog.querySelector("form > .toolbar").prepend(note);
-  followForm(dialog, update);
-  return update;
-}
-
 /** Such as "2026-12-28 10:30", in the schedules' time zone; "" if the browser does not know that. */
 function scheduleNow() {
   try {
@@ -39,17 +21,17 @@ function firstRunText({ days, date, times, night_until: nightUntil, except }) {
   if (!now || times.length === 0 || !(date || days?.length)) {
     return "";
   }
-  const evenings = date
-    ? [date]
-    : Array.from({ length: FIRST_RUN_DAYS }, (_, index) => dateAfter(now.slice(0, 10), index - 1)).filter((day) =>
-        days.includes(dateParts(day).weekday.toLowerCase()),
-      );
-  const first = evenings
-    .filter((day) => !except.some((range) => range.slice(0, 10) <= day && day <= range.slice(-10)))
-    .flatMap((day) => times.map((time) => eveningLocal(day, time, time <= (nightUntil ?? ""))))
-    .sort()
-    .find((local) => local > now);
-  return first ? "First run: " + localTimeText(first) : "No run in the next 12 months";
+  for (let offset = 0; offset < (date ? 1 : FIRST_RUN_DAYS); offset++) {
+    const evening = date || dateAfter(now.slice(0, 10), offset - 1);
+    const isDue = date || days.includes(dateParts(evening).weekday.toLowerCase());
+    const isPaused = except.some((range) => range.slice(0, 10) <= evening && evening <= range.slice(-10));
+    const runs = isDue && !isPaused ? times.map((time) => eveningLocal(evening, time, time <= (nightUntil ?? ""))) : [];
+    const first = runs.sort().find((local) => local > now);
+    if (first) {
+      return "First run: " + localTimeText(first);
+    }
+  }
+  return "No run in the next 12 months";
 }
 
 /** @type {(date: string, times: string[]) => string} of the moved and added runs of an exception date */
