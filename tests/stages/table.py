@@ -104,7 +104,7 @@ STAGES = [
     dev("check-pure", "src/core/* src/servers/control/core/* tests/check-pure tests/*.allow"),
     dev("layers", "tests/check-words tests/check-layers tests/check-cycles tests/lib/source_tree.py", scans="src/*", goals="programs"),
     dev("gen", "src/core/wire/* src/lib/net/network.h tools/gen-* tools/dissector.lua docs/wireshark/* docs/protocol.md "
-        "docs/reference/fault-codes.md", scans="src/*.def src/page/control/setting_defaults.js src/page/control/fault_table.js"),
+        "docs/reference/fault-codes.md", scans="src/*.def src/page/control/setting_defaults.js src/page/common/fault_table.js"),
     dev("man", f"{CODE} tools/gen-man docs/man/* docs/reference/configuration.md", goals="programs"),
     dev("docs", "*.md docs/* LICENSE tests/check-docs tests/check-openapi", scans="*", packages="docs"),
     dev("protocol", "tests/check-protocol", scans="*", packages="docs"),

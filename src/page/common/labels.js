@@ -36,7 +36,7 @@ const REJECTION_TEXTS = new Map([
  *   verdict?: {code: string, node: string, remedy?: string, cause?: string}}} PlacedDevice */
 
 /** @param {PlacedDevice | undefined} device */
-const isCutOff = (device) => ["network-cut-off", "relay-down"].includes(device?.verdict?.code ?? "");
+const isCutOff = (device) => CUT_OFF_FAULTS.includes(device?.verdict?.code ?? "");
 
 /**
  * "Switcher bar" for a screen whose switcher has failed as a whole; otherwise "".

@@ -1,5 +1,6 @@
 // fault_table.js - generated from src/core/wire/faults.def by "make gen".
 const SETTING_WARNINGS = ["rotate-failed", "no-osd", "fallback-failed", "settings-not-saved", "no-tv", "mode-unavailable", "volume-failed"];
+const CUT_OFF_FAULTS = ["relay-down", "network-cut-off"];
 const MODEL_WARNINGS = ["power-unsupported", "rotate-unsupported", "channel-unconfirmed"];
 /** @type {Map<string, {to: "log" | "files"} | {to: "field", text: string, field: string}>} */
 const FAULT_LINKS = new Map([
