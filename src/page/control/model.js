@@ -66,8 +66,8 @@ function handleScreen(screen, old) {
   if (screen.asked || screen.look === "nostream" || screen.tile) {
     wantBatch(PICTURE_WITHIN_MS);
   }
-  if (model.lists && !screen.no_tv && !old.no_tv && ["name", "room", "place", "kind"].every((member) => screen[member] === old[member])) {
-    const room = model.lists.rooms.find(({ name }) => name === screen.room);
+  const room = model.lists?.rooms.find(({ name }) => name === screen.room);
+  if (room && ["name", "room", "place", "kind", "no_tv"].every((member) => screen[member] === old[member])) {
     room.screens = Object.freeze(room.screens.map((other) => other === old ? screen : other));
   } else {
     model.lists = null;

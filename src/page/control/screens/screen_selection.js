@@ -32,19 +32,14 @@ const selectedScreens = () => [...selection.screens].map((id) => model.screens.g
  * A USB port that follows a screen or is part of a computer is switched with a screen, and needs no tile.
  * @param {ScreenView} screen
  */
-const hasTile = (screen) => !screen.no_tv && (isPicture(screen) || !(screen.follows || screen.desk_part));
+const hasTile = (screen) => isPicture(screen) || !(screen.follows || screen.desk_part);
 
 /**
  * The screens that sources and actions apply to. An account's only screen needs no selection.
  * @returns {ScreenView[]}
  */
 function targetScreens() {
-  const tiles = [];
-  for (const screen of model.screens.values()) {
-    if (hasTile(screen) && tiles.push(screen) > 1) {
-      break;
-    }
-  }
+  const tiles = screenList().filter(hasTile);
   return tiles.length === 1 ? tiles : selectedScreens();
 }
 
