@@ -13,6 +13,9 @@ return [...byId("salvo-buttons").children].map((e) => {
   const box = e.getBoundingClientRect(), overlap = (from, to) => Math.max(0, Math.min(box[to], bar[to]) - Math.max(box[from], bar[from]));
   return Math.round(100 * overlap("left", "right") * overlap("top", "bottom") / box.width / box.height);
 })"""
+ROWS_AND_CUTS = """const bar = byId("salvo-buttons");
+return [new Set([...bar.children].map((e) => e.offsetTop)).size,
+        [...bar.querySelectorAll(".cut")].filter((e) => e.scrollWidth > e.clientWidth).length]"""
 
 
 def test_every_preset_is_in_sight(lab: Lab) -> None:
@@ -32,5 +35,7 @@ def test_every_preset_is_in_sight(lab: Lab) -> None:
                     equal(shares, {100}, f"what is seen of {len(names)} presets at {size}")
                 else:
                     true(any(25 < share < 75 for share in shares), f"a half row shows that there are more at {size}")
+                if names == NAMES and size[0] >= 1280:
+                    equal(admin.run(ROWS_AND_CUTS), [1, 0], f"the rows and cut names of {len(names)} presets at {size}")
                 admin.audit(f"{len(names)} presets at {size}", axe=False, long_names=["Champions"])
         admin.find("Event 31")

@@ -1,6 +1,10 @@
 // preset_bar.js - the presets' buttons in the top bar.
 
 const FEW_PRESETS = 4; // with more, "Save as preset" shows only its icon
+const PRESET_WIDTH = 106; // px, at least
+const BESIDE_PRESETS_WIDTH = 830; // px for the sidebar, "Save as preset", the next run and the problem button
+
+const presetsNeedWholeBar = () => salvoList().length * PRESET_WIDTH > innerWidth - BESIDE_PRESETS_WIDTH;
 
 /** @typedef {{id: string, name: string, active?: boolean}} PresetButton */
 
@@ -25,6 +29,7 @@ function renderPresetBar(list) {
       make("span", "cut"),
     );
   list.classList.toggle("many", salvoList().length > FEW_PRESETS);
+  list.classList.toggle("whole-bar", presetsNeedWholeBar());
   setStyle(list, "--count", salvoList().length);
   setRows(
     list,
@@ -34,6 +39,7 @@ function renderPresetBar(list) {
     (/** @type {HTMLElement & {findBy: string}} */ element, /** @type {PresetButton} */ { id, name, active }) => {
       const isAsking = question.salvo === id;
       element.findBy = nameText(name);
+      setStyle(element, "--letters", name.length);
       element.classList.toggle("asking", isAsking);
       setCutName(element.lastElementChild, isAsking ? "Confirm" : element.findBy);
       setAttribute(element, "title", element.findBy);

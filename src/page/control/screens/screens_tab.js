@@ -91,7 +91,8 @@ const PHONE = matchMedia("(max-width: 700px)");
     setHidden(parts.present, !hasRole("staff") || laptopSources().length === 0);
     setUsable(parts.present, maySwitch() && !isPresenting());
     setParent(parts.present, NO_SOURCE_HEADING.matches ? parts.menu : parts.sourceHeading, null);
-    setParent(parts.nextRun, PHONE.matches ? parts.subtitle : NARROW.matches ? parts.filterRow : parts.tools, null);
+    const nextRunRow = NARROW.matches || presetsNeedWholeBar() ? parts.filterRow : parts.tools;
+    setParent(parts.nextRun, PHONE.matches ? parts.subtitle : nextRunRow, null);
   }
 
   function render() {
