@@ -25,6 +25,8 @@ class OwnPresentation {
   /** @type {{request: number, screens: string[]} | undefined} */
   #switched;
   #bar = createPresenterBar(() => this.end());
+  /** @type {Audience | undefined} */
+  #audience;
   #drawnAt = 0;
 
   /** @param {string} sourceId */
@@ -52,6 +54,7 @@ class OwnPresentation {
       onAnswer: (audience) => performance.now() - this.#drawnAt > OwnPresentation.DRAW_MS && this.#draw(audience),
       onQuality: (quality) => {
         this.#quality = quality;
+        this.#draw(this.#audience);
       },
       onEnd: (reason) => (reason ? this.#fail(reason) : this.end()),
     });
@@ -148,6 +151,7 @@ class OwnPresentation {
   #draw(audience) {
     const [heading, absent] = audienceTexts(audience, this.#source);
     const text = `${this.#capture.hasSound ? "With sound." : "No sound."} ${absent}`;
+    this.#audience = audience;
     this.#drawnAt = performance.now();
     this.#show({ heading, text, notice: QUALITY_NOTICES[this.#quality], action: "Stop" });
   }

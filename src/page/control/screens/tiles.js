@@ -54,6 +54,7 @@ function tileMarks(screens, state) {
   const desk = atDesk && deskWords(atDesk);
   const warning = state.severity === "amber" && (state.picture || state.label === "No source") && state.detail;
   const [{ tile }] = screens;
+  const pause = state.picture && !message && pauseOf(screens[0]);
   const note =
     !warning &&
     !message &&
@@ -63,7 +64,9 @@ function tileMarks(screens, state) {
   const marks = [
     { kind: "lock", icon: "locked", text: lock && nameText(lock.by) },
     { kind: "channel", text: !(warning && message) && currentChannelText(state.picture) },
-    { kind: "note", icon: "alert", text: note },
+    pause?.code === "no-presenter" && !warning
+      ? { kind: "note", icon: pause.icon, text: pause.label }
+      : { kind: "note", icon: "alert", text: note },
     { kind: "message", icon: "message", text: message && nameText(message.text) },
     {
       kind: screens.some(isUncontrolled) ? "warning mark-long" : "warning",
