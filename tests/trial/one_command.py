@@ -11,6 +11,7 @@ from case import equal, need_program, true
 from demo_run import Trial
 from file_source import X264, ffmpeg, solid
 from lab import Lab, command
+from presenter import Presenter, slide
 from venue import Person
 
 
@@ -24,7 +25,20 @@ def decode_qr_code(lab: Lab, output: str) -> str:
     return command(["zbarimg", "--quiet", "--raw", "--nodbus", picture]).strip()
 
 
-def test_a_tablet_shows_the_video_and_the_web_ui_switches_it_to_the_pdf(lab: Lab) -> None:
+def present(admin: Person, tablet: viewer.Viewer) -> None:
+    """Recorded video stands in for the picker, which a headless browser lacks."""
+    admin.press("Present")
+    admin.wait_text("dialog", "Will show on: Screen 1")
+    client = Client(admin.host, port=9765)
+    client.headers |= {"Origin": "http://127.0.0.1:9765",
+                       "Cookie": "; ".join("{name}={value}".format(**cookie) for cookie in admin.command("GET", "/cookie"))}
+    presenter = Presenter(client, "source-3").play(slide("lime"))
+    client.call("POST", "/switch", {"screens": ["screen-1"], "source": "source-3"})
+    tablet.wait_colour("lime")
+    presenter.stop()
+
+
+def test_a_tablet_shows_the_video_the_pdf_and_a_presentation(lab: Lab) -> None:
     laptop, folder = lab.host("laptop"), lab.dir / "My files"
     folder.mkdir()
     ffmpeg(f"{solid('red', 2)} {X264}", folder / "promo.mp4")
@@ -43,6 +57,7 @@ def test_a_tablet_shows_the_video_and_the_web_ui_switches_it_to_the_pdf(lab: Lab
         admin.press("#sources [data-source=source-2]")
         tablet.wait_colour("blue")
         admin.find("#sources [data-source=source-1] [data-preview=fresh]")
+        present(admin, tablet)
         equal(set(laptop.memberships()), {"224.0.0.1"}, "the groups on the laptop's network")
         equal(sorted(line.split()[3] for line in laptop.run(["ss", "-Hltn", "sport < 10000"]).splitlines()),
               ["0.0.0.0:9760", "127.0.0.1:9765"], "the ports")
