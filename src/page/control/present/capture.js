@@ -75,7 +75,7 @@ class Capture {
   #sound = new SoundPacker();
   #levels;
   #ticker = new Worker("ticker.js");
-  /** @type {(() => VideoFrame | null) | undefined} */
+  /** @type {(() => Promise<void>) | undefined} */
   #sample;
   /** @type {Uplink | undefined} */
   #uplink;
@@ -105,7 +105,7 @@ class Capture {
     if (CAN_READ_TRACKS) {
       readTrack(video, 1, this.#handleFrame.bind(this)).catch(fail);
     } else {
-      this.#sample = trackSampler(video);
+      this.#sample = trackSampler(video, this.#handleFrame.bind(this));
     }
     if (audio) {
       readTrack(audio, Capture.SOUND_BLOCKS_MAX, this.#handleSound.bind(this)).catch(fail);
@@ -218,7 +218,8 @@ class Capture {
     }
   }
 
-  #tick() {
+  async #tick() {
+    await this.#sample?.().catch((error) => this.#fail(error));
     this.#ticker.postMessage(Capture.TICK_MS);
     this.#step();
     if (this.#state === "sending") {
@@ -265,9 +266,6 @@ class Capture {
       return;
     }
     try {
-      if (this.#sample) {
-        this.#picture.replaceFrame(this.#sample(), now);
-      }
       this.#picture.encode(now, this.#levels.level);
     } catch (error) {
       this.#fail(/** @type {Error} */ (error));

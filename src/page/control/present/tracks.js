@@ -30,16 +30,35 @@ async function readTrack(track, maxBufferSize, onItem) {
 }
 
 /**
- * For browsers that cannot read a track, and so do not report when the picture changes.
+ * For browsers that cannot read a track. They do not report when the picture changes, so this compares it.
  * @param {MediaStreamTrack} track
- * @returns {() => VideoFrame | null} takes the current picture, if there is one
+ * @param {(frame: VideoFrame, timeMs: number) => void} onFrame as for readTrack()
+ * @returns {() => Promise<void>} looks at the picture once
  */
-function trackSampler(track) {
+function trackSampler(track, onFrame) {
   const video = document.createElement("video");
   video.muted = true;
   video.srcObject = new MediaStream([track]);
   video.play().catch(() => {}); // The capture reports that no picture arrives.
-  return () => (video.readyState >= video.HAVE_CURRENT_DATA ? new VideoFrame(video, { timestamp: 0 }) : null);
+  let [previous, pixels] = [new Int32Array(), new Int32Array()];
+  return async () => {
+    if (video.readyState < video.HAVE_CURRENT_DATA) {
+      return;
+    }
+    const frame = new VideoFrame(video, { timestamp: 0 });
+    const length = Math.ceil(frame.allocationSize() / pixels.BYTES_PER_ELEMENT);
+    [previous, pixels] = [pixels, previous.length === length ? previous : new Int32Array(length)];
+    await frame.copyTo(pixels);
+    let same = 0;
+    while (same < length && pixels[same] === previous[same]) {
+      same++;
+    }
+    if (same < Math.max(length, previous.length)) {
+      onFrame(frame, performance.now());
+    } else {
+      frame.close();
+    }
+  };
 }
 
 /**
