@@ -41,10 +41,11 @@ class Browser:
     """One window of one browser with an empty profile. Chromium's headless shell has the same engine and needs half
     the processor time, but only the full browser hides a tab."""
 
+    flags = FLAGS
     omitted_flags = ()  # of those that chromedriver adds
     logs_requests = True
 
-    def __init__(self, lab, host, width=1280, height=900, is_full=False):
+    def __init__(self, lab, host, width=1280, height=900, is_full=False, env=None):
         binary = "chromium" if is_full else "chromium-headless-shell"
         for program in (binary, "chromedriver"):
             case.need_program(program)
@@ -52,7 +53,7 @@ class Browser:
         self.profile = lab.dir / f"profile-{len(lab.processes)}"
         self.driver = host.spawn(f"chromedriver-{len(lab.processes)}",
                                  ["chromedriver", "--port=0", "--log-level=WARNING"],
-                                 {"HOME": str(lab.dir)})
+                                 {"HOME": str(lab.dir), **(env or {})})
         port = self.driver.wait_until("chromedriver listens", lambda: re.search(
             r"started successfully on port (\d+)", self.driver.log()), explain=self.driver.log)
         self.port = int(port[1])
@@ -63,7 +64,7 @@ class Browser:
             "goog:loggingPrefs": {"browser": "ALL", "performance": "ALL"},
             "goog:chromeOptions": {
                 "binary": shutil.which(binary),
-                "args": [*FLAGS, f"--user-data-dir={self.profile}", f"--window-size={width},{height}"],
+                "args": [*self.flags, f"--user-data-dir={self.profile}", f"--window-size={width},{height}"],
                 "excludeSwitches": self.omitted_flags,
                 "perfLoggingPrefs": {"enableNetwork": self.logs_requests, "enablePage": False}}}}})["sessionId"]
         self.devtools("Emulation.setLocaleOverride", locale="en-GB")  # for 24-hour times

@@ -25,6 +25,12 @@ WIDTH, HEIGHT = 640, 360
 PNG_FORMAT_RGB = 2
 
 
+def start_display(host, width, height, *options):
+    """Starts an X server, and returns its DISPLAY."""
+    server = host.spawn(f"Xvfb-{host.name}", ["Xvfb", "-displayfd", 1, "-ac", "-nolisten", "tcp", "-screen", 0, f"{width}x{height}x24", *options])
+    return ":" + server.wait_until("the X server", lambda: re.search(r"^\d+$", server.log(), re.MULTILINE))[0]
+
+
 class PngImage(ctypes.Structure):
     """libpng's png_image."""
 
@@ -122,20 +128,23 @@ FIREFOX_PREFERENCES = {
 class Firefox(Viewer):
     """Debian has no geckodriver, so this translates the commands to Firefox's own protocol, Marionette."""
 
-    def __init__(self, lab, host):
+    flags = ("--headless",)
+    preferences = FIREFOX_PREFERENCES
+
+    def __init__(self, lab, host, env=None):
         case.need_program("firefox-esr")
         self.host = host
         profile = lab.dir / f"firefox-{len(lab.processes)}"
         profile.mkdir()
-        (profile / "user.js").write_text("".join(f'user_pref("{name}", {json.dumps(value)});\n' for name, value in FIREFOX_PREFERENCES.items()))
-        self.driver = host.spawn(profile.name, ["firefox-esr", "--headless", "--marionette", "--no-remote", "--profile", profile],
-                                 {"HOME": str(profile), "MOZ_HEADLESS_WIDTH": str(WIDTH), "MOZ_HEADLESS_HEIGHT": str(HEIGHT)})
+        (profile / "user.js").write_text("".join(f'user_pref("{name}", {json.dumps(value)});\n' for name, value in self.preferences.items()))
+        self.driver = host.spawn(profile.name, ["firefox-esr", *self.flags, "--marionette", "--no-remote", "--profile", profile],
+                                 {"HOME": str(profile), "MOZ_HEADLESS_WIDTH": str(WIDTH), "MOZ_HEADLESS_HEIGHT": str(HEIGHT), **(env or {})})
         port_file = profile / "MarionetteActivePort"
         port = self.driver.wait_until("Firefox listens", lambda: port_file.exists() and port_file.read_text(), browser.COMMAND_LIMIT_S)
         with host.entered(), socket.create_connection(("127.0.0.1", int(port)), browser.COMMAND_LIMIT_S) as connection:
             self.connection = connection.makefile("rwb")
         self.receive()
-        self.call("WebDriver:NewSession")
+        self.call("WebDriver:NewSession", acceptInsecureCerts=True)
         self.size(WIDTH, HEIGHT)
 
     def close(self):
@@ -177,10 +186,8 @@ class WebKit(Viewer):
         for program in ("WebKitWebDriver", "Xvfb"):
             case.need_program(program)
         self.host, self.connection, self.session = host, None, None
-        server = host.spawn(f"Xvfb-{host.name}", ["Xvfb", "-displayfd", 1, "-ac", "-nolisten", "tcp", "-screen", 0, "800x600x24"])
-        display = server.wait_until("the X server", lambda: re.search(r"^\d+$", server.log(), re.MULTILINE))[0]
         self.driver = host.spawn(f"webkit-{host.name}", ["WebKitWebDriver", f"--port={self.port}"], {
-            "DISPLAY": f":{display}", "HOME": str(lab.dir), "DBUS_SESSION_BUS_ADDRESS": "disabled:", "NO_AT_BRIDGE": "1",
+            "DISPLAY": start_display(host, 800, 600), "HOME": str(lab.dir), "DBUS_SESSION_BUS_ADDRESS": "disabled:", "NO_AT_BRIDGE": "1",
             "WEBKIT_DISABLE_COMPOSITING_MODE": "1"})
         self.driver.wait_until("WebKitWebDriver listens", lambda: host.run(["ss", "-Hltn", f"sport = {self.port}"]))
         self.session = self.command("POST", "", {"capabilities": {"alwaysMatch": {"proxy": {"proxyType": "direct"}}}})["sessionId"]

@@ -4,6 +4,7 @@ import ssl
 
 import api
 import case
+import sound_card
 from control import Control
 from file_source import ffmpeg
 from gateway import Gateway
@@ -13,6 +14,12 @@ from presenter import Presenter
 from screen import PORT, Screen, make_displays_private, need_everything
 
 LAPTOP_GROUP, MENU_GROUP = "239.10.4.1", "239.10.4.2"
+
+
+class ScreenWithSound(Screen):
+    def start(self):
+        self.env |= sound_card.install_card(self.host)
+        super().start()
 
 
 class Meeting:
@@ -39,9 +46,9 @@ class Meeting:
         return case.encoder(self.lab, name, self.host, name=name.title(), media={"group": group, "port": PORT},
                             driver={"type": "igmp", "interface": "eth0", **members})
 
-    def add_player(self, name="tv", shows="laptop", fallback=None, size=Screen.size, **options):
+    def add_player(self, name="tv", shows="laptop", fallback=None, size=Screen.size, has_sound=False, **options):
         """Returns a Screen, with its `agent`."""
-        screen = type("Tv", (Screen,), {"name": name, "node": name, "size": size})(self.lab, has_agent=True, **options)
+        screen = type("Tv", (ScreenWithSound if has_sound else Screen,), {"name": name, "node": name, "size": size})(self.lab, has_agent=True, **options)
         screen.agent = case.decoder(self.lab, name, screen.host, driver={"type": "igmp", "interface": "eth0", "player": "screen"})
         self.set_up(name, shows, fallback)
         return screen
