@@ -139,6 +139,8 @@ class Firefox(Laptop, viewer.Firefox):
         self.size(*size)
         self.open_tabs()
 
+    size_slides = viewer.Firefox.size
+
     def click(self, selector):
         element = self.call("WebDriver:FindElement", using="css selector", value=selector)
         self.call("WebDriver:ElementClick", id=element[browser.ELEMENT])
