@@ -127,7 +127,7 @@ gateway-test: ## test: test browser screens in Chromium, Firefox and WebKitGTK; 
 
 present-test: ## test: test presenting from a browser, on a player and a browser screen
 	$(Q)tools/deps present-test $(if $(TESTS),,gateway-long)
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(addprefix $(BUILD)/yoke-,player.so encoder gateway)
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(addprefix $(BUILD)/yoke-,player.so encoder gateway) $(BUILD)/tests/sound_card.so
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/present/run $(TESTS)
 
 try-test: ## test: test make try, with Chromium as the tablet

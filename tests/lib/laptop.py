@@ -28,7 +28,7 @@ BEAT_S = 2
 
 def make_film(path, seconds=30):
     """A moving 360p picture with a steady tone. Every BEAT_S, it beeps, and its red centre flashes white."""
-    box = "drawbox=280:100:80:160:t=fill"
+    box = "drawbox=280:0:80:360:t=fill"
     beat = ffmpeg(f"""-f lavfi -i "testsrc2=s=640x360:r=30:d={BEAT_S},{box}:c=red,{box}:c=white:enable='between(n,30,38)'"
                       -preset ultrafast""", path.with_suffix(".beat.mp4"))
     return ffmpeg(f"""-stream_loop -1 -i {beat}

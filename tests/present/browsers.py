@@ -152,15 +152,16 @@ def test_thinned_sound_keeps_its_pitch_and_has_no_clicks(lab):
         errors = anna.run("""const tone = (seconds) => Math.sin(2 * Math.PI * 200 * seconds) / 2;
             return SENDING_LEVELS.filter(({ sound }) => sound).map(({ sound }) => {
               const packer = new SoundPacker();
-              let error = 0;
+              let [error, start] = [0, 0];
               for (let block = 0; block < 50; block++) {
                 const data = Float32Array.from({ length: 882 }, (_, at) => tone(block / 100 + (at >> 1) / 44100));
                 const audio = new AudioData({ format: "f32", sampleRate: 44100, numberOfFrames: 441, numberOfChannels: 2, timestamp: 0, data });
-                const record = new DataView(packer.pack(audio, 10 * block + block % 7, sound).bytes.buffer);
-                const [channels, rate, start] = [record.getUint16(2), record.getUint32(4), Number(record.getBigUint64(12)) / 1e6];
+                const record = new DataView(packer.pack(audio, 10 * block, sound).bytes.buffer);
+                const [channels, rate] = [record.getUint16(2), record.getUint32(4)];
                 new Int16Array(record.buffer, 20).forEach((sample, at) => {
                   error = Math.max(error, Math.abs(sample / 32767 - tone(start + Math.floor(at / channels) / rate)));
                 });
+                start += record.getUint32(8) / 2 / channels / rate;
               }
               return error;
             })""")

@@ -249,6 +249,8 @@ class Capture {
     } else if (this.#state === "starting" || this.#state === "sending") {
       if (pausedMs > Capture.SILENCE_LIMIT_MS) {
         this.#end("This computer was asleep or not responding. Present again to continue.");
+      } else if (waitedMs > Capture.SILENCE_LIMIT_MS && this.#uplink.backlogMs(performance.now()) === 0) {
+        this.#fail(new Error("its encoder has stalled"));
       } else if (waitedMs > Capture.SILENCE_LIMIT_MS) {
         this.#loseServer();
       } else {

@@ -35,7 +35,7 @@ function encoderConfig(codec, size, level) {
  */
 async function returnsTestFrame(codec) {
   const START_LIMIT_MS = 20000;
-  const FRAME_LIMIT_MS = 1000;
+  const frameLimitMs = codec === VIDEO_CODECS.at(-1) ? START_LIMIT_MS : 1000; // Load must not rule out the last one.
   const [width, height] = [640, 360];
   let onOutput = () => {};
   const encoder = new VideoEncoder({ output: () => onOutput(), error: () => {} });
@@ -58,7 +58,7 @@ async function returnsTestFrame(codec) {
       onOutput = () => resolve(true);
     });
     encode(1e6);
-    return await Promise.race([output, expiry(FRAME_LIMIT_MS)]);
+    return await Promise.race([output, expiry(frameLimitMs)]);
   } catch {
     return false;
   } finally {

@@ -20,19 +20,22 @@ class LevelChooser {
   // Shares of a period during which frames were skipped:
   static TIGHT_SHARE = 0.25;
   static JAMMED_SHARE = 0.6;
-  static HOLD_MS = 4000; // after a tight period, before the level may rise
-  static PROBE_MS = 20000; // Small requests understate a link. After this long without a backlog, the level rises anyway.
-  static LATE_PROBE_MS = 60000; // the same, if there were only brief backlogs
+  // After a tight period, the level rises only after a hold, which doubles whenever a rise does not last.
+  static HOLD_MIN_MS = 4000;
+  static HOLD_MAX_MS = 32000;
+  static LASTING_MS = 10000;
+  static TRIAL_HOLDS = 8; // Small requests understate a link, so after this many holds it rises without evidence.
   static WARNING_MS = 10000; // how long a warning outlasts its cause
   static FIRST_SLOW_INDEX = 2;
 
   #hasSound;
   #index = 0;
+  #holdMs = LevelChooser.HOLD_MIN_MS;
   #period = LevelChooser.#emptyPeriod();
   // Times count from the start of the presentation.
   #now = 0;
   #loweredAt = 0;
-  #backlogAt = 0;
+  #raisedAt = 0;
   #warnedAt = 0;
   /** @type {SendingQuality} */
   quality = "good";
@@ -68,7 +71,6 @@ class LevelChooser {
     // What was queued at a higher level does not count against this one.
     if (backlogMs > BACKLOG_MAX_MS && backlogMs < this.#now - this.#loweredAt) {
       this.#period.backlogMs += ms;
-      this.#backlogAt = this.#now;
     }
     if (this.#period.ms >= LevelChooser.PERIOD_MS) {
       this.#chooseLevel();
@@ -91,22 +93,35 @@ class LevelChooser {
 
   #chooseLevel() {
     const share = this.#period.backlogMs / this.#period.ms;
-    const last = SENDING_LEVELS.length - 1; // It has no sound, so it is used only if the level above it jams.
-    if (share > LevelChooser.JAMMED_SHARE) {
-      this.#index =
-        this.#index >= last - 1 ? last : Math.max(this.#index + 1, Math.min(this.#fittingIndex(0.9), last - 1));
-      this.#loweredAt = this.#now;
-    } else if (share > LevelChooser.TIGHT_SHARE) {
-      this.#index += this.#index < last - 1 ? 1 : 0;
-      this.#loweredAt = this.#now;
-    } else if (
-      this.#now - this.#backlogAt >= LevelChooser.PROBE_MS ||
-      this.#now - this.#loweredAt >= LevelChooser.LATE_PROBE_MS
-    ) {
-      this.#index = Math.max(this.#index - 1, 0);
-    } else if (this.#now - this.#loweredAt >= LevelChooser.HOLD_MS) {
-      this.#index = Math.min(this.#index, this.#fittingIndex(0.6));
+    const calmMs = this.#now - this.#loweredAt;
+    if (share > LevelChooser.TIGHT_SHARE) {
+      this.#lower(share > LevelChooser.JAMMED_SHARE);
+    } else if (calmMs >= this.#holdMs) {
+      const index =
+        calmMs >= LevelChooser.TRIAL_HOLDS * this.#holdMs ? Math.max(this.#index - 1, 0) : this.#fittingIndex(0.6);
+      if (index < this.#index) {
+        this.#index = index;
+        this.#raisedAt = this.#now;
+      }
     }
+  }
+
+  /**
+   * The last level has no sound, so it is used only if the one above it jams.
+   * @param {boolean} isJammed
+   */
+  #lower(isJammed) {
+    const last = SENDING_LEVELS.length - 1;
+    if (this.#index < last - 1) {
+      this.#index = Math.min(Math.max(this.#index + 1, isJammed ? this.#fittingIndex(0.9) : 0), last - 1);
+    } else if (isJammed) {
+      this.#index = last;
+    }
+    if (this.#raisedAt > this.#loweredAt) {
+      const hasLasted = this.#now - this.#raisedAt > LevelChooser.LASTING_MS;
+      this.#holdMs = hasLasted ? LevelChooser.HOLD_MIN_MS : Math.min(2 * this.#holdMs, LevelChooser.HOLD_MAX_MS);
+    }
+    this.#loweredAt = this.#now;
   }
 
   #chooseQuality() {

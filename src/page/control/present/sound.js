@@ -1,9 +1,6 @@
 // sound.js - turns captured sound into PCM records. Unlike compressed sound, they can be thinned or dropped at any point.
 
 class SoundPacker {
-  static JITTER_MS = 40; // Within this, a block continues the previous one.
-
-  #endMs = -Infinity;
   /** @type {number[][]} for each channel, the samples that did not fill a group */
   #rest = [[], []];
 
@@ -30,11 +27,9 @@ class SoundPacker {
     const count = Math.floor(left.length / group);
     this.#rest = [left, right].map((samples) => [...samples.subarray(count * group)]);
 
-    const startMs = Math.abs(timeMs - this.#endMs) < SoundPacker.JITTER_MS ? this.#endMs : timeMs;
-    this.#endMs = startMs + (count * 1000) / rate;
     const planes = channels === 2 ? [left, right] : [left.map((sample, at) => (sample + right[at]) / 2)];
     return mediaRecord(
-      { type: RECORD_TYPE.sound, detail: channels, rate, size: 2 * channels * count, timeMs: startMs },
+      { type: RECORD_TYPE.sound, detail: channels, rate, size: 2 * channels * count, timeMs },
       (payload) => {
         planes.forEach((samples, channel) => {
           for (let index = 0; index < count; index++) {
