@@ -50,6 +50,12 @@ bench-gateway: gateway encoder preview ## benchmark: measure browser screens [ON
 	$(Q)tools/deps gateway-test gateway-long try
 	$(Q)BUILD=$(BUILD) bench/gateway --rounds $(ROUNDS) $(addprefix --minutes ,$(MINUTES)) $(ONLY)
 
+.PHONY: bench-present
+bench-present: screen encoder ## benchmark: measure presenting from Chromium [ONLY="slide film weak gone long" MINUTES=30]
+	$(Q)tools/deps present-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/sound_card.so
+	$(Q)BUILD=$(BUILD) bench/present --rounds $(ROUNDS) $(addprefix --minutes ,$(MINUTES)) $(ONLY)
+
 bench-network: encoder ## benchmark: compare the CPU time of RTSP, SRT and HLS relaying with ffmpeg
 	$(Q)tools/deps screen-test
 	$(Q)BUILD=$(BUILD) bench/network

@@ -94,6 +94,9 @@ class Laptop(viewer.Viewer):
         self.show_tab(self.slides_tab)
         self.run("window.play(...arguments)", film.as_uri(), percent)
 
+    def size_slides(self, width, height):
+        self.size(width, height)
+
     def limit_upload(self, kbits):
         """None removes the limit."""
         queue = ["tbf", "rate", f"{kbits}kbit", "burst", "4k", "latency", "100ms"] if kbits else ["pfifo"]
@@ -138,8 +141,6 @@ class Firefox(Laptop, viewer.Firefox):
         super().__init__(lab, host, self.start_monitor(lab, host, size))
         self.size(*size)
         self.open_tabs()
-
-    size_slides = viewer.Firefox.size
 
     def click(self, selector):
         element = self.call("WebDriver:FindElement", using="css selector", value=selector)
