@@ -153,6 +153,20 @@ def test_rooms_and_locks_decide_who_presents(lab):
     talk.wait_end("stopped")
 
 
+def test_a_screen_that_cannot_take_part_gets_its_reason(lab):
+    site = Site(lab)
+    site.crowd.add("sealed", "producer", "Sealed", media={"group": "239.10.4.1", "port": 5004, "seal": "1" * 40})
+    site.crowd.add("plain", "producer", "Plain", media={"group": "239.10.4.2", "port": 5004})
+    site.crowd.add("receiver", "consumer", "Receiver", decodes=["channel"])
+    site.crowd.add("tablet", "consumer", "Tablet", decodes=["stream", "browser"])
+    site.control.wait_heard(*site.crowd.nodes)
+    for source, screen, reason in (("plain", "receiver", "only Just Add Power transmitters"), ("sealed", "tablet", "an encrypted source")):
+        with connect_encoder(site.control, source.encode()):
+            wait_for("the encoder's connection", lambda source=source: site.control.devices()[source].get("laptop"))
+            refusal = site.control.call("POST", f"/sources/{source}/presentation", {"screens": [screen], "dry": True}, None)
+        true(refusal.get("error") == "cannot-decode" and reason in refusal["text"] and refusal["results"][0]["screen"] == screen, refusal)
+
+
 def test_a_presentation_ends_with_the_presenters_rights(lab):
     site = Site(lab)
     token = api.token(site.control, "guests", "staff", ["Bar"])

@@ -12,6 +12,7 @@
 #include <stdint.h>
 #include <sys/un.h>
 
+#define YK_PRESENTING_VARIABLE "YOKE_PRESENT_SOCKET"
 /* Without a video frame for this long, the encoder ends a presentation. */
 #define YK_PRESENTING_SILENCE_S 5
 
@@ -38,5 +39,5 @@ struct yk_presenting_message {
     uint32_t presentation; /* the server's number for it */
 };
 
-/* The host's socket, or the one that YOKE_PRESENT_SOCKET names. False if that is too long. */
+/* The host's socket, or the one that the variable names. False if that is too long. */
 bool yk_presenting_address(struct sockaddr_un *address);

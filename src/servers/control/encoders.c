@@ -335,7 +335,7 @@ static int open_listener(struct yk_encoders *encoders)
 
 void yk_encoders_open(struct yk_encoders *encoders, struct yk_surfaces *surfaces)
 {
-    const char *own_path = getenv("YOKE_PRESENT_SOCKET");
+    const char *own_path = getenv(YK_PRESENTING_VARIABLE);
 
     if (yk_local_private_socket() != NULL && (own_path == NULL || own_path[0] == 0)) {
         return;

@@ -25,7 +25,7 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
     connector = yk_connector_start(source->settings->node_id);
     if (connector < 0) {
         return yk_fail(failure, YK_FAULT_PROCESS_FAILED,
-                       "check memory, the process limit and YOKE_PRESENT_SOCKET",
+                       "check memory, the process limit and " YK_PRESENTING_VARIABLE,
                        "cannot start yoke-connect: %s", strerror(errno));
     }
     yk_source_confine(YK_SANDBOX_ENCODER, (const char *const[]){NULL});

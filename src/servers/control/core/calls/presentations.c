@@ -11,7 +11,7 @@
 static const struct {
     const char *reason, *cause, *remedy;
 } ends[] = {
-    [YK_ENDED_STOPPED] = {"stopped", "the presentation was stopped", "the log shows by whom"},
+    [YK_ENDED_STOPPED] = {"stopped", "the presentation was stopped", "an admin can see by whom"},
     [YK_ENDED_SERVER_STOPPED] = {"stopped", "the control server was stopped",
                                  "present again when it is back"},
     [YK_ENDED_SIGNED_OUT] = {"signed-out", "the presenter was signed out",
