@@ -6,6 +6,7 @@ import threading
 
 from case import equal
 from content import take_shot
+from fake_laptop import connect_encoder
 from lab import Lab, wait_for
 from venue import Person, Venue
 
@@ -39,9 +40,8 @@ class Office(Venue):
     def add_laptop(self, source: str) -> None:
         self.crowd.add(source, "producer", source.capitalize(), warnings=["no-presenter"])
         self.control.wait_heard(source)
-        link = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        link.connect(str(self.control.host.root / "run/yoke-control/present.sock"))
-        link.send(source.encode())
+        link = connect_encoder(self.control, source.encode())
+        link.settimeout(None)
         threading.Thread(target=discard_presentations, args=[link], daemon=True).start()
         wait_for("the encoder's connection", lambda: self.control.devices()[source]["laptop"]["ready"])
 
@@ -88,6 +88,11 @@ def test_the_presenter_knows_the_screens_before_and_while_presenting(lab: Lab) -
         anna.press("Cancel")
 
         office.control.switch(["lobby-tv"], "news")
+        office.control.call("PUT", "/locks", {"screens": ["board-left"], "minutes": 5})
+        ask(anna, "room:Board", says="Cannot present Board Left: locked by root")
+        equal("Right" in anna.text("dialog"), False, "the screen without a lock is named")
+        anna.press("Done")
+        office.control.call("DELETE", "/locks/board-left")
         anna.switch("laptop", "board-right", answer="Switched, but nobody is presenting")
         anna.wait_text("[data-screen=board-right]", "Nobody presenting")
         look(anna, "idle")

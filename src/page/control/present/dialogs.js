@@ -32,6 +32,14 @@ async function chooseLaptop(sources, selected) {
   return (await Promise.all(checks)).sort((a, b) => a.reach - b.reach)[0];
 }
 
+/**
+ * The answer's own text names only one screen, by its ID.
+ * @param {{text: string, results?: {screen: string}[]}} answer
+ * @returns {string[]}
+ */
+const refusalSentences = ({ text, results }) =>
+  (results ? linesText(results.filter(refusalText), refusalText).split("\n") : [text]).map(sentence);
+
 /** @param {SiteSource} source */
 function askToStopPresentation({ id, laptop }) {
   const text = `${nameText(laptop.presenter)} is presenting on ${sourceName(id)}. Stopping removes the picture from every screen.`;
@@ -88,7 +96,10 @@ async function askToPresent(screens, source, onStart) {
   if (choice?.answer.error === "in-use" && choice.source.laptop.presenter) {
     askToStopPresentation(choice.source);
   } else if (obstacle || choice?.answer.error) {
-    openDialog("Cannot present", [make("p", "", obstacle ?? sentence(choice.answer.text))]);
+    openDialog(
+      "Cannot present",
+      (obstacle ? [obstacle] : refusalSentences(choice.answer)).map((text) => make("p", "", text)),
+    );
   } else if (choice?.reach > 0) {
     offerPicker(choice.source.id, idsOf(screens), choice.answer, onStart);
   } else {
