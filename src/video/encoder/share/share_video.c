@@ -7,6 +7,8 @@
 
 #define SIDE_MIN 16
 #define KEYFRAME_PERIOD_US (YK_KEYFRAME_PERIOD_S * (int64_t)AV_TIME_BASE)
+/* A screen that is playing accepts a new audio track after a second, but only at a keyframe. */
+#define AUDIO_KEYFRAME_US 1300000
 #define VP8_KEYFRAME_HEADER 10 /* bytes; RFC 6386, section 9.1 */
 #define VP8_SIDE_MASK 0x3fff
 
@@ -66,7 +68,12 @@ static enum yk_presenting_event copy_h264(struct yk_share_video *video, enum AVC
         return result;
     }
     if ((packet->flags & AV_PKT_FLAG_KEY) != 0) {
-        video->keyframe_due = packet->pts + KEYFRAME_PERIOD_US;
+        if (!video->has_started && video->format.has_audio) {
+            video->audio_keyframe_due = packet->pts + AUDIO_KEYFRAME_US;
+        }
+        video->keyframe_due = packet->pts < video->audio_keyframe_due
+                                  ? video->audio_keyframe_due
+                                  : packet->pts + KEYFRAME_PERIOD_US;
         if (yk_bitstream_relabel(packet, matrix) < 0) {
             return YK_PRESENTING_BAD_VIDEO;
         }

@@ -15,7 +15,7 @@ struct yk_share_video {
     enum yk_share_type codec; /* 0 before the first record */
     AVPacket *packet;
     struct yk_bitstream *bitstream; /* of H.264 */
-    int64_t keyframe_due;
+    int64_t keyframe_due, audio_keyframe_due;
     AVCodecContext *decoder; /* of VP8 */
     AVFrame *frame;          /* the newest decoded one, until it is sent */
 };
