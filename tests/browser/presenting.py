@@ -84,7 +84,7 @@ def test_the_presenter_knows_the_screens_before_and_while_presenting(lab: Lab) -
         anna.press("Done")
         office.add_laptop("spare")
         anna.find("Spare")
-        ask(anna, "board-left", says="Present on Spare")
+        ask(anna, "board-left", says="Present via Spare")
         anna.press("Cancel")
 
         office.control.switch(["lobby-tv"], "news")
@@ -96,7 +96,7 @@ def test_the_presenter_knows_the_screens_before_and_while_presenting(lab: Lab) -
         anna.switch("laptop", "board-right", answer="Switched, but nobody is presenting")
         anna.wait_text("[data-screen=board-right]", "Nobody presenting")
         look(anna, "idle")
-        ask(anna, "room:Board", says="Present on Laptop Will show on: All of Board.")
+        ask(anna, "room:Board", says="Present via Laptop Will show on: All of Board.")
         look(anna, "dialog")
         anna.run(PICKER, True)
         anna.press(CHOOSE)
@@ -162,7 +162,7 @@ def test_every_ending_switches_back(lab: Lab) -> None:
         office.wait_board(None, "news", "sport")
 
 
-def test_a_phone_cannot_present_but_stops_a_presentation(lab: Lab) -> None:
+def test_a_phone_only_stops_a_presentation_and_a_laptop_takes_over(lab: Lab) -> None:
     office = Office(lab)
     office.add_laptop("laptop")
     with office.page(size=DESKTOP) as anna, office.page("Ben", "staff", size=PHONE) as ben:
@@ -178,3 +178,17 @@ def test_a_phone_cannot_present_but_stops_a_presentation(lab: Lab) -> None:
         ben.press(".form-dialog .danger")
         anna.wait_text("#presenting", "Presentation ended")
         office.wait_board(None, "news", "news")
+
+        anna.press("#presenting button")
+        present(anna, "board-left")
+        equal(anna.run("return dispatchEvent(new Event('beforeunload', {cancelable: true}))"), False, "a reload without a question")
+        ben.resize(DESKTOP)
+        ben.run(PICKER, False)
+        ben.keys("Escape")
+        ben.wait_text("[data-screen=board-left]", "Laptop")
+        ask(ben, says="Anna is presenting")
+        ben.press(".form-dialog .danger")
+        office.wait_board(None, "news", "news")
+        ben.wait_text("[data-screen=board-left]", "News")
+        ben.press(CHOOSE)
+        office.wait_board("Ben", "laptop", "news")

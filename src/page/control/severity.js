@@ -12,7 +12,7 @@ const SOURCE_PAUSES = [
     code: "no-presenter",
     label: "Nobody presenting",
     summary: "without presenter",
-    cause: "nobody is presenting",
+    cause: "nobody is presenting. To start, press Present on a laptop",
     icon: "laptop",
   },
 ];

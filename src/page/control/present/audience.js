@@ -51,8 +51,9 @@ function audienceTexts(audience, sourceId) {
     showing.length > 0
       ? "Presenting on " + screensText(showing)
       : `Presenting, but no screen ${others && "here "}shows it`;
+  const hint = showing.length > 0 ? "" : `To show it, switch a screen to ${sourceName(sourceId)}.`;
   return [
     heading + (others && `; also sent to ${others}`),
-    absent.length > 0 ? `Not showing: ${absentScreensText(absent)}.` : "",
+    absent.length > 0 ? `Not showing: ${absentScreensText(absent)}.` : hint,
   ];
 }

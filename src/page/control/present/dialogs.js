@@ -40,16 +40,20 @@ async function chooseLaptop(sources, selected) {
 const refusalSentences = ({ text, results }) =>
   (results ? linesText(results.filter(refusalText), refusalText).split("\n") : [text]).map(sentence);
 
-/** @param {SiteSource} source */
-function askToStopPresentation({ id, laptop }) {
+/**
+ * @param {SiteSource} source
+ * @param {() => void} [onStopped]
+ */
+function askToStopPresentation({ id, laptop }, onStopped) {
+  const stop = async () => {
+    const answer = await api("DELETE", presentationPath(id));
+    if (!answer.error) {
+      onStopped?.();
+    }
+    return answer;
+  };
   const text = `${nameText(laptop.presenter)} is presenting on ${sourceName(id)}. Stopping removes the picture from every screen.`;
-  openDialog(
-    "Stop this presentation?",
-    [make("p", "", text)],
-    "Stop presentation",
-    () => api("DELETE", presentationPath(id)),
-    "danger",
-  );
+  openDialog("Stop this presentation?", [make("p", "", text)], "Stop presentation", stop, "danger");
 }
 
 /**
@@ -69,7 +73,7 @@ function offerPicker(sourceId, selected, audience, onStart) {
     ...expectedAudienceTexts(audience, selected).map((text) => make("p", "", text)),
     make("p", "quiet", sound),
   ];
-  const dialog = openDialog("Present on " + sourceName(sourceId), parts, "Choose what to share", async () => {
+  const dialog = openDialog("Present via " + sourceName(sourceId), parts, "Choose what to share", async () => {
     presentation = new OwnPresentation(sourceId);
     const answer = await presentation.start(selected);
     if (presentation.state === "running") {
@@ -94,7 +98,9 @@ async function askToPresent(screens, source, onStart) {
   }
   unsay();
   if (choice?.answer.error === "in-use" && choice.source.laptop.presenter) {
-    askToStopPresentation(choice.source);
+    // The stopped page switches its screens back, so they count as selected.
+    const taken = screens.length > 0 ? screens : screenList().filter(({ shows }) => shows === choice.source.id);
+    askToStopPresentation(choice.source, () => obstacle ?? askToPresent(taken, choice.source, onStart));
   } else if (obstacle || choice?.answer.error) {
     openDialog(
       "Cannot present",

@@ -165,3 +165,5 @@ class OwnPresentation {
 }
 
 const isPresenting = () => frame.activity instanceof OwnPresentation && frame.activity.state !== "ended";
+
+addEventListener("beforeunload", (event) => isPresenting() && event.preventDefault());
