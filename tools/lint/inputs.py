@@ -12,7 +12,8 @@ INCLUDE_PATH = ["src", *(f"src/{group}" for group in source_tree.GROUPS), "tests
 SYSTEM_INCLUDE_PATH = ["/usr/local/include", *glob.glob("/usr/include/*-linux-*"), "/usr/include"]
 INCLUDE = re.compile(r'^\s*#\s*include(?:_next)?\s*["<]([^">]+)', re.MULTILINE)
 # Folders that scripts add to sys.path.
-PYTHON_PATH = ["tests/lib", "tests/browser", "tests/lab", "tests/netns", "tests/vectors", "tests/upgrade", "tests/gateway", "tools/demo_site"]
+PYTHON_PATH = ["tests/lib", "tests/browser", "tests/lab", "tests/netns", "tests/vectors", "tests/upgrade", "tests/gateway", "tests/present",
+               "tools/demo_site"]
 
 
 def itself(path: str) -> set[str]:
