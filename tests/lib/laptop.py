@@ -15,6 +15,7 @@ import bars
 import browser
 import viewer
 from file_source import ffmpeg
+from lab import wait_for
 
 SIZE = (1280, 720)  # of the monitor
 SLIDES = pathlib.Path(__file__).with_name("slides.html")
@@ -114,6 +115,8 @@ class Chromium(Laptop):
         self.flags = [*(flag for flag in browser.FLAGS if flag not in omitted), *(GPU_FLAGS if has_gpu else ()), PICKERS[shares],
                       "--ignore-certificate-errors", "--disable-audio-output", "--autoplay-policy=no-user-gesture-required",
                       "--disable-infobars"]
+        # Chromium aborts its requests when an address changes, and a new host gets its IPv6 address late.
+        wait_for("the laptop's addresses", lambda: "tentative" not in host.run(["ip", "address", "show", "up"]))
         super().__init__(lab, host, *size, is_full=True, env=self.start_monitor(lab, host, size))
         self.open_tabs()
 
