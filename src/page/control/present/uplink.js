@@ -52,7 +52,7 @@ class Uplink {
     const isDue =
       now - this.#queuedAt >= Uplink.SOUND_WAIT_MS || this.#queue.some(({ type }) => type !== RECORD_TYPE.sound);
     if (this.#batch.length === 0 && isDue) {
-      this.#takeQueue(now);
+      this.#formBatch(now);
     }
     if (this.#batch.length > 0) {
       this.#request();
@@ -60,7 +60,7 @@ class Uplink {
   }
 
   /** @param {number} now */
-  #takeQueue(now) {
+  #formBatch(now) {
     const records = this.#queue.filter(
       ({ type, timeMs }) => type !== RECORD_TYPE.sound || now - timeMs < Uplink.SOUND_AGE_MAX_MS,
     );
