@@ -50,7 +50,11 @@ bench-gateway: gateway encoder preview ## benchmark: measure browser screens [ON
 	$(Q)tools/deps gateway-test gateway-long try
 	$(Q)BUILD=$(BUILD) bench/gateway --rounds $(ROUNDS) $(addprefix --minutes ,$(MINUTES)) $(ONLY)
 
-.PHONY: bench-present
+.PHONY: bench-present bench-present-cpu
+bench-present-cpu: screen encoder ## benchmark: compare a presentation's CPU time with encoding it again
+	$(Q)tools/deps present-test
+	$(Q)BUILD=$(BUILD) bench/present-cpu
+
 bench-present: screen encoder ## benchmark: measure presenting from Chromium [ONLY="slide film weak gone long" MINUTES=30]
 	$(Q)tools/deps present-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/sound_card.so

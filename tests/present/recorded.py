@@ -111,6 +111,14 @@ def test_an_encrypted_presentation_fills_a_wall_that_joins_it(lab):
     case.equal(bars.first_frame(record_stream(lab.host("tap"), 3)), b"", "what a host without the key decodes")
 
 
+def test_sound_brings_an_early_keyframe(lab):
+    """A screen that is already playing needs it to begin the sound."""
+    anna = Meeting(lab).present(slide("red"), sound=True)
+    start = time.monotonic()
+    wait_for("a request for a keyframe", lambda: anna.keyframe_requests)
+    case.within(time.monotonic() - start, 5, "the request, before the regular one")
+
+
 def record_stream(host, seconds):
     with join(host, LAPTOP_GROUP) as tap:
         tap.settimeout(60)
