@@ -94,7 +94,7 @@ def test_the_presenter_knows_the_screens_before_and_while_presenting(lab: Lab) -
         anna.press("Done")
         office.control.call("DELETE", "/locks/board-left")
         anna.switch("laptop", "board-right", answer="Switched, but nobody is presenting")
-        anna.wait_text("[data-screen=board-right]", "Nobody presenting")
+        anna.wait_text("[data-screen=board-right]", "No presenter")
         look(anna, "idle")
         ask(anna, "room:Board", says="Present via Laptop Will show on: All of Board.")
         look(anna, "dialog")

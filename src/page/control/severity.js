@@ -10,7 +10,7 @@ const SOURCE_PAUSES = [
   { code: "off-hours", label: "Outside hours", summary: "outside hours", cause: "nothing is due now", icon: "clock" },
   {
     code: "no-presenter",
-    label: "Nobody presenting",
+    label: "No presenter",
     summary: "without presenter",
     cause: "nobody is presenting. To start, press Present on a laptop",
     icon: "laptop",
