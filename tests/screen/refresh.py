@@ -156,6 +156,17 @@ def test_the_last_frame_is_shown_however_late_it_is(lab):
             wait_for("both show the last frame", lambda: len(set(last_numbers())) == 1, explain=last_numbers)
 
 
+def test_the_user_can_make_mpv_wait_for_the_next_frame(lab):
+    room, waiting = Room(lab, Tv(lab), rate=10).send(), Tv(lab, name="other", options=("video-latency-hacks=no",))
+    waiting.play(RED)
+
+    def lags_s():
+        times = {frame.number: frame.at for frame in room.tv.refresh.shown()}
+        return [frame.at - times[frame.number] for frame in waiting.refresh.shown() if frame.number in times][-30:]
+
+    wait_for("30 frames in a row appear a frame later", lambda: sum(lag > 0.05 for lag in lags_s()) == 30, explain=lags_s)
+
+
 def test_clocks_that_drift_apart_do_not_separate_picture_and_sound(lab):
     """The errors are 20 times those of real clocks, so 15 s stand for 5 minutes."""
     room = Room(lab, Tv(lab, 59.94, Traits(fast_ppm=-1000)), rate=60.06, sound=Traits(fast_ppm=1000)).send(audio="default")

@@ -66,6 +66,7 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
     picture->fallback.must_detect_interlacing &= yk_window_is_disabled(picture->mpv, "deinterlace");
     picture->preferences = yk_window_extract_preferences(picture->mpv);
     picture->is_muted = yk_window_is_enabled(picture->mpv, "mute");
+    picture->always_drops = yk_window_is_disabled(picture->mpv, "video-latency-hacks");
     yk_overlay_init(&picture->overlay, picture->mpv);
     mpv_get_property(picture->mpv, "volume", MPV_FORMAT_DOUBLE, &picture->full_volume);
     yk_question_observe(picture->mpv, ASK_POSITION);
@@ -169,6 +170,7 @@ void yk_picture_set_pace(struct yk_picture *picture, struct yk_pace pace)
 
 void yk_picture_set_dropping(struct yk_picture *picture, bool is_dropping)
 {
+    is_dropping |= picture->always_drops;
     if (picture->stream != 0 && is_current(picture) && is_dropping != picture->is_dropping) {
         picture->is_dropping = is_dropping;
         yk_loader_set_dropping(picture->mpv, is_dropping);

@@ -55,6 +55,7 @@ struct yk_picture {
 
     struct yk_preferences preferences; /* from the user's options for mpv */
     bool is_audio_disabled, is_muted;
+    bool always_drops; /* the user prefers a frame of delay to mpv's latency hacks */
     double full_volume;
     struct yk_fallback fallback;
     struct yk_decoder_support decoders;
