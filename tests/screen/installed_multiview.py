@@ -29,7 +29,8 @@ pcm.!plughw { @args [ CARD ] @args.CARD.type string type plug slave.pcm { type s
 
 def follow(box: Machine, *blocks: str) -> None:
     for block in blocks:
-        box.run("set -e\n" + block)
+        said = box.run("set -e\n" + block)
+        true("xhost" not in said, f"advice that a dedicated X server does not need: {said}")
 
 
 def install_equipment(box: Machine) -> None:

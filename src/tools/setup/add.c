@@ -12,6 +12,7 @@
 #include "diagnosis/decoding.h"
 #include "drivers/input/devices.h"
 #include "media/jap.h"
+#include "media/protocol.h"
 #include "setup/address.h"
 #include "setup/adopt.h"
 #include "setup/await.h"
@@ -341,7 +342,7 @@ static void print_next(const struct adding *adding)
     const struct yk_service *service =
         has_video(adding) ? &adding->video.draft.service : &draft->service;
 
-    if (service->display != NULL) {
+    if (service->display != NULL && strcmp(service->display, YK_SCREEN_OWN_DISPLAY) != 0) {
         yk_print(
             stdout,
             "next, in a terminal of the desktop %s and in its autostart: xhost +si:localuser:%s",

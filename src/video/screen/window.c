@@ -9,6 +9,7 @@
 #include <xcb/xcb.h>
 
 #include "media/language.h"
+#include "media/protocol.h"
 #include "screen/cable.h"
 #include "screen/captions.h"
 #include "screen/kms.h"
@@ -18,7 +19,6 @@
 #define TIMEOUT_S 10.0
 #define CONNECT_ATTEMPTS 3
 #define CONNECT_PAUSE_US 100000
-#define OWN_DISPLAY ":7" /* of yoke-x.service */
 
 static const char *const our_options[] = {
     /* Nothing that a desktop player has: files, keys, programs. */
@@ -232,7 +232,7 @@ static void refuse_server(const char *display, struct yk_refusal *why)
 {
     yk_refuse(why, YK_EXIT_UNANSWERED, "X server \"%.40s\": not running, or access denied; %s",
               display,
-              strcmp(display, OWN_DISPLAY) == 0
+              strcmp(display, YK_SCREEN_OWN_DISPLAY) == 0
                   ? "enable yoke-x.service, or see why it fails: journalctl -u yoke-x"
                   : "in a terminal on that desktop, run: xhost +si:localuser:yoke-screen");
 }
