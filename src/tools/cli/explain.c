@@ -254,7 +254,7 @@ static void explain_absent(const struct yk_request *operation, struct yk_context
     }
     yk_print_error("%s: offline; sent as version %llu, %s; %s", consumer,
                    (unsigned long long)operation->intent.version.n,
-                   operation->version_guessed ? "a guess, so any existing pairing takes precedence"
+                   operation->version_guessed ? "but it may keep its current source"
                                               : "which takes effect when it is back online",
                    next);
     if (count == 0) {

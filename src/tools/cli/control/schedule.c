@@ -178,8 +178,8 @@ static bool set_days(json_t *body, const char *given)
         size_t size = strcspn(at, SEPARATORS);
 
         if (!add_days(days, at, size)) {
-            yk_print_error("--on: \"%.*s\" is not a weekday; examples: daily, mon-fri, sat,sun, "
-                           "2026-12-31",
+            yk_print_error("--on: \"%.*s\" is not a valid list of days; examples: daily, mon-fri, "
+                           "sat,sun, 2026-12-31",
                            (int)size, at);
             return false;
         }

@@ -56,9 +56,9 @@ END_TEST
 START_TEST(bad_input_is_refused_with_its_place_and_changes_nothing)
 {
     static const char *const cases[][2] = {
-        {"'times':['24:00']", "times: \"24:00\" is not a time of day"},
+        {"'times':['24:00']", "times: \"24:00\" is not a 24-hour time"},
         {"'times':[]", "at least one time"},
-        {"'days':['mo']", "days: \"mo\" is not a weekday"},
+        {"'days':['mo']", "days: \"mo\" is not a day of the week"},
         {"'days':[]", "at least one day"},
         {"'date':'2027-02-30'", "not a valid date"},
         {"'date':'2027-01-14'", "in the past at the given time; it is now 2027-01-15 08:00 in UTC"},

@@ -97,7 +97,7 @@ static bool set_days(struct yk_call *call, json_t *record)
         if (yk_weekday_parse(json_string_value(item)) < 0) {
             return yk_call_refuse(
                 call, YK_ERROR_SYNTAX,
-                "days: %s is not a weekday; expected mon, tue, wed, thu, fri, sat or sun",
+                "days: %s is not a day of the week; expected mon, tue, wed, thu, fri, sat or sun",
                 YK_SHOWN(item));
         }
     }
@@ -146,7 +146,7 @@ static bool set_times(struct yk_call *call, json_t *record)
         if (minute < 0) {
             return yk_call_refuse(
                 call, YK_ERROR_SYNTAX,
-                "times: %s is not a time of day; expected 00:00 to 23:59, such as 18:30",
+                "times: %s is not a 24-hour time; expected 00:00 to 23:59, such as 18:30",
                 YK_SHOWN(item));
         }
         if (!yk_timing_add(&timing, (uint16_t)minute)) {
