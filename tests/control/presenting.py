@@ -63,8 +63,8 @@ class Presentation:
         self.event, self.tag = MESSAGE.unpack(packet)
         self.pipe = os.fdopen(pipe, "rb", buffering=0)
 
-    def put(self, data=b"", offset=None, client=None, status=200):
-        path = f"{PATH}/{self.number}?offset={self.offset if offset is None else offset}"
+    def put(self, data=b"", offset=None, client=None, status=200, source="laptop"):
+        path = f"/sources/{source}/presentation/{self.number}?offset={self.offset if offset is None else offset}"
         answer = (client or self.client).call("PUT", path, data, status, Content_Type="application/octet-stream")
         self.offset = answer.get("offset", self.offset)
         return answer
@@ -96,6 +96,9 @@ def test_batches_become_one_stream(lab):
         talk.put(b"x", offset, status=400)
     talk.put(b"x" * BATCH_MAX, client=site.ben, status=403)
     talk.put(b"x", client=api.Client(site.control.host), status=401)
+    true("is not on sat; send its batches to laptop" in talk.put(b"x", source="sat", status=404)["text"], "another source")
+    talk.put(b"x", source="missing", status=404)
+    equal(talk.put(source="Laptop")["offset"], 5, "a batch to the source's name")
     equal(talk.pipe.read(), b"abcde", "the stream")
 
     fcntl.fcntl(talk.pipe, fcntl.F_SETPIPE_SZ, BATCH_MAX // 2)

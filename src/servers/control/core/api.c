@@ -39,8 +39,9 @@
 #define SETTINGS "name:sn place:in note:sn number:in replaces:s expect:o"
 
 /* Whether a call is answered from memory, or waits for the store. An EDIT also waits; its handler
- * only stages changes, so POST /impact can run it on a copy of the state. */
-enum needs { MEMORY, STORE, EDIT };
+ * only stages changes, so POST /impact can run it on a copy of the state. A PIECE and a BATCH do
+ * not wait, and need their body as raw bytes. */
+enum needs { MEMORY, STORE, EDIT, PIECE, BATCH };
 
 struct yk_api_row {
     const char *method, *path; /* "#" stands for a name */
@@ -131,8 +132,7 @@ static const struct yk_api_row rows[] = {
     {"GET", "/sources/#/preview", YK_RANK_VIEWER, MEMORY, yk_get_preview, "devices", ""},
     {"POST", "/sources/#/presentation", YK_RANK_STAFF, MEMORY, yk_post_presentation, "devices",
      "sound:b screens:l dry:b"},
-    {"PUT", "/sources/#/presentation/#", YK_RANK_STAFF, MEMORY, yk_put_batch, "devices",
-     "offset:s"},
+    {"PUT", "/sources/#/presentation/#", YK_RANK_STAFF, BATCH, yk_put_batch, "devices", "offset:s"},
     {"DELETE", "/sources/#/presentation", YK_RANK_STAFF, MEMORY, yk_delete_presentation, "devices",
      "presentation:s"},
     {"PUT", "/devices", YK_RANK_ADMIN, STORE, yk_put_devices, NULL, "devices:a dry:b"},
@@ -171,7 +171,9 @@ static const struct {
     {{"POST", "/boxes/#/report", TO_BOX, ""}, YK_BOX_REPORT},
     {{"POST", "/boxes/#/restart", TO_BOX, ""}, YK_BOX_REBOOT},
     {{"POST", "/boxes/#/uploads", TO_BOX, "name:x bytes:x stamp:x"}, YK_BOX_UPLOAD},
-    {{"PUT", "/boxes/#/uploads/#", TO_BOX, "offset:s wait:s"}, YK_BOX_PUT},
+    {{"PUT", "/boxes/#/uploads/#", YK_RANK_ADMIN, PIECE, yk_forward_to_box, NULL,
+      "offset:s wait:s"},
+     YK_BOX_PUT},
     {{"POST", "/boxes/#/update", TO_BOX, "file:x"}, YK_BOX_UPDATE},
     {{"POST", "/boxes/#/reset", TO_BOX, ""}, YK_BOX_RESET},
     {{"POST", "/boxes/#/authority", TO_BOX, ""}, YK_BOX_AUTHORITY},
@@ -184,7 +186,9 @@ static const struct {
     {{"GET", "/sources/#/files/#/picture", TO_SOURCE, "v:s"}, YK_BOX_THUMBNAIL},
     {{"GET", "/sources/#/files/#/download", TO_SOURCE, "offset:s"}, YK_BOX_DOWNLOAD},
     {{"POST", "/sources/#/uploads", TO_SOURCE, "name:x bytes:x stamp:x"}, YK_BOX_UPLOAD},
-    {{"PUT", "/sources/#/uploads/#", TO_SOURCE, "offset:s wait:s"}, YK_BOX_PUT},
+    {{"PUT", "/sources/#/uploads/#", YK_RANK_VIEWER, PIECE, yk_forward_to_source, NULL,
+      "offset:s wait:s"},
+     YK_BOX_PUT},
 };
 
 /* Reads a part of the path without its escapes. Returns what follows; NULL: it is no name. */
@@ -241,13 +245,9 @@ static bool find_row(struct yk_call *call, const char *method, const char *path)
 enum yk_body_kind yk_control_body_kind(const char *method, const char *path)
 {
     struct yk_call call = {0};
+    enum needs needs = find_row(&call, method, path) ? call.api->needs : MEMORY;
 
-    if (!find_row(&call, method, path)) {
-        return YK_BODY_JSON;
-    }
-    return call.verb == YK_BOX_PUT            ? YK_BODY_PIECE
-           : call.api->handle == yk_put_batch ? YK_BODY_BATCH
-                                              : YK_BODY_JSON;
+    return needs == PIECE ? YK_BODY_PIECE : needs == BATCH ? YK_BODY_BATCH : YK_BODY_JSON;
 }
 
 json_int_t yk_control_presentation_of(const struct yk_control *control,
@@ -312,7 +312,8 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
 bool yk_api_needs_store(const struct yk_call *call)
 {
     /* Undoing a given request looks it up in the log. */
-    return call->api->needs != MEMORY || json_object_get(call->body, "request") != NULL;
+    return call->api->needs == STORE || call->api->needs == EDIT ||
+           json_object_get(call->body, "request") != NULL;
 }
 
 static bool check_surface(struct yk_call *call)
@@ -348,7 +349,7 @@ bool yk_api_admit(struct yk_call *call)
                   json_object_get(call->body, "all") == NULL;
 
     return call->api->rank == YK_RANK_NONE ||
-           (call->api->handle == yk_put_batch && yk_is_own_batch(call)) ||
+           (call->api->needs == BATCH && yk_is_late_batch(call)) ||
            (find_account(call, is_use) && yk_call_check_rank(call, call->api->rank) &&
             check_surface(call));
 }

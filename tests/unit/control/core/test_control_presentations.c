@@ -64,7 +64,7 @@ START_TEST(a_slow_link_or_encoder_makes_progress_but_an_empty_batch_does_not)
 }
 END_TEST
 
-START_TEST(batches_neither_use_the_store_nor_wait_for_it)
+START_TEST(batches_save_only_their_session_and_do_not_wait_for_the_store)
 {
     start();
     bar_pass(YK_SECOND);
@@ -75,6 +75,9 @@ START_TEST(batches_neither_use_the_store_nor_wait_for_it)
          seconds += 5) { /* a used session is saved sooner */
         ck_assert_str_eq(batch_after(seconds > 0 ? 5 : 0, 0, 1), "ok");
     }
+    ck_assert(!json_equal(before, bar.disk));
+    json_object_set(json_object_get(before, "records"), "sessions",
+                    json_object_get(json_object_get(bar.disk, "records"), "sessions"));
     ck_assert(json_equal(before, bar.disk));
     json_decref(before);
     bar.disk_time = YK_HOUR;
@@ -84,13 +87,27 @@ START_TEST(batches_neither_use_the_store_nor_wait_for_it)
 }
 END_TEST
 
-START_TEST(it_ends_when_its_session_expires)
+static void shorten_session(void)
 {
-    start();
     yk_record_limit(bar.control,
                     json_object_iter_value(json_object_iter(yk_records(bar.control, "sessions"))),
                     2500);
+}
+
+START_TEST(a_batch_extends_its_session)
+{
+    start();
+    shorten_session();
     ck_assert_str_eq(batch_after(2, 0, 1), "ok");
+    ck_assert_str_eq(batch_after(5, 0, 1), "ok");
+}
+END_TEST
+
+START_TEST(it_ends_when_its_session_expires)
+{
+    start();
+    shorten_session();
+    bar_pass(2 * YK_SECOND);
     bar.disk_time = YK_HOUR;
     ck_assert_str_eq(batch_after(1, 0, 1), "signed-out");
 }
@@ -126,7 +143,8 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {a_slow_link_or_encoder_makes_progress_but_an_empty_batch_does_not,
-                                  batches_neither_use_the_store_nor_wait_for_it,
+                                  batches_save_only_their_session_and_do_not_wait_for_the_store,
+                                  a_batch_extends_its_session,
                                   it_ends_when_its_session_expires,
                                   a_lost_encoder_answers_the_batch_in_progress,
                                   old_presentations_are_forgotten,

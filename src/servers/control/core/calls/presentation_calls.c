@@ -77,10 +77,24 @@ void yk_post_presentation(struct yk_call *call)
     }
 }
 
-bool yk_is_own_batch(const struct yk_call *call)
+bool yk_is_late_batch(const struct yk_call *call)
 {
-    return is_presenter(yk_presentation_find(call->control, yk_count_from(call->item)),
-                        call->digest, yk_text_of(call->who, "account"));
+    const struct yk_presenting *found =
+        yk_presentation_find(call->control, yk_count_from(call->item));
+
+    return is_presenter(found, call->digest, yk_text_of(call->who, "account")) &&
+           found->end != YK_ENDED_NOT_YET;
+}
+
+static bool check_source(struct yk_call *call, const struct yk_presenting *presentation)
+{
+    const struct yk_device *source = yk_call_device(call, call->name, YK_ROLE_PRODUCER);
+
+    return source != NULL &&
+           (yk_id_equal(&source->entry.id, &presentation->source) ||
+            yk_call_refuse(call, YK_ERROR_UNKNOWN,
+                           "presentation %lld is not on %s; send its batches to %s",
+                           presentation->number, call->name, presentation->source.text));
 }
 
 void yk_put_batch(struct yk_call *call)
@@ -97,14 +111,14 @@ void yk_put_batch(struct yk_call *call)
 
     if (presentation == NULL) {
         yk_presentation_answer_end(call, number, YK_ENDED_UNKNOWN);
-    } else if (!yk_is_own_batch(call)) {
+    } else if (!is_presenter(presentation, call->digest, yk_text_of(call->who, "account"))) {
         yk_call_refuse(call, YK_ERROR_FORBIDDEN,
                        "presentation %lld belongs to another session; start your own", number);
     } else if (presentation->end != YK_ENDED_NOT_YET) {
         yk_presentation_answer_end(call, number, presentation->end);
     } else if (presentation->ticket != 0) {
         yk_call_refuse(call, YK_ERROR_WAIT, "another batch is in progress; send one at a time");
-    } else {
+    } else if (check_source(call, presentation)) {
         yk_presentation_feed(call, presentation, offset);
     }
 }
