@@ -2,20 +2,18 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <pwd.h>
 #include <sys/ioctl.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/handle.h"
 #include "base/packet.h"
 #include "control/core/model/laptop_link.h"
 #include "control/core/model/values.h"
+#include "control/encoder_socket.h"
 #include "control/local.h"
 #include "media/presenting.h"
 #include "service/log.h"
 
-#define AGENT_USER "yoke"
 #define LINKS_MAX 128
 #define PACKETS_PER_TURN 16
 
@@ -236,21 +234,7 @@ void yk_encoders_report(struct yk_encoders *encoders)
     }
 }
 
-/* ---- the listener */
-
-static bool is_admitted(int fd)
-{
-    const struct passwd *agents = getpwnam(AGENT_USER);
-    struct ucred peer = {.uid = (uid_t)-1};
-
-    getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof peer});
-    if (peer.uid == 0 || peer.uid == geteuid() || (agents != NULL && peer.uid == agents->pw_uid)) {
-        return true;
-    }
-    yk_log(YK_LOG_WARNING, "refused a Laptop source of user %u; run its agent as " AGENT_USER,
-           (unsigned)peer.uid);
-    return false;
-}
+/* ---- new connections */
 
 /* At the limit, the oldest connection that has not named a source gives way. */
 static bool make_room(struct yk_encoders *encoders)
@@ -276,7 +260,7 @@ static bool make_room(struct yk_encoders *encoders)
 static void on_connection(uv_poll_t *poll, int status, int events)
 {
     struct yk_encoders *encoders = poll->data;
-    int fd = accept4(encoders->listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    int fd = yk_encoder_socket_accept(encoders->listener);
 
     (void)status;
     (void)events;
@@ -287,8 +271,7 @@ static void on_connection(uv_poll_t *poll, int status, int events)
     struct yk_encoder_peer *link = yk_allocate(sizeof *link);
 
     *link = (struct yk_encoder_peer){.all = encoders, .fd = fd, .pipe = -1};
-    if (is_admitted(fd) && make_room(encoders) &&
-        yk_poll_open(poll->loop, &link->poll, fd, link, on_readable) == 0) {
+    if (make_room(encoders) && yk_poll_open(poll->loop, &link->poll, fd, link, on_readable) == 0) {
         LIST_INSERT_HEAD(&encoders->links, link, entry);
     } else {
         close(fd);
@@ -296,38 +279,12 @@ static void on_connection(uv_poll_t *poll, int status, int events)
     }
 }
 
-/* Replaces only the socket of a server that has died. Every user can connect, because the server
- * cannot give a file to the agents' group. Returns 0 or an error number. */
-static int listen_at(int fd, const struct sockaddr_un *address)
-{
-    const struct sockaddr *name = (const struct sockaddr *)address;
-    struct stat facts;
-
-    if (lstat(address->sun_path, &facts) == 0 && S_ISSOCK(facts.st_mode) &&
-        connect(fd, name, sizeof *address) != 0 && errno == ECONNREFUSED) {
-        unlink(address->sun_path);
-    }
-
-    mode_t before = umask(0111);
-    int error = bind(fd, name, sizeof *address) == 0 && listen(fd, LINKS_MAX) == 0 ? 0 : errno;
-
-    umask(before);
-    return error;
-}
-
 static int open_listener(struct yk_encoders *encoders)
 {
-    int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    int fd = yk_encoder_socket_open(&encoders->address, LINKS_MAX);
 
     if (fd < 0) {
-        return errno;
-    }
-
-    int error = listen_at(fd, &encoders->address);
-
-    if (error != 0) {
-        close(fd);
-        return error;
+        return -fd;
     }
     encoders->listener = fd;
     return -yk_poll_open(encoders->surfaces->loop, &encoders->poll, fd, encoders, on_connection);

@@ -1,4 +1,4 @@
-/* encoders.h - the socket for the encoders of Laptop sources, and their pipes (media/presenting.h).
+/* encoders.h - the connected encoders of Laptop sources, and their pipes (media/presenting.h).
  * It never waits for an encoder, and does not trust its packets. */
 #pragma once
 

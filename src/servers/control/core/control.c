@@ -123,6 +123,7 @@ void yk_control_free(struct yk_control *control)
     yk_box_management_fini(control);
     yk_alerts_free(control->alerts);
     yk_destinations_free(control);
+    yk_presentations_free(control);
     yk_laptops_free(control);
     yk_events_free(control->events);
     yk_stated_networks_free(control);
@@ -265,7 +266,7 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
         yk_box_management_job_ended(control, input->as.box_results);
         break;
     case YK_CONTROL_LAPTOP_REPORT:
-        yk_laptops_receive(control, input->as.laptop_report);
+        yk_presentations_receive(control, input->as.laptop_report);
         break;
     case YK_CONTROL_STOP:
         control->is_stopping = true;
@@ -282,7 +283,7 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
     }
     control->now = input->now > control->now ? input->now : control->now;
     on_input(control, input);
-    yk_laptops_review(control, input->kind);
+    yk_presentations_review(control, input->kind);
     yk_devices_review(control);
     yk_continued_review(control);
     yk_scheduler_advance(control);

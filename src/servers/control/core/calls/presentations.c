@@ -40,16 +40,6 @@ static const struct {
                           "present again"},
 };
 
-struct yk_laptop *yk_laptop_find(const struct yk_control *control, const struct yk_id *source)
-{
-    struct yk_laptop *laptop = control->laptops;
-
-    while (laptop != NULL && !yk_id_equal(&laptop->source, source)) {
-        laptop = laptop->next;
-    }
-    return laptop;
-}
-
 struct yk_presenting *yk_presentation_on(const struct yk_control *control,
                                          const struct yk_device *source)
 {
@@ -69,14 +59,6 @@ struct yk_presenting *yk_presentation_find(const struct yk_control *control, jso
 }
 
 /* ---- views */
-
-bool yk_is_laptop(const struct yk_control *control, const struct yk_device *source)
-{
-    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &source->entry.id);
-
-    return yk_laptop_find(control, &source->entry.id) != NULL ||
-           (peer != NULL && yk_faults_has(peer->faults, YK_FAULT_NO_PRESENTER));
-}
 
 json_t *yk_laptop_view(const struct yk_control *control, const struct yk_device *source)
 {
@@ -280,38 +262,12 @@ static void on_written(struct yk_control *control, struct yk_presenting *present
     presentation->wants_keyframe = false;
 }
 
-/* ---- encoders */
+/* ---- reports of encoders */
 
-static void add_laptop(struct yk_control *control, const struct yk_id *source)
-{
-    struct yk_laptop *laptop = yk_allocate(sizeof *laptop);
-
-    assert(yk_laptop_find(control, source) == NULL);
-    *laptop = (struct yk_laptop){.next = control->laptops, .source = *source};
-    control->laptops = laptop;
-    yk_record_show(control, "devices", source->text);
-}
-
-static void remove_laptop(struct yk_control *control, struct yk_laptop *laptop)
-{
-    struct yk_laptop **at = &control->laptops;
-
-    if (laptop->running != NULL) {
-        yk_presentation_end(control, laptop->running, YK_ENDED_ENCODER_FAILED,
-                            laptop->running->who);
-    }
-    yk_record_show(control, "devices", laptop->source.text);
-    while (*at != laptop) {
-        at = &(*at)->next;
-    }
-    *at = laptop->next;
-    free(laptop);
-}
-
-void yk_laptops_receive(struct yk_control *control, const struct yk_laptop_report *report)
+void yk_presentations_receive(struct yk_control *control, const struct yk_laptop_report *report)
 {
     if (report->kind == YK_LAPTOP_CONNECTED) {
-        add_laptop(control, &report->source);
+        yk_laptop_add(control, &report->source);
         return;
     }
 
@@ -319,7 +275,11 @@ void yk_laptops_receive(struct yk_control *control, const struct yk_laptop_repor
 
     assert(laptop != NULL);
     if (report->kind == YK_LAPTOP_DISCONNECTED) {
-        remove_laptop(control, laptop);
+        if (laptop->running != NULL) {
+            yk_presentation_end(control, laptop->running, YK_ENDED_ENCODER_FAILED,
+                                laptop->running->who);
+        }
+        yk_laptop_remove(control, laptop);
     } else if (laptop->running == NULL || laptop->running->number != report->presentation) {
         return;
     } else if (report->kind == YK_LAPTOP_WRITTEN) {
@@ -380,7 +340,7 @@ static enum yk_presentation_end find_end(struct yk_control *control,
                                                              : YK_ENDED_NOT_YET;
 }
 
-void yk_laptops_review(struct yk_control *control, enum yk_control_input_kind input)
+void yk_presentations_review(struct yk_control *control, enum yk_control_input_kind input)
 {
     for (struct yk_laptop *laptop = control->laptops; laptop != NULL; laptop = laptop->next) {
         struct yk_presenting *running = laptop->running;
@@ -393,15 +353,9 @@ void yk_laptops_review(struct yk_control *control, enum yk_control_input_kind in
     }
 }
 
-void yk_laptops_free(struct yk_control *control)
+void yk_presentations_free(struct yk_control *control)
 {
     while (control->presentations != NULL) {
         forget(&control->presentations);
-    }
-    while (control->laptops != NULL) {
-        struct yk_laptop *laptop = control->laptops;
-
-        control->laptops = laptop->next;
-        free(laptop);
     }
 }

@@ -1,8 +1,9 @@
-/* presentations.h - Laptop sources, and the life of a presentation on one
+/* presentations.h - the life of a presentation on a Laptop source
  * (docs/reference/control-api.md#presentations). Only its start and end are saved, in the log. */
 #pragma once
 
 #include "control/core/access/call.h"
+#include "control/core/calls/laptops.h"
 #include "control/core/model/laptop_link.h"
 
 struct yk_presenting {
@@ -24,20 +25,11 @@ struct yk_presenting {
     uint64_t audience_revision; /* of the core, when that was made */
 };
 
-/* A source whose encoder is connected. */
-struct yk_laptop {
-    struct yk_laptop *next;
-    struct yk_id source;
-    struct yk_presenting *running; /* NULL: none */
-};
-
-/* All three return NULL if there is none. Only the latest of the ended presentations are found. */
-struct yk_laptop *yk_laptop_find(const struct yk_control *control, const struct yk_id *source);
+/* Both return NULL if there is none. Only the latest of the ended presentations are found. */
 struct yk_presenting *yk_presentation_on(const struct yk_control *control,
                                          const struct yk_device *source);
 struct yk_presenting *yk_presentation_find(const struct yk_control *control, json_int_t number);
 
-bool yk_is_laptop(const struct yk_control *control, const struct yk_device *source);
 /* Returns the new member `laptop` of a source's view; NULL for other sources. */
 json_t *yk_laptop_view(const struct yk_control *control, const struct yk_device *source);
 /* Returns a new object with the `screens` and `other_screens` of an answer. */
@@ -53,7 +45,7 @@ void yk_presentation_answer_end(struct yk_call *call, json_int_t number,
 void yk_presentation_end(struct yk_control *control, struct yk_presenting *presentation,
                          enum yk_presentation_end end, json_t *who);
 
-void yk_laptops_receive(struct yk_control *control, const struct yk_laptop_report *report);
+void yk_presentations_receive(struct yk_control *control, const struct yk_laptop_report *report);
 /* Ends the presentations that may not go on. To be called after each input. */
-void yk_laptops_review(struct yk_control *control, enum yk_control_input_kind input);
-void yk_laptops_free(struct yk_control *control);
+void yk_presentations_review(struct yk_control *control, enum yk_control_input_kind input);
+void yk_presentations_free(struct yk_control *control);
