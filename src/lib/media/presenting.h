@@ -12,9 +12,9 @@
 #include <stdint.h>
 #include <sys/un.h>
 
+#include "core/wire/presenting_limits.h"
+
 #define YK_PRESENTING_VARIABLE "YOKE_PRESENT_SOCKET"
-/* Without a video frame for this long, the encoder ends a presentation. */
-#define YK_PRESENTING_SILENCE_S 5
 
 enum yk_presenting_event {
     YK_PRESENTING_OK, /* never sent */

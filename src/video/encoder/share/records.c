@@ -5,8 +5,7 @@
 #include <sys/param.h>
 
 #define SECOND INT64_C(1000000)
-#define BITS_PER_S_MAX 20000000
-#define FRAMES_PER_S_MAX 60
+#define BITS_PER_S_MAX (YK_PRESENTING_MBIT_PER_S * INT64_C(1000000))
 #define SOUND_RECORDS_PER_S_MAX 1000
 #define SOUND_SPEED_MAX 2 /* times real time */
 /* What a link holds back during the longest silence may arrive at once. */
@@ -69,7 +68,7 @@ static bool is_within_rates(struct yk_share_reader *reader, const struct yk_shar
         return false;
     }
     if (record->type != YK_SHARE_PCM) {
-        return spend(&reader->frames_until, SECOND / FRAMES_PER_S_MAX, now);
+        return spend(&reader->frames_until, SECOND / YK_PRESENTING_FRAMES_PER_S, now);
     }
 
     int64_t duration = record->samples * SECOND / record->rate / SOUND_SPEED_MAX;

@@ -15,7 +15,7 @@
 static const struct yk_encoder_settings vp8_settings = {
     .frame_rate = YK_FRAME_RATE_DEFAULT,
     .has_frame_rate = true,
-    .max_pixels = YK_WIDTH_DEFAULT * YK_HEIGHT_DEFAULT,
+    .max_pixels = YK_PRESENTING_VP8_LONG_SIDE * YK_PRESENTING_VP8_SHORT_SIDE,
 };
 
 static enum yk_presenting_event check_size(int width, int height, int long_max, int short_max)
@@ -63,7 +63,8 @@ static enum yk_presenting_event copy_h264(struct yk_share_video *video, enum AVC
     if (yk_bitstream_rewrite(video->bitstream, packet, &facts) < 0 || facts.is_b_frame) {
         return YK_PRESENTING_BAD_VIDEO;
     }
-    result = check_size(facts.width, facts.height, YK_FULL_HD_WIDTH, YK_FULL_HD_HEIGHT);
+    result = check_size(facts.width, facts.height, YK_PRESENTING_H264_LONG_SIDE,
+                        YK_PRESENTING_H264_SHORT_SIDE);
     if (result != YK_PRESENTING_OK) {
         return result;
     }
@@ -92,8 +93,8 @@ static enum yk_presenting_event check_vp8_size(const AVPacket *packet)
         return YK_PRESENTING_OK;
     }
     return check_size(AV_RL16(packet->data + 6) & VP8_SIDE_MASK,
-                      AV_RL16(packet->data + 8) & VP8_SIDE_MASK, YK_WIDTH_DEFAULT,
-                      YK_HEIGHT_DEFAULT);
+                      AV_RL16(packet->data + 8) & VP8_SIDE_MASK, YK_PRESENTING_VP8_LONG_SIDE,
+                      YK_PRESENTING_VP8_SHORT_SIDE);
 }
 
 static enum yk_presenting_event decode_vp8(struct yk_share_video *video, enum AVColorSpace matrix)

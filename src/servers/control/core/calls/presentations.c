@@ -4,12 +4,15 @@
 
 #include "control/core/access/sessions.h"
 #include "control/core/switching/tuning.h"
+#include "core/wire/presenting_limits.h"
 
-#define PROGRESS_TIME (6 * YK_SECOND) /* a working encoder reports silence before that */
-#define ENDED_MAX 64                  /* kept to tell their presenters why */
+/* A working encoder reports silence before that. */
+#define PROGRESS_TIME ((YK_PRESENTING_SILENCE_S + 1) * YK_SECOND)
+#define ENDED_MAX 64 /* kept to tell their presenters why */
 
 static const struct {
-    const char *reason, *cause, *remedy;
+    const char *reason, *cause;
+    const char *remedy; /* NULL: describe_end names the limit */
 } ends[] = {
     [YK_ENDED_STOPPED] = {"stopped", "the presentation was stopped", "an admin can see by whom"},
     [YK_ENDED_SERVER_STOPPED] = {"stopped", "the control server was stopped",
@@ -21,17 +24,14 @@ static const struct {
     [YK_ENDED_SILENT] = {"silent", "no picture arrived from the laptop",
                          "check its network connection, and present again"},
     [YK_ENDED_GAP] = {"bad-batch", "a batch was missing", "present again"},
-    [YK_ENDED_LARGE_BATCH] = {"bad-batch", "a batch was too large",
-                              "send at most 512 KiB at a time"},
+    [YK_ENDED_LARGE_BATCH] = {"bad-batch", "a batch was too large", NULL},
     [YK_ENDED_BAD_RECORD] = {"bad-record", "the laptop sent an invalid record",
                              "reload the page, and present again"},
     [YK_ENDED_BAD_VIDEO] = {"bad-video", "the laptop sent invalid video",
                             "present again, or use another browser"},
     [YK_ENDED_BAD_TIME] = {"bad-time", "the laptop's timestamps jumped", "present again"},
-    [YK_ENDED_LARGE_PICTURE] = {"too-large", "the picture was too large",
-                                "send at most 1920x1080, or 1280x720 as VP8"},
-    [YK_ENDED_TOO_FAST] = {"too-fast", "the laptop sent too much data",
-                           "send at most 60 frames and 20 Mbit a second"},
+    [YK_ENDED_LARGE_PICTURE] = {"too-large", "the picture was too large", NULL},
+    [YK_ENDED_TOO_FAST] = {"too-fast", "the laptop sent too much data", NULL},
     [YK_ENDED_ENCODER_FAILED] = {"encoder-failed", "the source's encoder failed",
                                  "present again, or have an admin check the source's log"},
     [YK_ENDED_UNKNOWN] = {"unknown",
@@ -91,14 +91,33 @@ static void answer_running(struct yk_call *call, const struct yk_presenting *pre
     yk_call_answer(call, "presentation", members);
 }
 
+static json_t *describe_end(enum yk_presentation_end end)
+{
+    const char *cause = ends[end].cause;
+
+    switch (end) {
+    case YK_ENDED_LARGE_BATCH:
+        return json_sprintf("%s; send at most %zu KiB at a time", cause,
+                            YK_CONTROL_BATCH_MAX / 1024);
+    case YK_ENDED_LARGE_PICTURE:
+        return json_sprintf("%s; send at most %dx%d, or %dx%d as VP8", cause,
+                            YK_PRESENTING_H264_LONG_SIDE, YK_PRESENTING_H264_SHORT_SIDE,
+                            YK_PRESENTING_VP8_LONG_SIDE, YK_PRESENTING_VP8_SHORT_SIDE);
+    case YK_ENDED_TOO_FAST:
+        return json_sprintf("%s; send at most %d frames and %d Mbit a second", cause,
+                            YK_PRESENTING_FRAMES_PER_S, YK_PRESENTING_MBIT_PER_S);
+    default:
+        return json_sprintf("%s; %s", cause, ends[end].remedy);
+    }
+}
+
 void yk_presentation_answer_end(struct yk_call *call, json_int_t number,
                                 enum yk_presentation_end end)
 {
     assert(end != YK_ENDED_NOT_YET);
     yk_call_answer(call, "presentation",
                    json_pack("{s:I, s:{s:s, s:o}}", "presentation", number, "ended", "reason",
-                             ends[end].reason, "text",
-                             json_sprintf("%s; %s", ends[end].cause, ends[end].remedy)));
+                             ends[end].reason, "text", describe_end(end)));
 }
 
 /* ---- start and end */
