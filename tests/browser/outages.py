@@ -85,6 +85,7 @@ def test_a_dead_switcher_is_one_problem(lab: Lab) -> None:
         matrix.is_on = False
         wait_one_problem(anna, 6)
         anna.wait_text("#problems .card", "Switcher bar (6 screens) Switcher offline since HH:MM. Check the switcher's power and cables")
+        anna.wait_text("[data-screen=tv-1]", "No picture Switcher offline")
         keep(anna, "dead-switcher")
         anna.keys("Escape")
         anna.tab("monitoring")

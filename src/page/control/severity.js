@@ -7,10 +7,9 @@ const isOnFallback = (screen) => Boolean(screen.showing) && screen.look !== "unr
 
 /** The warnings with which a healthy source sends black. */
 const SOURCE_PAUSES = [
-  { code: "off-hours", label: "Outside hours", summary: "outside hours", cause: "nothing is due now", icon: "clock" },
+  { code: "off-hours", summary: "outside hours", cause: "nothing is due now", icon: "clock" },
   {
     code: "no-presenter",
-    label: "No presenter",
     summary: "without presenter",
     cause: "nobody is presenting. To start, press Present on a laptop",
     icon: "laptop",
@@ -21,8 +20,11 @@ const SOURCE_PAUSES = [
  * Why a source has nothing to show, or a screen shows its fallback. The server knows of a presenter before the source does.
  * @param {Pick<SiteSource, "warnings" | "laptop">} device
  */
-const pauseOf = ({ warnings, laptop } = {}) =>
-  SOURCE_PAUSES.find((pause) => !laptop?.presenter && warnings?.some(({ code }) => code === pause.code));
+function pauseOf({ warnings, laptop } = {}) {
+  const warningOf = (/** @type {{code: string}} */ pause) => warnings?.find(({ code }) => code === pause.code);
+  const pause = laptop?.presenter ? undefined : SOURCE_PAUSES.find(warningOf);
+  return pause && { ...pause, label: warningOf(pause).label };
+}
 
 /**
  * The pause of a screen's source, if the screen has no fallback and so shows black.

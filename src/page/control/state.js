@@ -4,7 +4,7 @@
  * `picture` is the source whose preview to draw. Without one, the box shows `icon`, `label` and `detail`.
  * @typedef {{severity: "red" | "amber" | "off" | null, label: string, detail: string, icon: string | null, picture: string | null}} DeviceState
  * @typedef {{id: string | null, kind?: string, look: string, note?: string | null, removed?: boolean, discovering?: boolean, desk_part?: boolean,
- *   laptop?: {ready: boolean, presenter: string | null}, warnings?: {code: string}[], caution?: Caution, verdict?: FaultyDevice["verdict"] | null}} SiteSource
+ *   laptop?: {ready: boolean, presenter: string | null}, warnings?: {code: string, label: string}[], caution?: Caution, verdict?: FaultyDevice["verdict"] | null}} SiteSource
  * @typedef {{code: string, label: string, hint: string, summary: string}} Caution
  * @typedef {HTMLElement & {frame?: HTMLElement}} PictureBox
  */
@@ -16,8 +16,12 @@ const DISCOVERING = { ...HEALTHY, label: "Checking", icon: "unknown" };
 /** @type {(caution: Caution) => DeviceState} */
 const cautionState = ({ label, hint }) => ({ ...HEALTHY, severity: "amber", label, detail: hint, icon: "warning" });
 
-/** @param {ScreenView} screen */
-const faultLabel = ({ verdict, diagnosis }) => (diagnosis?.offline === "device" ? "Screen offline" : verdict.label);
+/**
+ * A verdict with a cause, such as a failed switcher, has that cause's label.
+ * @param {ScreenView} screen
+ */
+const faultLabel = ({ verdict, diagnosis }) =>
+  diagnosis?.offline === "device" && !verdict.cause ? "Screen offline" : verdict.label;
 
 /**
  * "Racing offline"

@@ -111,7 +111,9 @@ function reportIdleSource(lines, undoOffer) {
   const turnedOff = new Set(lines.filter((line) => line.set?.power === "off").map((line) => line.screen));
   const routes = lines.filter((line) => isApplied(line) && !isSettingResult(line) && !turnedOff.has(line.screen) && model.sources.has(line.source));
   const cautioned = lines.filter((line) => isApplied(line) && line.caution);
-  const [[pause, paused] = []] = [...groupBy(routes, ({ source }) => pauseOf(model.sources.get(source)))].filter(([key]) => key);
+  const pauses = routes.map(({ source }) => pauseOf(model.sources.get(source)));
+  const pause = pauses.find(Boolean);
+  const paused = routes.filter((_, index) => pauses[index]?.code === pause?.code);
   if (cautioned.length > 0) {
     const [{ caution, source }] = cautioned;
     const wake = model.sources.get(source)?.tuned?.standby && { label: "Channel", act: () => askForChannel(source) };

@@ -54,19 +54,13 @@ function tileMarks(screens, state) {
   const desk = atDesk && deskWords(atDesk);
   const warning = state.severity === "amber" && (state.picture || state.label === "No source") && state.detail;
   const [{ tile }] = screens;
-  const pause = state.picture && !message && pauseOf(screens[0]);
-  const note =
-    !warning &&
-    !message &&
-    state.picture &&
-    (settingWarnings(screens[0])[0]?.label ?? (screens.length === 1 && tile && "Wall: " + tileText(tile)));
+  const remark = settingWarnings(screens[0])[0]?.label ?? (screens.length === 1 && tile && "Wall: " + tileText(tile));
+  const note = remark ? { icon: "alert", label: remark } : pauseOf(screens[0]);
   /** @type {TileMark[]} */
   const marks = [
     { kind: "lock", icon: "locked", text: lock && nameText(lock.by) },
     { kind: "channel", text: !(warning && message) && currentChannelText(state.picture) },
-    pause?.code === "no-presenter" && !warning
-      ? { kind: "note", icon: pause.icon, text: pause.label }
-      : { kind: "note", icon: "alert", text: note },
+    { kind: "note", icon: note?.icon, text: !warning && !message && state.picture && note?.label },
     { kind: "message", icon: "message", text: message && nameText(message.text) },
     {
       kind: screens.some(isUncontrolled) ? "warning mark-long" : "warning",
