@@ -2,6 +2,9 @@
 
 class PictureEncoder {
   static REPEAT_MS = 200;
+  // The gaps before the first repeats, for decoders that hold two frames back: see src/video/encoder/cadence.c.
+  // The first is longer than a video's, so that no repeat delays its next frame.
+  static FIRST_REPEATS_MS = [75, 25, ...Array(8).fill(100)];
   static SIDE_MIN = 16;
   static PENDING_MAX = 2;
   static PENDING_LIMIT_MS = 1000; // An encoder may drop a frame without reporting it.
@@ -16,6 +19,7 @@ class PictureEncoder {
   /** @type {number | null} when #frame was captured; null once it has been encoded */
   #capturedAt = null;
   #encodedAt = -Infinity;
+  #repeats = 0;
   #nextAt = -Infinity;
   #timeMs = 0;
   /** @type {number[]} the timestamps of the frames in the encoder */
@@ -79,8 +83,9 @@ class PictureEncoder {
    * @param {SendingLevel} level
    */
   encode(now, level) {
-    const isDue = this.#capturedAt !== null || this.#wantsKeyframe || now - this.#encodedAt >= PictureEncoder.REPEAT_MS;
-    if (!this.#frame || !isDue) {
+    const isRepeat = this.#capturedAt === null && !this.#wantsKeyframe;
+    const gapMs = PictureEncoder.FIRST_REPEATS_MS[this.#repeats] ?? PictureEncoder.REPEAT_MS;
+    if (!this.#frame || (isRepeat && now - this.#encodedAt < gapMs)) {
       return;
     }
     // Cropping an odd size keeps text sharper than scaling it.
@@ -99,6 +104,7 @@ class PictureEncoder {
     this.#wantsKeyframe = false;
     this.#capturedAt = null;
     this.#encodedAt = now;
+    this.#repeats = isRepeat ? this.#repeats + 1 : 0;
     // One frame may be early, so that a new slide does not wait after a repetition.
     this.#nextAt = Math.max(this.#nextAt + intervalMs, now);
   }
