@@ -20,6 +20,18 @@ navigator.mediaDevices.getDisplayMedia = async () => {
   setInterval(() => canvas.getContext("2d").fillRect(0, 0, 160, 90), 200);
   return shared;
 }"""
+# The times at which a slide is encoded, on a simulated clock. The next slide comes at 1400 ms.
+SLIDE_TIMES = """const times = [];
+window.VideoEncoder = class { configure() {} close() {} encode({timestamp}) { times.push(timestamp / 1000); } };
+const encoder = new PictureEncoder(VIDEO_CODECS[0]);
+for (let now = 100; now <= 1500; now += 5) {
+  if ([100, 1400].includes(now)) {
+    encoder.replaceFrame(new VideoFrame(new Uint8Array(384), {format: "I420", codedWidth: 16, codedHeight: 16, timestamp: 0}), now);
+  }
+  encoder.encode(now, SENDING_LEVELS[0]);
+}
+encoder.close();
+return times"""
 
 
 def discard_presentations(link: socket.socket) -> None:
@@ -72,6 +84,17 @@ def look(person: Person, name: str) -> None:
         person.audit(f"{name} at {size}", axe=False)
 
 
+def check_an_upgrade_keeps_the_notice(person: Person) -> None:
+    person.hold_timers(5000)
+    person.run("""const [realFetch, realNow] = [fetch, Date.now];
+        window.fetch = (url, options) => url === "page.checksum" ? new Response("newer") : realFetch(url, options);
+        Date.now = () => realNow() + 61e3;
+        connect()""")
+    person.wait("a deferred reload", lambda: person.run("return held.length") > 0)
+    person.wait_status("live")
+    equal(person.run("held.splice(0).forEach((look) => look()); return held.length > 0"), True, "the reload is deferred again")
+
+
 def test_the_presenter_knows_the_screens_before_and_while_presenting(lab: Lab) -> None:
     office = Office(lab)
     with office.page("Anna", "staff", ["Board"], DESKTOP) as anna:
@@ -95,7 +118,10 @@ def test_the_presenter_knows_the_screens_before_and_while_presenting(lab: Lab) -
         office.control.call("DELETE", "/locks/board-left")
         anna.switch("laptop", "board-right", answer="Switched, but nobody is presenting")
         anna.wait_text("[data-screen=board-right]", "No presenter")
+        office.crowd.update("board-right", can=["fallback"], showing="news", warnings=["no-presenter"])
+        anna.wait_text("[data-screen=board-right] .tile-marks", "No presenter")
         look(anna, "idle")
+        office.crowd.update("board-right", showing=None, warnings=[])
         ask(anna, "room:Board", says="Present via Laptop Will show on: All of Board.")
         look(anna, "dialog")
         anna.run(PICKER, True)
@@ -120,6 +146,7 @@ def test_the_presenter_knows_the_screens_before_and_while_presenting(lab: Lab) -
         present(anna, "board-left")
         office.crowd.stop("board-left")
         anna.wait_text("#presenting", "Presenting, but no screen shows it")
+        equal(anna.run(SLIDE_TIMES), [100, 175, *range(200, 1001, 100), 1200, 1400, 1475, 1500], "the times of two slides' frames")
 
 
 def test_every_ending_switches_back(lab: Lab) -> None:
@@ -192,3 +219,5 @@ def test_a_phone_only_stops_a_presentation_and_a_laptop_takes_over(lab: Lab) -> 
         ben.wait_text("[data-screen=board-left]", "News")
         ben.press(CHOOSE)
         office.wait_board("Ben", "laptop", "news")
+        anna.wait_text("#presenting", "Presentation ended")
+        check_an_upgrade_keeps_the_notice(anna)

@@ -1,14 +1,15 @@
-"""The page repeats three rules of the server for speed. Both must give the answers in rules.json.
+"""The page repeats four rules of the server for speed. Both must give the same answers for the cases in rules.json.
 
 tests/unit/base/test_name.c checks the same keys against yk_name_fold."""
 
+import datetime
 import json
 import pathlib
 
 from case import equal
 from crowd import Crowd
 from lab import Lab, wait_for
-from venue import Venue
+from venue import Person, Venue
 
 CASES = json.loads(pathlib.Path(__file__).with_suffix(".json").read_text(encoding="utf-8"))
 
@@ -56,6 +57,17 @@ def server_gives(venue: Venue, preset: str) -> dict[str, str | None]:
     return {line["screen"]: line["source"] for line in results if not line.get("set") and not line.get("follower")}
 
 
+def check_first_runs(venue: Venue, admin: Person) -> None:
+    """Each schedule is paused for the next days, so that no run falls between the two answers."""
+    today = datetime.date.today()
+    pause = f"{today - datetime.timedelta(days=3)}..{today + datetime.timedelta(days=3)}"
+    for number, times in enumerate(CASES["schedules"]):
+        schedule = times | {"except": [pause]}
+        first = venue.put("schedules", f"case-{number}", salvo="case-0", **schedule)["next_local"]
+        equal(admin.run("return firstRunText(arguments[0])", schedule),
+              "First run: " + admin.run("return localTimeText(arguments[0])", first), f"the first run of {schedule}")
+
+
 def test_the_page_and_the_server_give_the_same_answers(lab: Lab) -> None:
     venue = make_site(lab)
     objections = CASES["objections"]
@@ -66,4 +78,5 @@ def test_the_page_and_the_server_give_the_same_answers(lab: Lab) -> None:
         for number, preset in enumerate(CASES["presets"]):
             equal(server_gives(venue, f"case-{number}"), preset["gives"], f"the server's screens for {preset['lines']}")
             equal(admin.run(GIVES, f"case-{number}"), preset["gives"], f"the page's screens for {preset['lines']}")
+        check_first_runs(venue, admin)
         equal(sorted(admin.run("return SETTING_KEYS")), admin.run("return Object.keys(SETTING_DEFAULTS)"), "the settings that have a text")

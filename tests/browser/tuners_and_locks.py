@@ -58,6 +58,22 @@ def check_lock(venue, anna):
         equal(venue.control.yoke("lock", "bar-tv-1", "--minutes", minutes).out.splitlines()[1:], runs, "what the command names")
 
 
+def check_a_tuner_waits_only_while_it_is_shown(venue, anna):
+    def delayed():
+        return sorted(node for run in venue.control.call("GET", "/upcoming")["runs"] if run["status"] == "delayed" for node in run["screens"])
+
+    venue.control.call("POST", "/schedules/Match/delay", {"screens": ["bar-tv-3"], "minutes": 30})
+    anna.press("#next-run .run-words")
+    anna.wait_text("dialog", "Delayed by root")
+    anna.run("changeRun(model.upcoming.runs.find(({status}) => status === 'delayed'), 'delay')")
+    anna.wait_text("dialog", "Delayed by Anna")
+    anna.keys("Escape")
+    equal(delayed(), ["bar-tv-3", "sky"], "what the row has delayed")
+    venue.control.switch(["bar-tv-3"], "menu")
+    anna.wait("that the tuner is on time", lambda: delayed() == ["bar-tv-3"])
+    venue.control.switch(["bar-tv-3"], "sky")
+
+
 def check_recording(venue, anna):
     anna.resize(SIZES[0])
     anna.tab("salvos")
@@ -78,5 +94,5 @@ def test_the_page_says_what_nobody_will_see(lab):
     venue.control.switch(["*"], "sky")
     venue.put("salvos", "Match", lines=[{"screen": "*", "source": "sky"}, {"screen": "bar-tv-1", "set": {"captions": True}}], channels={"sky": "206"})
     with venue.page(size=SIZES[2]) as anna:
-        for check in (check_idle_sources, check_browser, check_lock, check_recording):
+        for check in (check_idle_sources, check_browser, check_lock, check_a_tuner_waits_only_while_it_is_shown, check_recording):
             check(venue, anna)

@@ -8,7 +8,8 @@
   let usedAt = -Infinity;
   let timer = 0;
 
-  // Uploads, updates and queued switches cancel "beforeunload".
+  // Uploads, updates and queued switches cancel "beforeunload". A presentation that the upgrade has ended does not,
+  // but it still has to show its notice and switch its screens back.
   function reloadWhenIdle() {
     const isBusy =
       Date.now() - usedAt < IDLE_MS ||
