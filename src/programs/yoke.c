@@ -119,7 +119,7 @@ static int run_program(const struct yk_verb *verb, char **arguments)
     snprintf(path, sizeof path, "%s/%s", YK_LIBEXECDIR, verb->program);
     execv(path, arguments);
     yk_print_error(
-        "%s: %s: %s; install %s there or in the same directory as yoke (\"%s\" builds it)",
+        "%s: %s: %s; install the package that has %s, or put it beside yoke (\"%s\" builds it)",
         verb->name, path, strerror(errno), verb->program,
         verb == &yk_verb_screen ? "make screen" : "make");
     return YK_EXIT_INTERNAL;
