@@ -138,7 +138,7 @@ def test_no_source_clears_or_parks_an_output_or_names_the_cause(lab: Lab) -> Non
 
     matrix.refused = {0}
     exits(folder.yoke("unpair", "tv-3"), 0, "No source")
-    wait_fault(folder, "tv-3", "does not clear 3, which shows 1", "wrong-channel")
+    wait_fault(folder, "tv-3", "does not clear output 3, which shows input 1", "wrong-channel")
     true("--park-input" in exits(folder.yoke("why", "tv-3"), 1, "yoke why").out, "the remedy")
     exits(folder.yoke("pair", "tv-3", "sat-2", "--wait", "active", "--timeout", "30"), 0, "a switch after the failed release")
 
@@ -309,3 +309,11 @@ def test_the_program_reads_only_its_own_password(lab: Lab) -> None:
     host.succeed("change", "tv-1", "--park-input", "8")
     equal(report.read_text(), "/etc/yoke/switcher-bar.password\n", "the files that it can read")
     true(json.loads((lab.dir / "other/a.json").read_text()), "the other state file exists")
+
+
+def test_the_example_shows_a_reply_that_it_cannot_read(lab: Lab) -> None:
+    host = lab.host("bar")
+    matrix = Matrix(host, 0)
+    matrix.routes["A"] = 1
+    done = host.call(matrix.command)
+    equal((done.returncode, done.stderr), (1, "no routes found in the reply 'OUTA IN1'\n"), "the result")

@@ -327,8 +327,8 @@ static struct yk_switcher_report report_miss(const struct yk_switcher *switcher,
     }
     if (cannot_clear) {
         return report(YK_REPORT_ERROR, faults,
-                      "the switcher %s does not clear %s, which shows %s; %s", name, output->name,
-                      output->reading.input, yk_fault_info(cause)->remedy);
+                      "the switcher %s does not clear output %s, which shows input %s; %s", name,
+                      output->name, output->reading.input, yk_fault_info(cause)->remedy);
     }
     if (output->miss == YK_SWITCHER_REFUSED) {
         return report(YK_REPORT_ERROR, faults, "the switcher %s refuses %s=%s: its program %s",
