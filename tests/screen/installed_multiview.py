@@ -88,7 +88,9 @@ def check_tiles(box: Machine) -> None:
 def check_other_screens(box: Machine) -> None:
     box.run(f"systemctl stop yoke-x && rm -r /run/systemd/system/yoke-x.service.d && systemd-run {XVFB.format(8)}")
     start_display, add_source = manual.blocks(PAGE, "Send a multiview to other screens")
-    follow(box, start_display, "yoke add screen bar-1 --display :8", add_source)
+    follow(box, start_display)
+    true("xhost" in box.run("yoke add screen bar-1 --display :8"), "the advice for any other X server")
+    follow(box, add_source)
     wait_tiles(box, 8, "red", "lime", "blue", "yellow")
     follow(box, "for id in bar-1 quad quad-1 quad-2 quad-3 quad-4; do yoke remove $id; done", "systemctl stop yoke-x 'run-*.service'")
 
