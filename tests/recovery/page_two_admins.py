@@ -58,7 +58,7 @@ def edit_schedule(site: Site, admin: Person) -> None:
     with dialog(admin, ".schedule-row button", "Save anyway"):
         site.put("schedules", "Night", times=["22:00"], salvo="Quiz")
         fill(admin, "Time", "23:30")
-        admin.wait_text("dialog", "24 h: 23:30")
+        admin.wait_text(".beside-save", "23:30")
         save_anyway(admin, "“times” to 22:00")
         site.has("/schedules/Night", times=["22:00"])
         for size in (SIZES[2], SIZES[0]):
