@@ -6,7 +6,8 @@ import time
 
 import case
 from lab import wait_for
-from patio import CLOSED, in_both_browsers, is_audible
+from patio import CLOSED, Patio, in_both_browsers, is_audible
+from reader import Reader
 from screen import PORT, make_picture
 
 
@@ -63,3 +64,17 @@ def lost_packets(patio, tablet):
     patio.wait_playing(tablet, "red")
     case.true(is_audible(tablet), "sound")
     case.equal({code for code in patio.codes_since(mark) if "unsupported" in code}, set(), "blame for the browser's codecs")
+
+
+def test_frames_from_before_an_outage_are_not_sent_after_it(lab):
+    case.need_program("nft")
+    patio, tablet = Patio(lab), lab.host("tablet")
+    paint = patio.desktop("red")
+    patio.switch("desktop")
+    case.equal(Reader(tablet, patio.screen).colours(), {"red"}, "before the outage")
+    patio.screen.host.run(["nft", f"table ip cut {{ chain in {{ type filter hook input priority 0; udp dport {PORT} drop; }}; }}"])
+    paint("blue")
+    time.sleep(4)  # beyond YK_STILL_MS
+    reader = Reader(tablet, patio.screen)
+    patio.screen.host.run(["nft", "delete table ip cut"])
+    case.equal(reader.colours(), {"blue"}, "after the outage")
