@@ -182,6 +182,15 @@ START_TEST(a_full_frame_loses_text_first_and_codes_last)
 }
 END_TEST
 
+START_TEST(the_first_caution_of_a_screen_comes_before_that_of_its_source)
+{
+    ck_assert_int_eq(yk_caution_in(YK_FAULTS(YK_FAULT_TUNER_STANDBY, YK_FAULT_BROWSER_SLOW)),
+                     YK_FAULT_BROWSER_SLOW);
+    ck_assert_int_eq(yk_caution_in(YK_FAULTS(YK_FAULT_BROWSER_HIDDEN, YK_FAULT_BROWSER_SLOW)),
+                     YK_FAULT_BROWSER_HIDDEN);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {every_row_has_its_own_code_and_all_texts,
@@ -192,6 +201,7 @@ int main(void)
                                   no_entry_of_warnings_is_read_as_a_fault,
                                   a_new_cause_of_a_failure_does_not_wait_for_the_retry,
                                   a_full_frame_loses_text_first_and_codes_last,
+                                  the_first_caution_of_a_screen_comes_before_that_of_its_source,
                                   NULL};
 
     return suite_main("node_faults", tests);

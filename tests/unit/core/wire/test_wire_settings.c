@@ -308,6 +308,19 @@ START_TEST(an_alias_is_any_valid_name)
 }
 END_TEST
 
+START_TEST(a_switcher_is_announced_as_the_device)
+{
+    static const struct yk_auth open;
+    struct yk_frame frame = {.type = YK_TYPE_ANN, .origin = {1, "a"}, .seq = 1};
+    uint8_t bytes[YK_FRAME_MAX + 1] = "";
+
+    frame.as.ann = read_ann("", "\"system\":\"bar\",");
+    ck_assert_str_eq(yk_device_text(&frame.as.ann.traits), "bar");
+    ck_assert_uint_gt(yk_frame_encode(&frame, &open, bytes), 0);
+    ck_assert_ptr_nonnull(strstr((char *)bytes, "\"state\":\"active\",\"system\":\"bar\""));
+}
+END_TEST
+
 START_TEST(traits_differ_in_every_member)
 {
     struct yk_traits each[] = {
@@ -317,6 +330,7 @@ START_TEST(traits_differ_in_every_member)
         {.can = 1},
         {.showing = {1, "a"}},
         {.device = "a"},
+        {.system = {1, "a"}},
         {.preview_port = 80},
         {.is_private = true},
         {.address.prefix = 8},
@@ -385,6 +399,7 @@ int main(void)
         a_mac_address_is_read_in_any_usual_form,
         traits_of_another_form_count_as_absent,
         an_alias_is_any_valid_name,
+        a_switcher_is_announced_as_the_device,
         traits_differ_in_every_member,
         a_volume_of_0_to_100_is_a_trait,
         a_typed_number_may_end_in_a_zero_fraction,
