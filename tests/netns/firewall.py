@@ -5,6 +5,7 @@ import time
 
 import agent
 import case
+import peer
 from case import equal, exits, true
 from lab import wait_for
 
@@ -44,6 +45,20 @@ def test_the_tools_name_the_firewall_first(lab):
     dec.process.wait_log("receiving works again")
     dec.wait_status("the picture is back", lambda status: status["self"]["state"] == "active")
     exits(dec.yoke("why", "dec"), 0, "why")
+
+
+def test_the_cause_is_kept_if_the_agent_stalls_after_naming_it(lab):
+    enc, dec = case.encoder(lab), case.decoder(lab)
+    case.wait_both(enc, dec)
+    close_firewall(dec.host)
+    dec.process.wait_log(CAUSE)
+    dec.wait_status("the source seems offline", lambda status: not any(node["live"] for node in status["nodes"] if node["id"] == "enc"))
+    peer.wait_for_listeners(agent.REQUEST_S)
+    why = dec.host.spawn_listener("why", [agent.YOKE, "why", "enc", "--config", dec.config_file], agent.GROUP)
+    dec.process.signal(signal.SIGSTOP)
+    status = why.wait()
+    dec.process.signal(signal.SIGCONT)
+    equal((status, why.log().count(CAUSE)), (1, 1), why.log())
 
 
 def test_a_new_screen_and_a_host_without_an_agent(lab):

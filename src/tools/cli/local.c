@@ -431,9 +431,21 @@ void yk_local_learn(struct yk_local *local, struct yk_context *context)
     context->is_complete = local->agents > 0 && local->up_longest >= YK_LISTEN_TIME;
 }
 
+static bool knows_isolation(const struct yk_local *local)
+{
+    for (size_t i = 0; i < local->finding_count; i++) {
+        if (yk_cause_isolates_host(local->findings[i].finding.cause)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A known cause would be lost if its agent were too busy to answer again. */
 void yk_local_learn_after_silence(struct yk_local *local, struct yk_context *context)
 {
-    if (local->agents > 0 && context->joined != 0 && context->accepted == 0) {
+    if (local->agents > 0 && context->joined != 0 && context->accepted == 0 &&
+        !knows_isolation(local)) {
         yk_local_learn(local, context);
     }
 }
