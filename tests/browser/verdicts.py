@@ -19,11 +19,14 @@ def check_the_warning_fits_after_a_preset(venue, anna):
     anna.audit(axe=False)
 
 
-def check_a_black_screen_outside_hours(venue, anna):
+def check_a_screen_outside_hours(venue, anna):
     venue.control.switch(["patio-tv-9"], "sky-1")
     venue.crowd.warn("sky-1", "off-hours")
     anna.wait_text("[data-screen=patio-tv-9]", "Outside hours")
     anna.wait_text("body", "2 playing 1 outside hours")
+    venue.crowd.update("patio-tv-9", can=["fallback"], showing="sky-2", warnings=["off-hours"])
+    anna.wait_text("[data-screen=patio-tv-9] .tile-marks", "Outside hours")
+    venue.crowd.update("patio-tv-9", showing=None, warnings=[])
     venue.crowd.warn("sky-1")
     anna.wait_text("body", "3 playing")
 
@@ -40,7 +43,7 @@ def test_screens_of_a_dead_transmitter_name_it(lab):
     venue.control.switch(["door", "patio-tv-1"], "sky-2")
     with venue.page() as anna:
         anna.wait_text("[data-screen=door]", "Sky 2")
-        check_a_black_screen_outside_hours(venue, anna)
+        check_a_screen_outside_hours(venue, anna)
         transmitter.close()
         anna.wait_text("[data-source=sky-2]", "Offline")
         anna.wait_text("[data-screen=door]", "No picture Source offline")

@@ -22,13 +22,14 @@ BATCH_MAX = 512 * 1024
 MESSAGE = struct.Struct("=II")
 START, START_WITH_SOUND, KEYFRAME, FIRST_END = 1, 2, 3, 4
 ENDS = ("silent", "bad-record", "bad-video", "bad-time", "too-large", "too-fast", "encoder-failed")
+LIMITS = {"too-large": "at most 1920x1080, or 1280x720 as VP8", "too-fast": "at most 60 frames and 20 Mbit a second"}
 
 
 class Site:
     """The Laptop source laptop, which the screen tv in anna's room Bar shows, and patio in ben's room Terrace."""
 
-    def __init__(self, lab):
-        self.control = Control(lab.host("office")).start()
+    def __init__(self, lab, **configuration):
+        self.control = Control(lab.host("office"), **configuration).start()
         self.crowd = Crowd(lab.host("rack"))
         self.crowd.add("tv", "consumer", "TV")
         self.crowd.add("patio", "consumer", "Patio")
@@ -192,13 +193,24 @@ def test_a_presentation_ends_with_the_presenters_rights(lab):
         talk.wait_end(reason)
 
 
+def test_a_read_only_web_server_takes_no_presentation_or_batch(lab):
+    site = Site(lab, http={"read_only": True})
+    true("is read-only" in refusal(site.anna, 403), "the reason for the start")
+    talk = Presentation(site, site.control)
+    true("is read-only" in talk.put(b"x", client=site.anna, status=403)["text"], "the reason for the batch")
+    site.control.call("DELETE", PATH)
+    equal(talk.pipe.read(), b"", "what the encoder received")
+
+
 def test_the_encoder_ends_a_presentation_or_misbehaves(lab):
     site = Site(lab)
     for event, reason in enumerate(ENDS, FIRST_END):
         old = Presentation(site, site.anna)
         old.tell(event)
         old.pipe.close()
-        equal(old.put(b"x")["ended"]["reason"], reason, "the encoder's reason")
+        ended = old.put(b"x")["ended"]
+        equal(ended["reason"], reason, "the encoder's reason")
+        true(LIMITS.get(reason, "present again") in ended["text"], f"the remedy: {ended}")
 
     nameless = [connect_encoder(site.control) for _ in range(130)]
     equal(nameless[0].recv(1), b"", "the oldest of too many connections")

@@ -29,7 +29,7 @@
 static const char *const too_large[] = {
     [YK_BODY_JSON] = YK_CONTROL_TOO_LARGE,
     [YK_BODY_PIECE] = "upload piece too large; send at most 4 MiB at a time",
-    [YK_BODY_BATCH] = "batch too large; send at most 512 KiB at a time"};
+    [YK_BODY_BATCH] = "batch too large; " YK_CONTROL_BATCH_REMEDY};
 
 const char *yk_secret_make(char out[YK_SECRET_TEXT])
 {

@@ -4,14 +4,13 @@
 
 #include "base/name.h"
 #include "base/redact.h"
+#include "base/stringify.h"
 #include "config/site_file.h"
 #include "setup/address.h"
 #include "setup/cell.h"
 #include "setup/memory.h"
 #include "setup/sheet.h"
 
-#define QUOTED(text) #text
-#define TEXT_OF(number) QUOTED(number)
 #define DELIMITERS ",;\t|"
 #define SEPARATOR_LINE "sep=" /* Excel's way to name the delimiter */
 #define HEADER_SEARCH_MAX 100 /* rows with content */
@@ -256,7 +255,7 @@ static const char *read_cell(struct yk_roster_row *row, enum yk_field field, con
     case YK_FIELD_CHANNEL:
         return read_between(&row->channel, cell, 0, YK_JAP_CHANNEL_MAX)
                    ? NULL
-                   : "is not a channel; use 0 to " TEXT_OF(
+                   : "is not a channel; use 0 to " YK_STRINGIFY(
                          YK_JAP_CHANNEL_MAX) ", without separators";
     case YK_FIELD_ROOM:
         return yk_cell_read_room(row->room, cell);

@@ -8,14 +8,13 @@
 #include <unistd.h>
 #include <xcb/xcb.h>
 
+#include "base/stringify.h"
 #include "media/language.h"
 #include "media/protocol.h"
 #include "screen/cable.h"
 #include "screen/captions.h"
 #include "screen/kms.h"
 
-#define QUOTED(number) #number
-#define TEXT_OF(number) QUOTED(number)
 #define TIMEOUT_S 10.0
 #define CONNECT_ATTEMPTS 3
 #define CONNECT_PAUSE_US 100000
@@ -43,7 +42,7 @@ static const char *const our_options[] = {
     "osd-border-style=background-box", /* since mpv 0.39 the colour alone draws no box */
     /* CEA-608: 32 columns on a box, sized by the picture. Only mpv 0.40 has the last option. */
     "sub-font=DejaVu Sans Mono",
-    ("sub-font-size=" TEXT_OF(YK_CAPTION_FONT_SIZE)),
+    ("sub-font-size=" YK_STRINGIFY(YK_CAPTION_FONT_SIZE)),
     "sub-back-color=#e0000000",
     "sub-border-style=background-box",
     "sub-scale-with-window=no",

@@ -152,43 +152,39 @@ static const struct yk_api_row rows[] = {
 #define TRY(name, type, min, max, types, try, ...) MEMBER_##try(name)
 #define ADD(name, type, min, max, types, try, add, ...) MEMBER_##add(name)
 #define CHANGE(name, type, min, max, types, try, add, change, ...) MEMBER_##change(name)
-#define TO_BOX YK_RANK_ADMIN, MEMORY, yk_forward_to_box, NULL
-#define TO_SOURCE YK_RANK_VIEWER, MEMORY, yk_forward_to_source, NULL
+#define TO_BOX(needs) YK_RANK_ADMIN, needs, yk_forward_to_box, NULL
+#define TO_SOURCE(needs) YK_RANK_VIEWER, needs, yk_forward_to_source, NULL
 
 static const struct {
     struct yk_api_row row;
     enum yk_box_verb verb;
 } forwarded[] = {
-    {{"GET", "/boxes/#", TO_BOX, ""}, YK_BOX_DESCRIBE},
-    {{"GET", "/boxes/#/update", TO_BOX, ""}, YK_BOX_IMAGE},
-    {{"POST", "/boxes/#/try", TO_BOX, YK_BOX_FIELDS(TRY)}, YK_BOX_TRY},
-    {{"POST", "/boxes/#/nodes", TO_BOX, YK_BOX_FIELDS(ADD)}, YK_BOX_ADD},
-    {{"PUT", "/boxes/#/nodes/#", TO_BOX, YK_BOX_FIELDS(CHANGE)}, YK_BOX_CHANGE},
-    {{"DELETE", "/boxes/#/nodes/#", TO_BOX, ""}, YK_BOX_REMOVE},
-    {{"GET", "/boxes/#/nodes/#/log", TO_BOX, ""}, YK_BOX_LOG},
-    {{"POST", "/boxes/#/scan", TO_BOX, "range:x"}, YK_BOX_SCAN},
-    {{"POST", "/boxes/#/import", TO_BOX, "appliances:x"}, YK_BOX_IMPORT},
-    {{"POST", "/boxes/#/report", TO_BOX, ""}, YK_BOX_REPORT},
-    {{"POST", "/boxes/#/restart", TO_BOX, ""}, YK_BOX_REBOOT},
-    {{"POST", "/boxes/#/uploads", TO_BOX, "name:x bytes:x stamp:x"}, YK_BOX_UPLOAD},
-    {{"PUT", "/boxes/#/uploads/#", YK_RANK_ADMIN, PIECE, yk_forward_to_box, NULL,
-      "offset:s wait:s"},
-     YK_BOX_PUT},
-    {{"POST", "/boxes/#/update", TO_BOX, "file:x"}, YK_BOX_UPDATE},
-    {{"POST", "/boxes/#/reset", TO_BOX, ""}, YK_BOX_RESET},
-    {{"POST", "/boxes/#/authority", TO_BOX, ""}, YK_BOX_AUTHORITY},
-    {{"GET", "/sources/#/files", TO_SOURCE, ""}, YK_BOX_FILES},
-    {{"PUT", "/sources/#/files", TO_SOURCE, "revision:x order:x"}, YK_BOX_ARRANGE},
-    {{"PUT", "/sources/#/files/#", TO_SOURCE,
+    {{"GET", "/boxes/#", TO_BOX(MEMORY), ""}, YK_BOX_DESCRIBE},
+    {{"GET", "/boxes/#/update", TO_BOX(MEMORY), ""}, YK_BOX_IMAGE},
+    {{"POST", "/boxes/#/try", TO_BOX(MEMORY), YK_BOX_FIELDS(TRY)}, YK_BOX_TRY},
+    {{"POST", "/boxes/#/nodes", TO_BOX(MEMORY), YK_BOX_FIELDS(ADD)}, YK_BOX_ADD},
+    {{"PUT", "/boxes/#/nodes/#", TO_BOX(MEMORY), YK_BOX_FIELDS(CHANGE)}, YK_BOX_CHANGE},
+    {{"DELETE", "/boxes/#/nodes/#", TO_BOX(MEMORY), ""}, YK_BOX_REMOVE},
+    {{"GET", "/boxes/#/nodes/#/log", TO_BOX(MEMORY), ""}, YK_BOX_LOG},
+    {{"POST", "/boxes/#/scan", TO_BOX(MEMORY), "range:x"}, YK_BOX_SCAN},
+    {{"POST", "/boxes/#/import", TO_BOX(MEMORY), "appliances:x"}, YK_BOX_IMPORT},
+    {{"POST", "/boxes/#/report", TO_BOX(MEMORY), ""}, YK_BOX_REPORT},
+    {{"POST", "/boxes/#/restart", TO_BOX(MEMORY), ""}, YK_BOX_REBOOT},
+    {{"POST", "/boxes/#/uploads", TO_BOX(MEMORY), "name:x bytes:x stamp:x"}, YK_BOX_UPLOAD},
+    {{"PUT", "/boxes/#/uploads/#", TO_BOX(PIECE), "offset:s wait:s"}, YK_BOX_PUT},
+    {{"POST", "/boxes/#/update", TO_BOX(MEMORY), "file:x"}, YK_BOX_UPDATE},
+    {{"POST", "/boxes/#/reset", TO_BOX(MEMORY), ""}, YK_BOX_RESET},
+    {{"POST", "/boxes/#/authority", TO_BOX(MEMORY), ""}, YK_BOX_AUTHORITY},
+    {{"GET", "/sources/#/files", TO_SOURCE(MEMORY), ""}, YK_BOX_FILES},
+    {{"PUT", "/sources/#/files", TO_SOURCE(MEMORY), "revision:x order:x"}, YK_BOX_ARRANGE},
+    {{"PUT", "/sources/#/files/#", TO_SOURCE(MEMORY),
       "seconds:x last_day:sn first_day:sn days:x hours:sn paused:b"},
      YK_BOX_EDIT},
-    {{"DELETE", "/sources/#/files/#", TO_SOURCE, ""}, YK_BOX_DELETE},
-    {{"GET", "/sources/#/files/#/picture", TO_SOURCE, "v:s"}, YK_BOX_THUMBNAIL},
-    {{"GET", "/sources/#/files/#/download", TO_SOURCE, "offset:s"}, YK_BOX_DOWNLOAD},
-    {{"POST", "/sources/#/uploads", TO_SOURCE, "name:x bytes:x stamp:x"}, YK_BOX_UPLOAD},
-    {{"PUT", "/sources/#/uploads/#", YK_RANK_VIEWER, PIECE, yk_forward_to_source, NULL,
-      "offset:s wait:s"},
-     YK_BOX_PUT},
+    {{"DELETE", "/sources/#/files/#", TO_SOURCE(MEMORY), ""}, YK_BOX_DELETE},
+    {{"GET", "/sources/#/files/#/picture", TO_SOURCE(MEMORY), "v:s"}, YK_BOX_THUMBNAIL},
+    {{"GET", "/sources/#/files/#/download", TO_SOURCE(MEMORY), "offset:s"}, YK_BOX_DOWNLOAD},
+    {{"POST", "/sources/#/uploads", TO_SOURCE(MEMORY), "name:x bytes:x stamp:x"}, YK_BOX_UPLOAD},
+    {{"PUT", "/sources/#/uploads/#", TO_SOURCE(PIECE), "offset:s wait:s"}, YK_BOX_PUT},
 };
 
 /* Reads a part of the path without its escapes. Returns what follows; NULL: it is no name. */

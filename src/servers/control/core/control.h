@@ -5,6 +5,7 @@
 
 #include <jansson.h>
 
+#include "base/stringify.h"
 #include "base/zone.h"
 #include "core/site/observer.h"
 #include "diagnosis/problem_group.h"
@@ -19,7 +20,9 @@
 #define YK_SECRET_TEXT 33   /* 128 bits in hex digits */
 
 #define YK_CONTROL_PIECE_MAX ((size_t)4 * 1024 * 1024) /* of an upload */
-#define YK_CONTROL_BATCH_MAX ((size_t)512 * 1024)      /* of a presentation */
+#define YK_CONTROL_BATCH_KIB 512                       /* of a presentation */
+#define YK_CONTROL_BATCH_MAX ((size_t)YK_CONTROL_BATCH_KIB * 1024)
+#define YK_CONTROL_BATCH_REMEDY "send at most " YK_STRINGIFY(YK_CONTROL_BATCH_KIB) " KiB at a time"
 #define YK_ALERT_AFTER_DEFAULT_S 60
 
 struct yk_box_discovery; /* this and the next two: see box_job.h */

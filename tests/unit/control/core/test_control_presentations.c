@@ -70,14 +70,16 @@ START_TEST(batches_save_only_their_session_and_do_not_wait_for_the_store)
     bar_pass(YK_SECOND);
 
     json_t *before = json_deep_copy(bar.disk);
+    unsigned saves = 0;
 
-    for (unsigned seconds = 0; seconds < 11 * 60;
-         seconds += 5) { /* a used session is saved sooner */
+    for (unsigned seconds = 0; seconds < 11 * 60; seconds += 5) {
         ck_assert_str_eq(batch_after(seconds > 0 ? 5 : 0, 0, 1), "ok");
+        saves += !json_equal(before, bar.disk);
+        json_object_set_new(
+            json_object_get(before, "records"), "sessions",
+            json_deep_copy(json_object_get(json_object_get(bar.disk, "records"), "sessions")));
     }
-    ck_assert(!json_equal(before, bar.disk));
-    json_object_set(json_object_get(before, "records"), "sessions",
-                    json_object_get(json_object_get(bar.disk, "records"), "sessions"));
+    ck_assert_uint_eq(saves, 1); /* a used session is saved every ten minutes */
     ck_assert(json_equal(before, bar.disk));
     json_decref(before);
     bar.disk_time = YK_HOUR;

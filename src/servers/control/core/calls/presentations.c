@@ -10,9 +10,14 @@
 #define PROGRESS_TIME ((YK_PRESENTING_SILENCE_S + 1) * YK_SECOND)
 #define ENDED_MAX 64 /* kept to tell their presenters why */
 
+#define SIZE_TEXT(width, height) YK_STRINGIFY(width) "x" YK_STRINGIFY(height)
+#define H264_SIZE SIZE_TEXT(YK_PRESENTING_H264_LONG_SIDE, YK_PRESENTING_H264_SHORT_SIDE)
+#define VP8_SIZE SIZE_TEXT(YK_PRESENTING_VP8_LONG_SIDE, YK_PRESENTING_VP8_SHORT_SIDE)
+#define FRAME_RATE YK_STRINGIFY(YK_PRESENTING_FRAMES_PER_S)
+#define BIT_RATE YK_STRINGIFY(YK_PRESENTING_MBIT_PER_S)
+
 static const struct {
-    const char *reason, *cause;
-    const char *remedy; /* NULL: describe_end names the limit */
+    const char *reason, *cause, *remedy;
 } ends[] = {
     [YK_ENDED_STOPPED] = {"stopped", "the presentation was stopped", "an admin can see by whom"},
     [YK_ENDED_SERVER_STOPPED] = {"stopped", "the control server was stopped",
@@ -24,14 +29,16 @@ static const struct {
     [YK_ENDED_SILENT] = {"silent", "no picture arrived from the laptop",
                          "check its network connection, and present again"},
     [YK_ENDED_GAP] = {"bad-batch", "a batch was missing", "present again"},
-    [YK_ENDED_LARGE_BATCH] = {"bad-batch", "a batch was too large", NULL},
+    [YK_ENDED_LARGE_BATCH] = {"bad-batch", "a batch was too large", YK_CONTROL_BATCH_REMEDY},
     [YK_ENDED_BAD_RECORD] = {"bad-record", "the laptop sent an invalid record",
                              "reload the page, and present again"},
     [YK_ENDED_BAD_VIDEO] = {"bad-video", "the laptop sent invalid video",
                             "present again, or use another browser"},
     [YK_ENDED_BAD_TIME] = {"bad-time", "the laptop's timestamps jumped", "present again"},
-    [YK_ENDED_LARGE_PICTURE] = {"too-large", "the picture was too large", NULL},
-    [YK_ENDED_TOO_FAST] = {"too-fast", "the laptop sent too much data", NULL},
+    [YK_ENDED_LARGE_PICTURE] = {"too-large", "the picture was too large",
+                                "send at most " H264_SIZE ", or " VP8_SIZE " as VP8"},
+    [YK_ENDED_TOO_FAST] = {"too-fast", "the laptop sent too much data",
+                           "send at most " FRAME_RATE " frames and " BIT_RATE " Mbit a second"},
     [YK_ENDED_ENCODER_FAILED] = {"encoder-failed", "the source's encoder failed",
                                  "present again, or have an admin check the source's log"},
     [YK_ENDED_UNKNOWN] = {"unknown",
@@ -91,33 +98,14 @@ static void answer_running(struct yk_call *call, const struct yk_presenting *pre
     yk_call_answer(call, "presentation", members);
 }
 
-static json_t *describe_end(enum yk_presentation_end end)
-{
-    const char *cause = ends[end].cause;
-
-    switch (end) {
-    case YK_ENDED_LARGE_BATCH:
-        return json_sprintf("%s; send at most %zu KiB at a time", cause,
-                            YK_CONTROL_BATCH_MAX / 1024);
-    case YK_ENDED_LARGE_PICTURE:
-        return json_sprintf("%s; send at most %dx%d, or %dx%d as VP8", cause,
-                            YK_PRESENTING_H264_LONG_SIDE, YK_PRESENTING_H264_SHORT_SIDE,
-                            YK_PRESENTING_VP8_LONG_SIDE, YK_PRESENTING_VP8_SHORT_SIDE);
-    case YK_ENDED_TOO_FAST:
-        return json_sprintf("%s; send at most %d frames and %d Mbit a second", cause,
-                            YK_PRESENTING_FRAMES_PER_S, YK_PRESENTING_MBIT_PER_S);
-    default:
-        return json_sprintf("%s; %s", cause, ends[end].remedy);
-    }
-}
-
 void yk_presentation_answer_end(struct yk_call *call, json_int_t number,
                                 enum yk_presentation_end end)
 {
     assert(end != YK_ENDED_NOT_YET);
     yk_call_answer(call, "presentation",
                    json_pack("{s:I, s:{s:s, s:o}}", "presentation", number, "ended", "reason",
-                             ends[end].reason, "text", describe_end(end)));
+                             ends[end].reason, "text",
+                             json_sprintf("%s; %s", ends[end].cause, ends[end].remedy)));
 }
 
 /* ---- start and end */
