@@ -72,9 +72,9 @@ def test_frames_from_before_an_outage_are_not_sent_after_it(lab):
     paint = patio.desktop("red")
     patio.switch("desktop")
     case.equal(Reader(tablet, patio.screen).colours(), {"red"}, "before the outage")
-    patio.screen.host.run(["nft", f"table ip cut {{ chain in {{ type filter hook input priority 0; udp dport {PORT} drop; }}; }}"])
+    patio.screen.host.lose(100, PORT)
     paint("blue")
-    time.sleep(4)  # beyond YK_STILL_MS
+    time.sleep(4)  # the length of the outage
     reader = Reader(tablet, patio.screen)
-    patio.screen.host.run(["nft", "delete table ip cut"])
+    patio.screen.host.lose(0, PORT)
     case.equal(reader.colours(), {"blue"}, "after the outage")

@@ -346,7 +346,7 @@ class Host:
         """Of the datagrams that come in for `port`, this part is lost at random."""
         self.run(["nft", "add table ip lab; flush table ip lab; "
                   "add chain ip lab in { type filter hook input priority 0; }; "
-                  f"add rule ip lab in udp dport {port} numgen random mod 100 < {percent} drop"])
+                  f"add rule ip lab in udp dport {port} numgen random mod 100 offset 1 <= {percent} drop"])
 
     def throttle(self, kbits: int) -> None:
         """Limits the rate from the switch to this host."""

@@ -6,10 +6,11 @@ import case
 from defaults import DRIVER
 from encoding import need_encoder
 from fallback import Venue
-from lab import DEADLINE_S, wait_for
-from screen import BLUE, PORT, RED, Screen, Source, join, make_picture
+from lab import DEADLINE_S, command, wait_for
+from screen import BLUE, PORT, RED, Desktop, Screen, Source, join, make_picture
 from servers import SrtSender
 from settings import ID, LETTERS, send
+from timing import start_encoder
 
 
 def expect_black_after(screen, end):
@@ -36,6 +37,30 @@ def test_a_pushed_stream_that_ends_is_hidden_until_it_returns(lab):
     expect_black_after(screen, encoder.kill)
     case.exits(decoder.yoke("unpair", ID, "--wait", "idle"), 0, "unpair")
     screen.eye.wait("plain")
+
+
+def test_a_slide_from_before_an_outage_does_not_return(lab):
+    def paint(colour):
+        command(["xsetroot", "-display", desktop.display, "-solid", colour])
+
+    need_encoder()
+    case.need_program("nft")
+    case.need_program("xsetroot")
+    desktop, screen = Desktop(lab), Screen(lab, has_agent=True)
+    observer = case.observe(lab)
+    start_encoder(lab, "desktop", {"DISPLAY": desktop.display})
+    case.pair(case.decoder(lab, ID, screen.host, driver=DRIVER), ID, "enc")
+    paint("red")
+    screen.eye.wait("red")
+    mark = observer.mark()
+    for colour in ("blue", "red"):
+        screen.host.lose(100, PORT)
+        paint(colour)
+        hidden = screen.eye.wait("black")
+        screen.host.lose(0, PORT)
+        screen.eye.wait(colour)
+        case.equal(screen.eye.seen_since(hidden), ["black", colour], "what the screen showed")
+    case.true(any(heard.frame["body"].get("key_frame") for heard in observer.select("ann", ID, since=mark)), "it requested a keyframe")
 
 
 def test_a_fallback_waits_for_a_rare_keyframe_and_comes_without_a_message(lab):

@@ -211,9 +211,11 @@ void yk_node_announce_on_request(struct yk_node *node)
 
 void yk_node_request_key_frame(struct yk_node *node)
 {
-    /* A screen with a fallback also changes streams while it is not active. */
-    if (yk_node_is_consumer(node) &&
-        (node->published.state == YK_STATE_ACTIVE || node->extras.settings.fallback.size > 0)) {
+    enum yk_state state = node->published.state;
+
+    /* A screen is pending after an outage. One with a fallback changes streams in any state. */
+    if (yk_node_is_consumer(node) && (state == YK_STATE_ACTIVE || state == YK_STATE_PENDING ||
+                                      node->extras.settings.fallback.size > 0)) {
         node->wants_key_frame = true;
         yk_node_announce_by(node, node->outbox.now);
     }

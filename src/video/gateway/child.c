@@ -7,7 +7,6 @@
 #include "base/isolate.h"
 #include "base/packet.h"
 #include "gateway/copier.h"
-#include "media/reception.h"
 #include "media/sandbox.h"
 #include "screen/damage.h"
 #include "screen/datagram.h"
@@ -41,19 +40,6 @@ static void flush(struct child *child)
     child->out.size = 0;
 }
 
-/* A stream that resumes would first show its frames from before the outage, such as a slide that
- * has been withdrawn. Starting anew is quick only if the sender offers keyframes. */
-static void restart_after_outage(struct child *child, yk_time now)
-{
-    struct yk_receiver *receiver = &child->receiver;
-
-    if (receiver->timing.marker.sends_key_frames &&
-        now - receiver->heard_at >= YK_STILL_MS * YK_MS) {
-        yk_receiver_cut_sender(receiver);
-        yk_copier_close(&child->copier);
-    }
-}
-
 /* Returns false if datagrams remain. */
 static bool receive(struct child *child, int socket, yk_time now)
 {
@@ -62,7 +48,6 @@ static bool receive(struct child *child, int socket, yk_time now)
     unsigned count = 0;
 
     for (; count < TURN_MAX && yk_stream_datagram_receive(&datagram, socket); count++) {
-        restart_after_outage(child, now);
         has_ended |= yk_receiver_handle(&child->receiver, datagram.sender, datagram.bytes, now);
     }
     if (yk_receiver_tick(&child->receiver, now) || has_ended) {

@@ -357,6 +357,13 @@ static bool may_load(const struct player *player, yk_time at)
            at - player->picture.loaded_at >= YK_PLAYER_HEARTBEAT;
 }
 
+/* Returns true for a new request. A keyframe costs all screens some quality, so a blank screen
+ * requests none. */
+static bool request_key_frame(struct player *player, const struct yk_supply *supply, yk_time at)
+{
+    return yk_damage_check(&player->damage, supply->wants_key_frame && !player->is_blank, at);
+}
+
 /* Returns true when the agent has to hear of it at once. */
 static bool follow_stream(struct player *player, yk_time at)
 {
@@ -371,7 +378,7 @@ static bool follow_stream(struct player *player, yk_time at)
     }
     if (picture->stream != player->feed.stream || (picture->is_expecting && !supply.is_open)) {
         player->servo.until = YK_TIME_NEVER;
-        return false;
+        return !supply.is_open && request_key_frame(player, &supply, at);
     }
     if (picture->is_expecting) {
         yk_servo_start(&player->servo, supply.is_immediate);
@@ -389,9 +396,7 @@ static bool follow_stream(struct player *player, yk_time at)
     if (picture->is_seen) {
         yk_view_tend_captions(&picture->view, picture->facts.width, picture->facts.height, at);
     }
-    /* A keyframe costs all screens some quality, and nobody sees this one. */
-    return yk_damage_check(&player->damage, supply.wants_key_frame && !player->is_blank, at) ||
-           (picture->is_seen && player->picture_ms == 0);
+    return request_key_frame(player, &supply, at) || (picture->is_seen && player->picture_ms == 0);
 }
 
 /* Returns false at the end of the connection. */

@@ -3,6 +3,8 @@
 #include <bitstream/mpeg/ts.h>
 #include <stdio.h>
 
+#include "media/reception.h"
+
 #define OTHER_MEMORY (10 * YK_SECOND)
 #define CAUSE_DELAY_PLAYING (300 * YK_MS)
 #define DISTURBANCE_MEMORY (2 * YK_SECOND)
@@ -131,6 +133,7 @@ void yk_receiver_cut_sender(struct yk_receiver *receiver)
     receiver->closed_at = 0;
     receiver->foreign = 0;
     receiver->is_damaged = false;
+    receiver->is_resuming = false;
     receiver->framing = (struct yk_framing){0};
     receiver->selector = (struct yk_selector){.tables = &receiver->tables,
                                               .pids = &receiver->pids,
@@ -170,11 +173,21 @@ static bool may_replace(const struct yk_receiver *receiver, struct yk_slice data
             (ts_validate(stream.data) || yk_framing_aligned(datagram).stride != 0));
 }
 
+/* Frames after an outage build on the picture from before it, such as a slide that has been
+ * withdrawn since. Starting anew is quick only if the sender offers keyframes. */
+static bool is_outdated(const struct yk_receiver *receiver, yk_time now)
+{
+    return receiver->timing.marker.sends_key_frames &&
+           now - receiver->heard_at >= YK_STILL_MS * YK_MS;
+}
+
 /* Two mixed streams cannot be decoded, so one sender is used. */
 static bool admit(struct yk_receiver *receiver, struct yk_address from, struct yk_slice datagram,
                   yk_time now)
 {
-    if (!is_same(from, receiver->sender)) {
+    bool is_new = !is_same(from, receiver->sender);
+
+    if (is_new || is_outdated(receiver, now)) {
         bool was_open = receiver->remux.is_open;
 
         if (!may_replace(receiver, datagram, now)) {
@@ -184,6 +197,7 @@ static bool admit(struct yk_receiver *receiver, struct yk_address from, struct y
         }
         yk_receiver_cut_sender(receiver);
         receiver->remux.has_ended = was_open;
+        receiver->is_resuming = !is_new;
         receiver->sender = from;
         receiver->pictures_at = now;
     }
@@ -210,6 +224,7 @@ static bool conclude(struct yk_receiver *receiver)
     receiver->fault = fault;
     if (receiver->remux.is_open) {
         receiver->closed_at = 0;
+        receiver->is_resuming = false;
     } else if (receiver->closed_at == 0) {
         receiver->closed_at = receiver->heard_at;
     }
@@ -277,27 +292,28 @@ struct yk_supply yk_receiver_supply(const struct yk_receiver *receiver, yk_time 
     const struct yk_remux *remux = &receiver->remux;
     uint16_t audio = remux->tracks[YK_SLOT_AUDIO].pid;
     yk_time flow = receiver->pids.flow;
+    bool needs_key_frame =
+        remux->is_open ? receiver->is_damaged || remux->wants_restart : receiver->is_resuming;
 
-    return (struct yk_supply){
-        .is_open = remux->is_open,
-        .has_audio = remux->is_open && audio != 0 && !remux->has_audio_ended,
-        .has_audio_ended = remux->has_audio_ended,
-        .has_bad_audio = receiver->selector.has_bad_audio,
-        .flow = flow,
-        .frames = remux->frames,
-        .video_end = end_of(pid_of(receiver, YK_SLOT_VIDEO), flow),
-        .audio_end = end_of(pid_of(receiver, YK_SLOT_AUDIO), flow),
-        .audio_lag = yk_selector_audio_lag(&receiver->selector, audio),
-        .frame_interval = yk_pid_interval(pid_of(receiver, YK_SLOT_VIDEO)),
-        .has_whole_frames = remux->has_whole_frames,
-        .has_own_shape = timing->has_marker && timing->marker.has_own_shape,
-        .wants_key_frame = remux->is_open && (receiver->is_damaged || remux->wants_restart) &&
-                           timing->marker.sends_key_frames,
-        .is_disturbed = now - receiver->disturbed_at < DISTURBANCE_MEMORY,
-        .is_timed = remux->is_open && !remux->has_jumped && timing->clock.count > 0,
-        .is_immediate = yk_timing_is_immediate(timing),
-        .video_ready = yk_timing_ready(timing, now),
-        .due = yk_timing_position(timing, now)};
+    return (struct yk_supply){.is_open = remux->is_open,
+                              .has_audio = remux->is_open && audio != 0 && !remux->has_audio_ended,
+                              .has_audio_ended = remux->has_audio_ended,
+                              .has_bad_audio = receiver->selector.has_bad_audio,
+                              .flow = flow,
+                              .frames = remux->frames,
+                              .video_end = end_of(pid_of(receiver, YK_SLOT_VIDEO), flow),
+                              .audio_end = end_of(pid_of(receiver, YK_SLOT_AUDIO), flow),
+                              .audio_lag = yk_selector_audio_lag(&receiver->selector, audio),
+                              .frame_interval = yk_pid_interval(pid_of(receiver, YK_SLOT_VIDEO)),
+                              .has_whole_frames = remux->has_whole_frames,
+                              .has_own_shape = timing->has_marker && timing->marker.has_own_shape,
+                              .wants_key_frame = needs_key_frame && timing->marker.sends_key_frames,
+                              .is_disturbed = now - receiver->disturbed_at < DISTURBANCE_MEMORY,
+                              .is_timed =
+                                  remux->is_open && !remux->has_jumped && timing->clock.count > 0,
+                              .is_immediate = yk_timing_is_immediate(timing),
+                              .video_ready = yk_timing_ready(timing, now),
+                              .due = yk_timing_position(timing, now)};
 }
 
 unsigned yk_receiver_frames_after(const struct yk_receiver *receiver, double position)

@@ -24,6 +24,7 @@ struct yk_receiver {
     uint64_t datagrams, bytes, packets, lost, repaired;
     yk_time disturbed_at; /* the last loss, or stall of this process; 0: none */
     bool is_damaged;      /* video was lost since the last keyframe */
+    bool is_resuming;     /* the sender is back after an outage, and has sent no keyframe yet */
 
     unsigned foreign;          /* rises with each datagram that is not MPEG-TS, falls with others */
     struct yk_rtp foreign_rtp; /* the last of them, without payload */

@@ -142,6 +142,41 @@ START_TEST(a_second_sender_waits_until_the_first_is_silent)
 }
 END_TEST
 
+static void play_marked(bool sends_key_frames)
+{
+    uint8_t packet[YK_TS_SIZE];
+
+    yk_marker_write(packet, (struct yk_marker){.sends_key_frames = sends_key_frames});
+    mux_play(40);
+    mux_send((struct yk_slice){packet, sizeof packet});
+}
+
+START_TEST(a_live_stream_resumes_at_a_requested_keyframe_after_an_outage)
+{
+    const struct {
+        unsigned silence_ms;
+        bool is_live, restarts;
+    } outages[] = {{2900, true, false}, {3000, true, true}, {3000, false, false}};
+
+    for (size_t i = 0; i < sizeof outages / sizeof *outages; i++) {
+        start_playing();
+        video->frame = BYTES(H264_DELTA);
+        play_marked(outages[i].is_live);
+        mux_read();
+        mux.now += outages[i].silence_ms * YK_MS;
+        play_marked(outages[i].is_live);
+        ck_assert_uint_eq(mux.ended, outages[i].restarts);
+        ck_assert_int_eq(mux_read() == 0, outages[i].restarts);
+        ck_assert_int_eq(yk_receiver_supply(&mux.receiver, mux.now).wants_key_frame,
+                         outages[i].restarts);
+        video->frame = BYTES(H264_KEY);
+        play_marked(outages[i].is_live);
+        ck_assert_uint_gt(mux_read(), 0);
+        ck_assert(!yk_receiver_supply(&mux.receiver, mux.now).wants_key_frame);
+    }
+}
+END_TEST
+
 START_TEST(a_cut_sender_is_replaced_at_once)
 {
     start_playing();
@@ -190,6 +225,7 @@ int main(void)
                                   lost_packets_are_counted,
                                   a_truncated_packet_is_dropped,
                                   a_second_sender_waits_until_the_first_is_silent,
+                                  a_live_stream_resumes_at_a_requested_keyframe_after_an_outage,
                                   a_cut_sender_is_replaced_at_once,
                                   a_sender_without_video_gives_way_to_one_with_a_stream,
                                   a_full_buffer_restarts_the_stream_at_a_keyframe,

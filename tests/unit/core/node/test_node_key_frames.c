@@ -273,7 +273,19 @@ START_TEST(a_player_cannot_flood_the_site_with_requests)
 }
 END_TEST
 
-START_TEST(only_an_active_screen_announces_damage)
+START_TEST(a_pending_screen_requests_a_key_frame)
+{
+    rig_start_paired(&rig);
+    rig_pass(&rig, 20 * YK_SECOND); /* until its source is lost */
+    ck_assert_int_eq(rig.last.state, YK_STATE_PENDING);
+    rig_damage(&rig);
+    rig_pass(&rig, YK_SECOND);
+    ck_assert_uint_eq(rig.key_frame_requests, 1);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(an_idle_screen_or_a_source_announces_no_damage)
 {
     rig_start_consumer(&rig);
     rig_damage(&rig);
@@ -306,7 +318,8 @@ int main(void)
         thirty_damaged_screens_get_one_key_frame_a_second_and_delay_no_switch,
         a_screen_announces_damage_once_and_stays_active,
         a_player_cannot_flood_the_site_with_requests,
-        only_an_active_screen_announces_damage,
+        a_pending_screen_requests_a_key_frame,
+        an_idle_screen_or_a_source_announces_no_damage,
         NULL,
     };
 
