@@ -9,6 +9,7 @@ import time
 
 import api
 import web
+from agent import YOKE
 from api import PORT, Client, until
 from case import equal, exits, refused, true
 from clock import Clock
@@ -32,6 +33,8 @@ def test_another_sites_page_and_crooked_requests_change_nothing(lab):
     equal(page.send("GET", "/", Origin=None, Sec_Fetch_Site="cross-site").getresponse().status, 200, "a link to the page")
     for host in ("", "127.0.0.1.evil.example", "localhost:1@evil", "localhost/x", "[", "\xff" * 2000):
         page.call("GET", "/state", None, 421, Host=host, Origin=None)
+    refusal = page.call("GET", "/state", None, 421, Host="office.local", Origin=None)
+    true("http.names in /etc/yoke/control.json" in str(refusal), refusal)
     for host in ("Control.Example:9755", "localhost", "[::1]:9755"):
         page.call("GET", "/state", Host=host, Origin=f"http://{host}")
     page.call(*EDIT, 400, Content_Type="text/plain")
@@ -185,3 +188,17 @@ def test_the_authority_is_good_for_this_page_alone(lab):
             equal(host.call(["openssl", "verify", "-CAfile", authority, lab.dir / "forged"]).returncode == 0, is_ours, name)
     equal(key.stat().st_mode & 0o777, 0o600, "the key's mode")
     true("Name Constraints: critical" in host.call(["openssl", "x509", "-text", "-in", authority]).stdout, "constraints")
+
+
+def test_it_starts_in_a_user_namespace_that_lacks_the_packages_group(lab):
+    """As in `make demo STAY=1` of an ordinary user."""
+    host, groups, key = lab.host("pc"), lab.dir / "group", lab.agent_dir / "tls/page.key"
+    groups.write_text("yoke-control:x:987:\n")
+    host.run(["mount", "--bind", groups, "/etc/group"])
+    control = Control(host, http={"certificate": str(key.with_suffix(".crt")), "key": str(key)})
+    words = ["unshare", "--map-root-user", YOKE, "control", "--config", control.config_file]
+    host.run([*words, "--make-certificate"])
+    equal(key.stat().st_mode & 0o777, 0o600, "the key's mode")
+    control.process = host.spawn("control", words)
+    control.process.wait_log("has started: key")
+    true(control.link("admin", "admin").startswith("https://"), "a link through the local socket")

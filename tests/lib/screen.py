@@ -42,7 +42,7 @@ def make_displays_private():
     """An X server that looks for a free display itself takes no lock: another run would take the same one. To be
     called before the host of the player is made, which has to see them."""
     sockets = pathlib.Path("/tmp/.X11-unix")
-    sockets.mkdir(exist_ok=True)
+    command(["mkdir", "-p", "-m", "1777", sockets])  # it stays, and every user's X server needs it
     command(["mount", "-t", "tmpfs", "-o", "mode=1777", "tmpfs", sockets])
 
 

@@ -1,5 +1,6 @@
 """Renders the channels to video files, and keeps them for the next run."""
 
+import contextlib
 import os
 import pathlib
 import tempfile
@@ -16,7 +17,8 @@ def publish(draft: pathlib.Path, path: pathlib.Path) -> None:
     """Renames a finished file in FOLDER. Under sudo, both still belong to the owner of the build."""
     owner = BUILD.stat()
     for made in (FOLDER, draft):
-        os.chown(made, owner.st_uid, owner.st_gid)
+        with contextlib.suppress(OSError):  # a user namespace maps only the user's own group
+            os.chown(made, owner.st_uid, owner.st_gid)
     draft.replace(path)
 
 

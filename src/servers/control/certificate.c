@@ -321,8 +321,11 @@ static bool write_pem(const char *path, mode_t mode, const struct pair *pair,
     snprintf(temporary, sizeof temporary, "%s.XXXXXX", path);
     fd = mkstemp(temporary);
     out = fd >= 0 ? fdopen(fd, "w") : NULL;
-    good = out != NULL && (group == NULL || fchown(fd, 0, group->gr_gid) == 0) &&
-           fchmod(fd, mode == 0640 && group == NULL ? 0600 : mode) == 0 &&
+    const bool is_shared = out != NULL && group != NULL && fchown(fd, 0, group->gr_gid) == 0;
+
+    /* EINVAL: the group has no mapping in this user namespace. */
+    good = out != NULL && (group == NULL || is_shared || errno == EINVAL) &&
+           fchmod(fd, mode == 0640 && !is_shared ? 0600 : mode) == 0 &&
            (mode == 0644 ? PEM_write_X509(out, pair->certificate)
                          : PEM_write_PrivateKey(out, pair->key, NULL, NULL, 0, NULL, NULL)) &&
            fflush(out) == 0 && fsync(fd) == 0 && rename(temporary, path) == 0;

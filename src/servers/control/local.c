@@ -41,12 +41,12 @@ static int refuse(const char *path, struct yk_refusal *why)
     return -1;
 }
 
-/* The service has the group already; root gives it. */
+/* The service has the group already; root gives it, unless its user namespace lacks it (EINVAL). */
 static bool give_to_group(const char *path)
 {
     const struct group *group = geteuid() == 0 ? getgrnam(YK_CONTROL_GROUP) : NULL;
 
-    return group == NULL || lchown(path, (uid_t)-1, group->gr_gid) == 0;
+    return group == NULL || lchown(path, (uid_t)-1, group->gr_gid) == 0 || errno == EINVAL;
 }
 
 /* As under systemd, all users may pass through it: the agents need the encoders' socket. */

@@ -82,7 +82,8 @@ static bool check_host(const struct web *web, struct yk_exchange *exchange, cons
         return true;
     }
     snprintf(text, sizeof text,
-             "host name \"%s\" is not allowed; use an IP address, or add the name to http.names",
+             "host name \"%s\" is not allowed; use an IP address, or add the name to http.names "
+             "in " YK_CONTROL_FILE,
              name);
     return yk_exchange_refuse(exchange, 421, "host", text);
 }
