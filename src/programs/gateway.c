@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/address_rank.h"
 #include "base/descriptors.h"
 #include "gateway/service.h"
 #include "gateway/spawner.h"
@@ -14,16 +15,28 @@ static void print_help(void)
     printf("usage: yoke-gateway [--listen ADDRESS:PORT]\n\n"
            "Serves the browser screens of this host. yoke-gateway.socket starts it.\n\n"
            "  --listen ADDRESS:PORT   where browsers connect; default: 0.0.0.0:%d\n"
+           "  --addresses             list this host's addresses for links, best first\n"
            "  --help                  show this help\n"
            "  --version               show the version\n",
            YK_GATEWAY_PORT);
 }
 
-/* False with YK_EXIT_OK after --help and --version. */
+static void print_addresses(void)
+{
+    struct yk_ranked_address addresses[YK_RANKED_MAX];
+    const size_t count = yk_addresses_rank(addresses);
+
+    for (size_t i = 0; i < count && addresses[i].rank != YK_RANK_NO_CARRIER; i++) {
+        puts(addresses[i].text);
+    }
+}
+
+/* False with YK_EXIT_OK after --addresses, --help and --version. */
 static bool read_options(struct yk_endpoint *endpoint, int argc, char **argv,
                          struct yk_refusal *why)
 {
     static const struct option options[] = {{"listen", required_argument, NULL, 'l'},
+                                            {"addresses", no_argument, NULL, 'a'},
                                             {"help", no_argument, NULL, 'h'},
                                             {"version", no_argument, NULL, 'v'},
                                             {NULL, 0, NULL, 0}};
@@ -38,6 +51,9 @@ static bool read_options(struct yk_endpoint *endpoint, int argc, char **argv,
                 return false;
             }
             break;
+        case 'a':
+            print_addresses();
+            return false;
         case 'h':
             print_help();
             return false;

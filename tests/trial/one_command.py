@@ -69,6 +69,8 @@ def test_a_tablet_shows_the_video_the_pdf_and_a_presentation(lab: Lab) -> None:
 
 def test_three_screens_a_folder_a_stream_and_https(lab: Lab) -> None:
     laptop, phone = lab.host("laptop"), lab.host("phone")
+    laptop.run(["sh", "-ec", """ip link add vpn0 arp off type veth peer name far; ip address add 10.8.0.6/24 dev vpn0
+        ip link set far up; ip link set vpn0 up; ip route add default dev vpn0"""])
     (lab.dir / "Slides").mkdir()
     ffmpeg(f"{solid('red', 20)} {X264} -movflags faststart", lab.dir / "Slides/film.mp4")
     phone.spawn("server", ["python3", "-um", "http.server", "-d", lab.dir / "Slides", "8000"]).wait_log("Serving")

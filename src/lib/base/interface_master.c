@@ -1,6 +1,6 @@
 #include "base/interface_master.h"
 
-#include <string.h>
+#include <stddef.h>
 
 #include "base/link_info.h"
 
@@ -9,17 +9,9 @@
 /* A member of a VRF has a master too, but keeps its addresses and its traffic. */
 static bool master_takes_traffic(const union yk_link_info *info)
 {
-    static const char *const kinds[] = {"bridge", "bond", "team"};
-    const struct rtattr *parent = yk_link_info_find(info, NULL, IFLA_LINKINFO);
-    const struct rtattr *kind =
-        parent != NULL ? yk_link_info_find(info, parent, IFLA_INFO_SLAVE_KIND) : NULL;
-
-    for (size_t i = 0; kind != NULL && i < sizeof kinds / sizeof *kinds; i++) {
-        if (strncmp(RTA_DATA(kind), kinds[i], RTA_PAYLOAD(kind)) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return yk_link_info_has_kind(info, IFLA_INFO_SLAVE_KIND, "bridge") ||
+           yk_link_info_has_kind(info, IFLA_INFO_SLAVE_KIND, "bond") ||
+           yk_link_info_has_kind(info, IFLA_INFO_SLAVE_KIND, "team");
 }
 
 /* Returns 0 if there is none. */

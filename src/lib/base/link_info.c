@@ -60,3 +60,11 @@ uint32_t yk_link_info_number(const union yk_link_info *info, unsigned type)
     }
     return value;
 }
+
+bool yk_link_info_has_kind(const union yk_link_info *info, unsigned type, const char *kind)
+{
+    const struct rtattr *parent = yk_link_info_find(info, NULL, IFLA_LINKINFO);
+    const struct rtattr *found = parent != NULL ? yk_link_info_find(info, parent, type) : NULL;
+
+    return found != NULL && strncmp(RTA_DATA(found), kind, RTA_PAYLOAD(found)) == 0;
+}

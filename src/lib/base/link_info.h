@@ -22,3 +22,5 @@ const struct rtattr *yk_link_info_find(const union yk_link_info *info, const str
                                        unsigned type);
 /* Returns the value of a 32-bit attribute; 0 if there is none. */
 uint32_t yk_link_info_number(const union yk_link_info *info, unsigned type);
+/* `type` is IFLA_INFO_KIND for the interface's own kind, or IFLA_INFO_SLAVE_KIND for its master's. */
+bool yk_link_info_has_kind(const union yk_link_info *info, unsigned type, const char *kind);

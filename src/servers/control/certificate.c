@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/address_rank.h"
 #include "base/atomic.h"
 #include "base/clock.h"
 #include "base/file.h"
@@ -75,6 +76,20 @@ static bool has_configured_names(const struct yk_web_config *config)
     return config->names.count > 0 && config->names.names[0] != config->own_name;
 }
 
+/* The address of a real network stays, because a certificate may be for that one alone. */
+static void prefer_reachable(char host[YK_HOST_MAX + 1])
+{
+    struct yk_ranked_address ranked[YK_RANKED_MAX];
+    const size_t count = yk_addresses_rank(ranked);
+
+    for (size_t i = 0; i < count; i++) {
+        if (ranked[i].rank > YK_RANK_NETWORK && ranked[0].rank <= YK_RANK_NETWORK &&
+            strcmp(ranked[i].text, host) == 0) {
+            snprintf(host, YK_HOST_MAX + 1, "%s", ranked[0].text);
+        }
+    }
+}
+
 const char *yk_web_host(char out[YK_HOST_MAX + 1], const struct yk_web_config *config)
 {
     uint8_t addresses[YK_WEB_ADDRESSES_MAX][4];
@@ -83,8 +98,13 @@ const char *yk_web_host(char out[YK_HOST_MAX + 1], const struct yk_web_config *c
         snprintf(out, YK_HOST_MAX + 1, "%s", config->names.names[0]);
         return out;
     }
-    yk_web_addresses(config, addresses);
-    return inet_ntop(AF_INET, addresses[0], out, YK_HOST_MAX + 1);
+    const size_t count = yk_web_addresses(config, addresses);
+
+    inet_ntop(AF_INET, addresses[0], out, YK_HOST_MAX + 1);
+    if (count > 1) {
+        prefer_reachable(out);
+    }
+    return out;
 }
 
 /* ---- reading */
