@@ -266,7 +266,7 @@ endef
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
 # Poppler and libheif are loaded only by the process that draws a page.
 $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libextra.a $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell $(PKG_CONFIG) --libs alsa xcb xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass librsvg-2.0 libturbojpeg jansson libcrypto zlib libseccomp srt gnutls) -lyuv -lm
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell $(PKG_CONFIG) --libs alsa xcb xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass librsvg-2.0 libturbojpeg jansson libcrypto zlib libseccomp gnutls) -lyuv -lm
 
 $(eval $(call module,directv,directv,libcurl))
 $(eval $(call module,http,http,libmicrohttpd))

@@ -1,6 +1,7 @@
 #include "encoder/network/network_cause.h"
 
 #include <assert.h>
+#include <dlfcn.h>
 #include <libavutil/avstring.h>
 #include <libavutil/crc.h>
 #include <libavutil/time.h>
@@ -168,8 +169,15 @@ static void read_srt_log(void *context, int level, const char *file, int line, c
 
 void yk_clues_collect(void)
 {
+    __typeof__(&srt_setloghandler) set_srt_handler;
+
     av_log_set_callback(read_libav_log);
-    srt_setloghandler(NULL, read_srt_log);
+    /* Use the libsrt that FFmpeg has loaded. Linking could add a second one, for another TLS
+     * library. */
+    *(void **)&set_srt_handler = dlsym(RTLD_DEFAULT, "srt_setloghandler");
+    if (set_srt_handler != NULL) {
+        set_srt_handler(NULL, read_srt_log);
+    }
 }
 
 void yk_clues_reset(void)
