@@ -147,7 +147,8 @@ class KmsPc(ShellPc):
 
     def __init__(self, lab: Lab, name: str, files: pathlib.Path, devices: list[str]) -> None:
         need_image()
-        for program in ("qemu-system-x86_64", "mcopy", "unsquashfs", "busybox", "cpio"):
+        case.need_static_busybox()
+        for program in ("qemu-system-x86_64", "mcopy", "unsquashfs", "cpio"):
             case.need_program(program)
         kernel = lab.dir / "linux"
         command(["mcopy", "-i", f"{IMAGE}@@1M", "::yoke/*.linux", kernel])

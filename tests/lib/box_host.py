@@ -18,6 +18,7 @@ import agent
 import fake_encoder
 from avahi import start_bus
 from box import Box
+from case import need_program
 from control import Control
 from fake_systemd import CONTROL_UNIT, FOLDER_UNIT, FakeSystemd, Unit
 from lab import BUILD, Lab, Process
@@ -86,6 +87,7 @@ class BoxHost:
 
     def __init__(self, lab: Lab, name: str = "box", *, settings: str | bytes | None = None,
                  encoder: pathlib.Path | None = None) -> None:
+        need_program("systemd-socket-activate")
         self.box = Box(lab, name)
         self.host = self.box.host
         self.etc = self.box.etc

@@ -8,6 +8,7 @@ running has to stop in an orderly way and no program may have anything from a sa
 import itertools
 import os
 import shutil
+import subprocess
 import sys
 
 import agent
@@ -50,6 +51,12 @@ def early(test):
 def need_program(name):
     if shutil.which(name) is None:
         raise Skip(f"{name} is not installed; install it")
+
+
+def need_static_busybox():
+    need_program("busybox")
+    if subprocess.run(["ldd", shutil.which("busybox")], capture_output=True, check=False).returncode == 0:
+        raise Skip("this busybox needs shared libraries; install busybox-static")
 
 
 def need_root():
