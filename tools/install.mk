@@ -20,6 +20,9 @@ MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL) docs/man/yoke-box.8 d
 UNITS := systemd/yoke-agent@.service systemd/yoke-appliances.service systemd/yoke-snoop.service
 BOX_UNITS := $(wildcard systemd/yoke-box*)
 DROP_INS := $(wildcard systemd/drop-ins/*.conf)
+SWITCH_VERBS := undo preset salvo lock link unlink log account schedule alert adopt previews
+BOX_DROP_INS := $(addsuffix .service.d/yoke-box.conf,yoke-agent@ yoke-screen@ yoke-appliances)
+DOCS := *.md docs/*.md docs/*/*.md docs/pictures/*.png docs/pictures/*.svg
 INSTALL_STEPS = $(if $(DESTDIR),,tools/install-steps '$(BINDIR)' '$(UNITDIR)' '$(SYSUSERSDIR)' '$(TMPFILESDIR)')
 
 .PHONY: install install-agent install-agent-programs install-box install-control install-relay install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
@@ -35,6 +38,7 @@ install-agent-programs: agent-programs
 	$(Q)install -D -t '$(DESTDIR)$(BINDIR)' $(BUILD)/yoke
 	$(Q)install -D -t '$(DESTDIR)$(LIBEXECDIR)' $(AGENT_PROGRAMS)
 	$(Q)install -D -t '$(DESTDIR)$(SHAREDIR)/switchers' examples/switchers/*
+	$(Q)install -D -m 644 -t '$(DESTDIR)$(SHAREDIR)/examples' examples/*.json
 
 install-programs: programs install-agent-programs
 	$(Q)install $(SETUP_PROGRAMS) '$(DESTDIR)$(LIBEXECDIR)'
@@ -68,8 +72,8 @@ install-box: programs
 	$(Q)install -D $(BUILD)/yoke-box '$(DESTDIR)$(LIBEXECDIR)/yoke-box'
 	$(Q)install -D -m 644 -t '$(DESTDIR)$(UNITDIR)' $(BOX_UNITS)
 	$(Q)cd '$(DESTDIR)$(UNITDIR)' && sed -i 's,/usr/bin/yoke,$(BINDIR)/yoke,' $(notdir $(BOX_UNITS))
-	$(Q)for unit in yoke-agent@ yoke-screen@ yoke-appliances; do \
-	    install -D -m 644 systemd/after-box-prepare.conf '$(DESTDIR)$(UNITDIR)'/$$unit.service.d/yoke-box.conf || exit; \
+	$(Q)for file in $(BOX_DROP_INS); do \
+	    install -D -m 644 systemd/after-box-prepare.conf '$(DESTDIR)$(UNITDIR)'/$$file || exit; \
 	done
 	$(Q)install -D -m 644 systemd/sysusers-box.conf '$(DESTDIR)$(SYSUSERSDIR)/yoke-box.conf'
 	$(Q)install -D -m 644 docs/man/yoke-box.8 '$(DESTDIR)$(MANDIR)/man8/yoke-box.8'
@@ -93,11 +97,11 @@ install-manuals:
 	    install -D -m 644 "$$page" '$(DESTDIR)$(MANDIR)'/man"$${page##*.}/$${page##*/}" || exit; \
 	done
 	$(Q)ln -sf yoke-pair.1 '$(DESTDIR)$(MANDIR)/man1/yoke-unpair.1'
-	$(Q)for verb in undo preset salvo lock link unlink log account schedule alert adopt previews; do ln -sf yoke-switch.1 '$(DESTDIR)$(MANDIR)'/man1/yoke-$$verb.1 || exit; done
+	$(Q)for verb in $(SWITCH_VERBS); do ln -sf yoke-switch.1 '$(DESTDIR)$(MANDIR)'/man1/yoke-$$verb.1 || exit; done
 
 # The layout is that of the source tree, so that relative links work.
 install-docs:
-	$(Q)for file in *.md docs/*.md docs/*/*.md docs/pictures/*.png docs/pictures/*.svg; do \
+	$(Q)for file in $(DOCS); do \
 	    install -D -m 644 "$$file" '$(DESTDIR)$(DOCDIR)'/"$$file" || exit; \
 	done
 
@@ -106,6 +110,29 @@ install-completions:
 	$(Q)install -D -m 644 completions/yoke.bash '$(DESTDIR)$(PREFIX)/share/bash-completion/completions/yoke'
 	$(Q)install -D -m 644 completions/_yoke '$(DESTDIR)$(ZSHDIR)/_yoke'
 	$(Q)install -D -m 644 completions/yoke.fish '$(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/yoke.fish'
+
+# installed FOLDER,NAMES: their paths, quoted for the shell.
+installed = $(foreach name,$(2),'$(DESTDIR)$(1)/$(name)')
+file_names = $(notdir $(wildcard $(1)))
+
+# If a file that 0.6.0 or a later release installed leaves the source tree, name it here.
+.PHONY: uninstall
+uninstall: ## build: remove what the install targets put in PREFIX; keeps configuration, state and packages
+	$(Q)tools/uninstall \
+	    $(call installed,$(BINDIR),yoke) \
+	    $(call installed,$(LIBEXECDIR),$(filter yoke-%,$(notdir $(PROGRAMS) $(MODULES)))) \
+	    $(call installed,$(LIBEXECDIR),yoke-player.so yoke-encoder yoke-gateway yoke-preview yoke-web) \
+	    $(call installed,$(SHAREDIR),$(DROP_INS:systemd/%=%) $(wildcard examples/*.json)) \
+	    $(call installed,$(SHAREDIR)/switchers,$(call file_names,examples/switchers/*)) \
+	    $(call installed,$(UNITDIR),$(call file_names,systemd/yoke-*) $(BOX_DROP_INS)) \
+	    $(call installed,$(SYSUSERSDIR),$(subst sysusers,yoke,$(call file_names,systemd/sysusers*))) \
+	    $(call installed,$(TMPFILESDIR),yoke.conf) \
+	    $(call installed,$(XORGDIR),20-yoke-vc4.conf) \
+	    $(foreach section,1 5 7 8,$(call installed,$(MANDIR)/man$(section),$(call file_names,docs/man/*.$(section)))) \
+	    $(call installed,$(MANDIR)/man1,$(patsubst %,yoke-%.1,unpair $(SWITCH_VERBS))) \
+	    $(call installed,$(DOCDIR),$(wildcard $(DOCS))) \
+	    $(call installed,$(ZSHDIR),_yoke) \
+	    $(call installed,$(PREFIX)/share,bash-completion/completions/yoke fish/vendor_completions.d/yoke.fish)
 
 .PHONY: gen-man
 gen-man: programs ## maintenance: regenerate the man pages from --help and the configuration reference

@@ -82,10 +82,13 @@ static void print_help(FILE *out)
                  "\n"
                  "Route HDMI and USB sources to screens over an IP network.\n"
                  "\n"
-                 "To show a test pattern on this host's display:\n"
+                 "To show a test pattern on this host's display, with yoke's packages:\n"
                  "  $ sudo yoke add screen tv\n"
                  "  $ sudo yoke add source pattern --from test\n"
-                 "  $ sudo yoke pair tv pattern\n");
+                 "  $ sudo yoke pair tv pattern\n"
+                 "\n"
+                 "Without the packages, start from the node files examples/cam.json and\n"
+                 "examples/tv.json; see \"yoke agent --help\".\n");
     for (size_t i = 0; i < VERB_COUNT; i++) {
         char left[64];
 

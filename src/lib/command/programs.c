@@ -192,9 +192,14 @@ const struct yk_verb yk_verb_agent = {
              "error. SIGTERM or SIGINT shuts it down cleanly; SIGHUP reloads the\n"
              "configuration. Options may be abbreviated to any unambiguous prefix.\n"
              "\n"
-             "If FILE is a folder, one process runs every ID.json in it (drivers jap and null).\n"
-             "A bad file stops only its own node. --check then checks all files, and\n"
-             "--commission creates the missing state files.\n",
+             "To write FILE, copy an example: examples/cam.json is a source, and\n"
+             "examples/tv.json a screen. They are in yoke's source directory, or installed\n"
+             "below /usr/share/yoke or /usr/local/share/yoke. docs/install/agent.md has the\n"
+             "steps, and \"man yoke.json\" lists all members.\n"
+             "\n"
+             "If FILE is a folder, one process runs every ID.json in it (drivers jap, command\n"
+             "and null). A bad file stops only its own node. --check then checks all files,\n"
+             "and --commission creates the missing state files.\n",
     .exit_statuses =
         "  0   success\n"
         "  64  invalid command line\n"
