@@ -1,14 +1,20 @@
 """The agent's page and the README's first pairing, followed as written, from a prefix that has only the agent."""
 
+import json
 import os
 import re
+import shutil
 
 import agent
 import case
 import manual
 import peer
+import readme_agents
+from box import Box
 from case import equal, true
 from lab import ROOT, command, wait_for
+from readme_agents import lines_without_figures
+from terminal import SHELL, Terminal
 
 PAGE = "docs/install/agent.md"
 
@@ -24,21 +30,17 @@ def install(lab):
     return (prefix / "bin/yoke").rename(prefix / "libexec/yoke/yoke").parent
 
 
-def lines_without_figures(text):
-    return [" ".join(re.sub(r"cli-\S+|\S*\d\S*( m?s\b)?", "N", line).split()) for line in text.splitlines()]
-
-
-def follow(lab, session):
+def test_the_page_leads_to_a_pairing(lab):
     case.need_program("ffmpeg")
     case.need_program("ffplay")
     host, home = lab.host("desktop"), lab.dir / "home"
     home.mkdir()
     env = {**agent.SANITIZER_ENV, "HOME": str(home), "PATH": f"{install(lab)}:{os.environ['PATH']}",
            "SDL_VIDEODRIVER": "dummy", "SDL_AUDIODRIVER": "dummy"}
-    done = host.call(["sh", "-ec", manual.blocks(PAGE, "Write two node files")[0]], env)
+    done = host.call(["env", "-C", ROOT, "sh", "-ec", manual.blocks(PAGE, "Copy two node files")[0]], env)
     equal(done.returncode, 0, done.stderr)
     background = []
-    for _, _, line, shown in session:
+    for _, _, line, shown in manual.session(PAGE):
         argv = ["sh", "-c", f"cd ~/yoke-nodes && exec {line.removesuffix(' &')}"]
         if line.endswith(" &"):
             background.append(host.spawn(f"job-{len(background)}", argv, env))
@@ -60,12 +62,43 @@ def follow(lab, session):
         equal(process.end(), 0, "exit status")
 
 
-def test_the_page_leads_to_a_pairing(lab):
-    follow(lab, manual.session(PAGE))
+def test_the_readme_leads_to_a_stream_beside_a_real_site(lab):
+    """Without a display, in a clone that anybody may write to. The site has the same IDs, and another key."""
+    for program in ("ffmpeg", "ffplay", "script"):
+        case.need_program(program)
+    host, clone = lab.host("desktop"), lab.dir / "My Projects/yoke"
+    site = agent.Agent(host, "tv", "consumer", interface="lo").commission().start()
+    shutil.copytree(ROOT / "examples", clone / "examples")
+    (clone / "build").symlink_to(install(lab))
+    terminal = Terminal(lab, host.inside(["env", "-C", clone, "sh", "-c", SHELL]), {**agent.SANITIZER_ENV, "TMPDIR": str(lab.dir)})
+    # The packages are installed, and the agent is built. SDL would otherwise find this user's desktop or console.
+    terminal.run("apt() { true; }; make() { [ \"$*\" = agent ]; }; export SDL_VIDEODRIVER=dummy; unset DISPLAY WAYLAND_DISPLAY\n"
+                 "umask 0 && chmod -R a+w examples")
+    readme_agents.follow(terminal)
+    equal(site.saved()["pairing"]["producer"], None, "the source of the site's screen")
+    equal({cause: count for cause, count in site.status()["drops"].items() if count}, {}, "the frames that the site dropped")
 
 
-def test_the_readme_leads_to_a_pairing(lab):
-    follow(lab, manual.session("README.md", "Run the agent alone"))
+def test_each_role_of_each_driver_has_a_valid_example(lab):
+    box, found = Box(lab, "host"), []
+    equal(box.yoke("keygen").exit, 0, "yoke keygen")
+    for path in sorted(ROOT.glob("examples/*.json")):
+        node = json.loads(path.read_bytes())
+        found.append((node["driver"]["type"], node["node"]["role"]))
+        true(f"`{path.name}`" in manual.text(PAGE, "The examples"), f"{PAGE} lists {path.name}")
+        box.write(path.name, path.read_bytes())
+        for option in ("--commission", "--check"):
+            done = box.yoke("agent", "--config", f"/etc/yoke/{path.name}", option)
+            equal(done.exit, 0, f"{path.name}: {done!r}")
+    equal(sorted(found), [(driver, role) for driver in ("igmp", "jap", "usbip") for role in ("consumer", "producer")], "the examples")
+
+
+def test_both_helps_name_examples_that_are_installed(lab):
+    yoke = install(lab) / "yoke"
+    for words in ([], ["agent"]):
+        names = re.findall(r"examples/\w+\.json", command([yoke, *words, "--help"]))
+        equal(names, ["examples/cam.json", "examples/tv.json"], f"the examples in the help of {words}")
+        true(all((lab.dir / "prefix/share/yoke" / name).exists() for name in names), "they are installed")
 
 
 def test_what_is_absent_names_its_target(lab):
