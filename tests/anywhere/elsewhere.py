@@ -2,6 +2,7 @@
 
 import datetime
 import os
+import pathlib
 import shutil
 import subprocess
 import time
@@ -17,17 +18,21 @@ UNUSED = shutil.ignore_patterns("test_*", "unit", "sim", "corpus", "*.log")
 BUILT = ["facts", "core.o", "*.a", "yoke*", "tests", "page"]
 
 
+def copy_checkout(folder: pathlib.Path) -> None:
+    if not (ROOT / ".git").exists():
+        raise case.Skip("this is no git checkout; clone the repository")
+    folder.mkdir(parents=True)
+    subprocess.run(["bash", "-o", "pipefail", "-c",
+                    'git ls-files -zco --exclude-standard | tar --null --ignore-failed-read -T - -c --format=posix .git | tar -C "$0" -x',
+                    folder], cwd=ROOT, check=True)
+
+
 class Checkout:
     def __init__(self, lab: Lab, date: str | None = None) -> None:
         case.need_root()
         case.need_plain_build("a preloaded library")
-        if not (ROOT / ".git").exists():
-            raise case.Skip("this is no git checkout; clone the repository")
         self.host, self.root = lab.host("pc"), lab.agent_dir / "My Projects/yoke"
-        self.root.mkdir(parents=True)
-        subprocess.run(["bash", "-o", "pipefail", "-c",
-                        'git ls-files -zco --exclude-standard | tar --null --ignore-failed-read -T - -c --format=posix .git | tar -C "$0" -x',
-                        self.root], cwd=ROOT, check=True)
+        copy_checkout(self.root)
         # A newcomer has none of the variables of our make, and the packages are installed already.
         self.env = {"PATH": os.environ["PATH"].replace("/usr/lib/ccache:", ""), "YOKE_INSTALL": "0", OUTSIDE: "",
                     "YOKE_SHARED": str(shared_dir() or ""), "YOKE_TEST_MARGIN": str(PATIENCE)}
