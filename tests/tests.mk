@@ -71,7 +71,7 @@ check-all: ## test: run all suites, including virtual machines, ARM, mutants, De
 soak: screen ## test: run random simulations, fuzzers and slow tests [MINUTES=60, at least 11]
 	$(Q)tools/deps fuzz
 	$(Q)tools/deps screen-test
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(SIM) $(BUILD)/tests/preload/heap.so
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(SIM) $(BUILD)/tests/verdict $(BUILD)/tests/preload/heap.so
 	$(Q)tests/soak $(or $(MINUTES),60)
 
 browser: ## test: test the web UI and the monitoring page in Chromium

@@ -21,7 +21,7 @@ from tree import Snapshot
 TOTALS = re.compile(r"(\d+) passed, (\d+) failed, (\d+) skipped")
 PASSED = re.compile(r"ok   ([\w.-]+)(?:: (\d+) passed)?")
 # A result is valid only for the same values of these.
-VARIABLES = "CC CFLAGS CPPFLAGS LDFLAGS SAN RELEASE LINT_QUICK SAME_SEEDS YOKE_SHARED YOKE_TEST_MARGIN".split()
+VARIABLES = "CC CFLAGS CPPFLAGS LDFLAGS SAN RELEASE LINT_QUICK YOKE_SHARED YOKE_TEST_MARGIN".split()
 EXCERPT_LINES = 25
 
 

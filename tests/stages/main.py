@@ -50,7 +50,7 @@ class Run:
 
     def __init__(self, stages: list[Stage], options: argparse.Namespace, chosen: Selection | None) -> None:
         self.stages, self.options, self.is_full = stages, options, chosen is None
-        self.chosen: Selection = {stage: [] for stage in stages if options.long or not stage.long} if chosen is None else chosen
+        self.chosen: Selection = selection.full(stages, options.long) if chosen is None else chosen
         self.snapshot = tree.Snapshot(stages, [*self.chosen, *(stage for stage in stages if stage.output)])
         self.running: list[Job] = []
         self.results: list[Totals] = []
@@ -60,8 +60,7 @@ class Run:
     def job(self, stage: Stage, names: list[str], **more: str) -> Job:
         environment = os.environ | {"WERROR": "1", "BUILD": "build/san" if os.environ.get("SAN") else "build"} | more
         if not self.options.long and not stage.long:
-            # A change is judged by the same random histories and frames each time.
-            environment |= {"SAME_SEEDS": "1", "LINT_QUICK": "1"}
+            environment["LINT_QUICK"] = "1"
             if "YOKE_CACHE" not in environment:
                 environment["YOKE_CACHE"] = default_cache()
         if self.options.fail_fast:

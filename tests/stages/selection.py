@@ -16,6 +16,11 @@ class SelectionError(Exception):
     """The command line names something that does not exist."""
 
 
+def full(stages: list[Stage], long: bool) -> Selection:
+    """Without the steps that another stage runs."""
+    return {stage: [] for stage in stages if not stage.step_of and (long or not stage.long)}
+
+
 def only(stages: list[Stage], words: list[str]) -> Selection:
     chosen: Selection = {}
     for word in words:
@@ -48,9 +53,10 @@ def affected(stage: Stage, path: str, focus: dict[str, str]) -> set[str] | None:
 
 
 def since(stages: list[Stage], focus: dict[str, str], commit: str, changed: list[str]) -> Selection:
-    """Each path must be in some row."""
+    """Each path must be in some row. Of a stage that has steps, only steps are chosen."""
     chosen: Selection = {}
-    for stage in stages:
+    divided = {stage.step_of for stage in stages}
+    for stage in (stage for stage in stages if stage.name not in divided):
         found = {path: affected(stage, path, focus) for path in changed}
         names = sorted(set().union(*filter(None, found.values())))
         if None in found.values():

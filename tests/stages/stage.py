@@ -18,6 +18,7 @@ class Stage:
     scans: str = ""  # more of that, but a path that is only scanned still counts as being in no row
     long: bool = False  # not part of .ci/run
     group: str = ""  # a second name for --only
+    step_of: str = ""  # the stage that runs it in a full run; this row serves --only and --since
 
     default: str = ""
     lister: str = ""  # a command that prints the names of its tests; needed to resume within the stage

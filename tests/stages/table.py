@@ -46,12 +46,12 @@ FOCUS = {
 def check(name: str, paths: str, step: str = "", packages: str = "check", **more: Any) -> Stage:
     """A step of `make check`."""
     tests = " -- {tests}" if more.pop("takes_tests", "lister" in more) else ""
-    return Stage(name, f"tests/run {step or name}{tests}", packages, paths, **{"group": "check", **more})
+    return Stage(name, f"tests/run {step or name}{tests}", packages, paths, **{"step_of": "check", **more})
 
 
 def dev(name: str, paths: str, **more: Any) -> Stage:
     """A step of `make check-dev`."""
-    return check(name, paths, group="check-dev", **more)
+    return check(name, paths, group="check-dev", step_of="", **more)
 
 
 def suite(folder: str, has_pauses: bool = True) -> dict[str, Any]:
@@ -97,9 +97,7 @@ STAGES = [
     Stage("build", f"make {JOBS} programs tests $BUILD/yoke-encoder $BUILD/yoke-gateway $BUILD/yoke-preview", "check encoder gateway preview",
           is_setup=True),
 
-    # These use virtual time, so they can run while the other steps wait.
-    check("scale", f"{CORE} tests/scale/* tests/sim/*", goals="$(SCALE)", nice=5, shares_session=True),
-    check("sim", SIM, goals="$(SIM) $(SIM_CONTROL) $(SIM_FOLDER)", nice=5, shares_session=True),
+    # It uses virtual time, so it can run while the other steps wait.
     dev("sim-more", SIM, goals="$(SIM) $(SIM_CONTROL) $(SIM_FOLDER)", nice=5, shares_session=True),
     dev("check-pure", "src/core/* src/servers/control/core/* tests/check-pure tests/*.allow"),
     dev("layers", "tests/check-words tests/check-layers tests/check-cycles tests/lib/source_tree.py", scans="src/*", goals="programs"),
@@ -110,24 +108,29 @@ STAGES = [
     dev("protocol", "tests/check-protocol", scans="*", packages="docs"),
     dev("silent", f"{CODE} tests/check-silent", goals="programs"),
     dev("mutant-texts", "src/core/* src/servers/control/core/* tests/mutants/*", step="mutants"),
-    dev("makefile", "tests/makefile/* tests/lib/source_tree.py tests/lib/unittests.py tools/compile-commands debian/changelog CHANGELOG.md docs/install/*",
-        scans="*.mk src/*.[ch]", goals="programs", takes_tests=True),
+    dev("makefile", "tests/makefile/* tests/lib/source_tree.py tests/lib/unittests.py tools/compile-commands tools/uninstall debian/changelog CHANGELOG.md docs/install/*",
+        scans="*.mk src/*.[ch] *.md docs/* examples/* systemd/*", goals="programs", takes_tests=True),
     dev("stages", "tests/stages/* tests/lib/unittests.py tests/all docs/testing.md", packages="ci", takes_tests=True, nice=19, builds_nothing=True),
     dev("runners", "tests/runners/* tests/run tests/sim/run tests/lib/*", takes_tests=True),
+    dev("bench", f"{CODE} !src/drivers/* bench/* tests/lib/* tests/preload/*", goals=f"{PROGRAMS} $(BENCH_PROGRAMS)"),
+
+    # The README's test command.
+    Stage("check", "make check", "ci", scans="*"),
+    check("scale", f"{CORE} tests/scale/* tests/sim/*", goals="$(SCALE)"),
+    check("sim", SIM, goals="$(SIM) $(SIM_CONTROL) $(SIM_FOLDER)"),
     check("unit", f"{CODE} {UNIT}", sources="tests/unit/*/test_*.c", lister="tests/run --list-unit",
           goals="programs $(TEST_MODULES) $(or $(addprefix $(BUILD)/tests/,{tests}),$(UNIT_TESTS))"),
     check("corpus", f"{CODE} tests/fuzz/* tests/unit/control_rig.*", sources="tests/fuzz/fuzz_*.c", takes_tests=True,
           goals="$(or $(addprefix $(BUILD)/corpus/,$(patsubst fuzz_%,%,{tests})),$(CORPUS_PROGRAMS))"),
-    dev("bench", f"{CODE} !src/drivers/* bench/* tests/lib/* tests/preload/*", goals=f"{PROGRAMS} $(BENCH_PROGRAMS)"),
     check("vectors", f"{CORE} tests/vectors/* tests/lib/* docs/protocol.md", goals="$(BUILD)/tests/verdict"),
     check("wireshark", "docs/wireshark/* tests/wireshark/* tests/vectors/* tests/lib/*", packages="ci"),
     check("systemd", "systemd/* tests/systemd/* tests/lib/skips.py docs/install/systemd.md"),
-    check("loopback-demo", DEMO, packages="demo", goals="agent-programs", nice=0),
+    check("loopback-demo", DEMO, packages="demo", goals="agent-programs"),
     check("upgrade", UPGRADE, packages="ci", goals=UPGRADE_PROGRAMS, **suite("tests/upgrade")),
-    check("netns", f"{CODE} {RIGS} {INSTALLED} docs/man/* tests/netns/* tests/vectors/* tools/demo*", packages="ci", goals=PROGRAMS,
+    check("netns", f"{CODE} {RIGS} {INSTALLED} docs/man/* examples/*.json tests/netns/* tests/vectors/* tools/demo*", packages="ci", goals=PROGRAMS,
           **suite("tests/netns")),
 
-    Stage("browser", "make browser TESTS='{tests}'", "browser", BROWSER, **suite("tests/browser"), nice=0, waits_for="scale sim sim-more"),
+    Stage("browser", "make browser TESTS='{tests}'", "browser", BROWSER, **suite("tests/browser"), nice=0, waits_for="sim-more"),
     # In the background, because it mostly waits for boxes to start and to fall silent.
     Stage("recovery-basics", "make recovery-test TESTS='{tests}'", "control-test browser", RECOVERY, default=RECOVERY_BASICS,
           **suite("tests/recovery"), nice=0),
@@ -191,6 +194,7 @@ STAGES = [
     Stage("recovery", "make recovery-test TESTS='{tests}'", "control-test browser encoder", RECOVERY, long=True, **suite("tests/recovery")),
     Stage("anywhere", "make anywhere-test TESTS='{tests}'", "check demo-site anywhere-test", f"{ANYWHERE} {UNIT}", long=True, default="readme",
           **suite("tests/anywhere", has_pauses=False)),
+    Stage("used-computer", "tests/anywhere/run used_computer", "roots gateway-test", scans="*", long=True),
     Stage("clients", "make clients-test TESTS='{tests}'", "clients-test", f"{CODE} {RIGS} tests/clients/*", long=True,
           **suite("tests/clients", has_pauses=False)),
     Stage("sandbox-on-armhf", "make devices-armhf", "devices-armhf",
