@@ -86,7 +86,6 @@ static void print_help(FILE *out)
                  "  $ sudo yoke add screen tv\n"
                  "  $ sudo yoke add source pattern --from test\n"
                  "  $ sudo yoke pair tv pattern\n"
-                 "\n"
                  "Without the packages, start from the node files examples/cam.json and\n"
                  "examples/tv.json; see \"yoke agent --help\".\n");
     for (size_t i = 0; i < VERB_COUNT; i++) {

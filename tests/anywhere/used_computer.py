@@ -25,6 +25,7 @@ touch /run/outside && mount --bind /proc/self/ns/net /run/outside
 printf '#!/bin/sh\nexec nsenter --net=/run/outside /usr/lib/apt/methods/http\n' >/opt/http && chmod 755 /opt/http
 echo 'Dir::Bin::Methods::http "/opt/http";' >/etc/apt/apt.conf.d/outside
 mkdir -m 700 /run/whole && mkdir /run/whole/proc && mount -t proc proc /run/whole/proc
+mount --bind /run/whole/proc/sys/net /proc/sys/net
 echo "127.0.0.1 localhost $(uname -n)" >/etc/hosts
 useradd user && chown -R user: /home/user && chmod 700 /home/user
 echo 'user ALL=NOPASSWD: ALL' >/etc/sudoers.d/user"""

@@ -164,7 +164,7 @@ class Uninstall(Host):
         self.install()
         added = {self.write(self.prefix / name) for name in (
             "bin/yoke-backup", "etc/yoke/site.psk", "var/lib/yoke/tv.json", "share/yoke/switchers/bar", "share/yoke/examples/bar.json",
-            "share/doc/yoke/notes.md", "lib/systemd/system/yoke-agent@.service.d/mine.conf", "libexec/yoke/yoke-mine")}
+            "share/doc/yoke/notes.txt", "lib/systemd/system/yoke-agent@.service.d/mine.conf", "libexec/yoke/yoke-mine")}
         packaged = {self.prefix / name for name in ("bin/yoke", "lib/systemd/system/yoke-agent@.service", "share/man/man1/yoke-undo.1")}
         self.register("yoke")
         self.write("dpkg/info/yoke.list", "".join(f"{path}\n" for path in packaged))

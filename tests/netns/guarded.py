@@ -60,8 +60,8 @@ def test_every_library_that_is_linked_is_in_the_list_of_third_parties(lab):
     names = {"libc": "GNU C library", "libm": "GNU C library", "libncursesw": "ncurses", "libtinfo": "ncurses",
              "libjansson": "jansson", "libsqlite3": "SQLite", "libcrypt": "libxcrypt", "libavahi-client": "Avahi", "libavahi-common": "Avahi",
              "ld-linux-x86-64": "GNU C library", "libdl": "GNU C library", "libxcb": "XCB", "libxcb-dpms": "XCB",
-             "libxcb-damage": "XCB", "libxcb-xfixes": "XCB", "libxcb-shm": "XCB", "libz": "zlib", "libturbojpeg": "libjpeg-turbo", "libasound": "ALSA", "liblcms2": "Little CMS", "libsrt-gnutls": "libsrt",
-             "libgnutls": "GnuTLS", "libxcb-randr": "XCB",
+             "libxcb-damage": "XCB", "libxcb-xfixes": "XCB", "libxcb-shm": "XCB", "libz": "zlib", "libturbojpeg": "libjpeg-turbo", "libasound": "ALSA", "liblcms2": "Little CMS",
+             "libgnutls": "GnuTLS", "libxcb-randr": "XCB", "libcurl-gnutls": "libcurl", "libcurl-nss": "libcurl",
              **dict.fromkeys(("librsvg-2", "libcairo", "libgio-2.0", "libglib-2.0"), "librsvg, Cairo, GLib"),
              **dict.fromkeys(("libavcodec", "libavdevice", "libavfilter", "libavformat", "libavutil", "libswresample"), "FFmpeg")}
     for name in built():
