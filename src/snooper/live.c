@@ -212,6 +212,7 @@ static bool open_handles(struct live *live, struct yk_refusal *why)
     error = error != 0 ? error : watch_outputs(live);
     error = error != 0 ? error : yk_wall_open(&live->wall, &live->loop, live, clock_stepped);
     if (error == 0 && options->listen_given) {
+        uv_update_time(&live->loop); /* the time before the join does not count */
         error = uv_timer_start(&live->limit, when_over, options->listen / YK_MS, 0);
     }
     if (error != 0) {
@@ -265,7 +266,8 @@ static bool run(struct live *live, struct yk_refusal *why)
     pass(live, yk_live_now());
     uv_run(&live->loop, UV_RUN_DEFAULT);
     snoop->diagnosed_at = 0; /* makes a last diagnosis, however short the run was */
-    readable(live);          /* reads what arrived before the stop */
+    yk_group_read(&live->group, YK_SOCKET_BACKLOG); /* what arrived before the stop */
+    pass(live, yk_live_now());
     if (snoop->over) {
         *why = snoop->why;
     }

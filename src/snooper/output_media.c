@@ -416,6 +416,7 @@ static enum yk_exit close_output(void *self, const struct yk_snoop *snoop, struc
 {
     struct output *output = self;
 
+    ready(output, snoop, at);
     for (size_t i = 0; i < YK_STREAMS_MAX; i++) {
         if (output->streams[i].id.size > 0) {
             leave(output, snoop, &output->streams[i], at, "exiting");

@@ -14,6 +14,7 @@
 
 #define YK_SOCKET_BATCH 64                 /* datagrams read in one system call */
 #define YK_SOCKET_BUFFER (4 * 1024 * 1024) /* receive buffer asked for, bytes */
+#define YK_SOCKET_BACKLOG 256              /* batches; more than that buffer holds */
 
 struct yk_datagram {
     struct yk_slice bytes; /* a size of 1201 bytes means "more than a frame" */

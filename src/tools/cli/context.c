@@ -113,15 +113,12 @@ static void wait_readable(struct yk_context *context, yk_time until)
     ppoll(&fd, 1, &timeout, NULL);
 }
 
-size_t yk_context_listen(struct yk_context *context, yk_time until, void *owner,
+static size_t read_batch(struct yk_context *context, void *owner,
                          void (*on_frame)(void *owner, const struct yk_frame *frame, yk_time now))
 {
-    size_t count;
-    yk_time now;
+    size_t count = yk_socket_read(&context->socket);
+    yk_time now = yk_now();
 
-    wait_readable(context, until);
-    count = yk_socket_read(&context->socket);
-    now = yk_now();
     for (size_t i = 0; i < count; i++) {
         const struct yk_datagram *datagram = &context->socket.batch[i];
         struct yk_received_frame received;
@@ -137,6 +134,20 @@ size_t yk_context_listen(struct yk_context *context, yk_time until, void *owner,
         }
     }
     return count;
+}
+
+size_t yk_context_listen(struct yk_context *context, yk_time until, void *owner,
+                         void (*on_frame)(void *owner, const struct yk_frame *frame, yk_time now))
+{
+    size_t total = 0, batches = 0;
+
+    wait_readable(context, until);
+    do {
+        total += read_batch(context, owner, on_frame);
+        batches++;
+    } while (total == batches * YK_SOCKET_BATCH && batches < YK_SOCKET_BACKLOG &&
+             yk_now() >= until);
+    return total;
 }
 
 const char *yk_context_network(const struct yk_context *context)

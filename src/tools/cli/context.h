@@ -40,7 +40,7 @@ void yk_context_found_site(struct yk_context *context);
 
 /* Waits until a datagram arrives or the time `until` is reached. Records each accepted frame
  * that is not our own, then calls `on_frame` with it (may be NULL). Returns how many datagrams of
- * any kind came; they are in `socket.batch`. */
+ * any kind came; the last are in `socket.batch`. After `until`, it reads all that are waiting. */
 size_t yk_context_listen(struct yk_context *context, yk_time until, void *owner,
                          void (*on_frame)(void *owner, const struct yk_frame *frame, yk_time now));
 

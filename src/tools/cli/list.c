@@ -30,11 +30,12 @@ static yk_time listening_time(const struct yk_options *options, struct yk_contex
 
 static bool listen_for(struct yk_context *context, yk_time duration, struct yk_refusal *why)
 {
-    yk_time until = yk_now() + duration;
+    yk_time until;
 
     if (!yk_context_join(context, why)) {
         return false;
     }
+    until = context->joined + duration;
     while (yk_now() < until) {
         yk_context_listen(context, until, NULL, NULL);
     }

@@ -75,11 +75,12 @@ static bool settle(struct run *run, const char *word)
 
 static bool listen_for(struct run *run, const char *word, struct yk_refusal *why)
 {
-    yk_time until = yk_now() + YK_LISTEN_TIME;
+    yk_time until;
 
     if (!yk_context_join(run->context, why)) {
         return false;
     }
+    until = run->context->joined + YK_LISTEN_TIME;
     settle(run, word);
     while (yk_now() < until && !knows_enough(run)) {
         yk_context_listen(run->context, until, NULL, NULL);
