@@ -1,5 +1,6 @@
 """Clocks that are wrong, that leap and that stand still, under running agents and tools."""
 
+import json
 import os
 import signal
 import time
@@ -9,6 +10,7 @@ import case
 from case import equal, exits, true
 from clock import Clock
 from lab import wait_for
+from snoop import snoop_until_heard
 
 HOUR_S = 3600
 DAY_S = 24 * HOUR_S
@@ -139,12 +141,10 @@ def test_after_2038_everything_works(lab):
     case.wait_both(enc, dec)
     exits(dec.yoke("pair", "dec", "enc", "--wait", "active", "--timeout", "60", env=clock.env), 0, "pair")
     true(dec.saved()["seq"] > 2**31 * 10**9, dec.saved())
-    seen = exits(dec.yoke("snoop", "--for", "8", "--json", env=clock.env), 0, "snoop").json()
-    frames = [line for line in seen if line["type"] == "frame"]
+    seen, capture = snoop_until_heard(dec.host, ["enc", "dec"], "--config", dec.config_file, "--json", env=clock.env)
+    frames = [line for line in map(json.loads, seen.splitlines()) if line["type"] == "frame"]
     true(frames and all(f["verdict"] == "accept" and f["time"] > 2**31 and f["frame"]["ts"] > 2**31
                         for f in frames), frames[:2])
-    capture = dec.dir / "capture.pcap"
-    exits(dec.yoke("snoop", "--for", "8", "--record", capture, env=clock.env), 0, "record")
     played = exits(dec.yoke("snoop", "--read", capture, "--json"), 0, "read").json()
     true(any(line["type"] == "frame" and line["time"] > 2**31 for line in played), played[:2])
     true("2039-" in dec.process.log(), dec.process.log()[:200])

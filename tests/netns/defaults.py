@@ -6,6 +6,8 @@ import agent
 import case
 from box import Box
 from case import equal, exits, true
+from lab import wait_for
+from snoop import snoop_until_heard
 
 SITE = {"network": {"interface": "eth0"}, "psk_file": "site.psk"}
 
@@ -31,8 +33,8 @@ def test_agents_and_tools_need_no_option(lab):
     equal(listed.err, "", "nothing to complain about")
     exits(two.yoke("why", "screen-1"), 0, "why")
     exits(one.yoke("identify"), 0, "identify")
-    heard = exits(one.yoke("snoop", "--topology", "text", "--for", "3"), 0, "snoop")
-    true("screen-1" in heard.out, f"frames are verified: {heard}")
+    heard, _ = snoop_until_heard(one.host, ["screen-1"], "--topology", "text")
+    true("screen-1" in heard, f"frames are verified: {heard}")
     equal(agent_names(one, "pair", ""), {"screen-1"}, "completion")
 
 
@@ -74,9 +76,13 @@ def test_an_option_counts_more_than_the_site(lab):
     one, two = two_hosts(lab)
     one.node("player-1", "producer").start()
     other = agent.key_file(lab.dir, b"another key")
-    true("player-1" in exits(two.yoke("list", "--interface", "eth0"), 0, "the site's key").out, "with an interface")
-    done = two.yoke("list", "--psk-file", other, "--for", "3")
-    true("player-1" not in done.out, f"with another key: {done!r}")
+    wait_for("the player, with an interface", lambda: "player-1" in exits(two.yoke("list", "--interface", "eth0"), 0, "the site's key").out)
+
+    def rejects_the_player():
+        done = two.yoke("list", "--psk-file", other)
+        true("player-1" not in done.out, f"with another key: {done!r}")
+        return "another key" in done.err
+    wait_for("a frame that the other key rejects", rejects_the_player)
 
 
 def test_a_node_that_says_it_is_open_is_open(lab):

@@ -12,6 +12,7 @@ import case
 import web
 from case import equal, exits, true
 from lab import BUILD, wait_for
+from snoop import snoop_until_heard
 
 PORT = 9754
 FOLDER = BUILD / "tests/locales"
@@ -102,8 +103,7 @@ def test_agents_and_tools_say_the_same_in_every_locale(lab):
 def test_a_capture_is_read_to_the_same_bytes_in_every_locale(lab):
     enc, dec = case.encoder(lab), case.decoder(lab)
     case.wait_both(enc, dec)
-    path = lab.dir / "x.pcap"
-    exits(dec.yoke("snoop", "--for", "8", "--record", path, "-q"), 0, "record")
+    _, path = snoop_until_heard(dec.host, ["enc", "dec"], "--config", dec.config_file, "-q")
     for form in (["--json"], [], ["--check", "--json"], ["--topology", "json"], ["--topology", "dot"]):
         read = {name: exits(dec.yoke("snoop", "--read", path, *form, env=in_locale(name)), 0, f"{form}").out
                 for name in ("C", *LOCALES)}

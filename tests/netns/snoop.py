@@ -13,11 +13,13 @@ import time
 import agent
 import case
 import lab as lab_module
+import peer
 import web
 import wire
 from case import equal, exits, true
 
 CONTROL = ("--interface", "eth0")
+INTO_FILE = ("sh", "-c", 'out=$1; shift; exec "$@" >"$out"', "sh")
 FRAME = {"v": 1, "ts": 0}
 
 
@@ -28,12 +30,20 @@ def snoop(host, key, *args, seconds=None):
     return agent.yoke(host, "snoop", *CONTROL, *keyed, *limit, *args)
 
 
-def snoop_with(text, host, key, *args, seconds):
-    """What the first run prints that has `text`: a busy machine may take longer than one run to tell it."""
-    def printed():
-        out = exits(snoop(host, key, *args, seconds=seconds), 0, " ".join(args)).out
-        return out if re.search(text, out, re.DOTALL) else None
-    return lab_module.wait_for(f"{text} from snoop {' '.join(args)}", printed)
+def snoop_until_heard(host, origins, *args, env=None):
+    """Runs `yoke snoop ARGS` until it has an announcement of each origin. Returns its standard output and its recording."""
+    name = f"snoop-{len(host.lab.processes)}"
+    out, capture = host.lab.dir / f"{name}.out", host.lab.dir / f"{name}.pcap"
+    process = host.spawn(name, [*INTO_FILE, out, agent.YOKE, "snoop", *args, "--record", capture], {**agent.SANITIZER_ENV, **(env or {})})
+    process.wait_until(f"announcements of {origins}", lambda: capture.exists() and all(
+        re.search(rf'"origin":"{origin}"[^}}]*"type":"ann"'.encode(), capture.read_bytes()) for origin in origins))
+    equal(process.end(), 0, f"exit status: {process.log()}")
+    return out.read_text(), capture
+
+
+def wait_announcements(host, origin, count):
+    """Until so many more have arrived at the host. Three take at least 3 s."""
+    case.join(host.lab, host, "witness", None).wait(f"{count} announcements", "ann", origin, count=count)
 
 
 class Snooper:
@@ -46,8 +56,7 @@ class Snooper:
         joined = host.memberships().get(agent.GROUP, 0)
         self.process = host.spawn(
             f"snoop-{len(lab.processes)}",
-            ["sh", "-c", 'out=$1; shift; exec "$@" >"$out"', "sh", self.out, *through,
-             agent.YOKE, "snoop", *CONTROL, *keyed, *args], agent.SANITIZER_ENV)
+            [*INTO_FILE, self.out, *through, agent.YOKE, "snoop", *CONTROL, *keyed, *args], agent.SANITIZER_ENV)
         lab_module.wait_for("the snooper has joined",
                             lambda: host.memberships().get(agent.GROUP, 0) > joined
                             or not self.process.running())
@@ -61,6 +70,10 @@ class Snooper:
         return lab_module.wait_for(
             f"the snooper tells: {what}", lambda: next(filter(predicate, self.lines()), None),
             explain=lambda: f"{self.process.log()} {self.lines()[-20:]}")
+
+    def wait_text(self, pattern):
+        self.process.wait_until(f"the snooper prints {pattern}", lambda: re.search(pattern, self.out.read_text(errors="replace"), re.DOTALL),
+                                explain=self.out.read_text)
 
     def interrupt(self):
         """After it has read what has come."""
@@ -172,7 +185,7 @@ def test_quiet_tells_changes_only(lab):
     monitor = Snooper(lab, lab.host("mon"), key_of(lab), "-q", "--json")
     case.join(lab, lab.host("py"), "enc-1", "producer")
     monitor.wait("the node", is_change("node-new", "enc-1"))
-    time.sleep(2.5)  # another announcement
+    wait_announcements(monitor.host, "enc-1", 1)
     equal([line["what"] for line in monitor.stop()], ["node-new"], "lines")
 
 
@@ -183,7 +196,7 @@ def test_the_graph_has_every_node_and_pairing(lab):
     host, key = lab.host("mon"), key_of(lab)
 
     def graph_as(form):
-        return snoop_with(r"Player.*\bdec\b|\bdec\b.*Player", host, key, "--topology", form, seconds=2.8)
+        return snoop_until_heard(host, ["enc", "dec"], *CONTROL, "--psk-file", key, "--topology", form)[0]
     text = graph_as("text")
     true("enc" in text.splitlines()[0] and text.splitlines()[1].startswith("  -> dec"), text)
     graph = json.loads(graph_as("json").splitlines()[-1])
@@ -214,6 +227,53 @@ def test_the_graph_is_drawn_also_when_it_is_asked_to_end_again_and_again(lab):
         true('"nodes"' in snooper.out.read_text(), "there is a graph")
 
 
+def send_to_stopped(process, sender, backlog):
+    """Stops a listener on the sender's host, and queues an announcement behind other datagrams."""
+    process.signal(signal.SIGSTOP)
+    process.wait_until("it is stopped", process.is_stopped)
+    for _ in range(backlog):
+        sender.send_raw(b"x")
+    start = sender.mark()
+    sender.send("ann", {"role": "producer", "kind": "hdmi", "name": "n", "state": "active", "err": None, "pairing": None, "media": None}, origin="late")
+    sender.wait("the announcement has arrived", "ann", "late", since=start)
+
+
+def expect_backlog_is_read(lab, words, backlog, seconds=None):
+    """The run ends while the program is stopped: after `seconds`, or else by a signal."""
+    host = lab.host("mon")
+    sender = case.join(lab, host, "sender", None)
+    peer.wait_for_listeners(agent.REQUEST_S)
+    process = host.spawn_listener("listener", [agent.YOKE, *words, *CONTROL, "--psk-file", key_of(lab), *(["--for", seconds] if seconds else [])], agent.GROUP)
+    process.wait_until("it waits for frames", lambda: "State:\tS" in pathlib.Path(f"/proc/{process.pid}/status").read_text())
+    send_to_stopped(process, sender, backlog)
+    if seconds:
+        time.sleep(seconds)
+    else:
+        process.signal(signal.SIGTERM)
+    process.signal(signal.SIGCONT)
+    equal(process.wait(), 0, f"exit status: {process.log()}")
+    true('"id":"late"' in process.log(), process.log()[-2000:])
+
+
+def large_backlog():
+    """More than the snooper reads in three turns of its loop, if net.core.rmem_max allows that."""
+    with socket.socket(type=socket.SOCK_DGRAM) as probe:
+        probe.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 2**22)
+        return probe.getsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF) // 2048
+
+
+def test_all_that_has_arrived_is_read_when_the_time_is_over(lab):
+    expect_backlog_is_read(lab, ["snoop", "--topology", "json"], large_backlog(), seconds=10)
+
+
+def test_all_that_has_arrived_is_read_after_a_signal(lab):
+    expect_backlog_is_read(lab, ["snoop", "--topology", "json"], large_backlog())
+
+
+def test_all_that_has_arrived_is_read_by_list_too(lab):
+    expect_backlog_is_read(lab, ["list", "--json"], 200, seconds=10)
+
+
 def test_a_missing_graphviz_is_said_at_once(lab):
     host = lab.host("mon")
     done = host.call(["env", "PATH=/nowhere", agent.YOKE, "snoop", *CONTROL, "--topology", "svg"])
@@ -232,7 +292,7 @@ def test_what_cannot_be_is_refused(lab):
 def test_no_standard_output_left_exits_70(lab):
     host = lab.host("mon")
     case.join(lab, host, "enc-1", "producer", key=b"")
-    done = host.call(["sh", "-c", f"{agent.QUOTED_YOKE} snoop --interface eth0 --for 20 --json >/dev/full"])
+    done = host.call(["sh", "-c", f"{agent.QUOTED_YOKE} snoop --interface eth0 --json >/dev/full"])
     equal(done.returncode, 70, f"to a full device: {done.stderr}")
     equal(done.stderr.count("standard output"), 1, f"said once: {done.stderr}")
     true("No space left" in done.stderr, f"the cause: {done.stderr}")
@@ -336,9 +396,13 @@ def test_the_switch_sees_no_frame_of_it(lab):
     host = lab.host("mon")
     case.join(lab, lab.host("py"), "enc-1", "producer")
     key, tap = key_of(lab), Tap(host)
-    for args in ([], ["--json"], ["-q"], ["--topology", "text"], ["--topology", "json"], ["--check"],
-                 ["--record", lab.dir / "heard.pcap"], ["--read", lab.dir / "heard.pcap"]):
-        exits(snoop(host, key, *args, seconds=2.6), 0, " ".join(map(str, args)))
+    monitors = [Snooper(lab, host, key, *args) for args in (
+        [], ["--json"], ["-q"], ["--topology", "text"], ["--topology", "json"], ["--check"], ["--record", lab.dir / "heard.pcap"])]
+    wait_announcements(host, "enc-1", 3)
+    for monitor in monitors:
+        monitor.interrupt()
+        equal(monitor.process.wait(), 0, f"exit status: {monitor.process.log()}")
+    exits(snoop(host, key, "--read", lab.dir / "heard.pcap"), 0, "--read")
     kernel, rest = tap.frames()
     true(kernel, "the kernel reported the membership: the tap works")
     equal(rest, [], "frames from the snooper's host")

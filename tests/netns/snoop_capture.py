@@ -172,11 +172,10 @@ def test_a_capture_of_another_key_says_so(lab):
 def test_no_recording_is_lost_to_another(lab):
     host, path = lab.host("mon"), lab.dir / "old.pcap"
     path.write_text("precious")
-    control = ("--interface", "eth0", "--for", "5")
     exits(agent.yoke(host, "snoop", "--interface", "eth0", "--for", "0.1", "--record", path), 0, "beside it")
     equal(path.read_text(), "precious", "the file")
     case.join(lab, lab.host("py"), "enc-1", "producer")
-    case.refused(agent.yoke(host, "snoop", *control, "--record", "/dev/full"), 73, "/dev/full")
+    case.refused(agent.yoke(host, "snoop", "--interface", "eth0", "--record", "/dev/full"), 73, "/dev/full")
     case.refused(read(host, key_of(lab), path, "--record", lab.dir / "x"), 78, path)
     case.refused(agent.yoke(host, "snoop", "--interface", "eth9", "--record", lab.dir / "x"), 78,
                  "eth9")

@@ -1,6 +1,7 @@
 """yoke snoop --media: what it says of streams is true, and nothing of them is read."""
 
 import json
+import os
 import re
 import signal
 import sys
@@ -11,7 +12,7 @@ import case
 import lab as lab_module
 from case import equal, exits, true
 from lab import wait_for
-from snoop import Snooper, Tap, key_of, snoop, snoop_with
+from snoop import CONTROL, Snooper, Tap, key_of, monitored_child, snoop, snoop_until_heard
 
 STREAM = [sys.executable, str(lab_module.ROOT / "tests/lib/stream.py")]
 RATE, PAYLOAD = 200, 1004  # of stream.py
@@ -101,7 +102,7 @@ def test_one_producer_is_chosen_by_id_or_name(lab):
     host, mon = lab.host("enc"), lab.host("mon")
     producer(lab, host)
     producer(lab, lab.host("enc2"), "enc-2", case.OTHER_MEDIA)
-    out = snoop_with("enc-", mon, key_of(lab), "--media", "enc-2", "--json", seconds=3)
+    out, _ = snoop_until_heard(mon, ["enc-1", "enc-2"], *CONTROL, "--psk-file", key_of(lab), "--media", "enc-2", "--json")
     equal({json.loads(line)["id"] for line in out.splitlines()}, {"enc-2"}, "measured")
     done = exits(snoop(mon, key_of(lab), "--media=nobody", seconds=0.2), 0,
                  "nobody")
@@ -127,10 +128,9 @@ def test_media_without_a_port_counts_any_udp_to_the_group(lab):
 def test_without_the_capability_a_group_without_port_is_said_to_be_unmeasured(lab):
     host = lab.host("mon")
     producer(lab, lab.host("enc"), media={"channel": 9, "group": "239.10.0.9"})
-    done = host.call(["setpriv", "--bounding-set", "-net_raw", agent.YOKE, "snoop", "--interface",
-                      "eth0", "--psk-file", key_of(lab), "--media", "--for", "8"])
-    equal(done.returncode, 0, f"exit status: {done.stderr}")
-    true("unmeasured" in done.stdout and "CAP_NET_RAW" in done.stdout, done.stdout)
+    monitor = Snooper(lab, host, key_of(lab), "--media", through=["setpriv", "--bounding-set", "-net_raw"])
+    monitor.wait_text("unmeasured.*CAP_NET_RAW")
+    monitor.stop()
 
 
 def test_media_that_nobody_should_join_is_named_and_not_joined(lab):
@@ -163,10 +163,18 @@ def test_people_get_lines_and_with_q_only_changes(lab):
     host, mon = lab.host("enc"), lab.host("mon")
     producer(lab, host)
     stream(host)
-    snoop_with(r"enc-1 +239\.10\.0\.5:5004 +present +\d+ packets/s, [\d.]+ [kM]b/s, no gap",
-               mon, key_of(lab), "--media", seconds=5)
-    quiet = snoop_with("the first packet", mon, key_of(lab), "--media", "-q", seconds=5)
-    true("packets/s" not in quiet, quiet)
+    quiet = Snooper(lab, mon, key_of(lab), "--media", "-q")
+    quiet.wait_text("the first packet")
+
+    def has_rate_without_gap():
+        """A sender that is held up makes a real gap. By this run's first rate, one of `quiet` was due too."""
+        full = Snooper(lab, mon, key_of(lab), "--media")
+        full.wait_text(r"present +\d+ packets/s")
+        full.stop()
+        return re.search(r"enc-1 +239\.10\.0\.5:5004 +present +\d+ packets/s, [\d.]+ [kM]b/s, no gap", full.out.read_text())
+    wait_for("a rate without a gap", has_rate_without_gap)
+    quiet.stop()
+    true("packets/s" not in quiet.out.read_text(), quiet.out.read_text())
 
 
 def test_people_read_how_long_a_stream_was_away(lab):
@@ -203,7 +211,10 @@ def test_no_frame_leaves_while_streams_are_measured(lab):
     producer(lab, lab.host("enc2"), "enc-2", {"channel": 9, "group": "239.10.0.9"})
     stream(enc)
     tap = Tap(host)
-    exits(snoop(host, key_of(lab), "--media", seconds=4), 0, "measuring")
+    monitor = Snooper(lab, host, key_of(lab), "--media")
+    monitor.wait_text(r"enc-2 +239\.10\.0\.9")
+    monitor.wait_text(r"(present +\d+ packets/s.*?){2}")
+    monitor.stop()
     kernel, rest = tap.frames()
     true(kernel, "the kernel reported the memberships: the tap works")
     equal(rest, [], "frames from the snooper's host")
@@ -217,10 +228,11 @@ def test_payload_is_never_read(lab):
     producer(lab, lab.host("enc2"), "enc-2", {"channel": 9, "group": "239.10.0.9"})
     stream(host)
     stream(host, "239.10.0.9", 7001)
-    done = lab.host("mon").call(
-        ["strace", "-f", "-o", trace, "-e", "trace=network", agent.YOKE, "snoop", "--interface",
-         "eth0", "--psk-file", key_of(lab), "--media", "--for", "15"])
-    equal(done.returncode, 0, f"exit status: {done.stderr}")
+    monitor = Snooper(lab, lab.host("mon"), key_of(lab), "--media", "--json", through=["strace", "-f", "-o", trace, "-e", "trace=network"])
+    for node_id in ("enc-1", "enc-2"):
+        monitor.wait(f"packets of {node_id}", lambda line, wanted=node_id: line["id"] == wanted and line["packets"] > 2 * RATE)
+    os.kill(monitored_child(monitor), signal.SIGINT)
+    equal(monitor.process.wait(), 0, f"exit status: {monitor.process.log()}")
     muted, groups, reads = set(), set(), 0
     for line in trace.read_text().splitlines():
         name, _, rest = line.split(maxsplit=1)[1].partition("(")

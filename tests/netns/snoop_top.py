@@ -12,7 +12,7 @@ import case
 import lab as lab_module
 import wire
 from case import equal, exits, true
-from snoop import CONTROL, FRAME, Snooper, Tap, key_of, snoop
+from snoop import CONTROL, FRAME, Snooper, Tap, key_of, snoop, wait_announcements
 
 BODY = {"role": "producer", "kind": "hdmi", "state": "active", "err": None, "pairing": None,
         "media": None}
@@ -197,25 +197,32 @@ def test_a_dumb_terminal_and_none_get_pictures_one_below_the_other(lab):
     host, key = lab.host("mon"), key_of(lab)
     crowd(lab, lab.host("py"), 1).close()
     case.join(lab, lab.host("py2"), "enc-9", "producer")
-    done = exits(snoop(host, key, "--top", seconds=15), 0, "no terminal")
-    true("\x1b" not in done.out and "enc-9" in done.out, done.out)
-    true(done.out.count("RECENT EVENTS") >= 2, done.out)
+    monitor = Snooper(lab, host, key, "--top")
+    monitor.wait_text("enc-9")
+    monitor.wait_text("RECENT EVENTS.*RECENT EVENTS")
+    monitor.stop()
+    true("\x1b" not in monitor.out.read_text(), monitor.out.read_text())
     ours, theirs = os.openpty()
     with subprocess.Popen(host.inside([agent.YOKE, "snoop", *CONTROL, "--psk-file", key, "--top",
-                                       "--for", "15"]), stdout=theirs, stderr=subprocess.DEVNULL,
-                          env={**os.environ, "TERM": "dumb"}):
+                                       "--for", lab_module.DEADLINE_S]), stdout=theirs, stderr=subprocess.DEVNULL,
+                          env={**os.environ, "TERM": "dumb"}) as process:
         os.close(theirs)
         seen = b""
         with open(ours, "rb", buffering=0) as screen, contextlib.suppress(OSError):
             while part := screen.read(4096):
                 seen += part
+                if b"enc-9" in seen:
+                    process.terminate()
     true(b"\x1b" not in seen and b"enc-9" in seen, f"{seen!r}")
 
 
 def test_no_frame_leaves_while_it_is_drawn(lab):
     host = lab.host("mon")
     case.join(lab, lab.host("py"), "enc-1", "producer")
-    tap, screen = Tap(host), Screen(lab, host, "--for", "3")
+    tap, screen = Tap(host), Screen(lab, host)
+    screen.wait("the node", lambda text: "enc-1" in text)
+    wait_announcements(host, "enc-1", 3)
+    screen.keys("C-c")
     screen.left()
     kernel, rest = tap.frames()
     true(kernel, "the kernel reported the membership: the tap works")

@@ -207,8 +207,12 @@ def test_list_names_both_addresses_of_one_id(lab):
     twins = case.twins(lab, agent.state_text(time.time_ns() + 600 * 10**9, None, (0, "")))
     at.wait_status("sees two", lambda s: any("two senders" in w for w in s["warnings"]))
     known = exits(at.yoke("list", "--json"), 0, "list").json()
-    heard = exits(agent.yoke(lab.host("desk"), "list", "--json", "--for", "30", "--psk-file", at.key_file,
-                             "--interface", "eth0"), 0, "list without an agent").json()
+    desk = lab.host("desk")
+
+    def hears_both():
+        nodes = exits(agent.yoke(desk, "list", "--json", "--for", "15", "--psk-file", at.key_file, "--interface", "eth0"), 0, "list without an agent").json()
+        return any(node.get("also_at") for node in nodes) and nodes
+    heard = wait_for("list hears both", hears_both)
     for nodes in (known, heard):
         node = next(n for n in nodes if n["id"] == "twin")
         equal(sorted(filter(None, (node["address"], node["also_at"]))), sorted(t.host.address for t in twins),

@@ -58,8 +58,12 @@ def test_the_same_group_in_another_network_is_never_healthy(lab):
     expect_text(stage.yoke("why", "sat-2"), f"at {far.host.address}")
     expect_text(exits(screen.yoke("set", "tv", "fallback=sat-2"), 64, "set"), "tv cannot show it: it is in another network")
     case.send_stream(near)
-    measured = screen.yoke("snoop", "--media", "sat-2", "--for", "4", "-q")
-    true("sat-2 is in another network" in measured.err and "first packet" not in measured.out, repr(measured))
+
+    def refuses_to_measure():
+        measured = screen.yoke("snoop", "--media", "sat-2", "--for", "4", "-q")
+        true("first packet" not in measured.out, repr(measured))
+        return "sat-2 is in another network" in measured.err
+    wait_for("the snooper hears sat-2", refuses_to_measure)
 
     far.stop()
     far.config["media"] = {"group": "239.10.0.7", "port": 5004, "ttl": 2}
