@@ -181,6 +181,8 @@ def test_an_agent_that_hangs_is_named(lab):
     text = f"no response on {dec.status_socket}: the agent is hung"
     true(text in exits(dec.yoke("list"), 0, "list").err, "list does not name it")
     true(text in exits(dec.yoke("why", "dec"), 1, "why").out, "why does not name it")
+    enc.stop()
+    true(text in exits(dec.yoke("why", "A name"), 69, "why").err, "why does not name it when no node is found")
     dec.process.signal(signal.SIGCONT)
     lab_module.wait_for("list hears from it again", lambda: text not in dec.yoke("list").err)
 

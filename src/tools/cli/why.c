@@ -148,6 +148,7 @@ static int unknown_word(const struct run *run, const char *word)
 
     if (peers->table.count == 0) {
         yk_print_error("no nodes found");
+        yk_local_print_findings(&run->local, run->context);
         yk_context_explain_silence(run->context);
         return YK_EXIT_UNANSWERED;
     }
