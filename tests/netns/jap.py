@@ -1,5 +1,6 @@
 """Appliances: real agents, real HTTP, a device with every trouble it may have."""
 
+import contextlib
 import itertools
 import os
 import pathlib
@@ -506,8 +507,15 @@ def test_a_missing_module_is_said_in_a_line(lab):
 # ---- for years
 
 def switch(author, dec, number, producer_id):
-    author.send("int", {"op": "pair", "consumer": dec.id, "producer": producer_id,
-                        "version": [number, f"op-{number}"]})
+    """Repeats the intent until it is acknowledged, as real senders do: it may fall into a refresh of the group."""
+    start, version = author.mark(), [number, f"op-{number}"]
+
+    def is_acknowledged():
+        author.send("int", {"op": "pair", "consumer": dec.id, "producer": producer_id, "version": version})
+        with contextlib.suppress(TimeoutError):
+            return author.wait("an acknowledgment", "ack", dec.id, lambda body: body["version"] == version, since=start, timeout=5)
+        return None
+    wait_for(f"intent {number} is acknowledged", is_acknowledged)
 
 
 def switch_often(dec, box, author, first, times):

@@ -41,8 +41,12 @@ def test_the_version_of_a_cached_intent_is_learned_beside_several_agents(lab: La
     away.stop()
     case.observe(lab).send("int", {"op": "unpair", "consumer": "away", "version": [70, "op-1"]})
     old.wait_status("the intent", lambda status: status["intents"])
-    young = case.encoder(lab, "young", old.host, media=case.OTHER_MEDIA)
-    done = exits(young.yoke("pair", "away", "old", "--json", "--timeout", "1"), 69, "pair")
+    for _ in range(agent.ATTEMPTS):  # the tool waits only 1 s for each agent
+        young = case.encoder(lab, "young", old.host, media=case.OTHER_MEDIA)
+        done = exits(young.yoke("pair", "away", "old", "--json", "--timeout", "1"), 69, "pair")
+        young.stop()
+        if done.json()[-1]["version"][0] != 1:
+            break
     equal(done.json()[-1]["version"][0], 71, "version")
 
 
