@@ -12,7 +12,7 @@ from lab import BUILD, DEADLINE_S, ROOT, wait_for
 
 FOLDER = shlex.quote(str(ROOT / "completions"))
 ZSH = r"""
-autoload -Uz compinit; compinit -u -D
+autoload -Uz compinit; compinit -u -C -d %(dump)s
 source %(folder)s/_yoke 2>/dev/null
 compadd() { [[ $1 == -- ]] && shift; print -l -- "$@" }
 _describe() { local name=$argv[-1]; print -l -- ${${(P)name}%%%%:*} }
@@ -34,8 +34,9 @@ def fish(host, words):
 
 
 def zsh(host, words):
+    """Only the first call of a test reads all of zsh's completion functions, which is slow."""
     quoted = shlex.join(words)
-    return host.run(["zsh", "-f", "-c", ZSH % {"folder": FOLDER, "words": quoted}])
+    return host.run(["zsh", "-f", "-c", ZSH % {"folder": FOLDER, "words": quoted, "dump": host.lab.dir / "zcompdump"}])
 
 
 def offered(shell, host, *words):
@@ -94,9 +95,9 @@ def offers_no_text_of_the_network(lab, shell):
     dec.wait_hears("evil")
     dec.host.run(["ip", "link", "add", "$(true)", "type", "bridge"])
     config = str(dec.config_file)
-    case.equal(wait_nodes(lambda: offered(shell, dec.host, "pair", "--config", config, "dec", "")), ["evil"], "producers")
     interfaces = offered(shell, dec.host, "list", "--interface", "")
     case.true("eth0" in interfaces and "$(true)" not in interfaces, f"interfaces: {interfaces}")
+    case.equal(wait_nodes(lambda: offered(shell, dec.host, "pair", "--config", config, "dec", "")), ["evil"], "producers")
     case.true(not proof.exists(), "a command of the network was run")
 
 

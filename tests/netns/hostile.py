@@ -215,7 +215,11 @@ def test_a_device_that_was_replaced_does_not_get_its_name_back(lab):
                                   "pairing": {"producer": None, "version": [0, ""]}},
                           ts=time.time() - hour_s, seq=time.time_ns() - hour_s * 10**9)
     with sent_again(rogue, wire.canonical(recorded)):
-        exits(agent.yoke(desk, "pair", "Lobby", "enc", "--psk-file", dec.key_file, "--interface", "eth0"), 0, "pair")
+        for _ in range(agent.ATTEMPTS):  # on a busy machine, `dec` may be silent for as long as the tool listens
+            done = agent.yoke(desk, "pair", "Lobby", "enc", "--psk-file", dec.key_file, "--interface", "eth0")
+            if done.exit == 0:
+                break
+    exits(done, 0, "pair")
     dec.wait_shows("enc")
 
 

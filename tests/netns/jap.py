@@ -289,6 +289,7 @@ def test_a_switch_to_an_offline_source_parks_until_it_appears(lab):
     encoder(lab, "enc2", OTHER_MEDIA)
     wait_for("the switch, although the parking has failed", lambda: 1001 in stuck.commands())
     decoders[0].wait_shows("enc2")
+    wait_for("the switch of the parked one", lambda: 1001 in good.commands())
     equal(good.commands(), [PARK, 1001], "commands")
 
 
