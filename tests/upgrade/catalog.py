@@ -3,6 +3,8 @@
 import club
 import club_probes
 import fixtures
+import hall
+import hall_probes
 import hotel_fixtures
 import hotel_probes
 import hotel_readers
@@ -29,6 +31,7 @@ WRITERS = by_version({
     "0.3.0": [hotel_fixtures.write_hotel, hotel_fixtures.write_new_boxes, links.write_stream],
     "0.4.0": [pub_fixtures.write_pub, studio.write_studio],
     "0.5.0": [club.write_club],
+    "0.6.0": [hall.write_hall],
 })
 READERS = by_version({
     "0.1.0": readers.READERS,
@@ -36,6 +39,7 @@ READERS = by_version({
     "0.3.0": [*hotel_readers.READERS, links.encrypted_stream],
     "0.4.0": [*pub_readers.READERS, studio.studio_nodes],
     "0.5.0": [club.club_schedules, pub_readers.browser_link, pub_readers.repaired_database],
+    "0.6.0": [hall.hall_nodes, pub_readers.offline_devices],
 })
 PROBES = by_version({
     "0.1.0": probes.PROBES,
@@ -43,6 +47,7 @@ PROBES = by_version({
     "0.3.0": [*hotel_probes.PROBES, *links.PROBES],
     "0.4.0": [pub_probes.pub_link, *studio_probes.PROBES],
     "0.5.0": club_probes.PROBES,
+    "0.6.0": hall_probes.PROBES,
 })
 HELPERS = {"journals": "0.1.0", "streams": "0.3.0"}  # C programs
 

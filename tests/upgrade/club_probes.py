@@ -25,6 +25,7 @@ SETUP_COMMANDS = {
     "pc": ("add source pc --from desktop --display :0 --size auto --stream 239.10.5.1:5004",),
     "iptv": ("add source iptv --stream rtp://239.10.5.2:5004",),
 }
+REQUESTS = ("try", "add", "change", "describe", "edit")
 # A name in braces stands for a value from an earlier response.
 BOX_CALLS = (
     ("POST", "/boxes/{box}/try", {"type": "page", **TRUSTED_PAGE}),
@@ -68,6 +69,10 @@ def club_link(lab):
 
 
 def add_new_nodes(hotel, box):
+    return add_box_calls(hotel, box, BOX_CALLS)
+
+
+def add_box_calls(hotel, box, calls, after_adoption=lambda: None):
     surface, office, tap = Surface(), hotel.office, tap_box(hotel, box)
     box.settings_file.write_text(f"code = {CODE}\n")
     equip(box).boot()
@@ -75,11 +80,12 @@ def add_new_nodes(hotel, box):
     office.start_control()
     client = BoxClient(surface, office.client(token=office.run("account boss --role admin --token --json").json()[0]["token"]), box=box.id)
     add_adoption(Surface(), office, box)
-    for call in BOX_CALLS:
+    after_adoption()
+    for call in calls:
         client.add(*call)
     office.stop_control()
     for conversation in tap.conversations:
-        if conversation.answered and (request := first_line(conversation.sent))["request"] in ("try", "add", "change", "describe"):
+        if conversation.answered and (request := first_line(conversation.sent))["request"] in REQUESTS:
             add_exchange(surface, "key", request, first_line(conversation.answered))
     box.cut_power()
     return without_varying_types(surface)

@@ -6,6 +6,7 @@ import shutil
 import sqlite3
 
 import club
+import hall
 import history
 import hotel_probes
 import hotel_readers
@@ -256,6 +257,21 @@ def test_a_lost_link_is_reported(lab):
     file = release / f"pub/office/etc/yoke/{readers.context_of(release / 'pub')['browser screen']}.json"
     replace(file, json.loads(file.read_text())["driver"]["link_sha256"], "0" * 64)
     expect_losses(lab, release, pub_readers.browser_link, "/stream")
+
+
+def test_a_changed_input_of_a_switcher_is_reported(lab):
+    release = copy_release(lab, "0.6.0")
+    replace(release / "hall/files/etc/yoke/appliances/foyer.json", '"8"', '"9"')
+    expect_losses(lab, release, hall.hall_nodes, "/routes/2")
+
+
+def test_a_lost_former_certificate_or_pause_is_reported(lab):
+    release = copy_release(lab, "0.6.0")
+    for file in release.glob("pub/office/etc/yoke/box-*.json"):
+        replace(file, FINGERPRINT, "0" * 64)
+    for file in release.glob("pub/office/var/lib/yoke-media/*/.playlist.json"):
+        replace(file, "true", "false")
+    expect_losses(lab, release, pub_readers.pub_first_box, "/pages/Visitors/fault", "/files/0/paused")
 
 
 def test_a_reply_may_gain_members_but_a_request_no_arguments(_lab):

@@ -13,7 +13,8 @@ from lab import ROOT, command
 
 RELEASES = pathlib.Path(__file__).resolve().parent / "releases"
 CACHE = ROOT / "build/releases"
-COMMITS = {"0.1.0": "9424c83", "0.2.0": "0511038b", "0.3.0": "c2f19f27", "0.4.0": "852e31e6", "0.5.0": "c33a9129"}  # oldest first
+COMMITS = {"0.1.0": "9424c83", "0.2.0": "0511038b", "0.3.0": "c2f19f27", "0.4.0": "852e31e6", "0.5.0": "c33a9129",
+           "0.6.0": "3bfd7a6a"}  # oldest first
 LAST = list(COMMITS)[-1]
 
 

@@ -8,6 +8,7 @@ import time
 
 import case
 import history
+import usb_sound
 from box_host import CARD
 from fake_encoder import FINGERPRINT
 from fake_systemd import CONTROL_UNIT
@@ -30,6 +31,8 @@ SOURCES = {"Menu": {"type": "files", "seconds": 8}, "Board": {"type": "page", **
 TRUSTED_PAGE = {"url": "https://127.0.0.1:8443/rota", "certificate": FINGERPRINT, "language": "nl-BE"}
 IPTV = {"url": "rtp://10.0.7.9@232.1.1.5:1234", "program": 2, "language": "deu"}
 CARD_FORM = {"device": CARD, "size": "auto", "frame_rate": 50}
+# From 0.6.0.
+PAGE_AS_IS = {"url": "https://127.0.0.1:8443/visitors", "certificate": FINGERPRINT, "show_as_is": True}
 APPLIANCES = {
     "Sky": {"audio_channel": 7, "tuner": "directv:127.0.0.1"},
     "Pool": {"mode": "unified", "video_wall": True, "analog_volume": True,
@@ -80,6 +83,22 @@ def add_later_nodes(admin, box):
     added = admin.call("POST", path, {"type": "browser_screen", "name": "Patio"})
     wait_for("its export", lambda: "link_sha256" in stored_records(box).get(("box_nodes", added["node"]), ""))
     return {"browser screen": added["node"], "link": added["link"]}
+
+
+def use_later_settings(admin, box, nodes):
+    """What 0.6.0 added. The green poster would play first."""
+    path, menu = f"/boxes/{box.id}/nodes", f"/sources/{nodes['Menu']}"
+    page = admin.call("POST", path, {"type": "page", "name": "Visitors", **PAGE_AS_IS, "url": "https://127.0.0.2/"})["node"]
+    case.exits(box.yoke("change", page, "--from", f"page:{PAGE_AS_IS['url']}"), 0, "the change that makes its certificate the former one")
+    admin.call("POST", path, {"type": "laptop", "name": "Laptop"})
+    card = next(node["id"] for node in admin.call("GET", f"/boxes/{box.id}")["nodes"] if node["type"] == "capture")
+    admin.call("PUT", f"{path}/{card}", {"sound_input": "auto"})
+    admin.call("PUT", f"{path}/{box.id}", {"no_tv": True})
+    admin.call("PUT", f"{menu}/files/{upload(admin, menu, 'green.png', image('green'))}", {"paused": True})
+    listing = admin.call("GET", f"{menu}/files")
+    admin.call("PUT", f"{menu}/files", {"revision": listing["revision"],
+                                        "order": [file["id"] for file in sorted(listing["files"], key=lambda file: not file["paused"])]})
+    wait_for("the last export", lambda: "red.png" in stored_records(box)["box_nodes", nodes["Menu"]].partition("green.png")[2])
 
 
 def add_records(admin, screen, nodes):
@@ -166,11 +185,14 @@ def write_pub(lab, release):
     has_later_features = release in history.recorded("0.5.0")
     office.isolate_devices()
     office.plug_in_card()
+    usb_sound.plug_in(office.host, 2, 1)
     admin = start_pub(pub, office.boot(), bar.boot())
     if has_later_features:
         admin = repair_database(pub, admin, office)
     nodes = add_nodes(admin, office)
     context = add_later_nodes(admin, office) if has_later_features else {}
+    if release in history.recorded("0.6.0"):
+        use_later_settings(admin, office, nodes)
     add_records(admin, bar.id, nodes)
     context |= {"office": office.id, "nodes": nodes, "token": admin.call("PUT", "/accounts/boss", {"role": "admin", "token": True})["token"],
                 "recovery code": make_code(admin)}

@@ -59,7 +59,8 @@ def nodes_of(admin, box):
 def files_of(admin, box, context):
     """The menu keeps the end of its ID on another box."""
     listing = admin.call("GET", f"/sources/{context['nodes']['Menu'].replace(context['office'], box.id)}/files")
-    return {part: [{name: file.get(name) for name in FILE_MEMBERS} for file in listing[part]] for part in ("files", "lost")}
+    return {part: [{name: file.get(name) for name in FILE_MEMBERS} | {"paused": bool(file.get("paused"))} for file in listing[part]]
+            for part in ("files", "lost")}
 
 
 def tried_pages(admin, box):
@@ -170,6 +171,14 @@ def repaired_database(lab, release):
     return values
 
 
+def offline_devices(lab, release):
+    """The server remembers which box has no TV."""
+    office = serve_database(lab, release, "office")
+    screens = office.client(token=context_of(release / "pub")["token"]).call("GET", "/state")["screens"]
+    office.stop_control()
+    return {screen["name"]: {"no_tv": screen.get("no_tv", False)} for screen in screens}
+
+
 def browser_link(lab, release):
     """The gateway serves the link that the release has shown, and no other."""
     host, context = Installation(lab), context_of(release / "pub")
@@ -185,7 +194,7 @@ def browser_link(lab, release):
 
 
 def playlist_hours(lab, release):
-    """The encoder follows first days, weekdays and hours in the stored zone. It is 08:00 on the Monday after the recording."""
+    """The encoder follows pauses, and first days, weekdays and hours in the stored zone. It is 08:00 on the Monday after the recording."""
     context = context_of(release / "pub")
     day = datetime.datetime.fromtimestamp(context["time"], zoneinfo.ZoneInfo(ZONE))
     monday = day.replace(hour=8, minute=0) + datetime.timedelta(days=7 - day.weekday())

@@ -5,6 +5,7 @@ import unittest.mock
 import agent
 import catalog
 import club_probes
+import hall_probes
 import history
 import links
 import pub_probes
@@ -61,6 +62,14 @@ def test_the_new_server_adds_a_browser_screen_to_an_old_box(lab, version="0.5.0"
 
 def test_an_old_server_adds_a_browser_screen_to_a_new_box(lab, version="0.5.0"):
     expect_recorded(version, club_probes.club_link, club_probes.add_new_nodes(*with_old_server(lab, version)))
+
+
+def test_the_new_server_pauses_a_file_on_an_old_box(lab, version="0.6.0"):
+    expect_recorded(version, hall_probes.hall_link, hall_probes.use_new_settings(*with_old_box(lab, version)))
+
+
+def test_an_old_server_pauses_a_file_on_a_new_box(lab, version="0.6.0"):
+    expect_recorded(version, hall_probes.hall_link, hall_probes.use_new_settings(*with_old_server(lab, version)))
 
 
 def connect_desk(lab, version, old_node):
