@@ -12,6 +12,7 @@
 
 #define RATE_MIN 5 /* slower content is repeated, so that a screen never waits long for a frame */
 #define RATE_SLACK 1.01          /* a phone's 60 frames per second may be 60.02 */
+#define RAISE_MAX 1.2            /* covers 50 to 60, and 25 to 30 */
 #define INTERLACED_RATE_MAX 30.5 /* a higher rate counts fields */
 #define BIT_RATE_RATE_MIN 24     /* keyframes need their bits, however few frames there are */
 #define KBITS_BASE 200
@@ -52,14 +53,15 @@ static void choose_rate(struct yk_video_format *format, const struct yk_content 
     format->keeps_fields = format->has_own_rate = divisor == 1;
 }
 
-/* A card's rate is only divided by a whole number. A stick that turns 50 frames into 60 repeats
- * some, and dropping every sixth would lose others than those. */
+/* Prefers a slightly higher rate that divides the card's. A stick that turns 50 frames into 60
+ * repeats some, and dropping every sixth would lose others than those. */
 static void raise_to_even_rate(struct yk_video_format *format, double card_rate)
 {
     double divisor = floor(card_rate * RATE_SLACK / format->frame_rate);
     double rate = card_rate / fmax(divisor, 1);
+    double limit = fmin(format->frame_rate * RAISE_MAX, YK_FRAME_RATE_MAX);
 
-    if (rate > format->frame_rate * RATE_SLACK && rate <= YK_FRAME_RATE_MAX * RATE_SLACK) {
+    if (rate > format->frame_rate * RATE_SLACK && rate <= limit * RATE_SLACK) {
         format->frame_rate = fmin(rate, YK_FRAME_RATE_MAX);
         format->has_own_rate = divisor == 1;
     }

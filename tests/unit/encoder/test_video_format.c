@@ -200,6 +200,32 @@ START_TEST(auto_divides_the_rate_of_a_card_only_by_a_whole_number)
 }
 END_TEST
 
+START_TEST(a_card_exceeds_its_frame_rate_by_at_most_a_fifth)
+{
+    static const double cards[] = {24, 25, YK_NTSC_RATE(30), 30, 50, YK_NTSC_RATE(60), 60, 75, 120};
+    struct yk_encoder_settings settings = {.kind = yk_source_kind_of("capture:/dev/video0"),
+                                           .is_auto = true,
+                                           .has_frame_rate = true,
+                                           .frame_rate = 30};
+
+    EXPECT(settings, {{1280, 720, 50, false}, "1280x720 30"});
+    settings.frame_rate = 50; /* USB cards round their frame interval, so 1 % more is allowed */
+    EXPECT(settings, {{1280, 720, 1e7 / 166666, false}, "1280x720 60"});
+    settings.frame_rate = 24;
+    EXPECT(settings, {{1280, 720, 60, false}, "1280x720 24"},
+           {{1280, 720, 50, false}, "1280x720 25"});
+    for (settings.frame_rate = 1; settings.frame_rate <= YK_FRAME_RATE_MAX; settings.frame_rate++) {
+        for (size_t i = 0; i < sizeof cards / sizeof *cards; i++) {
+            struct yk_content card = {1280, 720, cards[i], false};
+            double rate = yk_video_format_choose(&settings, &card).frame_rate;
+
+            ck_assert_double_ge(rate, settings.frame_rate);
+            ck_assert_double_le(rate / settings.frame_rate, 1.2 * 1.01);
+        }
+    }
+}
+END_TEST
+
 START_TEST(a_reduction_keeps_the_shape_and_a_given_bit_rate)
 {
     struct yk_video_format full = {1920, 1080, 50, 18200, .keeps_fields = true};
@@ -228,6 +254,7 @@ int main(void)
                                   a_computer_keeps_its_size_and_an_existing_desktop_does_not_change,
                                   auto_keeps_size_and_rate_within_full_hd,
                                   auto_divides_the_rate_of_a_card_only_by_a_whole_number,
+                                  a_card_exceeds_its_frame_rate_by_at_most_a_fifth,
                                   a_reduction_keeps_the_shape_and_a_given_bit_rate,
                                   NULL};
 
