@@ -46,6 +46,19 @@ def test_a_clock_far_from_the_others_is_said_by_its_own_host_until_it_is_set(lab
     equal(odd.process.log().count("clock-apart"), 1, "how often it was said")
 
 
+def test_every_node_of_this_host_has_its_clock(lab):
+    def clocks():
+        return {node["id"]: node["clock_ahead_ms"] for node in exits(dec.yoke("list", "--json"), 0, "list").json()}
+
+    dec = case.decoder(lab)
+    dec.wait_status("has run for so long that tools do not listen", lambda status: status["up_ms"] > 5000)
+    equal(clocks(), {"dec": 0}, "with one agent")
+    case.wait_both(case.encoder(lab, "enc", dec.host), dec)
+    equal(clocks(), {"dec": 0, "enc": 0}, "with two agents")
+    said = dec.yoke("why", "dec", "--json").out
+    true("in sync with this host" in said, said)
+
+
 def test_a_node_whose_numbers_are_ahead_of_the_clock_says_that_it_is_mute(lab):
     enc, dec = case.encoder(lab), case.decoder(lab, start=False)
     dec.state_file.write_bytes(agent.state_text(time.time_ns() + 2 * HOUR_S * 10**9, "enc", (3, "op-x")))

@@ -141,7 +141,15 @@ static void learn_power_on(struct yk_peers *peers, const struct yk_id *id)
     }
 }
 
-static void learn_reports(struct yk_context *context, struct reports *reports, yk_time now)
+/* An agent has no clock for itself, and the answers of those that hear it may not be parsed. A lone
+ * agent gets none, or it would count as a witness that this host's clock is right. */
+static bool is_one_of_several(const struct yk_local *local, const struct yk_id *node)
+{
+    return local->process_count > 1 && yk_local_stream_of(local, node) != NULL;
+}
+
+static void learn_reports(const struct yk_local *local, struct yk_context *context,
+                          struct reports *reports, yk_time now)
 {
     qsort(reports->list, reports->count, sizeof *reports->list, oldest_first);
     for (size_t i = 0; i < reports->count; i++) {
@@ -150,7 +158,7 @@ static void learn_reports(struct yk_context *context, struct reports *reports, y
 
         yk_observer_learn(context->observer, &node->frame, node->address, node->key,
                           node->age < now ? now - node->age : 0);
-        if (node->has_clock) {
+        if (node->has_clock || is_one_of_several(local, &node->frame.origin)) {
             yk_peers_note_clock(&context->observer->site.peers,
                                 yk_peers_find(&context->observer->site.peers, &node->frame.origin),
                                 node->clock_ahead_ms);
@@ -419,7 +427,7 @@ void yk_local_learn(struct yk_local *local, struct yk_context *context)
         }
     }
     if (reports.count > 0) {
-        learn_reports(context, &reports, now);
+        learn_reports(local, context, &reports, now);
     }
     free(reports.list);
     for (size_t i = 0; i < answers.count; i++) {

@@ -87,17 +87,18 @@ static void node(FILE *out, const struct yk_roster *roster, const struct yk_peer
     struct yk_json_writer line;
     struct yk_wall_report wall;
     struct yk_condition condition = yk_condition_of(&roster->context->observer->site.peers, peer);
+    const struct yk_stream_seen *local_stream =
+        roster->local != NULL ? yk_local_stream_of(roster->local, &peer->entry.id) : NULL;
 
     yk_line_open(&line, bytes, sizeof bytes, "node");
     yk_line_node(&line, peer, roster->now);
-    if (peer->has_clock) {
+    if (peer->has_clock || local_stream != NULL) {
         yk_json_key(&line, "clock_ahead_ms");
-        yk_json_signed(&line, peer->clock_ahead_ms);
+        yk_json_signed(&line, local_stream != NULL ? 0 : peer->clock_ahead_ms);
     } else {
         yk_line_null(&line, "clock_ahead_ms");
     }
-    stream(&line,
-           roster->local != NULL ? yk_local_stream_of(roster->local, &peer->entry.id) : NULL);
+    stream(&line, local_stream);
     yk_line_verdict(&line, condition.verdict);
     problem(&line, yk_problem_of(&roster->problems, &peer->entry.id));
     yk_faults_write(&line, "warnings", condition.warnings);
