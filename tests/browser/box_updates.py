@@ -24,15 +24,30 @@ def add_a_web_page(admin: Person, box: BoxHost) -> None:
     (box.programs / "yoke-web").touch()
     admin.press("Check again")
     admin.press(field("name"))
-    admin.keys("Board", "Tab", "Tab", "https://127.0.0.1:8443/visitors")
-    admin.press(field("show_as_is"))
+    admin.keys("Board", "Tab", "Tab", "https://127.0.0.1:8443/menu")
     admin.press(field("language"))
     admin.keys("nl-be", "Enter")
     admin.press("Trust this certificate")
     admin.wait_text(".box-trial", "The input works")
     admin.does(SUBMIT, answer="Done Added Board")
-    admin.wait_text(".box-panel", "Reload every 15 minutes Show as is On Browser built")
+    admin.wait_text(".box-panel", "Reload every 15 minutes Browser built")
     admin.wait_text(".box-panel", "Language nl-BE")
+
+
+def test_a_page_is_added_to_be_shown_as_is(lab: Lab) -> None:
+    venue, box = Venue(lab, {}, []), BoxHost(lab, encoder=FAKE_ENCODER).boot()
+    (box.programs / "yoke-web").touch()
+    venue.control.call("POST", "/boxes", {"code": box.code, "name": "Attic", "address": box.host.address})
+    with venue.page("admin") as admin:
+        admin.tab("devices")
+        add(admin, "Web page")
+        admin.press(field("name"))
+        admin.keys("Visitors", "Tab", "Tab", "https://127.0.0.1/visitors")
+        admin.press(field("show_as_is"))
+        admin.press(SUBMIT)
+        admin.wait_text(".box-trial", "The input works")
+        admin.does(SUBMIT, answer="Done Added Visitors")
+        admin.wait_text(".box-panel", "Reload every 15 minutes Show as is On Browser built")
 
 
 def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
