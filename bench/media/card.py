@@ -174,10 +174,10 @@ def compare(name: str, card: Card, senders: dict[str, Callable[[Card], Process]]
             ssim_difference=median([yoke.ssim - peer.ssim for yoke, peer in pairs]))
 
 
-def cpu_pct(card: Card, buffers: list[bytes]) -> float:
+def cpu_pct(card: Card, buffers: list[bytes], options: tuple[str, ...] = ()) -> float:
     """Over one keyframe period, so that a slide's figure includes sharpening it again."""
     card.fill(buffers)
-    launched_at, sender = time.monotonic(), start_yoke(card)
+    launched_at, sender = time.monotonic(), start_yoke(card, options=options)
     sender.wait_until("the first frame", lambda: card.studio.tap.between(launched_at, time.monotonic()), explain=sender.log)
     time.sleep(SLIDE_WARM_UP_S)
     start, used_s = time.monotonic(), cpu_s(sender.pid)
@@ -205,9 +205,10 @@ def run_slide(rounds: int, clip: pathlib.Path | None) -> None:
             card = Card(studio, fourcc, footage)
             slide, dense = card.encode([make_slide(footage[0]), studio.add_desktop().original(0)])
             scenes = {"slide": [slide] * FRAMES, "dense": [dense] * FRAMES, "moving": card.encode(footage)}
-            results = [{scene: cpu_pct(card, buffers) for scene, buffers in scenes.items()} for _ in range(rounds)]
-        say(f"slide.{name}.cpu_pct", **{scene: median([one[scene] for one in results]) for scene in scenes})
-        say(f"slide.{name}.ratio", **{scene: median([one[scene] / one["moving"] for one in results]) for scene in ("slide", "dense")})
+            results = [{scene: cpu_pct(card, buffers) for scene, buffers in scenes.items()}
+                       | {"with_sound": cpu_pct(card, scenes["slide"], ("audio=missing",))} for _ in range(rounds)]
+        say(f"slide.{name}.cpu_pct", **{scene: median([one[scene] for one in results]) for scene in results[0]})
+        say(f"slide.{name}.ratio", **{scene: median([one[scene] / one["moving"] for one in results]) for scene in ("slide", "dense", "with_sound")})
 
 
 def run_yuyv(rounds: int, clip: pathlib.Path | None) -> None:

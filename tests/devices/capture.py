@@ -154,7 +154,7 @@ def first_mode_with_auto(guest):
         return bars.mismatch(bars.first_frame(stream()))
 
     stream = record(guest)
-    start_with(guest, {"size": "auto", "audio": LOOPBACK})  # only with an audio track do the headers state the rate
+    start_with(guest, {"size": "auto"})
     guest.wait_for("color bars", lambda: not mismatch(), mismatch)
     guest.run("systemctl stop yoke-agent@card && sleep 1")  # the recorder catches up
     path = guest.shared / "first.h264"

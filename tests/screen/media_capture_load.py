@@ -1,4 +1,4 @@
-"""How a capture source saves work: it rests on a still picture, and a slow host reads a smaller mode."""
+"""How a capture source saves work: it repeats a still picture, and a slow host reads a smaller mode."""
 
 import errno
 import itertools
@@ -11,8 +11,10 @@ from lab import wait_for
 from media_capture import GREEN, Camera, Encoder, convert, jpeg
 from media_capture_modes import listed, starts
 from prepared import expect_gapless_audio
+from screen import RED
 from slow_hosts import starve_until, widths
 from stills import WHITE, frame_times, wait_rest
+from tv_rig import Tv
 
 WIDTH, HEIGHT = 768, 432
 FULL, SMALLER = f"YUYV:{WIDTH}x{HEIGHT}@60", "YUYV:512x288@60"
@@ -37,22 +39,36 @@ def wait_picture(encoder, what, colors):
     wait_for(what, lambda: not mismatch(), explain=mismatch)
 
 
-def test_a_still_picture_rests_and_each_change_is_sent(lab):
+def wait_seconds(encoder, seconds):
+    """Returns the times of the frames that are sent meanwhile."""
+    first = len(frame_times(encoder))
+    return wait_for(f"{seconds} s of video", lambda: (times := frame_times(encoder)[first:]) and times[-1] - times[0] > seconds and times)
+
+
+def wait_still(encoder, has_sound):
+    """For a card of 30 frames per second. Only one with sound slows down."""
+    if has_sound:
+        wait_rest(lambda: frame_times(encoder))
+    else:
+        wait_for("the full rate", lambda: len(wait_seconds(encoder, 3)) > 80)
+
+
+def test_a_still_picture_rests_only_with_sound_and_each_change_is_sent(lab):
     camera = Camera(lab)
     for fourcc, make, options in (("YUYV", yuyv, ()), ("MJPG", jpeg, ("audio=missing",))):
         with camera.start_auto(fourcc, [make()] * 2, *options, modes=f"{fourcc}:320x180@30", rate=30) as encoder:
             for colors in ([GREEN] * 4, bars.BARS):
-                wait_rest(lambda encoder=encoder: frame_times(encoder))
+                wait_still(encoder, has_sound=bool(options))
                 camera.fill([make(colors=colors)] * 2)
                 wait_picture(encoder, f"a new slide in {fourcc}", colors)
             if options:
                 expect_gapless_audio(encoder.recording())
 
 
-def test_a_change_in_the_last_byte_ends_the_rest(lab):
+def test_a_change_in_the_last_byte_is_sent(lab):
     camera, data = Camera(lab), convert("-pix_fmt", "gray", frames=[[(0, 0, 0)]])
     with camera.start_auto("GREY", [data] * 2, modes="GREY:320x180@30", rate=30) as encoder:
-        wait_rest(lambda: frame_times(encoder))
+        wait_still(encoder, has_sound=False)
         camera.fill([data[:-1] + b"\xff"] * 2)
         wait_for("a bright corner", lambda: bars.decode(encoder.recording(), "-pix_fmt", "gray", "-f", "rawvideo")[-1] > 128)
 
@@ -75,6 +91,48 @@ def test_ffmpeg_probes_a_silent_slide_no_longer_than_a_video(lab):
         wait_for("seven seconds", lambda: (times := frame_times(encoder)) and times[-1] - times[0] > 7)
         log = subprocess.run(["ffprobe", "-v", "verbose", "-"], input=encoder.recording(), capture_output=True, check=True).stderr.decode()
     case.true("max_analyze_duration 5000000 reached" in log, f"ffplay would still be waiting:\n{log}")
+
+
+def test_a_screen_shows_the_first_frame_of_a_silent_slide(lab):
+    """At one frame per second, the slide must not wait for its repeat."""
+    camera, tv = Camera(lab), Tv(lab)
+    slides = {"red": yuyv([(255, 0, 0)]), "blue": yuyv([(0, 0, 255)])}
+    colours = itertools.cycle(slides)
+    tv.play(RED)
+    with camera.start_auto("YUYV", [slides["blue"]] * 2, modes="YUYV:320x180@30", rate=30, frame_rate=1) as encoder:
+        def is_shown_before_its_repeat():
+            wait_seconds(encoder, 0)
+            count, colour = len(frame_times(encoder)), next(colours)
+            camera.fill([slides[colour]] * 2)
+            tv.eye.wait(colour)
+            return len(frame_times(encoder)) == count + 1
+
+        tv.eye.wait("blue")
+        wait_for("a slide that is shown with its first frame", is_shown_before_its_repeat)
+
+
+def recorded_frames(lab, stream):
+    """How many frames GStreamer makes at the stated rate, up to 5,000."""
+    path, frame_size = lab.dir / "card.ts", 8 * 8 * 3 // 2
+    path.write_bytes(stream)
+    pipeline = ("fdsrc ! tsdemux ! h264parse ! openh264dec ! videoscale ! video/x-raw,format=I420,width=8,height=8 ! "
+                "videorate skip-to-first=true ! fdsink sync=false")
+    with path.open("rb") as file, subprocess.Popen(["env", f"GST_REGISTRY={lab.dir}/registry", "gst-launch-1.0", "-q", *pipeline.split()],
+                                                   stdin=file, stdout=subprocess.PIPE) as recorder:
+        pixels = recorder.stdout.read(5000 * frame_size)
+        recorder.kill()
+    return len(pixels) // frame_size
+
+
+def test_a_recorder_gets_the_rate_of_the_card(lab):
+    case.need_program("gst-launch-1.0")
+    camera, scenes = Camera(lab), {"moving": [yuyv(), yuyv([GREEN])], "still": [yuyv()] * 2}
+    for scene, options in itertools.product(scenes, ((), ("audio=missing",))):
+        with camera.start_auto("YUYV", scenes[scene], *options, modes="YUYV:320x180@25", rate=25, frame_rate=25) as encoder:
+            wait_seconds(encoder, 4)
+            times = frame_times(encoder)
+        frames, seconds = recorded_frames(lab, encoder.stream), times[-1] - times[0]
+        case.true(abs(frames / 25 - seconds) < 0.5, f"{scene} {options}: {frames} frames for {seconds:.1f} s")
 
 
 def start_stick(camera, **mock):

@@ -30,7 +30,7 @@ int yk_bitstream_rewrite(struct yk_bitstream *bitstream, AVPacket *packet,
 /* Decodes a rewritten keyframe. */
 struct yk_sequence_facts yk_bitstream_probe(const struct yk_bitstream *bitstream,
                                             const AVPacket *keyframe);
-/* Makes an H.264 keyframe state a variable frame rate, and `matrix` unless that is unspecified.
+/* Makes an H.264 keyframe state 90,000 frames per second, and `matrix` unless that is unspecified.
  * FFmpeg probes five seconds of frames at the stated rate, so ffplay would otherwise wait half a
  * minute for a still picture without audio. */
 int yk_bitstream_relabel(AVPacket *keyframe, enum AVColorSpace matrix);

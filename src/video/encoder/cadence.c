@@ -33,13 +33,16 @@ void yk_cadence_sent(struct yk_cadence *cadence, enum yk_frame_reason reason, in
 
 bool yk_cadence_is_slow(const struct yk_cadence *cadence)
 {
-    return cadence->idle_frames >= FLUSH_FRAMES;
+    return !cadence->keeps_rate && cadence->idle_frames >= FLUSH_FRAMES;
 }
 
 bool yk_cadence_is_due(const struct yk_cadence *cadence, int64_t time)
 {
     int64_t period = (int64_t)(1000000 / cadence->video->frame_rate), gap = period;
 
+    if (cadence->keeps_rate) {
+        return true;
+    }
     if (yk_cadence_is_slow(cadence)) {
         gap = cadence->is_immediate && cadence->idle_frames < FLUSH_FRAMES + STEP_FRAMES
                   ? STEP_US

@@ -19,10 +19,11 @@ enum yk_frame_reason {
     YK_FRAME_REPEAT,
 };
 
-/* Set the first two members, and zero the rest. */
+/* Set the first three members, and zero the rest. */
 struct yk_cadence {
     const struct yk_video_format *video;
     bool is_immediate; /* the stream has no hold */
+    bool keeps_rate;   /* it never slows down */
 
     enum yk_frame_reason reason; /* of the last frame */
     int64_t sent_at, settled_at;

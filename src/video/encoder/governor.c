@@ -195,7 +195,7 @@ static void end_second(struct yk_governor *governor, double length)
     }
 }
 
-/* A still picture loses no frames, and leaves open what motion would cost. */
+/* A still picture loses only repeats, and leaves open what motion would cost. */
 static void end_still_second(struct yk_governor *governor)
 {
     governor->is_overloaded = false;

@@ -134,8 +134,11 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
     yk_output_stop(output);
     output->format = *format;
     output->observed.is_interlaced = false;
-    output->cadence =
-        (struct yk_cadence){.video = &output->video, .is_immediate = marker.hold_ms == 0};
+    /* Without audio, FFmpeg probes until it has five seconds' worth of frames at the stated rate. */
+    output->cadence = (struct yk_cadence){.video = &output->video,
+                                          .is_immediate = marker.hold_ms == 0,
+                                          .keeps_rate = format->is_live && !format->has_audio &&
+                                                        !format->has_variable_rate};
     result = update_encoder(output, (struct yk_leeway){0},
                             format->is_live ? AVCOL_SPC_BT470BG : AVCOL_SPC_BT709);
     return result < 0 ? result : yk_tracks_start(&output->tracks, format, output->encoder, marker);

@@ -21,7 +21,7 @@ struct yk_output_format {
     bool has_audio;
     bool
         has_sending_thread; /* so that the pauses between bursts of datagrams do not hold up x264 */
-    bool has_variable_rate; /* the headers then state no frame rate */
+    bool has_variable_rate; /* the headers then state 90,000 frames per second */
     /* Somebody waits for each frame, as opposed to a file. To save time, BT.601 is then not
      * converted to BT.709, and a large or fast picture gets less effort. */
     bool is_live;
@@ -52,7 +52,7 @@ int yk_output_video(struct yk_output *output, const AVFrame *frame);
 int yk_output_unchanged_video(struct yk_output *output, const AVFrame *frame);
 /* Sends the previous frame again, if there is one. */
 int yk_output_repeat(struct yk_output *output, int64_t pts);
-/* The same for a still picture, at a lower rate (cadence.h). Call it at least once per period. */
+/* The same for a still picture, as often as cadence.h says. Call it at least once per period. */
 int yk_output_rest(struct yk_output *output, int64_t pts);
 /* The lowest pts that would not be dropped. Only for the thread that sends video. */
 int64_t yk_output_ready_at(const struct yk_output *output);

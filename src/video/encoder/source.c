@@ -23,8 +23,6 @@ struct yk_output_format yk_source_format(const struct yk_source *source)
     const bool is_computer = follows_size && settings->max_pixels != 0;
     const bool is_grabbed =
         settings->kind->type == YK_SOURCE_DESKTOP || settings->kind->type == YK_SOURCE_PAGE;
-    const bool is_silent_card =
-        settings->kind->type == YK_SOURCE_CAPTURE && settings->audio[0] == '\0';
 
     return (struct yk_output_format){
         .video = yk_video_format_choose(settings, NULL),
@@ -36,7 +34,7 @@ struct yk_output_format yk_source_format(const struct yk_source *source)
         .has_own_shape =
             follows_size || (yk_encoder_follows_content(settings) && !settings->has_size),
         .has_sending_thread = settings->kind->type == YK_SOURCE_CAPTURE,
-        .has_variable_rate = is_grabbed || is_silent_card,
+        .has_variable_rate = is_grabbed,
         .is_live = is_grabbed || settings->kind->type == YK_SOURCE_CAPTURE};
 }
 

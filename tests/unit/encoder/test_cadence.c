@@ -87,6 +87,19 @@ START_TEST(a_low_frame_rate_stays_constant)
 }
 END_TEST
 
+START_TEST(a_stream_that_keeps_its_rate_repeats_every_frame)
+{
+    begin(25, true, YK_FRAME_CHANGE, SMALL);
+    cadence.keeps_rate = true;
+    for (int i = 0; i < 100; i++) {
+        now += i % 2 == 0 ? 20000 : 60000; /* a card's timestamps jitter */
+        ck_assert(yk_cadence_is_due(&cadence, now) && !yk_cadence_is_slow(&cadence));
+        yk_cadence_sent(&cadence, YK_FRAME_REPEAT, SMALL, YK_QUANTIZER_MIN, now);
+    }
+    ck_assert(cadence.is_sharp);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_keystroke_is_flushed_and_the_rate_falls_in_steps,
@@ -94,6 +107,7 @@ int main(void)
                                   a_picture_sharpens_at_the_full_rate,
                                   noise_goes_on_sharpening_at_the_low_rate,
                                   a_low_frame_rate_stays_constant,
+                                  a_stream_that_keeps_its_rate_repeats_every_frame,
                                   NULL};
 
     return suite_main("cadence", tests);
