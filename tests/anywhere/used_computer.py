@@ -85,6 +85,7 @@ def test_the_readme_works_before_and_after_a_permanent_site(lab):
     packages = set(computer.run(LIST_PACKAGES).splitlines())
     login = f"cd ~/yoke && umask 002 && PATH=/usr/local/bin:/usr/bin:/bin && export LANG=C.UTF-8 TERM=xterm && {SHELL}"
     terminal = UsersTerminal(lab, computer.inside(f"runuser -u user -- sh -c {shlex.quote(login)}"), limit_s=LIMIT_S)
+    lab.on_close(computer.cut_power)  # first, because the machine ends only when nsenter has collected the shell
 
     def watch(output):
         see_the_promo(computer, tablet, output)
