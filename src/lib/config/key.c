@@ -65,7 +65,8 @@ bool yk_key_read(const char *path, uint8_t key[YK_KEY_MAX], size_t *size, char *
     if (!yk_file_read(path, true, key, YK_KEY_MAX, size, &facts, cause)) {
         return yk_refuse(
             why, yk_file_exit(errno, YK_EXIT_CONFIG), "key %s: %s; %s", path, cause,
-            yk_file_remedy(errno, "copy the site key there, or create one with \"yoke keygen\""));
+            yk_file_remedy(errno,
+                           "copy the site key there, or create one with \"yoke keygen FILE\""));
     }
     if (!yk_file_is_safe(path, &facts, UNSAFE_BITS, cause)) {
         explicit_bzero(key, *size);
@@ -77,7 +78,7 @@ bool yk_key_read(const char *path, uint8_t key[YK_KEY_MAX], size_t *size, char *
     if (is_empty(key, *size)) {
         return yk_refuse(
             why, YK_EXIT_CONFIG,
-            "key %s: %s; copy the site key there, or create one with \"yoke keygen\"", path,
+            "key %s: %s; copy the site key there, or create one with \"yoke keygen FILE\"", path,
             *size == 0 ? "empty" : "contains only NUL bytes, so it is effectively empty");
     }
     warn_about_edges(path, key, *size, warning);
