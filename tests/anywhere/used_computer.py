@@ -102,6 +102,8 @@ def test_the_readme_works_before_and_after_a_permanent_site(lab):
     case.equal(computer.run(services), before, "the site's services")
     case.equal(packages - set(computer.run(LIST_PACKAGES).splitlines()), set(), "the packages that were removed")
     case.equal(computer.run("grep ' remove ' /var/log/dpkg.log; find /home/user ! -user user"), "", "removals, and root's files")
+    terminal.leave()
+    computer.cut_power()
 
 
 vars(test_the_readme_works_before_and_after_a_permanent_site).update(alone=True, limit_s=3 * LIMIT_S)

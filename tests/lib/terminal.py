@@ -45,3 +45,7 @@ class Terminal:
                 self.press("y\n")
             output += self.finish(line)
         return output
+
+    def leave(self):
+        self.press("exit\n")
+        self.process.wait()

@@ -75,6 +75,7 @@ def test_the_readme_leads_to_a_stream_beside_a_real_site(lab):
     terminal.run("apt() { true; }; make() { [ \"$*\" = agent ]; }; export SDL_VIDEODRIVER=dummy; unset DISPLAY WAYLAND_DISPLAY\n"
                  "umask 0 && chmod -R a+w examples")
     readme_agents.follow(terminal)
+    terminal.leave()
     equal(site.saved()["pairing"]["producer"], None, "the source of the site's screen")
     equal({cause: count for cause, count in site.status()["drops"].items() if count}, {}, "the frames that the site dropped")
 
