@@ -90,10 +90,10 @@ class Peer:
         return self
 
     def close(self, bye=False):
-        if bye:
-            self.send("bye", {})
         self._ending = True
         self._thread.join()
+        if bye:  # only now, or an announcement could follow it
+            self.send("bye", {})
         self.sock.close()
 
     # ---- sending
