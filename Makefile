@@ -186,7 +186,7 @@ readme-pictures: ## maintenance: take the README's pictures from the site of `ma
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(DEMO_SITE)
 	$(Q)BUILD=$(BUILD) docs/pictures/take readme
 
-format: ## maintenance: format the sources with clang-format and Prettier
+format: ## maintenance: format the sources with clang-format, ruff and Prettier
 	$(Q)tools/deps format
 	$(Q)tools/format/run
 

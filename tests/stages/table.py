@@ -18,6 +18,7 @@ SIM = f"{CORE} src/servers/control/core/* src/lib/diagnosis/* src/servers/box/li
 INSTALLED = "debian/* systemd/* completions/*"
 UPGRADE = f"{CODE} {RIGS} {INSTALLED} image/* tests/upgrade/*"
 DEMO = f"{CODE} tests/lib/* tools/demo*"
+LINTED = "* !*.md !*.css !*.png !*.svg !docs/man/*"
 SAN = "SAN=address,undefined"
 JOBS = '-j "$(nproc)"'
 PROGRAMS = "programs $(TEST_MODULES) $(TEST_TOOLS)"
@@ -87,10 +88,10 @@ STAGES = [
           lister="tests/mutants/run --list", nice=19),
     Stage("same-traces", "make sim-same", "check fuzz", f"{CORE} tests/sim/*", long=True, nice=19),
     # The other stages spend much of their time waiting, which the linters use.
-    Stage("lint", "make lint", "lint", "tools/lint/* tests/check-*layers", scans="* !*.md !*.css !*.png !*.svg !docs/man/*",
+    Stage("lint", "make lint", "lint", "tools/lint/* tests/check-*layers", scans=LINTED,
           incremental="make lint SINCE={since}", nice=19, builds_nothing=True),
-    Stage("format", "make check-format", "format", "tools/format/* .clang-format tools/lint/exempt.txt",
-          scans="*.c *.h src/page/*.js", incremental="tools/format/run --check {changed}"),
+    Stage("format", "make check-format", "format", "tools/format/* .clang-format tools/lint/*",
+          scans=LINTED, incremental="tools/format/run --check {changed}"),
     Stage("scripts", "git grep -lE '^#!.*[/ ](ba|da)?sh$' | xargs shellcheck", "ci", ".ci/* .shellcheckrc",
           scans="* !src/* !*.md !*.py !*.c !*.h !*.png !*.svg !docs/man/*"),
     # The upgrade tests play the recorded playlists with the encoder, and open the recorded links with the gateway.

@@ -1,5 +1,6 @@
 """Finds the linters, and installs pinned versions below build/lint of those that do not come from Debian."""
 
+import fcntl
 import pathlib
 import shutil
 import subprocess
@@ -28,6 +29,13 @@ def install(argv: list[str], remedy: str) -> None:
 
 
 def ruff() -> str:
+    """The linters and the formatter may ask at the same time."""
+    with open(__file__, "rb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        return find_or_install_ruff()
+
+
+def find_or_install_ruff() -> str:
     prefix = BUILD / f"ruff-{RUFF_VERSION}"
     if path := shutil.which("ruff") or shutil.which(f"{prefix}/bin/ruff"):
         return path
