@@ -34,15 +34,35 @@ def many_agents(args: argparse.Namespace) -> None:
     """CPU time beside many local agents against that beside one, when each screen has a cached intent."""
     with Lab() as lab:
         one, many = lab.host("one"), lab.host("many")
-        agents = [case.encoder(lab, f"sky-{number}", many if number else one, more={"log_level": "error"}, start=False,
-                               media={"group": f"239.10.0.{number + 1}", "port": 5004}).start(wait=False) for number in range(AGENTS + 1)]
+        agents = [
+            case.encoder(
+                lab,
+                f"sky-{number}",
+                many if number else one,
+                more={"log_level": "error"},
+                start=False,
+                media={"group": f"239.10.0.{number + 1}", "port": 5004},
+            ).start(wait=False)
+            for number in range(AGENTS + 1)
+        ]
         crowd = Crowd(lab.host("crowd"))
         for number in range(SCREENS):
             crowd.add(f"tv-{number}", "consumer", f"TV {number}")
-        wait_for("all hear each other", lambda: all(len((made.try_status() or {}).get("nodes", ())) == SCREENS + AGENTS for made in agents))
+        wait_for(
+            "all hear each other",
+            lambda: all(len((made.try_status() or {}).get("nodes", ())) == SCREENS + AGENTS for made in agents),
+        )
         case.exits(agents[0].yoke("pair", "tv-*", "sky-0"), 0, "pair")
         time.sleep(3)  # until the tool relies on the youngest agent
         command = [BUILD / "yoke", "pair", "tv-0", "sky-1", "--config", agents[0].config_file]
         few_ms = spawn(one, args.rounds, ("exit", command))[0].cpu_ms
         many_ms = spawn(many, args.rounds, ("exit", command))[0].cpu_ms
-    say("many-agents", agents=AGENTS, screens=SCREENS, cpu_ms=many_ms, one_cpu_ms=few_ms, of_one=many_ms / few_ms, wanted=3)
+    say(
+        "many-agents",
+        agents=AGENTS,
+        screens=SCREENS,
+        cpu_ms=many_ms,
+        one_cpu_ms=few_ms,
+        of_one=many_ms / few_ms,
+        wanted=3,
+    )

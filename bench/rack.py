@@ -20,8 +20,12 @@ from rest import cpu_s
 WINDOW_S = 5.0  # one poll of each device
 RESTART_S = 2.0  # RestartSec= of the unit
 SLOW_FSYNC_MS = 50
-MODES = {"unified": False, "flexible": appliance.Flexible(), "flexible-lmparam": appliance.Flexible(reading="stale"),
-         "flexible-unconfirmed": appliance.Flexible(reading="stale", lmparam="not found")}
+MODES = {
+    "unified": False,
+    "flexible": appliance.Flexible(),
+    "flexible-lmparam": appliance.Flexible(reading="stale"),
+    "flexible-unconfirmed": appliance.Flexible(reading="stale", lmparam="not found"),
+}
 
 
 class Venue:
@@ -44,7 +48,9 @@ def start_separately(venue: Venue) -> list[Process]:
     processes = []
     for one in venue.ids:
         venue.folder.change(one, network={"interface": "eth0", "group": "239.121.111.108"})
-        processes.append(venue.folder.host.spawn(f"alone-{one}", [agent.YOKE, "agent", "--config", venue.folder.file(one)]))
+        processes.append(
+            venue.folder.host.spawn(f"alone-{one}", [agent.YOKE, "agent", "--config", venue.folder.file(one)])
+        )
     for process in processes:
         process.wait_log("media-up")
     return processes
@@ -63,24 +69,48 @@ def at_rest(rounds: int, together: Process, separate: list[Process]) -> None:
     for _ in range(rounds):
         before = {name: sum(cpu_s(one.pid) for one in group) for name, group in groups.items()}
         time.sleep(WINDOW_S)  # what is measured is what they do meanwhile
-        samples.add({name: 100 * (sum(cpu_s(one.pid) for one in group) - before[name]) / WINDOW_S for name, group in groups.items()})
-    say("rack-rest", cpu_percent=samples.median("together"), separate_agents=len(separate),
-        separate_cpu_percent=samples.median("separate"), of_separate=samples.ratio("together", "separate"), wanted=1.0,
-        separate_pss_mib=sum(mib(one, "Pss", "smaps_rollup") for one in separate))
+        samples.add(
+            {
+                name: 100 * (sum(cpu_s(one.pid) for one in group) - before[name]) / WINDOW_S
+                for name, group in groups.items()
+            }
+        )
+    say(
+        "rack-rest",
+        cpu_percent=samples.median("together"),
+        separate_agents=len(separate),
+        separate_cpu_percent=samples.median("separate"),
+        of_separate=samples.ratio("together", "separate"),
+        wanted=1.0,
+        separate_pss_mib=sum(mib(one, "Pss", "smaps_rollup") for one in separate),
+    )
 
 
 def read_back(device: appliance.Appliance, since: float) -> tuple[float, int] | None:
     """When the device's channel was first read after its last command, and its requests until then."""
     requests = [one for one in list(device.requests) if one.at > since]
-    commands = [at for at, one in enumerate(requests) if re.fullmatch(rb"channel -a \d+" if device.flexible else rb"\d+", one.body)]
-    return next(((one.at, at + 1) for at, one in enumerate(requests)
-                 if commands and at > commands[-1] and one.path != "/details/device"), None)
+    commands = [
+        at
+        for at, one in enumerate(requests)
+        if re.fullmatch(rb"channel -a \d+" if device.flexible else rb"\d+", one.body)
+    ]
+    return next(
+        (
+            (one.at, at + 1)
+            for at, one in enumerate(requests)
+            if commands and at > commands[-1] and one.path != "/details/device"
+        ),
+        None,
+    )
 
 
 def run_preset(control: Control, venue: Venue) -> tuple[float, float]:
-    """Moves every screen to the next source. Returns the seconds until the last one was read back, and the usual requests for one."""
+    """Moves every screen to the next source. Returns the seconds until the last one was read back, and the
+    usual requests for one."""
     channels = {screen: device.channel % len(venue.sources) + 1 for screen, device in venue.screens.items()}
-    control.call("PUT", "/salvos/next", {"lines": [{"screen": screen, "source": f"sky-{to}"} for screen, to in channels.items()]})
+    control.call(
+        "PUT", "/salvos/next", {"lines": [{"screen": screen, "source": f"sky-{to}"} for screen, to in channels.items()]}
+    )
     start, times = time.monotonic(), []
     control.call("POST", "/salvos/next/run", {"timeout_ms": 60000})
     for device in venue.screens.values():
@@ -95,8 +125,17 @@ def presets(name: str, rounds: int, control: Control, venue: Venue, **more: floa
     assert process
     before = cpu_s(process.pid)
     times, requests = zip(*(run_preset(control, venue) for _ in range(rounds)), strict=True)
-    say(name, screens=len(venue.screens), **more, s=statistics.median(times), most_s=max(times), wanted_s=3,
-        requests=statistics.median(requests), cpu_s=(cpu_s(process.pid) - before) / rounds, kernel_drops=venue.folder.status()["kernel_drops"])
+    say(
+        name,
+        screens=len(venue.screens),
+        **more,
+        s=statistics.median(times),
+        most_s=max(times),
+        wanted_s=3,
+        requests=statistics.median(requests),
+        cpu_s=(cpu_s(process.pid) - before) / rounds,
+        kernel_drops=venue.folder.status()["kernel_drops"],
+    )
 
 
 def restart(lab: Lab, venue: Venue) -> None:
@@ -109,10 +148,26 @@ def restart(lab: Lab, venue: Venue) -> None:
     time.sleep(RESTART_S)
     mark = observer.mark()
     process = venue.folder.start()
-    wait_for("all are active", lambda: len({one.frame["origin"] for one in observer.select(
-        "ann", where=lambda body: body["state"] == "active", since=mark)}) == len(venue.ids))
-    say("rack-restart", s=time.monotonic() - start, wanted_s=10, of_which_pause_s=RESTART_S, cpu_s=cpu_s(process.pid),
-        channel_changes=sum(len(device.commands()) for device in venue.screens.values()) - commands)
+    wait_for(
+        "all are active",
+        lambda: (
+            len(
+                {
+                    one.frame["origin"]
+                    for one in observer.select("ann", where=lambda body: body["state"] == "active", since=mark)
+                }
+            )
+            == len(venue.ids)
+        ),
+    )
+    say(
+        "rack-restart",
+        s=time.monotonic() - start,
+        wanted_s=10,
+        of_which_pause_s=RESTART_S,
+        cpu_s=cpu_s(process.pid),
+        channel_changes=sum(len(device.commands()) for device in venue.screens.values()) - commands,
+    )
 
 
 def large_venue(rounds: int) -> None:
@@ -128,8 +183,13 @@ def large_venue(rounds: int) -> None:
             one.kill()
         control.start().wait_heard(*venue.ids)
         presets("rack-preset", rounds, control, venue)
-        say("rack-memory", nodes=len(venue.ids), peak_rss_mib=mib(process, "VmHWM", "status"), wanted_mib=60,
-            pss_mib=mib(process, "Pss", "smaps_rollup"))
+        say(
+            "rack-memory",
+            nodes=len(venue.ids),
+            peak_rss_mib=mib(process, "VmHWM", "status"),
+            wanted_mib=60,
+            pss_mib=mib(process, "Pss", "smaps_rollup"),
+        )
         process.end()
         folder.start({"LD_PRELOAD": preload("disk"), "YOKE_TEST_FSYNC_MS": str(SLOW_FSYNC_MS)})
         folder.wait_active(*venue.ids)
@@ -157,8 +217,15 @@ def set_up_bar() -> None:
         server.add_sheet(sheet)
         added = time.monotonic()
         server.wait_showing({f"tv-{number}": f"sky-{number % 8}" for number in range(40)})
-        say("rack-setup", devices=len(devices.devices), s=time.monotonic() - start, wanted_s=15, scan_s=scanned - start,
-            add_s=added - scanned, channel_changes=sum(len(device.commands()) for device in devices.devices))
+        say(
+            "rack-setup",
+            devices=len(devices.devices),
+            s=time.monotonic() - start,
+            wanted_s=15,
+            scan_s=scanned - start,
+            add_s=added - scanned,
+            channel_changes=sum(len(device.commands()) for device in devices.devices),
+        )
 
 
 def modes(rounds: int) -> None:

@@ -26,16 +26,40 @@ def switch_delay(rounds: int) -> None:
         quiet = {"log_level": "info"}
         source = case.encoder(lab, "source", campus["centre"].host("source"), media=ROUTED_MEDIA, more=quiet)
         for name in campus.networks:
-            screen = case.decoder(lab, name, campus[name].host(name), state_dir=pathlib.Path(directory) / name, more=quiet)
+            screen = case.decoder(
+                lab, name, campus[name].host(name), state_dir=pathlib.Path(directory) / name, more=quiet
+            )
             case.wait_both(source, screen)
-        local, far = spawn(source.host, 10 * rounds, *(
-            ("exit", [BUILD / "yoke", "pair", name, "source", "--config", source.config_file]) for name in campus.networks))
-    say("relay_switch", local_ms=local.median_ms, across_ms=far.median_ms, more_ms=far.median_ms - local.median_ms, wanted_ms=10,
-        local_p95_ms=quantile(local.ms, 0.95), across_p95_ms=quantile(far.ms, 0.95))
+        local, far = spawn(
+            source.host,
+            10 * rounds,
+            *(
+                ("exit", [BUILD / "yoke", "pair", name, "source", "--config", source.config_file])
+                for name in campus.networks
+            ),
+        )
+    say(
+        "relay_switch",
+        local_ms=local.median_ms,
+        across_ms=far.median_ms,
+        more_ms=far.median_ms - local.median_ms,
+        wanted_ms=10,
+        local_p95_ms=quantile(local.ms, 0.95),
+        across_p95_ms=quantile(far.ms, 0.95),
+    )
 
 
 def start_nodes(relay: Relay, nodes: int) -> Process:
-    return flood(relay.host, relay.config["psk_file"], "nodes", int(nodes * NODE_RATE), 0, batch=1, origins=nodes, prefix=relay.name)
+    return flood(
+        relay.host,
+        relay.config["psk_file"],
+        "nodes",
+        int(nodes * NODE_RATE),
+        0,
+        batch=1,
+        origins=nodes,
+        prefix=relay.name,
+    )
 
 
 def passed(relay: Relay) -> tuple[int, int]:
@@ -61,10 +85,22 @@ def measure(name: str, campus: Campus, shown: list[Relay], seconds: float, **fac
     elapsed = time.monotonic() - start
     for relay, (cpu, published, delivered) in zip(shown, before, strict=True):
         now_published, now_delivered = passed(relay)
-        say(name, **facts, relay=relay.name, out_per_s=round((now_published - published) / elapsed),
-            in_per_s=round((now_delivered - delivered) / elapsed), cores=(cpu_s(relay.process.pid) - cpu) / elapsed,
-            peak_mib=memory_kib(relay.process) / 1024, connections=relay.connections())
-    say(name, **facts, broker_cores=(cpu_s(broker.pid) - broker_before) / elapsed, broker_peak_mib=memory_kib(broker) / 1024)
+        say(
+            name,
+            **facts,
+            relay=relay.name,
+            out_per_s=round((now_published - published) / elapsed),
+            in_per_s=round((now_delivered - delivered) / elapsed),
+            cores=(cpu_s(relay.process.pid) - cpu) / elapsed,
+            peak_mib=memory_kib(relay.process) / 1024,
+            connections=relay.connections(),
+        )
+    say(
+        name,
+        **facts,
+        broker_cores=(cpu_s(broker.pid) - broker_before) / elapsed,
+        broker_peak_mib=memory_kib(broker) / 1024,
+    )
 
 
 def load(seconds: float) -> None:

@@ -35,7 +35,10 @@ def open_site(lab: Lab, screens: int) -> Control:
         crowd.add(source, "producer", source.title())
     for number in range(screens):
         crowd.add(f"tv-{number}", "consumer", f"Café TV {number}")
-    wait_for("all have numbers", lambda: sum(bool(one["number"]) for one in control.devices().values()) == screens + len(SOURCES))
+    wait_for(
+        "all have numbers",
+        lambda: sum(bool(one["number"]) for one in control.devices().values()) == screens + len(SOURCES),
+    )
     return control
 
 
@@ -46,7 +49,7 @@ def switch(control: Control, screens: list[str], source: str) -> None:
     def is_logged() -> bool:
         with contextlib.closing(sqlite3.connect(control.database, timeout=60)) as database:
             rows = database.execute("SELECT value FROM log WHERE request = ?", [request]).fetchall()
-        return any(set(outcomes(json.loads(row)).values()) == {"active"} for row, in rows)
+        return any(set(outcomes(json.loads(row)).values()) == {"active"} for (row,) in rows)
 
     wait_for("all screens are active", is_logged)
 
@@ -87,8 +90,14 @@ def request_size(args: argparse.Namespace) -> None:
             names = list(requests(control, 0, ""))
     for name in names:
         many = f"{MANY}/{MANY} {name}"
-        say("control-size", request=name, ms_600=samples.median(many), times_60=samples.ratio(many, f"{FEW}/{MANY} {name}"),
-            times_60_small_site=samples.ratio(many, f"{FEW}/{FEW} {name}"), wanted=15)
+        say(
+            "control-size",
+            request=name,
+            ms_600=samples.median(many),
+            times_60=samples.ratio(many, f"{FEW}/{MANY} {name}"),
+            times_60_small_site=samples.ratio(many, f"{FEW}/{FEW} {name}"),
+            wanted=15,
+        )
 
 
 def fill_log(control: Control) -> None:
@@ -96,9 +105,17 @@ def fill_log(control: Control) -> None:
     control.switch(["tv-0", "tv-1"], SOURCES[0])
     row = wait_for("the row", lambda: control.call("GET", "/log")["rows"])[0]
     with contextlib.closing(sqlite3.connect(control.database, timeout=60)) as database, database:
-        database.executemany("INSERT INTO log (request, time, account, value) VALUES (?, ?, 'root', ?)", (
-            (i, row["time"], json.dumps(row | {"request": i, "panel": "rare" if i == 1 else None}, separators=(",", ":")))
-            for i in range(1, LOG_ROWS)))
+        database.executemany(
+            "INSERT INTO log (request, time, account, value) VALUES (?, ?, 'root', ?)",
+            (
+                (
+                    i,
+                    row["time"],
+                    json.dumps(row | {"request": i, "panel": "rare" if i == 1 else None}, separators=(",", ":")),
+                )
+                for i in range(1, LOG_ROWS)
+            ),
+        )
 
 
 def log_size(args: argparse.Namespace) -> None:
@@ -119,5 +136,11 @@ def log_size(args: argparse.Namespace) -> None:
 
         for _ in range(min(args.rounds, 3)):
             samples.add({"search": cpu_ms(control, search), "export": cpu_ms(control, export)})
-    say("control-log", rows=LOG_ROWS, search_ms=samples.median("search"), search_bytes=samples.median("bytes"),
-        export_ms=samples.median("export"), search_of_export=samples.ratio("search", "export"))
+    say(
+        "control-log",
+        rows=LOG_ROWS,
+        search_ms=samples.median("search"),
+        search_bytes=samples.median("bytes"),
+        export_ms=samples.median("export"),
+        search_of_export=samples.ratio("search", "export"),
+    )

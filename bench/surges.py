@@ -42,7 +42,8 @@ class Page:
     def load(self) -> None:
         state = self.control.call("GET", "/state")
         self.known: dict[str, dict[str, Any]] = {
-            what: {item["id"]: item for item in state[what + "s"]} for what in ("screen", "schedule")}
+            what: {item["id"]: item for item in state[what + "s"]} for what in ("screen", "schedule")
+        }
 
     def follow(self) -> None:
         for line in self.stream:
@@ -53,7 +54,11 @@ class Page:
                 self.known[what][event[what]["id"]] = event[what]
 
     def wait(self, what: str, count: int, is_done: Callable[[dict[str, Any]], object]) -> None:
-        wait_for(f"{count} of {what}", lambda: sum(bool(is_done(item)) for item in list(self.known[what].values())) == count, LIMIT_S)
+        wait_for(
+            f"{count} of {what}",
+            lambda: sum(bool(is_done(item)) for item in list(self.known[what].values())) == count,
+            LIMIT_S,
+        )
 
 
 def slowest_call_ms(control: Control, work: Callable[[], object]) -> float:
@@ -71,7 +76,9 @@ def slowest_call_ms(control: Control, work: Callable[[], object]) -> float:
 
 def start_with_panel(lab: Lab) -> Control:
     office, desk = lab.host("office"), lab.host("desk")
-    control = Control(office, videohub={"listen": f"{office.address}:{Hub.PORT}", "account": "panels", "allow": [desk.address]}).start()
+    control = Control(
+        office, videohub={"listen": f"{office.address}:{Hub.PORT}", "account": "panels", "allow": [desk.address]}
+    ).start()
     control.call("PUT", "/accounts/panels", {"role": "operator"})
     wait_surface(control, "videohub")
     threading.Thread(target=Hub(desk, office.address, timeout=None).rest, daemon=True).start()
@@ -109,7 +116,11 @@ def change_nodes(count: int, meter: Meter) -> dict[str, float]:
         def has_fault(code: str | None) -> Callable[[dict[str, Any]], bool]:
             return lambda screen: (screen["verdict"] or {}).get("code") == code
 
-        phase("control-nodes-new", lambda: announce(NODES_PER_HOST), lambda screen: screen["number"] and screen.get("network"))
+        phase(
+            "control-nodes-new",
+            lambda: announce(NODES_PER_HOST),
+            lambda screen: screen["number"] and screen.get("network"),
+        )
         phase("control-switch-all", lambda: control.switch(["*"], "sky"), lambda screen: screen["shows"] == "sky")
         phase("control-nodes-lost", hall.silence, has_fault("network-cut-off"))
         phase("control-nodes-back", lambda: announce(count), has_fault(None))
@@ -131,16 +142,38 @@ def catch_up(count: int, meter: Meter) -> dict[str, float]:
         control.start(clock.env)
         now = datetime.datetime.now(datetime.UTC)
         for number in range(count):
-            times = [now - datetime.timedelta(hours=hours + 1, minutes=-(number * 60 // count)) for hours in range(1, RUNS + 1)]
+            times = [
+                now - datetime.timedelta(hours=hours + 1, minutes=-(number * 60 // count))
+                for hours in range(1, RUNS + 1)
+            ]
             control.call("PUT", f"/salvos/p{number}", {"lines": [{"screen": "*", "source": f"sky-{number % SOURCES}"}]})
-            control.call("PUT", f"/schedules/s{number}", {"salvo": f"p{number}", "times": [f"{at:%H:%M}" for at in times],
-                                                          "days": ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]})
+            control.call(
+                "PUT",
+                f"/schedules/s{number}",
+                {
+                    "salvo": f"p{number}",
+                    "times": [f"{at:%H:%M}" for at in times],
+                    "days": ["mon", "tue", "wed", "thu", "fri", "sat", "sun"],
+                },
+            )
         control.process.end()
         control.start()
         page = Page(control)
-        case.equal(sum(bool(schedule["last"]) for schedule in page.known["schedule"].values()), 0, "runs before the measurement")
-        return {"control-catch-up": meter(control, lambda: page.wait(
-            "schedule", count, lambda schedule: schedule["next"] > time.time() and schedule["last"]["result"] != "running"))}
+        case.equal(
+            sum(bool(schedule["last"]) for schedule in page.known["schedule"].values()),
+            0,
+            "runs before the measurement",
+        )
+        return {
+            "control-catch-up": meter(
+                control,
+                lambda: page.wait(
+                    "schedule",
+                    count,
+                    lambda schedule: schedule["next"] > time.time() and schedule["last"]["result"] != "running",
+                ),
+            )
+        }
 
 
 def surges(_args: argparse.Namespace) -> None:
@@ -148,5 +181,14 @@ def surges(_args: argparse.Namespace) -> None:
     for run, few, many in ((change_nodes, 200, 2000), (catch_up, 26, 256)):
         small, large, slowest = run(few, cpu_ms), run(many, cpu_ms), run(many, slowest_call_ms)
         for name in small:
-            say(name, few=few, many=many, few_cpu_ms=small[name], many_cpu_ms=large[name], times=large[name] / small[name], wanted=15,
-                slowest_call_ms=slowest[name], wanted_ms=500)
+            say(
+                name,
+                few=few,
+                many=many,
+                few_cpu_ms=small[name],
+                many_cpu_ms=large[name],
+                times=large[name] / small[name],
+                wanted=15,
+                slowest_call_ms=slowest[name],
+                wanted_ms=500,
+            )

@@ -27,9 +27,19 @@ def presets(rounds: int, folder: Folder, matrix: Matrix, control: Control) -> No
         wait_for("all are switched", lambda source=source: set(matrix.routes.values()) == {source})
         folder.wait_active(*(f"tv-{output}" for output in matrix.routes))
         switched = time.monotonic()
-        subprocess.run(folder.host.inside([*other.command, *(f"{output}={source}" for output in other.routes)]), stdout=subprocess.DEVNULL, check=True)
+        subprocess.run(
+            folder.host.inside([*other.command, *(f"{output}={source}" for output in other.routes)]),
+            stdout=subprocess.DEVNULL,
+            check=True,
+        )
         samples.add({"preset": switched - start, "one_run": time.monotonic() - switched})
-    say("switcher-preset", s=samples.median("preset"), one_run_s=samples.median("one_run"), of_one_run=samples.ratio("preset", "one_run"), wanted=1.5)
+    say(
+        "switcher-preset",
+        s=samples.median("preset"),
+        one_run_s=samples.median("one_run"),
+        of_one_run=samples.ratio("preset", "one_run"),
+        wanted=1.5,
+    )
 
 
 def idle(process: Process) -> None:

@@ -10,7 +10,8 @@ Prints `name key=value` lines and applies no thresholds. The parts:
   slide     CPU time for a slide and a dense still picture from both cards, relative to a moving picture
   image     CPU time for a still image at 1080p30, beside release 0.2.0, which is built once from the git history
   sync      skew of three screens, wire-to-screen delay, lip sync and audio dropouts, for several senders
-  tv        an HDMI stick with sound on a 60 Hz display: delay, lip sync and frames, also after a stall, beside GStreamer
+  tv        an HDMI stick with sound on a 60 Hz display: delay, lip sync and frames, also after a stall,
+            beside GStreamer
   keyframes dropouts of the sound while that stick sends 1080p
   wall      skew of a 2x2 video wall, with and without sound
   loss      time with a damaged picture at 0.1 % and 1 % loss, repair overhead and the largest burst
@@ -25,7 +26,9 @@ import argparse
 import pathlib
 import sys
 
-sys.path[:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("bench", "tests/lib", "tests/upgrade")]
+sys.path[:1] = [
+    str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("bench", "tests/lib", "tests/upgrade")
+]
 sys.dont_write_bytecode = True
 
 import lab
@@ -33,18 +36,32 @@ from case import Skip
 from figures import describe_machine, say
 from media import card, image, latency, loss, studio, switching, sync, viewing, wall
 
-PARTS = {"latency": latency.run, "typing": latency.run_typing, "moving": latency.run_moving, "image": image.run,
-         "sync": sync.run, "wall": wall.run, "loss": loss.run, "cable": loss.run_bad_cable, "switch": switching.run,
-         "tv": viewing.run, "keyframes": viewing.run_keyframes}
+PARTS = {
+    "latency": latency.run,
+    "typing": latency.run_typing,
+    "moving": latency.run_moving,
+    "image": image.run,
+    "sync": sync.run,
+    "wall": wall.run,
+    "loss": loss.run,
+    "cable": loss.run_bad_cable,
+    "switch": switching.run,
+    "tv": viewing.run,
+    "keyframes": viewing.run_keyframes,
+}
 CARD_PARTS = {"yuyv": card.run_yuyv, "mjpeg": card.run_mjpeg, "slide": card.run_slide}
 NAMES = [*PARTS, *CARD_PARTS]
 
 
 def parse_arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="bench/media", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(
+        prog="bench/media", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
     parser.add_argument("parts", metavar="PART", nargs="*", help="default: all")
     parser.add_argument("--rounds", type=int, default=3, help="default: 3; a round of all parts takes about 8 minutes")
-    parser.add_argument("--clip", type=pathlib.Path, help="a video whose first frames the capture card delivers; default: a pan")
+    parser.add_argument(
+        "--clip", type=pathlib.Path, help="a video whose first frames the capture card delivers; default: a pan"
+    )
     options = parser.parse_args()
     for part in options.parts:
         if part not in NAMES:

@@ -1,6 +1,6 @@
 """Makes a sender bursty: collects its datagrams on loopback, and forwards them every 100 ms.
 
-    bursts.py LOCAL-PORT GROUP PORT
+bursts.py LOCAL-PORT GROUP PORT
 """
 
 import contextlib

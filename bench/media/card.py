@@ -34,8 +34,10 @@ FFMPEG = ["ffmpeg", "-nostdin", "-y", "-v", "error"]
 RAW = ["-f", "rawvideo", "-pix_fmt", "bgr0"]
 ENCODINGS = {"YUYV": "-c:v rawvideo -pix_fmt yuyv422", "MJPG": "-c:v mjpeg -pix_fmt yuvj422p -huffman default -q:v 4"}
 # Drawn at twice the size, so that it moves by 3.5 and 0.5 pixels. Whole pixels would favor a cheap motion search.
-PAN = ("testsrc2=s=1024x552,trim=end_frame=1,eq=contrast=0.7:saturation=0.5,noise=c0s=30,scale=4096:2208,format=yuv444p,"
-       "loop=-1:1,crop=3840:2160:7*n:n")
+PAN = (
+    "testsrc2=s=1024x552,trim=end_frame=1,eq=contrast=0.7:saturation=0.5,noise=c0s=30,scale=4096:2208,format=yuv444p,"
+    "loop=-1:1,crop=3840:2160:7*n:n"
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -48,17 +50,17 @@ class Round:
 
 
 def split_frames(pixels: bytes) -> list[bytes]:
-    return [pixels[at:at + FRAME_SIZE] for at in range(0, len(pixels), FRAME_SIZE)]
+    return [pixels[at : at + FRAME_SIZE] for at in range(0, len(pixels), FRAME_SIZE)]
 
 
 def stamped(frame: bytes, number: int) -> bytes:
     row = b"".join(bytes([level]) * CELL_SIZE for level in stamp.encode(number))
-    return frame[:-ROW_SIZE * stamp.HEIGHT] + row * stamp.HEIGHT
+    return frame[: -ROW_SIZE * stamp.HEIGHT] + row * stamp.HEIGHT
 
 
 def number_of(frame: bytes) -> int:
     row = FRAME_SIZE - ROW_SIZE * stamp.HEIGHT // 2
-    number = stamp.decode(frame[row + CELL_SIZE // 2 + GREEN:row + ROW_SIZE:CELL_SIZE])
+    number = stamp.decode(frame[row + CELL_SIZE // 2 + GREEN : row + ROW_SIZE : CELL_SIZE])
     if number is None:
         raise LabError("a frame arrived with a damaged stamp")
     return number
@@ -66,10 +68,15 @@ def number_of(frame: bytes) -> int:
 
 def make_footage(clip: pathlib.Path | None) -> list[bytes]:
     source = ["-i", str(clip)] if clip else ["-f", "lavfi", "-i", PAN]
-    done = subprocess.run([*FFMPEG, *source, "-frames:v", str(FRAMES), "-s", str(FULL_HD), *RAW, "-"], capture_output=True, check=False)
+    done = subprocess.run(
+        [*FFMPEG, *source, "-frames:v", str(FRAMES), "-s", str(FULL_HD), *RAW, "-"], capture_output=True, check=False
+    )
     frames = split_frames(done.stdout)
     if len(frames) < FRAMES:
-        raise LabError(f"{clip or 'the pan'}: {len(frames)} frames were read; give a video with {FRAMES} or more\n{done.stderr.decode()}")
+        raise LabError(
+            f"{clip or 'the pan'}: {len(frames)} frames were read; "
+            f"give a video with {FRAMES} or more\n{done.stderr.decode()}"
+        )
     return [stamped(frame, number) for number, frame in enumerate(frames)]
 
 
@@ -83,14 +90,34 @@ class Card:
         self.fill(self.encode(footage))
         mock = studio.dir / "mock_camera.so"  # BUILD may be that of another release
         command(["cc", "-O2", "-shared", "-fPIC", "-o", mock, ROOT / "tests/preload/mock_camera.c"])
-        self.env = {"LD_PRELOAD": str(mock), "MOCK_CAMERA_MODES": f"{fourcc}:{FULL_HD}@{RATE}",
-                    "MOCK_CAMERA": f"{int.from_bytes(fourcc.encode(), 'little')} {FULL_HD.width} {FULL_HD.height} 0 1 0 {FRAMES}",
-                    "MOCK_CAMERA_RATE": str(RATE), "MOCK_CAMERA_SLOT_MIB": str(SLOT_MIB)}
+        self.env = {
+            "LD_PRELOAD": str(mock),
+            "MOCK_CAMERA_MODES": f"{fourcc}:{FULL_HD}@{RATE}",
+            "MOCK_CAMERA": (
+                f"{int.from_bytes(fourcc.encode(), 'little')} {FULL_HD.width} {FULL_HD.height} 0 1 0 {FRAMES}"
+            ),
+            "MOCK_CAMERA_RATE": str(RATE),
+            "MOCK_CAMERA_SLOT_MIB": str(SLOT_MIB),
+        }
 
     def encode(self, frames: list[bytes]) -> list[bytes]:
         paths = [self.studio.dir / f"{number + 1:02}.buffer" for number in range(len(frames))]
-        subprocess.run([*FFMPEG, *RAW, "-s", str(FULL_HD), "-i", "-", *ENCODINGS[self.fourcc].split(), "-f", "image2", self.studio.dir / "%02d.buffer"],
-                       input=b"".join(frames), check=True)
+        subprocess.run(
+            [
+                *FFMPEG,
+                *RAW,
+                "-s",
+                str(FULL_HD),
+                "-i",
+                "-",
+                *ENCODINGS[self.fourcc].split(),
+                "-f",
+                "image2",
+                self.studio.dir / "%02d.buffer",
+            ],
+            input=b"".join(frames),
+            check=True,
+        )
         return [path.read_bytes() for path in paths]
 
     def fill(self, buffers: list[bytes]) -> None:
@@ -103,22 +130,42 @@ def start_yoke(card: Card, size: str = str(FULL_HD), rate: str = str(RATE), opti
     link, other_end = socket.socketpair(type=socket.SOCK_SEQPACKET)
     card.studio.on_close(link.close)
     with other_end:
-        return card.host.spawn("encoder", [BUILD / "yoke-encoder", "capture:/dev/video0", GROUP, screen.PORT, card.host.address,
-                                           size, rate, "auto", *options], card.env, other_end)
+        return card.host.spawn(
+            "encoder",
+            [
+                BUILD / "yoke-encoder",
+                "capture:/dev/video0",
+                GROUP,
+                screen.PORT,
+                card.host.address,
+                size,
+                rate,
+                "auto",
+                *options,
+            ],
+            card.env,
+            other_end,
+        )
 
 
 def start_yoke_auto(card: Card) -> Process:
     """A release without the option sends its default size."""
-    usage = subprocess.run([BUILD / "yoke-encoder"], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False).stderr
+    usage = subprocess.run(
+        [BUILD / "yoke-encoder"], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    ).stderr
     return start_yoke(card, "auto", "auto", ("size=auto",) if "size=auto" in usage else ())
 
 
 def start_ffmpeg(card: Card) -> Process:
     """The bit rate, its buffer and the keyframe period are yoke-encoder's."""
     kbits_per_s = default_kbits_per_s(FULL_HD, RATE)
-    options = (f"-f v4l2 -framerate {RATE} -i /dev/video0 -fps_mode passthrough -pix_fmt yuv420p -c:v libx264 -preset ultrafast "
-               f"-tune zerolatency -b:v {kbits_per_s}k -maxrate {kbits_per_s}k -bufsize {kbits_per_s // 4}k -g {KEYFRAME_PERIOD_S * RATE} "
-               f"-f mpegts udp://{GROUP}:{screen.PORT}?pkt_size=1316&localaddr={card.host.address}")
+    options = (
+        f"-f v4l2 -framerate {RATE} -i /dev/video0 -fps_mode passthrough "
+        "-pix_fmt yuv420p -c:v libx264 -preset ultrafast "
+        f"-tune zerolatency -b:v {kbits_per_s}k -maxrate {kbits_per_s}k "
+        f"-bufsize {kbits_per_s // 4}k -g {KEYFRAME_PERIOD_S * RATE} "
+        f"-f mpegts udp://{GROUP}:{screen.PORT}?pkt_size=1316&localaddr={card.host.address}"
+    )
     return card.host.spawn("ffmpeg", [*FFMPEG, *options.split()], card.env)
 
 
@@ -126,9 +173,31 @@ def decode(frames: list[tap.Frame], first: int) -> tuple[int, list[bytes]]:
     """From the frame `first` on: the sum of the pixels, and some frames scaled to the card's size."""
     key = max(index for index in range(first + 1) if frames[index].is_key)
     graph = f"select='gte(n,{first - key})',showinfo=checksum=0,select='not(mod(n,{SSIM_STEP}))',scale={FULL_HD}"
-    done = subprocess.run([*FFMPEG, "-v", "info", "-reinit_filter", "0", "-f", "h264", "-i", "-", "-vf", graph, "-fps_mode", "passthrough", *RAW, "-"],
-                          input=b"".join(frame.h264 for frame in frames[key:]), capture_output=True, check=True)
-    return sum(int(width) * int(height) for width, height in re.findall(rb" s:(\d+)x(\d+)", done.stderr)), split_frames(done.stdout)
+    done = subprocess.run(
+        [
+            *FFMPEG,
+            "-v",
+            "info",
+            "-reinit_filter",
+            "0",
+            "-f",
+            "h264",
+            "-i",
+            "-",
+            "-vf",
+            graph,
+            "-fps_mode",
+            "passthrough",
+            *RAW,
+            "-",
+        ],
+        input=b"".join(frame.h264 for frame in frames[key:]),
+        capture_output=True,
+        check=True,
+    )
+    return sum(int(width) * int(height) for width, height in re.findall(rb" s:(\d+)x(\d+)", done.stderr)), split_frames(
+        done.stdout
+    )
 
 
 def measure(card: Card, start_sender: Callable[[Card], Process], warm_up_s: float) -> Round:
@@ -147,8 +216,13 @@ def measure(card: Card, start_sender: Callable[[Card], Process], warm_up_s: floa
         raise LabError(f"{sender.name} stopped sending\n{sender.log()}")
     pixels, samples = decode(frames, len(frames) - count)
     ssim = quality.compare(studio.dir, FULL_HD, samples, [card.footage[number_of(sample)] for sample in samples])
-    return Round(count / seconds, pixels / 1e6 / seconds, 1000 * used_s / count,
-                 tap.kbits_per_s(studio.tap.between(start, end), seconds), mean([value.luma for value in ssim]))
+    return Round(
+        count / seconds,
+        pixels / 1e6 / seconds,
+        1000 * used_s / count,
+        tap.kbits_per_s(studio.tap.between(start, end), seconds),
+        mean([value.luma for value in ssim]),
+    )
 
 
 def report(name: str, rounds: list[Round]) -> None:
@@ -168,17 +242,22 @@ def compare(name: str, card: Card, senders: dict[str, Callable[[Card], Process]]
     for setting, own in results.items():
         pairs = list(zip(own, peers, strict=True))
         report(f"{name}.{setting}.yoke", own)
-        say(f"{name}.{setting}.ratio", frames=median([yoke.frames_per_s / peer.frames_per_s for yoke, peer in pairs]),
+        say(
+            f"{name}.{setting}.ratio",
+            frames=median([yoke.frames_per_s / peer.frames_per_s for yoke, peer in pairs]),
             pixels=median([yoke.megapixels_per_s / peer.megapixels_per_s for yoke, peer in pairs]),
             cpu_per_frame=median([yoke.cpu_ms_per_frame / peer.cpu_ms_per_frame for yoke, peer in pairs]),
-            ssim_difference=median([yoke.ssim - peer.ssim for yoke, peer in pairs]))
+            ssim_difference=median([yoke.ssim - peer.ssim for yoke, peer in pairs]),
+        )
 
 
 def cpu_pct(card: Card, buffers: list[bytes], options: tuple[str, ...] = ()) -> float:
     """Over one keyframe period, so that a slide's figure includes sharpening it again."""
     card.fill(buffers)
     launched_at, sender = time.monotonic(), start_yoke(card, options=options)
-    sender.wait_until("the first frame", lambda: card.studio.tap.between(launched_at, time.monotonic()), explain=sender.log)
+    sender.wait_until(
+        "the first frame", lambda: card.studio.tap.between(launched_at, time.monotonic()), explain=sender.log
+    )
     time.sleep(SLIDE_WARM_UP_S)
     start, used_s = time.monotonic(), cpu_s(sender.pid)
     time.sleep(KEYFRAME_PERIOD_S)
@@ -191,11 +270,24 @@ def cpu_pct(card: Card, buffers: list[bytes], options: tuple[str, ...] = ()) -> 
 
 def make_slide(picture: bytes) -> bytes:
     """A title, eight lines of text, and the picture on a ninth of the area."""
-    lines = [f"drawtext=fontfile={FONT}:fontsize=44:x=120:y={280 + 90 * number}:text='{number + 1}. Doors open at {number + 9} in the main hall'"
-             for number in range(8)]
-    graph = ",".join(["scale=640:360,pad=1920:1080:1180:400:white,drawbox=h=180:c=navy:t=fill",
-                      f"drawtext=fontfile={FONT}:fontsize=88:fontcolor=white:x=120:y=50:text=Programme of the day", *lines])
-    return subprocess.run([*FFMPEG, *RAW, "-s", str(FULL_HD), "-i", "-", "-vf", graph, *RAW, "-"], input=picture, stdout=subprocess.PIPE, check=True).stdout
+    lines = [
+        f"drawtext=fontfile={FONT}:fontsize=44:x=120:y={280 + 90 * number}:text='{number + 1}. "
+        f"Doors open at {number + 9} in the main hall'"
+        for number in range(8)
+    ]
+    graph = ",".join(
+        [
+            "scale=640:360,pad=1920:1080:1180:400:white,drawbox=h=180:c=navy:t=fill",
+            f"drawtext=fontfile={FONT}:fontsize=88:fontcolor=white:x=120:y=50:text=Programme of the day",
+            *lines,
+        ]
+    )
+    return subprocess.run(
+        [*FFMPEG, *RAW, "-s", str(FULL_HD), "-i", "-", "-vf", graph, *RAW, "-"],
+        input=picture,
+        stdout=subprocess.PIPE,
+        check=True,
+    ).stdout
 
 
 def run_slide(rounds: int, clip: pathlib.Path | None) -> None:
@@ -205,15 +297,26 @@ def run_slide(rounds: int, clip: pathlib.Path | None) -> None:
             card = Card(studio, fourcc, footage)
             slide, dense = card.encode([make_slide(footage[0]), studio.add_desktop().original(0)])
             scenes = {"slide": [slide] * FRAMES, "dense": [dense] * FRAMES, "moving": card.encode(footage)}
-            results = [{scene: cpu_pct(card, buffers) for scene, buffers in scenes.items()}
-                       | {"with_sound": cpu_pct(card, scenes["slide"], ("audio=missing",))} for _ in range(rounds)]
+            results = [
+                {scene: cpu_pct(card, buffers) for scene, buffers in scenes.items()}
+                | {"with_sound": cpu_pct(card, scenes["slide"], ("audio=missing",))}
+                for _ in range(rounds)
+            ]
         say(f"slide.{name}.cpu_pct", **{scene: median([one[scene] for one in results]) for scene in results[0]})
-        say(f"slide.{name}.ratio", **{scene: median([one[scene] / one["moving"] for one in results]) for scene in ("slide", "dense", "with_sound")})
+        say(
+            f"slide.{name}.ratio",
+            **{
+                scene: median([one[scene] / one["moving"] for one in results])
+                for scene in ("slide", "dense", "with_sound")
+            },
+        )
 
 
 def run_yuyv(rounds: int, clip: pathlib.Path | None) -> None:
     with Studio(FULL_HD) as studio:
-        compare("yuyv", Card(studio, "YUYV", make_footage(clip)), {"1080p60": start_yoke, "auto": start_yoke_auto}, rounds)
+        compare(
+            "yuyv", Card(studio, "YUYV", make_footage(clip)), {"1080p60": start_yoke, "auto": start_yoke_auto}, rounds
+        )
 
 
 def run_mjpeg(rounds: int, clip: pathlib.Path | None) -> None:

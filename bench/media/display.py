@@ -87,5 +87,5 @@ class Display(screen.Screen):
     def screenshot(self) -> bytes | None:
         """None if the next frame was drawn during the copy."""
         pixels = self.eye.picture()
-        top = pixels[:self.eye.line]
-        return pixels if self.eye.memory[self.eye.pixels:self.eye.pixels + len(top)] == top else None
+        top = pixels[: self.eye.line]
+        return pixels if self.eye.memory[self.eye.pixels : self.eye.pixels + len(top)] == top else None

@@ -17,7 +17,9 @@ QUARTERS = ",scale=iw/2:ih/2:flags=area,split,hstack,split,vstack"
 
 
 def _ffmpeg(arguments: list[str], data: bytes) -> bytes:
-    done = subprocess.run(["ffmpeg", "-v", "error", *arguments], input=data, capture_output=True, check=False, timeout=TOOL_LIMIT_S)
+    done = subprocess.run(
+        ["ffmpeg", "-v", "error", *arguments], input=data, capture_output=True, check=False, timeout=TOOL_LIMIT_S
+    )
     if done.returncode != 0:
         raise LabError(f"ffmpeg {' '.join(arguments)}: {done.stderr.decode(errors='replace')}")
     return done.stdout
@@ -30,14 +32,45 @@ class Film:
         self.numbers = range(first_number, first_number + seconds * RATE)
         self._folder = pathlib.Path(tempfile.mkdtemp())
         self._folder.chmod(0o755)
-        _ffmpeg(["-f", "rawvideo", "-pix_fmt", "gray", "-s", f"{stamp.CELLS}x1", "-r", str(RATE), "-i", "-", "-filter_complex",
-                 f"testsrc2=s={SIZE.width}x{SIZE.height - stamp.HEIGHT}:r={RATE}[picture];"
-                 f"[0]scale={SIZE.width}:{stamp.HEIGHT}:flags=neighbor,format=yuv420p[stamp];[picture][stamp]vstack=shortest=1"
-                 + (QUARTERS if is_for_wall else ""),
-                 *f"-c:v libx264 -preset ultrafast -tune zerolatency -g {RATE} -b:v 1200k".split(), str(self.path(False))],
-                b"".join(map(stamp.encode, self.numbers)))
-        _ffmpeg(["-i", str(self.path(False)), "-f", "lavfi", "-i", AUDIO, "-t", str(seconds), "-c:v", "copy", "-c:a", "pcm_s16le",
-                 str(self.path(True))], b"")
+        _ffmpeg(
+            [
+                "-f",
+                "rawvideo",
+                "-pix_fmt",
+                "gray",
+                "-s",
+                f"{stamp.CELLS}x1",
+                "-r",
+                str(RATE),
+                "-i",
+                "-",
+                "-filter_complex",
+                f"testsrc2=s={SIZE.width}x{SIZE.height - stamp.HEIGHT}:r={RATE}[picture];"
+                f"[0]scale={SIZE.width}:{stamp.HEIGHT}:flags=neighbor,format=yuv420p[stamp];"
+                "[picture][stamp]vstack=shortest=1" + (QUARTERS if is_for_wall else ""),
+                *f"-c:v libx264 -preset ultrafast -tune zerolatency -g {RATE} -b:v 1200k".split(),
+                str(self.path(False)),
+            ],
+            b"".join(map(stamp.encode, self.numbers)),
+        )
+        _ffmpeg(
+            [
+                "-i",
+                str(self.path(False)),
+                "-f",
+                "lavfi",
+                "-i",
+                AUDIO,
+                "-t",
+                str(seconds),
+                "-c:v",
+                "copy",
+                "-c:a",
+                "pcm_s16le",
+                str(self.path(True)),
+            ],
+            b"",
+        )
 
     def path(self, has_sound: bool) -> pathlib.Path:
         return self._folder / ("sound.mov" if has_sound else "silent.mov")
@@ -47,12 +80,28 @@ def arrival_times(frames: list[Frame]) -> dict[int, float]:
     """By stamp. The frames are decoded, because a sender may have dropped or repeated some."""
     first_key = next((index for index, frame in enumerate(frames) if frame.is_key), len(frames))
     frames = frames[first_key:-1]
-    levels = _ffmpeg(["-f", "h264", "-i", "-", "-vf", f"crop=iw:2:0:ih-{stamp.HEIGHT // 2},scale={stamp.CELLS}:1:flags=area",
-                      "-fps_mode", "passthrough", "-pix_fmt", "gray", "-f", "rawvideo", "-"], b"".join(frame.h264 for frame in frames))
+    levels = _ffmpeg(
+        [
+            "-f",
+            "h264",
+            "-i",
+            "-",
+            "-vf",
+            f"crop=iw:2:0:ih-{stamp.HEIGHT // 2},scale={stamp.CELLS}:1:flags=area",
+            "-fps_mode",
+            "passthrough",
+            "-pix_fmt",
+            "gray",
+            "-f",
+            "rawvideo",
+            "-",
+        ],
+        b"".join(frame.h264 for frame in frames),
+    )
     if len(levels) != stamp.CELLS * len(frames):
         raise LabError(f"{len(frames)} frames were recorded, but {len(levels) // stamp.CELLS} were decoded")
     times: dict[int, float] = {}
     for index, frame in enumerate(frames):
-        if (number := stamp.decode(levels[index * stamp.CELLS:(index + 1) * stamp.CELLS])) is not None:
+        if (number := stamp.decode(levels[index * stamp.CELLS : (index + 1) * stamp.CELLS])) is not None:
             times.setdefault(number, frame.at)
     return times

@@ -26,20 +26,38 @@ class Round:
 
 
 def measure(program: pathlib.Path, image: pathlib.Path) -> Round:
-    with FileSource(image, size=str(FULL_HD), rate=RATE, kbits=str(default_kbits_per_s(FULL_HD, RATE)), program=program) as source:
+    with FileSource(
+        image, size=str(FULL_HD), rate=RATE, kbits=str(default_kbits_per_s(FULL_HD, RATE)), program=program
+    ) as source:
         source.recording(SETTLE_S)
         used, frames = cpu_s(source.process.pid), len(source.times)
         time.sleep(KEYFRAME_PERIOD_S)
-        return Round(100 * (cpu_s(source.process.pid) - used) / KEYFRAME_PERIOD_S, (len(source.times) - frames) / KEYFRAME_PERIOD_S)
+        return Round(
+            100 * (cpu_s(source.process.pid) - used) / KEYFRAME_PERIOD_S,
+            (len(source.times) - frames) / KEYFRAME_PERIOD_S,
+        )
 
 
 def run(rounds: int) -> None:
     package = next(history.build(history.COMMITS[RELEASE]).glob("yoke-encoder_*.deb"))
     with Studio(FULL_HD) as studio:
         command(["dpkg-deb", "-x", package, studio.dir / "release"])
-        image = ffmpeg(f"-f rawvideo -pix_fmt bgr0 -s {FULL_HD} -i - -pix_fmt rgb24", studio.dir / "page.png", studio.add_desktop().original(0))
-        pairs = [(measure(BUILD / "yoke-encoder", image), measure(studio.dir / "release/usr/libexec/yoke/yoke-encoder", image))
-                 for _ in range(rounds)]
+        image = ffmpeg(
+            f"-f rawvideo -pix_fmt bgr0 -s {FULL_HD} -i - -pix_fmt rgb24",
+            studio.dir / "page.png",
+            studio.add_desktop().original(0),
+        )
+        pairs = [
+            (
+                measure(BUILD / "yoke-encoder", image),
+                measure(studio.dir / "release/usr/libexec/yoke/yoke-encoder", image),
+            )
+            for _ in range(rounds)
+        ]
     for name, results in zip(("yoke", RELEASE), zip(*pairs, strict=True), strict=True):
-        say(f"image.1080p30.{name}", cpu_pct=median([one.cpu_pct for one in results]), frames_per_s=median([one.frames_per_s for one in results]))
+        say(
+            f"image.1080p30.{name}",
+            cpu_pct=median([one.cpu_pct for one in results]),
+            frames_per_s=median([one.frames_per_s for one in results]),
+        )
     say("image.1080p30.ratio", cpu=median([current.cpu_pct / released.cpu_pct for current, released in pairs]))

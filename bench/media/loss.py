@@ -44,9 +44,14 @@ def start_screens(studio: Studio, count: int) -> Painter:
 
 def set_loss(display: Display, loss_pct: float) -> None:
     """Drops that share of the stream's datagrams at random, repair data included."""
-    display.host.run(["nft", "add table ip cable; flush table ip cable; "
-                      "add chain ip cable input { type filter hook input priority 0; }; "
-                      f"add rule ip cable input ip daddr {GROUP} numgen random mod 10000 < {round(loss_pct * 100)} counter drop"])
+    display.host.run(
+        [
+            "nft",
+            "add table ip cable; flush table ip cable; "
+            "add chain ip cable input { type filter hook input priority 0; }; "
+            f"add rule ip cable input ip daddr {GROUP} numgen random mod 10000 < {round(loss_pct * 100)} counter drop",
+        ]
+    )
 
 
 def lost_datagrams(display: Display) -> int:
@@ -55,8 +60,9 @@ def lost_datagrams(display: Display) -> int:
 
 def can_judge(sample: Sample, intact: list[Sample]) -> bool:
     """False where the intact screen stood still or skipped this frame, as it does on a busy machine."""
-    return (sum(abs(frame.at - sample.at) <= LATE_S for frame in intact) >= 2
-            and (sample.number is None or any(frame.number == sample.number for frame in intact)))
+    return sum(abs(frame.at - sample.at) <= LATE_S for frame in intact) >= 2 and (
+        sample.number is None or any(frame.number == sample.number for frame in intact)
+    )
 
 
 def is_damaged(sample: Sample, intact: list[Sample]) -> bool:
@@ -65,16 +71,26 @@ def is_damaged(sample: Sample, intact: list[Sample]) -> bool:
     if sample.grid in recent:
         return False
     # A sample that was taken during drawing is part one frame and part the next.
-    return not any(sum(abs(level - old) > WRONG_LEVELS and abs(level - new) > WRONG_LEVELS
-                       for level, old, new in zip(sample.grid, *frames, strict=True)) < WRONG_SHARE * len(sample.grid)
-                   for frames in itertools.pairwise(recent))
+    return not any(
+        sum(
+            abs(level - old) > WRONG_LEVELS and abs(level - new) > WRONG_LEVELS
+            for level, old, new in zip(sample.grid, *frames, strict=True)
+        )
+        < WRONG_SHARE * len(sample.grid)
+        for frames in itertools.pairwise(recent)
+    )
 
 
 def report_damage(name: str, samples: list[Sample], intact: list[Sample], lost: int) -> None:
     verdicts = [is_damaged(sample, intact) for sample in samples if can_judge(sample, intact)]
     longest = max((len(list(run)) for damaged, run in itertools.groupby(verdicts) if damaged), default=0)
-    say(name, damaged_pct=percent(sum(verdicts), len(verdicts)), longest_damage_ms=round(1000 * SAMPLE_INTERVAL_S * longest),
-        lost_datagrams=lost, unjudged_pct=percent(len(samples) - len(verdicts), len(samples)))
+    say(
+        name,
+        damaged_pct=percent(sum(verdicts), len(verdicts)),
+        longest_damage_ms=round(1000 * SAMPLE_INTERVAL_S * longest),
+        lost_datagrams=lost,
+        unjudged_pct=percent(len(samples) - len(verdicts), len(samples)),
+    )
 
 
 def keyframes(datagrams: list[tap.Datagram]) -> int:
@@ -84,9 +100,15 @@ def keyframes(datagrams: list[tap.Datagram]) -> int:
 def report_stream(datagrams: list[tap.Datagram], seconds: float) -> None:
     total = tap.kbits_per_s(datagrams, seconds)
     repair = tap.kbits_per_s([datagram for datagram in datagrams if datagram.is_repair()], seconds)
-    say("loss.stream", seconds=round(seconds), kbits_per_s=round(total), datagrams_per_s=len(datagrams) / seconds,
-        repair_extra_pct=percent(repair, total - repair), keyframes_per_s=keyframes(datagrams) / seconds,
-        burst_1ms_kib=tap.largest_burst(datagrams, 0.001) / 1024)
+    say(
+        "loss.stream",
+        seconds=round(seconds),
+        kbits_per_s=round(total),
+        datagrams_per_s=len(datagrams) / seconds,
+        repair_extra_pct=percent(repair, total - repair),
+        keyframes_per_s=keyframes(datagrams) / seconds,
+        burst_1ms_kib=tap.largest_burst(datagrams, 0.001) / 1024,
+    )
 
 
 def run(rounds: int) -> None:
@@ -111,7 +133,9 @@ def run(rounds: int) -> None:
         lost = [lost_datagrams(display) for display in lossy]
         datagrams = studio.tap.between(start, end)
     for loss_pct, taken, count in zip(LOSS_PCTS, samples.values(), lost, strict=True):
-        report_damage(f"loss.{loss_pct:g}pct", [one for one in taken if start + LATE_S < one.at < end - LATE_S], intact, count)
+        report_damage(
+            f"loss.{loss_pct:g}pct", [one for one in taken if start + LATE_S < one.at < end - LATE_S], intact, count
+        )
     report_stream(datagrams, end - start)
 
 

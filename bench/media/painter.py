@@ -15,11 +15,12 @@ STAMPS_PER_SCROLL = 8
 KEYSTROKE_GAP_S = (0.1, 0.4)
 SCROLL_STEPS = (3, -2, 5, -7)  # pixels, for each column
 DEPTH = 24
-WHITE = 0xffffff
+WHITE = 0xFFFFFF
 
 
 class Painter:
-    """The picture depends only on the stamp's number, so any of them can be painted again. While typing, only the stamp changes."""
+    """The picture depends only on the stamp's number, so any of them can be painted again. While typing, only
+    the stamp changes."""
 
     def __init__(self, display: Display, is_typing: bool) -> None:
         self.display = display
@@ -63,13 +64,17 @@ class Painter:
             self._fill(self._page, color, (x, y, generator.randrange(20, 120), generator.randrange(14, 60)))
             self._set_color(color ^ 0x808080)
             self._xlib.XDrawString(self._connection, self._page, self._context, x + 3, y + 11, text, len(text))
-        self._xlib.XCopyArea(self._connection, self._page, self._page, self._context, 0, 0, self._width, self._height, 0, self._height)
+        self._xlib.XCopyArea(
+            self._connection, self._page, self._page, self._context, 0, 0, self._width, self._height, 0, self._height
+        )
 
     def _scroll(self, number: int) -> None:
         width = self._width // len(SCROLL_STEPS)
         for column, step in enumerate(SCROLL_STEPS):
             x, y = column * width, number // STAMPS_PER_SCROLL * step % self._height
-            self._xlib.XCopyArea(self._connection, self._page, self._window, self._context, x, y, width, self._height, x, 0)
+            self._xlib.XCopyArea(
+                self._connection, self._page, self._window, self._context, x, y, width, self._height, x, 0
+            )
 
     def _paint(self, number: int, scrolls: bool) -> None:
         cell = self._width // stamp.CELLS
@@ -77,15 +82,26 @@ class Painter:
         if scrolls:
             self._scroll(0 if self._typist else number)
         self._fill(self._window, 0, (0, self._height, self._width, stamp.HEIGHT))
-        self._fill(self._window, WHITE, *((index * cell, self._height, cell, stamp.HEIGHT)
-                                          for index, level in enumerate(stamp.encode(number)) if level))
+        self._fill(
+            self._window,
+            WHITE,
+            *(
+                (index * cell, self._height, cell, stamp.HEIGHT)
+                for index, level in enumerate(stamp.encode(number))
+                if level
+            ),
+        )
         self._xlib.XUngrabServer(self._connection)
         self._xlib.XFlush(self._connection)
 
     def tick(self) -> None:
         """Paints the next number if it is due."""
         if (now := time.monotonic()) >= self._due:
-            self._due = now + self._typist.uniform(*KEYSTROKE_GAP_S) if self._typist else (now // STAMP_INTERVAL_S + 1) * STAMP_INTERVAL_S
+            self._due = (
+                now + self._typist.uniform(*KEYSTROKE_GAP_S)
+                if self._typist
+                else (now // STAMP_INTERVAL_S + 1) * STAMP_INTERVAL_S
+            )
             number = len(self.painted_at)
             self._paint(number, number == 0 if self._typist else number % STAMPS_PER_SCROLL == 0)
             self.painted_at.append(time.monotonic())

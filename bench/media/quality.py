@@ -42,7 +42,12 @@ def ssim(painter: Painter, screenshots: dict[int, bytes]) -> list[Ssim]:
     """One value per screenshot."""
     if not screenshots:
         raise LabError("the screen showed no complete frame to compare")
-    return compare(painter.display.folder, painter.display.dimensions, list(screenshots.values()), list(map(painter.original, screenshots)))
+    return compare(
+        painter.display.folder,
+        painter.display.dimensions,
+        list(screenshots.values()),
+        list(map(painter.original, screenshots)),
+    )
 
 
 def compare(folder: pathlib.Path, size: Size, pictures: list[bytes], originals: list[bytes]) -> list[Ssim]:
@@ -53,7 +58,23 @@ def compare(folder: pathlib.Path, size: Size, pictures: list[bytes], originals: 
 
     def measure(conversion: str) -> list[float]:
         graph = f"[0]{conversion}[shown];[1]{conversion}[original];[shown][original]ssim=stats_file=-"
-        report = command(["ffmpeg", "-nostdin", "-v", "error", *raw, shown, *raw, original, "-filter_complex", graph, "-f", "null", "-"])
+        report = command(
+            [
+                "ffmpeg",
+                "-nostdin",
+                "-v",
+                "error",
+                *raw,
+                shown,
+                *raw,
+                original,
+                "-filter_complex",
+                graph,
+                "-f",
+                "null",
+                "-",
+            ]
+        )
         return [float(value) for value in re.findall(r"All:(\S+)", report)]
 
     return [Ssim(luma, rgb) for luma, rgb in zip(measure(LUMA), measure(RGB), strict=True)]

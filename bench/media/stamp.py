@@ -8,7 +8,7 @@ _DIGITS = bytes(ord("1" if level >= 128 else "0") for level in range(256))
 
 
 def _with_crc(number: int) -> int:
-    return number << 16 | binascii.crc_hqx(number.to_bytes(3, "big"), 0xffff)
+    return number << 16 | binascii.crc_hqx(number.to_bytes(3, "big"), 0xFFFF)
 
 
 def encode(number: int) -> bytes:

@@ -101,10 +101,18 @@ class Studio(Lab):
         self._operator.wait_hears(display.name)
         return display
 
-    def add_source(self, host: Host, settings: dict[str, object], group: str = GROUP, env: dict[str, str] | None = None) -> None:
+    def add_source(
+        self, host: Host, settings: dict[str, object], group: str = GROUP, env: dict[str, str] | None = None
+    ) -> None:
         """Starts a source's agent, with the host's name as its ID."""
-        Agent(host, host.name, "producer", driver={**IGMP, **settings}, media={"group": group, "port": screen.PORT},
-              more=LOGGING).start(env=env)
+        Agent(
+            host,
+            host.name,
+            "producer",
+            driver={**IGMP, **settings},
+            media={"group": group, "port": screen.PORT},
+            more=LOGGING,
+        ).start(env=env)
         self._operator.wait_hears(host.name)
 
     def add_desktop_source(self, desktop: Display, **settings: object) -> None:

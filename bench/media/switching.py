@@ -56,7 +56,10 @@ def measure(videos: list[film.Film], has_sound: bool, count: int) -> list[Switch
         studio.wait_for_stream()
         studio.show(display, sources[-1][0])
         studio.watch(1)
-        return [switch(studio, display, host, video.numbers) for host, video in itertools.islice(itertools.cycle(sources), count)]
+        return [
+            switch(studio, display, host, video.numbers)
+            for host, video in itertools.islice(itertools.cycle(sources), count)
+        ]
 
 
 def run(rounds: int) -> None:
@@ -64,5 +67,11 @@ def run(rounds: int) -> None:
     for name, has_sound in (("silent", False), ("sound", True)):
         switches = measure(videos, has_sound, rounds * SWITCHES_PER_ROUND)
         times = [one.picture_ms for one in switches]
-        say(f"switch.{name}", median_ms=median(times), p95_ms=p95(times), motion_ms=median([one.motion_ms for one in switches]),
-            switches=len(switches), black=sum(one.was_black for one in switches))
+        say(
+            f"switch.{name}",
+            median_ms=median(times),
+            p95_ms=p95(times),
+            motion_ms=median([one.motion_ms for one in switches]),
+            switches=len(switches),
+            black=sum(one.was_black for one in switches),
+        )

@@ -66,7 +66,9 @@ class Results:
     def add_pictures(self, shown: list[dict[int, float]], arrivals: dict[int, float]) -> None:
         """`shown` has each screen's display times by stamp."""
         common = set(shown[0]).intersection(*shown[1:])
-        skews = [1000 * (max(times[number] for times in shown) - min(times[number] for times in shown)) for number in common]
+        skews = [
+            1000 * (max(times[number] for times in shown) - min(times[number] for times in shown)) for number in common
+        ]
         self.skews_ms += skews
         self.round_skews_ms.append(median(skews))
         for times in shown:
@@ -97,13 +99,33 @@ def start_sender(studio: Studio, scenario: Scenario, video: film.Film) -> Host:
     if scenario.sender is Sender.BURSTY:
         host.spawn("bursts", [sys.executable, bursts.__file__, RELAY_PORT, GROUP, screen.PORT]).wait_log("listening")
         destination = f"127.0.0.1:{RELAY_PORT}"
-    host.spawn("ffmpeg", ["ffmpeg", "-nostdin", "-v", "error", "-re", "-stream_loop", "-1", "-i", path, "-c:v", "copy", "-c:a", "aac",
-                          "-f", "mpegts", f"udp://{destination}?pkt_size=1316"])
+    host.spawn(
+        "ffmpeg",
+        [
+            "ffmpeg",
+            "-nostdin",
+            "-v",
+            "error",
+            "-re",
+            "-stream_loop",
+            "-1",
+            "-i",
+            path,
+            "-c:v",
+            "copy",
+            "-c:a",
+            "aac",
+            "-f",
+            "mpegts",
+            f"udp://{destination}?pkt_size=1316",
+        ],
+    )
     return host
 
 
 def stall(studio: Studio, display: Display) -> None:
     """Freezes the agent and the player of one screen."""
+
     def send(number: signal.Signals) -> None:
         for pid in pids:
             with contextlib.suppress(ProcessLookupError):
@@ -137,18 +159,29 @@ def play_round(studio: Studio, source: Host, scenario: Scenario, results: Result
 
 def report(scenario: Scenario, results: Results) -> None:
     figures: dict[str, float] = {
-        "skew_ms": median(results.skews_ms), "skew_p95_ms": p95(results.skews_ms), "skew_worst_round_ms": worst(results.round_skews_ms),
-        "wire_to_screen_ms": median(results.delays_ms), "skipped_pct": percent(results.skipped, results.skipped + results.shown)}
+        "skew_ms": median(results.skews_ms),
+        "skew_p95_ms": p95(results.skews_ms),
+        "skew_worst_round_ms": worst(results.round_skews_ms),
+        "wire_to_screen_ms": median(results.delays_ms),
+        "skipped_pct": percent(results.skipped, results.skipped + results.shown),
+    }
     if scenario.has_sound:
-        figures |= {"lip_sync_ms": median(results.lip_syncs_ms), "lip_sync_worst_ms": worst(results.screen_lip_syncs_ms),
-                    "beeps": len(results.lip_syncs_ms), "missed_beeps": results.missed_beeps,
-                    "dropouts": results.dropouts, "played_s": round(results.played_s)}
+        figures |= {
+            "lip_sync_ms": median(results.lip_syncs_ms),
+            "lip_sync_worst_ms": worst(results.screen_lip_syncs_ms),
+            "beeps": len(results.lip_syncs_ms),
+            "missed_beeps": results.missed_beeps,
+            "dropouts": results.dropouts,
+            "played_s": round(results.played_s),
+        }
     say(f"sync.{scenario.name}", **figures)
 
 
 def run(rounds: int) -> None:
     """Scenarios with the same stream share a lab. The film outlasts each lab, so no round includes its end."""
-    groups = [list(group) for _, group in itertools.groupby(SCENARIOS, lambda scenario: (scenario.sender, scenario.has_sound))]
+    groups = [
+        list(group) for _, group in itertools.groupby(SCENARIOS, lambda scenario: (scenario.sender, scenario.has_sound))
+    ]
     longest_s = max(sum(scenario.seconds + SETTLE_S + SPARE_S for scenario in group) for group in groups)
     video = film.Film(round(rounds * longest_s + SPARE_S))
     for group in groups:

@@ -13,7 +13,7 @@ from lab import Host
 SO_RCVBUFFORCE, SO_TIMESTAMPNS = 33, 35
 TIMESPEC = struct.Struct("ll")
 TS_SIZE = 188
-NULL_PID = 0x1fff
+NULL_PID = 0x1FFF
 REPAIR_PREFIX = b"yoke\x02"
 VIDEO_START_CODE = b"\0\0\1\xe0"
 
@@ -66,7 +66,7 @@ class Tap:
 def _packets(datagrams: list[Datagram]) -> Iterator[tuple[float, bytes]]:
     for datagram in datagrams:
         for offset in range(0, len(datagram.data), TS_SIZE):
-            yield datagram.at, datagram.data[offset:offset + TS_SIZE]
+            yield datagram.at, datagram.data[offset : offset + TS_SIZE]
 
 
 def video_frames(datagrams: list[Datagram]) -> list[Frame]:
@@ -75,11 +75,11 @@ def video_frames(datagrams: list[Datagram]) -> list[Frame]:
     video_pid = None
     for at, packet in _packets(datagrams):
         has_adaptation, is_start = bool(packet[3] & 0x20), bool(packet[1] & 0x40)
-        payload = packet[5 + packet[4]:] if has_adaptation else packet[4:]
+        payload = packet[5 + packet[4] :] if has_adaptation else packet[4:]
         if is_start and payload.startswith(VIDEO_START_CODE):
             video_pid = _pid(packet)
             is_key = has_adaptation and packet[4] > 0 and bool(packet[5] & 0x40)
-            frames.append(Frame(at, is_key, bytearray(payload[9 + payload[8]:])))
+            frames.append(Frame(at, is_key, bytearray(payload[9 + payload[8] :])))
         elif _pid(packet) == video_pid:
             frames[-1].h264 += payload
     return frames

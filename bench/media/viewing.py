@@ -1,4 +1,5 @@
-"""From an HDMI stick with sound to a display with a refresh: what a viewer sees and hears, with yoke and with GStreamer."""
+"""From an HDMI stick with sound to a display with a refresh: what a viewer sees and hears, with yoke and with
+GStreamer."""
 
 import dataclasses
 import time
@@ -35,8 +36,17 @@ class Round:
 
 
 def start_yoke(studio: Studio, stick: Stick, display: Display) -> None:
-    studio.add_source(stick.host, {"source": "capture:/dev/video0", "audio": "default", "size": str(studio.size),
-                                   "frame_rate": round(stick.rate), "kbits_per_s": default_kbits_per_s(studio.size, RATE)}, env=stick.env)
+    studio.add_source(
+        stick.host,
+        {
+            "source": "capture:/dev/video0",
+            "audio": "default",
+            "size": str(studio.size),
+            "frame_rate": round(stick.rate),
+            "kbits_per_s": default_kbits_per_s(studio.size, RATE),
+        },
+        env=stick.env,
+    )
     studio.add_screen(True, display)
     studio.wait_for_stream()
     studio.show(display, stick.host)
@@ -45,23 +55,55 @@ def start_yoke(studio: Studio, stick: Stick, display: Display) -> None:
 def start_gstreamer(studio: Studio, stick: Stick, display: Display) -> None:
     """RTP with Opus and without repair. One clock times both tracks, after a jitter buffer of 40 ms."""
     udp, jitter = "multicast-iface=eth0 port", "rtpjitterbuffer latency=40"
-    receiver = [[f"udpsrc address={GROUP} {udp}={screen.PORT} buffer-size={4 << 20}",
-                 "application/x-rtp,media=video,clock-rate=90000,encoding-name=H264", jitter, "rtph264depay", "video/x-h264,alignment=au",
-                 "avdec_h264 thread-type=slice", "videoconvert", "queue", "ximagesink processing-deadline=0 qos=false max-lateness=20000000"],
-                [f"udpsrc address={GROUP} {udp}={AUDIO_PORT}", "application/x-rtp,media=audio,clock-rate=48000,encoding-name=OPUS,payload=96", jitter,
-                 "rtpopusdepay", "opusdec", "alsasink buffer-time=40000 processing-deadline=0 provide-clock=false"]]
-    sender = [["v4l2src io-mode=mmap", "videoconvert dither=none chroma-mode=none", "video/x-raw,format=I420",
-               "queue max-size-buffers=1 leaky=downstream",
-               f"x264enc speed-preset=superfast tune=zerolatency bitrate={default_kbits_per_s(studio.size, RATE)} vbv-buf-capacity=250 "
-               f"key-int-max={KEYFRAME_PERIOD_S * RATE} option-string=scenecut=0",
-               "rtph264pay aggregate-mode=zero-latency config-interval=-1", f"udpsink host={GROUP} {udp}={screen.PORT} sync=false async=false"],
-              ["alsasrc provide-clock=false", "opusenc frame-size=10 bitrate=128000", "rtpopuspay",
-               f"udpsink host={GROUP} {udp}={AUDIO_PORT} sync=false async=false"]]
+    receiver = [
+        [
+            f"udpsrc address={GROUP} {udp}={screen.PORT} buffer-size={4 << 20}",
+            "application/x-rtp,media=video,clock-rate=90000,encoding-name=H264",
+            jitter,
+            "rtph264depay",
+            "video/x-h264,alignment=au",
+            "avdec_h264 thread-type=slice",
+            "videoconvert",
+            "queue",
+            "ximagesink processing-deadline=0 qos=false max-lateness=20000000",
+        ],
+        [
+            f"udpsrc address={GROUP} {udp}={AUDIO_PORT}",
+            "application/x-rtp,media=audio,clock-rate=48000,encoding-name=OPUS,payload=96",
+            jitter,
+            "rtpopusdepay",
+            "opusdec",
+            "alsasink buffer-time=40000 processing-deadline=0 provide-clock=false",
+        ],
+    ]
+    sender = [
+        [
+            "v4l2src io-mode=mmap",
+            "videoconvert dither=none chroma-mode=none",
+            "video/x-raw,format=I420",
+            "queue max-size-buffers=1 leaky=downstream",
+            "x264enc speed-preset=superfast tune=zerolatency "
+            f"bitrate={default_kbits_per_s(studio.size, RATE)} vbv-buf-capacity=250 "
+            f"key-int-max={KEYFRAME_PERIOD_S * RATE} option-string=scenecut=0",
+            "rtph264pay aggregate-mode=zero-latency config-interval=-1",
+            f"udpsink host={GROUP} {udp}={screen.PORT} sync=false async=false",
+        ],
+        [
+            "alsasrc provide-clock=false",
+            "opusenc frame-size=10 bitrate=128000",
+            "rtpopuspay",
+            f"udpsink host={GROUP} {udp}={AUDIO_PORT} sync=false async=false",
+        ],
+    ]
 
     def command(chains: list[list[str]]) -> list[str]:
         return ["gst-launch-1.0", "--quiet", *" ".join(" ! ".join(chain) for chain in chains).split()]
 
-    display.host.spawn("gstreamer-screen", command(receiver), {"DISPLAY": display.display, **display.env, **sound_card.install_card(display.host)})
+    display.host.spawn(
+        "gstreamer-screen",
+        command(receiver),
+        {"DISPLAY": display.display, **display.env, **sound_card.install_card(display.host)},
+    )
     wait_for("GStreamer joins the group", lambda: GROUP in display.host.memberships())
     stick.host.spawn("gstreamer-source", command(sender), stick.env)
     studio.wait_for_motion(display)
@@ -70,7 +112,9 @@ def start_gstreamer(studio: Studio, stick: Stick, display: Display) -> None:
 class Room:
     """A stick that plays on a display. The display logs its own frames, so nothing is polled."""
 
-    def __init__(self, studio: Studio, stick: Stick, pipeline: Pipeline, phase: float = 0, has_queue: bool = True) -> None:
+    def __init__(
+        self, studio: Studio, stick: Stick, pipeline: Pipeline, phase: float = 0, has_queue: bool = True
+    ) -> None:
         self.stick = stick
         self.display = studio.add_display()
         self.refresh = Refresh(self.display.folder, RATE, has_queue=has_queue, phase=phase)
@@ -94,10 +138,15 @@ def measure(pipeline: Pipeline, phase: float, has_queue: bool) -> Round:
 
 
 def report(name: str, rounds: list[Round]) -> None:
-    say(name, delay_ms=mean([one.steady.picture_ms for one in rounds]), sound_delay_ms=mean([one.steady.sound_ms for one in rounds]),
-        distance_worst_ms=worst([one.steady.distance_ms for one in rounds]), shown_pct=mean([one.steady.shown_pct for one in rounds]),
+    say(
+        name,
+        delay_ms=mean([one.steady.picture_ms for one in rounds]),
+        sound_delay_ms=mean([one.steady.sound_ms for one in rounds]),
+        distance_worst_ms=worst([one.steady.distance_ms for one in rounds]),
+        shown_pct=mean([one.steady.shown_pct for one in rounds]),
         dropouts=sum(one.steady.dropouts for one in rounds),
-        distance_after_stall_worst_ms=worst([one.after_stall.distance_ms for one in rounds]))
+        distance_after_stall_worst_ms=worst([one.after_stall.distance_ms for one in rounds]),
+    )
 
 
 def run(rounds: int) -> None:
@@ -105,7 +154,9 @@ def run(rounds: int) -> None:
     case.need_program("gst-launch-1.0")
     phases = [index / rounds for index in range(rounds)]
     for name, has_queue in (("tv", False), ("tv.queued", True)):
-        pairs = [(measure(start_yoke, phase, has_queue), measure(start_gstreamer, phase, has_queue)) for phase in phases]
+        pairs = [
+            (measure(start_yoke, phase, has_queue), measure(start_gstreamer, phase, has_queue)) for phase in phases
+        ]
         report(f"{name}.yoke", [yoke for yoke, _ in pairs])
         report(f"{name}.gstreamer", [gstreamer for _, gstreamer in pairs])
         ratios = [yoke.steady.picture_ms / gstreamer.steady.picture_ms for yoke, gstreamer in pairs]
@@ -122,6 +173,11 @@ def run_keyframes(rounds: int) -> None:
             viewings.append(room.view(KEYFRAME_PERIOD_S))
             studio.tap.read()
         keyframes = [frame for frame in tap.video_frames(studio.tap.between(start, time.monotonic())) if frame.is_key]
-        say("keyframes", count=len(keyframes), kib=mean([len(frame.h264) / 1024 for frame in keyframes]),
-            dropouts=sum(one.dropouts for one in viewings), shown_pct=mean([one.shown_pct for one in viewings]),
-            sound_delay_ms=mean([one.sound_ms for one in viewings]))
+        say(
+            "keyframes",
+            count=len(keyframes),
+            kib=mean([len(frame.h264) / 1024 for frame in keyframes]),
+            dropouts=sum(one.dropouts for one in viewings),
+            shown_pct=mean([one.shown_pct for one in viewings]),
+            sound_delay_ms=mean([one.sound_ms for one in viewings]),
+        )

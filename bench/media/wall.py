@@ -1,4 +1,5 @@
-"""A 2x2 video wall: the skew between its four screens. A stamp can be read only if the screen shows exactly its tile."""
+"""A 2x2 video wall: the skew between its four screens. A stamp can be read only if the screen shows exactly its
+tile."""
 
 import peer
 from figures import say
@@ -24,7 +25,9 @@ def play_round(studio: Studio, source: Host, scenario: sync.Scenario, results: s
         studio.wait_for_motion(display)
     studio.watch(sync.SETTLE_S)
     start, _ = studio.watch(scenario.seconds)
-    results.add_pictures([{seen.number: seen.at for seen in display.seen_since(start)} for display in studio.displays], {})
+    results.add_pictures(
+        [{seen.number: seen.at for seen in display.seen_since(start)} for display in studio.displays], {}
+    )
     for request in [studio.request("unpair", name) for name in names]:
         request.wait()
 
@@ -42,6 +45,11 @@ def run(rounds: int) -> None:
             results = sync.Results()
             for _ in range(rounds):
                 play_round(studio, source, scenario, results)
-            say(f"wall.{scenario.name}", skew_ms=median(results.skews_ms), skew_p95_ms=p95(results.skews_ms),
-                skew_worst_round_ms=worst(results.round_skews_ms), frames=len(results.skews_ms),
-                skipped_pct=percent(results.skipped, results.skipped + results.shown))
+            say(
+                f"wall.{scenario.name}",
+                skew_ms=median(results.skews_ms),
+                skew_p95_ms=p95(results.skews_ms),
+                skew_worst_round_ms=worst(results.round_skews_ms),
+                frames=len(results.skews_ms),
+                skipped_pct=percent(results.skipped, results.skipped + results.shown),
+            )

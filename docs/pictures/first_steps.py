@@ -32,10 +32,13 @@ def take(folder: pathlib.Path) -> None:
             start_avahi(host)
         box.boot().pretend_gateway()
         with venue.page("admin", size=SIZE) as admin:
+
             def save(name: str, selector: str = "dialog[open]") -> None:
                 admin.settle()
                 part = admin.run("return document.querySelector(arguments[0])", selector)[ELEMENT]
-                (folder / f"first-{name}.png").write_bytes(base64.b64decode(admin.command("GET", f"/element/{part}/screenshot")))
+                (folder / f"first-{name}.png").write_bytes(
+                    base64.b64decode(admin.command("GET", f"/element/{part}/screenshot"))
+                )
 
             admin.media(prefers_color_scheme="light", prefers_reduced_motion="reduce")
             admin.tab("devices")

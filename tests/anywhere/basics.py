@@ -4,8 +4,10 @@ import case
 from elsewhere import EARLY, LATE, Checkout
 from lab import Lab
 
-SAMPLE = {"netns": "agents_and_tools_need_no_option a_kernel_without_landlock a_clock_far_from_the_others",
-          "upgrade": "852e31e6_stored_pub_first_box stored_studio"}
+SAMPLE = {
+    "netns": "agents_and_tools_need_no_option a_kernel_without_landlock a_clock_far_from_the_others",
+    "upgrade": "852e31e6_stored_pub_first_box stored_studio",
+}
 
 
 def run_sample(lab: Lab, date: str) -> None:

@@ -22,9 +22,19 @@ def copy_checkout(folder: pathlib.Path) -> None:
     if not (ROOT / ".git").exists():
         raise case.Skip("this is no git checkout; clone the repository")
     folder.mkdir(parents=True)
-    subprocess.run(["bash", "-o", "pipefail", "-c",
-                    'git ls-files -zco --exclude-standard | tar --null --ignore-failed-read -T - -c --format=posix .git | tar -C "$0" -x',
-                    folder], cwd=ROOT, check=True)
+    subprocess.run(
+        [
+            "bash",
+            "-o",
+            "pipefail",
+            "-c",
+            "git ls-files -zco --exclude-standard | tar --null --ignore-failed-read "
+            '-T - -c --format=posix .git | tar -C "$0" -x',
+            folder,
+        ],
+        cwd=ROOT,
+        check=True,
+    )
 
 
 class Checkout:
@@ -34,8 +44,13 @@ class Checkout:
         self.host, self.root = lab.host("pc"), lab.agent_dir / "My Projects/yoke"
         copy_checkout(self.root)
         # A newcomer has none of the variables of our make, and the packages are installed already.
-        self.env = {"PATH": os.environ["PATH"].replace("/usr/lib/ccache:", ""), "YOKE_INSTALL": "0", OUTSIDE: "",
-                    "YOKE_SHARED": str(shared_dir() or ""), "YOKE_TEST_MARGIN": str(PATIENCE)}
+        self.env = {
+            "PATH": os.environ["PATH"].replace("/usr/lib/ccache:", ""),
+            "YOKE_INSTALL": "0",
+            OUTSIDE: "",
+            "YOKE_SHARED": str(shared_dir() or ""),
+            "YOKE_TEST_MARGIN": str(PATIENCE),
+        }
         if date:
             noon = datetime.datetime.fromisoformat(f"{date}T12:00Z").timestamp()
             folder = lab.agent_dir / str(round(noon - time.time()))
@@ -55,8 +70,17 @@ class Checkout:
         (self.root / "build/facts").unlink()
 
     def call(self, script: str) -> subprocess.CompletedProcess[str]:
-        return subprocess.run(self.host.inside(["sh", "-ec", f'cd "$0"; {script}', self.root]), env=self.env, stdin=subprocess.DEVNULL,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace", timeout=LIMIT_S, check=False)
+        return subprocess.run(
+            self.host.inside(["sh", "-ec", f'cd "$0"; {script}', self.root]),
+            env=self.env,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            errors="replace",
+            timeout=LIMIT_S,
+            check=False,
+        )
 
     def run(self, script: str) -> str:
         """Returns the output of a command that has to succeed."""

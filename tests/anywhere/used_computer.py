@@ -45,7 +45,10 @@ def boot(lab):
     ffmpeg("-f lavfi -i color=red:320x180 -t 2", clone / "promo.mp4")
     (clone / "menu.pdf").write_bytes(documents.pdf(documents.filled("0 0 1")))
     computer = machine.Machine(lab.host("computer"), root)
-    machine.run(outside(["nsenter", "--mount", "--pid", "--uts", "-t", computer.init, *machine.ENV, "sh", "-ec", SET_UP]), "the setup")
+    machine.run(
+        outside(["nsenter", "--mount", "--pid", "--uts", "-t", computer.init, *machine.ENV, "sh", "-ec", SET_UP]),
+        "the setup",
+    )
     return computer
 
 
@@ -72,7 +75,7 @@ def follow_readme(terminal, first_block, watch):
     start_site(terminal, "make demo STAY=1")
     stop_site(terminal)
     readme_agents.follow(terminal)
-    (_, _, trial, _), = manual.session("README.md")
+    ((_, _, trial, _),) = manual.session("README.md")
     watch(start_site(terminal, trial))
     stop_site(terminal)
 
@@ -92,7 +95,9 @@ def test_the_readme_works_before_and_after_a_permanent_site(lab):
 
     follow_readme(terminal, first_block, watch)
     case.equal(computer.run("find /usr/local /etc /var/lib -name '*yoke*'"), "", "what the README has installed")
-    permanent = terminal.run("".join(manual.blocks(PAGE, "Make it permanent")).replace("192.168.1.20", computer.host.address))
+    permanent = terminal.run(
+        "".join(manual.blocks(PAGE, "Make it permanent")).replace("192.168.1.20", computer.host.address)
+    )
     watch(permanent)
 
     services = "systemctl show -p Id -p MainPID 'yoke-agent@*' yoke-control | sort"
@@ -101,7 +106,11 @@ def test_the_readme_works_before_and_after_a_permanent_site(lab):
     watch(permanent)
     case.equal(computer.run(services), before, "the site's services")
     case.equal(packages - set(computer.run(LIST_PACKAGES).splitlines()), set(), "the packages that were removed")
-    case.equal(computer.run("grep ' remove ' /var/log/dpkg.log; find /home/user ! -user user"), "", "removals, and root's files")
+    case.equal(
+        computer.run("grep ' remove ' /var/log/dpkg.log; find /home/user ! -user user"),
+        "",
+        "removals, and root's files",
+    )
     terminal.leave()
     computer.cut_power()
 

@@ -28,6 +28,7 @@ def hold_adoption(box, error=None):
         box.systemd.before_command = lambda _: None
         released.wait()
         return error
+
     box.systemd.before_command = before_command
     box.host.lab.on_close(released.set)
     return released
@@ -85,7 +86,9 @@ def replace_on_a_phone(venue, admin):
     admin.tap("Box without a TV")
     admin.tap("Download yoke.txt")
     file = venue.lab.dir / "yoke.txt"
-    box = BoxHost(venue.lab, "headless", settings=wait_for("yoke.txt", lambda: file.exists() and file.read_text())).boot()
+    box = BoxHost(
+        venue.lab, "headless", settings=wait_for("yoke.txt", lambda: file.exists() and file.read_text())
+    ).boot()
     admin.wait_text(".adopt-file-code", box.code)
     admin.tap("Box in another VLAN, or not found")
     write(admin, "#adopt-address", box.host.address)

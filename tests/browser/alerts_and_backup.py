@@ -53,13 +53,25 @@ def test_an_admin_sets_and_tests_alerts(lab):
         admin.wait_text(".notice", "Webhook: test failed The webhook responded with HTTP 404")
 
         admin.press("Add mail")
-        fill(admin, Server_name="smtp.example", User_name="yoke", Password=SECRET, Sender="yoke@bar.example",
-             Recipients="owner@bar.example; av@installer.example,")
+        fill(
+            admin,
+            Server_name="smtp.example",
+            User_name="yoke",
+            Password=SECRET,
+            Sender="yoke@bar.example",
+            Recipients="owner@bar.example; av@installer.example,",
+        )
         look(admin, "mail-dialog")
         admin.does("Save", answer="Saved the mail settings.")
         admin.wait_text("#alerts-mail", "To owner@bar.example, av@installer.example")
         admin.press("Edit mail")
-        true(SECRET not in admin.run("return document.body.outerHTML + [...document.querySelectorAll('input')].map((e) => e.value)"), "no secret")
+        true(
+            SECRET
+            not in admin.run(
+                "return document.body.outerHTML + [...document.querySelectorAll('input')].map((e) => e.value)"
+            ),
+            "no secret",
+        )
         fill(admin, Server_name="other.example")
         admin.press("Save")
         admin.wait_text(".notice", "Mail has no password")
@@ -68,8 +80,15 @@ def test_an_admin_sets_and_tests_alerts(lab):
         admin.wait_text("#alerts-webhook", "Not set")
         admin.tab("log")
         admin.wait_text(".listing", "Sent a test alert: webhook failed")
-        results = admin.run("return [...document.querySelectorAll('#tab-log .verdict')].map((e) => [e.closest('tr').cells[2].innerText, e.innerText])")
-        equal({("test alert" in action, result) for action, result in results if "alert" in action}, {(True, ""), (False, "Saved")}, "the results")
+        results = admin.run(
+            "return [...document.querySelectorAll('#tab-log .verdict')]"
+            ".map((e) => [e.closest('tr').cells[2].innerText, e.innerText])"
+        )
+        equal(
+            {("test alert" in action, result) for action, result in results if "alert" in action},
+            {(True, ""), (False, "Saved")},
+            "the results",
+        )
 
 
 def test_a_fixed_destination_is_shown_and_a_backup_asks_for_the_password(lab):

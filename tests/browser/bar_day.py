@@ -17,14 +17,26 @@ ABILITIES = ["bezel", "captions", "fallback", "message", "mute", "name", "power"
 
 def sports_bar(lab):
     """18 simulated screens, of which four are a wall, and three presets."""
-    venue = Venue(lab, {"Bar": numbered("Wall", 4) + numbered("TV", 8), "Terrace": numbered("TV", 6)}, ["Football", "Tennis", "News"], real=False)
+    venue = Venue(
+        lab,
+        {"Bar": numbered("Wall", 4) + numbered("TV", 8), "Terrace": numbered("TV", 6)},
+        ["Football", "Tennis", "News"],
+        real=False,
+    )
     screens = [node for node, body in venue.crowd.nodes.items() if body["role"] == "consumer"]
     for screen in screens:
         venue.crowd.update(screen, can=ABILITIES)
-    wait_for("what the screens support", lambda: all(device["can"] for node, device in venue.control.devices().items() if node in screens))
+    wait_for(
+        "what the screens support",
+        lambda: all(device["can"] for node, device in venue.control.devices().items() if node in screens),
+    )
     venue.put("walls", "Main wall", layout="2x2", screens=WALL)
     salvo(venue, "Open", "news")
-    venue.put("salvos", "Match day", lines=[{"screen": "Main wall", "source": "football"}, {"screen": "room:Terrace", "source": "football"}])
+    venue.put(
+        "salvos",
+        "Match day",
+        lines=[{"screen": "Main wall", "source": "football"}, {"screen": "room:Terrace", "source": "football"}],
+    )
     venue.put("salvos", "Close", lines=[{"screen": "*", "set": {"power": "off"}}], ask=True)
     return venue
 
@@ -37,8 +49,14 @@ def schedule_close(venue, minutes):
 
 
 def wait_screens(venue, screens, **members):
-    wait_for(f"{screens} have {members}", lambda: all(members.items() <= {**device, **device["settings"]}.items()
-                                                       for node, device in venue.control.devices().items() if node in screens))
+    wait_for(
+        f"{screens} have {members}",
+        lambda: all(
+            members.items() <= {**device, **device["settings"]}.items()
+            for node, device in venue.control.devices().items()
+            if node in screens
+        ),
+    )
 
 
 def taps(person, *whats, answer):
@@ -64,7 +82,11 @@ def change_the_wall(venue, anna):
     anna.wait_text(WALL_TILE, "Main wall Football")
     taps(anna, WALL_TILE, "Tennis", answer="Done Tennis on 4 screens")
     wait_screens(venue, WALL, shows="tennis")
-    equal([venue.control.devices()[screen]["tile"] for screen in WALL], [[2, 2, row, column] for row in (1, 2) for column in (1, 2)], "the wall's tiles")
+    equal(
+        [venue.control.devices()[screen]["tile"] for screen in WALL],
+        [[2, 2, row, column] for row in (1, 2) for column in (1, 2)],
+        "the wall's tiles",
+    )
     anna.wait_text(WALL_TILE, "Main wall Tennis")
 
 
@@ -79,9 +101,16 @@ def use_the_actions(venue, anna):
     anna.keys("Last orders")
     anna.tap("Show")
     anna.wait_text(TV_1, "Last orders")
-    equal(venue.control.devices()["bar-tv-1"]["settings"]["message"]["text"], "Last orders", "the message that the screen has confirmed")
+    equal(
+        venue.control.devices()["bar-tv-1"]["settings"]["message"]["text"],
+        "Last orders",
+        "the message that the screen has confirmed",
+    )
     venue.call_as("Marc", "PUT", "/locks", {"screens": ["bar-tv-1"]})
-    anna.wait("the lock beside the message", lambda: anna.text(f"{TV_1} .mark-lock") is not None and anna.text(f"{TV_1} .mark-message"))
+    anna.wait(
+        "the lock beside the message",
+        lambda: anna.text(f"{TV_1} .mark-lock") is not None and anna.text(f"{TV_1} .mark-message"),
+    )
     anna.tap("Clear")
 
 
@@ -94,7 +123,11 @@ def delay_closing(venue, anna, is_phone):
     later = f"Close runs at {due + datetime.timedelta(minutes=30):%H:%M}"
     taps(anna, *(["#next-run .run-words"] if is_phone else []), "Delay 30 min", answer=later)
     anna.wait_text("#next-run", f"{later} Delayed by Anna")
-    equal([(run["status"], len(run["screens"])) for run in venue.control.call("GET", "/upcoming")["runs"]], [("delayed", 18)], "the next run")
+    equal(
+        [(run["status"], len(run["screens"])) for run in venue.control.call("GET", "/upcoming")["runs"]],
+        [("delayed", 18)],
+        "the next run",
+    )
     if is_phone:
         anna.tap("Done")
 

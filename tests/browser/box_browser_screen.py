@@ -29,7 +29,9 @@ def take_link(lab, admin, box):
 def test_an_admin_adds_renews_and_removes_a_browser_screen(lab):
     need_program("zbarimg")
     venue, box = Venue(lab, {}, []), BoxHost(lab).boot()
-    venue.control.call("POST", "/boxes", {"code": box.code, "name": "Bar TV", "room": "Bar", "address": box.host.address})
+    venue.control.call(
+        "POST", "/boxes", {"code": box.code, "name": "Bar TV", "room": "Bar", "address": box.host.address}
+    )
     with venue.page("admin", size=SIZES[2]) as admin:
         admin.tab("devices")
         add(admin, "Browser screen")
@@ -39,7 +41,10 @@ def test_an_admin_adds_renews_and_removes_a_browser_screen(lab):
         choose(admin, "Bar", field("room"))
         write(admin, field("name"), NAME, "Enter")
         first = take_link(lab, admin, box)
-        admin.wait("its room", lambda: {screen["name"]: screen["room"] for screen in venue.control.devices().values()}[NAME] == "Bar")
+        admin.wait(
+            "its room",
+            lambda: {screen["name"]: screen["room"] for screen in venue.control.devices().values()}[NAME] == "Bar",
+        )
 
         admin.wait_text(".box-panel", f"Link starts with http://{box.host.address}:9750/")
         admin.find("Renew link")

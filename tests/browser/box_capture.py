@@ -8,7 +8,10 @@ from engineer import choose, write
 from networks import keep
 from venue import SIZES, Venue
 
-DETAIL = "sending {} at 60 frames per second instead of 1920x1080 at 60, because the source's host is too slow; run fewer sources or programs on it"
+DETAIL = (
+    "sending {} at 60 frames per second instead of 1920x1080 at 60, because the source's host is too slow; "
+    "run fewer sources or programs on it"
+)
 # What a form sends if nobody touches it, after each of these boxes was chosen.
 UNTOUCHED = """
     const fields = NODE_TYPES.capture.fields(arguments[0]);
@@ -39,17 +42,23 @@ def try_and_save(admin, action, answer):
 
 
 def check_defaults(admin):
-    for stored, sent in (({}, [{"size": "auto"}, {}, {"size": "auto"}]),
-                         ({"type": "capture"}, [{}, {}, {}]),
-                         ({"type": "capture", "size": "640x360", "frame_rate": 59.94}, [{}, {}, {}]),
-                         ({"type": "capture", "size": "auto", "frame_rate": 50}, [{}, {"size": None}, {}])):
+    for stored, sent in (
+        ({}, [{"size": "auto"}, {}, {"size": "auto"}]),
+        ({"type": "capture"}, [{}, {}, {}]),
+        ({"type": "capture", "size": "640x360", "frame_rate": 59.94}, [{}, {}, {}]),
+        ({"type": "capture", "size": "auto", "frame_rate": 50}, [{}, {"size": None}, {}]),
+    ):
         equal(admin.run(UNTOUCHED, stored), sent, f"the request for {stored} to a current, an old and a current box")
 
 
 def check_the_proposed_sound(admin):
-    for kind, stored, chosen, sent in (("capture", {}, None, ["auto", None, "auto", "auto"]), ("capture", {}, "", [None] * 4),
-                                       ("capture", {}, "mic", ["mic"] * 4), ("computer", {}, None, [None] * 4),
-                                       ("capture", {"type": "capture", "device": "a"}, None, [None] * 4)):
+    for kind, stored, chosen, sent in (
+        ("capture", {}, None, ["auto", None, "auto", "auto"]),
+        ("capture", {}, "", [None] * 4),
+        ("capture", {}, "mic", ["mic"] * 4),
+        ("computer", {}, None, [None] * 4),
+        ("capture", {"type": "capture", "device": "a"}, None, [None] * 4),
+    ):
         equal(admin.run(SOUNDS, kind, stored, chosen), sent, f"the sound of {kind} {stored} after choosing {chosen}")
 
 
@@ -60,7 +69,11 @@ def check_a_reduced_picture(venue, admin, box, card):
         (box.programs / "warning.new").replace(box.programs / "warning")
         admin.wait_text(".device-panel", f"Reduced quality {detail.capitalize()}.")
     keep(admin, "capture-reduced")
-    equal((venue.control.devices()[card]["look"], venue.control.devices()[card]["verdict"]), ("ok", None), "a warning is no problem")
+    equal(
+        (venue.control.devices()[card]["look"], venue.control.devices()[card]["verdict"]),
+        ("ok", None),
+        "a warning is no problem",
+    )
     exits(box.yoke("pair", "bar-left", card, "--wait", "active", "--timeout", "60"), 0, "pair")
     for host in (box, venue.agents["bar-left"]):
         for node in (card, "bar-left"):
@@ -83,7 +96,11 @@ def test_a_new_card_is_automatic_and_a_reduction_is_explained(lab):
         keep(admin, "capture-form")
         try_and_save(admin, "Add", "Done Added Sky")
         card = next(box.etc.glob(f"{box.id}-*.json")).stem
-        equal([driver(box, card).get(member) for member in ("size", "frame_rate", "max_pixels", "audio")], ["auto", 50, None, "auto"], "the new source")
+        equal(
+            [driver(box, card).get(member) for member in ("size", "frame_rate", "max_pixels", "audio")],
+            ["auto", 50, None, "auto"],
+            "the new source",
+        )
         admin.wait_text(".box-panel", "Picture size Automatic Frame rate 50 per second")
         check_a_reduced_picture(venue, admin, box, card)
 
@@ -93,4 +110,8 @@ def test_a_new_card_is_automatic_and_a_reduction_is_explained(lab):
         admin.audit("a card's form on a phone")
         keep(admin, "capture-phone")
         try_and_save(admin, "Save", "Done Saved")
-        equal([driver(box, card).get(member) for member in ("size", "frame_rate", "audio")], ["auto", None, "auto"], "the changed source")
+        equal(
+            [driver(box, card).get(member) for member in ("size", "frame_rate", "audio")],
+            ["auto", None, "auto"],
+            "the changed source",
+        )

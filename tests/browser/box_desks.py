@@ -20,7 +20,9 @@ def adopt_box_with_card(venue):
     box.isolate_devices()
     box.plug_in_card()
     box.boot()
-    venue.control.call("POST", "/boxes", {"code": box.code, "name": "Bar TV", "room": "Bar", "address": box.host.address})
+    venue.control.call(
+        "POST", "/boxes", {"code": box.code, "name": "Bar TV", "room": "Bar", "address": box.host.address}
+    )
     return box
 
 
@@ -66,4 +68,8 @@ def test_an_admin_sets_up_a_desk_without_a_shell(lab):
         choose(admin, "Caps Lock", field("hotkey"))
         admin.audit("a desk's list on a phone")
         admin.does(SUBMIT, answer="Done Saved")
-        equal(driver(box, f"{box.id}-input"), {"type": "input", "computers": [computer], "hotkey": "caps-lock"}, "the desk")
+        equal(
+            driver(box, f"{box.id}-input"),
+            {"type": "input", "computers": [computer], "hotkey": "caps-lock"},
+            "the desk",
+        )

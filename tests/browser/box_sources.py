@@ -116,8 +116,13 @@ def import_a_rack_on_a_phone(venue, admin, rack):
     admin.chord("Control", "a")
     admin.keys("Terrace TV")
     admin.does(SUBMIT, answer="Done Imported 4 appliances")
-    wait_for("the appliances", lambda: {device["name"]: device.get("room") for device in venue.control.devices().values()} ==
-             {"Bar TV": "Bar", "Sky 1": None, "Right": None, "Odd": None, "Terrace TV": "Terrace"})
+    wait_for(
+        "the appliances",
+        lambda: (
+            {device["name"]: device.get("room") for device in venue.control.devices().values()}
+            == {"Bar TV": "Bar", "Sky 1": None, "Right": None, "Odd": None, "Terrace TV": "Terrace"}
+        ),
+    )
 
 
 def import_a_transmitter_with_an_old_reading(venue, admin, box, rack):
@@ -134,7 +139,11 @@ def import_a_transmitter_with_an_old_reading(venue, admin, box, rack):
     admin.keys("8")
     admin.does(SUBMIT, answer="Done Imported 1 appliance")
     nodes = venue.control.call("GET", f"/boxes/{box.id}")["nodes"]
-    equal([(node["mode"], node["channel"]) for node in nodes if node["name"] == "News"], [("flexible", 8)], "the transmitter")
+    equal(
+        [(node["mode"], node["channel"]) for node in nodes if node["name"] == "News"],
+        [("flexible", 8)],
+        "the transmitter",
+    )
 
 
 def make_a_wall_and_change_a_receiver(venue, admin, box):
@@ -151,8 +160,14 @@ def make_a_wall_and_change_a_receiver(venue, admin, box):
     admin.tab("devices/" + receivers[0])
     admin.press("Change")
     admin.wait_text("dialog", "Split its wall before you turn this off")
-    equal(admin.run("return [...document.querySelectorAll('dialog[open] [data-member]')].filter((e) => e.offsetParent).map((e) => e.dataset.member)"),
-          ["mode", "video_wall", "analog_volume", "power"], "a receiver's fields")
+    equal(
+        admin.run(
+            "return [...document.querySelectorAll('dialog[open] [data-member]')]"
+            ".filter((e) => e.offsetParent).map((e) => e.dataset.member)"
+        ),
+        ["mode", "video_wall", "analog_volume", "power"],
+        "a receiver's fields",
+    )
     choose(admin, "LG signage", field("power"))
     admin.keys("Tab", Lg(box.host).address)
     choose(admin, "HDMI 2", "select" + field("power_input"))
@@ -181,7 +196,9 @@ def test_an_admin_manages_a_box_without_a_shell(lab):
     with venue.page("admin") as admin:
         admin.tab("devices")
         equal(admin.text(".add-menu"), None, "the menu of a site without boxes")
-        venue.control.call("POST", "/boxes", {"code": box.code, "name": "Bar TV", "room": "Bar", "address": box.host.address})
+        venue.control.call(
+            "POST", "/boxes", {"code": box.code, "name": "Bar TV", "room": "Bar", "address": box.host.address}
+        )
         add_a_camera_and_correct_its_password(admin, box)
         maintain_the_box(venue, admin, box)
         remove_the_camera(admin, box)

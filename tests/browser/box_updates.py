@@ -13,7 +13,7 @@ SUBMIT = ".form-dialog form > .toolbar > :last-child"
 
 def update_with(admin: Person, lab: Lab, name: str, data: bytes) -> None:
     (lab.dir / name).write_bytes(data)
-    chooser, = admin.run("return byId('update-file')").values()
+    (chooser,) = admin.run("return byId('update-file')").values()
     admin.command("POST", f"/element/{chooser}/value", {"text": str(lab.dir / name)})
     admin.press(SUBMIT)
 
@@ -54,7 +54,9 @@ def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
     venue, builder = Venue(lab, {}, []), Builder(lab)
     attic, bar = (ImageHost(BoxHost(lab, name, encoder=FAKE_ENCODER).boot(), builder) for name in ("attic", "bar"))
     for box in (attic.box, bar.box):
-        venue.control.call("POST", "/boxes", {"code": box.code, "name": box.host.name.title(), "address": box.host.address})
+        venue.control.call(
+            "POST", "/boxes", {"code": box.code, "name": box.host.name.title(), "address": box.host.address}
+        )
     (attic.root / "etc/systemd/system/multi-user.target.wants/yoke-control.service").touch()
     with venue.page("admin") as admin:
         admin.tab("devices")
@@ -87,7 +89,11 @@ def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
 
         admin.activate("Factory reset")
         admin.wait_text("dialog", "This box runs the control server")
-        equal(admin.run("return document.querySelector('dialog[open] form').checkValidity()"), False, "the form's validity without consent")
+        equal(
+            admin.run("return document.querySelector('dialog[open] form').checkValidity()"),
+            False,
+            "the form's validity without consent",
+        )
         admin.press("Erase the whole site")
         admin.does(SUBMIT, answer="Resetting Attic")
         true((attic.root / "boot/efi/reset").exists(), "no reset was requested")

@@ -17,11 +17,17 @@ ENDS = """return [...document.querySelectorAll(".keeps-end > :last-child")].filt
 def tell_names_apart(anna):
     for size in SIZES:
         anna.resize(size)
-        anna.wait(f"the ends of the names at {size}", lambda: anna.run(ENDS) == ["Event 1", "Event 2", "TV 1", "TV 2", "Tuesday", "Wednesday"])
+        anna.wait(
+            f"the ends of the names at {size}",
+            lambda: anna.run(ENDS) == ["Event 1", "Event 2", "TV 1", "TV 2", "Tuesday", "Wednesday"],
+        )
 
 
 def tap_twice(anna):
-    anna.run("const real = fetch; window.posts = 0; fetch = (url, options) => { posts += /(run|switch)$/.test(url); return real(url, options); }")
+    anna.run(
+        "const real = fetch; window.posts = 0; fetch = (url, options) => { posts += /(run|switch)$/.test(url); "
+        "return real(url, options); }"
+    )
     for first, what, answer in (((), "Open", "Open: done"), ((TV_1,), "Off", "Power off")):
         for tile in first:
             anna.tap(tile)
@@ -50,13 +56,27 @@ def delay_one_room(venue, anna):
 
 def name_the_day(anna):
     """On a phone, with a run whose day began or begins in so many hours. The date and time are among the widest."""
-    for hours, status, wanted in ((-1, "on-time", "runs at 04:00"), (1, "on-time", "tomorrow at 04:00"), (48, "on-time", "30 May at 04:00"),
-                                  (-1, "skipped", "skipped at 04:00"), (1, "skipped", "skipped tomorrow"), (48, "skipped", "skipped 30 May")):
-        equal(anna.run("""const from = serverNow() + arguments[0] * 3600, times = {time: from + 4 * 3600, time_local: "2030-05-30 04:00", today_from: from};
+    for hours, status, wanted in (
+        (-1, "on-time", "runs at 04:00"),
+        (1, "on-time", "tomorrow at 04:00"),
+        (48, "on-time", "30 May at 04:00"),
+        (-1, "skipped", "skipped at 04:00"),
+        (1, "skipped", "skipped tomorrow"),
+        (48, "skipped", "skipped 30 May"),
+    ):
+        equal(
+            anna.run(
+                """const from = serverNow() + arguments[0] * 3600, times = {time: from + 4 * 3600, time_local: "2030-05-30 04:00", today_from: from};
                           model.upcoming = {...model.upcoming, runs: [{...model.upcoming.runs[0], ...times, status: arguments[1]}]};
                           renderFrame();
                           const [name, when] = document.querySelector("#next-run .run-title").children;
-                          return [when.textContent, name.scrollWidth - name.clientWidth]""", hours, status), [wanted, 0], "the next run, and what its name loses")
+                          return [when.textContent, name.scrollWidth - name.clientWidth]""",
+                hours,
+                status,
+            ),
+            [wanted, 0],
+            "the next run, and what its name loses",
+        )
 
 
 def test_staff_are_not_misled(lab):

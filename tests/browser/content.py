@@ -44,7 +44,12 @@ def choose_files(person: Person, *paths: pathlib.Path) -> None:
 def drop_files(person: Person, *paths: pathlib.Path) -> None:
     place = person.find(".file-drop")
     for kind in ("dragEnter", "dragOver", "drop"):
-        person.devtools("Input.dispatchDragEvent", type=kind, data={"items": [], "files": list(map(str, paths)), "dragOperationsMask": 1}, **place)
+        person.devtools(
+            "Input.dispatchDragEvent",
+            type=kind,
+            data={"items": [], "files": list(map(str, paths)), "dragOperationsMask": 1},
+            **place,
+        )
 
 
 def take_shot(person: Person, name: str) -> None:
@@ -59,9 +64,13 @@ class Menu:
     def __init__(self, lab: Lab, **configuration: object) -> None:
         self.venue, self.box = Venue(lab, {}, [], **configuration), BoxHost(lab, encoder=FAKE_ENCODER).boot()
         self.call = self.venue.control.call
-        self.call("POST", "/boxes", {"code": self.box.code, "name": "TV 1", "room": "Bar", "address": self.box.host.address})
-        self.id, self.other = (self.call("POST", f"/boxes/{self.box.id}/nodes", {"type": "files", "name": name})["node"]
-                               for name in ("Menu", "Adverts"))
+        self.call(
+            "POST", "/boxes", {"code": self.box.code, "name": "TV 1", "room": "Bar", "address": self.box.host.address}
+        )
+        self.id, self.other = (
+            self.call("POST", f"/boxes/{self.box.id}/nodes", {"type": "files", "name": name})["node"]
+            for name in ("Menu", "Adverts")
+        )
         self.venue.control.wait_heard(self.id, self.other)
         self.path = f"/sources/{self.id}/files"
 
@@ -82,7 +91,9 @@ def upload_and_resume(menu: Menu, admin: Person) -> None:
     admin.wait_text("#tab-content", "No files yet")
     admin.run(LOSSY_NETWORK, "request")
     video = menu.file("tour.mp4", VIDEO)
-    drop_files(admin, video, menu.file("lunch.png", IMAGE), menu.file(MARKUP, IMAGE), menu.file("drinks.pdf", b"%PDF-1.7"))
+    drop_files(
+        admin, video, menu.file("lunch.png", IMAGE), menu.file(MARKUP, IMAGE), menu.file("drinks.pdf", b"%PDF-1.7")
+    )
     admin.wait_text(".upload", "drinks.pdf Not added. The PDF is incomplete or damaged")
     admin.wait_text(".upload", "tour.mp4 74 % Paused")
     admin.wait("thumbnails", lambda: len(admin.texts(".file-picture img")) == 2)
@@ -102,7 +113,9 @@ def upload_and_resume(menu: Menu, admin: Person) -> None:
     admin.run("loses = null")
     admin.wait_answer("Added tour.mp4 to Menu")
     equal(set(admin.run("return offsets")), {512 << 10}, "where the upload resumed")
-    true(any(path.read_bytes() == VIDEO for path in (menu.box.media / menu.id).iterdir()), "the box has the video intact")
+    true(
+        any(path.read_bytes() == VIDEO for path in (menu.box.media / menu.id).iterdir()), "the box has the video intact"
+    )
 
 
 def edit_and_cancel(menu: Menu, admin: Person) -> None:
@@ -160,8 +173,14 @@ def manage_on_a_phone(menu: Menu, chef: Person) -> None:
     true("Menu" not in chef.text("#sources"), "another room's source is not offered for switching")
     chef.tab(f"content/{menu.other}")
     chef.wait_text(".notice", "That source is not available")
-    equal(chef.run("return [...document.querySelectorAll('#pages a, #tools-content .segments button')].map((e) => e.textContent)"),
-          ["Menu", "Screens", "Content"], "what the account is offered")
+    equal(
+        chef.run(
+            "return [...document.querySelectorAll('#pages a, #tools-content .segments button')]"
+            ".map((e) => e.textContent)"
+        ),
+        ["Menu", "Screens", "Content"],
+        "what the account is offered",
+    )
     chef.tab("content")
     drag("lunch.png", MARKUP)
     menu.call("PUT", menu.path, {"revision": menu.call("GET", menu.path)["revision"], "order": menu.stored("id")[::-1]})

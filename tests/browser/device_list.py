@@ -67,12 +67,16 @@ def check_outage(admin, prefix, cause):
         rows = [" ".join(row.split()) for row in admin.texts(".outages li")]
         days = "Today" if datetime.datetime.now(datetime.UTC).date() == STARTED else f"(Today|{STARTED:%a})"
         return any(re.match(rf"{prefix} {days} \d\d:\d\d {cause}", row) for row in rows)
+
     admin.wait(f"{prefix}, the day and {cause!r} in one row", has_row)
 
 
 def check_cause(admin):
     open_device(admin, "bar-tv-1")
-    admin.wait_text(".notice[data-tone=amber]", "Racing offline: showing News Racing: Agent stopped; last seen HH:MM. Check its power and network cable")
+    admin.wait_text(
+        ".notice[data-tone=amber]",
+        "Racing offline: showing News Racing: Agent stopped; last seen HH:MM. Check its power and network cable",
+    )
     check_outage(admin, "Degraded", "Racing offline")
     admin.wait_text(".outages li", "so far")
     equal(admin.texts(".outages .unseen"), ["Degraded"], "the outage of a screen on its fallback")
@@ -123,7 +127,9 @@ def test_the_list_keeps_still_and_a_panel_explains_a_fault(lab):
         admin.open(venue.control.link("Ola", "operator", ["Bar"]))
         admin.wait_status("live")
         open_device(admin, "bar-tv-1")
-        equal(admin.run(FIELDS), ["Automatic power", "Volume", "Mute", "Captions", "Note", "ID"], "an operator's settings")
+        equal(
+            admin.run(FIELDS), ["Automatic power", "Volume", "Mute", "Captions", "Note", "ID"], "an operator's settings"
+        )
         equal(admin.texts(f"{PANEL} footer > .button:not([hidden])"), ["Identify"], "an operator's actions")
         true("terrace-sun" not in listed(admin), "another room's screen is not listed")
         venue.put("accounts", "Ola", role="staff")
@@ -149,8 +155,11 @@ def check_fields(venue, admin):
 def test_a_panel_numbers_links_replaces_and_removes(lab):
     venue = Venue(lab, {"Bar": ["TV 1", "TV 2"], "Terrace": ["Left"]}, ["Satellite", "News"])
     heard = case.observe(lab)
-    venue.control.wait_heard(venue.add("keys", "producer", "Keyboard", "usb"), venue.add("port", "consumer", "Port", "usb"),
-                             venue.add("spare", "consumer", "spare"))
+    venue.control.wait_heard(
+        venue.add("keys", "producer", "Keyboard", "usb"),
+        venue.add("port", "consumer", "Port", "usb"),
+        venue.add("spare", "consumer", "spare"),
+    )
     venue.control.switch(["bar-tv-1"], "satellite")
     with venue.page("admin", "admin") as admin:
         open_device(admin, "bar-tv-2")
@@ -173,5 +182,10 @@ def test_a_panel_numbers_links_replaces_and_removes(lab):
             true(device not in venue.control.devices(), f"{device} is removed")
         venue.control.switch(["bar-tv-1"], "news")
         admin.wait_text(".device-card .segments", "With problems 0")
-        admin.wait("that names are asked for", lambda: press(admin, "More actions", "Identify all screens") or
-                   heard.select("evt", where=lambda body: body["event"] == "identify"))
+        admin.wait(
+            "that names are asked for",
+            lambda: (
+                press(admin, "More actions", "Identify all screens")
+                or heard.select("evt", where=lambda body: body["event"] == "identify")
+            ),
+        )

@@ -25,13 +25,23 @@ document.addEventListener("click", () => { taps.at(-1).activated = taps.at(-1).b
 BOXES = """return [...document.querySelectorAll(arguments[0])].filter((e) => e.checkVisibility()).map((e) => e.getBoundingClientRect())
   .map((box) => [box.left, box.top, Math.min(box.right, innerWidth), Math.min(box.bottom, innerHeight)])
   .filter(([left, top, right, bottom]) => right - left > 8 && bottom - top > 8)"""
-RESET = "document.querySelector('dialog')?.close(); closePopups(); clearSelection(); confirmSalvo(null); taps.length = 0"
+RESET = (
+    "document.querySelector('dialog')?.close(); closePopups(); clearSelection(); confirmSalvo(null); taps.length = 0"
+)
 # What is pressed first, and where the two taps land. A popup or a dialog can lie over presets and power buttons.
 SCENES = [
-    ((), "#rooms"), ((), ".action-area"), ((), "#salvo-buttons button"), ((), "#head"), ((), "body"),
-    (("[data-screen=bar-tv-1]",), "#sources button"), (("[data-screen=bar-tv-1]",), "#actions"),
-    (("[data-screen=bar-tv-1]", "More actions"), "#actions .power"), (("#person summary",), "#salvo-buttons button"),
-    (("#problems summary",), "#salvo-buttons button"), (("#next-run .run-words",), "dialog .toolbar button"), (("[data-source=tennis]",), ".action-area"),
+    ((), "#rooms"),
+    ((), ".action-area"),
+    ((), "#salvo-buttons button"),
+    ((), "#head"),
+    ((), "body"),
+    (("[data-screen=bar-tv-1]",), "#sources button"),
+    (("[data-screen=bar-tv-1]",), "#actions"),
+    (("[data-screen=bar-tv-1]", "More actions"), "#actions .power"),
+    (("#person summary",), "#salvo-buttons button"),
+    (("#problems summary",), "#salvo-buttons button"),
+    (("#next-run .run-words",), "dialog .toolbar button"),
+    (("[data-source=tennis]",), ".action-area"),
 ]
 
 
@@ -49,8 +59,14 @@ def tap_twice(person, chance, first, area):
     person.settle()
     left, top, right, bottom = chance.choice(person.run(BOXES, area))
     place = {"x": chance.uniform(left + 3, right - 3), "y": chance.uniform(top + 3, bottom - 3)}
-    person.wait("the end of the guard", lambda: person.run(
-        "const {x, y} = arguments[0]; taps.length = 0; return pressGuardDelay(document.elementFromPoint(x, y), x, y) === 0", place))
+    person.wait(
+        "the end of the guard",
+        lambda: person.run(
+            "const {x, y} = arguments[0]; taps.length = 0; "
+            "return pressGuardDelay(document.elementFromPoint(x, y), x, y) === 0",
+            place,
+        ),
+    )
     start, gap_ms = time.time(), chance.randint(40, 250)
     tap_at(person, place, start)
     person.run("return new Promise((done) => setTimeout(done, arguments[0]))", gap_ms)
@@ -66,7 +82,9 @@ def test_a_second_tap_activates_nothing_that_the_first_has_revealed(lab):
     schedule_close(venue, 14)
     venue.control.switch(["*"], "football")
     venue.crowd.fail("terrace-tv-6", "active", "packets are lost", ["packet-loss"])
-    venue.call_as("Marc", "PUT", "/locks", {"screens": ["terrace-tv-6"]})  # a TV that a tap turns off is no longer a problem
+    venue.call_as(
+        "Marc", "PUT", "/locks", {"screens": ["terrace-tv-6"]}
+    )  # a TV that a tap turns off is no longer a problem
     chance = random.Random(SEED)
     with venue.page("Anna", "staff") as anna:
         anna.run(WATCH)
@@ -76,5 +94,8 @@ def test_a_second_tap_activates_nothing_that_the_first_has_revealed(lab):
             for first, area in chance.sample(SCENES, len(SCENES)):
                 place, one, two = tap_twice(anna, chance, first, area)
                 activations += one["activated"] is not None
-                true(two["activated"] in (None, one["there"]), f"the second tap activated {two['activated']}: seed {SEED}, {size}, after {first}, at {place}")
+                true(
+                    two["activated"] in (None, one["there"]),
+                    f"the second tap activated {two['activated']}: seed {SEED}, {size}, after {first}, at {place}",
+                )
         true(activations > 0, "a first tap has activated a preset or a power button")

@@ -6,11 +6,18 @@ from case import equal, true
 from venue import SIZES
 
 # The page names them, so that a new tab or part is audited too.
-ADDRESSES = """return allowedTabs().flatMap(({id}) => id === "setup" ? setupParts.map((part) => "setup/" + part.id) : id)"""
+ADDRESSES = (
+    """return allowedTabs().flatMap(({id}) => id === "setup" ? setupParts.map((part) => "setup/" + part.id) : id)"""
+)
 PANEL = "devices/terrace-tv-5"
 # What a tab shows once it has loaded its own data.
-LOADED = {"schedules": ".week-day", "log": "#tab-log tbody tr", "monitoring": ".monitor-node", PANEL: ".device-panel .notice",
-          "setup/accounts": "#setup-accounts tbody tr"}
+LOADED = {
+    "schedules": ".week-day",
+    "log": "#tab-log tbody tr",
+    "monitoring": ".monitor-node",
+    PANEL: ".device-panel .notice",
+    "setup/accounts": "#setup-accounts tbody tr",
+}
 FOCUSED = """const e = document.activeElement;
 return e.matches("a, button, summary, input") && [e.getAttribute("aria-label"), ...[e, e.labels?.[0]].flatMap((one) => one?.innerText.split("\\n") ?? [])].map((text) => text?.trim()).includes(arguments[0])"""
 
@@ -42,7 +49,10 @@ def views(admin, go):
     admin.press("I have saved it")
     admin.wait("no dialog", lambda: admin.text("dialog") is None)
     addresses = admin.run(ADDRESSES)
-    true({"screens", "schedules", "monitoring", "setup/site", "setup/backup"} <= set(addresses), f"an admin's tabs: {addresses}")
+    true(
+        {"screens", "schedules", "monitoring", "setup/site", "setup/backup"} <= set(addresses),
+        f"an admin's tabs: {addresses}",
+    )
     for address in (*addresses, PANEL):
         go(address)
         admin.wait_text("#problems summary", "2 problems")
@@ -67,7 +77,8 @@ def test_each_passes_the_audits_in_three_sizes_light_and_dark(lab):
 
 
 def work_without_a_pointer(venue, admin):
-    """In a narrow window, where the menu has the tabs and a panel covers its list. Screens and Grid have tests of their own."""
+    """In a narrow window, where the menu has the tabs and a panel covers its list. Screens and Grid have tests
+    of their own."""
     use(admin, "Name", "End", "b", "Enter")
     admin.wait_answer("Renamed terrace-tv-5 to TV 5b")
     admin.keys("Escape")

@@ -19,7 +19,9 @@ def expect_am_pm(admin: Person, place: str) -> None:
     for size in ((1280, 800), SIZES[2]):
         admin.resize(size)
         take_shot(admin, f"am-pm-{place.split()[0].lower()}-{size[0]}")
-        equal(re.findall(r".*\d:\d\d(?!(?::\d\d)?\s[AP]M|:).*", admin.text("body")), [], f"24-hour times in the {place}")
+        equal(
+            re.findall(r".*\d:\d\d(?!(?::\d\d)?\s[AP]M|:).*", admin.text("body")), [], f"24-hour times in the {place}"
+        )
         admin.audit(f"the {place} at {size}", axe=size == SIZES[2])
     admin.resize((1280, 800))
 

@@ -10,7 +10,11 @@ WARNING = "dialog .form-warning"
 
 def test_an_edit_names_what_it_will_break(lab):
     venue = Venue(lab, ROOMS, SOURCES, real=False)
-    venue.put("salvos", "Open", lines=[{"screen": "room:Bar", "source": "news"}, {"screen": "room:Terrace", "source": "satellite"}])
+    venue.put(
+        "salvos",
+        "Open",
+        lines=[{"screen": "room:Bar", "source": "news"}, {"screen": "room:Terrace", "source": "satellite"}],
+    )
     venue.put("schedules", "Morning", salvo="Open", days=["mon"], times=["10:00"])
     venue.crowd.stop("news")
     wait_device(venue, "news", replaceable=True)
@@ -31,7 +35,9 @@ def test_an_edit_names_what_it_will_break(lab):
 
         open_device(admin, "news")
         press(admin, f"{PANEL} .more-menu summary", "Remove")
-        admin.wait_text(WARNING, "Morning (for 2 of 4 screens). These presets will stop working: Open (for 2 of 4 screens).")
+        admin.wait_text(
+            WARNING, "Morning (for 2 of 4 screens). These presets will stop working: Open (for 2 of 4 screens)."
+        )
         venue.put("salvos", "<b>Late", lines=[{"screen": "terrace-left", "source": "news"}])
         admin.press(".form-dialog .danger")
         admin.wait_text(WARNING, "<b>Late (completely)")

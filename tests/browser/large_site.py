@@ -31,7 +31,9 @@ def test_a_tile_is_drawn_when_it_comes_into_view_or_gets_the_focus(lab):
         venue.control.switch(["bar-tv-90"], "tennis")
         venue.put("screens", "bar-tv-90", name="TV 99")
         anna.wait("only the name, out of view", lambda: anna.text(LAST) == "TV 99")
-        text, pressed = anna.run("const e = document.querySelector(arguments[0]); e.focus(); return [e.textContent, e.ariaPressed]", LAST)
+        text, pressed = anna.run(
+            "const e = document.querySelector(arguments[0]); e.focus(); return [e.textContent, e.ariaPressed]", LAST
+        )
         true("Tennis" in text and pressed == "true", f"what a screen reader gets with the focus: {text}, {pressed}")
         for size in SIZES:
             anna.resize(size)
@@ -44,7 +46,13 @@ def test_a_tile_is_drawn_when_it_comes_into_view_or_gets_the_focus(lab):
 
 def test_only_tiles_that_have_moved_ignore_presses(lab):
     with large_bar(lab).page() as anna:
-        for wait_ms, name, wanted in ((100, "TV 2a", []), (100, "TV 3a", ["bar-tv-2", "bar-tv-3"]), (0, "TV 2", ["bar-tv-2", "bar-tv-3"])):
+        for wait_ms, name, wanted in (
+            (100, "TV 2a", []),
+            (100, "TV 3a", ["bar-tv-2", "bar-tv-3"]),
+            (0, "TV 2", ["bar-tv-2", "bar-tv-3"]),
+        ):
             for number in (1, 2, 3):
                 anna.find(f"[data-screen=bar-tv-{number}]")
-            equal(anna.run(GUARDED_AFTER, {"name": name}, wait_ms), wanted, f"guarded {wait_ms} ms after the name {name}")
+            equal(
+                anna.run(GUARDED_AFTER, {"name": name}, wait_ms), wanted, f"guarded {wait_ms} ms after the name {name}"
+            )

@@ -15,9 +15,31 @@ URL = f"udp://@{GROUP}"
 
 
 def switch_on(device):
-    return device.spawn("encoder", ["ffmpeg", "-nostdin", "-loglevel", "error", "-re", "-f", "lavfi", "-i", "color=blue:s=320x180:r=10",
-                                    "-c:v", "libx264", "-tune", "zerolatency", "-g", "5", "-progress", "pipe:2", "-f", "mpegts",
-                                    f"udp://{GROUP}?localaddr={device.address}&pkt_size=1316"])
+    return device.spawn(
+        "encoder",
+        [
+            "ffmpeg",
+            "-nostdin",
+            "-loglevel",
+            "error",
+            "-re",
+            "-f",
+            "lavfi",
+            "-i",
+            "color=blue:s=320x180:r=10",
+            "-c:v",
+            "libx264",
+            "-tune",
+            "zerolatency",
+            "-g",
+            "5",
+            "-progress",
+            "pipe:2",
+            "-f",
+            "mpegts",
+            f"udp://{GROUP}?localaddr={device.address}&pkt_size=1316",
+        ],
+    )
 
 
 def add_the_encoder(admin, device):
@@ -26,7 +48,10 @@ def add_the_encoder(admin, device):
     admin.keys("Sky", "Tab", "Tab", "udp://10.0.5.30:5004", "Enter")
     admin.wait_text(PROBLEM, "is not a multicast address")
     wait_focus(admin, "url")
-    admin.wait("no offer to encrypt", lambda: admin.run(f"return document.querySelector({field('encrypt')!r}).offsetParent === null"))
+    admin.wait(
+        "no offer to encrypt",
+        lambda: admin.run(f"return document.querySelector({field('encrypt')!r}).offsetParent === null"),
+    )
     keep(admin, "multicast-refused")
     admin.chord("Control", "a")
     admin.keys(URL, "Enter")
@@ -78,4 +103,7 @@ def test_a_dead_encoder_is_one_problem_that_names_the_source(lab):
         keep(admin, "multicast-dead")
 
         switch_on(device)
-        admin.wait("no problem", lambda: admin.run("return [...sourceList(), ...screenList()].every((device) => !device.verdict)"))
+        admin.wait(
+            "no problem",
+            lambda: admin.run("return [...sourceList(), ...screenList()].every((device) => !device.verdict)"),
+        )

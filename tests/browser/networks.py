@@ -26,7 +26,11 @@ def far_network(venue, port, subnet, screens, source):
 
 def wait_offered(person, *others):
     wanted = sorted(["Hall 1", "Hall 2", *others])
-    wait_for("the screens that are offered the hall's source", lambda: sorted(person.run(OFFERED)) == wanted, explain=lambda: person.run(OFFERED))
+    wait_for(
+        "the screens that are offered the hall's source",
+        lambda: sorted(person.run(OFFERED)) == wanted,
+        explain=lambda: person.run(OFFERED),
+    )
 
 
 def keep(person, name):

@@ -47,13 +47,19 @@ def test_a_dead_host_with_twelve_receivers_is_one_problem(lab: Lab) -> None:
     source = case.encoder(lab, "sat", media={"of": "sat"}, name="Satellite")
     monitor = Monitor(lab)
     rack, address = add_rack(lab, venue)
-    source.wait_status("hears the receivers", lambda status: {node["id"] for node in status["nodes"]} >= set(BAR + PATIO))
+    source.wait_status(
+        "hears the receivers", lambda status: {node["id"] for node in status["nodes"]} >= set(BAR + PATIO)
+    )
     with page(monitor) as seen:
         seen.wait("the receivers", lambda: all(seen.text(card(screen)) for screen in BAR + PATIO))
         with venue.page() as anna:
             rack.silence()
             wait_one_problem(anna, 12)
-            anna.wait_text("#problems .card", "Host of Bar TV 1 (12 screens) Offline since HH:MM. Check the host's power and network cable. Affected: ")
+            anna.wait_text(
+                "#problems .card",
+                "Host of Bar TV 1 (12 screens) Offline since HH:MM. "
+                "Check the host's power and network cable. Affected: ",
+            )
             keep(anna, "dead-host")
             anna.audit(axe=False)
             anna.keys("Escape")
@@ -65,10 +71,17 @@ def test_a_dead_host_with_twelve_receivers_is_one_problem(lab: Lab) -> None:
         expect_one_row(seen, f"Host {address} Offline: ")
         keep(seen, "dead-host-monitor")
 
-    wait_for("one problem in yoke list", lambda: f"the host {address}: Offline; affects 12 screens" in source.yoke("list").out,
-             explain=lambda: source.yoke("list").out)
+    wait_for(
+        "one problem in yoke list",
+        lambda: f"the host {address}: Offline; affects 12 screens" in source.yoke("list").out,
+        explain=lambda: source.yoke("list").out,
+    )
     alerts = wait_for("an alert", lambda: venue.control.call("GET", "/alerts")["alerts"])
-    equal([(alert["code"], alert["host"], len(alert["nodes"])) for alert in alerts], [("host-down", address, 12)], "the alerts")
+    equal(
+        [(alert["code"], alert["host"], len(alert["nodes"])) for alert in alerts],
+        [("host-down", address, 12)],
+        "the alerts",
+    )
 
 
 def test_a_dead_switcher_is_one_problem(lab: Lab) -> None:
@@ -84,7 +97,10 @@ def test_a_dead_switcher_is_one_problem(lab: Lab) -> None:
     with venue.page() as anna:
         matrix.is_on = False
         wait_one_problem(anna, 6)
-        anna.wait_text("#problems .card", "Switcher bar (6 screens) Switcher offline since HH:MM. Check the switcher's power and cables")
+        anna.wait_text(
+            "#problems .card",
+            "Switcher bar (6 screens) Switcher offline since HH:MM. Check the switcher's power and cables",
+        )
         anna.wait_text("[data-screen=tv-1]", "No picture Switcher offline")
         keep(anna, "dead-switcher")
         anna.keys("Escape")

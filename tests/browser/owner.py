@@ -122,8 +122,13 @@ def set_up(owner: Owner, premises: Premises) -> tuple[str, str]:
     scheduled = owner.site_time(12 * 3600)
     with dialog(owner, "Add schedule"):
         fill(owner, "Time", scheduled)
-    owner.wait("copies of the last change on both boxes", lambda: owner.run(
-        "return fetch('api/v1/state').then((reply) => reply.json()).then(({boxes: {recovery}}) => recovery.is_current && recovery.holders === 2)"))
+    owner.wait(
+        "copies of the last change on both boxes",
+        lambda: owner.run(
+            "return fetch('api/v1/state').then((reply) => reply.json()).then(({boxes: "
+            "{recovery}}) => recovery.is_current && recovery.holders === 2)"
+        ),
+    )
     return recovery_code, scheduled
 
 

@@ -46,7 +46,9 @@ class Office(Venue):
     """All screens show News at first."""
 
     def __init__(self, lab: Lab) -> None:
-        super().__init__(lab, {"Board": ["Left", "Right"], "Lobby": ["TV"]}, ["News", "Sport"], real=False, name="Head office")
+        super().__init__(
+            lab, {"Board": ["Left", "Right"], "Lobby": ["TV"]}, ["News", "Sport"], real=False, name="Head office"
+        )
         self.control.switch(["*"], "news")
 
     def add_laptop(self, source: str) -> None:
@@ -60,7 +62,12 @@ class Office(Venue):
     def wait_board(self, presenter: str | None, left: str, right: str) -> None:
         def state() -> tuple[str | None, str, str]:
             devices = self.control.devices()
-            return devices["laptop"]["laptop"]["presenter"], devices["board-left"]["shows"], devices["board-right"]["shows"]
+            return (
+                devices["laptop"]["laptop"]["presenter"],
+                devices["board-left"]["shows"],
+                devices["board-right"]["shows"],
+            )
+
         wait_for(f"{presenter} presenting, with {left} and {right}", lambda: state() == (presenter, left, right))
 
 
@@ -92,7 +99,11 @@ def check_an_upgrade_keeps_the_notice(person: Person) -> None:
         connect()""")
     person.wait("a deferred reload", lambda: person.run("return held.length") > 0)
     person.wait_status("live")
-    equal(person.run("held.splice(0).forEach((look) => look()); return held.length > 0"), True, "the reload is deferred again")
+    equal(
+        person.run("held.splice(0).forEach((look) => look()); return held.length > 0"),
+        True,
+        "the reload is deferred again",
+    )
 
 
 def test_the_presenter_knows_the_screens_before_and_while_presenting(lab: Lab) -> None:
@@ -131,7 +142,10 @@ def test_the_presenter_knows_the_screens_before_and_while_presenting(lab: Lab) -
 
         present(anna, "room:Board")
         anna.wait_text("#presenting", "Presenting on All of Board No sound.")
-        anna.run("Object.defineProperty(document, 'hidden', {value: true}); document.dispatchEvent(new Event('visibilitychange'))")
+        anna.run(
+            "Object.defineProperty(document, 'hidden', {value: true}); "
+            "document.dispatchEvent(new Event('visibilitychange'))"
+        )
         office.crowd.update("board-right", display="off")
         office.control.switch(["lobby-tv"], "laptop")
         anna.wait_text("#presenting", "Not showing: Board Right (Off).")
@@ -140,13 +154,19 @@ def test_the_presenter_knows_the_screens_before_and_while_presenting(lab: Lab) -
         look(anna, "running")
         anna.does("Stop", answer="Switched back")
         office.wait_board(None, "news", "laptop")
-        equal(anna.run("return [document.title, shared.active]"), ["Screens - Board", False], "the title and the capture")
+        equal(
+            anna.run("return [document.title, shared.active]"), ["Screens - Board", False], "the title and the capture"
+        )
 
         office.control.switch(["lobby-tv"], "news")
         present(anna, "board-left")
         office.crowd.stop("board-left")
         anna.wait_text("#presenting", "Presenting, but no screen shows it")
-        equal(anna.run(SLIDE_TIMES), [100, 175, *range(200, 1001, 100), 1200, 1400, 1475, 1500], "the times of two slides' frames")
+        equal(
+            anna.run(SLIDE_TIMES),
+            [100, 175, *range(200, 1001, 100), 1200, 1400, 1475, 1500],
+            "the times of two slides' frames",
+        )
 
 
 def test_every_ending_switches_back(lab: Lab) -> None:
@@ -168,7 +188,11 @@ def test_every_ending_switches_back(lab: Lab) -> None:
         anna.wait_answer("Done")
         anna.open("about:blank")
         office.wait_board(None, "news", "sport")
-        ends = [row["presentation"].get("reason") for row in office.control.call("GET", "/log")["rows"] if "presentation" in row]
+        ends = [
+            row["presentation"].get("reason")
+            for row in office.control.call("GET", "/log")["rows"]
+            if "presentation" in row
+        ]
         equal(ends[0], "stopped", "how a closed page ends its presentation")
 
         anna.open(anna.home)
@@ -208,7 +232,11 @@ def test_a_phone_only_stops_a_presentation_and_a_laptop_takes_over(lab: Lab) -> 
 
         anna.press("#presenting button")
         present(anna, "board-left")
-        equal(anna.run("return dispatchEvent(new Event('beforeunload', {cancelable: true}))"), False, "a reload without a question")
+        equal(
+            anna.run("return dispatchEvent(new Event('beforeunload', {cancelable: true}))"),
+            False,
+            "a reload without a question",
+        )
         ben.resize(DESKTOP)
         ben.run(PICKER, False)
         ben.keys("Escape")

@@ -55,13 +55,22 @@ def test_a_preset_is_edited_previewed_run_and_updated(lab):
 
         press(anna, "Confirm before running", "Preview")
         anna.wait_text(".notice", "Preview: nothing was switched 1 locked, 1 offline, 2 would change, 1 unchanged.")
-        anna.wait_text(".listing", "Bar TV 1 Satellite Locked by root until HH:MM, will not switch Terrace Right News Offline, will switch "
-                       "when it reconnects Bar TV 10; Terrace Left News Will switch Bar TV 2 Satellite No change")
+        anna.wait_text(
+            ".listing",
+            "Bar TV 1 Satellite Locked by root until HH:MM, will not switch Terrace Right News Offline, will switch "
+            "when it reconnects Bar TV 10; Terrace Left News Will switch Bar TV 2 Satellite No change",
+        )
         equal(len(switches(venue)), 1, "requests before Run")
         anna.wait("the confirmation", lambda: anna.run("return openPreset().ask"))
         # Both presses in one script: a stalled machine would let the question end between them.
-        equal(anna.run("const run = document.querySelector('.salvo-run'); run.click(); renderFrame();"
-                       "const question = run.innerText; run.click(); return question"), "Confirm", "after one press")
+        equal(
+            anna.run(
+                "const run = document.querySelector('.salvo-run'); run.click(); renderFrame();"
+                "const question = run.innerText; run.click(); return question"
+            ),
+            "Confirm",
+            "after one press",
+        )
         anna.wait_text(".notice", "3 of 5 switched")
         anna.wait_text(".listing", "Bar TV 10; Terrace Left News Switched Bar TV 2 Satellite No change")
         wait_shows(venue, "news", "bar-tv-10", "terrace-left")
@@ -69,7 +78,11 @@ def test_a_preset_is_edited_previewed_run_and_updated(lab):
 
         anna.press("Back to preset")
         # A screen that was forgotten does not stand in the way of the next edit.
-        venue.put("salvos", "Match", lines=[{"screen": key, "source": value} for key, value in {**lines(), "terrace-right": None}.items()])
+        venue.put(
+            "salvos",
+            "Match",
+            lines=[{"screen": key, "source": value} for key, value in {**lines(), "terrace-right": None}.items()],
+        )
         venue.put("screens", "terrace-right", number=None)
         anna.wait_text(".listing", "Screen not found")
         anna.press(row_button(anna, "All of Terrace", "Remove"))
@@ -98,9 +111,15 @@ def test_a_room_runs_its_part_of_a_preset_that_was_saved_with_a_wall(lab):
         admin.keys("Open")
         admin.does("Save", answer="Created preset Open")
         admin.wait_text(".preset-title", "Open Active 4 screens; 1 other is not affected")
-        equal([line.get("tile") for line in venue.control.call("GET", "/salvos/Open")["lines"]], [[1, 2, 1, 1], [1, 2, 1, 2], None, None], "the tiles")
-        admin.wait("the wall, an unaffected screen and the terrace in the map", lambda: admin.run(
-            MAP_COLOURS, [[1 / 3, 1 / 3], [5 / 6, 1 / 3], [1 / 6, 2 / 3]]) == ["#f00", None, "#00f"])
+        equal(
+            [line.get("tile") for line in venue.control.call("GET", "/salvos/Open")["lines"]],
+            [[1, 2, 1, 1], [1, 2, 1, 2], None, None],
+            "the tiles",
+        )
+        admin.wait(
+            "the wall, an unaffected screen and the terrace in the map",
+            lambda: admin.run(MAP_COLOURS, [[1 / 3, 1 / 3], [5 / 6, 1 / 3], [1 / 6, 2 / 3]]) == ["#f00", None, "#00f"],
+        )
         admin.does("Rooms can run their part", answer="Each room can now run its part")
         venue.put("schedules", "Opening", salvo="Open", days=["sat"], times=["10:30"])
         admin.wait_text(".preset-schedule", "10:30")
@@ -108,7 +127,14 @@ def test_a_room_runs_its_part_of_a_preset_that_was_saved_with_a_wall(lab):
         venue.control.switch(["*"], None)
         admin.wait("no active preset", lambda: "Active" not in admin.text("#tab-salvos"))
 
-    venue.put("salvos", "Open", lines=[{"screen": "room:Bar", "source": "satellite"}, {"screen": "room:Terrace", "source": "news", "set": {"volume": 20}}])
+    venue.put(
+        "salvos",
+        "Open",
+        lines=[
+            {"screen": "room:Bar", "source": "satellite"},
+            {"screen": "room:Terrace", "source": "news", "set": {"volume": 20}},
+        ],
+    )
     with venue.page("Olga", rooms=["Terrace"], size=SIZES[2]) as olga:
         olga.tab("salvos")
         olga.tap("Open")
@@ -123,6 +149,8 @@ def test_a_room_runs_its_part_of_a_preset_that_was_saved_with_a_wall(lab):
         olga.wait("the offline source", lambda: olga.run("return Boolean(faultOf(model.sources.get('satellite')))"))
         olga.tap("All presets")
         equal(olga.text("#problems summary"), None, "problems, with an offline source that the room does not use")
-        olga.wait("the focus in the list", lambda: olga.run("return document.activeElement.matches('.preset-list > button')"))
+        olga.wait(
+            "the focus in the list", lambda: olga.run("return document.activeElement.matches('.preset-list > button')")
+        )
     devices = venue.control.devices()
     equal([devices[screen]["shows"] for screen in ("bar-tv-1", "terrace-left")], [None, "news"], "what the rooms show")

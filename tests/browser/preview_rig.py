@@ -61,8 +61,11 @@ class Previews:
 
     def _respond(self, request):
         picture = self.pictures.get(request.address)
-        return fake_previews.answer(request, picture) if picture else fake_previews.answer(
-            request, b"no stream received; check the IGMP querier", fake_previews.NO_SIGNAL)
+        return (
+            fake_previews.answer(request, picture)
+            if picture
+            else fake_previews.answer(request, b"no stream received; check the IGMP querier", fake_previews.NO_SIGNAL)
+        )
 
     def send(self, source, kind, **members):
         """The source's stream shows this from now on; None: it has no signal."""

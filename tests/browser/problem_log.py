@@ -24,7 +24,11 @@ def test_an_outage_is_found_in_the_log_and_silenced(lab: Lab) -> None:
         admin.press("Outages only")
         admin.wait("one row", lambda: len(admin.texts("#tab-log tbody tr")) == 1)
         heading, details = admin.run("return problemResult(arguments[0])", ENDED)
-        equal((heading, details.split("\n")[1]), ("Resolved after 5 min", "Failed 8 times, for 56 s in total"), "an ended one")
+        equal(
+            (heading, details.split("\n")[1]),
+            ("Resolved after 5 min", "Failed 8 times, for 56 s in total"),
+            "an ended one",
+        )
 
         admin.resize(SIZES[1])
         admin.tab("setup/alerts")

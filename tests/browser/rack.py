@@ -22,7 +22,13 @@ class Bar:
         self.rack = Rack(lab.host("rack"))
         self.boxes: dict[str, appliance.Appliance] = {}
         for number in (1, 2, 3):
-            self.add(f"sky-{number}", f"Sky {number}", "producer", self.rack.encoder(channel=number), media={"channel": number, "group": f"239.92.0.{number}"})
+            self.add(
+                f"sky-{number}",
+                f"Sky {number}",
+                "producer",
+                self.rack.encoder(channel=number),
+                media={"channel": number, "group": f"239.92.0.{number}"},
+            )
         for number, screen in enumerate(TVS, 1):
             self.add(screen, f"TV {number}", "consumer", self.rack.decoder())
         self.venue.add("lobby", "consumer", "Lobby", real=False)
@@ -30,7 +36,11 @@ class Bar:
         self.venue.add("camera", "producer", "Camera", media=case.MEDIA)
         self.venue.control.wait_heard(*self.boxes, "lobby", "camera")
         self.venue.put("rooms", "Bar", screens=[*TVS, "lobby"])
-        self.venue.control.call("POST", "/switch", {"lines": [{"screen": screen, "source": f"sky-{index // 2 + 1}"} for index, screen in enumerate(TVS)]})
+        self.venue.control.call(
+            "POST",
+            "/switch",
+            {"lines": [{"screen": screen, "source": f"sky-{index // 2 + 1}"} for index, screen in enumerate(TVS)]},
+        )
 
     def add(self, node_id: str, name: str, role: str, box: appliance.Appliance, **options: Any) -> None:
         self.boxes[node_id] = box
@@ -59,12 +69,20 @@ def check_undecodable_sources(bar: Bar, admin: Person) -> None:
         admin.press("All of Bar")
         choose(admin, "Sky 3")
         admin.wait_text("dialog", "Bar Lobby: cannot decode Sky 3, keeps its source")
-    equal([line["screen"] for line in bar.venue.control.call("GET", "/salvos/Match")["lines"]], TVS, "the preset's screens")
+    equal(
+        [line["screen"] for line in bar.venue.control.call("GET", "/salvos/Match")["lines"]],
+        TVS,
+        "the preset's screens",
+    )
     open_device(admin, "lobby")
     admin.wait_text("[data-field=Fallback]", "Needs upgrade")
     bar.venue.crowd.update("lobby", can=["fallback"])
     admin.find(field("Fallback"))
-    equal(admin.run("return [...document.querySelector(arguments[0]).options].map((e) => e.text)", field("Fallback")), ["None", "Camera"], "the fallbacks")
+    equal(
+        admin.run("return [...document.querySelector(arguments[0]).options].map((e) => e.text)", field("Fallback")),
+        ["None", "Camera"],
+        "the fallbacks",
+    )
 
 
 def check_problems(bar: Bar, admin: Person) -> None:
@@ -76,31 +94,47 @@ def check_problems(bar: Bar, admin: Person) -> None:
     admin.wait_text("[data-screen=tv-5]", "Screen offline")
     admin.wait_text("#problems summary", "3 problems")
     admin.press("#problems summary")
-    for text in (f"Sky 1 (2 screens) No signal since HH:MM. Check the input of the transmitter at {address['sky-1']}. Affected: Bar TV 1-2",
-                 f"Sky 2 (2 screens) Offline since HH:MM. Check power and network of the transmitter at {address['sky-2']}. Affected: Bar TV 3-4",
-                 f"Bar TV 5 Offline since HH:MM. Check power and network of the receiver at {address['tv-5']}."):
+    for text in (
+        f"Sky 1 (2 screens) No signal since HH:MM. Check the input of the transmitter at {address['sky-1']}. "
+        "Affected: Bar TV 1-2",
+        f"Sky 2 (2 screens) Offline since HH:MM. Check power and network of the transmitter at {address['sky-2']}. "
+        "Affected: Bar TV 3-4",
+        f"Bar TV 5 Offline since HH:MM. Check power and network of the receiver at {address['tv-5']}.",
+    ):
         admin.wait_text("#problems .card", text)
     admin.keys("Escape")
     admin.select("tv-3")
-    admin.wait_hint(f"Sky 2 has been offline since HH:MM. Check power and network of the transmitter at {address['sky-2']}.")
+    admin.wait_hint(
+        f"Sky 2 has been offline since HH:MM. Check power and network of the transmitter at {address['sky-2']}."
+    )
     admin.audit("a failed transmitter", axe=False)
     admin.select("tv-3", "tv-5")
     admin.act("Identify")
     admin.wait_answer("Names shown on 1 of 2 screens Bar TV 5: not confirmed")
-    equal(admin.run("return identifyWords(['tv-5'], ['tv-5'])[0]"), "No screen shows its name", "without any confirmation")
-    bar.venue.control.call("POST", "/switch", {"lines": [{"screen": "tv-1", "source": "sky-2"}, {"screen": "tv-3", "source": "sky-1"}]})
+    equal(
+        admin.run("return identifyWords(['tv-5'], ['tv-5'])[0]"), "No screen shows its name", "without any confirmation"
+    )
+    bar.venue.control.call(
+        "POST", "/switch", {"lines": [{"screen": "tv-1", "source": "sky-2"}, {"screen": "tv-3", "source": "sky-1"}]}
+    )
     admin.tab("log")
     admin.wait_text(".listing", "Source offline: Sky 2 No signal: Sky 1")
 
 
 def check_replacement(bar: Bar, admin: Person) -> None:
     open_device(admin, "tv-1")
-    admin.wait_text(".notice", f"Sky 2 offline Sky 2: The transmitter at {bar.boxes['sky-2'].address} cannot be reached")
+    admin.wait_text(
+        ".notice", f"Sky 2 offline Sky 2: The transmitter at {bar.boxes['sky-2'].address} cannot be reached"
+    )
     admin.wait_text(".notice", "(since HH:MM). Check its power, cable and address. Go to Sky 2")
     open_device(admin, "tv-3")
-    admin.wait_text(".notice", f"Sky 1: no signal Sky 1: The transmitter at {bar.boxes['sky-1'].address} has no input signal")
+    admin.wait_text(
+        ".notice", f"Sky 1: no signal Sky 1: The transmitter at {bar.boxes['sky-1'].address} has no input signal"
+    )
     open_device(admin, "tv-5")
-    admin.wait_text("[data-device=tv-5]", f"TV 5 Screen \u00b7 receiver Bar No picture Screen offline {bar.boxes['tv-5'].address}")
+    admin.wait_text(
+        "[data-device=tv-5]", f"TV 5 Screen \u00b7 receiver Bar No picture Screen offline {bar.boxes['tv-5'].address}"
+    )
     admin.audit("Devices", axe=False)
     with dialog(admin, "Replace", ".form-dialog .toolbar .button"):
         admin.wait_text("dialog", "yoke replace tv-5 --host ADDRESS")
@@ -108,9 +142,11 @@ def check_replacement(bar: Bar, admin: Person) -> None:
     admin.wait("the spare", lambda: admin.run("return model.screens.get('tv-5').spares") == ["spare"])
     with dialog(admin, "Replace", ".form-dialog .danger"):
         choose(admin, f"spare at {bar.boxes['spare'].address}")
-        warning = admin.run("handleChange('screen', {...model.screens.get('spare'), shows: 'sky-1'});"
-                            "document.querySelector('dialog select').dispatchEvent(new Event('change'));"
-                            "return document.querySelector('dialog [role=status]').innerText")
+        warning = admin.run(
+            "handleChange('screen', {...model.screens.get('spare'), shows: 'sky-1'});"
+            "document.querySelector('dialog select').dispatchEvent(new Event('change'));"
+            "return document.querySelector('dialog [role=status]').innerText"
+        )
         equal(warning, "spare is set to Sky 1. Make sure that it is a spare.", "the warning about a device in use")
     admin.wait_answer('Replaced Bar TV 5 with spare. To finish, run "yoke remove tv-5"')
     wait_device(bar.venue, "spare", name="TV 5", room="Bar")
@@ -135,7 +171,10 @@ def test_a_refused_setting_is_never_done(lab: Lab) -> None:
         admin.wait_text(".listing", "Partly changed")
         admin.tab("screens")
         # A real receiver's command is unconfirmed for only a few seconds.
-        admin.run("reportOutcome({title: 'Done', lines: [{screen: 'tv-3', outcome: 'saved', set: {power: 'off'}, unconfirmed: true}]})")
+        admin.run(
+            "reportOutcome({title: 'Done', lines: [{screen: 'tv-3', outcome: 'saved', "
+            "set: {power: 'off'}, unconfirmed: true}]})"
+        )
         admin.wait_answer("Saved, but check 1 screen Bar TV 3: Not confirmed by the device")
 
 

@@ -41,7 +41,9 @@ def check_notes(venue: Venue, admin: Person) -> None:
     admin.tab("screens")
     venue.crowd.fail("bar-tv-4", "pending", "another device has this address", ["wrong-device"])
     admin.wait_text("#problems summary", "1 problem")
-    admin.does(TILES[3], "[data-source=music]", answer=f"Switched, but check 1 screen Bar TV 4: {FAULT_LABELS['wrong-device']}")
+    admin.does(
+        TILES[3], "[data-source=music]", answer=f"Switched, but check 1 screen Bar TV 4: {FAULT_LABELS['wrong-device']}"
+    )
     venue.crowd.faults.clear()
     admin.wait("no problem", lambda: admin.text("#problems summary") is None)
 
@@ -59,7 +61,10 @@ def check_dead_overnight(venue: Venue, admin: Person) -> None:
 def check_many_reasons(venue: Venue, admin: Person) -> None:
     venue.call_as("Marc", "PUT", "/locks", {"screens": ["bar-tv-3"]})
     venue.crowd.nodes["bar-tv-4"].pop("can")
-    admin.wait("the lock and the old screen", lambda: admin.run("return model.screens.get('bar-tv-3').lock && !model.screens.get('bar-tv-4').can.length"))
+    admin.wait(
+        "the lock and the old screen",
+        lambda: admin.run("return model.screens.get('bar-tv-3').lock && !model.screens.get('bar-tv-4').can.length"),
+    )
     admin.does("Select all in Bar", "Mute", answer="1 of 5 changed")
     admin.audit("four reasons", axe=False)
     admin.press(".toast-words")
@@ -79,18 +84,38 @@ def check_schedule_banner(venue: Venue, admin: Person) -> None:
     press(admin, "#problems summary", ".alert button:last-child")
     admin.wait("no banner", lambda: not admin.texts(".alert"))
     for may_edit, banners in ((True, 1), (False, 0)):
-        equal(admin.run("handleChange('schedule', {...model.schedules.get('Night'), problem: 'another problem', may_edit: arguments[0]});"
-                        "return scheduleBars().length", may_edit), banners, f"banners with may_edit={may_edit}")
+        equal(
+            admin.run(
+                "handleChange('schedule', {...model.schedules.get('Night'), problem: "
+                "'another problem', may_edit: arguments[0]});"
+                "return scheduleBars().length",
+                may_edit,
+            ),
+            banners,
+            f"banners with may_edit={may_edit}",
+        )
 
 
 def test_tvs_that_are_off_offline_or_lack_a_setting(lab: Lab) -> None:
     venue = Venue(lab, {"Bar": [f"TV {number}" for number in range(1, 6)]}, ["Sport", "Signage", "Music"], real=False)
     for screen in TVS:
-        venue.crowd.nodes[screen]["can"] = ["power"] if screen == "bar-tv-5" else ["fallback", "mute", "power", "volume"]
+        venue.crowd.nodes[screen]["can"] = (
+            ["power"] if screen == "bar-tv-5" else ["fallback", "mute", "power", "volume"]
+        )
     venue.put("salvos", "Quiet", lines=[{"screen": "*", "set": {"volume": 20}}])
     venue.put("salvos", "Close", lines=[{"screen": "*", "set": {"power": "off"}}])
     venue.put("salvos", "Open", lines=[{"screen": "*", "source": "sport", "set": {"power": "on"}}])
     with venue.page("admin", "admin", size=SIZES[2]) as admin:
-        admin.wait("what the screens support", lambda: admin.run("return screenList().every((screen) => canSet(screen, 'power'))"))
-        for check in (check_fallback, check_tv_off, check_notes, check_dead_overnight, check_many_reasons, check_schedule_banner):
+        admin.wait(
+            "what the screens support",
+            lambda: admin.run("return screenList().every((screen) => canSet(screen, 'power'))"),
+        )
+        for check in (
+            check_fallback,
+            check_tv_off,
+            check_notes,
+            check_dead_overnight,
+            check_many_reasons,
+            check_schedule_banner,
+        ):
             check(venue, admin)

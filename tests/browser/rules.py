@@ -34,7 +34,10 @@ def make_site(lab: Lab) -> Venue:
     for name, hear in site["networks"].items():
         crowds[name].state_network(name, hear)
     venue.control.wait_heard(*site["screens"], *site["sources"])
-    wait_for("the networks", lambda: {device.get("network_name") for device in venue.control.devices().values()} >= set(crowds))
+    wait_for(
+        "the networks",
+        lambda: {device.get("network_name") for device in venue.control.devices().values()} >= set(crowds),
+    )
     for name, room in site["rooms"].items():
         venue.put("rooms", name, **room)
     for table in "screens", "sources":
@@ -47,7 +50,9 @@ def make_site(lab: Lab) -> Venue:
 
 
 def server_objection(venue: Venue, screen: str, source: str) -> str | None:
-    answer = venue.control.call("POST", "/switch", {"screens": [screen], "source": source, "dry": True, "partial": True}, status=None)
+    answer = venue.control.call(
+        "POST", "/switch", {"screens": [screen], "source": source, "dry": True, "partial": True}, status=None
+    )
     result = next(line for line in answer["results"] if line["screen"] == screen)
     return {"refused": result["reason"], "forbidden": "forbidden"}.get(result["outcome"])
 
@@ -64,19 +69,34 @@ def check_first_runs(venue: Venue, admin: Person) -> None:
     for number, times in enumerate(CASES["schedules"]):
         schedule = times | {"except": [pause]}
         first = venue.put("schedules", f"case-{number}", salvo="case-0", **schedule)["next_local"]
-        equal(admin.run("return firstRunText(arguments[0])", schedule),
-              "First run: " + admin.run("return localTimeText(arguments[0])", first), f"the first run of {schedule}")
+        equal(
+            admin.run("return firstRunText(arguments[0])", schedule),
+            "First run: " + admin.run("return localTimeText(arguments[0])", first),
+            f"the first run of {schedule}",
+        )
 
 
 def test_the_page_and_the_server_give_the_same_answers(lab: Lab) -> None:
     venue = make_site(lab)
     objections = CASES["objections"]
     with venue.page("admin", "admin") as admin:
-        equal(admin.run("return arguments[0].map(foldName)", list(CASES["keys"])), list(CASES["keys"].values()), "the page's keys")
-        equal([[screen, source, server_objection(venue, screen, source)] for screen, source, _ in objections], objections, "the server's objections")
+        equal(
+            admin.run("return arguments[0].map(foldName)", list(CASES["keys"])),
+            list(CASES["keys"].values()),
+            "the page's keys",
+        )
+        equal(
+            [[screen, source, server_objection(venue, screen, source)] for screen, source, _ in objections],
+            objections,
+            "the server's objections",
+        )
         equal(admin.run(OBJECTIONS, objections), objections, "the page's objections")
         for number, preset in enumerate(CASES["presets"]):
             equal(server_gives(venue, f"case-{number}"), preset["gives"], f"the server's screens for {preset['lines']}")
             equal(admin.run(GIVES, f"case-{number}"), preset["gives"], f"the page's screens for {preset['lines']}")
         check_first_runs(venue, admin)
-        equal(sorted(admin.run("return SETTING_KEYS")), admin.run("return Object.keys(SETTING_DEFAULTS)"), "the settings that have a text")
+        equal(
+            sorted(admin.run("return SETTING_KEYS")),
+            admin.run("return Object.keys(SETTING_DEFAULTS)"),
+            "the settings that have a text",
+        )

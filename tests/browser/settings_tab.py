@@ -14,7 +14,10 @@ def choose(person, text, select="dialog select"):
     """With the keyboard, as typing a city does."""
     person.run("document.querySelector(arguments[0]).focus()", select)
     person.keys(text)
-    person.wait(f"the option {text}", lambda: person.run("return document.activeElement.selectedOptions[0].text").startswith(text))
+    person.wait(
+        f"the option {text}",
+        lambda: person.run("return document.activeElement.selectedOptions[0].text").startswith(text),
+    )
 
 
 def reload(person):
@@ -31,7 +34,9 @@ def test_the_first_visit_asks_once_and_the_zone_changes_open_pages(lab):
         admin.wait("no dialog", lambda: admin.text("dialog") is None)
         reload(admin)
         admin.wait_text("dialog", "Welcome to yoke")
-        equal(admin.run("return document.querySelector('dialog select').value"), "America/New_York", "the browser's zone")
+        equal(
+            admin.run("return document.querySelector('dialog select').value"), "America/New_York", "the browser's zone"
+        )
         admin.audit("the first visit")
         write(admin, "Site name", "The <b>Crown")
         choose(admin, "Lisbon")

@@ -11,9 +11,18 @@ TILES, BUTTONS = ".tile", "#sources .source"
 # Counts the times that a picture disappears or is replaced by another element.
 WATCH = """window.flickers = 0;
 new MutationObserver((changes) => { flickers += changes.length; }).observe(document.querySelector(".tile .picture"), {attributeFilter: ["data-preview"], childList: true})"""
-REMARKS = "return [...document.querySelectorAll('#sources .source-words > small:not(.source-use)')].map((e) => e.textContent).slice(0, 2)"
-AGED = "previewOf('sat').takenAt = Date.now() - 1000 * arguments[0]; refreshFrames(); return document.querySelector('.tile .picture').dataset.preview"
-HIDE = "Object.defineProperty(document, 'hidden', {value: arguments[0], configurable: true}); document.dispatchEvent(new Event('visibilitychange'))"
+REMARKS = (
+    "return [...document.querySelectorAll('#sources .source-words > small:not(.source-use)')]"
+    ".map((e) => e.textContent).slice(0, 2)"
+)
+AGED = (
+    "previewOf('sat').takenAt = Date.now() - 1000 * arguments[0]; refreshFrames(); "
+    "return document.querySelector('.tile .picture').dataset.preview"
+)
+HIDE = (
+    "Object.defineProperty(document, 'hidden', {value: arguments[0], configurable: true}); "
+    "document.dispatchEvent(new Event('visibilitychange'))"
+)
 
 
 def test_a_picture_is_shown_only_where_it_is_true(lab):
@@ -59,8 +68,21 @@ def test_a_picture_is_shown_only_where_it_is_true(lab):
         for number in range(4):
             crowd.update(f"bar-tv-{number + 1}", can=["bezel", "tile"])
         admin.wait("screens for a wall", lambda: admin.run("return screenList().every((screen) => screen.can.length)"))
-        venue.control.call("POST", "/switch", {"timeout_ms": 60000, "lines": [
-            {"screen": f"bar-tv-{number + 1}", "source": "laptop", "tile": [2, 2, number // 2 + 1, number % 2 + 1]} for number in range(4)]})
+        venue.control.call(
+            "POST",
+            "/switch",
+            {
+                "timeout_ms": 60000,
+                "lines": [
+                    {
+                        "screen": f"bar-tv-{number + 1}",
+                        "source": "laptop",
+                        "tile": [2, 2, number // 2 + 1, number % 2 + 1],
+                    }
+                    for number in range(4)
+                ],
+            },
+        )
         previews.wait(TILES, RED)
         admin.tab("devices")
         previews.wait("[data-device^=bar-tv]", RED, GREEN, BLUE, YELLOW)
@@ -70,8 +92,15 @@ def test_a_picture_is_shown_only_where_it_is_true(lab):
 
         admin.run(HIDE, True)
         admin.wait("no request in progress", lambda: not admin.run("return previews.isLoading"))
-        equal(admin.run("const real = fetch, asked = []; fetch = (url) => asked.push(url); previewOf('laptop').dueAt = 0; model.status = 'live';"
-                        "tickPreviews(); loadPreviews(); fetch = real; return asked"), [], "requests of a hidden page")
+        equal(
+            admin.run(
+                "const real = fetch, asked = []; fetch = (url) => asked.push(url); "
+                "previewOf('laptop').dueAt = 0; model.status = 'live';"
+                "tickPreviews(); loadPreviews(); fetch = real; return asked"
+            ),
+            [],
+            "requests of a hidden page",
+        )
 
 
 def test_labels_stay_readable_on_sixty_screens_once_the_service_is_installed(lab):
@@ -82,7 +111,11 @@ def test_labels_stay_readable_on_sixty_screens_once_the_service_is_installed(lab
         previews = Previews(venue, anna)
         previews.send_all("noise", "#fff", "#000")
         anna.wait_text("#problems summary", "problems")
-        equal((anna.texts(".preview"), [url for url in anna.requested() if "preview" in url]), ([], []), "without the service")
+        equal(
+            (anna.texts(".preview"), [url for url in anna.requested() if "preview" in url]),
+            ([], []),
+            "without the service",
+        )
         previews.service.start()
         previews.wait("[data-screen=bar-tv-5]", "fresh #fff")
         for size in SIZES:
@@ -92,4 +125,8 @@ def test_labels_stay_readable_on_sixty_screens_once_the_service_is_installed(lab
                 anna.media(prefers_color_scheme=scheme)
                 anna.audit(f"{size}, {scheme}", axe=scheme == "light")
                 equal(anna.run(ON_PICTURE), [], f"text on a picture at {size}, {scheme}")
-            equal(set(previews.shown(".tile:is([data-tone=red], [data-tone=off])")), {None}, f"pictures on dark screens at {size}")
+            equal(
+                set(previews.shown(".tile:is([data-tone=red], [data-tone=off])")),
+                {None},
+                f"pictures on dark screens at {size}",
+            )

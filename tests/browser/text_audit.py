@@ -38,14 +38,28 @@ def codes(macro, table="protocol.def"):
 
 EVENTS, REASONS = codes("YK_EVENT"), codes("YK_REASON")
 # code: label, without the warnings, which are never a verdict
-FAULT_LABELS = dict(re.findall(r'^YK_FAULT\(\w+,\s+"([^"]+)",\s+\w+,\s+(?!NONE)\w+,\s+"([^"]+)"',
-                               (ROOT / "src/core/wire/faults.def").read_text(), re.MULTILINE))
-SLUGS = [code for code in (*EVENTS, *REASONS, *codes("YK_FAULT", "faults.def"), "node-new", "node-gone", "no-previous") if "-" in code]
+FAULT_LABELS = dict(
+    re.findall(
+        r'^YK_FAULT\(\w+,\s+"([^"]+)",\s+\w+,\s+(?!NONE)\w+,\s+"([^"]+)"',
+        (ROOT / "src/core/wire/faults.def").read_text(),
+        re.MULTILINE,
+    )
+)
+SLUGS = [
+    code
+    for code in (*EVENTS, *REASONS, *codes("YK_FAULT", "faults.def"), "node-new", "node-gone", "no-previous")
+    if "-" in code
+]
 RETIRED = ["salvos?", "consumers?", "producers?", "not heard", "not reached", "said goodbye", "in trouble"]
-FORBIDDEN = re.compile(r'[{\[]"|\{\}|\[object |-[0-9a-f]{16}\b|(?<![\w-])(?:undefined|NaN|' + "|".join(SLUGS + RETIRED) + r")(?![\w-])", re.IGNORECASE)
+FORBIDDEN = re.compile(
+    r'[{\[]"|\{\}|\[object |-[0-9a-f]{16}\b|(?<![\w-])(?:undefined|NaN|' + "|".join(SLUGS + RETIRED) + r")(?![\w-])",
+    re.IGNORECASE,
+)
 
 
 def findings(page, long_names):
     """Text that contains one of `long_names` may be cut."""
-    return {"cut off": [text for text in page.run(CUT_OFF) if not any(name in text for name in long_names)],
-            "jargon": sorted({line for line in page.run(ALL_TEXT).splitlines() if FORBIDDEN.search(line)})}
+    return {
+        "cut off": [text for text in page.run(CUT_OFF) if not any(name in text for name in long_names)],
+        "jargon": sorted({line for line in page.run(ALL_TEXT).splitlines() if FORBIDDEN.search(line)}),
+    }

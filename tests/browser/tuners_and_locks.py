@@ -40,14 +40,24 @@ def check_browser(venue, anna):
     anna.wait_hint("Switched to the fallback, Sky")
     anna.tab("devices/bar-tv-2")
     anna.wait_text("#tab-devices", "Screen · browser")
-    equal(anna.run("return faultCause(model.screens.get('bar-tv-2')).title"), "No signal", "it does not claim to show the fallback")
+    equal(
+        anna.run("return faultCause(model.screens.get('bar-tv-2')).title"),
+        "No signal",
+        "it does not claim to show the fallback",
+    )
     anna.tab("screens")
     venue.control.switch(["bar-tv-2"], "sky")
 
 
 def check_lock(venue, anna):
     due = time.gmtime(time.time() + 3 * 3600)
-    venue.put("schedules", "Match", salvo="Match", days="mon tue wed thu fri sat sun".split(), times=[time.strftime("%R", due)])
+    venue.put(
+        "schedules",
+        "Match",
+        salvo="Match",
+        days="mon tue wed thu fri sat sun".split(),
+        times=[time.strftime("%R", due)],
+    )
     anna.select("bar-tv-1")
     anna.act("Lock")
     anna.wait_text("dialog", "2 hours until HH:MM 4 hours until HH:MM Stops Match (HH:MM)")
@@ -55,12 +65,21 @@ def check_lock(venue, anna):
     anna.keys("Escape")
     stopped = f"schedule Match at {time.strftime('%F %R', due)} will not change these screens or their TV channel"
     for minutes, runs in (("240", [stopped]), ("120", [])):
-        equal(venue.control.yoke("lock", "bar-tv-1", "--minutes", minutes).out.splitlines()[1:], runs, "what the command names")
+        equal(
+            venue.control.yoke("lock", "bar-tv-1", "--minutes", minutes).out.splitlines()[1:],
+            runs,
+            "what the command names",
+        )
 
 
 def check_a_tuner_waits_only_while_it_is_shown(venue, anna):
     def delayed():
-        return sorted(node for run in venue.control.call("GET", "/upcoming")["runs"] if run["status"] == "delayed" for node in run["screens"])
+        return sorted(
+            node
+            for run in venue.control.call("GET", "/upcoming")["runs"]
+            if run["status"] == "delayed"
+            for node in run["screens"]
+        )
 
     venue.control.call("POST", "/schedules/Match/delay", {"screens": ["bar-tv-3"], "minutes": 30})
     anna.press("#next-run .run-words")
@@ -92,7 +111,18 @@ def test_the_page_says_what_nobody_will_see(lab):
     venue.crowd.update("sky", can=["tv_channel"], tuned={"channel": "206", "name": "Sport 1"})
     venue.crowd.update("bar-tv-1", can=["captions"])
     venue.control.switch(["*"], "sky")
-    venue.put("salvos", "Match", lines=[{"screen": "*", "source": "sky"}, {"screen": "bar-tv-1", "set": {"captions": True}}], channels={"sky": "206"})
+    venue.put(
+        "salvos",
+        "Match",
+        lines=[{"screen": "*", "source": "sky"}, {"screen": "bar-tv-1", "set": {"captions": True}}],
+        channels={"sky": "206"},
+    )
     with venue.page(size=SIZES[2]) as anna:
-        for check in (check_idle_sources, check_browser, check_lock, check_a_tuner_waits_only_while_it_is_shown, check_recording):
+        for check in (
+            check_idle_sources,
+            check_browser,
+            check_lock,
+            check_a_tuner_waits_only_while_it_is_shown,
+            check_recording,
+        ):
             check(venue, anna)

@@ -24,7 +24,14 @@ def check_slider(venue: Venue, anna: Person) -> None:
         return anna.run("return byId('volume').valueAsNumber")
 
     def mouse(kind: str, offset: int) -> None:
-        anna.devtools("Input.dispatchMouseEvent", type=kind, button="left", clickCount=1, x=middle["x"] + offset, y=middle["y"] + 8)
+        anna.devtools(
+            "Input.dispatchMouseEvent",
+            type=kind,
+            button="left",
+            clickCount=1,
+            x=middle["x"] + offset,
+            y=middle["y"] + 8,
+        )
 
     middle = anna.find("#volume")
     anna.run(HOLD_RESPONSES)
@@ -38,7 +45,13 @@ def check_slider(venue: Venue, anna: Person) -> None:
     anna.run("stopHolding()")
     wait_settings(venue, ["lobby"], volume=held)
     venue.call_as("Marc", "POST", "/switch", {"screens": ["lobby"], "set": {"volume": 90}})
-    anna.wait("Marc's change", lambda: anna.run("return model.screens.get('lobby').settings.volume === 90 && performance.now() > volumeControl.settlesAt && !volumeControl.isSending"))
+    anna.wait(
+        "Marc's change",
+        lambda: anna.run(
+            "return model.screens.get('lobby').settings.volume === 90 && "
+            "performance.now() > volumeControl.settlesAt && !volumeControl.isSending"
+        ),
+    )
     anna.run("renderFrame()")
     equal(thumb(), held, "the thumb while it is held")
     mouse("mouseReleased", -30)

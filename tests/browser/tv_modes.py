@@ -8,8 +8,13 @@ from lab import wait_for
 from venue import Venue
 
 NAME = '<b>"TV\x1b&'
-TV = {"tv": "connected", "port": "HDMI-A-1", "name": NAME, "mode": "1920x1080@60",
-      "modes": "4096x2160@24 3840x2160@30 1920x1080@60 1920x1080@50 640x480@60"}
+TV = {
+    "tv": "connected",
+    "port": "HDMI-A-1",
+    "name": NAME,
+    "mode": "1920x1080@60",
+    "modes": "4096x2160@24 3840x2160@30 1920x1080@60 1920x1080@50 640x480@60",
+}
 
 
 def connect(player):
@@ -21,7 +26,9 @@ def connect(player):
 def test_an_admin_sees_the_tv_and_chooses_its_mode(lab):
     venue = Venue(lab, {}, [])
     source = case.encoder(lab, "news", name="News")
-    screen = case.decoder(lab, "bar", name="Bar", driver={"type": "igmp", "interface": "eth0", "player": "screen"}, start=False)
+    screen = case.decoder(
+        lab, "bar", name="Bar", driver={"type": "igmp", "interface": "eth0", "player": "screen"}, start=False
+    )
     player = Player(screen)
     screen.start()
     venue.control.wait_heard("news", "bar")
@@ -47,7 +54,11 @@ def test_an_admin_sees_the_tv_and_chooses_its_mode(lab):
 
         player.tell(**TV | {"modes": "1920x1080@60", "mode_missing": 1})
         admin.wait_text(f"{PANEL} .notice", "Mode unavailable")
-        equal(admin.run("return document.querySelector(arguments[0]).selectedOptions[0].text", field("Video mode")), "1920 \u00d7 1080, 50 Hz", "the choice that the TV lacks")
+        equal(
+            admin.run("return document.querySelector(arguments[0]).selectedOptions[0].text", field("Video mode")),
+            "1920 \u00d7 1080, 50 Hz",
+            "the choice that the TV lacks",
+        )
         wait_why("1920x1080@60 (mode=1920x1080@50)", "[mode-unavailable]")
         exits(source.yoke("set", "bar", "mode=auto"), 0, "back to automatic")
         equal(player.wait_order("mode")["mode"], "", "the mode after a reset")
@@ -55,7 +66,11 @@ def test_an_admin_sees_the_tv_and_chooses_its_mode(lab):
         player.tell(tv="absent")
         admin.wait_text("[data-device=bar][data-tone=amber]", "No TV connected")
         device = venue.control.devices()["bar"]
-        equal((screen.status()["self"]["state"], device["verdict"], device["faults"], device.get("tv")), ("active", None, ["no-tv"], None), "without a TV")
+        equal(
+            (screen.status()["self"]["state"], device["verdict"], device["faults"], device.get("tv")),
+            ("active", None, ["no-tv"], None),
+            "without a TV",
+        )
         exits(source.yoke("set", "bar", "power=off"), 0, "off")
         wait_for("no warning while it is meant to be off", lambda: venue.control.devices()["bar"]["faults"] == [])
 

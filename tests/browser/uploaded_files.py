@@ -43,7 +43,9 @@ def test_one_archive_has_all_uploads_or_the_page_says_what_is_missing(lab):
     bar, patio = (BoxHost(lab, name, encoder=FAKE_ENCODER).boot() for name in ("bar", "patio"))
     for box in (bar, patio):
         venue.control.call("POST", "/boxes", {"code": box.code, "name": box.host.name, "address": box.host.address})
-    menu = add_source(venue, bar, "Menü", ["lunch.png", "tour.mp4", *SAFE_NAMES, *(f"slide {number}.png" for number in range(20))])
+    menu = add_source(
+        venue, bar, "Menü", ["lunch.png", "tour.mp4", *SAFE_NAMES, *(f"slide {number}.png" for number in range(20))]
+    )
     adverts = add_source(venue, patio, "Adverts", ["lunch.png"])
     with venue.page("admin") as admin:
         admin.tab("setup/backup")
@@ -53,7 +55,9 @@ def test_one_archive_has_all_uploads_or_the_page_says_what_is_missing(lab):
 
         patio.cut_power()
         admin.resize(SIZES[2])
-        equal(download(admin, "Download all", lab.dir / "offline", "*-incomplete.zip"), menu, "the files of the other box")
+        equal(
+            download(admin, "Download all", lab.dir / "offline", "*-incomplete.zip"), menu, "the files of the other box"
+        )
         admin.wait_text(SECTION, "Files of Adverts are missing. The box patio")
         admin.wait_text(SECTION, "Menü 25 files")
         admin.run("document.querySelector('.settings-row details').open = true")
@@ -62,5 +66,9 @@ def test_one_archive_has_all_uploads_or_the_page_says_what_is_missing(lab):
         admin.audit("uploads on a phone")
 
         admin.run(LOSE_SECOND_FILE)
-        equal(list(download(admin, "Download Menü", lab.dir / "cut", "*-incomplete.zip")), ["Menü/lunch.png"], "the files before a failure")
+        equal(
+            list(download(admin, "Download Menü", lab.dir / "cut", "*-incomplete.zip")),
+            ["Menü/lunch.png"],
+            "the files before a failure",
+        )
         admin.wait_text(SECTION, "Files of Menü are missing. Stopped at file 2 of 25")

@@ -15,7 +15,10 @@ TVS = ["bar-tv-1", "bar-tv-2"]
 
 def wait_settings(venue: Venue, screens: list[str], **settings: Any) -> None:
     for screen in screens:
-        wait_for(f"{screen} has {settings}", lambda screen=screen: settings.items() <= venue.control.devices()[screen]["settings"].items())
+        wait_for(
+            f"{screen} has {settings}",
+            lambda screen=screen: settings.items() <= venue.control.devices()[screen]["settings"].items(),
+        )
 
 
 def create_presets(venue: Venue, admin: Person) -> None:
@@ -38,8 +41,14 @@ def create_presets(venue: Venue, admin: Person) -> None:
         choose(admin, "No change")
         choose(admin, "Not muted", field(admin, "Sound"))
         admin.audit("the preset editor")
-    equal(venue.control.call("GET", "/salvos/Open")["lines"], [{"screen": "room:Bar", "source": "sport", "set": {"power": "on", "volume": 40, "mute": False}},
-                                                              {"screen": "bar-tv-2", "source": "music"}], "Open")
+    equal(
+        venue.control.call("GET", "/salvos/Open")["lines"],
+        [
+            {"screen": "room:Bar", "source": "sport", "set": {"power": "on", "volume": 40, "mute": False}},
+            {"screen": "bar-tv-2", "source": "music"},
+        ],
+        "Open",
+    )
 
 
 def create_schedule(venue: Venue, admin: Person) -> None:
@@ -49,8 +58,14 @@ def create_schedule(venue: Venue, admin: Person) -> None:
         fill(admin, "Date", f"{year}-01-01")
         fill(admin, "Time", "01:00")
     admin.wait_answer(f"1 Jan {year} 01:00")
-    equal([[schedule[member] for member in ("salvo", "days", "date", "times")] for schedule in venue.control.call("GET", "/schedules")["schedules"]],
-          [["Open", None, f"{year}-01-01", ["01:00"]]], "the schedules")
+    equal(
+        [
+            [schedule[member] for member in ("salvo", "days", "date", "times")]
+            for schedule in venue.control.call("GET", "/schedules")["schedules"]
+        ],
+        [["Open", None, f"{year}-01-01", ["01:00"]]],
+        "the schedules",
+    )
 
 
 def run_the_day(venue: Venue, admin: Person) -> None:
@@ -91,18 +106,30 @@ def test_open_and_close_are_set_up_from_the_page(lab: Lab) -> None:
 
 
 def test_staff_delay_a_closing_that_belongs_to_the_evening_before(lab: Lab) -> None:
-    venue = Venue(lab, {"Bar": [f"TV {number}" for number in range(1, 13)], "Terrace": ["TV 1"]}, ["Sport", "Music"], real=False)
+    venue = Venue(
+        lab, {"Bar": [f"TV {number}" for number in range(1, 13)], "Terrace": ["TV 1"]}, ["Sport", "Music"], real=False
+    )
     venue.put("salvos", "Close", lines=[{"screen": f"room:{room}", "source": None} for room in ("Bar", "Terrace")])
     year = datetime.datetime.now(datetime.UTC).year + 2
     venue.put("schedules", "Close", salvo="Close", times=["01:00"], night_until="06:00", date=f"{year}-01-01")
     with venue.page("Anna", "staff", ["Bar"], size=SIZES[2]) as anna:
         anna.wait_text("#next-run", "2 Jan at 01:00")
         anna.does(".run-words", "Delay 30 min", answer="2 Jan at 01:30")
-        equal([(run["status"], len(run["screens"])) for run in venue.control.call("GET", "/schedules/Close")["deferred"]], [("delayed", 12)], "the delay")
+        equal(
+            [(run["status"], len(run["screens"])) for run in venue.control.call("GET", "/schedules/Close")["deferred"]],
+            [("delayed", 12)],
+            "the delay",
+        )
         anna.wait_text("dialog", "01:30 Delayed by Anna")
         anna.does("Skip", answer="Close is skipped once")
         anna.wait_text("#next-run", "Close skipped 2 Jan")
         anna.audit("the next runs")
         anna.does("Undo skip", answer="01:30")
         anna.does("Undo delay", answer="01:00")
-    true(any(row.get("summary", "").startswith("skipped the run of schedule Close") for row in venue.control.call("GET", "/log")["rows"]), "the skip is logged")
+    true(
+        any(
+            row.get("summary", "").startswith("skipped the run of schedule Close")
+            for row in venue.control.call("GET", "/log")["rows"]
+        ),
+        "the skip is logged",
+    )

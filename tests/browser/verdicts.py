@@ -10,7 +10,9 @@ from venue import Venue
 def check_the_warning_fits_after_a_preset(venue, anna):
     """Sky 2 has failed. The answer names only the screens that have no picture."""
     venue.grow({}, ["Sky 3", "Sky 4"], real=False)
-    venue.put("salvos", "Mixed", lines=[{"screen": f"patio-tv-{number}", "source": f"sky-{number}"} for number in range(1, 5)])
+    venue.put(
+        "salvos", "Mixed", lines=[{"screen": f"patio-tv-{number}", "source": f"sky-{number}"} for number in range(1, 5)]
+    )
     anna.does("Mixed", answer="Source offline Patio TV 2: Sky 2 Switched, but Sky 2 is offline.")
     anna.audit(axe=False)
     venue.crowd.stop("sky-4")
@@ -35,9 +37,15 @@ def test_screens_of_a_dead_transmitter_name_it(lab):
     venue = Venue(lab, {"Patio": numbered("TV", 9)}, ["Sky 1"], real=False)
     transmitter = appliance.Appliance(lab.host("transmitter"), channel=7, role="encoder")
     venue.control.wait_heard(
-        venue.add("sky-2", "producer", "Sky 2", media={"channel": 7, "group": "239.92.0.7"},
-                  driver={"type": "jap", "host": transmitter.address, "port": transmitter.port}),
-        venue.add("door", "consumer", "Door"))
+        venue.add(
+            "sky-2",
+            "producer",
+            "Sky 2",
+            media={"channel": 7, "group": "239.92.0.7"},
+            driver={"type": "jap", "host": transmitter.address, "port": transmitter.port},
+        ),
+        venue.add("door", "consumer", "Door"),
+    )
     door = venue.agents["door"]
     venue.agents["sky-2"].wait_state("active")
     venue.control.switch(["door", "patio-tv-1"], "sky-2")
@@ -63,7 +71,9 @@ def test_screens_of_a_dead_transmitter_name_it(lab):
     true('yoke_node_verdict{id="door",code="source-failed",owner="source",node="sky-2"} 1' in metrics, metrics)
     true('yoke_node_fault{id="sky-2",code="device-offline"} 1' in metrics, metrics)
 
-    verdict = next(screen["verdict"] for screen in venue.control.call("GET", "/state")["screens"] if screen["id"] == "door")
+    verdict = next(
+        screen["verdict"] for screen in venue.control.call("GET", "/state")["screens"] if screen["id"] == "door"
+    )
     equal((verdict["code"], verdict["node"]), ("source-failed", "sky-2"), "control's verdict")
     listed = next(node for node in door.yoke("list", "--json").json() if node["id"] == "door")
     equal((listed["state"], listed["verdict"]), ("active", verdict), "list")

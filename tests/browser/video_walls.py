@@ -28,6 +28,7 @@ def wait_tiles(person, venue, wanted):
     def tiles():
         by_id = {screen["id"]: screen["tile"] for screen in venue.control.call("GET", "/state")["screens"]}
         return [by_id[screen] for screen in WALL]
+
     person.wait(f"the tiles {wanted}", lambda: tiles() == wanted)
 
 
@@ -94,7 +95,9 @@ def test_a_presets_wall_gets_a_name_and_a_bezel(lab):
     with venue.page("admin", size=SIZES[0]) as admin:
         wait_tiles(admin, venue, row)
         venue.put("salvos", "Match", record=["*"], settings=True)
-        admin.does("[data-wall]", "[data-source=satellite-2]", answer="Bar TV 1-4: Satellite 2 as a 1\u00d74 video wall")
+        admin.does(
+            "[data-wall]", "[data-source=satellite-2]", answer="Bar TV 1-4: Satellite 2 as a 1\u00d74 video wall"
+        )
         wait_tiles(admin, venue, row)
 
         admin.tab("salvos")
@@ -105,7 +108,11 @@ def test_a_presets_wall_gets_a_name_and_a_bezel(lab):
         admin.does("Save", answer="Saved")
         admin.resize(SIZES[0])
         lines = {line["screen"]: line for line in venue.control.call("GET", "/salvos/Match")["lines"]}
-        equal([(lines[screen]["tile"], lines[screen]["set"]["power"]) for screen in WALL], [(tile, "on") for tile in IN_ORDER], "the preset")
+        equal(
+            [(lines[screen]["tile"], lines[screen]["set"]["power"]) for screen in WALL],
+            [(tile, "on") for tile in IN_ORDER],
+            "the preset",
+        )
         admin.press("Run")
         wait_tiles(admin, venue, IN_ORDER)
         admin.tab("log")
@@ -114,7 +121,14 @@ def test_a_presets_wall_gets_a_name_and_a_bezel(lab):
         wait_tiles(admin, venue, row)
 
         admin.tab("screens")
-        admin.does("[data-wall]", "More actions", "Name wall", ".wall-layouts [aria-label^='2']", "Save", answer="Bar wall: Satellite 2")
+        admin.does(
+            "[data-wall]",
+            "More actions",
+            "Name wall",
+            ".wall-layouts [aria-label^='2']",
+            "Save",
+            answer="Bar wall: Satellite 2",
+        )
         wait_tiles(admin, venue, IN_ORDER)
         admin.tab("salvos")
         admin.press("Back to preset")
@@ -124,14 +138,25 @@ def test_a_presets_wall_gets_a_name_and_a_bezel(lab):
         admin.run("document.querySelector('dialog select').value = JSON.stringify({source: 'music'})")
         admin.does("Save", answer="Saved")
         lines = {line["screen"]: line for line in venue.control.call("GET", "/salvos/Match")["lines"] if "tile" in line}
-        equal([(lines[screen]["tile"], lines[screen]["source"]) for screen in WALL], [(tile, "music") for tile in IN_ORDER], "the picked wall")
+        equal(
+            [(lines[screen]["tile"], lines[screen]["source"]) for screen in WALL],
+            [(tile, "music") for tile in IN_ORDER],
+            "the picked wall",
+        )
 
         open_device(admin, WALL[0], advanced=True)
         admin.press(field("Bezel"))
-        admin.run("document.querySelectorAll('dialog [type=number]').forEach((field, index) => { field.value = [1.2, 2][index]; })")
+        admin.run(
+            "document.querySelectorAll('dialog [type=number]').forEach((field, "
+            "index) => { field.value = [1.2, 2][index]; })"
+        )
         admin.audit("the bezel dialog")
         admin.does("Save", answer="Bar wall: bezel 1.2% \u00d7 2%")
-        equal([venue.crowd.nodes[screen]["settings"]["bezel"][1] for screen in WALL], ["12,20"] * 4, "what the screens have saved")
+        equal(
+            [venue.crowd.nodes[screen]["settings"]["bezel"][1] for screen in WALL],
+            ["12,20"] * 4,
+            "what the screens have saved",
+        )
 
         admin.tab("screens")
         for what in (MAIN, "More actions", "Edit wall", ".wall-dialog summary"):

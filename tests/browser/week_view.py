@@ -17,17 +17,27 @@ BOXES = """return [...document.querySelectorAll(arguments[0] + " .week-block:not
 
 def field(person: Person, label: str) -> str:
     """A selector for the field with this label in the open dialog."""
-    person.wait(f"the field {label}", lambda: person.run(
-        "document.querySelector('dialog [data-field]')?.removeAttribute('data-field');"
-        "return [...document.querySelectorAll('dialog :is(input, select)')]"
-        ".find((e) => (e.getAttribute('aria-label') ?? e.labels[0]?.firstChild.data) === arguments[0])?.toggleAttribute('data-field')", label))
+    person.wait(
+        f"the field {label}",
+        lambda: person.run(
+            "document.querySelector('dialog [data-field]')?.removeAttribute('data-field');"
+            "return [...document.querySelectorAll('dialog :is(input, select)')]"
+            ".find((e) => (e.getAttribute('aria-label') ?? e.labels[0]?.firstChild.data) "
+            "=== arguments[0])?.toggleAttribute('data-field')",
+            label,
+        ),
+    )
     return ".form-dialog [data-field]"
 
 
 def fill(person: Person, label: str, value: str) -> None:
     """For dates and times, whose keys depend on the browser's language."""
-    person.run("document.querySelector(arguments[0]).value = arguments[1];"
-               "document.querySelector(arguments[0]).dispatchEvent(new Event('input', {bubbles: true}))", field(person, label), value)
+    person.run(
+        "document.querySelector(arguments[0]).value = arguments[1];"
+        "document.querySelector(arguments[0]).dispatchEvent(new Event('input', {bubbles: true}))",
+        field(person, label),
+        value,
+    )
 
 
 def wait_runs(person: Person, day: str, *wanted: str, blocks: str = ".week-block:not(.continued)") -> None:
@@ -38,7 +48,11 @@ def wait_runs(person: Person, day: str, *wanted: str, blocks: str = ".week-block
 
 def open_venue(lab: Lab) -> Venue:
     venue = Venue(lab, {"Bar": ["TV 1", "TV 2"], "Terrace": ["TV 1"]}, ["Sport", "Music"], real=False)
-    for name, screens, source in (("Open", "room:Bar", "sport"), ("Sunset", "room:Terrace", "music"), ("Close", "*", None)):
+    for name, screens, source in (
+        ("Open", "room:Bar", "sport"),
+        ("Sunset", "room:Terrace", "music"),
+        ("Close", "*", None),
+    ):
         venue.put("salvos", name, lines=[{"screen": screens, "source": source}])
     return venue
 
@@ -66,7 +80,11 @@ def add_schedules(venue: Venue, admin: Person) -> None:
     admin.wait_answer("Saved with a warning")
     admin.wait_text("#schedules", "Close Fri, 01:00 Conflicts with another schedule")
     schedule = venue.control.call("GET", "/schedules/Close")
-    equal([schedule[member] for member in ("days", "night_until", "except")], [["fri"], "06:00", [f"{year}-12-24..{year}-12-26"]], "what was saved")
+    equal(
+        [schedule[member] for member in ("days", "night_until", "except")],
+        [["fri"], "06:00", [f"{year}-12-24..{year}-12-26"]],
+        "what was saved",
+    )
     with dialog(admin, "Sunset"):
         admin.wait_text("dialog", "Schedules Close and Sunset set")
         fill(admin, "Time", "19:00")
@@ -101,10 +119,16 @@ def edit_exception(venue: Venue, admin: Person, date: str) -> None:
     fill(admin, "Time of the extra run", "22:00")
     admin.audit("the exception editor")
     admin.press("Save")
-    wait_runs(admin, FRIDAY, "Open 10:30", "Open 17:00", "Sunset Skipped", "Sunset 22:00", "Close Skipped", "Close 06:00")
+    wait_runs(
+        admin, FRIDAY, "Open 10:30", "Open 17:00", "Sunset Skipped", "Sunset 22:00", "Close Skipped", "Close 06:00"
+    )
     admin.wait_text(".exception-row", "Cup <b>final Close runs at 06:00, Sunset runs at 22:00, Sunset skipped")
     saved = venue.control.call("GET", f"/exceptions/{date}")
-    equal({part["schedule"]: part["times"] for part in saved["schedules"]}, {"Close": ["30:00"], "Open": None, "Sunset": [], "Sunset 2": ["22:00"]}, "the times")
+    equal(
+        {part["schedule"]: part["times"] for part in saved["schedules"]},
+        {"Close": ["30:00"], "Open": None, "Sunset": [], "Sunset 2": ["22:00"]},
+        "the times",
+    )
     admin.audit("a week with an exception")
     with dialog(admin, f"{FRIDAY} [data-look=exception]"):
         admin.wait_text("dialog", "Edit exception date")

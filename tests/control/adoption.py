@@ -49,13 +49,18 @@ def adopt_at(control: Control, box: BoxHost, *words: str) -> agent.Result:
 
 def stored(control: Control, table: str) -> dict[str, dict[str, object]]:
     with contextlib.closing(sqlite3.connect(control.database)) as database:
-        return {key: json.loads(value) for key, value in database.execute("SELECT key, value FROM records WHERE kind = ?", (table,))}
+        return {
+            key: json.loads(value)
+            for key, value in database.execute("SELECT key, value FROM records WHERE kind = ?", (table,))
+        }
 
 
 def expect_screen(control: Control, box: BoxHost, name: str = "Lobby", room: str = "Hall") -> None:
     screen = control.devices()[box.id]
     equal((screen["name"], screen["room"], screen["look"]), (name, room, "ok"), "the screen")
-    equal(stored(control, "boxes"), {box.id: {"name": name, "address": box.host.address, "adopted": True}}, "the records")
+    equal(
+        stored(control, "boxes"), {box.id: {"name": name, "address": box.host.address, "adopted": True}}, "the records"
+    )
     true(not box.shows_notice(), "the TV still shows the code")
 
 
@@ -65,6 +70,7 @@ def interrupt_at(box: BoxHost, step: str, interrupt: Callable[[], str | None]) -
             return None
         box.systemd.before_command = lambda _: None
         return interrupt()
+
     box.systemd.before_command = before_command
 
 
@@ -74,7 +80,11 @@ def test_a_discovered_box_is_adopted_by_its_code_and_no_secret_is_shown(lab: Lab
     box, other = BoxHost(lab), BoxHost(lab, "other")
     wait_for("the missing daemon is reported", lambda: control.call("GET", "/state")["boxes"]["problem"])
     refused(control.yoke("adopt", CODE, "--name", "Lobby"), 1, "avahi-daemon is not running")
-    equal((control.call("GET", "/state")["notes"], "avahi" in control.process.log()), ([], False), "warnings without Avahi")
+    equal(
+        (control.call("GET", "/state")["notes"], "avahi" in control.process.log()),
+        ([], False),
+        "warnings without Avahi",
+    )
     boss = Client(control.host, api.token(control))
     stream = boss.call("GET", "/events")
     start_avahi(control.host)
@@ -84,7 +94,11 @@ def test_a_discovered_box_is_adopted_by_its_code_and_no_secret_is_shown(lab: Lab
     boot_announced(control, box, other)
     true(f"{box.id}  {box.host.address}\n" in control.yoke("adopt").out, "the list")
     code = box.code
-    refused(control.yoke("adopt", code[:-1] + ("1" if code[-1] == "0" else "0"), "--name", "Lobby"), 1, "no waiting box accepts the code")
+    refused(
+        control.yoke("adopt", code[:-1] + ("1" if code[-1] == "0" else "0"), "--name", "Lobby"),
+        1,
+        "no waiting box accepts the code",
+    )
     equal(stored(control, "box_secrets"), {}, "what a site without boxes stores")
     for role, rooms in (("operator", None), ("admin", [])):
         client = Client(control.host, api.token(control, role, role, rooms))
@@ -94,7 +108,9 @@ def test_a_discovered_box_is_adopted_by_its_code_and_no_secret_is_shown(lab: Lab
     case.encoder(lab, "lobby", control.host)  # `yoke add` alone would refuse the name
     control.wait_heard("lobby")
     other.cut_power()  # its announcement may outlast it
-    result = control.yoke("adopt", *code.lower().replace("0", "o").replace("1", "l").split("-"), "--name", "Lobby", "--room", "Hall")
+    result = control.yoke(
+        "adopt", *code.lower().replace("0", "o").replace("1", "l").split("-"), "--name", "Lobby", "--room", "Hall"
+    )
     exits(result, 0, "a loosely typed code")
     equal(result.out, f"adopted {box.id} at {box.host.address} as screen Lobby in room Hall\n", "the message")
     expect_screen(control, box)
@@ -104,11 +120,24 @@ def test_a_discovered_box_is_adopted_by_its_code_and_no_secret_is_shown(lab: Lab
     while not events or events[-1].get("room", {}).get("screens") != [box.id]:
         events.append(next(stream))
     log = boss.call("GET", "/log")
-    equal([row.get("failed", False) for row in log["rows"] if row["what"] == "adoption"], [False, True, True, True], "the log")
+    equal(
+        [row.get("failed", False) for row in log["rows"] if row["what"] == "adoption"],
+        [False, True, True, True],
+        "the log",
+    )
     equal(len(boss.call("GET", "/log?failed=true")["rows"]), 3, "failures in the log")
-    shown = json.dumps([events, log, boss.call("GET", "/state?all")]) + "".join(path.read_text() for path in lab.dir.glob("*.log"))
+    shown = json.dumps([events, log, boss.call("GET", "/state?all")]) + "".join(
+        path.read_text() for path in lab.dir.glob("*.log")
+    )
     token = box.yoke("invite").out.strip()
-    for secret in (code, code.replace("-", ""), agent.KEY.decode(), token[-40:-10], box.state()["key"], stored(control, "box_secrets")["site"]["secret"]):
+    for secret in (
+        code,
+        code.replace("-", ""),
+        agent.KEY.decode(),
+        token[-40:-10],
+        box.state()["key"],
+        stored(control, "box_secrets")["site"]["secret"],
+    ):
         true(len(str(secret)) >= 12 and str(secret) not in shown, f"{secret} is shown")
 
 
@@ -120,7 +149,9 @@ def test_two_boxes_with_one_file_are_both_refused(lab: Lab) -> None:
     true(file["code"] != control.call("POST", "/box-file")["code"], "each file has a new code")
     boxes = [BoxHost(lab, name, settings=file["text"]) for name in ("left", "right")]
     boot_announced(control, *boxes)
-    refused(control.yoke("adopt", file["code"], "--name", "Lobby"), 1, "several boxes", *(box.host.address for box in boxes))
+    refused(
+        control.yoke("adopt", file["code"], "--name", "Lobby"), 1, "several boxes", *(box.host.address for box in boxes)
+    )
     equal([list(box.etc.iterdir()) for box in boxes], [[], []], "what the boxes have received")
 
 
@@ -129,7 +160,9 @@ def test_a_peer_with_only_a_certificate_receives_nothing(lab: Lab) -> None:
     words = ("adopt", CODE, "--name", "Lobby", "--address", impostor.address)
     refused(control.yoke(*words), 1, "unreachable", PORT)
     pem = lab.dir / "impostor.pem"
-    command(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=box", "-keyout", pem, "-out", pem])
+    command(
+        ["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=box", "-keyout", pem, "-out", pem]
+    )
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(pem)
     with impostor.entered():
@@ -144,6 +177,7 @@ def test_a_peer_with_only_a_certificate_receives_nothing(lab: Lab) -> None:
                 received.append(peer.recv(4096))
         except OSError:
             received.append(b"")
+
     threading.Thread(target=serve, daemon=True).start()
     refused(control.yoke(*words), 1, "did not prove")
     equal(wait_for("the connection has ended", lambda: received), [b""], "application data")
@@ -157,9 +191,11 @@ def test_a_peer_with_only_a_certificate_receives_nothing(lab: Lab) -> None:
 def test_adoption_needs_one_current_site_key(lab: Lab) -> None:
     next_key = agent.key_file(lab.agent_dir, b"n" * 32, "next.psk")
     own_key = agent.key_file(lab.agent_dir, b"o" * 32, "own.psk")
-    controls = {"key rotation": Control(lab.host("rotating"), psk_file_next=str(next_key)).start(),
-                "has no key": Control(lab.host("open"), psk_file=None).start(),
-                "has changed": Control(lab.host("changed"), psk_file=str(own_key)).start()}
+    controls = {
+        "key rotation": Control(lab.host("rotating"), psk_file_next=str(next_key)).start(),
+        "has no key": Control(lab.host("open"), psk_file=None).start(),
+        "has changed": Control(lab.host("changed"), psk_file=str(own_key)).start(),
+    }
     shutil.copy(next_key, own_key)
     for text, control in controls.items():
         refused(control.yoke("adopt", CODE, "--name", "Lobby", "--address", "127.0.0.1"), 1, text)
@@ -183,8 +219,14 @@ def test_a_box_takes_over_a_screen_with_the_key_from_a_credential(lab: Lab) -> N
     refused(adopt_at(control, box, "--replaces", "tv"), 1, "may still be online")
     old.process.end()
     control.wait_heard("tv", heard=False)
-    answer = Client(control.host, api.token(control)).call("POST", "/boxes", {"code": CODE, "address": box.host.address, "replaces": "Bar TV"})
-    equal((answer["id"], answer["problem"], answer["screen"]["name"], answer["screen"]["room"]), (box.id, None, "Bar TV", "Bar"), "the response")
+    answer = Client(control.host, api.token(control)).call(
+        "POST", "/boxes", {"code": CODE, "address": box.host.address, "replaces": "Bar TV"}
+    )
+    equal(
+        (answer["id"], answer["problem"], answer["screen"]["name"], answer["screen"]["room"]),
+        (box.id, None, "Bar TV", "Bar"),
+        "the response",
+    )
     wait_for("the route", lambda: control.devices()[box.id]["shows"] == "sat")
     equal(control.call("GET", "/salvos/match")["lines"], [{"screen": box.id, "source": "sat"}], "the preset")
 
@@ -192,11 +234,14 @@ def test_a_box_takes_over_a_screen_with_the_key_from_a_credential(lab: Lab) -> N
 def test_adoption_can_be_repeated_after_control_is_killed_or_restored(lab: Lab) -> None:
     control = start_control(lab)
     box = BoxHost(lab, settings=f"code = {CODE}\n").boot()
-    control.call("PUT", "/devices", {"devices": [{"id": "tv", "role": "screen"}]})  # so that it starts without listening
+    control.call(
+        "PUT", "/devices", {"devices": [{"id": "tv", "role": "screen"}]}
+    )  # so that it starts without listening
     backup = lab.dir / "backup.db"
 
     def kill() -> None:
         control.process.kill()
+
     for step in (STEPS[0], STEPS[2]):
         interrupt_at(box, step, kill)
         refused(adopt_at(control, box), 69, "repeat this command")
@@ -220,12 +265,15 @@ def test_adoption_can_be_repeated_after_a_power_cut_and_outlasts_its_caller(lab:
     def cut_power() -> str:
         box.cut_power()
         return "the power is off"
+
     for step in STEPS:
         interrupt_at(box, step, cut_power)
         refused(adopt_at(control, box), 1, "repeat the adoption")
         wait_for("the box is off", lambda: not box.notice())
         equal(box.boot().code, CODE, f"the code after a power cut at {step}")
-    caller = control.send("POST", "/boxes", {"code": CODE, "address": box.host.address, "name": "Lobby", "room": "Hall"})
+    caller = control.send(
+        "POST", "/boxes", {"code": CODE, "address": box.host.address, "name": "Lobby", "room": "Hall"}
+    )
     interrupt_at(box, STEPS[1], caller.close)
     wait_for("the screen is in its room", lambda: control.devices().get(box.id, {}).get("room"))
     expect_screen(control, box)

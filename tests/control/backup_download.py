@@ -40,10 +40,18 @@ def open_copies(control):
 
 
 def read_setup(owner):
-    return {path: {member: answer[member] for member in members} for path, members in {
-        "/rooms/Bar": ["screens"], "/walls/Main": ["layout", "screens"], "/salvos/Close": ["lines", "by_room"],
-        "/schedules/closing": ["next", "time_zone"], "/exceptions": ["exceptions"], "/alerts": ["destinations"],
-    }.items() for answer in [owner.call("GET", path)]}
+    return {
+        path: {member: answer[member] for member in members}
+        for path, members in {
+            "/rooms/Bar": ["screens"],
+            "/walls/Main": ["layout", "screens"],
+            "/salvos/Close": ["lines", "by_room"],
+            "/schedules/closing": ["next", "time_zone"],
+            "/exceptions": ["exceptions"],
+            "/alerts": ["destinations"],
+        }.items()
+        for answer in [owner.call("GET", path)]
+    }
 
 
 def test_a_download_restores_on_another_host(lab):
@@ -67,12 +75,23 @@ def test_a_download_restores_on_another_host(lab):
     spare = Control(lab.host("spare"))
     spare.database.write_bytes(content)
     spare.database.chmod(0o600)
-    true("http: listening" in spare.start().process.log().partition("has started")[0], "the port opens before the server reports its start")
+    true(
+        "http: listening" in spare.start().process.log().partition("has started")[0],
+        "the port opens before the server reports its start",
+    )
     owner = Client(spare.host).sign_in(name="owner", **PASSWORD)
     equal((read_setup(owner), owner.call("GET", "/state")["notes"]), (setup, []), "the setup, and notes")
-    equal(time.gmtime(setup["/schedules/closing"]["next"])[:4], (YEAR, 12, 31, 14), "the exception's time in Tokyo, in UTC")
+    equal(
+        time.gmtime(setup["/schedules/closing"]["next"])[:4],
+        (YEAR, 12, 31, 14),
+        "the exception's time in Tokyo, in UTC",
+    )
     true(URL.encode() in content and setup["/alerts"]["destinations"]["mail"]["has_password"], "the secrets")
-    equal([(row["what"], row["account"]) for row in owner.call("GET", "/log?limit=2")["rows"]], [("backup", "owner"), ("switch", "root")], "the log")
+    equal(
+        [(row["what"], row["account"]) for row in owner.call("GET", "/log?limit=2")["rows"]],
+        [("backup", "owner"), ("switch", "root")],
+        "the log",
+    )
 
 
 def test_a_slow_download_holds_up_no_switch_and_leaves_no_file(lab):

@@ -43,12 +43,22 @@ def leftovers(source: FileSource) -> set[str]:
 def check_editing(menu: FileSource) -> None:
     ids = [menu.upload(name, JPEG)["id"] for name in NAMES]
     listing = menu.listing()
-    equal(([file["name"] for file in listing["files"]], os.listdir(menu.folder.parent)), (NAMES, [menu.id]), "names are labels")
+    equal(
+        ([file["name"] for file in listing["files"]], os.listdir(menu.folder.parent)),
+        (NAMES, [menu.id]),
+        "names are labels",
+    )
     equal(menu.call("GET", f"/files/{ids[0]}/picture"), JPEG, "the thumbnail")
     for order in (ids[1:], [ids[1], *ids[1:]], [ids[0] + "0", *ids[1:]]):
-        equal(menu.call("PUT", "/files", {"revision": listing["revision"], "order": order}, 400)["field"], "order", order)
+        equal(
+            menu.call("PUT", "/files", {"revision": listing["revision"], "order": order}, 400)["field"], "order", order
+        )
     menu.call("PUT", "/files", {"revision": listing["revision"], "order": ids[::-1]})
-    equal(menu.call("PUT", "/files", {"revision": listing["revision"], "order": ids}, 409)["reason"], "conflict", "a second admin")
+    equal(
+        menu.call("PUT", "/files", {"revision": listing["revision"], "order": ids}, 409)["reason"],
+        "conflict",
+        "a second admin",
+    )
 
     for file, day, expired in ((ids[0], "2020-02-29", True), (ids[1], "2099-01-01", False)):
         menu.call("PUT", f"/files/{file}", {"seconds": 7})
@@ -57,8 +67,11 @@ def check_editing(menu: FileSource) -> None:
     for body in ({"seconds": 0}, {"seconds": "7"}, {"seconds": 1.5}, {"last_day": "2030-02-30"}, {"path": "/"}):
         true(next(iter(body)) in menu.call("PUT", f"/files/{ids[0]}", body, 400)["text"], body)
     new = [menu.upload(name, JPEG + b"2")["id"] for name in NAMES[:2]]
-    equal([(row["file"], row["seconds"], "until" in row) for row in playlist(menu)[3:]], [(new[1], 7, True), (new[0], 7, False)],
-          "replaced files")
+    equal(
+        [(row["file"], row["seconds"], "until" in row) for row in playlist(menu)[3:]],
+        [(new[1], 7, True), (new[0], 7, False)],
+        "replaced files",
+    )
     menu.call("PUT", f"/files/{new[1]}", {"seconds": None, "last_day": None})
     equal(playlist(menu)[3].keys() & {"seconds", "last_day", "until"}, set(), "cleared times")
     menu.call("DELETE", f"/files/{ids[0]}", status=404)
@@ -73,17 +86,33 @@ def check_hours(menu: FileSource) -> None:
     menu.call("PUT", path, times)
     path = f"/files/{menu.upload('late', JPEG + b'2')['id']}"
     menu.client.call("PUT", "/site", {"time_zone": "Asia/Tokyo"})
-    listing = wait_for("the box has the new zone", lambda: (listing := menu.listing())["time_zone"] == "Asia/Tokyo" and listing)
-    equal({key: listing["files"][0][key] for key in (*times, "plays_now", "next_local")},
-          {**times, "plays_now": False, "next_local": "2090-01-06 22:00"}, "a replaced file")
+    listing = wait_for(
+        "the box has the new zone", lambda: (listing := menu.listing())["time_zone"] == "Asia/Tokyo" and listing
+    )
+    equal(
+        {key: listing["files"][0][key] for key in (*times, "plays_now", "next_local")},
+        {**times, "plays_now": False, "next_local": "2090-01-06 22:00"},
+        "a replaced file",
+    )
     equal(playlist(menu)[0]["until"], datetime.datetime.fromisoformat("2090-01-09T02:00+09:00").timestamp(), "its end")
-    equal([list(gap.values()) for gap in listing["gaps"]], [[None, "2090-01-06 22:00"], ["2090-01-07 02:00", None]], "the gaps")
+    equal(
+        [list(gap.values()) for gap in listing["gaps"]],
+        [[None, "2090-01-06 22:00"], ["2090-01-07 02:00", None]],
+        "the gaps",
+    )
     true("paused" in menu.call("PUT", path, {"paused": 1}, 400)["text"], "a bad value")
     menu.call("PUT", path, {"paused": True})
     path = f"/files/{menu.upload('late', JPEG + b'3')['id']}"
     listing = menu.listing()
-    equal(([listing["files"][0][key] for key in ("paused", "hours", "next_local")], playlist(menu)[0]["paused"], listing["gaps"]),
-          ([True, times["hours"], None], True, [{"from_local": None, "until_local": None}]), "a paused file that was replaced")
+    equal(
+        (
+            [listing["files"][0][key] for key in ("paused", "hours", "next_local")],
+            playlist(menu)[0]["paused"],
+            listing["gaps"],
+        ),
+        ([True, times["hours"], None], True, [{"from_local": None, "until_local": None}]),
+        "a paused file that was replaced",
+    )
     equal(menu.call("PUT", path, {"paused": False})["files"][0]["next_local"], "2090-01-06 22:00", "a resumed file")
     menu.call("DELETE", path)
 
@@ -93,18 +122,38 @@ def check_refusals(menu: FileSource) -> None:
     for data, words in ((b"%PDF-1.7", "PDF"), (b"crash", "crashed")):
         error = menu.upload(NAMES[0], data, 409)
         equal((error["reason"], words in error["text"]), ("unplayable", True), error)
-    wait_for("the log names the file", lambda: any((row.get("summary") or "").startswith(f"could not upload {NAMES[0]} on ")
-                                                   for row in menu.client.call("GET", "/log")["rows"]))
-    for name, size, reason in (("x" * 256, 1, "invalid"), ("a\nb", 1, "invalid"), ("a", 0, "unplayable"), ("a", 21 * MIB, "full"),
-                               ("a", 8 * 10**9 + 1, "too-large"), ("a", 2**63 - 1, "too-large")):
+    wait_for(
+        "the log names the file",
+        lambda: any(
+            (row.get("summary") or "").startswith(f"could not upload {NAMES[0]} on ")
+            for row in menu.client.call("GET", "/log")["rows"]
+        ),
+    )
+    for name, size, reason in (
+        ("x" * 256, 1, "invalid"),
+        ("a\nb", 1, "invalid"),
+        ("a", 0, "unplayable"),
+        ("a", 21 * MIB, "full"),
+        ("a", 8 * 10**9 + 1, "too-large"),
+        ("a", 2**63 - 1, "too-large"),
+    ):
         equal(menu.begin(name, size, status=None).get("reason"), reason, (name, size))
     parts = [menu.begin("a", 4, stamp=str(number))["id"] for number in range(16)]
     true("16 unfinished" in menu.begin("b", 4, status=409)["text"], "the limit of uploads")
-    equal((menu.put(parts[0], 1, b"x", 409)["reason"], menu.put(parts[0], 0, b"12345", 413)["reason"]), ("conflict", "too-large"), "pieces")
+    equal(
+        (menu.put(parts[0], 1, b"x", 409)["reason"], menu.put(parts[0], 0, b"12345", 413)["reason"]),
+        ("conflict", "too-large"),
+        "pieces",
+    )
     for part in parts:
         menu.call("DELETE", f"/files/{part}")
-    wait_for("a cancelled upload is not logged as a deletion", lambda: any(
-        (row.get("summary") or "").startswith("cancelled an upload of a on ") for row in menu.client.call("GET", "/log")["rows"]))
+    wait_for(
+        "a cancelled upload is not logged as a deletion",
+        lambda: any(
+            (row.get("summary") or "").startswith("cancelled an upload of a on ")
+            for row in menu.client.call("GET", "/log")["rows"]
+        ),
+    )
     menu.put(parts[0], 0, b"x", 404)
     equal((menu.folder / ".playlist.json").stat().st_mtime_ns, before, "the playlist after refusals")
 
@@ -117,7 +166,11 @@ def check_parallel_requests(box: BoxHost, menu: FileSource) -> FileSource:
         file = menu.begin("film", len(VIDEO))["id"]
         for begin, end, outcomes in ((0, 2 * MIB, {False, "conflict"}), (2 * MIB, None, {True})):
             writers = [pool.submit(menu.put, file, begin, VIDEO[begin:end], None) for _ in range(2)]
-            equal({writer.result().get("reason") or writer.result()["done"] for writer in writers}, outcomes, "two writers")
+            equal(
+                {writer.result().get("reason") or writer.result()["done"] for writer in writers},
+                outcomes,
+                "two writers",
+            )
         true((menu.folder / file).read_bytes() == VIDEO and not adding.done(), "the file is complete before root is")
     return adding.result()
 
@@ -125,7 +178,11 @@ def check_parallel_requests(box: BoxHost, menu: FileSource) -> FileSource:
 def check_full_disk(box: BoxHost, menu: FileSource, adverts: FileSource) -> None:
     part = adverts.begin("large", 10 * MIB)["id"]
     equal(menu.begin("large", 10 * MIB, status=409)["reason"], "full", "space that another source's upload needs")
-    equal(menu.client.call("GET", f"/boxes/{box.id}")["free_bytes"], menu.listing()["free_bytes"], "the free space of box and source")
+    equal(
+        menu.client.call("GET", f"/boxes/{box.id}")["free_bytes"],
+        menu.listing()["free_bytes"],
+        "the free space of box and source",
+    )
     resize_disk(box, 256 * MIB)
     equal(adverts.put(part, 0, b"x", 409)["reason"], "full", "a disk that has filled up since")
     disk = os.statvfs(menu.folder)
@@ -137,8 +194,14 @@ def check_full_disk(box: BoxHost, menu: FileSource, adverts: FileSource) -> None
 
 def check_cache(box: BoxHost, client: Client) -> None:
     """The cache shares the disk of the uploads."""
-    box.host.run(["sh", "-ec", "mount -t tmpfs -o mode=755 tmpfs /var/cache; mkdir /var/cache/yoke /var/lib/yoke-media/.cache; "
-                               "mount --bind /var/lib/yoke-media/.cache /var/cache/yoke"])
+    box.host.run(
+        [
+            "sh",
+            "-ec",
+            "mount -t tmpfs -o mode=755 tmpfs /var/cache; mkdir /var/cache/yoke /var/lib/yoke-media/.cache; "
+            "mount --bind /var/lib/yoke-media/.cache /var/cache/yoke",
+        ]
+    )
     films = FileSource(client, box, "Films")
     before, cache = films.listing()["free_bytes"], box.host.root / f"var/cache/yoke/{films.id}.cache"
     cache.mkdir(0o755)
@@ -159,7 +222,11 @@ def check_large_file(box: BoxHost, menu: FileSource) -> None:
     menu.put(file, 0, b"x")
     os.truncate(next(menu.folder.glob(f".{file}*")), 2**32 + 1)
     equal(menu.put(file, 1, b"x", 409)["reason"], "conflict", "an offset that is equal in its low 32 bits")
-    equal([menu.put(file, 2**32 + 1, b"x")["offset"], menu.begin("long", 2**32 + 9)["offset"]], [2**32 + 2] * 2, "the offset")
+    equal(
+        [menu.put(file, 2**32 + 1, b"x")["offset"], menu.begin("long", 2**32 + 9)["offset"]],
+        [2**32 + 2] * 2,
+        "the offset",
+    )
     menu.call("DELETE", f"/files/{file}")
     resize_disk(box, 276 * MIB)
 
@@ -176,9 +243,11 @@ def check_log(box: BoxHost, menu: FileSource) -> None:
 
 
 def check_power_cut(box: BoxHost, menu: FileSource) -> None:
-    film, old, image = (menu.begin(name, size)["id"] for name, size in (("film", len(VIDEO)), ("old", 9), ("image", len(JPEG))))
+    film, old, image = (
+        menu.begin(name, size)["id"] for name, size in (("film", len(VIDEO)), ("old", 9), ("image", len(JPEG)))
+    )
     for offset in (0, 1000):
-        menu.put(film, offset, VIDEO[offset:offset + 1000])
+        menu.put(film, offset, VIDEO[offset : offset + 1000])
     equal(menu.begin("film", len(VIDEO)), {"v": 1, "type": "box", "id": film, "offset": 2000}, "resuming")
     (box.programs / "yoke-encoder").chmod(0o644)
     equal(menu.upload("image", JPEG, 409)["reason"], "failed", "a check that cannot run")
@@ -193,7 +262,11 @@ def check_power_cut(box: BoxHost, menu: FileSource) -> None:
         (menu.folder / name).touch()
     os.utime(next(menu.folder.glob(f".{old}*")), (0, 0))
     box.boot()
-    wait_for("the folder is cleaned up", lambda: leftovers(menu) == {f".{film}-{len(VIDEO)}.part"}, explain=lambda: str(leftovers(menu)))
+    wait_for(
+        "the folder is cleaned up",
+        lambda: leftovers(menu) == {f".{film}-{len(VIDEO)}.part"},
+        explain=lambda: str(leftovers(menu)),
+    )
     equal([(part["id"], part["offset"]) for part in menu.listing()["uploads"]], [(film, 1000)], "the uploads")
     equal(menu.put(film, 2000, b"x", 409)["reason"], "conflict", "a client that has missed the cut")
     menu.upload("film", VIDEO)
@@ -205,7 +278,10 @@ def check_power_cut(box: BoxHost, menu: FileSource) -> None:
     equal((len(playlist(menu)), leftovers(menu)), (2, set()), "the folder after its list of uploads was damaged")
 
     (menu.folder / ".playlist.json").write_text("{")
-    true("damaged" in menu.begin("new", 1, status=409)["text"] and (menu.folder / film).exists(), "a damaged list deletes nothing")
+    true(
+        "damaged" in menu.begin("new", 1, status=409)["text"] and (menu.folder / film).exists(),
+        "a damaged list deletes nothing",
+    )
 
 
 def test_files_survive_bad_input_a_full_disk_and_a_power_cut(lab: Lab) -> None:
@@ -238,7 +314,18 @@ def test_a_piece_is_synced_before_a_list_refers_to_it(lab: Lab) -> None:
 
     for piece, listing in (("first", ".uploads.json"), ("last", ".playlist.json")):
         wrote = first(calls, kept, f"write of the {piece} piece", lambda call, args: call == "write" and part in args)
-        synced = first(calls, wrote, f"sync of the {piece} piece", lambda call, args: call.endswith("sync") and part in args)
-        listed = first(calls, wrote, f"new {listing}", lambda call, args, listing=listing: call.startswith("rename") and f'{listing}"' in args)
-        true(synced < listed, f"{listing} is replaced (call {listed}) before the {piece} piece is synced (call {synced})")
-        kept = first(calls, listed, "fsync of the folder", lambda call, args: call == "fsync" and f"/{menu.id}>" in args)
+        synced = first(
+            calls, wrote, f"sync of the {piece} piece", lambda call, args: call.endswith("sync") and part in args
+        )
+        listed = first(
+            calls,
+            wrote,
+            f"new {listing}",
+            lambda call, args, listing=listing: call.startswith("rename") and f'{listing}"' in args,
+        )
+        true(
+            synced < listed, f"{listing} is replaced (call {listed}) before the {piece} piece is synced (call {synced})"
+        )
+        kept = first(
+            calls, listed, "fsync of the folder", lambda call, args: call == "fsync" and f"/{menu.id}>" in args
+        )

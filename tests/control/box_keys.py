@@ -23,10 +23,12 @@ def key_of(box: BoxHost, name: str = "site.psk") -> str:
 
 def outcome(admin: Any, meanwhile: Callable[[], None] = lambda: None) -> str:
     """Returns "done", or the cause."""
+
     def ended() -> str | None:
         meanwhile()
         status = admin.call("GET", "/state")["boxes"]["key_rotation"]
         return None if status["state"] == "running" else status["text"] or status["state"]
+
     return wait_for("the rotation has ended", ended, 3 * DEADLINE_S)
 
 
@@ -47,6 +49,7 @@ def fail_at(box: BoxHost, step: int, action: Callable[[], object]) -> None:
                 action()
                 return "interrupted"
         return None
+
     box.systemd.before_command = before
 
 
@@ -74,18 +77,26 @@ class Venue:
         self.admin = self.client().sign_in(name="admin", password=PASSWORD)
 
     def adopt(self, box: BoxHost, status: int = 200) -> Any:
-        return self.admin.call("POST", "/boxes", {"code": box.code, "name": box.host.name.title(), "address": box.host.address}, status)
+        return self.admin.call(
+            "POST", "/boxes", {"code": box.code, "name": box.host.name.title(), "address": box.host.address}, status
+        )
 
     def wait_heard(self, node: str, is_heard: bool = True) -> None:
         def is_so() -> bool:
             state = self.admin.call("GET", "/state")
-            return any(one["id"] == node and (one["look"] != "unreached") == is_heard for one in state["screens"] + state["sources"])
+            return any(
+                one["id"] == node and (one["look"] != "unreached") == is_heard
+                for one in state["screens"] + state["sources"]
+            )
+
         wait_for(f"{node} is heard: {is_heard}", is_so)
 
     def switch(self) -> None:
         self.switches += 1
         source = self.source if self.switches % 2 else None
-        answer = self.admin.call("POST", "/switch", {"screens": [self.office.id, self.bar.id], "source": source, "timeout_ms": 20000})
+        answer = self.admin.call(
+            "POST", "/switch", {"screens": [self.office.id, self.bar.id], "source": source, "timeout_ms": 20000}
+        )
         equal([line["outcome"] for line in answer["results"]], ["saved"] * 2, f"switch {self.switches}")
 
 
@@ -128,7 +139,9 @@ def test_a_removed_box_is_locked_out_and_no_switch_is_lost(lab: Lab) -> None:
 
     shown = json.dumps([admin.call("GET", "/log?limit=1000"), admin.call("GET", "/state")])
     true("replaced the site key" in shown, "the log entry")
-    shown += "".join(process.log() for process in (office.service, bar.service, *(unit.process for unit in units)) if process)
+    shown += "".join(
+        process.log() for process in (office.service, bar.service, *(unit.process for unit in units)) if process
+    )
     shown += "".join(path.read_text("latin-1") for path in office.media.parent.glob("yoke-control/control.db*"))
     true(old not in shown and new not in shown, "no key is in a log or the database")
 
@@ -177,10 +190,16 @@ def test_a_round_can_be_repeated_but_not_skipped(lab: Lab) -> None:
         return re.findall(r"key\W+([0-9a-f]{8})", box.yoke("version", "--psk-file", f"/etc/yoke/{name}").out)[0]
 
     def send(name: str, signer: str, **more: str) -> str | None:
-        return site.send(box, {"request": "key", "arguments": {"round": name, "fingerprint": signer, **more}}).get("reason")
+        return site.send(box, {"request": "key", "arguments": {"round": name, "fingerprint": signer, **more}}).get(
+            "reason"
+        )
+
     old = fingerprint("site.psk")
-    equal([send("swap", old), send("accept", old), send("accept", old, key="short"), send("sign", "00000000")],
-          ["invalid", "invalid", "invalid", "conflict"], "bad requests")
+    equal(
+        [send("swap", old), send("accept", old), send("accept", old, key="short"), send("sign", "00000000")],
+        ["invalid", "invalid", "invalid", "conflict"],
+        "bad requests",
+    )
     equal([send("accept", old, key=new_key) for _ in range(2)], [None] * 2, "accept")
     new = fingerprint("next.psk")
     equal(send("drop", new), "conflict", "drop before sign")

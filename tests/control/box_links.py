@@ -37,15 +37,21 @@ def test_nothing_is_shown_or_deleted_through_a_link(lab):
     (box.media / menu / f".{'0' * 16}-{1 << 50}.part").symlink_to("/etc/private/node.json")
 
     found = admin.call("GET", "")
-    equal({node["name"]: node["type"] for node in found["nodes"]},
-          {"Bar TV": "screen", "Menu": "files", "large": "other", "shared": "other"}, "the nodes")
+    equal(
+        {node["name"]: node["type"] for node in found["nodes"]},
+        {"Bar TV": "screen", "Menu": "files", "large": "other", "shared": "other"},
+        "the nodes",
+    )
     true(found["free_bytes"] > 0, "a link counts as an unfinished upload")
     for node in ("linked", "node", "fifo"):
         admin.refuse("DELETE", f"/nodes/{node}", None, "unknown")
     (box.etc / "large.json").unlink()
     (box.etc / "shared.json").unlink()
     configurations = re.search(r"\nConfiguration\n(    .*\n)*", admin.call("POST", "/report")["text"])[0]
-    true("Menu" in configurations and "Private" not in configurations and "appliances/" not in configurations, configurations)
+    true(
+        "Menu" in configurations and "Private" not in configurations and "appliances/" not in configurations,
+        configurations,
+    )
 
     (box.state_file.parent / "unfinished.json").write_text('{"appliances": ["node"]}')
     exits(box.yoke("box", "--prepare"), 0, "the cleanup after an interrupted import")
@@ -56,7 +62,10 @@ def test_nothing_is_shown_or_deleted_through_a_link(lab):
 def test_a_key_rotation_reads_no_link(lab):
     control, box = adopted_box(lab)
     private = make_private_folder(box)
-    for name, cause in (("site.json", "/etc/yoke/site.json: is a symbolic link"), ("site.psk", "its site key is different or unreadable")):
+    for name, cause in (
+        ("site.json", "/etc/yoke/site.json: is a symbolic link"),
+        ("site.psk", "its site key is different or unreadable"),
+    ):
         (box.etc / name).rename(private / name)
         (box.etc / name).symlink_to(f"/etc/private/{name}")
         expect(control, cause)

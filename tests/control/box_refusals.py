@@ -36,16 +36,36 @@ def refused_requests(admin: Admin, rack: Rack) -> Iterator[tuple[str, str, Json]
 
     Projector(box.host, Model(password="right"))
     power = {"power": "pjlink", "power_host": "127.0.0.1"}
-    for settings in ({"power_host": "1.2"}, {"power_host": "127.0.0.1:70000"}, {"power_host": "127.0.0.1:"}, {"power_input": "TV"},
-                     {"power_host": "127.0.0.1:9"}, {}, {"power_password": "wrong"}):
+    for settings in (
+        {"power_host": "1.2"},
+        {"power_host": "127.0.0.1:70000"},
+        {"power_host": "127.0.0.1:"},
+        {"power_input": "TV"},
+        {"power_host": "127.0.0.1:9"},
+        {},
+        {"power_password": "wrong"},
+    ):
         yield "PUT", screen, {**power, **settings}
 
     for text in ("rack", "10.78.0.0/33", "10.78.0.1/24", "10.0.0.0/8", "239.1.1.0/24"):
         yield "POST", "/scan", {"range": text}
-    sky, patio, news = ({"host": device.address, "name": name} for name, device in (
-        ("Sky", rack.encoder(channel=1)), ("Patio", rack.decoder(channel=1)), ("News", rack.encoder(channel=1))))
-    for row in ({**patio, "name": "Sky"}, {**patio, "name": "Bar TV"}, {**patio, "name": "x" * 65}, {**patio, "role": "source"},
-                {"host": "10.78.0"}, {"host": "10.78.0.9"}, news):
+    sky, patio, news = (
+        {"host": device.address, "name": name}
+        for name, device in (
+            ("Sky", rack.encoder(channel=1)),
+            ("Patio", rack.decoder(channel=1)),
+            ("News", rack.encoder(channel=1)),
+        )
+    )
+    for row in (
+        {**patio, "name": "Sky"},
+        {**patio, "name": "Bar TV"},
+        {**patio, "name": "x" * 65},
+        {**patio, "role": "source"},
+        {"host": "10.78.0"},
+        {"host": "10.78.0.9"},
+        news,
+    ):
         yield "POST", "/import", {"appliances": [sky, row]}
 
     box.systemd.before_command = lambda line: "out of order; ask an engineer" if line.startswith("restart") else None
@@ -74,6 +94,8 @@ def test_refusals_are_as_recorded_and_do_not_depend_on_wording(lab):
         reworded = admin.call(*request, None)
         reword.unlink()
         error = admin.call(*request, None)
-        equal((reworded["reason"], reworded.get("field")), (error["reason"], error.get("field")), f"{request}, reworded")
+        equal(
+            (reworded["reason"], reworded.get("field")), (error["reason"], error.get("field")), f"{request}, reworded"
+        )
         lines.append(re.sub(r"box-[\w-]+", "ID", f"{error['reason']} | {error.get('field', '')} | {error['text']}"))
     equal(lines, RECORDED, "the refusals")

@@ -37,15 +37,28 @@ def test_a_link_is_in_one_response_and_nowhere_else(lab):
     true(codes[0] != codes[1], "the renewed link is new")
     renewed = admin.driver(patio)
     for body in ({}, {"renew_link": False}, {"renew_link": None}):
-        equal((admin.call("PUT", f"/nodes/{patio}", body).get("link"), admin.driver(patio)), (None, renewed), f"after {body}")
+        equal(
+            (admin.call("PUT", f"/nodes/{patio}", body).get("link"), admin.driver(patio)),
+            (None, renewed),
+            f"after {body}",
+        )
 
     admin.call("GET", f"/nodes/{patio}/log")
     for event in events:
         admin.answers.append(event)
         if "renewed the link of Patio on Bar TV" in json.dumps(event):
             break
-    wait_for("the export", lambda: any(renewed["link_sha256"].encode() in file.read_bytes() for file in control.folder.glob("*.db*")))
-    files = [*lab.dir.glob("*.log"), *control.folder.iterdir(), *box.etc.iterdir(), *box.state_file.parent.iterdir(), box.host.root / "run/command"]
+    wait_for(
+        "the export",
+        lambda: any(renewed["link_sha256"].encode() in file.read_bytes() for file in control.folder.glob("*.db*")),
+    )
+    files = [
+        *lab.dir.glob("*.log"),
+        *control.folder.iterdir(),
+        *box.etc.iterdir(),
+        *box.state_file.parent.iterdir(),
+        box.host.root / "run/command",
+    ]
     texts = {str(file): file.read_text(errors="replace") for file in files if file.is_file()}
     texts["the API"] = json.dumps([admin.answers, control.call("GET", "/state"), control.call("GET", "/log")])
     equal([place for place, text in texts.items() for code in codes if code in text], [], "the places that have a code")
@@ -68,7 +81,11 @@ def test_a_refused_request_changes_nothing(lab):
     admin.control.call("PUT", "/rooms/Garden", {"screens": [box.id, patio]})
     for role, rooms in (("operator", None), ("admin", ["Garden"])):
         client = api.Client(admin.control.host, api.token(admin.control, f"other-{role}", role, rooms))
-        for method, route, body in (("POST", "/nodes", PATIO), ("PUT", path, {"renew_link": True}), ("DELETE", path, None)):
+        for method, route, body in (
+            ("POST", "/nodes", PATIO),
+            ("PUT", path, {"renew_link": True}),
+            ("DELETE", path, None),
+        ):
             client.call(method, f"/boxes/{box.id}{route}", body, 403)
     for field, value in (("name", ""), ("encrypt", True), ("size", "640x360")):
         admin.refuse("POST", "/nodes", {**PATIO, field: value}, "invalid", field)
@@ -83,5 +100,10 @@ def test_a_refused_request_changes_nothing(lab):
 
     for number in range(15):
         driver = {**admin.driver(patio), "link_sha256": f"{number:064}"}
-        (box.etc / f"tablet-{number}.json").write_text(json.dumps({"node": {"role": "consumer", "kind": "hdmi"}, "driver": driver}))
-    true("maximum of 16 browser screens" in admin.refuse("POST", "/nodes", {**PATIO, "name": "Roof"}, "invalid", "type"), "the cause")
+        (box.etc / f"tablet-{number}.json").write_text(
+            json.dumps({"node": {"role": "consumer", "kind": "hdmi"}, "driver": driver})
+        )
+    true(
+        "maximum of 16 browser screens" in admin.refuse("POST", "/nodes", {**PATIO, "name": "Roof"}, "invalid", "type"),
+        "the cause",
+    )

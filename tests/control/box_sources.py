@@ -50,7 +50,11 @@ class Admin:
         start_bus(self.control.host)
         self.control.start()
         self.box = BoxHost(lab, encoder=FAKE_ENCODER)
-        for name, text in (("journalctl", JOURNALCTL.format(logs=lab.dir)), ("systemd-run", RECORDER), ("modprobe", RECORDER)):
+        for name, text in (
+            ("journalctl", JOURNALCTL.format(logs=lab.dir)),
+            ("systemd-run", RECORDER),
+            ("modprobe", RECORDER),
+        ):
             (self.box.host.root / "run/bin" / name).write_text(text)
             (self.box.host.root / "run/bin" / name).chmod(0o755)
         prepare(self.box)
@@ -70,7 +74,10 @@ class Admin:
     def refuse(self, method: str, path: str, body: Json | None, reason: str, field: str | None = None) -> str:
         error = self.call(method, path, body, None)
         equal((error.get("reason"), error.get("field")), (reason, field), f"{method} {path} {body}: {error}")
-        true(not re.search(r'run "| --\w|/(etc|var|dev)/', error["text"]), f"an error that needs a shell: {error['text']}")
+        true(
+            not re.search(r'run "| --\w|/(etc|var|dev)/', error["text"]),
+            f"an error that needs a shell: {error['text']}",
+        )
         return error["text"]
 
     def add(self, name: str, kind: str, **settings: object) -> str:
@@ -87,8 +94,15 @@ class Admin:
 
     def files(self) -> list[str]:
         box = self.box
-        return sorted(str(path) for path in (*box.etc.rglob("*"), *box.media.rglob("*"), *box.box.state.glob("*.json"),
-                                             *box.etc.parent.glob("systemd/**/*")))
+        return sorted(
+            str(path)
+            for path in (
+                *box.etc.rglob("*"),
+                *box.media.rglob("*"),
+                *box.box.state.glob("*.json"),
+                *box.etc.parent.glob("systemd/**/*"),
+            )
+        )
 
     def cut_power_at(self, command: str, method: str, path: str, body: Json | None = None) -> None:
         def cut(line: str) -> str | None:
@@ -96,6 +110,7 @@ class Admin:
                 return None
             self.box.cut_power()
             return "power cut"
+
         self.box.systemd.before_command = cut
         self.refuse(method, path, body, "interrupted")
         self.box.systemd.before_command = lambda _: None
@@ -105,20 +120,38 @@ class Admin:
 def refuse_bad_arguments(admin: Admin) -> None:
     before, screen = admin.files(), f"/nodes/{admin.box.id}"
     for kind, field, values in (
-            ("test", "name", (None, " ", "a\nb", "x" * 65, 7)), ("test", "type", ("desktop", "screen", "manual", None)),
-            ("test", "size", ("huge", "641x360")), ("test", "url", (CAMERA,)), ("test", "encrypt", ("yes",)), ("usb", "encrypt", (False,)),
-            ("stream", "url", (None, "file:/etc/yoke/site.psk", "/usr/share", "test", "--help", "rtsp://a:99999", CAMERA + "/x" * 1024)),
-            ("files", "seconds", (0, "8")), ("files", "kept", (admin.box.id,)),
-            ("capture", "device", (None, "null", "../etc/passwd")), ("capture", "sound_input", ("file:x",)),
-            ("desk", "computers", (None, [], [1], ["a,b"], ["a", "a"])), ("stream", "seconds", (5,)),
-            ("computer", "picture", ("gone", "--help", admin.box.id)), ("computer", "device", (None,)),
-            ("usb", "devices", ([], ["1-9"], [1], ["1-1,1-2"]))):
+        ("test", "name", (None, " ", "a\nb", "x" * 65, 7)),
+        ("test", "type", ("desktop", "screen", "manual", None)),
+        ("test", "size", ("huge", "641x360")),
+        ("test", "url", (CAMERA,)),
+        ("test", "encrypt", ("yes",)),
+        ("usb", "encrypt", (False,)),
+        (
+            "stream",
+            "url",
+            (None, "file:/etc/yoke/site.psk", "/usr/share", "test", "--help", "rtsp://a:99999", CAMERA + "/x" * 1024),
+        ),
+        ("files", "seconds", (0, "8")),
+        ("files", "kept", (admin.box.id,)),
+        ("capture", "device", (None, "null", "../etc/passwd")),
+        ("capture", "sound_input", ("file:x",)),
+        ("desk", "computers", (None, [], [1], ["a,b"], ["a", "a"])),
+        ("stream", "seconds", (5,)),
+        ("computer", "picture", ("gone", "--help", admin.box.id)),
+        ("computer", "device", (None,)),
+        ("usb", "devices", ([], ["1-9"], [1], ["1-1,1-2"])),
+    ):
         for value in values:
             admin.refuse("POST", "/nodes", {"name": "New", "type": kind, field: value}, "invalid", field)
-    for body, field in (({"power": "cec:/dev/null"}, "power"), ({"power": "cec"}, "power"), ({"power": "pjlink"}, "power_host"),
-                        ({"power": "pjlink", "power_host": "1.2"}, "power_host"), ({"sound_output": "file:x"}, "sound_output"),
-                        ({"power": "pjlink", "power_host": "127.0.0.1", "power_input": "TV"}, "power_input"),
-                        ({"type": "test"}, "type")):
+    for body, field in (
+        ({"power": "cec:/dev/null"}, "power"),
+        ({"power": "cec"}, "power"),
+        ({"power": "pjlink"}, "power_host"),
+        ({"power": "pjlink", "power_host": "1.2"}, "power_host"),
+        ({"sound_output": "file:x"}, "sound_output"),
+        ({"power": "pjlink", "power_host": "127.0.0.1", "power_input": "TV"}, "power_input"),
+        ({"type": "test"}, "type"),
+    ):
         admin.refuse("PUT", screen, body, "invalid", field)
     for member in ("command", "system"):  # only a node's file may name a switcher's program
         admin.call("PUT", screen, {member: "/bin/true"}, 400)
@@ -141,18 +174,35 @@ def test_only_valid_settings_and_listed_devices_are_accepted(lab):
     box = admin.box
     refuse_bad_arguments(admin)
     found = admin.call("GET", "")
-    equal(([card["id"] for card in found["capture_devices"]], found["usb_devices"][1]),
-          ([CARD], {"id": "1-2", "name": "Keys (port 1-2)"}), "the hardware")
+    equal(
+        ([card["id"] for card in found["capture_devices"]], found["usb_devices"][1]),
+        ([CARD], {"id": "1-2", "name": "Keys (port 1-2)"}),
+        "the hardware",
+    )
 
     card = admin.add("--dry-run $(true)", "capture", device=CARD, size="640x360")
-    equal((admin.nodes()[card]["name"], admin.driver(card)["source"]), ("--dry-run $(true)", f"capture:/dev/{CARD}"), "the source")
-    true("holds the card" in admin.call("POST", "/try", {"node": card, "device": CARD})["cause"], "a try of its own card")
-    equal(admin.call("POST", "/try", {"type": "capture", "device": CARD}, 409)["field"], "device", "a try of a card in use")
+    equal(
+        (admin.nodes()[card]["name"], admin.driver(card)["source"]),
+        ("--dry-run $(true)", f"capture:/dev/{CARD}"),
+        "the source",
+    )
+    true(
+        "holds the card" in admin.call("POST", "/try", {"node": card, "device": CARD})["cause"], "a try of its own card"
+    )
+    equal(
+        admin.call("POST", "/try", {"type": "capture", "device": CARD}, 409)["field"],
+        "device",
+        "a try of a card in use",
+    )
     (box.host.root / "dev/video0").unlink()
     equal(admin.change(card, device=CARD, size=None)["size"], None, "a change while the card is unplugged")
     equal([admin.change(card, encrypt=value)["encrypt"] for value in (True, False)], [True, False], "encryption")
     keys = admin.add("Keys", "usb", devices=["1-1"])
-    equal((admin.change(keys, devices=["1-1", "1-2"])["devices"], admin.driver(keys)["encrypt"]), (["1-1", "1-2"], True), "USB")
+    equal(
+        (admin.change(keys, devices=["1-1", "1-2"])["devices"], admin.driver(keys)["encrypt"]),
+        (["1-1", "1-2"], True),
+        "USB",
+    )
     (box.host.root / "sys/bus/usb/devices/1-1/driver").symlink_to("../usbip-host")
     admin.refuse("POST", "/nodes", {"name": "More keys", "type": "usb", "devices": ["1-1"]}, "invalid", "devices")
 
@@ -178,7 +228,11 @@ def test_the_server_follows_what_a_shell_adds_and_changes(lab):
     equal((admin.driver("lectern"), admin.files()), before, "the desktop and its drop-ins")
 
     exits(box.yoke("change", menu, "--seconds", "3"), 0, "change")
-    equal((admin.control.call("GET", f"/sources/{menu}/files")["default_seconds"], admin.nodes()[menu]["seconds"]), (3, 3), "the duration")
+    equal(
+        (admin.control.call("GET", f"/sources/{menu}/files")["default_seconds"], admin.nodes()[menu]["seconds"]),
+        (3, 3),
+        "the duration",
+    )
     box.systemd.before_command = lambda line: "out of order" if line.startswith("restart") else None
     exits(box.yoke("change", menu, "--reset", "seconds"), 78, "a change that fails")
     equal(admin.control.call("GET", f"/sources/{menu}/files")["default_seconds"], 3, "the duration after the rollback")
@@ -200,12 +254,20 @@ def test_a_failed_desk_or_computer_leaves_its_screen_or_source(lab):
         summaries = [row.get("summary") for row in admin.control.call("GET", "/log")["rows"]]
         true(f"could not add a {body['type']} on Bar TV" in summaries, summaries)
     kept = {admin.box.id: "screen", f"{admin.box.id}-input": "desk", port: "usb_port"}
-    equal({key: node["type"] for key, node in admin.nodes().items()}, {**kept, card: "capture", f"{card}-input": "computer"}, "the nodes")
+    equal(
+        {key: node["type"] for key, node in admin.nodes().items()},
+        {**kept, card: "capture", f"{card}-input": "computer"},
+        "the nodes",
+    )
     wait_for("the server lists them", lambda: len(admin.control.devices()) == len(admin.nodes()))
     admin.call("DELETE", f"/nodes/{card}")
     wait_for("both nodes of the computer are gone", lambda: set(admin.control.devices()) == set(kept))
     admin.box.controller.rmdir()
-    true("no USB device port" in admin.refuse("POST", "/nodes", {"type": "computer", "name": "PC", "device": CARD}, "failed"), "the cause")
+    true(
+        "no USB device port"
+        in admin.refuse("POST", "/nodes", {"type": "computer", "name": "PC", "device": CARD}, "failed"),
+        "the cause",
+    )
 
 
 def trust_certificate(admin: Admin, node: str) -> None:
@@ -215,16 +277,30 @@ def trust_certificate(admin: Admin, node: str) -> None:
         admin.refuse("PUT", f"/nodes/{node}", body, "invalid", "certificate")
     admin.change(node, url=url, certificate=certificate)
     true(admin.call("POST", "/try", {"node": node, "user": "me"})["works"], "a try with the stored certificate")
-    true(not admin.call("POST", "/try", {"node": node, "url": "rtsps://127.0.0.2/"})["works"], "a try of another address")
+    true(
+        not admin.call("POST", "/try", {"node": node, "url": "rtsps://127.0.0.2/"})["works"], "a try of another address"
+    )
     admin.change(node, url=before["source"])
     equal(admin.driver(node), before, "the source at its former address")
-    for settings, members in (({"user": "me"}, ["former_certificate"]), ({"certificate": certificate}, ["certificate"]),
-                              ({"certificate": None}, []), ({"url": "rtsps://127.0.0.3/"}, [])):
+    for settings, members in (
+        ({"user": "me"}, ["former_certificate"]),
+        ({"certificate": certificate}, ["certificate"]),
+        ({"certificate": None}, []),
+        ({"url": "rtsps://127.0.0.3/"}, []),
+    ):
         admin.change(node, url=url, certificate=certificate)
         exits(admin.box.yoke("change", node, "--from", "rtsps://127.0.0.2/"), 0, "a move in a shell")
-        equal(admin.call("POST", "/try", {"node": node, **settings})["works"], bool(members), f"a try of the moved camera with {settings}")
+        equal(
+            admin.call("POST", "/try", {"node": node, **settings})["works"],
+            bool(members),
+            f"a try of the moved camera with {settings}",
+        )
         admin.change(node, **settings)
-        equal([name for name in admin.driver(node) if "certificate" in name], members, f"the moved camera after {settings}")
+        equal(
+            [name for name in admin.driver(node) if "certificate" in name],
+            members,
+            f"the moved camera after {settings}",
+        )
     admin.change(node, url=before["source"])
 
 
@@ -243,15 +319,26 @@ def test_passwords_can_be_corrected_and_appear_nowhere(lab):
     tried = admin.call("POST", "/try", {"node": door, "password": password})
     equal(base64.b64decode(tried["picture"]), fake_encoder.JPEG, "the picture")
     view = admin.change(door, password=password)
-    equal((view["host"], view["has_login"], admin.driver(door)["source"]),
-          (CAMERA, True, f"rtsp://Planted4:{urllib.parse.quote(password, safe='')}@127.0.0.1:8554/Planted2?token=Planted3"), "the camera")
+    equal(
+        (view["host"], view["has_login"], admin.driver(door)["source"]),
+        (
+            CAMERA,
+            True,
+            f"rtsp://Planted4:{urllib.parse.quote(password, safe='')}@127.0.0.1:8554/Planted2?token=Planted3",
+        ),
+        "the camera",
+    )
     for url in ("rtps://me:Planted6@127.0.0.1/", "rtsp://me:Planted6", "rtmp://0.0.0.0/Planted6", "Planted6"):
         admin.refuse("PUT", f"/nodes/{door}", {"url": url}, "invalid", "url")
     trust_certificate(admin, door)
 
     Projector(box.host, Model(password="Planted7"))
     power = {"power": "pjlink", "power_host": "127.0.0.1"}
-    true("password" in admin.refuse("PUT", f"/nodes/{box.id}", {**power, "power_password": "Planted8"}, "invalid", "power"), "the cause")
+    true(
+        "password"
+        in admin.refuse("PUT", f"/nodes/{box.id}", {**power, "power_password": "Planted8"}, "invalid", "power"),
+        "the cause",
+    )
     admin.change(box.id, **power, power_password="Planted7")
     view = admin.change(box.id, power_input="31", sound_output="auto")
     equal((view["power_input"], view["has_power_password"]), ("31", True), "the screen")
@@ -260,10 +347,23 @@ def test_passwords_can_be_corrected_and_appear_nowhere(lab):
     true(any("started" in line for line in admin.call("GET", f"/nodes/{door}/log")["lines"]), "the source's log")
     true(door in admin.call("POST", "/report")["text"], "the report has the source")
     texts = {path.name: path.read_text() for path in lab.dir.glob("*.log")}
-    texts["responses"] = json.dumps([admin.answers, *(admin.control.call("GET", path) for path in ("/state", "/log", "/accounts"))])
-    for secret in ("Planted", agent.KEY.decode(), box.state()["key"], admin.token, admin.code, admin.code.replace("-", "")):
+    texts["responses"] = json.dumps(
+        [admin.answers, *(admin.control.call("GET", path) for path in ("/state", "/log", "/accounts"))]
+    )
+    for secret in (
+        "Planted",
+        agent.KEY.decode(),
+        box.state()["key"],
+        admin.token,
+        admin.code,
+        admin.code.replace("-", ""),
+    ):
         equal([name for name, text in texts.items() if secret in text], [], f"places with {secret}")
-    equal((admin.change(box.id, power="none")["power"], list(box.etc.glob("*.pjlink"))), ("none", []), "no display control")
+    equal(
+        (admin.change(box.id, power="none")["power"], list(box.etc.glob("*.pjlink"))),
+        ("none", []),
+        "no display control",
+    )
 
 
 def race_two_admins(admin: Admin, node: str) -> None:
@@ -292,7 +392,10 @@ def import_rack(admin: Admin, rack: Rack) -> Json:
         text = admin.refuse("POST", "/import", {"appliances": [sky, row]}, "invalid", "appliances.1")
     true(text.endswith("; choose another name"), text)
     swapped = [{**sky, "mac": patio["mac"]}, {**patio, "mac": sky["mac"]}]
-    true("scan again" in admin.refuse("POST", "/import", {"appliances": swapped}, "invalid", "appliances.0"), "an outdated scan")
+    true(
+        "scan again" in admin.refuse("POST", "/import", {"appliances": swapped}, "invalid", "appliances.0"),
+        "an outdated scan",
+    )
     rows = {"appliances": [sky, {**patio, "name": '=Patio, 55"; left'}]}
     admin.cut_power_at("enable", "POST", "/import", rows)
     equal(admin.files(), before, "the box after failed imports")
@@ -300,9 +403,16 @@ def import_rack(admin: Admin, rack: Rack) -> Json:
     equal((source["role"], screen["role"], screen["name"]), ("source", "screen", '=Patio, 55"; left'), "the appliances")
     true(admin.driver(f"appliances/{source['id']}")["preview"], "the transmitter's preview")
     wait_for("the route is adopted", lambda: admin.control.devices().get(screen["id"], {}).get("shows") == source["id"])
-    source, screen = admin.change(source["id"], audio_channel=5), admin.change(screen["id"], mode="unified", video_wall=True, analog_volume=True)
+    source, screen = (
+        admin.change(source["id"], audio_channel=5),
+        admin.change(screen["id"], mode="unified", video_wall=True, analog_volume=True),
+    )
     again = admin.call("POST", "/scan", {"range": "10.78.0.0/29"})["appliances"]
-    equal(admin.call("POST", "/import", {"appliances": again})["imported"], [source, screen], "a repeated import, which keeps the form's settings")
+    equal(
+        admin.call("POST", "/import", {"appliances": again})["imported"],
+        [source, screen],
+        "a repeated import, which keeps the form's settings",
+    )
     true(screen not in admin.call("DELETE", f"/nodes/{screen['id']}")["nodes"], "a removed appliance")
     admin.control.wait_heard(source["id"])
     return sky
@@ -321,11 +431,18 @@ def test_a_rack_is_imported_completely_or_not_at_all(lab):
     sky = import_rack(admin, Rack(lab.host("rack")))
     starts = admin.box.systemd.unit(FOLDER_UNIT).starts
     boot_as_copy(admin.box)
-    equal((list(admin.box.etc.iterdir()), admin.box.systemd.unit(FOLDER_UNIT).starts), ([], starts), "a copy of the disk")
+    equal(
+        (list(admin.box.etc.iterdir()), admin.box.systemd.unit(FOLDER_UNIT).starts), ([], starts), "a copy of the disk"
+    )
 
     admin.adopt("New TV")
-    true("Sky on Bar TV" in admin.refuse("POST", "/import", {"appliances": [sky]}, "conflict", "appliances.0"), "the first host")
-    equal(len(admin.call("POST", "/import", {"appliances": [{**sky, "force": True}]})["imported"]), 1, "moved appliances")
+    true(
+        "Sky on Bar TV" in admin.refuse("POST", "/import", {"appliances": [sky]}, "conflict", "appliances.0"),
+        "the first host",
+    )
+    equal(
+        len(admin.call("POST", "/import", {"appliances": [{**sky, "force": True}]})["imported"]), 1, "moved appliances"
+    )
 
 
 @early
@@ -337,7 +454,11 @@ def test_uploads_survive_power_cuts_two_admins_and_a_moved_disk(lab):
     before = admin.files()
     admin.cut_power_at("enable", "POST", "/nodes", {"name": "Adverts", "type": "files"})
     admin.cut_power_at("restart", "PUT", f"/nodes/{menu}", {"seconds": 7})
-    equal((admin.files(), box.systemd.unit(f"yoke-agent@{menu}.service").is_active()), (before, True), "after two power cuts")
+    equal(
+        (admin.files(), box.systemd.unit(f"yoke-agent@{menu}.service").is_active()),
+        (before, True),
+        "after two power cuts",
+    )
     box.host.run(["sh", "-ec", "cd /var/lib/yoke-box; mount -t tmpfs -o size=1 tmpfs $PWD; cp box.json $PWD"])
     admin.refuse("POST", "/nodes", {"name": "Adverts", "type": "files"}, "full")
     box.host.run(["umount", "--lazy", "/var/lib/yoke-box"])
@@ -348,11 +469,17 @@ def test_uploads_survive_power_cuts_two_admins_and_a_moved_disk(lab):
     equal(list(box.etc.iterdir()), [], "the original's nodes and key")
     admin.adopt("New TV")
     board = admin.add("Board 2", admin.nodes()[board]["kept_type"], kept=board)
-    equal(json.loads((box.etc / f"{board}.json").read_text())["driver"]["token"], "t0ken", "the token of a restored page")
+    equal(
+        json.loads((box.etc / f"{board}.json").read_text())["driver"]["token"], "t0ken", "the token of a restored page"
+    )
     admin.call("DELETE", f"/nodes/{board}")
     admin.refuse("POST", "/nodes", {"name": "New TV", "type": "files", "kept": menu}, "conflict", "name")
     equal(admin.nodes()[menu], {"id": menu, "name": "Menu", "type": "kept", "kept_type": "files"}, "the kept uploads")
     restored = admin.add("Lunch", "files", kept=menu)
-    equal(((box.media / restored / "lunch").read_text(), set(admin.nodes())), ("soup", {box.id, restored}), "the restored source")
+    equal(
+        ((box.media / restored / "lunch").read_text(), set(admin.nodes())),
+        ("soup", {box.id, restored}),
+        "the restored source",
+    )
     admin.cut_power_at("disable", "DELETE", f"/nodes/{restored}")
     equal((list(admin.nodes()), list(box.media.iterdir())), ([box.id], []), "an interrupted removal")

@@ -21,16 +21,33 @@ def has_problem(admin: Updater, words: str) -> None:
 def refuse_bad_files(admin: Updater, builder: Builder, stranger: Builder) -> None:
     good = builder.build()
     for data, words in (
-        (b"\x1f\x8b", "not an update"), (stranger.build(), "not signed"), (good[:500], "not signed"),
-        (good[:MANIFEST_BYTES] + bytes(64) + good[HEADER_BYTES:], "not signed"), (good.replace(b"0.10.0", b"0.11.0"), "not signed"),
-        (good[:-1], f"instead of {len(good)}"), (good + b"\0", f"instead of {len(good)}"),
-        *((builder.build(version), f"already runs {OLD}") for version in (OLD, "0.9.0-20260301115959", "0.8.9-20270101000000")),
+        (b"\x1f\x8b", "not an update"),
+        (stranger.build(), "not signed"),
+        (good[:500], "not signed"),
+        (good[:MANIFEST_BYTES] + bytes(64) + good[HEADER_BYTES:], "not signed"),
+        (good.replace(b"0.10.0", b"0.11.0"), "not signed"),
+        (good[:-1], f"instead of {len(good)}"),
+        (good + b"\0", f"instead of {len(good)}"),
+        *(
+            (builder.build(version), f"already runs {OLD}")
+            for version in (OLD, "0.9.0-20260301115959", "0.8.9-20270101000000")
+        ),
     ):
         says(admin.update(data, 400), words)
     says(admin.call("POST", "/update", {"file": "../x"}, 400), "ID of an upload")
     says(admin.call("POST", "/update", {"file": "0" * 16}, 409), "send the file again")
-    equal(admin.image(), {"version": OLD, "built": "2026-03-01", "state": "idle", "problem": None, "has_control": False,
-                          "key_fingerprint": builder.fingerprint()}, "the image")
+    equal(
+        admin.image(),
+        {
+            "version": OLD,
+            "built": "2026-03-01",
+            "state": "idle",
+            "problem": None,
+            "has_control": False,
+            "key_fingerprint": builder.fingerprint(),
+        },
+        "the image",
+    )
 
 
 def resume_and_displace(admin: Updater, host: ImageHost, good: bytes) -> None:
@@ -46,7 +63,7 @@ def resume_and_displace(admin: Updater, host: ImageHost, good: bytes) -> None:
 
 def fail_to_install(admin: Updater, host: ImageHost, good: bytes) -> None:
     file = admin.upload(good)
-    part, = (host.box.media / "@update").glob(".*.part")
+    (part,) = (host.box.media / "@update").glob(".*.part")
     with part.open("r+b") as still_open:
         admin.call("POST", "/update", {"file": file})
         still_open.seek(-1, 2)
@@ -55,7 +72,7 @@ def fail_to_install(admin: Updater, host: ImageHost, good: bytes) -> None:
     has_problem(admin, "is damaged")
 
     file = admin.upload(good)
-    part, = (host.box.media / "@update").glob(".*.part")
+    (part,) = (host.box.media / "@update").glob(".*.part")
     part.symlink_to(part.rename(part.with_name("elsewhere")))
     says(admin.call("POST", "/update", {"file": file}, 409), "send the file again")
 
@@ -77,7 +94,10 @@ def fail_to_install(admin: Updater, host: ImageHost, good: bytes) -> None:
         says(admin.call("POST", path, status=409), "being updated")
     host.boot(OLD)
     has_problem(admin, "was interrupted")
-    true(not (host.root / "boot/root").exists() and "--no-block reboot" not in host.box.systemd.commands, "a failed update was installed")
+    true(
+        not (host.root / "boot/root").exists() and "--no-block reboot" not in host.box.systemd.commands,
+        "a failed update was installed",
+    )
 
 
 def roll_back_and_install(admin: Updater, host: ImageHost, builder: Builder) -> None:
@@ -90,7 +110,11 @@ def roll_back_and_install(admin: Updater, host: ImageHost, builder: Builder) -> 
     admin.update(builder.build())
     host.install()
     equal((host.root / "boot/root").read_bytes(), (builder.folder / "root").read_bytes(), "the root")
-    equal({entry.name for entry in host.entries.iterdir()}, {f"yoke_{OLD}.conf", f"yoke_{NEW}+1-0.conf"}, "the loader entries")
+    equal(
+        {entry.name for entry in host.entries.iterdir()},
+        {f"yoke_{OLD}.conf", f"yoke_{NEW}+1-0.conf"},
+        "the loader entries",
+    )
     host.boot(NEW, is_good=False)
     says(admin.update(builder.build("1.0.0-20270101000000"), 409), "being updated")
     host.boot(NEW)
@@ -100,7 +124,11 @@ def roll_back_and_install(admin: Updater, host: ImageHost, builder: Builder) -> 
 def test_a_box_takes_only_intact_newer_updates_and_leaves_after_a_reset(lab: Lab) -> None:
     control, box = adopted_box(lab)
     admin = Updater(api.Client(control.host, api.token(control)), box.id)
-    for error in (admin.begin(b"x", 409), admin.call("POST", "/update", {"file": "0"}, 409), admin.call("POST", "/reset", status=409)):
+    for error in (
+        admin.begin(b"x", 409),
+        admin.call("POST", "/update", {"file": "0"}, 409),
+        admin.call("POST", "/reset", status=409),
+    ):
         says(error, "with apt")
     builder = Builder(lab)
     host = ImageHost(box, builder)
@@ -111,11 +139,25 @@ def test_a_box_takes_only_intact_newer_updates_and_leaves_after_a_reset(lab: Lab
 
     control.wait_heard(box.id, FileSource(admin.client, box).id)
     admin.call("POST", "/reset")
-    true((host.root / "boot/efi/reset").exists() and "reboot" in (host.root / "run/commands.log").read_text(), "no reset was requested")
+    true(
+        (host.root / "boot/efi/reset").exists() and "reboot" in (host.root / "run/commands.log").read_text(),
+        "no reset was requested",
+    )
     equal(len(admin.call("GET", "")["nodes"]), 2, "the nodes before the restart")
     for unit in list(box.systemd.units.values()):
         unit.stop()
-    wait_for("the box has left", lambda: not control.devices() and not control.call("GET", "/state")["boxes"]["adopted"])
-    equal({"uploaded yoke.update on Bar TV", "could not start an update on Bar TV", "started a factory reset on Bar TV",
-           "could not update Bar TV", "updated Bar TV"}
-          - {row.get("summary") for row in admin.client.call("GET", "/log?limit=1000")["rows"]}, set(), "missing log entries")
+    wait_for(
+        "the box has left", lambda: not control.devices() and not control.call("GET", "/state")["boxes"]["adopted"]
+    )
+    equal(
+        {
+            "uploaded yoke.update on Bar TV",
+            "could not start an update on Bar TV",
+            "started a factory reset on Bar TV",
+            "could not update Bar TV",
+            "updated Bar TV",
+        }
+        - {row.get("summary") for row in admin.client.call("GET", "/log?limit=1000")["rows"]},
+        set(),
+        "missing log entries",
+    )

@@ -37,15 +37,40 @@ class Site:
         identity, psk = "key", key
         if code is not None:
             identity = f"code:{salt.hex()}"
-            psk = hashlib.scrypt(code.replace("-", "").encode(), salt=salt, n=2**15, r=8, p=1, maxmem=2**26, dklen=32).hex()
-        argv = ["openssl", "s_client", "-quiet", "-connect", f"{box.host.address}:{PORT}", "-psk", psk, "-psk_identity", identity]
+            psk = hashlib.scrypt(
+                code.replace("-", "").encode(), salt=salt, n=2**15, r=8, p=1, maxmem=2**26, dklen=32
+            ).hex()
+        argv = [
+            "openssl",
+            "s_client",
+            "-quiet",
+            "-connect",
+            f"{box.host.address}:{PORT}",
+            "-psk",
+            psk,
+            "-psk_identity",
+            identity,
+        ]
         text = line if isinstance(line, str) else json.dumps(line)
-        done = subprocess.run(self.server.host.inside(argv), input=text + "\n", capture_output=True, text=True, check=False,
-                              timeout=2 * DEADLINE_S)
+        done = subprocess.run(
+            self.server.host.inside(argv),
+            input=text + "\n",
+            capture_output=True,
+            text=True,
+            check=False,
+            timeout=2 * DEADLINE_S,
+        )
         return json.loads(done.stdout) if done.stdout else None
 
     def offer(self, box, /, **changes):
-        request = {"request": "adopt", "box": box.id, "token": self.token, "name": "Bar", "key": BOX_KEY, "time": int(time.time())}
+        request = {
+            "request": "adopt",
+            "box": box.id,
+            "token": self.token,
+            "name": "Bar",
+            "key": BOX_KEY,
+            "time": int(time.time()),
+        }
         return self.send(box, {**request, **changes}, box.code)
 
     def confirm(self, box):
@@ -82,22 +107,32 @@ def test_adoption_sets_the_clock_and_replaces_the_code_with_a_key(lab):
     equal(site.send(box, {"request": "hello"}, CODE)["box"], box.id, "hello")
 
     later = int(time.time()) + 256 * 86400
-    site.adopt(box, time=later, name="-Bar $(true) \"1\"")
+    site.adopt(box, time=later, name='-Bar $(true) "1"')
     equal(box.clock_commands()[1:], [f"date -s @{later}", "hwclock --systohc"], "the clock")
     true(f"server {site.server.host.address} " in box.chrony_file.read_text(), "the time source")
     node = json.loads((box.etc / f"{box.id}.json").read_text())
-    equal((node["node"]["name"], node["driver"]["audio_output"]), ("-Bar $(true) \"1\"", "hdmi"), "the screen")
+    equal((node["node"]["name"], node["driver"]["audio_output"]), ('-Bar $(true) "1"', "hdmi"), "the screen")
     equal(json.loads((box.etc / "site.json").read_text())["network"]["interface"], "eth0", "the site's interface")
     equal(box.settings_file.read_bytes().decode("utf-16"), f"# mine\r\n{'#' * 21}\r\ndns = 10.0.9.1\r\n", "yoke.txt")
     wait_for("the setup page is closed", lambda: not box.listens(443) and not box.listens(80))
     equal((box.shows_notice(), site.send(box, {"request": "hello"}, CODE)), (False, None), "the code after its use")
-    equal(site.send(box, {"request": "describe"}, key=agent.KEY.ljust(32)[:32].hex()), None, "the site key as the box key")
+    equal(
+        site.send(box, {"request": "describe"}, key=agent.KEY.ljust(32)[:32].hex()), None, "the site key as the box key"
+    )
     for verb in ("add", "change", "remove", "import"):
-        equal(site.send(box, {"request": verb, "arguments": {"command": "true"}})["field"], "command", f"the error of {verb}")
+        equal(
+            site.send(box, {"request": verb, "arguments": {"command": "true"}})["field"],
+            "command",
+            f"the error of {verb}",
+        )
     lock = os.open(box.state_file.parent, os.O_RDONLY)
     fcntl.flock(lock, fcntl.LOCK_EX)
     for verb in ("describe", "try", "log", "scan", "report"):
-        equal(site.send(box, {"request": verb, "arguments": {"path": "/"}})["field"], "path", f"{verb} while the state is locked")
+        equal(
+            site.send(box, {"request": verb, "arguments": {"path": "/"}})["field"],
+            "path",
+            f"{verb} while the state is locked",
+        )
     os.close(lock)
 
     box.cut_power()
@@ -105,7 +140,11 @@ def test_adoption_sets_the_clock_and_replaces_the_code_with_a_key(lab):
     box.host.run(["ip", "link", "set", "eth0", "name", "enp2s0"])
     box.host.link_up("enp2s0")
     box.boot()
-    equal((box.shows_notice(), box.listens(443), site.confirm(box)), (False, False, {}), "after a power cut and a new card")
+    equal(
+        (box.shows_notice(), box.listens(443), site.confirm(box)),
+        (False, False, {}),
+        "after a power cut and a new card",
+    )
     true(box.id in site.server.nodes(), "the site hears the screen")
     logs = "".join(path.read_text() for path in lab.dir.glob("*.log"))
     for secret in (site.token, agent.KEY.decode(), BOX_KEY, CODE, CODE.replace("-", "")):
@@ -115,13 +154,28 @@ def test_adoption_sets_the_clock_and_replaces_the_code_with_a_key(lab):
 def test_each_request_needs_its_own_secret_and_valid_arguments(lab):
     site, box = Site(lab), BoxHost(lab).boot()
     hello = {"request": "hello"}
-    equal((site.send(box, hello, CODE), site.send(box, hello), site.send(box, hello, key="00" * 32)), (None,) * 3, "wrong secrets")
-    for request, words in (("[]", "not known"), ({"request": "run"}, "not known"), ({"request": "refresh"}, "not accepted"),
-                           ({"request": "start-site", "time": 1}, "not accepted"), ({"request": "repair"}, "not accepted"),
-                           ({"request": "confirm", "box": box.id, "proof": BOX_KEY}, "needs the box's key")):
+    equal(
+        (site.send(box, hello, CODE), site.send(box, hello), site.send(box, hello, key="00" * 32)),
+        (None,) * 3,
+        "wrong secrets",
+    )
+    for request, words in (
+        ("[]", "not known"),
+        ({"request": "run"}, "not known"),
+        ({"request": "refresh"}, "not accepted"),
+        ({"request": "start-site", "time": 1}, "not accepted"),
+        ({"request": "repair"}, "not accepted"),
+        ({"request": "confirm", "box": box.id, "proof": BOX_KEY}, "needs the box's key"),
+    ):
         true(words in site.send(box, request, box.code)["error"], f"{request}: {words}")
-    for changes, words in (({"box": "box-00000000"}, "not box-00000000"), ({"name": "a\nb"}, '"name"'), ({"key": "5a"}, '"key"'),
-                           ({"time": "now"}, '"time"'), ({"token": "--help"}, '"token"'), ({"token": site.token[:-3]}, "missing")):
+    for changes, words in (
+        ({"box": "box-00000000"}, "not box-00000000"),
+        ({"name": "a\nb"}, '"name"'),
+        ({"key": "5a"}, '"key"'),
+        ({"time": "now"}, '"time"'),
+        ({"token": "--help"}, '"token"'),
+        ({"token": site.token[:-3]}, "missing"),
+    ):
         true(words in site.offer(box, **changes)["error"], f"{changes}: {words}")
     wait_for("the TV shows the error", lambda: "Problem: " in box.notice())
     equal((list(box.etc.iterdir()), box.state()["stage"]), ([], "waiting"), "the box after bad requests")
@@ -131,7 +185,10 @@ def test_each_request_needs_its_own_secret_and_valid_arguments(lab):
     true("needs the box's code" in site.send(box, again)["error"], "the key cannot adopt")
     for verb in ("describe", "files"):
         for code in (box.code, None):
-            true("needs an adopted box" in site.send(box, {"request": verb}, code)["error"], f"{verb} before the confirmation")
+            true(
+                "needs an adopted box" in site.send(box, {"request": verb}, code)["error"],
+                f"{verb} before the confirmation",
+            )
 
     idle = []
     with lab.host("stuck").entered():
@@ -150,12 +207,17 @@ def test_an_unfinished_adoption_shows_the_code_again_and_binds_to_no_site(lab):
             box.cut_power()
             return "power cut"
         return None
+
     box.systemd.before_command = cut_before_the_agent
     equal(other.confirm(box), None, "the reply of a box without power")
     box.systemd.before_command = lambda _: None
     box.boot()
     true("Adoption has not finished" in box.notice(), box.notice())
-    equal((box.code, box.shows_notice(), box.systemd.unit(f"yoke-screen@{box.id}.service").is_active()), (code, True, False), "the TV")
+    equal(
+        (box.code, box.shows_notice(), box.systemd.unit(f"yoke-screen@{box.id}.service").is_active()),
+        (code, True, False),
+        "the TV",
+    )
     site.adopt(box)
     true(box.id in site.server.nodes(), "the second site hears the screen")
 
@@ -170,8 +232,15 @@ def test_a_copied_disk_leaves_the_site_and_waits_with_a_new_code(lab):
     set_mac(box, "52:54:00:00:00:99")
     box.boot()
     true(box.id != old_id and box.code != old_code and box.shows_notice(), box.notice())
-    equal((list(box.etc.glob("*.json")), list(box.etc.glob("*.psk")), box.systemd.unit(f"yoke-agent@{old_id}.service").starts),
-          ([], [], starts), "what is left of the original")
+    equal(
+        (
+            list(box.etc.glob("*.json")),
+            list(box.etc.glob("*.psk")),
+            box.systemd.unit(f"yoke-agent@{old_id}.service").starts,
+        ),
+        ([], [], starts),
+        "what is left of the original",
+    )
     equal(site.send(box, {"request": "hello"}), None, "the original's key")
 
 
@@ -187,7 +256,9 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
     box.systemd.before_command = lambda line: "power cut" if CONTROL_UNIT in line else None
     equal(start_site(laptop, box, box.code)[0], 409, "an interrupted start")
     key = (box.etc / "site.psk").read_bytes()
-    (box.etc.parent / "yoke-control/page.crt").rename(box.etc.parent / "yoke-control/page.crt.unfinished")  # an earlier power cut
+    (box.etc.parent / "yoke-control/page.crt").rename(
+        box.etc.parent / "yoke-control/page.crt.unfinished"
+    )  # an earlier power cut
     box.systemd.before_command = lambda _: None
     link = start_site(laptop, box, box.code.lower().replace("-", " "))[1]["link"]
     equal((box.etc / "site.psk").read_bytes(), key, "the key after the step was repeated")
@@ -199,11 +270,16 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
     def client(by_address=True):
         tablet.check_hostname = by_address  # the authority stays, and is for the first address
         return Client(laptop, address=box.host.address, tls=tablet)
+
     admin = client().sign_in(token=re.fullmatch(rf"https://{box.host.address}:9755/#token=(\w+)", link)[1])
     adopt = ("adopt", box.code, "--name", "Bar", "--address", box.host.address)
     true("no admin has a password" in exits(box.yoke(*adopt), 1, "adoption without a password").err, "the reason")
     admin.call("PUT", "/accounts/admin", {"password": "correct horse battery"})
-    equal(start_site(laptop, box, box.code)[1], {"link": f"https://{box.host.address}:9755/"}, "the code once there is a password")
+    equal(
+        start_site(laptop, box, box.code)[1],
+        {"link": f"https://{box.host.address}:9755/"},
+        "the code once there is a password",
+    )
     true("site of its own" in Site(lab).offer(box)["error"], "another site cannot adopt it")
 
     box.host.change_address("10.77.0.99")
@@ -220,8 +296,13 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
 
     exits(box.yoke("adopt", box.code, "--name", "Bar", "--address", box.host.address), 0, "adoption of the first box")
     for scheme in ("http", "https"):
-        equal(laptop.run(["curl", "-sk", "--noproxy", "*", "-o", "/dev/null", "-w", "%{redirect_url}", f"{scheme}://10.77.0.99/"]),
-              "https://10.77.0.99:9755/", "where its address leads")
+        equal(
+            laptop.run(
+                ["curl", "-sk", "--noproxy", "*", "-o", "/dev/null", "-w", "%{redirect_url}", f"{scheme}://10.77.0.99/"]
+            ),
+            "https://10.77.0.99:9755/",
+            "where its address leads",
+        )
 
 
 def test_a_host_that_is_in_a_site_keeps_it(lab):
@@ -234,7 +315,11 @@ def test_a_host_that_is_in_a_site_keeps_it(lab):
     true("already in a site" in start_site(site.server.host, box, box.code)[1]["error"], "the setup page")
     equal((box.etc / "site.psk").read_bytes(), key, "its key")
     site.server.host = box.host
-    equal(site.offer(box, token=box.yoke("invite").out.strip(), time=int(time.time()) - 60), {}, "adoption by its own control server")
+    equal(
+        site.offer(box, token=box.yoke("invite").out.strip(), time=int(time.time()) - 60),
+        {},
+        "adoption by its own control server",
+    )
     equal(box.clock_commands(), [], "a slow request does not set back the clock that it came from")
     true("local stratum" in box.chrony_file.read_text(), "the control server's host serves its time")
 
@@ -244,19 +329,30 @@ def test_a_damaged_state_is_shown_on_the_tv_and_kept(lab):
     box.state_file.write_text("{")
     box.systemd.unit(NOTICE_UNIT).stop()
     box.host.change_address("10.77.0.99")
-    wait_for("the TV shows it", lambda: box.shows_notice() and "write the image again" in box.notice(), explain=box.notice)
+    wait_for(
+        "the TV shows it", lambda: box.shows_notice() and "write the image again" in box.notice(), explain=box.notice
+    )
     equal(box.state_file.read_text(), "{", "the file")
 
 
 def test_the_tv_follows_the_network_and_names_a_mistake_in_yoke_txt(lab):
-    box = BoxHost(lab, settings="address = 10.0.9.5/24\ngateway = 10.0.9\nssh_key = ssh-ed25519 AAAAC3Nz me@laptop\n").boot()
-    wait_for("the mistake", lambda: 'Problem: yoke.txt, line 2: gateway: "10.0.9" is not' in box.notice(), explain=box.notice)
+    box = BoxHost(
+        lab, settings="address = 10.0.9.5/24\ngateway = 10.0.9\nssh_key = ssh-ed25519 AAAAC3Nz me@laptop\n"
+    ).boot()
+    wait_for(
+        "the mistake", lambda: 'Problem: yoke.txt, line 2: gateway: "10.0.9" is not' in box.notice(), explain=box.notice
+    )
     exits(box.yoke("box", "--settings"), 0, "--settings")
-    equal([(box.host.root / "run/yoke-box" / name).read_text() for name in ("network.conf", "authorized_keys")],
-          ["[Network]\nDHCP=no\nAddress=10.0.9.5/24\n", "ssh-ed25519 AAAAC3Nz\n"], "the valid lines")
-    for change, words in ((["addr", "flush", "dev", "eth0"], "waits for an address"),
-                          (["addr", "add", "169.254.7.7/16", "dev", "eth0"], "No DHCP server"),
-                          (["link", "set", "eth0", "down"], "Connect the network cable"),
-                          (["link", "del", "eth0"], "no Ethernet interface")):
+    equal(
+        [(box.host.root / "run/yoke-box" / name).read_text() for name in ("network.conf", "authorized_keys")],
+        ["[Network]\nDHCP=no\nAddress=10.0.9.5/24\n", "ssh-ed25519 AAAAC3Nz\n"],
+        "the valid lines",
+    )
+    for change, words in (
+        (["addr", "flush", "dev", "eth0"], "waits for an address"),
+        (["addr", "add", "169.254.7.7/16", "dev", "eth0"], "No DHCP server"),
+        (["link", "set", "eth0", "down"], "Connect the network cable"),
+        (["link", "del", "eth0"], "no Ethernet interface"),
+    ):
         box.host.run(["ip", *change])
         wait_for(words, lambda words=words: words in box.notice(), explain=box.notice)

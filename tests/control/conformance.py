@@ -53,9 +53,20 @@ def test_superseded_reaches_the_api_cli_panels_and_log(lab):
     equal(site.control.switch(["odd"], SOURCES[0]), {"odd": "superseded"}, "the API")
     text = exits(site.control.yoke("switch", "odd", "--to", SOURCES[0]), 1, "yoke switch").out
     true(text.startswith("superseded: odd"), text)
-    equal(site.line().ask("ROUTE 2 1"), 'ERR superseded "overridden by a later switch from somebody"', "the line protocol")
-    equal([outcomes(row) for row in site.call("GET", "/log?limit=3&problems=false")["rows"]], [{"odd": "superseded"}] * 3, "the log")
+    equal(
+        site.line().ask("ROUTE 2 1"), 'ERR superseded "overridden by a later switch from somebody"', "the line protocol"
+    )
+    equal(
+        [outcomes(row) for row in site.call("GET", "/log?limit=3&problems=false")["rows"]],
+        [{"odd": "superseded"}] * 3,
+        "the log",
+    )
 
-    lines = exits(site.screens[0].yoke("pair", "tv-1", "odd", SOURCES[0], "--json", "--timeout", "20"), 1, "yoke pair").json()
-    equal({line["consumer"]: line["reason"] for line in lines if line["type"] == "result"},
-          {"tv-1": "applied", "odd": "superseded"}, "yoke pair with several screens")
+    lines = exits(
+        site.screens[0].yoke("pair", "tv-1", "odd", SOURCES[0], "--json", "--timeout", "20"), 1, "yoke pair"
+    ).json()
+    equal(
+        {line["consumer"]: line["reason"] for line in lines if line["type"] == "result"},
+        {"tv-1": "applied", "odd": "superseded"},
+        "yoke pair with several screens",
+    )

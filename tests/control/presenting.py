@@ -86,18 +86,27 @@ def refusal(client, status, path=PATH, **body):
 def test_batches_become_one_stream(lab):
     site = Site(lab)
     stream = site.anna.call("GET", "/events")
-    equal(site.anna.call("POST", PATH, {"dry": True}),
-          {"v": 1, "type": "presentation", "screens": ["tv"], "other_screens": 0}, "a dry run")
+    equal(
+        site.anna.call("POST", PATH, {"dry": True}),
+        {"v": 1, "type": "presentation", "screens": ["tv"], "other_screens": 0},
+        "a dry run",
+    )
     talk = Presentation(site, site.anna, sound=True)
     equal(talk.event, START_WITH_SOUND, "the start")
     next(event for event in stream if event.get("source", {}).get("laptop", {}).get("presenter") == "anna")
-    equal([talk.put(*batch)["offset"] for batch in [(b"abc", 0), (b"abc", 0), (b"cde", 2), (b"a", 0), (b"", 5)]],
-          [3, 3, 5, 5, 5], "offsets of repeated batches")
+    equal(
+        [talk.put(*batch)["offset"] for batch in [(b"abc", 0), (b"abc", 0), (b"cde", 2), (b"a", 0), (b"", 5)]],
+        [3, 3, 5, 5, 5],
+        "offsets of repeated batches",
+    )
     for offset in ("", "-1", "1e3", "9" * 20):
         talk.put(b"x", offset, status=400)
     talk.put(b"x" * BATCH_MAX, client=site.ben, status=403)
     talk.put(b"x", client=api.Client(site.control.host), status=401)
-    true("is not on sat; send its batches to laptop" in talk.put(b"x", source="sat", status=404)["text"], "another source")
+    true(
+        "is not on sat; send its batches to laptop" in talk.put(b"x", source="sat", status=404)["text"],
+        "another source",
+    )
     talk.put(b"x", source="missing", status=404)
     equal(talk.put(source="Laptop")["offset"], 5, "a batch to the source's name")
     equal(talk.pipe.read(), b"abcde", "the stream")
@@ -118,16 +127,29 @@ def test_batches_become_one_stream(lab):
     true("ended" not in site.anna.call("DELETE", PATH), "a second stop")
 
     rows = site.anna.call("GET", "/log?screen=tv&q=presentation")["rows"]
-    equal([(row["account"], row["presentation"].get("reason")) for row in rows], [("root", "stopped"), ("anna", None)], "the log")
+    equal(
+        [(row["account"], row["presentation"].get("reason")) for row in rows],
+        [("root", "stopped"), ("anna", None)],
+        "the log",
+    )
     site.control.call("POST", "/undo", {"request": talk.number}, 409)
     printed = exits(site.control.yoke("log", "--search", "presentation"), 0, "yoke log").out
-    equal([line.split("  ")[-1] for line in printed.splitlines()],
-          ["anna at 127.0.0.1: presentation started", "laptop: presentation by anna",
-           "root: presentation ended", "laptop: the presentation was stopped"], "yoke log")
+    equal(
+        [line.split("  ")[-1] for line in printed.splitlines()],
+        [
+            "anna at 127.0.0.1: presentation started",
+            "laptop: presentation by anna",
+            "root: presentation ended",
+            "laptop: the presentation was stopped",
+        ],
+        "yoke log",
+    )
 
     for batch in [(b"x", 1), (bytes(BATCH_MAX + 1), 0), (iter([bytes(BATCH_MAX), b"x"]), 0)]:
         bad = Presentation(site, site.anna)
-        equal((bad.event, bad.put(*batch)["ended"]["reason"], bad.pipe.read()), (START, "bad-batch", b""), "a bad batch")
+        equal(
+            (bad.event, bad.put(*batch)["ended"]["reason"], bad.pipe.read()), (START, "bad-batch", b""), "a bad batch"
+        )
     talk.wait_end("stopped")
 
 
@@ -164,11 +186,21 @@ def test_a_screen_that_cannot_take_part_gets_its_reason(lab):
     site.crowd.add("receiver", "consumer", "Receiver", decodes=["channel"])
     site.crowd.add("tablet", "consumer", "Tablet", decodes=["stream", "browser"])
     site.control.wait_heard(*site.crowd.nodes)
-    for source, screen, reason in (("plain", "receiver", "only Just Add Power transmitters"), ("sealed", "tablet", "an encrypted source")):
+    for source, screen, reason in (
+        ("plain", "receiver", "only Just Add Power transmitters"),
+        ("sealed", "tablet", "an encrypted source"),
+    ):
         with connect_encoder(site.control, source.encode()):
             wait_for("the encoder's connection", lambda source=source: site.control.devices()[source].get("laptop"))
-            refusal = site.control.call("POST", f"/sources/{source}/presentation", {"screens": [screen], "dry": True}, None)
-        true(refusal.get("error") == "cannot-decode" and reason in refusal["text"] and refusal["results"][0]["screen"] == screen, refusal)
+            refusal = site.control.call(
+                "POST", f"/sources/{source}/presentation", {"screens": [screen], "dry": True}, None
+            )
+        true(
+            refusal.get("error") == "cannot-decode"
+            and reason in refusal["text"]
+            and refusal["results"][0]["screen"] == screen,
+            refusal,
+        )
 
 
 def test_a_presentation_ends_with_the_presenters_rights(lab):
@@ -183,11 +215,13 @@ def test_a_presentation_ends_with_the_presenters_rights(lab):
     page.call("DELETE", "/session")
     talk.wait_end("signed-out")
 
-    for reason, *edit in [("signed-out", "DELETE", "/accounts/anna"),
-                          ("signed-out", "PUT", "/accounts/anna", {"token": True}),
-                          ("forbidden", "PUT", "/accounts/anna", {"role": "viewer"}),
-                          ("forbidden", "PUT", "/accounts/anna", {"rooms": ["Terrace"]}),
-                          ("forbidden", "PUT", "/rooms/Terrace", {"sources": ["laptop"]})]:
+    for reason, *edit in [
+        ("signed-out", "DELETE", "/accounts/anna"),
+        ("signed-out", "PUT", "/accounts/anna", {"token": True}),
+        ("forbidden", "PUT", "/accounts/anna", {"role": "viewer"}),
+        ("forbidden", "PUT", "/accounts/anna", {"rooms": ["Terrace"]}),
+        ("forbidden", "PUT", "/rooms/Terrace", {"sources": ["laptop"]}),
+    ]:
         talk = Presentation(site, site.staff("anna", "Bar"))
         site.control.call(*edit)
         talk.wait_end(reason)
@@ -244,8 +278,10 @@ def test_a_frozen_encoder_does_not_keep_the_source(lab):
 def test_stalled_batches_leave_the_accounts_share_alone(lab):
     site = Site(lab)
     talk = Presentation(site, site.anna)
-    stalled = [site.anna.send("PUT", f"/api/v1{PATH}/{talk.number}?offset=0", b"x", Content_Length=str(BATCH_MAX))
-               for _ in range(40)]
+    stalled = [
+        site.anna.send("PUT", f"/api/v1{PATH}/{talk.number}?offset=0", b"x", Content_Length=str(BATCH_MAX))
+        for _ in range(40)
+    ]
     talk.put(b"x", status=429)
     site.anna.call("POST", "/switch", {"screens": ["tv"], "source": "sat"})
     stalled[0].send(bytes(BATCH_MAX - 1))
@@ -260,6 +296,7 @@ def test_no_preview_outlives_a_presentation(lab):
 
     def preview():
         return site.anna.call("GET", "/sources/laptop/preview", status=None)
+
     wait_for("the preview service", lambda: preview()["text"] == "nobody is presenting")
     talk = Presentation(site, site.anna)
     wait_for("a picture", lambda: talk.put(b"x") and talk.pipe.read() and isinstance(preview(), bytes))
@@ -279,7 +316,11 @@ def test_the_server_restarts(lab):
         control.start()
         site.connect_encoder()
         talk.wait_end("unknown")
-    equal(control.call("GET", "/log?q=presentation")["rows"][0]["lines"][0]["text"], "the control server was stopped", "the log")
+    equal(
+        control.call("GET", "/log?q=presentation")["rows"][0]["lines"][0]["text"],
+        "the control server was stopped",
+        "the log",
+    )
 
 
 def test_only_the_agents_user_may_connect(lab):
@@ -293,9 +334,13 @@ def test_only_the_agents_user_may_connect(lab):
     control.wait_heard("laptop")
 
     def connect_as(user):
-        script = (f"import os, socket; os.setgroups([]); os.setgid({user}); os.setuid({user}); "
-                  f"s = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET); s.connect('/{SOCKET}'); s.send(b'laptop'); s.recv(1)")
+        script = (
+            f"import os, socket; os.setgroups([]); os.setgid({user}); os.setuid({user}); "
+            "s = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET); "
+            f"s.connect('/{SOCKET}'); s.send(b'laptop'); s.recv(1)"
+        )
         return control.host.spawn(f"user-{user}", [sys.executable, "-c", script])
+
     connect_as(902).wait()
     control.process.wait_log("refused a Laptop source of user 902")
     connect_as(901)

@@ -28,8 +28,10 @@ def start(control: Control, env: dict[str, str] | None = None) -> Control:
         wait_for("the database", control.database.exists)
         control.process.end()
         with contextlib.closing(sqlite3.connect(control.database)) as database, database:
-            database.execute("INSERT INTO records VALUES ('devices', 'tv', ?)",
-                             [json.dumps({"role": "consumer", "kind": "hdmi", "name": "TV"})])
+            database.execute(
+                "INSERT INTO records VALUES ('devices', 'tv', ?)",
+                [json.dumps({"role": "consumer", "kind": "hdmi", "name": "TV"})],
+            )
     return control.start(env)
 
 
@@ -81,7 +83,12 @@ def test_backups_rotate_and_damage_names_the_newest_intact_one(lab: Lab) -> None
     control.process.end()
     equal([path.read_bytes() for path in sorted(control.folder.glob("*.backup-*"))], kept, "a restart rotates nothing")
     backup(control, 1).write_bytes(kept[0][:5000])
-    for content, cause in ((b"", "empty"), (b"S", "empty"), (kept[0][:8192], "damaged"), (bytes(len(kept[0])), "damaged")):
+    for content, cause in (
+        (b"", "empty"),
+        (b"S", "empty"),
+        (kept[0][:8192], "damaged"),
+        (bytes(len(kept[0])), "damaged"),
+    ):
         control.database.write_bytes(content)
         control.start().process.wait_log(f"restore the backup {backup(control, 2)} (from 2")
         true(cause in control.process.log(), control.process.log())
@@ -140,11 +147,22 @@ def test_a_long_log_is_searched_and_printed_in_full(lab: Lab) -> None:
     control = start(Control(lab.host("office")))
     first_s = int(time.time()) - ROWS
     equal(logged(control), [], "a new log")
-    rows = [{"request": 1 + i, "time": first_s + i, "account": "root", "what": "edit", "lines": [],
-             "text": f"room {'Rare' if i == 3 else i}: place"} for i in range(ROWS)]
+    rows = [
+        {
+            "request": 1 + i,
+            "time": first_s + i,
+            "account": "root",
+            "what": "edit",
+            "lines": [],
+            "text": f"room {'Rare' if i == 3 else i}: place",
+        }
+        for i in range(ROWS)
+    ]
     with contextlib.closing(sqlite3.connect(control.database, timeout=60)) as database, database:
-        database.executemany("INSERT INTO log (request, time, account, value) VALUES (?, ?, 'root', ?)",
-                             [(row["request"], row["time"], json.dumps(row)) for row in rows])
+        database.executemany(
+            "INSERT INTO log (request, time, account, value) VALUES (?, ?, 'root', ?)",
+            [(row["request"], row["time"], json.dumps(row)) for row in rows],
+        )
     found, before = [], ROWS + 1
     while before:
         page = control.call("GET", f"/log?q=RARE+room&before={before}")
@@ -162,12 +180,20 @@ def test_a_long_log_is_searched_and_printed_in_full(lab: Lab) -> None:
 
 def test_a_wrong_clock_costs_no_certificate_authority(lab: Lab) -> None:
     host, clock = lab.host("office"), Clock(lab, "office")
-    control = Control(host, http={"listen": f"{host.address}:9755", "certificate": str(lab.dir / "page.crt"),
-                                  "key": str(lab.dir / "page.key")})
+    control = Control(
+        host,
+        http={
+            "listen": f"{host.address}:9755",
+            "certificate": str(lab.dir / "page.crt"),
+            "key": str(lab.dir / "page.key"),
+        },
+    )
 
     def make(ahead_s: int, status: int) -> str:
         clock.put(ahead_s)
-        result = host.call([agent.YOKE, "control", "--config", control.config_file, "--make-certificate"], env=clock.env)
+        result = host.call(
+            [agent.YOKE, "control", "--config", control.config_file, "--make-certificate"], env=clock.env
+        )
         equal(result.returncode, status, f"the exit status at {ahead_s} s: {result.stderr}")
         return str(result.stdout + result.stderr)
 
@@ -180,4 +206,8 @@ def test_a_wrong_clock_costs_no_certificate_authority(lab: Lab) -> None:
     true("clock reads" in control.process.log() and "--make-certificate" in control.process.log(), "both remedies")
     control.process.end()
     make(0, 0)
-    equal(host.call(["openssl", "verify", "-CAfile", lab.dir / "authority.crt", lab.dir / "page.crt"]).returncode, 0, "valid now")
+    equal(
+        host.call(["openssl", "verify", "-CAfile", lab.dir / "authority.crt", lab.dir / "page.crt"]).returncode,
+        0,
+        "valid now",
+    )

@@ -31,24 +31,38 @@ def test_a_panel_hears_that_a_display_has_failed(lab: Lab) -> None:
 
     wait_for("the error", lambda: answer().startswith('ERR not-applied "hall: '), 60, explain=answer)
     site.call("PUT", f"/accounts/{ANNA}", {"role": "staff"})
-    [result] = exits(as_anna(site.control, "set", "hall", "power=on", "--json", "--timeout", "60"), 0, "set without the key").json()
+    [result] = exits(
+        as_anna(site.control, "set", "hall", "power=on", "--json", "--timeout", "60"), 0, "set without the key"
+    ).json()
     true("fault" in result or result.get("unconfirmed"), f"the failure in {result}")
 
 
 def test_a_panel_sets_and_a_preset_restores(lab: Lab) -> None:
     site = Site(lab, screens=2, desks=1)
     line, first = site.line(), site.screens[0]
-    converse(line, ("SET 1 power off", "OK SET 1 power off"), ("set tv-* VOLUME 40", "OK SET tv-* VOLUME 40"),
-             ("SET 1 volume 101", 'ERR syntax "volume: invalid value '), ("SET 1 volume", "ERR syntax "),
-             ("SET 1 colour 3", "ERR syntax "), ("SET 9 mute on", "ERR unknown "), ("SET 1 fallback 9", "ERR unknown "),
-             ("SET 1 fallback 2", 'ERR forbidden "tv-1: only an admin can set fallback"'))
+    converse(
+        line,
+        ("SET 1 power off", "OK SET 1 power off"),
+        ("set tv-* VOLUME 40", "OK SET tv-* VOLUME 40"),
+        ("SET 1 volume 101", 'ERR syntax "volume: invalid value '),
+        ("SET 1 volume", "ERR syntax "),
+        ("SET 1 colour 3", "ERR syntax "),
+        ("SET 9 mute on", "ERR unknown "),
+        ("SET 1 fallback 9", "ERR unknown "),
+        ("SET 1 fallback 2", 'ERR forbidden "tv-1: only an admin can set fallback"'),
+    )
     equal(saved(first), {"power": "off", "volume": 40}, "the screen's settings")
     recorded = exits(site.control.yoke("preset", "--record", "closed", "tv-1", "--settings"), 0, "record").out
     true("tv-1 to no source mute=(default) power=off volume=40" in recorded, recorded)
     site.call("PUT", "/accounts/panels", {"role": "admin"})
-    converse(line, ("SET 1 fallback 2", 'ERR unsupported "tv-1: does not support fallback"'),
-             ("SET 1 rotate 90", "OK SET 1 rotate 90"), ("SET 1 MUTE ON", "OK SET 1 MUTE ON"),
-             ('SET 1 volume ""', 'OK SET 1 volume ""'), ("SALVO closed", "OK SALVO closed"))
+    converse(
+        line,
+        ("SET 1 fallback 2", 'ERR unsupported "tv-1: does not support fallback"'),
+        ("SET 1 rotate 90", "OK SET 1 rotate 90"),
+        ("SET 1 MUTE ON", "OK SET 1 MUTE ON"),
+        ('SET 1 volume ""', 'OK SET 1 volume ""'),
+        ("SALVO closed", "OK SALVO closed"),
+    )
     equal(saved(first), {"power": "off", "rotate": 90, "volume": 40}, "after the preset")
     true("refused: tv-1 fallback=pc: " in exits(site.control.yoke("log"), 0, "log").out, "the log")
     first.stop()
@@ -63,8 +77,23 @@ def test_yoke_set_without_the_key_goes_through_control(lab: Lab) -> None:
     control, account = site.control, f"/accounts/{ANNA}"
     site.call("PUT", account, {"role": "staff"})
     done = exits(as_anna(control, "set", "tv-*", "volume=30", "mute=on", "--json"), 0, "set")
-    equal(done.json(), [{"v": 1, "type": "set", "id": node.id, "name": node.id, "outcome": "saved", "text": None,
-                         "settings": {"mute": True, "volume": 30}, "unsupported": []} for node in site.screens], "results")
+    equal(
+        done.json(),
+        [
+            {
+                "v": 1,
+                "type": "set",
+                "id": node.id,
+                "name": node.id,
+                "outcome": "saved",
+                "text": None,
+                "settings": {"mute": True, "volume": 30},
+                "unsupported": [],
+            }
+            for node in site.screens
+        ],
+        "results",
+    )
     true("tv-2: mute=on volume=30 (supports " in exits(as_anna(control, "set", "tv-2"), 0, "show").out, "what is shown")
     true("no such screen" in exits(as_anna(control, "set", "cellar"), 1, "an unknown screen").err, "the reason")
     true("only an admin" in exits(as_anna(control, "set", "tv-1", "rotate=90"), 1, "rotate").out, "the reason")
@@ -84,8 +113,10 @@ def test_answers_with_settings_follow_the_openapi_document(lab: Lab) -> None:
     control = api.bar(lab)
     boss = api.Client(control.host, api.token(control))
     stream = boss.call("GET", "/events")
-    lines = [{"screen": "*", "source": "sat", "set": {"power": "auto", "mute": False, "rotate": 90, "fallback": "news"}},
-             {"screen": "seat", "set": {"volume": None, "captions": True, "message": {"text": "Open", "until": "23:00"}}}]
+    lines = [
+        {"screen": "*", "source": "sat", "set": {"power": "auto", "mute": False, "rotate": 90, "fallback": "news"}},
+        {"screen": "seat", "set": {"volume": None, "captions": True, "message": {"text": "Open", "until": "23:00"}}},
+    ]
     boss.call("PUT", "/salvos/open", {"lines": lines})
     results = boss.call("POST", "/salvos/open/run", {"timeout_ms": 60000})["results"]
     equal([line["outcome"] for line in results if line["screen"] == "tv"], ["saved", "saved", "skipped"], "outcomes")
@@ -100,15 +131,32 @@ def test_answers_with_settings_follow_the_openapi_document(lab: Lab) -> None:
 def test_a_message_stays_text_on_every_surface(lab: Lab) -> None:
     site = Site(lab, screens=1, desks=1)
     control, tv, line = site.control, site.screens[0], site.line()
-    converse(line, ('SET 1 message "Last orders"', 'OK SET 1 message "Last orders"'), ("SET 1 captions on", "OK SET 1 captions on"))
+    converse(
+        line,
+        ('SET 1 message "Last orders"', 'OK SET 1 message "Last orders"'),
+        ("SET 1 captions on", "OK SET 1 captions on"),
+    )
     site.call("PUT", f"/accounts/{ANNA}", {"role": "staff"})
     text, escaped = "%s \u202e<b>", 'message="%s \\u202e<b>" (full screen until '
-    shown = [exits(run(*words), 0, str(words)).out for run, words in (
-        (lambda *words: as_anna(control, *words), ("set", "tv-1", f"message={text}", "style=full", "for=1h")),
-        (lambda *words: as_anna(control, *words), ("set", "tv-1")), (tv.yoke, ("set", "tv-1")), (control.yoke, ("log",)))]
+    shown = [
+        exits(run(*words), 0, str(words)).out
+        for run, words in (
+            (lambda *words: as_anna(control, *words), ("set", "tv-1", f"message={text}", "style=full", "for=1h")),
+            (lambda *words: as_anna(control, *words), ("set", "tv-1")),
+            (tv.yoke, ("set", "tv-1")),
+            (control.yoke, ("log",)),
+        )
+    ]
     true(all(escaped in out for out in shown), shown)
-    equal(exits(tv.yoke("set", "tv-1", "--json"), 0, "show").json()[0]["settings"], control.devices()["tv-1"]["settings"], "both forms")
+    equal(
+        exits(tv.yoke("set", "tv-1", "--json"), 0, "show").json()[0]["settings"],
+        control.devices()["tv-1"]["settings"],
+        "both forms",
+    )
     converse(line, ('SET 1 message ""', 'OK SET 1 message ""'))
     equal(saved(tv), {"captions": True}, "the screen's settings")
     true("message=(none)" in exits(control.yoke("log"), 0, "log").out, "the removal in the log")
-    true('use "yoke set ' in exits(control.yoke("switch", "tv-1", "message=hi"), 64, "switch with a setting").err, "the remedy")
+    true(
+        'use "yoke set ' in exits(control.yoke("switch", "tv-1", "message=hi"), 64, "switch with a setting").err,
+        "the remedy",
+    )

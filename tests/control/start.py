@@ -28,11 +28,17 @@ def test_one_command_serves_the_site_with_tls_and_can_be_repeated(lab):
     address = server.host.address
     configuration = server.box.write("control.json", b'{ "site":\n {"name": "Inn"} }\n', 0o600)
     said = server.succeed("control", "--start").out
-    equal(server.systemd.commands, [f"restart --quiet {CONTROL_UNIT}", f"enable --quiet {CONTROL_UNIT}"], "what systemd was told")
+    equal(
+        server.systemd.commands,
+        [f"restart --quiet {CONTROL_UNIT}", f"enable --quiet {CONTROL_UNIT}"],
+        "what systemd was told",
+    )
     made = files(server)
     authority = made["authority.crt"].decode()
     true(f"  http://{address}:{PORT}/authority.crt\n" in said, said)
-    true(hashlib.sha256(ssl.PEM_cert_to_DER_cert(authority)).digest().hex(" ").upper() in said, f"no fingerprint: {said}")
+    true(
+        hashlib.sha256(ssl.PEM_cert_to_DER_cert(authority)).digest().hex(" ").upper() in said, f"no fingerprint: {said}"
+    )
 
     said = server.succeed("control", "--start")
     equal((files(server), said.err), (made, ""), "the files and warnings after a second run")
@@ -40,7 +46,9 @@ def test_one_command_serves_the_site_with_tls_and_can_be_repeated(lab):
     token = re.search(rf"https://{address}:{PORT}/#token=(\w+)", said.out)[1]
     laptop = Client(lab.host("laptop"), address=address, tls=ssl.create_default_context(cadata=authority))
     true(laptop.sign_in(token=token).call("GET", "/state")["me"]["first_visit"], "the link begins the first visit")
-    example = re.search(r"^    API=.*?/state$", (ROOT / "docs/reference/control-api.md").read_text(), re.M | re.S)[0].replace("10.0.9.5", address)
+    example = re.search(r"^    API=.*?/state$", (ROOT / "docs/reference/control-api.md").read_text(), re.M | re.S)[
+        0
+    ].replace("10.0.9.5", address)
     token = re.search(r"once\): (\w+)", server.succeed("account", "bridge", "--role", "operator", "--token").out)[1]
     said = server.host.call(["sh", "-c", example], {"TOKEN": token, "no_proxy": "*"})
     true('"type":"state"' in said.stdout, f"the first example of the API reference: {said}")
@@ -53,7 +61,10 @@ def test_one_command_serves_the_site_with_tls_and_can_be_repeated(lab):
     server.systemd.unit(CONTROL_UNIT).stop()
     server.systemd.unit(CONTROL_UNIT).start()
     server.systemd.unit(CONTROL_UNIT).process.wait_log("/etc/yoke-control/listen: 10.99.0.5:9800: ")
-    true(f"https://{address}:9800/#token=" in server.succeed("control", "--start").out, "the site's interface replaces a lost address")
+    true(
+        f"https://{address}:9800/#token=" in server.succeed("control", "--start").out,
+        "the site's interface replaces a lost address",
+    )
     equal(files(server), {**made, "listen": f"{address}:9800\n".encode()}, "certificates and keys")
     said = server.succeed("control", "--make-certificate").out
     true(f"http://{address}:9800/authority.crt" in said and "copy" not in said, said)
@@ -117,9 +128,19 @@ def test_a_half_written_certificate_is_replaced_and_a_complete_one_is_kept(lab):
 def test_errors_name_the_originals_of_credentials(lab):
     host, folder = lab.host("office"), lab.agent_dir / "credentials"
     folder.mkdir()
-    good = {"control.json": "{}", "site.json": json.dumps({"psk_file": "/etc/yoke/site.psk"}), "site.psk": "k" * 32, "next.psk": "n" * 32}
-    for name, content in (("control.json", '{"alerts": }'), ("control.json", '{"colour": 1}'), ("site.json", "{,}"),
-                          ("site.psk", "\0\0"), ("next.psk", "\0\0")):
+    good = {
+        "control.json": "{}",
+        "site.json": json.dumps({"psk_file": "/etc/yoke/site.psk"}),
+        "site.psk": "k" * 32,
+        "next.psk": "n" * 32,
+    }
+    for name, content in (
+        ("control.json", '{"alerts": }'),
+        ("control.json", '{"colour": 1}'),
+        ("site.json", "{,}"),
+        ("site.psk", "\0\0"),
+        ("next.psk", "\0\0"),
+    ):
         for file, text in {**good, name: content}.items():
             (folder / file).write_text(text)
         result = agent.yoke(host, "control", env={"CREDENTIALS_DIRECTORY": str(folder)})

@@ -25,7 +25,11 @@ def test_an_unknown_zone_is_reported_and_the_server_runs(lab: Lab) -> None:
 def test_a_stored_zone_counts_at_once_and_after_a_restart(lab: Lab) -> None:
     control = Control(lab.host("office")).start({"TZ": "Asia/Dubai"})
     control.call("PUT", "/salvos/Close", {"lines": [{"screen": "*", "source": None}]})
-    control.call("PUT", "/schedules/closing", {"salvo": "Close", "date": f"{time.gmtime().tm_year + 2}-01-15", "times": ["12:00"]})
+    control.call(
+        "PUT",
+        "/schedules/closing",
+        {"salvo": "Close", "date": f"{time.gmtime().tm_year + 2}-01-15", "times": ["12:00"]},
+    )
 
     def next_run() -> str:
         return time.strftime("%H:%M", time.gmtime(control.call("GET", "/schedules/closing")["next"]))
@@ -49,8 +53,15 @@ def test_a_terminal_is_told_when_its_times_are_not_the_sites(lab: Lab) -> None:
     def on_terminal(zone: str) -> tuple[str, str]:
         ours, theirs = os.openpty()
         with open(ours, "rb", buffering=0) as screen, open(theirs, "wb", buffering=0) as terminal:
-            done = subprocess.run(control.host.inside([agent.YOKE, "log"]), stdout=subprocess.PIPE, stderr=terminal, text=True, check=True,
-                                  env=environment({**agent.SANITIZER_ENV, "TZ": zone}), timeout=TOOL_LIMIT_S)
+            done = subprocess.run(
+                control.host.inside([agent.YOKE, "log"]),
+                stdout=subprocess.PIPE,
+                stderr=terminal,
+                text=True,
+                check=True,
+                env=environment({**agent.SANITIZER_ENV, "TZ": zone}),
+                timeout=TOOL_LIMIT_S,
+            )
             terminal.write(b"end\n")
             return done.stdout, b"".join(iter(screen.readline, b"end\r\n")).decode()
 

@@ -18,8 +18,11 @@ def test_a_command_and_a_panel_move_a_source(lab):
     for port in ports:
         port.wait_status("hears the source", lambda status: "keys" in [node["id"] for node in status["nodes"]])
     control.switch(["seat-1"], "keys")
-    equal(exits(control.yoke("switch", "seat-2", "--to", "keys"), 0, "a move").out,
-          "saved: seat-2 to keys\nsaved: seat-1 releases keys\n", "its results")
+    equal(
+        exits(control.yoke("switch", "seat-2", "--to", "keys"), 0, "a move").out,
+        "saved: seat-2 to keys\nsaved: seat-1 releases keys\n",
+        "its results",
+    )
     true("seat-1 releases keys" in control.yoke("log").out, "the log")
     done = exits(control.yoke("switch", "seat-*", "--to", "keys"), 1, "several ports")
     equal(done.out.count("keys can serve only one USB port at a time"), 2, done.out)
@@ -50,10 +53,15 @@ def test_why_and_list_name_the_holder_and_advise_an_upgrade(lab):
         crowd.update(port, state="active", pairing={"producer": source, "version": [1, "cli"]})
     crowd.fail("second", "pending", "1-1: device busy", ["usb-failed"])
     crowd.fail("older", "error", "media.port: missing; add the TCP port of usbipd", ["bad-media"])
-    advice = {"second": ("in use at holder", "yoke switch"),
-              "older": ("needs yoke 0.3.0 or later", "upgrade yoke on the port's host")}
-    wait_for("the faults are listed", lambda: all(cause in desk.yoke("list").out for cause, _ in advice.values()),
-             explain=lambda: repr(desk.yoke("list")))
+    advice = {
+        "second": ("in use at holder", "yoke switch"),
+        "older": ("needs yoke 0.3.0 or later", "upgrade yoke on the port's host"),
+    }
+    wait_for(
+        "the faults are listed",
+        lambda: all(cause in desk.yoke("list").out for cause, _ in advice.values()),
+        explain=lambda: repr(desk.yoke("list")),
+    )
     for port, texts in advice.items():
         done = exits(desk.yoke("why", port), 1, f"why {port}")
         equal([done.out.count(text) for text in texts], [1, 1], done.out)
@@ -67,15 +75,25 @@ def test_linked_devices_follow_a_desk(lab):
         crowd.add(computer, "producer", computer)
         crowd.add(f"{computer}-usb", "consumer", f"{computer}-usb", "usb")
     control.wait_heard(*crowd.nodes)
-    equal(exits(control.yoke("link", "Keys", "Front desk"), 0, "a link by names").out, "keys is linked to desk\n", "its result")
-    for words, error in ((("keys", "nope"), "nope: no such"), (("nope", "desk"), "nope: no such"), (("pc-1-usb", "nope"), "nope: no such"),
-                         (("pc-1-usb", "desk"), "a USB port to a video source")):
+    equal(
+        exits(control.yoke("link", "Keys", "Front desk"), 0, "a link by names").out,
+        "keys is linked to desk\n",
+        "its result",
+    )
+    for words, error in (
+        (("keys", "nope"), "nope: no such"),
+        (("nope", "desk"), "nope: no such"),
+        (("pc-1-usb", "nope"), "nope: no such"),
+        (("pc-1-usb", "desk"), "a USB port to a video source"),
+    ):
         done = exits(control.yoke("link", *words), 1, f"link {words}")
         true(error in done.err, repr(done))
     for computer in ("pc-1", "pc-2"):
         exits(control.yoke("link", f"{computer}-usb", computer), 0, "a port's link")
         done = exits(control.yoke("switch", "desk", "--to", computer), 0, "a switch")
-    equal(done.out, "saved: desk to pc-2\nsaved: pc-1-usb releases keys\nsaved: pc-2-usb follows to keys\n", "its results")
+    equal(
+        done.out, "saved: desk to pc-2\nsaved: pc-1-usb releases keys\nsaved: pc-2-usb follows to keys\n", "its results"
+    )
     wait_for("the desk's state", lambda: control.devices()["desk"]["desk"]["computer"] == "pc-2")
     equal(exits(control.yoke("unlink", "keys"), 0, "unlink").out, "keys is not linked\n", "its result")
     equal(control.yoke("switch", "desk", "--to", "pc-1").out, "saved: desk to pc-1\n", "a switch without the link")

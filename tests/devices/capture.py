@@ -25,12 +25,18 @@ def start_with(guest, driver):
 
 
 def plug_card(guest, connector, *parameters):
-    guest.run(f"rmmod vivid && insmod /shared/vivid.ko node_types=1 num_inputs=1 input_types={connector} {' '.join(parameters)} && "
-              "v4l2-ctl -c osd_text_mode=2 && chgrp video /dev/video0 && chmod 660 /dev/video0")
+    guest.run(
+        "rmmod vivid && insmod /shared/vivid.ko node_types=1 num_inputs=1 "
+        f"input_types={connector} {' '.join(parameters)} && "
+        "v4l2-ctl -c osd_text_mode=2 && chgrp video /dev/video0 && chmod 660 /dev/video0"
+    )
 
 
 def set_up(guest):
-    guest.run("chown -R yoke: /etc/yoke/site.psk /var/lib/yoke /run/yoke && yoke agent --config /etc/yoke/card.json --commission")
+    guest.run(
+        "chown -R yoke: /etc/yoke/site.psk /var/lib/yoke /run/yoke && "
+        "yoke agent --config /etc/yoke/card.json --commission"
+    )
     guest.run(f"touch /shared/stream.ts; guest-record {case.MEDIA['group']} {case.MEDIA['port']} >/shared/stream.ts &")
 
 
@@ -42,7 +48,9 @@ def record(guest):
 
 
 def status(guest):
-    return guest.run("setpriv --reuid=yoke --regid=yoke --clear-groups yoke list --config /etc/yoke/card.json --json || true")
+    return guest.run(
+        "setpriv --reuid=yoke --regid=yoke --clear-groups yoke list --config /etc/yoke/card.json --json || true"
+    )
 
 
 def wait_status(guest, *words):
@@ -139,7 +147,9 @@ def a_busy_card_is_named_and_its_edid_is_kept(guest):
     guest.run("systemctl stop yoke-agent@card")
     plug_card(guest, HDMI)
     edid = guest.run("v4l2-ctl --set-dv-bt-timings index=0 >/dev/null && v4l2-ctl --get-edid")
-    other = guest.run("v4l2-ctl --stream-mmap >/run/other 2>&1 & echo $!; until grep -qs '<' /run/other; do sleep 0.1; done")
+    other = guest.run(
+        "v4l2-ctl --stream-mmap >/run/other 2>&1 & echo $!; until grep -qs '<' /run/other; do sleep 0.1; done"
+    )
     start(guest)
     wait_status(guest, "input-failed", "device is busy")
     stream = record(guest)
@@ -150,6 +160,7 @@ def a_busy_card_is_named_and_its_edid_is_kept(guest):
 
 def first_mode_with_auto(guest):
     """Sends color bars, and returns their size and rate, such as "1280x720@50". A slow host may reduce later frames."""
+
     def mismatch():
         return bars.mismatch(bars.first_frame(stream()))
 
@@ -169,8 +180,13 @@ def auto_sends_the_size_and_rate_of_the_signal(guest):
     guest.run("systemctl stop yoke-agent@card")
     plug_card(guest, HDMI)
     guest.run(f"v4l2-ctl --clear-edid && v4l2-ctl -c dv_timings_signal_mode={SELECTED}")
-    for signal, sent in (("1920x1080p60", "1920x1080@60"), ("1280x720p50", "1280x720@50"), ("640x480p59", "640x480@59.94"),
-                         ("3840x2160p25", "1920x1080@25"), ("1920x1080i25", "1920x1080@50")):
+    for signal, sent in (
+        ("1920x1080p60", "1920x1080@60"),
+        ("1280x720p50", "1280x720@50"),
+        ("640x480p59", "640x480@59.94"),
+        ("3840x2160p25", "1920x1080@25"),
+        ("1920x1080i25", "1920x1080@50"),
+    ):
         select(guest, "dv_timings", signal)
         case.equal(first_mode_with_auto(guest), sent, f"the stream of {signal}")
     guest.run("v4l2-ctl --get-edid format=raw,file=/shared/edid")
@@ -210,21 +226,37 @@ def wait_warning(guest, cause):
 
 def expect_tone(guest, hertz=TONE_HZ, seconds=1, tolerance=5):
     def frequency():
-        audio = bars.samples(stream())[-seconds * bars.RATE:]
+        audio = bars.samples(stream())[-seconds * bars.RATE :]
         return bars.frequency(audio) if len(audio) == seconds * bars.RATE else 0
 
     guest.wait_for("the warning to end", lambda: "audio-input-failed" not in status(guest), lambda: status(guest))
     stream = record(guest)
-    player = guest.run("while cat /run/tone; do :; done 2>/dev/null | "
-                       "aplay -q -f dat -D plughw:Loopback,0 2>>/run/aplay.log & echo $!")
+    player = guest.run(
+        "while cat /run/tone; do :; done 2>/dev/null | aplay -q -f dat -D plughw:Loopback,0 2>>/run/aplay.log & echo $!"
+    )
     try:
-        guest.wait_for(f"{seconds} s of {hertz} Hz without a gap", lambda: abs(frequency() - hertz) < tolerance, frequency)
+        guest.wait_for(
+            f"{seconds} s of {hertz} Hz without a gap", lambda: abs(frequency() - hertz) < tolerance, frequency
+        )
     finally:
-        guest.run(f"kill -KILL {player}; until grep -q closed /proc/asound/Loopback/pcm0p/sub0/status; do sleep 0.1; done")
+        guest.run(
+            f"kill -KILL {player}; until grep -q closed /proc/asound/Loopback/pcm0p/sub0/status; do sleep 0.1; done"
+        )
 
 
 def video_is_sent_until_the_audio_device_appears(guest):
-    image.run("ffmpeg", "-f", "lavfi", "-i", f"sine={TONE_HZ}:r={bars.RATE}:d=2", "-ac", "2", "-f", "s16le", guest.shared / "tone")
+    image.run(
+        "ffmpeg",
+        "-f",
+        "lavfi",
+        "-i",
+        f"sine={TONE_HZ}:r={bars.RATE}:d=2",
+        "-ac",
+        "2",
+        "-f",
+        "s16le",
+        guest.shared / "tone",
+    )
     guest.run("cp /shared/tone /run")
     plug_card(guest, WEBCAM)
     stream = record(guest)
@@ -244,9 +276,19 @@ def clock_drift_is_resampled_away(guest):
 
 def audio_and_video_are_in_sync(guest):
     def clap_times():
-        found = bars.decode((guest.shared / "stream.ts").read_bytes(), "-copyts", "-f", "null",
-                            "-vf", "blackdetect,metadata=print:file=-", "-af", "silencedetect=-20dB:d=0.5,ametadata=print:file=-").decode()
-        return "black_end" in found and [float(re.findall(rf"{key}=(\S+)", found)[-1]) for key in ("black_start", "silence_end")]
+        found = bars.decode(
+            (guest.shared / "stream.ts").read_bytes(),
+            "-copyts",
+            "-f",
+            "null",
+            "-vf",
+            "blackdetect,metadata=print:file=-",
+            "-af",
+            "silencedetect=-20dB:d=0.5,ametadata=print:file=-",
+        ).decode()
+        return "black_end" in found and [
+            float(re.findall(rf"{key}=(\S+)", found)[-1]) for key in ("black_start", "silence_end")
+        ]
 
     guest.run("sleep 1 && guest-clap")
     video, audio = guest.wait_for("the clap", clap_times)
@@ -278,10 +320,23 @@ def a_shared_audio_device_works_in_the_sandbox(guest):
     guest.run("arecord -q -r 48000 -c 2 -f S32_LE -D dsnoop:Loopback,1 --samples 800 /dev/null")
 
 
-VIDEO_TESTS = (a_bridge_gets_an_edid_and_the_timings_of_its_signal, mode_changes_are_followed,
-               a_change_of_matrix_and_range_is_followed, a_lost_signal_is_reported, a_stalled_or_failed_queue_recovers,
-               an_unplugged_card_may_be_replaced, an_analog_signal_may_return_with_another_standard,
-               a_busy_card_is_named_and_its_edid_is_kept, auto_sends_the_size_and_rate_of_the_signal,
-               auto_sends_each_field_of_an_analog_signal, auto_takes_the_largest_fluid_mode_of_a_webcam)
-AUDIO_TESTS = (video_is_sent_until_the_audio_device_appears, clock_drift_is_resampled_away, audio_and_video_are_in_sync,
-               video_survives_an_unplugged_stalled_or_busy_audio_device, a_shared_audio_device_works_in_the_sandbox)
+VIDEO_TESTS = (
+    a_bridge_gets_an_edid_and_the_timings_of_its_signal,
+    mode_changes_are_followed,
+    a_change_of_matrix_and_range_is_followed,
+    a_lost_signal_is_reported,
+    a_stalled_or_failed_queue_recovers,
+    an_unplugged_card_may_be_replaced,
+    an_analog_signal_may_return_with_another_standard,
+    a_busy_card_is_named_and_its_edid_is_kept,
+    auto_sends_the_size_and_rate_of_the_signal,
+    auto_sends_each_field_of_an_analog_signal,
+    auto_takes_the_largest_fluid_mode_of_a_webcam,
+)
+AUDIO_TESTS = (
+    video_is_sent_until_the_audio_device_appears,
+    clock_drift_is_resampled_away,
+    audio_and_video_are_in_sync,
+    video_survives_an_unplugged_stalled_or_busy_audio_device,
+    a_shared_audio_device_works_in_the_sandbox,
+)

@@ -26,8 +26,19 @@ def has_kvm(kernel):
     if not re.search(r"\b(vmx|svm)\b", pathlib.Path("/proc/cpuinfo").read_text()):
         return False
     try:
-        return "Kernel panic" in image.run("timeout", "15", "qemu-system-x86_64", *QEMU_OPTIONS, *KVM, "-m", "256",
-                                           "-kernel", kernel, "-append", "console=ttyS0 quiet panic=-1")
+        return "Kernel panic" in image.run(
+            "timeout",
+            "15",
+            "qemu-system-x86_64",
+            *QEMU_OPTIONS,
+            *KVM,
+            "-m",
+            "256",
+            "-kernel",
+            kernel,
+            "-append",
+            "console=ttyS0 quiet panic=-1",
+        )
     except case.Failure:
         return False
 
@@ -37,16 +48,43 @@ class Guest:
         kernel, initramfs = image.amd64(folder)
         self.recording = folder / "sound.wav"
         self.shared = folder / "shared"  # /shared in the guest
-        self.process = subprocess.Popen([
-            "setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", *QEMU_OPTIONS, *(KVM if has_kvm(kernel) else EMULATION),
-            "-m", "1536", "-kernel", kernel, "-initrd", initramfs, "-append",
-            "console=ttyS0 loglevel=1 panic=-1 mitigations=off cryptomgr.notests init_on_alloc=0 systemd.show_status=false",
-            "-virtfs", "local,path=/usr,mount_tag=usr,security_model=none,readonly=on,multidevs=remap",
-            "-virtfs", f"local,path={self.shared},mount_tag=shared,security_model=none",
-            "-device", "virtio-rng-pci", "-device", "bochs-display,xres=320,yres=240,romfile=",
-            "-audiodev", f"wav,id=sound,path={self.recording},out.frequency={RATE},out.channels=1",
-            "-device", "intel-hda", "-device", "hda-output,audiodev=sound"],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0)
+        self.process = subprocess.Popen(
+            [
+                "setpriv",
+                "--pdeathsig",
+                "KILL",
+                "qemu-system-x86_64",
+                *QEMU_OPTIONS,
+                *(KVM if has_kvm(kernel) else EMULATION),
+                "-m",
+                "1536",
+                "-kernel",
+                kernel,
+                "-initrd",
+                initramfs,
+                "-append",
+                "console=ttyS0 loglevel=1 panic=-1 mitigations=off cryptomgr.notests "
+                "init_on_alloc=0 systemd.show_status=false",
+                "-virtfs",
+                "local,path=/usr,mount_tag=usr,security_model=none,readonly=on,multidevs=remap",
+                "-virtfs",
+                f"local,path={self.shared},mount_tag=shared,security_model=none",
+                "-device",
+                "virtio-rng-pci",
+                "-device",
+                "bochs-display,xres=320,yres=240,romfile=",
+                "-audiodev",
+                f"wav,id=sound,path={self.recording},out.frequency={RATE},out.channels=1",
+                "-device",
+                "intel-hda",
+                "-device",
+                "hda-output,audiodev=sound",
+            ],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            bufsize=0,
+        )
 
     def answer(self, what):
         text, deadline = "", time.monotonic() + LIMIT_S
@@ -58,7 +96,7 @@ class Guest:
                 raise case.Failure(f"{what}: the guest does not answer\n{text}")
             text += part.decode(errors="replace").replace("\r", "")
         case.true(end[1] == "0", f"{what}:\n{text}")
-        return text[:end.start()].strip()
+        return text[: end.start()].strip()
 
     def run(self, line):
         """Runs a shell command that must succeed, and returns its output."""
@@ -69,20 +107,22 @@ class Guest:
         deadline = time.monotonic() + LIMIT_S
         while not (result := check()):
             if time.monotonic() > deadline:
-                raise case.Failure(f"timed out waiting for {what}: {explain()}\n{self.run('tail -n 30 /run/*.log || true')}")
+                raise case.Failure(
+                    f"timed out waiting for {what}: {explain()}\n{self.run('tail -n 30 /run/*.log || true')}"
+                )
             time.sleep(1)
         return result
 
     def samples(self):
         data = self.recording.read_bytes()[WAV_HEADER_SIZE:]
-        return array.array("h", data[:len(data) // 2 * 2])
+        return array.array("h", data[: len(data) // 2 * 2])
 
     def seconds_of_tone(self, hertz, start):
         """How long the card has played this frequency since the sample `start`."""
         samples, size, found = self.samples(), RATE // 40, 0
         tone = [cmath.exp(2j * cmath.pi * hertz * n / RATE) for n in range(size)]
         for at in range(start, len(samples) - size, size):
-            block = samples[at:at + size]
+            block = samples[at : at + size]
             if max(block) > 100:
                 tone_energy = 2 * abs(sum(a * b for a, b in zip(block, tone, strict=True))) ** 2 / size
                 found += tone_energy > 0.8 * sum(a * a for a in block)

@@ -17,17 +17,35 @@ from debian import HOST_RELEASE, mmdebstrap
 HERE = pathlib.Path(__file__).resolve().parent
 CACHE = BUILD / "devices" / f"debian{HOST_RELEASE}"
 PROGRAMS = ("yoke", "yoke-agent", "yoke-screen", "yoke-player.so", "yoke-encoder")
-MODULES = ("virtio_pci", "virtio-rng", "9pnet_virtio", "9p", "bochs", "snd-hda-codec-generic", "snd-hda-intel", "vivid",
-           "snd-aloop")
-HOST_FILES = ("etc/alsa", "etc/alternatives", "etc/fonts", "etc/ld.so.cache", "etc/nsswitch.conf", "var/cache/fontconfig")
+MODULES = (
+    "virtio_pci",
+    "virtio-rng",
+    "9pnet_virtio",
+    "9p",
+    "bochs",
+    "snd-hda-codec-generic",
+    "snd-hda-intel",
+    "vivid",
+    "snd-aloop",
+)
+HOST_FILES = (
+    "etc/alsa",
+    "etc/alternatives",
+    "etc/fonts",
+    "etc/ld.so.cache",
+    "etc/nsswitch.conf",
+    "var/cache/fontconfig",
+)
 UNITS = {
     "sysinit.target": "[Unit]\nDefaultDependencies=no\n",
     "shell.service": "[Service]\nExecStart=/usr/local/bin/guest-shell\nStandardOutput=null\n",
     "yoke-screen@.service.d/log.conf": "[Service]\nStandardOutput=append:/run/%i.log\n",
     "yoke-agent@.service.d/log.conf": "[Service]\nStandardOutput=append:/run/%i.log\n",
     "yoke-agent@.service.d/stream.conf": (ROOT / "systemd/drop-ins/stream.conf").read_text(),
-    "yoke-screen@probe.service.d/probe.conf":
-        "[Service]\nType=oneshot\nRestart=no\nEnvironmentFile=/run/paths\nExecStart=\nExecStart=/usr/local/bin/probe $PATHS\n",
+    "yoke-screen@probe.service.d/probe.conf": (
+        "[Service]\nType=oneshot\nRestart=no\nEnvironmentFile=/run/paths\n"
+        "ExecStart=\nExecStart=/usr/local/bin/probe $PATHS\n"
+    ),
 }
 NODES = {
     "source": ("producer", {"source": "test", "size": "160x90", "frame_rate": 10, "kbits_per_s": 200}),
@@ -37,8 +55,16 @@ NODES = {
 
 
 def run(*argv, **options):
-    done = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", timeout=1800,
-                          check=False, **options)
+    done = subprocess.run(
+        argv,
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        errors="replace",
+        timeout=1800,
+        check=False,
+        **options,
+    )
     case.true(done.returncode == 0, f"{argv}: exit {done.returncode}\n{done.stdout}{done.stderr}")
     return done.stdout
 
@@ -68,7 +94,9 @@ def fetch_amd64(folder):
     """Keeps the kernel, and the modules numbered in load order."""
     if not run("apt-cache", "pkgnames", "linux-image-amd64"):
         run("apt-get", "update", "-qq")
-    release = re.search(r"Depends: linux-image-(\S+)", run("env", "LC_ALL=C", "apt-cache", "depends", "linux-image-amd64"))[1]
+    release = re.search(
+        r"Depends: linux-image-(\S+)", run("env", "LC_ALL=C", "apt-cache", "depends", "linux-image-amd64")
+    )[1]
     tree = folder / "tree"
     tree.mkdir()
     unpack(f"linux-image-{release}", tree)
@@ -108,23 +136,43 @@ def fetch_armhf(folder):
 def compile_probe(target, *compiler):
     """Compiles the probe, then adds the file that defines each function the linker misses."""
     sources = {HERE / "probe.c"}
-    files = {name: path for path in (ROOT / "src").rglob("*.c")
-             for name in re.findall(r"^(?:\w.*?)?\b(yk_\w+)\(", path.read_text(), re.MULTILINE)}
+    files = {
+        name: path
+        for path in (ROOT / "src").rglob("*.c")
+        for name in re.findall(r"^(?:\w.*?)?\b(yk_\w+)\(", path.read_text(), re.MULTILINE)
+    }
     while True:
         try:
-            return run("env", "LC_ALL=C", *compiler, "-std=c17", "-D_GNU_SOURCE", *source_tree.include_flags(),
-                       "-o", target, *sources, "-lseccomp")
+            return run(
+                "env",
+                "LC_ALL=C",
+                *compiler,
+                "-std=c17",
+                "-D_GNU_SOURCE",
+                *source_tree.include_flags(),
+                "-o",
+                target,
+                *sources,
+                "-lseccomp",
+            )
         except case.Failure as error:
-            missing = {files[name] for name in re.findall(r"undefined reference to .(\w+)", str(error)) if name in files}
+            missing = {
+                files[name] for name in re.findall(r"undefined reference to .(\w+)", str(error)) if name in files
+            }
             if missing <= sources:
                 raise
             sources |= missing
 
 
 def node(name, role, driver):
-    return {"node": {"id": name, "role": role, "kind": "hdmi"}, "network": {"interface": "127.0.0.1"},
-            "psk_file": "/etc/yoke/site.psk", "state_file": f"/var/lib/yoke/{name}.json",
-            "driver": {"type": "igmp", "interface": "lo", **driver}, "media": case.MEDIA if role == "producer" else None}
+    return {
+        "node": {"id": name, "role": role, "kind": "hdmi"},
+        "network": {"interface": "127.0.0.1"},
+        "psk_file": "/etc/yoke/site.psk",
+        "state_file": f"/var/lib/yoke/{name}.json",
+        "driver": {"type": "igmp", "interface": "lo", **driver},
+        "media": case.MEDIA if role == "producer" else None,
+    }
 
 
 def pack(folder):
@@ -134,7 +182,20 @@ def pack(folder):
 
 def make_root(root):
     """Everything but /usr, which is the host's."""
-    for name in ("dev", "etc", "proc", "run", "shared", "sys", "tmp", "usr", "var/cache", "var/tmp", "var/lib/yoke", "local/bin"):
+    for name in (
+        "dev",
+        "etc",
+        "proc",
+        "run",
+        "shared",
+        "sys",
+        "tmp",
+        "usr",
+        "var/cache",
+        "var/tmp",
+        "var/lib/yoke",
+        "local/bin",
+    ):
         (root / name).mkdir(parents=True)
     for name in ("bin", "sbin", "lib", "lib64"):
         (root / name).symlink_to(f"usr/{name}")
@@ -152,8 +213,10 @@ def make_root(root):
     write(root / "etc/group", "root:x:0:\naudio:x:29:\nvideo:x:44:\nrender:x:45:\n")
     for name in ("sysusers.conf", "sysusers-screen.conf"):
         shutil.copy(ROOT / "systemd" / name, root / "local")
-    services = {name: (ROOT / "systemd" / name).read_text().replace("/usr/bin/yoke", "/usr/local/bin/yoke")
-                for name in ("yoke-agent@.service", "yoke-screen@.service")}
+    services = {
+        name: (ROOT / "systemd" / name).read_text().replace("/usr/bin/yoke", "/usr/local/bin/yoke")
+        for name in ("yoke-agent@.service", "yoke-screen@.service")
+    }
     for name, text in {**UNITS, **services}.items():
         write(root / "etc/systemd/system" / name, text)
     write(root / "etc/yoke/probe.json", "{}")
@@ -178,6 +241,13 @@ def armhf(folder):
     """Kernel and initramfs of a guest that runs only the probe."""
     cache, files = cached("armhf", fetch_armhf), folder / "files"
     files.mkdir()
-    compile_probe(files / "init", "arm-linux-gnueabihf-gcc", "-static", "-D_FILE_OFFSET_BITS=64", "-D_TIME_BITS=64",
-                  f"-I{cache}", f"-L{cache}")
+    compile_probe(
+        files / "init",
+        "arm-linux-gnueabihf-gcc",
+        "-static",
+        "-D_FILE_OFFSET_BITS=64",
+        "-D_TIME_BITS=64",
+        f"-I{cache}",
+        f"-L{cache}",
+    )
     return cache / "vmlinuz", pack(files)

@@ -53,13 +53,18 @@ def test_the_child_is_confined_and_replaced(lab):
     patio.switch("red")
     reader = Reader(lab.host("tablet"), patio.screen)
     case.equal(reader.colours(), {"red"}, "the video")
-    child, = patio.gateway.children()
+    (child,) = patio.gateway.children()
     folder = pathlib.Path(f"/proc/{child}")
-    own, parent = (dict(line.split(":", 1) for line in pathlib.Path(f"/proc/{pid}/status").read_text().splitlines())
-                   for pid in (child, patio.gateway.process.pid))
+    own, parent = (
+        dict(line.split(":", 1) for line in pathlib.Path(f"/proc/{pid}/status").read_text().splitlines())
+        for pid in (child, patio.gateway.process.pid)
+    )
     case.true(int(own["Seccomp_filters"]) > int(parent["Seccomp_filters"]), "the child has its own seccomp filter")
-    case.equal([os.readlink(path).split(":")[0] for path in folder.glob("fd/*") if os.readlink(path) != os.devnull],
-               ["socket", "socket"], "it holds only the stream and its channel")
+    case.equal(
+        [os.readlink(path).split(":")[0] for path in folder.glob("fd/*") if os.readlink(path) != os.devnull],
+        ["socket", "socket"],
+        "it holds only the stream and its channel",
+    )
     os.kill(child, signal.SIGKILL)
     wait_for("another child", lambda: set(patio.gateway.children()) - {child})
     case.equal(reader.colours(), {"red"}, "the video afterwards")

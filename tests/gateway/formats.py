@@ -21,8 +21,13 @@ def turns_blue(seconds):
 
 def expect_steady(tablet, what, seconds=3):
     """The page plays that much without starting again. It may jump once, to catch up on a busy machine."""
-    source, start = video(tablet, "window.jumps = 0, video.onseeking = () => window.jumps++, [video.src, video.currentTime]")
-    tablet.wait(f"{seconds} s of {what}", lambda: video(tablet, f"video.src !== '{source}' || video.currentTime > {start + seconds}"))
+    source, start = video(
+        tablet, "window.jumps = 0, video.onseeking = () => window.jumps++, [video.src, video.currentTime]"
+    )
+    tablet.wait(
+        f"{seconds} s of {what}",
+        lambda: video(tablet, f"video.src !== '{source}' || video.currentTime > {start + seconds}"),
+    )
     case.equal(video(tablet, "video.src"), source, f"the media source with {what}")
     case.true(video(tablet, "window.jumps") <= 1, f"the video jumps with {what}")
 
@@ -31,12 +36,16 @@ def expect_steady(tablet, what, seconds=3):
 def kinds_of_h264_and_aac_play(patio, tablet):
     send = patio.tune()
     patio.open(tablet)
-    for colour, options in zip(itertools.cycle(("red", "blue")), (
+    for colour, options in zip(
+        itertools.cycle(("red", "blue")),
+        (
             "-an -x264-params bframes=3:b-adapt=0:b-pyramid=normal",
             "-x264-params bframes=3:b-adapt=0:open-gop=1:keyint=14:b-pyramid=none",
             "-flags +ildct+ilme -x264-params tff=1:bframes=2",
             "-s 640x360 -ac 6",
-            "-s 240x180 -aspect 16:9 -ar 44100")):
+            "-s 240x180 -aspect 16:9 -ar 44100",
+        ),
+    ):
         send(joined_at(stream(patio, colour, options), 1))
         patio.wait_playing(tablet, colour)
         expect_steady(tablet, options)
@@ -60,16 +69,22 @@ def one_frame_a_second_plays(patio, tablet):
 def unplayable_video_is_named(patio, tablet):
     patio.film("red")
     patio.watch(tablet, "red")
-    for number, (name, encoder, options, depends_on_browser) in enumerate((
+    for number, (name, encoder, options, depends_on_browser) in enumerate(
+        (
             ("MPEG-2", "mpeg2video", "", False),
             ("HEVC", "libx265", "-preset ultrafast -x265-params log-level=none", False),
             ("intra refresh", "libx264", "-x264-params intra-refresh=1", False),
             ("H.264", "libx264", "-x264-params bframes=3:b-adapt=0:open-gop=1:keyint=14", True),
             ("H.264 High 10", "libx264", "-pix_fmt yuv420p10le", True),
-            ("H.264 High 4:2:2", "libx264", "-pix_fmt yuv422p", True))):
+            ("H.264 High 4:2:2", "libx264", "-pix_fmt yuv422p", True),
+        )
+    ):
         packets = joined_at(stream(patio, "blue", options, encoder=encoder), 1)
         patio.tune(f"tuner-{number}")(packets)
-        verdict = patio.wait("a verdict", lambda body: UNSUPPORTED in patio.codes(body) or (body["state"] == "active" and not patio.codes(body)))
+        verdict = patio.wait(
+            "a verdict",
+            lambda body: UNSUPPORTED in patio.codes(body) or (body["state"] == "active" and not patio.codes(body)),
+        )
         if depends_on_browser and not patio.codes(verdict):
             wait_moving(tablet, "blue")
         else:
@@ -83,7 +98,10 @@ def unplayable_video_is_named(patio, tablet):
 def a_browser_without_h264_is_told_from_a_bad_source(patio, tablet):
     patio.film("red")
     patio.open(tablet)
-    tablet.run("MediaSource.isTypeSupported = () => false; MediaSource.prototype.addSourceBuffer = () => { throw new Error('unsupported'); }")
+    tablet.run(
+        "MediaSource.isTypeSupported = () => false; "
+        "MediaSource.prototype.addSourceBuffer = () => { throw new Error('unsupported'); }"
+    )
     patio.switch("red")
     patio.wait_fault(UNSUPPORTED)
     patio.expect_why("H.264")
@@ -94,7 +112,11 @@ def a_browser_without_h264_is_told_from_a_bad_source(patio, tablet):
 def unplayable_audio_is_a_warning(patio, tablet):
     send = patio.tune()
     patio.open(tablet)
-    for colour, name, options in (("red", "MP2", "-c:a mp2"), ("blue", "AC-3", "-c:a ac3"), ("red", "LATM", "-mpegts_flags latm")):
+    for colour, name, options in (
+        ("red", "MP2", "-c:a mp2"),
+        ("blue", "AC-3", "-c:a ac3"),
+        ("red", "LATM", "-mpegts_flags latm"),
+    ):
         send(stream(patio, colour, options))
         wait_moving(tablet, colour)
         patio.wait_active({"browser-audio-unsupported"})

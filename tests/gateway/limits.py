@@ -18,14 +18,28 @@ def test_wrong_links_are_limited_and_never_logged(lab):
     screen = patio.screen
     reader = Reader(guest, screen)
     wrong = [f"zzzzzzzzzzzzzz{number:02}" for number in range(25)]
-    for path in ("/", "/patio", f"/{screen.code[:-1]}/stream", f"/{screen.code}0/stream", f"/{screen.code}/other", "/" + "z" * 2000,
-                 f"/{screen.config['driver']['link_sha256']}/stream", *[f"/{wrong[0]}/stream"] * 30):
+    for path in (
+        "/",
+        "/patio",
+        f"/{screen.code[:-1]}/stream",
+        f"/{screen.code}0/stream",
+        f"/{screen.code}/other",
+        "/" + "z" * 2000,
+        f"/{screen.config['driver']['link_sha256']}/stream",
+        *[f"/{wrong[0]}/stream"] * 30,
+    ):
         response = request(guest, screen, path)
         case.equal((response.status, b"patio" in response.read().lower()), (404, False), path)
-    case.equal([request(guest, screen, f"/{code}/stream").status for code in wrong], [404] * 20 + [429] * 5, "wrong links")
+    case.equal(
+        [request(guest, screen, f"/{code}/stream").status for code in wrong], [404] * 20 + [429] * 5, "wrong links"
+    )
     case.equal(request(guest, screen, f"/{screen.code}").status, 429, "a right guess beyond the limit")
     case.equal(reader.report(), 200, "a page that was already open at that address")
-    case.equal(request(tablet, screen, f"/{screen.code[:8].upper()}-{screen.code[8:]}/").status, 200, "a typed link from another address")
+    case.equal(
+        request(tablet, screen, f"/{screen.code[:8].upper()}-{screen.code[8:]}/").status,
+        200,
+        "a typed link from another address",
+    )
     written = lab.logs(10**6) + json.dumps([screen.status(), patio.announced()])
     case.equal([code for code in (screen.code, *wrong) if code[:8] in written.lower()], [], "links in logs and status")
 

@@ -40,7 +40,7 @@ def restarts(patio, tablet):
         patio.wait_playing(tablet, "red")
         case.true(is_audible(tablet), f"sound after a restart of {programs[0].id}")
     for number in (signal.SIGKILL, signal.SIGSTOP):
-        child, = gateway.children()
+        (child,) = gateway.children()
         os.kill(child, number)
         wait_for("another child", lambda child=child: set(gateway.children()) - {child})
         patio.wait_playing(tablet, "red")
@@ -63,7 +63,9 @@ def lost_packets(patio, tablet):
     patio.screen.host.run(["nft", "flush ruleset"])
     patio.wait_playing(tablet, "red")
     case.true(is_audible(tablet), "sound")
-    case.equal({code for code in patio.codes_since(mark) if "unsupported" in code}, set(), "blame for the browser's codecs")
+    case.equal(
+        {code for code in patio.codes_since(mark) if "unsupported" in code}, set(), "blame for the browser's codecs"
+    )
 
 
 def test_frames_from_before_an_outage_are_not_sent_after_it(lab):

@@ -12,7 +12,21 @@ KBITS = 2000
 def weak_wifi_gives_a_steady_warning(patio: Patio, tablet: viewer.Viewer) -> None:
     patio.ignores_slow = False
     rate = f"{KBITS}k"  # of filler data, which is cheap to decode
-    patio.loop("red", make_picture(patio.lab.dir / "red.ts", "red", "-b:v", rate, "-maxrate", rate, "-bufsize", rate, "-x264-params", "nal-hrd=cbr"))
+    patio.loop(
+        "red",
+        make_picture(
+            patio.lab.dir / "red.ts",
+            "red",
+            "-b:v",
+            rate,
+            "-maxrate",
+            rate,
+            "-bufsize",
+            rate,
+            "-x264-params",
+            "nal-hrd=cbr",
+        ),
+    )
     patio.watch(tablet, "red")
     for kbits in (KBITS * 3 // 4, KBITS // 3):
         tablet.host.throttle(kbits)
@@ -27,7 +41,10 @@ def a_slow_device_gives_a_steady_warning(patio: Patio, tablet: viewer.Viewer) ->
     patio.ignores_slow = False
     patio.film("red")
     patio.watch(tablet, "red")
-    video(tablet, "video.playbackRate = 0.25, Object.defineProperty(video, 'playbackRate', {set() {}, configurable: true}), 0")
+    video(
+        tablet,
+        "video.playbackRate = 0.25, Object.defineProperty(video, 'playbackRate', {set() {}, configurable: true}), 0",
+    )
     patio.expect_lasting(SLOW)
     video(tablet, "delete video.playbackRate")
     patio.wait_playing(tablet, "red")

@@ -20,15 +20,19 @@ MUTED = {"browser-sound-blocked"}
 
 def in_browsers(*kinds):
     """Makes a test for each browser of a function (patio, tablet). The link is not open yet."""
+
     def add_tests(steps):
         for kind in kinds:
+
             def test(lab, kind=kind):
                 patio = Patio(lab)
                 with kind(lab, lab.host("tablet")) as tablet:
                     steps(patio, tablet)
+
             test.__module__ = steps.__module__
             setattr(sys.modules[steps.__module__], f"test_{steps.__name__}_in_{kind.__name__.lower()}", test)
         return steps
+
     return add_tests
 
 
@@ -51,7 +55,11 @@ def video(tablet, expression):
 
 def is_audible(tablet):
     """Only Chromium shows whether it has decoded sound."""
-    has_sound = "video.audioTracks.length > 0" if isinstance(tablet, viewer.WebKit) else "video.mozHasAudio || video.webkitAudioDecodedByteCount > 0"
+    has_sound = (
+        "video.audioTracks.length > 0"
+        if isinstance(tablet, viewer.WebKit)
+        else "video.mozHasAudio || video.webkitAudioDecodedByteCount > 0"
+    )
     return video(tablet, f"!video.paused && !video.muted && video.volume > 0 && ({has_sound})")
 
 
@@ -79,7 +87,9 @@ class Patio:
         if not (BUILD / "yoke-encoder").exists():
             raise case.Skip("yoke-encoder is not built; run make encoder")
         driver = {"type": "igmp", "interface": "eth0", "source": source, "size": "320x180", **members}
-        encoder = case.encoder(self.lab, name, self.studio, media={"group": next(self.groups), "port": PORT}, driver=driver, start=False)
+        encoder = case.encoder(
+            self.lab, name, self.studio, media={"group": next(self.groups), "port": PORT}, driver=driver, start=False
+        )
         encoder.start(env=env).wait_state("active")
         return encoder
 
@@ -95,11 +105,14 @@ class Patio:
         """Returns a function that paints it in another colour."""
         for program in ("Xvfb", "xsetroot"):
             case.need_program(program)
-        server = self.studio.spawn("Xvfb", ["Xvfb", "-displayfd", 1, "-ac", "-noreset", "-nolisten", "tcp", "-screen", 0, f"{size}x24"])
+        server = self.studio.spawn(
+            "Xvfb", ["Xvfb", "-displayfd", 1, "-ac", "-noreset", "-nolisten", "tcp", "-screen", 0, f"{size}x24"]
+        )
         display = ":" + server.wait_until("the X server", lambda: re.search(r"^\d+$", server.log(), re.MULTILINE))[0]
 
         def paint(colour):
             self.studio.run(["xsetroot", "-display", display, "-solid", colour])
+
         paint(colour)
         self.encode("desktop", "desktop", {"DISPLAY": display}, size=size)
         return paint
@@ -153,11 +166,18 @@ class Patio:
     def wait(self, what, check, node="patio"):
         """Returns a new announcement that passes the check."""
         mark = self.observer.mark()
-        return wait_for(f"{node} announces {what}", lambda: next(filter(check, self.announced(mark, node)), None),
-                        explain=lambda: self.announced(node=node)[-1:])
+        return wait_for(
+            f"{node} announces {what}",
+            lambda: next(filter(check, self.announced(mark, node)), None),
+            explain=lambda: self.announced(node=node)[-1:],
+        )
 
     def wait_active(self, codes=frozenset(), node="patio"):
-        return self.wait(f"active, with {set(codes) or 'no fault'}", lambda body: body["state"] == "active" and self.codes(body) == codes, node)
+        return self.wait(
+            f"active, with {set(codes) or 'no fault'}",
+            lambda body: body["state"] == "active" and self.codes(body) == codes,
+            node,
+        )
 
     def wait_fault(self, code, node="patio"):
         return self.wait(code, lambda body: code in codes_of(body), node)
@@ -167,7 +187,9 @@ class Patio:
         self.wait_active(codes)
         mark = self.observer.mark()
         wait_for("more announcements", lambda: len(self.announced(mark)) >= 6)
-        case.equal([body for body in self.announced(mark) if self.codes(body) != codes], [], f"announcements without {codes}")
+        case.equal(
+            [body for body in self.announced(mark) if self.codes(body) != codes], [], f"announcements without {codes}"
+        )
 
     def wait_playing(self, tablet, colour):
         seen = wait_moving(tablet, colour)
@@ -175,5 +197,8 @@ class Patio:
         return seen
 
     def expect_why(self, *texts, node="patio"):
-        wait_for(f"{texts} from yoke why", lambda: all(map(" ".join(self.screen.yoke("why", node).out.split()).__contains__, texts)),
-                 explain=lambda: self.screen.yoke("why", node))
+        wait_for(
+            f"{texts} from yoke why",
+            lambda: all(map(" ".join(self.screen.yoke("why", node).out.split()).__contains__, texts)),
+            explain=lambda: self.screen.yoke("why", node),
+        )

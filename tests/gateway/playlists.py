@@ -23,12 +23,14 @@ def play_folder(patio: Patio) -> None:
     ffmpeg(f"-f lavfi -i color=blue:s=256x144:r=10 -t 3 {X264}", folder / "3.mp4")
     ffmpeg("-f lavfi -i color=lime:s=180x320 -frames:v 1", folder / "4.png")
     driver = {"type": "igmp", "interface": "eth0", "source": f"file:{folder}", "seconds": 3}
-    case.encoder(patio.lab, "adverts", patio.studio, media={"group": next(patio.groups), "port": PORT}, driver=driver).wait_state("active")
+    case.encoder(
+        patio.lab, "adverts", patio.studio, media={"group": next(patio.groups), "port": PORT}, driver=driver
+    ).wait_state("active")
     patio.switch("adverts")
 
 
 def parameter_sets(fragment: bytes) -> list[bytes]:
-    units, rest = [], fragment[fragment.index(b"mdat") + 4:]
+    units, rest = [], fragment[fragment.index(b"mdat") + 4 :]
     while rest:
         end = 4 + int.from_bytes(rest[:4], "big")
         units.append(rest[4:end])
@@ -46,7 +48,11 @@ def test_each_change_of_parameter_sets_brings_one_header(lab: Lab) -> None:
             case.true(headers[-1:] != [data], "a header is not repeated")
             headers.append(data)
         if kind == "K":
-            case.equal([unit in headers[-1] for unit in parameter_sets(data)], [True, True], "the header has the keyframe's SPS and PPS")
+            case.equal(
+                [unit in headers[-1] for unit in parameter_sets(data)],
+                [True, True],
+                "the header has the keyframe's SPS and PPS",
+            )
         if kind in "KH":
             times.append(value)
         if len(headers) > 2 * len(COLOURS):

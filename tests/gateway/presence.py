@@ -29,7 +29,9 @@ def closed_hidden_and_stalled_pages(patio, tablet):
     patio.wait_playing(tablet, "blue")
 
     patio.set("mute=on")
-    video(tablet, "video.play = () => Promise.reject({name: 'NotAllowedError'}), video.pause()")  # as if all autoplay were blocked
+    video(
+        tablet, "video.play = () => Promise.reject({name: 'NotAllowedError'}), video.pause()"
+    )  # as if all autoplay were blocked
     patio.expect_lasting(STALLED)
     case.true(tablet.text("#hint"), "the page asks for a press")
     video(tablet, "delete video.play")
@@ -75,7 +77,10 @@ def test_a_page_that_loads_in_the_background_waits(lab):
     patio = Patio(lab)
     holder = Reader(lab.host("tv"), patio.screen)
     with viewer.Chromium(lab, lab.host("phone")) as phone:
-        phone.devtools("Page.addScriptToEvaluateOnNewDocument", source="Object.defineProperty(document, 'hidden', {value: true, configurable: true})")
+        phone.devtools(
+            "Page.addScriptToEvaluateOnNewDocument",
+            source="Object.defineProperty(document, 'hidden', {value: true, configurable: true})",
+        )
         phone.open(patio.screen.link)
         phone.wait_state("replaced")
         case.equal(holder.report(), 200, "the other page keeps the screen")

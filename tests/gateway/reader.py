@@ -12,8 +12,16 @@ from file_source import colour_name, ffmpeg
 from gateway import PORT
 from lab import DEADLINE_S
 
-REPORT = {"sequence": 0, "frames": 0, "position_ms": 0, "dropped_frames": 0,
-          "hidden": False, "sound_blocked": False, "lacks_video_codec": False, "lacks_audio_codec": False}
+REPORT = {
+    "sequence": 0,
+    "frames": 0,
+    "position_ms": 0,
+    "dropped_frames": 0,
+    "hidden": False,
+    "sound_blocked": False,
+    "lacks_video_codec": False,
+    "lacks_audio_codec": False,
+}
 
 
 def request(host, screen, path, body=None):
@@ -49,9 +57,12 @@ class Reader:
                 parts.append(data)
             if len(parts) > frames:
                 break
-        pixels = ffmpeg("-xerror -f mp4 -i - -vf crop=8:8:0:0,scale=1:1 -fps_mode passthrough -pix_fmt rgb24 -f rawvideo", data=b"".join(parts))
+        pixels = ffmpeg(
+            "-xerror -f mp4 -i - -vf crop=8:8:0:0,scale=1:1 -fps_mode passthrough -pix_fmt rgb24 -f rawvideo",
+            data=b"".join(parts),
+        )
         case.equal(len(pixels), 3 * frames, "bytes of the decoded frames")
-        return {colour_name(pixels[at:at + 3]) for at in range(0, len(pixels), 3)}
+        return {colour_name(pixels[at : at + 3]) for at in range(0, len(pixels), 3)}
 
     def wait_end(self):
         for _ in self.records():

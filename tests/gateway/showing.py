@@ -32,7 +32,11 @@ def switches_are_never_black(patio, tablet):
                 seen |= tablet.wait_colour(colour)
             done.result()
             case.equal(seen - {before}, {colour}, f"colours from {before} to {source}")
-            case.equal(tablet.screenshot().colour(0.2, 0.3), "black" if source == "blue" else colour, "beside a portrait picture")
+            case.equal(
+                tablet.screenshot().colour(0.2, 0.3),
+                "black" if source == "blue" else colour,
+                "beside a portrait picture",
+            )
             before = colour
     paint("white")
     case.equal(tablet.wait_colour("white") - {"yellow"}, {"white"}, "a change on the still desktop")
@@ -62,7 +66,11 @@ def messages_names_rotation_and_power(patio, tablet):
     for turns in (1, 2, 3, 0):
         patio.set(f"rotate={90 * turns}")
         tablet.wait_colour("blue", *quarters[turns])
-        case.equal(sorted(tablet.screenshot().colour(*place) for place in quarters), ["blue", "red", "red", "red"], "the quarters")
+        case.equal(
+            sorted(tablet.screenshot().colour(*place) for place in quarters),
+            ["blue", "red", "red", "red"],
+            "the quarters",
+        )
 
     for style, is_covered in (("banner", False), ("full", True)):
         for text in TEXTS:
@@ -71,11 +79,20 @@ def messages_names_rotation_and_power(patio, tablet):
             shot = tablet.screenshot()
             case.true(b"\xff" * 3 in shot.pixels, "white letters")
             case.equal(shot.colour(0.99, 0.5) != "red", is_covered, f"{style} covers the picture")
-            case.true(tablet.run("""const text = document.querySelector('#message p'), box = text.getBoundingClientRect();
-                return box.top >= 0 && box.bottom <= innerHeight && text.scrollWidth <= innerWidth"""), f"{text} fits as {style}")
+            case.true(
+                tablet.run("""const text = document.querySelector('#message p'), box = text.getBoundingClientRect();
+                return box.top >= 0 && box.bottom <= innerHeight && text.scrollWidth <= innerWidth"""),
+                f"{text} fits as {style}",
+            )
     patio.set("message=Congratulations!", "style=full", "rotate=90")
-    tablet.wait("a long word on one line", lambda: tablet.text(".sideways #message") == "Congratulations!" and tablet.run("""const range = new Range();
-        range.selectNodeContents(document.querySelector('#message p')); return range.getClientRects().length === 1"""))
+    tablet.wait(
+        "a long word on one line",
+        lambda: (
+            tablet.text(".sideways #message") == "Congratulations!"
+            and tablet.run("""const range = new Range();
+        range.selectNodeContents(document.querySelector('#message p')); return range.getClientRects().length === 1""")
+        ),
+    )
     patio.set("power=off", "rotate=0")
     tablet.wait("nothing", lambda: is_black(tablet))
     patio.set("power=on", "message=Soon gone", "style=full", "for=3s")
@@ -99,9 +116,17 @@ def sound_needs_one_press(patio, tablet):
     patio.set("mute=off")
     patio.wait_active(MUTED)
     tablet.keys("Enter")
-    tablet.wait("the full screen", lambda: tablet.run("return document.fullscreenElement !== null") and not tablet.text("#hint"))
+    tablet.wait(
+        "the full screen", lambda: tablet.run("return document.fullscreenElement !== null") and not tablet.text("#hint")
+    )
     patio.wait_active()
-    for setting, has_sound in (("volume=50", True), ("mute=on", False), ("mute=off", True), ("power=off", False), ("power=on", True)):
+    for setting, has_sound in (
+        ("volume=50", True),
+        ("mute=on", False),
+        ("mute=off", True),
+        ("power=off", False),
+        ("power=on", True),
+    ):
         patio.set(setting)
         tablet.wait(f"the sound of {setting}", lambda has_sound=has_sound: is_audible(tablet) == has_sound)
     patio.switch("blue")
@@ -151,16 +176,25 @@ def an_encrypted_source_is_refused(patio, tablet):
 
 def test_browsers_with_other_interfaces(lab):
     """Chromium imitates them, which proves only that the page does not need what they lack."""
-    iphone = "window.ManagedMediaSource = MediaSource; delete window.MediaSource; delete Element.prototype.webkitRequestFullscreen"
-    old_tv = ("delete window.AbortController; delete HTMLVideoElement.prototype.getVideoPlaybackQuality;"
-              "delete HTMLVideoElement.prototype.requestVideoFrameCallback")
+    iphone = (
+        "window.ManagedMediaSource = MediaSource; delete window.MediaSource; "
+        "delete Element.prototype.webkitRequestFullscreen"
+    )
+    old_tv = (
+        "delete window.AbortController; delete HTMLVideoElement.prototype.getVideoPlaybackQuality;"
+        "delete HTMLVideoElement.prototype.requestVideoFrameCallback"
+    )
     patio = Patio(lab)
     patio.film("red")
     with viewer.Chromium(lab, lab.host("tablet")) as tablet:
         for script in (iphone, old_tv):
-            added = tablet.devtools("Page.addScriptToEvaluateOnNewDocument", source=f"delete Element.prototype.requestFullscreen; {script}")
+            added = tablet.devtools(
+                "Page.addScriptToEvaluateOnNewDocument", source=f"delete Element.prototype.requestFullscreen; {script}"
+            )
             patio.watch(tablet, "red")
-            case.true(video(tablet, "video.disableRemotePlayback"), "ManagedMediaSource opens only without remote playback")
+            case.true(
+                video(tablet, "video.disableRemotePlayback"), "ManagedMediaSource opens only without remote playback"
+            )
             case.equal(tablet.complaints(), [], "the console")
             tablet.devtools("Page.removeScriptToEvaluateOnNewDocument", **added)
         tablet.devtools("Page.addScriptToEvaluateOnNewDocument", source="delete window.MediaSource")

@@ -21,7 +21,10 @@ DEAD_BATTERY = "2019-01-01T00:00:00"
 FIRST, SECOND, FIXED = (f"{NET_PREFIX}{number}" for number in (101, 102, 50))
 BOX_QUERY = b"\0\0\0\0\0\1\0\0\0\0\0\0\x09_yoke-box\x04_tcp\x05local\0\0\x0c\0\1"  # multicast DNS, for PTR
 # The page's time limits must match the boxes' clocks.
-SLOW_TIMERS = f"{{const real = setTimeout; setTimeout = (act, ms, ...more) => real(act, ms < 1000 ? ms : ms * {SLOWDOWN}, ...more)}}"
+SLOW_TIMERS = (
+    "{const real = setTimeout; setTimeout = (act, ms, ...more) => real(act, "
+    f"ms < 1000 ? ms : ms * {SLOWDOWN}, ...more)}}"
+)
 
 
 class Admin(Owner):
@@ -43,7 +46,9 @@ def browse(lab: Lab, desk: Host) -> Iterator[Admin]:
 
 
 def read_code(pc: Pc, address: str) -> str:
-    return pc.wait_tv("code", lambda tv: (code := tv.code()) and f"is connected, address {address}" in tv.text() and code)
+    return pc.wait_tv(
+        "code", lambda tv: (code := tv.code()) and f"is connected, address {address}" in tv.text() and code
+    )
 
 
 def wait_words(pc: Pc, name: str, *words: str) -> None:
@@ -78,11 +83,19 @@ def check_copy(lab: Lab, desk: Host, admin: Admin, original: Pc, old_code: str) 
     print(f"an idle box uses {used / 1e6:.0f} MB of memory")
     true(used <= IDLE_MEMORY_MAX_BYTES, "an idle box uses too much memory")
     true("Read-only file system" in ssh("touch /usr/file 2>&1; true"), "the root is writable")
-    equal(ssh("systemctl --failed --no-legend; systemctl --no-legend list-units '*getty*.service'"), "", "failed units and logins")
+    equal(
+        ssh("systemctl --failed --no-legend; systemctl --no-legend list-units '*getty*.service'"),
+        "",
+        "failed units and logins",
+    )
     equal(ssh("id -u yoke; id -u yoke-control").split(), ["801", "803"], "the owners of the data")
     addresses = [entry["local"] for link in json.loads(ssh("ip -4 -json address")) for entry in link["addr_info"]]
     equal(addresses, ["127.0.0.1", FIXED], "the addresses")
-    equal(ssh("lsblk --noheadings --raw --output PARTLABEL,SIZE /dev/sda[1-3]").split()[1::2], ["256M", "1G", "1G"], "EFI and root partitions")
+    equal(
+        ssh("lsblk --noheadings --raw --output PARTLABEL,SIZE /dev/sda[1-3]").split()[1::2],
+        ["256M", "1G", "1G"],
+        "EFI and root partitions",
+    )
 
 
 def test_the_compressed_image_is_small_and_complete(lab: Lab) -> None:
@@ -90,7 +103,11 @@ def test_the_compressed_image_is_small_and_complete(lab: Lab) -> None:
     compressed = IMAGE.with_name("yoke.img.gz")
     print(f"{compressed.stat().st_size / 1e6:.0f} MB")
     true(compressed.stat().st_size <= COMPRESSED_MAX_BYTES, "the compressed image is too large")
-    equal(subprocess.run(["sh", "-c", 'gzip -dc "$0" | cmp - "$1"', compressed, IMAGE], check=False).returncode, 0, "cmp with the image")
+    equal(
+        subprocess.run(["sh", "-c", 'gzip -dc "$0" | cmp - "$1"', compressed, IMAGE], check=False).returncode,
+        0,
+        "cmp with the image",
+    )
 
 
 def test_a_browser_builds_a_site_that_survives_a_power_cut(lab: Lab) -> None:
@@ -132,11 +149,13 @@ def test_a_box_is_found_without_dhcp_and_never_erases_damaged_data(lab: Lab) -> 
     desk.run(["ip", "route", "add", "169.254.0.0/16", "dev", "eth0"])  # for reverse path filtering
     read_code(pc, "169.254.")
     with desk.entered(), socket.socket(type=socket.SOCK_DGRAM) as sock:
+
         def ask() -> str | None:
             sock.sendto(BOX_QUERY, ("224.0.0.251", 5353))
             with contextlib.suppress(TimeoutError):
                 return sock.recvfrom(9000)[1][0]
             return None
+
         sock.settimeout(2)
         address = pc.wait("responds to multicast DNS", ask)
     wait_words(pc, "code", address, "No DHCP server")

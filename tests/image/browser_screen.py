@@ -16,7 +16,9 @@ SLOW_CLOCK = f"{{const real = performance.now.bind(performance); performance.now
 def test_a_preset_switches_a_browser_screen(lab: Lab) -> None:
     site = FirstBox(lab, "gateway", IMAGE)
     menu, data = site.add_source(type="files", name="Menu"), make_magenta(lab.dir / "menu.png").read_bytes()
-    file = site.api.call("POST", f"/sources/{menu}/uploads", {"name": "menu.png", "bytes": len(data), "stamp": "1"})["id"]
+    file = site.api.call("POST", f"/sources/{menu}/uploads", {"name": "menu.png", "bytes": len(data), "stamp": "1"})[
+        "id"
+    ]
     site.api.call("PUT", f"/sources/{menu}/uploads/{file}?offset=0", data, Content_Type="application/octet-stream")
     with browse(lab, site.laptop) as admin, Chromium(lab, lab.host("tablet")) as tablet:
         admin.devtools("Security.setIgnoreCertificateErrors", ignore=True)
@@ -40,7 +42,11 @@ def test_a_preset_switches_a_browser_screen(lab: Lab) -> None:
         admin.tab("screens")
         admin.press("Lunch")
         # The slowed stream keeps stalling, so the screen's status is not checked.
-        site.pc.wait("shows the menu", lambda: bytes(tablet.screenshot().rgb(0.5, 0.3)).translate(BRIGHT) == MAGENTA.translate(BRIGHT), pause_s=3)
+        site.pc.wait(
+            "shows the menu",
+            lambda: bytes(tablet.screenshot().rgb(0.5, 0.3)).translate(BRIGHT) == MAGENTA.translate(BRIGHT),
+            pause_s=3,
+        )
 
 
 test_a_preset_switches_a_browser_screen.limit_s = 3 * LIMIT_S

@@ -21,14 +21,29 @@ class Pcs:
         self.office.start()
         self.lounge.start()
         self.camera_url = self.start_camera()
-        self.first, self.second = NewBox(FIRST, read_code(self.office, FIRST)), NewBox(SECOND, read_code(self.lounge, SECOND))
+        self.first, self.second = (
+            NewBox(FIRST, read_code(self.office, FIRST)),
+            NewBox(SECOND, read_code(self.lounge, SECOND)),
+        )
 
     def start_camera(self) -> str:
         folder = self.lab.dir / "camera"
         folder.mkdir()
-        command(["ffmpeg", "-nostdin", "-loglevel", "error", "-i", make_magenta(folder / "snapshot.png"), folder / "snapshot.jpg"])
+        command(
+            [
+                "ffmpeg",
+                "-nostdin",
+                "-loglevel",
+                "error",
+                "-i",
+                make_magenta(folder / "snapshot.png"),
+                folder / "snapshot.jpg",
+            ]
+        )
         self.router.run(["ip", "address", "add", CAMERA, "dev", "lo"])
-        self.router.spawn("camera", [sys.executable, "-m", "http.server", "--bind", CAMERA, "--directory", folder, 8080])
+        self.router.spawn(
+            "camera", [sys.executable, "-m", "http.server", "--bind", CAMERA, "--directory", folder, 8080]
+        )
         return f"http://{CAMERA}:8080/snapshot.jpg"
 
     def lose_first_box_and_router(self) -> NewBox:
@@ -40,7 +55,11 @@ class Pcs:
         new = Pc(self.lab, "drill-new", 3)
         dhcp = serve_dhcp(self.router, {self.lounge.mac: NEW_SECOND, new.mac: NEW_FIRST})
         code = read_code(new.start(), NEW_FIRST)
-        self.lounge.wait("has a new lease", lambda: any("DHCPACK" in line and NEW_SECOND in line for line in dhcp.log().splitlines()), pause_s=1)
+        self.lounge.wait(
+            "has a new lease",
+            lambda: any("DHCPACK" in line and NEW_SECOND in line for line in dhcp.log().splitlines()),
+            pause_s=1,
+        )
         return NewBox(NEW_FIRST, code)
 
     def wait_tv(self, shows_camera: bool) -> None:

@@ -18,7 +18,8 @@ from updates import Updater
 
 
 class Client(api.Client):
-    """Does not apply today's OpenAPI document, because the server may be a released one. Without `status`, it may be down."""
+    """Does not apply today's OpenAPI document, because the server may be a released one. Without `status`, it
+    may be down."""
 
     def connect(self) -> socket.socket:
         sock = super().connect()
@@ -46,7 +47,9 @@ class FirstBox(Owner):
         self.box = Updater(self.api, self.id)
 
     def sign_in(self, box: object, **body: str) -> None:
-        self.api = Client(self.laptop, address=ADDRESS, tls=self.tls).sign_in(**body or {"name": "admin", "password": PASSWORD})
+        self.api = Client(self.laptop, address=ADDRESS, tls=self.tls).sign_in(
+            **body or {"name": "admin", "password": PASSWORD}
+        )
 
     def adopt(self, box: Any, **more: str) -> None:
         """The test pattern would take the whole emulated processor."""
@@ -58,5 +61,7 @@ class FirstBox(Owner):
 
     def add_source(self, **form: str) -> str:
         node = self.box.call("POST", "/nodes", {"size": "320x180", **form})["node"]
-        self.pc.wait("announces the source", lambda: any(source["id"] == node for source in self.state()["sources"]), pause_s=3)
+        self.pc.wait(
+            "announces the source", lambda: any(source["id"] == node for source in self.state()["sources"]), pause_s=3
+        )
         return node

@@ -15,9 +15,10 @@ SMALL = (384, 216, 60)  # the emulated processor draws every pixel
 TVS = {"small": (b"Small\x1b[2J", SMALL), "uhd": (b"UHD", (3840, 2160, 30), (1280, 720, 50), (1920, 1080, 60))}
 FRAMES, GREY_STEP = 8, 32
 # Red, green and blue quarters. The grey of the fourth is the frame's number.
-VIDEO = ("color=size=160x90:rate=4,format=gbrp,geq=" +
-         ":".join(f"{plane}='if(gte(X,80)*gte(Y,45),N*{GREY_STEP},255*{part})'"
-                  for plane, part in (("r", "lt(X,80)*lt(Y,45)"), ("g", "gte(X,80)"), ("b", "gte(Y,45)"))))
+VIDEO = "color=size=160x90:rate=4,format=gbrp,geq=" + ":".join(
+    f"{plane}='if(gte(X,80)*gte(Y,45),N*{GREY_STEP},255*{part})'"
+    for plane, part in (("r", "lt(X,80)*lt(Y,45)"), ("g", "gte(X,80)"), ("b", "gte(Y,45)"))
+)
 RED, GREEN, BLUE = (1, 0, 0), (0, 1, 0), (0, 0, 1)
 BACK_WITHIN_S = 10
 
@@ -27,15 +28,37 @@ def make_files(lab: Lab, *screens: str) -> pathlib.Path:
     files = lab.dir / "files"
     for folder in ("nodes", "media"):
         (files / folder).mkdir(parents=True)
-    command(["ffmpeg", "-f", "lavfi", "-i", VIDEO, "-frames:v", str(FRAMES), "-pix_fmt", "yuv420p", files / "media/numbers.mp4"])
+    command(
+        [
+            "ffmpeg",
+            "-f",
+            "lavfi",
+            "-i",
+            VIDEO,
+            "-frames:v",
+            str(FRAMES),
+            "-pix_fmt",
+            "yuv420p",
+            files / "media/numbers.mp4",
+        ]
+    )
     for name, tv in TVS.items():
         (files / name).write_bytes(make_edid(*tv))
     for node in ("cam", *screens):
-        config = {"node": {"role": "consumer", "kind": "hdmi"}, "network": {"interface": "lo"}, "psk_file": "site.psk",
-                  "state_file": f"{node}.state", "status_socket": f"{node}.sock", "driver": {"type": "igmp", "player": "screen"}}
+        config = {
+            "node": {"role": "consumer", "kind": "hdmi"},
+            "network": {"interface": "lo"},
+            "psk_file": "site.psk",
+            "state_file": f"{node}.state",
+            "status_socket": f"{node}.sock",
+            "driver": {"type": "igmp", "player": "screen"},
+        }
         if node == "cam":
-            config |= {"node": {"role": "producer", "kind": "hdmi"}, "media": {"group": "239.10.0.1", "port": 5004},
-                       "driver": {"type": "igmp", "source": "file:/tmp/media/numbers.mp4", "size": "160x90", "frame_rate": 4}}
+            config |= {
+                "node": {"role": "producer", "kind": "hdmi"},
+                "media": {"group": "239.10.0.1", "port": 5004},
+                "driver": {"type": "igmp", "source": "file:/tmp/media/numbers.mp4", "size": "160x90", "frame_rate": 4},
+            }
         (files / f"nodes/{node}.json").write_text(json.dumps(config))
         (files / f"{node}.json").write_text("{}")  # for the player
     return files
@@ -53,8 +76,10 @@ def start_agent(pc: KmsPc, node: str) -> None:
 def start_screen(pc: KmsPc, node: str, options: str = "") -> str:
     """Returns the process ID of the player's parent."""
     start_agent(pc, node)
-    return pc.run(f"setpriv --reuid yoke-screen --regid yoke-screen --init-groups yoke screen --config {node}.json --mpv vo=gpu "
-                  f"--mpv gpu-sw=yes --mpv audio=no --mpv hwdec=no {options} 2>{node}-player.log & echo $!")
+    return pc.run(
+        f"setpriv --reuid yoke-screen --regid yoke-screen --init-groups yoke screen --config {node}.json --mpv vo=gpu "
+        f"--mpv gpu-sw=yes --mpv audio=no --mpv hwdec=no {options} 2>{node}-player.log & echo $!"
+    )
 
 
 def yoke(pc: KmsPc, words: str) -> str:
@@ -62,12 +87,15 @@ def yoke(pc: KmsPc, words: str) -> str:
 
 
 def wait_why(pc: KmsPc, *words: str) -> None:
-    pc.wait(f"yoke why says {words}", lambda: all(word in text for text in [pc.run("yoke why tv --config nodes/cam.json; true")] for word in words))
+    pc.wait(
+        f"yoke why says {words}",
+        lambda: all(word in text for text in [pc.run("yoke why tv --config nodes/cam.json; true")] for word in words),
+    )
 
 
 def pixel(tv: Picture, x: float, y: float) -> bytes:
     at = 3 * (int(y * tv.height) * tv.width + int(x * tv.width))
-    return tv.pixels[at:at + 3]
+    return tv.pixels[at : at + 3]
 
 
 def has_colors(tv: Picture, *places: tuple[float, float, tuple[int, int, int]]) -> bool:
@@ -100,8 +128,13 @@ def check_delay_and_wall(pc: KmsPc) -> None:
     equal(sorted(leads)[len(leads) // 2], 1, "the usual lead over mpv's default, in frames")
 
     yoke(pc, "pair tv late cam --wall 1x2")
-    pc.wait("the wall", lambda: has_colors(pc.photograph("wall-left", "card", 1), (0.9, 0.25, RED), (0.9, 0.75, BLUE)) and
-            has_colors(pc.photograph("wall-right", "late"), (0.1, 0.25, GREEN)))
+    pc.wait(
+        "the wall",
+        lambda: (
+            has_colors(pc.photograph("wall-left", "card", 1), (0.9, 0.25, RED), (0.9, 0.75, BLUE))
+            and has_colors(pc.photograph("wall-right", "late"), (0.1, 0.25, GREEN))
+        ),
+    )
     pc.run(f"kill {late}; wait {late}; cd /sys/bus/pci/drivers/bochs* && echo 0000:* >unbind; cd /tmp")
     yoke(pc, "pair tv cam")
 
@@ -111,19 +144,39 @@ def check_settings(pc: KmsPc) -> None:
         yoke(pc, f"set tv {settings}")
         pc.wait(what, lambda: check(pc.photograph(what, "card", 1)))
 
-    expect("rotated", "rotate=90", lambda tv: has_colors(tv, (0.6, 0.25, RED), (0.6, 0.75, GREEN), (0.4, 0.25, BLUE), (0.1, 0.5, (0, 0, 0))))
+    expect(
+        "rotated",
+        "rotate=90",
+        lambda tv: has_colors(tv, (0.6, 0.25, RED), (0.6, 0.75, GREEN), (0.4, 0.25, BLUE), (0.1, 0.5, (0, 0, 0))),
+    )
     expect("off", "rotate= power=off", lambda tv: max(tv.pixels) < 20)
     expect("on", "power=on", is_video)
     # The red quarter has no green, but the banner's white letters do.
-    expect("message", "message='Last orders'", lambda tv: is_video(tv) and any(
-        pixel(tv, x / 100, y / 100)[1] > 200 for x in range(48) for y in range(15)))
+    expect(
+        "message",
+        "message='Last orders'",
+        lambda tv: is_video(tv) and any(pixel(tv, x / 100, y / 100)[1] > 200 for x in range(48) for y in range(15)),
+    )
     yoke(pc, "set tv message=")
 
 
 def test_the_picture_follows_the_cable_in_a_mode_for_video(lab: Lab) -> None:
-    pc = KmsPc(lab, "kms", make_files(lab, "tv", "late"), [
-        "-device", "virtio-gpu-pci,id=card,max_outputs=2", "-device", "bochs-display,id=late",
-        *(word for head in (0, 1) for word in ("-vnc", f"unix:{lab.dir}/vnc{head},id=vnc{head},display=card,head={head}"))])
+    pc = KmsPc(
+        lab,
+        "kms",
+        make_files(lab, "tv", "late"),
+        [
+            "-device",
+            "virtio-gpu-pci,id=card,max_outputs=2",
+            "-device",
+            "bochs-display,id=late",
+            *(
+                word
+                for head in (0, 1)
+                for word in ("-vnc", f"unix:{lab.dir}/vnc{head},id=vnc{head},display=card,head={head}")
+            ),
+        ],
+    )
 
     def player() -> str:
         return pc.run(f"cat /proc/{parent}/task/*/children")
@@ -139,8 +192,13 @@ def test_the_picture_follows_the_cable_in_a_mode_for_video(lab: Lab) -> None:
         pc.set_head(head, *TVS[tv][1][:2])
 
     def expect(what: str, head: int, mode: str, has_video: bool = True) -> None:
-        seconds = pc.wait(what, lambda: pc.driven() == {f"Virtual-{head + 1}": mode} and
-                          (not has_video or is_video(pc.photograph(what, "card", head))))
+        seconds = pc.wait(
+            what,
+            lambda: (
+                pc.driven() == {f"Virtual-{head + 1}": mode}
+                and (not has_video or is_video(pc.photograph(what, "card", head)))
+            ),
+        )
         print(f"{what}: {seconds:.1f} s")
         true(seconds <= BACK_WITHIN_S, f"{what}: the picture took {seconds:.1f} s")
 

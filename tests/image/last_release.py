@@ -40,26 +40,36 @@ class Site(FirstBox):
         return self.api.call(method, f"/sources/{self.menu}/files{path}", body)
 
     def upload(self, name: str, data: bytes) -> str:
-        file = self.api.call("POST", f"/sources/{self.menu}/uploads", {"name": name, "bytes": len(data), "stamp": "1"})["id"]
-        self.api.call("PUT", f"/sources/{self.menu}/uploads/{file}?offset=0", data, Content_Type="application/octet-stream")
+        file = self.api.call("POST", f"/sources/{self.menu}/uploads", {"name": name, "bytes": len(data), "stamp": "1"})[
+            "id"
+        ]
+        self.api.call(
+            "PUT", f"/sources/{self.menu}/uploads/{file}?offset=0", data, Content_Type="application/octet-stream"
+        )
         return file
 
     def data(self) -> Json:
         """What no update may change."""
+
         def pick(rows: list[Json], members: str) -> list[Json]:
             return [{member: row[member] for member in members.split()} for row in rows]
-        return {"accounts": pick(self.api.call("GET", "/accounts")["accounts"], "name role rooms has_password"),
-                "rooms": pick([self.api.call("GET", "/rooms/Bar")], "name screens"),
-                "presets": pick(self.api.call("GET", "/salvos/Lunch")["lines"], "screen source"),
-                "schedules": pick(self.api.call("GET", "/schedules")["schedules"], "name salvo days times"),
-                "nodes": pick(self.box.call("GET", "")["nodes"], "id type"),
-                "playlist": pick(self.files("GET")["files"], "name bytes seconds last_day"),
-                "uploads": self.ssh(f"cd /var/lib/yoke-media/{self.menu} && sha256sum *")}
+
+        return {
+            "accounts": pick(self.api.call("GET", "/accounts")["accounts"], "name role rooms has_password"),
+            "rooms": pick([self.api.call("GET", "/rooms/Bar")], "name screens"),
+            "presets": pick(self.api.call("GET", "/salvos/Lunch")["lines"], "screen source"),
+            "schedules": pick(self.api.call("GET", "/schedules")["schedules"], "name salvo days times"),
+            "nodes": pick(self.box.call("GET", "")["nodes"], "id type"),
+            "playlist": pick(self.files("GET")["files"], "name bytes seconds last_day"),
+            "uploads": self.ssh(f"cd /var/lib/yoke-media/{self.menu} && sha256sum *"),
+        }
 
     def expect_data(self) -> None:
         equal(self.data(), self.expected, "the site's data")
         staff = Client(self.laptop, address=ADDRESS, tls=self.api.tls).sign_in(**STAFF)
-        equal([screen["id"] for screen in staff.call("GET", "/state")["screens"]], [self.id], "the screens of the staff")
+        equal(
+            [screen["id"] for screen in staff.call("GET", "/state")["screens"]], [self.id], "the screens of the staff"
+        )
 
     def expect_working(self, name: str) -> None:
         self.expect_data()
@@ -78,7 +88,8 @@ class Site(FirstBox):
         return self.restart(state)
 
     def place_most(self, data: bytes) -> None:
-        """Through three emulated ends of TLS, the whole file would take 20 minutes. The upload resumes for its last piece."""
+        """Through three emulated ends of TLS, the whole file would take 20 minutes. The upload resumes for its
+        last piece."""
         file, most = self.box.begin(data)["id"], self.lab.dir / "most"
         self.box.put(file, 0, data[:PIECE_BYTES])
         most.write_bytes(data[PIECE_BYTES:-PIECE_BYTES])
@@ -91,13 +102,33 @@ class Site(FirstBox):
 
 def set_up(site: Site) -> None:
     image, video = make_magenta(site.lab.dir / "menu.png"), site.lab.dir / "offer.mp4"
-    command(["ffmpeg", "-nostdin", "-loglevel", "error", "-loop", "1", "-r", "2", "-i", image, "-t", "2", "-pix_fmt", "yuv420p", video])
+    command(
+        [
+            "ffmpeg",
+            "-nostdin",
+            "-loglevel",
+            "error",
+            "-loop",
+            "1",
+            "-r",
+            "2",
+            "-i",
+            image,
+            "-t",
+            "2",
+            "-pix_fmt",
+            "yuv420p",
+            video,
+        ]
+    )
     site.ssh(f"yoke change {site.menu} --frame-rate 2 || [ $? = 75 ]")  # leaves the emulated processor to the update
     files = [site.upload(path.name, path.read_bytes()) for path in (image, video)]
     site.files("PUT", f"/{files[0]}", {"seconds": 45, "last_day": "2099-12-31"})
     site.files("PUT", "", {"revision": site.files("GET")["revision"], "order": files[::-1]})
     site.api.call("PUT", "/rooms/Bar", {"screens": [site.id]})
-    site.api.call("PUT", f"/accounts/{STAFF['name']}", {"role": "staff", "rooms": ["Bar"], "password": STAFF["password"]})
+    site.api.call(
+        "PUT", f"/accounts/{STAFF['name']}", {"role": "staff", "rooms": ["Bar"], "password": STAFF["password"]}
+    )
     site.api.call("PUT", "/salvos/Lunch", {"lines": [{"screen": site.id, "source": site.menu}]})
     site.api.call("PUT", "/schedules/Noon", {"salvo": "Lunch", "days": ["mon", "fri"], "times": ["12:00"]})
     site.api.call("POST", "/salvos/Lunch/run", {})

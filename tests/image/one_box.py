@@ -40,7 +40,9 @@ def show_a_menu(site: OneBox) -> None:
     data = make_magenta(site.lab.dir / "menu.png").read_bytes()
     source = site.box.call("POST", "/nodes", {"type": "files", "name": "Menu", "size": "320x180"})["node"]
     site.ssh(f"yoke change {source} --frame-rate 2 || [ $? = 75 ]")  # leaves the emulated processor to the update
-    file = site.client.call("POST", f"/sources/{source}/uploads", {"name": "menu.png", "bytes": len(data), "stamp": "1"})["id"]
+    file = site.client.call(
+        "POST", f"/sources/{source}/uploads", {"name": "menu.png", "bytes": len(data), "stamp": "1"}
+    )["id"]
     site.client.call("PUT", f"/sources/{source}/uploads/{file}?offset=0", data, Content_Type="application/octet-stream")
     site.control.switch([site.box.box], source)
     site.wait_menu("menu")

@@ -21,15 +21,19 @@ FIRMWARE = pathlib.Path("/usr/share/OVMF/OVMF_CODE_4M.ms.fd")
 MICROSOFT_KEYS = FIRMWARE.with_name("OVMF_VARS_4M.ms.fd")
 DISK_BYTES = 3_900_000_256  # a small "4 GB" stick
 # /dev/kvm may exist without the processor's support, and is then slower than emulation.
-HAS_KVM = os.access("/dev/kvm", os.R_OK | os.W_OK) and re.search(r"\b(vmx|svm)\b", pathlib.Path("/proc/cpuinfo").read_text())
+HAS_KVM = os.access("/dev/kvm", os.R_OK | os.W_OK) and re.search(
+    r"\b(vmx|svm)\b", pathlib.Path("/proc/cpuinfo").read_text()
+)
 # An emulated processor is too slow for video, and for the player's watchdog. So the PC's clocks run slower too.
 SLOWDOWN = 1 if HAS_KVM else 5
 LIMIT_S = 900 * PATIENCE  # for one step, emulated on a busy machine
 LOOK_EVERY_S = 3  # reading a screenshot takes processor time from the emulation
 WAV_HEADER_BYTES = 44
 # The firmware passes these to the boot loader. They send the log to a file, and make the emulation faster.
-KERNEL_OPTIONS = ("console=ttyS0 loglevel=6 systemd.journald.forward_to_console=1 systemd.show_status=no systemd.log_color=no "
-                  "mitigations=off cryptomgr.notests init_on_alloc=0 norandmaps")
+KERNEL_OPTIONS = (
+    "console=ttyS0 loglevel=6 systemd.journald.forward_to_console=1 systemd.show_status=no systemd.log_color=no "
+    "mitigations=off cryptomgr.notests init_on_alloc=0 norandmaps"
+)
 
 T = TypeVar("T")
 
@@ -47,7 +51,9 @@ def need_image() -> None:
 class Pc:
     """`number` selects the MAC address. `disk` is copied to the PC's USB stick."""
 
-    def __init__(self, lab: Lab, name: str, number: int, disk: pathlib.Path = IMAGE, clock: str = "utc", slowdown: int = SLOWDOWN) -> None:
+    def __init__(
+        self, lab: Lab, name: str, number: int, disk: pathlib.Path = IMAGE, clock: str = "utc", slowdown: int = SLOWDOWN
+    ) -> None:
         need_image()
         for program in ("qemu-system-x86_64", "tesseract", "ffmpeg", "mcopy", "faketime"):
             case.need_program(program)
@@ -80,8 +86,22 @@ class Pc:
         command(["mcopy", "-o", "-i", f"{self.disk}@@1M", "-", "::yoke.txt"], input=text)
 
     def _ssh_to(self, address: str) -> list[object]:
-        return ["ssh", "-F", "none", "-i", self.key, "-o", "BatchMode=yes", "-o", "IdentitiesOnly=yes", "-o", "StrictHostKeyChecking=no",
-                "-o", "UserKnownHostsFile=/dev/null", f"root@{address}"]
+        return [
+            "ssh",
+            "-F",
+            "none",
+            "-i",
+            self.key,
+            "-o",
+            "BatchMode=yes",
+            "-o",
+            "IdentitiesOnly=yes",
+            "-o",
+            "StrictHostKeyChecking=no",
+            "-o",
+            "UserKnownHostsFile=/dev/null",
+            f"root@{address}",
+        ]
 
     def ssh(self, desk: Host, address: str, script: str) -> str:
         return desk.run([*self._ssh_to(address), script]).strip()
@@ -98,20 +118,63 @@ class Pc:
     def start(self) -> "Pc":
         self.monitor.unlink(missing_ok=True)
         # In a session of its own, because the kernel may divide the processors between sessions (autogroup).
-        self.qemu = self.lab.adopt(Process(self.name, [
-            "setsid", "qemu-system-x86_64", "-nodefaults", "-no-user-config", "-display", "none", "-no-reboot", "-m", "2048",
-            "-machine", "q35,smm=on", *(["-accel", "kvm", "-cpu", "host"] if HAS_KVM else ["-accel", "tcg", "-cpu", "Nehalem"]),
-            "-rtc", f"base={self.clock}", "-global", "driver=cfi.pflash01,property=secure,value=on",
-            "-drive", f"if=pflash,format=raw,readonly=on,file={FIRMWARE}", "-drive", f"if=pflash,format=raw,file={self.variables}",
-            "-smbios", f"type=11,value=io.systemd.boot.kernel-cmdline-extra={self.kernel_options}",
-            "-drive", f"if=none,id=disk,format=raw,cache=unsafe,file={self.disk}",
-            "-device", "qemu-xhci", "-device", "usb-storage,drive=disk,bootindex=0",
-            "-netdev", f"tap,id=wire,ifname={self.tap},script=no,downscript=no",
-            "-device", f"virtio-net-pci,netdev=wire,mac={self.mac},romfile=",
-            *self.video, *self.devices, "-device", "virtio-rng-pci",
-            "-audiodev", f"wav,id=sound,path={self.sound}", "-device", "intel-hda", "-device", "hda-output,audiodev=sound",
-            "-chardev", f"file,id=log,append=on,path={self.serial}", "-serial", "chardev:log",
-            "-qmp", f"unix:{self.monitor},server=on,wait=off"], self.lab.dir / f"{self.name}.log", self.env))
+        self.qemu = self.lab.adopt(
+            Process(
+                self.name,
+                [
+                    "setsid",
+                    "qemu-system-x86_64",
+                    "-nodefaults",
+                    "-no-user-config",
+                    "-display",
+                    "none",
+                    "-no-reboot",
+                    "-m",
+                    "2048",
+                    "-machine",
+                    "q35,smm=on",
+                    *(["-accel", "kvm", "-cpu", "host"] if HAS_KVM else ["-accel", "tcg", "-cpu", "Nehalem"]),
+                    "-rtc",
+                    f"base={self.clock}",
+                    "-global",
+                    "driver=cfi.pflash01,property=secure,value=on",
+                    "-drive",
+                    f"if=pflash,format=raw,readonly=on,file={FIRMWARE}",
+                    "-drive",
+                    f"if=pflash,format=raw,file={self.variables}",
+                    "-smbios",
+                    f"type=11,value=io.systemd.boot.kernel-cmdline-extra={self.kernel_options}",
+                    "-drive",
+                    f"if=none,id=disk,format=raw,cache=unsafe,file={self.disk}",
+                    "-device",
+                    "qemu-xhci",
+                    "-device",
+                    "usb-storage,drive=disk,bootindex=0",
+                    "-netdev",
+                    f"tap,id=wire,ifname={self.tap},script=no,downscript=no",
+                    "-device",
+                    f"virtio-net-pci,netdev=wire,mac={self.mac},romfile=",
+                    *self.video,
+                    *self.devices,
+                    "-device",
+                    "virtio-rng-pci",
+                    "-audiodev",
+                    f"wav,id=sound,path={self.sound}",
+                    "-device",
+                    "intel-hda",
+                    "-device",
+                    "hda-output,audiodev=sound",
+                    "-chardev",
+                    f"file,id=log,append=on,path={self.serial}",
+                    "-serial",
+                    "chardev:log",
+                    "-qmp",
+                    f"unix:{self.monitor},server=on,wait=off",
+                ],
+                self.lab.dir / f"{self.name}.log",
+                self.env,
+            )
+        )
         self.wait("starts", self._has_monitor)
         return self
 
@@ -131,6 +194,7 @@ class Pc:
             time.sleep(pause_s)
             case.true(self.qemu.running(), f"{self.name} has stopped or restarted; see {self.serial}")
             return check()
+
         return wait_for(f"{self.name} {what}", while_running, LIMIT_S, lambda: f"see {RESULTS}")
 
     def _has_monitor(self) -> bool:
@@ -167,8 +231,9 @@ class Pc:
             last = picture.pixels
             picture.save()
             return check(picture)
+
         return self.wait(f"shows {name}", look)
 
     def has_played_sound(self) -> bool:
         samples = self.sound.read_bytes()[WAV_HEADER_BYTES:]
-        return max(array.array("h", samples[:len(samples) // 2 * 2]), default=0) > 100
+        return max(array.array("h", samples[: len(samples) // 2 * 2]), default=0) > 100

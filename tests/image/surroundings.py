@@ -25,7 +25,9 @@ class Site(OneBox):
         super().__init__(lab, "surroundings")
         self.router, self.old_router = self.control.host, self.control.host.address
         self.builder = Builder(lab)
-        self.dhcp: Process = serve_dhcp(self.router, {self.pc.mac: FIRST_LEASE}, f"--dhcp-option=option:ntp-server,{NTP_OF_DHCP}")
+        self.dhcp: Process = serve_dhcp(
+            self.router, {self.pc.mac: FIRST_LEASE}, f"--dhcp-option=option:ntp-server,{NTP_OF_DHCP}"
+        )
 
     def lease(self, address: str) -> None:
         self.dhcp.kill()
@@ -33,9 +35,11 @@ class Site(OneBox):
 
     def wait_addresses(self, *wanted: str) -> None:
         """Programs use the first."""
+
         def addresses() -> list[str]:
             links = json.loads(self.ssh("ip -4 -json address show scope global"))
             return [entry["local"] for link in links for entry in link["addr_info"] if entry]
+
         self.address = wanted[0]
         self.pc.wait(f"has {self.address}", lambda: self.pc.has_login(self.router, self.address), pause_s=3)
         self.pc.wait(f"has only {wanted}", lambda: addresses() == list(wanted), pause_s=3)
@@ -65,7 +69,11 @@ def start_with_two_disks(site: Site) -> None:
 def take_the_settings(site: Site) -> None:
     site.start(f"gateway = {site.router.address}\nntp = {NTP_OF_FILE}\nupdate_key = {site.builder.public_key()}\n")
     site.wait_addresses(ADDRESS, FIRST_LEASE)
-    site.pc.wait("has both time servers", lambda: {NTP_OF_FILE, NTP_OF_DHCP} <= set(site.ssh("chronyc -n sources; true").split()), pause_s=3)
+    site.pc.wait(
+        "has both time servers",
+        lambda: {NTP_OF_FILE, NTP_OF_DHCP} <= set(site.ssh("chronyc -n sources; true").split()),
+        pause_s=3,
+    )
     site.pc.wait_tv("code", lambda tv: tv.code() == CODE)
 
 
@@ -95,7 +103,11 @@ def lose_the_link(site: Site) -> None:
     site.wait_clean_menu("menu-after-new-router")
     site.ssh(f"echo '{REPORT_WITHOUT_LINK}' >/run/report; systemd-run sh /run/report")
     site.pc.set_link(False)
-    site.pc.wait("has kept its lease", lambda: any(REPORT in line and SECOND_LEASE in line for line in site.pc.log().splitlines()), pause_s=1)
+    site.pc.wait(
+        "has kept its lease",
+        lambda: any(REPORT in line and SECOND_LEASE in line for line in site.pc.log().splitlines()),
+        pause_s=1,
+    )
     site.wait_clean_menu("menu-without-link")
     site.lease(THIRD_LEASE)
     site.pc.set_link(True)
@@ -122,8 +134,16 @@ def start_without_a_link(site: Site) -> None:
 
 def test_a_box_copes_with_two_disks_no_picture_a_new_router_and_no_link(lab: Lab) -> None:
     site = Site(lab)
-    for step in (start_with_two_disks, take_the_settings, be_adopted_without_a_picture, show_a_menu, get_a_new_router,
-                 lose_the_link, get_the_old_router_back, start_without_a_link):
+    for step in (
+        start_with_two_disks,
+        take_the_settings,
+        be_adopted_without_a_picture,
+        show_a_menu,
+        get_a_new_router,
+        lose_the_link,
+        get_the_old_router_back,
+        start_without_a_link,
+    ):
         print(step.__name__, flush=True)
         step(site)
 

@@ -30,7 +30,7 @@ def split_letters(columns: list[range], height: int) -> list[range]:
     letters = []
     for run in columns:
         count = min(len(run), math.ceil(len(run) / (0.85 * height)))
-        letters += [run[len(run) * part // count:len(run) * (part + 1) // count] for part in range(count)]
+        letters += [run[len(run) * part // count : len(run) * (part + 1) // count] for part in range(count)]
     return letters
 
 
@@ -41,17 +41,26 @@ class Picture:
         self.path = path
 
     def rows(self) -> list[bytes]:
-        return [self.pixels[at:at + 3 * self.width] for at in range(0, len(self.pixels), 3 * self.width)]
+        return [self.pixels[at : at + 3 * self.width] for at in range(0, len(self.pixels), 3 * self.width)]
 
     def save(self) -> None:
-        chunks = (b"IHDR" + struct.pack(">IIBBBBB", self.width, self.height, 8, 2, 0, 0, 0),
-                  b"IDAT" + zlib.compress(b"".join(b"\0" + row for row in self.rows()), 1), b"IEND")
-        self.path.write_bytes(b"\x89PNG\r\n\x1a\n" + b"".join(
-            struct.pack(">I", len(chunk) - 4) + chunk + struct.pack(">I", zlib.crc32(chunk)) for chunk in chunks))
+        chunks = (
+            b"IHDR" + struct.pack(">IIBBBBB", self.width, self.height, 8, 2, 0, 0, 0),
+            b"IDAT" + zlib.compress(b"".join(b"\0" + row for row in self.rows()), 1),
+            b"IEND",
+        )
+        self.path.write_bytes(
+            b"\x89PNG\r\n\x1a\n"
+            + b"".join(
+                struct.pack(">I", len(chunk) - 4) + chunk + struct.pack(">I", zlib.crc32(chunk)) for chunk in chunks
+            )
+        )
 
     def text(self) -> str:
         """Of the saved picture, on one line."""
-        return " ".join(command(["tesseract", self.path, "-", "--psm", "6"], env={**os.environ, "OMP_THREAD_LIMIT": "1"}).split())
+        return " ".join(
+            command(["tesseract", self.path, "-", "--psm", "6"], env={**os.environ, "OMP_THREAD_LIMIT": "1"}).split()
+        )
 
     def largest_letters(self) -> list[list[int]]:
         """The shapes in the tallest line of bright text."""
@@ -59,15 +68,22 @@ class Picture:
         line = [rows[y] for y in max(runs(1 in row for row in rows), key=len, default=[])]
         shapes = []
         for columns in split_letters(runs(map(any, zip(*line, strict=True))), len(line)):
-            letter = [part for row in line if 1 in (part := row[columns.start:columns.stop])]
-            shapes.append([letter[int((y + 0.5) * len(letter) / GRID)][int((x + 0.5) * len(columns) / GRID)]
-                           for y, x in itertools.product(range(GRID), repeat=2)])
+            letter = [part for row in line if 1 in (part := row[columns.start : columns.stop])]
+            shapes.append(
+                [
+                    letter[int((y + 0.5) * len(letter) / GRID)][int((x + 0.5) * len(columns) / GRID)]
+                    for y, x in itertools.product(range(GRID), repeat=2)
+                ]
+            )
         return shapes
 
     def code(self) -> str | None:
         """tesseract expects words, so the random letters of a code are compared with the font instead."""
         known = code_shapes()
-        text = "".join(min(known, key=lambda letter: sum(map(int.__xor__, shape, known[letter]))) for shape in self.largest_letters())
+        text = "".join(
+            min(known, key=lambda letter: sum(map(int.__xor__, shape, known[letter])))
+            for shape in self.largest_letters()
+        )
         return text if re.fullmatch(r"\w{4}-\w{4}-\w{4}", text) else None
 
     def is_magenta(self) -> bool:
@@ -78,7 +94,7 @@ class Picture:
         rows = self.rows()
         for number, color in enumerate(TEST_PATTERN_BARS):
             at = 3 * int((number + 0.5) * self.width / len(TEST_PATTERN_BARS))
-            if sum(row[at:at + 3].translate(BRIGHT) == bytes(color) for row in rows) < len(rows) / 2:
+            if sum(row[at : at + 3].translate(BRIGHT) == bytes(color) for row in rows) < len(rows) / 2:
                 return False
         return True
 
@@ -90,7 +106,29 @@ def make_magenta(path: pathlib.Path) -> pathlib.Path:
 
 @functools.cache
 def code_shapes() -> dict[str, list[int]]:
-    source = f"color=black:6000x200,drawtext=fontfile={CODE_FONT}:fontsize=128:fontcolor=white:y=20:text='{' '.join(CODE_LETTERS)}'"
-    ppm = subprocess.run(["ffmpeg", "-loglevel", "error", "-f", "lavfi", "-i", source, "-frames:v", "1", "-c:v", "ppm", "-f", "rawvideo", "-"],
-                         stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, check=True).stdout
+    source = (
+        f"color=black:6000x200,drawtext=fontfile={CODE_FONT}:fontsize=128:"
+        f"fontcolor=white:y=20:text='{' '.join(CODE_LETTERS)}'"
+    )
+    ppm = subprocess.run(
+        [
+            "ffmpeg",
+            "-loglevel",
+            "error",
+            "-f",
+            "lavfi",
+            "-i",
+            source,
+            "-frames:v",
+            "1",
+            "-c:v",
+            "ppm",
+            "-f",
+            "rawvideo",
+            "-",
+        ],
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        check=True,
+    ).stdout
     return dict(zip(CODE_LETTERS, Picture(ppm).largest_letters(), strict=True))

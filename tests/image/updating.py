@@ -10,7 +10,8 @@ from tv import Picture
 
 DROP_INS = "/etc/systemd/system/yoke-agent@.service.d"
 HELD = "the test holds the update"
-# Stops an update once it has written a megabyte to its partition. The report is repeated, because a kernel message can split it.
+# Stops an update once it has written a megabyte to its partition. The report is repeated, because a kernel
+# message can split it.
 HOLD = f"""until pid=$(pidof -s systemd-import) && grep -qE "^wchar: [0-9]{{7}}" /proc/$pid/io; do sleep 0.1; done
 kill -STOP $pid && while true; do echo {HELD} >/dev/console; sleep 1; done"""
 
@@ -22,7 +23,9 @@ class Site(OneBox, NextUpdate):
         NextUpdate.__init__(self, lab)
 
     def begin(self, update: bytes) -> None:
-        self.ssh(f"systemctl stop 'yoke-agent@{self.box.box}-*'")  # until the restart: emulated video would slow the update
+        self.ssh(
+            f"systemctl stop 'yoke-agent@{self.box.box}-*'"
+        )  # until the restart: emulated video would slow the update
         self.box.update(update)
 
     def finish(self, restarts: int) -> updates.Json:
@@ -38,7 +41,7 @@ def show_the_code(site: Site) -> None:
 def choose_the_sound_card(site: Site) -> None:
     outputs = [output["id"] for output in site.box.call("GET", "")["sound_outputs"]]
     equal(outputs, ["plughw:CARD=Intel,DEV=0"], "the sound outputs")
-    screen, = site.box.call("PUT", f"/nodes/{site.box.box}", {"sound_output": outputs[0]})["nodes"]
+    (screen,) = site.box.call("PUT", f"/nodes/{site.box.box}", {"sound_output": outputs[0]})["nodes"]
     equal(screen["sound_output"], outputs[0], "the screen's output")
 
 
@@ -69,8 +72,15 @@ def install_a_damaged_root(site: Site) -> None:
 
 def install_a_failing_agent(site: Site) -> None:
     """The entry boots the old root, which saves sending one."""
-    site.ssh(f"mkdir -p {DROP_INS}; printf '[Service]\\nRestart=no\\nExecStartPre=+grep -qv broken /proc/cmdline\\n' >{DROP_INS}/test.conf")
-    roll_back(site, site.entry.replace(f"PARTLABEL=yoke_{site.new}", f"PARTLABEL=yoke_{site.old} broken"), "has failed with version")
+    site.ssh(
+        f"mkdir -p {DROP_INS}; printf '[Service]\\nRestart=no\\nExecStartPre=+grep "
+        f"-qv broken /proc/cmdline\\n' >{DROP_INS}/test.conf"
+    )
+    roll_back(
+        site,
+        site.entry.replace(f"PARTLABEL=yoke_{site.new}", f"PARTLABEL=yoke_{site.old} broken"),
+        "has failed with version",
+    )
     site.ssh(f"rm {DROP_INS}/test.conf")
 
 
@@ -80,7 +90,11 @@ def install_a_good_update(site: Site) -> None:
     image = site.finish(restarts=1)
     equal((image["version"], image["problem"]), (site.new, None), "version and problem")
     site.wait_menu("menu-after-update")
-    equal(site.ssh("ls /boot/efi/loader/entries").split(), [f"yoke_{site.old}.conf", f"yoke_{site.new}.conf"], "the loader entries")
+    equal(
+        site.ssh("ls /boot/efi/loader/entries").split(),
+        [f"yoke_{site.old}.conf", f"yoke_{site.new}.conf"],
+        "the loader entries",
+    )
 
 
 def reset(site: Site) -> None:
@@ -88,15 +102,29 @@ def reset(site: Site) -> None:
     site.pc.follow_restart()
     site.pc.wait("has left the site", lambda: not site.control.devices())
     true(site.pc.wait_tv("code-after-reset", Picture.code) != CODE, "the box has its old code")
-    equal(site.ssh("find /etc/yoke /var/lib/yoke-media -type f; find /boot/efi -iname 'reset*'; systemctl --failed --no-legend"), "",
-          "remaining files and failed units")
+    equal(
+        site.ssh(
+            "find /etc/yoke /var/lib/yoke-media -type f; find /boot/efi -iname 'reset*'; systemctl --failed --no-legend"
+        ),
+        "",
+        "remaining files and failed units",
+    )
     true(site.new in site.ssh("cat /etc/os-release"), "the reset has undone the update")
 
 
 def test_a_box_survives_bad_updates_takes_a_good_one_and_is_reset(lab: Lab) -> None:
     site = Site(lab)
-    for step in (show_the_code, adopt, choose_the_sound_card, show_a_menu, interrupt_an_installation, install_a_damaged_root,
-                 install_a_failing_agent, install_a_good_update, reset):
+    for step in (
+        show_the_code,
+        adopt,
+        choose_the_sound_card,
+        show_a_menu,
+        interrupt_an_installation,
+        install_a_damaged_root,
+        install_a_failing_agent,
+        install_a_good_update,
+        reset,
+    ):
         step(site)
 
 

@@ -12,13 +12,17 @@ from tv import Picture
 
 WEB_IMAGE = IMAGE.parent / "web/yoke.img"
 COMPRESSED_MAX_BYTES = 800_000_000
-PAGE = painted("magenta", """<script>const all = [];
-setInterval(async () => (await fetch("/grow")).ok && all.push(new Uint8Array(1 << 26).fill(1)), 1000)</script>""")
+PAGE = painted(
+    "magenta",
+    """<script>const all = [];
+setInterval(async () => (await fetch("/grow")).ok && all.push(new Uint8Array(1 << 26).fill(1)), 1000)</script>""",
+)
 SERVICES = "systemctl show -P MainPID 'yoke-agent@*' 'yoke-screen@*' yoke-box"
 
 
 def use_all_memory(site: FirstBox, server: Site) -> None:
-    """Typed arrays are outside the script heap, so only the unit's limit stops the page. It then hangs, or is killed."""
+    """Typed arrays are outside the script heap, so only the unit's limit stops the page. It then hangs, or is
+    killed."""
     before, loads = site.ssh(SERVICES), server.count("/")
     server.routes["/grow"] = ""
     site.pc.wait("reports the page", lambda: '"page-failed"' in json.dumps(site.state()["sources"]), pause_s=3)
@@ -45,7 +49,11 @@ def test_a_box_shows_a_web_page(lab: Lab) -> None:
     source = site.add_source(type="page", name="Board", url=server.url)
     site.api.call("POST", "/switch", {"screens": [site.id], "source": source})
     site.pc.wait_tv("page", Picture.is_magenta)
-    case.equal(site.ssh("lsblk --noheadings --raw --output SIZE /dev/sda[1-3]").split(), ["256M", "1G", "1G"], "EFI and root partitions")
+    case.equal(
+        site.ssh("lsblk --noheadings --raw --output SIZE /dev/sda[1-3]").split(),
+        ["256M", "1G", "1G"],
+        "EFI and root partitions",
+    )
     use_all_memory(site, server)
 
 

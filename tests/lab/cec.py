@@ -21,8 +21,9 @@ CLAIMS = 'grep -c " ACTIVE_SOURCE" /run/bus.log'
 class Room:
     def __init__(self, building: Building) -> None:
         self.guest: Guest = building.screen
-        self.node: Node = building.node(self.guest, "tv", "consumer", {"type": "null"}, kind="hdmi",
-                                        display={"type": "cec", "device": "/dev/cec1"})
+        self.node: Node = building.node(
+            self.guest, "tv", "consumer", {"type": "null"}, kind="hdmi", display={"type": "cec", "device": "/dev/cec1"}
+        )
         self.follower: int | None = None
         self.has_cable_control = CABLE in self.guest.run("v4l2-ctl -d0 --list-ctrls")
         if self.has_cable_control:
@@ -38,7 +39,9 @@ class Room:
             # Newer kernels add the number of the input to this address.
             self.guest.run(f"v4l2-ctl -d0 --set-edid type=hdmi,pa={0 if self.has_cable_control else 1}.0.0.0")
         address = "1.0.0.0" if present else "f.f.f.f"
-        self.guest.wait_for(f"the screen has address {address}", f"cec-ctl -d1 | grep -q 'Physical Address *: {address}'")
+        self.guest.wait_for(
+            f"the screen has address {address}", f"cec-ctl -d1 | grep -q 'Physical Address *: {address}'"
+        )
 
     def start_tv(self, *options: str) -> None:
         self.stop_tv()
@@ -62,7 +65,8 @@ class Room:
         self.guest.run(f"kill {monitor}")
 
     def claims_during_off(self) -> int:
-        """Sets power=off on a TV that ignores it. Returns the number of Active Source messages since listening began."""
+        """Sets power=off on a TV that ignores it. Returns the number of Active Source messages since listening
+        began."""
         self.set_power("off")
         self.guest.wait_for("four attempts", "[ $(grep -c STANDBY /run/bus.log) -ge 4 ]")
         self.wait("on", "display-not-switched")
@@ -73,8 +77,10 @@ class Room:
         case.equal(result.status, 0, repr(result))
 
     def wait(self, state: str, *faults: str) -> None:
-        self.node.wait_me(f"display {state}, faults {faults}",
-                          lambda me: (me.get("display"), me["faults"], me["state"]) == (state, list(faults), "idle"))
+        self.node.wait_me(
+            f"display {state}, faults {faults}",
+            lambda me: (me.get("display"), me["faults"], me["state"]) == (state, list(faults), "idle"),
+        )
 
 
 @contextlib.contextmanager
@@ -125,7 +131,9 @@ def test_a_tv_that_routes_to_itself_while_it_starts_gets_the_input_again(buildin
             # The TV's move has to fall within 30 s of its start, so the guest makes it by itself.
             guest.spawn("route.log", f"sh -c 'until [ $({CLAIMS}) -ge 3 ]; do sleep 1; done; {ROUTE_TO}0.0.0.0'")
             guest.wait_for("the TV has left our input", "grep -q ROUTING_CHANGE /run/bus.log")
-            guest.wait_for("the input is selected again", "sed 1,/ROUTING_CHANGE/d /run/bus.log | grep -q ' ACTIVE_SOURCE'")
+            guest.wait_for(
+                "the input is selected again", "sed 1,/ROUTING_CHANGE/d /run/bus.log | grep -q ' ACTIVE_SOURCE'"
+            )
         room.wait("on")
         guest.run(f"{ROUTE_TO}2.0.0.0")
         room.wait("on", "display-wrong-input")
@@ -162,7 +170,9 @@ def test_a_tv_without_hot_plug_is_woken_and_an_unplugged_adapter_is_a_fault(buil
         room.stop_tv()
         room.guest.run("echo vivid.0 >/sys/bus/platform/drivers/vivid/unbind")
         room.wait("unknown", "display-control-failed")
-        room.guest.wait_for("the agent has closed the adapter", f"! ls -l /proc/{room.node.process}/fd | grep -q /dev/cec")
+        room.guest.wait_for(
+            "the agent has closed the adapter", f"! ls -l /proc/{room.node.process}/fd | grep -q /dev/cec"
+        )
 
 
 def test_a_tv_without_cec_a_deaf_one_and_a_forbidden_device_are_faults(building: Building) -> None:
@@ -190,10 +200,18 @@ def test_yoke_add_installs_the_drop_in_for_the_agent(building: Building) -> None
     with room_of(building) as room:
         guest = room.guest
         room.node.start()
-        pretend = "/usr/local/bin/yoke-player.so /run/systemd/system/yoke-agent@.service /run/systemd/system/yoke-screen@.service"
-        guest.run(f"mkdir -p /run/systemd/system /etc/yoke /var/lib/yoke && touch {pretend} && cp /disk/site.psk /etc/yoke")
+        pretend = (
+            "/usr/local/bin/yoke-player.so /run/systemd/system/yoke-agent@.service "
+            "/run/systemd/system/yoke-screen@.service"
+        )
+        guest.run(
+            f"mkdir -p /run/systemd/system /etc/yoke /var/lib/yoke && touch {pretend} && cp /disk/site.psk /etc/yoke"
+        )
         result = guest.call("yoke add screen bar --display :0 --power cec:/dev/cec1 --interface eth0 --dry-run")
         guest.run(f"rm -r {pretend} /run/systemd /etc/yoke /var/lib/yoke")
         case.true(result.status == 0 and "warning: /dev/cec1: the TV does not acknowledge" in result.err, repr(result))
-        case.true('"device": "/dev/cec1"' in result.out and
-                  "/cec.conf /etc/systemd/system/yoke-agent@bar.service.d/" in result.out, result.out)
+        case.true(
+            '"device": "/dev/cec1"' in result.out
+            and "/cec.conf /etc/systemd/system/yoke-agent@bar.service.d/" in result.out,
+            result.out,
+        )

@@ -15,8 +15,7 @@ from office import NULL, Computer, Desk, office
 from watcher import REL_WHEEL, REL_X, REL_Y, name_of
 
 # Linux's codes of the keys that HID's keyboard page has.
-HID_KEYS = [*range(1, 84), *range(85, 101), *range(102, 112), *range(113, 118), 119, *range(121, 139),
-            *range(183, 195)]
+HID_KEYS = [*range(1, 84), *range(85, 101), *range(102, 112), *range(113, 118), 119, *range(121, 139), *range(183, 195)]
 LOCK_KEYS = [58, 69, 70]
 BUTTONS = [*range(272, 280)]
 
@@ -35,8 +34,10 @@ def fake_input(desk: Desk, arguments: str) -> Iterator[None]:
 
 
 def wait_caps_lock(desk: Desk, is_on: bool) -> None:
-    desk.guest.wait_for(f"Caps Lock's LED is {is_on:d}",
-                        f"grep -qx {is_on:d} /sys/bus/usb/devices/1-1:1.0/*:*/input/*/*::capslock/brightness")
+    desk.guest.wait_for(
+        f"Caps Lock's LED is {is_on:d}",
+        f"grep -qx {is_on:d} /sys/bus/usb/devices/1-1:1.0/*:*/input/*/*::capslock/brightness",
+    )
 
 
 def check_mouse(desk: Desk, computer: Computer) -> None:
@@ -45,7 +46,11 @@ def check_mouse(desk: Desk, computer: Computer) -> None:
         desk.guest.button(button, True)
         desk.guest.button(button, False)
     computer.input.expect("<left><right>")
-    case.equal([computer.input.motion[axis] for axis in (REL_X, REL_Y, REL_WHEEL)], [700, -300, 1], f"the motion at {computer.id}")
+    case.equal(
+        [computer.input.motion[axis] for axis in (REL_X, REL_Y, REL_WHEEL)],
+        [700, -300, 1],
+        f"the motion at {computer.id}",
+    )
 
 
 def check_fast_mouse(desk: Desk, computer: Computer) -> None:
@@ -135,7 +140,9 @@ def test_keystrokes_are_in_no_log_and_no_capture(building: Building) -> None:
             case.true(chord not in traffic and secret.encode() not in traffic, "the capture has no keys")
             for node, before in zip((desk.input, computer.port), logs, strict=True):
                 added = node.log().removeprefix(before)
-                case.true(secret not in added and added.count("\n") < len(secret) / 2, f"{node.id} logs no keys: {added}")
+                case.true(
+                    secret not in added and added.count("\n") < len(secret) / 2, f"{node.id} logs no keys: {added}"
+                )
 
 
 def test_a_second_desk_watches_until_the_computer_is_free(building: Building) -> None:
@@ -146,8 +153,12 @@ def test_a_second_desk_watches_until_the_computer_is_free(building: Building) ->
         second.hotkey(board.number)
         second.type("early")
         second.wait_shows(board)
-        wait_for("yoke why names the holder", lambda: "desk-1 has" in second.screen.yoke("why desk-2").out, WAIT_S,
-                 lambda: second.screen.yoke("why desk-2"))
+        wait_for(
+            "yoke why names the holder",
+            lambda: "desk-1 has" in second.screen.yoke("why desk-2").out,
+            WAIT_S,
+            lambda: second.screen.yoke("why desk-2"),
+        )
         second.type("watching")
         first.check_types_at(board)
         first.select(linux)

@@ -36,7 +36,12 @@ def set_polling(board: Computer, device: str, is_on: bool) -> None:
 def test_keys_typed_while_the_cable_is_cut_are_discarded(building: Building) -> None:
     with office(building) as (desk, linux, board):
         # TCP survives the short cuts, and retransmits the keys.
-        for computer, cut, is_long in ((linux, desk, False), (board, board, False), (linux, linux, True), (board, desk, True)):
+        for computer, cut, is_long in (
+            (linux, desk, False),
+            (board, board, False),
+            (linux, linux, True),
+            (board, desk, True),
+        ):
             desk.select(computer)
             hold_shift(desk, computer)
             cut.guest.cable(False)
@@ -160,7 +165,10 @@ def test_missing_outputs_and_wrong_peers_have_named_faults(building: Building) -
     guest = building.screen
     keys = building.node(building.desk, "keys", "producer", {"type": "input"}).start()
     ports = {}
-    for output, fault, remedy in (("uinput", "no-uinput", "modprobe uinput"), ("gadget", "no-usb-gadget", "peripheral mode")):
+    for output, fault, remedy in (
+        ("uinput", "no-uinput", "modprobe uinput"),
+        ("gadget", "no-usb-gadget", "peripheral mode"),
+    ):
         port = ports[output] = building.node(guest, output, "consumer", {"type": "input", "output": output}).start()
         wait_fault(port, fault)
         port.pair("keys", wait="applied")

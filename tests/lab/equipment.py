@@ -19,8 +19,10 @@ def test_the_stick_keeps_a_file_until_it_is_restored(building):
 
 def test_a_held_key_repeats_until_it_is_released(building):
     desk = building.desk
-    event = desk.wait_for("the keyboard is an input device",
-                          "grep -A 5 'Name=.*USB Keyboard' /proc/bus/input/devices | grep -o 'event[0-9]*'").strip()
+    event = desk.wait_for(
+        "the keyboard is an input device",
+        "grep -A 5 'Name=.*USB Keyboard' /proc/bus/input/devices | grep -o 'event[0-9]*'",
+    ).strip()
     reader = desk.spawn("keys.log", f"cat /dev/input/{event}")
     desk.wait_for("the keyboard is read", f"ls -l /proc/{reader}/fd | grep -q {event}")
     key_a = "xxd -p -c 24 /run/keys.log | grep -q 01001e00{:02x}000000$"  # EV_KEY, KEY_A, value

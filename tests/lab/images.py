@@ -27,11 +27,17 @@ def compile_instrument(name):
 
 def build(release):
     programs = [*(lab.BUILD / name for name in PROGRAMS), *map(compile_instrument, INSTRUMENTS)]
-    done = subprocess.run([pathlib.Path(__file__).with_name("build"), "--kernel", str(release), folder(release),
-                           *programs], capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [pathlib.Path(__file__).with_name("build"), "--kernel", str(release), folder(release), *programs],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     if done.returncode != 0:
-        sys.exit(f"tests/lab/build: exit {done.returncode}: {done.stderr.strip()}; "
-                 f"\"tools/deps lab\" and \"make programs\" make what it needs")
+        sys.exit(
+            f"tests/lab/build: exit {done.returncode}: {done.stderr.strip()}; "
+            f'"tools/deps lab" and "make programs" make what it needs'
+        )
 
 
 def build_and_enter(releases):

@@ -33,10 +33,12 @@ def wait_fault(node: Node, code: str) -> None:
 class Computer:
     def __init__(self, building: Building, guest: Guest, number: int, output: str, log_level: str = "debug") -> None:
         self.guest, self.number, self.id, self.output = guest, number, f"pc-{number}", output
-        self.source = building.node(guest, self.id, "producer", NULL, kind="hdmi", media={"of": self.id},
-                                    log_level="info")
-        self.port = building.node(guest, f"{self.id}-input", "consumer", {"type": "input", "output": output},
-                                  log_level=log_level)
+        self.source = building.node(
+            guest, self.id, "producer", NULL, kind="hdmi", media={"of": self.id}, log_level="info"
+        )
+        self.port = building.node(
+            guest, f"{self.id}-input", "consumer", {"type": "input", "output": output}, log_level=log_level
+        )
         self.warnings: set[str] = set()  # that a test has caused, and that last a minute
         self.start()
 
@@ -54,8 +56,9 @@ class Desk:
     def __init__(self, building: Building, guest: Guest, desk_id: str, log_level: str = "debug") -> None:
         self.guest, self.id = guest, desk_id
         self.screen = building.node(guest, desk_id, "consumer", NULL, kind="hdmi", log_level="info").start()
-        self.input = building.node(guest, f"{desk_id}-input", "producer",
-                                   {"type": "input", "computers": ["pc-1", "pc-2"]}, log_level=log_level).start()
+        self.input = building.node(
+            guest, f"{desk_id}-input", "producer", {"type": "input", "computers": ["pc-1", "pc-2"]}, log_level=log_level
+        ).start()
 
     def wait_ready(self) -> None:
         self.input.wait_state("active")
@@ -65,6 +68,7 @@ class Desk:
         def heard() -> set[str]:
             """From the log of this run, because `yoke list` also knows what the screen's agent has heard."""
             return set(re.findall(r'peer-new .*"node":"(.*?)"', self.input.log().rpartition(" info yoke ")[2]))
+
         wait_for(f"{self.input.id} hears all nodes", lambda: heard() >= wanted, WAIT_S, heard)
 
     def chord(self, *keys: str) -> None:
@@ -86,8 +90,13 @@ class Desk:
 
     def wait_has(self, computer: Computer) -> None:
         self.wait_shows(computer)
-        computer.port.wait_me(f"receives from {self.id}", lambda me: (
-            me["pairing"]["producer"], me["state"], set(me["faults"]) - computer.warnings) == (self.input.id, "active", set()))
+        computer.port.wait_me(
+            f"receives from {self.id}",
+            lambda me: (
+                (me["pairing"]["producer"], me["state"], set(me["faults"]) - computer.warnings)
+                == (self.input.id, "active", set())
+            ),
+        )
         computer.input.wait_devices(2)
 
     def select(self, computer: Computer) -> None:

@@ -35,7 +35,8 @@ def ask(building, message, key=agent.KEY, identity=None, options="", port=3240):
     building.attic.write("/tmp/request", message)
     answer = building.attic.run(
         f"openssl s_client -quiet -connect {building.desk.address}:{port} -psk {secret_of(key)} "
-        f"-psk_identity {identity or identity_of(key)} {options} </tmp/request | base64")
+        f"-psk_identity {identity or identity_of(key)} {options} </tmp/request | base64"
+    )
     return base64.b64decode(answer)
 
 
@@ -53,7 +54,9 @@ def use_devices(building):
     with building.screen.capture() as capture:
         for _ in range(3):
             usb.press_until_seen(building.desk, building.screen)
-            building.screen.wait_for("the stick is read", f"dd if={disk} bs=4096 count=1 iflag=direct | grep -qa 'a block'")
+            building.screen.wait_for(
+                "the stick is read", f"dd if={disk} bs=4096 count=1 iflag=direct | grep -qa 'a block'"
+            )
     return capture.read_bytes()
 
 
@@ -63,7 +66,11 @@ def test_a_capture_contains_neither_keys_nor_blocks(building):
         traffic = use_devices(building)
         case.true(len(traffic) > 3 * 4096, "the capture has the traffic")
         # A reply's header ends with 8 bytes of padding. They tell the report from other bytes of a capture.
-        case.equal((STORAGE_TEXT in traffic, bytes(16) + KEY_A_REPORT in traffic), (is_readable, is_readable), f"readable with {driver}")
+        case.equal(
+            (STORAGE_TEXT in traffic, bytes(16) + KEY_A_REPORT in traffic),
+            (is_readable, is_readable),
+            f"readable with {driver}",
+        )
         building.tidy()
 
 
@@ -78,13 +85,17 @@ def test_only_the_site_key_opens_only_the_sources_own_devices(building):
     wanted = request("devices", KEYBOARD_ID)
     case.equal(ask(building, wanted, key=b"another key"), b"", "with another key")
     devices.wait_log("no site key in common")
-    case.equal(ask(building, wanted, key=b"another key", identity=identity_of(agent.KEY)), b"", "with the key's ID only")
+    case.equal(
+        ask(building, wanted, key=b"another key", identity=identity_of(agent.KEY)), b"", "with the key's ID only"
+    )
     case.equal(ask(building, wanted, options="-tls1_2"), b"", "with TLS 1.2")
     case.equal(ask(building, wanted[:-1] + b"x"), b"", "an invalid request")
     devices.wait_log("the peer sent an invalid message")
     case.equal(ask(building, request("other", STICK_ID)), refusal(OTHER_SOURCE), "another source")
     case.equal(ask(building, request("devices", STICK_ID)), refusal(NOT_EXPORTED), "another source's device")
-    case.equal((usb.status(desk, KEYBOARD_ID), usb.status(desk, STICK_ID), usb.ports(attic)), (1, 1, []), "nothing is imported")
+    case.equal(
+        (usb.status(desk, KEYBOARD_ID), usb.status(desk, STICK_ID), usb.ports(attic)), (1, 1, []), "nothing is imported"
+    )
     seat.pair("devices")
     devices.wait_log(f"{KEYBOARD_ID}: imported by seat at {building.screen.address}")
     case.equal(ask(building, wanted), refusal(BUSY), "a device in use")
@@ -99,8 +110,11 @@ def test_only_the_site_key_opens_only_the_sources_own_devices(building):
 def test_idle_and_stalled_connections_are_limited(building):
     desk, attic = building.desk, building.attic
     devices, seat = usb.room(building, KEYBOARD_ID, **ENCRYPTED)
-    flood = attic.spawn("flood.log", "sh -c 'for n in $(seq 30); do sleep 600 | nc %s 3240 & "
-                        "(printf \"\\026\"; sleep 600) | nc %s 3240 & done; echo done; wait'" % (desk.address, desk.address))
+    flood = attic.spawn(
+        "flood.log",
+        "sh -c 'for n in $(seq 30); do sleep 600 | nc %s 3240 & "
+        '(printf "\\026"; sleep 600) | nc %s 3240 & done; echo done; wait\'' % (desk.address, desk.address),
+    )
     devices.wait_log("too many unfinished handshakes")
     case.true(len(links(desk)) <= 16, "the number of link processes")
     seat.pair("devices")
@@ -113,7 +127,9 @@ def test_idle_and_stalled_connections_are_limited(building):
 
 def test_a_port_names_a_peer_that_is_not_the_source(building):
     attic = building.attic
-    attic.run("openssl req -config /dev/null -x509 -newkey ed25519 -nodes -subj /CN=desk -keyout /tmp/key -out /tmp/cert")
+    attic.run(
+        "openssl req -config /dev/null -x509 -newkey ed25519 -nodes -subj /CN=desk -keyout /tmp/key -out /tmp/cert"
+    )
     media = {"host": attic.address, "tls_port": 3240, "busids": [KEYBOARD_ID]}
     building.node(building.desk, "devices", "producer", {"type": "null"}, media=media).start()
     seat = usb.importer(building).start()
@@ -121,10 +137,14 @@ def test_a_port_names_a_peer_that_is_not_the_source(building):
     seat.pair("devices", wait="applied")
     says(seat, "the connection was refused")
     server = "openssl s_server -quiet -accept 3240"
-    for command, cause in ((f"{server} -key /tmp/key -cert /tmp/cert", "has a certificate instead of the site key"),
-                           (f"{server} -nocert -psk {secret_of(b'other')} -psk_identity {identity_of(agent.KEY)}",
-                            "no site key in common"),
-                           ("nc -ll -p 3240 -e sleep 600", "the TLS handshake stalled")):
+    for command, cause in (
+        (f"{server} -key /tmp/key -cert /tmp/cert", "has a certificate instead of the site key"),
+        (
+            f"{server} -nocert -psk {secret_of(b'other')} -psk_identity {identity_of(agent.KEY)}",
+            "no site key in common",
+        ),
+        ("nc -ll -p 3240 -e sleep 600", "the TLS handshake stalled"),
+    ):
         peer = attic.spawn("peer.log", f"sh -c 'sleep 600 | {command}'")
         says(seat, cause)
         case.equal(usb.ports(building.screen), [], "imports")

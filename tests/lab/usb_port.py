@@ -25,6 +25,7 @@ def says(node, *parts):
     def has_parts(me):
         text = me["err"] or (me["driver_status"] or {}).get("detail", "")
         return all(part in text for part in parts)
+
     return node.wait_me(f"says {parts}", has_parts, LONG_S)
 
 
@@ -64,8 +65,10 @@ def expect_file(building, name):
 
 def hold_key(building):
     screen = building.screen
-    event = screen.wait_for("the keyboard is an input device",
-                            "grep -A 5 'Name=.*USB Keyboard' /proc/bus/input/devices | grep -o 'event[0-9]*'").strip()
+    event = screen.wait_for(
+        "the keyboard is an input device",
+        "grep -A 5 'Name=.*USB Keyboard' /proc/bus/input/devices | grep -o 'event[0-9]*'",
+    ).strip()
     screen.run("rm -f /run/keys.log")
     reader = screen.spawn("keys.log", f"cat /dev/input/{event}")  # it ends with the import
     screen.wait_for("the keyboard is read", f"ls -l /proc/{reader}/fd | grep -q {event}")
@@ -86,8 +89,11 @@ def test_a_file_is_intact_after_another_device_is_replugged_and_after_an_unpair(
     case.equal(len(before), 1, "imports of the stick")
     with unwritten_file(building, "first"):
         desk.unplug("2")
-        seat.wait_me("is active without the adapter", lambda me: me["state"] == "active"
-                     and SERIAL_ID + " on" not in me["driver_status"]["detail"], LONG_S)
+        seat.wait_me(
+            "is active without the adapter",
+            lambda me: me["state"] == "active" and SERIAL_ID + " on" not in me["driver_status"]["detail"],
+            LONG_S,
+        )
         desk.plug("2", SERIAL)
         says(seat, f"{SERIAL_ID} on port", f"{STICK_ID} on port")
         case.equal(stick_port(screen), before, "the stick's import")
@@ -107,8 +113,11 @@ def test_a_stop_of_the_agent_flushes_a_disk_that_is_mounted_in_another_namespace
     disk = find_disk(screen)
     screen.wait_for("the disk can be read", f"head -c 512 {disk} >/dev/null")
     with no_writeback(screen):
-        holder = screen.spawn("holder.log", f"unshare -m sh -c \"mount -t ext4 -o commit=600 {disk} /mnt && "
-                                            f"{write_command('file')} && echo written && exec sleep 1000\"")
+        holder = screen.spawn(
+            "holder.log",
+            f'unshare -m sh -c "mount -t ext4 -o commit=600 {disk} /mnt && '
+            f'{write_command("file")} && echo written && exec sleep 1000"',
+        )
         screen.wait_for("the file is written", "grep -q written /run/holder.log")
         case.true(building.desk.read_stick("file") != TEXT.encode(), "the file is not on the stick yet")
         seat.stop()
@@ -122,8 +131,11 @@ def test_a_flush_to_a_source_that_is_gone_is_given_up_and_named(building, **driv
     with unwritten_file(building, "lost"):
         building.desk.cable(False)
         seat.unpair()
-        says(seat, f"{STICK_ID} was detached while mounted at /mnt without a complete flush",
-             f"host {building.desk.address} is unreachable")
+        says(
+            seat,
+            f"{STICK_ID} was detached while mounted at /mnt without a complete flush",
+            f"host {building.desk.address} is unreachable",
+        )
         seat.stop()
         building.screen.wait_for("the flush has ended", "! pidof yoke-agent")
         building.desk.cable(True)
@@ -145,8 +157,11 @@ def test_a_disk_that_its_source_cuts_off_is_named_if_it_was_mounted(building, **
         building.desk.run(f"usbip unbind -b {STICK_ID}")
         devices.stop()
         seat.wait_log(f"{STICK_ID} was lost while mounted at /mnt")
-        seat.wait_me("warns while the source is offline",
-                     lambda me: {"source-unreachable", "usb-not-flushed"} <= set(me["faults"]), LONG_S)
+        seat.wait_me(
+            "warns while the source is offline",
+            lambda me: {"source-unreachable", "usb-not-flushed"} <= set(me["faults"]),
+            LONG_S,
+        )
 
 
 def test_a_held_key_is_released_when_the_cable_is_cut_and_the_stick_stays(building, **driver):
@@ -171,8 +186,10 @@ def test_a_silent_or_killed_agent_of_the_source_ends_no_import(building, **drive
     devices, seat = paired(building, KEYBOARD_ID, **driver)
     local = usb.wait_ports(screen, 1)[0].local
     devnum = screen.run(f"cat /sys/bus/usb/devices/{local}/devnum")
-    for silence, revive in ((lambda: desk.run(f"kill -STOP {devices.process}"),
-                             lambda: desk.run(f"kill -CONT {devices.process}")), (devices.kill, devices.start)):
+    for silence, revive in (
+        (lambda: desk.run(f"kill -STOP {devices.process}"), lambda: desk.run(f"kill -CONT {devices.process}")),
+        (devices.kill, devices.start),
+    ):
         silence()
         says(seat, "offline")  # takes longer than to find a host unreachable
         usb.press_until_seen(desk, screen)

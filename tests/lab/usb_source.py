@@ -16,13 +16,16 @@ def says(node, text):
 
 
 def wait_exports(node, *busids):
-    return node.wait_me(f"exports {busids}", lambda me: me["state"] == "active"
-                        and sorted((me["media"] or {}).get("busids", [])) == sorted(busids))
+    return node.wait_me(
+        f"exports {busids}",
+        lambda me: me["state"] == "active" and sorted((me["media"] or {}).get("busids", [])) == sorted(busids),
+    )
 
 
 def export_sockets(building, *sockets, node_id="devices", **driver):
-    return building.node(building.desk, node_id, "producer",
-                         {"type": "usbip", "usbipd": True, "sockets": list(sockets), **driver})
+    return building.node(
+        building.desk, node_id, "producer", {"type": "usbip", "usbipd": True, "sockets": list(sockets), **driver}
+    )
 
 
 def local_stick(desk):

@@ -11,12 +11,17 @@ MAY_BE_LOST = f"{STICK_ID}: still imported, so unwritten data may be lost"
 
 
 def expect_checksum(building, name):
-    case.equal(hashlib.sha256(building.desk.read_stick(name)).hexdigest(), hashlib.sha256(TEXT.encode()).hexdigest(),
-               f"the checksum of {name} on the stick")
+    case.equal(
+        hashlib.sha256(building.desk.read_stick(name)).hexdigest(),
+        hashlib.sha256(TEXT.encode()).hexdigest(),
+        f"the checksum of {name} on the stick",
+    )
 
 
 def wait_faults(seat, *faults):
-    seat.wait_me(f"is active with {faults}", lambda me: me["state"] == "active" and me["faults"] == list(faults), LONG_S)
+    seat.wait_me(
+        f"is active with {faults}", lambda me: me["state"] == "active" and me["faults"] == list(faults), LONG_S
+    )
 
 
 def test_a_file_survives_a_stop_a_change_an_upgrade_and_a_reboot_of_its_source(building):

@@ -87,13 +87,18 @@ class Watcher:
         wait_for(f"{self.guest.name} has {count} devices", lambda: len(self.devices) == count, COMMAND_LIMIT_S)
 
     def wait_down(self, *keys: str) -> None:
-        wait_for(f"{self.guest.name}: exactly {keys} are down", lambda: self.down() == set(keys), COMMAND_LIMIT_S,
-                 self.down)
+        wait_for(
+            f"{self.guest.name}: exactly {keys} are down", lambda: self.down() == set(keys), COMMAND_LIMIT_S, self.down
+        )
 
     def expect(self, text: str) -> None:
         """Exactly this was pressed since the last call, and everything is released."""
-        wait_for(f"{self.guest.name} receives {text!r}", lambda: self.text() == text or not text.startswith(self.text()),
-                 COMMAND_LIMIT_S, lambda: f"found {self.text()!r}")
+        wait_for(
+            f"{self.guest.name} receives {text!r}",
+            lambda: self.text() == text or not text.startswith(self.text()),
+            COMMAND_LIMIT_S,
+            lambda: f"found {self.text()!r}",
+        )
         self.wait_down()
         case.equal(self.text(), text, f"the input of {self.guest.name}")
         self.clear()

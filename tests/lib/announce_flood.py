@@ -17,13 +17,16 @@ ANNOUNCEMENTS = 20  # more than the row that `cadence-fast` allows
 def broken_rules(one: agent.Agent, other: agent.Agent, asker: peer.Peer, program: pathlib.Path) -> set[str]:
     """The rules that the snooper of `program` reports. Fails if a node does not answer, or too fast."""
     nodes, start = (one.id, other.id), asker.mark()
-    snooper = one.host.spawn("snoop", [program, "snoop", "--check", "--json", "--config", one.config_file], agent.SANITIZER_ENV)
+    snooper = one.host.spawn(
+        "snoop", [program, "snoop", "--check", "--json", "--config", one.config_file], agent.SANITIZER_ENV
+    )
 
     def flood() -> bool:
         for node in nodes:
             asker.send("evt", {"event": "announce", "detail": {"node": node}})
         time.sleep(0.02)
         return all(len(asker.select("ann", node, since=start)) >= ANNOUNCEMENTS for node in nodes)
+
     while not flood():
         true(one.process.running() and other.process.running(), "the nodes run")
     for node in nodes:

@@ -13,18 +13,34 @@ def decode(stream, *options):
     """A recording may begin and end in the middle of a frame, so errors are expected."""
     if not stream:
         return b""
-    return subprocess.run(["ffmpeg", "-loglevel", "quiet", "-f", "mpegts", "-i", "-", *options, "-"],
-                          input=stream, stdout=subprocess.PIPE, check=False, timeout=120).stdout
+    return subprocess.run(
+        ["ffmpeg", "-loglevel", "quiet", "-f", "mpegts", "-i", "-", *options, "-"],
+        input=stream,
+        stdout=subprocess.PIPE,
+        check=False,
+        timeout=120,
+    ).stdout
 
 
 def frames(stream, *options):
     """As RGB, one after the other."""
-    return decode(stream, "-an", *options, "-fps_mode", "passthrough", "-sws_flags", "accurate_rnd+full_chroma_int",
-                  "-pix_fmt", "rgb24", "-f", "rawvideo")
+    return decode(
+        stream,
+        "-an",
+        *options,
+        "-fps_mode",
+        "passthrough",
+        "-sws_flags",
+        "accurate_rnd+full_chroma_int",
+        "-pix_fmt",
+        "rgb24",
+        "-f",
+        "rawvideo",
+    )
 
 
 def last_frame(stream):
-    return frames(stream)[-WIDTH * HEIGHT * 3:]
+    return frames(stream)[-WIDTH * HEIGHT * 3 :]
 
 
 def first_frame(stream):
@@ -33,7 +49,7 @@ def first_frame(stream):
 
 
 def pixel(frame, x, y):
-    return tuple(frame[3 * (y * WIDTH + x):][:3])
+    return tuple(frame[3 * (y * WIDTH + x) :][:3])
 
 
 def mismatch(frame, aspect=16 / 9, colors=BARS):
@@ -60,6 +76,6 @@ def samples(stream):
 def frequency(audio):
     """Of a tone; 0 if it is quiet for 2 ms anywhere."""
     step = RATE // 500
-    if not audio or any(max(audio[at:at + step]) < 1000 for at in range(0, len(audio) - step, step)):
+    if not audio or any(max(audio[at : at + step]) < 1000 for at in range(0, len(audio) - step, step)):
         return 0
     return sum(a < 0 <= b for a, b in itertools.pairwise(audio)) * RATE / len(audio)

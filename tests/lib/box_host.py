@@ -26,13 +26,18 @@ from lab import BUILD, Lab, Process
 PORT = 9757
 NOTICE_UNIT = "yoke-box-notice.service"
 PROGRAMS = ("yoke", "yoke-add", "yoke-agent", "yoke-box", "yoke-control", "yoke-directv.so", "yoke-http.so")
-PROGRAMS_IF_BUILT = ("yoke-change", "yoke-report", "yoke-scan", "yoke-usb-link",
-                     *(module.name for module in BUILD.glob("yoke-*.so") if module.name not in (*PROGRAMS, "yoke-player.so")))
+PROGRAMS_IF_BUILT = (
+    "yoke-change",
+    "yoke-report",
+    "yoke-scan",
+    "yoke-usb-link",
+    *(module.name for module in BUILD.glob("yoke-*.so") if module.name not in (*PROGRAMS, "yoke-player.so")),
+)
 FAKE_ENCODER = pathlib.Path(fake_encoder.__file__)
 # The tests must never set the clock: these only record their arguments, and the service loses the capability.
 CLOCK_TOOL = '#!/bin/sh\necho "${0##*/} $*" >>/run/clock.log\n[ "${0##*/}" != chronyc ]\n'
 # On a host with tests/preload/clock.c at /run/clock, `date -s` moves that clock.
-DATE_TOOL = f'''#!/bin/sh
+DATE_TOOL = f"""#!/bin/sh
 [ "$1" = -s ] || exec /bin/date "$@"
 echo "date $*" >>/run/clock.log
 [ ! -e /run/clock ] || exec env -u LD_PRELOAD {sys.executable} -ISc '
@@ -44,7 +49,7 @@ for name in glob.glob("/run/clock.watchers/*") or ["/run/clock.set"] * 25:  # it
         fifo.write(bytes([1] * 512))
         time.sleep(0.02)
 ' "$2"
-'''
+"""
 CARD = "v4l/by-path/usb-0:1:1.0-video-index0"
 WITHOUT_CLOCK = ["setpriv", "--bounding-set=-sys_time"]
 
@@ -85,8 +90,9 @@ class BoxHost:
     `encoder` is installed as yoke-encoder for all boxes of the lab.
     """
 
-    def __init__(self, lab: Lab, name: str = "box", *, settings: str | bytes | None = None,
-                 encoder: pathlib.Path | None = None) -> None:
+    def __init__(
+        self, lab: Lab, name: str = "box", *, settings: str | bytes | None = None, encoder: pathlib.Path | None = None
+    ) -> None:
         need_program("systemd-socket-activate")
         self.box = Box(lab, name)
         self.host = self.box.host
@@ -145,17 +151,29 @@ class BoxHost:
 
     def isolate_devices(self) -> None:
         """Hides this machine's devices and modules, so that no agent takes its keyboard. Adds an inert `controller`."""
-        self.host.run(["sh", "-ec", """
+        self.host.run(
+            [
+                "sh",
+                "-ec",
+                """
             mkdir /run/dev; mount --rbind /dev /run/dev; mount -t tmpfs -o mode=755 tmpfs /dev
             for name in null zero random urandom fd; do ln -s /run/dev/$name /dev; done
             mkdir /dev/shm; mount --rbind /run/dev/shm /dev/shm
             mount -t tmpfs tmpfs /sys
-            for name in modprobe usbip; do cp /bin/true /run/bin/$name; done"""])
+            for name in modprobe usbip; do cp /bin/true /run/bin/$name; done""",
+            ]
+        )
         self.controller.mkdir(parents=True)
 
     def plug_in_card(self) -> None:
         """Adds a capture card. Call it after isolate_devices() and before boot()."""
-        self.host.run(["sh", "-ec", f"test -d /run/dev; mkdir -p /dev/v4l/by-path; touch /dev/video0; ln -s ../../video0 /dev/{CARD}"])
+        self.host.run(
+            [
+                "sh",
+                "-ec",
+                f"test -d /run/dev; mkdir -p /dev/v4l/by-path; touch /dev/video0; ln -s ../../video0 /dev/{CARD}",
+            ]
+        )
         self.env["LD_PRELOAD"] = shutil.copy(BUILD / "tests/preload/mock_camera.so", self.programs)
         self.env["ASAN_OPTIONS"] += ":verify_asan_link_order=0"
 
@@ -188,12 +206,26 @@ class BoxHost:
         self.systemd.start_enabled()
         admin_socket = "/run/yoke-box/admin.sock"
         variables = [f"--setenv={name}" for name in self.env]
-        self._admin = self._spawn("admin", ["systemd-socket-activate", "--inetd", "--accept", f"--listen={admin_socket}",
-                                            *variables, self._yoke, "box", "--admin"])
+        self._admin = self._spawn(
+            "admin",
+            [
+                "systemd-socket-activate",
+                "--inetd",
+                "--accept",
+                f"--listen={admin_socket}",
+                *variables,
+                self._yoke,
+                "box",
+                "--admin",
+            ],
+        )
         self._admin.wait_log("Listening")
         self.service = self._spawn("service", [*through, self._yoke, "box", "--serve"])
-        self.service.wait_until(f"{self.host.name} has started", lambda: "Adoption" in self.notice()
-                                or "This box is" in self.notice().replace("This box is starting", ""), explain=self.service.log)
+        self.service.wait_until(
+            f"{self.host.name} has started",
+            lambda: "Adoption" in self.notice() or "This box is" in self.notice().replace("This box is starting", ""),
+            explain=self.service.log,
+        )
         return self
 
     def cut_power(self) -> None:

@@ -53,9 +53,27 @@ class Network:
         self.relay = None
         router, leg = campus.router, f"uplink{number}"
         command(["ip", "link", "add", self.bridge, "up", "type", "bridge", "mcast_snooping", "0"])
-        command(["ip", "link", "add", leg, "up", "master", self.bridge, "type", "veth", "peer", "name", self.interface,
-                 "netns", str(router.keeper.pid)])
-        router.run(["sh", "-ec", f"ip addr add {self.gateway}/24 dev {self.interface}; ip link set {self.interface} up"])
+        command(
+            [
+                "ip",
+                "link",
+                "add",
+                leg,
+                "up",
+                "master",
+                self.bridge,
+                "type",
+                "veth",
+                "peer",
+                "name",
+                self.interface,
+                "netns",
+                str(router.keeper.pid),
+            ]
+        )
+        router.run(
+            ["sh", "-ec", f"ip addr add {self.gateway}/24 dev {self.interface}; ip link set {self.interface} up"]
+        )
         campus.lab.on_close(lambda: command(["ip", "link", "del", leg]) + command(["ip", "link", "del", self.bridge]))
 
     def host(self, name):
@@ -63,11 +81,33 @@ class Network:
         host = self.campus.lab.host(name, plugged=False)
         self.hosts.append(host)
         host.address = f"10.{self.number}.0.{len(self.hosts) + 10}"
-        command(["ip", "link", "add", host.leg, "up", "master", self.bridge, "type", "veth", "peer", "name", "eth0",
-                 "netns", str(host.keeper.pid)])
-        host.run(["sh", "-ec", f"ip addr add {host.address}/24 dev eth0; ip link set eth0 up; ip route add 224.0.0.0/4 dev eth0; "
-                               f"ip route add default via {self.gateway}; mount --bind {self.campus.hosts_file} /etc/hosts; "
-                               f"mount --bind {self.campus.resolver_file} /etc/resolv.conf"])
+        command(
+            [
+                "ip",
+                "link",
+                "add",
+                host.leg,
+                "up",
+                "master",
+                self.bridge,
+                "type",
+                "veth",
+                "peer",
+                "name",
+                "eth0",
+                "netns",
+                str(host.keeper.pid),
+            ]
+        )
+        host.run(
+            [
+                "sh",
+                "-ec",
+                f"ip addr add {host.address}/24 dev eth0; ip link set eth0 up; ip route add 224.0.0.0/4 dev eth0; "
+                f"ip route add default via {self.gateway}; mount --bind {self.campus.hosts_file} /etc/hosts; "
+                f"mount --bind {self.campus.resolver_file} /etc/resolv.conf",
+            ]
+        )
         wait_for(f"{name}: carrier", host.has_carrier)
         return host
 
@@ -81,9 +121,14 @@ class Network:
     def cut(self):
         """The router silently discards everything from and to this network."""
         table = f"ip cut{self.number}"
-        self.campus.router.run(["nft", f"add table {table}; add chain {table} f {{ type filter hook forward priority 0; }}; "
-                                       f"add rule {table} f iifname {self.interface} drop; "
-                                       f"add rule {table} f oifname {self.interface} drop"])
+        self.campus.router.run(
+            [
+                "nft",
+                f"add table {table}; add chain {table} f {{ type filter hook forward priority 0; }}; "
+                f"add rule {table} f iifname {self.interface} drop; "
+                f"add rule {table} f oifname {self.interface} drop",
+            ]
+        )
 
     def mend(self):
         self.campus.router.run(["nft", f"delete table ip cut{self.number}"])
@@ -98,7 +143,9 @@ class Broker:
         self.dir = campus.lab.agent_dir / "mosquitto"
         (self.dir / "certs").mkdir(parents=True)
         self.ca_file = make_certificate(self.dir / "certs", "broker")
-        settings, acl = (block.replace("/etc/mosquitto", str(self.dir)) for block in manual.blocks(PAGE, "Set up the broker", "ini"))
+        settings, acl = (
+            block.replace("/etc/mosquitto", str(self.dir)) for block in manual.blocks(PAGE, "Set up the broker", "ini")
+        )
         self.config_file, self.acl_file = self.dir / "mosquitto.conf", self.dir / "yoke.acl"
         self.config_file.write_text(f"user root\n{settings}")  # the lab's files are root's
         self.acl_file.write_text(acl)
@@ -121,18 +168,36 @@ class Broker:
 
     def client(self, program, user):
         """The command line of mosquitto_pub or mosquitto_sub, for the broker's host."""
-        return [program, "-V", "5", "-h", BROKER_NAME, "-p", BROKER_PORT, "--cafile", self.ca_file, "-u", user, "-P", password_of(user)]
+        return [
+            program,
+            "-V",
+            "5",
+            "-h",
+            BROKER_NAME,
+            "-p",
+            BROKER_PORT,
+            "--cafile",
+            self.ca_file,
+            "-u",
+            user,
+            "-P",
+            password_of(user),
+        ]
 
     def publish(self, network, payload, *options):
         """Publishes bytes or a file with that network's account."""
         if isinstance(payload, bytes):
             (self.dir / "message").write_bytes(payload)
             payload = self.dir / "message"
-        self.host.run([*self.client("mosquitto_pub", network), "-t", f"{TOPIC}/{network}", "-q", "1", "-f", payload, *options])
+        self.host.run(
+            [*self.client("mosquitto_pub", network), "-t", f"{TOPIC}/{network}", "-q", "1", "-f", payload, *options]
+        )
 
     def subscribe(self, user):
         """A process that logs the topic and text of each message."""
-        process = self.host.spawn(f"subscriber-{user}", ["stdbuf", "-oL", *self.client("mosquitto_sub", user), "-t", f"{TOPIC}/+", "-v", "-d"])
+        process = self.host.spawn(
+            f"subscriber-{user}", ["stdbuf", "-oL", *self.client("mosquitto_sub", user), "-t", f"{TOPIC}/+", "-v", "-d"]
+        )
         process.wait_log("received SUBACK")
         return process
 
@@ -149,9 +214,19 @@ class Relay:
         self.dir.mkdir()
         self.config_file = self.dir / "relay.json"
         self.password_file = agent.key_file(self.dir, f"{password_of(self.name)}\n".encode(), "relay.password")
-        self.config = {"name": self.name, "psk_file": str(agent.key_file(self.dir, key + b"\n")), **({"hear": hear} if hear else {}),
-                       "broker": {"host": BROKER_NAME, "ca_file": str(network.campus.broker.ca_file), "topic": TOPIC,
-                                  "password_file": self.password_file.name, **(broker or {})}, **more}
+        self.config = {
+            "name": self.name,
+            "psk_file": str(agent.key_file(self.dir, key + b"\n")),
+            **({"hear": hear} if hear else {}),
+            "broker": {
+                "host": BROKER_NAME,
+                "ca_file": str(network.campus.broker.ca_file),
+                "topic": TOPIC,
+                "password_file": self.password_file.name,
+                **(broker or {}),
+            },
+            **more,
+        }
         self.lives = 0
         self._status = ""
         self._manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK)
@@ -166,8 +241,11 @@ class Relay:
         if self.lives == 0:
             self.host.lab.agents.append(self)  # it has to stop in an orderly way
         self.lives += 1
-        self.process = self.host.spawn(f"{self.id}.{self.lives}", [agent.YOKE, "relay", "--config", self.config_file],
-                                       {**agent.SANITIZER_ENV, **(env or {}), "NOTIFY_SOCKET": str(self.dir / "notify")})
+        self.process = self.host.spawn(
+            f"{self.id}.{self.lives}",
+            [agent.YOKE, "relay", "--config", self.config_file],
+            {**agent.SANITIZER_ENV, **(env or {}), "NOTIFY_SOCKET": str(self.dir / "notify")},
+        )
         return self.wait_connected() if wait else self
 
     def connections(self):

@@ -30,11 +30,14 @@ def site_key(box: BoxHost) -> bytes:
 
 def wait_heirs(call: Callable[..., dict], box: BoxHost) -> None:
     """Waits until a replacement box has tried to restore each node."""
+
     def states() -> list[str]:
         return [node["state"] for node in call("GET", f"/boxes/{box.id}/replacement")["nodes"]]
 
     for count in range(len(states())):  # each gets its own time limit
-        wait_for(f"{count + 1} nodes", lambda count=count: sum(state in ("restored", "failed") for state in states()) > count)
+        wait_for(
+            f"{count + 1} nodes", lambda count=count: sum(state in ("restored", "failed") for state in states()) > count
+        )
 
 
 class Owner:
@@ -51,14 +54,23 @@ class Owner:
             self.adopt(box)
 
     def sign_in(self, box: BoxHost, **body: str) -> None:
-        self.api = Client(self.laptop, address=box.host.address, tls=self.tls).sign_in(**body or {"name": "admin", "password": PASSWORD})
+        self.api = Client(self.laptop, address=box.host.address, tls=self.tls).sign_in(
+            **body or {"name": "admin", "password": PASSWORD}
+        )
 
     def adopt(self, box: BoxHost, **more: str) -> None:
-        answer = self.api.call("POST", "/boxes", {"code": box.code, "address": box.host.address, **(more or {"name": box.host.name.title()})})
+        answer = self.api.call(
+            "POST",
+            "/boxes",
+            {"code": box.code, "address": box.host.address, **(more or {"name": box.host.name.title()})},
+        )
         true(answer["screen"], answer)
 
     def replace(self, old: BoxHost, box: BoxHost) -> None:
-        wait_for(f"{old.host.name} can be replaced", lambda: any(one["id"] == old.id and one["replaceable"] for one in self.state()["screens"]))
+        wait_for(
+            f"{old.host.name} can be replaced",
+            lambda: any(one["id"] == old.id and one["replaceable"] for one in self.state()["screens"]),
+        )
         self.api.call("POST", "/boxes", {"code": box.code, "address": box.host.address, "replaces": old.id})
         wait_heirs(self.api.call, box)
 
@@ -76,8 +88,16 @@ class Owner:
         return self.api.call("GET", "/state")
 
     def expect_managed(self, box: BoxHost) -> None:
-        wait_for(f"{box.host.name} is online", lambda: any(one["id"] == box.id and one["look"] != "unreached" for one in self.state()["screens"]))
-        equal(self.api.call("POST", "/switch", {"screens": [box.id], "source": None})["results"][0]["outcome"] in ("saved", "active"), True, "a switch")
+        wait_for(
+            f"{box.host.name} is online",
+            lambda: any(one["id"] == box.id and one["look"] != "unreached" for one in self.state()["screens"]),
+        )
+        equal(
+            self.api.call("POST", "/switch", {"screens": [box.id], "source": None})["results"][0]["outcome"]
+            in ("saved", "active"),
+            True,
+            "a switch",
+        )
         true(self.api.call("GET", f"/boxes/{box.id}")["nodes"], "the box takes requests")
 
     # ---- the setup page
@@ -93,14 +113,19 @@ class Owner:
         return reply
 
     def start(self, box: BoxHost, **members: object) -> dict:
-        return self.ask(box, "POST", "/start", json.dumps({"code": members.pop("code", None) or box.code, "time": int(time.time()), **members}))
+        return self.ask(
+            box,
+            "POST",
+            "/start",
+            json.dumps({"code": members.pop("code", None) or box.code, "time": int(time.time()), **members}),
+        )
 
     def put(self, box: BoxHost, piece: bytes, offset: object = 0, code: str | None = None) -> dict:
         return self.ask(box, "PUT", f"/backup?offset={offset}", piece, Authorization=f"Bearer {code or box.code}")
 
     def restore(self, box: BoxHost, backup: bytes, code: str | None = None, **members: object) -> dict:
         for offset in range(0, len(backup), PIECE):
-            equal(self.put(box, backup[offset:offset + PIECE], offset, code).get("error"), None, "the upload's error")
+            equal(self.put(box, backup[offset : offset + PIECE], offset, code).get("error"), None, "the upload's error")
         return self.start(box, code=code, restore=True, **members)
 
 

@@ -1,5 +1,6 @@
 """Checks a response of the control server for what a generated client cannot read: a null, a fraction or an integer
-beyond 32 bits that the OpenAPI document does not announce. Unlike a full validation, it is cheap enough for every call."""
+beyond 32 bits that the OpenAPI document does not announce. Unlike a full validation, it is cheap enough for
+every call."""
 
 import functools
 import json
@@ -36,7 +37,7 @@ def risks(value: Any, place: Place = ()) -> Iterator[tuple[Place, str]]:
         yield place, NULL
     elif isinstance(value, float):
         yield place, FRACTION
-    elif isinstance(value, int) and not -2**31 <= value < 2**31:
+    elif isinstance(value, int) and not -(2**31) <= value < 2**31:
         yield place, WIDE
 
 
@@ -49,7 +50,11 @@ def schemas_at(schema: Schema, place: Place) -> Iterator[Schema]:
     if not place:
         yield from [schema] if "type" in schema else []
         return
-    inner = schema.get("items") if place[0] == ITEM else schema.get("properties", {}).get(place[0], schema.get("additionalProperties"))
+    inner = (
+        schema.get("items")
+        if place[0] == ITEM
+        else schema.get("properties", {}).get(place[0], schema.get("additionalProperties"))
+    )
     if isinstance(inner, dict):
         yield from schemas_at(inner, place[1:])
 
@@ -62,7 +67,10 @@ def allows(schema: Schema, risk: str) -> bool:
 def check(value: Any, schema: Schema) -> None:
     for place, risk in set(risks(value)):
         schemas = list(schemas_at(schema, place))
-        case.true(not schemas or any(allows(one, risk) for one in schemas), f"{'.'.join(place)} is {risk}, but openapi.json has {schemas}")
+        case.true(
+            not schemas or any(allows(one, risk) for one in schemas),
+            f"{'.'.join(place)} is {risk}, but openapi.json has {schemas}",
+        )
 
 
 def check_response(method: str, target: str, status: int, value: Any) -> None:

@@ -17,8 +17,13 @@ from typing import Any
 
 PORT = 8080
 NO_MINOR = 65535
-CHANNELS = {"202": ("CNN", "Newsroom"), "206": ("ESPN", "SportsCenter"), "209": ("ESPN2", "College Basketball"),
-            "212": ("NFL", "Game Day"), "5.1": ("KTLA", "Morning News")}
+CHANNELS = {
+    "202": ("CNN", "Newsroom"),
+    "206": ("ESPN", "SportsCenter"),
+    "209": ("ESPN2", "College Basketball"),
+    "212": ("NFL", "Game Day"),
+    "5.1": ("KTLA", "Morning News"),
+}
 MESSAGES = {200: "OK.", 403: "Forbidden.", 404: "Not found.", 500: "Request conflict.", 501: "Not implemented."}
 
 Json = dict[str, Any]
@@ -84,7 +89,12 @@ class DirecTV(http.server.HTTPServer):
         if not self.allows_access or query.get("clientAddr", "0") != "0":
             return 403, {}
         if path == "/info/getVersion":
-            return 200, {"accessCardId": "0021-1495-6572", "receiverId": self.receiver_id, "stbSoftwareVersion": "0x4ed7", "version": "1.2"}
+            return 200, {
+                "accessCardId": "0021-1495-6572",
+                "receiverId": self.receiver_id,
+                "stbSoftwareVersion": "0x4ed7",
+                "version": "1.2",
+            }
         if path == "/info/getLocations":
             return 200, {"locations": [{"clientAddr": "0", "locationName": "Host"}]}
         if path == "/info/mode":
@@ -113,8 +123,16 @@ class DirecTV(http.server.HTTPServer):
         major, _, minor = self.channel.partition(".")
         callsign, title = self.channels[self.channel]
         self.reads += 1
-        return 200, {"callsign": callsign, "title": title, "major": int(major), "minor": int(minor or NO_MINOR),
-                     "duration": 3600, "isOffAir": bool(minor), "isVod": False, "startTime": 1796000000}
+        return 200, {
+            "callsign": callsign,
+            "title": title,
+            "major": int(major),
+            "minor": int(minor or NO_MINOR),
+            "duration": 3600,
+            "isOffAir": bool(minor),
+            "isVod": False,
+            "startTime": 1796000000,
+        }
 
 
 if __name__ == "__main__":

@@ -22,9 +22,11 @@ def set_power(made: Agent, value: str) -> None:
 
 def wait_display(made: Agent, state: str | None, *faults: str) -> dict[str, Any]:
     """Waits until the screen announces this state of its display and exactly these faults."""
+
     def matches(status: dict[str, Any]) -> bool:
         own = status["self"]
         return (own.get("display"), own["faults"]) == (state, list(faults))
+
     return made.wait_status(f"display {state}, faults {faults}", matches, 60)["self"]
 
 

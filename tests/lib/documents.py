@@ -23,7 +23,12 @@ def pdf(*pages: tuple[str, str], objects: tuple[bytes, ...] = (), trailer: str =
         table += f"{len(data):010} 00000 n \n"
         data += b"%d 0 obj\n%s\nendobj\n" % (number, body)
     size = len(bodies) + 1
-    return bytes(data) + f"xref\n0 {size}\n{table}trailer\n<</Size {size}/Root 1 0 R{trailer}>>\nstartxref\n{len(data)}\n%%EOF\n".encode()
+    return (
+        bytes(data)
+        + (
+            f"xref\n0 {size}\n{table}trailer\n<</Size {size}/Root 1 0 R{trailer}>>\nstartxref\n{len(data)}\n%%EOF\n"
+        ).encode()
+    )
 
 
 def filled(rgb: str, entries: str = PAGE) -> tuple[str, str]:
@@ -39,12 +44,17 @@ def locked() -> bytes:
 def endless(*before: tuple[str, str], after: tuple[tuple[str, str], ...] = ()) -> bytes:
     """The page between the others fills itself a million million times."""
     forms = [stream(f"/X{number + 1} Do ".encode() * 100, "/Subtype/Form/BBox[0 0 320 180]") for number in range(3, 9)]
-    return pdf(*before, ("/X3 Do", PAGE), *after, objects=(*forms, stream(b"0 0 320 180 re f", "/Subtype/Form/BBox[0 0 320 180]")))
+    return pdf(
+        *before,
+        ("/X3 Do", PAGE),
+        *after,
+        objects=(*forms, stream(b"0 0 320 180 re f", "/Subtype/Form/BBox[0 0 320 180]")),
+    )
 
 
 def greedy(jpeg: bytes, *before: tuple[str, str]) -> bytes:
     """Its last page has this JPEG, changed to claim 900 megapixels that are decoded all at once."""
     at = jpeg.index(b"\xff\xc0")
-    huge = jpeg[:at] + b"\xff\xc2" + jpeg[at + 2:at + 5] + struct.pack(">HH", 30000, 30000) + jpeg[at + 9:]
+    huge = jpeg[:at] + b"\xff\xc2" + jpeg[at + 2 : at + 5] + struct.pack(">HH", 30000, 30000) + jpeg[at + 9 :]
     photo = stream(huge, "/Subtype/Image/Width 64/Height 36/ColorSpace/DeviceRGB/BitsPerComponent 8/Filter/DCTDecode")
     return pdf(*before, ("320 0 0 180 0 0 cm /X3 Do", PAGE), objects=(photo,))

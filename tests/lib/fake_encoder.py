@@ -2,7 +2,8 @@
 """A stand-in for yoke-encoder, for tests that have no FFmpeg. As a source, it reports "sending" and sends nothing.
 
 A source fails if it contains a word of SOURCE_FAULTS. A probed file is an image if it starts like a PNG (whose size is
-read) or a JPEG, and a video if it starts like an MP4. One that starts with "crash" kills the probe, and others are refused.
+read) or a JPEG, and a video if it starts like an MP4. One that starts with "crash" kills the probe, and others
+are refused.
 """
 
 import base64
@@ -18,7 +19,8 @@ import time
 JPEG = base64.b64decode(
     "/9j/4AAQSkZJRgABAgAAAQABAAD/2wBDAAg+Pkk+SVVVVVVVVWRdZGhoaGRkZGRoaGhwcHCDg4NwcHBoaHBwfHyDg4+Tj4eHg4eTk5ubm7q6sr"
     "LZ2eD/////xABNAAEBAAAAAAAAAAAAAAAAAAAABgEBAQEAAAAAAAAAAAAAAAAAAAUHEAEAAAAAAAAAAAAAAAAAAAAAEQEAAAAAAAAAAAAAAAAA"
-    "AAAA/8AAEQgAEgAgAwEiAAIRAAMRAP/aAAwDAQACEQMRAD8AmQFZn4AAAAAD/9k=")
+    "AAAA/8AAEQgAEgAgAwEiAAIRAAMRAP/aAAwDAQACEQMRAD8AmQFZn4AAAAAD/9k="
+)
 FINGERPRINT = "5e" * 32  # a probe of rtsps:// must trust it
 SOURCE_FAULTS = {
     "wrong": ("login-refused", "wrong or missing user name or password (status 401); correct the login"),
@@ -41,7 +43,9 @@ def accept(width: int, height: int, *, is_image: bool = False, duration_ms: int 
 
 def refuse(fault: str, cause: str, certificate: str = "") -> None:
     cause, _, remedy = cause.partition("; ")
-    os.write(1, json.dumps({"fault": fault, "cause": cause, "remedy": remedy, "certificate": certificate}).encode() + b"\n")
+    os.write(
+        1, json.dumps({"fault": fault, "cause": cause, "remedy": remedy, "certificate": certificate}).encode() + b"\n"
+    )
 
 
 def probe_file(head: bytes) -> None:
@@ -58,7 +62,10 @@ def probe_file(head: bytes) -> None:
     elif head.startswith(b"%PDF-"):
         refuse("file-unreadable", "the PDF is incomplete or damaged; export or copy it again")
     else:
-        refuse("file-unreadable", "the file is incomplete, damaged or in an unsupported format; export it again as MP4, JPEG or PNG")
+        refuse(
+            "file-unreadable",
+            "the file is incomplete, damaged or in an unsupported format; export it again as MP4, JPEG or PNG",
+        )
 
 
 def read_warning() -> str:

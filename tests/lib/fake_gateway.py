@@ -7,7 +7,6 @@ import socket
 import threading
 
 
-
 class FakeGateway:
     """Reports a stream that plays and a closed browser, until the test changes `facts` or `viewer`."""
 

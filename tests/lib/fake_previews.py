@@ -27,7 +27,8 @@ def announce(crowd, source, group, **members):
 
 
 class FakePreviews:
-    """`respond(request)` returns a packet, a list of them, or None for silence. By default the picture names the address."""
+    """`respond(request)` returns a packet, a list of them, or None for silence. By default the picture names
+    the address."""
 
     def __init__(self, host):
         self.path = host.root / "run/yoke-preview.sock"
@@ -61,7 +62,15 @@ class FakePreviews:
         with contextlib.suppress(ConnectionError):
             if packet := client.recv(100):
                 kind, number, address, sender, port, program, interface = struct.unpack("=xBxxI4s4sHH16s", packet)
-                request = Request(number, kind, socket.inet_ntoa(address), port, socket.inet_ntoa(sender), program, interface.rstrip(b"\0").decode())
+                request = Request(
+                    number,
+                    kind,
+                    socket.inet_ntoa(address),
+                    port,
+                    socket.inet_ntoa(sender),
+                    program,
+                    interface.rstrip(b"\0").decode(),
+                )
                 self.requests.append(request)
                 packets = self.respond(request) or []
                 for one in packets if isinstance(packets, list) else [packets]:

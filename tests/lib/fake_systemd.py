@@ -98,6 +98,7 @@ class FakeSystemd:
         def hold(_: str) -> None:
             is_waiting.set()
             may_run.wait()
+
         self.before_command = hold
         try:
             yield is_waiting

@@ -1,7 +1,7 @@
 """yoke-gateway and the agents of its browser screens, on a host of the lab. viewer.py has the browsers.
 
-    patio = Gateway(lab.host("box")).screen("patio")
-    tablet.open(patio.link)
+patio = Gateway(lab.host("box")).screen("patio")
+tablet.open(patio.link)
 """
 
 import hashlib
@@ -27,7 +27,9 @@ class Gateway:
         self.start()
 
     def start(self):
-        self.process = self.host.spawn(f"gateway-{len(self.host.lab.processes)}", [BUILD / self.id], agent.SANITIZER_ENV)
+        self.process = self.host.spawn(
+            f"gateway-{len(self.host.lab.processes)}", [BUILD / self.id], agent.SANITIZER_ENV
+        )
         self.process.wait_log("ready")
 
     def children(self):
@@ -46,7 +48,9 @@ class Gateway:
 
 class BrowserScreen(agent.Agent):
     def __init__(self, host, node_id, driver=None, **options):
-        super().__init__(host, node_id, "consumer", driver={"type": "igmp", "player": "browser", **(driver or {})}, **options)
+        super().__init__(
+            host, node_id, "consumer", driver={"type": "igmp", "player": "browser", **(driver or {})}, **options
+        )
         self.set_code(secrets.token_hex(8))
 
     def renew_link(self):

@@ -30,8 +30,11 @@ class Channel(NamedTuple):
 
 
 H264 = "-c:v libx264 -preset ultrafast"
-CHANNELS = {"2.1": Channel("red", 440, f"{H264} -c:a aac"), "4.1": Channel("green", 660, f"{H264} -bf 2 -c:a mp2"),
-            "5.1": Channel("blue", 880, "-c:v mpeg2video -bf 2 -c:a ac3")}
+CHANNELS = {
+    "2.1": Channel("red", 440, f"{H264} -c:a aac"),
+    "4.1": Channel("green", 660, f"{H264} -bf 2 -c:a mp2"),
+    "5.1": Channel("blue", 880, "-c:v mpeg2video -bf 2 -c:a ac3"),
+}
 ERRORS = {"7.1": "807 No Video Data", "8.1": "811 Content Protection Required"}
 
 
@@ -40,10 +43,34 @@ def frames_of(channel: Channel) -> list[bytes]:
     """Its transport stream, cut before each picture. A white bar blinks in the lowest quarter."""
     picture = f"color=c={channel.colour}:s=320x180:r={RATE},drawbox=y=135:h=45:color=white:t=fill:enable='mod(n,2)'"
     stream = subprocess.run(
-        ["ffmpeg", "-nostdin", "-loglevel", "error", "-f", "lavfi", "-i", picture, "-f", "lavfi", "-i", f"sine={channel.hertz}:r=48000",
-         "-t", str(SECONDS), *channel.codecs.split(), "-g", "12", "-muxdelay", "0.1", "-f", "mpegts", "-"],
-        stdout=subprocess.PIPE, check=True).stdout
-    starts = [at for at in range(0, len(stream), TS_SIZE) if stream[at + 1:at + 3] == FRAME_START]
+        [
+            "ffmpeg",
+            "-nostdin",
+            "-loglevel",
+            "error",
+            "-f",
+            "lavfi",
+            "-i",
+            picture,
+            "-f",
+            "lavfi",
+            "-i",
+            f"sine={channel.hertz}:r=48000",
+            "-t",
+            str(SECONDS),
+            *channel.codecs.split(),
+            "-g",
+            "12",
+            "-muxdelay",
+            "0.1",
+            "-f",
+            "mpegts",
+            "-",
+        ],
+        stdout=subprocess.PIPE,
+        check=True,
+    ).stdout
+    starts = [at for at in range(0, len(stream), TS_SIZE) if stream[at + 1 : at + 3] == FRAME_START]
     return [stream[start:end] for start, end in itertools.pairwise([0, *starts[1:], len(stream)])]
 
 

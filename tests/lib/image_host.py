@@ -15,7 +15,7 @@ SCRIPT = "/usr/libexec/yoke-image/update"
 UNIT = "yoke-image-update.service"
 TOOLS = {
     "systemd-sysupdate": '[ ! -e /run/faulty ] || exit 1\n[ "$1" = update ] || exit 0\ncd /var/lib/yoke-image/update\n'
-                         'cp "yoke_$2.root" /boot/root && cp "yoke_$2.conf" "/boot/efi/loader/entries/yoke_$2+1-0.conf"',
+    'cp "yoke_$2.root" /boot/root && cp "yoke_$2.conf" "/boot/efi/loader/entries/yoke_$2+1-0.conf"',
     "systemd-run": 'echo "$*" >>/run/commands.log',
 }
 

@@ -55,21 +55,37 @@ class Installer:
 
     def snapshot(self) -> dict[str, bytes | None]:
         """All configuration with its content, and the names of the state files."""
-        return {**{str(path): path.read_bytes() if path.is_file() else None for path in self.box.etc.parent.rglob("*")},
-                **{str(path): None for path in self.box.state.glob("*.json")}}
+        return {
+            **{str(path): path.read_bytes() if path.is_file() else None for path in self.box.etc.parent.rglob("*")},
+            **{str(path): None for path in self.box.state.glob("*.json")},
+        }
 
     def nodes(self) -> dict[str, Any]:
         return {line["id"]: line for line in self.yoke("list", "--json").json() if line.get("type") == "node"}
 
     def wait_showing(self, routes: dict[str, str]) -> None:
         """Until each screen has read its source's channel back."""
+
         def find_wrong() -> list[str]:
             nodes = self.nodes()
-            return [screen for screen, source in routes.items()
-                    if screen not in nodes or (nodes[screen]["state"], nodes[screen]["pairing"]["producer"]) != ("active", source)]
+            return [
+                screen
+                for screen, source in routes.items()
+                if screen not in nodes
+                or (nodes[screen]["state"], nodes[screen]["pairing"]["producer"]) != ("active", source)
+            ]
+
         wait_for("the screens show their sources", lambda: not find_wrong(), explain=lambda: f"not {find_wrong()}")
 
 
 def assert_only_read(rack: Rack) -> None:
-    equal([(device.address, request.path) for device in rack.devices for request in device.requests if request.method != "GET"],
-          [], "requests that change a device")
+    equal(
+        [
+            (device.address, request.path)
+            for device in rack.devices
+            for request in device.requests
+            if request.method != "GET"
+        ],
+        [],
+        "requests that change a device",
+    )

@@ -19,10 +19,14 @@ from lab import wait_for
 
 SIZE = (1280, 720)  # of the monitor
 SLIDES = pathlib.Path(__file__).with_name("slides.html")
-BARS = "linear-gradient(to right, {})".format(", ".join(
-    f"rgb{colour} 0 {100 * (number + 1) / len(bars.BARS)}%" for number, colour in enumerate(bars.BARS)))
-PICKERS = {"tab": "--auto-select-tab-capture-source-by-title=Shared slides", "monitor": "--auto-select-screen-capture-source",
-           "nothing": "--use-fake-ui-for-media-stream=deny"}
+BARS = "linear-gradient(to right, {})".format(
+    ", ".join(f"rgb{colour} 0 {100 * (number + 1) / len(bars.BARS)}%" for number, colour in enumerate(bars.BARS))
+)
+PICKERS = {
+    "tab": "--auto-select-tab-capture-source-by-title=Shared slides",
+    "monitor": "--auto-select-screen-capture-source",
+    "nothing": "--use-fake-ui-for-media-stream=deny",
+}
 GPU_FLAGS = ("--use-gl=angle", "--use-angle=swiftshader", "--ignore-gpu-blocklist")
 BEAT_S = 2
 
@@ -30,11 +34,17 @@ BEAT_S = 2
 def make_film(path, seconds=30):
     """A moving 360p picture with a steady tone. Every BEAT_S, it beeps, and its red centre flashes white."""
     box = "drawbox=280:0:80:360:t=fill"
-    beat = ffmpeg(f"""-f lavfi -i "testsrc2=s=640x360:r=30:d={BEAT_S},{box}:c=red,{box}:c=white:enable='between(n,30,38)'"
-                      -preset ultrafast""", path.with_suffix(".beat.mp4"))
-    return ffmpeg(f"""-stream_loop -1 -i {beat}
+    beat = ffmpeg(
+        f"""-f lavfi -i "testsrc2=s=640x360:r=30:d={BEAT_S},{box}:c=red,{box}:c=white:enable='between(n,30,38)'"
+                      -preset ultrafast""",
+        path.with_suffix(".beat.mp4"),
+    )
+    return ffmpeg(
+        f"""-stream_loop -1 -i {beat}
                       -f lavfi -i "aevalsrc='if(between(mod(t,{BEAT_S}),1,1.04),0.7,0.1)*sin(2*PI*1000*t)':s=48000:c=stereo"
-                      -t {seconds} -c:v copy -c:a flac -sample_fmt s16 -strict experimental""", path)
+                      -t {seconds} -c:v copy -c:a flac -sample_fmt s16 -strict experimental""",
+        path,
+    )
 
 
 class Laptop(viewer.Viewer):
@@ -43,7 +53,11 @@ class Laptop(viewer.Viewer):
         self.monitor_folder = lab.dir / f"monitor-{len(lab.processes)}"
         self.monitor_folder.mkdir()
         # Only the abstract socket is private to the host. A socket file would replace that of a player's display.
-        return {"DISPLAY": viewer.start_display(host, *size, "-nolisten", "unix", "-nocursor", "-fbdir", self.monitor_folder)}
+        return {
+            "DISPLAY": viewer.start_display(
+                host, *size, "-nolisten", "unix", "-nocursor", "-fbdir", self.monitor_folder
+            )
+        }
 
     def open_tabs(self):
         self.open(SLIDES.as_uri())
@@ -112,9 +126,15 @@ class Chromium(Laptop):
 
     def __init__(self, lab, host, size=SIZE, shares="tab", has_gpu=False):
         omitted = ("--headless=new", "--disable-gpu", "--in-process-gpu") if has_gpu else ("--headless=new",)
-        self.flags = [*(flag for flag in browser.FLAGS if flag not in omitted), *(GPU_FLAGS if has_gpu else ()), PICKERS[shares],
-                      "--ignore-certificate-errors", "--disable-audio-output", "--autoplay-policy=no-user-gesture-required",
-                      "--disable-infobars"]
+        self.flags = [
+            *(flag for flag in browser.FLAGS if flag not in omitted),
+            *(GPU_FLAGS if has_gpu else ()),
+            PICKERS[shares],
+            "--ignore-certificate-errors",
+            "--disable-audio-output",
+            "--autoplay-policy=no-user-gesture-required",
+            "--disable-infobars",
+        ]
         # Chromium aborts its requests when an address changes, and a new host gets its IPv6 address late.
         wait_for("the laptop's addresses", lambda: "tentative" not in host.run(["ip", "address", "show", "up"]))
         super().__init__(lab, host, *size, is_full=True, env=self.start_monitor(lab, host, size))
@@ -126,10 +146,14 @@ class Chromium(Laptop):
 
     def size_slides(self, width, height):
         """The toolbars grow when sharing begins, so this may take several attempts."""
+
         def fits():
-            inner, frame = self.run("return [[innerWidth, innerHeight], [outerWidth - innerWidth, outerHeight - innerHeight]]")
+            inner, frame = self.run(
+                "return [[innerWidth, innerHeight], [outerWidth - innerWidth, outerHeight - innerHeight]]"
+            )
             self.size(width + frame[0], height + frame[1])
             return inner == [width, height]
+
         self.show_tab(self.slides_tab)
         self.wait(f"slides of {width}x{height}", fits)
 
@@ -138,7 +162,10 @@ class Firefox(Laptop, viewer.Firefox):
     """It shares its monitor."""
 
     flags = ("--kiosk",)
-    preferences = viewer.FIREFOX_PREFERENCES | {"media.navigator.permission.disabled": True, "media.autoplay.default": 0}
+    preferences = viewer.FIREFOX_PREFERENCES | {
+        "media.navigator.permission.disabled": True,
+        "media.autoplay.default": 0,
+    }
 
     def __init__(self, lab, host, size=SIZE):
         super().__init__(lab, host, self.start_monitor(lab, host, size))

@@ -26,7 +26,9 @@ class MailServer:
             raise case.Skip("python3-aiosmtpd is not installed; run tools/deps venue-test")
         self.folder = host.lab.dir / f"mail-{host.name}"
         self.folder.mkdir()
-        self.certificate, _ = servers.make_issued_certificate(self.folder / "server.crt", name)  # the issuer, without its root
+        self.certificate, _ = servers.make_issued_certificate(
+            self.folder / "server.crt", name
+        )  # the issuer, without its root
         self.password_file = host.lab.agent_dir / "mail.password"
         self.password_file.write_text(f"{PASSWORD}\r\n", encoding="utf-8-sig")  # as Notepad saves it
         self.password_file.chmod(0o600)
@@ -36,8 +38,15 @@ class MailServer:
 
     def settings(self, **more):
         """For alerts.mail; None removes a member."""
-        settings = {"host": "localhost", "user": USER, "password_file": str(self.password_file), "from": USER,
-                    "to": ["owner@bar.example", "av@installer.example"], "ca_file": str(self.certificate), **more}
+        settings = {
+            "host": "localhost",
+            "user": USER,
+            "password_file": str(self.password_file),
+            "from": USER,
+            "to": ["owner@bar.example", "av@installer.example"],
+            "ca_file": str(self.certificate),
+            **more,
+        }
         return {name: value for name, value in settings.items() if value is not None}
 
     def behave(self, **replies):
@@ -48,7 +57,9 @@ class MailServer:
     def mails(self):
         """(envelope, parsed mail) of each."""
         saved = [json.loads(path.read_text()) for path in sorted(self.folder.glob("*.mail"))]
-        return [(one, email.message_from_bytes(one["content"].encode("ascii"), policy=email.policy.strict)) for one in saved]
+        return [
+            (one, email.message_from_bytes(one["content"].encode("ascii"), policy=email.policy.strict)) for one in saved
+        ]
 
 
 class Handler:
@@ -77,9 +88,17 @@ class Handler:
 
     async def handle_DATA(self, server, session, envelope):
         if not (reply := await self.reply("DATA")):
-            (self.folder / "new").write_text(json.dumps({
-                "from": envelope.mail_from, "to": envelope.rcpt_tos, "content": envelope.content.decode("ascii"),
-                "login": session.auth_data, "tls": server.transport.get_extra_info("cipher") is not None}))
+            (self.folder / "new").write_text(
+                json.dumps(
+                    {
+                        "from": envelope.mail_from,
+                        "to": envelope.rcpt_tos,
+                        "content": envelope.content.decode("ascii"),
+                        "login": session.auth_data,
+                        "tls": server.transport.get_extra_info("cipher") is not None,
+                    }
+                )
+            )
             os.replace(self.folder / "new", self.folder / f"{next(self.numbers):04}.mail")
         return reply or "250 OK"
 
@@ -102,10 +121,18 @@ async def serve(folder, address):
 
     for kind, port in PORTS.items():
         await asyncio.get_running_loop().create_server(
-            lambda kind=kind: SMTP(handler, hostname="localhost", tls_context=context if kind == "starttls" else None,
-                                   authenticator=authenticate, auth_require_tls=False,
-                                   auth_exclude_mechanism=handler.replies().get("without")),
-            address, port, ssl=context if kind == "implicit" else None)
+            lambda kind=kind: SMTP(
+                handler,
+                hostname="localhost",
+                tls_context=context if kind == "starttls" else None,
+                authenticator=authenticate,
+                auth_require_tls=False,
+                auth_exclude_mechanism=handler.replies().get("without"),
+            ),
+            address,
+            port,
+            ssl=context if kind == "implicit" else None,
+        )
     print("listening")
     await asyncio.Event().wait()
 

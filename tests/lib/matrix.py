@@ -17,7 +17,9 @@ EXAMPLES = ROOT / "examples/switchers"
 class Matrix:
     """Each output starts on input 1. Input 0 shows nothing."""
 
-    def __init__(self, host: Host, outputs: int, address: str = "127.0.0.1", port: int = 0, command_s: float = 0) -> None:
+    def __init__(
+        self, host: Host, outputs: int, address: str = "127.0.0.1", port: int = 0, command_s: float = 0
+    ) -> None:
         self.routes = dict.fromkeys(range(1, outputs + 1), 1)
         self.command_s = command_s
         self.is_on = True
@@ -34,8 +36,11 @@ class Matrix:
         threading.Thread(target=self._accept, daemon=True).start()
 
     def add_screen(self, folder: Folder, output: int, shows: str | None = None, **driver: Any) -> None:
-        folder.add_screen(f"tv-{output}", shows,
-                          driver={"type": "command", "system": "bar", "output": str(output), "command": self.command, **driver})
+        folder.add_screen(
+            f"tv-{output}",
+            shows,
+            driver={"type": "command", "system": "bar", "output": str(output), "command": self.command, **driver},
+        )
 
     @staticmethod
     def add_source(folder: Folder, number: int) -> None:

@@ -35,9 +35,18 @@ class Folder:
         state = self.states / f"{node_id}.json"
         state.write_bytes(agent.state_text(1, shows, (1, "op-1") if shows else (0, "")))
         state.chmod(0o600)
-        self.file(node_id).write_text(json.dumps({
-            "node": {"id": node_id, "role": role, "kind": "hdmi"}, "network": {"interface": "eth0"},
-            "psk_file": str(self.key_file), "state_file": str(state), "driver": {"type": "null"}, **members}))
+        self.file(node_id).write_text(
+            json.dumps(
+                {
+                    "node": {"id": node_id, "role": role, "kind": "hdmi"},
+                    "network": {"interface": "eth0"},
+                    "psk_file": str(self.key_file),
+                    "state_file": str(state),
+                    "driver": {"type": "null"},
+                    **members,
+                }
+            )
+        )
 
     def add_source(self, node_id: str, **members: Any) -> None:
         self.add(node_id, "producer", **{"media": {"of": node_id}, **members})
@@ -48,7 +57,9 @@ class Folder:
     def add_device(self, node_id: str, device: appliance.Appliance, shows: str | None = None) -> None:
         driver = {"type": "jap", "host": device.address, "port": device.port}
         if device.role == "encoder":
-            self.add_source(node_id, driver=driver, media={"channel": device.channel, "group": f"239.92.0.{device.channel}"})
+            self.add_source(
+                node_id, driver=driver, media={"channel": device.channel, "group": f"239.92.0.{device.channel}"}
+            )
         else:
             self.add_screen(node_id, shows, driver=driver)
 
@@ -57,8 +68,11 @@ class Folder:
 
     def start(self, env: dict[str, str] | None = None) -> Process:
         self.lives += 1
-        process: Process = self.host.spawn(f"{self.id}.{self.lives}", [agent.YOKE, "agent", "--config", self.path],
-                                           {**agent.SANITIZER_ENV, **(env or {})})
+        process: Process = self.host.spawn(
+            f"{self.id}.{self.lives}",
+            [agent.YOKE, "agent", "--config", self.path],
+            {**agent.SANITIZER_ENV, **(env or {})},
+        )
         self.process = process
         return process
 
@@ -86,11 +100,16 @@ class Folder:
         """The running nodes of this process, by id."""
         status = self.status()
         running = {member["id"] for member in status.get("members", [])}
-        return {node["id"]: node for node in [status["self"], *status["nodes"]] if node["id"] in running} if status else {}
+        return (
+            {node["id"]: node for node in [status["self"], *status["nodes"]] if node["id"] in running} if status else {}
+        )
 
     def wait(self, what: str, is_so: Callable[[dict[str, Json]], object]) -> None:
-        waiter(self.process)(f"{self.id}: {what}", lambda: (nodes := self.nodes()) and is_so(nodes),
-                             explain=lambda: str({name: (node["state"], node["err"]) for name, node in self.nodes().items()})[:2000])
+        waiter(self.process)(
+            f"{self.id}: {what}",
+            lambda: (nodes := self.nodes()) and is_so(nodes),
+            explain=lambda: str({name: (node["state"], node["err"]) for name, node in self.nodes().items()})[:2000],
+        )
 
     def wait_active(self, *ids: str) -> None:
         self.wait(f"active: {ids[:5]}", lambda nodes: all(nodes.get(one, {}).get("state") == "active" for one in ids))

@@ -65,9 +65,22 @@ class WebService:
     def serve(self) -> None:
         while True:
             with self.listener.accept()[0] as connection:
-                self.processes.append(self.host.spawn("yoke-web", [
-                    "setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", "--no-new-privs", "--pdeathsig", "KILL", "/run/yoke-web"],
-                    stdin=connection))
+                self.processes.append(
+                    self.host.spawn(
+                        "yoke-web",
+                        [
+                            "setpriv",
+                            f"--reuid={USER}",
+                            f"--regid={USER}",
+                            "--clear-groups",
+                            "--no-new-privs",
+                            "--pdeathsig",
+                            "KILL",
+                            "/run/yoke-web",
+                        ],
+                        stdin=connection,
+                    )
+                )
 
 
 class Request(http.server.BaseHTTPRequestHandler):
@@ -100,8 +113,14 @@ class Site(http.server.ThreadingHTTPServer):
 
     request_queue_size = 64
 
-    def __init__(self, host: Host, routes: dict[str, str | Callable[[Request], object]], port: int = 80, address: str | None = None,
-                 certificate: pathlib.Path | None = None) -> None:
+    def __init__(
+        self,
+        host: Host,
+        routes: dict[str, str | Callable[[Request], object]],
+        port: int = 80,
+        address: str | None = None,
+        certificate: pathlib.Path | None = None,
+    ) -> None:
         with host.entered():
             super().__init__((address or host.address, port), Request)
         self.routes, self.certificate = routes, certificate

@@ -36,14 +36,19 @@ class PreparedSource(FileSource):
         super().__init__(path, f"cache={cache}", *options, **settings)
 
     def kinds(self, first=0):
-        """"stored" or "live" for each complete frame from that one on."""
-        return ["stored" if next(kind for kind in map(is_stored, self.packets[start:end]) if kind is not None) else "live"
-                for start, end in itertools.pairwise(self.starts[first:])]
+        """ "stored" or "live" for each complete frame from that one on."""
+        return [
+            "stored" if next(kind for kind in map(is_stored, self.packets[start:end]) if kind is not None) else "live"
+            for start, end in itertools.pairwise(self.starts[first:])
+        ]
 
     def wait_kind(self, kind):
         """Returns the number of the first such frame from now on."""
         first = len(self.starts)
-        return first + self.wait(f"a {kind} frame", lambda: kind in (kinds := self.kinds(first)) and [kinds.index(kind)])[0]
+        return (
+            first
+            + self.wait(f"a {kind} frame", lambda: kind in (kinds := self.kinds(first)) and [kinds.index(kind)])[0]
+        )
 
     def decode_strictly(self):
         ffmpeg("-xerror -err_detect explode -f mpegts -i - -f null", data=self.recording())

@@ -1,8 +1,8 @@
 """Presents recorded video through the API, as the web UI does (docs/reference/presenting.md).
 
-    anna = Presenter(client, "laptop").play(slide("red"))      # client: an api.Client
-    anna.frames = slide("blue")
-    anna.stop()
+anna = Presenter(client, "laptop").play(slide("red"))      # client: an api.Client
+anna.frames = slide("blue")
+anna.stop()
 """
 
 import array
@@ -25,7 +25,12 @@ TONE_HZ = 450
 
 
 def record(kind, payload, seconds=None, detail=0, rate=0):
-    return struct.pack(">HHIIQ", kind, detail, rate, len(payload), int(1e6 * (time.monotonic() if seconds is None else seconds))) + payload
+    return (
+        struct.pack(
+            ">HHIIQ", kind, detail, rate, len(payload), int(1e6 * (time.monotonic() if seconds is None else seconds))
+        )
+        + payload
+    )
 
 
 @functools.cache
@@ -68,14 +73,18 @@ class Presenter:
 
     def send(self, data=b""):
         """False once the presentation has ended."""
-        headers = {name: value for name, value in self.client.headers.items() if value} | {"Content-Type": "application/octet-stream"}
+        headers = {name: value for name, value in self.client.headers.items() if value} | {
+            "Content-Type": "application/octet-stream"
+        }
         while True:
-            self.connection.request("PUT", f"/api/v1{self.path}/{self.number}?offset={self.offset}", data[:BODY_MAX], headers)
+            self.connection.request(
+                "PUT", f"/api/v1{self.path}/{self.number}?offset={self.offset}", data[:BODY_MAX], headers
+            )
             self.answer = json.loads(self.connection.getresponse().read())
             if "offset" not in self.answer:
                 return False
             self.keyframe_requests += self.answer["keyframe"]
-            data, self.offset = data[self.answer["offset"] - self.offset:], self.answer["offset"]
+            data, self.offset = data[self.answer["offset"] - self.offset :], self.answer["offset"]
             if not data:
                 return True
 
@@ -94,7 +103,9 @@ class Presenter:
                 return
             if playing != (self.frames, self.keyframe_requests):
                 playing, frames = (self.frames, self.keyframe_requests), itertools.cycle(self.frames)
-            data = record(kind, next(frames), due, matrix) + (record(PCM, sound, due, 2, 44100) if self.has_sound else b"")
+            data = record(kind, next(frames), due, matrix) + (
+                record(PCM, sound, due, 2, 44100) if self.has_sound else b""
+            )
             try:
                 if not self.send(data):
                     return

@@ -28,14 +28,36 @@ class Picture:
 
     def __init__(self, jpeg):
         self.jpeg = jpeg
-        self.pixels = subprocess.run(["ffmpeg", "-loglevel", "error", "-f", "mjpeg", "-i", "-", "-sws_flags", "accurate_rnd+full_chroma_int",
-                                      "-pix_fmt", "rgb24", "-f", "rawvideo", "-"], input=jpeg, stdout=subprocess.PIPE, check=True).stdout
+        self.pixels = subprocess.run(
+            [
+                "ffmpeg",
+                "-loglevel",
+                "error",
+                "-f",
+                "mjpeg",
+                "-i",
+                "-",
+                "-sws_flags",
+                "accurate_rnd+full_chroma_int",
+                "-pix_fmt",
+                "rgb24",
+                "-f",
+                "rawvideo",
+                "-",
+            ],
+            input=jpeg,
+            stdout=subprocess.PIPE,
+            check=True,
+        ).stdout
         case.equal(len(self.pixels), WIDTH * HEIGHT * 3, "bytes of the decoded preview")
 
     def expect(self, x, y, colour, what, tolerance=8):
         at = 3 * (y * WIDTH + x)
-        found = tuple(self.pixels[at:at + 3])
-        case.true(all(abs(a - b) <= tolerance for a, b in zip(found, colour, strict=True)), f"{what}: {found} at {x},{y}, wanted {colour}")
+        found = tuple(self.pixels[at : at + 3])
+        case.true(
+            all(abs(a - b) <= tolerance for a, b in zip(found, colour, strict=True)),
+            f"{what}: {found} at {x},{y}, wanted {colour}",
+        )
 
 
 class Service:
@@ -44,7 +66,9 @@ class Service:
         self.host = host
         name = f"preview-{len(host.lab.processes)}"
         self.path = host.lab.dir / f"{name}.sock"
-        self.process = host.spawn(name, [BUILD / "yoke-preview", *options], {"YOKE_PREVIEW_SOCKET": str(self.path), **(env or {})})
+        self.process = host.spawn(
+            name, [BUILD / "yoke-preview", *options], {"YOKE_PREVIEW_SOCKET": str(self.path), **(env or {})}
+        )
         self.process.wait_log("listening")
 
     def children(self):
@@ -68,8 +92,20 @@ class Client:
 
     def ask(self, address, port, kind=STREAM, sender="0.0.0.0", program=0, interface=""):
         number = next(self.numbers)
-        self.socket.send(struct.pack("=BBHI4s4sHH16s", 1, kind, 0, number, socket.inet_aton(address), socket.inet_aton(sender),
-                                     port, program, interface.encode()))
+        self.socket.send(
+            struct.pack(
+                "=BBHI4s4sHH16s",
+                1,
+                kind,
+                0,
+                number,
+                socket.inet_aton(address),
+                socket.inet_aton(sender),
+                port,
+                program,
+                interface.encode(),
+            )
+        )
         return number
 
     def answer(self, number):
@@ -86,5 +122,7 @@ class Client:
 
     def refusal(self, number, result, words):
         answer = self.answer(number)
-        case.true(answer.result == result and words.encode() in answer.body and b"; " in answer.body,
-                  f"wanted {result} with {words!r} and a remedy, found {answer.result}: {answer.body[:200]}")
+        case.true(
+            answer.result == result and words.encode() in answer.body and b"; " in answer.body,
+            f"wanted {result} with {words!r} and a remedy, found {answer.result}: {answer.body[:200]}",
+        )

@@ -120,7 +120,7 @@ class Projector:
         if not line.startswith(proof):
             self._send(client, "PJLINK ERRA")
             return None
-        return line[len(proof):]
+        return line[len(proof) :]
 
     def _respond(self, command: str, value: str) -> str:
         if value != "?":

@@ -22,8 +22,13 @@ def follow(terminal):
         # A busy host makes gaps in the stream.
         unseen.difference_update(lines_without_figures(re.sub(r"(?<=b/s, ).*", "no gaps", terminal.run(commands))))
         return not unseen
+
     if not prints_the_excerpt(start):  # the snoopers listen for a fixed time
-        wait_for("the README's excerpt", lambda: prints_the_excerpt(start[start.index("yoke snoop"):]), explain=lambda: unseen)
+        wait_for(
+            "the README's excerpt",
+            lambda: prints_the_excerpt(start[start.index("yoke snoop") :]),
+            explain=lambda: unseen,
+        )
     equal(terminal.run("stat -c %a . cam.json tv.json").split(), ["700", "600", "600"], "the modes")
     logs = terminal.run("cat cam.log tv.log")
     true("receiving the stream" in logs and "exited" not in logs, logs)

@@ -20,15 +20,15 @@ Packet = collections.namedtuple("Packet", "at pts dts is_key offset")
 
 
 def pid_of(packet):
-    return (packet[1] & 0x1f) << 8 | packet[2]
+    return (packet[1] & 0x1F) << 8 | packet[2]
 
 
 def ts_packets(data):
-    return (data[at:at + 188] for at in range(0, len(data), 188))
+    return (data[at : at + 188] for at in range(0, len(data), 188))
 
 
 def seconds_of(field):
-    return ((field[0] & 0x0e) << 29 | field[1] << 22 | (field[2] & 0xfe) << 14 | field[3] << 7 | field[4] >> 1) / 90000
+    return ((field[0] & 0x0E) << 29 | field[1] << 22 | (field[2] & 0xFE) << 14 | field[3] << 7 | field[4] >> 1) / 90000
 
 
 def steps(values):
@@ -36,7 +36,22 @@ def steps(values):
 
 
 def frame_hashes(path):
-    lines = command(["ffmpeg", "-nostdin", "-loglevel", "error", "-i", path, "-an", "-fps_mode", "passthrough", "-f", "framemd5", "-"])
+    lines = command(
+        [
+            "ffmpeg",
+            "-nostdin",
+            "-loglevel",
+            "error",
+            "-i",
+            path,
+            "-an",
+            "-fps_mode",
+            "passthrough",
+            "-f",
+            "framemd5",
+            "-",
+        ]
+    )
     return [line.split()[-1] for line in lines.splitlines() if not line.startswith("#")]
 
 
@@ -51,8 +66,12 @@ class Relay:
         ours, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
         ours.send(url.encode())
         with theirs:
-            self.process = host.spawn(f"relay-{number}", [BUILD / "yoke-encoder", "-", group, PORT, host.address, size, "auto", "auto", *options],
-                                      {"http_proxy": "", **(env or {})}, theirs)
+            self.process = host.spawn(
+                f"relay-{number}",
+                [BUILD / "yoke-encoder", "-", group, PORT, host.address, size, "auto", "auto", *options],
+                {"http_proxy": "", **(env or {})},
+                theirs,
+            )
         threading.Thread(target=self.record, args=[tap], daemon=True).start()
         threading.Thread(target=self.listen, args=[ours], daemon=True).start()
 
@@ -68,9 +87,15 @@ class Relay:
                 if packet[1] & 0x40 and pid_of(packet) in (VIDEO_PID, AUDIO_PID):
                     start = 5 + packet[4] if packet[3] & 0x20 else 4
                     header = packet[start:]
-                    (self.video if pid_of(packet) == VIDEO_PID else self.audio).append(Packet(
-                        seconds + microseconds / 1e6, seconds_of(header[9:]), seconds_of(header[14 if header[7] & 0x40 else 9:]),
-                        start > 5 and packet[5] & 0x40, len(self.data)))
+                    (self.video if pid_of(packet) == VIDEO_PID else self.audio).append(
+                        Packet(
+                            seconds + microseconds / 1e6,
+                            seconds_of(header[9:]),
+                            seconds_of(header[14 if header[7] & 0x40 else 9 :]),
+                            start > 5 and packet[5] & 0x40,
+                            len(self.data),
+                        )
+                    )
             self.data += datagram
 
     def explain(self):
@@ -81,7 +106,11 @@ class Relay:
 
     def wait_fault(self, code, words=""):
         start = max(len(self.reports) - 1, 0)
-        wait_for(f"{code}: {words}", lambda: any(r[:2] == ["waiting", code] and words in r[2] for r in self.reports[start:]), explain=self.explain)
+        wait_for(
+            f"{code}: {words}",
+            lambda: any(r[:2] == ["waiting", code] and words in r[2] for r in self.reports[start:]),
+            explain=self.explain,
+        )
 
     def expect_return(self):
         """Call this when the server is back. Returns the index of the first new frame."""
@@ -93,9 +122,13 @@ class Relay:
 
     def save(self, first=1, count=30):
         """Saves what a receiver gets that joins at the first keyframe from this frame on."""
-        start = wait_for("a keyframe", lambda: [i for i, frame in enumerate(self.video) if i >= first and frame.is_key], explain=self.explain)[0]
+        start = wait_for(
+            "a keyframe",
+            lambda: [i for i, frame in enumerate(self.video) if i >= first and frame.is_key],
+            explain=self.explain,
+        )[0]
         self.wait_frames(start + count)
-        self.path.write_bytes(self.data[self.video[start].offset:self.video[start + count].offset])
+        self.path.write_bytes(self.data[self.video[start].offset : self.video[start + count].offset])
         return self.path
 
     def tracks(self, first=0):
@@ -105,11 +138,17 @@ class Relay:
 
     def expect_copy_of(self, clip, first=1):
         sent, original = frame_hashes(self.save(first)), frame_hashes(clip)
-        case.true(len(sent) >= 25 and "".join(sent[:20]) in "".join(original * 2), f"{self.url}: {len(sent)} frames, identical to the original's")
+        case.true(
+            len(sent) >= 25 and "".join(sent[:20]) in "".join(original * 2),
+            f"{self.url}: {len(sent)} frames, identical to the original's",
+        )
 
     def expect_continuous(self, step_max=0.045):
         frames = list(self.video)
-        for name, times in (("dts", [frame.dts for frame in frames]), ("pts", sorted(frame.pts for frame in frames)[:-5])):
+        for name, times in (
+            ("dts", [frame.dts for frame in frames]),
+            ("pts", sorted(frame.pts for frame in frames)[:-5]),
+        ):
             wrong = [(i, round(step, 4)) for i, step in enumerate(steps(times)) if not 0.01 < step < step_max]
             case.equal(wrong, [], f"{self.url}: irregular {name} steps")
 

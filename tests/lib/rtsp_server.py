@@ -1,6 +1,6 @@
 """GStreamer's RTSP server on port 8554. Needs Debian's Python, which has the bindings.
 
-    rtsp_server.py [--login USER:PASSWORD] [--transport tcp|udp] [--certificate FILE.pem] PATH=PIPELINE ...
+rtsp_server.py [--login USER:PASSWORD] [--transport tcp|udp] [--certificate FILE.pem] PATH=PIPELINE ...
 """
 
 import argparse
@@ -39,7 +39,9 @@ def main():
         path, pipeline = mount.split("=", 1)
         factory = GstRtspServer.RTSPMediaFactory()
         factory.set_launch(f"( {pipeline} )")
-        factory.add_role_from_structure(Gst.Structure.new_from_string("viewer, media.factory.access=true, media.factory.construct=true"))
+        factory.add_role_from_structure(
+            Gst.Structure.new_from_string("viewer, media.factory.access=true, media.factory.construct=true")
+        )
         if options.transport:
             factory.set_protocols(getattr(GstRtsp.RTSPLowerTrans, options.transport.upper()))
         server.get_mount_points().add_factory(path, factory)

@@ -37,9 +37,16 @@ def start_rtsp(host, mounts, *options):
     probe = [PYTHON, "-c", "import gi; gi.require_version('GstRtspServer', '1.0')"]
     if subprocess.run(probe, capture_output=True, check=False).returncode != 0:
         raise case.Skip("GStreamer's RTSP server is not installed; run tools/deps screen-test")
-    server = host.spawn(f"rtsp-{len(host.lab.processes)}", [
-        PYTHON, "-I", pathlib.Path(__file__).with_name("rtsp_server.py"), *options,
-        *(f"{path}={pipeline}" for path, pipeline in mounts.items())])
+    server = host.spawn(
+        f"rtsp-{len(host.lab.processes)}",
+        [
+            PYTHON,
+            "-I",
+            pathlib.Path(__file__).with_name("rtsp_server.py"),
+            *options,
+            *(f"{path}={pipeline}" for path, pipeline in mounts.items()),
+        ],
+    )
     server.wait_log("listening")
     return server
 
@@ -50,12 +57,31 @@ class SrtSender:
     def __init__(self, host, clip, url):
         case.need_program("srt-live-transmit")
         self.host, self.url, self.port = host, url, 7000 + len(host.lab.processes)
-        host.spawn(f"feed-{self.port}", ["ffmpeg", "-nostdin", "-loglevel", "error", "-re", "-stream_loop", "-1", "-i", clip,
-                                         "-c", "copy", "-f", "mpegts", f"udp://127.0.0.1:{self.port}?pkt_size=1316"])
+        host.spawn(
+            f"feed-{self.port}",
+            [
+                "ffmpeg",
+                "-nostdin",
+                "-loglevel",
+                "error",
+                "-re",
+                "-stream_loop",
+                "-1",
+                "-i",
+                clip,
+                "-c",
+                "copy",
+                "-f",
+                "mpegts",
+                f"udp://127.0.0.1:{self.port}?pkt_size=1316",
+            ],
+        )
         self.start()
 
     def start(self):
-        self.process = self.host.spawn(f"srt-{self.port}", ["srt-live-transmit", "-q", f"udp://127.0.0.1:{self.port}", self.url])
+        self.process = self.host.spawn(
+            f"srt-{self.port}", ["srt-live-transmit", "-q", f"udp://127.0.0.1:{self.port}", self.url]
+        )
 
 
 class Request(http.server.SimpleHTTPRequestHandler):
@@ -102,24 +128,67 @@ class WebServer(http.server.ThreadingHTTPServer):
 
 def make_certificate(path, name):
     case.need_program("openssl")
-    command(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={path.stem}",
-             "-addext", f"subjectAltName=DNS:{name}", "-keyout", path.with_suffix(".key"), "-out", path])
+    command(
+        [
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "ec",
+            "-pkeyopt",
+            "ec_paramgen_curve:P-256",
+            "-nodes",
+            "-subj",
+            f"/CN={path.stem}",
+            "-addext",
+            f"subjectAltName=DNS:{name}",
+            "-keyout",
+            path.with_suffix(".key"),
+            "-out",
+            path,
+        ]
+    )
     return path
 
 
 def make_issued_certificate(path, name):
-    """A certificate from an issuing authority under a root. The file has the chain; returns the issuer's and the root's."""
+    """A certificate from an issuing authority under a root. The file has the chain; returns the issuer's and
+    the root's."""
     issuer, root = path.with_name("issuer.crt"), make_certificate(path.with_name("root.crt"), "root")
-    for made, signer, extensions in ((issuer, root, []), (path, issuer, [f"subjectAltName=DNS:{name}", "basicConstraints=CA:FALSE"])):
-        command(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={made.stem}",
-                 "-CA", signer, "-CAkey", signer.with_suffix(".key"), *(word for one in extensions for word in ("-addext", one)),
-                 "-keyout", made.with_suffix(".key"), "-out", made])
+    for made, signer, extensions in (
+        (issuer, root, []),
+        (path, issuer, [f"subjectAltName=DNS:{name}", "basicConstraints=CA:FALSE"]),
+    ):
+        command(
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "ec",
+                "-pkeyopt",
+                "ec_paramgen_curve:P-256",
+                "-nodes",
+                "-subj",
+                f"/CN={made.stem}",
+                "-CA",
+                signer,
+                "-CAkey",
+                signer.with_suffix(".key"),
+                *(word for one in extensions for word in ("-addext", one)),
+                "-keyout",
+                made.with_suffix(".key"),
+                "-out",
+                made,
+            ]
+        )
     path.write_text(path.read_text() + issuer.read_text())
     return issuer, root
 
 
 def start_dns(host, name):
     """A name server on the host's loopback interface. It knows one name, given in wire format, as 127.0.0.1."""
+
     def serve():
         while True:
             query, client = server.recvfrom(512)

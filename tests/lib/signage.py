@@ -51,7 +51,12 @@ class Display:
 
     def config(self, **more: object) -> dict[str, object]:
         """The "display" member of its screen."""
-        return {"type": self.TYPE, "host": self.address, **({} if self.port == self.PORT else {"port": self.port}), **more}
+        return {
+            "type": self.TYPE,
+            "host": self.address,
+            **({} if self.port == self.PORT else {"port": self.port}),
+            **more,
+        }
 
     def settle(self) -> None:
         self.is_booting = False
@@ -105,7 +110,7 @@ class Display:
         while not self._is_deaf() and (part := client.recv(256)):
             pending += part
             while command := self.COMMAND.search(pending):
-                pending = pending[command.end():]
+                pending = pending[command.end() :]
                 answer = self.answer(command) if self.quirks.reply is None else self.quirks.reply
                 client.sendall(self.quirks.neighbours)
                 for piece in [bytes([byte]) for byte in answer] if self.quirks.splits else [answer]:

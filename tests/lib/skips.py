@@ -6,8 +6,11 @@ import re
 
 LINE = re.compile(r"^skip (?:(\d+) tests of )?[^:\n]+: (.+)$", re.MULTILINE)
 # The causes that unit tests have too, by name: the summary groups only equal texts.
-NEEDS: dict[str, str] = dict(re.findall(r'#define SUITE_NEEDS_(\w+)[^"]+"(.+)"',
-                                        pathlib.Path(__file__).with_name("suite.h").read_text(encoding="utf-8")))
+NEEDS: dict[str, str] = dict(
+    re.findall(
+        r'#define SUITE_NEEDS_(\w+)[^"]+"(.+)"', pathlib.Path(__file__).with_name("suite.h").read_text(encoding="utf-8")
+    )
+)
 
 
 def summary(output: str, total: int) -> list[str]:

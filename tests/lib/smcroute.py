@@ -20,8 +20,19 @@ sys.path.append(str(ROOT / "tests/lab"))
 from guest import Guest
 
 IMAGES = BUILD / "router"
-GUEST_NEEDS = ("qemu-system-x86_64", "busybox", "cpio", "depmod", "mke2fs", "usbip", "curl", "cec-ctl", "nft",
-               "mmdebstrap", "openssl")
+GUEST_NEEDS = (
+    "qemu-system-x86_64",
+    "busybox",
+    "cpio",
+    "depmod",
+    "mke2fs",
+    "usbip",
+    "curl",
+    "cec-ctl",
+    "nft",
+    "mmdebstrap",
+    "openssl",
+)
 
 
 def build_images():
@@ -34,8 +45,12 @@ def build_images():
         folder.mkdir(parents=True, exist_ok=True)
     if not (IMAGES / "kernel").is_symlink():
         (IMAGES / "kernel").symlink_to("../lab/kernel")
-    done = subprocess.run(outside([ROOT / "tests/lab/build", IMAGES, shutil.which("smcrouted")]),
-                          capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        outside([ROOT / "tests/lab/build", IMAGES, shutil.which("smcrouted")]),
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     case.true(done.returncode == 0, f"tests/lab/build: exit {done.returncode}: {done.stderr}")
 
 
@@ -46,17 +61,26 @@ class VirtualRouter(Guest):
         campus.lab.on_close(self.cut_power)
 
     def _command(self):
-        return super()._command() + [word for network in self.networks for word in (
-            "-netdev", f"tap,id={network.interface},ifname=tap{network.number},script=no,downscript=no",
-            "-device", f"virtio-net-pci,netdev={network.interface},romfile=,mac=52:54:00:10:00:{network.number:02x}")]
+        return super()._command() + [
+            word
+            for network in self.networks
+            for word in (
+                "-netdev",
+                f"tap,id={network.interface},ifname=tap{network.number},script=no,downscript=no",
+                "-device",
+                f"virtio-net-pci,netdev={network.interface},romfile=,mac=52:54:00:10:00:{network.number:02x}",
+            )
+        ]
 
     def route(self, configuration):
         self.boot()
         for card, network in enumerate(self.networks, 1):
             name = network.interface
             command(["ip", "link", "set", f"tap{network.number}", "up", "master", network.bridge])
-            self.run(f"ip link set eth{card} name {name} && ip addr add 10.{network.number}.0.2/24 dev {name} && "
-                     f"ip link set {name} up")
+            self.run(
+                f"ip link set eth{card} name {name} && ip addr add 10.{network.number}.0.2/24 dev {name} && "
+                f"ip link set {name} up"
+            )
         self.write("/etc/smcroute.conf", configuration)
         self.spawn("smcroute.log", "smcrouted -n")
         self.wait_for("smcroute is ready", "grep Ready /run/smcroute.log")
@@ -72,7 +96,9 @@ def start(campus, configuration):
         return lambda: router.read("/proc/net/ip_mr_cache")
     path = campus.lab.agent_dir / "smcroute.conf"
     path.write_text(configuration)
-    campus.router.spawn("smcroute", ["smcrouted", "-n", "-f", path, "-u", "/run/smcroute.sock", "-P", "/run/smcroute.pid"]).wait_log("Ready")
+    campus.router.spawn(
+        "smcroute", ["smcrouted", "-n", "-f", path, "-u", "/run/smcroute.sock", "-P", "/run/smcroute.pid"]
+    ).wait_log("Ready")
     return pathlib.Path(f"/proc/{campus.router.keeper.pid}/net/ip_mr_cache").read_text
 
 

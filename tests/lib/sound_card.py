@@ -41,9 +41,11 @@ def install_card(host: Host, traits: Traits = IDEAL) -> dict[str, str]:
     settings = " ".join(f"{name} {value:d}" for name, value in dataclasses.asdict(traits).items())
     host.run(["mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", f"/{FOLDER}"])
     shutil.copy(PLUGIN, host.root / FOLDER)
-    (host.root / FOLDER / "alsa.conf").write_text(f'pcm_type.simulated.lib "/{FOLDER}/sound_card.so"\n'
-                                                  f'pcm.default {{ type simulated log "/{LOG}" {settings} }}\n'
-                                                  "pcm.plug { @args [ NAME ] @args.NAME.type string type plug slave.pcm $NAME }\n")
+    (host.root / FOLDER / "alsa.conf").write_text(
+        f'pcm_type.simulated.lib "/{FOLDER}/sound_card.so"\n'
+        f'pcm.default {{ type simulated log "/{LOG}" {settings} }}\n'
+        "pcm.plug { @args [ NAME ] @args.NAME.type string type plug slave.pcm $NAME }\n"
+    )
     log = host.root / LOG
     log.parent.mkdir()
     log.touch()
@@ -52,7 +54,8 @@ def install_card(host: Host, traits: Traits = IDEAL) -> dict[str, str]:
 
 
 def heard(host: Host, start: float, end: float) -> Heard:
-    """All beeps so far, and the dropouts in that period: underruns, stops and silences, counted once if close together."""
+    """All beeps so far, and the dropouts in that period: underruns, stops and silences, counted once if close
+    together."""
     beeps, dropouts, last_gap = [], 0, 0.0
     for event, text in map(str.split, (host.root / LOG).read_text().splitlines()):
         at = float(text)

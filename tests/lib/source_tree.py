@@ -4,7 +4,9 @@ import pathlib
 import re
 
 SRC = pathlib.Path(__file__).resolve().parents[2] / "src"
-GROUPS = re.findall(r"^SOURCE_GROUPS := (.*)", (SRC.parent / "Makefile").read_text(encoding="utf-8"), re.MULTILINE)[0].split()
+GROUPS = re.findall(r"^SOURCE_GROUPS := (.*)", (SRC.parent / "Makefile").read_text(encoding="utf-8"), re.MULTILINE)[
+    0
+].split()
 
 
 def roots(src: pathlib.Path = SRC) -> list[pathlib.Path]:

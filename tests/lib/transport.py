@@ -15,14 +15,14 @@ SIZE = 188
 
 
 def pid(packet):
-    return (packet[1] & 0x1f) << 8 | packet[2]
+    return (packet[1] & 0x1F) << 8 | packet[2]
 
 
 def schedule(data, rate=RATE):
     """Each packet is due with the video frame that precedes it."""
     stream, frames = [], 0
     for offset in range(0, len(data), SIZE):
-        packet = data[offset:offset + SIZE]
+        packet = data[offset : offset + SIZE]
         frames += time_stamp(packet) is not None
         stream.append((frames / rate, packet))
     return stream
@@ -30,13 +30,33 @@ def schedule(data, rate=RATE):
 
 def channel(lab, colour, options="", seconds=30, rate=RATE, **more):
     """Moving video in one colour, with a tone of 440 Hz."""
-    path = make_picture(lab.dir / f"{colour}.ts", colour, "-c:a", "mp2", "-r", str(rate), *options.split(), seconds=seconds, **more)
+    path = make_picture(
+        lab.dir / f"{colour}.ts", colour, "-c:a", "mp2", "-r", str(rate), *options.split(), seconds=seconds, **more
+    )
     return schedule(path.read_bytes(), rate)
 
 
 def mux(arguments):
-    return schedule(subprocess.run(["ffmpeg", "-nostdin", "-loglevel", "error", *arguments.split(), "-t", "30", "-muxdelay", "0",
-                                    "-f", "mpegts", "-"], check=True, stdout=subprocess.PIPE).stdout)
+    return schedule(
+        subprocess.run(
+            [
+                "ffmpeg",
+                "-nostdin",
+                "-loglevel",
+                "error",
+                *arguments.split(),
+                "-t",
+                "30",
+                "-muxdelay",
+                "0",
+                "-f",
+                "mpegts",
+                "-",
+            ],
+            check=True,
+            stdout=subprocess.PIPE,
+        ).stdout
+    )
 
 
 def without(stream, number, start=0, end=float("inf")):
@@ -68,16 +88,16 @@ def garble(packet):
 
 
 def crc32(section):
-    value = 0xffffffff
+    value = 0xFFFFFFFF
     for bit in (byte >> shift & 1 for byte in section for shift in range(7, -1, -1)):
-        value = (value << 1 ^ (0x04c11db7 if value >> 31 != bit else 0)) & 0xffffffff
+        value = (value << 1 ^ (0x04C11DB7 if value >> 31 != bit else 0)) & 0xFFFFFFFF
     return value.to_bytes(4, "big")
 
 
 def relabelled(stream, types, start=0, end=float("inf")):
     """Between `start` and `end`, the PMT lists `types`, a map from PID to stream type."""
-    tracks = b"".join(bytes([kind, 0xe0 | number >> 8, number & 0xff, 0xf0, 0]) for number, kind in types.items())
-    section = bytes([2, 0xb0, 13 + len(tracks), 0, 1, 0xc3, 0, 0, 0xe1, 0, 0xf0, 0]) + tracks
+    tracks = b"".join(bytes([kind, 0xE0 | number >> 8, number & 0xFF, 0xF0, 0]) for number, kind in types.items())
+    section = bytes([2, 0xB0, 13 + len(tracks), 0, 1, 0xC3, 0, 0, 0xE1, 0, 0xF0, 0]) + tracks
     payload = (b"\0" + section + crc32(section)).ljust(SIZE - 4, b"\xff")
     return [(at, packet[:4] + payload if pid(packet) == PMT and start <= at < end else packet) for at, packet in stream]
 
@@ -105,7 +125,7 @@ class Sender:
                 return
             data = b"".join(packet for _, packet in due)
             for offset in range(0, len(data), 7 * SIZE):
-                self.socket.sendto(data[offset:offset + 7 * SIZE], (group, PORT))
+                self.socket.sendto(data[offset : offset + 7 * SIZE], (group, PORT))
 
     def wait_until(self, position):
         time.sleep(max(0, self.started + position - time.monotonic()))

@@ -42,13 +42,13 @@ class Refresh:
         self.set_rate(hz)
 
     def set_rate(self, hz: float) -> None:
-        self._memory[:SETTINGS.size] = SETTINGS.pack(hz, self._phase, self._has_queue)
+        self._memory[: SETTINGS.size] = SETTINGS.pack(hz, self._phase, self._has_queue)
 
     def shown(self, start: float = 0, end: float = float("inf")) -> list[Shown]:
         """The frames with a stamp that first appeared in that period."""
         count = min(HEADER.unpack_from(self._memory)[-1], LOG_SIZE)
         frames: list[Shown] = []
-        for at, number in sorted(FRAME.iter_unpack(self._memory[HEADER.size:HEADER.size + count * FRAME.size])):
+        for at, number in sorted(FRAME.iter_unpack(self._memory[HEADER.size : HEADER.size + count * FRAME.size])):
             if number >= 0 and (not frames or frames[-1].number != number):
                 frames.append(Shown(at, number))
         return [frame for frame in frames if start <= frame.at < end]
@@ -57,8 +57,16 @@ class Refresh:
 class Tv(Screen):
     """The player is not told the rate. `sound`: the traits of its sound card, if it has one."""
 
-    def __init__(self, lab: Lab, hz: float = 60, sound: sound_card.Traits | None = None, *, name: str = Screen.name,
-                 options: tuple[str, ...] = (), has_agent: bool = False) -> None:
+    def __init__(
+        self,
+        lab: Lab,
+        hz: float = 60,
+        sound: sound_card.Traits | None = None,
+        *,
+        name: str = Screen.name,
+        options: tuple[str, ...] = (),
+        has_agent: bool = False,
+    ) -> None:
         self.name = name
         self._hz, self.sound = hz, sound
         super().__init__(lab, options=options, has_agent=has_agent)

@@ -27,12 +27,14 @@ class FileSource:
         return self.call("POST", "/uploads", {"name": name, "bytes": size, "stamp": stamp}, status)
 
     def put(self, file: str, offset: int, piece: bytes, status: int | None = 200) -> Json:
-        return self.call("PUT", f"/uploads/{file}?offset={offset}", piece, status, Content_Type="application/octet-stream")
+        return self.call(
+            "PUT", f"/uploads/{file}?offset={offset}", piece, status, Content_Type="application/octet-stream"
+        )
 
     def upload(self, name: str, data: bytes, status: int | None = 200) -> Json:
         """Begins or resumes. Returns the response to the last piece, and the `id`."""
         begun = self.begin(name, len(data))
         *offsets, last = range(begun["offset"], len(data), PIECE_BYTES)
         for offset in offsets:
-            self.put(begun["id"], offset, data[offset:offset + PIECE_BYTES])
+            self.put(begun["id"], offset, data[offset : offset + PIECE_BYTES])
         return {**self.put(begun["id"], last, data[last:], status), "id": begun["id"]}

@@ -27,16 +27,21 @@ PNG_FORMAT_RGB = 2
 
 def start_display(host, width, height, *options):
     """Starts an X server, and returns its DISPLAY."""
-    server = host.spawn(f"Xvfb-{host.name}", ["Xvfb", "-displayfd", 1, "-ac", "-nolisten", "tcp", "-screen", 0, f"{width}x{height}x24", *options])
+    server = host.spawn(
+        f"Xvfb-{host.name}",
+        ["Xvfb", "-displayfd", 1, "-ac", "-nolisten", "tcp", "-screen", 0, f"{width}x{height}x24", *options],
+    )
     return ":" + server.wait_until("the X server", lambda: re.search(r"^\d+$", server.log(), re.MULTILINE))[0]
 
 
 class PngImage(ctypes.Structure):
     """libpng's png_image."""
 
-    _fields_ = (("opaque", ctypes.c_void_p),
-                *((name, ctypes.c_uint32) for name in ("version", "width", "height", "format", "flags", "colours", "status")),
-                ("message", ctypes.c_char * 64))
+    _fields_ = (
+        ("opaque", ctypes.c_void_p),
+        *((name, ctypes.c_uint32) for name in ("version", "width", "height", "format", "flags", "colours", "status")),
+        ("message", ctypes.c_char * 64),
+    )
 
 
 class Screenshot:
@@ -45,7 +50,9 @@ class Screenshot:
     def __init__(self, png):
         self.png = png
         library, image = ctypes.CDLL("libpng16.so.16"), PngImage(version=1)
-        case.true(library.png_image_begin_read_from_memory(ctypes.byref(image), png, ctypes.c_size_t(len(png))), image.message)
+        case.true(
+            library.png_image_begin_read_from_memory(ctypes.byref(image), png, ctypes.c_size_t(len(png))), image.message
+        )
         self.width, self.height, image.format = image.width, image.height, PNG_FORMAT_RGB
         pixels = ctypes.create_string_buffer(3 * self.width * self.height)
         case.true(library.png_image_finish_read(ctypes.byref(image), None, pixels, 0, None), image.message)
@@ -53,7 +60,7 @@ class Screenshot:
 
     def rgb(self, x, y):
         at = 3 * (int(y * self.height) * self.width + int(x * self.width))
-        return tuple(self.pixels[at:at + 3])
+        return tuple(self.pixels[at : at + 3])
 
     def colour(self, x=0.5, y=0.3):
         """black, red, lime, blue, yellow, white or other. No text covers the default place."""
@@ -73,6 +80,7 @@ class Viewer(browser.Browser):
         def look():
             seen.add(self.screenshot().colour(*place))
             return colour in seen
+
         wait_for(f"{colour} in {type(self).__name__}", look, explain=lambda: f"saw {seen}; {self.describe()}")
         return seen
 
@@ -136,11 +144,18 @@ class Firefox(Viewer):
         self.host = host
         profile = lab.dir / f"firefox-{len(lab.processes)}"
         profile.mkdir()
-        (profile / "user.js").write_text("".join(f'user_pref("{name}", {json.dumps(value)});\n' for name, value in self.preferences.items()))
-        self.driver = host.spawn(profile.name, ["firefox-esr", *self.flags, "--marionette", "--no-remote", "--profile", profile],
-                                 {"HOME": str(profile), "MOZ_HEADLESS_WIDTH": str(WIDTH), "MOZ_HEADLESS_HEIGHT": str(HEIGHT), **(env or {})})
+        (profile / "user.js").write_text(
+            "".join(f'user_pref("{name}", {json.dumps(value)});\n' for name, value in self.preferences.items())
+        )
+        self.driver = host.spawn(
+            profile.name,
+            ["firefox-esr", *self.flags, "--marionette", "--no-remote", "--profile", profile],
+            {"HOME": str(profile), "MOZ_HEADLESS_WIDTH": str(WIDTH), "MOZ_HEADLESS_HEIGHT": str(HEIGHT), **(env or {})},
+        )
         port_file = profile / "MarionetteActivePort"
-        port = self.driver.wait_until("Firefox listens", lambda: port_file.exists() and port_file.read_text(), browser.COMMAND_LIMIT_S)
+        port = self.driver.wait_until(
+            "Firefox listens", lambda: port_file.exists() and port_file.read_text(), browser.COMMAND_LIMIT_S
+        )
         with host.entered(), socket.create_connection(("127.0.0.1", int(port)), browser.COMMAND_LIMIT_S) as connection:
             self.connection = connection.makefile("rwb")
         self.receive()
@@ -186,8 +201,18 @@ class WebKit(Viewer):
         for program in ("WebKitWebDriver", "Xvfb"):
             case.need_program(program)
         self.host, self.connection, self.session = host, None, None
-        self.driver = host.spawn(f"webkit-{host.name}", ["WebKitWebDriver", f"--port={self.port}"], {
-            "DISPLAY": start_display(host, 800, 600), "HOME": str(lab.dir), "DBUS_SESSION_BUS_ADDRESS": "disabled:", "NO_AT_BRIDGE": "1",
-            "WEBKIT_DISABLE_COMPOSITING_MODE": "1"})
+        self.driver = host.spawn(
+            f"webkit-{host.name}",
+            ["WebKitWebDriver", f"--port={self.port}"],
+            {
+                "DISPLAY": start_display(host, 800, 600),
+                "HOME": str(lab.dir),
+                "DBUS_SESSION_BUS_ADDRESS": "disabled:",
+                "NO_AT_BRIDGE": "1",
+                "WEBKIT_DISABLE_COMPOSITING_MODE": "1",
+            },
+        )
         self.driver.wait_until("WebKitWebDriver listens", lambda: host.run(["ss", "-Hltn", f"sport = {self.port}"]))
-        self.session = self.command("POST", "", {"capabilities": {"alwaysMatch": {"proxy": {"proxyType": "direct"}}}})["sessionId"]
+        self.session = self.command("POST", "", {"capabilities": {"alwaysMatch": {"proxy": {"proxyType": "direct"}}}})[
+            "sessionId"
+        ]

@@ -17,7 +17,9 @@ DIRECT = {"no_proxy": "*"}
 class Webhook(http.server.ThreadingHTTPServer):
     """Responds with `status` and `reason`; while `status` is None, not at all."""
 
-    def __init__(self, host: Host, certificate: pathlib.Path | None = None, port: int = 0, address: str = "127.0.0.1") -> None:
+    def __init__(
+        self, host: Host, certificate: pathlib.Path | None = None, port: int = 0, address: str = "127.0.0.1"
+    ) -> None:
         with host.entered():
             super().__init__((address, port), Request)
         if certificate:

@@ -31,7 +31,15 @@ RELATIONS = {
 
 
 def stanza(name, *more):
-    lines = [f"Package: {name}", "Version: 1", "Architecture: all", "Maintainer: none", "Description: none", RELATIONS.get(name), *more]
+    lines = [
+        f"Package: {name}",
+        "Version: 1",
+        "Architecture: all",
+        "Maintainer: none",
+        "Description: none",
+        RELATIONS.get(name),
+        *more,
+    ]
     return "\n".join(filter(None, lines)) + "\n\n"
 
 
@@ -55,38 +63,53 @@ class Host(unittest.TestCase):
         self.write("dpkg/status", "".join(stanza(name, "Status: install ok installed") for name in packages))
 
     def call(self, *argv, cwd=ROOT, **options):
-        return subprocess.run(argv, cwd=cwd, env=self.env, text=True, capture_output=True, timeout=300, check=False, **options)
+        return subprocess.run(
+            argv, cwd=cwd, env=self.env, text=True, capture_output=True, timeout=300, check=False, **options
+        )
 
 
 class Packages(Host):
     def deps(self, group, *installed):
-        """Runs tools/deps with the real apt, which only plans. Returns the result, and the packages that it would install."""
+        """Runs tools/deps with the real apt, which only plans. Returns the result, and the packages that it
+        would install."""
         self.register(*installed)
         names = {*RELATIONS, *re.findall(r"\b[a-z][a-z0-9.-]+", (ROOT / "tools/deps").read_text())}
         index = self.write("Packages", "".join(stanza(name, f"Filename: {name}.deb", "Size: 1") for name in names))
-        self.env["APT_CONFIG"] = str(self.write("apt.conf", f'Dir "{self.folder}"; Dir::State::status "{self.folder}/dpkg/status";\n'))
+        self.env["APT_CONFIG"] = str(
+            self.write("apt.conf", f'Dir "{self.folder}"; Dir::State::status "{self.folder}/dpkg/status";\n')
+        )
         for name in ("apt.conf.d/empty", "preferences.d/empty", "sources.list"):
             self.write(f"etc/apt/{name}")
         plan = self.write("plan")
         self.write("bin/id", "#!/bin/sh\necho 0\n")
-        self.write("bin/apt-get", f"""#!/bin/bash
+        self.write(
+            "bin/apt-get",
+            f"""#!/bin/bash
             set -o pipefail
             case $* in update*) exit ;; *--simulate* | *--print-uris*) plan=/dev/null ;; *) plan={plan} ;; esac
-            {shutil.which("apt-get")} --simulate --with-source {index} "$@" | tee $plan""")
+            {shutil.which("apt-get")} --simulate --with-source {index} "$@" | tee $plan""",
+        )
         done = self.call("tools/deps", group)
         self.assertNotIn("Remv", plan.read_text())
         return done, set(re.findall(r"^Inst (\S+)", plan.read_text(), re.MULTILINE))
 
     def test_either_jack_gets_its_own_headers(self):
-        for installed, headers in ((["jackd2", "libjack-jackd2-0"], "libjack-jackd2-dev"), (["jackd1", "libjack0"], "libjack-dev")):
+        for installed, headers in (
+            (["jackd2", "libjack-jackd2-0"], "libjack-jackd2-dev"),
+            (["jackd1", "libjack0"], "libjack-dev"),
+        ):
             done, new = self.deps("demo-site", *installed)
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertEqual({name for name in new if "jack" in name or "mpv" in name}, {"libmpv-dev", headers})
 
     def test_an_installed_equivalent_serves(self):
         usual = self.deps("deb")[1]
-        for theirs, ours in (("libcurl4-gnutls-dev", "libcurl4-openssl-dev"), ("libcurl4-nss-dev", "libcurl4-openssl-dev"),
-                             ("libsrt-openssl-dev", "libsrt-gnutls-dev"), ("make-guile", "make")):
+        for theirs, ours in (
+            ("libcurl4-gnutls-dev", "libcurl4-openssl-dev"),
+            ("libcurl4-nss-dev", "libcurl4-openssl-dev"),
+            ("libsrt-openssl-dev", "libsrt-gnutls-dev"),
+            ("make-guile", "make"),
+        ):
             done, new = self.deps("deb", theirs)
             self.assertEqual((done.returncode, usual ^ new), (0, {ours}), done.stderr)
             self.assertEqual(self.deps("deb", theirs, *new)[0].stderr, "", "the next run has nothing to do")
@@ -103,8 +126,11 @@ class Packages(Host):
         for group in ("screen", "screen-basics"):
             done, new = self.deps(group, "libeditreadline-dev", "jackd2", "libjack-jackd2-0")
             self.assertEqual((done.returncode, new), (69, set()))
-            self.assertEqual(done.stderr, "tools/deps: libmpv-dev conflicts with the installed libeditreadline-dev; "
-                                          "if you can do without that, run: apt remove libeditreadline-dev\n")
+            self.assertEqual(
+                done.stderr,
+                "tools/deps: libmpv-dev conflicts with the installed libeditreadline-dev; "
+                "if you can do without that, run: apt remove libeditreadline-dev\n",
+            )
 
     def test_a_package_that_the_archive_lacks_is_named(self):
         with unittest.mock.patch.dict(RELATIONS, {"libuv1-dev": "Depends: libnowhere"}):
@@ -136,9 +162,16 @@ class Uninstall(Host):
 
     def install(self, *arguments, tree=ROOT):
         """Runs every install target, with empty files as the programs."""
-        rules = "".join(path.read_text() for path in (tree / "Makefile", tree / "tools/install.mk", *tree.glob("src/video/*/*.mk")))
+        rules = "".join(
+            path.read_text() for path in (tree / "Makefile", tree / "tools/install.mk", *tree.glob("src/video/*/*.mk"))
+        )
         programs = {self.write(f"build/{name}") for name in re.findall(r"\$\(BUILD\)/(yoke[\w.-]*)", rules)}
-        self.make(*(f"--old-file={path}" for path in programs), *re.findall(r"(?m)^(install[\w-]*):", rules), *arguments, cwd=tree)
+        self.make(
+            *(f"--old-file={path}" for path in programs),
+            *re.findall(r"(?m)^(install[\w-]*):", rules),
+            *arguments,
+            cwd=tree,
+        )
         shutil.rmtree(self.folder / "build")
         self.assertTrue(any(self.folder.rglob("libexec/yoke/yoke-web")))
 
@@ -162,10 +195,23 @@ class Uninstall(Host):
 
     def test_files_of_the_user_and_of_packages_stay(self):
         self.install()
-        added = {self.write(self.prefix / name) for name in (
-            "bin/yoke-backup", "etc/yoke/site.psk", "var/lib/yoke/tv.json", "share/yoke/switchers/bar", "share/yoke/examples/bar.json",
-            "share/doc/yoke/notes.txt", "lib/systemd/system/yoke-agent@.service.d/mine.conf", "libexec/yoke/yoke-mine")}
-        packaged = {self.prefix / name for name in ("bin/yoke", "lib/systemd/system/yoke-agent@.service", "share/man/man1/yoke-undo.1")}
+        added = {
+            self.write(self.prefix / name)
+            for name in (
+                "bin/yoke-backup",
+                "etc/yoke/site.psk",
+                "var/lib/yoke/tv.json",
+                "share/yoke/switchers/bar",
+                "share/yoke/examples/bar.json",
+                "share/doc/yoke/notes.txt",
+                "lib/systemd/system/yoke-agent@.service.d/mine.conf",
+                "libexec/yoke/yoke-mine",
+            )
+        }
+        packaged = {
+            self.prefix / name
+            for name in ("bin/yoke", "lib/systemd/system/yoke-agent@.service", "share/man/man1/yoke-undo.1")
+        }
         self.register("yoke")
         self.write("dpkg/info/yoke.list", "".join(f"{path}\n" for path in packaged))
         self.assertIn("Kept 3 files", self.make("uninstall", f"PREFIX={self.prefix}/bin/../"))

@@ -26,16 +26,20 @@ SIMULATIONS = 100
 def checks() -> list[list[str]]:
     """The commands that may catch a mutant, in the order in which they are tried."""
     units = sorted((ROOT / "tests/unit/control/core").glob("test_*.c"))
-    return [*([f"{BUILD}/tests/{source.stem}"] for source in units),
-            [f"{BUILD}/corpus/api", "tests/fuzz/corpus/api"],
-            [f"{BUILD}/tests/sim/sim-control", "1", str(SIMULATIONS)]]
+    return [
+        *([f"{BUILD}/tests/{source.stem}"] for source in units),
+        [f"{BUILD}/corpus/api", "tests/fuzz/corpus/api"],
+        [f"{BUILD}/tests/sim/sim-control", "1", str(SIMULATIONS)],
+    ]
 
 
 def mutated_text(mutant: Mutant) -> str:
     text = (CORE / mutant.file).read_text()
     if text.count(mutant.old) != 1:
-        raise ValueError(f"{mutant.file}: the text to change is there {text.count(mutant.old)} times; "
-                         "adapt tests/mutants/control_mutants.py")
+        raise ValueError(
+            f"{mutant.file}: the text to change is there {text.count(mutant.old)} times; "
+            "adapt tests/mutants/control_mutants.py"
+        )
     return text.replace(mutant.old, mutant.new)
 
 
@@ -52,7 +56,9 @@ def build(command: list[str], replacements: dict[str, list[str]]) -> None:
 
 def prepare() -> dict[str, int]:
     """Builds the checks and returns the CPU limit of each. Raises SystemExit if one fails without a mutant."""
-    subprocess.run([*MAKE, "-s", f"-j{len(os.sched_getaffinity(0))}", *(argv[0] for argv in checks())], cwd=ROOT, check=True)
+    subprocess.run(
+        [*MAKE, "-s", f"-j{len(os.sched_getaffinity(0))}", *(argv[0] for argv in checks())], cwd=ROOT, check=True
+    )
     return {argv[0]: verdict.cpu_limit(verdict.measure_unmutated(argv[0], argv)) for argv in checks()}
 
 

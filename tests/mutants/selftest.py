@@ -33,23 +33,26 @@ LIMITED = "only reaches the time limit"
 
 def cases(program: str) -> list[tuple[list[Check], bool, str]]:
     """The checks of a mutant, whether they catch it, and the start of the report."""
+
     def unit(*tests: str) -> Check:
         return Check("unit", [program, *tests], 1)
 
     def shell(script: str) -> Check:
         return Check("sim", ["sh", "-c", script], 1)
 
-    return [([unit("passes")], False, "survives"),
-            ([unit("passes", "fails")], True, "unit fails"),
-            ([unit("crashes")], True, "unit crashes"),
-            ([shell("exit 1")], True, "sim exit 1"),
-            ([unit("loops")], False, LIMITED),
-            ([Check("unit", ["env", "CK_DEFAULT_TIMEOUT=0.1", program, "hangs"], 1)], False, LIMITED),
-            ([shell("kill -KILL $$")], False, LIMITED),
-            ([unit("loops", "fails")], True, "unit fails"),
-            ([shell("while :; do :; done"), unit("fails")], True, "unit fails"),
-            ([shell(SIM_REPORT.format("no-crash", "the process ended with signal 24"))], False, LIMITED),
-            ([shell(SIM_REPORT.format("no-crash", "the process ended with signal 11"))], True, "sim no-crash SEED=7")]
+    return [
+        ([unit("passes")], False, "survives"),
+        ([unit("passes", "fails")], True, "unit fails"),
+        ([unit("crashes")], True, "unit crashes"),
+        ([shell("exit 1")], True, "sim exit 1"),
+        ([unit("loops")], False, LIMITED),
+        ([Check("unit", ["env", "CK_DEFAULT_TIMEOUT=0.1", program, "hangs"], 1)], False, LIMITED),
+        ([shell("kill -KILL $$")], False, LIMITED),
+        ([unit("loops", "fails")], True, "unit fails"),
+        ([shell("while :; do :; done"), unit("fails")], True, "unit fails"),
+        ([shell(SIM_REPORT.format("no-crash", "the process ended with signal 24"))], False, LIMITED),
+        ([shell(SIM_REPORT.format("no-crash", "the process ended with signal 11"))], True, "sim no-crash SEED=7"),
+    ]
 
 
 def main() -> int:
@@ -57,7 +60,12 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as folder:
         program = f"{folder}/example"
         flags = subprocess.check_output(["pkg-config", "--cflags", "--libs", "check"], text=True).split()
-        subprocess.run([os.environ.get("CC", "gcc"), f"-I{TESTS}", "-o", program, "-x", "c", "-", *flags], input=PROGRAM, text=True, check=True)
+        subprocess.run(
+            [os.environ.get("CC", "gcc"), f"-I{TESTS}", "-o", program, "-x", "c", "-", *flags],
+            input=PROGRAM,
+            text=True,
+            check=True,
+        )
         examples = cases(program)
         for checks, is_caught, start in examples:
             found = verdict.first_catch(checks)

@@ -13,8 +13,10 @@ WALL_LIMIT_S = 3600 * PATIENCE  # of one unit test; the run has a low priority a
 # How Check and the simulator report a child that reached a limit: SIGXCPU, SIGKILL, or Check's own timer.
 LIMIT = re.compile(r"\bsignal (24|9)\b|Test timeout expired")
 LIMIT_STATUSES = (-24, -9)
-FAILURES = (re.compile(r"^.*?:[FE]:[^:\n]*:(?P<name>[^:\n]*):.*$", re.MULTILINE),
-            re.compile(r"^sim: FAILED (?P<name>\S+) .*\nsim: again: make sim (?P<seed>SEED=\d+)", re.MULTILINE))
+FAILURES = (
+    re.compile(r"^.*?:[FE]:[^:\n]*:(?P<name>[^:\n]*):.*$", re.MULTILINE),
+    re.compile(r"^sim: FAILED (?P<name>\S+) .*\nsim: again: make sim (?P<seed>SEED=\d+)", re.MULTILINE),
+)
 
 
 class Outcome(NamedTuple):
@@ -54,8 +56,14 @@ def classify(output: str, status: int) -> tuple[str | None, bool]:
 
 def run(check: Check) -> Outcome:
     limits = [f"--cpu={check.cpu_limit_s}:{check.cpu_limit_s + 5}", "--core=0"]
-    with subprocess.Popen(["prlimit", *limits, *check.argv], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                          errors="replace", env={**os.environ, "CK_DEFAULT_TIMEOUT": str(WALL_LIMIT_S)}) as process:
+    with subprocess.Popen(
+        ["prlimit", *limits, *check.argv],
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        errors="replace",
+        env={**os.environ, "CK_DEFAULT_TIMEOUT": str(WALL_LIMIT_S)},
+    ) as process:
         output = process.stdout.read()
         _, status, used = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)
@@ -66,7 +74,9 @@ def measure_unmutated(name: str, argv: list[str]) -> float:
     """Returns the CPU seconds of a check. Raises SystemExit if it does not pass."""
     outcome = run(Check(name, argv, UNMUTATED_CPU_S))
     if outcome.failure or outcome.reached_limit:
-        raise SystemExit(f"{outcome.output}FAIL {name} without a mutant: {outcome.failure or 'reached a limit'}; fix that first")
+        raise SystemExit(
+            f"{outcome.output}FAIL {name} without a mutant: {outcome.failure or 'reached a limit'}; fix that first"
+        )
     return outcome.cpu_s
 
 
@@ -82,5 +92,7 @@ def first_catch(checks: Iterable[Check]) -> Verdict:
         if outcome.reached_limit:
             limited.append(check.name)
     if limited:
-        return Verdict(False, f"only reaches the time limit of {', '.join(limited)}; add a test that fails without looping")
+        return Verdict(
+            False, f"only reaches the time limit of {', '.join(limited)}; add a test that fails without looping"
+        )
     return Verdict(False, "survives")

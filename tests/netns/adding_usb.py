@@ -18,8 +18,14 @@ def desk(lab):
     """Bus 1 has a keyboard in 1-1, a hub in 1-3 with a mouse in 1-3.1, and two empty sockets. 1-4 is 2-1 for USB 3."""
     box = Box(lab, "one")
     exits(box.yoke("keygen", "--interface", "eth0"), 0, "keygen")
-    box.env = plug_in(box, ("usb1", "0002", ""), ("usb2", "0003", ""), ("1-1", "c31c", "A1"), ("1-3", "0608", ""),
-                      ("1-3.1", "c077", ""))
+    box.env = plug_in(
+        box,
+        ("usb1", "0002", ""),
+        ("usb2", "0003", ""),
+        ("1-1", "c31c", "A1"),
+        ("1-3", "0608", ""),
+        ("1-3.1", "c077", ""),
+    )
     devices = box.host.root / DEVICES
     for hub, sockets in (("usb1", 4), ("usb2", 1), ("1-3", 2)):
         (devices / hub / "bDeviceClass").write_text("09\n")
@@ -42,8 +48,13 @@ def configure(box, node_id, **driver):
 def answer(box, node_id, typed, *words):
     """Types all answers at once, as a script does. Returns what the terminal showed."""
     ours, theirs = os.openpty()
-    with subprocess.Popen(box.host.inside([agent.YOKE, "add", "usb-device", node_id, "--no-service", *words]),
-                          stdin=theirs, stdout=theirs, stderr=theirs, env={**os.environ, **box.env}) as process:
+    with subprocess.Popen(
+        box.host.inside([agent.YOKE, "add", "usb-device", node_id, "--no-service", *words]),
+        stdin=theirs,
+        stdout=theirs,
+        stderr=theirs,
+        env={**os.environ, **box.env},
+    ) as process:
         os.close(theirs)
         os.write(ours, typed)
         shown = b""
@@ -60,8 +71,17 @@ def answer(box, node_id, typed, *words):
 def test_sockets_are_written_without_their_devices(lab):
     box = desk(lab)
     done = exits(source(box, "a", "--socket", "1-3, 1-4,1-3", "--device", "046d:c31c"), 0, "add")
-    equal(written(box, "a")["driver"], {"type": "usbip", "busids": [{"id": "046d:c31c", "serial": "A1"}],
-                                        "sockets": ["1-3", "1-4"], "usbipd": True, "port": 3240}, "the driver")
+    equal(
+        written(box, "a")["driver"],
+        {
+            "type": "usbip",
+            "busids": [{"id": "046d:c31c", "serial": "A1"}],
+            "sockets": ["1-3", "1-4"],
+            "usbipd": True,
+            "port": 3240,
+        },
+        "the driver",
+    )
     true(WARNING in done.err and len(done.err.splitlines()) == 1 and "warning" not in done.out, repr(done))
 
 
@@ -83,9 +103,14 @@ def test_hubs_and_missing_sockets_are_explained(lab):
 
 def test_a_socket_belongs_to_one_source(lab):
     box = desk(lab)
-    for theirs, ours in (({"sockets": ["1-3"]}, ("--socket", "1-3.2")), ({"sockets": ["1-3.2"]}, ("--socket", "1-3")),
-                         ({"sockets": ["1-4"]}, ("--socket", "2-1")), ({"sockets": ["1-3"]}, ("--device", "046d:c077")),
-                         ({"busids": ["1-2"]}, ("--socket", "1-2")), ({"busids": [{"id": "046d:c077"}]}, ("--socket", "1-3"))):
+    for theirs, ours in (
+        ({"sockets": ["1-3"]}, ("--socket", "1-3.2")),
+        ({"sockets": ["1-3.2"]}, ("--socket", "1-3")),
+        ({"sockets": ["1-4"]}, ("--socket", "2-1")),
+        ({"sockets": ["1-3"]}, ("--device", "046d:c077")),
+        ({"busids": ["1-2"]}, ("--socket", "1-2")),
+        ({"busids": [{"id": "046d:c077"}]}, ("--socket", "1-3")),
+    ):
         configure(box, "old", **theirs)
         refused(source(box, "a", *ours), 73, "yoke remove old")
     configure(box, "old", busids=["1-1"], sockets=["1-10"])
@@ -94,8 +119,14 @@ def test_a_socket_belongs_to_one_source(lab):
 
 def test_a_device_that_the_host_needs_is_named(lab):
     box = desk(lab)
-    box.host.run(["sh", "-ec", f"mount -t tmpfs tmpfs /sys/class; mkdir /sys/class/net /{DEVICES}/1-3.1/eth0;"
-                               f"ln -s /{DEVICES}/1-3.1/eth0 /sys/class/net/eth0"])
+    box.host.run(
+        [
+            "sh",
+            "-ec",
+            f"mount -t tmpfs tmpfs /sys/class; mkdir /sys/class/net /{DEVICES}/1-3.1/eth0;"
+            f"ln -s /{DEVICES}/1-3.1/eth0 /sys/class/net/eth0",
+        ]
+    )
     refused(source(box, "a", "--device", "046d:c077"), 78, "1-3.1", "control interface eth0")
     done = exits(source(box, "a", "--socket", "1-3"), 0, "its socket")
     true("1-3.1 is not exported while it carries the control interface" in done.err, done.err)
@@ -103,7 +134,9 @@ def test_a_device_that_the_host_needs_is_named(lab):
 
 def test_encrypted_sources_need_no_usbipd_and_get_their_own_ports(lab):
     box = Box(lab, "one")  # the first source begins the site
-    box.env = plug_in(box, ("1-1", "c31c", "A1"), ("1-2", "c077", "")) | {"PATH": os.path.dirname(shutil.which("nsenter"))}
+    box.env = plug_in(box, ("1-1", "c31c", "A1"), ("1-2", "c077", "")) | {
+        "PATH": os.path.dirname(shutil.which("nsenter"))
+    }
     for node_id, busid, port in (("a", "1-1", 3240), ("b", "1-2", 3241)):
         done = exits(source(box, node_id, "--device", busid, "--encrypt"), 0, "add")
         true(WARNING not in done.err and "modprobe usbip_host" in done.out, repr(done))
@@ -129,8 +162,9 @@ def test_a_usbipd_is_reported_to_an_encrypted_source(lab):
     wants = box.etc.parent / "systemd/system/multi-user.target.wants"
     wants.mkdir(parents=True)
     (wants / "usbipd.service").touch()
-    box.host.spawn("usbipd", ["sh", "-c", "printf usbipd >/proc/$$/comm; echo ready; read line"],
-                   stdin=subprocess.PIPE).wait_log("ready")
+    box.host.spawn(
+        "usbipd", ["sh", "-c", "printf usbipd >/proc/$$/comm; echo ready; read line"], stdin=subprocess.PIPE
+    ).wait_log("ready")
     done = exits(source(box, "a", "--socket", "1-2", "--encrypt"), 0, "add")
     true("usbipd is running" in done.err and "systemctl disable --now usbipd.service" in done.err, done.err)
 
@@ -139,7 +173,9 @@ def test_a_terminal_lists_sockets_and_asks_only_for_the_devices(lab):
     box = desk(lab)
     shown = answer(box, "a", b"046d:c31c, socket:1-3\n")
     true("socket:1-3  Keys" in shown and "empty sockets: 1-3.2, 1-2, 1-4\r" in shown and WARNING in shown, shown)
-    equal((written(box, "a")["driver"]["sockets"], written(box, "a")["driver"]["usbipd"]), (["1-3"], True), "the source")
+    equal(
+        (written(box, "a")["driver"]["sockets"], written(box, "a")["driver"]["usbipd"]), (["1-3"], True), "the source"
+    )
     exits(box.yoke("remove", "a"), 0, "remove")
     true(WARNING not in answer(box, "b", b"socket:1-3\n", "--encrypt"), "no warning")
     true(written(box, "b")["driver"]["encrypt"], "the transport")
@@ -158,6 +194,7 @@ def test_the_suggested_pairing_takes_nothing_from_another_port(lab):
         def use_null_driver(command):
             if f"@{node_id}" in command:
                 server.box.write(f"{node_id}.json", {**server.config(node_id), "driver": {"type": "null"}})
+
         server.systemd.before_command = use_null_driver
         return server.succeed("add", kind, node_id, *words).out.splitlines()[-1]
 

@@ -22,10 +22,25 @@ PAGE = "docs/install/agent.md"
 def install(lab):
     """Returns the directory of `yoke`. The programs are not linked again, because other tests use them."""
     prefix = lab.dir / "prefix"
-    printed = command(["make", "-s", "-C", str(ROOT), "-o", "agent-programs", "install-agent", f"PREFIX={prefix}",
-                       f"SAN={os.environ.get('SAN', '')}"])
+    printed = command(
+        [
+            "make",
+            "-s",
+            "-C",
+            str(ROOT),
+            "-o",
+            "agent-programs",
+            "install-agent",
+            f"PREFIX={prefix}",
+            f"SAN={os.environ.get('SAN', '')}",
+        ]
+    )
     true("/etc/yoke" in printed and "/var/lib/yoke" in printed, f"the default directories are named: {printed}")
-    equal(sorted(path.name for path in prefix.glob("libexec/yoke/*")), ["yoke-agent", "yoke-snoop", "yoke-usb-link"], "programs")
+    equal(
+        sorted(path.name for path in prefix.glob("libexec/yoke/*")),
+        ["yoke-agent", "yoke-snoop", "yoke-usb-link"],
+        "programs",
+    )
     # This `yoke` was built for the default prefix, but also looks for its programs in its own directory.
     return (prefix / "bin/yoke").rename(prefix / "libexec/yoke/yoke").parent
 
@@ -35,8 +50,13 @@ def test_the_page_leads_to_a_pairing(lab):
     case.need_program("ffplay")
     host, home = lab.host("desktop"), lab.dir / "home"
     home.mkdir()
-    env = {**agent.SANITIZER_ENV, "HOME": str(home), "PATH": f"{install(lab)}:{os.environ['PATH']}",
-           "SDL_VIDEODRIVER": "dummy", "SDL_AUDIODRIVER": "dummy"}
+    env = {
+        **agent.SANITIZER_ENV,
+        "HOME": str(home),
+        "PATH": f"{install(lab)}:{os.environ['PATH']}",
+        "SDL_VIDEODRIVER": "dummy",
+        "SDL_AUDIODRIVER": "dummy",
+    }
     done = host.call(["env", "-C", ROOT, "sh", "-ec", manual.blocks(PAGE, "Copy two node files")[0]], env)
     equal(done.returncode, 0, done.stderr)
     background = []
@@ -44,7 +64,9 @@ def test_the_page_leads_to_a_pairing(lab):
         argv = ["sh", "-c", f"cd ~/yoke-nodes && exec {line.removesuffix(' &')}"]
         if line.endswith(" &"):
             background.append(host.spawn(f"job-{len(background)}", argv, env))
-            background[-1].wait_until(f"{line} listens", lambda: host.memberships("lo").get(agent.GROUP) == len(background))
+            background[-1].wait_until(
+                f"{line} listens", lambda: host.memberships("lo").get(agent.GROUP) == len(background)
+            )
             continue
 
         def prints_what_is_shown(argv=argv, shown=shown):
@@ -52,6 +74,7 @@ def test_the_page_leads_to_a_pairing(lab):
             done = host.call(argv, env)
             equal(done.returncode, 0, f"{argv[-1]}: {done.stdout}{done.stderr}")
             return set(lines_without_figures(shown)) <= set(lines_without_figures(done.stdout + done.stderr))
+
         if "snoop" in line:  # it may have heard the nodes later than `yoke pair` did
             wait_for(f"{line} prints {shown}", prints_what_is_shown)
         else:
@@ -70,14 +93,22 @@ def test_the_readme_leads_to_a_stream_beside_a_real_site(lab):
     site = agent.Agent(host, "tv", "consumer", interface="lo").commission().start()
     shutil.copytree(ROOT / "examples", clone / "examples")
     (clone / "build").symlink_to(install(lab))
-    terminal = Terminal(lab, host.inside(["env", "-C", clone, "sh", "-c", SHELL]), {**agent.SANITIZER_ENV, "TMPDIR": str(lab.dir)})
+    terminal = Terminal(
+        lab, host.inside(["env", "-C", clone, "sh", "-c", SHELL]), {**agent.SANITIZER_ENV, "TMPDIR": str(lab.dir)}
+    )
     # The packages are installed, and the agent is built. SDL would otherwise find this user's desktop or console.
-    terminal.run("apt() { true; }; make() { [ \"$*\" = agent ]; }; export SDL_VIDEODRIVER=dummy; unset DISPLAY WAYLAND_DISPLAY\n"
-                 "umask 0 && chmod -R a+w examples")
+    terminal.run(
+        'apt() { true; }; make() { [ "$*" = agent ]; }; export SDL_VIDEODRIVER=dummy; unset DISPLAY WAYLAND_DISPLAY\n'
+        "umask 0 && chmod -R a+w examples"
+    )
     readme_agents.follow(terminal)
     terminal.leave()
     equal(site.saved()["pairing"]["producer"], None, "the source of the site's screen")
-    equal({cause: count for cause, count in site.status()["drops"].items() if count}, {}, "the frames that the site dropped")
+    equal(
+        {cause: count for cause, count in site.status()["drops"].items() if count},
+        {},
+        "the frames that the site dropped",
+    )
 
 
 def test_each_role_of_each_driver_has_a_valid_example(lab):
@@ -91,7 +122,11 @@ def test_each_role_of_each_driver_has_a_valid_example(lab):
         for option in ("--commission", "--check"):
             done = box.yoke("agent", "--config", f"/etc/yoke/{path.name}", option)
             equal(done.exit, 0, f"{path.name}: {done!r}")
-    equal(sorted(found), [(driver, role) for driver in ("igmp", "jap", "usbip") for role in ("consumer", "producer")], "the examples")
+    equal(
+        sorted(found),
+        [(driver, role) for driver in ("igmp", "jap", "usbip") for role in ("consumer", "producer")],
+        "the examples",
+    )
 
 
 def test_both_helps_name_examples_that_are_installed(lab):
@@ -107,14 +142,24 @@ def test_what_is_absent_names_its_target(lab):
     host.run(["mount", "-t", "tmpfs", "tmpfs", "/usr/local"])  # hides an installed yoke
 
     def node(node_id, role, driver, **options):
-        return ["agent", "--check", "--config", agent.Agent(host, node_id, role, driver=driver, **options).commission().config_file]
+        return [
+            "agent",
+            "--check",
+            "--config",
+            agent.Agent(host, node_id, role, driver=driver, **options).commission().config_file,
+        ]
 
     for arguments, target in (
-            (["add"], "make"), (["control"], "make"), (["screen"], "make screen"),
-            (["snoop", "--interface", "eth0", "--http", "0", "--for", "0.1"], "make"),
-            (node("rx", "consumer", {"type": "jap", "host": "10.0.0.9"}), "make"),
-            (node("cam", "producer", {"type": "igmp", "source": "test"}, media={"group": "239.10.0.1", "port": 5004}),
-             "make encoder")):
+        (["add"], "make"),
+        (["control"], "make"),
+        (["screen"], "make screen"),
+        (["snoop", "--interface", "eth0", "--http", "0", "--for", "0.1"], "make"),
+        (node("rx", "consumer", {"type": "jap", "host": "10.0.0.9"}), "make"),
+        (
+            node("cam", "producer", {"type": "igmp", "source": "test"}, media={"group": "239.10.0.1", "port": 5004}),
+            "make encoder",
+        ),
+    ):
         done = host.call([yoke, *arguments], agent.SANITIZER_ENV)
         printed = done.stdout + done.stderr
         true(f'"{target}"' in printed, f"yoke {arguments[0]} names {target}: {printed}")

@@ -56,7 +56,9 @@ def test_the_fallback_replaces_unplayable_video_without_a_browser(lab):
     spare = case.encoder(lab, "spare", media=case.MEDIA | {"group": "239.10.9.9"})
     case.send_stream(spare)
     screen.wait_hears("spare")
-    gateway.on_play = lambda group: gateway.viewer.update(unplayable_video="MPEG-2" if group == case.MEDIA["group"] else "")
+    gateway.on_play = lambda group: gateway.viewer.update(
+        unplayable_video="MPEG-2" if group == case.MEDIA["group"] else ""
+    )
     gateway.viewer = {"viewer": "absent", "unplayable_video": "MPEG-2"}
     exits(screen.yoke("set", "patio", "fallback=spare"), 0, "set")
     screen.wait_status("the fallback", lambda status: status["self"]["showing"] == "spare")
@@ -80,7 +82,9 @@ def test_a_late_gateway_gets_the_link_first_and_a_reload_renews_it(lab):
 
 def test_it_refuses_what_it_cannot_do(lab):
     gateway, screen, _ = start(lab)
-    exits(says(screen, "set patio captions=on mode=1920x1080@50 power=off", "does not support captions, mode"), 1, "set")
+    exits(
+        says(screen, "set patio captions=on mode=1920x1080@50 power=off", "does not support captions, mode"), 1, "set"
+    )
     screen.process.wait_until("black", lambda: gateway.last("output")["blank"])
     true("browser-closed" not in says(screen, "list", "power=off").out, "a screen that is off needs no browser")
     case.decoder(lab, "tv")
@@ -90,7 +94,12 @@ def test_it_refuses_what_it_cannot_do(lab):
     # Tools refuse an encrypted source only once they know it.
     case.pair(screen, "patio", "secret", wait="applied")
     played = gateway.last("play")
-    case.encoder(lab, "secret", media=case.MEDIA | {"group": "239.10.9.9"}, driver={"type": "igmp", "source": "test", "size": "160x90", "encrypt": True})
+    case.encoder(
+        lab,
+        "secret",
+        media=case.MEDIA | {"group": "239.10.9.9"},
+        driver={"type": "igmp", "source": "test", "size": "160x90", "encrypt": True},
+    )
     wait_faults(screen, "cannot-decrypt", "browser-closed")
     screen.process.wait_until("the old picture ends", lambda: gateway.last("play", "stop")["order"] == "stop")
     for command in ("pair patio secret", "set patio fallback=secret"):
@@ -103,5 +112,7 @@ def test_a_first_box_does_not_show_the_web_uis_address_on_it(lab):
     (host.root / "run/yoke-box").mkdir()
     (host.root / "run/yoke-box/web-ui").write_text("Web UI: https://192.168.8.20:9755")
     gateway, screen = FakeGateway(host), BrowserScreen(host, "patio").start()
-    texts = screen.process.wait_until("a text", lambda: {order["text"] for order in gateway.orders if order.get("text")})
+    texts = screen.process.wait_until(
+        "a text", lambda: {order["text"] for order in gateway.orders if order.get("text")}
+    )
     equal(texts, {"patio\nNo source"}, "the texts")

@@ -27,7 +27,15 @@ def bare_system(lab):
 
 def expect_whole_story(demo):
     output = demo.expect_end(0)
-    for text in ("commissioned", " int ", " ack ", "returned with its source", "caught up", "The screen plays player-2", "Next, "):
+    for text in (
+        "commissioned",
+        " int ",
+        " ack ",
+        "returned with its source",
+        "caught up",
+        "The screen plays player-2",
+        "Next, ",
+    ):
         case.true(text in output, f"{text!r} in {output}")
     return output
 
@@ -43,7 +51,14 @@ def test_two_run_on_loopback_without_meeting_the_hosts_site(lab):
     host, env = lab.host("pc"), bare_system(lab)
     real = case.decoder(lab, "screen-1", host, name="Real screen", interface="lo")
     # A program that reads this site's file fails, and one that asks the host's agents connects to `other_agent`.
-    host.run(["sh", "-ec", "mkdir -p /run/etc/yoke; cp /etc/ld.so.cache /run/etc; echo { >/run/etc/yoke/site.json; mount --bind /run/etc /etc"])
+    host.run(
+        [
+            "sh",
+            "-ec",
+            "mkdir -p /run/etc/yoke; cp /etc/ld.so.cache /run/etc; "
+            "echo { >/run/etc/yoke/site.json; mount --bind /run/etc /etc",
+        ]
+    )
     with host.entered(), socket.socket(socket.AF_UNIX) as other_agent, socket.socket(type=socket.SOCK_DGRAM) as taken:
         other_agent.bind(str(host.root / "run/yoke/other.sock"))
         other_agent.listen()
@@ -55,14 +70,23 @@ def test_two_run_on_loopback_without_meeting_the_hosts_site(lab):
             case.true(output.startswith("Namespaces are not allowed here, so the demo runs on loopback"), output)
             case.true("Real screen" not in output, output)
         case.equal(select.select([other_agent], [], [], 0)[0], [], "connections to the host's agents")
-    case.equal({heard.frame and heard.frame["origin"] for heard in observer.heard}, {"screen-1"}, "senders in the real site")
+    case.equal(
+        {heard.frame and heard.frame["origin"] for heard in observer.heard}, {"screen-1"}, "senders in the real site"
+    )
     case.equal(real.saved()["pairing"]["version"], [0, ""], "the real screen's pairing")
 
 
 def test_a_standalone_program_needs_its_own_network_and_key(lab):
     node, env = case.offline(lab).commission(), {"YOKE_STANDALONE": "1"}
     case.exits(node.yoke("agent", "--check", env=env), 0, "a complete file")
-    node.host.run(["sh", "-ec", f"mkdir -p /run/etc/yoke; cp /etc/ld.so.cache /run/etc; cp {node.config_file} /run/etc/yoke; mount --bind /run/etc /etc"])
+    node.host.run(
+        [
+            "sh",
+            "-ec",
+            "mkdir -p /run/etc/yoke; cp /etc/ld.so.cache /run/etc; "
+            f"cp {node.config_file} /run/etc/yoke; mount --bind /run/etc /etc",
+        ]
+    )
     case.refused(agent.yoke(node.host, "list", env=env), 78, "YOKE_STANDALONE", "--config")
     complete = node.config
     for member in ("network", "psk_file"):

@@ -1,4 +1,5 @@
-"""A desk's switching, with real agents. Keyboards are FIFOs, and ports have the null driver: tests/lab delivers keys."""
+"""A desk's switching, with real agents. Keyboards are FIFOs, and ports have the null driver: tests/lab delivers
+keys."""
 
 import json
 import os
@@ -17,7 +18,10 @@ KEYS = {"1": 2, "2": 3, "space": 57}
 
 
 def mock_keyboard() -> dict[str, str]:
-    return {"LD_PRELOAD": preload("mock_keyboard"), "ASAN_OPTIONS": agent.SANITIZER_ENV["ASAN_OPTIONS"] + ":verify_asan_link_order=0"}
+    return {
+        "LD_PRELOAD": preload("mock_keyboard"),
+        "ASAN_OPTIONS": agent.SANITIZER_ENV["ASAN_OPTIONS"] + ":verify_asan_link_order=0",
+    }
 
 
 class Desk:
@@ -26,7 +30,9 @@ class Desk:
         os.mkfifo(self.keyboard)
         driver = {"type": "input", "computers": ["pc-1", "pc-2"], "devices": [str(self.keyboard)]}
         self.screen = case.decoder(lab, name)
-        self.input = agent.Agent(self.screen.host, f"{name}-input", "producer", "usb", driver=driver).start(env=mock_keyboard())
+        self.input = agent.Agent(self.screen.host, f"{name}-input", "producer", "usb", driver=driver).start(
+            env=mock_keyboard()
+        )
 
     def press(self, *keys: str, ports: tuple[str, ...] = ("pc-1-input", "pc-2-input")) -> None:
         """Presses these keys while the hotkey is held."""
@@ -106,7 +112,9 @@ def test_the_hotkey_works_with_a_new_site_key(lab: Lab) -> None:
 
 def test_the_hotkey_wakes_a_computer_that_was_last_heard_before_a_restart(lab: Lab) -> None:
     source = case.encoder(lab, "pc-1")
-    port = agent.Agent(source.host, "pc-1-input", "consumer", "usb", driver={"type": "input"}).start(env=mock_keyboard())
+    port = agent.Agent(source.host, "pc-1-input", "consumer", "usb", driver={"type": "input"}).start(
+        env=mock_keyboard()
+    )
     mac = json.loads(source.host.run(["ip", "-j", "link", "show", "eth0"]))[0]["address"]
     desk = Desk(lab, "desk")
     wait_for("the saved address", lambda: any(lab.agent_dir.rglob("*.wake")))

@@ -32,7 +32,7 @@ def commands_in(text):
         for stage in line.split(" | "):
             words = shlex.split(re.sub(r" [<>]+ ?\S+", "", stage), comments=True)
             if "yoke" in words:  # it may follow ssh
-                yield tuple(words[words.index("yoke") + 1:])
+                yield tuple(words[words.index("yoke") + 1 :])
 
 
 def man_examples():
@@ -46,6 +46,7 @@ def man_examples():
 def help_examples():
     def help_of(*verb):
         return lab_module.command([agent.YOKE, *verb, "--help"], env=lab_module.environment(agent.SANITIZER_ENV))
+
     verbs = re.findall(r"^  ([a-z]+) ", help_of(), re.MULTILINE)
     true({"add", "snoop", "relay"} <= set(verbs), f"the commands: {verbs}")
     for verb in verbs:
@@ -59,16 +60,39 @@ def script_for(words):
 
 
 def is_refused(done):
-    """A node or program that does not exist has the status of a usage error, but is looked up only for a valid command line."""
+    """A node or program that does not exist has the status of a usage error, but is looked up only for a valid
+    command line."""
     is_absent = "no such node on this host" in done.err or re.search(r'--command: "/[^"]*" was not found', done.err)
     return (done.exit == USAGE and not is_absent) or not 0 <= done.exit <= 78
 
 
 def run_isolated(lab, script):
-    argv = [*lab_module.unshare_command()[:-1], "--pid", "--ipc", "--uts", "--kill-child", "sh", "-ec", SANDBOX, "sh",
-            lab.dir, lab_module.BUILD, "sh", "-c", script]
-    done = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False, start_new_session=True,
-                          env={"PATH": "/build:/usr/sbin:/usr/bin:/sbin:/bin", **agent.SANITIZER_ENV}, timeout=lab_module.TOOL_LIMIT_S)
+    argv = [
+        *lab_module.unshare_command()[:-1],
+        "--pid",
+        "--ipc",
+        "--uts",
+        "--kill-child",
+        "sh",
+        "-ec",
+        SANDBOX,
+        "sh",
+        lab.dir,
+        lab_module.BUILD,
+        "sh",
+        "-c",
+        script,
+    ]
+    done = subprocess.run(
+        argv,
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=False,
+        start_new_session=True,
+        env={"PATH": "/build:/usr/sbin:/usr/bin:/sbin:/bin", **agent.SANITIZER_ENV},
+        timeout=lab_module.TOOL_LIMIT_S,
+    )
     return agent.Result(done, 0)
 
 
@@ -80,5 +104,11 @@ def test_no_example_is_a_usage_error(lab):
     true({"add", "schedule"} <= {words[0] for words in from_help}, f"examples of --help: {from_help}")
     examples = sorted(from_man | from_help)
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
-        results = dict(zip(examples, pool.map(lambda words: run_isolated(lab, script_for(words)), examples), strict=True))
-    equal({shlex.join(words): done.err for words, done in results.items() if is_refused(done)}, {}, "refused or crashed examples")
+        results = dict(
+            zip(examples, pool.map(lambda words: run_isolated(lab, script_for(words)), examples), strict=True)
+        )
+    equal(
+        {shlex.join(words): done.err for words, done in results.items() if is_refused(done)},
+        {},
+        "refused or crashed examples",
+    )

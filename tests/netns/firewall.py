@@ -15,8 +15,13 @@ CAUSE = "this host's firewall drops incoming control traffic"
 def close_firewall(host):
     """As ufw and firewalld do by default."""
     case.need_program("nft")
-    host.run(["nft", "add table inet fw; add chain inet fw in { type filter hook input priority 0; policy drop; }; "
-                     "add rule inet fw in iif lo accept"])
+    host.run(
+        [
+            "nft",
+            "add table inet fw; add chain inet fw in { type filter hook input priority 0; policy drop; }; "
+            "add rule inet fw in iif lo accept",
+        ]
+    )
 
 
 def names_firewall_once(result):
@@ -34,8 +39,12 @@ def test_the_tools_name_the_firewall_first(lab):
     close_firewall(dec.host)
     dec.process.wait_log(CAUSE)
     dec.wait_status("the source seems offline", lambda status: status["self"]["state"] == "pending")
-    for arguments, status in ((["why", "dec"], 1), (["list"], 0), (["pair", "dec", "enc", "--timeout", "1"], 69),
-                              (["why", "A name"], 64)):
+    for arguments, status in (
+        (["why", "dec"], 1),
+        (["list"], 0),
+        (["pair", "dec", "enc", "--timeout", "1"], 69),
+        (["why", "A name"], 64),
+    ):
         lines = names_firewall_once(exits(dec.yoke(*arguments), status, arguments[0]))
         true(CAUSE in lines[0], f"yoke {arguments[0]} begins with the cause: {lines}")
     names_firewall_once(exits(dec.yoke("why", "enc"), 1, "why of the source"))
@@ -52,7 +61,10 @@ def test_the_cause_is_kept_if_the_agent_stalls_after_naming_it(lab):
     case.wait_both(enc, dec)
     close_firewall(dec.host)
     dec.process.wait_log(CAUSE)
-    dec.wait_status("the source seems offline", lambda status: not any(node["live"] for node in status["nodes"] if node["id"] == "enc"))
+    dec.wait_status(
+        "the source seems offline",
+        lambda status: not any(node["live"] for node in status["nodes"] if node["id"] == "enc"),
+    )
     peer.wait_for_listeners(agent.REQUEST_S)
     why = dec.host.spawn_listener("why", [agent.YOKE, "why", "enc", "--config", dec.config_file], agent.GROUP)
     dec.process.signal(signal.SIGSTOP)
@@ -66,8 +78,15 @@ def test_a_new_screen_and_a_host_without_an_agent(lab):
     close_firewall(screen)
     close_firewall(laptop)
     dec = case.decoder(lab, host=screen)
-    names_firewall_once(exits(agent.yoke(laptop, "pair", "dec", "enc", "--interface", "eth0", "--psk-file", enc.key_file,
-                                         "--timeout", "8"), 69, "pair"))
+    names_firewall_once(
+        exits(
+            agent.yoke(
+                laptop, "pair", "dec", "enc", "--interface", "eth0", "--psk-file", enc.key_file, "--timeout", "8"
+            ),
+            69,
+            "pair",
+        )
+    )
     dec.process.wait_log(CAUSE)
     true(CAUSE in names_firewall_once(exits(dec.yoke("why", "dec"), 1, "why"))[0], "why begins with the cause")
 
@@ -76,7 +95,9 @@ def test_a_firewall_that_blocks_sending(lab):
     case.need_program("nft")
     enc, laptop = case.encoder(lab), lab.host("laptop")
     laptop.run(["nft", "add table inet fw; add chain inet fw out { type filter hook output priority 0; policy drop; }"])
-    result = agent.yoke(laptop, "pair", "dec", "enc", "--interface", "eth0", "--psk-file", enc.key_file, "--timeout", "4")
+    result = agent.yoke(
+        laptop, "pair", "dec", "enc", "--interface", "eth0", "--psk-file", enc.key_file, "--timeout", "4"
+    )
     true("check this host's firewall" in exits(result, 69, "pair").err, result)
 
 

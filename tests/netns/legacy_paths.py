@@ -92,8 +92,9 @@ def test_the_new_location_takes_precedence(lab):
 
 
 def test_a_usb_journal_is_found_or_follows_the_state(lab):
-    node, old = legacy_node(lab, driver={"type": "usbip", "journal_file": "./ports"},
-                            node={"id": "dec", "role": "consumer", "kind": "usb"})
+    node, old = legacy_node(
+        lab, driver={"type": "usbip", "journal_file": "./ports"}, node={"id": "dec", "role": "consumer", "kind": "usb"}
+    )
     warned(run_in(old, node, "agent", "--check").err, "driver.journal_file", f"{old}/./ports")
     reload.change(node, state_file=str(node.state_file))
     true("journal_file" not in run_in(old, node, "agent", "--check").err, "a new journal uses the new location")

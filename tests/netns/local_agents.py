@@ -32,7 +32,11 @@ def test_a_younger_agent_that_knows_more_is_read_too(lab: Lab) -> None:
     for stopped in (None, young):
         if stopped:
             stopped.stop()
-        equal({line["id"] for line in exits(old.yoke("list", "--json"), 0, "list").json()}, screens | {"old", "young", "youngest"}, "nodes")
+        equal(
+            {line["id"] for line in exits(old.yoke("list", "--json"), 0, "list").json()},
+            screens | {"old", "young", "youngest"},
+            "nodes",
+        )
 
 
 def test_the_version_of_a_cached_intent_is_learned_beside_several_agents(lab: Lab) -> None:
@@ -59,6 +63,7 @@ def test_a_user_who_cannot_read_the_site_needs_sudo_unless_it_is_open(lab: Lab) 
 
     def run(*words: str) -> agent.Result:
         return agent.Result(host.call([*user, *words, "--interface", "eth0"], env=agent.SANITIZER_ENV), 0)
+
     for words in (("list",), ("pair", "dec", "enc"), ("why", "dec"), ("set", "dec", "volume=1"), ("identify",)):
         done = run(*words)
         case.refused(done, 78, "sudo")

@@ -39,6 +39,7 @@ def test_an_agent_pauses_around_sending_logging_and_saving(lab: Lab) -> None:
     def all_are_paused() -> bool:
         exits(dec.yoke("unpair", "dec"), 0, "unpair")
         return all(is_paused_after(trace, call) for call in ("sendmsg(", "write(2,", "fsync("))
+
     wait_for("a pause after each kind of call", all_are_paused)
     os.kill(dec.status()["pid"], signal.SIGTERM)
     dec.process.wait()
@@ -54,6 +55,7 @@ def test_the_seed_determines_the_pauses(lab: Lab) -> None:
         done = dec.host.call([*tracer(trace), agent.YOKE, "agent", "--config", dec.config_file, "--commission"], env)
         equal(done.returncode, 0, done.stderr)
         return SLEEP.findall(trace.read_text())
+
     first = [pauses_ms(seed) for seed in range(3)]
     equal([pauses_ms(seed) for seed in range(3)], first, "pauses with the same seeds")
     true(len(set(map(tuple, first))) > 1, f"different seeds give the same pauses: {first}")

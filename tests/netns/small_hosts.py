@@ -26,13 +26,16 @@ def wait_verdict(at, node_id, code, live=True):
     def is_so():
         node = listed(at, node_id)
         return ((node.get("verdict") or {}).get("code"), node.get("live")) == (code, live)
+
     wait_for(f"{node_id} has the verdict {code}", is_so, explain=lambda: listed(at, node_id))
 
 
 def wait_sender(observer, node_id, address):
     mark = observer.mark()
-    wait_for(f"{node_id} sends from {address}",
-             lambda: any(heard.source[0] == address for heard in observer.select("ann", node_id, since=mark)))
+    wait_for(
+        f"{node_id} sends from {address}",
+        lambda: any(heard.source[0] == address for heard in observer.select("ann", node_id, since=mark)),
+    )
 
 
 def test_a_node_follows_its_interface_into_a_bridge_and_out(lab):
@@ -44,7 +47,10 @@ def test_a_node_follows_its_interface_into_a_bridge_and_out(lab):
     dec.process.wait_log('interface "eth0": is a port of vm0; interface "vm0": has no IPv4 address')
     # The port keeps its address, as it does under dhcpcd.
     shell(host, f"ip address add {host.address}/24 dev vm0")
-    wait_for("both groups are joined on the bridge", lambda: {agent.GROUP, case.MEDIA["group"]} <= set(host.memberships("vm0")))
+    wait_for(
+        "both groups are joined on the bridge",
+        lambda: {agent.GROUP, case.MEDIA["group"]} <= set(host.memberships("vm0")),
+    )
     shell(host, "ip address flush dev eth0")
     exits(dec.yoke("unpair", "dec", "--wait", "idle"), 0, "a tool on that host")
     case.pair(enc, "dec", "enc")
@@ -55,8 +61,14 @@ def test_a_node_follows_its_interface_into_a_bridge_and_out(lab):
 def test_a_link_local_address_is_used_only_while_there_is_no_other(lab):
     observer, host = case.observe(lab), lab.host("box")
     shell(observer.host, "ip address add 169.254.0.1/16 scope link dev eth0")
-    shell(host, f"ip address add {LINK_LOCAL}/16 scope link dev eth0 label eth0:avahi; ip address del {host.address}/24 dev eth0")
-    enc = case.encoder(lab, host=host, driver={"type": "igmp", "command": ["sh", "-c", "echo from {address} >&2; exec sleep 1000"]})
+    shell(
+        host,
+        f"ip address add {LINK_LOCAL}/16 scope link dev eth0 label eth0:avahi; "
+        f"ip address del {host.address}/24 dev eth0",
+    )
+    enc = case.encoder(
+        lab, host=host, driver={"type": "igmp", "command": ["sh", "-c", "echo from {address} >&2; exec sleep 1000"]}
+    )
     case.decoder(lab, "routed", host, interface="0.0.0.0")
     case.decoder(lab, "pinned", host, interface=LINK_LOCAL)
     wait_sender(observer, "enc", LINK_LOCAL)
@@ -79,6 +91,7 @@ def test_an_overlay_root_comes_back_once_its_clock_is_set(lab):
         dec.start(env=clock.env)
         fifo = clock.set(0)
         lab.on_close(lambda: os.close(fifo))
+
     boot(1, 30 * DAY_S)
     dec.wait_hears("enc")
     case.pair(enc, "dec", "enc")
@@ -110,7 +123,10 @@ def test_other_hosts_see_a_card_that_turned_read_only(lab):
     exits(enc.yoke("pair", "dec", "enc", "--timeout", "1"), 69, "pair")
     wait_verdict(enc, "dec", UNSAVED)
     case.refused(enc.yoke("pair", "dec", "enc", "--timeout", "1"), 69, "not switched", "read-only")
-    true("dec cannot be switched: the host's disk is read-only" in exits(enc.yoke("why", "dec"), 1, "why").out, "the cause")
+    true(
+        "dec cannot be switched: the host's disk is read-only" in exits(enc.yoke("why", "dec"), 1, "why").out,
+        "the cause",
+    )
     dec.host.run(["umount", dec.state_dir])
     dec.wait_shows("enc")
     wait_verdict(enc, "dec", None)
@@ -131,8 +147,11 @@ def test_other_hosts_see_why_a_node_that_started_on_a_read_only_card_is_silent(l
     newcomer = case.decoder(lab, "newcomer")
     wait_verdict(newcomer, "dec", UNSAVED, live=False)
     node = listed(newcomer, "dec")
-    equal((node["name"], node["pairing"]["version"], node["address"]), ("Lobby", paired["version"], listed(enc, "dec")["address"]),
-          "what a host knows that never heard the node")
+    equal(
+        (node["name"], node["pairing"]["version"], node["address"]),
+        ("Lobby", paired["version"], listed(enc, "dec")["address"]),
+        "what a host knows that never heard the node",
+    )
     equal(observer.select(origin="dec", since=mark), [], "frames without reserved numbers")
     dec.host.run(["mount", "-o", "remount,bind,rw", dec.state_dir])
     wait_verdict(newcomer, "dec", None)
@@ -145,7 +164,10 @@ def test_other_hosts_see_a_full_card_and_its_source_keeps_playing(lab):
     enc.stop()
     enc.start(env=clock.env)
     case.pair(dec, "dec", "enc")
-    shell(enc.host, f"mount -t tmpfs -o size=64k,mode=0700 tmpfs {enc.state_dir}; head -c 65536 /dev/zero >{enc.state_dir}/filler")
+    shell(
+        enc.host,
+        f"mount -t tmpfs -o size=64k,mode=0700 tmpfs {enc.state_dir}; head -c 65536 /dev/zero >{enc.state_dir}/filler",
+    )
     fifo = clock.set(1)  # a step of the clock causes a save
     lab.on_close(lambda: os.close(fifo))
     wait_verdict(dec, "enc", UNSAVED)

@@ -51,4 +51,7 @@ def test_a_screen_in_a_folder_uses_evidence_that_only_the_first_node_receives(la
     crowd = source_at_relay_port(lab)
     folder.wait_active("tv-2")
     add_node_with_another_address(crowd)
-    folder.wait("tv-2 lets the source go", lambda nodes: nodes["tv-2"]["state"] == "error" and "other-network" in nodes["tv-2"]["faults"])
+    folder.wait(
+        "tv-2 lets the source go",
+        lambda nodes: nodes["tv-2"]["state"] == "error" and "other-network" in nodes["tv-2"]["faults"],
+    )

@@ -18,8 +18,9 @@ def pair_with_terminals(dec, terminals, producer, options):
     streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, **dict.fromkeys(terminals, slave)}
     argv = [agent.YOKE, "pair", "dec", producer, "--config", dec.config_file, "--timeout", "20", *options]
     try:
-        return subprocess.run(dec.host.inside(argv), stderr=subprocess.PIPE, text=True, check=False,
-                              timeout=TOOL_LIMIT_S, **streams)
+        return subprocess.run(
+            dec.host.inside(argv), stderr=subprocess.PIPE, text=True, check=False, timeout=TOOL_LIMIT_S, **streams
+        )
     finally:
         os.close(master)
         os.close(slave)
@@ -28,13 +29,16 @@ def pair_with_terminals(dec, terminals, producer, options):
 def test_the_typo_guard_needs_two_terminals_or_known(lab):
     dec = case.decoder(lab)
     paired = None
-    for number, (terminals, options, status) in enumerate((
+    for number, (terminals, options, status) in enumerate(
+        (
             ([], [], 0),
             (["stdin"], [], 0),
             (["stdout"], [], 0),
             (["stdin", "stdout"], ["--blind"], 0),
             (["stdin", "stdout"], [], 69),
-            ([], ["--known", "--json"], 69))):
+            ([], ["--known", "--json"], 69),
+        )
+    ):
         producer = f"new-{number}"
         done = pair_with_terminals(dec, terminals, producer, options)
         what = f"{terminals} {options}: {done.stderr}"

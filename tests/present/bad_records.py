@@ -12,10 +12,11 @@ def test_each_ends_with_its_reason_and_the_next_presenter_starts_at_once(lab):
     key, delta, *_ = slide("white")
     vp8_key, vp8_delta, *_ = slide("white", kind=VP8)
     noise = random.Random(1).randbytes(5000)
-    large, = encode("color=white:s=1920x1200", 1)
+    (large,) = encode("color=white:s=1920x1200", 1)
 
     def frames(*payloads, kind=H264):
         return b"".join(record(kind, payload, 100) for payload in payloads)
+
     cases = {
         "noise": (noise, "bad-record"),
         "a record of 4 GiB": (struct.pack(">HHIIQ", H264, 0, 0, 2**32 - 1, 0), "bad-record"),
@@ -23,7 +24,7 @@ def test_each_ends_with_its_reason_and_the_next_presenter_starts_at_once(lab):
         "noise as H.264": (frames(noise), "bad-video"),
         "no keyframe": (frames(delta), "bad-video"),
         "no keyframe of VP8": (frames(vp8_delta, kind=VP8), "bad-video"),
-        "a keyframe without SPS": (frames(key[key.index(b"\0\0\1\x68"):]), "bad-video"),
+        "a keyframe without SPS": (frames(key[key.index(b"\0\0\1\x68") :]), "bad-video"),
         "B-frames": (frames(*encode("color=white", 5, options="-bf 2")), "bad-video"),
         "two codecs": (frames(key) + frames(vp8_key, kind=VP8), "bad-video"),
         "above 1080p": (frames(large), "too-large"),

@@ -26,11 +26,13 @@ def presenting(meeting, *screens, browser=laptop.Chromium, **options):
 def pixel(tv, x, y):
     eye = tv.eye
     at = eye.pixels + int(y * eye.height) * eye.line + 4 * int(x * eye.width)
-    return tuple(reversed(eye.memory[at:at + 3]))
+    return tuple(reversed(eye.memory[at : at + 3]))
 
 
 def wait_colour(tv, colour, x=0.25, y=0.7):
-    wait_for(f"{colour} on the player", lambda: colour_name(pixel(tv, x, y)) == colour, explain=lambda: str(pixel(tv, x, y)))
+    wait_for(
+        f"{colour} on the player", lambda: colour_name(pixel(tv, x, y)) == colour, explain=lambda: str(pixel(tv, x, y))
+    )
 
 
 def wait_bars(rgb_at):
@@ -39,6 +41,7 @@ def wait_bars(rgb_at):
 
     def error():
         return max(abs(a - b) for pair in zip(seen(), bars.BARS, strict=True) for a, b in zip(*pair, strict=True))
+
     wait_for("the bars' colours", lambda: error() <= bars.TOLERANCE, explain=lambda: str(seen()))
 
 
@@ -106,11 +109,14 @@ def test_a_hidden_tab_sends_a_still_slide_and_the_last_of_many(lab):
         wait_colour(tv, "red")
         time.sleep(12)  # twice as long as the source and the page accept silence
         for last in ("lime", "yellow", "red") * 3:
-            anna.run("""const flick = (left) => requestAnimationFrame(() => {
+            anna.run(
+                """const flick = (left) => requestAnimationFrame(() => {
                             show(left ? ["white", "black"][left % 2] : arguments[0]);
                             left && flick(left - 1);
                         });
-                        flick(7)""", last)
+                        flick(7)""",
+                last,
+            )
             wait_colour(tv, last)
         meeting.wait_healthy("tv")
 
@@ -119,10 +125,18 @@ def test_a_window_may_have_any_size(lab):
     meeting, tv = room(lab)
     with presenting(meeting) as anna, viewer.Chromium(lab, lab.host("tablet")) as tablet:
         meeting.add_browser_screen(tablet)
-        for width, height, colour in ((641, 361, "lime"), (2401, 1351, "yellow"), (601, 1301, "red"), (701, 31, "white")):
+        for width, height, colour in (
+            (641, 361, "lime"),
+            (2401, 1351, "yellow"),
+            (601, 1301, "red"),
+            (701, 31, "white"),
+        ):
             anna.size_slides(width, height)
             anna.show(colour)
-            for place, expected in (((0.5, 0.5), colour), ((0.1, 0.2), colour if 1.7 < width / height < 1.8 else "black")):
+            for place, expected in (
+                ((0.5, 0.5), colour),
+                ((0.1, 0.2), colour if 1.7 < width / height < 1.8 else "black"),
+            ):
                 wait_colour(tv, expected, *place)
                 tablet.wait_colour(expected, *place)
         meeting.wait_healthy("tv")
@@ -142,7 +156,10 @@ def test_a_film_has_its_flashes_beeps_and_tone(lab):
         for colour in ("white", "red") * 2:
             wait_colour(tv, colour, 0.5, 0.5)
         wait_for_count("beeps", lambda: len(heard().beeps), 3)
-        wait_for("an unbroken tone between two beeps", lambda: heard().dropouts == 0 and heard().beeps[-1] > time.monotonic() - 0.5)
+        wait_for(
+            "an unbroken tone between two beeps",
+            lambda: heard().dropouts == 0 and heard().beeps[-1] > time.monotonic() - 0.5,
+        )
         meeting.wait_healthy("tv")
 
 
@@ -253,6 +270,7 @@ def test_a_sign_out_in_another_tab_ends_it(lab):
         anna.open(meeting.url)
         anna.run("signOut()")
         anna.wait_bar("signed out")
+
     check_ending(lab, sign_out)
 
 
@@ -264,5 +282,7 @@ def test_a_cancelled_picker_changes_nothing(lab):
         anna.ask_to_present("tv")
         anna.press("dialog .primary")
         anna.wait("no dialog", lambda: anna.text("dialog") is None)
-        case.equal((anna.bar(), meeting.control.devices()["tv"]["shows"]), ("", "menu"), "the bar, and the screen's source")
+        case.equal(
+            (anna.bar(), meeting.control.devices()["tv"]["shows"]), ("", "menu"), "the bar, and the screen's source"
+        )
         meeting.wait_idle()

@@ -31,9 +31,19 @@ class Meeting:
         make_displays_private()
         self.lab, self.host, self.screens = lab, lab.host("office"), []
         self.url = f"https://{self.host.address}:{api.PORT}/"
-        self.control = Control(self.host, http={"listen": f"{self.host.address}:{api.PORT}",
-                                                "certificate": str(lab.dir / "page.crt"), "key": str(lab.dir / "page.key")})
-        case.exits(self.control.yoke("control", "--config", self.control.config_file, "--make-certificate"), 0, "--make-certificate")
+        self.control = Control(
+            self.host,
+            http={
+                "listen": f"{self.host.address}:{api.PORT}",
+                "certificate": str(lab.dir / "page.crt"),
+                "key": str(lab.dir / "page.key"),
+            },
+        )
+        case.exits(
+            self.control.yoke("control", "--config", self.control.config_file, "--make-certificate"),
+            0,
+            "--make-certificate",
+        )
         self.control.start()
         self.source = self.add_source("laptop", LAPTOP_GROUP, source="share", **members)
         menu = ffmpeg("-f lavfi -i color=blue:s=320x180 -frames:v 1", lab.dir / "menu.png")
@@ -43,13 +53,23 @@ class Meeting:
         self.wait_idle()
 
     def add_source(self, name, group, **members):
-        return case.encoder(self.lab, name, self.host, name=name.title(), media={"group": group, "port": PORT},
-                            driver={"type": "igmp", "interface": "eth0", **members})
+        return case.encoder(
+            self.lab,
+            name,
+            self.host,
+            name=name.title(),
+            media={"group": group, "port": PORT},
+            driver={"type": "igmp", "interface": "eth0", **members},
+        )
 
     def add_player(self, name="tv", shows="laptop", fallback=None, size=Screen.size, has_sound=False, **options):
         """Returns a Screen, with its `agent`."""
-        screen = type("Tv", (ScreenWithSound if has_sound else Screen,), {"name": name, "node": name, "size": size})(self.lab, has_agent=True, **options)
-        screen.agent = case.decoder(self.lab, name, screen.host, driver={"type": "igmp", "interface": "eth0", "player": "screen"})
+        screen = type("Tv", (ScreenWithSound if has_sound else Screen,), {"name": name, "node": name, "size": size})(
+            self.lab, has_agent=True, **options
+        )
+        screen.agent = case.decoder(
+            self.lab, name, screen.host, driver={"type": "igmp", "interface": "eth0", "player": "screen"}
+        )
         self.set_up(name, shows, fallback)
         return screen
 
@@ -68,7 +88,9 @@ class Meeting:
         self.control.call("PUT", "/rooms/Meeting", {"screens": self.screens})
         self.control.switch([name], shows)
         if fallback:
-            self.control.call("POST", "/switch", {"screens": [name], "set": {"fallback": fallback}, "timeout_ms": 60000})
+            self.control.call(
+                "POST", "/switch", {"screens": [name], "set": {"fallback": fallback}, "timeout_ms": 60000}
+            )
 
     def link(self, account="anna"):
         """Signs a staff account of the room in."""
@@ -76,7 +98,9 @@ class Meeting:
 
     def client(self, account="anna"):
         trust = ssl.create_default_context(cafile=self.lab.dir / "authority.crt")
-        return api.Client(self.host, None, self.host.address, trust).sign_in(token=self.link(account).split("#token=")[1])
+        return api.Client(self.host, None, self.host.address, trust).sign_in(
+            token=self.link(account).split("#token=")[1]
+        )
 
     def presenter(self, account="anna", sound=False):
         presenter = Presenter(self.client(account), "laptop", sound)
@@ -88,13 +112,21 @@ class Meeting:
 
     def encoder_pid(self):
         """Its child yoke-connect has the same command line."""
-        return next(pid for pid, line in descendants(self.source.process.pid).items() if line.startswith(str(BUILD / "yoke-encoder")))
+        return next(
+            pid
+            for pid, line in descendants(self.source.process.pid).items()
+            if line.startswith(str(BUILD / "yoke-encoder"))
+        )
 
     def wait_device(self, name, what, check):
-        wait_for(f"{name}: {what}", lambda: check(self.control.devices()[name]), explain=lambda: self.control.devices()[name])
+        wait_for(
+            f"{name}: {what}", lambda: check(self.control.devices()[name]), explain=lambda: self.control.devices()[name]
+        )
 
     def wait_healthy(self, name, warnings=()):
-        self.wait_device(name, f"healthy, with {warnings}", lambda view: view["look"] == "ok" and warnings_of(view) == set(warnings))
+        self.wait_device(
+            name, f"healthy, with {warnings}", lambda view: view["look"] == "ok" and warnings_of(view) == set(warnings)
+        )
 
     def wait_idle(self):
         self.wait_device("laptop", "ready", lambda view: view.get("laptop") == {"ready": True, "presenter": None})

@@ -22,6 +22,7 @@ def test_screens_show_slides_of_any_size_and_then_their_fallback(lab):
         def wait_colour(colour):
             tv.eye.wait(colour)
             tablet.wait_colour(colour)
+
         for sound in (False, True):
             wait_colour("blue")
             meeting.wait_healthy("tv", ["no-presenter"])
@@ -45,13 +46,15 @@ def test_screens_show_slides_of_any_size_and_then_their_fallback(lab):
 def test_no_slide_outlives_its_presentation(lab):
     meeting = Meeting(lab)
     tv, late = meeting.add_player(), meeting.add_player("late", shows="menu")
-    endings = {"stop": Presenter.stop,
-               "sign-out": lambda anna: anna.client.call("DELETE", "/session"),
-               "closed lid": Presenter.halt,
-               "dead server": lambda _: meeting.control.process.kill(),
-               "dead encoder": lambda _: os.kill(meeting.encoder_pid(), signal.SIGKILL),
-               "frozen encoder": lambda _: os.kill(meeting.encoder_pid(), signal.SIGSTOP),
-               "dead agent": lambda _: meeting.source.kill()}
+    endings = {
+        "stop": Presenter.stop,
+        "sign-out": lambda anna: anna.client.call("DELETE", "/session"),
+        "closed lid": Presenter.halt,
+        "dead server": lambda _: meeting.control.process.kill(),
+        "dead encoder": lambda _: os.kill(meeting.encoder_pid(), signal.SIGKILL),
+        "frozen encoder": lambda _: os.kill(meeting.encoder_pid(), signal.SIGSTOP),
+        "dead agent": lambda _: meeting.source.kill(),
+    }
     with viewer.Chromium(lab, lab.host("tablet")) as tablet:
         screen = meeting.add_browser_screen(tablet)
         for number, (name, end) in enumerate(endings.items()):
@@ -75,11 +78,19 @@ def test_no_slide_outlives_its_presentation(lab):
                 case.true("ended" in anna.answer, f"the presenter is told: {anna.answer}")
                 os.kill(meeting.encoder_pid(), signal.SIGCONT)
             seen = set()
-            wait_for("the browser plays again", lambda seen=seen: seen.add(tablet.screenshot().colour())
-                     or tablet.run("return document.querySelector('video').currentTime > 0"))
+            wait_for(
+                "the browser plays again",
+                lambda seen=seen: (
+                    seen.add(tablet.screenshot().colour())
+                    or tablet.run("return document.querySelector('video').currentTime > 0")
+                ),
+            )
             meeting.wait_idle()
             late.eye.wait("black")
-            case.true("red" not in {*seen, *tv.eye.seen_since(gone_at), *late.eye.seen_since(0)}, f"{name}: the slide has returned")
+            case.true(
+                "red" not in {*seen, *tv.eye.seen_since(gone_at), *late.eye.seen_since(0)},
+                f"{name}: the slide has returned",
+            )
             case.pair(late.agent, "late", "menu")
 
 
@@ -90,8 +101,14 @@ def test_the_source_stays_healthy_while_the_server_restarts(lab):
     wait_for("three announcements", lambda: len(observer.select("ann", "laptop")) >= 3)
     meeting.control.start()
     meeting.wait_idle()
-    case.equal({(body["state"], *body["faults"], *body["warnings"]) for body in (heard.frame["body"] for heard in observer.select("ann", "laptop"))},
-               {("active", "off-hours", "no-presenter")}, "what the source announced")
+    case.equal(
+        {
+            (body["state"], *body["faults"], *body["warnings"])
+            for body in (heard.frame["body"] for heard in observer.select("ann", "laptop"))
+        },
+        {("active", "off-hours", "no-presenter")},
+        "what the source announced",
+    )
     case.equal(meeting.encoder_pid(), pid, "the encoder")
 
 
@@ -100,7 +117,9 @@ def test_an_encrypted_presentation_fills_a_wall_that_joins_it(lab):
     left, right = (meeting.add_player(name, shows="menu") for name in ("left", "right"))
     anna = meeting.present(encode("color=red:s=128x36,drawbox=x=64:color=white:t=fill", 2000))
     meeting.wait_healthy("laptop")
-    meeting.control.call("POST", "/switch", {"screens": ["left", "right"], "source": "laptop", "wall": "1x2", "timeout_ms": 60000})
+    meeting.control.call(
+        "POST", "/switch", {"screens": ["left", "right"], "source": "laptop", "wall": "1x2", "timeout_ms": 60000}
+    )
     left.eye.wait("red")
     right.eye.wait("white")
     anna.stop()
@@ -131,12 +150,23 @@ def record_stream(host, seconds):
 def test_both_codecs_keep_colours_and_sound(lab):
     meeting, tap = Meeting(lab), lab.host("tap")
     graph = "pal75bars=s=1280x720,drawbox=w=160:color=0xbfbfbf:t=fill"  # in BT.601
-    for frames, options in ((encode(graph, options="-colorspace bt709"), {"matrix": 6}),
-                            (encode(graph, kind=VP8, options="-b:v 8M -qmax 4 -crf 4"), {"kind": VP8})):
+    for frames, options in (
+        (encode(graph, options="-colorspace bt709"), {"matrix": 6}),
+        (encode(graph, kind=VP8, options="-b:v 8M -qmax 4 -crf 4"), {"kind": VP8}),
+    ):
         anna = meeting.present(frames, sound=True, **options)
         meeting.wait_healthy("laptop")
-        case.equal(bars.mismatch(wait_for("a keyframe", lambda: bars.first_frame(record_stream(tap, 6)))), None, f"the bars with {options}")
-        wait_for("two seconds of the tone without a gap",
-                 lambda: abs(bars.frequency(bars.samples(record_stream(tap, 3))[bars.RATE // 4:][:2 * bars.RATE]) - TONE_HZ) < 3)
+        case.equal(
+            bars.mismatch(wait_for("a keyframe", lambda: bars.first_frame(record_stream(tap, 6)))),
+            None,
+            f"the bars with {options}",
+        )
+        wait_for(
+            "two seconds of the tone without a gap",
+            lambda: (
+                abs(bars.frequency(bars.samples(record_stream(tap, 3))[bars.RATE // 4 :][: 2 * bars.RATE]) - TONE_HZ)
+                < 3
+            ),
+        )
         anna.stop()
         meeting.wait_idle()

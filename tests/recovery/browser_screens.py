@@ -57,8 +57,14 @@ def test_a_link_works_after_the_first_box_is_replaced_at_its_address(lab):
     equal(owner.restore(spare, backup, alone=True).get("error"), None, "the restore")
     owner.sign_in(spare)
     owner.replace(office, spare)
-    equal(owner.state()["boxes"]["replacements"], [{"box": spare.id, "restored": 1, "running": 0, "open": 0}], "the summary")
-    equal(owner.api.call("GET", "/salvos/Closed")["lines"][0]["screen"], heir(added["node"], spare), "the preset's screen")
+    equal(
+        owner.state()["boxes"]["replacements"],
+        [{"box": spare.id, "restored": 1, "running": 0, "open": 0}],
+        "the summary",
+    )
+    equal(
+        owner.api.call("GET", "/salvos/Closed")["lines"][0]["screen"], heir(added["node"], spare), "the preset's screen"
+    )
     expect_stream(owner.laptop, link)
     expect_stream(owner.laptop, added["link"], 404)
 
@@ -76,5 +82,9 @@ def test_a_replacement_at_another_address_says_so_and_keeps_code_and_display(lab
     equal(site.settled(spare), {"Patio": ("restored", "renew_link")}, "the report")
     expect_stream(site.control.host, added["link"].replace(bar.host.address, spare.host.address))
     renewed = site.call("PUT", f"/boxes/{spare.id}/nodes/{heir(added['node'], spare)}", {"renew_link": True})
-    equal({node["type"]: node["power"] for node in renewed["nodes"]}, {"screen": "none", "browser_screen": "lg"}, "the display controls")
+    equal(
+        {node["type"]: node["power"] for node in renewed["nodes"]},
+        {"screen": "none", "browser_screen": "lg"},
+        "the display controls",
+    )
     equal(site.settled(spare), {"Patio": ("restored", None)}, "the report after the renewal")

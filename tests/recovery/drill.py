@@ -37,7 +37,12 @@ class Hosts:
 
     def wait_tv(self, shows_camera: bool) -> None:
         wanted = "Door" if shows_camera else None
-        wait_for(f"the lounge is paired with {wanted}", lambda: self.source_name() == wanted, DEADLINE_S + SCHEDULE_S, self.source_name)
+        wait_for(
+            f"the lounge is paired with {wanted}",
+            lambda: self.source_name() == wanted,
+            DEADLINE_S + SCHEDULE_S,
+            self.source_name,
+        )
 
 
 def test_a_recovery_code_continues_a_site_on_a_new_box_in_a_new_subnet(lab: Lab) -> None:

@@ -14,10 +14,16 @@ def test_a_refused_audio_channel_is_a_fault_after_a_restart_until_it_is_accepted
     server.yoke("pair", "tv", "sky")
     record = next(server.box.state.rglob("tv*.device"))
     wait_for("the stored refusal", lambda: "refuses_audio" in record.read_text())
-    for mode, result in ((tv.flexible, ("error", ["wrong-channel"])), (Flexible(answer="OK"), ("active", ["channel-unconfirmed"]))):
+    for mode, result in (
+        (tv.flexible, ("error", ["wrong-channel"])),
+        (Flexible(answer="OK"), ("active", ["channel-unconfirmed"])),
+    ):
         server.systemd.unit().stop()
         tv.flexible = mode
         server.systemd.unit().start()
-        wait_for(f"the result {result}", lambda wanted=result: (node := server.nodes()["tv"]) and (node["state"], node["faults"]) == wanted)
+        wait_for(
+            f"the result {result}",
+            lambda wanted=result: (node := server.nodes()["tv"]) and (node["state"], node["faults"]) == wanted,
+        )
     equal(tv.audio, 2, "the audio channel")
     wait_for("the record is cleared", lambda: "refuses_audio" not in record.read_text(), 60)

@@ -11,8 +11,18 @@ def test_a_tv_that_stays_away_becomes_a_problem_until_it_appears(lab):
     control = Control(lab.host("office")).start()
     source, commands = case.encoder(lab, "news"), lab.dir / "commands"
     commands.mkdir()
-    screen = case.decoder(lab, "bar", driver={"type": "igmp", "interface": "eth0", "player": "screen"}, start=False, more={
-        "display": {"type": "command", **{order: ["/usr/bin/touch", str(commands / order)] for order in ("on", "off")}}})
+    screen = case.decoder(
+        lab,
+        "bar",
+        driver={"type": "igmp", "interface": "eth0", "player": "screen"},
+        start=False,
+        more={
+            "display": {
+                "type": "command",
+                **{order: ["/usr/bin/touch", str(commands / order)] for order in ("on", "off")},
+            }
+        },
+    )
     player = Player(screen)
     screen.start()
     control.wait_heard("news", "bar")

@@ -15,19 +15,34 @@ MOVED = "10.77.0.99"
 
 def test_the_page_offers_a_new_authority_after_a_move(lab):
     box = BoxHost(lab, "office", encoder=FAKE_ENCODER).boot()
-    box.host.run(["curl", "-skf", "--noproxy", "*", "-d", json.dumps({"code": box.code, "time": int(time.time())}), f"https://{box.host.address}/start"])
+    box.host.run(
+        [
+            "curl",
+            "-skf",
+            "--noproxy",
+            "*",
+            "-d",
+            json.dumps({"code": box.code, "time": int(time.time())}),
+            f"https://{box.host.address}/start",
+        ]
+    )
     exits(box.yoke("account", "admin", "--role", "admin", "--token"), 0, "an owner")
     exits(box.yoke("adopt", box.code, "--name", "Office", "--address", box.host.address), 0, "the adoption")
     authority = box.etc.parent / "yoke-control/authority.crt"
     before = authority.read_text()
     box.host.change_address(MOVED)
-    link = wait_for("a link to the new address", lambda: MOVED in (out := box.yoke("control", "--link").out) and out.split()[0])
+    link = wait_for(
+        "a link to the new address", lambda: MOVED in (out := box.yoke("control", "--link").out) and out.split()[0]
+    )
 
     with Person(lab, lab.host("laptop"), *SIZES[0]) as admin:
         admin.devtools("Security.setIgnoreCertificateErrors", ignore=True)
         admin.open(link)
         admin.wait_status("live")
-        admin.wait("that the box is heard at its new address", lambda: admin.run("return model.screens.get(arguments[0]).host", box.id) == MOVED)
+        admin.wait(
+            "that the box is heard at its new address",
+            lambda: admin.run("return model.screens.get(arguments[0]).host", box.id) == MOVED,
+        )
         admin.tab(f"devices/{box.id}")
         admin.wait_text(".box-panel", "Control server Runs on this box Host name")
         admin.wait_text(".box-panel", box.state()["mac"])
@@ -55,4 +70,6 @@ def test_the_page_offers_a_new_authority_after_a_move(lab):
         keep(admin, "authority-dialog-phone")
         admin.does("Replace", answer="Replaced the certificate authority")
         true(authority.read_text() != before, "the box has a new authority")
-        admin.wait("the notice has gone", lambda: "Tablets show a warning" not in admin.run("return document.body.textContent"))
+        admin.wait(
+            "the notice has gone", lambda: "Tablets show a warning" not in admin.run("return document.body.textContent")
+        )

@@ -16,13 +16,19 @@ def upload(control, source, name):
 
 
 def test_the_page_lists_what_returns_and_asks_for_the_rest(lab):
-    venue, old, new = Venue(lab, {}, []), BoxHost(lab, "old", encoder=FAKE_ENCODER).boot(), BoxHost(lab, "new", encoder=FAKE_ENCODER).boot()
+    venue, old, new = (
+        Venue(lab, {}, []),
+        BoxHost(lab, "old", encoder=FAKE_ENCODER).boot(),
+        BoxHost(lab, "new", encoder=FAKE_ENCODER).boot(),
+    )
     control = venue.control
     control.call("POST", "/boxes", {"code": old.code, "name": "Bar TV", "address": old.host.address})
     menu = control.call("POST", f"/boxes/{old.id}/nodes", {"type": "files", "name": "Menu"})["node"]
     for name in ("<b>menü.jpg", "dinner.jpg"):
         upload(control, menu, name)
-    door = control.call("POST", f"/boxes/{old.id}/nodes", {"type": "stream", "name": "Door", "url": "rtsp://127.0.0.1/key=1"})["node"]
+    door = control.call(
+        "POST", f"/boxes/{old.id}/nodes", {"type": "stream", "name": "Door", "url": "rtsp://127.0.0.1/key=1"}
+    )["node"]
     old.pretend_gateway()
     new.pretend_gateway()
     patio = control.call("POST", f"/boxes/{old.id}/nodes", {"type": "browser_screen", "name": "Patio"})["node"]
@@ -32,7 +38,10 @@ def test_the_page_lists_what_returns_and_asks_for_the_rest(lab):
         admin.tab("devices/" + patio)  # the new box must replace the old one, and not just this screen
         admin.activate("Replace")
         admin.press("Use a new box")
-        admin.run(f"document.querySelector('#adopt-code').value = '{new.code}'; document.querySelector('#adopt-address').value = '{new.host.address}'")
+        admin.run(
+            f"document.querySelector('#adopt-code').value = '{new.code}'; "
+            f"document.querySelector('#adopt-address').value = '{new.host.address}'"
+        )
         admin.press("#adopt-submit")
         admin.wait_text(".heirs", "Its address was not saved")
         admin.wait_text(".heirs", "Lost with the old box: <b>menü.jpg, dinner.jpg.")
@@ -51,10 +60,15 @@ def test_the_page_lists_what_returns_and_asks_for_the_rest(lab):
         keep(admin, "lost-files")
         admin.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(lab.dir))
         admin.press("Download dinner.jpg")
-        wait_for("the download", lambda: (lab.dir / "dinner.jpg").exists() and (lab.dir / "dinner.jpg").read_bytes() == JPEG)
+        wait_for(
+            "the download", lambda: (lab.dir / "dinner.jpg").exists() and (lab.dir / "dinner.jpg").read_bytes() == JPEG
+        )
 
         unpacked = lab.dir / "_b_menu\u0308.jpg"
         unpacked.write_bytes(JPEG)
         choose_files(admin, unpacked)
         listing = f"/sources/{menu.replace(old.id, new.id)}/files"
-        wait_for("the old name and order", lambda: [file["name"] for file in control.call("GET", listing)["files"]] == ["<b>menü.jpg", "dinner.jpg"])
+        wait_for(
+            "the old name and order",
+            lambda: [file["name"] for file in control.call("GET", listing)["files"]] == ["<b>menü.jpg", "dinner.jpg"],
+        )

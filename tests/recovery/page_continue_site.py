@@ -91,7 +91,9 @@ def test_a_backup_continues_the_site_and_the_new_box_replaces_the_old_one(lab):
         person.click("#adopt-code")
         person.keys(spare.code, "Enter")
         person.wait_text(".adopt-progress", "Adopting the box")
-        equal([url for url in person.requested() if url.endswith("/boxes")], [], "adoptions that the server would refuse")
+        equal(
+            [url for url in person.requested() if url.endswith("/boxes")], [], "adoptions that the server would refuse"
+        )
         end_checking(person)
         person.wait("the advice on tablets", lambda: "Each tablet" in person.run("return byId('notices').textContent"))
         equal(person.run("return model.screens.get(arguments[0]).name", spare.id), "Office", "the new screen's name")

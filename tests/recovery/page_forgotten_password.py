@@ -5,7 +5,10 @@ from content import take_shot
 from engineer import write
 from venue import SIZES, Venue
 
-SHOWN_IN_PRINT = "return [...document.querySelectorAll('h1, h2, button')].filter((e) => e.checkVisibility()).map((e) => e.textContent)"
+SHOWN_IN_PRINT = (
+    "return [...document.querySelectorAll('h1, h2, button')]"
+    ".filter((e) => e.checkVisibility()).map((e) => e.textContent)"
+)
 
 
 def test_the_printed_code_leads_to_a_new_password_and_a_new_code(lab):

@@ -23,7 +23,11 @@ def add_in_the_page(lab: Lab, owner: Owner, first: BoxHost, other: BoxHost) -> N
         keep(admin, "add-menu")
         with dialog(admin, "Laptop", "Add"):
             admin.keys("Slides")
-            equal(admin.run("return [...document.querySelectorAll('.box-identity option')].map((e) => e.value)"), [first.id], "the boxes")
+            equal(
+                admin.run("return [...document.querySelectorAll('.box-identity option')].map((e) => e.value)"),
+                [first.id],
+                "the boxes",
+            )
             admin.press("[data-member=encrypt]")
             admin.audit("the dialog")
             keep(admin, "add-laptop")
@@ -38,10 +42,14 @@ def test_it_is_added_in_the_page_and_presents_after_a_restore(lab: Lab) -> None:
     owner = Owner(lab, office, bar)
 
     def laptop() -> dict:
-        source, = (source for source in owner.state()["sources"] if source["name"] == "Slides")
+        (source,) = (source for source in owner.state()["sources"] if source["name"] == "Slides")
         return source
 
-    equal([owner.api.call("GET", f"/boxes/{box.id}")["can_present"] for box in (office, bar)], [True, False], "can_present")
+    equal(
+        [owner.api.call("GET", f"/boxes/{box.id}")["can_present"] for box in (office, bar)],
+        [True, False],
+        "can_present",
+    )
     refusal = owner.api.call("POST", f"/boxes/{bar.id}/nodes", {"type": "laptop", "name": "Slides"}, 400)
     true("control server's box" in refusal["text"], refusal)
     add_in_the_page(lab, owner, office, bar)
@@ -51,9 +59,20 @@ def test_it_is_added_in_the_page_and_presents_after_a_restore(lab: Lab) -> None:
     equal(owner.restore(spare, backup).get("error"), None, "the restore")
     owner.sign_in(spare)
     owner.replace(office, spare)
-    equal([(node["id"], node["encrypt"]) for node in owner.api.call("GET", f"/boxes/{spare.id}")["nodes"] if node["type"] == "laptop"],
-          [(source, True)], "the restored source")
+    equal(
+        [
+            (node["id"], node["encrypt"])
+            for node in owner.api.call("GET", f"/boxes/{spare.id}")["nodes"]
+            if node["type"] == "laptop"
+        ],
+        [(source, True)],
+        "the restored source",
+    )
     wait_for("an idle source", lambda: laptop().get("laptop", {}).get("ready") and laptop()["warnings"], explain=laptop)
     presenter = Presenter(owner.api, source).play(slide("red"))
-    wait_for("the encoder sends the slide", lambda: (laptop()["look"], laptop().get("warnings")) == ("ok", []), explain=laptop)
+    wait_for(
+        "the encoder sends the slide",
+        lambda: (laptop()["look"], laptop().get("warnings")) == ("ok", []),
+        explain=laptop,
+    )
     presenter.stop()

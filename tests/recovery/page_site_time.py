@@ -15,7 +15,10 @@ def test_the_button_names_the_boxes_and_recommissions(lab: Lab) -> None:
     state = box.box.state / f"{box.id}.json"
     state.write_text(json.dumps({**json.loads(state.read_text()), "seq": time.time_ns() + 36000 * 10**9}))
     box.boot()
-    wait_for("the server has noticed", lambda: any(note["what"] == "box-clock" for note in venue.control.call("GET", "/state")["notes"]))
+    wait_for(
+        "the server has noticed",
+        lambda: any(note["what"] == "box-clock" for note in venue.control.call("GET", "/state")["notes"]),
+    )
     with venue.page("admin") as admin:
         admin.wait_text("#bars", "The clock of Bar is or was over an hour ahead")
         admin.press("Use this device's time")

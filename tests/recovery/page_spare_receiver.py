@@ -1,4 +1,5 @@
-"""An admin gives a receiver a Samsung display, checks it, and later replaces the receiver. YOKE_SHOTS names a folder for screenshots."""
+"""An admin gives a receiver a Samsung display, checks it, and later replaces the receiver. YOKE_SHOTS names a
+folder for screenshots."""
 
 from appliance_rack import Rack
 from box_host import FAKE_ENCODER, BoxHost
@@ -20,7 +21,11 @@ def test_a_display_is_checked_and_follows_its_place_to_a_spare(lab: Lab) -> None
     venue, box = Venue(lab, {}, []), BoxHost(lab, encoder=FAKE_ENCODER)
     rack = Rack(lab.host("rack"))
     box.boot()
-    display, failing, spare = Samsung(box.host, Quirks(id=1, hangs_up=True)), rack.decoder(channel=9999), rack.decoder(channel=9999)
+    display, failing, spare = (
+        Samsung(box.host, Quirks(id=1, hangs_up=True)),
+        rack.decoder(channel=9999),
+        rack.decoder(channel=9999),
+    )
     display.is_on = True
     venue.control.call("POST", "/boxes", {"code": box.code, "name": "Bar TV", "address": box.host.address})
     rows = [{"host": failing.address, "name": "Menu"}, {"host": spare.address, "name": "Spare"}]
@@ -52,7 +57,13 @@ def test_a_display_is_checked_and_follows_its_place_to_a_spare(lab: Lab) -> None
         wait_for("a spare", lambda: venue.control.devices()[ids["Menu"]]["spares"] == [ids["Spare"]], 90)
         admin.resize(SIZES[0])
         admin.press("Replace")
-        choose(admin, admin.wait("the spare", lambda: admin.run("return document.querySelector('dialog[open] select')?.options[1].text")), "dialog[open] select")
+        choose(
+            admin,
+            admin.wait(
+                "the spare", lambda: admin.run("return document.querySelector('dialog[open] select')?.options[1].text")
+            ),
+            "dialog[open] select",
+        )
         admin.press(SUBMIT)
         admin.wait_text(".box-panel", f"{spare.address} Video walls Allowed Display control Samsung signage (MDC)")
         take_shot(admin, "display-spare")

@@ -43,8 +43,14 @@ def change_on_a_phone(venue, anna, receiver):
     anna.press(SAT)
     anna.press("Channel")
     anna.wait_text("dialog[open]", "TV 2 is locked by Marc")
-    equal(anna.run("return [...document.querySelectorAll('dialog[open] :is(input, button):not([aria-disabled])')].map((e) => e.textContent)"),
-          ["Edit favourites", "Done"], "what a locked channel offers")
+    equal(
+        anna.run(
+            "return [...document.querySelectorAll('dialog[open] :is(input, "
+            "button):not([aria-disabled])')].map((e) => e.textContent)"
+        ),
+        ["Edit favourites", "Done"],
+        "what a locked channel offers",
+    )
     keep(anna, "channel-locked")
     anna.press("Done")
 
@@ -55,10 +61,15 @@ def check_commands(venue, receiver):
     exits(locked, 75, "a locked channel")
     true("TV 2 is locked by Marc" in locked.out and "yoke lock bar-tv-2 --end" in locked.err, repr(locked))
     venue.call_as("Marc", "DELETE", "/locks/bar-tv-2", {})
-    true("sat-1 tv_channel=212 (on bar-tv-1, bar-tv-2)" in as_anna(venue.control, "set", "Sat 1", "tv_channel=212").out, "the result")
+    true(
+        "sat-1 tv_channel=212 (on bar-tv-1, bar-tv-2)" in as_anna(venue.control, "set", "Sat 1", "tv_channel=212").out,
+        "the result",
+    )
     for word in ("sat-1", "SAT 1"):
         true("tv_channel=212" in as_anna(venue.control, "set", word).out, f"the channel of {word}")
-    true("no such screen" in exits(as_anna(venue.control, "set", "News"), 1, "a source without a tuner").err, "the error")
+    true(
+        "no such screen" in exits(as_anna(venue.control, "set", "News"), 1, "a source without a tuner").err, "the error"
+    )
     true("sat-1 tv_channel=212" in venue.control.yoke("preset", "--record", "Match", "--channels").out, "the preset")
     for words in (["--screen", "bar-tv-1"], ["--search", "tv 1 tv_channel"]):
         true("sat-1 tv_channel=206" in venue.control.yoke("log", *words).out, f"the log with {words}")
@@ -110,7 +121,10 @@ def test_a_rooms_skip_holds_the_channel_and_the_other_room_is_told(lab):
         step(clock, 600)
         anna.wait_text("#next-run", "Wrong channel for Close")
         keep(anna, "channel-missed")
-        true("2 screens got Sat 1 without channel 206" in venue.control.yoke("schedule", "Close").out, "the command's result")
+        true(
+            "2 screens got Sat 1 without channel 206" in venue.control.yoke("schedule", "Close").out,
+            "the command's result",
+        )
         anna.tab("schedules")
         anna.wait_text(".schedule-row", "Last run incomplete")
         keep(anna, "channel-schedule")
@@ -167,7 +181,9 @@ def test_tuners_are_added_to_a_stream_and_a_transmitter(lab):
         admin.keys(transmitter.address + "/32", "Enter")
         admin.wait_text("dialog tbody", transmitter.address)
         admin.does(SUBMIT, answer="Done Imported")
-        sky = wait_for("the transmitter", lambda: [key for key, one in venue.control.devices().items() if one["name"] == "Sky 1"])[0]
+        sky = wait_for(
+            "the transmitter", lambda: [key for key, one in venue.control.devices().items() if one["name"] == "Sky 1"]
+        )[0]
         admin.tab("devices/" + sky)
         admin.press("Change")
         admin.press(".form-dialog[open] summary")

@@ -1,4 +1,5 @@
-"""An admin has each form open while another edits or deletes the same thing. YOKE_SHOTS names a folder for screenshots."""
+"""An admin has each form open while another edits or deletes the same thing. YOKE_SHOTS names a folder for
+screenshots."""
 
 import datetime
 
@@ -20,10 +21,16 @@ class Site(Menu):
     def __init__(self, lab: Lab) -> None:
         super().__init__(lab, site={})
         self.put = self.venue.put
-        self.venue.grow({"Bar": [f"TV {number}" for number in range(2, 6)], "Terrace": ["Left", "Right"], "Den": []}, ["Sport", "Music"], real=False)
+        self.venue.grow(
+            {"Bar": [f"TV {number}" for number in range(2, 6)], "Terrace": ["Left", "Right"], "Den": []},
+            ["Sport", "Music"],
+            real=False,
+        )
         for screen in TVS:
             self.venue.crowd.nodes[screen]["can"] = ["bezel", "tile"]
-        wait_for("screens for walls", lambda: all("tile" in self.venue.control.devices()[screen]["can"] for screen in TVS))
+        wait_for(
+            "screens for walls", lambda: all("tile" in self.venue.control.devices()[screen]["can"] for screen in TVS)
+        )
         for name, source in (("Open", "sport"), ("Close", None), ("Quiz", "music")):
             self.put("salvos", name, lines=[{"screen": "room:Bar", "source": source}])
 
@@ -134,7 +141,11 @@ def edit_preset(site: Site, admin: Person) -> None:
         admin.wait("that it is gone", lambda: admin.run("return model.salvos.size") == 2)
         choose(admin, "Music")
         refused(admin, "unknown preset")
-    equal({preset["name"]: preset["lines"][0]["source"] for preset in site.call("GET", "/state")["salvos"]}, {"Open": "sport", "Close": None}, "the others")
+    equal(
+        {preset["name"]: preset["lines"][0]["source"] for preset in site.call("GET", "/state")["salvos"]},
+        {"Open": "sport", "Close": None},
+        "the others",
+    )
 
 
 def edit_room_and_account(site: Site, admin: Person) -> None:
@@ -287,9 +298,12 @@ def upload(site: Site, admin: Person) -> None:
     admin.run(LOSSY_NETWORK, "request")
     choose_files(admin, site.file("tour.mp4", VIDEO))
     admin.wait_text(".upload", "Paused")
-    admin.run("""const path = contentPath(arguments[0], "uploads"), bytes = new Uint8Array(arguments[1]);
+    admin.run(
+        """const path = contentPath(arguments[0], "uploads"), bytes = new Uint8Array(arguments[1]);
       return api("POST", path, {name: "tour.mp4", bytes: bytes.length, stamp: "1"}).then(({id}) => api("PUT", `${path}/${id}?offset=0`, bytes.buffer))""",
-              site.id, list(VIDEO[:100]))
+        site.id,
+        list(VIDEO[:100]),
+    )
     admin.run("loses = null")
     admin.does("Keep both", answer="Added tour 2.mp4")
     equal(site.stored("bytes")[-2:], [100, len(VIDEO)], "both videos")
@@ -304,5 +318,15 @@ def upload(site: Site, admin: Person) -> None:
 def test_no_form_undoes_the_change_of_another_admin(lab: Lab) -> None:
     site = Site(lab)
     with site.venue.page("admin") as admin:
-        for step in (edit_schedule, edit_exception, edit_preset, edit_room_and_account, edit_site_and_alerts, edit_devices, edit_wall, edit_box_source, upload):
+        for step in (
+            edit_schedule,
+            edit_exception,
+            edit_preset,
+            edit_room_and_account,
+            edit_site_and_alerts,
+            edit_devices,
+            edit_wall,
+            edit_box_source,
+            upload,
+        ):
             step(site, admin)

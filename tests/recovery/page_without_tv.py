@@ -20,8 +20,14 @@ def test_the_box_stays_under_devices_and_can_be_replaced(lab: Lab) -> None:
         admin.wait_text(f"[data-device={old.id}]", "Box · no TV")
         admin.wait_text(f"[data-device={old.id}]", "Online")
         admin.wait_text(".box-panel", "TV None")
-        equal(admin.run("return [...document.querySelectorAll('.device-settings > div > [data-field]')].map((e) => e.dataset.field)"),
-              ["Name"], "the settings")
+        equal(
+            admin.run(
+                "return [...document.querySelectorAll('.device-settings > div > [data-field]')]"
+                ".map((e) => e.dataset.field)"
+            ),
+            ["Name"],
+            "the settings",
+        )
         keep(admin, "no-tv-device")
         admin.tab("screens")
         admin.wait_text(".no-screens", "No screens yet")
@@ -35,7 +41,10 @@ def test_the_box_stays_under_devices_and_can_be_replaced(lab: Lab) -> None:
         keep(admin, "no-tv-offline")
         admin.activate("Replace")
         admin.press("Use a new box")
-        admin.run(f"document.querySelector('#adopt-code').value = '{new.code}'; document.querySelector('#adopt-address').value = '{new.host.address}'")
+        admin.run(
+            f"document.querySelector('#adopt-code').value = '{new.code}'; "
+            f"document.querySelector('#adopt-address').value = '{new.host.address}'"
+        )
         admin.press("#adopt-submit")
         admin.wait_text(".heirs", "Restored.")
         admin.wait_text(f"[data-device={new.id}]", "Box · no TV")

@@ -62,7 +62,12 @@ class Owner:
         return self.call("GET", "/state")["boxes"]["recovery"]
 
     def wait_copies(self):
-        wait_for("every box holds the newest copy", lambda: self.recovery()["is_current"], 90 + DEADLINE_S, explain=self.recovery)
+        wait_for(
+            "every box holds the newest copy",
+            lambda: self.recovery()["is_current"],
+            90 + DEADLINE_S,
+            explain=self.recovery,
+        )
 
 
 def copy_file(box):
@@ -71,16 +76,33 @@ def copy_file(box):
 
 def psk_of(code):
     """By the reference, and RFC 5869."""
+
     def derive(secret, purpose):
         return hmac.digest(hmac.digest(bytes(32), secret.encode(), "sha256"), purpose + b"\1", "sha256").hex()
+
     return derive(derive(code.replace("-", ""), b"yoke recovery sealing key"), b"yoke sealed copy psk")
 
 
 def ask(owner, box, code, request, identity="copy"):
     """The reply's line and payload; None if the handshake fails."""
-    argv = ["openssl", "s_client", "-quiet", "-connect", f"{box.host.address}:{PORT}", "-psk", psk_of(code), "-psk_identity", identity]
-    out = subprocess.run(owner.laptop.inside(argv), input=json.dumps({"request": request}).encode() + b"\n", capture_output=True,
-                         check=False, timeout=2 * DEADLINE_S).stdout
+    argv = [
+        "openssl",
+        "s_client",
+        "-quiet",
+        "-connect",
+        f"{box.host.address}:{PORT}",
+        "-psk",
+        psk_of(code),
+        "-psk_identity",
+        identity,
+    ]
+    out = subprocess.run(
+        owner.laptop.inside(argv),
+        input=json.dumps({"request": request}).encode() + b"\n",
+        capture_output=True,
+        check=False,
+        timeout=2 * DEADLINE_S,
+    ).stdout
     line, _, payload = out.partition(b"\n")
     return (json.loads(line), payload) if out else None
 
@@ -113,7 +135,11 @@ def test_a_new_code_in_yoke_txt_signs_in_once_and_only_on_the_first_box(lab):
     start_with(office, NEW_CODE)
     equal(owner.enter(office, NEW_CODE), None, "the used code")
     owner.sign_in("another long secret")
-    true("a new code in yoke.txt was used to sign in as admin" in [row.get("summary") for row in owner.call("GET", "/log")["rows"]], "the log")
+    true(
+        "a new code in yoke.txt was used to sign in as admin"
+        in [row.get("summary") for row in owner.call("GET", "/log")["rows"]],
+        "the log",
+    )
 
 
 def test_boxes_keep_copies_that_only_the_code_fetches(lab):
@@ -122,14 +148,23 @@ def test_boxes_keep_copies_that_only_the_code_fetches(lab):
     old = owner.make_code()
     owner.wait_copies()
     reply, sealed = ask(owner, bar, old, "fetch")
-    true(sealed.startswith(b"yokecpy1") and b"SQLite" not in sealed and b"admin" not in sealed, f"a sealed copy: {reply}")
+    true(
+        sealed.startswith(b"yokecpy1") and b"SQLite" not in sealed and b"admin" not in sealed, f"a sealed copy: {reply}"
+    )
     for request in ("hello", "describe", "keep", "reset"):
         true("only fetch" in ask(owner, bar, old, request)[0]["error"], f"{request} under the copy's PSK")
-    equal((ask(owner, bar, old, "fetch", "key"), ask(owner, bar, "0" * 24, "fetch")), (None, None), "other identities and codes")
+    equal(
+        (ask(owner, bar, old, "fetch", "key"), ask(owner, bar, "0" * 24, "fetch")),
+        (None, None),
+        "other identities and codes",
+    )
 
     bar.cut_power()
     new = owner.make_code()
-    wait_for("the box is named", lambda: [(box["name"], bool(box["problem"])) for box in owner.recovery()["missing"]] == [("Bar", True)])
+    wait_for(
+        "the box is named",
+        lambda: [(box["name"], bool(box["problem"])) for box in owner.recovery()["missing"]] == [("Bar", True)],
+    )
     equal(copy_file(bar).read_bytes()[64:], sealed, "a box that is off keeps the copy for the old code")
     bar.boot()
     late = BoxHost(lab, "patio", encoder=FAKE_ENCODER).boot()
@@ -165,7 +200,10 @@ def test_the_code_continues_the_site_from_the_newest_copy_that_opens(lab):
     bar.boot()
     patio.boot()
     found = check(code.lower())
-    true(f"{patio.host.address} is older" in found["remark"] and f"{den.host.address} is damaged" in found["remark"], found)
+    true(
+        f"{patio.host.address} is older" in found["remark"] and f"{den.host.address} is damaged" in found["remark"],
+        found,
+    )
     equal(found.get("newer_copy"), None, "the claim of a copy that does not open")
     true(abs(found["backup_ms"] / 1000 - time.time()) < 3600, f"the copy's date: {found}")
 

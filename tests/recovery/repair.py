@@ -76,8 +76,10 @@ class Site(Owner):
     def use_failing_disk(self):
         """Reboots. Returns the link that controls tests/preload/bad_read.c."""
         self.first.cut_power()
-        self.server.env = {"LD_PRELOAD": shutil.copy(BUILD / "tests/preload/bad_read.so", self.first.host.lab.agent_dir),
-                           "ASAN_OPTIONS": self.first.env["ASAN_OPTIONS"] + ":verify_asan_link_order=0"}
+        self.server.env = {
+            "LD_PRELOAD": shutil.copy(BUILD / "tests/preload/bad_read.so", self.first.host.lab.agent_dir),
+            "ASAN_OPTIONS": self.first.env["ASAN_OPTIONS"] + ":verify_asan_link_order=0",
+        }
         self.first.env |= self.server.env
         self.first.boot()
         return self.first.host.root / "run/bad-read"
@@ -209,8 +211,11 @@ def test_reads_that_always_fail_end_the_repairs_and_destroy_nothing(lab):
         wait_for(f"repair {number}", site.file(f"replaced-{number}").exists)
     site.first.service.wait_log("failed again after 3 repairs")
     true(not site.file("replaced-4").exists(), "there is no further repair")
-    true([file.read_bytes() for file in (site.file("replaced-1"), site.file("backup-1"), site.copy)] == [original, backup, copy],
-         "the database, its backup and the copy are unchanged")
+    true(
+        [file.read_bytes() for file in (site.file("replaced-1"), site.file("backup-1"), site.copy)]
+        == [original, backup, copy],
+        "the database, its backup and the copy are unchanged",
+    )
     site.first.cut_power()
     fault.unlink()
     site.first.boot()
@@ -220,7 +225,11 @@ def test_reads_that_always_fail_end_the_repairs_and_destroy_nothing(lab):
 def test_damage_outside_the_records_keeps_them_without_a_backup_or_copy(lab):
     site = Site(lab, "office")
     site.renew_code()  # no backup opens the copy now
-    for table, entry in (("sqlite_autoindex_log_1", "Terrace"), ("stamp", "Terrace"), ("log", "made a new recovery code")):
+    for table, entry in (
+        ("sqlite_autoindex_log_1", "Terrace"),
+        ("stamp", "Terrace"),
+        ("log", "made a new recovery code"),
+    ):
         site.zero_pages(table)
         site.hook.messages.queue.clear()
         site.first.boot()
@@ -257,7 +266,11 @@ def test_damaged_records_and_log_return_with_skips_and_delays(lab):
     site.api.call("PUT", "/salvos/Close", {"lines": [{"screen": site.first.id, "source": None}]})
     due = time.gmtime(time.time() + (9 + 2) * 3600)
     for name, action in (("Close", "skip"), ("Late", "delay")):
-        site.api.call("PUT", f"/schedules/{name}", {"salvo": "Close", "date": time.strftime("%F", due), "times": [time.strftime("%R", due)]})
+        site.api.call(
+            "PUT",
+            f"/schedules/{name}",
+            {"salvo": "Close", "date": time.strftime("%F", due), "times": [time.strftime("%R", due)]},
+        )
         site.api.call("POST", f"/schedules/{name}/{action}", {})
     backup = site.download()  # also seals a copy
     wait_for("the copy", lambda: site.state()["boxes"]["recovery"]["is_current"])
@@ -270,7 +283,11 @@ def test_damaged_records_and_log_return_with_skips_and_delays(lab):
     spare = new_box(lab, "spare")
     true("link" in (reply := site.restore(spare, backup, alone=True)), reply)
     with contextlib.closing(sqlite3.connect(database_of(spare))) as database:
-        equal(database.execute("SELECT key FROM records WHERE kind = 'schedule_deferrals'").fetchall(), [], "the deferrals on a new box")
+        equal(
+            database.execute("SELECT key FROM records WHERE kind = 'schedule_deferrals'").fetchall(),
+            [],
+            "the deferrals on a new box",
+        )
 
 
 def test_damage_that_only_sealing_finds_is_repaired(lab):
@@ -323,7 +340,10 @@ def test_a_full_disk_and_power_cuts_only_delay_the_repair(lab):
 
     for verb in ("stop", "start"):
         site.cut_power_at(verb)
-        true((site.file("backup-1").read_bytes(), site.copy.read_bytes()) == (backup, copy), "backup and copy are unchanged")
+        true(
+            (site.file("backup-1").read_bytes(), site.copy.read_bytes()) == (backup, copy),
+            "backup and copy are unchanged",
+        )
     box.boot()
     site.expect_repaired()
 
@@ -336,8 +356,11 @@ def test_after_a_new_recovery_code_only_that_code_continues_the_site(lab):
     site.first.service.wait_log("no automatic backup opens")
     expect_refusal(site.enter(old_code, automatic=True, unattended=True), "not the recovery code")
     expect_refusal(site.enter("", automatic=True), "Recovery code")
-    for reply in (site.enter(None, automatic=True), site.put(site.first, b"x", code=NO_CODE),
-                  site.start(site.first, code=NO_CODE, recovery_code=site.code)):
+    for reply in (
+        site.enter(None, automatic=True),
+        site.put(site.first, b"x", code=NO_CODE),
+        site.start(site.first, code=NO_CODE, recovery_code=site.code),
+    ):
         expect_refusal(reply, "not the box's code")
 
     with Person(lab, site.laptop) as person:
@@ -358,6 +381,7 @@ def test_a_running_server_offers_the_repair_in_its_notice_and_at_sign_in(lab):
     site = Site(lab, "office")
     site.renew_code()
     with Person(lab, site.laptop) as person:
+
         def sign_in():
             person.open(f"https://{site.first.host.address}:9755/")
             person.wait("the sign-in page", lambda: person.text("#sign-in"))
@@ -368,7 +392,12 @@ def test_a_running_server_offers_the_repair_in_its_notice_and_at_sign_in(lab):
         person.wait_status("live")
         site.execute("UPDATE records SET value = '{' WHERE kind = 'rooms'")
         site.api.call("PUT", "/site", {"name": "Inn"}, status=503)
-        person.wait("Repair", lambda: person.run("return [...byId('notices').querySelectorAll('button')].some((one) => one.textContent === 'Repair')"))
+        person.wait(
+            "Repair",
+            lambda: person.run(
+                "return [...byId('notices').querySelectorAll('button')].some((one) => one.textContent === 'Repair')"
+            ),
+        )
         site.first.service.wait_log("no automatic backup opens")
         person.devtools("Network.clearBrowserCookies")
         sign_in()

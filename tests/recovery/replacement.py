@@ -43,17 +43,28 @@ class Site:
         return box.boot()
 
     def adopt(self, box, **place):
-        equal(self.control.call("POST", "/boxes", {"code": box.code, "address": box.host.address, **place})["problem"], None, "the adoption")
+        equal(
+            self.control.call("POST", "/boxes", {"code": box.code, "address": box.host.address, **place})["problem"],
+            None,
+            "the adoption",
+        )
         return box
 
     def add(self, box, name, kind, **settings):
-        node = self.call("POST", f"/boxes/{box.id}/nodes", {"type": kind, **({"name": name} if name else {}), **settings})["node"]
+        node = self.call(
+            "POST", f"/boxes/{box.id}/nodes", {"type": kind, **({"name": name} if name else {}), **settings}
+        )["node"]
         self.control.wait_heard(node)
         return node
 
     def stored(self, table):
-        with contextlib.closing(sqlite3.connect(f"file:{self.control.database}?mode=ro", uri=True, timeout=DEADLINE_S)) as database:
-            return {key: json.loads(value) for key, value in database.execute("SELECT key, value FROM records WHERE kind = ?", (table,))}
+        with contextlib.closing(
+            sqlite3.connect(f"file:{self.control.database}?mode=ro", uri=True, timeout=DEADLINE_S)
+        ) as database:
+            return {
+                key: json.loads(value)
+                for key, value in database.execute("SELECT key, value FROM records WHERE kind = ?", (table,))
+            }
 
     def wait_saved(self, node, is_saved=bool):
         wait_for(f"the export of {node}", lambda: is_saved(self.stored("box_nodes").get(node, {}).get("export", {})))
@@ -79,8 +90,11 @@ def driver(box, node):
 
 
 def check_iptv(box, node):
-    equal(json.loads((box.etc / f"{node}.json").read_text())["media"],
-          {"group": "232.1.1.5", "port": 1234, "sender": "10.0.7.9", "rtp": True, "program": 2, "language": "deu"}, "the channel's address")
+    equal(
+        json.loads((box.etc / f"{node}.json").read_text())["media"],
+        {"group": "232.1.1.5", "port": 1234, "sender": "10.0.7.9", "rtp": True, "program": 2, "language": "deu"},
+        "the channel's address",
+    )
 
 
 def changes(box):
@@ -88,7 +102,7 @@ def changes(box):
 
 
 def heir(node, box):
-    return box.id + node[len(box.id):]
+    return box.id + node[len(box.id) :]
 
 
 def listed(export):
@@ -98,7 +112,9 @@ def listed(export):
 def test_a_new_box_gets_the_sources_their_places_and_the_names_of_lost_files(lab):
     site = Site(lab)
     bar, spare = site.adopt(site.box("bar"), name="Bar TV", room="Bar"), site.box("spare")
-    door = site.add(bar, "Door", "stream", url=f"{CAMERA}/door", user="Planted1", password="Planted2", size="640x360", encrypt=True)
+    door = site.add(
+        bar, "Door", "stream", url=f"{CAMERA}/door", user="Planted1", password="Planted2", size="640x360", encrypt=True
+    )
     menu = FileSource(site.client, bar)
     files = {name: menu.upload(name, JPEG)["id"] for name in ("a.jpg", "<b>.jpg", "c.jpg")}
     menu.call("PUT", f"/files/{files['a.jpg']}", {"seconds": 7, "last_day": "2020-01-01"})
@@ -109,8 +125,14 @@ def test_a_new_box_gets_the_sources_their_places_and_the_names_of_lost_files(lab
     site.call("PUT", "/accounts/chef", {"role": "viewer", "content": [menu.id]})
     site.call("PUT", "/salvos/Open", {"lines": [{"screen": bar.id, "source": door, "set": {"fallback": menu.id}}]})
     equal(site.control.switch([bar.id], menu.id), {bar.id: "saved"}, "the switch")
-    site.wait_saved(menu.id, lambda export: len(listed(export)) == 3 and export["playlist"]["files"][0].get("seconds")
-                    and export["playlist"]["files"][2].get("hours"))
+    site.wait_saved(
+        menu.id,
+        lambda export: (
+            len(listed(export)) == 3
+            and export["playlist"]["files"][0].get("seconds")
+            and export["playlist"]["files"][2].get("hours")
+        ),
+    )
     site.wait_saved(door, lambda export: export.get("url"))
     site.switch_off(bar)
 
@@ -118,26 +140,47 @@ def test_a_new_box_gets_the_sources_their_places_and_the_names_of_lost_files(lab
     equal(site.settled(spare), {"Bar TV": ("restored", "password"), "Menu": ("restored", None)}, "the report")
     door, menu.id = heir(door, spare), heir(menu.id, spare)
     equal(set(site.control.devices()), {spare.id, door, menu.id}, "the devices")
-    equal({key: driver(spare, door)[key] for key in ("source", "size", "encrypt")}, {"source": f"{CAMERA}/door", "size": "640x360", "encrypt": True}, "the camera")
-    equal(site.call("GET", "/salvos/Open")["lines"], [{"screen": spare.id, "source": door, "set": {"fallback": menu.id}}], "the preset")
+    equal(
+        {key: driver(spare, door)[key] for key in ("source", "size", "encrypt")},
+        {"source": f"{CAMERA}/door", "size": "640x360", "encrypt": True},
+        "the camera",
+    )
+    equal(
+        site.call("GET", "/salvos/Open")["lines"],
+        [{"screen": spare.id, "source": door, "set": {"fallback": menu.id}}],
+        "the preset",
+    )
     state = site.call("GET", "/state")
-    equal((set(state["rooms"][0]["sources"]), [box["id"] for box in state["boxes"]["adopted"]]), ({door, menu.id}, [spare.id]), "room and boxes")
+    equal(
+        (set(state["rooms"][0]["sources"]), [box["id"] for box in state["boxes"]["adopted"]]),
+        ({door, menu.id}, [spare.id]),
+        "room and boxes",
+    )
     equal(site.stored("accounts")["chef"]["content"], [menu.id], "the right to manage the files")
     wait_for("the TV's source", lambda: site.control.devices()[spare.id]["shows"] == menu.id)
 
     equal([file["name"] for file in menu.listing()["lost"]], list(files), "the lost files")
     for name in ("c.jpg", "new.jpg", "a.jpg"):
         menu.upload(name, JPEG)
-    equal([(file["name"], file["seconds"], file["expired"]) for file in menu.listing()["files"]],
-          [("a.jpg", 7, True), ("c.jpg", None, False), ("new.jpg", None, False)], "order and times")
+    equal(
+        [(file["name"], file["seconds"], file["expired"]) for file in menu.listing()["files"]],
+        [("a.jpg", 7, True), ("c.jpg", None, False), ("new.jpg", None, False)],
+        "order and times",
+    )
     equal([menu.listing()["files"][1][key] for key in ("days", "hours")], [["sun"], "07:00-11:00"], "the hours")
     wait_for("the new box has the zone", lambda: menu.listing()["time_zone"])
     site.wait_saved(menu.id, lambda export: listed(export) == ["a.jpg", "<b>.jpg", "c.jpg", "new.jpg"])
     equal(menu.call("DELETE", f"/files/{files['<b>.jpg']}")["lost"], [], "a lost file that is given up")
     site.call("PUT", f"/boxes/{spare.id}/nodes/{door}", {"user": "Planted1", "password": "Planted2"})
-    equal(site.call("GET", "/state")["boxes"]["replacements"], [{"box": spare.id, "restored": 2, "running": 0, "open": 0}], "the summary")
+    equal(
+        site.call("GET", "/state")["boxes"]["replacements"],
+        [{"box": spare.id, "restored": 2, "running": 0, "open": 0}],
+        "the summary",
+    )
     equal(site.call("DELETE", f"/boxes/{spare.id}/replacement")["nodes"], [], "the cleared list")
-    true(not any(b"Planted" in file.read_bytes() for file in site.control.folder.iterdir()), "the database has no login")
+    true(
+        not any(b"Planted" in file.read_bytes() for file in site.control.folder.iterdir()), "the database has no login"
+    )
 
 
 def test_every_type_of_node_returns_or_says_what_it_lacks(lab):
@@ -147,7 +190,11 @@ def test_every_type_of_node_returns_or_says_what_it_lacks(lab):
     site.adopt(desk, name="Desk")
     for box in (bar, spare):
         Projector(box.host, Model(password="Planted1"))
-    site.call("PUT", f"/boxes/{bar.id}/nodes/{bar.id}", {"power": "pjlink", "power_host": "127.0.0.1", "power_password": "Planted1", "power_input": "32"})
+    site.call(
+        "PUT",
+        f"/boxes/{bar.id}/nodes/{bar.id}",
+        {"power": "pjlink", "power_host": "127.0.0.1", "power_password": "Planted1", "power_input": "32"},
+    )
     test, keys = site.add(bar, "Test", "test", size="1280x720"), site.add(bar, "Keys", "usb", devices=["1-1"])
     site.add(bar, "Port", "usb_port")
     plain = {"url": f"{CAMERA}/v{{channel}}?subtype=0", "first_channel": "5.1"}
@@ -165,8 +212,24 @@ def test_every_type_of_node_returns_or_says_what_it_lacks(lab):
 
     site.adopt(spare, replaces=bar.id)
     restored, failed = ("restored", None), ("failed", None)
-    equal(site.settled(spare), {"Bar TV": failed, "Test": restored, "Keys": failed, "Port": restored, "Query": ("restored", "url"), "Token": failed, "PC": failed,
-                                "PC keyboard": failed, "Bar TV keyboard": restored, "lectern": failed, "yard": restored, "Tuner": restored}, "the report")
+    equal(
+        site.settled(spare),
+        {
+            "Bar TV": failed,
+            "Test": restored,
+            "Keys": failed,
+            "Port": restored,
+            "Query": ("restored", "url"),
+            "Token": failed,
+            "PC": failed,
+            "PC keyboard": failed,
+            "Bar TV keyboard": restored,
+            "lectern": failed,
+            "yard": restored,
+            "Tuner": restored,
+        },
+        "the report",
+    )
     equal(driver(spare, heir(tuner, spare))["source"], plain["url"], "an address without a secret")
     true("capture card" in site.heirs(spare)["PC"]["cause"], site.heirs(spare))
     equal(site.set_up(spare, keys, 400, devices=["1-9"])["field"], "devices", "a device that is not connected")
@@ -176,15 +239,38 @@ def test_every_type_of_node_returns_or_says_what_it_lacks(lab):
     before = {box: changes(box) for box in (desk, spare)}
     site.set_up(spare, computer, device=CARD)
     site.set_up(spare, bar.id, power_password="Planted1")
-    equal({name for name, (state, _) in site.settled(spare).items() if state != "restored"}, {"lectern"}, "what only a shell can add")
-    wait_for("both desks", lambda: (driver(desk, other_desk)["computers"], driver(spare, f"{spare.id}-input")["computers"])
-             == ([heir(computer, spare), "elsewhere"], [heir(test, spare), heir(computer, spare)]))
+    equal(
+        {name for name, (state, _) in site.settled(spare).items() if state != "restored"},
+        {"lectern"},
+        "what only a shell can add",
+    )
+    wait_for(
+        "both desks",
+        lambda: (
+            (driver(desk, other_desk)["computers"], driver(spare, f"{spare.id}-input")["computers"])
+            == ([heir(computer, spare), "elsewhere"], [heir(test, spare), heir(computer, spare)])
+        ),
+    )
     wait_for("their restarts", lambda: all(changes(box) > count for box, count in before.items()))
     nodes = {node["id"]: node for node in site.call("GET", f"/boxes/{spare.id}")["nodes"]}
-    equal((nodes[spare.id]["power_input"], nodes[heir(test, spare)]["size"], nodes[heir(computer, spare)]["encrypt"], nodes[f"{spare.id}-input"]["hotkey"]),
-          ("32", "1280x720", True, "menu"), "the settings")
-    equal([driver(spare, heir(computer, spare)).get(member) for member in ("size", "frame_rate", "max_pixels")], [None, 59.94, 3840 * 2160], "the computer's format")
-    true(not any(b"Planted" in file.read_bytes() for file in site.control.folder.iterdir()), "the database has no secret")
+    equal(
+        (
+            nodes[spare.id]["power_input"],
+            nodes[heir(test, spare)]["size"],
+            nodes[heir(computer, spare)]["encrypt"],
+            nodes[f"{spare.id}-input"]["hotkey"],
+        ),
+        ("32", "1280x720", True, "menu"),
+        "the settings",
+    )
+    equal(
+        [driver(spare, heir(computer, spare)).get(member) for member in ("size", "frame_rate", "max_pixels")],
+        [None, 59.94, 3840 * 2160],
+        "the computer's format",
+    )
+    true(
+        not any(b"Planted" in file.read_bytes() for file in site.control.folder.iterdir()), "the database has no secret"
+    )
 
 
 def test_a_rack_is_taken_over_and_the_old_box_can_be_managed_when_it_returns(lab):
@@ -206,7 +292,11 @@ def test_a_rack_is_taken_over_and_the_old_box_can_be_managed_when_it_returns(lab
     right.give_up_address()
 
     site.adopt(spare, replaces=bar.id)
-    equal(site.settled(spare), {"Sky": ("restored", None), "Left": ("restored", None), "Right": ("failed", None)}, "a TV that is unplugged")
+    equal(
+        site.settled(spare),
+        {"Sky": ("restored", None), "Left": ("restored", None), "Right": ("failed", None)},
+        "a TV that is unplugged",
+    )
     right.take_address(right.address)
     site.call("POST", f"/boxes/{spare.id}/replacement", {})
     equal(site.settled(spare)["Right"], ("restored", None), "the second attempt")
@@ -215,7 +305,11 @@ def test_a_rack_is_taken_over_and_the_old_box_can_be_managed_when_it_returns(lab
     wait_for("the routes", lambda: [site.control.devices()[node]["shows"] for node in new[:2]] == [new[2]] * 2)
     equal((left.channel, right.channel), (1, 1), "the TVs' channels")
     views = {view["id"]: view for view in site.call("GET", f"/boxes/{spare.id}")["nodes"]}
-    equal([{field: views[node][field] for field in form} for node, form in zip(new, forms, strict=True)], forms, "the forms' settings")
+    equal(
+        [{field: views[node][field] for field in form} for node, form in zip(new, forms, strict=True)],
+        forms,
+        "the forms' settings",
+    )
     wait_for("the wall", lambda: site.call("GET", "/walls/Main")["state"] == "joined")
 
     site.call("POST", f"/boxes/{bar.id}/return", None, 404)
@@ -234,15 +328,23 @@ def test_a_spare_appliance_inherits_the_settings_of_its_place(lab):
     rows = site.call("POST", f"/boxes/{bar.id}/scan", {"range": "10.78.0.0/29"})["appliances"]
     old, new = (node["id"] for node in site.call("POST", f"/boxes/{bar.id}/import", {"appliances": rows})["imported"])
     site.control.wait_heard(old, new)
-    form = {"video_wall": True, "analog_volume": True, "power": "lg", "power_host": Lg(bar.host).address, "power_input": "hdmi2"}
+    form = {
+        "video_wall": True,
+        "analog_volume": True,
+        "power": "lg",
+        "power_host": Lg(bar.host).address,
+        "power_input": "hdmi2",
+    }
     site.call("PUT", f"/boxes/{bar.id}/nodes/{old}", {**form, "mode": "unified"})
     dead.close()
     wait_for("the receiver is dead", lambda: site.control.devices()[old]["replaceable"], 90)
 
     site.call("PUT", f"/screens/{new}", {"replaces": old})
-    row, = wait_for("the log entry", lambda: [row for row in site.call("GET", "/log")["rows"] if row.get("node") == new])
+    (row,) = wait_for(
+        "the log entry", lambda: [row for row in site.call("GET", "/log")["rows"] if row.get("node") == new]
+    )
     equal(row["summary"], "changed Left on Bar TV", "the log entry")
-    view, = (view for view in site.call("GET", f"/boxes/{bar.id}")["nodes"] if view["id"] == new)
+    (view,) = (view for view in site.call("GET", f"/boxes/{bar.id}")["nodes"] if view["id"] == new)
     equal({field: view[field] for field in (*form, "mode")}, {**form, "mode": None}, "the spare's settings")
 
 
@@ -265,6 +367,7 @@ def test_it_continues_after_power_cuts_and_on_a_second_replacement(lab):
         spare.cut_power()
         is_cut.set()
         return "power cut"
+
     spare.systemd.before_command = cut
     site.adopt(spare, replaces=bar.id)
     true(is_cut.wait(2 * DEADLINE_S), "the power cut")
@@ -284,7 +387,11 @@ def test_it_continues_after_power_cuts_and_on_a_second_replacement(lab):
     site.set_up(third, token, url=f"{CAMERA}/0123456789abcdef")
     site.settled(third)
     equal(site.call("GET", "/salvos/Open")["lines"], [{"screen": third.id, "source": heir(token, third)}], "the preset")
-    equal([file["name"] for file in site.call("GET", f"/sources/{heir(menu.id, third)}/files")["lost"]], ["a.jpg"], "the lost files")
+    equal(
+        [file["name"] for file in site.call("GET", f"/sources/{heir(menu.id, third)}/files")["lost"]],
+        ["a.jpg"],
+        "the lost files",
+    )
     equal([box["id"] for box in site.call("GET", "/state")["boxes"]["adopted"]], [third.id], "the adopted boxes")
 
 
@@ -302,7 +409,16 @@ def test_a_database_of_0_3_0_has_only_names_and_types(lab):
     site.control.start().devices()
 
     site.adopt(spare, replaces=bar.id)
-    equal(site.settled(spare), {"Bar TV": ("restored", "power"), "Door": ("failed", None), "Test pattern": ("restored", None), "Menu": ("restored", None)}, "the report")
+    equal(
+        site.settled(spare),
+        {
+            "Bar TV": ("restored", "power"),
+            "Door": ("failed", None),
+            "Test pattern": ("restored", None),
+            "Menu": ("restored", None),
+        },
+        "the report",
+    )
     true("address was not saved" in site.heirs(spare)["Door"]["cause"], site.heirs(spare))
     equal(driver(spare, heir(menu, spare)).get("encrypt"), True, "an encrypted source stays so")
 
@@ -311,7 +427,9 @@ def test_the_first_box_is_replaced_after_a_restore(lab):
     office, spare = (BoxHost(lab, name, encoder=FAKE_ENCODER).boot() for name in ("office", "spare"))
     owner = Owner(lab, office)
     iptv = owner.api.call("POST", f"/boxes/{office.id}/nodes", {"type": "stream", "name": "IPTV", **IPTV})["node"]
-    door = owner.api.call("POST", f"/boxes/{office.id}/nodes", {"type": "stream", "name": "Door", "url": f"{CAMERA}/door"})["node"]
+    door = owner.api.call(
+        "POST", f"/boxes/{office.id}/nodes", {"type": "stream", "name": "Door", "url": f"{CAMERA}/door"}
+    )["node"]
     wait_for("the camera", lambda: any(source["id"] == door for source in owner.state()["sources"]))
     owner.api.call("PUT", "/salvos/Open", {"lines": [{"screen": office.id, "source": door}]})
     backup = wait_for("the export", lambda: f"{CAMERA}/door".encode() in (file := owner.download()) and file)
@@ -323,10 +441,17 @@ def test_the_first_box_is_replaced_after_a_restore(lab):
     owner.adopt(spare, replaces=office.id)
     for count in (1, 2, 3):
         wait_for(f"{count} sources", lambda count=count: owner.state()["boxes"]["replacements"][0]["restored"] >= count)
-    equal({source["name"]: source["id"] for source in owner.state()["sources"]},
-          {"Door": heir(door, spare), "IPTV": heir(iptv, spare), "Test pattern": f"{spare.id}-test"}, "the sources")
+    equal(
+        {source["name"]: source["id"] for source in owner.state()["sources"]},
+        {"Door": heir(door, spare), "IPTV": heir(iptv, spare), "Test pattern": f"{spare.id}-test"},
+        "the sources",
+    )
     check_iptv(spare, heir(iptv, spare))
-    equal(owner.api.call("GET", "/salvos/Open")["lines"], [{"screen": spare.id, "source": heir(door, spare)}], "the preset")
+    equal(
+        owner.api.call("GET", "/salvos/Open")["lines"],
+        [{"screen": spare.id, "source": heir(door, spare)}],
+        "the preset",
+    )
 
 
 def test_the_first_boxs_receivers_keep_what_they_show_after_a_restore(lab):
@@ -336,9 +461,11 @@ def test_the_first_boxs_receivers_keep_what_they_show_after_a_restore(lab):
     for channel in (1, 2, 3):
         rack.encoder(channel=channel, name=f"Sky {channel}", flexible=Flexible(reading="stale")).stale = 0
     rows = owner.api.call("POST", f"/boxes/{office.id}/scan", {"range": "10.78.0.0/29"})["appliances"]
-    for channel, row in enumerate(rows[len(tvs):], 1):
+    for channel, row in enumerate(rows[len(tvs) :], 1):
         row.update(channel=channel, switching="flexible")
-    bar, patio, *sky = [node["id"] for node in owner.api.call("POST", f"/boxes/{office.id}/import", {"appliances": rows})["imported"]]
+    bar, patio, *sky = [
+        node["id"] for node in owner.api.call("POST", f"/boxes/{office.id}/import", {"appliances": rows})["imported"]
+    ]
 
     def shown(*screens):
         return [screen["shows"] for wanted in screens for screen in owner.state()["screens"] if screen["id"] == wanted]
@@ -357,8 +484,11 @@ def test_the_first_boxs_receivers_keep_what_they_show_after_a_restore(lab):
     owner.adopt(spare, replaces=office.id)
     wait_for("all nodes", lambda: owner.state()["boxes"]["replacements"][0]["restored"] == 6)
     owner.api.call("POST", "/switch", {"screens": [heir(patio, spare)], "source": heir(sky[0], spare)})
-    wait_for("the new routes", lambda: shown(heir(bar, spare), heir(patio, spare)) == [heir(sky[1], spare), heir(sky[0], spare)],
-             explain=lambda: owner.state()["screens"])
+    wait_for(
+        "the new routes",
+        lambda: shown(heir(bar, spare), heir(patio, spare)) == [heir(sky[1], spare), heir(sky[0], spare)],
+        explain=lambda: owner.state()["screens"],
+    )
     wait_for("the TVs' channels", lambda: [tv.channel for tv in tvs] == [2, 1])
 
 
@@ -382,8 +512,16 @@ def test_a_moved_disk_keeps_its_cameras_and_files(lab):
     menu.id = heir(menu.id, box)
     equal(([file["name"] for file in menu.listing()["files"]], menu.listing()["lost"]), (["a.jpg"], []), "the files")
     nodes = site.call("GET", f"/boxes/{box.id}")["nodes"]
-    true({node["id"] for node in nodes if node["type"] == "kept"} == {yard, shed, iptv} and "secret" not in json.dumps(nodes), nodes)
-    equal(site.call("POST", f"/boxes/{box.id}/nodes", {"type": "files", "name": "Yard", "kept": yard}, 400)["field"], "kept", "the wrong type")
+    true(
+        {node["id"] for node in nodes if node["type"] == "kept"} == {yard, shed, iptv}
+        and "secret" not in json.dumps(nodes),
+        nodes,
+    )
+    equal(
+        site.call("POST", f"/boxes/{box.id}/nodes", {"type": "files", "name": "Yard", "kept": yard}, 400)["field"],
+        "kept",
+        "the wrong type",
+    )
     restored = driver(box, site.add(box, "Yard", "stream", kept=yard))
     equal((restored["source"], restored["encrypt"]), (url, True), "a camera that is restored by hand")
     check_iptv(box, site.add(box, "IPTV", "stream", kept=iptv))
@@ -408,7 +546,10 @@ def test_a_file_is_downloaded_in_pieces_for_as_long_as_that_is_allowed(lab):
     chef.call("GET", f"/sources/{menu.id}/files/0123456789abcdef/download", None, 404)
     chef.send("GET", f"/api/v1{path}").getresponse().close()  # a client that leaves
 
-    for client, interrupt in ((chef, lambda: site.call("PUT", "/accounts/chef", {"content": []})), (site.client, box.cut_power)):
+    for client, interrupt in (
+        (chef, lambda: site.call("PUT", "/accounts/chef", {"content": []})),
+        (site.client, box.cut_power),
+    ):
         response = client.send("GET", f"/api/v1{path}").getresponse()
         equal(response.read(len(JPEG)), JPEG, "the start")
         interrupt()

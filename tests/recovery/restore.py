@@ -49,19 +49,31 @@ def test_a_new_box_continues_the_site_in_another_subnet(lab):
         host.change_address(f"10.88.0.{number}")
     agents = [box.systemd.unit(f"yoke-agent@{box.id}.service").process for box in (bar, patio)]
     check = owner.restore(spare, backup, check=True)
-    equal((sorted(check["found"]), check["missing"], "token" in check), (["Bar", patio.id], ["Office"], False), "the check")
+    equal(
+        (sorted(check["found"]), check["missing"], "token" in check),
+        (["Bar", patio.id], ["Office"], False),
+        "the check",
+    )
     true(abs(check["backup_ms"] / 1000 - time.time()) < 3600, f"the backup's date: {check}")
     equal(list(spare.etc.iterdir()), [], "the box after a check")
 
     equal(owner.start(spare, restore=True), {"link": f"https://{spare.host.address}:9755/"}, "the reply")
-    equal((site_key(spare), database_of(spare).stat().st_uid), (site_key(bar), 54321), "the key, and who has read the backup")
+    equal(
+        (site_key(spare), database_of(spare).stat().st_uid),
+        (site_key(bar), 54321),
+        "the key, and who has read the backup",
+    )
     true(all(process.running() for process in agents), "the other boxes' agents were left alone")
     equal(list(spare.etc.glob("*-test.json")), [], "new test patterns")
     owner.sign_in(spare)
     owner.api.call("GET", "/state", status=401, Cookie=old_session)
     for box in (bar, patio):
         owner.expect_managed(box)
-    equal([owner.state()["boxes"]["continued"][member] for member in ("box", "old_box")], [spare.id, office.id], "the record")
+    equal(
+        [owner.state()["boxes"]["continued"][member] for member in ("box", "old_box")],
+        [spare.id, office.id],
+        "the record",
+    )
     true(f"restored the site on {spare.id}" in str(owner.api.call("GET", "/log")), "the log")
     owner.replace(office, spare)
 
@@ -82,13 +94,23 @@ def test_bad_files_are_refused_and_can_be_followed_by_a_good_one(lab):
     expect_refusal(owner.start(spare, restore=True), "not received a backup")
     expect_refusal(owner.put(spare, backup, code=RESCUE_CODE), "not the box's code")
     expect_refusal(owner.start(spare, code=RESCUE_CODE, restore=True), "not the box's code")
-    for piece, offset, words in ((bytes(PIECE + 1), 0, "1 MiB"), (b"", 0, "1 MiB"), (b"x", -1, "offset"), (b"x", "", "offset"),
-                                 (b"x", 512 << 20, "larger than"), (b"x", 10**30, "larger than")):
+    for piece, offset, words in (
+        (bytes(PIECE + 1), 0, "1 MiB"),
+        (b"", 0, "1 MiB"),
+        (b"x", -1, "offset"),
+        (b"x", "", "offset"),
+        (b"x", 512 << 20, "larger than"),
+        (b"x", 10**30, "larger than"),
+    ):
         expect_refusal(owner.put(spare, piece, offset), words)
-    for file, words in ((b"PK\3\4" * 999, "not a backup"), (backup[:-1], "incomplete"), (backup[:4096] + bytes(len(backup) - 4096), "damaged"),
-                        (edited(lab, backup, "PRAGMA user_version = 99"), "newer version"),
-                        (edited(lab, backup, "PRAGMA application_id = 7"), "not a backup"),
-                        (edited(lab, backup, "DELETE FROM records WHERE kind = 'accounts'"), "nobody could sign in")):
+    for file, words in (
+        (b"PK\3\4" * 999, "not a backup"),
+        (backup[:-1], "incomplete"),
+        (backup[:4096] + bytes(len(backup) - 4096), "damaged"),
+        (edited(lab, backup, "PRAGMA user_version = 99"), "newer version"),
+        (edited(lab, backup, "PRAGMA application_id = 7"), "not a backup"),
+        (edited(lab, backup, "DELETE FROM records WHERE kind = 'accounts'"), "nobody could sign in"),
+    ):
         expect_refusal(owner.restore(spare, file), words)
     other_site = RECORDED.read_bytes()
     expect_refusal(owner.restore(spare, other_site), "another site")
@@ -152,23 +174,40 @@ def test_a_backup_of_0_3_0_needs_consent_without_boxes_and_resumes_nothing(lab):
     office, spare = new_box(lab, "office"), new_box(lab, "spare")
     owner = Owner(lab, office)
     destroy(office)
-    backup = edited(lab, RECORDED.read_bytes(), """UPDATE records SET value = json_set(value, '$.from_ms', 1) WHERE kind = 'schedules';
+    backup = edited(
+        lab,
+        RECORDED.read_bytes(),
+        """UPDATE records SET value = json_set(value, '$.from_ms', 1) WHERE kind = 'schedules';
         UPDATE records SET value = json_set(value, '$.asked', json('{"counter":9,"author":"x","position":["sat"],"until_ms":9000000000000}'))
-        WHERE kind = 'devices' AND key = 'left'""")
+        WHERE kind = 'devices' AND key = 'left'""",
+    )
     refusal = owner.restore(spare, backup)
     expect_refusal(refusal, "No box of this site responds")
-    equal((refusal["field"], owner.start(spare, restore=True, check=True)["question"]), ("alone", "alone"), "the question")
+    equal(
+        (refusal["field"], owner.start(spare, restore=True, check=True)["question"]), ("alone", "alone"), "the question"
+    )
     expect_refusal(owner.start(spare, restore=True, rekey=True), "No box of this site responds")
     began = time.time()
     true("#" not in owner.start(spare, restore=True, alone=True)["link"], "the link leads to the sign-in page")
 
     with contextlib.closing(sqlite3.connect(database_of(spare))) as database:
+
         def ask(query):
             return database.execute(query).fetchall()
+
         equal(ask("SELECT key FROM records WHERE kind = 'salvos' ORDER BY key"), [("last",), ("match",)], "the presets")
-        equal(ask("SELECT kind FROM records WHERE kind IN ('sessions', 'undo', 'schedule_deferrals', 'box_update') OR value ->> 'asked' IS NOT NULL"),
-              [], "what was unfinished")
-        true(ask("SELECT min(value ->> 'from_ms') FROM records WHERE kind = 'schedules'")[0][0] >= began * 1000, "no schedule catches up")
+        equal(
+            ask(
+                "SELECT kind FROM records WHERE kind IN ('sessions', 'undo', 'schedule_deferrals', "
+                "'box_update') OR value ->> 'asked' IS NOT NULL"
+            ),
+            [],
+            "what was unfinished",
+        )
+        true(
+            ask("SELECT min(value ->> 'from_ms') FROM records WHERE kind = 'schedules'")[0][0] >= began * 1000,
+            "no schedule catches up",
+        )
 
 
 def test_a_locked_out_box_does_not_come_back(lab):
@@ -176,7 +215,10 @@ def test_a_locked_out_box_does_not_come_back(lab):
     owner = Owner(lab, office, bar, stolen)
     before = owner.download()
     destroy(stolen)
-    wait_for("it is offline", lambda: any(one["id"] == stolen.id and one["look"] == "unreached" for one in owner.state()["screens"]))
+    wait_for(
+        "it is offline",
+        lambda: any(one["id"] == stolen.id and one["look"] == "unreached" for one in owner.state()["screens"]),
+    )
     owner.api.call("PUT", f"/screens/{stolen.id}", {"number": None})  # removes it
     rotate_key(owner)
     after = owner.download()
@@ -191,7 +233,11 @@ def test_a_locked_out_box_does_not_come_back(lab):
     equal(owner.restore(spare, after).get("error"), None, "the error")
     owner.sign_in(spare)
     owner.expect_managed(bar)
-    true(site_key(spare) != site_key(stolen) and all(one["id"] != stolen.id for one in owner.state()["boxes"]["adopted"]), "it stays out")
+    true(
+        site_key(spare) != site_key(stolen)
+        and all(one["id"] != stolen.id for one in owner.state()["boxes"]["adopted"]),
+        "it stays out",
+    )
 
 
 def test_a_power_cut_at_each_step_lets_nobody_in_and_can_be_repeated(lab):
@@ -226,9 +272,13 @@ def test_a_power_cut_at_each_step_lets_nobody_in_and_can_be_repeated(lab):
 def test_an_unfinished_join_blocks_a_plain_start_and_an_old_box_key_still_votes(lab):
     office, bar, spare = (new_box(lab, name) for name in ("office", "bar", "spare"))
     owner = Owner(lab, office, bar)
-    backup = edited(lab, owner.download(), f"""
+    backup = edited(
+        lab,
+        owner.download(),
+        f"""
         UPDATE records SET value = json_set(value, '$.old_secret', (SELECT value ->> 'secret' FROM records WHERE kind = 'box_secrets'))
-        WHERE kind = 'boxes'; UPDATE records SET value = json_set(value, '$.secret', '{"ab" * 32}') WHERE kind = 'box_secrets'""")
+        WHERE kind = 'boxes'; UPDATE records SET value = json_set(value, '$.secret', '{"ab" * 32}') WHERE kind = 'box_secrets'""",
+    )
     destroy(office)
     obstacle = spare.etc / "site.psk"
     spare.systemd.before_command = lambda line: obstacle.mkdir() if line.startswith("disable") else None
@@ -236,7 +286,9 @@ def test_an_unfinished_join_blocks_a_plain_start_and_an_old_box_key_still_votes(
     spare.systemd.before_command = lambda _: None
     obstacle.rmdir()
     expect_refusal(owner.start(spare), "Continue a site again")
-    equal((owner.start(spare, restore=True).get("error"), site_key(spare)), (None, site_key(bar)), "the error and the key")
+    equal(
+        (owner.start(spare, restore=True).get("error"), site_key(spare)), (None, site_key(bar)), "the error and the key"
+    )
 
 
 def test_a_first_box_restores_its_damaged_database(lab):
@@ -254,14 +306,23 @@ def test_a_first_box_restores_its_damaged_database(lab):
     refusal = owner.api.call("POST", "/session", {"name": "admin", "password": PASSWORD}, status=503)
     true("Continue a site" in refusal["text"], refusal)
 
-    other_site = edited(lab, backup, f"""UPDATE records SET value = '{{"secret":"{"ab" * 32}"}}' WHERE kind = 'box_secrets'""")
+    other_site = edited(
+        lab, backup, f"""UPDATE records SET value = '{{"secret":"{"ab" * 32}"}}' WHERE kind = 'box_secrets'"""
+    )
     expect_refusal(owner.restore(office, other_site, RESCUE_CODE, alone=True), "another site")
     true("link" in (reply := owner.start(office, code=RESCUE_CODE, restore=True, automatic=True)), reply)
     owner.sign_in(office)
     for box in (office, bar):
         owner.expect_managed(box)
-    equal((site_key(office), (office.media / "menu").exists(), database_of(office).with_suffix(".db.replaced-1").read_bytes()),
-          (key, True, b"damaged"), "key, uploads and the damaged file")
+    equal(
+        (
+            site_key(office),
+            (office.media / "menu").exists(),
+            database_of(office).with_suffix(".db.replaced-1").read_bytes(),
+        ),
+        (key, True, b"damaged"),
+        "key, uploads and the damaged file",
+    )
 
 
 def test_mdns_finds_a_box_whose_nodes_are_silent(lab):
@@ -274,5 +335,7 @@ def test_mdns_finds_a_box_whose_nodes_are_silent(lab):
     bar.systemd.unit(f"yoke-agent@{bar.id}.service").stop()
     for box in (bar, spare):
         start_avahi(box.host).wait_log("Server startup complete")
-    wait_for("the announcement", lambda: bar.id in spare.host.run(["avahi-browse", "--terminate", "_yoke-adopted._tcp"]))
+    wait_for(
+        "the announcement", lambda: bar.id in spare.host.run(["avahi-browse", "--terminate", "_yoke-adopted._tcp"])
+    )
     equal(owner.restore(spare, backup, check=True)["found"], [bar.id], "the boxes")

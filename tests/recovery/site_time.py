@@ -30,7 +30,9 @@ class ClockBox(BoxHost):
         (self.host.root / "run/clock.watchers").chmod(0o777)
         self.saved_time = self.box.state.parent / "yoke-image/clock"
         self.saved_time.parent.mkdir()
-        (self.etc.parent / "os-release").write_text(f"IMAGE_VERSION=0.4.0-{time.strftime('%Y%m%d%H%M%S', time.gmtime(time.time() - 30 * 86400))}\n")
+        (self.etc.parent / "os-release").write_text(
+            f"IMAGE_VERSION=0.4.0-{time.strftime('%Y%m%d%H%M%S', time.gmtime(time.time() - 30 * 86400))}\n"
+        )
 
     def ahead_s(self):
         return int.from_bytes((self.host.root / "run/clock").read_bytes()[:8], "little", signed=True) / 1e9
@@ -60,8 +62,11 @@ def use_own_clocks(lab):
     pathlib.Path("/run/clock").write_bytes(bytes(16))  # for nsenter, until it is on the box
     before = dict(agent.SANITIZER_ENV)
     lab.on_close(lambda: (agent.SANITIZER_ENV.clear(), agent.SANITIZER_ENV.update(before)))
-    agent.SANITIZER_ENV.update(LD_PRELOAD=preload, YOKE_TEST_CLOCK="/run/clock",
-                               ASAN_OPTIONS=before["ASAN_OPTIONS"] + ":verify_asan_link_order=0")
+    agent.SANITIZER_ENV.update(
+        LD_PRELOAD=preload,
+        YOKE_TEST_CLOCK="/run/clock",
+        ASAN_OPTIONS=before["ASAN_OPTIONS"] + ":verify_asan_link_order=0",
+    )
 
 
 class Venue(box_keys.Venue):
@@ -75,8 +80,12 @@ class Venue(box_keys.Venue):
 
     def wait_note(self, words):
         """An empty text waits until there is no such note."""
+
         def note():
-            return "".join(one["text"] for one in self.admin.call("GET", "/state")["notes"] if one["what"] == "box-clock")
+            return "".join(
+                one["text"] for one in self.admin.call("GET", "/state")["notes"] if one["what"] == "box-clock"
+            )
+
         wait_for(f"the note has {words!r}", lambda: words in note() if words else not note())
 
     def logged(self):
@@ -136,7 +145,7 @@ def test_a_corrected_clock_stays_and_a_box_that_was_off_needs_another_press(lab:
 
     bar.restart(0)
     venue.wait_note("the clock of Bar is or was")
-    screen, = (one for one in venue.admin.call("GET", "/state")["screens"] if one["id"] == bar.id)
+    (screen,) = (one for one in venue.admin.call("GET", "/state")["screens"] if one["id"] == bar.id)
     true(BUTTON in screen["diagnosis"]["remedy"], screen)
     true(bar.saved_state()["seq"] > (time.time() + YEAR_S / 2) * 1e9, "nothing is recommissioned without a press")
     screen_agent = office.systemd.unit(f"yoke-agent@{office.id}.service")
@@ -208,7 +217,9 @@ def test_a_new_first_box_is_adopted_once_the_others_have_its_time(lab: Lab) -> N
 def test_a_first_box_does_not_retry_a_failure_that_is_not_the_clocks(lab: Lab) -> None:
     class RefusedOwner(Owner):
         def adopt(self, box):
-            self.refusal = self.api.call("POST", "/boxes", {"code": box.code, "address": box.host.address, "name": "Office"}, 409)
+            self.refusal = self.api.call(
+                "POST", "/boxes", {"code": box.code, "address": box.host.address, "name": "Office"}, 409
+            )
 
     office = BoxHost(lab, "office")
     office.record_commands()

@@ -15,7 +15,10 @@ from lab import wait_for
 
 def records_of(folder):
     with contextlib.closing(sqlite3.connect(folder / "yoke-control/control.db")) as database:
-        return {(kind, key): json.loads(value) for kind, key, value in database.execute("SELECT kind, key, value FROM records")}
+        return {
+            (kind, key): json.loads(value)
+            for kind, key, value in database.execute("SELECT kind, key, value FROM records")
+        }
 
 
 def box_key(records, box):
@@ -31,7 +34,9 @@ def test_nothing_on_the_old_disk_works_after_all_keys_are_replaced(lab):
     owner = Owner(lab, office, bar, patio)
     old_code, backup, old_key = owner.print_code(), owner.download(), site_key(office)
     destroy(office)
-    disk = records_of(shutil.copytree(office.box.state.parent, lab.dir / "disk", ignore=shutil.ignore_patterns("*.sock")))
+    disk = records_of(
+        shutil.copytree(office.box.state.parent, lab.dir / "disk", ignore=shutil.ignore_patterns("*.sock"))
+    )
     thief = Site(lab, "thief", old_key)
 
     def invite(box):
@@ -47,7 +52,11 @@ def test_nothing_on_the_old_disk_works_after_all_keys_are_replaced(lab):
     destroy(patio)
     owner.api.call("POST", "/key-rotation", {"lost": True})
     true("did not get their new key" in outcome(owner.api), "the outcome while a box is off")
-    equal((unlocked(owner), invite(bar), invite(spare), site_key(bar)), ({"Patio": "offline"}, None, None, old_key), "the boxes that are on")
+    equal(
+        (unlocked(owner), invite(bar), invite(spare), site_key(bar)),
+        ({"Patio": "offline"}, None, None, old_key),
+        "the boxes that are on",
+    )
 
     patio.host.plug()
     patio.boot()
@@ -58,7 +67,11 @@ def test_nothing_on_the_old_disk_works_after_all_keys_are_replaced(lab):
     owner.api.call("POST", "/key-rotation")
     equal(outcome(owner.api), "done", "the second outcome")
     equal([invite(box) for box in (bar, patio, spare)], [None] * 3, "replies to the disk's box keys")
-    equal((site_key(office), len({old_key, site_key(bar), site_key(patio), site_key(spare)})), (old_key, 2), "the site keys")
+    equal(
+        (site_key(office), len({old_key, site_key(bar), site_key(patio), site_key(spare)})),
+        (old_key, 2),
+        "the site keys",
+    )
     true(not {bar.id, patio.id, spare.id} & set(thief.server.nodes()), "the disk's site key is useless")
     for box in (bar, patio):
         owner.expect_managed(box)
@@ -89,7 +102,10 @@ def test_a_box_whose_reply_was_lost_is_locked_after_a_power_cut(lab):
     owner.sign_in(office)
     owner.expect_managed(bar)
     wait_for("Bar is locked", lambda: not unlocked(owner))
-    true("old_secret" not in str(records_of(office.box.state.parent)["boxes", office.id]) + str(owner.state()), "the old secret is gone")
+    true(
+        "old_secret" not in str(records_of(office.box.state.parent)["boxes", office.id]) + str(owner.state()),
+        "the old secret is gone",
+    )
 
 
 def test_a_box_that_the_backup_does_not_list_is_locked_when_it_is_adopted_again(lab):

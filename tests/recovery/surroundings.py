@@ -37,15 +37,21 @@ class Site:
         self.adopt(self.first)
 
     def adopt(self, box):
-        exits(self.first.yoke("adopt", box.code, "--name", box.host.name, "--address", box.host.address), 0, "the adoption")
+        exits(
+            self.first.yoke("adopt", box.code, "--name", box.host.name, "--address", box.host.address),
+            0,
+            "the adoption",
+        )
         return box
 
     def owner(self, **proof):
         """Continues past any warning."""
+
         def sign_in():
             with contextlib.suppress(OSError, http.client.HTTPException):
                 client = Client(self.laptop, address=self.first.host.address, tls=ssl._create_unverified_context())
                 return client.sign_in(**(proof or {"name": "admin", "password": PASSWORD}))
+
         return wait_for("the owner signs in", sign_in)
 
     def authority(self):
@@ -54,14 +60,33 @@ class Site:
     def accepts(self, authority, host=None, ahead_s=0):
         """Would a tablet with this authority accept what is served, under this name or else the address?"""
         try:
-            with Client(self.laptop, address=self.first.host.address, tls=ssl._create_unverified_context()).connect() as link:
+            with Client(
+                self.laptop, address=self.first.host.address, tls=ssl._create_unverified_context()
+            ).connect() as link:
                 served = ssl.DER_cert_to_PEM_cert(link.getpeercert(True))
         except OSError:
             return False
         (self.lab.dir / "tablet.crt").write_text(authority)
-        return subprocess.run(["openssl", "verify", "-purpose", "sslserver", "-CAfile", self.lab.dir / "tablet.crt", "-attime", str(int(time.time() + ahead_s)),
-                               *(("-verify_hostname", host) if host else ("-verify_ip", self.first.host.address))],
-                              input=served, text=True, capture_output=True, check=False).returncode == 0
+        return (
+            subprocess.run(
+                [
+                    "openssl",
+                    "verify",
+                    "-purpose",
+                    "sslserver",
+                    "-CAfile",
+                    self.lab.dir / "tablet.crt",
+                    "-attime",
+                    str(int(time.time() + ahead_s)),
+                    *(("-verify_hostname", host) if host else ("-verify_ip", self.first.host.address)),
+                ],
+                input=served,
+                text=True,
+                capture_output=True,
+                check=False,
+            ).returncode
+            == 0
+        )
 
     def wait_accepted(self, what, *tablet, **options):
         wait_for(what, lambda: self.accepts(*tablet, **options), 2 * DEADLINE_S, self.first.service.log)
@@ -76,23 +101,89 @@ class Site:
         wait_for(f"the TV has {address}", lambda: f"//{address}:" in self.words())
 
     def redirect(self, host):
-        return self.laptop.run(["curl", "-s", "--noproxy", "*", "-o", "/dev/null", "-w", "%{redirect_url}", "--connect-to", f"::{self.first.host.address}:", f"http://{host}/"])
+        return self.laptop.run(
+            [
+                "curl",
+                "-s",
+                "--noproxy",
+                "*",
+                "-o",
+                "/dev/null",
+                "-w",
+                "%{redirect_url}",
+                "--connect-to",
+                f"::{self.first.host.address}:",
+                f"http://{host}/",
+            ]
+        )
 
     def install(self, issuer, constraints, names, days=800):
         """Replaces authority and certificate with ones that openssl makes, while the box is off."""
+
         def make(stem, subject, days, extensions, *signer):
-            command(["openssl", "req", "-config", "/dev/null", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-subj", f"/CN={subject}",
-                     "-days", str(days), "-keyout", f"{stem}.key", "-out", f"{stem}.crt", *signer, *(word for one in extensions for word in ("-addext", one))], cwd=self.folder)
+            command(
+                [
+                    "openssl",
+                    "req",
+                    "-config",
+                    "/dev/null",
+                    "-x509",
+                    "-newkey",
+                    "ec",
+                    "-pkeyopt",
+                    "ec_paramgen_curve:P-256",
+                    "-noenc",
+                    "-subj",
+                    f"/CN={subject}",
+                    "-days",
+                    str(days),
+                    "-keyout",
+                    f"{stem}.key",
+                    "-out",
+                    f"{stem}.crt",
+                    *signer,
+                    *(word for one in extensions for word in ("-addext", one)),
+                ],
+                cwd=self.folder,
+            )
+
         self.first.cut_power()
-        make("authority", issuer, 3653, ["basicConstraints=critical,CA:TRUE,pathlen:0", "keyUsage=critical,keyCertSign", "extendedKeyUsage=serverAuth",
-                                         f"nameConstraints=critical,{constraints}"])
-        make("page", "yoke control page 00000002", days, ["basicConstraints=critical,CA:FALSE", "keyUsage=critical,digitalSignature", "extendedKeyUsage=serverAuth",
-                                                          f"subjectAltName={names}"], "-CA", "authority.crt", "-CAkey", "authority.key")
+        make(
+            "authority",
+            issuer,
+            3653,
+            [
+                "basicConstraints=critical,CA:TRUE,pathlen:0",
+                "keyUsage=critical,keyCertSign",
+                "extendedKeyUsage=serverAuth",
+                f"nameConstraints=critical,{constraints}",
+            ],
+        )
+        make(
+            "page",
+            "yoke control page 00000002",
+            days,
+            [
+                "basicConstraints=critical,CA:FALSE",
+                "keyUsage=critical,digitalSignature",
+                "extendedKeyUsage=serverAuth",
+                f"subjectAltName={names}",
+            ],
+            "-CA",
+            "authority.crt",
+            "-CAkey",
+            "authority.key",
+        )
 
     def update_from_0_3_0(self, days=800):
         """Returns the authority, which has the name and extensions that 0.3.0 gave it."""
         address = self.first.host.address
-        self.install("yoke control authority 00000001", f"permitted;DNS:invalid,permitted;IP:{address}/255.255.255.255", f"IP:{address}", days)
+        self.install(
+            "yoke control authority 00000001",
+            f"permitted;DNS:invalid,permitted;IP:{address}/255.255.255.255",
+            f"IP:{address}",
+            days,
+        )
         (self.folder / "first-box").unlink()
         authority = self.authority()
         self.first.boot()
@@ -107,13 +198,19 @@ class Site:
 
         def is_heard():
             with contextlib.suppress(OSError, http.client.HTTPException):  # the server may be restarting
-                return any(one["id"] == box.id and one["address"] == address for one in owner.call("GET", "/state")["boxes"]["adopted"])
+                return any(
+                    one["id"] == box.id and one["address"] == address
+                    for one in owner.call("GET", "/state")["boxes"]["adopted"]
+                )
+
         wait_for(f"{box.host.name} is heard at {address}", is_heard, 2 * DEADLINE_S, box.service.log)
 
 
 def shared_clock(lab, wall_s=0):
     clock = Clock(lab, "site", wall_s)
-    agent.SANITIZER_ENV.update(clock.env, LD_PRELOAD=shutil.copy(clock.env["LD_PRELOAD"], lab.agent_dir))  # a box hides the build folder
+    agent.SANITIZER_ENV.update(
+        clock.env, LD_PRELOAD=shutil.copy(clock.env["LD_PRELOAD"], lab.agent_dir)
+    )  # a box hides the build folder
     return clock
 
 
@@ -128,6 +225,7 @@ def step(clock, wall_s):
 
 # ---- certificate, name and address
 
+
 def test_a_tablet_that_trusted_0_3_0_keeps_working(lab):
     site = Site(lab)
     address = site.first.host.address
@@ -135,7 +233,11 @@ def test_a_tablet_that_trusted_0_3_0_keeps_working(lab):
     site.wait_accepted("the renewal", old, ahead_s=700 * DAY)
     exits(site.first.yoke("control", "--make-certificate"), 0, "what 0.3.0's warning asked for")
     equal((site.authority(), site.hosts()), (old, {NAME: False, address: True}), "authority and hosts after the update")
-    equal((site.redirect(NAME), site.words()), (f"https://{address}:{PORT}/", f"Web UI: https://{address}:{PORT}"), "a name without a certificate")
+    equal(
+        (site.redirect(NAME), site.words()),
+        (f"https://{address}:{PORT}/", f"Web UI: https://{address}:{PORT}"),
+        "a name without a certificate",
+    )
 
     site.move("169.254.1.1")
     site.owner()
@@ -154,11 +256,21 @@ def test_a_tablet_that_trusted_0_3_0_keeps_working(lab):
 
     owner = site.owner()
     # Listeners keep an address for YK_SOURCE_HOLD, so that a host that repeats frames cannot take it over.
-    wait_for("the server has the box's last address", lambda: "error" not in owner.call("GET", f"/boxes/{site.first.id}", status=None))
+    wait_for(
+        "the server has the box's last address",
+        lambda: "error" not in owner.call("GET", f"/boxes/{site.first.id}", status=None),
+    )
     owner.call("POST", f"/boxes/{site.first.id}/authority")
     site.wait_accepted("the admin's new authority", site.authority(), NAME)
-    equal((site.accepts(site.authority()), site.accepts(old), sorted(path.name for path in site.folder.glob("authority*"))),
-          (True, False, ["authority.crt", "authority.key"]), "what is left of the earlier ones")
+    equal(
+        (
+            site.accepts(site.authority()),
+            site.accepts(old),
+            sorted(path.name for path in site.folder.glob("authority*")),
+        ),
+        (True, False, ["authority.crt", "authority.key"]),
+        "what is left of the earlier ones",
+    )
 
 
 def test_the_name_survives_a_new_router(lab):
@@ -166,21 +278,39 @@ def test_the_name_survives_a_new_router(lab):
     first, authority, address = site.first, site.authority(), site.first.host.address
     bar = site.adopt(BoxHost(lab, "bar").boot())
     facts = [site.owner().call("GET", f"/boxes/{box.id}") for box in (first, bar)]
-    equal([(one["host_name"], one["mac"], one["runs_control"]) for one in facts], [(NAME, first.state()["mac"], True), (NAME, bar.state()["mac"], False)], "the panels")
-    true("has not started the site" in site.owner().call("POST", f"/boxes/{bar.id}/authority", status=409)["text"], "an ordinary box has no authority")
+    equal(
+        [(one["host_name"], one["mac"], one["runs_control"]) for one in facts],
+        [(NAME, first.state()["mac"], True), (NAME, bar.state()["mac"], False)],
+        "the panels",
+    )
+    true(
+        "has not started the site" in site.owner().call("POST", f"/boxes/{bar.id}/authority", status=409)["text"],
+        "an ordinary box has no authority",
+    )
     starts = first.systemd.unit(CONTROL_UNIT).starts
 
     for moved in ("169.254.1.1", "192.168.8.20", address, "192.168.8.20"):
         site.move(moved)
-        equal((site.accepts(authority, NAME), site.accepts(authority)), (True, moved == address), f"name and address at {moved}")
-    equal((site.authority(), first.systemd.unit(CONTROL_UNIT).starts), (authority, starts), "the authority, and the server's starts")
+        equal(
+            (site.accepts(authority, NAME), site.accepts(authority)),
+            (True, moved == address),
+            f"name and address at {moved}",
+        )
+    equal(
+        (site.authority(), first.systemd.unit(CONTROL_UNIT).starts),
+        (authority, starts),
+        "the authority, and the server's starts",
+    )
     wait_for("the page knows", lambda: site.hosts() == {NAME: True, "192.168.8.20": False})
     true(first.yoke("control", "--link").out.startswith(f"https://192.168.8.20:{PORT}/#"), "links have the new address")
     site.owner().call("GET", "/state", Host=f"{NAME}:{PORT}", Origin=None)
     site.owner().call("GET", "/state", status=421, Host=f"other.local:{PORT}", Origin=None)
     first.host.run(["ip", "address", "add", "192.168.8.99/24", "dev", "eth0"])
-    equal([site.redirect(host) for host in (NAME, "192.168.8.99", "other.local")],
-          [f"https://{host}:{PORT}/" for host in (NAME, "192.168.8.99", "192.168.8.20")], "where port 80 leads")
+    equal(
+        [site.redirect(host) for host in (NAME, "192.168.8.99", "other.local")],
+        [f"https://{host}:{PORT}/" for host in (NAME, "192.168.8.99", "192.168.8.20")],
+        "where port 80 leads",
+    )
 
     player = Player(type("Screen", (), {"host": first.host, "id": first.id}))
     player.listener.settimeout(DEADLINE_S)
@@ -205,7 +335,12 @@ def test_a_wrong_clock_costs_no_tablet_its_authority(lab):
 
     today = site.authority()
     step(clock, 20 * 365 * DAY)
-    wait_for("a renewal in twenty years", lambda: site.accepts(site.authority(), ahead_s=20 * 365 * DAY), 4 * DEADLINE_S, site.first.service.log)
+    wait_for(
+        "a renewal in twenty years",
+        lambda: site.accepts(site.authority(), ahead_s=20 * 365 * DAY),
+        4 * DEADLINE_S,
+        site.first.service.log,
+    )
     step(clock, 0)
     wait_for("today's tablets work again", lambda: site.accepts(today), 4 * DEADLINE_S, site.first.service.log)
 
@@ -216,7 +351,9 @@ def test_a_box_that_never_restarts_renews_its_certificate(lab):
     authority = site.authority()
     site.owner()  # by now, the refresh of the adoption has ended
     clock.leap(745 * DAY)
-    wait_for("the daily renewal", lambda: site.accepts(authority, NAME, 900 * DAY), 4 * DEADLINE_S, site.first.service.log)
+    wait_for(
+        "the daily renewal", lambda: site.accepts(authority, NAME, 900 * DAY), 4 * DEADLINE_S, site.first.service.log
+    )
 
 
 def test_a_damaged_certificate_is_renewed_and_an_admins_own_is_kept(lab):
@@ -234,7 +371,10 @@ def test_a_damaged_certificate_is_renewed_and_an_admins_own_is_kept(lab):
     site.first.boot()
     site.move("10.77.0.99")
     site.wait_heard_at(site.first, "10.77.0.99")
-    true("nothing was changed" in site.owner().call("POST", f"/boxes/{site.first.id}/authority", status=409)["text"], "the button")
+    true(
+        "nothing was changed" in site.owner().call("POST", f"/boxes/{site.first.id}/authority", status=409)["text"],
+        "the button",
+    )
     equal({path: path.read_bytes() for path in site.folder.iterdir()}, files, "the admin's files")
 
 
@@ -242,11 +382,23 @@ def test_the_warning_of_a_box_names_no_command(lab):
     site = Site(lab)
     site.install("yoke control authority 00000001", f"permitted;DNS:{NAME}", f"DNS:{NAME}", days=20)
     site.first.systemd.unit(CONTROL_UNIT).start()  # without the box service, which would renew it
-    text = wait_for("the warning", lambda: next((note["text"] for note in site.owner().call("GET", "/state")["notes"] if note["what"] == "certificate"), None))
-    true("expires on" in text and text.endswith("correct the site's time, or else restart that box") and "yoke control" not in text, text)
+    text = wait_for(
+        "the warning",
+        lambda: next(
+            (note["text"] for note in site.owner().call("GET", "/state")["notes"] if note["what"] == "certificate"),
+            None,
+        ),
+    )
+    true(
+        "expires on" in text
+        and text.endswith("correct the site's time, or else restart that box")
+        and "yoke control" not in text,
+        text,
+    )
 
 
 # ---- the cable
+
 
 class Ports:
     """Gives a box three Ethernet ports."""
@@ -255,7 +407,21 @@ class Ports:
         self.box, self.legs = box, {"eth0": box.host.leg}
         for name in ("eth1", "eth2"):
             self.legs[name] = box.host.leg + name
-            command(["ip", "link", "add", self.legs[name], "type", "veth", "peer", "name", name, "netns", str(box.host.keeper.pid)])
+            command(
+                [
+                    "ip",
+                    "link",
+                    "add",
+                    self.legs[name],
+                    "type",
+                    "veth",
+                    "peer",
+                    "name",
+                    name,
+                    "netns",
+                    str(box.host.keeper.pid),
+                ]
+            )
             box.host.run(["ip", "link", "set", name, "up"])
 
     def pull(self, name):
@@ -273,8 +439,16 @@ class Ports:
 
     def refresh(self):
         """As the box service asks for it."""
-        wait_for("the kernel has the links", lambda: all(("LOWER_UP" in line) == ("state UP" in line) for line in self.box.host.run(["ip", "-o", "link"]).splitlines()[1:]))
-        reply = self.box.host.call(["sh", "-c", """echo '{"request": "refresh"}' | yoke box --admin"""], self.box.env).stdout
+        wait_for(
+            "the kernel has the links",
+            lambda: all(
+                ("LOWER_UP" in line) == ("state UP" in line)
+                for line in self.box.host.run(["ip", "-o", "link"]).splitlines()[1:]
+            ),
+        )
+        reply = self.box.host.call(
+            ["sh", "-c", """echo '{"request": "refresh"}' | yoke box --admin"""], self.box.env
+        ).stdout
         equal(json.loads(reply.splitlines()[0]).get("error"), None, "the refresh")
         return self.used()
 
@@ -293,7 +467,10 @@ def test_the_cable_moves_while_the_boxes_run(lab):
         box.boot()
         equal((ports.refresh(), box.id, box.state()["mac"]), ("eth1", *identity), "port and identity after a restart")
         site.wait_heard_at(box, box.host.address)
-        true(site.owner().call("GET", f"/boxes/{box.id}")["mac"] in box.host.run(["ip", "link", "show", "eth1"]), "the panel has the MAC address in use")
+        true(
+            site.owner().call("GET", f"/boxes/{box.id}")["mac"] in box.host.run(["ip", "link", "show", "eth1"]),
+            "the panel has the MAC address in use",
+        )
     true(site.accepts(authority, NAME) and "//10.77.0.63:" in site.words(), site.words())
 
 
@@ -326,7 +503,11 @@ def test_a_first_box_continues_in_a_pc_whose_cable_is_in_another_port(lab):
     ports.pull("eth0")
     ports.plug("eth1", "10.77.0.50")
     first.boot()
-    equal((start_site(site.laptop, first, first.code)[1], ports.used()), ({"link": f"https://10.77.0.50:{PORT}/"}, "eth1"), "link and interface")
+    equal(
+        (start_site(site.laptop, first, first.code)[1], ports.used()),
+        ({"link": f"https://10.77.0.50:{PORT}/"}, "eth1"),
+        "link and interface",
+    )
     true(site.accepts(authority, NAME), "tablets that use the name")
 
 
@@ -334,8 +515,13 @@ def test_a_box_that_vanishes_during_a_request_holds_up_no_other(lab):
     site = Site(lab)
     box, owner = site.adopt(BoxHost(lab, "bar", encoder=FAKE_ENCODER).boot()), site.owner()
     box.systemd.before_command = lambda _: box.host.unplug() or "no power"
-    error = owner.call("POST", f"/boxes/{box.id}/nodes", {"type": "test", "name": "Bars"}, None)  # the client gives up before a reply's limit
+    error = owner.call(
+        "POST", f"/boxes/{box.id}/nodes", {"type": "test", "name": "Bars"}, None
+    )  # the client gives up before a reply's limit
     equal(error["reason"], "interrupted", "the reason")
     box.systemd.before_command = lambda _: None
     box.host.plug()
-    wait_for("the next request", lambda: owner.call("POST", f"/boxes/{box.id}/nodes", {"type": "test", "name": "Bars"}, None).get("node"))
+    wait_for(
+        "the next request",
+        lambda: owner.call("POST", f"/boxes/{box.id}/nodes", {"type": "test", "name": "Bars"}, None).get("node"),
+    )

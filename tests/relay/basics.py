@@ -34,7 +34,11 @@ def test_a_switch_crosses_and_hear_limits_what_arrives(lab):
     for name in ("hall-1", "hall-2"):
         stated = {"event": "network", "detail": {"hear": ["centre"], "name": name}}
         listener.wait(f"the event of {name}", "evt", where=stated.__eq__)
-    equal(listener.select("evt", where=lambda body: body["detail"].get("name") == "centre"), [], "events of a relay without a filter")
+    equal(
+        listener.select("evt", where=lambda body: body["detail"].get("name") == "centre"),
+        [],
+        "events of a relay without a filter",
+    )
 
 
 def test_only_verified_frames_pass_once_and_unchanged_with_ttl_1(lab):
@@ -59,7 +63,11 @@ def test_only_verified_frames_pass_once_and_unchanged_with_ttl_1(lab):
 
     for wanted in (spaced, longest, last):
         raw, ((_, _, ttl),), _, (address, _) = listener.recvmsg(2000, 64)
-        equal((raw, int.from_bytes(ttl, sys.byteorder), address), (wanted, 1, centre.host.address), "frame, TTL and sender")
+        equal(
+            (raw, int.from_bytes(ttl, sys.byteorder), address),
+            (wanted, 1, centre.host.address),
+            "frame, TTL and sender",
+        )
     subscriber.wait_log(last.decode())
     published = [line for line in subscriber.log().splitlines() if line.startswith(TOPIC) and " relay " not in line]
     equal(published, [f"{TOPIC}/hall-1 {raw.decode()}" for raw in (spaced, longest, last)], "what reached the broker")
@@ -72,30 +80,36 @@ def test_bad_settings_are_refused_with_place_and_remedy(lab):
     loose = agent.key_file(relay.dir, b"secret", "loose")
     loose.chmod(0o644)
     for config, status, *words in (
-            ({key: value for key, value in good.items() if key != "psk_file"}, 78, "open mode"),
-            ({**good, "name": "hall/3"}, 78, 'name: "hall/3"'),
-            ({**good, "haer": []}, 78, "haer", '"hear"'),
-            ({**good, "hear": []}, 78, "hear: []"),
-            ({**good, "hear": "hall"}, 78, 'hear: "hall"'),
-            ({**good, "hear": ["#"]}, 78, 'hear: "#"'),
-            ({**good, "hear": ["centre"]}, 78, "is this network"),
-            ({**good, "hear": ["a", "a"]}, 78, "listed twice"),
-            ({**good, "network": {"group": "10.0.0.1"}}, 78, "network.group"),
-            ({**good, "network": {"port": 0}}, 78, "network.port"),
-            ({**good, "network": {"interface": "239.1.1.1"}}, 78, "network.interface"),
-            ({**good, "broker": "mqtt"}, 78, "broker"),
-            ({**good, "broker": {**broker, "host": "mqtts://mqtt"}}, 78, "broker.host", "scheme"),
-            ({**good, "broker": {**broker, "port": 65536}}, 78, "broker.port", "65536"),
-            ({**good, "broker": {**broker, "topic": "yoke/#"}}, 78, "broker.topic", "yoke/#"),
-            ({**good, "broker": {**broker, "user": "a\nb"}}, 78, "broker.user"),
-            ({**good, "broker": {**broker, "ca_file": str(loose)}}, 78, "broker.ca_file", "PEM"),
-            ({**good, "broker": {**broker, "ca_file": "/missing"}}, 78, "broker.ca_file", "/missing"),
-            ({**good, "broker": {**broker, "password_file": "/missing"}}, 78, "broker.password_file", "/missing"),
-            ({**good, "broker": {**broker, "password_file": str(loose)}}, 77, "broker.password_file", "chmod")):
+        ({key: value for key, value in good.items() if key != "psk_file"}, 78, "open mode"),
+        ({**good, "name": "hall/3"}, 78, 'name: "hall/3"'),
+        ({**good, "haer": []}, 78, "haer", '"hear"'),
+        ({**good, "hear": []}, 78, "hear: []"),
+        ({**good, "hear": "hall"}, 78, 'hear: "hall"'),
+        ({**good, "hear": ["#"]}, 78, 'hear: "#"'),
+        ({**good, "hear": ["centre"]}, 78, "is this network"),
+        ({**good, "hear": ["a", "a"]}, 78, "listed twice"),
+        ({**good, "network": {"group": "10.0.0.1"}}, 78, "network.group"),
+        ({**good, "network": {"port": 0}}, 78, "network.port"),
+        ({**good, "network": {"interface": "239.1.1.1"}}, 78, "network.interface"),
+        ({**good, "broker": "mqtt"}, 78, "broker"),
+        ({**good, "broker": {**broker, "host": "mqtts://mqtt"}}, 78, "broker.host", "scheme"),
+        ({**good, "broker": {**broker, "port": 65536}}, 78, "broker.port", "65536"),
+        ({**good, "broker": {**broker, "topic": "yoke/#"}}, 78, "broker.topic", "yoke/#"),
+        ({**good, "broker": {**broker, "user": "a\nb"}}, 78, "broker.user"),
+        ({**good, "broker": {**broker, "ca_file": str(loose)}}, 78, "broker.ca_file", "PEM"),
+        ({**good, "broker": {**broker, "ca_file": "/missing"}}, 78, "broker.ca_file", "/missing"),
+        ({**good, "broker": {**broker, "password_file": "/missing"}}, 78, "broker.password_file", "/missing"),
+        ({**good, "broker": {**broker, "password_file": str(loose)}}, 77, "broker.password_file", "chmod"),
+    ):
         relay.config = config
         relay.write_config()
         case.refused(agent.yoke(relay.host, "relay", "--config", relay.config_file), status, relay.config_file, *words)
-    case.refused(agent.yoke(relay.host, "relay", "--check"), 78, "/etc/yoke/relay.json: does not exist", "docs/install/several-networks.md")
+    case.refused(
+        agent.yoke(relay.host, "relay", "--check"),
+        78,
+        "/etc/yoke/relay.json: does not exist",
+        "docs/install/several-networks.md",
+    )
 
 
 def test_the_manuals_file_works_beside_the_nodes_of_a_host(lab):

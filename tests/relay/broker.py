@@ -47,7 +47,11 @@ def test_certificate_problems_are_named(lab):
     with open(broker.config_file, "a", encoding="ascii") as config:
         config.write("listener 1883\n")
     broker.restart()
-    is_named(Relay(centre, broker={"ca_file": str(make_certificate(lab.agent_dir, "other"))}), "certificate", "self-signed certificate")
+    is_named(
+        Relay(centre, broker={"ca_file": str(make_certificate(lab.agent_dir, "other"))}),
+        "certificate",
+        "self-signed certificate",
+    )
     is_named(Relay(centre, broker={"host": broker.host.address}), "certificate", "IP address mismatch")
     with open(campus.hosts_file, "a", encoding="ascii") as hosts:
         hosts.write(f"{broker.host.address} alias.example.org\n")
@@ -72,19 +76,41 @@ def test_the_issuing_authority_or_its_root_is_trusted(lab):
 def test_a_relay_that_may_not_read_is_reported_by_the_others(lab):
     campus = Campus(lab, (*TWO, "hall-2", "old"))
     acl = campus.broker.acl_file.read_text()
-    campus.broker.acl_file.write_text(f"pattern readwrite {TOPIC}/%u\n" + "".join(
-        f"user {name}\ntopic read {TOPIC}/+\n" for name in ("centre", "hall-2")))
+    campus.broker.acl_file.write_text(
+        f"pattern readwrite {TOPIC}/%u\n"
+        + "".join(f"user {name}\ntopic read {TOPIC}/+\n" for name in ("centre", "hall-2"))
+    )
     campus.broker.restart()
     # Release 0.3.0 sends heartbeats without "receives".
-    campus.broker.host.spawn("old", [*campus.broker.client("mosquitto_pub", "old"), "-t", f"{TOPIC}/old", "-m", "relay 0123456789abcdef",
-                                     "--repeat", "1000", "--repeat-delay", "1"])
+    campus.broker.host.spawn(
+        "old",
+        [
+            *campus.broker.client("mosquitto_pub", "old"),
+            "-t",
+            f"{TOPIC}/old",
+            "-m",
+            "relay 0123456789abcdef",
+            "--repeat",
+            "1000",
+            "--repeat-delay",
+            "1",
+        ],
+    )
     hall, deaf = Relay(campus["hall-2"], hear=["centre"]).start(), Relay(campus["hall-1"]).start()
     centre = Relay(campus["centre"])
 
     def results():
         return sorted(re.findall(r"^(\w+) +hear .*?(hall-\d|old)", centre.check().out, re.MULTILINE))
-    wait_for("--check, before the relay runs", lambda: results() == [("FAIL", "hall-1"), ("ok", "hall-2"), ("ok", "old")], explain=results)
-    centre.start().wait_problem(f"centre is not heard by hall-1: the broker delivers nothing from here; allow the account there to read {TOPIC}/centre")
+
+    wait_for(
+        "--check, before the relay runs",
+        lambda: results() == [("FAIL", "hall-1"), ("ok", "hall-2"), ("ok", "old")],
+        explain=results,
+    )
+    centre.start().wait_problem(
+        "centre is not heard by hall-1: the broker delivers nothing from here; "
+        f"allow the account there to read {TOPIC}/centre"
+    )
     equal([relay.process.log().count("is not heard") for relay in (centre, hall, deaf)], [1, 0, 0], "warnings")
     campus.broker.acl_file.write_text(acl)
     campus.broker.process.signal(signal.SIGHUP)
@@ -93,7 +119,11 @@ def test_a_relay_that_may_not_read_is_reported_by_the_others(lab):
 
 def test_account_problems_are_named_and_a_reload_fixes_them(lab):
     campus = Campus(lab, TWO)
-    is_named(Relay(campus["centre"], broker={"topic": "yoke/other"}), "publish", '"centre" may not publish to yoke/other/centre')
+    is_named(
+        Relay(campus["centre"], broker={"topic": "yoke/other"}),
+        "publish",
+        '"centre" may not publish to yoke/other/centre',
+    )
     relay = Relay(campus["centre"])
     right = relay.password_file.read_bytes()
     relay.password_file.write_text("wrong")
@@ -105,7 +135,10 @@ def test_account_problems_are_named_and_a_reload_fixes_them(lab):
 
     campus.broker.acl_file.write_text(f"pattern write {TOPIC}/%u\n")
     campus.broker.restart()
-    true('FAIL  subscribe    "centre" receives nothing' in exits(relay.check(), 1, "no permission to read").out, "the cause")
+    true(
+        'FAIL  subscribe    "centre" receives nothing' in exits(relay.check(), 1, "no permission to read").out,
+        "the cause",
+    )
 
 
 def test_relays_wait_for_the_broker_and_follow_its_restart(lab):
@@ -132,12 +165,18 @@ def test_a_stalled_broker_is_named_and_memory_stays_bounded(lab):
     campus.broker.restart()
     centre.wait_connected(2)
     sender = campus["centre"].peer("sender")
-    burst = [wire.canonical(sender.make("evt", {"event": "filler", "detail": {"text": "x" * 900}})) for _ in range(2000)]
+    burst = [
+        wire.canonical(sender.make("evt", {"event": "filler", "detail": {"text": "x" * 900}})) for _ in range(2000)
+    ]
     peer.wait_for_listeners(5)
     campus.broker.process.signal(signal.SIGSTOP)
     for raw in burst:
         sender.send_raw(raw)
-    for text in ("the broker does not take them fast enough", "does not respond in time", "TLS handshake failed: no response"):
+    for text in (
+        "the broker does not take them fast enough",
+        "does not respond in time",
+        "TLS handshake failed: no response",
+    ):
         centre.process.wait_log(text)
     stays_small(centre)
     campus.broker.process.signal(signal.SIGCONT)
@@ -154,7 +193,10 @@ def test_a_message_of_256_mb_does_not_reach_the_relay(lab):
     with open(broker.dir / "huge", "wb") as huge:
         huge.truncate(2**28 - 100)
     broker.publish("hall-1", broker.dir / "huge")
-    wait_for("the large message is named", lambda: broker.publish("hall-1", b"x" * 60000) or "(60000 bytes)" in relay.status())
+    wait_for(
+        "the large message is named",
+        lambda: broker.publish("hall-1", b"x" * 60000) or "(60000 bytes)" in relay.status(),
+    )
     true("too large" not in relay.process.log(), relay.process.log())
     stays_small(relay)
     equal(listener.heard, [], "what entered the network")
@@ -174,11 +216,12 @@ def test_a_broker_that_ignores_the_size_limit_is_dropped(lab):
         with tls.wrap_socket(server.accept()[0], server_side=True) as client:
             client.recv(4096)
             try:
-                client.sendall(bytes.fromhex("2003000000" "30ffffff7f"))  # CONNACK, and the longest PUBLISH
+                client.sendall(bytes.fromhex("200300000030ffffff7f"))  # CONNACK, and the longest PUBLISH
                 for _ in range(256):
                     client.sendall(bytes(2**20))
             except OSError:
                 server.close()
+
     threading.Thread(target=serve, daemon=True).start()
     relay = Relay(campus["centre"]).start(wait=False)
     relay.process.wait_log("a message is too large")

@@ -21,6 +21,7 @@ def wait_hears(control, screen, source, hears, name):
     def found():
         devices = control.devices()
         return devices[screen].get("receives_from"), devices[source].get("network_name")
+
     wait_for("what the relays state", lambda: found() == (hears, name), explain=found)
 
 
@@ -43,7 +44,9 @@ def test_control_refuses_and_why_explains_a_source_in_an_unheard_hall(lab):
     campus = Campus(lab)
     campus.start_relays(star=True)
     lobby, screen, control = two_halls(campus)
-    monitor = lobby.host.spawn_listener("snoop", [agent.YOKE, "snoop", "--check", "--for", "6", "--config", lobby.config_file], agent.GROUP)
+    monitor = lobby.host.spawn_listener(
+        "snoop", [agent.YOKE, "snoop", "--check", "--for", "6", "--config", lobby.config_file], agent.GROUP
+    )
     wait_hears(control, "tv", "sat", ["centre"], "hall-1")
     true("it is in the network hall-1, which hall-2 does not hear" in refusal(control, "tv", "sat"), "the reason")
     equal(control.switch(["lobby"], "sat"), {"lobby": "saved"}, "a screen in the centre")
@@ -52,7 +55,9 @@ def test_control_refuses_and_why_explains_a_source_in_an_unheard_hall(lab):
 
     exits(lobby.yoke("pair", "tv", "sat"), 0, "pair")
     wait_verdicts(lobby, control, {"lobby": None, "sat": None, "tv": "source-unreachable"})
-    expect_text(exits(lobby.yoke("why", "tv"), 1, "why"), "do not reach the network of tv", 'add the other network to "hear"')
+    expect_text(
+        exits(lobby.yoke("why", "tv"), 1, "why"), "do not reach the network of tv", 'add the other network to "hear"'
+    )
     expect_text(exits(screen.yoke("why", "tv"), 1, "why"), 'missing from "hear"')
     true("must hear the other" in control.devices()["tv"]["verdict"]["remedy"], repr(control.devices()["tv"]))
 
@@ -66,7 +71,10 @@ def test_control_refuses_and_why_explains_a_source_in_an_unheard_hall(lab):
 
 def test_a_filter_on_one_side_is_enough_and_its_removal_is_noticed(lab):
     campus = Campus(lab)
-    relays = [Relay(campus[name], hear=hear).start() for name, hear in (("centre", None), ("hall-1", None), ("hall-2", ["centre"]))]
+    relays = [
+        Relay(campus[name], hear=hear).start()
+        for name, hear in (("centre", None), ("hall-1", None), ("hall-2", ["centre"]))
+    ]
     _, screen, control = two_halls(campus)
     wait_hears(control, "tv", "sat", ["centre"], "hall-1")
     refusal(control, "tv", "sat")
@@ -100,6 +108,7 @@ def test_control_names_a_hall_that_does_not_hear_it(lab):
 
     def notes():
         return [note["text"] for note in control.call("GET", "/state")["notes"] if note["what"] == "one-way"]
+
     true("hall-1 cannot be switched, because it does not hear centre" in wait_for("the note", notes)[0], "its text")
     relay.config["hear"] = ["centre", *(f"a-long-name-of-building-{number}" for number in range(60))]
     relay.reload()
@@ -119,6 +128,10 @@ def test_a_second_relay_with_another_name_causes_no_lasting_refusal(lab):
     second.process.wait_log("spare is not heard by hall-1")
     listener = campus["centre"].peer("listener")
     listener.wait("three events of the hall", "evt", where=lambda body: body["detail"].get("name") == "hall-1", count=3)
-    equal(listener.select("evt", where=lambda body: body["detail"].get("name") == "spare"), [], "events of the second relay")
+    equal(
+        listener.select("evt", where=lambda body: body["detail"].get("name") == "spare"),
+        [],
+        "events of the second relay",
+    )
     wait_hears(control, "tv", "stage", ["centre"], None)
     equal(control.switch(["tv"], "stage"), {"tv": "saved"}, "the switch")

@@ -20,12 +20,19 @@ ROUTED = {**case.OTHER_MEDIA, "ttl": 8}
 
 def verdicts(node):
     """By ID, as `yoke list` reports them on this node's host."""
-    return {line["id"]: line["verdict"] and line["verdict"]["code"] for line in node.yoke("list", "--json").json() if line["type"] == "node"}
+    return {
+        line["id"]: line["verdict"] and line["verdict"]["code"]
+        for line in node.yoke("list", "--json").json()
+        if line["type"] == "node"
+    }
 
 
 def wait_verdicts(node, control, wanted):
     def found():
-        return verdicts(node), {name: device["verdict"] and device["verdict"]["code"] for name, device in control.devices().items()}
+        return verdicts(node), {
+            name: device["verdict"] and device["verdict"]["code"] for name, device in control.devices().items()
+        }
+
     wait_for("the verdicts", lambda: found() == (wanted, wanted), explain=lambda: f"{found()}, wanted {wanted}")
 
 
@@ -46,23 +53,38 @@ def test_the_same_group_in_another_network_is_never_healthy(lab):
         wait_verdicts(node, control, healthy)
         equal([finding["cause"] for finding in node.status()["findings"]], [], f"findings of {node.id}")
 
-    equal([control.switch(["tv"], source)["tv"] for source in ("stage", "sat-1")], ["saved", "saved"], "sources that reach it")
-    equal(control.call("POST", "/switch", {"screens": ["tv"], "source": "sat-2"}, 409)["error"], "other-network", "the error")
+    equal(
+        [control.switch(["tv"], source)["tv"] for source in ("stage", "sat-1")],
+        ["saved", "saved"],
+        "sources that reach it",
+    )
+    equal(
+        control.call("POST", "/switch", {"screens": ["tv"], "source": "sat-2"}, 409)["error"],
+        "other-network",
+        "the error",
+    )
     screen.wait_shows("sat-1")
 
-    expect_text(exits(stage.yoke("pair", "tv", "sat-2"), 0, "pair"), "warning: tv cannot show sat-2: it is in another network")
+    expect_text(
+        exits(stage.yoke("pair", "tv", "sat-2"), 0, "pair"), "warning: tv cannot show sat-2: it is in another network"
+    )
     equal(screen.wait_state("error")["self"]["faults"], ["other-network"], "the screen's own faults")
     for node in (stage, near, far, screen):
         wait_verdicts(node, control, {**healthy, "tv": "other-network"})
-        expect_text(exits(node.yoke("why", "tv"), 1, "why"), "sat-2 cannot reach this screen", "media.ttl", "[other-network]")
+        expect_text(
+            exits(node.yoke("why", "tv"), 1, "why"), "sat-2 cannot reach this screen", "media.ttl", "[other-network]"
+        )
     expect_text(stage.yoke("why", "sat-2"), f"at {far.host.address}")
-    expect_text(exits(screen.yoke("set", "tv", "fallback=sat-2"), 64, "set"), "tv cannot show it: it is in another network")
+    expect_text(
+        exits(screen.yoke("set", "tv", "fallback=sat-2"), 64, "set"), "tv cannot show it: it is in another network"
+    )
     case.send_stream(near)
 
     def refuses_to_measure():
         measured = screen.yoke("snoop", "--media", "sat-2", "--for", "4", "-q")
         true("first packet" not in measured.out, repr(measured))
         return "sat-2 is in another network" in measured.err
+
     wait_for("the snooper hears sat-2", refuses_to_measure)
 
     far.stop()
@@ -78,9 +100,18 @@ def test_two_subnets_in_one_vlan_are_one_network_and_a_new_address_is_announced(
     for node in (source, screen):
         node.host.run(["sysctl", "-qw", "net.ipv4.conf.all.rp_filter=0", "net.ipv4.conf.eth0.rp_filter=0"])
     case.wait_both(source, screen)
-    source.host.run(["sh", "-ec", "ip addr add 192.168.7.130/25 dev eth0; "
-                                  "ip addr del $(ip -4 -o addr show eth0 | awk 'NR == 1 {print $4}') dev eth0"])
-    screen.wait_status("the new address", lambda status: [node.get("announced_address") for node in status["nodes"]] == ["192.168.7.130/25"])
+    source.host.run(
+        [
+            "sh",
+            "-ec",
+            "ip addr add 192.168.7.130/25 dev eth0; "
+            "ip addr del $(ip -4 -o addr show eth0 | awk 'NR == 1 {print $4}') dev eth0",
+        ]
+    )
+    screen.wait_status(
+        "the new address",
+        lambda status: [node.get("announced_address") for node in status["nodes"]] == ["192.168.7.130/25"],
+    )
     control = Control(screen.host).start()
     control.wait_heard("source", "tv")
     equal(control.switch(["tv"], "source"), {"tv": "saved"}, "the switch")
@@ -93,26 +124,44 @@ def test_a_cut_off_network_and_a_dead_broker_are_one_problem_each(lab):
     stage = case.encoder(lab, "stage", campus["centre"].host("stage"), media=ROUTED)
     lobby = case.decoder(lab, "lobby", stage.host)
     sat = case.encoder(lab, "sat", campus["hall-1"].host("sat"), media={"group": "239.10.0.7", "port": 5004, "ttl": 8})
-    screens = [case.decoder(lab, f"tv-{n}", campus[f"hall-{hall}"].host(f"tv-{n}")) for n, hall in ((1, 1), (2, 1), (3, 2))]
+    screens = [
+        case.decoder(lab, f"tv-{n}", campus[f"hall-{hall}"].host(f"tv-{n}")) for n, hall in ((1, 1), (2, 1), (3, 2))
+    ]
     control = Control(stage.host).start()
     healthy = dict.fromkeys(("stage", "lobby", "sat", "tv-1", "tv-2", "tv-3"))
     wait_verdicts(lobby, control, healthy)
     control.switch(["lobby", "tv-1"], "sat")
 
     campus["hall-1"].cut()
-    wait_verdicts(lobby, control, {**healthy, "lobby": "source-offline", **dict.fromkeys(("sat", "tv-1", "tv-2"), "network-cut-off")})
+    wait_verdicts(
+        lobby,
+        control,
+        {**healthy, "lobby": "source-offline", **dict.fromkeys(("sat", "tv-1", "tv-2"), "network-cut-off")},
+    )
     problem = "check the network 10.2.0.0/24: Network cut off; affects 3 screens: lobby, tv-1, tv-2"
     expect_text(lobby.yoke("list"), "1 problem, 3 screens affected", problem)
     for name in ("lobby", "tv-2", "sat"):
-        expect_text(lobby.yoke("why", name), problem, f"on {campus['centre'].relay.host.address}, then on the relay of that network")
+        expect_text(
+            lobby.yoke("why", name),
+            problem,
+            f"on {campus['centre'].relay.host.address}, then on the relay of that network",
+        )
     case.pair(sat, "tv-2", "sat")
     screens[0].wait_state("active")
 
     campus["hall-1"].mend()
     wait_verdicts(lobby, control, healthy)
     campus.broker.process.end()
-    wait_verdicts(lobby, control, {**healthy, "lobby": "source-offline", **dict.fromkeys(("sat", "tv-1", "tv-2", "tv-3"), "relay-down")})
-    expect_text(lobby.yoke("list"), "1 problem, 4 screens affected", f"check the relay {campus['centre'].relay.host.address} and the broker")
+    wait_verdicts(
+        lobby,
+        control,
+        {**healthy, "lobby": "source-offline", **dict.fromkeys(("sat", "tv-1", "tv-2", "tv-3"), "relay-down")},
+    )
+    expect_text(
+        lobby.yoke("list"),
+        "1 problem, 4 screens affected",
+        f"check the relay {campus['centre'].relay.host.address} and the broker",
+    )
 
 
 def test_a_screen_whose_clock_is_behind_is_explained_in_both_networks(lab):
@@ -137,6 +186,7 @@ def test_a_screen_whose_clock_is_behind_is_explained_in_both_networks(lab):
     def blames_own_clock():  # only after the restarted agent has heard both other nodes
         listed = pi.yoke("list", env=clock.env)
         return "this host's clock is" in listed.out + listed.err
+
     wait_for("the list on pi names its own clock", blames_own_clock)
     expect_text(exits(stage.yoke("why", "pi"), 1, "why"), cause, f"on {near.host.address}: yoke relay --check")
     expect_text(exits(stage.yoke("why", "never-seen"), 1, "why"), cause)
@@ -157,8 +207,16 @@ def start_twins(lab, *networks):
         lobby.wait_hears("tv")
     wait_verdicts(lobby, control, {"lobby": None, "tv": "duplicate-id"})
     addresses = [screen.host.address for screen in screens]
-    wait_for("both addresses", lambda: all(address in control.devices()["tv"]["why"] for address in addresses), explain=control.devices)
-    wait_for("both addresses in the list", lambda: all(address in lobby.yoke("list").out for address in addresses), explain=lambda: lobby.yoke("list"))
+    wait_for(
+        "both addresses",
+        lambda: all(address in control.devices()["tv"]["why"] for address in addresses),
+        explain=control.devices,
+    )
+    wait_for(
+        "both addresses in the list",
+        lambda: all(address in lobby.yoke("list").out for address in addresses),
+        explain=lambda: lobby.yoke("list"),
+    )
     expect_text(lobby.yoke("list"), "two devices use this ID", "[duplicate-id]")
     expect_text(exits(lobby.yoke("why", "tv"), 1, "why"), "two nodes use the ID tv")
     return lobby, control, screens
@@ -174,7 +232,12 @@ def test_an_id_that_exists_in_two_halls_is_a_fault_until_the_remedy_is_applied(l
     second.stop()
     first.stop()
     first.start()
-    wait_for("the fault has ended", lambda: control.devices()["tv"]["verdict"] is None, timeout=2 * DEADLINE_S, explain=control.devices)
+    wait_for(
+        "the fault has ended",
+        lambda: control.devices()["tv"]["verdict"] is None,
+        timeout=2 * DEADLINE_S,
+        explain=control.devices,
+    )
     wait_verdicts(lobby, control, {"lobby": None, "tv": None})
     equal(control.devices()["tv"]["subnet"], "10.2.0.0/24", "the remaining screen's network")
 
@@ -183,8 +246,10 @@ def test_panels_refuse_a_source_in_another_network(lab):
     campus = Campus(lab, ("centre", "hall-1"))
     campus.start_relays()
     office, desk = (campus["centre"].host(name) for name in ("office", "desk"))
-    surfaces = {name: {"listen": f"{office.address}:{kind.PORT}", "account": "panels", "allow": [desk.address]}
-                for name, kind in (("videohub", Hub), ("line", Line))}
+    surfaces = {
+        name: {"listen": f"{office.address}:{kind.PORT}", "account": "panels", "allow": [desk.address]}
+        for name, kind in (("videohub", Hub), ("line", Line))
+    }
     control = Control(office, **surfaces).start()
     case.encoder(lab, "routed", office, media=ROUTED)
     case.encoder(lab, "confined", office)
@@ -216,9 +281,13 @@ def test_a_receiver_adopts_only_a_transmitter_of_its_own_network(lab):
     receiver, transmitter = rack.decoder(channel=7), rack.encoder(channel=7)
     wait_for("the hall hears the centre", lambda: "far" in server.nodes())
 
-    expect_text(server.succeed("add", "appliance", "tv", "--host", receiver.address), "channel 7, which no known source uses")
+    expect_text(
+        server.succeed("add", "appliance", "tv", "--host", receiver.address), "channel 7, which no known source uses"
+    )
     equal(server.nodes()["tv"]["pairing"]["producer"], None, "the receiver's source")
-    expect_text(server.succeed("add", "appliance", "near", "--host", transmitter.address), "adopted: tv is showing near")
+    expect_text(
+        server.succeed("add", "appliance", "near", "--host", transmitter.address), "adopted: tv is showing near"
+    )
     server.wait_showing({"tv": "near"})
     far.wait_hears("near")
     equal(verdicts(far), dict.fromkeys(("far", "near", "tv")), "verdicts in the centre")
@@ -236,4 +305,6 @@ def test_add_checks_the_ttl_and_the_groups_of_other_networks(lab):
         case.refused(box.yoke(*add, f"--ttl={value}"), 64, "--ttl")
     case.refused(box.yoke(*add, "--ttl", "8"), 73, "far: already uses the same stream")
     exits(box.yoke(*add), 0, "the same group, not routed")
-    expect_text(exits(box.yoke(*add[:4], "239.10.0.6:5004", *add[5:], "--ttl", "8"), 0, "a routed external stream"), '"ttl": 8')
+    expect_text(
+        exits(box.yoke(*add[:4], "239.10.0.6:5004", *add[5:], "--ttl", "8"), 0, "a routed external stream"), '"ttl": 8'
+    )

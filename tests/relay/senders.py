@@ -31,10 +31,15 @@ def test_the_mark_places_a_node_without_an_address_also_in_a_capture(lab: Lab) -
     campus.start_relays()
     campus["hall-1"].peer("no-address", "consumer")
     screen = case.decoder(lab, "tv", campus["centre"].host("tv"))
-    screen.wait_status("places the node", lambda status: any(node["id"] == "no-address" and "network" in node for node in status["nodes"]))
+    screen.wait_status(
+        "places the node",
+        lambda status: any(node["id"] == "no-address" and "network" in node for node in status["nodes"]),
+    )
 
     capture = lab.agent_dir / "site.pcap"
-    monitor = screen.host.spawn("snoop", [agent.YOKE, "snoop", "--record", capture, "--json", "--config", screen.config_file])
+    monitor = screen.host.spawn(
+        "snoop", [agent.YOKE, "snoop", "--record", capture, "--json", "--config", screen.config_file]
+    )
     monitor.wait_log('"origin":"no-address"')
     equal(monitor.end(), 0, "exit status of snoop")
     lines = exits(screen.yoke("snoop", "--read", capture, "--json"), 0, "reading").json()

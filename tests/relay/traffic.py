@@ -17,7 +17,9 @@ OTHER_KEY = b"the key of another site"
 
 def frame(origin, key=agent.KEY, age_s=0, kind="bye", body=None):
     at = time.time() - age_s
-    return wire.encode(key, {"v": 1, "type": kind, "origin": origin, "seq": int(at * 1e9), "ts": round(at, 3), "body": body or {}})
+    return wire.encode(
+        key, {"v": 1, "type": kind, "origin": origin, "seq": int(at * 1e9), "ts": round(at, 3), "body": body or {}}
+    )
 
 
 def nothing_entered(campus, listener):
@@ -33,11 +35,12 @@ def test_bad_messages_are_dropped_and_named(lab):
     campus = Campus(lab, TWO)
     relay, listener = Relay(campus["centre"]).start(), campus["centre"].peer("listener")
     for message, cause in (  # each cause outranks the one before in the status
-            (b"\x1b[2Jhello", "messages from hall-1 that are not frames"),
-            (frame("padded").ljust(1201), "oversized messages from hall-1 (1201 bytes)"),
-            (frame("old", age_s=7200), "frames of old from hall-1 that are 2 h old"),
-            (frame("early", age_s=-7200), "frames of early from hall-1 that are over an hour ahead"),
-            (frame("open", key=b""), "frames from hall-1: unsigned, or signed with another key")):
+        (b"\x1b[2Jhello", "messages from hall-1 that are not frames"),
+        (frame("padded").ljust(1201), "oversized messages from hall-1 (1201 bytes)"),
+        (frame("old", age_s=7200), "frames of old from hall-1 that are 2 h old"),
+        (frame("early", age_s=-7200), "frames of early from hall-1 that are over an hour ahead"),
+        (frame("open", key=b""), "frames from hall-1: unsigned, or signed with another key"),
+    ):
         campus.broker.publish("hall-1", message)
         relay.wait_problem(cause)
     nothing_entered(campus, listener)
@@ -69,10 +72,14 @@ def two_relays_stay_bounded(campus, second, cause):
     near.send("bye", {})
     far.wait("the last frame", "bye")
     for raw, node in sent:
-        copies = [[heard.raw for heard in one.heard].count(raw) for one in (near, far)] + [subscriber.log().count(raw.decode())]
+        copies = [[heard.raw for heard in one.heard].count(raw) for one in (near, far)] + [
+            subscriber.log().count(raw.decode())
+        ]
         # Each of the two passes a frame once. A slow one may get the other's copy first, and pass it back.
-        true(copies[0] + copies[2] <= 3 and copies[1] == 1 and (node is near or copies[2] == 1),
-             f"copies of a frame of {node.id} in the centre, the hall and the broker: {copies}")
+        true(
+            copies[0] + copies[2] <= 3 and copies[1] == 1 and (node is near or copies[2] == 1),
+            f"copies of a frame of {node.id} in the centre, the hall and the broker: {copies}",
+        )
     equal([relay.connections() for relay in (first, second)], [1, 1], "connections")
 
 
@@ -87,7 +94,9 @@ def test_two_relays_with_different_names(lab):
     campus = Campus(lab, TWO)
     campus.broker.add_account("annex")
     campus.broker.restart()
-    two_relays_stay_bounded(campus, Relay(campus["centre"], "annex"), "a second relay sends to this network from 10.1.0.")
+    two_relays_stay_bounded(
+        campus, Relay(campus["centre"], "annex"), "a second relay sends to this network from 10.1.0."
+    )
 
 
 def test_two_sites_on_one_broker(lab):
@@ -95,7 +104,10 @@ def test_two_sites_on_one_broker(lab):
     with open(campus.broker.acl_file, "a", encoding="ascii") as acl:
         acl.write("pattern readwrite yoke/other/%u\n")
     campus.broker.restart()
-    ours, theirs = Relay(campus["centre"]).start(), Relay(campus["hall-2"], key=OTHER_KEY, broker={"topic": "yoke/other"}).start()
+    ours, theirs = (
+        Relay(campus["centre"]).start(),
+        Relay(campus["hall-2"], key=OTHER_KEY, broker={"topic": "yoke/other"}).start(),
+    )
     listener = campus["centre"].peer("listener")
     campus["hall-2"].peer("stranger", "consumer", key=OTHER_KEY)
     theirs.wait_status("frames out 2,")
@@ -121,7 +133,11 @@ def test_hear_must_be_mutual(lab):
     for relay in (centre, hall):
         relay.wait_status("connected, hears 1 network;")
     lines = [line.split()[:2] for line in exits(hall.check(), 0, "hall").out.splitlines()]
-    equal(lines, [["ok", test] for test in "name connection certificate account subscribe publish hear ids".split()], "the tests")
+    equal(
+        lines,
+        [["ok", test] for test in "name connection certificate account subscribe publish hear ids".split()],
+        "the tests",
+    )
     true("second relay" not in hall.process.log(), "a check is not a second relay")
 
 
@@ -134,11 +150,19 @@ def test_check_lists_ids_that_exist_twice_and_passes_nothing(lab):
         time.sleep(1)
     for name in ("hall-1", "hall-2"):
         Relay(campus[name], hear=["centre"]).start()
-    relay, listener, subscriber = Relay(campus["centre"]), campus["centre"].peer("listener"), campus.broker.subscribe("centre")
+    relay, listener, subscriber = (
+        Relay(campus["centre"]),
+        campus["centre"].peer("listener"),
+        campus.broker.subscribe("centre"),
+    )
 
     def twins():
         failed = [line for line in exits(relay.check(), 1, "check").out.splitlines() if line.startswith("FAIL")]
-        return sorted((line.split()[2], [place for place in ("hall-1", "hall-2", "this network") if place in line]) for line in failed)
+        return sorted(
+            (line.split()[2], [place for place in ("hall-1", "hall-2", "this network") if place in line])
+            for line in failed
+        )
+
     wanted = [("tv-1", ["hall-1", "this network"]), ("tv-2", ["hall-1", "hall-2"])]
     equal(twins(), wanted, "before the relay runs")
     true(relay.host.address not in {heard.source[0] for heard in listener.heard}, "the check sent to the group")
@@ -174,7 +198,10 @@ def test_key_rotation_loses_no_connection(lab):
     relays[0].process.wait_log("nothing was changed")
     late = send(agent.KEY)
     arrives(send(OTHER_KEY))
-    true(not {early, late} & {heard.raw for heard in listener.heard}, "a frame with a key that is not in force has passed")
+    true(
+        not {early, late} & {heard.raw for heard in listener.heard},
+        "a frame with a key that is not in force has passed",
+    )
     equal([relay.connections() for relay in relays], [1, 1], "connections")
 
 
@@ -182,9 +209,14 @@ def test_key_rotation_loses_no_connection(lab):
 def test_frames_wait_while_the_hosts_rejoin_the_group(lab):
     campus = Campus(lab, TWO)
     relay, listener = Relay(campus["centre"]).start(), campus["centre"].peer("listener")
-    publisher = campus.broker.host.spawn("publisher", [*campus.broker.client("mosquitto_pub", "hall-1"), "-t", "yoke/campus/hall-1", "-l"],
-                                         stdin=subprocess.PIPE)
-    time.sleep((peer.REFRESH_OFFSET_S - time.time()) % peer.REFRESH_PERIOD_S + 0.02)  # the rejoin follows the wall clock
+    publisher = campus.broker.host.spawn(
+        "publisher",
+        [*campus.broker.client("mosquitto_pub", "hall-1"), "-t", "yoke/campus/hall-1", "-l"],
+        stdin=subprocess.PIPE,
+    )
+    time.sleep(
+        (peer.REFRESH_OFFSET_S - time.time()) % peer.REFRESH_PERIOD_S + 0.02
+    )  # the rejoin follows the wall clock
     left_at = time.monotonic() - (time.time() - peer.REFRESH_OFFSET_S) % peer.REFRESH_PERIOD_S
     publisher.popen.communicate(frame("held") + b"\n")
     after = listener.wait("the held frame", origin="held").at - left_at

@@ -13,7 +13,10 @@ def fetch_and_verify(root, debian, arch):
     """Returns the commands that verify and unpack the set in that root, and enter its folder."""
     name = download.set_name(debian, arch)
     download.fetch(download.folder(), root / "srv/download", f"{name}.tar")
-    return f"! command -v cc && ! command -v gcc && cd /srv/download && {download.verification()} && tar -xf {name}.tar && cd {name}"
+    return (
+        "! command -v cc && ! command -v gcc && cd /srv/download && "
+        f"{download.verification()} && tar -xf {name}.tar && cd {name}"
+    )
 
 
 def play_on_amd64(lab, debian):
@@ -28,11 +31,15 @@ def play_on_arm64(lab, debian):
     packages, root = download.unpack(lab.dir, debian, "arm64"), lab.dir / "debian"
     case.need_root()
     patterns = [f"./{name}_*.deb" for name in ("yoke", "yoke-screen", "yoke-encoder")]
-    arm_board.make_debian(root, debian, {name for pattern in patterns for name in machine.related(*packages.glob(pattern), "Depends")})
+    arm_board.make_debian(
+        root, debian, {name for pattern in patterns for name in machine.related(*packages.glob(pattern), "Depends")}
+    )
     verify = fetch_and_verify(root, debian, "arm64")
     board = arm_board.ArmBoard(lab, f"debian{debian}-arm64", root)
     board.run(verify)
-    board.run(f"apt-get install -y --no-install-recommends {' '.join(patterns)} </dev/null >apt.log 2>&1 || ! tail apt.log")
+    board.run(
+        f"apt-get install -y --no-install-recommends {' '.join(patterns)} </dev/null >apt.log 2>&1 || ! tail apt.log"
+    )
     # The emulated processor is too slow for OpenGL, and for a large picture.
     board.run("echo YOKE_SCREEN_OPTIONS=--mpv vo=drm >/etc/default/yoke-screen")
     board.run("journalctl --follow >journal.log &")

@@ -16,7 +16,7 @@ from lab import ROOT, command
 STAND_INS = {
     "tools/release/packages": 'part=$1-$2; mkdir "$3"; cat >"$3/yoke.deb"',
     "image/build": 'part=image$WEB; test -s "$IMAGE_PACKAGES/yoke.deb"; mkdir -p "$1/web"; cd "$1/${WEB:+web}"\n'
-                   "echo $part | tee yoke.img.gz yoke-1.update packages.txt >update-key.txt",
+    "echo $part | tee yoke.img.gz yoke-1.update packages.txt >update-key.txt",
 }
 PARTS = ["12-amd64", "12-arm64", "13-amd64", "13-arm64", "image", "image1"]
 FAIL_IN_LAST_PART = "[ $part != image1 ]"
@@ -26,14 +26,25 @@ class Checkout:
     def __init__(self, lab):
         for program in ("git", "openssl", "ssh-keygen"):
             case.need_program(program)
-        self.path, self.key, self.out, self.log = (lab.dir / name for name in ("a checkout", "key.pem", "the output", "parts"))
+        self.path, self.key, self.out, self.log = (
+            lab.dir / name for name in ("a checkout", "key.pem", "the output", "parts")
+        )
         self.release = self.out / NAME
         self.env = {"PATH": os.environ["PATH"], "LOG": str(self.log)}
         self.make_key()
         shutil.copytree(ROOT / "tools/release", self.path / "tools/release")
         self.git("init")
-        self.commit({"VERSION": VERSION, "CHANGELOG.md": f"## {VERSION}\n", "debian/changelog": f"yoke ({VERSION}) unstable\n",
-                     **{name: f'#!/bin/sh -e\n{text}\necho $part >>"$LOG"\neval "$HOOK"\n' for name, text in STAND_INS.items()}})
+        self.commit(
+            {
+                "VERSION": VERSION,
+                "CHANGELOG.md": f"## {VERSION}\n",
+                "debian/changelog": f"yoke ({VERSION}) unstable\n",
+                **{
+                    name: f'#!/bin/sh -e\n{text}\necho $part >>"$LOG"\neval "$HOOK"\n'
+                    for name, text in STAND_INS.items()
+                },
+            }
+        )
 
     def make_key(self, algorithm="ed25519"):
         command(["openssl", "genpkey", "-algorithm", algorithm, "-out", self.key])
@@ -51,8 +62,14 @@ class Checkout:
 
     def run(self, hook="", level="1"):
         self.log.write_text("")
-        return subprocess.run(["tools/release/build", self.out, level, self.key], cwd=self.path, env={**self.env, "HOOK": hook},
-                              capture_output=True, text=True, check=False)
+        return subprocess.run(
+            ["tools/release/build", self.out, level, self.key],
+            cwd=self.path,
+            env={**self.env, "HOOK": hook},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
 
     def built(self):
         return sorted(self.log.read_text().split())
@@ -80,9 +97,11 @@ def test_changed_and_truncated_files_fail_verification(lab):
 def test_bad_input_is_refused_before_any_work(lab):
     checkout = Checkout(lab)
     checkout.fails("IMAGE_LEVEL is '23'", level="23")
-    for name, text, words in (("CHANGELOG.md", f"## {VERSION}1", f"no entry for version {VERSION}"),
-                              ("debian/changelog", "yoke (0.1.0) unstable", "debian/changelog does not start"),
-                              ("copy.pem", checkout.key.read_text(), "key is committed in copy.pem")):
+    for name, text, words in (
+        ("CHANGELOG.md", f"## {VERSION}1", f"no entry for version {VERSION}"),
+        ("debian/changelog", "yoke (0.1.0) unstable", "debian/changelog does not start"),
+        ("copy.pem", checkout.key.read_text(), "key is committed in copy.pem"),
+    ):
         (checkout.path / name).write_text(text)
         checkout.fails("uncommitted changes")
         checkout.commit({})
@@ -98,10 +117,19 @@ def test_bad_input_is_refused_before_any_work(lab):
 
 
 def test_an_unknown_platform_is_refused(lab):
-    for words, error in (("deb DEBIAN=13 ARCH=sparc", "ARCH is 'sparc'"), ("deb DEBIAN=11", "DEBIAN is '11'"),
-                         ("release ARCH=arm64", "a release has all platforms")):
-        done = subprocess.run(["make", f"BUILD={lab.dir}", *words.split()], cwd=ROOT, capture_output=True, text=True, check=False,
-                              env={"PATH": os.environ["PATH"], "YOKE_INSTALL": "0"})
+    for words, error in (
+        ("deb DEBIAN=13 ARCH=sparc", "ARCH is 'sparc'"),
+        ("deb DEBIAN=11", "DEBIAN is '11'"),
+        ("release ARCH=arm64", "a release has all platforms"),
+    ):
+        done = subprocess.run(
+            ["make", f"BUILD={lab.dir}", *words.split()],
+            cwd=ROOT,
+            capture_output=True,
+            text=True,
+            check=False,
+            env={"PATH": os.environ["PATH"], "YOKE_INSTALL": "0"},
+        )
         true(done.returncode != 0 and error in done.stderr, f"make {words}: {done}")
 
 
@@ -126,8 +154,11 @@ def test_a_run_resumes_after_a_full_disk(lab):
 def test_work_of_another_commit_key_or_option_is_not_resumed(lab):
     checkout = Checkout(lab)
     checkout.fails("resume", hook=FAIL_IN_LAST_PART)
-    for what, change in (("commit", lambda: checkout.commit({"new": ""})), ("key", checkout.make_key),
-                         ("option", lambda: checkout.env.update(DEB_BUILD_OPTIONS="noopt"))):
+    for what, change in (
+        ("commit", lambda: checkout.commit({"new": ""})),
+        ("key", checkout.make_key),
+        ("option", lambda: checkout.env.update(DEB_BUILD_OPTIONS="noopt")),
+    ):
         change()
         checkout.fails("resume", hook=FAIL_IN_LAST_PART)
         equal(checkout.built(), PARTS, f"the parts with another {what}")
@@ -149,7 +180,8 @@ def test_a_second_run_changes_nothing(lab):
 
 
 def test_the_signature_is_not_one_that_a_box_accepts(lab):
-    """A box verifies a plain Ed25519 signature of the manifest. So the checksums must not have one, whatever their text."""
+    """A box verifies a plain Ed25519 signature of the manifest. So the checksums must not have one, whatever
+    their text."""
     checkout = Checkout(lab)
     checkout.succeeds()
     signature = lab.dir / "signature"

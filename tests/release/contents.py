@@ -41,7 +41,11 @@ def test_the_sets_are_complete_and_have_no_private_key(lab):
     names = re.findall(r"^Package: (.*)", (lab.dir / NAME / "debian/control").read_text(), re.MULTILINE)
     for debian, arch in PLATFORMS:
         packages = list(download.unpack(lab.dir, debian, arch).iterdir())
-        equal({package.name for package in packages}, {f"{name}_{VERSION}+deb{debian}_{arch}.deb" for name in names}, "the packages")
+        equal(
+            {package.name for package in packages},
+            {f"{name}_{VERSION}+deb{debian}_{arch}.deb" for name in names},
+            "the packages",
+        )
         for package in packages:
             command(["dpkg-deb", "--raw-extract", package, lab.dir / package.stem])
     check_no_private_key(lab.dir)
@@ -49,7 +53,10 @@ def test_the_sets_are_complete_and_have_no_private_key(lab):
 
 
 def test_each_version_is_an_upgrade(lab):
-    ours = [command(["dpkg-deb", "-f", *download.unpack(lab.dir, debian, "amd64").glob("yoke_*"), "Version"]).strip() for debian in (12, 13)]
+    ours = [
+        command(["dpkg-deb", "-f", *download.unpack(lab.dir, debian, "amd64").glob("yoke_*"), "Version"]).strip()
+        for debian in (12, 13)
+    ]
     for older, newer in itertools.pairwise([history.LAST, *ours, f"{VERSION}.1+deb12"]):
         command(["dpkg", "--compare-versions", older, "lt", newer])
 
@@ -60,8 +67,20 @@ def check_update(lab, update, disk, root_offset):
         manifest = file.read(MANIFEST_BYTES)
         (lab.dir / "manifest").write_bytes(manifest)
         (lab.dir / "signature").write_bytes(file.read(SIGNATURE_BYTES))
-        command(["openssl", "pkeyutl", "-verify", "-rawin", "-inkey", os.environ["IMAGE_KEY"], "-in", lab.dir / "manifest",
-                 "-sigfile", lab.dir / "signature"])
+        command(
+            [
+                "openssl",
+                "pkeyutl",
+                "-verify",
+                "-rawin",
+                "-inkey",
+                os.environ["IMAGE_KEY"],
+                "-in",
+                lab.dir / "manifest",
+                "-sigfile",
+                lab.dir / "signature",
+            ]
+        )
         size, digest = manifest.decode().splitlines()[2].split()
         image.seek(root_offset)
         for source in (file, image):
@@ -70,7 +89,10 @@ def check_update(lab, update, disk, root_offset):
 
 def test_the_images_trust_the_key_and_do_not_contain_it(lab):
     release, place = download.folder(), lab.dir / "image"
-    true(f"update_key = {key('-pubout').splitlines()[1]}" in (release / "update-key.txt").read_text(), "update-key.txt has another key")
+    true(
+        f"update_key = {key('-pubout').splitlines()[1]}" in (release / "update-key.txt").read_text(),
+        "update-key.txt has another key",
+    )
     write = manual.blocks("docs/install/boxes.md", "Write the image")[0]
     true("of=/dev/sdX " in write, f"the manual writes to another disk: {write}")
     for name in (NAME, f"{NAME}-web"):

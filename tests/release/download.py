@@ -20,7 +20,9 @@ PLATFORMS = [(debian, arch) for debian in RELEASES for arch in ("amd64", "arm64"
 def folder():
     path = os.environ.get("YOKE_RELEASE", "")
     if not os.path.isdir(path):
-        raise case.Skip(f"YOKE_RELEASE='{path}' is not a release's folder; run make release-test as root on an amd64 host")
+        raise case.Skip(
+            f"YOKE_RELEASE='{path}' is not a release's folder; run make release-test as root on an amd64 host"
+        )
     return pathlib.Path(path).resolve()
 
 
@@ -65,7 +67,12 @@ def check_verification(release, place):
 
 
 def check_names(release):
-    wanted = {*SIGNATURE_FILES, "build.txt", "update-key.txt", f"{NAME}-source.tar.gz",
-              *(f"{set_name(*platform)}.tar" for platform in PLATFORMS),
-              *(f"{NAME}{kind}.{ending}" for kind in ("", "-web") for ending in ("img.gz", "update", "packages.txt"))}
+    wanted = {
+        *SIGNATURE_FILES,
+        "build.txt",
+        "update-key.txt",
+        f"{NAME}-source.tar.gz",
+        *(f"{set_name(*platform)}.tar" for platform in PLATFORMS),
+        *(f"{NAME}{kind}.{ending}" for kind in ("", "-web") for ending in ("img.gz", "update", "packages.txt")),
+    }
     case.equal({file.name for file in release.iterdir()}, wanted, "the files of the release")

@@ -39,9 +39,14 @@ def test_an_owner_replaces_the_site_key(lab: Lab) -> None:
     tvs = [type(name, (Desktop,), {"name": name})(lab) for name in ("office", "bar", "spare")]
     office, bar, spare = boxes = [machine.Machine(tv.host, debian, has_display=True) for tv in tvs]
     for box, tv in zip(boxes, tvs, strict=True):
-        box.run(f"apt install ./yoke_*.deb ./yoke-screen_*.deb ./yoke-box_*.deb && echo DISPLAY={tv.display} >/etc/default/yoke-screen")
-    started = office.run("apt install ./yoke-control_*.deb ./yoke-encoder_*.deb && "
-                         "yoke add source pattern --from test --size 320x180 && yoke control --start")
+        box.run(
+            "apt install ./yoke_*.deb ./yoke-screen_*.deb ./yoke-box_*.deb && "
+            f"echo DISPLAY={tv.display} >/etc/default/yoke-screen"
+        )
+    started = office.run(
+        "apt install ./yoke-control_*.deb ./yoke-encoder_*.deb && "
+        "yoke add source pattern --from test --size 320x180 && yoke control --start"
+    )
     adopt(office, office, "Office")
     adopt(office, bar, "Bar")
     old = office.run(KEY).strip()

@@ -19,7 +19,7 @@ def test_only_complete_and_playable_uploads_change_the_picture(lab: Lab) -> None
     menu.upload("-rf.png", image("red"))
     with FileSource(box.media / menu.id, "seconds=3600") as source:
         source.wait_colour("red")
-        for data in (b"%PDF-1.7\n", video[:len(video) // 2], b"ffconcat version 1.0\nfile other\n"):
+        for data in (b"%PDF-1.7\n", video[: len(video) // 2], b"ffconcat version 1.0\nfile other\n"):
             case.equal(menu.upload("-rf.png", data, 409)["reason"], "unplayable", data[:20])
         menu.put(menu.begin("advert.mp4", len(video))["id"], 0, video[:100])
         replaced = menu.upload("-rf.png", image("lime"))["id"]
@@ -29,6 +29,9 @@ def test_only_complete_and_playable_uploads_change_the_picture(lab: Lab) -> None
         source.wait_colour("blue")
         case.equal([colour for colour, _ in source.colours()], ["red", "lime", "blue"], "all that was shown")
         source.wait_healthy()
-    case.equal([(file["kind"], file["width"], file["height"], file["duration_ms"]) for file in files],
-               [("image", 64, 36, None), ("video", 64, 36, 2000)], "what the box has found")
+    case.equal(
+        [(file["kind"], file["width"], file["height"], file["duration_ms"]) for file in files],
+        [("image", 64, 36, None), ("video", 64, 36, 2000)],
+        "what the box has found",
+    )
     case.equal(menu.call("GET", f"/files/{advert}/picture")[:3], b"\xff\xd8\xff", "the thumbnail")

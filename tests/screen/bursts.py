@@ -25,11 +25,13 @@ def in_background(function, *arguments):
     def run():
         with contextlib.suppress(OSError):
             function(*arguments)
+
     threading.Thread(target=run, daemon=True).start()
 
 
 def start_bad_link(host, port):
     """Returns a TCP port of the host that leads to `port`, and whose responses stall regularly."""
+
     def forward(source, sink, wait):
         while data := source.recv(65536):
             wait()
@@ -85,7 +87,9 @@ def test_bursts_over_rtsp_are_evened_out_with_and_without_audio(lab):
         expect_even(relay)
     for relay in relays[2:]:
         relay.expect_audio()
-        wait_for("even audio", lambda relay=relay: max(steps([packet.at for packet in relay.audio[-200:]])) < STALL_S / 2)
+        wait_for(
+            "even audio", lambda relay=relay: max(steps([packet.at for packet in relay.audio[-200:]])) < STALL_S / 2
+        )
 
 
 def test_bursts_over_srt_are_evened_out(lab):
@@ -105,8 +109,25 @@ def test_bursts_over_srt_are_evened_out(lab):
     in_background(forward)
     relay = Relay(host, "srt://:9000?mode=listener")
     host.spawn("srt", ["srt-live-transmit", "-q", "udp://127.0.0.1:7001", "srt://127.0.0.1:9000"])
-    host.spawn("camera", ["ffmpeg", "-nostdin", "-loglevel", "error", "-re", "-i", clip, "-c", "copy", "-flush_packets", "1",
-                          "-f", "mpegts", "udp://127.0.0.1:7000?pkt_size=1316"])
+    host.spawn(
+        "camera",
+        [
+            "ffmpeg",
+            "-nostdin",
+            "-loglevel",
+            "error",
+            "-re",
+            "-i",
+            clip,
+            "-c",
+            "copy",
+            "-flush_packets",
+            "1",
+            "-f",
+            "mpegts",
+            "udp://127.0.0.1:7000?pkt_size=1316",
+        ],
+    )
     expect_even(relay)
 
 
@@ -118,4 +139,6 @@ def test_mjpeg_is_evened_out_only_behind_a_bad_link(lab):
     expect_even(Relay(host, f"http://127.0.0.1:{start_bad_link(host, web.server_port)}/bursts", size="160x90"))
     steady.wait_frames(WINDOW)
     delays = [frame.at - at for frame, at in zip(steady.video, sent, strict=False)]
-    case.within(min(delays[-RATE:]) - min(delays[:RATE]), 0.14, "the steady camera's hold, which would be at least 150 ms")
+    case.within(
+        min(delays[-RATE:]) - min(delays[:RATE]), 0.14, "the steady camera's hold, which would be at least 150 ms"
+    )

@@ -17,23 +17,32 @@ CARDS = """pcm.!hw {
 
 
 def tone(name, card):
-    return (f'pcm.{name} {{ type plug; slave {{ rate 48000; channels 1; format S16_LE; '
-            f'pcm {{ type file; slave.pcm null; file "/dev/null"; infile "{FOLDER}/{card}" }} }} }}\n')
+    return (
+        f"pcm.{name} {{ type plug; slave {{ rate 48000; channels 1; format S16_LE; "
+        f'pcm {{ type file; slave.pcm null; file "/dev/null"; infile "{FOLDER}/{card}" }} }} }}\n'
+    )
 
 
 def camera_with_cards(lab, more=""):
     camera = Camera(lab)
     camera.host.run(["sh", "-ec", f"mkdir -p {FOLDER}; ln -s zero /dev/full"])  # ALSA's null plugin polls it
     for card, hertz in TONES.items():
-        camera.host.run(["ffmpeg", "-f", "lavfi", "-i", f"sine={hertz}:r=48000:d=120", "-f", "s16le", f"{FOLDER}/{card}"])
+        camera.host.run(
+            ["ffmpeg", "-f", "lavfi", "-i", f"sine={hertz}:r=48000:d=120", "-f", "s16le", f"{FOLDER}/{card}"]
+        )
     (camera.host.root / "run/.asoundrc").write_text(CARDS + tone("tone1", 1) + tone("tone2", 2) + more)
     return camera
 
 
 def wait_tone(encoder, card):
-    wait_for(f"the sound of card {card}",
-             lambda: abs(bars.frequency(bars.samples(encoder.recording())[-bars.RATE // 2:]) - TONES[card]) < 10, explain=encoder.status)
-    wait_for("the end of the warning", lambda: encoder.status().split() == ["sending", "ok", "ok"], explain=encoder.status)
+    wait_for(
+        f"the sound of card {card}",
+        lambda: abs(bars.frequency(bars.samples(encoder.recording())[-bars.RATE // 2 :]) - TONES[card]) < 10,
+        explain=encoder.status,
+    )
+    wait_for(
+        "the end of the warning", lambda: encoder.status().split() == ["sending", "ok", "ok"], explain=encoder.status
+    )
 
 
 def test_identical_cards_keep_their_sound_when_their_numbers_swap(lab):

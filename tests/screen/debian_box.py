@@ -21,8 +21,10 @@ def test_the_package_is_inert_until_enabled_and_then_adopted(lab):
     tv = Desktop(lab)
     box = machine.Machine(tv.host, debian, has_display=True)
     server = machine.Machine(lab.host("server"), debian)
-    server.run("apt install ./yoke_*.deb ./yoke-control_*.deb ./yoke-encoder_*.deb && "
-               "yoke add source pattern --from test && yoke control --start")
+    server.run(
+        "apt install ./yoke_*.deb ./yoke-control_*.deb ./yoke-encoder_*.deb && "
+        "yoke add source pattern --from test && yoke control --start"
+    )
 
     install, enable, show = manual.blocks("docs/install/boxes.md", "Adopt a Debian host")[0].splitlines()
     box.run(install)
@@ -30,7 +32,10 @@ def test_the_package_is_inert_until_enabled_and_then_adopted(lab):
     box.run(f"echo DISPLAY={tv.display} >/etc/default/yoke-screen")
     box.run(enable)
     code = re.search(r"\w{4}-\w{4}-\w{4}", box.run(show))[0]
-    wait_for("the TV shows the code", lambda: code in box.type("cat /run/yoke-box-notice/notice").out and tv.eye.colours() > 1)
+    wait_for(
+        "the TV shows the code",
+        lambda: code in box.type("cat /run/yoke-box-notice/notice").out and tv.eye.colours() > 1,
+    )
     wait_for("the server finds the box", lambda: box.host.address in server.run("yoke adopt"))
     if os.environ.get("YOKE_SHOTS"):
         tv.eye.save(f"{os.environ['YOKE_SHOTS']}/debian-box.png")
@@ -46,7 +51,11 @@ def test_the_package_is_inert_until_enabled_and_then_adopted(lab):
     wait_for("the service is back", lambda: box.run(PORTS) == "0.0.0.0:9757\n")
     true("is adopted" in box.run(show), "the state after an upgrade")
     box.run("dpkg -P yoke-box")
-    equal(box.run(f"{PORTS}; find /etc /var/lib -name 'yoke-box*' ! -path '/var/lib/systemd/*'"), "", "what is left after a purge")
+    equal(
+        box.run(f"{PORTS}; find /etc /var/lib -name 'yoke-box*' ! -path '/var/lib/systemd/*'"),
+        "",
+        "what is left after a purge",
+    )
     box.run("systemctl is-active 'yoke-agent@box-*'")
     for one in (box, server):
         one.cut_power()

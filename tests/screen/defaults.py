@@ -40,7 +40,9 @@ def check(screen, *options):
 
 def effective(screen, name):
     """The value of one of mpv's options while it plays."""
-    return re.findall(r"^value=(.*)$", check(screen, "terminal=yes", f"term-playing-msg=value=${{{name}}}"), re.MULTILINE)[-1]
+    return re.findall(
+        r"^value=(.*)$", check(screen, "terminal=yes", f"term-playing-msg=value=${{{name}}}"), re.MULTILINE
+    )[-1]
 
 
 def expect(text, *phrases):
@@ -63,7 +65,9 @@ def test_the_picture_moves_without_a_gpu_or_a_sound_card(lab):
     screen = Screen(lab)
     for _ in range(2):
         facts = show_red(screen)
-        case.equal((facts["starts"], facts["decoder_errors"], facts["sound"]), (1, 0, "no-device"), "starts, errors, sound")
+        case.equal(
+            (facts["starts"], facts["decoder_errors"], facts["sound"]), (1, 0, "no-device"), "starts, errors, sound"
+        )
     case.equal({facts["trouble"] for facts in screen.facts if "Landlock" not in facts["trouble"]}, {""}, "trouble")
     log = screen.process.log()
     case.equal((log.count("no audio ("), log.count("no hardware decoding (")), (1, 1), f"warnings in:\n{log}")
@@ -86,9 +90,9 @@ def test_text_stands_in_a_dark_box(lab):
 
     def has_box():
         picture = eye.picture()
-        row = [picture[eye.height // 2 * eye.line + 4 * x:][:3] for x in range(eye.width)]
+        row = [picture[eye.height // 2 * eye.line + 4 * x :][:3] for x in range(eye.width)]
         letters = [x for x, (_, green, _) in enumerate(row) if green > 150]
-        return letters and all(red - green < 100 for _, green, red in row[letters[0] - 2:letters[-1] + 3])
+        return letters and all(red - green < 100 for _, green, red in row[letters[0] - 2 : letters[-1] + 3])
 
     wait_for("no red beside or between the letters", has_box)
 
@@ -122,7 +126,10 @@ def test_decoding_starts_with_one_thread_and_gets_more_when_the_picture_falls_be
     show_red(screen)
 
     def threads():
-        return [int(count) for count in re.findall(r"\[vd\] Requesting (\d+) threads", log.read_text().partition("yoke://")[2])]
+        return [
+            int(count)
+            for count in re.findall(r"\[vd\] Requesting (\d+) threads", log.read_text().partition("yoke://")[2])
+        ]
 
     wait_for("more decoder threads", lambda: cores in threads(), explain=threads)
     case.equal(threads()[:2], [1, 1], "threads of the first two attempts")
@@ -166,8 +173,10 @@ def test_a_v4l2_decoder_is_tried_and_its_failure_leaves_the_picture(lab):
 def test_check_names_cause_and_remedy(lab):
     screen = IdleScreen(lab)
     expect(check(screen), "sound: none", "no audio (no sound card); connect", "no hardware decoding (no device); load")
-    for mode, phrases in ((0o600, ("no audio (permission denied)", "group audio", "groups video and render")),
-                          (0o666, ("no audio (cannot open device)", "aplay -L", "Playback open error", "va-driver-all"))):
+    for mode, phrases in (
+        (0o600, ("no audio (permission denied)", "group audio", "groups video and render")),
+        (0o666, ("no audio (cannot open device)", "aplay -L", "Playback open error", "va-driver-all")),
+    ):
         add_device(screen, "snd/controlC0", mode)
         add_device(screen, "dri/renderD128", mode)
         expect(check(screen), *phrases)
@@ -196,7 +205,10 @@ def test_status_list_and_why_warn_while_the_screen_stays_active(lab):
     stream = wait_stream(decoder, "no-device")
     warnings = stream["sound_problem"], stream["decoder_problem"]
     expect(" ".join(warnings), "connect a sound card", "load the driver")
-    wait_for("its own host lists both", lambda: all(json.dumps(one) in decoder.yoke("list", "--json").out for one in warnings))
+    wait_for(
+        "its own host lists both",
+        lambda: all(json.dumps(one) in decoder.yoke("list", "--json").out for one in warnings),
+    )
     wait_for("another host lists both", lambda: all(warning in encoder.yoke("list").out for warning in warnings))
 
     def why_warns(node):
@@ -213,5 +225,7 @@ def test_working_sound_and_chosen_software_decoding_are_no_problems(lab):
     screen = Screen(lab, has_agent=True, options=["audio-device=alsa/null", "hwdec=no"])
     _, decoder = pair_with_red(lab, screen)
     stream = wait_stream(decoder, "on")
-    case.equal((stream["sound_problem"], stream["decoder_problem"], stream["decoder"]), (None, None, "software"), "status")
+    case.equal(
+        (stream["sound_problem"], stream["decoder_problem"], stream["decoder"]), (None, None, "software"), "status"
+    )
     expect(check(screen, "audio-device=alsa/null"), 'sound: alsa, device "alsa/null"')

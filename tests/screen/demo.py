@@ -19,13 +19,17 @@ PICTURE = "return document.querySelector(`#sources [data-source=${arguments[0]}]
 
 def wall_colours():
     """The strongest of R, G and B on each of the four screens, in reading order."""
-    pixels = ffmpeg(f"-i {SCREENSHOT} -vf scale=2:2:flags=area+full_chroma_int+full_chroma_inp -pix_fmt rgb24 -f rawvideo") if SCREENSHOT.exists() else b""
-    return "".join(max(zip(pixels[at:at + 3], "RGB", strict=True))[1] for at in range(0, len(pixels), 3))
+    pixels = (
+        ffmpeg(f"-i {SCREENSHOT} -vf scale=2:2:flags=area+full_chroma_int+full_chroma_inp -pix_fmt rgb24 -f rawvideo")
+        if SCREENSHOT.exists()
+        else b""
+    )
+    return "".join(max(zip(pixels[at : at + 3], "RGB", strict=True))[1] for at in range(0, len(pixels), 3))
 
 
 def tablet_colour(visit):
     pixels = visit.tablet.screenshot().pixels
-    return max("RGB", key=lambda name: sum(pixels["RGB".index(name)::3]))
+    return max("RGB", key=lambda name: sum(pixels["RGB".index(name) :: 3]))
 
 
 def test_the_site_has_previews_a_wall_and_schedules_and_stops_cleanly(lab):

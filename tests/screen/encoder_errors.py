@@ -19,10 +19,18 @@ def test_a_firewall_that_drops_the_stream_is_reported(lab):
     case.need_program("nft")
     encoder = case.encoder(lab, media=MEDIA, driver=source("test"))
     encoder.wait_state("active")
-    encoder.host.run(["nft", "add table ip wall; add chain ip wall out { type filter hook output priority 0; }; "
-                             f"add rule ip wall out udp dport {PORT} drop"])
-    wait_for("the cause in the status", lambda: "Operation not permitted; allow the stream" in str(encoder.status()["self"]),
-             explain=encoder.process.log)
+    encoder.host.run(
+        [
+            "nft",
+            "add table ip wall; add chain ip wall out { type filter hook output priority 0; }; "
+            f"add rule ip wall out udp dport {PORT} drop",
+        ]
+    )
+    wait_for(
+        "the cause in the status",
+        lambda: "Operation not permitted; allow the stream" in str(encoder.status()["self"]),
+        explain=encoder.process.log,
+    )
     encoder.host.run(["nft", "delete table ip wall"])
     encoder.wait_state("active")
 
@@ -53,8 +61,11 @@ def test_a_wayland_desktop_is_named(lab):
     runtime = lab.dir / "runtime"
     runtime.mkdir(mode=0o700)
     env = {"XDG_RUNTIME_DIR": str(runtime), "WAYLAND_DISPLAY": "wayland"}
-    weston = host.spawn("weston", ["weston", "--no-config", "--backend=headless-backend.so", "--shell=kiosk-shell.so",
-                                   "--socket=wayland"], env)
+    weston = host.spawn(
+        "weston",
+        ["weston", "--no-config", "--backend=headless-backend.so", "--shell=kiosk-shell.so", "--socket=wayland"],
+        env,
+    )
     wait_for("the compositor", (runtime / "wayland").exists, explain=weston.log)
     server = host.spawn("xwayland", ["Xwayland", "-rootless", "-shm", "-ac", "-noreset", "-displayfd", "1"], env)
     display = wait_for("Xwayland", lambda: re.search(r"^\d+$", server.log(), re.MULTILINE), explain=server.log)[0]
@@ -78,9 +89,25 @@ def test_the_advice_without_landlock_fits_the_cause(lab):
     case.need_program("strace")
     host = lab.host("enc")
     for error, advice in (("ENOSYS", "CONFIG_SECURITY_LANDLOCK"), ("EOPNOTSUPP", '"lsm="'), ("EPERM", "system calls")):
-        encoder = host.spawn(error, [
-            "strace", "-D", "-o", "/dev/null", "-e", f"inject=landlock_create_ruleset:error={error}",
-            BUILD / "yoke-encoder", f"file:{lab.dir}/missing", RED, PORT, host.address, "160x90", 10, 200])
+        encoder = host.spawn(
+            error,
+            [
+                "strace",
+                "-D",
+                "-o",
+                "/dev/null",
+                "-e",
+                f"inject=landlock_create_ruleset:error={error}",
+                BUILD / "yoke-encoder",
+                f"file:{lab.dir}/missing",
+                RED,
+                PORT,
+                host.address,
+                "160x90",
+                10,
+                200,
+            ],
+        )
         encoder.wait_log("No such file")
         encoder.kill()
         case.true(advice in encoder.log(), f"{error}: {encoder.log()}")

@@ -140,8 +140,13 @@ def test_ffprobe_finds_video_only_in_a_plain_capture(lab: Lab) -> None:
     for group, colour, encrypt in ((RED, "red", True), (BLUE, "blue", False)):
         tap = Tap(lab, group)
         fallback.encode(lab, group, colour, encrypt=encrypt)
-        found = subprocess.run(["ffprobe", "-v", "quiet", "-show_entries", "stream=codec_name", "-"], input=b"".join(tap.wait(200)),
-                               capture_output=True, check=False, timeout=TOOL_LIMIT_S)
+        found = subprocess.run(
+            ["ffprobe", "-v", "quiet", "-show_entries", "stream=codec_name", "-"],
+            input=b"".join(tap.wait(200)),
+            capture_output=True,
+            check=False,
+            timeout=TOOL_LIMIT_S,
+        )
         case.equal(b"h264" in found.stdout, not encrypt, f"video in {found.stdout!r}")
 
 
@@ -194,8 +199,13 @@ def test_restarts_repeat_no_nonce_and_show_no_key(lab: Lab) -> None:
     key = hmac.digest(agent.KEY, f"yoke video 1 {seal}\x01".encode(), "sha256")
     files = [pathlib.Path(f"/proc/{pid}/cmdline") for pid in (child_of(site.encoder), site.screen.player())]
     files += [*lab.dir.glob("*.log"), site.encoder.state_file, site.decoder.state_file]
-    shown = b"".join(path.read_bytes() for path in files) + json.dumps([site.encoder.status(), site.decoder.status()]).encode()
-    case.true(key not in shown and key.hex().encode() not in shown, "the key is not in arguments, logs, state or status")
+    shown = (
+        b"".join(path.read_bytes() for path in files)
+        + json.dumps([site.encoder.status(), site.decoder.status()]).encode()
+    )
+    case.true(
+        key not in shown and key.hex().encode() not in shown, "the key is not in arguments, logs, state or status"
+    )
 
     site.encoder.kill()  # a power cut: the screen is left with a stale seal
     site.encoder.start()
@@ -233,12 +243,18 @@ def test_plain_forged_truncated_and_replayed_datagrams_are_never_shown(lab: Lab)
     site, done = Site(lab), threading.Event()
     skipped = len(site.tap.datagrams)
     recorded = site.tap.wait(skipped + 100)[skipped:]
-    bad = [variant for number, datagram in enumerate(recorded)
-           for variant in (datagram, b"\x7f" + datagram[1:], datagram[:number], os.urandom(1400))]
+    bad = [
+        variant
+        for number, datagram in enumerate(recorded)
+        for variant in (datagram, b"\x7f" + datagram[1:], datagram[:number], os.urandom(1400))
+    ]
     lab.on_close(done.set)
     threading.Thread(target=site.tap.send, args=[bad, done], daemon=True).start()
     plain = Source(lab, RED, make_picture(lab.dir / "blue.ts", "blue"))
-    wait_for("plain datagrams", lambda: any(datagram[:1] == b"G" and len(datagram) % 188 == 0 for datagram in site.tap.datagrams))
+    wait_for(
+        "plain datagrams",
+        lambda: any(datagram[:1] == b"G" and len(datagram) % 188 == 0 for datagram in site.tap.datagrams),
+    )
     wait_fault(site.decoder, "shared-group")
     site.wait_playing()
     stream = site.decoder.status()["self"]["stream"]
@@ -274,7 +290,8 @@ def test_screens_that_cannot_decrypt_say_so(lab: Lab) -> None:
 
 
 def test_the_control_server_renews_previews_during_a_key_rotation(lab: Lab) -> None:
-    """The server restarts to load keys, which empties its cache. Without a restart, a new colour proves a new preview."""
+    """The server restarts to load keys, which empties its cache. Without a restart, a new colour proves a new
+    preview."""
     encoder, office = encode_image(lab), lab.host("office")
     env = {"YOKE_PREVIEW_SOCKET": str(Service(office).path)}
     control = Control(office, previews={"seconds": 2})
@@ -307,6 +324,7 @@ def test_the_control_server_renews_previews_during_a_key_rotation(lab: Lab) -> N
 
 def test_a_screen_in_another_network_gets_each_seal_through_the_relays(lab: Lab) -> None:
     """A thread stands in for the multicast router."""
+
     def route(stream: socket.socket, sender: socket.socket) -> None:
         while True:
             sender.sendto(stream.recv(65536), (RED, PORT))
@@ -314,8 +332,12 @@ def test_a_screen_in_another_network_gets_each_seal_through_the_relays(lab: Lab)
     campus = networks.open_campus(lab, ("centre", "hall-1"))
     campus.start_relays()
     centre, hall = campus["centre"], campus["hall-1"]
-    threading.Thread(target=route, args=[join(centre.host("inlet"), RED), open_sender(hall.host("outlet"))], daemon=True).start()
-    encoder = case.encoder(lab, "bars", centre.host("bars"), media=MEDIA | {"ttl": 4}, driver=source("test", encrypt=True))
+    threading.Thread(
+        target=route, args=[join(centre.host("inlet"), RED), open_sender(hall.host("outlet"))], daemon=True
+    ).start()
+    encoder = case.encoder(
+        lab, "bars", centre.host("bars"), media=MEDIA | {"ttl": 4}, driver=source("test", encrypt=True)
+    )
     screen, decoder = networks.start_screen(lab, hall)
     decoder.wait_hears("bars")
     case.pair(decoder, decoder.id, "bars")
@@ -328,10 +350,12 @@ def test_a_screen_in_another_network_gets_each_seal_through_the_relays(lab: Lab)
 
 def test_bad_configurations_are_refused(lab: Lab) -> None:
     encoder = case.offline(lab, "producer").commission()
-    for driver, media, place in ((source("test", encrypt="yes"), MEDIA, "driver.encrypt"),
-                                 ({"type": "igmp", "encrypt": True}, MEDIA, "driver.encrypt"),
-                                 (source("test"), MEDIA | {"seal": "x"}, "media.seal"),
-                                 (source("test", encrypt=True), MEDIA | {"note": "x" * 1140}, "media")):
+    for driver, media, place in (
+        (source("test", encrypt="yes"), MEDIA, "driver.encrypt"),
+        ({"type": "igmp", "encrypt": True}, MEDIA, "driver.encrypt"),
+        (source("test"), MEDIA | {"seal": "x"}, "media.seal"),
+        (source("test", encrypt=True), MEDIA | {"note": "x" * 1140}, "media"),
+    ):
         encoder.config |= {"driver": driver, "media": media}
         encoder.write_config()
         case.refused(case.run_agent(encoder, "--check"), 78, place)

@@ -25,7 +25,9 @@ def encode(lab: Lab, group: str, colour: str, **members: object) -> Agent:
     """yoke's own encoder, which sends a keyframe only every 5 s unless it is asked."""
     need_encoder()
     film = make_picture(lab.dir / f"{colour}.ts", colour, seconds=2)
-    encoder: Agent = case.encoder(lab, colour, media={"group": group, "port": PORT}, driver=source(f"file:{film}", cache_mb=0, **members))
+    encoder: Agent = case.encoder(
+        lab, colour, media={"group": group, "port": PORT}, driver=source(f"file:{film}", cache_mb=0, **members)
+    )
     encoder.wait_state("active")
     return encoder
 
@@ -180,8 +182,11 @@ def test_packets_without_video_keep_the_fallback_and_the_fault(lab: Lab) -> None
     wait_for("a trial of the source", lambda: venue.longest_freeze(start) > 1)
     venue.eye.wait_moving()
     case.within(venue.longest_freeze(start), 4, "the trial")
-    case.equal({(body["state"], body.get("showing"), "no-video" in body["faults"]) for body in venue.announced(mark)},
-               {("pending", "blue", True)}, "announcements during the trial")
+    case.equal(
+        {(body["state"], body.get("showing"), "no-video" in body["faults"]) for body in venue.announced(mark)},
+        {("pending", "blue", True)},
+        "announcements during the trial",
+    )
     case.equal((venue.eye.seen_since(start), venue.eye.ink()), (["blue"], 0), "colours and text")
 
     radio.process.kill()
@@ -216,5 +221,7 @@ def test_a_fallback_that_is_dead_removed_or_unsuitable_leaves_the_notice(lab: La
     red.start()
     venue.decoder.wait_state("active")
     venue.desk.send("evt", {"event": "set", "detail": {"screen": ID, "settings": {"fallback": [2**52, "channel"]}}})
-    venue.wait("a warning before the fallback is needed",
-               lambda body: body["state"] == "active" and "fallback-failed" in body["faults"])
+    venue.wait(
+        "a warning before the fallback is needed",
+        lambda body: body["state"] == "active" and "fallback-failed" in body["faults"],
+    )

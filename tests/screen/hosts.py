@@ -59,8 +59,10 @@ def test_an_idle_player_sleeps(lab):
     screen.wait_fact("a window", lambda facts: facts["output"])
 
     def count_sleeps():
-        return sum(int(re.search(r"^voluntary_ctxt_switches:\s+(\d+)", path.read_text(), re.MULTILINE)[1])
-                   for path in pathlib.Path(f"/proc/{screen.player()}/task").glob("*/status"))
+        return sum(
+            int(re.search(r"^voluntary_ctxt_switches:\s+(\d+)", path.read_text(), re.MULTILINE)[1])
+            for path in pathlib.Path(f"/proc/{screen.player()}/task").glob("*/status")
+        )
 
     def is_quiet():
         before = count_sleeps()
@@ -110,7 +112,7 @@ def test_sound_goes_to_a_tv_that_is_connected_later_and_follows_it(lab):
         screen.wait_sound("on")
     screen.set_card("0 PCH HDA-Intel 3 - 7 - 8 SAM1")
     screen.wait_device("hdmi:CARD=PCH,DEV=2")
-    case.true("default" not in screen.attempts()[screen.attempts().index("hdmi:CARD=PCH,DEV=1"):], screen.attempts())
+    case.true("default" not in screen.attempts()[screen.attempts().index("hdmi:CARD=PCH,DEV=1") :], screen.attempts())
     case.equal(starts(screen), 1, "starts")
 
 
@@ -124,8 +126,12 @@ def test_a_screen_without_the_setting_keeps_its_output(lab):
     screen.wait_device("default")
     case.equal(set(screen.attempts()), {"default"}, "devices")
     expect(check(screen), 'sound: alsa, device "auto"', 'tv: audio device "hdmi:CARD=PCH,DEV=0"')
-    for setting, options, device in (("hdmi", (), "alsa/hdmi:CARD=PCH,DEV=0"), ("hw:1", (), "alsa/hw:1"), ("alsa/hw:1", (), "alsa/hw:1"),
-                                     ("hdmi", ("--mpv", "audio-device=alsa/mine"), "alsa/mine")):
+    for setting, options, device in (
+        ("hdmi", (), "alsa/hdmi:CARD=PCH,DEV=0"),
+        ("hw:1", (), "alsa/hw:1"),
+        ("alsa/hw:1", (), "alsa/hw:1"),
+        ("hdmi", ("--mpv", "audio-device=alsa/mine"), "alsa/mine"),
+    ):
         expect(screen.check(arguments=("--audio", setting, *options)).stdout, f'sound: alsa, device "{device}"')
 
 
@@ -177,11 +183,17 @@ def expect_software(lab, players, **env):
     screen = screen_with_decoder(lab, **env)
     Screen.start(screen)
     screen.play(RED)
-    screen.wait_fact("software, with a warning", lambda facts: (facts["decoder"], facts["decoding"]) == ("software", "hung"), 90)
+    screen.wait_fact(
+        "software, with a warning", lambda facts: (facts["decoder"], facts["decoding"]) == ("software", "hung"), 90
+    )
     screen.eye.wait_moving()
     case.equal((starts(screen), screen.process.log().count(HUNG)), (players, 1), "players and warnings")
     case.equal(screen.process.log().count("player: not responding"), players - 1, "reports of a hung player")
-    case.equal("v4l2m2m-copy" in {facts["decoder"] for facts in screen.facts}, env["DECODER_FRAMES"] != "0", "the hardware has played")
+    case.equal(
+        "v4l2m2m-copy" in {facts["decoder"] for facts in screen.facts},
+        env["DECODER_FRAMES"] != "0",
+        "the hardware has played",
+    )
     case.equal(show_red(screen)["decoder"], "software", "the decoder after a switch")
     return screen
 
@@ -231,8 +243,14 @@ def test_a_raspberry_pi_5_has_no_warning_about_decoding(lab):
     send_red(lab)
     screen = IdleScreen(lab)
     add_device(screen, "dri/renderD128", 0o666)
-    screen.host.run(["sh", "-ec", """mount -t tmpfs -o mode=755 tmpfs /sys/class; umask 022; mkdir -p /sys/class/drm/renderD128/device
-        printf 'DRIVER=v3d\\nOF_COMPATIBLE_0=brcm,2712-v3d\\n' >/sys/class/drm/renderD128/device/uevent"""])
+    screen.host.run(
+        [
+            "sh",
+            "-ec",
+            """mount -t tmpfs -o mode=755 tmpfs /sys/class; umask 022; mkdir -p /sys/class/drm/renderD128/device
+        printf 'DRIVER=v3d\\nOF_COMPATIBLE_0=brcm,2712-v3d\\n' >/sys/class/drm/renderD128/device/uevent""",
+        ]
+    )
     expect(check(screen), "decoder: software; this host has no hardware decoder for H.264")
     Screen.start(screen)
     case.equal(show_red(screen)["decoding"], "off", "decoding")
@@ -247,9 +265,17 @@ def test_nvidias_driver_gets_what_it_needs_to_start(lab):
     add_device(screen, "nvidia-uvm-tools", 0o666)
     Screen.start(screen)
     is_confined = not any("Landlock" in facts["trouble"] for facts in screen.facts)
-    case.equal(dict(line.split(": ") for line in report.read_text().splitlines()),
-               {"thread name": "allowed", "tools": "allowed", "lowest address": "allowed", "socket": "allowed",
-                "other files": "denied" if is_confined else "allowed"}, "cuInit")
+    case.equal(
+        dict(line.split(": ") for line in report.read_text().splitlines()),
+        {
+            "thread name": "allowed",
+            "tools": "allowed",
+            "lowest address": "allowed",
+            "socket": "allowed",
+            "other files": "denied" if is_confined else "allowed",
+        },
+        "cuInit",
+    )
 
 
 # ---- displays
@@ -268,10 +294,30 @@ class XorgScreen(IdleScreen):
         (self.folder / "xorg.conf.d").mkdir()
         shutil.copy(BUILD.parent / "systemd/xorg-vc4.conf", self.folder / "xorg.conf.d")  # Xorg must accept it
         read, write = os.pipe()
-        server = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", "Xorg", "-displayfd", str(write), "-ac", "-noreset", "-nolisten", "tcp",
-                                   "-config", self.folder / "xorg.conf", "-configdir", self.folder / "xorg.conf.d",
-                                   "-logfile", lab.dir / "xorg.log"], pass_fds=[write], stdin=subprocess.DEVNULL,
-                                  stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        server = subprocess.Popen(
+            [
+                "setpriv",
+                "--pdeathsig",
+                "KILL",
+                "Xorg",
+                "-displayfd",
+                str(write),
+                "-ac",
+                "-noreset",
+                "-nolisten",
+                "tcp",
+                "-config",
+                self.folder / "xorg.conf",
+                "-configdir",
+                self.folder / "xorg.conf.d",
+                "-logfile",
+                lab.dir / "xorg.log",
+            ],
+            pass_fds=[write],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+        )
         lab.on_close(lambda: (server.kill(), server.wait()))
         os.close(write)
         with os.fdopen(read) as answer:
@@ -327,9 +373,13 @@ def test_a_desktop_keeps_its_outputs_and_check_names_its_settings(lab):
     x11.XSelectInput(server, root, ctypes.c_long(1 << 20))  # SubstructureRedirectMask: a window manager
     x11.XSync(server, 0)
     expect(check(screen, "vo=null"), "desktop: it may blank")
-    for name, kind, bits, value, count in ((b"_NET_SUPPORTING_WM_CHECK", b"WINDOW", 32, ctypes.byref(ctypes.c_long(root)), 1),
-                                           (b"_NET_WM_NAME", b"UTF8_STRING", 8, b"GNOME Shell", 11)):
-        x11.XChangeProperty(server, root, x11.XInternAtom(server, name, 0), x11.XInternAtom(server, kind, 0), bits, 0, value, count)
+    for name, kind, bits, value, count in (
+        (b"_NET_SUPPORTING_WM_CHECK", b"WINDOW", 32, ctypes.byref(ctypes.c_long(root)), 1),
+        (b"_NET_WM_NAME", b"UTF8_STRING", 8, b"GNOME Shell", 11),
+    ):
+        x11.XChangeProperty(
+            server, root, x11.XInternAtom(server, name, 0), x11.XInternAtom(server, kind, 0), bits, 0, value, count
+        )
     x11.XSync(server, 0)
     expect(check(screen, "vo=null"), "org.gnome.desktop.session idle-delay 0", "sleep-inactive-ac-type nothing")
     screen.xrandr("--output", "DUMMY0", "--off")
@@ -342,4 +392,6 @@ def test_a_desktop_keeps_its_outputs_and_check_names_its_settings(lab):
 @case.light
 def test_the_dedicated_server_is_not_mistaken_for_a_desktop(lab):
     done = IdleScreen(lab).check(display=":7")
-    case.equal((done.returncode, "journalctl -u yoke-x" in done.stderr, "xhost" in done.stderr), (69, True, False), done.stderr)
+    case.equal(
+        (done.returncode, "journalctl -u yoke-x" in done.stderr, "xhost" in done.stderr), (69, True, False), done.stderr
+    )

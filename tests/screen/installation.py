@@ -28,7 +28,10 @@ def make_root(lab, *more):
 
 def add_node(box, node):
     config = {"node": {"role": "consumer", "kind": "hdmi"}, "driver": {"type": "null"}}
-    box.run(f"cat >/etc/yoke/{node}.json && yoke agent --config /etc/yoke/{node}.json --commission", pasted=json.dumps(config))
+    box.run(
+        f"cat >/etc/yoke/{node}.json && yoke agent --config /etc/yoke/{node}.json --commission",
+        pasted=json.dumps(config),
+    )
 
 
 def add_drop_in(box, node, text):
@@ -52,14 +55,23 @@ def test_an_upgrade_restarts_all_agents_and_survives_one_that_fails(lab):
     add_drop_in(box, "stream", box.run("cat /usr/share/yoke/drop-ins/stream.conf"))
     add_drop_in(box, "usb", OLD_USBIP)
     box.run("systemctl start " + " ".join(f"yoke-agent@{node}" for node in (*running, "broken")))
-    box.run("cd /etc/yoke && chmod g+w writable.json refused.json && echo '{' >broken.json && chown root /var/lib/yoke/usb.json*")
+    box.run(
+        "cd /etc/yoke && chmod g+w writable.json refused.json && echo '{' >broken.json && "
+        "chown root /var/lib/yoke/usb.json*"
+    )
     for node in stopped:
         box.type(f"systemctl enable --now yoke-agent@{node}")
         equal(unit_property(box, node, "ExecMainStatus"), "77", f"exit status of {node} before the upgrade")
     before = {node: unit_property(box, node, "MainPID") for node in (*running, *stopped)}
 
     said = box.run(REINSTALL)
-    for text in ("writable.json", "CAP_SETUID", "usb.json: changed the owner", "yoke-agent@broken", "warning: restart failed"):
+    for text in (
+        "writable.json",
+        "CAP_SETUID",
+        "usb.json: changed the owner",
+        "yoke-agent@broken",
+        "warning: restart failed",
+    ):
         true(text in said, f"{text}: {said}")
     for node, pid in before.items():
         equal(unit_property(box, node, "ActiveState"), "active", f"{node}: {said}")
@@ -68,8 +80,11 @@ def test_an_upgrade_restarts_all_agents_and_survives_one_that_fails(lab):
     box.run("dpkg -r yoke")
     equal(unit_property(box, "usb", "ActiveState"), "inactive", "after the removal")
     said = box.run(REINSTALL)
-    equal([unit_property(box, node, "ActiveState") for node in (*stopped, "stream")], ["active", "active", "inactive"],
-          f"only enabled units start after a new installation: {said}")
+    equal(
+        [unit_property(box, node, "ActiveState") for node in (*stopped, "stream")],
+        ["active", "active", "inactive"],
+        f"only enabled units start after a new installation: {said}",
+    )
     box.run(f"systemctl stop yoke-agent@usb && {REINSTALL}")
     equal(unit_property(box, "usb", "ActiveState"), "inactive", "an upgrade leaves a stopped unit alone")
     box.cut_power()
@@ -82,23 +97,45 @@ def test_another_prefix_works_after_the_commands_that_make_install_prints(lab):
         if (ROOT / "build" / source.name).is_dir():
             shutil.copytree(ROOT / "build" / source.name, build / source.name)
     log = lab.dir / "install.out"
-    machine.run(["env", "-C", ROOT, "unshare", "--mount", "sh", "-c",
-                 'mount --bind "$0/opt" /opt && make install PREFIX=/opt/yoke SAN= BUILD="$1" >"$2"',
-                 debian, build, log], "make install")
+    machine.run(
+        [
+            "env",
+            "-C",
+            ROOT,
+            "unshare",
+            "--mount",
+            "sh",
+            "-c",
+            'mount --bind "$0/opt" /opt && make install PREFIX=/opt/yoke SAN= BUILD="$1" >"$2"',
+            debian,
+            build,
+            log,
+        ],
+        "make install",
+    )
     steps = re.findall(r"^    (.*)", log.read_text().split("Installed.")[1], re.MULTILINE)
     box = machine.Machine(lab.host("box"), debian)
     add = "yoke add source camera --stream 239.10.0.5:5004"
-    box.run("systemd-sysusers /opt/yoke/lib/sysusers.d/yoke*.conf && systemd-tmpfiles --create /opt/yoke/lib/tmpfiles.d/yoke.conf")
+    box.run(
+        "systemd-sysusers /opt/yoke/lib/sysusers.d/yoke*.conf && "
+        "systemd-tmpfiles --create /opt/yoke/lib/tmpfiles.d/yoke.conf"
+    )
     refused(box.type(f"/opt/yoke/bin/{add}"), 78, "yoke-agent@.service", "make install")
     equal(box.run("ls -A /etc/yoke"), "", "files left by the refused command")
 
     for line in (*steps, add, "yoke remove camera", add, "systemctl start yoke-control"):
         box.run(line)
-    box.run("systemctl stop yoke-agent@camera && rm -r /run/yoke && systemd-tmpfiles --create --boot && test -d /run/yoke")
+    box.run(
+        "systemctl stop yoke-agent@camera && rm -r /run/yoke && systemd-tmpfiles --create --boot && test -d /run/yoke"
+    )
     box.run("rm -r /run/yoke /usr/local/lib/tmpfiles.d && systemctl start yoke-agent@camera")
     wait_for("the unit creates /run/yoke by itself too", (box.root / "run/yoke/camera.sock").exists)
 
     box.run("printf '#!/bin/sh\\nexit 1\\n' >/usr/local/bin/systemctl && chmod +x /usr/local/bin/systemctl")
     errors = box.type("yoke add source other --stream 239.10.0.6:5004").err
-    equal(re.findall(r'"systemctl (\w+)', errors), ["enable", "disable"], f"the cause comes before the undo's failure: {errors}")
+    equal(
+        re.findall(r'"systemctl (\w+)', errors),
+        ["enable", "disable"],
+        f"the cause comes before the undo's failure: {errors}",
+    )
     box.cut_power()

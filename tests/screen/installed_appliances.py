@@ -21,7 +21,10 @@ def check_import_replace_and_remove(lab: Lab, box: Machine) -> None:
     late, new = rack.decoder(channel=1), rack.decoder(channel=0)
     box.run("printf %s " + shlex.quote(f"id,host\nbar-2,{late.address}\n") + " | yoke add --csv -")
     equal(box.run(MAIN_PROCESS), process, "the agent's process after a row was only added")
-    wait_for("the adopted routes work", lambda: all(box.type(f"yoke why {screen}").exit == 0 for screen in ("bar-1", "bar-2")))
+    wait_for(
+        "the adopted routes work",
+        lambda: all(box.type(f"yoke why {screen}").exit == 0 for screen in ("bar-1", "bar-2")),
+    )
 
     dead.close()
     true("is showing sky" in box.run(f"yoke replace bar-1 --host {new.address}"), "the replacement has the route")

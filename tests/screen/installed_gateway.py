@@ -28,8 +28,10 @@ def add_presets(box):
     for colour in ("red", "blue"):
         ffmpeg(f"-f lavfi -i color={colour}:320x180 -frames:v 1", box.root / f"srv/{colour}.png")
         box.run(f"yoke add source {colour} --from file:/srv/{colour}.png")
-        box.run(f"curl -f --unix-socket /run/yoke-control/api.sock -X PUT -d @- localhost/api/v1/salvos/{colour}",
-                pasted=f'{{"lines": [{{"screen": "patio", "source": "{colour}"}}]}}')
+        box.run(
+            f"curl -f --unix-socket /run/yoke-control/api.sock -X PUT -d @- localhost/api/v1/salvos/{colour}",
+            pasted=f'{{"lines": [{{"screen": "patio", "source": "{colour}"}}]}}',
+        )
 
 
 def run_preset(box, tablet, colour):
@@ -43,7 +45,9 @@ def check_recovery(box, tablet):
     last = service(box, "WatchdogTimestampMonotonic")
     wait_for("the watchdog is fed", lambda: service(box, "WatchdogTimestampMonotonic") > last)
     equal(service(box, "NRestarts"), 0, "restarts of a healthy gateway")
-    box.run("echo YOKE_GATEWAY_OPTIONS=--typo >/etc/default/yoke-gateway && systemctl kill -s STOP yoke-gateway.service")
+    box.run(
+        "echo YOKE_GATEWAY_OPTIONS=--typo >/etc/default/yoke-gateway && systemctl kill -s STOP yoke-gateway.service"
+    )
     wait_for("more failures than systemd allows by default", lambda: service(box, "NRestarts") > 5)
     box.run("rm /etc/default/yoke-gateway")
     run_preset(box, tablet, "blue")
@@ -59,7 +63,10 @@ def check_recovery(box, tablet):
 
 def test_a_browser_screen_runs_from_the_installed_packages(lab):
     need_everything()
-    box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", "curl", "iproute2", pattern="yoke[_-][0-9ceg]*.deb"))
+    box = machine.Machine(
+        lab.host("box"),
+        machine.prepare(lab.dir / "debian", BUILD / "deb", "curl", "iproute2", pattern="yoke[_-][0-9ceg]*.deb"),
+    )
     install, add = manual.blocks(PAGE, "Add a browser screen")[0].splitlines()
     box.run("apt install ./yoke_*.deb ./yoke-control_*.deb ./yoke-encoder_*.deb")
     refused(box.type(add), 78, "the package yoke-gateway")
@@ -72,7 +79,10 @@ def test_a_browser_screen_runs_from_the_installed_packages(lab):
         tablet.open(link)
         run_preset(box, tablet, "red")
         equal(box.run(f"stat -c %U /proc/{service(box, 'MainPID')}"), "yoke-gateway\n", "the service's user")
-        true("Permission denied" in box.type("runuser -u yoke-gateway -- cat /etc/yoke/site.psk").err, "it can read the key")
+        true(
+            "Permission denied" in box.type("runuser -u yoke-gateway -- cat /etc/yoke/site.psk").err,
+            "it can read the key",
+        )
         check_recovery(box, tablet)
         renewed = link_in(box.run(manual.blocks(PAGE, "Renew a link")[0]))
         tablet.wait_state("unknown-link")
@@ -90,13 +100,20 @@ def test_a_browser_screen_runs_from_the_installed_packages(lab):
 
 def test_the_tutorials_permanent_site_plays_on_a_tablet(lab):
     need_everything()
-    box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", "sudo", pattern="yoke[_-][0-9cegp]*.deb"))
+    box = machine.Machine(
+        lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", "sudo", pattern="yoke[_-][0-9cegp]*.deb")
+    )
     ffmpeg("-f lavfi -i color=red:320x180 -t 2", box.root / machine.PACKAGES / "promo.mp4")
     ffmpeg("-f lavfi -i color=blue:320x180 -frames:v 1", box.root / machine.PACKAGES / "menu.png")
 
     def follow(heading):
         commands = "".join(manual.blocks("docs/install/one-computer.md", heading))
-        for shown, real in {"make deb\n": "", "build/deb/": "", "menu.pdf": "menu.png", "192.168.1.20": box.host.address}.items():
+        for shown, real in {
+            "make deb\n": "",
+            "build/deb/": "",
+            "menu.pdf": "menu.png",
+            "192.168.1.20": box.host.address,
+        }.items():
             commands = commands.replace(shown, real)
         return box.run(f"bash -ec {shlex.quote(commands)}", pasted="y\n")
 
@@ -108,7 +125,11 @@ def test_the_tutorials_permanent_site_plays_on_a_tablet(lab):
         wait_for("the server switches the tablet", lambda: box.type("yoke switch tablet --to menu").exit == 0)
         tablet.wait_colour("blue")
     follow("Remove everything")
-    equal(box.run("find /etc /var/lib /var/cache -maxdepth 1 -name 'yoke*'; ls /srv/media"), "menu.png\npromo.mp4\n", "what is left")
+    equal(
+        box.run("find /etc /var/lib /var/cache -maxdepth 1 -name 'yoke*'; ls /srv/media"),
+        "menu.png\npromo.mp4\n",
+        "what is left",
+    )
     box.cut_power()
 
 

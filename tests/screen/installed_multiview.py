@@ -18,7 +18,16 @@ from screen import Eye, need_everything
 
 PAGE = "docs/devices/multiview-and-speakers.md"
 SOURCES = {"football": "red:320x180", "tennis": "lime:640x360", "news": "blue:320x180", "menu": "yellow:180x320"}
-COLOURS = ("black", "blue", "lime", "cyan", "red", "magenta", "yellow", "white")  # by the top bits of red, green and blue
+COLOURS = (
+    "black",
+    "blue",
+    "lime",
+    "cyan",
+    "red",
+    "magenta",
+    "yellow",
+    "white",
+)  # by the top bits of red, green and blue
 BEEPS = "-f lavfi -i 'aevalsrc=0.9*sin(6000*t)*lt(mod(t\\,1)\\,0.1):c=stereo'"
 XVFB = "/usr/bin/Xvfb :{0} -screen 0 640x360x24 -nolisten tcp -nocursor -noreset -fbdir /srv/display-{0}"
 SOUND_CARDS = """pcm_type.simulated.lib "/usr/lib/sound_card.so"
@@ -38,21 +47,24 @@ def install_equipment(box: Machine) -> None:
     box.run("cat >/etc/asound.conf", pasted=SOUND_CARDS)
     box.run("mkdir -p /dev/snd /srv/display-7 /srv/display-8 /srv/media/music /run/systemd/system/yoke-x.service.d")
     box.run("cd /dev/snd && touch tv patio && chown yoke-screen tv patio")
-    box.run("cat >/run/systemd/system/yoke-x.service.d/test.conf && systemctl daemon-reload",
-            pasted=f"[Service]\nExecStart=\nExecStart={XVFB.format(7)}\n")
+    box.run(
+        "cat >/run/systemd/system/yoke-x.service.d/test.conf && systemctl daemon-reload",
+        pasted=f"[Service]\nExecStart=\nExecStart={XVFB.format(7)}\n",
+    )
     for name, picture in SOURCES.items():
         ffmpeg(f"-f lavfi -i color={picture}:r=10 {BEEPS} -t 4", box.root / f"srv/media/{name}.mp4")
         box.run(f"yoke add source {name} --from /srv/media/{name}.mp4")
 
 
 def wait_tiles(box: Machine, display: int, *expected: str) -> None:
-    """The tiles have these colours, row by row. Only the portrait menu, which is yellow, leaves its tile's sides black."""
+    """The tiles have these colours, row by row. Only the portrait menu, which is yellow, leaves its tile's
+    sides black."""
     eye = Eye(box.root / f"srv/display-{display}")
     eye.ended = True
 
     def colour(x: float, y: float) -> str:
         at = eye.pixels + int(y * eye.height) * eye.line + 4 * int(x * eye.width)
-        return COLOURS[sum(level >> 7 << bit for bit, level in enumerate(eye.memory[at:at + 3]))]
+        return COLOURS[sum(level >> 7 << bit for bit, level in enumerate(eye.memory[at : at + 3]))]
 
     def seen() -> list[tuple[str, str]]:
         return [(colour(x + 0.25, y + 0.02), colour(x + 0.48, y + 0.48)) for y in (0, 0.5) for x in (0, 0.5)]
@@ -77,7 +89,11 @@ def check_tiles(box: Machine) -> None:
     follow(box, *manual.blocks(PAGE, "Four sources on one TV"))
     wait_tiles(box, 7, "red", "lime", "blue", "yellow")
     wait_sound(box, "quad-1", "football", "tv")
-    equal(len(box.type("find /proc/[0-9]*/fd -lname /dev/snd/tv").out.split()), 1, "players that have the TV's sound card open")
+    equal(
+        len(box.type("find /proc/[0-9]*/fd -lname /dev/snd/tv").out.split()),
+        1,
+        "players that have the TV's sound card open",
+    )
     box.run("yoke pair quad-4 tennis && yoke set quad-4 fallback=news")
     wait_tiles(box, 7, "red", "lime", "blue", "lime")
     box.run("systemctl stop yoke-agent@tennis")
@@ -92,13 +108,20 @@ def check_other_screens(box: Machine) -> None:
     true("xhost" in box.run("yoke add screen bar-1 --display :8"), "the advice for any other X server")
     follow(box, add_source)
     wait_tiles(box, 8, "red", "lime", "blue", "yellow")
-    follow(box, "for id in bar-1 quad quad-1 quad-2 quad-3 quad-4; do yoke remove $id; done", "systemctl stop yoke-x 'run-*.service'")
+    follow(
+        box,
+        "for id in bar-1 quad quad-1 quad-2 quad-3 quad-4; do yoke remove $id; done",
+        "systemctl stop yoke-x 'run-*.service'",
+    )
 
 
 def check_speaker(box: Machine) -> None:
     follow(box, *manual.blocks(PAGE, "Add a speaker"))
     wait_sound(box, "patio", "football", "patio")
-    ffmpeg(f"{BEEPS} -f lavfi -i color=red:320x180:r=1:d=1 -map 0 -map 1 -c:v png -t 10", box.root / "srv/media/music/song.mp3")
+    ffmpeg(
+        f"{BEEPS} -f lavfi -i color=red:320x180:r=1:d=1 -map 0 -map 1 -c:v png -t 10",
+        box.root / "srv/media/music/song.mp3",
+    )
     follow(box, *manual.blocks(PAGE, "Play music"))
     wait_sound(box, "patio", "music", "patio")
 
@@ -114,14 +137,20 @@ def check_radio(lab: Lab, box: Machine) -> None:
     file.write_text(json.dumps({**json.loads(file.read_text()), "driver": json.loads(driver)}))
     follow(box, restart)
     wait_sound(box, "patio", "radio", "patio")
-    wait_for("a new connection after the stream's end", lambda: station.log().count("GET /live.mp3") >= 2, explain=station.log)
+    wait_for(
+        "a new connection after the stream's end",
+        lambda: station.log().count("GET /live.mp3") >= 2,
+        explain=station.log,
+    )
     wait_sound(box, "patio", "radio", "patio")
 
 
 def test_tiles_and_speakers_work_as_the_manual_shows(lab: Lab) -> None:
     need_everything()
     true(sound_card.PLUGIN.exists(), "the simulated sound card is built; run make screen-test")
-    debian = machine.prepare(lab.dir / "debian", BUILD / "deb", "xserver-xorg-core", "xvfb", "ffmpeg", pattern="yoke[_-][0-9es]*.deb")
+    debian = machine.prepare(
+        lab.dir / "debian", BUILD / "deb", "xserver-xorg-core", "xvfb", "ffmpeg", pattern="yoke[_-][0-9es]*.deb"
+    )
     box = Machine(lab.host("box"), debian)
     box.run("apt install ./yoke*.deb")
     install_equipment(box)

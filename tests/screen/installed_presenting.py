@@ -38,16 +38,24 @@ class Office:
         return Client(self.host, address=self.host.address, tls=trust).sign_in(token=link.partition("#token=")[2])
 
     def furnish(self, screen: str) -> None:
-        """The TV in the room Meeting shows a blue menu, which is also its fallback. The room Lobby gets a screen too."""
+        """The TV in the room Meeting shows a blue menu, which is also its fallback. The room Lobby gets a
+        screen too."""
         ffmpeg("-f lavfi -i color=blue:320x180 -frames:v 1", self.box.root / "srv/menu.png")
-        self.box.run("yoke add source menu --from /srv/menu.png && yoke add screen lobby --browser --room Lobby && "
-                     f"yoke change {screen} --room Meeting && yoke set {screen} fallback=menu && yoke pair {screen} menu")
+        self.box.run(
+            "yoke add source menu --from /srv/menu.png && yoke add screen lobby --browser --room Lobby && "
+            f"yoke change {screen} --room Meeting && yoke set {screen} fallback=menu && yoke pair {screen} menu"
+        )
         self.tv.eye.wait("blue")
 
 
 def wait_ready(client: Client) -> None:
-    wait_for("an idle Laptop source", lambda: any(source.get("laptop") == {"ready": True, "presenter": None}
-                                                  for source in client.call("GET", "/state")["sources"]))
+    wait_for(
+        "an idle Laptop source",
+        lambda: any(
+            source.get("laptop") == {"ready": True, "presenter": None}
+            for source in client.call("GET", "/state")["sources"]
+        ),
+    )
 
 
 def check_rooms(office: Office, screen: str, source: str) -> Client:
@@ -64,7 +72,10 @@ def check_rooms(office: Office, screen: str, source: str) -> Client:
 
 def check_restart(office: Office, anna: Client, admin: Client, source: str) -> None:
     webhook = Webhook(office.host)
-    office.box.run("umask 077 && cat >/etc/yoke/control.json", pasted=json.dumps({"alerts": {"webhook": webhook.url, "after_s": 10}}))
+    office.box.run(
+        "umask 077 && cat >/etc/yoke/control.json",
+        pasted=json.dumps({"alerts": {"webhook": webhook.url, "after_s": 10}}),
+    )
     presenter = Presenter(anna, source, sound=True).play(slide("red"))
     office.tv.eye.wait("red")
     office.box.run("systemctl stop yoke-control")
@@ -79,7 +90,11 @@ def check_restart(office: Office, anna: Client, admin: Client, source: str) -> N
 
     office.box.run("systemctl stop yoke-agent@lobby")  # a real problem, which would be reported after any other
     reports = [webhook.next(), *(row for row in admin.call("GET", "/log")["rows"] if row["what"] == "problem")]
-    equal([("lobby" in json.dumps(report), source in json.dumps(report)) for report in reports], [(True, False)] * 2, f"the subjects of {reports}")
+    equal(
+        [("lobby" in json.dumps(report), source in json.dumps(report)) for report in reports],
+        [(True, False)] * 2,
+        f"the subjects of {reports}",
+    )
 
 
 def test_staff_present_on_a_source_that_was_added_in_a_shell(lab: Lab) -> None:
@@ -88,7 +103,11 @@ def test_staff_present_on_a_source_that_was_added_in_a_shell(lab: Lab) -> None:
     true("press Present" in added.out and "yoke control --start" in added.err, added)
     office.box.run(f"yoke add screen tv --display {office.tv.display}")
     admin = office.client(re.findall(r"https\S+#token=\S+", office.box.run("yoke control --start"))[0])
-    equal(exits(office.box.type("yoke add source spare --from share && yoke remove spare"), 0, "add").err, "", "warnings beside a server")
+    equal(
+        exits(office.box.type("yoke add source spare --from share && yoke remove spare"), 0, "add").err,
+        "",
+        "warnings beside a server",
+    )
     office.furnish("tv")
     anna = check_rooms(office, "tv", "laptop")
     office.box.run("yoke change laptop --encrypt")
@@ -116,5 +135,8 @@ def test_staff_present_from_chromium_on_a_first_box(lab: Lab) -> None:
     office.box.cut_power()
 
 
-for installing in (test_staff_present_on_a_source_that_was_added_in_a_shell, test_staff_present_from_chromium_on_a_first_box):
+for installing in (
+    test_staff_present_on_a_source_that_was_added_in_a_shell,
+    test_staff_present_from_chromium_on_a_first_box,
+):
     vars(installing)["limit_s"] = machine.INSTALL_LIMIT_S

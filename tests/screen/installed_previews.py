@@ -10,13 +10,20 @@ def is_running(box):
 
 
 def check_service(box):
-    equal(box.run("stat -c '%G %a' /run/yoke-preview.sock").strip(), "yoke-control 660", "the socket after the installation")
+    equal(
+        box.run("stat -c '%G %a' /run/yoke-preview.sock").strip(),
+        "yoke-control 660",
+        "the socket after the installation",
+    )
     true(not is_running(box), "the service runs before anybody asked")
     box.run("yoke add source pattern --from test --stream 239.10.0.9:5004")
     client = Client(box.root / "run/yoke-preview.sock")
     client.picture(client.ask("239.10.0.9", 5004, interface="eth0"), "through the unit")
     equal(box.run("ps -o user:20= -C yoke-preview").split(), ["yoke-preview"], "the service's user")
-    true("Permission denied" in box.type("runuser -u yoke-preview -- cat /etc/yoke/site.psk").err, "the key is closed to it")
+    true(
+        "Permission denied" in box.type("runuser -u yoke-preview -- cat /etc/yoke/site.psk").err,
+        "the key is closed to it",
+    )
     client.socket.close()
     wait_for("the service exits", lambda: not is_running(box))
     check_maintainer_scripts(box)

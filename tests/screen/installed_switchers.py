@@ -39,11 +39,20 @@ def check_matrix(lab: Lab, box: Machine) -> None:
 
 
 def check_password(box: Machine) -> None:
-    box.run(manual.blocks(PAGE, "Passwords and serial ports")[0].splitlines()[0] + " && echo hdmi1 >/etc/yoke/switcher-bar.password")
-    box.run(r"printf '#!/bin/sh\n{ cat /etc/yoke/site.psk || cat /var/lib/yoke/tv-1.json; } >/dev/null 2>&1 && exit 1\n"
-            r"for n in 1 2; do echo $n=$(cat /etc/yoke/switcher-bar.password); done\n' | tee /tmp/spy >/usr/local/bin/spy && chmod +x /tmp/spy /usr/local/bin/spy")
+    box.run(
+        manual.blocks(PAGE, "Passwords and serial ports")[0].splitlines()[0]
+        + " && echo hdmi1 >/etc/yoke/switcher-bar.password"
+    )
+    box.run(
+        r"printf '#!/bin/sh\n{ cat /etc/yoke/site.psk || cat /var/lib/yoke/tv-1.json; } >/dev/null 2>&1 && exit 1\n"
+        r"for n in 1 2; do echo $n=$(cat /etc/yoke/switcher-bar.password); done\n' | "
+        r"tee /tmp/spy >/usr/local/bin/spy && chmod +x /tmp/spy /usr/local/bin/spy"
+    )
     refused(box.type("yoke change tv-1 --command /tmp/spy"), 64, "the service cannot access /tmp")
-    box.run("yoke change tv-1 --command /usr/local/bin/spy && yoke change sat-1 --input hdmi1 && yoke pair tv-2 sat-1 --wait active --timeout 30")
+    box.run(
+        "yoke change tv-1 --command /usr/local/bin/spy && yoke change sat-1 --input hdmi1 && "
+        "yoke pair tv-2 sat-1 --wait active --timeout 30"
+    )
 
 
 def check_videohub(box: Machine, site: panel.Site) -> None:
@@ -60,7 +69,7 @@ def is_red(frames: pathlib.Path) -> bool | None:
     with frames.open("rb") as file:
         file.seek(max(0, frames.stat().st_size - 5_000_000))
         complete = file.read().split(b"FRAME\n")[1:-1]
-    plane = complete[-1][-len(complete[-1]) // 6:] if complete else None
+    plane = complete[-1][-len(complete[-1]) // 6 :] if complete else None
     return plane and min(plane) > 200
 
 
@@ -70,10 +79,33 @@ def check_vlc(lab: Lab, box: Machine, host: Host) -> None:
     folder.mkdir()
     folder.chmod(0o777)
     frames = folder / "frames"
-    vlc = host.spawn("vlc", ["setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", "vlc", "--intf=dummy", "--no-audio", "--extraintf", "rc",
-                             "--rc-host", f"{host.address}:4212", "--no-metadata-network-access", "--miface=eth0", "--vout=yuv", "--yuv-chroma=I420",
-                             f"--yuv-file={frames}"], {"HOME": str(folder)})
-    wait_for("VLC listens", lambda: box.type(f"/usr/share/yoke/switchers/vlc {host.address}:4212").out.endswith("=none\n"), explain=vlc.log)
+    vlc = host.spawn(
+        "vlc",
+        [
+            "setpriv",
+            f"--reuid={USER}",
+            f"--regid={USER}",
+            "--clear-groups",
+            "vlc",
+            "--intf=dummy",
+            "--no-audio",
+            "--extraintf",
+            "rc",
+            "--rc-host",
+            f"{host.address}:4212",
+            "--no-metadata-network-access",
+            "--miface=eth0",
+            "--vout=yuv",
+            "--yuv-chroma=I420",
+            f"--yuv-file={frames}",
+        ],
+        {"HOME": str(folder)},
+    )
+    wait_for(
+        "VLC listens",
+        lambda: box.type(f"/usr/share/yoke/switchers/vlc {host.address}:4212").out.endswith("=none\n"),
+        explain=vlc.log,
+    )
     run_section(box, "Decoders that play a URL", {"10.0.5.70": host.address})
     wait_for("the test pattern in VLC", lambda: frames.exists() and is_red(frames) is False, explain=vlc.log)
     ffmpeg(f"{solid('red', 1)} -frames:v 1", lab.dir / "red.png")
@@ -82,7 +114,10 @@ def check_vlc(lab: Lab, box: Machine, host: Host) -> None:
     wait_for("the red image in VLC", lambda: is_red(frames), explain=vlc.log)
     box.run("yoke unpair kiosk --wait idle --timeout 30")
     vlc.end()
-    wait_for("the dead player is named", lambda: f"reports that {host.address}:4212 is offline" in box.type("yoke why kiosk").out)
+    wait_for(
+        "the dead player is named",
+        lambda: f"reports that {host.address}:4212 is offline" in box.type("yoke why kiosk").out,
+    )
 
 
 def check_manual(lab: Lab, box: Machine) -> None:

@@ -33,20 +33,36 @@ def sample(tv: Desktop) -> list[str]:
     def letter(column: int, row: int) -> str:
         at = (2 * row + 1) * eye.height // 8 * eye.line + (2 * column + 1) * eye.width // 16 * 4
         return letters.get((pixels[at] >> 6, pixels[at + 1] >> 6, pixels[at + 2] >> 6), "?")
+
     return ["".join(letter(column, row) for column in range(8)) for row in range(4)]
 
 
 def id_of(owner: Person, name: str) -> str:
-    return owner.wait(name, lambda: owner.run("return [...screenList(), ...sourceList()].find((one) => one.name === arguments[0])?.id", name))
+    return owner.wait(
+        name,
+        lambda: owner.run(
+            "return [...screenList(), ...sourceList()].find((one) => one.name === arguments[0])?.id", name
+        ),
+    )
 
 
 def add_camera(lab: Lab, owner: Person, tv: Desktop) -> None:
     camera = lab.host("camera")
-    start_rtsp(camera, {"/live": rtp_video(looped(make_picture(lab.dir / "red.ts", "red", "-an")))}, "--login", f"admin:{PASSWORD}")
+    start_rtsp(
+        camera,
+        {"/live": rtp_video(looped(make_picture(lab.dir / "red.ts", "red", "-an")))},
+        "--login",
+        f"admin:{PASSWORD}",
+    )
     owner.tab("devices")
     owner.press("Add a device")
     with dialog(owner, "Camera or stream", "Add anyway"):
-        for label, text in {"Name": "Door", "Address": f"rtsp://{camera.address}:8554/live", "Username": "admin", "Password": OLD_PASSWORD}.items():
+        for label, text in {
+            "Name": "Door",
+            "Address": f"rtsp://{camera.address}:8554/live",
+            "Username": "admin",
+            "Password": OLD_PASSWORD,
+        }.items():
             write(owner, field(owner, label), text)
         owner.press("Try")
         owner.wait_text(".box-trial", "password")
@@ -69,9 +85,15 @@ def upload_menu(lab: Lab, owner: Person) -> None:
     owner.press("Add a device")
     with dialog(owner, "Images and videos", "Add"):
         owner.keys("Menu")
-    drop_files(owner, ffmpeg("-f lavfi -i color=blue:360x640,drawbox=y=320:color=white:t=fill -frames:v 1", lab.dir / "menu.png"))
+    drop_files(
+        owner,
+        ffmpeg("-f lavfi -i color=blue:360x640,drawbox=y=320:color=white:t=fill -frames:v 1", lab.dir / "menu.png"),
+    )
     owner.wait_text(".file", "menu.png Image \u00b7 360 \u00d7 640")
-    owner.wait("a portrait thumbnail", lambda: owner.run("const e = document.querySelector('.file img'); return e?.naturalHeight > e?.naturalWidth"))
+    owner.wait(
+        "a portrait thumbnail",
+        lambda: owner.run("const e = document.querySelector('.file img'); return e?.naturalHeight > e?.naturalWidth"),
+    )
     owner.wait_text("#tab-content .detail", "1 file in a loop of 10 s")
 
 
@@ -87,7 +109,12 @@ def schedule_menu(owner: Person, tv: Desktop) -> None:
         equal(tv.eye.now(), "red", "the TV before the run")
         due = datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=60 + SCHEDULE_LEAD_S)
         fill(owner, "Time", f"{due:%H:%M}")
-    wait_for("the menu, upright and whole", lambda: sample(tv) == PORTRAIT, 60 + SCHEDULE_LEAD_S + DEADLINE_S, lambda: str(sample(tv)))
+    wait_for(
+        "the menu, upright and whole",
+        lambda: sample(tv) == PORTRAIT,
+        60 + SCHEDULE_LEAD_S + DEADLINE_S,
+        lambda: str(sample(tv)),
+    )
 
 
 def replace_menu(lab: Lab, owner: Person, tv: Desktop) -> None:
@@ -155,7 +182,11 @@ def test_an_owner_adds_a_camera_and_schedules_a_menu(lab: Lab) -> None:
         schedule_menu(owner, tv)
         replace_menu(lab, owner, tv)
         shown = download_report(lab, owner) + read_log_and_remove(owner, "Door") + read_log_and_remove(owner, "Menu")
-    equal([secret for secret in (OLD_PASSWORD, PASSWORD[:4], code) if secret in shown], [], "secrets in the report and the logs")
+    equal(
+        [secret for secret in (OLD_PASSWORD, PASSWORD[:4], code) if secret in shown],
+        [],
+        "secrets in the report and the logs",
+    )
     equal(list((box.root / "var/lib/yoke-media").iterdir()), [], "the files of the removed source")
     for one in (box, server):
         one.cut_power()

@@ -29,8 +29,12 @@ class Encoder:
         self.statuses = []
         self.link, other_end = socket.socketpair(type=socket.SOCK_SEQPACKET)
         with other_end:
-            self.process = host.spawn("encoder", [BUILD / "yoke-encoder", source, RED, PORT, host.address,
-                                                  size, rate, 500, *options], env, other_end)
+            self.process = host.spawn(
+                "encoder",
+                [BUILD / "yoke-encoder", source, RED, PORT, host.address, size, rate, 500, *options],
+                env,
+                other_end,
+            )
 
     def __enter__(self):
         return self
@@ -61,7 +65,9 @@ class Encoder:
 
     def wait_bars(self, what, **shape):
         self.wait_status("sending")
-        wait_for(what, lambda: not bars.mismatch(self.frame(), **shape), explain=lambda: bars.mismatch(self.frame(), **shape))
+        wait_for(
+            what, lambda: not bars.mismatch(self.frame(), **shape), explain=lambda: bars.mismatch(self.frame(), **shape)
+        )
 
 
 class Camera:
@@ -80,15 +86,26 @@ class Camera:
         """Returns the encoder's environment. `mock` has the variables MOCK_CAMERA_*, such as `modes`."""
         self.fill(buffers)
         mode = (int.from_bytes(fourcc.encode(), "little"), *size, stride, field, quantization, len(buffers))
-        return {"LD_PRELOAD": preload("mock_camera"), "MOCK_CAMERA": " ".join(map(str, mode)), "HOME": "/run",
-                **{f"MOCK_CAMERA_{name.upper()}": str(value) for name, value in mock.items()}}
+        return {
+            "LD_PRELOAD": preload("mock_camera"),
+            "MOCK_CAMERA": " ".join(map(str, mode)),
+            "HOME": "/run",
+            **{f"MOCK_CAMERA_{name.upper()}": str(value) for name, value in mock.items()},
+        }
 
     def start(self, fourcc, buffers, *options, **device):
         return Encoder(self.host, "capture:/dev/video0", self.plug_in(fourcc, buffers, **device), *options)
 
     def start_auto(self, fourcc, buffers, *options, frame_rate="auto", **device):
-        return Encoder(self.host, "capture:/dev/video0", self.plug_in(fourcc, buffers, **device), "size=auto", *options,
-                       size="auto", rate=frame_rate)
+        return Encoder(
+            self.host,
+            "capture:/dev/video0",
+            self.plug_in(fourcc, buffers, **device),
+            "size=auto",
+            *options,
+            size="auto",
+            rate=frame_rate,
+        )
 
 
 def row(colors=bars.BARS):
@@ -97,13 +114,35 @@ def row(colors=bars.BARS):
 
 def convert(*options, frames=(bars.BARS,)):
     """Bars in another format. FFmpeg converts with BT.601, as the mock camera declares."""
-    return subprocess.run(["ffmpeg", "-loglevel", "error", "-f", "rawvideo", "-pix_fmt", "rgb24", "-s", f"{WIDTH}x{HEIGHT}",
-                           "-i", "-", *options, "-f", "rawvideo", "-"], input=b"".join(row(colors) * HEIGHT for colors in frames),
-                          stdout=subprocess.PIPE, check=True, timeout=60).stdout
+    return subprocess.run(
+        [
+            "ffmpeg",
+            "-loglevel",
+            "error",
+            "-f",
+            "rawvideo",
+            "-pix_fmt",
+            "rgb24",
+            "-s",
+            f"{WIDTH}x{HEIGHT}",
+            "-i",
+            "-",
+            *options,
+            "-f",
+            "rawvideo",
+            "-",
+        ],
+        input=b"".join(row(colors) * HEIGHT for colors in frames),
+        stdout=subprocess.PIPE,
+        check=True,
+        timeout=60,
+    ).stdout
 
 
 def jpeg(*options, colors=bars.BARS):
-    return convert(*options, "-pix_fmt", "yuvj422p", "-c:v", "mjpeg", "-huffman", "default", "-q:v", "2", frames=[colors])
+    return convert(
+        *options, "-pix_fmt", "yuvj422p", "-c:v", "mjpeg", "-huffman", "default", "-q:v", "2", frames=[colors]
+    )
 
 
 def nv16(stride):
@@ -117,20 +156,21 @@ def test_raw_formats_keep_their_colors(lab):
     limited = [[16 + level * 219 // 255 for level in color] for color in bars.BARS]
     bayer = bytes(row()[3 * x + x % 2 + y] for y in range(2) for x in range(WIDTH))
     for fourcc, data, mode in (
-            ("YUYV", convert("-pix_fmt", "yuyv422"), {}),
-            ("UYVY", convert("-vf", "scale=out_range=pc", "-pix_fmt", "uyvy422"), {"quantization": FULL_RANGE}),
-            ("YV12", convert("-vf", "format=yuv420p,swapuv,pad=384"), {"stride": 384}),
-            ("YU12", convert("-pix_fmt", "yuv420p"), {"stride": WIDTH * 3 // 2}),  # a driver's mistake
-            ("NV12", convert("-vf", "pad=384", "-pix_fmt", "nv12"), {"stride": 384}),
-            ("NV21", convert("-pix_fmt", "nv21"), {}),
-            ("NV16", nv16(WIDTH), {}),
-            ("NV16", nv16(384), {"stride": 384}),
-            ("422P", convert("-pix_fmt", "yuv422p"), {}),
-            ("BGR3", convert("-pix_fmt", "bgr24"), {}),
-            ("AR24", convert("-vf", "format=bgra,lut=a=0"), {}),
-            ("RGBP", convert("-pix_fmt", "rgb565le"), {}),
-            ("RGB3", row(limited) * HEIGHT, {"quantization": LIMITED_RANGE}),
-            ("RGGB", bayer * (HEIGHT // 2), {})):
+        ("YUYV", convert("-pix_fmt", "yuyv422"), {}),
+        ("UYVY", convert("-vf", "scale=out_range=pc", "-pix_fmt", "uyvy422"), {"quantization": FULL_RANGE}),
+        ("YV12", convert("-vf", "format=yuv420p,swapuv,pad=384"), {"stride": 384}),
+        ("YU12", convert("-pix_fmt", "yuv420p"), {"stride": WIDTH * 3 // 2}),  # a driver's mistake
+        ("NV12", convert("-vf", "pad=384", "-pix_fmt", "nv12"), {"stride": 384}),
+        ("NV21", convert("-pix_fmt", "nv21"), {}),
+        ("NV16", nv16(WIDTH), {}),
+        ("NV16", nv16(384), {"stride": 384}),
+        ("422P", convert("-pix_fmt", "yuv422p"), {}),
+        ("BGR3", convert("-pix_fmt", "bgr24"), {}),
+        ("AR24", convert("-vf", "format=bgra,lut=a=0"), {}),
+        ("RGBP", convert("-pix_fmt", "rgb565le"), {}),
+        ("RGB3", row(limited) * HEIGHT, {"quantization": LIMITED_RANGE}),
+        ("RGGB", bayer * (HEIGHT // 2), {}),
+    ):
         with camera.start(fourcc, [data], **mode) as encoder:
             encoder.wait_bars(fourcc)
 
@@ -140,7 +180,7 @@ def test_an_mjpeg_stick_keeps_colors_shadows_and_shape(lab):
     colors = [(16, 16, 16), (235, 235, 235), *bars.BARS[1:7]]
     data = jpeg(colors=colors)
     at = data.index(b"\xff\xc4")  # USB devices omit the Huffman tables
-    with camera.start("MJPG", [data[:at] + data[at + 2 + int.from_bytes(data[at + 2:at + 4], "big"):]]) as encoder:
+    with camera.start("MJPG", [data[:at] + data[at + 2 + int.from_bytes(data[at + 2 : at + 4], "big") :]]) as encoder:
         encoder.wait_bars("MJPEG", colors=colors)
         encoder.process.wait_log(f"mock_camera: {WIDTH}x{HEIGHT}")
     with camera.start("MJPG", [jpeg("-vf", "scale=720:480,setsar=1")], size=(720, 480)) as encoder:
@@ -149,11 +189,26 @@ def test_an_mjpeg_stick_keeps_colors_shadows_and_shape(lab):
 
 def test_only_the_newest_intact_frame_is_sent(lab):
     camera = Camera(lab)
-    h264 = convert("-pix_fmt", "yuv420p", "-c:v", "libx264", "-tune", "zerolatency", "-qp", "10", "-aud", "1",
-                   "-sc_threshold", "0", frames=[[GREEN], bars.BARS])
-    for fourcc, buffers in (("RGB3", [row([GREEN]) * HEIGHT, row() * HEIGHT, row([GREEN])]),
-                            ("MJPG", [jpeg(colors=[GREEN]), jpeg(), b"damaged", b""]),
-                            ("H264", re.split(b"(?=\0\0\0\1\x09)", h264)[1:])):
+    h264 = convert(
+        "-pix_fmt",
+        "yuv420p",
+        "-c:v",
+        "libx264",
+        "-tune",
+        "zerolatency",
+        "-qp",
+        "10",
+        "-aud",
+        "1",
+        "-sc_threshold",
+        "0",
+        frames=[[GREEN], bars.BARS],
+    )
+    for fourcc, buffers in (
+        ("RGB3", [row([GREEN]) * HEIGHT, row() * HEIGHT, row([GREEN])]),
+        ("MJPG", [jpeg(colors=[GREEN]), jpeg(), b"damaged", b""]),
+        ("H264", re.split(b"(?=\0\0\0\1\x09)", h264)[1:]),
+    ):
         with camera.start(fourcc, buffers) as encoder:
             encoder.wait_bars(fourcc)
             first_bar = bars.decode(encoder.recording(), "-vf", "crop=2:2:8:8", "-pix_fmt", "rgb24", "-f", "rawvideo")
@@ -161,7 +216,8 @@ def test_only_the_newest_intact_frame_is_sent(lab):
 
 
 def test_fields_are_not_mixed(lab):
-    """The bars are in the first field. The second one flickers, because a deinterlacer weaves fields that stand still."""
+    """The bars are in the first field. The second one flickers, because a deinterlacer weaves fields that stand
+    still."""
     camera, half = Camera(lab), HEIGHT // 2
 
     def check(field, height, layout):
@@ -170,7 +226,7 @@ def test_fields_are_not_mixed(lab):
                 camera.fill(layout(row(), row([(level, 255, level)])))
                 time.sleep(0.1)  # one frame
             frames, size = bars.frames(encoder.recording()), bars.WIDTH * bars.HEIGHT * 3
-            return any(not bars.mismatch(frames[at:at + size]) for at in range(0, len(frames), size))
+            return any(not bars.mismatch(frames[at : at + size]) for at in range(0, len(frames), size))
 
         with camera.start("RGB3", layout(row(), row([GREEN])), size=(WIDTH, height), field=field) as encoder:
             encoder.wait_status("sending")
@@ -219,8 +275,22 @@ class Desktop:
             case.need_program(program)
         make_displays_private()
         self.host = lab.host(f"desk{len(lab.hosts)}")
-        self.server = self.host.spawn(self.host.name, ["Xvfb", "-displayfd", 1, "-ac", "-noreset", "-nolisten", "tcp",
-                                                       "-screen", 0, f"{WIDTH}x{HEIGHT}x{depth}", *options])
+        self.server = self.host.spawn(
+            self.host.name,
+            [
+                "Xvfb",
+                "-displayfd",
+                1,
+                "-ac",
+                "-noreset",
+                "-nolisten",
+                "tcp",
+                "-screen",
+                0,
+                f"{WIDTH}x{HEIGHT}x{depth}",
+                *options,
+            ],
+        )
         self.display = ":" + wait_for("the X server", lambda: re.search(r"^\d+$", self.server.log(), re.MULTILINE))[0]
         self.run("xsetroot", "-solid", "#00bf00")
 
@@ -253,8 +323,10 @@ def test_desktops_of_other_depths_keep_their_colors(lab):
 @case.light
 def test_the_pointer_is_drawn(lab):
     desktop, square = Desktop(lab), lab.dir / "square.xbm"
-    square.write_text("#define s_width 32\n#define s_height 32\n#define s_x_hot 16\n#define s_y_hot 16\n"
-                      "static char s_bits[] = {\n" + ",".join(["0xff"] * 128) + "};\n")
+    square.write_text(
+        "#define s_width 32\n#define s_height 32\n#define s_x_hot 16\n#define s_y_hot 16\n"
+        "static char s_bits[] = {\n" + ",".join(["0xff"] * 128) + "};\n"
+    )
     desktop.run("xsetroot", "-cursor", square, square, "-fg", "red")
     with desktop.start() as encoder:
         red, green, blue = bars.pixel(wait_for("a frame", encoder.frame), bars.WIDTH // 2 - 3, bars.HEIGHT // 2 - 3)
@@ -266,12 +338,18 @@ def test_a_desktop_is_sent_with_audio(lab):
     desktop = Desktop(lab)
     folder = desktop.host.root / "run/.config/alsa"
     folder.mkdir(parents=True)
-    desktop.host.run(["ffmpeg", "-f", "lavfi", "-i", "sine=1000:r=44100:d=120", "-f", "s24le", "/run/.config/alsa/tone"])
+    desktop.host.run(
+        ["ffmpeg", "-f", "lavfi", "-i", "sine=1000:r=44100:d=120", "-f", "s24le", "/run/.config/alsa/tone"]
+    )
     (desktop.host.root / "run/.asoundrc").write_text(
-        'pcm.tone { type plug; slave { rate 44100; channels 1; format S24_3LE; '
-        'pcm { type file; slave.pcm null; file "/dev/null"; infile "/run/.config/alsa/tone" } } }')
+        "pcm.tone { type plug; slave { rate 44100; channels 1; format S24_3LE; "
+        'pcm { type file; slave.pcm null; file "/dev/null"; infile "/run/.config/alsa/tone" } } }'
+    )
     with desktop.start("audio=tone") as encoder:
         encoder.wait_bars("the desktop", colors=[GREEN] * 4)
-        wait_for("the tone", lambda: abs(bars.frequency(bars.samples(encoder.recording())[-bars.RATE // 2:]) - 1000) < 10,
-                 explain=encoder.status)
+        wait_for(
+            "the tone",
+            lambda: abs(bars.frequency(bars.samples(encoder.recording())[-bars.RATE // 2 :]) - 1000) < 10,
+            explain=encoder.status,
+        )
         case.equal(encoder.status().split(), ["sending", "ok", "ok"], "status")

@@ -29,7 +29,7 @@ def yuyv(colors=bars.BARS):
 
 def pictures(encoder):
     pixels, size = bars.frames(encoder.recording(), "-s", f"{bars.WIDTH}x{bars.HEIGHT}"), 3 * bars.WIDTH * bars.HEIGHT
-    return [pixels[at:at + size] for at in range(0, len(pixels), size)]
+    return [pixels[at : at + size] for at in range(0, len(pixels), size)]
 
 
 def wait_picture(encoder, what, colors):
@@ -42,7 +42,10 @@ def wait_picture(encoder, what, colors):
 def wait_seconds(encoder, seconds):
     """Returns the times of the frames that are sent meanwhile."""
     first = len(frame_times(encoder))
-    return wait_for(f"{seconds} s of video", lambda: (times := frame_times(encoder)[first:]) and times[-1] - times[0] > seconds and times)
+    return wait_for(
+        f"{seconds} s of video",
+        lambda: (times := frame_times(encoder)[first:]) and times[-1] - times[0] > seconds and times,
+    )
 
 
 def wait_still(encoder, has_sound):
@@ -70,7 +73,9 @@ def test_a_change_in_the_last_byte_is_sent(lab):
     with camera.start_auto("GREY", [data] * 2, modes="GREY:320x180@30", rate=30) as encoder:
         wait_still(encoder, has_sound=False)
         camera.fill([data[:-1] + b"\xff"] * 2)
-        wait_for("a bright corner", lambda: bars.decode(encoder.recording(), "-pix_fmt", "gray", "-f", "rawvideo")[-1] > 128)
+        wait_for(
+            "a bright corner", lambda: bars.decode(encoder.recording(), "-pix_fmt", "gray", "-f", "rawvideo")[-1] > 128
+        )
 
 
 def test_a_change_is_sent_although_its_first_frame_is_skipped(lab):
@@ -89,7 +94,9 @@ def test_a_change_is_sent_although_its_first_frame_is_skipped(lab):
 def test_ffmpeg_probes_a_silent_slide_no_longer_than_a_video(lab):
     with Camera(lab).start_auto("MJPG", [jpeg()] * 2, modes="MJPG:320x180@60", rate=60) as encoder:
         wait_for("seven seconds", lambda: (times := frame_times(encoder)) and times[-1] - times[0] > 7)
-        log = subprocess.run(["ffprobe", "-v", "verbose", "-"], input=encoder.recording(), capture_output=True, check=True).stderr.decode()
+        log = subprocess.run(
+            ["ffprobe", "-v", "verbose", "-"], input=encoder.recording(), capture_output=True, check=True
+        ).stderr.decode()
     case.true("max_analyze_duration 5000000 reached" in log, f"ffplay would still be waiting:\n{log}")
 
 
@@ -100,6 +107,7 @@ def test_a_screen_shows_the_first_frame_of_a_silent_slide(lab):
     colours = itertools.cycle(slides)
     tv.play(RED)
     with camera.start_auto("YUYV", [slides["blue"]] * 2, modes="YUYV:320x180@30", rate=30, frame_rate=1) as encoder:
+
         def is_shown_before_its_repeat():
             wait_seconds(encoder, 0)
             count, colour = len(frame_times(encoder)), next(colours)
@@ -115,10 +123,18 @@ def recorded_frames(lab, stream):
     """How many frames GStreamer makes at the stated rate, up to 5,000."""
     path, frame_size = lab.dir / "card.ts", 8 * 8 * 3 // 2
     path.write_bytes(stream)
-    pipeline = ("fdsrc ! tsdemux ! h264parse ! openh264dec ! videoscale ! video/x-raw,format=I420,width=8,height=8 ! "
-                "videorate skip-to-first=true ! fdsink sync=false")
-    with path.open("rb") as file, subprocess.Popen(["env", f"GST_REGISTRY={lab.dir}/registry", "gst-launch-1.0", "-q", *pipeline.split()],
-                                                   stdin=file, stdout=subprocess.PIPE) as recorder:
+    pipeline = (
+        "fdsrc ! tsdemux ! h264parse ! openh264dec ! videoscale ! video/x-raw,format=I420,width=8,height=8 ! "
+        "videorate skip-to-first=true ! fdsink sync=false"
+    )
+    with (
+        path.open("rb") as file,
+        subprocess.Popen(
+            ["env", f"GST_REGISTRY={lab.dir}/registry", "gst-launch-1.0", "-q", *pipeline.split()],
+            stdin=file,
+            stdout=subprocess.PIPE,
+        ) as recorder,
+    ):
         pixels = recorder.stdout.read(5000 * frame_size)
         recorder.kill()
     return len(pixels) // frame_size
@@ -128,7 +144,9 @@ def test_a_recorder_gets_the_rate_of_the_card(lab):
     case.need_program("gst-launch-1.0")
     camera, scenes = Camera(lab), {"moving": [yuyv(), yuyv([GREEN])], "still": [yuyv()] * 2}
     for scene, options in itertools.product(scenes, ((), ("audio=missing",))):
-        with camera.start_auto("YUYV", scenes[scene], *options, modes="YUYV:320x180@25", rate=25, frame_rate=25) as encoder:
+        with camera.start_auto(
+            "YUYV", scenes[scene], *options, modes="YUYV:320x180@25", rate=25, frame_rate=25
+        ) as encoder:
             wait_seconds(encoder, 4)
             times = frame_times(encoder)
         frames, seconds = recorded_frames(lab, encoder.stream), times[-1] - times[0]
@@ -137,23 +155,34 @@ def test_a_recorder_gets_the_rate_of_the_card(lab):
 
 def start_stick(camera, **mock):
     """Each mode has the same stride, so the smaller one shows the first eight of twelve bars."""
-    line = b"".join(yuyv([color])[:2 * WIDTH // len(TWELVE_BARS)] for color in TWELVE_BARS)
+    line = b"".join(yuyv([color])[: 2 * WIDTH // len(TWELVE_BARS)] for color in TWELVE_BARS)
     data = line * HEIGHT
-    env = camera.plug_in("YUYV", [data, bytes([data[0] ^ 1]) + data[1:]], size=(WIDTH, HEIGHT), stride=2 * WIDTH,
-                         modes=MODES, rate=60, **mock)
+    env = camera.plug_in(
+        "YUYV",
+        [data, bytes([data[0] ^ 1]) + data[1:]],
+        size=(WIDTH, HEIGHT),
+        stride=2 * WIDTH,
+        modes=MODES,
+        rate=60,
+        **mock,
+    )
     return Encoder(camera.host, "capture:/dev/video0", env, "size=auto", "audio=missing", size="auto", rate=60)
 
 
 def expect_no_failure(encoder):
     encoder.status()
-    case.equal([status for status in encoder.statuses if re.search(r"(?<!audio-)input-failed|no-signal", status)], [], "faults")
+    case.equal(
+        [status for status in encoder.statuses if re.search(r"(?<!audio-)input-failed|no-signal", status)], [], "faults"
+    )
     expect_gapless_audio(encoder.recording())
 
 
 def test_a_slow_host_reads_the_smaller_mode_and_returns(lab):
     with start_stick(Camera(lab)) as encoder:
         encoder.wait_status("sending")
-        starve_until("the smaller mode", encoder.process.pid, lambda: encoder.recording() and SMALLER in starts(encoder))
+        starve_until(
+            "the smaller mode", encoder.process.pid, lambda: encoder.recording() and SMALLER in starts(encoder)
+        )
         encoder.wait_status(f"at 60 frames per second instead of {WIDTH}x{HEIGHT} at 60")
         wait_for("the smaller mode's picture", lambda: any(not bars.mismatch(frame) for frame in pictures(encoder)))
         wait_for("the full mode", lambda: encoder.recording() and starts(encoder)[-1] == FULL)
@@ -166,11 +195,19 @@ def test_a_slow_host_reads_the_smaller_mode_and_returns(lab):
 def expect_scaling_after_a_refusal(lab, error, modes):
     with start_stick(Camera(lab), small_error=error) as encoder:
         encoder.wait_status("sending")
-        starve_until("a smaller picture", encoder.process.pid, lambda: encoder.recording() and "instead of" in encoder.status())
-        wait_for("the refusal", lambda: encoder.recording() and "cannot capture in a smaller mode" in encoder.process.log())
+        starve_until(
+            "a smaller picture", encoder.process.pid, lambda: encoder.recording() and "instead of" in encoder.status()
+        )
+        wait_for(
+            "the refusal", lambda: encoder.recording() and "cannot capture in a smaller mode" in encoder.process.log()
+        )
         gaps = [later - earlier for earlier, later in itertools.pairwise(frame_times(encoder))]
-        case.within(max(gaps), 1.9, "the longest pause of the picture, which must not be the 2 s for which a mode is tried")
-        starve_until("the next size", encoder.process.pid, lambda: encoder.recording() and "480x270" in encoder.status())
+        case.within(
+            max(gaps), 1.9, "the longest pause of the picture, which must not be the 2 s for which a mode is tried"
+        )
+        starve_until(
+            "the next size", encoder.process.pid, lambda: encoder.recording() and "480x270" in encoder.status()
+        )
         wait_picture(encoder, "the scaled picture", TWELVE_BARS)
         case.equal(starts(encoder), modes, "modes")
         expect_no_failure(encoder)

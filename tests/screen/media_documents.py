@@ -44,8 +44,13 @@ def test_each_page_is_shown_like_an_image(lab: Lab) -> None:
     menu = pdf(filled(RED), filled(LIME, "/MediaBox[0 0 7200 14400]/Rotate 90"), ("", documents.PAGE))
     folder = make_folder(lab, {"1.jpg": b"Content-Type: application/pdf\r\n\r\n" * 40 + menu, "2.png": image("blue")})
     with FileSource(folder, "seconds=2") as source:
-        expect_runs(source.colours(11), [(colour, 2) for colour in ("red", "lime", "white", "blue", "red")], "the folder")
-        case.true("poppler" not in pathlib.Path(f"/proc/{source.process.pid}/maps").read_text(), "the encoder has loaded Poppler")
+        expect_runs(
+            source.colours(11), [(colour, 2) for colour in ("red", "lime", "white", "blue", "red")], "the folder"
+        )
+        case.true(
+            "poppler" not in pathlib.Path(f"/proc/{source.process.pid}/maps").read_text(),
+            "the encoder has loaded Poppler",
+        )
 
 
 def test_a_single_pdf_loops_and_can_be_replaced(lab: Lab) -> None:
@@ -68,7 +73,9 @@ def test_other_files_play_while_a_page_never_finishes(lab: Lab) -> None:
 
 
 def test_a_bad_page_costs_only_itself(lab: Lab) -> None:
-    with FileSource(write(lab.dir / "menu.pdf", pdf(FLAT, filled(RED), FLAT, FLAT, filled(BLUE), FLAT)), "seconds=2") as source:
+    with FileSource(
+        write(lab.dir / "menu.pdf", pdf(FLAT, filled(RED), FLAT, FLAT, filled(BLUE), FLAT)), "seconds=2"
+    ) as source:
         source.wait_status("sending", "file-skipped", "menu.pdf: page 1 and others: ")
         first = len(source.statuses) - 1
         expect_runs(source.colours(9), [("red", 2), ("blue", 2)] * 2, "the good pages")
@@ -99,12 +106,18 @@ def test_heic_and_avif_are_shown(lab: Lab) -> None:
     case.equal([colour_name(pixel(frame, x, 0.5)) for x in (0.1, 0.9)], ["red", "blue"], "the halves of a HEIC image")
     for depth in ("", "10"):
         expect(card(lab.dir / f"card{depth}.avif", f"-pix_fmt yuv444p{depth} -colorspace smpte170m -crf 5"))
-    with FileSource(ffmpeg(f"{solid('red')} {solid('blue')} -lavfi concat -cpu-used 8", lab.dir / "moving.avif")) as source:
+    with FileSource(
+        ffmpeg(f"{solid('red')} {solid('blue')} -lavfi concat -cpu-used 8", lab.dir / "moving.avif")
+    ) as source:
         source.wait_colour("blue")
 
 
 def large_avif(folder: pathlib.Path) -> pathlib.Path:
-    return ffmpeg("-f lavfi -i color=red:s=7680x5120 -frames:v 1 -pix_fmt yuv444p10le -still-picture 1 -usage realtime -cpu-used 8", folder / "large.avif")
+    return ffmpeg(
+        "-f lavfi -i color=red:s=7680x5120 -frames:v 1 -pix_fmt yuv444p10le "
+        "-still-picture 1 -usage realtime -cpu-used 8",
+        folder / "large.avif",
+    )
 
 
 def test_libheif_is_not_asked_again_for_a_large_avif(lab: Lab) -> None:
@@ -139,12 +152,13 @@ def test_a_bad_document_is_refused_with_its_cause(lab: Lab) -> None:
         slides.writestr("ppt/media/image1.jpeg", photos)
     size = HEIC.index(b"ispe") + 8
     for data, cause in (
-            (documents.locked(), "the PDF needs a password"),
-            (pdf(*[filled(RED)] * 5000), "the PDF has more than 200 pages"),
-            (pdf(filled(RED), filled(BLUE))[:-30], "the PDF is incomplete"),
-            (HEIC[:size] + struct.pack(">II", 31623, 31623) + HEIC[size + 8:], "70 megapixels"),
-            (archive.getvalue(), "office document"),
-            (b"Some other document\0" + photos, "unsupported format")):
+        (documents.locked(), "the PDF needs a password"),
+        (pdf(*[filled(RED)] * 5000), "the PDF has more than 200 pages"),
+        (pdf(filled(RED), filled(BLUE))[:-30], "the PDF is incomplete"),
+        (HEIC[:size] + struct.pack(">II", 31623, 31623) + HEIC[size + 8 :], "70 megapixels"),
+        (archive.getvalue(), "office document"),
+        (b"Some other document\0" + photos, "unsupported format"),
+    ):
         found = prober.file(data, "menu.mp4")
         case.true(cause in found, f"{found}, wanted {cause}")
     case.true(prober.file(photos, "camera.mjpg").startswith("video"), "raw MJPEG plays")

@@ -24,7 +24,15 @@ def start(lab, routes=None):
 
 def playlist(entries, sequence=0, is_live=False):
     lines = [entry if entry.startswith("#") else f"#EXTINF:1,\n{entry}" for entry in entries]
-    return "\n".join(["#EXTM3U", "#EXT-X-TARGETDURATION:1", f"#EXT-X-MEDIA-SEQUENCE:{sequence}", *lines, "" if is_live else "#EXT-X-ENDLIST\n"])
+    return "\n".join(
+        [
+            "#EXTM3U",
+            "#EXT-X-TARGETDURATION:1",
+            f"#EXT-X-MEDIA-SEQUENCE:{sequence}",
+            *lines,
+            "" if is_live else "#EXT-X-ENDLIST\n",
+        ]
+    )
 
 
 def without(clip, pid):
@@ -50,7 +58,10 @@ def test_on_demand_streams_are_copied_paced_and_looped(lab):
     ffmpeg(f"-i {hevc} -c copy {HLS} -hls_time 2 -hls_segment_type fmp4", lab.dir / "fmp4.m3u8")
     ffmpeg(f"-i {h264} -c copy", lab.dir / "plain.ts")
     (lab.dir / "aes.m3u8").rename(lab.dir / "no-extension")
-    relays = {Relay(host, f"{web.url}/{name}"): clip for name, clip in {"no-extension": h264, "fmp4.m3u8": hevc, "plain.ts": h264, "h264.mp4": h264}.items()}
+    relays = {
+        Relay(host, f"{web.url}/{name}"): clip
+        for name, clip in {"no-extension": h264, "fmp4.m3u8": hevc, "plain.ts": h264, "h264.mp4": h264}.items()
+    }
     for relay, clip in relays.items():
         relay.wait_frames(7 * RATE)
         relay.expect_continuous()
@@ -84,10 +95,16 @@ def test_a_live_playlist_is_smooth_and_does_not_loop_when_it_stops(lab):
 def test_discontinuities_leave_the_timestamps_continuous(lab):
     host, web = start(lab)
     clip = ffmpeg(f"{VIDEO} {AUDIO} -t 2 {B_FRAMES} {AAC}", lab.dir / "clip.ts")
-    for name, options in {"near": "-output_ts_offset 6", "wrap": "-output_ts_offset 95441.5", "pids": "-mpegts_start_pid 0x200 -tables_version 1"}.items():
+    for name, options in {
+        "near": "-output_ts_offset 6",
+        "wrap": "-output_ts_offset 95441.5",
+        "pids": "-mpegts_start_pid 0x200 -tables_version 1",
+    }.items():
         ffmpeg(f"-stream_loop {3 if name == 'pids' else 0} -i {clip} -c copy {options}", lab.dir / f"{name}.ts")
     for name, parts in {"times": ("clip", "wrap", "near", "clip"), "pids": ("clip", "pids")}.items():
-        (lab.dir / f"{name}.m3u8").write_text(playlist([line for part in parts for line in ("#EXT-X-DISCONTINUITY", f"{part}.ts")]))
+        (lab.dir / f"{name}.m3u8").write_text(
+            playlist([line for part in parts for line in ("#EXT-X-DISCONTINUITY", f"{part}.ts")])
+        )
     times, pids = Relay(host, f"{web.url}/times.m3u8"), Relay(host, f"{web.url}/pids.m3u8")
     times.wait_frames(8 * RATE)
     times.expect_continuous()
@@ -99,7 +116,12 @@ def test_discontinuities_leave_the_timestamps_continuous(lab):
 
 def test_a_new_initialization_segment_is_followed_live_and_reported_on_demand(lab):
     def entries(first, end):
-        return [line for i in range(first, end) for name in ["ab"[i >= 4]] for line in (f'#EXT-X-MAP:URI="{name}.mp4"', f"{name}{i}.m4s")]
+        return [
+            line
+            for i in range(first, end)
+            for name in ["ab"[i >= 4]]
+            for line in (f'#EXT-X-MAP:URI="{name}.mp4"', f"{name}{i}.m4s")
+        ]
 
     def serve(request):
         began.append(time.monotonic())
@@ -109,7 +131,10 @@ def test_a_new_initialization_segment_is_followed_live_and_reported_on_demand(la
     began = []
     host, web = start(lab, {"/live.m3u8": serve})
     for name, size in {"a": "160x90", "b": "64x36"}.items():
-        ffmpeg(f"{VIDEO} -t 10 {H264} -s {size} {HLS} -hls_segment_type fmp4 -hls_fmp4_init_filename {name}.mp4", lab.dir / f"{name}.m3u8")
+        ffmpeg(
+            f"{VIDEO} -t 10 {H264} -s {size} {HLS} -hls_segment_type fmp4 -hls_fmp4_init_filename {name}.mp4",
+            lab.dir / f"{name}.m3u8",
+        )
     (lab.dir / "vod.m3u8").write_text(playlist(entries(0, 6)))
     live, vod = Relay(host, f"{web.url}/live.m3u8"), Relay(host, f"{web.url}/vod.m3u8")
     case.equal(live.tracks(4 * RATE), ["h264 64"], "tracks after the change")
@@ -125,17 +150,34 @@ def test_scrambled_video_is_named_over_http_and_srt(lab):
 
     host, web = start(lab)
     clip = ffmpeg(f"{VIDEO} {AUDIO} -t 3 {H264} {AAC}", lab.dir / "clip.ts")
-    clip.write_bytes(b"".join(scramble(packet) if pid_of(packet) == VIDEO_PID else packet for packet in ts_packets(clip.read_bytes())))
+    clip.write_bytes(
+        b"".join(
+            scramble(packet) if pid_of(packet) == VIDEO_PID else packet for packet in ts_packets(clip.read_bytes())
+        )
+    )
     srt = Relay(host, "srt://127.0.0.1:9000")
-    host.spawn("sender", ["sh", "-c", f"while cat {clip}; do sleep 0.5; done | ffmpeg -v error -f data -i - -map 0 -c copy -f data 'srt://127.0.0.1:9000?mode=listener'"])
+    host.spawn(
+        "sender",
+        [
+            "sh",
+            "-c",
+            f"while cat {clip}; do sleep 0.5; done | ffmpeg -v error -f data -i - -map 0 "
+            "-c copy -f data 'srt://127.0.0.1:9000?mode=listener'",
+        ],
+    )
     srt.wait_fault("scrambled")
     expect_faults(host, {f"{web.url}/clip.ts": ("scrambled",)})
 
 
 def test_one_variant_of_a_master_playlist_is_played_with_its_audio(lab):
     host, web = start(lab)
-    for name, options in {"low": f"{VIDEO} {H264} -s 64x36", "high": f"{VIDEO} {H264}", "described": f"{AUDIO} {AAC} -ar 16000",
-                          "en": f"{AUDIO} {AAC}", "de": f"{AUDIO} {AAC} -ar 32000"}.items():
+    for name, options in {
+        "low": f"{VIDEO} {H264} -s 64x36",
+        "high": f"{VIDEO} {H264}",
+        "described": f"{AUDIO} {AAC} -ar 16000",
+        "en": f"{AUDIO} {AAC}",
+        "de": f"{AUDIO} {AAC} -ar 32000",
+    }.items():
         ffmpeg(f"{options} -t 4 {HLS}", lab.dir / f"{name}.m3u8")
     media = '#EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID="a"'
     (lab.dir / "master.m3u8").write_text(f"""#EXTM3U
@@ -158,25 +200,49 @@ high.m3u8
 
 def test_programs_and_tracks_of_a_transport_stream_are_selected(lab):
     host, web = start(lab)
-    ffmpeg(f"{VIDEO} {AUDIO} -t 3 -map 1 -map 0 -map 1 -map 1 -map 0 -map 1 {H264} -c:a mp2 -b:a 64k -s:4 64x36 -ar:0 16000 -ar:2 24000 -ar:5 32000 "
-           "-metadata:s:2 language=eng -disposition:2 visual_impaired -program program_num=1:st=0 "
-           "-program program_num=2:st=1:st=2:st=3 -program program_num=3:st=4:st=5", lab.dir / "mux.ts")
+    ffmpeg(
+        f"{VIDEO} {AUDIO} -t 3 -map 1 -map 0 -map 1 -map 1 -map 0 -map 1 {H264} -c:a mp2 "
+        "-b:a 64k -s:4 64x36 -ar:0 16000 -ar:2 24000 -ar:5 32000 "
+        "-metadata:s:2 language=eng -disposition:2 visual_impaired -program program_num=1:st=0 "
+        "-program program_num=2:st=1:st=2:st=3 -program program_num=3:st=4:st=5",
+        lab.dir / "mux.ts",
+    )
     clip = ffmpeg(f"{VIDEO} {AUDIO} -t 3 {H264} {AAC}", lab.dir / "clip.ts")
     (lab.dir / "mute.ts").write_bytes(without(clip, AUDIO_PID))
     (lab.dir / "late.ts").write_bytes(without(clip, AUDIO_PID) + clip.read_bytes())
     (lab.dir / "blind.ts").write_bytes(without(clip, VIDEO_PID))
     url = f"{web.url}/mux.ts"
-    relays = [Relay(host, url), Relay(host, url, "program=3"), Relay(host, f"{web.url}/mute.ts"), Relay(host, f"{web.url}/late.ts")]
-    case.equal([relay.tracks() for relay in relays], [["h264 160", "mp2 48000"], ["h264 64", "mp2 32000"], ["h264 160"], ["h264 160"]], "tracks")
+    relays = [
+        Relay(host, url),
+        Relay(host, url, "program=3"),
+        Relay(host, f"{web.url}/mute.ts"),
+        Relay(host, f"{web.url}/late.ts"),
+    ]
+    case.equal(
+        [relay.tracks() for relay in relays],
+        [["h264 160", "mp2 48000"], ["h264 64", "mp2 32000"], ["h264 160"], ["h264 160"]],
+        "tracks",
+    )
     case.equal(relays[3].tracks(4 * RATE), ["h264 160", "aac 48000"], "tracks once the audio has started")
-    expect_faults(host, {f"{url} program=1": ("no-video",), f"{url} program=9": ("program-missing", "9"), f"{web.url}/blind.ts": ("no-video",)})
+    expect_faults(
+        host,
+        {
+            f"{url} program=1": ("no-video",),
+            f"{url} program=9": ("program-missing", "9"),
+            f"{web.url}/blind.ts": ("no-video",),
+        },
+    )
 
 
 @case.light
 def test_the_main_audio_wins_over_a_description_in_the_preferred_language(lab):
     host, web = start(lab)
-    ffmpeg(f"{VIDEO} {AUDIO} -t 3 -map 0 -map 1 -map 1 -map 1 {H264} -c:a mp2 -b:a 64k -ar:1 24000 -ar:3 32000 -disposition:1 visual_impaired "
-           "-metadata:s:1 language=eng -metadata:s:2 language=deu -metadata:s:3 language=fra", lab.dir / "clip.ts")
+    ffmpeg(
+        f"{VIDEO} {AUDIO} -t 3 -map 0 -map 1 -map 1 -map 1 {H264} -c:a mp2 -b:a 64k "
+        "-ar:1 24000 -ar:3 32000 -disposition:1 visual_impaired "
+        "-metadata:s:1 language=eng -metadata:s:2 language=deu -metadata:s:3 language=fra",
+        lab.dir / "clip.ts",
+    )
     relays = [Relay(host, f"{web.url}/clip.ts", f"language={code}") for code in ("eng", "fra")]
     case.equal([relay.tracks()[1] for relay in relays], ["mp2 48000", "mp2 32000"], "audio tracks")
 
@@ -203,7 +269,10 @@ def test_other_codecs_are_transcoded(lab):
             yield b"--frame\r\nContent-Type: image/jpeg\r\nContent-Length: %d\r\n\r\n%s\r\n" % (len(image), image)
             time.sleep(0.1)
 
-    host, web = start(lab, {"/camera": lambda request: request.stream(frames(), Content_Type="multipart/x-mixed-replace; boundary=frame")})
+    host, web = start(
+        lab,
+        {"/camera": lambda request: request.stream(frames(), Content_Type="multipart/x-mixed-replace; boundary=frame")},
+    )
     image = ffmpeg(f"{VIDEO} -frames:v 1", lab.dir / "frame.jpg").read_bytes()
     ffmpeg(f"{VIDEO} {AUDIO} -t 2 -c:v mpeg2video -bf 2 -c:a mp2", lab.dir / "mpeg2.ts")
     camera, mpeg2 = Relay(host, f"{web.url}/camera"), Relay(host, f"{web.url}/mpeg2.ts", size="128x72")
@@ -219,22 +288,41 @@ def test_other_codecs_are_transcoded(lab):
 @case.light
 def test_certificates_are_verified_for_playlists_segments_and_keys(lab):
     host, plain = start(lab)
-    certificates = [make_certificate(lab.dir / f"{i}.pem", name) for i, name in enumerate(("localhost", "other.test", "localhost"))]
-    host.run(["sh", "-c", f"mount -t tmpfs tmpfs /etc/ssl/certs && cat {certificates[0]} {certificates[1]} >/etc/ssl/certs/ca-certificates.crt"])
+    certificates = [
+        make_certificate(lab.dir / f"{i}.pem", name) for i, name in enumerate(("localhost", "other.test", "localhost"))
+    ]
+    host.run(
+        [
+            "sh",
+            "-c",
+            "mount -t tmpfs tmpfs /etc/ssl/certs && "
+            f"cat {certificates[0]} {certificates[1]} >/etc/ssl/certs/ca-certificates.crt",
+        ]
+    )
     good, misnamed, untrusted = (WebServer(host, certificate=certificate) for certificate in certificates)
     good.routes["/moved.ts"] = lambda request: request.stream([], 302, Location=f"{untrusted.url}/clip.ts")
     clip = ffmpeg(f"{VIDEO} -t 2 {H264}", lab.dir / "clip.ts")
-    for name, entries in {"good": ["clip.ts", "moved.ts"], "segment": [f"{untrusted.url}/clip.ts"],
-                          "key": [f'#EXT-X-KEY:METHOD=AES-128,URI="{untrusted.url}/key"', "clip.ts"],
-                          "encrypted": ['#EXT-X-KEY:METHOD=AES-128,URI="clip.ts"', f"{untrusted.url}/clip.ts"]}.items():
+    for name, entries in {
+        "good": ["clip.ts", "moved.ts"],
+        "segment": [f"{untrusted.url}/clip.ts"],
+        "key": [f'#EXT-X-KEY:METHOD=AES-128,URI="{untrusted.url}/key"', "clip.ts"],
+        "encrypted": ['#EXT-X-KEY:METHOD=AES-128,URI="clip.ts"', f"{untrusted.url}/clip.ts"],
+    }.items():
         (lab.dir / f"{name}.m3u8").write_text(playlist(entries))
     Relay(host, f"{good.url}/good.m3u8").expect_copy_of(clip)
-    expect_faults(host, {
-        f"{untrusted.url}/good.m3u8": ("server-error", "untrusted"),
-        f"{misnamed.url}/good.m3u8": ("server-error", "does not match"),
-        f"https://127.0.0.1:{good.server_port}/good.m3u8": ("server-error", "does not match"),
-        f"https://localhost:{plain.server_port}/good.m3u8": ("server-error", "TLS connection failed"),
-        **{f"{good.url}/{name}": ("server-error", "untrusted") for name in ("segment.m3u8", "key.m3u8", "encrypted.m3u8", "moved.ts")}})
+    expect_faults(
+        host,
+        {
+            f"{untrusted.url}/good.m3u8": ("server-error", "untrusted"),
+            f"{misnamed.url}/good.m3u8": ("server-error", "does not match"),
+            f"https://127.0.0.1:{good.server_port}/good.m3u8": ("server-error", "does not match"),
+            f"https://localhost:{plain.server_port}/good.m3u8": ("server-error", "TLS connection failed"),
+            **{
+                f"{good.url}/{name}": ("server-error", "untrusted")
+                for name in ("segment.m3u8", "key.m3u8", "encrypted.m3u8", "moved.ts")
+            },
+        },
+    )
     case.equal(untrusted.paths + misnamed.paths, [], "requests to servers with a bad certificate")
 
 
@@ -245,9 +333,25 @@ def test_certificates_are_found_in_the_layouts_of_arch_and_fedora(lab):
     server = WebServer(host, certificate=certificate)
     clip = ffmpeg(f"{VIDEO} -t 2 {H264}", lab.dir / "clip.ts")
     (lab.dir / "list.m3u8").write_text(playlist(["clip.ts"]))
-    host.run(["sh", "-ec", "mkdir /run/etc; cp -a /etc/alternatives /etc/hosts /etc/ld.so.cache /run/etc; mount --bind /run/etc /etc"])
-    for bundle in ("/etc/ca-certificates/extracted/tls-ca-bundle.pem", "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem"):
-        host.run(["sh", "-ec", f"install -D {certificate} {bundle}; mkdir -p /etc/ssl/certs; ln -sf {bundle} /etc/ssl/certs/ca-certificates.crt"])
+    host.run(
+        [
+            "sh",
+            "-ec",
+            "mkdir /run/etc; cp -a /etc/alternatives /etc/hosts /etc/ld.so.cache /run/etc; mount --bind /run/etc /etc",
+        ]
+    )
+    for bundle in (
+        "/etc/ca-certificates/extracted/tls-ca-bundle.pem",
+        "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
+    ):
+        host.run(
+            [
+                "sh",
+                "-ec",
+                f"install -D {certificate} {bundle}; mkdir -p /etc/ssl/certs; "
+                f"ln -sf {bundle} /etc/ssl/certs/ca-certificates.crt",
+            ]
+        )
         Relay(host, f"{server.url}/list.m3u8").expect_copy_of(clip)
 
 
@@ -273,8 +377,14 @@ def test_a_playlist_cannot_open_local_files(lab):
     (lab.dir / "segment.m3u8").write_text(playlist(["file:///usr/src/clip.ts"]))
     (lab.dir / "key.m3u8").write_text(playlist(['#EXT-X-KEY:METHOD=AES-128,URI="file:///usr/src/clip.ts"', "clip.ts"]))
     (lab.dir / "list").write_text("ffconcat version 1.0\nfile file:/usr/src/clip.ts\n")
-    expect_faults(host, {f"{web.url}/segment.m3u8": ("server-error", "local file"), f"{web.url}/key.m3u8": ("server-error", "local file"),
-                         f"{web.url}/list": ("unsupported-payload",)})
+    expect_faults(
+        host,
+        {
+            f"{web.url}/segment.m3u8": ("server-error", "local file"),
+            f"{web.url}/key.m3u8": ("server-error", "local file"),
+            f"{web.url}/list": ("unsupported-payload",),
+        },
+    )
 
 
 @case.light
@@ -282,36 +392,56 @@ def test_the_sandbox_allows_only_outgoing_connections(lab):
     host, web = start(lab)
     case.need_plain_build("a preloaded library")
     ffmpeg(f"{VIDEO} -t 1 {H264}", lab.dir / "clip.ts")
-    relay = Relay(host, f"{web.url}/clip.ts", env={"LD_PRELOAD": preload("probe_network"), "PROBE_FILE": str(lab.dir / "clip.ts")})
+    relay = Relay(
+        host, f"{web.url}/clip.ts", env={"LD_PRELOAD": preload("probe_network"), "PROBE_FILE": str(lab.dir / "clip.ts")}
+    )
     relay.wait_frames(1)
-    case.equal(dict(re.findall(r"probe (\S+): (\w+)", relay.process.log())),
-               {"tcp": "allowed", "udp": "allowed", **dict.fromkeys(("listen", "unix", "netlink", "raw", "file", "exec"), "denied")}, "results")
+    case.equal(
+        dict(re.findall(r"probe (\S+): (\w+)", relay.process.log())),
+        {
+            "tcp": "allowed",
+            "udp": "allowed",
+            **dict.fromkeys(("listen", "unix", "netlink", "raw", "file", "exec"), "denied"),
+        },
+        "results",
+    )
 
 
 @case.light
 def test_failures_are_named(lab):
-    host, web = start(lab, {"/private": lambda request: request.stream([], 401, WWW_Authenticate='Basic realm="x"'),
-                            "/stall": lambda request: request.rfile.read(),
-                            "/null.ts": lambda request: request.stream([(b"\x47\x1f\xff\x10" + bytes(184)) * 1000])})
+    host, web = start(
+        lab,
+        {
+            "/private": lambda request: request.stream([], 401, WWW_Authenticate='Basic realm="x"'),
+            "/stall": lambda request: request.rfile.read(),
+            "/null.ts": lambda request: request.stream([(b"\x47\x1f\xff\x10" + bytes(184)) * 1000]),
+        },
+    )
     (lab.dir / "page.html").write_text("<html>Sign in</html>" * 50)
     (lab.dir / "holes.m3u8").write_text(playlist(["missing.ts"]))
     (lab.dir / "empty.m3u8").write_text(playlist([]))
     (lab.dir / "empty.ts").touch()
     ffmpeg(f"-f lavfi -i color=size=8192x4608 -frames:v 1 {H264} -threads 1", lab.dir / "huge.ts")
     image = ffmpeg(f"{VIDEO} -frames:v 1", lab.dir / "small.jpg").read_bytes()
-    (lab.dir / "huge.mjpeg").write_bytes(image.replace(b"\x08\x00\x5a\x00\xa0", b"\x08\x20\x00\x20\x00", 1) + bytes(1 << 20))
-    expect_faults(host, {
-        f"http://user:s3cret@127.0.0.1:{web.server_port}/private": ("login-refused", "password"),
-        f"{web.url}/missing?token=s3cret": ("server-error", "not found"),
-        f"{web.url}/holes.m3u8": ("server-error", "playlist entry: not found"),
-        f"{web.url}/empty.m3u8": ("empty-stream",),
-        f"{web.url}/empty.ts": ("empty-stream",),
-        f"{web.url}/null.ts": ("empty-stream",),
-        f"{web.url}/page.html": ("unsupported-payload", "web page"),
-        f"{web.url}/huge.ts": ("picture-too-large", "36 megapixels"),
-        f"{web.url}/huge.mjpeg": ("picture-too-large",),
-        "http://127.0.0.1:81/": ("server-unreachable", "refused"),
-        f"{web.url}/stall": ("server-stalled",)})
+    (lab.dir / "huge.mjpeg").write_bytes(
+        image.replace(b"\x08\x00\x5a\x00\xa0", b"\x08\x20\x00\x20\x00", 1) + bytes(1 << 20)
+    )
+    expect_faults(
+        host,
+        {
+            f"http://user:s3cret@127.0.0.1:{web.server_port}/private": ("login-refused", "password"),
+            f"{web.url}/missing?token=s3cret": ("server-error", "not found"),
+            f"{web.url}/holes.m3u8": ("server-error", "playlist entry: not found"),
+            f"{web.url}/empty.m3u8": ("empty-stream",),
+            f"{web.url}/empty.ts": ("empty-stream",),
+            f"{web.url}/null.ts": ("empty-stream",),
+            f"{web.url}/page.html": ("unsupported-payload", "web page"),
+            f"{web.url}/huge.ts": ("picture-too-large", "36 megapixels"),
+            f"{web.url}/huge.mjpeg": ("picture-too-large",),
+            "http://127.0.0.1:81/": ("server-unreachable", "refused"),
+            f"{web.url}/stall": ("server-stalled",),
+        },
+    )
 
 
 @case.light
@@ -320,7 +450,13 @@ def test_names_are_resolved_and_a_new_resolver_file_causes_a_restart(lab):
     ffmpeg(f"{VIDEO} -t 1 {H264}", lab.dir / "clip.ts")
     start_dns(host, b"\x06camera\x04test\x00")
     replace = "echo nameserver 127.0.0.1 >/etc/new && mv /etc/new /etc/resolv.conf"
-    host.run(["sh", "-ec", f"mkdir /run/etc; cp -a /etc/ld.so.cache /etc/alternatives /run/etc; mount --bind /run/etc /etc; {replace}"])
+    host.run(
+        [
+            "sh",
+            "-ec",
+            f"mkdir /run/etc; cp -a /etc/ld.so.cache /etc/alternatives /run/etc; mount --bind /run/etc /etc; {replace}",
+        ]
+    )
     Relay(host, f"http://camera.test:{web.server_port}/clip.ts").wait_frames(1)
     relay = Relay(host, "http://other.test/")
     relay.wait_fault("server-unreachable", "cannot resolve")
@@ -331,12 +467,23 @@ def test_names_are_resolved_and_a_new_resolver_file_causes_a_restart(lab):
 
 def test_memory_stays_bounded(lab):
     entries = f"#EXTINF:1,\n{'x' * 2000}.ts\n".encode() * 100
-    host, web = start(lab, {"/endless.m3u8": lambda request: request.stream(itertools.chain([playlist([], is_live=True).encode()], itertools.repeat(entries))),
-                            "/brief": lambda request: request.stream([clip])})
+    host, web = start(
+        lab,
+        {
+            "/endless.m3u8": lambda request: request.stream(
+                itertools.chain([playlist([], is_live=True).encode()], itertools.repeat(entries))
+            ),
+            "/brief": lambda request: request.stream([clip]),
+        },
+    )
     case.need_plain_build("a memory limit")
     clip = ffmpeg(f"{VIDEO} {AUDIO} -t 0.4 {H264} {AAC}", lab.dir / "clip.ts").read_bytes()
     brief, endless = Relay(host, f"{web.url}/brief"), Relay(host, f"{web.url}/endless.m3u8")
-    wait_for("the download is aborted", lambda: re.search("memory limit|server stalled", endless.process.log()), explain=endless.explain)
+    wait_for(
+        "the download is aborted",
+        lambda: re.search("memory limit|server stalled", endless.process.log()),
+        explain=endless.explain,
+    )
     peak = int(re.search(r"VmHWM:\s+(\d+)", pathlib.Path(f"/proc/{endless.process.pid}/status").read_text())[1]) >> 10
     endless.process.kill()
     case.true(peak < 300, f"{peak} MiB for an endless playlist")

@@ -12,8 +12,11 @@ from lab import wait_for
 from screen import PORT, RATE, Screen
 from transport import AUDIO, VIDEO
 
-H264, MP2, ADTS, AC3 = 0x1b, 0x03, 0x0f, 0x81  # stream types
-METER = "af=lavfi=[aresample=8000,astats=metadata=1:reset=1,ametadata=print:key=lavfi.astats.1.Zero_crossings_rate:file=/dev/dri/meter:direct=1]"
+H264, MP2, ADTS, AC3 = 0x1B, 0x03, 0x0F, 0x81  # stream types
+METER = (
+    "af=lavfi=[aresample=8000,astats=metadata=1:reset=1,ametadata=print:"
+    "key=lavfi.astats.1.Zero_crossings_rate:file=/dev/dri/meter:direct=1]"
+)
 
 
 def coloured(cases):
@@ -58,18 +61,26 @@ class Television(Screen):
             return statistics.median(new) if len(new) == 10 else 0
 
         old = dict(readings())
-        wait_for(f"{what} at {hertz} Hz", lambda: abs(pitch() / hertz - 1) < 0.15, explain=lambda: f"{pitch()} Hz, {self.fact()}")
+        wait_for(
+            f"{what} at {hertz} Hz",
+            lambda: abs(pitch() / hertz - 1) < 0.15,
+            explain=lambda: f"{pitch()} Hz, {self.fact()}",
+        )
 
     def expect_no_freeze(self, start, end):
         """Between these positions in the stream."""
         self.sender.wait_until(end)
         moves = [at - self.sender.started for at in self.eye.moves]
-        length, at = max((b - a, a) for a, b in itertools.pairwise([start, *(at for at in moves if start < at < end), end]))
+        length, at = max(
+            (b - a, a) for a, b in itertools.pairwise([start, *(at for at in moves if start < at < end), end])
+        )
         print(f"longest frame: {length:.2f} s at {at:.1f} s")
         case.within(length, 1.5, "the longest frame")
 
     def expect_cause(self, code):
-        return self.agent.wait_status(code, lambda status: (status["self"]["verdict"] or {}).get("code") == code)["self"]
+        return self.agent.wait_status(code, lambda status: (status["self"]["verdict"] or {}).get("code") == code)[
+            "self"
+        ]
 
     def loads(self):
         return self.log.read_text().count("Opening done: yoke://")
@@ -77,15 +88,20 @@ class Television(Screen):
 
 def test_video_plays_when_announced_audio_is_missing_or_unusable(lab):
     tv = Television(lab)
-    for colour, (damage, state) in coloured((
+    for colour, (damage, state) in coloured(
+        (
             (lambda stream: ts.without(stream, AUDIO), "off"),
             (lambda stream: ts.edited(stream, AUDIO, ts.scramble), "bad-track"),
             (lambda stream: ts.edited(stream, AUDIO, ts.garble), "bad-track"),
-            (lambda stream: ts.joined_at(ts.delayed(stream, AUDIO, 6), 6), "bad-track"))):
+            (lambda stream: ts.joined_at(ts.delayed(stream, AUDIO, 6), 6), "bad-track"),
+        )
+    ):
         tv.tune(damage(ts.channel(lab, colour)))
         tv.expect_video(colour)
         tv.expect_no_freeze(1, 4)
-        tv.wait_fact(f"audio is {state}", lambda facts, state=state: (facts["sound"], facts["frame_rate"]) == (state, RATE))
+        tv.wait_fact(
+            f"audio is {state}", lambda facts, state=state: (facts["sound"], facts["frame_rate"]) == (state, RATE)
+        )
     tv.tune(ts.channel(lab, "red"))
     tv.expect_tone(440, "the next channel")
 
@@ -113,9 +129,18 @@ def test_late_audio_causes_no_restart(lab):
 
 def test_audio_codecs_play_from_the_middle_even_when_mislabelled(lab):
     tv = Television(lab)
-    for colour, (codec, label) in coloured((
-            ("aac -mpegts_flags latm", None), ("aac -mpegts_flags latm", ADTS), ("aac", MP2), ("mp2", AC3),
-            ("ac3 -mpegts_flags system_b", None), ("eac3", None), ("libopus", None), ("s302m -ac 2 -strict -2", None))):
+    for colour, (codec, label) in coloured(
+        (
+            ("aac -mpegts_flags latm", None),
+            ("aac -mpegts_flags latm", ADTS),
+            ("aac", MP2),
+            ("mp2", AC3),
+            ("ac3 -mpegts_flags system_b", None),
+            ("eac3", None),
+            ("libopus", None),
+            ("s302m -ac 2 -strict -2", None),
+        )
+    ):
         stream = ts.joined_at(ts.channel(lab, colour, f"-c:a {codec}", seconds=10), 0.6)
         tv.tune(ts.relabelled(stream, {VIDEO: H264, AUDIO: label}) if label else stream)
         tv.expect_video(colour)
@@ -127,10 +152,17 @@ def test_the_source_selects_program_and_language(lab):
     for colour in ("red", "blue"):
         ts.channel(lab, colour)
     tones = " ".join(f"-f lavfi -i sine={hertz}:r=48000" for hertz in (700, 1100, 1700))
-    stream = ts.mux(f"-i {lab.dir}/red.ts -i {lab.dir}/blue.ts {tones} -map 0:v -map 2 -map 3 -map 4 -map 1 -c:v copy "
-                    "-metadata:s:1 language=eng -disposition:1 visual_impaired -metadata:s:2 language=eng -metadata:s:3 language=ger "
-                    "-program program_num=5:st=5 -program program_num=7:st=0:st=1:st=2:st=3 -program program_num=9:st=4:st=5")
-    for selection, colour, hertz in (({}, "red", 1100), ({"program": 9, "language": "fr"}, "blue", 440), ({"language": "de"}, "red", 1700)):
+    stream = ts.mux(
+        f"-i {lab.dir}/red.ts -i {lab.dir}/blue.ts {tones} -map 0:v -map 2 -map 3 -map 4 -map 1 -c:v copy "
+        "-metadata:s:1 language=eng -disposition:1 visual_impaired "
+        "-metadata:s:2 language=eng -metadata:s:3 language=ger "
+        "-program program_num=5:st=5 -program program_num=7:st=0:st=1:st=2:st=3 -program program_num=9:st=4:st=5"
+    )
+    for selection, colour, hertz in (
+        ({}, "red", 1100),
+        ({"program": 9, "language": "fr"}, "blue", 440),
+        ({"language": "de"}, "red", 1700),
+    ):
         tv.tune(stream, **selection)
         tv.expect_video(colour)
         tv.expect_tone(hertz)
@@ -143,15 +175,23 @@ def test_the_source_selects_program_and_language(lab):
 def test_only_interlaced_video_is_deinterlaced(lab):
     """A white box moves across black. Woven fields give its edges a comb; the progressive stream must keep that."""
     tv = Television(lab)
-    box = "color=black:s=320x180:r=50[a];color=white:s=40x100:r=50[b];[a][b]overlay=x='mod(n*10,280)':y=60,interlace=lowpass=0"
+    box = (
+        "color=black:s=320x180:r=50[a];color=white:s=40x100:r=50[b];"
+        "[a][b]overlay=x='mod(n*10,280)':y=60,interlace=lowpass=0"
+    )
 
     def is_combed():
         picture = tv.eye.picture()
-        rows = (picture[y * tv.eye.line + 1:(y + 1) * tv.eye.line:4] for y in (100, 101, 102))
+        rows = (picture[y * tv.eye.line + 1 : (y + 1) * tv.eye.line : 4] for y in (100, 101, 102))
         return sum(abs(a - b) > 120 and abs(c - b) > 120 for a, b, c in zip(*rows, strict=True)) > 5
 
-    for colour, (coding, combed) in coloured((("tff -c:v libx264 -preset ultrafast -flags +ildct", False),
-                                              ("prog -c:v libx264 -preset ultrafast", True), ("tff -q:v 2 -flags +ildct", False))):
+    for colour, (coding, combed) in coloured(
+        (
+            ("tff -c:v libx264 -preset ultrafast -flags +ildct", False),
+            ("prog -c:v libx264 -preset ultrafast", True),
+            ("tff -q:v 2 -flags +ildct", False),
+        )
+    ):
         tv.tune(ts.mux(f"-f lavfi -i {box} -g 12 -vf drawbox=h=30:c={colour}:t=fill,setfield={coding}"))
         tv.expect_video(colour)
         samples = []
@@ -174,9 +214,12 @@ def test_each_cause_is_reported_and_clears(lab):
     tv = Television(lab, has_agent=True)
     good = ts.channel(lab, "red")
     camera = [(n / RATE, b"\x80\x60" + n.to_bytes(2, "big") + bytes(7) + b"\1\x41" + bytes(500)) for n in range(750)]
-    for code, stream in (("no-video", ts.without(good, VIDEO)), ("unsupported-payload", camera),
-                         ("empty-stream", ts.without(ts.without(good, VIDEO), AUDIO)),
-                         ("unsupported-payload", ts.edited(good, VIDEO, ts.garble))):
+    for code, stream in (
+        ("no-video", ts.without(good, VIDEO)),
+        ("unsupported-payload", camera),
+        ("empty-stream", ts.without(ts.without(good, VIDEO), AUDIO)),
+        ("unsupported-payload", ts.edited(good, VIDEO, ts.garble)),
+    ):
         tv.tune(stream)
         case.equal(tv.expect_cause(code)["state"], "pending", f"state with {code}")
     tv.tune([(at, ts.scramble(packet) if 2 < at < 6 and ts.pid(packet) == VIDEO else packet) for at, packet in good])

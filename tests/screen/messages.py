@@ -11,7 +11,7 @@ from lab import wait_for
 from screen import RED, Screen
 from settings import ID, change, is_black, send, show_red
 
-BAND = bytes((0x80, 0x40, 0x0a))  # blue, green, red
+BAND = bytes((0x80, 0x40, 0x0A))  # blue, green, red
 HARD_TEXTS = ("W" * 160, "Последний заказ! Τελευταία παραγγελία. الطلب الأخير ההזמנה האחרונה", "Ж" * 80)
 
 
@@ -26,7 +26,7 @@ class Portrait(Screen):
 def box_of(eye, is_wanted):
     """Left, top, right and bottom of these pixels; None if there are none."""
     pixels = eye.picture()
-    found = [divmod(at, eye.line) for at in range(0, len(pixels), 4) if is_wanted(pixels[at:at + 3])]
+    found = [divmod(at, eye.line) for at in range(0, len(pixels), 4) if is_wanted(pixels[at : at + 3])]
     rows, columns = [row for row, _ in found], [offset // 4 for _, offset in found]
     return (min(columns), min(rows), max(columns) + 1, max(rows) + 1) if found else None
 
@@ -38,8 +38,13 @@ def is_band(pixel):
 def edges(eye):
     """The edges whose middle the band covers."""
     pixels, right, bottom = eye.picture(), eye.width - 1, eye.height - 1
-    places = {"top": (right // 2, 0), "right": (right, bottom // 2), "bottom": (right // 2, bottom), "left": (0, bottom // 2)}
-    return [name for name, (x, y) in places.items() if is_band(pixels[y * eye.line + 4 * x:][:3])]
+    places = {
+        "top": (right // 2, 0),
+        "right": (right, bottom // 2),
+        "bottom": (right // 2, bottom),
+        "left": (0, bottom // 2),
+    }
+    return [name for name, (x, y) in places.items() if is_band(pixels[y * eye.line + 4 * x :][:3])]
 
 
 def wait_edges(eye, *wanted, shot=None):
@@ -102,7 +107,9 @@ def test_a_message_without_video_ends_also_without_its_agent(lab):
     decoder.kill()
     wait_edges(eye)
     ended = time.monotonic()
-    decoder.start().wait_status("has reset the message", lambda status: status["self"]["settings"]["message"][1] is None)
+    decoder.start().wait_status(
+        "has reset the message", lambda status: status["self"]["settings"]["message"][1] is None
+    )
     case.true("other" not in eye.seen_since(ended + 0.1), "the message stays away")
 
 
@@ -131,12 +138,17 @@ def check_texts(screen, name):
         for large in (0, 1):
             box = letters(text, large, f"{'full' if large else 'banner'}-{name}-text{number}")
             band = box_of(screen.eye, is_band)
-            case.true(all(band[i] < box[i] and box[i + 2] < band[i + 2] for i in (0, 1)), f"{text}: {box} is within {band}")
+            case.true(
+                all(band[i] < box[i] and box[i + 2] < band[i + 2] for i in (0, 1)), f"{text}: {box} is within {band}"
+            )
     # As tags or properties, these would hide the text, or make a second line.
     plain = letters("{x}", 0, None)
     for number, text in enumerate((r"{\alpha&HFF&}", r"a\Nb\nc\h{", "${osd-ass-cc/0}", "\\{\\fs1}\\")):
         box = letters(text, 0, f"banner-{name}-tag{number}")
-        case.true(box[2] - box[0] > 2 * (plain[2] - plain[0]) and box[3] - box[1] < 1.5 * (plain[3] - plain[1]), f"{text}: {box}, not {plain}")
+        case.true(
+            box[2] - box[0] > 2 * (plain[2] - plain[0]) and box[3] - box[1] < 1.5 * (plain[3] - plain[1]),
+            f"{text}: {box}, not {plain}",
+        )
 
 
 def test_an_emoji_is_not_the_box_of_a_missing_character(lab):

@@ -57,7 +57,9 @@ def start_film(lab, network, node_id, colour, media):
 
 def start_screen(lab, network):
     screen = Screen(lab, has_agent=True, host=network.host("screen"))
-    return screen, case.decoder(lab, "screen-1", screen.host, driver={"type": "igmp", "interface": "eth0", "player": "screen"})
+    return screen, case.decoder(
+        lab, "screen-1", screen.host, driver={"type": "igmp", "interface": "eth0", "player": "screen"}
+    )
 
 
 def keep(screen, name):
@@ -88,10 +90,16 @@ def test_a_picture_crosses_a_router_only_with_a_ttl(lab):
     wait_test_picture(screen)
     tv.wait_state("active")
     keep(screen, "routed")
-    true(smcroute.packets(read_routes(), stage.status()["self"]["media"]["group"]) > 0, f"smcroute's routes: {read_routes()}")
+    true(
+        smcroute.packets(read_routes(), stage.status()["self"]["media"]["group"]) > 0,
+        f"smcroute's routes: {read_routes()}",
+    )
 
     campus.broker.process.end()
-    tv.wait_status("the source has timed out", lambda status: not any(node["live"] for node in status["nodes"] if node["id"] == "stage"))
+    tv.wait_status(
+        "the source has timed out",
+        lambda status: not any(node["live"] for node in status["nodes"] if node["id"] == "stage"),
+    )
     wait_test_picture(screen)
     campus.broker.start()
     control.wait_heard("stage", "far", "near", "screen-1")

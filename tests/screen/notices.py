@@ -27,7 +27,16 @@ class NoticeScreen(Screen):
         super().__init__(lab)
 
     def command(self, *words):
-        return ["setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", self.program, "--notice", self.folder / "notice", *words]
+        return [
+            "setpriv",
+            f"--reuid={USER}",
+            f"--regid={USER}",
+            "--clear-groups",
+            self.program,
+            "--notice",
+            self.folder / "notice",
+            *words,
+        ]
 
     def start(self):
         self.process = self.host.spawn("yoke-screen", self.command(), {"DISPLAY": self.display, "HOME": "/nonexistent"})
@@ -38,9 +47,11 @@ class NoticeScreen(Screen):
 
     def wait_text(self, what, check):
         """Returns the bounds of the text once check(width, height) accepts its share of the screen."""
+
         def bounds():
             box = box_of(self.eye, lambda pixel: min(pixel) > 150)
             return box and check((box[2] - box[0]) / self.eye.width, (box[3] - box[1]) / self.eye.height) and box
+
         return wait_for(what, bounds, explain=self.process.log)
 
     def wait_starting(self):
@@ -94,7 +105,9 @@ def test_a_notice_outlasts_its_player_and_its_display(lab):
 def expect_centred(lab, size):
     screen = NoticeScreen(lab, size)
     screen.write(WAITING)
-    left, top, right, bottom = screen.wait_text("the text, within the screen", lambda width, height: 0.7 < width < 0.92 and 0.3 < height < 0.92)
+    left, top, right, bottom = screen.wait_text(
+        "the text, within the screen", lambda width, height: 0.7 < width < 0.92 and 0.3 < height < 0.92
+    )
     screen.save(f"notice-{size}")
     case.true(abs(left + right - screen.eye.width) < screen.eye.width / 20, f"centred between {left} and {right}")
     case.true(abs(top + bottom - screen.eye.height) < screen.eye.height / 20, f"centred between {top} and {bottom}")

@@ -27,8 +27,11 @@ def test_a_pushed_stream_that_ends_is_hidden_until_it_returns(lab):
     need_encoder()
     clip = make_picture(lab.dir / "red.ts", "red")
     screen, laptop = Screen(lab, has_agent=True), lab.host("laptop")
-    encoder = case.encoder(lab, media={"group": RED, "port": PORT},
-                           driver={"type": "igmp", "interface": "eth0", "source": "srt://:9000?mode=listener"})
+    encoder = case.encoder(
+        lab,
+        media={"group": RED, "port": PORT},
+        driver={"type": "igmp", "interface": "eth0", "source": "srt://:9000?mode=listener"},
+    )
     decoder = case.decoder(lab, ID, screen.host, driver=DRIVER)
     sender = SrtSender(laptop, clip, f"srt://{encoder.host.address}:9000")
     case.pair(decoder, ID, "enc", wait="applied")
@@ -60,7 +63,10 @@ def test_a_slide_from_before_an_outage_does_not_return(lab):
         screen.host.lose(0, PORT)
         screen.eye.wait(colour)
         case.equal(screen.eye.seen_since(hidden), ["black", colour], "what the screen showed")
-    case.true(any(heard.frame["body"].get("key_frame") for heard in observer.select("ann", ID, since=mark)), "it requested a keyframe")
+    case.true(
+        any(heard.frame["body"].get("key_frame") for heard in observer.select("ann", ID, since=mark)),
+        "it requested a keyframe",
+    )
 
 
 def test_a_fallback_waits_for_a_rare_keyframe_and_comes_without_a_message(lab):

@@ -23,7 +23,11 @@ def test_a_screen_plays_a_source_of_its_own_host_without_a_link(lab: Lab) -> Non
         decoder.wait_state("active")
         for _ in range(MOVES):
             screen.eye.wait_moving()
-        case.equal((screen.eye.now(), screen.eye.ink(), decoder.status()["self"]["state"]), ("red", 0, "active"), f"picture, text and state {when}")
+        case.equal(
+            (screen.eye.now(), screen.eye.ink(), decoder.status()["self"]["state"]),
+            ("red", 0, "active"),
+            f"picture, text and state {when}",
+        )
 
     screen.host.run(["sysctl", "net.ipv4.conf.all.ignore_routes_with_linkdown=1"])  # as in the image
     screen.host.unplug()

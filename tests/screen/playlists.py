@@ -20,14 +20,23 @@ def make_folder(lab: Lab, *colours: str) -> pathlib.Path:
 
 
 def save(folder: pathlib.Path, *rows: str | dict[str, object], **members: object) -> None:
-    (folder / ".new").write_text(json.dumps({"revision": 1, "files": [{"file": row} if isinstance(row, str) else row for row in rows], **members}))
+    (folder / ".new").write_text(
+        json.dumps(
+            {"revision": 1, "files": [{"file": row} if isinstance(row, str) else row for row in rows], **members}
+        )
+    )
     (folder / ".new").rename(folder / ".playlist.json")
 
 
 def test_the_list_gives_order_and_times(lab: Lab) -> None:
     folder = make_folder(lab, "red", "lime", "blue", "white", "yellow")
-    save(folder, {"file": "red", "name": "Menu", "seconds": 2}, {"file": "blue", "name": "Menu", "seconds": None, "until": 0},
-         {"file": "white", "until": 1}, {"file": "lime", "until": 253402387200, "bytes": 5})
+    save(
+        folder,
+        {"file": "red", "name": "Menu", "seconds": 2},
+        {"file": "blue", "name": "Menu", "seconds": None, "until": 0},
+        {"file": "white", "until": 1},
+        {"file": "lime", "until": 253402387200, "bytes": 5},
+    )
     with FileSource(folder, "seconds=1") as source:
         expect_runs(source.colours(7), [("red", 2), ("blue", 1), ("lime", 1), ("red", 2)], "the loop")
         source.wait_healthy()
@@ -39,12 +48,24 @@ def test_an_unknown_member_is_logged_once(lab: Lab) -> None:
     save(folder, {"file": "blue", "bytes": 5}, v=1)
     with path.open("w") as log, FileSource(folder, log=log) as source:
         source.wait_colour("blue")
-        save(folder, {"file": "red", "first-day": "2999-01-01", "a\nb": 1}, {"file": "blue", "until": 1, "first-day": None}, timezone="UTC")
+        save(
+            folder,
+            {"file": "red", "first-day": "2999-01-01", "a\nb": 1},
+            {"file": "blue", "until": 1, "first-day": None},
+            timezone="UTC",
+        )
         source.wait_colour("red")
         source.recording(source.times[-1] - source.times[0] + 1.5)
-    case.equal([line.removeprefix(".playlist.json: ") for line in path.read_text().splitlines() if "member" in line],
-               ['the unknown member "revision" is ignored', 'the unknown member "timezone" is ignored; did you mean "time_zone"?',
-                'entry 1: the unknown member "first-day" is ignored; did you mean "first_day"?', 'entry 1: the unknown member "a\\nb" is ignored'], "the log")
+    case.equal(
+        [line.removeprefix(".playlist.json: ") for line in path.read_text().splitlines() if "member" in line],
+        [
+            'the unknown member "revision" is ignored',
+            'the unknown member "timezone" is ignored; did you mean "time_zone"?',
+            'entry 1: the unknown member "first-day" is ignored; did you mean "first_day"?',
+            'entry 1: the unknown member "a\\nb" is ignored',
+        ],
+        "the log",
+    )
 
 
 @case.light
@@ -55,7 +76,11 @@ def test_only_a_change_to_the_current_item_ends_it(lab: Lab) -> None:
         source.wait_colour("red")
         save(folder, "white", {"file": "red", "name": "Renamed"}, "lime", {"file": "missing", "name": "Café.png"})
         source.wait_status("sending", "skipped Café.png: ")
-        case.equal([colour for colour, _ in source.colours(source.times[-1] - source.times[0] + 1)], ["red"], "after reordering")
+        case.equal(
+            [colour for colour, _ in source.colours(source.times[-1] - source.times[0] + 1)],
+            ["red"],
+            "after reordering",
+        )
         save(folder, "white", "blue", "lime", "yellow")
         source.wait_colour("blue")  # replaced
         save(folder, "white", "lime", "yellow")
@@ -66,7 +91,9 @@ def test_only_a_change_to_the_current_item_ends_it(lab: Lab) -> None:
         case.true(time.time() >= until, "it played until it expired")
         save(folder, "white", {"file": "yellow", "seconds": 1})
         source.wait_colour("white")
-        case.equal([colour for colour, _ in source.colours()], ["red", "blue", "lime", "yellow", "white"], "all that was shown")
+        case.equal(
+            [colour for colour, _ in source.colours()], ["red", "blue", "lime", "yellow", "white"], "all that was shown"
+        )
 
 
 @case.light
@@ -75,15 +102,20 @@ def test_a_list_with_nothing_to_play_names_the_cause(lab: Lab) -> None:
     (folder / "0001").write_bytes(b"%PDF-1.7")
     with FileSource(folder) as source:
         for rows, *words in (
-                ([], "folder-empty", "the playlist is empty"),
-                ([{"file": "red", "until": 1}], "folder-empty", "have expired"),
-                ([{"file": "red", "until": 1}, {"file": "0001", "name": "Menu.pdf"}], "folder-empty", "Menu.pdf: the PDF is incomplete"),
-                (["red", "../media/red"], "file-unreadable", 'entry 2: "file"'),
-                (["red", "red"], "listed twice"),
-                ([{"file": "red", "seconds": "8"}], 'entry 1: "seconds"'),
-                ([{"file": "red", "until": 1800000000000}], 'entry 1: "until"'),
-                ([{"file": "red", "hours": "7am"}], 'entry 1: hours: invalid value "7am"'),
-                (["red"] * 1001, "at most 1000 entries")):
+            ([], "folder-empty", "the playlist is empty"),
+            ([{"file": "red", "until": 1}], "folder-empty", "have expired"),
+            (
+                [{"file": "red", "until": 1}, {"file": "0001", "name": "Menu.pdf"}],
+                "folder-empty",
+                "Menu.pdf: the PDF is incomplete",
+            ),
+            (["red", "../media/red"], "file-unreadable", 'entry 2: "file"'),
+            (["red", "red"], "listed twice"),
+            ([{"file": "red", "seconds": "8"}], 'entry 1: "seconds"'),
+            ([{"file": "red", "until": 1800000000000}], 'entry 1: "until"'),
+            ([{"file": "red", "hours": "7am"}], 'entry 1: hours: invalid value "7am"'),
+            (["red"] * 1001, "at most 1000 entries"),
+        ):
             save(folder, *rows)
             source.wait_status("waiting", *words)
         (folder / ".playlist.json").write_text('{"files":\n[')
@@ -113,7 +145,10 @@ def test_hours_follow_the_zone_and_leave_black(lab: Lab) -> None:
     folder = make_folder(lab, "red", "lime")
     now = datetime.datetime.now(zoneinfo.ZoneInfo("Asia/Tokyo"))
     hour = datetime.timedelta(hours=1)
-    rows: list[dict[str, object]] = [{"file": "red", "hours": f"{now - hour:%H:%M}-{now + hour:%H:%M}"}, {"file": "lime", "first_day": "2099-01-01"}]
+    rows: list[dict[str, object]] = [
+        {"file": "red", "hours": f"{now - hour:%H:%M}-{now + hour:%H:%M}"},
+        {"file": "lime", "first_day": "2099-01-01"},
+    ]
     save(folder, *rows, time_zone="Europe/London")
     with FileSource(folder, "seconds=3600") as source:
         source.wait_status("sending ok", "off-hours")
@@ -140,7 +175,9 @@ def test_an_empty_source_shows_its_first_menu_upright_and_sharp(lab: Lab) -> Non
         (folder / "0001").write_bytes(ffmpeg("-i - -c:v png -f image2pipe", data=b"P5\n1080 1920\n255\n" + stripes))
         save(folder, "0001")
         recording = source.recording(1)
-    _, size, _, pixels = ffmpeg("-f mpegts -i - -ss 0.5 -frames:v 1 -c:v pgm -f image2pipe", data=recording).split(b"\n", 3)
+    _, size, _, pixels = ffmpeg("-f mpegts -i - -ss 0.5 -frames:v 1 -c:v pgm -f image2pipe", data=recording).split(
+        b"\n", 3
+    )
     case.equal(size, b"1080 1920", "size of the stream")
     error = sum(abs(a - b) for a, b in zip(pixels, stripes, strict=True)) / len(stripes)
     case.true(error < 3, f"mean error of {error} levels")

@@ -46,15 +46,22 @@ def prepare(path, cache, count=1, **settings):
 
 
 def probe(data, stream, entries):
-    done = subprocess.run(["ffprobe", "-v", "error", "-select_streams", stream, "-show_entries", entries, "-of", "csv=p=0", "-"],
-                          input=data, capture_output=True, check=True, timeout=300)
+    done = subprocess.run(
+        ["ffprobe", "-v", "error", "-select_streams", stream, "-show_entries", entries, "-of", "csv=p=0", "-"],
+        input=data,
+        capture_output=True,
+        check=True,
+        timeout=300,
+    )
     return [line.split(",") for line in done.stdout.decode().split() if line.strip(",")]
 
 
 def expect_gapless_audio(data):
     """Returns the time of its start."""
     times = [float(row[0]) for row in probe(data, "a", "packet=pts_time")]
-    case.equal([(a, b) for a, b in itertools.pairwise(times) if abs(b - a - AAC_FRAME_S) > 0.0001], [], "gaps in the audio")
+    case.equal(
+        [(a, b) for a, b in itertools.pairwise(times) if abs(b - a - AAC_FRAME_S) > 0.0001], [], "gaps in the audio"
+    )
     return times[0]
 
 
@@ -64,25 +71,36 @@ def onsets(times, levels):
 
 def test_sound_and_picture_stay_in_step_over_200_loops(lab):
     """The length of 0.21 s is a multiple of neither a video nor an AAC frame."""
-    path = ffmpeg("-f lavfi -i \"color=black:s=64x36:r=30:d=0.2,drawbox=c=white:t=fill:enable='eq(n,3)'\" "
-                  "-f lavfi -i \"aevalsrc='sin(2*PI*2000*t)*between(t,0.1,0.13)':s=48000:d=0.21\" "
-                  f"{X264} -c:a pcm_s16le", lab.dir / "flash.mov")
+    path = ffmpeg(
+        "-f lavfi -i \"color=black:s=64x36:r=30:d=0.2,drawbox=c=white:t=fill:enable='eq(n,3)'\" "
+        "-f lavfi -i \"aevalsrc='sin(2*PI*2000*t)*between(t,0.1,0.13)':s=48000:d=0.21\" "
+        f"{X264} -c:a pcm_s16le",
+        lab.dir / "flash.mov",
+    )
     prepare(path, lab.dir / "cache", rate=30)
     with PreparedSource(path, lab.dir / "cache", rate=30) as source:
         for loops in range(10, LOOPS + 11, 10):
             data = source.recording(loops * 0.21)
         kinds, times = source.kinds(), source.times
     case.true(kinds.count("live") < len(kinds) / 10, f"{kinds.count('live')} of {len(kinds)} frames were encoded live")
-    flashes = onsets(times, [level > 128 for level in ffmpeg("-f mpegts -i - -s 1x1 -fps_mode passthrough -pix_fmt gray -f rawvideo", data=data)])
+    flashes = onsets(
+        times,
+        [
+            level > 128
+            for level in ffmpeg("-f mpegts -i - -s 1x1 -fps_mode passthrough -pix_fmt gray -f rawvideo", data=data)
+        ],
+    )
     samples = array.array("h", ffmpeg("-f mpegts -i - -ar 8000 -ac 1 -f s16le", data=data))
     start = expect_gapless_audio(data)
-    beeps = onsets([start + at / 8000 for at in range(0, len(samples), 8)],
-                   [max(samples[max(at - 80, 0):at + 8]) > 8000 for at in range(0, len(samples), 8)])
+    beeps = onsets(
+        [start + at / 8000 for at in range(0, len(samples), 8)],
+        [max(samples[max(at - 80, 0) : at + 8]) > 8000 for at in range(0, len(samples), 8)],
+    )
     offsets = [round(min((beep - flash for beep in beeps), key=abs), 3) for flash in flashes[:LOOPS]]
     case.equal(len(offsets), LOOPS, "flashes")
     print(f"sound minus picture: {min(offsets)} to {max(offsets)} s")
     # Half a video frame and half an AAC frame are 28 ms. A stall may come between a beep and its flash.
-    for part in (offsets[:LOOPS // 4], offsets[-LOOPS // 4:], offsets):
+    for part in (offsets[: LOOPS // 4], offsets[-LOOPS // 4 :], offsets):
         case.true(sum(abs(offset) > 0.031 for offset in part) <= len(part) // 20, f"sound minus picture: {offsets}")
 
 
@@ -97,9 +115,21 @@ def test_a_folder_mixes_prepared_videos_live_ones_and_stills(lab):
     with PreparedSource(folder, cache, "seconds=1", **settings) as source:
         source.wait("three copies", lambda: len(copies(cache)) == 3)
     with PreparedSource(folder, cache, "seconds=1", **settings) as source:
-        expect_runs(source.colours(8.5), [("red", 2), ("lime", 1), ("blue", 1), ("yellow", 1), ("white", 1), ("red", 2)], "colours")
-        expect_runs([run for run in source.sounds(8.5) if run[1] > 0.05], [("tone", 2), ("silence", 1), ("tone", 1), ("silence", 2), ("tone", 2)], "sounds")
-        case.equal([kind for kind, _ in itertools.groupby(source.kinds())][:5], ["stored", "live", "stored", "live", "stored"], "frames")
+        expect_runs(
+            source.colours(8.5),
+            [("red", 2), ("lime", 1), ("blue", 1), ("yellow", 1), ("white", 1), ("red", 2)],
+            "colours",
+        )
+        expect_runs(
+            [run for run in source.sounds(8.5) if run[1] > 0.05],
+            [("tone", 2), ("silence", 1), ("tone", 1), ("silence", 2), ("tone", 2)],
+            "sounds",
+        )
+        case.equal(
+            [kind for kind, _ in itertools.groupby(source.kinds())][:5],
+            ["stored", "live", "stored", "live", "stored"],
+            "frames",
+        )
         source.decode_strictly()
         expect_gapless_audio(source.recording())
         source.wait_healthy()
@@ -112,17 +142,29 @@ def test_keyframes_are_at_most_0_8_s_apart(lab):
         prepare(path, cache, rate=rate)
         with PreparedSource(path, cache, rate=rate) as source:
             flags = "".join(row[0][0] for row in probe(source.recording(2), "v", "packet=flags"))
-            case.true(max(map(len, flags.split("K"))) + 1 <= max(1, 0.8 * rate), f"keyframes at {rate} frames per second: {flags}")
+            case.true(
+                max(map(len, flags.split("K"))) + 1 <= max(1, 0.8 * rate),
+                f"keyframes at {rate} frames per second: {flags}",
+            )
 
 
 @case.light
 def test_a_video_that_changes_its_shape_is_prepared_whole(lab):
     path, settings = lab.dir / "film.ts", {"size": "auto", "rate": "auto"}
-    path.write_bytes(b"".join(ffmpeg(f"{solid(name)} -s {size} -aspect {size.replace('x', ':')} {X264} -f mpegts") for name, size in (("red", "320x90"), ("blue", "90x320"))))
+    path.write_bytes(
+        b"".join(
+            ffmpeg(f"{solid(name)} -s {size} -aspect {size.replace('x', ':')} {X264} -f mpegts")
+            for name, size in (("red", "320x90"), ("blue", "90x320"))
+        )
+    )
     prepare(path, lab.dir / "cache", **settings)
     with PreparedSource(path, lab.dir / "cache", **settings) as source:
         expect_runs(source.colours(3.5), [("red", 1), ("blue", 1), ("red", 1)], "colours")
-        case.equal({tuple(row[:2]) for row in probe(source.recording(), "v", "frame=width,height")}, {("320", "90"), ("90", "320")}, "sizes")
+        case.equal(
+            {tuple(row[:2]) for row in probe(source.recording(), "v", "frame=width,height")},
+            {("320", "90"), ("90", "320")},
+            "sizes",
+        )
         case.equal(source.kinds()[:20], ["stored"] * 20, "frames")
 
 
@@ -141,8 +183,10 @@ def test_captions_and_subtitles_come_with_stored_frames(lab):
             prepare(path, lab.dir / f"{path.stem}.cache", 2 if path == folder else 1)
             sources[path] = stack.enter_context(PreparedSource(path, lab.dir / f"{path.stem}.cache"))
         twice = [*pairs, b"\x14\x2e", ERASE, *pairs]
-        case.equal(sent_pairs(sources[folder].recording(4.5))[:len(twice)], twice, "caption commands")
-        decoded = ffmpeg(f"-f lavfi -i movie={write(lab.dir / 'sent.ts', sources[folder].recording())}[out0+subcc] -map s -f srt")
+        case.equal(sent_pairs(sources[folder].recording(4.5))[: len(twice)], twice, "caption commands")
+        decoded = ffmpeg(
+            f"-f lavfi -i movie={write(lab.dir / 'sent.ts', sources[folder].recording())}[out0+subcc] -map s -f srt"
+        )
         case.true(b"THE QUICK BROWN FOX" in decoded, f"FFmpeg reads {decoded}")
         expect_pages(sources[dvb].recording(5.5), [1, 2, 4, 5], "DVB")
         expect_runs(text_runs(sources[forced], 5.5), SENT_ONCE, "forced subtitles")
@@ -158,6 +202,7 @@ def write(path, data):
 
 # ---- bad input
 
+
 @case.light
 def test_a_damaged_copy_is_replaced_while_the_original_plays(lab):
     path, cache = video(lab.dir / "red.mp4", "red"), lab.dir / "cache"
@@ -165,17 +210,24 @@ def test_a_damaged_copy_is_replaced_while_the_original_plays(lab):
     copy = prepare(path, cache)[0]
     good = copy.read_bytes()
     frame = [at for at in range(len(good)) if good.startswith(b"\0\0\0\1\x41", at)][4] + 5
-    damages = {"a changed bit in the sixth frame": lambda: copy.write_bytes(good[:frame] + bytes([good[frame] ^ 1]) + good[frame + 1:]),
-               "a truncated copy": lambda: copy.write_bytes(good[:-1]),
-               "zeros": lambda: copy.write_bytes(bytes(len(good))),
-               "the copy of another video": lambda: copy.write_bytes(other.read_bytes()),
-               "a link": lambda: copy.symlink_to(other),
-               "a pipe": lambda: os.mkfifo(copy)}
+    damages = {
+        "a changed bit in the sixth frame": lambda: copy.write_bytes(
+            good[:frame] + bytes([good[frame] ^ 1]) + good[frame + 1 :]
+        ),
+        "a truncated copy": lambda: copy.write_bytes(good[:-1]),
+        "zeros": lambda: copy.write_bytes(bytes(len(good))),
+        "the copy of another video": lambda: copy.write_bytes(other.read_bytes()),
+        "a link": lambda: copy.symlink_to(other),
+        "a pipe": lambda: os.mkfifo(copy),
+    }
     for what, damage in damages.items():
         copy.unlink()
         damage()
         with PreparedSource(path, cache) as source:
-            source.wait(f"a new copy after {what}", lambda: copy.is_file() and not copy.is_symlink() and copy.read_bytes() == good)
+            source.wait(
+                f"a new copy after {what}",
+                lambda: copy.is_file() and not copy.is_symlink() and copy.read_bytes() == good,
+            )
             source.wait_kind("stored")
             case.true("live" in source.kinds(), f"{what} was played")
             case.equal([name for name, _ in source.colours()], ["red"], what)
@@ -188,7 +240,9 @@ def test_a_damaged_copy_is_replaced_while_the_original_plays(lab):
 def test_a_replaced_file_plays_and_its_old_copy_is_deleted(lab):
     """Uncompressed, so that both versions have the same size."""
     path, cache = lab.dir / "film.avi", lab.dir / "cache"
-    red, blue = (ffmpeg(f"{solid(name)} -c:v rawvideo", lab.dir / f"{name}.avi").read_bytes() for name in ("red", "blue"))
+    red, blue = (
+        ffmpeg(f"{solid(name)} -c:v rawvideo", lab.dir / f"{name}.avi").read_bytes() for name in ("red", "blue")
+    )
     old, before = prepare(write(path, red), cache), path.stat()
     with PreparedSource(path, cache) as source:
         source.wait_kind("stored")
@@ -215,9 +269,17 @@ def test_preparing_has_low_priority_and_a_power_cut_leaves_no_copy(lab):
         source.wait("a part of the copy", lambda: (cache / "part").exists() and (cache / "part").stat().st_size > 0)
         children = descendants(source.process.pid)
         pid = children["yoke-prepare"]
-        case.equal((os.sched_getscheduler(pid), os.getpriority(os.PRIO_PROCESS, pid)), (os.SCHED_BATCH, min(os.getpriority(os.PRIO_PROCESS, 0) + 10, 19)), "its priority")
+        case.equal(
+            (os.sched_getscheduler(pid), os.getpriority(os.PRIO_PROCESS, pid)),
+            (os.SCHED_BATCH, min(os.getpriority(os.PRIO_PROCESS, 0) + 10, 19)),
+            "its priority",
+        )
         case.true("Seccomp:\t2" in pathlib.Path(f"/proc/{pid}/status").read_text(), "it has a filter of calls")
-        case.equal({os.readlink(fd) for fd in pathlib.Path(f"/proc/{pid}/fd").iterdir()}, {str(path), str(cache / "part"), "/dev/null"}, "its files")
+        case.equal(
+            {os.readlink(fd) for fd in pathlib.Path(f"/proc/{pid}/fd").iterdir()},
+            {str(path), str(cache / "part"), "/dev/null"},
+            "its files",
+        )
         os.kill(children["yoke-cache"], signal.SIGKILL)
     case.equal([file.name for file in cache.iterdir()], ["part"], "what is left")
     video(path, "blue")
@@ -237,8 +299,16 @@ def test_a_killed_preparation_is_logged_and_repeated(lab):
         for count in (1, 2, 3):
             source.wait_colour("blue")
             playlists.save(folder, "long.mp4")
-            os.kill(source.wait("a preparation", lambda: descendants(source.process.pid).get("yoke-prepare")), signal.SIGKILL)
-            source.wait("its log line", lambda count=count: path.read_text().count("long.mp4 is encoded live: preparing it ended with signal 9") == count)
+            os.kill(
+                source.wait("a preparation", lambda: descendants(source.process.pid).get("yoke-prepare")),
+                signal.SIGKILL,
+            )
+            source.wait(
+                "its log line",
+                lambda count=count: (
+                    path.read_text().count("long.mp4 is encoded live: preparing it ended with signal 9") == count
+                ),
+            )
             source.wait_colour("red")
             playlists.save(folder, "blue")
     case.equal(path.read_text().count("tried again"), 2, "repetitions")
@@ -246,6 +316,7 @@ def test_a_killed_preparation_is_logged_and_repeated(lab):
 
 def test_copies_of_ended_and_unlisted_files_give_way(lab):
     """Three of these videos fit."""
+
     def play(*rows):
         before = set(copies(source.cache))
         playlists.save(folder, *rows)
@@ -349,6 +420,7 @@ def test_a_video_with_a_fault_keeps_its_warning(lab):
 
 def test_a_slow_host_sends_a_video_smaller_until_it_is_prepared(lab):
     """The lock is that of another source, which prepares a video of its own."""
+
     def size():
         return int(probe(source.recording(), "v", "frame=width")[-1][0])
 
@@ -380,6 +452,7 @@ def test_a_slow_host_sends_a_video_smaller_until_it_is_prepared(lab):
 
 # ---- with agents and screens
 
+
 def start_prepared(lab, name, path, group=RED, count=1, **members):
     need_encoder()
     encoder = case.encoder(lab, name, media={"group": group, "port": PORT}, driver=driver(f"file:{path}", **members))
@@ -399,12 +472,19 @@ def test_the_agent_places_the_cache_and_removes_it_when_it_is_off(lab):
     encoder.stop()
     (lab.dir / "unit").mkdir()
     encoder.start(env={"CACHE_DIRECTORY": str(lab.dir / "unit")}).process.wait_log("red.mp4 is prepared")
-    wait_for("a copy in the unit's folder", lambda: (lab.dir / "unit/enc.cache").exists() and copies(lab.dir / "unit/enc.cache"))
+    wait_for(
+        "a copy in the unit's folder",
+        lambda: (lab.dir / "unit/enc.cache").exists() and copies(lab.dir / "unit/enc.cache"),
+    )
     encoder.stop()
     encoder.config["driver"]["cache_mb"] = 0
     encoder.write_config()
     encoder.start().wait_state("active")
-    case.equal((list(encoder.state_dir.glob("*.cache")), "yoke-cache" in descendants(encoder.process.pid)), ([], False), "the cache")
+    case.equal(
+        (list(encoder.state_dir.glob("*.cache")), "yoke-cache" in descendants(encoder.process.pid)),
+        ([], False),
+        "the cache",
+    )
 
 
 def test_switches_between_prepared_and_encrypted_sources_are_never_black(lab):
@@ -427,7 +507,9 @@ def test_switches_between_prepared_and_encrypted_sources_are_never_black(lab):
 
 def test_a_screen_recovers_from_a_burst_of_loss_and_a_bad_cable(lab):
     """A prepared video answers no request, so its own keyframes must do."""
-    start_prepared(lab, "enc", make_picture(lab.dir / "red.ts", "red", "-vf", "noise=alls=20:allf=t", seconds=2), kbits_per_s=4000)
+    start_prepared(
+        lab, "enc", make_picture(lab.dir / "red.ts", "red", "-vf", "noise=alls=20:allf=t", seconds=2), kbits_per_s=4000
+    )
     screen = Screen(lab, has_agent=True)
     decoder = case.decoder(lab, "screen-1", screen.host, driver=DRIVER)
     case.pair(decoder, "screen-1", "enc")
@@ -473,12 +555,17 @@ def test_a_screen_of_0_3_0_shows_a_mixed_folder(lab):
     start = screen.eye.wait("red")
     wait_for("two loops", lambda: len(screen.eye.seen_since(start)) > 8)
     found = screen.fact()
-    case.equal((set(screen.eye.seen_since(start)), found["starts"], found["lost"], found["decoder_errors"]), ({"red", "blue"}, 1, 0, 0),
-               "colours, starts of the player, loss, decoder errors")
+    case.equal(
+        (set(screen.eye.seen_since(start)), found["starts"], found["lost"], found["decoder_errors"]),
+        ({"red", "blue"}, 1, 0, 0),
+        "colours, starts of the player, loss, decoder errors",
+    )
 
 
 @case.light
 def test_a_prepared_source_has_a_preview(lab):
     rig = Rig(lab)
     start_prepared(lab, "enc", video(lab.dir / "red.mp4", "red"))
-    rig.client.picture(rig.client.ask(MEDIA["group"], PORT), "a prepared video").expect(160, 90, (255, 0, 0), "a prepared video")
+    rig.client.picture(rig.client.ask(MEDIA["group"], PORT), "a prepared video").expect(
+        160, 90, (255, 0, 0), "a prepared video"
+    )

@@ -15,7 +15,12 @@ def test_a_picture_is_taken_only_while_somebody_asks(lab):
     office = lab.host("office")
     service = Service(office)
     control = Control(office).start({"YOKE_PREVIEW_SOCKET": str(service.path)})
-    case.encoder(lab, "bars", media={"group": "239.10.0.5", "port": PORT}, driver={"type": "igmp", "source": "test", "size": "640x360"})
+    case.encoder(
+        lab,
+        "bars",
+        media={"group": "239.10.0.5", "port": PORT},
+        driver={"type": "igmp", "source": "test", "size": "640x360"},
+    )
 
     def open_files():
         return len(list(pathlib.Path(f"/proc/{service.process.pid}/fd").iterdir()))
@@ -30,4 +35,6 @@ def test_a_picture_is_taken_only_while_somebody_asks(lab):
     Picture(picture).expect(10, 100, (255, 0, 0), "the first bar", tolerance=40)
     case.true(open_files() > idle, "control is connected")
     wait_for("that control disconnects", lambda: open_files() == idle, 30 + DEADLINE_S)
-    wait_for("that the service leaves the group", lambda: not service.children() and "239.10.0.5" not in service.groups())
+    wait_for(
+        "that the service leaves the group", lambda: not service.children() and "239.10.0.5" not in service.groups()
+    )

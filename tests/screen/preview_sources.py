@@ -27,13 +27,22 @@ def pull_commands(box):
 def test_a_transmitter_is_previewed_without_its_stream(lab):
     service = Service(lab.host("control"))
     server, rack = Installer(lab), Rack(lab.host("rack"))
-    sky, news, tuned, tv = rack.encoder(channel=1), rack.encoder(channel=2), rack.encoder(channel=3), rack.decoder(channel=1)
+    sky, news, tuned, tv = (
+        rack.encoder(channel=1),
+        rack.encoder(channel=2),
+        rack.encoder(channel=3),
+        rack.decoder(channel=1),
+    )
     sky.image = bitmap(320, 240, LEFT, RIGHT)
     tuned.image_pull = {"width": "640", "priority": "high", "frequency": "1"}
     sheet = f"id,host\nsky,{sky.address}\ntv,{tv.address}\n"
     case.refused(server.yoke("add", "appliance", "tv", "--host", tv.address, "--preview"), 64, "is a receiver")
     case.exits(server.add_sheet(f"{sheet}news,{news.address}\n"), 0, "import")
-    case.true("updated: sky, preview enabled" in case.exits(server.add_sheet(sheet, "--preview"), 0, "import with previews").out, "it says so")
+    case.true(
+        "updated: sky, preview enabled"
+        in case.exits(server.add_sheet(sheet, "--preview"), 0, "import with previews").out,
+        "it says so",
+    )
     case.true("2 unchanged" in server.add_sheet(sheet).out, "an import without the option keeps it")
     server.succeed("add", "appliance", "tuned", "--host", tuned.address, "--preview")
     control = Control(service.host).start({"YOKE_PREVIEW_SOCKET": str(service.path)})
@@ -42,8 +51,14 @@ def test_a_transmitter_is_previewed_without_its_stream(lab):
     expect_halves(Picture(jpeg), "a 4:3 input", 240)
     case.true("appliance-off" in str(fetch(control, "news")), "a transmitter without the option")
     case.equal([group for group in service.groups() if group.startswith("239.92.")], [], "joined channels")
-    wait_for("the other agent has asked", lambda: any(request.path == "/details/imagepull" for request in tuned.requests))
-    case.equal([pull_commands(box) for box in (sky, news, tuned, tv)], [[{"width": 320, "priority": "low", "frequency": 3}], [], [], []], "commands")
+    wait_for(
+        "the other agent has asked", lambda: any(request.path == "/details/imagepull" for request in tuned.requests)
+    )
+    case.equal(
+        [pull_commands(box) for box in (sky, news, tuned, tv)],
+        [[{"width": 320, "priority": "low", "frequency": 3}], [], [], []],
+        "commands",
+    )
     sky.restart(7, 1)
     wait_for("image pull after a restart", lambda: len(pull_commands(sky)) == 2)
 
@@ -62,21 +77,25 @@ def test_bad_images_and_responses(lab):
         return box, client.ask(box.address, box.port, PULL)
 
     redirecting, redirected = ask(trouble="redirect")
-    cases = [(redirected, "no-picture", "HTTP status 302"),
-             (ask(trouble="silent")[1], "no-signal", "no image within 8 s"),
-             (ask(trouble="dropped")[1], "no-signal", "restart the appliance"),
-             (ask(None)[1], "no-picture", "HTTP status 404"),
-             (ask(b"")[1], "no-picture", "not a valid BMP"),
-             (ask(b"<html>Sign in</html>")[1], "no-picture", "not a valid BMP"),
-             (ask(good[:5000])[1], "no-picture", "not a valid BMP"),
-             (ask(good[:18] + struct.pack("<ii", 60000, -60000) + good[26:])[1], "too-large", "60000x60000"),
-             (ask(good + bytes(9 << 20))[1], "too-large", "8 MiB"),
-             (client.ask(rack.address, 9, PULL), "no-signal", "Connection refused"),
-             (client.ask("239.92.0.1", 80, PULL), "bad-request", "not the address of an appliance")]
+    cases = [
+        (redirected, "no-picture", "HTTP status 302"),
+        (ask(trouble="silent")[1], "no-signal", "no image within 8 s"),
+        (ask(trouble="dropped")[1], "no-signal", "restart the appliance"),
+        (ask(None)[1], "no-picture", "HTTP status 404"),
+        (ask(b"")[1], "no-picture", "not a valid BMP"),
+        (ask(b"<html>Sign in</html>")[1], "no-picture", "not a valid BMP"),
+        (ask(good[:5000])[1], "no-picture", "not a valid BMP"),
+        (ask(good[:18] + struct.pack("<ii", 60000, -60000) + good[26:])[1], "too-large", "60000x60000"),
+        (ask(good + bytes(9 << 20))[1], "too-large", "8 MiB"),
+        (client.ask(rack.address, 9, PULL), "no-signal", "Connection refused"),
+        (client.ask("239.92.0.1", 80, PULL), "bad-request", "not the address of an appliance"),
+    ]
     expect_halves(client.picture(ask(bitmap(1920, 1080, LEFT, RIGHT))[1], "1080p"), "1080p")
     for number, result, words in cases:
         client.refusal(number, result, words)
-    case.equal([request.path for request in redirecting.requests], ["/pull.bmp"], "requests to the device that redirects")
+    case.equal(
+        [request.path for request in redirecting.requests], ["/pull.bmp"], "requests to the device that redirects"
+    )
 
 
 @case.light

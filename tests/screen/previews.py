@@ -20,13 +20,34 @@ CRASH, STALL, ESCAPE, GARBAGE, SHORT, ENDLESS = range(6001, 6007)  # ports; see 
 
 def halves(size="640x360", matrix="bt601", more="", colours=(LEFT, RIGHT)):
     left, right = (bytes(colour).hex() for colour in colours)
-    return (f"-f lavfi -i color=0x{left}:size=32x18:rate=25,format=rgb24[a];color=0x{right}:size=32x18:rate=25,format=rgb24[b];"
-            f"[a][b]hstack,scale=size={size}:flags=neighbor:out_color_matrix={matrix},format=yuv420p,setsar=1{more}")
+    return (
+        f"-f lavfi -i color=0x{left}:size=32x18:rate=25,format=rgb24[a];"
+        f"color=0x{right}:size=32x18:rate=25,format=rgb24[b];"
+        f"[a][b]hstack,scale=size={size}:flags=neighbor:out_color_matrix={matrix},format=yuv420p,setsar=1{more}"
+    )
 
 
 def encode(arguments, seconds=2):
-    return ts.schedule(subprocess.run(["ffmpeg", "-nostdin", "-loglevel", "error", *arguments.split(), "-t", str(seconds), "-muxdelay", "0",
-                                       "-f", "mpegts", "-"], check=True, stdout=subprocess.PIPE).stdout)
+    return ts.schedule(
+        subprocess.run(
+            [
+                "ffmpeg",
+                "-nostdin",
+                "-loglevel",
+                "error",
+                *arguments.split(),
+                "-t",
+                str(seconds),
+                "-muxdelay",
+                "0",
+                "-f",
+                "mpegts",
+                "-",
+            ],
+            check=True,
+            stdout=subprocess.PIPE,
+        ).stdout
+    )
 
 
 def expect_halves(picture, what, width=WIDTH, colours=(LEFT, RIGHT)):
@@ -66,7 +87,7 @@ class Rig:
             sock.sendto(wrap(NULL_PACKET, 0), (group, PORT))
             started = time.monotonic() + 0.05
             for index, offset in enumerate(range(0, len(stream), 7), 1):
-                due = stream[offset:offset + 7]
+                due = stream[offset : offset + 7]
                 if self.stopped.wait(max(0.0005, started + due[0][0] - time.monotonic())):
                     return
                 sock.sendto(wrap(b"".join(packet for _, packet in due), index), (group, PORT))
@@ -82,8 +103,14 @@ def test_foreign_formats_keep_shape_and_colours(lab):
         "H.264, untagged HD": (f"{halves('1280x720', 'bt709')} {X264}", WIDTH),
         "H.264, HD tagged BT.601": (f"{halves('1280x720')} {X264} -colorspace bt470bg", WIDTH),
         "H.264, full range": (f"{halves(more=',scale=out_range=pc')} {X264} -color_range pc", WIDTH),
-        "H.264, interlaced with B-frames": (f"{halves('1440x1080', 'bt709', ',setsar=4/3')} {X264} -bf 2 -flags +ildct -frames:v 20", WIDTH),
-        "MPEG-2, interlaced 4:3": (f"{halves('720x576', more=',setsar=16/15')} -c:v mpeg2video -q:v 2 -bf 2 -flags +ildct+ilme", 240),
+        "H.264, interlaced with B-frames": (
+            f"{halves('1440x1080', 'bt709', ',setsar=4/3')} {X264} -bf 2 -flags +ildct -frames:v 20",
+            WIDTH,
+        ),
+        "MPEG-2, interlaced 4:3": (
+            f"{halves('720x576', more=',setsar=16/15')} -c:v mpeg2video -q:v 2 -bf 2 -flags +ildct+ilme",
+            240,
+        ),
         "MPEG-2, anamorphic": (f"{halves('720x576', more=',setsar=64/45')} -c:v mpeg2video -q:v 2", WIDTH),
         "H.264, portrait": (f"{halves('1080x1920', 'bt709')} {X264} -frames:v 3", 102),
         "HEVC, 10 bits": (f"{halves()} {X265} -pix_fmt yuv420p10le", WIDTH),
@@ -101,9 +128,15 @@ def test_transports_and_programs(lab):
     rig = Rig(lab)
     stream = encode(f"{halves()} {X264} -g 10")
     expect_halves(rig.client.picture(rig.ask(ts.joined_at(stream, 0.1), rtp), "RTP"), "RTP")
-    expect_halves(rig.client.picture(rig.ask(stream, sender=rig.source.address, interface="eth0"), "one sender"), "one sender")
+    expect_halves(
+        rig.client.picture(rig.ask(stream, sender=rig.source.address, interface="eth0"), "one sender"), "one sender"
+    )
     other_sender = rig.ask(stream, sender="10.77.0.200")
-    two = encode(f"{halves()} {halves(colours=(RIGHT, LEFT))} -map 0 -map 1 {X264} -g 10 -program program_num=5:st=0 -program program_num=9:st=1", 4)
+    two = encode(
+        f"{halves()} {halves(colours=(RIGHT, LEFT))} -map 0 -map 1 {X264} -g 10 "
+        "-program program_num=5:st=0 -program program_num=9:st=1",
+        4,
+    )
     missing = rig.ask(two, program=7)
     expect_halves(rig.client.picture(rig.ask(two), "first program"), "first program")
     expect_halves(rig.client.picture(rig.ask(two, program=9), "program 9"), "program 9", colours=(RIGHT, LEFT))
@@ -113,8 +146,10 @@ def test_transports_and_programs(lab):
 
 def test_intra_refresh_is_complete(lab):
     rig = Rig(lab)
-    streams = {"H.264": encode(f"{halves()} {X264} -tune zerolatency -g 25 -intra-refresh 1", 6),
-               "HEVC": encode(f"{halves()} {X265}:intra-refresh=1:keyint=25:bframes=0:repeat-headers=1", 10)}
+    streams = {
+        "H.264": encode(f"{halves()} {X264} -tune zerolatency -g 25 -intra-refresh 1", 6),
+        "HEVC": encode(f"{halves()} {X265}:intra-refresh=1:keyint=25:bframes=0:repeat-headers=1", 10),
+    }
     asked = {what: rig.ask(ts.joined_at(stream, 0.5)) for what, stream in streams.items()}
     expect_halves(rig.client.picture(asked["H.264"], "H.264"), "H.264")
     # x265's refresh leaves grey patches in every decoder, but this corner is grey only in the first cycle.
@@ -135,9 +170,15 @@ def test_own_encoder_with_loss(lab):
     case.need_program("nft")
     rig = Rig(lab)
     film = lab.dir / "film.mkv"
-    subprocess.run(["ffmpeg", "-nostdin", "-loglevel", "error", *f"{halves(more=',noise=alls=4')} {X264} -t 1".split(), film], check=True)
+    subprocess.run(
+        ["ffmpeg", "-nostdin", "-loglevel", "error", *f"{halves(more=',noise=alls=4')} {X264} -t 1".split(), film],
+        check=True,
+    )
     rig.service.host.lose(1, PORT)
-    encoder = rig.source.spawn("encoder", [BUILD / "yoke-encoder", f"file:{film}", "239.10.0.5", PORT, rig.source.address, "640x360", "10", "auto"])
+    encoder = rig.source.spawn(
+        "encoder",
+        [BUILD / "yoke-encoder", f"file:{film}", "239.10.0.5", PORT, rig.source.address, "640x360", "10", "auto"],
+    )
     wait_for("the encoder sends", lambda: rig.client.answer(rig.client.ask("239.10.0.5", PORT)).result != "no-signal")
     expect_halves(rig.client.picture(rig.client.ask("239.10.0.5", PORT), "between two keyframes"), "yoke's encoder")
     encoder.end()
@@ -157,10 +198,12 @@ def test_reasons_for_no_picture(lab):
         (encode(f"{halves('8192x4320')} {X264} -frames:v 1") * 3, "too-large", "8192x4320"),
     ]
     asked = [(rig.ask(stream), result, words) for stream, result, words in cases]
-    asked += [(rig.client.ask("239.10.9.9", PORT), "no-signal", "nothing arrives"),
-              (rig.client.ask("239.10.9.9", PORT, interface="eth7"), "bad-request", "eth7"),
-              (rig.client.ask("224.0.0.251", 5353), "bad-request", "224.0.0.251:5353"),
-              (rig.client.ask("10.77.0.1", PORT), "bad-request", "not the address of a stream")]
+    asked += [
+        (rig.client.ask("239.10.9.9", PORT), "no-signal", "nothing arrives"),
+        (rig.client.ask("239.10.9.9", PORT, interface="eth7"), "bad-request", "eth7"),
+        (rig.client.ask("224.0.0.251", 5353), "bad-request", "224.0.0.251:5353"),
+        (rig.client.ask("10.77.0.1", PORT), "bad-request", "not the address of a stream"),
+    ]
     for number, result, words in asked:
         rig.client.refusal(number, result, words)
     rig.service.wait_idle()
@@ -199,8 +242,11 @@ def test_activated_service_exits_after_its_client(lab):
         listener.bind(str(lab.dir / "activated.sock"))
         listener.listen()
         client = Client(lab.dir / "activated.sock")
-        service = lab.host("control").spawn("preview", ["sh", "-c", 'LISTEN_FDS=1 LISTEN_PID=$$ exec "$0" 3<&0 </dev/null', BUILD / "yoke-preview"],
-                                            stdin=listener)
+        service = lab.host("control").spawn(
+            "preview",
+            ["sh", "-c", 'LISTEN_FDS=1 LISTEN_PID=$$ exec "$0" 3<&0 </dev/null', BUILD / "yoke-preview"],
+            stdin=listener,
+        )
     client.refusal(client.ask("239.10.9.9", 0), "bad-request", "not the address of a stream")
     client.socket.close()
     case.equal(service.wait(), 0, "exit status")
@@ -209,9 +255,13 @@ def test_activated_service_exits_after_its_client(lab):
 @case.light
 def test_bad_options_and_sockets_are_refused(lab):
     running = Service(lab.host("control"))
-    for words, status, said in ((["--mbits", "0"], 64, '"0"; use an integer from 1 to 10000'), (["--joins=6x"], 64, '"6x"'),
-                                (["--joins"], 64, "--joins: unknown option or missing value"), (["eth0"], 64, "eth0: unknown"),
-                                ([], 73, "Address already in use")):
+    for words, status, said in (
+        (["--mbits", "0"], 64, '"0"; use an integer from 1 to 10000'),
+        (["--joins=6x"], 64, '"6x"'),
+        (["--joins"], 64, "--joins: unknown option or missing value"),
+        (["eth0"], 64, "eth0: unknown"),
+        ([], 73, "Address already in use"),
+    ):
         done = running.host.call([BUILD / "yoke-preview", *words], {"YOKE_PREVIEW_SOCKET": str(running.path)})
         case.true(done.returncode == status and said in done.stderr, f"{words}: {done}")
     case.true(running.path.exists(), "the running service keeps its socket")
@@ -223,7 +273,9 @@ def test_broken_decoders_are_contained(lab):
     rig = Rig(lab, env={"LD_PRELOAD": preload("exploit_preview")})
     asked = {port: rig.client.ask("239.10.9.9", port) for port in (ENDLESS, STALL, CRASH, ESCAPE, GARBAGE, SHORT)}
     expect_halves(rig.client.picture(rig.ask(encode(f"{halves()} {X264}")), "beside them"), "beside them")
-    case.equal(rig.client.answer(asked[ESCAPE]).body, b"." * 11, "attempts to leave the sandbox (a dot for each that failed)")
+    case.equal(
+        rig.client.answer(asked[ESCAPE]).body, b"." * 11, "attempts to leave the sandbox (a dot for each that failed)"
+    )
     case.equal(rig.client.answer(asked[GARBAGE]), ("failed", b"?" * 199), "an invalid report")
     rig.client.refusal(asked[CRASH], "failed", "crashed (Illegal instruction)")
     rig.client.refusal(asked[SHORT], "failed", "crashed (unexpected exit)")

@@ -34,7 +34,11 @@ def check_switching(server, screen):
 
 def rotate_key(server, screen):
     create, prepare_control, accept = manual.blocks(ROTATION, "1. Accept the new key")
-    rounds = [accept, *manual.blocks(ROTATION, "2. Sign with the new key"), *manual.blocks(ROTATION, "3. Remove the old key")]
+    rounds = [
+        accept,
+        *manual.blocks(ROTATION, "2. Sign with the new key"),
+        *manual.blocks(ROTATION, "3. Remove the old key"),
+    ]
     site = screen.run("cat /etc/yoke/site.json")
     fingerprint = server.run(create).strip()
     copy("/etc/yoke/next.psk", server, screen)
@@ -44,7 +48,11 @@ def rotate_key(server, screen):
             run(script, box)
             check_switching(server, screen)
     nodes = [json.loads(line) for line in screen.run("yoke list --json --for 5").splitlines()]
-    equal({node["id"]: node["key"] for node in nodes if "id" in node}, dict.fromkeys(("sat", "screen-1"), fingerprint), "keys")
+    equal(
+        {node["id"]: node["key"] for node in nodes if "id" in node},
+        dict.fromkeys(("sat", "screen-1"), fingerprint),
+        "keys",
+    )
     equal(screen.run("cat /etc/yoke/site.json"), site, "site.json after the rotation")
 
     fingerprint = server.run(create).strip()
@@ -71,16 +79,24 @@ def send_mail(server):
 
 def download_and_restore(server):
     """The unit's sandbox lets the server make the copy, and list the addresses that an alert must not reach."""
+
     def call(method, path, **body):
-        return json.loads(server.run(f"curl -sS --unix-socket /run/yoke-control/api.sock -X {method} -d @- localhost/api/v1{path}",
-                                     pasted=json.dumps(body)))
+        return json.loads(
+            server.run(
+                f"curl -sS --unix-socket /run/yoke-control/api.sock -X {method} -d @- localhost/api/v1{path}",
+                pasted=json.dumps(body),
+            )
+        )
 
     call("PUT", "/alerts/webhook", url=f"http://{server.host.address}:9755/")
     true("own host" in call("POST", "/alerts/test", channel="webhook")["text"], "the host's address is refused")
     call("PUT", "/accounts/owner", role="admin", password=PASSWORD)
     token = call("PUT", "/accounts/owner", token=True)["token"]
-    server.run(f"curl -fsS -H 'Authorization: Bearer {token}' -H 'Content-Type: application/json' -d @- "
-               "-o /root/control-backup.db 127.0.0.1:9755/api/v1/backup", pasted=json.dumps({"password": PASSWORD}))
+    server.run(
+        f"curl -fsS -H 'Authorization: Bearer {token}' -H 'Content-Type: application/json' -d @- "
+        "-o /root/control-backup.db 127.0.0.1:9755/api/v1/backup",
+        pasted=json.dumps({"password": PASSWORD}),
+    )
     call("DELETE", "/accounts/owner")
     run(*manual.blocks(BACKUP, "Restore the control server"), server)
     true("owner" in server.run("yoke account"), "the account is restored")
@@ -91,7 +107,7 @@ def restore(old, new):
     copy("/root/yoke-backup.tar.gz", old, new)
     old.cut_power()
     new.run(f"useradd --system other && {INSTALL}")  # yoke gets a different user ID here
-    script, = manual.blocks(BACKUP, "Restore a host")
+    (script,) = manual.blocks(BACKUP, "Restore a host")
     # These machines lose their disk in a reboot, so start what the boot would start.
     run(script.replace("reboot", "systemctl daemon-reload && systemctl start multi-user.target"), new)
     wait_for("the restored screen", lambda: new.type("yoke why screen-1").exit == 0)
@@ -104,8 +120,11 @@ def test_key_rotation_backup_and_recovery(lab):
     server.run("yoke add source sat --stream 239.10.0.5:5004 && systemctl enable --now yoke-control")
     run(*manual.blocks("docs/operate/monitoring.md", "Run it as a service"), server)
     screen.run("yoke join", pasted=server.run("yoke invite"))
-    screen.run("cat >/etc/yoke/screen-1.json && yoke agent --config /etc/yoke/screen-1.json --commission && "
-               "systemctl enable --now yoke-agent@screen-1", pasted=SCREEN)
+    screen.run(
+        "cat >/etc/yoke/screen-1.json && yoke agent --config /etc/yoke/screen-1.json --commission && "
+        "systemctl enable --now yoke-agent@screen-1",
+        pasted=SCREEN,
+    )
     rotate_key(server, screen)
     send_mail(server)
     download_and_restore(server)

@@ -33,13 +33,18 @@ class Room:
     def send(self, **members):
         need_encoder()
         driver = source("capture:/dev/video0", frame_rate=round(self.stick.rate), **members)
-        self.encoder = case.encoder(self.lab, host=self.stick.host, media=MEDIA, driver=driver, start=False).start(env=self.stick.env)
+        self.encoder = case.encoder(self.lab, host=self.stick.host, media=MEDIA, driver=driver, start=False).start(
+            env=self.stick.env
+        )
         return self.wait_picture()
 
     def send_with_ffmpeg(self, options):
-        command = (f"ffmpeg -nostdin -v error -f v4l2 -i /dev/video0 -fps_mode passthrough -enc_time_base:v 1:90000 -pix_fmt yuv420p "
-                   f"-c:v libx264 -preset ultrafast -tune zerolatency -g 30 {options} -muxdelay 0 -flush_packets 1 "
-                   f"-f mpegts udp://{RED}:{PORT}?pkt_size=1316")
+        command = (
+            "ffmpeg -nostdin -v error -f v4l2 -i /dev/video0 -fps_mode passthrough "
+            "-enc_time_base:v 1:90000 -pix_fmt yuv420p "
+            f"-c:v libx264 -preset ultrafast -tune zerolatency -g 30 {options} -muxdelay 0 -flush_packets 1 "
+            f"-f mpegts udp://{RED}:{PORT}?pkt_size=1316"
+        )
         self.stick.host.spawn("ffmpeg", command.split(), self.stick.env)
         return self.wait_picture()
 
@@ -48,7 +53,9 @@ class Room:
         return self.wait_picture()
 
     def wait_picture(self):
-        self.tv.wait_fact("a picture", lambda facts: facts["generation"] == self.tv.generation and facts["picture_ms"] > 0)
+        self.tv.wait_fact(
+            "a picture", lambda facts: facts["generation"] == self.tv.generation and facts["picture_ms"] > 0
+        )
         return self
 
     def expect(self, what, is_good):
@@ -63,11 +70,20 @@ class Room:
         wait_for(what, look, explain=lambda: f"{seen[0]}; {self.tv.fact()}")
 
     def expect_lip_sync(self, distance_ms, frames_per_s):
-        self.expect("the picture is with the sound", lambda seen: seen.distance_ms < distance_ms * PATIENCE and seen.dropouts == 0
-                    and seen.frames_per_s > frames_per_s / PATIENCE)
+        self.expect(
+            "the picture is with the sound",
+            lambda seen: (
+                seen.distance_ms < distance_ms * PATIENCE
+                and seen.dropouts == 0
+                and seen.frames_per_s > frames_per_s / PATIENCE
+            ),
+        )
 
     def expect_delay(self, delay_ms, frames_per_s):
-        self.expect("the delay is short", lambda seen: seen.picture_ms < delay_ms * PATIENCE and seen.frames_per_s > frames_per_s / PATIENCE)
+        self.expect(
+            "the delay is short",
+            lambda seen: seen.picture_ms < delay_ms * PATIENCE and seen.frames_per_s > frames_per_s / PATIENCE,
+        )
 
     def expect_no_blame(self):
         self.tv.wait_fact("no fault", lambda facts: not facts["cause"])
@@ -91,7 +107,10 @@ def stall(tv):
 def test_a_slower_tv_keeps_the_picture_with_the_sound(lab):
     """A player that drops nothing falls half a second behind each second."""
     room = Room(lab, Tv(lab, 30, IDEAL)).send(audio="default")
-    room.expect("the picture is with the sound", lambda seen: seen.distance_ms < 150 * PATIENCE and seen.frames_per_s > 15 / PATIENCE)
+    room.expect(
+        "the picture is with the sound",
+        lambda seen: seen.distance_ms < 150 * PATIENCE and seen.frames_per_s > 15 / PATIENCE,
+    )
     room.tv.wait_fact("dropped frames are counted", lambda facts: facts["dropped_frames"] > 0)
 
 
@@ -129,7 +148,9 @@ def test_a_stream_with_a_wrong_rate_keeps_its_delay(lab):
 def test_a_stream_whose_rate_changes_keeps_its_delay(lab):
     """It has 10 and 60 frames per second in turn, for 4 s each."""
     room = Room(lab, Tv(lab, 30)).send_with_ffmpeg("-vf select='gte(mod(t,8),4)+not(mod(n,6))'").play(hold_ms=300)
-    room.expect("all frames of the slow part", lambda seen: 9 <= seen.frames_per_s <= 11 and seen.picture_ms < 450 * PATIENCE)
+    room.expect(
+        "all frames of the slow part", lambda seen: 9 <= seen.frames_per_s <= 11 and seen.picture_ms < 450 * PATIENCE
+    )
     room.expect_delay(450, 25)
 
 
@@ -164,12 +185,16 @@ def test_the_user_can_make_mpv_wait_for_the_next_frame(lab):
         times = {frame.number: frame.at for frame in room.tv.refresh.shown()}
         return [frame.at - times[frame.number] for frame in waiting.refresh.shown() if frame.number in times][-30:]
 
-    wait_for("30 frames in a row appear a frame later", lambda: sum(lag > 0.05 for lag in lags_s()) == 30, explain=lags_s)
+    wait_for(
+        "30 frames in a row appear a frame later", lambda: sum(lag > 0.05 for lag in lags_s()) == 30, explain=lags_s
+    )
 
 
 def test_clocks_that_drift_apart_do_not_separate_picture_and_sound(lab):
     """The errors are 20 times those of real clocks, so 15 s stand for 5 minutes."""
-    room = Room(lab, Tv(lab, 59.94, Traits(fast_ppm=-1000)), rate=60.06, sound=Traits(fast_ppm=1000)).send(audio="default")
+    room = Room(lab, Tv(lab, 59.94, Traits(fast_ppm=-1000)), rate=60.06, sound=Traits(fast_ppm=1000)).send(
+        audio="default"
+    )
     time.sleep(15)
     room.expect_lip_sync(40, 55)
     room.expect_no_blame()
@@ -199,7 +224,10 @@ def test_a_sound_card_with_a_coarse_position_costs_no_frames(lab):
 def test_a_sound_card_with_a_long_buffer_adds_no_delay(lab):
     room = Room(lab, Tv(lab, 60, Traits(buffer_ms=500))).send(audio="default")
     for _ in range(2):
-        room.expect("a short delay", lambda seen: seen.sound_ms < 250 * PATIENCE and seen.distance_ms < 40 * PATIENCE and seen.dropouts == 0)
+        room.expect(
+            "a short delay",
+            lambda seen: seen.sound_ms < 250 * PATIENCE and seen.distance_ms < 40 * PATIENCE and seen.dropouts == 0,
+        )
         stall(room.tv)
 
 
@@ -220,8 +248,8 @@ def test_sound_is_sent_in_the_pauses_of_a_large_frame(lab):
         """An upper-case letter is the first packet of a frame."""
         with contextlib.suppress(BlockingIOError):
             while datagram := tap.recv(2048):
-                for header in (int.from_bytes(datagram[at + 1:at + 3], "big") for at in range(0, len(datagram), 188)):
-                    kind = {VIDEO_PID: "v", AUDIO_PID: "a"}.get(header & 0x1fff, "")
+                for header in (int.from_bytes(datagram[at + 1 : at + 3], "big") for at in range(0, len(datagram), 188)):
+                    kind = {VIDEO_PID: "v", AUDIO_PID: "a"}.get(header & 0x1FFF, "")
                     kinds.append(kind.upper() if header & 0x4000 else kind)
         return re.search("vAa*v", "".join(kinds))
 

@@ -34,8 +34,13 @@ def start_screen(lab, **members):
 
 
 def drop(host, match):
-    host.run(["nft", "add table ip faults; add chain ip faults in { type filter hook input priority 0; }; "
-              f"add rule ip faults in udp dport {PORT} {match} counter drop"])
+    host.run(
+        [
+            "nft",
+            "add table ip faults; add chain ip faults in { type filter hook input priority 0; }; "
+            f"add rule ip faults in udp dport {PORT} {match} counter drop",
+        ]
+    )
 
 
 def wait_stream(decoder, what, check):
@@ -46,15 +51,19 @@ def test_lost_datagrams_are_repaired_and_counted(lab, **members):
     screen, decoder = start_screen(lab, **members)
     drop(screen.host, "numgen inc mod 50 == 49")
     found = wait_stream(decoder, "many repairs", lambda stream: stream["repaired_packets"] > 200)
-    case.equal((found["stream"]["lost_packets"], found["stream"]["decoder_errors"]), (0, 0), "unrepaired loss, decoder errors")
+    case.equal(
+        (found["stream"]["lost_packets"], found["stream"]["decoder_errors"]), (0, 0), "unrepaired loss, decoder errors"
+    )
     case.true("packet-loss" not in found["faults"], f"repaired loss is no fault: {found}")
 
 
 def test_a_firewall_that_blocks_repair_data_costs_only_the_repair(lab):
     screen, decoder = start_screen(lab)
     drop(screen.host, REPAIR_MATCH)
-    wait_for("300 blocked datagrams",
-             lambda: int(screen.host.run(["nft", "list ruleset"]).split("packets ")[1].split()[0]) > 300)
+    wait_for(
+        "300 blocked datagrams",
+        lambda: int(screen.host.run(["nft", "list ruleset"]).split("packets ")[1].split()[0]) > 300,
+    )
     screen.eye.wait_moving()
     stream = decoder.status()["self"]["stream"]
     case.equal((stream["lost_packets"], stream["decoder_errors"]), (0, 0), "unrepaired loss, decoder errors")
@@ -107,8 +116,19 @@ def test_the_player_of_9424c83_shows_the_stream(lab):
 def test_ffplay_shows_the_stream(lab):
     start_encoder(lab)
     screen = Screen(lab, has_agent=True)
-    player = screen.host.spawn("ffplay", ["ffplay", "-loglevel", "warning", "-nostats", "-an", "-noborder",
-                                          f"udp://{RED}:{PORT}?localaddr={screen.host.address}"], {"DISPLAY": screen.display})
+    player = screen.host.spawn(
+        "ffplay",
+        [
+            "ffplay",
+            "-loglevel",
+            "warning",
+            "-nostats",
+            "-an",
+            "-noborder",
+            f"udp://{RED}:{PORT}?localaddr={screen.host.address}",
+        ],
+        {"DISPLAY": screen.display},
+    )
     screen.eye.wait("red")
     logged = len(player.log())  # it complains until the first keyframe
     for _ in range(10):
@@ -123,12 +143,30 @@ def test_vlc_decodes_the_stream(lab):
     lab.dir.chmod(0o711)
     folder.mkdir()
     folder.chmod(0o777)
-    player = host.spawn("vlc", ["setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", "vlc", "--intf=dummy",
-                                "--no-audio", "--no-metadata-network-access", "--miface=eth0", "--vout=yuv", "--yuv-chroma=I420",
-                                f"--yuv-file={folder}/frames", f"udp://@{RED}:{PORT}"], {"HOME": str(folder)})
+    player = host.spawn(
+        "vlc",
+        [
+            "setpriv",
+            f"--reuid={USER}",
+            f"--regid={USER}",
+            "--clear-groups",
+            "vlc",
+            "--intf=dummy",
+            "--no-audio",
+            "--no-metadata-network-access",
+            "--miface=eth0",
+            "--vout=yuv",
+            "--yuv-chroma=I420",
+            f"--yuv-file={folder}/frames",
+            f"udp://@{RED}:{PORT}",
+        ],
+        {"HOME": str(folder)},
+    )
     frames = folder / "frames"
-    wait_for("100 frames", lambda: frames.exists() and frames.stat().st_size > 100 * 320 * 180 * 3 // 2, explain=player.log)
+    wait_for(
+        "100 frames", lambda: frames.exists() and frames.stat().st_size > 100 * 320 * 180 * 3 // 2, explain=player.log
+    )
     player.kill()
     last = frames.read_bytes().split(b"FRAME\n")[-2]
-    red = last[320 * 180 * 5 // 4:][:160 * 40]  # the upper part of the V plane
+    red = last[320 * 180 * 5 // 4 :][: 160 * 40]  # the upper part of the V plane
     case.true(sum(red) / len(red) > 200, "the picture is red")

@@ -20,7 +20,14 @@ def test_a_sample_is_decoded_without_a_window_beside_a_playing_screen(lab: Lab) 
     shutil.copy(decoder.config_file, etc / f"yoke/{screen.node}.json")
     shutil.copytree("/etc/alternatives", etc / "alternatives", symlinks=True)  # some of mpv's libraries
     screen.host.run(["mount", "--bind", etc, "/etc"])
-    text = screen.host.call([shutil.copy(BUILD / "yoke", screen.folder), "report"], env={"DISPLAY": screen.display}).stdout
-    for fact in ('playing, decoder "software", sound "no-device"', "decoder: software", "sound: none", "no window was opened"):
+    text = screen.host.call(
+        [shutil.copy(BUILD / "yoke", screen.folder), "report"], env={"DISPLAY": screen.display}
+    ).stdout
+    for fact in (
+        'playing, decoder "software", sound "no-device"',
+        "decoder: software",
+        "sound: none",
+        "no window was opened",
+    ):
         true(fact in text, f"{fact!r} is missing: {text}")
     equal(screen.eye.changes[changes:], [], "changes of the picture")

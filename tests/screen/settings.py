@@ -89,7 +89,7 @@ def change(decoder: Agent, *settings: str) -> None:
 
 def white_box(eye: Eye) -> Box | None:
     pixels = eye.picture()
-    white = [divmod(at, eye.line) for at in range(0, len(pixels), 4) if min(pixels[at:at + 3]) > 200]
+    white = [divmod(at, eye.line) for at in range(0, len(pixels), 4) if min(pixels[at : at + 3]) > 200]
     rows, columns = [row for row, _ in white], [offset // 4 for _, offset in white]
     return (min(columns), min(rows), max(columns) + 1, max(rows) + 1) if white else None
 
@@ -157,8 +157,12 @@ def turn_around(lab: Lab, *options: str) -> None:
     side = HEIGHT // 4
     small, narrow = side * HEIGHT // WIDTH, HEIGHT * HEIGHT // WIDTH  # turned sideways, the video shrinks
     left, right = (WIDTH - narrow) // 2, (WIDTH + narrow) // 2
-    boxes = {90: (right - small, 0, right, small), 180: (WIDTH - side, HEIGHT - side, WIDTH, HEIGHT),
-             0: (0, 0, side, side), 270: (left, HEIGHT - small, left + small, HEIGHT)}
+    boxes = {
+        90: (right - small, 0, right, small),
+        180: (WIDTH - side, HEIGHT - side, WIDTH, HEIGHT),
+        0: (0, 0, side, side),
+        270: (left, HEIGHT - small, left + small, HEIGHT),
+    }
     desk = case.observe(lab)
     for degrees, box in boxes.items():
         change(decoder, f"rotate={degrees}")
@@ -189,7 +193,7 @@ def test_text_turns_too(lab: Lab) -> None:
 
     def ink_is_on_the_left() -> bool:
         pixels, line = screen.eye.picture(), screen.eye.line
-        white = [at % line < line // 2 for at in range(0, len(pixels), 4) if min(pixels[at:at + 3]) > 200]
+        white = [at % line < line // 2 for at in range(0, len(pixels), 4) if min(pixels[at : at + 3]) > 200]
         return 2 * sum(white) > len(white)
 
     wait_for("upright text", is_wide)

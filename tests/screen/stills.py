@@ -66,7 +66,7 @@ class Client:
 
 def frame_times(encoder: Encoder) -> list[float]:
     stream = encoder.recording()
-    return [stamp / 90000 for at in range(0, len(stream), 188) if (stamp := time_stamp(stream[at:at + 188]))]
+    return [stamp / 90000 for at in range(0, len(stream), 188) if (stamp := time_stamp(stream[at : at + 188]))]
 
 
 def wait_rest(times: Callable[[], list[float]]) -> None:
@@ -80,7 +80,7 @@ def wait_rest(times: Callable[[], list[float]]) -> None:
 
 def white_rows(encoder: Encoder) -> list[list[int]]:
     """For each new picture, the white rows in its middle column, which have twice the desktop's height."""
-    column = bars.frames(encoder.recording())[3 * (bars.WIDTH // 2)::3 * bars.WIDTH]
+    column = bars.frames(encoder.recording())[3 * (bars.WIDTH // 2) :: 3 * bars.WIDTH]
     frames = ([y for y in range(bars.HEIGHT) if column[at + y] > 128] for at in range(0, len(column), bars.HEIGHT))
     return [rows for rows, _ in itertools.groupby(frames)]
 
@@ -108,8 +108,10 @@ def test_a_desktop_rests_between_changes_on_any_server(lab: Lab) -> None:
 
 def test_the_pointer_moves_without_a_trail(lab: Lab) -> None:
     desktop, square = Desktop(lab), lab.dir / "square.xbm"
-    square.write_text("#define s_width 32\n#define s_height 32\n#define s_x_hot 16\n#define s_y_hot 16\n"
-                      "static char s_bits[] = {\n" + ",".join(["0xff"] * 128) + "};\n")
+    square.write_text(
+        "#define s_width 32\n#define s_height 32\n#define s_x_hot 16\n#define s_y_hot 16\n"
+        "static char s_bits[] = {\n" + ",".join(["0xff"] * 128) + "};\n"
+    )
     desktop.run("xsetroot", "-cursor", square, square, "-fg", "white")
     client, history_of_rows = Client(desktop), []
     client.fill((0, 0, 0))
@@ -123,7 +125,7 @@ def test_the_pointer_moves_without_a_trail(lab: Lab) -> None:
 def test_a_change_that_the_server_does_not_report_is_found(lab: Lab) -> None:
     with Desktop(lab, options=("-fbdir", lab.dir)).start() as encoder, open(lab.dir / "Xvfb_screen0", "r+b") as file:
         wait_rest(lambda: frame_times(encoder))
-        mmap.mmap(file.fileno(), 0)[-4 * WIDTH * HEIGHT:] = b"\xff" * 4 * WIDTH * HEIGHT
+        mmap.mmap(file.fileno(), 0)[-4 * WIDTH * HEIGHT :] = b"\xff" * 4 * WIDTH * HEIGHT
         encoder.wait_bars("the change", colors=[WHITE] * 4)
 
 
@@ -139,7 +141,7 @@ def test_unreported_changes_keep_their_rate_while_the_pointer_moves(lab: Lab) ->
                 if 10 < step < 140:  # no scan may find a change while the pointer rests
                     pixels[-size:] = bytes([level]) * size
                 time.sleep(0.02)
-            seen = bars.frames(encoder.recording())[::-3 * bars.WIDTH * bars.HEIGHT]  # each one's last pixel
+            seen = bars.frames(encoder.recording())[:: -3 * bars.WIDTH * bars.HEIGHT]  # each one's last pixel
             return "cccc" in "".join("c" if abs(a - b) > 10 else "-" for a, b in itertools.pairwise(seen))
 
         wait_for("four changed frames in a row", changes_in_every_frame)
@@ -161,11 +163,15 @@ def test_a_thousand_changes_a_second_keep_the_frame_rate(lab: Lab) -> None:
 
 
 def test_an_image_sharpens_and_stays_sharp(lab: Lab) -> None:
-    image = file_source.ffmpeg("-f lavfi -i color=gray:s=192x108,noise=alls=60,format=gray -frames:v 1", lab.dir / "noise.png")
+    image = file_source.ffmpeg(
+        "-f lavfi -i color=gray:s=192x108,noise=alls=60,format=gray -frames:v 1", lab.dir / "noise.png"
+    )
     with FileSource(image, rate=30, kbits="200") as source:
         wait_rest(lambda: source.times)
-        report = file_source.ffmpeg(f"-f mpegts -i - -i {image} -lavfi [0]format=gray[sent];[sent][1]psnr=stats_file=- -f null",
-                                    data=source.recording())
+        report = file_source.ffmpeg(
+            f"-f mpegts -i - -i {image} -lavfi [0]format=gray[sent];[sent][1]psnr=stats_file=- -f null",
+            data=source.recording(),
+        )
     decibels = [float(value) for value in re.findall(rb"psnr_avg:(\S+)", report)]
     case.true(decibels[-1] > max(decibels[0] + 6, max(decibels) - 0.5), f"PSNR of each frame: {decibels}")
 
@@ -173,13 +179,16 @@ def test_an_image_sharpens_and_stays_sharp(lab: Lab) -> None:
 def test_ffmpeg_probes_a_still_picture_no_longer_than_a_video(lab: Lab) -> None:
     (lab.dir / "red.png").write_bytes(file_source.image("red"))
     with FileSource(lab.dir / "red.png", rate=30) as source:
-        log = subprocess.run(["ffprobe", "-v", "verbose", "-"], input=source.recording(7), capture_output=True, check=True).stderr.decode()
+        log = subprocess.run(
+            ["ffprobe", "-v", "verbose", "-"], input=source.recording(7), capture_output=True, check=True
+        ).stderr.decode()
     case.true("max_analyze_duration 5000000 reached" in log, f"ffplay would still be waiting:\n{log}")
 
 
 def test_a_request_for_a_keyframe_ends_the_rest(lab: Lab) -> None:
     (lab.dir / "red.png").write_bytes(file_source.image("red"))
     with FileSource(lab.dir / "red.png", rate=30) as source:
+
         def is_answered_before_the_next_repeat() -> bool:
             wait_rest(lambda: source.times)
             first = len(source.times)
@@ -203,7 +212,9 @@ def test_a_folder_rests_with_steady_audio_and_wakes_before_the_next_image(lab: L
     with FileSource(make_slides(lab), "seconds=4", rate=30) as source:
         file_source.expect_runs(source.colours(5), [("blue", 4)], "the first image")
         times = [at - source.times[0] for at in source.times]
-        case.true(sum(1.9 < at < 2.9 for at in times) <= REST_RATE + 1 < sum(3 < at < 4 for at in times), f"frames at {times}")
+        case.true(
+            sum(1.9 < at < 2.9 for at in times) <= REST_RATE + 1 < sum(3 < at < 4 for at in times), f"frames at {times}"
+        )
         case.true(len(bars.samples(source.recording())) > 4.8 * bars.RATE, "the audio has no gaps")
 
 
@@ -216,7 +227,11 @@ def test_a_resting_screen_repairs_loss_and_notices_a_frozen_encoder(lab: Lab) ->
     logged = len(decoder.process.log())
     drop(screen.host, "numgen inc mod 7 == 6")
     found = wait_stream(decoder, "repairs", lambda stream: stream["repaired_packets"] > 20)
-    case.equal((found["state"], found["stream"]["lost_packets"], found["stream"]["decoder_errors"]), ("active", 0, 0), "state, loss, errors")
+    case.equal(
+        (found["state"], found["stream"]["lost_packets"], found["stream"]["decoder_errors"]),
+        ("active", 0, 0),
+        "state, loss, errors",
+    )
     case.true("media-pending" not in decoder.process.log()[logged:], decoder.process.log())
     process, stopped_at = child_of(encoder), time.monotonic()
     os.kill(process, signal.SIGSTOP)
@@ -235,7 +250,9 @@ def test_a_resting_image_has_a_preview(lab: Lab) -> None:
 
 def watch_two_releases(lab: Lab, change_to: Callable[[str], None]) -> None:
     """Three threads make the old player hold two frames back, as a copying hardware decoder does."""
-    command(["dpkg-deb", "-x", next(history.build(history.COMMITS["0.2.0"]).glob("yoke-screen_*.deb")), lab.dir / "release"])
+    command(
+        ["dpkg-deb", "-x", next(history.build(history.COMMITS["0.2.0"]).glob("yoke-screen_*.deb")), lab.dir / "release"]
+    )
 
     class OldScreen(Screen):
         name = node = "old"
@@ -251,7 +268,10 @@ def watch_two_releases(lab: Lab, change_to: Callable[[str], None]) -> None:
         screens[0].wait_fact("a low rate", lambda facts: 0 < facts["frame_rate"] < 2 * REST_RATE)
     for screen in screens:
         playing = [facts for facts in screen.facts if facts.get("picture_ms")]
-        problems = {(facts["cause"], facts["key_frame_requests"], facts["decoder_errors"], facts["still_ms"] >= 3000) for facts in playing}
+        problems = {
+            (facts["cause"], facts["key_frame_requests"], facts["decoder_errors"], facts["still_ms"] >= 3000)
+            for facts in playing
+        }
         case.equal(problems, {("", 0, 0, False)}, f"{screen.name}: fault, keyframe requests, errors, frozen")
         case.equal(playing[-1]["sound"], screens[0].fact()["sound"], f"{screen.name}: sound")
 
@@ -275,17 +295,43 @@ def test_ffplay_and_vlc_follow_a_resting_desktop(lab: Lab) -> None:
     ends, frames = FrameEnds(lab.host("tap")), folder / "frames"
     folder.mkdir()
     folder.chmod(0o777)
-    screen.host.spawn("ffplay", ["ffplay", "-nostats", "-noborder", f"udp://{RED}:{PORT}?localaddr={screen.host.address}"], {"DISPLAY": screen.display})
-    vlc = lab.host("vlc").spawn("vlc", ["setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", "vlc", "--intf=dummy", "--no-audio",
-                                        "--no-metadata-network-access", "--miface=eth0", "--vout=yuv", "--yuv-chroma=I420",
-                                        f"--yuv-file={frames}", f"udp://@{RED}:{PORT}"], {"HOME": str(folder)})
+    screen.host.spawn(
+        "ffplay",
+        ["ffplay", "-nostats", "-noborder", f"udp://{RED}:{PORT}?localaddr={screen.host.address}"],
+        {"DISPLAY": screen.display},
+    )
+    vlc = lab.host("vlc").spawn(
+        "vlc",
+        [
+            "setpriv",
+            f"--reuid={USER}",
+            f"--regid={USER}",
+            "--clear-groups",
+            "vlc",
+            "--intf=dummy",
+            "--no-audio",
+            "--no-metadata-network-access",
+            "--miface=eth0",
+            "--vout=yuv",
+            "--yuv-chroma=I420",
+            f"--yuv-file={frames}",
+            f"udp://@{RED}:{PORT}",
+        ],
+        {"HOME": str(folder)},
+    )
 
     def color_in_vlc() -> str | None:
         complete = frames.read_bytes().split(b"FRAME\n")[1:-1] if frames.exists() else []
-        return ("red" if complete[-1][WIDTH * HEIGHT * 21 // 16] > 200 else "blue") if complete else None  # by the V plane
+        return (
+            ("red" if complete[-1][WIDTH * HEIGHT * 21 // 16] > 200 else "blue") if complete else None
+        )  # by the V plane
 
     for color in ("red", "blue"):
         wait_rest(lambda: [at for at, _ in ends.frames])
         desktop.run("xsetroot", "-solid", color)
         screen.eye.wait(color)
-        wait_for(f"{color} in VLC", lambda color=color: color_in_vlc() == color, explain=lambda: f"{color_in_vlc()}\n{vlc.log()[-500:]}")
+        wait_for(
+            f"{color} in VLC",
+            lambda color=color: color_in_vlc() == color,
+            explain=lambda: f"{color_in_vlc()}\n{vlc.log()[-500:]}",
+        )

@@ -49,8 +49,11 @@ def film(path, video, tracks, options):
 
 def grey_frames(source, seconds):
     size = file_source.WIDTH * file_source.HEIGHT
-    data = ffmpeg(f"-f mpegts -i - -vf setpts=PTS-STARTPTS,fps={file_source.RATE} -pix_fmt gray -f rawvideo", data=source.recording(seconds))
-    return [data[at:at + size] for at in range(0, len(data), size)]
+    data = ffmpeg(
+        f"-f mpegts -i - -vf setpts=PTS-STARTPTS,fps={file_source.RATE} -pix_fmt gray -f rawvideo",
+        data=source.recording(seconds),
+    )
+    return [data[at : at + size] for at in range(0, len(data), size)]
 
 
 def text_runs(source, seconds):
@@ -64,14 +67,22 @@ def bright_box(frame):
 
 # ---- the encoder
 
+
 def test_forced_text_is_drawn_in_time(lab):
     words, blue, forced = srt(lab, "It's 100%: [in]; drawtext=x,y\\"), colour("blue", rate=10), "-disposition:s forced"
     folder = lab.dir / "folder"
     folder.mkdir()
     film(folder / "1 'a',b:[c];.mkv", colour("blue", 2, rate=10), [words], f"-c:s srt {forced}")
     (folder / "2.png").write_bytes(image("blue"))
-    paths = [film(lab.dir / name, video, [words], f"-c:s {codec} {forced}") for name, video, codec in (
-        ("ass.mkv", blue, "ass"), ("text.mp4", blue, "mov_text"), ("vtt.mkv", blue, "webvtt"), ("slide.mkv", colour("blue", rate="2/3"), "srt"))]
+    paths = [
+        film(lab.dir / name, video, [words], f"-c:s {codec} {forced}")
+        for name, video, codec in (
+            ("ass.mkv", blue, "ass"),
+            ("text.mp4", blue, "mov_text"),
+            ("vtt.mkv", blue, "webvtt"),
+            ("slide.mkv", colour("blue", rate="2/3"), "srt"),
+        )
+    ]
     with contextlib.ExitStack() as stack:
         sources = {path: stack.enter_context(FileSource(path)) for path in (*paths, folder)}
         for path in paths:
@@ -84,23 +95,31 @@ def test_forced_bitmaps_keep_their_place_between_bars(lab):
     blue = colour("blue", size=SQUARE, rate=10)
     plain, marked = (blu_ray(lab.dir / f"{flag}.sup", SQUARE, ON_SQUARE, 1, 2, flag) for flag in (False, True))
     simple = dvd(lab.dir / "track.mkv", SQUARE, ON_SQUARE, 1, 2)
-    paths = [film(lab.dir / "pgs.mkv", blue, [plain], "-c:s copy -disposition:s forced"),
-             film(lab.dir / "marked.mkv", blue, [marked], "-c:s copy"),
-             film(lab.dir / "dvb.mkv", blue, [simple], "-c:s dvbsub -disposition:s forced"),
-             film(lab.dir / "dvd.mkv", blue, [simple], "-c:s copy -disposition:s forced")]
+    paths = [
+        film(lab.dir / "pgs.mkv", blue, [plain], "-c:s copy -disposition:s forced"),
+        film(lab.dir / "marked.mkv", blue, [marked], "-c:s copy"),
+        film(lab.dir / "dvb.mkv", blue, [simple], "-c:s dvbsub -disposition:s forced"),
+        film(lab.dir / "dvd.mkv", blue, [simple], "-c:s copy -disposition:s forced"),
+    ]
     with contextlib.ExitStack() as stack:
         for path, source in [(path, stack.enter_context(FileSource(path))) for path in paths]:
             expect_runs(text_runs(source, 5.5), SENT_ONCE, path.name)
             box = bright_box(grey_frames(source, 2)[15])
-            case.true(all(abs(a - b * 0.6) <= 2 for a, b in zip(box, PILLARED, strict=True)), f"{path.name}: white at {box}")
+            case.true(
+                all(abs(a - b * 0.6) <= 2 for a, b in zip(box, PILLARED, strict=True)), f"{path.name}: white at {box}"
+            )
             case.equal(sent_pages(source.recording()), [], f"{path.name}: subtitles that screens would show twice")
 
 
 @case.light
 def test_forced_subtitles_follow_the_audio_language(lab):
     tracks = [blu_ray(lab.dir / f"{box[0]}.sup", (WIDTH, HEIGHT), box, 0, 3) for box in (LOW, HIGH)]
-    path = ffmpeg(f"{colour('blue')} -f lavfi -i sine=d=3 -i {tracks[0]} -i {tracks[1]} -map 0 -map 1 -map 2 -map 3 {X264} -c:s copy -disposition:s forced "
-                  "-metadata:s:a language=deu -metadata:s:s:0 language=eng -metadata:s:s:1 language=ger", lab.dir / "two.mkv")
+    path = ffmpeg(
+        f"{colour('blue')} -f lavfi -i sine=d=3 -i {tracks[0]} -i {tracks[1]} -map 0 -map 1 "
+        f"-map 2 -map 3 {X264} -c:s copy -disposition:s forced "
+        "-metadata:s:a language=deu -metadata:s:s:0 language=eng -metadata:s:s:1 language=ger",
+        lab.dir / "two.mkv",
+    )
     with FileSource(path) as source:
         case.true(bright_box(grey_frames(source, 1)[5])[3] < file_source.HEIGHT / 2, "the German track is drawn")
 
@@ -113,8 +132,12 @@ def test_subtitles_that_cannot_be_shown_are_reported(lab):
     unknown, latin = lab.dir / "unknown.mkv", lab.dir / "latin.mkv"
     unknown.write_bytes(readable.read_bytes().replace(b"S_TEXT/UTF8", b"S_TEXT/WXYZ"))
     latin.write_bytes(readable.read_bytes().replace(b"MUSEUM", b"MUS\xc9UM"))
-    causes = {optional: "subrip subtitles as captions", unknown: "not supported", latin: "not UTF-8",
-              film(lab.dir / "glyph.mkv", blue, [srt(lab, "\U0010fffd")], forced): "no font"}
+    causes = {
+        optional: "subrip subtitles as captions",
+        unknown: "not supported",
+        latin: "not UTF-8",
+        film(lab.dir / "glyph.mkv", blue, [srt(lab, "\U0010fffd")], forced): "no font",
+    }
     host = lab.host("enc")
     relay = Relay(host, f"{WebServer(host).url}/readable.mkv")
     with contextlib.ExitStack() as stack:
@@ -122,33 +145,52 @@ def test_subtitles_that_cannot_be_shown_are_reported(lab):
         for path, source in sources.items():
             source.wait_status("sending", "subtitles-unsupported", path.name, causes[path])
         case.equal([seen for seen, _ in text_runs(sources[optional], 3)], ["none"], "subtitles that are not forced")
-    wait_for("a warning", lambda: relay.reports and relay.reports[-1][3] == "subtitles-unsupported", explain=relay.explain)
+    wait_for(
+        "a warning", lambda: relay.reports and relay.reports[-1][3] == "subtitles-unsupported", explain=relay.explain
+    )
 
 
 def test_each_caption_command_is_encoded_once(lab):
     need_encoder()
     pairs, video = pop_on({14: "THE QUICK BROWN FOX", 15: "JUMPS OVER THE LAZY DOG"}), colour("blue", 1.5, (64, 48))
     h264 = captioned(lab.dir / "h264.mp4", video, pairs)
-    woven = captioned(lab.dir / "woven.ts", video, pairs, options="-c:v mpeg2video -bf 2 -vf setfield=tff -flags +ilme+ildct")
-    (lab.dir / "words.scc").write_text(f"Scenarist_SCC V1.0\n\n00:00:00:00\t{' '.join(with_parity(pair).hex() for pair in pairs)}\n\n")
+    woven = captioned(
+        lab.dir / "woven.ts", video, pairs, options="-c:v mpeg2video -bf 2 -vf setfield=tff -flags +ilme+ildct"
+    )
+    (lab.dir / "words.scc").write_text(
+        f"Scenarist_SCC V1.0\n\n00:00:00:00\t{' '.join(with_parity(pair).hex() for pair in pairs)}\n\n"
+    )
     track = ffmpeg(f"{video} -i {lab.dir}/words.scc {X264} -map 0 -map 1 -c:s copy", lab.dir / "track.mov")
     twice = [*pairs, b"\x14\x2e", ERASE, *pairs]
     host = lab.host("enc")
     relay = Relay(host, f"{WebServer(host).url}/woven.ts", size="64x48")
     with contextlib.ExitStack() as stack:
-        sources = {what: stack.enter_context(FileSource(path, size="64x48", rate=rate)) for what, path, rate in (
-            ("dropped frames", h264, 5), ("repeated frames", h264, 60), ("fields", woven, 60), ("a track of its own", track, RATE),
-            ("HEVC", captioned(lab.dir / "hevc.mkv", video, pairs, "hevc"), RATE))}
+        sources = {
+            what: stack.enter_context(FileSource(path, size="64x48", rate=rate))
+            for what, path, rate in (
+                ("dropped frames", h264, 5),
+                ("repeated frames", h264, 60),
+                ("fields", woven, 60),
+                ("a track of its own", track, RATE),
+                ("HEVC", captioned(lab.dir / "hevc.mkv", video, pairs, "hevc"), RATE),
+            )
+        }
         for what, source in sources.items():
-            case.equal(sent_pairs(source.recording(3.5))[:len(twice)], twice, what)
-    wait_for("two loops", lambda: len(sent_pairs(bytes(relay.data[:relay.video[-1].offset] if relay.video else b""))) >= len(twice), explain=relay.explain)
-    case.equal(sent_pairs(bytes(relay.data[:relay.video[-1].offset]))[:len(twice)], twice, "a network stream")
+            case.equal(sent_pairs(source.recording(3.5))[: len(twice)], twice, what)
+    wait_for(
+        "two loops",
+        lambda: len(sent_pairs(bytes(relay.data[: relay.video[-1].offset] if relay.video else b""))) >= len(twice),
+        explain=relay.explain,
+    )
+    case.equal(sent_pairs(bytes(relay.data[: relay.video[-1].offset]))[: len(twice)], twice, "a network stream")
 
 
 def expect_pages(data, times, what):
-    pages = sent_pages(data)[:len(times)]
-    case.true(len(pages) == len(times) and all(abs(at - wanted) < 0.25 for (at, _), wanted in zip(pages, times, strict=True)),
-              f"{what}: subtitles come and go at {pages}, not at {times}")
+    pages = sent_pages(data)[: len(times)]
+    case.true(
+        len(pages) == len(times) and all(abs(at - wanted) < 0.25 for (at, _), wanted in zip(pages, times, strict=True)),
+        f"{what}: subtitles come and go at {pages}, not at {times}",
+    )
 
 
 def test_dvb_subtitles_keep_their_time_across_loops(lab):
@@ -159,20 +201,28 @@ def test_dvb_subtitles_keep_their_time_across_loops(lab):
     stream = ffmpeg(f"-i {ending} -map 0 -c copy -output_ts_offset 5000", lab.dir / "stream.ts")
     joined = lab.dir / "joined.ts"
     joined.write_bytes(stream.read_bytes() + ffmpeg(f"-i {ending} -map 0 -c copy -f mpegts"))
-    (lab.dir / "list.m3u8").write_text("#EXTM3U\n#EXT-X-TARGETDURATION:3\n#EXTINF:3,\nstream.ts\n#EXT-X-DISCONTINUITY\n#EXTINF:3,\nstream.ts\n#EXT-X-ENDLIST\n")
+    (lab.dir / "list.m3u8").write_text(
+        "#EXTM3U\n#EXT-X-TARGETDURATION:3\n#EXTINF:3,\nstream.ts\n#EXT-X-DISCONTINUITY\n"
+        "#EXTINF:3,\nstream.ts\n#EXT-X-ENDLIST\n"
+    )
     host = lab.host("enc")
     url = WebServer(host).url
-    relays = [Relay(host, f"{url}/stream.ts"), Relay(host, f"{url}/stream.ts", size="160x90"), Relay(host, f"{url}/list.m3u8")]
+    relays = [
+        Relay(host, f"{url}/stream.ts"),
+        Relay(host, f"{url}/stream.ts", size="160x90"),
+        Relay(host, f"{url}/list.m3u8"),
+    ]
     with contextlib.ExitStack() as stack:
         for path, source in [(path, stack.enter_context(FileSource(path))) for path in (stream, joined, lasting)]:
             expect_pages(source.recording(6.5), [1, 3, 4, 6] if path == lasting else [1, 2, 4, 5], path.name)
             source.wait_healthy()
     for relay in relays:
         relay.wait_frames(6 * RATE)
-        expect_pages(bytes(relay.data[:relay.video[-1].offset]), [1, 2, 4, 5], relay.url)
+        expect_pages(bytes(relay.data[: relay.video[-1].offset]), [1, 2, 4, 5], relay.url)
 
 
 # ---- screens
+
 
 def set_captions(screen, is_on=True, rotate=0):
     screen.send("output", captions=int(is_on), rotate=rotate, volume=100)
@@ -180,9 +230,12 @@ def set_captions(screen, is_on=True, rotate=0):
 
 def wait_text(screen, what, check):
     """`check` gets the box around the white pixels, in fractions of the screen."""
+
     def is_there():
         box = white_box(screen.eye)
-        return box and check(*(edge / length for edge, length in zip(box, (screen.eye.width, screen.eye.height) * 2, strict=True)))
+        return box and check(
+            *(edge / length for edge, length in zip(box, (screen.eye.width, screen.eye.height) * 2, strict=True))
+        )
 
     wait_for(what, is_there, explain=lambda: f"white at {white_box(screen.eye)}; {screen.fact()}")
 
@@ -204,7 +257,12 @@ def two_languages(lab, name="blue"):
     """Both subtitles are shown all the time, and sent again in each loop."""
     need_everything()
     tracks = [dvd(lab.dir / f"{box[0]}.mkv", (WIDTH, HEIGHT), box, 0.2) for box in (LOW, HIGH)]
-    return film(lab.dir / "two.ts", colour(name, 2), tracks, f"{LASTING_DVB} -metadata:s:s:0 language=eng -metadata:s:s:1 language=ger")
+    return film(
+        lab.dir / "two.ts",
+        colour(name, 2),
+        tracks,
+        f"{LASTING_DVB} -metadata:s:s:0 language=eng -metadata:s:s:1 language=ger",
+    )
 
 
 def encode(lab, path, group):
@@ -278,7 +336,12 @@ def test_scaled_dvb_subtitles_keep_their_place_in_a_folder(lab):
     folder = lab.dir / "folder"
     folder.mkdir()
     film(folder / "1.mkv", colour("red", 3, SQUARE), [dvd(lab.dir / "square.mkv", SQUARE, ON_SQUARE, 0)], LASTING_DVB)
-    film(folder / "2.mkv", colour("blue", 3, (640, 360)), [dvd(lab.dir / "wide.mkv", (640, 360), [2 * edge for edge in HIGH], 0)], LASTING_DVB)
+    film(
+        folder / "2.mkv",
+        colour("blue", 3, (640, 360)),
+        [dvd(lab.dir / "wide.mkv", (640, 360), [2 * edge for edge in HIGH], 0)],
+        LASTING_DVB,
+    )
     encode(lab, folder, RED)
     screen = Screen(lab, has_agent=True)
     decoder = case.decoder(lab, ID, screen.host, driver=DRIVER)
@@ -330,7 +393,12 @@ def test_a_screen_of_0_2_0_plays_streams_with_subtitles(lab):
     folder.mkdir()
     two_languages(lab).rename(folder / "1.ts")
     hello(lab, "red").rename(folder / "2.ts")
-    film(folder / "3.mkv", colour("blue", 2), [blu_ray(lab.dir / "s.sup", (WIDTH, HEIGHT), HIGH, 0, 2)], "-c:s copy -disposition:s forced")
+    film(
+        folder / "3.mkv",
+        colour("blue", 2),
+        [blu_ray(lab.dir / "s.sup", (WIDTH, HEIGHT), HIGH, 0, 2)],
+        "-c:s copy -disposition:s forced",
+    )
     encode(lab, folder, RED)
     unpacked = lab.dir / "release"
     release = next(found.name for found in history.recorded() if found.name.startswith("0511038b"))

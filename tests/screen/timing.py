@@ -31,7 +31,7 @@ class FrameEnds(threading.Thread):
         size = 0
         while True:
             datagram = self.socket.recv(65536)
-            size += sum(188 for at in range(0, len(datagram), 188) if datagram[at + 1] & 0x1f == 1)
+            size += sum(188 for at in range(0, len(datagram), 188) if datagram[at + 1] & 0x1F == 1)
             if datagram[-184:].startswith(MARKER):
                 self.frames.append((time.monotonic(), size))
                 size = 0
@@ -67,22 +67,54 @@ def test_frames_over_200_kib_are_shown_whole(lab):
     noise = lab.dir / "noise.gray"
     noise.write_bytes(dice.randbytes(1280 * 720 * 4))
     film = lab.dir / "noise.mkv"
-    subprocess.run(["ffmpeg", "-nostdin", "-loglevel", "error", "-f", "rawvideo", "-pix_fmt", "gray", "-s", "1280x720", "-r", "2",
-                    "-i", noise, "-vf", "format=yuv420p,drawbox=h=80:color=red:t=fill", "-c:v", "rawvideo", film], check=True)
+    subprocess.run(
+        [
+            "ffmpeg",
+            "-nostdin",
+            "-loglevel",
+            "error",
+            "-f",
+            "rawvideo",
+            "-pix_fmt",
+            "gray",
+            "-s",
+            "1280x720",
+            "-r",
+            "2",
+            "-i",
+            noise,
+            "-vf",
+            "format=yuv420p,drawbox=h=80:color=red:t=fill",
+            "-c:v",
+            "rawvideo",
+            film,
+        ],
+        check=True,
+    )
     start_encoder(lab, f"file:{film}", size="1280x720", frame_rate=2, kbits_per_s=20000)
     ends, screen = FrameEnds(lab.host("tap")), Tv(lab)
     screen.play(RED)
     screen.eye.wait("red")
     first = len(ends.frames)
-    wait_for("six large frames", lambda: sum(size > 300_000 for _, size in ends.frames[first:]) >= 6, explain=lambda: ends.frames)
+    wait_for(
+        "six large frames",
+        lambda: sum(size > 300_000 for _, size in ends.frames[first:]) >= 6,
+        explain=lambda: ends.frames,
+    )
     found = screen.wait_fact("the picture moves", lambda facts: facts["still_ms"] < 1000)
     case.equal((found["lost"], found["decoder_errors"]), (0, 0), "loss, decoder errors")
 
 
 def make_slow_bar(path, *options):
     """The bar changes every 0.8 s, so that the same change can be found on both screens."""
-    return make_picture(path, "red", "-vf", "drawbox=y=135:color=white:t=fill,drawbox=y=135:color=black:t=fill:enable='lt(mod(n,40),20)'",
-                        *options, seconds=64)
+    return make_picture(
+        path,
+        "red",
+        "-vf",
+        "drawbox=y=135:color=white:t=fill,drawbox=y=135:color=black:t=fill:enable='lt(mod(n,40),20)'",
+        *options,
+        seconds=64,
+    )
 
 
 def wait_in_step(screens):
@@ -94,7 +126,9 @@ def wait_in_step(screens):
         skews = [min(abs(at - other) for other in second) for at in first[-6:-1] if second]
         return statistics.median(skews) if len(skews) == 5 else 1
 
-    wait_for("the screens are in step", lambda: skew() < 0.015 * PATIENCE, explain=lambda: f"{skew() * 1000:.0f} ms apart")
+    wait_for(
+        "the screens are in step", lambda: skew() < 0.015 * PATIENCE, explain=lambda: f"{skew() * 1000:.0f} ms apart"
+    )
 
 
 def stay_in_step(lab, *options):
@@ -131,8 +165,12 @@ def test_the_source_sets_the_hold(lab):
     for hold in (0, 1200):
         encoder = case.encoder(lab, f"hold-{hold}", media={**MEDIA, "hold_ms": hold})
         case.pair(decoder, "screen-1", f"hold-{hold}")
-        decoder.wait_status(f"a delay of about {hold} ms", lambda status, hold=hold: status["self"]["stream"]["hold_ms"] == hold
-                            and abs(status["self"]["stream"]["delay_ms"] - hold) < 200)
+        decoder.wait_status(
+            f"a delay of about {hold} ms",
+            lambda status, hold=hold: (
+                status["self"]["stream"]["hold_ms"] == hold and abs(status["self"]["stream"]["delay_ms"] - hold) < 200
+            ),
+        )
         screen.eye.wait_moving()
         encoder.stop()
 
@@ -150,4 +188,6 @@ def test_a_desktop_that_is_short_of_cpu_skips_frames_and_says_so(lab):
         return "source-too-slow" in encoder.status()["self"]["faults"]
 
     wait_for("the overload is reported", starve)
-    encoder.wait_status("it is withdrawn", lambda status: status["self"]["faults"] == [] and status["self"]["state"] == "active")
+    encoder.wait_status(
+        "it is withdrawn", lambda status: status["self"]["faults"] == [] and status["self"]["state"] == "active"
+    )

@@ -21,7 +21,9 @@ def antenna(lab: Lab, **members: object) -> tuple[Agent, HttpTuner]:
 
 
 def tune(node: Agent, channel: str, *results: str) -> None:
-    done = case.exits(node.yoke("set", node.id, f"tv_channel={channel}", "--json"), int(bool(results)), f"set {channel}")
+    done = case.exits(
+        node.yoke("set", node.id, f"tv_channel={channel}", "--json"), int(bool(results)), f"set {channel}"
+    )
     case.true(done.json()[0]["tuned"] in (results or ["done"]), f"the result for {channel}: {done}")
 
 
@@ -57,7 +59,11 @@ def test_a_retune_changes_colour_and_pitch_without_black_fallback_or_fault(lab: 
     case.equal(tv.eye.seen_since(start), ["red", "plain", "blue", "red"], "all that was seen")
     for node_id in (node.id, tv.node):
         bodies = [heard.frame["body"] for heard in desk.select("ann", node_id, since=mark)]
-        case.equal({(body["state"], *body.get("faults", ()), body.get("showing")) for body in bodies}, {("active", None)}, node_id)
+        case.equal(
+            {(body["state"], *body.get("faults", ()), body.get("showing")) for body in bodies},
+            {("active", None)},
+            node_id,
+        )
     case.equal(node.process.log().count("started yoke-encoder"), 1, "encoders")
 
 

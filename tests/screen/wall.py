@@ -16,7 +16,8 @@ from defaults import DRIVER
 from lab import TOOL_LIMIT_S, Lab, wait_for
 from screen import BLUE, FOLDER, PORT, RED, Eye, Screen, Source, need_everything
 
-# In the test picture, red rises to the right and green downward. Blue is a chequerboard, with other levels in each source.
+# In the test picture, red rises to the right and green downward. Blue is a chequerboard, with other levels
+# in each source.
 LOW, RISE = 40, 200
 COLUMNS, ROWS = 32, 18
 BLUES = {"first": (10, 95), "second": (160, 245)}
@@ -40,8 +41,10 @@ class Tile:
     def place(self, x: float, y: float) -> tuple[float, float]:
         """Where a point of this screen is on the wall, both as fractions."""
         across, down = 1 + self.bezel_width / 1000, 1 + self.bezel_height / 1000
-        return (((self.column - 1) * across + x) / ((self.columns - 1) * across + 1),
-                ((self.row - 1) * down + y) / ((self.rows - 1) * down + 1))
+        return (
+            ((self.column - 1) * across + x) / ((self.columns - 1) * across + 1),
+            ((self.row - 1) * down + y) / ((self.rows - 1) * down + 1),
+        )
 
 
 WHOLE = Tile()
@@ -55,14 +58,52 @@ def colour_at(source: str, x: float, y: float) -> Colour:
     return round(LOW + RISE * x), round(LOW + RISE * y), BLUES[source][(int(x * COLUMNS) + int(y * ROWS)) % 2]
 
 
-def make_film(lab: Lab, source: str, width: int = 640, height: int = 360, sar: str = "1", start: int = 0) -> pathlib.Path:
+def make_film(
+    lab: Lab, source: str, width: int = 640, height: int = 360, sar: str = "1", start: int = 0
+) -> pathlib.Path:
     need_everything()
     path = lab.dir / f"{source}-{width}x{height}.ts"
-    pixels = bytes(level for y in range(height) for x in range(width)
-                   for level in colour_at(source, (x + 0.5) / width, (y + 0.5) / height))
-    subprocess.run(["ffmpeg", "-v", "error", "-f", "rawvideo", "-pix_fmt", "rgb24", "-s", f"{width}x{height}", "-r", "10", "-i", "-",
-                    "-vf", f"setsar={sar},format=yuv420p,loop=29:1", "-c:v", "libx264", "-preset", "ultrafast", "-tune", "zerolatency",
-                    "-g", "5", "-qp", "18", "-output_ts_offset", str(start), str(path)], input=pixels, check=True, timeout=TOOL_LIMIT_S)
+    pixels = bytes(
+        level
+        for y in range(height)
+        for x in range(width)
+        for level in colour_at(source, (x + 0.5) / width, (y + 0.5) / height)
+    )
+    subprocess.run(
+        [
+            "ffmpeg",
+            "-v",
+            "error",
+            "-f",
+            "rawvideo",
+            "-pix_fmt",
+            "rgb24",
+            "-s",
+            f"{width}x{height}",
+            "-r",
+            "10",
+            "-i",
+            "-",
+            "-vf",
+            f"setsar={sar},format=yuv420p,loop=29:1",
+            "-c:v",
+            "libx264",
+            "-preset",
+            "ultrafast",
+            "-tune",
+            "zerolatency",
+            "-g",
+            "5",
+            "-qp",
+            "18",
+            "-output_ts_offset",
+            str(start),
+            str(path),
+        ],
+        input=pixels,
+        check=True,
+        timeout=TOOL_LIMIT_S,
+    )
     return path
 
 
@@ -84,14 +125,17 @@ class WallEye(Eye):
 
     def at(self, x: float, y: float) -> Colour:
         start = self.pixels + int(y * self.height) * self.line + 4 * int(x * self.width)
-        blue, green, red = self.memory[start:start + 3]
+        blue, green, red = self.memory[start : start + 3]
         return red, green, blue
 
     def colour(self, row: int) -> str:
         red, green, blue = self.at(0.5, 0.5)
         if max(red, green) < LOW - TOLERANCE:
             return "black"
-        return f"{'first' if blue < 128 else 'second'} at {round(4 * (red - LOW) / RISE)}/4, {round(4 * (green - LOW) / RISE)}/4"
+        return (
+            f"{'first' if blue < 128 else 'second'} at {round(4 * (red - LOW) / RISE)}/4, "
+            f"{round(4 * (green - LOW) / RISE)}/4"
+        )
 
 
 class Panel(Screen):
@@ -121,8 +165,13 @@ class Panel(Screen):
         return found
 
     def wait_tile(self, source: str, tile: Tile) -> None:
-        wait_for(f"{self.name} shows {tile} of {source}", lambda: not self.errors(source, tile),
-                 explain=lambda: f"{len(errors := self.errors(source, tile))} errors: {errors[:5]}\n{self.fact()}\n{self.process.log()}")
+        wait_for(
+            f"{self.name} shows {tile} of {source}",
+            lambda: not self.errors(source, tile),
+            explain=lambda: (
+                f"{len(errors := self.errors(source, tile))} errors: {errors[:5]}\n{self.fact()}\n{self.process.log()}"
+            ),
+        )
 
     def play_tile(self, source: str, tile: Tile, **selection: int) -> None:
         self.play(GROUPS[source], **({} if tile == WHOLE else dataclasses.asdict(tile)), **selection)
@@ -160,18 +209,29 @@ class Wall:
         width, height = 640, 360
         pixels = bytearray(b"\x60" * 3 * width * height)
         for panel, tile in zip(self.panels, layout, strict=True):
-            for point in itertools.product(((x + 0.5) / 320 for x in range(320)), [(y + 0.5) / 180 for y in range(180)]):
+            for point in itertools.product(
+                ((x + 0.5) / 320 for x in range(320)), [(y + 0.5) / 180 for y in range(180)]
+            ):
                 x, y = tile.place(*point)
                 start = 3 * (int(y * height) * width + int(x * width))
-                pixels[start:start + 3] = panel.seen(*point)
+                pixels[start : start + 3] = panel.seen(*point)
         pathlib.Path(PICTURES, f"{name}.ppm").write_bytes(f"P6\n{width} {height}\n255\n".encode() + pixels)
 
 
-def test_four_screens_show_one_picture_and_never_black(lab: Lab, start_source: Callable[[Lab, str], object] = send) -> None:
+def test_four_screens_show_one_picture_and_never_black(
+    lab: Lab, start_source: Callable[[Lab, str], object] = send
+) -> None:
     for name in GROUPS:
         start_source(lab, name)
     wall, whole, quarters = Wall(lab), [WHOLE] * 4, tiles(2, 2)
-    steps = [("first", whole), ("first", quarters), ("second", quarters), ("second", whole), ("first", quarters), ("second", whole)]
+    steps = [
+        ("first", whole),
+        ("first", quarters),
+        ("second", quarters),
+        ("second", whole),
+        ("first", quarters),
+        ("second", whole),
+    ]
     start = None
     for number, (source, layout) in enumerate(steps):
         wall.pair(source, *([] if layout is whole else ["--wall", "2x2"]))
@@ -205,16 +265,23 @@ def test_bezels_and_mixed_rotations_survive_a_power_cut(lab: Lab) -> None:
         agent.start()
     wall.wait("first", layout)
     for panel in wall.panels:
-        case.true(sight("first", WHOLE) not in panel.eye.seen_since(start), f"{panel.name}: {panel.eye.seen_since(start)}")
+        case.true(
+            sight("first", WHOLE) not in panel.eye.seen_since(start), f"{panel.name}: {panel.eye.seen_since(start)}"
+        )
 
 
 def show_layouts(lab: Lab, *options: str) -> None:
     Source(lab, RED, make_film(lab, "first"))
     Source(lab, BLUE, make_film(lab, "second", 480, 576, sar="8/5"))  # anamorphic 4:3
     panel = Panel(lab, options=options)
-    for source, tile, degrees in (("first", Tile(2, 2, 1, 2), 0), ("first", Tile(1, 3, 1, 3, 40, 40), 90),
-                                  ("second", Tile(2, 1, 2, 1), 180), ("second", Tile(3, 3, 2, 2, 250, 250), 270),
-                                  ("first", Tile(16, 16, 16, 7, 30, 50), 0), ("first", WHOLE, 180)):
+    for source, tile, degrees in (
+        ("first", Tile(2, 2, 1, 2), 0),
+        ("first", Tile(1, 3, 1, 3, 40, 40), 90),
+        ("second", Tile(2, 1, 2, 1), 180),
+        ("second", Tile(3, 3, 2, 2, 250, 250), 270),
+        ("first", Tile(16, 16, 16, 7, 30, 50), 0),
+        ("first", WHOLE, 180),
+    ):
         panel.turn(degrees)
         panel.play_tile(source, tile)
     panel.play_tile("first", Tile(2, 2, 2, 1))
@@ -248,7 +315,9 @@ def test_a_tile_has_a_hold_and_the_players_own_options(lab: Lab) -> None:
     panel.rotate = 180
     for tile in (Tile(2, 2, 1, 2), WHOLE):
         panel.play_tile("first", tile, hold_ms=0)
-        facts = panel.wait_fact("its picture", lambda facts: facts["generation"] == panel.generation and facts["picture_ms"])
+        facts = panel.wait_fact(
+            "its picture", lambda facts: facts["generation"] == panel.generation and facts["picture_ms"]
+        )
         case.true(facts["hold_ms"] == 0 if tile == WHOLE else facts["hold_ms"] >= 85, f"{tile}: {facts}")
 
 
@@ -303,8 +372,11 @@ def test_only_a_player_that_shows_tiles_is_announced_so(lab: Lab) -> None:
             return [heard.frame["body"].get("can", []) for heard in desk.select("ann", node)][-1:]
 
         wanted = [has_volume, has_tile, has_tile]
-        wait_for(f"{node} announces {wanted}", lambda: any([key in keys for key in ("volume", "tile", "bezel")] == wanted for keys in can()),
-                 explain=lambda: str(can()))
+        wait_for(
+            f"{node} announces {wanted}",
+            lambda: any([key in keys for key in ("volume", "tile", "bezel")] == wanted for keys in can()),
+            explain=lambda: str(can()),
+        )
 
     with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as listener:
         listener.bind(str(host.root / FOLDER / "tv.sock"))

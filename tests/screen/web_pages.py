@@ -47,7 +47,9 @@ class Board:
         if self.source is not None:
             self.source.stop()
             self.lab.agents.remove(self.source)
-        self.source = case.encoder(self.lab, "board", self.host, media=MEDIA, driver=source(f"page:{url}", **{"frame_rate": 10, **members}))
+        self.source = case.encoder(
+            self.lab, "board", self.host, media=MEDIA, driver=source(f"page:{url}", **{"frame_rate": 10, **members})
+        )
         self.venue.decoder.wait_hears("board")
         case.pair(self.venue.decoder, ID, "board", wait="applied")
         return self.source
@@ -55,7 +57,12 @@ class Board:
     def wait_fault(self, code: str, words: str) -> None:
         def has_fault() -> bool:
             bodies = [heard.frame["body"] for heard in self.venue.desk.select("ann", "board")]
-            return bool(bodies) and code in bodies[-1].get("faults", []) + bodies[-1].get("warnings", []) and words in json.dumps(self.source.status()["self"])
+            return (
+                bool(bodies)
+                and code in bodies[-1].get("faults", []) + bodies[-1].get("warnings", [])
+                and words in json.dumps(self.source.status()["self"])
+            )
+
         wait_for(f"{code}: {words}", has_fault, 120, explain=lambda: self.source.status()["self"])
 
     def wait_shown(self, colour: str = "red") -> float:
@@ -110,9 +117,15 @@ def test_a_failing_server_gives_a_fault_an_alert_and_the_fallback(lab: Lab) -> N
     alert = next(alert for alert in alerts if any(node["id"] == "board" for node in alert["nodes"]))
     case.true(alert["code"] == "server-unreachable" and SECRET not in json.dumps(alert), f"the alert: {alert}")
     site = Site(board.server, {path: RED_PAGE, "/login": LOGIN_FORM})
-    run_through(board, site, path, [
-        (lambda request: request.send(painted("white"), 503), "server-error", "HTTP 503"),
-        (redirect("/login"), "login-refused", "login form")])
+    run_through(
+        board,
+        site,
+        path,
+        [
+            (lambda request: request.send(painted("white"), 503), "server-error", "HTTP 503"),
+            (redirect("/login"), "login-refused", "login form"),
+        ],
+    )
     site.stop()
     board.wait_fault("server-unreachable", "Connection refused")
     case.equal(len(board.service.processes), 1, "browsers")
@@ -121,11 +134,27 @@ def test_a_failing_server_gives_a_fault_an_alert_and_the_fallback(lab: Lab) -> N
 
 def test_a_page_that_hangs_or_uses_all_memory_recovers(lab: Lab) -> None:
     board = Board(lab)
-    site = Site(board.server, {"/": painted("red", "<script>alert(1); confirm(2); prompt(3); print(); open('/popup')</script>")})
+    site = Site(
+        board.server, {"/": painted("red", "<script>alert(1); confirm(2); prompt(3); print(); open('/popup')</script>")}
+    )
     board.show(site.url, seconds=3)
-    run_through(board, site, "/", [
-        (painted("red", "<script>setTimeout(() => { for (;;); }, 2000)</script>"), "page-failed", "stopped responding"),
-        (painted("white", "<script>for (const all = [];;) all.push(new Array(1e6).fill(0.5))</script>"), "page-failed", "out of memory")])
+    run_through(
+        board,
+        site,
+        "/",
+        [
+            (
+                painted("red", "<script>setTimeout(() => { for (;;); }, 2000)</script>"),
+                "page-failed",
+                "stopped responding",
+            ),
+            (
+                painted("white", "<script>for (const all = [];;) all.push(new Array(1e6).fill(0.5))</script>"),
+                "page-failed",
+                "out of memory",
+            ),
+        ],
+    )
     case.equal((len(board.service.processes), site.count("/popup")), (1, 0), "browsers and pop-ups")
 
 
@@ -135,24 +164,33 @@ def test_a_page_that_never_finishes_and_a_browser_that_dies_recover(lab: Lab) ->
     board.show(site.url, seconds=2)
     run_through(board, site, "/", [(painted("white", "<img src=/never>"), "server-stalled", "did not finish loading")])
     old = board.processes()
-    os.kill(next(pid for pid, line in old.items() if line.startswith("/usr/lib/chromium/chromium --remote")), signal.SIGKILL)
+    os.kill(
+        next(pid for pid, line in old.items() if line.startswith("/usr/lib/chromium/chromium --remote")), signal.SIGKILL
+    )
     wait_for("a new browser", lambda: len(board.service.processes) == 2)
     loads = site.count("/")
     wait_for("it reloads the page", lambda: site.count("/") > loads + 1)
     board.wait_shown()
     old |= board.processes()
     board.source.stop()
-    wait_for("nothing is left", lambda: all(map(is_gone, old)), explain=lambda: [old[pid] for pid in old if not is_gone(pid)])
+    wait_for(
+        "nothing is left", lambda: all(map(is_gone, old)), explain=lambda: [old[pid] for pid in old if not is_gone(pid)]
+    )
 
 
 def test_a_reload_shows_only_complete_pages(lab: Lab) -> None:
     """The page is white until its script has the colour, which takes a while and could be cached."""
+
     def send_colour(request: Request) -> None:
         time.sleep(0.8)
         request.send(colour, Cache_Control="max-age=3600")
 
     def page(more: str = "") -> str:
-        return painted("white", f"<script>fetch('/colour').then((r) => r.text()).then((c) => {{ document.body.style.background = c; {more} }})</script>")
+        return painted(
+            "white",
+            "<script>fetch('/colour').then((r) => r.text()).then((c) => { document.body.style.background = c; "
+            f"{more} }})</script>",
+        )
 
     board, colour = Board(lab, has_fallback=False), "red"
     site = Site(board.server, {"/": page(), "/colour": send_colour})
@@ -163,7 +201,10 @@ def test_a_reload_shows_only_complete_pages(lab: Lab) -> None:
     board.eye.wait("blue")
     case.equal(board.eye.seen_since(start), ["red", "blue"], "colours during yoke's reloads")
 
-    colour, site.routes["/"] = "red", page("setTimeout(() => location.reload(), 2000)").replace("'/colour'", "'/colour?' + Date.now()")
+    colour, site.routes["/"] = (
+        "red",
+        page("setTimeout(() => location.reload(), 2000)").replace("'/colour'", "'/colour?' + Date.now()"),
+    )
     board.show(site.url)
     start, loads = board.wait_shown(), site.count("/colour")
     wait_for("the page reloads itself three times", lambda: site.count("/colour") >= loads + 3)
@@ -172,13 +213,25 @@ def test_a_reload_shows_only_complete_pages(lab: Lab) -> None:
 
 def test_a_page_fills_the_picture_with_its_zoom_and_time_zone(lab: Lab) -> None:
     board = Board(lab, has_fallback=False)
-    site = Site(board.server, {"/": painted("red", """<div style="height: 9999px"></div><style>body:hover { background: white !important }</style>
-        <script>setInterval(() => fetch(`/facts/${devicePixelRatio}/${Math.floor(innerWidth / 4)}/${new Date(0).getTimezoneOffset()}`), 1000)</script>""")})
+    site = Site(
+        board.server,
+        {
+            "/": painted(
+                "red",
+                """<div style="height: 9999px"></div><style>body:hover { background: white !important }</style>
+        <script>setInterval(() => fetch(`/facts/${devicePixelRatio}/${Math.floor(innerWidth / 4)}/${new Date(0).getTimezoneOffset()}`), 1000)</script>""",
+            )
+        },
+    )
     board.show(site.url, size="1280x720", zoom=200, time_zone="asia/tokyo")
     board.wait_shown()
     board.eye.wait_ink(lambda ink: ink == 0)
     pixels = board.eye.picture()
-    wrong = [divmod(at // 4, WIDTH) for at in range(0, 4 * WIDTH * HEIGHT, 4) if pixels[at + 2] < 200 or max(pixels[at:at + 2]) > 40]
+    wrong = [
+        divmod(at // 4, WIDTH)
+        for at in range(0, 4 * WIDTH * HEIGHT, 4)
+        if pixels[at + 2] < 200 or max(pixels[at : at + 2]) > 40
+    ]
     case.equal(wrong[:5], [], "rows and columns of pixels that are not red")
     wait_for("zoom, width and time zone", lambda: site.count("/facts/2/160/-540"), explain=lambda: site.requests[-3:])
     site.stop()  # long before the next reload
@@ -194,8 +247,16 @@ def test_prometheus_is_shown(lab: Lab) -> None:
           document.body.style.background = data.result[1] == {{ query "6 * 7" | first | value }} ? "red" : "black";
         })</script>""")
     (lab.dir / "prometheus.yml").write_text("{}")
-    board.host.spawn("prometheus", [need_server("prometheus"), f"--config.file={lab.dir}/prometheus.yml", f"--storage.tsdb.path={lab.dir}/data",
-                                    f"--web.console.templates={lab.dir}/consoles", "--web.listen-address=127.0.0.1:9090"]).wait_log("ready to receive")
+    board.host.spawn(
+        "prometheus",
+        [
+            need_server("prometheus"),
+            f"--config.file={lab.dir}/prometheus.yml",
+            f"--storage.tsdb.path={lab.dir}/data",
+            f"--web.console.templates={lab.dir}/consoles",
+            "--web.listen-address=127.0.0.1:9090",
+        ],
+    ).wait_log("ready to receive")
     board.show("http://localhost:9090/consoles/up.html")
     board.wait_shown()
 
@@ -206,7 +267,9 @@ def start_nginx(board: Board) -> pathlib.Path:
     (folder / "index.html").write_text(RED_PAGE)
     (folder / "users").write_text(f"me:{{PLAIN}}{SECRET}@/\n")
     certificate = make_certificate(folder / "nginx.pem", "nginx.test")
-    (folder / "nginx.conf").write_text(f"""daemon off; master_process off; pid {folder}/nginx.pid; events {{}} http {{ access_log off;
+    (
+        folder / "nginx.conf"
+    ).write_text(f"""daemon off; master_process off; pid {folder}/nginx.pid; events {{}} http {{ access_log off;
         {" ".join(f"{name}_temp_path {folder}/{name};" for name in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))}
         server {{ listen 80; listen 443 ssl; ssl_certificate {certificate}; ssl_certificate_key {certificate.with_suffix(".key")};
                   root {folder}; auth_basic board; auth_basic_user_file {folder}/users;
@@ -236,8 +299,12 @@ def test_a_trial_gives_a_picture_or_a_cause(lab: Lab) -> None:
     prober, address = Prober(lab, board.host), board.server.address
     case.equal(prober.run(f"page:http://me:{SECRET}%40%2F@{address}/"), "video 1920x1080 0 ms", "a page")
     prober.expect_picture("640x360", (255, 0, 0))
-    for url, start, words in ((f"http://{address}/", "login-refused", "HTTP 401"), (f"https://{address}/", "server-error", "certificate is not trusted"),
-                              (f"http://{address}/file", "server-error", "a download"), ("http://absent.test/", "server-unreachable", "server's name")):
+    for url, start, words in (
+        (f"http://{address}/", "login-refused", "HTTP 401"),
+        (f"https://{address}/", "server-error", "certificate is not trusted"),
+        (f"http://{address}/file", "server-error", "a download"),
+        ("http://absent.test/", "server-unreachable", "server's name"),
+    ):
         found = prober.run(f"page:{url}\nsize=320x180")
         case.true(found.startswith(start) and words in found, f"{url}: {found}")
     found = Prober(lab, board.server).run(f"page:http://{address}/")
@@ -287,31 +354,73 @@ def test_a_page_cannot_reach_the_site(lab: Lab) -> None:
     with rack.entered():
         stun = socket.socket(type=socket.SOCK_DGRAM)
     stun.bind((rack.address, 3478))
-    rack.run(["nft", "add table ip seen; add chain ip seen in { type filter hook input priority 0; }; "
-              f"add rule ip seen in ip saddr {board.host.address} ip daddr {rack.address} counter"])
+    rack.run(
+        [
+            "nft",
+            "add table ip seen; add chain ip seen in { type filter hook input priority 0; }; "
+            f"add rule ip seen in ip saddr {board.host.address} ip daddr {rack.address} counter",
+        ]
+    )
     board.server.run(["ip", "addr", "add", f"{PUBLIC}/32", "dev", "lo"])
     board.host.run(["ip", "route", "add", PUBLIC, "via", address])
     set_names(board, board=address, receiver=rack.address)
     closed = [Site(board.host, {}, 8080, "127.0.0.1"), Site(board.host, {}, 8080), Site(board.server, {}, 8080)]
     allowed = [Site(board.server, {"/": ""}, 8081), Site(board.server, {"/": ""}, 80, PUBLIC)]
-    hosts = [rack.address, "receiver.test", f"[::ffff:{rack.address}]", "localhost:8080", "0.0.0.0:8080", *(other.url[len("http://"):] for other in closed)]
-    script = REACH.replace("HOSTS", json.dumps(hosts)).replace("ALLOWED", json.dumps([f"{other.url}/" for other in allowed]))
-    site = Site(board.server, {"/": painted("red", script), "/done": "",
-                               "/redirect": lambda request: request.send("", 307, Location=request.path.split("?")[1])})
+    hosts = [
+        rack.address,
+        "receiver.test",
+        f"[::ffff:{rack.address}]",
+        "localhost:8080",
+        "0.0.0.0:8080",
+        *(other.url[len("http://") :] for other in closed),
+    ]
+    script = REACH.replace("HOSTS", json.dumps(hosts)).replace(
+        "ALLOWED", json.dumps([f"{other.url}/" for other in allowed])
+    )
+    site = Site(
+        board.server,
+        {
+            "/": painted("red", script),
+            "/done": "",
+            "/redirect": lambda request: request.send("", 307, Location=request.path.split("?")[1]),
+        },
+    )
     board.show("http://board.test/", token=SECRET, allow=f"{address}:8081")
     wait_for("the page has tried everything", lambda: site.count("/done"), explain=lambda: site.requests)
     board.wait_shown()
     board.wait_fault("page-incomplete", "private address")
-    case.equal((site.count("/redirect"), site.count("/read-a-file")), (len(hosts) + 1, 0), "redirects, and files that were read")
-    case.equal([other.requests for other in closed], [[]] * len(closed), "requests to the host's services and to another port")
-    case.equal([other.requests for other in allowed], [[("/", None), ("/after-redirect", None)], [("/", None)]], "requests to listed and public addresses")
+    case.equal(
+        (site.count("/redirect"), site.count("/read-a-file")),
+        (len(hosts) + 1, 0),
+        "redirects, and files that were read",
+    )
+    case.equal(
+        [other.requests for other in closed], [[]] * len(closed), "requests to the host's services and to another port"
+    )
+    case.equal(
+        [other.requests for other in allowed],
+        [[("/", None), ("/after-redirect", None)], [("/", None)]],
+        "requests to listed and public addresses",
+    )
     case.equal({header for _, header in site.requests}, {f"Bearer {SECRET}"}, "what the page's own server gets")
 
     processes = board.processes()
     browser = next(pid for pid, line in processes.items() if line.startswith("/usr/lib/chromium/chromium --remote"))
     renderer = next(pid for pid, line in processes.items() if "--type=renderer" in line)
-    case.equal([name for name in ("run", "home", "srv", "var/lib", "etc/passwd") if os.path.exists(f"/proc/{browser}/root/{name}")], [], "the host's files")
-    case.equal(command(["nsenter", "-n", "-t", str(browser), "ip", "-br", "link", "show", "up"]).split()[::4], ["lo"], "the browser's interfaces")
+    case.equal(
+        [
+            name
+            for name in ("run", "home", "srv", "var/lib", "etc/passwd")
+            if os.path.exists(f"/proc/{browser}/root/{name}")
+        ],
+        [],
+        "the host's files",
+    )
+    case.equal(
+        command(["nsenter", "-n", "-t", str(browser), "ip", "-br", "link", "show", "up"]).split()[::4],
+        ["lo"],
+        "the browser's interfaces",
+    )
     case.true("Seccomp:\t2" in pathlib.Path(f"/proc/{renderer}/status").read_text(), "Chromium's own sandbox is on")
     board.expect_no_secret()
 
@@ -335,4 +444,6 @@ def test_a_page_cannot_follow_its_own_name_to_another_address(lab: Lab) -> None:
     wait_for("the page's requests", lambda: first.count("/command"))
     set_names(board, board=second.server_address[0])
     board.wait_shown("blue")
-    case.equal((second.count("/command"), len(board.service.processes)), (0, 2), "the old page's requests, and browsers")
+    case.equal(
+        (second.count("/command"), len(board.service.processes)), (0, 2), "the old page's requests, and browsers"
+    )

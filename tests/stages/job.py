@@ -45,7 +45,9 @@ def with_descendants(pid: int) -> list[int]:
     children = collections.defaultdict(list)
     for path in glob.glob("/proc/[0-9]*/stat"):
         with contextlib.suppress(OSError):
-            children[int(pathlib.Path(path).read_bytes().rpartition(b")")[2].split()[1])].append(int(path.split("/")[2]))
+            children[int(pathlib.Path(path).read_bytes().rpartition(b")")[2].split()[1])].append(
+                int(path.split("/")[2])
+            )
     found = [pid]
     for each in found:
         found += children[each]
@@ -75,7 +77,9 @@ class Job:
         """Expands the names, and with `resume` leaves out what has passed. Returns whether anything is left to run."""
         if not self.stage.lister or not (self.names or (resume and self.journal.tests)):
             return True
-        listing = subprocess.run(["sh", "-c", self.stage.lister], env=self.environment, capture_output=True, text=True, check=False)
+        listing = subprocess.run(
+            ["sh", "-c", self.stage.lister], env=self.environment, capture_output=True, text=True, check=False
+        )
         if listing.returncode != 0:
             raise selection.SelectionError(f"{self.stage.lister}: exit {listing.returncode}\n{listing.stderr}")
         try:
@@ -100,12 +104,20 @@ class Job:
         self.is_background, self.has_session = background, background and not self.stage.shares_session
         # The new result replaces the old one, also if this run is interrupted.
         self.journal.runs.clear()
-        self.journal.tests = {test: count for test, count in self.journal.tests.items() if self.is_listed and test not in self.tests}
+        self.journal.tests = {
+            test: count for test, count in self.journal.tests.items() if self.is_listed and test not in self.tests
+        }
         self.journal.save()
         self.log.unlink(missing_ok=True)
         with self.log.open("ab") as output:
-            self.process = subprocess.Popen(argv, env=self.environment, stdin=subprocess.DEVNULL if background else None,
-                                            stdout=output, stderr=subprocess.STDOUT, start_new_session=self.has_session)
+            self.process = subprocess.Popen(
+                argv,
+                env=self.environment,
+                stdin=subprocess.DEVNULL if background else None,
+                stdout=output,
+                stderr=subprocess.STDOUT,
+                start_new_session=self.has_session,
+            )
         self.weigh_session(self.stage.nice)
         self.follower.start()
 

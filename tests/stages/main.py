@@ -89,7 +89,10 @@ class Run:
             return self.count(title, (0, 1, 0), "before it started", [f"FAIL {title}: needs the stage {stage.needs}"])
         background = stage.nice is not None and (self.is_full or stage.builds_nothing) and not self.options.repeat
         remark = f", after {len(new.reused)} tests that passed earlier" if new.reused else ""
-        print(f"==== {title}{remark}{f': started in the background, output in {new.log}' if background else ''}", flush=True)
+        print(
+            f"==== {title}{remark}{f': started in the background, output in {new.log}' if background else ''}",
+            flush=True,
+        )
         self.running.append(new)
         new.start(build=not self.is_full, background=background)
         if not background:
@@ -107,7 +110,9 @@ class Run:
     def provide(self, user: Job) -> bool:
         """Runs the stage that the job needs, unless its output is up to date or the chosen tests never name it."""
         needed = next(stage for stage in self.stages if stage.name == user.stage.needs)
-        chosen = [source for source in tree.sources(user.stage) if source.name in {test.split(".")[0] for test in user.tests}]
+        chosen = [
+            source for source in tree.sources(user.stage) if source.name in {test.split(".")[0] for test in user.tests}
+        ]
         provider = self.job(needed, [])
         if (chosen and not any(needed.output in source.reads for source in chosen)) or provider.earlier_totals():
             return True
@@ -196,18 +201,30 @@ def choose(stages: list[Stage], focus: dict[str, str], options: argparse.Namespa
 
 
 def main(stages: list[Stage], focus: dict[str, str]) -> int:
-    parser = argparse.ArgumentParser(prog="tests/all", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(
+        prog="tests/all", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
     parser.add_argument("--long", action="store_true", help="include the stages that take hours together")
     choice = parser.add_mutually_exclusive_group()
-    choice.add_argument("--only", nargs="+", action="extend", metavar="STAGE[/TEST]", help="TEST may be a part of a name")
+    choice.add_argument(
+        "--only", nargs="+", action="extend", metavar="STAGE[/TEST]", help="TEST may be a part of a name"
+    )
     choice.add_argument("--since", metavar="COMMIT", help="run what depends on the files that differ from COMMIT")
-    parser.add_argument("--resume", action="store_true", help="skip what has passed, unless its files have changed since")
-    parser.add_argument("--repeat", type=int, metavar="N", help="with --only: run N times each alone, under load and with pauses")
-    parser.add_argument("--fail-fast", action="store_true", default=os.environ.get("FAIL_FAST") == "1", help="stop at the first failure")
+    parser.add_argument(
+        "--resume", action="store_true", help="skip what has passed, unless its files have changed since"
+    )
+    parser.add_argument(
+        "--repeat", type=int, metavar="N", help="with --only: run N times each alone, under load and with pauses"
+    )
+    parser.add_argument(
+        "--fail-fast", action="store_true", default=os.environ.get("FAIL_FAST") == "1", help="stop at the first failure"
+    )
     parser.add_argument("--list", action="store_true", help="print what would run")
     options = parser.parse_args()
     if options.repeat is not None and (options.repeat < 1 or not options.only or options.resume):
-        parser.error(f"--repeat {options.repeat}: needs a number above 0 and --only, and cannot be combined with --resume")
+        parser.error(
+            f"--repeat {options.repeat}: needs a number above 0 and --only, and cannot be combined with --resume"
+        )
     try:
         chosen = choose(stages, focus, options)
     except SelectionError as error:

@@ -48,7 +48,9 @@ def affected(stage: Stage, path: str, focus: dict[str, str]) -> set[str] | None:
         return readers
     for pattern, expression in focus.items():
         if sources and matches(pattern, path):
-            return readers | {source.name for source in sources if re.search(expression, source.path + tree.text(source.path))}
+            return readers | {
+                source.name for source in sources if re.search(expression, source.path + tree.text(source.path))
+            }
     return None
 
 
@@ -62,8 +64,9 @@ def since(stages: list[Stage], focus: dict[str, str], commit: str, changed: list
         if None in found.values():
             if stage.incremental:
                 existing = [path for path in changed if found[path] is None and path in tree.files()]
-                stage = dataclasses.replace(stage, command=stage.incremental.format(since=shlex.quote(commit),
-                                                                                    changed=shlex.join(existing)))
+                stage = dataclasses.replace(
+                    stage, command=stage.incremental.format(since=shlex.quote(commit), changed=shlex.join(existing))
+                )
             chosen[stage] = []
         elif "{tests}" not in stage.command and names:
             chosen[stage] = []
@@ -83,7 +86,9 @@ def expand(names: list[str], listed: list[str]) -> list[str]:
     """The listed tests that the names select. A name is a test, its file, or else a part of a test's name."""
     found: set[str] = set()
     for name in names:
-        tests = [test for test in listed if name in (test, test.split(".")[0])] or [test for test in listed if name in test]
+        tests = [test for test in listed if name in (test, test.split(".")[0])] or [
+            test for test in listed if name in test
+        ]
         if not tests:
             raise SelectionError(f"no test is named like {name}")
         found.update(tests)

@@ -46,8 +46,10 @@ def expression(patterns: tuple[str, ...]) -> re.Pattern[str]:
 @functools.cache
 def split(patterns: str) -> tuple[re.Pattern[str], re.Pattern[str]]:
     words = patterns.split()
-    return (expression(tuple(word for word in words if word[0] != "!")),
-            expression(tuple(word[1:] for word in words if word[0] == "!")))
+    return (
+        expression(tuple(word for word in words if word[0] != "!")),
+        expression(tuple(word[1:] for word in words if word[0] == "!")),
+    )
 
 
 def matches(patterns: str, path: str) -> bool:

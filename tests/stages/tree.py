@@ -23,8 +23,12 @@ def git(*arguments: str) -> list[str]:
 
 def changed_since(commit: str) -> list[str]:
     """Includes changes that are not committed, new files, and both names of a renamed file."""
-    return sorted({*git("diff", "--name-only", "--no-renames", "-z", f"{commit}^{{commit}}", "--"),
-                   *git("ls-files", "-z", "--others", "--exclude-standard")})
+    return sorted(
+        {
+            *git("diff", "--name-only", "--no-renames", "-z", f"{commit}^{{commit}}", "--"),
+            *git("ls-files", "-z", "--others", "--exclude-standard"),
+        }
+    )
 
 
 @functools.cache
@@ -33,8 +37,12 @@ def files() -> frozenset[str]:
         paths = git("ls-files", "-z", "--cached", "--others", "--exclude-standard")
     except (OSError, subprocess.CalledProcessError):  # an unpacked archive, or git is not installed yet
         paths = []
-    paths = paths or [str(path) for top in pathlib.Path().iterdir() if top.name not in ("build", ".git")
-                      for path in (top, *top.rglob("*"))]
+    paths = paths or [
+        str(path)
+        for top in pathlib.Path().iterdir()
+        if top.name not in ("build", ".git")
+        for path in (top, *top.rglob("*"))
+    ]
     return frozenset(filter(os.path.isfile, paths))
 
 
@@ -47,7 +55,9 @@ def text(path: str) -> str:
 def imports(path: str) -> set[str]:
     found: set[str] = set()
     for name in IMPORT.findall(text(path)):
-        own, shared, *others = (f"{folder}/{name}.py" for folder in (os.path.dirname(path), "tests/lib", *OTHER_FOLDERS))
+        own, shared, *others = (
+            f"{folder}/{name}.py" for folder in (os.path.dirname(path), "tests/lib", *OTHER_FOLDERS)
+        )
         found |= files() & {own} or files() & {shared} or files() & set(others)
     return found
 
@@ -108,7 +118,9 @@ class Snapshot:
         self.inputs = {stage.name: sorted(common | inputs(stage)) for stage in used}
 
     def key(self, stage: Stage) -> str:
-        return hashlib.sha256(repr([(path, self.digests[path]) for path in self.inputs.get(stage.name, [])]).encode()).hexdigest()
+        return hashlib.sha256(
+            repr([(path, self.digests[path]) for path in self.inputs.get(stage.name, [])]).encode()
+        ).hexdigest()
 
     def is_current(self, stage: Stage) -> bool:
         return all(stamp(path) == self.stamps[path] for path in self.inputs.get(stage.name, []))

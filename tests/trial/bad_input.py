@@ -20,7 +20,9 @@ from lab import Host, Lab
 def source_names(host: Host, admin_link: str) -> list[str]:
     url = urllib.parse.urlsplit(admin_link)
     client = Client(host, address="127.0.0.1", port=url.port).sign_in(token=url.fragment.removeprefix("token="))
-    return [source["name"] for source in sorted(client.call("GET", "/state")["sources"], key=lambda source: source["id"])]
+    return [
+        source["name"] for source in sorted(client.call("GET", "/state")["sources"], key=lambda source: source["id"])
+    ]
 
 
 def expect_page(host: Host, link: str) -> None:
@@ -63,11 +65,20 @@ def test_make_reports_a_wrong_name_before_the_build(lab: Lab) -> None:
 def test_names_are_split_but_not_evaluated(lab: Lab) -> None:
     host, folder = lab.host("pc"), lab.dir / "files"
     folder.mkdir()
-    names = ["my film.png", "Tom's \"best\".png", "$5 $HOME.png", "$(error a)`exit`;*.png", "-{id}#ü.png"]
+    names = ["my film.png", 'Tom\'s "best".png', "$5 $HOME.png", "$(error a)`exit`;*.png", "-{id}#ü.png"]
     for name in names:
         (folder / name).write_bytes(image("red"))
-    words = [r"my\ film.png", r'''"Tom's \"best\".png"''', r'"\$5 $HOME.png"', "'$(error a)`exit`;*.png'", "-{id}#ü.png"]
-    for files, wanted in ((" ".join(f"'{folder}'/{word}" for word in words), names), (f"{folder}/{names[1]}", names[1:2])):
+    words = [
+        r"my\ film.png",
+        r'''"Tom's \"best\".png"''',
+        r'"\$5 $HOME.png"',
+        "'$(error a)`exit`;*.png'",
+        "-{id}#ü.png",
+    ]
+    for files, wanted in (
+        (" ".join(f"'{folder}'/{word}" for word in words), names),
+        (f"{folder}/{names[1]}", names[1:2]),
+    ):
         trial = Trial.by_make(host, f"FILES={files}")
         equal(source_names(host, trial.wait_links()[1]), [*wanted, "Laptop"], "the sources")
         trial.press_ctrl_c()

@@ -19,7 +19,11 @@ def decode_qr_code(lab: Lab, output: str) -> str:
     """A character stands for two modules, and draws the light ones."""
     need_program("zbarimg")
     lines = [line for line in output.splitlines() if line.startswith("█")]
-    rows = [b"".join((b"\xff" if letter in light else b"\0") * 4 for letter in line) * 4 for line in lines for light in ("█▀", "█▄")]
+    rows = [
+        b"".join((b"\xff" if letter in light else b"\0") * 4 for letter in line) * 4
+        for line in lines
+        for light in ("█▀", "█▄")
+    ]
     picture = lab.dir / "code.pgm"
     picture.write_bytes(b"P5 %d %d 255\n" % (4 * len(lines[0]), 4 * len(rows)) + b"".join(rows))
     return command(["zbarimg", "--quiet", "--raw", "--nodbus", picture]).strip()
@@ -30,8 +34,10 @@ def present(admin: Person, tablet: viewer.Viewer) -> None:
     admin.press("Present")
     admin.wait_text("dialog", "Will show on: Screen 1")
     client = Client(admin.host, port=9765)
-    client.headers |= {"Origin": "http://127.0.0.1:9765",
-                       "Cookie": "; ".join("{name}={value}".format(**cookie) for cookie in admin.command("GET", "/cookie"))}
+    client.headers |= {
+        "Origin": "http://127.0.0.1:9765",
+        "Cookie": "; ".join("{name}={value}".format(**cookie) for cookie in admin.command("GET", "/cookie")),
+    }
     presenter = Presenter(client, "source-3").play(slide("lime"))
     client.call("POST", "/switch", {"screens": ["screen-1"], "source": "source-3"})
     tablet.wait_colour("lime")
@@ -59,28 +65,54 @@ def test_a_tablet_shows_the_video_the_pdf_and_a_presentation(lab: Lab) -> None:
         admin.find("#sources [data-source=source-1] [data-preview=fresh]")
         present(admin, tablet)
         equal(set(laptop.memberships()), {"224.0.0.1"}, "the groups on the laptop's network")
-        equal(sorted(line.split()[3] for line in laptop.run(["ss", "-Hltn", "sport < 10000"]).splitlines()),
-              ["0.0.0.0:9760", "127.0.0.1:9765"], "the ports")
+        equal(
+            sorted(line.split()[3] for line in laptop.run(["ss", "-Hltn", "sport < 10000"]).splitlines()),
+            ["0.0.0.0:9760", "127.0.0.1:9765"],
+            "the ports",
+        )
         trial.press_ctrl_c()
-        true("docs/install/one-computer.md" in trial.expect_end(-signal.SIGINT).rpartition("Stopping.")[2], trial.process.log())
+        true(
+            "docs/install/one-computer.md" in trial.expect_end(-signal.SIGINT).rpartition("Stopping.")[2],
+            trial.process.log(),
+        )
     equal(list((laptop.root / "run").iterdir()), [], "files in /run")
-    equal({path: (path.read_bytes(), path.stat().st_mtime_ns, path.stat().st_mode) for path in folder.iterdir()}, before, "the user's files")
+    equal(
+        {path: (path.read_bytes(), path.stat().st_mtime_ns, path.stat().st_mode) for path in folder.iterdir()},
+        before,
+        "the user's files",
+    )
 
 
 def test_three_screens_a_folder_a_stream_and_https(lab: Lab) -> None:
     laptop, phone = lab.host("laptop"), lab.host("phone")
-    laptop.run(["sh", "-ec", """ip link add vpn0 arp off type veth peer name far; ip address add 10.8.0.6/24 dev vpn0
-        ip link set far up; ip link set vpn0 up; ip route add default dev vpn0"""])
+    laptop.run(
+        [
+            "sh",
+            "-ec",
+            """ip link add vpn0 arp off type veth peer name far; ip address add 10.8.0.6/24 dev vpn0
+        ip link set far up; ip link set vpn0 up; ip route add default dev vpn0""",
+        ]
+    )
     (lab.dir / "Slides").mkdir()
     ffmpeg(f"{solid('red', 20)} {X264} -movflags faststart", lab.dir / "Slides/film.mp4")
     phone.spawn("server", ["python3", "-um", "http.server", "-d", lab.dir / "Slides", "8000"]).wait_log("Serving")
-    trial = Trial.by_make(laptop, f"FILES='{lab.dir}/Slides' http://{phone.address}:8000/film.mp4", "SCREENS=3", "HTTPS=1")
+    trial = Trial.by_make(
+        laptop, f"FILES='{lab.dir}/Slides' http://{phone.address}:8000/film.mp4", "SCREENS=3", "HTTPS=1"
+    )
     screen_links, admin_link = trial.wait_links()
     equal(len(set(screen_links)), 3, "the screens' links")
     true(admin_link.startswith(f"https://{laptop.address}:9765/"), admin_link)
     tls = ssl.create_default_context(cafile=next(trial.scratch.glob("**/tls/authority.crt")))
-    state = Client(phone, address=laptop.address, port=9765, tls=tls).sign_in(token=admin_link.partition("#token=")[2]).call("GET", "/state")
+    state = (
+        Client(phone, address=laptop.address, port=9765, tls=tls)
+        .sign_in(token=admin_link.partition("#token=")[2])
+        .call("GET", "/state")
+    )
     names = {source["id"]: source["name"] for source in state["sources"]}
-    equal([names[screen["shows"]] for screen in state["screens"]], ["Slides", f"{phone.address}:8000", "Slides"], "what the screens show")
+    equal(
+        [names[screen["shows"]] for screen in state["screens"]],
+        ["Slides", f"{phone.address}:8000", "Slides"],
+        "what the screens show",
+    )
     trial.process.kill()  # only make
     trial.expect_end(-signal.SIGKILL)

@@ -25,30 +25,36 @@ def by_version(steps):
     return {step: version for version, group in steps.items() for step in group}
 
 
-WRITERS = by_version({
-    "0.1.0": [fixtures.write],
-    "0.2.0": [venue_fixtures.write],
-    "0.3.0": [hotel_fixtures.write_hotel, hotel_fixtures.write_new_boxes, links.write_stream],
-    "0.4.0": [pub_fixtures.write_pub, studio.write_studio],
-    "0.5.0": [club.write_club],
-    "0.6.0": [hall.write_hall],
-})
-READERS = by_version({
-    "0.1.0": readers.READERS,
-    "0.2.0": venue_readers.READERS,
-    "0.3.0": [*hotel_readers.READERS, links.encrypted_stream],
-    "0.4.0": [*pub_readers.READERS, studio.studio_nodes],
-    "0.5.0": [club.club_schedules, pub_readers.browser_link, pub_readers.repaired_database],
-    "0.6.0": [hall.hall_nodes, pub_readers.offline_devices],
-})
-PROBES = by_version({
-    "0.1.0": probes.PROBES,
-    "0.2.0": venue_probes.PROBES,
-    "0.3.0": [*hotel_probes.PROBES, *links.PROBES],
-    "0.4.0": [pub_probes.pub_link, *studio_probes.PROBES],
-    "0.5.0": club_probes.PROBES,
-    "0.6.0": hall_probes.PROBES,
-})
+WRITERS = by_version(
+    {
+        "0.1.0": [fixtures.write],
+        "0.2.0": [venue_fixtures.write],
+        "0.3.0": [hotel_fixtures.write_hotel, hotel_fixtures.write_new_boxes, links.write_stream],
+        "0.4.0": [pub_fixtures.write_pub, studio.write_studio],
+        "0.5.0": [club.write_club],
+        "0.6.0": [hall.write_hall],
+    }
+)
+READERS = by_version(
+    {
+        "0.1.0": readers.READERS,
+        "0.2.0": venue_readers.READERS,
+        "0.3.0": [*hotel_readers.READERS, links.encrypted_stream],
+        "0.4.0": [*pub_readers.READERS, studio.studio_nodes],
+        "0.5.0": [club.club_schedules, pub_readers.browser_link, pub_readers.repaired_database],
+        "0.6.0": [hall.hall_nodes, pub_readers.offline_devices],
+    }
+)
+PROBES = by_version(
+    {
+        "0.1.0": probes.PROBES,
+        "0.2.0": venue_probes.PROBES,
+        "0.3.0": [*hotel_probes.PROBES, *links.PROBES],
+        "0.4.0": [pub_probes.pub_link, *studio_probes.PROBES],
+        "0.5.0": club_probes.PROBES,
+        "0.6.0": hall_probes.PROBES,
+    }
+)
 HELPERS = {"journals": "0.1.0", "streams": "0.3.0"}  # C programs
 
 

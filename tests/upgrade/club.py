@@ -40,7 +40,10 @@ def shows(**sources):
 # The time and the preset of each schedule.
 EARLY = {
     "Bulletin": ("18:00", shows(lounge="news")),  # the lounge is locked
-    "Dinner": ("18:00", {"lines": [{"screen": screen, "set": {"volume": 20}} for screen in ("bar", "terrace")], "by_room": True}),
+    "Dinner": (
+        "18:00",
+        {"lines": [{"screen": screen, "set": {"volume": 20}} for screen in ("bar", "terrace")], "by_room": True},
+    ),
     "Quiz": ("18:00", shows(bar="sky") | {"channels": {"sky": "209"}}),  # the lock also holds the channel
 }
 LATE = {
@@ -53,7 +56,10 @@ SENTENCES = {"text", "remedy", "problem", "conflicts", "cause", "caution"}
 
 
 def ahead_s(local_time):
-    return datetime.datetime.fromisoformat(f"{DAY} {local_time}").replace(tzinfo=zoneinfo.ZoneInfo(ZONE)).timestamp() - time.time()
+    return (
+        datetime.datetime.fromisoformat(f"{DAY} {local_time}").replace(tzinfo=zoneinfo.ZoneInfo(ZONE)).timestamp()
+        - time.time()
+    )
 
 
 class Club(Installation):
@@ -83,14 +89,19 @@ class Club(Installation):
 
 def wait_runs(admin, *schedules):
     def results():
-        return {name: (admin.call("GET", f"/schedules/{name}")["last"] or {}).get("result", "running") for name in schedules}
+        return {
+            name: (admin.call("GET", f"/schedules/{name}")["last"] or {}).get("result", "running") for name in schedules
+        }
+
     wait_for(f"the runs of {schedules}", lambda: "running" not in results().values(), explain=results)
 
 
 def add_schedules(admin, anna):
     for name, (due, preset) in (EARLY | LATE).items():
         admin.call("PUT", f"/salvos/{name}", preset)
-        (anna if preset.get("by_room") else admin).call("PUT", f"/schedules/{name}", {"salvo": name, "days": ["wed", "sat"], "times": [due]})
+        (anna if preset.get("by_room") else admin).call(
+            "PUT", f"/schedules/{name}", {"salvo": name, "days": ["wed", "sat"], "times": [due]}
+        )
 
 
 def switch(admin, **sources):
@@ -105,7 +116,9 @@ def write_club(lab, release):
     club.run("keygen")
     for node, config in NODES.items():
         club.write(f"{node}.json", config)
-    club.write("control.json", {"alerts": {"webhook": f"http://127.0.0.1:{WEBHOOK_PORT}/", "after_s": 5}})  # nothing listens there
+    club.write(
+        "control.json", {"alerts": {"webhook": f"http://127.0.0.1:{WEBHOOK_PORT}/", "after_s": 5}}
+    )  # nothing listens there
     club.start_control()
     admin = club.client(token=club.run("account boss --role admin --token --json").json()[0]["token"])
     club.start_nodes(admin)
@@ -118,7 +131,11 @@ def write_club(lab, release):
     club.set_clock("18:00")
     wait_runs(admin, *EARLY)
     wait_for("the missed channel", lambda: admin.call("GET", "/upcoming")["missed_channels"])
-    wait_for("the alerts of two runs", lambda: len(admin.call("GET", "/alerts")["alerts"]) >= 2, explain=lambda: admin.call("GET", "/alerts"))
+    wait_for(
+        "the alerts of two runs",
+        lambda: len(admin.call("GET", "/alerts")["alerts"]) >= 2,
+        explain=lambda: admin.call("GET", "/alerts"),
+    )
     admin.call("DELETE", "/locks/lounge")
     switch(admin, lounge="news")
     for path, body in DEFERRALS.items():
@@ -144,9 +161,13 @@ def club_schedules(lab, release):
     """What the server shows of past and deferred runs, and what the screens and the tuner then get."""
     club, admin = running_club(lab, release)
     state = admin.call("GET", "/state")
-    values = stable(pick(state, "upcoming") | {"schedules": {one["name"]: one for one in state["schedules"]}}, DERIVED | SENTENCES)
+    values = stable(
+        pick(state, "upcoming") | {"schedules": {one["name"]: one for one in state["schedules"]}}, DERIVED | SENTENCES
+    )
     values["have a problem"] = [one["name"] for one in state["schedules"] if one["problem"]]
-    values["alerts"] = {str(one["id"]): stable(one, DERIVED | SENTENCES) for one in admin.call("GET", "/alerts")["alerts"]}
+    values["alerts"] = {
+        str(one["id"]): stable(one, DERIVED | SENTENCES) for one in admin.call("GET", "/alerts")["alerts"]
+    }
     club.set_clock("20:00")
     wait_runs(admin, *LATE)
     values["on time"] = club.pairings() | {"tunes": list(club.tuner.tunes)}

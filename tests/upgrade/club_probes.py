@@ -15,9 +15,11 @@ from pub import equip
 from pub_fixtures import CARD_FORM, IPTV, TRUSTED_PAGE
 
 CALLS = (
-    ("GET", "/upcoming", None), ("GET", "/week", None),
+    ("GET", "/upcoming", None),
+    ("GET", "/week", None),
     ("PUT", "/locks", {"screens": ["bar"], "minutes": 240, "reason": "test", "dry": True}),
-    ("POST", "/schedules/Match/restore", {}), ("POST", "/schedules/Match/delay", {"minutes": 15, "screens": ["terrace"]}),
+    ("POST", "/schedules/Match/restore", {}),
+    ("POST", "/schedules/Match/delay", {"minutes": 15, "screens": ["terrace"]}),
 )
 COMMANDS = ("schedule --next --json", "lock bar --minutes 240 --reason test --json")
 SETUP_COMMANDS = {
@@ -78,7 +80,11 @@ def add_box_calls(hotel, box, calls, after_adoption=lambda: None):
     equip(box).boot()
     office.run("keygen")
     office.start_control()
-    client = BoxClient(surface, office.client(token=office.run("account boss --role admin --token --json").json()[0]["token"]), box=box.id)
+    client = BoxClient(
+        surface,
+        office.client(token=office.run("account boss --role admin --token --json").json()[0]["token"]),
+        box=box.id,
+    )
     add_adoption(Surface(), office, box)
     after_adoption()
     for call in calls:

@@ -18,8 +18,13 @@ def stable(value, without=()):
 def differences(old, new, place=""):
     """One line for each value of `old` that is missing or different in `new`."""
     if isinstance(old, dict) and isinstance(new, dict):
-        return [line for name in old
-                for line in (differences(old[name], new[name], f"{place}/{name}") if name in new else [f"{place}/{name}: missing"])]
+        return [
+            line
+            for name in old
+            for line in (
+                differences(old[name], new[name], f"{place}/{name}") if name in new else [f"{place}/{name}: missing"]
+            )
+        ]
     if isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
         return [line for index, item in enumerate(old) for line in differences(item, new[index], f"{place}/{index}")]
     same = old == new and JSON_TYPES.get(type(old)) == JSON_TYPES.get(type(new))
@@ -50,15 +55,23 @@ class Surface:
         self.items[subject].update(" ".join(item.split()) for item in items)
 
     def add_json(self, subject, value):
-        self.add(f"{subject} -> {value['type']} v{value['v']}", *members(value),
-                 *(f"{name}={value[name]}" for name in ("rule", "what", "error", "outcome") if name in value))
+        self.add(
+            f"{subject} -> {value['type']} v{value['v']}",
+            *members(value),
+            *(f"{name}={value[name]}" for name in ("rule", "what", "error", "outcome") if name in value),
+        )
 
     def offers(self, subject, item):
         """A member that was only ever null may have any type."""
         return not self.items[subject].isdisjoint({item, *(f"{item}:{kind}" for kind in JSON_TYPES.values())})
 
     def missing_from(self, other):
-        return [f"{subject}: {item}" for subject, items in self.items.items() for item in sorted(items) if not other.offers(subject, item)]
+        return [
+            f"{subject}: {item}"
+            for subject, items in self.items.items()
+            for item in sorted(items)
+            if not other.offers(subject, item)
+        ]
 
     def subtract(self, other):
         for subject, items in self.items.items():
@@ -67,8 +80,10 @@ class Surface:
     def text(self):
         lines = []
         for subject, items in self.items.items():
-            parents = {item[:found.start()] for item in items for found in re.finditer(r"[.[]", item)}
-            implied = {item.rpartition(":")[0] for item in items} | {f"{parent}:{kind}" for parent in parents for kind in ("object", "array")}
+            parents = {item[: found.start()] for item in items for found in re.finditer(r"[.[]", item)}
+            implied = {item.rpartition(":")[0] for item in items} | {
+                f"{parent}:{kind}" for parent in parents for kind in ("object", "array")
+            }
             words = "  ".join(item.replace(" ", "\0") for item in sorted(items - implied))
             wrapped = textwrap.wrap(words, 120, break_long_words=False, break_on_hyphens=False)
             lines += [subject, *("    " + line.replace("\0", " ") for line in wrapped)] if wrapped else []

@@ -40,7 +40,9 @@ def replace(path, old, new):
 
 
 def expect_losses(lab, release, reader, *wanted):
-    places = {line.rpartition(": was ")[0] or line.removesuffix(": missing") for line in lost_values(lab, release, reader)}
+    places = {
+        line.rpartition(": was ")[0] or line.removesuffix(": missing") for line in lost_values(lab, release, reader)
+    }
     true(set(wanted) <= places, f"not reported: {set(wanted) - places}; reported: {places}")
 
 
@@ -57,15 +59,37 @@ def test_lost_settings_marks_and_appliance_members_are_reported(lab):
     for node in ("hall", "foyer", "patio"):  # a missing mark would be a boot, after which the agent waits
         replace(files / f"run/yoke/{node}.display", '"stamp":1', '"stamp":2')
     replace(files / "etc/yoke/appliances/bar-1.json", '"hdmi_input": 3', '"hdmi_input": 1')
-    expect_losses(lab, release, venue_readers.venue_nodes, "/left/settings/volume", "/left/name", "/left/tile", "/displays/hall",
-                  "/displays/foyer", "/expired command/sent", "/commands to the TV/1")
+    expect_losses(
+        lab,
+        release,
+        venue_readers.venue_nodes,
+        "/left/settings/volume",
+        "/left/name",
+        "/left/tile",
+        "/displays/hall",
+        "/displays/foyer",
+        "/expired command/sent",
+        "/commands to the TV/1",
+    )
 
 
 def test_lost_schedules_walls_and_alerts_are_reported(lab):
     release = copy_release(lab, "0.2.0")
-    delete_records(release / "venue/files", "kind IN ('schedule_runs', 'alerts', 'alert_queue', 'replaced', 'sites')"
-                                            " OR (kind, key) = ('salvos', 'wall')")
-    expect_losses(lab, release, venue_readers.venue_control, "/schedules/0/last", "/salvos", "/alerts", "/queued", "/devices/listed", "/site/name")
+    delete_records(
+        release / "venue/files",
+        "kind IN ('schedule_runs', 'alerts', 'alert_queue', 'replaced', 'sites') OR (kind, key) = ('salvos', 'wall')",
+    )
+    expect_losses(
+        lab,
+        release,
+        venue_readers.venue_control,
+        "/schedules/0/last",
+        "/salvos",
+        "/alerts",
+        "/queued",
+        "/devices/listed",
+        "/site/name",
+    )
 
 
 def test_a_forgotten_host_is_reported(lab):
@@ -95,11 +119,21 @@ def test_a_journal_that_loads_as_empty_is_reported(lab):
 
 def test_a_lost_verb_flag_or_exit_code_is_reported_for_each_release(lab):
     old, new = copy_release(lab), copy_release(lab, "0.2.0")
-    for release, text in ((old, "yoke: verbs\n    dance\nyoke list: flags\n    --json VALUE\n"), (new, "yoke keygen\n    exit 0\n")):
+    for release, text in (
+        (old, "yoke: verbs\n    dance\nyoke list: flags\n    --json VALUE\n"),
+        (new, "yoke keygen\n    exit 0\n"),
+    ):
         with (release / "surface/commands.txt").open("a") as out:
             out.write(text)
-    equal(lost_items(lab, (old, new), probes.commands),
-          [f"{old.name}: yoke: verbs: dance", f"{old.name}: yoke list: flags: --json VALUE", f"{new.name}: yoke keygen: exit 0"], "reported")
+    equal(
+        lost_items(lab, (old, new), probes.commands),
+        [
+            f"{old.name}: yoke: verbs: dance",
+            f"{old.name}: yoke list: flags: --json VALUE",
+            f"{new.name}: yoke keygen: exit 0",
+        ],
+        "reported",
+    )
 
 
 def test_a_lost_member_metric_or_panel_reply_is_reported(lab):
@@ -107,18 +141,34 @@ def test_a_lost_member_metric_or_panel_reply_is_reported(lab):
     renames = {"yoke_nodes_not_started": "yoke_nodes_stopped", "blocked_by": "held_by", "OK SET hall": "DONE SET hall"}
     for old, new in renames.items():
         replace(release / "surface/venue_api.txt", old, new)
-    equal([line.rpartition(": ")[2] for line in lost_items(lab, [release], venue_probes.venue_api)],
-          ["yoke_nodes_stopped gauge", "results[].held_by:string", "DONE SET hall power off"], "reported")
+    equal(
+        [line.rpartition(": ")[2] for line in lost_items(lab, [release], venue_probes.venue_api)],
+        ["yoke_nodes_stopped gauge", "results[].held_by:string", "DONE SET hall power off"],
+        "reported",
+    )
 
 
 def test_lost_walls_boxes_outages_and_silences_are_reported(lab):
     release = copy_release(lab, "0.3.0")
-    delete_records(release / "hotel/office", "kind IN ('walls', 'boxes', 'key_rotation', 'silences', 'schedule_deferrals', 'alert_destinations')")
+    delete_records(
+        release / "hotel/office",
+        "kind IN ('walls', 'boxes', 'key_rotation', 'silences', 'schedule_deferrals', 'alert_destinations')",
+    )
     with contextlib.closing(sqlite3.connect(release / "hotel/office" / DATABASE)) as database, database:
         database.execute("DELETE FROM log")
     outage = next(iter(json.loads((release / "values/hotel_control.json").read_text())["outages"]))
-    expect_losses(lab, release, hotel_readers.hotel_control, "/walls/0/name", "/boxes/adopted", "/boxes/key_rotation", "/silences",
-                  "/schedules/0/deferred", "/destinations/mail", f"/outages/{outage}")
+    expect_losses(
+        lab,
+        release,
+        hotel_readers.hotel_control,
+        "/walls/0/name",
+        "/boxes/adopted",
+        "/boxes/key_rotation",
+        "/silences",
+        "/schedules/0/deferred",
+        "/destinations/mail",
+        f"/outages/{outage}",
+    )
 
 
 def test_lost_files_of_a_box_are_reported(lab):
@@ -129,8 +179,16 @@ def test_lost_files_of_a_box_are_reported(lab):
         (files / "var/lib/yoke-image" / name).write_text("")
     (files / "etc/yoke/next.psk").write_text("d4" * 32)
     replace(next(files.glob("var/lib/yoke-media/*/.playlist.json")), '"seconds"', '"ignored"')
-    expect_losses(lab, release, hotel_readers.hotel_box, "/listed", "/old version/has_problem", "/checked units/yoke-appliances.service",
-                  "/second key/refused", "/files/0/seconds")
+    expect_losses(
+        lab,
+        release,
+        hotel_readers.hotel_box,
+        "/listed",
+        "/old version/has_problem",
+        "/checked units/yoke-appliances.service",
+        "/second key/refused",
+        "/files/0/seconds",
+    )
 
 
 def test_lost_appliance_identities_are_reported(lab):
@@ -151,10 +209,17 @@ def test_another_stream_key_and_another_partition_layout_are_reported(lab):
     seal = json.loads((release / "stream.json").read_text())["media"]["seal"]
     replace(release / "stream.json", seal, f"{seal[:9]}{'0' * 32}")
     expect_losses(lab, release, links.encrypted_stream, "/datagrams/0", "/datagrams/7")
-    for old, new in {"yoke-box 805": "yoke-box 806", "Label=yoke-data": "Label=data", "yoke-update 1": "yoke-update 0"}.items():
+    for old, new in {
+        "yoke-box 805": "yoke-box 806",
+        "Label=yoke-data": "Label=data",
+        "yoke-update 1": "yoke-update 0",
+    }.items():
         replace(release / "surface/image_layout.txt", old, new)
-    equal([line.rpartition(": ")[2] for line in lost_items(lab, [release], hotel_probes.image_layout)],
-          ["Label=data", "u yoke-box 806", "yoke-update 0"], "reported")
+    equal(
+        [line.rpartition(": ")[2] for line in lost_items(lab, [release], hotel_probes.image_layout)],
+        ["Label=data", "u yoke-box 806", "yoke-update 0"],
+        "reported",
+    )
 
 
 def test_a_damaged_sealed_copy_is_reported(lab):
@@ -168,8 +233,13 @@ def test_a_damaged_sealed_copy_is_reported(lab):
 def test_a_backup_without_exports_or_favourites_is_reported(lab):
     release = copy_release(lab, "0.4.0")
     with contextlib.closing(sqlite3.connect(release / "pub/backup.db")) as database, database:
-        database.execute("UPDATE records SET value = json_remove(value, '$.export', '$.favourites') WHERE kind IN ('box_nodes', 'settings')")
-    expect_losses(lab, release, pub_readers.pub_backup, "/favourites/Sky", "/heirs/Door/state", "/nodes/Menu/seconds", "/lost")
+        database.execute(
+            "UPDATE records SET value = json_remove(value, '$.export', "
+            "'$.favourites') WHERE kind IN ('box_nodes', 'settings')"
+        )
+    expect_losses(
+        lab, release, pub_readers.pub_backup, "/favourites/Sky", "/heirs/Door/state", "/nodes/Menu/seconds", "/lost"
+    )
 
 
 def test_lost_codes_and_node_settings_of_a_first_box_are_reported(lab):
@@ -179,8 +249,15 @@ def test_lost_codes_and_node_settings_of_a_first_box_are_reported(lab):
     next(files.glob("var/lib/yoke-box/used-*")).unlink()
     replace(files / f"etc/yoke/{nodes['Board']}.json", '"zoom": 150', '"zoom": 100')
     replace(files / f"etc/yoke/appliances/{nodes['Pool']}.json", "true", "false")
-    expect_losses(lab, release, pub_readers.pub_first_box, "/signs in/recovery code", "/signs in/used code",
-                  f"/nodes/{nodes['Board']}/zoom", f"/nodes/{nodes['Pool']}/analog_volume")
+    expect_losses(
+        lab,
+        release,
+        pub_readers.pub_first_box,
+        "/signs in/recovery code",
+        "/signs in/used code",
+        f"/nodes/{nodes['Board']}/zoom",
+        f"/nodes/{nodes['Pool']}/analog_volume",
+    )
 
 
 def test_lost_files_of_a_replacement_box_are_reported(lab):
@@ -223,17 +300,34 @@ def test_a_lost_mode_channel_or_wake_address_is_reported(lab):
 def test_a_renamed_trait_is_reported(lab):
     release = copy_release(lab, "0.4.0")
     replace(release / "surface/studio_api.txt", "tuned.title", "tuned.programme")
-    equal(lost_items(lab, [release], studio_probes.studio_api),
-          [f"{release.name}: {subject}: tuned.programme:string" for subject in ("studio: devices in the state", "announcements")], "reported")
+    equal(
+        lost_items(lab, [release], studio_probes.studio_api),
+        [
+            f"{release.name}: {subject}: tuned.programme:string"
+            for subject in ("studio: devices in the state", "announcements")
+        ],
+        "reported",
+    )
 
 
 def test_lost_records_of_runs_and_a_lost_skip_are_reported(lab):
     release = copy_release(lab, "0.5.0")
     with contextlib.closing(sqlite3.connect(release / "club/files" / DATABASE)) as database, database:
-        database.execute("UPDATE records SET value = json_remove(value, '$.channels', '$.lost_screens') WHERE kind IN ('schedules', 'schedule_runs')")
+        database.execute(
+            "UPDATE records SET value = json_remove(value, '$.channels', "
+            "'$.lost_screens') WHERE kind IN ('schedules', 'schedule_runs')"
+        )
     delete_records(release / "club/files", "kind = 'schedule_deferrals' AND value NOT LIKE '%lounge%'")  # of Match
-    expect_losses(lab, release, club.club_schedules, "/upcoming/missed_channels", "/have a problem", "/schedules/Match/deferred",
-                  "/on time/terrace", "/on time/tunes")
+    expect_losses(
+        lab,
+        release,
+        club.club_schedules,
+        "/upcoming/missed_channels",
+        "/have a problem",
+        "/schedules/Match/deferred",
+        "/on time/terrace",
+        "/on time/tunes",
+    )
 
 
 def test_a_lost_certificate_or_size_is_reported(lab):
@@ -279,15 +373,23 @@ def test_a_reply_may_gain_members_but_a_request_no_arguments(_lab):
         surface = Surface()
         links.add_exchange(surface, "key", {"request": "log", "arguments": arguments}, {"result": result})
         return surface
+
     old = Surface(exchange({"node": "a"}, {"lines": []}).text())
     equal(old.missing_from(exchange({"node": "b"}, {"lines": [], "more": True})), [], "a new member")
-    true("with the key: log(node:string): reply.result.lines:array" in old.missing_from(exchange({"node": "b", "limit": 1}, {"lines": []})),
-         "a new argument is reported")
+    true(
+        "with the key: log(node:string): reply.result.lines:array"
+        in old.missing_from(exchange({"node": "b", "limit": 1}, {"lines": []})),
+        "a new argument is reported",
+    )
 
 
 def test_members_may_be_added_but_not_renamed_or_retyped(_lab):
     old, new = Surface(), Surface()
     old.add_json("x", {"v": 1, "type": "t", "rows": [{"renamed": None, "retyped": 1, "filled": None}]})
     new.add_json("x", {"v": 1, "type": "t", "rows": [{"added": None, "retyped": "1", "filled": 2}]})
-    equal(Surface(old.text()).missing_from(new), ["x -> t v1: rows[].renamed", "x -> t v1: rows[].retyped:number"], "surface")
+    equal(
+        Surface(old.text()).missing_from(new),
+        ["x -> t v1: rows[].renamed", "x -> t v1: rows[].retyped:number"],
+        "surface",
+    )
     equal(differences({"a": [1], "b": None}, {"a": [True], "c": 2}), ["/a/0: was 1, is True", "/b: missing"], "values")

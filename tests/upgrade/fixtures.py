@@ -20,22 +20,49 @@ HANDWRITTEN = {
     "full-screen": {
         "node": {"id": "full-screen", "name": "Every member", "role": "consumer", "kind": "hdmi"},
         "network": {"group": "239.121.0.8", "port": 9808, "interface": "eth0"},
-        "psk_file": "other.psk", "psk_file_next": "/etc/yoke/site.psk",
-        "state_file": "/var/lib/yoke/full-screen.json", "status_socket": "/run/yoke/full-screen.sock",
-        "log_level": "debug", "limits": {"tracked": 64}, "on_change": ["true"],
-        "driver": {"type": "igmp", "interface": "eth0", "player": "screen", "logo": "/usr/share/logo.png", "words": False, "blank_after": 5}},
+        "psk_file": "other.psk",
+        "psk_file_next": "/etc/yoke/site.psk",
+        "state_file": "/var/lib/yoke/full-screen.json",
+        "status_socket": "/run/yoke/full-screen.sock",
+        "log_level": "debug",
+        "limits": {"tracked": 64},
+        "on_change": ["true"],
+        "driver": {
+            "type": "igmp",
+            "interface": "eth0",
+            "player": "screen",
+            "logo": "/usr/share/logo.png",
+            "words": False,
+            "blank_after": 5,
+        },
+    },
     "full-command": {
-        "node": {"role": "consumer", "kind": "hdmi"}, "psk_file": None,
-        "network": {"port": 9809}, "driver": {"type": "igmp", "command": ["echo", "{group}", "{port}", "{address}", "{id}"]}},
+        "node": {"role": "consumer", "kind": "hdmi"},
+        "psk_file": None,
+        "network": {"port": 9809},
+        "driver": {"type": "igmp", "command": ["echo", "{group}", "{port}", "{address}", "{id}"]},
+    },
     "full-source": {
-        "node": {"role": "producer", "kind": "hdmi"}, "media": {"group": "239.10.1.3", "port": 5006},
-        "driver": {"type": "igmp", "source": "test", "size": "320x180", "frame_rate": 10, "kbits_per_s": 300}},
+        "node": {"role": "producer", "kind": "hdmi"},
+        "media": {"group": "239.10.1.3", "port": 5006},
+        "driver": {"type": "igmp", "source": "test", "size": "320x180", "frame_rate": 10, "kbits_per_s": 300},
+    },
     "full-appliance": {
-        "node": {"role": "consumer", "kind": "hdmi"}, "driver": {"type": "jap", "host": "10.77.0.3", "port": 8080, "park_channel": 9000}},
+        "node": {"role": "consumer", "kind": "hdmi"},
+        "driver": {"type": "jap", "host": "10.77.0.3", "port": 8080, "park_channel": 9000},
+    },
     "full-usb": {
         "node": {"role": "producer", "kind": "usb"},
-        "driver": {"type": "usbip", "busids": ["1-4", {"busid": "1-5", "id": "046d:c077", "serial": "B2"}], "usbipd": False,
-                   "reclaim": True, "host": "10.77.0.1", "port": 3250, "journal_file": "/var/lib/yoke/full-usb.journal"}},
+        "driver": {
+            "type": "usbip",
+            "busids": ["1-4", {"busid": "1-5", "id": "046d:c077", "serial": "B2"}],
+            "usbipd": False,
+            "reclaim": True,
+            "host": "10.77.0.1",
+            "port": 3250,
+            "journal_file": "/var/lib/yoke/full-usb.journal",
+        },
+    },
 }
 
 
@@ -52,9 +79,14 @@ def add_nodes(lab, box):
     (box.host.root / "run/usbip").touch(0o755)
     box.env["PATH"] = f"/run:{os.environ['PATH']}"
     encoder = appliance.Appliance(lab.host("appliance"), role="encoder", channel=1001, port=80)
-    for line in ("screen lobby --name 'Lobby screen' --display :0", "source player --from test --stream 239.10.1.1:5004",
-                 "source camera --stream 239.10.1.2:5004", "usb-port usb-port", "usb-device usb-device --device 046d:c31c:A1",
-                 f"appliance wall --host {encoder.address}"):
+    for line in (
+        "screen lobby --name 'Lobby screen' --display :0",
+        "source player --from test --stream 239.10.1.1:5004",
+        "source camera --stream 239.10.1.2:5004",
+        "usb-port usb-port",
+        "usb-device usb-device --device 046d:c31c:A1",
+        f"appliance wall --host {encoder.address}",
+    ):
         box.run(f"add {line} --no-service")
     box.run("keygen /etc/yoke/other.psk")
     for node, config in HANDWRITTEN.items():
@@ -66,7 +98,7 @@ def add_nodes(lab, box):
 
 def record_types(box):
     with contextlib.closing(sqlite3.connect(box.root / DATABASE)) as database:
-        return {kind for kind, in database.execute("SELECT kind FROM records")}
+        return {kind for (kind,) in database.execute("SELECT kind FROM records")}
 
 
 def write(lab, release):
@@ -95,6 +127,11 @@ def write(lab, release):
 
     case.equal(RECORD_TYPES - record_types(box), set(), "missing record types")
     shutil.copytree(box.root, release / "files", ignore=shutil.ignore_patterns("*.lock", "*.backup-*"))
-    context = {"time": int(time.time()), "invitation": invitation.strip(), "token": admin.token, "password": PASSWORD,
-               "cookies": {"browser": anna.cookie, "panel": panel.cookie}}
+    context = {
+        "time": int(time.time()),
+        "invitation": invitation.strip(),
+        "token": admin.token,
+        "password": PASSWORD,
+        "cookies": {"browser": anna.cookie, "panel": panel.cookie},
+    }
     (release / "context.json").write_text(json.dumps(context, indent=1) + "\n")

@@ -45,13 +45,19 @@ class Hall(Installation):
 
     def wait_routes(self):
         """Returns them once every output has been switched."""
+
         def routes():
             return {output: (self.matrix / output).read_text().strip().partition("=")[2] for output in OUTPUTS}
-        return wait_for("the switches", lambda: {"", "1"}.isdisjoint((found := routes()).values()) and found, explain=routes)
+
+        return wait_for(
+            "the switches", lambda: {"", "1"}.isdisjoint((found := routes()).values()) and found, explain=routes
+        )
 
     def connect_encoder(self, admin):
         self.host.lab.on_close(connect_encoder(self, b"laptop").close)
-        wait_for("the Laptop source is ready", lambda: devices_of(admin).get("laptop", {}).get("laptop", {}).get("ready"))
+        wait_for(
+            "the Laptop source is ready", lambda: devices_of(admin).get("laptop", {}).get("laptop", {}).get("ready")
+        )
 
     def stop(self):
         self.stop_control()
@@ -98,8 +104,13 @@ def restore_hall(lab, release):
 def hall_nodes(lab, release):
     """What the server remembers of offline nodes, and then what the switcher gets from the stored files."""
     hall, admin = restore_hall(lab, release)
-    values = {node: {name: view[name] for name in ("system", "decodes", "laptop") if name in view} for node, view in devices_of(admin).items()}
-    values["log"] = [stable(row, {"summary", "text"}) for row in admin.call("GET", "/log?limit=200")["rows"] if "presentation" in row]
+    values = {
+        node: {name: view[name] for name in ("system", "decodes", "laptop") if name in view}
+        for node, view in devices_of(admin).items()
+    }
+    values["log"] = [
+        stable(row, {"summary", "text"}) for row in admin.call("GET", "/log?limit=200")["rows"] if "presentation" in row
+    ]
     hall.start_nodes()
     values["routes"] = hall.wait_routes()
     hall.stop()

@@ -36,10 +36,13 @@ BOX_CALLS = (
 def add_presentation(surface, admin):
     def add_batch(when):
         add_answer(surface, f"hall: a batch {when}", admin.request("PUT", f"{path}/{number}?offset=0", b"x"))
+
     path = f"/api/v1{PRESENTATION}"
     for screen in ("kiosk", "stage"):
         add_route(surface, "hall", admin, "POST", path, {"screens": [screen], "dry": True})
-    number = add_answer(surface, "hall: a presentation starts", admin.request("POST", path, {"sound": True}))["presentation"]
+    number = add_answer(surface, "hall: a presentation starts", admin.request("POST", path, {"sound": True}))[
+        "presentation"
+    ]
     add_batch("of a presentation")
     surface.add("hall: devices in the state", *members(devices_of(admin)["laptop"]["laptop"], "laptop"))
     add_route(surface, "hall", admin, "POST", path, {})
@@ -51,7 +54,9 @@ def hall_api(lab):
     surface = Surface()
     hall, admin = restore_hall(lab, history.folder("0.6.0"))
     hall.start_nodes()
-    wait_for("both screens play", lambda: all(devices_of(admin)[screen].get("playing") for screen in ("stage", "kiosk")))
+    wait_for(
+        "both screens play", lambda: all(devices_of(admin)[screen].get("playing") for screen in ("stage", "kiosk"))
+    )
     add_route(surface, "hall", admin, "POST", "/api/v1/switch", {"screens": ["stage"], "source": "laptop"})
     for line in ("list --json", "pair stage laptop", "help pair"):
         add_command(surface, hall, line)
@@ -68,7 +73,10 @@ def hall_setup(lab):
     for line in CHANGES:
         surface.add(f"yoke {line} --json", *members(hall.run(f"{line} --no-service --json").json()[0]))
     for node in ADDED:
-        surface.add(f"/etc/yoke/appliances/{node}.json", *members(json.loads((hall.etc / f"appliances/{node}.json").read_text())))
+        surface.add(
+            f"/etc/yoke/appliances/{node}.json",
+            *members(json.loads((hall.etc / f"appliances/{node}.json").read_text())),
+        )
     return surface
 
 
@@ -81,6 +89,7 @@ def hall_link(lab):
 def use_new_settings(hotel, box):
     def pretend_control():  # a Laptop source needs it on the same box
         (box.etc.parent / "systemd/system/multi-user.target.wants" / CONTROL_UNIT).touch()
+
     usb_sound.plug_in(box.host, 2, 1)
     return add_box_calls(hotel, box, BOX_CALLS, pretend_control)
 

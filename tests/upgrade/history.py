@@ -13,8 +13,14 @@ from lab import ROOT, command
 
 RELEASES = pathlib.Path(__file__).resolve().parent / "releases"
 CACHE = ROOT / "build/releases"
-COMMITS = {"0.1.0": "9424c83", "0.2.0": "0511038b", "0.3.0": "c2f19f27", "0.4.0": "852e31e6", "0.5.0": "c33a9129",
-           "0.6.0": "3bfd7a6a"}  # oldest first
+COMMITS = {
+    "0.1.0": "9424c83",
+    "0.2.0": "0511038b",
+    "0.3.0": "c2f19f27",
+    "0.4.0": "852e31e6",
+    "0.5.0": "c33a9129",
+    "0.6.0": "3bfd7a6a",
+}  # oldest first
 LAST = list(COMMITS)[-1]
 
 
@@ -25,7 +31,7 @@ def folder(version):
 def recorded(since="0.1.0"):
     """The folders of this version and all later ones, each named after its commit."""
     versions = list(COMMITS)
-    return [folder(version) for version in versions[versions.index(since):]]
+    return [folder(version) for version in versions[versions.index(since) :]]
 
 
 def unpack(commit, target):
@@ -66,7 +72,9 @@ def _build(commit):
     for program in ("git", "dpkg-buildpackage", "dh"):
         case.need_program(program)
     git = ["git", "-C", ROOT]
-    found = subprocess.run([*git, "rev-parse", "--short=12", f"{commit}^{{commit}}"], capture_output=True, text=True, check=False)
+    found = subprocess.run(
+        [*git, "rev-parse", "--short=12", f"{commit}^{{commit}}"], capture_output=True, text=True, check=False
+    )
     if found.returncode != 0:
         raise case.Skip(f"commit {commit} is not in the git history here; use a full clone")
     # The tree stays outside build/, where make would include its dependency files.
@@ -75,9 +83,22 @@ def _build(commit):
         command([*git, "archive", "--prefix=yoke/", "-o", work / "source.tar", commit])
         command(["tar", "-C", work, "-xf", work / "source.tar"])
         # -w: an old release may use -Werror, and a newer compiler has new warnings.
-        machine.run(["env", "-C", work / "yoke", *machine.ENV, f"COMMIT={found.stdout.strip()}",
-                     "DEB_BUILD_OPTIONS=noautodbgsym", "DEB_CFLAGS_APPEND=-w", "dpkg-buildpackage", "-b", "-us", "-uc"],
-                    f"building the packages of {commit}")
+        machine.run(
+            [
+                "env",
+                "-C",
+                work / "yoke",
+                *machine.ENV,
+                f"COMMIT={found.stdout.strip()}",
+                "DEB_BUILD_OPTIONS=noautodbgsym",
+                "DEB_CFLAGS_APPEND=-w",
+                "dpkg-buildpackage",
+                "-b",
+                "-us",
+                "-uc",
+            ],
+            f"building the packages of {commit}",
+        )
         result.mkdir()
         for path in (*work.glob("*.deb"), *work.glob("yoke/build/*.a")):
             shutil.copy(path, result)

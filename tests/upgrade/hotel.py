@@ -25,7 +25,14 @@ BOX_KEY = "5a" * 32
 NEXT_KEY = b"c3" * 32
 # The Ed25519 key for updates in PKCS #8. With a fixed key, the signatures are fixed too.
 SIGNING_KEY = bytes.fromhex("302e020100300506032b657004220420") + b"a signing key for the tests only"
-BOX_FILES = ("etc/yoke", "etc/yoke-control", "etc/chrony", "etc/systemd/system/multi-user.target.wants", "var/lib", "boot")
+BOX_FILES = (
+    "etc/yoke",
+    "etc/yoke-control",
+    "etc/chrony",
+    "etc/systemd/system/multi-user.target.wants",
+    "var/lib",
+    "boot",
+)
 
 
 class Hotel:
@@ -77,7 +84,11 @@ def add_image(box):
 def save_box(box, target):
     for part in BOX_FILES:
         if (box.host.root / part).exists():
-            shutil.copytree(box.host.root / part, target / part, ignore=shutil.ignore_patterns("*.lock", "*.key", "*.crt", "control.db*"))
+            shutil.copytree(
+                box.host.root / part,
+                target / part,
+                ignore=shutil.ignore_patterns("*.lock", "*.key", "*.crt", "control.db*"),
+            )
 
 
 def restore_box(box, source):

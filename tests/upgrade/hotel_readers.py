@@ -1,4 +1,5 @@
-"""Opens a release's hotel and new boxes with the programs under test. Each reader returns the values that they report."""
+"""Opens a release's hotel and new boxes with the programs under test. Each reader returns the values that they
+report."""
 
 import hashlib
 import json
@@ -11,7 +12,18 @@ import updates
 from box_host import BoxHost
 from compare import differences, stable
 from file_source import FileSource
-from hotel import AGENTS, CODE, NEXT_KEY, add_image, ask_box, equipped_box, fingerprint, restore_box, restore_hotel, status_of
+from hotel import (
+    AGENTS,
+    CODE,
+    NEXT_KEY,
+    add_image,
+    ask_box,
+    equipped_box,
+    fingerprint,
+    restore_box,
+    restore_hotel,
+    status_of,
+)
 from hotel_fixtures import FILM, HANDWRITTEN, UNFINISHED, start_site
 from image_host import NEW
 from installation import Installation
@@ -41,7 +53,9 @@ def hotel_nodes(lab, release):
         status = office.agents[node].status()
         values[node] = node_values(status) | stored_by(status["self"]) | {"alias": status["self"].get("alias")}
         del values[node]["media"]
-    values["desk"] = office.agents["full-desk-input"].wait_status("announces its port", lambda status: status["self"]["media"])["self"]["media"]
+    values["desk"] = office.agents["full-desk-input"].wait_status(
+        "announces its port", lambda status: status["self"]["media"]
+    )["self"]["media"]
     return values
 
 
@@ -50,15 +64,28 @@ def hotel_records(admin, recorded_at):
     values = pick(state, "site", "rooms", "screens", "sources", "walls", "salvos", "schedules", "upcoming")
     del values["site"]["time"]
     values |= pick(admin.call("GET", "/alerts"), "alerts", "destinations", "silences", "queued")
-    values |= {"boxes": stable(state["boxes"], {"waiting", "recovery"}), "accounts": admin.call("GET", "/accounts")["accounts"],
-               "exceptions": admin.call("GET", "/exceptions")["exceptions"], "log": admin.call("GET", "/log?problems=false&limit=200")["rows"]}
+    values |= {
+        "boxes": stable(state["boxes"], {"waiting", "recovery"}),
+        "accounts": admin.call("GET", "/accounts")["accounts"],
+        "exceptions": admin.call("GET", "/exceptions")["exceptions"],
+        "log": admin.call("GET", "/log?problems=false&limit=200")["rows"],
+    }
     # A problem that lasts may still grow, and on a slow machine new ones begin.
-    problems = {str(row["request"]): row["problem"] for row in admin.call("GET", "/log?problems=true")["rows"] if row["time"] < recorded_at}
-    values["outages"] = {key: one if one["ended"] else pick(one, "code", "began", "nodes") for key, one in problems.items()}
+    problems = {
+        str(row["request"]): row["problem"]
+        for row in admin.call("GET", "/log?problems=true")["rows"]
+        if row["time"] < recorded_at
+    }
+    values["outages"] = {
+        key: one if one["ended"] else pick(one, "code", "began", "nodes") for key, one in problems.items()
+    }
     # These times and texts are stored, although most members with their names are not.
     return stable(values, DERIVED | SENTENCES | {"desk"}) | {
         "silenced until": [one["until"] for one in values["silences"]],
-        "messages": [line["set"]["message"] for preset in values["salvos"] for line in preset["lines"] if "set" in line]}
+        "messages": [
+            line["set"]["message"] for preset in values["salvos"] for line in preset["lines"] if "set" in line
+        ],
+    }
 
 
 def hotel_control(lab, release):
@@ -87,7 +114,12 @@ def hotel_alerts(lab, release):
     def delivered(index):
         wait_for("a post and a mail", lambda: webhook.requests and mail.mails())
         path, _, body = webhook.requests[index]
-        return {"path": path, "members": sorted(json.loads(body)), "mail": pick(mail.mails()[index][0], "from", "to", "tls")}
+        return {
+            "path": path,
+            "members": sorted(json.loads(body)),
+            "mail": pick(mail.mails()[index][0], "from", "to", "tls"),
+        }
+
     office.start_control()
     values = {"queued": delivered(0)}
     office.stop_control()
@@ -104,17 +136,24 @@ def content(admin, source):
     """Also finishes the unfinished upload."""
     listing = admin.call("GET", f"{source}/files")
     values = pick(listing, "files", "uploads", "revision", "default_seconds")
-    values["thumbnails"] = [digest(admin.request("GET", f"/api/v1{source}/files/{file['id']}/picture").read()) for file in listing["files"]]
+    values["thumbnails"] = [
+        digest(admin.request("GET", f"/api/v1{source}/files/{file['id']}/picture").read()) for file in listing["files"]
+    ]
     values["resumed"] = part = pick(admin.call("POST", f"{source}/uploads", UNFINISHED), "id", "offset")
-    case.true(admin.call("PUT", f"{source}/uploads/{part['id']}?offset={part['offset']}", FILM[part["offset"]:])["done"], "the upload is done")
+    case.true(
+        admin.call("PUT", f"{source}/uploads/{part['id']}?offset={part['offset']}", FILM[part["offset"] :])["done"],
+        "the upload is done",
+    )
     return values
 
 
 def finish_update(admin, box, host):
     """The release has installed an update. Its first boot fails, and then the health check of another passes."""
+
     def image():
         found = admin.call("GET", f"/boxes/{box.id}/update")["image"]
         return pick(found, "version", "state") | {"has_problem": found["problem"] is not None}
+
     values = {"old version": image()}
     host.boot(NEW, is_good=False)
     values["new version"] = image()
@@ -123,7 +162,9 @@ def finish_update(admin, box, host):
     box.systemd.before_command = lambda line: "no" if line.startswith("is-failed") else None
     box.systemd.commands.clear()
     case.equal(host.run("confirm").returncode, 0, "exit status of the health check")
-    return values | {"checked units": {line.split()[-1]: True for line in box.systemd.commands if line.startswith("is-active")}}
+    return values | {
+        "checked units": {line.split()[-1]: True for line in box.systemd.commands if line.startswith("is-active")}
+    }
 
 
 def hotel_box(lab, release):
@@ -133,9 +174,15 @@ def hotel_box(lab, release):
     host = add_image(box)
     hotel.boot(restore_box(box, release / "hotel/bar"))
     hotel.office.start_control()
-    values = {"nodes": {node["id"]: stable(node, {"revision"}) for node in admin.call("GET", f"/boxes/{box.id}")["nodes"]}}
+    values = {
+        "nodes": {node["id"]: stable(node, {"revision"}) for node in admin.call("GET", f"/boxes/{box.id}")["nodes"]}
+    }
     values["listed"] = sorted(values["nodes"])
-    for node in (node for node in values["listed"] if node.startswith(box.id) and box.systemd.unit(f"yoke-agent@{node}.service").is_active()):
+    for node in (
+        node
+        for node in values["listed"]
+        if node.startswith(box.id) and box.systemd.unit(f"yoke-agent@{node}.service").is_active()
+    ):
         status = status_of(box, node)
         values[node] = pick(status, "key") | pick(status["self"], "name", "role", "kind", "pairing")
     request = {"request": "key", "arguments": {"round": "check", "fingerprint": fingerprint(NEXT_KEY)}}
@@ -149,7 +196,8 @@ def hotel_box(lab, release):
 
 
 def hotel_adoption(lab, release):
-    """The box has dropped its code, so only the stored record can finish its adoption. The other box is being updated."""
+    """The box has dropped its code, so only the stored record can finish its adoption. The other box is being
+    updated."""
     hotel, admin = restore_hotel(lab, release)
     lab.host("bar")
     box = hotel.boot(restore_box(BoxHost(lab, "patio"), release / "hotel/patio"))
@@ -158,7 +206,10 @@ def hotel_adoption(lab, release):
     refusal = json.load(admin.request("POST", f"/api/v1/boxes/{box.id}/update", {"file": "0" * 16}))
     hotel.office.stop_control()
     box.cut_power()
-    return pick(answer, "id", "problem") | {"screen": pick(answer["screen"], "name", "number", "box"), "second update": refusal["reason"]}
+    return pick(answer, "id", "problem") | {
+        "screen": pick(answer["screen"], "name", "number", "box"),
+        "second update": refusal["reason"],
+    }
 
 
 def playlist(lab, release):
@@ -187,15 +238,21 @@ def install_update(box, host, file):
 
 def new_boxes(lab, release):
     office, values = Installation(lab), {}
-    boxes = {name: restore_box(BoxHost(lab, name), release / "new-boxes" / name) for name in ("waiting", "adopting", "first")}
+    boxes = {
+        name: restore_box(BoxHost(lab, name), release / "new-boxes" / name) for name in ("waiting", "adopting", "first")
+    }
     case.exits(boxes["first"].yoke("control", "--make-certificate"), 0, "a new certificate")  # none is recorded
     for name, box in boxes.items():
-        values[name] = {"code": box.boot().code} | pick(ask_box(office.host, box, {"request": "hello"}, code=box.code), "box", "mac")
+        values[name] = {"code": box.boot().code} | pick(
+            ask_box(office.host, box, {"request": "hello"}, code=box.code), "box", "mac"
+        )
     box = boxes["adopting"]
     values["confirmed"] = {"reply": ask_box(office.host, box, {"request": "confirm", "box": box.id})}
     values["screen"] = pick(status := status_of(box, box.id), "key", "interface") | pick(status["self"], "name")
-    values["web UI"] = {"listens": wait_for("the web UI listens", lambda: boxes["first"].listens(9755)),
-                        "link": start_site(office.host, boxes["first"])["link"].partition("#")[0]}
+    values["web UI"] = {
+        "listens": wait_for("the web UI listens", lambda: boxes["first"].listens(9755)),
+        "link": start_site(office.host, boxes["first"])["link"].partition("#")[0],
+    }
     for box in boxes.values():
         box.cut_power()
     return values
@@ -221,20 +278,30 @@ def appliance_identities(lab, release):
     box, _ = restore_venue(lab, release)
     box.rack.swap(box.devices["bar-1"], box.devices["bar-2"])
     box.start_folder()
-    box.folder.wait("both have met a device", lambda nodes: all(nodes[node].get("mac_found") or nodes[node]["state"] == "active"
-                                                                for node in ("bar-1", "bar-2")))
+    box.folder.wait(
+        "both have met a device",
+        lambda nodes: all(
+            nodes[node].get("mac_found") or nodes[node]["state"] == "active" for node in ("bar-1", "bar-2")
+        ),
+    )
     nodes = box.folder.nodes()
     return {node: {"mac": nodes[node].get("mac"), "found": nodes[node].get("mac_found")} for node in sorted(nodes)}
 
 
 def display_marks(lab, release):
-    """After a boot, only the mark beside the state file is left. The receiver is silent, so the agent learns nothing new."""
+    """After a boot, only the mark beside the state file is left. The receiver is silent, so the agent learns
+    nothing new."""
     box, _ = restore_venue(lab, release)
     box.devices["bar-1"].close()
     mark = box.host.root / "run/yoke/bar-1.display"
     mark.unlink()
     box.start_folder()
-    return pick(json.loads(wait_for("the mark of this boot", lambda: mark.exists() and mark.read_text())), "power", "stamp", "uptime_s")
+    return pick(
+        json.loads(wait_for("the mark of this boot", lambda: mark.exists() and mark.read_text())),
+        "power",
+        "stamp",
+        "uptime_s",
+    )
 
 
 def remote_devices(lab, release):
@@ -242,9 +309,23 @@ def remote_devices(lab, release):
     office = restore_hotel(lab, release)[0].office
     office.write("full-receiver.json", HANDWRITTEN["full-receiver"] | {"driver": {"type": "jap", "host": "10.78.0.2"}})
     office.start_agents("full-receiver")
-    own = office.agents["full-receiver"].wait_status("has met the device", lambda status: status["self"].keys() & {"mac", "mac_found"})["self"]
+    own = office.agents["full-receiver"].wait_status(
+        "has met the device", lambda status: status["self"].keys() & {"mac", "mac_found"}
+    )["self"]
     return {"mac": own.get("mac"), "found": own.get("mac_found")}
 
 
-READERS = (hotel_nodes, hotel_control, hotel_alerts, hotel_box, hotel_adoption, playlist, update_file, new_boxes, settings_files,
-           appliance_identities, display_marks, remote_devices)
+READERS = (
+    hotel_nodes,
+    hotel_control,
+    hotel_alerts,
+    hotel_box,
+    hotel_adoption,
+    playlist,
+    update_file,
+    new_boxes,
+    settings_files,
+    appliance_identities,
+    display_marks,
+    remote_devices,
+)

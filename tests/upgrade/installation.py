@@ -33,7 +33,9 @@ class Installation(Box):
         self.control = None
         (self.root / "var/lib/yoke-control").mkdir()
         # Keep the USB drivers away from this machine's devices.
-        self.host.run(["sh", "-ec", "for d in /sys/bus /sys/devices/platform; do [ ! -d $d ] || mount -t tmpfs tmpfs $d; done"])
+        self.host.run(
+            ["sh", "-ec", "for d in /sys/bus /sys/devices/platform; do [ ! -d $d ] || mount -t tmpfs tmpfs $d; done"]
+        )
 
     def attempt(self, line):
         return self.yoke(*shlex.split(line), env=self.env)
@@ -71,9 +73,11 @@ class Installation(Box):
 
 def wait_online(api, nodes):
     """Waits until exactly these nodes are online and working."""
+
     def looks():
         state = api.call("GET", "/state")
         return {one["id"]: one["look"] for one in state["screens"] + state["sources"] if one["look"] != "unreached"}
+
     wait_for(f"control sees {nodes}", lambda: looks() == dict.fromkeys(nodes, "ok"), explain=looks)
 
 
@@ -81,8 +85,10 @@ def start_site(box):
     """Starts NODES and control on a host that has a key. Returns an admin's client."""
     for number, node in enumerate(NODES):
         role = "producer" if node in (*SOURCES, "kvm") else "consumer"
-        config = {"node": {"role": role, "kind": "usb" if node in ("seat", "kvm") else "hdmi", "name": f"Café {node}"},
-                  "driver": {"type": "null"}}
+        config = {
+            "node": {"role": role, "kind": "usb" if node in ("seat", "kvm") else "hdmi", "name": f"Café {node}"},
+            "driver": {"type": "null"},
+        }
         if role == "producer":
             config["media"] = {"group": f"239.10.0.{number}", "port": 5004}
         if node == "tv-1":
@@ -106,7 +112,10 @@ def populate(box, admin):
         "/screens/seat": {"follows": "tv-1"},
         "/sources/kvm": {"belongs": "sat", "place": 2, "note": "keyboard"},
         "/rooms/Bar": {"screens": list(SCREENS), "sources": ["news"], "place": 1},
-        "/salvos/match": {"lines": [{"screen": "tv-1", "source": "sat"}, {"screen": "tv-2", "source": None}], "ask": True},
+        "/salvos/match": {
+            "lines": [{"screen": "tv-1", "source": "sat"}, {"screen": "tv-2", "source": None}],
+            "ask": True,
+        },
         "/accounts/anna": {"role": "operator", "rooms": ["Bar"], "password": PASSWORD},
         "/accounts/desk": {"role": "operator"},
         "/accounts/guest": {"role": "viewer"},
@@ -117,7 +126,10 @@ def populate(box, admin):
     anna.call("PUT", "/locks", {"screens": ["tv-1", "tv-2"], "minutes": 600, "reason": "the final"})
     admin.call("DELETE", "/locks/tv-1?reason=overtime")
     box.run("pair tv-2 news --wait active")
-    wait_for("control logs the switch that bypassed it", lambda: any(row.get("sender") for row in admin.call("GET", "/log")["rows"]))
+    wait_for(
+        "control logs the switch that bypassed it",
+        lambda: any(row.get("sender") for row in admin.call("GET", "/log")["rows"]),
+    )
     box.agents["tv-3"].stop()
     online = set(NODES) - {"tv-3"}
     wait_online(admin, online)

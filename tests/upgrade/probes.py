@@ -18,40 +18,120 @@ from readers import restore, without_problems
 from webclient import CONTROL_PORT, WebClient
 
 SNOOPER_PORT = 9760
-SAMPLE_VALUES = {"add --output": "uinput", "--group": "239.1.2.3", "--interface": "eth0", "--http-name": "host.example", "--mpv": "a=b",
-                 "--wall": "2x2", "alert --for": "16m"}
+SAMPLE_VALUES = {
+    "add --output": "uinput",
+    "--group": "239.1.2.3",
+    "--interface": "eth0",
+    "--http-name": "host.example",
+    "--mpv": "a=b",
+    "--wall": "2x2",
+    "alert --for": "16m",
+}
 # Commands that need no running node. `yoke pair` with an unknown producer is left out: see CHANGELOG.md.
 OFFLINE_COMMANDS = (
-    "--version", "help", "-h", "list -h", "no-such-verb", "list --no-such-flag --help", "pair", "join no-token", "keygen", "invite",
-    "version --json --psk-file /etc/yoke/site.psk", "version --psk-file /etc/yoke/unsafe.psk", "list --for 0.1 --json",
-    "agent --config /etc/yoke/none.json", "agent --config /etc/yoke/tv-1.json --commission", "switch tv-1 --off", "control --link",
-    "control --backup /var/lib/backup.db", "remove camera --dry-run", "remove camera", "remove nobody",
-    "unpair tv-1 --timeout 0.1 --json", "snoop --check --rules --json", "snoop --read /var/lib/none.pcap",
-    "snoop --read /var/lib/recording.pcap --check --json", "snoop --read /var/lib/recording.pcap --topology json",
-    "snoop --read /var/lib/recording.pcap --json", "snoop --read /etc/yoke/malformed.pcap --port 9753 --group 239.121.111.107 --check --json",
+    "--version",
+    "help",
+    "-h",
+    "list -h",
+    "no-such-verb",
+    "list --no-such-flag --help",
+    "pair",
+    "join no-token",
+    "keygen",
+    "invite",
+    "version --json --psk-file /etc/yoke/site.psk",
+    "version --psk-file /etc/yoke/unsafe.psk",
+    "list --for 0.1 --json",
+    "agent --config /etc/yoke/none.json",
+    "agent --config /etc/yoke/tv-1.json --commission",
+    "switch tv-1 --off",
+    "control --link",
+    "control --backup /var/lib/backup.db",
+    "remove camera --dry-run",
+    "remove camera",
+    "remove nobody",
+    "unpair tv-1 --timeout 0.1 --json",
+    "snoop --check --rules --json",
+    "snoop --read /var/lib/none.pcap",
+    "snoop --read /var/lib/recording.pcap --check --json",
+    "snoop --read /var/lib/recording.pcap --topology json",
+    "snoop --read /var/lib/recording.pcap --json",
+    "snoop --read /etc/yoke/malformed.pcap --port 9753 --group 239.121.111.107 --check --json",
 )
 LIVE_COMMANDS = (
-    "list", "log", "why tv-1", "identify tv-1", "switch tv-1 --to news --dry", "switch tv-1 --to news", "undo", "switch tv-2 --off",
-    "switch tv-1 --to nothing", "salvo --record late tv-1", "salvo --list", "salvo late", "salvo late --remove",
-    "lock tv-1 --minutes 5 --reason test", "lock tv-1 --end", "account", "account till --role viewer --rooms Bar --token",
-    "account till --remove", "pair tv-1 news --wait active", "unpair tv-1 --wait idle", "pair tv-1 tv-2 sat", "pair tv-1 kvm",
+    "list",
+    "log",
+    "why tv-1",
+    "identify tv-1",
+    "switch tv-1 --to news --dry",
+    "switch tv-1 --to news",
+    "undo",
+    "switch tv-2 --off",
+    "switch tv-1 --to nothing",
+    "salvo --record late tv-1",
+    "salvo --list",
+    "salvo late",
+    "salvo late --remove",
+    "lock tv-1 --minutes 5 --reason test",
+    "lock tv-1 --end",
+    "account",
+    "account till --role viewer --rooms Bar --token",
+    "account till --remove",
+    "pair tv-1 news --wait active",
+    "unpair tv-1 --wait idle",
+    "pair tv-1 tv-2 sat",
+    "pair tv-1 kvm",
 )
 CALLS = (
-    ("GET", "/state", None), ("GET", "/log?limit=100&since=0", None), ("GET", "/log?screen=tv-1&account=boss&limit=1", None),
+    ("GET", "/state", None),
+    ("GET", "/log?limit=100&since=0", None),
+    ("GET", "/log?screen=tv-1&account=boss&limit=1", None),
     ("POST", "/switch", {"screens": ["room:Bar"], "source": "news", "partial": True, "dry": True}),
-    ("POST", "/switch", {"lines": [{"screen": "tv-1", "previous": True}], **PATIENT}), ("POST", "/undo", PATIENT),
-    ("POST", "/switch", {"screens": ["tv-2"], "source": "sat"}), ("POST", "/switch", {"screens": ["tv-9"], "source": "sat"}),
-    ("POST", "/switch", {"screens": ["tv-1"], "source": "kvm"}), ("POST", "/switch", {"screens": 1}),
-    ("POST", "/identify", {"screens": ["tv-1"]}), ("POST", "/link", {}),
-    ("PUT", "/locks", {"screens": ["tv-1"], "minutes": 5, "reason": "test"}), ("DELETE", "/locks/tv-1", None), ("DELETE", "/locks/tv-2", None),
-    ("PUT", "/salvos/late", {"record": ["tv-1"], "ask": True}), ("GET", "/salvos/late", None), ("POST", "/salvos/late/run", PATIENT),
-    ("DELETE", "/salvos/late", None), ("PUT", "/rooms/Bar", {"name": "Pub"}), ("GET", "/rooms/Pub", None),
-    ("PUT", "/screens/tv-1", {"note": "new"}), ("PUT", "/sources/news", {"everywhere": True}),
-    ("GET", "/accounts", None), ("GET", "/accounts/anna", None), ("PUT", "/accounts/guest", {"token": True}),
-    ("DELETE", "/accounts/guest", None), ("DELETE", "/rooms/Pub", None),
+    ("POST", "/switch", {"lines": [{"screen": "tv-1", "previous": True}], **PATIENT}),
+    ("POST", "/undo", PATIENT),
+    ("POST", "/switch", {"screens": ["tv-2"], "source": "sat"}),
+    ("POST", "/switch", {"screens": ["tv-9"], "source": "sat"}),
+    ("POST", "/switch", {"screens": ["tv-1"], "source": "kvm"}),
+    ("POST", "/switch", {"screens": 1}),
+    ("POST", "/identify", {"screens": ["tv-1"]}),
+    ("POST", "/link", {}),
+    ("PUT", "/locks", {"screens": ["tv-1"], "minutes": 5, "reason": "test"}),
+    ("DELETE", "/locks/tv-1", None),
+    ("DELETE", "/locks/tv-2", None),
+    ("PUT", "/salvos/late", {"record": ["tv-1"], "ask": True}),
+    ("GET", "/salvos/late", None),
+    ("POST", "/salvos/late/run", PATIENT),
+    ("DELETE", "/salvos/late", None),
+    ("PUT", "/rooms/Bar", {"name": "Pub"}),
+    ("GET", "/rooms/Pub", None),
+    ("PUT", "/screens/tv-1", {"note": "new"}),
+    ("PUT", "/sources/news", {"everywhere": True}),
+    ("GET", "/accounts", None),
+    ("GET", "/accounts/anna", None),
+    ("PUT", "/accounts/guest", {"token": True}),
+    ("DELETE", "/accounts/guest", None),
+    ("DELETE", "/rooms/Pub", None),
 )
-LINES = ("PING", "STATUS 1", "ROUTE 1 2", "STATUS tv-1", "ROUTE 1 0", 'ROUTE "Über the bar" sat', "ROUTE 2 1", "ROUTE 3 1", "ROUTE 9 1",
-         "SALVO late", "LOCK 1 5", "UNLOCK 1", "NONSENSE", "2*1!", "9*1!", "1*9!", "1*2!", "WATCH")
+LINES = (
+    "PING",
+    "STATUS 1",
+    "ROUTE 1 2",
+    "STATUS tv-1",
+    "ROUTE 1 0",
+    'ROUTE "Über the bar" sat',
+    "ROUTE 2 1",
+    "ROUTE 3 1",
+    "ROUTE 9 1",
+    "SALVO late",
+    "LOCK 1 5",
+    "UNLOCK 1",
+    "NONSENSE",
+    "2*1!",
+    "9*1!",
+    "1*9!",
+    "1*2!",
+    "WATCH",
+)
 
 
 def running_site(lab):
@@ -60,7 +140,10 @@ def running_site(lab):
     admin = start_site(box)
     anna = populate(box, admin)
     # Releases that give their sources a colour do so after a delay.
-    wait_for("the sources' colours", lambda: all(one.get("colour", 0) is not None for one in admin.call("GET", "/state")["sources"]))
+    wait_for(
+        "the sources' colours",
+        lambda: all(one.get("colour", 0) is not None for one in admin.call("GET", "/state")["sources"]),
+    )
     return box, admin, anna
 
 
@@ -81,8 +164,14 @@ def add_verb(surface, box, verb):
     text = box.run(f"{verb} --help").out
     flags = []
     for flag, value in re.findall(r"^  (--?[a-z0-9-]+)( [A-Z\[]\S*)?", text, re.MULTILINE):
-        choices = box.run(f"complete -- {verb} {flag} ''").out.split() if flag in ("--wait", "--role", "--topology", "--log-level") else []
-        surface.add(f"yoke {verb}: flags", flag + (" VALUE" if value else ""), *(f"{flag} {choice}" for choice in choices))
+        choices = (
+            box.run(f"complete -- {verb} {flag} ''").out.split()
+            if flag in ("--wait", "--role", "--topology", "--log-level")
+            else []
+        )
+        surface.add(
+            f"yoke {verb}: flags", flag + (" VALUE" if value else ""), *(f"{flag} {choice}" for choice in choices)
+        )
         if flag != "--help":
             sample = SAMPLE_VALUES.get(f"{verb} {flag}") or SAMPLE_VALUES.get(flag, "16")
             flags += [f"{flag} {word}" for word in choices or [sample if value else ""]]
@@ -115,7 +204,11 @@ def tools(lab):
 
 
 def add_route(surface, server, client, method, target, body=None):
-    add_answer(surface, f"{server}: {method} {target}" + (f" {json.dumps(body)}" if body else ""), client.request(method, target, body))
+    add_answer(
+        surface,
+        f"{server}: {method} {target}" + (f" {json.dumps(body)}" if body else ""),
+        client.request(method, target, body),
+    )
 
 
 def add_answer(surface, subject, response):
@@ -133,7 +226,9 @@ def add_answer(surface, subject, response):
             answer["events"] = stable(answer["events"], {"detail", "node", "operation"})
         if answer.get("type") == "log" and "problems=true" not in subject:
             answer["rows"] = without_problems(answer["rows"])
-        surface.add(subject, *members(answer), *(f"{name}={answer[name]}" for name in ("v", "type", "error") if name in answer))
+        surface.add(
+            subject, *members(answer), *(f"{name}={answer[name]}" for name in ("v", "type", "error") if name in answer)
+        )
     return answer
 
 
@@ -148,6 +243,7 @@ def add_events(surface, server, stream, wanted):
             # Only the names: which members are null depends on timing.
             surface.add(f"{server}: GET /api/v1/events, {what}", f"event={event}", *data)
         return not pending
+
     wait_for(f"events of {server}", read, explain=lambda: f"missing: {pending}")
     stream.close()
 
@@ -170,8 +266,12 @@ def add_openapi(surface, document):
     for path, item in document["paths"].items():
         for method in sorted(item.keys() & {"get", "put", "post", "delete"}):
             operation = item[method]
-            surface.add(f"OpenAPI: {method.upper()} {path}", *operation["responses"], *schema_items(operation.get("requestBody")),
-                        *(f"?{one['name']}" for one in operation.get("parameters", ()) if one.get("in") == "query"))
+            surface.add(
+                f"OpenAPI: {method.upper()} {path}",
+                *operation["responses"],
+                *schema_items(operation.get("requestBody")),
+                *(f"?{one['name']}" for one in operation.get("parameters", ()) if one.get("in") == "query"),
+            )
     for name, schema in document["components"]["schemas"].items():
         surface.add(f"OpenAPI: {name}", *schema_items(schema))
 
@@ -187,7 +287,14 @@ def api(lab):
     add_events(surface, "control", stream, ("beat", "screen", "source", "room", "salvo", "lock", "switch"))
     add_route(surface, "control", anna, "DELETE", "/api/v1/session")
     add_route(surface, "control, signed out", anna, "GET", "/api/v1/state")
-    add_route(surface, "control", box.client(), "POST", "/api/v1/session", {"name": "anna", "password": PASSWORD, "panel": "Till"})
+    add_route(
+        surface,
+        "control",
+        box.client(),
+        "POST",
+        "/api/v1/session",
+        {"name": "anna", "password": PASSWORD, "panel": "Till"},
+    )
     add_openapi(surface, admin.call("GET", "/openapi.json"))
     box.stop_control()
     return surface
@@ -200,7 +307,10 @@ def monitoring(lab):
     stream, snooper = web.Stream(box.host, SNOOPER_PORT), WebClient(box.host, SNOOPER_PORT)
     admin = start_site(box)
     box.run("pair tv-1 sat --wait active")
-    wait_for("the snooper sees the pairing", lambda: any(one["outcome"] == "active" for one in snooper.call("GET", "/state")["operations"]))
+    wait_for(
+        "the snooper sees the pairing",
+        lambda: any(one["outcome"] == "active" for one in snooper.call("GET", "/state")["operations"]),
+    )
     wait_online(admin, NODES)
     add_events(surface, "snooper", stream, ("beat", "node-new", "operation"))
     add_route(surface, "snooper", snooper, "GET", "/")
@@ -223,9 +333,16 @@ def add_videohub(surface, box):
         surface.add(f"videohub: {header}", *hub.ask(header))
     for request in (("PING:",), (panel.ROUTING, "99 0")):
         hub.request(*request)
-        surface.add(f"videohub: {' '.join(request)}", next(block for block in iter(hub.next, None) if block in ("ACK", "NAK")))
-    for header, item, result in ((panel.ROUTING, "0 2", "2"), (panel.LOCKS, "0 O", "O"), (panel.LOCKS, "0 F", "U"),
-                                 (panel.LOCKS, "0 O", "O"), (panel.LOCKS, "0 U", "U")):
+        surface.add(
+            f"videohub: {' '.join(request)}", next(block for block in iter(hub.next, None) if block in ("ACK", "NAK"))
+        )
+    for header, item, result in (
+        (panel.ROUTING, "0 2", "2"),
+        (panel.LOCKS, "0 O", "O"),
+        (panel.LOCKS, "0 F", "U"),
+        (panel.LOCKS, "0 O", "O"),
+        (panel.LOCKS, "0 U", "U"),
+    ):
         hub.request(header, item).until("ACK")
         while hub.items[header][0] != result:
             hub.next()

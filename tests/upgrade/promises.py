@@ -16,7 +16,9 @@ def lost_values(lab, release, reader):
 
 def lost_items(lab, releases, probe):
     """Runs the probe once for all releases. Only the first must have items, because a later one may have added none."""
-    recorded = {release.name: Surface(catalog.surface_file(release, probe).read_text(encoding="utf-8")) for release in releases}
+    recorded = {
+        release.name: Surface(catalog.surface_file(release, probe).read_text(encoding="utf-8")) for release in releases
+    }
     case.true(recorded[releases[0].name].items, f"{releases[0].name}: no surface is recorded for {probe.__name__}")
     current = probe(lab)
     return [f"{name}: {item}" for name, expected in recorded.items() for item in expected.missing_from(current)]
@@ -26,18 +28,35 @@ def make_test(find_losses, recorded, observer):
     def test(lab):
         lost = find_losses(lab, recorded, observer)
         case.true(not lost, "\n".join(["lost since the release (see tests/upgrade/README.md):", *lost]))
+
     test.early = getattr(observer, "early", False)
     return test
 
 
 def test_every_recorded_file_is_checked(_lab):
-    checked = {file_of(release, observer)
-               for file_of, observers in ((catalog.values_file, catalog.READERS), (catalog.surface_file, catalog.PROBES))
-               for observer, since in observers.items() for release in history.recorded(since)}
-    case.equal({*history.RELEASES.glob("*/values/*"), *history.RELEASES.glob("*/surface/*")} ^ checked, set(), "unchecked or missing")
+    checked = {
+        file_of(release, observer)
+        for file_of, observers in ((catalog.values_file, catalog.READERS), (catalog.surface_file, catalog.PROBES))
+        for observer, since in observers.items()
+        for release in history.recorded(since)
+    }
+    case.equal(
+        {*history.RELEASES.glob("*/values/*"), *history.RELEASES.glob("*/surface/*")} ^ checked,
+        set(),
+        "unchecked or missing",
+    )
 
 
-globals().update({f"test_surface_{probe.__name__}": make_test(lost_items, history.recorded(since), probe)
-                  for probe, since in catalog.PROBES.items()})
-globals().update({f"test_{release.name}_stored_{reader.__name__}": make_test(lost_values, release, reader)
-                  for reader, since in catalog.READERS.items() for release in history.recorded(since)})
+globals().update(
+    {
+        f"test_surface_{probe.__name__}": make_test(lost_items, history.recorded(since), probe)
+        for probe, since in catalog.PROBES.items()
+    }
+)
+globals().update(
+    {
+        f"test_{release.name}_stored_{reader.__name__}": make_test(lost_values, release, reader)
+        for reader, since in catalog.READERS.items()
+        for release in history.recorded(since)
+    }
+)

@@ -1,4 +1,5 @@
-"""The fourth example site. It consists of boxes, and uses what 0.4.0 added to recover from the loss of the first one."""
+"""The fourth example site. It consists of boxes, and uses what 0.4.0 added to recover from the loss of the
+first one."""
 
 from appliance_rack import Rack
 from box_host import FAKE_ENCODER, BoxHost
@@ -47,7 +48,9 @@ class Pub:
         return client
 
     def restore_backup(self, box, backup):
-        TlsClient(self.laptop, box.host.address, SETUP_PORT, token=box.code).request("PUT", "/backup?offset=0", backup).read()
+        TlsClient(self.laptop, box.host.address, SETUP_PORT, token=box.code).request(
+            "PUT", "/backup?offset=0", backup
+        ).read()
         return start_site(self.laptop, box, restore=True)
 
     def cut_power(self):
@@ -60,15 +63,21 @@ def boxes_of(admin):
 
 
 def wait_replaceable(admin, screen):
-    wait_for(f"{screen} can be replaced",
-             lambda: any(one["id"] == screen and one["replaceable"] for one in admin.call("GET", "/state")["screens"]))
+    wait_for(
+        f"{screen} can be replaced",
+        lambda: any(one["id"] == screen and one["replaceable"] for one in admin.call("GET", "/state")["screens"]),
+    )
 
 
 def wait_heirs(admin, box):
     """Returns the nodes of the replaced box, once each has been restored or has failed."""
+
     def heirs():
         return admin.call("GET", f"/boxes/{box.id}/replacement")["nodes"]
-    wait_for_count("restored nodes", lambda: sum(one["state"] in ("restored", "failed") for one in heirs()), len(heirs()))
+
+    wait_for_count(
+        "restored nodes", lambda: sum(one["state"] in ("restored", "failed") for one in heirs()), len(heirs())
+    )
     return heirs()
 
 

@@ -23,10 +23,27 @@ from venue import devices_of
 from webclient import CONTROL_PORT
 
 RECORD_TYPES = {"continued", "heirs", "recovery", "recovery_copy", "recovery_drafts", "rescues"}
-PAGE = {"url": "https://127.0.0.1/board", "token": "t0ken", "seconds": 60, "zoom": 150, "allow": "10.0.5.9:8086", "time_zone": "Europe/London"}
+PAGE = {
+    "url": "https://127.0.0.1/board",
+    "token": "t0ken",
+    "seconds": 60,
+    "zoom": 150,
+    "allow": "10.0.5.9:8086",
+    "time_zone": "Europe/London",
+}
 ANTENNA = {"url": "http://127.0.0.1:5004/auto/v{channel}", "first_channel": "5.1"}
-SOURCES = {"Menu": {"type": "files", "seconds": 8}, "Board": {"type": "page", **PAGE}, "Antenna": {"type": "stream", **ANTENNA},
-           "Door": {"type": "stream", "url": "rtsp://127.0.0.1:8554/door", "user": "guard", "password": "secret", "encrypt": True}}
+SOURCES = {
+    "Menu": {"type": "files", "seconds": 8},
+    "Board": {"type": "page", **PAGE},
+    "Antenna": {"type": "stream", **ANTENNA},
+    "Door": {
+        "type": "stream",
+        "url": "rtsp://127.0.0.1:8554/door",
+        "user": "guard",
+        "password": "secret",
+        "encrypt": True,
+    },
+}
 # From 0.5.0.
 TRUSTED_PAGE = {"url": "https://127.0.0.1:8443/rota", "certificate": FINGERPRINT, "language": "nl-BE"}
 IPTV = {"url": "rtp://10.0.7.9@232.1.1.5:1234", "program": 2, "language": "deu"}
@@ -35,17 +52,36 @@ CARD_FORM = {"device": CARD, "size": "auto", "frame_rate": 50}
 PAGE_AS_IS = {"url": "https://127.0.0.1:8443/visitors", "certificate": FINGERPRINT, "show_as_is": True}
 APPLIANCES = {
     "Sky": {"audio_channel": 7, "tuner": "directv:127.0.0.1"},
-    "Pool": {"mode": "unified", "video_wall": True, "analog_volume": True,
-             "power": "samsung", "power_host": "127.0.0.1", "power_input": "hdmi2", "power_id": 0},
+    "Pool": {
+        "mode": "unified",
+        "video_wall": True,
+        "analog_volume": True,
+        "power": "samsung",
+        "power_host": "127.0.0.1",
+        "power_input": "hdmi2",
+        "power_id": 0,
+    },
 }
 # On a Monday at 08:00, only the last is due. In UTC, the white one would be.
-POSTERS = {"red": {"days": ["sat", "sun"]}, "yellow": {"first_day": "2099-01-01"}, "white": {"hours": "11:00-15:00"},
-           "blue": {"first_day": "2020-02-29", "last_day": "2099-01-01", "days": ["mon"], "hours": "07:00-11:00", "seconds": 600}}
+POSTERS = {
+    "red": {"days": ["sat", "sun"]},
+    "yellow": {"first_day": "2099-01-01"},
+    "white": {"hours": "11:00-15:00"},
+    "blue": {
+        "first_day": "2020-02-29",
+        "last_day": "2099-01-01",
+        "days": ["mon"],
+        "hours": "07:00-11:00",
+        "seconds": 600,
+    },
+}
 FAVOURITES = [{"channel": "206", "name": "Fußball"}, {"channel": "5.1"}]
 
 
 def stored_records(box):
-    with contextlib.closing(sqlite3.connect(f"file:{box.etc.parents[1] / DATABASE}?mode=ro", uri=True, timeout=60)) as database:
+    with contextlib.closing(
+        sqlite3.connect(f"file:{box.etc.parents[1] / DATABASE}?mode=ro", uri=True, timeout=60)
+    ) as database:
         return {(kind, key): value for kind, key, value in database.execute("SELECT kind, key, value FROM records")}
 
 
@@ -54,7 +90,11 @@ def start_pub(pub, office, bar):
     pub.sign_in(office, token=link.partition("#token=")[2]).call("PUT", "/accounts/admin", {"password": PASSWORD})
     admin = pub.sign_in(office)
     for box in (office, bar):
-        admin.call("POST", "/boxes", {"code": box.code, "name": f"{box.host.name.title()} TV", "room": "Bar", "address": box.host.address})
+        admin.call(
+            "POST",
+            "/boxes",
+            {"code": box.code, "name": f"{box.host.name.title()} TV", "room": "Bar", "address": box.host.address},
+        )
     admin.call("PUT", "/site", {"name": "The Anchor", "time_zone": ZONE, "wait_for_screen": True})
     return admin
 
@@ -63,14 +103,20 @@ def add_nodes(admin, box):
     """Returns their IDs by name."""
     path = f"/boxes/{box.id}"
     admin.call("DELETE", f"{path}/nodes/{box.id}-test")  # each video source takes seconds to restore
-    nodes = {name: admin.call("POST", f"{path}/nodes", {"name": name, **body})["node"] for name, body in SOURCES.items()}
+    nodes = {
+        name: admin.call("POST", f"{path}/nodes", {"name": name, **body})["node"] for name, body in SOURCES.items()
+    }
     found = admin.call("POST", f"{path}/scan", {"range": "10.78.0.0/30"})["appliances"]
-    for name, node in zip(APPLIANCES, admin.call("POST", f"{path}/import", {"appliances": found})["imported"], strict=True):
+    for name, node in zip(
+        APPLIANCES, admin.call("POST", f"{path}/import", {"appliances": found})["imported"], strict=True
+    ):
         nodes[name] = admin.call("PUT", f"{path}/nodes/{node['id']}", APPLIANCES[name])["node"]
     menu = f"/sources/{nodes['Menu']}"
     for colour, times in POSTERS.items():
         admin.call("PUT", f"{menu}/files/{upload(admin, menu, f'{colour}.png', image(colour))}", times)
-    wait_for("the last export", lambda: POSTERS["blue"]["hours"] in stored_records(box).get(("box_nodes", nodes["Menu"]), ""))
+    wait_for(
+        "the last export", lambda: POSTERS["blue"]["hours"] in stored_records(box).get(("box_nodes", nodes["Menu"]), "")
+    )
     return nodes
 
 
@@ -88,25 +134,46 @@ def add_later_nodes(admin, box):
 def use_later_settings(admin, box, nodes):
     """What 0.6.0 added. The green poster would play first."""
     path, menu = f"/boxes/{box.id}/nodes", f"/sources/{nodes['Menu']}"
-    page = admin.call("POST", path, {"type": "page", "name": "Visitors", **PAGE_AS_IS, "url": "https://127.0.0.2/"})["node"]
-    case.exits(box.yoke("change", page, "--from", f"page:{PAGE_AS_IS['url']}"), 0, "the change that makes its certificate the former one")
+    page = admin.call("POST", path, {"type": "page", "name": "Visitors", **PAGE_AS_IS, "url": "https://127.0.0.2/"})[
+        "node"
+    ]
+    case.exits(
+        box.yoke("change", page, "--from", f"page:{PAGE_AS_IS['url']}"),
+        0,
+        "the change that makes its certificate the former one",
+    )
     admin.call("POST", path, {"type": "laptop", "name": "Laptop"})
     card = next(node["id"] for node in admin.call("GET", f"/boxes/{box.id}")["nodes"] if node["type"] == "capture")
     admin.call("PUT", f"{path}/{card}", {"sound_input": "auto"})
     admin.call("PUT", f"{path}/{box.id}", {"no_tv": True})
     admin.call("PUT", f"{menu}/files/{upload(admin, menu, 'green.png', image('green'))}", {"paused": True})
     listing = admin.call("GET", f"{menu}/files")
-    admin.call("PUT", f"{menu}/files", {"revision": listing["revision"],
-                                        "order": [file["id"] for file in sorted(listing["files"], key=lambda file: not file["paused"])]})
-    wait_for("the last export", lambda: "red.png" in stored_records(box)["box_nodes", nodes["Menu"]].partition("green.png")[2])
+    admin.call(
+        "PUT",
+        f"{menu}/files",
+        {
+            "revision": listing["revision"],
+            "order": [file["id"] for file in sorted(listing["files"], key=lambda file: not file["paused"])],
+        },
+    )
+    wait_for(
+        "the last export",
+        lambda: "red.png" in stored_records(box)["box_nodes", nodes["Menu"]].partition("green.png")[2],
+    )
 
 
 def add_records(admin, screen, nodes):
     sky = nodes["Sky"]
     wait_for("the tuner", lambda: devices_of(admin)[sky].get("tuned"))
     admin.call("PUT", f"/sources/{sky}", {"favourites": FAVOURITES})
-    admin.call("PUT", "/salvos/Match", {"lines": [{"screen": nodes["Pool"], "source": sky}, {"screen": screen, "set": {"mode": "1920x1080@50"}}],
-                                        "channels": {sky: "206"}})
+    admin.call(
+        "PUT",
+        "/salvos/Match",
+        {
+            "lines": [{"screen": nodes["Pool"], "source": sky}, {"screen": screen, "set": {"mode": "1920x1080@50"}}],
+            "channels": {sky: "206"},
+        },
+    )
     admin.call("POST", "/salvos/Match/run", {"partial": True, **PATIENT})
 
 
@@ -155,7 +222,8 @@ def boot_with_code(box, code):
 
 
 def continue_on_spare(pub, backup):
-    """The owner replaces all keys while the bar is off, and uses a new recovery code. Returns that session, and the draft of a further code."""
+    """The owner replaces all keys while the bar is off, and uses a new recovery code. Returns that session, and
+    the draft of a further code."""
     office, bar, spare = pub.boxes.values()
     case.equal(pub.restore_backup(spare.boot(), backup).get("error"), None, "the restore's error")
     admin = pub.sign_in(spare)
@@ -194,8 +262,12 @@ def write_pub(lab, release):
     if release in history.recorded("0.6.0"):
         use_later_settings(admin, office, nodes)
     add_records(admin, bar.id, nodes)
-    context |= {"office": office.id, "nodes": nodes, "token": admin.call("PUT", "/accounts/boss", {"role": "admin", "token": True})["token"],
-                "recovery code": make_code(admin)}
+    context |= {
+        "office": office.id,
+        "nodes": nodes,
+        "token": admin.call("PUT", "/accounts/boss", {"role": "admin", "token": True})["token"],
+        "recovery code": make_code(admin),
+    }
     wait_copies(admin)
     backup = download_backup(admin)
     office.settings_file.write_text(f"code = {CODE}\n")  # the box has erased it

@@ -42,20 +42,27 @@ CALLS = (
 def copy_psk(code):
     def hkdf(secret, purpose):
         return hmac.digest(hmac.digest(bytes(32), secret.encode(), "sha256"), purpose + b"\1", "sha256")
+
     return hkdf(hkdf(code.replace("-", ""), b"yoke recovery sealing key").hex(), b"yoke sealed copy psk")
 
 
 def add_restore_requests(surface, host, box, code):
     """Only a box that continues the site sends these."""
+
     def fetch():
         try:
-            return tls_tap.connect(host, (box.host.address, PORT), lambda _: copy_psk(code), "copy").ask(b'{"request":"fetch"}\n')
+            return tls_tap.connect(host, (box.host.address, PORT), lambda _: copy_psk(code), "copy").ask(
+                b'{"request":"fetch"}\n'
+            )
         except ConnectionError:  # it still has the copy for the earlier code
             return None
+
     line, _, copy = wait_for("the copy for the new code", fetch).partition(b"\n")
     add_exchange(surface, "copy", {"request": "fetch"}, json.loads(line))
     surface.add("sealed copy", f"starts with {copy[:8].decode()}")
-    add_exchange(surface, "key", {"request": "invite"}, ask_box(host, box, {"request": "invite"}, key=box.state()["key"]))
+    add_exchange(
+        surface, "key", {"request": "invite"}, ask_box(host, box, {"request": "invite"}, key=box.state()["key"])
+    )
 
 
 @case.early
@@ -70,10 +77,15 @@ def replace_first_box(hotel, box):
     surface, office, context, tap = Surface(), hotel.office, context_of(files), tap_box(hotel, box)
 
     def exchanges():
-        return [(first_line(one.sent), first_line(one.answered)) for one in tap.conversations if one.identity == "key" and b"\n" in one.answered]
+        return [
+            (first_line(one.sent), first_line(one.answered))
+            for one in tap.conversations
+            if one.identity == "key" and b"\n" in one.answered
+        ]
 
     def wait_answered(*requests):
         wait_for(f"replies to {requests}", lambda: {request["request"] for request, _ in exchanges()} >= set(requests))
+
     office.run("keygen")
     shutil.copyfile(files / "backup.db", office.root / DATABASE)
     office.start_control()
@@ -92,17 +104,26 @@ def replace_first_box(hotel, box):
     for call in CALLS:
         client.add(*call)
     add_restore_requests(surface, hotel.rack.host, box, client.names["code"])
-    surface.add("export of a box", *members(ask_box(hotel.rack.host, box, {"request": "export"}, key=box.state()["key"])))
+    surface.add(
+        "export of a box", *members(ask_box(hotel.rack.host, box, {"request": "export"}, key=box.state()["key"]))
+    )
     wait_answered(*ERRANDS)
     client.names["now"] = int(time.time())
     client.add("POST", "/clock", {"time": "{now}"})
-    surface.add("boxes in the state", *members(stable(pick(boxes_of(admin), "recovery", "replacements", "returned"), {"problem", "notice"})))
+    surface.add(
+        "boxes in the state",
+        *members(stable(pick(boxes_of(admin), "recovery", "replacements", "returned"), {"problem", "notice"})),
+    )
     client.add("DELETE", "/boxes/{box}/replacement")
     client.add("POST", "/key-rotation", {"lost": True})
     wait_answered("rekey")
     office.stop_control()
-    for request, reply in sorted(exchanges(), key=lambda exchange: (exchange[0]["request"], sorted(members(exchange[0])))):
-        is_erasure = request["request"] == "keep" and not request.get("arguments")  # the server may stop before it sends this
+    for request, reply in sorted(
+        exchanges(), key=lambda exchange: (exchange[0]["request"], sorted(members(exchange[0])))
+    ):
+        is_erasure = request["request"] == "keep" and not request.get(
+            "arguments"
+        )  # the server may stop before it sends this
         if request["request"] in REQUESTS and not is_erasure:
             add_exchange(surface, "key", request, reply)
     box.cut_power()

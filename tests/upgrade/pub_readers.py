@@ -1,6 +1,7 @@
 """Opens a release's pub with the programs under test. Each reader returns the values that they report.
 
-Boxes refuse a clock that is before their build, so theirs may be long after the recording. No value may depend on the date.
+Boxes refuse a clock that is before their build, so theirs may be long after the recording. No value may depend
+on the date.
 """
 
 import datetime
@@ -45,11 +46,13 @@ def boot_recorded(pub, release, name):
 
 def site_records(admin):
     state = admin.call("GET", "/state")
-    return {"site": pick(state["site"], "name", "time_zone", "wait_for_screen"),
-            "rooms": {room["name"]: room["screens"] for room in state["rooms"]},
-            "presets": [pick(preset, "name", "lines", "channels") for preset in state["salvos"]],
-            "favourites": {source["name"]: source.get("favourites") for source in state["sources"]},
-            "recovery": pick(state["boxes"]["recovery"], "state", "made_ms")}
+    return {
+        "site": pick(state["site"], "name", "time_zone", "wait_for_screen"),
+        "rooms": {room["name"]: room["screens"] for room in state["rooms"]},
+        "presets": [pick(preset, "name", "lines", "channels") for preset in state["salvos"]],
+        "favourites": {source["name"]: source.get("favourites") for source in state["sources"]},
+        "recovery": pick(state["boxes"]["recovery"], "state", "made_ms"),
+    }
 
 
 def nodes_of(admin, box):
@@ -59,16 +62,25 @@ def nodes_of(admin, box):
 def files_of(admin, box, context):
     """The menu keeps the end of its ID on another box."""
     listing = admin.call("GET", f"/sources/{context['nodes']['Menu'].replace(context['office'], box.id)}/files")
-    return {part: [{name: file.get(name) for name in FILE_MEMBERS} | {"paused": bool(file.get("paused"))} for file in listing[part]]
-            for part in ("files", "lost")}
+    return {
+        part: [
+            {name: file.get(name) for name in FILE_MEMBERS} | {"paused": bool(file.get("paused"))}
+            for file in listing[part]
+        ]
+        for part in ("files", "lost")
+    }
 
 
 def tried_pages(admin, box):
     """No route shows a stored certificate, but the encoder needs it for the page on port 8443."""
+
     def tried(node):
         response = admin.request("POST", f"/api/v1/boxes/{box.id}/try", {"node": node["id"]})
         return {"status": response.status, "fault": json.load(response).get("fault")}
-    return {node["name"]: tried(node) for node in nodes_of(admin, box).values() if node.get("host", "").endswith(":8443")}
+
+    return {
+        node["name"]: tried(node) for node in nodes_of(admin, box).values() if node.get("host", "").endswith(":8443")
+    }
 
 
 def heir_values(heirs):
@@ -80,21 +92,35 @@ def pub_first_box(lab, release):
     pub, context = empty_pub(lab, release, "office"), context_of(release / "pub")
     office = boot_recorded(pub, release, "office")
     admin, menu = pub.client(office, token=context["token"]), f"/sources/{context['nodes']['Menu']}/files"
-    values = site_records(admin) | files_of(admin, office, context) | {"nodes": nodes_of(admin, office), "pages": tried_pages(admin, office)}
-    values["downloads"] = [digest(admin.request("GET", f"/api/v1{menu}/{file['id']}/download").read()) for file in admin.call("GET", menu)["files"]]
+    values = (
+        site_records(admin)
+        | files_of(admin, office, context)
+        | {"nodes": nodes_of(admin, office), "pages": tried_pages(admin, office)}
+    )
+    values["downloads"] = [
+        digest(admin.request("GET", f"/api/v1{menu}/{file['id']}/download").read())
+        for file in admin.call("GET", menu)["files"]
+    ]
     values["box"] = pick(admin.call("GET", f"/boxes/{office.id}"), "runs_control")
     wait_for("the box has erased the code", lambda: CODE not in office.settings_file.read_text())
     values["signs in"] = {
         "used code": "link" in start_site(pub.laptop, office, CODE),
-        "recovery code": pub.client(office).request("POST", "/api/v1/session", {"recovery_code": context["recovery code"]}).status == 200}
+        "recovery code": pub.client(office)
+        .request("POST", "/api/v1/session", {"recovery_code": context["recovery code"]})
+        .status
+        == 200,
+    }
     pub.cut_power()
     return values
 
 
 def continued_site(pub, admin):
     """The spare has the bar's site key, and can derive its box key."""
-    return site_records(admin) | {"continued": pick(boxes_of(admin)["continued"], "old_box", "backup_ms"),
-                                  "key": fingerprint(site_key(pub.boxes["spare"])), "bar": nodes_of(admin, pub.boxes["bar"])}
+    return site_records(admin) | {
+        "continued": pick(boxes_of(admin)["continued"], "old_box", "backup_ms"),
+        "key": fingerprint(site_key(pub.boxes["spare"])),
+        "bar": nodes_of(admin, pub.boxes["bar"]),
+    }
 
 
 def sealed_copy(lab, release):
@@ -116,7 +142,9 @@ def pub_backup(lab, release):
     pub, context = empty_pub(lab, release, "bar", "spare"), context_of(release / "pub")
     boot_recorded(pub, release, "bar")
     spare = pub.boxes["spare"].boot()
-    case.equal(pub.restore_backup(spare, (release / "pub/backup.db").read_bytes()).get("error"), None, "the restore's error")
+    case.equal(
+        pub.restore_backup(spare, (release / "pub/backup.db").read_bytes()).get("error"), None, "the restore's error"
+    )
     admin = pub.client(spare, token=context["token"])
     values = continued_site(pub, admin)
     values["heirs"] = heir_values(replace_box(admin, context["office"], spare))
@@ -150,11 +178,17 @@ def serve_database(lab, release, box):
 
 def pub_control(lab, release):
     office, context, files = serve_database(lab, release, "spare"), context_of(release / "pub"), release / "pub/spare"
-    admin, spare = office.client(token=context["token"]), json.loads((files / "var/lib/yoke-box/box.json").read_text())["id"]
+    admin, spare = (
+        office.client(token=context["token"]),
+        json.loads((files / "var/lib/yoke-box/box.json").read_text())["id"],
+    )
     boxes = boxes_of(admin)
     values = site_records(admin) | {name: boxes.get(name) for name in ("continued", "lost", "replacements")}
     values["heirs"] = heir_values(admin.call("GET", f"/boxes/{spare}/replacement")["nodes"])
-    values["log"] = {str(row["request"]): stable(row, {"summary", "text"}) for row in without_problems(admin.call("GET", "/log?limit=200")["rows"])}
+    values["log"] = {
+        str(row["request"]): stable(row, {"summary", "text"})
+        for row in without_problems(admin.call("GET", "/log?limit=200")["rows"])
+    }
     rescued = office.client(cookie=context["rescued session"].removeprefix("__Host-"))  # the prefix is only for TLS
     values["rescued"] = rescued.call("GET", "/state")["me"].get("rescued")
     values["confirmed draft"] = admin.request("PUT", "/api/v1/recovery-code", {"code": context["draft"]}).status
@@ -165,8 +199,14 @@ def pub_control(lab, release):
 def repaired_database(lab, release):
     office = serve_database(lab, release, "office")
     admin = office.client(token=context_of(release / "pub")["token"])
-    values = {"continued": boxes_of(admin).get("continued"),
-              "log": [stable(row, {"summary", "text"}) for row in admin.call("GET", "/log?limit=200")["rows"] if row["what"] == "backup"]}
+    values = {
+        "continued": boxes_of(admin).get("continued"),
+        "log": [
+            stable(row, {"summary", "text"})
+            for row in admin.call("GET", "/log?limit=200")["rows"]
+            if row["what"] == "backup"
+        ],
+    }
     office.stop_control()
     return values
 
@@ -189,12 +229,19 @@ def browser_link(lab, release):
     host.start_agents(context["browser screen"])
     link = urllib.parse.urlsplit(context["link"])
     tablet = WebClient(host.host, link.port)
-    return {name: tablet.request("GET", path).status
-            for name, path in {"page": link.path, "stream": f"{link.path}/stream?page=1", "another link": f"{link.path}0/stream?page=1"}.items()}
+    return {
+        name: tablet.request("GET", path).status
+        for name, path in {
+            "page": link.path,
+            "stream": f"{link.path}/stream?page=1",
+            "another link": f"{link.path}0/stream?page=1",
+        }.items()
+    }
 
 
 def playlist_hours(lab, release):
-    """The encoder follows pauses, and first days, weekdays and hours in the stored zone. It is 08:00 on the Monday after the recording."""
+    """The encoder follows pauses, and first days, weekdays and hours in the stored zone. It is 08:00 on the
+    Monday after the recording."""
     context = context_of(release / "pub")
     day = datetime.datetime.fromtimestamp(context["time"], zoneinfo.ZoneInfo(ZONE))
     monday = day.replace(hour=8, minute=0) + datetime.timedelta(days=7 - day.weekday())

@@ -62,7 +62,9 @@ def pick(value, *names):
 
 
 def node_values(status):
-    values = pick(status, "group", "port", "interface", "key") | pick(status["self"], "id", "name", "role", "kind", "pairing")
+    values = pick(status, "group", "port", "interface", "key") | pick(
+        status["self"], "id", "name", "role", "kind", "pairing"
+    )
     return values | (pick(status["self"], "media") if values["kind"] == "hdmi" else {})  # USB media needs the device
 
 
@@ -76,7 +78,9 @@ def nodes(lab, release):
         box.run(f"agent --config /etc/yoke/{node}.json --check")
         box.start_agents(node)
         running = box.agents[node]
-        status = running.wait_status("reserves sequence numbers above the stored ones", lambda s, seq=stored_seq: s["seq_bound"] > seq)
+        status = running.wait_status(
+            "reserves sequence numbers above the stored ones", lambda s, seq=stored_seq: s["seq_bound"] > seq
+        )
         values[node] = node_values(status)
         case.equal(running.process.end(), 0, f"exit status of {node}")
     return values
@@ -84,8 +88,10 @@ def nodes(lab, release):
 
 def journals(lab, release):
     box = restore(lab, release)
-    return {role: box.host.run([BUILD / "tests/journals", role, node, f"/var/lib/yoke/{node}.json.usbip"]).splitlines()
-            for role, node in JOURNALS.items()}
+    return {
+        role: box.host.run([BUILD / "tests/journals", role, node, f"/var/lib/yoke/{node}.json.usbip"]).splitlines()
+        for role, node in JOURNALS.items()
+    }
 
 
 def invitation(lab, release):
@@ -107,7 +113,10 @@ def without_problems(rows):
 
 def control_records(box, context):
     admin = box.client(token=context["token"])
-    wait_for("the panel ports open", lambda: [one["open"] for one in admin.call("GET", "/state")["surfaces"]].count(True) >= 2)
+    wait_for(
+        "the panel ports open",
+        lambda: [one["open"] for one in admin.call("GET", "/state")["surfaces"]].count(True) >= 2,
+    )
     values = pick(admin.call("GET", "/state"), "me", "site", "rooms", "screens", "sources", "salvos", "locks")
     del values["site"]["time"]
     values["hours left"] = {lock["id"]: round(lock["left_ms"] / 3600000) for lock in values["locks"]}
@@ -117,10 +126,18 @@ def control_records(box, context):
         values[f"{name} notices"] = [note for note in state["notes"] if "overtime" in note["text"]]
     hub = panel.Hub(box.host, "127.0.0.1")
     hub.until("END PRELUDE:")
-    return stable(values | {"videohub": pick(hub.device, "Model name", "Friendly name", "Unique ID"),
-                            "accounts": admin.call("GET", "/accounts")["accounts"],
-                            "log": without_problems(admin.call("GET", "/log?limit=100")["rows"]),
-                            "log of tv-2": {"requests": [row["request"] for row in without_problems(admin.call("GET", "/log?screen=tv-2")["rows"])]}}, DERIVED)
+    return stable(
+        values
+        | {
+            "videohub": pick(hub.device, "Model name", "Friendly name", "Unique ID"),
+            "accounts": admin.call("GET", "/accounts")["accounts"],
+            "log": without_problems(admin.call("GET", "/log?limit=100")["rows"]),
+            "log of tv-2": {
+                "requests": [row["request"] for row in without_problems(admin.call("GET", "/log?screen=tv-2")["rows"])]
+            },
+        },
+        DERIVED,
+    )
 
 
 def control(lab, release):
@@ -137,7 +154,9 @@ def control(lab, release):
     admin, online = box.client(token=context["token"]), set(NODES) - {"tv-3"}
     box.start_agents(*online)
     wait_online(admin, online)
-    values["undo"] = [pick(line, "screen", "source", "before") for line in admin.call("POST", "/undo", PATIENT)["results"]]
+    values["undo"] = [
+        pick(line, "screen", "source", "before") for line in admin.call("POST", "/undo", PATIENT)["results"]
+    ]
     values["after undo"] = {node: box.agents[node].saved()["pairing"]["producer"] for node in ("tv-1", "tv-2", "seat")}
     box.stop_control()
     return values

@@ -21,7 +21,13 @@ from signage import Lg, Quirks, Samsung, Sony
 RIGHT_CTRL, KEY_1 = 97, 2
 WAKE_PORT = 9
 DISPLAYS = {"samsung": Samsung, "lg": Lg, "sony": Sony}
-TV = {"tv": "connected", "port": "HDMI-A-1", "name": "Bravia", "mode": "1920x1080@50", "modes": "1920x1080@60 1920x1080@50"}
+TV = {
+    "tv": "connected",
+    "port": "HDMI-A-1",
+    "name": "Bravia",
+    "mode": "1920x1080@50",
+    "modes": "1920x1080@60 1920x1080@50",
+}
 ADDED = (
     "add source antenna --from http://127.0.0.1:5004/auto/v{channel} --first-channel 2.1 --stream 239.10.4.1:5004",
     "add appliance sky --host 10.78.0.1",
@@ -39,11 +45,18 @@ HANDWRITTEN = {
     "samsung": node_file("consumer", display={"type": "samsung", "host": "127.0.0.1", "input": "0x23", "id": 5}),
     "lg": node_file("consumer", display={"type": "lg", "host": "127.0.0.1", "input": "hdmi3", "id": 5}),
     "sony": node_file("consumer", display={"type": "sony", "host": "127.0.0.1", "input": "hdmi1", "port": Sony.PORT}),
-    "cable": node_file("producer", media=case.MEDIA,
-                       tuner={"type": "command", "tune": ["/bin/true", "{channel}"], "status": ["/bin/echo", "12|Arte|Journal"]}),
-    "film": node_file("producer", media=case.OTHER_MEDIA, driver={"type": "igmp", "source": "file:/var/lib", "cache_mb": 100}),
+    "cable": node_file(
+        "producer",
+        media=case.MEDIA,
+        tuner={"type": "command", "tune": ["/bin/true", "{channel}"], "status": ["/bin/echo", "12|Arte|Journal"]},
+    ),
+    "film": node_file(
+        "producer", media=case.OTHER_MEDIA, driver={"type": "igmp", "source": "file:/var/lib", "cache_mb": 100}
+    ),
     "desk": node_file("consumer", driver={"type": "igmp", "player": "screen"}),
-    "desk-input": node_file("producer", "usb", driver={"type": "input", "computers": ["cable"], "devices": ["/dev/keyboard"]}),
+    "desk-input": node_file(
+        "producer", "usb", driver={"type": "input", "computers": ["cable"], "devices": ["/dev/keyboard"]}
+    ),
     "cable-input": node_file("consumer", "usb", driver={"type": "input"}),
 }
 
@@ -74,7 +87,9 @@ class Studio(Installation):
         return mode
 
     def wait_tuned(self, node):
-        return self.agents[node].wait_status("knows its channel", lambda status: "channel" in status["self"].get("tuned", {}))["self"]["tuned"]
+        return self.agents[node].wait_status(
+            "knows its channel", lambda status: "channel" in status["self"].get("tuned", {})
+        )["self"]["tuned"]
 
 
 def write_studio(lab, release):
@@ -82,7 +97,9 @@ def write_studio(lab, release):
         return
     studio = Studio(lab)
     HttpTuner(studio.host)
-    shutil.copytree("/etc/alternatives", studio.root / "etc/alternatives", symlinks=True)  # some of FFmpeg's libraries are found there
+    shutil.copytree(
+        "/etc/alternatives", studio.root / "etc/alternatives", symlinks=True
+    )  # some of FFmpeg's libraries are found there
     studio.write("site.psk", agent.KEY, 0o600)
     studio.write("site.json", {"psk_file": "site.psk"})
     for line in ADDED:
@@ -119,7 +136,9 @@ def woken_address(studio):
     with studio.host.entered(), socket.socket(type=socket.SOCK_DGRAM) as card:
         card.bind(("", WAKE_PORT))
         card.settimeout(DEADLINE_S)
-        (studio.host.root / "dev/keyboard").write_bytes(b"".join(struct.pack("llHHi", 2**31 - 1, 0, EV_KEY, *key) for key in keys))
+        (studio.host.root / "dev/keyboard").write_bytes(
+            b"".join(struct.pack("llHHi", 2**31 - 1, 0, EV_KEY, *key) for key in keys)
+        )
         return card.recv(200)[-6:].hex(":")
 
 
@@ -137,6 +156,7 @@ def studio_nodes(lab, release):
             display.settle()
         inputs = {name: display.input for name, display in studio.displays.items()}
         return all(inputs.values()) and inputs
+
     values["inputs"] = wait_for("each display has an input", selected_inputs)
     studio.agents["pool"].wait_state("active")
     wait_for("the receiver's volume", lambda: studio.receiver.volume)

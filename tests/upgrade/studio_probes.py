@@ -1,4 +1,5 @@
-"""Lists the commands, routes and announcements that 0.4.0 added, on the studio of that release. Each probe returns a Surface."""
+"""Lists the commands, routes and announcements that 0.4.0 added, on the studio of that release. Each probe
+returns a Surface."""
 
 import json
 
@@ -23,8 +24,13 @@ CALLS = (
     ("PUT", "/site", {"name": "Studio", "expect": {"name": "Other"}}),
     ("GET", "/log?after=1", None),
 )
-COMMANDS = ("set sky tv_channel=212 --timeout 60 --json", "set sky tv_channel=7 --timeout 60 --json", "set sky --json", "set desk --json",
-            "preset --record late pool --channels --json")
+COMMANDS = (
+    "set sky tv_channel=212 --timeout 60 --json",
+    "set sky tv_channel=7 --timeout 60 --json",
+    "set sky --json",
+    "set desk --json",
+    "preset --record late pool --channels --json",
+)
 CHANGES = (*ADDED[1:], "change pool --power lg:127.0.0.1 --display-id 5 --input hdmi2", "change pool --audio-channel 3")
 
 
@@ -52,9 +58,11 @@ def studio_api(lab):
 
 def add_announcements(surface, studio):
     """As they are on the wire, so that a change to both sender and receiver is noticed."""
+
     def add(node, trait):
         body = observer.wait(f"{trait} of {node}", "ann", node, lambda body: body.get(trait)).frame["body"]
         surface.add("announcements", *members(body[trait], trait))
+
     observer = case.observe(studio.host.lab)
     studio.start_agents("cable-input")
     for node, trait in (("desk", "tv"), ("sky", "tuned"), ("sky", "media"), ("cable-input", "wake")):
@@ -69,9 +77,14 @@ def studio_setup(lab):
 
     def add(line):
         result = studio.attempt(f"{line} --json")
-        value, = result.json()
-        surface.add(f"yoke {line} --json", f"exit {result.exit}", *members(value),
-                    *(f"{name}={value[name]}" for name in ("saved", "reason", "option") if name in value))
+        (value,) = result.json()
+        surface.add(
+            f"yoke {line} --json",
+            f"exit {result.exit}",
+            *members(value),
+            *(f"{name}={value[name]}" for name in ("saved", "reason", "option") if name in value),
+        )
+
     studio.run("keygen")
     for line in CHANGES:
         add(f"{line} --no-service")

@@ -36,12 +36,18 @@ class Channel:
         connection.settimeout(None)
         libssl.SSL_set_fd(self.tls, connection.fileno())
         libssl.SSL_set_ciphersuites(self.tls, SUITES)
-        for setting in ((SET_MIN_PROTO_VERSION, TLS_1_3, None), (SET_GROUPS_LIST, 0, b"X25519"), (CLEAR_MODE, AUTO_RETRY, None)):
+        for setting in (
+            (SET_MIN_PROTO_VERSION, TLS_1_3, None),
+            (SET_GROUPS_LIST, 0, b"X25519"),
+            (CLEAR_MODE, AUTO_RETRY, None),
+        ):
             libssl.SSL_ctrl(self.tls, *setting)
         self.callbacks = ClientCallback(self._offer), ServerCallback(self._accept)
         libssl.SSL_set_psk_client_callback(self.tls, self.callbacks[0])
         libssl.SSL_set_psk_server_callback(self.tls, self.callbacks[1])
-        if (libssl.SSL_accept if identity is None else libssl.SSL_connect)(self.tls) != 1 or not libssl.SSL_session_reused(self.tls):
+        if (libssl.SSL_accept if identity is None else libssl.SSL_connect)(
+            self.tls
+        ) != 1 or not libssl.SSL_session_reused(self.tls):
             raise ConnectionError(f"no TLS handshake with the key for {self.identity!r}")
 
     def _offer(self, tls, _hint, identity, _identity_max, key, key_max):

@@ -29,7 +29,9 @@ class Venue(Installation):
         self.env |= DIRECT
         self.rack = Rack(lab.host("rack"))
         self.devices = {name: self.rack.encoder(channel=channel, name=name) for name, channel in TRANSMITTERS.items()}
-        self.devices |= {name: self.rack.decoder(channel=9999 if name == "spare" else 1, name=name) for name in RECEIVERS}
+        self.devices |= {
+            name: self.rack.decoder(channel=9999 if name == "spare" else 1, name=name) for name in RECEIVERS
+        }
         self.projector = Projector(self.host, Model(password=PASSWORD), port=PROJECTOR_PORT)
         self.folder = Folder(self.host)
         self.folder.path = self.etc / "appliances"
@@ -76,4 +78,7 @@ def devices_of(api):
 def wait_look(api, look, *nodes):
     def looks():
         return {node: one["look"] for node, one in devices_of(api).items()}
-    wait_for(f"control sees {nodes} as {look}", lambda: looks().items() >= dict.fromkeys(nodes, look).items(), explain=looks)
+
+    wait_for(
+        f"control sees {nodes} as {look}", lambda: looks().items() >= dict.fromkeys(nodes, look).items(), explain=looks
+    )

@@ -33,7 +33,15 @@ def venue_relay(lab, release):
     relay = box.spawn("relay", "connected to broker")
     for name, key in keys.items():
         host = campus["hall-1"].host(name)
-        node = peer.Peer(name, key, host.address, role="consumer", host=host, group=RELAY["network"]["group"], port=RELAY["network"]["port"])
+        node = peer.Peer(
+            name,
+            key,
+            host.address,
+            role="consumer",
+            host=host,
+            group=RELAY["network"]["group"],
+            port=RELAY["network"]["port"],
+        )
         lab.on_close(node.start().close)
         listeners[name].wait(f"a node that signs with {name}.psk", "ann", name)
     event = listeners["relay"].wait("the relay's event", "evt", where=lambda body: body["event"] == "network")
@@ -50,13 +58,26 @@ def networks(lab):
     box.write("site.json", {"psk_file": "site.psk"})
     box.start_control()
     admin = box.client(token=box.run("account boss --role admin --token --json").json()[0]["token"])
-    near, far = case.encoder(lab, "near", box.host, media={"group": "239.10.0.7", "port": 5004}), campus["hall-1"].host("far")
-    for node in (case.encoder(lab, "far", far, media=case.OTHER_MEDIA), case.encoder(lab, "routed", far, media=ROUTED_MEDIA),
-                 case.decoder(lab, "tv", far)):
-        near.wait_status(f"{node.id} is ready", lambda status, name=node.id: any(
-            one["id"] == name and one["state"] in ("active", "idle") for one in status["nodes"]))
+    near, far = (
+        case.encoder(lab, "near", box.host, media={"group": "239.10.0.7", "port": 5004}),
+        campus["hall-1"].host("far"),
+    )
+    for node in (
+        case.encoder(lab, "far", far, media=case.OTHER_MEDIA),
+        case.encoder(lab, "routed", far, media=ROUTED_MEDIA),
+        case.decoder(lab, "tv", far),
+    ):
+        near.wait_status(
+            f"{node.id} is ready",
+            lambda status, name=node.id: any(
+                one["id"] == name and one["state"] in ("active", "idle") for one in status["nodes"]
+            ),
+        )
     wait_look(admin, "ok", "near", "far", "routed", "tv")
-    wait_for("control knows the hall's name", lambda: [one.get("network_name") for one in devices_of(admin).values()].count("hall-1") == 3)
+    wait_for(
+        "control knows the hall's name",
+        lambda: [one.get("network_name") for one in devices_of(admin).values()].count("hall-1") == 3,
+    )
     add_route(surface, "control with relays", admin, "GET", "/api/v1/state")
     add_route(surface, "control with relays", admin, "POST", "/api/v1/switch", {"screens": ["tv"], "source": "near"})
     add_command(surface, box, "list --json")

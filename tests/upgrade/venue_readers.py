@@ -24,7 +24,9 @@ def displays(box):
     """Somebody has switched both displays off. With its mark, an agent does not switch them on again."""
     values = {}
     for node in ("hall", "foyer"):
-        status = box.agents[node].wait_status("has read its display", lambda status: status["self"]["display"] in ("on", "off"))
+        status = box.agents[node].wait_status(
+            "has read its display", lambda status: status["self"]["display"] in ("on", "off")
+        )
         values[node] = status["self"]["display"]
     box.run("set hall foyer power=on --timeout 60")
     box.agents["foyer"].wait_status("has run its command", lambda status: status["self"]["display"] == "on")
@@ -37,14 +39,20 @@ def appliances(box):
     left, right, patio = (box.devices[node] for node in ("bar-1", "bar-2", "patio"))
     box.folder.wait_active("bar-1", "bar-2", "patio", "spare", "sky-1", "sky-2")
     values = {node: stored_by(status) for node, status in sorted(box.folder.nodes().items())}
-    wait_for("wall, rotation and previews are set up", lambda: left.bezel and right.layout != [1, 1, 1, 1] and patio.rotation
-             and box.devices["sky-1"].image_pull)
+    wait_for(
+        "wall, rotation and previews are set up",
+        lambda: left.bezel and right.layout != [1, 1, 1, 1] and patio.rotation and box.devices["sky-1"].image_pull,
+    )
     box.folder.wait("the waiting command is sent or dropped", lambda nodes: patio.cec or nodes["patio"]["faults"])
     values["expired command"] = {"sent": list(patio.cec), "faults": box.folder.nodes()["patio"]["faults"]}
     box.run("set bar-1 power=on --timeout 60")
     wait_for("the TV's input is selected", lambda: set(left.cec) - {"on", "off"})
-    return values | {"channels": {node: device.channel for node, device in box.devices.items()},
-                     "wall": [left.layout, right.layout, left.bezel], "rotation": patio.rotation, "commands to the TV": left.cec[:2]}
+    return values | {
+        "channels": {node: device.channel for node, device in box.devices.items()},
+        "wall": [left.layout, right.layout, left.bezel],
+        "rotation": patio.rotation,
+        "commands to the TV": left.cec[:2],
+    }
 
 
 def venue_nodes(lab, release):
@@ -80,7 +88,10 @@ def venue_spreadsheets(lab, release):
 def venue_records(admin):
     values = pick(admin.call("GET", "/state"), "site", "rooms", "screens", "sources", "salvos", "schedules")
     del values["site"]["time"]
-    values |= {"accounts": admin.call("GET", "/accounts")["accounts"], "log": without_problems(admin.call("GET", "/log?limit=200")["rows"])}
+    values |= {
+        "accounts": admin.call("GET", "/accounts")["accounts"],
+        "log": without_problems(admin.call("GET", "/log?limit=200")["rows"]),
+    }
     values["previews"] = pick(values["sources"][0]["preview_status"], "seconds")
     return stable(values, {*DERIVED, "problem"}) | pick(admin.call("GET", "/alerts"), "alerts", "queued")
 
@@ -95,11 +106,16 @@ def venue_control(lab, release):
 
     box.start_nodes()
     wait_look(admin, "ok", *WALL, "foyer", "sat")
-    wait_for("the server hears the replaced receiver", lambda: "cellar" in {node["id"] for node in admin.call("GET", "/state?all")["nodes"]})
+    wait_for(
+        "the server hears the replaced receiver",
+        lambda: "cellar" in {node["id"] for node in admin.call("GET", "/state?all")["nodes"]},
+    )
     values["devices"] = {"listed": sorted(devices_of(admin))}
     admin.call("POST", "/undo", PATIENT)
     screens = {node: box.agents[node].status()["self"] for node in WALL}
-    values["after undo"] = {node: {"tile": own.get("tile"), "volume": own["settings"]["volume"][1]} for node, own in screens.items()}
+    values["after undo"] = {
+        node: {"tile": own.get("tile"), "volume": own["settings"]["volume"][1]} for node, own in screens.items()
+    }
     box.stop_control()
 
     shutil.copy(release / f"venue/files/{DATABASE}.backup-1", box.root / DATABASE)

@@ -27,13 +27,20 @@ class WebClient:
     def request(self, method, target, body=None):
         """Returns the unread response. A body of bytes is a piece of an upload."""
         is_piece = isinstance(body, bytes)
-        headers = {"Content-Type": "application/octet-stream" if is_piece else "application/json",
-                   "Origin": f"{self.scheme}://{self.address}:{self.port}",
-                   "Authorization": self.token and f"Bearer {self.token}", "Cookie": self.cookie}
+        headers = {
+            "Content-Type": "application/octet-stream" if is_piece else "application/json",
+            "Origin": f"{self.scheme}://{self.address}:{self.port}",
+            "Authorization": self.token and f"Bearer {self.token}",
+            "Cookie": self.cookie,
+        }
         connection = http.client.HTTPConnection(self.address, self.port)
         connection.sock = wait_for(f"port {self.port} is open", self.try_connect)
-        connection.request(method, target, body if body is None or is_piece else json.dumps(body),
-                           {name: value for name, value in headers.items() if value})
+        connection.request(
+            method,
+            target,
+            body if body is None or is_piece else json.dumps(body),
+            {name: value for name, value in headers.items() if value},
+        )
         return connection.getresponse()
 
     def call(self, method, path, body=None):

@@ -33,14 +33,20 @@ class Host(Installer):
         return self.call(self.bin / "yoke", *words)
 
     def write_screen(self, node_id, **driver):
-        self.box.write(f"{node_id}.json", {"node": {"role": "consumer", "kind": "hdmi"}, "driver": {"type": "igmp", "player": "browser", **driver}})
+        self.box.write(
+            f"{node_id}.json",
+            {"node": {"role": "consumer", "kind": "hdmi"}, "driver": {"type": "igmp", "player": "browser", **driver}},
+        )
 
     def check_link(self, text):
         """The first link in the text is the current one. Returns it."""
         link = re.search(LINK, text)
         equal(link[0], f"http://{self.host.address}:9750/{link[1]}", "the link")
-        equal(self.config("patio")["driver"],
-              {"type": "igmp", "player": "browser", "link_sha256": hashlib.sha256(link[1].encode()).hexdigest()}, "the driver")
+        equal(
+            self.config("patio")["driver"],
+            {"type": "igmp", "player": "browser", "link_sha256": hashlib.sha256(link[1].encode()).hexdigest()},
+            "the driver",
+        )
         true(link[1] not in repr((self.snapshot(), self.systemd.commands)), "the code is stored or passed on")
         return link[0]
 
@@ -76,18 +82,19 @@ def test_what_a_browser_screen_cannot_have_is_refused(lab):
     true(f"{host.bin}/yoke-gateway" in done.out and "http" not in done.out and "yoke screen" not in done.out, done.out)
     before = host.snapshot()
     for line, status, said in (
-            ("add screen new --browser", 73, "maximum of 16"),
-            ("add screen new --browser --display :0", 64, "--display: yoke add screen --browser has no such option"),
-            ("add screen new --browser --power cec", 64, "HDMI cable"),
-            (f"add screen new --link-sha256 {HASH}", 64, "add --browser"),
-            ("add desk new --browser", 64, "--browser"),
-            ("add desk patio --computers pc", 73, "is a browser screen"),
-            ("add --csv - --browser", 64, "--browser"),
-            ("change own --renew-link", 64, "does not apply to own"),
-            ("change patio --audio default", 64, "--renew-link"),
-            ("change patio --reset link-sha256", 64, "--reset"),
-            (f"change patio --link-sha256 {HASH}0", 64, "64 hex digits"),
-            (f"change tablet-1 --link-sha256 {HASH}", 73, "patio already has this link")):
+        ("add screen new --browser", 73, "maximum of 16"),
+        ("add screen new --browser --display :0", 64, "--display: yoke add screen --browser has no such option"),
+        ("add screen new --browser --power cec", 64, "HDMI cable"),
+        (f"add screen new --link-sha256 {HASH}", 64, "add --browser"),
+        ("add desk new --browser", 64, "--browser"),
+        ("add desk patio --computers pc", 73, "is a browser screen"),
+        ("add --csv - --browser", 64, "--browser"),
+        ("change own --renew-link", 64, "does not apply to own"),
+        ("change patio --audio default", 64, "--renew-link"),
+        ("change patio --reset link-sha256", 64, "--reset"),
+        (f"change patio --link-sha256 {HASH}0", 64, "64 hex digits"),
+        (f"change tablet-1 --link-sha256 {HASH}", 73, "patio already has this link"),
+    ):
         refused(host.yoke(*line.split()), status, said)
     (host.bin / "yoke-gateway").unlink()
     refused(host.yoke("add", "screen", "new", "--browser"), 78, "package yoke-gateway")
@@ -98,7 +105,9 @@ def test_what_a_browser_screen_cannot_have_is_refused(lab):
 def scan(lab, output, theme):
     """Draws the output as a terminal with this foreground and background does, and reads its QR code."""
     colours, rows = {"231": 255, "16": 0}, []
-    for ink, paper, cells in re.findall(r"^(?:\x1b\[38;5;(\d+);48;5;(\d+)m)?(█[█▀▄ ]+)(?:\x1b\[0m)?$", output, re.MULTILINE):
+    for ink, paper, cells in re.findall(
+        r"^(?:\x1b\[38;5;(\d+);48;5;(\d+)m)?(█[█▀▄ ]+)(?:\x1b\[0m)?$", output, re.MULTILINE
+    ):
         shades = (colours[ink], colours[paper]) if ink else theme
         for inked in ("█▀", "█▄"):
             rows += [bytes(shades[cell not in inked] for cell in cells for _ in range(4))] * 4

@@ -42,20 +42,37 @@ class Host(BoxHost):
 def test_a_desk_is_added_whole_or_not_at_all(lab: Lab) -> None:
     host = Host(lab)
     before = host.files()
-    for words, said in (("d", "--computers"), ("d --computers ,", "empty"), ("d --computers a,a", "twice"), ("d --computers a/b", "a/b"),
-                        ("d --computers a --from test", "no such option"), ("d" * 59 + " --computers a", "58")):
+    for words, said in (
+        ("d", "--computers"),
+        ("d --computers ,", "empty"),
+        ("d --computers a,a", "twice"),
+        ("d --computers a/b", "a/b"),
+        ("d --computers a --from test", "no such option"),
+        ("d" * 59 + " --computers a", "58"),
+    ):
         refused(host.run(f"add desk {words}"), 64, said)
     refused(host.run("add desk tv --computers a --audio hw:1"), 73, "already exists")
-    host.systemd.before_command = lambda line: "planted failure" if line.startswith("enable") and "-input" in line else None
+    host.systemd.before_command = lambda line: (
+        "planted failure" if line.startswith("enable") and "-input" in line else None
+    )
     for node in ("d", "tv"):
-        true("planted failure" in exits(host.run(f"add desk {node} --computers a"), 78, "a failed start").err, "its cause")
+        true(
+            "planted failure" in exits(host.run(f"add desk {node} --computers a"), 78, "a failed start").err,
+            "its cause",
+        )
     host.systemd.before_command = lambda _: None
     equal(host.files(), before, "the files after failures")
 
     added = exits(host.yoke("add", "desk", "d", "--computers", "a, b", "--name", "Edit"), 0, "add")
     true("takes over all keyboards" in added.err and "b is not a known computer" in added.err, added)
-    equal(host.config("d-input"), {"node": {"role": "producer", "kind": "usb", "name": "Edit keyboard"},
-                                   "driver": {"type": "input", "computers": ["a", "b"]}}, "the input node")
+    equal(
+        host.config("d-input"),
+        {
+            "node": {"role": "producer", "kind": "usb", "name": "Edit keyboard"},
+            "driver": {"type": "input", "computers": ["a", "b"]},
+        },
+        "the input node",
+    )
     equal(host.config("d")["node"]["name"], "Edit", "the screen's name")
     refused(host.run("add desk tv --computers a"), 73, "already uses this host's keyboards")
     refused(host.run("change d --computers b --name Other"), 64, "two commands")
@@ -92,7 +109,10 @@ def test_a_removed_desk_frees_its_computer(lab: Lab) -> None:
     port.wait_shows("tv-input")
     wait_for("the desk hears of that", lambda: re.search(r"\npc-input .* tv-input", host.run("list").out))
     port.stop()
-    true('"yoke unpair pc-input"' in exits(host.run("remove tv-input"), 0, "remove").err, "the remedy for an offline port")
+    true(
+        '"yoke unpair pc-input"' in exits(host.run("remove tv-input"), 0, "remove").err,
+        "the remedy for an offline port",
+    )
 
 
 def test_a_port_stays_paired_while_its_desk_runs(lab: Lab) -> None:
@@ -107,7 +127,10 @@ def test_a_port_stays_paired_while_its_desk_runs(lab: Lab) -> None:
     exits(copy.yoke("remove", "tv-input"), 0, "removing a copy")
     copy.write("tv-input.json", host.config("tv-input"))
     copy.write("site.json", {**host.config("site"), "network": {"interface": "missing0"}})
-    true("may still be paired with tv-input" in exits(copy.yoke("remove", "tv-input"), 0, "no network").err, "the warning")
+    true(
+        "may still be paired with tv-input" in exits(copy.yoke("remove", "tv-input"), 0, "no network").err,
+        "the warning",
+    )
     equal(port.saved()["pairing"], pairing, "the port")
     desk.stop()
     host.tv.stop()
@@ -143,7 +166,11 @@ def test_a_source_with_auto_has_max_pixels_while_it_is_a_computer(lab: Lab) -> N
     host, own, commands = Host(lab), 3840 * 2160, []
     host.systemd.before_command = commands.append
     added = exits(host.run("add source pc --from capture:/dev/null --json"), 0, "add")
-    equal((json.loads(added.out), added.err.count("yoke change pc --size auto")), ({"saved": True}, 1), "the result and the hint")
+    equal(
+        (json.loads(added.out), added.err.count("yoke change pc --size auto")),
+        ({"saved": True}, 1),
+        "the result and the hint",
+    )
     equal(host.config("pc")["driver"], {"type": "igmp", "source": "capture:/dev/null"}, "the default")
     for line, pixels in (("change pc --size auto", None), ("add computer pc", own), ("remove pc-input", None)):
         commands.clear()
@@ -155,28 +182,49 @@ def test_a_source_with_auto_has_max_pixels_while_it_is_a_computer(lab: Lab) -> N
     true("max_pixels" not in host.config("pc")["driver"], "the source is restored")
 
     refused(host.run("change pc --from test --size auto"), 64, 'use a size such as "1920x1080"')
-    for line, pixels in (("add computer b --size auto", own), ("change b --from rtsp://127.0.0.1/a", 1920 * 1080), ("change b --from desktop", own),
-                         ("change b --from test", None), ("change b --from desktop --size auto", own), ("change b --reset size", own),
-                         ("remove b-input", own), ("change b --size auto", None)):
+    for line, pixels in (
+        ("add computer b --size auto", own),
+        ("change b --from rtsp://127.0.0.1/a", 1920 * 1080),
+        ("change b --from desktop", own),
+        ("change b --from test", None),
+        ("change b --from desktop --size auto", own),
+        ("change b --reset size", own),
+        ("remove b-input", own),
+        ("change b --size auto", None),
+    ):
         result = exits(host.run(line if line.startswith("remove") else f"{line} --no-service"), 0, line)
-        equal((host.config("b")["driver"].get("max_pixels"), "--size auto" in result.out), (pixels, False), f"max_pixels and the hint after {line}")
+        equal(
+            (host.config("b")["driver"].get("max_pixels"), "--size auto" in result.out),
+            (pixels, False),
+            f"max_pixels and the hint after {line}",
+        )
 
 
 def test_a_computers_output_suits_its_picture(lab: Lab) -> None:
     host = Host(lab)
     before = host.files()
-    for words, output, is_encrypted in (("", "uinput", True), ("--from capture:/dev/null", "gadget", True),
-                                        ("--from test --output uinput", "uinput", True), ("--stream 239.10.7.7:5004", "gadget", False)):
+    for words, output, is_encrypted in (
+        ("", "uinput", True),
+        ("--from capture:/dev/null", "gadget", True),
+        ("--from test --output uinput", "uinput", True),
+        ("--stream 239.10.7.7:5004", "gadget", False),
+    ):
         script = exits(host.run(f"add computer pc --dry-run {words}"), 0, words).out
         true(f'"output": "{output}"' in script and f"/{output}.conf" in script, script)
         equal('"encrypt": true' in script, is_encrypted, f"encryption with {words}")
-        equal('"max_pixels": 8294400' in script, words in ("", "--from capture:/dev/null"), f"its own size with {words}")
+        equal(
+            '"max_pixels": 8294400' in script, words in ("", "--from capture:/dev/null"), f"its own size with {words}"
+        )
     refused(host.run("add computer tv"), 73, "not a video source")
 
     host.neighbor("rack").node("tx", "producer", media={"n": 1}).commission().start()
     exits(host.run("pair tv tx --wait active --timeout 60"), 0, "the source is known")
     exits(host.run("add computer tx --no-service"), 0, "a source on another host")
-    equal((host.config("tx-input")["driver"]["output"], (host.etc / "tx.json").exists()), ("gadget", False), "what is added")
+    equal(
+        (host.config("tx-input")["driver"]["output"], (host.etc / "tx.json").exists()),
+        ("gadget", False),
+        "what is added",
+    )
     exits(host.run("remove tx"), 0, "remove")
     added = exits(host.run("add computer pc --size 640x360 --no-service"), 0, "a desktop").out
     true("lightdm.conf.d" in added and "sddm.conf.d" in added, added)
@@ -189,6 +237,8 @@ def test_a_computers_output_suits_its_picture(lab: Lab) -> None:
     equal(host.files(), before, "the files")
 
     host.box.node("tv-input", "consumer")
-    true("tv-input" not in exits(host.run("remove tv --dry-run"), 0, "remove").out, "a node with another driver is kept")
+    true(
+        "tv-input" not in exits(host.run("remove tv --dry-run"), 0, "remove").out, "a node with another driver is kept"
+    )
     host.box.write("site.json", {"network": {"interface": "eth0"}})
     true("always encrypted" in exits(host.run("add computer pc"), 78, "a site without a key").err, "its cause")

@@ -27,8 +27,14 @@ class ScreenHost(Box):
         (self.program.parent / "yoke-player.so").touch()
 
     def add(self, *words: str, given: str = "") -> agent.Result:
-        done = subprocess.run(self.host.inside([self.program, *ADD, *words]), input=given, capture_output=True, text=True,
-                              check=False, timeout=120)
+        done = subprocess.run(
+            self.host.inside([self.program, *ADD, *words]),
+            input=given,
+            capture_output=True,
+            text=True,
+            check=False,
+            timeout=120,
+        )
         case.true(PASSWORD not in done.stdout + done.stderr, f"the password is printed: {done}")
         return agent.Result(done, 0)
 
@@ -43,10 +49,16 @@ def test_a_password_is_verified_stored_apart_and_removed_with_the_screen(lab: La
     case.refused(box.add(*PJLINK, given="another\n"), 78, "rejects the password")
     case.equal(box.files(), [], "files after the refusals")
     case.exits(box.add(*PJLINK, "--input", "32", given=f"{PASSWORD}\r\n"), 0, "add")
-    case.equal(json.loads((box.etc / "hall.json").read_text())["display"],
-               {"type": "pjlink", "host": "127.0.0.1", "input": "32", "password_file": "/etc/yoke/hall.pjlink"}, "the member")
-    case.equal(json.loads((box.etc / "hall.json").read_text())["driver"]["audio_output"],
-               "default" if (box.etc.parent / "asound.conf").exists() else "hdmi", "the audio output of a new screen")
+    case.equal(
+        json.loads((box.etc / "hall.json").read_text())["display"],
+        {"type": "pjlink", "host": "127.0.0.1", "input": "32", "password_file": "/etc/yoke/hall.pjlink"},
+        "the member",
+    )
+    case.equal(
+        json.loads((box.etc / "hall.json").read_text())["driver"]["audio_output"],
+        "default" if (box.etc.parent / "asound.conf").exists() else "hdmi",
+        "the audio output of a new screen",
+    )
     case.equal((box.etc / "hall.pjlink").stat().st_mode & 0o027, 0, "access of others to the password")
     case.equal(projector.commands, [], "commands of yoke add")
 
@@ -63,15 +75,21 @@ def test_a_new_screen_may_name_its_audio_output(lab: Lab) -> None:
     box = ScreenHost(lab)
     case.refused(box.add("--audio", "the tv"), 64, "--audio", "aplay -L")
     case.exits(box.add("--audio", "plughw:CARD=Device"), 0, "add")
-    case.equal(json.loads((box.etc / "hall.json").read_text())["driver"]["audio_output"], "plughw:CARD=Device", "the member")
+    case.equal(
+        json.loads((box.etc / "hall.json").read_text())["driver"]["audio_output"], "plughw:CARD=Device", "the member"
+    )
 
 
 def test_a_terminal_is_asked_again_and_shows_no_password(lab: Lab) -> None:
     box = ScreenHost(lab)
     Projector(box.host, Model(PASSWORD), port=5000)
     ours, theirs = os.openpty()
-    with subprocess.Popen(box.host.inside([box.program, *ADD, "--power", "pjlink:127.0.0.1:5000"]),
-                          stdin=theirs, stdout=theirs, stderr=theirs) as process:
+    with subprocess.Popen(
+        box.host.inside([box.program, *ADD, "--power", "pjlink:127.0.0.1:5000"]),
+        stdin=theirs,
+        stdout=theirs,
+        stderr=theirs,
+    ) as process:
         os.close(theirs)
         said = b""
         for count, answer in enumerate(("another", PASSWORD), 1):
@@ -88,13 +106,18 @@ def test_a_terminal_is_asked_again_and_shows_no_password(lab: Lab) -> None:
 def test_mistakes_are_refused_and_a_dry_run_needs_no_password(lab: Lab) -> None:
     box = ScreenHost(lab)
     for words, status, said in (
-            (("--power", "on"), 64, "use cec"), (("--power", "pjlink"), 64, "pjlink:ADDRESS"),
-            (("--power", f"pjlink:{PASSWORD}@127.0.0.1"), 64, "asked for separately"),
-            (("--power", f"pjlink:127.0.0.1:{PASSWORD}"), 64, "asked for separately"),
-            (("--power", "pjlink:beamer"), 64, "IPv4"), (("--power", "pjlink:127.0.0.1:99999"), 64, "out of range"),
-            ((*PJLINK, "--input", "hdmi"), 64, "not a PJLink input"), (("--input", "31"), 64, "requires --power pjlink"),
-            (("--power", f"cec:{lab.dir}/cec0"), 78, "USB CEC adapter"), (("--power", f"cec:{lab.dir}"), 78, "not a CEC device"),
-            (PJLINK, 78, "Connection refused")):
+        (("--power", "on"), 64, "use cec"),
+        (("--power", "pjlink"), 64, "pjlink:ADDRESS"),
+        (("--power", f"pjlink:{PASSWORD}@127.0.0.1"), 64, "asked for separately"),
+        (("--power", f"pjlink:127.0.0.1:{PASSWORD}"), 64, "asked for separately"),
+        (("--power", "pjlink:beamer"), 64, "IPv4"),
+        (("--power", "pjlink:127.0.0.1:99999"), 64, "out of range"),
+        ((*PJLINK, "--input", "hdmi"), 64, "not a PJLink input"),
+        (("--input", "31"), 64, "requires --power pjlink"),
+        (("--power", f"cec:{lab.dir}/cec0"), 78, "USB CEC adapter"),
+        (("--power", f"cec:{lab.dir}"), 78, "not a CEC device"),
+        (PJLINK, 78, "Connection refused"),
+    ):
         case.refused(box.add(*words), status, said)
     case.refused(box.yoke("add", "source", "a", *PJLINK, "--no-service"), 64, "no such option")
     Projector(box.host, Model(PASSWORD))

@@ -17,7 +17,11 @@ NODES = {
     "dead-2": ("dead", {"state": "pending", "faults": ["no-stream"]}, ("dead", "no-stream")),
     "card": (None, {"state": "error", "faults": ["no-signal"], "warnings": ["tuner-failed"]}, ("card", "no-signal")),
     "card-1": ("card", {"state": "pending", "faults": ["no-stream"], "showing": "sat"}, ("card", "no-signal")),
-    "sat": (None, {"faults": ["reduced-quality"], "warnings": ["tuner-unreachable"], "driver_status": {"detail": "sending 720p"}}, None),
+    "sat": (
+        None,
+        {"faults": ["reduced-quality"], "warnings": ["tuner-unreachable"], "driver_status": {"detail": "sending 720p"}},
+        None,
+    ),
     "sat-1": ("sat", {}, None),
     "sat-2": ("sat", {"state": "pending", "faults": ["no-stream"]}, ("sat-2", "no-stream")),
     "sat-3": ("sat", {"warnings": ["browser-closed"]}, None),
@@ -39,22 +43,33 @@ def test_every_view_names_the_same_nodes_and_faults(lab):
     crowds = Crowd(lab.host("left")), Crowd(lab.host("right"))
     for node, (source, members, _) in NODES.items():
         pairing = {"pairing": {"producer": source, "version": [1, "op"]}} if source else {}
-        crowds[node.endswith("2")].add(node, "consumer" if source else "producer", node, **{"state": "active", "faults": [], **pairing, **members})
+        crowds[node.endswith("2")].add(
+            node, "consumer" if source else "producer", node, **{"state": "active", "faults": [], **pairing, **members}
+        )
     control.wait_heard(*NODES)
 
     def alerted():
-        return {node["id"]: node["code"] for alert in control.call("GET", "/alerts")["alerts"] for node in alert["nodes"]}
+        return {
+            node["id"]: node["code"] for alert in control.call("GET", "/alerts")["alerts"] for node in alert["nodes"]
+        }
 
     wait_for("an alert for each problem", lambda: alerted().keys() >= PROBLEMS.keys(), 90)
     equal(alerted(), PROBLEMS, "the alerts")
     devices = control.devices()
     listed = {line["id"]: line for line in here.yoke("list", "--json").json()}
-    equal({line["problem"]["id"]: line["problem"]["code"] for line in listed.values() if line["problem"]}, PROBLEMS, "yoke list")
+    equal(
+        {line["problem"]["id"]: line["problem"]["code"] for line in listed.values() if line["problem"]},
+        PROBLEMS,
+        "yoke list",
+    )
     for node, (_, _, verdict) in NODES.items():
         wanted = verdict, WARNINGS.get(node, []), PLAYING.get(node)
         *checks, why = here.yoke("why", node, "--json").json()
-        views = {"the API": devices[node] | {"warnings": [warning["code"] for warning in devices[node]["warnings"]]},
-                 "yoke list": listed[node], "yoke why": why}
+        views = {
+            "the API": devices[node] | {"warnings": [warning["code"] for warning in devices[node]["warnings"]]},
+            "yoke list": listed[node],
+            "yoke why": why,
+        }
         for name, view in views.items():
             equal((named(view["verdict"]), view["warnings"], view.get("playing")), wanted, f"{node} in {name}")
         equal(why["whole"], verdict is None, f"the result of yoke why {node}")

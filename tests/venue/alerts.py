@@ -32,7 +32,10 @@ def test_a_dead_source_is_one_alert_and_one_end_across_a_restart(lab: Lab) -> No
     control.switch(["*"], "sat")
     source.process.end()
     problem = webhook.next()
-    true(problem["text"].startswith("The Crown: source Satellite: offline; affects 3 screens (tv-1, tv-2, tv-3)"), problem)
+    true(
+        problem["text"].startswith("The Crown: source Satellite: offline; affects 3 screens (tv-1, tv-2, tv-3)"),
+        problem,
+    )
     equal(control.process.end(), 0, "the server's exit status")
     control.start(DIRECT)
     true("  source Satellite: offline\n" in control.yoke("alert").out, "the list")
@@ -48,12 +51,21 @@ def test_the_test_command_names_each_failure_and_never_the_url(lab: Lab) -> None
     webhook = Webhook(office)
     control = start(office, f" {webhook.url}\n", text_only=True)
     true(has_curl(control), "libcurl is loaded")
-    for status, code, text in ((204, 0, "delivered"), (307, 1, "redirects (HTTP 307)"), (404, 1, "HTTP 404"), (503, 1, "HTTP 503")):
+    for status, code, text in (
+        (204, 0, "delivered"),
+        (307, 1, "redirects (HTTP 307)"),
+        (404, 1, "HTTP 404"),
+        (503, 1, "HTTP 503"),
+    ):
         webhook.status = status
         result = control.yoke("alert", "--test")
         exits(result, code, f"with {status}")
         true(text in result.out + result.err and SECRET not in result.out + result.err, result)
-        equal((webhook.next(), webhook.messages.qsize()), ({"text": "The Crown: test alert; no action is needed"}, 0), "one message")
+        equal(
+            (webhook.next(), webhook.messages.qsize()),
+            ({"text": "The Crown: test alert; no action is needed"}, 0),
+            "one message",
+        )
     webhook.shutdown()
     webhook.server_close()
     true("cannot post to the webhook" in control.yoke("alert", "--test").err, "a closed port")
@@ -98,16 +110,17 @@ def test_without_a_webhook_nothing_is_loaded_and_a_bad_one_is_not_repeated(lab: 
     case.refused(control.yoke("alert", "--test"), 1, "alerts are off")
     url = f"https://chat.example/hooks/{SECRET}"
     for alerts, text in (
-            (json.dumps(url), "alerts: expected an object"),
-            (json.dumps({"webhook": [url]}), "must be a string"),
-            (json.dumps({"webhook": url.replace("https", "file")}), "must start with https://"),
-            (json.dumps({"webhook": f"{url} x"}), "contains a space"),
-            (json.dumps({"webhook": url + "x" * 2048}), "longer than 2048"),
-            (json.dumps({"url": url}), "alerts.url"),
-            (json.dumps({}), "webhook"),
-            (json.dumps({"webhook": url, "after_s": 0}), "alerts.after_s"),
-            (f'{{"webhook" "{url}"}}', "line 1"),
-            (f'{{"webhook": "{url}}}', "line 1")):
+        (json.dumps(url), "alerts: expected an object"),
+        (json.dumps({"webhook": [url]}), "must be a string"),
+        (json.dumps({"webhook": url.replace("https", "file")}), "must start with https://"),
+        (json.dumps({"webhook": f"{url} x"}), "contains a space"),
+        (json.dumps({"webhook": url + "x" * 2048}), "longer than 2048"),
+        (json.dumps({"url": url}), "alerts.url"),
+        (json.dumps({}), "webhook"),
+        (json.dumps({"webhook": url, "after_s": 0}), "alerts.after_s"),
+        (f'{{"webhook" "{url}"}}', "line 1"),
+        (f'{{"webhook": "{url}}}', "line 1"),
+    ):
         path = lab.agent_dir / "bad.json"
         path.write_text(f'{{"alerts": {alerts}}}')
         result = control.yoke("control", "--config", path)

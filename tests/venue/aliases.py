@@ -37,13 +37,19 @@ def test_a_script_keeps_working_after_a_rename_in_setup(lab: Lab) -> None:
 
     exits(screen.yoke("pair", "Bar", "Satellite", "--wait", "active"), 0, "pair through the status socket")
     equal(shown(screen), "sat-1", "the pairing")
-    equal(exits(source.yoke("set", "Bar", "volume=7", "--json"), 0, "set").json()[0]["id"], "tv-1", "the screen that was set")
+    equal(
+        exits(source.yoke("set", "Bar", "volume=7", "--json"), 0, "set").json()[0]["id"],
+        "tv-1",
+        "the screen that was set",
+    )
     crowd = Crowd(lab.host("players"))
     crowd.add("tv-2", "consumer", "Player")
     crowd.update("tv-2", can=["fallback"])
     exits(source.yoke("set", "tv-2", "fallback=Satellite"), 0, "set")
     equal(crowd.nodes["tv-2"]["settings"]["fallback"][1], "sat-1", "the fallback")
-    equal(exits(source.yoke("identify", "Bar", "--json"), 0, "identify").json()[0]["id"], "tv-1", "the identified screen")
+    equal(
+        exits(source.yoke("identify", "Bar", "--json"), 0, "identify").json()[0]["id"], "tv-1", "the identified screen"
+    )
     for word, node_id in (("bar", "tv-1"), ("Satellite", "sat-1")):
         true(node_id in exits(source.yoke("why", word), 0, "why").out, f"why {word}")
     case.refused(source.yoke("unpair", "Ba*"), 64, "no known screen")
@@ -53,7 +59,10 @@ def test_a_script_keeps_working_after_a_rename_in_setup(lab: Lab) -> None:
     laptop, access = lab.host("laptop"), ("--psk-file", source.key_file, "--interface", "eth0")
     monitor = laptop.spawn("snoop", [agent.YOKE, "snoop", "--media", "Satellite", "--json", *access])
     monitor.wait_log('"id":"sat-1"')
-    wait_for("pair by listening", lambda: agent.yoke(laptop, "pair", "Bar", "Satellite", *access).exit == 0 and shown(screen) == "sat-1")
+    wait_for(
+        "pair by listening",
+        lambda: agent.yoke(laptop, "pair", "Bar", "Satellite", *access).exit == 0 and shown(screen) == "sat-1",
+    )
 
 
 def test_control_accepts_an_alias_also_after_a_restart_without_the_node(lab: Lab) -> None:
@@ -61,10 +70,16 @@ def test_control_accepts_an_alias_also_after_a_restart_without_the_node(lab: Lab
     rename(source, "Sports")
     rename(screen, "Patio")
     desk = lab.host("desk")
-    control = Control(source.host, line={"listen": f"{source.host.address}:{Line.PORT}", "account": "panels", "allow": [desk.address]}).start()
+    control = Control(
+        source.host, line={"listen": f"{source.host.address}:{Line.PORT}", "account": "panels", "allow": [desk.address]}
+    ).start()
     control.wait_heard("sat-1", "tv-1")
     control.call("PUT", "/accounts/panels", {"role": "operator"})
-    equal({key: device["alias"] for key, device in control.devices().items()}, {"sat-1": "Satellite", "tv-1": "Bar"}, "the API")
+    equal(
+        {key: device["alias"] for key, device in control.devices().items()},
+        {"sat-1": "Satellite", "tv-1": "Bar"},
+        "the API",
+    )
 
     exits(control.yoke("switch", "Bar", "--to", "Satellite"), 0, "switch")
     equal(shown(screen), "sat-1", "after the switch")
@@ -109,7 +124,9 @@ def test_the_nodes_of_a_folder_keep_their_aliases(lab: Lab) -> None:
         exits(folder.yoke("set", node_id, f"name={name}"), 0, "set")
     process.kill()
     folder.start()
-    folder.wait("aliases", lambda nodes: [nodes.get(one, {}).get("alias") for one in ("sat-1", "tv-1")] == ["Satellite", "Bar"])
+    folder.wait(
+        "aliases", lambda nodes: [nodes.get(one, {}).get("alias") for one in ("sat-1", "tv-1")] == ["Satellite", "Bar"]
+    )
     exits(folder.yoke("pair", "Bar", "Satellite", "--wait", "active"), 0, "pair")
     equal(json.loads((folder.states / "tv-1.json").read_text())["pairing"]["producer"], "sat-1", "the pairing")
 
@@ -126,7 +143,10 @@ def test_the_alias_of_a_replaced_source_does_not_move_a_screen_back(lab: Lab) ->
     control.wait_heard("sat", heard=False)
     control.call("PUT", "/sources/spare", {"replaces": "sat"})
     wait_for("the screen follows", lambda: shown(screen) == "spare")
-    screen.wait_status("hears the name", lambda status: any((peer["id"], peer["name"]) == ("spare", "Sports") for peer in status["nodes"]))
+    screen.wait_status(
+        "hears the name",
+        lambda status: any((peer["id"], peer["name"]) == ("spare", "Sports") for peer in status["nodes"]),
+    )
     case.refused(screen.yoke("pair", "tv", "Satellite"), 64, "file of sat,", "replaced by spare")
     equal(shown(screen), "spare", "after the refusal")
 

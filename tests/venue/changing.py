@@ -36,9 +36,19 @@ class Host(Box):
         self.write("a.json", {"node": {"role": role, "kind": kind}, "driver": driver, **more})
 
     def change(self, *words: str, given: str = "") -> agent.Result:
-        done = subprocess.run(self.host.inside([self.program, "a", *words]), input=given, capture_output=True, text=True,
-                              check=False, timeout=120, env=environment({**agent.SANITIZER_ENV, **self.systemd.env}))
-        true(not any(secret in done.stdout + done.stderr for secret in (SECRET, PASSWORD)), f"a password is printed: {done}")
+        done = subprocess.run(
+            self.host.inside([self.program, "a", *words]),
+            input=given,
+            capture_output=True,
+            text=True,
+            check=False,
+            timeout=120,
+            env=environment({**agent.SANITIZER_ENV, **self.systemd.env}),
+        )
+        true(
+            not any(secret in done.stdout + done.stderr for secret in (SECRET, PASSWORD)),
+            f"a password is printed: {done}",
+        )
         return agent.Result(done, 0)
 
     def changed(self, *words: str, given: str = "") -> dict[str, Any]:
@@ -46,8 +56,10 @@ class Host(Box):
         return dict(json.loads((self.etc / "a.json").read_text()))
 
     def files(self) -> dict[pathlib.Path, tuple[int, object]]:
-        return {path: (path.lstat().st_mode, path.readlink() if path.is_symlink() else path.is_file() and path.read_bytes())
-                for path in self.etc.parent.rglob("*")}
+        return {
+            path: (path.lstat().st_mode, path.readlink() if path.is_symlink() else path.is_file() and path.read_bytes())
+            for path in self.etc.parent.rglob("*")
+        }
 
     def drop_ins(self) -> set[str]:
         return {path.name for path in self.files() if path.suffix == ".conf"}
@@ -70,11 +82,22 @@ def test_a_path_is_an_input_unless_it_is_a_valid_one_already(lab: Lab) -> None:
     (media / "latest").symlink_to("promo.mp4")
 
     def change(typed: str) -> agent.Result:
-        return agent.Result(host.host.call(["env", "-C", "/run/media", host.program, "a", "--from", typed, "--no-service"], agent.SANITIZER_ENV), 0)
+        return agent.Result(
+            host.host.call(
+                ["env", "-C", "/run/media", host.program, "a", "--from", typed, "--no-service"], agent.SANITIZER_ENV
+            ),
+            0,
+        )
 
-    for typed, stored in (("promo.mp4", "file:/run/media/promo.mp4"), ("test", "test"), ("./test", "file:/run/media/test"),
-                          ("file:promo.mp4", "file:/run/media/promo.mp4"), ("/run/media/a folder", "file:/run/media/a folder"),
-                          ("latest", "file:/run/media/latest"), ("/dev/zero", "capture:/dev/zero")):
+    for typed, stored in (
+        ("promo.mp4", "file:/run/media/promo.mp4"),
+        ("test", "test"),
+        ("./test", "file:/run/media/test"),
+        ("file:promo.mp4", "file:/run/media/promo.mp4"),
+        ("/run/media/a folder", "file:/run/media/a folder"),
+        ("latest", "file:/run/media/latest"),
+        ("/dev/zero", "capture:/dev/zero"),
+    ):
         exits(change(typed), 0, typed)
         equal(json.loads((host.etc / "a.json").read_text())["driver"]["source"], stored, typed)
     refused(change("/run/media/gone.mp4"), 78, "/run/media/gone.mp4: No such file or directory; check the path")
@@ -84,11 +107,25 @@ def test_a_path_is_an_input_unless_it_is_a_valid_one_already(lab: Lab) -> None:
 
 def test_a_laptop_source_keeps_only_its_encryption(lab: Lab) -> None:
     host = Host(lab)
-    host.configure("producer", {"type": "igmp", "source": "desktop", "size": "640x360", "frame_rate": 25, "kbits_per_s": 900,
-                                "max_pixels": 921600, "audio": "hw:1", "encrypt": True}, media=MEDIA)
+    host.configure(
+        "producer",
+        {
+            "type": "igmp",
+            "source": "desktop",
+            "size": "640x360",
+            "frame_rate": 25,
+            "kbits_per_s": 900,
+            "max_pixels": 921600,
+            "audio": "hw:1",
+            "encrypt": True,
+        },
+        media=MEDIA,
+    )
     done = exits(host.change("--from", "share"), 0, "change")
     true("press Present" in done.out and "only on the control server's host" in done.err, done)
-    equal(host.changed("--name", "Laptop")["driver"], {"type": "igmp", "source": "share", "encrypt": True}, "the driver")
+    equal(
+        host.changed("--name", "Laptop")["driver"], {"type": "igmp", "source": "share", "encrypt": True}, "the driver"
+    )
     for option, value in (("--size", "auto"), ("--frame-rate", "30"), ("--audio", "auto"), ("--seconds", "5")):
         refused(host.change(option, value), 64, option, "remove it")
     equal(host.changed("--reset", "encrypt")["driver"], {"type": "igmp", "source": "share"}, "the driver")
@@ -99,10 +136,16 @@ def test_a_source_changes_its_kind_and_keeps_the_rest(lab: Lab) -> None:
     host.configure("producer", {"type": "igmp"}, media={**MEDIA, "sender": "10.0.0.9"}, state_file="own.state")
     host.check_rollback("daemon-reload", "--from", "desktop", "--display", ":3")
     script = exits(host.change("--from", "test", "--dry-run"), 0, "dry run").out
-    true(script.index(DRIVER) < script.index("cat >/etc/yoke/a.json"), f"a drop-in comes before the file that needs it: {script}")
+    true(
+        script.index(DRIVER) < script.index("cat >/etc/yoke/a.json"),
+        f"a drop-in comes before the file that needs it: {script}",
+    )
     host.changed("--from", "desktop", "--display", ":3", "--audio", "hw:1", "--size", "640x360", "--ttl", "4")
-    equal(host.changed("--frame-rate", "29.97")["driver"],
-          {"type": "igmp", "source": "desktop", "audio": "hw:1", "size": "640x360", "frame_rate": 29.97}, "the driver")
+    equal(
+        host.changed("--frame-rate", "29.97")["driver"],
+        {"type": "igmp", "source": "desktop", "audio": "hw:1", "size": "640x360", "frame_rate": 29.97},
+        "the driver",
+    )
     equal(host.drop_ins(), {DISPLAY, DRIVER}, "the drop-ins of a desktop")
 
     url = f"rtsp://admin:{SECRET}@127.0.0.1/main"
@@ -114,16 +157,27 @@ def test_a_source_changes_its_kind_and_keeps_the_rest(lab: Lab) -> None:
     equal((host.etc / "a.json").stat().st_mode & 0o007, 0, "access of others to the URL")
 
     before = host.files()
-    for words, said in (("", "no option"), ("--size 3x3", "invalid size"), ("--power cec", "does not apply"),
-                        ("--reset frame", '"frame"'), ("--reset stream", "default"), ("--audio hw:1", "applies only"),
-                        ("--size 640x360 --reset size", "omit one"), ("--from -", "unknown"),
-                        ("--seconds 5", "not to rtsp://"), ("--stream rtp://239.10.1.1:5004", "not RTP")):
+    for words, said in (
+        ("", "no option"),
+        ("--size 3x3", "invalid size"),
+        ("--power cec", "does not apply"),
+        ("--reset frame", '"frame"'),
+        ("--reset stream", "default"),
+        ("--audio hw:1", "applies only"),
+        ("--size 640x360 --reset size", "omit one"),
+        ("--from -", "unknown"),
+        ("--seconds 5", "not to rtsp://"),
+        ("--stream rtp://239.10.1.1:5004", "not RTP"),
+    ):
         refused(host.change(*words.split()), 64, said)
     refused(host.yoke("change", "b", "--name", "B"), 64, "no such node")
     true("unchanged" in exits(host.change("--size", "640x360"), 0, "the same size").out, "nothing to do")
     true("320x180" in exits(host.change("--size", "320x180", "--dry-run"), 0, "dry run").out, "the new file")
     script = exits(host.change("--reset", "from", "--dry-run"), 0, "dry run").out
-    true(script.index("cat >/etc/yoke/a.json") < script.index(DRIVER), f"a drop-in outlasts the file that needs it: {script}")
+    true(
+        script.index("cat >/etc/yoke/a.json") < script.index(DRIVER),
+        f"a drop-in outlasts the file that needs it: {script}",
+    )
     equal(host.files(), before, "the files after refusals and dry runs")
     host.check_rollback("daemon-reload", "--reset", "from")
     equal((host.changed("--reset", "from")["driver"], host.drop_ins()), ({"type": "igmp"}, set()), "an external stream")
@@ -134,24 +188,30 @@ def test_a_certificate_is_the_only_trusted_one_only_for_its_server(lab: Lab) -> 
     only, former = "certificate", "former_certificate"
     for scheme, other in (("rtsps", "page:https"), ("page:https", "https")):
         for before, words, after, warns in (
-                (only, f"--from {scheme}://me:new@127.0.0.1/b", only, False),
-                (only, f"--from {scheme}://127.0.0.1:{322 if scheme == 'rtsps' else 443}/a", only, False),
-                (only, f"--from {scheme}://127.0.0.2/a", former, True),
-                (only, f"--from {scheme}://127.0.0.1:8443/a", former, True),
-                (only, f"--from {scheme}://127.0.0.2/a --certificate {trusted}", only, False),
-                (only, f"--from {scheme}://127.0.0.2/a --reset certificate", None, False),
-                (only, f"--from {other}://127.0.0.1/a", None, True),
-                (only, "--from rtsp://127.0.0.2/a", None, True),
-                (former, f"--from {scheme}://127.0.0.3/a", former, False),
-                (former, f"--from {other}://127.0.0.1/a", None, True),
-                (former, "--size 640x360", former, False),
-                (former, f"--certificate {trusted}", only, False),
-                (former, "--reset certificate", None, False)):
-            host.configure("producer", {"type": "igmp", "source": f"{scheme}://127.0.0.1/a", before: trusted}, media=MEDIA)
+            (only, f"--from {scheme}://me:new@127.0.0.1/b", only, False),
+            (only, f"--from {scheme}://127.0.0.1:{322 if scheme == 'rtsps' else 443}/a", only, False),
+            (only, f"--from {scheme}://127.0.0.2/a", former, True),
+            (only, f"--from {scheme}://127.0.0.1:8443/a", former, True),
+            (only, f"--from {scheme}://127.0.0.2/a --certificate {trusted}", only, False),
+            (only, f"--from {scheme}://127.0.0.2/a --reset certificate", None, False),
+            (only, f"--from {other}://127.0.0.1/a", None, True),
+            (only, "--from rtsp://127.0.0.2/a", None, True),
+            (former, f"--from {scheme}://127.0.0.3/a", former, False),
+            (former, f"--from {other}://127.0.0.1/a", None, True),
+            (former, "--size 640x360", former, False),
+            (former, f"--certificate {trusted}", only, False),
+            (former, "--reset certificate", None, False),
+        ):
+            host.configure(
+                "producer", {"type": "igmp", "source": f"{scheme}://127.0.0.1/a", before: trusted}, media=MEDIA
+            )
             done = exits(host.change(*words.split()), 0, words)
             driver = json.loads((host.etc / "a.json").read_text())["driver"]
-            equal(([name for name, value in driver.items() if value == trusted], f'"{before}"' in done.err), ([after] if after else [], warns),
-                  f"the {before} of {scheme} and its warning after {words}")
+            equal(
+                ([name for name, value in driver.items() if value == trusted], f'"{before}"' in done.err),
+                ([after] if after else [], warns),
+                f"the {before} of {scheme} and its warning after {words}",
+            )
 
 
 def test_only_our_encoder_in_a_site_with_a_key_encrypts(lab: Lab) -> None:
@@ -159,8 +219,13 @@ def test_only_our_encoder_in_a_site_with_a_key_encrypts(lab: Lab) -> None:
     host.configure("producer", {"type": "igmp"}, media=MEDIA)
     refused(host.change("--encrypt"), 64, "requires --from")
     refused(host.yoke("add", "source", "b", "--stream", "239.10.7.8:5004", "--encrypt"), 64, "requires --from")
-    for words, is_encrypted in (("--from test --encrypt", True), ("--size 640x360", True), ("--from desktop --display :3", True),
-                                ("--reset encrypt", None), ("--encrypt", True)):
+    for words, is_encrypted in (
+        ("--from test --encrypt", True),
+        ("--size 640x360", True),
+        ("--from desktop --display :3", True),
+        ("--reset encrypt", None),
+        ("--encrypt", True),
+    ):
         equal(host.changed(*words.split())["driver"].get("encrypt"), is_encrypted, words)
     true('"encrypt" does not apply' in exits(host.change("--reset", "from"), 0, "an external stream").err, "a warning")
     host.write("site.json", {"network": {"interface": "eth0"}})
@@ -169,8 +234,14 @@ def test_only_our_encoder_in_a_site_with_a_key_encrypts(lab: Lab) -> None:
 
 def test_a_desktop_is_warned_that_it_has_no_sound_of_its_own(lab: Lab) -> None:
     host = Host(lab)
-    host.configure("producer", {"type": "igmp", "source": "capture:/dev/null"}, media={"group": "239.10.0.5", "port": 5004})
-    for words, is_warned in ((("--audio", "auto"), False), (("--from", "desktop", "--display", ":3"), True), (("--reset", "audio"), False)):
+    host.configure(
+        "producer", {"type": "igmp", "source": "capture:/dev/null"}, media={"group": "239.10.0.5", "port": 5004}
+    )
+    for words, is_warned in (
+        (("--audio", "auto"), False),
+        (("--from", "desktop", "--display", ":3"), True),
+        (("--reset", "audio"), False),
+    ):
         equal("a desktop has none" in exits(host.change(*words), 0, words).err, is_warned, f"a warning for {words}")
 
 
@@ -179,8 +250,11 @@ def test_a_running_screen_keeps_its_route_and_changes_its_projector(lab: Lab) ->
     Projector(host.host, Model(PASSWORD))
     Projector(host.host, Model(SECRET), port=5000)
     host.configure("consumer", {"type": "igmp", "player": "screen", "words": False})
-    equal(host.changed("--audio", "hw:2")["driver"],
-          {"type": "igmp", "player": "screen", "words": False, "audio_output": "hw:2"}, "the driver")
+    equal(
+        host.changed("--audio", "hw:2")["driver"],
+        {"type": "igmp", "player": "screen", "words": False, "audio_output": "hw:2"},
+        "the driver",
+    )
     host.configure("consumer", {"type": "null"})
     exits(host.yoke("agent", "--config", "/etc/yoke/a.json", "--commission"), 0, "commission")
     host.host.run(["/run/bin/systemctl", "enable", "--now", "yoke-agent@a.service"])
@@ -199,11 +273,18 @@ def test_a_running_screen_keeps_its_route_and_changes_its_projector(lab: Lab) ->
     host.check_rollback("restart", *other, given=SECRET)
     true(unit.is_active(), "the old node runs again")
     host.write("a.pjlink2", b"left by a power cut")
-    equal(host.changed(*other, given=SECRET)["display"],
-          {**first["display"], "port": 5000, "password_file": "/etc/yoke/a.pjlink2"}, "the display")
+    equal(
+        host.changed(*other, given=SECRET)["display"],
+        {**first["display"], "port": 5000, "password_file": "/etc/yoke/a.pjlink2"},
+        "the display",
+    )
     equal([path.read_text() for path in host.etc.glob("a.pjlink*")], [f"{SECRET}\n"], "the passwords")
     equal(host.changed("--input", "31")["display"]["input"], "31", "the input")
-    equal((host.changed("--power", "none").get("display"), list(host.etc.glob("a.pjlink*"))), (None, []), "no display control")
+    equal(
+        (host.changed("--power", "none").get("display"), list(host.etc.glob("a.pjlink*"))),
+        (None, []),
+        "no display control",
+    )
     equal(json.loads((host.state / "a.json").read_text())["pairing"]["producer"], "news", "the route")
 
 
@@ -221,9 +302,15 @@ def test_a_usb_source_keeps_its_port_and_its_own_devices(lab: Lab) -> None:
     refused(host.change("--device", "046d:c077"), 78, "already exported")
     refused(host.change("--device", "046d:0002"), 78, "not plugged in")
     refused(host.change("--reset", "device"), 78, "busids")
-    equal(host.changed("--device", "046d:c31c,046d:0001:X1", "--encrypt")["driver"],
-          {"type": "usbip", "busids": [own, unplugged], "encrypt": True, "port": 3250}, "the driver")
+    equal(
+        host.changed("--device", "046d:c31c,046d:0001:X1", "--encrypt")["driver"],
+        {"type": "usbip", "busids": [own, unplugged], "encrypt": True, "port": 3250},
+        "the driver",
+    )
     host.changed("--socket", "1-1", "--reset", "device")
     (host.host.root / "run/bin/usbip").touch(0o755)
-    equal(host.changed("--socket", "1-1,1-4", "--reset", "encrypt")["driver"],
-          {"type": "usbip", "sockets": ["1-1", "1-4"], "usbipd": True, "port": 3250}, "the driver")
+    equal(
+        host.changed("--socket", "1-1,1-4", "--reset", "encrypt")["driver"],
+        {"type": "usbip", "sockets": ["1-1", "1-4"], "usbipd": True, "port": 3250},
+        "the driver",
+    )

@@ -41,7 +41,9 @@ def failure(control, *parts):
 
 
 def everything_said(control):
-    return control.process.log() + json.dumps([control.call("GET", path) for path in ("/state?all", "/alerts")], ensure_ascii=False)
+    return control.process.log() + json.dumps(
+        [control.call("GET", path) for path in ("/state?all", "/alerts")], ensure_ascii=False
+    )
 
 
 def test_an_outage_arrives_by_mail_while_the_webhook_refuses_it(lab):
@@ -55,10 +57,16 @@ def test_an_outage_arrives_by_mail_while_the_webhook_refuses_it(lab):
     source.process.end()
     ((envelope, mail),) = wait_for("the mail", server.mails, 60)
     recipients = ["owner@bar.example", "av@installer.example"]
-    equal([envelope[name] for name in ("from", "to", "tls", "login")], [USER, recipients, True, "PLAIN"], "the envelope")
+    equal(
+        [envelope[name] for name in ("from", "to", "tls", "login")], [USER, recipients, True, "PLAIN"], "the envelope"
+    )
     equal(mail["Subject"], f"{SITE_IN_A_LINE}: source Sky = \u8863\u661f: offline", "the subject")
     true(mail.get_content().startswith(f"{mail['Subject']}; check its power"), mail.get_content())
-    equal([address.addr_spec for address in (*mail["From"].addresses, *mail["To"].addresses)], [USER, *recipients], "the addresses")
+    equal(
+        [address.addr_spec for address in (*mail["From"].addresses, *mail["To"].addresses)],
+        [USER, *recipients],
+        "the addresses",
+    )
     true(began <= mail["Date"].datetime.timestamp() <= time.time(), mail["Date"])
     true(mail["Message-ID"].endswith("@bar.example>") and mail["Bcc"] is None, mail.items())
     equal([defect for header in mail.values() for defect in header.defects], [], "defects of headers")
@@ -77,8 +85,11 @@ def test_each_refusal_of_a_mail_server_has_its_reason_and_remedy(lab):
     control = start(office, mail=server.settings(port=465))
     server.behave(without=["PLAIN"])
     exits(control.yoke("alert", "--test"), 0, "with implicit TLS")
-    equal([(envelope["tls"], envelope["login"], mail["Subject"]) for envelope, mail in server.mails()],
-          [(True, "LOGIN", "The Crown: test alert; no action is needed")], "the mail")
+    equal(
+        [(envelope["tls"], envelope["login"], mail["Subject"]) for envelope, mail in server.mails()],
+        [(True, "LOGIN", "The Crown: test alert; no action is needed")],
+        "the mail",
+    )
     encoded = base64.b64encode(f"\0{USER}\0{PASSWORD}".encode()).decode()
     server.behave(AUTH=f"535-5.7.8 Bad credentials\r\n535 {encoded}")
     failure(control, 'localhost:465 rejected the login: "535 5.7.8 Bad credentials ..."', "app password")
@@ -105,13 +116,15 @@ def test_no_password_is_sent_without_verified_tls(lab):
     office = lab.host("office")
     server = MailServer(office)
     control = start_with_a_source(office, mail=server.settings())
-    for settings, text in (({"port": 25}, "does not offer STARTTLS"),
-                           ({"ca_file": None}, "set alerts.mail.ca_file"),
-                           ({"host": "127.0.0.1", "port": 465}, "its certificate is for alerts.mail.host"),
-                           ({"ca_file": "/nonexistent"}, "alerts.mail.ca_file is a PEM file"),
-                           ({"port": 587, "tls": "implicit"}, "check alerts.mail.port and alerts.mail.tls"),
-                           ({"port": 465, "tls": "starttls", "timeout_s": 1}, "within 1 s; check alerts.mail.port, alerts.mail.tls"),
-                           ({"port": 9}, "cannot send mail through localhost:9")):
+    for settings, text in (
+        ({"port": 25}, "does not offer STARTTLS"),
+        ({"ca_file": None}, "set alerts.mail.ca_file"),
+        ({"host": "127.0.0.1", "port": 465}, "its certificate is for alerts.mail.host"),
+        ({"ca_file": "/nonexistent"}, "alerts.mail.ca_file is a PEM file"),
+        ({"port": 587, "tls": "implicit"}, "check alerts.mail.port and alerts.mail.tls"),
+        ({"port": 465, "tls": "starttls", "timeout_s": 1}, "within 1 s; check alerts.mail.port, alerts.mail.tls"),
+        ({"port": 9}, "cannot send mail through localhost:9"),
+    ):
         restart(control, mail=server.settings(**settings))
         failure(control, text)
     true("login with" not in server.process.log() and not server.mails(), server.process.log())
@@ -148,17 +161,21 @@ def test_a_refusal_is_a_short_line_without_the_url(lab):
     control = start(office, webhook=f"{webhook.url}/bar?token=bar-a%2Bb-token")
     webhook.status = 400
     for reason, shown in (
-            ('{"message": "Cannot send an empty message", "code": 50006}', "Cannot send an empty message"),
-            ('{"error": {"code": "X", "message": "The workflow\\nis off"}}', "The workflow is off"),
-            ("invalid_token\n", "invalid_token"),
-            ("<html><title>Blocked by policy</title><body>" + "x" * 9000, "Blocked by policy"),
-            (f"Cannot POST /hooks/{SECRET}/bar", "Cannot POST /.../.../..."),
-            ("token bar-a+b-token is barred", "token ... is barred"),
-            ("a" + " " * 4088 + SECRET, "a"),
-            ("\u20ac " * 1000, "\u20ac " * 50 + "...")):
+        ('{"message": "Cannot send an empty message", "code": 50006}', "Cannot send an empty message"),
+        ('{"error": {"code": "X", "message": "The workflow\\nis off"}}', "The workflow is off"),
+        ("invalid_token\n", "invalid_token"),
+        ("<html><title>Blocked by policy</title><body>" + "x" * 9000, "Blocked by policy"),
+        (f"Cannot POST /hooks/{SECRET}/bar", "Cannot POST /.../.../..."),
+        ("token bar-a+b-token is barred", "token ... is barred"),
+        ("a" + " " * 4088 + SECRET, "a"),
+        ("\u20ac " * 1000, "\u20ac " * 50 + "..."),
+    ):
         webhook.reason = reason.encode()
-        equal(control.call("POST", "/alerts/test", {})["text"],
-              f'the webhook responded with HTTP 400: "{shown}"; check alerts.webhook and alerts.format', "the reason")
+        equal(
+            control.call("POST", "/alerts/test", {})["text"],
+            f'the webhook responded with HTTP 400: "{shown}"; check alerts.webhook and alerts.format',
+            "the reason",
+        )
     webhook.reason = b"\x1b[2J\xff\0end"
     true(failure(control, "[2J", "end").strip().isprintable(), "control characters are escaped")
 
@@ -169,14 +186,24 @@ def test_each_format_is_posted_as_its_service_expects(lab):
     text = "The Crown: test alert; no action is needed"
     control = start_with_a_source(office, webhook=webhook.url)
     for name, status, query, read, said in (
-            ("slack", 200, "", lambda body: json.loads(body)["text"], "test alert delivered\n"),
-            ("Discord", 200, "?wait=true", lambda body: json.loads(body)["content"], "test alert delivered\n"),
-            ("teams", 202, "", lambda body: json.loads(body)["attachments"][0]["content"]["body"][0]["inlines"][0]["text"],
-             "test alert accepted by the webhook (HTTP 202), which does not report later failures; check that it has arrived\n"),
-            ("ntfy", 200, "", bytes.decode, "test alert delivered\n")):
+        ("slack", 200, "", lambda body: json.loads(body)["text"], "test alert delivered\n"),
+        ("Discord", 200, "?wait=true", lambda body: json.loads(body)["content"], "test alert delivered\n"),
+        (
+            "teams",
+            202,
+            "",
+            lambda body: json.loads(body)["attachments"][0]["content"]["body"][0]["inlines"][0]["text"],
+            "test alert accepted by the webhook (HTTP 202), which does not report later failures; "
+            "check that it has arrived\n",
+        ),
+        ("ntfy", 200, "", bytes.decode, "test alert delivered\n"),
+    ):
         webhook.status = status
         restart(control, webhook=webhook.url, format=name, text_only=True)
         equal(control.yoke("alert", "--test").out, said, name)
         path, headers, body = webhook.requests.pop()
-        equal((path, headers.get_content_type(), read(body)),
-              (f"/hooks/{SECRET}{query}", "text/plain" if name == "ntfy" else "application/json", text), name)
+        equal(
+            (path, headers.get_content_type(), read(body)),
+            (f"/hooks/{SECRET}{query}", "text/plain" if name == "ntfy" else "application/json", text),
+            name,
+        )

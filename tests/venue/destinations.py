@@ -56,12 +56,21 @@ def test_a_forbidden_address_gets_no_connection_however_it_is_written(lab):
     crowd.stop("tv")
     control.wait_heard("tv", heard=False)
     for kind, hosts in {
-            "a loopback address": ["127.0.0.1", "127.9", "2130706433", "0x7f000001", "inside.example", "[::1]", "[::ffff:127.0.0.1]",
-                                   "chat.example@127.0.0.1"],
-            "a link-local address": ["169.254.7.2", "[fe80::1%25eth0]"],
-            "an unspecified, multicast": ["0.0.0.0", "[::]", "224.0.0.1"],  # noqa: S104
-            "server's own host": [office.address, "[fd00::1]"],
-            "this site's appliances": [receiver.address, "receiver.example", f"[::ffff:{receiver.address}]"]}.items():
+        "a loopback address": [
+            "127.0.0.1",
+            "127.9",
+            "2130706433",
+            "0x7f000001",
+            "inside.example",
+            "[::1]",
+            "[::ffff:127.0.0.1]",
+            "chat.example@127.0.0.1",
+        ],
+        "a link-local address": ["169.254.7.2", "[fe80::1%25eth0]"],
+        "an unspecified, multicast": ["0.0.0.0", "[::]", "224.0.0.1"],  # noqa: S104
+        "server's own host": [office.address, "[fd00::1]"],
+        "this site's appliances": [receiver.address, "receiver.example", f"[::ffff:{receiver.address}]"],
+    }.items():
         for host in hosts:
             text = result(control, "webhook", url=f"http://{host}:{PORT}/{SECRET}")
             true(kind in text and "not allowed in the web UI" in text, f"{host}: {text}")
@@ -87,15 +96,19 @@ def test_a_webhook_survives_a_restart_and_is_neither_proxied_nor_redirected_nor_
     control.start(env)
     equal(webhook.next()["alert"]["summary"], "source Satellite: offline", "the alert")
     webhook.reason = b"an internal page"
-    for status, text in ((403, "the webhook responded with HTTP 403; check the URL and the format"),
-                         (307, "the webhook redirects (HTTP 307); enter the final URL")):
+    for status, text in (
+        (403, "the webhook responded with HTTP 403; check the URL and the format"),
+        (307, "the webhook redirects (HTTP 307); enter the final URL"),
+    ):
         webhook.status = status
         equal(result(control, "webhook"), text, "the result")
     equal(len(webhook.requests), 4, "requests")
     crowd.add("tv", "consumer", "TV", device=f"{service.address}:81")
     control.wait_heard("tv")
     true("appliances" in control.call("POST", "/alerts/test", {})["text"], "an appliance that was added later")
-    equal((len(webhook.requests), select.select([proxy], [], [], 0)[0]), (4, []), "requests, and connections to the proxy")
+    equal(
+        (len(webhook.requests), select.select([proxy], [], [], 0)[0]), (4, []), "requests, and connections to the proxy"
+    )
     said = control.process.log() + json.dumps([control.call("GET", path) for path in ("/state?all", "/alerts", "/log")])
     true(SECRET not in said, "the secret is kept")
 
@@ -109,9 +122,21 @@ def test_the_mail_password_goes_only_to_the_server_that_it_was_entered_for(lab):
     true("a private CA can be set only in control.json" in result(control, "mail", **settings), "an unknown authority")
     write_file(control.host, "/etc/ssl/certs/ca-certificates.crt", server.certificate.read_text())
     true("accepted by the mail server" in result(control, "mail"), "the receipt")
-    equal([(envelope["to"], envelope["login"]) for envelope, _ in server.mails()], [(["owner@bar.example"], "PLAIN")], "the mail")
+    equal(
+        [(envelope["to"], envelope["login"]) for envelope, _ in server.mails()],
+        [(["owner@bar.example"], "PLAIN")],
+        "the mail",
+    )
     server.behave(MAIL="553 An internal text")
-    equal(result(control, "mail"), 'the mail server smtp.example:587 rejected the sender: "553"; check the sender and the user name', "a refusal")
+    equal(
+        result(control, "mail"),
+        'the mail server smtp.example:587 rejected the sender: "553"; check the sender and the user name',
+        "a refusal",
+    )
     for change in ({"host": "other.example"}, {"host": "smtp.example"}):
-        equal(result(control, "mail", **change), "the mail password is missing; enter it in Settings > Alerts", "after a change")
+        equal(
+            result(control, "mail", **change),
+            "the mail password is missing; enter it in Settings > Alerts",
+            "after a change",
+        )
     equal(server.process.log().count("login with"), 2, "logins")

@@ -14,7 +14,9 @@ from lab import Lab, wait_for
 def test_commands_switch_and_a_status_command_reads_back(lab: Lab) -> None:
     state = lab.dir / "state"
     state.write_text("off\n")
-    tv = screen(lab, {"type": "command", "on": ["sh", "-c", f"echo ON >{state}"], "off": ["sh", "-c", f"echo off >{state}"]})
+    tv = screen(
+        lab, {"type": "command", "on": ["sh", "-c", f"echo ON >{state}"], "off": ["sh", "-c", f"echo off >{state}"]}
+    )
     set_power(tv, "on")
     wait_for("the command ran", lambda: state.read_text() == "ON\n")
     wait_display(tv, "unknown")
@@ -38,7 +40,10 @@ def test_commands_switch_and_a_status_command_reads_back(lab: Lab) -> None:
 
 def test_a_status_command_may_fail_while_the_display_starts(lab: Lab) -> None:
     state, asked = lab.dir / "state", lab.dir / "asked"
-    tv = screen(lab, {"type": "command", "on": ["true"], "off": ["true"], "status": ["sh", "-c", f"cat {state} || ! touch {asked}"]})
+    tv = screen(
+        lab,
+        {"type": "command", "on": ["true"], "off": ["true"], "status": ["sh", "-c", f"cat {state} || ! touch {asked}"]},
+    )
     set_power(tv, "on")
     wait_for("the status has failed", asked.exists)
     state.write_text("on\n")
@@ -71,8 +76,9 @@ def test_a_command_that_hangs_is_killed_and_delays_no_switch(lab: Lab) -> None:
 
 
 def test_a_missing_or_wrong_cec_device_is_a_fault(lab: Lab) -> None:
-    for number, (device, cause) in enumerate(((lab.dir / "cec0", "most PCs need a USB CEC adapter"),
-                                              (lab.dir, "is not a CEC device"))):
+    for number, (device, cause) in enumerate(
+        ((lab.dir / "cec0", "most PCs need a USB CEC adapter"), (lab.dir, "is not a CEC device"))
+    ):
         tv = screen(lab, {"type": "cec", "device": str(device)}, f"tv-{number}")
         case.true(cause in case.exits(case.run_agent(tv, "--check"), 0, "--check").err, "--check names the cause")
         set_power(tv, "off")

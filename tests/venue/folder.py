@@ -85,8 +85,14 @@ def test_an_agent_that_starts_on_a_full_disk_stays_up_and_other_hosts_see_why(la
     control, first = Control(lab.host("office")).start(), folder.start()
     control.wait_heard(*ids)
     equal(first.end(), 0, "exit status")
-    folder.host.run(["sh", "-ec", f"cd {folder.states.parent}; cp -a states kept; mount -t tmpfs -o size=64k,mode=0755 tmpfs states; "
-                     "cp -a kept/* states; ! cat /dev/zero >states/fill"])
+    folder.host.run(
+        [
+            "sh",
+            "-ec",
+            f"cd {folder.states.parent}; cp -a states kept; mount -t tmpfs -o size=64k,mode=0755 tmpfs states; "
+            "cp -a kept/* states; ! cat /dev/zero >states/fill",
+        ]
+    )
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
         manager.bind(str(lab.dir / "notify"))
         manager.settimeout(60)
@@ -94,7 +100,13 @@ def test_an_agent_that_starts_on_a_full_disk_stays_up_and_other_hosts_see_why(la
         wait_for("the agent is ready", lambda: manager.recv(999) == b"READY=1")
         for _ in range(3):
             wait_for("the watchdog", lambda: manager.recv(999) == b"WATCHDOG=1")
-    wait_for("the cause", lambda: [(control.devices().get(one, {}).get("verdict") or {}).get("code") for one in ids] == ["state-not-saved"] * len(ids))
+    wait_for(
+        "the cause",
+        lambda: (
+            [(control.devices().get(one, {}).get("verdict") or {}).get("code") for one in ids]
+            == ["state-not-saved"] * len(ids)
+        ),
+    )
 
 
 def test_a_reload_changes_key_and_hooks_of_all_nodes(lab: Lab) -> None:
@@ -112,7 +124,10 @@ def test_a_reload_changes_key_and_hooks_of_all_nodes(lab: Lab) -> None:
     equal(process.log().count("configuration reloaded"), 1, "reloads in the log")
     true("sky-1: reload: " in process.log(), process.log())
     exits(folder.yoke("pair", "tv-*", "sky-2"), 0, "pair with the new key")
-    wait_for("all hooks ran", lambda: calls.exists() and {f"{one} sky-2" for one in ids} <= set(calls.read_text().splitlines()))
+    wait_for(
+        "all hooks ran",
+        lambda: calls.exists() and {f"{one} sky-2" for one in ids} <= set(calls.read_text().splitlines()),
+    )
     process.wait_log("tv-3: on_change output: hello")
 
 
@@ -123,11 +138,16 @@ def test_all_nodes_follow_the_clock_and_return_with_the_network(lab: Lab) -> Non
     wait_announcements(observer, ids)
     step_s, before = 600, observer.wait("an announcement", "ann", "tv-1").frame["ts"]
     fifo = clock.set(step_s)
-    wait_for("all have the new time", lambda: all(observer.select("ann", one)[-1].frame["ts"] > before + step_s for one in ids))
+    wait_for(
+        "all have the new time",
+        lambda: all(observer.select("ann", one)[-1].frame["ts"] > before + step_s for one in ids),
+    )
     os.close(fifo)
     equal(process.log().count("the system clock was changed"), 1, "clock steps in the log")
     folder.host.remove_interface()
-    wait_for("the network is reported", lambda: [one["cause"] for one in folder.status()["findings"]].count("network") == 1)
+    wait_for(
+        "the network is reported", lambda: [one["cause"] for one in folder.status()["findings"]].count("network") == 1
+    )
     equal(len(folder.nodes()), 5, "nodes in the status without a network")
     mark = observer.mark()
     folder.host.add_interface()
@@ -145,8 +165,10 @@ def test_a_switch_and_a_setting_reach_a_folder_that_was_down(lab: Lab) -> None:
     sender = case.join(lab, other.host, "tool", None)
     sender.send("evt", {"event": "set", "detail": {"screen": "tv-2", "settings": {"name": [5, "Patio"]}}})
     folder.start()
-    folder.wait("both have arrived",
-                lambda nodes: nodes["tv-3"]["pairing"]["producer"] == "sky-2" and nodes["tv-2"]["name"] == "Patio")
+    folder.wait(
+        "both have arrived",
+        lambda nodes: nodes["tv-3"]["pairing"]["producer"] == "sky-2" and nodes["tv-2"]["name"] == "Patio",
+    )
     folder.wait_active(*ids)
 
 
@@ -166,7 +188,9 @@ def test_every_screen_rejects_an_offline_source_of_another_kind(lab: Lab) -> Non
     process.signal(signal.SIGHUP)
     folder.wait_active(*ids)
     for one in ids:
-        result = exits(folder.yoke("pair", one, "kvm", "--json", "--timeout", str(DEADLINE_S)), 1, f"pair {one}").json()[-1]
+        result = exits(
+            folder.yoke("pair", one, "kvm", "--json", "--timeout", str(DEADLINE_S)), 1, f"pair {one}"
+        ).json()[-1]
         equal(result["reason"], "kind-mismatch", f"the reason of {one}")
     equal([folder.nodes()[one]["pairing"]["producer"] for one in ids], ["z-sky"] * 3, "the sources")
 
@@ -180,8 +204,13 @@ def test_conflicts_are_reported_for_the_node_that_has_them(lab: Lab) -> None:
     copy.state_file.chmod(0o600)
     copy.start()
     case.encoder(lab, "far", media={"of": "sky-2"})
-    wait_for("both conflicts are found", lambda: {("tv-2", "id-conflict"), ("sky-2", "same-media")} == {
-        (one["member"], one["cause"]) for one in folder.status()["findings"] if "member" in one})
+    wait_for(
+        "both conflicts are found",
+        lambda: (
+            {("tv-2", "id-conflict"), ("sky-2", "same-media")}
+            == {(one["member"], one["cause"]) for one in folder.status()["findings"] if "member" in one}
+        ),
+    )
     process.wait_log("sky-2: far announces the same media")
     true("ID conflict" in exits(folder.yoke("why", "tv-2"), 1, "why").out, "why names the conflict")
     exits(folder.yoke("why", "tv-1"), 0, "why of another")
@@ -196,9 +225,15 @@ def test_telemetry_and_named_sockets_describe_all_nodes(lab: Lab) -> None:
     folder.wait_active(*ids)
     everybody = ["sky-1", "sky-2", *ids]
     metrics = web.ask(folder.host, 9754, "/metrics").body.decode()
-    equal(sorted(re.findall(r'^yoke_node_state{id="(.*)",state="active"} 1$', metrics, re.MULTILINE)), everybody, "metrics")
+    equal(
+        sorted(re.findall(r'^yoke_node_state{id="(.*)",state="active"} 1$', metrics, re.MULTILINE)),
+        everybody,
+        "metrics",
+    )
     true("\nyoke_nodes_not_started 1\n" in metrics, metrics)
-    equal(sorted(node["id"] for node in web.ask(folder.host, 9754, "/api/v1/state").json()["nodes"]), everybody, "state")
+    equal(
+        sorted(node["id"] for node in web.ask(folder.host, 9754, "/api/v1/state").json()["nodes"]), everybody, "state"
+    )
     own = folder.status("own")
     equal((own["id"], [one["member"] for one in own["findings"]]), ("tv-2", ["bad"]), "the named socket")
     listed = exits(folder.yoke("list"), 0, "list")
@@ -223,7 +258,9 @@ def test_a_hanging_disk_takes_a_bounded_number_of_threads(lab: Lab) -> None:
     listed = folder.yoke("list").err
     equal(listed.count("the disk is not responding"), 3, "findings in the list")
     true(f"similar problems on this host: {len(ids) - 3} more" in listed, listed)
-    folder.wait("all keep running", lambda nodes: all(node["live"] and node["state"] == "active" for node in nodes.values()))
+    folder.wait(
+        "all keep running", lambda nodes: all(node["live"] and node["state"] == "active" for node in nodes.values())
+    )
     hangs.unlink()
     folder.wait("all are switched", lambda nodes: all(nodes[one]["pairing"]["producer"] == "sky-2" for one in ids))
 
@@ -242,8 +279,15 @@ def test_hanging_saves_of_settings_delay_no_pairing(lab: Lab) -> None:
     sender = case.join(lab, single.host, "tool", None)
     for one in ("single", *ids):
         sender.send("evt", {"event": "set", "detail": {"screen": one, "settings": {"name": [5, f"New {one}"]}}})
-    wait_for("settings are being written", lambda: all(any(path.glob(".*.settings.*.tmp")) for path in (folder.states, single.state_dir)))
+    wait_for(
+        "settings are being written",
+        lambda: all(any(path.glob(".*.settings.*.tmp")) for path in (folder.states, single.state_dir)),
+    )
     exits(folder.yoke("pair", "single", *ids, "sky-2", "--timeout", str(DEADLINE_S)), 0, "pair while settings hang")
-    equal([path for states in (folder.states, single.state_dir) for path in states.glob("*.settings")], [], "saved settings")
+    equal(
+        [path for states in (folder.states, single.state_dir) for path in states.glob("*.settings")],
+        [],
+        "saved settings",
+    )
     hangs.unlink()
     folder.wait("all are renamed", lambda nodes: all(nodes[one]["name"] == f"New {one}" for one in ids))

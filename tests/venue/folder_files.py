@@ -10,11 +10,17 @@ from lab import Lab
 from node_folder import Folder
 
 # The node that is refused, and a part of the reason.
-REASONS = {"a-damaged": "a-damaged.json: line 1", "a-key": "but the other nodes in the folder use",
-           "a-network": "239.121.111.107:9999 on eth0, but", "a-no-state": "a-no-state.json",
-           "a-torn-state": "a-torn-state.json", "a-usb": "needs a process of its own",
-           "a-copy": 'node.id: "tv" is already used by tv.json', "z-device": "10.78.0.2 is already used by tv.json",
-           "z-state": "is already used by tv.json; give each node its own state file"}
+REASONS = {
+    "a-damaged": "a-damaged.json: line 1",
+    "a-key": "but the other nodes in the folder use",
+    "a-network": "239.121.111.107:9999 on eth0, but",
+    "a-no-state": "a-no-state.json",
+    "a-torn-state": "a-torn-state.json",
+    "a-usb": "needs a process of its own",
+    "a-copy": 'node.id: "tv" is already used by tv.json',
+    "z-device": "10.78.0.2 is already used by tv.json",
+    "z-state": "is already used by tv.json; give each node its own state file",
+}
 
 
 def spoilt_folder(lab: Lab) -> Folder:
@@ -116,7 +122,9 @@ def test_a_check_of_the_devices_names_each_node(lab: Lab) -> None:
     folder.add_screen("tv-2", driver={"type": "jap", "host": "10.78.0.99"})
     checked = folder.run("--check", "--device")
     refused(checked, 78, "tv-1: on_change[0]", "tv-2.json", "refused the connection")
-    true(all(line.startswith("tv-1: ") for line in checked.out.splitlines()[:-2]) and "3G RX" in checked.out, checked.out)
+    true(
+        all(line.startswith("tv-1: ") for line in checked.out.splitlines()[:-2]) and "3G RX" in checked.out, checked.out
+    )
     true(checked.out.endswith("1 of 2 node files are ok\n"), checked.out)
 
 

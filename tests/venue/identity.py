@@ -34,11 +34,22 @@ def bar(lab: Lab, sources: int, screens: int) -> tuple[Installer, Rack, dict[str
 
 def wait_wrong(server: Installer, owners: dict[str, str]) -> None:
     """Until each node has the fault, and its verdict names the owner of the device at its address."""
+
     def find_silent() -> list[str]:
         nodes = server.nodes()
-        return [node for node, owner in owners.items() if "wrong-device" not in nodes[node]["faults"]
-                or f"is the device of {owner}" not in server.yoke("why", node).out]
-    wait_for("the faults", lambda: not find_silent(), NOTICED_S, explain=lambda: f"not {find_silent()}: {server.yoke('list')!r}")
+        return [
+            node
+            for node, owner in owners.items()
+            if "wrong-device" not in nodes[node]["faults"]
+            or f"is the device of {owner}" not in server.yoke("why", node).out
+        ]
+
+    wait_for(
+        "the faults",
+        lambda: not find_silent(),
+        NOTICED_S,
+        explain=lambda: f"not {find_silent()}: {server.yoke('list')!r}",
+    )
 
 
 def test_swapped_receivers_keep_their_channels_until_a_scan_moves_their_nodes(lab: Lab) -> None:
@@ -46,16 +57,31 @@ def test_swapped_receivers_keep_their_channels_until_a_scan_moves_their_nodes(la
     old_scan = server.succeed("scan", "10.78.0.0/27").out
     rack.swap(devices["tv-1"], devices["tv-2"])
     wait_wrong(server, {"tv-1": "tv-2", "tv-2": "tv-1"})
-    refused(server.yoke("agent", "--config", "/etc/yoke/appliances/tv-1.json", "--check", "--device"), 78, "is the device of tv-2")
-    refused(server.yoke("add", "--csv", server.write_sheet(old_scan)), 78, "belongs to tv-2", "belongs to tv-1", "yoke scan")
+    refused(
+        server.yoke("agent", "--config", "/etc/yoke/appliances/tv-1.json", "--check", "--device"),
+        78,
+        "is the device of tv-2",
+    )
+    refused(
+        server.yoke("add", "--csv", server.write_sheet(old_scan)), 78, "belongs to tv-2", "belongs to tv-1", "yoke scan"
+    )
     import_scan(server)
     server.wait_showing({"tv-1": "sky-1", "tv-2": "sky-2"})
     refused(server.yoke("add", "--csv", server.write_sheet(old_scan)), 78, "belongs to tv-2")
     one, two = devices["tv-1"], devices["tv-2"]
     old_addresses = f"id,host\ntv-1,{two.address}\ntv-2,{one.address}\n"
-    refused(server.yoke("add", "--csv", server.write_sheet(old_addresses)), 78, "belongs to tv-2", "address has changed", two.mac)
-    equal({name: (node["device"], node["mac"]) for name, node in server.nodes().items()},
-          {name: (device.address, device.mac) for name, device in devices.items()}, "addresses")
+    refused(
+        server.yoke("add", "--csv", server.write_sheet(old_addresses)),
+        78,
+        "belongs to tv-2",
+        "address has changed",
+        two.mac,
+    )
+    equal(
+        {name: (node["device"], node["mac"]) for name, node in server.nodes().items()},
+        {name: (device.address, device.mac) for name, device in devices.items()},
+        "addresses",
+    )
     assert_only_read(rack)
     server.add_sheet(f"id,host,mac\ntv-1,{two.address},{two.mac}\ntv-2,{one.address},{one.mac}\n")
     wait_for("an exchange on purpose", lambda: (one.channel, two.channel) == (2, 1))
@@ -125,8 +151,15 @@ def test_a_host_that_starts_alone_leaves_other_hosts_devices_alone(lab: Lab) -> 
     rack.swap(left, right)
     one.systemd.unit().start()
     wait_wrong(one, {"left": "right"})
-    refused(one.yoke("add", "--csv", one.write_sheet(f"id,host\nleft,{right.address}\n")), 78, "belongs to right, whose host is down")
-    true("whose host is down" in one.add_sheet(f"id,host\nleft,{left.address}\nnew,{right.address}\n", "--dry-run").err, "the warning")
+    refused(
+        one.yoke("add", "--csv", one.write_sheet(f"id,host\nleft,{right.address}\n")),
+        78,
+        "belongs to right, whose host is down",
+    )
+    true(
+        "whose host is down" in one.add_sheet(f"id,host\nleft,{left.address}\nnew,{right.address}\n", "--dry-run").err,
+        "the warning",
+    )
     assert_only_read(rack)
     one.succeed("replace", "left", "--host", right.address)
     wait_for("the assigned device is tuned", lambda: right.channel == 1)
@@ -167,7 +200,11 @@ def test_a_scan_names_a_device_whose_place_a_stranger_has_taken(lab: Lab) -> Non
     server, rack, devices = bar(lab, 1, 1)
     own, stranger = devices["tv-1"], rack.decoder(channel=9999)
     rack.swap(own, stranger)
-    wait_for("the takeover", lambda: f'"mac":"{stranger.mac}"' in (server.box.state / "tv-1.json.device").read_text(), NOTICED_S)
+    wait_for(
+        "the takeover",
+        lambda: f'"mac":"{stranger.mac}"' in (server.box.state / "tv-1.json.device").read_text(),
+        NOTICED_S,
+    )
     true(f'"yoke replace tv-1 --host {own.address}"' in server.succeed("scan", "10.78.0.0/27").err, "the remedy")
     server.succeed("replace", "tv-1", "--host", own.address)
     true("0 with a problem" in server.succeed("scan", "10.78.0.0/27").err, "the second scan")
@@ -186,8 +223,13 @@ def test_each_host_imports_its_own_rows_after_a_swap(lab: Lab) -> None:
     refused(one.yoke("add", "--csv", one.write_sheet(sheet)), 78, "belongs to right on", "delete this row")
     true("on that host too" in one.add_sheet(f"id,host\nleft,{left.address}\n").err, "the warning")
     two.add_sheet(f"id,host\nright,{right.address}\n")
-    wait_for("the addresses", lambda: {name: node["device"] for name, node in one.nodes().items()}
-             == {"left": left.address, "right": right.address})
+    wait_for(
+        "the addresses",
+        lambda: (
+            {name: node["device"] for name, node in one.nodes().items()}
+            == {"left": left.address, "right": right.address}
+        ),
+    )
     assert_only_read(rack)
 
 
@@ -195,7 +237,11 @@ def test_a_device_that_is_off_does_not_keep_another_from_moving_to_its_address(l
     server, rack, devices = bar(lab, 2, 2)
     devices["tv-2"].close()
     rack.move({devices["tv-1"]: devices["tv-2"].address})
-    refused(server.yoke("add", "--csv", server.write_sheet(f"id,host\nnew,{devices['tv-1'].address}\n")), 78, "belongs to tv-")
+    refused(
+        server.yoke("add", "--csv", server.write_sheet(f"id,host\nnew,{devices['tv-1'].address}\n")),
+        78,
+        "belongs to tv-",
+    )
     import_scan(server)
     server.wait_showing({"tv-1": "sky-1"})
     wait_wrong(server, {"tv-2": "tv-1"})
@@ -236,22 +282,37 @@ def test_no_command_goes_astray_while_12_addresses_are_shuffled(lab: Lab) -> Non
     def check_commands() -> None:
         """Only its own node sends requests to the address in a node's file."""
         for name, device in devices.items():
-            equal([(request.address, request.path) for request in device.requests
-                   if request.method != "GET" and (name not in screens or request.address != configured[name])], [],
-                  f"commands of other nodes to {name}")
+            equal(
+                [
+                    (request.address, request.path)
+                    for request in device.requests
+                    if request.method != "GET" and (name not in screens or request.address != configured[name])
+                ],
+                [],
+                f"commands of other nodes to {name}",
+            )
 
     def command_all(step: int) -> None:
         channels = {name: (index + step) % 4 + 1 for index, name in enumerate(screens)}
         rotation = 90 * (step % 4)
         for channel in range(1, 5):
-            server.succeed("pair", *(name for name in screens if channels[name] == channel), f"sky-{channel}", "--timeout", "60")
+            server.succeed(
+                "pair", *(name for name in screens if channels[name] == channel), f"sky-{channel}", "--timeout", "60"
+            )
         server.succeed("set", *screens, f"rotate={rotation}", "--timeout", "60")
 
         def find_unsettled() -> list[str]:
             nodes = server.nodes()
-            return [name for name, device in screens.items() if not (
-                (nodes[name]["state"], device.channel, device.rotation) == ("active", channels[name], rotation)
-                if device.address == configured[name] else "wrong-device" in nodes[name]["faults"])]
+            return [
+                name
+                for name, device in screens.items()
+                if not (
+                    (nodes[name]["state"], device.channel, device.rotation) == ("active", channels[name], rotation)
+                    if device.address == configured[name]
+                    else "wrong-device" in nodes[name]["faults"]
+                )
+            ]
+
         wait_for(f"step {step}", lambda: not find_unsettled(), NOTICED_S, explain=lambda: str(find_unsettled()))
         check_commands()
 

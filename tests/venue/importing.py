@@ -14,8 +14,10 @@ from installer import Installer, assert_only_read
 from lab import Lab, wait_for
 
 OTHER_USER = 1234
-SMALL = ("id,name,host,room,number\nsky,Sky,10.78.0.1,,1\nnews,News,10.78.0.2,,2\n"
-         "bar-1,Bar 1,10.78.0.3,Bar,7\nbar-2,Bar 2,10.78.0.4,bar,8\n")
+SMALL = (
+    "id,name,host,room,number\nsky,Sky,10.78.0.1,,1\nnews,News,10.78.0.2,,2\n"
+    "bar-1,Bar 1,10.78.0.3,Bar,7\nbar-2,Bar 2,10.78.0.4,bar,8\n"
+)
 
 
 class Latin1Appliance(Appliance):
@@ -48,7 +50,11 @@ def test_two_commands_set_up_48_devices_and_no_tv_changes(lab: Lab) -> None:
         rack.decoder(channel=number % 8, name=f"Bar TV {number}")
     sheet = server.succeed("scan", "10.78.0.0/24").out
     before = server.snapshot()
-    true('would add: bar-tv-9 "Bar TV 9", screen at 10.78.0.18, showing sky-1' in server.add_sheet(sheet, "--dry-run").out, "the preview")
+    true(
+        'would add: bar-tv-9 "Bar TV 9", screen at 10.78.0.18, showing sky-1'
+        in server.add_sheet(sheet, "--dry-run").out,
+        "the preview",
+    )
     equal((server.snapshot(), server.systemd.commands), (before, []), "after a dry run")
     done = server.add_sheet(sheet)
     true("new site" in done.out and "48 added, 0 updated, 0 unchanged" in done.out and not done.err, repr(done))
@@ -72,14 +78,35 @@ def test_a_scan_stays_in_its_range_and_flags_problems(lab: Lab) -> None:
     web_page.trouble("html")
     proxy = {"http_proxy": f"http://{outside.address}", "ALL_PROXY": f"http://{outside.address}"}
     done = exits(server.yoke("scan", "10.78.0.0/29", "--json", env=proxy), 0, "scan")
-    equal([(line["host"], line["old_firmware"], line["flexible"], line["channel"]) for line in done.json()],
-          [("10.78.0.1", True, False, 0), ("10.78.0.2", False, True, None), ("10.78.0.3", False, False, 9999), ("10.78.0.4", False, False, 9999)], "devices")
-    for text in ("minimum is B2.1.0", "10.78.0.2 does not report its channel", "10.78.0.3 sends on the channel to which unpaired", "same channel as 10.78.0.4", "not listed: 10.78.0.6"):
+    equal(
+        [(line["host"], line["old_firmware"], line["flexible"], line["channel"]) for line in done.json()],
+        [
+            ("10.78.0.1", True, False, 0),
+            ("10.78.0.2", False, True, None),
+            ("10.78.0.3", False, False, 9999),
+            ("10.78.0.4", False, False, 9999),
+        ],
+        "devices",
+    )
+    for text in (
+        "minimum is B2.1.0",
+        "10.78.0.2 does not report its channel",
+        "10.78.0.3 sends on the channel to which unpaired",
+        "same channel as 10.78.0.4",
+        "not listed: 10.78.0.6",
+    ):
         true(text in done.err, f"{text} in {done.err}")
-    equal((broadcast.requests, outside.requests, len(redirecting.requests)), ([], [], 1), "requests that must not be sent")
+    equal(
+        (broadcast.requests, outside.requests, len(redirecting.requests)), ([], [], 1), "requests that must not be sent"
+    )
     assert_only_read(rack)
     refused(server.yoke("scan", "10.78.1.0/30"), 69, "no appliance")
-    for words, text in (((), "missing argument"), (("10.78.0.0/21",), "/22"), (("10.78.0.9/24",), "ambiguous"), (("rack",), "IPv4")):
+    for words, text in (
+        ((), "missing argument"),
+        (("10.78.0.0/21",), "/22"),
+        (("10.78.0.9/24",), "ambiguous"),
+        (("rack",), "IPv4"),
+    ):
         refused(server.yoke("scan", *words), 64, text)
 
 
@@ -92,7 +119,9 @@ def test_device_names_stay_text_and_come_back_unchanged(lab: Lab) -> None:
     Latin1Appliance(rack.host, address="10.78.0.14", port=80, channel=9999, name="Café")
     sheet = server.succeed("scan", "10.78.0.0/28").out
     rows = rows_of(sheet)
-    equal([cell for row in rows for cell in row.values() if cell.startswith(("=", "+", "-", "@", "\t"))], [], "formulas")
+    equal(
+        [cell for row in rows for cell in row.values() if cell.startswith(("=", "+", "-", "@", "\t"))], [], "formulas"
+    )
     server.add_sheet(sheet, "--no-service")
     equal([server.config(row["id"])["node"].get("name") for row in rows], [*names, None, None, "Café"], "names")
 
@@ -102,17 +131,44 @@ def test_all_errors_are_reported_at_once_and_nothing_changes(lab: Lab) -> None:
     rack.encoder(flexible=True)
     rack.encoder(channel=1)
     before = server.snapshot()
-    done = server.yoke("add", "--csv", server.write_sheet(
-        "Site survey\n\nHost;ID;Role;Channel\n10.78.0.1;sky;tx;1\n10.78.0.2;news;tx;9\n10.78.0.3;bar 1\n10.78.0.4;bar-2;source\n"
-        "10.78.0.5;bar-3\n10.78.0.6;copy\n10.78.0.99;off\nhttp://10.78.0.001/;SKY\n"))
-    equal((done.exit, [line.split(": ")[2] for line in done.err.splitlines()]),
-          (78, ["row 5, column D (channel)", "row 6, column B (id)", "row 7, column C (role)", "row 8, column D (channel)", "row 9, column D (channel)",
-                "row 10, column A (host)", "row 11, column A (host)", "row 11, column B (id)", "row 11, column D (channel)",
-                "9 errors; nothing was changed"]), done.err)
+    done = server.yoke(
+        "add",
+        "--csv",
+        server.write_sheet(
+            "Site survey\n\nHost;ID;Role;Channel\n10.78.0.1;sky;tx;1\n10.78.0.2;news;tx;9\n"
+            "10.78.0.3;bar 1\n10.78.0.4;bar-2;source\n"
+            "10.78.0.5;bar-3\n10.78.0.6;copy\n10.78.0.99;off\nhttp://10.78.0.001/;SKY\n"
+        ),
+    )
+    equal(
+        (done.exit, [line.split(": ")[2] for line in done.err.splitlines()]),
+        (
+            78,
+            [
+                "row 5, column D (channel)",
+                "row 6, column B (id)",
+                "row 7, column C (role)",
+                "row 8, column D (channel)",
+                "row 9, column D (channel)",
+                "row 10, column A (host)",
+                "row 11, column A (host)",
+                "row 11, column B (id)",
+                "row 11, column D (channel)",
+                "9 errors; nothing was changed",
+            ],
+        ),
+        done.err,
+    )
     refused(server.yoke("add", "--csv", server.write_sheet(b"PK\3\4\0\0")), 78, ".xlsx", "save it as CSV")
     for content in ("PK\\3\\4", "id,host\\nbar 1,10.78.0.3"):
-        done = server.host.call(["sh", "-c", f"printf '{content}' | {agent.QUOTED_YOKE} add --csv -"], server.systemd.env)
-        equal((done.returncode, {line.split(": ")[1] for line in done.stderr.splitlines()}), (78, {"standard input"}), done.stderr)
+        done = server.host.call(
+            ["sh", "-c", f"printf '{content}' | {agent.QUOTED_YOKE} add --csv -"], server.systemd.env
+        )
+        equal(
+            (done.returncode, {line.split(": ")[1] for line in done.stderr.splitlines()}),
+            (78, {"standard input"}),
+            done.stderr,
+        )
     refused(server.yoke("add", "appliance", "--csv", server.write_sheet(SMALL)), 64, "--csv")
     equal((server.snapshot(), server.systemd.commands), (before, []), "the host")
 
@@ -122,7 +178,11 @@ def test_a_second_import_updates_and_keeps_everything_else(lab: Lab) -> None:
     server.succeed("add", "appliance", "bar-2", "--host", "10.78.0.4")
     true("no control server runs" in server.add_sheet(SMALL).err, "rooms without a server")
     server.wait_showing({"bar-1": "sky", "bar-2": "news"})
-    equal((server.file("bar-2").parent, server.config("bar-2")["node"]["name"]), (server.box.etc, "Bar 2"), "updated where it was")
+    equal(
+        (server.file("bar-2").parent, server.config("bar-2")["node"]["name"]),
+        (server.box.etc, "Bar 2"),
+        "updated where it was",
+    )
     assert_only_read(rack)
 
     server.succeed("pair", "bar-1", "news", "--wait", "active")
@@ -136,7 +196,11 @@ def test_a_second_import_updates_and_keeps_everything_else(lab: Lab) -> None:
     edited["node"]["name"] = "Front"
     equal((server.config("bar-1"), server.file("bar-1").stat().st_mode & 0o777), (edited, 0o640), "the edited file")
     server.wait_showing({"bar-1": "news"})
-    equal((sorted(server.nodes()), rack.devices[2].commands()), (["bar-1", "bar-2", "news", "sky"], [2]), "nodes and switches")
+    equal(
+        (sorted(server.nodes()), rack.devices[2].commands()),
+        (["bar-1", "bar-2", "news", "sky"], [2]),
+        "nodes and switches",
+    )
 
 
 def test_rooms_numbers_and_new_names_go_to_control(lab: Lab) -> None:
@@ -144,17 +208,34 @@ def test_rooms_numbers_and_new_names_go_to_control(lab: Lab) -> None:
     control = server.start_control()
     done = server.add_sheet(SMALL.replace("10.78.0.1,,", "10.78.0.1,Rack,"))
     true("sky is not assigned to the room Rack" in done.err, done.err)
-    equal({one["id"]: (one.get("room"), one["number"]) for one in control.devices().values()},
-          {"sky": (None, 1), "news": (None, 2), "bar-1": ("Bar", 7), "bar-2": ("Bar", 8)}, "rooms and numbers")
+    equal(
+        {one["id"]: (one.get("room"), one["number"]) for one in control.devices().values()},
+        {"sky": (None, 1), "news": (None, 2), "bar-1": ("Bar", 7), "bar-2": ("Bar", 8)},
+        "rooms and numbers",
+    )
     control.wait_heard("bar-1", "bar-2")
     for screen in ("bar-1", "bar-2"):
         control.call("PUT", f"/screens/{screen}", {"name": f"Renamed {screen}"})
-    wait_for("the nodes have their names", lambda: all(server.nodes()[one]["name"].startswith("Renamed") for one in ("bar-1", "bar-2")))
+    wait_for(
+        "the nodes have their names",
+        lambda: all(server.nodes()[one]["name"].startswith("Renamed") for one in ("bar-1", "bar-2")),
+    )
     server.add_sheet(SMALL.replace("Bar 1,10.78.0.3,Bar", "Door,10.78.0.3,Patio"))
-    wait_for("only the name that changed in the file wins", lambda: [(one["name"], one["room"]) for key, one in sorted(control.devices().items()) if "bar" in key]
-             == [("Door", "Patio"), ("Renamed bar-2", "Bar")], explain=control.devices)
+    wait_for(
+        "only the name that changed in the file wins",
+        lambda: (
+            [(one["name"], one["room"]) for key, one in sorted(control.devices().items()) if "bar" in key]
+            == [("Door", "Patio"), ("Renamed bar-2", "Bar")]
+        ),
+        explain=control.devices,
+    )
     rack.decoder()
-    refused(server.yoke("add", "--csv", server.write_sheet("id,host,number\nbar-3,10.78.0.5,7\n")), 78, "row 2, column C (number)", "bar-1")
+    refused(
+        server.yoke("add", "--csv", server.write_sheet("id,host,number\nbar-3,10.78.0.5,7\n")),
+        78,
+        "row 2, column C (number)",
+        "bar-1",
+    )
     server.succeed("add", "appliance", "bar-3", "--host", "10.78.0.5", "--room", "patio")
     equal(control.devices()["bar-3"]["room"], "Patio", "--room")
 
@@ -166,14 +247,27 @@ def test_a_dry_run_shows_rooms_numbers_and_the_screens_to_retune(lab: Lab) -> No
     server.wait_showing({"bar-1": "sky", "bar-2": "news"})
 
     def preview(sheet: str) -> list[str]:
-        return sorted(line for line in server.add_sheet(sheet, "--dry-run").out.splitlines() if line.startswith(("would retune", "would assign")))
+        return sorted(
+            line
+            for line in server.add_sheet(sheet, "--dry-run").out.splitlines()
+            if line.startswith(("would retune", "would assign"))
+        )
 
     equal(preview(SMALL), [], "the same file")
     equal(preview(SMALL.replace("bar,8", "Café,9")), ['would assign: bar-2, new room "Café", number 9'], "another room")
-    equal(preview("id,host\nbar-1,10.78.0.4\nbar-2,10.78.0.3\n"),
-          ["would retune: bar-1 from channel 2 to channel 1 (sky)", "would retune: bar-2 from channel 1 to channel 2 (news)"], "swapped receivers")
-    equal(preview("id,host\nsky,10.78.0.2\nnews,10.78.0.1\nbar-1,10.78.0.3\n"),
-          ["would retune: bar-1 from channel 1 to channel 2 (sky)", "would retune: bar-2 to channel 1 (news)"], "swapped transmitters")
+    equal(
+        preview("id,host\nbar-1,10.78.0.4\nbar-2,10.78.0.3\n"),
+        [
+            "would retune: bar-1 from channel 2 to channel 1 (sky)",
+            "would retune: bar-2 from channel 1 to channel 2 (news)",
+        ],
+        "swapped receivers",
+    )
+    equal(
+        preview("id,host\nsky,10.78.0.2\nnews,10.78.0.1\nbar-1,10.78.0.3\n"),
+        ["would retune: bar-1 from channel 1 to channel 2 (sky)", "would retune: bar-2 to channel 1 (news)"],
+        "swapped transmitters",
+    )
     assert_only_read(rack)
     server.file("bar-1").write_text(server.file("bar-1").read_text().replace('"host"', '"hots"'))
     refused(server.yoke("add", "--csv", server.write_sheet(SMALL)), 78, "bar-1.json is invalid")
@@ -188,10 +282,15 @@ def test_files_belong_to_the_agents_user_whatever_the_umask(lab: Lab) -> None:
         raise Skip(f"there is no second user: {error}") from None
     server.box.etc.chmod(0o750)
     for sheet in (SMALL, SMALL.replace("Bar 1", "Door")):
-        server.host.run(["sh", "-c", f"umask 077; exec {agent.QUOTED_YOKE} add --no-service --csv {server.write_sheet(sheet)}"])
+        server.host.run(
+            ["sh", "-c", f"umask 077; exec {agent.QUOTED_YOKE} add --no-service --csv {server.write_sheet(sheet)}"]
+        )
     made = (server.file("bar-1").parent, server.file("bar-1"), server.box.state / "bar-1.json")
-    equal([(path.stat().st_uid, path.stat().st_mode & 0o777) for path in made],
-          [(OTHER_USER, 0o750), (OTHER_USER, 0o644), (OTHER_USER, 0o600)], "owners and modes")
+    equal(
+        [(path.stat().st_uid, path.stat().st_mode & 0o777) for path in made],
+        [(OTHER_USER, 0o750), (OTHER_USER, 0o644), (OTHER_USER, 0o600)],
+        "owners and modes",
+    )
 
 
 def test_open_nodes_in_the_folder_do_not_get_a_key_by_surprise(lab: Lab) -> None:
@@ -239,13 +338,22 @@ def test_a_second_import_applies_the_edits_of_a_killed_one(lab: Lab) -> None:
     control.call("PUT", "/screens/bar-2", {"name": "Given"})
     wait_for("the node has its name", lambda: server.nodes()["bar-2"]["name"] == "Given")
     sheet = "id,host,name,video_wall\nsky,10.78.0.1\nbar-1,10.78.0.3,,yes\nbar-2,10.78.0.4,Door\n"
-    importing = server.host.spawn("import", [agent.YOKE, "add", "--preview", "--csv", server.write_sheet(sheet)], server.systemd.env)
+    importing = server.host.spawn(
+        "import", [agent.YOKE, "add", "--preview", "--csv", server.write_sheet(sheet)], server.systemd.env
+    )
     server.systemd.before_command = lambda _: f"killed with {importing.kill()}"
     equal(importing.wait(), -9, "the first run")
     server.systemd.before_command = lambda _: None
     true("0 added, 3 updated, 0 unchanged" in server.add_sheet(sheet, "--preview").out, "the second run")
-    wait_for("walls, preview and name", lambda: "tile" in (nodes := server.nodes())["bar-1"]["can"] and "preview" in nodes["sky"]
-             and nodes["bar-2"]["name"] == "Door", explain=server.nodes)
+    wait_for(
+        "walls, preview and name",
+        lambda: (
+            "tile" in (nodes := server.nodes())["bar-1"]["can"]
+            and "preview" in nodes["sky"]
+            and nodes["bar-2"]["name"] == "Door"
+        ),
+        explain=server.nodes,
+    )
     true("3 unchanged" in server.add_sheet(sheet, "--preview").out, "the third run")
     equal((server.systemd.unit().starts, list(server.box.state.glob("*.importing"))), (2, []), "starts and markers")
 
@@ -253,7 +361,10 @@ def test_a_second_import_applies_the_edits_of_a_killed_one(lab: Lab) -> None:
 def test_a_second_import_removes_the_temporary_files_of_a_killed_one(lab: Lab) -> None:
     server, _ = small_bar(lab)
     server.add_sheet("id,host\nsky,10.78.0.1\n", "--no-service")
-    files = [server.box.state / name for name in ("sky.json.edit.importing", "news.json.importing", "news.json", "news.json.device")]
+    files = [
+        server.box.state / name
+        for name in ("sky.json.edit.importing", "news.json.importing", "news.json", "news.json.device")
+    ]
     files += [server.box.etc / "appliances" / name for name in ("sky.json", "news.json")]
     leftovers = [path.with_name(f".{path.name}.0123456789abcdef.tmp") for path in files]
     foreign = server.box.state / ".news.json.mine.tmp"
@@ -269,8 +380,12 @@ def test_a_full_state_directory_stops_the_import_before_it_restarts_the_agent(la
     server.add_sheet(SMALL)
     server.host.call(["sh", "-c", "cat /dev/zero >/var/lib/yoke/fill"])
     before = server.snapshot()
-    refused(server.yoke("add", "--csv", server.write_sheet("id,host,video_wall\nbar-1,10.78.0.3,yes\n")), 73,
-            "/var/lib/yoke/", "No space left on device")
+    refused(
+        server.yoke("add", "--csv", server.write_sheet("id,host,video_wall\nbar-1,10.78.0.3,yes\n")),
+        73,
+        "/var/lib/yoke/",
+        "No space left on device",
+    )
     equal((server.snapshot(), server.systemd.unit().starts), (before, 1), "the files and the agent's starts")
 
 
@@ -284,7 +399,9 @@ def test_a_lost_state_file_needs_explicit_recovery(lab: Lab) -> None:
     (server.box.state / "bar-2.json").unlink()
     before = server.snapshot()
     for options in ((), ("--dry-run",)):
-        refused(server.yoke("add", "--csv", server.write_sheet(SMALL), *options), 78, "row 5, column A (id)", state, remedy)
+        refused(
+            server.yoke("add", "--csv", server.write_sheet(SMALL), *options), 78, "row 5, column A (id)", state, remedy
+        )
     refused(server.yoke("replace", "bar-2", "--host", rack.decoder(channel=1).address), 78, state, remedy)
     refused(server.yoke("replace", "bar-1", "--host", "10.78.0.4"), 73, "bar-2", "state file is missing")
     true(server.systemd.unit().start(), "the other nodes start")
@@ -323,8 +440,12 @@ def test_a_row_with_the_name_in_the_file_of_a_renamed_node_gets_a_remedy(lab: La
     server.add_sheet(SMALL)
     server.succeed("set", "bar-1", "name=Patio")
     sheet = f"id,name,host\nbar-3,Bar 1,{rack.decoder(channel=1).address}\n"
-    refused(server.yoke("add", "--csv", server.write_sheet(sheet)), 78, '"Bar 1" is still the name in the file of bar-1 "Patio"',
-            "change node.name in /etc/yoke/appliances/bar-1.json")
+    refused(
+        server.yoke("add", "--csv", server.write_sheet(sheet)),
+        78,
+        '"Bar 1" is still the name in the file of bar-1 "Patio"',
+        "change node.name in /etc/yoke/appliances/bar-1.json",
+    )
     file = server.box.etc / "appliances/bar-1.json"
     file.write_text(file.read_text().replace('"Bar 1"', '"Patio"'))
     server.add_sheet(sheet)

@@ -15,13 +15,21 @@ TUNSETIFF, IFF_TUN, IFF_TAP = 0x400454CA, 1, 2
 
 
 def add_interface(host: Host, name: str, address: str, has_carrier: bool = True) -> None:
-    host.host.run(["sh", "-ec", f"""ip link add {name} type veth peer name {name}-far; ip address add {address}/24 dev {name}
-        ip link set {name} up; ip link set {name}-far {'up' if has_carrier else 'down'}"""])
+    host.host.run(
+        [
+            "sh",
+            "-ec",
+            f"""ip link add {name} type veth peer name {name}-far; ip address add {address}/24 dev {name}
+        ip link set {name} up; ip link set {name}-far {"up" if has_carrier else "down"}""",
+        ]
+    )
     wait_state(host, name, has_carrier)
 
 
 def wait_state(host: Host, name: str, has_carrier: bool) -> None:
-    wait_for(f"the state of {name}", lambda: ("NO-CARRIER" not in host.host.run(["ip", "link", "show", name])) == has_carrier)
+    wait_for(
+        f"the state of {name}", lambda: ("NO-CARRIER" not in host.host.run(["ip", "link", "show", name])) == has_carrier
+    )
 
 
 def add_tunnel(host: Host, name: str, address: str, mode: int = IFF_TUN) -> None:
@@ -59,7 +67,11 @@ def test_a_site_on_wifi_gets_a_warning(lab: Lab) -> None:
     for interface in ("eth0", host.host.address, "0.0.0.0", "lo"):
         set_interface(host, interface)
         said = host.succeed(*ADD, "--dry-run").err
-        equal("warning: eth0 is Wi-Fi" in said and "--interface lo" in said, interface != "lo", f"the warning for {interface}: {said}")
+        equal(
+            "warning: eth0 is Wi-Fi" in said and "--interface lo" in said,
+            interface != "lo",
+            f"the warning for {interface}: {said}",
+        )
 
 
 def test_a_link_on_loopback_has_the_address_that_a_tablet_reaches(lab: Lab) -> None:
@@ -93,12 +105,25 @@ def test_a_link_prefers_the_cable_to_every_kind_of_vpn(lab: Lab) -> None:
     add_tunnel(host, "tap0", "10.9.0.6", IFF_TAP)
     add_interface(host, "killswitch", "100.85.0.1")
     add_interface(host, "eth1", "10.1.0.5")
-    ip(host, "link set killswitch arp off", "address add 169.254.1.1/16 dev eth1 scope link label eth1:avahi",
-       "route add default dev eth0 metric 600", "route add default dev eth1 metric 100")
+    ip(
+        host,
+        "link set killswitch arp off",
+        "address add 169.254.1.1/16 dev eth1 scope link label eth1:avahi",
+        "route add default dev eth0 metric 600",
+        "route add default dev eth1 metric 100",
+    )
     wanted = ["10.1.0.5", host.host.address, "169.254.1.1", "10.8.0.6", "10.9.0.6", "100.85.0.1", "172.17.0.1"]
-    for lines in (["route add default dev killswitch metric 98"], ["route add default dev tap0 metric 60"], ["route add default dev tun0 metric 50"],
-                  ["route add 0.0.0.0/1 dev tun0", "route add 128.0.0.0/1 dev tun0"],
-                  ["link set tun0 multicast off", "route add default dev tun0 table 51820", "rule add not fwmark 51820 table 51820"]):  # as wg-quick
+    for lines in (
+        ["route add default dev killswitch metric 98"],
+        ["route add default dev tap0 metric 60"],
+        ["route add default dev tun0 metric 50"],
+        ["route add 0.0.0.0/1 dev tun0", "route add 128.0.0.0/1 dev tun0"],
+        [
+            "link set tun0 multicast off",
+            "route add default dev tun0 table 51820",
+            "rule add not fwmark 51820 table 51820",
+        ],
+    ):  # as wg-quick
         ip(host, *lines)
         equal(link_addresses(host), wanted, f"after {lines}")
     ip(host, *(f"link del {name}" for name in ("eth0", "eth1", "tap0", "killswitch")))
@@ -131,7 +156,25 @@ def test_a_host_without_an_address_is_told_about_loopback(lab: Lab) -> None:
 def test_a_screen_without_a_display_is_added_with_a_warning(lab: Lab) -> None:
     host = Host(lab)
     (host.bin / "yoke-player.so").touch()
-    hide = '[ ! -d /tmp/.X11-unix ] || mount -t tmpfs tmpfs /tmp/.X11-unix; mount -t tmpfs tmpfs /dev; touch /dev/null; exec "$@"'
-    done = host.call("unshare", "--mount", "sh", "-ec", hide, "-", "env", "-u", "DISPLAY", host.bin / "yoke", "add", "screen", "tv", "--no-service")
+    hide = (
+        "[ ! -d /tmp/.X11-unix ] || mount -t tmpfs tmpfs /tmp/.X11-unix; "
+        'mount -t tmpfs tmpfs /dev; touch /dev/null; exec "$@"'
+    )
+    done = host.call(
+        "unshare",
+        "--mount",
+        "sh",
+        "-ec",
+        hide,
+        "-",
+        "env",
+        "-u",
+        "DISPLAY",
+        host.bin / "yoke",
+        "add",
+        "screen",
+        "tv",
+        "--no-service",
+    )
     true("warning: this host has no X server and no graphics card" in exits(done, 0, "yoke add").err, repr(done))
     equal(host.config("tv")["driver"]["player"], "screen", "the player")

@@ -18,7 +18,13 @@ ALERTS = {"webhook": "http://127.0.0.1:9/", "after_s": 5}
 def open_site(lab: Lab) -> tuple[Control, Crowd]:
     control = Control(lab.host("office"), alerts=ALERTS, log={"rows": 20}).start()
     crowd = Crowd(lab.host("rack"))
-    for node, role in (("tv", "consumer"), ("patio", "consumer"), ("sat", "producer"), ("news", "producer"), ("pc", "producer")):
+    for node, role in (
+        ("tv", "consumer"),
+        ("patio", "consumer"),
+        ("sat", "producer"),
+        ("news", "producer"),
+        ("pc", "producer"),
+    ):
         crowd.add(node, role, node.upper())
     control.wait_heard(*crowd.nodes)
     return control, crowd
@@ -45,9 +51,17 @@ def test_the_outages_of_one_device_are_found(lab: Lab) -> None:
     wait_for("three entries", lambda: blamed(boss.call("GET", "/log")) == ["news", "pc", "sat"])
     tomorrow = int(time.time()) + 86400
     for client, query, wanted in (
-            (boss, "screen=tv", ["sat"]), (boss, "screen=patio", []), (boss, "source=NEWS", ["news"]), (boss, "problems=false", []),
-            (boss, "q=tv+problem", ["sat"]), (boss, "failed=true", []), (boss, f"since={tomorrow}", ["news", "pc", "sat"]),
-            (anna, "limit=9", ["news", "sat"]), (anna, "screen=tv", ["sat"]), (anna, "q=pc", [])):
+        (boss, "screen=tv", ["sat"]),
+        (boss, "screen=patio", []),
+        (boss, "source=NEWS", ["news"]),
+        (boss, "problems=false", []),
+        (boss, "q=tv+problem", ["sat"]),
+        (boss, "failed=true", []),
+        (boss, f"since={tomorrow}", ["news", "pc", "sat"]),
+        (anna, "limit=9", ["news", "sat"]),
+        (anna, "screen=tv", ["sat"]),
+        (anna, "q=pc", []),
+    ):
         equal(blamed(client.call("GET", f"/log?{query}")), wanted, query)
     equal({row["what"] for row in boss.call("GET", "/log?problems=true")["rows"]}, {"problem"}, "only problems")
     anna.call("GET", "/log?source=pc", None, 404)
@@ -55,12 +69,20 @@ def test_the_outages_of_one_device_are_found(lab: Lab) -> None:
         boss.call("GET", f"/log?{query}", None, 400)
     for words in (("--screen", "tv", "--problems"), ("--source", "sat")):
         head, times, screens = control.yoke("log", *words).out.splitlines()
-        true("  problem: source SAT: " in head and times.endswith(", not resolved") and screens == "    screens: tv", (head, times, screens))
+        true(
+            "  problem: source SAT: " in head and times.endswith(", not resolved") and screens == "    screens: tv",
+            (head, times, screens),
+        )
     true("problem:" not in control.yoke("log", "--no-problems").out, "without problems")
 
     wait_for("two alerts", lambda: len(boss.call("GET", "/alerts")["alerts"]) == 2)
     listed = control.yoke("alert").out
-    true("news (source NEWS) is silenced until" in listed and "by root: new box" in listed and "source NEWS:" not in listed, listed)
+    true(
+        "news (source NEWS) is silenced until" in listed
+        and "by root: new box" in listed
+        and "source NEWS:" not in listed,
+        listed,
+    )
     exits(control.yoke("alert", "--silence", "news", "--end"), 0, "its end")
     wait_for("the third alert", lambda: len(boss.call("GET", "/alerts")["alerts"]) == 3)
     refused(control.yoke("alert", "--silence", "news", "--end"), 1, "is not silenced")
@@ -68,17 +90,27 @@ def test_the_outages_of_one_device_are_found(lab: Lab) -> None:
     refused(control.yoke("alert", "--for", "1h"), 64, "--silence ID")
 
     with contextlib.closing(sqlite3.connect(control.database, timeout=60)) as database, database:
-        database.execute("UPDATE log SET value = json_set(value, '$.problem.ended', ?, '$.problem.duration', 7200) "
-                         "WHERE value ->> '$.problem.nodes[0].id' = 'pc'", (tomorrow,))
+        database.execute(
+            "UPDATE log SET value = json_set(value, '$.problem.ended', ?, '$.problem.duration', 7200) "
+            "WHERE value ->> '$.problem.nodes[0].id' = 'pc'",
+            (tomorrow,),
+        )
     for since, wanted in ((tomorrow - 1, ["pc"]), (tomorrow + 1, [])):
-        equal(blamed(json.loads(control.yoke("log", "--json", "--source", "pc", "--since", str(since)).out)), wanted, "an ended one")
+        equal(
+            blamed(json.loads(control.yoke("log", "--json", "--source", "pc", "--since", str(since)).out)),
+            wanted,
+            "an ended one",
+        )
     true("(2 h)" in control.yoke("log", "--source", "pc").out, "its duration")
 
     others = control.call("GET", "/log?problems=false")["rows"]
     with contextlib.closing(sqlite3.connect(control.database, timeout=60)) as database, database:
         for request in range(1, 31):
-            database.execute("INSERT INTO log SELECT place + 1, ?, time, account, value FROM log WHERE place < 0 "
-                             "ORDER BY place DESC LIMIT 1", (request,))
+            database.execute(
+                "INSERT INTO log SELECT place + 1, ?, time, account, value FROM log WHERE place < 0 "
+                "ORDER BY place DESC LIMIT 1",
+                (request,),
+            )
     control.call("PUT", "/rooms/Den", {})
     equal(len(control.call("GET", "/log?problems=true")["rows"]), 20, "the problems that are kept")
     equal(control.call("GET", "/log?problems=false")["rows"][1:], others, "the other entries")

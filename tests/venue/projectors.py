@@ -41,16 +41,29 @@ def test_a_third_party_client_agrees_with_the_fake(lab: Lab) -> None:
     host = lab.host("client")
 
     def call(method: str, *values: int, password: str = PASSWORD) -> object:
-        return json.loads(host.run(["node", "-e", CALL, CLIENT, fake.address, fake.port, password, method, json.dumps(values)]))
+        return json.loads(
+            host.run(["node", "-e", CALL, CLIENT, fake.address, fake.port, password, method, json.dumps(values)])
+        )
 
     fake = Projector(host, Model(password=PASSWORD, is_slow=True))
     case.equal(call("powerOn", password="wrong"), "Authorization failed", "with another password")
-    case.equal([call("getPowerState"), call("powerOn"), call("getPowerState"), call("setInput", 3, 2)],
-               [0, None, 3, "Unavailable time"], "warming up")
+    case.equal(
+        [call("getPowerState"), call("powerOn"), call("getPowerState"), call("setInput", 3, 2)],
+        [0, None, 3, "Unavailable time"],
+        "warming up",
+    )
     fake.settle()
-    case.equal([call("getPowerState"), call("setInput", 3, 2), call("getInput"), call("setInput", 3, 9), call("getName")],
-               [1, None, {"source": 3, "channel": 2, "code": "32", "name": "DIGITAL - 2"}, "Out of parameter", "Undefined command"],
-               "while on")
+    case.equal(
+        [call("getPowerState"), call("setInput", 3, 2), call("getInput"), call("setInput", 3, 9), call("getName")],
+        [
+            1,
+            None,
+            {"source": 3, "channel": 2, "code": "32", "name": "DIGITAL - 2"},
+            "Out of parameter",
+            "Undefined command",
+        ],
+        "while on",
+    )
     fake.model.password = None
     case.equal([call("powerOff"), call("getPowerState")], [None, 2], "cooling down, without a password")
     fake.model.is_broken = True
@@ -127,8 +140,12 @@ def test_an_offline_screen_is_counted_once_it_should_be_on(lab: Lab) -> None:
 
 
 def test_each_kind_of_login_and_each_quirk_works(lab: Lab) -> None:
-    models = [*(Model(PASSWORD, inquiry) for inquiry in Inquiry), Model(),
-              Model(PASSWORD, Inquiry.SHA256, hangs_up=True), Model(PASSWORD, ending="\r\n\0", volunteers=True)]
+    models = [
+        *(Model(PASSWORD, inquiry) for inquiry in Inquiry),
+        Model(),
+        Model(PASSWORD, Inquiry.SHA256, hangs_up=True),
+        Model(PASSWORD, ending="\r\n\0", volunteers=True),
+    ]
     host, path = lab.host("screens"), str(password_file(lab))
     projectors = [Projector(host, model, port=5000 + i) for i, model in enumerate(models)]
     screens = [screen(lab, one.config(password_file=path, input=31), f"tv-{one.port}", host) for one in projectors]

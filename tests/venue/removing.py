@@ -13,8 +13,14 @@ SETTINGS = {"rotate": 90, "volume": 40, "name": "Menu board"}
 
 
 def install(server, node_id, role="consumer"):
-    server.box.write(f"{node_id}.json", {"node": {"role": role, "kind": "hdmi"}, "driver": {"type": "null"},
-                                         **({"media": {"of": node_id}} if role == "producer" else {})})
+    server.box.write(
+        f"{node_id}.json",
+        {
+            "node": {"role": role, "kind": "hdmi"},
+            "driver": {"type": "null"},
+            **({"media": {"of": node_id}} if role == "producer" else {}),
+        },
+    )
     server.succeed("agent", "--config", f"/etc/yoke/{node_id}.json", "--commission")
     unit = server.systemd.unit(f"yoke-agent@{node_id}.service")
     true(unit.start(), f"{node_id} starts")
@@ -24,7 +30,11 @@ def install(server, node_id, role="consumer"):
 def settings_of(observer, since):
     """From the fourth announcement, by which time others have resent what they have."""
     body = observer.wait("announcements", "ann", "tv", since=since, count=4).frame["body"]
-    return {key: body["name"] if key == "name" else value for key, (_, value) in body.get("settings", {}).items() if value is not None}
+    return {
+        key: body["name"] if key == "name" else value
+        for key, (_, value) in body.get("settings", {}).items()
+        if value is not None
+    }
 
 
 def start_alerting(host):
@@ -39,7 +49,9 @@ def test_removing_a_copy_leaves_the_original_alone(lab):
     unit = install(original, "tv")
     original.succeed("set", "tv", *(f"{key}={value}" for key, value in SETTINGS.items()), "--timeout", "60")
     wait_for("control has the name", lambda: control.devices().get("tv", {}).get("name") == SETTINGS["name"])
-    witness.wait_status("has the name", lambda status: any(node["name"] == SETTINGS["name"] for node in status["nodes"]))
+    witness.wait_status(
+        "has the name", lambda status: any(node["name"] == SETTINGS["name"] for node in status["nodes"])
+    )
     for is_online in (True, False):
         if not is_online:
             unit.stop()
@@ -90,7 +102,9 @@ def test_a_removed_node_is_left_out_of_patterns_and_lists(lab):
     server.succeed("remove", "tv")
     wait_for("control has the removal", lambda: control.devices()["tv"].get("removed"))
     answer = control.call("POST", "/salvos/Close/run", {"timeout_ms": 60000})
-    equal({(line["screen"], line["outcome"]) for line in answer["results"]}, {("other", "saved")}, "the preset's results")
+    equal(
+        {(line["screen"], line["outcome"]) for line in answer["results"]}, {("other", "saved")}, "the preset's results"
+    )
     wait_for("the list has only the other node", lambda: list(server.nodes()) == ["other"], explain=server.nodes)
 
 
@@ -108,7 +122,12 @@ def test_removing_a_running_copy_ends_the_duplicate(lab):
     wait_for("the duplicate", lambda: faults() == ["duplicate-id"] * 2, explain=faults)
     copy.succeed("remove", "tv")
     # By itself, the fault would last for 60 s.
-    wait_for("the original alone", lambda: faults() == [None] * 2 and "removed" not in control.devices()["tv"], 45, explain=faults)
+    wait_for(
+        "the original alone",
+        lambda: faults() == [None] * 2 and "removed" not in control.devices()["tv"],
+        45,
+        explain=faults,
+    )
     equal(control.switch(["tv"], None), {"tv": "saved"}, "a switch of the original")
 
 
@@ -119,9 +138,17 @@ def test_the_switch_and_the_alert_name_a_read_only_card(lab):
     dec = case.decoder(lab)
     control.wait_heard("enc", "dec")
     dec.host.run(["mount", "--bind", "-o", "ro", dec.state_dir, dec.state_dir])
-    wait_for("a switch names the cause", lambda: "disk is read-only" in exits(control.yoke("switch", "dec", "--to", "enc"), 69, "switch").out)
+    wait_for(
+        "a switch names the cause",
+        lambda: "disk is read-only" in exits(control.yoke("switch", "dec", "--to", "enc"), 69, "switch").out,
+    )
     equal(webhook.next()["alert"]["code"], "state-not-saved", "the alert")
     dec.stop()
     dec.start(wait=False)
-    wait_for("the silent screen has the cause", lambda: ((device := control.devices()["dec"])["look"], device["verdict"]["code"]) ==
-             ("unreached", "state-not-saved"))
+    wait_for(
+        "the silent screen has the cause",
+        lambda: (
+            ((device := control.devices()["dec"])["look"], device["verdict"]["code"])
+            == ("unreached", "state-not-saved")
+        ),
+    )

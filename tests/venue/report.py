@@ -28,9 +28,12 @@ ffmpeg exited with status 1 after 0.1 s: zq9
 the "on" command failed with exit status 1: zq9; check it
 the "status" command printed "zq9"
 """
-HARMLESS = ("a: yoke-encoder output: rtsp://10.0.5.30:554/...: wrong or missing user name or password; correct it",
-            "Started yoke-agent@box-7kq2m9xd-test.service - yoke agent for box-7kq2m9xd-test.",
-            "media udp://@239.10.0.5:5004 is active", "listening on https://10.0.5.2:9755/")
+HARMLESS = (
+    "a: yoke-encoder output: rtsp://10.0.5.30:554/...: wrong or missing user name or password; correct it",
+    "Started yoke-agent@box-7kq2m9xd-test.service - yoke agent for box-7kq2m9xd-test.",
+    "media udp://@239.10.0.5:5004 is active",
+    "listening on https://10.0.5.2:9755/",
+)
 
 
 def install(box: Box, **scripts: str) -> None:
@@ -47,9 +50,13 @@ def plant_files(box: Box) -> list[str]:
         box.write(name, f"{name}-zq9-secret\n".encode(), 0o600)
     box.write("snoop.json", {"psk_file_next": "next"})
     box.write("relay.json", {"broker": {"password_file": "/etc/yoke/broker"}})
-    box.write("control.json", {"alerts": {"webhook": "https://zq9.invalid/zq9", "mail": {"password_file": "/etc/yoke/mail"}}})
+    box.write(
+        "control.json", {"alerts": {"webhook": "https://zq9.invalid/zq9", "mail": {"password_file": "/etc/yoke/mail"}}}
+    )
     (box.etc / "appliances").mkdir()
-    box.write("appliances/door.json", {"driver": {"source": "rtsp://admin:door-zq9@10.0.5.30/zq9?a=zq9", "command": ["zq9"]}})
+    box.write(
+        "appliances/door.json", {"driver": {"source": "rtsp://admin:door-zq9@10.0.5.30/zq9?a=zq9", "command": ["zq9"]}}
+    )
     box.write("appliances/typo.json", {"driver": {"source": "rtsp:/zq9"}, "media": {"pin": "zq9"}})
     box.write("appliances/patio.json", {"driver": {"player": "browser", "link_sha256": "zq9"}})
     box.write("damaged.json", b'{"driver": {"source": "zq9')
@@ -64,31 +71,69 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
     exits(box.yoke("keygen", "--interface", "eth0"), 0, "keygen")
     projector = Projector(box.host, Model(PASSWORD))
     box.write("hall.pjlink", PASSWORD.encode(), 0o600)
-    box.node("hall", "consumer", display=projector.config(password_file="hall.pjlink"),
-             on_change=["sh", "-c", "echo zq9; exit 1"]).commission()
+    box.node(
+        "hall",
+        "consumer",
+        display=projector.config(password_file="hall.pjlink"),
+        on_change=["sh", "-c", "echo zq9; exit 1"],
+    ).commission()
     hall = box.host.spawn("hall", [agent.YOKE, "agent", "--config", "/etc/yoke/hall.json"])
     (box.state.parent / "yoke-control").mkdir()
     server = box.host.spawn("control", [agent.YOKE, "control"])
     hall.wait_log("exit status 1: zq9")
     server.wait_log("#token=")
     server.end()
-    secrets = [re.findall(r"#token=(\w+)", server.log())[0], max(exits(box.yoke("invite"), 0, "invite").out.split(), key=len),
-               (box.etc / "site.psk").read_text().strip(), PASSWORD, *plant_files(box)]
+    secrets = [
+        re.findall(r"#token=(\w+)", server.log())[0],
+        max(exits(box.yoke("invite"), 0, "invite").out.split(), key=len),
+        (box.etc / "site.psk").read_text().strip(),
+        PASSWORD,
+        *plant_files(box),
+    ]
     receiver = Appliance(box.host, flexible=True)
-    box.node("bar", "consumer", driver={"type": "jap", "host": receiver.address, "port": receiver.port}, display=Sony(box.host).config()).commission()
-    journal = [hall.log(), server.log(), FORMER, *HARMLESS, *(f"saw {secret} here" for secret in secrets),
-               f"rtsp://a:zq9{' ' * 5000}@camera", ""]
+    box.node(
+        "bar",
+        "consumer",
+        driver={"type": "jap", "host": receiver.address, "port": receiver.port},
+        display=Sony(box.host).config(),
+    ).commission()
+    journal = [
+        hall.log(),
+        server.log(),
+        FORMER,
+        *HARMLESS,
+        *(f"saw {secret} here" for secret in secrets),
+        f"rtsp://a:zq9{' ' * 5000}@camera",
+        "",
+    ]
     (box.host.root / "run/journal").write_bytes("\n".join(journal).encode() + b"\x1b[2J\xff\n")
     install(box, journalctl='echo "$@"; cat /run/journal', ip="exit 127")
 
     text = exits(box.yoke("report", env={"PATH": f"/run/bin:{os.environ['PATH']}"}), 0, "report").out
     hall.end()
-    equal([line for line in text.splitlines() if "zq9" in line.lower() or any(secret in line for secret in secrets)], [], "leaks")
-    for fact in (*HARMLESS, os.uname().release, "MemTotal", f"Addresses\n    {box.host.address}",
-                 'display.type: "pjlink"', "driver.source: rtsp://10.0.5.30/...",
-                 "not valid JSON", "yoke why hall", "display: off", "not tested: switching", "admin sign-in link", "--unit=yoke-gateway",
-                 'raw answer to details/channel: 404 {"error":[{"details":"Invalid URI"', '200 {"data":"sh: lmparam: not found"}',
-                 '"*SEPOWR################" -> "*SNVOLU0000000000000020*SAPOWR0000000000000000"', r"\x1b[2J\xff"):
+    equal(
+        [line for line in text.splitlines() if "zq9" in line.lower() or any(secret in line for secret in secrets)],
+        [],
+        "leaks",
+    )
+    for fact in (
+        *HARMLESS,
+        os.uname().release,
+        "MemTotal",
+        f"Addresses\n    {box.host.address}",
+        'display.type: "pjlink"',
+        "driver.source: rtsp://10.0.5.30/...",
+        "not valid JSON",
+        "yoke why hall",
+        "display: off",
+        "not tested: switching",
+        "admin sign-in link",
+        "--unit=yoke-gateway",
+        'raw answer to details/channel: 404 {"error":[{"details":"Invalid URI"',
+        '200 {"data":"sh: lmparam: not found"}',
+        '"*SEPOWR################" -> "*SNVOLU0000000000000020*SAPOWR0000000000000000"',
+        r"\x1b[2J\xff",
+    ):
         true(fact in text, f"{fact!r} is missing: {text}")
     equal(projector.commands, [], "commands to the projector")
 
@@ -97,7 +142,13 @@ def test_tools_that_hang_flood_crash_or_are_missing_are_named(lab: Lab) -> None:
     box = Box(lab, "one")
     install(box, date="trap '' TERM ALRM; sleep 600", journalctl="yes a long log", systemctl="kill -USR1 $$")
     text = exits(agent.Result(box.host.call(["env", "PATH=/run/bin", agent.YOKE, "report"]), 0), 0, "report").out
-    for fact in ("time limit reached", "size limit reached", "crashed", "not available: uname", "not tested: no screen",
-                 "Kernel warnings"):
+    for fact in (
+        "time limit reached",
+        "size limit reached",
+        "crashed",
+        "not available: uname",
+        "not tested: no screen",
+        "Kernel warnings",
+    ):
         true(fact in text, f"{fact!r} is missing: {text[:9000]}")
     true(len(text.encode()) < 512 * 1024, f"{len(text)} bytes")

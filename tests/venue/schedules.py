@@ -30,7 +30,9 @@ def open_venue(lab: Lab, clock: Clock) -> tuple[Control, list[agent.Agent]]:
         case.encoder(lab, name, control.host, media={"of": name}, start=False).start(wait=False)
     control.wait_heard("sat", "news", *(screen.id for screen in screens))
     for name, source, volume in (("Open", "sat", 40), ("Close", "news", 0)):
-        control.call("PUT", f"/salvos/{name}", {"lines": [{"screen": "*", "source": source, "set": {"volume": volume}}]})
+        control.call(
+            "PUT", f"/salvos/{name}", {"lines": [{"screen": "*", "source": source, "set": {"volume": volume}}]}
+        )
     return control, screens
 
 
@@ -45,6 +47,7 @@ def wait_result(control: Control, name: str) -> str:
     def result() -> str | None:
         last = control.call("GET", f"/schedules/{name}")["last"]
         return f"{last['result']}: {last['text']}" if last and last["result"] != "running" else None
+
     return str(wait_for(f"the run of {name}", result, 60))
 
 
@@ -82,17 +85,23 @@ def test_a_schedule_runs_once_at_its_local_time_and_is_in_the_backup(lab: Lab) -
     copy.replace(control.database)
     control.start(clock.env).wait_heard("tv-1")
     equal(wait_result(control, "opening"), "ok: 3 of 3 screens", "the result in the backup")
-    equal((control.call("GET", "/schedules/opening")["next"], runs(control)), (None, ["opening"]), "nothing is left to run")
+    equal(
+        (control.call("GET", "/schedules/opening")["next"], runs(control)),
+        (None, ["opening"]),
+        "nothing is left to run",
+    )
 
     later = due + 5 * HOUR_S
     add(control, "closing", "Close", later)
     add(control, "matinee", "Open", later)
-    for words, text in ((["matinee"], "warning: schedules closing and matinee set"),
-                        (["closing", "--delay", "20", "--screen", "tv-2"], f"closing: {local(later + 1200)} on 1 screen, delayed from"),
-                        (["matinee", "--skip"], "skipped the run of schedule matinee"),
-                        (["closing"], f"this time: {local(later + 1200)} on 1 screen"),
-                        (["closing", "--restore"], f"closing: {local(later)} on 3 screens\n"),
-                        (["--next"], f"matinee: {local(later)} on 3 screens, skipped by root")):
+    for words, text in (
+        (["matinee"], "warning: schedules closing and matinee set"),
+        (["closing", "--delay", "20", "--screen", "tv-2"], f"closing: {local(later + 1200)} on 1 screen, delayed from"),
+        (["matinee", "--skip"], "skipped the run of schedule matinee"),
+        (["closing"], f"this time: {local(later + 1200)} on 1 screen"),
+        (["closing", "--restore"], f"closing: {local(later)} on 3 screens\n"),
+        (["--next"], f"matinee: {local(later)} on 3 screens, skipped by root"),
+    ):
         result = control.yoke("schedule", *words)
         true(text in result.out, result)
     true("root: delayed the run of schedule closing" in control.yoke("log", "--search", "closing").out, "the log")
@@ -113,8 +122,11 @@ def test_an_outage_is_caught_up_except_where_pair_or_set_was_used(lab: Lab) -> N
     true(wait_result(control, "early").startswith("missed: 1 run was more than 12 h late"), "beyond the window")
     equal(runs(control), ["early", "closing", "opening"], "the log")
     devices = control.devices()
-    equal([(devices[screen.id]["shows"], devices[screen.id]["settings"]) for screen in screens],
-          [("news", {}), (None, {"volume": 7}), ("sat", {"volume": 40})], "the screens")
+    equal(
+        [(devices[screen.id]["shows"], devices[screen.id]["settings"]) for screen in screens],
+        [("news", {}), (None, {"volume": 7}), ("sat", {"volume": 40})],
+        "the screens",
+    )
 
 
 def test_the_command_edits_schedules_in_a_database_of_release_9424c83(lab: Lab) -> None:
@@ -125,31 +137,46 @@ def test_the_command_edits_schedules_in_a_database_of_release_9424c83(lab: Lab) 
     control.start()
     equal(sorted(one["name"] for one in control.call("GET", "/state")["salvos"]), sorted(presets), "its presets")
     true(control.yoke("schedule").out.startswith("no schedules"), "at first")
-    made = control.yoke("schedule", "late/night", "--preset", presets[0], "--on", "Fri-Mon, wed", "--at", "23:00,1:30", "--json").json()[0]
+    made = control.yoke(
+        "schedule", "late/night", "--preset", presets[0], "--on", "Fri-Mon, wed", "--at", "23:00,1:30", "--json"
+    ).json()[0]
     equal((made["days"], made["times"]), (["mon", "wed", "fri", "sat", "sun"], ["01:30", "23:00"]), "days and times")
     date = local(time.time() + 30 * 86400)[:10]
     for words, status, text in (
-            (["late/night", "--on", "daily", "--rename", "night"], 0, "daily at 01:30, 23:00, as root"),
-            (["night", "--night-until", "6:00", "--except", "2030-05-01, 2030-12-24..2030-12-26"], 0,
-             "night: times until 06:00 belong to the evening before\n    except: 2030-05-01\n    except: 2030-12-24..2030-12-26\n"),
-            (["night", "--night-until", "none", "--except", "none"], 0, "as root\n    next:"),
-            (["night", "--except", "24.12."], 1, "not a valid date or range"),
-            (["night", "--exception", date, "--skip"], 1, "name: a new exception date needs one"),
-            (["night", "--exception", date, "--at", "17:00", "--name", "Party"], 0, f"{date}: Party\n    night: at 17:00\n"),
-            (["night", "--exception", date, "--skip"], 0, f"{date}: Party\n    night: skipped\n"),
-            (["night", "--exception", date, "--restore"], 0, f"{date}: no exception\n    night: at 23:00, 01:30, as usual\n"),
-            (["--exception", date, "--remove"], 1, "is not an exception date"),
-            (["night", "--exception", date, "--remove"], 64, "invalid combination"),
-            (["night", "--delay", "1h"], 64, "not a number of minutes"),
-            (["night", "--skip", "--at", "10:00"], 64, "invalid combination"),
-            (["night", "--disable"], 0, "next: none (disabled)"),
-            (["night", "--at", "7pm"], 1, '"7pm" is not a 24-hour time'),
-            (["night", "--on", "31/12/2030"], 1, "expected YYYY-MM-DD"),
-            (["night", "--on", "mon-fry"], 64, '"mon-fry" is not a valid list of days'),
-            (["night", "--enable", "--disable"], 64, "invalid combination"),
-            (["--at", "10:00"], 64, "invalid combination"),
-            (["nigth", "--remove"], 1, "did you mean night?"),
-            (["night", "--remove"], 0, "night: removed")):
+        (["late/night", "--on", "daily", "--rename", "night"], 0, "daily at 01:30, 23:00, as root"),
+        (
+            ["night", "--night-until", "6:00", "--except", "2030-05-01, 2030-12-24..2030-12-26"],
+            0,
+            "night: times until 06:00 belong to the evening before\n    except: 2030-05-01\n"
+            "    except: 2030-12-24..2030-12-26\n",
+        ),
+        (["night", "--night-until", "none", "--except", "none"], 0, "as root\n    next:"),
+        (["night", "--except", "24.12."], 1, "not a valid date or range"),
+        (["night", "--exception", date, "--skip"], 1, "name: a new exception date needs one"),
+        (
+            ["night", "--exception", date, "--at", "17:00", "--name", "Party"],
+            0,
+            f"{date}: Party\n    night: at 17:00\n",
+        ),
+        (["night", "--exception", date, "--skip"], 0, f"{date}: Party\n    night: skipped\n"),
+        (
+            ["night", "--exception", date, "--restore"],
+            0,
+            f"{date}: no exception\n    night: at 23:00, 01:30, as usual\n",
+        ),
+        (["--exception", date, "--remove"], 1, "is not an exception date"),
+        (["night", "--exception", date, "--remove"], 64, "invalid combination"),
+        (["night", "--delay", "1h"], 64, "not a number of minutes"),
+        (["night", "--skip", "--at", "10:00"], 64, "invalid combination"),
+        (["night", "--disable"], 0, "next: none (disabled)"),
+        (["night", "--at", "7pm"], 1, '"7pm" is not a 24-hour time'),
+        (["night", "--on", "31/12/2030"], 1, "expected YYYY-MM-DD"),
+        (["night", "--on", "mon-fry"], 64, '"mon-fry" is not a valid list of days'),
+        (["night", "--enable", "--disable"], 64, "invalid combination"),
+        (["--at", "10:00"], 64, "invalid combination"),
+        (["nigth", "--remove"], 1, "did you mean night?"),
+        (["night", "--remove"], 0, "night: removed"),
+    ):
         result = control.yoke("schedule", *words)
         exits(result, status, " ".join(words))
         true(text in result.out + result.err, result)

@@ -37,8 +37,22 @@ def test_settings_are_on_disk_when_confirmed_and_survive_a_power_cut(lab):
     paired = case.pair(desk, "bar-1", "signage")
     done = exits(desk.yoke("set", "bar-*", *ALL, "--json"), 0, "set")
     wanted = {"power": "off", "volume": 40, "mute": True, "rotate": 90}
-    equal(done.json(), [{"v": 1, "type": "set", "id": node.id, "name": node.id, "outcome": "saved", "settings": wanted,
-                         "unsupported": []} for node in (first, second)], "results")
+    equal(
+        done.json(),
+        [
+            {
+                "v": 1,
+                "type": "set",
+                "id": node.id,
+                "name": node.id,
+                "outcome": "saved",
+                "settings": wanted,
+                "unsupported": [],
+            }
+            for node in (first, second)
+        ],
+        "results",
+    )
     equal(values(json.loads(settings_file(second).read_text())), wanted, "the file")
     true(not settings_file(other).exists(), "the pattern selects only the bar")
     for node in (desk, first, second, other):
@@ -113,8 +127,11 @@ def test_a_screen_says_what_it_cannot_do(lab):
     case.wait_both(desk, plain)
     desk.wait_hears("bar-3")
     done = exits(desk.yoke("set", "bar-*", "volume=7", "--json"), 1, "set")
-    equal([(line["outcome"], line["unsupported"]) for line in done.json()],
-          [("saved", []), ("unsupported", ["volume"]), ("upgrade", ["volume"])], "results")
+    equal(
+        [(line["outcome"], line["unsupported"]) for line in done.json()],
+        [("saved", []), ("unsupported", ["volume"]), ("upgrade", ["volume"])],
+        "results",
+    )
     true("bar-2 does not support volume" in done.err, done.err)
     true("upgrade yoke" in exits(desk.yoke("set", "bar-3", "mute=on"), 1, "an old screen").err, "the remedy")
     case.refused(desk.yoke("set", "bar-1", "mute=on", "fallback=signag"), 64, "did you mean signage")
@@ -132,17 +149,25 @@ def test_a_removed_node_leaves_no_settings_to_the_next_with_its_id(lab):
     wait_for("control hears them", lambda: control.devices().get("tv", {}).get("name") == "Kitchen")
     server.succeed("remove", "tv")
     server.succeed("add", "appliance", "tv", "--host", new.address, "--name", "Garden")
-    wait_for("the resets arrive", lambda: values(server.nodes()["tv"]["settings"]) == dict.fromkeys(("name", "power", "rotate")))
+    wait_for(
+        "the resets arrive",
+        lambda: values(server.nodes()["tv"]["settings"]) == dict.fromkeys(("name", "power", "rotate")),
+    )
     wait_for("control has the new name", lambda: control.devices()["tv"]["name"] == "Garden")
-    equal((server.nodes()["tv"]["name"], [request.path for request in new.requests if request.method != "GET"]), ("Garden", []),
-          "the new node's name, and commands to its device")
+    equal(
+        (server.nodes()["tv"]["name"], [request.path for request in new.requests if request.method != "GET"]),
+        ("Garden", []),
+        "the new node's name, and commands to its device",
+    )
 
 
 def test_an_offline_screen_gets_a_message_as_text(lab):
     source, screen = case.encoder(lab), case.decoder(lab)
     case.wait_both(source, screen)
     screen.stop()
-    done = exits(source.yoke("set", "dec", "message=%s \u202e<b>", "--timeout", "1"), 69, "set while the screen is offline")
+    done = exits(
+        source.yoke("set", "dec", "message=%s \u202e<b>", "--timeout", "1"), 69, "set while the screen is offline"
+    )
     true("a message only until its end" in done.err, done.err)
     screen.start().process.wait_log('message: banner "%s \\u202e<b>"')
     true("\u202e" not in screen.process.log(), "the log is escaped")

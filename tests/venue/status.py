@@ -20,8 +20,15 @@ def start(host: Host, devices: dict[str, appliance.Appliance], routes: Mapping[s
     folder = Folder(host)
     for node_id, device in devices.items():
         folder.add_device(node_id, device, routes.get(node_id))
-        folder.change(node_id, node={"id": node_id, "name": node_id.replace("-", " ").title(), "kind": "hdmi",
-                                     "role": "producer" if device.role == "encoder" else "consumer"})
+        folder.change(
+            node_id,
+            node={
+                "id": node_id,
+                "name": node_id.replace("-", " ").title(),
+                "kind": "hdmi",
+                "role": "producer" if device.role == "encoder" else "consumer",
+            },
+        )
     folder.start()
     wait_faults(folder, len(devices), {})
     return folder
@@ -33,8 +40,13 @@ def listed(at: Folder) -> dict[str, Node]:
 
 def wait_faults(at: Folder, count: int, faults: dict[str, list[str]]) -> None:
     """Until `count` nodes are known, and exactly these have faults."""
-    at.wait(f"the faults {faults}", lambda nodes: len(nodes) == count and
-               {node_id: node["faults"] for node_id, node in nodes.items() if node["faults"]} == faults)
+    at.wait(
+        f"the faults {faults}",
+        lambda nodes: (
+            len(nodes) == count
+            and {node_id: node["faults"] for node_id, node in nodes.items() if node["faults"]} == faults
+        ),
+    )
 
 
 def has(result: agent.Result, *texts: str) -> None:
@@ -43,32 +55,60 @@ def has(result: agent.Result, *texts: str) -> None:
 
 
 # The source of each TV.
-BAR = {"tv-1": "sky-1", "tv-2": "sky-1", "tv-3": "sky-2", "tv-4": "sky-2", "tv-5": "sky-2",
-       "tv-6": "sky-3", "tv-7": "sky-3", "tv-8": None, "tv-9": None}
+BAR = {
+    "tv-1": "sky-1",
+    "tv-2": "sky-1",
+    "tv-3": "sky-2",
+    "tv-4": "sky-2",
+    "tv-5": "sky-2",
+    "tv-6": "sky-3",
+    "tv-7": "sky-3",
+    "tv-8": None,
+    "tv-9": None,
+}
 BROKEN = {"sky-2": ["device-offline"], "sky-3": ["no-signal"], "tv-2": ["device-offline"], "tv-8": ["device-offline"]}
 
 
 def check_broken_bar(at: Folder, laptop: Host, addresses: dict[str, str]) -> None:
     nodes = listed(at)
     equal({node_id: node["device"] for node_id, node in nodes.items()}, addresses, "devices")
-    equal({node_id: (node["verdict"]["label"], node["problem"]["id"], node["problem"]["screens"])
-           for node_id, node in nodes.items() if node["verdict"]},
-          {"sky-2": ("Offline", "sky-2", 3), "sky-3": ("No signal", "sky-3", 2),
-           "tv-2": ("Offline", "tv-2", 1), "tv-8": ("Offline", "tv-8", 1),
-           **dict.fromkeys(("tv-3", "tv-4", "tv-5"), ("Source offline", "sky-2", 3)),
-           **dict.fromkeys(("tv-6", "tv-7"), ("No signal", "sky-3", 2))}, "verdicts")
-    lines = {"tv-4": f'check sky-2 "Sky 2" at {addresses["sky-2"]}: Offline; affects 3 screens: tv-3, tv-4, tv-5',
-             "tv-7": f'check sky-3 "Sky 3" at {addresses["sky-3"]}: No signal; affects 2 screens: tv-6, tv-7',
-             "tv-2": f'check tv-2 "Tv 2" at {addresses["tv-2"]}: Offline; affects 1 screen: tv-2',
-             "tv-8": f'check tv-8 "Tv 8" at {addresses["tv-8"]}: Offline; affects 1 screen: tv-8'}
+    equal(
+        {
+            node_id: (node["verdict"]["label"], node["problem"]["id"], node["problem"]["screens"])
+            for node_id, node in nodes.items()
+            if node["verdict"]
+        },
+        {
+            "sky-2": ("Offline", "sky-2", 3),
+            "sky-3": ("No signal", "sky-3", 2),
+            "tv-2": ("Offline", "tv-2", 1),
+            "tv-8": ("Offline", "tv-8", 1),
+            **dict.fromkeys(("tv-3", "tv-4", "tv-5"), ("Source offline", "sky-2", 3)),
+            **dict.fromkeys(("tv-6", "tv-7"), ("No signal", "sky-3", 2)),
+        },
+        "verdicts",
+    )
+    lines = {
+        "tv-4": f'check sky-2 "Sky 2" at {addresses["sky-2"]}: Offline; affects 3 screens: tv-3, tv-4, tv-5',
+        "tv-7": f'check sky-3 "Sky 3" at {addresses["sky-3"]}: No signal; affects 2 screens: tv-6, tv-7',
+        "tv-2": f'check tv-2 "Tv 2" at {addresses["tv-2"]}: Offline; affects 1 screen: tv-2',
+        "tv-8": f'check tv-8 "Tv 8" at {addresses["tv-8"]}: Offline; affects 1 screen: tv-8',
+    }
     has(at.yoke("list"), "4 problems, 7 screens affected", "9 of 12 nodes online", addresses["tv-9"], *lines.values())
     for screen in "tv-7", "tv-2", "tv-8":
         has(exits(at.yoke("why", screen), 1, f"why {screen}"), lines[screen])
     # Without an agent on its host, it has to listen until it can count them.
-    has(exits(agent.yoke(laptop, "why", "tv-4", "--psk-file", at.key_file, "--interface", "eth0"), 1, "why elsewhere"), lines["tv-4"])
+    has(
+        exits(agent.yoke(laptop, "why", "tv-4", "--psk-file", at.key_file, "--interface", "eth0"), 1, "why elsewhere"),
+        lines["tv-4"],
+    )
     exits(at.yoke("why", "tv-1"), 0, "why for a TV that works")
     has(exits(at.yoke("why", "sky-3"), 1, "why for a failed source"), "has no input signal", lines["tv-7"])
-    has(exits(at.yoke("why", "sky-1"), 0, "why for a source that works"), "2 paired with it, 1 with a problem", "yoke why tv-2")
+    has(
+        exits(at.yoke("why", "sky-1"), 0, "why for a source that works"),
+        "2 paired with it, 1 with a problem",
+        "yoke why tv-2",
+    )
 
 
 def test_every_dark_tv_is_counted_and_the_box_to_check_is_named(lab: Lab) -> None:
@@ -116,16 +156,23 @@ def test_a_receiver_keeps_its_route_and_shows_its_name(lab: Lab) -> None:
     case.encoder(lab, "cam", at.host)
     case.decoder(lab, "tv-3", at.host)
     done = exits(at.yoke("pair", "tv-1", "tv-3", "cam", "--json"), 1, "pair with a stream")
-    equal({line["consumer"]: (line["outcome"], line["reason"]) for line in done.json()},
-          {"tv-1": ("refused", "cannot-decode"), "tv-3": ("applied", "applied")}, "results")
+    equal(
+        {line["consumer"]: (line["outcome"], line["reason"]) for line in done.json()},
+        {"tv-1": ("refused", "cannot-decode"), "tv-3": ("applied", "applied")},
+        "results",
+    )
     has(done, "can show only Just Add Power transmitters")
     equal((listed(at)["tv-1"]["pairing"]["producer"], full.commands()), ("sky-1", [1]), "the old route")
 
     exits(at.yoke("set", "tv-1", "name=Front door"), 0, "set")
     has(at.yoke("list"), "Front door")
     exits(at.yoke("why", "Front door"), 0, "why by the new name")
-    has(exits(at.yoke("identify", "tv-1", "tv-2", "--for", "5"), 69, "identify"),
-        'shows it:     tv-1 "Front door"', 'cannot show:  tv-2 "Tv 2"', "cannot show text")
+    has(
+        exits(at.yoke("identify", "tv-1", "tv-2", "--for", "5"), 69, "identify"),
+        'shows it:     tv-1 "Front door"',
+        'cannot show:  tv-2 "Tv 2"',
+        "cannot show text",
+    )
     shown = next(request.body for request in full.requests if request.path == "/command/osd")
     true(b'"Front door - tv-1"' in shown, shown)
     wait_for("the name is removed", lambda: full.osd == "")
@@ -134,8 +181,11 @@ def test_a_receiver_keeps_its_route_and_shows_its_name(lab: Lab) -> None:
 def test_a_receiver_switches_and_rotates_its_tv(lab: Lab) -> None:
     at, sky, full = start_room(lab)
     equal(listed(at)["tv-1"]["can"], ["name", "power", "rotate"], "what a receiver can do")
-    equal([request.path for request in full.requests if "rotate" in request.path or "cec" in request.path], [],
-          "requests without settings")
+    equal(
+        [request.path for request in full.requests if "rotate" in request.path or "cec" in request.path],
+        [],
+        "requests without settings",
+    )
     exits(at.yoke("set", "tv-1", "volume=40"), 1, "set the volume")
     exits(at.yoke("set", "tv-1", "tv-2", "power=on", "rotate=90", "--timeout", "40"), 1, "set, which tv-2 refuses")
     wait_for("on, its input, and rotated", lambda: full.cec[:2] == ["on", "EF 82 10 00"] and full.rotation == 90)
@@ -146,7 +196,10 @@ def test_a_receiver_switches_and_rotates_its_tv(lab: Lab) -> None:
     exits(at.yoke("set", "tv-1", "power=off", "rotate="), 0, "set")
     wait_for("off and upright", lambda: (full.tv, full.rotation) == ("off", 0))
     has(exits(at.yoke("why", "tv-1"), 0, "why"), "(power=off)", "the TV is off; no problems")
-    has(exits(at.yoke("pair", "tv-1", "sky-1"), 0, "pair"), 'the TV is off; to switch it on, run "yoke set tv-1 power=on"')
+    has(
+        exits(at.yoke("pair", "tv-1", "sky-1"), 0, "pair"),
+        'the TV is off; to switch it on, run "yoke set tv-1 power=on"',
+    )
     sky.status = appliance.NO_SIGNAL
     wait_faults(at, 3, {"sky-1": ["no-signal"], "tv-2": ["power-unsupported", "rotate-unsupported"]})
     node = listed(at)["tv-1"]
@@ -180,7 +233,9 @@ def test_a_refused_switch_names_flexible_mode(lab: Lab) -> None:
     at.yoke("unpair", "tv-2")
     wait_faults(at, 4, {tv: ["wrong-channel"] for tv in tvs})
     for tv in tvs:
-        wait_for(f"why {tv} names the mode", lambda one=tv: re.search("status 400.*Flexible mode", at.yoke("why", one).out))
+        wait_for(
+            f"why {tv} names the mode", lambda one=tv: re.search("status 400.*Flexible mode", at.yoke("why", one).out)
+        )
 
 
 def test_a_hanging_cec_command_gives_way_to_a_switch(lab: Lab) -> None:
@@ -190,6 +245,9 @@ def test_a_hanging_cec_command_gives_way_to_a_switch(lab: Lab) -> None:
     wait_for("the command", lambda: full.cec)
     exits(at.yoke("unpair", "tv-1", "--wait", "idle"), 0, "unpair")
     wait_for("the command again", lambda: len(full.cec) >= 2)
-    equal([request.path for request in full.requests if request.method == "POST"][1:4],
-          ["/command/cec/tv", "/command/channel", "/command/cec/tv"], "commands")
+    equal(
+        [request.path for request in full.requests if request.method == "POST"][1:4],
+        ["/command/cec/tv", "/command/channel", "/command/cec/tv"],
+        "commands",
+    )
     true(at.process and "did not respond" not in at.process.log(), "the switch waited for the command's timeout")

@@ -43,13 +43,18 @@ def test_a_third_party_client_agrees_with_the_fake(lab: Lab) -> None:
     box = DirecTV(host)
     box.is_standby = True
     local = ["5-1", "KTLA", "Morning News"]
-    equal(json.loads(host.run(["/usr/bin/python3", "-c", CLIENT])),
-          ["028877455858", True, "active", ["206", "ESPN", "SportsCenter"], local, "refused", local], "what it reads")
+    equal(
+        json.loads(host.run(["/usr/bin/python3", "-c", CLIENT])),
+        ["028877455858", True, "active", ["206", "ESPN", "SportsCenter"], local, "refused", local],
+        "what it reads",
+    )
 
 
 def tune(folder: Folder, node: str, channel: str, result: str = "done") -> dict[str, object]:
     """Returns the trait without stamp and result."""
-    done = exits(folder.yoke("set", node, f"tv_channel={channel}", "--json"), int(result != "done"), f"{node} to {channel}")
+    done = exits(
+        folder.yoke("set", node, f"tv_channel={channel}", "--json"), int(result != "done"), f"{node} to {channel}"
+    )
     equal(done.json()[0]["tuned"], result, f"{node} to {channel}")
     true(result == "done" or "; " in done.err, f"cause and remedy: {done}")
     return {name: value for name, value in folder.nodes()[node]["tuned"].items() if name not in ("stamp", "result")}
@@ -65,8 +70,13 @@ def test_boxes_are_tuned_once_and_say_why_not(lab: Lab) -> None:
     folder.add_source("cable", tuner={**command, "status": ["cat", str(shown)]})
     folder.add_source("blind", tuner=command)
     process = folder.start()
-    folder.wait("the first readings", lambda nodes: [nodes.get(node, {}).get("tuned") for node in ("sat", "cable")] ==
-                [{"channel": "202", "name": "CNN", "title": "Newsroom"}, {"standby": True}])
+    folder.wait(
+        "the first readings",
+        lambda nodes: (
+            [nodes.get(node, {}).get("tuned") for node in ("sat", "cable")]
+            == [{"channel": "202", "name": "CNN", "title": "Newsroom"}, {"standby": True}]
+        ),
+    )
 
     box.is_standby, box.refusals = True, {"/remote/processKey": [500], "/tv/tune": [403, 500]}
     espn = {"channel": "206", "name": "ESPN", "title": "SportsCenter"}
@@ -81,7 +91,10 @@ def test_boxes_are_tuned_once_and_say_why_not(lab: Lab) -> None:
     box.channels["5.1"] = ("KTLA", "<b>Caf\xe9\x1b" + "x" * 70)
     equal(tune(folder, "sat", "5-1"), {"channel": "5.1", "name": "KTLA", "title": "<b>Caf?" + "x" * 57}, "a bad title")
     tune(folder, "gone", "206", "unreachable")
-    folder.wait("only a warning", lambda nodes: (nodes["gone"]["state"], nodes["gone"]["faults"]) == ("active", ["tuner-unreachable"]))
+    folder.wait(
+        "only a warning",
+        lambda nodes: (nodes["gone"]["state"], nodes["gone"]["faults"]) == ("active", ["tuner-unreachable"]),
+    )
     listed = folder.yoke("list").out
     true("TV channel 5.1 KTLA: <b>Caf?" in listed and "the TV tuner does not respond" in listed, listed)
     process.wait_log("raw answer to tv/tune?clientAddr=0, for channel 999: 403 {")  # yoke report has these
@@ -89,15 +102,28 @@ def test_boxes_are_tuned_once_and_say_why_not(lab: Lab) -> None:
 
     equal(tune(folder, "cable", "5-1"), {"channel": "5.1", "name": "Sky", "title": "A|B"}, "a command")
     equal(tune(folder, "cable", "8", "busy")["channel"], "5.1", "after a refusal")
-    equal([tune(folder, "blind", "6"), tune(folder, "blind", "9", "unknown-channel"), tune(folder, "blind", "7", "failed")],
-          [{"assumed": True, "channel": "6"}] * 2 + [{}], "without a status")
+    equal(
+        [
+            tune(folder, "blind", "6"),
+            tune(folder, "blind", "9", "unknown-channel"),
+            tune(folder, "blind", "7", "failed"),
+        ],
+        [{"assumed": True, "channel": "6"}] * 2 + [{}],
+        "without a status",
+    )
 
     box.channel = "212"  # the remote control
     process.end()
     folder.start()
     folder.wait("a reading", lambda nodes: nodes.get("sat", {}).get("tuned", {}).get("channel") == "212")
-    stamp = desk.select("evt", where=lambda body: body["event"] == "set" and body["detail"]["screen"] == "sat")[-1].frame["body"]["detail"]["settings"]["tv_channel"][0]
-    desk.send("evt", {"event": "set", "detail": {"screen": "sat", "settings": {"tv_channel": [stamp + 1, "209"]}}}, ts=round(time.time() + 60))
+    stamp = desk.select("evt", where=lambda body: body["event"] == "set" and body["detail"]["screen"] == "sat")[
+        -1
+    ].frame["body"]["detail"]["settings"]["tv_channel"][0]
+    desk.send(
+        "evt",
+        {"event": "set", "detail": {"screen": "sat", "settings": {"tv_channel": [stamp + 1, "209"]}}},
+        ts=round(time.time() + 60),
+    )
     folder.wait("a resent entry", lambda nodes: nodes["sat"]["tuned"].get("result") == "late")
     equal((box.tunes, box.channel), (["206", "5.1"], "212"), "the tunes")
 
@@ -123,8 +149,14 @@ def test_only_the_identity_check_prevents_a_tune(lab: Lab) -> None:
 def test_a_tuner_is_added_to_a_transmitter_and_removed(lab: Lab) -> None:
     server = Installer(lab)
     sender, box = Rack(lab.host("rack")).encoder(channel=1, name="sky"), DirecTV(server.host)
-    server.box.write("sky.json", {"node": {"role": "producer", "kind": "hdmi"}, "driver": {"type": "jap", "host": sender.address},
-                                  "media": {"channel": 1, "group": "239.92.0.1"}})
+    server.box.write(
+        "sky.json",
+        {
+            "node": {"role": "producer", "kind": "hdmi"},
+            "driver": {"type": "jap", "host": sender.address},
+            "media": {"channel": 1, "group": "239.92.0.1"},
+        },
+    )
     server.succeed("agent", "--config", "/etc/yoke/sky.json", "--commission")
 
     def change(*words: str) -> agent.Result:

@@ -28,7 +28,9 @@ def path_of(channel: channels.Channel) -> pathlib.Path:
 
 def is_current(channel: channels.Channel) -> bool:
     path = path_of(channel)
-    return path.exists() and all(path.stat().st_mtime > os.stat(code).st_mtime for code in (__file__, channels.__file__))
+    return path.exists() and all(
+        path.stat().st_mtime > os.stat(code).st_mtime for code in (__file__, channels.__file__)
+    )
 
 
 def render(channel: channels.Channel, scratch: pathlib.Path) -> None:
@@ -38,7 +40,31 @@ def render(channel: channels.Channel, scratch: pathlib.Path) -> None:
         for number in range(RATE * SECONDS):
             drawing = channels.frame(channel, number / (RATE * SECONDS), WIDTH, HEIGHT)
             pathlib.Path(frames, f"{number}.svg").write_text(drawing, encoding="utf-8")
-        command(["ffmpeg", "-nostdin", "-loglevel", "error", "-y", "-framerate", str(RATE), "-i", "%d.svg",
-                 "-vf", "scale=out_color_matrix=bt709,format=yuv420p", "-colorspace", "bt709",
-                 "-c:v", "libx264", "-preset", "ultrafast", "-crf", "18", "-f", "mp4", draft], cwd=frames)
+        command(
+            [
+                "ffmpeg",
+                "-nostdin",
+                "-loglevel",
+                "error",
+                "-y",
+                "-framerate",
+                str(RATE),
+                "-i",
+                "%d.svg",
+                "-vf",
+                "scale=out_color_matrix=bt709,format=yuv420p",
+                "-colorspace",
+                "bt709",
+                "-c:v",
+                "libx264",
+                "-preset",
+                "ultrafast",
+                "-crf",
+                "18",
+                "-f",
+                "mp4",
+                draft,
+            ],
+            cwd=frames,
+        )
     publish(draft, path_of(channel))

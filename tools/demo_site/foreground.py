@@ -43,8 +43,12 @@ def temporary_folder() -> Iterator[None]:
     is_usable = re.fullmatch(rb"[^{}]{1,56}", os.fsencode(parent))
     tempfile.tempdir = tempfile.mkdtemp(prefix="yoke-", dir=parent if is_usable else "/tmp")
     os.chmod(tempfile.tempdir, 0o755)
-    with subprocess.Popen(["sh", "-c", 'read -r line; rm -rf "$0" || { sleep 1; rm -rf "$0"; }', tempfile.tempdir],
-                          stdin=subprocess.PIPE, stderr=subprocess.DEVNULL, start_new_session=True):
+    with subprocess.Popen(
+        ["sh", "-c", 'read -r line; rm -rf "$0" || { sleep 1; rm -rf "$0"; }', tempfile.tempdir],
+        stdin=subprocess.PIPE,
+        stderr=subprocess.DEVNULL,
+        start_new_session=True,
+    ):
         yield
 
 

@@ -37,8 +37,10 @@ class Loopback(Workspace):
                 member.sendto(b"echo", (GROUP, port))
                 member.recv(16)
         except OSError as error:
-            raise LabError(f"multicast does not work on the loopback interface ({error}); "
-                           "check that lo is up, and that no firewall blocks it") from None
+            raise LabError(
+                f"multicast does not work on the loopback interface ({error}); "
+                "check that lo is up, and that no firewall blocks it"
+            ) from None
         self.network = {"interface": "lo", "group": GROUP, "port": port}
 
     def host(self, name: str) -> LocalHost:

@@ -34,8 +34,27 @@ class Output(http.server.BaseHTTPRequestHandler):
     def play(self, number: str) -> bool:
         """Returns true when the channel has changed."""
         clip = clips.path_of(LINEUP[number][2])
-        with subprocess.Popen(["ffmpeg", "-nostdin", "-loglevel", "quiet", "-re", "-stream_loop", "-1", "-i", clip, "-c:v", "mpeg2video",
-                               "-q:v", "3", "-f", "mpegts", "-"], stdout=subprocess.PIPE) as ffmpeg:
+        with subprocess.Popen(
+            [
+                "ffmpeg",
+                "-nostdin",
+                "-loglevel",
+                "quiet",
+                "-re",
+                "-stream_loop",
+                "-1",
+                "-i",
+                clip,
+                "-c:v",
+                "mpeg2video",
+                "-q:v",
+                "3",
+                "-f",
+                "mpegts",
+                "-",
+            ],
+            stdout=subprocess.PIPE,
+        ) as ffmpeg:
             while ffmpeg.stdout and self.server.receiver.channel == number and (chunk := ffmpeg.stdout.read(CHUNK)):
                 self.wfile.write(chunk)
         return self.server.receiver.channel != number

@@ -1,4 +1,5 @@
-"""The site of `make demo STAY=1`: a sports bar with real encoders, previews, a TV tuner, a video wall, presets and schedules."""
+"""The site of `make demo STAY=1`: a sports bar with real encoders, previews, a TV tuner, a video wall, presets
+and schedules."""
 
 import concurrent.futures
 import dataclasses
@@ -45,8 +46,16 @@ WALL = ("wall-1", "wall-2", "wall-3", "wall-4")
 PLAYERS = (*WALL, "bar-3")  # a simulated screen has no video to lose, and so no fallback
 BROWSER = "terrace-2"
 ROOMS = {
-    "Bar": {"wall-1": "Wall 1", "wall-2": "Wall 2", "wall-3": "Wall 3", "wall-4": "Wall 4",
-            "bar-1": "TV 1", "bar-2": "TV 2", "bar-3": "TV 3", "bar-4": "TV 4"},
+    "Bar": {
+        "wall-1": "Wall 1",
+        "wall-2": "Wall 2",
+        "wall-3": "Wall 3",
+        "wall-4": "Wall 4",
+        "bar-1": "TV 1",
+        "bar-2": "TV 2",
+        "bar-3": "TV 3",
+        "bar-4": "TV 4",
+    },
     "Lounge": {"lounge-1": "Sofa", "lounge-2": "Darts", "lounge-3": "Pool", "lounge-4": "Stage"},
     "Terrace": {"terrace-1": "Grill", BROWSER: "Tablet", "terrace-3": "Deck", "terrace-4": "Gate"},
 }
@@ -60,21 +69,39 @@ REFRESH_S = 5  # of the screenshot, because a picture also changes without a swi
 
 def each(group: str, *sources: str) -> list[Json]:
     """Lines of a preset for the screens GROUP-1, GROUP-2 and so on."""
-    return [{"screen": f"{group}-{number}", "source": source, "set": {"power": "on"}} for number, source in enumerate(sources, 1)]
+    return [
+        {"screen": f"{group}-{number}", "source": source, "set": {"power": "on"}}
+        for number, source in enumerate(sources, 1)
+    ]
 
 
 def wall_of(source: str) -> list[Json]:
     rows, columns = video_wall.ROWS, video_wall.COLUMNS
-    return [{**line, "tile": [rows, columns, index // columns + 1, index % columns + 1]}
-            for index, line in enumerate(each("wall", *[source] * len(WALL)))]
+    return [
+        {**line, "tile": [rows, columns, index // columns + 1, index % columns + 1]}
+        for index, line in enumerate(each("wall", *[source] * len(WALL)))
+    ]
 
 
 PRESETS: dict[str, Json] = {
-    "Open": {"lines": [*wall_of("news"), *each("bar", "news", "music", TUNER, "menu"), *each("lounge", "news", "music", "news", "harbour"),
-                       *each("terrace", "menu", "news", "music", "harbour")], "by_room": True},
-    "Match day": {"lines": [*wall_of("football"), *each("bar", TUNER, "news", "racing", "racing"),
-                            *each("lounge", "harbour", "music", "football", TUNER),
-                            *each("terrace", "menu", "football", "harbour", "news")], "channels": {TUNER: "209"}},
+    "Open": {
+        "lines": [
+            *wall_of("news"),
+            *each("bar", "news", "music", TUNER, "menu"),
+            *each("lounge", "news", "music", "news", "harbour"),
+            *each("terrace", "menu", "news", "music", "harbour"),
+        ],
+        "by_room": True,
+    },
+    "Match day": {
+        "lines": [
+            *wall_of("football"),
+            *each("bar", TUNER, "news", "racing", "racing"),
+            *each("lounge", "harbour", "music", "football", TUNER),
+            *each("terrace", "menu", "football", "harbour", "news"),
+        ],
+        "channels": {TUNER: "209"},
+    },
     "Sunset": {"lines": [*wall_of("harbour"), *each("terrace", "menu", "music", "music", "harbour")]},
     "Close": {"lines": [{"screen": "*", "source": None, "set": {"power": "off"}}], "ask": True},
 }
@@ -106,8 +133,15 @@ def start_source(host: Host, source: Source, number: int) -> Agent:
     elif source.channel:  # the encoder's sandbox may have no access to the build directory
         feed = f"file:{shutil.copy(clips.path_of(source.channel), host.lab.dir)}"
     driver = {"type": "igmp", "source": feed, "size": f"{clips.WIDTH}x{clips.HEIGHT}", "frame_rate": clips.RATE}
-    return Agent(host, source.id, "producer", name=source.name, driver=driver, more=more,
-                 media={"group": f"239.10.0.{number}", "port": 5004}).start(wait=False)
+    return Agent(
+        host,
+        source.id,
+        "producer",
+        name=source.name,
+        driver=driver,
+        more=more,
+        media={"group": f"239.10.0.{number}", "port": 5004},
+    ).start(wait=False)
 
 
 def start_screens(lab: Lab) -> list[video_wall.Display]:
@@ -120,7 +154,9 @@ def start_screens(lab: Lab) -> list[video_wall.Display]:
     displays = {} if missing else {screen: video_wall.Display(lab, screen) for screen in PLAYERS}
     simulated = lab.host("screens")
     for screen, name in screens.items():
-        host, driver = (displays[screen].host, {"type": "igmp", "player": "screen"}) if screen in displays else (simulated, None)
+        host, driver = (
+            (displays[screen].host, {"type": "igmp", "player": "screen"}) if screen in displays else (simulated, None)
+        )
         Agent(host, screen, "consumer", name=name, driver=driver, more=QUIET).start(wait=False)
     return [displays[screen] for screen in WALL if screen in displays]
 
@@ -143,16 +179,33 @@ def configure(control: Control) -> None:
         put("schedules", name, {"salvo": salvo, "times": [at], "days": days.split(), "night_until": "05:00"})
     today = datetime.datetime.now().astimezone().date()
     thursday = today + datetime.timedelta(days=(2 - today.weekday()) % 7 + 1)
-    put("exceptions", thursday.isoformat(), {"name": "Staff party", "changes": [{"schedule": "Evening", "times": []}, {"schedule": "Closing", "times": ["18:00"]}]})
+    put(
+        "exceptions",
+        thursday.isoformat(),
+        {
+            "name": "Staff party",
+            "changes": [{"schedule": "Evening", "times": []}, {"schedule": "Closing", "times": ["18:00"]}],
+        },
+    )
 
 
 def evening_settings() -> list[Json]:
-    return [{"screen": screen, "set": {"volume": VOLUMES.get(screen, 30), "mute": screen not in VOLUMES, "fallback": FALLBACKS.get(screen)}}
-            for screen in SCREENS]
+    return [
+        {
+            "screen": screen,
+            "set": {
+                "volume": VOLUMES.get(screen, 30),
+                "mute": screen not in VOLUMES,
+                "fallback": FALLBACKS.get(screen),
+            },
+        }
+        for screen in SCREENS
+    ]
 
 
 class Site:
-    """Running once it is constructed. `listener` is the socket of the web UI, and `screen_listener` that of the browser screen."""
+    """Running once it is constructed. `listener` is the socket of the web UI, and `screen_listener` that of the
+    browser screen."""
 
     def __init__(self, lab: Lab, listener: socket.socket, screen_listener: socket.socket) -> None:
         self.lab = lab

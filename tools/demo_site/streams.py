@@ -44,8 +44,9 @@ class Pictures:
     @staticmethod
     def missing() -> str | None:
         """What this machine lacks for them, or nothing."""
-        if not all(shutil.which(name) for name in ("Xvfb", "ffmpeg")) \
-                or not all((BUILD / name).exists() for name in ("yoke-encoder", "yoke-screen", "yoke-player.so")):
+        if not all(shutil.which(name) for name in ("Xvfb", "ffmpeg")) or not all(
+            (BUILD / name).exists() for name in ("yoke-encoder", "yoke-screen", "yoke-player.so")
+        ):
             return "root and more packages: tools/deps demo-site && make demo"
         return video_wall.missing()
 
@@ -80,18 +81,45 @@ class Pattern:
         self.reports = lab.dir
         url = "udp://{group}:{port}?localaddr={address}"
         quiet = ["ffmpeg", "-nostdin", "-loglevel", "quiet"]
-        self.send = {"command": [*quiet, "-re", "-f", "lavfi", "-i", "testsrc2=size=640x360:rate=25",
-                                 "-c:v", "mpeg2video", "-g", "12", "-b:v", "2M", "-f", "mpegts",
-                                 f"{url}&ttl=1&pkt_size=1316"]}
+        self.send = {
+            "command": [
+                *quiet,
+                "-re",
+                "-f",
+                "lavfi",
+                "-i",
+                "testsrc2=size=640x360:rate=25",
+                "-c:v",
+                "mpeg2video",
+                "-g",
+                "12",
+                "-b:v",
+                "2M",
+                "-f",
+                "mpegts",
+                f"{url}&ttl=1&pkt_size=1316",
+            ]
+        }
         self.send_other = self.send
-        self.receive = {"command": [*quiet, "-progress", f"{self.reports}/{{group}}", "-analyzeduration", "500000",
-                                    "-i", url, "-f", "null", "-"]}
+        self.receive = {
+            "command": [
+                *quiet,
+                "-progress",
+                f"{self.reports}/{{group}}",
+                "-analyzeduration",
+                "500000",
+                "-i",
+                url,
+                "-f",
+                "null",
+                "-",
+            ]
+        }
 
     def count(self, group: str) -> int:
         """How many arrived so far."""
         with contextlib.suppress(OSError):
-            frames = [line for line in (self.reports / group).read_text().splitlines()
-                      if line.startswith("frame=")]
+            frames = [line for line in (self.reports / group).read_text().splitlines() if line.startswith("frame=")]
             return int(frames[-1].split("=")[1]) if frames else 0
         return 0
 
@@ -106,8 +134,17 @@ class Packets:
         self.reports = lab.dir
         self.send = {"command": [sys.executable, STREAM, "send", "{group}", "{port}", "{address}"]}
         self.send_other = self.send
-        self.receive = {"command": [sys.executable, STREAM, "receive", "{group}", "{port}", "{address}",
-                                    f"{self.reports}/{{group}}"]}
+        self.receive = {
+            "command": [
+                sys.executable,
+                STREAM,
+                "receive",
+                "{group}",
+                "{port}",
+                "{address}",
+                f"{self.reports}/{{group}}",
+            ]
+        }
 
     def count(self, group: str) -> int:
         with contextlib.suppress(OSError):
@@ -128,7 +165,10 @@ class NoStream:
     def reason() -> str:
         """What the kernel lacks for the igmp driver, or nothing."""
         # gVisor allows PR_SET_CHILD_SUBREAPER only in the first process, so a child tries it.
-        probe = subprocess.run([sys.executable, "-Sc", "import ctypes, sys; sys.exit(ctypes.CDLL(None).prctl(36, 1, 0, 0, 0))"], check=False)
+        probe = subprocess.run(
+            [sys.executable, "-Sc", "import ctypes, sys; sys.exit(ctypes.CDLL(None).prctl(36, 1, 0, 0, 0))"],
+            check=False,
+        )
         features = {"/proc/net/igmp": os.path.exists("/proc/net/igmp"), "child subreapers": probe.returncode == 0}
         return " and ".join(name for name, is_present in features.items() if not is_present)
 
@@ -163,5 +203,6 @@ def show_moving(stream: Stream, source: Agent) -> None:
     def has_grown() -> bool:
         counts.append(count(group))
         return counts[-1] >= min(counts) + MORE_PICTURES  # a new player counts from 0
+
     wait_for(stream.unit, has_grown)
     print(f"The screen plays {source.id}: {counts[-1]} {stream.unit} so far.", flush=True)

@@ -29,16 +29,45 @@ class Display(Screen):
 def missing() -> str | None:
     """What the player needs and does not have here. It runs as a user of its own."""
     folder = pathlib.Path(tempfile.gettempdir())
-    if os.statvfs(folder).f_flag & os.ST_NOEXEC or not all(each.stat().st_mode & 0o001 for each in (folder, *folder.parents)):
+    if os.statvfs(folder).f_flag & os.ST_NOEXEC or not all(
+        each.stat().st_mode & 0o001 for each in (folder, *folder.parents)
+    ):
         return "a TMPDIR in which other users can run programs"
-    other_user = subprocess.run(["setpriv", f"--reuid={USER}", "--clear-groups", "true"], capture_output=True, check=False)
+    other_user = subprocess.run(
+        ["setpriv", f"--reuid={USER}", "--clear-groups", "true"], capture_output=True, check=False
+    )
     return "root" if other_user.returncode != 0 else None
 
 
 def save_screenshot(displays: list[Display]) -> None:
     """All screens side by side, as they hang on the wall."""
     draft = SCREENSHOT.with_suffix(f".{os.getpid()}.part")
-    subprocess.run(["ffmpeg", "-nostdin", "-loglevel", "error", "-y", "-f", "rawvideo", "-pix_fmt", "bgr0", "-s", Display.size, "-i", "-",
-                    "-vf", f"tile={COLUMNS}x{ROWS}:margin={GAP}:padding={GAP}", "-c:v", "png", "-f", "image2pipe", draft],
-                   input=b"".join(display.eye.picture() for display in displays), check=True, timeout=TOOL_LIMIT_S, start_new_session=True)
+    subprocess.run(
+        [
+            "ffmpeg",
+            "-nostdin",
+            "-loglevel",
+            "error",
+            "-y",
+            "-f",
+            "rawvideo",
+            "-pix_fmt",
+            "bgr0",
+            "-s",
+            Display.size,
+            "-i",
+            "-",
+            "-vf",
+            f"tile={COLUMNS}x{ROWS}:margin={GAP}:padding={GAP}",
+            "-c:v",
+            "png",
+            "-f",
+            "image2pipe",
+            draft,
+        ],
+        input=b"".join(display.eye.picture() for display in displays),
+        check=True,
+        timeout=TOOL_LIMIT_S,
+        start_new_session=True,
+    )
     clips.publish(draft, SCREENSHOT)

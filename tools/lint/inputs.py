@@ -12,8 +12,17 @@ INCLUDE_PATH = ["src", *(f"src/{group}" for group in source_tree.GROUPS), "tests
 SYSTEM_INCLUDE_PATH = ["/usr/local/include", *glob.glob("/usr/include/*-linux-*"), "/usr/include"]
 INCLUDE = re.compile(r'^\s*#\s*include(?:_next)?\s*["<]([^">]+)', re.MULTILINE)
 # Folders that scripts add to sys.path.
-PYTHON_PATH = ["tests/lib", "tests/browser", "tests/lab", "tests/netns", "tests/vectors", "tests/upgrade", "tests/gateway", "tests/present",
-               "tools/demo_site"]
+PYTHON_PATH = [
+    "tests/lib",
+    "tests/browser",
+    "tests/lab",
+    "tests/netns",
+    "tests/vectors",
+    "tests/upgrade",
+    "tests/gateway",
+    "tests/present",
+    "tools/demo_site",
+]
 
 
 def itself(path: str) -> set[str]:
@@ -28,7 +37,9 @@ def find_header(folder: str, name: str) -> list[str]:
 
 @functools.cache
 def included_by(path: str) -> set[str]:
-    return {header for name in INCLUDE.findall(sources.read(path)) for header in find_header(os.path.dirname(path), name)}
+    return {
+        header for name in INCLUDE.findall(sources.read(path)) for header in find_header(os.path.dirname(path), name)
+    }
 
 
 def with_headers(path: str) -> set[str]:

@@ -14,7 +14,10 @@ from sources import EXEMPT_LIST
 
 # A Git hook's variables and the user's configuration must not reach the temporary repository.
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")} | {
-    "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1", "YOKE_CACHE": ""}
+    "GIT_CONFIG_GLOBAL": os.devnull,
+    "GIT_CONFIG_NOSYSTEM": "1",
+    "YOKE_CACHE": "",
+}
 
 MODULE = "import os\n\ndef greet(name):\n    return 'Hello, ' + name\n"
 EXEMPT = {
@@ -61,8 +64,13 @@ EXPECTED = {
 
 
 def git(root: pathlib.Path, *arguments: str) -> None:
-    subprocess.run(["git", "-c", "user.name=Test", "-c", "user.email=test@example.invalid", *arguments],
-                   cwd=root, env=ENVIRONMENT, capture_output=True, check=True)
+    subprocess.run(
+        ["git", "-c", "user.name=Test", "-c", "user.email=test@example.invalid", *arguments],
+        cwd=root,
+        env=ENVIRONMENT,
+        capture_output=True,
+        check=True,
+    )
 
 
 def write(root: pathlib.Path, files: dict[str, str]) -> None:
@@ -81,8 +89,14 @@ def make_repository(root: pathlib.Path) -> None:
 
 def lint(root: pathlib.Path, *files: str, **environment: str) -> str:
     """The output, followed by the exit status."""
-    done = subprocess.run([sys.executable, str(toolchain.HERE / "run"), "--root=.", *files],
-                          cwd=root, env=ENVIRONMENT | environment, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [sys.executable, str(toolchain.HERE / "run"), "--root=.", *files],
+        cwd=root,
+        env=ENVIRONMENT | environment,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     return f"{done.stderr}{done.stdout}exit {done.returncode}"
 
 
@@ -93,11 +107,16 @@ def expect(output: str, *parts: str) -> str:
 
 def cache_tests(folder: pathlib.Path) -> Iterator[tuple[str, str]]:
     root, copy = folder / "first", folder / "second"
-    write(root, {"src/ratio.c": '#include "outer.h"\nint ratio(int n) { return n / divisor(); }\n',
-                 "src/outer.h": '#include "deep/inner.h"\n',
-                 "src/deep/inner.h": "static inline int divisor(void) { return 1; }\n",
-                 "src/other.c": "int other(void) { return 1; }\n",
-                 EXEMPT_LIST: ""})
+    write(
+        root,
+        {
+            "src/ratio.c": '#include "outer.h"\nint ratio(int n) { return n / divisor(); }\n',
+            "src/outer.h": '#include "deep/inner.h"\n',
+            "src/deep/inner.h": "static inline int divisor(void) { return 1; }\n",
+            "src/other.c": "int other(void) { return 1; }\n",
+            EXEMPT_LIST: "",
+        },
+    )
     git(root, "init")
     git(root, "add", ".")
     git(root, "commit", "-m", "Add")
@@ -108,7 +127,10 @@ def cache_tests(folder: pathlib.Path) -> Iterator[tuple[str, str]]:
 
     yield "an empty cache has no results", expect(cached(root, "src/ratio.c"), "ok   clang-tidy src/ratio.c\n")
     yield "checkouts share the cache", expect(cached(copy, "src/ratio.c"), "ok   clang-tidy src/ratio.c (cached)")
-    yield "a changed option invalidates the cache", expect(cached(root, "src/ratio.c", quick=""), "src/ratio.c\n1 passed")
+    yield (
+        "a changed option invalidates the cache",
+        expect(cached(root, "src/ratio.c", quick=""), "src/ratio.c\n1 passed"),
+    )
     write(root, {"src/deep/inner.h": "static inline int divisor(void) { return 0; }\n"})
     yield "a changed header invalidates the cache", expect(cached(root, "src/ratio.c"), "core.DivideZero", "exit 1")
     output = cached(root, "--since=HEAD")
@@ -133,8 +155,14 @@ def run() -> Iterator[tuple[str, str]]:
             parts = [f"FAIL {check}", finding] if finding else [f"ok   {check}"]
             yield f"{check} {'fails' if finding else 'passes'}", expect(reports.get(check, "(not run)"), *parts)
         failed = sum(finding is not None for finding in EXPECTED.values())
-        yield "nothing else is checked", expect(output, f"\n{len(EXPECTED) - failed} passed, {failed} failed, 0 skipped\nexit 1")
-        yield "listed files are exempt", expect(lint(root, *EXEMPT), "exit 0", *(f"skip {path}: exempt" for path in EXEMPT))
+        yield (
+            "nothing else is checked",
+            expect(output, f"\n{len(EXPECTED) - failed} passed, {failed} failed, 0 skipped\nexit 1"),
+        )
+        yield (
+            "listed files are exempt",
+            expect(lint(root, *EXEMPT), "exit 0", *(f"skip {path}: exempt" for path in EXEMPT)),
+        )
         yield "a missing file is an error", expect(lint(root, "absent.c"), "absent.c: not a file", "exit 2")
 
         programs.mkdir()

@@ -14,8 +14,14 @@ class Language(enum.Enum):
     JAVASCRIPT = enum.auto()
 
 
-SUFFIXES = {".c": Language.C, ".h": Language.C, ".py": Language.PYTHON,
-            ".js": Language.JAVASCRIPT, ".cjs": Language.JAVASCRIPT, ".mjs": Language.JAVASCRIPT}
+SUFFIXES = {
+    ".c": Language.C,
+    ".h": Language.C,
+    ".py": Language.PYTHON,
+    ".js": Language.JAVASCRIPT,
+    ".cjs": Language.JAVASCRIPT,
+    ".mjs": Language.JAVASCRIPT,
+}
 INTERPRETERS = {"python": Language.PYTHON, "node": Language.JAVASCRIPT}
 EXEMPT_LIST = "tools/lint/exempt.txt"
 
@@ -45,8 +51,9 @@ def files() -> list[str]:
         paths = decode(git("ls-files", "-z", "--cached", "--others", "--exclude-standard")).split("\0")
     except subprocess.CalledProcessError:
         paths = []
-    paths = [path for path in paths if path] or [path for top in glob.glob("*") if top != "build"
-                                                 for path in [top, *glob.glob(f"{top}/**", recursive=True)]]
+    paths = [path for path in paths if path] or [
+        path for top in glob.glob("*") if top != "build" for path in [top, *glob.glob(f"{top}/**", recursive=True)]
+    ]
     return [path for path in paths if pathlib.Path(path).is_file() and not pathlib.Path(path).is_symlink()]
 
 
@@ -73,5 +80,9 @@ def has_commit(commit: str) -> bool:
 
 def changed_since(commit: str) -> set[str]:
     """The paths that differ from the commit, including files that are not committed yet."""
-    return set(decode(git("diff", "--name-only", "--no-renames", "-z", commit, "--") +
-                      git("ls-files", "-z", "--others", "--exclude-standard")).split("\0")[:-1])
+    return set(
+        decode(
+            git("diff", "--name-only", "--no-renames", "-z", commit, "--")
+            + git("ls-files", "-z", "--others", "--exclude-standard")
+        ).split("\0")[:-1]
+    )

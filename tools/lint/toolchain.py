@@ -43,8 +43,22 @@ def find_or_install_ruff() -> str:
     if not shutil.which("micromamba"):
         raise ToolError(f"ruff is not on PATH; {remedy}, or install micromamba to have it downloaded")
     # The executable does not need the Python that its package depends on.
-    install(["micromamba", "create", "--quiet", "--yes", "--prefix", str(prefix), "--override-channels",
-             "--channel", "conda-forge", "--no-deps", f"ruff={RUFF_VERSION}"], f"retry, or {remedy}")
+    install(
+        [
+            "micromamba",
+            "create",
+            "--quiet",
+            "--yes",
+            "--prefix",
+            str(prefix),
+            "--override-channels",
+            "--channel",
+            "conda-forge",
+            "--no-deps",
+            f"ruff={RUFF_VERSION}",
+        ],
+        f"retry, or {remedy}",
+    )
     return str(prefix / "bin/ruff")
 
 
@@ -56,7 +70,9 @@ def npm(name: str) -> str:
         BUILD.mkdir(parents=True, exist_ok=True)
         for file in "package.json", "package-lock.json":
             shutil.copy(HERE / file, BUILD)
-        install([system("npm"), "ci", "--include=dev", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"],
-                "check the connection to the npm registry and retry")
+        install(
+            [system("npm"), "ci", "--include=dev", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"],
+            "check the connection to the npm registry and retry",
+        )
         stamp.write_bytes(lock)
     return str(NODE_MODULES / ".bin" / name)

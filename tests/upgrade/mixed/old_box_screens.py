@@ -43,6 +43,7 @@ def test_an_old_spare_restores_a_browser_screen_after_its_update(lab):
     def heir():
         wait_heirs(control.call, spare)
         return control.call("GET", f"/boxes/{spare.id}/replacement")["nodes"][0]
+
     control.call("POST", "/boxes", {"code": spare.code, "address": spare.host.address, "replaces": box.id})
     true("too old for browser screens; update it" in heir()["cause"], "the cause")
     digest = heir()["export"]["link_sha256"]

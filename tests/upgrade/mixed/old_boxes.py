@@ -1,4 +1,5 @@
-"""A box and a control server of different releases, and likewise a desk and a computer, do all that the older one has recorded."""
+"""A box and a control server of different releases, and likewise a desk and a computer, do all that the older
+one has recorded."""
 
 import unittest.mock
 
@@ -18,13 +19,17 @@ from old_nodes import released_yoke, repeat_for_later_releases
 
 def expect_recorded(version, probe, surface):
     releases = history.recorded(catalog.PROBES[probe])
-    files = [catalog.surface_file(release, probe) for release in releases[:releases.index(history.folder(version)) + 1]]
+    files = [
+        catalog.surface_file(release, probe) for release in releases[: releases.index(history.folder(version)) + 1]
+    ]
     recorded = Surface("".join(file.read_text(encoding="utf-8") for file in files))
     equal(recorded.missing_from(surface), [], f"lost beside {version}")
 
 
 def with_old_box(lab, version):
-    programs = history.unpack(history.COMMITS[version], lab.agent_dir / "box-programs").parent  # where a BoxHost looks first
+    programs = history.unpack(
+        history.COMMITS[version], lab.agent_dir / "box-programs"
+    ).parent  # where a BoxHost looks first
     (programs / "yoke-encoder").unlink(missing_ok=True)
     (programs / "yoke-player.so").touch()
     hotel = Hotel(lab)
@@ -79,6 +84,7 @@ def connect_desk(lab, version, old_node):
         with unittest.mock.patch.object(agent, "YOKE", old_yoke if old_node in nodes else agent.YOKE):
             office.start_agents(*nodes)
         equal(office.agents[nodes[0]].status()["version"] == version, old_node in nodes, f"{nodes} are of {version}")
+
     expect_recorded(version, links.input_link, links.input_link(lab, start))
 
 

@@ -26,8 +26,19 @@ def test_old_programs_switch_it_and_see_no_problem(lab):
         return view["verdict"], [warning["code"] for warning in view["warnings"]]
 
     amber = ["unknown-warning", "no-tv"]  # only no-tv colours a tile
-    for gateway.viewer, warnings in (({"viewer": "absent"}, amber), ({"viewer": "visible"}, []), ({"viewer": "stalled"}, amber),
-                                     ({"viewer": "stalled", "slow": 1}, amber), ({"viewer": "visible", "sound_blocked": 1}, ["unknown-warning"])):
-        screen.process.wait_until(f"{warnings} for {gateway.viewer}", lambda warnings=warnings: seen() == (None, warnings))
-        equal([node["verdict"] for node in exits(run_tool(old_yoke, source, "list"), 0, "list").json()], [None, None], "the verdicts")
+    for gateway.viewer, warnings in (
+        ({"viewer": "absent"}, amber),
+        ({"viewer": "visible"}, []),
+        ({"viewer": "stalled"}, amber),
+        ({"viewer": "stalled", "slow": 1}, amber),
+        ({"viewer": "visible", "sound_blocked": 1}, ["unknown-warning"]),
+    ):
+        screen.process.wait_until(
+            f"{warnings} for {gateway.viewer}", lambda warnings=warnings: seen() == (None, warnings)
+        )
+        equal(
+            [node["verdict"] for node in exits(run_tool(old_yoke, source, "list"), 0, "list").json()],
+            [None, None],
+            "the verdicts",
+        )
     expect_no_drops(source, screen)

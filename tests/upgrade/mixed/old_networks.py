@@ -20,7 +20,11 @@ def test_an_old_screen_on_a_distant_source_is_not_healthy(lab):
     control = Control(desk.host).start()
     control.wait_heard("near", "far", "tv")
     equal([control.switch(["tv"], source)["tv"] for source in ("near", "far")], ["saved", "refused"], "outcomes")
-    equal({name: device["verdict"] for name, device in control.devices().items() if name != "tv"}, dict.fromkeys(("near", "far", "desk")), "verdicts")
+    equal(
+        {name: device["verdict"] for name, device in control.devices().items() if name != "tv"},
+        dict.fromkeys(("near", "far", "desk")),
+        "verdicts",
+    )
 
     exits(desk.yoke("pair", "tv", "far"), 0, "pair")
     screen.wait_shows("far")
@@ -38,7 +42,19 @@ def test_the_last_release_tolerates_a_flood_of_requests_to_announce(lab):
     for node in (enc, dec):
         case.wait_both(node, old)
     logs = [program.process.log() for program in (old, *relays)]
-    equal(broken_rules(enc, dec, campus["centre"].peer("asker"), old_yoke), {"event"}, "only the note about an unknown event")
+    equal(
+        broken_rules(enc, dec, campus["centre"].peer("asker"), old_yoke),
+        {"event"},
+        "only the note about an unknown event",
+    )
     for program, before in zip((old, *relays), logs, strict=True):
-        equal([line for line in program.process.log()[len(before):].splitlines() if " warning " in line or " error " in line], [], program.id)
+        equal(
+            [
+                line
+                for line in program.process.log()[len(before) :].splitlines()
+                if " warning " in line or " error " in line
+            ],
+            [],
+            program.id,
+        )
     equal({reason: count for reason, count in case.drops(old).items() if reason != "dup" and count}, {}, "drops")

@@ -18,8 +18,10 @@ def repeat_for_later_releases(module):
     """Each test of the module has a parameter `version`. This adds a test for each release after its default."""
     versions = list(history.COMMITS)
     for name, test in [(name, test) for name, test in module.items() if name.startswith("test_")]:
-        for version in versions[versions.index(test.__defaults__[0]) + 1:]:
-            module[f"{name}_with_{history.COMMITS[version]}"] = functools.update_wrapper(functools.partial(test, version=version), test)
+        for version in versions[versions.index(test.__defaults__[0]) + 1 :]:
+            module[f"{name}_with_{history.COMMITS[version]}"] = functools.update_wrapper(
+                functools.partial(test, version=version), test
+            )
 
 
 def start_with(program, node):
@@ -41,7 +43,9 @@ def test_old_nodes_and_tools_keep_working(lab):
     true("can" not in old_screen.status()["self"], "the release's agent is running")
 
     name = "\N{TELEVISION}" * 64
-    done = exits(screen.yoke("set", "screen", "old-screen", "power=on", "volume=40", "mute=on", "rotate=90", "--json"), 1, "set")
+    done = exits(
+        screen.yoke("set", "screen", "old-screen", "power=on", "volume=40", "mute=on", "rotate=90", "--json"), 1, "set"
+    )
     equal([line["outcome"] for line in done.json()], ["saved", "upgrade"], "outcomes")
     exits(screen.yoke("set", "screen", f"name={name}"), 0, "the longest name")
 
@@ -70,6 +74,7 @@ def test_old_nodes_accept_the_reports_of_a_failing_card(lab):
         def listed():
             done = old.host.call([old_yoke, "list", "--config", old.config_file, "--json"])
             return [line["live"] for line in map(json.loads, done.stdout.splitlines()) if line.get("id") == "dec"]
+
         wait_for(f"the release lists the screen as live: {is_live}", lambda: listed() == [is_live])
 
     screen.host.run(["mount", "--bind", "-o", "ro", screen.state_dir, screen.state_dir])
@@ -95,8 +100,14 @@ def test_the_released_tool_ends_a_wall_and_an_old_screen_cannot_join_one(lab):
     case.refused(source.yoke("pair", "left", "old", "source", "--wall", "1x2"), 1, "old: is too old for video walls")
     equal(left.saved()["pairing"]["producer"], None, "the other screen's pairing")
 
-    exits(source.yoke("pair", "left", "right", "source", "--wall", "1x2", "--wait", "active", "--timeout", "60"), 0, "pair")
-    done = old.host.call([old_yoke, "pair", "left", "source", "--wait", "active", "--timeout", "60", "--config", old.config_file])
+    exits(
+        source.yoke("pair", "left", "right", "source", "--wall", "1x2", "--wait", "active", "--timeout", "60"),
+        0,
+        "pair",
+    )
+    done = old.host.call(
+        [old_yoke, "pair", "left", "source", "--wait", "active", "--timeout", "60", "--config", old.config_file]
+    )
     equal(done.returncode, 0, f"the release's pair with the same source: {done.stderr}")
     left.process.wait_log("picture: whole")
     equal([node.status()["self"].get("tile") for node in (left, right)], [None, [1, 2, 1, 2]], "the tiles")

@@ -24,14 +24,22 @@ def test_old_screens_show_a_presentation_and_are_healthy_without_one(lab: Lab) -
         node, programs = "tv", old_yoke.parent
 
     tv = OldScreen(lab, has_agent=True, host=host, options=["hwdec=no"])
-    screens = [case.decoder(lab, "tv", host, driver={"type": "igmp", "interface": "eth0", "player": "screen"}), Gateway(host).screen("tablet")]
+    screens = [
+        case.decoder(lab, "tv", host, driver={"type": "igmp", "interface": "eth0", "player": "screen"}),
+        Gateway(host).screen("tablet"),
+    ]
     with viewer.Chromium(lab, lab.host("tablet")) as tablet:
+
         def expect(colour: str, *warnings: str) -> None:
             tv.eye.wait(colour)
             tablet.wait_colour(colour)
             for screen in screens:
                 meeting.wait_healthy(screen.id, warnings)
-            equal({node["verdict"] for node in exits(run_tool(old_yoke, screens[0], "list"), 0, "list").json()}, {None}, "the old tool's verdicts")
+            equal(
+                {node["verdict"] for node in exits(run_tool(old_yoke, screens[0], "list"), 0, "list").json()},
+                {None},
+                "the old tool's verdicts",
+            )
 
         tablet.open(screens[1].link)
         tablet.wait_state("connected")
@@ -44,5 +52,9 @@ def test_old_screens_show_a_presentation_and_are_healthy_without_one(lab: Lab) -
         expect("red")
         presenter.stop()
         expect("blue", "no-presenter")
-    equal([row for row in meeting.control.call("GET", "/log")["rows"] if row["what"] == "problem"], [], "problems in the log")
+    equal(
+        [row for row in meeting.control.call("GET", "/log")["rows"] if row["what"] == "problem"],
+        [],
+        "problems in the log",
+    )
     expect_no_drops(meeting.source, *screens)

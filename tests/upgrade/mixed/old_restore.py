@@ -27,7 +27,11 @@ def test_boxes_of_0_4_0_may_have_a_newer_copy_which_their_code_opens(lab):
     destroy(office)
     check = owner.restore(spare, backup, check=True)
     true("Bar may have a newer copy" in check["remark"], check)
-    equal(owner.start(spare, restore=True, recovery_code=code, check=True).get("newer_copy"), None, "the warning for the code")
+    equal(
+        owner.start(spare, restore=True, recovery_code=code, check=True).get("newer_copy"),
+        None,
+        "the warning for the code",
+    )
     equal(owner.start(spare, restore=True, recovery_code=code).get("error"), None, "the error")
     owner.sign_in(spare, recovery_code=code)
     owner.expect_managed(bar)
@@ -51,6 +55,7 @@ def test_old_boxes_get_a_new_key_also_after_an_interruption(lab):
         (patio.etc / "next.psk").write_bytes(site_key(patio))
         (patio.etc / "site.psk").write_bytes(old_key)
         return "power cut"
+
     patio.systemd.before_command = refuse_to_sign
     expect_refusal(owner.start(spare, restore=True, rekey=True), patio.id)
     true(site_key(bar) != site_key(patio), "the boxes have different keys")

@@ -14,7 +14,11 @@ def run_tool(program, node, *words):
 
 def expect_no_drops(*nodes):
     for node in nodes:
-        equal({reason: count for reason, count in case.drops(node).items() if reason != "dup" and count}, {}, f"drops of {node.id}")
+        equal(
+            {reason: count for reason, count in case.drops(node).items() if reason != "dup" and count},
+            {},
+            f"drops of {node.id}",
+        )
 
 
 def test_both_tools_set_up_a_wall_of_old_and_new_screens(lab, version="0.2.0"):
@@ -25,10 +29,20 @@ def test_both_tools_set_up_a_wall_of_old_and_new_screens(lab, version="0.2.0"):
         case.wait_both(first, second)
     equal(old.status()["version"], version, "the old agent's version")
 
-    for program, host, layout, tiles, volume in ((old_yoke, old, "1x2", [[1, 2, 1, 1], [1, 2, 1, 2]], 40),
-                                                 (agent.YOKE, new, "2x1", [[2, 1, 1, 1], [2, 1, 2, 1]], 70)):
-        exits(run_tool(program, host, "pair", "old", "new", "source", "--wall", layout, "--wait", "active", "--timeout", "60"), 0, layout)
-        exits(run_tool(program, host, "set", "old", "new", f"volume={volume}", "--timeout", "60"), 0, f"volume={volume}")
+    for program, host, layout, tiles, volume in (
+        (old_yoke, old, "1x2", [[1, 2, 1, 1], [1, 2, 1, 2]], 40),
+        (agent.YOKE, new, "2x1", [[2, 1, 1, 1], [2, 1, 2, 1]], 70),
+    ):
+        exits(
+            run_tool(
+                program, host, "pair", "old", "new", "source", "--wall", layout, "--wait", "active", "--timeout", "60"
+            ),
+            0,
+            layout,
+        )
+        exits(
+            run_tool(program, host, "set", "old", "new", f"volume={volume}", "--timeout", "60"), 0, f"volume={volume}"
+        )
         for screen, tile in zip((old, new), tiles, strict=True):
             screen.wait_status(f"tile {tile}", lambda status, tile=tile: status["self"].get("tile") == tile)
             equal(screen.status()["self"]["settings"]["volume"][1], volume, f"the volume of {screen.id}")
@@ -41,22 +55,34 @@ def test_an_old_agent_restores_settings_to_a_new_screen(lab, version="0.2.0"):
     case.wait_both(old, screen)
     screen.stop()
     exits(old.yoke("set", "screen", "rotate=90", "--timeout", "1"), 69, "set while the screen is offline")
-    screen.start().wait_status("has the setting", lambda status: status["self"]["settings"].get("rotate", [0, None])[1] == 90)
+    screen.start().wait_status(
+        "has the setting", lambda status: status["self"]["settings"].get("rotate", [0, None])[1] == 90
+    )
 
 
 def test_an_old_and_a_new_relay_join_their_networks(lab, version="0.2.0"):
     old_yoke = released_yoke(lab, version)
     campus = Campus(lab, ("centre", "hall-1"))
-    relays = [Relay(campus["centre"], hear=["hall-1"]).start(), start_with(old_yoke, Relay(campus["hall-1"], hear=["centre"]))]
+    relays = [
+        Relay(campus["centre"], hear=["hall-1"]).start(),
+        start_with(old_yoke, Relay(campus["hall-1"], hear=["centre"])),
+    ]
     new = case.decoder(lab, "new", campus["hall-1"].host("new"))
     old = start_with(old_yoke, case.decoder(lab, "old", campus["centre"].host("old"), start=False))
     source = case.encoder(lab, "source", campus["centre"].host("source"), media=ROUTED_MEDIA)
     for first, second in ((source, old), (source, new), (old, new)):
         case.wait_both(first, second)
     for program, host, screen in ((old_yoke, old, new), (agent.YOKE, new, old)):
-        exits(run_tool(program, host, "pair", screen.id, "source", "--wait", "active", "--timeout", "60"), 0, f"pair {screen.id}")
+        exits(
+            run_tool(program, host, "pair", screen.id, "source", "--wait", "active", "--timeout", "60"),
+            0,
+            f"pair {screen.id}",
+        )
         listed = {node["id"]: node for node in exits(run_tool(program, host, "list"), 0, "list").json()}
-        true("network" in listed[screen.id] and "network" not in listed[host.id], f"the networks that {host.id} sees: {listed}")
+        true(
+            "network" in listed[screen.id] and "network" not in listed[host.id],
+            f"the networks that {host.id} sees: {listed}",
+        )
     for relay in relays:
         relay.wait_status("connected, hears 1 network;")
     expect_no_drops(source, old, new)
