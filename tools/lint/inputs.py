@@ -22,6 +22,7 @@ PYTHON_PATH = [
     "tests/gateway",
     "tests/present",
     "tools/demo_site",
+    "tools/lint",
 ]
 
 
