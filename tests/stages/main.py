@@ -23,6 +23,7 @@ import job
 import selection
 import table
 import tree
+from focus import FOCUS
 from job import Job
 from journal import Totals
 from selection import Selection, SelectionError
@@ -253,4 +254,4 @@ def main(stages: list[Stage], focus: dict[str, str]) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(table.STAGES, table.FOCUS))
+    sys.exit(main(table.STAGES, FOCUS))

@@ -38,6 +38,11 @@ def only(stages: list[Stage], words: list[str]) -> Selection:
     return chosen
 
 
+def concerns(expression: str, source: tree.Source) -> bool:
+    rigs = {word for word in expression.split("|") if matches(tree.RIGS, word)}
+    return bool(rigs & source.reads or re.search(expression, source.path + tree.text(source.path)))
+
+
 def affected(stage: Stage, path: str, focus: dict[str, str]) -> set[str] | None:
     """The names of the stage's test files that a change to the path affects, or None for the whole stage."""
     sources = tree.sources(stage)
@@ -46,11 +51,13 @@ def affected(stage: Stage, path: str, focus: dict[str, str]) -> set[str] | None:
         return None
     if not matches(stage.paths, path) or any(source.path == path for source in sources):
         return readers
+    if not sources or matches(stage.subject, path):
+        return None
+    if stage.runner and matches(tree.RIGS, path) and path in tree.files():
+        return readers
     for pattern, expression in focus.items():
-        if sources and matches(pattern, path):
-            return readers | {
-                source.name for source in sources if re.search(expression, source.path + tree.text(source.path))
-            }
+        if matches(pattern, path):
+            return readers | {source.name for source in sources if concerns(expression, source)}
     return None
 
 
@@ -70,16 +77,18 @@ def since(stages: list[Stage], focus: dict[str, str], commit: str, changed: list
             chosen[stage] = []
         elif "{tests}" not in stage.command and names:
             chosen[stage] = []
-        elif names := [name for name in names if has_tests(stage, name)]:
-            chosen[stage] = [test for test in stage.default.split() if test.split(".")[0] in names] or names
+        elif tests := tests_in(stage, names):
+            chosen[stage] = tests
     return chosen
 
 
-def has_tests(stage: Stage, name: str) -> bool:
-    """False for a file of helpers, and for one that the stage does not run."""
-    source = next(source for source in tree.sources(stage) if source.name == name)
-    files = [test.split(".")[0] for test in stage.default.split()]
-    return name in (files or [name]) and (not source.path.endswith(".py") or "def test_" in tree.text(source.path))
+def tests_in(stage: Stage, names: list[str]) -> list[str]:
+    """What the stage runs of these files. A file of helpers has no tests."""
+    sources = [source for source in tree.sources(stage) if source.name in names]
+    if not stage.default:
+        return sorted(source.name for source in sources if not source.path.endswith(".py") or tree.tests(source))
+    tests = [test for source in sources for test in tree.tests(source)]
+    return [word for word in stage.default.split() if any(word in test for test in tests)]
 
 
 def expand(names: list[str], listed: list[str]) -> list[str]:

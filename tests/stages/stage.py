@@ -16,6 +16,7 @@ class Stage:
     packages: str = ""  # groups of tools/deps
     paths: str = ""  # what it depends on
     scans: str = ""  # more of that, but a path that is only scanned still counts as being in no row
+    subject: str = ""  # those of its paths that always select all its tests
     long: bool = False  # not part of .ci/run
     group: str = ""  # a second name for --only
     step_of: str = ""  # the stage that runs it in a full run; this row serves --only and --since
@@ -23,6 +24,7 @@ class Stage:
     default: str = ""
     lister: str = ""  # a command that prints the names of its tests; needed to resume within the stage
     sources: str = ""  # the files of its tests, each named like the tests in it
+    runner: str = ""  # the program that imports those files, if they are Python
     incremental: str = ""  # replaces the command with --since; may use {since} and {changed}
     has_pauses: bool = False  # its programs obey YOKE_TEST_PAUSES
 

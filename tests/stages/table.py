@@ -6,6 +6,7 @@ such as a page of the manual. A path in no row, such as the Makefile, selects al
 
 from typing import Any
 
+from focus import PROGRAM_FOLDERS
 from stage import Stage
 
 SRC = "src/* !src/README.md"
@@ -27,23 +28,10 @@ JOBS = '-j "$(nproc)"'
 PROGRAMS = "programs $(TEST_MODULES) $(TEST_TOOLS)"
 UPGRADE_PROGRAMS = f"{PROGRAMS} $(patsubst tests/upgrade/%.c,$(BUILD)/tests/%,$(wildcard tests/upgrade/*.c))"
 
-STORED = "upgrade/promises"  # reads what the released drivers stored
-# For a change to these paths, --since runs only the test files whose path or text matches the expression.
-FOCUS = {
-    "docs/man/*": "docs/man",
-    "src/drivers/command/*": "switcher",
-    "src/drivers/igmp/*": f"{STORED}|igmp",
-    "src/drivers/input/*": rf'{STORED}|"input"|drivers/input|desk_|_desk',
-    "src/drivers/jap/*": rf"{STORED}|\bjap|_jap|appliance",
-    "src/drivers/usbip/*": rf"{STORED}|usbip|import usb\b",
-    "src/page/box/*": "adopt|first.box|start a site",
-    "src/page/control/boxes/*": r"every_tab|box_|_box|import box|adopt",
-    "src/page/control/content/*": r"every_tab|\bContent\b|upload",
-    "src/page/control/devices/*": r"every_tab|\bDevices\b|[Bb]ezel",
-    "src/page/control/grid/*": "every_tab|[Gg]rid",
-    "src/page/control/presets/*": "every_tab|[Pp]reset",
-    "src/page/control/schedules/*": "every_tab|[Ss]chedule",
-    "src/page/monitor/*": "every_tab|[Mm]onitor",
+SUBJECTS = {
+    **dict.fromkeys(["tests/netns", "tests/control", "tests/venue", "tests/browser"], ""),
+    "tests/recovery": "src/servers/box/* src/servers/control/*",
+    "tests/anywhere": f"{PROGRAM_FOLDERS} {RIGS}",  # it runs other suites
 }
 
 
@@ -60,7 +48,13 @@ def dev(name: str, paths: str, **more: Any) -> Stage:
 
 def suite(folder: str, has_pauses: bool = True) -> dict[str, Any]:
     """The columns for a folder of Python tests."""
-    return {"lister": f"{folder}/run --list", "sources": f"{folder}/*.py !{folder}/*/*", "has_pauses": has_pauses}
+    return {
+        "lister": f"{folder}/run --list",
+        "sources": f"{folder}/*.py !{folder}/*/*",
+        "runner": f"{folder}/run",
+        "has_pauses": has_pauses,
+        "subject": SUBJECTS.get(folder, PROGRAM_FOLDERS),
+    }
 
 
 def lab(release: int) -> Stage:
@@ -196,6 +190,7 @@ STAGES = [
         "unit",
         f"{CODE} {UNIT}",
         sources="tests/unit/*/test_*.c",
+        subject=PROGRAM_FOLDERS,
         lister="tests/run --list-unit",
         goals="programs $(TEST_MODULES) $(or $(addprefix $(BUILD)/tests/,{tests}),$(UNIT_TESTS))",
     ),
@@ -203,6 +198,7 @@ STAGES = [
         "corpus",
         f"{CODE} tests/fuzz/* tests/unit/control_rig.*",
         sources="tests/fuzz/fuzz_*.c",
+        subject=PROGRAM_FOLDERS,
         takes_tests=True,
         goals="$(or $(addprefix $(BUILD)/corpus/,$(patsubst fuzz_%,%,{tests})),$(CORPUS_PROGRAMS))",
     ),
@@ -289,7 +285,7 @@ STAGES = [
         default="basics",
         **suite("tests/anywhere", has_pauses=False),
     ),
-    Stage("demo", "make demo", "demo", DEMO, sources="tools/demo"),
+    Stage("demo", "make demo", "demo", DEMO, sources="tools/demo", subject=PROGRAM_FOLDERS),
     Stage(
         "deb",
         "make deb",

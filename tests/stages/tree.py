@@ -10,8 +10,9 @@ import subprocess
 
 from stage import Stage, matches
 
-# Where tests find modules, after their own folder and tests/lib.
-OTHER_FOLDERS = ["tests/browser", "tests/lab", "tests/upgrade", "tests/upgrade/mixed", "tools/demo_site"]
+MODULES = "tests/* tools/demo_site/*"
+RIGS = "tests/lib/*.py tests/preload/*.c"  # those whose users can be found
+DEMOS = "tools/demo* tools/try"  # they import rigs too
 IMPORT = re.compile(r"^\s*(?:from|import) (\w+)", re.MULTILINE)
 STRING = re.compile(r"""(?<=["'])[\w./-]+(?=["'])""")
 
@@ -52,13 +53,16 @@ def text(path: str) -> str:
 
 
 @functools.cache
+def modules_named(name: str) -> frozenset[str]:
+    return frozenset(path for path in files() if path.endswith(f"/{name}.py") and matches(MODULES, path))
+
+
 def imports(path: str) -> set[str]:
+    """A module is beside the file or in tests/lib. Otherwise, it may be any file of its name."""
     found: set[str] = set()
     for name in IMPORT.findall(text(path)):
-        own, shared, *others = (
-            f"{folder}/{name}.py" for folder in (os.path.dirname(path), "tests/lib", *OTHER_FOLDERS)
-        )
-        found |= files() & {own} or files() & {shared} or files() & set(others)
+        own, shared = (f"{folder}/{name}.py" for folder in (os.path.dirname(path), "tests/lib"))
+        found |= files() & {own} or files() & {shared} or modules_named(name)
     return found
 
 
@@ -67,24 +71,42 @@ def strings(path: str) -> set[str]:
     return set(STRING.findall(text(path)))
 
 
+@functools.cache
+def uses(path: str) -> set[str]:
+    """The modules that a file imports, and the rigs, preloaded libraries and demos that its strings name."""
+    found = imports(path)
+    for string in strings(path):
+        name = os.path.basename(string)
+        candidates = {string, f"tests/lib/{name}", f"tests/preload/{name.removesuffix('.so')}.c"}
+        found |= {file for file in files() & candidates if matches(f"{RIGS} {DEMOS}", file)}
+    return found
+
+
 @dataclasses.dataclass(frozen=True)
 class Source:
     """A file of tests."""
 
     path: str
     name: str
-    reads: frozenset[str]  # itself, the modules that it imports, and the strings in them that may be paths
+    reads: frozenset[str]  # itself, its runner, what they use, and the strings in those files that may be paths
 
 
 @functools.cache
 def sources(stage: Stage) -> list[Source]:
     found = []
     for path in sorted(path for path in files() if matches(stage.sources, path)):
-        modules, added = {path}, {path}
-        while added := set().union(*map(imports, added)) - modules:
+        modules = added = files() & {path, stage.runner}
+        while added := frozenset().union(*map(uses, added)) - modules:
             modules |= added
-        found.append(Source(path, pathlib.Path(path).stem, frozenset(modules.union(*map(strings, modules)))))
+        found.append(Source(path, pathlib.Path(path).stem, modules.union(*map(strings, modules))))
     return found
+
+
+def tests(source: Source) -> list[str]:
+    """Read from the text, because importing it may need packages. Chromium stands for all browsers of a test."""
+    names = re.findall(r"def test_(\w+)", text(source.path))
+    names += [f"{name}_in_chromium" for name in re.findall(r"@in_\w*browsers.*\ndef (\w+)", text(source.path))]
+    return [f"{source.name}.{name}" for name in names]
 
 
 def is_in_no_row(stages: list[Stage], path: str) -> bool:
