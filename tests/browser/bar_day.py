@@ -10,7 +10,8 @@ from venue import SIZES, Venue
 
 WALL = [f"bar-wall-{number}" for number in range(1, 5)]
 WALL_TILE, TV_1, TV_2 = "[data-wall='Main wall']", "[data-screen=bar-tv-1]", "[data-screen=bar-tv-2]"
-PLACES = """return [...document.querySelectorAll("#rooms .tile:not(.wall-block *), .wall-block, #sources > *, #salvo-buttons > *, .action-area, .toast-place")]
+PLACES = """return [...document.querySelectorAll(
+    "#rooms .tile:not(.wall-block *), .wall-block, #sources > *, #salvo-buttons > *, .action-area, .toast-place")]
   .map((e) => JSON.stringify(e.getBoundingClientRect()))"""
 ABILITIES = ["bezel", "captions", "fallback", "message", "mute", "name", "power", "rotate", "tile", "volume"]
 

@@ -23,7 +23,8 @@ UNTOUCHED = """
 SOUNDS = """
     const [type, stored, chosen] = arguments;
     const fields = NODE_TYPES[type].fields(stored);
-    const box = {capture_devices: [{id: "a", name: "A", has_sound: true}, {id: "b", name: "B"}], sound_inputs: [{id: "mic", name: "Mic"}], nodes: []};
+    const box = {capture_devices: [{id: "a", name: "A", has_sound: true}, {id: "b", name: "B"}],
+        sound_inputs: [{id: "mic", name: "Mic"}], nodes: []};
     const choose = (member, value) => {
       Object.assign(fields.root.querySelector(`[data-member="${member}"]`), {value}).dispatchEvent(new Event("change"));
       return fields.read().sound_input ?? null;

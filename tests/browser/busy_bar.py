@@ -10,7 +10,8 @@ from sites import salvo
 from venue import SIZES
 
 # The ends of long names that are shown whole.
-ENDS = """return [...document.querySelectorAll(".keeps-end > :last-child")].filter((e) => e.scrollWidth <= e.clientWidth &&
+ENDS = """return [...document.querySelectorAll(".keeps-end > :last-child")]
+    .filter((e) => e.scrollWidth <= e.clientWidth &&
   e.getBoundingClientRect().right <= e.parentNode.getBoundingClientRect().right + 1).map((e) => e.textContent).sort()"""
 
 
@@ -66,8 +67,10 @@ def name_the_day(anna):
     ):
         equal(
             anna.run(
-                """const from = serverNow() + arguments[0] * 3600, times = {time: from + 4 * 3600, time_local: "2030-05-30 04:00", today_from: from};
-                          model.upcoming = {...model.upcoming, runs: [{...model.upcoming.runs[0], ...times, status: arguments[1]}]};
+                """const from = serverNow() + arguments[0] * 3600,
+                    times = {time: from + 4 * 3600, time_local: "2030-05-30 04:00", today_from: from};
+                          model.upcoming = {...model.upcoming,
+                              runs: [{...model.upcoming.runs[0], ...times, status: arguments[1]}]};
                           renderFrame();
                           const [name, when] = document.querySelector("#next-run .run-title").children;
                           return [when.textContent, name.scrollWidth - name.clientWidth]""",

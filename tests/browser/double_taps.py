@@ -18,11 +18,13 @@ WATCH = """window.taps = [];
 const grave = (element) => element?.closest("#salvo-buttons button, #actions .power");
 const meaning = (button) => button ? button.ariaLabel ?? button.textContent : null;
 addEventListener("touchstart", ({touches: [{clientX, clientY}], timeStamp}) =>
-  taps.push({at: timeStamp, there: meaning(grave(document.elementFromPoint(clientX, clientY))), activated: null}), true);
+  taps.push({at: timeStamp, there: meaning(grave(document.elementFromPoint(clientX, clientY))),
+      activated: null}), true);
 addEventListener("click", ({target}) => { taps.at(-1).button = meaning(grave(target)); }, true);
 document.addEventListener("click", () => { taps.at(-1).activated = taps.at(-1).button; });"""
 # The boxes that a finger can hit, by selector, cut to the window.
-BOXES = """return [...document.querySelectorAll(arguments[0])].filter((e) => e.checkVisibility()).map((e) => e.getBoundingClientRect())
+BOXES = """return [...document.querySelectorAll(arguments[0])].filter((e) => e.checkVisibility())
+    .map((e) => e.getBoundingClientRect())
   .map((box) => [box.left, box.top, Math.min(box.right, innerWidth), Math.min(box.bottom, innerHeight)])
   .filter(([left, top, right, bottom]) => right - left > 8 && bottom - top > 8)"""
 RESET = (

@@ -19,7 +19,8 @@ LOADED = {
     "setup/accounts": "#setup-accounts tbody tr",
 }
 FOCUSED = """const e = document.activeElement;
-return e.matches("a, button, summary, input") && [e.getAttribute("aria-label"), ...[e, e.labels?.[0]].flatMap((one) => one?.innerText.split("\\n") ?? [])].map((text) => text?.trim()).includes(arguments[0])"""
+return e.matches("a, button, summary, input") && [e.getAttribute("aria-label"), ...[e, e.labels?.[0]]
+    .flatMap((one) => one?.innerText.split("\\n") ?? [])].map((text) => text?.trim()).includes(arguments[0])"""
 
 
 def evening(lab):

@@ -4,8 +4,10 @@
 START = """const GROUPS = "[role=toolbar], [role=grid], .device-rows, .week, .monitor-nodes";
 const STOPS = "button, a[href], summary, input, select, textarea, [tabindex='0']";
 const scope = document.querySelector("dialog[open]") ?? document.body, reached = new Set(), unseen = new Set();
-const nameOf = (e) => (e.getAttribute("aria-label") || e.textContent.trim() || e.id || e.type || e.tagName).slice(0, 30);
-const all = (selector) => [...scope.querySelectorAll(selector)].filter((e) => e.checkVisibility({visibilityProperty: true}) && !e.closest("[inert], :disabled"));
+const nameOf = (e) => (e.getAttribute("aria-label") || e.textContent.trim() || e.id || e.type || e.tagName)
+    .slice(0, 30);
+const all = (selector) => [...scope.querySelectorAll(selector)]
+    .filter((e) => e.checkVisibility({visibilityProperty: true}) && !e.closest("[inert], :disabled"));
 const note = ({target}) => {
   reached.add(target);
   if (target.matches(STOPS) && getComputedStyle(target).outlineStyle === "none") unseen.add(nameOf(target));
@@ -18,7 +20,8 @@ window.walk = {
   end() {
     removeEventListener("keyup", note, true);
     return {"not reached": this.missed(), "focus not visible": [...unseen],
-      "for the pointer only": all("*").filter((e) => !e.closest(STOPS + ", label, [tabindex]") && getComputedStyle(e).cursor === "pointer").map(nameOf)};
+      "for the pointer only": all("*").filter((e) => !e.closest(STOPS + ", label, [tabindex]") &&
+          getComputedStyle(e).cursor === "pointer").map(nameOf)};
   }}"""
 OTHER_STOPS = 6  # the browser's own, areas that scroll, and the parts of a time or date
 

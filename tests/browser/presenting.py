@@ -26,7 +26,8 @@ window.VideoEncoder = class { configure() {} close() {} encode({timestamp}) { ti
 const encoder = new PictureEncoder(VIDEO_CODECS[0]);
 for (let now = 100; now <= 1500; now += 5) {
   if ([100, 1400].includes(now)) {
-    encoder.replaceFrame(new VideoFrame(new Uint8Array(384), {format: "I420", codedWidth: 16, codedHeight: 16, timestamp: 0}), now);
+    encoder.replaceFrame(new VideoFrame(new Uint8Array(384),
+        {format: "I420", codedWidth: 16, codedHeight: 16, timestamp: 0}), now);
   }
   encoder.encode(now, SENDING_LEVELS[0]);
 }

@@ -10,7 +10,8 @@ NAMES = ("Open", "Close", "Happy hour", "Quiz night", "Champions League Tuesday"
 # The share of each button that is in sight.
 SHARES = """const bar = byId("salvo-buttons").getBoundingClientRect();
 return [...byId("salvo-buttons").children].map((e) => {
-  const box = e.getBoundingClientRect(), overlap = (from, to) => Math.max(0, Math.min(box[to], bar[to]) - Math.max(box[from], bar[from]));
+  const box = e.getBoundingClientRect(), overlap = (from, to) =>
+      Math.max(0, Math.min(box[to], bar[to]) - Math.max(box[from], bar[from]));
   return Math.round(100 * overlap("left", "right") * overlap("top", "bottom") / box.width / box.height);
 })"""
 ROWS_AND_CUTS = """const bar = byId("salvo-buttons");

@@ -5,10 +5,12 @@ import base64
 import fake_previews
 
 # "quarters" is red, green, blue and yellow in reading order. A number is a scene.
-DRAW = """const [kind] = arguments, canvas = Object.assign(document.createElement("canvas"), {width: 320, height: 180}), pen = canvas.getContext("2d");
+DRAW = """const [kind] = arguments, canvas = Object.assign(document.createElement("canvas"),
+    {width: 320, height: 180}), pen = canvas.getContext("2d");
 const box = (style, ...place) => { pen.fillStyle = style; pen.fillRect(...place); };
 if (kind === "noise") {
-  for (let i = 0; i < 80 * 45; i++) box(`hsl(${i * 137}, 100%, ${i * i * 7 % 11 * 10}%)`, i % 80 * 4, Math.floor(i / 80) * 4, 4, 4);
+  for (let i = 0; i < 80 * 45; i++) box(`hsl(${i * 137}, 100%, ${i * i * 7 % 11 * 10}%)`,
+      i % 80 * 4, Math.floor(i / 80) * 4, 4, 4);
 } else if (kind === "quarters") {
   ["#f00", "#0f0", "#00f", "#ff0"].forEach((colour, i) => box(colour, i % 2 * 160, Math.floor(i / 2) * 90, 160, 90));
 } else if (typeof kind === "number") {
@@ -19,7 +21,8 @@ if (kind === "noise") {
   pen.fillStyle = "#ffd";
   pen.arc(60 + kind * 53 % 200, 55, 20, 0, 7);
   pen.fill();
-  for (let x = 0; x < 640; x++) box(`hsl(${100 + kind * 30}, 40%, ${x < 320 ? 38 : 22}%)`, x % 320, (x < 320 ? 100 : 130) + 18 * Math.sin(x / 37 + kind), 1, 180);
+  for (let x = 0; x < 640; x++) box(`hsl(${100 + kind * 30}, 40%, ${x < 320 ? 38 : 22}%)`, x % 320,
+      (x < 320 ? 100 : 130) + 18 * Math.sin(x / 37 + kind), 1, 180);
 } else {
   box(kind, 0, 0, 320, 180);
 }
@@ -34,7 +37,8 @@ SHOWN = """return [...document.querySelectorAll(arguments[0])].map((e) => {
   return `${canvas.closest("[data-preview]").dataset.preview} #${colour.join("")}`;
 })"""
 # The texts that have no opaque background between themselves and a picture.
-ON_PICTURE = """const found = [], walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), range = new Range();
+ON_PICTURE = """const found = [], walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT),
+    range = new Range();
 for (let node; (node = walker.nextNode());) {
   const button = node.parentElement.closest("button"), canvas = button?.querySelector("canvas");
   if (!node.data.trim() || !canvas?.checkVisibility()) continue;
@@ -46,7 +50,8 @@ for (let node; (node = walker.nextNode());) {
       Math.min(text.bottom, picture.bottom) > Math.max(text.top, picture.top)) found.push(node.data);
 }
 return found"""
-ALL_DRAWN = """return [...previews.frames.values()].every(({sourceId, isInView, drawn}) => !isInView || drawn || !sourceId ||
+ALL_DRAWN = """return [...previews.frames.values()]
+    .every(({sourceId, isInView, drawn}) => !isInView || drawn || !sourceId ||
   !["old-agent", "unsupported", null].includes(previewStatus(sourceId).reason))"""
 
 

@@ -16,7 +16,8 @@ CASES = json.loads(pathlib.Path(__file__).with_suffix(".json").read_text(encodin
 # The reason that misfitText words, or null. canShow must agree.
 OBJECTIONS = """return arguments[0].map(([screenId, source]) => {
   const screen = model.screens.get(screenId), text = misfitText(screen, source);
-  const reason = ["forbidden", "kind-mismatch", "other-network", "cannot-decode"].find((outcome) => text === refusalText({ screen: screenId, source, outcome }));
+  const reason = ["forbidden", "kind-mismatch", "other-network", "cannot-decode"]
+      .find((outcome) => text === refusalText({ screen: screenId, source, outcome }));
   return [screenId, source, canShow(screen, model.sources.get(source)) === !text ? reason ?? text : "canShow differs"];
 })"""
 GIVES = """return Object.fromEntries([...presetTargets(model.salvos.get(arguments[0]))]

@@ -10,7 +10,8 @@ RED, GREEN, BLUE, YELLOW = (f"fresh #{colour}" for colour in ("f00", "0f0", "00f
 TILES, BUTTONS = ".tile", "#sources .source"
 # Counts the times that a picture disappears or is replaced by another element.
 WATCH = """window.flickers = 0;
-new MutationObserver((changes) => { flickers += changes.length; }).observe(document.querySelector(".tile .picture"), {attributeFilter: ["data-preview"], childList: true})"""
+new MutationObserver((changes) => { flickers += changes.length; })
+    .observe(document.querySelector(".tile .picture"), {attributeFilter: ["data-preview"], childList: true})"""
 REMARKS = (
     "return [...document.querySelectorAll('#sources .source-words > small:not(.source-use)')]"
     ".map((e) => e.textContent).slice(0, 2)"

@@ -6,17 +6,21 @@ from lab import ROOT
 
 # Text that leaves a box which clips it or is drawn around it. Lists may scroll, a toast opens its details,
 # and layout_audit checks that a tile or a source has its whole text in a title.
-CUT_OFF = """const found = new Set(), walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), range = new Range();
+CUT_OFF = """const found = new Set(), walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT),
+    range = new Range();
 for (let node; (node = walker.nextNode());) {
   const parent = node.parentElement;
-  if (!node.data.trim() || !parent.checkVisibility() || parent.closest(".unseen, .toast small, .tile .cut, .source .cut, .action-count, #selection-hint")) continue;
+  if (!node.data.trim() || !parent.checkVisibility() ||
+      parent.closest(".unseen, .toast small, .tile .cut, .source .cut, .action-count, #selection-hint")) continue;
   range.selectNodeContents(node);
   const text = range.getBoundingClientRect(), leading = parseFloat(getComputedStyle(parent).fontSize) / 5;
   for (let e = parent; e; e = e.parentElement) {
     const style = getComputedStyle(e), box = e.getBoundingClientRect();
     if (/auto|scroll/.test(style.overflow)) break;
-    if ((style.overflow !== "visible" || /strict|paint/.test(style.contain) || e.matches("button, summary, th, td, body")) &&
-        (Math.max(box.left - text.left, text.right - box.right) > 0.1 || Math.max(box.top - text.top, text.bottom - box.bottom) > leading)) {
+    if ((style.overflow !== "visible" || /strict|paint/.test(style.contain) ||
+        e.matches("button, summary, th, td, body")) &&
+        (Math.max(box.left - text.left, text.right - box.right) > 0.1 ||
+            Math.max(box.top - text.top, text.bottom - box.bottom) > leading)) {
       found.add(parent.closest(".keeps-end")?.textContent ?? node.data);
     }
   }
@@ -25,7 +29,8 @@ const canvas = document.createElement("canvas").getContext("2d");
 for (const e of document.querySelectorAll("select, input:placeholder-shown")) {
   const text = e.placeholder ?? e.selectedOptions[0]?.text ?? "";
   canvas.font = getComputedStyle(e).font;
-  if (e.checkVisibility() && canvas.measureText(text).width > e.clientWidth - (e.placeholder ? 20 : 36)) found.add(text);
+  if (e.checkVisibility() && canvas.measureText(text).width > e.clientWidth - (e.placeholder ? 20 : 36))
+      found.add(text);
 }
 return [...found]"""
 ALL_TEXT = """return [document.body.innerText, ...[...document.querySelectorAll("[title], [aria-label]")]

@@ -14,7 +14,8 @@ SECTION = ".settings-section"
 SAFE_NAMES = {MARKUP: "_img src=x_.png", "../up.png": ".._up.png", "LUNCH.png": "_LUNCH.png"}
 LOSE_SECOND_FILE = """const send = fetch;
 let files = 0;
-window.fetch = (url, options) => url.endsWith('/download') && ++files === 2 ? Promise.reject(new TypeError()) : send(url, options);"""
+window.fetch = (url, options) => url.endsWith('/download') && ++files === 2
+    ? Promise.reject(new TypeError()) : send(url, options);"""
 
 
 def add_source(venue, box, name, files):

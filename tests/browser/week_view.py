@@ -42,7 +42,8 @@ def fill(person: Person, label: str, value: str) -> None:
 
 def wait_runs(person: Person, day: str, *wanted: str, blocks: str = ".week-block:not(.continued)") -> None:
     script = """return [...document.querySelectorAll(arguments[0])]
-      .map((e) => e.querySelector("b").textContent + " " + (e.querySelector(".week-state").textContent || e.firstChild.textContent))"""
+      .map((e) => e.querySelector("b").textContent + " " +
+          (e.querySelector(".week-state").textContent || e.firstChild.textContent))"""
     person.wait(f"the runs {wanted}", lambda: person.run(script, f"{day} {blocks}") == list(wanted))
 
 

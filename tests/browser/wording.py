@@ -47,7 +47,8 @@ def audit_sizes(person, what):
 def test_the_audit_finds_each_kind_of_defect(lab):
     with page(Monitor(lab)) as seen:
         seen.run(
-            """for (const [text, style] of arguments[0]) document.body.appendChild(make("p", "", text)).style.cssText = style""",
+            """for (const [text, style] of arguments[0]) document.body.appendChild(make("p", "", text))
+                .style.cssText = style""",
             [
                 ['{"of":"football"}', ""],
                 ["media-up", ""],

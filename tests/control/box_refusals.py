@@ -19,7 +19,8 @@ if not os.path.exists("/run/reword"):
     os.execv(argv[0], argv)
 done = subprocess.run(argv, capture_output=True)
 words = "--from: standard input: row 2: No space left on device; use --name"
-print(json.dumps({key: words if key in ("cause", "remedy") else value for key, value in json.loads(done.stdout).items()}))
+print(json.dumps({key: words if key in ("cause", "remedy") else value
+    for key, value in json.loads(done.stdout).items()}))
 print(words, file=sys.stderr)
 sys.exit(done.returncode)
 """

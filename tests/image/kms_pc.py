@@ -24,7 +24,8 @@ MODULES = ("drivers/block/virtio_blk", "fs/squashfs/squashfs")
 INIT = """#!/busybox sh
 set -e
 /busybox insmod virtio_blk && /busybox insmod squashfs && /busybox mount -t devtmpfs devtmpfs /dev
-/busybox mount -t squashfs -o ro /dev/vda2 /root && /busybox mount -t tmpfs tmpfs /root/tmp && /busybox cp -R files/. /root/tmp
+/busybox mount -t squashfs -o ro /dev/vda2 /root && /busybox mount -t tmpfs tmpfs /root/tmp &&
+    /busybox cp -R files/. /root/tmp
 exec /busybox switch_root /root /bin/sh
 """
 SETUP = (

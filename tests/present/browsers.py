@@ -172,7 +172,8 @@ def test_thinned_sound_keeps_its_pitch_and_has_no_clicks(lab):
               let [error, start] = [0, 0];
               for (let block = 0; block < 50; block++) {
                 const data = Float32Array.from({ length: 882 }, (_, at) => tone(block / 100 + (at >> 1) / 44100));
-                const audio = new AudioData({ format: "f32", sampleRate: 44100, numberOfFrames: 441, numberOfChannels: 2, timestamp: 0, data });
+                const audio = new AudioData({ format: "f32", sampleRate: 44100,
+                    numberOfFrames: 441, numberOfChannels: 2, timestamp: 0, data });
                 const record = new DataView(packer.pack(audio, 10 * block, sound).bytes.buffer);
                 const [channels, rate] = [record.getUint16(2), record.getUint32(4)];
                 new Int16Array(record.buffer, 20).forEach((sample, at) => {

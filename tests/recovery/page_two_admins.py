@@ -300,7 +300,8 @@ def upload(site: Site, admin: Person) -> None:
     admin.wait_text(".upload", "Paused")
     admin.run(
         """const path = contentPath(arguments[0], "uploads"), bytes = new Uint8Array(arguments[1]);
-      return api("POST", path, {name: "tour.mp4", bytes: bytes.length, stamp: "1"}).then(({id}) => api("PUT", `${path}/${id}?offset=0`, bytes.buffer))""",
+      return api("POST", path, {name: "tour.mp4", bytes: bytes.length, stamp: "1"})
+          .then(({id}) => api("PUT", `${path}/${id}?offset=0`, bytes.buffer))""",
         site.id,
         list(VIDEO[:100]),
     )

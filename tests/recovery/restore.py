@@ -178,7 +178,8 @@ def test_a_backup_of_0_3_0_needs_consent_without_boxes_and_resumes_nothing(lab):
         lab,
         RECORDED.read_bytes(),
         """UPDATE records SET value = json_set(value, '$.from_ms', 1) WHERE kind = 'schedules';
-        UPDATE records SET value = json_set(value, '$.asked', json('{"counter":9,"author":"x","position":["sat"],"until_ms":9000000000000}'))
+        UPDATE records SET value = json_set(value, '$.asked',
+            json('{"counter":9,"author":"x","position":["sat"],"until_ms":9000000000000}'))
         WHERE kind = 'devices' AND key = 'left'""",
     )
     refusal = owner.restore(spare, backup)
@@ -276,8 +277,10 @@ def test_an_unfinished_join_blocks_a_plain_start_and_an_old_box_key_still_votes(
         lab,
         owner.download(),
         f"""
-        UPDATE records SET value = json_set(value, '$.old_secret', (SELECT value ->> 'secret' FROM records WHERE kind = 'box_secrets'))
-        WHERE kind = 'boxes'; UPDATE records SET value = json_set(value, '$.secret', '{"ab" * 32}') WHERE kind = 'box_secrets'""",
+        UPDATE records SET value = json_set(value, '$.old_secret',
+            (SELECT value ->> 'secret' FROM records WHERE kind = 'box_secrets'))
+        WHERE kind = 'boxes';
+        UPDATE records SET value = json_set(value, '$.secret', '{"ab" * 32}') WHERE kind = 'box_secrets'""",
     )
     destroy(office)
     obstacle = spare.etc / "site.psk"

@@ -367,8 +367,10 @@ def test_binary_requests_arrive_and_a_refused_login_is_sent_once(lab: Lab) -> No
 
 def test_another_site_gets_no_token_for_its_requests(lab: Lab) -> None:
     def requests(path: str, then: str = "") -> str:
-        return f"""<script>Promise.allSettled(["GET", "POST"].flatMap((method) => ["origin", "no-referrer"].map((referrerPolicy) =>
-            fetch("{site.url}{path}", {{method, referrerPolicy, mode: "no-cors", cache: "no-store"}})))).then(() => {{ {then} }})</script>"""
+        return f"""<script>Promise.allSettled(["GET", "POST"]
+            .flatMap((method) => ["origin", "no-referrer"].map((referrerPolicy) =>
+            fetch("{site.url}{path}", {{method, referrerPolicy, mode: "no-cors", cache: "no-store"}}))))
+                .then(() => {{ {then} }})</script>"""
 
     board = Board(lab, has_fallback=False)
     site = Site(board.server, {})

@@ -271,7 +271,8 @@ def start_nginx(board: Board) -> pathlib.Path:
         folder / "nginx.conf"
     ).write_text(f"""daemon off; master_process off; pid {folder}/nginx.pid; events {{}} http {{ access_log off;
         {" ".join(f"{name}_temp_path {folder}/{name};" for name in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))}
-        server {{ listen 80; listen 443 ssl; ssl_certificate {certificate}; ssl_certificate_key {certificate.with_suffix(".key")};
+        server {{ listen 80; listen 443 ssl; ssl_certificate {certificate};
+            ssl_certificate_key {certificate.with_suffix(".key")};
                   root {folder}; auth_basic board; auth_basic_user_file {folder}/users;
                   location /file {{ auth_basic off; default_type application/zip; return 200 PK; }} }} }}""")
     nginx = board.server.spawn("nginx", [need_server("nginx"), "-e", "stderr", "-c", folder / "nginx.conf"])
@@ -320,7 +321,8 @@ def test_a_missing_browser_is_named(lab: Lab) -> None:
 
 REACH = """<iframe name=frame hidden></iframe><form target=frame method=post></form><script>
 const attempt = (action) => Promise.resolve().then(action).catch(() => {});
-const ended = (target, ...events) => new Promise((resolve) => events.forEach((name) => target.addEventListener(name, resolve)));
+const ended = (target, ...events) =>
+    new Promise((resolve) => events.forEach((name) => target.addEventListener(name, resolve)));
 async function reach(host) {
   const url = `http://${host}/command/channel`;
   await attempt(() => fetch(url, { method: "POST", mode: "no-cors", body: "7" }));
@@ -331,7 +333,8 @@ async function reach(host) {
   await ended(document.querySelector("iframe"), "load");
 }
 async function call(host) {
-  const peer = new RTCPeerConnection({ iceServers: [{ urls: [`stun:${host}:3478`, `turn:${host}:80?transport=tcp`], username: "a", credential: "b" }] });
+  const peer = new RTCPeerConnection({ iceServers: [{ urls: [`stun:${host}:3478`, `turn:${host}:80?transport=tcp`],
+      username: "a", credential: "b" }] });
   peer.createDataChannel("a");
   await peer.setLocalDescription();
   await Promise.race([ended(peer, "icecandidateerror"), new Promise((resolve) => setTimeout(resolve, 3000))]);

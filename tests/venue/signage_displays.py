@@ -20,8 +20,10 @@ CLIENT = """
 import asyncio, samsung_mdc
 async def main():
     async with samsung_mdc.MDC("127.0.0.1") as mdc:
-        for call, values in ((mdc.power, []), (mdc.input_source, []), (mdc.power, ["ON"]), (mdc.input_source, ["HDMI2"]),
-                             (mdc.input_source, []), (mdc.input_source, ["HDMI4"]), (mdc.power, ["OFF"]), (mdc.power, [])):
+        for call, values in ((mdc.power, []), (mdc.input_source, []),
+                             (mdc.power, ["ON"]), (mdc.input_source, ["HDMI2"]),
+                             (mdc.input_source, []), (mdc.input_source, ["HDMI4"]),
+                             (mdc.power, ["OFF"]), (mdc.power, [])):
             try:
                 print((await call(1, values))[0].name)
             except samsung_mdc.exceptions.NAKError:
