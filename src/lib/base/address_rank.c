@@ -67,6 +67,23 @@ static bool read_entry(struct yk_ranked_address *out, const struct ifaddrs *entr
     return !yk_interface_master(out->interface, (char[IF_NAMESIZE]){0});
 }
 
+/* After those of the same rank. A full list loses its last address. Returns the new count. */
+static size_t insert(struct yk_ranked_address *list, size_t count,
+                     const struct yk_ranked_address *next)
+{
+    size_t at = count;
+
+    while (at > 0 && list[at - 1].rank > next->rank) {
+        at--;
+    }
+    if (at < YK_RANKED_MAX) {
+        count += count < YK_RANKED_MAX;
+        memmove(&list[at + 1], &list[at], (count - 1 - at) * sizeof *list);
+        list[at] = *next;
+    }
+    return count;
+}
+
 size_t yk_addresses_rank(struct yk_ranked_address out[YK_RANKED_MAX])
 {
     struct ifaddrs *list = NULL;
@@ -75,10 +92,11 @@ size_t yk_addresses_rank(struct yk_ranked_address out[YK_RANKED_MAX])
     if (getifaddrs(&list) != 0) {
         return 0;
     }
-    for (enum yk_address_rank rank = YK_RANK_WIFI; rank <= YK_RANK_NO_CARRIER; rank++) {
-        for (const struct ifaddrs *entry = list; entry != NULL && count < YK_RANKED_MAX;
-             entry = entry->ifa_next) {
-            count += read_entry(&out[count], entry) && out[count].rank == rank;
+    for (const struct ifaddrs *entry = list; entry != NULL; entry = entry->ifa_next) {
+        struct yk_ranked_address next;
+
+        if (read_entry(&next, entry)) {
+            count = insert(out, count, &next);
         }
     }
     freeifaddrs(list);
