@@ -19,6 +19,7 @@ TEST_MODULES := $(patsubst tests/modules/%.c,$(BUILD)/tests/modules/%.so,$(wildc
 TEST_PRELOADS := $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildcard tests/preload/*.c))
 TEST_MODULES += $(TEST_PRELOADS)
 SOUND_CARD := $(BUILD)/tests/sound_card.so
+OLD_PATTERN := $(BUILD)/tests/preload/old_pattern.so
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
@@ -31,12 +32,12 @@ tests: $(UNIT_TESTS) $(TEST_MODULES) $(TEST_TOOLS) $(CORPUS_PROGRAMS) $(SIM) $(S
 
 screen-test: screen encoder gateway preview web deb ## test: test playback with real video on an X server
 	$(Q)tools/deps screen-test
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(TEST_PRELOADS) $(SOUND_CARD) $(BUILD)/tests/probe_input
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(TEST_PRELOADS) $(SOUND_CARD) $(OLD_PATTERN) $(BUILD)/tests/probe_input
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run $(TESTS)
 
 screen-basics: ## test: run single video tests without building packages first: TESTS=NAME
 	$(Q)tools/deps screen-basics
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(addprefix $(BUILD)/yoke-,player.so encoder web) $(TEST_PRELOADS) $(SOUND_CARD)
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(addprefix $(BUILD)/yoke-,player.so encoder web) $(TEST_PRELOADS) $(SOUND_CARD) $(OLD_PATTERN)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run $(or $(TESTS),$(error name the tests, as in TESTS=media_capture; make screen-test runs all))
 
 check: ## test: run the unit, vector and network tests, and print the totals [FAIL_FAST=1]
@@ -187,6 +188,11 @@ $(BUILD)/tests/preload/%.so: tests/preload/%.c
 	$(Q)$(CC) $(ALL_CFLAGS) -fvisibility=default -fPIC -shared -o $@ $<
 
 $(BUILD)/tests/preload/refresh.so $(BUILD)/tests/preload/timed_stick.so: tests/preload/stamp.h
+
+# Unlike the other preloads, this needs FFmpeg's headers.
+$(OLD_PATTERN): tests/lib/old_pattern.c
+	@mkdir -p $(@D)
+	$(Q)$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -fvisibility=default -shared -o $@ $<
 
 $(SOUND_CARD): tests/lib/sound_card.c
 	@mkdir -p $(@D)

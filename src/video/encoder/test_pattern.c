@@ -8,6 +8,8 @@
     "testsrc2=size=%dx%d:rate=%d/%d[out0];aevalsrc=0.1*sin(2765*t)*lt(mod(t\\,1)\\,0.1):s=48000[" \
     "out1]"
 #define LATE_MAX_US 500000 /* after a longer stall, the pattern resumes instead of catching up */
+/* testsrc2 crashes when a counter overflows: after 46 days at 1080p. Its clock wraps each day. */
+#define LIFETIME_US (INT64_C(24) * 3600 * AV_TIME_BASE)
 
 struct pattern {
     AVFormatContext *input;
@@ -45,7 +47,18 @@ static int open_pattern(struct pattern *pattern, const struct yk_output_format *
     return result;
 }
 
-static int send_packet(struct pattern *pattern, struct yk_output *output)
+static void close_pattern(struct pattern *pattern)
+{
+    for (int i = 0; i < YK_TRACK_COUNT; i++) {
+        yk_decoder_close(&pattern->decoders[i]);
+    }
+    av_frame_free(&pattern->frame);
+    av_packet_free(&pattern->packet);
+    avformat_close_input(&pattern->input);
+}
+
+static int send_packet(struct pattern *pattern, const struct yk_output_format *format,
+                       struct yk_output *output)
 {
     int track = pattern->packet->stream_index;
     AVFrame *frame = pattern->frame;
@@ -55,6 +68,11 @@ static int send_packet(struct pattern *pattern, struct yk_output *output)
     av_packet_unref(pattern->packet);
     if (result < 0 || (result = yk_decoder_receive(pattern->decoders[track], frame)) < 0) {
         return result;
+    }
+    if (frame->pts >= LIFETIME_US) {
+        pattern->origin += LIFETIME_US;
+        close_pattern(pattern);
+        return open_pattern(pattern, format);
     }
     now = av_gettime_relative();
     late = now - pattern->origin - frame->pts;
@@ -84,15 +102,10 @@ static void run(struct yk_source *source, struct yk_failure *failure)
     }
     pattern.origin = pattern.busy_since = yk_sender_now(source->sender);
     while (result >= 0 && (result = av_read_frame(pattern.input, pattern.packet)) >= 0) {
-        result = send_packet(&pattern, source->output);
+        result = send_packet(&pattern, &format, source->output);
     }
     yk_fail_encoding(failure, result);
-    for (int i = 0; i < YK_TRACK_COUNT; i++) {
-        yk_decoder_close(&pattern.decoders[i]);
-    }
-    av_frame_free(&pattern.frame);
-    av_packet_free(&pattern.packet);
-    avformat_close_input(&pattern.input);
+    close_pattern(&pattern);
 }
 
 const struct yk_source_ops yk_test_source = {prepare, run};

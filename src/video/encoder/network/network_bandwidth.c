@@ -79,10 +79,15 @@ bool yk_bandwidth_wants_switch(struct yk_bandwidth *self, const AVPacket *frame)
     return self->is_switching;
 }
 
+int64_t yk_wrapped_ticks(int64_t time)
+{
+    return av_rescale(time, 90000, SECOND) & ((INT64_C(1) << 33) - 1);
+}
+
 bool yk_bandwidth_has_played(const struct yk_bandwidth *self, const AVPacket *keyframe)
 {
-    return self->is_switching && keyframe->pts <= self->last_pts &&
-           keyframe->pts > self->last_pts - OVERLAP_MAX_US;
+    return self->is_switching && keyframe->pts != AV_NOPTS_VALUE &&
+           yk_wrapped_ticks(self->last_pts - keyframe->pts) < yk_wrapped_ticks(OVERLAP_MAX_US);
 }
 
 void yk_bandwidth_note(struct yk_bandwidth *self, int64_t pts, int64_t duration, int64_t lag)

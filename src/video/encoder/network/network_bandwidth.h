@@ -22,6 +22,9 @@ struct yk_bandwidth {
     int64_t position;     /* in an on-demand stream */
 };
 
+/* A time in ticks of MPEG-TS, modulo their wrap. Only these compare across connections, because
+ * libavformat adds a period to the timestamps of a connection that has seen a wrap. */
+int64_t yk_wrapped_ticks(int64_t time);
 /* Call this once a connection is open. Chooses the variant. */
 void yk_bandwidth_start(struct yk_bandwidth *self, struct yk_selection *selection);
 /* Call this before a frame is queued. True if the connection must be replaced instead. */

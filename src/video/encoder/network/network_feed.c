@@ -215,7 +215,7 @@ void yk_feed_audio(struct yk_network_feed *feed, const AVStream *stream, AVPacke
 
 static uint64_t fingerprint(const AVPacket *packet)
 {
-    return (uint64_t)packet->pts ^ (uint64_t)packet->size << 40;
+    return (uint64_t)yk_wrapped_ticks(packet->pts) ^ (uint64_t)packet->size << 40;
 }
 
 /* Each connection to a live playlist starts a few segments back. Without this check, a playlist
