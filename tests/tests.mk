@@ -123,7 +123,7 @@ relay-test: ## test: test relays between routed networks with mosquitto; TESTS=b
 
 gateway-test: ## test: test browser screens in Chromium, Firefox and WebKitGTK; TESTS=basics runs the quick ones
 	$(Q)tools/deps gateway-test $(if $(filter-out basics% limits%,$(or $(TESTS),all)),gateway-long)
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-gateway $(BUILD)/yoke-encoder
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-gateway $(BUILD)/old-gateway $(BUILD)/yoke-encoder
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/gateway/run $(TESTS)
 
 present-test: ## test: test presenting from a browser, on a player and a browser screen

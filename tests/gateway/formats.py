@@ -148,6 +148,27 @@ def timestamps_wrap(patio, tablet):
 
 
 @in_both_browsers
+def the_timeline_starts_again_after_24_days(patio, tablet):
+    def has_started_again():
+        seen.add(tablet.screenshot().colour())
+        return 0 < video(tablet, "video.currentTime") < 3600
+
+    patio.gateway.process.kill()
+    patio.gateway.start("old-gateway")
+    wait_for("the gateway's port", patio.gateway.is_listening)
+    patio.film("red")
+    patio.open(tablet)
+    patio.switch("red")
+    patio.wait_playing(tablet, "red")
+    mark, seen = patio.observer.mark(), set()
+    case.true(video(tablet, "video.currentTime") > 24 * 86400, "the timeline is near its end")
+    tablet.wait("a new timeline", has_started_again)
+    case.equal(seen | patio.wait_playing(tablet, "red"), {"red"}, "the colours")
+    expect_steady(tablet, "the new timeline")
+    case.equal((is_audible(tablet), patio.codes_since(mark)), (True, set()), "sound and faults")
+
+
+@in_both_browsers
 def audio_starts_late_and_ends(patio, tablet):
     packets = without(without(stream(patio, "red", turns_blue(20)), AUDIO, end=8), AUDIO, start=16)
     patio.open(tablet)

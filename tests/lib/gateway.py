@@ -26,9 +26,9 @@ class Gateway:
         host.lab.agents.append(self)  # it must stop cleanly at the end
         self.start()
 
-    def start(self):
+    def start(self, program=id):
         self.process = self.host.spawn(
-            f"gateway-{len(self.host.lab.processes)}", [BUILD / self.id], agent.SANITIZER_ENV
+            f"gateway-{len(self.host.lab.processes)}", [BUILD / program], agent.SANITIZER_ENV
         )
         self.process.wait_log("ready")
 

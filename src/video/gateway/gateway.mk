@@ -12,7 +12,14 @@ gateway: ## build: build the gateway for browser screens (installs FFmpeg's libr
 	$(Q)tools/deps gateway
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-gateway
 
-$(BUILD)/yoke-gateway: $(BUILD)/programs/gateway.o $(call objects,gateway) $(BUILD)/libscreen.a $(LIBS)
+# For tests. It lies beside the modules that it loads.
+$(BUILD)/old-gateway: $(BUILD)/tests/old_gateway.o
+$(BUILD)/old-gateway: private ALL_LDFLAGS += -Wl,--wrap=yk_copier_handle
+$(BUILD)/tests/old_gateway.o: tests/lib/old_gateway.c $(BUILD)/gateway/copier.o
+	@mkdir -p $(@D)
+	$(Q)$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -c -o $@ $<
+
+$(BUILD)/yoke-gateway $(BUILD)/old-gateway: $(BUILD)/programs/gateway.o $(call objects,gateway) $(BUILD)/libscreen.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell $(PKG_CONFIG) --libs $(GATEWAY_PKGS) libseccomp) -lm
 
 install-gateway: $(BUILD)/yoke-gateway

@@ -324,6 +324,22 @@ START_TEST(a_plain_source_serves_one_port_until_it_falls_silent)
 }
 END_TEST
 
+START_TEST(the_window_holds_while_the_counts_of_reports_wrap)
+{
+    start();
+    one->port->sent = one->port->received = one->receiver.received = UINT16_MAX - 5;
+    for (int i = 0; i < 200; i++) {
+        move();
+    }
+    ck_assert_uint_le(one->down.written - one->down.read, 64);
+    type("abc");
+    pass(STEP);
+    expect_texts("abc", "");
+    ck_assert_int_eq(one->x, 200);
+    ck_assert_uint_lt(one->port->sent, 200);
+}
+END_TEST
+
 START_TEST(a_mouse_at_8000_reports_a_second_builds_no_backlog)
 {
     start();
@@ -450,6 +466,7 @@ int main(void)
         each_key_that_misses_the_selected_computer_is_noted,
         a_report_for_an_earlier_pairing_is_ignored,
         a_plain_source_serves_one_port_until_it_falls_silent,
+        the_window_holds_while_the_counts_of_reports_wrap,
         a_mouse_at_8000_reports_a_second_builds_no_backlog,
         no_history_misdirects_a_key_or_leaves_one_down,
         malformed_messages_are_refused,
