@@ -89,8 +89,8 @@ SETUP_LIBS = -lcsv $(shell $(PKG_CONFIG) --libs libqrencode)
 
 ARCHIVED := base core service media net drivers display tv_tuner diagnosis screen config monitor command shell cli control snooper setup box
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
-PLAYER_SOURCES := $(addprefix src/video/screen/,check.c desktop.c hotplug.c loader.c logo.c output.c picture.c question.c reader.c restart.c sound.c view.c window.c)
-$(PLAYER_SOURCES:src/video/%.c=$(BUILD)/%.o): FOLDER_PKGS = alsa mpv xcb-dpms xcb-randr
+PLAYER_SOURCES := $(addprefix src/video/screen/,check.c desktop.c hotplug.c loader.c logo.c output.c picture.c question.c reader.c restart.c sound.c unwrap.c view.c window.c)
+$(PLAYER_SOURCES:src/video/%.c=$(BUILD)/%.o): FOLDER_PKGS = alsa libavformat mpv xcb-dpms xcb-randr
 # These take a folder as an #include names it. It may be absent: the agent builds without video and servers.
 source_folder = $(wildcard $(addsuffix /$(1),$(SOURCE_ROOTS)))
 sources = $(filter-out $(PLAYER_SOURCES),$(sort $(foreach path,$(call source_folder,$(1)),$(shell find $(path) -name '*.c'))))
@@ -257,7 +257,7 @@ $(BUILD)/yoke-snoop: $(BUILD)/programs/snoop.o $(BUILD)/programs/commit.o $(BUIL
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -Wl,-Map,$@.map -o $@ $^ $(COMMON_PKG_LIBS) $(SNOOP_LIBS)
 
 # module NAME,FOLDER,PACKAGES: yoke-NAME.so. Of the archives it gets copies of its own of what
-# it uses; what it shows is yk_module alone.
+# it uses; it exports only yk_module, and the player's av_read_frame.
 define module
 $(BUILD)/yoke-$(1).so: $(call objects,$(2)) $(BUILD)/libextra.a $(BUILD)/libdrivers.a $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
 	$(Q)$(CC) $(ALL_CFLAGS) $(MODULE_LDFLAGS) -Wl,-Map,$$@.map -o $$@ $$(filter %.o,$$^) $$(filter %.a,$$^) $$(PKG_LIBS) $$(shell $(PKG_CONFIG) --libs $(3))

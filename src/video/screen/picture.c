@@ -136,6 +136,7 @@ void yk_picture_play(struct yk_picture *picture, const struct yk_screen_selectio
     picture->pace = pace;
     picture->is_dropping = false;
     picture->is_expecting = false;
+    picture->progress.has_captions = picture->view.captions.id != 0;
     picture->replaced = picture->stream - 1;
     picture->loads += yk_loader_stream(picture->mpv, url, has_whole_frames, pace, entry);
 }

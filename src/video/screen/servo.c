@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "base/clamp.h"
+#include "screen/ts/pids.h"
 
 #define IMMEDIATE_SPEED 100 /* mpv's maximum: no frame waits for its time */
 
@@ -209,7 +210,7 @@ void yk_servo_see_clock(struct yk_servo *servo, double due, yk_time now)
     bool is_measuring = servo->phase == YK_SERVO_FOLLOWING ||
                         (servo->phase == YK_SERVO_CHECKING && now >= servo->since);
 
-    if (!servo->is_tile || fabs(offset - servo->clock_offset) <= CLOCK_STEP_S) {
+    if (!servo->is_tile || fabs(yk_timestamp_diff(offset, servo->clock_offset)) <= CLOCK_STEP_S) {
         return;
     }
     servo->clock_offset = offset;

@@ -21,6 +21,11 @@
 #define SMOOTHING 8 /* values */
 #define SETTLING_S 3.0
 
+/* A new stream resets what grows in the libraries. They count frames in 31 bits, which lasts 62 days
+ * for the shortest audio frames, and mpv 0.40 keeps every caption. */
+#define AGE_MAX_S (30 * 86400.0)
+#define CAPTIONED_AGE_MAX_S 86400.0
+
 #define BUSY_S 0.5
 #define SLOW_PERIOD_S 2.5
 #define SLOW_PERIODS 2 /* one may be a stall */
@@ -179,7 +184,8 @@ struct yk_recovery yk_watchdog_check(struct yk_watchdog *watchdog, const struct 
         if (supply->is_immediate) {
             check_live_delay(watchdog, step, now);
         }
-        recovery.restart = stream->is_stuck || is_late;
+        recovery.restart = stream->is_stuck || is_late ||
+                           stream->age > (progress->has_captions ? CAPTIONED_AGE_MAX_S : AGE_MAX_S);
         recovery.is_stalled = stream->is_stuck || (is_late && stream->video_idle > STALLED_S &&
                                                    stream->audio_idle == 0);
         stream->progress = *progress;

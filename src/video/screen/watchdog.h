@@ -12,6 +12,7 @@ struct yk_progress {
     bool is_paused;   /* until its position is due */
     bool uses_audio;  /* so the video waits for it */
     bool has_samples; /* it has decoded audio */
+    bool has_captions;
     double video, audio;
     uint64_t dropped;    /* frames of this stream that were not drawn */
     double decoded_rate; /* frames per second, with those of the deinterlacer */

@@ -217,6 +217,18 @@ START_TEST(only_a_tile_skips_audio_to_follow_a_step_of_the_clock)
 }
 END_TEST
 
+START_TEST(a_timestamp_wrap_is_no_step_of_the_clock)
+{
+    start(true, 0);
+    servo.is_tile = true;
+    run(3000);
+    player.step -= 8589934592.0 / 90000;
+    player.lag += 0.02;
+    run(500);
+    ck_assert_uint_eq(player.muted_ms, 0);
+}
+END_TEST
+
 START_TEST(without_a_hold_no_frame_waits)
 {
     struct yk_servo_sample sample = {.is_immediate = true, .frame_interval = 0.02};
@@ -245,6 +257,7 @@ int main(void)
                                   repeated_underruns_buy_time_for_a_while,
                                   underruns_do_not_change_a_fixed_hold,
                                   only_a_tile_skips_audio_to_follow_a_step_of_the_clock,
+                                  a_timestamp_wrap_is_no_step_of_the_clock,
                                   without_a_hold_no_frame_waits,
                                   NULL};
 

@@ -239,6 +239,27 @@ START_TEST(a_pause_or_a_timestamp_wrap_does_not_restart_the_stream)
 }
 END_TEST
 
+/* With 32 bits, the ring's positions wrap after an hour at 10 Mbit/s. */
+START_TEST(the_counters_of_bytes_and_datagrams_may_wrap)
+{
+    struct yk_remux *remux = &mux.receiver.remux;
+    size_t packets;
+
+    mux_start();
+    play_without_a_gap(1000);
+    remux->read = remux->written = SIZE_MAX - 1000;
+    mux.receiver.reorder.arrivals = SIZE_MAX - 5;
+    mux_play(1000);
+    packets = mux_read();
+    ck_assert_uint_eq(packets, 50);
+    for (size_t i = 0; i < packets; i++) {
+        ck_assert_uint_eq(mux.output[i * YK_TS_SIZE], 0x47);
+    }
+    ck_assert_uint_lt(mux.receiver.reorder.arrivals, 1000);
+    ck_assert_uint_eq(mux.ended + mux_facts()->lost, 0);
+}
+END_TEST
+
 START_TEST(each_unplayable_program_has_its_fault_and_recovers)
 {
     const struct {
@@ -320,6 +341,7 @@ int main(void)
                                   mislabelled_audio_is_relabelled_for_the_player,
                                   scrambled_or_distant_audio_is_muted_and_reported,
                                   a_pause_or_a_timestamp_wrap_does_not_restart_the_stream,
+                                  the_counters_of_bytes_and_datagrams_may_wrap,
                                   each_unplayable_program_has_its_fault_and_recovers,
                                   a_missing_program_is_reported_with_the_available_ones,
                                   other_payloads_are_unsupported_throughout,

@@ -180,6 +180,24 @@ START_TEST(one_stall_is_not_a_slow_decoder)
 }
 END_TEST
 
+START_TEST(a_stream_is_renewed_after_30_days_or_after_one_with_captions)
+{
+    for (int has_captions = 0; has_captions <= 1; has_captions++) {
+        progress.has_captions = has_captions;
+        watchdog.stream.age = (has_captions ? 1 : 30) * 86400 - 5;
+        run(4, 1, 1, 1);
+        ck_assert(!advice.restart);
+        run(2, 1, 1, 1);
+        ck_assert(advice.restart && !advice.reject_audio);
+        ck_assert(!yk_watchdog_check(&watchdog, &supply, &progress, now).is_stalled);
+        yk_watchdog_next_stream(&watchdog);
+        advice.restart = false;
+        run(10, 1, 1, 1);
+        ck_assert(!advice.restart && watchdog.failures == 0);
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_stream_that_starts_late_and_pauses_is_left_alone,
@@ -187,6 +205,7 @@ int main(void)
                                   stalled_audio_is_rejected_before_a_restart,
                                   audio_that_decodes_gets_longer_to_start,
                                   held_frames_are_no_backlog,
+                                  a_stream_is_renewed_after_30_days_or_after_one_with_captions,
                                   audio_that_waits_for_its_time_is_not_rejected,
                                   live_video_that_stays_behind_is_restarted_and_reported,
                                   dropped_frames_are_reported_unless_the_display_is_slower,

@@ -13,7 +13,7 @@
 #define SCRAMBLED_PACKETS 3 /* fewer may be bit errors */
 #define SCRAMBLED_MEMORY (500 * YK_MS)
 #define CLOCK_HZ 90000.0
-#define WRAP_S ((double)(UINT64_C(1) << 33) / CLOCK_HZ)
+#define WRAP_S ((double)YK_TS_WRAP / CLOCK_HZ)
 #define JUMP_S 0.6
 #define SAME_TIME_S 0.001 /* allows for rounding */
 #define PES_SCRAMBLING_BITS 0x30

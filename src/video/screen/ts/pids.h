@@ -7,7 +7,8 @@
 #include "screen/ts/codec.h"
 #include "screen/ts/framing.h"
 
-#define YK_PIDS_MAX 512 /* beyond this, the longest unused PID is forgotten */
+#define YK_TS_WRAP (INT64_C(1) << 33) /* the period of timestamps, in their own unit */
+#define YK_PIDS_MAX 512               /* beyond this, the longest unused PID is forgotten */
 #define YK_PID_STEPS 16
 
 struct yk_pid {
