@@ -15,7 +15,7 @@ void yk_feed_init(struct yk_feed *feed)
     (void)yk_cipher_load(); /* plain streams play without it */
     pthread_mutex_init(&feed->lock, NULL);
     pthread_cond_init(&feed->changed, NULL);
-    feed->stream = feed->canceled = feed->latest = 0;
+    feed->stream = feed->canceled = feed->withheld = feed->latest = 0;
     yk_receiver_start(&feed->receiver, (struct yk_preferences){0});
 }
 
@@ -57,6 +57,7 @@ void yk_feed_tick(struct yk_feed *feed, yk_time now)
 void yk_feed_discard(struct yk_feed *feed)
 {
     pthread_mutex_lock(&feed->lock);
+    feed->withheld = feed->stream;
     feed->receiver.remux.read = feed->receiver.remux.written;
     pthread_mutex_unlock(&feed->lock);
 }
@@ -186,8 +187,8 @@ void yk_feed_receive(struct yk_feed *feed, int socket)
         count++;
     }
     /* Part of a frame is of no use to the reader, and each wake-up costs time. */
-    if (remux->has_whole_frames && remux->video_counter >= 0 && !remux->has_new_audio &&
-        count < TURN_MAX) {
+    if (feed->stream == feed->withheld || (remux->has_whole_frames && remux->video_counter >= 0 &&
+                                           !remux->has_new_audio && count < TURN_MAX)) {
         pthread_mutex_unlock(&feed->lock);
     } else {
         wake_and_unlock(feed);
@@ -207,7 +208,7 @@ size_t yk_feed_read(struct yk_feed *feed, uint64_t stream, uint8_t *out, size_t 
 
     pthread_mutex_lock(&feed->lock);
     while (stream > feed->canceled &&
-           (stream != feed->stream ||
+           (stream != feed->stream || stream == feed->withheld ||
             (size = yk_remux_read(&feed->receiver.remux, out, capacity)) == 0)) {
         pthread_cond_wait(&feed->changed, &feed->lock);
     }

@@ -11,6 +11,7 @@ struct yk_feed {
     pthread_cond_t changed;
     uint64_t stream;   /* number of the newest stream; older ones have ended */
     uint64_t canceled; /* number of the newest stream that its reader canceled */
+    uint64_t withheld; /* number of the stream that its reader gets no more of */
     yk_time latest;    /* the receiver's time, which must not go back */
     struct yk_receiver receiver;
 };
@@ -26,7 +27,7 @@ void yk_feed_cut(struct yk_feed *feed);
 void yk_feed_receive(struct yk_feed *feed, int socket);
 /* Call this several times a second. Another stream may begin. */
 void yk_feed_tick(struct yk_feed *feed, yk_time now);
-/* Drops what the reader would get, if there is none. */
+/* Withholds the rest of this stream from its reader, and drops what has arrived. Repeat this. */
 void yk_feed_discard(struct yk_feed *feed);
 /* The number of frames that the decoder holds back. Repeat this: a new sender resets it. */
 void yk_feed_set_held_frames(struct yk_feed *feed, unsigned frames);

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/module.h"
 #include "media/alsa.h"
+#include "media/reception.h"
 #include "media/sandbox.h"
 #include "screen/cable.h"
 #include "screen/check.h"
@@ -28,9 +29,10 @@
 #include "screen/window.h"
 
 #define FACTS_PERIOD YK_SECOND
-#define STILL_MS 1000            /* without a new picture: it stands still */
-#define STILL_MAX_MS 4000        /* the same while there is a second sender: it gets a chance */
-#define DARK_DELAY (200 * YK_MS) /* a faster switch does not flash black */
+#define STILL_MS 1000               /* without a new picture: it stands still */
+#define STILL_MAX_MS 4000           /* the same while there is a second sender: it gets a chance */
+#define DARK_DELAY (200 * YK_MS)    /* a faster switch does not flash black */
+#define REST_DELAY (10 * YK_SECOND) /* enough to find the faults of a stream */
 #define LONG_FRAME_MS 500
 #define LONG_FRAME_MAX_MS 12000
 
@@ -52,9 +54,18 @@ struct player {
     struct yk_hotplug hotplug;
     enum yk_frame_state frame;
     bool is_blank;
-    yk_time dark_at;   /* 0: the agent does not want the video hidden */
-    bool is_unplugged; /* there is no TV, and so no mpv */
+    yk_time needed_at;  /* the last time that decoding could not have stopped */
+    yk_time skipped_at; /* the last time that data was dropped instead */
+    uint64_t frames;    /* that had arrived by then */
+    yk_time dark_at;    /* 0: the agent does not want the video hidden */
+    bool is_unplugged;  /* there is no TV, and so no mpv */
 };
+
+/* mpv gets no more data. It keeps the stream loaded, and so the facts about it. */
+static bool is_resting(const struct player *player)
+{
+    return player->feed.withheld == player->feed.stream;
+}
 
 /* ---- orders */
 
@@ -200,7 +211,8 @@ static void gather(struct player *player, struct yk_screen_facts *facts, yk_time
         player->picture_ms = (picture->seen_at - player->ordered_at) / YK_MS + 1;
     }
     facts->picture_ms = player->picture_ms;
-    facts->delay_ms = picture->is_seen ? (uint64_t)(picture->delay * 1000) + 1 : 0;
+    facts->delay_ms =
+        picture->is_seen && !is_resting(player) ? (uint64_t)(picture->delay * 1000) + 1 : 0;
     facts->key_frame_requests = player->damage.requests;
     facts->still_ms =
         (at - (picture->moved_at > player->ordered_at ? picture->moved_at : player->ordered_at)) /
@@ -343,8 +355,10 @@ static void check_frame(struct player *player, const struct yk_screen_facts *fac
 static void hide_video(struct player *player, yk_time at)
 {
     const bool is_dark = player->dark_at != 0 && at >= player->dark_at;
+    const bool is_old = player->picture.seen_at < player->skipped_at;
 
-    yk_overlay_set_stale(&player->picture.overlay, is_dark || player->frame == YK_FRAME_STALE);
+    yk_overlay_set_stale(&player->picture.overlay,
+                         is_dark || is_old || player->frame == YK_FRAME_STALE);
 }
 
 /* ---- the loop */
@@ -362,6 +376,36 @@ static bool may_load(const struct player *player, yk_time at)
 static bool request_key_frame(struct player *player, const struct yk_supply *supply, yk_time at)
 {
     return yk_damage_check(&player->damage, supply->wants_key_frame && !player->is_blank, at);
+}
+
+/* Instead of decoding: a frame counts as shown when it arrives. */
+static void skip_frames(struct player *player, const struct yk_supply *supply, yk_time at)
+{
+    yk_feed_discard(&player->feed);
+    if (supply->is_open && supply->frames != player->frames) {
+        player->picture.is_seen = true;
+        player->picture.moved_at = at;
+    }
+    player->frames = supply->frames;
+    player->skipped_at = at;
+}
+
+/* Returns true while a blank screen saves the decoding. Only another stream ends that. */
+static bool rest(struct player *player, const struct yk_supply *supply, yk_time at)
+{
+    const struct yk_picture *picture = &player->picture;
+    bool may_rest = player->is_blank && supply->starts_quickly;
+
+    if (!may_rest || !picture->is_seen || at - picture->moved_at >= YK_STILL_MS * YK_MS) {
+        player->needed_at = at;
+    }
+    if (!is_resting(player) && at - player->needed_at < REST_DELAY) {
+        return false;
+    }
+    skip_frames(player, supply, at);
+    yk_feed_recover(&player->feed, (struct yk_recovery){.restart = !may_rest});
+    player->servo.until = YK_TIME_NEVER;
+    return true;
 }
 
 /* Returns true when the agent has to hear of it at once. */
@@ -386,6 +430,9 @@ static bool follow_stream(struct player *player, yk_time at)
         picture->view.has_own_shape = supply.has_own_shape;
         picture->view.captions = yk_feed_captions(&player->feed, &goal);
         yk_picture_play(picture, &player->selection, supply.has_whole_frames, player->servo.pace);
+    }
+    if (rest(player, &supply, at)) {
+        return request_key_frame(player, &supply, at);
     }
     keep_time(player, &supply, at);
     drop_late_frames(player, &supply);
@@ -454,12 +501,11 @@ static int go_on(struct player *player)
     return YK_EXIT_OK;
 }
 
-/* Without a TV nothing is decoded, and a frame counts as shown when it arrives. */
+/* Without a TV nothing is decoded. */
 static int go_on_unplugged(struct player *player)
 {
     struct yk_picture *picture = &player->picture;
     struct yk_screen_facts facts;
-    uint64_t frames = 0;
     yk_time due = yk_now();
 
     player->is_unplugged = picture->is_audio_disabled = true;
@@ -468,12 +514,8 @@ static int go_on_unplugged(struct player *player)
         yk_time at = yk_now();
         struct yk_supply supply = yk_feed_supply(&player->feed, at);
 
-        yk_feed_discard(&player->feed);
-        if (supply.is_open && supply.frames != frames) {
-            picture->is_seen = true;
-            picture->seen_at = picture->moved_at = at;
-        }
-        frames = supply.frames;
+        skip_frames(player, &supply, at);
+        picture->seen_at = picture->moved_at;
         if (at >= due) {
             due = at + YK_PLAYER_HEARTBEAT;
             yk_feed_tick(&player->feed, at);

@@ -9,6 +9,8 @@
 #define CAUSE_DELAY_PLAYING (300 * YK_MS)
 #define DISTURBANCE_MEMORY (2 * YK_SECOND)
 #define FOREIGN_MAX 8
+#define QUICK_START (2500 * YK_MS)      /* keyframes every 2 s, from a sender with bursts */
+#define SPARSE_MEMORY (600 * YK_SECOND) /* scene cuts add keyframes only for a while */
 
 /* ---- packets */
 
@@ -35,6 +37,10 @@ static void play_packet(struct yk_receiver *receiver, const uint8_t *packet, boo
     yk_timing_handle(&receiver->timing, packet, has_jumped, receiver->heard_at);
     yk_remux_handle(&receiver->remux, packet, has_jumped, receiver->heard_at);
     receiver->is_damaged &= receiver->remux.key_at == key_at;
+    if (!receiver->timing.marker.sends_key_frames && key_at != 0 &&
+        receiver->heard_at - key_at > QUICK_START) {
+        receiver->sparse_until = receiver->heard_at + SPARSE_MEMORY;
+    }
 }
 
 static void handle_packet(void *context, struct yk_slice bytes)
@@ -130,7 +136,7 @@ static void handle_datagram(struct yk_receiver *receiver, struct yk_slice datagr
 void yk_receiver_cut_sender(struct yk_receiver *receiver)
 {
     receiver->sender.port = 0;
-    receiver->closed_at = 0;
+    receiver->closed_at = receiver->sparse_until = 0;
     receiver->foreign = 0;
     receiver->is_damaged = false;
     receiver->is_resuming = false;
@@ -295,25 +301,27 @@ struct yk_supply yk_receiver_supply(const struct yk_receiver *receiver, yk_time 
     bool needs_key_frame =
         remux->is_open ? receiver->is_damaged || remux->wants_restart : receiver->is_resuming;
 
-    return (struct yk_supply){.is_open = remux->is_open,
-                              .has_audio = remux->is_open && audio != 0 && !remux->has_audio_ended,
-                              .has_audio_ended = remux->has_audio_ended,
-                              .has_bad_audio = receiver->selector.has_bad_audio,
-                              .flow = flow,
-                              .frames = remux->frames,
-                              .video_end = end_of(pid_of(receiver, YK_SLOT_VIDEO), flow),
-                              .audio_end = end_of(pid_of(receiver, YK_SLOT_AUDIO), flow),
-                              .audio_lag = yk_selector_audio_lag(&receiver->selector, audio),
-                              .frame_interval = yk_pid_interval(pid_of(receiver, YK_SLOT_VIDEO)),
-                              .has_whole_frames = remux->has_whole_frames,
-                              .has_own_shape = timing->has_marker && timing->marker.has_own_shape,
-                              .wants_key_frame = needs_key_frame && timing->marker.sends_key_frames,
-                              .is_disturbed = now - receiver->disturbed_at < DISTURBANCE_MEMORY,
-                              .is_timed =
-                                  remux->is_open && !remux->has_jumped && timing->clock.count > 0,
-                              .is_immediate = yk_timing_is_immediate(timing),
-                              .video_ready = yk_timing_ready(timing, now),
-                              .due = yk_timing_position(timing, now)};
+    return (struct yk_supply){
+        .is_open = remux->is_open,
+        .has_audio = remux->is_open && audio != 0 && !remux->has_audio_ended,
+        .has_audio_ended = remux->has_audio_ended,
+        .has_bad_audio = receiver->selector.has_bad_audio,
+        .flow = flow,
+        .frames = remux->frames,
+        .video_end = end_of(pid_of(receiver, YK_SLOT_VIDEO), flow),
+        .audio_end = end_of(pid_of(receiver, YK_SLOT_AUDIO), flow),
+        .audio_lag = yk_selector_audio_lag(&receiver->selector, audio),
+        .frame_interval = yk_pid_interval(pid_of(receiver, YK_SLOT_VIDEO)),
+        .has_whole_frames = remux->has_whole_frames,
+        .has_own_shape = timing->has_marker && timing->marker.has_own_shape,
+        .wants_key_frame = needs_key_frame && timing->marker.sends_key_frames,
+        .starts_quickly = timing->marker.sends_key_frames ||
+                          (remux->key_at != 0 && now >= receiver->sparse_until),
+        .is_disturbed = now - receiver->disturbed_at < DISTURBANCE_MEMORY,
+        .is_timed = remux->is_open && !remux->has_jumped && timing->clock.count > 0,
+        .is_immediate = yk_timing_is_immediate(timing),
+        .video_ready = yk_timing_ready(timing, now),
+        .due = yk_timing_position(timing, now)};
 }
 
 unsigned yk_receiver_frames_after(const struct yk_receiver *receiver, double position)

@@ -23,6 +23,7 @@ struct yk_receiver {
     yk_time closed_at;   /* the first datagram since the last stream ended; 0: none */
     uint64_t datagrams, bytes, packets, lost, repaired;
     yk_time disturbed_at; /* the last loss, or stall of this process; 0: none */
+    yk_time sparse_until; /* keyframes count as far apart until then */
     bool is_damaged;      /* video was lost since the last keyframe */
     bool is_resuming;     /* the sender is back after an outage, and has sent no keyframe yet */
 
@@ -55,6 +56,7 @@ struct yk_supply {
     bool has_whole_frames; /* see ts/remux.h */
     bool has_own_shape;    /* see struct yk_marker */
     bool wants_key_frame;  /* the picture needs one, and the sender accepts requests */
+    bool starts_quickly;   /* a new stream would get its keyframe within about 2 s */
 
     bool is_disturbed; /* data was lost or read late in the last seconds */
 

@@ -260,6 +260,42 @@ START_TEST(the_counters_of_bytes_and_datagrams_may_wrap)
 }
 END_TEST
 
+static bool starts_quickly_after_gap(unsigned ms)
+{
+    video->frame = BYTES(H264_DELTA);
+    mux_play(ms);
+    video->frame = BYTES(H264_KEY);
+    mux_play(40);
+    mux_read();
+    return yk_receiver_supply(&mux.receiver, mux.now).starts_quickly;
+}
+
+START_TEST(one_long_gap_between_keyframes_counts_for_ten_minutes)
+{
+    mux_start();
+    mux_play(200);
+    ck_assert(starts_quickly_after_gap(2000));
+    ck_assert(!starts_quickly_after_gap(3000));
+    for (int i = 1; i < 600; i++) {
+        ck_assert(!starts_quickly_after_gap(960));
+    }
+    ck_assert(starts_quickly_after_gap(2000));
+}
+END_TEST
+
+START_TEST(a_restart_does_not_wait_for_ever_when_keyframes_cease)
+{
+    mux_start();
+    mux_play(200);
+    video->frame = BYTES(H264_SPS H264_DELTA);
+    mux.receiver.remux.wants_restart = true;
+    mux_play(29000);
+    ck_assert_uint_eq(mux.ended, 0);
+    mux_play(2000);
+    ck_assert_uint_eq(mux.ended, 1);
+}
+END_TEST
+
 START_TEST(each_unplayable_program_has_its_fault_and_recovers)
 {
     const struct {
@@ -342,6 +378,8 @@ int main(void)
                                   scrambled_or_distant_audio_is_muted_and_reported,
                                   a_pause_or_a_timestamp_wrap_does_not_restart_the_stream,
                                   the_counters_of_bytes_and_datagrams_may_wrap,
+                                  one_long_gap_between_keyframes_counts_for_ten_minutes,
+                                  a_restart_does_not_wait_for_ever_when_keyframes_cease,
                                   each_unplayable_program_has_its_fault_and_recovers,
                                   a_missing_program_is_reported_with_the_available_ones,
                                   other_payloads_are_unsupported_throughout,

@@ -5,6 +5,8 @@
 #include <bitstream/mpeg/psi.h>
 #include <bitstream/mpeg/ts.h>
 
+#include "media/reception.h"
+
 #define MAP_PID 0x20
 #define ATSC_CAPTIONS "GA94\3" /* starts them in MPEG-2 user data, and in an SEI message */
 #define DVB_SUBTITLES "\x20\0" /* data identifier and stream ID, before the segments */
@@ -214,9 +216,10 @@ static void handle_video(struct yk_remux *remux, const uint8_t *packet, yk_time 
     if (remux->waiting_since == 0 || !needs_start(remux)) {
         remux->waiting_since = now;
     }
-    /* A running stream that has keyframes can wait for one. */
-    is_overdue = now - remux->waiting_since >= YK_KEY_TIMEOUT &&
-                 (!remux->is_open || remux->key_interval == 0);
+    /* A running stream that has keyframes can wait longer for one. */
+    is_overdue =
+        now - remux->waiting_since >=
+        (remux->is_open && remux->key_interval != 0 ? YK_KEY_INTERVAL_MAX : YK_KEY_TIMEOUT);
     if (needs_start(remux) &&
         (entry == YK_ENTRY_KEYFRAME || (entry == YK_ENTRY_POSSIBLE && is_overdue))) {
         start_stream(remux);
