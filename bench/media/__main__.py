@@ -17,6 +17,8 @@ Prints `name key=value` lines and applies no thresholds. The parts:
   loss      time with a damaged picture at 0.1 % and 1 % loss, repair overhead and the largest burst
   cable     a healthy screen's picture while another screen loses 10 %
   switch    from `yoke pair` to the new picture, and black frames
+  blank     a player's CPU time with power=off, relative to playing 720p25, and the time until its picture is back
+  hours     only if named: private memory of agents, encoder and player, each minute for two hours on one stream
 
 Screens are Xvfb servers, polled every millisecond. The last line has the share of polls that came late: above a few
 percent, the machine was too busy for the times to be trusted. Exits 1 if a part could not be measured.
@@ -34,7 +36,7 @@ sys.dont_write_bytecode = True
 import lab
 from case import Skip
 from figures import describe_machine, say
-from media import card, image, latency, loss, studio, switching, sync, viewing, wall
+from media import card, image, latency, loss, studio, switching, sync, unattended, viewing, wall
 
 PARTS = {
     "latency": latency.run,
@@ -48,16 +50,19 @@ PARTS = {
     "switch": switching.run,
     "tv": viewing.run,
     "keyframes": viewing.run_keyframes,
+    "blank": unattended.run_blank,
+    "hours": unattended.run_hours,
 }
 CARD_PARTS = {"yuyv": card.run_yuyv, "mjpeg": card.run_mjpeg, "slide": card.run_slide}
 NAMES = [*PARTS, *CARD_PARTS]
+DEFAULT_NAMES = [name for name in NAMES if name != "hours"]
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         prog="bench/media", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("parts", metavar="PART", nargs="*", help="default: all")
+    parser.add_argument("parts", metavar="PART", nargs="*", help="default: all but hours")
     parser.add_argument("--rounds", type=int, default=3, help="default: 3; a round of all parts takes about 8 minutes")
     parser.add_argument(
         "--clip", type=pathlib.Path, help="a video whose first frames the capture card delivers; default: a pan"
@@ -77,7 +82,7 @@ def main() -> int:
     describe_machine()
     status = 0
     with studio.files_in_memory():
-        for part in options.parts or NAMES:
+        for part in options.parts or DEFAULT_NAMES:
             try:
                 if part in CARD_PARTS:
                     CARD_PARTS[part](options.rounds, options.clip)
