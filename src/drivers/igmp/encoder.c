@@ -17,6 +17,8 @@
 /* The log names what was heard within a second. */
 #define LISTENING_MS ((YK_LISTEN_TIME + YK_SECOND) / YK_MS)
 #define SILENT_MS 3000 /* the encoder reports each second */
+#define HUNG_S 30
+#define HUNG_AT_START_S 120 /* a browser may take 90 s to start and load its page */
 #define RESTART_MS 1000
 #define REPORTS_MAX 64 /* read at a time */
 
@@ -29,6 +31,8 @@ struct yk_igmp_encoder {
     int fd;                /* the connection's socket */
     bool may_start;
     bool wants_restart;
+    bool has_sent;
+    unsigned silent_s;
     struct yk_encoder_status status;
 };
 
@@ -89,6 +93,8 @@ static void read_reports(struct yk_igmp_encoder *encoder)
             encoder->tuned(encoder->owner, yk_tune_result_find(rest));
         } else if (yk_encoder_status_read(&status, rest)) {
             encoder->status = status;
+            encoder->has_sent |= status.is_sending;
+            encoder->silent_s = 0;
             uv_timer_start(&encoder->timer, on_timer, SILENT_MS, 0);
         }
     }
@@ -159,6 +165,17 @@ const struct yk_encoder_problem *yk_igmp_encoder_failure(const struct yk_igmp_en
     return yk_fault_info(fault->code)->impact > YK_IMPACT_DEGRADED ? fault : NULL;
 }
 
+unsigned yk_igmp_encoder_count_silence(struct yk_igmp_encoder *encoder,
+                                       const struct yk_process *process)
+{
+    bool is_silent = !encoder->status.is_sending && yk_igmp_encoder_failure(encoder) == NULL &&
+                     yk_process_state(process) == YK_PROCESS_RUNS;
+
+    encoder->silent_s = is_silent ? encoder->silent_s + 1 : 0;
+    return encoder->silent_s >= (encoder->has_sent ? HUNG_S : HUNG_AT_START_S) ? encoder->silent_s
+                                                                               : 0;
+}
+
 bool yk_igmp_encoder_restart_soon(struct yk_igmp_encoder *encoder)
 {
     read_reports(encoder);
@@ -175,6 +192,8 @@ int yk_igmp_encoder_connect(struct yk_igmp_encoder *encoder, const char *url,
 
     disconnect(encoder);
     encoder->status = (struct yk_encoder_status){.is_sending = false};
+    encoder->has_sent = false;
+    encoder->silent_s = 0;
     if (connection == NULL || socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
         free(connection);
         return -1;

@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <uv.h>
 
+#include "base/process.h"
 #include "drivers/driver.h"
 #include "drivers/igmp/settings.h"
 #include "media/encoder_status.h"
@@ -30,6 +31,10 @@ bool yk_igmp_encoder_pop_restart(struct yk_igmp_encoder *encoder);
 const struct yk_encoder_status *yk_igmp_encoder_status(const struct yk_igmp_encoder *encoder);
 /* The reported fault if it means that there is no video; otherwise NULL. */
 const struct yk_encoder_problem *yk_igmp_encoder_failure(const struct yk_igmp_encoder *encoder);
+/* Call this each second. Returns the seconds of silence once they show a hang, otherwise 0. It
+ * counts calls, so that a pause of the whole host does not count. */
+unsigned yk_igmp_encoder_count_silence(struct yk_igmp_encoder *encoder,
+                                       const struct yk_process *process);
 /* For an encoder that has exited to get a new sandbox. If it reported a failure, schedules a restart
  * and returns true: the node's own retries are up to 30 s apart. */
 bool yk_igmp_encoder_restart_soon(struct yk_igmp_encoder *encoder);

@@ -107,6 +107,9 @@ static void poll_driver(void *context)
 {
     struct yk_igmp *self = context;
 
+    if (self->encoder != NULL && self->process != NULL) {
+        yk_igmp_replace_hung_encoder(self);
+    }
     if (self->wanted && yk_igmp_needs_repair(self)) {
         yk_igmp_converge(self);
     } else {

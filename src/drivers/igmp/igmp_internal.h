@@ -46,6 +46,8 @@ void yk_igmp_converge(struct yk_igmp *self);
 void yk_igmp_release_route(struct yk_igmp *self);
 /* Renews the membership when that is due. True when the route has to be established again. */
 bool yk_igmp_needs_repair(struct yk_igmp *self);
+/* For each poll while yoke-encoder has a process. */
+void yk_igmp_replace_hung_encoder(struct yk_igmp *self);
 /* The callback of the screen, the standby and the arrival check. */
 void yk_igmp_stream_changed(void *self);
 

@@ -225,6 +225,18 @@ bool yk_igmp_needs_repair(struct yk_igmp *self)
            !yk_igmp_renew(&self->membership) || (self->failure.text[0] == 0 && was_unplugged(self));
 }
 
+void yk_igmp_replace_hung_encoder(struct yk_igmp *self)
+{
+    unsigned seconds = yk_igmp_encoder_count_silence(self->encoder, self->process);
+
+    if (seconds > 0) {
+        self->env.log(self->env.host, YK_LOG_WARNING,
+                      "%s pid %d is hung: it has reported nothing for %u s; restarting it",
+                      yk_process_name(self->process), (int)yk_process_id(self->process), seconds);
+        end_process(self);
+    }
+}
+
 static void process_overdue(struct yk_igmp *self)
 {
     struct yk_refusal why;

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #define REPORT_PERIOD_US 900000 /* so that every frame is reported at one frame per second */
+#define WAITING_PERIOD_US 10000000
 #define READ_PERIOD_US 20000
 
 static struct {
@@ -123,6 +124,16 @@ void yk_status_sending(void)
     if (!agent.is_sending || av_gettime_relative() - agent.reported_at >= REPORT_PERIOD_US) {
         agent.is_sending = true;
         agent.failure.code = YK_FAULT_NONE;
+        report();
+    }
+    pthread_mutex_unlock(&agent.lock);
+}
+
+void yk_status_waiting(void)
+{
+    pthread_mutex_lock(&agent.lock);
+    if (agent.reported_at != 0 && av_gettime_relative() - agent.reported_at >= WAITING_PERIOD_US) {
+        agent.is_sending = false;
         report();
     }
     pthread_mutex_unlock(&agent.lock);

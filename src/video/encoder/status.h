@@ -59,6 +59,8 @@ void yk_status_set(enum yk_concern concern, const struct yk_failure *problem);
 void yk_status_warn(const struct yk_failure *warning);
 /* Reports that video was sent. */
 void yk_status_sending(void);
+/* Call this regularly while video is held back on purpose, or the agent assumes a hang. */
+void yk_status_waiting(void);
 /* True if the agent has requested a keyframe since the previous call. */
 bool yk_status_wants_keyframe(void);
 /* True while a request for another TV channel waits. Cheap enough for each packet. */

@@ -67,6 +67,9 @@ static bool send_packet(struct network *network, struct yk_queued *item, struct 
         check_lateness(network, item);
         yk_picture_watch(&network->picture, url, item->packet, network->remux.video.decoder);
     }
+    if (network->is_skipping) {
+        yk_status_waiting();
+    }
     yk_clues.has_oversized_frames = false;
     result = network->is_skipping ? 0 : yk_remux_write(&network->remux, item->track, item->packet);
     av_packet_free(&item->packet);

@@ -143,9 +143,11 @@ static void wait_for_work(struct yk_queue *queue, int64_t until)
     if (until == INT64_MAX) {
         pthread_cond_wait(&queue->has_work, &queue->lock);
     } else {
-        struct timespec time = {.tv_sec = until / AV_TIME_BASE,
-                                .tv_nsec = (long)(until % AV_TIME_BASE * 1000)};
+        int64_t end = FFMIN(until, av_gettime_relative() + AV_TIME_BASE);
+        struct timespec time = {.tv_sec = end / AV_TIME_BASE,
+                                .tv_nsec = (long)(end % AV_TIME_BASE * 1000)};
 
+        yk_status_waiting(); /* the frames of a slide show can be a minute apart */
         pthread_cond_timedwait(&queue->has_work, &queue->lock, &time);
     }
 }
