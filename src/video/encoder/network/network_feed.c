@@ -1,6 +1,7 @@
 #include "encoder/network/network_feed.h"
 
 #include <assert.h>
+#include <libavutil/avstring.h>
 #include <libavutil/time.h>
 #include <math.h>
 
@@ -98,6 +99,8 @@ static bool set_track(struct yk_feed_track *track, const AVStream *stream)
 void yk_feed_connect(struct yk_network_feed *feed, struct yk_selection *selection)
 {
     feed->selection = selection;
+    feed->may_drift = av_strstart(feed->input->url, "rtsp", NULL);
+    feed->drift = (struct yk_audio_drift){0};
     feed->bandwidth.input = feed->input;
     yk_bandwidth_start(&feed->bandwidth, selection);
 }
@@ -194,7 +197,11 @@ static void feed_audio_frame(struct yk_network_feed *feed, const AVStream *strea
         struct yk_times times = times_of(feed, &feed->audio, packet);
 
         times.duration = feed->audio_duration;
+        if (feed->may_drift && times.pts != YK_NO_TIME) {
+            times.pts += feed->drift.correction;
+        }
         if (yk_timeline_audio(&feed->timeline, &times)) {
+            yk_drift_note(&feed->drift, &times, feed->timeline.video.dts);
             (void)enqueue(feed, YK_TRACK_AUDIO, packet, &times);
         }
     }
@@ -204,6 +211,7 @@ void yk_feed_audio(struct yk_network_feed *feed, const AVStream *stream, AVPacke
 {
     AVPacket *frame;
 
+    feed->may_drift &= av_packet_get_side_data(packet, AV_PKT_DATA_PRFT, NULL) == NULL;
     while ((frame = yk_audio_split(stream, packet)) != NULL) {
         feed_audio_frame(feed, stream, frame);
         av_packet_free(&frame);

@@ -53,6 +53,8 @@ struct yk_network_feed {
 
     struct yk_feed_track audio;
     struct yk_encoder_decoder *audio_probe;
+    bool may_drift; /* RTSP, until an RTCP report relates the clocks of the tracks */
+    struct yk_audio_drift drift;
     int audio_errors;
     int64_t audio_duration; /* of a packet */
     enum yk_network_cause audio_warning;
