@@ -10,6 +10,7 @@
 
 #include "base/handle.h"
 #include "base/owner.h"
+#include "base/retry.h"
 #include "core/wire/scanner.h"
 #include "media/source_kind.h"
 #include "media/web.h"
@@ -31,6 +32,7 @@ struct yk_igmp_encoder {
     int fd;                /* the connection's socket */
     bool may_start;
     bool wants_restart;
+    struct yk_retry retry;
     bool has_sent;
     unsigned silent_s;
     struct yk_encoder_status status;
@@ -180,8 +182,13 @@ bool yk_igmp_encoder_restart_soon(struct yk_igmp_encoder *encoder)
 {
     read_reports(encoder);
     disconnect(encoder);
+    if (encoder->has_sent) {
+        encoder->retry = (struct yk_retry){0};
+    }
+    int64_t pause = yk_retry_pause(&encoder->retry, RESTART_MS, YK_PAUSE_START_MAX_MS);
+
     return yk_igmp_encoder_failure(encoder) != NULL &&
-           uv_timer_start(&encoder->timer, on_restart, RESTART_MS, 0) == 0;
+           uv_timer_start(&encoder->timer, on_restart, (uint64_t)pause, 0) == 0;
 }
 
 int yk_igmp_encoder_connect(struct yk_igmp_encoder *encoder, const char *url,

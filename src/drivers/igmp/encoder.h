@@ -25,7 +25,7 @@ void yk_igmp_encoder_close(struct yk_igmp_encoder *encoder);
 /* False until all other producers have had the time to announce themselves. So the log says which
  * of them has the same group before two encoders send to it. */
 bool yk_igmp_encoder_may_start(const struct yk_igmp_encoder *encoder);
-/* True once, a second after yk_igmp_encoder_restart_soon. */
+/* True once, after the pause of yk_igmp_encoder_restart_soon. */
 bool yk_igmp_encoder_pop_restart(struct yk_igmp_encoder *encoder);
 /* The latest status of the encoder that was started last. */
 const struct yk_encoder_status *yk_igmp_encoder_status(const struct yk_igmp_encoder *encoder);

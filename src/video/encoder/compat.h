@@ -2,6 +2,7 @@
 #pragma once
 
 #include <libavformat/avformat.h>
+#include <libavutil/opt.h>
 #include <stdbool.h>
 
 #define YK_FFMPEG_7 (LIBAVFORMAT_VERSION_MAJOR >= 61)
@@ -23,6 +24,22 @@ static inline int64_t yk_frame_duration(const AVFrame *frame)
 #else
     return frame->pkt_duration;
 #endif
+}
+
+/* Before 7.1, FFmpeg stops reading an HTTP error response after its status line, and no API gives
+ * the rest. This copies it from the start of the private HTTPContext. `url` is the context of the
+ * log message "HTTP error". */
+static inline void yk_http_unread(void *url, char *out, size_t size)
+{
+    const struct {
+        void *class, *connection;
+        char buffer[8192], *next, *end;
+    } *http = YK_FFMPEG_7 ? NULL : av_opt_child_next(url, NULL);
+    bool is_valid = http != NULL && http->buffer <= http->next && http->next <= http->end &&
+                    http->end <= http->buffer + sizeof http->buffer;
+
+    snprintf(out, size, "%.*s", is_valid ? (int)(http->end - http->next) : 0,
+             is_valid ? http->next : "");
 }
 
 /* NULL unless the stream has at least `size` bytes of that type. */

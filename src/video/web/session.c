@@ -247,7 +247,7 @@ static void keep_showing(uint64_t reload_interval)
             return;
         }
         if (verdict.event != YK_WEB_SHOW) {
-            pass_time(retry);
+            pass_time(tab.retry_at > after(retry) ? tab.retry_at - yk_now() : retry);
             retry = retry < RETRY_MAX ? 2 * retry : retry;
         }
     }

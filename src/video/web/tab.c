@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/retry.h"
 #include "core/wire/types.h"
 #include "web/proxy.h"
 
@@ -104,7 +105,18 @@ static void on_progress(struct yk_tab *tab, json_t *params)
 
 static void on_response(struct yk_tab *tab, json_t *params)
 {
+    bool has_failed = is_equal(TEXT(params, "type"), "Document") &&
+                      is_equal(TEXT(params, "frameId"), tab->frame) &&
+                      json_integer_value(yk_devtools_member(params, "response.status")) >= 400;
+    const char *name;
+    json_t *value;
+
     json_object_del(tab->silent, TEXT(params, "requestId"));
+    json_object_foreach (yk_devtools_member(params, "response.headers"), name, value) {
+        if (has_failed && strcasecmp(name, "Retry-After") == 0 && json_is_string(value)) {
+            tab->retry_at = yk_now() + (uint64_t)yk_retry_after(json_string_value(value)) * YK_MS;
+        }
+    }
 }
 
 bool yk_tab_abandon_silent(struct yk_tab *tab)

@@ -18,6 +18,7 @@ struct yk_tab {
     char loader[YK_DEVTOOLS_ID_SIZE]; /* of its document */
     struct yk_page_address requested; /* for the main frame, last */
     json_t *sessions;                 /* by frame, for those that run in another process */
+    uint64_t retry_at;                /* from the Retry-After of a page that failed */
     /* By request, while it loads. */
     json_t *awaited; /* the parts that its own server has not finished */
     json_t *silent;  /* the scripts and styles that another server has not begun to send */

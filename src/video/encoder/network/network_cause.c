@@ -8,6 +8,8 @@
 #include <srt/srt.h>
 #include <string.h>
 
+#include "base/retry.h"
+#include "encoder/compat.h"
 #include "encoder/decoder.h"
 #include "media/url.h"
 
@@ -55,6 +57,7 @@ static void match(const struct clue *clues, const char *text)
 
 static void set_status(int status)
 {
+    yk_clues.refusals += status == 401 || status == 403 || status == 429;
     yk_clues.status = status;
     yk_clues.cause = YK_CAUSE_STATUS;
 }
@@ -73,6 +76,10 @@ static void watch_maps(const char *format, va_list arguments)
         location = av_crc(av_crc_get_table(AV_CRC_32_IEEE), offset, (const uint8_t *)url,
                           strcspn(url, "?"));
         playlist = (unsigned)va_arg(arguments, int);
+        if (yk_clues.requested_at == 0) { /* a variant that has failed must not stop the others */
+            yk_clues.retry_at = 0;
+            yk_clues.refusals = 0;
+        }
         yk_clues.requested_at = av_gettime_relative();
     } else if (av_strstart(format, "Downloading an initialization section", NULL) &&
                playlist < FF_ARRAY_ELEMS(yk_clues.maps)) {
@@ -105,6 +112,27 @@ static void read_challenge(const char *header)
     }
 }
 
+static void read_retry_after(const char *line)
+{
+    static _Thread_local bool is_error;
+
+    if (av_strstart(line, "HTTP/", NULL) || av_strstart(line, "RTSP/", NULL)) {
+        is_error = strtol(line + strcspn(line, " "), NULL, 10) >= 400;
+    } else if (is_error && av_stristart(line, "Retry-After:", &line)) {
+        yk_clues.retry_at = av_gettime_relative() + 1000 * yk_retry_after(line);
+    }
+}
+
+static void read_skipped_headers(void *context)
+{
+    char text[8192], *rest = text;
+
+    yk_http_unread(context, text, sizeof text);
+    while (rest != NULL && strcspn(rest, "\r\n") > 0) {
+        read_retry_after(strsep(&rest, "\n"));
+    }
+}
+
 /* The RTSP demuxer reports a closed connection as invalid data, and ignores an HTTP response. */
 static void watch_headers(const char *format, va_list arguments)
 {
@@ -112,6 +140,7 @@ static void watch_headers(const char *format, va_list arguments)
         const char *header = va_arg(arguments, const char *);
 
         read_challenge(header);
+        read_retry_after(header);
         if (av_stristart(header, "X-HDHomeRun-Error:", &header)) {
             yk_clues.hdhomerun_error = (int)strtol(header, NULL, 10);
         }
@@ -124,13 +153,13 @@ static void watch_headers(const char *format, va_list arguments)
             yk_clues.reply = av_strstart(line, "HTTP/", NULL) ? YK_REPLY_HTTP : YK_REPLY_OTHER;
         }
         read_challenge(line);
+        read_retry_after(line);
     }
 }
 
 /* Matches format strings, which a server cannot influence. */
 static void read_libav_log(void *context, int level, const char *format, va_list arguments)
 {
-    (void)context;
     watch_maps(format, arguments);
     if (level > AV_LOG_VERBOSE) {
         watch_headers(format, arguments);
@@ -143,6 +172,7 @@ static void read_libav_log(void *context, int level, const char *format, va_list
         yk_clues.is_connecting = false;
     } else if (av_strstart(format, "HTTP error %d", NULL)) {
         set_status(va_arg(arguments, int));
+        read_skipped_headers(context);
     } else if (av_strstart(format, "method %s failed: %d", NULL)) {
         yk_clues.needs_fallback = strcmp(va_arg(arguments, const char *), "SETUP") == 0;
         set_status(va_arg(arguments, int));
@@ -187,6 +217,8 @@ void yk_clues_reset(void)
     yk_clues.reply = YK_REPLY_NONE;
     yk_clues.has_new_map = false;
     yk_clues.hdhomerun_error = 0;
+    yk_clues.refusals = 0;
+    yk_clues.retry_at = yk_clues.requested_at = 0;
     memset(yk_clues.maps, 0, sizeof yk_clues.maps);
 }
 

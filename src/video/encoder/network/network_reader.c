@@ -4,6 +4,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 
+#include "base/retry.h"
 #include "encoder/network/network_audio.h"
 #include "encoder/network/network_feed.h"
 #include "encoder/network/network_retune.h"
@@ -45,6 +46,7 @@ struct reader {
     struct yk_encoder_settings settings; /* a retune changes the source */
     struct yk_network_feed feed;
     struct connection connection;
+    struct yk_retry retry; /* since it last played */
     AVPacket *packet;
 };
 
@@ -317,6 +319,21 @@ static int64_t retry_period(const struct reader *reader, enum yk_fault fault)
     return may_pass ? RETRY_US : REJECTED_RETRY_US;
 }
 
+/* When the attempt may begin that follows the one from `start`. */
+static int64_t next_attempt(struct reader *reader, enum yk_fault fault, int64_t start)
+{
+    int64_t pause = retry_period(reader, fault);
+
+    if (reader->connection.queued_frames > 0) {
+        reader->retry = (struct yk_retry){0};
+    } else if ((fault == YK_FAULT_LOGIN_REFUSED || yk_clues.refusals > 0) &&
+               !yk_upstream_is_listener(reader->settings.source)) {
+        start = av_gettime_relative();
+        pause = 1000 * yk_retry_pause(&reader->retry, pause / 1000, YK_PAUSE_REFUSED_MAX_MS);
+    }
+    return fault == YK_FAULT_NONE ? start + pause : FFMAX(start + pause, yk_clues.retry_at);
+}
+
 static void *read_forever(void *context)
 {
     struct reader *reader = context;
@@ -328,6 +345,7 @@ static void *read_forever(void *context)
 
         if (yk_retune_begin(reader->settings.source)) {
             yk_feed_retune(&reader->feed);
+            reader->retry = (struct yk_retry){0};
         }
         fault = play(reader, &failure) ? YK_FAULT_NONE : failure.fault;
         yk_feed_disconnect(&reader->feed);
@@ -339,7 +357,7 @@ static void *read_forever(void *context)
             reader->connection.input.delivery == YK_DELIVERY_FILE) {
             start = FFMAX(start, reader->feed.ends_at); /* or looping would hide the fault */
         }
-        until = start + retry_period(reader, fault);
+        until = next_attempt(reader, fault, start);
         if (fault != YK_FAULT_NONE) {
             yk_queue_fail(reader->feed.queue, &failure, 0);
         }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "encoder/network/network_cause.h"
 #include "encoder/source.h"
 
 #define SECOND INT64_C(1000000)
@@ -53,7 +54,7 @@ static int fetch(struct yk_snapshots *snapshots)
     result = yk_download(&download, snapshots->url, &(AVIOInterruptCB){should_abort, snapshots});
     if (result >= 0 && download.is_complete && download.kind == snapshots->kind) {
         keep_if_new(snapshots, download.content);
-    } else {
+    } else if (result >= 0 || yk_clues.retry_at == 0) { /* an end reconnects at once */
         result = should_abort(snapshots) ? AVERROR(ETIMEDOUT) : AVERROR_EOF;
     }
     av_packet_free(&download.content);

@@ -22,6 +22,7 @@
 #define GROWTH_MAX (128 << 20)    /* bytes that the process may grow by without getting a packet */
 #define TIME_MAX (INT64_MAX / 64) /* keeps sums of timestamps from overflowing */
 #define UNTIMED_FRAME_US 40000
+#define REFUSALS_MAX 6  /* in a row; the HLS demuxer would try every segment at once */
 #define PLAYLISTS_MAX 3 /* that lead to each other */
 
 #define UNTIMED_FORMATS "mpjpeg,mjpeg,jpeg_pipe,h264,hevc"
@@ -99,6 +100,9 @@ static int should_abort(void *context)
         input->aborted = YK_CAUSE_NEW_MAP;
     } else if (yk_clues.reply == YK_REPLY_HTTP) {
         input->aborted = YK_CAUSE_NOT_RTSP;
+    } else if (yk_clues.requested_at != 0 &&
+               (yk_clues.refusals >= REFUSALS_MAX || yk_clues.retry_at > input->deadline)) {
+        input->aborted = YK_CAUSE_STATUS;
     } else if (now > input->connect_by) {
         input->aborted = YK_CAUSE_NO_ANSWER;
     } else if (now > input->deadline) {
@@ -128,6 +132,12 @@ static int open_url(AVFormatContext *format, AVIOContext **io, const char *url, 
     AVDictionary *own = NULL;
     int result;
 
+    while (yk_clues.requested_at != 0 && av_gettime_relative() < yk_clues.retry_at) {
+        if (should_abort(input)) {
+            return AVERROR_EXIT;
+        }
+        av_usleep(MEASURE_PERIOD_US); /* the queue plays on */
+    }
     options = options != NULL ? options : &own;
     result = yk_tls_set_options(options);
     if (result >= 0) {
@@ -136,6 +146,10 @@ static int open_url(AVFormatContext *format, AVIOContext **io, const char *url, 
     av_dict_free(&own);
     input->open_count++;
     input->open_error = result;
+    if (result == AVERROR_HTTP_UNAUTHORIZED) { /* see cause_of_error */
+        yk_clues.status = 401;
+        yk_clues.refusals++;
+    }
     if (result >= 0 && !input->is_connected) {
         input->is_connected = true;
         input->deadline = av_gettime_relative() + YK_UPSTREAM_START_US;
@@ -194,7 +208,7 @@ static bool try_open(struct yk_upstream *input, const char *url, const char *dem
 static bool open_stream(struct yk_upstream *input, const char *url)
 {
     return try_open(input, url, NULL) ||
-           (yk_clues.needs_fallback && !has_scheme(url, "rtsps:") &&
+           (yk_clues.needs_fallback && yk_clues.retry_at == 0 && !has_scheme(url, "rtsps:") &&
             try_open(input, url, has_scheme(url, "rtsp:") ? "rtsp" : "hls"));
 }
 
@@ -349,6 +363,7 @@ bool yk_upstream_read(struct yk_upstream *input, AVPacket *packet)
     }
     yk_clues.cause = YK_CAUSE_NONE;
     yk_clues.has_played = true;
+    yk_clues.refusals = 0;
     input->open_error = 0;
     input->read_at = av_gettime_relative();
     unit = input->format->streams[packet->stream_index]->time_base;
