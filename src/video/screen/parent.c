@@ -19,6 +19,7 @@
 
 #include "base/clock.h"
 #include "base/escape.h"
+#include "base/retry.h"
 #include "media/protocol.h"
 #include "screen/decoder_guard.h"
 #include "screen/notice.h"
@@ -60,6 +61,8 @@ struct parent {
     uint64_t generation, starts;
     unsigned missed_heartbeats, allowed_heartbeats;
     uint64_t started_at; /* seconds */
+    struct yk_retry retry;
+    uint64_t retry_at; /* seconds; for a player that ends before it has opened its output */
     /* the last one logged, until there is a picture */
     char trouble[sizeof((struct yk_screen_facts *)0)->trouble];
     enum yk_playback_state logged[YK_PLAYBACK_FEATURE_END];
@@ -251,7 +254,16 @@ static void start_player_or_explain(struct parent *parent)
 {
     struct yk_screen_facts facts = {.generation = parent->generation};
 
-    if (!parent->has_no_output || yk_cable_claim_restart(parent->cable, yk_now())) {
+    if (!parent->is_starting) {
+        parent->retry = (struct yk_retry){0};
+        parent->retry_at = 0;
+    }
+    if (parent->started_at >= parent->retry_at &&
+        (!parent->has_no_output || yk_cable_claim_restart(parent->cable, yk_now()))) {
+        int64_t pause =
+            yk_retry_pause(&parent->retry, START_PERIOD_S * 1000, YK_PAUSE_START_MAX_MS);
+
+        parent->retry_at = parent->started_at + (uint64_t)pause / 1000;
         start_player(parent);
     } else { /* for an agent that connects meanwhile */
         memcpy(facts.trouble, parent->trouble, sizeof facts.trouble);
