@@ -1,6 +1,9 @@
 /* The timestamps of network sources. */
 #include "encoder/network/network_timeline.h"
 
+#include <stdlib.h>
+#include <sys/param.h>
+
 #include "lib/suite.h"
 
 #define SECOND INT64_C(1000000)
@@ -112,12 +115,49 @@ START_TEST(decoding_times_are_derived_even_if_the_depth_is_understated)
 }
 END_TEST
 
+/* Returns the largest error of the audio's place. The video has one frame in `stride`, begins with a
+ * backlog, and stalls for 2 s each minute. */
+static int64_t worst_drift(int ppm, int64_t offset, int stride, int hours)
+{
+    struct yk_audio_drift drift = {0};
+    int64_t worst = 0, shown = 0;
+
+    yk_timeline_init(&timeline, -FRAME);
+    for (int64_t now = 0; now < hours * 3600 * SECOND; now += FRAME) {
+        int64_t pts = now + offset + now * ppm / SECOND + drift.correction;
+        struct yk_times times = {pts, pts, FRAME};
+
+        for (; shown <= now && (now == 0 || now / SECOND % 60 >= 2); shown += stride * FRAME) {
+            video(shown, stride * FRAME);
+        }
+        if (yk_timeline_audio(&timeline, &times)) {
+            yk_drift_note(&drift, &times, timeline.video.dts);
+        }
+        worst = MAX(worst, llabs(times.pts - now - offset));
+    }
+    return worst;
+}
+
+START_TEST(drift_is_corrected_and_a_constant_offset_is_not)
+{
+    for (int stride = 1; stride <= 25; stride += 24) {
+        for (int64_t offset = -2 * SECOND; offset <= 2 * SECOND; offset += 2 * SECOND) {
+            ck_assert_int_eq(worst_drift(0, offset, stride, 1), 0);
+            ck_assert_int_lt(worst_drift(500, offset, stride, 1), SECOND / 8);
+            ck_assert_int_lt(worst_drift(-500, offset, stride, 1), SECOND / 8);
+        }
+    }
+    ck_assert_int_lt(worst_drift(50, 0, 1, 24), SECOND / 8);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {tracks_stay_continuous_and_in_sync_across_a_jump,
                                   a_real_gap_is_kept,
                                   audio_with_an_unrelated_clock_follows_the_video,
                                   every_wrap_is_undone,
+                                  drift_is_corrected_and_a_constant_offset_is_not,
                                   decoding_times_are_derived_even_if_the_depth_is_understated,
                                   NULL};
 

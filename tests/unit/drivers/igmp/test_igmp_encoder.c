@@ -173,6 +173,54 @@ START_TEST(a_host_without_the_encoder_says_which_package_is_missing)
 }
 END_TEST
 
+static void note_process(void *owner, enum yk_process_event event, const char *text)
+{
+    (void)event, (void)text;
+    count_change(owner);
+}
+
+/* 0: it is left alone. */
+static int polls_until_hung(const struct yk_process *process)
+{
+    for (int polls = 1; polls < 300; polls++) {
+        if (yk_igmp_encoder_count_silence(encoder, process) > 0) {
+            return polls;
+        }
+    }
+    return 0;
+}
+
+START_TEST(only_silence_without_a_reason_is_a_hang)
+{
+    const struct yk_encoder_status failed = {.fault = {YK_FAULT_NO_SIGNAL, "unplugged"}};
+    const struct yk_encoder_status slow = {true, .fault = {YK_FAULT_SOURCE_TOO_SLOW, "slow"}};
+    struct yk_encoder_link link;
+    struct yk_process *process;
+
+    open_encoder();
+    process = yk_process_start(&loop, (const char *const[]){"sleep", "1000", NULL},
+                               &YK_SPAWN_SERVER, &loop, note_process, &(struct yk_refusal){0});
+    while (yk_process_state(process) == YK_PROCESS_STARTS) {
+        wait_for_change();
+    }
+    yk_encoder_link_init(&link, yk_igmp_encoder_connect(encoder, NULL, NULL));
+    ck_assert_int_eq(polls_until_hung(process), 120);
+    yk_encoder_link_report(&link, &failed);
+    while (yk_igmp_encoder_failure(encoder) == NULL) {
+        wait_for_change();
+    }
+    ck_assert_int_eq(polls_until_hung(process), 0);
+    yk_encoder_link_report(&link, &slow);
+    wait_for_change();
+    ck_assert_int_eq(polls_until_hung(process), 0);
+    wait_for_change(); /* nothing more was reported */
+    ck_assert_int_eq(polls_until_hung(process), 30);
+    yk_process_stop(process);
+    close(link.socket);
+    close_encoder();
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -183,6 +231,7 @@ int main(void)
         a_request_reaches_the_process_that_was_started_last,
         a_process_that_reads_nothing_holds_nobody_up,
         a_host_without_the_encoder_says_which_package_is_missing,
+        only_silence_without_a_reason_is_a_hang,
         NULL,
     };
 
