@@ -5,6 +5,7 @@ import signal
 import socket
 import ssl
 import threading
+import time
 
 import agent
 import case
@@ -13,6 +14,7 @@ import servers
 import wire
 from campus import BROKER_NAME, BROKER_PORT, TOPIC, Campus, Relay, make_certificate, memory_kib
 from case import equal, exits, true
+from clock import Clock
 from lab import SANITIZED, wait_for
 
 MEMORY_KIB = 32 * 1024
@@ -115,6 +117,27 @@ def test_a_relay_that_may_not_read_is_reported_by_the_others(lab):
     campus.broker.acl_file.write_text(acl)
     campus.broker.process.signal(signal.SIGHUP)
     centre.wait_status("connected, hears 3 networks")
+
+
+def test_a_refused_login_is_tried_ever_more_slowly(lab):
+    def refusals():
+        return campus.broker.process.log().count("not authori")
+
+    def is_tried_after(seconds, before):
+        clock.leap(seconds)
+        time.sleep(0.5)
+        return refusals() > before
+
+    campus, clock = Campus(lab, TWO), Clock(lab, "relay")
+    relay = Relay(campus["centre"])
+    right = relay.password_file.read_bytes()
+    relay.password_file.write_text("wrong")
+    relay.start(wait=False, env=clock.env).process.wait_log("rejected the account")
+    attempts = sum(is_tried_after(6, refusals()) for _ in range(25))
+    true(3 < attempts < 17, f"{attempts} attempts in 160 s")
+    relay.password_file.write_bytes(right)
+    relay.reload()
+    relay.wait_connected()
 
 
 def test_account_problems_are_named_and_a_reload_fixes_them(lab):

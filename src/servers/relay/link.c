@@ -63,7 +63,13 @@ static void fail(struct yk_relay_link *link, int result, int error)
          (error == ECONNRESET || link->trace.error == ECONNRESET))) {
         link->stage = YK_LINK_CERTIFICATE;
     }
-    if (link->trace.certificate != NULL || (link->refusal != 0 && link->stage != YK_LINK_UP)) {
+    if (link->stage == YK_LINK_ACCOUNT && yk_link_is_denied(link)) {
+        int64_t pause =
+            yk_retry_pause(&link->login, REFUSED_INTERVAL / YK_MS, YK_PAUSE_REFUSED_MAX_MS);
+
+        link->attempt_at = yk_now() + (yk_time)pause * YK_MS;
+    } else if (link->trace.certificate != NULL ||
+               (link->refusal != 0 && link->stage != YK_LINK_UP)) {
         link->attempt_at = yk_now() + REFUSED_INTERVAL;
     }
     link->address += link->stage != YK_LINK_UP;
@@ -158,6 +164,7 @@ static void on_publish(struct mosquitto *client, void *owner, int id, int reason
         link->stage = YK_LINK_UP;
         link->problem[0] = 0;
         link->failures = 0;
+        link->login = (struct yk_retry){0};
         link->callbacks.changed(link->owner);
     }
 }
@@ -420,6 +427,7 @@ void yk_link_reconfigure(struct yk_relay_link *link, const struct yk_relay_setti
         has_changed(link, settings, "name") || has_changed(link, settings, "hear")) {
         disconnect(link);
         link->attempt_at = link->look_up_at = 0;
+        link->login = (struct yk_retry){0};
     }
     link->settings = settings;
     link->trace = (struct yk_tls_trace){.host = settings->host};

@@ -2,6 +2,7 @@
  * and keeps nothing while it is down (docs/adr/0060-relay-frames-unchanged-through-an-mqtt-broker.md). */
 #pragma once
 
+#include "base/retry.h"
 #include "net/coalescer.h"
 #include "relay/resolver.h"
 #include "relay/settings.h"
@@ -54,6 +55,7 @@ struct yk_relay_link {
     struct mosquitto *client; /* NULL: between attempts */
     struct yk_link_socket *socket;
     uv_timer_t timer;
+    struct yk_retry login;
     yk_time attempt_at, look_up_at, heartbeat_at, ticked_at;
     yk_time deadline; /* of the stage, or of the heartbeat's acknowledgment */
     int heartbeat_id; /* the unacknowledged heartbeat; 0: none */

@@ -7,12 +7,17 @@
 
 #define REPORT(...) yk_append(link->problem, sizeof link->problem, ": ", __VA_ARGS__)
 
+bool yk_link_is_denied(const struct yk_relay_link *link)
+{
+    return link->refusal == MQTT_RC_NOT_AUTHORIZED ||
+           link->refusal == MQTT_RC_BAD_USERNAME_OR_PASSWORD;
+}
+
 static void explain_refusal(struct yk_relay_link *link)
 {
     const struct yk_relay_settings *settings = link->settings;
     const char *reason = mosquitto_reason_string(link->refusal);
-    bool is_denied = link->refusal == MQTT_RC_NOT_AUTHORIZED ||
-                     link->refusal == MQTT_RC_BAD_USERNAME_OR_PASSWORD;
+    bool is_denied = yk_link_is_denied(link);
 
     if (link->stage == YK_LINK_ACCOUNT && is_denied) {
         REPORT("rejected the account \"%s\" or its password; check broker.user and "
