@@ -20,6 +20,7 @@
 #define YK_PATH_MAX 4096
 #define YK_STATUS_DIRECTORY "/run/yoke"
 #define YK_STATE_DIRECTORY "/var/lib/yoke"
+#define YK_CONTROL_FILE "/etc/yoke/control.json"
 #define YK_SITE_FILE "/etc/yoke/site.json" /* network and key of all agents and tools of a host */
 
 struct yk_config {

@@ -110,6 +110,18 @@ static bool read_text(const char *path, uint8_t *text, size_t *size, struct stat
            yk_refuse(why, YK_EXIT_UNSAFE, "%s: %s", path, cause);
 }
 
+/* Root may keep this file's secrets from the directory's owner. It must not be a link of either
+ * kind, which that user could have made. */
+static bool read_private_control_file(const char *path, uint8_t *text, size_t *size,
+                                      struct stat *facts)
+{
+    char cause[YK_CAUSE_MAX];
+
+    return strcmp(path, YK_CONTROL_FILE) == 0 &&
+           yk_file_read_guarded(path, text, YK_CONFIG_FILE_MAX, size, facts, cause) &&
+           facts->st_uid == 0 && facts->st_nlink == 1 && (facts->st_mode & UNSAFE_BITS) == 0;
+}
+
 /* Whoever owns the directory, or one above it, can put another file there, or a link to one that
  * only root may read. So root reads it as that user. */
 static bool read_as_owner(const char *path, uint8_t *text, size_t *size, struct yk_refusal *why)
@@ -132,6 +144,7 @@ static bool read_as_owner(const char *path, uint8_t *text, size_t *size, struct 
     yk_owner_begin();
     good = read_text(path, text, size, &facts, why);
     yk_owner_end();
+    good = good || read_private_control_file(path, text, size, &facts);
     /* The path may lead to another directory by now: that user's file must not become root's. */
     return good && (facts.st_uid == 0 || adopt_owner(path, facts.st_uid, why));
 }

@@ -10,7 +10,6 @@
 #define YK_DATABASE_USUAL YK_DATABASE_FOLDER "/control.db"
 #define YK_CERTIFICATE_FOLDER "/etc/yoke-control" /* the service cannot read /etc/yoke */
 #define YK_USUAL_CERTIFICATE YK_CERTIFICATE_FOLDER "/page.crt"
-#define YK_CONTROL_FILE "/etc/yoke/control.json"
 #define YK_LISTEN_FILE YK_CERTIFICATE_FOLDER "/listen" /* `yoke control --start` writes it */
 
 enum yk_address_origin { YK_ADDRESS_DEFAULT, YK_ADDRESS_SAVED, YK_ADDRESS_CONFIGURED };
