@@ -18,6 +18,7 @@ SCREEN_MANUAL := docs/man/yoke-screen.8
 CONTROL_MANUAL := docs/man/yoke-control.8
 MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL) docs/man/yoke-box.8 docs/man/yoke-relay.8 docs/man/yoke-gateway.8 docs/man/yoke-preview.8 docs/man/yoke-web.8,$(wildcard docs/man/*.[1578]))
 UNITS := systemd/yoke-agent@.service systemd/yoke-appliances.service systemd/yoke-snoop.service
+CONTROL_UNITS := $(wildcard systemd/yoke-control*)
 BOX_UNITS := $(wildcard systemd/yoke-box*)
 DROP_INS := $(wildcard systemd/drop-ins/*.conf)
 SWITCH_VERBS := undo preset salvo lock link unlink log account schedule alert adopt previews
@@ -57,8 +58,8 @@ install-screen: programs $(BUILD)/yoke-player.so
 
 install-control: programs
 	$(Q)install -D $(BUILD)/yoke-control '$(DESTDIR)$(LIBEXECDIR)/yoke-control'
-	$(Q)install -D -m 644 systemd/yoke-control.service '$(DESTDIR)$(UNITDIR)/yoke-control.service'
-	$(Q)sed -i 's,/usr/bin/yoke,$(BINDIR)/yoke,' '$(DESTDIR)$(UNITDIR)/yoke-control.service'
+	$(Q)install -D -m 644 -t '$(DESTDIR)$(UNITDIR)' $(CONTROL_UNITS)
+	$(Q)cd '$(DESTDIR)$(UNITDIR)' && sed -i 's,/usr/bin/yoke,$(BINDIR)/yoke,' $(notdir $(CONTROL_UNITS))
 	$(Q)install -D -m 644 systemd/sysusers-control.conf '$(DESTDIR)$(SYSUSERSDIR)/yoke-control.conf'
 	$(Q)install -D -m 644 $(CONTROL_MANUAL) '$(DESTDIR)$(MANDIR)/man8/yoke-control.8'
 

@@ -103,14 +103,17 @@ static bool make_certificate(const struct yk_control_config *config,
 
     json_decref(state);
     if (!yk_certificate_check_clock(yk_build_time, ahead_ms, why) ||
+        (options->keep_authority && !yk_certificate_check_renewal(&config->web, why)) ||
         !(options->renew_certificate ? yk_certificate_renew(&config->web, why)
           : options->new_authority   ? yk_certificate_replace_authority(&config->web, why)
                                      : yk_certificate_make(&config->web, why)) ||
         !yk_certificate_load(&made, &config->web, why)) {
         return false;
     }
-    puts("If you changed the configuration, run: systemctl restart yoke-control");
-    yk_authority_print_steps(&config->web, &made);
+    if (!options->keep_authority) {
+        puts("If you changed the configuration, run: systemctl restart yoke-control");
+        yk_authority_print_steps(&config->web, &made);
+    }
     return true;
 }
 
@@ -123,10 +126,11 @@ static int run(const struct yk_options *options)
 
     if ((options->backup != NULL) + options->link + makes + options->starts + options->restores >
             1 ||
+        (options->keep_authority && !options->renew_certificate) ||
         (options->starts ? options->config != NULL : options->web_listen != NULL)) {
         return yk_client_usage(
             "no options, --start [--listen ADDR:PORT], --backup FILE, --link, --make-certificate, "
-            "--renew-certificate, --new-authority");
+            "--renew-certificate [--keep-authority], --new-authority");
     }
     if (options->restores) {
         yk_restore_serve(stdin, stdout);

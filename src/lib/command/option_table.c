@@ -424,6 +424,8 @@ static const struct yk_option rows[] = {
      FLAG(make_certificate)},
     {YK_TAKES_CONTROL, "--renew-certificate", NULL, "renew the built-in certificate if it is due",
      FLAG(renew_certificate)},
+    {YK_TAKES_CONTROL, "--keep-authority", NULL, "with --renew-certificate: never replace the CA",
+     FLAG(keep_authority)},
     {YK_TAKES_CONTROL, "--new-authority", NULL, "replace the built-in certificate and its CA",
      FLAG(new_authority)},
     {YK_TAKES_CONTROL, "--restore", NULL, "for a box's setup page: check and prepare a backup",

@@ -248,7 +248,8 @@ const struct yk_verb yk_verb_control = {
              "unless an interruption left the ones that yoke was creating unusable.\n",
     .exit_statuses =
         "  0   success\n"
-        "  1   --link, --start: the request for a link was rejected\n"
+        "  1   --link, --start: the request for a link was rejected;\n"
+        "      --keep-authority: the renewal needs a new CA\n"
         "  64  invalid command line\n"
         "  69  --link: no control server on this host\n"
         "  70  internal error\n"

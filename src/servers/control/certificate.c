@@ -761,6 +761,27 @@ bool yk_certificate_is_due(const struct yk_web_config *config)
     return !is_fit;
 }
 
+bool yk_certificate_check_renewal(const struct yk_web_config *config, struct yk_refusal *why)
+{
+    static struct yk_certificate texts; /* too large for the stack */
+    struct pair authority = {NULL, NULL}, page = {NULL, NULL};
+    bool was_interrupted = yk_file_is_there(marker_path((char[YK_PATH_MAX + 16]){0}, config));
+    bool good = read_pair(&page, &texts, config->certificate, config->key, why) ||
+                (was_interrupted && page.certificate != NULL);
+
+    if (good && (find_authority(&authority, config) == SLOT_END ||
+                 X509_verify(page.certificate, authority.key) != 1)) {
+        good = yk_refuse(why, YK_EXIT_NO,
+                         "%s: not renewed, because its CA (authority.crt and authority.key) is "
+                         "missing or unusable; restore both files with root as their owner, "
+                         "or " RENEW " and install the new CA certificate on every tablet",
+                         config->certificate);
+    }
+    free_pair(&authority);
+    free_pair(&page);
+    return good;
+}
+
 bool yk_certificate_renew(const struct yk_web_config *config, struct yk_refusal *why)
 {
     const char *const paths[] = {config->key, config->certificate};

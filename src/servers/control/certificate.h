@@ -55,3 +55,6 @@ bool yk_certificate_replace_authority(const struct yk_web_config *config, struct
 /* True when the built-in certificate is damaged, is not valid yet, ends within 60 days, or is not
  * from the authority that yk_certificate_renew would use. */
 bool yk_certificate_is_due(const struct yk_web_config *config);
+/* False and `why` if yk_certificate_renew would change the authority, or replace a key that is not
+ * the certificate's. */
+bool yk_certificate_check_renewal(const struct yk_web_config *config, struct yk_refusal *why);
