@@ -100,6 +100,19 @@ def request_size(args: argparse.Namespace) -> None:
         )
 
 
+def log_entry(args: argparse.Namespace) -> None:
+    """How much the database grows with each switch. The first half also fills other tables."""
+    switches = 50 if args.quick else 200
+    for count in (1, 10, 40):
+        with Lab() as lab:
+            control, sizes = open_site(lab, count), []
+            for _ in range(2):
+                for number in range(switches):
+                    switch(control, [f"tv-{i}" for i in range(count)], SOURCES[number % 2])
+                sizes.append(control.database.stat().st_size)
+        say("control-log-entry", screens=count, bytes=(sizes[1] - sizes[0]) // switches)
+
+
 def fill_log(control: Control) -> None:
     """Copies a real row of two screens. The oldest row gets a rare word."""
     control.switch(["tv-0", "tv-1"], SOURCES[0])

@@ -169,6 +169,7 @@ static bool read_members(struct yk_control_config *config, const json_t *root,
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "mqtt: not supported in this version; remove the setting");
     }
+    config->has_log_rows = json_object_get(log, "rows") != NULL;
     return yk_members_check(root, "", top, COUNT(top), why) &&
            (site == NULL || yk_members_check(site, "site", of_site, COUNT(of_site), why)) &&
            yk_member_string(site, "site", "name", YK_NAME_BYTES_MAX, &text, why) &&

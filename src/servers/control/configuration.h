@@ -36,6 +36,7 @@ struct yk_control_config {
     struct yk_web_config web;
     char database[YK_PATH_MAX];
     json_int_t log_days, log_rows;
+    bool has_log_rows; /* the file sets it */
     struct yk_panel_settings videohub, line;
     struct yk_alert_config alerts;
     struct yk_preview_config previews;

@@ -527,8 +527,10 @@ bool yk_control_run(const struct yk_control_config *config, struct yk_auth *auth
                             why)) {
         return false;
     }
-    service.store = (struct yk_store){
-        .path = config->database, .log_days = config->log_days, .log_rows = config->log_rows};
+    service.store = (struct yk_store){.path = config->database,
+                                      .log_days = config->log_days,
+                                      .log_rows = config->log_rows,
+                                      .limits_size = !config->has_log_rows};
     service.backups.database = config->database;
     yk_notify_open(&service.notify, &service.loop);
     yk_encoders_open(&service.encoders, &service.surfaces);

@@ -138,13 +138,41 @@ static const char *sync_and_close(int fd)
     return problem;
 }
 
-bool yk_backup_has_space(const char *database)
+static bool has_space_with(const char *database, uint64_t more_bytes)
 {
     struct statvfs disk;
     struct stat file;
 
     return stat(database, &file) != 0 || statvfs(database, &disk) != 0 || disk.f_blocks == 0 ||
-           (uint64_t)disk.f_bavail * disk.f_frsize >= 2 * (uint64_t)file.st_size;
+           (uint64_t)disk.f_bavail * disk.f_frsize + more_bytes >= 2 * (uint64_t)file.st_size;
+}
+
+bool yk_backup_has_space(const char *database)
+{
+    return has_space_with(database, 0);
+}
+
+/* A first box gives up its oldest backups if that makes enough space, and the newest is intact. */
+static bool make_space(const char *database)
+{
+    char name[NAME_MAX_BYTES];
+    unsigned kept = YK_BACKUPS;
+    struct stat file;
+
+    for (uint64_t freed = 0; !has_space_with(database, freed); kept--) {
+        if (kept == 1 || !yk_database_is_on_first_box(database)) {
+            return false;
+        }
+        freed +=
+            stat(name_of(name, database, "backup", kept), &file) == 0 ? (uint64_t)file.st_size : 0;
+    }
+    if (kept < YK_BACKUPS && !is_intact(name_of(name, database, "backup", 1))) {
+        return false;
+    }
+    while (kept < YK_BACKUPS) {
+        unlink(name_of(name, database, "backup", ++kept));
+    }
+    return true;
 }
 
 /* Frees the first name. Only the backups below the first gap move, so that an interrupted rotation
@@ -235,7 +263,7 @@ void yk_backups_update(struct yk_backups *backups, uint64_t now, int64_t wall_s,
     unlink(copy); /* left by a failure or a crash */
 
     const char *problem =
-        yk_backup_has_space(database) ? copy_database(database, copy, KEEP_NAME) : NO_SPACE;
+        make_space(database) ? copy_database(database, copy, KEEP_NAME) : NO_SPACE;
 
     if (problem == NULL) {
         set_time(copy, wall_s);

@@ -9,11 +9,13 @@
 #include "base/refusal.h"
 #include "control/core/model/clock_check.h"
 
-/* Zeroed, except the first four members. */
+/* Zeroed, except the first five members. */
 struct yk_store {
     const char *path;
     json_int_t log_days, log_rows; /* how much of the log is kept */
+    bool limits_size;              /* on a first box, the log is also limited in bytes */
     struct yk_clock_reading now;   /* to be set before each job */
+    int64_t size_limit;            /* bytes in use at which the log is full; 0: not known yet */
     int64_t saved_at_ms;           /* monotonic time of the load or the last save */
     int64_t clock_jump_ms;         /* that log retention does not trust yet; 0: none */
     struct yk_refusal warning;     /* the database was missing although it had backups; "": no */

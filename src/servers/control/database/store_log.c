@@ -1,14 +1,19 @@
 #include "control/database/store_log.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "command/place.h"
 #include "control/core/calls/log_search.h"
 #include "control/core/model/values.h"
+#include "control/database/damage.h"
 
 #define QUERY_TIME (500 * YK_MS) /* saves wait meanwhile */
 #define QUERY_BYTES (1024 * 1024)
+/* The database, its five backups and the space for the next take eight times this. Uploads leave
+ * 256 MiB of a box's disk free. */
+#define BOX_BYTES (INT64_C(24) << 20)
 
 /* ---- the log clock: a row of the store's own among the records */
 
@@ -134,12 +139,48 @@ static void save_rows(struct yk_sql_session *session, json_t *rows)
     index_rows(session, rows);
 }
 
+static int64_t used_bytes(struct yk_sql_session *session)
+{
+    return yk_sql_ask(session,
+                      "SELECT (page_count - freelist_count) * page_size "
+                      "FROM pragma_page_count, pragma_freelist_count, pragma_page_size",
+                      NULL);
+}
+
+/* A database that is over the limit keeps its size, so that only new rows displace old ones. That
+ * size is remembered, because each save frees a little more than it needs. */
+static int64_t allowed_bytes(struct yk_sql_session *session)
+{
+    struct yk_store *store = session->store;
+    int64_t used = used_bytes(session);
+
+    if (store->size_limit == 0 && session->is_good) {
+        store->size_limit = MAX(BOX_BYTES, used);
+    }
+    return MAX(store->size_limit, used);
+}
+
+/* The newest row stays: its number tells whether a backup is due. */
+static bool delete_oldest(struct yk_sql_session *session)
+{
+    return yk_sql_run(session, "DELETE FROM log WHERE request = (SELECT min(request) FROM log) "
+                               "AND request < (SELECT max(request) FROM log)") &&
+           sqlite3_changes(session->db) > 0;
+}
+
 void yk_store_log_save(struct yk_sql_session *session, json_t *rows,
                        const struct yk_log_clock *clock)
 {
+    bool may_delete =
+        session->store->limits_size && yk_database_is_on_first_box(session->store->path);
+    int64_t allowed = may_delete ? allowed_bytes(session) : 0;
+
     save_rows(session, rows);
     prune(session, clock, activity);
     prune(session, clock, problems);
+    while (may_delete && used_bytes(session) > allowed) {
+        may_delete = delete_oldest(session);
+    }
 }
 
 /* ---- searching */
