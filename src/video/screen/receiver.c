@@ -37,8 +37,9 @@ static void play_packet(struct yk_receiver *receiver, const uint8_t *packet, boo
     yk_timing_handle(&receiver->timing, packet, has_jumped, receiver->heard_at);
     yk_remux_handle(&receiver->remux, packet, has_jumped, receiver->heard_at);
     receiver->is_damaged &= receiver->remux.key_at == key_at;
-    if (!receiver->timing.marker.sends_key_frames && key_at != 0 &&
-        receiver->heard_at - key_at > QUICK_START) {
+    if (receiver->timing.marker.sends_key_frames) {
+        receiver->live_at = receiver->heard_at;
+    } else if (key_at > receiver->live_at && receiver->heard_at - key_at > QUICK_START) {
         receiver->sparse_until = receiver->heard_at + SPARSE_MEMORY;
     }
 }

@@ -24,6 +24,7 @@ struct yk_receiver {
     uint64_t datagrams, bytes, packets, lost, repaired;
     yk_time disturbed_at; /* the last loss, or stall of this process; 0: none */
     yk_time sparse_until; /* keyframes count as far apart until then */
+    yk_time live_at;      /* when the sender last offered keyframes on request */
     bool is_damaged;      /* video was lost since the last keyframe */
     bool is_resuming;     /* the sender is back after an outage, and has sent no keyframe yet */
 

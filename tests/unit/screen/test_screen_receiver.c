@@ -177,6 +177,24 @@ START_TEST(a_live_stream_resumes_at_a_requested_keyframe_after_an_outage)
 }
 END_TEST
 
+/* As in a folder with an image and a prepared video. */
+START_TEST(a_gap_between_keyframes_does_not_count_while_they_come_on_request)
+{
+    start_playing();
+    video->frame = BYTES(H264_DELTA);
+    for (int i = 0; i < 125; i++) {
+        play_marked(true);
+    }
+    play_marked(false);
+    video->frame = BYTES(H264_KEY);
+    play_marked(false);
+    ck_assert(yk_receiver_supply(&mux.receiver, mux.now).starts_quickly);
+    video->frame = BYTES(H264_DELTA);
+    mux_play(3000);
+    ck_assert(!yk_receiver_supply(&mux.receiver, mux.now).starts_quickly);
+}
+END_TEST
+
 START_TEST(a_cut_sender_is_replaced_at_once)
 {
     start_playing();
@@ -226,6 +244,7 @@ int main(void)
                                   a_truncated_packet_is_dropped,
                                   a_second_sender_waits_until_the_first_is_silent,
                                   a_live_stream_resumes_at_a_requested_keyframe_after_an_outage,
+                                  a_gap_between_keyframes_does_not_count_while_they_come_on_request,
                                   a_cut_sender_is_replaced_at_once,
                                   a_sender_without_video_gives_way_to_one_with_a_stream,
                                   a_full_buffer_restarts_the_stream_at_a_keyframe,
