@@ -58,7 +58,7 @@ def expect_obeyed(what, times):
 
 @case.light
 def test_refusals_slow_down_and_a_missing_stream_does_not(lab):
-    routes = {f"/{status}": Refusal(status) for status in (401, 403, 429, 404)}
+    routes = {f"/{status}": Refusal(status) for status in (401, 403, 429)} | {"/404": Refusal(404, lambda: "600")}
     segments = {status: Refusal(status) for status in (401, 429)}
     host, web = start(lab, {**routes, **{f"/{status}.ts": route for status, route in segments.items()}})
     clip, camera = ffmpeg(f"{VIDEO} -t 3 {H264}", lab.dir / "clip.ts"), Refusal(401)
@@ -67,6 +67,7 @@ def test_refusals_slow_down_and_a_missing_stream_does_not(lab):
     for status in segments:
         (lab.dir / f"{status}.m3u8").write_text(playlist([f"{status}.ts"] * 500))
         Relay(host, f"{web.url}/{status}.m3u8").wait_fault("login-refused" if status == 401 else "server-error")
+    relays["/429"].wait_fault("server-error", "too many requests")
     del routes["/404"]
     for what, route in {**routes, **segments, "camera": camera}.items():
         wait_pause(what, route.times, 6)

@@ -1,6 +1,5 @@
 #include "base/retry.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <sys/param.h>
 #include <time.h>
@@ -11,6 +10,11 @@ int64_t yk_retry_pause(struct yk_retry *retry, int64_t least, int64_t most)
 
     retry->waited += pause;
     return pause;
+}
+
+bool yk_retry_after_applies(int64_t status)
+{
+    return status >= 400 && status != 404;
 }
 
 int64_t yk_retry_after(const char *value)

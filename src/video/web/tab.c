@@ -105,9 +105,10 @@ static void on_progress(struct yk_tab *tab, json_t *params)
 
 static void on_response(struct yk_tab *tab, json_t *params)
 {
-    bool has_failed = is_equal(TEXT(params, "type"), "Document") &&
-                      is_equal(TEXT(params, "frameId"), tab->frame) &&
-                      json_integer_value(yk_devtools_member(params, "response.status")) >= 400;
+    bool has_failed =
+        is_equal(TEXT(params, "type"), "Document") &&
+        is_equal(TEXT(params, "frameId"), tab->frame) &&
+        yk_retry_after_applies(json_integer_value(yk_devtools_member(params, "response.status")));
     const char *name;
     json_t *value;
 

@@ -114,11 +114,11 @@ static void read_challenge(const char *header)
 
 static void read_retry_after(const char *line)
 {
-    static _Thread_local bool is_error;
+    static _Thread_local long status;
 
     if (av_strstart(line, "HTTP/", NULL) || av_strstart(line, "RTSP/", NULL)) {
-        is_error = strtol(line + strcspn(line, " "), NULL, 10) >= 400;
-    } else if (is_error && av_stristart(line, "Retry-After:", &line)) {
+        status = strtol(line + strcspn(line, " "), NULL, 10);
+    } else if (yk_retry_after_applies(status) && av_stristart(line, "Retry-After:", &line)) {
         yk_clues.retry_at = av_gettime_relative() + 1000 * yk_retry_after(line);
     }
 }
@@ -442,6 +442,9 @@ bool yk_cause_fail_status(struct yk_failure *failure, const char *url, int statu
     } else if (status == 404 || status == 410) {
         cause = "not found";
         remedy = is_segment ? "check the server" : "check the path in the URL";
+    } else if (status == 429) {
+        cause = "too many requests";
+        remedy = "yoke waits up to 10 minutes between attempts; restart the source to try now";
     }
     yk_fail(failure,
             status == 401 || status == 403 ? YK_FAULT_LOGIN_REFUSED : YK_FAULT_SERVER_ERROR, remedy,
