@@ -3,6 +3,7 @@
 import time
 
 import case
+from agent import SANITIZER_ENV
 from encoding import need_encoder
 from lab import preload, wait_for
 from media_http import HLS, playlist, start
@@ -39,7 +40,11 @@ def test_the_pattern_starts_again_each_day_without_a_gap_after_ten_years(lab):
     need_encoder()
     wraps = round(3653 * DAY_S / WRAP_S)
     ages = {"ENCODER_AGE_S": str(int(wraps * WRAP_S) - ENCODER_START_S - 4), "PATTERN_AGE_S": str(DAY_S - 2)}
-    relay = Relay(lab.host("enc"), "test", size="320x180", env={"LD_PRELOAD": preload("old_pattern"), **ages})
+    env = {
+        "LD_PRELOAD": preload("old_pattern"),
+        "ASAN_OPTIONS": SANITIZER_ENV["ASAN_OPTIONS"] + ":verify_asan_link_order=0",
+    }
+    relay = Relay(lab.host("enc"), "test", size="320x180", env=env | ages)
     relay.process.wait_log("pattern 2")
     wait_for("the wrap", lambda: relay.video and 1 < relay.video[-1].pts < WRAP_S / 2, explain=relay.explain)
     for packets in (list(relay.video), list(relay.audio)):
