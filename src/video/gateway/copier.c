@@ -4,7 +4,6 @@
 #include <bitstream/mpeg/ts.h>
 
 #define HZ INT64_C(90000)
-#define WRAP (INT64_C(1) << 33)
 #define STEP_MAX (10 * HZ)                   /* a larger step between timestamps is a jump */
 #define START (2 * STEP_MAX)                 /* keeps early audio positive */
 #define TIMELINE_MAX (HZ / 1000 * INT32_MAX) /* 24 days, which fit into a record's value */
@@ -16,7 +15,7 @@
 /* Of two timestamps that may have wrapped. */
 static int64_t difference(int64_t later, int64_t earlier)
 {
-    return ((later - earlier + WRAP / 2) & (WRAP - 1)) - WRAP / 2;
+    return ((later - earlier + YK_TS_WRAP / 2) & (YK_TS_WRAP - 1)) - YK_TS_WRAP / 2;
 }
 
 /* ---- audio */
