@@ -8,6 +8,7 @@
 #include "encoder/decoder.h"
 
 #define SETS_MAX 4096        /* bytes of the parameter sets of one kind */
+#define SPS_COUNT_MAX 32     /* H.264 has no more IDs */
 #define SLICE_HEADER_MAX 256 /* bytes that the parser needs */
 #define UNFLAGGED_FRAMES 300 /* without a keyframe, after which any I-frame serves as one */
 
@@ -234,7 +235,7 @@ struct yk_sequence_facts yk_bitstream_probe(const struct yk_bitstream *bitstream
     return facts;
 }
 
-int yk_bitstream_relabel(AVPacket *keyframe, enum AVColorSpace matrix)
+static int relabel_sps(AVPacket *sps, enum AVColorSpace matrix)
 {
     AVBSFContext *filter = NULL;
     char options[80];
@@ -247,8 +248,48 @@ int yk_bitstream_relabel(AVPacket *keyframe, enum AVColorSpace matrix)
         filter->par_in->codec_id = AV_CODEC_ID_H264;
         result = av_bsf_init(filter);
     }
-    result = result < 0 ? result : av_bsf_send_packet(filter, keyframe);
-    result = result < 0 ? result : av_bsf_receive_packet(filter, keyframe);
+    result = result < 0 ? result : av_bsf_send_packet(filter, sps);
+    result = result < 0 ? result : av_bsf_receive_packet(filter, sps);
     av_bsf_free(&filter);
+    return result;
+}
+
+/* Replaces the SPS between two offsets. One that the filter rejects stays as it is. */
+static int relabel_unit(AVPacket *keyframe, int start, int end, enum AVColorSpace matrix)
+{
+    AVPacket *sps = av_packet_clone(keyframe);
+    int rest = keyframe->size - end, result = 0;
+
+    if (sps == NULL) {
+        return AVERROR(ENOMEM);
+    }
+    sps->data += start;
+    sps->size = end - start;
+    if (relabel_sps(sps, matrix) >= 0 && (result = av_packet_make_writable(keyframe)) >= 0 &&
+        (result = av_grow_packet(keyframe, sps->size)) >= 0) {
+        int prefix = find_unit(sps->data, sps->size, 0), size = sps->size - prefix;
+
+        memmove(keyframe->data + start + size, keyframe->data + end, (size_t)rest);
+        memcpy(keyframe->data + start, sps->data + prefix, (size_t)size);
+        av_shrink_packet(keyframe, start + size + rest);
+    }
+    av_packet_free(&sps);
+    return result;
+}
+
+/* The filter gets no other units, because it is stricter than a decoder. */
+int yk_bitstream_relabel(AVPacket *keyframe, enum AVColorSpace matrix)
+{
+    int at = find_unit(keyframe->data, keyframe->size, 0), count = 0, result = 0;
+
+    while (result >= 0 && at < keyframe->size && count < SPS_COUNT_MAX) {
+        if (unit_of(AV_CODEC_ID_H264, keyframe->data[at + 3]) == UNIT_SPS) {
+            int next = find_unit(keyframe->data, keyframe->size, at + 3);
+
+            result = relabel_unit(keyframe, at, next - (keyframe->data[next - 1] == 0), matrix);
+            count++;
+        }
+        at = find_unit(keyframe->data, keyframe->size, at + 3);
+    }
     return result;
 }
