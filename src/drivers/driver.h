@@ -95,6 +95,9 @@ struct yk_driver_env {
                                                       const char *format, ...);
 };
 
+/* What a player does with the media of `stand_by`. It is unused while the source is tried again. */
+enum yk_fallback_use { YK_FALLBACK_UNUSED, YK_FALLBACK_STARTING, YK_FALLBACK_PLAYING };
+
 /* What a driver adds to its node's announcements. */
 struct yk_driver_traits {
     struct yk_traits traits; /* except `showing`, and the name in `can`, which the shell adds */
@@ -105,6 +108,7 @@ struct yk_driver_traits {
     bool is_computer;  /* desks type into this host, so the shell adds `traits.wake` */
     uint32_t uptime_s; /* of its device; UINT32_MAX: the device does not tell */
     yk_time uptime_at; /* when that was read (uv_hrtime); 0: never */
+    enum yk_fallback_use fallback_use;
 };
 
 /* How a screen presents its picture and sound. */

@@ -74,7 +74,7 @@ static void set_output(struct yk_agent_node *node, const struct yk_settings *in_
         .has_volume = yk_setting_in(in_effect->has_value, YK_SETTING_VOLUME),
         .is_muted = in_effect->mute,
         .has_captions = in_effect->captions,
-        .is_dark = node->words.is_dark,
+        .is_dark = node->words.is_dark || node->settings.hides_private,
         .rotate = in_effect->rotate,
         .has_rotate = yk_setting_in(in_effect->has_value, YK_SETTING_ROTATE),
         .tile = node->settings.wall.tile,
@@ -133,6 +133,31 @@ static bool is_off_hours(const struct yk_peer *source)
 {
     return source != NULL && source->presence == YK_PRESENCE_LIVE &&
            yk_faults_has(source->faults, YK_FAULT_OFF_HOURS);
+}
+
+/* A player holds its last frame until the next picture. A private frame is hidden instead, once the
+ * screen has left its source or the presentation has ended. */
+static void follow_private_source(struct yk_agent_settings *settings,
+                                  const struct yk_node_view *view)
+{
+    const bool is_on_source = settings->fallback_use == YK_FALLBACK_UNUSED;
+    const struct yk_id *id = is_on_source ? &view->pairing->producer : &view->settings->fallback;
+    const struct yk_peer *source = yk_peers_find(view->peers, id);
+    const bool is_current = is_on_source ? view->is_attached || id->size == 0
+                                         : settings->fallback_use == YK_FALLBACK_PLAYING;
+    const bool is_same = yk_id_equal(id, &settings->private_source);
+
+    if (is_current) {
+        settings->hides_private = false;
+    } else if (settings->private_source.size > 0 && (!is_same || is_off_hours(source))) {
+        settings->hides_private = true;
+    }
+    /* Its first frame can be on the screen before the driver reports it. */
+    if (source != NULL && source->traits.is_private && !is_off_hours(source)) {
+        settings->private_source = *id;
+    } else if (is_current && !is_same) {
+        settings->private_source = (struct yk_id){0};
+    }
 }
 
 /* A source that has only timed out may still be sending, so it remains usable. */
@@ -196,6 +221,7 @@ static void collect_traits(struct yk_agent_node *node, const struct yk_settings 
     now.traits.mac = node->identity.checker.record.device.mac;
     now.traits.mac_found = node->identity.checker.found;
     now.traits.wake = now.is_computer ? node->agent->group.join.mac : (struct yk_mac){0};
+    settings->fallback_use = now.fallback_use;
     node->words.has_fallback = now.has_fallback;
     if (now.is_on_fallback) {
         now.traits.showing = in_effect->fallback;
@@ -248,5 +274,7 @@ bool yk_agent_settings_apply(struct yk_agent_node *node)
     show_message(node, &view);
     stand_by(node, &view);
     collect_traits(node, view.settings);
+    follow_private_source(&node->settings, &view);
+    set_output(node, view.settings, false); /* again, because that needs the driver's traits */
     return node->settings.has_traits;
 }

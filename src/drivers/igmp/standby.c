@@ -33,6 +33,7 @@ struct yk_igmp_standby {
     char source_problem[YK_REFUSAL_MAX];
 
     enum yk_failover_phase applied; /* what the player and the host were last told */
+    enum yk_fallback_use use;
     bool was_showing, had_failed, was_available;
 };
 
@@ -156,6 +157,9 @@ static void apply(struct yk_igmp_standby *standby)
 {
     const struct yk_failover *failover = &standby->failover;
     struct yk_igmp *driver = standby->driver;
+    enum yk_fallback_use use = failover->phase != YK_FAILOVER_FALLBACK ? YK_FALLBACK_UNUSED
+                               : failover->picture_at == 0             ? YK_FALLBACK_STARTING
+                                                                       : YK_FALLBACK_PLAYING;
 
     if (failover->phase != standby->applied) {
         change_phase(standby);
@@ -165,9 +169,10 @@ static void apply(struct yk_igmp_standby *standby)
     } else {
         leave(standby);
     }
-    if (failover->is_showing != standby->was_showing ||
+    if (use != standby->use || failover->is_showing != standby->was_showing ||
         failover->has_failed != standby->had_failed ||
         failover->is_available != standby->was_available) {
+        standby->use = use;
         standby->was_available = failover->is_available;
         standby->was_showing = failover->is_showing;
         standby->had_failed = failover->has_failed;
@@ -336,6 +341,7 @@ yk_faults yk_igmp_standby_explain(const struct yk_igmp_standby *standby, char te
 void yk_igmp_standby_describe(const struct yk_igmp_standby *standby, struct yk_driver_traits *out)
 {
     out->is_on_fallback = standby->failover.is_showing;
+    out->fallback_use = standby->use;
     out->has_fallback = standby->failover.is_available;
     if (standby->failover.has_failed || standby->fallback == FALLBACK_UNUSABLE) {
         yk_faults_add(&out->faults, YK_FAULT_FALLBACK_FAILED);

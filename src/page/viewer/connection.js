@@ -90,7 +90,7 @@ function handleRecord(record) {
     videoHeader = record;
   } else if (record.type === "A" && videoHeader) {
     sequence = new Sequence(videoHeader, record, advance);
-  } else if (sequence) {
+  } else if (sequence && !document.hidden) {
     sequence.add(record);
   }
 }
@@ -176,8 +176,7 @@ async function stayConnected() {
       const [state, notice] = refusal || ["connecting", "No connection. Trying again…"];
 
       sequence = null;
-      video.removeAttribute("src");
-      video.load();
+      dropPicture();
       clearDisplay();
       setState(state, notice);
     } else if (document.body.dataset.state === "connected") {
@@ -185,6 +184,17 @@ async function stayConnected() {
     }
     await new Promise((resolve) => setTimeout(resolve, startedAt + RETRY_MS - performance.now()));
   }
+}
+
+/** A hidden page gets no video, so it would return with an old picture, which may be private. */
+function handleVisibility() {
+  if (document.hidden) {
+    dropPicture();
+    if (sequence) {
+      sequence.playback = null;
+    }
+  }
+  report();
 }
 
 function handlePress() {
@@ -207,7 +217,7 @@ if (Source && window.ReadableStream) {
       handlePress();
     }
   });
-  document.addEventListener("visibilitychange", report);
+  document.addEventListener("visibilitychange", handleVisibility);
   window.addEventListener("resize", fitLettering);
   video.addEventListener("seeked", advance);
   setInterval(advance, TURN_MS);

@@ -109,6 +109,12 @@ function releasePicture() {
   still.hidden = true;
 }
 
+function dropPicture() {
+  releasePicture();
+  video.removeAttribute("src");
+  video.load();
+}
+
 /** Keeps the video's current frame in front of it. */
 function holdPicture() {
   const context = still.getContext("2d");

@@ -107,6 +107,9 @@ static void set_output(struct player *player, const struct yk_screen_output *out
     player->is_blank = output->is_blank;
     if (output->is_dark != (player->dark_at != 0)) {
         player->dark_at = output->is_dark ? yk_now() + DARK_DELAY : 0;
+        if (!output->is_dark && player->picture_ms == 0) {
+            player->frame = YK_FRAME_STALE; /* until the logo or the next stream replaces it */
+        }
     }
     if (player->picture.overlay.cover != YK_COVER_IDLE) {
         yk_overlay_set_cover(&player->picture.overlay,
