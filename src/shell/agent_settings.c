@@ -136,7 +136,7 @@ static bool is_off_hours(const struct yk_peer *source)
 }
 
 /* A player holds its last frame until the next picture. A private frame is hidden instead, once the
- * screen has left its source or the presentation has ended. */
+ * screen has left its source. */
 static void follow_private_source(struct yk_agent_settings *settings,
                                   const struct yk_node_view *view)
 {
@@ -145,17 +145,16 @@ static void follow_private_source(struct yk_agent_settings *settings,
     const struct yk_peer *source = yk_peers_find(view->peers, id);
     const bool is_current = is_on_source ? view->is_attached || id->size == 0
                                          : settings->fallback_use == YK_FALLBACK_PLAYING;
-    const bool is_same = yk_id_equal(id, &settings->private_source);
 
     if (is_current) {
         settings->hides_private = false;
-    } else if (settings->private_source.size > 0 && (!is_same || is_off_hours(source))) {
+    } else if (settings->private_source.size > 0 && !yk_id_equal(id, &settings->private_source)) {
         settings->hides_private = true;
     }
     /* Its first frame can be on the screen before the driver reports it. */
-    if (source != NULL && source->traits.is_private && !is_off_hours(source)) {
+    if (source != NULL && source->traits.is_private) {
         settings->private_source = *id;
-    } else if (is_current && !is_same) {
+    } else if (is_current) {
         settings->private_source = (struct yk_id){0};
     }
 }
