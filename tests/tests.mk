@@ -214,7 +214,7 @@ $(BUILD)/tests/yoke-usb-link: $(BUILD)/yoke-usb-link
 	$(Q)install -D $< $@
 # These parts of the encoder need no FFmpeg, and have unit tests.
 PURE_ENCODER = cadence damage governor file/page_results share/playout share/records \
-	$(addprefix network/network_,jitter ladder pace timeline)
+	$(addprefix network/network_,drift jitter ladder pace timeline)
 $(foreach file,$(PURE_ENCODER),$(eval $(BUILD)/tests/test_$(notdir $(file)): $(BUILD)/encoder/$(file).o))
 $(PURE_ENCODER:%=$(BUILD)/encoder/%.o): FOLDER_PKGS =
 $(BUILD)/tests/test_video_format: $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o

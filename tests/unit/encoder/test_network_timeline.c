@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "encoder/network/network_drift.h"
 #include "lib/suite.h"
 
 #define SECOND INT64_C(1000000)

@@ -3,6 +3,7 @@
 #include <libavutil/time.h>
 
 #include "encoder/network/network_cause.h"
+#include "encoder/network/network_clues.h"
 #include "encoder/network/network_picture.h"
 #include "encoder/network/network_reader.h"
 #include "encoder/network/network_still.h"

@@ -3,6 +3,7 @@
 #include <libavutil/time.h>
 
 #include "encoder/compat.h"
+#include "encoder/network/network_timeline.h"
 
 #define SECOND INT64_C(1000000)
 #define REORDER_US SECOND
@@ -29,7 +30,7 @@ static void report(struct yk_bandwidth *self)
 /* FFmpeg 5 loses its place in fMP4 segments after a seek. */
 static bool can_seek(const AVStream *video)
 {
-    return YK_FFMPEG_7 || video->pts_wrap_bits == 33;
+    return YK_FFMPEG_7 || video->pts_wrap_bits == YK_MPEG_CLOCK_BITS;
 }
 
 /* Before the first packet, the HLS demuxer counts time from the start of the playlist. */
@@ -81,7 +82,7 @@ bool yk_bandwidth_wants_switch(struct yk_bandwidth *self, const AVPacket *frame)
 
 int64_t yk_wrapped_ticks(int64_t time)
 {
-    return av_rescale(time, 90000, SECOND) & ((INT64_C(1) << 33) - 1);
+    return av_rescale(time, YK_MPEG_CLOCK_HZ, SECOND) & ((INT64_C(1) << YK_MPEG_CLOCK_BITS) - 1);
 }
 
 bool yk_bandwidth_has_played(const struct yk_bandwidth *self, const AVPacket *keyframe)

@@ -3,6 +3,8 @@
 #include <libavformat/avformat.h>
 #include <libavutil/avstring.h>
 
+#include "encoder/network/network_clues.h"
+
 const char *yk_document_demuxer(const struct yk_network_download *download)
 {
     if (download->kind == YK_DOCUMENT_MULTIPART) {

@@ -5,6 +5,7 @@
 #include "encoder/bitstream.h"
 #include "encoder/decoder.h"
 #include "encoder/network/network_bandwidth.h"
+#include "encoder/network/network_drift.h"
 #include "encoder/network/network_jitter.h"
 #include "encoder/network/network_queue.h"
 #include "encoder/network/network_subtitles.h"

@@ -6,6 +6,7 @@
 
 #include "base/retry.h"
 #include "encoder/network/network_audio.h"
+#include "encoder/network/network_clues.h"
 #include "encoder/network/network_feed.h"
 #include "encoder/network/network_retune.h"
 #include "encoder/network/network_select.h"

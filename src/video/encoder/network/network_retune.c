@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "encoder/network/network_cause.h"
+#include "encoder/network/network_clues.h"
 
 #define TRIAL_US 15000000
 #define RELEASE_US 1500000 /* a tuner may need this long to notice that its connection has ended */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "encoder/network/network_cause.h"
+#include "encoder/network/network_clues.h"
 #include "encoder/source.h"
 
 #define SECOND INT64_C(1000000)

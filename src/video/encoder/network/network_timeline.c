@@ -11,9 +11,6 @@
 #define TOLERANCE SECOND             /* a smaller gap is not a discontinuity */
 #define STEP_MAX (60 * SECOND)       /* a larger gap always is */
 #define INTERLEAVE_MAX (15 * SECOND) /* an MP4 fragment holds one track after the other */
-#define DRIFT_PERIOD (3 * SECOND)
-#define DRIFT_IGNORED (SECOND / 10)
-#define REFERENCE_PERIOD 2 /* the first may have the server's backlog */
 
 int64_t yk_reorder_dts(struct yk_network_reorder *reorder, int64_t pts, bool is_b_frame)
 {
@@ -43,29 +40,6 @@ int64_t yk_reorder_dts(struct yk_network_reorder *reorder, int64_t pts, bool is_
     return pts;
 }
 
-/* A late packet or a low frame rate moves one end of the lead's range. Only drift moves both. */
-void yk_drift_note(struct yk_audio_drift *drift, const struct yk_times *audio, int64_t video)
-{
-    int64_t lead = audio->pts - video;
-
-    if (video >= drift->period_end) {
-        if (drift->periods++ <= REFERENCE_PERIOD) {
-            drift->reference = drift->lead;
-        }
-        int64_t low = drift->lead.low - drift->reference.low;
-        int64_t high = drift->lead.high - drift->reference.high;
-        int64_t excess =
-            MAX(MIN(low, high) - DRIFT_IGNORED, 0) + MIN(MAX(low, high) + DRIFT_IGNORED, 0);
-
-        drift->excess = MIN(MAX(excess, -TOLERANCE), TOLERANCE);
-        drift->period_end = video + DRIFT_PERIOD;
-        drift->lead.low = drift->lead.high = lead;
-    }
-    drift->lead.low = MIN(drift->lead.low, lead);
-    drift->lead.high = MAX(drift->lead.high, lead);
-    drift->correction -= drift->excess * audio->duration / (2 * DRIFT_PERIOD);
-}
-
 void yk_timeline_init(struct yk_network_timeline *timeline, int64_t start)
 {
     *timeline = (struct yk_network_timeline){
@@ -82,7 +56,7 @@ void yk_timeline_restart(struct yk_network_timeline *timeline)
 
 static int64_t unwrap(int64_t time, int64_t near)
 {
-    const int64_t period = (SECOND << 33) / 90000;
+    const int64_t period = (SECOND << YK_MPEG_CLOCK_BITS) / YK_MPEG_CLOCK_HZ;
 
     if (time == YK_NO_TIME) {
         return time;

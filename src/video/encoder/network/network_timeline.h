@@ -8,6 +8,8 @@
 
 #define YK_NO_TIME INT64_MIN
 #define YK_REORDER_MAX 16 /* frames */
+#define YK_MPEG_CLOCK_HZ 90000
+#define YK_MPEG_CLOCK_BITS 33
 
 struct yk_times {
     int64_t pts, dts; /* either may be YK_NO_TIME in the input */
@@ -23,20 +25,6 @@ struct yk_network_reorder {
 };
 
 int64_t yk_reorder_dts(struct yk_network_reorder *reorder, int64_t pts, bool is_b_frame);
-
-/* Keeps audio that has its own clock at its first distance from the video. Zero it for each
- * connection. */
-struct yk_audio_drift {
-    int64_t correction; /* to add to the audio's input times */
-    int64_t excess;     /* the drift that is being corrected */
-    int64_t periods, period_end;
-    struct {
-        int64_t low, high;
-    } lead, reference; /* of the audio over the video: in this period, and in an early one */
-};
-
-/* Takes an audio packet's times on the timeline, and the video's last dts. */
-void yk_drift_note(struct yk_audio_drift *drift, const struct yk_times *audio, int64_t video);
 
 struct yk_network_timeline {
     struct {

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "encoder/network/network_cause.h"
+#include "encoder/network/network_clues.h"
 
 static int (*library_handshake)(gnutls_session_t session);
 static const char *trusted = "", *also_trusted = "";

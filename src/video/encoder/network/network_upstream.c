@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "encoder/network/network_clues.h"
 #include "encoder/network/network_document.h"
 #include "encoder/network/network_options.h"
 #include "encoder/network/network_retune.h"
@@ -147,8 +148,7 @@ static int open_url(AVFormatContext *format, AVIOContext **io, const char *url, 
     input->open_count++;
     input->open_error = result;
     if (result == AVERROR_HTTP_UNAUTHORIZED) { /* see cause_of_error */
-        yk_clues.status = 401;
-        yk_clues.refusals++;
+        yk_clues_note_status(401);
     }
     if (result >= 0 && !input->is_connected) {
         input->is_connected = true;
