@@ -6,6 +6,7 @@
 
 #include "base/file.h"
 #include "command/print.h"
+#include "control/web_address.h"
 
 #define FILE_NAME "/authority.crt"
 

@@ -2,20 +2,19 @@
 
 #include <arpa/inet.h>
 #include <grp.h>
-#include <ifaddrs.h>
 #include <net/if.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "base/address_rank.h"
 #include "base/atomic.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/interface.h"
 #include "command/place.h"
 #include "command/print.h"
+#include "control/web_address.h"
 
 #define DAY_S 86400
 #define AUTHORITY_DAYS 3653
@@ -36,75 +35,6 @@ static void free_pair(struct pair *pair)
     X509_free(pair->certificate);
     EVP_PKEY_free(pair->key);
     *pair = (struct pair){NULL, NULL};
-}
-
-/* False unless this is a first box, and its site's interface has an address. */
-static bool find_followed_address(struct in_addr *address, const struct yk_web_config *config)
-{
-    return config->follows != NULL &&
-           yk_interface_for_group(config->follows->interface, config->follows->group, &(int){0},
-                                  address);
-}
-
-size_t yk_web_addresses(const struct yk_web_config *config, uint8_t out[YK_WEB_ADDRESSES_MAX][4])
-{
-    bool is_any = memcmp(config->listen.ip, (uint8_t[4]){0}, 4) == 0;
-    struct ifaddrs *all;
-    struct in_addr followed;
-    size_t count = 0;
-
-    if (find_followed_address(&followed, config)) {
-        memcpy(out[0], &followed, 4);
-        return 1;
-    }
-    if (is_any && getifaddrs(&all) == 0) {
-        for (struct ifaddrs *at = all; at != NULL && count + 1 < YK_WEB_ADDRESSES_MAX;
-             at = at->ifa_next) {
-            if (at->ifa_addr != NULL && at->ifa_addr->sa_family == AF_INET &&
-                (at->ifa_flags & IFF_LOOPBACK) == 0) {
-                memcpy(out[count++], &((struct sockaddr_in *)at->ifa_addr)->sin_addr, 4);
-            }
-        }
-        freeifaddrs(all);
-    }
-    memcpy(out[count], is_any ? (const uint8_t[]){127, 0, 0, 1} : config->listen.ip, 4);
-    return count + 1;
-}
-
-static bool has_configured_names(const struct yk_web_config *config)
-{
-    return config->names.count > 0 && config->names.names[0] != config->own_name;
-}
-
-/* The address of a real network stays, because a certificate may be for that one alone. */
-static void prefer_reachable(char host[YK_HOST_MAX + 1])
-{
-    struct yk_ranked_address ranked[YK_RANKED_MAX];
-    const size_t count = yk_addresses_rank(ranked);
-
-    for (size_t i = 0; i < count; i++) {
-        if (ranked[i].rank > YK_RANK_NETWORK && ranked[0].rank <= YK_RANK_NETWORK &&
-            strcmp(ranked[i].text, host) == 0) {
-            snprintf(host, YK_HOST_MAX + 1, "%s", ranked[0].text);
-        }
-    }
-}
-
-const char *yk_web_host(char out[YK_HOST_MAX + 1], const struct yk_web_config *config)
-{
-    uint8_t addresses[YK_WEB_ADDRESSES_MAX][4];
-
-    if (has_configured_names(config)) {
-        snprintf(out, YK_HOST_MAX + 1, "%s", config->names.names[0]);
-        return out;
-    }
-    const size_t count = yk_web_addresses(config, addresses);
-
-    inet_ntop(AF_INET, addresses[0], out, YK_HOST_MAX + 1);
-    if (count > 1) {
-        prefer_reachable(out);
-    }
-    return out;
 }
 
 /* ---- reading */
@@ -460,7 +390,7 @@ static enum slot find_authority(struct pair *pair, const struct yk_web_config *c
 {
     struct in_addr address;
     bool is_routable =
-        find_followed_address(&address, config) && !yk_address_is_link_local(address);
+        yk_web_followed_address(&address, config) && !yk_address_is_link_local(address);
 
     for (size_t i = 0; i < SLOT_END; i++) {
         enum slot slot = (const enum slot[]){WITHOUT_NAME, IN_USE, WITH_NAME}[i];
@@ -714,7 +644,7 @@ static bool issue(const struct yk_web_config *config,
 
 bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *why)
 {
-    bool keeps = config->follows != NULL && !has_configured_names(config);
+    bool keeps = config->follows != NULL && !yk_web_has_names(config);
 
     return issue(config, keeps ? get_usable_authority : get_exact_authority, why);
 }
@@ -735,10 +665,39 @@ static enum maker find_maker(const struct yk_web_config *config)
     return maker;
 }
 
-bool yk_certificate_is_due(const struct yk_web_config *config)
+/* What the files of the page and of its authority contain. */
+struct survey {
+    bool was_interrupted;
+    bool has_certificate, has_key; /* of the page; the key is that certificate's */
+    bool has_authority;            /* in use, even if it no longer suits this host */
+    bool is_signed;                /* by the authority that a renewal would use */
+    bool has_unfit_dates;
+};
+
+/* Fills `why` unless `has_key`. */
+static struct survey survey_files(const struct yk_web_config *config, struct yk_refusal *why)
 {
     static struct yk_certificate texts; /* too large for the stack */
     struct pair authority = {NULL, NULL}, page = {NULL, NULL};
+    bool is_usable = find_authority(&authority, config) != SLOT_END;
+    struct survey survey = {
+        .was_interrupted = yk_file_is_there(marker_path((char[YK_PATH_MAX + 16]){0}, config)),
+        .has_key = read_pair(&page, &texts, config->certificate, config->key, why),
+        .has_authority = is_usable || read_authority(&authority, config, IN_USE)};
+
+    if (page.certificate != NULL) {
+        survey.has_certificate = true;
+        survey.is_signed = is_usable && X509_verify(page.certificate, authority.key) == 1;
+        survey.has_unfit_dates = has_unfit_dates(page.certificate) ||
+                                 (is_usable && has_unfit_dates(authority.certificate));
+    }
+    free_pair(&authority);
+    free_pair(&page);
+    return survey;
+}
+
+bool yk_certificate_is_due(const struct yk_web_config *config)
+{
     enum maker maker = config->has_tls ? find_maker(config) : FOREIGN;
 
     if (maker != BUILT_IN) { /* nobody could repair a first box's damaged file */
@@ -746,40 +705,26 @@ bool yk_certificate_is_due(const struct yk_web_config *config)
                strcmp(config->certificate, YK_USUAL_CERTIFICATE) == 0;
     }
 
-    /* If the authority's key is lost, tablets can use the certificate until it ends. */
-    bool is_fit =
-        !yk_file_is_there(marker_path((char[YK_PATH_MAX + 16]){0}, config)) &&
-        read_pair(&page, &texts, config->certificate, config->key, &(struct yk_refusal){0}) &&
-        !has_unfit_dates(page.certificate) &&
-        (find_authority(&authority, config) != SLOT_END
-             ? X509_verify(page.certificate, authority.key) == 1 &&
-                   !has_unfit_dates(authority.certificate)
-             : !read_authority(&authority, config, IN_USE));
+    struct survey survey = survey_files(config, &(struct yk_refusal){0});
 
-    free_pair(&authority);
-    free_pair(&page);
-    return !is_fit;
+    /* If the authority's key is lost, tablets can use the certificate until it ends. */
+    return survey.was_interrupted || !survey.has_key || survey.has_unfit_dates ||
+           (survey.has_authority && !survey.is_signed);
 }
 
 bool yk_certificate_check_renewal(const struct yk_web_config *config, struct yk_refusal *why)
 {
-    static struct yk_certificate texts; /* too large for the stack */
-    struct pair authority = {NULL, NULL}, page = {NULL, NULL};
-    bool was_interrupted = yk_file_is_there(marker_path((char[YK_PATH_MAX + 16]){0}, config));
-    bool good = read_pair(&page, &texts, config->certificate, config->key, why) ||
-                (was_interrupted && page.certificate != NULL);
+    struct survey survey = survey_files(config, why);
 
-    if (good && (find_authority(&authority, config) == SLOT_END ||
-                 X509_verify(page.certificate, authority.key) != 1)) {
-        good = yk_refuse(why, YK_EXIT_NO,
-                         "%s: not renewed, because its CA (authority.crt and authority.key) is "
-                         "missing or unusable; restore both files with root as their owner, "
-                         "or " RENEW " and install the new CA certificate on every tablet",
-                         config->certificate);
+    if (!survey.has_key && !(survey.was_interrupted && survey.has_certificate)) {
+        return false;
     }
-    free_pair(&authority);
-    free_pair(&page);
-    return good;
+    return survey.is_signed ||
+           yk_refuse(why, YK_EXIT_NO,
+                     "%s: not renewed, because its CA (authority.crt and authority.key) is "
+                     "missing or unusable; restore both files with root as their owner, "
+                     "or " RENEW " and install the new CA certificate on every tablet",
+                     config->certificate);
 }
 
 bool yk_certificate_renew(const struct yk_web_config *config, struct yk_refusal *why)

@@ -8,16 +8,12 @@
 #include "control/configuration.h"
 
 #define YK_PEM_MAX (32 * 1024)
-#define YK_WEB_ADDRESSES_MAX 16
 
 struct yk_certificate {
     char chain[YK_PEM_MAX], key[YK_PEM_MAX]; /* PEM */
     time_t begins, ends;
     bool is_built_in; /* yk_certificate_make has made it */
 };
-
-/* Writes the addresses at which the page is reached, one at least, and returns their number. */
-size_t yk_web_addresses(const struct yk_web_config *config, uint8_t out[YK_WEB_ADDRESSES_MAX][4]);
 
 /* Returns the first certificate of the text, or NULL. */
 X509 *yk_certificate_parse(const char *pem);
@@ -38,8 +34,6 @@ bool yk_certificate_check_host(const struct yk_certificate *certificate,
                                const struct yk_web_config *config, struct yk_refusal *why);
 /* True when the certificate is for this name or address. */
 bool yk_certificate_covers(const struct yk_certificate *certificate, const char *host);
-/* Writes the host that links name: the first of http.names, or else an address. */
-const char *yk_web_host(char out[YK_HOST_MAX + 1], const struct yk_web_config *config);
 
 /* True when a file exists that yk_certificate_make may replace, unless an interrupted call of that
  * has left the certificate unusable. */

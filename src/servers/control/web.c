@@ -12,6 +12,7 @@
 #include "control/core/model/values.h"
 #include "control/page.h"
 #include "control/unencrypted.h"
+#include "control/web_address.h"
 #include "service/log.h"
 
 #define BEARER "Bearer "
