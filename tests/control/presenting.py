@@ -43,8 +43,8 @@ class Site:
         self.anna, self.ben = self.staff("anna", "Bar"), self.staff("ben", "Terrace")
         self.connect_encoder()
 
-    def staff(self, name, room):
-        return api.Client(self.control.host, api.token(self.control, name, "staff", [room]))
+    def staff(self, name, *rooms):
+        return api.Client(self.control.host, api.token(self.control, name, "staff", rooms))
 
     def connect_encoder(self):
         self.encoder = connect_encoder(self.control, b"laptop")

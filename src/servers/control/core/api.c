@@ -131,7 +131,7 @@ static const struct yk_api_row rows[] = {
      SETTINGS " belongs:sn everywhere:b preview:bn favourites:a"},
     {"GET", "/sources/#/preview", YK_RANK_VIEWER, MEMORY, yk_get_preview, "devices", ""},
     {"POST", "/sources/#/presentation", YK_RANK_STAFF, MEMORY, yk_post_presentation, "devices",
-     "sound:b screens:l dry:b"},
+     "sound:b resume:i screens:l dry:b"},
     {"PUT", "/sources/#/presentation/#", YK_RANK_STAFF, BATCH, yk_put_batch, "devices", "offset:s"},
     {"DELETE", "/sources/#/presentation", YK_RANK_STAFF, MEMORY, yk_delete_presentation, "devices",
      "presentation:s"},

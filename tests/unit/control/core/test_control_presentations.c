@@ -142,6 +142,24 @@ START_TEST(old_presentations_are_forgotten)
 }
 END_TEST
 
+static const char *resume_after(unsigned seconds)
+{
+    bar_pass(seconds * YK_SECOND);
+    return trace_answer(
+        bar_wait(bar_call("%s POST /sources/pc/presentation {'resume':%lld}", presenter, number)));
+}
+
+START_TEST(repeated_requests_do_not_extend_the_time_to_resume)
+{
+    start();
+    ck_assert_str_eq(resume_after(1), "429 wait");
+    report("pc", (struct yk_laptop_report){.kind = YK_LAPTOP_ENDED, .end = YK_ENDED_SILENT});
+    ck_assert_str_eq(resume_after(10), "ok");
+    ck_assert_str_eq(resume_after(19), "ok");
+    ck_assert_str_eq(resume_after(2), "409 changed");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_slow_link_or_encoder_makes_progress_but_an_empty_batch_does_not,
@@ -150,6 +168,7 @@ int main(void)
                                   it_ends_when_its_session_expires,
                                   a_lost_encoder_answers_the_batch_in_progress,
                                   old_presentations_are_forgotten,
+                                  repeated_requests_do_not_extend_the_time_to_resume,
                                   NULL};
 
     return suite_main("control presentations", tests);

@@ -2,9 +2,12 @@
 
 #include "control/core/access/names.h"
 #include "control/core/access/sessions.h"
+#include "control/core/calls/audience.h"
 #include "control/core/calls/presentations.h"
 #include "control/core/switching/switching.h"
 #include "control/core/switching/tuning.h"
+
+#define RESUME_TIME (30 * YK_SECOND)
 
 static bool read_count(struct yk_call *call, const char *what, const char *text, json_int_t *count)
 {
@@ -34,6 +37,59 @@ json_int_t yk_presentation_of(const struct yk_control *control, const struct yk_
                : 0;
 }
 
+/* A presenter who has lost the answer to `resume` knows only the earlier number. */
+static bool has_number(const struct yk_presenting *presentation, json_int_t number)
+{
+    return number != 0 && (number == presentation->number || number == presentation->resumes);
+}
+
+static bool check_audience_known(struct yk_call *call, const struct yk_device *source,
+                                 const struct yk_presenting *presentation)
+{
+    const json_t *known = json_object_get(presentation->known_audience, "screens");
+    json_t *screens = yk_audience_expected(call->control, source);
+    bool is_known = true;
+
+    for (size_t i = 0; is_known && i < json_array_size(screens); i++) {
+        is_known = yk_list_has(known, json_string_value(json_array_get(screens, i)));
+    }
+    json_decref(screens);
+    return is_known ||
+           yk_call_refuse(call, YK_ERROR_CHANGED,
+                          "another screen would now show %s; check the screens, and present again",
+                          yk_device_name(source));
+}
+
+static bool check_resume(struct yk_call *call, const struct yk_device *source, json_int_t number)
+{
+    const struct yk_presenting *old = yk_presentation_find(call->control, number);
+    const struct yk_presenting *latest = yk_presentation_latest(call->control, source);
+
+    if (!is_presenter(old, call->digest, call->rights.account) ||
+        !yk_id_equal(&old->source, &source->entry.id)) {
+        return yk_presentation_refuse_ended(call, YK_ENDED_UNKNOWN);
+    }
+    if (old->end == YK_ENDED_NOT_YET) {
+        return yk_call_refuse(call, YK_ERROR_WAIT,
+                              "the presentation is still running; try again shortly");
+    }
+    if (!has_number(latest, number) || (latest != old && latest->offset > 0)) {
+        return yk_call_refuse(call, YK_ERROR_CHANGED,
+                              "somebody has presented on %s in the meantime; present again",
+                              yk_device_name(source));
+    }
+    if (latest->end != YK_ENDED_NOT_YET && latest->end != YK_ENDED_SILENT) {
+        return yk_presentation_refuse_ended(call, latest->end);
+    }
+    if (latest->is_dismissed) {
+        return yk_call_refuse(call, YK_ERROR_CHANGED,
+                              "the presentation was stopped; present again");
+    }
+    return call->control->now - old->ends_at > RESUME_TIME
+               ? yk_presentation_refuse_ended(call, YK_ENDED_SILENT)
+               : check_audience_known(call, source, old);
+}
+
 /* Returns NULL if it has refused the call. */
 static struct yk_laptop *find_free_laptop(struct yk_call *call, const struct yk_device *source)
 {
@@ -51,7 +107,8 @@ static struct yk_laptop *find_free_laptop(struct yk_call *call, const struct yk_
                        "%s is not connected; a Laptop source must run on the control server's "
                        "host. If it does, try again shortly",
                        name);
-    } else if (laptop->running != NULL) {
+    } else if (laptop->running != NULL &&
+               !has_number(laptop->running, yk_integer_of(call->body, "resume"))) {
         yk_call_refuse(call, YK_ERROR_IN_USE,
                        "%s is already presenting on %s; wait, or stop that presentation first",
                        yk_text_of(laptop->running->who, "account"), name);
@@ -64,14 +121,25 @@ static struct yk_laptop *find_free_laptop(struct yk_call *call, const struct yk_
 void yk_post_presentation(struct yk_call *call)
 {
     const struct yk_device *source = yk_call_device(call, call->name, YK_ROLE_PRODUCER);
+    const json_t *resume = json_object_get(call->body, "resume");
+
+    if (source == NULL ||
+        (resume != NULL && !check_resume(call, source, json_integer_value(resume)))) {
+        return;
+    }
+
     struct yk_laptop *laptop =
-        source != NULL && yk_check_watchers(call, source) ? find_free_laptop(call, source) : NULL;
+        yk_check_watchers(call, source) ? find_free_laptop(call, source) : NULL;
 
     if (laptop == NULL || !yk_check_switch_to(call, source)) {
         return;
     }
     if (yk_flag_of(call->body, "dry")) {
-        yk_call_answer(call, "presentation", yk_audience_view(&call->rights, &laptop->source));
+        yk_call_answer(
+            call, "presentation",
+            yk_audience_view(&call->rights, yk_audience_expected(call->control, source)));
+    } else if (laptop->running != NULL) { /* a repeated `resume` */
+        yk_presentation_answer_start(call, laptop->running);
     } else {
         yk_presentation_start(call, laptop);
     }
@@ -133,13 +201,16 @@ void yk_delete_presentation(struct yk_call *call)
         return;
     }
 
-    struct yk_presenting *running = yk_presentation_on(call->control, source);
+    struct yk_presenting *latest = yk_presentation_latest(call->control, source);
 
-    if (running == NULL || (given != NULL && number != running->number)) {
+    if (latest == NULL || (given != NULL && !has_number(latest, number))) {
         yk_call_answer(call, "presentation", NULL);
-    } else if (is_presenter(running, call->digest, call->rights.account) ||
+    } else if (latest->end != YK_ENDED_NOT_YET) {
+        latest->is_dismissed = true;
+        yk_call_answer(call, "presentation", NULL);
+    } else if (is_presenter(latest, call->digest, call->rights.account) ||
                yk_check_watchers(call, source)) {
-        yk_presentation_end(call->control, running, YK_ENDED_STOPPED, call->who);
-        yk_presentation_answer_end(call, running->number, running->end);
+        yk_presentation_end(call->control, latest, YK_ENDED_STOPPED, call->who);
+        yk_presentation_answer_end(call, latest->number, latest->end);
     }
 }

@@ -1,4 +1,4 @@
-/* presentation_calls.h - who may start, feed and stop a presentation. */
+/* presentation_calls.h - who may start, resume, feed and stop a presentation. */
 #pragma once
 
 #include "control/core/access/call.h"

@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "control/core/access/sessions.h"
+#include "control/core/calls/audience.h"
 #include "control/core/switching/tuning.h"
 #include "core/wire/presenting_limits.h"
 
@@ -65,6 +66,17 @@ struct yk_presenting *yk_presentation_find(const struct yk_control *control, jso
     return presentation;
 }
 
+struct yk_presenting *yk_presentation_latest(const struct yk_control *control,
+                                             const struct yk_device *source)
+{
+    struct yk_presenting *presentation = control->presentations;
+
+    while (presentation != NULL && !yk_id_equal(&presentation->source, &source->entry.id)) {
+        presentation = presentation->next;
+    }
+    return presentation;
+}
+
 /* ---- views */
 
 json_t *yk_laptop_view(const struct yk_control *control, const struct yk_device *source)
@@ -77,16 +89,6 @@ json_t *yk_laptop_view(const struct yk_control *control, const struct yk_device 
 
     return json_pack("{s:b, s:s?}", "ready", yk_laptop_find(control, &source->entry.id) != NULL,
                      "presenter", running != NULL ? yk_text_of(running->who, "account") : NULL);
-}
-
-json_t *yk_audience_view(const struct yk_rights *rights, const struct yk_id *source)
-{
-    json_t *all = yk_screens_on(rights->control, source);
-    json_t *visible = yk_visible_devices(rights, all);
-    size_t others = json_array_size(all) - json_array_size(visible);
-
-    json_decref(all);
-    return json_pack("{s:o, s:I}", "screens", visible, "other_screens", (json_int_t)others);
 }
 
 /* Takes over `members`. */
@@ -106,6 +108,17 @@ void yk_presentation_answer_end(struct yk_call *call, json_int_t number,
                    json_pack("{s:I, s:{s:s, s:o}}", "presentation", number, "ended", "reason",
                              ends[end].reason, "text",
                              json_sprintf("%s; %s", ends[end].cause, ends[end].remedy)));
+}
+
+void yk_presentation_answer_start(struct yk_call *call, const struct yk_presenting *presentation)
+{
+    answer_running(call, presentation, json_object());
+}
+
+bool yk_presentation_refuse_ended(struct yk_call *call, enum yk_presentation_end end)
+{
+    assert(end != YK_ENDED_NOT_YET);
+    return yk_call_refuse(call, YK_ERROR_CHANGED, "%s; %s", ends[end].cause, ends[end].remedy);
 }
 
 /* ---- start and end */
@@ -153,6 +166,7 @@ static void forget(struct yk_presenting **at)
     *at = presentation->next;
     json_decref(presentation->who);
     json_decref(presentation->audience);
+    json_decref(presentation->known_audience);
     free(presentation);
 }
 
@@ -185,18 +199,20 @@ void yk_presentation_start(struct yk_call *call, struct yk_laptop *laptop)
 
     assert(laptop->running == NULL);
     forget_oldest(control);
-    *presentation =
-        (struct yk_presenting){.next = control->presentations,
-                               .number = yk_integer_of(row, "request"),
-                               .source = laptop->source,
-                               .who = json_copy(call->who),
-                               .audience = yk_audience_view(&call->rights, &laptop->source)};
+    *presentation = (struct yk_presenting){
+        .next = control->presentations,
+        .number = yk_integer_of(row, "request"),
+        .source = laptop->source,
+        .who = json_copy(call->who),
+        .resumes = yk_integer_of(call->body, "resume"),
+        .audience = yk_audience_view(&call->rights, yk_screens_on(control, &laptop->source))};
+    presentation->known_audience = json_incref(presentation->audience);
     memcpy(presentation->digest, call->digest, sizeof presentation->digest);
     control->presentations = laptop->running = presentation;
     note_progress(control, presentation);
     order(control, presentation, YK_LAPTOP_OPEN)->has_sound = yk_flag_of(call->body, "sound");
     publish(control, presentation, row);
-    answer_running(call, presentation, json_object());
+    yk_presentation_answer_start(call, presentation);
 }
 
 void yk_presentation_end(struct yk_control *control, struct yk_presenting *presentation,
@@ -208,6 +224,7 @@ void yk_presentation_end(struct yk_control *control, struct yk_presenting *prese
     assert(laptop != NULL && laptop->running == presentation);
     laptop->running = NULL;
     presentation->end = end;
+    presentation->ends_at = control->now;
     order(control, presentation, YK_LAPTOP_CLOSE);
     publish(control, presentation, yk_row_new(control, who, "edit"));
     yk_presentation_answer_end(&batch, presentation->number, end);
@@ -221,7 +238,8 @@ static void update_audience(struct yk_control *control, struct yk_presenting *pr
         struct yk_rights rights = yk_rights_of(control, yk_text_of(presentation->who, "account"));
 
         json_decref(presentation->audience);
-        presentation->audience = yk_audience_view(&rights, &presentation->source);
+        presentation->audience =
+            yk_audience_view(&rights, yk_screens_on(control, &presentation->source));
         presentation->audience_revision = control->revision;
     }
 }
@@ -245,6 +263,11 @@ void yk_presentation_feed(struct yk_call *call, struct yk_presenting *presentati
 
         write->batch = yk_piece_hold(call->piece);
         write->skipped = repeated < (json_int_t)size ? (size_t)repeated : size;
+        if (offset > presentation->known_offset) { /* which only an answer can have told it */
+            presentation->known_offset = offset;
+            json_decref(presentation->known_audience);
+            presentation->known_audience = json_incref(presentation->audience);
+        }
     }
 }
 

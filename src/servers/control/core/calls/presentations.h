@@ -18,29 +18,37 @@ struct yk_presenting {
     size_t unread;     /* by the encoder, after the last write */
     uint64_t ticket;   /* of the batch that is being written; 0: none */
     bool wants_keyframe;
-    yk_time ends_at; /* unless it makes progress */
+    yk_time ends_at; /* unless it makes progress; after the end, when that was */
     enum yk_presentation_end timeout_cause;
 
     json_t *audience;           /* see yk_audience_view */
     uint64_t audience_revision; /* of the core, when that was made */
+    json_t *known_audience;     /* of the last answer that the presenter is known to have got */
+    json_int_t known_offset;    /* of that answer */
+
+    json_int_t resumes; /* the number of the presentation that it continues; 0: none */
+    bool is_dismissed;  /* Stop was pressed after its end, so it cannot be resumed */
 };
 
-/* Both return NULL if there is none. Only the latest of the ended presentations are found. */
+/* These return NULL if there is none. Only the latest of the ended presentations are found. */
 struct yk_presenting *yk_presentation_on(const struct yk_control *control,
                                          const struct yk_device *source);
 struct yk_presenting *yk_presentation_find(const struct yk_control *control, json_int_t number);
+struct yk_presenting *yk_presentation_latest(const struct yk_control *control,
+                                             const struct yk_device *source);
 
 /* Returns the new member `laptop` of a source's view; NULL for other sources. */
 json_t *yk_laptop_view(const struct yk_control *control, const struct yk_device *source);
-/* Returns a new object with the `screens` and `other_screens` of an answer. */
-json_t *yk_audience_view(const struct yk_rights *rights, const struct yk_id *source);
 
-/* These three answer the call, which has been checked. */
+/* These answer the call, which has been checked. */
 void yk_presentation_start(struct yk_call *call, struct yk_laptop *laptop);
 void yk_presentation_feed(struct yk_call *call, struct yk_presenting *presentation,
                           json_int_t offset);
 void yk_presentation_answer_end(struct yk_call *call, json_int_t number,
                                 enum yk_presentation_end end);
+void yk_presentation_answer_start(struct yk_call *call, const struct yk_presenting *presentation);
+/* Refuses to resume a presentation that has ended in this way, and returns false. */
+bool yk_presentation_refuse_ended(struct yk_call *call, enum yk_presentation_end end);
 /* `who` is for the log. */
 void yk_presentation_end(struct yk_control *control, struct yk_presenting *presentation,
                          enum yk_presentation_end end, json_t *who);
