@@ -88,7 +88,7 @@ def test_batches_become_one_stream(lab):
     stream = site.anna.call("GET", "/events")
     equal(
         site.anna.call("POST", PATH, {"dry": True}),
-        {"v": 1, "type": "presentation", "screens": ["tv"], "other_screens": 0},
+        {"v": 1, "type": "presentation", "screens": ["tv"], "other_screens": 0, "several_rooms": True},
         "a dry run",
     )
     talk = Presentation(site, site.anna, sound=True)
@@ -177,6 +177,36 @@ def test_rooms_and_locks_decide_who_presents(lab):
     equal((answer["screens"], answer["other_screens"]), (["tv"], 1), "after another room has joined")
     site.anna.call("DELETE", f"{PATH}?presentation={talk.number}")
     talk.wait_end("stopped")
+
+
+def test_a_dry_run_counts_followers_and_rooms(lab):
+    site = Site(lab)
+    root = site.control
+
+    def audience(client=site.anna, screens=("room:Bar",)):
+        answer = client.call("POST", PATH, {"dry": True, "screens": list(screens)})
+        return answer["screens"], answer["other_screens"], answer["several_rooms"]
+
+    root.switch(["tv", "patio"], "sat")
+    for follower in ("patio", "seat"):
+        root.call("PUT", f"/screens/{follower}", {"follows": "tv"})
+    equal((audience(), audience(root)), (([], 1, True), (["patio"], 0, True)), "a follower in another room")
+    equal(audience(screens=[]), ([], 0, True), "without a switch")
+    equal(Presentation(site, site.anna, screens=["tv"]).put()["other_screens"], 0, "a start moves no follower")
+    root.call("DELETE", PATH)
+    root.call("PUT", "/locks", {"screens": ["patio"]})
+    equal(audience(), ([], 0, True), "a locked follower")
+    root.call("DELETE", "/locks/patio")
+    root.call("PUT", "/rooms/Bar", {"sources": ["laptop"]})
+    equal(audience(), ([], 0, False), "a source of one room")
+    root.call("PUT", "/rooms/Terrace", {"sources": ["laptop"]})
+    for screen in ("tv", "patio"):
+        site.crowd.stop(screen)
+        wait_for("its absence", lambda screen=screen: root.devices()[screen]["look"] == "unreached")
+        equal(audience(), ([], 1, True), f"a source of two rooms, with {screen} offline")
+    for room in ("Bar", "Terrace"):
+        root.call("DELETE", f"/rooms/{room}")
+    equal(audience(root, ["tv"]), (["patio"], 0, False), "a site without rooms")
 
 
 def test_a_screen_that_cannot_take_part_gets_its_reason(lab):

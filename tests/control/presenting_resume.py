@@ -130,6 +130,7 @@ def test_resume_counts_fallbacks(lab):
     for members in ({"warnings": ["off-hours"]}, {"warnings": [], "state": "pending", "faults": ["no-stream"]}):
         announce(site, "patio", **members)
         refused(talk, NEW_SCREEN)
+        equal(site.anna.call("POST", PATH, {"dry": True})["other_screens"], 1, "a dry run")
 
     announce(site, "patio", showing="laptop")
     talk = end(Presentation(site, site.staff("carl", "Bar", "Terrace")))

@@ -1,6 +1,6 @@
 // audience.js - which screens show a Laptop source, in words.
 
-/** @typedef {{screens: string[], other_screens: number}} Audience the screens that the server lists on the source */
+/** @typedef {{screens: string[], other_screens: number, several_rooms?: boolean}} Audience the screens that the server lists on the source */
 
 /** @param {number} screens */
 const otherRoomsText = (screens) =>
@@ -28,9 +28,13 @@ function expectedAudienceTexts(audience, selected) {
   const isAbsent = (/** @type {ScreenView} */ screen) => !screen || isOff(screen) || screen.look === "unreached";
   const absent = ids.filter((id) => isAbsent(model.screens.get(id)));
   const present = ids.filter((id) => !absent.includes(id));
+  const shown = [screensText(present), otherRoomsText(audience.other_screens)].filter(Boolean).join("; ");
+  const off = absent.map((id) => model.screens.get(id)).filter((screen) => screen && isOff(screen));
   return [
-    present.length > 0 ? `Will show on: ${screensText(present)}.` : "No screen can show it now.",
+    shown ? `Will show on: ${shown}.` : "No screen can show it now.",
     absent.length > 0 && `Not showing for now: ${absentScreensText(absent)}.`,
+    off.some((screen) => canSet(screen, "power")) && "To turn a TV on, select it and press On.",
+    audience.several_rooms && "Other rooms can switch to this source and watch. An admin can limit it to one room.",
   ].filter(Boolean);
 }
 

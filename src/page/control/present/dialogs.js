@@ -27,7 +27,11 @@ async function chooseLaptop(sources, selected) {
       screens: screensToSwitch(selected, source.id),
       dry: true,
     });
-    return { source, answer, reach: answer.error ? Number.MAX_VALUE : new Set([...selected, ...answer.screens]).size };
+    return {
+      source,
+      answer,
+      reach: answer.error ? Number.MAX_VALUE : new Set([...selected, ...answer.screens]).size + answer.other_screens,
+    };
   });
   return (await Promise.all(checks)).sort((a, b) => a.reach - b.reach)[0];
 }

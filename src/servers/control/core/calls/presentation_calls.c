@@ -47,7 +47,7 @@ static bool check_audience_known(struct yk_call *call, const struct yk_device *s
                                  const struct yk_presenting *presentation)
 {
     const json_t *known = json_object_get(presentation->known_audience, "screens");
-    json_t *screens = yk_audience_expected(call->control, source);
+    json_t *screens = yk_audience_expected(call->control, source, NULL);
     bool is_known = true;
 
     for (size_t i = 0; is_known && i < json_array_size(screens); i++) {
@@ -118,6 +118,17 @@ static struct yk_laptop *find_free_laptop(struct yk_call *call, const struct yk_
     return NULL;
 }
 
+static void answer_dry(struct yk_call *call, const struct yk_device *source,
+                       const json_t *followers)
+{
+    json_t *view =
+        yk_audience_view(&call->rights, yk_audience_expected(call->control, source, followers));
+
+    json_object_set(view, "several_rooms",
+                    json_boolean(yk_is_open_to_rooms(&call->rights, source)));
+    yk_call_answer(call, "presentation", view);
+}
+
 void yk_post_presentation(struct yk_call *call)
 {
     const struct yk_device *source = yk_call_device(call, call->name, YK_ROLE_PRODUCER);
@@ -130,19 +141,18 @@ void yk_post_presentation(struct yk_call *call)
 
     struct yk_laptop *laptop =
         yk_check_watchers(call, source) ? find_free_laptop(call, source) : NULL;
+    json_t *followers = json_object();
 
-    if (laptop == NULL || !yk_check_switch_to(call, source)) {
-        return;
+    if (laptop != NULL && yk_check_switch_to(call, source, followers)) {
+        if (yk_flag_of(call->body, "dry")) {
+            answer_dry(call, source, followers);
+        } else if (laptop->running != NULL) { /* a repeated `resume` */
+            yk_presentation_answer_start(call, laptop->running);
+        } else {
+            yk_presentation_start(call, laptop);
+        }
     }
-    if (yk_flag_of(call->body, "dry")) {
-        yk_call_answer(
-            call, "presentation",
-            yk_audience_view(&call->rights, yk_audience_expected(call->control, source)));
-    } else if (laptop->running != NULL) { /* a repeated `resume` */
-        yk_presentation_answer_start(call, laptop->running);
-    } else {
-        yk_presentation_start(call, laptop);
-    }
+    json_decref(followers);
 }
 
 bool yk_is_late_batch(const struct yk_call *call)

@@ -453,7 +453,23 @@ struct yk_switch *yk_plan_own(struct yk_control *control, json_t *who, const jso
     return NULL;
 }
 
-bool yk_check_switch_to(struct yk_call *call, const struct yk_device *source)
+/* Unlike a dry run, it includes those of an offline screen, which follow when that is back. */
+static void find_followers(struct yk_switch *plan, const struct yk_device *source,
+                           json_t *followers)
+{
+    plan->is_dry = true;
+    for (const struct yk_switch_line *line = plan->lines; line != NULL; line = line->next) {
+        if (line->result == YK_RESULT_OPEN) {
+            yk_route_follow(line);
+        } else if (line->is_follower && yk_id_equal(&line->wanted.source, &source->entry.id) &&
+                   line->result != YK_RESULT_LOCKED && line->result != YK_RESULT_FORBIDDEN &&
+                   line->result != YK_RESULT_REFUSED) {
+            json_object_set(followers, line->screen.text, json_true());
+        }
+    }
+}
+
+bool yk_check_switch_to(struct yk_call *call, const struct yk_device *source, json_t *followers)
 {
     struct making making = {.call = call,
                             .request = yk_switch_new(call->control, call->who, "switch")};
@@ -469,6 +485,7 @@ bool yk_check_switch_to(struct yk_call *call, const struct yk_device *source)
     if (is_good) {
         yk_admit_walls(making.request, YK_WALL_NOW);
         is_good = check_whole(call, making.request);
+        find_followers(making.request, source, followers);
     }
     yk_switch_free(making.request);
     json_decref(lines);
