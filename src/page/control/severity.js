@@ -11,7 +11,8 @@ const SOURCE_PAUSES = [
   {
     code: "no-presenter",
     summary: "without presenter",
-    cause: "nobody is presenting. To start, press Present on a laptop",
+    cause: "nobody is presenting",
+    advice: "Press Present on a laptop",
     icon: "laptop",
   },
 ];

@@ -166,14 +166,18 @@ const createPicture = () => nest(make("span", "picture"), make("span", "picture-
  * @param {DeviceState} state
  * @param {Tile | null} part the part of a video wall to draw
  */
-function updatePicture(box, { severity, label, detail, icon, picture }, part = null) {
+function updatePicture(box, state, part = null) {
+  const { severity, picture } = state;
+  const presenter = model.sources.get(picture)?.laptop?.presenter;
+  const { icon, label, detail } = presenter ? { icon: "laptop", label: nameText(presenter), detail: "" } : state;
+  const hasInitials = picture && !presenter;
   const words = box.lastElementChild;
   const isUsb = model.sources.get(picture)?.kind === "usb";
   setAttribute(box, "data-shows", picture ? "source" : (severity ?? "nothing"));
-  setAttribute(box, "data-initials", picture && (isUsb ? "USB" : sourceInitials(picture)));
+  setAttribute(box, "data-initials", hasInitials ? (isUsb ? "USB" : sourceInitials(picture)) : null);
   setStyle(box, "--source", picture ? colourOf(picture) : "");
-  setParts(words, picture ? "" : [icon, label, detail].join("\n"), () =>
-    picture ? [] : [icon ? glyph(icon) : "", make("b", "", label), " ", detail ? make("span", "", detail) : ""],
+  setParts(words, hasInitials ? "" : [icon, label, detail].join("\n"), () =>
+    hasInitials ? [] : [icon ? glyph(icon) : "", make("b", "", label), " ", detail ? make("span", "", detail) : ""],
   );
   if (!box.frame && previewOf(picture)) {
     box.frame = box.insertBefore(previewFrame(), words);

@@ -121,7 +121,7 @@ function reportIdleSource(lines, undoOffer) {
       ? say(caution.label, `${linesText(cautioned)}\n${caution.hint}.`, "waiting", wake, undoOffer)
       : say("Not playing", linesText(cautioned, (line) => line.caution.label), "waiting", undoOffer);
   }
-  return pause && say(pause.label, `${linesText(paused)}\nSwitched, but ${pause.cause}.`, "waiting", undoOffer);
+  return pause && say(pause.label, [pause.advice, linesText(paused), `Switched, but ${pause.cause}.`].filter(Boolean).join("\n"), "waiting", undoOffer);
 }
 
 function reportOutcome({ title, lines, mayUndo: isUndoable }) {

@@ -22,7 +22,7 @@ const boxNodes = (() => {
     if (type === NODE_TYPES.laptop && !box.can_present) {
       return (
         "A Laptop source must run on the control server's host. Choose that box, " +
-        'or run "yoke add source laptop --from share" in a shell there.'
+        `or run "yoke add source laptop --from share${model.rooms.size > 0 ? " --room ROOM" : ""}" in a shell there.`
       );
     }
     if (type === NODE_TYPES.page && !box.browser_built) {

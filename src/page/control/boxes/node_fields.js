@@ -11,7 +11,7 @@
  * @typedef {object} NodeType
  * @property {string} title
  * @property {(stored: Partial<BoxNode>) => NodeFields} [fields]
- * @property {{title?: string, icon: string, hint: string, heading: string, example?: string, fields?: () => NodeFields, boxes?: () => AdoptedBox[]}} [adding] without an example, no name is asked for
+ * @property {{title?: string, icon: string, hint: string, heading: string, example?: string, fields?: NodeType["fields"], boxes?: () => AdoptedBox[]}} [adding] without an example, no name is asked for
  * @property {boolean} [isTried] its input is tried before it is saved
  * @property {boolean} [isUsb] it needs no encoder
  * @property {"capture_devices" | "usb_devices"} [needs]
@@ -101,6 +101,11 @@ const NODE_TYPES = (() => {
   const rows = (/** @type {NodeFields[]} */ ...parts) => group("field-rows", parts);
   const row = (/** @type {NodeFields[]} */ ...parts) => group("field-row", parts);
   const note = (/** @type {string} */ words) => ({ root: make("p", "quiet", words), read: () => ({}) });
+  const roomOptions = () => idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, nameText(id)]);
+  const roomField = (/** @type {HTMLSelectElement} */ select) => ({
+    root: labelled("Room", forMember("room", select)),
+    read: () => ({}), // the box does not know rooms
+  });
   const size = (/** @type {Stored} */ stored) =>
     choice(stored, "size", "Picture size", () => [["", "Automatic"], ...SIZES], "");
 
@@ -505,17 +510,39 @@ const NODE_TYPES = (() => {
 
   /** @returns {NodeFields} */
   function newBrowserScreen() {
-    const rooms = idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, nameText(id)]);
-    const room = selectOf([["", "No room"], ...rooms]);
+    const room = selectOf([["", "No room"], ...roomOptions()]);
     return {
       ...rows(
-        { root: labelled("Room", forMember("room", room)), read: () => ({}) }, // the box does not know rooms
+        roomField(room),
         note("You get a link to open on a tablet, PC or TV. The box sends it the picture, and keeps its own screen."),
       ),
       added(node, link) {
         screenLinks.show(boxNodeName(node), link);
         if (room.value) {
           moveScreen(node, room.value);
+        }
+      },
+    };
+  }
+
+  const laptop = () =>
+    note("To use it, sign in on a laptop, select screens, and press Present. It serves one presenter at a time.");
+
+  /** @returns {NodeFields} */
+  function newLaptopInRoom() {
+    const room = selectOf([["", "Choose a room"], ...roomOptions(), ["*", "All rooms"]]);
+    room.required = true;
+    return {
+      ...rows(
+        roomField(room),
+        note("A source with a room cannot be shown in other rooms. For private slides, also encrypt the video."),
+        laptop(),
+      ),
+      added({ id, name }) {
+        if (room.value !== "*") {
+          // Unlike an edit of the room, this works before the server has heard the source.
+          const devices = [{ id, role: "source", room: room.value }];
+          saveEdit(`Added ${nameText(name)} to ${nameText(room.value)}.`, () => api("PUT", "/devices", { devices }));
         }
       },
     };
@@ -620,14 +647,13 @@ const NODE_TYPES = (() => {
     },
     laptop: {
       title: "Laptop",
-      fields: withEncryption(() =>
-        note("To use it, sign in on a laptop, select screens, and press Present. It serves one presenter at a time."),
-      ),
+      fields: withEncryption(laptop),
       adding: {
         icon: "laptop",
         hint: "Present from a laptop's browser",
         heading: "Add a Laptop source",
         example: "Boardroom laptop",
+        fields: withEncryption(() => (model.rooms.size > 0 ? newLaptopInRoom() : laptop())),
         boxes: serverBoxes,
       },
     },
