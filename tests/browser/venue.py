@@ -121,12 +121,12 @@ class Venue:
         equal(connection.getresponse().status, 200, f"{method} {path} as {account}")
 
     @contextlib.contextmanager
-    def page(self, account="Anna", role="operator", rooms=None, size=SIZES[0], first_visit=False, is_full=False):
+    def page(self, account="Anna", role="operator", rooms=None, size=SIZES[0], first_visit=False, is_full=False, host=None):
         """Signed in and live; "admin" by the single-use link. At the end no script has failed, and no other server was asked."""
         if account == "admin" and not first_visit:
             self.put("accounts", "admin", role="admin")
         link = self.control.call("POST", "/link", {})["link"] if account == "admin" else self.control.link(account, role, rooms)
-        with Person(self.lab, self.control.host, *size, is_full=is_full) as person:
+        with Person(self.lab, host or self.control.host, *size, is_full=is_full) as person:
             person.home = link.split("#")[0]
             person.devtools("Security.setIgnoreCertificateErrors", ignore=True)
             person.open(link)

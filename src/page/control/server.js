@@ -16,6 +16,8 @@ const server = {
 // A URL cannot carry the names "." and "..", which earlier releases accepted. The server ignores the added blank.
 const pathOf = (table, name) => `/${table}/${encodeURIComponent(/^\.\.?$/.test(name) ? name + " " : name)}`;
 
+const noAnswer = () => ({ error: "no-answer", text: "the server is not responding" });
+
 // Resolves to the answer, which has `error` and `text` when the call has failed. It never rejects.
 // A download is in its `file`. A body is sent as JSON, unless it is an ArrayBuffer.
 async function api(method, path, body, limitMs = CALL_LIMIT_MS, { keepalive = false } = {}) {
@@ -34,7 +36,7 @@ async function api(method, path, body, limitMs = CALL_LIMIT_MS, { keepalive = fa
     const answer = response.headers.has("Content-Disposition") ? { file: await response.blob() } : await response.json();
     return response.ok ? answer : { error: "server", text: response.statusText, retryAfter: response.headers.get("Retry-After"), ...answer };
   } catch {
-    return { error: "no-answer", text: "the server is not responding" };
+    return noAnswer();
   } finally {
     clearTimeout(timer);
   }

@@ -162,7 +162,7 @@ function reportError(bold, answer) {
 async function sendSwitch(path, body, said, title) {
   const rows = new Map();
   earlyRows.add(rows);
-  const answer = await api("POST", path, body);
+  const answer = await postInOrder(path, body);
   earlyRows.delete(rows);
   if (answer.error === "nothing-to-undo") {
     model.me.may_undo &&= "request" in body;
