@@ -85,8 +85,8 @@ def present(person: Person, *screens: str) -> None:
     person.wait_text("#presenting", "Presenting on")
 
 
-def look(person: Person, name: str) -> None:
-    for size in (PHONE, DESKTOP):
+def look(person: Person, name: str, wide: tuple[int, int] = DESKTOP) -> None:
+    for size in (PHONE, wide):
         person.resize(size)
         take_shot(person, f"presenting-{name}-{size[0]}")
         person.audit(f"{name} at {size}", axe=False)

@@ -6,17 +6,10 @@ from case import equal, true
 from content import take_shot
 from engineer import choose, write
 from lab import Lab
-from presenting import PHONE, Office, ask, present
-from venue import Person, Venue
+from presenting import Office, ask, look, present
+from venue import Venue
 
 LAPTOP = (1366, 768)
-
-
-def look(person: Person, name: str) -> None:
-    for size in (PHONE, LAPTOP):
-        person.resize(size)
-        take_shot(person, f"audience-{name}-{size[0]}")
-        person.audit(f"{name} at {size}", axe=False)
 
 
 def test_a_first_time_presenter_is_led_and_warned(lab: Lab) -> None:
@@ -28,7 +21,7 @@ def test_a_first_time_presenter_is_led_and_warned(lab: Lab) -> None:
         anna.wait_text("[data-screen=board-left]", "Off")
         ask(anna, "board-left", says="Will show on: 1 screen in another room.")
         anna.wait_text("dialog", "select it and press On. Other rooms can switch to this source")
-        look(anna, "dialog")
+        look(anna, "first-dialog", LAPTOP)
         anna.press("Cancel")
         office.put("rooms", "Board", sources=["laptop"])
         ask(anna, "board-left", says="No screen can show it now.")
@@ -36,10 +29,10 @@ def test_a_first_time_presenter_is_led_and_warned(lab: Lab) -> None:
         anna.press("Cancel")
 
         anna.switch("laptop", "board-right", answer="No presenter Press Present on a laptop")
-        look(anna, "advice")
+        look(anna, "first-advice", LAPTOP)
         present(anna, "board-right")
         anna.wait_text("[data-screen=board-right] .picture", "Anna")
-        look(anna, "tile")
+        look(anna, "first-tile", LAPTOP)
 
 
 def test_a_new_laptop_source_asks_for_its_room(lab: Lab) -> None:
@@ -59,7 +52,7 @@ def test_a_new_laptop_source_asks_for_its_room(lab: Lab) -> None:
         admin.wait_text("#tab-devices", "Board")
         for name, room, answer in (("Open", "All rooms", "Added Open"), ("Own", "Board", "Added Own to Board")):
             begin(name)
-            take_shot(admin, "audience-form-1366")
+            take_shot(admin, "presenting-form")
             admin.audit("the form")
             choose(admin, room, field("room"))
             admin.does(SUBMIT, answer=answer)
