@@ -1,4 +1,4 @@
-"""One agent for the 40 outputs of an imitated matrix, which takes 0.17 s for each command."""
+"""One agent for an imitated matrix: a preset for 40 outputs, idle polling, and the cost of many inputs."""
 
 import argparse
 import subprocess
@@ -14,6 +14,8 @@ from node_folder import Folder
 OUTPUTS = 40
 COMMAND_S = 0.17
 IDLE_S = 60.0
+LARGE = 160
+SETTLE_S = 10.0
 
 
 def presets(rounds: int, folder: Folder, matrix: Matrix, control: Control) -> None:
@@ -42,28 +44,50 @@ def presets(rounds: int, folder: Folder, matrix: Matrix, control: Control) -> No
     )
 
 
+def idle_percent(process: Process) -> float:
+    before: float = cpu_s([process.pid])
+    time.sleep(IDLE_S)
+    after: float = cpu_s([process.pid])
+    return 100 * (after - before) / IDLE_S
+
+
 def idle(process: Process) -> None:
     """A control group also counts the processes that have ended."""
     group = machine._make_group("switcher")  # noqa: SLF001
     (group / "cgroup.procs").write_text(str(process.pid))
-    before = cpu_s([process.pid])
-    time.sleep(IDLE_S)
-    agent_s = cpu_s([process.pid]) - before
+    agent_percent = idle_percent(process)
     used_us = int((group / "cpu.stat").read_text().split()[1])
     process.end()
     group.rmdir()
-    say("switcher-idle", cpu_percent=100 * used_us / 1e6 / IDLE_S, agent_percent=100 * agent_s / IDLE_S, wanted=1.5)
+    say("switcher-idle", cpu_percent=100 * used_us / 1e6 / IDLE_S, agent_percent=agent_percent)
+
+
+def add_nodes(folder: Folder, matrix: Matrix, inputs: int) -> None:
+    for number in range(1, inputs + 1):
+        matrix.add_source(folder, number)
+    for output in matrix.routes:
+        matrix.add_screen(folder, output, "sat-1")
+
+
+def large_percent(inputs: int) -> float:
+    """The idle agent's own CPU time, without the program's."""
+    with Lab() as lab:
+        folder = Folder(lab.host("bar"))
+        add_nodes(folder, Matrix(folder.host, LARGE), inputs)
+        process = folder.start()
+        folder.wait_active(*(file.stem for file in folder.path.iterdir()))
+        time.sleep(SETTLE_S)
+        return idle_percent(process)
 
 
 def switcher(args: argparse.Namespace) -> None:
     with Lab() as lab:
         folder, control = Folder(lab.host("bar")), Control(lab.host("office"))
         matrix = Matrix(folder.host, OUTPUTS, command_s=COMMAND_S)
-        for number in (1, 2):
-            matrix.add_source(folder, number)
-        for output in matrix.routes:
-            matrix.add_screen(folder, output, "sat-1")
+        add_nodes(folder, matrix, 2)
         process = folder.start()
         control.start().wait_heard(*(f"tv-{output}" for output in matrix.routes), "sat-1", "sat-2")
         presets(args.rounds, folder, matrix, control)
         idle(process)
+    few, many = large_percent(16), large_percent(LARGE)
+    say("switcher-inputs", percent_with_16=few, percent_with_160=many, ratio=many / few, wanted=3)

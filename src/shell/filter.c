@@ -145,8 +145,8 @@ static bool follows(const struct yk_filter_node *consumer, const struct yk_id *p
            yk_id_equal(producer, &consumer->requested);
 }
 
-/* A producer hears the other producers, to detect equal media. It hears its consumers up to the
- * announcement in which they have left it. */
+/* A producer hears the other producers, to detect equal streams; a switcher's inputs send none. It
+ * hears its consumers up to the announcement in which they have left it. */
 static bool needs_announcement(const struct yk_filter *filter, const struct yk_filter_node *node)
 {
     const struct yk_ann *ann = &filter->frame.as.ann;
@@ -160,7 +160,8 @@ static bool needs_announcement(const struct yk_filter *filter, const struct yk_f
     if (node->role == YK_ROLE_CONSUMER) {
         return follows(node, &filter->frame.origin);
     }
-    return ann->role == YK_ROLE_PRODUCER || yk_id_equal(&ann->pairing.producer, &node->id) ||
+    return (ann->role == YK_ROLE_PRODUCER && ann->traits.system.size == 0) ||
+           yk_id_equal(&ann->pairing.producer, &node->id) ||
            yk_id_equal(&ann->traits.showing, &node->id) ||
            yk_id_equal(&filter->was_paired, &node->id) ||
            yk_id_equal(&filter->was_showing, &node->id);

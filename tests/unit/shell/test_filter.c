@@ -298,6 +298,18 @@ START_TEST(an_unverified_datagram_reaches_nobody)
 }
 END_TEST
 
+START_TEST(an_input_of_a_switcher_reaches_its_screens_but_no_other_source)
+{
+    struct yk_frame input = producer();
+
+    init();
+    input.as.ann.traits.system = id_of("bar");
+    tv.node.source = id_of("sat");
+    ck_assert(gets(&tv, "sat", input));
+    ck_assert(!gets(&sky, "sat", input));
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -313,6 +325,7 @@ int main(void)
         of_the_other_events_only_identify_passes,
         a_replay_reaches_only_the_node_whose_id_it_has,
         an_unverified_datagram_reaches_nobody,
+        an_input_of_a_switcher_reaches_its_screens_but_no_other_source,
         NULL,
     };
 
