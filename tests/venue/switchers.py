@@ -82,6 +82,8 @@ def test_forty_outputs_take_few_runs_and_a_restart_sends_only_what_is_missing(la
     wait_for("the switch is undone", lambda: matrix.routes[9] == 2)
     why = exits(folder.yoke("why", "tv-1"), 0, "yoke why").out
     true("the switcher bar reports 1=2" in why and "reports only its route; look at the TV" in why, why)
+    identified = folder.yoke("identify", "tv-1", "--json")
+    equal((identified.exit, json.loads(identified.out)["reason"]), (69, "no-osd"), "yoke identify")
 
 
 def test_a_dead_switcher_is_one_problem_and_one_alert_and_catches_up(lab: Lab) -> None:

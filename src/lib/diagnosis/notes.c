@@ -183,8 +183,8 @@ void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const str
 
 enum yk_unshown yk_unshown_of(const struct yk_peer *peer)
 {
-    yk_faults faults =
-        peer != NULL && peer->presence == YK_PRESENCE_LIVE ? yk_faults_of(peer) : YK_NO_FAULTS;
+    bool is_live = peer != NULL && peer->presence == YK_PRESENCE_LIVE;
+    yk_faults faults = is_live ? yk_faults_of(peer) : YK_NO_FAULTS;
 
     if (yk_faults_has(faults, YK_FAULT_DEVICE_OFFLINE)) {
         return YK_UNSHOWN_OFFLINE;
@@ -193,5 +193,7 @@ enum yk_unshown yk_unshown_of(const struct yk_peer *peer)
         yk_faults_has(faults, YK_FAULT_BROWSER_HIDDEN)) {
         return YK_UNSHOWN_NO_BROWSER;
     }
-    return yk_faults_has(faults, YK_FAULT_NO_OSD) ? YK_UNSHOWN_UNSUPPORTED : YK_UNSHOWN_UNKNOWN;
+    return yk_faults_has(faults, YK_FAULT_NO_OSD) || (is_live && peer->traits.system.size > 0)
+               ? YK_UNSHOWN_UNSUPPORTED
+               : YK_UNSHOWN_UNKNOWN;
 }

@@ -244,7 +244,8 @@ static void explain(const struct run *run)
                                "offset of more than an hour; see yoke list",
         [YK_UNSHOWN_OFFLINE] = "did not show the name: the receiver is offline; see yoke list",
         [YK_UNSHOWN_NO_BROWSER] = "did not show the name: the browser is closed or hidden",
-        [YK_UNSHOWN_UNSUPPORTED] = "did not show the name: the receiver model cannot show text"};
+        [YK_UNSHOWN_UNSUPPORTED] =
+            "did not show the name: the switcher or receiver cannot show text"};
 
     if (run->transmitter.error != 0) {
         yk_context_explain_send_error(run->context, run->transmitter.error);
