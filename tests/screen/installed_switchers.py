@@ -1,5 +1,6 @@
 """The manual's page about switchers under a real systemd; services.py calls this on its machine."""
 
+import json
 import pathlib
 import shutil
 
@@ -14,12 +15,16 @@ from matrix import Matrix
 from screen import USER
 
 PAGE = "docs/devices/switchers.md"
+DISPLAYS = "docs/devices/displays.md"
+# No driver has these device numbers, so an open that is permitted fails with ENXIO or ENODEV.
+ADAPTER = "mknod -m 660 /dev/ttyUSB{0} c 188 900{0} && chgrp dialout /dev/ttyUSB{0} && ln -sf /dev/ttyUSB{0} /dev/serial/by-id/bar"
+SERIAL_PROGRAM = "cat /dev/serial/by-id/bar 2>&1 | grep 'No such device' && echo 1=1"
 # Another control group, so that the second site is not this one.
 SITE = '{"network": {"interface": "eth0", "group": "239.121.111.109"}, "psk_file": "/etc/yoke/site.psk"}'
 
 
-def run_section(box: Machine, heading: str, addresses: dict[str, str] | None = None) -> None:
-    lines = manual.blocks(PAGE, heading)[0]
+def run_section(box: Machine, heading: str, addresses: dict[str, str] | None = None, block: int = 0) -> None:
+    lines = manual.blocks(PAGE, heading)[block]
     for shown, real in (addresses or {}).items():
         lines = lines.replace(shown, real)
     box.run("set -e\n" + lines)
@@ -36,6 +41,52 @@ def check_matrix(lab: Lab, box: Machine) -> None:
     wait_for("the server knows the nodes", lambda: box.type("yoke switch tv-1 tv-2 --to signage --dry").exit == 0)
     run_section(box, "Save a preset")
     wait_for("the preset's routes", lambda: matrix.routes == {1: 2, 2: 2})
+    matrix.routes |= dict.fromkeys(range(3, 17), 1)
+    run_section(box, "Add the screens and sources", block=1)
+    box.run("yoke pair tv-16 in-16 --wait active --timeout 30")
+    check_handing_back(box, matrix)
+    check_power(box, matrix, host.address)
+
+
+def check_handing_back(box: Machine, matrix: Matrix) -> None:
+    box.run("yoke remove tv-16 && yoke add screen tv-16 --system bar --output 16")
+    matrix.routes[16], before = 5, len(matrix.runs)
+    wait_for("three polls", lambda: len(matrix.runs) >= before + 3)
+    equal(matrix.routes[16], 5, "the input that the front panel has selected")
+
+
+def install(box: Machine, name: str, script: str) -> None:
+    box.run(f"cat >/usr/local/bin/{name} && chmod 755 /usr/local/bin/{name}", pasted=f"#!/bin/sh\n{script}\n")
+
+
+def check_power(box: Machine, matrix: Matrix, address: str) -> None:
+    """A switch to the input 99 stands for a CEC command."""
+    heading = "TV power through the matrix"
+    matrix.ignored, matrix.command_s, matrix.overlaps = {99}, 0.05, 0
+    install(box, "bar-tv", f"exec /usr/local/bin/bar-matrix {address} 23 $1=99")
+    for output in matrix.routes:
+        file = box.root / f"etc/yoke/appliances/tv-{output}.json"
+        member = manual.blocks(PAGE, heading, "json")[0].replace('"1"', f'"{output}"')
+        file.write_text(json.dumps(json.loads(file.read_text()) | json.loads(f"{{{member}}}")))
+    run_section(box, heading, {"10.0.5.50": address})
+    wait_for("each TV's command", lambda: all((output, 99) in matrix.switches for output in matrix.routes))
+    equal(matrix.overlaps, 0, "refused connections")
+
+
+def check_serial_port(box: Machine) -> None:
+    install(box, "lobby-tv", SERIAL_PROGRAM)
+    box.run(
+        "mkdir -p /dev/serial/by-id /etc/systemd/system/yoke-appliances.service.d && "
+        "cat >/etc/systemd/system/yoke-appliances.service.d/override.conf && "
+        "systemctl daemon-reload && systemctl restart yoke-appliances",
+        pasted=manual.blocks(DISPLAYS, "Commands", "ini")[0],
+    )
+    box.run(ADAPTER.format(0))
+    box.run(manual.blocks(DISPLAYS, "Commands")[0])
+    box.run("yoke add screen lobby --system serial --output 1 --command /usr/local/bin/lobby-tv && rm /dev/ttyUSB0")
+    wait_for("the adapter is missed", lambda: "the switcher serial" in box.type("yoke list").out)
+    box.run(ADAPTER.format(1))
+    wait_for("it works under its new name", lambda: "the switcher serial" not in box.run("yoke list"))
 
 
 def check_password(box: Machine) -> None:
@@ -126,6 +177,7 @@ def check_manual(lab: Lab, box: Machine) -> None:
     box.run(f"yoke keygen /etc/yoke/site.psk && echo '{SITE}' >/etc/yoke/site.json")
     check_matrix(lab, box)
     check_password(box)
+    check_serial_port(box)
     check_videohub(box, site)
     check_vlc(lab, box, lab.host("vlc"))
     true("yoke-appliances" not in box.run("systemctl --failed"), "the service")
