@@ -164,6 +164,9 @@ struct yk_driver_ops {
     void (*detach)(void *self, uint64_t generation, enum yk_detach_reason reason);
     /* Checks the current state and reports it with the last generation. */
     void (*poll)(void *self);
+    /* Somebody has requested the current route or release again; never called for a retry. Repeats
+     * the switch unless the device confirms it. Needs no answer. NULL if `attach` is enough. */
+    void (*reselect)(void *self);
     /* Fills in what is known of the stream that a consumer shows; `stream` is zeroed. NULL in
      * drivers that know nothing of it. */
     void (*see_stream)(void *self, struct yk_stream_seen *stream);

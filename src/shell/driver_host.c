@@ -254,6 +254,13 @@ void yk_driver_host_poll(struct yk_driver_host *host)
     host->ops->poll(host->self);
 }
 
+void yk_driver_host_reselect(struct yk_driver_host *host)
+{
+    if (host->ops->reselect != NULL && !host->closing && !host->detach.wanted) {
+        host->ops->reselect(host->self);
+    }
+}
+
 bool yk_driver_host_next_report(struct yk_driver_host *host, struct yk_host_report *report)
 {
     if (!host->has_report) {

@@ -74,6 +74,8 @@ void yk_driver_host_detach(struct yk_driver_host *host, uint64_t generation,
                            enum yk_detach_reason reason);
 /* Does nothing while a call is in progress or waits: the answer to that call serves as well. */
 void yk_driver_host_poll(struct yk_driver_host *host);
+/* Does nothing while a detach waits: the driver still has an older route. */
+void yk_driver_host_reselect(struct yk_driver_host *host);
 
 /* Returns true and the latest report if it was not fetched before. The next waiting call is made
  * by the next effect or by yk_driver_host_go_on, so that the core can replace it first. */

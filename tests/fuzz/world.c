@@ -52,6 +52,7 @@ static void perform(struct world *world, const struct yk_effect *effect)
         break;
     case YK_EFFECT_DETACH:
     case YK_EFFECT_POLL:
+    case YK_EFFECT_RESELECT:
     case YK_EFFECT_REFRESH:
     case YK_EFFECT_IDENTIFY:
     case YK_EFFECT_SAVE_SETTINGS:

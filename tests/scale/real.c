@@ -84,6 +84,7 @@ static void perform(struct site *site, struct host *host, const struct yk_effect
                 dice_between(&host->dice, RELEASE_LEAST, RELEASE_MOST));
         }
         break;
+    case YK_EFFECT_RESELECT:
     case YK_EFFECT_REFRESH:
     case YK_EFFECT_IDENTIFY:
     case YK_EFFECT_SAVE_SETTINGS:

@@ -74,6 +74,7 @@ static void perform(struct world *world, struct agent *agent, const struct step 
         case YK_EFFECT_POLL:
             host_poll(world, agent);
             break;
+        case YK_EFFECT_RESELECT:
         case YK_EFFECT_REFRESH:
         case YK_EFFECT_IDENTIFY:
         case YK_EFFECT_EVENT:

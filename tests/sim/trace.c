@@ -209,6 +209,9 @@ static void say_effect(struct world *world, const struct agent *agent,
     case YK_EFFECT_STOPPED:
         trace_say(world, agent, "  has stopped");
         break;
+    case YK_EFFECT_RESELECT:
+        trace_say(world, agent, "  reselects");
+        break;
     case YK_EFFECT_REFRESH:
         trace_say(world, agent, "  asks for a key frame");
         break;

@@ -38,7 +38,7 @@ struct rig {
     yk_faults announced; /* in the last announcement */
     struct yk_ann last;  /* the last announcement; its slices are not valid */
     char note[160];      /* the start of the last local note's detail */
-    unsigned polls;
+    unsigned polls, reselects;
     unsigned key_frame_requests; /* in its announcements */
     char trace[16384];
 };

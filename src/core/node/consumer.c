@@ -152,6 +152,12 @@ static void leave_producer(struct yk_consumer *consumer, const struct yk_id *bef
     }
 }
 
+static bool is_confirmed(const struct yk_attachment *attachment)
+{
+    return attachment->phase == YK_ATTACHMENT_ATTACHED &&
+           !yk_faults_has(attachment->faults, YK_FAULT_CHANNEL_UNCONFIRMED);
+}
+
 void yk_consumer_commit(struct yk_consumer *consumer, const struct yk_pairing *pairing,
                         const struct yk_peers *peers, struct yk_outbox *outbox)
 {
@@ -159,6 +165,9 @@ void yk_consumer_commit(struct yk_consumer *consumer, const struct yk_pairing *p
     bool same = yk_id_equal(&before, &pairing->producer);
 
     consumer->pairing = *pairing;
+    if (same) {
+        yk_outbox_reselect(outbox);
+    }
     if (!is_paired(consumer)) {
         consumer->readiness = YK_READINESS_UNPAIRED;
         yk_attachment_release(&consumer->attachment, YK_DETACH_UNPAIR, outbox);
@@ -167,10 +176,9 @@ void yk_consumer_commit(struct yk_consumer *consumer, const struct yk_pairing *p
         leave_producer(consumer, &before, outbox);
         follow_producer(consumer, false, peers, outbox);
     } else {
-        /* The same producer as before: a picture that plays is left alone, and a failed
-         * attach is retried at once. */
-        follow_producer(consumer, consumer->attachment.phase != YK_ATTACHMENT_ATTACHED, peers,
-                        outbox);
+        /* The same producer as before: a confirmed picture is left alone, and any other
+         * attach is repeated at once. */
+        follow_producer(consumer, !is_confirmed(&consumer->attachment), peers, outbox);
     }
 }
 

@@ -114,7 +114,8 @@ enum yk_effect_kind {
     YK_EFFECT_EVENT,    /* an event or a note for the local log */
     YK_EFFECT_STOPPED,  /* the last effect of a node: the process may exit */
     /* write the settings file, then answer with YK_INPUT_SETTINGS_SAVED; one at a time */
-    YK_EFFECT_SAVE_SETTINGS
+    YK_EFFECT_SAVE_SETTINGS,
+    YK_EFFECT_RESELECT /* tell the driver that the current pairing was requested again */
 };
 
 struct yk_effect {

@@ -167,6 +167,11 @@ void yk_outbox_poll(struct yk_outbox *outbox, uint64_t generation)
     add(outbox, YK_EFFECT_POLL)->as.poll.generation = generation;
 }
 
+void yk_outbox_reselect(struct yk_outbox *outbox)
+{
+    add(outbox, YK_EFFECT_RESELECT);
+}
+
 void yk_outbox_refresh(struct yk_outbox *outbox)
 {
     add(outbox, YK_EFFECT_REFRESH);

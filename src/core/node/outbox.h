@@ -42,6 +42,7 @@ void yk_outbox_save_settings(struct yk_outbox *outbox, const struct yk_settings 
 void yk_outbox_attach(struct yk_outbox *outbox, uint64_t generation, struct yk_slice media);
 void yk_outbox_detach(struct yk_outbox *outbox, uint64_t generation, enum yk_detach_reason reason);
 void yk_outbox_poll(struct yk_outbox *outbox, uint64_t generation);
+void yk_outbox_reselect(struct yk_outbox *outbox);
 void yk_outbox_refresh(struct yk_outbox *outbox);
 void yk_outbox_identify(struct yk_outbox *outbox, uint32_t seconds);
 void yk_outbox_stopped(struct yk_outbox *outbox);

@@ -198,6 +198,11 @@ static void detach_screen(void *context, uint64_t generation, enum yk_detach_rea
     update(&self->member);
 }
 
+static void reselect_screen(void *context)
+{
+    yk_switcher_request_again(&((struct switcher_node *)context)->member);
+}
+
 static void close_screen(void *context, void (*closed)(void *host))
 {
     yk_switcher_leave(&((struct switcher_node *)context)->member, closed);
@@ -223,6 +228,7 @@ const struct yk_driver_ops yk_driver_command_screen = {
     .open = open_screen,
     .attach = attach_screen,
     .detach = detach_screen,
+    .reselect = reselect_screen,
     .poll = send_report,
     .describe = describe,
     .close = close_screen,

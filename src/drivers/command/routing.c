@@ -8,6 +8,7 @@
 
 static void run_by(struct yk_switcher *switcher, yk_time time)
 {
+    time = time > switcher->paused_until ? time : switcher->paused_until;
     switcher->due = time < switcher->due ? time : switcher->due;
 }
 
@@ -79,6 +80,18 @@ void yk_switcher_set_goal(struct yk_switcher *switcher, struct yk_switcher_outpu
     if (goal != YK_SWITCHER_LEAVE) {
         run_by(switcher, now + YK_SWITCHER_COLLECT);
     }
+}
+
+void yk_switcher_reselect(struct yk_switcher *switcher, struct yk_switcher_output *output,
+                          yk_time now)
+{
+    if (output->step == YK_SWITCHER_REACHED) {
+        /* A confirmed output stays active while it is read again. */
+        output->step = is_on_input(output) ? YK_SWITCHER_REACHED : YK_SWITCHER_DUE;
+    } else if (output->step != YK_SWITCHER_DUE) {
+        output->step = YK_SWITCHER_CHECK;
+    }
+    run_by(switcher, now + YK_SWITCHER_COLLECT);
 }
 
 /* ---- a run begins */
@@ -237,6 +250,7 @@ void yk_switcher_end_run(struct yk_switcher *switcher, const char *failure, yk_t
 {
     assert(switcher->is_running);
     switcher->is_running = false;
+    switcher->paused_until = now + YK_SWITCHER_PAUSE;
     if (failure == NULL && !switcher->has_routes) {
         failure = "printed no line OUTPUT=INPUT";
     }

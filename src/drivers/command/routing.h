@@ -8,6 +8,7 @@
 #include "drivers/command/settings.h"
 
 #define YK_SWITCHER_COLLECT (50 * YK_MS) /* a switch waits this long for others */
+#define YK_SWITCHER_PAUSE (500 * YK_MS)  /* at least, from the end of a run to the next */
 #define YK_SWITCHER_POLL (5 * YK_SECOND) /* from the end of a run to the next poll */
 #define YK_SWITCHER_READ_BACK YK_SECOND  /* the same while a switch settles, or after a failure */
 /* Until a switch must be read back. Some systems take 16 s. */
@@ -81,6 +82,7 @@ struct yk_switcher {
     bool has_routes;                       /* the current run has printed a line OUTPUT=INPUT */
     char message[YK_SWITCHER_FAILURE_MAX]; /* its last other line */
     yk_time due;                           /* of the next run */
+    yk_time paused_until;
 };
 
 /* Without switches, it is a poll. */
@@ -103,6 +105,9 @@ void yk_switcher_remove(struct yk_switcher *switcher, const struct yk_switcher_o
  * "" for YK_SWITCHER_LEAVE. */
 void yk_switcher_set_goal(struct yk_switcher *switcher, struct yk_switcher_output *output,
                           enum yk_switcher_goal goal, const char *input, yk_time now);
+/* Repeats the switch for the goal, unless the next reading confirms its input. */
+void yk_switcher_reselect(struct yk_switcher *switcher, struct yk_switcher_output *output,
+                          yk_time now);
 
 /* When the next run is due. YK_TIME_NEVER while one is running. */
 yk_time yk_switcher_deadline(const struct yk_switcher *switcher);

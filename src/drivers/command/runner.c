@@ -191,6 +191,12 @@ void yk_switcher_request(struct yk_switcher_member *member, enum yk_switcher_goa
     wait_for_run(member->runner);
 }
 
+void yk_switcher_request_again(struct yk_switcher_member *member)
+{
+    yk_switcher_reselect(&member->runner->switcher, &member->output, uv_hrtime());
+    wait_for_run(member->runner);
+}
+
 const struct yk_switcher *yk_switcher_of(const struct yk_switcher_member *member)
 {
     return &member->runner->switcher;

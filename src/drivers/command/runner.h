@@ -22,4 +22,6 @@ void yk_switcher_leave(struct yk_switcher_member *member, void (*left)(void *hos
 /* Like yk_switcher_set_goal. */
 void yk_switcher_request(struct yk_switcher_member *member, enum yk_switcher_goal goal,
                          const char *input);
+/* Like yk_switcher_reselect. */
+void yk_switcher_request_again(struct yk_switcher_member *member);
 const struct yk_switcher *yk_switcher_of(const struct yk_switcher_member *member);

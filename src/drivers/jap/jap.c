@@ -385,6 +385,14 @@ static void detach(void *context, uint64_t generation, enum yk_detach_reason rea
     advance(self);
 }
 
+static void reselect(void *context)
+{
+    struct jap *self = context;
+
+    yk_jap_tuner_reselect(&self->tuner, uv_hrtime());
+    advance(self);
+}
+
 static void poll_driver(void *context)
 {
     struct jap *self = context;
@@ -487,6 +495,7 @@ const struct yk_driver_ops yk_driver_jap = {
     .attach = attach,
     .detach = detach,
     .poll = poll_driver,
+    .reselect = reselect,
     .say = say,
     .describe = yk_jap_describe,
     .set_output = set_output,

@@ -137,13 +137,19 @@ static bool is_showing(const struct yk_jap_tuner *tuner)
            tuner->step == YK_JAP_WATCH && is_on_channel(tuner);
 }
 
+/* True when the last switch was accepted, but nothing shows the device's video channel. */
+static bool is_assumed(const struct yk_jap_tuner *tuner)
+{
+    return tuner->is_unconfirmed && !yk_jap_method_has_reading(&tuner->method);
+}
+
 /* Starts work towards a goal, unless that is in progress. `text` describes it. */
 static void set_goal(struct yk_jap_tuner *tuner, enum yk_jap_goal goal, uint16_t channel,
                      uint16_t audio, const char *text, yk_time now)
 {
     bool is_new = tuner->goal != goal || !wants(tuner, channel, audio);
 
-    if (!wants(tuner, channel, audio)) {
+    if (!wants(tuner, channel, audio) || (is_new && is_assumed(tuner))) {
         tuner->dark_since = 0;
         yk_jap_method_begin(&tuner->method);
         /* Only a command shows whether the device has an audio channel of its own. */
@@ -163,6 +169,12 @@ static void set_goal(struct yk_jap_tuner *tuner, enum yk_jap_goal goal, uint16_t
     snprintf(tuner->what, sizeof tuner->what, "%s", text);
 }
 
+static void report_requested(struct yk_jap_tuner *tuner)
+{
+    set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: requested %s", tuner->host,
+               tuner->what);
+}
+
 void yk_jap_tuner_tune(struct yk_jap_tuner *tuner, const struct yk_jap_media *media, yk_time now)
 {
     bool same = tuner->goal == YK_JAP_TUNE && wants(tuner, media->channel, media->audio_channel);
@@ -173,8 +185,7 @@ void yk_jap_tuner_tune(struct yk_jap_tuner *tuner, const struct yk_jap_media *me
     }
     set_goal(tuner, YK_JAP_TUNE, media->channel, media->audio_channel, media->text, now);
     if (tuner->status != YK_REPORT_PENDING || !same) {
-        set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: requested %s", tuner->host,
-                   tuner->what);
+        report_requested(tuner);
     }
     tuner->event_log = true;
 }
@@ -190,9 +201,18 @@ void yk_jap_tuner_park(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now
         tuner->event_log = true;
         return;
     }
-    set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: requested %s", tuner->host,
-               tuner->what);
+    report_requested(tuner);
     tuner->event_log = false;
+}
+
+void yk_jap_tuner_reselect(struct yk_jap_tuner *tuner, yk_time now)
+{
+    if (is_on_channel(tuner) && is_assumed(tuner)) {
+        tuner->dark_since = 0;
+        yk_jap_method_begin(&tuner->method);
+        begin(tuner, now);
+        report_requested(tuner);
+    }
 }
 
 void yk_jap_tuner_leave(struct yk_jap_tuner *tuner, yk_time now)

@@ -92,6 +92,8 @@ void yk_jap_tuner_init(struct yk_jap_tuner *tuner, enum yk_role role, const char
 void yk_jap_tuner_tune(struct yk_jap_tuner *tuner, const struct yk_jap_media *media, yk_time now);
 void yk_jap_tuner_park(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now);
 void yk_jap_tuner_leave(struct yk_jap_tuner *tuner, yk_time now);
+/* Repeats a completed switch if the device cannot be read. */
+void yk_jap_tuner_reselect(struct yk_jap_tuner *tuner, yk_time now);
 /* Reports that the goal is impossible, for this reason. */
 void yk_jap_tuner_refuse(struct yk_jap_tuner *tuner, const char *reason, yk_time now);
 

@@ -77,6 +77,12 @@ static void fake_poll(void *self)
     maybe_answer(YK_REPORT_ACTIVE);
 }
 
+static void fake_reselect(void *self)
+{
+    (void)self;
+    note("r", fake.generation);
+}
+
 static void fake_close(void *self, void (*closed)(void *owner))
 {
     (void)self;
@@ -89,6 +95,7 @@ static const struct yk_driver_ops fake_driver = {.name = "fake",
                                                  .attach = fake_attach,
                                                  .detach = fake_detach,
                                                  .poll = fake_poll,
+                                                 .reselect = fake_reselect,
                                                  .close = fake_close};
 
 static void reported(void *owner)
@@ -409,6 +416,17 @@ START_TEST(closing_drops_what_waits_and_closes_the_driver)
 }
 END_TEST
 
+START_TEST(a_route_that_is_being_left_is_not_reselected)
+{
+    open_host();
+    attach(1, "{}");
+    yk_driver_host_reselect(&host);
+    yk_driver_host_detach(&host, 2, YK_DETACH_REPLACE);
+    yk_driver_host_reselect(&host);
+    ck_assert_str_eq(fake.calls, "a1 r1 ");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -427,6 +445,7 @@ int main(void)
         the_owner_lists_the_ports,
         a_refresh_and_a_text_reach_only_a_driver_that_can_do_it,
         closing_drops_what_waits_and_closes_the_driver,
+        a_route_that_is_being_left_is_not_reselected,
         NULL,
     };
 

@@ -91,6 +91,7 @@ START_TEST(switches_are_collected_and_a_run_has_sixteen)
     }
     RUN("", routes);
     ck_assert_uint_eq(time_to_run(), YK_SWITCHER_POLL);
+    now += YK_SWITCHER_PAUSE;
     for (size_t i = 1; i <= OUTPUTS_MAX; i++) {
         route(i, "b");
         ck_assert_uint_eq(time_to_run(), YK_SWITCHER_COLLECT - (i - 1) * YK_MS);
@@ -100,7 +101,7 @@ START_TEST(switches_are_collected_and_a_run_has_sixteen)
         yk_switcher_begin_run(&switcher, &run);
         ck_assert_uint_eq(run.count, left < 16 ? left : 16);
         end_run(routes);
-        ck_assert_uint_eq(time_to_run(), left > 16 ? 0 : YK_SWITCHER_READ_BACK);
+        ck_assert_uint_eq(time_to_run(), left > 16 ? YK_SWITCHER_PAUSE : YK_SWITCHER_READ_BACK);
     }
 }
 END_TEST
@@ -181,7 +182,7 @@ START_TEST(a_change_at_the_front_panel_is_reported_and_undone)
     RUN("", "1=b,2=b");
     EXPECT(1, YK_REPORT_PENDING, YK_FAULT_WRONG_CHANNEL, YK_FAULT_SWITCHER_MISSED);
     EXPECT(2, YK_REPORT_IDLE, YK_FAULT_NONE);
-    ck_assert_uint_eq(time_to_run(), 0);
+    ck_assert_uint_eq(time_to_run(), YK_SWITCHER_PAUSE);
     RUN("1=a", "1=a,2=b");
     EXPECT(1, YK_REPORT_ACTIVE, YK_FAULT_NONE);
 }
@@ -270,7 +271,67 @@ START_TEST(an_output_that_joins_during_a_run_is_not_called_omitted)
     end_run("1=a");
     ck_assert(yk_faults_equal(yk_switcher_device_faults(&switcher, &outputs[1]),
                               YK_FAULTS(YK_FAULT_SWITCHER_UNREAD)));
-    ck_assert_uint_eq(time_to_run(), 0);
+    ck_assert_uint_eq(time_to_run(), YK_SWITCHER_PAUSE);
+}
+END_TEST
+
+static void press_twenty_times(void)
+{
+    for (int press = 0; press < 20; press++) {
+        yk_switcher_reselect(&switcher, outputs, now);
+        route(1, "b");
+    }
+}
+
+START_TEST(presses_repeat_an_unreadable_switch_once_after_the_pause)
+{
+    begin(1);
+    route(1, "b");
+    RUN("", "1=unknown");
+    RUN("1=b", "1=unknown");
+    press_twenty_times();
+    EXPECT(1, YK_REPORT_PENDING, YK_FAULT_NONE);
+    ck_assert_uint_eq(time_to_run(), YK_SWITCHER_PAUSE);
+    ck_assert_str_eq(start_run(), "1=b");
+    press_twenty_times();
+    end_run("1=unknown");
+    RUN("1=b", "1=unknown");
+    ck_assert_uint_eq(time_to_run(), YK_SWITCHER_POLL);
+    route(1, "b"); /* its source has returned */
+    RUN("", "1=unknown");
+}
+END_TEST
+
+START_TEST(presses_repeat_a_lost_switch_but_not_one_that_has_arrived)
+{
+    begin(1);
+    route(1, "b");
+    RUN("", "1=a");
+    RUN("1=b", "1=a");
+    press_twenty_times();
+    RUN("", "1=a");
+    RUN("1=b", "1=a");
+    for (int round = 0; round < 2; round++) { /* before and after its confirmation */
+        press_twenty_times();
+        ck_assert_uint_eq(time_to_run(), YK_SWITCHER_PAUSE);
+        RUN("", "1=b");
+        EXPECT(1, YK_REPORT_ACTIVE, YK_FAULT_NONE);
+        ck_assert_uint_eq(time_to_run(), YK_SWITCHER_POLL);
+    }
+}
+END_TEST
+
+START_TEST(retries_do_not_postpone_the_fault_of_a_lost_switch)
+{
+    begin(1);
+    route(1, "b");
+    RUN("", "1=a");
+    RUN("1=b", "1=a");
+    for (yk_time end = now + YK_SWITCHER_SETTLE; now < end;) {
+        route(1, "b");
+        RUN("", "1=a");
+    }
+    EXPECT(1, YK_REPORT_ERROR, YK_FAULT_WRONG_CHANNEL, YK_FAULT_SWITCHER_MISSED);
 }
 END_TEST
 
@@ -288,6 +349,9 @@ int main(void)
         the_switches_of_a_failed_run_are_made_alone_after_newer_ones,
         an_offline_or_omitted_output_is_switched_when_it_returns,
         an_output_that_joins_during_a_run_is_not_called_omitted,
+        presses_repeat_an_unreadable_switch_once_after_the_pause,
+        presses_repeat_a_lost_switch_but_not_one_that_has_arrived,
+        retries_do_not_postpone_the_fault_of_a_lost_switch,
         NULL,
     };
 

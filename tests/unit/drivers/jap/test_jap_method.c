@@ -551,6 +551,58 @@ START_TEST(another_reading_of_a_flexible_transmitter_is_only_a_warning)
 }
 END_TEST
 
+static void reselect(void)
+{
+    for (int press = 0; press < 20; press++) {
+        yk_jap_tuner_reselect(&tuner, now);
+    }
+    finish_switch();
+}
+
+START_TEST(a_new_request_switches_an_unreadable_receiver_again)
+{
+    for (enum reading reading = STALE; reading < READING_END; reading++) {
+        start((struct device){.reading = reading, .parameter = LACKS}, YK_JAP_MODE_AUTO);
+        tune(4, 5);
+        device.video = device.audio = 7;
+        reselect();
+        expect_active(4, 5, false);
+        pass(60);
+        EXPECT(device.counts[YK_JAP_ASK_VIDEO] == 2);
+
+        device.video = 7;
+        switch_to(4, 5); /* to a source that is offline, and back */
+        expect_active(4, 5, false);
+
+        yk_jap_tuner_park(&tuner, PARK, now);
+        finish_switch();
+        device.video = 7;
+        reselect();
+        EXPECT(tuner.status == YK_REPORT_IDLE && device.video == PARK);
+    }
+}
+END_TEST
+
+START_TEST(a_new_request_does_not_interrupt_a_picture_that_is_read_back)
+{
+    static const struct device readable[] = {{.refusal = IS_UNIFIED},
+                                             {.reading = FOLLOWS},
+                                             {.reading = STALE, .parameter = PRINTS},
+                                             {.silent = YK_JAP_ASK_AUDIO, .silences = 2}};
+
+    for (size_t i = 0; i < sizeof readable / sizeof *readable; i++) {
+        start(readable[i], YK_JAP_MODE_AUTO);
+        tune(4, 4);
+
+        unsigned sent = commands();
+
+        reselect();
+        tune(4, 4);
+        EXPECT(tuner.status == YK_REPORT_ACTIVE && commands() == sent);
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -568,6 +620,8 @@ int main(void)
         a_unified_device_that_declined_its_first_command_follows_the_next_switch,
         a_receiver_that_was_never_switched_gets_no_command_after_a_restart,
         another_reading_of_a_flexible_transmitter_is_only_a_warning,
+        a_new_request_switches_an_unreadable_receiver_again,
+        a_new_request_does_not_interrupt_a_picture_that_is_read_back,
         NULL};
 
     return suite_main("jap method", tests);
