@@ -375,6 +375,16 @@ def test_nodes_are_added_changed_and_removed_without_a_switch(lab: Lab) -> None:
     )
 
 
+def test_a_new_park_input_is_not_reported_as_trouble(lab: Lab) -> None:
+    host, matrix = add_bar(lab)
+    matrix.ignored = {0}
+    host.succeed("unpair", "tv-1")
+    matrix.command_s = 1.5
+    said = host.succeed("change", "tv-1", "--park-input", "8").out
+    true("is online" in said.splitlines()[-1], said)
+    wait_for("it is parked", lambda: matrix.routes[1] == 8)
+
+
 def test_bad_options_change_nothing(lab: Lab) -> None:
     host, _ = add_bar(lab)
     before = host.snapshot()

@@ -99,9 +99,12 @@ int yk_await_report(const struct yk_context *context, const struct yk_peer *peer
     struct yk_notes notes;
     bool has_failed =
         peer->state == YK_STATE_ERROR || (peer->traits.system.size > 0 && yk_is_offline(peer));
+    bool is_parking = peer->traits.system.size > 0 && peer->state == YK_STATE_PENDING &&
+                      !yk_await_is_starting(peer);
 
     yk_label(label, &site->peers, &peer->entry.id);
-    if (is_paired && !has_failed) { /* pending until its source next announces */
+    /* It is pending until its source next announces, or until its switcher's next run. */
+    if ((is_paired || is_parking) && !has_failed) {
         yk_print(stdout, "%s: %s is online", done, label);
         return YK_EXIT_OK;
     }
