@@ -198,7 +198,31 @@ def test_the_suggested_pairing_takes_nothing_from_another_port(lab):
         server.systemd.before_command = use_null_driver
         return server.succeed("add", kind, node_id, *words).out.splitlines()[-1]
 
-    equal(suggestion("usb-device", "keys", "--device", "1-1"), "next: yoke pair PORT keys", "without a free port")
+    equal(
+        suggestion("usb-device", "keys", "--device", "1-1"),
+        "next, on the computer that will use it: yoke add usb-port ID",
+        "without a free port",
+    )
     equal(suggestion("usb-port", "second"), "next: yoke pair second keys", "with a free source")
     case.pair(first, "second", "keys", wait="applied")
     equal(suggestion("usb-port", "third"), "next: yoke pair third SOURCE", "without a free source")
+
+
+def test_a_port_needs_no_usbip_but_a_writable_sys(lab):
+    box = desk(lab)
+    box.host.run(["mount", "-t", "tmpfs", "tmpfs", "/sys/devices"])
+    (box.host.root / "sys/devices/platform/vhci_hcd.0").mkdir(parents=True)
+    for name in ("nsenter", "setpriv"):
+        (lab.dir / name).symlink_to(shutil.which(name))
+    env = {"PATH": str(lab.dir)}
+
+    def check():
+        done = box.yoke("agent", "--config", "/etc/yoke/port.json", "--check", env=env)
+        return [line for line in (done.out + done.err).splitlines() if "usbip: " in line]
+
+    exits(add(box, "usb-port", "port", env=env), 0, "without usbip")
+    (line,) = check()
+    true("are available" in line, line)
+    box.host.run(["mount", "-o", "remount,bind,ro", "/sys/devices"])
+    (line,) = check()
+    true("missing: a writable /sys" in line, line)

@@ -1,5 +1,6 @@
 #include "drivers/usbip/missing.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <unistd.h>
 
@@ -17,10 +18,11 @@ void yk_usbip_missing_text(const struct yk_usbip_paths *paths, enum yk_role role
 {
     bool consumes = role == YK_ROLE_CONSUMER;
     const char *module = consumes ? "vhci-hcd" : "usbip-host";
+    const char *folder = consumes ? paths->vhci : paths->host_driver;
     bool all = true;
     char line[LINE_MAX_];
 
-    if (!is_there(consumes ? paths->vhci : paths->host_driver)) {
+    if (!is_there(folder)) {
         snprintf(line, sizeof line,
                  "usbip: missing: kernel module %s; run modprobe %s, and add it to "
                  "/etc/modules-load.d/yoke.conf",
@@ -37,8 +39,11 @@ void yk_usbip_missing_text(const struct yk_usbip_paths *paths, enum yk_role role
     if (geteuid() != 0) {
         note("usbip: missing: root privileges; run the agent as root");
         all = false;
+    } else if (access(folder, W_OK) != 0 && errno == EROFS) {
+        note("usbip: missing: a writable /sys; run the agent outside a container");
+        all = false;
     }
     if (all) {
-        note("usbip: kernel module, program and root privileges are available");
+        note("usbip: kernel module and root privileges are available");
     }
 }

@@ -26,6 +26,7 @@ static const struct hint {
     {"not found for kernel", false,
      "from %s cannot be imported: this host has no usbip for its kernel; run apt install "
      "linux-tools-$(uname -r)"},
+    {"no free port", false, "from %s: " YK_USBIP_NO_FREE_PORT},
     {"record connection", false,
      "from %s was imported but not recorded: cannot write to /var/run/vhci_hcd; free some space "
      "there"},

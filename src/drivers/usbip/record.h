@@ -7,6 +7,9 @@
 #define YK_USBIP_RECORD_MAX 99 /* bytes with the newline; the tool cuts longer ones */
 #define YK_USBIP_HOST_MAX (YK_USBIP_RECORD_MAX - 6) /* at least " 1 1-1" follows; without newline */
 
+/* `usbip port` reads 31 characters of a TCP port, which has up to 5 digits. */
+#define YK_USBIP_NEW_MARK_MAX 26
+/* COMPATIBILITY: records and journals of 0.6.0 have longer marks. */
 #define YK_USBIP_MARK_MAX 32
 
 /* Identifies an import, and who made it. */

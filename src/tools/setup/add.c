@@ -358,10 +358,10 @@ static void print_next(const struct adding *adding)
                  draft->video_id.text);
     } else if (adding->node.peer->role == YK_ROLE_CONSUMER) {
         yk_print(stdout, "next: yoke pair %s %s", draft->id, partner != NULL ? partner : "SOURCE");
+    } else if (partner == NULL && draft->kind == YK_ADD_USB_DEVICE) {
+        yk_print(stdout, "next, on the computer that will use it: yoke add usb-port ID");
     } else {
-        const char *any = adding->node.peer->kind == YK_KIND_USB ? "PORT" : "SCREEN";
-
-        yk_print(stdout, "next: yoke pair %s %s", partner != NULL ? partner : any, draft->id);
+        yk_print(stdout, "next: yoke pair %s %s", partner != NULL ? partner : "SCREEN", draft->id);
     }
 }
 

@@ -160,8 +160,9 @@ static bool make_usb_port(struct yk_draft *draft, const struct yk_options *optio
                           struct yk_refusal *why)
 {
     (void)options;
+    (void)why;
     draft->service = (struct yk_service){.drop_in = "usbip", .module = "vhci_hcd"};
-    return yk_draft_need_package(yk_file_is_program("usbip"), "usbip", why);
+    return true;
 }
 
 static bool make_usb_device(struct yk_draft *draft, const struct yk_options *options,

@@ -45,7 +45,7 @@ static void survey(void *context, void (*note)(const char *line))
 {
     struct consumer *self = context;
 
-    yk_usbip_missing_text(self->paths, YK_ROLE_CONSUMER, true, note);
+    yk_usbip_missing_text(self->paths, YK_ROLE_CONSUMER, false, note);
 }
 
 static void log_line(void *owner, const char *line)

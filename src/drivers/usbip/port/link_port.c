@@ -78,7 +78,7 @@ static const char *import(const struct yk_link_port *port, const struct yk_link 
     char text[64];
 
     if (number < 0) {
-        return "vhci-hcd has no free port; detach other imports (see \"usbip port\")";
+        return YK_USBIP_NO_FREE_PORT;
     }
     snprintf(text, sizeof text, "%ld %d %u %u", number, link->kernel, link->reply.devid,
              (unsigned)link->reply.speed);

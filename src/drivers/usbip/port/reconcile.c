@@ -107,7 +107,7 @@ static void prepare(struct yk_usbip_reconciler *reconciler, const struct yk_usbi
     }
     journal->entries[journal->count] = (struct yk_usbip_entry){
         .target = *target, .stage = YK_USBIP_INTENT, .now = {.attempt = reconciler->attempt}};
-    reconciler->mark = (reconciler->mark + 1) % YK_USBIP_MARK_MAX;
+    reconciler->mark = (reconciler->mark + 1) % YK_USBIP_NEW_MARK_MAX;
     journal->entries[journal->count++].target.mark = (uint8_t)(reconciler->mark + 1);
     yk_usbip_note_before(journal, seen);
     reconciler->intent = YK_USBIP_PREPARED;
@@ -144,8 +144,9 @@ static void step_attach(struct yk_usbip_reconciler *reconciler, const struct yk_
     } else if (reconciler->devices[missing].try_due > now) {
         yk_usbip_wait_until(action, reconciler->devices[missing].try_due);
     } else if (!seen->may_attach) {
-        yk_usbip_fail(reconciler,
-                      "this user is not permitted to import devices; run the agent as root");
+        yk_usbip_fail(
+            reconciler,
+            "not permitted to import devices; run the agent as root with a writable /sys");
     } else if (!seen->may_record) {
         yk_usbip_fail(reconciler, "usbip cannot record imports; make /var/run/vhci_hcd a directory "
                                   "that the agent can write to");
@@ -269,7 +270,7 @@ void yk_usbip_reconciler_init(struct yk_usbip_reconciler *reconciler,
     memset(reconciler, 0, sizeof *reconciler);
     reconciler->journal = *journal;
     reconciler->intent = YK_USBIP_INHERITED;
-    reconciler->mark = first_mark % YK_USBIP_MARK_MAX;
+    reconciler->mark = first_mark % YK_USBIP_NEW_MARK_MAX;
     reconciler->flush_limit = YK_USBIP_FLUSH_LIMIT;
     reconciler->owner = owner;
     reconciler->log = log_;

@@ -357,11 +357,12 @@ static const char *step_names(enum yk_usbip_step step)
 
 static void describe_failure(const struct yk_usbip_item *item, char *text, size_t capacity)
 {
-    bool denied = item->error == EACCES || item->error == EPERM;
+    bool denied = item->error == EACCES || item->error == EPERM || item->error == EROFS;
 
     snprintf(text, capacity, "%s: %s: %s; %s", item->busid, step_names(item->failed),
              strerror(item->error),
-             denied ? "run the agent as root" : "retrying; see \"dmesg\" for details");
+             denied ? "run the agent as root with a writable /sys"
+                    : "retrying; see \"dmesg\" for details");
 }
 
 static void describe_mismatch(const struct yk_usbip_item *item, char *text, size_t capacity)

@@ -314,6 +314,17 @@ START_TEST(who_is_not_root_touches_nothing_and_is_told)
 }
 END_TEST
 
+START_TEST(a_read_only_sys_is_named)
+{
+    reset();
+    world.failing = YK_USBIP_ACQUIRE;
+    world.error = EROFS;
+    yk_usbip_binder_begin(&binder, true);
+    expect("keep take! ");
+    expect_problem("a writable /sys");
+}
+END_TEST
+
 START_TEST(without_the_module_nothing_is_taken)
 {
     reset();
@@ -787,6 +798,7 @@ int main(void)
         a_bind_that_fails_half_way_gives_the_device_back_and_is_tried_at_the_next_attempt,
         a_return_that_fails_is_not_repeated_and_the_first_cause_is_said,
         who_is_not_root_touches_nothing_and_is_told,
+        a_read_only_sys_is_named,
         without_the_module_nothing_is_taken,
         with_a_full_disk_nothing_is_taken_and_all_is_given_back,
         a_full_table_is_found_before_anything_is_taken,

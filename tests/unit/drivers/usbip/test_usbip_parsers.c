@@ -353,6 +353,7 @@ START_TEST(what_usbip_says_is_told_with_what_helps)
                  "this host has no usbip for its kernel");
     expect_words("usbip: error: record connection\n", "was imported but not recorded");
     expect_words("usbip: error: import device\n", "run as root");
+    expect_words("usbip: error: no free port\n", "vhci-hcd has no free port; detach other imports");
 }
 END_TEST
 

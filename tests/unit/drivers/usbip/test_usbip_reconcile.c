@@ -419,6 +419,48 @@ START_TEST(each_attach_has_another_mark)
 }
 END_TEST
 
+START_TEST(usbip_port_can_read_every_new_mark)
+{
+    struct yk_usbip_media media = {.count = 1, .targets = {target_of("1-1", 0)}};
+    char port[YK_USBIP_PORT_TEXT_MAX];
+
+    media.targets[0].port = UINT16_MAX;
+    for (unsigned first_mark = 0; first_mark < 64; first_mark++) {
+        begin();
+        yk_usbip_reconciler_init(&reconciler, &journal, first_mark, NULL, next_line);
+        yk_usbip_want(&reconciler, &media, T0);
+        come_to_attach();
+        yk_usbip_port_text(port, &reconciler.journal.entries[0].target);
+        ck_assert_int_eq(port[0], '0');
+        ck_assert_uint_le(strlen(port), 31);
+    }
+}
+END_TEST
+
+START_TEST(imports_with_the_marks_of_0_6_0_stay_ours)
+{
+    for (int zeros = 1; zeros <= 32; zeros++) {
+        struct yk_usbip_port *port;
+        struct yk_refusal why;
+        char file[512];
+
+        begin();
+        snprintf(file, sizeof file,
+                 "{\"v\":1,\"node\":\"port\",\"boot\":\"b\",\"before\":[],\"entries\":[{"
+                 "\"stage\":\"held\",\"host\":\"10.77.0.1\",\"tcp\":\"%0*d3240\",\"busid\":\"1-1\","
+                 "\"port\":3,\"inode\":13,\"mtime\":1,\"devid\":65538,\"devnum\":2}]}",
+                 zeros, 0);
+        ck_assert(
+            yk_usbip_journal_decode(&journal, yk_slice_of(file), "journal", "port", "b", &why));
+        port = see(3, YK_USBIP_IN_USE, "1-1", 0, 13);
+        snprintf(file, sizeof file, "10.77.0.1 %0*d3240 1-1\n", zeros, 0);
+        ck_assert(yk_usbip_record_parse(&port->target, yk_slice_of(file)));
+        want(0);
+        expect(YK_USBIP_DETACH, false, T0);
+    }
+}
+END_TEST
+
 START_TEST(a_busy_device_neither_delays_nor_releases_another)
 {
     begin();
@@ -592,7 +634,7 @@ START_TEST(who_may_not_attach_or_record_is_told_before_anything_is_done)
     want(1);
     expect(YK_USBIP_WAIT, false, T0);
     ck_assert_int_eq(verdict(), YK_REPORT_ERROR);
-    ck_assert(strstr(text, "run the agent as root") != NULL);
+    ck_assert(strstr(text, "run the agent as root with a writable /sys") != NULL);
     begin();
     seen.may_record = false;
     want(1);
@@ -698,6 +740,8 @@ int main(void)
         the_intent_is_durable_before_the_tool_is_called_and_the_fact_behind_it,
         without_a_durable_intent_the_tool_is_not_called,
         each_attach_has_another_mark,
+        usbip_port_can_read_every_new_mark,
+        imports_with_the_marks_of_0_6_0_stay_ours,
         a_busy_device_neither_delays_nor_releases_another,
         a_lost_device_does_not_wait_for_the_retry_of_a_failed_one,
         a_flush_that_hangs_ends_at_its_limit_and_delays_no_other_device,
