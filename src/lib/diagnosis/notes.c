@@ -2,6 +2,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
@@ -16,10 +17,17 @@ __attribute__((format(printf, 3, 4))) static void add(struct yk_notes *notes, co
     if (notes->count == YK_NOTES_MAX) {
         return;
     }
-    notes->list[notes->count] = (struct yk_note){.topic = topic};
+    notes->list[notes->count] =
+        (struct yk_note){.topic = topic, .is_problem = strcmp(topic, "warning") == 0};
     va_start(arguments, format);
     vsnprintf(notes->list[notes->count++].text, YK_NOTE_MAX, format, arguments);
     va_end(arguments);
+}
+
+/* For the last note, if its topic is not "warning". */
+static void mark_problem(struct yk_notes *notes)
+{
+    notes->list[notes->count - 1].is_problem = true;
 }
 
 static void add_power(struct yk_notes *notes, const struct yk_peer *screen, enum yk_off off)
@@ -40,6 +48,7 @@ static void add_power(struct yk_notes *notes, const struct yk_peer *screen, enum
         add(notes, "display", "the TV is switching on or off");
     } else if (is_live && display == YK_DISPLAY_ON && screen->settings.power == YK_POWER_OFF) {
         add(notes, "display", "the TV is on, although power=off is set");
+        mark_problem(notes);
     }
 }
 
@@ -55,10 +64,12 @@ static void add_refusals(struct yk_notes *notes, const struct yk_peer *screen)
     if (!yk_setting_in(traits->can, YK_SETTING_POWER) &&
         !yk_faults_has(screen->faults, YK_FAULT_POWER_UNSUPPORTED)) {
         add(notes, "display", "%s", yk_fault_info(YK_FAULT_POWER_UNSUPPORTED)->detail);
+        mark_problem(notes);
     }
     if (!yk_setting_in(traits->can, YK_SETTING_ROTATE) &&
         !yk_faults_has(screen->faults, YK_FAULT_ROTATE_UNSUPPORTED)) {
         add(notes, "display", "%s", yk_fault_info(YK_FAULT_ROTATE_UNSUPPORTED)->detail);
+        mark_problem(notes);
     }
 }
 
@@ -170,6 +181,7 @@ void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const str
     if (!yk_can_reach(yk_peers_find(peers, &peer->settings.fallback), peer)) {
         add(notes, "fallback", "the fallback %s is in another network and cannot reach this screen",
             yk_label(label, peers, &peer->settings.fallback));
+        mark_problem(notes);
     }
     if (verdict->is_muted) {
         add(notes, "volume", "muted (%s)", peer->settings.mute ? "mute=on" : "volume=0");

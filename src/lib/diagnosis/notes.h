@@ -14,6 +14,7 @@ struct yk_notes {
         const char *topic;      /* "display", "volume", "fallback", "tuner", "media" or "warning" */
         char text[YK_NOTE_MAX]; /* not escaped */
         enum yk_fault remedy;   /* a warning whose remedy the text may lack, or YK_FAULT_NONE */
+        bool is_problem;
     } list[YK_NOTES_MAX];
 };
 

@@ -236,7 +236,8 @@ static bool check_distance(struct yk_walk *walk, const char *what, int64_t ahead
     }
     if (yk_clock_is_apart(ahead_ms)) {
         return yk_walk_ok(walk, "clock",
-                          "%s; this is tolerated, but the clocks should be synchronized", what);
+                          "%s; this is tolerated, but the clocks should be synchronized", what) &&
+               yk_walk_warn(walk);
     }
     return yk_walk_ok(walk, "clock", "in sync with this host");
 }
@@ -323,6 +324,9 @@ static bool check_notes(struct yk_walk *walk, const struct yk_condition *conditi
     for (size_t i = 0; i < notes.count; i++) {
         if (strcmp(notes.list[i].topic, YK_NOTE_MEDIA) != 0) {
             yk_walk_unchecked(walk, notes.list[i].topic, "", "%s", notes.list[i].text);
+        }
+        if (notes.list[i].is_problem) {
+            yk_walk_warn(walk);
         }
     }
     return true;
@@ -421,6 +425,7 @@ static bool warn_of_source(struct yk_walk *walk, const char *name, yk_faults kno
         yk_walk_unchecked(walk, i == 0 ? name : "warning",
                           yk_peer_remedy(walk->producer, notes.list[i].remedy).text, "%s",
                           notes.list[i].text);
+        yk_walk_warn(walk);
     }
     return notes.count > 0;
 }
@@ -437,7 +442,7 @@ static bool check_source(struct yk_walk *walk)
     yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now);
     if (verdict->fault == YK_FAULT_NO_STREAM && walk->facts->is_here) {
         /* The later checks may find a cause in the network, such as a missing querier. */
-        return yk_walk_unchecked(walk, "source", "", "%s", text);
+        return yk_walk_unchecked(walk, "source", "", "%s", text) && yk_walk_warn(walk);
     }
     at_source(walk, next);
     return yk_walk_broken(walk, "source", next, "%s", text);
@@ -516,7 +521,8 @@ static bool check_screens(struct yk_walk *walk)
     }
     snprintf(next, sizeof next, "yoke why %s%s", troubled->entry.id.text, walk->facts->options);
     return yk_walk_unchecked(walk, "screens", next, "%zu paired with it, %zu with a problem", count,
-                             problems);
+                             problems) &&
+           yk_walk_warn(walk);
 }
 
 /* ---- the whole path */
@@ -552,6 +558,7 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
     checks->warnings = condition.warnings;
     checks->playing = condition.playing;
     checks->count = 0;
+    checks->warned = NULL;
     checks->is_host_at_fault = checks->is_wall_incomplete = false;
     if ((facts->is_here && !check_host(&walk, is_own_fault)) ||
         !check_received(&walk, consumer, &facts->consumer, "heard") || !check_key(&walk) ||

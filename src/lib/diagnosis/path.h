@@ -59,6 +59,7 @@ struct yk_path_checks {
     yk_faults warnings;      /* of the node itself; they fail no check */
     bool is_host_at_fault;   /* the broken check is a finding about this host */
     bool is_wall_incomplete; /* also only a warning */
+    const char *warned;      /* the name of a check that found a problem but passed; NULL: none */
     size_t count;
     struct yk_check checks[YK_PATH_CHECKS_MAX];
 };

@@ -202,7 +202,8 @@ static bool check_querier(struct yk_walk *walk)
                              "no query on %s for %s: switches with IGMP snooping stop streams "
                              "after a few minutes; enable an IGMP querier",
                              seen->interface,
-                             yk_duration(time, seen->received ? seen->age : seen->listened));
+                             yk_duration(time, seen->received ? seen->age : seen->listened)) &&
+           yk_walk_warn(walk);
 }
 
 bool yk_walk_playback(struct yk_walk *walk)

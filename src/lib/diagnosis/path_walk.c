@@ -52,6 +52,17 @@ bool yk_walk_unchecked(struct yk_walk *walk, const char *name, const char *next,
     return true;
 }
 
+bool yk_walk_warn(struct yk_walk *walk)
+{
+    struct yk_path_checks *checks = walk->checks;
+
+    assert(checks->count > 0);
+    if (checks->warned == NULL) {
+        checks->warned = checks->checks[checks->count - 1].name;
+    }
+    return true;
+}
+
 void yk_walk_at_node(const struct yk_walk *walk, const struct yk_peer *peer, char *out,
                      const char *command)
 {

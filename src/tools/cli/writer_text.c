@@ -348,7 +348,8 @@ static const char *check_label(const char *name, const struct yk_path_checks *ch
 }
 
 /* The last line when no check has failed. */
-static void print_passed(FILE *out, const struct yk_id *node, const struct yk_path_checks *checks)
+static void print_passed(FILE *out, const struct yk_id *node, const struct yk_path_checks *checks,
+                         const struct yk_problem *problem)
 {
     char warnings[YK_PRINT_MAX / 2] = "";
 
@@ -359,6 +360,10 @@ static void print_passed(FILE *out, const struct yk_id *node, const struct yk_pa
     }
     if (checks->is_wall_incomplete) {
         yk_append(warnings, sizeof warnings, ", ", "the video wall is incomplete");
+    }
+    if (warnings[0] == '\0' && (checks->warned != NULL || problem != NULL)) {
+        snprintf(warnings, sizeof warnings, "see the line \"%s\" above",
+                 checks->warned != NULL ? check_label(checks->warned, checks) : "check");
     }
     yk_print(out, "%s: %s%s%s", node->text,
              checks->verdict.off != YK_OFF_NO ? "the TV is off; " : "",
@@ -387,7 +392,7 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
         yk_print(out, "check %s", yk_problem_text(text, problems, problem));
     }
     if (checks->checks[checks->count - 1].verdict != YK_CHECK_BROKEN) {
-        print_passed(out, consumer, checks);
+        print_passed(out, consumer, checks, problem);
     } else if (checks->verdict.fault != YK_FAULT_NONE && !checks->is_host_at_fault) {
         const struct yk_fault_info *info = yk_fault_info(checks->verdict.fault);
 

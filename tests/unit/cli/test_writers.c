@@ -554,6 +554,21 @@ START_TEST(usb_ports_are_not_called_screens)
 }
 END_TEST
 
+START_TEST(a_problem_without_a_code_is_a_warning_too)
+{
+    const struct yk_path_checks checks = {.is_usb = true,
+                                          .warned = "screens",
+                                          .count = 1,
+                                          .checks = {{"screens", YK_CHECK_UNCHECKED, "", ""}}};
+    char shown[128] = "";
+    FILE *stream = fmemopen(shown, sizeof shown, "w");
+
+    yk_writer(false)->checks(stream, &(struct yk_id){3, "hub"}, &checks, &(struct yk_problems){0});
+    fclose(stream);
+    ck_assert_str_eq(strchr(shown, '\n'), "\nhub: warning: see the line \"usb-ports\" above\n");
+}
+END_TEST
+
 START_TEST(a_warning_is_not_reported_as_no_problems)
 {
     const struct yk_path_checks checks = {.warnings = YK_FAULTS(YK_FAULT_SETTINGS_NOT_SAVED),
@@ -594,6 +609,7 @@ int main(void)
         a_node_object_of_another_shape_is_refused,
         the_checks_of_a_source_have_different_labels,
         a_warning_is_not_reported_as_no_problems,
+        a_problem_without_a_code_is_a_warning_too,
         a_port_of_an_empty_source_says_so_and_is_no_problem,
         a_skipped_device_does_not_fail_its_source,
         usb_ports_are_not_called_screens,

@@ -224,6 +224,7 @@ START_TEST(clocks_over_an_hour_apart_break_it_and_less_does_not)
     begin();
     set_clocks(-3599999, 0);
     expect_whole();
+    ck_assert_str_eq(checks.warned, "clock");
 }
 END_TEST
 
@@ -272,11 +273,13 @@ START_TEST(the_querier_is_told_by_the_agent_where_it_may_listen)
     facts.querier = received;
     facts.querier.received = false;
     expect_querier(YK_CHECK_UNCHECKED, "no query on eth1 for 60 min");
+    ck_assert_str_eq(checks.warned, "querier");
     begin();
     facts.querier = received;
     facts.querier.received = false;
     facts.querier.listened = YK_QUERIER_GONE;
     expect_querier(YK_CHECK_UNCHECKED, "yet");
+    ck_assert_ptr_null(checks.warned);
     begin();
     facts.querier = (struct yk_querier_seen){
         .known = true, .interface = "eth1", .unheard = "Operation not permitted"};
@@ -368,6 +371,7 @@ START_TEST(a_source_warning_is_shown_and_breaks_nothing)
         }
     }
     ck_assert_str_eq(warning, "skipped bad.mp4 [file-skipped]");
+    ck_assert_str_eq(checks.warned, "source");
     yk_faults_add(&frame.as.ann.faults, YK_FAULT_SOURCE_TOO_SLOW);
     cli_hear(&rig, frame);
     expect_broken("source", "is degraded: skipped bad.mp4");
@@ -436,9 +440,11 @@ START_TEST(a_source_is_checked_itself)
     facts.consumer = cli_id("enc");
     ck_assert(check());
     ck_assert_str_eq(last()->text, "1 paired with it");
+    ck_assert_ptr_null(checks.warned);
     cli_hear(&rig, cli_consumer("dec", "Screen", YK_STATE_ERROR, "enc", 3, "op-1"));
     ck_assert(check());
     ck_assert_str_eq(last()->next, "yoke why dec --config x.json");
+    ck_assert_str_eq(checks.warned, "screens");
     cli_hear(&rig, cli_producer("other", "Other", YK_KIND_HDMI, MEDIA));
     expect_broken("media", "two sources");
 }
