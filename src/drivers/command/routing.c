@@ -24,6 +24,11 @@ static bool responds(const struct yk_switcher_output *output)
            output->reading.kind == YK_SWITCHER_IS_UNKNOWN;
 }
 
+static bool is_reached(const struct yk_switcher_output *output)
+{
+    return output->step == YK_SWITCHER_REACHED || output->step == YK_SWITCHER_RECHECK;
+}
+
 /* Forgets all attempts to reach the goal. */
 static void start_afresh(struct yk_switcher_output *output, enum yk_switcher_step step)
 {
@@ -85,9 +90,8 @@ void yk_switcher_set_goal(struct yk_switcher *switcher, struct yk_switcher_outpu
 void yk_switcher_reselect(struct yk_switcher *switcher, struct yk_switcher_output *output,
                           yk_time now)
 {
-    if (output->step == YK_SWITCHER_REACHED) {
-        /* A confirmed output stays active while it is read again. */
-        output->step = is_on_input(output) ? YK_SWITCHER_REACHED : YK_SWITCHER_DUE;
+    if (is_reached(output)) {
+        output->step = is_on_input(output) ? YK_SWITCHER_RECHECK : YK_SWITCHER_DUE;
     } else if (output->step != YK_SWITCHER_DUE) {
         output->step = YK_SWITCHER_CHECK;
     }
@@ -165,6 +169,7 @@ static void found_elsewhere(struct yk_switcher_output *output, yk_time now)
 
     switch (output->step) {
     case YK_SWITCHER_CHECK:
+    case YK_SWITCHER_RECHECK:
         output->step = YK_SWITCHER_DUE;
         break;
     case YK_SWITCHER_SENT:
@@ -368,7 +373,7 @@ struct yk_switcher_report yk_switcher_report_of(const struct yk_switcher *switch
     if (output->miss != YK_SWITCHER_NO_MISS) {
         return report_miss(switcher, output);
     }
-    if (output->step != YK_SWITCHER_REACHED) {
+    if (!is_reached(output)) {
         return report(YK_REPORT_PENDING, YK_NO_FAULTS, "asked the switcher %s for %s=%s", name,
                       output->name, output->input);
     }

@@ -28,7 +28,8 @@ enum yk_switcher_step {
     YK_SWITCHER_SENT,     /* it is part of the current run */
     YK_SWITCHER_SETTLING, /* it was made, and has not been read back yet */
     YK_SWITCHER_REACHED,
-    YK_SWITCHER_FAILED /* it is repeated when the goal is set again */
+    YK_SWITCHER_RECHECK, /* like CHECK, but it counts as reached meanwhile */
+    YK_SWITCHER_FAILED   /* it is repeated when the goal is set again */
 };
 
 /* Why an output is not on its input. It lasts until it is, or until the goal changes. */

@@ -321,6 +321,20 @@ START_TEST(presses_repeat_a_lost_switch_but_not_one_that_has_arrived)
 }
 END_TEST
 
+START_TEST(a_press_wakes_a_matrix_that_has_just_entered_standby)
+{
+    begin(1);
+    route(1, "b");
+    RUN("", "1=b");
+    press_twenty_times();
+    EXPECT(1, YK_REPORT_ACTIVE, YK_FAULT_NONE);
+    RUN("", "1=unknown");
+    RUN("1=b", "1=b");
+    RUN("", "1=unknown");
+    RUN("", "1=unknown"); /* without a press, it may sleep */
+}
+END_TEST
+
 START_TEST(retries_do_not_postpone_the_fault_of_a_lost_switch)
 {
     begin(1);
@@ -351,6 +365,7 @@ int main(void)
         an_output_that_joins_during_a_run_is_not_called_omitted,
         presses_repeat_an_unreadable_switch_once_after_the_pause,
         presses_repeat_a_lost_switch_but_not_one_that_has_arrived,
+        a_press_wakes_a_matrix_that_has_just_entered_standby,
         retries_do_not_postpone_the_fault_of_a_lost_switch,
         NULL,
     };
