@@ -95,6 +95,10 @@ def test_a_dead_switcher_is_one_problem(lab: Lab) -> None:
     folder.wait_active("tv-1", "tv-6")
     venue.control.wait_heard(*folder.nodes())
     with venue.page() as anna:
+        anna.select("tv-1")
+        anna.act("Identify")
+        anna.wait_answer("cannot show text")
+        anna.keys("Escape")
         matrix.is_on = False
         wait_one_problem(anna, 6)
         anna.wait_text(

@@ -13,7 +13,8 @@ let identifying = null;
  */
 function identifyWords(asked, silent) {
   const shown = asked.length - silent.length;
-  const unable = silent.filter((id) => model.screens.get(id)?.faults.includes("no-osd"));
+  const lacksText = (/** @type {ScreenView} */ screen) => screen?.system || screen?.faults.includes("no-osd");
+  const unable = silent.filter((id) => lacksText(model.screens.get(id)));
   const missing = linesText(
     silent.map((screen) => ({ screen })),
     (/** @type {Line} */ { screen }) =>
