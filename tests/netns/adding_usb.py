@@ -206,6 +206,8 @@ def test_the_suggested_pairing_takes_nothing_from_another_port(lab):
     equal(suggestion("usb-port", "second"), "next: yoke pair second keys", "with a free source")
     case.pair(first, "second", "keys", wait="applied")
     equal(suggestion("usb-port", "third"), "next: yoke pair third SOURCE", "without a free source")
+    suggestion("usb-port", "fourth")
+    equal(suggestion("usb-device", "hub", "--socket", "1-4"), "next: yoke pair PORT hub", "with two free ports")
 
 
 def test_a_port_needs_no_usbip_but_a_writable_sys(lab):

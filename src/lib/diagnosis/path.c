@@ -462,7 +462,7 @@ static bool check_media(struct yk_walk *walk)
                               brief, walk->producer->entry.id.text, other->entry.id.text);
     }
     if (yk_usb_is_empty(walk->producer)) {
-        return yk_walk_ok(walk, "media", "no device is plugged in");
+        return yk_walk_ok(walk, "media", "no device is plugged in") && yk_walk_warn(walk);
     }
     if (walk->producer->has_media) {
         return yk_walk_ok(walk, "media", "%s", brief);

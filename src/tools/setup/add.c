@@ -303,11 +303,13 @@ static bool is_taken(const struct yk_peers *peers, const struct yk_peer *peer)
     return peer->pairing.producer.size != 0;
 }
 
-/* Returns a free node to suggest for a pairing; NULL: there is none. */
+/* Returns a free node to suggest for a pairing; NULL: there is none. Among several USB nodes, the
+ * user must choose, because two suggestions could name the same one. */
 static const char *find_partner(const struct adding *adding)
 {
     const struct yk_peers *peers = &adding->context->observer->site.peers;
     const struct yk_peer *peer = NULL;
+    const char *partner = NULL;
 
     while ((peer = yk_peers_next_live(peers, peer)) != NULL) {
         bool is_screen = peer->role == YK_ROLE_CONSUMER;
@@ -316,10 +318,14 @@ static const char *find_partner(const struct adding *adding)
             !is_taken(peers, peer) &&
             yk_can_decode(is_screen ? peer : adding->node.peer,
                           is_screen ? adding->node.peer : peer)) {
-            return peer->entry.id.text;
+            if (partner == NULL) {
+                partner = peer->entry.id.text;
+            } else if (peer->kind == YK_KIND_USB) {
+                return is_screen ? "PORT" : "SOURCE";
+            }
         }
     }
-    return NULL;
+    return partner;
 }
 
 /* Only printed: it is the user's choice. LightDM shows no login screen if its script fails. */
