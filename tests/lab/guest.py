@@ -84,6 +84,10 @@ class Line:
 
 
 class Guest:
+    REBOOT = ("n=0; kill $(pidof yoke-agent usbipd); "
+              "while pidof yoke-agent usbipd && [ $n -lt 200 ]; do usleep 100000; n=$((n + 1)); done; "
+              " sync; umount /disk; reboot -f")
+
     def __init__(self, images, folder, name, address, usb=None, modules=()):
         self.images, self.folder, self.name, self.address = images, folder, name, address
         self.plugged_at_boot = dict(usb or {})
@@ -180,9 +184,7 @@ class Guest:
 
     def reboot(self):
         """As an administrator's: daemons are asked to end and waited for, then the machine starts again."""
-        self.send("n=0; kill $(pidof yoke-agent usbipd); "
-                  "while pidof yoke-agent usbipd && [ $n -lt 200 ]; do usleep 100000; n=$((n + 1)); done; "
-                  " sync; umount /disk; reboot -f")
+        self.send(self.REBOOT)
         try:
             self.process.wait(BOOT_LIMIT_S)
         except subprocess.TimeoutExpired:

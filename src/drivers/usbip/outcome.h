@@ -9,6 +9,7 @@
 /* COMPATIBILITY: a source recognises a waiting port by a bus ID and these words in its error
  * (importers.c). Every release uses them, so they must not change. */
 #define YK_USBIP_BUSY "is busy"
+
 #define YK_USBIP_NO_FREE_PORT "vhci-hcd has no free port; detach other imports (see \"usbip port\")"
 
 struct yk_usbip_outcome {
