@@ -34,11 +34,15 @@ static enum yk_presenting_event enqueue(struct presentation *self, struct yk_sha
     enum yk_track track = record->type == YK_SHARE_PCM ? YK_TRACK_AUDIO : YK_TRACK_VIDEO;
 
     STAILQ_INSERT_TAIL(&self->queues[track], record, link);
+    if (!yk_playout_note(&self->playout, record->time, now)) {
+        return YK_PRESENTING_BAD_TIME;
+    }
     if (track == YK_TRACK_VIDEO) {
         self->frame_arrived_at = now;
+    } else {
+        yk_playout_note_sound(&self->playout, record->time, now);
     }
-    return yk_playout_note(&self->playout, record->time, now) ? YK_PRESENTING_OK
-                                                              : YK_PRESENTING_BAD_TIME;
+    return YK_PRESENTING_OK;
 }
 
 static enum yk_presenting_event read_records(struct presentation *self, int pipe)

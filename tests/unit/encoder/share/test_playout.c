@@ -49,6 +49,31 @@ START_TEST(a_slow_spell_leaves_no_delay)
 }
 END_TEST
 
+/* Sound arrives in batches from one second to another. Returns the delay afterwards. */
+static int64_t play_batches(struct yk_playout *playout, int from, int to, int64_t batch)
+{
+    for (int64_t time = from * SECOND; time < to * SECOND; time += SECOND / 100) {
+        int64_t now = (time + batch - 1) / batch * batch;
+
+        ck_assert(yk_playout_note(playout, time, now));
+        yk_playout_note_sound(playout, time, now);
+    }
+    return yk_playout_due(playout, 0);
+}
+
+START_TEST(the_delay_is_long_only_while_sound_keeps_arriving_late)
+{
+    struct yk_playout playout = {0};
+
+    ck_assert_int_eq(play_batches(&playout, 0, 20, SECOND / 5), YK_PLAYOUT_DELAY_US);
+    ck_assert_int_eq(play_batches(&playout, 20, 22, 2 * SECOND), YK_PLAYOUT_DELAY_US);
+    ck_assert_int_eq(play_batches(&playout, 22, 30, FRAME), YK_PLAYOUT_DELAY_US);
+    ck_assert_int_eq(play_batches(&playout, 30, 37, SECOND / 4), YK_PLAYOUT_LONG_DELAY_US);
+    ck_assert_int_eq(play_batches(&playout, 37, 60, SECOND / 5), YK_PLAYOUT_LONG_DELAY_US);
+    ck_assert_int_eq(play_batches(&playout, 60, 73, FRAME), YK_PLAYOUT_DELAY_US);
+}
+END_TEST
+
 START_TEST(a_jump_is_refused)
 {
     struct yk_playout playout = {0};
@@ -63,7 +88,10 @@ int main(void)
 {
     const TTest *const tests[] = {jitter_does_not_move_the_times,
                                   the_delay_stays_level_while_a_clock_drifts,
-                                  a_slow_spell_leaves_no_delay, a_jump_is_refused, NULL};
+                                  a_slow_spell_leaves_no_delay,
+                                  the_delay_is_long_only_while_sound_keeps_arriving_late,
+                                  a_jump_is_refused,
+                                  NULL};
 
     return suite_main("playout", tests);
 }
