@@ -27,6 +27,9 @@ class LevelChooser {
   static TRIAL_HOLDS = 8; // Small requests understate a link, so after this many holds it rises without evidence.
   static WARNING_MS = 10000; // how long a warning outlasts its cause
   static FIRST_SLOW_INDEX = 2;
+  // A single stall is an outage, which says nothing about the rate. A narrow link stalls again within LASTING_MS.
+  static STALL_MS = 600;
+  static RECOVERY_MS = 1000; // TCP starts slowly after an outage.
 
   #hasSound;
   #index = 0;
@@ -37,6 +40,11 @@ class LevelChooser {
   #loweredAt = 0;
   #raisedAt = 0;
   #warnedAt = 0;
+  #deliveredAt = 0;
+  #stalledAt = -Infinity;
+  #earlierStallAt = -Infinity;
+  /** What was queued before, at a higher level or in an outage, does not count against this level. */
+  #countsFrom = 0;
   /** @type {SendingQuality} */
   quality = "good";
 
@@ -57,6 +65,10 @@ class LevelChooser {
   noteTransfer({ bytes, ms }) {
     this.#period.bytes += bytes;
     this.#period.requestMs += ms;
+    if (bytes > 0) {
+      this.#deliveredAt = this.#now;
+      this.#earlierStallAt = this.#stalledAt;
+    }
   }
 
   /**
@@ -68,8 +80,14 @@ class LevelChooser {
     this.#now += ms;
     this.#period.ms += ms;
     this.#period.encodingMs += isEncoderBusy ? ms : 0;
-    // What was queued at a higher level does not count against this one.
-    if (backlogMs > BACKLOG_MAX_MS && backlogMs < this.#now - this.#loweredAt) {
+    if (Math.min(backlogMs, this.#now - this.#deliveredAt) > LevelChooser.STALL_MS) {
+      this.#stalledAt = this.#now;
+      if (this.#deliveredAt - this.#earlierStallAt > LevelChooser.LASTING_MS) {
+        this.#period = LevelChooser.#emptyPeriod();
+        this.#countsFrom = this.#now + LevelChooser.RECOVERY_MS;
+      }
+    }
+    if (backlogMs > BACKLOG_MAX_MS && backlogMs < this.#now - this.#countsFrom) {
       this.#period.backlogMs += ms;
     }
     if (this.#period.ms >= LevelChooser.PERIOD_MS) {
@@ -94,11 +112,12 @@ class LevelChooser {
   #chooseLevel() {
     const share = this.#period.backlogMs / this.#period.ms;
     const calmMs = this.#now - this.#loweredAt;
-    if (share > LevelChooser.TIGHT_SHARE) {
+    const ampleIndex = this.#fittingIndex(0.6);
+    // A large keyframe causes a backlog even on an ample link.
+    if (share > LevelChooser.TIGHT_SHARE && ampleIndex > this.#index) {
       this.#lower(share > LevelChooser.JAMMED_SHARE);
     } else if (calmMs >= this.#holdMs) {
-      const index =
-        calmMs >= LevelChooser.TRIAL_HOLDS * this.#holdMs ? Math.max(this.#index - 1, 0) : this.#fittingIndex(0.6);
+      const index = calmMs >= LevelChooser.TRIAL_HOLDS * this.#holdMs ? Math.max(this.#index - 1, 0) : ampleIndex;
       if (index < this.#index) {
         this.#index = index;
         this.#raisedAt = this.#now;
@@ -122,6 +141,7 @@ class LevelChooser {
       this.#holdMs = hasLasted ? LevelChooser.HOLD_MIN_MS : Math.min(2 * this.#holdMs, LevelChooser.HOLD_MAX_MS);
     }
     this.#loweredAt = this.#now;
+    this.#countsFrom = this.#now;
   }
 
   #chooseQuality() {

@@ -1,13 +1,19 @@
 // uplink.js - sends a presentation's records to the server as one byte stream, one request at a time.
 
-/** @typedef {{bytes: number, ms: number}} Transfer what one request delivered, and how long it took */
+/** @typedef {{bytes: number, ms: number}} Transfer what one request delivered, and its time beyond a round trip */
 
 class Uplink {
-  static BODY_BYTES_MAX = 128 * 1024;
+  // Bodies grow while requests are quick, so that a long round trip does not limit the rate.
+  static BODY_BYTES = 128 * 1024;
+  static BODY_BYTES_MAX = 512 * 1024;
+  static QUICK_MS = 800;
+  static PROBE_GAP_MS = 2000;
+  static TRIP_MAX_MS = 400;
+  static TRIP_ERROR_MS = 10; // Without this margin, a tiny request could prove any rate.
   static REQUEST_LIMIT_MS = 3000; // leaves time for a new connection before the source gives up
   static RETRY_MS = 100;
   static SOUND_WAIT_MS = 60; // for a frame to share a request with
-  static SOUND_AGE_MAX_MS = 300; // The source would drop older sound.
+  static SOUND_AGE_MAX_MS = 300; // plus a round trip; the source would drop older sound
 
   #path;
   #onAnswer;
@@ -20,6 +26,11 @@ class Uplink {
   #offset = 0;
   /** Infinity during a request */
   #nextRequestAt = 0;
+  #bodyBytes = Uplink.BODY_BYTES;
+  /** The shortest request from the last probe on. A probe has one byte, so the link's rate does not delay it. */
+  #tripMs = 0;
+  #probedAt = -Infinity;
+  #wantsProbe = true; // at first, and after a backlog, which a longer round trip may have caused
 
   /**
    * @param {string} path
@@ -37,11 +48,12 @@ class Uplink {
   }
 
   /**
-   * How long the oldest record has waited for the server.
+   * How long the oldest record has waited for the server, without round trips: it needs its own request's, and
+   * may have waited for the one before.
    * @param {number} now
    */
   backlogMs(now) {
-    return Math.max(0, now - (this.#batch.length > 0 ? this.#batchQueuedAt : this.#queuedAt));
+    return Math.max(0, now - (this.#batch.length > 0 ? this.#batchQueuedAt : this.#queuedAt) - 2 * this.#tripMs);
   }
 
   /** @param {number} now */
@@ -62,7 +74,7 @@ class Uplink {
   /** @param {number} now */
   #formBatch(now) {
     const records = this.#queue.filter(
-      ({ type, timeMs }) => type !== RECORD_TYPE.sound || now - timeMs < Uplink.SOUND_AGE_MAX_MS,
+      ({ type, timeMs }) => type !== RECORD_TYPE.sound || now - timeMs < Uplink.SOUND_AGE_MAX_MS + this.#tripMs,
     );
     this.#batch = new Uint8Array(records.reduce((size, { bytes }) => size + bytes.length, 0));
     let at = 0;
@@ -78,12 +90,25 @@ class Uplink {
   async #request() {
     this.#nextRequestAt = Infinity;
     const startedAt = performance.now();
-    const body = this.#batch.slice(0, Uplink.BODY_BYTES_MAX).buffer;
+    const isProbe = this.#wantsProbe && startedAt - this.#probedAt > Uplink.PROBE_GAP_MS;
+    const body = this.#batch.slice(0, isProbe ? 1 : Math.min(this.#bodyBytes, Uplink.BODY_BYTES_MAX)).buffer;
     const answer = await api("PUT", `${this.#path}?offset=${this.#offset}`, body, Uplink.REQUEST_LIMIT_MS);
     const taken = (answer.offset ?? this.#offset) - this.#offset;
+    const ms = performance.now() - startedAt;
+    if (taken > 0) {
+      this.#tripMs = Math.min(ms, isProbe ? Uplink.TRIP_MAX_MS : this.#tripMs);
+      this.#probedAt = isProbe ? startedAt : this.#probedAt;
+    }
+    this.#wantsProbe = this.backlogMs(performance.now()) > BACKLOG_MAX_MS;
+    this.#bodyBytes = ms < Uplink.QUICK_MS ? Math.max(this.#bodyBytes, 2 * taken) : Uplink.BODY_BYTES;
     this.#batch = this.#batch.subarray(taken);
     this.#offset += taken;
+    if (taken > 0 && this.#batch.length > 0) {
+      // The rest costs every record one more round trip.
+      this.#batchQueuedAt += this.#tripMs;
+      this.#queuedAt += this.#tripMs;
+    }
     this.#nextRequestAt = taken > 0 ? 0 : performance.now() + Uplink.RETRY_MS;
-    this.#onAnswer(answer, { bytes: taken, ms: performance.now() - startedAt });
+    this.#onAnswer(answer, { bytes: taken, ms: ms - Math.max(0, Math.min(ms, this.#tripMs) - Uplink.TRIP_ERROR_MS) });
   }
 }
