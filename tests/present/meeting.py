@@ -11,9 +11,17 @@ from gateway import Gateway
 from lab import BUILD, wait_for
 from page_servers import descendants
 from presenter import Presenter
-from screen import PORT, Screen, make_displays_private, need_everything
+from screen import PORT, Eye, Screen, make_displays_private, need_everything
 
 LAPTOP_GROUP, MENU_GROUP = "239.10.4.1", "239.10.4.2"
+
+
+class CentreEye(Eye):
+    def colour(self, row: int) -> str:
+        return str(super().colour(self.height // 2))
+
+    def times_of(self, colour: str) -> list[float]:
+        return [at for at, seen in self.changes if seen == colour]
 
 
 class ScreenWithSound(Screen):

@@ -6,6 +6,13 @@ const QUALITY_NOTICES = {
   "slow-network": "Weak network: quality is reduced. Move closer to the access point, or use a cable.",
   "slow-computer": "Slow computer: quality is reduced. Close other programs, or share a smaller window.",
 };
+const SOUND_TEXTS = { none: "No sound.", sent: "With sound.", dropped: "Sound is off until the network improves." };
+const RESUMING_BAR = /** @type {const} */ ({
+  heading: "Reconnecting",
+  text: "",
+  notice: `Your presentation continues by itself if the network returns within ${Capture.RESUME_LIMIT_MS / 1000} s.`,
+  action: "Stop",
+});
 
 /**
  * @param {() => void} onPress

@@ -4,6 +4,7 @@
  * @typedef {object} CaptureListener
  * @property {(answer: any) => void} onAnswer
  * @property {(quality: SendingQuality) => void} onQuality called on each change; it begins as "good"
+ * @property {() => void} onInterrupted called repeatedly while send() may continue with a new presentation
  * @property {(text: string | null) => void} onEnd null: the user stopped sharing with the browser's own button
  */
 
@@ -66,9 +67,12 @@ class Capture {
   static TICK_MS = 20;
   static FIRST_FRAME_LIMIT_MS = 30000;
   static SILENCE_LIMIT_MS = 6000; // By then, the source has ended the presentation.
+  static RESUME_LIMIT_MS = 30000;
+  static PAUSE_MS = 2000; // A page that stood still for this long may have been asleep.
   static SOUND_BLOCKS_MAX = 50;
+  static ASLEEP_TEXT = "This computer was asleep or not responding. Present again to continue.";
 
-  /** @type {"opening" | "ready" | "starting" | "sending" | "closed"} "starting" awaits the first keyframe */
+  /** @type {"opening" | "ready" | "starting" | "sending" | "interrupted" | "closed"} "starting" awaits a keyframe */
   #state = "opening";
   #stream;
   #picture;
@@ -83,9 +87,10 @@ class Capture {
   #listener;
   /** @type {string | null | undefined} */
   #endText;
-  // These two use the wall clock, because performance.now() can stand still while a laptop sleeps.
+  // These use the wall clock, because performance.now() can stand still while a laptop sleeps.
   #steppedAt = Date.now();
   #answeredAt = Date.now();
+  #wokeAt = -Infinity;
 
   /**
    * @param {MediaStream} stream
@@ -115,15 +120,22 @@ class Capture {
     this.#tick();
   }
 
+  get soundState() {
+    const shared = this.#levels.level.sound ? "sent" : "dropped";
+    return this.hasSound ? shared : "none";
+  }
+
   /**
    * @param {string} path of the presentation, as for api()
    * @param {CaptureListener} listener
    */
   send(path, listener) {
-    if (this.#state === "ready") {
+    this.#step();
+    if (this.#state === "ready" || this.#state === "interrupted") {
+      const uplink = new Uplink(path, (...result) => uplink === this.#uplink && this.#handleAnswer(...result));
       this.#state = "starting";
       this.#listener = listener;
-      this.#uplink = new Uplink(path, this.#handleAnswer.bind(this));
+      this.#uplink = uplink;
       this.#answeredAt = Date.now();
       this.#picture.wantKeyframe();
     } else if (this.#endText !== undefined) {
@@ -133,10 +145,20 @@ class Capture {
 
   close() {
     this.#state = "closed";
+    this.#uplink = undefined;
     this.#listener = {};
     this.#ticker.terminate();
     this.#stream.getTracks().forEach((track) => track.stop());
     this.#picture.close();
+  }
+
+  /** @param {{error: string, text: string, retryAfter?: string}} answer of a failed request */
+  endIfRefused({ error, text, retryAfter }) {
+    if (error === "sign-in") {
+      this.#end("You were signed out. Sign in, then present again.");
+    } else if (!["no-answer", "server", "wait"].includes(error) && !retryAfter) {
+      this.#end(sentence(text));
+    }
   }
 
   /** @param {string | null} text */
@@ -150,6 +172,11 @@ class Capture {
   /** @param {Error} error */
   #fail(error) {
     this.#end(`The browser could not encode what you share (${error.message}). Present again, or use another browser.`);
+  }
+
+  #interrupt() {
+    this.#state = "interrupted";
+    this.#uplink = undefined;
   }
 
   #loseServer() {
@@ -202,10 +229,10 @@ class Capture {
    */
   #handleAnswer(answer, transfer) {
     this.#levels.noteTransfer(transfer);
-    if (answer.ended) {
+    if (answer.ended?.reason === "silent") {
+      this.#interrupt();
+    } else if (answer.ended) {
       this.#end(sentence(answer.ended.text));
-    } else if (answer.error === "sign-in") {
-      this.#end("You were signed out. Sign in, then present again.");
     } else if (!answer.error) {
       this.#answeredAt = Date.now();
       if (answer.keyframe) {
@@ -213,8 +240,8 @@ class Capture {
       }
       this.#step();
       this.#listener.onAnswer?.(answer);
-    } else if (!["no-answer", "server"].includes(answer.error) && !answer.retryAfter) {
-      this.#end(sentence(answer.text));
+    } else {
+      this.endIfRefused(answer);
     }
   }
 
@@ -230,6 +257,8 @@ class Capture {
       if (this.#levels.quality !== before) {
         this.#listener.onQuality(this.#levels.quality);
       }
+    } else if (this.#state === "interrupted") {
+      this.#listener.onInterrupted();
     }
   }
 
@@ -238,6 +267,7 @@ class Capture {
     const pausedMs = Date.now() - this.#steppedAt;
     const waitedMs = Date.now() - this.#answeredAt;
     this.#steppedAt = Date.now();
+    this.#wokeAt = pausedMs > Capture.PAUSE_MS ? Date.now() : this.#wokeAt;
     if (this.#state === "opening") {
       if (waitedMs > Capture.FIRST_FRAME_LIMIT_MS) {
         this.#end(
@@ -246,16 +276,23 @@ class Capture {
       } else {
         this.#encode();
       }
+    } else if (this.#state === "interrupted") {
+      // An answer from before a sleep can be delivered after it.
+      if (this.#wokeAt > this.#answeredAt - Capture.PAUSE_MS) {
+        this.#end(Capture.ASLEEP_TEXT);
+      } else if (waitedMs > Capture.RESUME_LIMIT_MS) {
+        this.#loseServer();
+      }
     } else if (this.#state === "starting" || this.#state === "sending") {
       if (pausedMs > Capture.SILENCE_LIMIT_MS) {
-        this.#end("This computer was asleep or not responding. Present again to continue.");
+        this.#end(Capture.ASLEEP_TEXT);
       } else if (waitedMs > Capture.SILENCE_LIMIT_MS && this.#uplink.backlogMs(performance.now()) === 0) {
         this.#fail(new Error("its encoder has stalled"));
       } else if (waitedMs > Capture.SILENCE_LIMIT_MS) {
-        this.#loseServer();
+        this.#interrupt();
       } else {
         this.#uplink.flush(performance.now());
-        if (this.#uplink.backlogMs(performance.now()) <= BACKLOG_MAX_MS) {
+        if (this.#uplink.backlogMs(performance.now()) <= BACKLOG_MAX_MS || this.#picture.isOverdue(performance.now())) {
           this.#encode();
         }
       }

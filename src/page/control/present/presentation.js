@@ -10,9 +10,10 @@ const screensToSwitch = (ids, sourceId) => ids.filter((id) => model.screens.get(
 class OwnPresentation {
   static DRAW_MS = 250;
   static RETRY_MS = 3000;
+  static RESUME_GAP_MS = 3000;
 
   title = "";
-  /** @type {"choosing" | "running" | "ended"} */
+  /** @type {"choosing" | "running" | "resuming" | "ended"} */
   state = "choosing";
   #source;
   #number = 0;
@@ -28,6 +29,7 @@ class OwnPresentation {
   /** @type {Audience | undefined} */
   #audience;
   #drawnAt = 0;
+  #nextResumeAt = 0;
 
   /** @param {string} sourceId */
   constructor(sourceId) {
@@ -48,23 +50,60 @@ class OwnPresentation {
       await this.#release();
       return answer;
     }
+    this.#switching = this.#switch(screensToSwitch(selected, this.#source));
+    this.#send(answer);
+    return answer;
+  }
+
+  /** @param {Audience} expected */
+  #send(expected) {
     this.state = "running";
+    this.#draw(expected);
     this.#capture.send(`${presentationPath(this.#source)}/${this.#number}`, {
       // Answers also drive the drawing, because a hidden page gets no animation frames.
-      onAnswer: (audience) => performance.now() - this.#drawnAt > OwnPresentation.DRAW_MS && this.#draw(audience),
+      onAnswer: (audience) => {
+        // The server resumes on the screens that it has answered, so each must have been shown.
+        const hasChanged = String(audience.screens) !== String(this.#audience.screens);
+        if (hasChanged || performance.now() - this.#drawnAt > OwnPresentation.DRAW_MS) {
+          this.#draw(audience);
+        }
+      },
       onQuality: (quality) => {
         this.#quality = quality;
         this.#draw(this.#audience);
       },
+      onInterrupted: () => this.#resume(),
       onEnd: (reason) => (reason ? this.#fail(reason) : this.end()),
     });
-    this.#switching = this.#switch(screensToSwitch(selected, this.#source));
-    this.#draw(answer);
-    return answer;
+  }
+
+  // Attempts overlap, because a browser would give the next one the last one's connection, whose retries slow down.
+  async #resume() {
+    if (performance.now() < this.#nextResumeAt) {
+      return;
+    }
+    this.#nextResumeAt = performance.now() + OwnPresentation.RESUME_GAP_MS;
+    this.state = "resuming";
+    this.#show(RESUMING_BAR);
+    const resume = this.#number;
+    const answer = await api("POST", presentationPath(this.#source), { resume, sound: this.#capture.hasSound });
+    if (resume !== this.#number) {
+      return;
+    }
+    if (answer.error) {
+      this.#capture.endIfRefused(answer);
+    } else if (this.state === "resuming") {
+      this.#number = answer.presentation;
+      this.#send(answer);
+    }
+  }
+
+  get #isUnderWay() {
+    return this.state === "running" || this.state === "resuming";
   }
 
   async end() {
-    const wasRunning = this.state === "running";
+    const wasRunning = this.#isUnderWay;
     this.#dismiss();
     if (wasRunning) {
       say("Presentation stopped", "", "good");
@@ -73,7 +112,7 @@ class OwnPresentation {
   }
 
   abandon() {
-    if (this.state === "running") {
+    if (this.#isUnderWay) {
       api("DELETE", this.#stopPath(), undefined, CALL_LIMIT_MS, { keepalive: true });
       if (this.#switched) {
         api("POST", "/undo", { request: this.#switched.request }, CALL_LIMIT_MS, { keepalive: true });
@@ -150,7 +189,7 @@ class OwnPresentation {
   /** @param {Audience} audience */
   #draw(audience) {
     const [heading, absent] = audienceTexts(audience, this.#source);
-    const text = `${this.#capture.hasSound ? "With sound." : "No sound."} ${absent}`;
+    const text = `${SOUND_TEXTS[this.#capture.soundState]} ${absent}`;
     this.#audience = audience;
     this.#drawnAt = performance.now();
     this.#show({ heading, text, notice: QUALITY_NOTICES[this.#quality], action: "Stop" });

@@ -5,6 +5,7 @@ class PictureEncoder {
   // The gaps before the first repeats, for decoders that hold two frames back: see src/video/encoder/cadence.c.
   // The first is longer than a video's, so that no repeat delays its next frame.
   static FIRST_REPEATS_MS = [75, 25, ...Array(8).fill(100)];
+  static SKIP_MAX_MS = 2000; // Sound alone can fill a link, but the source needs frames.
   static SIDE_MIN = 16;
   static PENDING_MAX = 2;
   static PENDING_LIMIT_MS = 1000; // An encoder may drop a frame without reporting it.
@@ -70,6 +71,11 @@ class PictureEncoder {
   isBusy(now) {
     const mayBeDropped = this.#encoder.encodeQueueSize === 0 && now - this.#encodedAt > PictureEncoder.PENDING_LIMIT_MS;
     return this.#pending.length >= PictureEncoder.PENDING_MAX && !mayBeDropped;
+  }
+
+  /** @param {number} now */
+  isOverdue(now) {
+    return now - this.#encodedAt > PictureEncoder.SKIP_MAX_MS;
   }
 
   /** @param {number} now */
