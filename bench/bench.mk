@@ -55,7 +55,7 @@ bench-present-cpu: screen encoder ## benchmark: compare a presentation's CPU tim
 	$(Q)tools/deps present-test
 	$(Q)BUILD=$(BUILD) bench/present-cpu
 
-bench-present: screen encoder ## benchmark: measure presenting from Chromium [ONLY="slide film weak gone long" MINUTES=30]
+bench-present: screen encoder ## benchmark: measure presenting from Chromium [ONLY="slide film outage ..." MINUTES=30]
 	$(Q)tools/deps present-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/sound_card.so
 	$(Q)BUILD=$(BUILD) bench/present --rounds $(ROUNDS) $(addprefix --minutes ,$(MINUTES)) $(ONLY)
