@@ -593,6 +593,23 @@ START_TEST(only_a_paired_screen_without_its_picture_announces_a_fallback)
 }
 END_TEST
 
+START_TEST(fallbacks_hear_of_a_presentation_at_once)
+{
+    rig_init(&rig, YK_ROLE_PRODUCER);
+    rig_start(&rig);
+    rig_report(&rig, YK_REPORT_ACTIVE, "video");
+    for (int turn = 0; turn < 4; turn++) {
+        yk_faults faults = turn % 2 == 0 ? YK_FAULTS(YK_FAULT_NO_PRESENTER) : YK_NO_FAULTS;
+
+        rig.faults = faults;
+        rig_report(&rig, YK_REPORT_ACTIVE, "video");
+        rig_pass(&rig, 250 * YK_MS);
+        ck_assert(yk_faults_equal(rig.last.faults, faults));
+    }
+    rig_fini(&rig);
+}
+END_TEST
+
 static void save_tile_for(uint64_t n)
 {
     struct yk_version version = {.n = n};
@@ -666,6 +683,7 @@ int main(void)
         the_paired_source_sends_key_frames_when_the_fallback_ends,
         a_screen_with_a_fallback_requests_key_frames_in_any_state,
         only_a_paired_screen_without_its_picture_announces_a_fallback,
+        fallbacks_hear_of_a_presentation_at_once,
         another_tile_of_the_same_source_is_pending_until_the_driver_confirms_it,
         NULL,
     };
