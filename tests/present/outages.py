@@ -98,8 +98,9 @@ def test_stop_holds_while_offline(lab):
         with talk.outage():
             case.equal(talk.anna.text("#presenting button"), "Stop", "the bar's button")
             talk.anna.stop()
-            case.equal((talk.anna.bar(), talk.anna.run("return isCapturing")), ("", False), "the bar and the capture")
-        talk.check_over("")
+            talk.anna.wait_bar("You stopped it")
+            case.equal(talk.anna.run("return isCapturing"), False, "the capture")
+        talk.check_over("You stopped it")
 
 
 def test_stop_holds_if_the_server_has_already_resumed(lab):
@@ -110,7 +111,8 @@ def test_stop_holds_if_the_server_has_already_resumed(lab):
         wait_for("the server's answer", lambda: talk.anna.run("return held.length"))
         talk.anna.stop()
         talk.anna.run("held.forEach((answer) => answer())")
-        talk.check_over("")
+        talk.check_over("You stopped it")
+        talk.anna.stop()  # the button is now Close
         case.equal(talk.anna.bar(), "", "the bar")
 
 

@@ -99,8 +99,8 @@ bool yk_placements_check(struct yk_placements *placements,
 
         if (placement->role == YK_ROLE_PRODUCER && placement->room[0] != '\0' &&
             !has_screens(placements, placement->room)) {
-            yk_print_error("warning: %s is not assigned to the room %s, which has no screens; a "
-                           "source in a room is available only to that room",
+            yk_print_error("warning: %s is not assigned to the room %s, which has no screens, "
+                           "and so is not limited to it; check the name, or add a screen to it",
                            placement->id, placement->room);
             placement->room = "";
         }

@@ -535,7 +535,9 @@ const NODE_TYPES = (() => {
     return {
       ...rows(
         roomField(room),
-        note("A source with a room cannot be shown in other rooms. For private slides, also encrypt the video."),
+        note(
+          "A source with a room cannot be shown in other rooms. For private slides, also encrypt the video, unless browser screens must show them.",
+        ),
         laptop(),
       ),
       added({ id, name }) {

@@ -10,7 +10,7 @@ const SOUND_TEXTS = { none: "No sound.", sent: "With sound.", dropped: "Sound is
 const RESUMING_BAR = /** @type {const} */ ({
   heading: "Reconnecting",
   text: "",
-  notice: `Your presentation continues by itself if the network returns within ${Capture.RESUME_LIMIT_MS / 1000} s.`,
+  notice: `Your picture has left the screens. It returns by itself after an outage of up to ${Capture.RESUME_LIMIT_MS / 1000} s.`,
   action: "Stop",
 });
 

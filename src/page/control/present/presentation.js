@@ -25,7 +25,7 @@ class OwnPresentation {
   #switching;
   /** @type {{request: number, screens: string[]} | undefined} */
   #switched;
-  #bar = createPresenterBar(() => this.end());
+  #bar = createPresenterBar(() => this.#press());
   /** @type {Audience | undefined} */
   #audience;
   #drawnAt = 0;
@@ -100,6 +100,16 @@ class OwnPresentation {
 
   get #isUnderWay() {
     return this.state === "running" || this.state === "resuming";
+  }
+
+  #press() {
+    if (this.state === "resuming") {
+      // The rest of an offline page still shows the presentation.
+      this.#capture.close();
+      this.#fail("You stopped it, and no screen shows your picture.");
+    } else {
+      this.end();
+    }
   }
 
   async end() {

@@ -134,13 +134,12 @@ void yk_post_presentation(struct yk_call *call)
     const struct yk_device *source = yk_call_device(call, call->name, YK_ROLE_PRODUCER);
     const json_t *resume = json_object_get(call->body, "resume");
 
-    if (source == NULL ||
+    if (source == NULL || !yk_check_watchers(call, source) ||
         (resume != NULL && !check_resume(call, source, json_integer_value(resume)))) {
         return;
     }
 
-    struct yk_laptop *laptop =
-        yk_check_watchers(call, source) ? find_free_laptop(call, source) : NULL;
+    struct yk_laptop *laptop = find_free_laptop(call, source);
     json_t *followers = json_object();
 
     if (laptop != NULL && yk_check_switch_to(call, source, followers)) {
