@@ -5,6 +5,8 @@
 
 #include "gateway/record.h"
 
+#define DARK_DELAY YK_SECOND /* without video; a faster switch does not flash black */
+
 void yk_gateway_display_obey(struct yk_gateway_display *display,
                              const struct yk_screen_request *request, yk_time now)
 {
@@ -44,7 +46,8 @@ size_t yk_gateway_display_write(const struct yk_gateway_display *display, yk_tim
 {
     const struct yk_screen_output *output = &display->output;
     bool identifies = display->words.is_large && now < display->words.until;
-    bool is_black = output->is_blank || output->is_dark || display->frame != YK_FRAME_SHOWN;
+    bool is_dark = output->is_dark && now - display->moved_at >= DARK_DELAY;
+    bool is_black = output->is_blank || is_dark || display->frame != YK_FRAME_SHOWN;
     json_t *json = yk_gateway_need(json_pack(
         "{sIsbsbsisisoso}", "lost", (json_int_t)display->lost, "black", is_black, "off",
         output->is_blank, "rotate", output->rotate, "volume", output->is_muted ? 0 : output->volume,
