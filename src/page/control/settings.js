@@ -9,7 +9,7 @@
  *   room: string | null, note: string | null, before: string | null, follows: string | null, removed?: boolean, discovering?: boolean, faults: string[],
  *   verdict: FaultyDevice["verdict"] | null, lock: {by: string, until: number} | null, desk?: Desk, desk_part?: boolean, no_tv?: boolean,
  *   warnings: {code: string, label: string, detail: string}[], caution?: Caution, diagnosis?: {offline?: string},
- *   tv?: {port: string, name: string | null, mode: string | null, modes: string[]}}} ScreenView
+ *   system?: string, tv?: {port: string, name: string | null, mode: string | null, modes: string[]}}} ScreenView
  * @typedef {{screen: string, source?: string | null, tile?: Tile, previous?: boolean, set?: Settings}} Line
  */
 
