@@ -303,13 +303,12 @@ static bool is_taken(const struct yk_peers *peers, const struct yk_peer *peer)
     return peer->pairing.producer.size != 0;
 }
 
-/* Returns a free node to suggest for a pairing; NULL: there is none. Among several USB nodes, the
- * user must choose, because two suggestions could name the same one. */
-static const char *find_partner(const struct adding *adding)
+/* Returns the number of free nodes that suit a pairing, and the first one's ID if there is any. */
+static size_t find_partners(const struct adding *adding, const char **first)
 {
     const struct yk_peers *peers = &adding->context->observer->site.peers;
     const struct yk_peer *peer = NULL;
-    const char *partner = NULL;
+    size_t count = 0;
 
     while ((peer = yk_peers_next_live(peers, peer)) != NULL) {
         bool is_screen = peer->role == YK_ROLE_CONSUMER;
@@ -318,14 +317,32 @@ static const char *find_partner(const struct adding *adding)
             !is_taken(peers, peer) &&
             yk_can_decode(is_screen ? peer : adding->node.peer,
                           is_screen ? adding->node.peer : peer)) {
-            if (partner == NULL) {
-                partner = peer->entry.id.text;
-            } else if (peer->kind == YK_KIND_USB) {
-                return is_screen ? "PORT" : "SOURCE";
-            }
+            *first = count++ == 0 ? peer->entry.id.text : *first;
         }
     }
-    return partner;
+    return count;
+}
+
+static void print_pairing(const struct adding *adding)
+{
+    const struct yk_draft *draft = &adding->node.draft;
+    const char *partner = NULL;
+    size_t count = find_partners(adding, &partner);
+    bool is_usb = adding->node.peer->kind == YK_KIND_USB;
+    /* Among several USB nodes, the user must choose: two suggestions could name the same one. */
+    bool is_named = is_usb ? count == 1 : count > 0;
+
+    if (adding->node.peer->role == YK_ROLE_CONSUMER) {
+        yk_print(stdout, "next: yoke pair %s %s", draft->id, is_named ? partner : "SOURCE");
+    } else if (is_usb && count == 0) {
+        yk_print(stdout, "next, on the computer that will use it: yoke add usb-port ID");
+    } else {
+        yk_print(stdout, "next: yoke pair %s %s",
+                 is_named ? partner
+                 : is_usb ? "PORT"
+                          : "SCREEN",
+                 draft->id);
+    }
 }
 
 /* Only printed: it is the user's choice. LightDM shows no login screen if its script fails. */
@@ -344,7 +361,6 @@ static void print_login_step(void)
 static void print_next(const struct adding *adding)
 {
     const struct yk_draft *draft = &adding->node.draft;
-    const char *partner = find_partner(adding);
     const struct yk_service *service =
         has_video(adding) ? &adding->video.draft.service : &draft->service;
 
@@ -362,12 +378,8 @@ static void print_next(const struct adding *adding)
     } else if (draft->kind == YK_ADD_COMPUTER) {
         yk_print(stdout, "next, on a desk's host: yoke add desk ID --computers %s",
                  draft->video_id.text);
-    } else if (adding->node.peer->role == YK_ROLE_CONSUMER) {
-        yk_print(stdout, "next: yoke pair %s %s", draft->id, partner != NULL ? partner : "SOURCE");
-    } else if (partner == NULL && draft->kind == YK_ADD_USB_DEVICE) {
-        yk_print(stdout, "next, on the computer that will use it: yoke add usb-port ID");
     } else {
-        yk_print(stdout, "next: yoke pair %s %s", partner != NULL ? partner : "SCREEN", draft->id);
+        print_pairing(adding);
     }
 }
 
