@@ -11,7 +11,9 @@ Prints `name key=value` lines and applies no thresholds. The parts:
   image     CPU time for a still image at 1080p30, beside release 0.2.0, which is built once from the git history
   sync      skew of three screens, wire-to-screen delay, lip sync and audio dropouts, for several senders
   tv        an HDMI stick with sound on a 60 Hz display: delay, lip sync and frames, also after a stall,
-            beside GStreamer
+            with and without low delay, beside GStreamer
+  tv-loss   the same stick at 1 % loss: delay and damage with low delay, beside AAC
+  tv-long   dropouts and skew of two screens that show it with low delay, for 100 s a round
   keyframes dropouts of the sound while that stick sends 1080p
   wall      skew of a 2x2 video wall, with and without sound
   loss      time with a damaged picture at 0.1 % and 1 % loss, repair overhead and the largest burst
@@ -49,6 +51,8 @@ PARTS = {
     "cable": loss.run_bad_cable,
     "switch": switching.run,
     "tv": viewing.run,
+    "tv-loss": viewing.run_loss,
+    "tv-long": viewing.run_long,
     "keyframes": viewing.run_keyframes,
     "blank": unattended.run_blank,
     "hours": unattended.run_hours,
@@ -63,7 +67,7 @@ def parse_arguments() -> argparse.Namespace:
         prog="bench/media", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("parts", metavar="PART", nargs="*", help="default: all but hours")
-    parser.add_argument("--rounds", type=int, default=3, help="default: 3; a round of all parts takes about 8 minutes")
+    parser.add_argument("--rounds", type=int, default=3, help="default: 3; a round of all parts takes about 12 minutes")
     parser.add_argument(
         "--clip", type=pathlib.Path, help="a video whose first frames the capture card delivers; default: a pan"
     )

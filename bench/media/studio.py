@@ -77,6 +77,7 @@ class Studio(Lab):
         super().__init__()
         self.size = size
         self.displays: list[Display] = []
+        self.screens: dict[Display, Agent] = {}
         self.painter: Painter | None = None
         # Without a local agent, each command would first listen for the nodes.
         self._operator = Agent(self.host("operator"), "operator", "consumer", more=LOGGING).start()
@@ -97,7 +98,9 @@ class Studio(Lab):
         """Starts yoke's agent and player on a display, by default a new one."""
         display = display or self.add_display()
         display.start_player(has_sound)
-        Agent(display.host, display.name, "consumer", driver={**IGMP, "player": "screen"}, more=LOGGING).start()
+        self.screens[display] = Agent(
+            display.host, display.name, "consumer", driver={**IGMP, "player": "screen"}, more=LOGGING
+        ).start()
         self._operator.wait_hears(display.name)
         return display
 

@@ -2,6 +2,7 @@
 GStreamer."""
 
 import dataclasses
+import functools
 import time
 from collections.abc import Callable
 
@@ -10,7 +11,7 @@ import screen
 import sound_card
 from figures import say
 from lab import wait_for
-from media import sync, tap
+from media import loss, sync, tap
 from media.display import FULL_HD, SMALL, Display
 from media.latency import default_kbits_per_s
 from media.studio import GROUP, KEYFRAME_PERIOD_S, Studio
@@ -19,10 +20,14 @@ from stick import Stick, Viewing
 from tv_rig import Refresh
 
 RATE = 60
+REFRESH_HZ = 60.4  # the delay depends on the phase between stick and display, which this turns once in 2.5 s
 FULL_HD_RATE = 20  # that two slow cores can encode and play; the bit rate, and so a keyframe's size, is that of RATE
 SETTLE_S = 4
 RECOVERY_S = 2  # after a stall
 AFTER_STALL_S = 2
+LOSS_PCT = 1
+LOSS_ROUND_S = 20
+LONG_ROUND_S = 100
 LOG_DELAY_S = 0.2  # of the sound card
 AUDIO_PORT = screen.PORT + 2
 
@@ -35,7 +40,13 @@ class Round:
     after_stall: Viewing
 
 
-def start_yoke(studio: Studio, stick: Stick, display: Display) -> None:
+def start_screen(studio: Studio, stick: Stick, display: Display) -> None:
+    studio.add_screen(True, display)
+    studio.wait_for_stream()
+    studio.show(display, stick.host)
+
+
+def start_yoke(studio: Studio, stick: Stick, display: Display, **settings: object) -> None:
     studio.add_source(
         stick.host,
         {
@@ -44,12 +55,14 @@ def start_yoke(studio: Studio, stick: Stick, display: Display) -> None:
             "size": str(studio.size),
             "frame_rate": round(stick.rate),
             "kbits_per_s": default_kbits_per_s(studio.size, RATE),
+            **settings,
         },
         env=stick.env,
     )
-    studio.add_screen(True, display)
-    studio.wait_for_stream()
-    studio.show(display, stick.host)
+    start_screen(studio, stick, display)
+
+
+YOKE_WAYS: dict[str, Pipeline] = {"yoke": start_yoke, "low_delay": functools.partial(start_yoke, low_delay=True)}
 
 
 def start_gstreamer(studio: Studio, stick: Stick, display: Display) -> None:
@@ -112,12 +125,10 @@ def start_gstreamer(studio: Studio, stick: Stick, display: Display) -> None:
 class Room:
     """A stick that plays on a display. The display logs its own frames, so nothing is polled."""
 
-    def __init__(
-        self, studio: Studio, stick: Stick, pipeline: Pipeline, phase: float = 0, has_queue: bool = True
-    ) -> None:
+    def __init__(self, studio: Studio, stick: Stick, pipeline: Pipeline, has_queue: bool = True) -> None:
         self.stick = stick
         self.display = studio.add_display()
-        self.refresh = Refresh(self.display.folder, RATE, has_queue=has_queue, phase=phase)
+        self.refresh = Refresh(self.display.folder, REFRESH_HZ, has_queue=has_queue)
         self.display.env = dict(self.refresh.env)
         pipeline(studio, self.stick, self.display)
         time.sleep(SETTLE_S)
@@ -128,9 +139,13 @@ class Room:
         return self.stick.viewing(self.refresh, self.display.host, start, start + seconds)
 
 
-def measure(pipeline: Pipeline, phase: float, has_queue: bool) -> Round:
+def small_stick(studio: Studio) -> Stick:
+    return Stick(studio.host("source"), str(SMALL), RATE)
+
+
+def measure(pipeline: Pipeline, has_queue: bool) -> Round:
     with Studio(SMALL) as studio:
-        room = Room(studio, Stick(studio.host("source"), str(SMALL), RATE), pipeline, phase, has_queue)
+        room = Room(studio, small_stick(studio), pipeline, has_queue)
         steady = room.view(2 * KEYFRAME_PERIOD_S)
         sync.stall(studio, room.display)
         time.sleep(RECOVERY_S)
@@ -149,18 +164,65 @@ def report(name: str, rounds: list[Round]) -> None:
     )
 
 
+def report_ratio(name: str, own: list[Round], peers: list[Round]) -> None:
+    ratios = [one.steady.picture_ms / peer.steady.picture_ms for one, peer in zip(own, peers, strict=True)]
+    say(name, delay=mean(ratios), delay_min=min(ratios), delay_max=max(ratios))
+
+
 def run(rounds: int) -> None:
-    """The delay depends on the phase between stick and display, so the rounds spread that over a refresh."""
     case.need_program("gst-launch-1.0")
-    phases = [index / rounds for index in range(rounds)]
     for name, has_queue in (("tv", False), ("tv.queued", True)):
-        pairs = [
-            (measure(start_yoke, phase, has_queue), measure(start_gstreamer, phase, has_queue)) for phase in phases
-        ]
-        report(f"{name}.yoke", [yoke for yoke, _ in pairs])
-        report(f"{name}.gstreamer", [gstreamer for _, gstreamer in pairs])
-        ratios = [yoke.steady.picture_ms / gstreamer.steady.picture_ms for yoke, gstreamer in pairs]
-        say(f"{name}.ratio", delay=mean(ratios), delay_min=min(ratios), delay_max=max(ratios))
+        results: dict[str, list[Round]] = {}
+        for _ in range(rounds):
+            for way, pipeline in {**YOKE_WAYS, "gstreamer": start_gstreamer}.items():
+                results.setdefault(way, []).append(measure(pipeline, has_queue))
+        for way, own in results.items():
+            report(f"{name}.{way}", own)
+        report_ratio(f"{name}.ratio", results["yoke"], results["gstreamer"])
+        report_ratio(f"{name}.low_delay.ratio", results["low_delay"], results["gstreamer"])
+
+
+def run_loss(rounds: int) -> None:
+    case.need_program("nft")
+    delays = {}
+    for way, pipeline in YOKE_WAYS.items():
+        with Studio(SMALL) as studio:
+            room = Room(studio, small_stick(studio), pipeline, has_queue=False)
+            loss.set_loss(room.display, LOSS_PCT)
+            start = time.monotonic()
+            seen = room.view(rounds * LOSS_ROUND_S)
+            stream = studio.screens[room.display].status()["self"]["stream"]
+            delays[way] = seen.picture_ms
+            say(
+                f"tv.loss.{way}",
+                delay_ms=seen.picture_ms,
+                shown_pct=seen.shown_pct,
+                dropouts=seen.dropouts,
+                repaired_packets=stream["repaired_packets"],
+                lost_packets=stream["lost_packets"],
+                kbits_per_s=round(tap.kbits_per_s(studio.tap.between(start, start + LOSS_ROUND_S), LOSS_ROUND_S)),
+            )
+    say("tv.loss.ratio", delay=delays["low_delay"] / delays["yoke"])
+
+
+def run_long(rounds: int) -> None:
+    """Two screens show a source with low delay. Their displays refresh together."""
+    with Studio(SMALL) as studio:
+        stick = small_stick(studio)
+        rooms = [Room(studio, stick, one, has_queue=False) for one in (YOKE_WAYS["low_delay"], start_screen)]
+        start = time.monotonic()
+        time.sleep(rounds * LONG_ROUND_S)
+        end = time.monotonic() - LOG_DELAY_S
+        seen = [stick.viewing(room.refresh, room.display.host, start, end) for room in rooms]
+        first, second = ({frame.number: frame.at for frame in room.refresh.shown(start, end)} for room in rooms)
+        say(
+            "tv.long",
+            delay_ms=mean([one.picture_ms for one in seen]),
+            distance_worst_ms=worst([one.distance_ms for one in seen]),
+            shown_pct=mean([one.shown_pct for one in seen]),
+            dropouts=sum(one.dropouts for one in seen),
+            skew_mean_ms=mean([1000 * abs(first[number] - second[number]) for number in first.keys() & second]),
+        )
 
 
 def run_keyframes(rounds: int) -> None:

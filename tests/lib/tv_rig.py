@@ -12,8 +12,8 @@ import sound_card
 from lab import BUILD, Lab
 from screen import USER, Screen
 
-HEADER = struct.Struct("ddQQ")  # struct display
-SETTINGS = struct.Struct("ddQ")
+HEADER = struct.Struct("dQQ")  # struct display
+SETTINGS = struct.Struct("dQ")
 FRAME = struct.Struct("dq")
 LOG_SIZE = 65536
 ASLEEP_HZ = 1  # Xorg's rate for an output that is off
@@ -26,10 +26,9 @@ class Shown:
 
 
 class Refresh:
-    """With a queue, one frame may wait for its refresh while the next is drawn, as on a box. Without, drawing waits.
-    `phase` shifts the refreshes against the monotonic clock, by that share of a period."""
+    """With a queue, one frame may wait for its refresh while the next is drawn, as on a box. Without, drawing waits."""
 
-    def __init__(self, folder: pathlib.Path, hz: float, *, has_queue: bool = True, phase: float = 0) -> None:
+    def __init__(self, folder: pathlib.Path, hz: float, *, has_queue: bool = True) -> None:
         case.need_plain_build("a preloaded library")
         path = folder / "refresh"
         with open(path, "w+b") as file:
@@ -38,11 +37,11 @@ class Refresh:
         os.chown(path, USER, USER)
         library = shutil.copy(BUILD / "tests/preload/refresh.so", folder)  # where the player's user may read it
         self.env = {"LD_PRELOAD": str(library), "REFRESH_FILE": str(path)}
-        self._phase, self._has_queue = phase, has_queue
+        self._has_queue = has_queue
         self.set_rate(hz)
 
     def set_rate(self, hz: float) -> None:
-        self._memory[: SETTINGS.size] = SETTINGS.pack(hz, self._phase, self._has_queue)
+        self._memory[: SETTINGS.size] = SETTINGS.pack(hz, self._has_queue)
 
     def shown(self, start: float = 0, end: float = float("inf")) -> list[Shown]:
         """The frames with a stamp that first appeared in that period."""

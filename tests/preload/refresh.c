@@ -19,7 +19,6 @@
 
 static struct display {
     double hz;
-    double phase;       /* of the refreshes, as a share of their period */
     uint64_t has_queue; /* one frame may wait for its refresh while the next is drawn */
     _Atomic uint64_t count;
     struct {
@@ -82,7 +81,7 @@ static void flip(const struct image *image, unsigned width, unsigned height)
 {
     static double last_at;
     const double hz = display->hz, earliest = MAX(now_s(), last_at + 0.5 / hz);
-    const double at = ((double)(int64_t)(earliest * hz - display->phase + 1) + display->phase) / hz;
+    const double at = (double)(int64_t)(earliest * hz + 1) / hz;
     const size_t place = display->count % LOG_SIZE;
 
     display->frames[place].at = at;
