@@ -5,6 +5,7 @@ from box_desks import adopt_box_with_card, driver
 from box_sources import SUBMIT, add, field
 from case import equal, exits, true
 from engineer import choose, write
+from lab import wait_for
 from networks import keep
 from venue import SIZES, Venue
 
@@ -82,6 +83,19 @@ def check_a_reduced_picture(venue, admin, box, card):
             true(f"{detail} [reduced-quality]" in said and "connection" not in said, said)
 
 
+def check_low_delay(admin, box, card):
+    equal(driver(box, card).get("low_delay"), None, "the default")
+    admin.activate("Change")
+    admin.press(field("low_delay"))
+    try_and_save(admin, "Save", "Done Saved")
+    admin.wait_text(".box-panel", "Low delay On")
+    equal(driver(box, card).get("low_delay"), True, "once chosen")
+    admin.activate("Change")
+    choose(admin, "None", field("sound_input"))
+    try_and_save(admin, "Save", "Done Saved")
+    wait_for("it goes with the sound", lambda: not {"audio", "low_delay"} & set(driver(box, card)))
+
+
 def test_a_new_card_is_automatic_and_a_reduction_is_explained(lab):
     venue = Venue(lab, {"Bar": ["Left"]}, [])
     box = adopt_box_with_card(venue)
@@ -116,3 +130,4 @@ def test_a_new_card_is_automatic_and_a_reduction_is_explained(lab):
             ["auto", None, "auto"],
             "the changed source",
         )
+        check_low_delay(admin, box, card)

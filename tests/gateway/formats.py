@@ -1,4 +1,4 @@
-"""Streams of third-party encoders and tuners."""
+"""Streams of third-party encoders and tuners, and uncompressed sound."""
 
 import itertools
 import time
@@ -30,6 +30,16 @@ def expect_steady(tablet, what, seconds=3):
     )
     case.equal(video(tablet, "video.src"), source, f"the media source with {what}")
     case.true(video(tablet, "window.jumps") <= 1, f"the video jumps with {what}")
+
+
+@in_both_browsers
+def a_source_with_low_delay_has_sound(patio, tablet):
+    patio.desktop("red", audio="null", low_delay=True)
+    patio.switch("desktop")
+    patio.open(tablet)
+    tablet.wait_colour("red")
+    tablet.wait("sound", lambda: is_audible(tablet))
+    patio.wait_active()
 
 
 @in_both_browsers

@@ -101,7 +101,7 @@ class Patio:
         path = ffmpeg(f"-f lavfi -i color={colour}:s={size}{filters} -frames:v 1", self.lab.dir / f"{colour}.png")
         return self.encode(colour, f"file:{path}", size=size)
 
-    def desktop(self, colour, size="320x180"):
+    def desktop(self, colour, size="320x180", **members):
         """Returns a function that paints it in another colour."""
         for program in ("Xvfb", "xsetroot"):
             case.need_program(program)
@@ -114,7 +114,7 @@ class Patio:
             self.studio.run(["xsetroot", "-display", display, "-solid", colour])
 
         paint(colour)
-        self.encode("desktop", "desktop", {"DISPLAY": display}, size=size)
+        self.encode("desktop", "desktop", {"DISPLAY": display}, size=size, **members)
         return paint
 
     def announce(self, name):

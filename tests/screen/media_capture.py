@@ -45,9 +45,11 @@ class Encoder:
         self.link.close()
 
     def recording(self):
+        datagrams = []
         with contextlib.suppress(BlockingIOError):
             while True:
-                self.stream += self.receiver.recv(2048, socket.MSG_DONTWAIT)
+                datagrams.append(self.receiver.recv(2048, socket.MSG_DONTWAIT))
+        self.stream += b"".join(datagrams)
         return self.stream
 
     def status(self):

@@ -89,12 +89,12 @@ def test_a_screen_with_a_bad_cable_causes_few_keyframes(lab):
     case.true(keys.times[7] - keys.times[0] > 9, f"keyframes at {[round(at - keys.times[0], 1) for at in keys.times]}")
 
 
-def old_screen(lab, commit, **options):
+def old_screen(lab, commit, kind=Screen, **options):
     unpacked = lab.dir / "release"
     release = next(folder.name for folder in history.recorded() if folder.name.startswith(commit))
     command(["dpkg-deb", "-x", next(history.build(release).glob("yoke-screen_*.deb")), unpacked])
 
-    class OldScreen(Screen):
+    class OldScreen(kind):
         programs = next(unpacked.rglob("yoke-player.so")).parent
 
     return OldScreen(lab, **options)

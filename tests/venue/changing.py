@@ -245,6 +245,21 @@ def test_a_desktop_is_warned_that_it_has_no_sound_of_its_own(lab: Lab) -> None:
         equal("a desktop has none" in exits(host.change(*words), 0, words).err, is_warned, f"a warning for {words}")
 
 
+def test_low_delay_needs_recorded_sound_and_goes_with_it(lab: Lab) -> None:
+    host = Host(lab)
+    card = {"type": "igmp", "source": "capture:/dev/null"}
+    host.configure("producer", {**card, "low_delay": True}, media=MEDIA)
+    refused(host.yoke("agent", "--config", "/etc/yoke/a.json", "--check"), 78, "driver.low_delay", "records no sound")
+    host.configure("producer", card, media=MEDIA)
+    refused(host.change("--low-delay"), 64, "--low-delay", "records no sound")
+    refused(host.change("--from", "test", "--low-delay"), 64, "--low-delay", "the desktop with sound")
+    for ending in (("--reset", "low-delay"), ("--reset", "audio"), ("--from", "test")):
+        host.changed("--audio", "hw:1")
+        equal(host.changed("--low-delay")["driver"], {**card, "audio": "hw:1", "low_delay": True}, "the driver")
+        equal(host.changed("--audio", "auto")["driver"]["low_delay"], True, "with another device")
+        true("low_delay" not in host.changed(*ending)["driver"], f"it ends with {ending}")
+
+
 def test_a_running_screen_keeps_its_route_and_changes_its_projector(lab: Lab) -> None:
     host = Host(lab)
     Projector(host.host, Model(PASSWORD))

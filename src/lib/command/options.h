@@ -136,7 +136,7 @@ struct yk_options {
     const char *csv, *room, *sockets, *reset, *computers, *hotkey, *switching, *audio_channel;
     const char *zoom, *allow, *time_zone;
     const char *system, *output, *command, *park_input;
-    bool show_as_is, streams;
+    bool show_as_is, low_delay, streams;
     const char *first_channel, *tuner, *link_sha256;
     bool no_service, test_power, video_wall, analog_volume, preview, encrypt, browser, renew_link;
 

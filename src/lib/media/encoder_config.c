@@ -316,7 +316,19 @@ bool yk_encoder_config_read(struct yk_encoder_settings *settings, const json_t *
             return false;
         }
     }
-    return yk_encoder_config_check_channel(settings, driver, "driver.first_channel", why);
+    return yk_encoder_config_check_channel(settings, driver, "driver.first_channel", why) &&
+           yk_encoder_config_check_sound(driver, "driver.low_delay", why);
+}
+
+bool yk_encoder_config_check_sound(const json_t *driver, const char *place, struct yk_refusal *why)
+{
+    return !json_is_true(json_object_get(driver, "low_delay")) ||
+           json_object_get(driver, "audio") != NULL ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "%s: this source records no sound, so it already has the lowest delay; remove "
+                     "it, or choose an audio device",
+                     place) ||
+           yk_mark_plain(why);
 }
 
 bool yk_encoder_config_check_channel(const struct yk_encoder_settings *settings,

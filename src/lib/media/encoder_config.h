@@ -20,6 +20,8 @@ bool yk_encoder_config_member(struct yk_encoder_settings *settings, const char *
 /* Reads all of them from the object "driver". The kind is NULL when it has no source. */
 bool yk_encoder_config_read(struct yk_encoder_settings *settings, const json_t *driver,
                             struct yk_refusal *why);
+/* Refuses low delay if `driver` records no sound. */
+bool yk_encoder_config_check_sound(const json_t *driver, const char *place, struct yk_refusal *why);
 /* Refuses a URL with {channel} if `driver` names no first channel. */
 bool yk_encoder_config_check_channel(const struct yk_encoder_settings *settings,
                                      const json_t *driver, const char *place,

@@ -23,6 +23,9 @@
       .is_public = true)                                                                           \
     X(audio, audio, TYPE(CAPTURE) | TYPE(DESKTOP), "a capture device or the desktop",              \
       PLACE(TEXT, audio), .goes = YK_AS_ARGUMENT, .is_public = true)                               \
+    X(low_delay, flag, TYPE(CAPTURE) | TYPE(DESKTOP),                                              \
+      "a capture device or the desktop with sound", FLAG(has_low_delay), .goes = YK_AS_ARGUMENT,   \
+      .is_public = true)                                                                           \
     X(program, number, TYPE(NETWORK), "a network stream", NUMBER(program, 1, UINT16_MAX),          \
       .goes = YK_AS_ARGUMENT, .is_public = true, .is_in_media = true)                              \
     X(language, language, TYPE(NETWORK) | TYPE(PAGE), "a network stream or a web page",            \

@@ -57,7 +57,8 @@ struct yk_encoder_settings {
     int max_pixels;  /* of a frame that has the content's size; 0: see video_format.c */
     int seconds;     /* per image of a folder, or between snapshots or reloads */
     char audio[128]; /* ALSA capture device; "": no audio */
-    int program;     /* MPEG-TS program number; 0: the first one with video */
+    bool has_low_delay;
+    int program; /* MPEG-TS program number; 0: the first one with video */
     /* Of the preferred audio track, ISO 639, or of a page, BCP 47; "": the default. */
     char language[YK_LANGUAGE_TAG_MAX];
     char certificate[YK_TLS_FINGERPRINT_SIZE]; /* the only one to trust; "": those of known CAs */

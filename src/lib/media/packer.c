@@ -5,21 +5,23 @@
 
 /* With one repair datagram per frame, 1 % loss would still damage a frame every four seconds. */
 #define REPAIRS_WANTED 2
+#define URGENT_BLOCK_TIME (25 * YK_MS)
 
 static size_t affordable_repairs(const struct yk_packer *packer)
 {
     return packer->credit / yk_repair_size(&packer->block);
 }
 
-/* Sends one repair datagram even without credit, which matters only below 500 kbit/s. */
+/* Sends the minimum even without credit, which matters below 500 kbit/s and for urgent blocks. */
 static void close_block(struct yk_packer *packer)
 {
     struct yk_block *block = &packer->block;
     size_t size = yk_repair_size(block), count = affordable_repairs(packer);
+    size_t least = packer->is_urgent ? REPAIRS_WANTED : 1;
     struct yk_repair_datagram repair;
     uint8_t datagram[YK_REPAIR_SIZE];
 
-    count = count < 1 ? 1 : count > YK_BLOCK_REPAIRS_MAX ? YK_BLOCK_REPAIRS_MAX : count;
+    count = count < least ? least : count > YK_BLOCK_REPAIRS_MAX ? YK_BLOCK_REPAIRS_MAX : count;
     block->repair_count = (uint8_t)count;
     yk_erasure_encode(block, &packer->symbols);
     repair.block = *block;
@@ -64,19 +66,25 @@ void yk_packer_add(struct yk_packer *packer, const uint8_t packet[YK_TS_SIZE])
     packer->size += YK_TS_SIZE;
 }
 
-/* `next_at` is when the next chance to close the block is expected. */
-static void flush(struct yk_packer *packer, yk_time now, yk_time next_at)
+void yk_packer_end_datagram(struct yk_packer *packer)
 {
     if (packer->size > 0) {
         send_media(packer, packer->size);
     }
+}
+
+/* `next_at` is when the next chance to close the block is expected. */
+static void flush(struct yk_packer *packer, yk_time now, yk_time next_at)
+{
+    yk_packer_end_datagram(packer);
     if (packer->block.media_count == 0) {
         return;
     }
     if (packer->opened_at == 0) {
         packer->opened_at = now;
     }
-    if (next_at - packer->opened_at > YK_BLOCK_TIME) {
+    if (next_at - packer->opened_at > YK_BLOCK_TIME ||
+        (packer->is_urgent && now - packer->opened_at > URGENT_BLOCK_TIME)) {
         close_block(packer);
     }
 }

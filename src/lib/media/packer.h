@@ -10,6 +10,7 @@
 struct yk_packer {
     void (*send)(void *context, struct yk_slice datagram);
     void *context;
+    bool is_urgent; /* screens have a short hold, so repair data must follow sooner */
     uint8_t datagram[YK_MEDIA_SIZE];
     size_t size;
 
@@ -21,7 +22,9 @@ struct yk_packer {
 };
 
 void yk_packer_add(struct yk_packer *packer, const uint8_t packet[YK_TS_SIZE]);
-/* Sends what was added. */
+/* Sends what was added, so that the next packet starts a datagram. */
+void yk_packer_end_datagram(struct yk_packer *packer);
+/* The same, with the repair data that is due. */
 void yk_packer_flush(struct yk_packer *packer, yk_time now);
 /* The same after the last packet of a video frame, with a marker. */
 void yk_packer_end_frame(struct yk_packer *packer, struct yk_marker marker, yk_time now);

@@ -387,6 +387,7 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
          : kind->type == YK_SOURCE_CAPTURE ? "Audio device (see arecord -L), or auto"
                                            : "Audio device (see arecord -L)",
          .fallback = "none"},
+        {"--low-delay", "low_delay", .value = options->low_delay ? "" : NULL},
         {"--size", "size", options->size, records ? "Video size, or auto" : "Video size",
          .fallback = follows   ? "original"
                      : is_page ? "1920x1080"
@@ -419,6 +420,12 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
     warn_of_missing_sound(kind, json_string_value(json_object_get(object, "audio")));
     if (sets_certificate(options)) {
         json_object_del(object, "former_certificate");
+    }
+    if (!options->low_delay && json_object_get(object, "audio") == NULL) {
+        drop(object, "low_delay");
+    }
+    if (is_valid && !yk_encoder_config_check_sound(object, "--low-delay", why)) {
+        return as_usage_error("--low-delay", why);
     }
     if (is_valid && !yk_encoder_config_check_channel(settings, object, "--first-channel", why)) {
         return as_usage_error("--first-channel", why);

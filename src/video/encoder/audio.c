@@ -1,5 +1,6 @@
 #include "encoder/audio.h"
 
+#include <assert.h>
 #include <libavutil/audio_fifo.h>
 #include <libavutil/opt.h>
 #include <libswresample/swresample.h>
@@ -16,14 +17,30 @@
 #define DRIFT_MAX (RATE / 20)   /* corrected by resampling up to here */
 #define SILENCE_MAX (2 * RATE)  /* filled with silence up to here; beyond it, the time jumps */
 #define CORRECTION (RATE / 500) /* samples per second that resampling adds or removes */
+/* With its PES header, this much SMPTE 302M fills a datagram (docs/reference/stream-format.md). */
+#define DATAGRAM_SAMPLES 216
+
+static const struct coding {
+    enum AVCodecID codec;
+    enum AVSampleFormat format;
+    int block_min, block_max; /* samples */
+    int compliance;
+} codings[] = {
+    [YK_AUDIO_AAC] = {AV_CODEC_ID_AAC, AV_SAMPLE_FMT_FLTP, BLOCK, BLOCK, FF_COMPLIANCE_NORMAL},
+    [YK_AUDIO_UNCOMPRESSED] = {AV_CODEC_ID_S302M, AV_SAMPLE_FMT_S16, RATE / 1000, DATAGRAM_SAMPLES,
+                               FF_COMPLIANCE_EXPERIMENTAL},
+};
 
 struct yk_audio {
+    const struct coding *coding;
+    struct yk_sender *sender;
+    enum yk_track track;
     int (*send)(void *context, AVPacket *packet);
     void *context;
     AVCodecContext *encoder; /* NULL while stored frames are sent */
     AVCodecParameters *parameters;
     SwrContext *resampler;
-    AVAudioFifo *fifo; /* samples that do not fill an AAC frame yet */
+    AVAudioFifo *fifo; /* samples that do not fill a block yet */
     AVFrame *input, *converted, *block;
     AVPacket *packet;
     int64_t end;            /* time after the last sample in the FIFO, in samples */
@@ -31,24 +48,25 @@ struct yk_audio {
     bool is_playing;        /* the track ends with a frame, not with inserted silence */
 };
 
-static void set_format(AVFrame *frame)
+static void set_format(const struct yk_audio *audio, AVFrame *frame)
 {
     av_frame_unref(frame);
-    frame->format = AV_SAMPLE_FMT_FLTP;
+    frame->format = audio->coding->format;
     frame->sample_rate = RATE;
     av_channel_layout_default(&frame->ch_layout, CHANNELS);
 }
 
 static int open_encoder(struct yk_audio *audio)
 {
-    AVCodecContext *encoder = avcodec_alloc_context3(avcodec_find_encoder(AV_CODEC_ID_AAC));
+    AVCodecContext *encoder = avcodec_alloc_context3(avcodec_find_encoder(audio->coding->codec));
 
     audio->encoder = encoder;
     if (encoder == NULL) {
         return AVERROR(ENOMEM);
     }
     encoder->bit_rate = BITS_PER_S;
-    encoder->sample_fmt = AV_SAMPLE_FMT_FLTP;
+    encoder->sample_fmt = audio->coding->format;
+    encoder->strict_std_compliance = audio->coding->compliance;
     encoder->sample_rate = RATE;
     encoder->time_base = SAMPLE_TIME;
     av_channel_layout_default(&encoder->ch_layout, CHANNELS);
@@ -60,7 +78,7 @@ static int init(struct yk_audio *audio)
     int result;
 
     audio->parameters = avcodec_parameters_alloc();
-    audio->fifo = av_audio_fifo_alloc(AV_SAMPLE_FMT_FLTP, CHANNELS, 1);
+    audio->fifo = av_audio_fifo_alloc(audio->coding->format, CHANNELS, 1);
     audio->input = av_frame_alloc();
     audio->converted = av_frame_alloc();
     audio->block = av_frame_alloc();
@@ -73,9 +91,11 @@ static int init(struct yk_audio *audio)
     return result < 0 ? result : avcodec_parameters_from_context(audio->parameters, audio->encoder);
 }
 
-static int write_to_sender(void *sender, AVPacket *packet)
+static int write_to_sender(void *context, AVPacket *packet)
 {
-    return yk_sender_write(sender, YK_TRACK_AUDIO, packet);
+    const struct yk_audio *audio = context;
+
+    return yk_sender_write(audio->sender, audio->track, packet);
 }
 
 void yk_audio_divert(struct yk_audio *audio, int (*send)(void *context, AVPacket *packet),
@@ -85,7 +105,8 @@ void yk_audio_divert(struct yk_audio *audio, int (*send)(void *context, AVPacket
     audio->context = context;
 }
 
-int yk_audio_open(struct yk_audio **audio, struct yk_sender *sender)
+int yk_audio_open(struct yk_audio **audio, enum yk_audio_coding coding, struct yk_sender *sender,
+                  enum yk_track track)
 {
     int result;
 
@@ -93,7 +114,8 @@ int yk_audio_open(struct yk_audio **audio, struct yk_sender *sender)
     if (*audio == NULL) {
         return AVERROR(ENOMEM);
     }
-    yk_audio_divert(*audio, write_to_sender, sender);
+    **audio = (struct yk_audio){.coding = &codings[coding], .sender = sender, .track = track};
+    yk_audio_divert(*audio, write_to_sender, *audio);
     (*audio)->end = (*audio)->sent_end = AV_NOPTS_VALUE;
     (*audio)->stop = INT64_MAX;
     result = init(*audio);
@@ -131,15 +153,15 @@ const AVCodecParameters *yk_audio_parameters(const struct yk_audio *audio)
 
 static int allocate_block(struct yk_audio *audio, int count)
 {
-    set_format(audio->block);
+    set_format(audio, audio->block);
     audio->block->nb_samples = count;
     return av_frame_get_buffer(audio->block, 0);
 }
 
 /* The packet's times are in samples. */
-static int send_packet(struct yk_audio *audio)
+static int send_packet(struct yk_audio *audio, int samples)
 {
-    audio->sent_end = audio->packet->pts + BLOCK;
+    audio->sent_end = audio->packet->pts + samples;
     av_packet_rescale_ts(audio->packet, SAMPLE_TIME, AV_TIME_BASE_Q);
     return audio->send(audio->context, audio->packet);
 }
@@ -147,7 +169,8 @@ static int send_packet(struct yk_audio *audio)
 static int send_block(struct yk_audio *audio)
 {
     AVFrame *block = audio->block;
-    int result = allocate_block(audio, BLOCK);
+    int result =
+        allocate_block(audio, FFMIN(av_audio_fifo_size(audio->fifo), audio->coding->block_max));
 
     if (result < 0 || (audio->encoder == NULL && (result = open_encoder(audio)) < 0)) {
         return result;
@@ -158,20 +181,21 @@ static int send_block(struct yk_audio *audio)
     (void)avcodec_send_frame(audio->encoder, block);
     while (result >= 0 && avcodec_receive_packet(audio->encoder, audio->packet) >= 0) {
         if (audio->packet->pts >= audio->sent_end && audio->packet->pts < audio->stop) {
-            result = send_packet(audio);
+            result = send_packet(audio, block->nb_samples);
         }
     }
     return result;
 }
 
-/* Appends all but the first `skipped` samples of a frame. */
-static int append(struct yk_audio *audio, const AVFrame *frame, int skipped)
+/* Appends all but the first `skipped` samples of a frame, which it overwrites. */
+static int append(struct yk_audio *audio, AVFrame *frame, int skipped)
 {
-    void *planes[CHANNELS] = {(float *)frame->data[0] + skipped, (float *)frame->data[1] + skipped};
-    int result = av_audio_fifo_write(audio->fifo, planes, frame->nb_samples - skipped);
+    int count = frame->nb_samples - skipped, result;
 
+    av_samples_copy(frame->data, frame->data, 0, skipped, count, CHANNELS, audio->coding->format);
+    result = av_audio_fifo_write(audio->fifo, (void **)frame->data, count);
     audio->end += FFMAX(result, 0);
-    while (result >= 0 && av_audio_fifo_size(audio->fifo) >= BLOCK) {
+    while (result >= 0 && av_audio_fifo_size(audio->fifo) >= audio->coding->block_min) {
         result = send_block(audio);
     }
     return FFMIN(result, 0);
@@ -194,7 +218,7 @@ static int fill(struct yk_audio *audio, int64_t until)
         return result;
     }
     av_samples_set_silence(audio->block->data, 0, audio->block->nb_samples, CHANNELS,
-                           AV_SAMPLE_FMT_FLTP);
+                           audio->coding->format);
     return append(audio, audio->block, 0);
 }
 
@@ -229,6 +253,7 @@ int yk_audio_splice(struct yk_audio *audio, struct yk_slice frame, int64_t pts, 
         audio->encoder == NULL && audio->end == audio->sent_end && audio->end >= start - SHIFT_MAX;
     int result = is_contiguous ? 0 : stop_encoding(audio, start);
 
+    assert(audio->coding == &codings[YK_AUDIO_AAC]);
     av_packet_unref(audio->packet);
     if (result < 0 || audio->end > start + SHIFT_MAX ||
         audio->end + BLOCK / 2 > av_rescale_q(end, AV_TIME_BASE_Q, SAMPLE_TIME) ||
@@ -239,7 +264,7 @@ int yk_audio_splice(struct yk_audio *audio, struct yk_slice frame, int64_t pts, 
     audio->packet->pts = audio->packet->dts = audio->end;
     audio->packet->duration = BLOCK;
     audio->end += BLOCK;
-    return send_packet(audio);
+    return send_packet(audio, BLOCK);
 }
 
 /* ---- conversion */
@@ -253,7 +278,7 @@ static int convert(struct yk_audio *audio)
         }
         av_opt_set_double(audio->resampler, "rematrix_maxval", 1, 0); /* a downmix must not clip */
     }
-    set_format(audio->converted);
+    set_format(audio, audio->converted);
     return swr_convert_frame(audio->resampler, audio->converted, audio->input);
 }
 

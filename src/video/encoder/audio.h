@@ -1,4 +1,4 @@
-/* audio.h - encodes audio of any format as one gapless AAC stereo track. Times are microseconds on
+/* audio.h - encodes audio of any format as one gapless stereo track. Times are microseconds on
  * the clock of yk_sender_now. Functions that return int return 0 or a libav error. */
 #pragma once
 
@@ -6,7 +6,10 @@
 
 struct yk_audio;
 
-int yk_audio_open(struct yk_audio **audio, struct yk_sender *sender);
+enum yk_audio_coding { YK_AUDIO_AAC, YK_AUDIO_UNCOMPRESSED };
+
+int yk_audio_open(struct yk_audio **audio, enum yk_audio_coding coding, struct yk_sender *sender,
+                  enum yk_track track);
 /* Sets *audio to NULL, which it may be already. */
 void yk_audio_close(struct yk_audio **audio);
 /* Passes the packets to `send`, so the sender may be NULL. */

@@ -287,6 +287,7 @@ int yk_audio_input_start_output(struct yk_source *source)
     struct yk_output_format format = yk_source_format(source);
 
     format.has_audio = source->settings->audio[0] != '\0';
+    format.has_low_delay = format.has_audio && source->settings->has_low_delay;
     format.audio_wait_us = AUDIO_WAIT_US;
     return yk_output_start(source->output, &format);
 }

@@ -17,6 +17,8 @@
 
 #define SKIP_OFFSET ((AVRational){1, 5})                          /* of the range of quantizers */
 #define HIGH_EFFORT_PIXELS (YK_WIDTH_DEFAULT * YK_HEIGHT_DEFAULT) /* at most, for a live frame */
+#define HOLD_MS 85
+#define LOW_DELAY_HOLD_MS 40
 
 /* What the frames have shown so far, for format.follows_frames. */
 struct observed {
@@ -119,12 +121,19 @@ static int update_encoder(struct yk_output *output, struct yk_leeway leeway,
     return yk_x264_open(&output->encoder, &output->video, YK_X264_LIVE, matrix);
 }
 
+static uint16_t hold_ms_of(const struct yk_output_format *format)
+{
+    if (format->is_live && !format->has_audio) {
+        return 0;
+    }
+    return format->has_low_delay ? LOW_DELAY_HOLD_MS : HOLD_MS;
+}
+
 int yk_output_start(struct yk_output *output, const struct yk_output_format *format)
 {
     struct yk_marker marker = {.has_whole_frames = true,
                                .has_own_shape = format->has_own_shape,
-                               .hold_ms =
-                                   format->is_live && !format->has_audio ? 0 : YK_SENDER_HOLD_MS};
+                               .hold_ms = hold_ms_of(format)};
     int result;
 
     assert(format->video.frame_rate > 0);

@@ -19,6 +19,7 @@ struct yk_output_format {
     struct yk_leeway leeway;
     bool has_own_shape; /* see struct yk_marker */
     bool has_audio;
+    bool has_low_delay; /* the audio is also sent uncompressed */
     bool
         has_sending_thread; /* so that the pauses between bursts of datagrams do not hold up x264 */
     bool has_variable_rate; /* the headers then state 90,000 frames per second */

@@ -18,6 +18,8 @@
 #include "media/packer.h"
 
 #define TS_PID_COUNT 8192
+#define TS_UNIT_START 0x4000 /* in the PID's field */
+#define AUDIO_PID 0x101      /* the muxer's default */
 #define TS_VERSION_COUNT 32
 #define BUFFER_SIZE (32 * YK_TS_SIZE)
 #define FRAME_PACKETS_MAX (1 << 17) /* 23 MiB */
@@ -29,10 +31,10 @@
 struct yk_sender {
     int socket;
     AVFormatContext *muxer;
-    int64_t origin;                   /* the clock's time at timestamp 0 */
-    int64_t last_video_at;            /* the latest pts, on the clock */
-    int64_t last_dts[YK_TRACK_COUNT]; /* in the muxer's time base */
-    enum AVCodecID codecs[YK_TRACK_COUNT];
+    int64_t origin;                          /* the clock's time at timestamp 0 */
+    int64_t last_video_at;                   /* the latest pts, on the clock */
+    int64_t last_dts[YK_SENDER_TRACK_COUNT]; /* in the muxer's time base */
+    enum AVCodecID codecs[YK_SENDER_TRACK_COUNT];
     int tables_version;
     uint8_t counters[TS_PID_COUNT];
     struct yk_marker marker;
@@ -167,6 +169,10 @@ static void renumber(struct yk_sender *sender, uint8_t *packet)
 
 static void add_packet(struct yk_sender *sender, uint8_t *packet)
 {
+    /* A block of uncompressed audio must arrive whole or not at all. */
+    if (sender->packer.is_urgent && AV_RB16(packet + 1) == (TS_UNIT_START | AUDIO_PID)) {
+        yk_packer_end_datagram(&sender->packer);
+    }
     renumber(sender, packet);
     yk_packer_add(&sender->packer, packet);
 }
@@ -260,18 +266,14 @@ static int add_track(struct yk_sender *sender, const AVCodecParameters *paramete
     return stream == NULL ? AVERROR(ENOMEM) : avcodec_parameters_copy(stream->codecpar, parameters);
 }
 
-/* `video` and `audio` may belong to the old muxer. */
-static int replace_muxer(struct yk_sender *sender, const AVCodecParameters *video,
-                         const AVCodecParameters *audio)
+/* The tracks may belong to the old muxer. */
+static int replace_muxer(struct yk_sender *sender, struct yk_sender_tracks tracks)
 {
     AVFormatContext *old = sender->muxer;
     int result = open_muxer(sender);
 
-    if (result >= 0) {
-        result = add_track(sender, video);
-    }
-    if (result >= 0 && audio != NULL) {
-        result = add_track(sender, audio);
+    for (int i = 0; result >= 0 && i < YK_SENDER_TRACK_COUNT && tracks.of[i] != NULL; i++) {
+        result = add_track(sender, tracks.of[i]);
     }
     if (result >= 0) {
         result = yk_dvb_add_streams(sender->muxer);
@@ -283,17 +285,21 @@ static int replace_muxer(struct yk_sender *sender, const AVCodecParameters *vide
     return FFMIN(result, 0);
 }
 
-int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
-                    const AVCodecParameters *audio, struct yk_marker marker)
+int yk_sender_start(struct yk_sender *sender, struct yk_sender_tracks tracks,
+                    struct yk_marker marker)
 {
-    enum AVCodecID codecs[] = {video->codec_id, audio == NULL ? AV_CODEC_ID_NONE : audio->codec_id};
+    enum AVCodecID codecs[YK_SENDER_TRACK_COUNT];
 
+    for (int i = 0; i < YK_SENDER_TRACK_COUNT; i++) {
+        codecs[i] = tracks.of[i] == NULL ? AV_CODEC_ID_NONE : tracks.of[i]->codec_id;
+    }
     if (memcmp(codecs, sender->codecs, sizeof codecs) != 0) {
         memcpy(sender->codecs, codecs, sizeof codecs);
         sender->tables_version = (sender->tables_version + 1) % TS_VERSION_COUNT;
     }
     sender->marker = marker;
-    return replace_muxer(sender, video, audio);
+    sender->packer.is_urgent = codecs[YK_TRACK_AUDIO] == AV_CODEC_ID_S302M;
+    return replace_muxer(sender, tracks);
 }
 
 void yk_sender_offer_keyframes(struct yk_sender *sender, bool is_offered)
@@ -306,12 +312,13 @@ static int write_subtitles(struct yk_sender *sender, const AVPacket *frame)
     int result = 0;
 
     while (result >= 0 && !yk_dvb_write(sender->muxer, sender->origin, frame)) {
-        AVStream *const *streams = sender->muxer->streams;
-        bool has_audio = sender->codecs[YK_TRACK_AUDIO] != AV_CODEC_ID_NONE;
+        struct yk_sender_tracks tracks = {0};
 
+        for (int i = 0; i < YK_SENDER_TRACK_COUNT && sender->codecs[i] != AV_CODEC_ID_NONE; i++) {
+            tracks.of[i] = sender->muxer->streams[i]->codecpar;
+        }
         sender->tables_version = (sender->tables_version + 1) % TS_VERSION_COUNT;
-        result = replace_muxer(sender, streams[YK_TRACK_VIDEO]->codecpar,
-                               has_audio ? streams[YK_TRACK_AUDIO]->codecpar : NULL);
+        result = replace_muxer(sender, tracks);
     }
     return result;
 }
@@ -368,7 +375,7 @@ static int write_packet(struct yk_sender *sender, enum yk_track track, AVPacket 
     if (lock != NULL) {
         add_staged_packets(sender, lock);
     }
-    if (result >= 0 && track == YK_TRACK_AUDIO) {
+    if (result >= 0 && track != YK_TRACK_VIDEO) {
         result = av_write_frame(sender->muxer, NULL); /* or it collects audio for half the lead */
     }
     if (result >= 0 && track == YK_TRACK_VIDEO) {

@@ -9,10 +9,18 @@
 #include "encoder/status.h"
 #include "media/inband.h"
 
-/* The hold that markers state, except for live video without audio, which has none. */
-#define YK_SENDER_HOLD_MS 85
+enum yk_track {
+    YK_TRACK_VIDEO,
+    YK_TRACK_AUDIO,
+    YK_TRACK_COUNT,                         /* of an input */
+    YK_TRACK_SECOND_AUDIO = YK_TRACK_COUNT, /* the same sound in another codec */
+    YK_SENDER_TRACK_COUNT
+};
 
-enum yk_track { YK_TRACK_VIDEO, YK_TRACK_AUDIO, YK_TRACK_COUNT };
+/* The tracks after the last one are NULL. */
+struct yk_sender_tracks {
+    const AVCodecParameters *of[YK_SENDER_TRACK_COUNT];
+};
 
 struct yk_sender;
 
@@ -28,10 +36,10 @@ void yk_sender_close(struct yk_sender *sender);
 /* The time at which a newly opened source starts, in microseconds: av_gettime_relative(), or just
  * after the last video packet if that is later. */
 int64_t yk_sender_now(const struct yk_sender *sender);
-/* Sets the tracks; `audio` may be NULL. May be called again: continuity counters continue, and the
+/* Sets the tracks. May be called again: continuity counters continue, and the
  * tables get a new version if the codecs differ. */
-int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
-                    const AVCodecParameters *audio, struct yk_marker marker);
+int yk_sender_start(struct yk_sender *sender, struct yk_sender_tracks tracks,
+                    struct yk_marker marker);
 /* Sets whether the markers say that a request gets a keyframe. */
 void yk_sender_offer_keyframes(struct yk_sender *sender, bool is_offered);
 /* Sends a packet, paced and with repair data, and unreferences it. pts and dts are on the clock of yk_sender_now; a

@@ -2,10 +2,12 @@
 
 int yk_tracks_fill_audio(struct yk_tracks *tracks, int64_t pts)
 {
-    int result;
+    int result = 0;
 
     pthread_mutex_lock(&tracks->lock);
-    result = tracks->audio == NULL ? 0 : yk_audio_fill(tracks->audio, pts - tracks->audio_wait_us);
+    for (int i = 0; result >= 0 && i < tracks->audio_count; i++) {
+        result = yk_audio_fill(tracks->audio[i], pts - tracks->audio_wait_us);
+    }
     pthread_mutex_unlock(&tracks->lock);
     return result;
 }
@@ -44,21 +46,37 @@ static int write_in_thread(void *tracks, struct yk_stage_item item, int64_t late
     return result;
 }
 
+static int add_audio(struct yk_tracks *tracks, enum yk_audio_coding coding,
+                     struct yk_sender_tracks *sent)
+{
+    struct yk_audio **audio = &tracks->audio[tracks->audio_count];
+    enum yk_track track = (enum yk_track)(YK_TRACK_AUDIO + tracks->audio_count);
+    int result = yk_audio_open(audio, coding, tracks->sender, track);
+
+    if (result >= 0) {
+        sent->of[track] = yk_audio_parameters(*audio);
+        tracks->audio_count++;
+    }
+    return result;
+}
+
 int yk_tracks_start(struct yk_tracks *tracks, const struct yk_output_format *format,
                     const AVCodecContext *encoder, struct yk_marker marker)
 {
     AVCodecParameters *video = avcodec_parameters_alloc();
     int result = video == NULL ? AVERROR(ENOMEM) : avcodec_parameters_from_context(video, encoder);
+    struct yk_sender_tracks sent = {{video}};
 
     pthread_mutex_lock(&tracks->lock);
     tracks->audio_wait_us = format->audio_wait_us;
+    if (result >= 0 && format->has_low_delay) { /* screens play the first track */
+        result = add_audio(tracks, YK_AUDIO_UNCOMPRESSED, &sent);
+    }
     if (result >= 0 && format->has_audio) {
-        result = yk_audio_open(&tracks->audio, tracks->sender);
+        result = add_audio(tracks, YK_AUDIO_AAC, &sent);
     }
     if (result >= 0) {
-        result =
-            yk_sender_start(tracks->sender, video,
-                            format->has_audio ? yk_audio_parameters(tracks->audio) : NULL, marker);
+        result = yk_sender_start(tracks->sender, sent, marker);
     }
     pthread_mutex_unlock(&tracks->lock);
     avcodec_parameters_free(&video);
@@ -71,7 +89,9 @@ void yk_tracks_stop(struct yk_tracks *tracks)
 {
     yk_stage_stop(&tracks->sending);
     pthread_mutex_lock(&tracks->lock);
-    yk_audio_close(&tracks->audio);
+    while (tracks->audio_count > 0) {
+        yk_audio_close(&tracks->audio[--tracks->audio_count]);
+    }
     pthread_mutex_unlock(&tracks->lock);
 }
 
@@ -94,17 +114,19 @@ int yk_tracks_stored_audio(struct yk_tracks *tracks, struct yk_slice frame, int6
     int result;
 
     pthread_mutex_lock(&tracks->lock);
-    result = tracks->audio == NULL ? 0 : yk_audio_splice(tracks->audio, frame, pts, end);
+    result = tracks->audio_count == 0 ? 0 : yk_audio_splice(tracks->audio[0], frame, pts, end);
     pthread_mutex_unlock(&tracks->lock);
     return result;
 }
 
 int yk_tracks_audio(struct yk_tracks *tracks, const AVFrame *frame)
 {
-    int result;
+    int result = 0;
 
     pthread_mutex_lock(&tracks->lock);
-    result = tracks->audio == NULL ? 0 : yk_audio_write(tracks->audio, frame);
+    for (int i = 0; result >= 0 && i < tracks->audio_count; i++) {
+        result = yk_audio_write(tracks->audio[i], frame);
+    }
     pthread_mutex_unlock(&tracks->lock);
     return result;
 }

@@ -9,8 +9,9 @@
 /* Initialize the first two members, and zero the rest. */
 struct yk_tracks {
     struct yk_sender *sender;
-    pthread_mutex_t lock;   /* for `sender` and `audio` */
-    struct yk_audio *audio; /* NULL without audio */
+    pthread_mutex_t lock; /* for `sender` and `audio` */
+    struct yk_audio *audio[YK_SENDER_TRACK_COUNT - YK_TRACK_AUDIO];
+    int audio_count;
     int64_t audio_wait_us;
     struct yk_stage sending; /* runs for a format with has_sending_thread */
 };

@@ -152,7 +152,8 @@ void yk_gateway_child_run(pid_t parent, int channel)
         _exit(YK_EXIT_INTERNAL);
     }
     av_log_set_level(AV_LOG_QUIET);
-    yk_receiver_start(&child.receiver, (struct yk_preferences){.selection = selection});
+    yk_receiver_start(&child.receiver, (struct yk_preferences){.selection = selection,
+                                                               .avoided_codec = YK_CODEC_S302M});
     enter_sandbox(&child);
     child.started_at = child.moved_at = yk_now();
     for (;;) {

@@ -358,16 +358,24 @@ const NODE_TYPES = (() => {
       ...(hasSound() || stored.sound_input === "auto" ? [["auto", "The card's own"]] : []),
       ...hardwareOptions(box.sound_inputs),
     ]);
+    const lowDelay = flag(stored, "low_delay", "Low delay: for a mouse or a game, with uncompressed sound");
+    const followSound = () => {
+      lowDelay.control.disabled = sound.control.value === "";
+      lowDelay.control.checked &&= !lowDelay.control.disabled;
+    };
     const offer = (/** @type {BoxDescription} */ box) => {
       offered = box;
       sound.offer(box);
       if (!isChosen && hasSound()) {
         sound.control.value = "auto";
       }
+      setHidden(lowDelay.root, !box.can_low_delay);
+      followSound();
     };
     card.control.addEventListener("change", () => offer(offered));
     sound.control.addEventListener("change", () => (isChosen = true));
-    return { ...sound, offer };
+    sound.control.addEventListener("change", followSound);
+    return { ...rows(sound, lowDelay), offer };
   }
 
   /**

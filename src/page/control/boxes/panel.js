@@ -107,6 +107,7 @@ const boxPanel = (() => {
               : { "Seconds per image": node.seconds }),
             "Picture size": node.size === "auto" ? "Automatic" : node.size?.replace("x", " \u00d7 "),
             "Frame rate": node.frame_rate && node.frame_rate + " per second",
+            "Low delay": node.low_delay && "On",
           };
     return Object.entries(facts)
       .filter(([, value]) => value)

@@ -14,6 +14,7 @@ static const struct place {
     {"--stream", "url", "use that source, or give this device another group"},
     {"--certificate", "certificate", "use an address with TLS"},
     {"--first-channel", "first_channel", "use " YK_TV_CHANNEL_FORMS},
+    {"--low-delay", "low_delay", "choose a sound input"},
     {"--tuner", "tuner", "check the receiver's address"},
     {"--browser", "type", "choose another box"},
     {"--device", "devices", "choose another device"},

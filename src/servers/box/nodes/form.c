@@ -255,10 +255,9 @@ static bool resolve_computer(struct yk_box_form *form, struct yk_box_reply *repl
         return resolve_capture(form, reply);
     }
     if (form->device.is_given || form->sound_input.is_given || form->size.is_given ||
-        form->frame_rate.is_given) {
-        return INVALID(
-            "picture",
-            "that source keeps its settings; omit device, sound_input, size and frame_rate");
+        form->frame_rate.is_given || form->low_delay.is_given) {
+        return INVALID("picture", "that source keeps its settings; omit device, sound_input, "
+                                  "low_delay, size and frame_rate");
     }
 
     bool is_source = yk_box_node_read(&source, form->picture.text, &(struct yk_box_reply){0}) &&

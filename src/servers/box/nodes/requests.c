@@ -41,6 +41,7 @@ static bool describe(struct yk_box_reply *reply)
     json_object_set_new(reply->result, "can_auto_size", json_true());
     json_object_set_new(reply->result, "can_page_language", json_true());
     json_object_set_new(reply->result, "can_show_as_is", json_true());
+    json_object_set_new(reply->result, "can_low_delay", json_true());
     json_object_set_new(reply->result, "can_present", json_boolean(yk_box_site_has_control()));
     json_object_set_new(reply->result, "has_gateway", json_boolean(yk_box_has_gateway()));
     json_object_update_new(reply->result, yk_box_site_describe_host());

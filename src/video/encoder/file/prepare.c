@@ -122,7 +122,7 @@ static int encode_tick(struct job *job)
 /* Depending on where a clip begins between two ticks, it may get one more. */
 static int encode_clip(struct job *job)
 {
-    int result = yk_audio_open(&job->audio, NULL);
+    int result = yk_audio_open(&job->audio, YK_AUDIO_AAC, NULL, YK_TRACK_AUDIO);
 
     if (result >= 0) {
         yk_audio_divert(job->audio, store_audio, job);

@@ -109,14 +109,16 @@ static int start_copying(struct yk_network_remux *remux)
     yk_output_stop(remux->source->output);
     if (remux->audio.decoder == NULL && remux->audio.format != NULL) {
         audio = yk_track_format_of(remux->audio.format)->stream->codecpar;
-    } else if (remux->audio.decoder != NULL && yk_audio_open(&remux->aac, sender) >= 0) {
+    } else if (remux->audio.decoder != NULL &&
+               yk_audio_open(&remux->aac, YK_AUDIO_AAC, sender, YK_TRACK_AUDIO) >= 0) {
         audio = yk_audio_parameters(remux->aac);
     }
-    if (audio != NULL && yk_sender_start(sender, video, audio, marker_of(video, audio)) >= 0) {
+    if (audio != NULL && yk_sender_start(sender, (struct yk_sender_tracks){{video, audio}},
+                                         marker_of(video, audio)) >= 0) {
         return 0;
     }
     close_track(&remux->audio);
-    return yk_sender_start(sender, video, NULL, marker_of(video, NULL));
+    return yk_sender_start(sender, (struct yk_sender_tracks){{video}}, marker_of(video, NULL));
 }
 
 /* Sets the audio track, which may be NULL, and starts the output for both tracks. */

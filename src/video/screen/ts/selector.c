@@ -227,8 +227,9 @@ static void choose_audio(struct yk_selector *selector, const struct yk_program *
         if (kind_of(&track) != YK_TRACK_AUDIO) {
             continue;
         }
-        score = 4 * (++position == wanted->audio_track) + 2 * !track.is_secondary +
-                yk_language_matches(wanted->selection.language, track.language);
+        score = 8 * (++position == wanted->audio_track) + 4 * !track.is_secondary +
+                2 * yk_language_matches(wanted->selection.language, track.language) +
+                (track.codec != wanted->avoided_codec);
         if (score <= best_score || !is_available(selector, program, &track, is_playing)) {
             continue;
         }

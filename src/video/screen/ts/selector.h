@@ -17,6 +17,7 @@ enum yk_slot {
 struct yk_preferences {
     struct yk_screen_selection selection;
     unsigned audio_track; /* position among the program's audio tracks, from 1; 0: automatic */
+    enum yk_codec avoided_codec; /* decides only between otherwise equal audio tracks */
 };
 
 struct yk_selector {
