@@ -1,22 +1,10 @@
-/* certificate.h - the page's certificate, and an authority for it alone
+/* certificate.h - loads, issues and renews the page's certificate
  * (docs/control/tls-and-proxies.md). */
 #pragma once
 
-#include <openssl/types.h>
-#include <time.h>
-
 #include "control/configuration.h"
+#include "control/key_pair.h"
 
-#define YK_PEM_MAX (32 * 1024)
-
-struct yk_certificate {
-    char chain[YK_PEM_MAX], key[YK_PEM_MAX]; /* PEM */
-    time_t begins, ends;
-    bool is_built_in; /* yk_certificate_make has made it */
-};
-
-/* Returns the first certificate of the text, or NULL. */
-X509 *yk_certificate_parse(const char *pem);
 /* Reads the configured files. False and `why` unless they are a certificate and its key. */
 bool yk_certificate_load(struct yk_certificate *certificate, const struct yk_web_config *config,
                          struct yk_refusal *why);

@@ -1,0 +1,328 @@
+#include "control/built_in_ca.h"
+
+#include <arpa/inet.h>
+#include <net/if.h>
+#include <openssl/x509v3.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "base/interface.h"
+#include "command/print.h"
+#include "control/web_address.h"
+
+#define AUTHORITY_DAYS 3653
+
+/* An authority is free in a kind of name that its constraints leave out, so without a name they get
+ * one that nobody has. */
+static void list_constraints(char out[YK_CA_LIST_MAX], const struct yk_web_config *config)
+{
+    uint8_t addresses[YK_WEB_ADDRESSES_MAX][4];
+    size_t count = yk_web_addresses(config, addresses);
+    char text[INET_ADDRSTRLEN];
+
+    strcpy(out, config->names.count > 0 ? "critical" : "critical,permitted;DNS:invalid");
+    for (size_t i = 0; i < config->names.count; i++) {
+        const char *name = config->names.names[i];
+        bool is_address = inet_pton(AF_INET, name, text) == 1;
+
+        yk_append(out, YK_CA_LIST_MAX, ",", "permitted;%s:%s%s", is_address ? "IP" : "DNS", name,
+                  is_address ? "/255.255.255.255,permitted;DNS:invalid" : "");
+    }
+    for (size_t i = 0; i < count; i++) {
+        yk_append(out, YK_CA_LIST_MAX, ",", "permitted;IP:%s/255.255.255.255",
+                  inet_ntop(AF_INET, addresses[i], text, sizeof text));
+    }
+}
+
+/* A first box sets one aside when its address changes, because that address may return. */
+enum slot { IN_USE, WITHOUT_NAME, WITH_NAME, SLOT_END };
+
+struct paths {
+    char certificate[YK_PATH_MAX + 32], key[YK_PATH_MAX + 32];
+};
+
+static struct paths paths_of(const struct yk_web_config *config, enum slot slot)
+{
+    static const char *const stems[] = {"authority", "authority-address", "authority-name"};
+    char folder[YK_PATH_MAX];
+    struct paths paths;
+
+    yk_file_directory(config->certificate, folder, sizeof folder);
+    snprintf(paths.certificate, sizeof paths.certificate, "%s/%s.crt", folder, stems[slot]);
+    snprintf(paths.key, sizeof paths.key, "%s/%s.key", folder, stems[slot]);
+    return paths;
+}
+
+/* True when the slot has an authority that is ours. The caller frees `pair` in both cases. */
+static bool read_authority(struct yk_key_pair *pair, const struct yk_web_config *config,
+                           enum slot slot)
+{
+    struct paths paths = paths_of(config, slot);
+    struct yk_certificate texts;
+    struct stat facts;
+
+    yk_key_pair_free(pair);
+    return lstat(paths.key, &facts) == 0 && facts.st_uid == geteuid() &&
+           yk_key_pair_read(pair, &texts, paths.certificate, paths.key, &(struct yk_refusal){0});
+}
+
+static bool write_authority(const struct yk_key_pair *pair, const struct yk_web_config *config,
+                            enum slot slot, struct yk_refusal *why)
+{
+    struct paths paths = paths_of(config, slot);
+
+    return yk_pem_write(paths.key, 0600, pair, why) &&
+           yk_pem_write(paths.certificate, 0644, pair, why);
+}
+
+static bool has_constraints(const X509 *authority, const char *constraints)
+{
+    X509_EXTENSION *wanted = X509V3_EXT_conf(NULL, NULL, "nameConstraints", constraints);
+    X509_EXTENSION *found =
+        X509_get_ext(authority, X509_get_ext_by_NID(authority, NID_name_constraints, -1));
+    bool good =
+        wanted != NULL && found != NULL &&
+        ASN1_STRING_cmp(X509_EXTENSION_get_data(wanted), X509_EXTENSION_get_data(found)) == 0;
+
+    X509_EXTENSION_free(wanted);
+    return good;
+}
+
+/* What an authority may sign for. */
+struct scope {
+    char list[YK_CA_LIST_MAX]; /* names and addresses, as OpenSSL reads them */
+    bool has_name;
+    bool has_own_address; /* one that this host has now, and that is not link-local */
+};
+
+static struct scope scope_of(const X509 *authority)
+{
+    NAME_CONSTRAINTS *constraints = X509_get_ext_d2i(authority, NID_name_constraints, NULL, NULL);
+    STACK_OF(GENERAL_SUBTREE) *permitted =
+        constraints != NULL ? constraints->permittedSubtrees : NULL;
+    struct scope scope = {.list = ""};
+
+    for (int i = 0; i < sk_GENERAL_SUBTREE_num(permitted); i++) {
+        int type = 0;
+        const ASN1_STRING *value =
+            GENERAL_NAME_get0_value(sk_GENERAL_SUBTREE_value(permitted, i)->base, &type);
+        char text[YK_HOSTNAME_MAX + 1] = "";
+        struct in_addr address;
+
+        if (type == GEN_IPADD && ASN1_STRING_length(value) == 2 * sizeof address) {
+            memcpy(&address, ASN1_STRING_get0_data(value), sizeof address); /* a mask follows */
+            yk_append(scope.list, YK_CA_LIST_MAX, ",", "IP:%s",
+                      inet_ntop(AF_INET, &address, text, sizeof text));
+            scope.has_own_address |= !yk_address_is_link_local(address) &&
+                                     yk_interface_in(address, 32, (char[IF_NAMESIZE]){0});
+        } else if (type == GEN_DNS) {
+            yk_append(text, sizeof text, "", "%.*s", ASN1_STRING_length(value),
+                      (const char *)ASN1_STRING_get0_data(value));
+            if (strcmp(text, "invalid") != 0) {
+                yk_append(scope.list, YK_CA_LIST_MAX, ",", "DNS:%s", text);
+                scope.has_name = true;
+            }
+        }
+    }
+    NAME_CONSTRAINTS_free(constraints);
+    return scope;
+}
+
+/* Reads the authority that tablets can use now, and returns its slot; SLOT_END: there is none. One
+ * without a name, as 0.3.0 made it, is of no use once a first box has another routable address. */
+static enum slot find_authority(struct yk_key_pair *pair, const struct yk_web_config *config)
+{
+    struct in_addr address;
+    bool is_routable =
+        yk_web_followed_address(&address, config) && !yk_address_is_link_local(address);
+
+    for (size_t i = 0; i < SLOT_END; i++) {
+        enum slot slot = (const enum slot[]){WITHOUT_NAME, IN_USE, WITH_NAME}[i];
+
+        if (read_authority(pair, config, slot)) {
+            struct scope scope = scope_of(pair->certificate);
+
+            if (scope.has_name || scope.has_own_address || (slot == IN_USE && !is_routable)) {
+                return slot;
+            }
+        }
+    }
+    return SLOT_END;
+}
+
+bool yk_ca_has_files(const struct yk_web_config *config)
+{
+    struct paths paths = paths_of(config, IN_USE);
+
+    return yk_file_is_there(paths.certificate) || yk_file_is_there(paths.key);
+}
+
+enum yk_ca_state yk_ca_read(struct yk_key_pair *pair, const struct yk_web_config *config)
+{
+    if (find_authority(pair, config) != SLOT_END) {
+        return YK_CA_USABLE;
+    }
+    return read_authority(pair, config, IN_USE) ? YK_CA_UNSUITABLE : YK_CA_MISSING;
+}
+
+void yk_ca_list_names(char out[YK_CA_LIST_MAX], const X509 *authority)
+{
+    snprintf(out, YK_CA_LIST_MAX, "%s", scope_of(authority).list);
+}
+
+static bool set_authority_aside(const struct yk_web_config *config, struct yk_refusal *why)
+{
+    struct yk_key_pair pair = {NULL, NULL};
+    bool good =
+        !read_authority(&pair, config, IN_USE) ||
+        write_authority(&pair, config,
+                        scope_of(pair.certificate).has_name ? WITH_NAME : WITHOUT_NAME, why);
+
+    yk_key_pair_free(&pair);
+    return good;
+}
+
+static void drop_spare_authorities(const struct yk_web_config *config)
+{
+    for (enum slot slot = WITHOUT_NAME; slot < SLOT_END; slot++) {
+        struct paths paths = paths_of(config, slot);
+
+        unlink(paths.key);
+        unlink(paths.certificate);
+    }
+}
+
+/* Name and key stay, so tablets that have the earlier copy accept what this one signs. No wrong
+ * clock, now or at its creation, can then cost them their authority. */
+static bool extend_authority(const struct yk_key_pair *pair, struct yk_refusal *why)
+{
+    X509 *authority = pair->certificate;
+    bool is_early = time(NULL) < yk_x509_time(X509_get0_notBefore(authority));
+
+    return (X509_time_adj_ex(is_early ? X509_getm_notBefore(authority)
+                                      : X509_getm_notAfter(authority),
+                             is_early ? -1 : AUTHORITY_DAYS, 0, NULL) != NULL &&
+            ASN1_INTEGER_set_uint64(X509_get_serialNumber(authority), yk_x509_draw_serial()) &&
+            X509_sign(authority, pair->key, EVP_sha256()) > 0) ||
+           yk_refuse(why, YK_EXIT_INTERNAL, "OpenSSL failed to extend the CA; try again");
+}
+
+/* True when the authority is valid for as long as a new page certificate. */
+static bool covers_page(const struct yk_key_pair *authority)
+{
+    return yk_x509_time(X509_get0_notBefore(authority->certificate)) <= time(NULL) &&
+           yk_x509_time(X509_get0_notAfter(authority->certificate)) - time(NULL) >
+               (time_t)YK_CA_PAGE_DAYS * YK_DAY_S;
+}
+
+/* Tablets trust this authority, and only a wrong clock may make it seem unfit. So it is kept, named
+ * by its first day. Frees `pair`. */
+static bool retire_authority(struct yk_key_pair *pair, const char *path, const char *key_path,
+                             struct yk_refusal *why)
+{
+    const char *first_day = YK_X509_DATE(yk_x509_time(X509_get0_notBefore(pair->certificate)));
+    char kept[YK_PATH_MAX + 64], kept_key[YK_PATH_MAX + 64];
+    bool good;
+
+    snprintf(kept, sizeof kept, "%s.%s", path, first_day);
+    snprintf(kept_key, sizeof kept_key, "%s.%s", key_path, first_day);
+    good = yk_pem_write(kept_key, 0600, pair, why) && yk_pem_write(kept, 0644, pair, why);
+    if (good) {
+        yk_print(stdout,
+                 "The previous CA is valid from %s to %s, and this host's clock reads %s. If that "
+                 "date is wrong, set the clock, move %s and %s back, and run this command again.",
+                 first_day, YK_X509_DATE(yk_x509_time(X509_get0_notAfter(pair->certificate))),
+                 YK_X509_DATE(time(NULL)), kept, kept_key);
+    }
+    yk_key_pair_free(pair);
+    return good;
+}
+
+static void print_new_authority(const char *path, bool is_replacement)
+{
+    yk_print(stdout,
+             "%s: created a CA certificate, restricted to this server and valid for 10 years.",
+             path);
+    if (is_replacement) {
+        puts("The names or addresses changed, or the previous CA is no longer usable.\nInstall the "
+             "new CA certificate on every tablet.");
+    }
+}
+
+static bool make_authority(struct yk_key_pair *pair, const struct yk_web_config *config,
+                           struct yk_refusal *why)
+{
+    char constraints[YK_CA_LIST_MAX];
+    const char *const extensions[] = {"basicConstraints",
+                                      "critical,CA:TRUE,pathlen:0",
+                                      "keyUsage",
+                                      "critical,keyCertSign",
+                                      "extendedKeyUsage",
+                                      "serverAuth",
+                                      "subjectKeyIdentifier",
+                                      "hash",
+                                      "nameConstraints",
+                                      constraints,
+                                      NULL};
+    struct paths paths = paths_of(config, IN_USE);
+    bool had_one = yk_file_is_there(paths.certificate);
+
+    yk_key_pair_free(pair);
+    list_constraints(constraints, config);
+    if (!yk_key_pair_make(pair, pair, AUTHORITY_DAYS, extensions, why) ||
+        !write_authority(pair, config, IN_USE, why)) {
+        return false;
+    }
+    print_new_authority(paths.certificate, had_one);
+    return true;
+}
+
+static bool print_kept_authority(const struct yk_web_config *config)
+{
+    struct paths paths = paths_of(config, IN_USE);
+
+    yk_print(stdout, "%s: CA certificate unchanged; tablets that trust it need no update.",
+             paths.certificate);
+    return true;
+}
+
+bool yk_ca_get_new(struct yk_key_pair *pair, const struct yk_web_config *config,
+                   struct yk_refusal *why)
+{
+    drop_spare_authorities(config);
+    return make_authority(pair, config, why);
+}
+
+bool yk_ca_get_exact(struct yk_key_pair *pair, const struct yk_web_config *config,
+                     struct yk_refusal *why)
+{
+    struct paths paths = paths_of(config, IN_USE);
+    char constraints[YK_CA_LIST_MAX];
+
+    list_constraints(constraints, config);
+    if (!read_authority(pair, config, IN_USE) || !has_constraints(pair->certificate, constraints)) {
+        return yk_ca_get_new(pair, config, why);
+    }
+    return covers_page(pair) ? print_kept_authority(config)
+                             : retire_authority(pair, paths.certificate, paths.key, why) &&
+                                   yk_ca_get_new(pair, config, why);
+}
+
+bool yk_ca_get_usable(struct yk_key_pair *pair, const struct yk_web_config *config,
+                      struct yk_refusal *why)
+{
+    enum slot slot = find_authority(pair, config);
+
+    if (slot != IN_USE && !set_authority_aside(config, why)) {
+        return false;
+    }
+    if (slot == SLOT_END) {
+        return make_authority(pair, config, why);
+    }
+    if (yk_x509_has_unfit_dates(pair->certificate)) {
+        return extend_authority(pair, why) && write_authority(pair, config, slot, why) &&
+               write_authority(pair, config, IN_USE, why);
+    }
+    return slot == IN_USE ? print_kept_authority(config)
+                          : write_authority(pair, config, IN_USE, why);
+}

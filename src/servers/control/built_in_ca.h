@@ -1,0 +1,27 @@
+/* built_in_ca.h - the certificate authority that signs only the page's certificate. Its files are
+ * beside that certificate. The caller frees each `pair`, even after a failure. */
+#pragma once
+
+#include "control/configuration.h"
+#include "control/key_pair.h"
+
+#define YK_CA_PAGE_DAYS 800
+#define YK_CA_LIST_MAX 8192 /* all names and addresses, as OpenSSL reads them */
+
+enum yk_ca_state { YK_CA_MISSING, YK_CA_UNSUITABLE /* for this host's address */, YK_CA_USABLE };
+
+bool yk_ca_has_files(const struct yk_web_config *config);
+/* Reads the CA that a renewal would use, or else the one in use. */
+enum yk_ca_state yk_ca_read(struct yk_key_pair *pair, const struct yk_web_config *config);
+/* Lists the names and addresses that it may sign for. */
+void yk_ca_list_names(char out[YK_CA_LIST_MAX], const X509 *authority);
+
+/* Creates a CA, which replaces all earlier ones. */
+bool yk_ca_get_new(struct yk_key_pair *pair, const struct yk_web_config *config,
+                   struct yk_refusal *why);
+/* Keeps a CA for exactly the configured names and addresses, or else creates one. */
+bool yk_ca_get_exact(struct yk_key_pair *pair, const struct yk_web_config *config,
+                     struct yk_refusal *why);
+/* Keeps any CA that tablets can still use and extends it if necessary, or else creates one. */
+bool yk_ca_get_usable(struct yk_key_pair *pair, const struct yk_web_config *config,
+                      struct yk_refusal *why);

@@ -1,0 +1,176 @@
+#include "control/key_pair.h"
+
+#include <grp.h>
+#include <openssl/pem.h>
+#include <openssl/x509v3.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "command/place.h"
+#include "control/configuration.h"
+
+#define RENEWAL_DAYS 60
+#define AUTHORITY_NAME "/CN=yoke control authority "
+
+void yk_key_pair_free(struct yk_key_pair *pair)
+{
+    X509_free(pair->certificate);
+    EVP_PKEY_free(pair->key);
+    *pair = (struct yk_key_pair){NULL, NULL};
+}
+
+bool yk_pem_read(char out[YK_PEM_MAX], const char *path, struct yk_refusal *why)
+{
+    char cause[YK_CAUSE_MAX];
+    struct stat facts;
+    size_t size;
+
+    if (!yk_file_read(path, true, (uint8_t *)out, YK_PEM_MAX - 1, &size, &facts, cause)) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: %s; " YK_CERTIFICATE_REMEDY
+                         ", or install your own in " YK_CERTIFICATE_FOLDER
+                         ", readable by the group " YK_CONTROL_GROUP,
+                         path, cause);
+    }
+    out[size] = 0;
+    return true;
+}
+
+time_t yk_x509_time(const ASN1_TIME *time)
+{
+    struct tm parts = {0};
+
+    ASN1_TIME_to_tm(time, &parts);
+    return timegm(&parts);
+}
+
+X509 *yk_certificate_parse(const char *pem)
+{
+    BIO *in = BIO_new_mem_buf(pem, -1);
+    X509 *leaf = PEM_read_bio_X509(in, NULL, NULL, (char[]){0});
+
+    BIO_free(in);
+    return leaf;
+}
+
+bool yk_x509_is_built_in(const X509 *leaf)
+{
+    char issuer[sizeof AUTHORITY_NAME + 64] = "";
+
+    X509_NAME_oneline(X509_get_issuer_name(leaf), issuer, sizeof issuer);
+    return strncmp(issuer, AUTHORITY_NAME, strlen(AUTHORITY_NAME)) == 0;
+}
+
+bool yk_key_pair_read(struct yk_key_pair *pair, struct yk_certificate *texts, const char *path,
+                      const char *key_path, struct yk_refusal *why)
+{
+    STACK_OF(X509_INFO) * rest;
+    BIO *chain, *key;
+    bool is_whole;
+
+    if (!yk_pem_read(texts->chain, path, why) || !yk_pem_read(texts->key, key_path, why)) {
+        return false;
+    }
+    chain = BIO_new_mem_buf(texts->chain, -1);
+    key = BIO_new_mem_buf(texts->key, -1);
+    pair->certificate = PEM_read_bio_X509(chain, NULL, NULL, (char[]){0});
+    pair->key = PEM_read_bio_PrivateKey(key, NULL, NULL, (char[]){0});
+    rest = PEM_X509_INFO_read_bio(chain, NULL, NULL, (char[]){0});
+    is_whole = rest != NULL;
+    sk_X509_INFO_pop_free(rest, X509_INFO_free);
+    BIO_free(chain);
+    BIO_free(key);
+    if (!is_whole || pair->certificate == NULL || pair->key == NULL ||
+        X509_check_private_key(pair->certificate, pair->key) != 1) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s, %s: expected a PEM certificate and its unencrypted private "
+                         "key; " YK_CERTIFICATE_REMEDY,
+                         path, key_path);
+    }
+    texts->begins = yk_x509_time(X509_get0_notBefore(pair->certificate));
+    texts->ends = yk_x509_time(X509_get0_notAfter(pair->certificate));
+    texts->is_built_in = yk_x509_is_built_in(pair->certificate);
+    return true;
+}
+
+const char *yk_x509_date(char out[32], time_t time)
+{
+    strftime(out, 32, "%F", gmtime_r(&time, &(struct tm){0}));
+    return out;
+}
+
+bool yk_x509_has_unfit_dates(const X509 *certificate)
+{
+    return time(NULL) < yk_x509_time(X509_get0_notBefore(certificate)) ||
+           yk_x509_time(X509_get0_notAfter(certificate)) - time(NULL) <
+               (time_t)RENEWAL_DAYS * YK_DAY_S;
+}
+
+uint64_t yk_x509_draw_serial(void)
+{
+    return (uint64_t)arc4random() << 31 | arc4random();
+}
+
+bool yk_key_pair_make(struct yk_key_pair *pair, const struct yk_key_pair *issuer, int days,
+                      const char *const *extensions, struct yk_refusal *why)
+{
+    X509 *made = pair->certificate = X509_new();
+    uint64_t serial = yk_x509_draw_serial();
+    X509V3_CTX context;
+    char name[64];
+    bool good;
+
+    snprintf(name, sizeof name, "yoke control %s %08x", pair == issuer ? "authority" : "page",
+             (uint32_t)serial);
+    pair->key = EVP_PKEY_Q_keygen(NULL, NULL, "EC", "P-256");
+    good = made != NULL && pair->key != NULL && X509_set_version(made, X509_VERSION_3) &&
+           ASN1_INTEGER_set_uint64(X509_get_serialNumber(made), serial) &&
+           X509_time_adj_ex(X509_getm_notBefore(made), -1, 0, NULL) != NULL &&
+           X509_time_adj_ex(X509_getm_notAfter(made), days - 1, 0, NULL) != NULL &&
+           X509_NAME_add_entry_by_txt(X509_get_subject_name(made), "CN", MBSTRING_ASC,
+                                      (const uint8_t *)name, -1, -1, 0) &&
+           X509_set_issuer_name(made, X509_get_subject_name(issuer->certificate)) &&
+           X509_set_pubkey(made, pair->key);
+    X509V3_set_ctx(&context, issuer->certificate, made, NULL, NULL, 0);
+    for (; good && *extensions != NULL; extensions += 2) {
+        X509_EXTENSION *extension = X509V3_EXT_conf(NULL, &context, extensions[0], extensions[1]);
+
+        good = extension != NULL && X509_add_ext(made, extension, -1);
+        X509_EXTENSION_free(extension);
+    }
+    return (good && X509_sign(made, issuer->key, EVP_sha256()) > 0) ||
+           yk_refuse(why, YK_EXIT_INTERNAL,
+                     "OpenSSL failed to create the certificate; check http.names");
+}
+
+bool yk_pem_write(const char *path, mode_t mode, const struct yk_key_pair *pair,
+                  struct yk_refusal *why)
+{
+    const struct group *group = mode == 0640 && geteuid() == 0 ? getgrnam(YK_CONTROL_GROUP) : NULL;
+    char temporary[2 * YK_PATH_MAX];
+    FILE *out;
+    bool good;
+    int fd;
+
+    snprintf(temporary, sizeof temporary, "%s.XXXXXX", path);
+    fd = mkstemp(temporary);
+    out = fd >= 0 ? fdopen(fd, "w") : NULL;
+    const bool is_shared = out != NULL && group != NULL && fchown(fd, 0, group->gr_gid) == 0;
+
+    /* EINVAL: the group has no mapping in this user namespace. */
+    good = out != NULL && (group == NULL || is_shared || errno == EINVAL) &&
+           fchmod(fd, mode == 0640 && !is_shared ? 0600 : mode) == 0 &&
+           (mode == 0644 ? PEM_write_X509(out, pair->certificate)
+                         : PEM_write_PrivateKey(out, pair->key, NULL, NULL, 0, NULL, NULL)) &&
+           fflush(out) == 0 && fsync(fd) == 0 && rename(temporary, path) == 0;
+    if (!good) {
+        yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s: cannot write certificate file: %s; %s", path,
+                  strerror(errno), yk_file_remedy(errno, "create the directory first"));
+        unlink(temporary);
+    }
+    if (out != NULL) {
+        fclose(out);
+    }
+    return good;
+}

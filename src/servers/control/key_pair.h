@@ -1,0 +1,50 @@
+/* key_pair.h - reads, creates and writes a certificate with its private key. */
+#pragma once
+
+#include <openssl/types.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+#include <time.h>
+
+#include "base/refusal.h"
+
+#define YK_DAY_S 86400
+#define YK_CERTIFICATE_REMEDY "run \"yoke control --make-certificate\" as root"
+#define YK_PEM_MAX (32 * 1024)
+
+struct yk_certificate {
+    char chain[YK_PEM_MAX], key[YK_PEM_MAX]; /* PEM */
+    time_t begins, ends;
+    bool is_built_in; /* yk_certificate_make has made it */
+};
+
+struct yk_key_pair {
+    X509 *certificate;
+    EVP_PKEY *key;
+};
+
+/* Returns the first certificate of the text, or NULL. */
+X509 *yk_certificate_parse(const char *pem);
+bool yk_x509_is_built_in(const X509 *leaf);
+/* True when it is not valid yet, or due for renewal. */
+bool yk_x509_has_unfit_dates(const X509 *certificate);
+uint64_t yk_x509_draw_serial(void);
+time_t yk_x509_time(const ASN1_TIME *time);
+#define YK_X509_DATE(time) yk_x509_date((char[32]){0}, time)
+const char *yk_x509_date(char out[32], time_t time);
+
+bool yk_pem_read(char out[YK_PEM_MAX], const char *path, struct yk_refusal *why);
+/* Writes the certificate if everybody may read the file, else the key. The file stays ours, whoever
+ * owns the folder; its group is control's. */
+bool yk_pem_write(const char *path, mode_t mode, const struct yk_key_pair *pair,
+                  struct yk_refusal *why);
+
+/* The caller frees `pair` in both cases. */
+bool yk_key_pair_read(struct yk_key_pair *pair, struct yk_certificate *texts, const char *path,
+                      const char *key_path, struct yk_refusal *why);
+/* `extensions` has names and values in turn, up to a NULL. An authority is its own `issuer`. It
+ * begins a day early, for the clocks of tablets. */
+bool yk_key_pair_make(struct yk_key_pair *pair, const struct yk_key_pair *issuer, int days,
+                      const char *const *extensions, struct yk_refusal *why);
+void yk_key_pair_free(struct yk_key_pair *pair);
