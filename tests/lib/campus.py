@@ -39,7 +39,7 @@ def memory_kib(process, field="VmHWM"):
 def make_certificate(folder, stem, name=BROKER_NAME):
     """A self-signed certificate, as the manual makes it; returns its path."""
     line = next(block for block in manual.blocks(PAGE) if "openssl req" in block).split("\nchown")[0]
-    command(["sh", "-ec", line.replace("/etc/mosquitto/certs/broker", str(folder / stem)).replace(BROKER_NAME, name)])
+    command(["sh", "-ec", line.replace("/etc/mosquitto/certs/yoke", str(folder / stem)).replace(BROKER_NAME, name)])
     return folder / f"{stem}.crt"
 
 
@@ -142,7 +142,7 @@ class Broker:
         self.host = network.host("broker")
         self.dir = campus.lab.agent_dir / "mosquitto"
         (self.dir / "certs").mkdir(parents=True)
-        self.ca_file = make_certificate(self.dir / "certs", "broker")
+        self.ca_file = make_certificate(self.dir / "certs", "yoke")
         settings, acl = (
             block.replace("/etc/mosquitto", str(self.dir)) for block in manual.blocks(PAGE, "Set up the broker", "ini")
         )
@@ -284,10 +284,10 @@ class Relay:
         return agent.yoke(self.host, "relay", "--check", "--config", self.config_file)
 
 
-class Campus:
-    def __init__(self, lab, names=("centre", "hall-1", "hall-2")):
-        for program in (MOSQUITTO, "mosquitto_passwd", "mosquitto_pub", "openssl", "nft"):
-            case.need_program(program)
+class RoutedNetworks:
+    """The router and its networks, without a broker."""
+
+    def __init__(self, lab, names):
         self.lab = lab
         self.router = lab.host("router", plugged=False)
         self.router.run(["sysctl", "-qw", "net.ipv4.ip_forward=1"])
@@ -295,13 +295,20 @@ class Campus:
         self.hosts_file.write_text(f"127.0.0.1 localhost\n10.99.0.11 {BROKER_NAME}\n")
         self.resolver_file.write_text("nameserver 127.0.0.1\n")
         self.networks = {name: Network(self, name, number) for number, name in enumerate(names, 1)}
+
+    def __getitem__(self, name):
+        return self.networks[name]
+
+
+class Campus(RoutedNetworks):
+    def __init__(self, lab, names=("centre", "hall-1", "hall-2")):
+        for program in (MOSQUITTO, "mosquitto_passwd", "mosquitto_pub", "openssl", "nft"):
+            case.need_program(program)
+        super().__init__(lab, names)
         self.broker = Broker(self, Network(self, "servers", 99))
         for name in names:
             self.broker.add_account(name)
         self.broker.start()
-
-    def __getitem__(self, name):
-        return self.networks[name]
 
     def start_relays(self, star=False):
         """With `star`, all networks but the first hear only the first."""

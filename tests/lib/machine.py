@@ -51,15 +51,19 @@ def related(package, field):
     return {name for name in names if name and not name.startswith("yoke")}
 
 
-def prepare(root, folder, *more, release=HOST_RELEASE, recommends=False, pattern="*.deb", has_web=False):
+def prepare(root, folder, *more, release=HOST_RELEASE, recommends=False, pattern="*.deb", has_web=False, offers=()):
     """A Debian with what the packages in `folder` depend on, and with their files; they are not installed.
-    `recommends`: also install recommended packages, as apt does by default. `has_web`: include yoke-web, which needs Chromium."""
+    `recommends`: also install recommended packages, as apt does by default. `has_web`: include yoke-web, which needs Chromium.
+    `offers`: Debian packages that are only downloaded, so that "apt install" works without a network."""
     packages = sorted(package for package in folder.glob(pattern) if has_web or "yoke-web" not in package.name)
     if not packages:
         raise case.Skip(f"no packages are in {folder}; run make deb")
     fields = ("Depends", "Recommends") if recommends else ("Depends",)
     needs = {name for package in packages for field in fields for name in related(package, field)}
     options = ['--aptopt=APT::Install-Recommends "true"'] if recommends else []
+    if offers:
+        options += ["--skip=cleanup/apt", f'--aptopt=APT::Install-Recommends "{int(recommends)}"',
+                    f"--customize-hook=APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get install -dy {' '.join(offers)}"]
     make_debian(root, f"--include={','.join(sorted({*needs, 'systemd', *more}))}", *options, release=release)
     (root / PACKAGES).mkdir()
     for package in packages:
@@ -113,6 +117,11 @@ class Machine:
         done = self.type(line, **options)
         case.true(done.exit == 0, f"{line}: {done!r}\n{done.exit and self.type('journalctl -n 40').out}")
         return done.out
+
+    def discard(self):
+        """Erases its disk, so that a new machine can boot on its host."""
+        self.cut_power()
+        self.host.run(["rm", "-r", "/run/written", "/run/work", "/run/debian"])
 
     def cut_power(self):
         self.process.kill()

@@ -1,139 +1,104 @@
-"""Runs the manual's key rotation, mail alerts, backup and recovery as written, on two machines with systemd."""
-
-import json
+"""One site in two networks goes through the manual as written, because one page can undo another.
+Two of its three hosts are then restored on empty disks, and must show a picture again."""
 
 import machine
 import manual
-from case import equal, true
+import procedure_backups as backups
+import procedure_control as control
+import procedure_keys as keys
+import procedure_players as players
+import procedure_relays as relays
+from campus import BROKER_NAME, RoutedNetworks
+from case import equal
 from lab import BUILD, wait_for
-from mail_server import PASSWORD, USER, MailServer
+from mail_server import MailServer
+from procedure_host import SiteHost
 
-ROTATION = "docs/operate/key-rotation.md"
-BACKUP = "docs/operate/backup-and-recovery.md"
-ALERTS = "docs/control/alerts.md"
+# Downloaded, but installed only where a page does that.
+OFFERS = ("curl", "ffmpeg", "mosquitto", "openssl", "systemd-timesyncd", "x11-xserver-utils")
 SCREEN = '{"node": {"role": "consumer", "kind": "hdmi"}, "driver": {"type": "null"}}'
-INSTALL = "apt install ./yoke_*.deb ./yoke-control_*.deb"
 
 
-def run(script, *boxes):
-    for box in boxes:
-        box.run(f"set -e\n{script}")
+def boot(host, debian, broker):
+    box = SiteHost(host, debian)
+    box.write("/etc/hosts", f"127.0.0.1 localhost\n{broker.address} {BROKER_NAME}\n")
+    return box
 
 
-def copy(path, origin, target):
-    target.run(f"umask 077 && base64 -d >{path}", pasted=origin.run(f"base64 {path}"))
+def set_up_time(box):
+    box.follow(*manual.blocks("docs/install/time.md"))
+    shown = box.run("systemctl show -p TimeoutStartUSec -p UnitFileState systemd-time-wait-sync")
+    equal(shown.split(), ["TimeoutStartUSec=30s", "UnitFileState=enabled"], "the wait for NTP")
 
 
-def check_switching(server, screen):
-    """The commands, both agents, the control server and the monitor all accept each other's key."""
-    screen.run("yoke unpair screen-1 --timeout 30")
-    wait_for("a switch", lambda: server.type("yoke switch screen-1 --to sat").exit == 0)
-    screen.run("yoke pair screen-1 sat --wait active --timeout 30")
-    wait_for("the monitor", lambda: 'yoke_node_up{id="screen-1"} 1' in server.type("curl 127.0.0.1:9754/metrics").out)
+def join_with_screen(box, server, node):
+    box.run("yoke join --interface eth0", pasted=server.run("yoke invite"))
+    box.write(f"/etc/yoke/{node}.json", SCREEN)
+    box.run(f"yoke agent --config /etc/yoke/{node}.json --commission && systemctl enable --now yoke-agent@{node}")
 
 
-def rotate_key(server, screen):
-    create, prepare_control, accept = manual.blocks(ROTATION, "1. Accept the new key")
-    rounds = [
-        accept,
-        *manual.blocks(ROTATION, "2. Sign with the new key"),
-        *manual.blocks(ROTATION, "3. Remove the old key"),
-    ]
-    site = screen.run("cat /etc/yoke/site.json")
-    fingerprint = server.run(create).strip()
-    copy("/etc/yoke/next.psk", server, screen)
-    run(prepare_control, server)
-    for script in rounds:
-        for box in (server, screen):
-            run(script, box)
-            check_switching(server, screen)
-    nodes = [json.loads(line) for line in screen.run("yoke list --json --for 5").splitlines()]
-    equal(
-        {node["id"]: node["key"] for node in nodes if "id" in node},
-        dict.fromkeys(("sat", "screen-1"), fingerprint),
-        "keys",
+def set_up(server, screen, hall, smtp):
+    server.install("yoke", "yoke-control")
+    screen.install("yoke", "yoke-screen")
+    hall.install("yoke")
+    server.run("yoke add source sat --stream 239.10.0.5:5004 --ttl 8")
+    join_with_screen(screen, server, "screen-1")
+    join_with_screen(hall, server, "far")
+    control.start(server)
+    control.set_up_mail(server, smtp)
+    control.check_commands(server)
+    control.set_up_tls(server)
+    set_up_time(screen)
+    relays.set_up_broker(server)
+    relays.set_up_relay(server, "centre", server)
+    relays.set_up_relay(hall, "hall-1", server)
+    players.set_up(server, screen)
+
+
+def replace_hosts(server, screen, debian):
+    """Both fail at once. The new ones have their addresses."""
+    server_files, screen_files = backups.back_up(server, has_database=True), backups.back_up(screen)
+    for box in (server, screen):
+        box.discard()
+    server, screen = [boot(box.host, debian, server.host) for box in (server, screen)]
+    for box in (server, screen):
+        box.run("useradd --system other")  # the services get different user IDs here
+    server.install("yoke", "yoke-control", "yoke-preview", "yoke-relay", "curl", "ffmpeg", "mosquitto")
+    backups.restore(server, server_files)
+    screen.install("yoke", "yoke-screen", "ffmpeg", "x11-xserver-utils")
+    set_up_time(screen)
+    players.start_desktop(screen)
+    players.admit_player(screen)
+    backups.restore(screen, screen_files)
+    return server, screen
+
+
+def test_one_site_follows_the_manual_and_is_restored(lab):
+    debian = machine.prepare(
+        lab.dir / "debian", BUILD / "deb", *players.DESKTOP_PACKAGES, pattern="yoke[_-][0-9cprs]*.deb", offers=OFFERS
     )
-    equal(screen.run("cat /etc/yoke/site.json"), site, "site.json after the rotation")
-
-    fingerprint = server.run(create).strip()
-    copy("/etc/yoke/next.psk", server, screen)
-    run(*manual.blocks(ROTATION, "If the key was stolen"), server, screen)
-    true(fingerprint in screen.run("yoke list 2>&1"), "the replacement key is in use")
-    check_switching(server, screen)
-
-
-def send_mail(server):
-    """The unit's sandbox lets the server read the password, resolve the name and verify the certificate."""
+    networks = RoutedNetworks(lab, ("centre", "hall-1"))
+    hosts = [networks["centre"].host("server"), networks["centre"].host("screen"), networks["hall-1"].host("hall")]
+    server, screen, hall = (boot(host, debian, hosts[0]) for host in hosts)
     smtp = MailServer(server.host)
-    config = json.loads(manual.blocks(ALERTS, "Mail in control.json", "json")[0])
-    mail = config["alerts"]["mail"]
-    mail.update(host="localhost", user=USER, ca_file="/etc/yoke-control/ca.crt")
-    run(*manual.blocks(ALERTS, "Mail in control.json"), server)
-    server.run("echo 127.0.0.1 localhost >>/etc/hosts")
-    server.run(f"cat >{mail['password_file']}", pasted=f"{PASSWORD}\n")
-    server.run(f"cat >{mail['ca_file']}", pasted=smtp.certificate.read_text())
-    server.run("cat >/etc/yoke/control.json", pasted=json.dumps(config))
-    server.run("systemctl restart yoke-control && yoke alert --test")
-    equal([(envelope["to"], envelope["tls"]) for envelope, _ in smtp.mails()], [(mail["to"], True)], "the test mail")
+    set_up(server, screen, hall, smtp)
+    authority = server.run("cat /etc/yoke-control/authority.crt")
+    keys.rotate(server, screen, hall)
+    keys.replace_stolen(server, screen, hall)
+    backups.download_and_restore(server)
 
-
-def download_and_restore(server):
-    """The unit's sandbox lets the server make the copy, and list the addresses that an alert must not reach."""
-
-    def call(method, path, **body):
-        return json.loads(
-            server.run(
-                f"curl -sS --unix-socket /run/yoke-control/api.sock -X {method} -d @- localhost/api/v1{path}",
-                pasted=json.dumps(body),
-            )
-        )
-
-    call("PUT", "/alerts/webhook", url=f"http://{server.host.address}:9755/")
-    true("own host" in call("POST", "/alerts/test", channel="webhook")["text"], "the host's address is refused")
-    call("PUT", "/accounts/owner", role="admin", password=PASSWORD)
-    token = call("PUT", "/accounts/owner", token=True)["token"]
-    server.run(
-        f"curl -fsS -H 'Authorization: Bearer {token}' -H 'Content-Type: application/json' -d @- "
-        "-o /root/control-backup.db 127.0.0.1:9755/api/v1/backup",
-        pasted=json.dumps({"password": PASSWORD}),
-    )
-    call("DELETE", "/accounts/owner")
-    run(*manual.blocks(BACKUP, "Restore the control server"), server)
-    true("owner" in server.run("yoke account"), "the account is restored")
-
-
-def restore(old, new):
-    run(*manual.blocks(BACKUP, "Back up a host"), old)
-    copy("/root/yoke-backup.tar.gz", old, new)
-    old.cut_power()
-    new.run(f"useradd --system other && {INSTALL}")  # yoke gets a different user ID here
-    (script,) = manual.blocks(BACKUP, "Restore a host")
-    # These machines lose their disk in a reboot, so start what the boot would start.
-    run(script.replace("reboot", "systemctl daemon-reload && systemctl start multi-user.target"), new)
-    wait_for("the restored screen", lambda: new.type("yoke why screen-1").exit == 0)
-
-
-def test_key_rotation_backup_and_recovery(lab):
-    debian = machine.prepare(lab.dir / "debian", BUILD / "deb", "curl", pattern="yoke[_-][0-9c]*.deb")
-    server, screen, spare = (machine.Machine(lab.host(name), debian) for name in ("server", "screen", "spare"))
-    run(INSTALL, server, screen)
-    server.run("yoke add source sat --stream 239.10.0.5:5004 && systemctl enable --now yoke-control")
-    run(*manual.blocks("docs/operate/monitoring.md", "Run it as a service"), server)
-    screen.run("yoke join", pasted=server.run("yoke invite"))
-    screen.run(
-        "cat >/etc/yoke/screen-1.json && yoke agent --config /etc/yoke/screen-1.json --commission && "
-        "systemctl enable --now yoke-agent@screen-1",
-        pasted=SCREEN,
-    )
-    rotate_key(server, screen)
-    send_mail(server)
-    download_and_restore(server)
-    restore(screen, spare)
-    run(manual.blocks(BACKUP, "Recover without a backup")[0], spare)
-    wait_for("the pairing returns", lambda: spare.type("yoke why screen-1").exit == 0)
-    check_switching(server, spare)
-    for box in (server, spare):
+    server, screen = replace_hosts(server, screen, debian)
+    backups.check_automatic_backup(server)
+    control.check_commands(server)
+    control.check_mail(server, smtp)
+    server.write("tablet.crt", authority)
+    control.wait_https(server, "tablet.crt")
+    wait_for("a switch in the other network", lambda: server.type("yoke switch far --to sat").exit == 0)
+    backups.recommission(screen)
+    keys.check_switching(server, screen)
+    players.wait_picture(screen)
+    for box in (server, screen, hall):
         box.cut_power()
 
 
-test_key_rotation_backup_and_recovery.limit_s = machine.INSTALL_LIMIT_S
+test_one_site_follows_the_manual_and_is_restored.limit_s = machine.INSTALL_LIMIT_S

@@ -115,7 +115,7 @@ def test_control_serves_its_group_as_the_manual_shows(lab):
     box.run("apt install ./yoke*.deb && useradd anna && useradd -G yoke-control bert && useradd carl && "
             "yoke add source sat-3 --stream 239.10.0.5:5004 && yoke add screen bar-1 --display :5 && yoke add screen bar-2 --display :5")
     setup, backup = "docs/control/setup.md", "docs/operate/backup-and-recovery.md"
-    origin = check_start(box, manual.blocks(setup, "Start the server")[0])
+    origin = check_start(box, manual.blocks(setup, "Start the server")[0].splitlines()[-1])
     for _, prompt, line, shown in manual.session(setup):
         equal(box.run(line if prompt == "#" else f"runuser -u anna -- {line}"), shown, line)
     equal(re.findall(r"anna: (\w+)$", box.run("yoke log --screen bar-1"), re.MULTILINE), ["switch", "lock"], "under her name")
