@@ -75,14 +75,11 @@ def check_power(box: Machine, matrix: Matrix, address: str) -> None:
 
 def check_serial_port(box: Machine) -> None:
     install(box, "lobby-tv", SERIAL_PROGRAM)
-    box.run(
-        "mkdir -p /dev/serial/by-id /etc/systemd/system/yoke-appliances.service.d && "
-        "cat >/etc/systemd/system/yoke-appliances.service.d/override.conf && "
-        "systemctl daemon-reload && systemctl restart yoke-appliances",
-        pasted=manual.blocks(DISPLAYS, "Commands", "ini")[0],
-    )
+    allow, by_hand = manual.blocks(DISPLAYS, "Commands")[:2]
+    box.run("mkdir -p /dev/serial/by-id")
+    box.run(allow.replace("yoke-agent@lobby-1", "yoke-appliances"))
     box.run(ADAPTER.format(0))
-    box.run(manual.blocks(DISPLAYS, "Commands")[0])
+    box.run(by_hand)
     box.run("yoke add screen lobby --system serial --output 1 --command /usr/local/bin/lobby-tv && rm /dev/ttyUSB0")
     wait_for("the adapter is missed", lambda: "the switcher serial" in box.type("yoke list").out)
     box.run(ADAPTER.format(1))
