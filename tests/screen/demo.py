@@ -39,13 +39,13 @@ def test_the_site_has_previews_a_wall_and_schedules_and_stops_cleanly(lab):
         page = visit.page
         page.wait_text("[data-screen=bar-4]", "Source offline")
         page.wait_text("[data-screen=terrace-2]", "Browser closed")
-        page.wait_text("#problems summary", "1 problem")  # only Racing
+        page.wait_text("#problems summary", "1 problem")  # only the offline source
         visit.open_screen()
         visit.wait_previews()
         visit.tablet.wait("the pitch in the browser", lambda: tablet_colour(visit) == "G")
         first = {source: page.run(PICTURE, source) for source in LIVE_SOURCES}
         equal(len(set(first.values())), len(LIVE_SOURCES), "distinct previews")
-        page.wait_text("[data-screen=bar-3]", "Racing offline")
+        page.wait_text("[data-screen=bar-3]", "Gull Sports Racing offline")
         page.wait_text("[data-screen=bar-3]", "Menu board")
         wait_for("the pitch on the wall", lambda: wall_colours() == "GGGG", explain=wall_colours)
         page.does("Sunset", answer="Done Sunset")

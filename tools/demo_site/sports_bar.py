@@ -34,13 +34,13 @@ class Source:
 
 TUNER = "satellite"
 SOURCES = (
-    Source("football", "Football", "Rovers v United", channels.football),
-    Source(TUNER, "Satellite", "", channels.tennis),
-    Source("news", "News", "Local", channels.news),
-    Source("music", "Music", "Friday night mix", channels.music),
-    Source("harbour", "Harbour", "Roof camera", channels.harbour),
+    Source("football", "Gull Sports Football", "Rovers v United", channels.football),
+    Source(TUNER, "Satellite box", "", channels.tennis),
+    Source("news", "Gull Sports News", "Local", channels.news),
+    Source("music", "Tideline Music", "Friday night mix", channels.music),
+    Source("harbour", "Harbour view", "Roof camera", channels.harbour),
     Source("menu", "Menu board", "Happy hour", channels.menu),
-    Source("racing", "Racing", "Afternoon card", None),
+    Source("racing", "Gull Sports Racing", "Afternoon card", None),
 )
 WALL = ("wall-1", "wall-2", "wall-3", "wall-4")
 PLAYERS = (*WALL, "bar-3")  # a simulated screen has no video to lose, and so no fallback
@@ -56,8 +56,13 @@ ROOMS = {
         "bar-3": "TV 3",
         "bar-4": "TV 4",
     },
-    "Lounge": {"lounge-1": "Sofa", "lounge-2": "Darts", "lounge-3": "Pool", "lounge-4": "Stage"},
-    "Terrace": {"terrace-1": "Grill", BROWSER: "Tablet", "terrace-3": "Deck", "terrace-4": "Gate"},
+    "Lounge": {
+        "lounge-1": "Fireplace",
+        "lounge-2": "Darts corner",
+        "lounge-3": "Pool table left",
+        "lounge-4": "Pool table right",
+    },
+    "Terrace": {"terrace-1": "Grill counter", BROWSER: "Tablet", "terrace-3": "Upper deck", "terrace-4": "Garden gate"},
 }
 SCREENS = {screen: name for room in ROOMS.values() for screen, name in room.items()}
 PREVIEW_ENV = {"YOKE_PREVIEW_SOCKET": "/run/yoke-preview.sock"}
