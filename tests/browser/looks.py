@@ -20,8 +20,9 @@ def test_each_site_fits_each_size(lab):
         anna.wait_text("#tab-screens", "No screens yet")
         for screens, grow in sites.GROWTH.items():
             grow(venue)
+            sites.lengthen_names(venue)
             anna.open(anna.home)  # with the whole site, not a part of its changes
-            for size, columns in zip(SIZES, "453"):
+            for size, columns in zip(SIZES, "553"):
                 anna.resize(size)
                 anna.wait(f"{screens} tiles in {columns} columns", lambda: (len(anna.texts(".tile")), anna.run(COLUMNS)) == (screens, columns))
                 equal(anna.text(".filter-row .segments") is not None, screens > 16, f"the room filter with {screens} screens")

@@ -71,5 +71,15 @@ def four_hundred(venue):
     show(venue, satellite_1="*stand* boxes-*", signage="concourse-* shops-* gates-*", menu_board="concourse-*[05]", news="press-*")
 
 
+def lengthen_names(venue):
+    """Gives the satellite boxes and the restaurant's TVs names such as a real bar has."""
+    names = {f"satellite-{number}": f"Gull Sports {end}" for number, end in enumerate(("Football", "Racing", "Tennis", "News", "1", "2"), 1)}
+    for node in venue.crowd.nodes:
+        if node in names:
+            venue.put("sources", node, name=names[node])
+        elif node.startswith("restaurant-tv-"):
+            venue.put("screens", node, name=node.replace("restaurant-tv-", "Window booth TV "))
+
+
 # Each adds to the one before.
 GROWTH = {1: one, 6: six, 60: sixty, 400: four_hundred}

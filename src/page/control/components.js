@@ -56,25 +56,48 @@ function moreMenu(label, ...buttons) {
   return nest(make("details", "popup more-menu"), summary, nest(make("div", "card menu-items"), ...buttons));
 }
 
-// ---- segmented tabs
+// ---- names
 
-const SHORT_NAME_MAX = 10; // characters that fit on every tile and button
+/** @typedef {{whole: number, end: number}} NameRoom the characters of a name that always fits, and of the last words to keep */
+
+/** @type {NameRoom} */
+const ONE_LINE = { whole: 14, end: 5 };
+/** @type {NameRoom} */
+const TWO_LINES = { whole: 10, end: 12 };
+const LAST_WORD_MAX = 13; // characters; a longer one might be cut too
 
 /**
- * A name that is cut before its last words, because names such as "Window TV 12" often differ only there.
+ * A long name as its beginning and its last words, as equal in length as the room allows.
+ * @param {string} name
+ * @param {NameRoom} room
+ */
+function nameParts(name, { whole, end }) {
+  let at = name.lastIndexOf(" ") + 1;
+  if (name.length <= whole || at === 0 || name.length - at > LAST_WORD_MAX || RIGHT_TO_LEFT.test(name)) {
+    return [name];
+  }
+  for (let start = at - 1; start >= name.length - end; start--) {
+    if (name[start - 1] === " " && name.length - start < at - 1) {
+      at = start;
+    }
+  }
+  return [name.slice(0, at), name.slice(at)];
+}
+
+/**
+ * A name that wraps or is cut before its last words, because names such as "Window TV 12" often differ only there.
  * @param {Element} element of the class "cut"
  * @param {string} name
- * @param {number} endMax the characters of those words
+ * @param {NameRoom} room
  */
-function setCutName(element, name, endMax = 11) {
-  const last = name.lastIndexOf(" ");
-  const first = name.indexOf(" ", name.length - endMax - 1);
-  const at = name.length <= SHORT_NAME_MAX || RIGHT_TO_LEFT.test(name) ? -1 : first < 0 ? last : first;
-  element.classList.toggle("keeps-end", at > 0);
-  setParts(element, name, () =>
-    at > 0 ? [make("span", "cut", name.slice(0, at + 1)), make("span", "cut", name.slice(at + 1))] : [name],
-  );
+function setCutName(element, name, room) {
+  const parts = nameParts(name, room);
+  element.classList.toggle("keeps-end", parts.length > 1);
+  element.classList.toggle("may-wrap", room === TWO_LINES);
+  setParts(element, name, () => (parts.length > 1 ? parts.map((part) => make("span", "cut", part)) : parts));
 }
+
+// ---- segmented tabs
 
 /**
  * Lets a mouse wheel scroll a row that has no scroll bar.

@@ -116,16 +116,17 @@ function renderPageLinks(tabs) {
   );
 }
 
-/** @param {boolean} hasSidebar */
-function renderMenu(hasSidebar) {
+const hasSidebar = () => !NARROW.matches && model.me.role !== "staff";
+
+function renderMenu() {
   const { account, role, panel } = model.me;
   const summary = byId("person").firstElementChild;
-  setParent(byId("person"), byId(hasSidebar ? "sidebar" : "head"), null);
-  setParent(byId("pages"), ...(hasSidebar ? [byId("sidebar"), byId("person")] : [byId("menu")]));
-  setAttribute(summary, "class", hasSidebar ? "button plain" : "button icon");
-  setParts(summary, hasSidebar + account, () => [
-    glyph(hasSidebar ? "person" : "menu"),
-    hasSidebar
+  setParent(byId("person"), byId(hasSidebar() ? "sidebar" : "head"), null);
+  setParent(byId("pages"), ...(hasSidebar() ? [byId("sidebar"), byId("person")] : [byId("menu")]));
+  setAttribute(summary, "class", hasSidebar() ? "button plain" : "button icon");
+  setParts(summary, hasSidebar() + account, () => [
+    glyph(hasSidebar() ? "person" : "menu"),
+    hasSidebar()
       ? Object.assign(make("span", "cut", plain(account)), { title: plain(account) })
       : make("span", "unseen", "Menu"),
   ]);
@@ -145,15 +146,14 @@ function renderTitle() {
 function renderNavigation(tabs) {
   const { title, hidesTitle = false } = frame.shown;
   const site = siteTitle();
-  const hasSidebar = !NARROW.matches && model.me.role !== "staff";
-  document.body.classList.toggle("has-sidebar", hasSidebar);
-  setHidden(byId("sidebar"), !hasSidebar);
+  document.body.classList.toggle("has-sidebar", hasSidebar());
+  setHidden(byId("sidebar"), !hasSidebar());
   renderTitle();
   setCutText(byId("brand").lastElementChild, site);
-  setCutText(byId("site"), hidesTitle && !hasSidebar ? site : title);
-  setAttribute(byId("site"), "class", !hidesTitle ? "cut" : hasSidebar ? "unseen" : "cut site-name");
+  setCutText(byId("site"), hidesTitle && !hasSidebar() ? site : title);
+  setAttribute(byId("site"), "class", !hidesTitle ? "cut" : hasSidebar() ? "unseen" : "cut site-name");
   byId("titles").classList.toggle("has-site-name", hidesTitle);
-  renderMenu(hasSidebar);
+  renderMenu();
   renderPageLinks(tabs);
 }
 

@@ -145,7 +145,7 @@ function sourceState(source) {
 // ---- the picture
 
 /**
- * "S2" for Satellite 2, which stands in for a preview.
+ * "S2" for Satellite 2 and "GN" for Gull Sports News, which stand in for a preview.
  * @param {string} sourceId
  */
 function sourceInitials(sourceId) {
@@ -154,8 +154,8 @@ function sourceInitials(sourceId) {
     .slice(1)
     .filter((word) => /^\d{1,3}$/.test(word))
     .pop();
-  const [first = "", second = ""] = words.map((word) => [...word][0].toUpperCase());
-  return first + (number ?? second);
+  const [first = "", ...others] = words.map((word) => [...word][0].toUpperCase());
+  return first + (number ?? others.pop() ?? "");
 }
 
 /** @returns {PictureBox} */

@@ -3,7 +3,8 @@
 /**
  * @typedef {{key: string, screen?: ScreenView, wall?: VideoWall}} RoomCell
  * @typedef {{name: string | null, title: string, cells: RoomCell[], screens: ScreenView[]}} TileRoom
- * @typedef {{columns: number, width: number, height: number, gapX: number, gapY: number, caption: number}} TileGrid sizes of one cell, in px
+ * @typedef {{columns: number, width: number, height: number, gapX: number, gapY: number, caption: number,
+ *   wrapsScreens: boolean, wrapsSources: boolean}} TileGrid sizes of one cell, in px
  */
 
 const ROOM_FILTER_ABOVE = 16; // screens
@@ -12,10 +13,13 @@ const NEAR_VIEW_PX = 150;
 const SPLIT_TILE_MIN_PX = 72;
 const WALL_SHAPE_LINE_PX = 24;
 const TILE_SIZES = {
-  phone: { least: 104, gapX: 8, gapY: 6, caption: 22 },
-  tablet: { least: 148, gapX: 14, gapY: 12, caption: 26 },
-  desktop: { least: 184, gapX: 16, gapY: 16, caption: 26 },
+  phone: { least: 104, gapX: 8, gapY: 6, caption: 34 },
+  other: { least: 140, gapX: 12, gapY: 8, caption: 38 },
 };
+const PHONE_CAPTION = { letter: 6.3, line: 15 }; // px
+const LAPTOP_COLUMNS_MIN = 5; // as on a tablet, which has no sidebar
+const SMALL_COLUMNS_MAX = 6; // more columns need tiles of LARGE_TILE_PX
+const LARGE_TILE_PX = 184;
 
 /**
  * @type {{element: HTMLElement & {tabStop?: HTMLElement}, width: number, grid: TileGrid | null, filter: string | null | undefined, shown: TileRoom[],
@@ -62,18 +66,34 @@ function tileRooms() {
 // ---- sizes
 
 /**
+ * On a phone, all captions get a second line for a name if one of the site's names needs it,
+ * so that a switch moves no tile.
  * @param {number} width
  * @returns {TileGrid}
  */
 function tileGrid(width) {
-  const { least, gapX, gapY, caption } = PHONE.matches
-    ? TILE_SIZES.phone
-    : NARROW.matches
-      ? TILE_SIZES.tablet
-      : TILE_SIZES.desktop;
-  const columns = Math.max(2, Math.floor((width + gapX) / (least + gapX)));
+  const { least, gapX, gapY, caption: twoLines } = PHONE.matches ? TILE_SIZES.phone : TILE_SIZES.other;
+  const columnsOf = (/** @type {number} */ px) => Math.floor((width + gapX) / (px + gapX));
+  const columns = Math.max(
+    NARROW.matches ? 2 : LAPTOP_COLUMNS_MIN,
+    Math.min(columnsOf(least), SMALL_COLUMNS_MAX),
+    columnsOf(LARGE_TILE_PX),
+  );
   const cell = (width + gapX) / columns - gapX;
-  return { columns, width: cell, height: Math.ceil((cell * 9) / 16) + caption, gapX, gapY, caption };
+  const isLong = (/** @type {string} */ name) => name.length * PHONE_CAPTION.letter > cell;
+  const wrapsScreens = PHONE.matches && screenList().map(shortName).some(isLong);
+  const wrapsSources = PHONE.matches && idsOf(sourceList()).map(sourceName).some(isLong);
+  const caption = twoLines + PHONE_CAPTION.line * (Number(wrapsScreens) + Number(wrapsSources));
+  return {
+    columns,
+    width: cell,
+    height: Math.ceil((cell * 9) / 16) + caption,
+    gapX,
+    gapY,
+    caption,
+    wrapsScreens,
+    wrapsSources,
+  };
 }
 
 /**
@@ -211,8 +231,10 @@ function renderRoomFilter(element, rooms, total) {
  */
 function renderRoomList(rooms, total) {
   const { element, width } = roomView;
-  if (hasNewInputs(element, width, PHONE.matches, NARROW.matches)) {
-    const { columns, height, gapX, gapY, caption } = (roomView.grid = tileGrid(width));
+  if (hasNewInputs(element, width, PHONE.matches && ordered(), NARROW.matches)) {
+    const { columns, height, gapX, gapY, caption, wrapsScreens, wrapsSources } = (roomView.grid = tileGrid(width));
+    element.classList.toggle("long-screen-names", wrapsScreens);
+    element.classList.toggle("long-source-names", wrapsSources);
     setStyle(element, "--columns", columns);
     Object.entries({ row: height, "gap-x": gapX, "gap-y": gapY, caption }).forEach(([name, px]) =>
       setStyle(element, "--" + name, px + "px"),

@@ -27,6 +27,7 @@ const PHONE = matchMedia("(max-width: 700px)");
   function build(root, { tools, subtitle }) {
     firstBox = firstBoxOffer();
     Object.assign(parts, {
+      root,
       tools,
       subtitle,
       presets: makeRegion("salvo-buttons", "Presets"),
@@ -50,7 +51,8 @@ const PHONE = matchMedia("(max-width: 700px)");
     ["aria-label", "title"].forEach((name) => parts.save.setAttribute(name, "Save as preset")); // a narrow window shows only its icon
     parts.toastArea = nest(make("div", "toast-place"), parts.hint);
     parts.filterRow = nest(make("div", "filter-row"), parts.filter);
-    tools.append(parts.presets, parts.save);
+    parts.presetRow = nest(make("div", "preset-row"), parts.presets, parts.save);
+    tools.append(parts.presetRow);
     root.append(
       parts.filterRow,
       buildRoomList(),
@@ -91,7 +93,15 @@ const PHONE = matchMedia("(max-width: 700px)");
     setHidden(parts.present, !hasRole("staff") || laptopSources().length === 0);
     setUsable(parts.present, maySwitch() && !isPresenting());
     setParent(parts.present, NO_SOURCE_HEADING.matches ? parts.menu : parts.sourceHeading, null);
-    const nextRunRow = NARROW.matches || presetsNeedWholeBar() ? parts.filterRow : parts.tools;
+  }
+
+  function arrangeHeader() {
+    const { place, spare } = presetLayout(!parts.filter.hidden);
+    const nextRunRow = place === "top-bar" ? parts.filterRow : parts.tools;
+    parts.presetRow.classList.toggle("tight", PHONE.matches || spare < 0);
+    parts.save.classList.toggle("icon-only", spare < TOP_BAR_WIDTHS.saveLabel);
+    parts.tools.classList.toggle("titled", place === "own-row" || salvoList().length === 0);
+    setParent(parts.presetRow, place === "own-row" ? parts.root : parts.tools);
     setParent(parts.nextRun, PHONE.matches ? parts.subtitle : nextRunRow, null);
   }
 
@@ -105,6 +115,7 @@ const PHONE = matchMedia("(max-width: 700px)");
     renderPresetBar(parts.presets);
     renderNextRun();
     renderRoomFilter(parts.filter, rooms, screens.length);
+    arrangeHeader();
     renderRoomList(rooms, screens.length);
     renderSourceList(parts.sources, screens);
     renderActionBar(roomView.shown.flatMap((room) => room.screens));

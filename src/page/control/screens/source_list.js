@@ -64,7 +64,7 @@ function updateSourceButton(element, source, use = "") {
   updatePicture(picture, { ...state, label: "" });
   setAttribute(element, "data-tone", state.severity);
   setStyle(element, "--colour", colourOf(source.id));
-  setCutName(name.firstElementChild, element.findBy);
+  setCutName(name.firstElementChild, element.findBy, TWO_LINES);
   setText(remark, sourceRemark(source));
   setText(usage, use);
   [...tuned.children].forEach((line, index) => setText(line, programme[index] ?? ""));

@@ -3,7 +3,7 @@
 /**
  * @typedef {HTMLElement & {ids: string[], findBy: string, screen?: ScreenView, marking?: number,
  *   picture?: PictureBox, marks?: HTMLElement, caption?: HTMLElement, seams?: HTMLElement}} TileButton a blank one has no parts
- * @typedef {{kind: "warning" | "warning mark-long" | "message" | "lock" | "note" | "channel" | "desk" | "desk mark-warning", icon?: string, text: string}} TileMark
+ * @typedef {{kind: "warning" | "message" | "lock" | "note" | "channel" | "desk" | "desk mark-warning", icon?: string, text: string}} TileMark
  */
 
 /** @param {ScreenView} screen */
@@ -56,21 +56,18 @@ function tileMarks(screens, state) {
   const [{ tile }] = screens;
   const remark = settingWarnings(screens[0])[0]?.label ?? (screens.length === 1 && tile && "Wall: " + tileText(tile));
   const note = remark ? { icon: "alert", label: remark } : pauseOf(screens[0]);
+  const hasKeyboardBanner = hasOnlyKeyboard(atDesk, state); // a fault leaves room for one banner
   /** @type {TileMark[]} */
   const marks = [
     { kind: "lock", icon: "locked", text: lock && nameText(lock.by) },
     { kind: "channel", text: !(warning && message) && currentChannelText(state.picture) },
     { kind: "note", icon: note?.icon, text: !warning && !message && state.picture && note?.label },
-    { kind: "message", icon: "message", text: message && nameText(message.text) },
-    {
-      kind: screens.some(isUncontrolled) ? "warning mark-long" : "warning",
-      icon: "warning",
-      text: warning !== desk?.text && warning,
-    },
+    { kind: "message", icon: "message", text: !hasKeyboardBanner && message && nameText(message.text) },
+    { kind: "warning", icon: "warning", text: warning !== desk?.text && warning },
     {
       kind: desk?.isWarning ? "desk mark-warning" : "desk",
       icon: atDesk?.desk.devices,
-      text: (state.picture || warning || hasOnlyKeyboard(atDesk, state)) && desk?.label,
+      text: (state.picture || warning || hasKeyboardBanner) && desk?.label,
     },
   ];
   return marks.filter(({ text }) => text);
@@ -119,6 +116,7 @@ function captionText(screen, state) {
 function drawTile(tile, { name, label, lead, screens, state, part }) {
   const [title, mark, source, sound] = /** @type {HTMLElement[]} */ ([...tile.caption.children]);
   const marks = tileMarks(screens, state);
+  const banners = marks.filter(({ kind }) => kind !== "lock").length;
   const volume = tileVolume(screens);
   tile.findBy = name;
   updatePicture(
@@ -138,16 +136,15 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
       ? []
       : volume === "muted"
         ? [glyph("muted"), make("span", "unseen", "Muted")]
-        : [glyph("volume"), String(volume)],
+        : [glyph("volume"), make("span", "", String(volume))],
   );
   sound.classList.toggle("muted", volume === "muted");
-  setCutName(title, name, 5);
-  setText(source, captionText(lead, state));
+  setCutName(title, name, ONE_LINE);
+  setCutName(source, captionText(lead, state), ONE_LINE);
   setHidden(mark, !state.picture || state.label === "Fallback" || Boolean(askedOf(lead)));
   setStyle(mark, "--colour", colourOf(state.picture));
-  tile.classList.toggle("desk", Boolean(lead.desk));
-  tile.classList.toggle("uncontrolled", isUncontrolled(lead));
-  tile.classList.toggle("only-keyboard", hasOnlyKeyboard(lead, state));
+  tile.classList.toggle("has-banner", banners > 0);
+  tile.classList.toggle("has-banners", banners > 1);
   tile.classList.toggle("asked", Boolean(askedOf(lead)));
   tile.classList.toggle("source-fault", Boolean(lead.verdict) && lead.verdict.node !== lead.id);
   tile.classList.toggle("fallback", state.label === "Fallback");

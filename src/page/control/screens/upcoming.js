@@ -33,7 +33,7 @@ function runTimeText(run) {
 }
 
 /**
- * A phone has no room for a weekday beside a date, nor for a verb, a day and a time together.
+ * A phone, or a bar with buttons, has no room for a weekday beside a date, nor for a verb, a day and a time together.
  * @param {UpcomingRun} run
  */
 function shortRunTitle(run) {
@@ -166,7 +166,8 @@ function createRunRow(words) {
  */
 function setRunWords(row, { name, title, detail }) {
   const lines = row.querySelector(".run-lines");
-  setCutText(lines.firstChild.firstChild, name);
+  setCutName(lines.querySelector("b"), name, ONE_LINE);
+  setAttribute(lines.querySelector("b"), "title", name);
   setText(lines.firstChild.lastChild, title);
   setCutText(lines.lastChild, detail);
 }
@@ -284,11 +285,12 @@ function renderNextRun() {
   bar.classList.toggle("soon", isSoon);
   bar.firstElementChild.classList.toggle("subtitle-button", PHONE.matches);
   if (run) {
-    setRunWords(bar, { ...runWords(run), ...(PHONE.matches && { title: shortRunTitle(run) }), detail });
+    const isShort = PHONE.matches || (isSoon && !isRunToday(run));
+    setRunWords(bar, { ...runWords(run), ...(isShort && { title: shortRunTitle(run) }), detail });
   } else {
     setRunWords(bar, { name: "", title: ran, detail: "" });
   }
-  bar.classList.toggle("two-lines", Boolean(detail));
+  bar.classList.toggle("has-detail", Boolean(detail));
   setRunButtons(bar, isSoon && !PHONE.matches ? run : null);
   if (nextRuns.list?.isConnected) {
     renderRunList();
