@@ -105,6 +105,7 @@ def test_the_manuals_site_of_one_computer_takes_uploads(lab: Lab) -> None:
 
     said = follow("Make it permanent")
     true(f"link: http://{computer.host.address}:9750/" in said, said)
+    true("press Present" in said, said)
     follow("Upload files from the web UI", CODE=computer.boot().code)
     tls = ssl.create_default_context(cafile=next(computer.etc.parent.glob("**/authority.crt")))
     admin = Client(lab.host("tablet"), address=computer.host.address, tls=tls).sign_in(
