@@ -1,11 +1,13 @@
-"""An admin adds a browser screen to a real box, on a phone."""
+"""An admin adds a browser screen to a real box, on a phone, and finds the link of one that is closed."""
 
 import hashlib
 
 from box_host import BoxHost
 from box_sources import SUBMIT, add, field, node_files
-from case import equal, need_program, true
+from case import encoder, equal, need_program, true
 from engineer import choose, scan_codes, write
+from fake_gateway import FakeGateway
+from gateway import BrowserScreen
 from networks import keep
 from venue import SIZES, Venue
 
@@ -58,3 +60,36 @@ def test_an_admin_adds_renews_and_removes_a_browser_screen(lab):
         true(take_link(lab, admin, box) != first, "the renewed link is new")
         admin.does("More actions for this device", "Remove", SUBMIT, answer=f"Done Removed {NAME}")
         true("link_sha256" not in node_files(box), "the link is deleted")
+
+
+def test_only_an_admin_is_led_to_the_link_of_a_closed_browser(lab):
+    need_program("zbarimg")
+    venue, box = Venue(lab, {}, []), BoxHost(lab).boot()
+    call = venue.control.call
+    call("POST", "/boxes", {"code": box.code, "name": "Bar TV", "address": box.host.address})
+    box.pretend_gateway()
+    for host in (box.host, venue.host):
+        FakeGateway(host)
+    on_box = call("POST", f"/boxes/{box.id}/nodes", {"type": "browser_screen", "name": "Patio"})["node"]
+    on_host, source = BrowserScreen(venue.host, "tablet").start().id, encoder(lab).id
+    venue.control.wait_heard(on_box, on_host, source)
+    venue.control.switch([on_box, on_host], source)
+    with venue.page("admin") as person:
+        for screen, hint, remedy in (
+            (on_host, "Open its link from the terminal, or see Devices.", "the command that added the screen printed"),
+            (on_box, "Open its link, or renew it under Devices.", "press Renew link"),
+        ):
+            person.tab("screens")
+            person.select(screen)
+            person.wait_hint(hint)
+            person.tab(f"devices/{screen}")
+            person.wait_text(".device-panel .notice", remedy)
+        person.activate(".notice button")
+        person.press(SUBMIT)
+        take_link(lab, person, box)
+    with venue.page() as operator:
+        operator.select(on_box)
+        operator.wait_hint("Browser closed. Open its link.")
+        operator.tab(f"devices/{on_box}")
+        operator.wait_text(".device-panel .notice", "Browser closed")
+        equal(operator.texts(".notice button"), [], "an operator's way to a link")

@@ -5,6 +5,7 @@
 /* Only tools/gen-faults reads the links. */
 #define LINK_LOG
 #define LINK_FILES
+#define LINK_RENEW
 #define LINK_FIELD(text, field)
 
 static const struct yk_fault_info table[YK_FAULT_END] = {

@@ -2,7 +2,7 @@
 const SETTING_WARNINGS = ["rotate-failed", "no-osd", "fallback-failed", "settings-not-saved", "no-tv", "mode-unavailable", "volume-failed"];
 const CUT_OFF_FAULTS = ["relay-down", "network-cut-off"];
 const MODEL_WARNINGS = ["power-unsupported", "rotate-unsupported", "channel-unconfirmed"];
-/** @type {Map<string, {to: "log" | "files"} | {to: "field", text: string, field: string}>} */
+/** @type {Map<string, {to: "log" | "files" | "renew"} | {to: "field", text: string, field: string}>} */
 const FAULT_LINKS = new Map([
   ["player-missing", { to: "log" }],
   ["player-failed", { to: "log" }],
@@ -39,4 +39,5 @@ const FAULT_LINKS = new Map([
   ["volume-failed", { to: "field", text: "Change its settings", field: "analog_volume" }],
   ["off-hours", { to: "files" }],
   ["page-incomplete", { to: "field", text: "Change the allowed addresses", field: "allow" }],
+  ["browser-closed", { to: "renew" }],
 ]);

@@ -149,6 +149,8 @@ const boxPanel = (() => {
     );
   }
 
+  const renewLink = () => screenLinks.renew(shown.box, shown.device);
+
   const view = {
     title: make("h3"),
     status: make("p", "quiet"),
@@ -166,7 +168,7 @@ const boxPanel = (() => {
       "quiet link-hint",
       "If the box's address has changed, correct it in the browser's bookmark. If the link is lost, renew it.",
     ),
-    renew: iconButton("globe", "Renew link", () => screenLinks.renew(shown.box, shown.device)),
+    renew: iconButton("globe", "Renew link", renewLink),
     log: iconButton("log", "Show log", showLog),
     report: iconButton("download", "Download report", () => boxMaintenance.downloadReport(shown.box)),
     restart: iconButton("power", "Restart", () => boxMaintenance.restart(shown.box)),
@@ -281,5 +283,5 @@ const boxPanel = (() => {
     !isBoxOffline(shown.box) &&
     !(shown.description?.nodes && !shownNode(shown.description));
 
-  return { root, render, reload, change, showLog, canRemove };
+  return { root, render, reload, change, showLog, renewLink, canRemove };
 })();

@@ -16,6 +16,8 @@ function remedyLink(device, code) {
       return boxOf(device) && { text: link.text, act: () => boxPanel.change(link.field) };
     case "log":
       return boxOf(device) && { text: "Read its log", act: boxPanel.showLog };
+    case "renew":
+      return boxOf(device) && { text: "Renew link", act: boxPanel.renewLink };
     case "files":
       return device.content ? contentLink(device) : undefined;
     default:
