@@ -221,6 +221,7 @@ function showTab(tab) {
   if (tab && !tab.root) {
     buildTab(tab);
   }
+  setAttribute(document.body, "data-shown", tab?.id ?? null);
   document.body.classList.toggle("has-panel", Boolean(tab?.root.querySelector(".detail")));
   if (tab) {
     setTabHidden(tab, false);

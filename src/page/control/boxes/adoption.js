@@ -158,7 +158,7 @@ const boxAdoption = (() => {
     );
     renderReplaces();
     return [
-      nest(make("div", "field-row"), labelled("Name", name), labelled("Room", room), rooms),
+      nest(make("div", "field-row names"), labelled("Name", name), labelled("Room", room), rooms),
       ...(screensAndBoxes().length > 0
         ? [
             labelled("Replaces", replaces),

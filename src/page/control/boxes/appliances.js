@@ -202,7 +202,7 @@ const boxAppliances = (() => {
     );
     const dialog = openBoxDialog(
       "Add appliances",
-      [nest(make("div", "field-row"), labelled("Address range", range), labelled("Box", select)), hint],
+      [nest(make("div", "field-row names"), labelled("Address range", range), labelled("Box", select)), hint],
       "Scan",
       async (showProgress) => {
         const [box, typed] = [select.value, range.value.trim()];

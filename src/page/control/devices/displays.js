@@ -50,7 +50,7 @@ function setSeveralScreens() {
   }));
   openDialog(
     "Set several screens",
-    [nest(make("div", "field-row"), ...fields.map(({ title, select }) => labelled(title, select))), picker.root],
+    [nest(make("div", "field-row names"), ...fields.map(({ title, select }) => labelled(title, select))), picker.root],
     "Save",
     () => {
       const changes = fields

@@ -6,7 +6,7 @@ const deviceList = (() => {
   const rows = make("div", "device-rows");
   const head = nest(
     make("div", "device-head"),
-    ...["Device", "Room", "State", "Address"].map((title) => make("span", "", title)),
+    ...["Device", "Room and address", "State"].map((title) => make("span", "", title)),
   );
   const root = nest(make("nav", "device-list"), head, rows);
   const view = {
@@ -47,9 +47,9 @@ const deviceList = (() => {
     const row = nest(
       make("a", "device"),
       make("span", "device-picture"),
-      nest(make("span", "device-name"), make("b", "cut"), make("small", "cut")),
+      nest(make("span", "device-name"), make("b", "cut"), make("small", "cut wraps")),
       make("span", "device-room cut"),
-      nest(make("span", "device-state"), make("span", "cut"), make("small", "cut")),
+      nest(make("span", "device-state"), make("span", "cut wraps"), make("small", "cut")),
       make("span", "device-address cut"),
     );
     row.href = deviceHref(key);

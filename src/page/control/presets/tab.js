@@ -27,7 +27,7 @@
     const item = nest(
       make("button"),
       presetMap(),
-      nest(make("span"), make("b", "cut"), make("small")),
+      nest(make("span"), make("b", "cut wraps"), make("small")),
       make("span", "badge", "Active"),
     );
     return onPressOf(item, () => {

@@ -31,7 +31,11 @@ function createScheduleRow({ id }) {
       api("PUT", pathOf("schedules", id), { enabled: isEnabled }),
     ),
   );
-  const open = nest(make("button"), presetMap(), nest(make("span"), make("b", "cut"), make("small"), make("small")));
+  const open = nest(
+    make("button"),
+    presetMap(),
+    nest(make("span"), make("b", "cut wraps"), make("small"), make("small")),
+  );
   enabled.setAttribute("aria-label", nameText(id) + " enabled");
   return nest(
     make("div", "schedule-row"),
@@ -102,7 +106,7 @@ function renderExceptionRows(list, exceptions, today, open) {
       nest(
         make("button", "exception-row"),
         nest(make("span", "exception-day"), make("small", "", shortMonth), make("b", "", String(day))),
-        nest(make("span"), make("b", "cut"), make("small")),
+        nest(make("span"), make("b", "cut wraps"), make("small")),
         glyph("right"),
       ),
       () => open(date),

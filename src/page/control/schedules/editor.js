@@ -278,7 +278,7 @@ function editSchedule(old, run) {
     old.name ? "Edit schedule " + nameText(old.name) : "New schedule",
     [
       ...scheduleFacts(model.schedules.get(old.name), run),
-      nest(make("div", "field-row"), labelled("Preset", salvo), labelled("Name", nameField)),
+      nest(make("div", "field-row names"), labelled("Preset", salvo), labelled("Name", nameField)),
       ...days.parts,
       times.root,
       night.root,

@@ -7,9 +7,19 @@
  */
 
 const BLOCK_PITCH = 47; // a touch target, and the gap under it
+const BLOCK_LINE = { height: 17, characters: 12 };
 const WEEK_SCALE = { least: 0.55, closestMinutes: 30 }; // runs that are closer lie side by side
 const WEEK_HOURS = { first: 8, least: 12, margin: 20 }; // of an empty week; the margin is in minutes
 const INEFFECTIVE_RUNS = ["skipped", "missed", "failed"];
+
+/**
+ * The height that a long name adds to its block.
+ * @param {string} name
+ */
+const wrapHeight = (name) => (name.length > BLOCK_LINE.characters ? BLOCK_LINE.height : 0);
+
+/** @param {WeekRun} run */
+const leastHeight = (run) => BLOCK_PITCH + wrapHeight(run.title);
 
 /**
  * Gives blocks that overlap a lane each. Those of one group share its width.
@@ -53,8 +63,10 @@ function layOutWeek(days, height, sourceOf) {
   const from = 60 * Math.floor(Math.min(latestStart, ...minutes) / 60) - WEEK_HOURS.margin;
   const to = Math.max(from + 60 * WEEK_HOURS.least, ...ends);
   const closest = Math.min(...gaps.filter((gap) => gap >= WEEK_SCALE.closestMinutes));
-  const scale = Math.max(height / (to - from), WEEK_SCALE.least, BLOCK_PITCH / closest);
-  const isVisible = (/** @type {WeekRun} */ run) => sourceOf(run) && ((run.until ?? to) - from) * scale >= BLOCK_PITCH;
+  const pitch = Math.max(BLOCK_PITCH, ...days.flatMap(({ runs }) => runs.map(leastHeight)));
+  const scale = Math.max(height / (to - from), WEEK_SCALE.least, pitch / closest);
+  const isVisible = (/** @type {WeekRun} */ run) =>
+    sourceOf(run) && ((run.until ?? to) - from) * scale >= leastHeight(run);
   const blocks = days.map(({ continued, runs }) =>
     assignLanes(
       [...continued.filter(isVisible), ...runs].map((run) => {
@@ -67,7 +79,7 @@ function layOutWeek(days, height, sourceOf) {
           source,
           isContinued,
           top: (start - from) * scale,
-          height: Math.max((end - start) * scale, BLOCK_PITCH),
+          height: Math.max((end - start) * scale, leastHeight(run)),
           lane: 0,
           lanes: 1,
         };

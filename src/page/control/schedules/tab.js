@@ -212,10 +212,8 @@ addTab({
   bars: scheduleBars,
   show() {
     schedulesTab.loaded = null;
-    document.body.classList.add("has-week");
   },
   hide() {
     schedulesTab.isColumnOpen = false;
-    document.body.classList.remove("has-week");
   },
 });

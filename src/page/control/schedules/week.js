@@ -2,13 +2,16 @@
 
 const WEEK_LANES_MAX = 3;
 const WEEK_WIDTHS = { margins: 60, day: 68, lane: 48 }; // the least, in pixels
-const BLOCK_WIDTHS = { textMax: 88, icon: 17, padding: 22, sharedPadding: 9 };
+const BLOCK_WIDTHS = { textMax: 96, icon: 17, padding: 22, sharedPadding: 9 };
 const WEEK_PICTURES_MAX = 100; // with more runs, blocks name their sources
 const BLOCK_HEIGHTS = { forName: 66, forPicture: 112, forTwoLines: 146 };
 
 /** @typedef {{isList: boolean, hasPictures: boolean}} WeekStyle */
 
 // ---- one run
+
+/** @type {(name: string, block: WeekBlock) => boolean} */
+const mayWrap = (name, { height }) => height >= BLOCK_HEIGHTS.forTwoLines || wrapHeight(name) > 0;
 
 /**
  * The line under a block's name, and the look that it calls for.
@@ -66,10 +69,12 @@ function blockLook({ run, source, isContinued }, isWarning, isOver) {
  * @param {WeekBlock} block
  * @param {WeekStyle} style
  */
-function showBlockSource(place, { run, source, height }, { isList, hasPictures }) {
-  const isShown =
-    Boolean(source) && !INEFFECTIVE_RUNS.includes(run.status) && (isList || height >= BLOCK_HEIGHTS.forName);
-  const preview = isShown && hasPictures && (isList || height >= BLOCK_HEIGHTS.forPicture) && previewOf(source);
+function showBlockSource(place, block, { isList, hasPictures }) {
+  const { run, source } = block;
+  const room = isList ? Infinity : block.height - wrapHeight(run.title);
+  const nameHeight = BLOCK_HEIGHTS.forName + 2 * wrapHeight(sourceName(source)); // three lines in a narrow day
+  const isShown = Boolean(source) && !INEFFECTIVE_RUNS.includes(run.status) && room >= nameHeight;
+  const preview = isShown && hasPictures && room >= BLOCK_HEIGHTS.forPicture && previewOf(source);
   const hasPicture = Boolean(preview && (preview.picture || !previewStatus(source).reason));
   const name = isShown ? sourceName(source) : "";
   setHidden(place, !isShown);
@@ -78,9 +83,10 @@ function showBlockSource(place, { run, source, height }, { isList, hasPictures }
     hasPicture
       ? [previewFrame(), make("span", "unseen", name)]
       : isShown
-        ? [nest(make("small"), sourceMark(source), make("span", "cut", name))]
+        ? [nest(make("small", "cut"), sourceMark(source), name)]
         : [],
   );
+  place.querySelector(".cut")?.classList.toggle("wraps", isList || mayWrap(name, block));
   place.classList.toggle("has-frame", hasPicture);
   if (hasPicture) {
     showPreview(place.firstElementChild, source);
@@ -117,16 +123,17 @@ function updateBlock(element, block, isOver, style) {
   element.run = run;
   setAttribute(element, "data-look", blockLook(block, isWarning, isOver));
   element.classList.toggle("shares-day", lanes > 1);
-  element.classList.toggle("wraps", height >= BLOCK_HEIGHTS.forTwoLines);
   element.classList.toggle("continued", isContinued);
   setText(clock, isContinued ? "All day" : time);
   setHidden(state, !words);
+  title.classList.toggle("wraps", style.isList || mayWrap(run.title, block));
   setCutText(title, nameText(run.title));
   setParts(state, words + icon, () => [
     icon === "warning" ? glyph(icon) : "",
     Object.assign(make("span", "cut", capitalised(words)), { title: words }),
     icon === "done" ? glyph(icon) : "",
   ]);
+  state.querySelector(".cut").classList.toggle("wraps", height >= BLOCK_HEIGHTS.forTwoLines);
   setText(
     detail,
     [localTimeText(run.time_local), run.exception ? nameText(run.exception) : "", weekRunText(run)]
@@ -144,6 +151,17 @@ function updateBlock(element, block, isOver, style) {
 const textRuler = document.createElement("canvas").getContext("2d");
 
 /**
+ * The least width of a text in the ruler's font.
+ * @param {string} text
+ * @param {boolean} hasTwoLines
+ */
+function blockTextWidth(text, hasTwoLines) {
+  const words = hasTwoLines ? text.split(" ") : [text];
+  const widthOf = (/** @type {string[]} */ line) => textRuler.measureText(line.join(" ")).width;
+  return Math.min(...words.map((_, at) => Math.max(widthOf(words.slice(0, at)), widthOf(words.slice(at)))));
+}
+
+/**
  * The width that a day needs to show its blocks' names and states whole, except for long names.
  * @param {WeekBlock[]} blocks
  * @param {string} font its family
@@ -155,16 +173,13 @@ function dayWidth(blocks, font) {
       ...blocks.map((block) => {
         const { run, height, lanes } = block;
         const { text, icon } = blockState(block);
-        const widthOf = (/** @type {string} */ words) =>
-          Math.max(
-            ...(height >= BLOCK_HEIGHTS.forTwoLines ? words.split(" ") : [words]).map(
-              (line) => textRuler.measureText(line).width,
-            ),
-          );
         textRuler.font = `600 ${lanes > 1 ? 12 : 13}px ${font}`;
-        const name = Math.min(widthOf(run.title), BLOCK_WIDTHS.textMax);
+        const name = Math.min(blockTextWidth(run.title, mayWrap(run.title, block)), BLOCK_WIDTHS.textMax);
         textRuler.font = `${icon === "warning" ? 600 : 400} 12px ${font}`;
-        const widest = Math.max(name, widthOf(text) + (icon ? BLOCK_WIDTHS.icon : 0));
+        const widest = Math.max(
+          name,
+          blockTextWidth(text, height >= BLOCK_HEIGHTS.forTwoLines) + (icon ? BLOCK_WIDTHS.icon : 0),
+        );
         return (
           lanes * Math.max(WEEK_WIDTHS.lane, widest + (lanes > 1 ? BLOCK_WIDTHS.sharedPadding : BLOCK_WIDTHS.padding))
         );
