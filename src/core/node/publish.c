@@ -45,22 +45,14 @@ static void report_transition(struct yk_node *node, enum yk_state before,
     } /* errors are reported where they occur */
 }
 
-/* Others act on these, so a change does not wait for the next regular announcement. */
-static yk_faults urgent_faults(const struct yk_node *node)
-{
-    const yk_faults all = node->published.faults;
-    const yk_faults urgent = YK_FAULTS(YK_FAULT_STATE_NOT_SAVED, YK_FAULT_NO_PRESENTER);
-
-    return yk_faults_without(all, yk_faults_without(all, urgent));
-}
-
 static void publish_state(struct yk_node *node)
 {
     enum yk_state before = node->published.state;
-    yk_faults urgent_before = urgent_faults(node);
+    yk_faults urgent_before = yk_faults_in(node->published.faults, YK_IS_URGENT);
 
     current_status(node, &node->published);
-    if (node->announced && !yk_faults_equal(urgent_faults(node), urgent_before)) {
+    if (node->announced &&
+        !yk_faults_equal(yk_faults_in(node->published.faults, YK_IS_URGENT), urgent_before)) {
         yk_node_announce_by(node, node->outbox.now);
     }
     if (node->announced && node->published.state != before) {

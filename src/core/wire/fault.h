@@ -51,7 +51,8 @@ enum yk_fault_class {
     YK_IS_SELF_DESCRIBED = 1 << 14, /* a warning whose evidence replaces its detail and remedy */
     YK_IS_OF_SETTING = 1 << 15,     /* a warning that the web UI shows on a screen's tile */
     YK_IS_OF_MODEL = 1 << 16,       /* one that lasts as long as the receiver or its mode does */
-    YK_IS_OF_SWITCHER = 1 << 17     /* a warning that explains the fault of a switcher's output */
+    YK_IS_OF_SWITCHER = 1 << 17,    /* a warning that explains the fault of a switcher's output */
+    YK_IS_URGENT = 1 << 18          /* others act on it, so a change is announced at once */
 };
 
 struct yk_fault_info {
