@@ -2,32 +2,26 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
 #include "diagnosis/usb.h"
 #include "media/playback.h"
 
-__attribute__((format(printf, 3, 4))) static void add(struct yk_notes *notes, const char *topic,
-                                                      const char *format, ...)
+enum note_kind { FACT, PROBLEM };
+
+__attribute__((format(printf, 4, 5))) static void add(struct yk_notes *notes, enum note_kind kind,
+                                                      const char *topic, const char *format, ...)
 {
     va_list arguments;
 
     if (notes->count == YK_NOTES_MAX) {
         return;
     }
-    notes->list[notes->count] =
-        (struct yk_note){.topic = topic, .is_problem = strcmp(topic, "warning") == 0};
+    notes->list[notes->count] = (struct yk_note){.topic = topic, .is_problem = kind == PROBLEM};
     va_start(arguments, format);
     vsnprintf(notes->list[notes->count++].text, YK_NOTE_MAX, format, arguments);
     va_end(arguments);
-}
-
-/* For the last note, if its topic is not "warning". */
-static void mark_problem(struct yk_notes *notes)
-{
-    notes->list[notes->count - 1].is_problem = true;
 }
 
 static void add_power(struct yk_notes *notes, const struct yk_peer *screen, enum yk_off off)
@@ -36,19 +30,19 @@ static void add_power(struct yk_notes *notes, const struct yk_peer *screen, enum
     bool is_live = screen->presence == YK_PRESENCE_LIVE;
 
     if (off == YK_OFF_BY_REMOTE) {
-        add(notes, "display", "the TV is off: it was switched off at the TV or by remote control");
+        add(notes, FACT, "display",
+            "the TV is off: it was switched off at the TV or by remote control");
     } else if (off == YK_OFF_BY_SETTING && screen->settings.power == YK_POWER_AUTO) {
-        add(notes, "display", "the TV is off until it has a source (power=auto)");
+        add(notes, FACT, "display", "the TV is off until it has a source (power=auto)");
     } else if (off == YK_OFF_BY_SETTING) {
-        add(notes, "display", "the TV is %s (power=off)",
+        add(notes, FACT, "display", "the TV is %s (power=off)",
             !is_live || display == YK_DISPLAY_UNKNOWN ? "off, as far as is known"
             : display == YK_DISPLAY_CHANGING          ? "switching off"
                                                       : "off");
     } else if (is_live && display == YK_DISPLAY_CHANGING) {
-        add(notes, "display", "the TV is switching on or off");
+        add(notes, FACT, "display", "the TV is switching on or off");
     } else if (is_live && display == YK_DISPLAY_ON && screen->settings.power == YK_POWER_OFF) {
-        add(notes, "display", "the TV is on, although power=off is set");
-        mark_problem(notes);
+        add(notes, PROBLEM, "display", "the TV is on, although power=off is set");
     }
 }
 
@@ -63,13 +57,11 @@ static void add_refusals(struct yk_notes *notes, const struct yk_peer *screen)
     }
     if (!yk_setting_in(traits->can, YK_SETTING_POWER) &&
         !yk_faults_has(screen->faults, YK_FAULT_POWER_UNSUPPORTED)) {
-        add(notes, "display", "%s", yk_fault_info(YK_FAULT_POWER_UNSUPPORTED)->detail);
-        mark_problem(notes);
+        add(notes, PROBLEM, "display", "%s", yk_fault_info(YK_FAULT_POWER_UNSUPPORTED)->detail);
     }
     if (!yk_setting_in(traits->can, YK_SETTING_ROTATE) &&
         !yk_faults_has(screen->faults, YK_FAULT_ROTATE_UNSUPPORTED)) {
-        add(notes, "display", "%s", yk_fault_info(YK_FAULT_ROTATE_UNSUPPORTED)->detail);
-        mark_problem(notes);
+        add(notes, PROBLEM, "display", "%s", yk_fault_info(YK_FAULT_ROTATE_UNSUPPORTED)->detail);
     }
 }
 
@@ -108,12 +100,12 @@ static void add_warnings(struct yk_notes *notes, const struct yk_peer *peer, yk_
                            : peer->role == YK_ROLE_CONSUMER && yk_warning_report(own, peer, fault);
 
         if (has_own) {
-            add(notes, "warning", "%s [%s]", own, info->code);
+            add(notes, PROBLEM, "warning", "%s [%s]", own, info->code);
             notes->list[notes->count - 1].remedy =
                 yk_fault_is(fault, YK_IS_SELF_DESCRIBED) ? YK_FAULT_NONE : fault;
         } else if (peer->role == YK_ROLE_PRODUCER || !is_of_playback(fault)) {
-            add(notes, "warning", "%s; %s [%s]", info->detail, yk_peer_remedy(peer, fault).text,
-                info->code);
+            add(notes, PROBLEM, "warning", "%s; %s [%s]", info->detail,
+                yk_peer_remedy(peer, fault).text, info->code);
         }
     }
 }
@@ -132,10 +124,10 @@ static void add_usb(struct yk_notes *notes, const struct yk_peers *peers,
     char label[YK_LABEL_MAX], error[YK_NOTE_MAX];
 
     if (yk_usb_is_empty(source)) {
-        add(notes, YK_NOTE_MEDIA, "nothing is plugged in at the source %s",
+        add(notes, FACT, YK_NOTE_MEDIA, "nothing is plugged in at the source %s",
             yk_label(label, peers, &source->entry.id));
     } else if (yk_usb_is_partial(source)) {
-        add(notes, "warning", "source %s is degraded: %s",
+        add(notes, PROBLEM, "warning", "source %s is degraded: %s",
             yk_label(label, peers, &source->entry.id),
             yk_plain(error, sizeof error, yk_peer_text(source).err));
     }
@@ -144,9 +136,9 @@ static void add_usb(struct yk_notes *notes, const struct yk_peers *peers,
 static void add_channel(struct yk_notes *notes, const struct yk_tuned *tuned)
 {
     if (tuned->is_standby) {
-        add(notes, "tuner", "the tuner is in standby");
+        add(notes, FACT, "tuner", "the tuner is in standby");
     } else if (yk_tv_channel_is_set(&tuned->channel)) {
-        add(notes, "tuner", "TV channel %s%s%s%s%s%s", tuned->channel.text,
+        add(notes, FACT, "tuner", "TV channel %s%s%s%s%s%s", tuned->channel.text,
             tuned->name[0] != '\0' ? " " : "", tuned->name, tuned->title[0] != '\0' ? ": " : "",
             tuned->title, tuned->is_assumed ? " (not read back)" : "");
     }
@@ -168,23 +160,24 @@ void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const str
     }
     add_power(notes, peer, verdict->off);
     if (verdict->is_uncontrolled) {
-        add(notes, "warning", "the receiver stays on its last channel, but cannot be controlled");
+        add(notes, PROBLEM, "warning",
+            "the receiver stays on its last channel, but cannot be controlled");
     }
     if (peer->presence != YK_PRESENCE_LIVE) {
         return;
     }
     if (verdict->fallback.size > 0) {
-        add(notes, "fallback", "%s the fallback %s until %s has a picture again",
+        add(notes, FACT, "fallback", "%s the fallback %s until %s has a picture again",
             condition->playing.size > 0 ? "showing" : "switched to",
             yk_label(label, peers, &verdict->fallback), peer->pairing.producer.text);
     }
     if (!yk_can_reach(yk_peers_find(peers, &peer->settings.fallback), peer)) {
-        add(notes, "fallback", "the fallback %s is in another network and cannot reach this screen",
+        add(notes, PROBLEM, "fallback",
+            "the fallback %s is in another network and cannot reach this screen",
             yk_label(label, peers, &peer->settings.fallback));
-        mark_problem(notes);
     }
     if (verdict->is_muted) {
-        add(notes, "volume", "muted (%s)", peer->settings.mute ? "mute=on" : "volume=0");
+        add(notes, FACT, "volume", "muted (%s)", peer->settings.mute ? "mute=on" : "volume=0");
     }
     if (peer->kind == YK_KIND_USB && verdict->fault == YK_FAULT_NONE) {
         add_usb(notes, peers, peer);
