@@ -235,9 +235,9 @@ static bool check_distance(struct yk_walk *walk, const char *what, int64_t ahead
                               "%s; frames are dropped when clocks differ by over an hour", what);
     }
     if (yk_clock_is_apart(ahead_ms)) {
-        return yk_walk_ok(walk, "clock",
-                          "%s; this is tolerated, but the clocks should be synchronized", what) &&
-               yk_walk_warn(walk);
+        return yk_walk_warning(walk, YK_CHECK_OK, "clock", "",
+                               "%s; this is tolerated, but the clocks should be synchronized",
+                               what);
     }
     return yk_walk_ok(walk, "clock", "in sync with this host");
 }
@@ -322,11 +322,11 @@ static bool check_notes(struct yk_walk *walk, const struct yk_condition *conditi
 
     yk_notes_of(&notes, walk->peers, walk->consumer, condition);
     for (size_t i = 0; i < notes.count; i++) {
-        if (strcmp(notes.list[i].topic, YK_NOTE_MEDIA) != 0) {
-            yk_walk_unchecked(walk, notes.list[i].topic, "", "%s", notes.list[i].text);
-        }
         if (notes.list[i].is_problem) {
-            yk_walk_warn(walk);
+            yk_walk_warning(walk, YK_CHECK_UNCHECKED, notes.list[i].topic, "", "%s",
+                            notes.list[i].text);
+        } else if (strcmp(notes.list[i].topic, YK_NOTE_MEDIA) != 0) {
+            yk_walk_unchecked(walk, notes.list[i].topic, "", "%s", notes.list[i].text);
         }
     }
     return true;
@@ -422,10 +422,9 @@ static bool warn_of_source(struct yk_walk *walk, const char *name, yk_faults kno
 
     yk_warning_notes(&notes, walk->producer, yk_faults_without(condition.warnings, known));
     for (size_t i = 0; i < notes.count; i++) {
-        yk_walk_unchecked(walk, i == 0 ? name : "warning",
-                          yk_peer_remedy(walk->producer, notes.list[i].remedy).text, "%s",
-                          notes.list[i].text);
-        yk_walk_warn(walk);
+        yk_walk_warning(walk, YK_CHECK_UNCHECKED, i == 0 ? name : "warning",
+                        yk_peer_remedy(walk->producer, notes.list[i].remedy).text, "%s",
+                        notes.list[i].text);
     }
     return notes.count > 0;
 }
@@ -442,7 +441,7 @@ static bool check_source(struct yk_walk *walk)
     yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now);
     if (verdict->fault == YK_FAULT_NO_STREAM && walk->facts->is_here) {
         /* The later checks may find a cause in the network, such as a missing querier. */
-        return yk_walk_unchecked(walk, "source", "", "%s", text) && yk_walk_warn(walk);
+        return yk_walk_warning(walk, YK_CHECK_UNCHECKED, "source", "", "%s", text);
     }
     at_source(walk, next);
     return yk_walk_broken(walk, "source", next, "%s", text);
@@ -462,7 +461,7 @@ static bool check_media(struct yk_walk *walk)
                               brief, walk->producer->entry.id.text, other->entry.id.text);
     }
     if (yk_usb_is_empty(walk->producer)) {
-        return yk_walk_ok(walk, "media", "no device is plugged in") && yk_walk_warn(walk);
+        return yk_walk_warning(walk, YK_CHECK_OK, "media", "", "no device is plugged in");
     }
     if (walk->producer->has_media) {
         return yk_walk_ok(walk, "media", "%s", brief);
@@ -520,9 +519,8 @@ static bool check_screens(struct yk_walk *walk)
         return yk_walk_ok(walk, "screens", "%zu paired with it", count);
     }
     snprintf(next, sizeof next, "yoke why %s%s", troubled->entry.id.text, walk->facts->options);
-    return yk_walk_unchecked(walk, "screens", next, "%zu paired with it, %zu with a problem", count,
-                             problems) &&
-           yk_walk_warn(walk);
+    return yk_walk_warning(walk, YK_CHECK_UNCHECKED, "screens", next,
+                           "%zu paired with it, %zu with a problem", count, problems);
 }
 
 /* ---- the whole path */

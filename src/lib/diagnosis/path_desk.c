@@ -17,21 +17,19 @@ static bool explain_no_keyboard(struct yk_walk *walk, const struct yk_peer *scre
 
     if (screen->presence != YK_PRESENCE_LIVE || screen->traits.showing.size > 0) {
         snprintf(next, sizeof next, "yoke why %s%s", screen->entry.id.text, options);
-        return yk_walk_unchecked(walk, CHECK, walk->checks->is_of_source ? next : "",
-                                 "not connected: the screen %s",
-                                 screen->presence != YK_PRESENCE_LIVE ? "is offline"
-                                                                      : "shows its fallback") &&
-               yk_walk_warn(walk);
+        return yk_walk_warning(
+            walk, YK_CHECK_UNCHECKED, CHECK, walk->checks->is_of_source ? next : "",
+            "not connected: the screen %s",
+            screen->presence != YK_PRESENCE_LIVE ? "is offline" : "shows its fallback");
     }
     if (desk->port == NULL) {
         return yk_walk_ok(walk, CHECK, "not connected: the screen shows no known computer");
     }
     snprintf(next, sizeof next, "on the desk: yoke change %s --computers LIST",
              screen->entry.id.text);
-    return yk_walk_unchecked(walk, CHECK, next,
-                             "not connected: check that %s is on the desk's list of computers",
-                             desk->computer.text) &&
-           yk_walk_warn(walk);
+    return yk_walk_warning(walk, YK_CHECK_UNCHECKED, CHECK, next,
+                           "not connected: check that %s is on the desk's list of computers",
+                           desk->computer.text);
 }
 
 /* Of one of the two input nodes. Its evidence explains the first. */

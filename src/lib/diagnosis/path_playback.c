@@ -198,12 +198,11 @@ static bool check_querier(struct yk_walk *walk)
                                  "no query on %s yet after %s; one is expected every 125 s",
                                  seen->interface, yk_duration(time, seen->listened));
     }
-    return yk_walk_unchecked(walk, "querier", next,
-                             "no query on %s for %s: switches with IGMP snooping stop streams "
-                             "after a few minutes; enable an IGMP querier",
-                             seen->interface,
-                             yk_duration(time, seen->received ? seen->age : seen->listened)) &&
-           yk_walk_warn(walk);
+    return yk_walk_warning(walk, YK_CHECK_UNCHECKED, "querier", next,
+                           "no query on %s for %s: switches with IGMP snooping stop streams "
+                           "after a few minutes; enable an IGMP querier",
+                           seen->interface,
+                           yk_duration(time, seen->received ? seen->age : seen->listened));
 }
 
 bool yk_walk_playback(struct yk_walk *walk)

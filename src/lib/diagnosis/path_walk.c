@@ -52,13 +52,17 @@ bool yk_walk_unchecked(struct yk_walk *walk, const char *name, const char *next,
     return true;
 }
 
-bool yk_walk_warn(struct yk_walk *walk)
+bool yk_walk_warning(struct yk_walk *walk, enum yk_verdict verdict, const char *name,
+                     const char *next, const char *format, ...)
 {
-    struct yk_path_checks *checks = walk->checks;
+    va_list arguments;
 
-    assert(checks->count > 0);
-    if (checks->warned == NULL) {
-        checks->warned = checks->checks[checks->count - 1].name;
+    assert(verdict != YK_CHECK_BROKEN);
+    va_start(arguments, format);
+    add(walk, name, verdict, next, format, arguments);
+    va_end(arguments);
+    if (walk->checks->warned == NULL) {
+        walk->checks->warned = name;
     }
     return true;
 }

@@ -21,8 +21,11 @@ yk_walk_broken(struct yk_walk *walk, const char *name, const char *next, const c
 __attribute__((format(printf, 4, 5))) bool yk_walk_unchecked(struct yk_walk *walk, const char *name,
                                                              const char *next, const char *format,
                                                              ...);
-/* Marks the check just added as a problem that does not end the walk. Returns true. */
-bool yk_walk_warn(struct yk_walk *walk);
+/* For a problem that does not end the walk. */
+__attribute__((format(printf, 5, 6))) bool yk_walk_warning(struct yk_walk *walk,
+                                                           enum yk_verdict verdict,
+                                                           const char *name, const char *next,
+                                                           const char *format, ...);
 
 /* Writes "on 10.0.5.2: COMMAND" to `out` (YK_CHECK_NEXT_MAX bytes). Writes the command alone if the
  * node runs on this host or its address is not known; `peer` may be NULL. */
