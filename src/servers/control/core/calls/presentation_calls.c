@@ -140,10 +140,11 @@ void yk_post_presentation(struct yk_call *call)
     }
 
     struct yk_laptop *laptop = find_free_laptop(call, source);
-    json_t *followers = json_object();
+    const bool is_dry = yk_flag_of(call->body, "dry");
+    json_t *followers = is_dry ? json_object() : NULL;
 
     if (laptop != NULL && yk_check_switch_to(call, source, followers)) {
-        if (yk_flag_of(call->body, "dry")) {
+        if (is_dry) {
             answer_dry(call, source, followers);
         } else if (laptop->running != NULL) { /* a repeated `resume` */
             yk_presentation_answer_start(call, laptop->running);

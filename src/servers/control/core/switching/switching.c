@@ -485,6 +485,8 @@ bool yk_check_switch_to(struct yk_call *call, const struct yk_device *source, js
     if (is_good) {
         yk_admit_walls(making.request, YK_WALL_NOW);
         is_good = check_whole(call, making.request);
+    }
+    if (is_good && followers != NULL) {
         find_followers(making.request, source, followers);
     }
     yk_switch_free(making.request);

@@ -35,7 +35,7 @@ bool yk_check_network(struct yk_call *call);
 /* Refuses the call if no switch could be sent now. */
 bool yk_switch_check_ready(struct yk_call *call);
 /* Refuses the call as a switch of its `screens` to the source would be refused. Sends nothing.
- * Adds the followers that it would bring to the source to `followers`, as {SCREEN: true}. */
+ * Unless `followers` is NULL, adds those that it would bring to the source, as {SCREEN: true}. */
 bool yk_check_switch_to(struct yk_call *call, const struct yk_device *source, json_t *followers);
 /* Returns the call's switch, without lines; NULL: the call was refused. */
 struct yk_switch *yk_switch_begin(struct yk_call *call, const char *what);
