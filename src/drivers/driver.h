@@ -102,13 +102,12 @@ enum yk_fallback_use { YK_FALLBACK_UNUSED, YK_FALLBACK_STARTING, YK_FALLBACK_PLA
 struct yk_driver_traits {
     struct yk_traits traits; /* except `showing`, and the name in `can`, which the shell adds */
     bool has_fallback;       /* it will replace a missing picture, as far as the driver knows */
-    bool is_on_fallback;     /* the player has been given the media of `stand_by` */
+    bool is_on_fallback;     /* viewers see it, or are about to; the shell adds `showing` */
     yk_faults faults;        /* that do not affect the route, and so are in no report */
     bool lacks_tv;     /* it knows that none is connected; `traits.tv` describes one that is */
     bool is_computer;  /* desks type into this host, so the shell adds `traits.wake` */
     uint32_t uptime_s; /* of its device; UINT32_MAX: the device does not tell */
     yk_time uptime_at; /* when that was read (uv_hrtime); 0: never */
-    enum yk_fallback_use fallback_use;
 };
 
 /* How a screen presents its picture and sound. */
@@ -188,6 +187,8 @@ struct yk_driver_ops {
     /* The media to show while the paired source has no picture (borrowed for the call); size 0:
      * none. They also replace the black of a source that `is_off_hours`. Called at each change. */
     void (*stand_by)(void *self, struct yk_slice media, bool is_off_hours);
+    /* Goes with `stand_by`. The driver calls `changed` when the result changes. */
+    enum yk_fallback_use (*fallback_use)(void *self);
     /* Switches the display ON or OFF through the appliance, as soon as that responds, but not after
      * `expires_at` (uv_hrtime). UNSET withdraws the command. `describe` reports a failure. */
     void (*set_power)(void *self, enum yk_power power, yk_time expires_at);

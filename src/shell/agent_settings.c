@@ -138,13 +138,13 @@ static bool is_off_hours(const struct yk_peer *source)
 /* A player holds its last frame until the next picture. A private frame is hidden instead, once the
  * screen has left its source. */
 static void follow_private_source(struct yk_agent_settings *settings,
-                                  const struct yk_node_view *view)
+                                  const struct yk_node_view *view, enum yk_fallback_use use)
 {
-    const bool is_on_source = settings->fallback_use == YK_FALLBACK_UNUSED;
+    const bool is_on_source = use == YK_FALLBACK_UNUSED;
     const struct yk_id *id = is_on_source ? &view->pairing->producer : &view->settings->fallback;
     const struct yk_peer *source = yk_peers_find(view->peers, id);
-    const bool is_current = is_on_source ? view->is_attached || id->size == 0
-                                         : settings->fallback_use == YK_FALLBACK_PLAYING;
+    const bool is_current =
+        is_on_source ? view->is_attached || id->size == 0 : use == YK_FALLBACK_PLAYING;
 
     if (is_current) {
         settings->hides_private = false;
@@ -220,7 +220,6 @@ static void collect_traits(struct yk_agent_node *node, const struct yk_settings 
     now.traits.mac = node->identity.checker.record.device.mac;
     now.traits.mac_found = node->identity.checker.found;
     now.traits.wake = now.is_computer ? node->agent->group.join.mac : (struct yk_mac){0};
-    settings->fallback_use = now.fallback_use;
     node->words.has_fallback = now.has_fallback;
     if (now.is_on_fallback) {
         now.traits.showing = in_effect->fallback;
@@ -268,12 +267,14 @@ bool yk_agent_settings_apply(struct yk_agent_node *node)
     if (!yk_driver_host_is_switching(&node->host)) { /* or it would crop the old stream */
         update_tile(node, &view);
     }
+    stand_by(node, &view);
     yk_words_follow_picture(&node->words, &view);
+    follow_private_source(&node->settings, &view,
+                          node->host.ops->fallback_use != NULL
+                              ? node->host.ops->fallback_use(node->host.self)
+                              : YK_FALLBACK_UNUSED);
     set_output(node, view.settings, false);
     show_message(node, &view);
-    stand_by(node, &view);
     collect_traits(node, view.settings);
-    follow_private_source(&node->settings, &view);
-    set_output(node, view.settings, false); /* again, because that needs the driver's traits */
     return node->settings.has_traits;
 }

@@ -26,8 +26,7 @@ struct yk_agent_settings {
     size_t fallback_size;
     uint8_t fallback[YK_FRAME_MAX]; /* the media that the driver stands by for */
     bool is_off_hours;              /* the paired source, as the driver was told */
-    enum yk_fallback_use fallback_use;
-    struct yk_id private_source; /* whose frame the player may hold; size 0: none */
+    struct yk_id private_source;    /* whose frame the player may hold; size 0: none */
     bool hides_private;
 };
 

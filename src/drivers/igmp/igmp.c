@@ -311,6 +311,13 @@ static void show_message(void *context, const struct yk_message *message, yk_tim
     }
 }
 
+static enum yk_fallback_use fallback_use(void *context)
+{
+    const struct yk_igmp *self = context;
+
+    return self->screen != NULL ? yk_igmp_standby_use(self->standby) : YK_FALLBACK_UNUSED;
+}
+
 static void stand_by(void *context, struct yk_slice media, bool is_off_hours)
 {
     struct yk_igmp *self = context;
@@ -373,6 +380,7 @@ const struct yk_driver_ops yk_driver_igmp = {
     .set_output = set_output,
     .show_message = show_message,
     .stand_by = stand_by,
+    .fallback_use = fallback_use,
     .set_link = set_link,
     .tune = yk_igmp_tv_channel_tune,
     .close = close_driver,

@@ -338,10 +338,14 @@ yk_faults yk_igmp_standby_explain(const struct yk_igmp_standby *standby, char te
     return YK_FAULTS(YK_FAULT_NO_PICTURE);
 }
 
+enum yk_fallback_use yk_igmp_standby_use(const struct yk_igmp_standby *standby)
+{
+    return standby->use;
+}
+
 void yk_igmp_standby_describe(const struct yk_igmp_standby *standby, struct yk_driver_traits *out)
 {
     out->is_on_fallback = standby->failover.is_showing;
-    out->fallback_use = standby->use;
     out->has_fallback = standby->failover.is_available;
     if (standby->failover.has_failed || standby->fallback == FALLBACK_UNUSABLE) {
         yk_faults_add(&out->faults, YK_FAULT_FALLBACK_FAILED);

@@ -25,4 +25,5 @@ bool yk_igmp_standby_is_in_use(const struct yk_igmp_standby *standby);
  * YK_FAULT_OFF_HOURS means that nothing is. */
 yk_faults yk_igmp_standby_explain(const struct yk_igmp_standby *standby, char text[YK_REFUSAL_MAX]);
 bool yk_igmp_standby_source_arrives(const struct yk_igmp_standby *standby);
+enum yk_fallback_use yk_igmp_standby_use(const struct yk_igmp_standby *standby);
 void yk_igmp_standby_describe(const struct yk_igmp_standby *standby, struct yk_driver_traits *out);
