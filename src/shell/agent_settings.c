@@ -74,7 +74,7 @@ static void set_output(struct yk_agent_node *node, const struct yk_settings *in_
         .has_volume = yk_setting_in(in_effect->has_value, YK_SETTING_VOLUME),
         .is_muted = in_effect->mute,
         .has_captions = in_effect->captions,
-        .is_dark = node->words.is_dark || node->settings.hides_private,
+        .is_dark = node->settings.frame.is_of_last_computer || node->settings.frame.is_withdrawn,
         .rotate = in_effect->rotate,
         .has_rotate = yk_setting_in(in_effect->has_value, YK_SETTING_ROTATE),
         .tile = node->settings.wall.tile,
@@ -133,30 +133,6 @@ static bool is_off_hours(const struct yk_peer *source)
 {
     return source != NULL && source->presence == YK_PRESENCE_LIVE &&
            yk_faults_has(source->faults, YK_FAULT_OFF_HOURS);
-}
-
-/* A player holds its last frame until the next picture. A private frame is hidden instead, once the
- * screen has left its source. */
-static void follow_private_source(struct yk_agent_settings *settings,
-                                  const struct yk_node_view *view, enum yk_fallback_use use)
-{
-    const bool is_on_source = use == YK_FALLBACK_UNUSED;
-    const struct yk_id *id = is_on_source ? &view->pairing->producer : &view->settings->fallback;
-    const struct yk_peer *source = yk_peers_find(view->peers, id);
-    const bool is_current =
-        is_on_source ? view->is_attached || id->size == 0 : use == YK_FALLBACK_PLAYING;
-
-    if (is_current) {
-        settings->hides_private = false;
-    } else if (settings->private_source.size > 0 && !yk_id_equal(id, &settings->private_source)) {
-        settings->hides_private = true;
-    }
-    /* Its first frame can be on the screen before the driver reports it. */
-    if (source != NULL && source->traits.is_private) {
-        settings->private_source = *id;
-    } else if (is_current) {
-        settings->private_source = (struct yk_id){0};
-    }
 }
 
 /* A source that has only timed out may still be sending, so it remains usable. */
@@ -268,11 +244,10 @@ bool yk_agent_settings_apply(struct yk_agent_node *node)
         update_tile(node, &view);
     }
     stand_by(node, &view);
-    yk_words_follow_picture(&node->words, &view);
-    follow_private_source(&node->settings, &view,
-                          node->host.ops->fallback_use != NULL
-                              ? node->host.ops->fallback_use(node->host.self)
-                              : YK_FALLBACK_UNUSED);
+    yk_held_frame_follow(&node->settings.frame, &view, node->words.is_desk,
+                         node->host.ops->fallback_use != NULL
+                             ? node->host.ops->fallback_use(node->host.self)
+                             : YK_FALLBACK_UNUSED);
     set_output(node, view.settings, false);
     show_message(node, &view);
     collect_traits(node, view.settings);

@@ -7,6 +7,7 @@
 #include "core/node/node.h"
 #include "core/node/tile_in_force.h"
 #include "drivers/driver.h"
+#include "shell/held_frame.h"
 
 struct yk_agent_node;
 
@@ -26,8 +27,7 @@ struct yk_agent_settings {
     size_t fallback_size;
     uint8_t fallback[YK_FRAME_MAX]; /* the media that the driver stands by for */
     bool is_off_hours;              /* the paired source, as the driver was told */
-    struct yk_id private_source;    /* whose frame the player may hold; size 0: none */
-    bool hides_private;
+    struct yk_held_frame frame;
 };
 
 /* Loads the settings and gives the driver its output. Call when the driver is open. */

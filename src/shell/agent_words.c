@@ -131,6 +131,7 @@ static void write_words(struct yk_agent_node *node)
     desk = own_desk(&view);
     yk_desk_notice(notice, view.peers, &desk);
     node->words.is_desk = desk.state != YK_DESK_NONE;
+    node->words.awaits_computer = node->settings.frame.is_of_last_computer;
     node->words.has_keyboard_notice = notice[0] != '\0';
     node->words.is_watching = desk.state == YK_DESK_WATCHING;
     topic = yk_words_choose(&node->words, &view, uv_hrtime());

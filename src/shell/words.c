@@ -33,15 +33,6 @@ static yk_time missing_for(struct yk_words *words, const struct yk_node_view *vi
     return words->missing_since == 0 ? 0 : now - words->missing_since;
 }
 
-void yk_words_follow_picture(struct yk_words *words, const struct yk_node_view *view)
-{
-    if (view->is_attached || view->pairing->producer.size == 0 || view->traits->showing.size > 0) {
-        words->shown = view->pairing->version;
-    }
-    words->is_dark =
-        words->is_desk && yk_version_compare(&words->shown, &view->pairing->version) != 0;
-}
-
 static bool is_keyboard_notice_due(struct yk_words *words, yk_time now)
 {
     if (!words->has_keyboard_notice || words->is_watching) {
@@ -71,7 +62,7 @@ enum yk_topic yk_words_choose(struct yk_words *words, const struct yk_node_view 
     if (missing >= YK_WORDS_DELAY && !words->has_fallback) {
         return YK_TOPIC_TROUBLE;
     }
-    if (!has_notice && words->is_dark && missing >= YK_WORDS_DARK_DELAY) {
+    if (!has_notice && words->awaits_computer && missing >= YK_WORDS_DARK_DELAY) {
         return YK_TOPIC_SWITCHING;
     }
     return has_notice ? YK_TOPIC_KEYBOARD : YK_TOPIC_NOTHING;

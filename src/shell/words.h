@@ -27,8 +27,7 @@ struct yk_words {
     bool has_logo;     /* it stands for YK_TOPIC_NO_SOURCE (driver.logo) */
     bool has_fallback; /* it comes in place of YK_TOPIC_TROUBLE */
     bool is_desk;
-    bool is_dark;            /* the last picture is of a computer that no longer has the keyboard */
-    struct yk_version shown; /* of the last pairing that had a picture */
+    bool awaits_computer;             /* the desk hides the picture of the last one */
     bool has_keyboard_notice;         /* there is a text for YK_TOPIC_KEYBOARD */
     bool is_watching;                 /* that text is shown without delay */
     yk_time notice_since;             /* of any other such text; 0: there is none */
@@ -48,7 +47,5 @@ void yk_words_init(struct yk_words *words, const json_t *driver);
 /* Takes note of the line that says where the web UI is. True if it goes with the topic now. */
 bool yk_words_add_web_ui(struct yk_words *words, enum yk_topic topic, const char *line,
                          yk_time now);
-/* Sets `is_dark`. Call this after each change of the node. */
-void yk_words_follow_picture(struct yk_words *words, const struct yk_node_view *view);
 /* Chooses the topic. Call this at least once a second. */
 enum yk_topic yk_words_choose(struct yk_words *words, const struct yk_node_view *view, yk_time now);

@@ -1,4 +1,5 @@
 #include "lib/suite.h"
+#include "shell/held_frame.h"
 #include "shell/words.h"
 
 #define START (100 * YK_SECOND)
@@ -6,7 +7,8 @@
 static struct yk_words words;
 static struct yk_pairing pairing;
 static struct yk_traits traits;
-static struct yk_node_view view = {.pairing = &pairing, .traits = &traits};
+static struct yk_peers peers;
+static struct yk_node_view view = {.peers = &peers, .pairing = &pairing, .traits = &traits};
 
 static void begin(const char *driver)
 {
@@ -145,8 +147,11 @@ END_TEST
 
 static bool is_dark(void)
 {
-    yk_words_follow_picture(&words, &view);
-    return words.is_dark;
+    static struct yk_held_frame frame;
+
+    yk_held_frame_follow(&frame, &view, words.is_desk, YK_FALLBACK_UNUSED);
+    words.awaits_computer = frame.is_of_last_computer;
+    return frame.is_of_last_computer;
 }
 
 START_TEST(a_desk_hides_the_previous_computer_until_the_next_has_a_picture)
