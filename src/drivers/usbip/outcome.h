@@ -10,7 +10,8 @@
  * (importers.c). Every release uses them, so they must not change. */
 #define YK_USBIP_BUSY "is busy"
 
-#define YK_USBIP_NO_FREE_PORT "vhci-hcd has no free port; detach other imports (see \"usbip port\")"
+#define YK_USBIP_NO_FREE_PORT \
+    "vhci-hcd has no free port; detach other imports, which \"usbip port\" (package usbip) lists"
 
 struct yk_usbip_outcome {
     bool stuck;      /* the tool does not end */

@@ -170,8 +170,8 @@ static bool decode(void *into, const json_t *root)
 static const struct yk_usbip_journal_form form = {
     .size = sizeof(struct yk_usbip_journal),
     .text_max = YK_USBIP_JOURNAL_MAX,
-    .no_journal = "is not a valid import journal; list imports with \"usbip port\", detach yoke's, "
-                  "and remove the file",
+    .no_journal = "is not a valid import journal; list imports with \"usbip port\" (package "
+                  "usbip), detach yoke's, and remove the file",
     .meanwhile = "nothing is attached or detached",
     .decode = decode,
 };

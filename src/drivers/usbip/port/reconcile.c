@@ -102,7 +102,7 @@ static void prepare(struct yk_usbip_reconciler *reconciler, const struct yk_usbi
 
     if (journal->count == YK_USBIP_ENTRIES_MAX) {
         yk_usbip_fail(reconciler, "the journal is full of ports that need manual recovery; check "
-                                  "the log and \"usbip port\"");
+                                  "the log and \"usbip port\" (package usbip)");
         return;
     }
     journal->entries[journal->count] = (struct yk_usbip_entry){
