@@ -269,6 +269,9 @@ class Host:
         if self.keeper.stdout.readline() != b"ready\n":
             raise LabError(f"{name}: no namespaces for the host")
         self.root = pathlib.Path(f"/proc/{self.keeper.pid}/root")
+        # Duplicate address detection would add an IPv6 address 1 to 2 s late, and Chromium then aborts its requests.
+        with self.entered(), contextlib.suppress(OSError):  # no IPv6, or a read-only /proc/sys
+            pathlib.Path("/proc/sys/net/ipv6/conf/default/accept_dad").write_text("0", encoding="ascii")
         self.run(["ip", "link", "set", "lo", "up"])
         if plugged:
             self.add_interface()
