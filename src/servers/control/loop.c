@@ -15,6 +15,7 @@
 #include "control/boxes/worker.h"
 #include "control/core/model/values.h"
 #include "control/database/backup.h"
+#include "control/database/damage.h"
 #include "control/database/log_clock.h"
 #include "control/database/store.h"
 #include "control/encoders.h"
@@ -530,7 +531,8 @@ bool yk_control_run(const struct yk_control_config *config, struct yk_auth *auth
     service.store = (struct yk_store){.path = config->database,
                                       .log_days = config->log_days,
                                       .log_rows = config->log_rows,
-                                      .limits_size = !config->has_log_rows};
+                                      .limits_size = !config->has_log_rows &&
+                                                     yk_database_is_on_first_box(config->database)};
     service.backups.database = config->database;
     yk_notify_open(&service.notify, &service.loop);
     yk_encoders_open(&service.encoders, &service.surfaces);

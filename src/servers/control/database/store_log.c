@@ -7,7 +7,6 @@
 #include "command/place.h"
 #include "control/core/calls/log_search.h"
 #include "control/core/model/values.h"
-#include "control/database/damage.h"
 
 #define QUERY_TIME (500 * YK_MS) /* saves wait meanwhile */
 #define QUERY_BYTES (1024 * 1024)
@@ -171,8 +170,7 @@ static bool delete_oldest(struct yk_sql_session *session)
 void yk_store_log_save(struct yk_sql_session *session, json_t *rows,
                        const struct yk_log_clock *clock)
 {
-    bool may_delete =
-        session->store->limits_size && yk_database_is_on_first_box(session->store->path);
+    bool may_delete = session->store->limits_size;
     int64_t allowed = may_delete ? allowed_bytes(session) : 0;
 
     save_rows(session, rows);
