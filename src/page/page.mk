@@ -54,7 +54,7 @@ CONTROL_SCRIPTS += $(addprefix control/content/,playlist.js name_clash.js upload
 CONTROL_STYLES += control/content/content.css
 
 # Capturing and sending a presentation
-CONTROL_SCRIPTS += $(addprefix control/present/,records.js levels.js tracks.js codecs.js video.js sound.js uplink.js capture.js)
+CONTROL_SCRIPTS += $(addprefix control/present/,records.js levels.js tracks.js codecs.js video.js sound.js round_trip.js uplink.js capture.js)
 CONTROL_SCRIPTS += $(addprefix control/present/,audience.js bar.js presentation.js dialogs.js)
 CONTROL_STYLES += control/present/bar.css
 

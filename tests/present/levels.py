@@ -10,7 +10,7 @@ from wifi import OFFICE, Shape
 
 SCRIPTS = [
     pathlib.Path(__file__).with_name("simulated_link.js"),
-    *(ROOT / f"src/page/control/present/{name}.js" for name in ("records", "levels", "uplink")),
+    *(ROOT / f"src/page/control/present/{name}.js" for name in ("records", "levels", "round_trip", "uplink")),
 ]
 FILM = {"isFilm": True, "hasSound": True}
 TALKS = (FILM, {"isFilm": False, "hasSound": True}, {"isFilm": False, "hasSound": False})

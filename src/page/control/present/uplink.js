@@ -7,8 +7,6 @@ class Uplink {
   static BODY_BYTES = 128 * 1024;
   static BODY_BYTES_MAX = 512 * 1024;
   static QUICK_MS = 800;
-  static PROBE_GAP_MS = 2000;
-  static TRIP_MAX_MS = 400;
   static TRIP_ERROR_MS = 10; // Without this margin, a tiny request could prove any rate.
   static REQUEST_LIMIT_MS = 3000; // leaves time for a new connection before the source gives up
   static RETRY_MS = 100;
@@ -27,10 +25,7 @@ class Uplink {
   /** Infinity during a request */
   #nextRequestAt = 0;
   #bodyBytes = Uplink.BODY_BYTES;
-  /** The shortest request from the last probe on. A probe has one byte, so the link's rate does not delay it. */
-  #tripMs = 0;
-  #probedAt = -Infinity;
-  #wantsProbe = true; // at first, and after a backlog, which a longer round trip may have caused
+  #trip = new RoundTrip();
 
   /**
    * @param {string} path
@@ -53,7 +48,7 @@ class Uplink {
    * @param {number} now
    */
   backlogMs(now) {
-    return Math.max(0, now - (this.#batch.length > 0 ? this.#batchQueuedAt : this.#queuedAt) - 2 * this.#tripMs);
+    return Math.max(0, now - (this.#batch.length > 0 ? this.#batchQueuedAt : this.#queuedAt) - 2 * this.#trip.ms);
   }
 
   /** @param {number} now */
@@ -74,7 +69,7 @@ class Uplink {
   /** @param {number} now */
   #formBatch(now) {
     const records = this.#queue.filter(
-      ({ type, timeMs }) => type !== RECORD_TYPE.sound || now - timeMs < Uplink.SOUND_AGE_MAX_MS + this.#tripMs,
+      ({ type, timeMs }) => type !== RECORD_TYPE.sound || now - timeMs < Uplink.SOUND_AGE_MAX_MS + this.#trip.ms,
     );
     this.#batch = new Uint8Array(records.reduce((size, { bytes }) => size + bytes.length, 0));
     let at = 0;
@@ -90,25 +85,24 @@ class Uplink {
   async #request() {
     this.#nextRequestAt = Infinity;
     const startedAt = performance.now();
-    const isProbe = this.#wantsProbe && startedAt - this.#probedAt > Uplink.PROBE_GAP_MS;
+    const isProbe = this.#trip.isProbeDue(startedAt);
     const body = this.#batch.slice(0, isProbe ? 1 : Math.min(this.#bodyBytes, Uplink.BODY_BYTES_MAX)).buffer;
     const answer = await api("PUT", `${this.#path}?offset=${this.#offset}`, body, Uplink.REQUEST_LIMIT_MS);
     const taken = (answer.offset ?? this.#offset) - this.#offset;
     const ms = performance.now() - startedAt;
     if (taken > 0) {
-      this.#tripMs = Math.min(ms, isProbe ? Uplink.TRIP_MAX_MS : this.#tripMs);
-      this.#probedAt = isProbe ? startedAt : this.#probedAt;
+      this.#trip.noteRequest(startedAt, ms);
     }
-    this.#wantsProbe = this.backlogMs(performance.now()) > BACKLOG_MAX_MS;
+    this.#trip.isInDoubt = this.backlogMs(performance.now()) > BACKLOG_MAX_MS;
     this.#bodyBytes = ms < Uplink.QUICK_MS ? Math.max(this.#bodyBytes, 2 * taken) : Uplink.BODY_BYTES;
     this.#batch = this.#batch.subarray(taken);
     this.#offset += taken;
     if (taken > 0 && this.#batch.length > 0) {
       // The rest costs every record one more round trip.
-      this.#batchQueuedAt += this.#tripMs;
-      this.#queuedAt += this.#tripMs;
+      this.#batchQueuedAt += this.#trip.ms;
+      this.#queuedAt += this.#trip.ms;
     }
     this.#nextRequestAt = taken > 0 ? 0 : performance.now() + Uplink.RETRY_MS;
-    this.#onAnswer(answer, { bytes: taken, ms: ms - Math.max(0, Math.min(ms, this.#tripMs) - Uplink.TRIP_ERROR_MS) });
+    this.#onAnswer(answer, { bytes: taken, ms: ms - Math.max(0, Math.min(ms, this.#trip.ms) - Uplink.TRIP_ERROR_MS) });
   }
 }
