@@ -54,5 +54,6 @@ def test_a_narrow_link_lowers_the_level_until_it_widens(lab):
         for shape in (FAST, OFFICE):
             for kbits, fitting in ((2200, {400, 1000}), (1000, {400})):
                 _, narrow, wide = simulate(FILM, (9, shape), (30, shape._replace(kbits=kbits)), (20, shape))
-                case.true(set(narrow[12:]) <= fitting, f"{shape} at {kbits} kbit/s: {narrow}")
+                limit_s = 12 if (shape, kbits) == (OFFICE, 1000) else 10  # the manual's worst case
+                case.true(set(narrow[limit_s:]) <= fitting, f"{shape} at {kbits} kbit/s: {narrow}")
                 case.true(wide[-1] >= WITHOUT_WARNING, f"{shape} after {kbits} kbit/s: {wide}")
