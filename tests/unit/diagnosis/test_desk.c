@@ -95,8 +95,10 @@ START_TEST(a_desk_watches_while_anyone_hears_the_holder)
     expect("watching", "View only: Desk B has the keyboard", "view only: b \"Desk B\"");
     cli_hear(&rig, cli_bye("b-input"));
     expect("watching", "View only: Desk B has the keyboard", "view only");
+    ck_assert_ptr_null(checks.warned);
     hear_port("b-input", YK_STATE_PENDING, YK_FAULT_SOURCE_UNREACHABLE);
     expect("no-keyboard", "", "not connected");
+    ck_assert_pstr_eq(checks.warned, "keyboard");
 }
 END_TEST
 

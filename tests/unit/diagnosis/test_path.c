@@ -305,6 +305,38 @@ START_TEST(a_stream_that_does_not_come_and_no_query_are_said_together)
 }
 END_TEST
 
+START_TEST(an_empty_usb_socket_is_a_warning)
+{
+    struct yk_frame port = cli_consumer("dec", "Port", YK_STATE_ACTIVE, "enc", 3, "op-1");
+    struct yk_frame source = cli_producer("enc", "Socket", YK_KIND_USB, NULL);
+
+    begin();
+    port.as.ann.kind = YK_KIND_USB;
+    source.as.ann.state = YK_STATE_ACTIVE;
+    cli_hear(&rig, port);
+    cli_hear(&rig, source);
+    expect_whole();
+    ck_assert_pstr_eq(checks.warned, "media");
+}
+END_TEST
+
+START_TEST(only_a_note_of_a_problem_is_a_warning)
+{
+    struct yk_peer screen;
+
+    begin();
+    screen = *peer("dec");
+    facts.self = &screen;
+    screen.traits.display = YK_DISPLAY_CHANGING;
+    ck_assert(check());
+    ck_assert_ptr_null(checks.warned);
+    screen.traits.display = YK_DISPLAY_ON;
+    screen.settings.power = YK_POWER_OFF;
+    expect_whole();
+    ck_assert_pstr_eq(checks.warned, "display");
+}
+END_TEST
+
 START_TEST(a_screen_says_that_its_source_is_offline)
 {
     char text[YK_NOTICE_MAX];
@@ -555,6 +587,8 @@ int main(void)
         a_fault_of_the_source_suggests_its_remedy,
         every_notice_is_brief,
         a_source_warning_is_shown_and_breaks_nothing,
+        an_empty_usb_socket_is_a_warning,
+        only_a_note_of_a_problem_is_a_warning,
         a_screen_says_that_its_source_is_offline,
         a_reported_fault_is_never_whole,
         a_newer_version_than_its_own_was_not_saved,
