@@ -75,7 +75,11 @@ static bool unheard(struct yk_walk *walk, const struct yk_id *id, const char *na
             "no source with the ID %s was found, but it is a name of %s, which is online", id->text,
             yk_label(label, walk->peers, &meant->entry.id));
     }
-    snprintf(next, sizeof next, "on its host: systemctl status yoke-agent@%s", id->text);
+    /* The source of an appliance is an appliance too. */
+    bool is_appliance = walk->consumer != NULL && yk_is_appliance(&walk->consumer->traits);
+
+    snprintf(next, sizeof next, "on its host: systemctl status %syoke-agent@%s",
+             is_appliance ? "yoke-appliances  # or " : "", id->text);
     return yk_walk_broken(
         walk, name, next,
         "%s was not found at %s: it is offline, is on another network, or has a different ID",

@@ -100,6 +100,22 @@ START_TEST(an_id_nobody_has_is_not_heard)
 }
 END_TEST
 
+START_TEST(a_switchers_unknown_input_is_sought_among_the_appliances)
+{
+    struct yk_peer output;
+
+    begin();
+    cli_hear(&rig, cli_consumer("dec", "Screen", YK_STATE_PENDING, "sat", 4, "op-1"));
+    ck_assert(!check());
+    ck_assert_str_eq(last()->next, "on its host: systemctl status yoke-agent@sat");
+    output = *peer("dec");
+    output.traits.system = cli_id("matrix");
+    facts.self = &output;
+    expect_broken("producer", "sat was not found");
+    ck_assert_ptr_nonnull(strstr(last()->next, "systemctl status yoke-appliances"));
+}
+END_TEST
+
 static void refuse(const char *origin, enum yk_refused_why why)
 {
     rig.observer.site.refused[0] = (struct yk_refused){.origin = cli_id(origin),
@@ -570,6 +586,7 @@ int main(void)
         a_picture_that_comes_is_whole,
         what_cannot_be_seen_from_here_breaks_nothing,
         an_id_nobody_has_is_not_heard,
+        a_switchers_unknown_input_is_sought_among_the_appliances,
         frames_that_are_refused_say_why_whether_their_node_was_known_or_not,
         nobody_is_told_to_give_the_key_to_any_host_that_sends_under_an_id,
         where_all_are_refused_this_host_is_named,
