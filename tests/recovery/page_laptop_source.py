@@ -24,7 +24,7 @@ def add_in_the_page(lab: Lab, owner: Owner, first: BoxHost, other: BoxHost) -> N
         with dialog(admin, "Laptop", "Add"):
             admin.keys("Slides")
             equal(
-                admin.run("return [...document.querySelectorAll('.box-identity option')].map((e) => e.value)"),
+                admin.run("return [...document.querySelectorAll('.field-row.names option')].map((e) => e.value)"),
                 [first.id],
                 "the boxes",
             )

@@ -118,7 +118,7 @@ const boxNodes = (() => {
       trust: fields.trust,
       parts: [
         nest(
-          make("div", "field-row box-identity"),
+          make("div", "field-row names"),
           type.adding.example ? labelled("Name", name) : "",
           labelled("Box", box),
         ),
