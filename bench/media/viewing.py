@@ -51,7 +51,6 @@ def start_yoke(studio: Studio, stick: Stick, display: Display, **settings: objec
         stick.host,
         {
             "source": "capture:/dev/video0",
-            "audio": "default",
             "size": str(studio.size),
             "frame_rate": round(stick.rate),
             "kbits_per_s": default_kbits_per_s(studio.size, RATE),
@@ -62,7 +61,10 @@ def start_yoke(studio: Studio, stick: Stick, display: Display, **settings: objec
     start_screen(studio, stick, display)
 
 
-YOKE_WAYS: dict[str, Pipeline] = {"yoke": start_yoke, "low_delay": functools.partial(start_yoke, low_delay=True)}
+YOKE_WAYS: dict[str, Pipeline] = {
+    "yoke": functools.partial(start_yoke, audio="default"),
+    "low_delay": functools.partial(start_yoke, audio="default", low_delay=True),
+}
 
 
 def start_gstreamer(studio: Studio, stick: Stick, display: Display) -> None:
@@ -174,7 +176,7 @@ def run(rounds: int) -> None:
     for name, has_queue in (("tv", False), ("tv.queued", True)):
         results: dict[str, list[Round]] = {}
         for _ in range(rounds):
-            for way, pipeline in {**YOKE_WAYS, "gstreamer": start_gstreamer}.items():
+            for way, pipeline in {**YOKE_WAYS, "silent": start_yoke, "gstreamer": start_gstreamer}.items():
                 results.setdefault(way, []).append(measure(pipeline, has_queue))
         for way, own in results.items():
             report(f"{name}.{way}", own)
@@ -228,7 +230,7 @@ def run_long(rounds: int) -> None:
 def run_keyframes(rounds: int) -> None:
     """Only the stamp moves. Keyframes are then large, and the small frames between them do not raise the hold."""
     with Studio(FULL_HD) as studio:
-        room = Room(studio, Stick(studio.host("source"), str(FULL_HD), FULL_HD_RATE, pan_step=0), start_yoke)
+        room = Room(studio, Stick(studio.host("source"), str(FULL_HD), FULL_HD_RATE, pan_step=0), YOKE_WAYS["yoke"])
         start = time.monotonic()
         viewings = []
         for _ in range(2 * rounds):
