@@ -325,8 +325,8 @@ bool yk_encoder_config_check_sound(const json_t *driver, const char *place, stru
     return !json_is_true(json_object_get(driver, "low_delay")) ||
            json_object_get(driver, "audio") != NULL ||
            yk_refuse(why, YK_EXIT_CONFIG,
-                     "%s: this source records no sound, so it already has the lowest delay; remove "
-                     "it, or choose an audio device",
+                     "%s: this source records no sound, so it already has the lowest delay; omit "
+                     "this option, or choose an audio device",
                      place) ||
            yk_mark_plain(why);
 }

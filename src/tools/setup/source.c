@@ -421,8 +421,9 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
     if (sets_certificate(options)) {
         json_object_del(object, "former_certificate");
     }
-    if (!options->low_delay && json_object_get(object, "audio") == NULL) {
-        drop(object, "low_delay");
+    if (!options->low_delay && json_object_get(object, "audio") == NULL &&
+        json_object_del(object, "low_delay") == 0) {
+        yk_print_error("warning: \"low_delay\" needs sound and is removed");
     }
     if (is_valid && !yk_encoder_config_check_sound(object, "--low-delay", why)) {
         return as_usage_error("--low-delay", why);

@@ -358,10 +358,11 @@ const NODE_TYPES = (() => {
       ...(hasSound() || stored.sound_input === "auto" ? [["auto", "The card's own"]] : []),
       ...hardwareOptions(box.sound_inputs),
     ]);
-    const lowDelay = flag(stored, "low_delay", "Low delay: for a mouse or a game, with uncompressed sound");
+    const lowDelay = flag(stored, "low_delay", "Low delay: for a mouse or a game; needs a sound input");
     const followSound = () => {
       lowDelay.control.disabled = sound.control.value === "";
       lowDelay.control.checked &&= !lowDelay.control.disabled;
+      lowDelay.root.classList.toggle("quiet", lowDelay.control.disabled);
     };
     const offer = (/** @type {BoxDescription} */ box) => {
       offered = box;
