@@ -76,12 +76,12 @@ def test_only_an_admin_is_led_to_the_link_of_a_closed_browser(lab):
     venue.control.switch([on_box, on_host], source)
     with venue.page("admin") as person:
         for screen, hint, remedy in (
-            (on_host, "Open its link from the terminal, or see Devices.", "the command that added the screen printed"),
+            (on_host, "Open the link printed at setup, or see Devices.", "the command that added the screen printed"),
             (on_box, "Open its link, or renew it under Devices.", "press Renew link"),
         ):
             person.tab("screens")
             person.select(screen)
-            person.wait_hint(hint)
+            person.wait_hint(f"{hint} Source:")  # the end of a long hint is cut
             person.tab(f"devices/{screen}")
             person.wait_text(".device-panel .notice", remedy)
         person.activate(".notice button")

@@ -35,6 +35,10 @@ def node_files(box):
 
 def add_a_camera_and_correct_its_password(admin, box):
     add(admin, "Camera or stream")
+    size = admin.run("return [innerWidth, innerHeight]")
+    admin.resize((390, 844))
+    admin.audit("the empty dialog on a phone", axe=False)
+    admin.resize(size)
     admin.keys(CAMERA, "Tab", "Tab", "file:/etc/passwd", "Tab", "viewer", "Tab", "wrong-secret", "Enter")
     admin.wait_text(PROBLEM, "Address: ")
     wait_focus(admin, "url")

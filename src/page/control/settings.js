@@ -130,12 +130,15 @@ function settingSentences(screen) {
     screen.settings.captions && "Captions are on.",
     screen.settings.message && `Has the ${messageText(screen.settings.message)}.`,
     ...settingWarnings(screen).map(({ detail }) => sentence(detail)),
-    screen.caution &&
-      !screen.verdict?.cause &&
-      `${screen.caution.label}. ${screenLinks.hint(screen) ?? screen.caution.hint}.`,
     pending && `Not confirmed yet: ${pending}.`,
   ].filter(Boolean);
 }
+
+/** @param {ScreenView} screen */
+const cautionText = (screen) =>
+  screen.caution &&
+  !screen.verdict?.cause &&
+  `${screen.caution.label}. ${screenLinks.hint(screen) ?? screen.caution.hint}.`;
 
 // ---- lines
 

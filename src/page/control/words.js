@@ -124,6 +124,7 @@ function sentencesOf(screen) {
   const { lock, shows } = screen;
   return [
     asked && askedText(screen, asked) + ".",
+    cautionText(screen),
     !awaitsPicture(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : screen.playing === shows ? "Showing" : "Source:"} ${sourceName(shows)}.`),
     wallSentence(screen),
     faultText(screen),

@@ -215,7 +215,7 @@ const NODE_TYPES = (() => {
 
   /** @param {Stored} stored */
   function stream(stored) {
-    const { address, login, removals } = urlFields(stored, "rtsp://10.0.5.30/stream1 or udp://@239.255.42.42:5004");
+    const { address, login, removals } = urlFields(stored, "rtsp://10.0.5.30/stream1 or udp://\u2026");
     const relayed = rows(login, row(size(stored), ...removals));
     const selection = row(
       text(stored, "program", "Program", { type: "number", placeholder: "First with video" }),

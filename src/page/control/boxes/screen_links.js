@@ -8,7 +8,7 @@ const screenLinks = {
     if (!maySetUp() || FAULT_LINKS.get(caution.code)?.to !== "renew") {
       return null;
     }
-    return caution.hint + (box ? ", or renew it under Devices" : " from the terminal, or see Devices");
+    return box ? caution.hint + ", or renew it under Devices" : "Open the link printed at setup, or see Devices";
   },
 
   /** @type {(name: string, link: string) => void} */
