@@ -20,7 +20,9 @@ def tell_names_apart(anna):
         anna.resize(size)
         anna.wait(
             f"the ends of the names at {size}",
-            lambda: anna.run(ENDS) == ["Main Event 1", "Main Event 2", "TV 1", "TV 2", "Tuesday", "Wednesday"],
+            lambda: (
+                anna.run(ENDS) == ["Main Event 1", "Main Event 2", "Tuesday", "Wednesday", "side TV 1", "side TV 2"]
+            ),
         )
 
 

@@ -41,13 +41,16 @@ RUN_PATH = "/schedules/" + RUN.replace(" ", "%20")
 ON_TILES = (".caption > b", ".caption > span.cut")
 ALWAYS_WHOLE = (".mark-warning", "#salvo-buttons > *", "#next-run .run-lines", ".tile .picture-words:not(:empty)")
 # For each row above the tiles, whether it has more than the next run and the problem button.
-HEADER_ROWS = """const rows = new Map(), title = getComputedStyle(byId("tools-screens"), "::before").content;
-for (const e of document.querySelectorAll("#head > img, #salvo-buttons > *, .filter-row > *, #next-run, #problems")) {
+HEADER_ROWS = """const rows = new Map();
+for (const e of document.querySelectorAll("#titles:not(.unseen), #salvo-buttons > *, .room-filter, #next-run, #problems")) {
   const {y, height} = e.getBoundingClientRect(), row = Math.floor((y + height / 2 - 10) / 50);
-  const isTitled = title !== "none" && row === 0;
-  if (height > 0) rows.set(row, rows.get(row) || isTitled || !e.matches("#next-run, #problems"));
+  if (height > 0) rows.set(row, rows.get(row) || !e.matches("#next-run, #problems"));
 }
 return [...rows.values()]"""
+SHOWS_SOUND = """const icon = document.querySelector(`[data-screen=${arguments[0]}] .tile-volume .glyph`);
+icon.closest(".tile").scrollIntoView();
+const box = icon.getBoundingClientRect();
+return icon.parentNode.contains(document.elementFromPoint(box.x + 2, box.y + box.height / 2))"""
 WORDS_OVER_SEAMS = """const words = document.querySelector(".wall .picture-words"), box = words.getBoundingClientRect();
 const layers = document.elementsFromPoint(box.x + box.width / 2, box.y + box.height / 2);
 return layers.find((e) => e.matches(".seams, .picture-words")) === words &&
@@ -141,6 +144,29 @@ def check_grid(person):
     person.tab("screens")
 
 
+def check_sound_icons(venue, person):
+    venue.control.call("POST", "/switch", {"screens": [SCREENS[4]], "set": {"mute": True}})
+    person.wait_text(f"[data-screen={SCREENS[4]}]", "Muted")
+    person.select(SCREENS[4])
+    for size in at_each(person, (PHONE, LAPTOPS[0])):
+        true(person.run(SHOWS_SOUND, SCREENS[4]), f"the muted icon beside a long name at {size}")
+    true(person.run(SHOWS_SOUND, SCREENS[5]), "the speaker beside a long name")
+    equal(person.text(f"[data-screen={SCREENS[4]}] b > :last-child"), "counter 1", "a number stays with its word")
+    person.run("clearSelection(); byId('rooms').scrollTop = 0")
+
+
+def check_filter_in_top_bar(venue, person):
+    sites.salvo(venue, "WORLD CUP FINAL", "gull-sports-1", WALL)
+    sites.salvo(venue, "Racing", "gull-sports-1", WALL)
+    person.wait_text("#salvo-buttons", "Racing")
+    for size in at_each(person, (TABLET, LAPTOPS[0])):
+        equal(person.run(HEADER_ROWS), [True, True], f"the header's rows with ten presets at {size}")
+        expect_whole(person, "#salvo-buttons > *", f"with ten presets at {size}")
+    person.audit("the room filter in the top bar", axe=False)
+    person.tab("log")
+    expect_whole(person, "#site", "on another tab")
+
+
 def check_distant_run(venue, person):
     venue.put("schedules", RUN, date=f"{datetime.datetime.now(datetime.UTC).year + 2}-05-30", times=["22:00"])
     venue.call_as("Marc", "POST", f"{RUN_PATH}/skip", {})
@@ -155,8 +181,11 @@ def test_names_can_be_told_apart_and_the_tiles_get_the_room(lab):
     venue = quiet_bar(lab)
     with venue.page("Anna", "admin") as anna:
         anna.find(".wall")
+        check_sound_icons(venue, anna)
+        anna.resize(PHONE[::-1])
+        true(anna.run("return byId('rooms').offsetHeight") > 210, "room on a phone's side")
         places = {size: anna.run(PLACES) for size in at_each(anna, DISPLAYS)}
-        anna.find("[data-source=gull-sports-news] [data-initials=GN]")
+        anna.find("[data-source=gull-sports-news] [data-initials=GSN]")
         make_busy(venue)
         wait_busy(anna)
         true(anna.text(".run-title")[-1].isdigit(), "a 24-hour time")
@@ -184,13 +213,16 @@ def test_names_can_be_told_apart_and_the_tiles_get_the_room(lab):
             for selector in ("#salvo-buttons > *", "#next-run .run-lines"):
                 expect_whole(anna, selector, f"with the room filter at {size}")
         check_distant_run(venue, anna)
+        check_filter_in_top_bar(venue, anna)
 
 
 def test_a_site_without_presets_has_no_lone_plus(lab):
     venue = Venue(lab, {}, [])
     sites.one(venue)
     with venue.page("admin") as admin:
-        for size in at_each(admin, DISPLAYS[1:]):
+        for size in at_each(admin, (*DISPLAYS[1:], PHONE[::-1])):
             take_shot(admin, f"one-screen-{size[0]}")
             equal(sight.read(admin, ".save-preset"), [["Save as preset"] * 2], f"the button at {size}")
             equal(sight.tiles_in_view(admin), 1, f"whole tiles at {size}")
+            true(admin.text("#head .save-preset"), f"the button takes no row of its own at {size}")
+            expect_whole(admin, "#site", f"at {size}")

@@ -61,7 +61,7 @@ function moreMenu(label, ...buttons) {
 /** @typedef {{whole: number, end: number}} NameRoom the characters of a name that always fits, and of the last words to keep */
 
 /** @type {NameRoom} */
-const ONE_LINE = { whole: 14, end: 5 };
+const ONE_LINE = { whole: 14, end: 9 };
 /** @type {NameRoom} */
 const TWO_LINES = { whole: 10, end: 12 };
 const LAST_WORD_MAX = 13; // characters; a longer one might be cut too

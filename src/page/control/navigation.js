@@ -28,7 +28,7 @@ const STAFF_TABS = ["screens", "content"];
  * @property {() => void} [show]
  * @property {() => void} [hide]
  * @property {(event: KeyboardEvent) => void} [key]
- * @property {boolean} [hidesTitle] the top bar has the site's name instead
+ * @property {boolean} [hidesTitle] without the sidebar, the top bar has the site's name instead
  * @property {() => HTMLElement} [toastArea] replaces the foot of the page
  * @property {() => object[]} [bars] shown above every tab
  * @property {() => string[]} [previewSources] the sources whose pictures it draws itself
@@ -146,13 +146,14 @@ function renderTitle() {
 function renderNavigation(tabs) {
   const { title, hidesTitle = false } = frame.shown;
   const site = siteTitle();
+  const hasSiteName = hidesTitle && !hasSidebar();
   document.body.classList.toggle("has-sidebar", hasSidebar());
   setHidden(byId("sidebar"), !hasSidebar());
   renderTitle();
   setCutText(byId("brand").lastElementChild, site);
-  setCutText(byId("site"), hidesTitle && !hasSidebar() ? site : title);
-  setAttribute(byId("site"), "class", !hidesTitle ? "cut" : hasSidebar() ? "unseen" : "cut site-name");
-  byId("titles").classList.toggle("has-site-name", hidesTitle);
+  setCutText(byId("site"), hasSiteName ? site : title);
+  setAttribute(byId("site"), "class", hasSiteName ? "cut site-name" : "cut");
+  byId("titles").classList.toggle("has-site-name", hasSiteName);
   renderMenu();
   renderPageLinks(tabs);
 }

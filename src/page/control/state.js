@@ -145,7 +145,7 @@ function sourceState(source) {
 // ---- the picture
 
 /**
- * "S2" for Satellite 2 and "GN" for Gull Sports News, which stand in for a preview.
+ * "S2" for Satellite 2 and "GSN" for Gull Sports News, which stand in for a preview.
  * @param {string} sourceId
  */
 function sourceInitials(sourceId) {
@@ -155,7 +155,7 @@ function sourceInitials(sourceId) {
     .filter((word) => /^\d{1,3}$/.test(word))
     .pop();
   const [first = "", ...others] = words.map((word) => [...word][0].toUpperCase());
-  return first + (number ?? others.pop() ?? "");
+  return first + (number ?? others.slice(-2).join(""));
 }
 
 /** @returns {PictureBox} */

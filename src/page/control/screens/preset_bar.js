@@ -24,9 +24,10 @@ const TOP_BAR_WIDTHS = {
  */
 function presetWidths({ name }) {
   const line = Math.max(...nameParts(name, TWO_LINES).map((part) => part.trim().length));
+  const letter = name === name.toUpperCase() ? 8.5 : 7;
   return {
-    least: Math.min(Math.max(64, line * 7 + 14), 164),
-    full: Math.min(Math.max(104, name.length * 7.5 + 40), 200),
+    least: Math.min(Math.max(64, line * letter + 14), 164),
+    full: Math.min(Math.max(104, name.length * (letter + 0.5) + 40), 200),
   };
 }
 
@@ -52,6 +53,9 @@ function presetLayout(hasFilter) {
   const least = presetBarWidth("least") || label;
   /** @type {(place: PresetPlace, width: number) => ReturnType<typeof presetLayout>} */
   const layout = (place, width) => ({ place, spare: width - presetBarWidth("full") });
+  if (salvoList().length === 0 && hasAllRooms()) {
+    return layout("beside-next-run", row); // nothing can be scheduled yet
+  }
   if (PHONE.matches || least <= Math.max(0, bar - nextRun)) {
     return layout("beside-next-run", bar - nextRun);
   }

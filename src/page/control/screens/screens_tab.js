@@ -4,6 +4,7 @@ const PHONE = matchMedia("(max-width: 700px)");
 
 {
   const NO_SOURCE_HEADING = matchMedia("(max-width: 700px), (max-height: 500px)");
+  const FILTER_FITS_TOP_BAR = matchMedia("(min-width: 1000px)");
 
   /** @type {Record<string, HTMLElement>} */
   const parts = {};
@@ -50,6 +51,7 @@ const PHONE = matchMedia("(max-width: 700px)");
     parts.hint.setAttribute("role", "status");
     ["aria-label", "title"].forEach((name) => parts.save.setAttribute(name, "Save as preset")); // a narrow window shows only its icon
     parts.toastArea = nest(make("div", "toast-place"), parts.hint);
+    parts.filter.classList.add("room-filter");
     parts.filterRow = nest(make("div", "filter-row"), parts.filter);
     parts.presetRow = nest(make("div", "preset-row"), parts.presets, parts.save);
     tools.append(parts.presetRow);
@@ -98,9 +100,12 @@ const PHONE = matchMedia("(max-width: 700px)");
   function arrangeHeader() {
     const { place, spare } = presetLayout(!parts.filter.hidden);
     const nextRunRow = place === "top-bar" ? parts.filterRow : parts.tools;
+    const isFilterOnTop = place === "own-row" && !parts.filter.hidden && FILTER_FITS_TOP_BAR.matches;
+    const arePresetsOnTop = place !== "own-row" && salvoList().length > 0;
     parts.presetRow.classList.toggle("tight", PHONE.matches || spare < 0);
     parts.save.classList.toggle("icon-only", spare < TOP_BAR_WIDTHS.saveLabel);
-    parts.tools.classList.toggle("titled", place === "own-row" || salvoList().length === 0);
+    byId("titles").classList.toggle("unseen", isFilterOnTop || (arePresetsOnTop && hasSidebar()));
+    setParent(parts.filter, isFilterOnTop ? parts.tools : parts.filterRow);
     setParent(parts.presetRow, place === "own-row" ? parts.root : parts.tools);
     setParent(parts.nextRun, PHONE.matches ? parts.subtitle : nextRunRow, null);
   }
@@ -143,6 +148,7 @@ const PHONE = matchMedia("(max-width: 700px)");
     show: () => byId("menu-tools").prepend(parts.menu),
     hide() {
       parts.menu.remove();
+      byId("titles").classList.remove("unseen");
       clearSelection();
     },
   });
