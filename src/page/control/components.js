@@ -94,7 +94,8 @@ function setCutName(element, name, room) {
   const parts = nameParts(name, room);
   element.classList.toggle("keeps-end", parts.length > 1);
   element.classList.toggle("may-wrap", room === TWO_LINES);
-  setParts(element, name, () => (parts.length > 1 ? parts.map((part) => make("span", "cut", part)) : parts));
+  setParts(element, parts.length, () => (parts.length > 1 ? parts.map(() => make("span", "cut")) : []));
+  parts.forEach((part, index) => setText(element.children[index] ?? element, part));
 }
 
 // ---- segmented tabs
