@@ -6,6 +6,7 @@
 /* With one repair datagram per frame, 1 % loss would still damage a frame every four seconds. */
 #define REPAIRS_WANTED 2
 #define URGENT_BLOCK_TIME (25 * YK_MS)
+#define URGENT_REPAIRS 3 /* more blocks per second must not mean more that fail */
 
 static size_t affordable_repairs(const struct yk_packer *packer)
 {
@@ -17,7 +18,7 @@ static void close_block(struct yk_packer *packer)
 {
     struct yk_block *block = &packer->block;
     size_t size = yk_repair_size(block), count = affordable_repairs(packer);
-    size_t least = packer->is_urgent ? REPAIRS_WANTED : 1;
+    size_t least = packer->is_urgent ? URGENT_REPAIRS : 1;
     struct yk_repair_datagram repair;
     uint8_t datagram[YK_REPAIR_SIZE];
 

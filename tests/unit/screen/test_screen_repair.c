@@ -328,7 +328,7 @@ START_TEST(a_marker_completes_a_frame_of_any_size)
 }
 END_TEST
 
-START_TEST(an_urgent_block_ends_within_30_ms_with_two_repair_datagrams)
+START_TEST(an_urgent_block_ends_within_30_ms_with_three_repair_datagrams)
 {
     start();
     yk_packer_flush(&packer, mux.now += 2 * YK_BLOCK_TIME);
@@ -337,7 +337,7 @@ START_TEST(an_urgent_block_ends_within_30_ms_with_two_repair_datagrams)
     for (unsigned period = 1; period <= 12; period++) {
         mux_send_frame(mux.programs[0].tracks[1]);
         yk_packer_flush(&packer, mux.now += 10 * YK_MS);
-        ck_assert_uint_eq(repair_count, period / 4 * 2);
+        ck_assert_uint_eq(repair_count, period / 4 * 3);
     }
 }
 END_TEST
@@ -372,7 +372,7 @@ int main(void)
                                   wrong_repair_data_restores_nothing,
                                   datagrams_wait_for_repair_data_only_briefly,
                                   a_marker_completes_a_frame_of_any_size,
-                                  an_urgent_block_ends_within_30_ms_with_two_repair_datagrams,
+                                  an_urgent_block_ends_within_30_ms_with_three_repair_datagrams,
                                   a_screen_with_a_bad_cable_asks_once_in_five_seconds,
                                   NULL};
 
