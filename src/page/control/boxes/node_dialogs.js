@@ -117,11 +117,7 @@ const boxNodes = (() => {
       action: "Add",
       trust: fields.trust,
       parts: [
-        nest(
-          make("div", "field-row names"),
-          type.adding.example ? labelled("Name", name) : "",
-          labelled("Box", box),
-        ),
+        nest(make("div", "field-row names"), type.adding.example ? labelled("Name", name) : "", labelled("Box", box)),
         fields.root,
         check,
       ],
