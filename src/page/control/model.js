@@ -175,6 +175,7 @@ const ROLE_ORDER = ["viewer", "staff", "operator", "admin"];
 const hasRole = (least) => ROLE_ORDER.indexOf(model.me.role) >= ROLE_ORDER.indexOf(least);
 const isAdmin = () => hasRole("admin");
 const hasAllRooms = () => !model.me.rooms;
+const maySetUp = () => isAdmin() && hasAllRooms();
 const maySwitch = () => model.status === "live" && hasRole("staff");
 const mayOperate = () => model.status === "live" && hasRole("operator"); // lock, identify, edit presets
 const lockedOut = (screen) => Boolean(screen.lock) && screen.lock.by !== model.me.account;

@@ -134,11 +134,20 @@ function settingSentences(screen) {
   ].filter(Boolean);
 }
 
+/**
+ * An admin is also told where a closed browser's link is. The page cannot show it, because only its hash is stored.
+ * @param {{caution?: Caution, box?: string | null}} screen
+ */
+function cautionHint({ caution, box }) {
+  if (!maySetUp() || FAULT_LINKS.get(caution.code)?.to !== "renew") {
+    return caution.hint;
+  }
+  return box ? caution.hint + ", or renew it under Devices" : "Open the link printed at setup, or see Devices";
+}
+
 /** @param {ScreenView} screen */
 const cautionText = (screen) =>
-  screen.caution &&
-  !screen.verdict?.cause &&
-  `${screen.caution.label}. ${screenLinks.hint(screen) ?? screen.caution.hint}.`;
+  screen.caution && !screen.verdict?.cause && `${screen.caution.label}. ${cautionHint(screen)}.`;
 
 // ---- lines
 

@@ -1,16 +1,5 @@
-// screen_links.js - the link of a browser screen: where to find it, and the dialogs that show and renew it.
+// screen_links.js - the dialogs that show and renew the link of a browser screen.
 const screenLinks = {
-  /**
-   * Tells an admin where the link of a closed browser is. The page cannot show it, because only its hash is stored.
-   * @param {{caution?: Caution, box?: string | null}} screen
-   */
-  hint({ caution, box }) {
-    if (!maySetUp() || FAULT_LINKS.get(caution.code)?.to !== "renew") {
-      return null;
-    }
-    return box ? caution.hint + ", or renew it under Devices" : "Open the link printed at setup, or see Devices";
-  },
-
   /** @type {(name: string, link: string) => void} */
   show(name, link) {
     const { origin, hostname, pathname } = new URL(link);

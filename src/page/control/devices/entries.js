@@ -18,8 +18,6 @@
  * @property {DeviceState} state
  */
 
-const maySetUp = () => isAdmin() && hasAllRooms();
-
 /** @param {string} key */
 const deviceHref = (key) => "#devices/" + encodeURIComponent(key).replace("%2F", "/");
 
