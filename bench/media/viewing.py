@@ -173,10 +173,11 @@ def report_ratio(name: str, own: list[Round], peers: list[Round]) -> None:
 
 def run(rounds: int) -> None:
     case.need_program("gst-launch-1.0")
+    ways: dict[str, Pipeline] = {**YOKE_WAYS, "silent": start_yoke, "gstreamer": start_gstreamer}
     for name, has_queue in (("tv", False), ("tv.queued", True)):
         results: dict[str, list[Round]] = {}
         for _ in range(rounds):
-            for way, pipeline in {**YOKE_WAYS, "silent": start_yoke, "gstreamer": start_gstreamer}.items():
+            for way, pipeline in ways.items():
                 results.setdefault(way, []).append(measure(pipeline, has_queue))
         for way, own in results.items():
             report(f"{name}.{way}", own)
