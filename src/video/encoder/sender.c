@@ -167,10 +167,15 @@ static void renumber(struct yk_sender *sender, uint8_t *packet)
     packet[3] = (packet[3] & 0xf0) | *counter;
 }
 
+static bool has_uncompressed_audio(const struct yk_sender *sender)
+{
+    return sender->codecs[YK_TRACK_AUDIO] == AV_CODEC_ID_S302M;
+}
+
 static void add_packet(struct yk_sender *sender, uint8_t *packet)
 {
     /* A block of uncompressed audio must arrive whole or not at all. */
-    if (sender->packer.is_urgent && AV_RB16(packet + 1) == (TS_UNIT_START | AUDIO_PID)) {
+    if (has_uncompressed_audio(sender) && AV_RB16(packet + 1) == (TS_UNIT_START | AUDIO_PID)) {
         yk_packer_end_datagram(&sender->packer);
     }
     renumber(sender, packet);
@@ -298,7 +303,7 @@ int yk_sender_start(struct yk_sender *sender, struct yk_sender_tracks tracks,
         sender->tables_version = (sender->tables_version + 1) % TS_VERSION_COUNT;
     }
     sender->marker = marker;
-    sender->packer.is_urgent = codecs[YK_TRACK_AUDIO] == AV_CODEC_ID_S302M;
+    sender->packer.is_urgent = has_uncompressed_audio(sender);
     return replace_muxer(sender, tracks);
 }
 
