@@ -8,7 +8,7 @@ CONTROL_STYLES := $(COMMON_STYLES) control/navigation.css control/components.css
 
 # Screens
 CONTROL_SCRIPTS += $(addprefix control/screens/,screen_selection.js keys.js tiles.js room_list.js source_list.js preset_bar.js upcoming.js \
-	volume_slider.js message_dialog.js lock_dialog.js action_bar.js screens_tab.js)
+	volume_slider.js message_dialog.js lock_dialog.js action_bar.js header.js screens_tab.js)
 CONTROL_STYLES += $(addprefix control/screens/,layout.css tiles.css sources.css actions.css)
 
 # Previews

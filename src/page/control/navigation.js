@@ -116,6 +116,7 @@ function renderPageLinks(tabs) {
   );
 }
 
+const SIDEBAR_PX = 208;
 const hasSidebar = () => !NARROW.matches && model.me.role !== "staff";
 
 function renderMenu() {
@@ -147,6 +148,7 @@ function renderNavigation(tabs) {
   const { title, hidesTitle = false } = frame.shown;
   const site = siteTitle();
   const hasSiteName = hidesTitle && !hasSidebar();
+  setStyle(document.body, "--sidebar-width", SIDEBAR_PX + "px");
   document.body.classList.toggle("has-sidebar", hasSidebar());
   setHidden(byId("sidebar"), !hasSidebar());
   renderTitle();

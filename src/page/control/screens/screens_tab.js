@@ -4,7 +4,6 @@ const PHONE = matchMedia("(max-width: 700px)");
 
 {
   const NO_SOURCE_HEADING = matchMedia("(max-width: 700px), (max-height: 500px)");
-  const FILTER_FITS_TOP_BAR = matchMedia("(min-width: 1000px)");
 
   /** @type {Record<string, HTMLElement>} */
   const parts = {};
@@ -97,19 +96,6 @@ const PHONE = matchMedia("(max-width: 700px)");
     setParent(parts.present, NO_SOURCE_HEADING.matches ? parts.menu : parts.sourceHeading, null);
   }
 
-  function arrangeHeader() {
-    const { place, spare } = presetLayout(!parts.filter.hidden);
-    const nextRunRow = place === "top-bar" ? parts.filterRow : parts.tools;
-    const isFilterOnTop = place === "own-row" && !parts.filter.hidden && FILTER_FITS_TOP_BAR.matches;
-    const arePresetsOnTop = place !== "own-row" && salvoList().length > 0;
-    parts.presetRow.classList.toggle("tight", PHONE.matches || spare < 0);
-    parts.save.classList.toggle("icon-only", spare < TOP_BAR_WIDTHS.saveLabel);
-    byId("titles").classList.toggle("unseen", isFilterOnTop || (arePresetsOnTop && hasSidebar()));
-    setParent(parts.filter, isFilterOnTop ? parts.tools : parts.filterRow);
-    setParent(parts.presetRow, place === "own-row" ? parts.root : parts.tools);
-    setParent(parts.nextRun, PHONE.matches ? parts.subtitle : nextRunRow, null);
-  }
-
   function render() {
     const rooms = tileRooms();
     const screens = rooms.flatMap((room) => room.screens);
@@ -120,7 +106,7 @@ const PHONE = matchMedia("(max-width: 700px)");
     renderPresetBar(parts.presets);
     renderNextRun();
     renderRoomFilter(parts.filter, rooms, screens.length);
-    arrangeHeader();
+    arrangeScreensHeader(parts);
     renderRoomList(rooms, screens.length);
     renderSourceList(parts.sources, screens);
     renderActionBar(roomView.shown.flatMap((room) => room.screens));
