@@ -40,6 +40,7 @@ def download_and_restore(server):
         pasted=json.dumps({"password": PASSWORD}),
     )
     call("DELETE", "/accounts/owner")
+    server.follow_section(PAGE, "A damaged database")
     server.follow_section(PAGE, "Restore the control server")
     true("owner" in server.run("yoke account"), "the account is restored")
     server.run(f"rm {DATABASE}")
@@ -53,15 +54,26 @@ def back_up(box, *, has_database=False):
     return {path: box.download(path) for path in ((ARCHIVE, DATABASE) if has_database else (ARCHIVE,))}
 
 
-def restore(new, files):
+def update_site_files(new, peer, edit_site, copy_key):
+    """Pretends that the backup is older than the site's key."""
+    key = "/etc/yoke/site.psk"
+    true(new.download(key) == peer.download(key), "the backup has the site key")
+    new.run(f"cat {key}.stolen >{key}")
+    new.follow(edit_site, pasted=new.run("cat /etc/yoke/site.json"))
+    new.follow_with_scp(peer, copy_key)
+
+
+def restore(new, files, peer=None):
     for path, content in files.items():
         new.upload(path, content)
-    unpack, *finish = manual.blocks(PAGE, "Restore a host")
+    unpack, *updates, finish = manual.blocks(PAGE, "Restore a host")
     new.follow(REBOOT, unpack)
+    if peer:
+        update_site_files(new, peer, *updates)
     if DATABASE in files:
         true(not (new.root / "var/lib/yoke-control/control.db").exists(), "the server has started with an empty site")
         new.follow_section(PAGE, "Restore the control server")
-    new.follow(REBOOT, *finish)
+    new.follow(REBOOT, finish)
 
 
 def check_automatic_backup(server):

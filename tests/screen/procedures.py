@@ -69,7 +69,7 @@ def replace_hosts(server, screen, debian):
     set_up_time(screen)
     players.start_desktop(screen)
     players.admit_player(screen)
-    backups.restore(screen, screen_files)
+    backups.restore(screen, screen_files, peer=server)
     return server, screen
 
 
