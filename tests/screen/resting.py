@@ -1,6 +1,7 @@
 """A screen that is off, without display control, stops decoding. Its state does not tell."""
 
 import os
+import pathlib
 import signal
 import time
 
@@ -15,14 +16,22 @@ from wraps import TILE
 REST_DELAY_S = 10
 
 
-def wait_resting(decoder: Agent) -> None:
-    """Only a player that decodes measures a delay."""
+def is_decoding(screen: Screen) -> bool:
+    """mpv's output thread wakes up for each frame."""
+    threads = pathlib.Path(f"/proc/{screen.player()}/task").iterdir()
+    (output,) = (thread for thread in threads if (thread / "comm").read_text().strip() in ("vo", "mpv/vo"))
 
-    def rests() -> bool:
-        stream = decoder.status()["self"]["stream"] or {}
-        return bool(stream.get("width")) and not stream.get("delay_ms")
+    def wakeups() -> int:
+        return int((output / "status").read_text().split("\nvoluntary_ctxt_switches:")[1].split()[0])
 
-    wait_for("the player rests", rests, REST_DELAY_S + DEADLINE_S, lambda: str(decoder.status()))
+    before = wakeups()
+    time.sleep(2)
+    return wakeups() - before > 10
+
+
+def wait_resting(screen: Screen) -> None:
+    wait_for("the player decodes", lambda: is_decoding(screen))
+    wait_for("the player rests", lambda: not is_decoding(screen), REST_DELAY_S + DEADLINE_S)
 
 
 def state_of(decoder: Agent) -> list[object]:
@@ -30,6 +39,7 @@ def state_of(decoder: Agent) -> list[object]:
     return [
         *(status[name] for name in ("state", "driver_status", "faults")),
         *(status["stream"][name] for name in ("width", "decoder", "sound")),
+        status["stream"]["delay_ms"] > 0,
     ]
 
 
@@ -44,7 +54,7 @@ def test_a_resting_screen_keeps_its_state_and_returns_with_sound(lab: Lab) -> No
     playing = state_of(decoder)
     desk = case.observe(lab)
     change(decoder, "power=off")
-    wait_resting(decoder)
+    wait_resting(screen)
 
     desk.send("evt", {"event": "identify", "detail": {"screens": [ID], "seconds": 4}})
     screen.eye.wait_ink(lambda ink: ink > LETTERS)
@@ -69,10 +79,10 @@ def test_a_resting_screen_reports_a_dead_source_and_rests_on_its_fallback(lab: L
     change(venue.decoder, "power=off")
     start = venue.eye.wait("black")
     case.pair(venue.decoder, ID, "red")
-    wait_resting(venue.decoder)
+    wait_resting(venue.screen)
     red.process.kill()
     venue.wait("on fallback", lambda body: body.get("showing") == "blue" and "no-stream" in body["faults"])
-    time.sleep(REST_DELAY_S + 3)  # the status does not describe a fallback's stream
+    wait_resting(venue.screen)
 
     count = len(keys.times)
     wait_for("a regular keyframe", lambda: len(keys.times) > count)
@@ -92,12 +102,10 @@ def test_a_tile_rests_after_a_restart_and_never_shows_its_old_frame(lab: Lab) ->
     screen.eye.wait("red")
     screen.send("output", blank=1)
     start = screen.eye.wait("black")
-    os.kill(screen.player(), signal.SIGKILL)
-    screen.wait_fact(
-        "rest",
-        lambda facts: facts["width"] and facts["picture_ms"] and not facts["delay_ms"],
-        REST_DELAY_S + DEADLINE_S,
-    )
+    os.kill(killed := screen.player(), signal.SIGKILL)
+    wait_for("a new player", lambda: screen.player() != killed)
+    screen.wait_fact("the new player's picture", lambda facts: facts["width"] and facts["picture_ms"])
+    wait_resting(screen)
     red.process.kill()
     screen.wait_fact("silence", lambda facts: facts["silent_ms"] > 1000)
     screen.send("output", blank=0)
@@ -114,6 +122,6 @@ def test_a_stream_with_rare_keyframes_is_still_decoded(lab: Lab) -> None:
     screen.send("output", blank=1)
     screen.play(RED)
     Source(lab, RED, make_picture(lab.dir / "red.ts", "red", "-g", "100", seconds=30))
-    start = screen.wait_fact("a picture", lambda facts: facts["delay_ms"])["at"]
+    screen.wait_fact("a picture", lambda facts: facts["delay_ms"])
     time.sleep(REST_DELAY_S + 3)  # nothing must happen
-    case.equal({facts["delay_ms"] > 0 for facts in screen.facts if facts["at"] >= start}, {True}, "it decodes")
+    case.true(is_decoding(screen), "it decodes")

@@ -214,8 +214,7 @@ static void gather(struct player *player, struct yk_screen_facts *facts, yk_time
         player->picture_ms = (picture->seen_at - player->ordered_at) / YK_MS + 1;
     }
     facts->picture_ms = player->picture_ms;
-    facts->delay_ms =
-        picture->is_seen && !is_resting(player) ? (uint64_t)(picture->delay * 1000) + 1 : 0;
+    facts->delay_ms = picture->is_seen ? (uint64_t)(picture->delay * 1000) + 1 : 0;
     facts->key_frame_requests = player->damage.requests;
     facts->still_ms =
         (at - (picture->moved_at > player->ordered_at ? picture->moved_at : player->ordered_at)) /
