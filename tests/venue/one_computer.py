@@ -130,6 +130,15 @@ def test_a_link_prefers_the_cable_to_every_kind_of_vpn(lab: Lab) -> None:
     equal(link_addresses(host), ["10.8.0.6", "172.17.0.1"], "with only a point-to-point link")
 
 
+def test_a_sign_in_link_stays_on_a_vpn_that_is_the_first_interface(lab: Lab) -> None:
+    host = Host(lab)
+    host.host.remove_interface()
+    add_tunnel(host, "tun0", "10.8.0.6")
+    add_interface(host, "eth1", "10.1.0.5")
+    control = Control(host.host, network={"interface": "lo"}, http={"listen": "0.0.0.0:9755", "plain": True}).start()
+    equal(urllib.parse.urlsplit(control.link("admin", "admin")).hostname, "10.8.0.6", "the link's host")
+
+
 def test_a_sign_in_link_has_the_first_address_of_a_real_network(lab: Lab) -> None:
     host = Host(lab)
     host.host.remove_interface()

@@ -286,11 +286,9 @@ static void follow_address(struct web *web)
 {
     struct yk_surface *surface = &web->server.surface;
     const struct yk_hostnames *names = &web->config->names;
-    uint8_t addresses[YK_WEB_ADDRESSES_MAX][4];
     char address[INET_ADDRSTRLEN];
 
-    yk_web_addresses(web->config, addresses);
-    inet_ntop(AF_INET, addresses[0], address, sizeof address);
+    yk_web_address(address, web->config);
     set_origin(web);
     json_decref(surface->hosts);
     surface->hosts = json_array();

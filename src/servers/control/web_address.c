@@ -46,33 +46,28 @@ bool yk_web_has_names(const struct yk_web_config *config)
     return config->names.count > 0 && config->names.names[0] != config->own_name;
 }
 
-/* The address of a real network stays, because a certificate may be for that one alone. */
-static void prefer_reachable(char host[YK_HOST_MAX + 1])
+const char *yk_web_address(char out[INET_ADDRSTRLEN], const struct yk_web_config *config)
 {
+    uint8_t addresses[YK_WEB_ADDRESSES_MAX][4];
     struct yk_ranked_address ranked[YK_RANKED_MAX];
-    const size_t count = yk_addresses_rank(ranked);
+    const size_t count = yk_web_addresses(config, addresses) > 1 ? yk_addresses_rank(ranked) : 0;
 
+    inet_ntop(AF_INET, addresses[0], out, INET_ADDRSTRLEN);
+    /* A reachable address stays, because a certificate may be for that one alone. */
     for (size_t i = 0; i < count; i++) {
-        if (ranked[i].rank > YK_RANK_NETWORK && ranked[0].rank <= YK_RANK_NETWORK &&
-            strcmp(ranked[i].text, host) == 0) {
-            snprintf(host, YK_HOST_MAX + 1, "%s", ranked[0].text);
+        if (ranked[i].rank >= YK_RANK_GUESTS && ranked[0].rank <= YK_RANK_NETWORK &&
+            strcmp(ranked[i].text, out) == 0) {
+            snprintf(out, INET_ADDRSTRLEN, "%s", ranked[0].text);
         }
     }
+    return out;
 }
 
 const char *yk_web_host(char out[YK_HOST_MAX + 1], const struct yk_web_config *config)
 {
-    uint8_t addresses[YK_WEB_ADDRESSES_MAX][4];
-
     if (yk_web_has_names(config)) {
         snprintf(out, YK_HOST_MAX + 1, "%s", config->names.names[0]);
         return out;
     }
-    const size_t count = yk_web_addresses(config, addresses);
-
-    inet_ntop(AF_INET, addresses[0], out, YK_HOST_MAX + 1);
-    if (count > 1) {
-        prefer_reachable(out);
-    }
-    return out;
+    return yk_web_address(out, config);
 }
