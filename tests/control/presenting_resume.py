@@ -76,6 +76,19 @@ def test_resume_is_refused_after_a_stop_or_another_presenter(lab):
     refused(talk, "has presented")
 
 
+def test_only_who_may_stop_a_talk_can_prevent_its_resuming(lab):
+    site = Site(lab)
+    colleague = site.staff("carl", "Bar")
+    talk = end(Presentation(site, site.anna))
+    site.ben.call("DELETE", PATH)
+    site.control.call("PUT", "/locks", {"screens": ["tv"]})
+    colleague.call("DELETE", PATH)
+    site.control.call("DELETE", "/locks/tv")
+    talk = end(resume(talk))
+    colleague.call("DELETE", PATH)
+    refused(talk, "was stopped")
+
+
 def test_resume_needs_the_session_and_the_rights_of_a_start(lab):
     site = Site(lab)
     token = api.token(site.control, "guests", "staff", ["Bar"])

@@ -216,7 +216,10 @@ void yk_delete_presentation(struct yk_call *call)
     if (latest == NULL || (given != NULL && !has_number(latest, number))) {
         yk_call_answer(call, "presentation", NULL);
     } else if (latest->end != YK_ENDED_NOT_YET) {
-        latest->is_dismissed = true;
+        struct yk_watchers watchers = yk_watchers_of(call, source);
+
+        latest->is_dismissed |= is_presenter(latest, call->digest, call->rights.account) ||
+                                (!watchers.has_other_room && watchers.locked == NULL);
         yk_call_answer(call, "presentation", NULL);
     } else if (is_presenter(latest, call->digest, call->rights.account) ||
                yk_check_watchers(call, source)) {

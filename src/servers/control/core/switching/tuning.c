@@ -106,19 +106,27 @@ json_t *yk_screens_on(struct yk_control *control, const struct yk_id *source)
     return list_screens(control, NULL, source);
 }
 
-bool yk_check_watchers(struct yk_call *call, const struct yk_device *source)
+struct yk_watchers yk_watchers_of(const struct yk_call *call, const struct yk_device *source)
 {
     json_t *screens = yk_screens_on(call->control, &source->entry.id);
-    const struct yk_device *locked = first_locked(call->control, screens, call->who);
-    bool is_forbidden = !yk_sees_all(&call->rights, screens);
+    struct yk_watchers watchers = {.has_other_room = !yk_sees_all(&call->rights, screens),
+                                   .locked = first_locked(call->control, screens, call->who)};
 
     json_decref(screens);
-    if (is_forbidden) {
+    return watchers;
+}
+
+bool yk_check_watchers(struct yk_call *call, const struct yk_device *source)
+{
+    struct yk_watchers watchers = yk_watchers_of(call, source);
+
+    if (watchers.has_other_room) {
         return yk_call_refuse(call, YK_ERROR_FORBIDDEN, "%s is " OTHER_ROOM,
                               yk_device_name(source));
     }
-    return locked == NULL ||
-           yk_call_refuse_with(call, YK_ERROR_LOCKED, describe_lock(call->control, locked));
+    return watchers.locked == NULL ||
+           yk_call_refuse_with(call, YK_ERROR_LOCKED,
+                               describe_lock(call->control, watchers.locked));
 }
 
 const struct yk_device *yk_tuning_list_screens(struct yk_switch_line *line, const json_t *who)

@@ -37,6 +37,14 @@ bool yk_tuner_has(const struct yk_control *control, const struct yk_device *sour
 
 /* Returns a new list of the screens of all rooms that watch the source. */
 json_t *yk_screens_on(struct yk_control *control, const struct yk_id *source);
+
+/* What keeps a caller from changing the picture of those screens. */
+struct yk_watchers {
+    bool has_other_room;
+    const struct yk_device *locked; /* NULL: none */
+};
+
+struct yk_watchers yk_watchers_of(const struct yk_call *call, const struct yk_device *source);
 /* Refuses the call unless their rooms and locks let it change what the source shows. */
 bool yk_check_watchers(struct yk_call *call, const struct yk_device *source);
 
