@@ -116,6 +116,7 @@ struct yk_presentation {
     bool has_volume; /* like `has_rotate` */
     bool is_muted, is_blank, has_captions;
     bool is_dark;        /* the video is hidden, but not the texts */
+    bool is_private;     /* the video may be of a private source */
     uint16_t rotate;     /* degrees clockwise */
     bool has_rotate;     /* `rotate` was set, and is not just the default */
     struct yk_tile tile; /* the one in force; zeroed: the whole picture */

@@ -62,7 +62,7 @@ static bool is_same_output(const struct yk_presentation *a, const struct yk_pres
            yk_tile_equal(a->tile, b->tile) && a->bezel.width == b->bezel.width &&
            a->bezel.height == b->bezel.height && a->has_bezel == b->has_bezel &&
            a->has_captions == b->has_captions && a->is_dark == b->is_dark &&
-           yk_mode_equal(a->mode, b->mode);
+           a->is_private == b->is_private && yk_mode_equal(a->mode, b->mode);
 }
 
 static void set_output(struct yk_agent_node *node, const struct yk_settings *in_effect,
@@ -75,6 +75,7 @@ static void set_output(struct yk_agent_node *node, const struct yk_settings *in_
         .is_muted = in_effect->mute,
         .has_captions = in_effect->captions,
         .is_dark = node->settings.frame.is_of_last_computer || node->settings.frame.is_withdrawn,
+        .is_private = node->settings.frame.private_source.size > 0,
         .rotate = in_effect->rotate,
         .has_rotate = yk_setting_in(in_effect->has_value, YK_SETTING_ROTATE),
         .tile = node->settings.wall.tile,

@@ -81,7 +81,7 @@ def test_a_fallback_without_a_keyframe_keeps_no_slide(lab):
     expect_hidden("a dead source", tv.eye.now)
 
 
-def test_a_hidden_page_drops_its_slide(lab):
+def test_a_hidden_page_drops_its_slide_and_keeps_a_menu(lab):
     meeting = Meeting(lab)
     with viewer.Chromium(lab, lab.host("tablet")) as tablet:
         meeting.add_browser_screen(tablet, fallback="menu")
@@ -92,10 +92,25 @@ def test_a_hidden_page_drops_its_slide(lab):
                  window.hadPicture = video.readyState > 0 || !still.hidden;
                })"""
         )
-        tab = tablet.new_tab()
-        meeting.wait_device("tablet", "hidden", lambda view: "browser-hidden" in warnings_of(view))
-        anna.stop()
-        meeting.wait_idle()
-        tablet.show_tab(tab)
-        tablet.wait_colour("blue")
-        case.equal(tablet.run("return window.hadPicture"), False, "a picture at the moment of its return")
+
+        def returns_with_picture(meanwhile=lambda: None):
+            meeting.wait_device("tablet", "visible", lambda view: "browser-hidden" not in warnings_of(view))
+            tab = tablet.new_tab()
+            meeting.wait_device("tablet", "hidden", lambda view: "browser-hidden" in warnings_of(view))
+            meanwhile()
+            tablet.show_tab(tab)
+            tablet.wait_colour("blue")
+            return tablet.run("return window.hadPicture")
+
+        def wait_public():
+            wait_for("the page knows that it has left the slide", lambda: not tablet.run("return display.private"))
+
+        case.equal(returns_with_picture(lambda: (anna.stop(), meeting.wait_idle())), False, "the slide")
+        wait_public()
+        case.equal(returns_with_picture(), True, "the menu")
+
+        meeting.present(slide("red"))
+        tablet.wait_colour("red")
+        meeting.control.switch(["tablet"], None)
+        wait_public()
+        case.equal(returns_with_picture(lambda: meeting.control.switch(["tablet"], "menu")), False, "a covered slide")

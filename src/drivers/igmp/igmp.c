@@ -294,6 +294,7 @@ static void set_output(void *context, const struct yk_presentation *output)
                                                         .is_muted = output->is_muted,
                                                         .is_blank = output->is_blank,
                                                         .is_dark = output->is_dark,
+                                                        .is_private = output->is_private,
                                                         .has_captions = output->has_captions,
                                                         .rotate = output->rotate});
     yk_igmp_screen_set_mode(self->screen, output->mode);

@@ -150,7 +150,8 @@ void yk_igmp_screen_divert(struct yk_igmp_screen *screen, int socket,
 static bool is_same_output(struct yk_screen_output a, struct yk_screen_output b)
 {
     return a.volume == b.volume && a.is_muted == b.is_muted && a.is_blank == b.is_blank &&
-           a.rotate == b.rotate && a.has_captions == b.has_captions && a.is_dark == b.is_dark;
+           a.rotate == b.rotate && a.has_captions == b.has_captions && a.is_dark == b.is_dark &&
+           a.is_private == b.is_private;
 }
 
 /* An older player logs an order that it does not know. Until a player has reported its revision, it

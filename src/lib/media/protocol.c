@@ -46,6 +46,9 @@ static void write_output(struct yk_json_writer *writer, const struct yk_screen_o
     }
     write_number(writer, "mute", output->is_muted);
     write_text(writer, "order", orders[YK_SCREEN_OUTPUT]);
+    if (output->is_private) {
+        write_number(writer, "private", 1);
+    }
     write_number(writer, "rotate", output->rotate);
     write_number(writer, "volume", output->volume);
 }
@@ -214,6 +217,7 @@ static bool read_output(struct yk_screen_output *output, const struct yk_json *j
                                         .is_muted = read_number(json, "mute") != 0,
                                         .is_blank = read_number(json, "blank") != 0,
                                         .is_dark = read_number(json, "dark") != 0,
+                                        .is_private = read_number(json, "private") != 0,
                                         .has_captions = read_number(json, "captions") != 0,
                                         .rotate = (uint16_t)rotate};
     return volume <= YK_SCREEN_VOLUME_MAX && rotate < 360 && rotate % 90 == 0;

@@ -16,6 +16,7 @@
  *   {"blank":0,"mute":0,"order":"output","rotate":90,"volume":40}    for this and all later streams; since revision 1
  *   {"blank":0,"captions":1,"mute":0,"order":"output","rotate":0,"volume":40}    with captions; since revision 3
  *   {"blank":0,"dark":1,"mute":0,"order":"output","rotate":0,"volume":40}    with the video hidden; since 0.4.0
+ *   {"blank":0,"mute":0,"order":"output","private":1,"rotate":0,"volume":40}    for private video; since 0.7.0
  *   {"large":0,"ms":600000,"order":"message","text":"Last orders"}    a banner, or if large the full screen; since revision 3
  *   {"mode":"1920x1080@50","order":"mode"}       the TV's mode, or "" to let the player choose; since revision 5
  *   {"order":"probe"}                            make the kernel read the TVs again; only from the parent to its player
@@ -91,6 +92,7 @@ struct yk_screen_output {
     uint8_t volume; /* up to YK_SCREEN_VOLUME_MAX */
     bool is_muted, is_blank, has_captions;
     bool is_dark;    /* the video is hidden, but not the texts */
+    bool is_private; /* a hidden browser keeps no frame of it */
     uint16_t rotate; /* degrees clockwise: 0, 90, 180 or 270 */
 };
 

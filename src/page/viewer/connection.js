@@ -79,18 +79,32 @@ function advance() {
   showHint(sequence !== null && (sequence.isSoundBlocked() || blocked === "video"));
 }
 
+/** The black cover can lie over the frame of an earlier, private source. */
+const hidesPrivateVideo = () => document.hidden && (display.private || display.black);
+
+/** A hidden page gets no video, so it would return with an old picture. */
+function dropPrivatePicture() {
+  if (hidesPrivateVideo()) {
+    dropPicture();
+    if (sequence) {
+      sequence.playback = null;
+    }
+  }
+}
+
 /** @param {GatewayRecord} record */
 function handleRecord(record) {
   if (record.type === "D" && record.value !== RECORD_FORMAT) {
     location.reload();
   } else if (record.type === "D") {
     showDisplay(JSON.parse(new TextDecoder().decode(record.bytes)));
+    dropPrivatePicture();
     report(); // timers would be throttled in a hidden tab
   } else if (record.type === "V") {
     videoHeader = record;
   } else if (record.type === "A" && videoHeader) {
     sequence = new Sequence(videoHeader, record, advance);
-  } else if (sequence && !document.hidden) {
+  } else if (sequence && !hidesPrivateVideo()) {
     sequence.add(record);
   }
 }
@@ -186,17 +200,6 @@ async function stayConnected() {
   }
 }
 
-/** A hidden page gets no video, so it would return with an old picture, which may be private. */
-function handleVisibility() {
-  if (document.hidden) {
-    dropPicture();
-    if (sequence) {
-      sequence.playback = null;
-    }
-  }
-  report();
-}
-
 function handlePress() {
   const { state } = document.body.dataset;
 
@@ -217,7 +220,8 @@ if (Source && window.ReadableStream) {
       handlePress();
     }
   });
-  document.addEventListener("visibilitychange", handleVisibility);
+  document.addEventListener("visibilitychange", dropPrivatePicture);
+  document.addEventListener("visibilitychange", report);
   window.addEventListener("resize", fitLettering);
   video.addEventListener("seeked", advance);
   setInterval(advance, TURN_MS);

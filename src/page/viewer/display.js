@@ -8,6 +8,7 @@
  * @property {number} lost packets of the stream
  * @property {boolean} black hides the video
  * @property {boolean} off the screen is switched off
+ * @property {boolean} private a hidden page keeps no frame of the video
  * @property {number} rotate degrees clockwise
  * @property {number} volume 0 to 100
  * @property {Lettering} words the agent's own, with small print after an empty line
@@ -34,6 +35,7 @@ let display = {
   lost: 0,
   black: true,
   off: false,
+  private: false,
   rotate: 0,
   volume: 0,
   words: { text: "", large: false },

@@ -48,11 +48,12 @@ size_t yk_gateway_display_write(const struct yk_gateway_display *display, yk_tim
     bool identifies = display->words.is_large && now < display->words.until;
     bool is_dark = output->is_dark && now - display->moved_at >= DARK_DELAY;
     bool is_black = output->is_blank || is_dark || display->frame != YK_FRAME_SHOWN;
-    json_t *json = yk_gateway_need(json_pack(
-        "{sIsbsbsisisoso}", "lost", (json_int_t)display->lost, "black", is_black, "off",
-        output->is_blank, "rotate", output->rotate, "volume", output->is_muted ? 0 : output->volume,
-        "words", text_json(&display->words, identifies || !output->is_blank, now), "message",
-        text_json(&display->message, !identifies && !output->is_blank, now)));
+    json_t *json = yk_gateway_need(
+        json_pack("{sIsbsbsbsisisoso}", "lost", (json_int_t)display->lost, "black", is_black, "off",
+                  output->is_blank, "private", output->is_private, "rotate", output->rotate,
+                  "volume", output->is_muted ? 0 : output->volume, "words",
+                  text_json(&display->words, identifies || !output->is_blank, now), "message",
+                  text_json(&display->message, !identifies && !output->is_blank, now)));
     size_t size = json_dumpb(json, (char *)out, YK_DISPLAY_JSON_MAX, JSON_COMPACT);
 
     assert(size <= YK_DISPLAY_JSON_MAX);
