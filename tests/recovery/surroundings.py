@@ -14,7 +14,7 @@ import agent
 from api import PORT, Client
 from box_host import FAKE_ENCODER, BoxHost
 from boxes import set_mac, start_site
-from case import equal, exits, true
+from case import Failure, equal, exits, true
 from clock import Clock
 from fake_player import Player
 from fake_systemd import CONTROL_UNIT
@@ -50,7 +50,11 @@ class Site:
         def sign_in():
             with contextlib.suppress(OSError, http.client.HTTPException):
                 client = Client(self.laptop, address=self.first.host.address, tls=ssl._create_unverified_context())
-                return client.sign_in(**(proof or {"name": "admin", "password": PASSWORD}))
+                try:
+                    return client.sign_in(**(proof or {"name": "admin", "password": PASSWORD}))
+                except Failure:
+                    if client.response.status != http.HTTPStatus.TOO_MANY_REQUESTS:  # from a server that is stopping
+                        raise
 
         return wait_for("the owner signs in", sign_in)
 
