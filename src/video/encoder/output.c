@@ -254,6 +254,13 @@ static int send_packet(struct yk_output *output, int64_t pts, enum yk_frame_reas
     return yk_tracks_video(&output->tracks, packet, yk_cadence_is_slow(&output->cadence));
 }
 
+/* The deinterlacer does. So does a picture that seems still, because it may change only in those,
+ * and the governor raises no quality until it sees motion. */
+static bool needs_unsent_frames(const struct yk_output *output)
+{
+    return output->deinterlacer.graph != NULL || output->cadence.idle_frames > 0;
+}
+
 static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
 {
     bool is_keyframe = pts >= output->next_keyframe_at;
@@ -268,8 +275,7 @@ static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason
         return yk_tracks_fill_audio(&output->tracks, pts);
     }
     output->next_frame_at = FFMAX(output->next_frame_at, pts) + shortest_period(&output->video);
-    /* The deinterlacer also needs the frames that are not sent. */
-    output->needed_from = output->deinterlacer.graph != NULL ? 0 : yk_output_ready_at(output);
+    output->needed_from = needs_unsent_frames(output) ? 0 : yk_output_ready_at(output);
     output->last->pts = pts;
     output->last->pict_type = is_keyframe ? AV_PICTURE_TYPE_I : AV_PICTURE_TYPE_NONE;
     set_skipping(output->last, reason == YK_FRAME_REPEAT && output->cadence.is_sharp);
