@@ -46,6 +46,7 @@ def test_a_tile_is_drawn_when_it_comes_into_view_or_gets_the_focus(lab):
 
 def test_only_tiles_that_have_moved_ignore_presses(lab):
     with large_bar(lab).page() as anna:
+        anna.ignore_updates("screen", "bar-tv-2")  # a new screen gets its number a few seconds later
         for wait_ms, name, wanted in (
             (100, "TV 2a", []),
             (100, "TV 3a", ["bar-tv-2", "bar-tv-3"]),

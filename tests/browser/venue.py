@@ -156,6 +156,14 @@ class Person(Browser):
         self.wait(f"itself at {size}", lambda: self.run("return [innerWidth, innerHeight]") == list(size))
         self.settle()
 
+    def ignore_updates(self, what, key):
+        """Lets a test change this object in the page alone. The server's next update would undo that."""
+        self.run("""const [what, id] = arguments, handle = handleMessage;
+            handleMessage = (message) => {
+              const object = JSON.parse(message.data)[what];
+              if (object?.id !== id || object.gone) handle(message);
+            }""", what, key)
+
     def find(self, what):
         """Its place, when it stands still and takes presses: changes follow their answer, and are drawn in batches."""
         return self.wait(f"{what}, usable", lambda: self.run(FIND_READY, what))

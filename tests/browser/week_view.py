@@ -159,6 +159,7 @@ def check_phone(venue: Venue, admin: Person) -> None:
     venue.control.call("DELETE", "/salvos/Close")
     admin.wait_text("#schedules .amber", "Preset Close was deleted")
     last = {"due_local": "2030-03-04 10:30", "result": "partial", "text": "1 of 2 screens; 1 locked"}
+    admin.ignore_updates("schedule", "Open")
     admin.run("handleChange('schedule', {...model.schedules.get('Open'), last: arguments[0]})", last)
     admin.press(".schedule-row button")
     admin.wait_text("dialog", "Last run Mon 4 Mar 2030 10:30. Partly done. 1 of 2 screens; 1 locked.")
