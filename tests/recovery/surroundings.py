@@ -52,8 +52,8 @@ class Site:
                 client = Client(self.laptop, address=self.first.host.address, tls=ssl._create_unverified_context())
                 try:
                     return client.sign_in(**(proof or {"name": "admin", "password": PASSWORD}))
-                except Failure:
-                    if client.response.status != http.HTTPStatus.TOO_MANY_REQUESTS:  # from a server that is stopping
+                except Failure as refusal:
+                    if "the control server is shutting down" not in str(refusal):
                         raise
 
         return wait_for("the owner signs in", sign_in)

@@ -31,7 +31,11 @@ def is_decoding(screen: Screen) -> bool:
 
 def wait_resting(screen: Screen) -> None:
     wait_for("the player decodes", lambda: is_decoding(screen))
-    wait_for("the player rests", lambda: not is_decoding(screen), REST_DELAY_S + DEADLINE_S)
+    wait_for(
+        "the player rests for longer than a busy host stalls",
+        lambda: not any(is_decoding(screen) for _ in range(3)),
+        REST_DELAY_S + DEADLINE_S,
+    )
 
 
 def state_of(decoder: Agent) -> list[object]:
@@ -123,5 +127,6 @@ def test_a_stream_with_rare_keyframes_is_still_decoded(lab: Lab) -> None:
     screen.play(RED)
     Source(lab, RED, make_picture(lab.dir / "red.ts", "red", "-g", "100", seconds=30))
     screen.wait_fact("a picture", lambda facts: facts["delay_ms"])
-    time.sleep(REST_DELAY_S + 3)  # nothing must happen
-    case.true(is_decoding(screen), "it decodes")
+    end = time.monotonic() + REST_DELAY_S + 5
+    while time.monotonic() < end:
+        case.true(is_decoding(screen), "it decodes")
