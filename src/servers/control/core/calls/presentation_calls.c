@@ -134,7 +134,7 @@ void yk_post_presentation(struct yk_call *call)
     const struct yk_device *source = yk_call_device(call, call->name, YK_ROLE_PRODUCER);
     const json_t *resume = json_object_get(call->body, "resume");
 
-    if (source == NULL || !yk_check_watchers(call, source) ||
+    if (source == NULL || !yk_check_watchers(call, yk_watchers_of(call, source)) ||
         (resume != NULL && !check_resume(call, source, json_integer_value(resume)))) {
         return;
     }
@@ -215,14 +215,17 @@ void yk_delete_presentation(struct yk_call *call)
 
     if (latest == NULL || (given != NULL && !has_number(latest, number))) {
         yk_call_answer(call, "presentation", NULL);
-    } else if (latest->end != YK_ENDED_NOT_YET) {
-        struct yk_watchers watchers = yk_watchers_of(call, source);
+        return;
+    }
 
-        latest->is_dismissed |= is_presenter(latest, call->digest, call->rights.account) ||
-                                (!watchers.has_other_room && watchers.locked == NULL);
+    struct yk_watchers watchers = is_presenter(latest, call->digest, call->rights.account)
+                                      ? (struct yk_watchers){.verdict = YK_WATCHERS_ALLOW}
+                                      : yk_watchers_of(call, source);
+
+    if (latest->end != YK_ENDED_NOT_YET) {
+        latest->is_dismissed |= watchers.verdict == YK_WATCHERS_ALLOW;
         yk_call_answer(call, "presentation", NULL);
-    } else if (is_presenter(latest, call->digest, call->rights.account) ||
-               yk_check_watchers(call, source)) {
+    } else if (yk_check_watchers(call, watchers)) {
         yk_presentation_end(call->control, latest, YK_ENDED_STOPPED, call->who);
         yk_presentation_answer_end(call, latest->number, latest->end);
     }

@@ -109,24 +109,25 @@ json_t *yk_screens_on(struct yk_control *control, const struct yk_id *source)
 struct yk_watchers yk_watchers_of(const struct yk_call *call, const struct yk_device *source)
 {
     json_t *screens = yk_screens_on(call->control, &source->entry.id);
-    struct yk_watchers watchers = {.has_other_room = !yk_sees_all(&call->rights, screens),
-                                   .locked = first_locked(call->control, screens, call->who)};
+    const struct yk_device *locked = first_locked(call->control, screens, call->who);
+    bool sees_all = yk_sees_all(&call->rights, screens);
 
     json_decref(screens);
-    return watchers;
+    if (!sees_all) {
+        return (struct yk_watchers){YK_WATCHERS_OTHER_ROOM, source};
+    }
+    return (struct yk_watchers){locked != NULL ? YK_WATCHERS_LOCKED : YK_WATCHERS_ALLOW, locked};
 }
 
-bool yk_check_watchers(struct yk_call *call, const struct yk_device *source)
+bool yk_check_watchers(struct yk_call *call, struct yk_watchers watchers)
 {
-    struct yk_watchers watchers = yk_watchers_of(call, source);
-
-    if (watchers.has_other_room) {
+    if (watchers.verdict == YK_WATCHERS_OTHER_ROOM) {
         return yk_call_refuse(call, YK_ERROR_FORBIDDEN, "%s is " OTHER_ROOM,
-                              yk_device_name(source));
+                              yk_device_name(watchers.device));
     }
-    return watchers.locked == NULL ||
+    return watchers.verdict == YK_WATCHERS_ALLOW ||
            yk_call_refuse_with(call, YK_ERROR_LOCKED,
-                               describe_lock(call->control, watchers.locked));
+                               describe_lock(call->control, watchers.device));
 }
 
 const struct yk_device *yk_tuning_list_screens(struct yk_switch_line *line, const json_t *who)

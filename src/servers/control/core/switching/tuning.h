@@ -40,13 +40,13 @@ json_t *yk_screens_on(struct yk_control *control, const struct yk_id *source);
 
 /* What keeps a caller from changing the picture of those screens. */
 struct yk_watchers {
-    bool has_other_room;
-    const struct yk_device *locked; /* NULL: none */
+    enum { YK_WATCHERS_ALLOW, YK_WATCHERS_OTHER_ROOM, YK_WATCHERS_LOCKED } verdict;
+    const struct yk_device *device; /* that a refusal names: the source, or the locked screen */
 };
 
 struct yk_watchers yk_watchers_of(const struct yk_call *call, const struct yk_device *source);
-/* Refuses the call unless their rooms and locks let it change what the source shows. */
-bool yk_check_watchers(struct yk_call *call, const struct yk_device *source);
+/* Refuses the call unless they allow it. */
+bool yk_check_watchers(struct yk_call *call, struct yk_watchers watchers);
 
 /* Lists the screens that the line affects, and returns the one with a lock against `who`, or NULL.
  * The pairings of its request must have been admitted. */
