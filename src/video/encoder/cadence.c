@@ -31,6 +31,11 @@ void yk_cadence_sent(struct yk_cadence *cadence, enum yk_frame_reason reason, in
     }
 }
 
+bool yk_cadence_is_idle(const struct yk_cadence *cadence)
+{
+    return cadence->idle_frames > 0;
+}
+
 bool yk_cadence_is_slow(const struct yk_cadence *cadence)
 {
     return !cadence->keeps_rate && cadence->idle_frames >= FLUSH_FRAMES;

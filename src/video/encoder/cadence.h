@@ -34,6 +34,8 @@ struct yk_cadence {
 
 void yk_cadence_sent(struct yk_cadence *cadence, enum yk_frame_reason reason, int bytes,
                      int quantizer, int64_t time);
+/* True if the last frame was a repeat that did not need the full rate. */
+bool yk_cadence_is_idle(const struct yk_cadence *cadence);
 /* True if the next repeat follows at less than the full rate. */
 bool yk_cadence_is_slow(const struct yk_cadence *cadence);
 bool yk_cadence_is_due(const struct yk_cadence *cadence, int64_t time);

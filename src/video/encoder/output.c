@@ -258,7 +258,7 @@ static int send_packet(struct yk_output *output, int64_t pts, enum yk_frame_reas
  * and the governor raises no quality until it sees motion. */
 static bool needs_unsent_frames(const struct yk_output *output)
 {
-    return output->deinterlacer.graph != NULL || output->cadence.idle_frames > 0;
+    return output->deinterlacer.graph != NULL || yk_cadence_is_idle(&output->cadence);
 }
 
 static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
