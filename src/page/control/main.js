@@ -57,6 +57,7 @@ function listenToForm(form) {
 
 function startPage() {
   byId("too-old").remove();
+  setStyle(document.body, "--sidebar-width", SIDEBAR_PX + "px");
   buildThemeChoice();
   onPressOf(byId("repair"), openSetupPage);
   byId("sign-out").addEventListener("click", pressSignOut);

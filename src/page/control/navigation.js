@@ -148,7 +148,6 @@ function renderNavigation(tabs) {
   const { title, hidesTitle = false } = frame.shown;
   const site = siteTitle();
   const hasSiteName = hidesTitle && !hasSidebar();
-  setStyle(document.body, "--sidebar-width", SIDEBAR_PX + "px");
   document.body.classList.toggle("has-sidebar", hasSidebar());
   setHidden(byId("sidebar"), !hasSidebar());
   renderTitle();

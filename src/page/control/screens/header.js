@@ -46,7 +46,6 @@ function arrangeScreensHeader(parts) {
   const nextRunRow = place === "top-bar" ? parts.filterRow : parts.tools;
   const isFilterOnTop = place === "own-row" && !parts.filter.hidden && FILTER_FITS_TOP_BAR.matches;
   const arePresetsOnTop = place !== "own-row" && salvoList().length > 0;
-  setStyle(parts.nextRun, "--least", NEXT_RUN_PX + "px");
   parts.presetRow.classList.toggle("tight", PHONE.matches || spare < 0);
   parts.save.classList.toggle("icon-only", spare < TOP_BAR_WIDTHS.saveLabel);
   byId("titles").classList.toggle("unseen", isFilterOnTop || (arePresetsOnTop && hasSidebar()));

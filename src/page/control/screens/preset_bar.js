@@ -46,7 +46,6 @@ function renderPresetBar(list) {
       make("span", "cut"),
     );
   list.classList.toggle("many", salvoList().length > ONE_ROW_PRESETS_MAX);
-  setStyle(list, "gap", PRESET_GAP_PX + "px");
   setStyle(list, "--full", presetBarWidth("full") + "px");
   setRows(
     list,

@@ -47,6 +47,8 @@ const PHONE = matchMedia("(max-width: 700px)");
       clear: button("Clear", clearSelection, "link"),
       nextRun: buildNextRun(),
     });
+    setStyle(parts.presets, "--preset-gap", PRESET_GAP_PX + "px");
+    setStyle(parts.nextRun, "--least", NEXT_RUN_PX + "px");
     parts.hint.setAttribute("role", "status");
     ["aria-label", "title"].forEach((name) => parts.save.setAttribute(name, "Save as preset")); // a narrow window shows only its icon
     parts.toastArea = nest(make("div", "toast-place"), parts.hint);
