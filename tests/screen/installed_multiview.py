@@ -14,6 +14,7 @@ from case import equal, true
 from file_source import ffmpeg
 from lab import BUILD, Lab, wait_for
 from machine import Machine
+from procedure_host import ANSWERS
 from screen import Eye, need_everything
 
 PAGE = "docs/devices/multiview-and-speakers.md"
@@ -133,9 +134,8 @@ def check_radio(lab: Lab, box: Machine) -> None:
     add, restart = manual.blocks(PAGE, "Play internet radio")
     driver = manual.blocks(PAGE, "Play internet radio", "json")[0].replace("radio.example.com", host.address)
     follow(box, add)
-    file = box.root / "etc/yoke/radio.json"
-    file.write_text(json.dumps({**json.loads(file.read_text()), "driver": json.loads(driver)}))
-    follow(box, restart)
+    node = json.loads(box.run("cat /etc/yoke/radio.json")) | {"driver": json.loads(driver)}
+    box.run(f"set -e\n{ANSWERS}\n{restart}", pasted=json.dumps(node))
     wait_sound(box, "patio", "radio", "patio")
     wait_for(
         "a new connection after the stream's end",

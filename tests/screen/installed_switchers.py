@@ -19,6 +19,7 @@ DISPLAYS = "docs/devices/displays.md"
 # No driver has these device numbers, so an open that is permitted fails with ENXIO or ENODEV.
 ADAPTER = "mknod -m 660 /dev/ttyUSB{0} c 188 900{0} && chgrp dialout /dev/ttyUSB{0} && ln -sf /dev/ttyUSB{0} /dev/serial/by-id/bar"
 SERIAL_PROGRAM = "cat /dev/serial/by-id/bar 2>&1 | grep 'No such device' && echo 1=1"
+EDITOR = 'sudoedit() { test -f "$1"; }'  # the caller has written the file
 # Another control group, so that the second site is not this one.
 SITE = '{"network": {"interface": "eth0", "group": "239.121.111.109"}, "psk_file": "/etc/yoke/site.psk"}'
 
@@ -27,12 +28,13 @@ def run_section(box: Machine, heading: str, addresses: dict[str, str] | None = N
     lines = manual.blocks(PAGE, heading)[block]
     for shown, real in (addresses or {}).items():
         lines = lines.replace(shown, real)
-    box.run("set -e\n" + lines)
+    box.run(f"set -e\n{EDITOR}\n{lines}")
 
 
 def check_matrix(lab: Lab, box: Machine) -> None:
     host = lab.host("matrix")
     matrix = Matrix(host, 2, host.address, 23)
+    run_section(box, "Write the program")
     for _, _, line, shown in manual.session(PAGE, "Write the program"):
         equal(box.run(line.replace("10.0.5.50", host.address)), shown, line)
     run_section(box, "Add the screens and sources", {"10.0.5.50": host.address})
@@ -154,7 +156,7 @@ def check_vlc(lab: Lab, box: Machine, host: Host) -> None:
         lambda: box.type(f"/usr/share/yoke/switchers/vlc {host.address}:4212").out.endswith("=none\n"),
         explain=vlc.log,
     )
-    run_section(box, "Decoders that play a URL", {"10.0.5.70": host.address})
+    run_section(box, "Decoders that play a URL", {"10.0.5.70": host.address}, block=1)
     wait_for("the test pattern in VLC", lambda: frames.exists() and is_red(frames) is False, explain=vlc.log)
     ffmpeg(f"{solid('red', 1)} -frames:v 1", lab.dir / "red.png")
     shutil.copyfile(lab.dir / "red.png", box.root / "srv/red.png")

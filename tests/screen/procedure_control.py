@@ -20,8 +20,8 @@ def curl(server, authority="/etc/yoke-control/authority.crt"):
     return f"curl -fsS --cacert {authority} --resolve {NAME}:9755:{server.host.address}"
 
 
-def wait_https(server, authority):
-    line = f"{curl(server, authority)} -o /dev/null {ORIGIN}/"
+def wait_https(server, authority, proxy=None):
+    line = f"{curl(proxy or server, authority)} -o /dev/null {ORIGIN}/"
     wait_for(f"HTTPS with {authority}", lambda: server.type(line).exit == 0, explain=lambda: server.type(line))
 
 
@@ -79,3 +79,15 @@ def set_up_tls(server):
     configure(server, {"http": named})
     true("every tablet" in server.follow_section(TLS, "Built-in certificate authority"), "a new name needs a new CA")
     wait_https(server, "/etc/yoke-control/authority.crt")
+
+
+def set_up_proxy(server, proxy):
+    address = server.host.address
+    configure(server, {"http": {"listen": f"{address}:9755", "names": [NAME], "proxy": proxy.host.address}})
+    certificate = servers.make_certificate(server.host.lab.dir / "proxy.crt", NAME)
+    proxy.write("/etc/proxy.pem", certificate.read_text() + certificate.with_suffix(".key").read_text())
+    server.write("proxy.crt", certificate.read_text())
+    location = manual.blocks(TLS, "Reverse proxy", "nginx")[0].replace("10.0.9.5", address)
+    https = "listen 9755 ssl; ssl_certificate /etc/proxy.pem; ssl_certificate_key /etc/proxy.pem;"
+    proxy.follow_section(TLS, "Reverse proxy", pasted=f"server {{ {https}\n{location}}}")
+    wait_https(server, "proxy.crt", proxy)

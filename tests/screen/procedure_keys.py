@@ -78,7 +78,7 @@ def encrypt_credential(box, node):
 def replace_stolen(server, screen, hall):
     """The node in the hall has a credential: first a plain one, then an encrypted one."""
     replace, list_stolen = manual.blocks(PAGE, "If the key was stolen")
-    find, *remedies = manual.blocks(PAGE, "Find copies of the old key")
+    find, _, *remedies = manual.blocks(PAGE, "Find copies of the old key")
     for prepare, remedy in zip((use_credential, encrypt_credential), remedies, strict=True):
         prepare(hall, "far")
         fingerprint = distribute_new_key(server, screen, hall)

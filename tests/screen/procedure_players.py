@@ -21,7 +21,7 @@ def start_desktop(box):
 
 
 def admit_player(box):
-    box.follow("export DISPLAY=:0 XAUTHORITY=/run/cookie", manual.blocks(PAGE, "External players")[-1])
+    box.follow("export HOME=/root DISPLAY=:0 XAUTHORITY=/run/cookie", manual.blocks(PAGE, "External players")[-1])
 
 
 def wait_picture(box):

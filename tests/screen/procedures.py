@@ -6,6 +6,7 @@ import manual
 import procedure_backups as backups
 import procedure_control as control
 import procedure_keys as keys
+import procedure_monitoring as monitoring
 import procedure_players as players
 import procedure_relays as relays
 from campus import BROKER_NAME, RoutedNetworks
@@ -15,7 +16,7 @@ from mail_server import MailServer
 from procedure_host import SiteHost
 
 # Downloaded, but installed only where a page does that.
-OFFERS = ("curl", "ffmpeg", "mosquitto", "openssl", "systemd-timesyncd", "x11-xserver-utils")
+OFFERS = ("curl", "ffmpeg", "mosquitto", "nginx", "openssl", "prometheus", "systemd-timesyncd", "x11-xserver-utils")
 SCREEN = '{"node": {"role": "consumer", "kind": "hdmi"}, "driver": {"type": "null"}}'
 
 
@@ -96,6 +97,9 @@ def test_one_site_follows_the_manual_and_is_restored(lab):
     wait_for("a switch in the other network", lambda: server.type("yoke switch far --to sat").exit == 0)
     backups.recommission(screen)
     keys.check_switching(server, screen)
+    monitoring.set_up_proxy(server)
+    monitoring.set_up_prometheus(server, screen)
+    control.set_up_proxy(server, hall)
     players.wait_picture(screen)
     for box in (server, screen, hall):
         box.cut_power()
