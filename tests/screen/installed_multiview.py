@@ -37,9 +37,9 @@ pcm.!plughw { @args [ CARD ] @args.CARD.type string type plug slave.pcm { type s
 """
 
 
-def follow(box: Machine, *blocks: str) -> None:
+def follow(box: Machine, *blocks: str, pasted: str = "") -> None:
     for block in blocks:
-        said = box.run("set -e\n" + block)
+        said = box.run("set -e\n" + block, pasted=pasted)
         true("xhost" not in said, f"advice that a dedicated X server does not need: {said}")
 
 
@@ -135,7 +135,7 @@ def check_radio(lab: Lab, box: Machine) -> None:
     driver = manual.blocks(PAGE, "Play internet radio", "json")[0].replace("radio.example.com", host.address)
     follow(box, add)
     node = json.loads(box.run("cat /etc/yoke/radio.json")) | {"driver": json.loads(driver)}
-    box.run(f"set -e\n{ANSWERS}\n{restart}", pasted=json.dumps(node))
+    follow(box, f"{ANSWERS}\n{restart}", pasted=json.dumps(node))
     wait_sound(box, "patio", "radio", "patio")
     wait_for(
         "a new connection after the stream's end",
