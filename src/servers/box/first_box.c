@@ -97,7 +97,8 @@ bool yk_first_box_check_start(const struct yk_box_state *state,
     return state->site == YK_BOX_SITE_STARTED || !yk_box_site_has_files() ||
            yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                      "This host is already in a site. Adopt it in that site's web UI, under "
-                     "Devices, or run \"yoke control --start\" on it.");
+                     "Devices. If the site has no control server, run \"yoke control --start\" on "
+                     "this host.");
 }
 
 static bool provide_site(const char *interface, struct yk_refusal *why)

@@ -69,7 +69,9 @@ static bool read_saved_listen(struct yk_web_config *web, struct yk_refusal *why)
                       cause)) {
         return errno == ENOENT ||
                yk_refuse(why, YK_EXIT_CONFIG,
-                         YK_LISTEN_FILE ": %s; remove it, and run \"yoke control --start\"", cause);
+                         YK_LISTEN_FILE ": %s; all users must be able to read it, and it must "
+                                        "contain the web UI's ADDRESS:PORT",
+                         cause);
     }
     text[size] = 0;
     text[strcspn(text, "\r\n")] = 0;

@@ -11,6 +11,7 @@
 #define YK_CERTIFICATE_FOLDER "/etc/yoke-control" /* the service cannot read /etc/yoke */
 #define YK_USUAL_CERTIFICATE YK_CERTIFICATE_FOLDER "/page.crt"
 #define YK_LISTEN_FILE YK_CERTIFICATE_FOLDER "/listen" /* `yoke control --start` writes it */
+#define YK_LISTEN_REMEDY "run \"yoke control --start --listen ADDRESS:PORT\""
 
 enum yk_address_origin { YK_ADDRESS_DEFAULT, YK_ADDRESS_SAVED, YK_ADDRESS_CONFIGURED };
 

@@ -244,8 +244,9 @@ static int open_listener(struct web *web, struct yk_refusal *why)
     int fd =
         yk_listen(&web->server.surface.endpoint, is_saved ? YK_LISTEN_FILE : "http.listen", why);
 
-    if (fd < 0 && is_saved) {
-        yk_append(why->text, sizeof why->text, "; ", "to change it, run \"yoke control --start\"");
+    if (fd < 0) {
+        yk_append(why->text, sizeof why->text, "; ", "the server retries every second%s",
+                  is_saved ? "; to move the web UI permanently, " YK_LISTEN_REMEDY : "");
     }
     return fd;
 }
@@ -327,7 +328,7 @@ static void check_web(struct yk_server *server)
     warn(web, "plain",
          web->config->is_plain
              ? "the web UI is not encrypted, so anyone on this network can read passwords "
-               "and tokens; run \"yoke control --make-certificate\" and remove http.plain"
+               "and tokens; remove http.plain, then run \"yoke control --start\""
              : "",
          0);
     if (web->link_ticket == 0) {

@@ -524,8 +524,8 @@ void yk_source_explain_presenting(const struct yk_draft *draft)
     }
     if (!yk_presenting_address(&server) || !yk_file_is_there(server.sun_path)) {
         yk_print_error("warning: a Laptop source works only on the control server's host, and no "
-                       "server is running here; run \"yoke control --start\", or add the source on "
-                       "the server's host instead");
+                       "server is running here; add the source on that host, or if the site has no "
+                       "server, run \"yoke control --start\"");
     }
     yk_print(stdout, "next, on a laptop: sign in to the web UI, select screens, and press Present");
 }

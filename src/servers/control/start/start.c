@@ -28,8 +28,8 @@ static bool check_host(struct yk_refusal *why)
            yk_refuse(
                why, YK_EXIT_CONFIG,
                "--start: systemd does not manage this host; set http.listen in " YK_CONTROL_FILE
-               ", run \"yoke control --make-certificate\", and have your init system run "
-               "\"yoke control\"");
+               ", run \"yoke control --make-certificate\" unless you have a certificate, and have "
+               "your init system run \"yoke control\"");
 }
 
 /* Without a site, the server would run unsigned and hear no node. */
@@ -158,6 +158,20 @@ static bool choose_address(struct yk_endpoint *chosen, const struct yk_control_c
     return good;
 }
 
+/* The address may be missing only for now, and tablets depend on it. A first box follows its own. */
+static void warn_of_lost_address(const struct yk_web_config *web)
+{
+    char saved[YK_ENDPOINT_TEXT_MAX];
+
+    if (web->listen_from == YK_ADDRESS_SAVED && web->follows == NULL) {
+        yk_endpoint_text(saved, &web->listen);
+        yk_print_error(
+            "warning: this host does not have the saved address %s now, so the web UI moves; "
+            "if the address returns, run \"yoke control --start --listen %s\"",
+            saved, saved);
+    }
+}
+
 /* Afterwards `config` is what the service will read. The address is saved last: without a
  * certificate, it would stop the web UI at the next restart. */
 static bool prepare(struct yk_control_config *config, struct yk_certificate *certificate,
@@ -170,6 +184,9 @@ static bool prepare(struct yk_control_config *config, struct yk_certificate *cer
     }
     if (listen == NULL && yk_endpoint_equal(&chosen, &config->web.listen)) {
         return provide_certificate(certificate, &config->web, why);
+    }
+    if (listen == NULL) {
+        warn_of_lost_address(&config->web);
     }
     return yk_control_config_move_web(config, &chosen, why) &&
            provide_certificate(certificate, &config->web, why) && yk_web_address_save(&chosen, why);

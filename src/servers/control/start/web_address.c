@@ -10,8 +10,6 @@
 #include "base/listen.h"
 #include "config/config_site.h"
 
-#define USE_LISTEN "run \"yoke control --start --listen ADDRESS:PORT\""
-
 /* Returns 0 if a server can listen there, or else an errno. */
 static int try_listening(struct yk_endpoint endpoint)
 {
@@ -98,14 +96,15 @@ bool yk_web_address_check(const struct yk_endpoint *chosen, const struct yk_cont
     int error = try_listening(*chosen);
 
     return error == 0 || (error == EADDRINUSE && has_port) ||
-           yk_refuse(
-               why, YK_EXIT_CONFIG, "%s%s: %s; %s",
-               is_configured ? YK_CONTROL_FILE ": http.listen: " : "",
-               yk_endpoint_text(text, chosen),
-               error == EADDRINUSE      ? "another program uses this port (see \"ss -ltnp\")"
-               : error == EADDRNOTAVAIL ? "not an address of this host (see \"ip -br address\")"
-                                        : strerror(error),
-               is_configured ? "change or remove the setting" : "to use another, " USE_LISTEN);
+           yk_refuse(why, YK_EXIT_CONFIG, "%s%s: %s; %s",
+                     is_configured ? YK_CONTROL_FILE ": http.listen: " : "",
+                     yk_endpoint_text(text, chosen),
+                     error == EADDRINUSE ? "another program uses this port (see \"ss -ltnp\")"
+                     : error == EADDRNOTAVAIL
+                         ? "not an address of this host (see \"ip -br address\")"
+                         : strerror(error),
+                     is_configured ? "change or remove the setting"
+                                   : "to use another, " YK_LISTEN_REMEDY);
 }
 
 bool yk_web_address_save(const struct yk_endpoint *chosen, struct yk_refusal *why)
