@@ -203,7 +203,7 @@ def test_a_wrong_clock_costs_no_certificate_authority(lab: Lab) -> None:
     true("If that date is wrong" in make(2 * YEARS_S, 0), "a clock that is ahead")
     equal([path.read_bytes() for path in lab.dir.glob("authority.crt.*")], [authority], "the previous authority")
     control.start().process.wait_log("only becomes valid")
-    true("clock reads" in control.process.log() and "--make-certificate" in control.process.log(), "both remedies")
+    true("clock reads" in control.process.log() and "--renew-certificate" in control.process.log(), "both remedies")
     control.process.end()
     make(0, 0)
     equal(

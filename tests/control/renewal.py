@@ -69,7 +69,8 @@ def test_a_renewal_leaves_an_owners_files_but_completes_its_own(lab):
     command(["openssl", "genpkey", "-algorithm", "ed25519", "-out", key])
     equal(server.renew(0, 78, "page.key"), set(), "with an owner's key that awaits its certificate")
     (server.folder / "page.crt.unfinished").touch()
-    equal(server.renew(0), {"page.crt", "page.key", "page.crt.unfinished"}, "after an interrupted renewal")
+    kept = {"page.crt.former", "page.key.former"}  # the key is still the owner's
+    equal(server.renew(0), {"page.crt", "page.key", "page.crt.unfinished", *kept}, "after an interrupted renewal")
     command(["openssl", "req", "-x509", "-key", key, "-subj", "/CN=own", "-days", "9", "-out", certificate])
     equal(server.renew(5) | server.renew(745), set(), "with an owner's certificate")
     certificate.write_bytes(b"another format")

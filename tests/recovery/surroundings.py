@@ -270,10 +270,15 @@ def test_a_tablet_that_trusted_0_3_0_keeps_working(lab):
         (
             site.accepts(site.authority()),
             site.accepts(old),
-            sorted(path.name for path in site.folder.glob("authority*")),
+            sorted(path.name for path in site.folder.glob("authority*") if ".former" not in path.name),
         ),
         (True, False, ["authority.crt", "authority.key"]),
         "what is left of the earlier ones",
+    )
+    equal(
+        sorted(path.read_text() for path in site.folder.glob("authority.crt.former*")),
+        sorted((old, new)),
+        "one copy of each, however often the router changed",
     )
 
 

@@ -8,6 +8,7 @@
 #include "base/file.h"
 #include "base/interface.h"
 #include "command/print.h"
+#include "control/pem_files.h"
 #include "control/web_address.h"
 
 #define AUTHORITY_DAYS 3653
@@ -66,13 +67,30 @@ static bool read_authority(struct yk_key_pair *pair, const struct yk_web_config 
            yk_key_pair_read(pair, &texts, paths.certificate, paths.key, &(struct yk_refusal){0});
 }
 
+static bool has_same_key(const struct yk_key_pair *found, const struct yk_key_pair *pair)
+{
+    return pair != NULL && found->certificate != NULL && found->key != NULL &&
+           EVP_PKEY_eq(found->key, pair->key) == 1 &&
+           X509_check_private_key(found->certificate, pair->key) == 1;
+}
+
+/* Tablets may trust another authority that is in the slot, so its files are kept. A NULL `pair`
+ * empties the slot. */
 static bool write_authority(const struct yk_key_pair *pair, const struct yk_web_config *config,
                             enum slot slot, struct yk_refusal *why)
 {
+    static struct yk_pem_files files; /* too large for the stack */
     struct paths paths = paths_of(config, slot);
+    bool good = yk_pem_files_open(&files, paths.certificate, paths.key, why) &&
+                (has_same_key(&files.found, pair) || yk_pem_files_keep(&files, why)) &&
+                (pair == NULL || yk_pem_files_write(&files, pair, 0600, why));
 
-    return yk_pem_write(paths.key, 0600, pair, why) &&
-           yk_pem_write(paths.certificate, 0644, pair, why);
+    if (good && pair == NULL) {
+        unlink(files.key.pinned);
+        unlink(files.certificate.pinned);
+    }
+    yk_pem_files_close(&files);
+    return good;
 }
 
 static bool has_constraints(const X509 *authority, const char *constraints)
@@ -182,16 +200,6 @@ static bool set_authority_aside(const struct yk_web_config *config, struct yk_re
     return good;
 }
 
-static void drop_spare_authorities(const struct yk_web_config *config)
-{
-    for (enum slot slot = WITHOUT_NAME; slot < SLOT_END; slot++) {
-        struct paths paths = paths_of(config, slot);
-
-        unlink(paths.key);
-        unlink(paths.certificate);
-    }
-}
-
 /* Name and key stay, so tablets that have the earlier copy accept what this one signs. No wrong
  * clock, now or at its creation, can then cost them their authority. */
 static bool extend_authority(const struct yk_key_pair *pair, struct yk_refusal *why)
@@ -215,27 +223,15 @@ static bool covers_page(const struct yk_key_pair *authority)
                (time_t)YK_CA_PAGE_DAYS * YK_DAY_S;
 }
 
-/* Tablets trust this authority, and only a wrong clock may make it seem unfit. So it is kept, named
- * by its first day. Frees `pair`. */
-static bool retire_authority(struct yk_key_pair *pair, const char *path, const char *key_path,
-                             struct yk_refusal *why)
+/* Only a wrong clock may make it seem unfit. */
+static void print_unfit_dates(const X509 *authority)
 {
-    const char *first_day = YK_X509_DATE(yk_x509_time(X509_get0_notBefore(pair->certificate)));
-    char kept[YK_PATH_MAX + 64], kept_key[YK_PATH_MAX + 64];
-    bool good;
-
-    snprintf(kept, sizeof kept, "%s.%s", path, first_day);
-    snprintf(kept_key, sizeof kept_key, "%s.%s", key_path, first_day);
-    good = yk_pem_write(kept_key, 0600, pair, why) && yk_pem_write(kept, 0644, pair, why);
-    if (good) {
-        yk_print(stdout,
-                 "The previous CA is valid from %s to %s, and this host's clock reads %s. If that "
-                 "date is wrong, set the clock, move %s and %s back, and run this command again.",
-                 first_day, YK_X509_DATE(yk_x509_time(X509_get0_notAfter(pair->certificate))),
-                 YK_X509_DATE(time(NULL)), kept, kept_key);
-    }
-    yk_key_pair_free(pair);
-    return good;
+    yk_print(stdout,
+             "The previous CA is valid from %s to %s, and this host's clock reads %s. If that date "
+             "is wrong, set the clock, copy the former files back with cp, and run this command "
+             "again.",
+             YK_X509_DATE(yk_x509_time(X509_get0_notBefore(authority))),
+             YK_X509_DATE(yk_x509_time(X509_get0_notAfter(authority))), YK_X509_DATE(time(NULL)));
 }
 
 static void print_new_authority(const char *path, bool is_replacement)
@@ -289,23 +285,24 @@ static bool print_kept_authority(const struct yk_web_config *config)
 bool yk_ca_get_new(struct yk_key_pair *pair, const struct yk_web_config *config,
                    struct yk_refusal *why)
 {
-    drop_spare_authorities(config);
-    return make_authority(pair, config, why);
+    return write_authority(NULL, config, WITHOUT_NAME, why) &&
+           write_authority(NULL, config, WITH_NAME, why) && make_authority(pair, config, why);
 }
 
 bool yk_ca_get_exact(struct yk_key_pair *pair, const struct yk_web_config *config,
                      struct yk_refusal *why)
 {
-    struct paths paths = paths_of(config, IN_USE);
     char constraints[YK_CA_LIST_MAX];
 
     list_constraints(constraints, config);
     if (!read_authority(pair, config, IN_USE) || !has_constraints(pair->certificate, constraints)) {
         return yk_ca_get_new(pair, config, why);
     }
-    return covers_page(pair) ? print_kept_authority(config)
-                             : retire_authority(pair, paths.certificate, paths.key, why) &&
-                                   yk_ca_get_new(pair, config, why);
+    if (covers_page(pair)) {
+        return print_kept_authority(config);
+    }
+    print_unfit_dates(pair->certificate);
+    return yk_ca_get_new(pair, config, why);
 }
 
 bool yk_ca_get_usable(struct yk_key_pair *pair, const struct yk_web_config *config,

@@ -16,7 +16,7 @@ enum yk_ca_state yk_ca_read(struct yk_key_pair *pair, const struct yk_web_config
 /* Lists the names and addresses that it may sign for. */
 void yk_ca_list_names(char out[YK_CA_LIST_MAX], const X509 *authority);
 
-/* Creates a CA, which replaces all earlier ones. */
+/* Creates a CA, which replaces all earlier ones. Copies of their files are kept. */
 bool yk_ca_get_new(struct yk_key_pair *pair, const struct yk_web_config *config,
                    struct yk_refusal *why);
 /* Keeps a CA for exactly the configured names and addresses, or else creates one. */

@@ -1,5 +1,6 @@
 #include "control/certificate.h"
 
+#include <grp.h>
 #include <openssl/x509v3.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -7,13 +8,54 @@
 #include "base/atomic.h"
 #include "base/clock.h"
 #include "base/file.h"
+#include "command/place.h"
 #include "command/print.h"
 #include "control/built_in_ca.h"
+#include "control/pem_files.h"
 #include "control/web_address.h"
 
 #define WARNING_DAYS 30
+/* Unlike --make-certificate, this keeps the CA if the host's addresses or its clock have changed. */
+#define RENEW "run \"yoke control --renew-certificate\" as root"
+#define CHANGE_TO_BUILT_IN                                                              \
+    "to change to the built-in certificate, remove any http.certificate and http.key, " \
+    "then " YK_CERTIFICATE_REMEDY
 
 /* ---- reading */
+
+enum maker { UNREADABLE, BUILT_IN, FOREIGN };
+
+static enum maker find_maker(const struct yk_web_config *config)
+{
+    char pem[YK_PEM_MAX];
+    X509 *leaf = yk_pem_read(pem, config->certificate, &(struct yk_refusal){0})
+                     ? yk_certificate_parse(pem)
+                     : NULL;
+    enum maker maker = leaf == NULL ? UNREADABLE : yk_x509_is_built_in(leaf) ? BUILT_IN : FOREIGN;
+
+    X509_free(leaf);
+    return maker;
+}
+
+/* Completes a refusal of yk_key_pair_read, and returns false. */
+static bool add_remedy(const struct yk_web_config *config, struct yk_refusal *why)
+{
+    enum maker maker = find_maker(config);
+    bool may_be_built_in =
+        strcmp(config->certificate, YK_USUAL_CERTIFICATE) == 0 ||
+        !(yk_file_is_there(config->certificate) || yk_file_is_there(config->key));
+
+    if (why->text[why->cause_size] == 0) {
+        yk_append(why->text, sizeof why->text, "; ", "%s",
+                  maker == BUILT_IN ? "to renew the built-in certificate and its key, " RENEW
+                  : maker == UNREADABLE && may_be_built_in
+                      ? "if you have your own certificate, check its path and format; "
+                        "otherwise " YK_CERTIFICATE_REMEDY
+                      : "install your certificate and its key again (see " YK_CERTIFICATE_MANUAL
+                        ")");
+    }
+    return false;
+}
 
 bool yk_certificate_load(struct yk_certificate *certificate, const struct yk_web_config *config,
                          struct yk_refusal *why)
@@ -22,7 +64,16 @@ bool yk_certificate_load(struct yk_certificate *certificate, const struct yk_web
     bool good = yk_key_pair_read(&pair, certificate, config->certificate, config->key, why);
 
     yk_key_pair_free(&pair);
-    return good;
+    return good || add_remedy(config, why);
+}
+
+/* ACME clients renew when a third of the lifetime is left, or earlier. */
+static bool is_overdue(const struct yk_certificate *certificate, time_t now)
+{
+    time_t left = certificate->ends - now;
+
+    return left < WARNING_DAYS * YK_DAY_S &&
+           (certificate->is_built_in || left < (certificate->ends - certificate->begins) / 4);
 }
 
 bool yk_certificate_is_renewed(const struct yk_certificate *served,
@@ -36,14 +87,17 @@ bool yk_certificate_is_renewed(const struct yk_certificate *served,
         strcmp(found.chain, served->chain) != 0) {
         return yk_certificate_load(&found, config, why);
     }
-    return (is_early || served->ends - now < WARNING_DAYS * YK_DAY_S) &&
+    return (is_early || is_overdue(served, now)) &&
            yk_refuse(why, YK_EXIT_CONFIG,
                      "the TLS certificate %s on %s, and this host's clock reads %s; if that date "
-                     "is wrong, set the clock; otherwise " YK_CERTIFICATE_REMEDY,
+                     "is wrong, set the clock; otherwise %s",
                      is_early             ? "only becomes valid"
                      : served->ends < now ? "expired"
                                           : "expires",
-                     YK_X509_DATE(is_early ? served->begins : served->ends), YK_X509_DATE(now));
+                     YK_X509_DATE(is_early ? served->begins : served->ends), YK_X509_DATE(now),
+                     served->is_built_in ? RENEW
+                                         : "renew it with its issuer, and install the new files "
+                                           "(see " YK_CERTIFICATE_MANUAL ")");
 }
 
 bool yk_certificate_covers(const struct yk_certificate *certificate, const char *host)
@@ -62,10 +116,14 @@ bool yk_certificate_check_host(const struct yk_certificate *certificate,
     char host[YK_HOST_MAX + 1];
     bool good = yk_certificate_covers(certificate, yk_web_host(host, config));
 
-    return good || yk_refuse(why, YK_EXIT_CONFIG,
-                             "%s: not issued for %s, so browsers reject it; replace it, "
-                             "or " YK_CERTIFICATE_REMEDY,
-                             config->certificate, host);
+    return good ||
+           yk_refuse(
+               why, YK_EXIT_CONFIG, "%s: not issued for %s, so browsers reject it; %s",
+               config->certificate, host,
+               certificate->is_built_in
+                   ? "if this change is permanent, " YK_CERTIFICATE_REMEDY
+                     " and install the new CA certificate on every tablet"
+                   : "put one of its names first in http.names, or ask its issuer for a new one");
 }
 
 /* ---- making */
@@ -106,12 +164,64 @@ bool yk_certificate_check_clock(int64_t built_s, int64_t ahead_ms, struct yk_ref
                      YK_X509_DATE(now), YK_X509_DATE(now - (time_t)(ahead_ms / 1000)));
 }
 
+static bool has_built_in_certificate(const struct yk_pem_files *files)
+{
+    X509 *leaf = files->found.certificate;
+
+    return leaf != NULL && yk_x509_is_built_in(leaf) && X509_check_ca(leaf) == 0;
+}
+
+/* Anybody can forge a certificate for another user's key, so it is proof only if root or the key's
+ * owner has written it. */
+static bool has_built_in_key(const struct yk_pem_files *files)
+{
+    uid_t writer = files->certificate.facts.st_uid;
+
+    return strncmp(files->key.text, YK_PEM_KEY_MARK, strlen(YK_PEM_KEY_MARK)) == 0 ||
+           (has_built_in_certificate(files) && files->found.key != NULL &&
+            (writer == 0 || writer == files->key.facts.st_uid) &&
+            X509_check_private_key(files->found.certificate, files->found.key) == 1);
+}
+
+/* Earlier releases did not mark their keys, but gave them this group. An owner may have, too. */
+static bool has_servers_key(const struct yk_pem_files *files)
+{
+    const struct group *group = getgrnam(YK_CONTROL_GROUP);
+
+    return files->found.key != NULL && !files->key.is_link && group != NULL &&
+           files->key.facts.st_gid == group->gr_gid;
+}
+
+static bool check_folder(const struct yk_pem_file *file, struct yk_refusal *why)
+{
+    struct stat ours, found;
+
+    return (stat(YK_CERTIFICATE_FOLDER, &ours) == 0 && fstat(file->directory, &found) == 0 &&
+            ours.st_dev == found.st_dev && ours.st_ino == found.st_ino) ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "%s: not replaced, because it is outside " YK_CERTIFICATE_FOLDER
+                     " and is not the built-in certificate or its key; " CHANGE_TO_BUILT_IN,
+                     file->path);
+}
+
+/* Refuses files that are not yoke's to replace, and keeps the others unless yoke has made them. */
+static bool make_way(const struct yk_pem_files *files, struct yk_refusal *why)
+{
+    bool may_drop_certificate = !files->certificate.exists || has_built_in_certificate(files);
+    bool may_drop_key = !files->key.exists || has_built_in_key(files);
+
+    return (may_drop_certificate || check_folder(&files->certificate, why)) &&
+           (may_drop_key || has_servers_key(files) || check_folder(&files->key, why)) &&
+           ((may_drop_certificate && may_drop_key) || yk_pem_files_keep(files, why));
+}
+
 /* It names all that its authority permits, so it is valid again when a lost address returns. */
 static bool issue(const struct yk_web_config *config,
                   bool (*get_authority)(struct yk_key_pair *, const struct yk_web_config *,
                                         struct yk_refusal *),
                   struct yk_refusal *why)
 {
+    static struct yk_pem_files files; /* too large for the stack */
     struct yk_key_pair authority = {NULL, NULL}, page = {NULL, NULL};
     char folder[YK_PATH_MAX], marker[YK_PATH_MAX + 16], names[YK_CA_LIST_MAX];
     const char *const extensions[] = {"basicConstraints",
@@ -136,6 +246,11 @@ static bool issue(const struct yk_web_config *config,
     yk_file_directory(config->certificate, folder, sizeof folder);
     umask(0022);
     mkdir(folder, 0755);
+    if (!yk_pem_files_open(&files, config->certificate, config->key, why) ||
+        !make_way(&files, why)) {
+        yk_pem_files_close(&files);
+        return false;
+    }
     yk_atomic_write(marker_path(marker, config), "", 0, YK_ATOMIC_CREATE_PUBLIC,
                     &(const char *){0});
     good = get_authority(&authority, config, why);
@@ -143,15 +258,15 @@ static bool issue(const struct yk_web_config *config,
         yk_ca_list_names(names, authority.certificate);
     }
     good = good && yk_key_pair_make(&page, &authority, YK_CA_PAGE_DAYS, extensions, why) &&
-           yk_pem_write(config->key, 0640, &page, why) &&
-           yk_pem_write(config->certificate, 0644, &page, why);
+           yk_pem_files_write(&files, &page, 0640, why);
+    yk_pem_files_close(&files);
     if (good) {
-        unlink(marker);
+        yk_file_remove_guarded(marker);
         yk_print(stdout, "%s: issued for %s, valid for %d days.", config->certificate, names,
                  YK_CA_PAGE_DAYS);
         yk_print(stdout,
                  "This host's clock reads %s. If that is wrong, set it and renew the certificate "
-                 "with \"yoke control --make-certificate\".",
+                 "with \"yoke control --renew-certificate\".",
                  YK_X509_DATE(time(NULL)));
     }
     yk_key_pair_free(&authority);
@@ -167,20 +282,6 @@ bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *
 }
 
 /* ---- renewing */
-
-enum maker { UNREADABLE, BUILT_IN, FOREIGN };
-
-static enum maker find_maker(const struct yk_web_config *config)
-{
-    char pem[YK_PEM_MAX];
-    X509 *leaf = yk_pem_read(pem, config->certificate, &(struct yk_refusal){0})
-                     ? yk_certificate_parse(pem)
-                     : NULL;
-    enum maker maker = leaf == NULL ? UNREADABLE : yk_x509_is_built_in(leaf) ? BUILT_IN : FOREIGN;
-
-    X509_free(leaf);
-    return maker;
-}
 
 /* What the files of the page and of its authority contain. */
 struct survey {
@@ -235,7 +336,7 @@ bool yk_certificate_check_renewal(const struct yk_web_config *config, struct yk_
     struct survey survey = survey_files(config, why);
 
     if (!survey.has_key && !(survey.was_interrupted && survey.has_certificate)) {
-        return false;
+        return add_remedy(config, why);
     }
     return survey.is_signed ||
            yk_refuse(why, YK_EXIT_NO,
@@ -248,14 +349,6 @@ bool yk_certificate_check_renewal(const struct yk_web_config *config, struct yk_
 
 bool yk_certificate_renew(const struct yk_web_config *config, struct yk_refusal *why)
 {
-    const char *const paths[] = {config->key, config->certificate};
-    char kept[YK_PATH_MAX + 16];
-
-    /* They may be an administrator's, in a format that the server cannot read. */
-    for (size_t i = 0; i < 2 && find_maker(config) == UNREADABLE; i++) {
-        snprintf(kept, sizeof kept, "%s.damaged", paths[i]);
-        (void)rename(paths[i], kept); /* it may be missing */
-    }
     return issue(config, yk_ca_get_usable, why);
 }
 
@@ -265,6 +358,5 @@ bool yk_certificate_replace_authority(const struct yk_web_config *config, struct
                ? issue(config, yk_ca_get_new, why)
                : yk_refuse(why, YK_EXIT_CONFIG,
                            "the web UI does not use the built-in certificate, so nothing was "
-                           "changed; to replace %s with one, " YK_CERTIFICATE_REMEDY,
-                           config->certificate);
+                           "changed; " CHANGE_TO_BUILT_IN);
 }

@@ -9,7 +9,7 @@
 bool yk_certificate_load(struct yk_certificate *certificate, const struct yk_web_config *config,
                          struct yk_refusal *why);
 /* True when the files have another good certificate than `served`. Otherwise `why` is filled if
- * they are damaged, or if `served` is not valid now or ends within 30 days. */
+ * they are damaged, or if `served` is not valid now or its renewal is overdue. */
 bool yk_certificate_is_renewed(const struct yk_certificate *served,
                                const struct yk_web_config *config, struct yk_refusal *why);
 
@@ -28,7 +28,8 @@ bool yk_certificate_covers(const struct yk_certificate *certificate, const char 
 bool yk_certificate_has_files(const struct yk_web_config *config);
 /* Writes a new certificate and key to the configured files, and an authority beside them unless
  * there is one for the same names and addresses. A first box keeps any authority that is still of
- * use. Prints what it has done. False and `why` on an error. */
+ * use. Keeps a copy of files that yoke did not make, and outside YK_CERTIFICATE_FOLDER refuses to
+ * replace them. Prints what it has done. False and `why` on an error. */
 bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *why);
 /* The same, but keeps any authority that is still of use on every host. */
 bool yk_certificate_renew(const struct yk_web_config *config, struct yk_refusal *why);

@@ -1,10 +1,8 @@
 #include "control/key_pair.h"
 
-#include <grp.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "base/file.h"
 #include "command/place.h"
@@ -27,11 +25,12 @@ bool yk_pem_read(char out[YK_PEM_MAX], const char *path, struct yk_refusal *why)
     size_t size;
 
     if (!yk_file_read(path, true, (uint8_t *)out, YK_PEM_MAX - 1, &size, &facts, cause)) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: %s; " YK_CERTIFICATE_REMEDY
-                         ", or install your own in " YK_CERTIFICATE_FOLDER
-                         ", readable by the group " YK_CONTROL_GROUP,
-                         path, cause);
+        return errno == EACCES
+                   ? yk_refuse(why, YK_EXIT_CONFIG,
+                               "%s: %s; let the group " YK_CONTROL_GROUP " read it, or use a copy "
+                               "in " YK_CERTIFICATE_FOLDER " (see " YK_CERTIFICATE_MANUAL ")",
+                               path, cause)
+                   : yk_refuse(why, YK_EXIT_CONFIG, "%s: %s", path, cause);
     }
     out[size] = 0;
     return true;
@@ -54,6 +53,15 @@ X509 *yk_certificate_parse(const char *pem)
     return leaf;
 }
 
+EVP_PKEY *yk_key_parse(const char *pem)
+{
+    BIO *in = BIO_new_mem_buf(pem, -1);
+    EVP_PKEY *key = PEM_read_bio_PrivateKey(in, NULL, NULL, (char[]){0});
+
+    BIO_free(in);
+    return key;
+}
+
 bool yk_x509_is_built_in(const X509 *leaf)
 {
     char issuer[sizeof AUTHORITY_NAME + 64] = "";
@@ -66,27 +74,24 @@ bool yk_key_pair_read(struct yk_key_pair *pair, struct yk_certificate *texts, co
                       const char *key_path, struct yk_refusal *why)
 {
     STACK_OF(X509_INFO) * rest;
-    BIO *chain, *key;
+    BIO *chain;
     bool is_whole;
 
     if (!yk_pem_read(texts->chain, path, why) || !yk_pem_read(texts->key, key_path, why)) {
         return false;
     }
     chain = BIO_new_mem_buf(texts->chain, -1);
-    key = BIO_new_mem_buf(texts->key, -1);
     pair->certificate = PEM_read_bio_X509(chain, NULL, NULL, (char[]){0});
-    pair->key = PEM_read_bio_PrivateKey(key, NULL, NULL, (char[]){0});
+    pair->key = yk_key_parse(texts->key);
     rest = PEM_X509_INFO_read_bio(chain, NULL, NULL, (char[]){0});
     is_whole = rest != NULL;
     sk_X509_INFO_pop_free(rest, X509_INFO_free);
     BIO_free(chain);
-    BIO_free(key);
     if (!is_whole || pair->certificate == NULL || pair->key == NULL ||
         X509_check_private_key(pair->certificate, pair->key) != 1) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s, %s: expected a PEM certificate and its unencrypted private "
-                         "key; " YK_CERTIFICATE_REMEDY,
-                         path, key_path);
+                         "%s, %s: expected a PEM certificate and its unencrypted private key", path,
+                         key_path);
     }
     texts->begins = yk_x509_time(X509_get0_notBefore(pair->certificate));
     texts->ends = yk_x509_time(X509_get0_notAfter(pair->certificate));
@@ -142,35 +147,4 @@ bool yk_key_pair_make(struct yk_key_pair *pair, const struct yk_key_pair *issuer
     return (good && X509_sign(made, issuer->key, EVP_sha256()) > 0) ||
            yk_refuse(why, YK_EXIT_INTERNAL,
                      "OpenSSL failed to create the certificate; check http.names");
-}
-
-bool yk_pem_write(const char *path, mode_t mode, const struct yk_key_pair *pair,
-                  struct yk_refusal *why)
-{
-    const struct group *group = mode == 0640 && geteuid() == 0 ? getgrnam(YK_CONTROL_GROUP) : NULL;
-    char temporary[2 * YK_PATH_MAX];
-    FILE *out;
-    bool good;
-    int fd;
-
-    snprintf(temporary, sizeof temporary, "%s.XXXXXX", path);
-    fd = mkstemp(temporary);
-    out = fd >= 0 ? fdopen(fd, "w") : NULL;
-    const bool is_shared = out != NULL && group != NULL && fchown(fd, 0, group->gr_gid) == 0;
-
-    /* EINVAL: the group has no mapping in this user namespace. */
-    good = out != NULL && (group == NULL || is_shared || errno == EINVAL) &&
-           fchmod(fd, mode == 0640 && !is_shared ? 0600 : mode) == 0 &&
-           (mode == 0644 ? PEM_write_X509(out, pair->certificate)
-                         : PEM_write_PrivateKey(out, pair->key, NULL, NULL, 0, NULL, NULL)) &&
-           fflush(out) == 0 && fsync(fd) == 0 && rename(temporary, path) == 0;
-    if (!good) {
-        yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s: cannot write certificate file: %s; %s", path,
-                  strerror(errno), yk_file_remedy(errno, "create the directory first"));
-        unlink(temporary);
-    }
-    if (out != NULL) {
-        fclose(out);
-    }
-    return good;
 }

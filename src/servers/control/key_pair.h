@@ -1,4 +1,4 @@
-/* key_pair.h - reads, creates and writes a certificate with its private key. */
+/* key_pair.h - reads and creates a certificate with its private key. */
 #pragma once
 
 #include <openssl/types.h>
@@ -11,6 +11,7 @@
 
 #define YK_DAY_S 86400
 #define YK_CERTIFICATE_REMEDY "run \"yoke control --make-certificate\" as root"
+#define YK_CERTIFICATE_MANUAL "docs/control/tls-and-proxies.md"
 #define YK_PEM_MAX (32 * 1024)
 
 struct yk_certificate {
@@ -26,6 +27,8 @@ struct yk_key_pair {
 
 /* Returns the first certificate of the text, or NULL. */
 X509 *yk_certificate_parse(const char *pem);
+/* Returns the first unencrypted private key of the text, or NULL. */
+EVP_PKEY *yk_key_parse(const char *pem);
 bool yk_x509_is_built_in(const X509 *leaf);
 /* True when it is not valid yet, or due for renewal. */
 bool yk_x509_has_unfit_dates(const X509 *certificate);
@@ -35,12 +38,8 @@ time_t yk_x509_time(const ASN1_TIME *time);
 const char *yk_x509_date(char out[32], time_t time);
 
 bool yk_pem_read(char out[YK_PEM_MAX], const char *path, struct yk_refusal *why);
-/* Writes the certificate if everybody may read the file, else the key. The file stays ours, whoever
- * owns the folder; its group is control's. */
-bool yk_pem_write(const char *path, mode_t mode, const struct yk_key_pair *pair,
-                  struct yk_refusal *why);
 
-/* The caller frees `pair` in both cases. */
+/* The caller frees `pair` in both cases. `why` has no remedy if that depends on the issuer. */
 bool yk_key_pair_read(struct yk_key_pair *pair, struct yk_certificate *texts, const char *path,
                       const char *key_path, struct yk_refusal *why);
 /* `extensions` has names and values in turn, up to a NULL. An authority is its own `issuer`. It
