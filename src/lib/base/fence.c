@@ -120,6 +120,11 @@ static uint64_t known_rights(void)
            ~(known < 3 ? LANDLOCK_ACCESS_FS_TRUNCATE : 0);
 }
 
+uint64_t yk_fence_truncate_right(void)
+{
+    return known_rights() & LANDLOCK_ACCESS_FS_TRUNCATE;
+}
+
 /* If this fails, the process may do less than intended, which is safe. */
 static void allow(int fence, int fd, uint64_t rights)
 {

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 /* Forbids `directory`, and no other, for the processes that are fenced after this call. */
 void yk_fence_close(const char *directory);
@@ -13,6 +14,8 @@ void yk_fence_add(const char *const files[], size_t count);
 
 /* 0 if this kernel supports fences, otherwise the errno that says why not. */
 int yk_fence_absent(void);
+/* Landlock's right to truncate a file, or 0 if this kernel cannot restrict that. */
+uint64_t yk_fence_truncate_right(void);
 /* What the operator can do when Landlock fails with this errno. */
 const char *yk_fence_remedy(int error);
 

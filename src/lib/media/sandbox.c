@@ -96,6 +96,9 @@ static void allow_file(int ruleset, const char *path, uint64_t access)
     if (fstat(rule.parent_fd, &facts) == 0 && !S_ISDIR(facts.st_mode)) {
         rule.allowed_access &= ~(uint64_t)LANDLOCK_ACCESS_FS_READ_DIR;
     }
+    if ((access & LANDLOCK_ACCESS_FS_WRITE_FILE) != 0) {
+        rule.allowed_access |= yk_fence_truncate_right(); /* NVIDIA's driver opens with O_TRUNC */
+    }
     syscall(SYS_landlock_add_rule, ruleset, LANDLOCK_RULE_PATH_BENEATH, &rule, 0);
     close(rule.parent_fd);
 }
@@ -141,7 +144,8 @@ static void allow_role_files(int ruleset, enum yk_sandbox_role role)
 
 bool yk_sandbox_files(enum yk_sandbox_role role, const char *const *more, struct yk_refusal *why)
 {
-    struct landlock_ruleset_attr handled = {.handled_access_fs = HANDLED};
+    struct landlock_ruleset_attr handled = {.handled_access_fs =
+                                                HANDLED | yk_fence_truncate_right()};
     int ruleset = (int)syscall(SYS_landlock_create_ruleset, &handled, sizeof handled, 0);
     bool ok;
 
