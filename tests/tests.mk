@@ -220,6 +220,7 @@ $(PURE_ENCODER:%=$(BUILD)/encoder/%.o): FOLDER_PKGS =
 $(BUILD)/tests/test_video_format: $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o
 $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o: FOLDER_PKGS =
 $(BUILD)/tests/test_network_timeline: $(BUILD)/encoder/network/network_drift.o
+$(BUILD)/tests/test_network_drift: $(BUILD)/encoder/network/network_timeline.o
 $(BUILD)/tests/test_dvb_segments: $(BUILD)/encoder/dvb_segments.o
 $(BUILD)/encoder/dvb_segments.o: FOLDER_PKGS =
 $(BUILD)/tests/test_control_sealing: private PKG_LIBS += $(shell $(PKG_CONFIG) --libs sqlite3)

@@ -4,6 +4,7 @@ import collections
 import itertools
 import json
 import socket
+import statistics
 import struct
 import threading
 import time
@@ -162,3 +163,14 @@ class Relay:
         case.true(len(self.audio) > 10, f"{self.url}: has audio")
         case.within(max(steps([packet.pts for packet in self.audio])), 0.2, f"{self.url}: longest gap in the audio")
         case.within(abs(self.audio[-1].pts - self.video[-1].dts), 0.8, f"{self.url}: distance between audio and video")
+
+    def expect_unmoved_audio(self, seconds, what=""):
+        """For this long, the audio's timestamps advance by its usual step."""
+        wait_for(
+            f"{seconds} s of audio",
+            lambda: self.audio and self.audio[-1].pts - self.audio[0].pts > seconds,
+            explain=self.explain,
+        )
+        gaps = steps([packet.pts for packet in self.audio])
+        moved = sum(gaps) - statistics.median(gaps[:100]) * len(gaps)
+        case.true(abs(moved) < 0.04, f"{what or self.url}: the audio has moved by {moved:.3f} s")

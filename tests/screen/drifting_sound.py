@@ -1,7 +1,8 @@
-"""An RTSP camera without RTCP, whose sound has its own clock."""
+"""An RTSP camera without RTCP, whose sound may have its own clock."""
 
 import heapq
 import itertools
+import math
 import re
 import statistics
 import struct
@@ -13,12 +14,13 @@ from media_addresses import Listener
 from media_streams import Television
 from relay import Relay
 from screen import make_picture
-from servers import AUDIO, H264, RATE, ffmpeg
+from servers import AUDIO, B_FRAMES, H264, RATE, VIDEO, ffmpeg
 
 SDP = "v=0\r\nm=video 0 RTP/AVP 96\r\na=rtpmap:96 H264/90000\r\na=control:0\r\nm=audio 0 RTP/AVP {}\r\na=control:1\r\n"
 # FFmpeg's options, RTP type, payload header, and the bytes, ticks and seconds of a packet
 G711 = ("-ar 8000 -f alaw", 8, b"", 320, 320, 0.04)
 MP2 = ("-b:a 64k -f mp2", 14, bytes(4), 192, 2160, 0.024)
+CHANGE_S = 10
 
 
 def rtp(track, kind, number, stamp, payload):
@@ -61,6 +63,31 @@ class Camera:
                     connection.sendall(packet)
 
 
+class ChangingCamera(Camera):
+    """Its tracks share a clock. After CHANGE_S, its frames are `interval` apart, and one that is ready at some
+    time is sent at `sent(time)`, or lost if that is None."""
+
+    def __init__(self, host, interval=1 / RATE, sent=lambda at: at, has_b_frames=False):
+        super().__init__(host, 1, G711)
+        self.interval, self.sent, self.has_b_frames = interval, sent, has_b_frames
+        if has_b_frames:
+            video = ffmpeg(f"{VIDEO} -t 1 {B_FRAMES} -threads 1", host.lab.dir / "b.h264").read_bytes()
+            self.units = re.split(b"\0?\0\0\1", video)[1:]
+
+    def time_of(self, frame):
+        return min(frame / RATE, CHANGE_S) + max(frame - CHANGE_S * RATE, 0) * self.interval
+
+    def video(self):
+        frames = 0
+        for number, unit in enumerate(itertools.cycle(self.units)):
+            is_frame, place = unit[0] & 31 <= 5, frames % RATE
+            shown = frames + (3, 0, -2, -1)[(place - 1) % 4] if self.has_b_frames and place else frames
+            ready = self.time_of(frames + 3 * self.has_b_frames)
+            if (at := ready if ready < CHANGE_S else self.sent(ready)) is not None:
+                yield at, rtp(0, 96 | is_frame << 7, number, round(self.time_of(shown) * 90000), unit)
+            frames += is_frame
+
+
 def lead(packets):
     return statistics.median(packet.pts - packet.at for packet in packets[-50:])
 
@@ -76,6 +103,23 @@ def test_fast_and_slow_sound_stays_with_the_picture(lab):
         offset = lead(relay.audio) - lead(relay.video)
         case.true(abs(offset) < 1, f"speed {camera.speed}: {offset:.2f} s remain of a drift of 2 s")
         case.equal((camera.plays, {report[1] for report in relay.reports}), (1, {"ok"}), "connections and faults")
+
+
+@case.light
+def test_sound_keeps_its_times_when_only_the_video_is_late(lab):
+    need_encoder()
+    host = lab.host("enc")
+    cameras = {
+        "a dark scene": ChangingCamera(host, interval=0.5),
+        "a dark scene with B-frames": ChangingCamera(host, interval=0.5, has_b_frames=True),
+        "a still scene": ChangingCamera(host, interval=2),
+        "bursts": ChangingCamera(host, sent=lambda at: math.ceil(at / 0.8) * 0.8),
+        "a full queue": ChangingCamera(host, sent=lambda at: at + 0.5),
+        "lost frames": ChangingCamera(host, sent=lambda at: at if at % 1 < 0.1 else None),
+    }
+    for name, relay in [(name, Relay(host, camera.url)) for name, camera in cameras.items()]:
+        relay.expect_unmoved_audio(24, name)
+        case.equal(cameras[name].plays, 1, f"{name}: connections")
 
 
 def test_a_screen_shows_nothing_of_the_correction(lab):

@@ -132,7 +132,7 @@ static int64_t worst_drift(int ppm, int64_t offset, int stride, int hours)
             video(shown, stride * FRAME);
         }
         if (yk_timeline_audio(&timeline, &times)) {
-            yk_drift_note(&drift, &times, timeline.video.dts);
+            yk_drift_note(&drift, &times, &timeline);
         }
         worst = MAX(worst, llabs(times.pts - now - offset));
     }

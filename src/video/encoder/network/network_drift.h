@@ -9,10 +9,12 @@ struct yk_audio_drift {
     int64_t correction; /* to add to the audio's input times */
     int64_t excess;     /* the drift that is being corrected */
     int64_t periods, period_end;
-    struct {
+    struct yk_audio_lead {
         int64_t low, high;
-    } lead, reference; /* of the audio over the video: in this period, and in an early one */
+        int64_t shortest, longest; /* interval between two frames */
+    } lead, reference; /* of the uncorrected audio over the video: now, and in an early period */
 };
 
-/* Takes an audio packet's times on the timeline, and the video's last dts. */
-void yk_drift_note(struct yk_audio_drift *drift, const struct yk_times *audio, int64_t video);
+/* Takes the times that the timeline has given to a corrected audio packet. */
+void yk_drift_note(struct yk_audio_drift *drift, const struct yk_times *audio,
+                   const struct yk_network_timeline *timeline);

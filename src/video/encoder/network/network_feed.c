@@ -201,7 +201,7 @@ static void feed_audio_frame(struct yk_network_feed *feed, const AVStream *strea
             times.pts += feed->drift.correction;
         }
         if (yk_timeline_audio(&feed->timeline, &times)) {
-            yk_drift_note(&feed->drift, &times, feed->timeline.video.dts);
+            yk_drift_note(&feed->drift, &times, &feed->timeline);
             (void)enqueue(feed, YK_TRACK_AUDIO, packet, &times);
         }
     }
@@ -211,7 +211,9 @@ void yk_feed_audio(struct yk_network_feed *feed, const AVStream *stream, AVPacke
 {
     AVPacket *frame;
 
-    feed->may_drift &= av_packet_get_side_data(packet, AV_PKT_DATA_PRFT, NULL) == NULL;
+    feed->may_drift &=
+        av_packet_get_side_data(packet, AV_PKT_DATA_MPEGTS_STREAM_ID, NULL) == NULL &&
+        av_packet_get_side_data(packet, AV_PKT_DATA_PRFT, NULL) == NULL;
     while ((frame = yk_audio_split(stream, packet)) != NULL) {
         feed_audio_frame(feed, stream, frame);
         av_packet_free(&frame);

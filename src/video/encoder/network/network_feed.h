@@ -54,7 +54,7 @@ struct yk_network_feed {
 
     struct yk_feed_track audio;
     struct yk_encoder_decoder *audio_probe;
-    bool may_drift; /* RTSP, until an RTCP report relates the clocks of the tracks */
+    bool may_drift; /* RTSP, unless MPEG-TS or an RTCP report relates the tracks' clocks */
     struct yk_audio_drift drift;
     int audio_errors;
     int64_t audio_duration; /* of a packet */
