@@ -125,6 +125,11 @@ class FakeSystemd:
                 if one.process is not None and one.is_active() and any(fnmatch.fnmatch(one.id, word) for word in words):
                     one.process.signal(signal.SIGHUP)
             return ""
+        if verb == "try-restart":
+            running = [one.id for one in self.units.values() if one.is_active()]
+            return "".join(
+                self._run("restart", name) for name in running if any(fnmatch.fnmatch(name, word) for word in words)
+            )
         unit = self.unit(words[-1])
         if verb == "enable":
             (self._wants / unit.id).touch()

@@ -203,11 +203,18 @@ bool yk_file_is_safe(const char *path, const struct stat *facts, mode_t forbidde
                  forbidden & 044 ? "600" : "go-w");
         return false;
     }
-    if (facts->st_uid != 0 && facts->st_uid != user &&
-        !(user == 0 && is_directory_owner(path, facts->st_uid))) {
+    if (user == 0 && facts->st_uid != 0 && !is_directory_owner(path, facts->st_uid)) {
         snprintf(cause, YK_CAUSE_MAX,
-                 "is owned by user %u, not by root or the current user (%u); change its owner with "
-                 "chown -h",
+                 "is owned by user %u, but its directory is not; if nodes that run as yoke need "
+                 "it, run \"chown -R yoke:yoke /etc/yoke\"; if no service needs it, give it to "
+                 "root with chown -h",
+                 (unsigned)facts->st_uid);
+        return false;
+    }
+    if (user != 0 && facts->st_uid != 0 && facts->st_uid != user) {
+        snprintf(cause, YK_CAUSE_MAX,
+                 "is owned by user %u, not by root or the current user (%u); if a service of its "
+                 "owner needs it, run this as that user; otherwise change its owner with chown -h",
                  (unsigned)facts->st_uid, (unsigned)user);
         return false;
     }
@@ -349,11 +356,20 @@ const char *yk_file_remedy(int error, const char *otherwise)
     if (error != EACCES) {
         return otherwise;
     }
-    return yk_owner_user() == geteuid()
-               ? "run this as its owner or as root (sudo), or correct the ownership of the file "
-                 "and its directory"
-               : "it is opened as the owner of the configuration directory or one of its parents: "
-                 "assign it to that user with chown -h";
+    if (yk_owner_user() == geteuid()) {
+        return "run this as its owner or as root (sudo); only if a service reports this, correct "
+               "the ownership of the file and its directory";
+    }
+
+    /* A copy of a configuration in a user's home names the files of the running services. */
+    int saved = errno;
+    bool is_installed = is_directory_owner("/etc/yoke/", yk_owner_user());
+
+    errno = saved;
+    return is_installed
+               ? "it is opened as the owner of /etc/yoke: assign it to that user with chown -h"
+               : "it is opened as the owner of the configuration's directory: move the "
+                 "configuration to /etc/yoke; use chown -h only if no service needs this file";
 }
 
 int yk_file_give_to_owner(int fd, int directory_fd)

@@ -33,7 +33,7 @@ bool yk_file_is_credential(const char *path);
  * read-only, or too few descriptors. */
 enum yk_exit yk_file_exit(int error, enum yk_exit final);
 /* The next step to suggest for an errno. Gives `otherwise` if the error is neither a denied access
- * nor one that may pass. */
+ * nor one that may pass. Preserves errno. */
 const char *yk_file_remedy(int error, const char *otherwise);
 
 /* Writes the directory part of `path`, or "." if it has none. False when `out` is too small. */

@@ -79,7 +79,8 @@ static _Bool refuse_absent(const char *interface, struct yk_refusal *why)
                          "interface \"%s\": does not exist; see \"ip -br link\"", interface);
     }
     return yk_refuse(why, YK_EXIT_CONFIG,
-                     "interface \"%s\": has no IPv4 address; assign one with \"ip address add\"",
+                     "interface \"%s\": has no IPv4 address; check its link and DHCP, or assign "
+                     "one with \"ip address add\"",
                      interface);
 }
 

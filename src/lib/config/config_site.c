@@ -81,7 +81,7 @@ static bool adopt_owner(const char *path, uid_t owner, struct yk_refusal *why)
         return yk_refuse(why, YK_EXIT_UNSAFE,
                          "%s: its directory or a parent is owned by user %u, and root cannot "
                          "switch to that user (%s); grant the service CAP_SETUID and CAP_SETGID "
-                         "(drop-in usbip.conf), or chown the file and directory to root",
+                         "(drop-in usbip.conf)",
                          path, (unsigned)owner, strerror(errno));
     case YK_OWNER_CHANGED:
         return yk_refuse(why, YK_EXIT_UNSAFE,

@@ -11,6 +11,7 @@
 
 #define UNSAFE_BITS 077          /* whoever may read a key can pair */
 #define EDGE_BYTES "\r\n\t \v\f" /* rarely intended at the start or end of a key */
+#define GET_KEY "copy the site key there; only for a new site, create one with \"yoke keygen FILE\""
 
 /* The buffer into which keys are read: a single one, so that it can be locked in memory. It is
  * wiped after use. */
@@ -50,7 +51,7 @@ static void warn_about_edges(const char *path, const uint8_t *key, size_t size, 
     } else if (end != NULL) {
         snprintf(warning, YK_REFUSAL_MAX,
                  "key %s: %s with a space, CR or extra LF, which counts as part of the key; remove "
-                 "it unless all nodes have the same file",
+                 "that character unless all nodes have the same file",
                  path, end);
     }
 }
@@ -63,10 +64,8 @@ bool yk_key_read(const char *path, uint8_t key[YK_KEY_MAX], size_t *size, char *
 
     warning[0] = 0;
     if (!yk_file_read(path, true, key, YK_KEY_MAX, size, &facts, cause)) {
-        return yk_refuse(
-            why, yk_file_exit(errno, YK_EXIT_CONFIG), "key %s: %s; %s", path, cause,
-            yk_file_remedy(errno,
-                           "copy the site key there, or create one with \"yoke keygen FILE\""));
+        return yk_refuse(why, yk_file_exit(errno, YK_EXIT_CONFIG), "key %s: %s; %s", path, cause,
+                         yk_file_remedy(errno, GET_KEY));
     }
     if (!yk_file_is_safe(path, &facts, UNSAFE_BITS, cause)) {
         explicit_bzero(key, *size);
@@ -76,10 +75,9 @@ bool yk_key_read(const char *path, uint8_t key[YK_KEY_MAX], size_t *size, char *
         --*size;
     }
     if (is_empty(key, *size)) {
-        return yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "key %s: %s; copy the site key there, or create one with \"yoke keygen FILE\"", path,
-            *size == 0 ? "empty" : "contains only NUL bytes, so it is effectively empty");
+        return yk_refuse(why, YK_EXIT_CONFIG, "key %s: %s; " GET_KEY, path,
+                         *size == 0 ? "empty"
+                                    : "contains only NUL bytes, so it is effectively empty");
     }
     warn_about_edges(path, key, *size, warning);
     return true;
@@ -194,9 +192,10 @@ bool yk_key_generate(const char *path, char fingerprint[YK_FINGERPRINT_SIZE],
     }
     explicit_bzero(text, sizeof text);
     if (error == EEXIST) {
-        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                         "key %s: already exists; choose another file, or move it away first",
-                         path);
+        return yk_refuse(
+            why, YK_EXIT_CANNOT_MAKE,
+            "key %s: already exists; choose another file, or move it away if no host uses this key",
+            path);
     }
     return error == 0 || yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                                    "key %s: cannot be created: %s: %s; its directory must exist, "

@@ -84,10 +84,13 @@ static bool compare_file(struct writing *writing, struct yk_refusal *why)
     if (good && (!is_same_key(&auth.key, &writing->auth.key) ||
                  memcmp(config->network.group, network->group, sizeof network->group) != 0 ||
                  config->network.port != network->port)) {
-        good = yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                         "%s: already exists and belongs to another site (current key %s, new key "
-                         "%s); to leave that site, move the file and its key away first",
-                         writing->file, name_of(&auth.key), name_of(&writing->auth.key));
+        good = yk_refuse(
+            why, YK_EXIT_CANNOT_MAKE,
+            "%s: already exists and belongs to another site (current key %s, new key "
+            "%s); to leave that site, move all files out of %s, because nodes left there would run "
+            "without a key, and try again; once that succeeds, move back all but " FILE_NAME
+            " and " KEY_NAME ", and restart the services",
+            writing->file, name_of(&auth.key), name_of(&writing->auth.key), writing->site->folder);
     }
     *network = config->network;
     writing->site->was_there = good;
@@ -158,10 +161,11 @@ static bool check_node(const struct writing *writing, const char *path, struct y
     if (json_object_get(root, "node") == NULL) {
         change = NULL; /* a tool's */
     } else if (json_object_get(root, "psk_file") == NULL) {
-        good = yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: has no psk_file, so this open node would start using the site key; "
-                         "add \"psk_file\": \"%s\", or null to keep it open",
-                         path, writing->key_file);
+        good = yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "%s: has no psk_file, so this open node would start using the site key; "
+            "add \"psk_file\": \"%s\", or null only if anyone on the network may switch it",
+            path, writing->key_file);
     } else if (change != NULL) {
         good = yk_refuse(why, YK_EXIT_CONFIG,
                          "%s: has no network.%s, so this node would move to the site's network; "

@@ -13,6 +13,7 @@
 #include "core/wire/frame.h"
 
 #define UNSAFE_BITS 022 /* whoever may write a state can pair */
+#define WRONG_PATH "correct state_file, which must name a regular file that only this node uses"
 
 size_t yk_statefile_encode(const struct yk_durable *state, char out[YK_STATE_MAX])
 {
@@ -145,10 +146,12 @@ bool yk_statefile_decode(struct yk_slice text, struct yk_durable *state, char ca
 /* Appends the remedy for a lost or broken state to `why`; always returns false. */
 static bool add_recovery(struct yk_refusal *why, const char *config_file, bool exists)
 {
-    yk_append(
-        why->text, sizeof why->text, "; ",
-        "restore a backup, or %srun \"yoke agent --config %s --commission\" to start as a new node",
-        exists ? "move it away and " : "", config_file);
+    yk_append(why->text, sizeof why->text, "; ",
+              "%s run \"yoke agent --config %s --commission\" to start as a new node",
+              exists ? "if this is not the node's state, correct state_file; otherwise restore a "
+                       "backup, or move it away and"
+                     : "restore a backup, or",
+              config_file);
     return false;
 }
 
@@ -156,13 +159,13 @@ bool yk_statefile_load(const char *path, const char *config_file, struct yk_dura
                        struct yk_refusal *why)
 {
     uint8_t text[YK_STATE_MAX];
-    struct stat facts;
+    struct stat facts = {0};
     char cause[YK_CAUSE_MAX];
     size_t size;
 
     if (!yk_file_read(path, false, text, sizeof text, &size, &facts, cause)) {
         int error = errno;
-        const char *remedy = yk_file_remedy(error, NULL);
+        const char *remedy = yk_file_remedy(error, S_ISREG(facts.st_mode) ? NULL : WRONG_PATH);
 
         if (error == ENOENT) {
             yk_refuse(why, YK_EXIT_CONFIG, "state_file %s: does not exist", path);
@@ -201,13 +204,18 @@ bool yk_statefile_commission(const char *path, struct yk_refusal *why)
     static const struct yk_durable fresh;
     char text[YK_STATE_MAX];
     const char *step;
+    struct stat facts;
     int error =
         yk_atomic_write(path, text, yk_statefile_encode(&fresh, text), YK_ATOMIC_CREATE, &step);
 
+    if (error == EEXIST && lstat(path, &facts) == 0 && !S_ISREG(facts.st_mode)) {
+        return yk_refuse(why, YK_EXIT_CANNOT_MAKE, "state_file %s: already exists; " WRONG_PATH,
+                         path);
+    }
     if (error == EEXIST) {
         return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                         "state_file %s: already exists; start the agent without --commission, or "
-                         "move the file away to start as a new node",
+                         "state_file %s: already exists; start the agent without --commission, or, "
+                         "if it is this node's own state, move it away to start as a new node",
                          path);
     }
     if (error != 0) {
