@@ -85,10 +85,10 @@ static bool read_config(struct config *config, const char *path, struct yk_refus
                        : json_is_object(document) && yk_config_id_of(path, &config->node);
     read_config_of_screen(config, json_object_get(document, "driver"));
     json_decref(document);
-    return ok ||
-           yk_refuse(why, YK_EXIT_CONFIG,
-                     "%s: node.id is missing or invalid; check the file with yoke agent --check",
-                     path);
+    return ok || yk_refuse(why, YK_EXIT_CONFIG,
+                           "%s: node.id is missing or invalid; check the file with yoke agent "
+                           "--config FILE --check",
+                           path);
 }
 
 static int run_player(const struct yk_options *options, const struct config *config)

@@ -115,7 +115,7 @@ static void report_ahead(struct yk_findings *findings, const struct yk_evidence 
            "this node's sequence numbers are over an hour ahead of the clock, so others drop its "
            "frames for the next %s: they were saved while the clock was ahead; if the clock is "
            "wrong, set it; otherwise stop the agent, move its state_file away, run yoke agent "
-           "--commission, then start it and pair it again",
+           "--config FILE --commission, then start it and pair it again",
            yk_duration(time, evidence->seq_bound - wall_ns - YK_SEQ_FUTURE));
 }
 
@@ -262,8 +262,8 @@ static bool explain_drops(struct yk_findings *findings, const struct yk_evidence
                "key (\"yoke join\", psk_file, --psk-file)");
     } else if (is_other_key) {
         report(findings, YK_CAUSE_OTHER_KEY, NULL,
-               "no nodes are visible: the site uses another key, not %s; install the site key "
-               "(\"yoke join\", psk_file, --psk-file)",
+               "no nodes are visible: the site uses another key, not %s; if this host belongs to "
+               "that site, install the site key (\"yoke join\", psk_file, --psk-file)",
                evidence->key);
     } else if (is_refused(evidence, YK_REFUSED_AHEAD)) {
         report(findings, YK_CAUSE_CLOCK_BEHIND, NULL,
@@ -426,8 +426,8 @@ void yk_diagnose(struct yk_findings *findings, const struct yk_evidence *evidenc
     check_optional(findings, evidence);
     if (evidence->key[0] == '\0') {
         report(findings, YK_CAUSE_OPEN, NULL,
-               "OPEN: no site key, so anyone on this network can switch screens; create one with "
-               "\"yoke keygen\"");
+               "OPEN: no site key, so anyone on this network can switch screens; run \"yoke "
+               "join\", or \"yoke keygen\" for a new site");
     }
     check_senders(findings, &evidence->site->peers);
 }

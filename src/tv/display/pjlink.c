@@ -30,7 +30,8 @@ static void note_refusal(struct pjlink *self, const char *command, const char *v
                         "projector %s answers \"%s\" with %.4s (%s); %s", self->session.name,
                         command, value, is_broken ? "projector failure" : "not supported",
                         !is_broken && strstr(command, "INPT") != NULL
-                            ? "correct display.input; yoke agent --check --device lists the inputs"
+                            ? "correct display.input; yoke agent --config FILE --check --device "
+                              "lists the inputs"
                             : ADVICE);
     }
 }
