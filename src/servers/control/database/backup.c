@@ -307,6 +307,9 @@ int yk_backup_open_copy(const char *database, struct yk_refusal *why)
 
 /* ---- recovery */
 
+/* A wrong path or a single failed read looks like damage. */
+#define CHECK_FIRST "check the path and restart yoke-control; if the problem remains, stop it, "
+
 static bool find_intact(char out[NAME_MAX_BYTES], const char *database)
 {
     for (unsigned number = 1; number <= YK_BACKUPS; number++) {
@@ -327,16 +330,15 @@ void yk_backups_advise(const char *database, char advice[YK_REFUSAL_MAX])
     advice[0] = 0;
     if (!find_intact(backup, database)) {
         yk_append(advice, YK_REFUSAL_MAX, "", "%s",
-                  "no intact automatic backup was found; stop yoke-control, restore a backup or "
-                  "move the file away, then start it again");
+                  "no intact automatic backup was found; " CHECK_FIRST
+                  "restore a backup or move the file away, then start it again");
         return;
     }
     if (stat(backup, &file) == 0 && gmtime_r(&file.st_mtime, &utc) != NULL) {
         strftime(written, sizeof written, "%F %R UTC", &utc);
     }
     yk_append(advice, YK_REFUSAL_MAX, "",
-              "stop yoke-control, restore the backup %s (from %s), then start it again", backup,
-              written);
+              CHECK_FIRST "restore the backup %s (from %s), then start it again", backup, written);
 }
 
 void yk_backups_preserve(const char *database, struct yk_refusal *warning)

@@ -69,8 +69,9 @@ static FILE *send_request(const char *request, struct yk_refusal *why)
                   "; as root, run \"usermod -aG " YK_CONTROL_GROUP " USER\", then log in again");
     } else {
         yk_refuse(why, YK_EXIT_UNANSWERED,
-                  "the control server is not running on this host; start it with \"yoke control "
-                  "--start\", or switch with \"yoke pair\"");
+                  "the control server is not running on this host; run this on the server's host, "
+                  "or switch with \"yoke pair\"; if this is its host or the site has no server, "
+                  "start it with \"yoke control --start\"");
     }
     close(fd);
     return NULL;
