@@ -1,5 +1,6 @@
 """What is recorded of a release. Each writer, reader and probe applies from the version given here."""
 
+import certificates
 import club
 import club_probes
 import fixtures
@@ -33,6 +34,7 @@ WRITERS = by_version(
         "0.4.0": [pub_fixtures.write_pub, studio.write_studio],
         "0.5.0": [club.write_club],
         "0.6.0": [hall.write_hall],
+        "0.7.0": [certificates.write_certificates],
     }
 )
 READERS = by_version(
@@ -43,6 +45,7 @@ READERS = by_version(
         "0.4.0": [*pub_readers.READERS, studio.studio_nodes],
         "0.5.0": [club.club_schedules, pub_readers.browser_link, pub_readers.repaired_database],
         "0.6.0": [hall.hall_nodes, pub_readers.offline_devices],
+        "0.7.0": [certificates.renewed_certificates, pub_readers.full_log],
     }
 )
 PROBES = by_version(
@@ -53,6 +56,7 @@ PROBES = by_version(
         "0.4.0": [pub_probes.pub_link, *studio_probes.PROBES],
         "0.5.0": club_probes.PROBES,
         "0.6.0": hall_probes.PROBES,
+        "0.7.0": [*hall_probes.LATER_PROBES, certificates.renewal_statuses],
     }
 )
 HELPERS = {"journals": "0.1.0", "streams": "0.3.0"}  # C programs

@@ -50,11 +50,15 @@ def club_api(lab):
     return surface
 
 
-def club_setup(lab):
-    """The results of these commands have no type."""
-    for name in ("encoder", "gateway"):
+def need_built(*names):
+    for name in names:
         if not (BUILD / f"yoke-{name}").exists():
             raise case.Skip(f"yoke-{name} is not built; run make {name}")
+
+
+def club_setup(lab):
+    """The results of these commands have no type."""
+    need_built("encoder", "gateway")
     surface, host = Surface(), Installation(lab)
     host.run("keygen")
     for node, lines in SETUP_COMMANDS.items():

@@ -5,6 +5,7 @@ import json
 import shutil
 import sqlite3
 
+import certificates
 import club
 import hall
 import history
@@ -366,6 +367,39 @@ def test_a_lost_former_certificate_or_pause_is_reported(lab):
     for file in release.glob("pub/office/var/lib/yoke-media/*/.playlist.json"):
         replace(file, "true", "false")
     expect_losses(lab, release, pub_readers.pub_first_box, "/pages/Visitors/fault", "/files/0/paused")
+
+
+def test_a_lost_low_delay_room_or_authority_of_a_first_box_is_reported(lab):
+    release = copy_release(lab, "0.7.0")
+    files = release / "pub/office"
+    card = next(file for file in files.glob("etc/yoke/box-*.json") if "low_delay" in file.read_text())
+    replace(card, '"low_delay": true', '"low_delay": false')
+    with contextlib.closing(sqlite3.connect(files / DATABASE)) as database, database:
+        database.execute("UPDATE records SET value = json_set(value, '$.sources', json('[]')) WHERE kind = 'rooms'")
+    for name in ("authority.key", "page.key"):
+        (files / "etc/yoke-control" / name).unlink()
+    expect_losses(
+        lab, release, pub_readers.pub_first_box, f"/nodes/{card.stem}/low_delay", "/sources by room/Bar", "/same CA"
+    )
+
+
+def test_a_refused_renewal_or_another_authority_is_reported(lab):
+    release = copy_release(lab, "0.7.0")
+    (release / "certificates/chosen/files/var/lib/tls/authority.key").unlink()
+    expect_losses(
+        lab,
+        release,
+        certificates.renewed_certificates,
+        f"/chosen/{certificates.TIMER}/exit",
+        f"/chosen/{certificates.TIMER}/replaced",
+        "/chosen/control --renew-certificate/same CA",
+    )
+
+
+def test_a_log_without_its_limit_is_reported(lab):
+    release = copy_release(lab, "0.7.0")
+    (release / "pub/office/etc/yoke-control/first-box").unlink()
+    expect_losses(lab, release, pub_readers.full_log, "/new entries/displaces")
 
 
 def test_a_reply_may_gain_members_but_a_request_no_arguments(_lab):

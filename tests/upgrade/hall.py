@@ -54,10 +54,12 @@ class Hall(Installation):
         )
 
     def connect_encoder(self, admin):
-        self.host.lab.on_close(connect_encoder(self, b"laptop").close)
+        encoder = connect_encoder(self, b"laptop")
+        self.host.lab.on_close(encoder.close)
         wait_for(
             "the Laptop source is ready", lambda: devices_of(admin).get("laptop", {}).get("laptop", {}).get("ready")
         )
+        return encoder
 
     def stop(self):
         self.stop_control()

@@ -20,6 +20,7 @@ COMMITS = {
     "0.4.0": "852e31e6",
     "0.5.0": "c33a9129",
     "0.6.0": "3bfd7a6a",
+    "0.7.0": "14727e08",
 }  # oldest first
 LAST = list(COMMITS)[-1]
 

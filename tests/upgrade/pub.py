@@ -13,6 +13,7 @@ from webclient import TlsClient
 HOSTS = ("office", "bar", "spare")
 ZONE = "America/New_York"
 RESCUE_CODE = "4TFB-7KQ2-M9XD"
+CERTIFICATES = "etc/yoke-control"
 
 
 def equip(box):

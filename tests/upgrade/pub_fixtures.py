@@ -18,7 +18,7 @@ from hotel import CODE, save_box
 from hotel_fixtures import pack_update, start_site, upload
 from installation import PASSWORD, PATIENT
 from lab import wait_for
-from pub import HOSTS, RESCUE_CODE, ZONE, Pub, boxes_of, replace_box
+from pub import CERTIFICATES, HOSTS, RESCUE_CODE, ZONE, Pub, boxes_of, replace_box
 from venue import devices_of
 from webclient import CONTROL_PORT
 
@@ -162,6 +162,14 @@ def use_later_settings(admin, box, nodes):
     )
 
 
+def use_low_delay_and_rooms(admin, box):
+    """What 0.7.0 added. The Laptop source gets its room as the web UI's form gives it."""
+    nodes = {node["name"]: node["id"] for node in admin.call("GET", f"/boxes/{box.id}")["nodes"]}
+    admin.call("PUT", f"/boxes/{box.id}/nodes/{nodes['Card']}", {"low_delay": True})
+    admin.call("PUT", "/devices", {"devices": [{"id": nodes["Laptop"], "role": "source", "room": "Bar"}]})
+    wait_for("the card's export", lambda: "low_delay" in stored_records(box)["box_nodes", nodes["Card"]])
+
+
 def add_records(admin, screen, nodes):
     sky = nodes["Sky"]
     wait_for("the tuner", lambda: devices_of(admin)[sky].get("tuned"))
@@ -261,6 +269,8 @@ def write_pub(lab, release):
     context = add_later_nodes(admin, office) if has_later_features else {}
     if release in history.recorded("0.6.0"):
         use_later_settings(admin, office, nodes)
+    if release in history.recorded("0.7.0"):
+        use_low_delay_and_rooms(admin, office)
     add_records(admin, bar.id, nodes)
     context |= {
         "office": office.id,
@@ -272,6 +282,8 @@ def write_pub(lab, release):
     backup = download_backup(admin)
     office.settings_file.write_text(f"code = {CODE}\n")  # the box has erased it
     save_first_box(office, target / "office")
+    if release in history.recorded("0.7.0"):
+        shutil.copytree(office.host.root / CERTIFICATES, target / "office" / CERTIFICATES, dirs_exist_ok=True)
     save_box(bar, target / "bar")
 
     context |= continue_on_spare(pub, backup) | {"time": int(time.time())}

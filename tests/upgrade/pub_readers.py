@@ -4,10 +4,12 @@ Boxes refuse a clock that is before their build, so theirs may be long after the
 on the date.
 """
 
+import contextlib
 import datetime
 import json
 import os
 import shutil
+import sqlite3
 import time
 import unittest.mock
 import urllib.parse
@@ -15,6 +17,7 @@ import zoneinfo
 
 import case
 import gateway
+from certificates import is_trusted, served_certificate
 from clock import Clock
 from compare import stable
 from file_source import FileSource
@@ -25,11 +28,12 @@ from hotel_readers import digest, install_update
 from image_host import Builder, ImageHost
 from installation import Installation
 from lab import wait_for
-from pub import RESCUE_CODE, ZONE, Pub, boxes_of, replace_box
+from pub import CERTIFICATES, RESCUE_CODE, ZONE, Pub, boxes_of, replace_box
 from readers import advance_to_recording, context_of, copy_files, pick, recorded_clock, without_problems
 from webclient import WebClient
 
 FILE_MEMBERS = ("name", "seconds", "first_day", "last_day", "days", "hours")
+LOG_LIMIT_KIB = 24 << 10
 
 
 def empty_pub(lab, release, *names):
@@ -39,9 +43,15 @@ def empty_pub(lab, release, *names):
 
 def boot_recorded(pub, release, name):
     box = restore_box(pub.boxes[name], release / "pub" / name)
-    if (box.host.root / DATABASE).exists():
-        case.exits(box.yoke("control", "--make-certificate"), 0, "a new certificate")  # none is recorded
+    if (box.host.root / DATABASE).exists() and not (box.host.root / CERTIFICATES / "page.crt").exists():
+        case.exits(box.yoke("control", "--make-certificate"), 0, "a new certificate")
     return box.boot()
+
+
+def sources_by_room(state):
+    """By their names, which stay when a box is replaced."""
+    names = {source["id"]: source["name"] for source in state["sources"]}
+    return {room["name"]: [names.get(source) for source in room["sources"]] for room in state["rooms"]}
 
 
 def site_records(admin):
@@ -49,6 +59,7 @@ def site_records(admin):
     return {
         "site": pick(state["site"], "name", "time_zone", "wait_for_screen"),
         "rooms": {room["name"]: room["screens"] for room in state["rooms"]},
+        "sources by room": sources_by_room(state),
         "presets": [pick(preset, "name", "lines", "channels") for preset in state["salvos"]],
         "favourites": {source["name"]: source.get("favourites") for source in state["sources"]},
         "recovery": pick(state["boxes"]["recovery"], "state", "made_ms"),
@@ -101,6 +112,8 @@ def pub_first_box(lab, release):
         digest(admin.request("GET", f"/api/v1{menu}/{file['id']}/download").read())
         for file in admin.call("GET", menu)["files"]
     ]
+    if (authority := release / "pub/office" / CERTIFICATES / "authority.crt").exists():
+        values["same CA"] = is_trusted(served_certificate(admin), authority, office.host.address, "-no_check_time")
     values["box"] = pick(admin.call("GET", f"/boxes/{office.id}"), "runs_control")
     wait_for("the box has erased the code", lambda: CODE not in office.settings_file.read_text())
     values["signs in"] = {
@@ -149,6 +162,10 @@ def pub_backup(lab, release):
     values = continued_site(pub, admin)
     values["heirs"] = heir_values(replace_box(admin, context["office"], spare))
     values["nodes"] = {node["name"]: stable(node, {"id"}) for node in nodes_of(admin, spare).values()}
+    values["heirs by room"] = {
+        room["name"]: [node["name"] for node in nodes_of(admin, spare).values() if node["id"] in room["sources"]]
+        for room in admin.call("GET", "/state")["rooms"]
+    }
     values |= files_of(admin, spare, context)
     pub.cut_power()
     return values
@@ -166,12 +183,17 @@ def pub_spare(lab, release):
     return values
 
 
-def serve_database(lab, release, box):
-    """Returns a host that runs the server with this box's database. Its clock is just after the recording."""
+def host_with_database(lab, release, box):
+    """Its clock is just after the recording."""
     office = Installation(lab)
     office.run("keygen")
     shutil.copyfile(release / "pub" / box / DATABASE, office.root / DATABASE)
     office.env |= recorded_clock(lab, release / "pub").env
+    return office
+
+
+def serve_database(lab, release, box):
+    office = host_with_database(lab, release, box)
     office.start_control()
     return office
 
@@ -217,6 +239,44 @@ def offline_devices(lab, release):
     screens = office.client(token=context_of(release / "pub")["token"]).call("GET", "/state")["screens"]
     office.stop_control()
     return {screen["name"]: {"no_tv": screen.get("no_tv", False)} for screen in screens}
+
+
+def logged_requests(host):
+    with contextlib.closing(sqlite3.connect(host.root / DATABASE)) as database:
+        return [request for (request,) in database.execute("SELECT request FROM log ORDER BY request")]
+
+
+def fill_log(host, seconds):
+    """Adds entries of 1 KiB before the recorded ones. A database of this size is too large to record."""
+    with contextlib.closing(sqlite3.connect(host.root / DATABASE)) as database, database:
+        database.execute("UPDATE log SET place = place + ? WHERE place > 0", (LOG_LIMIT_KIB,))
+        database.executemany(
+            "INSERT INTO log VALUES (?, ?, ?, 'admin', ?)",
+            ((n, n, seconds, json.dumps({"text": "x" * 950})) for n in range(1, LOG_LIMIT_KIB + 1)),
+        )
+
+
+def full_log(lab, release):
+    """On a first box whose log is at its limit, only new entries displace old ones, and `log.rows` ends that."""
+    office, context = host_with_database(lab, release, "office"), context_of(release / "pub")
+    (office.root / CERTIFICATES).mkdir()
+    for mark in (release / "pub/office" / CERTIFICATES).glob("first-box"):
+        shutil.copy(mark, office.root / CERTIFICATES)
+    fill_log(office, context["time"])
+
+    def run(edits):
+        before = logged_requests(office)
+        office.start_control()
+        admin = office.client(token=context["token"])
+        for place in range(edits):
+            admin.call("PUT", f"/rooms/{'Bar' * 20}", {"place": place})
+        office.stop_control()
+        lost = sorted(set(before).difference(logged_requests(office)))
+        return {"displaces": bool(lost), "only the oldest": lost == before[: len(lost)] and len(lost) <= edits}
+
+    values = {"a start": run(0), "new entries": run(100)}
+    office.write("control.json", {"log": {"rows": 100000}})
+    return values | {"with log.rows": run(100)}
 
 
 def browser_link(lab, release):

@@ -77,6 +77,14 @@ def test_an_old_server_pauses_a_file_on_a_new_box(lab, version="0.6.0"):
     expect_recorded(version, hall_probes.hall_link, hall_probes.use_new_settings(*with_old_server(lab, version)))
 
 
+def test_the_new_server_sets_low_delay_on_an_old_box(lab, version="0.7.0"):
+    expect_recorded(version, hall_probes.low_delay_link, hall_probes.use_low_delay(*with_old_box(lab, version)))
+
+
+def test_an_old_server_sets_low_delay_on_a_new_box(lab, version="0.7.0"):
+    expect_recorded(version, hall_probes.low_delay_link, hall_probes.use_low_delay(*with_old_server(lab, version)))
+
+
 def connect_desk(lab, version, old_node):
     old_yoke = released_yoke(lab, version)
 
