@@ -233,6 +233,14 @@ STAGES = [
         **suite("tests/recovery"),
         nice=0,
     ),
+    Stage(
+        "upgrade-middle",
+        "tests/upgrade/middle/run {tests}",
+        "ci",
+        UPGRADE,
+        goals=UPGRADE_PROGRAMS,
+        **suite("tests/upgrade/middle"),
+    ),
     Stage("control", "make control-test TESTS='{tests}'", "control-test", CONTROL, **suite("tests/control")),
     Stage("venue", "make venue-test TESTS='{tests}'", "control-test venue-test", VENUE, **suite("tests/venue")),
     Stage(

@@ -1,4 +1,7 @@
-"""For every recorded release: its files open whole, and its public surface still exists."""
+"""Each release's public surface still exists, and each kind of file opens whole from its first and its last release.
+
+The folder `middle` reads the releases in between.
+"""
 
 import json
 
@@ -33,6 +36,18 @@ def make_test(find_losses, recorded, observer):
     return test
 
 
+def stored_tests(module, select):
+    """Returns tests by name. `select` chooses from the releases that have a reader's files."""
+    tests = {
+        f"test_{release.name}_stored_{reader.__name__}": make_test(lost_values, release, reader)
+        for reader, since in catalog.READERS.items()
+        for release in select(history.recorded(since))
+    }
+    for test in tests.values():
+        test.__module__ = module  # the runner ignores imported tests
+    return tests
+
+
 def test_every_recorded_file_is_checked(_lab):
     checked = {
         file_of(release, observer)
@@ -53,10 +68,4 @@ globals().update(
         for probe, since in catalog.PROBES.items()
     }
 )
-globals().update(
-    {
-        f"test_{release.name}_stored_{reader.__name__}": make_test(lost_values, release, reader)
-        for reader, since in catalog.READERS.items()
-        for release in history.recorded(since)
-    }
-)
+globals().update(stored_tests(__name__, lambda releases: (releases[0], releases[-1])))
