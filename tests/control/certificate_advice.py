@@ -207,13 +207,12 @@ def test_files_outside_yokes_folder_are_refused(lab):
         ("new.crt", "root.key", ()),
         ("authority.crt", "authority.key", ()),
         ("live/fullchain.pem", "live/privkey.pem", ()),
+        ("shared/door/fullchain.pem", "shared/door/privkey.pem", ()),
     ):
         server.configure(certificate=folder / certificate, key=folder / key)
         for option in options or ("--make-certificate",):
             result = server.yoke("control", option)
             refused(result, 73, "not replaced", "remove any http.certificate and http.key")
-    server.configure(certificate=folder / "shared/door/new.crt", key=folder / "shared/door/new.key")
-    refused(server.yoke("control", "--make-certificate"), 73, "without symbolic links")
     equal(snapshot(folder), before, "the files")
 
     server.configure()
@@ -290,7 +289,11 @@ def test_a_failure_loses_nothing_and_piles_up_no_copies(lab):
 
 
 def test_a_built_in_certificate_is_renewed_at_any_path_without_copies(lab):
-    server, folder = Server(lab), lab.dir / "tls"
+    server, folder = Server(lab), lab.dir / "shared/tls"
+    for path in (lab.dir / "disk", folder.parent):
+        path.mkdir()
+    folder.parent.chmod(0o777)
+    folder.symlink_to(lab.dir / "disk")
     certificate, key = folder / "web.crt", folder / "web.key"
     server.configure(certificate=certificate, key=key)
     server.succeed("control", "--make-certificate")

@@ -261,7 +261,7 @@ static bool issue(const struct yk_web_config *config,
            yk_pem_files_write(&files, &page, 0640, why);
     yk_pem_files_close(&files);
     if (good) {
-        yk_file_remove_guarded(marker);
+        unlink(marker);
         yk_print(stdout, "%s: issued for %s, valid for %d days.", config->certificate, names,
                  YK_CA_PAGE_DAYS);
         yk_print(stdout,

@@ -14,9 +14,7 @@ static bool refuse_writing(const char *path, const char *suffix, struct yk_refus
 {
     return yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s%s: cannot write certificate file: %s; %s", path,
                      suffix, strerror(errno),
-                     yk_file_remedy(errno, errno == ENOTDIR
-                                               ? "use a directory's path without symbolic links"
-                                               : "check the path, and that its directory exists"));
+                     yk_file_remedy(errno, "check the path, and that its directory exists"));
 }
 
 static bool read_file(struct yk_pem_file *file, bool links)
@@ -27,10 +25,12 @@ static bool read_file(struct yk_pem_file *file, bool links)
 
 static bool open_file(struct yk_pem_file *file, const char *path, struct yk_refusal *why)
 {
+    char folder[YK_PATH_MAX];
     struct stat facts;
 
+    yk_file_directory(path, folder, sizeof folder);
     file->path = path;
-    file->directory = yk_file_open_directory(path, O_RDONLY);
+    file->directory = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (file->directory < 0) {
         return refuse_writing(path, "", why);
     }
