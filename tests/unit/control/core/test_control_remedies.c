@@ -113,6 +113,23 @@ START_TEST(no_remedy_for_a_box_names_a_command_a_unit_or_a_path)
 }
 END_TEST
 
+START_TEST(a_remedy_that_erases_uploads_says_to_download_them_first)
+{
+    const enum yk_fault faults[] = {YK_FAULT_DUPLICATE_ID, YK_FAULT_SHARED_GROUP,
+                                    YK_FAULT_STATE_NOT_SAVED, YK_FAULT_SETTINGS_NOT_SAVED};
+    const char *const steps[] = {"factory reset", "remove it", "replace the disk",
+                                 "replace the disk"};
+
+    for (size_t i = 0; i < sizeof faults / sizeof *faults; i++) {
+        const char *remedy = yk_remedy_choose(faults[i], true);
+        const char *download = strstr(remedy, "download");
+
+        ck_assert_msg(download != NULL && strstr(download, steps[i]) != NULL, "%s", remedy);
+        ck_assert_uint_lt(strlen(remedy), YK_REMEDY_MAX);
+    }
+}
+END_TEST
+
 START_TEST(views_and_alerts_replace_the_advice_of_a_node_on_a_box)
 {
     const char *remedy = yk_fault_info(YK_FAULT_FOLDER_EMPTY)->box_remedy;
@@ -275,6 +292,7 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {no_remedy_for_a_box_names_a_command_a_unit_or_a_path,
+                                  a_remedy_that_erases_uploads_says_to_download_them_first,
                                   views_and_alerts_replace_the_advice_of_a_node_on_a_box,
                                   a_node_on_another_host_keeps_its_advice,
                                   a_page_with_a_login_form_is_not_called_a_camera,
