@@ -189,8 +189,8 @@ class BoxHost:
         spy.chmod(0o755)
         self.env["PATH"] = f"/run/bin:{self.env['PATH']}"
 
-    def yoke(self, *words: str) -> agent.Result:
-        return agent.Result(self.host.call([*WITHOUT_CLOCK, self._yoke, *words], env=self.env), 0)
+    def yoke(self, *words: str, through: Sequence[object] = ()) -> agent.Result:
+        return agent.Result(self.host.call([*through, *WITHOUT_CLOCK, self._yoke, *words], env=self.env), 0)
 
     def _spawn(self, name: str, argv: list[object]) -> Process:
         return self.host.spawn(f"{self.host.name}-{name}.{self._boots}", ["setsid", *WITHOUT_CLOCK, *argv], self.env)

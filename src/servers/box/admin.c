@@ -140,8 +140,9 @@ static bool join(const struct yk_box_state *state, const struct yk_box_request *
     return yk_box_run(&command, why) ||
            (has_own_site && command.status == YK_EXIT_CANNOT_MAKE &&
             yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                      "this box has started a site of its own, which adoption would destroy; to "
-                      "use it here, write the image to its disk again"));
+                      "this box has started a site of its own, which adoption would destroy; if "
+                      "that site is no longer needed, download its uploads, and write the image to "
+                      "the box's disk again"));
 }
 
 /* Who wrote the site's files is saved before they are, and the key after them. */

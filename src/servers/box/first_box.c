@@ -38,7 +38,8 @@ static bool start_control(struct yk_refusal *why)
            (yk_file_is_there(YK_RESTORE_DAMAGE_MARK) &&
             yk_refuse(why, YK_EXIT_NO,
                       "This box has a site with a damaged database. Choose Continue a site. "
-                      "To erase that site instead, write the image to the box's disk again."));
+                      "To erase that site and the box's uploads instead, write the image to the "
+                      "box's disk again."));
 }
 
 static bool write_words(const struct yk_box_state *state, struct yk_refusal *why)

@@ -99,7 +99,8 @@ void yk_kept_copy_keep(const struct yk_box_request *request, bool runs_control,
         reply->result = json_pack("{s:I, s:b}", "previous", previous, "runs_control", runs_control);
     } else {
         yk_box_fail(reply, YK_BOX_FAILED, NULL,
-                    "cannot store the copy: %s; delete some uploads, or restart the box",
+                    "cannot store the copy: %s; restart the box, or if its disk is full, delete "
+                    "some uploads",
                     strerror(error));
     }
 }

@@ -29,7 +29,8 @@ static bool read_file(struct file *file, struct yk_refusal *why)
     return file->path == NULL ||
            yk_file_read(file->path, false, file->bytes, sizeof file->bytes, &file->size,
                         &(struct stat){0}, cause) ||
-           yk_refuse(why, YK_EXIT_CONFIG, "yoke.txt: %s; replace it with a plain text file", cause);
+           yk_refuse(why, YK_EXIT_CONFIG, "yoke.txt: %s; %s", cause,
+                     yk_file_remedy(errno, "replace it with a plain text file"));
 }
 
 bool yk_box_settings_load(struct yk_box_settings *settings, struct yk_refusal *why)

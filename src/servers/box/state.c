@@ -13,7 +13,9 @@
 #include "box/link/restore_files.h"
 
 #define FORMAT 1
-#define REMEDY "write the image again, or on a Debian host, remove the file"
+#define REMEDY                                                                                    \
+    "undo any downgrade. Otherwise, remove the file on a Debian host, or write the image again, " \
+    "which erases the box's uploads and any site on it"
 
 static const char *const stages[] = {"waiting", "adopting", "adopted", NULL};
 static const char *const sites[] = {"foreign", "joined", "started", NULL};
@@ -132,8 +134,8 @@ bool yk_box_state_read(struct yk_box_state *state, struct yk_refusal *why)
                      &(struct stat){0}, cause)) {
         return yk_box_state_parse(state, text, size, why);
     }
-    return errno == ENOENT ||
-           yk_refuse(why, YK_EXIT_CONFIG, YK_BOX_STATE_FILE ": %s; " REMEDY, cause);
+    return errno == ENOENT || yk_refuse(why, YK_EXIT_CONFIG, YK_BOX_STATE_FILE ": %s; %s", cause,
+                                        yk_file_remedy(errno, REMEDY));
 }
 
 bool yk_box_state_open(struct yk_box_state *state, struct yk_refusal *why)

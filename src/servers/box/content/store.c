@@ -201,7 +201,8 @@ static bool load(struct yk_content_store *store, struct yk_content_list *list, c
     }
     return good || yk_box_fail(store->reply, YK_BOX_FAILED, NULL,
                                "this source's list of files is damaged or from a newer release; "
-                               "remove the source and add it again");
+                               "restart the box, and update it. If this persists, upload the files "
+                               "to a new source before you remove this one, which deletes them");
 }
 
 json_t *yk_content_list_write(struct yk_content_list *list)

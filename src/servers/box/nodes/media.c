@@ -38,8 +38,8 @@ bool yk_box_media_provide(const char *id, const char *old_id, struct yk_box_repl
 
     return (old_id != NULL ? rename(YK_BOX_MEDIA_PATH(old_id), path) == 0 : create(path)) ||
            yk_box_fail(reply, errno == ENOSPC ? YK_BOX_FULL : YK_BOX_FAILED, NULL,
-                       "the box cannot create the source's folder: %s; delete some uploads, or "
-                       "restart the box",
+                       "the box cannot create the source's folder: %s; restart the box, or if its "
+                       "disk is full, delete some uploads",
                        strerror(errno));
 }
 

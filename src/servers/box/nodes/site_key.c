@@ -169,8 +169,10 @@ bool yk_box_key_round(const struct yk_box_request *request, struct yk_box_reply 
     }
     if (!is_signing && (round == YK_ROUND_ACCEPT || round == YK_ROUND_DROP ||
                         !has_key(YK_BOX_NEXT_KEY, given.fingerprint.text))) {
-        return yk_box_fail(reply, YK_BOX_CONFLICT, "fingerprint",
-                           "its site key is different or unreadable; reset it, and adopt it again");
+        return yk_box_fail(
+            reply, YK_BOX_CONFLICT, "fingerprint",
+            "its site key is different or unreadable; restart the box, and try again. If this "
+            "persists, download its uploads and a backup, then reset it and adopt it again");
     }
     if (round == YK_ROUND_CHECK ? !check_files(&why)
                                 : !change_keys(round, given.key.text, is_signing, &why)) {

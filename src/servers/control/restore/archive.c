@@ -35,7 +35,8 @@ bool yk_archive_open(struct yk_archive *archive, const char *path, struct yk_ref
         yk_refuse(why, YK_EXIT_CONFIG, "%s",
                   archive->store.is_newer
                       ? "This backup is from a newer version than this box's, " YK_VERSION
-                        ". Write the newer image to this box's disk, and try again."
+                        ". Try again with the newer image. Writing it erases a disk, so use "
+                        "another disk if this box has uploads."
                       : "This file is incomplete, damaged, or not a backup of yoke. Choose another "
                         "file from Settings > Backup.");
     }

@@ -57,9 +57,10 @@ static bool drop_privileges(struct yk_refusal *why)
     }
     good = good && yk_owner_become();
     yk_guard_process();
-    return good ||
-           yk_refuse(why, YK_EXIT_INTERNAL,
-                     "The box cannot check backups (%s). Write the image again.", strerror(errno));
+    return good || yk_refuse(why, YK_EXIT_INTERNAL,
+                             "The box cannot check backups (%s). Switch it off and on, and try "
+                             "again. If this persists, continue on another box.",
+                             strerror(errno));
 }
 
 static bool is_from_same_backup(const struct restore *restore)

@@ -240,6 +240,16 @@ START_TEST(the_id_of_another_node_or_an_adopted_box_is_refused)
 }
 END_TEST
 
+START_TEST(removing_an_obsolete_entry_frees_the_id_without_flashing)
+{
+    open_site();
+    CALL("root PUT /devices {'devices':[{'id':'" BOX "','role':'source'}]}", "ok");
+    expect_refused(AS_LOBBY, "id-taken", "is obsolete, remove it");
+    CALL("root PUT /sources/" BOX " {'number':null}", "ok");
+    expect_adopted(AS_LOBBY);
+}
+END_TEST
+
 START_TEST(a_lost_reply_is_recovered_by_the_same_call)
 {
     for (enum yk_box_verb verb = YK_BOX_HELLO; verb <= YK_BOX_CONFIRM; verb++) {
@@ -419,6 +429,7 @@ int main(void)
         each_failed_search_has_its_reason,
         two_boxes_with_one_code_are_refused_but_one_on_two_addresses_is_not,
         the_id_of_another_node_or_an_adopted_box_is_refused,
+        removing_an_obsolete_entry_frees_the_id_without_flashing,
         a_lost_reply_is_recovered_by_the_same_call,
         a_box_may_finish_confirming_during_the_next_attempt,
         control_can_die_at_any_moment,

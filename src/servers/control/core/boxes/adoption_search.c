@@ -143,8 +143,8 @@ static bool refuse_several(const struct yk_box_job *job, const struct yk_box_res
         }
     }
     yk_append(failure->text, sizeof failure->text, "; ",
-              "none was adopted. Give each box its own yoke.txt or flash it again. If one of them "
-              "is not yours, the code has leaked");
+              "none was adopted. Give each box its own yoke.txt or flash it again, which erases "
+              "any uploads. If one of them is not yours, the code has leaked");
     return false;
 }
 
@@ -160,8 +160,9 @@ static bool check_id(const struct yk_control *control, const struct yk_adoption_
     }
     failure->reason = "id-taken";
     yk_append(failure->text, sizeof failure->text, "",
-              "the box at %s has the ID %s, which belongs to %s; flash it again, so that it gets a "
-              "new ID",
+              "the box at %s has the ID %s, which belongs to %s; if that entry under Devices is "
+              "obsolete, remove it. Otherwise, flash the box again, which gives it a new ID and "
+              "erases any uploads",
               box->address, box->id, is_adopted ? "an adopted box" : "another node");
     return false;
 }

@@ -25,5 +25,6 @@ void yk_continued_review(struct yk_control *control)
                   id, address != NULL ? address : "an unknown address");
     }
     yk_note_advise(control, YK_NOTE_OLD_BOX, cause,
-                   "disconnect it, and write the image to its disk before you use it again");
+                   "disconnect it, and write the image to its disk before you use it again. That "
+                   "erases its uploads, so first download them from its own web UI");
 }
