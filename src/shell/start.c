@@ -50,7 +50,8 @@ void yk_start_warn_if_open(const struct yk_config *config)
 {
     if (config->psk_file[0] == 0) {
         yk_start_print_error("OPEN: no psk_file is configured, so anyone on this network can "
-                             "switch screens; create a key with \"yoke keygen\"");
+                             "switch screens; run \"yoke join\" if other hosts have a site key, or "
+                             "else \"yoke keygen\"");
     }
 }
 
@@ -136,7 +137,8 @@ static void check_path(const char *path)
         faccessat(AT_FDCWD, directory, W_OK, AT_EACCESS) != 0) {
         snprintf(line, sizeof line,
                  "state_file %.500s: its directory is not writable, so nothing can be saved; "
-                 "assign it to the agent's user with chown -h",
+                 "choose another directory, or if only yoke uses this one, assign it to the "
+                 "agent's user with chown -h",
                  path);
         yk_start_print_error(line);
     }

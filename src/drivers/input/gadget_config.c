@@ -79,8 +79,9 @@ static bool find_controller(const char *wanted, bool must_be_free,
         }
         if (must_be_free && yk_sysfs_line(user, sizeof user, CONTROLLERS "/%s/function", name)) {
             yk_refuse(why, YK_EXIT_NOT_YET,
-                      "the USB device controller %s is in use by %s; remove that gadget", name,
-                      user);
+                      "the USB device controller %s is in use by %s; remove that gadget, unless it "
+                      "provides this host's network or console",
+                      name, user);
         } else {
             snprintf(found, YK_INPUT_CONTROLLER_MAX, "%s", name);
         }

@@ -197,7 +197,9 @@ bool yk_playlist_file_read(struct yk_listing *listing, const struct yk_broker *b
     if (size < 0) {
         int error = errno;
 
-        DAMAGE(listing, "%s", error == EINVAL ? "not a regular file" : strerror(error));
+        yk_fail(&listing->damage, YK_FAULT_FILE_UNREADABLE,
+                "check the playlist's permissions and its disk", YK_PLAYLIST_NAME ": %s",
+                error == EINVAL ? "not a regular file" : strerror(error));
         listing->damage.needs_restart = error == EPIPE; /* the broker has exited */
     } else if (size > BYTES_MAX) {
         DAMAGE(listing, "larger than %d MiB", BYTES_MAX >> 20);
