@@ -376,7 +376,7 @@ def test_a_lost_low_delay_room_or_authority_of_a_first_box_is_reported(lab):
     replace(card, '"low_delay": true', '"low_delay": false')
     with contextlib.closing(sqlite3.connect(files / DATABASE)) as database, database:
         database.execute("UPDATE records SET value = json_set(value, '$.sources', json('[]')) WHERE kind = 'rooms'")
-    for name in ("authority.key", "page.key"):
+    for name in ("authority.key", "page.crt"):
         (files / "etc/yoke-control" / name).unlink()
     expect_losses(
         lab, release, pub_readers.pub_first_box, f"/nodes/{card.stem}/low_delay", "/sources by room/Bar", "/same CA"

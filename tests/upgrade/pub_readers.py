@@ -43,8 +43,10 @@ def empty_pub(lab, release, *names):
 
 def boot_recorded(pub, release, name):
     box = restore_box(pub.boxes[name], release / "pub" / name)
-    if (box.host.root / DATABASE).exists() and not (box.host.root / CERTIFICATES / "page.crt").exists():
-        case.exits(box.yoke("control", "--make-certificate"), 0, "a new certificate")
+    if (box.host.root / DATABASE).exists():
+        # If the box itself found the certificate expired, it would restart the server during the test.
+        verb = "renew" if (box.host.root / CERTIFICATES / "page.crt").exists() else "make"
+        case.exits(box.yoke("control", f"--{verb}-certificate"), 0, "a valid certificate")
     return box.boot()
 
 
