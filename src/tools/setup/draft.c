@@ -422,8 +422,8 @@ bool yk_draft_check_key(const struct yk_draft *draft, const struct yk_options *o
 {
     return (!options->encrypt && draft->input_id.size == 0) || has_key ||
            yk_refuse(why, YK_EXIT_CONFIG,
-                     "%s: this site has no key; create one with \"yoke keygen FILE\" and "
-                     "set \"psk_file\" on every host",
+                     "%s: this host has no key; run \"yoke join\" if other hosts have one, or "
+                     "else \"yoke keygen FILE\", and set \"psk_file\" on every host",
                      options->encrypt ? "--encrypt" : "keyboard input is always encrypted");
 }
 
