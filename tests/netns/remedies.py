@@ -81,8 +81,12 @@ def test_checking_a_copy_of_a_node_file_leaves_the_services_their_files(lab: Lab
         os.chown(path, OTHER_USER, OTHER_USER)
 
     refusal = box.yoke("agent", "--config", "/run/home/tv.json", "--check")
-    refused(refusal, 78, "/var/lib/yoke/tv.json", "move the configuration to /etc/yoke", "only if no service needs")
-    box.host.run(["mv", "/run/home/tv.json", "/etc/yoke"])
+    refused(refusal, 78, "/var/lib/yoke/tv.json", "check a copy in /root", "only if no service needs")
+    box.host.run(["install", "-D", "-m", "600", "/run/home/tv.json", "/run/root/tv.json"])
+    exits(box.yoke("agent", "--config", "/run/root/tv.json", "--check"), 0, "the check in root's directory")
+    refused(box.yoke("keygen"), 73, "this host has a site", "applies to the node files in /etc/yoke")
+
+    box.host.run(["mv", "/run/home/tv.json", "/etc/yoke"])  # as for a new node
     refused(case.run_agent(screen, "--check"), 78, "/etc/yoke/tv.json", "owner of /etc/yoke", "chown -h")
     box.host.run(["chown", "-h", "yoke", "/etc/yoke/tv.json"])
     exits(case.run_agent(screen, "--check"), 0, "the check")

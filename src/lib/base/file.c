@@ -368,8 +368,9 @@ const char *yk_file_remedy(int error, const char *otherwise)
     errno = saved;
     return is_installed
                ? "it is opened as the owner of /etc/yoke: assign it to that user with chown -h"
-               : "it is opened as the owner of the configuration's directory: move the "
-                 "configuration to /etc/yoke; use chown -h only if no service needs this file";
+               : "it is opened as the owner of the configuration's directory: check a copy in "
+                 "/root instead, or move a new node's configuration to /etc/yoke; use chown -h "
+                 "only if no service needs the denied file";
 }
 
 int yk_file_give_to_owner(int fd, int directory_fd)

@@ -19,6 +19,7 @@
 
 #define FILE_NAME "site.json"
 #define KEY_NAME "site.psk"
+#define MANUAL "docs/install/site-key.md"
 
 struct writing {
     struct yk_site_file *site;
@@ -68,6 +69,24 @@ static const char *name_of(const struct yk_key *key)
 
 /* ---- what is there already */
 
+static bool refuse_other_site(const struct writing *writing, const struct yk_key *key,
+                              struct yk_refusal *why)
+{
+    if (writing->site->is_new) {
+        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                         "%s: already exists, so this host has a site (key %s), which applies to "
+                         "the node files in %s; to leave that site, see " MANUAL,
+                         writing->file, name_of(key), writing->site->folder);
+    }
+    return yk_refuse(
+        why, YK_EXIT_CANNOT_MAKE,
+        "%s: already exists and belongs to another site (current key %s, new key %s); "
+        "to leave that site, move all files out of %s, so that no node runs without a key; then "
+        "join, move back all but " FILE_NAME " and " KEY_NAME
+        ", and restart the services (see " MANUAL ")",
+        writing->file, name_of(key), name_of(&writing->auth.key), writing->site->folder);
+}
+
 /* Compares the site that this host is in. */
 static bool compare_file(struct writing *writing, struct yk_refusal *why)
 {
@@ -84,13 +103,7 @@ static bool compare_file(struct writing *writing, struct yk_refusal *why)
     if (good && (!is_same_key(&auth.key, &writing->auth.key) ||
                  memcmp(config->network.group, network->group, sizeof network->group) != 0 ||
                  config->network.port != network->port)) {
-        good = yk_refuse(
-            why, YK_EXIT_CANNOT_MAKE,
-            "%s: already exists and belongs to another site (current key %s, new key "
-            "%s); to leave that site, move all files out of %s, because nodes left there would run "
-            "without a key, and try again; once that succeeds, move back all but " FILE_NAME
-            " and " KEY_NAME ", and restart the services",
-            writing->file, name_of(&auth.key), name_of(&writing->auth.key), writing->site->folder);
+        good = refuse_other_site(writing, &auth.key, why);
     }
     *network = config->network;
     writing->site->was_there = good;
@@ -310,9 +323,11 @@ bool yk_site_file_write(struct yk_site_file *site, struct yk_slice key, struct y
 bool yk_site_file_begin(struct yk_site_file *site, struct yk_refusal *why)
 {
     char key[YK_KEY_DRAWN];
-    bool good = yk_key_draw(key, why) &&
-                yk_site_file_write(site, (struct yk_slice){(const uint8_t *)key, sizeof key}, why);
+    bool good;
 
+    site->is_new = true;
+    good = yk_key_draw(key, why) &&
+           yk_site_file_write(site, (struct yk_slice){(const uint8_t *)key, sizeof key}, why);
     explicit_bzero(key, sizeof key);
     return good;
 }

@@ -16,6 +16,7 @@ struct yk_site_file {
     struct yk_network network;
     bool
         was_there; /* gets true when this host had the same site already, and nothing was written */
+    bool is_new;   /* set by yk_site_file_begin */
     char fingerprint[YK_FINGERPRINT_SIZE]; /* gets that of the key */
 };
 
