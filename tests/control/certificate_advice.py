@@ -180,7 +180,7 @@ def test_no_message_advises_a_built_in_certificate_for_an_owners(lab):
     control.process = server.host.spawn(
         "control", [*without_rights, agent.YOKE, "control", "--config", control.config_file]
     )
-    control.process.wait_log("Permission denied; let the group yoke-control read it, or use a copy")
+    control.process.wait_log("Permission denied; the server needs it, or a copy, in /etc/yoke-control")
     issuer.live.chmod(0o755)
     equal([text for text in (*said, control.process.log()) if "-certificate" in text], [], "advice to replace it")
 
@@ -212,9 +212,10 @@ def test_files_outside_yokes_folder_are_refused(lab):
         server.configure(certificate=folder / certificate, key=folder / key)
         for option in options or ("--make-certificate",):
             result = server.yoke("control", option)
-            refused(result, 73, "not replaced", "remove any http.certificate and http.key")
+            refused(result, 73, "not replaced", "http.certificate and http.key")
     equal(snapshot(folder), before, "the files")
 
+    refused(result, 73, "remove any http.certificate and http.key")
     server.configure()
     server.follow(result.err)
     server.restart()
@@ -330,6 +331,16 @@ def test_a_built_in_certificate_is_renewed_at_any_path_without_copies(lab):
     unknown = key.read_bytes()
     result = server.follow(server.yoke("control", "--start").err)
     check_kept(result, folder, "web.key", "former", unknown)
+
+    for damaged in (certificate, key):
+        damaged.write_text("")
+        refusal = server.yoke("control", "--make-certificate")
+        refused(refusal, 73, damaged.name, "move both files away")
+        for path in (certificate, key):
+            path.rename(lab.dir / path.name)
+        server.follow(refusal.err)
+        server.restart()
+        true(server.served(authority), f"tablets accept it after an empty {damaged.name}")
 
 
 def test_an_absent_address_costs_no_tablet_its_trust(lab):

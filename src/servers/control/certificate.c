@@ -122,7 +122,8 @@ bool yk_certificate_check_host(const struct yk_certificate *certificate,
                config->certificate, host,
                certificate->is_built_in
                    ? "if this change is permanent, " YK_CERTIFICATE_REMEDY
-                     " and install the new CA certificate on every tablet"
+                     " and install the new CA certificate on every tablet, or restore a former CA "
+                     "for this address (see " YK_CERTIFICATE_MANUAL ")"
                    : "put one of its names first in http.names, or ask its issuer for a new one");
 }
 
@@ -192,16 +193,23 @@ static bool has_servers_key(const struct yk_pem_files *files)
            files->key.facts.st_gid == group->gr_gid;
 }
 
-static bool check_folder(const struct yk_pem_file *file, struct yk_refusal *why)
+/* Other paths would also mean another CA, so a damaged file is to be replaced where it is. */
+static bool check_folder(const struct yk_pem_files *files, const struct yk_pem_file *file,
+                         struct yk_refusal *why)
 {
+    bool is_foreign = files->found.certificate != NULL && !has_built_in_certificate(files);
     struct stat ours, found;
 
     return (stat(YK_CERTIFICATE_FOLDER, &ours) == 0 && fstat(file->directory, &found) == 0 &&
             ours.st_dev == found.st_dev && ours.st_ino == found.st_ino) ||
            yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                      "%s: not replaced, because it is outside " YK_CERTIFICATE_FOLDER
-                     " and is not the built-in certificate or its key; " CHANGE_TO_BUILT_IN,
-                     file->path);
+                     " and is not the built-in certificate or its key; %s",
+                     file->path,
+                     is_foreign ? CHANGE_TO_BUILT_IN
+                                : "check http.certificate and http.key; for a built-in certificate "
+                                  "at these paths, move both files away if nothing else uses them, "
+                                  "then " YK_CERTIFICATE_REMEDY);
 }
 
 /* Refuses files that are not yoke's to replace, and keeps the others unless yoke has made them. */
@@ -210,8 +218,8 @@ static bool make_way(const struct yk_pem_files *files, struct yk_refusal *why)
     bool may_drop_certificate = !files->certificate.exists || has_built_in_certificate(files);
     bool may_drop_key = !files->key.exists || has_built_in_key(files);
 
-    return (may_drop_certificate || check_folder(&files->certificate, why)) &&
-           (may_drop_key || has_servers_key(files) || check_folder(&files->key, why)) &&
+    return (may_drop_certificate || check_folder(files, &files->certificate, why)) &&
+           (may_drop_key || has_servers_key(files) || check_folder(files, &files->key, why)) &&
            ((may_drop_certificate && may_drop_key) || yk_pem_files_keep(files, why));
 }
 
@@ -238,10 +246,11 @@ static bool issue(const struct yk_web_config *config,
     bool good;
 
     if (!config->has_tls && yk_endpoint_is_loopback(&config->listen)) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "http.listen: a loopback address needs no certificate; first set it to a "
-                         "network address of this host, such as \"10.0.9.5:9755\", or run \"yoke "
-                         "control --start\"");
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "http.listen: a loopback address needs no certificate; first set it to a "
+            "network address of this host, such as \"10.0.9.5:9755\", or if the site has no "
+            "server on another host, run \"yoke control --start\"");
     }
     yk_file_directory(config->certificate, folder, sizeof folder);
     umask(0022);

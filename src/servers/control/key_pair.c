@@ -27,8 +27,9 @@ bool yk_pem_read(char out[YK_PEM_MAX], const char *path, struct yk_refusal *why)
     if (!yk_file_read(path, true, (uint8_t *)out, YK_PEM_MAX - 1, &size, &facts, cause)) {
         return errno == EACCES
                    ? yk_refuse(why, YK_EXIT_CONFIG,
-                               "%s: %s; let the group " YK_CONTROL_GROUP " read it, or use a copy "
-                               "in " YK_CERTIFICATE_FOLDER " (see " YK_CERTIFICATE_MANUAL ")",
+                               "%s: %s; the server needs it, or a copy, in " YK_CERTIFICATE_FOLDER
+                               ", readable by the group " YK_CONTROL_GROUP
+                               " (see " YK_CERTIFICATE_MANUAL ")",
                                path, cause)
                    : yk_refuse(why, YK_EXIT_CONFIG, "%s: %s", path, cause);
     }

@@ -46,12 +46,13 @@ bool yk_sql_check(struct yk_sql_session *session, int code)
     } else if (code == SQLITE_CANTOPEN) {
         int error = sqlite3_system_errno(session->db);
 
-        yk_sql_refuse(session, strerror(error),
-                      error == ENOENT
-                          ? "check the path and that its disk is mounted; if the file is lost, "
-                            "restore it (retrying)"
-                          : "check that the file and its directory belong to the server's user "
-                            "(yoke-control) and have write permission (retrying)");
+        yk_sql_refuse(
+            session, strerror(error),
+            error == ENOENT
+                ? "check the host and the path, and that its disk is mounted; if the file is lost, "
+                  "restore it (retrying)"
+                : "check that the file and its directory belong to the server's user "
+                  "(yoke-control) and have write permission (retrying)");
     } else if (code != SQLITE_OK && code != SQLITE_ROW && code != SQLITE_DONE) {
         yk_sql_refuse(session, sqlite3_errstr(code), "check disk space and permissions (retrying)");
     }
