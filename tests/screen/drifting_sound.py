@@ -105,7 +105,6 @@ def test_fast_and_slow_sound_stays_with_the_picture(lab):
         case.equal((camera.plays, {report[1] for report in relay.reports}), (1, {"ok"}), "connections and faults")
 
 
-@case.light
 def test_sound_keeps_its_times_when_only_the_video_is_late(lab):
     need_encoder()
     host = lab.host("enc")
