@@ -64,9 +64,7 @@ static bool check_draft(struct new_node *node, struct yk_refusal *why)
         return false;
     }
     if (yk_file_is_there(config->state_file)) {
-        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                         "%s: state file of an earlier node exists; choose another ID, or if no "
-                         "node uses the file, remove it",
+        return yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s: " YK_DRAFT_STATE_EXISTS,
                          config->state_file);
     }
     return true;

@@ -8,6 +8,10 @@
 #include "media/source_kind.h"
 #include "setup/service.h"
 
+#define YK_DRAFT_STATE_EXISTS                                                                \
+    "state file of an earlier node exists; choose another ID, or if no node uses the file, " \
+    "remove it"
+
 struct yk_draft {
     const char *id;
     enum yk_add_kind kind; /* of a new node */

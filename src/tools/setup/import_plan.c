@@ -4,6 +4,7 @@
 #include "setup/address.h"
 #include "setup/adopt.h"
 #include "setup/appliance.h"
+#include "setup/draft.h"
 #include "setup/import_marker.h"
 #include "setup/memory.h"
 #include "setup/service.h"
@@ -71,10 +72,7 @@ static bool draft_new(struct yk_import_change *change, const struct yk_import_it
                          path);
     }
     return !yk_file_is_there(default_state_file(path, item)) ||
-           yk_refuse(why, YK_EXIT_CONFIG,
-                     "%s: state file of an earlier node exists; choose another ID, or if no node "
-                     "uses the file, remove it",
-                     path);
+           yk_refuse(why, YK_EXIT_CONFIG, "%s: " YK_DRAFT_STATE_EXISTS, path);
 }
 
 /* True when the row's device is usable, and is not the one in the node's record. */
