@@ -212,10 +212,11 @@ def test_files_outside_yokes_folder_are_refused(lab):
         server.configure(certificate=folder / certificate, key=folder / key)
         for option in options or ("--make-certificate",):
             result = server.yoke("control", option)
-            refused(result, 73, "not replaced", "http.certificate and http.key")
+            is_foreign = certificate == "authority.crt" or certificate.endswith("fullchain.pem")
+            remedy = "remove any http.certificate and http.key" if is_foreign else "away if nothing else uses them"
+            refused(result, 73, "not replaced", remedy)
     equal(snapshot(folder), before, "the files")
 
-    refused(result, 73, "remove any http.certificate and http.key")
     server.configure()
     server.follow(result.err)
     server.restart()
