@@ -58,7 +58,8 @@ static void learn_member(const char *name, const json_t *value)
         learn_file(text);
     } else if (strcmp(name, "code") == 0 || strcmp(name, "driver.token") == 0) {
         learn(text, "");
-    } else if (login != NULL && strcmp(name, "alerts.webhook") == 0) {
+    } else if (login != NULL && strcmp(name, "alerts.webhook") == 0 &&
+               login[strlen("://")] != ':') {
         learn(login + strlen("://"), "/:"); /* some services put the token in the host name */
     } else if (login != NULL && (login = strchr(login + 1, ':')) != NULL &&
                strchr(login, '@') != NULL) {

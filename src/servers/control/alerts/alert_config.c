@@ -19,7 +19,12 @@ static const char *url_problem(const char *url, size_t size)
     if (scheme == 0) {
         return "must start with https:// or http://";
     }
-    if (size <= scheme || strchr("/?#:", url[scheme]) != NULL) {
+
+    /* A login may have an empty user name, as with ntfy's tokens. */
+    const char *login_end = memrchr(url + scheme, '@', strcspn(url + scheme, "/?#"));
+    const char *host = login_end != NULL && url[scheme] == ':' ? login_end + 1 : url + scheme;
+
+    if (host >= url + size || strchr("/?#:", *host) != NULL) {
         return "has no host name";
     }
     for (size_t i = 0; i < size; i++) {
