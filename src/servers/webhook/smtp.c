@@ -1,14 +1,17 @@
 #include "webhook/smtp.h"
 
 #include <ctype.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "webhook/reason.h"
 #include "webhook/socket_guard.h"
 #include "webhook/transfer.h"
 
 #define SERVER_SIZE (YK_HOSTNAME_MAX + sizeof "[]:65535")
+#define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-."
 
 enum stage { GREETING, HELLO, STARTTLS, LOGIN, SENDER, RECIPIENT, MESSAGE, QUIT, STAGES };
 
@@ -153,6 +156,7 @@ static void explain_failure(const struct session *session, CURLcode code,
     char *out = result->problem;
     size_t size = sizeof result->problem;
 
+    result->is_unreachable = yk_transfer_is_unreachable(code);
     if (code == CURLE_OPERATION_TIMEDOUT) {
         yk_append(out, size, "", "the mail server %s did not respond within %u s; %s",
                   session->server, session->account->timeout_s,
@@ -237,6 +241,23 @@ static struct curl_slist *list_recipients(const struct yk_mail_account *account)
     return list;
 }
 
+/* The URL's path is the name for EHLO. Without one, libcurl sends the host's short name, which
+ * strict servers refuse (RFC 5321, 4.1.4). DNS is not asked, because that has no time limit. */
+static void append_own_name(char *url, size_t size, const struct yk_mail_account *account)
+{
+    char own[HOST_NAME_MAX + 1] = "";
+    const char *domain = strchr(account->from, '@') + 1;
+
+    if (gethostname(own, sizeof own) != 0 || !isalnum((unsigned char)own[0]) ||
+        own[strspn(own, NAME_CHARACTERS)] != 0) {
+        yk_append(url, size, "/", "yoke.%s", domain);
+    } else if (strchr(own, '.') == NULL) {
+        yk_append(url, size, "/", "%s.%s", own, domain);
+    } else {
+        yk_append(url, size, "/", "%s", own);
+    }
+}
+
 void yk_smtp_send(const struct yk_mail_account *account, const char *password, const char *text,
                   const struct yk_send_terms *terms, struct yk_send_result *result)
 {
@@ -244,12 +265,13 @@ void yk_smtp_send(const struct yk_mail_account *account, const char *password, c
         .account = account, .unsent = text, .is_restricted = terms->is_restricted};
     struct yk_transfer transfer = {.terms = terms};
     bool is_ipv6 = strchr(account->host, ':') != NULL;
-    char url[sizeof "smtps://" + SERVER_SIZE];
+    char url[sizeof "smtps:///" + SERVER_SIZE + HOST_NAME_MAX + YK_MAIL_ADDRESS_MAX];
 
     snprintf(session.server, sizeof session.server, "%s%s%s:%hu", is_ipv6 ? "[" : "", account->host,
              is_ipv6 ? "]" : "", (unsigned short)account->port);
     snprintf(url, sizeof url, "%s://%s", account->is_tls_implicit ? "smtps" : "smtp",
              session.server);
+    append_own_name(url, sizeof url, account);
 
     CURL *curl = yk_transfer_new(&transfer, url, "smtp,smtps", account->timeout_s);
     struct curl_slist *recipients = list_recipients(account);

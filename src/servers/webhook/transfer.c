@@ -67,6 +67,12 @@ CURL *yk_transfer_new(struct yk_transfer *transfer, const char *url, const char 
     return curl;
 }
 
+bool yk_transfer_is_unreachable(CURLcode code)
+{
+    return code == CURLE_COULDNT_RESOLVE_PROXY || code == CURLE_COULDNT_RESOLVE_HOST ||
+           code == CURLE_COULDNT_CONNECT || code == CURLE_OPERATION_TIMEDOUT;
+}
+
 bool yk_transfer_explain_refusal(const struct yk_transfer *transfer, const char *subject,
                                  struct yk_send_result *result)
 {

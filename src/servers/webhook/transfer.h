@@ -16,6 +16,8 @@ struct yk_transfer {
  * `transfer` must outlive it. */
 CURL *yk_transfer_new(struct yk_transfer *transfer, const char *url, const char *protocols,
                       unsigned timeout_s);
+/* True if there was no connection, or no response in time. */
+bool yk_transfer_is_unreachable(CURLcode code);
 /* If the terms allowed none of the addresses, writes that as the result and returns true. `subject`
  * is like "the webhook". */
 bool yk_transfer_explain_refusal(const struct yk_transfer *transfer, const char *subject,

@@ -24,6 +24,7 @@ static void explain(struct yk_send_result *result, CURLcode code,
     if (status >= 200 && status < 300) { /* whatever became of the rest of the response */
         return;
     }
+    result->is_unreachable = status < 300 && yk_transfer_is_unreachable(code);
     if (status >= 300 && status < 400) {
         result->is_permanent = true;
         yk_append(out, size, "",

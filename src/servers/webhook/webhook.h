@@ -34,11 +34,12 @@ struct yk_mail_account {
 
 /* Its texts are one line each, and never contain a part of the URL or the password. */
 struct yk_send_result {
-    char problem[960]; /* "": it was accepted */
-    char receipt[320]; /* for a test that was accepted: what is known about its delivery */
-    long status;       /* of HTTP; 0: none */
-    bool is_permanent; /* the same request would fail again */
-    bool is_partial;   /* in spite of the problem, some recipients have it */
+    char problem[960];   /* "": it was accepted */
+    char receipt[320];   /* for a test that was accepted: what is known about its delivery */
+    long status;         /* of HTTP; 0: none */
+    bool is_permanent;   /* the same request would fail again */
+    bool is_unreachable; /* no connection, or no response in time */
+    bool is_partial;     /* in spite of the problem, some recipients have it */
 };
 
 struct yk_send_terms {

@@ -109,7 +109,8 @@ static void on_sent(void *owner)
                                                       .problem = result.problem,
                                                       .receipt = result.receipt,
                                                       .is_permanent = result.is_permanent,
-                                                      .is_partial = result.is_partial});
+                                                      .is_partial = result.is_partial,
+                                                      .is_unreachable = result.is_unreachable});
 }
 
 static struct yk_appliances find_appliances(const struct yk_control *control)

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/dates.h"
 #include "control/core/alerts/alert_text.h"
 #include "control/core/alerts/destinations.h"
 #include "control/core/calls/views.h"
@@ -11,6 +12,7 @@
 #define PAUSE_MIN (5 * YK_SECOND)
 #define PAUSE_MAX (900 * YK_SECOND)
 #define REJECTED_ATTEMPTS_MAX 3
+#define LATE_MS (5 * YK_MINUTE_MS)
 #define TEST_LIMIT_S 25 /* the tools wait 30 s for an answer */
 
 static const char *const tables[YK_CHANNELS] = {
@@ -47,6 +49,32 @@ static json_t *message_of(struct yk_control *control, enum yk_channel channel, c
     }
     json_decref(site);
     return message;
+}
+
+static json_int_t ms_in(const json_t *object, const char *member)
+{
+    return (json_int_t)(json_number_value(json_object_get(object, member)) * 1000);
+}
+
+/* Returns a new copy of a queued message. Chat services show only when it has arrived. */
+static json_t *copy_to_post(const struct yk_control *control, json_t *message)
+{
+    json_t *copy = json_copy(message);
+    const json_t *alert = json_object_get(message, "alert");
+    char text[5 * YK_REFUSAL_MAX] = "";
+
+    if (json_is_object(alert) && yk_control_wall_ms(control) - ms_in(message, "time") >= LATE_MS) {
+        yk_append(text, sizeof text, "", "%s (delayed message: the problem began at %s",
+                  yk_text_of(message, "text"),
+                  YK_LOCAL_TEXT(yk_zone_local(control->zone, ms_in(alert, "since"))));
+        if (yk_text_is(yk_text_of(message, "event"), "resolved")) {
+            yk_append(text, sizeof text, ", ", "and was over by %s",
+                      YK_LOCAL_TEXT(yk_zone_local(control->zone, ms_in(message, "time"))));
+        }
+        yk_append(text, sizeof text, "", ")");
+        json_object_set_new(copy, "text", yk_text_value(text));
+    }
+    return copy;
 }
 
 static json_t *waiting(const struct yk_control *control, enum yk_channel channel)
@@ -231,10 +259,11 @@ static void post_next(struct yk_control *control, struct yk_alert_lane *lane,
         message = message_of(control, channel, "test", "test alert; no action is needed", NULL);
     } else if (key != NULL && !is_being_saved(control, tables[channel], key) &&
                yk_control_is_due(control, lane->retry_at)) {
-        lane->attempts = yk_text_is(key, lane->key) ? lane->attempts : 0;
+        lane->attempts =
+            yk_text_is(key, lane->key) ? lane->attempts : (struct yk_alert_attempts){0};
         snprintf(lane->key, sizeof lane->key, "%s", key);
         lane->posting = YK_POSTING_ALERT;
-        message = json_incref(json_object_get(waiting(control, channel), key));
+        message = copy_to_post(control, json_object_get(waiting(control, channel), key));
     }
     if (message != NULL) {
         yk_control_emit(control, YK_CONTROL_POST, message)->channel = channel;
@@ -277,11 +306,15 @@ void yk_alert_queue_advance(struct yk_control *control, struct yk_alert_queue *q
 static void retry_or_drop(struct yk_control *control, struct yk_alert_lane *lane,
                           const struct yk_post_result *result)
 {
+    unsigned *count = result->is_unreachable ? &lane->attempts.unreached : &lane->attempts.others;
+    unsigned limit = result->is_unreachable ? YK_ALERT_UNREACHED_MAX
+                     : result->is_permanent ? REJECTED_ATTEMPTS_MAX
+                                            : YK_ALERT_ATTEMPTS_MAX;
+
     lane->pause = lane->pause == 0 ? PAUSE_MIN : 2 * lane->pause;
     lane->pause = lane->pause < PAUSE_MAX ? lane->pause : PAUSE_MAX;
     lane->retry_at = control->now + lane->pause;
-    if (++lane->attempts >=
-            (result->is_permanent ? REJECTED_ATTEMPTS_MAX : YK_ALERT_ATTEMPTS_MAX) &&
+    if (++*count >= limit &&
         json_object_get(waiting(control, result->channel), lane->key) != NULL) {
         yk_record_drop(control, tables[result->channel], lane->key);
         lane->dropped++;
@@ -327,7 +360,7 @@ void yk_alert_queue_redirect(struct yk_control *control, struct yk_alert_queue *
     struct yk_alert_lane *lane = &queue->lanes[channel];
 
     lane->is_outdated = lane->posting != YK_POSTING_NOTHING;
-    lane->attempts = 0;
+    lane->attempts = (struct yk_alert_attempts){0};
     forget_failures(control, lane);
     if (lane->problem[0] != 0) {
         update_note(control, queue, &(struct yk_post_result){.channel = channel, .problem = ""});
