@@ -31,9 +31,9 @@ class Control:
         self.lives = 0
         host.lab.agents.append(self)  # so that it is seen to stop in an orderly way
 
-    def start(self, env=None, listener=None):
+    def start(self, env=None, listener=None, through=()):
         """`listener`: the descriptor of a socket for the page, which is handed in as systemd does."""
-        through = ["sh", "-c", 'LISTEN_FDS=1 LISTEN_PID=$$ exec "$@" 3<&0 </dev/null', "sh"] if listener else []
+        through = ["sh", "-c", 'LISTEN_FDS=1 LISTEN_PID=$$ exec "$@" 3<&0 </dev/null', "sh"] if listener else through
         self.lives += 1
         self.process = self.host.spawn(f"{self.id}.{self.lives}", [*through, agent.YOKE, "control", "--config", self.config_file],
                                        {**agent.SANITIZER_ENV, **(env or {})}, listener)

@@ -94,6 +94,7 @@ class Handler:
                         "from": envelope.mail_from,
                         "to": envelope.rcpt_tos,
                         "content": envelope.content.decode("ascii"),
+                        "helo": session.host_name,
                         "login": session.auth_data,
                         "tls": server.transport.get_extra_info("cipher") is not None,
                     }

@@ -1,5 +1,6 @@
-"""A webhook, by default on a host's loopback interface, which collects the control server's alerts."""
+"""A webhook, by default on a host's loopback interface, which collects the control server's alerts and heartbeats."""
 
+import contextlib
 import http.server
 import json
 import pathlib
@@ -30,6 +31,7 @@ class Webhook(http.server.ThreadingHTTPServer):
         self.status: int | None = 200
         self.reason = b""
         self.requests: list[tuple[str, Any, bytes]] = []  # path, headers and body
+        self.beats: list[str] = []  # the path of each GET
         self.messages: queue.Queue[dict[str, Any]] = queue.Queue()
         self.closing = threading.Event()
         host.lab.on_close(self.closing.set)
@@ -42,19 +44,27 @@ class Webhook(http.server.ThreadingHTTPServer):
 class Request(http.server.BaseHTTPRequestHandler):
     server: Webhook
 
+    def do_GET(self) -> None:
+        self.server.beats.append(self.path)
+        self.respond(self.server.status)
+
     def do_POST(self) -> None:
         status = self.server.status
         body = self.rfile.read(int(self.headers["Content-Length"]))
         self.server.requests.append((self.path, self.headers, body))
         if (self.path, self.headers["Content-Type"]) == (f"/hooks/{SECRET}", "application/json"):
             self.server.messages.put(json.loads(body))
+        self.respond(status)
+
+    def respond(self, status: int | None) -> None:
         if status is None:
             self.server.closing.wait()
         else:
             self.send_response(status)
             self.send_header("Location", self.server.url)
             self.end_headers()
-            self.wfile.write(self.server.reason)
+            with contextlib.suppress(ConnectionError):  # the server reads only the start
+                self.wfile.write(self.server.reason)
 
     def log_message(self, *_: object) -> None:
         pass

@@ -1,6 +1,7 @@
 /* alert_trace.h - control_trace.h for alerts: a site with a webhook, and its messages as text. */
 #pragma once
 
+#include "control/core/model/state.h"
 #include "core/wire/node_event.h"
 #include "schedule_trace.h"
 

@@ -331,6 +331,10 @@ void bar_step(struct yk_control_input input)
                 bar.events, json_pack("[O, o?]", effect->account, json_deep_copy(effect->json)));
         } else if (effect->kind == YK_CONTROL_POST && effect->channel == YK_CHANNEL_MAIL) {
             bar.on_mail(effect->json);
+        } else if (effect->kind == YK_CONTROL_POST && effect->channel == YK_CHANNEL_HEARTBEAT) {
+            bar.on_beat();
+        } else if (effect->kind == YK_CONTROL_NOTE) {
+            bar.logged++;
         } else if (effect->kind == YK_CONTROL_POST && bar.on_post != NULL) {
             bar.on_post(effect->json);
         } else if (effect->kind == YK_CONTROL_HASH) {

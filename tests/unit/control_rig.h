@@ -57,6 +57,7 @@ struct bar {
     json_t *events;             /* [account, event] */
     bool watches;               /* a state opens a stream; its `event` is an index in `events` */
     unsigned set_events;        /* that control has sent */
+    unsigned logged;            /* lines of control's local log */
     json_t *intents;            /* "SCREEN>SOURCE" for each version that control wrote */
 
     /* Each may be NULL. */
@@ -72,7 +73,8 @@ struct bar {
     void (*on_box_errand)(const struct yk_box_job *job);  /* the same; NULL: it never ends */
     void (*on_post)(json_t *message);                     /* to the webhook; borrowed */
     void (*on_mail)(json_t *message); /* NULL: the next start of control has no mail */
-    bool lacks_webhook;               /* for the next start of control */
+    void (*on_beat)(void);
+    bool lacks_webhook; /* for the next start of control */
 };
 extern struct bar bar;
 

@@ -2,6 +2,8 @@
 
 import base64
 import json
+import os
+import sys
 import time
 
 import case
@@ -110,6 +112,33 @@ def test_each_refusal_of_a_mail_server_has_its_reason_and_remedy(lab):
     failure(control, "alerts.mail.password_file", "chmod")
     server.password_file.unlink()
     failure(control, "alerts.mail.password_file", "/etc/yoke-control")
+
+
+def test_the_greeting_has_a_full_host_name(lab):
+    office = lab.host("office")
+    server = MailServer(office)
+    control = Control(office, alerts={"mail": server.settings()}).start(DIRECT, through=["unshare", "--uts"])
+    rename = ["nsenter", "-t", control.process.pid, "--uts", sys.executable, "-c"]
+    true(os.readlink(f"/proc/{control.process.pid}/ns/uts") != os.readlink("/proc/self/ns/uts"), "its own host name")
+    for name, greeting in (
+        ("bar-pc", "bar-pc.bar.example"),
+        ("pc.crown.example", "pc.crown.example"),
+        ("(no name)", "yoke.bar.example"),
+    ):
+        office.run([*rename, "import socket, sys; socket.sethostname(sys.argv[1])", name])
+        exits(control.yoke("alert", "--test"), 0, name)
+        equal(server.mails()[-1][0]["helo"], greeting, "the name in EHLO")
+
+
+def test_a_token_of_ntfy_is_sent_as_a_login_without_a_user(lab):
+    office = lab.host("office")
+    webhook = Webhook(office)
+    control = start(office, webhook=webhook.url.replace("://", "://:tk_t0ken@"), format="ntfy")
+    exits(control.yoke("alert", "--test"), 0, "the test")
+    equal(webhook.requests[0][1]["Authorization"], f"Basic {base64.b64encode(b':tk_t0ken').decode()}", "the login")
+    true("tk_t0ken" not in everything_said(control), "the token is kept")
+    for url in ("https://:tk_t0ken@/topic", "https://:tk_t0ken@", "https://:443/a@b"):
+        true("has no host name" in control.call("PUT", "/alerts/heartbeat", {"url": url}, 400)["text"], url)
 
 
 def test_no_password_is_sent_without_verified_tls(lab):

@@ -287,7 +287,7 @@ void yk_smtp_send(const struct yk_mail_account *account, const char *password, c
     }
     curl_easy_cleanup(curl);
     curl_slist_free_all(recipients);
-    if (!yk_transfer_explain_refusal(&transfer, "the mail server", result)) {
+    if (!yk_transfer_explain_refusal(&transfer, "the mail server", true, result)) {
         explain(&session, password, code, result);
     }
     explicit_bzero(&session, sizeof session);

@@ -74,7 +74,7 @@ bool yk_transfer_is_unreachable(CURLcode code)
 }
 
 bool yk_transfer_explain_refusal(const struct yk_transfer *transfer, const char *subject,
-                                 struct yk_send_result *result)
+                                 bool is_configurable, struct yk_send_result *result)
 {
     static const char *const names[] = {
         [YK_ADDRESS_LOOPBACK] = "a loopback address",
@@ -88,8 +88,8 @@ bool yk_transfer_explain_refusal(const struct yk_transfer *transfer, const char 
     }
     result->is_permanent = true;
     yk_append(result->problem, sizeof result->problem, "",
-              "%s has %s, which is not allowed in the web UI; use another address, or set it in "
-              "/etc/yoke/control.json",
-              subject, names[transfer->refused]);
+              "%s has %s, which is not allowed in the web UI; use another address%s", subject,
+              names[transfer->refused],
+              is_configurable ? ", or set it in /etc/yoke/control.json" : "");
     return true;
 }

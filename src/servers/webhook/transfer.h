@@ -19,6 +19,6 @@ CURL *yk_transfer_new(struct yk_transfer *transfer, const char *url, const char 
 /* True if there was no connection, or no response in time. */
 bool yk_transfer_is_unreachable(CURLcode code);
 /* If the terms allowed none of the addresses, writes that as the result and returns true. `subject`
- * is like "the webhook". */
+ * is like "the webhook"; `is_configurable`: control.json can set it instead. */
 bool yk_transfer_explain_refusal(const struct yk_transfer *transfer, const char *subject,
-                                 struct yk_send_result *result);
+                                 bool is_configurable, struct yk_send_result *result);

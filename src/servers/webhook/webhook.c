@@ -5,15 +5,30 @@
 #include "webhook/smtp.h"
 #include "webhook/transfer.h"
 
+/* The words for one use of HTTP. */
+struct wording {
+    const char *subject, *verb;
+    const char *url, *settings, *redirect_remedy;
+};
+
+static const struct wording webhook = {"the webhook", "post to", "alerts.webhook",
+                                       "alerts.webhook and alerts.format",
+                                       "set alerts.webhook to the final URL"};
+static const struct wording heartbeat = {"the heartbeat service", "reach", "the URL", "the URL",
+                                         "enter the final URL"};
+
+/* Ends the transfer when the start of the response is complete. */
 // NOLINTNEXTLINE(readability-non-const-parameter): libcurl defines the type
-static size_t collect(char *data, size_t size, size_t count, void *reason)
+static size_t collect(char *data, size_t size, size_t count, void *context)
 {
+    struct yk_webhook_reason *reason = context;
+
     yk_reason_add(reason, data, size * count);
-    return size * count;
+    return reason->is_cut ? 0 : size * count;
 }
 
 /* libcurl's detailed messages name the host, so only its fixed ones are used. */
-static void explain(struct yk_send_result *result, CURLcode code,
+static void explain(struct yk_send_result *result, const struct wording *words, CURLcode code,
                     const struct yk_webhook_reason *reason)
 {
     char *out = result->problem;
@@ -27,30 +42,31 @@ static void explain(struct yk_send_result *result, CURLcode code,
     result->is_unreachable = status < 300 && yk_transfer_is_unreachable(code);
     if (status >= 300 && status < 400) {
         result->is_permanent = true;
-        yk_append(out, size, "",
-                  "the webhook redirects (HTTP %ld); set alerts.webhook to the final URL", status);
+        yk_append(out, size, "", "%s redirects (HTTP %ld); %s", words->subject, status,
+                  words->redirect_remedy);
     } else if (status >= 400) {
         result->is_permanent = status < 500 && status != 408 && status != 429;
-        yk_append(out, size, "", "the webhook responded with HTTP %ld%s; %s", status,
+        yk_append(out, size, "", "%s responded with HTTP %ld%s; check %s", words->subject, status,
                   yk_reason_quote(quoted, reason),
-                  result->is_permanent ? "check alerts.webhook and alerts.format"
-                                       : "check the receiving service");
+                  result->is_permanent ? words->settings : "the receiving service");
     } else if (code == CURLE_OPERATION_TIMEDOUT) {
         yk_append(out, size, "",
-                  "the webhook did not respond within %d s; check the receiving service and the "
-                  "firewall",
-                  YK_WEBHOOK_TIMEOUT_S);
+                  "%s did not respond within %d s; check the receiving service and the firewall",
+                  words->subject, YK_WEBHOOK_TIMEOUT_S);
     } else {
+        bool is_untrusted = code == CURLE_PEER_FAILED_VERIFICATION;
+
         result->is_permanent = code == CURLE_URL_MALFORMAT;
-        yk_append(out, size, "", "cannot post to the webhook: %s; %s", curl_easy_strerror(code),
-                  code == CURLE_PEER_FAILED_VERIFICATION
-                      ? "check its certificate, this host's clock and ca-certificates"
-                      : "check alerts.webhook and the network");
+        yk_append(out, size, "", "cannot %s %s: %s; check %s and %s", words->verb, words->subject,
+                  curl_easy_strerror(code),
+                  is_untrusted ? "its certificate, this host's clock" : words->url,
+                  is_untrusted ? "ca-certificates" : "the network");
     }
 }
 
-static void post(const struct yk_webhook_request *request, const struct yk_send_terms *terms,
-                 struct yk_send_result *result)
+/* Without a body, it is a GET. */
+static void perform(const struct yk_webhook_request *request, const struct wording *words,
+                    const struct yk_send_terms *terms, struct yk_send_result *result)
 {
     struct yk_transfer transfer = {.terms = terms};
     CURL *curl = yk_transfer_new(&transfer, request->url, "http,https", YK_WEBHOOK_TIMEOUT_S);
@@ -63,7 +79,9 @@ static void post(const struct yk_webhook_request *request, const struct yk_send_
         curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);
         curl_easy_setopt(curl, CURLOPT_USERAGENT, "yoke/" YK_VERSION);
         curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
-        curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request->body);
+        if (request->body != NULL) {
+            curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request->body);
+        }
         curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, collect);
         curl_easy_setopt(curl, CURLOPT_WRITEDATA, &reason);
         code = curl_easy_perform(curl);
@@ -77,13 +95,28 @@ static void post(const struct yk_webhook_request *request, const struct yk_send_
     }
     yk_reason_extract(&reason);
     yk_reason_hide_url(&reason, request->url);
-    if (!yk_transfer_explain_refusal(&transfer, "the webhook", result)) {
-        explain(result, code, &reason);
+    if (!yk_transfer_explain_refusal(&transfer, words->subject, words == &webhook, result)) {
+        explain(result, words, code, &reason);
     }
     curl_easy_cleanup(curl);
     curl_slist_free_all(headers);
 }
 
-static const struct yk_webhook_table table = {.post = post, .mail = yk_smtp_send};
+static void post(const struct yk_webhook_request *request, const struct yk_send_terms *terms,
+                 struct yk_send_result *result)
+{
+    perform(request, &webhook, terms, result);
+}
+
+/* A cache on the way must not answer in the service's place. */
+static void beat(const char *url, const struct yk_send_terms *terms, struct yk_send_result *result)
+{
+    const struct yk_webhook_request request = {.url = (char *)url,
+                                               .headers = {"Cache-Control: no-cache"}};
+
+    perform(&request, &heartbeat, terms, result);
+}
+
+static const struct yk_webhook_table table = {.post = post, .beat = beat, .mail = yk_smtp_send};
 
 YK_MODULE(table);

@@ -31,7 +31,7 @@ function lostKeysText() {
   if (lost.done_ms) {
     return (
       `All keys were replaced on ${formatTime(lost.done_ms / 1000, { dateStyle: "medium" })}. Download a new backup, and give every account a new password or sign-in link. ` +
-      "Change the mail password, the webhook and the lost box's camera passwords. On tablets, remove its certificate authority."
+      "Change the mail password, the webhook, the heartbeat's URL and the lost box's camera passwords. On tablets, remove its certificate authority."
     );
   }
   return rotation?.state === "running"

@@ -1,10 +1,10 @@
-// alert_destinations.js - the rows of Settings > Alerts that set and test the webhook and mail.
+// alert_destinations.js - the rows of Settings > Alerts that set and test the webhook, mail and the heartbeat.
 
 /**
- * @typedef {"webhook" | "mail"} AlertChannel
+ * @typedef {"webhook" | "mail" | "heartbeat"} AlertChannel
  * @typedef {{host: string, format: string, text_only: boolean}} AlertWebhook
  * @typedef {{host: string, port: number, tls: string, user: string | null, has_password: boolean, from: string, to: string[]}} AlertMail
- * @typedef {{webhook: AlertWebhook | null, mail: AlertMail | null, fixed: AlertChannel[]}} AlertDestinations
+ * @typedef {{webhook: AlertWebhook | null, mail: AlertMail | null, heartbeat: {host: string} | null, fixed: AlertChannel[]}} AlertDestinations
  * @typedef {(read: () => Members) => () => Promise<unknown>} SaveDestination takes the form's members, and returns the function that saves it
  */
 
@@ -22,12 +22,8 @@ const WEBHOOK_FORMATS = {
 const webhookFormatOf = ({ format, text_only }) =>
   /** @type {keyof WEBHOOK_FORMATS} */ (format === "json" && text_only ? "text" : format);
 
-/**
- * @param {AlertWebhook | null} saved
- * @param {SaveDestination} save
- */
-function askForWebhook(saved, save) {
-  const format = selectOf(Object.entries(WEBHOOK_FORMATS), saved ? webhookFormatOf(saved) : "slack");
+/** @param {{host: string} | null} saved */
+function secretUrlField(saved) {
   const url = inputOf({
     inputMode: "url",
     autocapitalize: "off",
@@ -36,12 +32,22 @@ function askForWebhook(saved, save) {
     placeholder: saved ? `Unchanged (${saved.host})` : "https://",
   });
   const hint = make("p", "quiet", "Copy the URL from the receiving service. It is a secret, so it is not shown again.");
+  return { parts: [labelled("URL", url), hint], read: () => url.value.trim() || undefined };
+}
+
+/**
+ * @param {AlertWebhook | null} saved
+ * @param {SaveDestination} save
+ */
+function askForWebhook(saved, save) {
+  const format = selectOf(Object.entries(WEBHOOK_FORMATS), saved ? webhookFormatOf(saved) : "slack");
+  const url = secretUrlField(saved);
   openDialog(
     "Webhook",
-    [labelled("Format", format), labelled("URL", url), hint],
+    [labelled("Format", format), ...url.parts],
     "Save",
     save(() => ({
-      url: url.value.trim() || undefined,
+      url: url.read(),
       format: format.value === "text" ? "json" : format.value,
       text_only: format.value === "text",
     })),
@@ -106,11 +112,32 @@ function askForMail(saved, save) {
   );
 }
 
+/**
+ * @param {{host: string} | null} saved
+ * @param {SaveDestination} save
+ */
+function askForHeartbeat(saved, save) {
+  const url = secretUrlField(saved);
+  const about = make(
+    "p",
+    "",
+    "In a service such as Healthchecks.io, add a check with a period of 1 minute and a grace time of 10 minutes.",
+  );
+  openDialog(
+    "Heartbeat",
+    [about, ...url.parts],
+    "Save",
+    save(() => ({ url: url.read() })),
+  );
+}
+
+const DROPS_ALERTS = "Alerts that have not been delivered there yet are dropped.";
 const ALERT_CHANNELS = {
   webhook: {
     title: "Webhook",
     noun: "the webhook",
     ask: askForWebhook,
+    removal: DROPS_ALERTS,
     unset: "Not set. Posts to Slack, Discord, Teams, ntfy or another service.",
     describe: (/** @type {AlertWebhook} */ webhook) =>
       `${WEBHOOK_FORMATS[webhookFormatOf(webhook)]} \u00b7 ${webhook.host}`,
@@ -119,8 +146,17 @@ const ALERT_CHANNELS = {
     title: "Mail",
     noun: "the mail settings",
     ask: askForMail,
+    removal: DROPS_ALERTS,
     unset: "Not set. Sends through your mail provider.",
     describe: (/** @type {AlertMail} */ mail) => `To ${fewText(mail.to)} \u00b7 ${mail.host}`,
+  },
+  heartbeat: {
+    title: "Heartbeat",
+    noun: "the heartbeat",
+    ask: askForHeartbeat,
+    removal: "The service will report this site as down, unless you pause its check.",
+    unset: "Not set. Lets an outside service tell you when this site has no power or internet.",
+    describe: (/** @type {{host: string}} */ heartbeat) => `Every minute \u00b7 ${heartbeat.host}`,
   },
 };
 
@@ -132,7 +168,7 @@ const ALERT_CHANNELS = {
 function alertDestinationsSection(reload) {
   const notice = noticeBox();
   /** @type {AlertDestinations} */
-  let saved = { webhook: null, mail: null, fixed: [] };
+  let saved = { webhook: null, mail: null, heartbeat: null, fixed: [] };
   /** @type {{severity: "info" | "amber", title: string, text?: string, isRunning?: boolean} | null} */
   let lastTest = null;
 
@@ -186,14 +222,14 @@ function alertDestinationsSection(reload) {
     await reload();
   }
 
-  const rows = /** @type {AlertChannel[]} */ (["webhook", "mail"]).map((channel) =>
+  const rows = /** @type {AlertChannel[]} */ (Object.keys(ALERT_CHANNELS)).map((channel) =>
     alertDestinationRow(channel, {
       test: () => lastTest?.isRunning || test(channel),
       edit: () => edit(channel),
       remove: () =>
         openDialog(
           `Remove ${ALERT_CHANNELS[channel].noun}?`,
-          [make("p", "", "Alerts that have not been delivered there yet are dropped.")],
+          [make("p", "", ALERT_CHANNELS[channel].removal)],
           "Remove",
           () => save(channel, "Removed", () => api("DELETE", "/alerts/" + channel)),
           "danger",

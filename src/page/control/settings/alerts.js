@@ -18,7 +18,7 @@
   /** @type {{configured: boolean, destinations: AlertDestinations, problem: string | null, alerts: {id: number, summary: string, since: number}[], silences: Silence[]}} */
   let status = {
     configured: false,
-    destinations: { webhook: null, mail: null, fixed: [] },
+    destinations: { webhook: null, mail: null, heartbeat: null, fixed: [] },
     problem: null,
     alerts: [],
     silences: [],

@@ -122,6 +122,9 @@ bool yk_alert_config_read_stored(struct yk_alert_config *config, enum yk_channel
     if (channel == YK_CHANNEL_MAIL) {
         return yk_mail_config_read(&config->mail, record, YK_MAIL_FROM_PAGE, why);
     }
+    if (channel == YK_CHANNEL_HEARTBEAT && json_object_get(record, "url") == NULL) {
+        return yk_member_missing("", "url", "the URL from the monitoring service", why);
+    }
     return json_object_get(record, "url") != NULL
                ? read_webhook(config, json_object_get(record, "url"), record, why)
                : yk_member_missing("alerts", "webhook", "the URL to post to", why);
@@ -131,6 +134,9 @@ json_t *yk_alert_config_view(const struct yk_alert_config *config, enum yk_chann
 {
     if (!config->has_channel[channel]) {
         return NULL;
+    }
+    if (channel == YK_CHANNEL_HEARTBEAT) {
+        return yk_url_view(config->url);
     }
     return channel == YK_CHANNEL_MAIL ? yk_mail_config_view(&config->mail)
                                       : yk_webhook_view(config->format, config->url);

@@ -41,6 +41,16 @@ static void send_to_webhook(struct yk_alert_sender *sender, const struct yk_aler
     yk_webhook_annotate(config->format, config->url, &sender->result);
 }
 
+/* Some services answer 200 for a URL that they do not know. */
+static void send_beat(struct yk_alert_sender *sender, const char *url)
+{
+    struct yk_send_result *result = &sender->result;
+
+    sender->table->beat(url, &sender->terms, result);
+    yk_append(result->receipt, sizeof result->receipt, "",
+              "heartbeat accepted (HTTP %ld); check that the service shows it", result->status);
+}
+
 static bool send_mail(struct yk_alert_sender *sender, const struct yk_mail_config *config,
                       struct yk_refusal *why)
 {
@@ -76,7 +86,11 @@ static bool try_to_send(struct yk_alert_sender *sender, struct yk_refusal *why)
     if (sender->channel == YK_CHANNEL_MAIL) {
         return send_mail(sender, &config->mail, why);
     }
-    send_to_webhook(sender, config);
+    if (sender->channel == YK_CHANNEL_HEARTBEAT) {
+        send_beat(sender, config->url);
+    } else {
+        send_to_webhook(sender, config);
+    }
     return true;
 }
 

@@ -58,14 +58,22 @@ static const char *split_url(char host[YK_HOSTNAME_MAX + 1], const char *url)
     return rest;
 }
 
-json_t *yk_webhook_view(struct yk_webhook_format format, const char *url)
+json_t *yk_url_view(const char *url)
 {
     char host[YK_HOSTNAME_MAX + 1];
 
     split_url(host, url);
-    return json_pack("{s:s, s:s, s:b}", "host", host, "format",
-                     names[format.service != YK_WEBHOOK_UNSET ? format.service : YK_WEBHOOK_JSON],
-                     "text_only", format.is_text_only);
+    return json_pack("{s:s}", "host", host);
+}
+
+json_t *yk_webhook_view(struct yk_webhook_format format, const char *url)
+{
+    const char *name = names[format.service != YK_WEBHOOK_UNSET ? format.service : YK_WEBHOOK_JSON];
+    json_t *view = yk_url_view(url);
+
+    json_object_set_new(view, "format", json_string(name));
+    json_object_set_new(view, "text_only", json_boolean(format.is_text_only));
+    return view;
 }
 
 /* ---- requests */

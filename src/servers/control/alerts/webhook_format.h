@@ -24,7 +24,9 @@ struct yk_webhook_format {
 bool yk_webhook_format_read(struct yk_webhook_format *format, const json_t *name, bool is_text_only,
                             struct yk_refusal *why);
 
-/* Returns a new object with the format and the host of the URL, which has no secret. */
+/* Returns a new object with the host of the URL, which has no secret. */
+json_t *yk_url_view(const char *url);
+/* The same with the format. */
 json_t *yk_webhook_view(struct yk_webhook_format format, const char *url);
 
 /* `message` is one of the queue, whose `text` has no mentions or links; see yk_chat_text. */

@@ -101,6 +101,8 @@ static const struct yk_api_row rows[] = {
     {"PUT", "/alerts/mail", YK_RANK_ADMIN, STORE, yk_put_mail, NULL,
      "host:x port:in tls:sn user:sn password:x from:s to:l expect:o"},
     {"DELETE", "/alerts/mail", YK_RANK_ADMIN, STORE, yk_delete_mail, NULL, ""},
+    {"PUT", "/alerts/heartbeat", YK_RANK_ADMIN, STORE, yk_put_heartbeat, NULL, "url:x expect:o"},
+    {"DELETE", "/alerts/heartbeat", YK_RANK_ADMIN, STORE, yk_delete_heartbeat, NULL, ""},
     {"POST", "/backup", YK_RANK_ADMIN, STORE, yk_post_backup, NULL, "password:x"},
     {"POST", "/recovery-code", YK_RANK_ADMIN, STORE, yk_post_recovery_code, NULL, "password:x"},
     {"PUT", "/recovery-code", YK_RANK_ADMIN, STORE, yk_put_recovery_code, NULL, "code:x"},

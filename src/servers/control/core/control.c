@@ -51,7 +51,7 @@ struct yk_control *yk_control_new(const struct yk_control_options *options)
     yk_table_init(&control->devices, (uint8_t *)control->memory + observer_size, options->tracked,
                   sizeof(struct yk_device), options->seed);
     control->order = yk_allocate((options->tracked + 1) * sizeof *control->order);
-    control->now = control->due = control->save_at = options->wall.at;
+    control->now = control->started_at = control->due = control->save_at = options->wall.at;
     control->heard_at = control->now + YK_LISTEN_TIME;
     control->number_at = control->open_at = YK_TIME_NEVER;
     control->rng.state = options->origin_seed;

@@ -34,8 +34,9 @@ struct yk_laptop_report;
 struct yk_piece;
 struct yk_refusal;
 
-/* A way in which alerts are delivered. */
-enum yk_channel { YK_CHANNEL_WEBHOOK, YK_CHANNEL_MAIL, YK_CHANNELS };
+/* A way in which the owner learns of problems. */
+enum yk_channel { YK_CHANNEL_WEBHOOK, YK_CHANNEL_MAIL, YK_CHANNEL_HEARTBEAT, YK_CHANNELS };
+#define YK_MESSAGE_CHANNELS YK_CHANNEL_HEARTBEAT /* the first ones, which deliver messages */
 
 struct yk_post_result {
     enum yk_channel channel;

@@ -6,9 +6,10 @@
 #define NOTICED (YK_PEER_TIMEOUT + AFTER + 3 * YK_SECOND)
 #define EVENTS(channel, wanted) ck_assert_str_eq(trace_members(sent[channel], "event"), wanted)
 
-static json_t *sent[YK_CHANNELS];
-static size_t ended[YK_CHANNELS];
-static struct yk_post_result results[YK_CHANNELS]; /* without `problem`, the channel stalls */
+static json_t *sent[YK_MESSAGE_CHANNELS];
+static size_t ended[YK_MESSAGE_CHANNELS];
+static struct yk_post_result
+    results[YK_MESSAGE_CHANNELS]; /* without `problem`, the channel stalls */
 
 static void receive(enum yk_channel channel, const json_t *message)
 {
@@ -29,7 +30,7 @@ static void on_mail(json_t *message)
 static void pass(yk_time time)
 {
     for (yk_time until = bar.now + time; bar.now < until; bar_pass(YK_SECOND)) {
-        for (enum yk_channel channel = 0; channel < YK_CHANNELS; channel++) {
+        for (enum yk_channel channel = 0; channel < YK_MESSAGE_CHANNELS; channel++) {
             while (results[channel].problem != NULL &&
                    ended[channel] < json_array_size(sent[channel])) {
                 ended[channel]++;
@@ -42,7 +43,7 @@ static void pass(yk_time time)
 
 static void restart(void)
 {
-    for (enum yk_channel channel = 0; channel < YK_CHANNELS; channel++) {
+    for (enum yk_channel channel = 0; channel < YK_MESSAGE_CHANNELS; channel++) {
         json_decref(sent[channel]);
         sent[channel] = json_array();
         ended[channel] = 0;
@@ -81,7 +82,7 @@ static json_int_t queued(void)
 
 START_TEST(a_stalled_channel_neither_blocks_nor_repeats_the_other)
 {
-    for (enum yk_channel stalled = 0; stalled < YK_CHANNELS; stalled++) {
+    for (enum yk_channel stalled = 0; stalled < YK_MESSAGE_CHANNELS; stalled++) {
         enum yk_channel other = stalled == YK_CHANNEL_MAIL ? YK_CHANNEL_WEBHOOK : YK_CHANNEL_MAIL;
 
         open_site();
@@ -148,10 +149,76 @@ START_TEST(a_flood_of_messages_does_not_repeat_a_rejected_login_more_often)
     for (int i = 0; i < 10 * YK_ALERT_QUEUE_MAX; i++) {
         yk_alert_queue_add(bar.control, &queue, "problem", "text", NULL);
     }
-    ck_assert_int_eq(queued(), YK_CHANNELS * YK_ALERT_QUEUE_MAX);
+    ck_assert_int_eq(queued(), YK_MESSAGE_CHANNELS * YK_ALERT_QUEUE_MAX);
     pass(120 * YK_SECOND);
     ck_assert_uint_eq(ended[YK_CHANNEL_MAIL], 5); /* after pauses of 5, 10, 20 and 40 s */
     ck_assert_uint_eq(ended[YK_CHANNEL_WEBHOOK], YK_ALERT_QUEUE_MAX);
+}
+END_TEST
+
+static void pass_quarter_hours(int count)
+{
+    for (int i = 0; i < count; i++) {
+        bar.now += YK_HOUR / 4;
+        pass(2 * YK_SECOND);
+    }
+}
+
+static void set_results(const char *problem, bool is_unreachable)
+{
+    for (enum yk_channel channel = 0; channel < YK_MESSAGE_CHANNELS; channel++) {
+        results[channel].problem = problem;
+        results[channel].is_unreachable = is_unreachable;
+    }
+}
+
+START_TEST(messages_outlast_three_days_without_a_line_and_say_when_it_began)
+{
+    for (int restarts = 0; restarts < 2; restarts++) {
+        open_site();
+        trace_set_zone("Asia/Tokyo");
+        set_results("no connection", true);
+        fail_and_recover();
+        pass(YK_HOUR / 4);
+        pass_quarter_hours(100);
+        if (restarts) {
+            restart();
+            set_results("no connection", true);
+        }
+        pass_quarter_hours(3 * 24 * 4 - 101);
+        set_results("HTTP 503", false); /* the days before have used up none of its attempts */
+        pass_quarter_hours(2);
+        ck_assert_int_eq(queued(), 4);
+        set_results("", false);
+        pass_quarter_hours(1);
+        ck_assert_int_eq(queued(), 0);
+        ck_assert_ptr_null(problem());
+        for (enum yk_channel channel = 0; channel < YK_MESSAGE_CHANNELS; channel++) {
+            size_t count = json_array_size(sent[channel]);
+
+            ck_assert_uint_le(count, 3 * 24 * 4 + 20);
+            ck_assert_ptr_null(
+                restarts ? NULL
+                         : strstr(yk_text_of(json_array_get(sent[channel], 0), "text"), "delayed"));
+            MENTIONS(yk_text_of(json_array_get(sent[channel], count - 2), "text"),
+                     ") (delayed message: the problem began at 2027-01-15 17:00)");
+            MENTIONS(yk_text_of(json_array_get(sent[channel], count - 1), "text"),
+                     "resolved: source PC: offline (delayed message: the problem began at "
+                     "2027-01-15 17:00, and was over by 2027-01-15 17:00)");
+        }
+    }
+}
+END_TEST
+
+START_TEST(a_destination_that_stays_unreachable_is_given_up)
+{
+    open_site();
+    set_results("no connection", true);
+    bar_power("pc", false);
+    pass(NOTICED);
+    pass_quarter_hours(4 * 24 * 4);
+    ck_assert_uint_eq(ended[YK_CHANNEL_MAIL], YK_ALERT_UNREACHED_MAX);
+    MENTIONS(problem(), "(1 dropped)");
 }
 END_TEST
 
@@ -231,6 +298,8 @@ int main(void)
                                   the_note_names_each_channel_that_fails_until_it_works,
                                   a_mail_that_some_recipients_have_is_reported_and_not_repeated,
                                   a_flood_of_messages_does_not_repeat_a_rejected_login_more_often,
+                                  messages_outlast_three_days_without_a_line_and_say_when_it_began,
+                                  a_destination_that_stays_unreachable_is_given_up,
                                   messages_are_sent_once_without_a_database,
                                   the_messages_of_a_channel_that_was_turned_off_are_dropped,
                                   a_test_has_a_result_for_each_channel_also_if_one_stalls,

@@ -15,7 +15,7 @@
 #define LATE_MS (5 * YK_MINUTE_MS)
 #define TEST_LIMIT_S 25 /* the tools wait 30 s for an answer */
 
-static const char *const tables[YK_CHANNELS] = {
+static const char *const tables[YK_MESSAGE_CHANNELS] = {
     [YK_CHANNEL_WEBHOOK] = "alert_queue", [YK_CHANNEL_MAIL] = "mail_queue"};
 
 /* ---- messages */
@@ -107,7 +107,7 @@ void yk_alert_queue_add(struct yk_control *control, struct yk_alert_queue *queue
 {
     const char *key = YK_KEY_OF(yk_control_next_request(control));
 
-    for (enum yk_channel channel = 0; channel < YK_CHANNELS; channel++) {
+    for (enum yk_channel channel = 0; channel < YK_MESSAGE_CHANNELS; channel++) {
         if (control->has_channel[channel]) {
             make_room(control, &queue->lanes[channel], channel);
             json_object_set_new(waiting(control, channel), key,
@@ -122,7 +122,7 @@ size_t yk_alert_queue_size(const struct yk_control *control)
 {
     size_t size = 0;
 
-    for (enum yk_channel channel = 0; channel < YK_CHANNELS; channel++) {
+    for (enum yk_channel channel = 0; channel < YK_MESSAGE_CHANNELS; channel++) {
         size += json_object_size(waiting(control, channel));
     }
     return size;
@@ -141,15 +141,14 @@ void yk_alert_queue_test(struct yk_call *call, struct yk_alert_queue *queue, enu
     queue->tester = json_incref(call->who);
     call->ticket = 0;
     for (enum yk_channel channel = 0; channel < YK_CHANNELS; channel++) {
-        bool is_wanted = only == YK_CHANNELS || only == channel;
+        bool is_wanted = only == YK_CHANNELS ? channel < YK_MESSAGE_CHANNELS : only == channel;
 
         queue->lanes[channel].test =
             is_wanted && call->control->has_channel[channel] ? YK_TEST_PENDING : YK_TEST_NONE;
     }
 }
 
-/* Does nothing if the test has ended already, as at a shutdown. */
-static void end_test(struct yk_alert_lane *lane, const char *problem, const char *receipt)
+void yk_alert_lane_end_test(struct yk_alert_lane *lane, const char *problem, const char *receipt)
 {
     if (lane->test == YK_TEST_PENDING) {
         lane->test = problem[0] == 0 ? YK_TEST_PASSED : YK_TEST_FAILED;
@@ -165,15 +164,15 @@ static void limit_test(struct yk_control *control, struct yk_alert_queue *queue,
     char problem[YK_REFUSAL_MAX];
 
     if (control->is_stopping) {
-        end_test(lane, "the control server is shutting down; try again later", NULL);
+        yk_alert_lane_end_test(lane, "the control server is shutting down; try again later", NULL);
     } else if (!control->has_channel[channel]) {
-        end_test(lane, "the destination was removed during the test", NULL);
+        yk_alert_lane_end_test(lane, "the destination was removed during the test", NULL);
     } else if (lane->test == YK_TEST_PENDING && yk_control_is_due(control, queue->test_until)) {
         snprintf(problem, sizeof problem,
                  "%s%s: no result within %d s; check that server and the firewall",
                  yk_control_destination(control, channel) == NULL ? "alerts." : "",
                  yk_channel_name(channel), TEST_LIMIT_S);
-        end_test(lane, problem, NULL);
+        yk_alert_lane_end_test(lane, problem, NULL);
     }
 }
 
@@ -285,7 +284,7 @@ void yk_alert_queue_advance(struct yk_control *control, struct yk_alert_queue *q
         struct yk_alert_lane *lane = &queue->lanes[channel];
 
         limit_test(control, queue, channel);
-        if (control->is_stopping) {
+        if (control->is_stopping || channel >= YK_MESSAGE_CHANNELS) {
             continue;
         }
         if (!control->has_channel[channel]) {
@@ -341,7 +340,7 @@ static void update_note(struct yk_control *control, struct yk_alert_queue *queue
     if (lane->dropped > 0) {
         yk_append(lane->problem, sizeof lane->problem, " ", "(%u dropped)", lane->dropped);
     }
-    for (enum yk_channel channel = 0; channel < YK_CHANNELS; channel++) {
+    for (enum yk_channel channel = 0; channel < YK_MESSAGE_CHANNELS; channel++) {
         if (queue->lanes[channel].problem[0] != 0) {
             yk_append(reasons, sizeof reasons, "; also, ", "%s", queue->lanes[channel].problem);
             is_partial = is_partial && queue->lanes[channel].is_partial;
@@ -387,7 +386,7 @@ void yk_alert_queue_posted(struct yk_control *control, struct yk_alert_queue *qu
         forget_failures(control, lane);
     }
     if (is_test) {
-        end_test(lane, result->problem, result->receipt);
+        yk_alert_lane_end_test(lane, result->problem, result->receipt);
     } else if (is_sent) {
         yk_record_drop(control, tables[result->channel], lane->key);
     } else {

@@ -6,6 +6,7 @@
 #include "control/core/alerts/alert_queue.h"
 #include "control/core/alerts/alert_text.h"
 #include "control/core/alerts/destinations.h"
+#include "control/core/alerts/heartbeat.h"
 #include "control/core/alerts/problem_log.h"
 #include "control/core/alerts/silences.h"
 #include "control/core/alerts/survey.h"
@@ -26,6 +27,7 @@ struct yk_alerts {
     struct yk_tracker tracker;
     struct yk_reports entries, open;
     struct yk_alert_queue queue;
+    struct yk_heartbeat heartbeat;
 };
 
 /* ---- alerts as reports */
@@ -251,12 +253,17 @@ void yk_alerts_advance(struct yk_control *control)
 
 void yk_alerts_post(struct yk_control *control)
 {
+    yk_heartbeat_advance(control, &control->alerts->heartbeat, &control->alerts->queue);
     yk_alert_queue_advance(control, &control->alerts->queue);
 }
 
 void yk_alerts_posted(struct yk_control *control, const struct yk_post_result *result)
 {
-    yk_alert_queue_posted(control, &control->alerts->queue, result);
+    if (result->channel == YK_CHANNEL_HEARTBEAT) {
+        yk_heartbeat_posted(&control->alerts->queue, result);
+    } else {
+        yk_alert_queue_posted(control, &control->alerts->queue, result);
+    }
 }
 
 void yk_get_alerts(struct yk_call *call)
@@ -285,9 +292,10 @@ void yk_post_alert_test(struct yk_call *call)
 
     if (name != NULL && (only == YK_CHANNELS || !call->control->has_channel[only])) {
         yk_call_refuse(call, YK_ERROR_UNKNOWN,
-                       "channel: \"%s\" is not set up; use \"webhook\" or \"mail\" after adding it",
+                       "channel: \"%s\" is not set up; use \"webhook\", \"mail\" or "
+                       "\"heartbeat\" after adding it",
                        name);
-    } else if (!is_on(call->control)) {
+    } else if (name == NULL && !is_on(call->control)) {
         yk_call_answer(call, "alert-test",
                        json_pack("{s:b, s:s}", "delivered", false, "text", NOT_CONFIGURED));
     } else {

@@ -16,9 +16,15 @@ struct yk_destinations {
     } channels[YK_CHANNELS];
 };
 
+static const struct {
+    const char *name, *noun;
+} words[YK_CHANNELS] = {[YK_CHANNEL_WEBHOOK] = {"webhook", "the webhook for alerts"},
+                        [YK_CHANNEL_MAIL] = {"mail", "the mail settings for alerts"},
+                        [YK_CHANNEL_HEARTBEAT] = {"heartbeat", "the heartbeat"}};
+
 const char *yk_channel_name(enum yk_channel channel)
 {
-    return channel == YK_CHANNEL_MAIL ? "mail" : "webhook";
+    return words[channel].name;
 }
 
 enum yk_channel yk_channel_find(const char *name)
@@ -152,11 +158,6 @@ static void keep(struct yk_call *call, json_t *summary)
     call->then = answer;
 }
 
-static const char *noun_of(enum yk_channel channel)
-{
-    return channel == YK_CHANNEL_MAIL ? "the mail settings for alerts" : "the webhook for alerts";
-}
-
 /* True if a login that was meant for one of the views may go to the other. */
 static bool is_same_login(const json_t *old, const json_t *new)
 {
@@ -213,7 +214,7 @@ static void put(struct yk_call *call, enum yk_channel channel)
         yk_call_refuse_with(call, YK_ERROR_SYNTAX,
                             json_pack("{s:o}", "text", yk_text_value(why.text)));
     } else {
-        keep(call, json_sprintf("%s %s%s", old != NULL ? "changed" : "added", noun_of(channel),
+        keep(call, json_sprintf("%s %s%s", old != NULL ? "changed" : "added", words[channel].noun,
                                 is_cleared ? ", which cleared the password" : ""));
     }
     json_decref(view);
@@ -231,7 +232,7 @@ static void remove_destination(struct yk_call *call, enum yk_channel channel)
         return;
     }
     yk_call_put(call, TABLE, yk_channel_name(channel), NULL);
-    keep(call, json_sprintf("removed %s", noun_of(channel)));
+    keep(call, json_sprintf("removed %s", words[channel].noun));
 }
 
 void yk_put_webhook(struct yk_call *call)
@@ -244,6 +245,11 @@ void yk_put_mail(struct yk_call *call)
     put(call, YK_CHANNEL_MAIL);
 }
 
+void yk_put_heartbeat(struct yk_call *call)
+{
+    put(call, YK_CHANNEL_HEARTBEAT);
+}
+
 void yk_delete_webhook(struct yk_call *call)
 {
     remove_destination(call, YK_CHANNEL_WEBHOOK);
@@ -252,4 +258,9 @@ void yk_delete_webhook(struct yk_call *call)
 void yk_delete_mail(struct yk_call *call)
 {
     remove_destination(call, YK_CHANNEL_MAIL);
+}
+
+void yk_delete_heartbeat(struct yk_call *call)
+{
+    remove_destination(call, YK_CHANNEL_HEARTBEAT);
 }

@@ -3,7 +3,8 @@
  * yk_control_appliances.
  *
  *   alert_destinations  webhook: url (a secret), format, text_only
- *                       mail: host, port, tls, user, password (a secret), from, to */
+ *                       mail: host, port, tls, user, password (a secret), from, to
+ *                       heartbeat: url (a secret); the configuration cannot set it */
 #pragma once
 
 #include "control/core/access/call.h"
@@ -23,5 +24,7 @@ json_t *yk_destinations_view(const struct yk_control *control);
 /* Calls of the API; see handlers.h. */
 void yk_put_webhook(struct yk_call *call);
 void yk_put_mail(struct yk_call *call);
+void yk_put_heartbeat(struct yk_call *call);
 void yk_delete_webhook(struct yk_call *call);
 void yk_delete_mail(struct yk_call *call);
+void yk_delete_heartbeat(struct yk_call *call);

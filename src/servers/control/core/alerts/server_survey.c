@@ -35,7 +35,7 @@ static void survey_note(struct yk_control *control, struct yk_tracker *tracker, 
 }
 
 /* Not among these: "open" and "plain", which the site has chosen; "network", "log" and "schedules",
- * which other problems cover; "clock-jump", which is only a doubt; and "alerts". */
+ * which other problems cover; "clock-jump", which is only a doubt; "alerts" and "heartbeat". */
 static const struct {
     const char *note, *code;
 } notes[] = {

@@ -618,12 +618,16 @@ json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
 /* Returns a new text, or NULL if the note does not concern the account. */
 static json_t *view_note(const struct yk_rights *rights, const char *key, json_t *text)
 {
+    bool is_admin = rights->rank >= YK_RANK_ADMIN && rights->rooms == NULL;
+
     if (yk_text_is(key, YK_SCHEDULES)) {
         return yk_schedules_note(rights);
     }
+    if (yk_text_is(key, YK_NOTE_HEARTBEAT) && !is_admin) {
+        return NULL;
+    }
     /* The reason can name mail addresses and servers. */
-    if (yk_text_is(key, YK_NOTE_ALERTS) &&
-        (rights->rank < YK_RANK_ADMIN || rights->rooms != NULL)) {
+    if (yk_text_is(key, YK_NOTE_ALERTS) && !is_admin) {
         return json_sprintf("%.*s; ask an admin to check them",
                             (int)strcspn(json_string_value(text), ":"), json_string_value(text));
     }

@@ -13,7 +13,8 @@ json_t *yk_view_keys(struct yk_control *control, const char *table);
 json_t *yk_view_row(const struct yk_rights *rights, json_t *row);
 /* Returns the new list of what this account should know. */
 json_t *yk_view_notes(const struct yk_rights *rights);
-#define YK_NOTE_ALERTS "alerts" /* why alerts are not delivered */
+#define YK_NOTE_ALERTS "alerts"       /* why alerts are not delivered */
+#define YK_NOTE_HEARTBEAT "heartbeat" /* why it is not sent; only for admins of all rooms */
 
 #define YK_SITE_TABLE "sites"
 #define YK_SITE_RECORD "settings" /* the key of its only record */

@@ -51,7 +51,7 @@ struct yk_control {
     uint64_t author_secret[2];     /* see author.h */
     struct yk_auth problem_secret; /* see yk_problem_group_opaque */
     uint64_t seq;                  /* the last one used */
-    yk_time now;
+    yk_time now, started_at;
     yk_time due;      /* of the next tick */
     yk_time heard_at; /* until then, a silent node may just not have announced itself yet */
     yk_time old_node_heard_at; /* the last announcement of a node that is too old for settings */
