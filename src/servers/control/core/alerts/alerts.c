@@ -208,7 +208,7 @@ static void survey(struct yk_control *control)
     yk_survey_nodes(control, tracker, yk_waits_for_screen(control));
     yk_survey_walls(control, tracker);
     yk_survey_server(control, tracker);
-    yk_survey_schedules(control, tracker);
+    yk_survey_schedules(control, tracker, alerts->open.after);
     yk_tracker_end(tracker, control->now);
     alerts->is_timing = yk_reports_review(control, &alerts->entries, tracker);
     yk_problem_log_save_clock(control);

@@ -1,3 +1,4 @@
+#include "control/core/alerts/silences.h"
 #include "control/core/alerts/survey.h"
 #include "control/core/model/device_status.h"
 #include "control/core/model/hosts.h"
@@ -149,6 +150,47 @@ static void mark_unneeded(const struct yk_control *control, const struct yk_trac
     }
 }
 
+/* True for what the server's own lost link can cause, also in the nodes of its host. */
+static bool needs_link(const struct yk_alert_finding *finding)
+{
+    const struct yk_fault_info *info = yk_fault_info(finding->fault);
+
+    return finding->is_offline || info->impact == YK_IMPACT_OFFLINE ||
+           info->owner == YK_BLAME_NETWORK || finding->fault == YK_FAULT_NO_NETWORK ||
+           finding->fault == YK_FAULT_SOURCE_SILENT ||
+           finding->fault == YK_FAULT_SERVER_UNREACHABLE;
+}
+
+/* The lost link replaces the problems of the nodes, so its alert is due only if one of theirs
+ * would be. */
+static void blame_own_link(const struct yk_control *control, struct yk_tracker *tracker)
+{
+    const char *note = yk_text_of(control->notes, "network");
+
+    if (note == NULL) {
+        return;
+    }
+
+    struct yk_alert_finding *link =
+        yk_tracker_note(tracker, "server network", YK_SUBJECT_SERVER, YK_PROBLEM_EXCUSED);
+
+    link->code = "server-network";
+    link->summary = json_string("control server: cut off from the site's network");
+    link->remedy = json_string(note);
+    link->is_unneeded = true;
+    for (size_t i = 0; i < tracker->count; i++) {
+        struct yk_tracked *problem = tracker->list[i];
+
+        if (problem->found.state >= YK_PROBLEM_SETTLING && needs_link(&problem->found)) {
+            problem->found.state = YK_PROBLEM_EXCUSED;
+            link->state = YK_PROBLEM_FAILING;
+            link->is_unneeded &= problem->found.is_unneeded ||
+                                 problem->is_reported[YK_OUTLET_ALERTS] ||
+                                 yk_is_device_silenced(control, yk_problem_key(problem));
+        }
+    }
+}
+
 void yk_survey_nodes(struct yk_control *control, struct yk_tracker *tracker, bool waits_for_screen)
 {
     recall_silent_sources(control, tracker);
@@ -168,4 +210,5 @@ void yk_survey_nodes(struct yk_control *control, struct yk_tracker *tracker, boo
     if (waits_for_screen) {
         mark_unneeded(control, tracker);
     }
+    blame_own_link(control, tracker);
 }

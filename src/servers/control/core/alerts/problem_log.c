@@ -4,6 +4,7 @@
 #include "control/core/alerts/alert_text.h"
 #include "control/core/model/device_status.h"
 #include "control/core/model/verdicts.h"
+#include "core/wire/times.h"
 
 #define ENTRIES "problems"
 #define CLOCK "problem_clock"
@@ -52,6 +53,10 @@ static void save_entry(struct yk_control *control, struct yk_problem_report *rep
                                   (json_int_t)report->entry.began_ms, "down_ms",
                                   (json_int_t)down_ms, "written_ms",
                                   (json_int_t)ms_of(control->now)));
+    if (report->entry.is_inherited) {
+        json_object_set_new(yk_record(control, ENTRIES, key), "counted_ms",
+                            json_integer(report->entry.counted_ms));
+    }
     yk_record_save(control, ENTRIES, key);
     report->entry.written_at = control->now;
 }
@@ -176,12 +181,34 @@ static bool has_all_recovered(const struct yk_problem_report *report)
     return true;
 }
 
+/* Without this, each restart would set the time until the alert back to zero. */
+static void resume_alert_tallies(const struct yk_control *control,
+                                 const struct yk_problem_report *report)
+{
+    yk_time down =
+        (yk_time)within(ms_of(control->now) - report->entry.counted_ms, INT64_MAX) * YK_MS;
+
+    for (size_t i = 0; i < report->count; i++) {
+        struct yk_tracked *problem = report->members[i];
+
+        if (problem->state >= YK_PROBLEM_SETTLING && !problem->found.is_unneeded) {
+            problem->tallies[YK_OUTLET_ALERTS] =
+                (struct yk_alert_tally){.failures = 1,
+                                        .since = control->now - yk_earlier(down, control->now),
+                                        .down = down};
+        }
+    }
+}
+
 static void continue_entry(struct yk_control *control, struct yk_problem_report *report)
 {
     json_t *row = row_of(control, report), *problem = json_object_get(row, "problem");
     bool has_failed_again =
         yk_report_tally(report, YK_OUTLET_LOG).failures != yk_integer_of(problem, "failures");
 
+    if (report->is_restored) {
+        resume_alert_tallies(control, report);
+    }
     report->entry.is_end_unseen =
         (report->is_restored || report->entry.is_end_unseen) && has_all_recovered(report);
     if (add_screens(control, report, json_object_get(problem, "screens")) ||
@@ -263,6 +290,16 @@ static int64_t earlier_clock_now(const struct yk_control *control)
     return yk_integer_of(saved, "monotonic_ms") + (is_plausible ? gap_ms : 0);
 }
 
+/* How long a problem has counted towards its alert. The first restart counts nothing, because
+ * devices need the whole delay to start after a power cut. Further ones add up if they are close. */
+static int64_t counted_before(const json_t *record, int64_t then_ms)
+{
+    bool is_close = json_object_get(record, "counted_ms") != NULL &&
+                    then_ms - yk_integer_of(record, "written_ms") < ms_of(YK_PROBLEM_MEMORY);
+
+    return is_close ? then_ms - yk_integer_of(record, "counted_ms") : 0;
+}
+
 /* The problem counts as having continued while the server did not run. */
 static void restore_entry(struct yk_control *control, struct yk_reports *reports,
                           struct yk_tracker *tracker, const char *key, int64_t then_ms)
@@ -286,6 +323,8 @@ static void restore_entry(struct yk_control *control, struct yk_reports *reports
         return;
     }
     report->entry.began_ms = ms_of(control->now) - age_ms;
+    report->entry.is_inherited = true;
+    report->entry.counted_ms = ms_of(control->now) - counted_before(record, then_ms);
     for (size_t i = 0; i < report->count; i++) {
         report->members[i]->tallies[YK_OUTLET_LOG] =
             (struct yk_alert_tally){.failures = (unsigned)yk_integer_of(problem, "failures"),

@@ -271,7 +271,8 @@ static void open_together(struct yk_control *control, struct yk_reports *reports
             is_due = is_due || groups[i].down >= reports->after;
         }
     }
-    if (causes <= SEPARATE_MAX || !is_due) {
+    /* If no node is heard at all, even two causes point to the server's side. */
+    if (causes <= (control->observer.site.peers.live_count > 0 ? SEPARATE_MAX : 1) || !is_due) {
         return;
     }
 

@@ -12,6 +12,8 @@ struct yk_problem_report {
         yk_time written_at;
         int64_t began_ms;   /* monotonic; negative if it was before the boot */
         bool is_end_unseen; /* it was over at the first survey after a restart */
+        bool is_inherited;  /* from an earlier run of the server */
+        int64_t counted_ms; /* if so: since then, it counts towards its alert; monotonic */
     } entry;                /* of the log */
     size_t count;
     struct yk_tracked *members[];

@@ -1,13 +1,24 @@
 #include <stdlib.h>
 
 #include "control/core/alerts/alert_text.h"
+#include "control/core/alerts/silences.h"
 #include "control/core/alerts/survey.h"
+#include "control/core/model/device_status.h"
 #include "control/core/schedules/lost_screens.h"
 #include "control/core/schedules/run_channels.h"
 #include "control/core/schedules/schedule.h"
+#include "control/core/schedules/unanswered.h"
 
 #define SCHEDULE_KEY "schedule "             /* and its serial */
 #define LAST_RUN_MS (24 * 60 * YK_MINUTE_MS) /* how long a failure counts if no run follows it */
+
+#define NETWORK_REMEDY "check that the network passes multicast to the screens that did not respond"
+
+/* A schedule's own problem. It also stands for the unanswered screens of runs up to `request`. */
+struct run_problem {
+    struct yk_alert_finding *finding; /* NULL: there is none */
+    json_int_t request;
+};
 
 static bool has_result(const json_t *last, enum yk_run_result result)
 {
@@ -74,10 +85,19 @@ static void add_missed_channels(const struct yk_control *control, struct yk_aler
     }
 }
 
+/* Each restart would otherwise begin the alert's delay again. */
+static bool is_overdue(const struct yk_control *control, double ran_ms, yk_time after)
+{
+    double age = ((double)yk_control_wall_ms(control) - ran_ms) * YK_MS;
+
+    return age >= (double)after && age > (double)(control->now - control->started_at);
+}
+
 /* A partial run is a failure only if it was incomplete. Otherwise its screens were locked, changed
  * by hand, or have problems of their own. */
-static void survey_schedule(struct yk_control *control, struct yk_tracker *tracker,
-                            const char *name, json_int_t serial, const json_t *missed)
+static struct run_problem survey_schedule(struct yk_control *control, struct yk_tracker *tracker,
+                                          const char *name, json_int_t serial, const json_t *missed,
+                                          yk_time after)
 {
     const json_t *progress = yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(serial));
     const json_t *last = json_object_get(progress, "last");
@@ -89,9 +109,10 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
     bool was_locked =
         json_equal(json_object_get(progress, "locked_run"), json_object_get(last, "request"));
     char key[YK_SURVEY_KEY_SIZE] = "";
+    struct run_problem problem = {0};
 
     if (!is_running && !has_failed && !is_incomplete) {
-        return;
+        return problem;
     }
 
     struct yk_schedule schedule = yk_schedule_read(control, name);
@@ -103,20 +124,25 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
 
     if (!schedule.is_enabled || (yk_schedule_next(control, &schedule) == YK_LOCAL_NEVER &&
                                  (double)(yk_control_wall_ms(control) - LAST_RUN_MS) > ran_ms)) {
-        return;
+        return problem;
     }
     yk_append(key, sizeof key, "", SCHEDULE_KEY "%" JSON_INTEGER_FORMAT, serial);
     if (is_running || has_failed) {
-        note_run(tracker, key_of_run(control, serial, last, key), has_failed && !was_locked,
-                 json_sprintf("schedule %s failed at %s: %s", name, due, text),
-                 json_sprintf("run the preset %s by hand if it is still needed", preset));
+        problem.request = INT64_MAX;
+        problem.finding =
+            note_run(tracker, key_of_run(control, serial, last, key), has_failed && !was_locked,
+                     json_sprintf("schedule %s failed at %s: %s", name, due, text),
+                     json_sprintf("run the preset %s by hand if it is still needed", preset));
+        problem.finding->is_urgent = is_overdue(control, ran_ms, after);
     }
     if (!is_incomplete) {
-        return;
+        return problem;
     }
-    yk_append(key, sizeof key, " ", "%" JSON_INTEGER_FORMAT,
-              incomplete != NULL ? yk_integer_of(incomplete, "since")
-                                 : yk_integer_of(progress, "channels_run"));
+
+    json_int_t since = incomplete != NULL ? yk_integer_of(incomplete, "since")
+                                          : yk_integer_of(progress, "channels_run");
+
+    yk_append(key, sizeof key, " ", "%" JSON_INTEGER_FORMAT, since);
 
     struct yk_alert_finding *finding = note_run(
         tracker, is_partial ? key_of_run(control, serial, last, key) : key, is_partial,
@@ -126,15 +152,69 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
             : json_sprintf("correct the preset %s, and run it by hand if it is still needed",
                            preset));
 
+    finding->is_urgent = incomplete != NULL && is_overdue(control, ran_ms, after);
     add_missed_channels(control, finding, missed);
     json_object_foreach (json_object_get(incomplete, "screens"), screen, value) {
         if (yk_device_find(control, screen) != NULL) {
             json_array_append_new(finding->screens, json_string(screen));
         }
     }
+    return problem.finding != NULL ? problem : (struct run_problem){finding, since};
 }
 
-void yk_survey_schedules(struct yk_control *control, struct yk_tracker *tracker)
+/* False if another alert covers the screen, or none is wanted. */
+static bool is_deaf(const struct yk_control *control, const struct yk_device *screen)
+{
+    if (screen == NULL || !yk_device_is_live(control, screen) ||
+        yk_is_device_silenced(control, yk_device_id(screen))) {
+        return false;
+    }
+
+    struct yk_node_verdict verdict = yk_device_verdict(control, screen);
+
+    return !yk_verdict_is_problem(&verdict) && (screen->place.network == YK_OWN_NETWORK ||
+                                                json_object_get(control->notes, "one-way") == NULL);
+}
+
+/* The screens that have missed the same run are one problem, until the last has responded. */
+static void survey_unanswered(const struct yk_control *control, struct yk_tracker *tracker,
+                              const char *name, const json_t *record, struct run_problem own)
+{
+    const json_t *progress =
+        yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(yk_integer_of(record, "serial")));
+    bool has_joined = false;
+    const char *id = NULL;
+    json_t *run = NULL;
+
+    json_object_foreach (json_object_get(progress, YK_UNANSWERED), id, run) {
+        json_int_t request = yk_integer_of(run, "request");
+        bool is_failing = is_deaf(control, yk_device_find(control, id));
+        bool joins = own.finding != NULL && request <= own.request;
+        char key[YK_SURVEY_KEY_SIZE] = "";
+
+        yk_append(key, sizeof key, "", "unanswered %" JSON_INTEGER_FORMAT, request);
+
+        struct yk_alert_finding *finding = note_run(
+            tracker, key, is_failing && !joins,
+            json_sprintf("schedule %s was incomplete at %s: not every screen responded", name,
+                         text_or_unknown(yk_text_of(run, "due_local"))),
+            json_sprintf(NETWORK_REMEDY "; run the preset %s by hand if it is still needed",
+                         text_or_unknown(yk_text_of(record, "salvo"))));
+
+        if (is_failing) {
+            json_array_append_new((joins ? own.finding : finding)->screens, json_string(id));
+            has_joined |= joins;
+        }
+    }
+    if (has_joined) {
+        json_t *remedy = own.finding->remedy;
+
+        own.finding->remedy = json_sprintf(NETWORK_REMEDY "; %s", json_string_value(remedy));
+        json_decref(remedy);
+    }
+}
+
+void yk_survey_schedules(struct yk_control *control, struct yk_tracker *tracker, yk_time after)
 {
     struct yk_rights root = yk_rights_of(control, YK_CONTROL_ROOT);
     const char *name = NULL;
@@ -143,7 +223,9 @@ void yk_survey_schedules(struct yk_control *control, struct yk_tracker *tracker)
     json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
         json_t *missed = yk_run_channels_missed(&root, yk_integer_of(record, "serial"));
 
-        survey_schedule(control, tracker, name, yk_integer_of(record, "serial"), missed);
+        survey_unanswered(control, tracker, name, record,
+                          survey_schedule(control, tracker, name, yk_integer_of(record, "serial"),
+                                          missed, after));
         json_decref(missed);
     }
 }

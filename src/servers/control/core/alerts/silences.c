@@ -38,6 +38,11 @@ void yk_silences_apply(const struct yk_control *control, struct yk_tracker *trac
     json_decref(silenced);
 }
 
+bool yk_is_device_silenced(const struct yk_control *control, const char *id)
+{
+    return yk_record(control, SILENCES, id) != NULL;
+}
+
 static json_t *view_silence(const char *id, const json_t *record)
 {
     return json_pack("{s:s, s:s?, s:s?, s:s?, s:f}", "id", id, "summary",

@@ -8,6 +8,7 @@
 
 /* Sets `is_silenced` of all problems. To be called after each survey. */
 void yk_silences_apply(const struct yk_control *control, struct yk_tracker *tracker);
+bool yk_is_device_silenced(const struct yk_control *control, const char *id);
 /* Returns a new list. */
 json_t *yk_silences_view(const struct yk_control *control);
 

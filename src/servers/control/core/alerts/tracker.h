@@ -29,13 +29,13 @@ struct yk_alert_finding {
     size_t order;                  /* in the survey */
     struct yk_problem_label group; /* equal for nodes with one cause; "": it stands alone */
     json_t *screens;               /* IDs of those that it affects */
+    bool is_unneeded; /* its alert waits, as that of an unused source does for a screen */
 
     /* Nodes only. */
     enum yk_fault fault;
     enum yk_fault cause; /* see yk_verdict_cause */
     bool is_offline;     /* and its host may be too */
     bool is_shown;       /* a screen is paired with it, even one that is off */
-    bool is_unneeded;    /* an offline or silent source whose alert waits for a screen */
 
     /* Other subjects only. */
     const char *code; /* static */

@@ -9,6 +9,7 @@ struct yk_run_tally {
     bool names_refusal;                              /* the text does */
     /* The caller frees these. */
     json_t *refused; /* {SCREEN: true}; those that are not allowed too */
+    json_t *silent;  /* {SCREEN: true}; those that gave no response, for no known reason */
     json_t *causes;  /* for yk_run_channels_check */
 };
 

@@ -10,7 +10,8 @@
  *                  locked_run: the request of a run that failed only because of locks;
  *                  partial_due: the time of a run that no further part can make ok;
  *                  lost_screens: those that the owner lacked when the last run started;
- *                  channels and channels_run: see run_channels.h
+ *                  channels and channels_run: see run_channels.h;
+ *                  unanswered: see unanswered.h
  *
  * People edit the first and the scheduler the second, so neither overwrites the other. */
 #pragma once

@@ -8,6 +8,7 @@
 #include "control/core/schedules/run_tally.h"
 #include "control/core/schedules/schedule_problem.h"
 #include "control/core/schedules/scheduler_state.h"
+#include "control/core/schedules/unanswered.h"
 #include "control/core/switching/switch.h"
 #include "control/core/switching/switch_results.h"
 
@@ -200,7 +201,9 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
         run.tally.unanswered == 0) {
         json_object_set(progress, "locked_run", request);
     }
+    yk_unanswered_add(control, progress, run.tally.silent, request);
     json_decref(run.tally.refused);
+    json_decref(run.tally.silent);
     json_decref(run.tally.causes);
     yk_run_channels_review(control, name);
     if (!run.is_last && run.result != YK_RUN_FAILED && !run.is_refused && !run.lacks_channel) {
@@ -213,7 +216,8 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
     json_object_set_new(
         last, "incomplete",
         json_boolean(run.result == YK_RUN_PARTIAL &&
-                     (run.lacks_channel || json_object_get(progress, "incomplete") != NULL)));
+                     (run.lacks_channel || json_object_get(progress, "incomplete") != NULL ||
+                      json_object_get(progress, YK_UNANSWERED) != NULL)));
     yk_record_show(control, YK_SCHEDULES, name);
     /* The journal is then the only place that keeps it. */
     if (json_object_get(control->notes, "database") != NULL) {

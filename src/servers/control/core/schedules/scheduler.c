@@ -7,6 +7,7 @@
 #include "control/core/schedules/run_channels.h"
 #include "control/core/schedules/schedule_report.h"
 #include "control/core/schedules/scheduler_state.h"
+#include "control/core/schedules/unanswered.h"
 #include "control/core/schedules/upcoming.h"
 #include "control/core/switching/preset_run.h"
 
@@ -324,6 +325,7 @@ static void review_channels(struct yk_control *control)
     json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
         hold_channels(control, name);
         yk_run_channels_review(control, name);
+        yk_unanswered_review(control, name);
     }
 }
 
