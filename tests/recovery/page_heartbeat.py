@@ -28,9 +28,9 @@ def test_the_url_is_set_and_tested_and_survives_a_restore_by_recovery_code(lab):
         fill(admin, URL=service.url)
         look(admin, "heartbeat-dialog")
         admin.does("Save", answer="Saved the heartbeat.")
-        admin.wait_text("#alerts-heartbeat", f"Every minute \u00b7 {owner.laptop.address}")
         keep(admin, "heartbeat-saved")
         wait_for("the first beat", lambda: service.beats, START_S + DEADLINE_S)
+        admin.wait_text("#alerts-heartbeat", f"Every minute \u00b7 {owner.laptop.address}")
         admin.press("Test heartbeat")
         admin.wait_text(
             ".notice", "Heartbeat: test sent Heartbeat accepted (HTTP 200); check that the service shows it"
@@ -38,7 +38,7 @@ def test_the_url_is_set_and_tested_and_survives_a_restore_by_recovery_code(lab):
         service.status = 404
         admin.press("Test heartbeat")
         admin.wait_text(".notice", "Heartbeat: test failed")
-        admin.wait_text(".alert", "The heartbeat service responded with HTTP 404")
+        admin.wait_text("#alerts-heartbeat", "The heartbeat service responded with HTTP 404")
         look(admin, "heartbeat")
         true(SECRET not in admin.run("return document.body.outerHTML"), "the page has no secret")
     service.status = 200

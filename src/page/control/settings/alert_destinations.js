@@ -156,7 +156,10 @@ const ALERT_CHANNELS = {
     ask: askForHeartbeat,
     removal: "The service will report this site as down, unless you pause its check.",
     unset: "Not set. Lets an outside service tell you when this site has no power or internet.",
-    describe: (/** @type {{host: string}} */ heartbeat) => `Every minute \u00b7 ${heartbeat.host}`,
+    describe(/** @type {{host: string}} */ heartbeat) {
+      const note = model.notes.find((/** @type {{what: string}} */ one) => one.what === "heartbeat");
+      return `${note ? capitalised(plain(note.text)) : "Every minute"} \u00b7 ${heartbeat.host}`;
+    },
   },
 };
 
