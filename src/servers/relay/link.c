@@ -105,6 +105,23 @@ static int send_heartbeat(struct yk_relay_link *link)
 
 /* ---- the library's callbacks. A call that fails here leaves the stage to time out. */
 
+/* The library applies these limits of the broker itself. */
+static int refusal_of(int result)
+{
+    return result == MOSQ_ERR_QOS_NOT_SUPPORTED ? MQTT_RC_QOS_NOT_SUPPORTED
+           : result == MOSQ_ERR_OVERSIZE_PACKET ? MQTT_RC_PACKET_TOO_LARGE
+                                                : 0;
+}
+
+/* Also called with the library's own results, which are all lower. */
+static void on_disconnect(struct mosquitto *client, void *owner, int reason)
+{
+    struct yk_relay_link *link = owner;
+
+    (void)client;
+    link->farewell = reason >= MQTT_RC_UNSPECIFIED ? reason : link->farewell;
+}
+
 static void on_connect(struct mosquitto *client, void *owner, int reason)
 {
     struct yk_relay_link *link = owner;
@@ -125,10 +142,10 @@ static void on_connect(struct mosquitto *client, void *owner, int reason)
         snprintf(texts[i], sizeof texts[i], "%s/%s", settings->topic,
                  i < listed ? settings->filter.names[i].text : last);
     }
-    mosquitto_subscribe_multiple(client, NULL, (int)listed + 1, topics, 0,
-                                 MQTT_SUB_OPT_SEND_RETAIN_NEVER |
-                                     (link->subscribes_to_all ? 0 : MQTT_SUB_OPT_NO_LOCAL),
-                                 NULL);
+    link->refusal = refusal_of(mosquitto_subscribe_multiple(
+        client, NULL, (int)listed + 1, topics, 0,
+        MQTT_SUB_OPT_SEND_RETAIN_NEVER | (link->subscribes_to_all ? 0 : MQTT_SUB_OPT_NO_LOCAL),
+        NULL));
 }
 
 static void on_subscribe(struct mosquitto *client, void *owner, int id, int count,
@@ -142,8 +159,7 @@ static void on_subscribe(struct mosquitto *client, void *owner, int id, int coun
     }
     if (link->refusal == 0 && link->stage == YK_LINK_SUBSCRIBE) {
         enter(link, YK_LINK_PUBLISH);
-        link->refusal =
-            send_heartbeat(link) == MOSQ_ERR_QOS_NOT_SUPPORTED ? MQTT_RC_QOS_NOT_SUPPORTED : 0;
+        link->refusal = refusal_of(send_heartbeat(link));
     }
 }
 
@@ -274,7 +290,8 @@ static void on_socket(uv_poll_t *poll, int status, int events)
     (void)events;
     if (status != 0) {
         getsockopt(link->socket->fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error});
-        if (link->stage == YK_LINK_ACCOUNT) { /* a refusal may precede the reset */
+        /* A refusal or a DISCONNECT may precede the reset, behind other packets. */
+        for (int i = 0; i < YK_SOCKET_BATCH && link->stage >= YK_LINK_ACCOUNT; i++) {
             mosquitto_loop_read(link->client, 1);
         }
         fail(link, MOSQ_ERR_CONN_LOST, error);
@@ -323,6 +340,7 @@ static int configure(struct yk_relay_link *link)
     mosquitto_int_option(client, MOSQ_OPT_TCP_NODELAY, 1);
     mosquitto_int_option(client, MOSQ_OPT_SSL_CTX_WITH_DEFAULTS, 0);
     mosquitto_connect_callback_set(client, on_connect);
+    mosquitto_disconnect_callback_set(client, on_disconnect);
     mosquitto_subscribe_callback_set(client, on_subscribe);
     mosquitto_publish_v5_callback_set(client, on_publish);
     mosquitto_message_v5_callback_set(client, on_message);
@@ -350,7 +368,7 @@ static void attempt(struct yk_relay_link *link, yk_time now)
         return;
     }
     link->attempt_at = now + ATTEMPT_INTERVAL;
-    link->refusal = link->heartbeat_id = 0;
+    link->refusal = link->farewell = link->heartbeat_id = 0;
     enter(link, known->count == 0 ? YK_LINK_NAME : YK_LINK_CONNECTION);
     snprintf(link->topic, sizeof link->topic, "%s/%s", link->settings->topic,
              link->settings->name.text);

@@ -60,6 +60,7 @@ struct yk_relay_link {
     yk_time deadline; /* of the stage, or of the heartbeat's acknowledgment */
     int heartbeat_id; /* the unacknowledged heartbeat; 0: none */
     int refusal;      /* a reason code from the broker; 0: none */
+    int farewell;     /* the reason code of the broker's DISCONNECT; 0: none */
     struct yk_rx_rate rate;
     uint64_t received; /* messages */
     bool is_paused;    /* until the next tick */

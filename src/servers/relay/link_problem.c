@@ -63,8 +63,13 @@ void yk_link_explain(struct yk_relay_link *link, int result, int error)
     } else if (trace->certificate != NULL) {
         REPORT("certificate rejected: %s; check broker.host, broker.ca_file and this host's clock",
                trace->certificate);
+    } else if (result == MOSQ_ERR_OVERSIZE_PACKET || link->refusal == MQTT_RC_PACKET_TOO_LARGE) {
+        REPORT("a packet is too large for it; raise its limit (max_packet_size) to 8 KiB or more");
     } else if (link->refusal != 0) {
         explain_refusal(link);
+    } else if (link->farewell != 0) {
+        REPORT("ended the connection: %s; ask its operator, or see its log",
+               mosquitto_reason_string(link->farewell));
     } else if (link->stage == YK_LINK_CONNECTION) {
         REPORT("cannot connect: %s; check that the broker is running and reachable", cause);
     } else if (link->stage == YK_LINK_CERTIFICATE) {
