@@ -20,6 +20,7 @@ struct check {
 static void on_datagram(void *owner, const struct yk_datagram *datagram)
 {
     if (!datagram->from.has_relay_port) { /* the running relay's copies would look like repeats */
+        yk_relay_note_node(owner, datagram->bytes);
         yk_relay_admit(owner, NULL, datagram->bytes);
     }
 }
@@ -176,6 +177,7 @@ bool yk_relay_check(const char *path, struct yk_refusal *why)
     if (good && yk_link_is_up(&check.relay.link)) {
         report_networks(&check);
         report_frames(&check);
+        yk_relay_review_silence(&check.relay, yk_now() - check.up_since);
     }
     yk_relay_close(&check.relay);
     return good && (check.failed == 0 ||

@@ -58,6 +58,7 @@ bool yk_relay_open(struct yk_relay *relay, const char *path, bool is_check,
              relay->instance);
     yk_heartbeat_write(relay->heartbeat, relay->settings, relay->instance, is_check);
     relay->network = relay->settings->shared.network;
+    relay->node_heard_at = yk_now();
     relay->link = (struct yk_relay_link){.loop = &relay->loop,
                                          .settings = relay->settings,
                                          .client_id = relay->client_id,
@@ -114,4 +115,30 @@ bool yk_relay_admit(struct yk_relay *relay, const struct yk_id *network, struct 
 
     relay->gate.receiver.wall = (struct yk_wall){yk_wall_now(), now};
     return yk_gate_admit(&relay->gate, network != NULL ? network : &local, frame, now);
+}
+
+void yk_relay_note_node(struct yk_relay *relay, struct yk_slice datagram)
+{
+    struct yk_frame frame;
+
+    if (yk_now() > relay->node_heard_at + YK_SECOND &&
+        yk_receiver_verify(&relay->gate.receiver, datagram, &frame) && frame.type == YK_TYPE_ANN) {
+        relay->node_heard_at = yk_now();
+    }
+}
+
+void yk_relay_review_silence(struct yk_relay *relay, yk_time limit)
+{
+    const uint8_t *ip = relay->network.group;
+
+    if (yk_now() < relay->node_heard_at + limit || relay->group.join.problem[0] != 0 ||
+        yk_relay_problem_text(&relay->problems, YK_RELAY_LOCAL_KEY, yk_now()) != NULL) {
+        relay->silence[0] = 0;
+    } else if (relay->silence[0] == 0) {
+        snprintf(relay->silence, sizeof relay->silence,
+                 "no node is heard on %s; if this network has any, check network.interface, the "
+                 "port's VLAN, and that the firewall allows IGMP and UDP to %u.%u.%u.%u port %u",
+                 relay->group.join.joined_name, ip[0], ip[1], ip[2], ip[3], relay->network.port);
+        warn(relay->silence);
+    }
 }

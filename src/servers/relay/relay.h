@@ -17,6 +17,8 @@ struct yk_relay {
     struct yk_relay_gate gate;
     struct yk_networks networks;
     struct yk_relay_problems problems;
+    yk_time node_heard_at; /* in this network, to within a second; at first, the start */
+    char silence[YK_REFUSAL_MAX];
     char instance[17]; /* random, for each process */
     char client_id[YK_ID_MAX + 32];
     char heartbeat[YK_HEARTBEAT_MAX];
@@ -33,6 +35,10 @@ void yk_relay_close(struct yk_relay *relay);
 bool yk_relay_reload(struct yk_relay *relay, const char *path, struct yk_refusal *why);
 /* Passes a frame to the gate; `network` is NULL for the group. */
 bool yk_relay_admit(struct yk_relay *relay, const struct yk_id *network, struct yk_slice frame);
+/* For a datagram of the group that no relay has passed on. Only an announcement shows a node. */
+void yk_relay_note_node(struct yk_relay *relay, struct yk_slice datagram);
+/* Sets `silence`, and logs it once, if no node was heard for so long and no problem says why. */
+void yk_relay_review_silence(struct yk_relay *relay, yk_time limit);
 
 /* service.c: copies frames until SIGTERM or SIGINT. */
 bool yk_relay_serve(const char *path, struct yk_refusal *why);

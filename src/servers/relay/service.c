@@ -11,6 +11,7 @@
 
 #define REVIEW_MS 500
 #define EXPIRED_AT_ONCE 64
+#define SILENCE_TIME (20 * YK_SECOND) /* longer than an agent needs to restart */
 
 static const int signals[] = {SIGTERM, SIGINT, SIGHUP};
 #define SIGNALS (sizeof signals / sizeof *signals)
@@ -46,6 +47,7 @@ static void on_datagram(void *owner, const struct yk_datagram *datagram)
                               ip[0], ip[1], ip[2], ip[3]);
         return;
     }
+    yk_relay_note_node(relay, datagram->bytes);
     if (!yk_relay_admit(relay, NULL, datagram->bytes)) {
         return;
     }
@@ -157,6 +159,10 @@ static void on_review(uv_timer_t *timer)
              "%s: connected, hears %u network%s; frames out %" PRIu64 ", in %" PRIu64,
              relay->settings->name.text, heard, heard == 1 ? "" : "s", service->published,
              service->delivered);
+    yk_relay_review_silence(relay, SILENCE_TIME);
+    if (relay->silence[0] != 0) {
+        yk_append(line, sizeof line, "; ", "%s", relay->silence);
+    }
     yk_notify_status_text(&service->notify, problem != NULL ? problem : line, now);
     describe_network(service, now);
     yk_networks_report(&relay->networks, &relay->settings->name, now, relay->receives);
