@@ -95,6 +95,51 @@ def test_the_same_group_in_another_network_is_never_healthy(lab):
     wait_verdicts(stage, control, healthy)
 
 
+def test_a_stream_that_no_router_forwards_is_blamed_on_the_routes(lab):
+    def wait_advice(wanted):
+        def found():
+            devices = control.devices()
+            return {
+                name: (device["verdict"]["code"], routes in device["verdict"]["remedy"], routes in device["why"])
+                for name, device in devices.items()
+                if device["verdict"]
+            }
+
+        wait_for("the advice", lambda: found() == wanted, explain=control.devices)
+
+    routes = "check its TTL and the multicast routes"
+    campus = Campus(lab, ("centre", "hall-1"))
+    campus.start_relays()
+    stage = case.encoder(lab, "stage", campus["centre"].host("stage"), media=ROUTED)
+    near, far, _ = (
+        case.decoder(lab, name, campus[network].host(name), driver={"type": "igmp"})
+        for name, network in (("near", "centre"), ("far-1", "hall-1"), ("far-2", "hall-1"))
+    )
+    control = Control(stage.host).start()
+    control.wait_heard("stage", "near", "far-1", "far-2")
+    far.wait_hears("stage")
+    control.switch(["near"], "stage")
+    wait_advice({"near": ("no-stream", False, False)})
+
+    case.send_stream(stage)
+    control.switch(["far-1", "far-2"], "stage")
+    wait_advice(dict.fromkeys(("far-1", "far-2"), ("no-stream", True, True)))
+    for node in (near, far):
+        expect_text(node.yoke("list"), f"the source is in another network, so {routes}")
+    why = exits(near.yoke("why", "far-1"), 1, "why")
+    true(routes in why.out and "journalctl" not in why.out, repr(why))
+    expect_text(near.yoke("pair", "far-1", "stage", "--wait", "active", "--timeout", "5"), routes)
+
+    near.stop()  # now no screen shows that the source is sending
+    wait_advice(
+        {
+            "near": ("offline", False, False),
+            "stage": ("source-silent", True, True),
+            **dict.fromkeys(("far-1", "far-2"), ("no-stream", True, True)),
+        }
+    )
+
+
 def test_two_subnets_in_one_vlan_are_one_network_and_a_new_address_is_announced(lab):
     source, screen = case.encoder(lab, "source"), case.decoder(lab, "tv")
     for node in (source, screen):

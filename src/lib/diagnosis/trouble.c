@@ -124,7 +124,7 @@ static bool quote(const struct writer *writer, const struct yk_peer *peer,
         out->is_about_appliance = parts.is_about_appliance;
     }
     PUT(writer, "%.*s", (int)(parts.cause_end - hidden), text + hidden);
-    if (yk_verdict_replaces_advice(writer->verdict)) {
+    if (yk_verdict_replaces_advice(writer->verdict) || writer->verdict->is_routed) {
         advise(writer, yk_verdict_remedy(writer->verdict).text);
     } else if (text[parts.cause_end] != '\0') {
         advise(writer, text + parts.cause_end + strlen("; "));
@@ -348,11 +348,13 @@ static void describe(const struct writer *writer, const struct yk_peer *peer)
     if (verdict->fault == YK_FAULT_DUPLICATE_ID) {
         describe_twins(writer, verdict->is_inherited ? source : peer);
     } else if (verdict->is_inherited && verdict->fault == YK_FAULT_NO_STREAM) {
+        struct yk_node_verdict silent = *verdict;
         char label[YK_LABEL_MAX];
 
+        silent.fault = YK_FAULT_SOURCE_SILENT;
         PUT(writer, "no screen receives the stream of %s",
             yk_label(label, &writer->site->peers, &verdict->node));
-        advise(writer, yk_fault_info(YK_FAULT_SOURCE_SILENT)->remedy);
+        advise(writer, yk_verdict_remedy(&silent).text);
     } else if (verdict->is_inherited && verdict->fault != YK_FAULT_SOURCE_OFFLINE) {
         describe_source(writer, source);
     } else if (describe_own(writer, peer)) {

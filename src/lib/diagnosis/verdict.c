@@ -275,16 +275,23 @@ static bool is_silent(const struct yk_peers *peers, const struct yk_peer *source
            yk_audience_of(peers, source) == YK_AUDIENCE_GETS_NOTHING;
 }
 
+static bool are_apart(const struct yk_peer *source, const struct yk_peer *screen)
+{
+    return screen != NULL && yk_peer_place(source).network != yk_peer_place(screen).network;
+}
+
 static struct yk_node_verdict source_verdict(const struct yk_peers *peers,
                                              const struct yk_peer *source)
 {
-    const struct yk_node_verdict own = own_verdict(peers, source, source);
+    struct yk_node_verdict own = own_verdict(peers, source, source);
 
     if (!seems_to_send(own.fault)) {
         return own;
     }
     if (yk_audience_of(peers, source) == YK_AUDIENCE_GETS_NOTHING) {
-        return yk_verdict_make(YK_FAULT_SOURCE_SILENT, &source->entry.id, source->role);
+        own = yk_verdict_make(YK_FAULT_SOURCE_SILENT, &source->entry.id, source->role);
+        own.is_routed = are_apart(source, yk_peers_next_paired(peers, &source->entry.id, NULL));
+        return own;
     }
 
     enum yk_fault fault = fault_from_screens(peers, source);
@@ -328,6 +335,7 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
         verdict = inherit(YK_FAULT_NO_STREAM, id);
         verdict.owner = YK_BLAME_SOURCE;
     }
+    verdict.is_routed = verdict.fault == YK_FAULT_NO_STREAM && are_apart(source, screen);
     return verdict;
 }
 
@@ -482,6 +490,12 @@ struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict)
     } else if (verdict->is_relayed && fault == YK_FAULT_SOURCE_UNREACHABLE) {
         yk_append(remedy.text, sizeof remedy.text, "; ", "%s",
                   "if they are in two networks, each relay must hear the other");
+    } else if (verdict->is_routed && verdict->owner == YK_BLAME_SOURCE) {
+        yk_append(remedy.text, sizeof remedy.text, "; ", "%s",
+                  "for screens in another network, check its TTL and the multicast routes");
+    } else if (verdict->is_routed) {
+        strcpy(remedy.text, "the source is in another network, so check its TTL and the multicast "
+                            "routes, then that it is sending, the firewall and the IGMP querier");
     }
     return remedy;
 }
