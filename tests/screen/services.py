@@ -81,6 +81,43 @@ def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
     box.cut_power()
 
 
+def test_a_reload_fails_for_an_invalid_file_and_is_applied_without_a_state(lab):
+    need_everything()
+    box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", pattern="yoke_*.deb"))
+    box.run("apt install ./yoke*.deb && yoke add source sat --stream 239.10.0.5:5004 && cp /etc/yoke/sat.json /root")
+    unit, file = "yoke-agent@sat", "/etc/yoke/sat.json"
+    show = f"systemctl show -p MainPID -p ActiveState {unit}"
+
+    def reload(status, logged):
+        exits(box.type(f"systemctl reload {unit}"), status, logged)
+        wait_for(logged, lambda: logged in box.run(f"journalctl -u {unit}"), explain=lambda: box.run("journalctl -n 40"))
+        equal(box.run(show), running, "the agent")
+
+    running = box.run(show)
+    reload(0, "configuration reloaded")
+    for damage, logged in ((f"echo '{{' >{file}", "line 2"), (f"""sed -i '1s/{{/{{"log_level": "loud",/' {file}""", "log_level"),
+                           ("chmod 644 /etc/yoke/site.psk", "chmod")):
+        box.run(damage)
+        reload(1, logged)
+        box.run(f"cat /root/sat.json >{file} && chmod 600 /etc/yoke/site.psk")
+        reload(0, "sat: ok")
+
+    box.run("mv /var/lib/yoke/sat.json /root/state && yoke keygen /etc/yoke/next.psk && "
+            """sed -i '1s|{|{"psk_file_next": "/etc/yoke/next.psk",|' /etc/yoke/site.json""")
+    fingerprint = re.search(r"^key (\w+)", box.run("yoke version --psk-file /etc/yoke/next.psk"), re.MULTILINE)[1]
+    reload(1, f"second key {fingerprint}")
+    true("Satellite" in box.run("yoke change sat --name Satellite"), "a rename, which reloads")
+    equal(box.run(show), running, "the renamed agent")
+
+    box.run("mv /root/state /var/lib/yoke/sat.json")
+    box.run(f"""install -D -m 600 /etc/yoke/site.psk /etc/credstore/site.psk && mkdir -p /etc/systemd/system/{unit}.service.d && """
+            f"""sed -i '1s|{{|{{"psk_file": "/run/credentials/{unit}.service/site.psk",|' {file}""")
+    for drop_in in ("credential", "usbip"):  # the check runs in the agent's sandbox
+        box.run(f"cp /usr/share/yoke/drop-ins/{drop_in}.conf /etc/systemd/system/{unit}.service.d && "
+                f"systemctl daemon-reload && systemctl restart {unit} && systemctl reload {unit}")
+    box.cut_power()
+
+
 def test_switchers_work_as_the_manual_shows(lab):
     need_everything()
     box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", "python3", "sudo"))

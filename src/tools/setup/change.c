@@ -255,8 +255,11 @@ static void make_plan(struct changing *changing)
         return;
     }
     while (count > 0) {
-        yk_service_end_change(&changing->plan, units[--count],
-                              changing->is_only_renamed ? "reload-or-restart" : "restart");
+        char reload[2 * YK_UNIT_MAX]; /* may fail: it does for a lost state, but is applied */
+
+        snprintf(reload, sizeof reload, "start %s; systemctl reload-or-restart", units[--count]);
+        yk_service_end_change(&changing->plan, units[count],
+                              changing->is_only_renamed ? reload : "restart");
     }
 }
 
