@@ -4,7 +4,7 @@ import agent
 import case
 from campus import Campus, Relay
 from case import equal, exits, true
-from lab import wait_for
+from lab import DEADLINE_S, wait_for
 
 SILENT = "no node is heard on"
 DENY = (
@@ -13,9 +13,15 @@ DENY = (
 )
 
 
+def wait_warnings(relay, count):
+    log = relay.process.log
+    wait_for(f"{count} warnings", lambda: log().count(SILENT) == count, timeout=40 + DEADLINE_S, explain=log)
+
+
 def is_reported(relay, interface):
     text = f"{SILENT} {interface}; "
-    relay.wait_problem(text)
+    wait_warnings(relay, 1)
+    relay.wait_status(text)
     true(relay.status().startswith(f"{relay.name}: connected, hears "), relay.status())
     for said in (relay.status(), relay.process.log(), exits(relay.check(), 0, "check").err):
         for part in (text, "network.interface", "VLAN", "firewall", f"{agent.GROUP} port 9753"):
@@ -43,7 +49,7 @@ def test_a_firewall_is_named_each_time_until_nodes_are_heard(lab):
     wait_for("the status is plain again", lambda: SILENT not in hall.status(), explain=hall.status)
     is_not_reported(hall, 0)
     hall.host.run(["nft", DENY])
-    wait_for("a second warning", lambda: hall.process.log().count(SILENT) == 2, explain=hall.process.log)
+    wait_warnings(hall, 2)
 
 
 def test_own_events_and_relayed_frames_are_not_nodes(lab):
@@ -85,7 +91,7 @@ def test_a_known_cause_is_named_instead(lab):
     no_card.config["network"] = {"interface": "eth7"}
     no_card.write_config()
     no_card.start()
-    Relay(campus["centre"]).start().wait_problem(SILENT)  # started last
+    wait_warnings(Relay(campus["centre"]).start(), 1)  # started last
     for relay, cause in ((other_key, "not signed with the relay's key"), (no_card, "eth7")):
         relay.wait_problem(cause)
         is_not_reported(relay, 1)

@@ -11,7 +11,7 @@
 
 #define REVIEW_MS 500
 #define EXPIRED_AT_ONCE 64
-#define SILENCE_TIME (20 * YK_SECOND) /* longer than an agent needs to restart */
+#define SILENCE_TIME (40 * YK_SECOND) /* spanning tree may block a new link for 30 s */
 
 static const int signals[] = {SIGTERM, SIGINT, SIGHUP};
 #define SIGNALS (sizeof signals / sizeof *signals)
