@@ -1,6 +1,5 @@
 #include "control/certificate.h"
 
-#include <grp.h>
 #include <openssl/x509v3.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -11,15 +10,12 @@
 #include "command/place.h"
 #include "command/print.h"
 #include "control/built_in_ca.h"
-#include "control/pem_files.h"
+#include "control/pem_replacement.h"
 #include "control/web_address.h"
 
 #define WARNING_DAYS 30
 /* Unlike --make-certificate, this keeps the CA if the host's addresses or its clock have changed. */
 #define RENEW "run \"yoke control --renew-certificate\" as root"
-#define CHANGE_TO_BUILT_IN                                                              \
-    "to change to the built-in certificate, remove any http.certificate and http.key, " \
-    "then " YK_CERTIFICATE_REMEDY
 
 /* ---- reading */
 
@@ -165,64 +161,6 @@ bool yk_certificate_check_clock(int64_t built_s, int64_t ahead_ms, struct yk_ref
                      YK_X509_DATE(now), YK_X509_DATE(now - (time_t)(ahead_ms / 1000)));
 }
 
-static bool has_built_in_certificate(const struct yk_pem_files *files)
-{
-    X509 *leaf = files->found.certificate;
-
-    return leaf != NULL && yk_x509_is_built_in(leaf) && X509_check_ca(leaf) == 0;
-}
-
-/* Anybody can forge a certificate for another user's key, so it is proof only if root or the key's
- * owner has written it. */
-static bool has_built_in_key(const struct yk_pem_files *files)
-{
-    uid_t writer = files->certificate.facts.st_uid;
-
-    return strncmp(files->key.text, YK_PEM_KEY_MARK, strlen(YK_PEM_KEY_MARK)) == 0 ||
-           (has_built_in_certificate(files) && files->found.key != NULL &&
-            (writer == 0 || writer == files->key.facts.st_uid) &&
-            X509_check_private_key(files->found.certificate, files->found.key) == 1);
-}
-
-/* Earlier releases did not mark their keys, but gave them this group. An owner may have, too. */
-static bool has_servers_key(const struct yk_pem_files *files)
-{
-    const struct group *group = getgrnam(YK_CONTROL_GROUP);
-
-    return files->found.key != NULL && !files->key.is_link && group != NULL &&
-           files->key.facts.st_gid == group->gr_gid;
-}
-
-/* Other paths would also mean another CA, so a damaged file is to be replaced where it is. */
-static bool check_folder(const struct yk_pem_files *files, const struct yk_pem_file *file,
-                         struct yk_refusal *why)
-{
-    bool is_foreign = files->found.certificate != NULL && !has_built_in_certificate(files);
-    struct stat ours, found;
-
-    return (stat(YK_CERTIFICATE_FOLDER, &ours) == 0 && fstat(file->directory, &found) == 0 &&
-            ours.st_dev == found.st_dev && ours.st_ino == found.st_ino) ||
-           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                     "%s: not replaced, because it is outside " YK_CERTIFICATE_FOLDER
-                     " and is not the built-in certificate or its key; %s",
-                     file->path,
-                     is_foreign ? CHANGE_TO_BUILT_IN
-                                : "check http.certificate and http.key; for a built-in certificate "
-                                  "at these paths, move both files away if nothing else uses them, "
-                                  "then " YK_CERTIFICATE_REMEDY);
-}
-
-/* Refuses files that are not yoke's to replace, and keeps the others unless yoke has made them. */
-static bool make_way(const struct yk_pem_files *files, struct yk_refusal *why)
-{
-    bool may_drop_certificate = !files->certificate.exists || has_built_in_certificate(files);
-    bool may_drop_key = !files->key.exists || has_built_in_key(files);
-
-    return (may_drop_certificate || check_folder(files, &files->certificate, why)) &&
-           (may_drop_key || has_servers_key(files) || check_folder(files, &files->key, why)) &&
-           ((may_drop_certificate && may_drop_key) || yk_pem_files_keep(files, why));
-}
-
 /* It names all that its authority permits, so it is valid again when a lost address returns. */
 static bool issue(const struct yk_web_config *config,
                   bool (*get_authority)(struct yk_key_pair *, const struct yk_web_config *,
@@ -256,7 +194,7 @@ static bool issue(const struct yk_web_config *config,
     umask(0022);
     mkdir(folder, 0755);
     if (!yk_pem_files_open(&files, config->certificate, config->key, why) ||
-        !make_way(&files, why)) {
+        !yk_pem_make_way(&files, why)) {
         yk_pem_files_close(&files);
         return false;
     }
@@ -367,5 +305,5 @@ bool yk_certificate_replace_authority(const struct yk_web_config *config, struct
                ? issue(config, yk_ca_get_new, why)
                : yk_refuse(why, YK_EXIT_CONFIG,
                            "the web UI does not use the built-in certificate, so nothing was "
-                           "changed; " CHANGE_TO_BUILT_IN);
+                           "changed; " YK_CHANGE_TO_BUILT_IN);
 }
