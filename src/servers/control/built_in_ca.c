@@ -83,7 +83,7 @@ static bool write_authority(const struct yk_key_pair *pair, const struct yk_web_
     struct paths paths = paths_of(config, slot);
     bool good = yk_pem_files_open(&files, paths.certificate, paths.key, why) &&
                 (has_same_key(&files.found, pair) || yk_pem_files_keep(&files, why)) &&
-                (pair == NULL || yk_pem_files_write(&files, pair, 0600, why));
+                (pair == NULL || yk_pem_files_write(&files, pair, YK_PEM_AUTHORITY_KEY, why));
 
     if (good && pair == NULL) {
         unlink(files.key.pinned);

@@ -205,7 +205,7 @@ static bool issue(const struct yk_web_config *config,
         yk_ca_list_names(names, authority.certificate);
     }
     good = good && yk_key_pair_make(&page, &authority, YK_CA_PAGE_DAYS, extensions, why) &&
-           yk_pem_files_write(&files, &page, 0640, why);
+           yk_pem_files_write(&files, &page, YK_PEM_PAGE_KEY, why);
     yk_pem_files_close(&files);
     if (good) {
         unlink(marker);

@@ -132,11 +132,11 @@ bool yk_pem_files_keep(const struct yk_pem_files *files, struct yk_refusal *why)
 
 /* ---- writing */
 
-/* Writes the certificate if everybody may read the file, else the key. */
-static bool write_file(const struct yk_pem_file *file, mode_t mode, const struct yk_key_pair *pair,
-                       struct yk_refusal *why)
+static bool write_file(const struct yk_pem_file *file, enum yk_pem_kind kind,
+                       const struct yk_key_pair *pair, struct yk_refusal *why)
 {
-    const struct group *group = mode == 0640 && geteuid() == 0 ? getgrnam(YK_CONTROL_GROUP) : NULL;
+    const bool is_public = kind == YK_PEM_CERTIFICATE, is_page_key = kind == YK_PEM_PAGE_KEY;
+    const struct group *group = is_page_key && geteuid() == 0 ? getgrnam(YK_CONTROL_GROUP) : NULL;
     char temporary[2 * YK_PATH_MAX];
     FILE *out;
     bool good;
@@ -149,10 +149,10 @@ static bool write_file(const struct yk_pem_file *file, mode_t mode, const struct
 
     /* EINVAL: the group has no mapping in this user namespace. */
     good = out != NULL && (group == NULL || is_shared || errno == EINVAL) &&
-           fchmod(fd, mode == 0640 && !is_shared ? 0600 : mode) == 0 &&
-           (mode != 0640 || fputs(YK_PEM_KEY_MARK, out) >= 0) &&
-           (mode == 0644 ? PEM_write_X509(out, pair->certificate)
-                         : PEM_write_PrivateKey(out, pair->key, NULL, NULL, 0, NULL, NULL)) &&
+           fchmod(fd, is_public ? 0644 : (is_shared ? 0640 : 0600)) == 0 &&
+           (!is_page_key || fputs(YK_PEM_KEY_MARK, out) >= 0) &&
+           (is_public ? PEM_write_X509(out, pair->certificate)
+                      : PEM_write_PrivateKey(out, pair->key, NULL, NULL, 0, NULL, NULL)) &&
            fflush(out) == 0 && fsync(fd) == 0 && rename(temporary, file->pinned) == 0;
     if (!good) {
         refuse_writing(file->path, "", why);
@@ -165,8 +165,8 @@ static bool write_file(const struct yk_pem_file *file, mode_t mode, const struct
 }
 
 bool yk_pem_files_write(const struct yk_pem_files *files, const struct yk_key_pair *pair,
-                        mode_t key_mode, struct yk_refusal *why)
+                        enum yk_pem_kind key_kind, struct yk_refusal *why)
 {
-    return write_file(&files->key, key_mode, pair, why) &&
-           write_file(&files->certificate, 0644, pair, why);
+    return write_file(&files->key, key_kind, pair, why) &&
+           write_file(&files->certificate, YK_PEM_CERTIFICATE, pair, why);
 }

@@ -8,6 +8,8 @@
 #include "config/config.h"
 #include "control/key_pair.h"
 
+enum yk_pem_kind { YK_PEM_CERTIFICATE, YK_PEM_PAGE_KEY, YK_PEM_AUTHORITY_KEY };
+
 struct yk_pem_file {
     const char *path; /* for messages */
     int directory;
@@ -30,9 +32,9 @@ void yk_pem_files_close(struct yk_pem_files *files);
 /* Copies both to private files beside them, and prints where. It never replaces an earlier copy,
  * and never makes the same copy twice. */
 bool yk_pem_files_keep(const struct yk_pem_files *files, struct yk_refusal *why);
-/* The files are ours, whoever owns the folder. Control's group can read a key with mode 0640. */
+/* The files are ours, whoever owns the folder. Control's group can read the page's key. */
 bool yk_pem_files_write(const struct yk_pem_files *files, const struct yk_key_pair *pair,
-                        mode_t key_mode, struct yk_refusal *why);
+                        enum yk_pem_kind key_kind, struct yk_refusal *why);
 
-/* The first line of a key with mode 0640. It identifies a key whose certificate was never written. */
+/* The first line of the page's key. It identifies a key whose certificate was never written. */
 #define YK_PEM_KEY_MARK "# yoke created this key, and replaces it without keeping a copy.\n"
