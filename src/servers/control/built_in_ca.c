@@ -64,7 +64,8 @@ static bool read_authority(struct yk_key_pair *pair, const struct yk_web_config 
 
     yk_key_pair_free(pair);
     return lstat(paths.key, &facts) == 0 && facts.st_uid == geteuid() &&
-           yk_key_pair_read(pair, &texts, paths.certificate, paths.key, &(struct yk_refusal){0});
+           yk_key_pair_read(pair, &texts, paths.certificate, paths.key, &(struct yk_refusal){0}) ==
+               YK_PEM_GOOD;
 }
 
 static bool has_same_key(const struct yk_key_pair *found, const struct yk_key_pair *pair)

@@ -7,7 +7,6 @@
 #include "base/atomic.h"
 #include "base/clock.h"
 #include "base/file.h"
-#include "command/place.h"
 #include "command/print.h"
 #include "control/built_in_ca.h"
 #include "control/pem_replacement.h"
@@ -19,36 +18,22 @@
 
 /* ---- reading */
 
-enum maker { UNREADABLE, BUILT_IN, FOREIGN };
-
-static enum maker find_maker(const struct yk_web_config *config)
-{
-    char pem[YK_PEM_MAX];
-    X509 *leaf = yk_pem_read(pem, config->certificate, &(struct yk_refusal){0})
-                     ? yk_certificate_parse(pem)
-                     : NULL;
-    enum maker maker = leaf == NULL ? UNREADABLE : yk_x509_is_built_in(leaf) ? BUILT_IN : FOREIGN;
-
-    X509_free(leaf);
-    return maker;
-}
-
 /* Completes a refusal of yk_key_pair_read, and returns false. */
-static bool add_remedy(const struct yk_web_config *config, struct yk_refusal *why)
+static bool add_remedy(const struct yk_web_config *config, enum yk_pem_cause cause,
+                       enum yk_maker maker, struct yk_refusal *why)
 {
-    enum maker maker = find_maker(config);
     bool may_be_built_in =
         strcmp(config->certificate, YK_USUAL_CERTIFICATE) == 0 ||
         !(yk_file_is_there(config->certificate) || yk_file_is_there(config->key));
 
-    if (why->text[why->cause_size] == 0) {
-        yk_append(why->text, sizeof why->text, "; ", "%s",
-                  maker == BUILT_IN ? "to renew the built-in certificate and its key, " RENEW
-                  : maker == UNREADABLE && may_be_built_in
-                      ? "if you have your own certificate, check its path and format; "
-                        "otherwise " YK_CERTIFICATE_REMEDY
-                      : "install your certificate and its key again (see " YK_CERTIFICATE_MANUAL
-                        ")");
+    if (cause == YK_PEM_UNUSABLE) {
+        yk_append(
+            why->text, sizeof why->text, "; ", "%s",
+            maker == YK_MAKER_BUILT_IN ? "to renew the built-in certificate and its key, " RENEW
+            : maker == YK_MAKER_UNKNOWN && may_be_built_in
+                ? "if you have your own certificate, check its path and format; "
+                  "otherwise " YK_CERTIFICATE_REMEDY
+                : "install your certificate and its key again (see " YK_CERTIFICATE_MANUAL ")");
     }
     return false;
 }
@@ -57,10 +42,11 @@ bool yk_certificate_load(struct yk_certificate *certificate, const struct yk_web
                          struct yk_refusal *why)
 {
     struct yk_key_pair pair = {NULL, NULL};
-    bool good = yk_key_pair_read(&pair, certificate, config->certificate, config->key, why);
+    enum yk_pem_cause cause =
+        yk_key_pair_read(&pair, certificate, config->certificate, config->key, why);
 
     yk_key_pair_free(&pair);
-    return good || add_remedy(config, why);
+    return cause == YK_PEM_GOOD || add_remedy(config, cause, certificate->maker, why);
 }
 
 /* ACME clients renew when a third of the lifetime is left, or earlier. */
@@ -68,8 +54,8 @@ static bool is_overdue(const struct yk_certificate *certificate, time_t now)
 {
     time_t left = certificate->ends - now;
 
-    return left < WARNING_DAYS * YK_DAY_S &&
-           (certificate->is_built_in || left < (certificate->ends - certificate->begins) / 4);
+    return left < WARNING_DAYS * YK_DAY_S && (certificate->maker == YK_MAKER_BUILT_IN ||
+                                              left < (certificate->ends - certificate->begins) / 4);
 }
 
 bool yk_certificate_is_renewed(const struct yk_certificate *served,
@@ -79,7 +65,7 @@ bool yk_certificate_is_renewed(const struct yk_certificate *served,
     bool is_early = now < served->begins;
     struct yk_certificate found;
 
-    if (!yk_pem_read(found.chain, config->certificate, why) ||
+    if (yk_pem_read(found.chain, config->certificate, why) != YK_PEM_GOOD ||
         strcmp(found.chain, served->chain) != 0) {
         return yk_certificate_load(&found, config, why);
     }
@@ -91,9 +77,10 @@ bool yk_certificate_is_renewed(const struct yk_certificate *served,
                      : served->ends < now ? "expired"
                                           : "expires",
                      YK_X509_DATE(is_early ? served->begins : served->ends), YK_X509_DATE(now),
-                     served->is_built_in ? RENEW
-                                         : "renew it with its issuer, and install the new files "
-                                           "(see " YK_CERTIFICATE_MANUAL ")");
+                     served->maker == YK_MAKER_BUILT_IN
+                         ? RENEW
+                         : "renew it with its issuer, and install the new files "
+                           "(see " YK_CERTIFICATE_MANUAL ")");
 }
 
 bool yk_certificate_covers(const struct yk_certificate *certificate, const char *host)
@@ -116,7 +103,7 @@ bool yk_certificate_check_host(const struct yk_certificate *certificate,
            yk_refuse(
                why, YK_EXIT_CONFIG, "%s: not issued for %s, so browsers reject it; %s",
                config->certificate, host,
-               certificate->is_built_in
+               certificate->maker == YK_MAKER_BUILT_IN
                    ? "if this change is permanent, " YK_CERTIFICATE_REMEDY
                      " and install the new CA certificate on every tablet, or restore a former CA "
                      "for this address (see " YK_CERTIFICATE_MANUAL ")"
@@ -232,14 +219,15 @@ bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *
 
 /* What the files of the page and of its authority contain. */
 struct survey {
-    bool was_interrupted;
-    bool has_certificate, has_key; /* of the page; the key is that certificate's */
-    bool has_authority;            /* in use, even if it no longer suits this host */
-    bool is_signed;                /* by the authority that a renewal would use */
+    enum yk_pem_cause cause; /* of the page's files */
+    enum yk_maker maker;
+    bool was_interrupted, has_certificate;
+    bool has_authority; /* in use, even if it no longer suits this host */
+    bool is_signed;     /* by the authority that a renewal would use */
     bool has_unfit_dates;
 };
 
-/* Fills `why` unless `has_key`. */
+/* Fills `why` unless the page's files are good. */
 static struct survey survey_files(const struct yk_web_config *config, struct yk_refusal *why)
 {
     static struct yk_certificate texts; /* too large for the stack */
@@ -248,9 +236,10 @@ static struct survey survey_files(const struct yk_web_config *config, struct yk_
     bool is_usable = state == YK_CA_USABLE;
     struct survey survey = {
         .was_interrupted = yk_file_is_there(marker_path((char[YK_PATH_MAX + 16]){0}, config)),
-        .has_key = yk_key_pair_read(&page, &texts, config->certificate, config->key, why),
+        .cause = yk_key_pair_read(&page, &texts, config->certificate, config->key, why),
         .has_authority = state != YK_CA_MISSING};
 
+    survey.maker = texts.maker;
     if (page.certificate != NULL) {
         survey.has_certificate = true;
         survey.is_signed = is_usable && X509_verify(page.certificate, authority.key) == 1;
@@ -264,17 +253,15 @@ static struct survey survey_files(const struct yk_web_config *config, struct yk_
 
 bool yk_certificate_is_due(const struct yk_web_config *config)
 {
-    enum maker maker = config->has_tls ? find_maker(config) : FOREIGN;
+    struct survey survey = config->has_tls ? survey_files(config, &(struct yk_refusal){0})
+                                           : (struct survey){.maker = YK_MAKER_FOREIGN};
 
-    if (maker != BUILT_IN) { /* nobody could repair a first box's damaged file */
-        return maker == UNREADABLE && config->follows != NULL &&
+    if (survey.maker != YK_MAKER_BUILT_IN) { /* nobody could repair a first box's damaged file */
+        return survey.maker == YK_MAKER_UNKNOWN && config->follows != NULL &&
                strcmp(config->certificate, YK_USUAL_CERTIFICATE) == 0;
     }
-
-    struct survey survey = survey_files(config, &(struct yk_refusal){0});
-
     /* If the authority's key is lost, tablets can use the certificate until it ends. */
-    return survey.was_interrupted || !survey.has_key || survey.has_unfit_dates ||
+    return survey.was_interrupted || survey.cause != YK_PEM_GOOD || survey.has_unfit_dates ||
            (survey.has_authority && !survey.is_signed);
 }
 
@@ -282,8 +269,8 @@ bool yk_certificate_check_renewal(const struct yk_web_config *config, struct yk_
 {
     struct survey survey = survey_files(config, why);
 
-    if (!survey.has_key && !(survey.was_interrupted && survey.has_certificate)) {
-        return add_remedy(config, why);
+    if (survey.cause != YK_PEM_GOOD && !(survey.was_interrupted && survey.has_certificate)) {
+        return add_remedy(config, survey.cause, survey.maker, why);
     }
     return survey.is_signed ||
            yk_refuse(why, YK_EXIT_NO,
@@ -301,7 +288,7 @@ bool yk_certificate_renew(const struct yk_web_config *config, struct yk_refusal 
 
 bool yk_certificate_replace_authority(const struct yk_web_config *config, struct yk_refusal *why)
 {
-    return find_maker(config) == BUILT_IN
+    return survey_files(config, &(struct yk_refusal){0}).maker == YK_MAKER_BUILT_IN
                ? issue(config, yk_ca_get_new, why)
                : yk_refuse(why, YK_EXIT_CONFIG,
                            "the web UI does not use the built-in certificate, so nothing was "

@@ -18,23 +18,25 @@ void yk_key_pair_free(struct yk_key_pair *pair)
     *pair = (struct yk_key_pair){NULL, NULL};
 }
 
-bool yk_pem_read(char out[YK_PEM_MAX], const char *path, struct yk_refusal *why)
+enum yk_pem_cause yk_pem_read(char out[YK_PEM_MAX], const char *path, struct yk_refusal *why)
 {
     char cause[YK_CAUSE_MAX];
     struct stat facts;
     size_t size;
 
-    if (!yk_file_read(path, true, (uint8_t *)out, YK_PEM_MAX - 1, &size, &facts, cause)) {
-        return errno == EACCES
-                   ? yk_refuse(why, YK_EXIT_CONFIG,
-                               "%s: %s; the server needs it, or a copy, in " YK_CERTIFICATE_FOLDER
-                               ", readable by the group " YK_CONTROL_GROUP
-                               " (see " YK_CERTIFICATE_MANUAL ")",
-                               path, cause)
-                   : yk_refuse(why, YK_EXIT_CONFIG, "%s: %s", path, cause);
+    if (yk_file_read(path, true, (uint8_t *)out, YK_PEM_MAX - 1, &size, &facts, cause)) {
+        out[size] = 0;
+        return YK_PEM_GOOD;
     }
-    out[size] = 0;
-    return true;
+    if (errno != EACCES) {
+        yk_refuse(why, YK_EXIT_CONFIG, "%s: %s", path, cause);
+        return YK_PEM_UNUSABLE;
+    }
+    yk_refuse(why, YK_EXIT_CONFIG,
+              "%s: %s; the server needs it, or a copy, in " YK_CERTIFICATE_FOLDER
+              ", readable by the group " YK_CONTROL_GROUP " (see " YK_CERTIFICATE_MANUAL ")",
+              path, cause);
+    return YK_PEM_DENIED;
 }
 
 time_t yk_x509_time(const ASN1_TIME *time)
@@ -63,23 +65,32 @@ EVP_PKEY *yk_key_parse(const char *pem)
     return key;
 }
 
-bool yk_x509_is_built_in(const X509 *leaf)
+enum yk_maker yk_certificate_maker(const char *pem)
 {
     char issuer[sizeof AUTHORITY_NAME + 64] = "";
+    X509 *leaf = yk_certificate_parse(pem);
 
+    if (leaf == NULL) {
+        return YK_MAKER_UNKNOWN;
+    }
     X509_NAME_oneline(X509_get_issuer_name(leaf), issuer, sizeof issuer);
-    return strncmp(issuer, AUTHORITY_NAME, strlen(AUTHORITY_NAME)) == 0;
+    X509_free(leaf);
+    return strncmp(issuer, AUTHORITY_NAME, strlen(AUTHORITY_NAME)) == 0 ? YK_MAKER_BUILT_IN
+                                                                        : YK_MAKER_FOREIGN;
 }
 
-bool yk_key_pair_read(struct yk_key_pair *pair, struct yk_certificate *texts, const char *path,
-                      const char *key_path, struct yk_refusal *why)
+enum yk_pem_cause yk_key_pair_read(struct yk_key_pair *pair, struct yk_certificate *texts,
+                                   const char *path, const char *key_path, struct yk_refusal *why)
 {
+    enum yk_pem_cause cause = yk_pem_read(texts->chain, path, why);
     STACK_OF(X509_INFO) * rest;
     BIO *chain;
     bool is_whole;
 
-    if (!yk_pem_read(texts->chain, path, why) || !yk_pem_read(texts->key, key_path, why)) {
-        return false;
+    texts->maker = cause == YK_PEM_GOOD ? yk_certificate_maker(texts->chain) : YK_MAKER_UNKNOWN;
+    cause = cause == YK_PEM_GOOD ? yk_pem_read(texts->key, key_path, why) : cause;
+    if (cause != YK_PEM_GOOD) {
+        return cause;
     }
     chain = BIO_new_mem_buf(texts->chain, -1);
     pair->certificate = PEM_read_bio_X509(chain, NULL, NULL, (char[]){0});
@@ -90,14 +101,14 @@ bool yk_key_pair_read(struct yk_key_pair *pair, struct yk_certificate *texts, co
     BIO_free(chain);
     if (!is_whole || pair->certificate == NULL || pair->key == NULL ||
         X509_check_private_key(pair->certificate, pair->key) != 1) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s, %s: expected a PEM certificate and its unencrypted private key", path,
-                         key_path);
+        yk_refuse(why, YK_EXIT_CONFIG,
+                  "%s, %s: expected a PEM certificate and its unencrypted private key", path,
+                  key_path);
+        return YK_PEM_UNUSABLE;
     }
     texts->begins = yk_x509_time(X509_get0_notBefore(pair->certificate));
     texts->ends = yk_x509_time(X509_get0_notAfter(pair->certificate));
-    texts->is_built_in = yk_x509_is_built_in(pair->certificate);
-    return true;
+    return YK_PEM_GOOD;
 }
 
 const char *yk_x509_date(char out[32], time_t time)

@@ -14,10 +14,14 @@
 #define YK_CERTIFICATE_MANUAL "docs/control/tls-and-proxies.md"
 #define YK_PEM_MAX (32 * 1024)
 
+enum yk_maker { YK_MAKER_UNKNOWN, YK_MAKER_BUILT_IN, YK_MAKER_FOREIGN };
+/* Only YK_PEM_DENIED comes with a remedy; that for YK_PEM_UNUSABLE depends on the maker. */
+enum yk_pem_cause { YK_PEM_GOOD, YK_PEM_DENIED, YK_PEM_UNUSABLE };
+
 struct yk_certificate {
     char chain[YK_PEM_MAX], key[YK_PEM_MAX]; /* PEM */
     time_t begins, ends;
-    bool is_built_in; /* yk_certificate_make has made it */
+    enum yk_maker maker;
 };
 
 struct yk_key_pair {
@@ -29,7 +33,7 @@ struct yk_key_pair {
 X509 *yk_certificate_parse(const char *pem);
 /* Returns the first unencrypted private key of the text, or NULL. */
 EVP_PKEY *yk_key_parse(const char *pem);
-bool yk_x509_is_built_in(const X509 *leaf);
+enum yk_maker yk_certificate_maker(const char *pem);
 /* True when it is not valid yet, or due for renewal. */
 bool yk_x509_has_unfit_dates(const X509 *certificate);
 uint64_t yk_x509_draw_serial(void);
@@ -37,11 +41,11 @@ time_t yk_x509_time(const ASN1_TIME *time);
 #define YK_X509_DATE(time) yk_x509_date((char[32]){0}, time)
 const char *yk_x509_date(char out[32], time_t time);
 
-bool yk_pem_read(char out[YK_PEM_MAX], const char *path, struct yk_refusal *why);
+enum yk_pem_cause yk_pem_read(char out[YK_PEM_MAX], const char *path, struct yk_refusal *why);
 
-/* The caller frees `pair` in both cases. `why` has no remedy if that depends on the issuer. */
-bool yk_key_pair_read(struct yk_key_pair *pair, struct yk_certificate *texts, const char *path,
-                      const char *key_path, struct yk_refusal *why);
+/* The caller frees `pair` in all cases, and `texts->maker` is always set. */
+enum yk_pem_cause yk_key_pair_read(struct yk_key_pair *pair, struct yk_certificate *texts,
+                                   const char *path, const char *key_path, struct yk_refusal *why);
 /* `extensions` has names and values in turn, up to a NULL. An authority is its own `issuer`. It
  * begins a day early, for the clocks of tablets. */
 bool yk_key_pair_make(struct yk_key_pair *pair, const struct yk_key_pair *issuer, int days,

@@ -8,9 +8,8 @@
 
 static bool has_built_in_certificate(const struct yk_pem_files *files)
 {
-    X509 *leaf = files->found.certificate;
-
-    return leaf != NULL && yk_x509_is_built_in(leaf) && X509_check_ca(leaf) == 0;
+    return yk_certificate_maker(files->certificate.text) == YK_MAKER_BUILT_IN &&
+           X509_check_ca(files->found.certificate) == 0;
 }
 
 /* Anybody can forge a certificate for another user's key, so it is proof only if root or the key's

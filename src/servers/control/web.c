@@ -318,7 +318,8 @@ static void check_web(struct yk_server *server)
     if (web->config->has_tls && yk_certificate_is_renewed(&web->certificate, web->config, &why)) {
         server->surface.is_open = false; /* so it is opened again */
     }
-    if (why.text[0] != 0 && web->config->follows != NULL && web->certificate.is_built_in) {
+    if (why.text[0] != 0 && web->config->follows != NULL &&
+        web->certificate.maker == YK_MAKER_BUILT_IN) {
         why.text[why.cause + why.cause_size] = 0;
         yk_append(why.text, sizeof why.text, "; ",
                   "its box renews it once all clocks agree, so correct the site's time, or else "
