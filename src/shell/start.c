@@ -13,6 +13,7 @@
 #include "config/config_site.h"
 #include "config/guard.h"
 #include "config/store.h"
+#include "diagnosis/remedy.h"
 #include "media/source_kind.h"
 #include "service/log.h"
 #include "shell/agent.h"
@@ -50,8 +51,7 @@ void yk_start_warn_if_open(const struct yk_config *config)
 {
     if (config->psk_file[0] == 0) {
         yk_start_print_error("OPEN: no psk_file is configured, so anyone on this network can "
-                             "switch screens; run \"yoke join\" if other hosts have a site key, or "
-                             "else \"yoke keygen\"");
+                             "switch screens; " YK_NO_KEY_REMEDY);
     }
 }
 

@@ -3,6 +3,9 @@
 
 #include "core/wire/types.h"
 
+#define YK_FULL_BOX_REMEDY "delete some uploads"
+#define YK_BOX_DISK_REMEDY "restart the box, or if its disk is full, " YK_FULL_BOX_REMEDY
+
 struct yk_json_writer;
 
 enum yk_fault {

@@ -9,6 +9,7 @@
 #include "base/atomic.h"
 #include "box/link/arguments.h"
 #include "box/link/sealed.h"
+#include "core/wire/fault.h"
 
 #define FOLDER "/var/lib/yoke-sealed"
 #define PATH FOLDER "/copy" /* the key's hex digits, then the copy; empty after an erasure */
@@ -98,9 +99,7 @@ void yk_kept_copy_keep(const struct yk_box_request *request, bool runs_control,
     if (error == 0) {
         reply->result = json_pack("{s:I, s:b}", "previous", previous, "runs_control", runs_control);
     } else {
-        yk_box_fail(reply, YK_BOX_FAILED, NULL,
-                    "cannot store the copy: %s; restart the box, or if its disk is full, delete "
-                    "some uploads",
+        yk_box_fail(reply, YK_BOX_FAILED, NULL, "cannot store the copy: %s; " YK_BOX_DISK_REMEDY,
                     strerror(error));
     }
 }

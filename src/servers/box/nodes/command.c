@@ -3,8 +3,9 @@
 #include <string.h>
 
 #include "box/nodes/node.h"
+#include "core/wire/fault.h"
 
-#define DISK_FULL "the box's disk is full; delete some uploads"
+#define DISK_FULL "the box's disk is full; " YK_FULL_BOX_REMEDY
 
 /* The form's field for each option, and the remedy if the command's needs a shell. */
 static const struct place {

@@ -9,6 +9,7 @@
 #include "base/file.h"
 #include "box/content/store.h"
 #include "box/host.h"
+#include "core/wire/fault.h"
 #include "service/log.h"
 
 #define LABEL_PATH(id) yk_box_media_path((char[YK_BOX_MEDIA_PATH_MAX]){0}, id, YK_SOURCE_LABEL)
@@ -38,8 +39,7 @@ bool yk_box_media_provide(const char *id, const char *old_id, struct yk_box_repl
 
     return (old_id != NULL ? rename(YK_BOX_MEDIA_PATH(old_id), path) == 0 : create(path)) ||
            yk_box_fail(reply, errno == ENOSPC ? YK_BOX_FULL : YK_BOX_FAILED, NULL,
-                       "the box cannot create the source's folder: %s; restart the box, or if its "
-                       "disk is full, delete some uploads",
+                       "the box cannot create the source's folder: %s; " YK_BOX_DISK_REMEDY,
                        strerror(errno));
 }
 

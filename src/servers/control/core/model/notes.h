@@ -6,14 +6,13 @@
 /* For a failure of the server's host, if that is a box. */
 #define YK_SERVER_BOX_REMEDY                                                                      \
     "switch the control server's box off and on; if this persists, have its disk checked, or if " \
-    "that is full, delete some uploads"
+    "that is full, " YK_FULL_BOX_REMEDY
 
 #define YK_CONTINUE_REMEDY \
     "use Continue a site, as the manual describes under When something breaks"
-#define YK_DATABASE_BOX_REMEDY                                                                     \
-    "wait a minute, then press Repair in the web UI. If that does not offer "                      \
-    "Continue a site, switch the control server's box off and on, or if its disk is full, delete " \
-    "some uploads"
+#define YK_DATABASE_BOX_REMEDY                                                                 \
+    "wait a minute, then press Repair in the web UI. If that does not offer Continue a site, " \
+    "switch the control server's box off and on, or if its disk is full, " YK_FULL_BOX_REMEDY
 
 struct yk_server_note {
     const char *text;  /* NULL: there is no such note */
