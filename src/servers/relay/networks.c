@@ -97,9 +97,9 @@ bool yk_network_misses_us(const struct yk_relay_network *network, yk_time since)
     return network->missed_at >= first + MISSED_MIN;
 }
 
-enum yk_heartbeat yk_networks_receive(struct yk_networks *networks, const struct yk_id *own,
-                                      const struct yk_id *network, struct yk_slice message,
-                                      const char *receives, yk_time now)
+enum yk_heartbeat_kind yk_networks_receive(struct yk_networks *networks, const struct yk_id *own,
+                                           const struct yk_id *network, struct yk_slice message,
+                                           const char *receives, yk_time now)
 {
     struct yk_table *table = &networks->table;
     struct yk_relay_network *record;

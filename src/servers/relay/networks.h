@@ -14,7 +14,7 @@
 #define YK_RECEIVES_MAX 3072 /* keeps the longest heartbeat within 8 KiB */
 #define YK_NETWORK_SILENCE (5 * YK_SECOND)
 
-enum yk_heartbeat { YK_HEARTBEAT_NONE, YK_HEARTBEAT_RELAY, YK_HEARTBEAT_CHECK };
+enum yk_heartbeat_kind { YK_HEARTBEAT_NONE, YK_HEARTBEAT_RELAY, YK_HEARTBEAT_CHECK };
 
 struct yk_relay_network {
     struct yk_entry entry;
@@ -41,9 +41,9 @@ void yk_heartbeat_write(char out[YK_HEARTBEAT_MAX], const struct yk_relay_settin
 void yk_networks_report(const struct yk_networks *networks, const struct yk_id *own, yk_time now,
                         char out[YK_RECEIVES_MAX]);
 /* Records the message from `network` if it is a heartbeat. `receives` may be NULL. */
-enum yk_heartbeat yk_networks_receive(struct yk_networks *networks, const struct yk_id *own,
-                                      const struct yk_id *network, struct yk_slice message,
-                                      const char *receives, yk_time now);
+enum yk_heartbeat_kind yk_networks_receive(struct yk_networks *networks, const struct yk_id *own,
+                                           const struct yk_id *network, struct yk_slice message,
+                                           const char *receives, yk_time now);
 
 /* True when that network's relay keeps reporting that our heartbeats, which we have published
  * since `since`, do not arrive. */

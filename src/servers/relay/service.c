@@ -66,7 +66,7 @@ static void on_message(void *owner, const struct yk_id *network, struct yk_slice
     struct service *service = owner;
     struct yk_relay *relay = &service->relay;
     const struct yk_id *own = &relay->settings->name;
-    enum yk_heartbeat kind =
+    enum yk_heartbeat_kind kind =
         yk_networks_receive(&relay->networks, own, network, payload, receives, yk_now());
     int error;
 
