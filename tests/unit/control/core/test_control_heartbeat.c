@@ -129,6 +129,12 @@ START_TEST(it_needs_one_device_unless_none_is_known)
     bar_power("tv-1", false);
     live(NOTICED);
     expect_silence("no device is online");
+    bar_node("news")->driver = YK_REPORT_ERROR;
+    bar_node("news")->fault = YK_FAULT_DEVICE_OFFLINE;
+    bar_power("news", true); /* only the agent of an appliance */
+    live(NOTICED);
+    expect_silence("no device is online");
+    bar_power("news", false);
     bar_power("pc", true);
     expect_beats();
     bar_power("pc", false);

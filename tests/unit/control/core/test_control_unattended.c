@@ -75,7 +75,8 @@ START_TEST(a_command_that_was_given_up_does_not_end_the_alert)
     CALL("root DELETE /schedules/news", "ok");
     bar_node("tv-1")->is_deaf = true;
     run_at("2027-01-15T10:00:00Z");
-    run_at("2027-01-17T10:00:00Z");
+    run_at("2027-01-16T09:55:00Z");
+    pass(10 * MINUTE);
     POSTED("problem schedule-failed  / tv-1");
     bar_node("tv-1")->is_deaf = false;
     POWER("tv-1", "on");
@@ -84,25 +85,59 @@ START_TEST(a_command_that_was_given_up_does_not_end_the_alert)
 }
 END_TEST
 
-START_TEST(a_run_that_fails_or_is_refused_too_has_one_alert)
+START_TEST(runs_that_fail_because_all_screens_are_deaf_have_the_same_alert)
 {
-    for (int is_refused = 0; is_refused < 2; is_refused++) {
+    open_closed_site();
+    bar_node("tv-1")->is_deaf = bar_node("tv-2")->is_deaf = bar_node("tv-10")->is_deaf = true;
+    run_at("2027-01-15T10:00:00Z");
+    run_at("2027-01-15T11:00:00Z");
+    POSTED("problem schedule-failed  / tv-1 tv-2 tv-10");
+    MENTIONS(last_text(), "open failed at 2027-01-15 10:00: 0 of 3 screens; 3 no response");
+    ck_assert_str_eq(LAST("news", "result"), "failed");
+    bar_node("tv-1")->is_deaf = bar_node("tv-2")->is_deaf = bar_node("tv-10")->is_deaf = false;
+    pass(2 * MINUTE);
+    POSTED("resolved schedule-failed  / tv-1 tv-2 tv-10");
+}
+END_TEST
+
+START_TEST(a_restart_during_the_run_does_not_lose_a_deaf_screen)
+{
+    open_closed_site();
+    bar_node("tv-1")->is_deaf = true;
+    trace_reach("2027-01-15T10:00:00Z");
+    ck_assert_str_eq(LAST("open", "result"), "running");
+    bar_control(true);
+    pass(MINUTE);
+    POSTED("problem schedule-failed  / tv-1");
+}
+END_TEST
+
+START_TEST(a_screen_that_was_offline_is_reported_again_only_if_it_returns_deaf)
+{
+    for (int days = 0; days <= 2; days += 2) {
         open_closed_site();
-        bar_node("tv-1")->is_deaf = true;
-        bar_node("tv-2")->is_deaf = bar_node("tv-10")->is_deaf = !is_refused;
-        if (is_refused) {
-            CALL("root PUT /rooms/Terrace {'screens':['patio']}", "ok");
-            CALL("root PUT /salvos/On {'lines':[{'screen':'room:Bar','set':{'power':'on'}},"
-                 "{'screen':'room:Terrace','set':{'power':'on'}}]}",
-                 "ok");
-            CALL("root PUT /rooms/Terrace {'screens':[]}", "ok");
-        }
+        CALL("root DELETE /schedules/news", "ok");
+        bar_power("tv-1", false);
+        bar_power("tv-2", false);
         run_at("2027-01-15T10:00:00Z");
-        ck_assert_uint_eq(json_array_size(posts), 1);
-        MENTIONS(last_text(), "TV 1");
-        MENTIONS(last_text(), "passes multicast");
-        MENTIONS(last_text(), is_refused ? "correct the preset" : "failed at");
+        POSTED("problem offline tv-1 tv-2 / tv-1 tv-2");
+        ck_assert(!is_incomplete());
+        run_at(days > 0 ? "2027-01-17T10:00:00Z" : "2027-01-15T11:00:00Z");
+        bar_node("tv-1")->is_deaf = days == 0;
+        bar_power("tv-1", true);
+        bar_power("tv-2", true);
+        pass(2 * MINUTE);
+        ck_assert_uint_eq(json_array_size(trace_get("root GET /alerts", "alerts")), days == 0);
     }
+}
+END_TEST
+
+START_TEST(a_screen_that_cannot_save_is_not_called_deaf)
+{
+    open_closed_site();
+    bar_node("tv-1")->is_disk_full = true;
+    run_at("2027-01-15T10:00:00Z");
+    POSTED("problem settings-not-saved tv-1 / ");
 }
 END_TEST
 
@@ -214,6 +249,36 @@ START_TEST(a_lost_link_raises_nothing_if_no_device_would)
 }
 END_TEST
 
+START_TEST(a_link_that_was_lost_at_night_is_reported_when_the_opening_is_due)
+{
+    open_closed_site();
+    CALL("root PUT /site {'wait_for_screen':true}", "ok");
+    POWER("patio", "off");
+    CALL("root PUT /silences/seat {'minutes':600}", "ok");
+    set_link(false);
+    pass(3 * MINUTE);
+    POSTED("");
+    run_at("2027-01-15T10:00:00Z");
+    POSTED("problem server-network  / ");
+}
+END_TEST
+
+START_TEST(the_drops_of_a_link_add_up_to_one_alert)
+{
+    open_site();
+    bar.alert_after = MINUTE;
+    bar_control(true);
+    for (int i = 0; i < 20; i++) {
+        pass(40 * YK_SECOND);
+        set_link(false);
+        pass(15 * YK_SECOND);
+        set_link(true);
+    }
+    POSTED("problem server-network  / ");
+    MENTIONS(last_text(), "it keeps failing");
+}
+END_TEST
+
 START_TEST(a_lost_link_explains_appliances_but_not_a_failed_input)
 {
     static const enum yk_fault faults[] = {YK_FAULT_DEVICE_OFFLINE, YK_FAULT_SERVER_UNREACHABLE,
@@ -272,12 +337,13 @@ START_TEST(frequent_restarts_hide_neither_a_dead_source_nor_a_failed_schedule)
     POSTED("problem offline sat / tv-1 tv-2 tv-10");
 
     open_with_default_delay();
-    CALL("root PUT /salvos/On {'lines':[{'screen':'patio','source':'news'}]}", "ok");
+    CALL("root PUT /rooms/Terrace {'screens':['patio']}", "ok");
+    CALL("root PUT /salvos/On {'lines':[{'screen':'room:Terrace','source':'news'}]}", "ok");
     CALL("root PUT /schedules/open {'salvo':'On','times':['10:00']," DAILY "}", "ok");
+    CALL("root PUT /rooms/Terrace {'screens':[]}", "ok");
     trace_leap("2027-01-15T10:00:00Z");
-    bar_node("patio")->is_deaf = true;
     restart_often(8);
-    POSTED("problem schedule-failed  / patio");
+    POSTED("problem schedule-failed  / ");
 }
 END_TEST
 
@@ -322,12 +388,17 @@ int main(void)
         deaf_screens_are_one_alert_through_further_runs_until_they_respond,
         a_screen_that_goes_deaf_later_has_its_own_alert,
         a_command_that_was_given_up_does_not_end_the_alert,
-        a_run_that_fails_or_is_refused_too_has_one_alert,
+        runs_that_fail_because_all_screens_are_deaf_have_the_same_alert,
+        a_restart_during_the_run_does_not_lose_a_deaf_screen,
+        a_screen_that_was_offline_is_reported_again_only_if_it_returns_deaf,
+        a_screen_that_cannot_save_is_not_called_deaf,
         a_screen_that_responds_late_raises_nothing,
         a_removed_silenced_or_offline_screen_adds_no_alert,
         a_screen_that_dies_just_before_the_run_is_only_offline,
         a_lost_link_is_one_alert_and_a_screen_that_stays_away_is_another,
         a_lost_link_raises_nothing_if_no_device_would,
+        a_link_that_was_lost_at_night_is_reported_when_the_opening_is_due,
+        the_drops_of_a_link_add_up_to_one_alert,
         a_lost_link_explains_appliances_but_not_a_failed_input,
         a_small_site_that_is_not_heard_at_all_is_one_alert,
         frequent_restarts_hide_neither_a_dead_source_nor_a_failed_schedule,

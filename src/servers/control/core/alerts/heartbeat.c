@@ -9,19 +9,21 @@
 #define UPTIME_MIN (120 * YK_SECOND) /* a server that keeps restarting must stay silent */
 #define LOG_INTERVAL YK_HOUR
 #define PAUSED "the heartbeat is paused: "
+#define UNTIL_DELIVERY "; it resumes when an alert or a test gets through there"
 
+/* The agent of an appliance may run on the server's own host, so it does not count by itself. */
 static bool is_cut_off(const struct yk_control *control)
 {
-    if (control->observer.site.peers.live_count > 0) {
-        return false;
-    }
+    bool knows_device = false;
+
     for (struct yk_device *device = yk_table_oldest(&control->devices); device != NULL;
          device = yk_table_next(&control->devices, device)) {
-        if (!yk_is_removed(control, yk_device_id(device))) {
-            return true;
+        if (yk_device_is_live(control, device) && !device->is_unplugged) {
+            return false;
         }
+        knows_device = knows_device || !yk_is_removed(control, yk_device_id(device));
     }
-    return false;
+    return knows_device;
 }
 
 /* Why no beat may be sent; NULL: one may. */
@@ -37,10 +39,10 @@ static const char *find_obstacle(struct yk_control *control, const struct yk_ale
         return PAUSED "no device is online";
     }
     if (queue->lanes[YK_CHANNEL_WEBHOOK].pause > 0) {
-        return PAUSED "the last alert did not reach the webhook; when it works, test the webhook";
+        return PAUSED "the last alert did not reach the webhook" UNTIL_DELIVERY;
     }
     if (queue->lanes[YK_CHANNEL_MAIL].pause > 0) {
-        return PAUSED "the last alert was not sent by mail; when mail works, test it";
+        return PAUSED "the last alert was not sent by mail" UNTIL_DELIVERY;
     }
     return NULL;
 }

@@ -3,6 +3,7 @@
 #include "control/core/model/device_status.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/outages.h"
+#include "control/core/schedules/scheduler_state.h"
 #include "diagnosis/audience.h"
 
 /* Unlike in lists, the offline nodes of one host are one problem even if other nodes there are
@@ -162,7 +163,7 @@ static bool needs_link(const struct yk_alert_finding *finding)
 }
 
 /* The lost link replaces the problems of the nodes, so its alert is due only if one of theirs
- * would be. */
+ * would be, or if it holds up a schedule. */
 static void blame_own_link(const struct yk_control *control, struct yk_tracker *tracker)
 {
     const char *note = yk_text_of(control->notes, "network");
@@ -172,18 +173,17 @@ static void blame_own_link(const struct yk_control *control, struct yk_tracker *
     }
 
     struct yk_alert_finding *link =
-        yk_tracker_note(tracker, "server network", YK_SUBJECT_SERVER, YK_PROBLEM_EXCUSED);
+        yk_tracker_note(tracker, "server network", YK_SUBJECT_SERVER, YK_PROBLEM_FAILING);
 
     link->code = "server-network";
     link->summary = json_string("control server: cut off from the site's network");
     link->remedy = json_string(note);
-    link->is_unneeded = true;
+    link->is_unneeded = !control->scheduler->is_delayed;
     for (size_t i = 0; i < tracker->count; i++) {
         struct yk_tracked *problem = tracker->list[i];
 
         if (problem->found.state >= YK_PROBLEM_SETTLING && needs_link(&problem->found)) {
             problem->found.state = YK_PROBLEM_EXCUSED;
-            link->state = YK_PROBLEM_FAILING;
             link->is_unneeded &= problem->found.is_unneeded ||
                                  problem->is_reported[YK_OUTLET_ALERTS] ||
                                  yk_is_device_silenced(control, yk_problem_key(problem));

@@ -190,12 +190,11 @@ static void resume_alert_tallies(const struct yk_control *control,
 
     for (size_t i = 0; i < report->count; i++) {
         struct yk_tracked *problem = report->members[i];
+        struct yk_alert_tally *tally = &problem->tallies[YK_OUTLET_ALERTS];
 
         if (problem->state >= YK_PROBLEM_SETTLING && !problem->found.is_unneeded) {
-            problem->tallies[YK_OUTLET_ALERTS] =
-                (struct yk_alert_tally){.failures = 1,
-                                        .since = control->now - yk_earlier(down, control->now),
-                                        .down = down};
+            tally->since -= yk_earlier(down, tally->since);
+            tally->down += down;
         }
     }
 }

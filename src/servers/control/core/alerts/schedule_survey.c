@@ -6,19 +6,11 @@
 #include "control/core/model/device_status.h"
 #include "control/core/schedules/lost_screens.h"
 #include "control/core/schedules/run_channels.h"
-#include "control/core/schedules/schedule.h"
+#include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/unanswered.h"
 
 #define SCHEDULE_KEY "schedule "             /* and its serial */
 #define LAST_RUN_MS (24 * 60 * YK_MINUTE_MS) /* how long a failure counts if no run follows it */
-
-#define NETWORK_REMEDY "check that the network passes multicast to the screens that did not respond"
-
-/* A schedule's own problem. It also stands for the unanswered screens of runs up to `request`. */
-struct run_problem {
-    struct yk_alert_finding *finding; /* NULL: there is none */
-    json_int_t request;
-};
 
 static bool has_result(const json_t *last, enum yk_run_result result)
 {
@@ -95,9 +87,9 @@ static bool is_overdue(const struct yk_control *control, double ran_ms, yk_time 
 
 /* A partial run is a failure only if it was incomplete. Otherwise its screens were locked, changed
  * by hand, or have problems of their own. */
-static struct run_problem survey_schedule(struct yk_control *control, struct yk_tracker *tracker,
-                                          const char *name, json_int_t serial, const json_t *missed,
-                                          yk_time after)
+static void survey_schedule(struct yk_control *control, struct yk_tracker *tracker,
+                            const char *name, json_int_t serial, const json_t *missed,
+                            yk_time after)
 {
     const json_t *progress = yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(serial));
     const json_t *last = json_object_get(progress, "last");
@@ -109,10 +101,9 @@ static struct run_problem survey_schedule(struct yk_control *control, struct yk_
     bool was_locked =
         json_equal(json_object_get(progress, "locked_run"), json_object_get(last, "request"));
     char key[YK_SURVEY_KEY_SIZE] = "";
-    struct run_problem problem = {0};
 
     if (!is_running && !has_failed && !is_incomplete) {
-        return problem;
+        return;
     }
 
     struct yk_schedule schedule = yk_schedule_read(control, name);
@@ -124,25 +115,23 @@ static struct run_problem survey_schedule(struct yk_control *control, struct yk_
 
     if (!schedule.is_enabled || (yk_schedule_next(control, &schedule) == YK_LOCAL_NEVER &&
                                  (double)(yk_control_wall_ms(control) - LAST_RUN_MS) > ran_ms)) {
-        return problem;
+        return;
     }
     yk_append(key, sizeof key, "", SCHEDULE_KEY "%" JSON_INTEGER_FORMAT, serial);
     if (is_running || has_failed) {
-        problem.request = INT64_MAX;
-        problem.finding =
+        struct yk_alert_finding *failure =
             note_run(tracker, key_of_run(control, serial, last, key), has_failed && !was_locked,
                      json_sprintf("schedule %s failed at %s: %s", name, due, text),
                      json_sprintf("run the preset %s by hand if it is still needed", preset));
-        problem.finding->is_urgent = is_overdue(control, ran_ms, after);
+
+        failure->is_urgent = is_overdue(control, ran_ms, after);
     }
     if (!is_incomplete) {
-        return problem;
+        return;
     }
-
-    json_int_t since = incomplete != NULL ? yk_integer_of(incomplete, "since")
-                                          : yk_integer_of(progress, "channels_run");
-
-    yk_append(key, sizeof key, " ", "%" JSON_INTEGER_FORMAT, since);
+    yk_append(key, sizeof key, " ", "%" JSON_INTEGER_FORMAT,
+              incomplete != NULL ? yk_integer_of(incomplete, "since")
+                                 : yk_integer_of(progress, "channels_run"));
 
     struct yk_alert_finding *finding = note_run(
         tracker, is_partial ? key_of_run(control, serial, last, key) : key, is_partial,
@@ -159,58 +148,60 @@ static struct run_problem survey_schedule(struct yk_control *control, struct yk_
             json_array_append_new(finding->screens, json_string(screen));
         }
     }
-    return problem.finding != NULL ? problem : (struct run_problem){finding, since};
 }
 
 /* False if another alert covers the screen, or none is wanted. */
-static bool is_deaf(const struct yk_control *control, const struct yk_device *screen)
+static bool is_deaf(const struct yk_control *control, const struct yk_tracker *tracker,
+                    const char *id)
 {
+    const struct yk_device *screen = yk_device_find(control, id);
+
     if (screen == NULL || !yk_device_is_live(control, screen) ||
-        yk_is_device_silenced(control, yk_device_id(screen))) {
+        yk_is_device_silenced(control, id)) {
         return false;
     }
 
     struct yk_node_verdict verdict = yk_device_verdict(control, screen);
+    const struct yk_tracked *disk =
+        yk_problem_find(tracker, YK_NODE_KEY(id, YK_FAULT_STATE_NOT_SAVED));
 
-    return !yk_verdict_is_problem(&verdict) && (screen->place.network == YK_OWN_NETWORK ||
-                                                json_object_get(control->notes, "one-way") == NULL);
+    return !yk_verdict_is_problem(&verdict) &&
+           (disk == NULL || disk->found.state != YK_PROBLEM_FAILING) &&
+           (screen->place.network == YK_OWN_NETWORK ||
+            json_object_get(control->notes, "one-way") == NULL);
 }
 
 /* The screens that have missed the same run are one problem, until the last has responded. */
 static void survey_unanswered(const struct yk_control *control, struct yk_tracker *tracker,
-                              const char *name, const json_t *record, struct run_problem own)
+                              const char *name, json_int_t serial)
 {
-    const json_t *progress =
-        yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(yk_integer_of(record, "serial")));
-    bool has_joined = false;
+    const json_t *progress = yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(serial));
+    const json_t *last = json_object_get(progress, "last");
     const char *id = NULL;
     json_t *run = NULL;
 
     json_object_foreach (json_object_get(progress, YK_UNANSWERED), id, run) {
         json_int_t request = yk_integer_of(run, "request");
-        bool is_failing = is_deaf(control, yk_device_find(control, id));
-        bool joins = own.finding != NULL && request <= own.request;
+        bool is_last =
+            request == yk_integer_of(last, "request") && !has_result(last, YK_RUN_RUNNING);
+        bool is_failing =
+            !yk_scheduler_is_running(control, serial) && is_deaf(control, tracker, id);
         char key[YK_SURVEY_KEY_SIZE] = "";
 
         yk_append(key, sizeof key, "", "unanswered %" JSON_INTEGER_FORMAT, request);
 
         struct yk_alert_finding *finding = note_run(
-            tracker, key, is_failing && !joins,
-            json_sprintf("schedule %s was incomplete at %s: not every screen responded", name,
-                         text_or_unknown(yk_text_of(run, "due_local"))),
-            json_sprintf(NETWORK_REMEDY "; run the preset %s by hand if it is still needed",
-                         text_or_unknown(yk_text_of(record, "salvo"))));
+            tracker, key, is_failing,
+            json_sprintf("schedule %s %s at %s: %s", name,
+                         is_last && has_result(last, YK_RUN_FAILED) ? "failed" : "was incomplete",
+                         text_or_unknown(yk_text_of(run, "due_local")),
+                         is_last ? text_or_unknown(yk_text_of(last, "text")) : "no response"),
+            json_string(
+                "check that the network passes multicast to the screens that do not respond"));
 
         if (is_failing) {
-            json_array_append_new((joins ? own.finding : finding)->screens, json_string(id));
-            has_joined |= joins;
+            json_array_append_new(finding->screens, json_string(id));
         }
-    }
-    if (has_joined) {
-        json_t *remedy = own.finding->remedy;
-
-        own.finding->remedy = json_sprintf(NETWORK_REMEDY "; %s", json_string_value(remedy));
-        json_decref(remedy);
     }
 }
 
@@ -223,9 +214,8 @@ void yk_survey_schedules(struct yk_control *control, struct yk_tracker *tracker,
     json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
         json_t *missed = yk_run_channels_missed(&root, yk_integer_of(record, "serial"));
 
-        survey_unanswered(control, tracker, name, record,
-                          survey_schedule(control, tracker, name, yk_integer_of(record, "serial"),
-                                          missed, after));
+        survey_schedule(control, tracker, name, yk_integer_of(record, "serial"), missed, after);
+        survey_unanswered(control, tracker, name, yk_integer_of(record, "serial"));
         json_decref(missed);
     }
 }

@@ -58,7 +58,7 @@ struct tally {
     const char *caution; /* the summary that all cautions share, or a general one; borrowed */
     size_t lacking;      /* screens that skipped a setting, whatever else became of them */
     yk_setting_set lacked;
-    json_t *refused, *silent, *causes; /* see struct yk_run_tally */
+    json_t *refused, *causes; /* see struct yk_run_tally */
 };
 
 /* Why a channel was not set; NULL: it was. It names nothing, because any room may read it. */
@@ -127,8 +127,7 @@ static json_t *screens_of(const struct yk_rights *rights, const json_t *result,
 
 static struct tally count_fates(const struct yk_rights *rights, const json_t *results)
 {
-    struct tally tally = {
-        .refused = json_object(), .silent = json_object(), .causes = json_object()};
+    struct tally tally = {.refused = json_object(), .causes = json_object()};
     json_t *screens = json_object(), *routed = json_object();
     const char *screen = NULL;
     json_t *item = NULL;
@@ -177,9 +176,6 @@ static struct tally count_fates(const struct yk_rights *rights, const json_t *re
             }
             if (fate >= FORBIDDEN) {
                 json_object_set(tally.refused, screen, json_true());
-            }
-            if (fate == UNANSWERED && yk_text_of(item, "reason") == NULL) {
-                json_object_set(tally.silent, screen, json_true());
             }
         }
         json_decref(ids);
@@ -239,8 +235,8 @@ struct yk_run_tally yk_run_tally_of(const struct yk_rights *rights, const json_t
                                  .changed = tally.screens[CHANGED],
                                  .locked = tally.screens[LOCKED],
                                  .unanswered = tally.screens[UNANSWERED],
+                                 .has_channels = tally.channels > 0,
                                  .names_refusal = tally.refusal != NULL,
                                  .refused = tally.refused,
-                                 .silent = tally.silent,
                                  .causes = tally.causes};
 }

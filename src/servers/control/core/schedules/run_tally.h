@@ -6,10 +6,10 @@
 struct yk_run_tally {
     enum yk_run_result result;                       /* by these results alone */
     size_t total, done, changed, locked, unanswered; /* screens and channels */
-    bool names_refusal;                              /* the text does */
+    bool has_channels;
+    bool names_refusal; /* the text does */
     /* The caller frees these. */
     json_t *refused; /* {SCREEN: true}; those that are not allowed too */
-    json_t *silent;  /* {SCREEN: true}; those that gave no response, for no known reason */
     json_t *causes;  /* for yk_run_channels_check */
 };
 

@@ -7,7 +7,8 @@
  *   schedule_runs  SERIAL: handled (spans of local time, valid for this from_ms), last,
  *                  past: see history.h; incomplete: the `screens` that the last run was refused
  *                  for, and the request `since` which no further screen was;
- *                  locked_run: the request of a run that failed only because of locks;
+ *                  locked_run: the request of a run that failed only because screens were
+ *                  locked or did not respond;
  *                  partial_due: the time of a run that no further part can make ok;
  *                  lost_screens: those that the owner lacked when the last run started;
  *                  channels and channels_run: see run_channels.h;

@@ -68,6 +68,7 @@ void yk_report_started(struct yk_control *control, const struct yk_schedule *sch
     json_object_del(progress, YK_LOST_SCREENS);
     yk_lost_screens_find(control, schedule, yk_object_in(progress, YK_LOST_SCREENS));
     yk_run_channels_expect(progress, run, request);
+    yk_unanswered_expect(progress, run->due, request);
     if (run->delay_ms > 0 && has_failed_since(yk_schedule_last(control, schedule->serial), due)) {
         return;
     }
@@ -187,6 +188,7 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
     json_t *progress = yk_schedule_save_progress(control, &schedule);
     json_t *last = json_object_get(progress, "last"), *request = json_object_get(answer, "request");
     const struct outcome run = assess(control, &schedule, progress, answer, text);
+    bool lacks_response = yk_unanswered_review(control, name);
 
     append_reasons(text, &run);
     if (!run.is_last || run.tally.changed > 0) {
@@ -197,13 +199,11 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
     } else if (run.has_run && run.is_last) {
         json_object_del(progress, "incomplete");
     }
-    if (run.result == YK_RUN_FAILED && !run.is_refused && run.tally.locked > 0 &&
-        run.tally.unanswered == 0) {
+    if (run.result == YK_RUN_FAILED && !run.is_refused &&
+        (run.tally.unanswered > 0 ? !run.tally.has_channels : run.tally.locked > 0)) {
         json_object_set(progress, "locked_run", request);
     }
-    yk_unanswered_add(control, progress, run.tally.silent, request);
     json_decref(run.tally.refused);
-    json_decref(run.tally.silent);
     json_decref(run.tally.causes);
     yk_run_channels_review(control, name);
     if (!run.is_last && run.result != YK_RUN_FAILED && !run.is_refused && !run.lacks_channel) {
@@ -213,11 +213,10 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
         last, json_pack("{s:O, s:s, s:o, s:{s:I, s:I}}", "request", request, "result",
                         yk_run_result_name(run.result), "text", yk_text_value(text), "count",
                         "done", (json_int_t)run.tally.done, "total", (json_int_t)run.tally.total));
-    json_object_set_new(
-        last, "incomplete",
-        json_boolean(run.result == YK_RUN_PARTIAL &&
-                     (run.lacks_channel || json_object_get(progress, "incomplete") != NULL ||
-                      json_object_get(progress, YK_UNANSWERED) != NULL)));
+    json_object_set_new(last, "incomplete",
+                        json_boolean(run.result == YK_RUN_PARTIAL &&
+                                     (run.lacks_channel || lacks_response ||
+                                      json_object_get(progress, "incomplete") != NULL)));
     yk_record_show(control, YK_SCHEDULES, name);
     /* The journal is then the only place that keeps it. */
     if (json_object_get(control->notes, "database") != NULL) {

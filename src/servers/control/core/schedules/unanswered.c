@@ -2,80 +2,77 @@
 
 #include "control/core/model/hosts.h"
 
+#define GIVEN_UP_MS ((json_int_t)(YK_INTENT_CACHE_TTL / YK_MS) - YK_MINUTE_MS)
+
 static json_t *progress_of(const struct yk_control *control, const json_t *schedule)
 {
     return yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(yk_integer_of(schedule, "serial")));
 }
 
-static bool is_listed(const struct yk_control *control, const char *screen)
+void yk_unanswered_expect(json_t *progress, yk_local_time due, const struct yk_switch *request)
 {
+    const struct yk_control *control = request->control;
+    json_t *listed = json_object(), *record = NULL;
     const char *name = NULL;
-    json_t *record = NULL;
 
     json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
-        if (json_object_get(json_object_get(progress_of(control, record), YK_UNANSWERED), screen) !=
-            NULL) {
-            return true;
+        json_object_update(listed, json_object_get(progress_of(control, record), YK_UNANSWERED));
+    }
+    for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+        if ((line->result == YK_RESULT_OPEN || line->result == YK_RESULT_WAITING) &&
+            json_object_get(listed, line->screen.text) == NULL &&
+            yk_device_find(control, line->screen.text)->role == YK_ROLE_CONSUMER) {
+            json_object_set_new(yk_object_in(progress, YK_UNANSWERED), line->screen.text,
+                                json_pack("{s:I, s:s}", "request", request->request, "due_local",
+                                          YK_LOCAL_TEXT(due)));
         }
     }
-    return false;
+    json_decref(listed);
 }
 
-/* A command that the server has given up after a day was not confirmed either. */
-static bool lacks_command(const struct yk_control *control, const struct yk_device *screen)
+/* The server gives a command up after a day. A screen that is online then stays listed until it
+ * confirms a newer one. */
+static bool is_unanswered(const struct yk_control *control, const struct yk_device *screen,
+                          const json_t *run)
 {
     const struct yk_setting_state *state = &screen->setting_state;
-    yk_time until =
-        state->asked_until > screen->asked.until ? state->asked_until : screen->asked.until;
+    bool is_given_up = yk_control_wall_ms(control) - yk_integer_of(run, "request") >= GIVEN_UP_MS &&
+                       state->asked_until <= control->now && screen->asked.until <= control->now;
 
-    return state->asked != 0 || yk_is_asked(control, &screen->asked) ||
-           (until != 0 && until <= control->now);
-}
-
-void yk_unanswered_add(const struct yk_control *control, json_t *progress, json_t *screens,
-                       json_t *request)
-{
-    json_t *due = json_object_get(json_object_get(progress, "last"), "due_local"), *value = NULL;
-    const char *id = NULL;
-
-    json_object_foreach (screens, id, value) {
-        const struct yk_device *screen = yk_device_find(control, id);
-
-        if (screen != NULL && screen->role == YK_ROLE_CONSUMER &&
-            yk_device_is_live(control, screen) && !is_listed(control, id)) {
-            json_object_set_new(yk_object_in(progress, YK_UNANSWERED), id,
-                                json_pack("{s:O, s:O*}", "request", request, "due_local", due));
-        }
+    if (is_given_up) {
+        return yk_device_is_live(control, screen);
     }
+    return state->asked != 0 || yk_is_asked(control, &screen->asked);
 }
 
-void yk_unanswered_review(struct yk_control *control, const char *schedule)
+bool yk_unanswered_review(struct yk_control *control, const char *schedule)
 {
     const json_t *record = yk_record(control, YK_SCHEDULES, schedule);
     json_t *progress = progress_of(control, record), *run = NULL;
     json_t *screens = json_object_get(progress, YK_UNANSWERED);
     size_t before = json_object_size(screens);
+    bool is_enabled = before > 0 && yk_schedule_read(control, schedule).is_enabled,
+         has_online = false;
     const char *id = NULL;
     void *next = NULL;
 
     json_object_foreach_safe (screens, next, id, run) {
         const struct yk_device *screen = yk_device_find(control, id);
 
-        if (screen == NULL || yk_is_removed(control, id) || !lacks_command(control, screen) ||
-            !yk_schedule_read(control, schedule).is_enabled) {
+        if (is_enabled && screen != NULL && !yk_is_removed(control, id) &&
+            is_unanswered(control, screen, run)) {
+            has_online |= yk_device_is_live(control, screen);
+        } else {
             json_object_del(screens, id);
         }
     }
-    if (json_object_size(screens) == before) {
-        return;
-    }
-    if (json_object_size(screens) == 0) {
-        json_object_del(progress, YK_UNANSWERED);
-        if (json_object_get(progress, "incomplete") == NULL &&
+    if (json_object_size(screens) < before) {
+        if (!has_online && json_object_get(progress, "incomplete") == NULL &&
             json_object_size(json_object_get(progress, "channels")) == 0) {
             json_object_set(json_object_get(progress, "last"), "incomplete", json_false());
         }
+        yk_record_save(control, YK_SCHEDULE_RUNS, YK_KEY_OF(yk_integer_of(record, "serial")));
+        yk_record_show(control, YK_SCHEDULES, schedule);
     }
-    yk_record_save(control, YK_SCHEDULE_RUNS, YK_KEY_OF(yk_integer_of(record, "serial")));
-    yk_record_show(control, YK_SCHEDULES, schedule);
+    return has_online;
 }
