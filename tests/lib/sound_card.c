@@ -1,13 +1,19 @@
 /* sound_card.c - an ALSA plugin that plays its buffer in real time, to nowhere. It appends lines
  * "EVENT SECONDS" to the file named by its setting "log": beep, silence, underrun or stop, and when
  * a listener would have noticed it, on the monotonic clock. It records quiet noise, with a beep at
- * each whole second of that clock. sound_card.py describes its other settings. */
+ * each whole second of that clock. sound_card.py describes its other settings.
+ *
+ * Deleting the log unplugs the card. Linux then fails each call on an open device with ENODEV, also
+ * after the card has returned (snd_shutdown_f_ops in sound/core/init.c). A plugin cannot make all of
+ * them fail, so this needs the same file in LD_PRELOAD. */
 #define PIC /* makes ALSA's headers declare a loadable plugin */
 
 #include <alsa/asoundlib.h>
 #include <alsa/pcm_external.h>
+#include <dlfcn.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/stat.h>
 
 #define RATE 48000
 #define CHANNELS 2
@@ -31,6 +37,8 @@ struct card {
     unsigned long quiet, zeros;
     unsigned seed;
 };
+
+static const struct card *output; /* the open one */
 
 static double now_s(void)
 {
@@ -175,6 +183,7 @@ static int on_close(snd_pcm_ioplug_t *plug)
 {
     struct card *card = plug->private_data;
 
+    output = output == card ? NULL : output;
     close(card->log);
     free(card);
     return 0;
@@ -231,6 +240,45 @@ static long number_of(snd_config_t *settings, const char *name)
     return number;
 }
 
+static bool is_unplugged(void)
+{
+    struct stat log;
+
+    return output != NULL && fstat(output->log, &log) == 0 && log.st_nlink == 0;
+}
+
+#define FAIL_IF_UNPLUGGED(name, ...)        \
+    void *symbol = dlsym(RTLD_NEXT, #name); \
+    __typeof__(name) *next;                 \
+                                            \
+    memcpy(&next, &symbol, sizeof next);    \
+    return is_unplugged() ? -ENODEV : next(__VA_ARGS__)
+
+int snd_pcm_status(snd_pcm_t *pcm, snd_pcm_status_t *status)
+{
+    FAIL_IF_UNPLUGGED(snd_pcm_status, pcm, status);
+}
+
+int snd_pcm_prepare(snd_pcm_t *pcm)
+{
+    FAIL_IF_UNPLUGGED(snd_pcm_prepare, pcm);
+}
+
+int snd_pcm_start(snd_pcm_t *pcm)
+{
+    FAIL_IF_UNPLUGGED(snd_pcm_start, pcm);
+}
+
+int snd_pcm_drop(snd_pcm_t *pcm)
+{
+    FAIL_IF_UNPLUGGED(snd_pcm_drop, pcm);
+}
+
+snd_pcm_sframes_t snd_pcm_writei(snd_pcm_t *pcm, const void *buffer, snd_pcm_uframes_t size)
+{
+    FAIL_IF_UNPLUGGED(snd_pcm_writei, pcm, buffer, size);
+}
+
 SND_PCM_PLUGIN_DEFINE_FUNC(simulated);
 
 SND_PCM_PLUGIN_DEFINE_FUNC(simulated)
@@ -272,6 +320,7 @@ SND_PCM_PLUGIN_DEFINE_FUNC(simulated)
         snd_pcm_ioplug_delete(&card->plug);
         return result;
     }
+    output = is_recording(card) ? output : card;
     *pcmp = card->plug.pcm;
     return 0;
 }

@@ -1,7 +1,9 @@
 """Installs the simulated sound card (sound_card.c) on a lab host, and reads what it has played."""
 
+import contextlib
 import dataclasses
 import os
+import pathlib
 import shutil
 
 import case
@@ -34,23 +36,43 @@ class Traits:
 IDEAL = Traits()
 
 
-def install_card(host: Host, traits: Traits = IDEAL) -> dict[str, str]:
-    """Returns the environment that makes it ALSA's default device. The host needs a private /dev."""
+def install_card(host: Host, traits: Traits = IDEAL, plugin: str = f"/{FOLDER}/{PLUGIN.name}") -> dict[str, str]:
+    """Returns the environment that makes it ALSA's default device. The host needs a private /dev. Another `plugin`
+    is a copy that the program preloads."""
     if not PLUGIN.exists():
         raise case.Skip(f"{PLUGIN.name} is not built; run make screen-basics")
     settings = " ".join(f"{name} {value:d}" for name, value in dataclasses.asdict(traits).items())
     host.run(["mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", f"/{FOLDER}"])
     shutil.copy(PLUGIN, host.root / FOLDER)
     (host.root / FOLDER / "alsa.conf").write_text(
-        f'pcm_type.simulated.lib "/{FOLDER}/sound_card.so"\n'
+        f'pcm_type.simulated.lib "{plugin}"\n'
         f'pcm.default {{ type simulated log "/{LOG}" {settings} }}\n'
         "pcm.plug { @args [ NAME ] @args.NAME.type string type plug slave.pcm $NAME }\n"
     )
-    log = host.root / LOG
-    log.parent.mkdir()
-    log.touch()
-    os.chown(log, screen.USER, screen.USER)
+    (host.root / LOG).parent.mkdir()
+    plug_in(host)
     return {"ALSA_CONFIG_PATH": f"/{FOLDER}/alsa.conf"}
+
+
+def plug_in(host: Host) -> None:
+    new = (host.root / LOG).with_suffix(".new")
+    new.touch()
+    os.chown(new, screen.USER, screen.USER)
+    new.rename(host.root / LOG)
+
+
+def unplug(host: Host) -> None:
+    """The program has to preload the plugin. What was heard is forgotten."""
+    (host.root / LOG).unlink()
+
+
+def is_open(host: Host, pid: int) -> bool:
+    """True if the process has opened the card since it was last plugged in."""
+    for descriptor in pathlib.Path(f"/proc/{pid}/fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            if descriptor.samefile(host.root / LOG):
+                return True
+    return False
 
 
 def heard(host: Host, start: float, end: float) -> Heard:

@@ -72,5 +72,9 @@ class Tv(Screen):
 
     def start(self) -> None:
         self.refresh = Refresh(self.folder, self._hz)
-        self.env = self.refresh.env | (sound_card.install_card(self.host, self.sound) if self.sound else {})
+        self.env = dict(self.refresh.env)
+        if self.sound:
+            plugin = str(self.folder / sound_card.PLUGIN.name)  # preloaded, so that the card can be unplugged
+            self.env |= sound_card.install_card(self.host, self.sound, plugin)
+            self.env["LD_PRELOAD"] += f" {shutil.copy(sound_card.PLUGIN, plugin)}"
         super().start()

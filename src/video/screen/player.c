@@ -300,9 +300,11 @@ static void keep_time(struct player *player, const struct yk_supply *supply, yk_
             yk_servo_see(&player->servo, &sample, at);
         }
     }
-    /* A longer hold helps only if the audio was there. */
-    if (reports->has_underrun && player->picture.is_seen && !supply->is_disturbed &&
-        yk_timestamp_diff(supply->audio_end, supply->due) > 0) {
+    /* A longer hold helps only if the audio and its device were there. */
+    if (player->picture.sound.is_reopening || player->picture.sound.needs_retry) {
+        player->servo.audio_at = 0; /* it is brought in step again, as at the start */
+    } else if (reports->has_underrun && player->picture.is_seen && !supply->is_disturbed &&
+               yk_timestamp_diff(supply->audio_end, supply->due) > 0) {
         yk_servo_underrun(&player->servo, at);
     }
     yk_servo_tick(&player->servo, at);

@@ -110,6 +110,7 @@ static void handle_failure(struct yk_sound *sound)
 bool yk_sound_handle_error(struct yk_sound *sound, const mpv_event_log_message *message)
 {
     static const char given_up[] = "Could not open/initialize audio device";
+    static const char removed[] = "snd_pcm_status:";
 
     if (strncmp(message->text, given_up, strlen(given_up)) == 0) {
         handle_failure(sound);
@@ -117,6 +118,12 @@ bool yk_sound_handle_error(struct yk_sound *sound, const mpv_event_log_message *
     }
     if (strncmp(message->prefix, "ao", 2) != 0) {
         return false;
+    }
+    /* Linux fails every call on a removed card, also after its return. mpv would keep the device,
+     * and the video would wait for it. */
+    if (strncmp(message->text, removed, strlen(removed)) == 0 && !sound->is_reopening) {
+        sound->is_reopening = true;
+        mpv_command_async(sound->mpv, YK_REPLY_OTHER, (const char *[]){"ao-reload", NULL});
     }
     if (sound->error[0] == '\0') {
         yk_screen_fact_set(sound->error, sizeof sound->error, message->text);
@@ -126,7 +133,9 @@ bool yk_sound_handle_error(struct yk_sound *sound, const mpv_event_log_message *
 
 enum yk_playback_state yk_sound_update(struct yk_sound *sound, const char *driver)
 {
+    sound->is_reopening = false;
     if (driver[0] != '\0') {
+        sound->fallback->may_change_device = false; /* a card that is unplugged is waited for */
         yk_sound_start(sound);
         return strcmp(driver, "null") != 0 ? YK_PLAYBACK_ON : YK_PLAYBACK_OFF;
     }

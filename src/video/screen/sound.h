@@ -1,4 +1,4 @@
-/* sound.h - chooses mpv's audio device, and tries it again while it does not open. Only
+/* sound.h - chooses mpv's audio device, and tries it again while it is gone. Only
  * yk_sound_init waits for mpv. */
 #pragma once
 
@@ -25,6 +25,7 @@ struct yk_sound {
     enum yk_playback_state failure;
     char error[YK_SOUND_ERROR_MAX]; /* the first error of mpv's audio output in that attempt */
     bool needs_retry;               /* mpv has dropped the audio track */
+    bool is_reopening;              /* mpv was told to, and has not reported its device since */
     yk_time due;                    /* the next search for a TV, and the next attempt */
 
     struct stat folder; /* /dev/snd, as last seen */
