@@ -13,8 +13,7 @@
 #define PROBE_PERIOD (4 * YK_SECOND) /* while there is no EDID: nothing announces a late one */
 #define RESTART_PERIOD (10 * YK_SECOND)
 
-/* `start` is "NAME=". The last one counts, as for mpv. NULL: not given. */
-static const char *find_option(const char *const *options, size_t count, const char *start)
+const char *yk_cable_find_option(const char *const *options, size_t count, const char *start)
 {
     const char *value = NULL;
 
@@ -33,12 +32,12 @@ static bool is_set(const char *variable)
 
 void yk_cable_init(struct yk_cable *cable, const char *const *options, size_t count)
 {
-    const char *output = find_option(options, count, "vo=");
+    const char *output = yk_cable_find_option(options, count, "vo=");
 
     memset(cable, 0, sizeof *cable);
-    cable->card = find_option(options, count, "drm-device=");
-    cable->port = find_option(options, count, "drm-connector=");
-    cable->has_mode_option = find_option(options, count, "drm-mode=") != NULL;
+    cable->card = yk_cable_find_option(options, count, "drm-device=");
+    cable->port = yk_cable_find_option(options, count, "drm-connector=");
+    cable->has_mode_option = yk_cable_find_option(options, count, "drm-mode=") != NULL;
     cable->is_followed =
         !is_set("DISPLAY") && !is_set("WAYLAND_DISPLAY") &&
         (output == NULL || strstr(output, "gpu") != NULL || strstr(output, "drm") != NULL);

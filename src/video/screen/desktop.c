@@ -35,26 +35,38 @@ bool yk_desktop_is_running(xcb_connection_t *server, uint32_t root)
     return is_managed;
 }
 
-bool yk_desktop_read_property(xcb_connection_t *server, uint32_t window, const char *name,
-                              void *out, uint32_t size)
+uint32_t yk_desktop_atom(xcb_connection_t *server, const char *name, size_t size)
 {
-    xcb_intern_atom_reply_t *atom = xcb_intern_atom_reply(
-        server, xcb_intern_atom(server, true, (uint16_t)strlen(name), name), NULL);
-    xcb_get_property_reply_t *value = NULL;
-    bool is_found;
+    xcb_intern_atom_reply_t *reply =
+        xcb_intern_atom_reply(server, xcb_intern_atom(server, false, (uint16_t)size, name), NULL);
+    xcb_atom_t atom = reply != NULL ? reply->atom : XCB_ATOM_NONE;
 
-    if (atom != NULL && atom->atom != XCB_ATOM_NONE) {
-        value = xcb_get_property_reply(
-            server, xcb_get_property(server, false, window, atom->atom, XCB_ATOM_ANY, 0, size),
-            NULL);
-    }
-    is_found = value != NULL && xcb_get_property_value_length(value) >= (int)size;
+    free(reply);
+    return atom;
+}
+
+bool yk_desktop_read_property(xcb_connection_t *server, uint32_t window, uint32_t atom, void *out,
+                              uint32_t size)
+{
+    xcb_get_property_reply_t *value = xcb_get_property_reply(
+        server, xcb_get_property(server, false, window, atom, XCB_ATOM_ANY, 0, size), NULL);
+    bool is_found = value != NULL && xcb_get_property_value_length(value) >= (int)size;
+
     if (is_found) {
         memcpy(out, xcb_get_property_value(value), size);
     }
     free(value);
-    free(atom);
     return is_found;
+}
+
+void yk_desktop_write_property(xcb_connection_t *server, uint32_t window, uint32_t atom,
+                               const void *value, uint32_t size)
+{
+    if (atom != XCB_NONE) {
+        xcb_change_property(server, XCB_PROP_MODE_REPLACE, window, atom, XCB_ATOM_CARDINAL, 8, size,
+                            value);
+        xcb_flush(server);
+    }
 }
 
 enum yk_desktop yk_desktop_find(void)
@@ -67,8 +79,10 @@ enum yk_desktop yk_desktop_find(void)
     if (server == NULL) {
         return YK_DESKTOP_NONE;
     }
-    yk_desktop_read_property(server, root, "_NET_SUPPORTING_WM_CHECK", &manager, sizeof manager);
-    yk_desktop_read_property(server, manager, "_NET_WM_NAME", name, sizeof name - 1);
+    yk_desktop_read_property(server, root, YK_ATOM(server, "_NET_SUPPORTING_WM_CHECK"), &manager,
+                             sizeof manager);
+    yk_desktop_read_property(server, manager, YK_ATOM(server, "_NET_WM_NAME"), name,
+                             sizeof name - 1);
     is_running = yk_desktop_is_running(server, root);
     xcb_disconnect(server);
     if (strcmp(name, GNOME_NAME) == 0) {

@@ -12,8 +12,8 @@ struct yk_display_plan yk_displays_plan(const struct yk_displays *displays)
     /* A built-in panel is never connected late. */
     plan.switch_on = displays->connected & ~plan.settled & ~displays->built_in;
     /* An output stays on when its TV disappears, as many do in standby. It is released only if no
-     * display shows anything while another waits: the cable was moved. */
-    if (plan.switch_on != 0 && !has_picture) {
+     * display shows anything while another waits that has no screen of its own: the cable was moved. */
+    if ((plan.switch_on & ~displays->wanted) != 0 && !has_picture) {
         plan.switch_off = displays->on;
         plan.settled &= ~displays->on;
     }

@@ -7,6 +7,7 @@
 /* Sets of outputs, with one bit for each. */
 struct yk_displays {
     uint64_t connected, on, built_in;
+    uint64_t wanted;  /* a screen has named it */
     uint64_t settled; /* from the last plan for this server */
     bool is_first;    /* there was none */
 };

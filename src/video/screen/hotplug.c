@@ -134,33 +134,28 @@ static struct yk_displays read_displays(const struct layout *layout)
 {
     struct yk_displays displays = {0};
 
-    displays.is_first = !yk_desktop_read_property(layout->server, layout->root, SETTLED,
-                                                  &displays.settled, sizeof displays.settled);
+    displays.is_first =
+        !yk_desktop_read_property(layout->server, layout->root, YK_ATOM(layout->server, SETTLED),
+                                  &displays.settled, sizeof displays.settled);
     for (int i = 0; i < layout->output_count; i++) {
         const xcb_randr_get_output_info_reply_t *output = layout->outputs[i];
 
         if (output != NULL) {
             bool is_connected =
                 output->connection == XCB_RANDR_CONNECTION_CONNECTED && output->num_modes > 0;
+            xcb_atom_t name = yk_desktop_atom(layout->server,
+                                              (const char *)xcb_randr_get_output_info_name(output),
+                                              output->name_len);
 
             displays.connected |= (uint64_t)is_connected << i;
             displays.on |= (uint64_t)(output->crtc != XCB_NONE) << i;
             displays.built_in |= (uint64_t)is_built_in(output) << i;
+            displays.wanted |= (uint64_t)(yk_window_place_claimant(layout->server, layout->root,
+                                                                   name, XCB_NONE) == name)
+                               << i;
         }
     }
     return displays;
-}
-
-static void save_settled(const struct layout *layout, uint64_t settled)
-{
-    xcb_intern_atom_reply_t *atom = xcb_intern_atom_reply(
-        layout->server, xcb_intern_atom(layout->server, false, sizeof SETTLED - 1, SETTLED), NULL);
-
-    if (atom != NULL) {
-        xcb_change_property(layout->server, XCB_PROP_MODE_REPLACE, layout->root, atom->atom,
-                            XCB_ATOM_CARDINAL, 8, sizeof settled, &settled);
-    }
-    free(atom);
 }
 
 static void arrange(struct layout *layout)
@@ -168,7 +163,8 @@ static void arrange(struct layout *layout)
     struct yk_displays displays = read_displays(layout);
     struct yk_display_plan plan = yk_displays_plan(&displays);
 
-    save_settled(layout, plan.settled);
+    yk_desktop_write_property(layout->server, layout->root, YK_ATOM(layout->server, SETTLED),
+                              &plan.settled, sizeof plan.settled);
     for (int i = 0; i < layout->output_count; i++) {
         if ((plan.switch_off >> i & 1) != 0) {
             set_crtc(layout, layout->outputs[i]->crtc, NULL, XCB_NONE);
@@ -235,7 +231,8 @@ static bool has_randr(xcb_connection_t *server)
     return is_recent;
 }
 
-void yk_hotplug_open(struct yk_hotplug *hotplug)
+bool yk_hotplug_open(struct yk_hotplug *hotplug, const struct yk_player_options *options,
+                     struct yk_refusal *why)
 {
     *hotplug = (struct yk_hotplug){0};
     hotplug->server = yk_desktop_connect(&hotplug->root);
@@ -247,6 +244,7 @@ void yk_hotplug_open(struct yk_hotplug *hotplug)
         xcb_randr_select_input(hotplug->server, hotplug->root, XCB_RANDR_NOTIFY_MASK_OUTPUT_CHANGE);
         hotplug->layout = update(hotplug);
     }
+    return yk_window_place_open(&hotplug->place, hotplug->server, hotplug->root, options, why);
 }
 
 bool yk_hotplug_turn(struct yk_hotplug *hotplug)
@@ -258,5 +256,6 @@ bool yk_hotplug_turn(struct yk_hotplug *hotplug)
         has_changed |= event->response_type != 0; /* an error must not cause another attempt */
         free(event);
     }
-    return has_changed && update(hotplug) != hotplug->layout;
+    return (has_changed && update(hotplug) != hotplug->layout) ||
+           !yk_window_place_keep(&hotplug->place, has_changed);
 }

@@ -44,15 +44,15 @@ static void prepare_decoders(struct yk_picture *picture)
 }
 
 bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
-                     const char *const *options, size_t count, const char *audio_output,
+                     const struct yk_window_place *place, const struct yk_player_options *options,
                      struct yk_refusal *why)
 {
     *picture =
         (struct yk_picture){.feed = feed, .logo = logo, .decoders = yk_hardware_decoders("")};
     yk_nudge_init();
-    picture->fallback = yk_fallback_plan(options, count);
+    picture->fallback = yk_fallback_plan(options->mpv, options->mpv_count);
     picture->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    picture->mpv = yk_window_open(options, count, picture->decoders.has_v4l2, why);
+    picture->mpv = yk_window_open(options, place, picture->decoders.has_v4l2, why);
     if (picture->mpv == NULL) {
         return false;
     }
@@ -61,7 +61,7 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
         return yk_refuse(why, YK_EXIT_INTERNAL, "player: out of memory");
     }
     prepare_decoders(picture);
-    yk_sound_init(&picture->sound, picture->mpv, &picture->fallback, audio_output);
+    yk_sound_init(&picture->sound, picture->mpv, &picture->fallback, options->audio_output);
     picture->is_audio_disabled = yk_window_is_disabled(picture->mpv, "options/aid");
     picture->fallback.must_detect_interlacing &= yk_window_is_disabled(picture->mpv, "deinterlace");
     picture->preferences = yk_window_extract_preferences(picture->mpv);

@@ -12,6 +12,7 @@
 #include "screen/servo.h"
 #include "screen/sound.h"
 #include "screen/view.h"
+#include "screen/window_place.h"
 
 struct mpv_event_log_message;
 struct mpv_handle;
@@ -66,10 +67,9 @@ struct yk_picture {
     struct yk_screen_facts facts;
 };
 
-/* Opens the window and waits for it. `options` are mpv's, "NAME=VALUE"; they override ours. The
- * caller keeps `logo`. `audio_output` is as in media/audio_output.h, or NULL. */
+/* Opens the window and waits for it. The caller keeps `logo`. */
 bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
-                     const char *const *options, size_t count, const char *audio_output,
+                     const struct yk_window_place *place, const struct yk_player_options *options,
                      struct yk_refusal *why);
 /* Turns to the feed's newest stream. The last picture stays until that has one. */
 void yk_picture_expect(struct yk_picture *picture, yk_time now);

@@ -559,10 +559,9 @@ static int run(int control, const struct yk_player_options *options)
                    : yk_restart_complain(control, &why);
     }
     yk_output_open(&player.output, options->blank_after, yk_now());
-    yk_hotplug_open(&player.hotplug);
-    if (!yk_sandbox_memory(&why) ||
-        !yk_picture_open(&player.picture, &player.feed, logo, options->mpv, options->mpv_count,
-                         options->audio_output, &why) ||
+    if (!yk_hotplug_open(&player.hotplug, options, &why) || !yk_sandbox_memory(&why) ||
+        !yk_picture_open(&player.picture, &player.feed, logo, &player.hotplug.place, options,
+                         &why) ||
         !yk_sandbox_calls(YK_SANDBOX_PLAYER, &why)) {
         return yk_restart_complain(control, &why);
     }
@@ -592,10 +591,10 @@ static int check(const struct yk_player_options *options, struct yk_refusal *why
     yk_feed_init(&player.feed);
     restrict_files(&files);
     dup2(null, STDERR_FILENO); /* libraries write about outputs that are not there */
-    is_open = yk_sandbox_memory(why) &&
-              yk_picture_open(&player.picture, &player.feed, -1, options->mpv, options->mpv_count,
-                              options->audio_output, why) &&
-              yk_sandbox_calls(YK_SANDBOX_PLAYER, why);
+    is_open =
+        yk_sandbox_memory(why) &&
+        yk_picture_open(&player.picture, &player.feed, -1, &player.hotplug.place, options, why) &&
+        yk_sandbox_calls(YK_SANDBOX_PLAYER, why);
     if (is_open) {
         yk_screen_check(&player.picture, desktop);
     }

@@ -169,8 +169,9 @@ static void set_port(mpv_handle *mpv)
 }
 
 /* `output` is for the option "vo"; NULL: as in our options. */
-static mpv_handle *open_window(const char *output, const char *const *options, size_t count,
-                               bool has_v4l2, struct yk_refusal *why)
+static mpv_handle *open_window(const char *output, const struct yk_player_options *options,
+                               const struct yk_window_place *place, bool has_v4l2,
+                               struct yk_refusal *why)
 {
     mpv_handle *mpv = mpv_create();
     struct yk_refusal unknown; /* an option that this build of mpv lacks is not needed */
@@ -183,11 +184,17 @@ static mpv_handle *open_window(const char *output, const char *const *options, s
         mpv_set_option_string(mpv, "hwdec", decoding_methods(has_v4l2));
         set_port(mpv);
     }
+    if (is_open && place->window != XCB_NONE) {
+        mpv_set_option(mpv, "wid", MPV_FORMAT_INT64, &(int64_t){place->window});
+    } else if (is_open && place->wanted != XCB_NONE) {
+        /* Otherwise mpv 0.35 lets the window manager choose the output. */
+        mpv_set_option_string(mpv, "screen-name", place->name);
+    }
     if (is_open && output != NULL) {
         mpv_set_option_string(mpv, "vo", output);
     }
-    for (size_t i = 0; is_open && i < count; i++) {
-        is_open = set_option(mpv, options[i], why);
+    for (size_t i = 0; is_open && i < options->mpv_count; i++) {
+        is_open = set_option(mpv, options->mpv[i], why);
     }
     if (is_open) {
         mpv_request_log_messages(mpv, "fatal");
@@ -238,11 +245,12 @@ static void refuse_server(const char *display, struct yk_refusal *why)
 
 /* An X server resets when its last client leaves, and mpv reconnects for each output that it tries.
  * Our own connection prevents those resets, which are slow and can make a working output fail. */
-static mpv_handle *open_on_server(const char *const *options, size_t count, bool has_v4l2,
+static mpv_handle *open_on_server(const struct yk_player_options *options,
+                                  const struct yk_window_place *place, bool has_v4l2,
                                   struct yk_refusal *why)
 {
     xcb_connection_t *server = connect_to_server();
-    mpv_handle *mpv = open_window(NULL, options, count, has_v4l2, why);
+    mpv_handle *mpv = open_window(NULL, options, place, has_v4l2, why);
 
     if (server != NULL) {
         xcb_disconnect(server);
@@ -252,18 +260,19 @@ static mpv_handle *open_on_server(const char *const *options, size_t count, bool
     return mpv;
 }
 
-mpv_handle *yk_window_open(const char *const *options, size_t count, bool has_v4l2,
+mpv_handle *yk_window_open(const struct yk_player_options *options,
+                           const struct yk_window_place *place, bool has_v4l2,
                            struct yk_refusal *why)
 {
     mpv_handle *mpv;
 
     if (has_server()) {
-        return open_on_server(options, count, has_v4l2, why);
+        return open_on_server(options, place, has_v4l2, why);
     }
-    mpv = open_window("gpu", options, count, has_v4l2, why);
+    mpv = open_window("gpu", options, place, has_v4l2, why);
     if (mpv == NULL && why->exit == YK_EXIT_UNANSWERED) {
         close_cards();
-        mpv = open_window("drm", options, count, has_v4l2, why);
+        mpv = open_window("drm", options, place, has_v4l2, why);
     }
     return mpv;
 }

@@ -7,6 +7,7 @@
 
 #include "base/refusal.h"
 #include "screen/ts/selector.h"
+#include "screen/window_place.h"
 
 /* The largest frame, which bounds the decoder's memory. Any shape of this area is accepted. */
 #define YK_FRAME_SIZE_MAX "8192x4352"
@@ -19,9 +20,10 @@
 
 struct mpv_handle;
 
-/* Waits for the window. `options` are mpv's, "NAME=VALUE"; they override ours. NULL and `why` when
- * there is no window. `has_v4l2`: the host has a V4L2 decoder (hardware.h). */
-struct mpv_handle *yk_window_open(const char *const *options, size_t count, bool has_v4l2,
+/* Waits for the window. The user's options for mpv override ours. NULL and `why` when there is no
+ * window. `has_v4l2`: the host has a V4L2 decoder (hardware.h). */
+struct mpv_handle *yk_window_open(const struct yk_player_options *options,
+                                  const struct yk_window_place *place, bool has_v4l2,
                                   struct yk_refusal *why);
 /* True when a property of mpv is "no". */
 bool yk_window_is_disabled(struct mpv_handle *mpv, const char *property);

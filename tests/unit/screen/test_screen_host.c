@@ -238,6 +238,15 @@ START_TEST(late_displays_are_switched_on_and_a_moved_cable_is_followed)
 }
 END_TEST
 
+START_TEST(a_tv_in_standby_keeps_its_output_when_that_of_another_screen_comes)
+{
+    displays = (struct yk_displays){.is_first = true, .on = 1, .wanted = 1 | 2};
+    ck_assert_uint_eq(connect_displays(1), 1);
+    ck_assert_uint_eq(connect_displays(0), 1);
+    ck_assert_uint_eq(connect_displays(2), 1 | 2);
+}
+END_TEST
+
 START_TEST(an_output_that_somebody_switched_off_stays_off)
 {
     displays = (struct yk_displays){.is_first = true, .on = 1};
@@ -252,18 +261,20 @@ END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {a_pc_uses_the_hdmi_device_that_has_a_tv,
-                                  each_screen_of_a_host_gets_its_own_tv,
-                                  a_raspberry_pi_uses_the_card_of_the_connected_port,
-                                  a_driver_without_an_hdmi_alias_is_unmuted,
-                                  a_video_driver_is_advised_only_where_one_exists,
-                                  a_decoder_is_blamed_once_software_plays_its_stream,
-                                  a_decoder_that_has_worked_is_allowed_rare_stalls,
-                                  a_bad_or_slow_or_different_stream_proves_nothing,
-                                  an_invalid_audio_output_is_refused_and_not_used,
-                                  late_displays_are_switched_on_and_a_moved_cable_is_followed,
-                                  an_output_that_somebody_switched_off_stays_off,
-                                  NULL};
+    const TTest *const tests[] = {
+        a_pc_uses_the_hdmi_device_that_has_a_tv,
+        each_screen_of_a_host_gets_its_own_tv,
+        a_raspberry_pi_uses_the_card_of_the_connected_port,
+        a_driver_without_an_hdmi_alias_is_unmuted,
+        a_video_driver_is_advised_only_where_one_exists,
+        a_decoder_is_blamed_once_software_plays_its_stream,
+        a_decoder_that_has_worked_is_allowed_rare_stalls,
+        a_bad_or_slow_or_different_stream_proves_nothing,
+        an_invalid_audio_output_is_refused_and_not_used,
+        late_displays_are_switched_on_and_a_moved_cable_is_followed,
+        a_tv_in_standby_keeps_its_output_when_that_of_another_screen_comes,
+        an_output_that_somebody_switched_off_stays_off,
+        NULL};
 
     return suite_main("screen_host", tests);
 }
