@@ -20,6 +20,20 @@ static enum yk_fault append_problem(char text[YK_REFUSAL_MAX], enum yk_playback_
     return fault;
 }
 
+/* Many sources are silent on purpose, so that is no fault. */
+static enum yk_fault append_sound(char text[YK_REFUSAL_MAX], const struct yk_screen_facts *facts)
+{
+    enum yk_fault fault = append_problem(text, YK_PLAYBACK_SOUND, facts->sound);
+
+    if (yk_playback_parse(facts->sound) == YK_PLAYBACK_OFF) {
+        yk_append(text, YK_REFUSAL_MAX, ", ", "without sound");
+    } else if (yk_fault_info(fault)->owner == YK_BLAME_HOST && facts->cause[0] == '\0' &&
+               facts->cause_detail[0] != '\0') {
+        yk_append(text, YK_REFUSAL_MAX, " ", "on \"%s\"", facts->cause_detail);
+    }
+    return fault;
+}
+
 /* A player may report only faults of the stream. A code from a newer player is ignored. */
 static enum yk_fault reported_cause(const struct yk_screen_facts *facts)
 {
@@ -98,7 +112,7 @@ static yk_faults describe_picture(const struct yk_igmp_screen *screen, char text
         yk_faults_add(&faults, YK_FAULT_DECODER_TOO_SLOW);
         yk_append(text, YK_REFUSAL_MAX, ", ", "decoder too slow");
     }
-    yk_faults_add(&faults, append_problem(text, YK_PLAYBACK_SOUND, facts->sound));
+    yk_faults_add(&faults, append_sound(text, facts));
     yk_faults_add(&faults, append_problem(text, YK_PLAYBACK_DECODING, facts->decoding));
     if (viewer->unplayable_audio[0] != '\0') {
         yk_faults_add(&faults, YK_FAULT_BROWSER_AUDIO_UNSUPPORTED);

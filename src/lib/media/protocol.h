@@ -163,7 +163,7 @@ struct yk_screen_viewer {
 #define YK_SCREEN_FACTS(NUMBER, TEXT)                                                             \
     NUMBER(bytes)                        /* that came, of this stream */                          \
     TEXT(cause, 24)                      /* fault code of a missing or bad picture */             \
-    TEXT(cause_detail, 80)               /* adds to the text of that fault */                     \
+    TEXT(cause_detail, 80)               /* to that fault; or the sound device */                 \
     TEXT(codec, 16)                      /* of the picture: "h264" */                             \
     NUMBER(datagrams)                    /* that came */                                          \
     TEXT(decoder, 14)                    /* "software", or mpv's method: "vaapi" */               \

@@ -308,6 +308,9 @@ static void handle_text(struct yk_picture *picture, enum yk_question question, c
         update_decoder(picture, text);
     } else if (question == ASK_SOUND) {
         update_sound(picture, text);
+    } else if (question == ASK_SOUND_DEVICE) {
+        yk_screen_fact_set(facts->cause_detail, sizeof facts->cause_detail,
+                           strchr(text, '/') != NULL ? strchr(text, '/') + 1 : "default");
     } else if (question == ASK_DISPLAYS && text[0] != '\0') {
         yk_sound_set_displays(&picture->sound, text);
     } else if (question == ASK_AUDIO_TRACK) {

@@ -17,6 +17,7 @@ static const struct {
     [ASK_OUTPUT] = {"current-vo", MPV_FORMAT_STRING},
     [ASK_DECODER] = {"hwdec-current", MPV_FORMAT_STRING},
     [ASK_SOUND] = {"current-ao", MPV_FORMAT_STRING},
+    [ASK_SOUND_DEVICE] = {"audio-device", MPV_FORMAT_STRING},
     [ASK_ASPECT] = {"osd-dimensions/aspect", MPV_FORMAT_DOUBLE},
     [ASK_DROPPED] = {"frame-drop-count", MPV_FORMAT_DOUBLE},
     [ASK_DECODED_RATE] = {"estimated-vf-fps", MPV_FORMAT_DOUBLE},

@@ -19,6 +19,7 @@ enum yk_question {
     ASK_OUTPUT,
     ASK_DECODER,
     ASK_SOUND,
+    ASK_SOUND_DEVICE,
     ASK_ASPECT,
     ASK_DROPPED,
     ASK_DECODED_RATE,
