@@ -1,9 +1,13 @@
 /* hanging_decoder.so - makes FFmpeg's h264_v4l2m2m work, by decoding in software, for a program
  * under LD_PRELOAD. Each instance returns $DECODER_FRAMES frames (default: all). Then it blocks for
- * ever if $DECODER_BLOCKS is set, and otherwise discards all data. */
+ * ever if $DECODER_BLOCKS is set, and otherwise discards all data.
+ *
+ * The device is removed while /dev/video10 is missing, and for good for an instance that has noticed
+ * that. V4L2 then fails each call with ENODEV (v4l2_ioctl in drivers/media/v4l2-core/v4l2-dev.c). */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +15,7 @@
 
 #define VERSION_FIRST 59 /* of libavcodec in Debian 12 */
 #define VERSION_LAST 70
+#define DEVICE "/dev/video10"
 
 struct codec {
     const char *name; /* the first member of AVCodec */
@@ -22,6 +27,7 @@ int avcodec_receive_frame(void *context, void *frame);
 
 static void *hardware; /* the context of the emulated decoder */
 static int frames;
+static bool is_removed;
 
 /* The player's module has loaded the library, so RTLD_NEXT does not find it. */
 static void find(const char *name, void *function)
@@ -59,6 +65,10 @@ int avcodec_open2(void *context, const struct codec *codec, void *options)
 
     find("avcodec_open2", &real);
     if (substitute(codec) != codec) {
+        is_removed = access(DEVICE, F_OK) != 0;
+        if (is_removed) {
+            return -EINVAL; /* FFmpeg has found no device */
+        }
         hardware = context;
         frames = 0;
     } else if (context == hardware) { /* its memory was reused */
@@ -77,6 +87,13 @@ int avcodec_receive_frame(void *context, void *frame)
         find("avcodec_receive_frame", &real);
     }
     result = real(context, frame);
+    if (context == hardware && (is_removed || access(DEVICE, F_OK) != 0)) {
+        is_removed = true;
+        while (result == 0) {
+            result = real(context, frame);
+        }
+        return -ENODEV;
+    }
     if (result != 0 || context != hardware || limit == NULL || frames++ < atoi(limit)) {
         return result;
     }

@@ -91,6 +91,23 @@ def test_a_desktop_is_sent(lab):
     case.equal(paint_over(child_of(encoder)), 0, "pictures of the desktop that another user gets at")
 
 
+@case.light
+def test_a_desktop_is_sent_again_when_its_x_server_returns(lab):
+    need_encoder()
+    screen = Screen(lab)
+    Source(lab, BLUE, make_picture(lab.dir / "blue.ts", "blue"))
+    screen.play(BLUE)
+    encoder = case.encoder(lab, media=MEDIA, driver=source("desktop"), start=False).start(env={"DISPLAY": screen.display})
+    encoder.wait_state("active")
+    screen.server.kill()
+    screen.server.wait()
+    encoder.wait_status("the fault", lambda status: "input-failed" in status["self"]["faults"])
+    screen.start_server(screen.display)
+    encoder.wait_state("active")
+    viewer = lab.host("viewer")
+    wait_for("the blue desktop", lambda: colour_of(viewer, RED)[2] > 200)
+
+
 def test_who_takes_the_encoder_over_sends_to_its_group_only(lab):
     """tests/preload/exploit_encoder.c tries more, in the encoder itself."""
     need_encoder()

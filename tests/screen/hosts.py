@@ -214,6 +214,24 @@ def test_a_decoder_that_keeps_stopping_gives_way(lab):
     expect_software(lab, 1, DECODER_FRAMES="40")
 
 
+def test_the_picture_outlasts_a_decoder_that_is_removed(lab):
+    send_long_red(lab, "0:v")
+    screen = screen_with_decoder(lab)
+    Screen.start(screen)
+    case.equal(show_red(screen)["decoder"], "v4l2m2m-copy", "the first decoder")
+    (screen.host.root / "dev/video10").unlink()
+    later = time.monotonic() + 1
+    screen.wait_fact("a second later", lambda facts: facts["at"] > later)
+    screen.eye.wait_moving()
+    screen.play(RED)  # mpv 0.35 names the new decoder only for the next stream
+    screen.wait_fact("a warning", lambda facts: (facts["decoder"], facts["decoding"]) == ("software", "failed"))
+    add_device(screen, "video10", 0o666)
+    screen.play(RED)
+    screen.wait_fact("the hardware, after a switch", lambda facts: facts["decoder"] == "v4l2m2m-copy")
+    screen.eye.wait_moving()
+    case.equal(starts(screen), 1, "players")
+
+
 def test_a_player_that_cannot_be_collected_is_replaced(lab):
     """A tracer keeps the dead player from its parent, as a thread that hangs in a driver does."""
     send_red(lab)
