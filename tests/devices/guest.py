@@ -1,11 +1,13 @@
-"""A PC in qemu with a display and an HDA sound card, and no network. Its sound is recorded."""
+"""A PC in qemu without a network, by default with a display and an HDA sound card. Its sound is recorded."""
 
 import array
 import cmath
+import json
 import os
 import pathlib
 import re
 import select
+import socket
 import subprocess
 import time
 
@@ -43,11 +45,17 @@ def has_kvm(kernel):
         return False
 
 
+DISPLAY = "bochs-display,xres=320,yres=240,romfile="
+DEVICES = (DISPLAY, "intel-hda", "hda-output,audiodev=sound")
+
+
 class Guest:
-    def __init__(self, folder):
+    def __init__(self, folder, devices):
+        """Only the card on the audiodev "sound" is recorded."""
         kernel, initramfs = image.amd64(folder)
         self.recording = folder / "sound.wav"
         self.shared = folder / "shared"  # /shared in the guest
+        self.monitor = folder / "qmp"
         self.process = subprocess.Popen(
             [
                 "setpriv",
@@ -71,14 +79,13 @@ class Guest:
                 f"local,path={self.shared},mount_tag=shared,security_model=none",
                 "-device",
                 "virtio-rng-pci",
-                "-device",
-                "bochs-display,xres=320,yres=240,romfile=",
+                "-qmp",
+                f"unix:{self.monitor},server=on,wait=off",
+                "-audiodev",
+                "none,id=unheard",
                 "-audiodev",
                 f"wav,id=sound,path={self.recording},out.frequency={RATE},out.channels=1",
-                "-device",
-                "intel-hda",
-                "-device",
-                "hda-output,audiodev=sound",
+                *(word for device in devices for word in ("-device", device)),
             ],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
@@ -102,6 +109,15 @@ class Guest:
         """Runs a shell command that must succeed, and returns its output."""
         self.process.stdin.write(line.encode() + b"\n")
         return self.answer(line)
+
+    def tell_qemu(self, command, **arguments):
+        with socket.socket(socket.AF_UNIX) as connection, connection.makefile("rw") as lines:
+            connection.settimeout(LIMIT_S)
+            connection.connect(str(self.monitor))
+            for request in ({"execute": "qmp_capabilities"}, {"execute": command, "arguments": arguments}):
+                print(json.dumps(request), file=lines, flush=True)
+                reply = next(one for one in map(json.loads, lines) if "return" in one or "error" in one)
+                case.true("return" in reply, f"{request}: {reply}")
 
     def wait_for(self, what, check, explain=str):
         deadline = time.monotonic() + LIMIT_S

@@ -25,6 +25,13 @@ MODULES = (
     "bochs",
     "snd-hda-codec-generic",
     "snd-hda-intel",
+    "xhci-pci",
+    "snd-usb-audio",
+    "usb-storage",
+    "sd_mod",
+    "crc32c_generic",
+    "ext4",
+    "virtio-gpu",
     "vivid",
     "snd-aloop",
 )
