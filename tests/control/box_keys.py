@@ -174,6 +174,17 @@ def test_power_cuts_leave_a_working_site(lab: Lab) -> None:
     equal(len(seen | {key_of(bar)}), 4, "each attempt has its own key")
 
 
+def test_a_node_whose_reload_fails_its_check_does_not_hold_back_the_new_key(lab: Lab) -> None:
+    venue = Venue(lab)
+    old = key_of(venue.bar)
+    venue.bar.systemd.before_command = lambda line: (
+        "Job for yoke-agent@bar.service failed" if line.startswith("try-reload") and "--no-block" not in line else None
+    )
+    expect(venue.admin, "done")
+    true(old != key_of(venue.bar) == key_of(venue.office), "both boxes have a new key")
+    venue.switch()
+
+
 def test_the_servers_host_must_be_a_box(lab: Lab) -> None:
     control, box = adopted_box(lab)
     expect(control, "the control server's host is not an adopted box")

@@ -255,11 +255,10 @@ static void make_plan(struct changing *changing)
         return;
     }
     while (count > 0) {
-        char reload[2 * YK_UNIT_MAX]; /* may fail: it does for a lost state, but is applied */
-
-        snprintf(reload, sizeof reload, "start %s; systemctl reload-or-restart", units[--count]);
-        yk_service_end_change(&changing->plan, units[count],
-                              changing->is_only_renamed ? reload : "restart");
+        /* A reload's check fails for a lost state file, so await_name decides instead. */
+        yk_service_end_change(&changing->plan, units[--count],
+                              changing->is_only_renamed ? "reload-or-restart --no-block"
+                                                        : "restart");
     }
 }
 

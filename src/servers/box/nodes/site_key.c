@@ -124,6 +124,10 @@ static bool use_second_key(bool is_used, struct yk_refusal *why)
     return good && (!yk_box_site_has_control() || set_credential(is_used, why));
 }
 
+#define RELOAD_ALL                                                                           \
+    "systemctl", "try-reload-or-restart", "yoke-agent@*", "yoke-appliances*", "yoke-snoop*", \
+        "yoke-relay*"
+
 static bool change_keys(enum yk_key_round round, const char *key, bool is_signing,
                         struct yk_refusal *why)
 {
@@ -142,8 +146,9 @@ static bool change_keys(enum yk_key_round round, const char *key, bool is_signin
                check_write(errno, why);
     }
     yk_box_sync();
-    return good && YK_BOX_RUN(why, "systemctl", "try-reload-or-restart", "yoke-agent@*",
-                              "yoke-appliances*", "yoke-snoop*", "yoke-relay*");
+    /* A reload fails if a node's check does, as for a lost state file, although it was applied.
+     * That must not hold back the new key. Without waiting, only systemd itself can fail. */
+    return good && (YK_BOX_RUN(why, RELOAD_ALL) || YK_BOX_RUN(why, RELOAD_ALL, "--no-block"));
 }
 
 bool yk_box_key_round(const struct yk_box_request *request, struct yk_box_reply *reply)
