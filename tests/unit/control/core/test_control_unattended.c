@@ -132,6 +132,22 @@ START_TEST(a_screen_that_was_offline_is_reported_again_only_if_it_returns_deaf)
 }
 END_TEST
 
+START_TEST(a_command_that_expired_while_the_site_was_off_raises_nothing)
+{
+    open_closed_site();
+    CALL("root DELETE /schedules/news", "ok");
+    CALL("root PUT /salvos/On {'lines':[{'screen':'room:Bar','source':'news'}]}", "ok");
+    bar_power("tv-1", false);
+    run_at("2027-01-15T10:00:00Z");
+    bar_control(false);
+    bar.now += 48 * YK_HOUR;
+    bar_power("tv-1", true);
+    bar_control(true);
+    pass(2 * MINUTE);
+    POSTED("");
+}
+END_TEST
+
 START_TEST(a_screen_that_cannot_save_is_not_called_deaf)
 {
     open_closed_site();
@@ -391,6 +407,7 @@ int main(void)
         runs_that_fail_because_all_screens_are_deaf_have_the_same_alert,
         a_restart_during_the_run_does_not_lose_a_deaf_screen,
         a_screen_that_was_offline_is_reported_again_only_if_it_returns_deaf,
+        a_command_that_expired_while_the_site_was_off_raises_nothing,
         a_screen_that_cannot_save_is_not_called_deaf,
         a_screen_that_responds_late_raises_nothing,
         a_removed_silenced_or_offline_screen_adds_no_alert,

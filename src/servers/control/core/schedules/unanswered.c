@@ -31,15 +31,16 @@ void yk_unanswered_expect(json_t *progress, yk_local_time due, const struct yk_s
 }
 
 /* The server gives a command up after a day. A screen that is online then stays listed until it
- * confirms a newer one. */
+ * confirms a newer one. After a restart, nothing is known about such a command. */
 static bool is_unanswered(const struct yk_control *control, const struct yk_device *screen,
                           const json_t *run)
 {
     const struct yk_setting_state *state = &screen->setting_state;
-    bool is_given_up = yk_control_wall_ms(control) - yk_integer_of(run, "request") >= GIVEN_UP_MS &&
-                       state->asked_until <= control->now && screen->asked.until <= control->now;
+    yk_time until =
+        state->asked_until > screen->asked.until ? state->asked_until : screen->asked.until;
+    bool is_old = yk_control_wall_ms(control) - yk_integer_of(run, "request") >= GIVEN_UP_MS;
 
-    if (is_given_up) {
+    if (is_old && until > control->open_at && until <= control->now) {
         return yk_device_is_live(control, screen);
     }
     return state->asked != 0 || yk_is_asked(control, &screen->asked);
@@ -51,8 +52,8 @@ bool yk_unanswered_review(struct yk_control *control, const char *schedule)
     json_t *progress = progress_of(control, record), *run = NULL;
     json_t *screens = json_object_get(progress, YK_UNANSWERED);
     size_t before = json_object_size(screens);
-    bool is_enabled = before > 0 && yk_schedule_read(control, schedule).is_enabled,
-         has_online = false;
+    bool is_enabled = before > 0 && yk_schedule_read(control, schedule).is_enabled;
+    bool has_online = false;
     const char *id = NULL;
     void *next = NULL;
 
