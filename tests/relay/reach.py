@@ -125,7 +125,7 @@ def test_a_stream_that_no_router_forwards_is_blamed_on_the_routes(lab):
     control.switch(["far-1", "far-2"], "stage")
     wait_advice(dict.fromkeys(("far-1", "far-2"), ("no-stream", True, True)))
     for node in (near, far):
-        expect_text(node.yoke("list"), f"the source is in another network, so {routes}")
+        expect_text(node.yoke("list"), f"the stream has to cross a router, so {routes}")
     why = exits(near.yoke("why", "far-1"), 1, "why")
     true(routes in why.out and "journalctl" not in why.out, repr(why))
     expect_text(near.yoke("pair", "far-1", "stage", "--wait", "active", "--timeout", "5"), routes)

@@ -11,7 +11,7 @@ import time
 
 import case
 from defaults import IdleScreen, add_device, check, expect, pair_with_red, send_red, show_red, wait_stream
-from lab import BUILD, command, wait_for
+from lab import BUILD, ROOT, command, wait_for
 from screen import RED, Screen, Source, make_picture, need_everything
 
 HDMI = {"audio_output": "hdmi"}
@@ -310,7 +310,7 @@ class XorgScreen(IdleScreen):
         super().__init__(lab)
         (self.folder / "xorg.conf").write_text(DUMMY_CONFIG)
         (self.folder / "xorg.conf.d").mkdir()
-        shutil.copy(BUILD.parent / "systemd/xorg-vc4.conf", self.folder / "xorg.conf.d")  # Xorg must accept it
+        shutil.copy(ROOT / "systemd/xorg-vc4.conf", self.folder / "xorg.conf.d")  # Xorg must accept it
         read, write = os.pipe()
         server = subprocess.Popen(
             [

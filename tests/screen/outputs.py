@@ -55,6 +55,11 @@ class Computer(XorgScreen):
             time.sleep(0.01)
         x11.XCloseDisplay(server)
 
+    def start_desktop(self):
+        case.need_program("openbox")
+        self.host.spawn("openbox", ["openbox"], {"DISPLAY": self.display, "HOME": "/run"})
+        wait_for("the desktop", lambda: "desktop:" in self.check("vo=null").stdout)
+
     def wait(self, *colours):
         wait_for(f"the TVs show {colours}", lambda: tuple(self.now) == colours, explain=lambda: self.now)
 
@@ -157,11 +162,39 @@ def test_an_output_is_switched_off_while_it_plays(lab):
 
 @case.light
 def test_a_desktop_switches_an_output_off(lab):
-    case.need_program("openbox")
     pc = Computer(lab, "DUMMY0", "DUMMY1")
-    pc.host.spawn("openbox", ["openbox"], {"DISPLAY": pc.display, "HOME": "/run"})
-    wait_for("the desktop", lambda: "desktop:" in pc.check("vo=null").stdout)
+    pc.start_desktop()
     switch_off_and_on(pc, has_desktop=True)
+
+
+@case.light
+def test_a_desktop_whose_primary_output_is_not_the_first(lab):
+    pc = Computer(lab, "DUMMY0", "DUMMY1")
+    pc.xrandr("--output", "DUMMY1", "--primary")
+    pc.start_desktop()
+    pc.add("second", "DUMMY1", BLUE)
+    pc.wait("other", "blue")
+    pc.add("first", "DUMMY0", RED)
+    pc.wait("red", "blue")
+
+
+@case.light
+def test_a_desktop_that_starts_after_the_players_gives_them_no_title_bar(lab):
+    pc = Computer(lab, "DUMMY0", "DUMMY1")
+    pc.add("first", "DUMMY0", RED)
+    pc.add("second", "DUMMY1", BLUE)
+    pc.wait("red", "blue")
+    pc.start_desktop()
+    pc.wait("red", "blue")  # where the title bars would be
+
+
+@case.light
+def test_a_tile_on_another_tv_leaves_a_wrong_name_its_picture(lab):
+    pc = Computer(lab, "DUMMY0", "DUMMY1")
+    pc.add("tile", None, BLUE, "fs=no", "border=no", "screen=1", "geometry=50%x50%+0%+0%")
+    pc.wait("other", "blue")
+    pc.add("wrong", "HDMI-9", RED)
+    pc.wait("red", "blue")
 
 
 @case.light

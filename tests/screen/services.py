@@ -107,7 +107,7 @@ def test_a_reload_fails_for_an_invalid_file_and_is_applied_without_a_state(lab):
     fingerprint = re.search(r"^key (\w+)", box.run("yoke version --psk-file /etc/yoke/next.psk"), re.MULTILINE)[1]
     reload(1, f"second key {fingerprint}")
     true("Satellite" in box.run("yoke change sat --name Satellite"), "a rename, which reloads")
-    equal(box.run(show), running, "the renamed agent")
+    wait_for("the same agent, after its reload", lambda: box.run(show) == running, explain=lambda: box.run(show))
 
     box.run("mv /root/state /var/lib/yoke/sat.json")
     box.run(f"""install -D -m 600 /etc/yoke/site.psk /etc/credstore/site.psk && mkdir -p /etc/systemd/system/{unit}.service.d && """

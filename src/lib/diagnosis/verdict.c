@@ -277,7 +277,19 @@ static bool is_silent(const struct yk_peers *peers, const struct yk_peer *source
 
 static bool are_apart(const struct yk_peer *source, const struct yk_peer *screen)
 {
-    return screen != NULL && yk_peer_place(source).network != yk_peer_place(screen).network;
+    return yk_peer_place(source).network != yk_peer_place(screen).network;
+}
+
+static bool has_only_routed_screens(const struct yk_peers *peers, const struct yk_peer *source)
+{
+    const struct yk_peer *screen = NULL;
+
+    while ((screen = yk_peers_next_paired(peers, &source->entry.id, screen)) != NULL) {
+        if (!are_apart(source, screen)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 static struct yk_node_verdict source_verdict(const struct yk_peers *peers,
@@ -290,7 +302,7 @@ static struct yk_node_verdict source_verdict(const struct yk_peers *peers,
     }
     if (yk_audience_of(peers, source) == YK_AUDIENCE_GETS_NOTHING) {
         own = yk_verdict_make(YK_FAULT_SOURCE_SILENT, &source->entry.id, source->role);
-        own.is_routed = are_apart(source, yk_peers_next_paired(peers, &source->entry.id, NULL));
+        own.is_routed = has_only_routed_screens(peers, source);
         return own;
     }
 
@@ -490,12 +502,10 @@ struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict)
     } else if (verdict->is_relayed && fault == YK_FAULT_SOURCE_UNREACHABLE) {
         yk_append(remedy.text, sizeof remedy.text, "; ", "%s",
                   "if they are in two networks, each relay must hear the other");
-    } else if (verdict->is_routed && verdict->owner == YK_BLAME_SOURCE) {
-        yk_append(remedy.text, sizeof remedy.text, "; ", "%s",
-                  "for screens in another network, check its TTL and the multicast routes");
     } else if (verdict->is_routed) {
-        strcpy(remedy.text, "the source is in another network, so check its TTL and the multicast "
-                            "routes, then that it is sending, the firewall and the IGMP querier");
+        strcpy(remedy.text,
+               "the stream has to cross a router, so check its TTL and the multicast "
+               "routes, then that the source is sending, the firewall and the IGMP querier");
     }
     return remedy;
 }

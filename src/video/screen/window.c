@@ -186,9 +186,8 @@ static mpv_handle *open_window(const char *output, const struct yk_player_option
     }
     if (is_open && place->window != XCB_NONE) {
         mpv_set_option(mpv, "wid", MPV_FORMAT_INT64, &(int64_t){place->window});
-    } else if (is_open && place->wanted != XCB_NONE) {
-        /* Otherwise mpv 0.35 lets the window manager choose the output. */
-        mpv_set_option_string(mpv, "screen-name", place->name);
+    } else if (is_open && place->wanted != XCB_NONE && place->needs_number) {
+        mpv_set_option(mpv, "screen", MPV_FORMAT_INT64, &(int64_t){place->number});
     }
     if (is_open && output != NULL) {
         mpv_set_option_string(mpv, "vo", output);

@@ -1,5 +1,6 @@
 #include "screen/window_place.h"
 
+#include <mpv/client.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -27,8 +28,10 @@ xcb_atom_t yk_window_place_claimant(xcb_connection_t *server, xcb_window_t root,
 }
 
 /* RandR has a monitor for each output that is on, even if its TV is disconnected. Returns false if
- * it does not list them: it is too old, or somebody has defined other monitors. */
-static bool choose(const struct yk_window_place *place, xcb_randr_monitor_info_t *chosen)
+ * it does not list them: it is too old, or somebody has defined other monitors. Their order is
+ * Xinerama's, with the primary first. */
+static bool choose(const struct yk_window_place *place, xcb_randr_monitor_info_t *chosen,
+                   int64_t *number)
 {
     xcb_randr_get_monitors_reply_t *all = xcb_randr_get_monitors_reply(
         place->server, xcb_randr_get_monitors(place->server, place->root, true), NULL);
@@ -41,10 +44,12 @@ static bool choose(const struct yk_window_place *place, xcb_randr_monitor_info_t
     for (xcb_randr_monitor_info_iterator_t each = xcb_randr_get_monitors_monitors_iterator(all);
          each.rem > 0; xcb_randr_monitor_info_next(&each)) {
         bool has_wanted = place->wanted != XCB_NONE && chosen->name == place->wanted;
+        bool is_default = place->needs_number ? chosen->name == XCB_NONE
+                                              : each.data->x + each.data->y < chosen->x + chosen->y;
 
-        if (each.data->name == place->wanted ||
-            (!has_wanted && each.data->x + each.data->y < chosen->x + chosen->y)) {
+        if (each.data->name == place->wanted || (!has_wanted && is_default)) {
             *chosen = *each.data;
+            *number = all->nMonitors - each.rem;
         }
         is_listed &= each.data->automatic;
     }
@@ -80,21 +85,43 @@ static const char *option(const struct yk_player_options *options, const char *s
     return value != NULL ? value : "";
 }
 
+static void create_window(struct yk_window_place *place, const xcb_randr_monitor_info_t *area)
+{
+    xcb_connection_t *server = place->server;
+    xcb_atom_t full_screen = YK_ATOM(server, "_NET_WM_STATE_FULLSCREEN");
+
+    place->window = xcb_generate_id(server);
+    xcb_create_window(server, XCB_COPY_FROM_PARENT, place->window, place->root, area->x, area->y,
+                      area->width, area->height, 0, XCB_WINDOW_CLASS_INPUT_OUTPUT,
+                      XCB_COPY_FROM_PARENT, XCB_CW_BACK_PIXEL, &(uint32_t){0});
+    /* For a window manager that starts later. */
+    xcb_change_property(server, XCB_PROP_MODE_REPLACE, place->window,
+                        YK_ATOM(server, "_NET_WM_STATE"), XCB_ATOM_ATOM, 32, 1, &full_screen);
+    free(xcb_request_check(server, xcb_map_window_checked(server, place->window)));
+}
+
 bool yk_window_place_open(struct yk_window_place *place, xcb_connection_t *server,
                           xcb_window_t root, const struct yk_player_options *options,
                           struct yk_refusal *why)
 {
-    const char *name =
-        strcmp(option(options, "fs="), "no") != 0 ? option(options, "fs-screen-name=") : "";
+    bool is_full = strcmp(option(options, "fs="), "no") != 0;
+    const char *name = is_full ? option(options, "fs-screen-name=") : "";
+    bool is_placed_otherwise = option(options, "fs-screen=")[0] != '\0' ||
+                               option(options, "screen=")[0] != '\0' ||
+                               (!is_full && option(options, "screen-name=")[0] != '\0');
+    bool has_desktop = server != NULL && yk_desktop_is_running(server, root);
     xcb_randr_monitor_info_t area;
 
-    *place = (struct yk_window_place){.server = server, .root = root, .name = name};
+    *place = (struct yk_window_place){.server = server,
+                                      .root = root,
+                                      .needs_number = has_desktop && mpv_client_api_version() <
+                                                                         MPV_MAKE_VERSION(2, 2)};
     if (server != NULL && name[0] != '\0') {
         place->wanted = YK_ATOM(server, name);
     }
     if (server == NULL || getenv("WAYLAND_DISPLAY") != NULL ||
-        strcmp(option(options, "vo="), "null") == 0 || option(options, "fs-screen=")[0] != '\0' ||
-        !choose(place, &area)) {
+        strcmp(option(options, "vo="), "null") == 0 || is_placed_otherwise ||
+        !choose(place, &area, &place->number)) {
         *place = (struct yk_window_place){0};
         return true;
     }
@@ -109,12 +136,8 @@ bool yk_window_place_open(struct yk_window_place *place, xcb_connection_t *serve
                          name);
     }
     /* mpv does not find an output whose TV is disconnected, and 0.35 then confuses the others. */
-    if (place->wanted != XCB_NONE && !yk_desktop_is_running(server, root)) {
-        place->window = xcb_generate_id(server);
-        xcb_create_window(server, XCB_COPY_FROM_PARENT, place->window, root, area.x, area.y,
-                          area.width, area.height, 0, XCB_WINDOW_CLASS_INPUT_OUTPUT,
-                          XCB_COPY_FROM_PARENT, XCB_CW_BACK_PIXEL, &(uint32_t){0});
-        free(xcb_request_check(server, xcb_map_window_checked(server, place->window)));
+    if (place->wanted != XCB_NONE && !has_desktop) {
+        create_window(place, &area);
     }
     return true;
 }
@@ -122,8 +145,8 @@ bool yk_window_place_open(struct yk_window_place *place, xcb_connection_t *serve
 bool yk_window_place_keep(const struct yk_window_place *place, bool has_changed)
 {
     xcb_randr_monitor_info_t area;
-    bool has_moved = has_changed && place->wanted != XCB_NONE && choose(place, &area) &&
-                     area.name != place->used;
+    bool has_moved = has_changed && place->wanted != XCB_NONE &&
+                     choose(place, &area, &(int64_t){0}) && area.name != place->used;
 
     return place->server == NULL || (!has_moved && renew_claims(place));
 }

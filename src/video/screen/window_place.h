@@ -1,5 +1,5 @@
 /* window_place.h - puts the window on the X output that --mpv fs-screen-name names. While that is
- * missing, the screen borrows the top left output, unless another screen has claimed it. */
+ * missing, the screen borrows the one that mpv would take, unless another screen has claimed it. */
 #pragma once
 
 #include <xcb/randr.h>
@@ -9,9 +9,10 @@
 struct yk_window_place {
     xcb_connection_t *server; /* NULL: mpv alone places the window */
     xcb_window_t root;
-    const char *name;        /* of the wanted output */
     xcb_atom_t wanted, used; /* names of outputs, or XCB_NONE */
     xcb_window_t window;     /* for mpv to fill; XCB_NONE: it opens its own */
+    bool needs_number; /* on a desktop, mpv up to 0.36 takes the output only as Xinerama's number */
+    int64_t number;    /* of `used` */
 };
 
 /* Call this before mpv opens its window. Returns false and `why` if it must not. */
