@@ -33,8 +33,8 @@ class Site:
         return self.control.call("POST", "/alerts/test", {"channel": "heartbeat"})["channels"][0]["text"]
 
     def test(self):
-        """After a leap, the screens are offline until they announce themselves again."""
-        return wait_for("a device", lambda: "no device is online" not in (text := self.test_once()) and text)
+        """Just after a leap, the screens seem to be offline, and a save in progress seems to hang."""
+        return wait_for("the end of the pause", lambda: "is paused" not in (text := self.test_once()) and text)
 
     def expect_beat(self, after_s=61):
         before = len(self.service.beats)
@@ -45,7 +45,7 @@ class Site:
         wait_for(reason, lambda: reason in self.note(), explain=self.note)
         before = len(self.service.beats)
         self.clock.leap(61)
-        true(reason in self.test_once(), "the test says why")
+        wait_for("the test says why", lambda: reason in self.test_once())
         equal(len(self.service.beats), before, "beats")
 
 
