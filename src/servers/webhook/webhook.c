@@ -109,7 +109,8 @@ static void post(const struct yk_webhook_request *request, const struct yk_send_
 }
 
 /* A cache on the way must not answer in the service's place. */
-static void beat(const char *url, const struct yk_send_terms *terms, struct yk_send_result *result)
+static void send_heartbeat(const char *url, const struct yk_send_terms *terms,
+                           struct yk_send_result *result)
 {
     const struct yk_webhook_request request = {.url = (char *)url,
                                                .headers = {"Cache-Control: no-cache"}};
@@ -117,6 +118,7 @@ static void beat(const char *url, const struct yk_send_terms *terms, struct yk_s
     perform(&request, &heartbeat, terms, result);
 }
 
-static const struct yk_webhook_table table = {.post = post, .beat = beat, .mail = yk_smtp_send};
+static const struct yk_webhook_table table = {
+    .post = post, .heartbeat = send_heartbeat, .mail = yk_smtp_send};
 
 YK_MODULE(table);

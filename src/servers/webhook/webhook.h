@@ -56,7 +56,8 @@ struct yk_webhook_table {
     void (*post)(const struct yk_webhook_request *request, const struct yk_send_terms *terms,
                  struct yk_send_result *result);
     /* Sends a GET. */
-    void (*beat)(const char *url, const struct yk_send_terms *terms, struct yk_send_result *result);
+    void (*heartbeat)(const char *url, const struct yk_send_terms *terms,
+                      struct yk_send_result *result);
     /* `text` has headers and body, with CRLF. */
     void (*mail)(const struct yk_mail_account *account, const char *password, const char *text,
                  const struct yk_send_terms *terms, struct yk_send_result *result);

@@ -42,11 +42,11 @@ static void send_to_webhook(struct yk_alert_sender *sender, const struct yk_aler
 }
 
 /* Some services answer 200 for a URL that they do not know. */
-static void send_beat(struct yk_alert_sender *sender, const char *url)
+static void send_heartbeat(struct yk_alert_sender *sender, const char *url)
 {
     struct yk_send_result *result = &sender->result;
 
-    sender->table->beat(url, &sender->terms, result);
+    sender->table->heartbeat(url, &sender->terms, result);
     yk_append(result->receipt, sizeof result->receipt, "",
               "heartbeat accepted (HTTP %ld); check that the service shows it", result->status);
 }
@@ -87,7 +87,7 @@ static bool try_to_send(struct yk_alert_sender *sender, struct yk_refusal *why)
         return send_mail(sender, &config->mail, why);
     }
     if (sender->channel == YK_CHANNEL_HEARTBEAT) {
-        send_beat(sender, config->url);
+        send_heartbeat(sender, config->url);
     } else {
         send_to_webhook(sender, config);
     }

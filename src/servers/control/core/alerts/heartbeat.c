@@ -26,7 +26,7 @@ static bool is_cut_off(const struct yk_control *control)
     return knows_device;
 }
 
-/* Why no beat may be sent; NULL: one may. */
+/* Why no heartbeat may be sent; NULL: one may. */
 static const char *find_obstacle(struct yk_control *control, const struct yk_alert_queue *queue)
 {
     if (json_object_get(control->notes, "database") != NULL) {
