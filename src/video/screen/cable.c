@@ -5,6 +5,7 @@
 #include <zlib.h>
 
 #include "screen/kms.h"
+#include "screen/mpv_settings.h"
 
 /* "INDEX PORT CARD", where INDEX is that of the mode, or NO_TV. Unset: mpv chooses. */
 #define VARIABLE "YOKE_SCREEN_PORT"
@@ -13,33 +14,16 @@
 #define PROBE_PERIOD (4 * YK_SECOND) /* while there is no EDID: nothing announces a late one */
 #define RESTART_PERIOD (10 * YK_SECOND)
 
-const char *yk_cable_find_option(const char *const *options, size_t count, const char *start)
-{
-    const char *value = NULL;
-
-    for (size_t i = 0; i < count; i++) {
-        value = strncmp(options[i], start, strlen(start)) == 0 ? options[i] + strlen(start) : value;
-    }
-    return value;
-}
-
-static bool is_set(const char *variable)
-{
-    const char *value = getenv(variable);
-
-    return value != NULL && value[0] != '\0';
-}
-
 void yk_cable_init(struct yk_cable *cable, const char *const *options, size_t count)
 {
-    const char *output = yk_cable_find_option(options, count, "vo=");
+    const char *output = yk_mpv_find_option(options, count, "vo=");
 
     memset(cable, 0, sizeof *cable);
-    cable->card = yk_cable_find_option(options, count, "drm-device=");
-    cable->port = yk_cable_find_option(options, count, "drm-connector=");
-    cable->has_mode_option = yk_cable_find_option(options, count, "drm-mode=") != NULL;
+    cable->card = yk_mpv_find_option(options, count, "drm-device=");
+    cable->port = yk_mpv_find_option(options, count, "drm-connector=");
+    cable->has_mode_option = yk_mpv_find_option(options, count, "drm-mode=") != NULL;
     cable->is_followed =
-        !is_set("DISPLAY") && !is_set("WAYLAND_DISPLAY") &&
+        !yk_mpv_has_display("DISPLAY") && !yk_mpv_has_display("WAYLAND_DISPLAY") &&
         (output == NULL || strstr(output, "gpu") != NULL || strstr(output, "drm") != NULL);
 }
 

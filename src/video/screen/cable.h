@@ -25,8 +25,6 @@ struct yk_cable_advice {
     bool must_restart;
 };
 
-/* `start` is "NAME=". The last one counts, as for mpv. NULL: not given. */
-const char *yk_cable_find_option(const char *const *options, size_t count, const char *start);
 /* Keeps pointers into `options`, which are the user's for mpv. */
 void yk_cable_init(struct yk_cable *cable, const char *const *options, size_t count);
 /* `mode` is the agent's choice, or "". */

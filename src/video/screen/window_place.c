@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "screen/cable.h"
 #include "screen/desktop.h"
+#include "screen/mpv_settings.h"
 
 #define CLAIM_TIME (20 * YK_SECOND) /* outlasts a player's restart */
 #define BORROW_DELAY_S 3            /* for the claims of screens that start at the same time */
@@ -72,7 +72,7 @@ static bool renew_claims(const struct yk_window_place *place)
                                                          place->wanted) == place->wanted);
 
     yk_desktop_write_property(place->server, place->root, place->wanted, &own, sizeof own);
-    if (may_use) {
+    if (may_use && place->used != place->wanted) {
         yk_desktop_write_property(place->server, place->root, place->used, &own, sizeof own);
     }
     return may_use;
@@ -80,7 +80,7 @@ static bool renew_claims(const struct yk_window_place *place)
 
 static const char *option(const struct yk_player_options *options, const char *start)
 {
-    const char *value = yk_cable_find_option(options->mpv, options->mpv_count, start);
+    const char *value = yk_mpv_find_option(options->mpv, options->mpv_count, start);
 
     return value != NULL ? value : "";
 }
@@ -119,7 +119,7 @@ bool yk_window_place_open(struct yk_window_place *place, xcb_connection_t *serve
     if (server != NULL && name[0] != '\0') {
         place->wanted = YK_ATOM(server, name);
     }
-    if (server == NULL || getenv("WAYLAND_DISPLAY") != NULL ||
+    if (server == NULL || yk_mpv_has_display("WAYLAND_DISPLAY") ||
         strcmp(option(options, "vo="), "null") == 0 || is_placed_otherwise ||
         !choose(place, &area, &place->number)) {
         *place = (struct yk_window_place){0};
