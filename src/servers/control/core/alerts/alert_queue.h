@@ -43,11 +43,6 @@ void yk_alert_queue_add(struct yk_control *control, struct yk_alert_queue *queue
                         const char *text, json_t *alert);
 /* The waiting messages of all channels. */
 size_t yk_alert_queue_size(const struct yk_control *control);
-/* Posts a test ahead of the queue of one channel, or for YK_CHANNELS, of each that delivers
- * messages. The call is answered with the results, and logged. */
-void yk_alert_queue_test(struct yk_call *call, struct yk_alert_queue *queue, enum yk_channel only);
-/* Does nothing if the test has ended already, as at a shutdown. */
-void yk_alert_lane_end_test(struct yk_alert_lane *lane, const char *problem, const char *receipt);
 /* Forgets the failures of a channel whose destination has changed. Waiting messages go to the new
  * one. */
 void yk_alert_queue_redirect(struct yk_control *control, struct yk_alert_queue *queue,

@@ -4,6 +4,7 @@
 
 #include "control/core/access/sessions.h"
 #include "control/core/alerts/alert_queue.h"
+#include "control/core/alerts/alert_test.h"
 #include "control/core/alerts/alert_text.h"
 #include "control/core/alerts/destinations.h"
 #include "control/core/alerts/heartbeat.h"
@@ -299,6 +300,6 @@ void yk_post_alert_test(struct yk_call *call)
         yk_call_answer(call, "alert-test",
                        json_pack("{s:b, s:s}", "delivered", false, "text", NOT_CONFIGURED));
     } else {
-        yk_alert_queue_test(call, &call->control->alerts->queue, only);
+        yk_alert_test_start(call, &call->control->alerts->queue, only);
     }
 }

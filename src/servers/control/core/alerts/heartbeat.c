@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "control/core/alerts/alert_test.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/hosts.h"
 
@@ -50,17 +51,11 @@ static const char *find_obstacle(struct yk_control *control, const struct yk_ale
 /* A service that fails in turns would otherwise add a line to the log each minute. */
 static void set_note(struct yk_control *control, struct yk_heartbeat *heartbeat, const char *text)
 {
-    if (text[0] == 0) {
-        yk_control_note(control, YK_NOTE_HEARTBEAT, "");
-    } else if (yk_text_is(text, yk_text_of(control->notes, YK_NOTE_HEARTBEAT))) {
-        return;
-    } else if (control->now >= heartbeat->quiet_until &&
-               control->now >= control->started_at + UPTIME_MIN) {
+    if (yk_control_note_quietly(control, YK_NOTE_HEARTBEAT, text) &&
+        control->now >= heartbeat->quiet_until &&
+        control->now >= control->started_at + UPTIME_MIN) {
         heartbeat->quiet_until = control->now + LOG_INTERVAL;
-        yk_control_note(control, YK_NOTE_HEARTBEAT, text);
-    } else {
-        json_object_set_new(control->notes, YK_NOTE_HEARTBEAT, yk_text_value(text));
-        control->revision++;
+        yk_control_emit(control, YK_CONTROL_NOTE, yk_text_value(text));
     }
 }
 

@@ -98,7 +98,8 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
     bool is_running = has_result(last, YK_RUN_RUNNING);
     bool is_partial = has_result(last, YK_RUN_PARTIAL);
     bool has_failed = has_result(last, YK_RUN_FAILED) || has_result(last, YK_RUN_MISSED);
-    bool was_locked =
+    /* Locked or unresponsive screens are reported by themselves. */
+    bool is_due_to_screens =
         json_equal(json_object_get(progress, "locked_run"), json_object_get(last, "request"));
     char key[YK_SURVEY_KEY_SIZE] = "";
 
@@ -119,10 +120,10 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
     }
     yk_append(key, sizeof key, "", SCHEDULE_KEY "%" JSON_INTEGER_FORMAT, serial);
     if (is_running || has_failed) {
-        struct yk_alert_finding *failure =
-            note_run(tracker, key_of_run(control, serial, last, key), has_failed && !was_locked,
-                     json_sprintf("schedule %s failed at %s: %s", name, due, text),
-                     json_sprintf("run the preset %s by hand if it is still needed", preset));
+        struct yk_alert_finding *failure = note_run(
+            tracker, key_of_run(control, serial, last, key), has_failed && !is_due_to_screens,
+            json_sprintf("schedule %s failed at %s: %s", name, due, text),
+            json_sprintf("run the preset %s by hand if it is still needed", preset));
 
         failure->is_urgent = is_overdue(control, ran_ms, after);
     }

@@ -31,14 +31,23 @@ void yk_control_send(struct yk_control *control, struct yk_frame *frame)
     yk_control_emit(control, YK_CONTROL_SEND, json_stringn_nocheck((const char *)bytes, size));
 }
 
-void yk_control_note(struct yk_control *control, const char *word, const char *text)
+bool yk_control_note_quietly(struct yk_control *control, const char *word, const char *text)
 {
+    bool is_new = text[0] != 0 && !yk_text_is(yk_text_of(control->notes, word), text);
+
     if (text[0] == 0) {
         control->revision += json_object_del(control->notes, word) == 0;
-    } else if (!yk_text_is(yk_text_of(control->notes, word), text)) {
+    } else if (is_new) {
         control->revision++;
-        json_object_set(control->notes, word,
-                        yk_control_emit(control, YK_CONTROL_NOTE, yk_text_value(text))->json);
+        json_object_set_new(control->notes, word, yk_text_value(text));
+    }
+    return is_new;
+}
+
+void yk_control_note(struct yk_control *control, const char *word, const char *text)
+{
+    if (yk_control_note_quietly(control, word, text)) {
+        yk_control_emit(control, YK_CONTROL_NOTE, yk_text_value(text));
     }
 }
 
