@@ -78,6 +78,7 @@ class FileSource:
         kbits="1000",
         program=BUILD / "yoke-encoder",
         log=subprocess.DEVNULL,
+        env=None,
     ):
         if not program.exists():
             raise case.Skip("yoke-encoder is not built; run make encoder")
@@ -101,6 +102,7 @@ class FileSource:
                 ],
                 stdin=theirs,
                 stderr=log,
+                env=env,
             )
         self.thread = threading.Thread(target=self._record, daemon=True)
         self.thread.start()

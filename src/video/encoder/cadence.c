@@ -1,17 +1,19 @@
 #include "encoder/cadence.h"
 
+#include <math.h>
+
 #define FLUSH_FRAMES 2 /* that parsers and copying decoders hold back */
 /* Screens judge their backlog by the median of 16 intervals. Without this step, one that holds
  * frames back would consider itself too slow for live video. */
 #define STEP_FRAMES 8
 #define STEP_US (YK_REST_US / 2)
-#define DETAIL_SHARE 0.125     /* of a frame's bit budget; a larger frame leaves detail to add */
-#define SHARPEN_MAX_US 2000000 /* noise may never stop taking bits */
+#define DETAIL_SHARE 0.125 /* of a frame's bit budget; a larger frame leaves detail to add */
 
 void yk_cadence_sent(struct yk_cadence *cadence, enum yk_frame_reason reason, int bytes,
                      int quantizer, int64_t time)
 {
-    double budget = cadence->video->kbits_per_s * 1000.0 / 8 / cadence->video->frame_rate;
+    double bytes_per_s = cadence->video->kbits_per_s * 1000.0 / 8;
+    double budget = bytes_per_s / cadence->video->frame_rate;
 
     cadence->reason = reason;
     cadence->sent_at = time;
@@ -19,10 +21,13 @@ void yk_cadence_sent(struct yk_cadence *cadence, enum yk_frame_reason reason, in
         cadence->settled_at = time + YK_SETTLE_US;
     }
     if (reason != YK_FRAME_REPEAT) {
-        cadence->sharpens_until = time + SHARPEN_MAX_US;
+        cadence->sharpens_until = time + YK_SHARPEN_MAX_US;
         cadence->is_sharp = false;
     }
-    cadence->is_sharp |= quantizer <= YK_QUANTIZER_MIN && bytes < DETAIL_SHARE * budget;
+    /* While it makes up for a large frame, x264 exceeds the quantizer that it reports. */
+    cadence->is_sharp |=
+        quantizer <= YK_QUANTIZER_MIN && bytes < DETAIL_SHARE * budget && cadence->excess == 0;
+    cadence->excess = fmin(fmax(cadence->excess + bytes - budget, 0), bytes_per_s * YK_BUFFER_S);
     if (reason != YK_FRAME_REPEAT || time < cadence->settled_at ||
         (!cadence->is_sharp && time < cadence->sharpens_until)) {
         cadence->idle_frames = 0;

@@ -10,6 +10,8 @@
 #define YK_REST_US 200000
 /* At the full rate, a screen with a hold gets in step within this time. */
 #define YK_SETTLE_US 1000000
+#define YK_SHARPEN_MAX_US 2000000 /* at the full rate; noise may never stop taking bits */
+#define YK_BUFFER_S 0.25          /* how far live frames may get ahead of the bit rate */
 #define YK_QUANTIZER_MIN 12 /* below it, x264 keeps refining a still image with no visible gain */
 
 enum yk_frame_reason {
@@ -29,6 +31,7 @@ struct yk_cadence {
     int64_t sent_at, settled_at;
     int64_t sharpens_until; /* at the full rate */
     bool is_sharp;          /* repeats have no detail to add */
+    double excess;          /* bytes by which the frames are ahead of the bit rate */
     int idle_frames;        /* since the full rate was last needed */
 };
 

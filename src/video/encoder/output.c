@@ -12,6 +12,7 @@
 #include "encoder/dvb_subtitles.h"
 #include "encoder/fast_convert.h"
 #include "encoder/frame_rate.h"
+#include "encoder/recorder.h"
 #include "encoder/tracks.h"
 #include "encoder/x264.h"
 
@@ -36,7 +37,8 @@ struct yk_output {
     int input_width;   /* 0: that of the frames */
     struct yk_load load;
     struct yk_video_format video; /* format.video, as the load permits */
-    AVCodecContext *encoder;      /* NULL while stored frames are sent */
+    AVCodecContext *encoder;      /* NULL while stored frames or images are sent */
+    struct yk_recorder recorder;
     struct yk_encoder_filter deinterlacer, converter;
     AVFrame *frame;        /* being converted */
     AVFrame *last;         /* the last frame sent; empty before the first */
@@ -70,13 +72,20 @@ void yk_output_divert(struct yk_output *output, int (*on_frame)(const AVFrame *f
     output->on_frame = on_frame;
 }
 
+static void close_encoders(struct yk_output *output)
+{
+    avcodec_free_context(&output->encoder);
+    yk_recorder_stop(&output->recorder);
+    av_frame_unref(output->last);
+}
+
 void yk_output_stop(struct yk_output *output)
 {
     yk_tracks_stop(&output->tracks);
-    avcodec_free_context(&output->encoder);
+    close_encoders(output);
+    yk_recorder_reset(&output->recorder);
     yk_filter_reset(&output->deinterlacer);
     yk_filter_reset(&output->converter);
-    av_frame_unref(output->last);
     output->next_frame_at = output->next_keyframe_at = 0;
     output->needed_from = 0;
     yk_load_stop(&output->load);
@@ -115,8 +124,7 @@ static int update_encoder(struct yk_output *output, struct yk_leeway leeway,
         avcodec_is_open(output->encoder) && output->encoder->colorspace == matrix) {
         return 0;
     }
-    avcodec_free_context(&output->encoder);
-    av_frame_unref(output->last);
+    close_encoders(output);
     output->next_frame_at = 0;
     return yk_x264_open(&output->encoder, &output->video, YK_X264_LIVE, matrix);
 }
@@ -261,10 +269,35 @@ static bool needs_unsent_frames(const struct yk_output *output)
     return output->deinterlacer.graph != NULL || yk_cadence_is_idle(&output->cadence);
 }
 
+static int send_live(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
+{
+    int result;
+
+    yk_closed_captions_attach(output->last);
+    result = avcodec_send_frame(output->encoder, output->last);
+    while (result >= 0 && (result = avcodec_receive_packet(output->encoder, output->packet)) >= 0) {
+        result = send_packet(output, pts, reason);
+    }
+    return result == AVERROR(EAGAIN) ? 0 : result;
+}
+
+/* The captions that erase those of a video must not become part of the recording. */
+static int send_image(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
+{
+    AVPacket *packet = output->packet;
+    int result =
+        yk_recorder_next(&output->recorder, output->last, output->cadence.is_sharp, packet);
+
+    result = result < 0 ? result : yk_closed_captions_insert(packet);
+    packet->pts = packet->dts = pts;
+    return result < 0 ? result : send_packet(output, pts, reason);
+}
+
 static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
 {
-    bool is_keyframe = pts >= output->next_keyframe_at;
-    int result;
+    bool is_image = output->encoder == NULL;
+    bool is_keyframe = pts >= output->next_keyframe_at ||
+                       (is_image && yk_recorder_needs_keyframe(&output->recorder));
 
     if (yk_status_wants_keyframe() || yk_dvb_wants_keyframe()) {
         is_keyframe = true;
@@ -279,12 +312,7 @@ static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason
     output->last->pts = pts;
     output->last->pict_type = is_keyframe ? AV_PICTURE_TYPE_I : AV_PICTURE_TYPE_NONE;
     set_skipping(output->last, reason == YK_FRAME_REPEAT && output->cadence.is_sharp);
-    yk_closed_captions_attach(output->last);
-    result = avcodec_send_frame(output->encoder, output->last);
-    while (result >= 0 && (result = avcodec_receive_packet(output->encoder, output->packet)) >= 0) {
-        result = send_packet(output, pts, reason);
-    }
-    return result == AVERROR(EAGAIN) ? 0 : result;
+    return is_image ? send_image(output, pts, reason) : send_live(output, pts, reason);
 }
 
 /* Consumes output->frame. */
@@ -358,6 +386,19 @@ int yk_output_unchanged_video(struct yk_output *output, const AVFrame *frame)
     return handle_video(output, frame, true);
 }
 
+int yk_output_image(struct yk_output *output, const AVFrame *image, bool is_update)
+{
+    int result;
+
+    output->video = yk_load_adapt(&output->load, &output->format.video, (struct yk_leeway){0});
+    output->next_frame_at = 0;
+    avcodec_free_context(&output->encoder);
+    av_frame_unref(output->last);
+    result = yk_recorder_show(&output->recorder, image, &output->video, is_update);
+    result = result < 0 ? result : av_frame_ref(output->last, image);
+    return result < 0 ? result : send_last(output, image->pts, YK_FRAME_CHANGE);
+}
+
 static int send_again(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
 {
     return output->last->buf[0] != NULL && pts >= yk_output_ready_at(output)
@@ -381,8 +422,7 @@ int yk_output_stored_video(struct yk_output *output, const struct yk_video_forma
     int result;
 
     output->video = yk_load_adapt(&output->load, video, (struct yk_leeway){0});
-    avcodec_free_context(&output->encoder);
-    av_frame_unref(output->last);
+    close_encoders(output);
     if ((packet->flags & AV_PKT_FLAG_KEY) != 0) {
         (void)yk_status_wants_keyframe();
     }

@@ -51,6 +51,8 @@ void yk_output_stop(struct yk_output *output);
 int yk_output_video(struct yk_output *output, const AVFrame *frame);
 /* For a frame with the same picture as the one before: rests, once that picture has been sent. */
 int yk_output_unchanged_video(struct yk_output *output, const AVFrame *frame);
+/* Sends an image that is converted to the video format, and encodes it only once; see recorder.h. */
+int yk_output_image(struct yk_output *output, const AVFrame *image, bool is_update);
 /* Sends the previous frame again, if there is one. */
 int yk_output_repeat(struct yk_output *output, int64_t pts);
 /* The same for a still picture, as often as cadence.h says. Call it at least once per period. */

@@ -28,10 +28,19 @@ static const struct {
  * come too often for a detailed still scene to be sharpened between them. */
 static int buffer_bits(const struct yk_video_format *video, enum yk_x264_use use)
 {
-    int quarter_second = video->kbits_per_s * 1000 / 4;
+    int live_bits = (int)(video->kbits_per_s * 1000 * YK_BUFFER_S);
 
-    return use == YK_X264_STORAGE ? av_clip(STORED_BUFFER_BITS, quarter_second, 3 * quarter_second)
-                                  : quarter_second;
+    return use == YK_X264_STORAGE ? av_clip(STORED_BUFFER_BITS, live_bits, 3 * live_bits)
+                                  : live_bits;
+}
+
+/* Aiming at a bit rate, x264 gives its first keyframe only half the bits of later ones. Here only
+ * the buffer and the lowest quantizer set a limit. The caller decides on keyframes. */
+static int configure_for_image(AVCodecContext *context)
+{
+    context->rc_initial_buffer_occupancy = context->rc_buffer_size;
+    context->gop_size *= 2;
+    return av_opt_set_int(context->priv_data, "crf", 1, 0);
 }
 
 int yk_x264_open(AVCodecContext **encoder, const struct yk_video_format *video,
@@ -68,6 +77,9 @@ int yk_x264_open(AVCodecContext **encoder, const struct yk_video_format *video,
         av_set_options_string(context, "tune=zerolatency:forced-idr=1:sc_threshold=0", "=", ":");
     if (result >= 0) {
         result = av_opt_set(context->priv_data, "preset", efforts[video->effort].preset, 0);
+    }
+    if (result >= 0 && use == YK_X264_IMAGE) {
+        result = configure_for_image(context);
     }
     if (result >= 0) {
         result = av_opt_set(context->priv_data, "x264-params", parameters, 0);

@@ -9,6 +9,7 @@
 
 enum yk_x264_use {
     YK_X264_LIVE,   /* returns each frame at once */
+    YK_X264_IMAGE,  /* the same, with all detail that fits from the first frame on */
     YK_X264_STORAGE /* looks ahead, has frequent keyframes, and must be drained */
 };
 

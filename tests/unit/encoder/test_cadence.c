@@ -71,6 +71,16 @@ START_TEST(a_picture_sharpens_at_the_full_rate)
 }
 END_TEST
 
+START_TEST(small_frames_that_make_up_for_a_keyframe_are_not_sharp_yet)
+{
+    begin(25, false, YK_FRAME_REFRESH, 5 * LARGE);
+    expect_idle(5, 40);
+    ck_assert(!cadence.is_sharp);
+    expect_idle(1, 40);
+    ck_assert(cadence.is_sharp);
+}
+END_TEST
+
 START_TEST(noise_goes_on_sharpening_at_the_low_rate)
 {
     begin(25, false, YK_FRAME_REFRESH, LARGE);
@@ -105,6 +115,7 @@ int main(void)
     const TTest *const tests[] = {a_keystroke_is_flushed_and_the_rate_falls_in_steps,
                                   screens_get_a_second_to_settle,
                                   a_picture_sharpens_at_the_full_rate,
+                                  small_frames_that_make_up_for_a_keyframe_are_not_sharp_yet,
                                   noise_goes_on_sharpening_at_the_low_rate,
                                   a_low_frame_rate_stays_constant,
                                   a_stream_that_keeps_its_rate_repeats_every_frame,

@@ -25,6 +25,7 @@ struct player {
     struct yk_clip *clip;
     struct yk_copy *copy; /* of the clip; NULL: it is encoded live */
     bool is_rejected;     /* the clip */
+    bool is_update;       /* the clip is a new version of the image before it */
     AVFrame *frame;
     struct yk_ticks ticks;
     /* When the clip began. Audio follows the previous clip exactly, video at the nearest tick. */
@@ -155,7 +156,8 @@ static int switch_if_due(struct player *player, int64_t time)
     if (next == NULL) {
         return 0;
     }
-    if (!is_update(player, next)) {
+    player->is_update = is_update(player, next);
+    if (!player->is_update) {
         player->video_start = time;
         player->audio_start = llabs(end - time) <= period ? end : time;
     }
@@ -291,9 +293,12 @@ static int send_live(struct player *player, int64_t time)
     play_subtitles(player);
     frame->pts = time;
     wait_for_tick(player, time);
-    return frame->buf[0] != NULL    ? yk_output_video(output, frame)
-           : may_rest(player, time) ? yk_output_rest(output, time)
-                                    : yk_output_repeat(output, time);
+    if (frame->buf[0] == NULL) {
+        return may_rest(player, time) ? yk_output_rest(output, time)
+                                      : yk_output_repeat(output, time);
+    }
+    return yk_clip_is_still(player->clip) ? yk_output_image(output, frame, player->is_update)
+                                          : yk_output_video(output, frame);
 }
 
 /* Reads while there is time, and sends when the tick is due. */

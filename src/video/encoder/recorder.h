@@ -1,0 +1,41 @@
+/* recorder.h - encodes a still image once, and returns the same packets after each keyframe and in
+ * each later turn (ADR 97). It knows an image by its pixels. The packets have no times, so they
+ * suit any cadence. Functions that return int return 0 or a libav error. */
+#pragma once
+
+#include <libavcodec/avcodec.h>
+#include <sys/queue.h>
+
+#include "encoder/video_format.h"
+
+#define YK_RECORDINGS_MIB_MAX 32
+
+struct yk_image_key {
+    uint8_t hash[16];
+    struct yk_video_format video;
+};
+
+/* Zero this at the start. All members are private. */
+struct yk_recorder {
+    LIST_HEAD(, yk_image_recording) kept; /* of earlier images; the most recent is first */
+    size_t bytes;                         /* of all recordings */
+    struct yk_image_key key;              /* of the current image */
+    struct yk_image_recording *current;   /* NULL: the image is not being recorded */
+    int position;                         /* of the next packet in `current` */
+    AVCodecContext *encoder;              /* continues `current`, or else the stream; may be NULL */
+};
+
+/* Changes to `image`, which is converted to `video`. `is_update`: it replaces an earlier version
+ * of itself, so much of it may be unchanged. */
+int yk_recorder_show(struct yk_recorder *recorder, const AVFrame *image,
+                     const struct yk_video_format *video, bool is_update);
+/* True if the stream can continue only with a keyframe. */
+bool yk_recorder_needs_keyframe(const struct yk_recorder *recorder);
+/* Fills `packet` with the next frame of that image, whose pict_type can demand a keyframe.
+ * `is_sharp`: the frames since the last keyframe have added all detail. */
+int yk_recorder_next(struct yk_recorder *recorder, const AVFrame *image, bool is_sharp,
+                     AVPacket *packet);
+/* Ends the current image, because something else is sent. */
+void yk_recorder_stop(struct yk_recorder *recorder);
+/* Also frees the recordings. */
+void yk_recorder_reset(struct yk_recorder *recorder);
