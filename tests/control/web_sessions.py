@@ -168,3 +168,15 @@ def test_a_viewer_of_one_room_changes_its_password_and_learns_nothing_of_others(
     for old, status in enumerate([200] * 5 + [429]):
         guest.call("PUT", "/accounts/guest", {"password": str(old + 1), "old_password": str(old)}, status)
     Client(control.host).sign_in(name=" GUEST", password="5")
+
+
+def test_only_a_browser_with_a_proxys_password_gets_403_for_a_missing_sign_in(lab):
+    control, _ = office(lab)
+    basic, browser = {"Authorization": "Basic aXQ6b2ZmaWNl"}, {"Sec_Fetch_Site": "same-origin"}
+    node = {"Sec_Fetch_Mode": "cors"}  # as Node.js sends it
+    for headers, status in (({}, 401), (basic, 401), (basic | node, 401), (browser, 401), (browser | basic, 403),
+                            (browser | {"Authorization": "Negotiate YII="}, 403), (browser | {"Authorization": "Bearer wrong"}, 401)):
+        client = Client(control.host)
+        for call in (("GET", "/state", None), ("GET", "/events", None), ("POST", "/session", {"token": "0" * 32})):
+            equal(client.call(*call, status, **headers)["error"], "sign-in", f"{call} with {headers}")
+            equal(client.response.headers["WWW-Authenticate"], "Bearer" if status == 401 else None, "the challenge")

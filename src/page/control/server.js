@@ -29,7 +29,9 @@ async function api(method, path, body, limitMs = CALL_LIMIT_MS, { keepalive = fa
       ...(body instanceof ArrayBuffer ? { body, headers: { "Content-Type": "application/octet-stream" } }
         : body && { body: JSON.stringify(body), headers: { "Content-Type": "application/json" } }),
     });
-    if (response.status === 401 && path !== "/session") {
+    // Behind a proxy with a password of its own, "sign-in" has the status 403.
+    const isSignedOut = response.status === 401 || (response.status === 403 && (await response.clone().json()).error === "sign-in");
+    if (isSignedOut && path !== "/session") {
       server.databaseError = null;
       disconnect("signed-out");
     }

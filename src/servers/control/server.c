@@ -76,7 +76,9 @@ static void send_json(struct yk_exchange *exchange, unsigned status, const json_
     char value[YK_REFUSAL_MAX];
     const char *header[] = {write_cookie(value, exchange, answer) ? "Set-Cookie" : NULL, value};
 
-    if (status == 401) {
+    if (status == 401 && exchange->has_proxy_login) {
+        status = 403; /* after a 401, the browser would ask for the proxy's password again */
+    } else if (status == 401) {
         header[0] = "WWW-Authenticate";
         header[1] = "Bearer";
     } else if (status == 429 || status == 503) {

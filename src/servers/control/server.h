@@ -20,6 +20,7 @@ struct yk_exchange {
     char name[sizeof "socket " + YK_NAME_MAX]; /* room for the caller's texts */
     char origin[YK_ORIGIN_MAX];                /* of the page, for links */
     char cookie[sizeof "yoke-65535"];          /* its name; "": there are none */
+    bool has_proxy_login;                      /* a browser has sent a proxy's password */
 
     LIST_ENTRY(yk_exchange) link;
     enum yk_body_kind body_kind;

@@ -166,6 +166,8 @@ static bool identify(struct yk_exchange *exchange)
         exchange->caller.token = given + strlen(BEARER);
     } else { /* another kind may be meant for the proxy */
         exchange->caller.session = web->server.table->cookie(exchange->request, exchange->cookie);
+        exchange->has_proxy_login =
+            given != NULL && yk_exchange_header(exchange, "Sec-Fetch-Site") != NULL;
     }
     return check_page(exchange);
 }
