@@ -27,7 +27,8 @@ struct yk_surface {
     const char *name; /* as in the configuration */
     struct yk_endpoint endpoint;
     bool is_read_only;
-    json_t *hosts; /* as in the API's Surface, and the surface's own; NULL: none */
+    json_t *hosts;      /* as in the API's Surface, and the surface's own; NULL: none */
+    const char *origin; /* as in the API's Surface; NULL: none */
     /* Called at the start, and each second while the surface is not open; it ends, at once or
      * later, in yk_surface_report. NULL: it is open already, and the state does not list it. */
     void (*open)(struct yk_surface *surface);

@@ -356,6 +356,7 @@ const char *yk_web_add(struct yk_surfaces *all, struct yk_monitoring *monitoring
     web->server = (struct yk_server){.surface = {.name = "http",
                                                  .endpoint = config->listen,
                                                  .is_read_only = config->is_read_only,
+                                                 .origin = web->origin,
                                                  .open = open_web,
                                                  .perform = perform,
                                                  .close = close_web},

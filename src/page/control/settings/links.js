@@ -46,6 +46,15 @@ function authoritySection(link, fingerprint) {
 /** @param {string} address */
 const isLoopbackAddress = (address) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(address).hostname);
 
+/** @returns {string} the web UI's origin inside the site */
+const serversOrigin = () => model.surfaces.find(({ name }) => name === "http")?.origin ?? location.origin;
+
+/** The page's own address is known to work, also behind a proxy; through an SSH tunnel the server knows better. */
+function addressForOthers() {
+  const isServersBetter = isLoopbackAddress(location.href) && !isLoopbackAddress(serversOrigin());
+  return new URL(isServersBetter ? serversOrigin() : location.origin + location.pathname);
+}
+
 /** @type {(link: string, fingerprint: string | null) => (HTMLElement | string)[]} */
 function linkSteps(link, fingerprint) {
   const warning =
@@ -65,19 +74,16 @@ function linkSteps(link, fingerprint) {
 }
 
 /**
- * The page's own address is known to work, also behind a proxy; through an SSH tunnel the server knows better.
- * A first box offers each host that its certificate has.
- * @param {{name: string, token: string, link: string}} account
+ * A first box offers each host that its certificate has. The page's port and path apply only to the page's own host.
+ * @param {{name: string, token: string}} account
  */
-async function showLink({ name, token, link: serversLink }) {
-  const link = new URL(
-    isLoopbackAddress(location.href) ? serversLink : `${location.origin}${location.pathname}#token=${token}`,
-  );
+async function showLink({ name, token }) {
+  const address = addressForOthers();
   const fingerprint = location.protocol === "https:" ? await fetchAuthorityFingerprint() : null;
   const hosts = webHosts()
     .filter(({ certified }) => certified)
     .map(({ host }) => host);
-  const choices = hosts.includes(link.hostname) ? hosts : [...hosts, link.hostname];
+  const choices = hosts.includes(address.hostname) ? hosts : [...hosts, address.hostname];
   const hintOf = (/** @type {string} */ host) =>
     !hosts.includes(host)
       ? "not in the certificate"
@@ -86,10 +92,11 @@ async function showLink({ name, token, link: serversLink }) {
         : "survives a new router";
   const select = selectOf(
     choices.map((host) => [host, `${plain(host)} (${hintOf(host)})`]),
-    hosts.includes(link.hostname) ? link.hostname : choices[0],
+    hosts.includes(location.hostname) ? location.hostname : choices[0],
   );
   const steps = make("div", "link-steps");
   function renderSteps() {
+    const link = new URL(`#token=${token}`, select.value === address.hostname ? address : serversOrigin());
     link.hostname = select.value;
     steps.replaceChildren(...linkSteps(link.href, fingerprint));
   }

@@ -35,7 +35,7 @@ const recoveryCode = (() => {
         make(
           "p",
           "",
-          `For ${model.site.name ? nameText(model.site.name) : "the yoke site"} at ${location.host}, made on ${dateText(Date.now())}.`,
+          `For ${model.site.name ? nameText(model.site.name) : "the yoke site"} at ${addressForOthers().host}, made on ${dateText(Date.now())}.`,
         ),
         make("p", "recovery-code", code),
         make("p", "", "If the password is lost, choose \u201cForgot your password?\u201d on the sign-in page."),
