@@ -129,7 +129,8 @@ def start_proxy(host: Host, server: Host) -> pathlib.Path:
     folder = host.lab.dir
     certificate = make_certificate(folder / "proxy.pem", "control.example")
     (folder / "users").write_text("it:{PLAIN}office\n")
-    (folder / "nginx.conf").write_text(f"""daemon off; master_process off; pid {folder}/nginx.pid; events {{}}
+    (folder / "nginx.conf").write_text(f"""daemon off; master_process off; user root; pid {folder}/nginx.pid;
+        events {{}}
         http {{
             log_format status $status; access_log {folder}/statuses status;
             {" ".join(f"{name}_temp_path {folder}/{name};" for name in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))}

@@ -9,8 +9,9 @@ import case
 from lab import ROOT, Host, command
 
 TOOLS = ROOT / "build/tools"
-# As root, sshd would need a user of its own in /etc/passwd.
-AS_NOBODY = ["unshare", "--user", "--map-user=65534", "--map-group=65534"]
+# sshd runs as the user who logs in. As root it would switch users, which a user namespace does not allow.
+AS_INSTALLER = ["unshare", "--user", "--map-user=64999", "--map-group=64999"]
+USERS = "root:x:0:0::/:/bin/sh\ninstaller:x:64999:64999::/:/bin/sh\n"
 PORT = 2222
 
 
@@ -39,6 +40,8 @@ def tunnel(client: Host, server: Host, *forwards: str) -> Iterator[None]:
     folder.mkdir()
     (folder / "known_hosts").write_text(f"[{server.address}]:{PORT} {make_key(folder / 'host')}")
     make_key(folder / "user")
+    (folder / "passwd").write_text(USERS)
+    server.run(["mount", "--bind", folder / "passwd", "/etc/passwd"])
     # Since OpenSSH 9.8, sshd is several programs.
     parts = "".join(f'{path.name.replace("-", "")}Path "{path}"\n' for path in TOOLS.glob("openssh/sshd-*"))
     (folder / "sshd_config").write_text(f"""ListenAddress {server.address}:{PORT}
@@ -48,9 +51,9 @@ def tunnel(client: Host, server: Host, *forwards: str) -> Iterator[None]:
         StrictModes no
         PidFile none
         {parts}""")
-    daemon = server.spawn(f"sshd-{server.name}", [*AS_NOBODY, sshd, "-De", "-f", folder / "sshd_config"])
+    daemon = server.spawn(f"sshd-{server.name}", [*AS_INSTALLER, sshd, "-De", "-f", folder / "sshd_config"])
     daemon.wait_log("Server listening")
-    (folder / "ssh_config").write_text(f"""User nobody
+    (folder / "ssh_config").write_text(f"""User installer
         Port {PORT}
         IdentityFile "{folder}/user"
         IdentityAgent none
