@@ -91,7 +91,8 @@ static bool is_same_key(const struct yk_image_key *a, const struct yk_image_key 
 }
 
 /* Removes it from the list. NULL if there is none. */
-static struct yk_image_recording *take(struct yk_recorder *recorder, const struct yk_image_key *key)
+static struct yk_image_recording *pop_recording(struct yk_recorder *recorder,
+                                                const struct yk_image_key *key)
 {
     struct yk_image_recording *recording = LIST_FIRST(&recorder->kept);
 
@@ -170,7 +171,7 @@ int yk_recorder_show(struct yk_recorder *recorder, const AVFrame *image,
     /* An image that is rewritten often would lose its detail to a keyframe each time. */
     if (!is_update || !is_live) {
         yk_recorder_stop(recorder);
-        recorder->current = take(recorder, &key);
+        recorder->current = pop_recording(recorder, &key);
         recorder->position = 0;
     }
     return 0;
