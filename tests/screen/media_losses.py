@@ -3,15 +3,16 @@
 import itertools
 import random
 import time
+from collections.abc import Callable
 
 import case
 import transport
 from encoding import need_encoder
 from file_source import FileSource
-from lab import DEADLINE_S, command, wait_for
-from media_http import HLS, playlist, start
+from lab import DEADLINE_S, Lab, command, wait_for
+from media_http import HLS, expect_faults, playlist, start
 from relay import AUDIO_PID, VIDEO_PID, Relay, steps
-from servers import AAC, AUDIO, H264, HEVC, RATE, VIDEO, ffmpeg, rtp_video, start_rtsp
+from servers import AAC, AUDIO, H264, HEVC, RATE, VIDEO, Request, ffmpeg, rtp_video, start_rtsp
 
 CENC = f"-encryption_scheme cenc-aes-ctr -encryption_key {'12' * 16} -encryption_kid {'34' * 16} -movflags faststart"
 FAIRPLAY = '#EXT-X-KEY:METHOD=SAMPLE-AES,URI="skd://key",KEYFORMAT="com.apple.streamingkeydelivery"'
@@ -236,6 +237,30 @@ def test_encrypted_files_are_named_and_skipped(lab):
     ffmpeg(f"{VIDEO} -t 2 {H264}", folder / "open.mp4")
     with FileSource(folder) as source:
         source.wait_status("sending ok", "file-skipped", "film.mp4: the file is encrypted", "film.webm")
+
+
+def in_chunks(head: bytes, rest: bytes, size: int) -> Callable[[Request], None]:
+    """A route that sends `head` whole, then small HTTP chunks, and stalls. FFmpeg reads one chunk at a time."""
+    chunks = [head, *(rest[at : at + size] for at in range(0, len(rest), size))]
+
+    def respond(request: Request) -> None:
+        request.stream((b"%x\r\n%s\r\n" % (len(chunk), chunk) for chunk in chunks), Transfer_Encoding="chunked")
+        request.rfile.read()
+
+    return respond
+
+
+@case.light
+def test_scrambled_packets_and_keys_are_found_across_reads(lab: Lab) -> None:
+    host, web = start(lab)
+    clip = ffmpeg(f"{VIDEO} {AUDIO} -t 12 {H264} {AAC}", lab.dir / "clip.ts")
+    clear = b"".join(packet for at, packet in read(clip) if at < 10)  # more than is read to probe the stream
+    hidden = transport.edited(transport.joined_at(read(clip), 10), VIDEO_PID, transport.scramble)
+    web.routes["/late.ts"] = in_chunks(clear, b"".join(packet for _, packet in hidden), 100)
+    (lab.dir / "master.m3u8").write_text("#EXTM3U\n#EXT-X-STREAM-INF:BANDWIDTH=100000\nkeys.m3u8\n")
+    web.routes["/keys.m3u8"] = in_chunks(b"#", playlist([FAIRPLAY, "clip.ts"]).encode()[1:], 5)
+    expect_faults(host, {f"{web.url}/master.m3u8": ("encrypted",)})
+    Relay(host, f"{web.url}/late.ts").wait_fault("scrambled")
 
 
 def test_encrypted_streams_are_named(lab):

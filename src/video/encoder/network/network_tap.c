@@ -7,10 +7,11 @@
 #define KEY_TAG "\n#EXT-X-KEY:"
 #define SCRAMBLED_PACKETS_MIN 8 /* other formats can resemble a packet by chance */
 
+enum { SIZE = 188, TWO = 2 * SIZE, SYNC = 0x47, HAS_PAYLOAD = 0x10, SCRAMBLED = 0x80 };
+
+/* A packet counts once two more have begun, so the last TWO bytes are left for the next call. */
 static void scan_packets(struct yk_tap *tap, const uint8_t *at, const uint8_t *end)
 {
-    enum { SIZE = 188, TWO = 2 * SIZE, SYNC = 0x47, HAS_PAYLOAD = 0x10, SCRAMBLED = 0x80 };
-
     while (end - at > TWO && (at = memchr(at, SYNC, (size_t)(end - at - TWO))) != NULL) {
         bool is_packet = at[SIZE] == SYNC && at[TWO] == SYNC;
 
@@ -60,8 +61,9 @@ static void scan(struct yk_tap *tap, struct yk_tap_input *input)
 {
     const uint8_t *start = input->io->buffer, *end = input->io->buf_end;
     size_t size = (size_t)(end - start);
+    int64_t added = input->io->pos - input->position; /* negative after a seek backward */
 
-    if (input->io->pos == input->position) {
+    if (added == 0) {
         return;
     }
     input->position = input->io->pos;
@@ -71,7 +73,7 @@ static void scan(struct yk_tap *tap, struct yk_tap_input *input)
         scan_playlist(tap, start, end);
     } else {
         tap->data_at = av_gettime_relative();
-        scan_packets(tap, start, end);
+        scan_packets(tap, added > 0 ? end - FFMIN(added + TWO, end - start) : start, end);
     }
 }
 
