@@ -82,7 +82,8 @@ static void write_trouble(struct yk_agent_node *node, const struct yk_node_view 
     char text[YK_NOTICE_MAX + sizeof cause];
 
     check_path(node, &checks);
-    yk_path_notice(text, &checks, yk_name_of(name, view->peers, &view->pairing->producer));
+    yk_path_notice(text, &checks,
+                   yk_name_of(name, view->peers, &view->pairing->producer, "The source"));
     /* At a desk, "Input failed" would seem to be about the keyboard, and the user can act on the cause. */
     if (node->words.is_desk && checks.verdict.fault == YK_FAULT_INPUT_FAILED && producer != NULL) {
         snprintf(text, sizeof text, "%s: No picture" YK_SCREEN_SMALL_PRINT "%s", name,
@@ -165,11 +166,12 @@ static void write_words(struct yk_agent_node *node)
         yk_driver_host_say(&node->host, text, false);
         break;
     case YK_TOPIC_SWITCHING:
-        say(node, yk_name_of(text, view.peers, &view.pairing->producer));
+        say(node, yk_name_of(text, view.peers, &view.pairing->producer, "Switching"));
         break;
     case YK_TOPIC_NO_SOURCE:
         if (!yk_desk_guide(text, sizeof text, view.peers, &desk)) {
-            snprintf(text, sizeof text, "%s\nNo source", name);
+            snprintf(text, sizeof text, yk_is_generated_id(name) ? "No source" : "%s\nNo source",
+                     name);
         }
         say(node, text);
         break;

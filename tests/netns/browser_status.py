@@ -116,3 +116,26 @@ def test_a_first_box_does_not_show_the_web_uis_address_on_it(lab):
         "a text", lambda: {order["text"] for order in gateway.orders if order.get("text")}
     )
     equal(texts, {"patio\nNo source"}, "the texts")
+
+
+def test_a_screen_never_shows_an_id_that_a_box_has_made(lab):
+    host, screen_id, source_id = lab.host("box"), "box-1g1rvea0-7kq2m9xd", "box-1g1rvea0-exsx7n89"
+    gateway, screen = FakeGateway(host), BrowserScreen(host, screen_id).start()
+
+    def texts():
+        return [order["text"] for order in gateway.orders if order.get("text")]
+
+    def wait_text(text):
+        screen.process.wait_until(text, lambda: texts()[-1:] == [text], explain=texts)
+
+    gateway.facts = {"silent_ms": 9000, "still_ms": 9000}
+    wait_text("No source")
+    case.pair(screen, screen_id, source_id, wait="applied")
+    wait_text("The source is offline")
+    source = case.encoder(lab, source_id, name="Menu board")
+    screen.wait_hears(source_id)
+    source.stop()
+    wait_text("Menu board is offline")
+    case.pair(screen, screen_id, "box-office", wait="applied")
+    wait_text("box-office is offline")
+    equal([text for text in texts() if "1g1rvea0" in text], [], "texts with an ID")

@@ -125,14 +125,18 @@ void yk_desk_notice(char out[YK_DESK_NOTICE_MAX], const struct yk_peers *peers,
     out[0] = '\0';
     if (desk->state == YK_DESK_WATCHING) {
         snprintf(out, YK_DESK_NOTICE_MAX, "View only: %s has the keyboard",
-                 yk_name_of(name, peers, &desk->holder));
+                 yk_name_of(name, peers, &desk->holder, "another desk"));
     } else if (desk->state == YK_DESK_FAULT && desk->port != NULL) {
-        snprintf(out, YK_DESK_NOTICE_MAX, "Keyboard problem at %s: %s", desk->verdict.node.text,
-                 yk_fault_info(desk->verdict.fault)->label);
+        bool is_own = yk_id_equal(&desk->verdict.node, &desk->input->entry.id);
+
+        snprintf(
+            out, YK_DESK_NOTICE_MAX, "Keyboard problem at %s: %s",
+            yk_name_of(name, peers, &desk->verdict.node, is_own ? "this desk" : "the computer"),
+            yk_fault_info(desk->verdict.fault)->label);
     } else if (desk->state == YK_DESK_NO_KEYBOARD && desk->port != NULL &&
                desk->port->pairing.producer.size == 0) {
         snprintf(out, YK_DESK_NOTICE_MAX, "View only: %s is not on this desk's list",
-                 desk->computer.text);
+                 yk_name_of(name, peers, &desk->computer, "the computer"));
     }
 }
 
@@ -160,7 +164,8 @@ bool yk_desk_guide(char *out, size_t capacity, const struct yk_peers *peers,
 
         if (yk_announced_string(name, sizeof name, &media, list + number) &&
             yk_id_parse(&id, yk_slice_of(name))) {
-            name[yk_utf8_cut(yk_slice_of(yk_name_of(name, peers, &id)), GUIDE_NAME_MAX)] = '\0';
+            yk_name_of(name, peers, &id, "Computer");
+            name[yk_utf8_cut(yk_slice_of(name), GUIDE_NAME_MAX)] = '\0';
             yk_append(out, capacity, number > 1 ? "\n" : "", "%zu: %s%s", number, name,
                       yk_peers_is_live(peers, &id) ? "" : " (offline)");
         }

@@ -3,10 +3,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/typed_code.h"
 #include "base/utf8.h"
 #include "media/desk_id.h"
 
 #define SUFFIX_DIGITS 16
+#define BOX_PREFIX "box-" /* as in yk_box_id_make */
+#define BOX_DIGITS 8
 
 const char *yk_plain(char *out, size_t capacity, struct yk_slice text)
 {
@@ -37,14 +40,21 @@ const char *yk_plain(char *out, size_t capacity, struct yk_slice text)
     return out;
 }
 
+bool yk_is_generated_id(const char *text)
+{
+    return strncmp(text, BOX_PREFIX, strlen(BOX_PREFIX)) == 0 &&
+           strspn(text + strlen(BOX_PREFIX), YK_CODE_ALPHABET) == BOX_DIGITS;
+}
+
 const char *yk_name_of(char out[YK_NAME_BYTES_MAX + 1], const struct yk_peers *peers,
-                       const struct yk_id *id)
+                       const struct yk_id *id, const char *unnamed)
 {
     const struct yk_peer *peer = yk_peers_find(peers, id);
     const bool has_name = peer != NULL && peer->name_size > 0;
 
-    return yk_plain(out, YK_NAME_BYTES_MAX + 1,
-                    has_name ? yk_peer_text(peer).name : yk_slice_of(id->text));
+    yk_plain(out, YK_NAME_BYTES_MAX + 1,
+             has_name ? yk_peer_text(peer).name : yk_slice_of(id->text));
+    return yk_is_generated_id(out) ? strcpy(out, unnamed) : out;
 }
 
 const char *yk_label(char *out, const struct yk_peers *peers, const struct yk_id *id)

@@ -9,14 +9,20 @@
 static struct cli_rig rig;
 static struct yk_path_checks checks;
 
-static void hear_port(const char *source, enum yk_state state, enum yk_fault fault)
+static void hear_port_of(const char *id, const char *source, enum yk_state state,
+                         enum yk_fault fault)
 {
-    struct yk_frame frame = cli_consumer("pc-input", "", state, source, 1, "op");
+    struct yk_frame frame = cli_consumer(id, "", state, source, 1, "op");
 
     frame.as.ann.kind = YK_KIND_USB;
     frame.as.ann.has_faults = true;
     frame.as.ann.faults = YK_FAULTS(fault);
     cli_hear(&rig, frame);
+}
+
+static void hear_port(const char *source, enum yk_state state, enum yk_fault fault)
+{
+    hear_port_of("pc-input", source, state, fault);
 }
 
 static void begin(void)
@@ -182,6 +188,45 @@ START_TEST(an_idle_desk_shows_its_hotkey_and_computers)
 }
 END_TEST
 
+#define BOX_DESK "box-7kq2m9xd"
+#define BOX_PC "box-1g1rvea0-exsx7n89"
+
+static void expect_box_notice(const char *holder, enum yk_fault fault, const char *notice)
+{
+    const struct yk_id screen = cli_id(BOX_DESK);
+    const struct yk_peers *peers = &rig.observer.site.peers;
+    const enum yk_state state = holder == NULL           ? YK_STATE_IDLE
+                                : fault == YK_FAULT_NONE ? YK_STATE_ACTIVE
+                                                         : YK_STATE_ERROR;
+    char text[YK_DESK_NOTICE_MAX];
+    struct yk_desk desk;
+
+    hear_port_of(BOX_PC "-input", holder, state, fault);
+    desk = yk_desk_of(peers, yk_peers_find(peers, &screen));
+    yk_desk_notice(text, peers, &desk);
+    ck_assert_str_eq(text, notice);
+}
+
+START_TEST(no_text_has_an_id_that_a_box_has_made)
+{
+    begin();
+    cli_hear(&rig, cli_consumer(BOX_DESK, "", YK_STATE_ACTIVE, BOX_PC, 1, "op"));
+    cli_hear(&rig, cli_producer(BOX_DESK "-input", "", YK_KIND_USB, INPUT_MEDIA(3)));
+    expect_box_notice(NULL, YK_FAULT_NONE, "View only: the computer is not on this desk's list");
+    ck_assert_str_eq(GUIDE_FOR("[\"" BOX_PC "\",\"box-office\"]"),
+                     "Hold Caps Lock and press a number\n\n"
+                     "1: Computer (offline)\n2: box-office (offline)");
+    cli_hear(&rig, cli_producer(BOX_PC, "Edit PC", YK_KIND_HDMI, "{\"channel\":8}"));
+    expect_box_notice(NULL, YK_FAULT_NONE, "View only: Edit PC is not on this desk's list");
+    expect_box_notice("box-4tfb0000-input", YK_FAULT_NONE,
+                      "View only: another desk has the keyboard");
+    expect_box_notice(BOX_DESK "-input", YK_FAULT_NO_UINPUT,
+                      "Keyboard problem at the computer: No input device");
+    cli_hear(&rig, cli_bye(BOX_DESK "-input"));
+    expect_box_notice(BOX_DESK "-input", YK_FAULT_NONE, "Keyboard problem at this desk: Offline");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -193,6 +238,7 @@ int main(void)
         a_picture_fault_does_not_hide_the_keyboard,
         why_has_the_warnings_of_both_input_nodes,
         an_idle_desk_shows_its_hotkey_and_computers,
+        no_text_has_an_id_that_a_box_has_made,
         NULL,
     };
 
