@@ -32,6 +32,7 @@ bench-sources: encoder ## benchmark: measure the CPU time of image sources and o
 	$(Q)tools/deps screen-test
 	$(Q)BUILD=$(BUILD) bench/sources
 	$(Q)BUILD=$(BUILD) bench/loops
+	$(Q)BUILD=$(BUILD) bench/stills
 
 bench-multiview: screen ## benchmark: measure four 1080p tiles on one display
 	$(Q)tools/deps screen-test
@@ -60,7 +61,7 @@ bench-present: screen encoder ## benchmark: measure presenting from Chromium [ON
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/sound_card.so
 	$(Q)BUILD=$(BUILD) bench/present --rounds $(ROUNDS) $(addprefix --minutes ,$(MINUTES)) $(ONLY)
 
-bench-network: encoder ## benchmark: compare the CPU time of RTSP, SRT and HLS relaying with ffmpeg
+bench-network: encoder ## benchmark: compare the CPU time of relaying network streams with ffmpeg
 	$(Q)tools/deps screen-test
 	$(Q)BUILD=$(BUILD) bench/network
 

@@ -1,5 +1,6 @@
 """What processes cost that only run: listeners at rest, memory, the start of a tool."""
 
+import contextlib
 import pathlib
 import re
 import time
@@ -8,6 +9,7 @@ import agent
 import case
 from figures import BUILD, WORK, Samples, say
 from lab import Lab, wait_for
+from page_servers import family
 from timing import spawn
 
 KINDS = ("agent", "snooper", "bare")
@@ -18,6 +20,25 @@ WINDOW_S = 4.0  # two rounds of announcements
 def cpu_s(pid):
     """CPU time of a whole process, by the nanosecond."""
     return time.clock_gettime((~pid << 3) | 2)  # CPUCLOCK_SCHED of another process, as in clock_getcpuclockid(3)
+
+
+def cpu_with_children_s(parents: list[int], seconds: float) -> list[float]:
+    """Waits, and returns what each parent and its descendants have used meanwhile. The kernel keeps no sum for the
+    children of a process that ignores SIGCHLD, so they are sampled while they live."""
+    used: dict[int, dict[int, float]] = {parent: {} for parent in parents}
+
+    def sample() -> list[float]:
+        for parent, times in used.items():
+            for pid in family(parent):
+                with contextlib.suppress(OSError):  # it has just ended
+                    times[pid] = cpu_s(pid)
+        return [sum(times.values()) for times in used.values()]
+
+    before, end = sample(), time.monotonic() + seconds
+    while time.monotonic() < end:
+        time.sleep(0.005)
+        sample()
+    return [after - start for after, start in zip(sample(), before, strict=True)]
 
 
 def private_kib(pid):
