@@ -75,8 +75,7 @@ def mqtt(args):
     """A switch without the save (its state on a tmpfs), until the tool says that it is applied, against a
     message until it is printed: mosquitto_pub to mosquitto_sub at QoS 1, one broker, all on one host."""
     if not all(map(shutil.which, ("mosquitto", "mosquitto_pub", "mosquitto_sub"))):
-        print("skip mqtt: mosquitto and mosquitto-clients are not installed")
-        return
+        raise LabError("mqtt: mosquitto and mosquitto-clients are not installed; run tools/deps bench")
     with Lab() as lab, tempfile.TemporaryDirectory(dir="/dev/shm", prefix="yoke-bench-") as directory:
         _, dec = ready_pair(lab, state_dir=pathlib.Path(directory))
         pipe = start_broker(lab, dec.host)

@@ -13,7 +13,7 @@ import screen
 from figures import say
 from lab import BUILD, ROOT, LabError, Process, command
 from media import quality, stamp, tap
-from media.display import FULL_HD, GREEN, PIXEL_SIZE
+from media.display import FULL_HD, GREEN, PIXEL_SIZE, Size
 from media.latency import default_kbits_per_s
 from media.studio import GROUP, KEYFRAME_PERIOD_S, Studio
 from media.summary import mean, median
@@ -29,6 +29,7 @@ YOKE_WARM_UP_S = 10  # it adapts to the host
 FFMPEG_WARM_UP_S = 2
 SLIDE_WARM_UP_S = 4  # the period then begins and ends at rest
 SSIM_STEP = 17  # frames
+NO_CARD = "audio=missing"  # the encoder then sends silence
 FONT = "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf"
 FFMPEG = ["ffmpeg", "-nostdin", "-y", "-v", "error"]
 RAW = ["-f", "rawvideo", "-pix_fmt", "bgr0"]
@@ -43,6 +44,7 @@ PAN = (
 @dataclasses.dataclass(frozen=True)
 class Round:
     frames_per_s: float
+    lines: float
     megapixels_per_s: float
     cpu_ms_per_frame: float
     kbits_per_s: float
@@ -149,11 +151,7 @@ def start_yoke(card: Card, size: str = str(FULL_HD), rate: str = str(RATE), opti
 
 
 def start_yoke_auto(card: Card) -> Process:
-    """A release without the option sends its default size."""
-    usage = subprocess.run(
-        [BUILD / "yoke-encoder"], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
-    ).stderr
-    return start_yoke(card, "auto", "auto", ("size=auto",) if "size=auto" in usage else ())
+    return start_yoke(card, "auto", "auto", ("size=auto",))
 
 
 def start_ffmpeg(card: Card) -> Process:
@@ -169,8 +167,8 @@ def start_ffmpeg(card: Card) -> Process:
     return card.host.spawn("ffmpeg", [*FFMPEG, *options.split()], card.env)
 
 
-def decode(frames: list[tap.Frame], first: int) -> tuple[int, list[bytes]]:
-    """From the frame `first` on: the sum of the pixels, and some frames scaled to the card's size."""
+def decode(frames: list[tap.Frame], first: int) -> tuple[list[Size], list[bytes]]:
+    """From the frame `first` on: the size of each frame, and some frames scaled to the card's size."""
     key = max(index for index in range(first + 1) if frames[index].is_key)
     graph = f"select='gte(n,{first - key})',showinfo=checksum=0,select='not(mod(n,{SSIM_STEP}))',scale={FULL_HD}"
     done = subprocess.run(
@@ -195,9 +193,10 @@ def decode(frames: list[tap.Frame], first: int) -> tuple[int, list[bytes]]:
         capture_output=True,
         check=True,
     )
-    return sum(int(width) * int(height) for width, height in re.findall(rb" s:(\d+)x(\d+)", done.stderr)), split_frames(
-        done.stdout
-    )
+    sizes = [Size(int(width), int(height)) for width, height in re.findall(rb" s:(\d+)x(\d+)", done.stderr)]
+    if not sizes:
+        raise LabError("ffmpeg's showinfo filter reported no frame sizes")
+    return sizes, split_frames(done.stdout)
 
 
 def measure(card: Card, start_sender: Callable[[Card], Process], warm_up_s: float) -> Round:
@@ -214,11 +213,12 @@ def measure(card: Card, start_sender: Callable[[Card], Process], warm_up_s: floa
     count, seconds = sum(frame.at >= start for frame in frames), end - start
     if count == 0:
         raise LabError(f"{sender.name} stopped sending\n{sender.log()}")
-    pixels, samples = decode(frames, len(frames) - count)
+    sizes, samples = decode(frames, len(frames) - count)
     ssim = quality.compare(studio.dir, FULL_HD, samples, [card.footage[number_of(sample)] for sample in samples])
     return Round(
         count / seconds,
-        pixels / 1e6 / seconds,
+        median([size.height for size in sizes]),
+        sum(size.width * size.height for size in sizes) / 1e6 / seconds,
         1000 * used_s / count,
         tap.kbits_per_s(studio.tap.between(start, end), seconds),
         mean([value.luma for value in ssim]),
@@ -265,6 +265,8 @@ def cpu_pct(card: Card, buffers: list[bytes], options: tuple[str, ...] = ()) -> 
     sender.kill()
     if not card.studio.tap.between(end - 1, end):
         raise LabError(f"{sender.name} stopped sending\n{sender.log()}")
+    if NO_CARD in options and not tap.has_audio(card.studio.tap.between(start, end)):
+        raise LabError(f"{sender.name} sent no audio track\n{sender.log()}")
     return 100 * used_s / (end - start)
 
 
@@ -299,7 +301,7 @@ def run_slide(rounds: int, clip: pathlib.Path | None) -> None:
             scenes = {"slide": [slide] * FRAMES, "dense": [dense] * FRAMES, "moving": card.encode(footage)}
             results = [
                 {scene: cpu_pct(card, buffers) for scene, buffers in scenes.items()}
-                | {"with_sound": cpu_pct(card, scenes["slide"], ("audio=missing",))}
+                | {"with_sound": cpu_pct(card, scenes["slide"], (NO_CARD,))}
                 for _ in range(rounds)
             ]
         say(f"slide.{name}.cpu_pct", **{scene: median([one[scene] for one in results]) for scene in results[0]})

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 import screen
 from lab import Host
+from relay import AUDIO_PID
 
 SO_RCVBUFFORCE, SO_TIMESTAMPNS = 33, 35
 TIMESPEC = struct.Struct("ll")
@@ -83,6 +84,10 @@ def video_frames(datagrams: list[Datagram]) -> list[Frame]:
         elif _pid(packet) == video_pid:
             frames[-1].h264 += payload
     return frames
+
+
+def has_audio(datagrams: list[Datagram]) -> bool:
+    return any(_pid(packet) == AUDIO_PID for _, packet in _packets(datagrams))
 
 
 def kbits_per_s(datagrams: list[Datagram], seconds: float) -> float:
