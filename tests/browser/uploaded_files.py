@@ -73,3 +73,13 @@ def test_one_archive_has_all_uploads_or_the_page_says_what_is_missing(lab):
             "the files before a failure",
         )
         admin.wait_text(SECTION, "Files of Menü are missing. Stopped at file 2 of 25")
+
+
+def test_names_that_differ_only_in_how_accents_are_stored_unpack_as_two_files(lab):
+    venue, box = Venue(lab, {}, []), BoxHost(lab, encoder=FAKE_ENCODER).boot()
+    venue.control.call("POST", "/boxes", {"code": box.code, "name": "TV", "address": box.host.address})
+    add_source(venue, box, "Menu", ["Men\u00fc.png", "Menu\u0308.png"])
+    with venue.page("admin") as admin:
+        admin.tab("setup/backup")
+        names = list(download(admin, "Download all", lab.dir / "all", "uploads-*.zip"))
+        equal(names, ["Menu/Men\u00fc.png", "Menu/_Menu\u0308.png"], "the archive")

@@ -40,11 +40,11 @@ function askAboutClash({ sourceId, file }, hasMore) {
  */
 function withFreeName(file, { files, uploads, lost = [] }) {
   const taken = new Set(
-    [...files, ...lost, ...uploads.filter(({ bytes }) => bytes !== file.size)].map(({ name }) => name),
+    [...files, ...lost, ...uploads.filter(({ bytes }) => bytes !== file.size)].map(({ name }) => name.normalize()),
   );
   for (let number = 2; ; number++) {
     const name = file.name.replace(/(\.[^.]*)?$/, ` ${number}$1`);
-    if (!taken.has(name)) {
+    if (!taken.has(name.normalize())) {
       return new File([file], name, { lastModified: file.lastModified });
     }
   }
@@ -54,13 +54,15 @@ function withFreeName(file, { files, uploads, lost = [] }) {
 const portableName = (name) => name.replace(/[\\/:*?"<>|]|[. ]$/g, "_");
 
 /**
- * Gives a lost file its name back, if the download has replaced characters or macOS has decomposed accents.
+ * Gives a file the name of its stored or lost version, which a download or macOS may have spelled differently.
  * @param {File} file
  * @param {Partial<Listing>} listing
  */
-function withLostName(file, { files = [], lost = [] }) {
-  const matches = [...files, ...lost].filter(({ name }) => portableName(name).normalize() === file.name.normalize());
-  return matches.length === 1 && lost.includes(matches[0])
+function withKnownName(file, { files = [], lost = [] }) {
+  const matches = [...files, ...lost].filter(({ name }) =>
+    [name, portableName(name)].some((one) => one.normalize() === file.name.normalize()),
+  );
+  return matches.length === 1 && matches[0].name !== file.name
     ? new File([file], matches[0].name, { lastModified: file.lastModified })
     : file;
 }

@@ -11,7 +11,7 @@ const contentTab = (() => {
   function upload(files) {
     [...files]
       .sort((a, b) => natural(a.name, b.name))
-      .forEach((file) => contentUploads.add(view.sourceId, withLostName(file, playlist?.listing ?? {})));
+      .forEach((file) => contentUploads.add(view.sourceId, withKnownName(file, playlist?.listing ?? {})));
     requestAnimationFrame(() => view.list.lastElementChild?.scrollIntoView({ block: "nearest" }));
   }
 

@@ -102,6 +102,13 @@ const contentUploads = (() => {
     }
   }
 
+  /** @type {(upload: Upload, renamed: File) => Promise<{offset: number}>} */
+  async function restart(upload, renamed) {
+    await discardPart(upload);
+    Object.assign(upload, { file: renamed, id: null, pieces: 0, replaces: undefined });
+    return { offset: 0 };
+  }
+
   /**
    * An unanswered piece is repeated. If it had arrived, the box reports a conflict, or that the file is complete.
    * @param {Upload} upload
@@ -127,6 +134,10 @@ const contentUploads = (() => {
     if (listing.error) {
       return listing;
     }
+    const renamed = withKnownName(file, listing); // its namesake may have arrived since it was chosen
+    if (renamed !== file) {
+      return restart(upload, renamed);
+    }
     const namesakes = idsOf(
       [...listing.files, ...(replaces ? [] : listing.uploads)].filter(
         (other) => other.name === file.name && other.id !== id,
@@ -146,11 +157,10 @@ const contentUploads = (() => {
       return null;
     }
     if (choice === "keep" && isActive(upload)) {
-      await discardPart(upload);
-      Object.assign(upload, { file: withFreeName(file, listing), id: null, pieces: 0, replaces: undefined, choice });
-    } else {
-      cancel(upload);
+      upload.choice = choice;
+      return restart(upload, withFreeName(file, listing));
     }
+    cancel(upload);
     return { offset: 0 };
   }
 

@@ -21,15 +21,15 @@ const uploadedFiles = (() => {
 
   progress.setAttribute("role", "status");
 
-  /** @returns {(name: string) => string} makes the names in one folder safe to unpack, and unique in any letter case */
+  /** @returns {(name: string) => string} makes the names in one folder safe to unpack, and unique in any letter case and form of accents */
   function namer() {
     const taken = new Set();
     return (name) => {
       let safe = portableName(name);
-      while (taken.has(safe.toLowerCase())) {
+      while (taken.has(safe.toLowerCase().normalize())) {
         safe = "_" + safe;
       }
-      taken.add(safe.toLowerCase());
+      taken.add(safe.toLowerCase().normalize());
       return safe;
     };
   }
