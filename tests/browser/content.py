@@ -266,3 +266,36 @@ def test_an_admin_uploads_files_and_lets_staff_manage_them(lab: Lab) -> None:
         equal(person.run("return byId('pages').textContent"), "Content", "its tabs")
         menu.venue.put("accounts", "Chef", content=[])
         person.wait("no Content tab", lambda: person.text("#tab-content") is None)
+
+
+def test_a_name_is_the_same_however_its_accents_are_stored(lab: Lab) -> None:
+    menu, mac, usual = Menu(lab), "Menu\u0308", "Men\u00fc"
+    with menu.venue.page("admin") as admin:
+        admin.tab(f"content/{menu.id}")
+        choose_files(admin, menu.file(f"{mac}.png", IMAGE), menu.file(f"{usual} 2.png", IMAGE))
+        admin.wait("two files", lambda: len(admin.run(NAMES)) == 2)
+        for name, stored in ((f"{usual}.png", f"{mac}.png"), (f"{mac} 2.png", f"{usual} 2.png")):
+            choose_files(admin, menu.file(name, IMAGE + b"new"))
+            admin.press("Replace")
+            replaced = (stored, len(IMAGE) + 3)
+            admin.wait("the new file", lambda: replaced in zip(menu.stored("name"), menu.stored("bytes"), strict=True))
+        choose_files(admin, menu.file(f"{usual}.png", IMAGE))
+        admin.press("Keep both")
+        admin.wait("a free name", lambda: admin.run(NAMES)[2:] == [f"{mac} 3.png"])
+
+        # The list has neither of these when they are chosen.
+        choose_files(admin, menu.file(f"{mac}: a.png", IMAGE), menu.file(f"{usual}: a.png", IMAGE + b"newer"))
+        admin.press("Replace")
+        admin.wait("the second in place of the first", lambda: menu.stored("bytes")[3:] == [len(IMAGE) + 5])
+        equal(menu.stored("id", "uploads"), [], "unfinished uploads")
+
+
+def test_the_form_for_files_says_which_box_to_choose(lab: Lab) -> None:
+    with Menu(lab).venue.page("admin") as admin:
+        admin.tab("devices")
+        press(admin, "Add a device", "Images and videos")
+        admin.wait_text("dialog .names + p", "Choose the box at the TV, and it plays even without the network.")
+        take_shot(admin, "content-add")
+        press(admin, "Cancel", "Add a device", "Capture card")
+        admin.wait_text("dialog", "Add a capture card")
+        true("Choose the box at the TV" not in admin.text("dialog"), "other sources have no such note")

@@ -55,7 +55,7 @@ const boxNodes = (() => {
         setText(warning, obstacleText(type, box));
         setHidden(root, !warning.textContent && !type.needs);
         if (!box.error) {
-          fields.offer(box);
+          fields.offer?.(box);
         }
       }
     }
@@ -118,6 +118,7 @@ const boxNodes = (() => {
       trust: fields.trust,
       parts: [
         nest(make("div", "field-row names"), type.adding.example ? labelled("Name", name) : "", labelled("Box", box)),
+        type.adding.boxNote ? make("p", "quiet", type.adding.boxNote) : "",
         fields.root,
         check,
       ],
@@ -163,7 +164,7 @@ const boxNodes = (() => {
   function change(box, description, node, focusedMember) {
     const type = nodeTypeOf(node);
     const fields = type.fields(node);
-    fields.offer(description);
+    fields.offer?.(description);
     const dialog = openForm(type, {
       title: "Change " + boxNodeName(node),
       action: "Save",

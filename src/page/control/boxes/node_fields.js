@@ -11,7 +11,7 @@
  * @typedef {object} NodeType
  * @property {string} title
  * @property {(stored: Partial<BoxNode>) => NodeFields} [fields]
- * @property {{title?: string, icon: string, hint: string, heading: string, example?: string, fields?: NodeType["fields"], boxes?: () => AdoptedBox[]}} [adding] without an example, no name is asked for
+ * @property {{title?: string, icon: string, hint: string, heading: string, example?: string, boxNote?: string, fields?: NodeType["fields"], boxes?: () => AdoptedBox[]}} [adding] without an example, no name is asked for
  * @property {boolean} [isTried] its input is tried before it is saved
  * @property {boolean} [isUsb] it needs no encoder
  * @property {"capture_devices" | "usb_devices"} [needs]
@@ -642,6 +642,7 @@ const NODE_TYPES = (() => {
         hint: "Upload files to play in a loop",
         heading: "Add images and videos",
         example: "Menu board",
+        boxNote: "Choose the box at the TV, and it plays even without the network.",
       },
     },
     capture: {
