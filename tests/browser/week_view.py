@@ -184,3 +184,22 @@ def test_a_week_is_planned_in_the_sites_time_zone(lab: Lab) -> None:
         edit_exception(venue, admin, str(friday))
         check_later_schedule(venue, admin)
         check_phone(venue, admin)
+
+
+def test_past_days_without_runs_say_nothing_and_a_phone_omits_them(lab: Lab) -> None:
+    """The page is told that today is next week's Saturday."""
+    venue = open_venue(lab)
+    venue.put("schedules", "Close", salvo="Close", days=["tue", "sat"], times=["10:30"])
+    days = """return [...document.querySelectorAll(".week-day")].filter((e) => e.checkVisibility())
+      .map((e) => e.querySelector(".week-heading").textContent.slice(0, 3) + e.querySelector(".week-note").textContent)"""
+    with venue.page(size=SIZES[2]) as anna:
+        anna.tab("schedules")
+        anna.find(".week-heading[aria-current]")
+        anna.run("""const send = fetch; fetch = async (...request) => {
+          const response = await send(...request), week = request[0].includes("/week?") && await response.json();
+          return week ? Response.json({...week, today: week.days[5].date}) : response;
+        }""")
+        anna.press("Next week")
+        anna.wait("the days that matter", lambda: anna.run(days) == ["Tue", "Sat", "SunNo runs"])
+        anna.resize(SIZES[0])
+        anna.wait("all days", lambda: [day[3:] for day in anna.run(days)][:6] == [""] * 6)

@@ -316,6 +316,7 @@ function weekView({ openRun, openDate }) {
       (/** @type {HTMLElement} */ element, /** @type {WeekDay} */ day) => {
         const [heading, runs, note, now] = /** @type {HTMLElement[]} */ ([...element.children]);
         const index = week.days.indexOf(day);
+        const isPast = day.date < week.today;
         setAttribute(element, "aria-label", localTimeText(day.date));
         setStyle(element, "--day-width", widths[index]);
         updateDayHeading(heading, day, week.today, isList);
@@ -329,12 +330,14 @@ function weekView({ openRun, openDate }) {
           (/** @type {WeekBlock} */ { isContinued }) =>
             createBlock((run) => openRun(run, isContinued ? null : day.date)),
           (/** @type {HTMLElement} */ block, /** @type {WeekBlock} */ placed) =>
-            updateBlock(block, placed, day.date < week.today, style),
+            updateBlock(block, placed, isPast, style),
         );
+        const isEmpty = blocks.length === 0 && !day.omitted;
         setText(
           note,
-          day.omitted > 0 ? `${count(day.omitted, "more run")} not shown` : blocks.length === 0 ? "No runs" : "",
+          day.omitted > 0 ? `${count(day.omitted, "more run")} not shown` : isEmpty && !isPast ? "No runs" : "",
         );
+        setHidden(element, PHONE.matches && isPast && isEmpty && !day.exception);
         setHidden(now, isList || day.date !== week.today || week.minute < from || week.minute > to);
         setStyle(now, "--top", `${(week.minute - from) * scale}px`);
       },
