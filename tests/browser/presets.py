@@ -86,6 +86,7 @@ def test_a_preset_is_edited_previewed_run_and_updated(lab):
         venue.put("screens", "terrace-right", number=None)
         anna.wait_text(".listing", "Screen not found")
         anna.press(row_button(anna, "All of Terrace", "Remove"))
+        anna.press(".form-dialog .danger")
         anna.wait_text(".preset-list", "Match 3 screens")
         with dialog(anna, "Update from current", "Update"):
             anna.press("TV 1")

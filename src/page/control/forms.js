@@ -131,6 +131,9 @@ function setField(field, value) {
   }
 }
 
+// The wheel would change a number that has the focus, instead of scrolling its form.
+addEventListener("wheel", ({ target }) => target instanceof HTMLInputElement && target.type === "number" && target.blur());
+
 // ---- pickers: {root, picked()}
 
 function checkGroup(legend, ...children) {

@@ -1,6 +1,11 @@
 // reorder.js - the handle that moves a file, by pointer, touch or arrow keys.
 const reorderHandle = (() => {
   const SCROLL = { edgePx: 40, stepPx: 14, everyMs: 30 };
+  const HOLD_MS = 300; // content.css marks the row after this time
+
+  /** @type {(element: Element | null) => boolean} */
+  const scrolls = (element) =>
+    Boolean(element) && (element.scrollHeight > element.clientHeight || scrolls(element.parentElement));
 
   /**
    * The list captures the pointer, because a row would lose it when it is moved.
@@ -53,14 +58,32 @@ const reorderHandle = (() => {
     const handle = iconButton(
       "grip",
       "Move " + nameText(file.name),
-      () => say("To reorder", "Drag the handle, or press the Up and Down keys."),
+      () => say("To reorder", "Hold the handle and then drag it, or press the Up and Down keys."),
       "icon file-handle",
     );
-    handle.addEventListener("pointerdown", (event) => {
-      if (event.isPrimary && event.button === 0 && !handle.disabled) {
-        drag(event, handle.closest("li"), playlist, file);
+    handle.addEventListener("pointerdown", (press) => {
+      const row = handle.closest("li");
+      const start = () => {
+        handle.onpointermove = null;
+        if (press.isPrimary && press.button === 0 && !handle.disabled) {
+          drag(press, row, playlist, file);
+        }
+      };
+      if (press.pointerType === "touch" && scrolls(row.parentElement)) {
+        // A finger that moves sooner scrolls, and the browser then cancels its pointer.
+        handle.onpointermove = (move) => {
+          if (move.pointerId === press.pointerId && move.timeStamp - press.timeStamp >= HOLD_MS) {
+            start();
+          }
+        };
+      } else {
+        start();
       }
     });
+    handle.addEventListener(
+      "touchmove",
+      (event) => event.cancelable && handle.closest(".dragged") && event.preventDefault(),
+    );
     handle.addEventListener("keydown", (event) => {
       const step = Number(event.key === "ArrowDown") - Number(event.key === "ArrowUp");
       const index = playlist.indexOf(file) + step;

@@ -91,13 +91,6 @@ function presetLinesPart() {
   const table = listTable("Preset contents", ["Screens", "Source and settings", "Current", ""]);
   const add = iconButton("plus", "Add screens", () => changePresetRow(null), "link");
   const createRow = () => {
-    const remove = (/** @type {MouseEvent} */ { detail }) => {
-      if (detail <= 1) {
-        // a double click would remove the next row too
-        removePresetRow(element.row);
-        add.focus();
-      }
-    };
     const element = table.row(
       "",
       "",
@@ -105,7 +98,7 @@ function presetLinesPart() {
       nest(
         make("div", "toolbar"),
         iconButton("edit", "Edit", () => changePresetRow(element.row), "icon"),
-        iconButton("trash", "Remove", remove, "icon"),
+        iconButton("trash", "Remove", () => askToRemovePresetRow(element.row, add), "icon"),
       ),
     );
     return element;

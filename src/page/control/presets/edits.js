@@ -138,9 +138,21 @@ function changePresetRow(row) {
   );
 }
 
-/** @param {PresetRow} row */
-const removePresetRow = (row) =>
-  editPresetLines(`Removed ${row.title}.`, (lines) => lines.filter((line) => !isInPresetRow(line, row)));
+/**
+ * @param {PresetRow} row
+ * @param {HTMLElement} next gets the focus once the row is gone
+ */
+function askToRemovePresetRow(row, next) {
+  const { chosen } = presetTab;
+  const text = `This line will be deleted from ${nameText(openPreset().name)}. No screens are switched.`;
+  const remove = async () => {
+    const without = (/** @type {Line[]} */ lines) => lines.filter((line) => !isInPresetRow(line, row));
+    const answer = await editPresetLines(`Removed ${row.title}.`, without, chosen);
+    dialog.onclose = () => answer.error || next.focus();
+    return answer;
+  };
+  const dialog = openDialog(`Remove ${row.title}?`, [make("p", "", text)], "Remove", remove, "danger");
+}
 
 function updatePresetFromCurrent() {
   const preset = openPreset();

@@ -3,12 +3,15 @@
 const VOLUME_INTERVAL_MS = 150; // between the requests of a drag
 const VOLUME_TIMEOUT_MS = 1000; // one silent screen delays the next position by no more than this
 const VOLUME_SETTLE_MS = 400; // the event stream can be slower than the response
+const VOLUME_DRAG_PX = 8; // a finger that moves less has only tapped
 
 const volumeControl = {
   /** @type {HTMLInputElement} */
   slider: Object.assign(make("input"), { id: "volume", type: "range", min: 0, max: 100 }),
   value: make("b", "volume-value"),
   isHeld: false, // by a finger or the mouse
+  /** @type {{press: PointerEvent, from: number, value: number, isDragging?: boolean} | null} */
+  finger: null,
   isSending: false,
   settlesAt: 0,
   /** @type {Map<string, {ids: string[], volume: number}>} the newest unsent position for each selection */
@@ -38,6 +41,24 @@ function moveSlider() {
   volumeControl.unsent.set(ids.join(), { ids, volume: volumeControl.slider.valueAsNumber });
   if (!volumeControl.isSending) {
     sendVolumes();
+  }
+}
+
+/**
+ * A browser moves the thumb to a finger as soon as it lands, even if it came to scroll. Here the thumb follows only a
+ * sideways drag, and by the distance of that drag.
+ * @param {PointerEvent} event
+ */
+function followFinger({ pointerId, x, y }) {
+  const { slider, finger } = volumeControl;
+  if (finger?.press.pointerId !== pointerId) {
+    return;
+  }
+  finger.isDragging ||= Math.abs(x - finger.press.x) > Math.max(VOLUME_DRAG_PX, Math.abs(y - finger.press.y));
+  if (finger.isDragging) {
+    slider.valueAsNumber = finger.from + (100 * (x - finger.press.x)) / slider.offsetWidth;
+    finger.value = slider.valueAsNumber;
+    moveSlider();
   }
 }
 
@@ -74,10 +95,19 @@ function buildVolume() {
     wantRender();
   };
   slider.setAttribute("aria-label", "Volume");
-  slider.addEventListener("input", moveSlider);
-  slider.addEventListener("pointerdown", () => {
+  slider.addEventListener("input", () =>
+    volumeControl.finger ? (slider.valueAsNumber = volumeControl.finger.value) : moveSlider(),
+  );
+  slider.addEventListener("pointerdown", (press) => {
+    const from = slider.valueAsNumber;
     volumeControl.isHeld = true;
+    volumeControl.finger = press.pointerType === "touch" ? { press, from, value: from } : null;
   });
+  slider.addEventListener("pointermove", followFinger);
+  slider.addEventListener("touchend", (event) => event.cancelable && event.preventDefault()); // or a click follows
+  for (const type of /** @type {const} */ (["touchend", "touchcancel"])) {
+    slider.addEventListener(type, ({ targetTouches }) => targetTouches.length === 0 && (volumeControl.finger = null));
+  }
   ["pointerup", "pointercancel", "blur"].forEach((name) => addEventListener(name, release));
   return nest(make("div", "volume-control"), slider, value);
 }
