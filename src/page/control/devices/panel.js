@@ -150,7 +150,7 @@ const devicePanel = (() => {
     deviceOutages.render(entry);
     view.panel.setOpen(Boolean(entry));
     if (isOther) {
-      view.panel.body.scrollTop = 0;
+      view.panel.root.scrollTop = view.panel.body.scrollTop = 0;
     }
   }
 
