@@ -274,11 +274,11 @@ def test_a_name_is_the_same_however_its_accents_are_stored(lab: Lab) -> None:
         admin.tab(f"content/{menu.id}")
         choose_files(admin, menu.file(f"{mac}.png", IMAGE), menu.file(f"{usual} 2.png", IMAGE))
         admin.wait("two files", lambda: len(admin.run(NAMES)) == 2)
-        for name, stored in ((f"{usual}.png", f"{mac}.png"), (f"{mac} 2.png", f"{usual} 2.png")):
+        for name in (f"{usual}.png", f"{mac} 2.png"):
             choose_files(admin, menu.file(name, IMAGE + b"new"))
             admin.press("Replace")
-            replaced = (stored, len(IMAGE) + 3)
-            admin.wait("the new file", lambda: replaced in zip(menu.stored("name"), menu.stored("bytes"), strict=True))
+        admin.wait("both replaced", lambda: menu.stored("bytes") == [len(IMAGE) + 3] * 2)
+        equal(set(menu.stored("name")), {f"{mac}.png", f"{usual} 2.png"}, "the names")
         choose_files(admin, menu.file(f"{usual}.png", IMAGE))
         admin.press("Keep both")
         admin.wait("a free name", lambda: admin.run(NAMES)[2:] == [f"{mac} 3.png"])
