@@ -30,7 +30,6 @@ bench-scenarios: screen encoder deb ## benchmark: time the scenarios of some tes
 
 bench-sources: encoder ## benchmark: measure the CPU time of image sources and of prepared videos
 	$(Q)tools/deps screen-test
-	$(Q)BUILD=$(BUILD) bench/sources
 	$(Q)BUILD=$(BUILD) bench/loops
 	$(Q)BUILD=$(BUILD) bench/stills
 

@@ -8,7 +8,6 @@ Prints `name key=value` lines and applies no thresholds. The parts:
   yuyv      frames, pixels, CPU time and SSIM of a 1080p60 capture card, set to that mode and to auto, beside ffmpeg
   mjpeg     the same for a card that delivers MJPEG, set to 1080p60
   slide     CPU time for a slide and a dense still picture from both cards, relative to a moving picture
-  image     CPU time for a still image at 1080p30, beside release 0.2.0, which is built once from the git history
   sync      skew of three screens, wire-to-screen delay, lip sync and audio dropouts, for several senders
   tv        an HDMI stick with sound on a 60 Hz display: delay, lip sync and frames, also after a stall,
             with and without low delay, beside GStreamer
@@ -38,13 +37,12 @@ sys.dont_write_bytecode = True
 import lab
 from case import Skip
 from figures import describe_machine, say
-from media import card, image, latency, loss, studio, switching, sync, unattended, viewing, wall
+from media import card, latency, loss, studio, switching, sync, unattended, viewing, wall
 
 PARTS = {
     "latency": latency.run,
     "typing": latency.run_typing,
     "moving": latency.run_moving,
-    "image": image.run,
     "sync": sync.run,
     "wall": wall.run,
     "loss": loss.run,
