@@ -155,3 +155,18 @@ def test_files_and_boxes_are_within_reach(lab: Lab) -> None:
         admin.wait_text(".form-problem", "Bar")
         survey.look("long-title-and-error")
         survey.check()
+
+
+def test_an_error_leaves_the_buttons_in_view(lab: Lab) -> None:
+    with Menu(lab).venue.page("admin") as admin:
+        admin.tab("devices")
+        press(admin, "Add a device", "Camera or stream")
+        admin.keys("Door")
+        write(admin, "[data-member=url]", "ftp://camera", "Enter")
+        admin.wait_text(".form-problem", "must begin with")
+        for size in SMALL:
+            admin.resize(size)
+            hidden = admin.run(
+                "const [form] = document.querySelectorAll('dialog form'); return form.scrollHeight - form.clientHeight"
+            )
+            equal(hidden, 0, f"the pixels below the dialog's edge at {size}")
