@@ -53,7 +53,7 @@ def test_only_a_sideways_drag_changes_the_volume(lab: Lab) -> None:
             y, (left, right) = anna.find("#volume")["y"], anna.run(TRACK)
             anna.run(WATCH)
             for x in (left, left + (right - left) * 0.2 + 5, right):
-                for move in ((0, 0), (2, -250), (-40, -120), (0, 20)):
+                for move in ((0, 0), (2, -250), (-40, -120), (60, -50), (0, 20)):
                     swipe(anna, {"x": x, "y": y}, *move)
                     check_no_edits(anna, f"a move by {move} from {x} at {size}")
             equal(volume(), 20, "the volume after taps and swipes")
@@ -66,6 +66,12 @@ def test_only_a_sideways_drag_changes_the_volume(lab: Lab) -> None:
             equal(volume(), 21, "the volume after a key")
             anna.press("#volume")
             true(48 <= volume() <= 52, f"a click in the middle gives {volume()}")
+
+        anna.devtools("Emulation.setTouchEmulationEnabled", enabled=True)
+        anna.resize((320, 568))
+        before = volume()
+        swipe(anna, anna.find("#volume"), 24, 0)
+        equal(volume() - before, 24, "the change after a short drag on the shortest track")
 
 
 def test_the_wheel_changes_no_number(lab: Lab) -> None:

@@ -4,6 +4,7 @@ const VOLUME_INTERVAL_MS = 150; // between the requests of a drag
 const VOLUME_TIMEOUT_MS = 1000; // one silent screen delays the next position by no more than this
 const VOLUME_SETTLE_MS = 400; // the event stream can be slower than the response
 const VOLUME_DRAG_PX = 8; // a finger that moves less has only tapped
+const VOLUME_RANGE_MIN_PX = 100; // a finger's way from 0 to 100, even if the track is shorter
 
 const volumeControl = {
   /** @type {HTMLInputElement} */
@@ -46,7 +47,7 @@ function moveSlider() {
 
 /**
  * A browser moves the thumb to a finger as soon as it lands, even if it came to scroll. Here the thumb follows only a
- * sideways drag, and by the distance of that drag.
+ * sideways drag, and by the distance of that drag. A swipe that scrolls often starts diagonally.
  * @param {PointerEvent} event
  */
 function followFinger({ pointerId, x, y }) {
@@ -54,9 +55,10 @@ function followFinger({ pointerId, x, y }) {
   if (finger?.press.pointerId !== pointerId) {
     return;
   }
-  finger.isDragging ||= Math.abs(x - finger.press.x) > Math.max(VOLUME_DRAG_PX, Math.abs(y - finger.press.y));
+  finger.isDragging ||= Math.abs(x - finger.press.x) > Math.max(VOLUME_DRAG_PX, 2 * Math.abs(y - finger.press.y));
   if (finger.isDragging) {
-    slider.valueAsNumber = finger.from + (100 * (x - finger.press.x)) / slider.offsetWidth;
+    slider.valueAsNumber =
+      finger.from + (100 * (x - finger.press.x)) / Math.max(slider.offsetWidth, VOLUME_RANGE_MIN_PX);
     finger.value = slider.valueAsNumber;
     moveSlider();
   }
