@@ -4,8 +4,10 @@ import itertools
 import os
 import pathlib
 import re
+import signal
 import subprocess
 import sys
+import time
 
 import case
 from agent import SANITIZER_ENV
@@ -171,13 +173,19 @@ def test_an_image_that_is_rewritten_often_gets_no_extra_keyframes(lab):
 
     rewrite()
     with WatchedSource(lab, path) as source:
-        for second in range(1, 12):
-            source.recording(second)
+        source.recording(1)
+        rewrite()
+        source.wait_colour("blue")
+        first = len(source.keyframes())
+        for pause in (1, 1, 1, 7, 7):
+            source.encoded_in(pause)
             rewrite()
-        changes, keyframes = len(source.colours()), [source.times[number] for number in source.keyframes()]
+        source.encoded_in(PERIOD_S)
+        keyframes = [source.times[number] for number in source.keyframes()[first - 1 :]]
         source.wait_replay(PERIOD_S + 1)
         source.expect_no_errors()
-    case.true(changes > 2 * len(keyframes), f"{changes} changes, and keyframes at {keyframes}")
+    gaps = [later - earlier for earlier, later in itertools.pairwise(keyframes)]
+    case.true(min(gaps) > PERIOD_S - 0.1, f"seconds between keyframes: {gaps}")
 
 
 @case.light
@@ -185,15 +193,29 @@ def test_a_turn_on_a_busy_host_does_not_leave_an_image_blurred(lab):
     folder = make_folder(lab, {"2.png": image("blue")})
     original = noise(folder / "1.png")
     (lab.dir / "busy").touch()
-    with WatchedSource(lab, folder, "seconds=4", kbits="200") as source:
-        source.recording(5)
+    with WatchedSource(lab, folder, "seconds=6", kbits="100") as source:
+        source.recording(7)
         blurred = max(source.decibels(original))
         (lab.dir / "busy").unlink()
-        source.wait_replay(9)
+        source.wait_replay(13)
         first = len(source.times)
-        source.encoded_in(9)
+        source.encoded_in(13)
         reached = max(source.decibels(original)[first:])
     case.true(blurred < 36 and reached > 42, f"PSNR in the busy turn: {blurred}, and in a replayed one: {reached}")
+
+
+@case.light
+def test_a_stall_in_the_first_turn_adds_no_keyframes_to_later_ones(lab):
+    with WatchedSource(lab, make_folder(lab, {"1.png": image("red"), "2.png": image("blue")}), "seconds=4") as source:
+        source.recording()
+        source.process.send_signal(signal.SIGSTOP)
+        time.sleep(0.7)
+        source.process.send_signal(signal.SIGCONT)
+        source.wait_replay(9)
+        first = len(source.keyframes())
+        source.wait("four keyframes", lambda: len(source.keyframes()) >= first + 4)
+        keyframes = [source.times[number] for number in source.keyframes()[first:]]
+    case.true(min(later - earlier for earlier, later in itertools.pairwise(keyframes)) > 2, f"keyframes at {keyframes}")
 
 
 def test_images_beyond_the_memory_limit_are_encoded_in_each_turn(lab):

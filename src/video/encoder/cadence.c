@@ -27,7 +27,7 @@ void yk_cadence_sent(struct yk_cadence *cadence, enum yk_frame_reason reason, in
     /* While it makes up for a large frame, x264 exceeds the quantizer that it reports. */
     cadence->is_sharp |=
         quantizer <= YK_QUANTIZER_MIN && bytes < DETAIL_SHARE * budget && cadence->excess == 0;
-    cadence->excess = fmin(fmax(cadence->excess + bytes - budget, 0), bytes_per_s * YK_BUFFER_S);
+    cadence->excess = fmin(fmax(cadence->excess + bytes - budget, 0), bytes_per_s);
     if (reason != YK_FRAME_REPEAT || time < cadence->settled_at ||
         (!cadence->is_sharp && time < cadence->sharpens_until)) {
         cadence->idle_frames = 0;

@@ -11,7 +11,6 @@
 /* At the full rate, a screen with a hold gets in step within this time. */
 #define YK_SETTLE_US 1000000
 #define YK_SHARPEN_MAX_US 2000000 /* at the full rate; noise may never stop taking bits */
-#define YK_BUFFER_S 0.25          /* how far live frames may get ahead of the bit rate */
 #define YK_QUANTIZER_MIN 12 /* below it, x264 keeps refining a still image with no visible gain */
 
 enum yk_frame_reason {

@@ -293,6 +293,13 @@ static int send_image(struct yk_output *output, int64_t pts, enum yk_frame_reaso
     return result < 0 ? result : send_packet(output, pts, reason);
 }
 
+static void prepare_last(struct yk_output *output, int64_t pts, bool is_keyframe, bool is_repeat)
+{
+    output->last->pts = pts;
+    output->last->pict_type = is_keyframe ? AV_PICTURE_TYPE_I : AV_PICTURE_TYPE_NONE;
+    set_skipping(output->last, is_repeat && output->cadence.is_sharp);
+}
+
 static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
 {
     bool is_image = output->encoder == NULL;
@@ -309,9 +316,7 @@ static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason
     }
     output->next_frame_at = FFMAX(output->next_frame_at, pts) + shortest_period(&output->video);
     output->needed_from = needs_unsent_frames(output) ? 0 : yk_output_ready_at(output);
-    output->last->pts = pts;
-    output->last->pict_type = is_keyframe ? AV_PICTURE_TYPE_I : AV_PICTURE_TYPE_NONE;
-    set_skipping(output->last, reason == YK_FRAME_REPEAT && output->cadence.is_sharp);
+    prepare_last(output, pts, is_keyframe, reason == YK_FRAME_REPEAT);
     return is_image ? send_image(output, pts, reason) : send_live(output, pts, reason);
 }
 
@@ -401,9 +406,17 @@ int yk_output_image(struct yk_output *output, const AVFrame *image, bool is_upda
 
 static int send_again(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
 {
-    return output->last->buf[0] != NULL && pts >= yk_output_ready_at(output)
-               ? send_last(output, pts, reason)
-               : 0;
+    int result;
+
+    if (output->last->buf[0] == NULL || pts < yk_output_ready_at(output)) {
+        return 0;
+    }
+    result = send_last(output, pts, reason);
+    if (result < 0 || output->encoder != NULL || output->load.governor.is_overloaded) {
+        return result;
+    }
+    prepare_last(output, pts, false, true);
+    return yk_recorder_extend(&output->recorder, output->last, output->cadence.is_sharp);
 }
 
 int yk_output_repeat(struct yk_output *output, int64_t pts)

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <libavutil/murmur3.h>
+#include <math.h>
 #include <string.h>
 
 #include "encoder/cadence.h"
@@ -9,7 +10,8 @@
 
 #define BYTES_MAX ((size_t)YK_RECORDINGS_MIB_MAX << 20)
 #define PACKET_OVERHEAD 512 /* bytes of its structures, side data and padding */
-#define REST_FRAMES (YK_KEYFRAME_PERIOD_S * AV_TIME_BASE / YK_REST_US)
+/* A change during a replay needs a keyframe, which blurs the unchanged parts too. */
+#define LIVE_AFTER_UPDATE_US 15000000
 
 /* A keyframe, the frames that sharpen it, and frames without a change. */
 struct yk_image_recording {
@@ -52,7 +54,7 @@ static void discard_oldest(struct yk_recorder *recorder)
     discard(recorder, oldest);
 }
 
-/* Without room for the packet, the image is encoded live until its next keyframe. */
+/* Without room for the packet, the image is encoded live for the rest of its turn. */
 static void append(struct yk_recorder *recorder, const AVPacket *packet, bool is_sharpening)
 {
     struct yk_image_recording *recording = recorder->current;
@@ -66,22 +68,35 @@ static void append(struct yk_recorder *recorder, const AVPacket *packet, bool is
     if (copy == NULL || av_dynarray_add_nofree(&recording->packets, &recording->count, copy) < 0) {
         av_packet_free(&copy);
         discard_current(recorder);
+        recorder->records_from = INT64_MAX;
         return;
     }
-    recording->sharpening += is_sharpening;
+    recording->sharpening += is_sharpening && recording->sharpening == recording->count - 1;
     recording->bytes += bytes;
     recorder->bytes += bytes;
-    recorder->position++;
 }
 
-/* Nothing can be added in a later turn, so it must get as sharp as a live picture, and then last
- * until the next keyframe. This counts frames, because a busy host makes fewer in the same time. */
-static bool is_complete(const struct yk_image_recording *recording)
+/* The most frames that the cadence sends between two keyframes: it sharpens and settles, rests, and
+ * settles again before the next file. */
+static int full_length(const struct yk_image_recording *recording)
 {
-    double rate = recording->key.video.frame_rate;
-    int sharpening = FFMIN(recording->sharpening, (int)(rate * YK_SHARPEN_MAX_US / AV_TIME_BASE));
+    double per_us = recording->key.video.frame_rate / AV_TIME_BASE;
+    double period_us = YK_KEYFRAME_PERIOD_S * AV_TIME_BASE, settling = YK_SETTLE_US * per_us;
+    double start = av_clipd(recording->sharpening, settling, YK_SHARPEN_MAX_US * per_us);
+    double rest = (period_us - YK_SETTLE_US) / YK_REST_US;
 
-    return recording->count >= FFMIN(sharpening + REST_FRAMES, (int)(rate * YK_KEYFRAME_PERIOD_S));
+    return (int)lround(fmin(start + rest + settling, period_us * per_us));
+}
+
+/* Nothing can be added in a later turn, in which a less busy host may send every frame. */
+static bool is_complete(const struct yk_recorder *recorder)
+{
+    const struct yk_image_recording *recording = recorder->current;
+    double shown_s = (double)(recorder->sent_at - recorder->shown_at) / AV_TIME_BASE;
+
+    return recording != NULL &&
+           (recording->count >= full_length(recording) ||
+            recording->count > lround(shown_s * recorder->key.video.frame_rate));
 }
 
 static bool is_same_key(const struct yk_image_key *a, const struct yk_image_key *b)
@@ -133,7 +148,7 @@ static bool can_replay(const struct yk_recorder *recorder)
 
 void yk_recorder_stop(struct yk_recorder *recorder)
 {
-    if (recorder->current != NULL && is_complete(recorder->current)) {
+    if (is_complete(recorder)) {
         LIST_INSERT_HEAD(&recorder->kept, recorder->current, link);
         recorder->current = NULL;
     }
@@ -164,16 +179,17 @@ int yk_recorder_show(struct yk_recorder *recorder, const AVFrame *image,
         (recorder->current != NULL && is_same_key(&key, &recorder->key))) {
         return result;
     }
-    recorder->key = key;
     if (is_update) {
         discard_current(recorder);
     }
-    /* An image that is rewritten often would lose its detail to a keyframe each time. */
     if (!is_update || !is_live) {
         yk_recorder_stop(recorder);
-        recorder->current = pop_recording(recorder, &key);
-        recorder->position = 0;
     }
+    recorder->current = is_update ? NULL : pop_recording(recorder, &key);
+    recorder->position = 0;
+    recorder->key = key;
+    recorder->shown_at = image->pts;
+    recorder->records_from = image->pts + (is_update ? LIVE_AFTER_UPDATE_US : 0);
     return 0;
 }
 
@@ -185,14 +201,24 @@ bool yk_recorder_needs_keyframe(const struct yk_recorder *recorder)
 }
 
 /* With a new encoder, the keyframe's quality does not depend on what was sent before. */
-static int start_recording(struct yk_recorder *recorder)
+static int start_encoding(struct yk_recorder *recorder, bool is_recorded)
 {
-    int result;
-
     avcodec_free_context(&recorder->encoder);
-    result = yk_x264_open(&recorder->encoder, &recorder->key.video, YK_X264_IMAGE, AVCOL_SPC_BT709);
-    if (result >= 0 && (recorder->current = av_mallocz(sizeof *recorder->current)) != NULL) {
+    if (is_recorded && (recorder->current = av_mallocz(sizeof *recorder->current)) != NULL) {
         recorder->current->key = recorder->key;
+    }
+    return yk_x264_open(&recorder->encoder, &recorder->key.video, YK_X264_IMAGE, AVCOL_SPC_BT709);
+}
+
+static int encode(struct yk_recorder *recorder, const AVFrame *image, bool is_sharp,
+                  AVPacket *packet)
+{
+    int result = avcodec_send_frame(recorder->encoder, image);
+
+    recorder->encoded_at = image->pts;
+    result = result < 0 ? result : avcodec_receive_packet(recorder->encoder, packet);
+    if (result >= 0 && recorder->current != NULL) {
+        append(recorder, packet, !is_sharp);
     }
     return result;
 }
@@ -201,19 +227,43 @@ int yk_recorder_next(struct yk_recorder *recorder, const AVFrame *image, bool is
                      AVPacket *packet)
 {
     bool is_keyframe = image->pict_type == AV_PICTURE_TYPE_I;
-    int result = is_keyframe && recorder->current == NULL ? start_recording(recorder) : 0;
+    int result = 0;
 
     assert(is_keyframe || !yk_recorder_needs_keyframe(recorder));
+    recorder->sent_at = image->pts;
+    if (yk_recorder_needs_keyframe(recorder) && !is_complete(recorder)) {
+        discard_current(recorder); /* it is from a shorter turn */
+    }
+    if (is_keyframe && recorder->current == NULL) {
+        result = start_encoding(recorder, image->pts >= recorder->records_from);
+    }
     if (is_keyframe) {
         recorder->position = 0;
     }
-    if (can_replay(recorder)) {
-        return av_packet_ref(packet, recorder->current->packets[recorder->position++]);
+    if (result >= 0) {
+        result = can_replay(recorder)
+                     ? av_packet_ref(packet, recorder->current->packets[recorder->position])
+                     : encode(recorder, image, is_sharp && !is_keyframe, packet);
     }
-    result = result < 0 ? result : avcodec_send_frame(recorder->encoder, image);
-    result = result < 0 ? result : avcodec_receive_packet(recorder->encoder, packet);
-    if (result >= 0 && recorder->current != NULL) {
-        append(recorder, packet, is_keyframe || !is_sharp);
+    recorder->position++;
+    return result;
+}
+
+int yk_recorder_extend(struct yk_recorder *recorder, const AVFrame *image, bool is_sharp)
+{
+    AVPacket *packet;
+    int result;
+
+    if (recorder->encoder == NULL || recorder->current == NULL ||
+        recorder->encoded_at == image->pts ||
+        recorder->current->count >= full_length(recorder->current)) {
+        return 0;
+    }
+    packet = av_packet_alloc();
+    result = packet == NULL ? AVERROR(ENOMEM) : encode(recorder, image, is_sharp, packet);
+    av_packet_free(&packet);
+    if (recorder->current == NULL) { /* for lack of room, with frames that were never sent */
+        avcodec_free_context(&recorder->encoder);
     }
     return result;
 }

@@ -22,6 +22,9 @@ struct yk_recorder {
     struct yk_image_key key;              /* of the current image */
     struct yk_image_recording *current;   /* NULL: the image is not being recorded */
     int position;                         /* of the next packet in `current` */
+    int64_t shown_at, sent_at;            /* the pts of its first and its latest frame */
+    int64_t encoded_at;                   /* the pts of the last frame that x264 got */
+    int64_t records_from;                 /* the earliest pts at which a recording starts */
     AVCodecContext *encoder;              /* continues `current`, or else the stream; may be NULL */
 };
 
@@ -35,6 +38,8 @@ bool yk_recorder_needs_keyframe(const struct yk_recorder *recorder);
  * `is_sharp`: the frames since the last keyframe have added all detail. */
 int yk_recorder_next(struct yk_recorder *recorder, const AVFrame *image, bool is_sharp,
                      AVPacket *packet);
+/* Encodes a frame ahead if a later turn may need it, unless one was encoded for this pts. */
+int yk_recorder_extend(struct yk_recorder *recorder, const AVFrame *image, bool is_sharp);
 /* Ends the current image, because something else is sent. */
 void yk_recorder_stop(struct yk_recorder *recorder);
 /* Also frees the recordings. */

@@ -25,13 +25,15 @@ static const struct {
 };
 
 /* A small buffer keeps keyframes from becoming bursts that a switch would drop. But stored ones
- * come too often for a detailed still scene to be sharpened between them. */
+ * come too often for a detailed still scene to be sharpened between them, and an image's is the
+ * first of its encoder, which may use only two thirds of what later ones do. */
 static int buffer_bits(const struct yk_video_format *video, enum yk_x264_use use)
 {
-    int live_bits = (int)(video->kbits_per_s * 1000 * YK_BUFFER_S);
+    static const double factors[] = {
+        [YK_X264_LIVE] = 1, [YK_X264_IMAGE] = 1.5, [YK_X264_STORAGE] = 3};
+    int quarter_second = video->kbits_per_s * 1000 / 4;
 
-    return use == YK_X264_STORAGE ? av_clip(STORED_BUFFER_BITS, live_bits, 3 * live_bits)
-                                  : live_bits;
+    return av_clip(STORED_BUFFER_BITS, quarter_second, (int)(factors[use] * quarter_second));
 }
 
 /* Aiming at a bit rate, x264 gives its first keyframe only half the bits of later ones. Here only
