@@ -195,9 +195,9 @@ def expect_released_player(lab, commit):
     case.true("s302m" in tv.log.read_text(), "the player takes the uncompressed track")
 
 
-def test_the_player_of_c33a9129_has_picture_and_sound(lab):
+def test_the_player_of_0_5_0_has_picture_and_sound(lab):
     expect_released_player(lab, "c33a9129")
 
 
-def test_the_player_of_3bfd7a6a_has_picture_and_sound(lab):
+def test_the_player_of_0_6_0_has_picture_and_sound(lab):
     expect_released_player(lab, "3bfd7a6a")

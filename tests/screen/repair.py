@@ -100,7 +100,7 @@ def old_screen(lab, commit, kind=Screen, **options):
     return OldScreen(lab, **options)
 
 
-def test_the_player_of_9424c83_shows_the_stream(lab):
+def test_the_player_of_0_1_0_shows_the_stream(lab):
     start_encoder(lab)
     screen = old_screen(lab, "9424c83")
     screen.play(RED)

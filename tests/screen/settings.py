@@ -260,7 +260,7 @@ def test_a_screen_that_is_off_is_black_silent_and_healthy(lab: Lab) -> None:
     screen.ear.wait_gain(1)
 
 
-def test_the_player_of_9424c83_is_not_said_to_take_settings(lab: Lab) -> None:
+def test_the_player_of_0_1_0_is_not_said_to_take_settings(lab: Lab) -> None:
     send(lab, RED, "red")
     send(lab, BLUE, "blue")
     unpacked = lab.dir / "release"

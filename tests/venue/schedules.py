@@ -129,7 +129,7 @@ def test_an_outage_is_caught_up_except_where_pair_or_set_was_used(lab: Lab) -> N
     )
 
 
-def test_the_command_edits_schedules_in_a_database_of_release_9424c83(lab: Lab) -> None:
+def test_the_command_edits_schedules_in_a_database_of_release_0_1_0(lab: Lab) -> None:
     control = Control(lab.host("office"))
     shutil.copy(ROOT / "tests/upgrade/releases/9424c83/files/var/lib/yoke-control/control.db", control.database)
     with sqlite3.connect(control.database) as database:
