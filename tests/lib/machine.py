@@ -46,7 +46,7 @@ def make_debian(root, *options, release=HOST_RELEASE):
 
 def related(package, field):
     """The package names in a field like Depends; of alternatives, the first that both Debian 12 and 13 have."""
-    entries = re.sub(r"\S+t64 \|", "", command(["dpkg-deb", "-f", package, field])).split(",")
+    entries = re.sub(r"(\S+t64|libheif-plugin-\S+) \|", "", command(["dpkg-deb", "-f", package, field])).split(",")
     names = {re.split(r"[ :(]", entry.strip())[0] for entry in entries}
     return {name for name in names if name and not name.startswith("yoke")}
 

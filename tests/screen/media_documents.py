@@ -112,6 +112,16 @@ def test_heic_and_avif_are_shown(lab: Lab) -> None:
         source.wait_colour("blue")
 
 
+def test_a_missing_plugin_of_libheif_is_named(lab: Lab) -> None:
+    if not any(pathlib.Path("/usr/lib").glob("*/libheif/plugins/libheif-libde265.so")):
+        raise case.Skip("this libheif has no plugin for HEIC to hide; run it on Debian 13 or later")
+    path = write(lab.dir / "photo", HEIC)
+    with FileSource(path, env={**os.environ, "LIBHEIF_PLUGIN_PATH": str(lab.dir)}) as source:
+        source.wait_status("waiting", "file-unreadable", "install libheif-plugin-libde265")
+        ffmpeg(f"{solid('blue')} -frames:v 1 -cpu-used 8", lab.dir / "photo.avif").rename(path)
+        source.wait_colour("blue")  # FFmpeg decodes an AVIF image without tiles
+
+
 def large_avif(folder: pathlib.Path) -> pathlib.Path:
     return ffmpeg(
         "-f lavfi -i color=red:s=7680x5120 -frames:v 1 -pix_fmt yuv444p10le "

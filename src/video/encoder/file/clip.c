@@ -218,7 +218,8 @@ static int load_media(struct yk_clip *clip)
 static bool may_suit_libav(enum yk_file_kind kind, int error)
 {
     return kind == YK_FILE_HEIF &&
-           (error == YK_ERROR_BAD_HEIF || error == YK_ERROR_CRASHED || error == YK_ERROR_TOO_SLOW);
+           (error == YK_ERROR_BAD_HEIF || error == YK_ERROR_NO_HEIF_PLUGIN ||
+            error == YK_ERROR_CRASHED || error == YK_ERROR_TOO_SLOW);
 }
 
 static int load(struct yk_clip *clip, enum yk_file_kind kind)

@@ -13,6 +13,7 @@
 #define YK_ERROR_SCRAMBLED FFERRTAG('Y', 'S', 'C', 'R')
 #define YK_ERROR_BAD_PDF FFERRTAG('Y', 'P', 'D', 'F')
 #define YK_ERROR_BAD_HEIF FFERRTAG('Y', 'H', 'E', 'I')
+#define YK_ERROR_NO_HEIF_PLUGIN FFERRTAG('Y', 'P', 'L', 'G')
 #define YK_ERROR_PASSWORD FFERRTAG('Y', 'P', 'W', 'D')
 #define YK_ERROR_PAGES FFERRTAG('Y', 'P', 'G', 'S')
 #define YK_ERROR_OVERSIZE FFERRTAG('Y', 'B', 'I', 'G')

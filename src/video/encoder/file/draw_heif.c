@@ -103,6 +103,16 @@ static int decode(const struct heif_image_handle *handle, AVFrame *frame)
     return 0;
 }
 
+/* The error for a missing decoder differs between versions of libheif, so ask it instead. */
+static bool has_decoder(const struct yk_drawing *drawing)
+{
+    bool is_avif =
+        YK_CALL(heif_has_compatible_brand, drawing->file, (int)drawing->request->size, "avif") == 1;
+
+    return YK_CALL(heif_have_decoder_for_format,
+                   is_avif ? heif_compression_AV1 : heif_compression_HEVC) != 0;
+}
+
 int yk_draw_heif(struct yk_drawing *drawing)
 {
     struct yk_render_result *result = &drawing->result;
@@ -121,5 +131,5 @@ int yk_draw_heif(struct yk_drawing *drawing)
     error = decode(handle, drawing->frame);
     result->width = drawing->frame->width;
     result->height = drawing->frame->height;
-    return error;
+    return error == YK_ERROR_BAD_HEIF && !has_decoder(drawing) ? YK_ERROR_NO_HEIF_PLUGIN : error;
 }
