@@ -72,6 +72,7 @@ def test_a_wayland_desktop_is_named(lab):
     encoder = start_encoder(host, "desktop", {"DISPLAY": f":{display}"})
     case.equal(encoder.wait(), 75, "exit status")
     case.true("Wayland desktops are not supported" in encoder.log() and "xhost" not in encoder.log(), encoder.log())
+    case.true("a Laptop source, a capture card" in encoder.log(), f"remedies that need no X11: {encoder.log()}")
 
 
 @case.light

@@ -24,7 +24,8 @@ static const struct {
       "log in to the desktop again"}},
     {AVERROR(EACCES),
      {YK_FAULT_INPUT_FAILED, .cause = "cannot read the screen",
-      "Wayland desktops are not supported, so log in to an X11 session"}},
+      "Wayland desktops are not supported, so use a Laptop source, a capture card or an X11 "
+      "session"}},
     {AVERROR(ENOTSUP),
      {YK_FAULT_INPUT_FAILED, .cause = "unsupported color depth", "set the X server to 24 bits"}},
     {AVERROR(EFBIG),
