@@ -1,8 +1,6 @@
 #include "relay/link_problem.h"
 
 #include <errno.h>
-#include <mosquitto.h>
-#include <mqtt_protocol.h>
 #include <netdb.h>
 
 #define REPORT(...) yk_append(link->problem, sizeof link->problem, ": ", __VA_ARGS__)

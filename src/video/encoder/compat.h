@@ -1,9 +1,13 @@
-/* compat.h - hides the differences between FFmpeg 5.1 and 7.1. */
+/* compat.h - hides the differences between FFmpeg 5.1 and later versions. */
 #pragma once
 
 #include <libavformat/avformat.h>
 #include <libavutil/opt.h>
 #include <stdbool.h>
+
+#if LIBAVFORMAT_VERSION_INT < AV_VERSION_INT(59, 27, 100)
+#error "yoke's video programs need FFmpeg 5.1 or later; make agent builds without them"
+#endif
 
 #define YK_FFMPEG_7 (LIBAVFORMAT_VERSION_MAJOR >= 61)
 

@@ -46,7 +46,8 @@ bool yk_usbip_socket_join(char socket[YK_USBIP_BUSID_MAX + 1], const char *hub,
 bool yk_usbip_socket_peer(char peer[YK_USBIP_BUSID_MAX + 1], const char *socket,
                           const char *devices)
 {
-    char hub[YK_USBIP_HUB_MAX], pattern[PATH_MAX], target[PATH_MAX] = "", *infix = NULL;
+    char hub[YK_USBIP_HUB_MAX], pattern[PATH_MAX], target[PATH_MAX] = "";
+    const char *infix = NULL;
     unsigned long number = yk_usbip_socket_split(hub, socket);
     glob_t found = {0};
 
@@ -60,7 +61,7 @@ bool yk_usbip_socket_peer(char peer[YK_USBIP_BUSID_MAX + 1], const char *socket,
     if (infix == NULL) {
         return false;
     }
-    *infix = '\0';
+    target[infix - target] = '\0';
     return yk_usbip_socket_join(peer, yk_file_base(target),
                                 strtoul(infix + strlen(PORT_INFIX), NULL, 10));
 }
