@@ -199,7 +199,7 @@ gen: ## maintenance: regenerate the dissector, the table of powers of ten, the m
 # CORE_CFLAGS is for tests/cover, which instruments only the core.
 $(call objects,core): ALL_CFLAGS += $(CORE_OPT) $(CORE_CFLAGS)
 $(BUILD)/core.o: $(call objects,core)
-	$(Q)$(if $(CORE_OPT),$(CC) $(ALL_CFLAGS) $(CORE_OPT) -r -flinker-output=nolto-rel,$(LD) -r) -o $@ $^
+	$(Q)$(CC) $(if $(CORE_OPT),$(ALL_CFLAGS) $(CORE_OPT) -flinker-output=nolto-rel) -r -nostdlib -o $@ $^
 
 $(BUILD)/%.o: %.c VERSION
 	@mkdir -p $(@D)

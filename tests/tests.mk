@@ -163,7 +163,7 @@ check-format: ## test: check the formatting
 
 check-pure: $(BUILD)/core.o $(call objects,control/core) ## test: check that the cores call only allowed functions
 	$(Q)tests/check-pure tests/core-symbols.allow $<
-	$(Q)$(LD) -r -o $(BUILD)/control-core.o $^
+	$(Q)$(CC) -r -nostdlib -o $(BUILD)/control-core.o $^
 	$(Q)tests/check-pure tests/control-symbols.allow $(BUILD)/control-core.o
 
 check-silent: $(BUILD)/yoke-snoop $(BUILD)/yoke-http.so ## test: check that yoke snoop links no code that can transmit
