@@ -283,6 +283,7 @@ clean: ## maintenance: remove everything that was built
 	rm -rf build
 
 help: ## maintenance: list the targets
+	@echo 'For daily work: make, make demo, make check-quick, make check, make format, make lint'
 	@for group in build test benchmark maintenance; do \
 	    echo "$$group:"; \
 	    sed -nE "s/^([a-z_.-]+):.*## $$group: /  make \1\t/p" $(filter-out %.d,$(MAKEFILE_LIST)) | LC_ALL=C sort | expand -t 30; \
