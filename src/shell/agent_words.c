@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/box_id.h"
 #include "base/file.h"
 #include "config/first_box_files.h"
 #include "diagnosis/desk.h"

@@ -3,13 +3,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/typed_code.h"
+#include "base/box_id.h"
 #include "base/utf8.h"
 #include "media/desk_id.h"
 
 #define SUFFIX_DIGITS 16
-#define BOX_PREFIX "box-" /* as in yk_box_id_make */
-#define BOX_DIGITS 8
 
 const char *yk_plain(char *out, size_t capacity, struct yk_slice text)
 {
@@ -38,12 +36,6 @@ const char *yk_plain(char *out, size_t capacity, struct yk_slice text)
     }
     out[used] = '\0';
     return out;
-}
-
-bool yk_is_generated_id(const char *text)
-{
-    return strncmp(text, BOX_PREFIX, strlen(BOX_PREFIX)) == 0 &&
-           strspn(text + strlen(BOX_PREFIX), YK_CODE_ALPHABET) == BOX_DIGITS;
 }
 
 const char *yk_name_of(char out[YK_NAME_BYTES_MAX + 1], const struct yk_peers *peers,

@@ -15,9 +15,6 @@ const char *yk_plain(char *out, size_t capacity, struct yk_slice text);
  * needs YK_LABEL_MAX bytes and is returned. */
 const char *yk_label(char *out, const struct yk_peers *peers, const struct yk_id *id);
 
-/* True for a box's ID, also with a suffix, as the box's other nodes have it. */
-bool yk_is_generated_id(const char *text);
-
 /* Writes what a screen calls a node, and returns `out`: its name, or else an ID that someone chose,
  * or else `unnamed`, such as "The source". */
 const char *yk_name_of(char out[YK_NAME_BYTES_MAX + 1], const struct yk_peers *peers,

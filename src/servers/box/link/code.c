@@ -9,23 +9,8 @@
 
 #include "base/typed_code.h"
 
-#define ID_PREFIX "box-"
-#define ID_LENGTH (YK_BOX_ID_SIZE - sizeof ID_PREFIX)
-
 static const char alphabet[] = YK_CODE_ALPHABET;
 static const char hex_digits[] = "0123456789abcdef";
-
-bool yk_box_id_make(char id[YK_BOX_ID_SIZE], struct yk_refusal *why)
-{
-    memcpy(id, ID_PREFIX, sizeof ID_PREFIX);
-    return yk_code_random(id + strlen(ID_PREFIX), ID_LENGTH, why);
-}
-
-bool yk_box_id_is_valid(const char *text)
-{
-    return strlen(text) == YK_BOX_ID_SIZE - 1 && strncmp(text, ID_PREFIX, strlen(ID_PREFIX)) == 0 &&
-           strspn(text + strlen(ID_PREFIX), alphabet) == ID_LENGTH;
-}
 
 bool yk_box_code_make(struct yk_box_code *code, struct yk_refusal *why)
 {

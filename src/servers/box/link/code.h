@@ -1,13 +1,12 @@
-/* code.h - a box's ID, its adoption code, and the key that replaces the code
- * (docs/reference/boxes.md). */
+/* code.h - a box's adoption code, and the key that replaces it (docs/reference/boxes.md). */
 #pragma once
 
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/box_id.h"
 #include "base/refusal.h"
 
-#define YK_BOX_ID_SIZE sizeof "box-7kq2m9xd"
 #define YK_BOX_CODE_LENGTH 12
 #define YK_BOX_CODE_TEXT_SIZE sizeof "7KQ2-M9XD-4TFB"
 #define YK_BOX_KEY_BYTES 32
@@ -22,9 +21,6 @@ struct yk_box_code {
 struct yk_box_key {
     char hex[YK_BOX_KEY_SIZE];
 };
-
-bool yk_box_id_make(char id[YK_BOX_ID_SIZE], struct yk_refusal *why);
-bool yk_box_id_is_valid(const char *text);
 
 bool yk_box_code_make(struct yk_box_code *code, struct yk_refusal *why);
 /* Reads a code as people type or paste it. A refusal begins with `place`, has the status
