@@ -50,7 +50,10 @@ static void wait_for(pid_t child, struct yk_run *run, int limit_s)
         usleep(POLL_US);
         seconds = (double)(yk_now() - began) / 1e9;
     }
-    if (seconds >= limit_s && status == SIGKILL) {
+
+    bool is_late = seconds >= limit_s && status == SIGKILL;
+
+    if (is_late) {
         kill(run->is_detached ? -child : child, SIGKILL);
     }
     if (WIFEXITED(status)) {
@@ -58,8 +61,9 @@ static void wait_for(pid_t child, struct yk_run *run, int limit_s)
         yk_refuse(&run->failure, YK_EXIT_CONFIG, "%s exited with status %d after %.1f s",
                   run->argv[0], run->status, seconds);
     } else {
-        yk_refuse(&run->failure, YK_EXIT_CONFIG, "%s was killed by signal %d (%s) after %.1f s",
-                  run->argv[0], WTERMSIG(status), strsignal(WTERMSIG(status)), seconds);
+        yk_refuse(&run->failure, YK_EXIT_CONFIG, "%s was killed by signal %d (%s) after %.1f s%s",
+                  run->argv[0], WTERMSIG(status), strsignal(WTERMSIG(status)), seconds,
+                  is_late ? ", because it took too long" : "");
     }
 }
 
@@ -75,6 +79,7 @@ bool yk_run(struct yk_run *run, int limit_s)
 {
     static char output[OUTPUT_MAX];
     char errors[4 * YK_REFUSAL_MAX], *rest = errors;
+    const char *last = NULL;
     pid_t child = 0;
     int fds[3];
 
@@ -92,7 +97,13 @@ bool yk_run(struct yk_run *run, int limit_s)
     run->output = read_from(output, sizeof output, fds[1], 0);
     read_from(errors, sizeof errors, fds[2], lseek(fds[2], 0, SEEK_END) - (off_t)sizeof errors + 1);
     for (const char *line; (line = strtok_r(rest, "\r\n\t", &rest)) != NULL;) {
-        yk_refuse(&run->failure, YK_EXIT_CONFIG, "%s", line);
+        last = line;
+    }
+    if (last != NULL && run->status >= 0) {
+        yk_refuse(&run->failure, YK_EXIT_CONFIG, "%s", last);
+    } else if (last != NULL) { /* it may only report progress, as systemctl does */
+        yk_append(run->failure.text, sizeof run->failure.text, "; ", "its last output was: %s",
+                  last);
     }
     /* Other programs report an errno only as its text. */
     yk_blame_errno(&run->failure, strstr(run->failure.text, strerror(ENOSPC)) != NULL ? ENOSPC : 0);

@@ -16,7 +16,7 @@ struct yk_run {
     int status;                /* its exit status; -1: it has none */
     int error;                 /* why it did not start: an errno, or 0 */
     char *output;              /* its standard output, until the next call */
-    struct yk_refusal failure; /* the last line of its standard error, or else how it ended */
+    struct yk_refusal failure; /* its last error line; how it ended if it was killed or silent */
 };
 
 /* True if it exits with status 0. After `limit_s` it is killed. */

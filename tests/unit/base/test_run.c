@@ -49,6 +49,20 @@ START_TEST(a_command_is_killed_at_its_limit)
 }
 END_TEST
 
+START_TEST(the_progress_of_a_killed_command_is_not_given_as_the_cause)
+{
+    struct yk_run late = {.argv = {"sh", "-c", "echo Removed x >&2; exec sleep 600"}};
+    struct yk_run killed = {.argv = {"sh", "-c", "echo Removed x >&2; kill -9 $$"}};
+    const char *cause = "sh was killed by signal 9 (Killed) after ";
+
+    ck_assert(!yk_run(&late, 1) && !yk_run(&killed, LIMIT_S));
+    ck_assert_ptr_eq(strstr(late.failure.text, cause), late.failure.text);
+    ck_assert_ptr_nonnull(strstr(late.failure.text, " s, because it took too long"));
+    ck_assert_ptr_eq(strstr(killed.failure.text, cause), killed.failure.text);
+    ck_assert_ptr_nonnull(strstr(killed.failure.text, " s; its last output was: Removed x"));
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -56,6 +70,7 @@ int main(void)
         a_failure_has_the_status_and_the_last_line,
         a_missing_program_has_an_error_and_no_status,
         a_command_is_killed_at_its_limit,
+        the_progress_of_a_killed_command_is_not_given_as_the_cause,
         NULL,
     };
 
