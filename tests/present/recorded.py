@@ -112,6 +112,20 @@ def test_the_source_stays_healthy_while_the_server_restarts(lab):
     case.equal(meeting.encoder_pid(), pid, "the encoder")
 
 
+def test_a_laptop_that_stops_sending_is_named_as_the_cause(lab):
+    meeting = Meeting(lab)
+    meeting.add_player()
+    observer = case.observe(lab)
+    for sound in (False, True):
+        anna = meeting.present(slide("red"), sound)
+        meeting.wait_healthy("tv")
+        anna.halt()
+        meeting.wait_idle()
+    faults = [fault for heard in observer.select("ann", "laptop") for fault in heard.frame["body"]["faults"]]
+    case.equal(set(faults) - {"off-hours"}, {"presenter-stalled"}, "the source's faults")
+    case.true("no picture arrives from the laptop" in meeting.source.process.log(), "the agent's log")
+
+
 def test_an_encrypted_presentation_fills_a_wall_that_joins_it(lab):
     meeting = Meeting(lab, encrypt=True)
     left, right = (meeting.add_player(name, shows="menu") for name in ("left", "right"))

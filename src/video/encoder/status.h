@@ -21,7 +21,7 @@ struct yk_failure {
 /* Problems that do not stop the video, and come and go independently. The agent gets the first
  * warning in this order, the first problem that is worse, and YK_CONCERN_REDUCED. */
 enum yk_concern {
-    YK_CONCERN_HOURS,
+    YK_CONCERN_HOURS, /* of a Laptop source: whether somebody is presenting */
     YK_CONCERN_PACE,
     YK_CONCERN_GENERAL,
     YK_CONCERN_OVERLOAD,
