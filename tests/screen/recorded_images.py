@@ -281,7 +281,7 @@ def test_players_of_two_releases_show_small_text_sharply(lab):
     for screen in screens:  # only a keyframe and its detail fill so many datagrams
         drop(screen.host, "udp length > 1000 numgen inc mod 1000000 < 60")
     for decoder in decoders:
-        wait_stream(decoder, "the loss", lambda stream: stream["lost_packets"] > 0)
+        wait_stream(decoder, "the loss", lambda stream: stream["lost_packets"] > 100)
     wait_sharp(screens, light, "loss")
     wait_sharp(screens, dark, "next")
     errors = [decoder.status()["self"]["stream"]["decoder_errors"] for decoder in decoders]

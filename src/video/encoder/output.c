@@ -28,6 +28,12 @@ struct observed {
     struct yk_rate_meter meter;
 };
 
+enum last_frame {
+    LAST_NONE, /* nothing was sent yet, or a stored frame */
+    LAST_LIVE, /* it goes to `encoder` */
+    LAST_IMAGE /* it goes to `recorder` */
+};
+
 struct yk_output {
     struct yk_tracks tracks;
     int (*on_frame)(const AVFrame *frame);
@@ -40,8 +46,9 @@ struct yk_output {
     AVCodecContext *encoder;      /* NULL while stored frames or images are sent */
     struct yk_recorder recorder;
     struct yk_encoder_filter deinterlacer, converter;
-    AVFrame *frame;        /* being converted */
-    AVFrame *last;         /* the last frame sent; empty before the first */
+    AVFrame *frame; /* being converted */
+    AVFrame *last;  /* the last frame sent */
+    enum last_frame last_kind;
     bool is_last_outdated; /* a newer frame was dropped */
     AVPacket *packet;
     int64_t next_frame_at, next_keyframe_at;
@@ -77,6 +84,7 @@ static void close_encoders(struct yk_output *output)
     avcodec_free_context(&output->encoder);
     yk_recorder_stop(&output->recorder);
     av_frame_unref(output->last);
+    output->last_kind = LAST_NONE;
 }
 
 void yk_output_stop(struct yk_output *output)
@@ -281,15 +289,11 @@ static int send_live(struct yk_output *output, int64_t pts, enum yk_frame_reason
     return result == AVERROR(EAGAIN) ? 0 : result;
 }
 
-/* The captions that erase those of a video must not become part of the recording. */
 static int send_image(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
 {
-    AVPacket *packet = output->packet;
     int result =
-        yk_recorder_next(&output->recorder, output->last, output->cadence.is_sharp, packet);
+        yk_recorder_next(&output->recorder, output->last, output->cadence.is_sharp, output->packet);
 
-    result = result < 0 ? result : yk_closed_captions_insert(packet);
-    packet->pts = packet->dts = pts;
     return result < 0 ? result : send_packet(output, pts, reason);
 }
 
@@ -302,7 +306,7 @@ static void prepare_last(struct yk_output *output, int64_t pts, bool is_keyframe
 
 static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason reason)
 {
-    bool is_image = output->encoder == NULL;
+    bool is_image = output->last_kind == LAST_IMAGE;
     bool is_keyframe = pts >= output->next_keyframe_at ||
                        (is_image && yk_recorder_needs_keyframe(&output->recorder));
 
@@ -339,6 +343,7 @@ static int send_frame(struct yk_output *output)
     }
     av_frame_unref(output->last);
     av_frame_move_ref(output->last, frame);
+    output->last_kind = LAST_LIVE;
     return send_last(output, output->last->pts, YK_FRAME_CHANGE);
 }
 
@@ -374,7 +379,7 @@ static int handle_video(struct yk_output *output, const AVFrame *frame, bool is_
     if (result < 0) {
         return result;
     }
-    if (is_unchanged && output->last->buf[0] != NULL && !output->is_last_outdated &&
+    if (is_unchanged && output->last_kind == LAST_LIVE && !output->is_last_outdated &&
         !yk_needs_deinterlacing(&output->deinterlacer, frame)) {
         return yk_output_rest(output, frame->pts);
     }
@@ -401,6 +406,7 @@ int yk_output_image(struct yk_output *output, const AVFrame *image, bool is_upda
     av_frame_unref(output->last);
     result = yk_recorder_show(&output->recorder, image, &output->video, is_update);
     result = result < 0 ? result : av_frame_ref(output->last, image);
+    output->last_kind = result < 0 ? LAST_NONE : LAST_IMAGE;
     return result < 0 ? result : send_last(output, image->pts, YK_FRAME_CHANGE);
 }
 
@@ -408,11 +414,11 @@ static int send_again(struct yk_output *output, int64_t pts, enum yk_frame_reaso
 {
     int result;
 
-    if (output->last->buf[0] == NULL || pts < yk_output_ready_at(output)) {
+    if (output->last_kind == LAST_NONE || pts < yk_output_ready_at(output)) {
         return 0;
     }
     result = send_last(output, pts, reason);
-    if (result < 0 || output->encoder != NULL || output->load.governor.is_overloaded) {
+    if (result < 0 || output->last_kind != LAST_IMAGE || output->load.governor.is_overloaded) {
         return result;
     }
     prepare_last(output, pts, false, true);

@@ -1,79 +1,23 @@
 #include "encoder/recorder.h"
 
 #include <assert.h>
-#include <libavutil/murmur3.h>
 #include <math.h>
-#include <string.h>
 
 #include "encoder/cadence.h"
+#include "encoder/closed_captions.h"
 #include "encoder/x264.h"
 
-#define BYTES_MAX ((size_t)YK_RECORDINGS_MIB_MAX << 20)
-#define PACKET_OVERHEAD 512 /* bytes of its structures, side data and padding */
 /* A change during a replay needs a keyframe, which blurs the unchanged parts too. */
 #define LIVE_AFTER_UPDATE_US 15000000
 
-/* A keyframe, the frames that sharpen it, and frames without a change. */
-struct yk_image_recording {
-    LIST_ENTRY(yk_image_recording) link;
-    struct yk_image_key key;
-    AVPacket **packets;
-    int count;
-    int sharpening; /* how many of them were needed for the detail */
-    size_t bytes;
-};
-
-/* ---- recordings */
-
-static void discard(struct yk_recorder *recorder, struct yk_image_recording *recording)
-{
-    for (int i = 0; i < recording->count; i++) {
-        av_packet_free(&recording->packets[i]);
-    }
-    recorder->bytes -= recording->bytes;
-    av_free(recording->packets);
-    av_free(recording);
-}
+/* ---- images */
 
 static void discard_current(struct yk_recorder *recorder)
 {
     if (recorder->current != NULL) {
-        discard(recorder, recorder->current);
+        yk_recordings_discard(&recorder->recordings, recorder->current);
         recorder->current = NULL;
     }
-}
-
-static void discard_oldest(struct yk_recorder *recorder)
-{
-    struct yk_image_recording *oldest = LIST_FIRST(&recorder->kept);
-
-    while (LIST_NEXT(oldest, link) != NULL) {
-        oldest = LIST_NEXT(oldest, link);
-    }
-    LIST_REMOVE(oldest, link);
-    discard(recorder, oldest);
-}
-
-/* Without room for the packet, the image is encoded live for the rest of its turn. */
-static void append(struct yk_recorder *recorder, const AVPacket *packet, bool is_sharpening)
-{
-    struct yk_image_recording *recording = recorder->current;
-    size_t bytes = (size_t)packet->size + PACKET_OVERHEAD;
-    AVPacket *copy;
-
-    while (recorder->bytes + bytes > BYTES_MAX && !LIST_EMPTY(&recorder->kept)) {
-        discard_oldest(recorder);
-    }
-    copy = recorder->bytes + bytes > BYTES_MAX ? NULL : av_packet_clone(packet);
-    if (copy == NULL || av_dynarray_add_nofree(&recording->packets, &recording->count, copy) < 0) {
-        av_packet_free(&copy);
-        discard_current(recorder);
-        recorder->records_from = INT64_MAX;
-        return;
-    }
-    recording->sharpening += is_sharpening && recording->sharpening == recording->count - 1;
-    recording->bytes += bytes;
-    recorder->bytes += bytes;
 }
 
 /* The most frames that the cadence sends between two keyframes: it sharpens and settles, rests, and
@@ -99,48 +43,6 @@ static bool is_complete(const struct yk_recorder *recorder)
             recording->count > lround(shown_s * recorder->key.video.frame_rate));
 }
 
-static bool is_same_key(const struct yk_image_key *a, const struct yk_image_key *b)
-{
-    return memcmp(a->hash, b->hash, sizeof a->hash) == 0 &&
-           yk_video_format_is_same(&a->video, &b->video);
-}
-
-/* Removes it from the list. NULL if there is none. */
-static struct yk_image_recording *pop_recording(struct yk_recorder *recorder,
-                                                const struct yk_image_key *key)
-{
-    struct yk_image_recording *recording = LIST_FIRST(&recorder->kept);
-
-    while (recording != NULL && !is_same_key(&recording->key, key)) {
-        recording = LIST_NEXT(recording, link);
-    }
-    if (recording != NULL) {
-        LIST_REMOVE(recording, link);
-    }
-    return recording;
-}
-
-/* ---- images */
-
-static int hash_pixels(const AVFrame *image, uint8_t hash[16])
-{
-    struct AVMurMur3 *state = av_murmur3_alloc();
-
-    if (state == NULL) {
-        return AVERROR(ENOMEM);
-    }
-    av_murmur3_init(state);
-    for (int plane = 0; plane < 3; plane++) {
-        for (ptrdiff_t y = 0; y < image->height >> (plane > 0); y++) {
-            av_murmur3_update(state, image->data[plane] + y * image->linesize[plane],
-                              (size_t)image->width >> (plane > 0));
-        }
-    }
-    av_murmur3_final(state, hash);
-    av_free(state);
-    return 0;
-}
-
 static bool can_replay(const struct yk_recorder *recorder)
 {
     return recorder->current != NULL && recorder->position < recorder->current->count;
@@ -149,7 +51,7 @@ static bool can_replay(const struct yk_recorder *recorder)
 void yk_recorder_stop(struct yk_recorder *recorder)
 {
     if (is_complete(recorder)) {
-        LIST_INSERT_HEAD(&recorder->kept, recorder->current, link);
+        yk_recordings_keep(&recorder->recordings, recorder->current);
         recorder->current = NULL;
     }
     discard_current(recorder);
@@ -159,24 +61,21 @@ void yk_recorder_stop(struct yk_recorder *recorder)
 void yk_recorder_reset(struct yk_recorder *recorder)
 {
     yk_recorder_stop(recorder);
-    while (!LIST_EMPTY(&recorder->kept)) {
-        discard_oldest(recorder);
-    }
-    assert(recorder->bytes == 0);
+    yk_recordings_clear(&recorder->recordings);
 }
 
 int yk_recorder_show(struct yk_recorder *recorder, const AVFrame *image,
                      const struct yk_video_format *video, bool is_update)
 {
-    struct yk_image_key key = {.video = *video};
+    struct yk_image_key key;
     bool is_live = recorder->encoder != NULL && !can_replay(recorder) &&
                    yk_video_format_is_same(video, &recorder->key.video);
     int result;
 
     assert(image->format == AV_PIX_FMT_YUV420P && image->width == video->width &&
            image->height == video->height);
-    if ((result = hash_pixels(image, key.hash)) < 0 ||
-        (recorder->current != NULL && is_same_key(&key, &recorder->key))) {
+    if ((result = yk_image_key_make(&key, image, video)) < 0 ||
+        (recorder->current != NULL && yk_image_key_equal(&key, &recorder->key))) {
         return result;
     }
     if (is_update) {
@@ -185,7 +84,7 @@ int yk_recorder_show(struct yk_recorder *recorder, const AVFrame *image,
     if (!is_update || !is_live) {
         yk_recorder_stop(recorder);
     }
-    recorder->current = is_update ? NULL : pop_recording(recorder, &key);
+    recorder->current = is_update ? NULL : yk_recordings_pop(&recorder->recordings, &key);
     recorder->position = 0;
     recorder->key = key;
     recorder->shown_at = image->pts;
@@ -217,8 +116,10 @@ static int encode(struct yk_recorder *recorder, const AVFrame *image, bool is_sh
 
     recorder->encoded_at = image->pts;
     result = result < 0 ? result : avcodec_receive_packet(recorder->encoder, packet);
-    if (result >= 0 && recorder->current != NULL) {
-        append(recorder, packet, !is_sharp);
+    if (result >= 0 && recorder->current != NULL &&
+        !yk_recordings_append(&recorder->recordings, recorder->current, packet, !is_sharp)) {
+        discard_current(recorder);
+        recorder->records_from = INT64_MAX; /* it is encoded live for the rest of its turn */
     }
     return result;
 }
@@ -246,6 +147,9 @@ int yk_recorder_next(struct yk_recorder *recorder, const AVFrame *image, bool is
                      : encode(recorder, image, is_sharp && !is_keyframe, packet);
     }
     recorder->position++;
+    /* The captions that erase those of a video must not become part of the recording. */
+    result = result < 0 ? result : yk_closed_captions_insert(packet);
+    packet->pts = packet->dts = image->pts;
     return result;
 }
 

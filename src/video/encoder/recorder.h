@@ -1,31 +1,22 @@
 /* recorder.h - encodes a still image once, and returns the same packets after each keyframe and in
- * each later turn (ADR 97). It knows an image by its pixels. The packets have no times, so they
- * suit any cadence. Functions that return int return 0 or a libav error. */
+ * each later turn (ADR 97). It knows an image by its pixels, and suits any cadence. Functions
+ * that return int return 0 or a libav error. */
 #pragma once
 
 #include <libavcodec/avcodec.h>
-#include <sys/queue.h>
 
-#include "encoder/video_format.h"
-
-#define YK_RECORDINGS_MIB_MAX 32
-
-struct yk_image_key {
-    uint8_t hash[16];
-    struct yk_video_format video;
-};
+#include "encoder/recordings.h"
 
 /* Zero this at the start. All members are private. */
 struct yk_recorder {
-    LIST_HEAD(, yk_image_recording) kept; /* of earlier images; the most recent is first */
-    size_t bytes;                         /* of all recordings */
-    struct yk_image_key key;              /* of the current image */
-    struct yk_image_recording *current;   /* NULL: the image is not being recorded */
-    int position;                         /* of the next packet in `current` */
-    int64_t shown_at, sent_at;            /* the pts of its first and its latest frame */
-    int64_t encoded_at;                   /* the pts of the last frame that x264 got */
-    int64_t records_from;                 /* the earliest pts at which a recording starts */
-    AVCodecContext *encoder;              /* continues `current`, or else the stream; may be NULL */
+    struct yk_recordings recordings;
+    struct yk_image_key key;            /* of the current image */
+    struct yk_image_recording *current; /* NULL: the image is not being recorded */
+    int position;                       /* of the next packet in `current` */
+    int64_t shown_at, sent_at;          /* the pts of its first and its latest frame */
+    int64_t encoded_at;                 /* the pts of the last frame that x264 got */
+    int64_t records_from;               /* the earliest pts at which a recording starts */
+    AVCodecContext *encoder;            /* continues `current`, or else the stream; may be NULL */
 };
 
 /* Changes to `image`, which is converted to `video`. `is_update`: it replaces an earlier version
@@ -34,8 +25,8 @@ int yk_recorder_show(struct yk_recorder *recorder, const AVFrame *image,
                      const struct yk_video_format *video, bool is_update);
 /* True if the stream can continue only with a keyframe. */
 bool yk_recorder_needs_keyframe(const struct yk_recorder *recorder);
-/* Fills `packet` with the next frame of that image, whose pict_type can demand a keyframe.
- * `is_sharp`: the frames since the last keyframe have added all detail. */
+/* Fills `packet` with the next frame of that image, at its pts. Its pict_type can demand a
+ * keyframe. `is_sharp`: the frames since the last keyframe have added all detail. */
 int yk_recorder_next(struct yk_recorder *recorder, const AVFrame *image, bool is_sharp,
                      AVPacket *packet);
 /* Encodes a frame ahead if a later turn may need it, unless one was encoded for this pts. */
