@@ -329,3 +329,15 @@ def test_a_usb_source_keeps_its_port_and_its_own_devices(lab: Lab) -> None:
         {"type": "usbip", "sockets": ["1-1", "1-4"], "usbipd": True, "port": 3250},
         "the driver",
     )
+
+
+def test_a_new_name_fails_at_once_if_the_agent_cannot_start(lab: Lab) -> None:
+    host = Host(lab)
+    host.configure("consumer", {"type": "null"})
+    host.host.run(["/run/bin/systemctl", "enable", "yoke-agent@a.service"])
+    exits(host.yoke("agent", "--config", "/etc/yoke/a.json", "--commission"), 0, "commission")
+    # As in systemd, a command with --no-block does not learn the result.
+    host.systemd.before_command = lambda line: "Job failed" if line.startswith("start ") else None
+    before = host.files()
+    refused(host.change("--name", "Foyer"), 78, "Job failed")
+    equal(host.files(), before, "the files")

@@ -254,6 +254,9 @@ static void make_plan(struct changing *changing)
         yk_plan_free(&changing->plan);
         return;
     }
+    if (count > 0 && changing->is_only_renamed) { /* reports a stopped unit that cannot start */
+        yk_service_end_change(&changing->plan, units[0], "start");
+    }
     while (count > 0) {
         /* A reload's check fails for a lost state file, so await_name decides instead. */
         yk_service_end_change(&changing->plan, units[--count],

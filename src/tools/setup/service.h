@@ -39,7 +39,7 @@ bool yk_service_find_unit(char unit[YK_UNIT_MAX], const char *file);
 bool yk_service_check_folder_unit(struct yk_refusal *why);
 
 /* These two surround the steps that change a unit's files, so that an undo stops the unit, restores
- * the files and starts it again. `verb` is "restart" or "reload-or-restart", with its options. */
+ * the files and starts it again. `verb` is one of systemctl that starts it, with its options. */
 void yk_service_begin_change(struct yk_plan *plan, const char *unit);
 void yk_service_end_change(struct yk_plan *plan, const char *unit, const char *verb);
 /* Appends the step that enables the unit of the appliance folder, unless it is enabled. */
