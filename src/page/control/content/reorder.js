@@ -1,7 +1,7 @@
 // reorder.js - the handle that moves a file, by pointer, touch or arrow keys.
 const reorderHandle = (() => {
   const SCROLL = { edgePx: 40, stepPx: 14, everyMs: 30 };
-  const HOLD_MS = 300; // content.css marks the row after this time
+  const HOLD_MS = 300;
 
   /** @type {(element: Element | null) => boolean} */
   const scrolls = (element) =>
@@ -69,6 +69,7 @@ const reorderHandle = (() => {
           drag(press, row, playlist, file);
         }
       };
+      row.style.setProperty("--hold", HOLD_MS + "ms");
       if (press.pointerType === "touch" && scrolls(row.parentElement)) {
         // A finger that moves sooner scrolls, and the browser then cancels its pointer.
         handle.onpointermove = (move) => {
