@@ -121,6 +121,8 @@ class Site:
 def deploy(site: Site) -> None:
     site.laptop.install("ansible-core")
     site.laptop.follow(SET_UP)
+    for example in ("examples/deploy.yml", "examples/inventory.yml"):
+        equal(site.laptop.run(f"cat {os.path.basename(example)}"), manual.text(example), f"the package's {example}")
     site.play(DEPLOY, down=["bar"], failed=["lobby", "rack"])
     site.play(APPLY, failed=FIRST_HOSTS)
     equal(site.keys(), {}, "keys after a run that missed a host, and one without new_site")
@@ -144,16 +146,13 @@ def change_inventory(site: Site) -> None:
 
 def replace_key(site: Site) -> None:
     """A host with the old key stops the run, because the new host could join either."""
-    page = "docs/operate/key-rotation.md"
-    rack = site.hosts["rack"]
-    rack.follow(manual.blocks(page, "1. Accept the new key")[0])
-    key = rack.download("/etc/yoke/next.psk")
+    key = site.hosts["rack"].run("yoke keygen /root/next.psk >&2 && base64 /root/next.psk")
     for name in FIRST_HOSTS:
         if name == "rack":
             site.play(APPLY, failed=["attic", *FIRST_HOSTS])
             equal(sorted(site.keys()), FIRST_HOSTS, "hosts with a key")
-        site.hosts[name].upload("/etc/yoke/next.psk", key)
-        site.hosts[name].follow(manual.blocks(page, "If the key was stolen")[0])
+        site.hosts[name].upload("/etc/yoke/site.psk", key)
+        site.hosts[name].run("systemctl restart 'yoke-agent@*'")
 
 
 def add_host(site: Site) -> None:
