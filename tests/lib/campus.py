@@ -288,6 +288,7 @@ class RoutedNetworks:
     """The router and its networks, without a broker."""
 
     def __init__(self, lab, names):
+        case.need_sysctl()
         self.lab = lab
         self.router = lab.host("router", plugged=False)
         self.router.run(["sysctl", "-qw", "net.ipv4.ip_forward=1"])

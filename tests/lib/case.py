@@ -14,16 +14,12 @@ import sys
 import agent
 import peer
 import skips
-from lab import DEADLINE_S, PATIENCE, ROOT, SANITIZED, wait_for
+from lab import DEADLINE_S, PATIENCE, ROOT, SANITIZED, Skip, wait_for
 
 MEDIA = {"group": "239.10.0.5", "port": 5004}
 OTHER_MEDIA = {"group": "239.10.0.6", "port": 5004}
 CAP_SYS_PTRACE = 19
 NEEDS_SHARED = skips.NEEDS["SHARED"]
-
-
-class Skip(Exception):
-    """The test cannot be done here; says why, and after a semicolon the remedy. Equal texts are summed up."""
 
 
 class Failure(Exception):
@@ -72,6 +68,11 @@ def need_tracing():
         capabilities = next(int(line.split()[1], 16) for line in status if line.startswith("CapEff:"))
     if not capabilities >> CAP_SYS_PTRACE & 1:
         raise Skip("cannot look into yoke's processes; give the container CAP_SYS_PTRACE")
+
+
+def need_sysctl():
+    if not os.access("/proc/sys/net/ipv4/ip_forward", os.W_OK):
+        raise Skip(skips.NEEDS["SYSCTL"])
 
 
 def need_strace():

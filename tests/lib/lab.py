@@ -71,6 +71,10 @@ _PR_SET_PDEATHSIG = 1
 _PR_SET_CHILD_SUBREAPER = 36
 
 
+class Skip(Exception):
+    """The test cannot be done here; says why, and after a semicolon the remedy. Equal texts are summed up."""
+
+
 class LabError(Exception):
     """A condition was not met, or a command failed."""
 
@@ -97,6 +101,18 @@ def namespace_problem():
     """Why this process cannot create and use namespaces, with the remedy; None if it can."""
     probe = subprocess.run([ROOT / "tests/lib/check-namespaces"], capture_output=True, text=True, check=False)
     return probe.stderr.strip() if probe.returncode != 0 else None
+
+
+def need_nftables() -> None:
+    if not shutil.which("nft") or subprocess.run(["nft", "list tables"], capture_output=True, check=False).returncode:
+        raise Skip("cannot filter packets; install nftables, and use a kernel with nf_tables")
+
+
+def need_raw_sockets() -> None:
+    try:
+        socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_IGMP).close()
+    except PermissionError:
+        raise Skip("cannot open raw sockets; give the container CAP_NET_RAW") from None
 
 
 def enter():
@@ -347,6 +363,7 @@ class Host:
 
     def lose(self, percent, port):
         """Of the datagrams that come in for `port`, this part is lost at random."""
+        need_nftables()
         self.run(["nft", "add table ip lab; flush table ip lab; "
                   "add chain ip lab in { type filter hook input priority 0; }; "
                   f"add rule ip lab in udp dport {port} numgen random mod 100 offset 1 <= {percent} drop"])
@@ -357,6 +374,7 @@ class Host:
 
     def ignore(self, address):
         """Datagrams that come in from that address are lost; None: from nobody."""
+        need_nftables()
         self.run(["nft", "add table ip ignored; flush table ip ignored; "
                   "add chain ip ignored in { type filter hook input priority 0; }; "
                   + (f"add rule ip ignored in ip saddr {address} drop" if address else "")])
@@ -364,6 +382,7 @@ class Host:
     def query_groups(self, general_query=GENERAL_QUERY):
         """Asks, as a multicast router of the network, once which groups are wanted: a snooping
         switch that is no querier itself knows from then on that there is one."""
+        need_raw_sockets()
         with self.entered():
             sock = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_IGMP)
         sock.setsockopt(socket.IPPROTO_IP, socket.IP_OPTIONS, b"\x94\x04\x00\x00")  # router alert

@@ -35,6 +35,8 @@ static inline void suite_skip(const char *why)
 #define SUITE_NEEDS_ROOT "requires a second user; run as root"
 #define SUITE_NEEDS_LANDLOCK \
     "Landlock is unavailable; use Linux 5.13 or later, with landlock in lsm="
+#define SUITE_NEEDS_SYSCTL \
+    "cannot change network settings in /proc/sys; mount it writable, or run outside the container"
 #define SUITE_NEEDS_SHARED \
     "requires an independent implementation; set YOKE_SHARED to its directory"
 
@@ -45,6 +47,17 @@ static inline int suite_lacks_root(void)
         suite_skip(SUITE_NEEDS_ROOT);
     }
     return geteuid() != 0;
+}
+
+/* The same unless the test can change the settings of its network namespace. */
+static inline int suite_lacks_sysctl(void)
+{
+    int is_denied = access("/proc/sys/net/ipv4/ip_forward", W_OK) != 0;
+
+    if (is_denied) {
+        suite_skip(SUITE_NEEDS_SYSCTL);
+    }
+    return is_denied;
 }
 
 /* The factor for time limits: $YOKE_TEST_MARGIN, as in lab.py. */

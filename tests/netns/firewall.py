@@ -7,14 +7,14 @@ import agent
 import case
 import peer
 from case import equal, exits, true
-from lab import wait_for
+from lab import need_nftables, wait_for
 
 CAUSE = "this host's firewall drops incoming control traffic"
 
 
 def close_firewall(host):
     """As ufw and firewalld do by default."""
-    case.need_program("nft")
+    need_nftables()
     host.run(
         [
             "nft",
@@ -92,7 +92,7 @@ def test_a_new_screen_and_a_host_without_an_agent(lab):
 
 
 def test_a_firewall_that_blocks_sending(lab):
-    case.need_program("nft")
+    need_nftables()
     enc, laptop = case.encoder(lab), lab.host("laptop")
     laptop.run(["nft", "add table inet fw; add chain inet fw out { type filter hook output priority 0; policy drop; }"])
     result = agent.yoke(

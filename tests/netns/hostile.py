@@ -254,6 +254,7 @@ def switch_repeatedly(dec):
 
 @case.alone
 def test_a_flood_of_junk_prevents_no_announcement_ack_or_stop(lab):
+    lab_module.need_nftables()
     rogue = lab.host("rogue")
     observer = case.observe(lab)
     # The observer is Python and would drown: what the rogue sends is dropped before its socket.

@@ -372,6 +372,7 @@ class Tap:
     IGMP, ICMPV6, HOP_BY_HOP = 2, 58, 0
 
     def __init__(self, host):
+        lab_module.need_raw_sockets()
         self.sock = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, 0)  # hears nobody yet
         self.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 20)
         self.sock.bind((host.leg, 3))  # ETH_P_ALL

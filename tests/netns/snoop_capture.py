@@ -84,6 +84,7 @@ def test_wireshark_opens_what_is_recorded(lab):
 def test_what_tcpdump_captured_is_read(lab):
     case.need_program("tcpdump")
     case.need_root()  # tcpdump insists on changing its user
+    lab_module.need_raw_sockets()
     host = lab.host("mon")
     Snooper(lab, host, key_of(lab))  # a member of the group, so that the switch forwards
     taps = []

@@ -110,6 +110,7 @@ def test_one_producer_is_chosen_by_id_or_name(lab):
 
 
 def test_media_without_a_port_counts_any_udp_to_the_group(lab):
+    lab_module.need_raw_sockets()
     monitor, host = watch(lab), lab.host("enc")
     group = "239.10.0.9"
     producer(lab, host, media={"channel": 9, "group": group})

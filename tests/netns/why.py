@@ -9,7 +9,7 @@ import agent
 import case
 import igmp
 from case import equal, exits, true
-from lab import wait_for
+from lab import need_raw_sockets, wait_for
 
 READS_NOTHING = """import socket, sys, time
 s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
@@ -102,6 +102,7 @@ def test_an_agent_that_may_not_listen_for_queries_says_so_and_works(lab):
 
 
 def test_the_right_to_hear_queries_goes_to_no_child(lab):
+    need_raw_sockets()
     dec = case.decoder(lab, start=False)
     dec.commission().start(through=["setpriv", "--inh-caps", "+net_raw", "--ambient-caps", "+net_raw"])
     equal(dec.status()["querier"]["unheard"], None, "it listens")

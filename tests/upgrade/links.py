@@ -159,6 +159,7 @@ def tap_box(hotel, box):
     def key_of(identity):
         return bytes.fromhex(box.state()["key"]) if identity == "key" else key_from_code(CODE, identity)
 
+    case.need_sysctl()
     host, address = hotel.lab.host("tap"), box.host.address
     host.run(
         [

@@ -107,6 +107,9 @@ START_TEST(a_group_is_joined_again_after_two_minutes_unless_a_querier_of_version
     yk_time joined;
 
     igmp_enter_namespace();
+    if (suite_lacks_sysctl()) {
+        return;
+    }
     igmp_run("ip link set lo up");
     join_on_loopback(&membership);
     joined = membership.reported;
@@ -136,6 +139,9 @@ START_TEST(the_kernels_answer_to_a_query_of_version_2_is_seen)
     yk_time joined;
 
     igmp_enter_namespace();
+    if (suite_lacks_sysctl()) {
+        return;
+    }
     igmp_make_host();
     /* After joining it reports several times, each after a timer like that of an answer. */
     igmp_run("echo 7 >/proc/sys/net/ipv4/igmp_qrv;"
