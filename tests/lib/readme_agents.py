@@ -13,7 +13,8 @@ def lines_without_figures(text):
     return [" ".join(re.sub(r"cli-\S+|\S*\d\S*( m?s\b| [kM]b/s)?", "N", line).split()) for line in text.splitlines()]
 
 
-def follow(terminal):
+def follow(terminal, look=lambda: None):
+    """`look` is called while the stream flows."""
     start, end = manual.blocks("README.md", HEADING)
     unseen = set(lines_without_figures(manual.blocks("README.md", HEADING, "text")[0]))
     folder = terminal.run("pwd")
@@ -29,6 +30,7 @@ def follow(terminal):
             lambda: prints_the_excerpt(start[start.index("yoke snoop") :]),
             explain=lambda: unseen,
         )
+    look()
     equal(terminal.run("stat -c %a . cam.json tv.json").split(), ["700", "600", "600"], "the modes")
     logs = terminal.run("cat cam.log tv.log")
     true("receiving the stream" in logs and "exited" not in logs, logs)

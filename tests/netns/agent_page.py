@@ -14,9 +14,11 @@ from box import Box
 from case import equal, true
 from lab import ROOT, command, wait_for
 from readme_agents import lines_without_figures
+from screen import Eye, make_displays_private
 from terminal import SHELL, Terminal
 
 PAGE = "docs/install/agent.md"
+NO_DESKTOP = "unset DISPLAY WAYLAND_DISPLAY XDG_RUNTIME_DIR SDL_VIDEODRIVER SDL_VIDEO_DRIVER"  # of the test's user
 
 
 def install(lab):
@@ -54,14 +56,15 @@ def test_the_page_leads_to_a_pairing(lab):
         **agent.SANITIZER_ENV,
         "HOME": str(home),
         "PATH": f"{install(lab)}:{os.environ['PATH']}",
-        "SDL_VIDEODRIVER": "dummy",
-        "SDL_AUDIODRIVER": "dummy",
     }
     done = host.call(["env", "-C", ROOT, "sh", "-ec", manual.blocks(PAGE, "Copy two node files")[0]], env)
     equal(done.returncode, 0, done.stderr)
-    background = []
+    background, setup = [], [NO_DESKTOP, "cd ~/yoke-nodes"]
     for _, _, line, shown in manual.session(PAGE):
-        argv = ["sh", "-c", f"cd ~/yoke-nodes && exec {line.removesuffix(' &')}"]
+        if "export" in line:  # each command has a shell of its own
+            setup.append(line)
+            continue
+        argv = ["sh", "-ec", "; ".join([*setup, f"exec {line.removesuffix(' &')}"])]
         if line.endswith(" &"):
             background.append(host.spawn(f"job-{len(background)}", argv, env))
             background[-1].wait_until(
@@ -85,22 +88,40 @@ def test_the_page_leads_to_a_pairing(lab):
         equal(process.end(), 0, "exit status")
 
 
-def test_the_readme_leads_to_a_stream_beside_a_real_site(lab):
-    """Without a display, in a clone that anybody may write to. The site has the same IDs, and another key."""
+def open_terminal(lab, host):
+    """In a clone that anybody may write to. The packages are installed, and the agent is built."""
     for program in ("ffmpeg", "ffplay", "script"):
         case.need_program(program)
-    host, clone = lab.host("desktop"), lab.dir / "My Projects/yoke"
-    site = agent.Agent(host, "tv", "consumer", interface="lo").commission().start()
+    clone = lab.dir / "My Projects/yoke"
     shutil.copytree(ROOT / "examples", clone / "examples")
     (clone / "build").symlink_to(install(lab))
     terminal = Terminal(
         lab, host.inside(["env", "-C", clone, "sh", "-c", SHELL]), {**agent.SANITIZER_ENV, "TMPDIR": str(lab.dir)}
     )
-    # The packages are installed, and the agent is built. SDL would otherwise find this user's desktop or console.
-    terminal.run(
-        'apt() { true; }; make() { [ "$*" = agent ]; }; export SDL_VIDEODRIVER=dummy; unset DISPLAY WAYLAND_DISPLAY\n'
-        "umask 0 && chmod -R a+w examples"
-    )
+    terminal.run('apt() { true; }; make() { [ "$*" = agent ]; }')
+    terminal.run(f"{NO_DESKTOP}; umask 0 && chmod -R a+w examples")
+    return terminal
+
+
+def test_the_readme_opens_a_window_on_a_desktop(lab):
+    case.need_program("Xvfb")
+    make_displays_private()
+    host = lab.host("desktop")
+    terminal = open_terminal(lab, host)
+    server = host.spawn("Xvfb", ["Xvfb", "-displayfd", "1", "-screen", "0", "640x360x24", "-fbdir", lab.dir])
+    display = server.wait_until("Xvfb listens", lambda: re.search(r"^\d+$", server.log(), re.MULTILINE))[0]
+    eye = Eye(lab.dir)
+    eye.ended = True  # only its still pictures are needed
+    terminal.run(f"export DISPLAY=:{display}")
+    readme_agents.follow(terminal, lambda: wait_for("the test pattern", lambda: eye.colours() >= 6))
+    terminal.leave()
+
+
+def test_the_readme_leads_to_a_stream_beside_a_real_site(lab):
+    """Without a display. The site has the same IDs, and another key."""
+    host = lab.host("desktop")
+    terminal = open_terminal(lab, host)
+    site = agent.Agent(host, "tv", "consumer", interface="lo").commission().start()
     readme_agents.follow(terminal)
     terminal.leave()
     equal(site.saved()["pairing"]["producer"], None, "the source of the site's screen")
