@@ -66,7 +66,7 @@ check-quick: ## test: run only the source checks and the unit tests
 check-run: programs $(if $(STAGES)$(SAN)$(filter 1,$(FAIL_FAST)),tests,$(TEST_MODULES) $(TEST_TOOLS) $(UPGRADE_HELPERS))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run $(STAGES)
 
-check-all: ## test: run all suites, including virtual machines, ARM, mutants, Debian 12 and 13 (several hours)
+check-all: ## test: run all suites, including virtual machines, ARM, mutants, three Debian releases (over 12 hours)
 	$(Q)tests/all --long
 
 soak: screen ## test: run random simulations, fuzzers and slow tests [MINUTES=60, at least 11]
@@ -136,7 +136,7 @@ try-test: ## test: test make try, with Chromium as the tablet
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(TRY_SITE)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/trial/run $(TESTS)
 
-lab: ## test: test USB/IP, CEC, link loss and power cuts in virtual machines, on Debian's kernels [DEBIAN="12 13"]
+lab: ## test: test USB/IP, CEC, link loss and power cuts in virtual machines, on Debian's kernels [DEBIAN="12 13", or testing]
 	$(Q)tools/deps lab
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) tests/lab/run $(addprefix --kernel ,$(or $(DEBIAN),12 13)) $(TESTS)

@@ -11,7 +11,7 @@ HOST_RELEASE = 12 if platform.freedesktop_os_release().get("VERSION_CODENAME") =
 def mmdebstrap(root, variant, *options, release=HOST_RELEASE):
     """The command that makes one in the folder `root`, with packages from where this machine gets its own or from
     YOKE_MIRROR."""
-    mirror, suite = os.environ.get("YOKE_MIRROR"), RELEASES[release]
+    mirror, suite = os.environ.get("YOKE_MIRROR"), RELEASES.get(release, release)
     # The root is thrown away, so dpkg need not wait for the disk.
     return ["mmdebstrap", "--quiet", f"--variant={variant}", "--dpkgopt=force-unsafe-io", *options, suite, str(root),
             *([f"deb {mirror} {suite} main"] if mirror else [])]

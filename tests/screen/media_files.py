@@ -4,6 +4,7 @@ import itertools
 import os
 import signal
 import struct
+import subprocess
 import time
 import zlib
 
@@ -265,13 +266,17 @@ def test_unsupported_formats_are_named(lab):
         for name, data in {
             "HEIC": b"\0\0\0\x18ftypheic\0\0\0\0mif1heic",
             "AVIF": b"\0\0\0\x18ftypavif\0\0\0\0mif1avif",
-            "animated WebP": ffmpeg("-f lavfi -i testsrc2=s=64x36:d=0.2", lab.dir / "a.webp").read_bytes(),
             "PDF": b"%PDF-1.7\n",
             "office document": b"PK\3\4" + bytes(26),
             "text": b"Opening hours\n",
         }.items():
             path.write_bytes(data)
             source.wait_status("waiting", "file-unreadable", name)
+        path.write_bytes(ffmpeg(red_then_blue(2, 1), lab.dir / "a.webp").read_bytes())
+        if b"webp_anim" in subprocess.check_output(["ffmpeg", "-v", "error", "-decoders"]):  # from FFmpeg 9
+            source.wait_colour("blue")
+        else:
+            source.wait_status("waiting", "file-unreadable", "animated WebP")
 
 
 def packets_of(arguments):

@@ -470,6 +470,7 @@ STAGES = [
         default="readme",
         **suite("tests/anywhere", has_pauses=False),
     ),
+    Stage("debian-testing", "tests/debian/run testing", "roots", "tests/debian/*", scans="*", long=True),
     Stage("used-computer", "tests/anywhere/run used_computer", "roots gateway-test", scans="*", long=True),
     Stage(
         "clients",
