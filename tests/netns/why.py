@@ -71,6 +71,7 @@ def test_a_picture_that_comes_is_whole(lab):
     for name in ("heard", "key", "clock", "saved", "paired", "producer", "kind", "media", "driver", "stream"):
         equal(links[name]["verdict"], "ok", f"{name}: {links.get(name)}")
     equal(links["querier"]["verdict"], "unchecked", "querier")
+    need_raw_sockets()  # the agent listens for queries with one
     true("no query on eth0 yet" in links["querier"]["text"], links["querier"])
 
 
