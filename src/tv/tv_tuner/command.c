@@ -47,10 +47,14 @@ static void answer_for(const struct commands *self, const struct yk_process_end 
     int status = end->way == YK_PROCESS_EXITED ? end->number : 0;
 
     self->env.raw(self->env.owner, name, end->last_line);
-    if (!yk_device_command_check(name, end, answer.text, sizeof answer.text)) {
-        answer.result = status == EX_DATAERR    ? YK_TUNE_UNKNOWN_CHANNEL
-                        : status == EX_TEMPFAIL ? YK_TUNE_BUSY
-                                                : YK_TUNE_FAILED;
+    if (status == EX_DATAERR || status == EX_TEMPFAIL) { /* the command itself works */
+        answer.result = status == EX_DATAERR ? YK_TUNE_UNKNOWN_CHANNEL : YK_TUNE_BUSY;
+        snprintf(answer.text, sizeof answer.text,
+                 "the \"%s\" command exited with status %d (%s)%s%.200s", name, status,
+                 yk_tune_result_name(answer.result), end->last_line[0] != '\0' ? ": " : "",
+                 end->last_line);
+    } else if (!yk_device_command_check(name, end, answer.text, sizeof answer.text)) {
+        answer.result = YK_TUNE_FAILED;
     } else if (!self->is_tuning) {
         read_status(end->last_line, &answer);
     }
