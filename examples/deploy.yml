@@ -73,8 +73,8 @@
     - name: Check that the site has a key
       ansible.builtin.fail:
         msg: >-
-          No host that answered has a site key. Include one that has it. To start a new site, pass
-          "-e new_site=true" while all hosts are reachable.
+          No host that answered has a site key. If the site exists, include a host that has its key,
+          or run "yoke join" on one. Otherwise pass "-e new_site=true" while all hosts are reachable.
       when: sites == [] and not ansible_check_mode
 
     - name: Check that the site has only one key
@@ -121,6 +121,14 @@
       loop: "{{ nodes }}"
       register: add
       failed_when: add.rc not in [0, 75]
+
+    - name: Show the warnings about the nodes
+      ansible.builtin.debug:
+        msg: "{{ item.stderr_lines + (item.stdout_lines if item.rc == 75 else []) }}"
+      loop: "{{ (change.results + add.results) | selectattr('stderr', 'defined') | list }}"
+      loop_control:
+        label: "{{ item.item.id }}"
+      when: item.stderr != '' or item.rc == 75
 
     - name: Pair the screens
       tags: pair

@@ -128,6 +128,7 @@ def deploy(site: Site) -> None:
     equal(site.keys(), {}, "keys after a run that missed a host, and one without new_site")
 
     equal(site.play(DEPLOY), FIRST_HOSTS, "hosts that the first complete run changed")
+    true(bool(re.search(r'"msg": \[[^]]*no X server', site.output)), "the warning about the screen without a display")
     site.wait_picture()
     before = site.processes()
     equal(site.play(DEPLOY), [], "hosts that the second run changed")
