@@ -280,8 +280,8 @@ def test_players_of_two_releases_show_small_text_sharply(lab):
     wait_sharp(screens, light, "second-turn")
     for screen in screens:  # only a keyframe and its detail fill so many datagrams
         drop(screen.host, "udp length > 1000 numgen inc mod 1000000 < 60")
-    for decoder in decoders:
-        wait_stream(decoder, "the loss", lambda stream: stream["lost_packets"] > 100)
+    for decoder in decoders:  # a continuity counter has 4 bits, so one burst counts as at most 15 packets
+        wait_stream(decoder, "the loss", lambda stream: stream["lost_packets"] > 0)
     wait_sharp(screens, light, "loss")
     wait_sharp(screens, dark, "next")
     errors = [decoder.status()["self"]["stream"]["decoder_errors"] for decoder in decoders]
