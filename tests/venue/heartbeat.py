@@ -20,6 +20,7 @@ class Site:
         self.service = Webhook(self.outside, address=self.outside.address)
         self.screens = many_screens(self.bar, 2, self.clock.env)
         self.control = Control(self.office, alerts={"after_s": 5, **alerts})
+        self.tests = 0
         self.start()
 
     def start(self):
@@ -30,6 +31,7 @@ class Site:
         return next((note["text"] for note in self.control.call("GET", "/state")["notes"] if note["what"] == what), "")
 
     def test_once(self):
+        self.tests += 1
         return self.control.call("POST", "/alerts/test", {"channel": "heartbeat"})["channels"][0]["text"]
 
     def test(self):
@@ -73,14 +75,18 @@ def test_beats_stop_with_the_server_or_its_devices_and_resume(lab):
     site.bar.plug()
     site.expect_beat()
 
+    site.test()  # follows any beat that is still on its way
     site.control.process.signal(signal.SIGSTOP)
     site.control.process.wait_until("it hangs", site.control.process.is_stopped)
     site.clock.leap(600)
     before = len(site.service.beats)
     site.control.process.signal(signal.SIGCONT)
     wait_for("a beat", lambda: len(site.service.beats) > before)
+    tests_before = site.tests
     site.test()
-    equal(len(site.service.beats), before + 2, "one beat and the test, and none for the minutes between")
+    repeats = site.tests - tests_before - 1  # a pause can end a test that has already been sent
+    beats = len(site.service.beats) - before
+    true(2 <= beats <= 2 + repeats, f"one beat and the test, and none for the minutes between: {beats}, {repeats}")
 
     for _ in range(3):
         site.control.process.kill()
