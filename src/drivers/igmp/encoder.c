@@ -17,7 +17,6 @@
 
 /* The log names what was heard within a second. */
 #define LISTENING_MS ((YK_LISTEN_TIME + YK_SECOND) / YK_MS)
-#define SILENT_MS 3000 /* the encoder reports each second */
 #define HUNG_S 30
 #define HUNG_AT_START_S 120 /* a browser may take 90 s to start and load its page */
 #define RESTART_MS 1000
@@ -97,7 +96,7 @@ static void read_reports(struct yk_igmp_encoder *encoder)
             encoder->status = status;
             encoder->has_sent |= status.is_sending;
             encoder->silent_s = 0;
-            uv_timer_start(&encoder->timer, on_timer, SILENT_MS, 0);
+            uv_timer_start(&encoder->timer, on_timer, YK_ENCODER_SENDING_MS, 0);
         }
     }
 }

@@ -15,6 +15,7 @@
 
 #define YK_ENCODER_DETAIL_MAX 400 /* bytes, terminated */
 #define YK_ENCODER_STATUS_MAX 1024
+#define YK_ENCODER_SENDING_MS 3000 /* for which "sending" holds */
 #define YK_ENCODER_TUNED "tuned "
 
 struct yk_encoder_problem {
@@ -23,7 +24,7 @@ struct yk_encoder_problem {
 };
 
 struct yk_encoder_status {
-    bool is_sending;                     /* datagrams were sent in the last second */
+    bool is_sending;                     /* video was sent within YK_ENCODER_SENDING_MS */
     struct yk_encoder_problem fault;     /* why the video is missing or damaged */
     struct yk_encoder_problem warning;   /* the video is fine: a skipped file, no audio */
     struct yk_encoder_problem reduction; /* of the picture, if `warning` is something else */

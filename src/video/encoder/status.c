@@ -16,7 +16,7 @@ static struct {
     struct yk_encoder_link link;
     struct yk_encoder_problem failure, concerns[YK_CONCERN_COUNT];
     bool is_sending;
-    int64_t reported_at, read_at;
+    int64_t sent_at, reported_at, read_at;
     bool wants_keyframe;
     char channel_url[YK_URL_MAX]; /* "": no request */
     void (*on_failure)(const struct yk_failure *failure);
@@ -121,7 +121,8 @@ void yk_status_warn(const struct yk_failure *warning)
 void yk_status_sending(void)
 {
     pthread_mutex_lock(&agent.lock);
-    if (!agent.is_sending || av_gettime_relative() - agent.reported_at >= REPORT_PERIOD_US) {
+    agent.sent_at = av_gettime_relative();
+    if (!agent.is_sending || agent.sent_at - agent.reported_at >= REPORT_PERIOD_US) {
         agent.is_sending = true;
         agent.failure.code = YK_FAULT_NONE;
         report();
@@ -135,6 +136,21 @@ void yk_status_waiting(void)
     if (agent.reported_at != 0 && av_gettime_relative() - agent.reported_at >= WAITING_PERIOD_US) {
         agent.is_sending = false;
         report();
+    }
+    pthread_mutex_unlock(&agent.lock);
+}
+
+void yk_status_awaiting_input(const struct yk_failure *stall)
+{
+    int64_t now = av_gettime_relative();
+
+    pthread_mutex_lock(&agent.lock);
+    if (agent.is_sending && now - agent.sent_at >= YK_ENCODER_SENDING_MS * INT64_C(1000)) {
+        agent.is_sending = false;
+        agent.failure = yk_failure_describe(stall);
+        report();
+    } else if (agent.is_sending && now - agent.reported_at >= REPORT_PERIOD_US) {
+        report(); /* the agent counts from the last report, which may be older than the video */
     }
     pthread_mutex_unlock(&agent.lock);
 }

@@ -61,6 +61,9 @@ void yk_status_warn(const struct yk_failure *warning);
 void yk_status_sending(void);
 /* Call this regularly while video is held back on purpose, or the agent assumes a hang. */
 void yk_status_waiting(void);
+/* Call this regularly while video depends on input that may pause. Once none was sent for
+ * YK_ENCODER_SENDING_MS, it reports `stall` like yk_status_failed, or the agent would blame us. */
+void yk_status_awaiting_input(const struct yk_failure *stall);
 /* True if the agent has requested a keyframe since the previous call. */
 bool yk_status_wants_keyframe(void);
 /* True while a request for another TV channel waits. Cheap enough for each packet. */

@@ -14,8 +14,11 @@
 #define AUDIO_LEAD_US 64000 /* the AAC encoder holds back up to three frames */
 #define LATE_MAX_US 40000   /* a screen's hold covers this; a later frame gets a later time */
 #define PAUSE_US 60000      /* without a frame, until the last one's repair data is sent */
-#define STALL_US 3000000    /* without a frame; a weak network still carries one in 2 s */
 #define READ_SIZE (1024 * 1024)
+
+static const struct yk_failure stall = {.fault = YK_FAULT_PRESENTER_STALLED,
+                                        .cause = "no picture arrives from the laptop",
+                                        .remedy = "check its network connection"};
 
 struct presentation {
     const struct yk_source *source;
@@ -122,7 +125,7 @@ static enum yk_presenting_event send_frame(struct presentation *self,
                                    self->frame_pts + 1000)
                           : yk_sender_now(self->source->sender);
     result = yk_share_video_add(&self->video, record, self->frame_pts);
-    if (result == YK_PRESENTING_OK) {
+    if (is_first && result == YK_PRESENTING_OK) {
         yk_status_set(YK_CONCERN_HOURS, NULL);
     }
     return result;
@@ -147,20 +150,6 @@ static enum yk_presenting_event send_due(struct presentation *self, int64_t now)
     return result == YK_PRESENTING_OK ? yk_share_video_flush(&self->video, now) : result;
 }
 
-/* Without a report for 3 s, the agent would blame the encoder for the laptop's silence. */
-static void report_gap(int64_t gap_us)
-{
-    struct yk_failure stall;
-
-    if (gap_us > STALL_US) {
-        yk_fail(&stall, YK_FAULT_PRESENTER_STALLED, "check its network connection",
-                "no picture arrives from the laptop");
-        yk_status_set(YK_CONCERN_HOURS, &stall);
-    } else if (gap_us > AV_TIME_BASE) {
-        yk_status_sending();
-    }
-}
-
 static enum yk_presenting_event step(struct presentation *self, const struct pollfd *pipe)
 {
     enum yk_presenting_event result =
@@ -173,9 +162,7 @@ static enum yk_presenting_event step(struct presentation *self, const struct pol
     if (now - self->frame_arrived_at > SILENCE_US) {
         return YK_PRESENTING_SILENT;
     }
-    if (self->video.has_started) {
-        report_gap(now - self->frame_arrived_at);
-    }
+    yk_status_awaiting_input(&stall);
     if (now - self->frame_pts > PAUSE_US && !self->video.format.has_audio) {
         yk_sender_pause(self->source->sender);
     }
