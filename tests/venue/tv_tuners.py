@@ -113,7 +113,7 @@ def test_boxes_are_tuned_once_and_say_why_not(lab: Lab) -> None:
     )
     process.wait_log("failed with exit status 1: no blaster; run it as the agent's user")
     for answer in ("65 (unknown-channel)", "75 (busy)"):
-        true(f'the "tune" command exited with status {answer}\n' in process.log(), f"{answer} is logged without advice")
+        true(f'"tune" command failed with exit status {answer}\n' in process.log(), f"{answer} has no advice")
 
     box.channel = "212"  # the remote control
     process.end()

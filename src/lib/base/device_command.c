@@ -35,17 +35,26 @@ bool yk_device_command_failure(const struct yk_process_end *end,
     return true;
 }
 
-bool yk_device_command_check(const char *name, const struct yk_process_end *end, char *text,
-                             size_t capacity)
+bool yk_device_command_describe(const char *name, const struct yk_process_end *end, char *text,
+                                size_t capacity)
 {
     char cause[YK_DEVICE_COMMAND_CAUSE_MAX];
 
     if (!yk_device_command_failure(end, cause)) {
+        return false;
+    }
+    snprintf(text, capacity, "the \"%s\" command %s%s%s", name, cause,
+             end->last_line[0] != 0 ? ": " : "", end->last_line);
+    return true;
+}
+
+bool yk_device_command_check(const char *name, const struct yk_process_end *end, char *text,
+                             size_t capacity)
+{
+    if (!yk_device_command_describe(name, end, text, capacity)) {
         return true;
     }
-    snprintf(text, capacity,
-             "the \"%s\" command %s%s%s; run it as the agent's user, and check that the service "
-             "may access its device",
-             name, cause, end->last_line[0] != 0 ? ": " : "", end->last_line);
+    yk_append(text, capacity, "; ",
+              "run it as the agent's user, and check that the service may access its device");
     return false;
 }

@@ -14,6 +14,9 @@ struct yk_process *yk_device_command_start(uv_loop_t *loop, const json_t *words,
 /* True if the command has failed. `cause` is then a predicate, such as "was killed by signal 9". */
 bool yk_device_command_failure(const struct yk_process_end *end,
                                char cause[YK_DEVICE_COMMAND_CAUSE_MAX]);
+/* The same, but `text` is a whole clause about the command `name`, with its last line of output. */
+bool yk_device_command_describe(const char *name, const struct yk_process_end *end, char *text,
+                                size_t capacity);
 /* True if the command `name` has succeeded. Otherwise writes "cause; remedy". */
 bool yk_device_command_check(const char *name, const struct yk_process_end *end, char *text,
                              size_t capacity);

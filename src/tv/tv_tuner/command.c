@@ -49,10 +49,8 @@ static void answer_for(const struct commands *self, const struct yk_process_end 
     self->env.raw(self->env.owner, name, end->last_line);
     if (status == EX_DATAERR || status == EX_TEMPFAIL) { /* the command itself works */
         answer.result = status == EX_DATAERR ? YK_TUNE_UNKNOWN_CHANNEL : YK_TUNE_BUSY;
-        snprintf(answer.text, sizeof answer.text,
-                 "the \"%s\" command exited with status %d (%s)%s%.200s", name, status,
-                 yk_tune_result_name(answer.result), end->last_line[0] != '\0' ? ": " : "",
-                 end->last_line);
+        (void)yk_device_command_describe(name, end, answer.text, sizeof answer.text);
+        yk_append(answer.text, sizeof answer.text, " ", "(%s)", yk_tune_result_name(answer.result));
     } else if (!yk_device_command_check(name, end, answer.text, sizeof answer.text)) {
         answer.result = YK_TUNE_FAILED;
     } else if (!self->is_tuning) {
