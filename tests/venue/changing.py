@@ -336,8 +336,13 @@ def test_a_new_name_fails_at_once_if_the_agent_cannot_start(lab: Lab) -> None:
     host.configure("consumer", {"type": "null"})
     host.host.run(["/run/bin/systemctl", "enable", "yoke-agent@a.service"])
     exits(host.yoke("agent", "--config", "/etc/yoke/a.json", "--commission"), 0, "commission")
-    # As in systemd, a command with --no-block does not learn the result.
-    host.systemd.before_command = lambda line: "Job failed" if line.startswith("start ") else None
+
+    def fail_to_start(line: str) -> str | None:
+        """As in systemd, a command with --no-block does not learn the result."""
+        verb, *words = line.split()
+        return "Job failed" if verb.endswith("start") and "--no-block" not in words else None
+
+    host.systemd.before_command = fail_to_start
     before = host.files()
     refused(host.change("--name", "Foyer"), 78, "Job failed")
     equal(host.files(), before, "the files")
