@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "relay/link_problem.h"
+#include "relay/mqtt.h"
 
 /* TCP doubles its delays during a cut, up to two minutes. After the link returns, announcement and
  * re-issue take up to 3.7 s, so a new connection must be there within about a second. */

@@ -3,6 +3,8 @@
 #include <errno.h>
 #include <netdb.h>
 
+#include "relay/mqtt.h"
+
 #define REPORT(...) yk_append(link->problem, sizeof link->problem, ": ", __VA_ARGS__)
 
 bool yk_link_is_denied(const struct yk_relay_link *link)

@@ -1,11 +1,6 @@
 /* link_problem.h - explains why the connection to the broker failed. */
 #pragma once
 
-#include <mosquitto.h>
-#if LIBMOSQUITTO_VERSION_NUMBER < 2001000 /* later versions include it, and deprecate this name */
-#include <mqtt_protocol.h>
-#endif
-
 #include "relay/link.h"
 
 #define YK_LINK_TIMED_OUT (-1)
