@@ -263,10 +263,15 @@ $(BUILD)/yoke-$(1).so: $(call objects,$(2)) $(BUILD)/libextra.a $(BUILD)/libdriv
 	$(Q)$(CC) $(ALL_CFLAGS) $(MODULE_LDFLAGS) -Wl,-Map,$$@.map -o $$@ $$(filter %.o,$$^) $$(filter %.a,$$^) $$(PKG_LIBS) $$(shell $(PKG_CONFIG) --libs $(3))
 endef
 
+# A program lists this first, so that an old FFmpeg is named before the compiler fails.
+$(BUILD)/has-ffmpeg:
+	$(Q)$(PKG_CONFIG) --atleast-version=59.27 libavformat || { echo 'This program needs the development files of FFmpeg 5.1 or later; make agent builds without them.' >&2; exit 69; }
+	@mkdir -p $(@D) && touch $@
+
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
 # Poppler and libheif are loaded only by the process that draws a page.
-$(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libextra.a $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell $(PKG_CONFIG) --libs alsa xcb xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass librsvg-2.0 libturbojpeg jansson libcrypto zlib libseccomp gnutls) -lyuv -lm
+$(BUILD)/yoke-encoder: $(BUILD)/has-ffmpeg $(call objects,encoder) $(BUILD)/libextra.a $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $(filter %.o %.a,$^) $(shell $(PKG_CONFIG) --libs alsa xcb xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass librsvg-2.0 libturbojpeg jansson libcrypto zlib libseccomp gnutls) -lyuv -lm
 
 $(eval $(call module,directv,directv,libcurl))
 $(eval $(call module,http,http,libmicrohttpd))

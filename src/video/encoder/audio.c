@@ -6,8 +6,6 @@
 #include <libswresample/swresample.h>
 #include <stdlib.h>
 
-#include "encoder/compat.h" /* this file is compiled first, so an old FFmpeg is named first */
-
 #define RATE 48000
 #define CHANNELS 2
 #define BITS_PER_S 128000

@@ -5,10 +5,6 @@
 #include <libavutil/opt.h>
 #include <stdbool.h>
 
-#if LIBAVFORMAT_VERSION_INT < AV_VERSION_INT(59, 27, 100)
-#error "yoke's video programs need FFmpeg 5.1 or later; make agent builds without them"
-#endif
-
 #define YK_FFMPEG_7 (LIBAVFORMAT_VERSION_MAJOR >= 61)
 
 static inline bool yk_frame_is_interlaced(const AVFrame *frame)

@@ -19,8 +19,8 @@ $(BUILD)/tests/old_gateway.o: tests/lib/old_gateway.c $(BUILD)/gateway/copier.o
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -c -o $@ $<
 
-$(BUILD)/yoke-gateway $(BUILD)/old-gateway: $(BUILD)/programs/gateway.o $(call objects,gateway) $(BUILD)/libscreen.a $(LIBS)
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell $(PKG_CONFIG) --libs $(GATEWAY_PKGS) libseccomp) -lm
+$(BUILD)/yoke-gateway $(BUILD)/old-gateway: $(BUILD)/has-ffmpeg $(BUILD)/programs/gateway.o $(call objects,gateway) $(BUILD)/libscreen.a $(LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $(filter %.o %.a,$^) $(PKG_LIBS) $(shell $(PKG_CONFIG) --libs $(GATEWAY_PKGS) libseccomp) -lm
 
 install-gateway: $(BUILD)/yoke-gateway
 	$(Q)install -D $< '$(DESTDIR)$(LIBEXECDIR)/yoke-gateway'
