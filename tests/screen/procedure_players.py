@@ -21,7 +21,9 @@ def start_desktop(box):
 
 
 def admit_player(box):
-    box.follow("export HOME=/root DISPLAY=:0 XAUTHORITY=/run/cookie", manual.blocks(PAGE, "External players")[-1])
+    box.follow(
+        "export HOME=/root DISPLAY=:0 XAUTHORITY=/run/cookie", manual.blocks("docs/devices/sources.md", "Desktops")[-1]
+    )
 
 
 def wait_picture(box):
@@ -40,7 +42,7 @@ def wait_picture(box):
 
 def set_up(source, screen):
     """First converts a screen that has yoke's player, and then sets up a new one in its place."""
-    create, convert, start, _ = manual.blocks(PAGE, "External players")
+    create, convert, start = manual.blocks(PAGE, "External players")
 
     def play():
         screen.follow(start)
