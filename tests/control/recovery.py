@@ -169,10 +169,13 @@ def test_a_long_log_is_searched_and_printed_in_full(lab: Lab) -> None:
         found, before = found + page["rows"], page["before"]
     equal([row["request"] for row in found], [4], "the search")
     lines = exits(control.yoke("log", "--since", "2h"), 0, "--since").out.splitlines()
+    # On a slow host, the server meanwhile logs that its known device is offline.
+    lines = [line for line in lines if " root" in line]
     equal((len(lines), "Rare" in lines[3]), (ROWS, True), "all rows, oldest first")
     since = datetime.datetime.fromtimestamp(first_s + 10, datetime.timezone(datetime.timedelta(hours=5.5)))
     answer = json.loads(control.yoke("log", "--json", "--since", f" {since.isoformat()} ").out)
-    equal(([row["request"] for row in answer["rows"]], answer["before"]), (list(range(ROWS, 10, -1)), None), "--json")
+    requests = [row["request"] for row in answer["rows"] if row["what"] != "problem"]
+    equal((requests, answer["before"]), (list(range(ROWS, 10, -1)), None), "--json")
     equal(logged(control, f"since={since.isoformat()}&before=13"), ["11", "10"], "since in the API")
     equal(len(json.loads(control.yoke("log", "--json").out)["rows"]), 20, "without --since")
     refused(control.yoke("log", "--since", "2026-02-30"), 64, "not a valid time")
