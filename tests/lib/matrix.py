@@ -2,9 +2,9 @@
 
 import contextlib
 import re
+import select
 import socket
 import threading
-import time
 from typing import Any
 
 from lab import Host
@@ -57,9 +57,11 @@ class Matrix:
                 self.overlaps += 1
                 return
             reply, before = "OK", len(self.switches)
+            hangup = select.poll()
+            hangup.register(link, select.POLLRDHUP)
             try:
                 while reply == "OK" and self.is_on and (line := lines.readline()):
-                    time.sleep(self.command_s)
+                    hangup.poll(self.command_s * 1000)  # a program that was killed frees the connection
                     if (reply := self._obey(line, before)) == "OK":
                         link.sendall(b"OK\r\n")
             finally:
