@@ -11,8 +11,8 @@ preview: ## build: build the preview service (installs FFmpeg's libraries first)
 	$(Q)tools/deps preview
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-preview
 
-$(BUILD)/yoke-preview: $(BUILD)/programs/preview.o $(call objects,preview) $(BUILD)/encoder/convert.o $(BUILD)/encoder/filter.o $(BUILD)/libscreen.a $(LIBS)
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell $(PKG_CONFIG) --libs $(PREVIEW_PKGS) libseccomp) -lm
+$(BUILD)/yoke-preview: $(BUILD)/has-ffmpeg $(BUILD)/programs/preview.o $(call objects,preview) $(BUILD)/encoder/convert.o $(BUILD)/encoder/filter.o $(BUILD)/libscreen.a $(LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $(filter %.o %.a,$^) $(PKG_LIBS) $(shell $(PKG_CONFIG) --libs $(PREVIEW_PKGS) libseccomp) -lm
 
 install-preview: $(BUILD)/yoke-preview
 	$(Q)install -D $< '$(DESTDIR)$(LIBEXECDIR)/yoke-preview'
