@@ -84,6 +84,14 @@ static void report(void)
     agent.reported_at = av_gettime_relative();
 }
 
+static void report_failure(const struct yk_failure *failure)
+{
+    agent.is_sending = false;
+    agent.concerns[YK_CONCERN_OVERLOAD] = (struct yk_encoder_problem){.code = YK_FAULT_NONE};
+    agent.failure = yk_failure_describe(failure);
+    report();
+}
+
 void yk_status_failed(const struct yk_failure *failure)
 {
     if (agent.on_failure != NULL) {
@@ -91,10 +99,7 @@ void yk_status_failed(const struct yk_failure *failure)
         return;
     }
     pthread_mutex_lock(&agent.lock);
-    agent.is_sending = false;
-    agent.concerns[YK_CONCERN_OVERLOAD] = (struct yk_encoder_problem){.code = YK_FAULT_NONE};
-    agent.failure = yk_failure_describe(failure);
-    report();
+    report_failure(failure);
     pthread_mutex_unlock(&agent.lock);
 }
 
@@ -146,9 +151,7 @@ void yk_status_awaiting_input(const struct yk_failure *stall)
 
     pthread_mutex_lock(&agent.lock);
     if (agent.is_sending && now - agent.sent_at >= YK_ENCODER_SENDING_MS * INT64_C(1000)) {
-        agent.is_sending = false;
-        agent.failure = yk_failure_describe(stall);
-        report();
+        report_failure(stall);
     } else if (agent.is_sending && now - agent.reported_at >= REPORT_PERIOD_US) {
         report(); /* the agent counts from the last report, which may be older than the video */
     }
