@@ -89,7 +89,7 @@ SETUP_LIBS = -lcsv $(shell $(PKG_CONFIG) --libs libqrencode)
 
 ARCHIVED := base core service media net drivers display tv_tuner diagnosis screen config monitor command shell cli control snooper setup box
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
-PLAYER_SOURCES := $(addprefix src/video/screen/,check.c desktop.c hotplug.c loader.c logo.c output.c picture.c question.c reader.c restart.c sound.c unwrap.c view.c window.c window_place.c)
+PLAYER_SOURCES := $(addprefix src/video/screen/,check.c desktop.c hotplug.c loader.c logo.c output.c picture.c player.c question.c reader.c restart.c sound.c unwrap.c view.c window.c window_place.c)
 $(PLAYER_SOURCES:src/video/%.c=$(BUILD)/%.o): FOLDER_PKGS = alsa libavformat mpv xcb-dpms xcb-randr
 # These take a folder as an #include names it. It may be absent: the agent builds without video and servers.
 source_folder = $(wildcard $(addsuffix /$(1),$(SOURCE_ROOTS)))

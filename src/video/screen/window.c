@@ -14,6 +14,7 @@
 #include "screen/cable.h"
 #include "screen/captions.h"
 #include "screen/kms.h"
+#include "screen/window_place.h"
 
 #define TIMEOUT_S 10.0
 #define CONNECT_ATTEMPTS 3

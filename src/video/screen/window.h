@@ -6,8 +6,8 @@
 #include <stddef.h>
 
 #include "base/refusal.h"
+#include "screen/player.h"
 #include "screen/ts/selector.h"
-#include "screen/window_place.h"
 
 /* The largest frame, which bounds the decoder's memory. Any shape of this area is accepted. */
 #define YK_FRAME_SIZE_MAX "8192x4352"
@@ -19,6 +19,7 @@
 #define YK_AUDIO_DELAY "0.015"
 
 struct mpv_handle;
+struct yk_window_place;
 
 /* Waits for the window. The user's options for mpv override ours. NULL and `why` when there is no
  * window. `has_v4l2`: the host has a V4L2 decoder (hardware.h). */
