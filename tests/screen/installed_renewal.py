@@ -86,6 +86,13 @@ def check_exceptions(box):
     true(changes_files(box), "nothing renews the certificate of a former box")
 
 
+def check_quick_restarts(box):
+    """By default, systemd refuses a unit's sixth start within 10 s."""
+    for service, follower in (("yoke-control", TIMER), ("yoke-box", "yoke-box-admin.socket")):
+        box.run(f"for _ in $(seq 12); do systemctl restart {service} || exit; done")
+        equal(box.type(f"systemctl is-active {follower}").out, "active\n", f"{follower} after many restarts")
+
+
 def test_the_package_renews_its_certificate(lab):
     need_everything()
     box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", "openssl"))
@@ -98,6 +105,7 @@ def test_the_package_renews_its_certificate(lab):
     check_upgrade(box)
     check_sandbox(box)
     check_exceptions(box)
+    check_quick_restarts(box)
     box.run("systemctl stop yoke-control")
     wait_for("the timer stops with the server", lambda: not has_timer(box))
     box.run("systemctl start yoke-control && apt purge -y 'yoke*'")
