@@ -40,9 +40,12 @@ static int buffer_bits(const struct yk_video_format *video, enum yk_x264_use use
  * the buffer and the lowest quantizer set a limit. The caller decides on keyframes. */
 static int configure_for_image(AVCodecContext *context)
 {
+    /* Without this, the PPS would state that quantizer, and differ from a video's. */
+    int result = av_opt_set(context->priv_data, "x264opts", "stitchable=1", 0);
+
     context->rc_initial_buffer_occupancy = context->rc_buffer_size;
     context->gop_size *= 2;
-    return av_opt_set_int(context->priv_data, "crf", 1, 0);
+    return result < 0 ? result : av_opt_set_int(context->priv_data, "crf", 1, 0);
 }
 
 int yk_x264_open(AVCodecContext **encoder, const struct yk_video_format *video,
