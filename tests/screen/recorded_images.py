@@ -14,12 +14,13 @@ from agent import SANITIZER_ENV
 from captioned import ERASE, captioned, pop_on, sent_pairs
 from documents import filled, pdf
 from encoding import need_encoder
-from file_source import X264, FileSource, ffmpeg, image, solid
+from file_source import VIDEO_START, X264, FileSource, ffmpeg, image, solid
 from lab import DEADLINE_S, ROOT, preload, wait_for
 from media_documents import LIME, RED, make_folder
 from repair import DRIVER, drop, wait_stream
 from screen import Screen
 from timing import start_encoder
+from wall import Wall
 
 sys.path.append(str(ROOT / "tests/upgrade"))
 
@@ -128,6 +129,48 @@ def test_a_request_is_answered_from_the_recording(lab):
         source.encoded_in(9)
         case.equal(source.encoded(), encoded, "frames that were encoded, a turn later")
         source.expect_no_errors()
+
+
+def expect_requests_within_the_bit_rate(lab, path, rate):
+    """Screens ask every 250 ms until they have a picture."""
+    kbits, seconds = 4000, 8
+    with WatchedSource(lab, path, "seconds=3", size=MENU, rate=rate, kbits=str(kbits)) as source:
+        source.recording(7)
+        first = len(source.times)
+        while source.times[-1] - source.times[first - 1] < seconds:
+            source.link.send(b"k")
+            time.sleep(0.25)
+        last = len(source.times) - 1
+        keyframes = [number for number in source.keyframes() if first <= number < last]
+        source.expect_no_errors()
+    packets = source.packets[source.starts[first] : source.starts[last]]
+    video = sum(packet[1:3] in (VIDEO_START, b"\x01\x00") for packet in packets)
+    sent = video * 184 * 8 / 1000 / (source.times[last] - source.times[first])
+    case.true(sent < 1.15 * kbits, f"{sent:.0f} kbit/s at {rate} frames/s")
+    case.true(len(keyframes) >= seconds, f"{len(keyframes)} keyframes in {seconds} s at {rate} frames/s")
+
+
+@case.light
+def test_a_screen_that_keeps_asking_gets_an_image_within_its_bit_rate(lab):
+    folder = make_folder(lab, {})
+    for number in (1, 2):
+        detail = f"color=gray:s={MENU},noise=alls=40:all_seed={number}"
+        ffmpeg(f"-f lavfi -i {detail} -frames:v 1", folder / f"{number}.bmp")
+    expect_requests_within_the_bit_rate(lab, folder / "1.bmp", RATE)
+    expect_requests_within_the_bit_rate(lab, folder, RATE)
+    expect_requests_within_the_bit_rate(lab, folder / "1.bmp", 10)
+
+
+@case.light
+def test_images_and_videos_have_the_same_parameter_sets(lab):
+    folder = make_folder(lab, {"2.png": image("blue")})
+    ffmpeg(f"{solid('red', 2)} {X264}", folder / "1.mp4")
+    with WatchedSource(lab, folder, "seconds=2") as source:
+        source.wait_colour("blue")
+        units = ffmpeg("-f mpegts -i - -map 0:v -c copy -f h264", data=source.recording()).split(b"\0\0\1")
+    for name, kind in (("SPS", 7), ("PPS", 8)):
+        found = [unit.rstrip(b"\0") for unit in units[1:] if unit[0] & 31 == kind]
+        case.true(len(found) > 1 and len(set(found)) == 1, f"each {name}: {found}")
 
 
 @case.light
@@ -288,3 +331,17 @@ def test_players_of_two_releases_show_small_text_sharply(lab):
     screens[0].eye.wait("red")
     wait_sharp(screens, light, "third-turn")
     case.equal([decoder.status()["self"]["stream"]["decoder_errors"] for decoder in decoders], errors, "decoder errors")
+
+
+def test_the_screens_of_a_wall_ask_one_after_the_other_and_all_get_the_menu(lab):
+    need_encoder()
+    menu = ffmpeg(f"-f lavfi -i color=gray:s={MENU},noise=alls=40 -frames:v 1", lab.dir / "menu.bmp")
+    start_encoder(lab, f"file:{menu}", size=MENU, kbits_per_s=4000)
+    wall = Wall(lab)
+    for name in wall.names:
+        wall.yoke("pair", name, "enc")
+    wall.pair("enc")
+    wall.pair("enc", "--wall", "2x2")
+    for agent in wall.agents:
+        stream = agent.status()["self"]["stream"]
+        case.equal((stream["lost_packets"], stream["decoder_errors"]), (0, 0), "lost packets and decoder errors")

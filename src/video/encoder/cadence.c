@@ -14,6 +14,7 @@ void yk_cadence_sent(struct yk_cadence *cadence, enum yk_frame_reason reason, in
 {
     double bytes_per_s = cadence->video->kbits_per_s * 1000.0 / 8;
     double budget = bytes_per_s / cadence->video->frame_rate;
+    double backlog = fmax((double)(cadence->caught_up_at - time), 0);
 
     cadence->reason = reason;
     cadence->sent_at = time;
@@ -28,6 +29,7 @@ void yk_cadence_sent(struct yk_cadence *cadence, enum yk_frame_reason reason, in
     cadence->is_sharp |=
         quantizer <= YK_QUANTIZER_MIN && bytes < DETAIL_SHARE * budget && cadence->excess == 0;
     cadence->excess = fmin(fmax(cadence->excess + bytes - budget, 0), bytes_per_s);
+    cadence->caught_up_at = time + (int64_t)fmin(backlog + 1e6 * bytes / bytes_per_s, 1e6);
     if (reason != YK_FRAME_REPEAT || time < cadence->settled_at ||
         (!cadence->is_sharp && time < cadence->sharpens_until)) {
         cadence->idle_frames = 0;
@@ -61,4 +63,12 @@ bool yk_cadence_is_due(const struct yk_cadence *cadence, int64_t time)
         gap += period / 2; /* or it would delay the next frame of a video in a window */
     }
     return time - cadence->sent_at >= (gap > period ? gap : period) - period / 4;
+}
+
+/* At a low frame rate, frames at every tick would take the whole bit rate. */
+bool yk_cadence_is_due_while_catching_up(const struct yk_cadence *cadence, int64_t time)
+{
+    double period = 1e6 / cadence->video->frame_rate;
+
+    return (double)(time - cadence->sent_at) >= fmax(YK_REST_US, 2 * period) - period / 4;
 }

@@ -31,6 +31,7 @@ struct yk_cadence {
     int64_t sharpens_until; /* at the full rate */
     bool is_sharp;          /* repeats have no detail to add */
     double excess;          /* bytes by which the frames are ahead of the bit rate */
+    int64_t caught_up_at;   /* when a link with exactly the bit rate has carried all frames */
     int idle_frames;        /* since the full rate was last needed */
 };
 
@@ -41,3 +42,5 @@ bool yk_cadence_is_idle(const struct yk_cadence *cadence);
 /* True if the next repeat follows at less than the full rate. */
 bool yk_cadence_is_slow(const struct yk_cadence *cadence);
 bool yk_cadence_is_due(const struct yk_cadence *cadence, int64_t time);
+/* The same while a keyframe waits for `caught_up_at`: just often enough to keep the stream alive. */
+bool yk_cadence_is_due_while_catching_up(const struct yk_cadence *cadence, int64_t time);

@@ -49,7 +49,8 @@ struct yk_output {
     AVFrame *frame; /* being converted */
     AVFrame *last;  /* the last frame sent */
     enum last_frame last_kind;
-    bool is_last_outdated; /* a newer frame was dropped */
+    bool is_last_outdated;   /* a newer frame was dropped */
+    bool is_keyframe_wanted; /* a request has not been answered yet */
     AVPacket *packet;
     int64_t next_frame_at, next_keyframe_at;
     _Atomic int64_t needed_from;
@@ -258,6 +259,7 @@ static int send_packet(struct yk_output *output, int64_t pts, enum yk_frame_reas
     yk_load_sent(&output->load, packet->flags & AV_PKT_FLAG_KEY);
     yk_cadence_sent(&output->cadence, reason, packet->size, quantizer_of(packet), pts);
     if ((packet->flags & AV_PKT_FLAG_KEY) != 0) {
+        output->is_keyframe_wanted = false;
         output->next_keyframe_at = pts + YK_KEYFRAME_PERIOD_S * (int64_t)AV_TIME_BASE;
         /* x264's own mode for variable rates delays each frame. */
         if (output->format.has_variable_rate) {
@@ -310,7 +312,14 @@ static int send_last(struct yk_output *output, int64_t pts, enum yk_frame_reason
     bool is_keyframe = pts >= output->next_keyframe_at ||
                        (is_image && yk_recorder_needs_keyframe(&output->recorder));
 
-    if (yk_status_wants_keyframe() || yk_dvb_wants_keyframe()) {
+    output->is_keyframe_wanted |= yk_status_wants_keyframe() || yk_dvb_wants_keyframe();
+    /* x264 fits a live keyframe into the bit rate, but a recorded one has its full size. */
+    if (output->is_keyframe_wanted && is_image && !is_keyframe &&
+        pts < output->cadence.caught_up_at) {
+        if (!yk_cadence_is_due_while_catching_up(&output->cadence, pts)) {
+            return yk_tracks_fill_audio(&output->tracks, pts);
+        }
+    } else if (output->is_keyframe_wanted) {
         is_keyframe = true;
         reason = YK_FRAME_REQUEST;
     } else if (reason == YK_FRAME_REPEAT && is_keyframe) {

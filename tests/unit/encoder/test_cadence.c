@@ -110,6 +110,31 @@ START_TEST(a_stream_that_keeps_its_rate_repeats_every_frame)
 }
 END_TEST
 
+START_TEST(the_bit_rate_catches_up_with_a_keyframe_within_a_second)
+{
+    begin(25, false, YK_FRAME_REQUEST, 10 * LARGE);
+    ck_assert_int_eq(cadence.caught_up_at - now, 400000);
+    yk_cadence_sent(&cadence, YK_FRAME_REPEAT, LARGE, YK_QUANTIZER_MIN, now + 40000);
+    ck_assert_int_eq(cadence.caught_up_at - now, 440000);
+    now += 60000000; /* a rest earns no credit */
+    yk_cadence_sent(&cadence, YK_FRAME_REPEAT, LARGE, YK_QUANTIZER_MIN, now);
+    ck_assert_int_eq(cadence.caught_up_at - now, 40000);
+    yk_cadence_sent(&cadence, YK_FRAME_REQUEST, 100 * LARGE, YK_QUANTIZER_MIN, now);
+    ck_assert_int_eq(cadence.caught_up_at - now, 1000000);
+}
+END_TEST
+
+START_TEST(the_stream_stays_alive_while_the_bit_rate_catches_up)
+{
+    begin(25, false, YK_FRAME_REQUEST, 10 * LARGE);
+    ck_assert(!yk_cadence_is_due_while_catching_up(&cadence, now + 160000));
+    ck_assert(yk_cadence_is_due_while_catching_up(&cadence, now + 200000));
+    begin(5, false, YK_FRAME_REQUEST, 10 * LARGE);
+    ck_assert(!yk_cadence_is_due_while_catching_up(&cadence, now + 200000));
+    ck_assert(yk_cadence_is_due_while_catching_up(&cadence, now + 400000));
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_keystroke_is_flushed_and_the_rate_falls_in_steps,
@@ -119,6 +144,8 @@ int main(void)
                                   noise_goes_on_sharpening_at_the_low_rate,
                                   a_low_frame_rate_stays_constant,
                                   a_stream_that_keeps_its_rate_repeats_every_frame,
+                                  the_bit_rate_catches_up_with_a_keyframe_within_a_second,
+                                  the_stream_stays_alive_while_the_bit_rate_catches_up,
                                   NULL};
 
     return suite_main("cadence", tests);
