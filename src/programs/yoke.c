@@ -61,14 +61,21 @@ static const struct {
     {&yk_verb_agent, "Services and diagnostics"},
 };
 
-/* What other programs call a verb. */
+/* What other programs call a command. */
 static const struct {
-    const char *word;
-    const struct yk_verb *verb;
+    const char *word, *command;
 } synonyms[] = {
-    {"status", &yk_verb_list}, {"ls", &yk_verb_list},       {"show", &yk_verb_list},
-    {"rm", &yk_verb_remove},   {"delete", &yk_verb_remove}, {"create", &yk_verb_add},
-    {"edit", &yk_verb_change}, {"play", &yk_verb_pair},     {"connect", &yk_verb_pair},
+    {"status", "list"},
+    {"ls", "list"},
+    {"show", "list"},
+    {"rm", "remove"},
+    {"delete", "remove"},
+    {"create", "add"},
+    {"edit", "change"},
+    {"play", "pair"},
+    {"connect", "pair"},
+    {"top", "snoop --top"},
+    {"history", "snoop --history"},
 };
 
 static int run_complete(const struct yk_options *options)
@@ -137,7 +144,7 @@ static int refuse_verb(const char *name)
     }
     nearest = yk_nearest(name, known, VERB_COUNT);
     for (size_t i = 0; i < sizeof synonyms / sizeof synonyms[0]; i++) {
-        nearest = strcmp(name, synonyms[i].word) == 0 ? synonyms[i].verb->name : nearest;
+        nearest = strcmp(name, synonyms[i].word) == 0 ? synonyms[i].command : nearest;
     }
     if (nearest != NULL) {
         yk_print_error("%s: unknown command; did you mean %s?", name, nearest);

@@ -1,6 +1,7 @@
 #include "snooper/live.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -191,9 +192,12 @@ static int watch_outputs(struct live *live)
         int fd = slot->output->descriptor != NULL ? slot->output->descriptor(slot->self) : -1;
 
         if (fd >= 0) {
+            int flags = fcntl(fd, F_GETFL);
+
             watch->live = live;
             watch->slot = slot;
             error = yk_poll_open(&live->loop, &watch->poll, fd, watch, output_ready);
+            fcntl(fd, F_SETFL, flags); /* the shell shares a terminal's flags */
         }
     }
     return error;

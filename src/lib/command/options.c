@@ -18,6 +18,22 @@
         .identify_seconds = 60                                                                     \
     }
 
+/* What tcpdump's option of one letter is called here, or NULL. Any other letter is one edit away. */
+static const char *long_form(const char *name, const char *const *known, size_t count)
+{
+    const char *meant = name[1] == 'i'   ? "--interface"
+                        : name[1] == 'r' ? "--read"
+                        : name[1] == 'w' ? "--record"
+                                         : "";
+
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(known[i], meant) == 0) {
+            return meant;
+        }
+    }
+    return NULL;
+}
+
 static bool refuse_unknown(const struct yk_verb *verb, const char *name, struct yk_refusal *why)
 {
     const char *known[YK_OPTIONS_MAX];
@@ -28,7 +44,8 @@ static bool refuse_unknown(const struct yk_verb *verb, const char *name, struct 
     while ((option = yk_option_next(verb, option)) != NULL) {
         known[count++] = option->name;
     }
-    nearest = yk_nearest(name, known, count);
+    nearest = name[1] != '-' && strlen(name) == strlen("-x") ? long_form(name, known, count)
+                                                             : yk_nearest(name, known, count);
     if (nearest != NULL) {
         return yk_refuse(why, YK_EXIT_USAGE, "%s: yoke %s has no such option; did you mean %s?",
                          name, verb->name, nearest);

@@ -76,6 +76,8 @@ int yk_output_finish(int status)
     if (error == 0) {
         return status;
     }
-    yk_print_error("standard output: cannot be written (%s)", strerror(error));
+    if (error != EPIPE) { /* the reader has all that it wants, as with head(1) */
+        yk_print_error("standard output: cannot be written (%s)", strerror(error));
+    }
     return YK_EXIT_INTERNAL;
 }
