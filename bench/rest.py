@@ -3,14 +3,19 @@
 import contextlib
 import pathlib
 import re
+import sys
 import time
 
 import agent
 import case
-from figures import BUILD, WORK, Samples, say
+from figures import BUILD, ROOT, WORK, Samples, say
 from lab import Lab, wait_for
 from page_servers import family
 from timing import spawn
+
+sys.path.append(str(ROOT / "tests/upgrade"))
+
+import history as releases  # noqa: E402
 
 KINDS = ("agent", "snooper", "bare")
 ANN_INTERVAL_S = 2.0
@@ -89,6 +94,31 @@ def listen(args):
         say("listen", nodes=nodes, **{f"{name}_us": samples.median(name) for name in KINDS},
             agent_of_bare=samples.ratio("agent", "bare"), snooper_of_bare=samples.ratio("snooper", "bare"),
             wanted=1.3)
+
+
+def history(args):
+    """CPU of `yoke snoop --history` beside that of 0.8.0's `-q`: while 1,000 nodes appear, and at rest."""
+    nodes, samples = 1000, Samples()
+    with Lab() as lab:
+        key = agent.key_file(lab.dir)
+        released = releases.unpack(releases.COMMITS["0.8.0"], lab.dir / "release")
+        processes = {
+            name: lab.host(name).spawn_listener(name, [yoke, "snoop", option, "--interface", "eth0", "--psk-file", key],
+                                                agent.GROUP)
+            for name, yoke, option in (("history", agent.YOKE, "--history"), ("released", released, "-q"))}
+
+        def used_s():
+            before = {name: cpu_s(process.pid) for name, process in processes.items()}
+            time.sleep(WINDOW_S)
+            return {name: cpu_s(process.pid) - before[name] for name, process in processes.items()}
+
+        announce(lab.host("crowd"), key, nodes)
+        first = used_s()
+        wait_for("all are told", lambda: processes["history"].log().count("online") >= nodes)
+        for _ in range(args.rounds):
+            samples.add(used_s())
+    say("history", nodes=nodes, first_of_released=first["history"] / first["released"],
+        history_of_released=samples.ratio("history", "released"), wanted=1.3)
 
 
 def has_read_all(host):

@@ -1,5 +1,7 @@
 #include "snooper/options.h"
 
+#include <string.h>
+
 /* Returns the option that decides what is shown on the screen or standard output; NULL: the
  * default lines. `count` gets the number of such options, of which only one is allowed. */
 static const char *output_of(const struct yk_options *options, size_t *count)
@@ -34,6 +36,10 @@ static bool check_outputs(const struct yk_options *options, struct yk_refusal *w
             "%s: --top, --topology, --check and --media are mutually exclusive; use one of them",
             output);
     }
+    if (count > 0 && options->history) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--history cannot be combined with %s; use one of them", output);
+    }
     if (count > 0 && !options->media && options->quiet) {
         return yk_refuse(why, YK_EXIT_USAGE, "-q cannot be combined with %s; use one of them",
                          output);
@@ -60,6 +66,10 @@ bool yk_snoop_options_check(const struct yk_options *options, struct yk_refusal 
     }
     if (options->http_names.count > 0 && !options->http) {
         return yk_refuse(why, YK_EXIT_USAGE, "--http-name requires --http; specify both");
+    }
+    if (options->record != NULL && strcmp(options->record, "-") == 0) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--record: cannot write to standard output; specify a file name");
     }
     if (options->read != NULL && options->http) {
         return yk_refuse(why, YK_EXIT_USAGE,

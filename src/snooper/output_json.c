@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/escape.h"
+#include "monitor/history_words.h"
 #include "monitor/line.h"
 #include "snooper/outputs.h"
 
@@ -90,7 +91,7 @@ static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timesta
     uint8_t bytes[YK_SNOOP_LINE_MAX];
 
     (void)self;
-    if (!snoop->options->quiet) {
+    if (!snoop->options->quiet && !snoop->options->history) {
         print(yk_frame_json(bytes, at, received));
     }
 }
@@ -101,12 +102,31 @@ static void changed(void *self, const struct yk_snoop *snoop, struct yk_timestam
     uint8_t bytes[YK_SNOOP_LINE_MAX];
 
     (void)self;
-    print(yk_change_json(bytes, snoop, at, change));
+    if (!snoop->options->history) {
+        print(yk_change_json(bytes, snoop, at, change));
+    }
+}
+
+static void told(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
+                 const struct yk_history_entry *entry)
+{
+    uint8_t bytes[YK_SNOOP_LINE_MAX + 6 * YK_HISTORY_TEXT_MAX]; /* an escape takes six bytes */
+    struct yk_json_writer line;
+
+    (void)self;
+    if (snoop->options->history || entry->changes_condition) {
+        yk_line_open(&line, bytes, sizeof bytes, "change");
+        yk_history_members(&line, &snoop->observer->site, at, entry,
+                           snoop->options->history ? yk_history_kind_name(entry->kind)
+                                                   : "condition");
+        print(finish(&line));
+    }
 }
 
 const struct yk_output yk_output_json = {
     .is_wanted = is_wanted,
     .received = on_frame,
     .changed = changed,
+    .told = told,
     .flush = yk_snoop_flush_output,
 };

@@ -5,12 +5,17 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/columns.h"
+#include "base/escape.h"
 #include "command/print.h"
+#include "monitor/history_words.h"
 #include "monitor/words.h"
 #include "snooper/output_json.h"
 #include "snooper/severity.h"
 
-#define ORIGIN_COLUMNS 24 /* longer ids push the rest to the right */
+/* Longer texts push the rest to the right. */
+#define ORIGIN_COLUMNS 12
+#define LABEL_COLUMNS 24
 
 static const char *const severities[] = {
     [YK_SEVERITY_PLAIN] = "",        [YK_SEVERITY_FAINT] = "\033[2m",
@@ -62,7 +67,7 @@ static void print(const struct output *output, enum yk_severity severity, struct
     } else {
         yk_clock_text(clock, at);
     }
-    printf("%s%s  %-9s  %-*s  %-4s  %s%s\n", colour ? severities[severity] : "", clock, verdict,
+    printf("%s%s  %-4s  %-*s  %-4s  %s%s\n", colour ? severities[severity] : "", clock, verdict,
            ORIGIN_COLUMNS, origin, type, words, colour ? "\033[0m" : "");
 }
 
@@ -74,10 +79,13 @@ static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timesta
     enum yk_severity severity = yk_severity_of_frame(received);
     char words[YK_TEXT_MAX_BYTES];
 
-    if (snoop->surplus == 1 && !snoop->options->quiet) {
+    if (snoop->options->quiet || snoop->options->history) {
+        return;
+    }
+    if (snoop->surplus == 1) {
         print(self, YK_SEVERITY_BAD, at, "", "", "*", YK_SNOOP_SURPLUS);
     }
-    if (snoop->options->quiet || snoop->surplus > 0) {
+    if (snoop->surplus > 0) {
         return;
     }
     yk_frame_text(words, received);
@@ -98,9 +106,41 @@ static void changed(void *self, const struct yk_snoop *snoop, struct yk_timestam
 {
     char words[YK_TEXT_MAX_BYTES];
 
-    if (snoop->options->quiet || change->kind != YK_CHANGE_EVENT) {
+    if (!snoop->options->history && (snoop->options->quiet || change->kind != YK_CHANGE_EVENT)) {
         yk_change_text(words, snoop->observer, change);
         print(self, yk_severity_of_change(change), at, "", change->id.text, "*", words);
+    }
+}
+
+/* Prints "DATE TIME NODE WORDS". */
+static void print_history(const struct output *output, enum yk_severity severity,
+                          struct yk_timestamp at, const char *label, const char *words)
+{
+    bool colour = output->colours && severity != YK_SEVERITY_PLAIN;
+    char date[28], node[YK_ESCAPED_MAX(YK_LABEL_MAX)];
+    size_t columns;
+
+    yk_date_words(date, at);
+    yk_escape(node, sizeof node, label, strlen(label));
+    columns = yk_columns(node, strlen(node));
+    printf("%s%.19s  %s%*s  %s%s\n", colour ? severities[severity] : "", date, node,
+           columns < LABEL_COLUMNS ? (int)(LABEL_COLUMNS - columns) : 0, "", words,
+           colour ? "\033[0m" : "");
+}
+
+static void told(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
+                 const struct yk_history_entry *entry)
+{
+    const struct yk_site *site = &snoop->observer->site;
+    char label[YK_LABEL_MAX], text[YK_HISTORY_TEXT_MAX], words[YK_ESCAPED_MAX(sizeof text)];
+
+    yk_history_text(text, site, entry);
+    yk_escape(words, sizeof words, text, strlen(text));
+    if (snoop->options->history) {
+        print_history(self, yk_severity_of_entry(entry), at, yk_history_label(label, site, entry),
+                      words);
+    } else if (entry->changes_condition) {
+        print(self, yk_severity_of_entry(entry), at, "", entry->id.text, "*", words);
     }
 }
 
@@ -134,6 +174,7 @@ const struct yk_output yk_output_lines = {
     .open = open_output,
     .received = on_frame,
     .changed = changed,
+    .told = told,
     .flush = yk_snoop_flush_output,
     .close = close_output,
 };

@@ -8,6 +8,31 @@ enum yk_severity yk_severity_of_state(enum yk_state state)
                                        : YK_SEVERITY_PLAIN;
 }
 
+enum yk_severity yk_severity_of_node(const struct yk_peer *peer,
+                                     const struct yk_condition *condition)
+{
+    const struct yk_node_verdict *verdict = &condition->verdict;
+
+    if (peer->presence != YK_PRESENCE_LIVE) {
+        return YK_SEVERITY_FAINT;
+    }
+    if (yk_verdict_is_problem(verdict)) {
+        return verdict->impact >= YK_IMPACT_FAILED ? YK_SEVERITY_BAD : YK_SEVERITY_WAITING;
+    }
+    return verdict->off != YK_OFF_NO             ? YK_SEVERITY_PLAIN
+           : condition->caution != YK_FAULT_NONE ? YK_SEVERITY_WAITING
+                                                 : yk_severity_of_state(peer->state);
+}
+
+enum yk_severity yk_severity_of_entry(const struct yk_history_entry *entry)
+{
+    if (entry->peer == NULL || entry->kind == YK_HISTORY_LEFT) {
+        return YK_SEVERITY_BAD;
+    }
+    return entry->kind == YK_HISTORY_WARNING ? YK_SEVERITY_WAITING
+                                             : yk_severity_of_node(entry->peer, &entry->condition);
+}
+
 enum yk_severity yk_severity_of_frame(const struct yk_received_frame *received)
 {
     if (received->verdict == YK_DROP_DUP) {

@@ -8,9 +8,37 @@
 
 #include "command/output.h"
 #include "command/print.h"
+#include "core/wire/times.h"
 
 #define NOTICE_PAUSE (2 * YK_SECOND) /* time between two notices about losses */
 #define DIAGNOSIS_PAUSE YK_SECOND    /* time between two diagnoses */
+
+static struct yk_timestamp back_to(yk_time then, struct yk_timestamp at)
+{
+    return (struct yk_timestamp){then, at.unix_ns - (int64_t)(at.now - then)};
+}
+
+static void tell(void *owner, const struct yk_history_entry *entry)
+{
+    const struct yk_snoop *snoop = owner;
+
+    for (size_t i = 0; i < snoop->output_count; i++) {
+        const struct yk_open_output *slot = &snoop->outputs[i];
+
+        if (slot->output->told != NULL) {
+            slot->output->told(slot->self, snoop, back_to(entry->now, snoop->history_at), entry);
+        }
+    }
+}
+
+/* Precedes each call of the observer, so that a recording gives the same history. */
+static void pass_history(struct yk_snoop *snoop, struct yk_timestamp at)
+{
+    snoop->history_at = at;
+    while (yk_history_deadline(snoop->history) <= at.now) {
+        yk_history_tick(snoop->history);
+    }
+}
 
 bool yk_snoop_open(struct yk_snoop *snoop, const struct yk_options *options,
                    const struct yk_output *const *outputs, size_t count, struct yk_timestamp start,
@@ -27,6 +55,10 @@ bool yk_snoop_open(struct yk_snoop *snoop, const struct yk_options *options,
         yk_access_observe(&snoop->access, options->tracked, start.unix_ns, start.now, why);
     if (snoop->observer == NULL) {
         return false;
+    }
+    snoop->history = yk_history_new(snoop->observer, tell, snoop);
+    if (snoop->history == NULL) {
+        return yk_refuse(why, YK_EXIT_INTERNAL, "out of memory; lower --tracked");
     }
     for (size_t i = 0; i < count && snoop->output_count < YK_OUTPUTS_MAX; i++) {
         struct yk_open_output *slot = &snoop->outputs[snoop->output_count];
@@ -59,6 +91,7 @@ enum yk_exit yk_snoop_close(struct yk_snoop *snoop, struct yk_timestamp at)
         status = status == YK_EXIT_OK ? its : status;
     }
     yk_auth_fini(&snoop->access.auth);
+    free(snoop->history);
     free(snoop->observer);
     return status;
 }
@@ -130,6 +163,7 @@ void yk_snoop_receive(struct yk_snoop *snoop, const struct yk_datagram *datagram
     struct yk_received_frame received;
 
     snoop->reception.received++;
+    pass_history(snoop, at);
     yk_observer_receive(snoop->observer, datagram->bytes, datagram->from, at.now, &received);
     count_refused(snoop, received.verdict, at.now);
     for (size_t i = 0; i < snoop->output_count; i++) {
@@ -140,6 +174,7 @@ void yk_snoop_receive(struct yk_snoop *snoop, const struct yk_datagram *datagram
         }
     }
     report_changes(snoop, at);
+    yk_history_follow(snoop->history, &received);
 }
 
 /* Prints what was lost and therefore not shown. */
@@ -171,14 +206,14 @@ void yk_snoop_pass(struct yk_snoop *snoop, struct yk_timestamp at)
 {
     while (yk_observer_deadline(snoop->observer) <= at.now) {
         yk_time due = yk_observer_deadline(snoop->observer);
-        struct yk_timestamp timestamp = at;
+        struct yk_timestamp timestamp = due > snoop->observer->now ? back_to(due, at) : at;
 
-        if (due > snoop->observer->now) {
-            timestamp = (struct yk_timestamp){due, at.unix_ns - (int64_t)(at.now - due)};
-        }
+        pass_history(snoop, timestamp);
         yk_observer_tick(snoop->observer, timestamp.now);
         report_changes(snoop, timestamp);
+        yk_history_follow(snoop->history, NULL);
     }
+    pass_history(snoop, at);
     snoop->passed = at;
     print_losses(snoop, at.now);
     print_findings(snoop, at);
@@ -192,7 +227,8 @@ void yk_snoop_pass(struct yk_snoop *snoop, struct yk_timestamp at)
 
 yk_time yk_snoop_deadline(const struct yk_snoop *snoop)
 {
-    yk_time due = yk_observer_deadline(snoop->observer);
+    yk_time due =
+        yk_earlier(yk_observer_deadline(snoop->observer), yk_history_deadline(snoop->history));
     yk_time look = snoop->diagnosed_at + DIAGNOSIS_PAUSE; /* also when nothing is received */
 
     due = look < due ? look : due;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "command/access.h"
+#include "monitor/history.h"
 #include "monitor/reception.h"
 #include "snooper/options.h"
 
@@ -21,6 +22,8 @@ struct yk_output {
                      const struct yk_received_frame *received);
     void (*changed)(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
                     const struct yk_change *change);
+    void (*told)(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
+                 const struct yk_history_entry *entry);
     /* Called after each batch and tick: writes out what is buffered. Returns false and fills
      * `why` on an error: the snooper ends then. */
     bool (*flush)(void *self, const struct yk_snoop *snoop, struct yk_refusal *why);
@@ -59,6 +62,8 @@ struct yk_snoop {
     const struct yk_options *options;
     struct yk_access access; /* network and keys */
     struct yk_observer *observer;
+    struct yk_history *history;
+    struct yk_timestamp history_at; /* relates the times of its entries to the wall clock */
     struct yk_reception reception;
     struct yk_open_output outputs[YK_OUTPUTS_MAX];
     size_t output_count;

@@ -1,20 +1,20 @@
 #include "snooper/top.h"
 
 #include <stdio.h>
+#include <string.h>
 
-#include "monitor/words.h"
+#include "base/escape.h"
+#include "monitor/history_words.h"
 
-void yk_top_changed(struct yk_top *top, const struct yk_snoop *snoop, struct yk_timestamp at,
-                    const struct yk_change *change)
+void yk_top_told(struct yk_top *top, const struct yk_site *site, struct yk_timestamp at,
+                 const struct yk_history_entry *entry)
 {
     struct yk_top_event *event = &top->events[top->event_count++ % YK_TOP_EVENTS_MAX];
-    char words[YK_TEXT_MAX_BYTES];
-    struct yk_slice text;
+    char label[YK_LABEL_MAX], text[YK_HISTORY_TEXT_MAX], line[sizeof label + sizeof text + 2];
 
-    yk_change_text(words, snoop->observer, change);
-    text = yk_slice_of(words);
-    text.size = yk_utf8_cut(text, sizeof event->words - 1);
-    *event = (struct yk_top_event){
-        .at = at, .severity = yk_severity_of_change(change), .id = change->id};
-    memcpy(event->words, text.data, text.size);
+    snprintf(line, sizeof line, "%s  %s", yk_history_label(label, site, entry),
+             yk_history_text(text, site, entry));
+    event->at = at;
+    event->severity = yk_severity_of_entry(entry);
+    yk_escape(event->words, sizeof event->words, line, strlen(line));
 }

@@ -16,8 +16,7 @@
 struct yk_top_event {
     struct yk_timestamp at;
     enum yk_severity severity;
-    struct yk_id id;
-    char words[256]; /* escaped; a longer text is cut */
+    char words[YK_TOP_LINE_BYTES]; /* the node and what happened; escaped, and cut to fit */
 };
 
 /* What the screen needs besides the observer. */
@@ -28,9 +27,9 @@ struct yk_top {
     char notice[256];                              /* the last line on standard error; "": none */
 };
 
-/* Adds a change to the last events. */
-void yk_top_changed(struct yk_top *top, const struct yk_snoop *snoop, struct yk_timestamp at,
-                    const struct yk_change *change);
+/* Adds a line of the history to the last events. */
+void yk_top_told(struct yk_top *top, const struct yk_site *site, struct yk_timestamp at,
+                 const struct yk_history_entry *entry);
 
 struct yk_top_line {
     enum yk_severity severity;

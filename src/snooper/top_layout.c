@@ -6,6 +6,7 @@
 #include "base/escape.h"
 #include "command/print.h"
 #include "diagnosis/media.h"
+#include "diagnosis/problems.h"
 #include "diagnosis/trouble.h"
 #include "monitor/words.h"
 #include "snooper/top.h"
@@ -23,6 +24,7 @@ struct layout {
     const struct yk_top *top;
     const struct yk_top_view *view;
     struct yk_topology topology;
+    size_t problem_count;
     size_t rows, columns;
     size_t line; /* index of the next line about nodes, with those that are skipped */
 };
@@ -114,6 +116,20 @@ static void add_drops(const struct layout *layout, struct yk_top_line *line)
     add(layout, line, "%s", between[1] == ' ' ? ")" : "");
 }
 
+static void add_counts(const struct layout *layout, struct yk_top_line *line)
+{
+    size_t online = 0;
+
+    for (size_t i = 0; i < layout->topology.count; i++) {
+        online += !yk_is_offline(layout->topology.peers[i]);
+    }
+    add(layout, line, "%zu nodes, %zu online", layout->topology.count, online);
+    if (layout->problem_count > 0) {
+        add(layout, line, ", %zu problem%s", layout->problem_count,
+            layout->problem_count == 1 ? "" : "s");
+    }
+}
+
 static void add_head(struct layout *layout)
 {
     const struct yk_top *top = layout->top;
@@ -129,8 +145,8 @@ static void add_head(struct layout *layout)
         snoop->access.open ? "OPEN (not signed)" : "key ",
         snoop->access.open ? "" : snoop->access.auth.key.fingerprint);
     line = next_line(layout, YK_SEVERITY_PLAIN);
-    add(layout, line, "%u nodes, %u online   %llu frames, %u.%u/s   %llu dropped, %u.%u/s",
-        observer->site.peers.table.count, observer->site.peers.live_count,
+    add_counts(layout, line);
+    add(layout, line, "   %llu frames, %u.%u/s   %llu dropped, %u.%u/s",
         (unsigned long long)snoop->reception.received, rate / 10, rate % 10,
         (unsigned long long)(snoop->reception.received - accepted),
         yk_rates_tenths(&top->rates, &top->rates.dropped) / 10,
@@ -201,9 +217,7 @@ static void reason_of(const struct layout *layout, const struct yk_peer *peer,
 static void add_node(struct layout *layout, const struct yk_peer *peer)
 {
     const struct yk_peers *peers = &layout->view->snoop->observer->site.peers;
-    enum yk_severity severity =
-        peer->presence == YK_PRESENCE_LIVE ? yk_severity_of_state(peer->state) : YK_SEVERITY_FAINT;
-    struct yk_top_line *line = node_line(layout, severity);
+    struct yk_top_line *line = node_line(layout, YK_SEVERITY_PLAIN);
     unsigned rate = yk_rates_of(&layout->top->rates, &peer->entry.id);
     char label[YK_LABEL_MAX + 4] = "", age[32], reason[YK_TROUBLE_MAX];
     size_t indent = peer->role == YK_ROLE_CONSUMER ? 3 : 0;
@@ -211,12 +225,19 @@ static void add_node(struct layout *layout, const struct yk_peer *peer)
     if (line == NULL) {
         return;
     }
+
+    struct yk_condition condition = yk_condition_of(peers, peer);
+    char marks[YK_MARKS_MAX];
+
+    line->severity = yk_severity_of_node(peer, &condition);
     memcpy(label, "-> ", indent);
     yk_label(label + indent, peers, &peer->entry.id);
     reason_of(layout, peer, reason);
     put(layout, line, label, node_columns(layout));
-    add(layout, line, " %-7s %7s %4u.%u  %s", yk_presence_label(peer),
-        yk_duration(age, layout->view->at.now - peer->last_ann), rate / 10, rate % 10, reason);
+    yk_topology_marks(marks, &condition);
+    add(layout, line, " %-7s %7s %4u.%u  %s%s%s", yk_presence_label(peer),
+        yk_duration(age, layout->view->at.now - peer->last_ann), rate / 10, rate % 10, marks,
+        marks[0] != '\0' && reason[0] != '\0' ? "; " : "", reason);
 }
 
 static size_t count_node_lines(const struct layout *layout)
@@ -314,7 +335,7 @@ static void add_events(struct layout *layout, size_t count)
         char clock[16];
 
         yk_clock_text(clock, event->at);
-        add(layout, line, "%.8s  %s  ", clock, event->id.text);
+        add(layout, line, "%.8s  ", clock);
         put_escaped(layout, line, event->words, YK_TOP_COLUMNS_MAX);
     }
 }
@@ -360,8 +381,14 @@ bool yk_top_layout(struct yk_top_page *page, const struct yk_top *top,
                             .rows = min(view->rows, YK_TOP_ROWS_MAX),
                             .columns = min(view->columns, YK_TOP_COLUMNS_MAX)};
     struct yk_operation open[YK_TOP_OPERATIONS];
-    size_t all, events;
+    struct yk_problems problems;
+    size_t all, events, screens;
 
+    if (!yk_problems_find(&problems, &view->snoop->observer->site.peers)) {
+        return false;
+    }
+    layout.problem_count = yk_problems_total(&problems, &screens);
+    yk_problems_free(&problems);
     if (!yk_topology_init(&layout.topology, view->snoop, view->at.now)) {
         return false;
     }

@@ -10,6 +10,7 @@
 #include "diagnosis/notes.h"
 #include "diagnosis/trouble.h"
 #include "monitor/line.h"
+#include "snooper/severity.h"
 
 /* ---- order */
 
@@ -72,6 +73,17 @@ bool yk_topology_is_orphan(const struct yk_topology *topology, size_t i)
 }
 
 /* ---- text */
+
+void yk_topology_marks(char out[YK_MARKS_MAX], const struct yk_condition *condition)
+{
+    strcpy(out, condition->verdict.off != YK_OFF_NO ? "TV off" : "");
+    if (condition->verdict.fallback.size > 0) {
+        yk_append(out, YK_MARKS_MAX, ", ", "fallback %s", condition->verdict.fallback.text);
+    }
+    if (condition->caution != YK_FAULT_NONE) {
+        yk_append(out, YK_MARKS_MAX, ", ", "%s", yk_fault_info(condition->caution)->label);
+    }
+}
 
 static void print_node(const struct yk_topology *topology, FILE *out, const struct yk_peer *peer,
                        const char *before)
@@ -192,39 +204,33 @@ static void write_quoted(FILE *out, const char *text)
     }
 }
 
-static const char *colour_of(const struct yk_peer *peer)
-{
-    if (peer->presence != YK_PRESENCE_LIVE) {
-        return "#9e9e9e";
-    }
-    switch (peer->state) {
-    case YK_STATE_ACTIVE:
-        return "#2e7d32";
-    case YK_STATE_PENDING:
-        return "#b26a00";
-    case YK_STATE_ERROR:
-        return "#c62828";
-    case YK_STATE_IDLE:
-    case YK_STATE_NONE:
-    case YK_STATE_END:
-        break;
-    }
-    return "#455a64";
-}
+static const char *const colours[] = {
+    [YK_SEVERITY_PLAIN] = "#455a64", [YK_SEVERITY_FAINT] = "#9e9e9e",
+    [YK_SEVERITY_GOOD] = "#2e7d32",  [YK_SEVERITY_WAITING] = "#b26a00",
+    [YK_SEVERITY_BAD] = "#c62828",
+};
 
-static void write_dot_node(FILE *out, const struct yk_peer *peer)
+static void write_dot_node(FILE *out, const struct yk_peer *peer,
+                           const struct yk_condition *condition)
 {
-    char plain[YK_NAME_BYTES_MAX + 1];
+    const struct yk_node_verdict *verdict = &condition->verdict;
+    char plain[YK_NAME_BYTES_MAX + 1], marks[YK_MARKS_MAX];
 
     fprintf(out, "  \"%s\" [shape=%s, color=\"%s\", label=\"", peer->entry.id.text,
-            is_consumer(peer) ? "box" : "ellipse", colour_of(peer));
+            is_consumer(peer) ? "box" : "ellipse", colours[yk_severity_of_node(peer, condition)]);
     write_quoted(out, yk_plain(plain, sizeof plain, yk_peer_text(peer).name));
-    fprintf(out, "\\n%s, %s %s\"];\n", peer->entry.id.text, yk_kind_name(peer->kind),
+    fprintf(out, "\\n%s, %s %s", peer->entry.id.text, yk_kind_name(peer->kind),
             yk_presence_label(peer));
+    if (verdict->fault != YK_FAULT_NONE && verdict->fault != YK_FAULT_OFFLINE) {
+        fprintf(out, "\\n%s [%s]", yk_verdict_words(verdict)->label,
+                yk_fault_info(verdict->fault)->code);
+    }
+    yk_topology_marks(marks, condition);
+    fprintf(out, "%s%s\"];\n", marks[0] != '\0' ? "\\n" : "", marks);
 }
 
 static void write_dot_edge(const struct yk_topology *topology, FILE *out,
-                           const struct yk_peer *peer)
+                           const struct yk_peer *peer, const struct yk_condition *condition)
 {
     const struct yk_id *producer = &peer->pairing.producer;
 
@@ -233,9 +239,8 @@ static void write_dot_edge(const struct yk_topology *topology, FILE *out,
                 producer->text, producer->text);
     }
     fprintf(out, "  \"%s\" -> \"%s\" [color=\"%s\", style=%s];\n", producer->text,
-            peer->entry.id.text, colour_of(peer),
-            peer->state == YK_STATE_ACTIVE && peer->presence == YK_PRESENCE_LIVE ? "solid"
-                                                                                 : "dashed");
+            peer->entry.id.text, colours[yk_severity_of_node(peer, condition)],
+            yk_id_equal(&condition->playing, producer) ? "solid" : "dashed");
 }
 
 void yk_topology_dot(const struct yk_topology *topology, FILE *out)
@@ -246,10 +251,12 @@ void yk_topology_dot(const struct yk_topology *topology, FILE *out)
           out);
     for (size_t i = 0; i < topology->count; i++) {
         const struct yk_peer *peer = topology->peers[i];
+        struct yk_condition condition =
+            yk_condition_of(&topology->snoop->observer->site.peers, peer);
 
-        write_dot_node(out, peer);
+        write_dot_node(out, peer, &condition);
         if (is_consumer(peer) && peer->pairing.producer.size > 0) {
-            write_dot_edge(topology, out, peer);
+            write_dot_edge(topology, out, peer, &condition);
         }
     }
     fputs("}\n", out);

@@ -25,6 +25,10 @@ const struct yk_id *yk_topology_group(const struct yk_peer *peer);
 /* True when peer `i` is the first of the consumers of a producer that is not in the list. */
 bool yk_topology_is_orphan(const struct yk_topology *topology, size_t i);
 
+#define YK_MARKS_MAX (YK_ID_MAX + 64)
+/* Writes what a node's state and fault do not show, such as "TV off, fallback logo"; may be "". */
+void yk_topology_marks(char out[YK_MARKS_MAX], const struct yk_condition *condition);
+
 void yk_topology_text(const struct yk_topology *topology, FILE *out);
 /* Writes one JSON object on one line. */
 void yk_topology_json(const struct yk_topology *topology, FILE *out);

@@ -270,6 +270,8 @@ static const struct yk_option rows[] = {
      "mpv(1) option, such as audio-device=alsa/hdmi; may be repeated", SET(YK_VALUE_TEXT, add_mpv)},
     {YK_TAKES_SNOOP, "--for", "SECONDS", "stop after this time (default: run until interrupted)",
      SET(YK_VALUE_TEXT, set_for)},
+    {YK_TAKES_SNOOP, "--history", NULL, "show only what people would notice: switches and faults",
+     FLAG(history)},
     {YK_TAKES_SNOOP, "-q", NULL, "show only changes, not every frame", FLAG(quiet)},
     {YK_TAKES_SNOOP, "--top", NULL, "live view of pairings, states, rates and drops", FLAG(top)},
     {YK_TAKES_SNOOP, "--topology", "FORMAT", "print the pairings on exit: text, dot, svg or json",

@@ -172,6 +172,7 @@ struct yk_options {
     /* snoop */
     uint32_t tracked; /* entries in each table */
     bool quiet;
+    bool history;
     enum yk_topology_form topology;
     const char *record; /* path of the capture file to write; NULL: none */
     const char *read;   /* path of the capture file to read instead of the network; NULL: none */

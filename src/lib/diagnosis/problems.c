@@ -9,6 +9,7 @@
 #include "diagnosis/location.h"
 #include "diagnosis/successor.h"
 #include "diagnosis/usb.h"
+#include "diagnosis/wall.h"
 
 #define SCREENS_NAMED_MAX 12
 
@@ -108,6 +109,22 @@ bool yk_problems_find(struct yk_problems *problems, const struct yk_peers *peers
     group(problems, members, count);
     free(members);
     return true;
+}
+
+size_t yk_problems_total(const struct yk_problems *problems, size_t *screens)
+{
+    const struct yk_peer *peer = NULL;
+    struct yk_wall_problem wall;
+    size_t count = problems->count;
+
+    *screens = problems->screen_count;
+    while ((peer = yk_peers_next(problems->peers, peer)) != NULL) {
+        if (yk_wall_problem(&wall, problems->peers, peer)) {
+            count++;
+            *screens += wall.screen_count;
+        }
+    }
+    return count;
 }
 
 void yk_problems_free(struct yk_problems *problems)

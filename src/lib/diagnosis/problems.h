@@ -25,6 +25,8 @@ struct yk_problems {
 /* Only counts verdicts that are problems (yk_verdict_is_problem). False without memory. */
 YK_MUST_USE bool yk_problems_find(struct yk_problems *problems, const struct yk_peers *peers);
 void yk_problems_free(struct yk_problems *problems);
+/* The number of problems and of affected screens, with those of video walls that lack a tile. */
+size_t yk_problems_total(const struct yk_problems *problems, size_t *screens);
 /* The problem that affects this screen, or that this node causes; NULL when there is none. */
 const struct yk_problem *yk_problem_of(const struct yk_problems *problems, const struct yk_id *id);
 

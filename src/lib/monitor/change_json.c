@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "diagnosis/label.h"
+#include "monitor/history_words.h"
 #include "monitor/line.h"
 
 /* Unix time in seconds with microseconds. Written as digits, as a double would round it. */
@@ -18,12 +19,11 @@ void yk_timestamp_json(struct yk_json_writer *line, struct yk_timestamp at)
     yk_json_raw(line, yk_slice_of(text));
 }
 
-static void write_sent_by(struct yk_json_writer *line, const struct yk_id *origin)
+static void write_sender(struct yk_json_writer *line, const char *key,
+                         struct yk_origin_parts sender)
 {
-    struct yk_origin_parts sender = yk_origin_parse(origin->text);
-
     if (sender.program != NULL) {
-        yk_json_key(line, "sent_by");
+        yk_json_key(line, key);
         yk_json_open(line, '{');
         yk_line_name(line, "program", sender.program);
         yk_line_name(line, "name", sender.name);
@@ -41,7 +41,7 @@ void yk_operation_members(struct yk_json_writer *line, const struct yk_operation
     yk_line_name(line, "outcome", yk_operation_outcome_name(operation->outcome));
     yk_line_name(line, "reason", yk_reason_name(operation->reason));
     yk_line_name(line, "sender", operation->sender.text);
-    write_sent_by(line, &operation->sender);
+    write_sender(line, "sent_by", yk_origin_parse(operation->sender.text));
     yk_line_unsigned(line, "intents", operation->intents);
     if (operation->asked == 0) { /* only its acknowledgment was received */
         yk_line_null(line, "age_ms");
@@ -98,7 +98,38 @@ void yk_change_members(struct yk_json_writer *line, const struct yk_observer *ob
     yk_timestamp_json(line, at);
     yk_line_text(line, "what", true, yk_change_name(change));
     yk_line_name(line, "id", change->id.text);
-    write_sent_by(line, &change->id);
+    write_sender(line, "sent_by", yk_origin_parse(change->id.text));
     yk_line_bool(line, "said", change->kind == YK_CHANGE_EVENT);
     write_detail(line, observer, change);
+}
+
+void yk_history_members(struct yk_json_writer *line, const struct yk_site *site,
+                        struct yk_timestamp at, const struct yk_history_entry *entry,
+                        const char *what)
+{
+    char text[YK_HISTORY_TEXT_MAX];
+
+    yk_timestamp_json(line, at);
+    yk_line_name(line, "what", what);
+    yk_line_name(line, "id", entry->id.text);
+    yk_line_bool(line, "said", false);
+    yk_json_key(line, "detail");
+    yk_json_open(line, '{');
+    yk_line_name(line, "text", yk_history_text(text, site, entry));
+    yk_line_name(line, "code",
+                 entry->fault != YK_FAULT_NONE ? yk_fault_info(entry->fault)->code : "");
+    write_sender(line, "by", entry->by);
+    if (entry->peer != NULL) {
+        yk_json_key(line, "node");
+        yk_json_open(line, '{');
+        yk_line_node(line, entry->peer, entry->now);
+        yk_line_verdict(line, entry->condition.verdict);
+        yk_json_close(line, '}');
+    } else if (entry->operation != NULL) {
+        yk_json_key(line, "operation");
+        yk_json_open(line, '{');
+        yk_operation_members(line, entry->operation, entry->now);
+        yk_json_close(line, '}');
+    }
+    yk_json_close(line, '}');
 }

@@ -172,6 +172,9 @@ static void add_new_node(struct words *words, const struct yk_peers *peers, cons
             yk_state_name(peer->state));
         add_text(words, text.name);
         add(words, "\"");
+        if (peer->pairing.producer.size > 0) {
+            add(words, ", paired with %s", peer->pairing.producer.text);
+        }
     }
 }
 

@@ -1,6 +1,7 @@
 /* Rules on what a sender does from frame to frame, and what is remembered for them. Frames may
  * arrive late, and we may be delayed and read many at once. So a time counts only when our clock
  * and the sender's own timestamps agree on it. */
+#include "core/wire/body_hash.h"
 #include "snooper/conformance/internal.h"
 
 #define REPEAT_LEAST YK_SECOND      /* the network duplicates within milliseconds */
@@ -135,19 +136,6 @@ bool yk_rule_silent(struct yk_rule_context *context)
                           (double)gap.ours / (double)YK_SECOND);
 }
 
-/* FNV-1a; only compared with the hash of the previous announcement. */
-static uint64_t body_hash(const struct yk_rule_context *context)
-{
-    struct yk_slice body =
-        yk_json_encoded(yk_view_json(context), context->observer->site.receiver.decoder.body_token);
-    uint64_t value = UINT64_C(0xcbf29ce484222325);
-
-    for (size_t i = 0; i < body.size; i++) {
-        value = (value ^ body.data[i]) * UINT64_C(0x100000001b3);
-    }
-    return value;
-}
-
 /* True for an unchanged announcement that came too early without a reason. Reasons are a
  * keyframe request, an event or acknowledgment of the sender, and an intent or settings for it (it
  * answers outdated ones by announcing what is in effect). */
@@ -156,7 +144,8 @@ static bool is_hasty(const struct yk_rule_context *context)
     const struct yk_sender *sender = context->sender;
     struct gap gap;
 
-    if (sender == NULL || !sender->announced || sender->body != body_hash(context) ||
+    if (sender == NULL || !sender->announced ||
+        sender->body != yk_body_hash(&context->observer->site.receiver.decoder) ||
         context->received->frame.as.ann.wants_key_frame ||
         (sender->stirred != 0 && sender->stirred + STIR_MEMORY >= sender->ann_at)) {
         return false;
@@ -205,7 +194,7 @@ static void remember_announcement(struct yk_sender *sender, const struct yk_rule
     sender->announced = true;
     sender->role = frame->as.ann.role;
     sender->pairing = frame->as.ann.pairing;
-    sender->body = body_hash(context);
+    sender->body = yk_body_hash(&context->observer->site.receiver.decoder);
     sender->ann_at = context->received->now;
     sender->ann_ts_ms = frame->ts_ms;
     sender->gapless = true;

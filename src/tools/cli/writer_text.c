@@ -155,17 +155,11 @@ static void print_clock(FILE *out, const struct yk_roster *roster, const struct 
 static void print_problems(FILE *out, const struct yk_roster *roster)
 {
     const struct yk_problems *problems = &roster->problems;
-    size_t count = problems->count, screens = problems->screen_count;
-    size_t ports = yk_usb_count(problems->screens, screens);
+    size_t screens, count = yk_problems_total(problems, &screens);
+    size_t ports = yk_usb_count(problems->screens, problems->screen_count);
     char text[YK_PROBLEM_TEXT_MAX];
     struct yk_wall_problem wall;
 
-    for (size_t i = 0; i < roster->count; i++) {
-        if (yk_wall_problem(&wall, problems->peers, roster->peers[i])) {
-            count++;
-            screens += wall.screen_count;
-        }
-    }
     if (count == 0) {
         return;
     }

@@ -17,11 +17,14 @@ static struct yk_top top;
 static struct yk_top_page page;
 static void *memory;
 
+static yk_history_listener on_entry;
+
 static void start(void)
 {
     snoop_init(&rig);
     snoop = (struct yk_snoop){
         .options = &options, .observer = rig.observer, .reception.network_problem = ""};
+    snoop.history = yk_history_new(rig.observer, on_entry, &top);
     memory = calloc(1, yk_rates_memory(SNOOP_TRACKED));
     ck_assert_ptr_nonnull(memory);
     memset(&top, 0, sizeof top);
@@ -31,6 +34,7 @@ static void start(void)
 static void stop(void)
 {
     free(memory);
+    free(snoop.history);
     snoop_fini(&rig);
 }
 
@@ -39,13 +43,16 @@ static struct yk_timestamp now(void)
     return (struct yk_timestamp){rig.now, SNOOP_WALL_NS};
 }
 
+static void on_entry(void *owner, const struct yk_history_entry *entry)
+{
+    yk_top_told(owner, &rig.observer->site, now(), entry);
+}
+
 /* Gives the screen the last datagram and its changes. */
 static void show(void)
 {
     yk_rates_receive(&top.rates, &rig.received);
-    for (size_t i = 0; i < rig.observer->change_count; i++) {
-        yk_top_changed(&top, &snoop, now(), &rig.observer->changes[i]);
-    }
+    yk_history_follow(snoop.history, &rig.received);
     snoop.reception.received++;
 }
 
@@ -284,15 +291,64 @@ START_TEST(what_is_missing_and_what_was_said_is_shown)
 }
 END_TEST
 
+static enum yk_severity severity_of(const char *text)
+{
+    ck_assert_int_ge(line_with(text), 0);
+    return page.lines[line_with(text)].severity;
+}
+
+static void active_screen(const char *id, enum yk_fault fault, struct yk_traits traits)
+{
+    struct yk_frame frame = {
+        .type = YK_TYPE_ANN,
+        .as.ann = {.role = YK_ROLE_CONSUMER,
+                   .kind = YK_KIND_HDMI,
+                   .state = YK_STATE_ACTIVE,
+                   .pairing = {.producer = {5, "enc-1"}, .version = {1, {1, "a"}}},
+                   .has_faults = true,
+                   .faults = YK_FAULTS(fault),
+                   .traits = traits}};
+
+    ck_assert_int_eq(snoop_frame(&rig, id, &frame), YK_DROP_NONE);
+}
+
+START_TEST(colours_and_counts_follow_the_verdict)
+{
+    start();
+    snoop_producer(&rig, "enc-1", YK_STATE_ACTIVE);
+    active_screen("well", YK_FAULT_NONE, (struct yk_traits){0});
+    active_screen("beamer", YK_FAULT_DISPLAY_NOT_SWITCHED, (struct yk_traits){0});
+    active_screen("unplugged", YK_FAULT_DEVICE_OFFLINE, (struct yk_traits){0});
+    active_screen("asleep", YK_FAULT_PACKET_LOSS, (struct yk_traits){.display = YK_DISPLAY_OFF});
+    active_screen("spare", YK_FAULT_OFF_HOURS, (struct yk_traits){.showing = {4, "logo"}});
+    active_screen("tablet", YK_FAULT_BROWSER_CLOSED, (struct yk_traits){0});
+    lay(24, 120, 0);
+    expect_line("7 nodes", "7 nodes, 6 online, 2 problems ");
+    ck_assert_int_eq(severity_of("-> well"), YK_SEVERITY_GOOD);
+    ck_assert_int_eq(severity_of("-> beamer"), YK_SEVERITY_WAITING);
+    ck_assert_int_eq(severity_of("-> unplugged"), YK_SEVERITY_BAD);
+    ck_assert_int_eq(severity_of("-> asleep"), YK_SEVERITY_PLAIN);
+    ck_assert_int_eq(severity_of("-> tablet"), YK_SEVERITY_WAITING);
+    expect_line("-> asleep", "TV off");
+    expect_line("-> spare", "fallback logo");
+    expect_line("-> tablet", "Browser closed");
+    stop();
+}
+END_TEST
+
 START_TEST(the_last_events_come_first_and_a_ring_forgets)
 {
     start();
     for (int i = 0; i < 3 * YK_TOP_EVENTS_MAX; i++) {
-        snoop_event(&rig, i % 2 == 0 ? "enc-1" : "enc-2", YK_EVENT_STARTED);
+        if (i % 2 == 0) {
+            snoop_producer(&rig, "enc-1", YK_STATE_ACTIVE);
+        } else {
+            snoop_bye(&rig, "enc-1");
+        }
         show();
     }
     lay(60, 80, 0);
-    ck_assert_int_eq(line_with("enc-2  started"), line_with("RECENT EVENTS") + 1);
+    ck_assert_int_eq(line_with("enc-1  Offline: agent stopped"), line_with("RECENT EVENTS") + 1);
     ck_assert_uint_eq(top.event_count, 3 * YK_TOP_EVENTS_MAX);
     stop();
 }
@@ -327,6 +383,7 @@ int main(void)
         operations_without_an_answer_are_shown_the_latest_first_and_counted,
         rates_are_of_whole_windows_and_fade,
         what_is_missing_and_what_was_said_is_shown,
+        colours_and_counts_follow_the_verdict,
         the_last_events_come_first_and_a_ring_forgets,
         more_senders_than_are_kept_push_out_the_oldest,
         NULL,

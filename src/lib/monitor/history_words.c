@@ -1,0 +1,223 @@
+#include "monitor/history_words.h"
+
+#include <string.h>
+
+#include "base/duration.h"
+#include "base/refusal.h"
+#include "diagnosis/wall.h"
+
+/* ADD begins a new clause, and JOIN continues one. */
+#define ADD(out, ...) yk_append(out, YK_HISTORY_TEXT_MAX, "; ", __VA_ARGS__)
+#define JOIN(out, ...) yk_append(out, YK_HISTORY_TEXT_MAX, " ", __VA_ARGS__)
+
+const char *yk_history_kind_name(enum yk_history_kind kind)
+{
+    static const char *const names[YK_HISTORY_KIND_END] = {
+        [YK_HISTORY_APPEARED] = "appeared",
+        [YK_HISTORY_LEFT] = "left",
+        [YK_HISTORY_RETURNED] = "returned",
+        [YK_HISTORY_SWITCHED] = "switched",
+        [YK_HISTORY_SWITCH_FAILED] = "switch-failed",
+        [YK_HISTORY_FAULT] = "fault",
+        [YK_HISTORY_FAULT_ENDED] = "fault-ended",
+        [YK_HISTORY_FALLBACK] = "fallback",
+        [YK_HISTORY_FALLBACK_ENDED] = "fallback-ended",
+        [YK_HISTORY_WARNING] = "warning",
+        [YK_HISTORY_WARNING_ENDED] = "warning-ended",
+        [YK_HISTORY_POWER] = "power",
+        [YK_HISTORY_MUTE] = "mute",
+        [YK_HISTORY_OTHER_KEY] = "other-key",
+    };
+
+    return names[kind];
+}
+
+/* A forged frame must not borrow a node's name. */
+const char *yk_history_label(char out[YK_LABEL_MAX], const struct yk_site *site,
+                             const struct yk_history_entry *entry)
+{
+    return entry->kind == YK_HISTORY_OTHER_KEY ? strcpy(out, entry->id.text)
+                                               : yk_label(out, &site->peers, &entry->id);
+}
+
+static void add_author(char *out, const char *verb, const struct yk_origin_parts *by)
+{
+    if (by->program == NULL) {
+        return;
+    }
+    bool is_desk = strcmp(by->program, "desk") == 0;
+
+    ADD(out, "%s by %s", verb,
+        is_desk                           ? "the desk"
+        : strcmp(by->program, "cli") == 0 ? "a command"
+                                          : "the control server");
+    if (by->name[0] != '\0') {
+        JOIN(out, "%s %s", is_desk ? "at" : "on", by->name);
+    }
+}
+
+static void add_source(char *out, const struct yk_site *site, const struct yk_history_entry *entry)
+{
+    const struct yk_peer *peer = entry->peer;
+    const struct yk_id *source = &peer->pairing.producer;
+    char label[YK_LABEL_MAX], place[YK_WALL_PLACE_MAX];
+
+    if (peer->role != YK_ROLE_CONSUMER) {
+        return;
+    }
+    if (source->size == 0) {
+        ADD(out, "has no source");
+        return;
+    }
+    ADD(out, "%s %s",
+        !yk_id_equal(&entry->condition.playing, source) ? "is paired with"
+        : peer->kind == YK_KIND_USB                     ? "uses"
+                                                        : "shows",
+        yk_label(label, &site->peers, source));
+    if (yk_tile_is_set(yk_peer_tile(peer))) {
+        JOIN(out, "as %s", yk_wall_place(place, yk_peer_tile(peer)));
+    }
+}
+
+static void add_fallback(char *out, const struct yk_site *site,
+                         const struct yk_history_entry *entry)
+{
+    char label[YK_LABEL_MAX];
+
+    if (entry->condition.verdict.fallback.size > 0) {
+        ADD(out, "%s the fallback %s", entry->condition.playing.size > 0 ? "shows" : "switched to",
+            yk_label(label, &site->peers, &entry->condition.verdict.fallback));
+    }
+}
+
+/* Leaves out the remedy, which is outdated when somebody reads the line. */
+static void add_fault(char *out, const struct yk_site *site, const struct yk_history_entry *entry)
+{
+    const struct yk_node_verdict *verdict = &entry->condition.verdict;
+    struct yk_trouble trouble = {0};
+
+    if (verdict->fault == YK_FAULT_SOURCE_OFFLINE && !verdict->is_uncontrolled) {
+        char label[YK_LABEL_MAX]; /* the screen's own text is about the consequence */
+
+        ADD(out, "%s: %s is offline [%s]", yk_verdict_words(verdict)->label,
+            yk_label(label, &site->peers, &verdict->node), yk_fault_info(verdict->fault)->code);
+    } else if (yk_trouble_describe(&trouble, site, entry->peer, verdict, entry->now, true)) {
+        ADD(out, "%s: %.*s [%s]", yk_verdict_words(verdict)->label,
+            (int)(trouble.cause_at + yk_trouble_cause(&trouble).size), trouble.text,
+            yk_fault_info(verdict->fault)->code);
+    }
+    add_fallback(out, site, entry);
+}
+
+static void add_warning(char *out, const struct yk_history_entry *entry)
+{
+    const struct yk_fault_info *info = yk_fault_info(entry->fault);
+    char own[YK_REPORT_DETAIL_MAX + 1];
+
+    ADD(out, "warning: %s [%s]",
+        yk_warning_report(own, entry->peer, entry->fault) ? own : info->detail, info->code);
+}
+
+static void add_end(char *out, const struct yk_site *site, const struct yk_history_entry *entry)
+{
+    const struct yk_fault_info *info = yk_fault_info(entry->fault);
+    bool was_dark = info->impact >= YK_IMPACT_WAITING;
+
+    if (entry->kind == YK_HISTORY_FALLBACK_ENDED ||
+        (was_dark && entry->condition.playing.size > 0 &&
+         entry->condition.verdict.fallback.size == 0)) {
+        add_source(out, site, entry);
+        JOIN(out, "again");
+    } else {
+        ADD(out, "cleared: %s [%s]", info->label, info->code);
+    }
+}
+
+static void add_failed_switch(char *out, const struct yk_site *site,
+                              const struct yk_history_entry *entry)
+{
+    const struct yk_operation *operation = entry->operation;
+    char label[YK_LABEL_MAX];
+
+    ADD(out, "%s the switch to %s",
+        operation->outcome == YK_SEEN_REFUSED ? "refused" : "did not answer",
+        operation->producer.size > 0  ? yk_label(label, &site->peers, &operation->producer)
+        : operation->op == YK_OP_PAIR ? "an invalid ID"
+                                      : "no source");
+    if (operation->outcome == YK_SEEN_REFUSED) {
+        JOIN(out, "[%s]", yk_reason_name(operation->reason));
+    }
+    add_author(out, "sent", &entry->by);
+}
+
+static void add_picture(char *out, const struct yk_site *site, const struct yk_history_entry *entry)
+{
+    add_source(out, site, entry);
+    add_author(out, "switched", &entry->by);
+    add_fault(out, site, entry);
+}
+
+const char *yk_history_text(char out[YK_HISTORY_TEXT_MAX], const struct yk_site *site,
+                            const struct yk_history_entry *entry)
+{
+    const struct yk_node_verdict *verdict = &entry->condition.verdict;
+    char absence[YK_DURATION_MAX];
+
+    out[0] = '\0';
+    switch (entry->kind) {
+    case YK_HISTORY_APPEARED:
+        ADD(out, "online");
+        add_picture(out, site, entry);
+        break;
+    case YK_HISTORY_RETURNED:
+        ADD(out, "back after %s", yk_duration(absence, entry->absence));
+        add_picture(out, site, entry);
+        break;
+    case YK_HISTORY_SWITCHED:
+        add_picture(out, site, entry);
+        break;
+    case YK_HISTORY_SWITCH_FAILED:
+        add_failed_switch(out, site, entry);
+        break;
+    case YK_HISTORY_LEFT:
+    case YK_HISTORY_FAULT:
+        add_fault(out, site, entry);
+        break;
+    case YK_HISTORY_FAULT_ENDED:
+        add_end(out, site, entry);
+        add_fallback(out, site, entry);
+        break;
+    case YK_HISTORY_FALLBACK:
+        add_fallback(out, site, entry);
+        break;
+    case YK_HISTORY_FALLBACK_ENDED:
+        if (verdict->fault != YK_FAULT_NONE) {
+            ADD(out, "the fallback has ended");
+            add_fault(out, site, entry);
+        } else {
+            add_end(out, site, entry);
+        }
+        break;
+    case YK_HISTORY_WARNING:
+        add_warning(out, entry);
+        break;
+    case YK_HISTORY_WARNING_ENDED:
+        add_end(out, site, entry);
+        break;
+    case YK_HISTORY_POWER:
+        ADD(out, "the TV is %s",
+            verdict->off == YK_OFF_NO           ? "on"
+            : verdict->off == YK_OFF_BY_SETTING ? "off"
+                                                : "off: switched at the TV or by remote control");
+        break;
+    case YK_HISTORY_MUTE:
+        ADD(out, "%s", verdict->is_muted ? "muted" : "no longer muted");
+        break;
+    case YK_HISTORY_OTHER_KEY:
+        yk_refused_text(out, site, yk_site_refused(site, &entry->id, entry->now));
+        break;
+    case YK_HISTORY_KIND_END:
+        break;
+    }
+    return out;
+}

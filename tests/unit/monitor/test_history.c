@@ -1,0 +1,375 @@
+/* What the history tells, and what it leaves out. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/refusal.h"
+#include "lib/suite.h"
+#include "monitor/history_words.h"
+#include "unit/snoop_rig.h"
+
+#define CLI "cli-office-0123456789abcdef"
+#define SERVER "control-rack-0123456789abcdef"
+
+static struct snoop_rig rig;
+static struct yk_history *history;
+static struct yk_ann cam, tv; /* announced every second while they have a role */
+static char lines[8192];
+static unsigned condition_changes;
+
+static void on_entry(void *owner, const struct yk_history_entry *entry)
+{
+    char text[YK_HISTORY_TEXT_MAX];
+
+    (void)owner;
+    condition_changes += entry->changes_condition;
+    yk_append(lines, sizeof lines, "", "%s %s\n", entry->id.text,
+              yk_history_text(text, &rig.observer->site, entry));
+}
+
+#define expect(text)                   \
+    do {                               \
+        ck_assert_str_eq(lines, text); \
+        lines[0] = '\0';               \
+    } while (0)
+
+static struct yk_id id_of(const char *text)
+{
+    struct yk_id id;
+
+    ck_assert(yk_id_parse(&id, yk_slice_of(text)));
+    return id;
+}
+
+static void follow(void)
+{
+    yk_history_follow(history, &rig.received);
+    rig.trace[0] = '\0';
+}
+
+static void announce(const char *id, const struct yk_ann *ann)
+{
+    if (ann->role != YK_ROLE_NONE) {
+        snoop_frame(&rig, id, &(struct yk_frame){.type = YK_TYPE_ANN, .as.ann = *ann});
+        follow();
+    }
+}
+
+static void pass(unsigned seconds)
+{
+    for (; seconds > 0; seconds--) {
+        announce("cam", &cam);
+        announce("tv", &tv);
+        rig.now += YK_SECOND;
+        while (yk_history_deadline(history) <= rig.now) {
+            yk_history_tick(history);
+        }
+        yk_observer_tick(rig.observer, rig.now);
+        yk_history_follow(history, NULL);
+    }
+}
+
+static void set(struct yk_ann *ann, enum yk_state state, enum yk_fault fault)
+{
+    ann->state = state;
+    ann->faults = YK_FAULTS(fault);
+}
+
+static void switch_to(const char *source, const char *author)
+{
+    tv.pairing.producer = source != NULL ? id_of(source) : (struct yk_id){0};
+    tv.pairing.version = (struct yk_version){tv.pairing.version.n + 1, id_of(author)};
+}
+
+static void start(void)
+{
+    snoop_init(&rig);
+    history = yk_history_new(rig.observer, on_entry, NULL);
+    cam = (struct yk_ann){.role = YK_ROLE_PRODUCER,
+                          .kind = YK_KIND_HDMI,
+                          .name = yk_slice_of("cam"),
+                          .state = YK_STATE_ACTIVE,
+                          .has_faults = true,
+                          .media = yk_slice_of("{\"group\":\"239.10.0.5\",\"port\":5004}")};
+    tv = cam;
+    tv.role = YK_ROLE_CONSUMER;
+    tv.name = yk_slice_of("tv");
+    tv.media.size = 0;
+    lines[0] = '\0';
+    switch_to("cam", "op-a");
+    announce("tv", &tv);
+    pass(1);
+    expect("cam online\ntv online; shows cam\n");
+    condition_changes = 0;
+}
+
+static void stop(void)
+{
+    pass(60);
+    expect("");
+    free(history);
+    snoop_fini(&rig);
+}
+
+START_TEST(a_switch_hides_the_states_that_it_passes_through)
+{
+    const enum yk_fault passing[] = {YK_FAULT_NO_PICTURE, YK_FAULT_NO_STREAM,
+                                     YK_FAULT_WRONG_CHANNEL};
+
+    start();
+    for (size_t i = 0; i < sizeof passing / sizeof *passing; i++) {
+        switch_to(NULL, "op-b");
+        set(&tv, YK_STATE_PENDING, YK_FAULT_NOT_READY);
+        pass(2);
+        set(&tv, YK_STATE_IDLE, YK_FAULT_NONE);
+        pass(1);
+        switch_to("cam", "op-c");
+        set(&tv, YK_STATE_PENDING, passing[i]);
+        pass(2);
+        set(&tv, YK_STATE_ACTIVE, YK_FAULT_NONE);
+        pass(1);
+        expect("tv has no source\ntv shows cam\n");
+    }
+    ck_assert_uint_eq(condition_changes, 0);
+    stop();
+}
+END_TEST
+
+START_TEST(a_passing_state_that_lasts_is_told)
+{
+    start();
+    switch_to("cam", "op-b");
+    set(&tv, YK_STATE_PENDING, YK_FAULT_NO_PICTURE);
+    pass(3);
+    expect("tv No picture: it has not confirmed playback yet [no-picture]\n");
+    set(&tv, YK_STATE_ACTIVE, YK_FAULT_NONE);
+    pass(1);
+    expect("tv shows cam again\n");
+    ck_assert_uint_eq(condition_changes, 2);
+    stop();
+}
+END_TEST
+
+START_TEST(a_driver_that_retries_gets_one_line)
+{
+    start();
+    for (int attempt = 0; attempt < 5; attempt++) {
+        set(&cam, YK_STATE_ERROR, YK_FAULT_PROCESS_FAILED);
+        pass(1);
+        set(&tv, YK_STATE_PENDING, YK_FAULT_NO_STREAM);
+        pass(4);
+        set(&cam, YK_STATE_PENDING, YK_FAULT_NOT_READY);
+        pass(10);
+        set(&cam, YK_STATE_ACTIVE, YK_FAULT_NONE);
+        pass(2);
+    }
+    expect("cam Failed: it failed and will be retried [process-failed]\n"
+           "tv Source failed: source cam has failed: it failed and will be retried "
+           "[source-failed]\n");
+    set(&tv, YK_STATE_ACTIVE, YK_FAULT_NONE);
+    pass(4);
+    expect("cam cleared: Failed [process-failed]\ntv shows cam again\n");
+    stop();
+}
+END_TEST
+
+START_TEST(a_source_that_times_out_takes_its_screens_picture)
+{
+    start();
+    cam.role = YK_ROLE_NONE;
+    pass(19);
+    expect("cam Offline: last seen 7.0 s ago; last state: active [offline]\n"
+           "tv Source offline: cam is offline [source-offline]\n");
+    cam.role = YK_ROLE_PRODUCER;
+    pass(1);
+    expect("cam back after 20 s\ntv shows cam again\n");
+    stop();
+}
+END_TEST
+
+START_TEST(a_warning_outlasts_a_switch_and_an_outage)
+{
+    start();
+    set(&tv, YK_STATE_ACTIVE, YK_FAULT_SOUND_BUSY);
+    pass(3);
+    expect("tv warning: no audio (device busy) [sound-busy]\n");
+    switch_to("cam", "op-b");
+    set(&tv, YK_STATE_ACTIVE, YK_FAULT_NONE);
+    pass(2);
+    set(&tv, YK_STATE_PENDING, YK_FAULT_NO_PICTURE);
+    pass(10);
+    set(&tv, YK_STATE_ACTIVE, YK_FAULT_SOUND_BUSY);
+    pass(10);
+    expect("tv No picture: it has not confirmed playback yet [no-picture]\ntv shows cam again\n");
+    set(&tv, YK_STATE_ACTIVE, YK_FAULT_NONE);
+    pass(3);
+    expect("tv cleared: No audio [sound-busy]\n");
+    stop();
+}
+END_TEST
+
+START_TEST(a_tv_that_stops_answering_is_not_said_to_be_on)
+{
+    start();
+    tv.traits.display = YK_DISPLAY_OFF;
+    pass(1);
+    expect("tv the TV is off: switched at the TV or by remote control\n");
+    tv.traits.display = YK_DISPLAY_UNKNOWN;
+    pass(9);
+    tv.traits.display = YK_DISPLAY_CHANGING;
+    pass(9);
+    expect("");
+    tv.traits.display = YK_DISPLAY_ON;
+    pass(1);
+    expect("tv the TV is on\n");
+    ck_assert_uint_eq(condition_changes, 2);
+    stop();
+}
+END_TEST
+
+START_TEST(a_tile_that_follows_its_pairing_adds_no_line)
+{
+    static const char detail[] =
+        "{\"screen\":\"tv\",\"settings\":{\"tile\":[7,\"1x2:1,2@2.b1fefaf3\"]}}";
+    struct yk_frame frame = {.type = YK_TYPE_EVT,
+                             .as.evt = {.event = YK_EVENT_SET, .detail = yk_slice_of(detail)}};
+    struct yk_id screen;
+
+    start();
+    switch_to(NULL, "op-b");
+    set(&tv, YK_STATE_IDLE, YK_FAULT_NONE);
+    tv.pairing.version.n = 1;
+    pass(1);
+    expect("tv has no source\n");
+    snoop_frame(&rig, CLI, &frame);
+    follow();
+    switch_to("cam", "op-81c59eb7edf5f1cf");
+    set(&tv, YK_STATE_ACTIVE, YK_FAULT_NONE);
+    announce("tv", &tv);
+    ck_assert(yk_set_event_read(yk_slice_of(detail), &screen, &tv.settings));
+    tv.traits.can = tv.listed = YK_SETTING_BIT(YK_SETTING_TILE);
+    pass(1);
+    expect("tv shows cam as row 1, column 2 of a 1x2 wall\n");
+    stop();
+}
+END_TEST
+
+static void unpair_and_pair(const char *sender, const char *author)
+{
+    switch_to(NULL, "op-u");
+    set(&tv, YK_STATE_IDLE, YK_FAULT_NONE);
+    pass(1);
+    expect("tv has no source\n");
+    switch_to("cam", author);
+    snoop_intent(&rig, sender, "tv", "cam", tv.pairing.version.n, author);
+    follow();
+    set(&tv, YK_STATE_ACTIVE, YK_FAULT_NONE);
+    pass(1);
+}
+
+START_TEST(only_the_author_of_a_switch_is_named)
+{
+    start();
+    unpair_and_pair(CLI, "op-b");
+    expect("tv shows cam; switched by a command on office\n");
+    unpair_and_pair("cam", "op-c");
+    expect("tv shows cam\n");
+    unpair_and_pair("cam", SERVER);
+    expect("tv shows cam; switched by the control server on rack\n");
+    stop();
+}
+END_TEST
+
+START_TEST(a_stream_conflict_begins_and_ends_for_both_sources)
+{
+    struct yk_ann twin;
+
+    start();
+    twin = cam;
+    for (int second = 0; second < 6; second++) {
+        announce("twin", &twin);
+        pass(1);
+    }
+    ck_assert_ptr_nonnull(strstr(lines, "cam Stream conflict: twin announces the same media"));
+    ck_assert_ptr_nonnull(strstr(lines, "tv Stream conflict: "));
+    lines[0] = '\0';
+    snoop_bye(&rig, "twin");
+    follow();
+    pass(2);
+    expect("twin Offline: agent stopped; last seen 1.0 s ago; last state: active [offline]\n"
+           "cam cleared: Stream conflict [shared-group]\n"
+           "tv cleared: Stream conflict [shared-group]\n");
+    stop();
+}
+END_TEST
+
+static unsigned forge(unsigned senders)
+{
+    unsigned count = 0;
+    struct yk_auth site = rig.site;
+
+    yk_auth_init(&rig.site, yk_slice_of("another key"), yk_slice_of(""));
+    for (unsigned i = 0; i < senders; i++) {
+        char id[24];
+
+        snprintf(id, sizeof id, "forged-%u", i);
+        announce(id, &cam);
+    }
+    yk_auth_fini(&rig.site);
+    rig.site = site;
+    for (const char *at = lines; (at = strstr(at, "signed with another key")) != NULL; at++) {
+        count++;
+    }
+    lines[0] = '\0';
+    return count;
+}
+
+START_TEST(a_sender_with_another_key_is_told_once_and_within_a_limit)
+{
+    start();
+    ck_assert_uint_eq(forge(1), 1);
+    ck_assert_uint_eq(forge(1), 0);
+    ck_assert_uint_eq(forge(1000), 9);
+    pass(120);
+    ck_assert_uint_eq(forge(10), 0);
+    ck_assert_uint_eq(forge(1000), 2);
+    stop();
+}
+END_TEST
+
+START_TEST(a_node_inherits_nothing_from_the_one_that_it_evicts)
+{
+    start();
+    tv.role = YK_ROLE_NONE;
+    cam.state = YK_STATE_IDLE;
+    cam.media.size = 0;
+    for (unsigned i = 0; i < 3 * SNOOP_TRACKED; i++) {
+        char id[16], line[32];
+
+        snprintf(id, sizeof id, "cam-%u", i);
+        snprintf(line, sizeof line, "%s online\n", id);
+        announce(id, &cam);
+        expect(line);
+    }
+    free(history);
+    snoop_fini(&rig);
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {a_switch_hides_the_states_that_it_passes_through,
+                                  a_passing_state_that_lasts_is_told,
+                                  a_driver_that_retries_gets_one_line,
+                                  a_source_that_times_out_takes_its_screens_picture,
+                                  a_warning_outlasts_a_switch_and_an_outage,
+                                  a_tv_that_stops_answering_is_not_said_to_be_on,
+                                  a_tile_that_follows_its_pairing_adds_no_line,
+                                  only_the_author_of_a_switch_is_named,
+                                  a_stream_conflict_begins_and_ends_for_both_sources,
+                                  a_sender_with_another_key_is_told_once_and_within_a_limit,
+                                  a_node_inherits_nothing_from_the_one_that_it_evicts,
+                                  NULL};
+
+    return suite_main("history", tests);
+}
