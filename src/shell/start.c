@@ -6,12 +6,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/credential.h"
 #include "base/escape.h"
 #include "base/file.h"
 #include "base/owner.h"
 #include "base/redact.h"
 #include "config/config_site.h"
 #include "config/guard.h"
+#include "config/key.h"
 #include "config/store.h"
 #include "diagnosis/remedy.h"
 #include "media/source_kind.h"
@@ -167,6 +169,7 @@ void yk_start_check_host(const struct yk_config *config)
 static int check(const struct yk_config *config, const char *path, const struct yk_auth *auth,
                  bool device)
 {
+    const char *key = auth->key.set ? auth->key.fingerprint : "OPEN";
     struct yk_durable state;
     struct yk_refusal why;
 
@@ -175,7 +178,8 @@ static int check(const struct yk_config *config, const char *path, const struct 
     }
     yk_start_check_network(config);
     yk_start_check_host(config);
-    printf("%s: ok\nkey: %s%s%s\n", config->id.text, auth->key.set ? auth->key.fingerprint : "OPEN",
+    printf("%s: ok\nkey: %s%s%s\n", config->id.text,
+           yk_credential_is_hidden(config->psk_file) ? "not checked (a hidden credential)" : key,
            config->key_from != NULL ? ", from " : "",
            config->key_from != NULL ? config->key_from : "");
     printf("memory: at most %.1f MiB for %u nodes, and %.1f MiB more while its status is read\n",
@@ -240,6 +244,27 @@ static int run(const struct yk_config *config, struct yk_auth *auth,
     return status;
 }
 
+/* A check skips a key that is hidden from it. A stand-in for the site key lets the other checks
+ * see a node that has one. */
+static bool load_keys(const struct yk_config *config, bool is_check, struct yk_auth *auth,
+                      struct yk_refusal *why)
+{
+    bool hides_key = yk_credential_is_hidden(config->psk_file);
+    bool hides_next = yk_credential_is_hidden(config->psk_file_next);
+    const char *visible = !hides_key ? config->psk_file : !hides_next ? config->psk_file_next : "";
+
+    if (!is_check || (!hides_key && !hides_next)) {
+        return yk_config_load_keys(config, auth, yk_start_print_error, why);
+    }
+    if (!yk_key_load(auth, visible, "", yk_start_print_error, why)) {
+        return yk_config_refuse_from(config->key_from, why);
+    }
+    if (hides_key) {
+        yk_auth_init(auth, yk_slice_of("stand-in"), yk_slice_of(""));
+    }
+    return true;
+}
+
 static int start_configured(const struct yk_config *config, const struct yk_start_options *options)
 {
     struct yk_auth *auth = yk_guard_allocate(sizeof *auth);
@@ -250,7 +275,7 @@ static int start_configured(const struct yk_config *config, const struct yk_star
         yk_refuse(&why, YK_EXIT_INTERNAL, "cannot allocate memory for the key");
         return refuse(&why);
     }
-    if (!yk_config_load_keys(config, auth, yk_start_print_error, &why)) {
+    if (!load_keys(config, options->check, auth, &why)) {
         return refuse(&why);
     }
     if (!yk_node_check_fit(config, auth, options->config, &why)) {

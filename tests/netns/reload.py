@@ -86,6 +86,22 @@ def test_a_broken_configuration_keeps_the_old_one_running(lab):
     reload(dec)
 
 
+def test_only_a_check_goes_on_without_a_hidden_credential(lab):
+    """tests/screen/reloads.py has the real systemd."""
+    dec = case.offline(lab).commission()
+    credential = "/run/credentials/yoke-agent@dec.service/site.psk"
+    change(dec, psk_file=credential)
+    dec.host.run(["mkdir", "-m", "755", "/run/credentials"])
+    case.refused(case.run_agent(dec, "--check"), 78, credential)
+    dec.host.run(["chmod", "0", "/run/credentials"])
+    said = case.exits(case.run_agent(dec, "--check"), 0, "the check of a reload")
+    case.true("key: not checked" in said.out and "OPEN" not in said.err, repr(said))
+    case.refused(case.run_agent(dec), 78, credential)
+    for members in ({"psk_file_next": "/absent"}, {"psk_file": "/absent", "psk_file_next": credential}):
+        change(dec, **members)
+        case.refused(case.run_agent(dec, "--check"), 78, "/absent")
+
+
 def test_a_name_is_applied_and_what_takes_a_restart_is_named_and_left(lab):
     dec = case.decoder(lab, name="before")
     change(dec, node={**dec.config["node"], "name": "after", "kind": "usb"}, limits={"tracked": 100})

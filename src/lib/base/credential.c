@@ -3,8 +3,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #define ORIGINALS "/etc/yoke/"
+#define COPIES "/run/credentials/"
 
 void yk_credential_name_original(char text[YK_REFUSAL_MAX], const char *name)
 {
@@ -23,4 +25,13 @@ void yk_credential_name_original(char text[YK_REFUSAL_MAX], const char *name)
     }
     yk_append(out, sizeof out, "", "%s", rest);
     memcpy(text, out, sizeof out);
+}
+
+/* systemd covers the directory with an empty one that has no permissions. */
+bool yk_credential_is_hidden(const char *path)
+{
+    struct stat facts;
+
+    return strncmp(path, COPIES, strlen(COPIES)) == 0 && stat(COPIES, &facts) == 0 &&
+           (facts.st_mode & ACCESSPERMS) == 0;
 }

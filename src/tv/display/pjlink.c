@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/credential.h"
 #include "display/pjlink_session.h"
 
 #define ADVICE "check the projector's status lights, and that network standby is enabled"
@@ -181,6 +182,7 @@ static bool survey(const struct yk_display_settings *settings, struct yk_display
 {
     char password[YK_PJLINK_PASSWORD_MAX + 1];
     bool good = settings->pjlink.password_file == NULL ||
+                yk_credential_is_hidden(settings->pjlink.password_file) ||
                 yk_pjlink_password_read(password, settings->pjlink.password_file, result);
 
     explicit_bzero(password, sizeof password);
