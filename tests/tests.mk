@@ -90,7 +90,8 @@ $(BUILD)/pjlink/node_modules: tests/venue/pjlink/package.json tests/venue/pjlink
 $(BUILD)/clients/node_modules: tests/clients/package.json tests/clients/package-lock.json
 $(BUILD)/browser/node_modules $(BUILD)/pjlink/node_modules $(BUILD)/clients/node_modules:
 	@mkdir -p $(@D)
-	$(Q)cp $^ $(@D) && cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error
+	$(Q)cp $^ $(@D) && cd $(@D) && { "$(CURDIR)/tools/retry" npm ci --ignore-scripts --no-audit --no-fund --loglevel=error || \
+	    { rm -rf node_modules; exit 1; }; }
 
 control-test: ## test: test the control server's API and panel protocols with third-party clients
 	$(Q)tools/deps control-test

@@ -169,7 +169,7 @@ STAGES = [
     dev(
         "makefile",
         "tests/makefile/* tests/lib/source_tree.py tests/lib/unittests.py tools/compile-commands "
-        "tools/uninstall debian/changelog CHANGELOG.md docs/install/*",
+        "tools/retry tools/uninstall debian/changelog CHANGELOG.md docs/install/*",
         scans="*.mk src/*.[ch] *.md docs/* examples/* systemd/*",
         goals="programs",
         takes_tests=True,

@@ -7,6 +7,7 @@ import subprocess
 
 HERE = pathlib.Path(__file__).resolve().parent
 BUILD = HERE.parents[1] / "build/lint"
+RETRY = HERE.parent / "retry"
 NODE_MODULES = BUILD / "node_modules"
 RUFF_VERSION = "0.16.9"
 
@@ -23,7 +24,7 @@ def system(name: str) -> str:
 
 def install(argv: list[str], remedy: str) -> None:
     BUILD.mkdir(parents=True, exist_ok=True)
-    done = subprocess.run(argv, cwd=BUILD, capture_output=True, text=True, check=False)
+    done = subprocess.run([RETRY, *argv], cwd=BUILD, capture_output=True, text=True, check=False)
     if done.returncode != 0:
         raise ToolError(f"{' '.join(argv)}: exit {done.returncode}; {remedy}\n{done.stdout}{done.stderr}")
 
@@ -42,12 +43,11 @@ def find_or_install_ruff() -> str:
     remedy = f"install ruff with `pipx install ruff=={RUFF_VERSION}`"
     if not shutil.which("micromamba"):
         raise ToolError(f"ruff is not on PATH; {remedy}, or install micromamba to have it downloaded")
-    # The executable does not need the Python that its package depends on.
+    # The executable does not need the Python that its package depends on. With --quiet, no error would be printed.
     install(
         [
             "micromamba",
             "create",
-            "--quiet",
             "--yes",
             "--prefix",
             str(prefix),
