@@ -4,8 +4,10 @@ import certificates
 import club
 import club_probes
 import fixtures
+import former_files
 import hall
 import hall_probes
+import heartbeats
 import hotel_fixtures
 import hotel_probes
 import hotel_readers
@@ -35,6 +37,7 @@ WRITERS = by_version(
         "0.5.0": [club.write_club],
         "0.6.0": [hall.write_hall],
         "0.7.0": [certificates.write_certificates],
+        "0.8.0": [former_files.write_former_files],
     }
 )
 READERS = by_version(
@@ -46,6 +49,7 @@ READERS = by_version(
         "0.5.0": [club.club_schedules, pub_readers.browser_link, pub_readers.repaired_database],
         "0.6.0": [hall.hall_nodes, pub_readers.offline_devices],
         "0.7.0": [certificates.renewed_certificates, pub_readers.full_log],
+        "0.8.0": [former_files.former_files, heartbeats.heartbeat_url],
     }
 )
 PROBES = by_version(
@@ -57,6 +61,7 @@ PROBES = by_version(
         "0.5.0": club_probes.PROBES,
         "0.6.0": hall_probes.PROBES,
         "0.7.0": [*hall_probes.LATER_PROBES, certificates.renewal_statuses],
+        "0.8.0": [former_files.replacement_statuses, heartbeats.heartbeat_api],
     }
 )
 HELPERS = {"journals": "0.1.0", "streams": "0.3.0"}  # C programs

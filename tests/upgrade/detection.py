@@ -7,7 +7,9 @@ import sqlite3
 
 import certificates
 import club
+import former_files
 import hall
+import heartbeats
 import history
 import hotel_probes
 import hotel_readers
@@ -400,6 +402,28 @@ def test_a_log_without_its_limit_is_reported(lab):
     release = copy_release(lab, "0.7.0")
     (release / "pub/office/etc/yoke-control/first-box").unlink()
     expect_losses(lab, release, pub_readers.full_log, "/new entries/displaces")
+
+
+def test_a_lost_heartbeat_is_reported(lab):
+    release = copy_release(lab, "0.8.0")
+    delete_records(release / "pub/office", "kind = 'alert_destinations'")
+    expect_losses(lab, release, heartbeats.heartbeat_url, "/path")
+
+
+def test_an_unknown_key_mark_or_another_former_authority_is_reported(lab):
+    release = copy_release(lab, "0.8.0")
+    folder = release / "former/files" / former_files.FOLDER
+    replace(folder / "page.key", "# yoke created", "# somebody created")
+    for kind in ("crt", "key"):
+        (folder / f"authority.{kind}.former-2").replace(folder / f"authority.{kind}.former")
+    expect_losses(
+        lab,
+        release,
+        former_files.former_files,
+        "/a new CA/unchanged copies",
+        "/a key without its certificate/new copies",
+        "/the former CA/same CA",
+    )
 
 
 def test_a_reply_may_gain_members_but_a_request_no_arguments(_lab):

@@ -21,6 +21,7 @@ COMMITS = {
     "0.5.0": "c33a9129",
     "0.6.0": "3bfd7a6a",
     "0.7.0": "14727e08",
+    "0.8.0": "042f474d",
 }  # oldest first
 LAST = list(COMMITS)[-1]
 

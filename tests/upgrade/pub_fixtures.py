@@ -19,7 +19,7 @@ from hotel_fixtures import pack_update, start_site, upload
 from installation import PASSWORD, PATIENT
 from lab import wait_for
 from pub import CERTIFICATES, HOSTS, RESCUE_CODE, ZONE, Pub, boxes_of, replace_box
-from venue import devices_of
+from venue import WEBHOOK_PORT, devices_of
 from webclient import CONTROL_PORT
 
 RECORD_TYPES = {"continued", "heirs", "recovery", "recovery_copy", "recovery_drafts", "rescues"}
@@ -50,6 +50,8 @@ IPTV = {"url": "rtp://10.0.7.9@232.1.1.5:1234", "program": 2, "language": "deu"}
 CARD_FORM = {"device": CARD, "size": "auto", "frame_rate": 50}
 # From 0.6.0.
 PAGE_AS_IS = {"url": "https://127.0.0.1:8443/visitors", "certificate": FINGERPRINT, "show_as_is": True}
+# From 0.8.0. The server calls no loopback address, so this is a lab's second host.
+HEARTBEAT_URL = f"http://10.77.0.2:{WEBHOOK_PORT}/api/push/s3cr3t?status=up&msg=The%20Anchor"
 APPLIANCES = {
     "Sky": {"audio_channel": 7, "tuner": "directv:127.0.0.1"},
     "Pool": {
@@ -271,6 +273,8 @@ def write_pub(lab, release):
         use_later_settings(admin, office, nodes)
     if release in history.recorded("0.7.0"):
         use_low_delay_and_rooms(admin, office)
+    if release in history.recorded("0.8.0"):
+        admin.call("PUT", "/alerts/heartbeat", {"url": HEARTBEAT_URL})
     add_records(admin, bar.id, nodes)
     context |= {
         "office": office.id,

@@ -65,6 +65,7 @@ def site_records(admin):
         "presets": [pick(preset, "name", "lines", "channels") for preset in state["salvos"]],
         "favourites": {source["name"]: source.get("favourites") for source in state["sources"]},
         "recovery": pick(state["boxes"]["recovery"], "state", "made_ms"),
+        "heartbeat": admin.call("GET", "/alerts")["destinations"].get("heartbeat"),
     }
 
 
@@ -185,12 +186,12 @@ def pub_spare(lab, release):
     return values
 
 
-def host_with_database(lab, release, box):
+def host_with_database(lab, release, box, clock=None):
     """Its clock is just after the recording."""
     office = Installation(lab)
     office.run("keygen")
     shutil.copyfile(release / "pub" / box / DATABASE, office.root / DATABASE)
-    office.env |= recorded_clock(lab, release / "pub").env
+    office.env |= (clock or recorded_clock(lab, release / "pub")).env
     return office
 
 
