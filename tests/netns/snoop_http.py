@@ -330,13 +330,15 @@ def high_water_kb(pid):
 def test_a_screen_loses_no_frame_and_answers_its_keys_under_siege(lab):
     host = lab.host("mon")
     screen = snoop_top.Screen(lab, host, "--http", "127.0.0.1:9754")
-    node = case.join(lab, lab.host("py"), "enc-1", "producer")
+    sender = lab.host("py")
+    node = case.join(lab, sender, "enc-1", "producer")
     screen.wait("the node", lambda text: "enc-1" in text)
     siege = Siege(host, 9754)
     for number in range(600):
         node.send("evt", {"event": f"e-{number}", "detail": {}})
         time.sleep(0.005)
-    screen.wait("the last event", lambda text: "e-599" in text)
+    case.join(lab, sender, "enc-last", "producer")
+    screen.wait("the last event", lambda text: "enc-last  online" in text)
     asked = time.monotonic()
     screen.keys("q")
     text = screen.left()
