@@ -1,5 +1,6 @@
 #include "monitor/history_words.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "base/duration.h"
@@ -109,13 +110,14 @@ static void add_fault(char *out, const struct yk_site *site, const struct yk_his
     add_fallback(out, site, entry);
 }
 
-static void add_warning(char *out, const struct yk_history_entry *entry)
+const char *yk_history_warning(char out[YK_HISTORY_TEXT_MAX], const struct yk_history_entry *entry)
 {
     const struct yk_fault_info *info = yk_fault_info(entry->fault);
     char own[YK_REPORT_DETAIL_MAX + 1];
 
-    ADD(out, "warning: %s [%s]",
-        yk_warning_report(own, entry->peer, entry->fault) ? own : info->detail, info->code);
+    snprintf(out, YK_HISTORY_TEXT_MAX, "%s [%s]",
+             yk_warning_report(own, entry->peer, entry->fault) ? own : info->detail, info->code);
+    return out;
 }
 
 static void add_end(char *out, const struct yk_site *site, const struct yk_history_entry *entry)
@@ -161,7 +163,7 @@ const char *yk_history_text(char out[YK_HISTORY_TEXT_MAX], const struct yk_site 
                             const struct yk_history_entry *entry)
 {
     const struct yk_node_verdict *verdict = &entry->condition.verdict;
-    char absence[YK_DURATION_MAX];
+    char absence[YK_DURATION_MAX], warning[YK_HISTORY_TEXT_MAX];
 
     out[0] = '\0';
     switch (entry->kind) {
@@ -199,7 +201,7 @@ const char *yk_history_text(char out[YK_HISTORY_TEXT_MAX], const struct yk_site 
         }
         break;
     case YK_HISTORY_WARNING:
-        add_warning(out, entry);
+        ADD(out, "warning: %s", yk_history_warning(warning, entry));
         break;
     case YK_HISTORY_WARNING_ENDED:
         add_end(out, site, entry);

@@ -5,6 +5,7 @@
 
 #include "base/refusal.h"
 #include "lib/suite.h"
+#include "monitor/history.h"
 #include "monitor/history_words.h"
 #include "unit/snoop_rig.h"
 
@@ -140,7 +141,9 @@ START_TEST(a_passing_state_that_lasts_is_told)
     start();
     switch_to("cam", "op-b");
     set(&tv, YK_STATE_PENDING, YK_FAULT_NO_PICTURE);
-    pass(3);
+    pass(4);
+    expect("");
+    pass(1);
     expect("tv No picture: it has not confirmed playback yet [no-picture]\n");
     set(&tv, YK_STATE_ACTIVE, YK_FAULT_NONE);
     pass(1);
@@ -169,6 +172,45 @@ START_TEST(a_driver_that_retries_gets_one_line)
     set(&tv, YK_STATE_ACTIVE, YK_FAULT_NONE);
     pass(4);
     expect("cam cleared: Failed [process-failed]\ntv shows cam again\n");
+    stop();
+}
+END_TEST
+
+START_TEST(a_player_that_keeps_crashing_is_told_twice)
+{
+    start();
+    for (int attempt = 0; attempt < 9; attempt++) {
+        set(&tv, YK_STATE_ERROR, YK_FAULT_PROCESS_FAILED);
+        pass(1);
+        set(&tv, YK_STATE_ACTIVE, YK_FAULT_NONE);
+        pass(12);
+    }
+    expect("tv Failed: it failed and will be retried [process-failed]\ntv shows cam again\n"
+           "tv Failed: it failed and will be retried [process-failed]\n");
+    pass(30);
+    expect("tv shows cam again\n");
+    stop();
+}
+END_TEST
+
+START_TEST(a_screen_that_returns_just_before_its_source_has_no_fault)
+{
+    start();
+    cam.role = tv.role = YK_ROLE_NONE;
+    pass(20);
+    lines[0] = '\0';
+    tv.role = YK_ROLE_CONSUMER;
+    pass(2);
+    cam.role = YK_ROLE_PRODUCER;
+    set(&cam, YK_STATE_PENDING, YK_FAULT_NOT_READY);
+    set(&tv, YK_STATE_PENDING, YK_FAULT_SOURCE_NOT_READY);
+    pass(2);
+    set(&cam, YK_STATE_ACTIVE, YK_FAULT_NONE);
+    set(&tv, YK_STATE_ACTIVE, YK_FAULT_NONE);
+    pass(1);
+    ck_assert_ptr_null(strchr(lines, '['));
+    ck_assert_ptr_nonnull(strstr(lines, "; shows cam\n"));
+    lines[0] = '\0';
     stop();
 }
 END_TEST
@@ -333,6 +375,8 @@ START_TEST(a_sender_with_another_key_is_told_once_and_within_a_limit)
     pass(120);
     ck_assert_uint_eq(forge(10), 0);
     ck_assert_uint_eq(forge(1000), 2);
+    pass(3600);
+    ck_assert_uint_eq(forge(1), 1);
     stop();
 }
 END_TEST
@@ -361,6 +405,8 @@ int main(void)
     const TTest *const tests[] = {a_switch_hides_the_states_that_it_passes_through,
                                   a_passing_state_that_lasts_is_told,
                                   a_driver_that_retries_gets_one_line,
+                                  a_player_that_keeps_crashing_is_told_twice,
+                                  a_screen_that_returns_just_before_its_source_has_no_fault,
                                   a_source_that_times_out_takes_its_screens_picture,
                                   a_warning_outlasts_a_switch_and_an_outage,
                                   a_tv_that_stops_answering_is_not_said_to_be_on,

@@ -1,0 +1,87 @@
+/* history_node.h - the changes of one node that people at a site would notice. States that the node
+ * only passes through are left out. No I/O, no clock. */
+#pragma once
+
+#include "core/site/observer.h"
+#include "diagnosis/condition.h"
+#include "diagnosis/label.h"
+
+#define YK_HISTORY_RECHECK_TIME YK_SECOND
+
+enum yk_history_kind {
+    YK_HISTORY_APPEARED,
+    YK_HISTORY_LEFT,
+    YK_HISTORY_RETURNED,
+    YK_HISTORY_SWITCHED,
+    YK_HISTORY_SWITCH_FAILED,
+    YK_HISTORY_FAULT,
+    YK_HISTORY_FAULT_ENDED,
+    YK_HISTORY_FALLBACK,
+    YK_HISTORY_FALLBACK_ENDED,
+    YK_HISTORY_WARNING,
+    YK_HISTORY_WARNING_ENDED,
+    YK_HISTORY_POWER,
+    YK_HISTORY_MUTE,
+    YK_HISTORY_OTHER_KEY,
+    YK_HISTORY_KIND_END
+};
+
+/* Valid during the call of the listener. */
+struct yk_history_entry {
+    enum yk_history_kind kind;
+    yk_time now;
+    struct yk_id id;
+    const struct yk_peer *peer; /* NULL only for SWITCH_FAILED and OTHER_KEY */
+    struct yk_condition condition;
+    bool changes_condition;    /* of a live node: its faults, warnings, power or fallback */
+    bool is_switch;            /* the source or the tile has changed */
+    enum yk_fault fault;       /* the fault or warning that has begun or ended */
+    yk_time absence;           /* RETURNED */
+    struct yk_origin_parts by; /* who switched, if the frames prove it */
+    const struct yk_operation *operation; /* SWITCH_FAILED */
+};
+
+typedef void yk_history_listener(void *owner, const struct yk_history_entry *entry);
+
+/* What a node shows, or why it does not. */
+struct yk_history_picture {
+    bool is_live;
+    bool is_failing; /* a driver is being retried */
+    enum yk_fault fault, cause;
+    uint64_t version;
+    struct yk_id source, fallback;
+    struct yk_tile tile;
+};
+
+/* A difference from what was told, which has to last for `length`. */
+struct yk_history_delay {
+    yk_time length, until; /* 0: there is none */
+};
+
+/* All zeros: nothing was told yet. */
+struct yk_history_node {
+    uint64_t version; /* of the pairing, at the last check */
+    yk_time tile_due; /* until then, a tile that it was sent may be missing */
+    struct yk_history_delay picture_delay, warnings_delay;
+    struct {
+        bool has_appeared, is_muted;
+        enum yk_off off;
+        yk_time left_at, recovered_at;
+        bool has_relapsed; /* a process has failed again soon after `recovered_at` */
+        yk_faults warnings;
+        struct yk_history_picture picture;
+    } told;
+};
+
+struct yk_history_check {
+    const struct yk_peers *peers;
+    yk_time now;
+    yk_time start_time; /* how long a node or its source may take to start */
+    yk_history_listener *listener;
+    void *owner;
+};
+
+/* Tells what has changed since the last call. True when a change has not lasted long enough yet, so
+ * that the node needs another check. */
+bool yk_history_node_check(struct yk_history_node *node, const struct yk_history_check *check,
+                           const struct yk_peer *peer, struct yk_condition condition);
