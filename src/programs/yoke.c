@@ -93,8 +93,11 @@ static void print_help(FILE *out)
                  "  $ sudo yoke add screen tv\n"
                  "  $ sudo yoke add source pattern --from test\n"
                  "  $ sudo yoke pair tv pattern\n"
-                 "Without the packages, start from the node files examples/cam.json and\n"
-                 "examples/tv.json; see \"yoke agent --help\".\n");
+                 "By hand, with copies of the node files examples/cam.json and examples/tv.json:\n"
+                 "  $ yoke keygen site.psk                     once, beside those files\n"
+                 "  $ yoke agent --commission --config FILE    once for each node\n"
+                 "  $ yoke agent --config FILE                 run the node\n"
+                 "  $ yoke snoop --history --config FILE       see what happens\n");
     for (size_t i = 0; i < VERB_COUNT; i++) {
         char left[64];
 

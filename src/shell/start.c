@@ -16,6 +16,7 @@
 #include "config/key.h"
 #include "config/store.h"
 #include "diagnosis/remedy.h"
+#include "media/multicast.h"
 #include "media/source_kind.h"
 #include "service/log.h"
 #include "shell/agent.h"
@@ -178,6 +179,10 @@ static int check(const struct yk_config *config, const char *path, const struct 
     }
     yk_start_check_network(config);
     yk_start_check_host(config);
+    if (strcmp(config->driver->name, "igmp") == 0) {
+        yk_igmp_media_note_typos((struct yk_slice){config->media, config->media_size},
+                                 yk_start_print_error);
+    }
     printf("%s: ok\nkey: %s%s%s\n", config->id.text,
            yk_credential_is_hidden(config->psk_file) ? "not checked (a hidden credential)" : key,
            config->key_from != NULL ? ", from " : "",

@@ -267,8 +267,10 @@ def test_what_cannot_stand_beside_it_is_refused(lab):
     for args in (["--check"], ["--topology", "text"], ["--read", "x.pcap"]):
         case.refused(snoop(host, key_of(lab), "--media", *args), 64, "--media")
     help_text = exits(snoop(host, None, "--help"), 0, "help").out
-    for words in ("all UDP traffic to the group", "CAP_NET_RAW", "--media [SOURCE]", "64 groups", "0.5 s"):
-        true(words in help_text, f"{words!r} in the help")
+    true("--media [SOURCE]" in help_text, help_text)
+    page = " ".join((lab_module.ROOT / "docs/man/yoke-snoop.1").read_text().split())
+    for words in ("all UDP traffic to the group", "CAP_NET_RAW", "64 groups", "0.5 s"):
+        true(words in page, f"{words!r} in the man page")
 
 
 def test_streams_on_the_control_interface_and_on_the_drivers_are_measured(lab):

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/endpoint.h"
+#include "base/nearest.h"
 #include "core/wire/stream_address.h"
 #include "media/announced.h"
 #include "media/protocol.h"
@@ -144,6 +145,30 @@ bool yk_igmp_media_read(struct yk_igmp_media *media, struct yk_slice json, const
     }
     yk_append(media->text, sizeof media->text, "@", "%s:%u", group, media->port);
     return read_seal(media, &index, why);
+}
+
+void yk_igmp_media_note_typos(struct yk_slice json, void (*note)(const char *line))
+{
+    static const char *const known[] = {"group",    "port",    "sender", "program",
+                                        "language", "hold_ms", "ttl"};
+    char name[YK_NEAREST_MAX], line[YK_REFUSAL_MAX];
+    struct yk_json index;
+
+    if (!yk_announced_index(&index, json)) {
+        return;
+    }
+    for (size_t key = 1; key < index.count; key = index.tokens[key + 1].next) {
+        const char *nearest = yk_announced_string(name, sizeof name, &index, key)
+                                  ? yk_nearest(name, known, sizeof known / sizeof *known)
+                                  : NULL;
+
+        if (nearest != NULL && strcmp(nearest, name) != 0) {
+            snprintf(line, sizeof line,
+                     "media: ignoring the unknown member %s; did you mean \"%s\"?",
+                     YK_ANNOUNCED(&index, key), nearest);
+            note(line);
+        }
+    }
 }
 
 bool yk_igmp_media_equal(const struct yk_igmp_media *a, const struct yk_igmp_media *b)

@@ -33,6 +33,9 @@ struct yk_igmp_media {
 bool yk_igmp_media_read(struct yk_igmp_media *media, struct yk_slice json, const uint8_t control[4],
                         struct yk_refusal *why);
 
+/* Calls `note` for each member of valid media that is ignored, but resembles a known one. */
+void yk_igmp_media_note_typos(struct yk_slice json, void (*note)(const char *line));
+
 /* False unless the text is a unicast IPv4 address; `sender` is then unchanged. */
 bool yk_igmp_sender_parse(struct in_addr *sender, const char *text);
 
