@@ -3,7 +3,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "diagnosis/trouble.h"
 #include "shell/agent_internal.h"
+#include "shell/status_line.h"
 
 #define DIAGNOSIS_PAUSE YK_SECOND
 #define NODE_DIAGNOSIS_PAUSE (3 * YK_SECOND) /* for each node of a folder */
@@ -31,15 +33,56 @@ static bool has_shared_cause(enum yk_event event)
            event == YK_NOTE_CLOCK_AHEAD || event == YK_EVENT_STARTED || event == YK_EVENT_STOPPING;
 }
 
-void yk_agent_log_event(const struct yk_agent_node *node, enum yk_event event,
-                        struct yk_slice detail, yk_time now)
+/* The counts are totals, so one line an hour is enough. log_strangers explains those of "auth". */
+static bool are_drops_due(const struct yk_agent_node *node, yk_time now)
+{
+    struct yk_agent *agent = node->agent;
+    uint64_t sum = 0;
+
+    for (int drop = YK_DROP_NONE + 1; drop < YK_DROP_DUP; drop++) {
+        sum += drop != YK_DROP_AUTH ? node->drops[drop] : 0;
+    }
+    if (sum == agent->drops_logged || now < agent->drops_due) {
+        return false;
+    }
+    agent->drops_logged = sum;
+    agent->drops_due = now + YK_HOUR;
+    return true;
+}
+
+void yk_agent_log_event(struct yk_agent_node *node, enum yk_event event, struct yk_slice detail,
+                        yk_time now)
 {
     struct yk_log_source shared = yk_agent_shared_log(node);
 
-    if (!is_about_site(event)) {
-        yk_log_event_from(has_shared_cause(event) ? &shared : &node->log, event, detail, now);
-    } else if (node == node->agent->nodes) {
+    if (is_about_site(event) && node != node->agent->nodes) {
+        return;
+    }
+    if (event == YK_EVENT_RX_DROP ? !are_drops_due(node, now)
+                                  : yk_fault_log_is_retry(node, event)) {
+        yk_log_kind_from(&node->log, YK_LOG_DEBUG, NULL, "%s %.*s", yk_event_name(event),
+                         (int)detail.size, (const char *)detail.data);
+    } else if (is_about_site(event)) {
         yk_log_event(event, detail, now);
+    } else {
+        yk_log_event_from(has_shared_cause(event) ? &shared : &node->log, event, detail, now);
+    }
+}
+
+static void log_strangers(struct yk_agent *agent, yk_time now)
+{
+    char text[YK_REFUSED_TEXT_MAX];
+    struct yk_node_view view;
+
+    yk_node_view(agent->nodes->core, &view);
+    for (int i = 0; i < YK_REFUSED_MAX; i++) {
+        const struct yk_refused *refused =
+            yk_site_refused(view.site, &view.site->refused[i].origin, now);
+
+        if (refused != NULL && refused->why == YK_REFUSED_KEY &&
+            yk_strangers_note(&agent->strangers, &refused->origin, now)) {
+            yk_log_kind(YK_LOG_WARNING, NULL, "%s", yk_refused_text(text, view.site, refused));
+        }
     }
 }
 
@@ -99,25 +142,32 @@ static void log_findings(struct yk_agent *agent)
 
 static void notify_node_status(struct yk_agent *agent, yk_time now)
 {
-    const struct yk_agent_node *node = agent->nodes;
+    struct yk_agent_node *node = agent->nodes;
+    char line[YK_NOTIFY_MAX] = "";
     struct yk_node_view view;
+    struct yk_peer self;
+    struct yk_condition condition = yk_agent_condition(node, &view, &self);
 
-    yk_node_view(node->core, &view);
-    yk_notify_status(
-        &agent->notify, &view,
-        agent->group.join.problem[0] != 0 ? agent->group.join.problem : node->save_failure, now);
+    yk_append(line, sizeof line, "", "%s",
+              agent->group.join.problem[0] != 0 ? agent->group.join.problem : node->save_failure);
+    if ((agent->reported & 1U << YK_CAUSE_OTHER_KEY) != 0) {
+        yk_append(line, sizeof line, "; ", "the other nodes use another key");
+    }
+    yk_status_line_add(line, view.site, &self, &condition, now);
+    yk_notify_status_text(&agent->notify, line, now);
 }
 
-/* Sends a line like "nodes: 238 active, 2 error, 1 not started". */
+/* Sends a line like "3 with a problem; nodes: 238 active, 2 error, 1 not started". */
 static void notify_folder_status(struct yk_agent *agent, yk_time now)
 {
-    unsigned counts[YK_STATE_END] = {0}, refused = 0;
+    unsigned counts[YK_STATE_END] = {0}, refused = 0, problems = 0;
     char line[YK_NOTIFY_MAX] = "", states[YK_NOTIFY_MAX] = "";
     struct yk_node_view view;
 
     for (const struct yk_agent_node *node = agent->nodes; node != NULL; node = node->next) {
         yk_node_view(node->core, &view);
         counts[view.state]++;
+        problems += node->fault_log.culprit.size > 0;
     }
     for (int state = YK_STATE_NONE + 1; state < YK_STATE_END; state++) {
         if (counts[state] > 0) {
@@ -130,6 +180,9 @@ static void notify_folder_status(struct yk_agent *agent, yk_time now)
         refused += file->phase == YK_NODE_FILE_REFUSED;
     }
     yk_append(line, sizeof line, "", "%s", agent->group.join.problem);
+    if (problems > 0) {
+        yk_append(line, sizeof line, "; ", "%u with a problem", problems);
+    }
     yk_append(line, sizeof line, "; ", "nodes: %s", states);
     if (refused > 0) {
         yk_append(line, sizeof line, ", ", "%u not started", refused);
@@ -143,6 +196,7 @@ static void report_nodes(struct yk_agent *agent, yk_time now)
 
     for (struct yk_agent_node *node = agent->nodes; node != NULL; node = node->next) {
         yk_log_flush_from(&node->log, now);
+        yk_fault_log_check(node, now);
         yk_agent_diagnose_node(node, &findings);
         yk_findings_follow(&node->reported, &findings, node, log_node_finding);
     }
@@ -158,9 +212,15 @@ void yk_agent_report(struct yk_agent *agent, yk_time now)
     if (now >= agent->diagnosed_at + DIAGNOSIS_PAUSE) {
         agent->diagnosed_at = now;
         log_findings(agent);
+        log_strangers(agent, now);
+        if (agent->args->folder == NULL) {
+            yk_fault_log_check(agent->nodes, now);
+        }
     }
     if (agent->args->folder == NULL) {
-        if (yk_notify_wants_status(&agent->notify, now)) {
+        if (yk_notify_wants_status(&agent->notify, now) &&
+            now >= agent->status_checked_at + YK_NOTIFY_PAUSE) {
+            agent->status_checked_at = now;
             notify_node_status(agent, now);
         }
     } else if (now >= agent->nodes_diagnosed_at + NODE_DIAGNOSIS_PAUSE) {

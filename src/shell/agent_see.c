@@ -60,6 +60,16 @@ void yk_agent_see(struct yk_agent_node *node, struct yk_node_view *view,
                    &facts->querier);
 }
 
+struct yk_condition yk_agent_condition(struct yk_agent_node *node, struct yk_node_view *view,
+                                       struct yk_peer *self)
+{
+    struct yk_status_facts facts;
+
+    see_quickly(node, view, &facts);
+    yk_status_self(self, view, &facts);
+    return yk_condition_of(view->peers, self);
+}
+
 static void diagnose_node(const struct yk_status_facts *facts, struct yk_findings *findings)
 {
     size_t kept = 0;

@@ -174,6 +174,25 @@ static json_t *describe_querier(const struct yk_querier_seen *seen)
                      (json_int_t)(seen->listened / YK_MS), "heard", received);
 }
 
+static json_t *describe_other_keys(const struct yk_site *site, yk_time now)
+{
+    json_t *list = json_array();
+    char ip[16];
+
+    for (int i = 0; i < YK_REFUSED_MAX; i++) {
+        const struct yk_refused *refused = yk_site_refused(site, &site->refused[i].origin, now);
+
+        if (refused != NULL && refused->why == YK_REFUSED_KEY) {
+            write_ip(ip, refused->from.ip);
+            json_array_append_new(
+                list, json_pack("{s:s,s:s,s:i}", "id", refused->origin.text,
+                                refused->from.network != YK_OWN_NETWORK ? "relay" : "address", ip,
+                                "network", refused->from.network));
+        }
+    }
+    return list;
+}
+
 void yk_status_see(struct yk_status_facts *facts, const struct yk_node_view *view)
 {
     struct yk_evidence *evidence = &facts->evidence;
@@ -224,6 +243,7 @@ json_t *yk_status_describe(const struct yk_node_view *view, const struct yk_stat
                   describe_self(view, facts), "querier", describe_querier(&facts->querier));
     if (status != NULL) {
         add_findings(status, &facts->evidence);
+        json_object_set_new(status, "other_keys", describe_other_keys(view->site, now));
     }
     if (status != NULL && facts->folder != NULL) {
         yk_status_folder_extend(facts->folder, status);

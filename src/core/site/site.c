@@ -121,23 +121,21 @@ static enum yk_refused_why why_refused(const struct yk_site *site, const struct 
                : 0;
 }
 
-static void note_refused(struct yk_site *site, const struct yk_frame *frame, enum yk_drop drop,
-                         struct yk_address from, yk_time now)
+void yk_site_note_refused(struct yk_site *site, struct yk_refused refused)
 {
     struct yk_refused *record = &site->refused[0];
-    enum yk_refused_why why = why_refused(site, frame, drop, from, now);
 
-    if (why == 0) {
+    if (refused.why == 0) {
         return;
     }
     for (int i = 0; i < YK_REFUSED_MAX; i++) {
-        if (yk_id_equal(&site->refused[i].origin, &frame->origin)) {
+        if (yk_id_equal(&site->refused[i].origin, &refused.origin)) {
             record = &site->refused[i];
             break;
         }
         record = site->refused[i].at < record->at ? &site->refused[i] : record;
     }
-    *record = (struct yk_refused){.origin = frame->origin, .from = from, .why = why, .at = now};
+    *record = refused;
 }
 
 const struct yk_refused *yk_site_refused(const struct yk_site *site, const struct yk_id *id,
@@ -161,7 +159,9 @@ enum yk_drop yk_site_receive(struct yk_site *site, struct yk_slice bytes, struct
     memset(change, 0, sizeof *change);
     from = locate(site, frame, drop, from);
     if (drop != YK_DROP_NONE) {
-        note_refused(site, frame, drop, from, now);
+        yk_site_note_refused(site,
+                             (struct yk_refused){frame->origin, from,
+                                                 why_refused(site, frame, drop, from, now), now});
     }
     if (!yk_drop_is_verified(drop) || yk_id_equal(&frame->origin, &site->self)) {
         return drop;

@@ -49,6 +49,8 @@ void yk_site_init(struct yk_site *site, void *memory, uint32_t tracked, const st
  * the network of `from`. */
 enum yk_drop yk_site_receive(struct yk_site *site, struct yk_slice bytes, struct yk_address from,
                              yk_time now, struct yk_frame *frame, struct yk_peer_change *change);
+/* Remembers a refused sender, also one that an agent of this host has reported. */
+void yk_site_note_refused(struct yk_site *site, struct yk_refused refused);
 /* The last refused frame with this origin, if it was received within
  * YK_REFUSED_RECENT; otherwise NULL. */
 const struct yk_refused *yk_site_refused(const struct yk_site *site, const struct yk_id *id,

@@ -19,6 +19,7 @@ struct yk_switcher_runner {
     uv_timer_t timer;
     struct yk_process *process; /* NULL: the program is not running */
     unsigned lines;
+    struct yk_process_end last_end;
     /* Set when the last member has left. */
     void (*left)(void *host);
     void *host;
@@ -44,14 +45,15 @@ static void wait_for_run(struct yk_switcher_runner *runner)
     yk_timer_start_at(&runner->timer, start_run, yk_switcher_deadline(&runner->switcher));
 }
 
-static void end_run(struct yk_switcher_runner *runner, const char *failure)
+/* `is_new`: the program has ended in another way than the last time. */
+static void end_run(struct yk_switcher_runner *runner, const char *failure, bool is_new)
 {
     const struct yk_driver_env *env = env_of(runner);
     struct yk_switcher *switcher = &runner->switcher;
     bool was_down = switcher->health == YK_SWITCHER_DOWN;
 
     yk_switcher_end_run(switcher, failure, uv_hrtime());
-    if (switcher->health != YK_SWITCHER_UP && !was_down) {
+    if (switcher->health != YK_SWITCHER_UP && (!was_down || is_new)) {
         env->log(env->host, YK_LOG_WARNING, "%s: the program %s", switcher->name.text,
                  switcher->failure);
     } else if (switcher->health == YK_SWITCHER_UP && was_down) {
@@ -75,16 +77,19 @@ static void timer_closed(uv_handle_t *timer)
 static void process_ended(struct yk_switcher_runner *runner)
 {
     char failure[YK_DEVICE_COMMAND_CAUSE_MAX];
-    bool has_failed = yk_device_command_failure(yk_process_end(runner->process), failure);
+    const struct yk_process_end *end = yk_process_end(runner->process);
+    bool has_failed = yk_device_command_failure(end, failure);
+    bool is_new = !yk_process_ended_alike(&runner->last_end, end);
 
+    runner->last_end = *end;
     runner->process = NULL;
     if (runner->left != NULL) {
         uv_close((uv_handle_t *)&runner->timer, timer_closed);
     } else if (runner->lines > LINES_MAX) {
         snprintf(failure, sizeof failure, "printed more than %d lines", LINES_MAX);
-        end_run(runner, failure);
+        end_run(runner, failure, is_new);
     } else {
-        end_run(runner, has_failed ? failure : NULL);
+        end_run(runner, has_failed ? failure : NULL, is_new);
     }
 }
 
@@ -111,6 +116,7 @@ static void start_run(uv_timer_t *timer)
     size_t count = yk_command_words(runner->command, argv);
     char password_file[sizeof PASSWORD_FILE + YK_ID_MAX], switches[YK_REFUSAL_MAX] = "";
     struct yk_spawn_how how = YK_SPAWN_STREAM;
+    bool is_down = runner->switcher.health == YK_SWITCHER_DOWN;
     struct yk_switcher_run run;
     struct yk_refusal why;
 
@@ -120,7 +126,8 @@ static void start_run(uv_timer_t *timer)
         yk_append(switches, sizeof switches, " ", "%s", run.switches[i]);
     }
     if (run.count > 0) {
-        env->log(env->host, YK_LOG_INFO, "%s: set %s", runner->switcher.name.text, switches);
+        env->log(env->host, is_down ? YK_LOG_DEBUG : YK_LOG_INFO, "%s: set %s",
+                 runner->switcher.name.text, switches);
     }
     snprintf(password_file, sizeof password_file, PASSWORD_FILE, runner->switcher.name.text);
     how.folder = password_file;
@@ -128,8 +135,8 @@ static void start_run(uv_timer_t *timer)
     runner->lines = 0;
     runner->process = yk_process_start(env->loop, argv, &how, runner, on_process, &why);
     if (runner->process == NULL) {
-        env->log(env->host, YK_LOG_WARNING, "%s", why.text);
-        end_run(runner, "cannot be started");
+        env->log(env->host, is_down ? YK_LOG_DEBUG : YK_LOG_WARNING, "%s", why.text);
+        end_run(runner, "cannot be started", false);
     }
 }
 

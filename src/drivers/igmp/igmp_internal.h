@@ -35,10 +35,15 @@ struct yk_igmp {
     struct yk_igmp_encoder *encoder; /* NULL: the process is not yoke-encoder */
     struct yk_process *process;      /* NULL: no process, not even one that is ending */
     bool is_retrying;                /* the encoder is restarted until its input returns */
-    bool ending;                     /* the process has been asked to stop */
-    struct yk_refusal failure;       /* why the last attempt failed; text "": it did not */
-    enum yk_fault fault;             /* the code of `failure` */
-    void (*closed)(void *host);      /* called when closed; NULL until close is called */
+    struct {
+        struct yk_process_end end;    /* of the last process */
+        bool has_failed, is_repeated; /* it had not been asked to stop; nor had the one before */
+        yk_time started_at;
+    } runs;
+    bool ending;                /* the process has been asked to stop */
+    struct yk_refusal failure;  /* why the last attempt failed; text "": it did not */
+    enum yk_fault fault;        /* the code of `failure` */
+    void (*closed)(void *host); /* called when closed; NULL until close is called */
 };
 
 /* Establishes what is missing, leaves everything else alone, and reports the result. */

@@ -34,6 +34,7 @@ void yk_igmp_release_route(struct yk_igmp *self)
 {
     leave(self);
     self->at.index = 0;
+    self->runs.has_failed = self->runs.is_repeated = false;
     end_process(self);
 }
 
@@ -103,10 +104,24 @@ static bool ensure_membership(struct yk_igmp *self)
 
 static void on_process(void *context, enum yk_process_event event, const char *text);
 
+/* A process that has run for this long has recovered, whatever ended the one before. */
+static bool is_young(const struct yk_igmp *self)
+{
+    return uv_hrtime() < self->runs.started_at + YK_RETRY_MAX;
+}
+
+static void note_end(struct yk_igmp *self, const struct yk_process_end *end)
+{
+    self->runs.is_repeated = self->runs.has_failed && !self->ending && is_young(self) &&
+                             yk_process_ended_alike(&self->runs.end, end);
+    self->runs.has_failed = !self->ending;
+    self->runs.end = *end;
+}
+
 /* A restart each second must not flood the log. The node logs the fault itself. */
 static enum yk_log_level process_log_level(const struct yk_igmp *self, enum yk_log_level usual)
 {
-    return self->is_retrying ? YK_LOG_DEBUG : usual;
+    return self->is_retrying || (self->runs.is_repeated && is_young(self)) ? YK_LOG_DEBUG : usual;
 }
 
 static bool start_process(struct yk_igmp *self, const char *const argv[])
@@ -114,6 +129,7 @@ static bool start_process(struct yk_igmp *self, const char *const argv[])
     struct yk_spawn_how how = YK_SPAWN_STREAM;
     int error;
 
+    self->runs.started_at = uv_hrtime();
     how.folder = yk_igmp_settings_make_cache(&self->settings, &error);
     if (error != 0) {
         self->env.log(self->env.host, process_log_level(self, YK_LOG_WARNING),
@@ -254,6 +270,7 @@ static void process_ended(struct yk_igmp *self, const char *how)
     const struct yk_process_end *end = yk_process_end(self->process);
     bool started = end->way != YK_PROCESS_UNSTARTED;
 
+    note_end(self, end);
     self->is_retrying = self->encoder != NULL && end->way == YK_PROCESS_EXITED &&
                         end->number == YK_EXIT_NOT_YET &&
                         yk_igmp_encoder_restart_soon(self->encoder);

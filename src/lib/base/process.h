@@ -52,6 +52,13 @@ struct yk_process_end {
     char last_line[YK_PROCESS_LINE_MAX + 1];
 };
 
+/* The same exit status, signal or errno, whatever the process wrote. */
+static inline bool yk_process_ended_alike(const struct yk_process_end *a,
+                                          const struct yk_process_end *b)
+{
+    return a->way == b->way && a->number == b->number && a->late == b->late;
+}
+
 /* Receives the events of a process. `text` is the line for OUTPUT, a sentence about how it
  * ended or why it could not start for ENDED, otherwise "". It is never called from inside a
  * function of this header. */

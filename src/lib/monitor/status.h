@@ -21,6 +21,8 @@
  *   querier: {"interface": on which media arrive, "unheard": why queries cannot be received, or
  *     null, "listened_ms", "heard": the last IGMP query, {"address", "version", "age_ms"}, or
  *     null},
+ *   other_keys: the senders of frames with another key in the last 10 s, which anybody can forge:
+ *     [{"id", "network": 0 for this one, and "address" or else "relay"}],
  *   warnings: an array of strings for the operator,
  *   findings: the same texts with their causes and nodes: [{"cause": a slug of
  *     diagnosis/causes.def, "node": an id, or null for this host, "text"}].

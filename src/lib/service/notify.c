@@ -138,37 +138,6 @@ bool yk_notify_wants_status(const struct yk_notify *notify, yk_time now)
            (notify->reported_at == 0 || now - notify->reported_at >= YK_NOTIFY_PAUSE);
 }
 
-/* Writes what the route is: ", shows player-1", or "" for a producer. */
-static void write_route(char *out, size_t capacity, const struct yk_node_view *view)
-{
-    const char *producer = view->pairing->producer.text;
-
-    if (view->options->role == YK_ROLE_PRODUCER) {
-        out[0] = '\0';
-    } else if (producer[0] == '\0') {
-        snprintf(out, capacity, ", not paired");
-    } else if (view->state == YK_STATE_ACTIVE) {
-        snprintf(out, capacity, ", showing %s", producer);
-    } else {
-        snprintf(out, capacity, ", paired with %s", producer);
-    }
-}
-
-void yk_notify_status(struct yk_notify *notify, const struct yk_node_view *view,
-                      const char *problem, yk_time now)
-{
-    char line[YK_NOTIFY_MAX], route[YK_ID_MAX + 32], cause[YK_NOTIFY_MAX] = "";
-    const char *before = problem[0] != '\0' ? "; " : "";
-
-    write_route(route, sizeof route, view);
-    if (view->err.size > 0) {
-        snprintf(cause, sizeof cause, ": %.*s", (int)view->err.size, (const char *)view->err.data);
-    }
-    snprintf(line, sizeof line, "%s%s%s%s, %u nodes online%s", problem, before,
-             yk_state_name(view->state), route, view->peers->live_count, cause);
-    yk_notify_status_text(notify, line, now);
-}
-
 /* The line is escaped, so that a driver's text cannot end it early. */
 void yk_notify_status_text(struct yk_notify *notify, const char *line, yk_time now)
 {

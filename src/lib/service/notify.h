@@ -7,7 +7,7 @@
 #include <sys/un.h>
 #include <uv.h>
 
-#include "core/node/node.h"
+#include "core/wire/types.h"
 
 #define YK_NOTIFY_MAX 384             /* bytes of a status line; a longer error text is cut */
 #define YK_NOTIFY_PAUSE (250 * YK_MS) /* least time between two status lines */
@@ -46,8 +46,5 @@ void yk_notify_stopping(struct yk_notify *notify);
 /* True when a status line would be sent now: there is a service manager, and the last line is at
  * least YK_NOTIFY_PAUSE old. */
 bool yk_notify_wants_status(const struct yk_notify *notify, yk_time now);
-/* Sends the node's state in one line, with `problem` first unless it is "", if the line differs
- * from the last one. */
-void yk_notify_status(struct yk_notify *notify, const struct yk_node_view *view,
-                      const char *problem, yk_time now);
+/* Sends the line if it differs from the last one. */
 void yk_notify_status_text(struct yk_notify *notify, const char *line, yk_time now);
