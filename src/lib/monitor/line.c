@@ -70,14 +70,20 @@ void yk_line_version(struct yk_json_writer *line, const struct yk_version *versi
 
 void yk_line_verdict(struct yk_json_writer *line, struct yk_node_verdict verdict)
 {
+    yk_line_verdict_as(line, "verdict", verdict);
+}
+
+void yk_line_verdict_as(struct yk_json_writer *line, const char *key,
+                        struct yk_node_verdict verdict)
+{
     struct yk_verdict_members members;
 
     if (verdict.fault == YK_FAULT_NONE) {
-        yk_line_null(line, "verdict");
+        yk_line_null(line, key);
         return;
     }
     yk_verdict_members(&members, &verdict);
-    yk_json_key(line, "verdict");
+    yk_json_key(line, key);
     yk_json_open(line, '{');
     for (size_t i = 0; i < YK_VERDICT_MEMBERS; i++) {
         yk_line_name(line, members.list[i].name, members.list[i].value);

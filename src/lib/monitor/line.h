@@ -34,6 +34,8 @@ void yk_line_version(struct yk_json_writer *line, const struct yk_version *versi
 void yk_line_tile(struct yk_json_writer *line, struct yk_tile tile);
 /* "verdict": an object, or null when it is healthy */
 void yk_line_verdict(struct yk_json_writer *line, struct yk_node_verdict verdict);
+void yk_line_verdict_as(struct yk_json_writer *line, const char *key,
+                        struct yk_node_verdict verdict);
 /* Writes nothing for NULL. */
 void yk_line_caution(struct yk_json_writer *line, enum yk_fault caution);
 /* Adds all members of a node. */

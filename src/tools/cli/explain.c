@@ -32,6 +32,17 @@ static bool find_nearest(const struct yk_request *operation, const struct yk_end
     return true;
 }
 
+bool yk_explain_refused(const struct yk_site *site, const struct yk_id *id)
+{
+    const struct yk_refused *refused = yk_site_refused(site, id, yk_now());
+    char text[YK_REFUSED_TEXT_MAX];
+
+    if (refused != NULL) {
+        yk_print_error("%s", yk_refused_text(text, site, refused));
+    }
+    return refused != NULL;
+}
+
 void yk_explain_wall_names(const struct yk_peers *peers)
 {
     for (const struct yk_peer *peer = yk_table_oldest(&peers->table); peer != NULL;
@@ -114,6 +125,8 @@ static void explain_no_producer(const struct yk_request *operation, struct yk_co
     }
     if (count_live(operation) == 0) {
         yk_context_explain_silence(context);
+    } else {
+        yk_explain_refused(&operation->observer->site, &operation->producer.id);
     }
 }
 
@@ -145,6 +158,9 @@ static void explain_role(const struct yk_request *operation)
     } else {
         yk_print_error("%s is a %s; the second argument must be a source (see yoke list)", label,
                        noun);
+    }
+    if (!yk_peers_is_live(peers, &end->id)) {
+        yk_print_error("%s: offline; if it will return as a source, use --blind", label);
     }
 }
 
@@ -259,7 +275,8 @@ static void explain_absent(const struct yk_request *operation, struct yk_context
                    next);
     if (count == 0) {
         yk_context_explain_silence(context);
-    } else if (yk_peers_find(&context->observer->site.peers, &operation->consumer.id) == NULL) {
+    } else if (!yk_explain_refused(&operation->observer->site, &operation->consumer.id) &&
+               yk_peers_find(&context->observer->site.peers, &operation->consumer.id) == NULL) {
         yk_explain_wall_names(&context->observer->site.peers);
     }
 }
@@ -325,6 +342,7 @@ void yk_explain_absent_producer(const struct yk_request *operation)
     yk_print_error("%s: offline; the pairing stays pending until the source is online%s%s%s",
                    yk_label(label, peers, &operation->producer.id), found ? "; did you mean " : "",
                    found ? near : "", found ? "?" : "");
+    yk_explain_refused(&operation->observer->site, &operation->producer.id);
 }
 
 void yk_explain_failed_producer(const struct yk_request *operation)
@@ -355,29 +373,63 @@ void yk_explain_other_network(const struct yk_request *operation, size_t more)
                    operation->producer.id.text, yk_reach_refusal(yk_formats_of(source)));
 }
 
-void yk_explain_failed_device(const struct yk_request *operation)
+static bool is_paired(const struct yk_request *operation)
+{
+    return operation->options.op == YK_OP_PAIR &&
+           (operation->outcome == YK_OUTCOME_APPLIED || operation->outcome == YK_OUTCOME_ACTIVE);
+}
+
+struct yk_node_verdict yk_pairing_verdict(const struct yk_request *operation)
+{
+    const struct yk_peers *peers = &operation->observer->site.peers;
+    const struct yk_peer *screen = yk_peers_find(peers, &operation->consumer.id);
+
+    if (operation->saved == 0 || screen == NULL || screen->presence != YK_PRESENCE_LIVE) {
+        return (struct yk_node_verdict){0};
+    }
+
+    struct yk_node_verdict verdict = yk_verdict_of(peers, screen);
+    yk_faults lasting = yk_faults_in(yk_faults_of(screen), YK_IS_OF_DEVICE | YK_IS_OF_DISPLAY);
+    /* Without a wait, the last announcement may still be about the previous source. */
+    bool is_current =
+        operation->options.wait != YK_STATE_NONE
+            ? yk_version_compare(&screen->pairing.version, &operation->intent.version) == 0
+            : operation->keeps_source && !yk_fault_is(verdict.fault, YK_IS_STARTING);
+
+    if (!verdict.is_inherited &&
+        ((is_current && operation->superseded_by.n == 0) ||
+         verdict.fault == YK_FAULT_DUPLICATE_ID || yk_faults_has(lasting, verdict.fault))) {
+        return verdict;
+    }
+    return yk_verdict_make(yk_faults_next(&lasting), &screen->entry.id, screen->role);
+}
+
+void yk_explain_failed_screen(const struct yk_request *operation)
 {
     const struct yk_site *site = &operation->observer->site;
-    const struct yk_peer *consumer = yk_peers_find(&site->peers, &operation->consumer.id);
+    struct yk_node_verdict verdict = yk_pairing_verdict(operation);
     char label[YK_LABEL_MAX], reason[YK_TROUBLE_MAX];
 
-    if (consumer != NULL && yk_faults_any(yk_faults_in(yk_faults_of(consumer), YK_IS_OF_DEVICE)) &&
-        yk_trouble_of(reason, site, consumer, operation->ended)) {
-        yk_print_error("%s: saved, but not switched until its device works: %s",
-                       yk_label(label, &site->peers, &operation->consumer.id), reason);
+    yk_label(label, &site->peers, &operation->consumer.id);
+    if (!yk_verdict_text(reason, site, yk_peers_find(&site->peers, &operation->consumer.id),
+                         &verdict, operation->ended)) {
+        return;
+    }
+    if (operation->outcome == YK_OUTCOME_APPLIED && yk_fault_is(verdict.fault, YK_IS_OF_DEVICE)) {
+        yk_print_error("%s: saved, but not switched until its device works: %s", label, reason);
+    } else if (is_paired(operation) && yk_verdict_is_problem(&verdict)) {
+        yk_print_error("%s: %s: %s [%s]", label, yk_verdict_words(&verdict)->label, reason,
+                       yk_fault_info(verdict.fault)->code);
     }
 }
 
 enum yk_fault yk_pairing_caution(const struct yk_request *operation)
 {
     const struct yk_peers *peers = &operation->observer->site.peers;
-    bool is_saved =
-        operation->outcome == YK_OUTCOME_APPLIED || operation->outcome == YK_OUTCOME_ACTIVE;
 
-    return is_saved && operation->options.op == YK_OP_PAIR
-               ? yk_caution_with(yk_peers_find(peers, &operation->consumer.id),
-                                 yk_peers_find(peers, &operation->producer.id))
-               : YK_FAULT_NONE;
+    return is_paired(operation) ? yk_caution_with(yk_peers_find(peers, &operation->consumer.id),
+                                                  yk_peers_find(peers, &operation->producer.id))
+                                : YK_FAULT_NONE;
 }
 
 bool yk_is_left_off(const struct yk_request *operation)
@@ -439,6 +491,8 @@ static void explain_wall(const struct yk_request *operation, struct yk_context *
                        consumer);
         if (count_live(operation) == 0) {
             yk_context_explain_silence(context);
+        } else {
+            yk_explain_refused(&operation->observer->site, &operation->consumer.id);
         }
     }
 }

@@ -21,10 +21,14 @@ void yk_explain_wall_names(const struct yk_peers *peers);
 /* Prints that the pairing waits for a producer that does not announce itself, and a node with a
  * similar name if there is one. */
 void yk_explain_absent_producer(const struct yk_request *operation);
+/* Prints why the node's frames are dropped. False when they are not. */
+bool yk_explain_refused(const struct yk_site *site, const struct yk_id *id);
 /* Warns if the producer reports a fault. */
 void yk_explain_failed_producer(const struct yk_request *operation);
-/* Warns if the pairing was saved, but the consumer's appliance is down. */
-void yk_explain_failed_device(const struct yk_request *operation);
+/* The fault of a screen that has saved the pairing, but none of its new or previous source. */
+struct yk_node_verdict yk_pairing_verdict(const struct yk_request *operation);
+/* Warns of that fault after a success. */
+void yk_explain_failed_screen(const struct yk_request *operation);
 /* The caution of a screen that was paired, or YK_FAULT_NONE. */
 enum yk_fault yk_pairing_caution(const struct yk_request *operation);
 /* True when the consumer's TV is off and a pairing does not switch it on. */

@@ -10,6 +10,8 @@
 #include "command/access.h"
 #include "command/print.h"
 #include "command/verbs.h"
+#include "diagnosis/label.h"
+#include "diagnosis/trouble.h"
 
 static int by_id(const void *a, const void *b)
 {
@@ -91,6 +93,32 @@ static void print_findings(struct yk_context *context)
     }
 }
 
+/* A known node has the cause in its row. Explains one, because a whole site may be next door. */
+static void print_stranger(const struct yk_site *site)
+{
+    char text[YK_REFUSED_TEXT_MAX], others[YK_REFUSAL_MAX] = "";
+    const struct yk_refused *first = NULL;
+
+    for (int i = 0; i < YK_REFUSED_MAX && site->peers.table.count > 0; i++) {
+        const struct yk_refused *refused =
+            yk_site_refused(site, &site->refused[i].origin, yk_now());
+
+        if (refused == NULL || yk_peers_find(&site->peers, &refused->origin) != NULL ||
+            yk_origin_parse(refused->origin.text).program != NULL) {
+            continue;
+        }
+        if (first == NULL) {
+            first = refused;
+            yk_print_error("%s", yk_refused_text(text, site, refused));
+        } else {
+            yk_append(others, sizeof others, ", ", "%s", refused->origin.text);
+        }
+    }
+    if (others[0] != '\0') {
+        yk_print_error("also dropped: control messages from %s", others);
+    }
+}
+
 static const char *stream_fault(const struct yk_path_facts *facts)
 {
     return facts->arrival == YK_ARRIVAL_NONE    ? "the stream is not being received"
@@ -146,6 +174,7 @@ static bool list(struct yk_context *context, const struct yk_options *options,
         fflush(stdout);
     }
     yk_local_print_findings(local, context);
+    print_stranger(&context->observer->site);
     if (!options->json) {
         print_missing_stream(context, options, local);
     }

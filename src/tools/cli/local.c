@@ -103,6 +103,20 @@ static void learn_intents(struct yk_context *context, const json_t *status, yk_t
     }
 }
 
+static void learn_other_keys(struct yk_context *context, const json_t *status, yk_time now)
+{
+    const json_t *senders = json_object_get(status, "other_keys");
+
+    for (size_t i = 0; i < json_array_size(senders); i++) {
+        struct yk_refused refused;
+
+        if (yk_other_key_parse(&refused, json_array_get(senders, i))) {
+            refused.at = now;
+            yk_site_note_refused(&context->observer->site, refused);
+        }
+    }
+}
+
 static void handle_status(struct yk_local *local, struct yk_context *context,
                           struct reports *reports, const json_t *status, yk_time now)
 {
@@ -117,6 +131,7 @@ static void handle_status(struct yk_local *local, struct yk_context *context,
         add_report(reports, json_array_get(nodes, i));
     }
     learn_intents(context, status, now);
+    learn_other_keys(context, status, now);
 }
 
 static int oldest_first(const void *a, const void *b)

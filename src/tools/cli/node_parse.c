@@ -50,14 +50,14 @@ static void parse_address(struct yk_address *address, const char *text)
 }
 
 /* "address" is the node's own. The frames of a relayed node came from "relay". */
-static void parse_location(struct yk_node_parsed *node, const json_t *object)
+static void parse_location(struct yk_address *address, const json_t *object)
 {
     json_int_t network = json_integer_value(json_object_get(object, "network"));
 
-    parse_address(&node->address, json_string_value(json_object_get(object, "address")));
+    parse_address(address, json_string_value(json_object_get(object, "address")));
     if (network > 0 && network <= UINT16_MAX) {
-        parse_address(&node->address, json_string_value(json_object_get(object, "relay")));
-        node->address.network = (uint16_t)network;
+        parse_address(address, json_string_value(json_object_get(object, "relay")));
+        address->network = (uint16_t)network;
     }
 }
 
@@ -160,7 +160,7 @@ bool yk_node_parse(struct yk_node_parsed *node, const json_t *object)
     if (key.size < sizeof node->key) {
         memcpy(node->key, key.size > 0 ? (const char *)key.data : "", key.size);
     }
-    parse_location(node, object);
+    parse_location(&node->address, object);
     parse_address(&node->also_at, json_string_value(json_object_get(object, "also_at")));
     node->has_clock = json_is_integer(json_object_get(object, "clock_ahead_ms"));
     node->clock_ahead_ms = yk_clock_ahead(
@@ -192,4 +192,11 @@ bool yk_intent_parse(struct yk_frame *frame, const json_t *object)
            (intent->op == YK_OP_UNPAIR ||
             yk_id_parse(&intent->producer, member_text(object, "producer"))) &&
            parse_version(&intent->version, json_object_get(object, "version"));
+}
+
+bool yk_other_key_parse(struct yk_refused *refused, const json_t *object)
+{
+    *refused = (struct yk_refused){.why = YK_REFUSED_KEY};
+    parse_location(&refused->from, object);
+    return yk_id_parse(&refused->origin, text_of(json_object_get(object, "id")));
 }

@@ -3,6 +3,7 @@
 
 #include <jansson.h>
 
+#include "core/site/site.h"
 #include "core/wire/frame.h"
 
 /* A node object, as the announcement that the agent received. */
@@ -25,3 +26,5 @@ bool yk_node_parse(struct yk_node_parsed *node, const json_t *object);
 /* Converts an intent; the frame's origin is empty. Returns false when the object is not a valid
  * intent. */
 bool yk_intent_parse(struct yk_frame *frame, const json_t *object);
+/* Converts a sender with another key, without a time. Returns false when the object is not valid. */
+bool yk_other_key_parse(struct yk_refused *refused, const json_t *object);

@@ -27,7 +27,7 @@ struct target {
 struct run {
     const struct yk_options *options;
     enum yk_op op;
-    yk_time started;
+    yk_time started, timeout;
     struct yk_context *context;
     struct yk_transmitter transmitter;
     struct yk_local local;
@@ -280,9 +280,7 @@ static int explain(struct run *run)
         const struct yk_request *operation = &run->targets[i].operation;
         enum yk_fault caution = yk_pairing_caution(operation);
 
-        if (operation->outcome == YK_OUTCOME_APPLIED) {
-            yk_explain_failed_device(operation);
-        }
+        yk_explain_failed_screen(operation);
         if (caution != YK_FAULT_NONE) {
             const struct yk_fault_info *info = yk_fault_info(caution);
 
@@ -336,11 +334,23 @@ static bool match_screens(struct run *run, enum yk_kind kind, struct yk_refusal 
                            consumer_words(run), kind, why);
 }
 
+/* A pattern or a name means nodes that cannot be asked for, so all must have announced themselves. */
+static yk_time timeout_of(const struct run *run)
+{
+    for (size_t i = 0; i < run->options->word_count && !run->context->is_complete; i++) {
+        if (run->options->timeout < YK_REQUEST_FULL_TIMEOUT &&
+            !yk_id_parse(&(struct yk_id){0}, yk_slice_of(run->options->words[i]))) {
+            return YK_REQUEST_FULL_TIMEOUT;
+        }
+    }
+    return run->options->timeout;
+}
+
 /* Finds out which consumers are meant. Only patterns have to be waited for here. */
 static bool find_screens(struct run *run, struct yk_refusal *why)
 {
     const struct yk_peers *peers = &run->context->observer->site.peers;
-    yk_time until = yk_request_learn_until(run->options->timeout, run->started);
+    yk_time until = yk_request_learn_until(run->timeout, run->started);
     enum yk_kind kind = YK_KIND_NONE;
     bool has_pattern = false;
 
@@ -368,7 +378,7 @@ static bool start_requests(struct run *run, struct yk_refusal *why)
     struct yk_request_options wanted = {.op = run->op,
                                         .producer = producer_word(run),
                                         .wait = run->options->wait,
-                                        .timeout = run->options->timeout,
+                                        .timeout = run->timeout,
                                         .is_complete = run->context->is_complete,
                                         .is_blind = accepts_unknown_producer(run->options),
                                         .is_listed = run->screens.count > 1,
@@ -400,6 +410,7 @@ static bool prepare(struct run *run, struct yk_refusal *why)
     }
     yk_local_learn(&run->local, run->context);
     yk_local_print_isolation(&run->local, run->context);
+    run->timeout = timeout_of(run);
     return yk_context_join(run->context, why) && find_screens(run, why) &&
            (!is_wall(run) || yk_screens_check_layout(&run->screens, run->options, why)) &&
            start_requests(run, why);

@@ -26,6 +26,8 @@ static void author(struct yk_request *operation, yk_time now)
         yk_peers_find(&operation->observer->site.peers, &operation->consumer.id);
 
     operation->version_guessed = n == 0 && peer == NULL;
+    operation->keeps_source = operation->options.op == YK_OP_PAIR && peer != NULL &&
+                              yk_id_equal(&peer->pairing.producer, &operation->producer.id);
     operation->has_clock = peer != NULL && peer->has_clock;
     operation->clock_ahead_ms = operation->has_clock ? peer->clock_ahead_ms : 0;
     if (n >= YK_INT_MAX) {
@@ -103,6 +105,7 @@ void yk_request_release(struct yk_request *operation, yk_time now)
 
 yk_time yk_request_learn_until(yk_time timeout, yk_time now)
 {
+    _Static_assert(YK_REQUEST_FULL_TIMEOUT / 4 * 3 >= YK_LISTEN_TIME, "it listens long enough");
     yk_time window = timeout / 4 * 3;
 
     return now + (window < YK_LISTEN_TIME ? window : YK_LISTEN_TIME);

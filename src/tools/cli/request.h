@@ -10,6 +10,9 @@
  * written without knowing the consumer's version and its version is too low. */
 #define YK_REQUEST_AUTHORS 2
 
+/* The shortest timeout with which a request listens for all of YK_LISTEN_TIME. */
+#define YK_REQUEST_FULL_TIMEOUT (3500 * YK_MS)
+
 enum yk_outcome {
     YK_OUTCOME_NONE,
     YK_OUTCOME_APPLIED,
@@ -80,7 +83,7 @@ struct yk_request_options {
     bool is_blind;        /* pair with a producer that nobody knows too */
     bool is_listed;       /* the command line names several consumers */
     struct yk_tile tile;  /* the screen's place in a video wall; zeroed: the whole picture */
-    bool accepts_offline; /* a wall may include a screen that is offline */
+    bool accepts_offline; /* as a screen of a wall, or as a source although it was a screen */
 };
 
 struct yk_request {
@@ -93,6 +96,7 @@ struct yk_request {
     struct yk_endpoint_arg consumer, producer;
     struct yk_intent intent; /* version.n is 0 until the intent is written */
     size_t authored;
+    bool keeps_source;               /* the consumer was paired with the producer before */
     struct yk_settings tile_setting; /* the tile, bound to the intent's version */
     bool needs_tile;                 /* the consumer has not announced it yet */
     bool version_guessed; /* the intent was written without knowing the consumer's version */

@@ -89,8 +89,11 @@ static bool settle(struct yk_request *operation, struct yk_endpoint_arg *end, bo
 static bool has_other_role(const struct yk_request *operation, const struct yk_endpoint_arg *end)
 {
     const struct yk_peer *peer = yk_peers_find(&operation->observer->site.peers, &end->id);
+    /* A forgotten source makes the last screen the source, which would darken the others. */
+    bool trusts_memory = end->role == YK_ROLE_PRODUCER && !operation->options.accepts_offline;
 
-    return peer != NULL && peer->presence == YK_PRESENCE_LIVE && peer->role != end->role;
+    return peer != NULL && (peer->presence == YK_PRESENCE_LIVE || trusts_memory) &&
+           peer->role != end->role;
 }
 
 bool yk_request_is_last_chance(const struct yk_request *operation, yk_time now)

@@ -185,7 +185,8 @@ static void explain_waiting(struct yk_context *context, const struct yk_set_requ
                        "settings if it starts within 24 hours",
                        label);
     }
-    if (yk_peers_find(peers, &request->node) == NULL) {
+    if (!(peers->live_count > 0 && yk_explain_refused(&context->observer->site, &request->node)) &&
+        yk_peers_find(peers, &request->node) == NULL) {
         yk_explain_wall_names(peers);
     }
 }

@@ -12,6 +12,7 @@ static void result(FILE *out, const struct yk_request *operation)
     bool authored = operation->authored > 0;
     struct yk_node_verdict verdict = yk_verdict_from_source(
         yk_peers_find(&operation->observer->site.peers, &operation->producer.id));
+    struct yk_node_verdict own = yk_pairing_verdict(operation);
 
     yk_line_open(&line, bytes, sizeof bytes, "result");
     yk_line_name(&line, "op", yk_op_name(operation->options.op));
@@ -35,6 +36,9 @@ static void result(FILE *out, const struct yk_request *operation)
     yk_line_unsigned(&line, "elapsed_ms", (operation->ended - operation->started) / YK_MS);
     if (verdict.fault != YK_FAULT_NONE) {
         yk_line_verdict(&line, verdict);
+    }
+    if (own.fault != YK_FAULT_NONE) {
+        yk_line_verdict_as(&line, "screen_verdict", own);
     }
     yk_line_caution(&line, yk_pairing_caution(operation));
     yk_line_close(&line, out);
