@@ -67,6 +67,7 @@ def test_screens_of_a_dead_transmitter_name_it(lab):
     with page(Monitor(lab)) as seen:
         seen.wait_text(card("door"), "Source offline Set to Sky 2")
         equal([fill_of(seen, card(node)) for node in ("sky-2", "door", "sky-1")], ["red", "red", None], "colours")
+        seen.wait_text("body", "Nodes online 12 of 14")  # neither the transmitter nor sky-4
         metrics = seen.run("return fetch('/metrics').then((answer) => answer.text())")
     true('yoke_node_verdict{id="door",code="source-failed",owner="source",node="sky-2"} 1' in metrics, metrics)
     true('yoke_node_fault{id="sky-2",code="device-offline"} 1' in metrics, metrics)

@@ -165,7 +165,10 @@ void yk_metrics_verdict(FILE *out, const struct yk_peers *peers, const struct yk
 
 void yk_metrics_faults(FILE *out, const struct yk_peer *peer)
 {
-    for (yk_faults faults = yk_faults_of(peer); yk_faults_any(faults);) {
+    yk_faults faults = yk_faults_of(peer);
+
+    yk_faults_add(&faults, yk_is_in_standby(peer) ? YK_FAULT_TUNER_STANDBY : YK_FAULT_NONE);
+    while (yk_faults_any(faults)) {
         struct yk_label labels[] = {
             {"id", yk_slice_of(peer->entry.id.text)},
             {"code", yk_slice_of(yk_fault_info(yk_faults_next(&faults))->code)}};

@@ -44,7 +44,7 @@
     const { text, severity } = monitor.verdict();
     const all = {
       Status: text,
-      "Nodes online": share(nodes, (node) => node.presence === "live"),
+      "Nodes online": share(nodes, (node) => node.presence === "live" && node.verdict?.code !== "device-offline"),
       "Screens active": share(nodes.filter((node) => node.source), (node) => node.look === "active"),
       "Control messages/s": monitor.state.frames.heard_per_s.toFixed(1),
     };
