@@ -12,8 +12,9 @@
 struct record {
     struct yk_id id;
     struct record *next_due;
-    yk_time due;     /* 0: it is not in the queue */
-    uint64_t digest; /* of its last announcement */
+    yk_time due;      /* 0: it is not in the queue */
+    uint64_t digest;  /* of its last announcement */
+    uint64_t changes; /* the history's count at that time */
     struct yk_history_node node;
 };
 
@@ -23,6 +24,7 @@ struct yk_history {
     yk_history_listener *listener;
     void *owner;
     yk_time now;
+    uint64_t changes; /* how often any node has changed or left */
     struct record *first_due, *last_due;
     struct yk_strangers strangers;
     struct record records[];
@@ -144,11 +146,16 @@ static void on_announcement(struct yk_history *history, const struct yk_peer *pe
     uint64_t digest = yk_body_hash(&history->observer->site.receiver.decoder) + peer->lacks_stream +
                       2U * peer->source.is_two;
 
-    /* A third node can end these faults. */
-    if (digest != record->digest || told == YK_FAULT_SHARED_GROUP || told == YK_FAULT_USB_IN_USE) {
-        record->digest = digest;
+    bool depends_on_others = told == YK_FAULT_SHARED_GROUP || told == YK_FAULT_USB_IN_USE;
+
+    if (digest != record->digest) {
+        history->changes++;
+        check_with_partners(history, peer);
+    } else if (depends_on_others && record->changes != history->changes) {
         check_with_partners(history, peer);
     }
+    record->digest = digest;
+    record->changes = history->changes;
 }
 
 static void on_set(struct yk_history *history, struct yk_slice detail)
@@ -170,6 +177,7 @@ static void on_change(struct yk_history *history, const struct yk_change *change
 
     if (change->kind == YK_CHANGE_LOST || change->kind == YK_CHANGE_NODE_GONE) {
         record_of(history, peer)->digest = 0;
+        history->changes++;
         check_with_partners(history, peer);
     } else if (change->event == YK_EVENT_SET) {
         on_set(history, change->detail);
