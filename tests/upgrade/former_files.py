@@ -66,7 +66,7 @@ def former_files(lab: Lab, release: pathlib.Path) -> dict[str, object]:
     values["a new CA"] = run("--new-authority")
     restore()
     (folder / "page.crt").unlink()  # only its first line now shows that the key is yoke's
-    values["a key without its certificate"] = run("--renew-certificate")
+    values["a key without its certificate"] = run("--make-certificate")
     go_back("authority")
     values["the former CA"] = run("--renew-certificate") | server.serve(recording / "tablet.crt")
     go_back("page")
