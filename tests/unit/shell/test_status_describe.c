@@ -141,7 +141,7 @@ START_TEST(an_object_has_all_members_of_the_contract)
         "v",        "type",  "id",        "pid",      "version",      "group",          "port",
         "key",      "up_ms", "interface", "drops",    "kernel_drops", "receive_buffer", "seq_bound",
         "self",     "nodes", "intents",   "warnings", "commit",       "retry_ms",       "querier",
-        "findings", "user"};
+        "findings", "user",  "other_keys"};
     json_t *object = hear_producer_with("{\"port\":5}");
 
     ck_assert_uint_eq(json_object_size(object), sizeof members / sizeof *members);

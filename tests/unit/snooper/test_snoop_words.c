@@ -169,7 +169,8 @@ START_TEST(hostile_text_stays_inside_its_label)
     /* Quotes and backslashes are escaped again for the dot language, and the ampersand is a
      * reference. */
     static const char label[] = "label=\"\\\\x1b[2J\\\\u202e\\\\u200b<b>&amp;"
-                                "\\\"\\\\\\\\\\\\n\\\\x07\U0001f600\\nenc-1, hdmi error\"];\n";
+                                "\\\"\\\\\\\\\\\\n\\\\x07\U0001f600\\nenc-1, hdmi error"
+                                "\\nFailed [driver-failed]\"];\n";
     char *text;
 
     start();
