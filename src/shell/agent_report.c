@@ -11,11 +11,6 @@
 #define NODE_DIAGNOSIS_PAUSE (3 * YK_SECOND) /* for each node of a folder */
 #define KERNEL_DROPS_PAUSE (10 * YK_SECOND)  /* between two log lines about them */
 
-struct yk_log_source yk_agent_shared_log(const struct yk_agent_node *node)
-{
-    return (struct yk_log_source){.name = node->log.name, .level = node->log.level};
-}
-
 /* Every node notices these, and the first one notices all of them. */
 static bool is_about_site(enum yk_event event)
 {
@@ -33,7 +28,7 @@ static bool has_shared_cause(enum yk_event event)
            event == YK_NOTE_CLOCK_AHEAD || event == YK_EVENT_STARTED || event == YK_EVENT_STOPPING;
 }
 
-/* The counts are totals, so one line an hour is enough. log_strangers explains those of "auth". */
+/* The counts are totals, so one line an hour is enough. log_other_keys explains those of "auth". */
 static bool are_drops_due(const struct yk_agent_node *node, yk_time now)
 {
     struct yk_agent *agent = node->agent;
@@ -69,7 +64,7 @@ void yk_agent_log_event(struct yk_agent_node *node, enum yk_event event, struct 
     }
 }
 
-static void log_strangers(struct yk_agent *agent, yk_time now)
+static void log_other_keys(struct yk_agent *agent, yk_time now)
 {
     char text[YK_REFUSED_TEXT_MAX];
     struct yk_node_view view;
@@ -80,7 +75,7 @@ static void log_strangers(struct yk_agent *agent, yk_time now)
             yk_site_refused(view.site, &view.site->refused[i].origin, now);
 
         if (refused != NULL && refused->why == YK_REFUSED_KEY &&
-            yk_strangers_note(&agent->strangers, &refused->origin, now)) {
+            yk_other_keys_note(&agent->other_keys, &refused->origin, now)) {
             yk_log_kind(YK_LOG_WARNING, NULL, "%s", yk_refused_text(text, view.site, refused));
         }
     }
@@ -212,7 +207,7 @@ void yk_agent_report(struct yk_agent *agent, yk_time now)
     if (now >= agent->diagnosed_at + DIAGNOSIS_PAUSE) {
         agent->diagnosed_at = now;
         log_findings(agent);
-        log_strangers(agent, now);
+        log_other_keys(agent, now);
         if (agent->args->folder == NULL) {
             yk_fault_log_check(agent->nodes, now);
         }

@@ -67,7 +67,7 @@ static void repeat(struct yk_agent_node *node, struct yk_history_entry entry)
 void yk_fault_log_check(struct yk_agent_node *node, yk_time now)
 {
     struct yk_fault_log *log = &node->fault_log;
-    const struct yk_history_picture *told = &log->history.told.picture;
+    const struct yk_history_picture *reported = &log->history.reported.picture;
     struct yk_node_view view;
     struct yk_peer self;
     struct yk_condition condition = yk_agent_condition(node, &view, &self);
@@ -75,11 +75,11 @@ void yk_fault_log_check(struct yk_agent_node *node, yk_time now)
     const struct yk_history_check check = {view.peers, now, START_TIME, log_entry, node};
 
     yk_history_node_check(&log->history, &check, &self, condition);
-    if (view.state != YK_STATE_ERROR && !told->is_failing) {
+    if (view.state != YK_STATE_ERROR && !reported->is_failing) {
         log->failure.is_on = false;
     }
     log->culprit =
-        !told->is_live || told->fault != verdict->fault || !yk_verdict_is_problem(verdict)
+        !reported->is_live || reported->fault != verdict->fault || !yk_verdict_is_problem(verdict)
             ? (struct yk_id){0}
         : verdict->switcher.size > 0 ? verdict->switcher
                                      : verdict->node;

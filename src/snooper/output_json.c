@@ -107,8 +107,8 @@ static void changed(void *self, const struct yk_snoop *snoop, struct yk_timestam
     }
 }
 
-static void told(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
-                 const struct yk_history_entry *entry)
+static void reported(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
+                     const struct yk_history_entry *entry)
 {
     uint8_t bytes[YK_SNOOP_LINE_MAX + 6 * YK_HISTORY_TEXT_MAX]; /* an escape takes six bytes */
     struct yk_json_writer line;
@@ -127,6 +127,6 @@ const struct yk_output yk_output_json = {
     .is_wanted = is_wanted,
     .received = on_frame,
     .changed = changed,
-    .told = told,
+    .reported = reported,
     .flush = yk_snoop_flush_output,
 };

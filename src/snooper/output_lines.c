@@ -128,8 +128,8 @@ static void print_history(const struct output *output, enum yk_severity severity
            colour ? "\033[0m" : "");
 }
 
-static void told(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
-                 const struct yk_history_entry *entry)
+static void reported(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
+                     const struct yk_history_entry *entry)
 {
     const struct yk_site *site = &snoop->observer->site;
     char label[YK_LABEL_MAX], text[YK_HISTORY_TEXT_MAX], words[YK_ESCAPED_MAX(sizeof text)];
@@ -174,7 +174,7 @@ const struct yk_output yk_output_lines = {
     .open = open_output,
     .received = on_frame,
     .changed = changed,
-    .told = told,
+    .reported = reported,
     .flush = yk_snoop_flush_output,
     .close = close_output,
 };

@@ -64,12 +64,12 @@ static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timesta
     yk_rates_receive(&output->top.rates, received);
 }
 
-static void told(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
-                 const struct yk_history_entry *entry)
+static void reported(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
+                     const struct yk_history_entry *entry)
 {
     struct output *output = self;
 
-    yk_top_told(&output->top, &snoop->observer->site, at, entry);
+    yk_top_add_event(&output->top, &snoop->observer->site, at, entry);
 }
 
 /* ---- keys */
@@ -218,7 +218,7 @@ const struct yk_output yk_output_top = {
     .size = sizeof(struct output),
     .open = open_output,
     .received = on_frame,
-    .told = told,
+    .reported = reported,
     .flush = flush,
     .descriptor = descriptor,
     .ready = ready,

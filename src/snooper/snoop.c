@@ -18,15 +18,16 @@ static struct yk_timestamp back_to(yk_time then, struct yk_timestamp at)
     return (struct yk_timestamp){then, at.unix_ns - (int64_t)(at.now - then)};
 }
 
-static void tell(void *owner, const struct yk_history_entry *entry)
+static void report(void *owner, const struct yk_history_entry *entry)
 {
     const struct yk_snoop *snoop = owner;
 
     for (size_t i = 0; i < snoop->output_count; i++) {
         const struct yk_open_output *slot = &snoop->outputs[i];
 
-        if (slot->output->told != NULL) {
-            slot->output->told(slot->self, snoop, back_to(entry->now, snoop->history_at), entry);
+        if (slot->output->reported != NULL) {
+            slot->output->reported(slot->self, snoop, back_to(entry->now, snoop->history_at),
+                                   entry);
         }
     }
 }
@@ -56,7 +57,7 @@ bool yk_snoop_open(struct yk_snoop *snoop, const struct yk_options *options,
     if (snoop->observer == NULL) {
         return false;
     }
-    snoop->history = yk_history_new(snoop->observer, tell, snoop);
+    snoop->history = yk_history_new(snoop->observer, report, snoop);
     if (snoop->history == NULL) {
         return yk_refuse(why, YK_EXIT_INTERNAL, "out of memory; lower --tracked");
     }

@@ -22,8 +22,8 @@ struct yk_output {
                      const struct yk_received_frame *received);
     void (*changed)(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
                     const struct yk_change *change);
-    void (*told)(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
-                 const struct yk_history_entry *entry);
+    void (*reported)(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
+                     const struct yk_history_entry *entry);
     /* Called after each batch and tick: writes out what is buffered. Returns false and fills
      * `why` on an error: the snooper ends then. */
     bool (*flush)(void *self, const struct yk_snoop *snoop, struct yk_refusal *why);

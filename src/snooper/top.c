@@ -6,8 +6,8 @@
 #include "base/escape.h"
 #include "monitor/history_words.h"
 
-void yk_top_told(struct yk_top *top, const struct yk_site *site, struct yk_timestamp at,
-                 const struct yk_history_entry *entry)
+void yk_top_add_event(struct yk_top *top, const struct yk_site *site, struct yk_timestamp at,
+                      const struct yk_history_entry *entry)
 {
     struct yk_top_event *event = &top->events[top->event_count++ % YK_TOP_EVENTS_MAX];
     char label[YK_LABEL_MAX], text[YK_HISTORY_TEXT_MAX], line[sizeof label + sizeof text + 2];

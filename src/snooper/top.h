@@ -28,8 +28,8 @@ struct yk_top {
 };
 
 /* Adds a line of the history to the last events. */
-void yk_top_told(struct yk_top *top, const struct yk_site *site, struct yk_timestamp at,
-                 const struct yk_history_entry *entry);
+void yk_top_add_event(struct yk_top *top, const struct yk_site *site, struct yk_timestamp at,
+                      const struct yk_history_entry *entry);
 
 struct yk_top_line {
     enum yk_severity severity;

@@ -138,6 +138,15 @@ void yk_site_note_refused(struct yk_site *site, struct yk_refused refused)
     *record = refused;
 }
 
+static void note_refused(struct yk_site *site, const struct yk_frame *frame, enum yk_drop drop,
+                         struct yk_address from, yk_time now)
+{
+    enum yk_refused_why why = why_refused(site, frame, drop, from, now);
+
+    yk_site_note_refused(
+        site, (struct yk_refused){.origin = frame->origin, .from = from, .why = why, .at = now});
+}
+
 const struct yk_refused *yk_site_refused(const struct yk_site *site, const struct yk_id *id,
                                          yk_time now)
 {
@@ -159,9 +168,7 @@ enum yk_drop yk_site_receive(struct yk_site *site, struct yk_slice bytes, struct
     memset(change, 0, sizeof *change);
     from = locate(site, frame, drop, from);
     if (drop != YK_DROP_NONE) {
-        yk_site_note_refused(site,
-                             (struct yk_refused){frame->origin, from,
-                                                 why_refused(site, frame, drop, from, now), now});
+        note_refused(site, frame, drop, from, now);
     }
     if (!yk_drop_is_verified(drop) || yk_id_equal(&frame->origin, &site->self)) {
         return drop;

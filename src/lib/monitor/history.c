@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "core/wire/body_hash.h"
-#include "monitor/strangers.h"
+#include "monitor/other_keys.h"
 
 #define START_TIME (5 * YK_SECOND) /* yoke's encoder first listens for other senders */
 
@@ -14,7 +14,7 @@ struct record {
     struct record *next_due;
     yk_time due;      /* 0: it is not in the queue */
     uint64_t digest;  /* of its last announcement */
-    uint64_t changes; /* the history's count at that time */
+    uint64_t changes; /* the history's count when an announcement was last checked */
     struct yk_history_node node;
 };
 
@@ -26,7 +26,7 @@ struct yk_history {
     yk_time now;
     uint64_t changes; /* how often any node has changed or left */
     struct record *first_due, *last_due;
-    struct yk_strangers strangers;
+    struct yk_other_keys other_keys;
     struct record records[];
 };
 
@@ -71,8 +71,8 @@ static void recheck(struct yk_history *history, const struct yk_peer *peer)
     }
 }
 
-static void tell(const struct yk_history *history, struct yk_history_entry entry,
-                 enum yk_history_kind kind)
+static void report(const struct yk_history *history, struct yk_history_entry entry,
+                   enum yk_history_kind kind)
 {
     entry.kind = kind;
     entry.now = history->now;
@@ -104,7 +104,7 @@ static void add_author(void *owner, const struct yk_history_entry *of_node)
     if (entry.is_switch) {
         entry.by = author_of(history, &entry.id, &entry.peer->pairing.version);
     }
-    tell(history, entry, entry.kind);
+    report(history, entry, entry.kind);
 }
 
 static void check(struct yk_history *history, const struct yk_peer *peer)
@@ -127,10 +127,10 @@ static void check_with_partners(struct yk_history *history, const struct yk_peer
     const struct yk_peers *peers = history->peers;
     const struct yk_peer *source = yk_peers_find(peers, &peer->pairing.producer), *screen = NULL;
 
-    if (source != NULL && !record_of(history, source)->node.told.picture.is_live) {
+    if (source != NULL && !record_of(history, source)->node.reported.picture.is_live) {
         check(history, source); /* its return comes before that of its screens' picture */
     }
-    recheck(history, yk_peers_find(peers, &record_of(history, peer)->node.told.picture.source));
+    recheck(history, yk_peers_find(peers, &record_of(history, peer)->node.reported.picture.source));
     recheck(history, source);
     recheck(history, yk_peers_with_media(peers, yk_peer_text(peer).media, peer));
     check(history, peer);
@@ -142,20 +142,18 @@ static void check_with_partners(struct yk_history *history, const struct yk_peer
 static void on_announcement(struct yk_history *history, const struct yk_peer *peer)
 {
     struct record *record = record_of(history, peer);
-    enum yk_fault told = record->node.told.picture.fault;
+    enum yk_fault reported = record->node.reported.picture.fault;
     uint64_t digest = yk_body_hash(&history->observer->site.receiver.decoder) + peer->lacks_stream +
                       2U * peer->source.is_two;
 
-    bool depends_on_others = told == YK_FAULT_SHARED_GROUP || told == YK_FAULT_USB_IN_USE;
+    bool depends_on_others = reported == YK_FAULT_SHARED_GROUP || reported == YK_FAULT_USB_IN_USE;
 
-    if (digest != record->digest) {
-        history->changes++;
-        check_with_partners(history, peer);
-    } else if (depends_on_others && record->changes != history->changes) {
+    history->changes += digest != record->digest;
+    if (digest != record->digest || (depends_on_others && record->changes != history->changes)) {
+        record->digest = digest;
+        record->changes = history->changes;
         check_with_partners(history, peer);
     }
-    record->digest = digest;
-    record->changes = history->changes;
 }
 
 static void on_set(struct yk_history *history, struct yk_slice detail)
@@ -188,14 +186,14 @@ static void on_change(struct yk_history *history, const struct yk_change *change
             .operation = operation,
             .by = author_of(history, &change->id, &operation->version)};
 
-        tell(history, entry, YK_HISTORY_SWITCH_FAILED);
+        report(history, entry, YK_HISTORY_SWITCH_FAILED);
     }
 }
 
 static void on_other_key(struct yk_history *history, const struct yk_id *origin)
 {
-    if (yk_strangers_note(&history->strangers, origin, history->now)) {
-        tell(history, (struct yk_history_entry){.id = *origin}, YK_HISTORY_OTHER_KEY);
+    if (yk_other_keys_note(&history->other_keys, origin, history->now)) {
+        report(history, (struct yk_history_entry){.id = *origin}, YK_HISTORY_OTHER_KEY);
     }
 }
 

@@ -13,8 +13,8 @@ static bool has_lasted(struct yk_history_delay *delay, yk_time length, yk_time n
     return delay->length == 0;
 }
 
-static void tell(const struct yk_history_check *check, struct yk_history_entry entry,
-                 enum yk_history_kind kind)
+static void report(const struct yk_history_check *check, struct yk_history_entry entry,
+                   enum yk_history_kind kind)
 {
     entry.kind = kind;
     entry.now = check->now;
@@ -40,34 +40,34 @@ static struct yk_history_picture picture_of(const struct yk_peer *peer,
                                        .tile = yk_peer_tile(peer)};
 }
 
-/* How long the picture has to differ from what was told, to be more than a passing state. */
+/* How long the picture has to differ from what was reported, to be more than a passing state. */
 static yk_time delay_of(const struct yk_history_check *check, const struct yk_history_node *node,
                         const struct yk_history_picture *picture,
                         const struct yk_node_verdict *verdict)
 {
-    const struct yk_history_picture *told = &node->told.picture;
-    bool is_same_route = told->is_live && told->version == picture->version;
+    const struct yk_history_picture *reported = &node->reported.picture;
+    bool is_same_route = reported->is_live && reported->version == picture->version;
 
-    if (!picture->is_live || (picture->fallback.size > 0 && told->fallback.size == 0)) {
+    if (!picture->is_live || (picture->fallback.size > 0 && reported->fallback.size == 0)) {
         return 0;
     }
     if (!is_same_route && check->now < node->tile_due && !yk_tile_is_set(picture->tile)) {
         return YK_HISTORY_RECHECK_TIME; /* a screen may save its pairing before its tile */
     }
     if (!is_same_route && picture->source.size > 0 &&
-        (told->is_live ? yk_peers_find(check->peers, &picture->source) == NULL
-                       : !yk_peers_is_live(check->peers, &picture->source))) {
+        (reported->is_live ? yk_peers_find(check->peers, &picture->source) == NULL
+                           : !yk_peers_is_live(check->peers, &picture->source))) {
         return check->start_time; /* it may only not have been heard yet */
     }
     if (verdict->impact >= YK_IMPACT_FAILED) {
         return 0;
     }
-    if (is_same_route && told->is_failing) { /* an attempt takes a while to fail again */
-        return verdict->impact == YK_IMPACT_WAITING || node->told.has_relapsed ? YK_RETRY_MAX
-                                                                               : SETTLE_TIME;
+    if (is_same_route && reported->is_failing) { /* an attempt takes a while to fail again */
+        return verdict->impact == YK_IMPACT_WAITING || node->reported.has_relapsed ? YK_RETRY_MAX
+                                                                                   : SETTLE_TIME;
     }
     if (picture->fault == YK_FAULT_NONE ||
-        (!told->is_live && verdict->impact == YK_IMPACT_DEGRADED)) {
+        (!reported->is_live && verdict->impact == YK_IMPACT_DEGRADED)) {
         return 0;
     }
 
@@ -76,45 +76,46 @@ static yk_time delay_of(const struct yk_history_check *check, const struct yk_hi
         return is_same_route && picture->fallback.size > 0 ? YK_RETRY_MAX : check->start_time;
     }
 
-    bool was_steady = is_same_route && told->fault == YK_FAULT_NONE && told->fallback.size == 0;
+    bool was_steady =
+        is_same_route && reported->fault == YK_FAULT_NONE && reported->fallback.size == 0;
     bool is_from_screens = verdict->is_from_screens || picture->fault == YK_FAULT_SOURCE_SILENT;
 
     return was_steady && !is_from_screens ? 0 : SETTLE_TIME;
 }
 
-/* Tells the most important difference, if there is one. The entry's words cover the others. */
-static void tell_picture(const struct yk_history_check *check, const struct yk_history_node *node,
-                         const struct yk_history_picture *picture, struct yk_history_entry entry)
+/* Reports the most important difference, if there is one. The entry's words cover the others. */
+static void report_picture(const struct yk_history_check *check, const struct yk_history_node *node,
+                           const struct yk_history_picture *picture, struct yk_history_entry entry)
 {
-    const struct yk_history_picture *told = &node->told.picture;
-    bool is_new_fault = picture->fault != (told->is_live ? told->fault : YK_FAULT_NONE) ||
-                        (told->is_live && picture->cause != told->cause);
-    bool is_new_fallback = !yk_id_equal(&picture->fallback, &told->fallback);
-    bool is_switched =
-        !yk_id_equal(&picture->source, &told->source) || !yk_tile_equal(picture->tile, told->tile);
+    const struct yk_history_picture *reported = &node->reported.picture;
+    bool is_new_fault = picture->fault != (reported->is_live ? reported->fault : YK_FAULT_NONE) ||
+                        (reported->is_live && picture->cause != reported->cause);
+    bool is_new_fallback = !yk_id_equal(&picture->fallback, &reported->fallback);
+    bool is_switched = !yk_id_equal(&picture->source, &reported->source) ||
+                       !yk_tile_equal(picture->tile, reported->tile);
 
     entry.fault = picture->fault;
     entry.changes_condition = picture->is_live && (is_new_fault || is_new_fallback);
-    entry.is_switch = is_switched && node->told.has_appeared;
+    entry.is_switch = is_switched && node->reported.has_appeared;
     if (!picture->is_live) {
-        if (told->is_live || !node->told.has_appeared) {
-            tell(check, entry, YK_HISTORY_LEFT);
+        if (reported->is_live || !node->reported.has_appeared) {
+            report(check, entry, YK_HISTORY_LEFT);
         }
-    } else if (!node->told.has_appeared) {
-        tell(check, entry, YK_HISTORY_APPEARED);
-    } else if (!told->is_live) {
-        entry.absence = entry.peer->state_since - node->told.left_at;
-        tell(check, entry, YK_HISTORY_RETURNED);
+    } else if (!node->reported.has_appeared) {
+        report(check, entry, YK_HISTORY_APPEARED);
+    } else if (!reported->is_live) {
+        entry.absence = entry.peer->state_since - node->reported.left_at;
+        report(check, entry, YK_HISTORY_RETURNED);
     } else if (is_switched) {
-        tell(check, entry, YK_HISTORY_SWITCHED);
+        report(check, entry, YK_HISTORY_SWITCHED);
     } else if (is_new_fault && picture->fault != YK_FAULT_NONE) {
-        tell(check, entry, YK_HISTORY_FAULT);
+        report(check, entry, YK_HISTORY_FAULT);
     } else if (is_new_fault) {
-        entry.fault = told->fault;
-        tell(check, entry, YK_HISTORY_FAULT_ENDED);
+        entry.fault = reported->fault;
+        report(check, entry, YK_HISTORY_FAULT_ENDED);
     } else if (is_new_fallback) {
-        tell(check, entry,
-             picture->fallback.size > 0 ? YK_HISTORY_FALLBACK : YK_HISTORY_FALLBACK_ENDED);
+        report(check, entry,
+               picture->fallback.size > 0 ? YK_HISTORY_FALLBACK : YK_HISTORY_FALLBACK_ENDED);
     }
 }
 
@@ -123,15 +124,15 @@ static void tell_picture(const struct yk_history_check *check, const struct yk_h
 static void note_relapse(struct yk_history_node *node, const struct yk_history_picture *picture,
                          yk_time now)
 {
-    const struct yk_history_picture *told = &node->told.picture;
+    const struct yk_history_picture *reported = &node->reported.picture;
     bool is_of_process =
         picture->fault == YK_FAULT_PROCESS_FAILED || picture->fault == YK_FAULT_SOURCE_FAILED;
 
-    if (told->is_failing && !picture->is_failing) {
-        node->told.recovered_at = now;
-    } else if (!told->is_failing) {
-        node->told.has_relapsed = is_of_process && node->told.recovered_at != 0 &&
-                                  now < node->told.recovered_at + YK_RETRY_MAX;
+    if (reported->is_failing && !picture->is_failing) {
+        node->reported.recovered_at = now;
+    } else if (!reported->is_failing) {
+        node->reported.has_relapsed = is_of_process && node->reported.recovered_at != 0 &&
+                                      now < node->reported.recovered_at + YK_RETRY_MAX;
     }
 }
 
@@ -139,7 +140,7 @@ static void check_picture(const struct yk_history_check *check, struct yk_histor
                           const struct yk_history_entry *entry)
 {
     const struct yk_peer *peer = entry->peer;
-    struct yk_history_picture *told = &node->told.picture;
+    struct yk_history_picture *reported = &node->reported.picture;
     struct yk_history_picture picture = picture_of(peer, &entry->condition.verdict);
 
     if (node->version != picture.version) {
@@ -150,13 +151,13 @@ static void check_picture(const struct yk_history_check *check, struct yk_histor
                     delay_of(check, node, &picture, &entry->condition.verdict), check->now)) {
         return;
     }
-    tell_picture(check, node, &picture, *entry);
-    if (!picture.is_live && (told->is_live || !node->told.has_appeared)) {
-        node->told.left_at = peer->presence == YK_PRESENCE_GONE ? check->now : peer->last_ann;
+    report_picture(check, node, &picture, *entry);
+    if (!picture.is_live && (reported->is_live || !node->reported.has_appeared)) {
+        node->reported.left_at = peer->presence == YK_PRESENCE_GONE ? check->now : peer->last_ann;
     }
     note_relapse(node, &picture, check->now);
-    node->told.has_appeared = true;
-    *told = picture;
+    node->reported.has_appeared = true;
+    *reported = picture;
 }
 
 /* ---- the rest of a live node's condition */
@@ -164,35 +165,35 @@ static void check_picture(const struct yk_history_check *check, struct yk_histor
 static void check_warnings(const struct yk_history_check *check, struct yk_history_node *node,
                            struct yk_history_entry entry)
 {
-    yk_faults *told = &node->told.warnings, warnings = entry.condition.warnings;
+    yk_faults *reported = &node->reported.warnings, warnings = entry.condition.warnings;
 
     if (entry.condition.verdict.impact >= YK_IMPACT_WAITING) { /* a player's would seem to end */
-        warnings = yk_faults_merge(warnings, *told);
+        warnings = yk_faults_merge(warnings, *reported);
     }
-    if (!has_lasted(&node->warnings_delay, yk_faults_equal(warnings, *told) ? 0 : SETTLE_TIME,
+    if (!has_lasted(&node->warnings_delay, yk_faults_equal(warnings, *reported) ? 0 : SETTLE_TIME,
                     check->now)) {
         return;
     }
     entry.changes_condition = true;
-    for (yk_faults ended = yk_faults_without(*told, warnings); yk_faults_any(ended);) {
+    for (yk_faults ended = yk_faults_without(*reported, warnings); yk_faults_any(ended);) {
         entry.fault = yk_faults_next(&ended);
-        tell(check, entry, YK_HISTORY_WARNING_ENDED);
+        report(check, entry, YK_HISTORY_WARNING_ENDED);
     }
-    for (yk_faults begun = yk_faults_without(warnings, *told); yk_faults_any(begun);) {
+    for (yk_faults begun = yk_faults_without(warnings, *reported); yk_faults_any(begun);) {
         entry.fault = yk_faults_next(&begun);
-        tell(check, entry, YK_HISTORY_WARNING);
+        report(check, entry, YK_HISTORY_WARNING);
     }
-    *told = warnings;
+    *reported = warnings;
 }
 
 /* A TV also stops counting as off when its state becomes unknown. */
-static bool is_power_known(const struct yk_peer *screen, enum yk_off told, enum yk_off off)
+static bool is_power_known(const struct yk_peer *screen, enum yk_off reported, enum yk_off off)
 {
     enum yk_display display = screen->traits.display;
 
     return display != YK_DISPLAY_CHANGING &&
            (off != YK_OFF_NO || display == YK_DISPLAY_ON ||
-            (told == YK_OFF_BY_SETTING && !yk_has_power_fault(screen)));
+            (reported == YK_OFF_BY_SETTING && !yk_has_power_fault(screen)));
 }
 
 static void check_tv(const struct yk_history_check *check, struct yk_history_node *node,
@@ -200,16 +201,16 @@ static void check_tv(const struct yk_history_check *check, struct yk_history_nod
 {
     const struct yk_node_verdict *verdict = &entry.condition.verdict;
 
-    if (verdict->is_muted != node->told.is_muted) {
-        node->told.is_muted = verdict->is_muted;
-        tell(check, entry, YK_HISTORY_MUTE);
+    if (verdict->is_muted != node->reported.is_muted) {
+        node->reported.is_muted = verdict->is_muted;
+        report(check, entry, YK_HISTORY_MUTE);
     }
-    if (is_power_known(entry.peer, node->told.off, verdict->off)) {
+    if (is_power_known(entry.peer, node->reported.off, verdict->off)) {
         entry.changes_condition = true;
-        if ((verdict->off == YK_OFF_NO) != (node->told.off == YK_OFF_NO)) {
-            tell(check, entry, YK_HISTORY_POWER);
+        if ((verdict->off == YK_OFF_NO) != (node->reported.off == YK_OFF_NO)) {
+            report(check, entry, YK_HISTORY_POWER);
         }
-        node->told.off = verdict->off;
+        node->reported.off = verdict->off;
     }
 }
 
@@ -220,10 +221,10 @@ bool yk_history_node_check(struct yk_history_node *node, const struct yk_history
         .id = peer->entry.id, .peer = peer, .condition = condition};
 
     check_picture(check, node, &entry);
-    if (node->told.picture.is_live) {
+    if (node->reported.picture.is_live) {
         check_tv(check, node, entry);
         check_warnings(check, node, entry);
     }
     return node->picture_delay.length > 0 ||
-           (node->told.picture.is_live && node->warnings_delay.length > 0);
+           (node->reported.picture.is_live && node->warnings_delay.length > 0);
 }

@@ -53,12 +53,12 @@ struct yk_history_picture {
     struct yk_tile tile;
 };
 
-/* A difference from what was told, which has to last for `length`. */
+/* A difference from what was reported, which has to last for `length`. */
 struct yk_history_delay {
     yk_time length, until; /* 0: there is none */
 };
 
-/* All zeros: nothing was told yet. */
+/* All zeros: nothing was reported yet. */
 struct yk_history_node {
     uint64_t version; /* of the pairing, at the last check */
     yk_time tile_due; /* until then, a tile that it was sent may be missing */
@@ -70,7 +70,7 @@ struct yk_history_node {
         bool has_relapsed; /* a process has failed again soon after `recovered_at` */
         yk_faults warnings;
         struct yk_history_picture picture;
-    } told;
+    } reported;
 };
 
 struct yk_history_check {
@@ -81,7 +81,7 @@ struct yk_history_check {
     void *owner;
 };
 
-/* Tells what has changed since the last call. True when a change has not lasted long enough yet, so
+/* Reports what has changed since the last call. True when a change has not lasted long enough yet, so
  * that the node needs another check. */
 bool yk_history_node_check(struct yk_history_node *node, const struct yk_history_check *check,
                            const struct yk_peer *peer, struct yk_condition condition);

@@ -94,7 +94,7 @@ static void print_findings(struct yk_context *context)
 }
 
 /* A known node has the cause in its row. Explains one, because a whole site may be next door. */
-static void print_stranger(const struct yk_site *site)
+static void print_unknown_senders(const struct yk_site *site)
 {
     char text[YK_REFUSED_TEXT_MAX], others[YK_REFUSAL_MAX] = "";
     const struct yk_refused *first = NULL;
@@ -174,7 +174,7 @@ static bool list(struct yk_context *context, const struct yk_options *options,
         fflush(stdout);
     }
     yk_local_print_findings(local, context);
-    print_stranger(&context->observer->site);
+    print_unknown_senders(&context->observer->site);
     if (!options->json) {
         print_missing_stream(context, options, local);
     }

@@ -45,7 +45,7 @@ static struct yk_timestamp now(void)
 
 static void on_entry(void *owner, const struct yk_history_entry *entry)
 {
-    yk_top_told(owner, &rig.observer->site, now(), entry);
+    yk_top_add_event(owner, &rig.observer->site, now(), entry);
 }
 
 /* Gives the screen the last datagram and its changes. */

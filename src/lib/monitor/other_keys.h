@@ -1,21 +1,21 @@
-/* strangers.h - lets a log name each sender of refused frames once. Anybody can forge those frames,
+/* other_keys.h - lets a log name each sender of refused frames once. Anybody can forge those frames,
  * so there is also a rate limit. No I/O, no clock. */
 #pragma once
 
 #include "core/wire/allowance.h"
 
-#define YK_STRANGERS_MAX 256
+#define YK_OTHER_KEYS_MAX 256
 
 /* All zeros is empty. */
-struct yk_strangers {
+struct yk_other_keys {
     struct yk_allowance allowance;
     size_t count;
-    struct yk_stranger {
+    struct yk_other_key {
         struct yk_id id;
         yk_time heard_at;
-    } ring[YK_STRANGERS_MAX];
+    } ring[YK_OTHER_KEYS_MAX];
 };
 
 /* Call while the sender is refused. True when it is to be named now: it is new, or was not refused
  * for an hour. A sender that exceeds the rate limit is named at a later call. */
-bool yk_strangers_note(struct yk_strangers *strangers, const struct yk_id *id, yk_time now);
+bool yk_other_keys_note(struct yk_other_keys *other_keys, const struct yk_id *id, yk_time now);
