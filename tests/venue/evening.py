@@ -162,12 +162,14 @@ def a_wall_and_a_usb_port(evening):
     evening.yoke("pair", "port", "logo", "--blind", status=1)
     evening.expect(port=[f"refused the switch to {LOGO} [kind-mismatch]; sent by a command on *"])
 
+    evening.yoke("unpair", "wall2")  # or its old source and the missed switch would race after its return
+    evening.expect(wall2=[f"has no source{by}"])
     second.stop()
     evening.expect(wall2=["Offline: agent stopped* [offline]"])
     evening.yoke("pair", "wall2", "cam", "--blind", "--timeout", "1", status=69)
     evening.expect(wall2=[f"did not answer the switch to {CAM}; sent by a command on *"])
     second.start()
-    evening.expect(wall2=[f"back after T; shows {LOGO} as row 1, column 2 of a 1x2 wall", f"shows {CAM}{by}"])
+    evening.expect(wall2=["back after T; has no source", f"shows {CAM}{by}"])
 
 
 def a_projector_and_a_receiver(evening):
