@@ -67,15 +67,12 @@ void yk_agent_log_event(struct yk_agent_node *node, enum yk_event event, struct 
 static void log_other_keys(struct yk_agent *agent, yk_time now)
 {
     char text[YK_REFUSED_TEXT_MAX];
+    const struct yk_refused *refused = NULL;
     struct yk_node_view view;
 
     yk_node_view(agent->nodes->core, &view);
-    for (int i = 0; i < YK_REFUSED_MAX; i++) {
-        const struct yk_refused *refused =
-            yk_site_refused(view.site, &view.site->refused[i].origin, now);
-
-        if (refused != NULL && refused->why == YK_REFUSED_KEY &&
-            yk_other_keys_note(&agent->other_keys, &refused->origin, now)) {
+    while ((refused = yk_other_keys_next(view.site, refused, now)) != NULL) {
+        if (yk_other_keys_note(&agent->other_keys, &refused->origin, now)) {
             yk_log_kind(YK_LOG_WARNING, NULL, "%s", yk_refused_text(text, view.site, refused));
         }
     }

@@ -8,6 +8,7 @@
 #include "base/build.h"
 #include "base/owner.h"
 #include "diagnosis/verdict.h"
+#include "monitor/other_keys.h"
 #include "monitor/status.h"
 #include "shell/status_node.h"
 
@@ -177,18 +178,15 @@ static json_t *describe_querier(const struct yk_querier_seen *seen)
 static json_t *describe_other_keys(const struct yk_site *site, yk_time now)
 {
     json_t *list = json_array();
+    const struct yk_refused *refused = NULL;
     char ip[16];
 
-    for (int i = 0; i < YK_REFUSED_MAX; i++) {
-        const struct yk_refused *refused = yk_site_refused(site, &site->refused[i].origin, now);
-
-        if (refused != NULL && refused->why == YK_REFUSED_KEY) {
-            write_ip(ip, refused->from.ip);
-            json_array_append_new(
-                list, json_pack("{s:s,s:s,s:i}", "id", refused->origin.text,
-                                refused->from.network != YK_OWN_NETWORK ? "relay" : "address", ip,
-                                "network", refused->from.network));
-        }
+    while ((refused = yk_other_keys_next(site, refused, now)) != NULL) {
+        write_ip(ip, refused->from.ip);
+        json_array_append_new(
+            list, json_pack("{s:s,s:s,s:i}", "id", refused->origin.text,
+                            refused->from.network != YK_OWN_NETWORK ? "relay" : "address", ip,
+                            "network", refused->from.network));
     }
     return list;
 }

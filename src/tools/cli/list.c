@@ -12,6 +12,7 @@
 #include "command/verbs.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
+#include "monitor/other_keys.h"
 
 static int by_id(const void *a, const void *b)
 {
@@ -97,13 +98,11 @@ static void print_findings(struct yk_context *context)
 static void print_unknown_senders(const struct yk_site *site)
 {
     char text[YK_REFUSED_TEXT_MAX], others[YK_REFUSAL_MAX] = "";
-    const struct yk_refused *first = NULL;
+    const struct yk_refused *first = NULL, *refused = NULL;
 
-    for (int i = 0; i < YK_REFUSED_MAX && site->peers.table.count > 0; i++) {
-        const struct yk_refused *refused =
-            yk_site_refused(site, &site->refused[i].origin, yk_now());
-
-        if (refused == NULL || yk_peers_find(&site->peers, &refused->origin) != NULL ||
+    while (site->peers.table.count > 0 &&
+           (refused = yk_other_keys_next(site, refused, yk_now())) != NULL) {
+        if (yk_peers_find(&site->peers, &refused->origin) != NULL ||
             yk_origin_parse(refused->origin.text).program != NULL) {
             continue;
         }
