@@ -335,10 +335,13 @@ def test_a_screen_loses_no_frame_and_answers_its_keys_under_siege(lab):
     screen.wait("the node", lambda text: "enc-1" in text)
     siege = Siege(host, 9754)
     for number in range(600):
-        node.send("evt", {"event": f"e-{number}", "detail": {}})
+        if number % 2 == 0:  # each frame makes a line of the recent events
+            node.send("bye", {})
+        else:
+            node.announce()
         time.sleep(0.005)
     case.join(lab, sender, "enc-last", "producer")
-    screen.wait("the last event", lambda text: "enc-last  online" in text)
+    screen.wait("the last event", lambda text: "enc-last  online" in text and "enc-1  back after" in text)
     asked = time.monotonic()
     screen.keys("q")
     text = screen.left()
