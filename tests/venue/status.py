@@ -7,6 +7,7 @@ from typing import Any
 import agent
 import appliance
 import case
+import peer
 from appliance_rack import Rack
 from case import equal, exits, true
 from lab import Host, Lab, wait_for
@@ -240,6 +241,8 @@ def test_a_refused_switch_names_flexible_mode(lab: Lab) -> None:
 
 def test_a_hanging_cec_command_gives_way_to_a_switch(lab: Lab) -> None:
     at, _, full = start_room(lab)
+    at.wait_active("tv-1")  # or its first switch would hang instead
+    peer.wait_for_listeners(8 + agent.REQUEST_S)  # unpair must not be held back during the command's 8 s
     full.trouble("silent", on="set", count=1)
     exits(at.yoke("set", "tv-1", "power=off"), 0, "set")
     wait_for("the command", lambda: full.cec)
