@@ -75,7 +75,7 @@ void yk_fault_log_check(struct yk_agent_node *node, yk_time now)
     const struct yk_history_check check = {view.peers, now, START_TIME, log_entry, node};
 
     yk_history_node_check(&log->history, &check, &self, condition);
-    if (view.state != YK_STATE_ERROR && !reported->is_failing) {
+    if (view.state != YK_STATE_ERROR && !yk_history_is_failing(&log->history)) {
         log->failure.is_on = false;
     }
     log->culprit =

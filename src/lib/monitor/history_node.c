@@ -26,18 +26,27 @@ static void report(const struct yk_history_check *check, struct yk_history_entry
 static struct yk_history_picture picture_of(const struct yk_peer *peer,
                                             const struct yk_node_verdict *verdict)
 {
-    bool is_live = peer->presence == YK_PRESENCE_LIVE;
-
-    return (struct yk_history_picture){.is_live = is_live,
-                                       .is_failing = is_live &&
-                                                     verdict->impact >= YK_IMPACT_FAILED &&
-                                                     verdict->fault != YK_FAULT_SOURCE_OFFLINE,
+    return (struct yk_history_picture){.is_live = peer->presence == YK_PRESENCE_LIVE,
                                        .fault = verdict->fault,
                                        .cause = verdict->cause,
-                                       .version = peer->pairing.version.n,
                                        .source = peer->pairing.producer,
                                        .fallback = verdict->fallback,
                                        .tile = yk_peer_tile(peer)};
+}
+
+/* How long a starting node waits for the rest of its route; 0: that is known. */
+static yk_time route_delay(const struct yk_history_check *check, const struct yk_history_node *node,
+                           const struct yk_history_picture *picture)
+{
+    if (check->now < node->tile_due && !yk_tile_is_set(picture->tile)) {
+        return YK_HISTORY_RECHECK_TIME; /* a screen may save its pairing before its tile */
+    }
+
+    bool is_source_heard = node->reported.picture.is_live
+                               ? yk_peers_find(check->peers, &picture->source) != NULL
+                               : yk_peers_is_live(check->peers, &picture->source);
+
+    return picture->source.size > 0 && !is_source_heard ? check->start_time : 0;
 }
 
 /* How long the picture has to differ from what was reported, to be more than a passing state. */
@@ -46,41 +55,35 @@ static yk_time delay_of(const struct yk_history_check *check, const struct yk_hi
                         const struct yk_node_verdict *verdict)
 {
     const struct yk_history_picture *reported = &node->reported.picture;
-    bool is_same_route = reported->is_live && reported->version == picture->version;
+    bool is_starting = yk_fault_is(picture->fault, YK_IS_STARTING);
+    yk_time usual = picture->fault == YK_FAULT_NONE ? 0
+                    : is_starting                   ? check->start_time
+                                                    : SETTLE_TIME;
 
     if (!picture->is_live || (picture->fallback.size > 0 && reported->fallback.size == 0)) {
         return 0;
     }
-    if (!is_same_route && check->now < node->tile_due && !yk_tile_is_set(picture->tile)) {
-        return YK_HISTORY_RECHECK_TIME; /* a screen may save its pairing before its tile */
-    }
-    if (!is_same_route && picture->source.size > 0 &&
-        (reported->is_live ? yk_peers_find(check->peers, &picture->source) == NULL
-                           : !yk_peers_is_live(check->peers, &picture->source))) {
-        return check->start_time; /* it may only not have been heard yet */
+    if (node->state == YK_HISTORY_STARTING && route_delay(check, node, picture) > 0) {
+        return route_delay(check, node, picture);
     }
     if (verdict->impact >= YK_IMPACT_FAILED) {
         return 0;
     }
-    if (is_same_route && reported->is_failing) { /* an attempt takes a while to fail again */
-        return verdict->impact == YK_IMPACT_WAITING || node->reported.has_relapsed ? YK_RETRY_MAX
-                                                                                   : SETTLE_TIME;
+    switch (node->state) {
+    case YK_HISTORY_STARTING:
+        return !reported->is_live && verdict->impact == YK_IMPACT_DEGRADED ? 0 : usual;
+    case YK_HISTORY_STEADY: /* screens report a dead source one after another */
+        return is_starting || verdict->is_from_screens || picture->fault == YK_FAULT_SOURCE_SILENT
+                   ? usual
+                   : 0;
+    case YK_HISTORY_IMPAIRED: /* a fallback ends once the source is stable */
+        return is_starting && picture->fallback.size > 0 ? YK_RETRY_MAX : usual;
+    case YK_HISTORY_FAILING: /* an attempt takes a while to fail again */
+        return verdict->impact == YK_IMPACT_WAITING ? YK_RETRY_MAX : SETTLE_TIME;
+    case YK_HISTORY_RELAPSED:
+        break;
     }
-    if (picture->fault == YK_FAULT_NONE ||
-        (!reported->is_live && verdict->impact == YK_IMPACT_DEGRADED)) {
-        return 0;
-    }
-
-    if (yk_fault_is(picture->fault,
-                    YK_IS_STARTING)) { /* a fallback ends once the source is stable */
-        return is_same_route && picture->fallback.size > 0 ? YK_RETRY_MAX : check->start_time;
-    }
-
-    bool was_steady =
-        is_same_route && reported->fault == YK_FAULT_NONE && reported->fallback.size == 0;
-    bool is_from_screens = verdict->is_from_screens || picture->fault == YK_FAULT_SOURCE_SILENT;
-
-    return was_steady && !is_from_screens ? 0 : SETTLE_TIME;
+    return YK_RETRY_MAX;
 }
 
 /* Reports the most important difference, if there is one. The entry's words cover the others. */
@@ -119,21 +122,25 @@ static void report_picture(const struct yk_history_check *check, const struct yk
     }
 }
 
-/* A process counts as working as soon as it runs, so one that crashes after some seconds would take
- * two lines for each attempt. */
-static void note_relapse(struct yk_history_node *node, const struct yk_history_picture *picture,
-                         yk_time now)
+/* The state after `picture` has been reported. */
+static enum yk_history_state next_state(const struct yk_history_node *node,
+                                        const struct yk_history_picture *picture,
+                                        enum yk_impact impact, yk_time now)
 {
-    const struct yk_history_picture *reported = &node->reported.picture;
     bool is_of_process =
         picture->fault == YK_FAULT_PROCESS_FAILED || picture->fault == YK_FAULT_SOURCE_FAILED;
 
-    if (reported->is_failing && !picture->is_failing) {
-        node->reported.recovered_at = now;
-    } else if (!reported->is_failing) {
-        node->reported.has_relapsed = is_of_process && node->reported.recovered_at != 0 &&
-                                      now < node->reported.recovered_at + YK_RETRY_MAX;
+    if (!picture->is_live) {
+        return YK_HISTORY_STARTING;
     }
+    if (impact < YK_IMPACT_FAILED || picture->fault == YK_FAULT_SOURCE_OFFLINE) {
+        return picture->fault == YK_FAULT_NONE && picture->fallback.size == 0 ? YK_HISTORY_STEADY
+                                                                              : YK_HISTORY_IMPAIRED;
+    }
+    if (yk_history_is_failing(node)) {
+        return node->state;
+    }
+    return is_of_process && now < node->relapse_until ? YK_HISTORY_RELAPSED : YK_HISTORY_FAILING;
 }
 
 static void check_picture(const struct yk_history_check *check, struct yk_history_node *node,
@@ -143,8 +150,9 @@ static void check_picture(const struct yk_history_check *check, struct yk_histor
     struct yk_history_picture *reported = &node->reported.picture;
     struct yk_history_picture picture = picture_of(peer, &entry->condition.verdict);
 
-    if (node->version != picture.version) {
-        node->version = picture.version;
+    if (node->version != peer->pairing.version.n) {
+        node->version = peer->pairing.version.n;
+        node->state = YK_HISTORY_STARTING;
         node->picture_delay = (struct yk_history_delay){0};
     }
     if (!has_lasted(&node->picture_delay,
@@ -155,7 +163,10 @@ static void check_picture(const struct yk_history_check *check, struct yk_histor
     if (!picture.is_live && (reported->is_live || !node->reported.has_appeared)) {
         node->reported.left_at = peer->presence == YK_PRESENCE_GONE ? check->now : peer->last_ann;
     }
-    note_relapse(node, &picture, check->now);
+    if (yk_history_is_failing(node)) {
+        node->relapse_until = check->now + YK_RETRY_MAX;
+    }
+    node->state = next_state(node, &picture, entry->condition.verdict.impact, check->now);
     node->reported.has_appeared = true;
     *reported = picture;
 }

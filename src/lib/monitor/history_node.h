@@ -46,9 +46,7 @@ typedef void yk_history_listener(void *owner, const struct yk_history_entry *ent
 /* What a node shows, or why it does not. */
 struct yk_history_picture {
     bool is_live;
-    bool is_failing; /* a driver is being retried */
     enum yk_fault fault, cause;
-    uint64_t version;
     struct yk_id source, fallback;
     struct yk_tile tile;
 };
@@ -58,20 +56,37 @@ struct yk_history_delay {
     yk_time length, until; /* 0: there is none */
 };
 
+/* What was last reported of a node. It decides how long a change has to last. */
+enum yk_history_state {
+    YK_HISTORY_STARTING, /* nothing yet about its current pairing, or that it is offline */
+    YK_HISTORY_STEADY,   /* no fault, and no fallback */
+    YK_HISTORY_IMPAIRED, /* a fallback, or a fault that no driver retries */
+    YK_HISTORY_FAILING,  /* a driver is being retried */
+    /* Likewise, and its process has only just recovered. A process counts as working as soon as it
+     * runs, so one that crashes after some seconds would take two lines for each attempt. */
+    YK_HISTORY_RELAPSED
+};
+
 /* All zeros: nothing was reported yet. */
 struct yk_history_node {
-    uint64_t version; /* of the pairing, at the last check */
-    yk_time tile_due; /* until then, a tile that it was sent may be missing */
+    enum yk_history_state state;
+    uint64_t version;      /* of the pairing, at the last check */
+    yk_time tile_due;      /* until then, a tile that it was sent may be missing */
+    yk_time relapse_until; /* until then, a new failure continues the last one */
     struct yk_history_delay picture_delay, warnings_delay;
     struct {
         bool has_appeared, is_muted;
         enum yk_off off;
-        yk_time left_at, recovered_at;
-        bool has_relapsed; /* a process has failed again soon after `recovered_at` */
+        yk_time left_at;
         yk_faults warnings;
         struct yk_history_picture picture;
     } reported;
 };
+
+static inline bool yk_history_is_failing(const struct yk_history_node *node)
+{
+    return node->state >= YK_HISTORY_FAILING;
+}
 
 struct yk_history_check {
     const struct yk_peers *peers;
