@@ -4,7 +4,6 @@
 
 #include "cli/context.h"
 #include "cli/request.h"
-#include "diagnosis/condition.h"
 
 /* `send_error` is the errno of the last send, 0 when it succeeded. Prints nothing after a
  * success. */
@@ -25,14 +24,8 @@ void yk_explain_absent_producer(const struct yk_request *operation);
 bool yk_explain_refused(const struct yk_site *site, const struct yk_id *id);
 /* Warns if the producer reports a fault. */
 void yk_explain_failed_producer(const struct yk_request *operation);
-/* The fault of a screen that has saved the pairing, but none of its new or previous source. */
-struct yk_node_verdict yk_pairing_verdict(const struct yk_request *operation);
-/* Warns of that fault after a success. */
+/* Warns of a fault of the screen itself, after a success. */
 void yk_explain_failed_screen(const struct yk_request *operation);
-/* The caution of a screen that was paired, or YK_FAULT_NONE. */
-enum yk_fault yk_pairing_caution(const struct yk_request *operation);
-/* True when the consumer's TV is off and a pairing does not switch it on. */
-bool yk_is_left_off(const struct yk_request *operation);
 /* Warns that `count` TVs are off, and names the first. Prints nothing for none. */
 void yk_explain_off(const struct yk_id *first, size_t count);
 /* Prints the step that a running request has just reached. */

@@ -9,6 +9,7 @@
 #include "cli/context.h"
 #include "cli/explain.h"
 #include "cli/local.h"
+#include "cli/pairing_result.h"
 #include "cli/request.h"
 #include "cli/screens.h"
 #include "cli/transmit.h"

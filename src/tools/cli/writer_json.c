@@ -1,5 +1,5 @@
 /* JSON lines for programs. Members may be added but never renamed; unknown values are null. */
-#include "cli/explain.h"
+#include "cli/pairing_result.h"
 #include "cli/writer.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/wall.h"
