@@ -71,7 +71,7 @@ static void log_other_keys(struct yk_agent *agent, yk_time now)
     struct yk_node_view view;
 
     yk_node_view(agent->nodes->core, &view);
-    while ((refused = yk_other_keys_next(view.site, refused, now)) != NULL) {
+    while ((refused = yk_site_next_refused(view.site, YK_REFUSED_KEY, refused, now)) != NULL) {
         if (yk_other_keys_note(&agent->other_keys, &refused->origin, now)) {
             yk_log_kind(YK_LOG_WARNING, NULL, "%s", yk_refused_text(text, view.site, refused));
         }

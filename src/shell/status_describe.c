@@ -8,7 +8,6 @@
 #include "base/build.h"
 #include "base/owner.h"
 #include "diagnosis/verdict.h"
-#include "monitor/other_keys.h"
 #include "monitor/status.h"
 #include "shell/status_node.h"
 
@@ -181,7 +180,7 @@ static json_t *describe_other_keys(const struct yk_site *site, yk_time now)
     const struct yk_refused *refused = NULL;
     char ip[16];
 
-    while ((refused = yk_other_keys_next(site, refused, now)) != NULL) {
+    while ((refused = yk_site_next_refused(site, YK_REFUSED_KEY, refused, now)) != NULL) {
         write_ip(ip, refused->from.ip);
         json_array_append_new(
             list, json_pack("{s:s,s:s,s:i}", "id", refused->origin.text,

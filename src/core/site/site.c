@@ -160,6 +160,18 @@ const struct yk_refused *yk_site_refused(const struct yk_site *site, const struc
     return NULL;
 }
 
+const struct yk_refused *yk_site_next_refused(const struct yk_site *site, enum yk_refused_why why,
+                                              const struct yk_refused *previous, yk_time now)
+{
+    for (const struct yk_refused *refused = previous != NULL ? previous + 1 : site->refused;
+         refused < site->refused + YK_REFUSED_MAX; refused++) {
+        if (refused->why == why && now < refused->at + YK_REFUSED_RECENT) {
+            return refused;
+        }
+    }
+    return NULL;
+}
+
 enum yk_drop yk_site_receive(struct yk_site *site, struct yk_slice bytes, struct yk_address from,
                              yk_time now, struct yk_frame *frame, struct yk_peer_change *change)
 {

@@ -55,6 +55,9 @@ void yk_site_note_refused(struct yk_site *site, struct yk_refused refused);
  * YK_REFUSED_RECENT; otherwise NULL. */
 const struct yk_refused *yk_site_refused(const struct yk_site *site, const struct yk_id *id,
                                          yk_time now);
+/* Iterates over the recent ones with that reason: start with NULL; gives NULL after the last. */
+const struct yk_refused *yk_site_next_refused(const struct yk_site *site, enum yk_refused_why why,
+                                              const struct yk_refused *previous, yk_time now);
 /* Records a frame that an agent of this host accepted at `now`. `key` is the fingerprint of the key
  * that signed it. Frames must be given in the order of their times. */
 void yk_site_record(struct yk_site *site, const struct yk_frame *frame, struct yk_address from,

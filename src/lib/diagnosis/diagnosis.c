@@ -224,14 +224,7 @@ static bool is_recent(const struct yk_evidence *evidence, enum yk_drop drop)
 
 static bool is_refused(const struct yk_evidence *evidence, enum yk_refused_why why)
 {
-    for (int i = 0; i < YK_REFUSED_MAX; i++) {
-        const struct yk_refused *refused = &evidence->site->refused[i];
-
-        if (refused->why == why && evidence->now < refused->at + YK_REFUSED_RECENT) {
-            return true;
-        }
-    }
-    return false;
+    return yk_site_next_refused(evidence->site, why, NULL, evidence->now) != NULL;
 }
 
 /* True when the frames with another key may be the reason why nobody is heard. Anybody can send
@@ -240,11 +233,10 @@ static bool is_refused(const struct yk_evidence *evidence, enum yk_refused_why w
 static bool has_other_key(const struct yk_evidence *evidence)
 {
     const struct yk_site *site = evidence->site;
+    const struct yk_refused *refused = NULL;
 
-    for (int i = 0; i < YK_REFUSED_MAX; i++) {
-        if (site->refused[i].why == YK_REFUSED_KEY &&
-            evidence->now < site->refused[i].at + YK_REFUSED_RECENT &&
-            yk_peers_find(&site->peers, &site->refused[i].origin) != NULL) {
+    while ((refused = yk_site_next_refused(site, YK_REFUSED_KEY, refused, evidence->now)) != NULL) {
+        if (yk_peers_find(&site->peers, &refused->origin) != NULL) {
             return true;
         }
     }

@@ -111,14 +111,10 @@ static bool refused(struct yk_walk *walk, const struct yk_refused *frames, const
 static bool is_one_of_many(const struct yk_walk *walk, const struct yk_refused *frames)
 {
     const struct yk_site *site = walk->facts->site;
-    unsigned count = 0;
+    const struct yk_refused *first =
+        yk_site_next_refused(site, frames->why, NULL, walk->facts->now);
 
-    for (int i = 0; i < YK_REFUSED_MAX; i++) {
-        const struct yk_refused *other = &site->refused[i];
-
-        count += other->why == frames->why && other->at + YK_REFUSED_RECENT > walk->facts->now;
-    }
-    return count > 1;
+    return yk_site_next_refused(site, frames->why, first, walk->facts->now) != NULL;
 }
 
 /* Looks for a reason why a node that is not live is not received. False when one was found and

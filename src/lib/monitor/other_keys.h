@@ -17,9 +17,6 @@ struct yk_other_keys {
     } ring[YK_OTHER_KEYS_MAX];
 };
 
-/* Iterates over those heard within YK_REFUSED_RECENT: start with NULL; gives NULL after the last. */
-const struct yk_refused *yk_other_keys_next(const struct yk_site *site,
-                                            const struct yk_refused *previous, yk_time now);
 /* Call while the sender is refused. True when it is to be named now: it is new, or was not refused
  * for an hour. A sender that exceeds the rate limit is named at a later call. */
 bool yk_other_keys_note(struct yk_other_keys *other_keys, const struct yk_id *id, yk_time now);

@@ -12,7 +12,6 @@
 #include "command/verbs.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
-#include "monitor/other_keys.h"
 
 static int by_id(const void *a, const void *b)
 {
@@ -101,7 +100,7 @@ static void print_unknown_senders(const struct yk_site *site)
     const struct yk_refused *first = NULL, *refused = NULL;
 
     while (site->peers.table.count > 0 &&
-           (refused = yk_other_keys_next(site, refused, yk_now())) != NULL) {
+           (refused = yk_site_next_refused(site, YK_REFUSED_KEY, refused, yk_now())) != NULL) {
         if (yk_peers_find(&site->peers, &refused->origin) != NULL ||
             yk_origin_parse(refused->origin.text).program != NULL) {
             continue;
