@@ -90,14 +90,17 @@ const fileRow = (() => {
     return input;
   }
 
+  /** @type {(file: ContentFile) => string[]} */
+  function formatOf(file) {
+    if (file.pages) return ["PDF", count(file.pages, "page")];
+    return file.width ? [capitalised(file.kind), `${file.width} \u00d7 ${file.height}`] : ["Recovered file"];
+  }
+
   /** @type {(playlist: Playlist, file: ContentFile) => FileRow} */
   function create(playlist, file) {
     const row = make("li", "file");
     const isVideo = file.kind === "video";
-    const content = file.pages
-      ? ["PDF", count(file.pages, "page")]
-      : [capitalised(file.kind), `${file.width} \u00d7 ${file.height}`];
-    const facts = [...content, bytesText(file.bytes)].join(" \u00b7 ");
+    const facts = [...formatOf(file), bytesText(file.bytes)].join(" \u00b7 ");
     const [picture, name, place] = [
       nest(make("span", "file-picture"), glyph(file.kind)),
       make("b", "", nameText(file.name)),

@@ -134,9 +134,6 @@ static bool is_orphan(struct yk_content_store *store, const char *name)
     if (fnmatch("..*.j*.tmp", name, 0) == 0) {
         return true; /* from yk_atomic_write, for a list or thumbnail */
     }
-    if (id == name && store->files.revision == 0) {
-        return false; /* without a playlist, all visible files play */
-    }
     return starts_with_id(id) && (id != name || id[YK_CONTENT_ID_LENGTH] == '\0') &&
            yk_content_find(id[YK_CONTENT_ID_LENGTH] == '-' ? &store->uploads : &store->files, id) ==
                NULL;
@@ -180,29 +177,39 @@ bool yk_content_list_read(struct yk_content_list *list, const json_t *document)
     return good;
 }
 
+static bool fail_damaged(const struct yk_content_store *store)
+{
+    return yk_box_fail(store->reply, YK_BOX_FAILED, NULL,
+                       "this source's list of files is damaged or from a newer release; "
+                       "restart the box, and update it. If this persists, upload the files "
+                       "to a new source before you remove this one, which deletes them");
+}
+
 static bool load(struct yk_content_store *store, struct yk_content_list *list, const char *name)
 {
     char path[YK_CONTENT_PATH_SIZE];
 
+    snprintf(path, sizeof path, "%s/%s", store->folder, name);
+
+    FILE *file = fopen(path, "re");
+
     list->file_name = name;
     list->count = 0;
-    snprintf(path, sizeof path, "%s/%s", store->folder, name);
-    if (access(path, R_OK) != 0) {
+    list->is_missing = file == NULL;
+    if (file == NULL) {
         return errno == ENOENT || yk_content_check(store, errno);
     }
 
-    json_t *document = json_load_file(path, 0, NULL);
+    json_t *document = json_loadf(file, 0, NULL);
+    int error = ferror(file) ? EIO : 0;
     bool good = yk_content_list_read(list, document);
 
+    fclose(file);
     json_decref(document);
-    if (!good && list != &store->files) {
-        list->count = 0; /* they can be sent again */
-        return true;
+    if (!good) {
+        list->count = 0; /* uploads and lost files can be sent again */
     }
-    return good || yk_box_fail(store->reply, YK_BOX_FAILED, NULL,
-                               "this source's list of files is damaged or from a newer release; "
-                               "restart the box, and update it. If this persists, upload the files "
-                               "to a new source before you remove this one, which deletes them");
+    return yk_content_check(store, error) && (good || list != &store->files || fail_damaged(store));
 }
 
 json_t *yk_content_list_write(struct yk_content_list *list)
@@ -259,14 +266,17 @@ bool yk_content_save(struct yk_content_store *store, struct yk_content_list *lis
 }
 
 /* An upload ends when it is published, deleted or abandoned. The saved list catches up later. */
-static void drop_ended_uploads(struct yk_content_store *store)
+static bool drop_ended_uploads(struct yk_content_store *store)
 {
     for (size_t i = store->uploads.count; i-- > 0;) {
         struct yk_content_item *upload = &store->uploads.items[i];
         struct stat facts;
+        bool is_gone = stat(YK_CONTENT_PATH(store, upload, PARTIAL), &facts) != 0;
 
-        if (yk_content_find(&store->files, upload->id) != NULL ||
-            stat(YK_CONTENT_PATH(store, upload, PARTIAL), &facts) != 0 ||
+        if (is_gone && errno != ENOENT) {
+            return yk_content_check(store, errno);
+        }
+        if (is_gone || yk_content_find(&store->files, upload->id) != NULL ||
             time(NULL) - facts.st_mtime > ABANDONED_S) {
             unlink(YK_CONTENT_PATH(store, upload, PARTIAL));
             yk_content_drop(&store->uploads, upload);
@@ -274,18 +284,58 @@ static void drop_ended_uploads(struct yk_content_store *store)
             upload->size = facts.st_size;
         }
     }
+    return true;
+}
+
+static int is_published_name(const struct dirent *entry)
+{
+    return starts_with_id(entry->d_name) && entry->d_name[YK_CONTENT_ID_LENGTH] == '\0';
+}
+
+/* Only a decoder could find the file's kind and size. As an image, it accepts a duration. */
+static bool recover_file(struct yk_content_store *store, const char *id)
+{
+    struct yk_content_item file = {.kind = "image"};
+    struct stat facts;
+
+    if (fstatat(store->fd, id, &facts, 0) != 0) {
+        return yk_content_check(store, errno);
+    }
+    if (store->files.count == YK_CONTENT_FILES_MAX) {
+        return fail_damaged(store);
+    }
+    memcpy(file.id, id, sizeof file.id);
+    memcpy(file.name, id, sizeof file.id);
+    file.bytes = facts.st_size;
+    store->files.items[store->files.count++] = file;
+    return true;
+}
+
+/* Lists the finished uploads of a folder without a playlist, in the order in which they play. The
+ * next playlist would otherwise delete them. */
+static bool recover_files(struct yk_content_store *store)
+{
+    struct dirent **entries = NULL;
+    int count = scandir(store->folder, &entries, is_published_name, alphasort);
+    bool good = count >= 0 || yk_content_check(store, errno);
+
+    for (int i = 0; i < count; i++) {
+        good = good && (yk_content_find(&store->uploads, entries[i]->d_name) != NULL ||
+                        recover_file(store, entries[i]->d_name));
+        free(entries[i]);
+    }
+    free(entries);
+    return good;
 }
 
 bool yk_content_lock(struct yk_content_store *store)
 {
-    if (!yk_content_check(store, TEMP_FAILURE_RETRY(flock(store->fd, LOCK_EX)) == 0 ? 0 : errno) ||
-        !load(store, &store->files, ".playlist.json") ||
-        !load(store, &store->uploads, ".uploads.json") ||
-        !load(store, &store->lost, ".lost.json")) {
-        return false;
-    }
-    drop_ended_uploads(store);
-    return true;
+    int error = TEMP_FAILURE_RETRY(flock(store->fd, LOCK_EX)) == 0 ? 0 : errno;
+
+    return yk_content_check(store, error) && load(store, &store->files, ".playlist.json") &&
+           load(store, &store->uploads, ".uploads.json") &&
+           load(store, &store->lost, ".lost.json") && drop_ended_uploads(store) &&
+           (!store->files.is_missing || recover_files(store));
 }
 
 void yk_content_unlock(struct yk_content_store *store)

@@ -36,6 +36,7 @@ struct yk_content_item {
 
 struct yk_content_list {
     const char *file_name;
+    bool is_missing; /* that file did not exist when the list was loaded */
     json_int_t revision;
     struct yk_zone zone; /* of the files; unknown until the control server has sent it */
     size_t count;
