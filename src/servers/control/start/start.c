@@ -1,5 +1,6 @@
 #include "control/start/start.h"
 
+#include <signal.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -44,7 +45,8 @@ static bool check_site(const struct yk_control_config *config, struct yk_refusal
 
 static bool systemctl(const char *verb, struct yk_refusal *why)
 {
-    struct yk_run run = {.argv = {"systemctl", verb, "--quiet", UNIT}, .shares_stderr = true};
+    struct yk_run run = {
+        .argv = {"systemctl", verb, "--quiet", UNIT}, .shares_stderr = true, .is_detached = true};
 
     if (!yk_run(&run, SYSTEMCTL_LIMIT_S) && run.error != 0) {
         return yk_refuse(why, YK_EXIT_CONFIG, "systemctl: cannot run: %s; check PATH",
@@ -52,6 +54,26 @@ static bool systemctl(const char *verb, struct yk_refusal *why)
     }
     return run.status == 0 ||
            yk_refuse(why, YK_EXIT_CONFIG, "\"systemctl %s " UNIT "\" failed; " JOURNAL, verb);
+}
+
+static void on_interruption(int number)
+{
+    static const char text[] = "\nwaiting for the server, to enable it; Ctrl+\\ quits at once\n";
+
+    (void)number;
+    (void)!write(STDERR_FILENO, text, sizeof text - 1);
+}
+
+/* systemd completes a start even if this command ends, and that server would not return after a
+ * power cut. Enabling comes second, because a box takes an enabled unit for a working server. */
+static bool start_and_enable(struct yk_refusal *why)
+{
+    sighandler_t on_ctrl_c = signal(SIGINT, on_interruption), on_hangup = signal(SIGHUP, SIG_IGN);
+    bool good = systemctl("restart", why) && systemctl("enable", why);
+
+    signal(SIGINT, on_ctrl_c);
+    signal(SIGHUP, on_hangup);
+    return good;
 }
 
 /* The web UI's entry in the running server's `state`, which may be NULL. */
@@ -198,8 +220,7 @@ bool yk_control_start(const char *listen, int64_t built_s, struct yk_refusal *wh
     static struct yk_certificate certificate;
     bool good = check_host(why) && yk_control_config_load(&config, NULL, why) &&
                 check_site(&config, why) && prepare(&config, &certificate, listen, built_s, why) &&
-                systemctl("restart", why) && systemctl("enable", why) && check_served(why) &&
-                print_link(&config.web, why);
+                start_and_enable(why) && check_served(why) && print_link(&config.web, why);
 
     if (good) {
         print_advice(&certificate, &config.web);
