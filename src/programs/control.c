@@ -103,10 +103,10 @@ static bool make_certificate(const struct yk_control_config *config,
 
     json_decref(state);
     if (!yk_certificate_check_clock(yk_build_time, ahead_ms, why) ||
-        (options->keep_authority && !yk_certificate_check_renewal(&config->web, why)) ||
-        !(options->renew_certificate ? yk_certificate_renew(&config->web, why)
-          : options->new_authority   ? yk_certificate_replace_authority(&config->web, why)
-                                     : yk_certificate_make(&config->web, why)) ||
+        !(options->renew_certificate
+              ? yk_certificate_renew(&config->web, options->keep_authority, why)
+          : options->new_authority ? yk_certificate_replace_authority(&config->web, why)
+                                   : yk_certificate_make(&config->web, why)) ||
         !yk_certificate_load(&made, &config->web, why)) {
         return false;
     }

@@ -66,7 +66,11 @@ static bool read_open(int fd, uint8_t *out, size_t capacity, size_t *size, struc
     size_t used = 0;
     uint8_t beyond;
 
-    if (fstat(fd, facts) != 0 || !S_ISREG(facts->st_mode)) {
+    if (fstat(fd, facts) != 0) {
+        snprintf(cause, YK_CAUSE_MAX, "cannot be read: %s", strerror(errno));
+        return false;
+    }
+    if (!S_ISREG(facts->st_mode)) {
         snprintf(cause, YK_CAUSE_MAX, "is no longer a regular file");
         errno = EINVAL;
         return false;

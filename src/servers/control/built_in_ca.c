@@ -54,18 +54,26 @@ static struct paths paths_of(const struct yk_web_config *config, enum slot slot)
     return paths;
 }
 
-/* True when the slot has an authority that is ours. The caller frees `pair` in both cases. */
+/* Leaves `pair` empty unless the slot has an authority that is ours. False if a file cannot be read:
+ * it may hold the authority that tablets trust. */
 static bool read_authority(struct yk_key_pair *pair, const struct yk_web_config *config,
-                           enum slot slot)
+                           enum slot slot, struct yk_refusal *why)
 {
     struct paths paths = paths_of(config, slot);
+    enum yk_pem_cause cause = YK_PEM_UNUSABLE;
     struct yk_certificate texts;
     struct stat facts;
 
     yk_key_pair_free(pair);
-    return lstat(paths.key, &facts) == 0 && facts.st_uid == geteuid() &&
-           yk_key_pair_read(pair, &texts, paths.certificate, paths.key, &(struct yk_refusal){0}) ==
-               YK_PEM_GOOD;
+    if (lstat(paths.key, &facts) != 0) {
+        cause = yk_pem_refuse(paths.key, strerror(errno), why);
+    } else if (facts.st_uid == geteuid()) {
+        cause = yk_key_pair_read(pair, &texts, paths.certificate, paths.key, why);
+    }
+    if (cause != YK_PEM_GOOD) {
+        yk_key_pair_free(pair);
+    }
+    return cause != YK_PEM_UNREADABLE;
 }
 
 static bool has_same_key(const struct yk_key_pair *found, const struct yk_key_pair *pair)
@@ -147,26 +155,30 @@ static struct scope scope_of(const X509 *authority)
     return scope;
 }
 
-/* Reads the authority that tablets can use now, and returns its slot; SLOT_END: there is none. One
+/* Reads the authority that tablets can use now, and finds its slot; SLOT_END: there is none. One
  * without a name, as 0.3.0 made it, is of no use once a first box has another routable address. */
-static enum slot find_authority(struct yk_key_pair *pair, const struct yk_web_config *config)
+static bool find_authority(struct yk_key_pair *pair, enum slot *slot,
+                           const struct yk_web_config *config, struct yk_refusal *why)
 {
     struct in_addr address;
     bool is_routable =
         yk_web_followed_address(&address, config) && !yk_address_is_link_local(address);
 
     for (size_t i = 0; i < SLOT_END; i++) {
-        enum slot slot = (const enum slot[]){WITHOUT_NAME, IN_USE, WITH_NAME}[i];
-
-        if (read_authority(pair, config, slot)) {
+        *slot = (const enum slot[]){WITHOUT_NAME, IN_USE, WITH_NAME}[i];
+        if (!read_authority(pair, config, *slot, why)) {
+            return false;
+        }
+        if (pair->key != NULL) {
             struct scope scope = scope_of(pair->certificate);
 
-            if (scope.has_name || scope.has_own_address || (slot == IN_USE && !is_routable)) {
-                return slot;
+            if (scope.has_name || scope.has_own_address || (*slot == IN_USE && !is_routable)) {
+                return true;
             }
         }
     }
-    return SLOT_END;
+    *slot = SLOT_END;
+    return true;
 }
 
 bool yk_ca_has_files(const struct yk_web_config *config)
@@ -176,12 +188,16 @@ bool yk_ca_has_files(const struct yk_web_config *config)
     return yk_file_is_there(paths.certificate) || yk_file_is_there(paths.key);
 }
 
-enum yk_ca_state yk_ca_read(struct yk_key_pair *pair, const struct yk_web_config *config)
+enum yk_ca_state yk_ca_read(struct yk_key_pair *pair, const struct yk_web_config *config,
+                            struct yk_refusal *why)
 {
-    if (find_authority(pair, config) != SLOT_END) {
-        return YK_CA_USABLE;
+    enum slot slot;
+
+    if (!find_authority(pair, &slot, config, why) ||
+        (slot == SLOT_END && !read_authority(pair, config, IN_USE, why))) {
+        return YK_CA_UNREADABLE;
     }
-    return read_authority(pair, config, IN_USE) ? YK_CA_UNSUITABLE : YK_CA_MISSING;
+    return slot != SLOT_END ? YK_CA_USABLE : pair->key != NULL ? YK_CA_UNSUITABLE : YK_CA_MISSING;
 }
 
 void yk_ca_list_names(char out[YK_CA_LIST_MAX], const X509 *authority)
@@ -193,9 +209,10 @@ static bool set_authority_aside(const struct yk_web_config *config, struct yk_re
 {
     struct yk_key_pair pair = {NULL, NULL};
     bool good =
-        !read_authority(&pair, config, IN_USE) ||
-        write_authority(&pair, config,
-                        scope_of(pair.certificate).has_name ? WITH_NAME : WITHOUT_NAME, why);
+        read_authority(&pair, config, IN_USE, why) &&
+        (pair.key == NULL ||
+         write_authority(&pair, config,
+                         scope_of(pair.certificate).has_name ? WITH_NAME : WITHOUT_NAME, why));
 
     yk_key_pair_free(&pair);
     return good;
@@ -296,7 +313,10 @@ bool yk_ca_get_exact(struct yk_key_pair *pair, const struct yk_web_config *confi
     char constraints[YK_CA_LIST_MAX];
 
     list_constraints(constraints, config);
-    if (!read_authority(pair, config, IN_USE) || !has_constraints(pair->certificate, constraints)) {
+    if (!read_authority(pair, config, IN_USE, why)) {
+        return false;
+    }
+    if (pair->key == NULL || !has_constraints(pair->certificate, constraints)) {
         return yk_ca_get_new(pair, config, why);
     }
     if (covers_page(pair)) {
@@ -306,16 +326,12 @@ bool yk_ca_get_exact(struct yk_key_pair *pair, const struct yk_web_config *confi
     return yk_ca_get_new(pair, config, why);
 }
 
-bool yk_ca_get_usable(struct yk_key_pair *pair, const struct yk_web_config *config,
-                      struct yk_refusal *why)
+/* `pair` is the authority in that slot. */
+static bool use_authority(const struct yk_key_pair *pair, enum slot slot,
+                          const struct yk_web_config *config, struct yk_refusal *why)
 {
-    enum slot slot = find_authority(pair, config);
-
     if (slot != IN_USE && !set_authority_aside(config, why)) {
         return false;
-    }
-    if (slot == SLOT_END) {
-        return make_authority(pair, config, why);
     }
     if (yk_x509_has_unfit_dates(pair->certificate)) {
         return extend_authority(pair, why) && write_authority(pair, config, slot, why) &&
@@ -323,4 +339,35 @@ bool yk_ca_get_usable(struct yk_key_pair *pair, const struct yk_web_config *conf
     }
     return slot == IN_USE ? print_kept_authority(config)
                           : write_authority(pair, config, IN_USE, why);
+}
+
+bool yk_ca_get_usable(struct yk_key_pair *pair, const struct yk_web_config *config,
+                      struct yk_refusal *why)
+{
+    enum slot slot;
+
+    return find_authority(pair, &slot, config, why) &&
+           (slot != SLOT_END
+                ? use_authority(pair, slot, config, why)
+                : set_authority_aside(config, why) && make_authority(pair, config, why));
+}
+
+bool yk_ca_get_existing(struct yk_key_pair *pair, const struct yk_web_config *config,
+                        struct yk_refusal *why)
+{
+    enum slot slot;
+
+    return find_authority(pair, &slot, config, why) &&
+           (slot != SLOT_END ? use_authority(pair, slot, config, why)
+                             : yk_ca_refuse_missing(config, why));
+}
+
+bool yk_ca_refuse_missing(const struct yk_web_config *config, struct yk_refusal *why)
+{
+    return yk_refuse(why, YK_EXIT_NO,
+                     "%s: not renewed, because its CA (authority.crt and authority.key) is "
+                     "missing or unusable; restore both files with root as their owner, "
+                     "or " YK_CERTIFICATE_REMEDY
+                     " and install the new CA certificate on every tablet",
+                     config->certificate);
 }

@@ -222,22 +222,22 @@ struct survey {
     enum yk_pem_cause cause; /* of the page's files */
     enum yk_maker maker;
     bool was_interrupted, has_certificate;
-    bool has_authority; /* in use, even if it no longer suits this host */
-    bool is_signed;     /* by the authority that a renewal would use */
+    enum yk_ca_state authority;
+    bool is_signed; /* by the authority that a renewal would use */
     bool has_unfit_dates;
 };
 
-/* Fills `why` unless the page's files are good. */
+/* `why` explains bad files of the page, or else an unreadable authority. */
 static struct survey survey_files(const struct yk_web_config *config, struct yk_refusal *why)
 {
     static struct yk_certificate texts; /* too large for the stack */
     struct yk_key_pair authority = {NULL, NULL}, page = {NULL, NULL};
-    enum yk_ca_state state = yk_ca_read(&authority, config);
+    enum yk_ca_state state = yk_ca_read(&authority, config, why);
     bool is_usable = state == YK_CA_USABLE;
     struct survey survey = {
         .was_interrupted = yk_file_is_there(marker_path((char[YK_PATH_MAX + 16]){0}, config)),
         .cause = yk_key_pair_read(&page, &texts, config->certificate, config->key, why),
-        .has_authority = state != YK_CA_MISSING};
+        .authority = state};
 
     survey.maker = texts.maker;
     if (page.certificate != NULL) {
@@ -262,28 +262,26 @@ bool yk_certificate_is_due(const struct yk_web_config *config)
     }
     /* If the authority's key is lost, tablets can use the certificate until it ends. */
     return survey.was_interrupted || survey.cause != YK_PEM_GOOD || survey.has_unfit_dates ||
-           (survey.has_authority && !survey.is_signed);
+           (survey.authority >= YK_CA_UNSUITABLE && !survey.is_signed);
 }
 
-bool yk_certificate_check_renewal(const struct yk_web_config *config, struct yk_refusal *why)
+/* False if a renewal would change the authority, or replace a key that is not the certificate's. */
+static bool check_renewal(const struct yk_web_config *config, struct yk_refusal *why)
 {
     struct survey survey = survey_files(config, why);
 
     if (survey.cause != YK_PEM_GOOD && !(survey.was_interrupted && survey.has_certificate)) {
         return add_remedy(config, survey.cause, survey.maker, why);
     }
-    return survey.is_signed ||
-           yk_refuse(why, YK_EXIT_NO,
-                     "%s: not renewed, because its CA (authority.crt and authority.key) is "
-                     "missing or unusable; restore both files with root as their owner, "
-                     "or " YK_CERTIFICATE_REMEDY
-                     " and install the new CA certificate on every tablet",
-                     config->certificate);
+    return survey.authority != YK_CA_UNREADABLE &&
+           (survey.is_signed || yk_ca_refuse_missing(config, why));
 }
 
-bool yk_certificate_renew(const struct yk_web_config *config, struct yk_refusal *why)
+bool yk_certificate_renew(const struct yk_web_config *config, bool keeps_authority,
+                          struct yk_refusal *why)
 {
-    return issue(config, yk_ca_get_usable, why);
+    return keeps_authority ? check_renewal(config, why) && issue(config, yk_ca_get_existing, why)
+                           : issue(config, yk_ca_get_usable, why);
 }
 
 bool yk_certificate_replace_authority(const struct yk_web_config *config, struct yk_refusal *why)

@@ -31,13 +31,12 @@ bool yk_certificate_has_files(const struct yk_web_config *config);
  * use. Keeps a copy of files that yoke did not make, and outside YK_CERTIFICATE_FOLDER refuses to
  * replace them. Prints what it has done. False and `why` on an error. */
 bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *why);
-/* The same, but keeps any authority that is still of use on every host. */
-bool yk_certificate_renew(const struct yk_web_config *config, struct yk_refusal *why);
+/* The same, but keeps any authority that is still of use on every host. With `keeps_authority`, it
+ * fails instead of creating one, or of replacing a key that is not the certificate's. */
+bool yk_certificate_renew(const struct yk_web_config *config, bool keeps_authority,
+                          struct yk_refusal *why);
 /* The same, but with a new authority. Refuses if the certificate is not built in. */
 bool yk_certificate_replace_authority(const struct yk_web_config *config, struct yk_refusal *why);
 /* True when the built-in certificate is damaged, is not valid yet, ends within 60 days, or is not
  * from the authority that yk_certificate_renew would use. */
 bool yk_certificate_is_due(const struct yk_web_config *config);
-/* False and `why` if yk_certificate_renew would change the authority, or replace a key that is not
- * the certificate's. */
-bool yk_certificate_check_renewal(const struct yk_web_config *config, struct yk_refusal *why);

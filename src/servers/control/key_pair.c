@@ -18,6 +18,19 @@ void yk_key_pair_free(struct yk_key_pair *pair)
     *pair = (struct yk_key_pair){NULL, NULL};
 }
 
+enum yk_pem_cause yk_pem_refuse(const char *path, const char *cause, struct yk_refusal *why)
+{
+    if (errno == ENOENT || errno == ENOTDIR || errno == ELOOP || errno == EINVAL) {
+        yk_refuse(why, YK_EXIT_CONFIG, "%s: %s", path, cause);
+        return YK_PEM_UNUSABLE;
+    }
+    yk_refuse(why, YK_EXIT_CONFIG, "%s: %s; %s (see " YK_CERTIFICATE_MANUAL ")", path, cause,
+              errno == EACCES ? "the server needs it, or a copy, in " YK_CERTIFICATE_FOLDER
+                                ", readable by the group " YK_CONTROL_GROUP
+                              : "try again, and check the disk if this persists");
+    return YK_PEM_UNREADABLE;
+}
+
 enum yk_pem_cause yk_pem_read(char out[YK_PEM_MAX], const char *path, struct yk_refusal *why)
 {
     char cause[YK_CAUSE_MAX];
@@ -28,15 +41,7 @@ enum yk_pem_cause yk_pem_read(char out[YK_PEM_MAX], const char *path, struct yk_
         out[size] = 0;
         return YK_PEM_GOOD;
     }
-    if (errno != EACCES) {
-        yk_refuse(why, YK_EXIT_CONFIG, "%s: %s", path, cause);
-        return YK_PEM_UNUSABLE;
-    }
-    yk_refuse(why, YK_EXIT_CONFIG,
-              "%s: %s; the server needs it, or a copy, in " YK_CERTIFICATE_FOLDER
-              ", readable by the group " YK_CONTROL_GROUP " (see " YK_CERTIFICATE_MANUAL ")",
-              path, cause);
-    return YK_PEM_DENIED;
+    return yk_pem_refuse(path, cause, why);
 }
 
 time_t yk_x509_time(const ASN1_TIME *time)

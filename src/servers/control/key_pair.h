@@ -15,8 +15,11 @@
 #define YK_PEM_MAX (32 * 1024)
 
 enum yk_maker { YK_MAKER_UNKNOWN, YK_MAKER_BUILT_IN, YK_MAKER_FOREIGN };
-/* Only YK_PEM_DENIED comes with a remedy; that for YK_PEM_UNUSABLE depends on the maker. */
-enum yk_pem_cause { YK_PEM_GOOD, YK_PEM_DENIED, YK_PEM_UNUSABLE };
+enum yk_pem_cause {
+    YK_PEM_GOOD,
+    YK_PEM_UNREADABLE, /* the file may be intact; the refusal has a remedy */
+    YK_PEM_UNUSABLE    /* it is missing or damaged; the remedy depends on the maker */
+};
 
 struct yk_certificate {
     char chain[YK_PEM_MAX], key[YK_PEM_MAX]; /* PEM */
@@ -42,6 +45,8 @@ time_t yk_x509_time(const ASN1_TIME *time);
 const char *yk_x509_date(char out[32], time_t time);
 
 enum yk_pem_cause yk_pem_read(char out[YK_PEM_MAX], const char *path, struct yk_refusal *why);
+/* Classifies errno after a failed access to the file. `cause` is that error in words. */
+enum yk_pem_cause yk_pem_refuse(const char *path, const char *cause, struct yk_refusal *why);
 
 /* The caller frees `pair` in all cases, and `texts->maker` is always set. */
 enum yk_pem_cause yk_key_pair_read(struct yk_key_pair *pair, struct yk_certificate *texts,

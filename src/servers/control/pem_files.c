@@ -164,9 +164,16 @@ static bool write_file(const struct yk_pem_file *file, enum yk_pem_kind kind,
     return good;
 }
 
+static bool sync_folder(const struct yk_pem_file *file, struct yk_refusal *why)
+{
+    return fsync(file->directory) == 0 || refuse_writing(file->path, "", why);
+}
+
+/* The syncs come last, so that a failed one does not part the key from its certificate. */
 bool yk_pem_files_write(const struct yk_pem_files *files, const struct yk_key_pair *pair,
                         enum yk_pem_kind key_kind, struct yk_refusal *why)
 {
     return write_file(&files->key, key_kind, pair, why) &&
-           write_file(&files->certificate, YK_PEM_CERTIFICATE, pair, why);
+           write_file(&files->certificate, YK_PEM_CERTIFICATE, pair, why) &&
+           sync_folder(&files->key, why) && sync_folder(&files->certificate, why);
 }
