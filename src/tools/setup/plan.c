@@ -192,10 +192,25 @@ static bool was_made(const char *path, int error, struct yk_refusal *why)
            yk_blame_errno(why, error);
 }
 
+/* A later step, or the report of success, must not get ahead of the disk. */
+static void sync_folder_of(const char *path)
+{
+    int folder = yk_file_open_directory(path, O_RDONLY);
+
+    if (folder >= 0) {
+        fsync(folder);
+        close(folder);
+    }
+}
+
 /* A folder stays while somebody's own files are in it. */
 static bool remove_path(const char *path, struct yk_refusal *why)
 {
-    return yk_file_remove_guarded(path) == 0 || errno == ENOENT || errno == ENOTEMPTY ||
+    if (yk_file_remove_guarded(path) == 0) {
+        sync_folder_of(path);
+        return true;
+    }
+    return errno == ENOENT || errno == ENOTEMPTY ||
            yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s: cannot remove: %s; remove it manually", path,
                      strerror(errno));
 }
@@ -238,15 +253,12 @@ static bool write_file(const char *path, const char *text, enum yk_atomic_mode m
     return was_made(path, error, why);
 }
 
-/* For the `result` of mkdir or symlink. A later step must not reach the disk before this one. */
+/* For the `result` of mkdir or symlink. */
 static bool was_linked(const char *path, int result, struct yk_refusal *why)
 {
-    int error = result == 0 ? 0 : errno, folder = yk_file_open_directory(path, O_RDONLY);
+    int error = result == 0 ? 0 : errno;
 
-    if (folder >= 0) {
-        fsync(folder);
-        close(folder);
-    }
+    sync_folder_of(path);
     return was_made(path, error, why);
 }
 
@@ -352,6 +364,12 @@ static bool forget_state(const char *state, struct yk_refusal *why)
 
 /* ---- steps */
 
+static bool is_irreversible(const struct yk_step *step)
+{
+    return step->kind == YK_STEP_FORGET || step->kind == YK_STEP_UNCACHE ||
+           step->kind == YK_STEP_DELETE;
+}
+
 static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_refusal *why)
 {
     if (step->kind == YK_STEP_FILE || step->kind == YK_STEP_SECRET || step->kind == YK_STEP_EDIT ||
@@ -440,11 +458,15 @@ static bool undo_step(const struct yk_step *step, struct yk_refusal *why)
 void yk_plan_undo(struct yk_plan *plan)
 {
     struct yk_refusal why;
-    bool has_failed = false;
+    bool has_failed = false, has_deleted = false;
 
     while (plan->done > 0) {
         const struct yk_step *step = &plan->steps[--plan->done];
 
+        has_deleted = has_deleted || is_irreversible(step);
+        if (has_deleted && step->kind != YK_STEP_ON_UNDO) {
+            continue; /* a node cannot run without the deleted files */
+        }
         /* After a failure, a protected file may still hold its secret. */
         if ((!has_failed || step->kind != YK_STEP_PROTECT) && !undo_step(step, &why)) {
             has_failed = true;
@@ -472,11 +494,13 @@ bool yk_plan_run(struct yk_plan *plan, struct yk_refusal *why)
     signal(SIGTERM, on_signal);
     signal(SIGHUP, on_signal);
     signal(SIGPIPE, on_signal); /* a closed standard error must not prevent the undo */
-    while (good && plan->done < plan->count && (good = yk_plan_may_go_on(why))) {
+    while (good && plan->done < plan->count &&
+           (good = plan->must_finish || yk_plan_may_go_on(why))) {
         const struct yk_step *step = &plan->steps[plan->done];
 
         good = do_step(plan, step, why);
         plan->done += good || step->kind == YK_STEP_RUN; /* a command may fail half way */
+        plan->must_finish = plan->must_finish || is_irreversible(step);
     }
     return good;
 }

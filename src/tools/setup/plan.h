@@ -37,6 +37,7 @@ struct yk_step {
 struct yk_plan {
     struct yk_site_file site;
     size_t count, done;
+    bool must_finish; /* signals are ignored, because something has been removed for good */
     struct yk_step *steps;
 };
 
@@ -60,5 +61,6 @@ void yk_plan_print(const struct yk_plan *plan);
 bool yk_plan_run(struct yk_plan *plan, struct yk_refusal *why);
 /* False and `why` after such a signal. */
 bool yk_plan_may_go_on(struct yk_refusal *why);
-/* Undoes the steps that were done, last first. Prints what cannot be undone. */
+/* Undoes the steps that were done, last first. Prints what cannot be undone. Of those before a
+ * removal for good, only YK_STEP_ON_UNDO runs. */
 void yk_plan_undo(struct yk_plan *plan);

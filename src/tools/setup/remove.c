@@ -47,17 +47,23 @@ static void forget_cache(struct yk_plan *plan, const char *prefix, const char *n
     }
 }
 
+/* The state is deleted first, because a manually started agent makes that fail. */
 static void forget_node(struct yk_plan *plan, const char *file, const char *id)
 {
     char state[YK_PATH_MAX];
 
     find_state(state, file, id);
-    yk_import_marker_plan_removal(plan, id);
     if (yk_file_is_there(state)) {
         yk_plan_add(plan, YK_STEP_FORGET, "", "%s", state);
     }
+    yk_import_marker_plan_removal(plan, id);
     forget_cache(plan, YK_CACHE_DIRECTORY "/", id);
     forget_cache(plan, "", state);
+}
+
+static void delete_files(struct yk_plan *plan, const char *file, const char *id)
+{
+    yk_power_plan_removal(plan, id, NULL);
     yk_plan_add(plan, YK_STEP_DELETE, "", "%s", file); /* last: until then this can be run again */
 }
 
@@ -81,8 +87,8 @@ static void forget_in_folder(struct yk_plan *plan, const char *file, const char 
         yk_service_begin_change(plan, unit);
         yk_plan_add(plan, YK_STEP_RUN, "", "systemctl stop %s", unit);
     }
-    yk_power_plan_removal(plan, id, NULL);
     forget_node(plan, file, id);
+    delete_files(plan, file, id);
     if (has_only_one_file(YK_APPLIANCE_FOLDER)) {
         yk_plan_add(plan, YK_STEP_DELETE, "", YK_APPLIANCE_FOLDER);
     }
@@ -104,13 +110,12 @@ static bool make_plan(struct yk_plan *plan, const char *id, struct yk_refusal *w
     node_file(file, YK_SITE_FOLDER, id);
     node_file(in_folder, YK_APPLIANCE_FOLDER, id);
     if (yk_file_is_there(file) || yk_service_is_enabled(id)) {
-        yk_service_remove(plan, id);
-        yk_power_plan_removal(plan, id, NULL);
-        if (yk_file_is_there(in_folder)) { /* the two share their state */
-            yk_plan_add(plan, YK_STEP_DELETE, "", "%s", file);
-        } else {
+        yk_service_stop(plan, id);
+        if (!yk_file_is_there(in_folder)) { /* the two would share their state */
             forget_node(plan, file, id);
         }
+        yk_service_remove_drop_ins(plan, id);
+        delete_files(plan, file, id);
     }
     if (yk_file_is_there(in_folder)) {
         forget_in_folder(plan, in_folder, id);
@@ -123,10 +128,10 @@ static bool make_plan(struct yk_plan *plan, const char *id, struct yk_refusal *w
 }
 
 /* Sends no notice if `site` is NULL. */
-static bool remove_node(struct yk_context *site, const char *id, bool is_dry_run,
+static bool remove_node(struct yk_context *site, const char *id, bool is_dry_run, bool must_finish,
                         struct yk_refusal *why)
 {
-    struct yk_plan plan = {0};
+    struct yk_plan plan = {.must_finish = must_finish};
     bool good = make_plan(&plan, id, why) && (is_dry_run || yk_plan_run(&plan, why));
     struct yk_id node;
 
@@ -144,7 +149,7 @@ static bool remove_node(struct yk_context *site, const char *id, bool is_dry_run
 bool yk_remove_node(const char *id, bool is_dry_run, struct yk_refusal *why)
 {
     struct yk_context *site = yk_removal_notice_open(id);
-    bool good = remove_node(site, id, is_dry_run, why);
+    bool good = remove_node(site, id, is_dry_run, false, why);
 
     if (site != NULL) {
         yk_context_close(site);
@@ -232,11 +237,11 @@ static bool is_desk_input(const struct yk_peers *peers, const struct yk_id *id)
 }
 
 static bool remove_and_report(struct yk_context *site, const struct yk_id *id, bool is_dry_run,
-                              struct yk_refusal *why)
+                              bool must_finish, struct yk_refusal *why)
 {
     bool is_desk = site != NULL && is_desk_input(&site->observer->site.peers, id);
 
-    if (!remove_node(site, id->text, is_dry_run, why)) {
+    if (!remove_node(site, id->text, is_dry_run, must_finish, why)) {
         return false;
     }
     if (!is_dry_run) {
@@ -261,7 +266,7 @@ static bool is_local(const char *id)
 /* Comes after the removal, which a full disk must not prevent. */
 static void release_source(const struct yk_id *input, bool is_dry_run)
 {
-    struct yk_plan plan = {0};
+    struct yk_plan plan = {.must_finish = true};
     struct yk_refusal why;
 
     yk_source_plan_computer(&plan, yk_video_id(input).text, false, false);
@@ -290,10 +295,11 @@ static bool remove_with_input(struct yk_context *site, const char *id, bool is_d
         yk_print_error("warning: that node is kept; to remove it, run \"yoke remove %s-input\"",
                        id);
     }
-    if (input.size > 0 && !remove_and_report(site, &input, is_dry_run, why)) {
+    if (input.size > 0 && !remove_and_report(site, &input, is_dry_run, false, why)) {
         return false;
     }
-    if ((input.size == 0 || is_local(id)) && !remove_and_report(site, &node, is_dry_run, why)) {
+    if ((input.size == 0 || is_local(id)) &&
+        !remove_and_report(site, &node, is_dry_run, input.size > 0, why)) {
         return false;
     }
     if (is_computer_input) {
@@ -344,11 +350,12 @@ const struct yk_verb yk_verb_remove = {
              "\n"
              "For a node in /etc/yoke/appliances, the agent of that folder is restarted. All\n"
              "appliances keep their picture, including the one that is removed.\n",
-    .exit_statuses = "  0   success\n"
-                     "  64  invalid command line, or no such node on this host\n"
-                     "  70  internal error, or cannot write to standard output\n"
-                     "  73  a file cannot be removed\n"
-                     "  75  a manually started agent is still running, or interrupted\n"
-                     "  78  systemd failed to stop the node\n",
+    .exit_statuses =
+        "  0   success\n"
+        "  64  invalid command line, or no such node on this host\n"
+        "  70  internal error, or cannot write to standard output\n"
+        "  73  a file cannot be removed\n"
+        "  75  a manually started agent is still running, or interrupted and rolled back\n"
+        "  78  systemd failed to stop the node\n",
     .run = run_remove,
 };

@@ -15,6 +15,7 @@
 /* Our drop-ins sort before override.conf of "systemctl edit", which so has the last word. */
 #define OWN "/10-yoke-add.conf"
 #define LINKED "/10-yoke-add-driver.conf"
+#define START "systemctl enable --now %s@%s.service"
 #define STOP "systemctl disable --now %s@%s.service; systemctl reset-failed %s@%s.service"
 #define DISPLAY_LINE "[Service]\nEnvironment=DISPLAY="
 #define DROP_IN YK_SHAREDIR "/drop-ins/%s.conf"
@@ -116,7 +117,7 @@ static void add_start(struct yk_plan *plan, const char *unit, const char *id)
     char undo[TEXT_MAX];
 
     snprintf(undo, sizeof undo, STOP, unit, id, unit, id);
-    yk_plan_add(plan, YK_STEP_RUN, undo, "systemctl enable --now %s@%s.service", unit, id);
+    yk_plan_add(plan, YK_STEP_RUN, undo, START, unit, id);
 }
 
 void yk_service_add(struct yk_plan *plan, const char *id, const struct yk_service *service)
@@ -134,15 +135,30 @@ void yk_service_add(struct yk_plan *plan, const char *id, const struct yk_servic
     add_start(plan, "yoke-agent", id);
 }
 
-static void remove_unit(struct yk_plan *plan, const char *unit, const char *id)
+static void add_stop(struct yk_plan *plan, const char *unit, const char *id)
+{
+    char template[YK_UNIT_MAX], name[YK_UNIT_MAX], undo[TEXT_MAX];
+
+    snprintf(template, sizeof template, "%s@", unit);
+    snprintf(name, sizeof name, "%s@%s.service", unit, id);
+    snprintf(undo, sizeof undo, START, unit, id);
+    if (yk_has_systemd() && has_unit_file(template)) {
+        yk_plan_add(plan, YK_STEP_RUN, yk_service_is_unit_enabled(name) ? undo : "", STOP, unit, id,
+                    unit, id);
+    }
+}
+
+void yk_service_stop(struct yk_plan *plan, const char *id)
+{
+    add_stop(plan, "yoke-agent", id);
+    add_stop(plan, "yoke-screen", id);
+}
+
+static void remove_drop_ins(struct yk_plan *plan, const char *unit, const char *id)
 {
     static const char *const names[] = {OWN, LINKED, ""};
     char path[TEXT_MAX];
 
-    snprintf(path, sizeof path, "%s@", unit);
-    if (yk_has_systemd() && has_unit_file(path)) {
-        yk_plan_add(plan, YK_STEP_RUN, "", STOP, unit, id, unit, id);
-    }
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         snprintf(path, sizeof path, FOLDER "%s", unit, id, names[i]);
         if (yk_file_is_there(path)) {
@@ -151,10 +167,10 @@ static void remove_unit(struct yk_plan *plan, const char *unit, const char *id)
     }
 }
 
-void yk_service_remove(struct yk_plan *plan, const char *id)
+void yk_service_remove_drop_ins(struct yk_plan *plan, const char *id)
 {
-    remove_unit(plan, "yoke-agent", id);
-    remove_unit(plan, "yoke-screen", id);
+    remove_drop_ins(plan, "yoke-agent", id);
+    remove_drop_ins(plan, "yoke-screen", id);
 }
 
 /* ---- agents whose files change */

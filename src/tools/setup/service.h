@@ -26,8 +26,9 @@ bool yk_service_check_units(const struct yk_service *service, struct yk_refusal 
 
 /* Appends the steps that enable and start the services of a node. */
 void yk_service_add(struct yk_plan *plan, const char *id, const struct yk_service *service);
-/* Appends the steps that stop them, and remove what yk_service_add made. */
-void yk_service_remove(struct yk_plan *plan, const char *id);
+/* Appends the steps that stop and disable them. The undo starts only those that were enabled. */
+void yk_service_stop(struct yk_plan *plan, const char *id);
+void yk_service_remove_drop_ins(struct yk_plan *plan, const char *id);
 
 /* ---- agents whose files change */
 
