@@ -104,7 +104,7 @@ static void on_process(void *owner, enum yk_process_event event, const char *tex
     } else if (event == YK_PROCESS_OUTPUT && ++runner->lines > LINES_MAX) {
         yk_process_stop(runner->process);
     } else if (event == YK_PROCESS_OUTPUT) {
-        yk_switcher_read_line(&runner->switcher, text);
+        yk_switcher_read_line(&runner->switcher, YK_PROCESS_QUOTE(text));
     }
 }
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "base/saver.h"
+#include "base/url.h"
 #include "drivers/driver.h"
-#include "media/url.h"
 
 struct yk_igmp;
 

@@ -44,7 +44,7 @@ bool yk_device_command_describe(const char *name, const struct yk_process_end *e
         return false;
     }
     snprintf(text, capacity, "the \"%s\" command %s%s%s", name, cause,
-             end->last_line[0] != 0 ? ": " : "", end->last_line);
+             end->last_line[0] != 0 ? ": " : "", YK_PROCESS_QUOTE(end->last_line));
     return true;
 }
 

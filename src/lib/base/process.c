@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/url.h"
 #include "base/utf8.h"
 
 #define READ_MAX 4096         /* bytes read at a time, so that other events are not delayed */
@@ -66,6 +67,11 @@ static void copy_text(char *out, size_t capacity, const char *text, size_t size)
         }
     }
     out[used] = 0;
+}
+
+const char *yk_process_quote(char out[YK_PROCESS_QUOTE_MAX], const char *line)
+{
+    return yk_url_redact_all(out, YK_PROCESS_QUOTE_MAX, line, strlen(line) >= YK_PROCESS_LINE_MAX);
 }
 
 static void end_line(struct yk_process *process)
@@ -146,7 +152,7 @@ static void describe_end(struct yk_process *process)
         break;
     }
     if (end->last_line[0] != 0) {
-        yk_append(process->how, HOW_MAX, ": ", "%s", end->last_line);
+        yk_append(process->how, HOW_MAX, ": ", "%s", YK_PROCESS_QUOTE(end->last_line));
     }
 }
 

@@ -16,6 +16,7 @@
 #define YK_PROCESS_OVERDUE_MS (YK_KEEPER_TERM_MS + 400) /* from SIGTERM until the end is overdue */
 #define YK_PROCESS_NAME_MAX 64  /* bytes of the program's name in messages */
 #define YK_PROCESS_LINE_MAX 200 /* bytes kept of a line that the command writes */
+#define YK_PROCESS_QUOTE_MAX (2 * YK_PROCESS_LINE_MAX + 1) /* "..." can make a short URL longer */
 
 struct yk_process;
 
@@ -51,6 +52,10 @@ struct yk_process_end {
     /* the last line that it wrote, valid UTF-8; "": none */
     char last_line[YK_PROCESS_LINE_MAX + 1];
 };
+
+/* Writes a line of a command's output as other hosts may see it: without the secrets of URLs. */
+const char *yk_process_quote(char out[YK_PROCESS_QUOTE_MAX], const char *line);
+#define YK_PROCESS_QUOTE(line) yk_process_quote((char[YK_PROCESS_QUOTE_MAX]){0}, (line))
 
 /* The same exit status, signal or errno, whatever the process wrote. */
 static inline bool yk_process_ended_alike(const struct yk_process_end *a,

@@ -3,7 +3,7 @@
 
 #include <stddef.h>
 
-#include "media/url.h"
+#include "base/url.h"
 
 enum yk_document_kind {
     YK_DOCUMENT_UNKNOWN,

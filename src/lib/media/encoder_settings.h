@@ -12,12 +12,12 @@
 
 #include <netinet/in.h>
 
+#include "base/url.h"
 #include "core/wire/tv_channel.h"
 #include "media/fingerprint.h"
 #include "media/language.h"
 #include "media/page.h"
 #include "media/source_kind.h"
-#include "media/url.h"
 
 #define YK_ENCODER_USAGE                                                               \
     "usage: yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS WIDTHxHEIGHT FRAME-RATE " \

@@ -3,7 +3,7 @@
 
 #include "base/subnet.h"
 #include "base/time_zone.h"
-#include "media/url.h"
+#include "base/url.h"
 
 #define YK_PAGE_WIDTH 1920
 #define YK_PAGE_HEIGHT 1080

@@ -4,11 +4,11 @@
 #include <unistd.h>
 
 #include "base/members.h"
+#include "base/url.h"
 #include "command/verbs.h"
 #include "config/guard.h"
 #include "media/encoder_members.h"
 #include "media/source_kind.h"
-#include "media/url.h"
 #include "report/files.h"
 #include "report/filter.h"
 #include "report/self_test.h"

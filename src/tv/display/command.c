@@ -69,7 +69,7 @@ static void read_status(const char *line, struct yk_display_result *result)
         yk_display_fail(result, YK_FAULT_DISPLAY_CONTROL_FAILED,
                         "the \"status\" command printed \"%s\"; its last line must be \"on\", "
                         "\"off\" or \"unknown\"",
-                        line);
+                        YK_PROCESS_QUOTE(line));
     }
 }
 

@@ -1,4 +1,5 @@
 /* A set-top box that the user's commands tune and read (docs/devices/tv-tuners.md). */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sysexits.h>
@@ -26,17 +27,21 @@ static struct yk_slice next_field(const char **line)
 static void read_status(const char *line, struct yk_tv_answer *answer)
 {
     const char *rest = line;
-    struct yk_slice first = next_field(&rest), name = next_field(&rest);
+    struct yk_slice first = next_field(&rest), second = next_field(&rest);
 
     answer->seen.is_standby = strcmp(line, "standby") == 0;
     if (yk_tv_channel_parse(first, &answer->seen.channel)) {
-        yk_tuned_set_texts(&answer->seen, name, yk_slice_of(rest));
+        char name[YK_PROCESS_LINE_MAX + 1];
+
+        snprintf(name, sizeof name, "%.*s", (int)second.size, (const char *)second.data);
+        yk_tuned_set_texts(&answer->seen, yk_slice_of(YK_PROCESS_QUOTE(name)),
+                           yk_slice_of(YK_PROCESS_QUOTE(rest)));
     } else if (!answer->seen.is_standby && strcmp(line, "unknown") != 0) {
         answer->result = YK_TUNE_FAILED;
         yk_append(answer->text, sizeof answer->text, "",
                   "the \"status\" command printed \"%s\"; its last line must be "
                   "CHANNEL[|NAME[|TITLE]], \"standby\" or \"unknown\"",
-                  line);
+                  YK_PROCESS_QUOTE(line));
     }
 }
 

@@ -4,10 +4,10 @@
 #include <stdbool.h>
 
 #include "base/refusal.h"
+#include "base/url.h"
 #include "core/wire/tuned.h"
 #include "media/encoder_status.h"
 #include "media/fingerprint.h"
-#include "media/url.h"
 
 struct yk_failure {
     enum yk_fault fault;

@@ -1,7 +1,7 @@
 /* login.h - the user and password in a stream's normalized URL. */
 #pragma once
 
-#include "media/url.h"
+#include "base/url.h"
 
 /* Writes the URL without login and fragment, and without its query unless all of that is known to
  * be harmless. Accepts any text. False if the rest may still hold a secret: the host is ambiguous,

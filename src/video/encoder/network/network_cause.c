@@ -3,9 +3,9 @@
 #include <assert.h>
 #include <string.h>
 
+#include "base/url.h"
 #include "encoder/decoder.h"
 #include "encoder/network/network_clues.h"
-#include "media/url.h"
 
 #define USE_STREAM "use the stream's HLS, RTSP, RTMP or SRT address"
 #define USE_MD5 "set its digest algorithm to MD5 only"

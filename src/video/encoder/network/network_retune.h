@@ -3,8 +3,8 @@
  * the network. */
 #pragma once
 
+#include "base/url.h"
 #include "encoder/status.h"
-#include "media/url.h"
 
 /* Call this before each connection. True if the agent has asked for a channel, whose URL has then
  * replaced `url`. */

@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
+#include "base/url.h"
 #include "encoder/dvb_subtitles.h"
 #include "encoder/status.h"
-#include "media/url.h"
 
 #define JUMP_MIN_US 500000
 #define LATE_MAX_US 10000000 /* an older subtitle belongs to the content before a jump */

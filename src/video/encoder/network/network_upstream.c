@@ -9,13 +9,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/url.h"
 #include "encoder/network/network_clues.h"
 #include "encoder/network/network_document.h"
 #include "encoder/network/network_options.h"
 #include "encoder/network/network_retune.h"
 #include "encoder/network/network_tls.h"
 #include "media/sandbox.h"
-#include "media/url.h"
 
 #define CONNECT_US 3500000
 #define TRICKLE_US 1500000

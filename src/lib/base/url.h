@@ -1,4 +1,4 @@
-/* url.h - URLs of network sources, which may hold passwords. */
+/* url.h - URLs, which may hold passwords. */
 #pragma once
 
 #include <stdbool.h>
@@ -16,6 +16,8 @@ size_t yk_url_prefix_size(const char *url);
  * part of a password, it is dropped too. Accepts any text. Returns `out`. */
 const char *yk_url_redact(char out[YK_URL_REDACTED_MAX], const char *url);
 #define YK_URL_REDACTED(url) yk_url_redact((char[YK_URL_REDACTED_MAX]){0}, (url))
+/* Copies the text, with each URL in that form. `is_cut`: its end may be missing. Returns `out`. */
+const char *yk_url_redact_all(char *out, size_t capacity, const char *text, bool is_cut);
 
 /* Writes the URL with a lower-case scheme and a percent-encoded login, so that a password may be
  * typed with @ / ? # in it. False when it has no valid host and port, contains a control character

@@ -1,4 +1,4 @@
-#include "media/url.h"
+#include "base/url.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -6,9 +6,13 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/refusal.h"
+
 #define DIGITS "0123456789"
 #define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define AUTHORITY_END "/?#"
+#define PUNCTUATION ":;,')" /* that may follow a URL; not ".", which ends a redacted one */
+#define URL_END " \"<>"
 
 /* Where each part starts in scheme://login@host:port/rest. */
 struct parts {
@@ -112,6 +116,44 @@ const char *yk_url_redact(char out[YK_URL_REDACTED_MAX], const char *url)
                  (int)(parts.rest - parts.host), parts.host,
                  parts.rest[0] == '/' && parts.rest[1] != '\0' ? "/..." : "");
     }
+    return out;
+}
+
+/* The end of a URL in running text. A password may contain the characters that usually end one. */
+static const char *find_end(const char *login)
+{
+    const char *next = strstr(login, "://"), *end = login + strcspn(login, URL_END);
+    bool may_have_password = login[strcspn(login, ":" AUTHORITY_END URL_END)] == ':';
+
+    for (const char *at = end; may_have_password && *at != '\0' && (next == NULL || at < next);
+         at++) {
+        if (at[0] == '@' && at[-1] != ' ') {
+            end = at + strcspn(at, URL_END);
+        }
+    }
+    while (end > login && strchr(PUNCTUATION, end[-1]) != NULL) {
+        end--;
+    }
+    return end;
+}
+
+const char *yk_url_redact_all(char *out, size_t capacity, const char *text, bool is_cut)
+{
+    out[0] = '\0';
+    for (const char *mark; (mark = strstr(text, "://")) != NULL;) {
+        const char *start = mark, *login = mark + strlen("://"), *end = find_end(login);
+        bool lacks_end = is_cut && end[strspn(end, PUNCTUATION)] == '\0';
+        char url[YK_URL_MAX];
+
+        while (start > text && strchr(LETTERS, start[-1]) != NULL) {
+            start--;
+        }
+        /* Without its end, a login looks like a host. */
+        snprintf(url, sizeof url, "%.*s", (int)((lacks_end ? login : end) - start), start);
+        yk_append(out, capacity, "", "%.*s%s", (int)(start - text), text, YK_URL_REDACTED(url));
+        text = end;
+    }
+    yk_append(out, capacity, "", "%s", text);
     return out;
 }
 
