@@ -7,6 +7,7 @@
 #include "control/core/boxes/key_rotation.h"
 #include "control/core/boxes/sealed_copies.h"
 #include "control/core/calls/handlers.h"
+#include "control/core/model/desks.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/notes.h"
 #include "control/core/model/record_types.h"
@@ -98,6 +99,7 @@ static void forget_device(struct yk_control *control, struct yk_device *device)
         yk_route_supersede(&device->queued, "an admin");
         yk_settings_abandon(control, device);
         yk_host_forget(control, device);
+        yk_desk_show_computer(control, device);
         yk_table_remove(&control->devices, device);
     }
 }

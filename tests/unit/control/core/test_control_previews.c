@@ -147,6 +147,27 @@ START_TEST(a_desktop_or_an_old_agent_needs_an_admin)
 }
 END_TEST
 
+START_TEST(a_computer_needs_an_admin_even_before_the_site_has_a_desk)
+{
+    open_site();
+    REASON("pc", "pending");
+    trace_switch_off("seat");
+    bar_node("seat")->id = "pc-input";
+    bar_power("pc-input", true);
+    bar_pass(2 * YK_SECOND);
+    ck_assert_str_eq(yk_text_of(published_status("pc"), "reason"), "private");
+    REASON("sat", "pending");
+    CALL("root PUT /sources/pc {'preview':true}", "ok");
+    REASON("pc", "pending");
+    CALL("root PUT /sources/pc {'preview':null}", "ok");
+    trace_switch_off("pc-input");
+    REASON("pc", "private");
+    CALL("root PUT /screens/pc-input {'number':null}", "ok");
+    bar_pass(YK_SECOND);
+    ck_assert_int_ne(yk_integer_of(published_status("pc"), "series"), 0);
+}
+END_TEST
+
 START_TEST(a_replacement_inherits_off_but_not_on)
 {
     open_site();
@@ -214,6 +235,7 @@ int main(void)
                                   a_source_needs_video_and_good_health,
                                   another_network_needs_a_routed_stream,
                                   a_desktop_or_an_old_agent_needs_an_admin,
+                                  a_computer_needs_an_admin_even_before_the_site_has_a_desk,
                                   a_replacement_inherits_off_but_not_on,
                                   rooms_apply_and_polling_is_no_use_of_a_session,
                                   a_problem_is_published_once_and_ends_with_its_series,

@@ -3,6 +3,7 @@
 #include "control/core/access/names.h"
 #include "control/core/calls/presentations.h"
 #include "control/core/model/box_nodes.h"
+#include "control/core/model/desks.h"
 #include "control/core/model/device_status.h"
 
 #define PROBLEMS "preview_problems"
@@ -70,7 +71,7 @@ static enum barrier barrier_of_live(const struct yk_control *control,
     const struct yk_peer *peer = peer_of(control, source);
     bool is_enabled = yk_flag_of(source->settings, "preview");
 
-    if (peer->traits.is_private && !is_enabled) {
+    if ((peer->traits.is_private || yk_has_input_port(control, source)) && !is_enabled) {
         return PRIVATE;
     }
     if (yk_device_verdict(control, source).fault != YK_FAULT_NONE) {

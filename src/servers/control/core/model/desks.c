@@ -44,6 +44,26 @@ const struct yk_device *yk_desk_owner(const struct yk_control *control,
     return is_input ? find_owner(control, node, id.text) : NULL;
 }
 
+static bool is_port(const struct yk_device *device)
+{
+    return device != NULL && device->kind == YK_KIND_USB && device->role == YK_ROLE_CONSUMER;
+}
+
+bool yk_has_input_port(const struct yk_control *control, const struct yk_device *source)
+{
+    return is_port(yk_device_find(control, yk_input_id(&source->entry.id).text));
+}
+
+void yk_desk_show_computer(struct yk_control *control, const struct yk_device *port)
+{
+    const struct yk_device *source =
+        is_port(port) ? find_owner(control, port, yk_video_id(&port->entry.id).text) : NULL;
+
+    if (source != NULL) {
+        yk_record_show(control, "devices", yk_device_id(source));
+    }
+}
+
 const struct yk_device *yk_desk_part(struct yk_control *control, const struct yk_device *owner,
                                      enum yk_usb_class usb_class)
 {

@@ -18,6 +18,11 @@ const struct yk_device *yk_desk_link(const struct yk_control *control,
 /* The same, or else by the node's ID. */
 const struct yk_device *yk_desk_owner(const struct yk_control *control,
                                       const struct yk_device *node);
+/* True when a port has the ID of this source's input node. Unlike yk_desk_part, this holds before
+ * the site has a desk. */
+bool yk_has_input_port(const struct yk_control *control, const struct yk_device *source);
+/* Publishes the source of such a port anew. `port` may be any device. */
+void yk_desk_show_computer(struct yk_control *control, const struct yk_device *port);
 /* The reverse of yk_desk_owner. */
 const struct yk_device *yk_desk_part(struct yk_control *control, const struct yk_device *owner,
                                      enum yk_usb_class usb_class);

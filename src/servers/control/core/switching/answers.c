@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "control/core/model/author.h"
+#include "control/core/model/desks.h"
 #include "control/core/model/device_status.h"
 #include "control/core/model/notes.h"
 #include "control/core/model/outages.h"
@@ -427,6 +428,7 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     yk_tile_review(control, device, peer);
     if (!device->is_heard) {
         device->is_heard = true;
+        yk_desk_show_computer(control, device);
         yk_device_heard_change(control, &peer->entry.id);
     }
 }
