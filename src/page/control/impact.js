@@ -19,6 +19,8 @@ const IMPACT_LINES = [
   ["screen", "It is in use on"],
   ["fallback", "These screens will lose their fallback"],
   ["link", "These devices will lose their link to it"],
+  ["kept-source", "These screens keep showing a source that their room will not offer, until you switch them"],
+  ["kept-fallback", "These screens keep a fallback that their room will not offer, until you change it"],
 ];
 
 /**

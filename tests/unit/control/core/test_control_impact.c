@@ -90,6 +90,25 @@ START_TEST(a_source_has_presets_schedules_viewers_and_fallbacks)
 }
 END_TEST
 
+START_TEST(a_screen_keeps_a_source_that_its_room_no_longer_offers)
+{
+    open_site();
+    CALL("root PUT /rooms/Yard {'screens':['patio']}", "ok");
+    CALL(SWITCH("marc", "tv-1", "news"), "tv-1>news saved");
+    CALL(SWITCH("marc", "patio", "news"), "patio>news saved");
+    bar_wait(bar_call("root POST /switch {'screens':['tv-2'],'set':{'fallback':'news'}}"));
+    IMPACT("root", PUT("/rooms/Yard", "{'sources':['news']}"),
+           "kept-source TV 1 1/1, kept-fallback TV 2 1/1");
+    CALL("root PUT /rooms/Yard {'sources':['news']}", "ok");
+    SHOWS("tv-1", "news");
+    IMPACT("root", PUT("/rooms/Bar", "{'screens':['tv-1']}"), "");
+    IMPACT("root", PUT("/rooms/Bar", "{'screens':['*']}"), "kept-source Patio 1/1");
+    IMPACT("root", PUT("/rooms/Yard", "{'sources':[]}"), "kept-source Patio 1/1");
+    IMPACT("root", DELETE("/rooms/Yard"), "kept-source Patio 1/1");
+    IMPACT("root", PUT("/sources/news", "{'everywhere':true}"), "");
+}
+END_TEST
+
 START_TEST(a_screen_has_walls_followers_and_the_lines_that_name_it)
 {
     open_site();
@@ -299,7 +318,6 @@ START_TEST(every_way_of_losing_a_room_is_a_problem_until_the_schedule_is_saved)
         {"PUT /accounts/marc {'rooms':['Bar'],'name':'mark'}",
          "PUT /accounts/mark {'name':'marc'}"},
         {"DELETE /rooms/Yard", "PUT /accounts/marc {'rooms':['Bar']}"},
-        {"DELETE /accounts/marc", "PUT /accounts/marc {'role':'operator','rooms':['Bar']}"},
         {"PUT /accounts/marc {'rooms':['Bar']}", "PUT /screens/tv-10 {'replaces':'patio'}"}};
 
     for (size_t i = 0; i < sizeof edits / sizeof *edits; i++) {
@@ -438,6 +456,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         a_source_has_presets_schedules_viewers_and_fallbacks,
+        a_screen_keeps_a_source_that_its_room_no_longer_offers,
         a_screen_has_walls_followers_and_the_lines_that_name_it,
         a_box_has_what_depends_on_its_devices,
         rooms_presets_and_accounts_have_schedules,

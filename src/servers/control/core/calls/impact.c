@@ -258,19 +258,44 @@ static void compare_walls(struct rehearsal *rehearsal)
     }
 }
 
+/* A device that another one depends on, and the types under which that one is then listed. */
+struct use {
+    const char *id;
+    const char *if_removed;
+    const char *if_withdrawn; /* from the screen's room; the screen keeps it */
+};
+
+static const char *type_of_loss(const struct rehearsal *rehearsal, const struct use *use,
+                                const struct yk_device *before, const struct yk_device *after)
+{
+    const struct yk_control *control = rehearsal->rights->control;
+    const struct yk_device *was = yk_device_find(control, use->id);
+    const struct yk_device *is = yk_device_find(&rehearsal->after, use->id);
+
+    if (was == NULL || is == NULL) {
+        return was != NULL && yk_flag_of(rehearsal->removed, use->id) ? use->if_removed : NULL;
+    }
+    return yk_room_offers(control, before->room, was) &&
+                   !yk_room_offers(&rehearsal->after, after->room, is)
+               ? use->if_withdrawn
+               : NULL;
+}
+
 static void compare_devices(struct rehearsal *rehearsal)
 {
     for (struct yk_device **at = yk_devices_in_order(rehearsal->rights->control); *at != NULL;
          at++) {
         struct yk_settings settings = yk_settings_goal(&(*at)->setting_state);
-        const char *const uses[][2] = {{"screen", (*at)->position.source.text},
-                                       {"fallback", settings.fallback.text},
-                                       {"link", yk_device_link(*at)}};
+        const struct yk_device *after = yk_device_find(&rehearsal->after, yk_device_id(*at));
+        const struct use uses[] = {{(*at)->position.source.text, "screen", "kept-source"},
+                                   {settings.fallback.text, "fallback", "kept-fallback"},
+                                   {yk_device_link(*at), "link", NULL}};
 
-        for (size_t i = 0; i < sizeof uses / sizeof *uses; i++) {
-            if (uses[i][1] != NULL && yk_flag_of(rehearsal->removed, uses[i][1]) &&
-                yk_device_find(&rehearsal->after, yk_device_id(*at)) != NULL) {
-                add(rehearsal, uses[i][0],
+        for (size_t i = 0; after != NULL && i < sizeof uses / sizeof *uses; i++) {
+            const char *type = type_of_loss(rehearsal, &uses[i], *at, after);
+
+            if (type != NULL) {
+                add(rehearsal, type,
                     yk_sees_device(rehearsal->rights, *at) ? yk_device_name(*at) : NULL,
                     (struct loss){.lost = 1, .total = 1});
             }

@@ -59,14 +59,21 @@ bool yk_has_room(const struct yk_rights *rights, const char *room)
     return rights->rooms == NULL || yk_list_has(rights->rooms, room);
 }
 
+bool yk_room_offers(const struct yk_control *control, const char *room,
+                    const struct yk_device *source)
+{
+    if (source->room == NULL) {
+        return !yk_flag_of(source->settings, "was_in_room");
+    }
+    return yk_list_has(json_object_get(yk_record(control, "rooms", room), "sources"),
+                       yk_device_id(source));
+}
+
 static bool is_offered_in(const struct yk_rights *rights, const char *room,
                           const struct yk_device *source)
 {
-    if (source->room == NULL) {
-        return rights->rooms == NULL || !yk_flag_of(source->settings, "was_in_room");
-    }
-    return yk_list_has(json_object_get(yk_record(rights->control, "rooms", room), "sources"),
-                       yk_device_id(source));
+    return (source->room == NULL && rights->rooms == NULL) ||
+           yk_room_offers(rights->control, room, source);
 }
 
 bool yk_is_offered(const struct yk_rights *rights, const struct yk_device *screen,
