@@ -4,7 +4,6 @@
 #include <limits.h>
 #include <sqlite3.h>
 #include <stdlib.h>
-#include <sys/fsuid.h>
 #include <unistd.h>
 
 #include "base/atomic.h"
@@ -14,10 +13,9 @@
 #include "control/core/model/record_types.h"
 #include "control/core/model/values.h"
 #include "control/database/backup.h"
+#include "control/database/backup_access.h"
 #include "control/database/damage.h"
 #include "control/database/store_log.h"
-
-#define APPLICATION_ID 2037345125 /* "yoke" */
 
 /* Each brings the database to the next version. Append only. */
 static const char *const upgrades[] = {
@@ -49,7 +47,8 @@ static struct yk_sql_session open_session(struct yk_store *store, struct yk_refu
 
     int64_t version = yk_sql_ask(&session, "PRAGMA user_version", NULL);
 
-    if (version < 0 || yk_sql_ask(&session, "PRAGMA application_id", NULL) != APPLICATION_ID) {
+    if (version < 0 ||
+        yk_sql_ask(&session, "PRAGMA application_id", NULL) != YK_STORE_APPLICATION_ID) {
         yk_sql_report_damage(&session, "not a yoke database (left unmodified)");
     } else if (version > VERSION) {
         store->is_newer = true;
@@ -102,7 +101,7 @@ static void migrate(struct yk_sql_session *session, int64_t version)
         yk_sql_run(session, upgrades[version]);
     }
     snprintf(sql, sizeof sql, "PRAGMA application_id = %d; PRAGMA user_version = %d; COMMIT",
-             APPLICATION_ID, VERSION);
+             YK_STORE_APPLICATION_ID, VERSION);
     yk_sql_run(session, sql);
 }
 
@@ -302,22 +301,18 @@ bool yk_store_back_up(const char *path, const char *copy, struct yk_refusal *why
 {
     struct yk_store store = {.path = path};
     unsigned char *bytes = NULL;
-    char folder[PATH_MAX];
-    struct yk_sql_session session;
+    struct yk_sql_session session = yk_backup_access_begin(&store, why);
     sqlite3_int64 size = 0;
-    struct stat facts;
 
-    /* The folder's owner could put a link there to what only root may read. */
-    if (yk_file_directory(path, folder, sizeof folder) && stat(folder, &facts) == 0) {
-        setfsuid(facts.st_uid);
+    if (session.is_good) {
+        session = open_session(&store, why);
     }
-    session = open_session(&store, why);
     yk_sql_run(&session, "BEGIN");
     check_whole(&session);
     if (session.is_good) {
         bytes = sqlite3_serialize(session.db, "main", &size, 0);
     }
     close_session(&session, NULL);
-    setfsuid(geteuid());
+    yk_backup_access_end();
     return session.is_good && write_copy(copy, bytes, size, YK_ATOMIC_CREATE, why);
 }

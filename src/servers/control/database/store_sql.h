@@ -5,6 +5,8 @@
 
 #include "control/database/store.h"
 
+#define YK_STORE_APPLICATION_ID 2037345125 /* "yoke" */
+
 /* The open database. After the first error nothing more is done with it. */
 struct yk_sql_session {
     struct yk_store *store;
