@@ -52,3 +52,20 @@ def test_an_edit_names_what_it_will_break(lab):
         write(admin, field("Name"), "Garden", "Enter")
         admin.wait_text(WARNING, "These presets will stop working: Left (completely).")
         admin.does("Save anyway", answer="Renamed terrace-left to Garden")
+
+
+def test_dialogs_say_which_access_stays(lab):
+    venue = Venue(lab, ROOMS, SOURCES, real=False)
+    venue.control.switch(["terrace-left"], "news")
+    with venue.page("admin", "admin") as admin:
+        open_device(admin, "news")
+        press(admin, field("Available in"), "Bar", "Save")
+        admin.wait_text(WARNING, "These screens keep showing a source that their room will not offer")
+        admin.wait_text(WARNING, "until you switch them: Left.")
+        admin.does("Save anyway", answer="is available in: Bar")
+        equal(venue.control.devices()["terrace-left"]["shows"], "news", "what the terrace shows")
+
+        venue.put("accounts", "Till", role="staff", token=True)
+        admin.tab("setup/accounts")
+        press(admin, ("Till", "Password"))
+        admin.wait_text("dialog", "signed out on all devices. Its sign-in link stays valid")

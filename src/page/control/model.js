@@ -100,7 +100,7 @@ function handleChange(what, object) {
     model.site = object;
   } else if (what === "account" && object.id === model.me.account && !object.gone) {
     const isReadOnly = model.surfaces.some((surface) => surface.name === "http" && surface.read_only);
-    model.me = { ...model.me, role: isReadOnly ? "viewer" : object.role, rooms: object.rooms, has_password: object.has_password };
+    model.me = { ...model.me, role: isReadOnly ? "viewer" : object.role, rooms: object.rooms, has_password: object.has_password, has_token: object.has_token };
   }
   reportChange(what, object);
 }

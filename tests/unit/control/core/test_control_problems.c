@@ -419,6 +419,7 @@ START_TEST(a_failed_schedule_is_an_alert_until_it_runs_or_is_disabled)
     pass(NOTICED);
     POSTED("");
     CALL("root PUT /accounts/marc {'role':'operator'}", "ok");
+    CALL("marc PUT /schedules/open {}", "ok");
     trace_reach("2027-01-15T12:00:00Z");
     pass(NOTICED);
     POSTED("resolved schedule-failed  / ");

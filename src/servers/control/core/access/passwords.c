@@ -11,7 +11,8 @@
 #define PAUSE_MAX_S 300
 #define FORGET_S 900 /* after the end of a pause */
 #define ADDRESSES_MAX 1024
-#define NAMES_MAX 32 /* tried from one address */
+#define NAMES_MAX 32        /* tried from one address */
+#define NEW_PASSWORDS "new" /* the address under which a viewer's new passwords are counted */
 
 /* Returns the tries from an address, {tries_key: {count, until}}, without the forgotten. */
 static json_t *tries_from(struct yk_control *control, const char *address)
@@ -84,6 +85,18 @@ static bool count_try(struct yk_call *call, const char *address, const char *nam
                         json_pack("{s:I, s:I}", "count", count, "until",
                                   now_s + (pause_s < PAUSE_MAX_S ? pause_s : PAUSE_MAX_S)));
     return true;
+}
+
+void yk_password_forget_tries(struct yk_control *control, const char *account)
+{
+    const char *key = YK_KEY_OF(tries_key(control, account)), *address;
+    json_t *all;
+
+    json_object_foreach (yk_records(control, "tries"), address, all) {
+        if (strcmp(address, NEW_PASSWORDS) != 0) {
+            json_object_del(all, key);
+        }
+    }
 }
 
 bool yk_password_count_try(struct yk_call *call, const char *name)
@@ -214,11 +227,11 @@ bool yk_password_confirm(struct yk_call *call)
 /* Each new password is a row of the log, which a viewer must not be able to flood. */
 bool yk_password_make(struct yk_call *call)
 {
-    return get_hash(call,
-                    &(struct hashing){.member = "password",
-                                      .account = call->name,
-                                      .address = call->rights.rank == YK_RANK_VIEWER ? "new" : NULL,
-                                      .result = &call->hash});
+    return get_hash(call, &(struct hashing){
+                              .member = "password",
+                              .account = call->name,
+                              .address = call->rights.rank == YK_RANK_VIEWER ? NEW_PASSWORDS : NULL,
+                              .result = &call->hash});
 }
 
 void yk_password_hashed(struct yk_control *control, const char *hash)

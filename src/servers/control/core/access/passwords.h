@@ -12,6 +12,8 @@ bool yk_password_check_old(struct yk_call *call);
 bool yk_password_confirm(struct yk_call *call);
 /* Counts a try of another secret, as if `name` were its account. False: the call is refused. */
 bool yk_password_count_try(struct yk_call *call, const char *name);
+/* Lifts the pause that wrong passwords for this account have caused, for all addresses. */
+void yk_password_forget_tries(struct yk_control *control, const char *account);
 /* True when the call has the `hash` of a new password. Otherwise it is refused, or waits. */
 bool yk_password_make(struct yk_call *call);
 /* Handles YK_CONTROL_HASHED. */

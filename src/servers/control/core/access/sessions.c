@@ -4,6 +4,7 @@
 #include "control/core/access/names.h"
 #include "control/core/access/passwords.h"
 #include "control/core/access/recovery_code.h"
+#include "control/core/schedules/schedule.h"
 #include "core/wire/hash.h"
 
 #define IDLE_MS (12 * 60 * YK_MINUTE_MS)
@@ -106,6 +107,13 @@ static bool has_site(struct yk_control *control, const char *account)
     return rights.rank == YK_RANK_ADMIN && rights.rooms == NULL;
 }
 
+bool yk_is_site_owner(const json_t *account)
+{
+    return yk_rank_from(yk_text_of(account, "role")) == YK_RANK_ADMIN &&
+           json_object_get(account, "rooms") == NULL &&
+           (yk_text_of(account, "password") != NULL || yk_text_of(account, "token") != NULL);
+}
+
 /* The admin link has created the caller's account, and no admin could sign in without that link. */
 static bool is_first_visit(const struct yk_call *call, const json_t *own)
 {
@@ -117,8 +125,7 @@ static bool is_first_visit(const struct yk_call *call, const json_t *own)
         return false;
     }
     json_object_foreach (yk_records(call->control, "accounts"), name, account) {
-        if (has_site(call->control, name) &&
-            (yk_text_of(account, "password") != NULL || yk_text_of(account, "token") != NULL)) {
+        if (yk_is_site_owner(account)) {
             return false;
         }
     }
@@ -133,13 +140,14 @@ json_t *yk_session_view(const struct yk_call *call)
                       !call->is_read_only &&
                       yk_record(call->control, YK_RESCUES, YK_RESCUE_RECORD) != NULL;
 
-    return json_pack("{s:s, s:s, s:O?, s:s?, s:b, s:b, s:b, s:b, s:o*}", "account", rights.account,
-                     "role", yk_rank_name(call->is_read_only ? YK_RANK_VIEWER : rights.rank),
-                     "rooms", rights.rooms, "panel", yk_text_of(call->who, "panel"), "lasts",
-                     yk_flag_of(yk_record(call->control, "sessions", call->digest), "lasts"),
-                     "has_password", yk_text_of(account, "password") != NULL, "needs_old_password",
-                     yk_session_needs_old_password(call), "first_visit",
-                     is_first_visit(call, account), "rescued", is_rescued ? json_true() : NULL);
+    return json_pack(
+        "{s:s, s:s, s:O?, s:s?, s:b, s:b, s:b, s:b, s:b, s:o*}", "account", rights.account, "role",
+        yk_rank_name(call->is_read_only ? YK_RANK_VIEWER : rights.rank), "rooms", rights.rooms,
+        "panel", yk_text_of(call->who, "panel"), "lasts",
+        yk_flag_of(yk_record(call->control, "sessions", call->digest), "lasts"), "has_password",
+        yk_text_of(account, "password") != NULL, "has_token", yk_text_of(account, "token") != NULL,
+        "needs_old_password", yk_session_needs_old_password(call), "first_visit",
+        is_first_visit(call, account), "rescued", is_rescued ? json_true() : NULL);
 }
 
 void yk_sessions_end(struct yk_call *call, const char *account)
@@ -158,6 +166,16 @@ void yk_sessions_end(struct yk_call *call, const char *account)
 }
 
 /* ---- links */
+
+void yk_links_end(struct yk_call *call)
+{
+    const char *digest;
+    json_t *end;
+
+    json_object_foreach (yk_records(call->control, "links"), digest, end) {
+        yk_call_put(call, "links", digest, NULL);
+    }
+}
 
 /* Logs that somebody has become admin without a password, and raises the alert. */
 static void note_rescue(struct yk_call *call, const char *means)
@@ -218,6 +236,7 @@ static const char *provide_admin(struct yk_call *call)
     if (!has_site(call->control, admin)) {
         admin = YK_FIRST_ADMIN; /* a look-alike keeps its credentials and its rights */
         yk_sessions_end(call, admin);
+        yk_schedules_disown(call, admin);
         yk_call_put(call, "accounts", admin,
                     json_pack("{s:s, s:b}", "role", "admin", "by_link", true));
     }

@@ -26,6 +26,10 @@ bool yk_session_needs_old_password(const struct yk_call *call);
 json_t *yk_session_view(const struct yk_call *call);
 /* Puts the end of an account's sessions and streams among the call's changes. */
 void yk_sessions_end(struct yk_call *call, const char *account);
+/* Likewise for the end of all admin links. */
+void yk_links_end(struct yk_call *call);
+/* True for the record of an admin of all rooms who can sign in without such a link. */
+bool yk_is_site_owner(const json_t *account);
 
 /* Handlers, as in handlers.h. */
 void yk_post_session(struct yk_call *call);

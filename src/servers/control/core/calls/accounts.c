@@ -77,6 +77,7 @@ static void set_secrets(struct yk_call *call, json_t *account)
 
     if (json_object_get(call->body, "password") != NULL) {
         json_object_set(account, "password", call->hash != NULL ? call->hash : json_null());
+        yk_password_forget_tries(call->control, call->name);
     }
     if (json_object_get(call->body, "token") != NULL) {
         json_object_del(account, "token");
@@ -104,8 +105,19 @@ static bool check_role(struct yk_call *call, const json_t *account)
                           "%s: role must be viewer, staff, operator or admin", call->name);
 }
 
+/* The server's journal has an admin link for as long as the site has no owner. */
+static void end_links(struct yk_call *call, const json_t *before, const json_t *account)
+{
+    bool has_new_secret = call->hash != NULL || yk_flag_of(call->body, "token");
+
+    if (yk_is_site_owner(account) && (has_new_secret || !yk_is_site_owner(before))) {
+        yk_links_end(call);
+    }
+}
+
 static void edit_account(struct yk_call *call)
 {
+    const json_t *before = yk_record(call->control, "accounts", call->name);
     json_t *account = yk_call_edit(call, "accounts", call->name),
            *rooms = json_object_get(call->body, "rooms");
     const json_t *content = json_object_get(call->body, "content");
@@ -126,6 +138,8 @@ static void edit_account(struct yk_call *call)
         yk_call_omit(call, "old_password");
         yk_keep_edit(call);
         set_secrets(call, account);
+        end_links(call, before, account);
+        yk_schedules_disown(call, call->name);
     }
 }
 
@@ -152,7 +166,6 @@ void yk_delete_account(struct yk_call *call)
 {
     if (yk_check_record(call)) {
         yk_sessions_end(call, call->name);
-        yk_lost_screens_record(call, call->name, NULL); /* another may get its name */
         yk_call_put(call, "accounts", call->name, NULL);
         yk_keep_edit(call);
     }

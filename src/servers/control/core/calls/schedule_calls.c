@@ -345,6 +345,7 @@ static void set_owner(struct yk_call *call, json_t *record)
     if (json_object_size(call->body) != 1 ||
         !json_is_false(json_object_get(call->body, "enabled"))) {
         json_object_set_new(record, "owner", json_string(call->rights.account));
+        json_object_del(record, YK_FORMER_OWNER);
     }
 }
 

@@ -10,7 +10,7 @@
 #define YK_LOST_SCREENS_REMEDY \
     "save the schedule again from an account with the rooms that it should cover"
 
-/* For a call that gives the account `owner` the record `account`, or deletes it (NULL). */
+/* For a call that gives the account `owner` the record `account`. */
 void yk_lost_screens_record(struct yk_call *call, const char *owner, const json_t *account);
 /* For a call that replaces a screen. */
 void yk_lost_screens_hand_over(struct yk_call *call, const char *gone, const char *successor);

@@ -137,13 +137,16 @@ static void keep_runs_before_edit(const struct yk_control *control, struct yk_sc
 struct yk_schedule yk_schedule_read(const struct yk_control *control, const char *name)
 {
     const json_t *record = yk_record(control, YK_SCHEDULES, name);
-    struct yk_schedule schedule = {.name = name,
-                                   .salvo = yk_text_of(record, "salvo"),
-                                   .owner = yk_text_of(record, "owner"),
-                                   .is_enabled = yk_flag_of(record, "enabled"),
-                                   .serial = yk_integer_of(record, "serial"),
-                                   .from_ms = yk_integer_of(record, "from_ms"),
-                                   .timing = yk_timing_read(record)};
+    struct yk_schedule schedule = {
+        .name = name,
+        .salvo = yk_text_of(record, "salvo"),
+        .owner = yk_text_of(record, "owner"),
+        .owner_name =
+            yk_text_of(record, yk_text_of(record, "owner") != NULL ? "owner" : YK_FORMER_OWNER),
+        .is_enabled = yk_flag_of(record, "enabled"),
+        .serial = yk_integer_of(record, "serial"),
+        .from_ms = yk_integer_of(record, "from_ms"),
+        .timing = yk_timing_read(record)};
     const json_t *progress = progress_of(control, schedule.serial);
     const json_t *pair = NULL;
     size_t i = 0;
@@ -206,6 +209,24 @@ void yk_schedules_follow(struct yk_call *call, const char *name)
     }
 }
 
+void yk_schedules_disown(struct yk_call *call, const char *account)
+{
+    const char *key = NULL;
+    json_t *record = NULL;
+
+    if (yk_record(call->control, "accounts", account) != NULL) {
+        return;
+    }
+    json_object_foreach (yk_records(call->control, YK_SCHEDULES), key, record) {
+        if (yk_text_is(yk_text_of(record, "owner"), account)) {
+            json_t *edited = yk_call_edit(call, YK_SCHEDULES, key);
+
+            json_object_set_new(edited, YK_FORMER_OWNER, json_string(account));
+            json_object_del(edited, "owner");
+        }
+    }
+}
+
 /* ---- the next run */
 
 yk_local_time yk_schedule_now(const struct yk_control *control)
@@ -251,7 +272,7 @@ json_t *yk_schedule_obstacle(struct yk_control *control, const struct yk_schedul
 
     if (rights.rank < YK_RANK_OPERATOR || !has_preset) {
         return json_sprintf("its owner %s %s; save the schedule again to take it over",
-                            schedule->owner,
+                            schedule->owner_name,
                             rights.rank == YK_RANK_NONE ? "no longer has an account"
                                                         : "may no longer schedule this preset");
     }

@@ -23,12 +23,15 @@
 #define YK_SCHEDULES "schedules"
 #define YK_SCHEDULE_RUNS "schedule_runs"
 #define YK_EXCEPTION_DATES "exception_dates"
+#define YK_FORMER_OWNER "former_owner" /* replaces `owner`; see yk_schedules_disown */
 #define YK_CATCH_UP_HOURS 12
 #define YK_DATE_MAX_DAYS 3660 /* from today */
 
 /* Valid until the records change. */
 struct yk_schedule {
-    const char *name, *salvo, *owner;
+    const char *name, *salvo;
+    const char *owner;      /* NULL: nobody */
+    const char *owner_name; /* for people: that, or else the former owner */
     bool is_enabled;
     json_int_t serial, from_ms;
     struct yk_calendar_timing timing;
@@ -60,6 +63,9 @@ json_t *yk_schedule_save_progress(struct yk_control *control, const struct yk_sc
 json_t *yk_schedule_last(const struct yk_control *control, json_int_t serial);
 /* For a call that renames a preset or an account: its schedules get the new name. */
 void yk_schedules_follow(struct yk_call *call, const char *name);
+/* For a call that saves an account. If the name is new, the schedules that a deleted account of
+ * that name has left get no owner. */
+void yk_schedules_disown(struct yk_call *call, const char *account);
 
 /* The latest local time reached so far. */
 yk_local_time yk_schedule_now(const struct yk_control *control);

@@ -33,7 +33,7 @@ json_t *yk_schedule_view(const struct yk_rights *rights, const char *name)
         "{s:s?, s:b, s:O?, s:O?, s:O?, s:s?, s:b, s:o, s:o?, s:s?, s:o?, s:o?}", "salvo",
         schedule.salvo, "enabled", schedule.is_enabled, "days", json_object_get(record, "days"),
         "date", json_object_get(record, "date"), "times", json_object_get(record, "times"), "owner",
-        schedule.owner, "may_edit", yk_may_edit_schedule(rights, record), "time_zone",
+        schedule.owner_name, "may_edit", yk_may_edit_schedule(rights, record), "time_zone",
         yk_text_value(zone->name), "next", has_next ? json_real((double)next_ms / 1000) : NULL,
         "next_local", has_next ? YK_LOCAL_TEXT(yk_zone_reached(zone, next_ms)) : NULL, "problem",
         yk_schedule_problem(rights, &schedule), "last",
