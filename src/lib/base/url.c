@@ -119,10 +119,13 @@ const char *yk_url_redact(char out[YK_URL_REDACTED_MAX], const char *url)
     return out;
 }
 
-/* The end of a URL in running text. A password may contain the characters that usually end one. */
-static const char *find_end(const char *login)
+/* The end of a URL in running text. The characters that usually end one may be in its password, and
+ * anywhere in a text of the form "URL: reason", as FFmpeg writes it. */
+static const char *find_end(const char *login, bool begins_text)
 {
-    const char *next = strstr(login, "://"), *end = login + strcspn(login, URL_END);
+    const char *next = strstr(login, "://"), *reason = strstr(login, ": ");
+    bool has_reason = begins_text && reason != NULL && (next == NULL || reason < next);
+    const char *end = has_reason ? reason : login + strcspn(login, URL_END);
     bool may_have_password = login[strcspn(login, ":" AUTHORITY_END URL_END)] == ':';
 
     for (const char *at = end; may_have_password && *at != '\0' && (next == NULL || at < next);
@@ -141,14 +144,17 @@ const char *yk_url_redact_all(char *out, size_t capacity, const char *text, bool
 {
     out[0] = '\0';
     for (const char *mark; (mark = strstr(text, "://")) != NULL;) {
-        const char *start = mark, *login = mark + strlen("://"), *end = find_end(login);
-        bool lacks_end = is_cut && end[strspn(end, PUNCTUATION)] == '\0';
+        const char *start = mark, *login = mark + strlen("://");
         char url[YK_URL_MAX];
 
         while (start > text && strchr(LETTERS, start[-1]) != NULL) {
             start--;
         }
-        /* Without its end, a login looks like a host. */
+
+        const char *end = find_end(login, start == text && out[0] == '\0');
+        /* A login that is cut off looks like a host. */
+        bool lacks_end = is_cut && login[strcspn(login, AUTHORITY_END URL_END)] == '\0';
+
         snprintf(url, sizeof url, "%.*s", (int)((lacks_end ? login : end) - start), start);
         yk_append(out, capacity, "", "%.*s%s", (int)(start - text), text, YK_URL_REDACTED(url));
         text = end;

@@ -22,6 +22,10 @@ START_TEST(each_url_loses_its_secrets_and_the_rest_stays)
         {"git+ssh://u:XX@a and s3://u:XX@b", "git+ssh://a and s3..."},
         {"http://a/XX is down; write to av@example.com",
          "http://a/... is down; write to av@example.com"},
+        {"http://a/My XX/b?token=XX: Connection refused", "http://a/...: Connection refused"},
+        {"srt://a:9?passphrase=XX XX: Input/output error", "srt://a:9: Input/output error"},
+        {"rtmp://a/XX pubPasswd=XX: No route: 113", "rtmp://a/...: No route: 113"},
+        {"rtsp://u:XX: XX@cam: Unauthorized", "rtsp://cam: Unauthorized"},
         {"://", "..."},
         {"no URL: k\u00fchl @ 10:30", "no URL: k\u00fchl @ 10:30"},
     };
@@ -43,6 +47,7 @@ START_TEST(a_line_that_is_cut_inside_a_login_shows_none_of_it)
         memset(line, '-', YK_PROCESS_LINE_MAX - kept);
         memcpy(line + YK_PROCESS_LINE_MAX - kept, url, kept);
         ck_assert_msg(strpbrk(yk_process_quote(quoted, line), "X1") == NULL, "%s", quoted);
+        ck_assert((strstr(quoted, "cam") != NULL) == (kept >= strlen(" rtsp://XX:1234@cam/")));
     }
 }
 END_TEST
