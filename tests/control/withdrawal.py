@@ -15,7 +15,7 @@ from installer import Installer
 from lab import Lab, wait_for
 from web_sessions import ANNA, office, token_in
 
-YOKE_UID, CONTROL_UID = 54321, 54322
+YOKE_UID, OTHER_UID = 54321, 54322
 WEEKLY = {"salvo": "Hall on", "days": ["mon"], "times": ["11:00"]}
 
 
@@ -94,7 +94,7 @@ def test_roots_backup_changes_no_file_that_the_user_yoke_names(lab: Lab) -> None
     run = server.host.root / "run"
     with contextlib.closing(sqlite3.connect(lab.dir / "other.db")) as other:
         other.execute("CREATE TABLE t (x)")
-    for name, owner, mode in (("roots", 0, 0o700), ("theirs", CONTROL_UID, 0o700), ("open", 0, 0o1777)):
+    for name, owner, mode in (("roots", 0, 0o700), ("theirs", OTHER_UID, 0o700), ("open", 0, 0o1777)):
         (run / name).mkdir()
         (run / name).chmod(mode)
         for path in (run / name, shutil.copy(control.database, run / name)):
@@ -126,3 +126,6 @@ def test_roots_backup_changes_no_file_that_the_user_yoke_names(lab: Lab) -> None
         refused(back_up(f"/run/open/{folder}"), 78, "Permission denied")
         equal({path: path.read_bytes() for path in (run / folder).iterdir()}, before, f"the files in {folder}")
     refused(back_up("/run/roots/missing.db"), 78, "No such file")
+
+    (server.box.etc.parent / "passwd").write_text(f"yoke-control:x:{OTHER_UID}:{OTHER_UID}::/:/bin/false\n")
+    exits(back_up("/etc/yoke/theirs/control.db"), 0, "the server's own folder, below one of the user yoke")

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <pwd.h>
 #include <string.h>
 #include <sys/fsuid.h>
 #include <unistd.h>
@@ -15,7 +16,7 @@
 #define APPLICATION_ID_OFFSET 68 /* in SQLite's file header; big-endian */
 
 /* The folder's owner could put a link there to what only root may read. The configuration's owner
- * could use a link further up to become that user. False and errno if the path cannot be reached. */
+ * could use a link further up to become that user, which gains nothing only if it is the server's. False and errno if the path cannot be reached. */
 static bool act_as_owner(const char *path)
 {
     char folder[PATH_MAX];
@@ -26,7 +27,11 @@ static bool act_as_owner(const char *path)
         stat(folder, &of_folder) != 0 || lstat(path, &of_file) != 0) {
         return false;
     }
-    if ((first != 0 ? first : of_file.st_uid) == yk_owner_of_commands()) {
+
+    const struct passwd *server = getpwnam("yoke-control");
+    bool is_servers = server != NULL && server->pw_uid == of_folder.st_uid;
+
+    if (!is_servers && (first != 0 ? first : of_file.st_uid) == yk_owner_of_commands()) {
         yk_owner_begin();
     } else {
         setfsuid(of_folder.st_uid);
@@ -62,10 +67,12 @@ struct yk_sql_session yk_backup_access_begin(struct yk_store *store, struct yk_r
     uint32_t id = 0;
 
     if (!act_as_owner(store->path) || !read_application_id(store->path, &id)) {
-        yk_sql_refuse(&session, strerror(errno),
-                      errno == ENOENT ? "check the host and the path, and that its disk is mounted"
-                                      : "check that the file and its directory belong to the "
-                                        "server's user (yoke-control)");
+        yk_sql_refuse(
+            &session, strerror(errno),
+            errno == ENOENT
+                ? "check the host and the path, and that its disk is mounted"
+                : "check that the file and its directory belong to the "
+                  "server's user; if that is root, the user yoke must own no part of the path");
     } else if (be32toh(id) != YK_STORE_APPLICATION_ID) {
         yk_sql_report_damage(&session,
                              "file is empty, damaged or not a yoke database (left unmodified)");
