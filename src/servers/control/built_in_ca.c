@@ -73,7 +73,12 @@ static bool read_authority(struct yk_key_pair *pair, const struct yk_web_config 
     if (cause != YK_PEM_GOOD) {
         yk_key_pair_free(pair);
     }
-    return cause != YK_PEM_UNREADABLE;
+    if (cause == YK_PEM_DENIED || cause == YK_PEM_UNREADABLE) {
+        yk_append(why->text, sizeof why->text, "; ",
+                  YK_UNREADABLE_REMEDY " (see " YK_CERTIFICATE_MANUAL ")");
+        return false;
+    }
+    return true;
 }
 
 static bool has_same_key(const struct yk_key_pair *found, const struct yk_key_pair *pair)

@@ -7,6 +7,7 @@
 #include "base/atomic.h"
 #include "base/clock.h"
 #include "base/file.h"
+#include "command/place.h"
 #include "command/print.h"
 #include "control/built_in_ca.h"
 #include "control/pem_replacement.h"
@@ -26,7 +27,13 @@ static bool add_remedy(const struct yk_web_config *config, enum yk_pem_cause cau
         strcmp(config->certificate, YK_USUAL_CERTIFICATE) == 0 ||
         !(yk_file_is_there(config->certificate) || yk_file_is_there(config->key));
 
-    if (cause == YK_PEM_UNUSABLE) {
+    if (cause == YK_PEM_DENIED) {
+        yk_append(why->text, sizeof why->text, "; ",
+                  "the server needs it, or a copy, in " YK_CERTIFICATE_FOLDER
+                  ", readable by the group " YK_CONTROL_GROUP " (see " YK_CERTIFICATE_MANUAL ")");
+    } else if (cause == YK_PEM_UNREADABLE) {
+        yk_append(why->text, sizeof why->text, "; ", YK_UNREADABLE_REMEDY);
+    } else if (cause == YK_PEM_UNUSABLE) {
         yk_append(
             why->text, sizeof why->text, "; ", "%s",
             maker == YK_MAKER_BUILT_IN ? "to renew the built-in certificate and its key, " RENEW

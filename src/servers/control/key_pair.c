@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "base/file.h"
-#include "command/place.h"
 #include "control/configuration.h"
 
 #define RENEWAL_DAYS 60
@@ -20,15 +19,13 @@ void yk_key_pair_free(struct yk_key_pair *pair)
 
 enum yk_pem_cause yk_pem_refuse(const char *path, const char *cause, struct yk_refusal *why)
 {
-    if (errno == ENOENT || errno == ENOTDIR || errno == ELOOP || errno == EINVAL) {
-        yk_refuse(why, YK_EXIT_CONFIG, "%s: %s", path, cause);
+    int error = errno;
+
+    yk_refuse(why, YK_EXIT_CONFIG, "%s: %s", path, cause);
+    if (error == ENOENT || error == ENOTDIR || error == ELOOP || error == EINVAL) {
         return YK_PEM_UNUSABLE;
     }
-    yk_refuse(why, YK_EXIT_CONFIG, "%s: %s; %s (see " YK_CERTIFICATE_MANUAL ")", path, cause,
-              errno == EACCES ? "the server needs it, or a copy, in " YK_CERTIFICATE_FOLDER
-                                ", readable by the group " YK_CONTROL_GROUP
-                              : "try again, and check the disk if this persists");
-    return YK_PEM_UNREADABLE;
+    return error == EACCES ? YK_PEM_DENIED : YK_PEM_UNREADABLE;
 }
 
 enum yk_pem_cause yk_pem_read(char out[YK_PEM_MAX], const char *path, struct yk_refusal *why)

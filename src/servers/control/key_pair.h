@@ -11,14 +11,18 @@
 
 #define YK_DAY_S 86400
 #define YK_CERTIFICATE_REMEDY "run \"yoke control --make-certificate\" as root"
+#define YK_UNREADABLE_REMEDY \
+    "try again, and check the disk and the file's permissions if this persists"
 #define YK_CERTIFICATE_MANUAL "docs/control/tls-and-proxies.md"
 #define YK_PEM_MAX (32 * 1024)
 
 enum yk_maker { YK_MAKER_UNKNOWN, YK_MAKER_BUILT_IN, YK_MAKER_FOREIGN };
+/* The refusals have no remedy, because that depends on the file. */
 enum yk_pem_cause {
     YK_PEM_GOOD,
-    YK_PEM_UNREADABLE, /* the file may be intact; the refusal has a remedy */
-    YK_PEM_UNUSABLE    /* it is missing or damaged; the remedy depends on the maker */
+    YK_PEM_DENIED,
+    YK_PEM_UNREADABLE, /* for another reason; the file may be intact */
+    YK_PEM_UNUSABLE    /* it is missing or damaged */
 };
 
 struct yk_certificate {
