@@ -46,7 +46,7 @@ def test_a_removal_that_has_deleted_nothing_is_undone(lab: Lab) -> None:
     equal(units, {"yoke-agent@bar.service", "yoke-screen@bar.service"}, "the units")
     for unit in units:
         for number in (*OF_A_TERMINAL, signal.SIGTERM):
-            refused(interrupt(host, "remove bar", f"disable --now {unit}", number), 75, "interrupted")
+            refused(interrupt(host, "remove bar", f"disable --now {unit}", number), 75, "interrupted and rolled back")
             equal((host.files(), running(host)), (before, units), f"the host after {number!r} while {unit} stopped")
         refused(run_with(host, "remove bar", f"disable --now {unit}", lambda: "planted failure"), 78, "planted failure")
         equal((host.files(), running(host)), (before, units), f"the host after {unit} failed to stop")

@@ -69,9 +69,7 @@ def test_no_frame_answer_alert_or_metric_has_a_commands_secret(lab: Lab) -> None
     wait_for("the alerts", lambda: all(node in str(webhook.requests) for node in ("gate", "player", "matrix")))
 
     admin = Client(office, api.token(control))
-    answers = {
-        path: str(admin.call("GET", path)) for path in ("/state?all", "/log", "/alerts", "/metrics")
-    }
+    answers = {path: str(admin.call("GET", path)) for path in ("/state?all", "/log", "/alerts", "/metrics")}
     true(QUOTE in answers["/state?all"], answers["/state?all"])
     places = {
         **answers,

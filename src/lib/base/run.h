@@ -21,3 +21,5 @@ struct yk_run {
 
 /* True if it exits with status 0. After `limit_s` it is killed. */
 bool yk_run(struct yk_run *run, int limit_s);
+/* A signal handler: says that Ctrl+C does not end the wait for a detached command, and what does. */
+void yk_run_print_waiting(int number);

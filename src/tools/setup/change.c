@@ -341,6 +341,7 @@ static int apply(struct changing *changing)
         yk_plan_undo(&changing->plan);
         return yk_result_refuse(&why);
     }
+    changing->cleanup.must_finish = true;
     if (!yk_plan_run(&changing->cleanup, &why)) {
         yk_print_error("warning: %s", why.text);
     }

@@ -477,13 +477,17 @@ void yk_plan_undo(struct yk_plan *plan)
 
 static void on_signal(int number)
 {
-    (void)number;
+    if (number == SIGINT && is_interrupted) {
+        yk_run_print_waiting(number);
+    }
     is_interrupted = true;
 }
 
 bool yk_plan_may_go_on(struct yk_refusal *why)
 {
-    return !is_interrupted || yk_refuse(why, YK_EXIT_NOT_YET, "interrupted; run the command again");
+    return !is_interrupted ||
+           yk_refuse(why, YK_EXIT_NOT_YET,
+                     "interrupted and rolled back; to make this change, run the command again");
 }
 
 bool yk_plan_run(struct yk_plan *plan, struct yk_refusal *why)

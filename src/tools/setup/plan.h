@@ -37,7 +37,7 @@ struct yk_step {
 struct yk_plan {
     struct yk_site_file site;
     size_t count, done;
-    bool must_finish; /* signals are ignored, because something has been removed for good */
+    bool must_finish; /* signals are ignored, because a change can no longer be undone */
     struct yk_step *steps;
 };
 

@@ -56,19 +56,12 @@ static bool systemctl(const char *verb, struct yk_refusal *why)
            yk_refuse(why, YK_EXIT_CONFIG, "\"systemctl %s " UNIT "\" failed; " JOURNAL, verb);
 }
 
-static void on_interruption(int number)
-{
-    static const char text[] = "\nwaiting for the server, to enable it; Ctrl+\\ quits at once\n";
-
-    (void)number;
-    (void)!write(STDERR_FILENO, text, sizeof text - 1);
-}
-
 /* systemd completes a start even if this command ends, and that server would not return after a
  * power cut. Enabling comes second, because a box takes an enabled unit for a working server. */
 static bool start_and_enable(struct yk_refusal *why)
 {
-    sighandler_t on_ctrl_c = signal(SIGINT, on_interruption), on_hangup = signal(SIGHUP, SIG_IGN);
+    sighandler_t on_ctrl_c = signal(SIGINT, yk_run_print_waiting),
+                 on_hangup = signal(SIGHUP, SIG_IGN);
     bool good = systemctl("restart", why) && systemctl("enable", why);
 
     signal(SIGINT, on_ctrl_c);
