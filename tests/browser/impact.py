@@ -68,4 +68,4 @@ def test_dialogs_say_which_access_stays(lab):
         venue.put("accounts", "Till", role="staff", token=True)
         admin.tab("setup/accounts")
         press(admin, ("Till", "Password"))
-        admin.wait_text("dialog", "signed out on all devices. Its sign-in link stays valid")
+        admin.wait_text("dialog", "signed out on all devices. The sign-in link stays valid")

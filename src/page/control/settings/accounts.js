@@ -51,7 +51,7 @@
     const old = isMine(name) && model.me.needs_old_password && inputOf({ type: "password", autocomplete: "current-password", required: true });
     const hint = make("p", "", `${nameText(name)} will be signed out on all ${isMine(name) ? "other " : ""}devices.`);
     if ((isMine(name) ? model.me : accounts.get(name))?.has_token) {
-      hint.append(" Its sign-in link stays valid until an admin creates a new one.");
+      hint.append(" The sign-in link stays valid until an admin creates a new one.");
     }
     openDialog("Password for " + nameText(name), [account, old ? labelled("Current password", old) : "", ...fields.parts, hint], "Save",
       () => fields.check() ?? (isMine(name) ? putOwnPassword : putPassword)(name, { password: fields.value(), ...(old && { old_password: old.value }) }));
