@@ -112,14 +112,3 @@ bool yk_run(struct yk_run *run, int limit_s)
     }
     return run->status == 0;
 }
-
-void yk_run_print_waiting(int number)
-{
-    static const char text[] =
-        "\nwaiting for a step to end; Ctrl+\\ quits at once, and leaves the change half done\n";
-    int error = errno;
-
-    (void)number;
-    (void)!write(STDERR_FILENO, text, sizeof text - 1);
-    errno = error;
-}

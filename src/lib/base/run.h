@@ -1,7 +1,9 @@
 /* run.h - runs a command and waits for it. An event loop uses process.h instead. */
 #pragma once
 
+#include <errno.h>
 #include <stdbool.h>
+#include <unistd.h>
 
 #include "base/refusal.h"
 
@@ -22,4 +24,13 @@ struct yk_run {
 /* True if it exits with status 0. After `limit_s` it is killed. */
 bool yk_run(struct yk_run *run, int limit_s);
 /* A signal handler: says that Ctrl+C does not end the wait for a detached command, and what does. */
-void yk_run_print_waiting(int number);
+static inline void yk_run_print_waiting(int number)
+{
+    static const char text[] =
+        "\nwaiting for a step to end; Ctrl+\\ quits at once, and leaves the change half done\n";
+    int error = errno;
+
+    (void)number;
+    (void)!write(STDERR_FILENO, text, sizeof text - 1);
+    errno = error;
+}
