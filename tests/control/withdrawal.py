@@ -65,21 +65,20 @@ def test_a_namesake_inherits_no_schedule(lab: Lab) -> None:
     for room in ("bar", "hall"):
         control.call("PUT", f"/rooms/{room}", {"screens": [f"{room}-1"]})
     control.call("PUT", "/salvos/Hall%20on", {"lines": [{"screen": "hall-1", "source": "news"}]})
-    for name in ("manager", "chef", "admin", "stays"):
+    for name in ("manager", "chef", "stays"):
         Client(control.host, api.token(control, name, "operator")).call("PUT", f"/schedules/{name}", WEEKLY)
-    for name in ("manager", "chef", "admin"):
+    for name in ("manager", "chef"):
         equal(control.call("DELETE", f"/accounts/{name}")["schedules"], [name], "the warning")
 
     manager = Client(control.host, api.token(control, "manager", "operator", ["bar"]))
     control.call("PUT", "/accounts/stays", {"name": "chef"})
-    Client(control.host).sign_in(token=token_in(control.yoke("control", "--link").out))
     control.process.end()
     control.start().wait_heard("news")
     equal(manager.call("GET", "/schedules")["schedules"], [], "what the namesake sees")
     manager.call("DELETE", "/schedules/manager", status=404)
     found = {one["name"]: (one["owner"], one["problem"]) for one in control.call("GET", "/schedules")["schedules"]}
     problem = "its owner {} no longer has an account; save the schedule again to take it over"
-    orphans = {name: (name, problem.format(name)) for name in ("manager", "chef", "admin")}
+    orphans = {name: (name, problem.format(name)) for name in ("manager", "chef")}
     equal(found, {**orphans, "stays": ("chef", None)}, "the owners and problems")
     saved = control.call("PUT", "/schedules/manager", {"times": ["12:00"]})
     equal((saved["owner"], saved["problem"]), ("root", None), "a schedule that was taken over")

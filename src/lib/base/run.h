@@ -1,7 +1,6 @@
 /* run.h - runs a command and waits for it. An event loop uses process.h instead. */
 #pragma once
 
-#include <errno.h>
 #include <stdbool.h>
 #include <unistd.h>
 
@@ -28,9 +27,7 @@ static inline void yk_run_print_waiting(int number)
 {
     static const char text[] =
         "\nwaiting for a step to end; Ctrl+\\ quits at once, and leaves the change half done\n";
-    int error = errno;
 
     (void)number;
     (void)!write(STDERR_FILENO, text, sizeof text - 1);
-    errno = error;
 }

@@ -4,7 +4,6 @@
 #include "control/core/access/names.h"
 #include "control/core/access/passwords.h"
 #include "control/core/access/recovery_code.h"
-#include "control/core/schedules/schedule.h"
 #include "core/wire/hash.h"
 
 #define IDLE_MS (12 * 60 * YK_MINUTE_MS)
@@ -236,7 +235,6 @@ static const char *provide_admin(struct yk_call *call)
     if (!has_site(call->control, admin)) {
         admin = YK_FIRST_ADMIN; /* a look-alike keeps its credentials and its rights */
         yk_sessions_end(call, admin);
-        yk_schedules_disown(call, admin);
         yk_call_put(call, "accounts", admin,
                     json_pack("{s:s, s:b}", "role", "admin", "by_link", true));
     }
