@@ -5,6 +5,7 @@ import re
 import subprocess
 
 import installed_appliances
+import installed_interruptions
 import installed_previews
 import installed_sources
 import installed_switchers
@@ -78,6 +79,14 @@ def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
 
     box.run("yoke add screen wall && yoke add source desk --from test && apt purge -y 'yoke*'")
     equal(box.run("find /etc -name '*yoke*'"), "", "what is left after the packages")
+    box.cut_power()
+
+
+def test_an_interrupted_removal_or_start_leaves_the_unit_enabled_and_running(lab):
+    need_everything()
+    box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", pattern="yoke[_-][0-9c]*.deb"))
+    box.run("apt install ./yoke*.deb")
+    installed_interruptions.check(box)
     box.cut_power()
 
 
