@@ -331,6 +331,13 @@ START_TEST(every_way_of_losing_a_room_is_a_problem_until_the_schedule_is_saved)
         CALL("marc PUT /schedules/open {}", "ok");
         ck_assert_ptr_null(PROBLEM("root"));
     }
+
+    schedule_with_rooms("['Bar','Yard']");
+    CALL("root DELETE /accounts/marc", "ok");
+    CALL("root PUT /accounts/marc {'role':'operator','rooms':['Bar']}", "ok");
+    MENTIONS(PROBLEM("root"), "its owner marc no longer has an account");
+    CALL("root PUT /schedules/open {}", "ok");
+    ck_assert_ptr_null(PROBLEM("root"));
 }
 END_TEST
 

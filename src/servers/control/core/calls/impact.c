@@ -349,6 +349,8 @@ void yk_impact_answer(struct yk_call *call,
     if (refusal == NULL) {
         compare_presets(rehearsal);
         compare_walls(rehearsal);
+    }
+    if (refusal == NULL && rehearsal->changes_devices) {
         compare_devices(rehearsal);
     }
     yk_call_answer(call, "impact",
