@@ -331,12 +331,22 @@ bool yk_ca_get_exact(struct yk_key_pair *pair, const struct yk_web_config *confi
     return yk_ca_get_new(pair, config, why);
 }
 
-/* `pair` is the authority in that slot. */
-static bool use_authority(const struct yk_key_pair *pair, enum slot slot,
-                          const struct yk_web_config *config, struct yk_refusal *why)
+static bool get_usable(struct yk_key_pair *pair, const struct yk_web_config *config,
+                       bool may_create, struct yk_refusal *why)
 {
+    enum slot slot;
+
+    if (!find_authority(pair, &slot, config, why)) {
+        return false;
+    }
+    if (slot == SLOT_END && !may_create) {
+        return yk_ca_refuse_missing(config, why);
+    }
     if (slot != IN_USE && !set_authority_aside(config, why)) {
         return false;
+    }
+    if (slot == SLOT_END) {
+        return make_authority(pair, config, why);
     }
     if (yk_x509_has_unfit_dates(pair->certificate)) {
         return extend_authority(pair, why) && write_authority(pair, config, slot, why) &&
@@ -349,22 +359,13 @@ static bool use_authority(const struct yk_key_pair *pair, enum slot slot,
 bool yk_ca_get_usable(struct yk_key_pair *pair, const struct yk_web_config *config,
                       struct yk_refusal *why)
 {
-    enum slot slot;
-
-    return find_authority(pair, &slot, config, why) &&
-           (slot != SLOT_END
-                ? use_authority(pair, slot, config, why)
-                : set_authority_aside(config, why) && make_authority(pair, config, why));
+    return get_usable(pair, config, true, why);
 }
 
 bool yk_ca_get_existing(struct yk_key_pair *pair, const struct yk_web_config *config,
                         struct yk_refusal *why)
 {
-    enum slot slot;
-
-    return find_authority(pair, &slot, config, why) &&
-           (slot != SLOT_END ? use_authority(pair, slot, config, why)
-                             : yk_ca_refuse_missing(config, why));
+    return get_usable(pair, config, false, why);
 }
 
 bool yk_ca_refuse_missing(const struct yk_web_config *config, struct yk_refusal *why)

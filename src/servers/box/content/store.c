@@ -127,6 +127,11 @@ json_int_t yk_content_pending_bytes(void)
     return pending;
 }
 
+static bool is_id(const char *name)
+{
+    return starts_with_id(name) && name[YK_CONTENT_ID_LENGTH] == '\0';
+}
+
 static bool is_orphan(struct yk_content_store *store, const char *name)
 {
     const char *id = name + (name[0] == '.');
@@ -134,7 +139,7 @@ static bool is_orphan(struct yk_content_store *store, const char *name)
     if (fnmatch("..*.j*.tmp", name, 0) == 0) {
         return true; /* from yk_atomic_write, for a list or thumbnail */
     }
-    return starts_with_id(id) && (id != name || id[YK_CONTENT_ID_LENGTH] == '\0') &&
+    return (id != name ? starts_with_id(id) : is_id(name)) &&
            yk_content_find(id[YK_CONTENT_ID_LENGTH] == '-' ? &store->uploads : &store->files, id) ==
                NULL;
 }
@@ -289,7 +294,7 @@ static bool drop_ended_uploads(struct yk_content_store *store)
 
 static int is_published_name(const struct dirent *entry)
 {
-    return starts_with_id(entry->d_name) && entry->d_name[YK_CONTENT_ID_LENGTH] == '\0';
+    return is_id(entry->d_name);
 }
 
 /* Only a decoder could find the file's kind and size. As an image, it accepts a duration. */

@@ -16,7 +16,8 @@
 #define APPLICATION_ID_OFFSET 68 /* in SQLite's file header; big-endian */
 
 /* The folder's owner could put a link there to what only root may read. The configuration's owner
- * could use a link further up to become that user, which gains nothing only if it is the server's. False and errno if the path cannot be reached. */
+ * could use a link further up to become that user, which gains nothing only if it is the server's.
+ * False and errno if the path cannot be reached. */
 static bool act_as_owner(const char *path)
 {
     char folder[PATH_MAX];

@@ -99,17 +99,15 @@ bool yk_session_needs_old_password(const struct yk_call *call)
            !yk_flag_of(yk_record(call->control, "sessions", call->digest), "by_link");
 }
 
-static bool has_site(struct yk_control *control, const char *account)
+static bool has_site(const json_t *account)
 {
-    struct yk_rights rights = yk_rights_of(control, account);
-
-    return rights.rank == YK_RANK_ADMIN && rights.rooms == NULL;
+    return yk_rank_from(yk_text_of(account, "role")) == YK_RANK_ADMIN &&
+           json_object_get(account, "rooms") == NULL;
 }
 
 bool yk_is_site_owner(const json_t *account)
 {
-    return yk_rank_from(yk_text_of(account, "role")) == YK_RANK_ADMIN &&
-           json_object_get(account, "rooms") == NULL &&
+    return has_site(account) &&
            (yk_text_of(account, "password") != NULL || yk_text_of(account, "token") != NULL);
 }
 
@@ -128,7 +126,7 @@ static bool is_first_visit(const struct yk_call *call, const json_t *own)
             return false;
         }
     }
-    return has_site(call->control, yk_text_of(call->who, "account"));
+    return has_site(own);
 }
 
 json_t *yk_session_view(const struct yk_call *call)
@@ -214,7 +212,7 @@ void yk_post_link(struct yk_call *call)
         return;
     }
     json_object_foreach (yk_records(call->control, "accounts"), name, account) {
-        if (yk_flag_of(call->body, "first") && has_site(call->control, name)) {
+        if (yk_flag_of(call->body, "first") && has_site(account)) {
             yk_call_answer(call, "link", NULL);
             return;
         }
@@ -232,7 +230,7 @@ static const char *provide_admin(struct yk_call *call)
 {
     const char *admin = yk_name_account(call->control, YK_FIRST_ADMIN);
 
-    if (!has_site(call->control, admin)) {
+    if (!has_site(yk_record(call->control, "accounts", admin))) {
         admin = YK_FIRST_ADMIN; /* a look-alike keeps its credentials and its rights */
         yk_sessions_end(call, admin);
         yk_call_put(call, "accounts", admin,
