@@ -9,7 +9,7 @@
 #include "base/handle.h"
 #include "base/listen.h"
 #include "box/admin_client.h"
-#include "box/content/store.h"
+#include "box/content/all_sources.h"
 #include "box/host.h"
 #include "box/link/link.h"
 #include "box/notice.h"

@@ -8,8 +8,10 @@
 
 #include "base/file.h"
 #include "base/zone_json.h"
+#include "box/content/all_sources.h"
 #include "box/content/forecast.h"
 #include "box/content/lost.h"
+#include "box/content/opening.h"
 #include "box/content/upload.h"
 #include "box/link/arguments.h"
 

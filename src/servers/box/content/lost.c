@@ -1,5 +1,6 @@
 #include "box/content/lost.h"
 
+#include "box/content/opening.h"
 #include <assert.h>
 #include <string.h>
 

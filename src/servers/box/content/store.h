@@ -54,36 +54,35 @@ struct yk_content_store {
 
 enum yk_content_form { YK_CONTENT_PUBLISHED, YK_CONTENT_PARTIAL, YK_CONTENT_THUMBNAIL };
 
-/* Locks the folder and reads its lists. Returns NULL after an error. */
-struct yk_content_store *yk_content_open(const char *node, struct yk_box_reply *reply);
-void yk_content_close(struct yk_content_store *store);
-/* Lets other requests in during slow work. Locking again reloads the lists. */
-void yk_content_unlock(struct yk_content_store *store);
-bool yk_content_lock(struct yk_content_store *store);
+/* Reads one list from the file `name`. A missing file is an empty list. */
+bool yk_content_load(struct yk_content_store *store, struct yk_content_list *list,
+                     const char *name);
 /* Writes one list with a new revision, and deletes the files that are no longer listed. */
 bool yk_content_save(struct yk_content_store *store, struct yk_content_list *list);
+/* The same without a new revision. */
+bool yk_content_write(struct yk_content_store *store, struct yk_content_list *list);
+/* Deletes the files that no list names. */
+void yk_content_sweep(struct yk_content_store *store);
 /* A list as it is saved. The first returns a new object, and the second needs an empty list. */
 json_t *yk_content_list_write(struct yk_content_list *list);
 bool yk_content_list_read(struct yk_content_list *list, const json_t *document);
-/* Stores the zone with the files of all sources. Their revisions stay. */
-void yk_content_set_zone(const struct yk_zone *zone, struct yk_box_reply *reply);
-/* Deletes abandoned uploads and unlisted files of all sources. */
-void yk_content_sweep_all(void);
 
 struct yk_content_item *yk_content_find(struct yk_content_list *list, const char *id);
 void yk_content_drop(struct yk_content_list *list, struct yk_content_item *item);
 enum yk_hours_phase yk_content_phase(const struct yk_content_store *store,
                                      const struct yk_content_item *file);
 
+/* True for the name of a published file. */
+bool yk_content_is_id(const char *name);
 /* Returns `out`. */
 const char *yk_content_path(char out[YK_CONTENT_PATH_SIZE], const struct yk_content_store *store,
                             const struct yk_content_item *item, enum yk_content_form form);
 #define YK_CONTENT_PATH(store, item, form) \
     yk_content_path((char[YK_CONTENT_PATH_SIZE]){0}, store, item, YK_CONTENT_##form)
-/* The bytes that the unfinished uploads of all sources still need. */
-json_int_t yk_content_pending_bytes(void);
 
 /* True if the errno of a disk operation is 0; otherwise fails the reply. */
 bool yk_content_check(const struct yk_content_store *store, int error);
 /* Fails the reply because an ID is not listed. */
 bool yk_content_fail_unknown(const struct yk_content_store *store);
+/* Fails the reply because the list of files cannot be used. */
+bool yk_content_fail_damaged(const struct yk_content_store *store);

@@ -12,7 +12,9 @@
 #include "base/atomic.h"
 #include "base/cache_folder.h"
 #include "base/file.h"
+#include "box/content/all_sources.h"
 #include "box/content/lost.h"
+#include "box/content/opening.h"
 #include "box/probe.h"
 
 #define UPLOADS_MAX 16
