@@ -88,12 +88,12 @@ static int print_link(const struct yk_options *options)
 }
 
 /* A running server knows how this host's clock compares with the nodes'. */
-static bool make_certificate(const struct yk_control_config *config,
-                             const struct yk_options *options, struct yk_refusal *why)
+static bool make_certificate(struct yk_ca_files *ca, const struct yk_options *options,
+                             struct yk_refusal *why)
 {
     static struct yk_certificate made; /* too large for the stack */
 
-    if (options->renew_certificate && !yk_certificate_is_due(&config->web)) {
+    if (options->renew_certificate && !yk_certificate_is_due(ca)) {
         puts("No built-in certificate is due for renewal.");
         return true;
     }
@@ -103,18 +103,30 @@ static bool make_certificate(const struct yk_control_config *config,
 
     json_decref(state);
     if (!yk_certificate_check_clock(yk_build_time, ahead_ms, why) ||
-        !(options->renew_certificate
-              ? yk_certificate_renew(&config->web, options->keep_authority, why)
-          : options->new_authority ? yk_certificate_replace_authority(&config->web, why)
-                                   : yk_certificate_make(&config->web, why)) ||
-        !yk_certificate_load(&made, &config->web, why)) {
+        !(options->renew_certificate ? yk_certificate_renew(ca, options->keep_authority, why)
+          : options->new_authority   ? yk_certificate_replace_authority(ca, why)
+                                     : yk_certificate_make(ca, why)) ||
+        !yk_certificate_load(&made, ca->config, why)) {
         return false;
     }
     if (!options->keep_authority) {
         puts("If you changed the configuration, run: systemctl restart yoke-control");
-        yk_authority_print_steps(&config->web, &made);
+        yk_authority_print_steps(ca->config, &made);
     }
     return true;
+}
+
+static bool change_certificate(const struct yk_web_config *web, const struct yk_options *options,
+                               struct yk_refusal *why)
+{
+    struct yk_ca_files ca;
+
+    yk_ca_read(&ca, web);
+
+    bool good = make_certificate(&ca, options, why);
+
+    yk_ca_free(&ca);
+    return good;
 }
 
 static int run(const struct yk_options *options)
@@ -143,7 +155,7 @@ static int run(const struct yk_options *options)
                            : yk_control_config_load(&config, options->config, &why) &&
                                  (options->backup != NULL
                                       ? yk_store_back_up(config.database, options->backup, &why)
-                                  : makes > 0 ? make_certificate(&config, options, &why)
+                                  : makes > 0 ? change_certificate(&config.web, options, &why)
                                               : serve(&config, &why));
     json_decref(config.document);
     if (!good) {

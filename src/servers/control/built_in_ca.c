@@ -35,14 +35,11 @@ static void list_constraints(char out[YK_CA_LIST_MAX], const struct yk_web_confi
     }
 }
 
-/* A first box sets one aside when its address changes, because that address may return. */
-enum slot { IN_USE, WITHOUT_NAME, WITH_NAME, SLOT_END };
-
 struct paths {
     char certificate[YK_PATH_MAX + 32], key[YK_PATH_MAX + 32];
 };
 
-static struct paths paths_of(const struct yk_web_config *config, enum slot slot)
+static struct paths paths_of(const struct yk_web_config *config, enum yk_ca_slot slot)
 {
     static const char *const stems[] = {"authority", "authority-address", "authority-name"};
     char folder[YK_PATH_MAX];
@@ -54,31 +51,31 @@ static struct paths paths_of(const struct yk_web_config *config, enum slot slot)
     return paths;
 }
 
-/* Leaves `pair` empty unless the slot has an authority that is ours. False if a file cannot be read:
- * it may hold the authority that tablets trust. */
-static bool read_authority(struct yk_key_pair *pair, const struct yk_web_config *config,
-                           enum slot slot, struct yk_refusal *why)
+static void read_authority(struct yk_ca_found *found, struct paths paths)
 {
-    struct paths paths = paths_of(config, slot);
     enum yk_pem_cause cause = YK_PEM_UNUSABLE;
     struct yk_certificate texts;
     struct stat facts;
 
-    yk_key_pair_free(pair);
     if (lstat(paths.key, &facts) != 0) {
-        cause = yk_pem_refuse(paths.key, strerror(errno), why);
+        cause = yk_pem_refuse(paths.key, strerror(errno), &found->why);
     } else if (facts.st_uid == geteuid()) {
-        cause = yk_key_pair_read(pair, &texts, paths.certificate, paths.key, why);
+        cause = yk_key_pair_read(&found->pair, &texts, paths.certificate, paths.key, &found->why);
     }
     if (cause != YK_PEM_GOOD) {
-        yk_key_pair_free(pair);
+        yk_key_pair_free(&found->pair);
     }
-    if (cause == YK_PEM_DENIED || cause == YK_PEM_UNREADABLE) {
+    found->is_unreadable = cause == YK_PEM_DENIED || cause == YK_PEM_UNREADABLE;
+}
+
+static bool check_readable(const struct yk_ca_found *found, struct yk_refusal *why)
+{
+    if (found->is_unreadable) {
+        *why = found->why;
         yk_append(why->text, sizeof why->text, "; ",
                   YK_UNREADABLE_REMEDY " (see " YK_CERTIFICATE_MANUAL ")");
-        return false;
     }
-    return true;
+    return !found->is_unreadable;
 }
 
 static bool has_same_key(const struct yk_key_pair *found, const struct yk_key_pair *pair)
@@ -91,7 +88,7 @@ static bool has_same_key(const struct yk_key_pair *found, const struct yk_key_pa
 /* Tablets may trust another authority that is in the slot, so its files are kept. A NULL `pair`
  * empties the slot. */
 static bool write_authority(const struct yk_key_pair *pair, const struct yk_web_config *config,
-                            enum slot slot, struct yk_refusal *why)
+                            enum yk_ca_slot slot, struct yk_refusal *why)
 {
     static struct yk_pem_files files; /* too large for the stack */
     struct paths paths = paths_of(config, slot);
@@ -160,49 +157,61 @@ static struct scope scope_of(const X509 *authority)
     return scope;
 }
 
-/* Reads the authority that tablets can use now, and finds its slot; SLOT_END: there is none. One
- * without a name, as 0.3.0 made it, is of no use once a first box has another routable address. */
-static bool find_authority(struct yk_key_pair *pair, enum slot *slot,
-                           const struct yk_web_config *config, struct yk_refusal *why)
+/* Finds the authority that tablets can use now. One without a name, as 0.3.0 made it, is of no use
+ * once a first box has another routable address. */
+static enum yk_ca_state choose_authority(struct yk_ca_files *files)
 {
+    static const enum yk_ca_slot order[] = {YK_CA_WITHOUT_NAME, YK_CA_IN_USE, YK_CA_WITH_NAME};
     struct in_addr address;
     bool is_routable =
-        yk_web_followed_address(&address, config) && !yk_address_is_link_local(address);
+        yk_web_followed_address(&address, files->config) && !yk_address_is_link_local(address);
 
-    for (size_t i = 0; i < SLOT_END; i++) {
-        *slot = (const enum slot[]){WITHOUT_NAME, IN_USE, WITH_NAME}[i];
-        if (!read_authority(pair, config, *slot, why)) {
-            return false;
+    for (size_t i = 0; i < YK_CA_SLOTS; i++) {
+        const struct yk_ca_found *found = &files->slots[order[i]];
+
+        files->chosen = order[i];
+        if (found->is_unreadable) {
+            return YK_CA_UNREADABLE;
         }
-        if (pair->key != NULL) {
-            struct scope scope = scope_of(pair->certificate);
+        if (found->pair.key != NULL) {
+            struct scope scope = scope_of(found->pair.certificate);
 
-            if (scope.has_name || scope.has_own_address || (*slot == IN_USE && !is_routable)) {
-                return true;
+            if (scope.has_name || scope.has_own_address ||
+                (order[i] == YK_CA_IN_USE && !is_routable)) {
+                return YK_CA_USABLE;
             }
         }
     }
-    *slot = SLOT_END;
-    return true;
+    files->chosen = YK_CA_IN_USE;
+    return files->slots[YK_CA_IN_USE].pair.key != NULL ? YK_CA_UNSUITABLE : YK_CA_MISSING;
 }
 
 bool yk_ca_has_files(const struct yk_web_config *config)
 {
-    struct paths paths = paths_of(config, IN_USE);
+    struct paths paths = paths_of(config, YK_CA_IN_USE);
 
     return yk_file_is_there(paths.certificate) || yk_file_is_there(paths.key);
 }
 
-enum yk_ca_state yk_ca_read(struct yk_key_pair *pair, const struct yk_web_config *config,
-                            struct yk_refusal *why)
+void yk_ca_read(struct yk_ca_files *files, const struct yk_web_config *config)
 {
-    enum slot slot;
-
-    if (!find_authority(pair, &slot, config, why) ||
-        (slot == SLOT_END && !read_authority(pair, config, IN_USE, why))) {
-        return YK_CA_UNREADABLE;
+    *files = (struct yk_ca_files){.config = config};
+    for (enum yk_ca_slot slot = 0; slot < YK_CA_SLOTS; slot++) {
+        read_authority(&files->slots[slot], paths_of(config, slot));
     }
-    return slot != SLOT_END ? YK_CA_USABLE : pair->key != NULL ? YK_CA_UNSUITABLE : YK_CA_MISSING;
+    files->state = choose_authority(files);
+}
+
+void yk_ca_free(struct yk_ca_files *files)
+{
+    for (enum yk_ca_slot slot = 0; slot < YK_CA_SLOTS; slot++) {
+        yk_key_pair_free(&files->slots[slot].pair);
+    }
+}
+
+bool yk_ca_check_readable(const struct yk_ca_files *files, struct yk_refusal *why)
+{
+    return check_readable(&files->slots[files->chosen], why);
 }
 
 void yk_ca_list_names(char out[YK_CA_LIST_MAX], const X509 *authority)
@@ -210,17 +219,15 @@ void yk_ca_list_names(char out[YK_CA_LIST_MAX], const X509 *authority)
     snprintf(out, YK_CA_LIST_MAX, "%s", scope_of(authority).list);
 }
 
-static bool set_authority_aside(const struct yk_web_config *config, struct yk_refusal *why)
+static bool set_authority_aside(const struct yk_ca_files *files, struct yk_refusal *why)
 {
-    struct yk_key_pair pair = {NULL, NULL};
-    bool good =
-        read_authority(&pair, config, IN_USE, why) &&
-        (pair.key == NULL ||
-         write_authority(&pair, config,
-                         scope_of(pair.certificate).has_name ? WITH_NAME : WITHOUT_NAME, why));
+    const struct yk_key_pair *pair = &files->slots[YK_CA_IN_USE].pair;
 
-    yk_key_pair_free(&pair);
-    return good;
+    return check_readable(&files->slots[YK_CA_IN_USE], why) &&
+           (pair->key == NULL ||
+            write_authority(
+                pair, files->config,
+                scope_of(pair->certificate).has_name ? YK_CA_WITH_NAME : YK_CA_WITHOUT_NAME, why));
 }
 
 /* Name and key stay, so tablets that have the earlier copy accept what this one signs. No wrong
@@ -268,9 +275,10 @@ static void print_new_authority(const char *path, bool is_replacement)
     }
 }
 
-static bool make_authority(struct yk_key_pair *pair, const struct yk_web_config *config,
-                           struct yk_refusal *why)
+static bool make_authority(struct yk_ca_files *files, struct yk_refusal *why)
 {
+    const struct yk_web_config *config = files->config;
+    struct yk_key_pair *pair = &files->slots[YK_CA_IN_USE].pair;
     char constraints[YK_CA_LIST_MAX];
     const char *const extensions[] = {"basicConstraints",
                                       "critical,CA:TRUE,pathlen:0",
@@ -283,13 +291,14 @@ static bool make_authority(struct yk_key_pair *pair, const struct yk_web_config 
                                       "nameConstraints",
                                       constraints,
                                       NULL};
-    struct paths paths = paths_of(config, IN_USE);
+    struct paths paths = paths_of(config, YK_CA_IN_USE);
     bool had_one = yk_file_is_there(paths.certificate);
 
+    files->chosen = YK_CA_IN_USE;
     yk_key_pair_free(pair);
     list_constraints(constraints, config);
     if (!yk_key_pair_make(pair, pair, AUTHORITY_DAYS, extensions, why) ||
-        !write_authority(pair, config, IN_USE, why)) {
+        !write_authority(pair, config, YK_CA_IN_USE, why)) {
         return false;
     }
     print_new_authority(paths.certificate, had_one);
@@ -298,82 +307,54 @@ static bool make_authority(struct yk_key_pair *pair, const struct yk_web_config 
 
 static bool print_kept_authority(const struct yk_web_config *config)
 {
-    struct paths paths = paths_of(config, IN_USE);
+    struct paths paths = paths_of(config, YK_CA_IN_USE);
 
     yk_print(stdout, "%s: CA certificate unchanged; tablets that trust it need no update.",
              paths.certificate);
     return true;
 }
 
-bool yk_ca_get_new(struct yk_key_pair *pair, const struct yk_web_config *config,
-                   struct yk_refusal *why)
+bool yk_ca_use_new(struct yk_ca_files *files, struct yk_refusal *why)
 {
-    return write_authority(NULL, config, WITHOUT_NAME, why) &&
-           write_authority(NULL, config, WITH_NAME, why) && make_authority(pair, config, why);
+    return write_authority(NULL, files->config, YK_CA_WITHOUT_NAME, why) &&
+           write_authority(NULL, files->config, YK_CA_WITH_NAME, why) && make_authority(files, why);
 }
 
-bool yk_ca_get_exact(struct yk_key_pair *pair, const struct yk_web_config *config,
-                     struct yk_refusal *why)
+bool yk_ca_use_exact(struct yk_ca_files *files, struct yk_refusal *why)
 {
+    const struct yk_key_pair *pair = &files->slots[YK_CA_IN_USE].pair;
     char constraints[YK_CA_LIST_MAX];
 
-    list_constraints(constraints, config);
-    if (!read_authority(pair, config, IN_USE, why)) {
+    files->chosen = YK_CA_IN_USE;
+    list_constraints(constraints, files->config);
+    if (!yk_ca_check_readable(files, why)) {
         return false;
     }
     if (pair->key == NULL || !has_constraints(pair->certificate, constraints)) {
-        return yk_ca_get_new(pair, config, why);
+        return yk_ca_use_new(files, why);
     }
     if (covers_page(pair)) {
-        return print_kept_authority(config);
+        return print_kept_authority(files->config);
     }
     print_unfit_dates(pair->certificate);
-    return yk_ca_get_new(pair, config, why);
+    return yk_ca_use_new(files, why);
 }
 
-static bool get_usable(struct yk_key_pair *pair, const struct yk_web_config *config,
-                       bool may_create, struct yk_refusal *why)
+bool yk_ca_use_any(struct yk_ca_files *files, struct yk_refusal *why)
 {
-    enum slot slot;
+    const struct yk_web_config *config = files->config;
+    const struct yk_key_pair *pair = &files->slots[files->chosen].pair;
+    bool stays = files->state == YK_CA_USABLE && files->chosen == YK_CA_IN_USE;
 
-    if (!find_authority(pair, &slot, config, why)) {
+    if (!yk_ca_check_readable(files, why) || !(stays || set_authority_aside(files, why))) {
         return false;
     }
-    if (slot == SLOT_END && !may_create) {
-        return yk_ca_refuse_missing(config, why);
-    }
-    if (slot != IN_USE && !set_authority_aside(config, why)) {
-        return false;
-    }
-    if (slot == SLOT_END) {
-        return make_authority(pair, config, why);
+    if (files->state != YK_CA_USABLE) {
+        return make_authority(files, why);
     }
     if (yk_x509_has_unfit_dates(pair->certificate)) {
-        return extend_authority(pair, why) && write_authority(pair, config, slot, why) &&
-               write_authority(pair, config, IN_USE, why);
+        return extend_authority(pair, why) && write_authority(pair, config, files->chosen, why) &&
+               write_authority(pair, config, YK_CA_IN_USE, why);
     }
-    return slot == IN_USE ? print_kept_authority(config)
-                          : write_authority(pair, config, IN_USE, why);
-}
-
-bool yk_ca_get_usable(struct yk_key_pair *pair, const struct yk_web_config *config,
-                      struct yk_refusal *why)
-{
-    return get_usable(pair, config, true, why);
-}
-
-bool yk_ca_get_existing(struct yk_key_pair *pair, const struct yk_web_config *config,
-                        struct yk_refusal *why)
-{
-    return get_usable(pair, config, false, why);
-}
-
-bool yk_ca_refuse_missing(const struct yk_web_config *config, struct yk_refusal *why)
-{
-    return yk_refuse(why, YK_EXIT_NO,
-                     "%s: not renewed, because its CA (authority.crt and authority.key) is "
-                     "missing or unusable; restore both files with root as their owner, "
-                     "or " YK_CERTIFICATE_REMEDY
-                     " and install the new CA certificate on every tablet",
-                     config->certificate);
+    return stays ? print_kept_authority(config) : write_authority(pair, config, YK_CA_IN_USE, why);
 }

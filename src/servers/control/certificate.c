@@ -9,7 +9,6 @@
 #include "base/file.h"
 #include "command/place.h"
 #include "command/print.h"
-#include "control/built_in_ca.h"
 #include "control/pem_replacement.h"
 #include "control/web_address.h"
 
@@ -156,13 +155,13 @@ bool yk_certificate_check_clock(int64_t built_s, int64_t ahead_ms, struct yk_ref
 }
 
 /* It names all that its authority permits, so it is valid again when a lost address returns. */
-static bool issue(const struct yk_web_config *config,
-                  bool (*get_authority)(struct yk_key_pair *, const struct yk_web_config *,
-                                        struct yk_refusal *),
+static bool issue(struct yk_ca_files *ca,
+                  bool (*use_authority)(struct yk_ca_files *, struct yk_refusal *),
                   struct yk_refusal *why)
 {
     static struct yk_pem_files files; /* too large for the stack */
-    struct yk_key_pair authority = {NULL, NULL}, page = {NULL, NULL};
+    const struct yk_web_config *config = ca->config;
+    struct yk_key_pair page = {NULL, NULL};
     char folder[YK_PATH_MAX], marker[YK_PATH_MAX + 16], names[YK_CA_LIST_MAX];
     const char *const extensions[] = {"basicConstraints",
                                       "critical,CA:FALSE",
@@ -194,11 +193,14 @@ static bool issue(const struct yk_web_config *config,
     }
     yk_atomic_write(marker_path(marker, config), "", 0, YK_ATOMIC_CREATE_PUBLIC,
                     &(const char *){0});
-    good = get_authority(&authority, config, why);
+    good = use_authority(ca, why);
+
+    const struct yk_key_pair *authority = &ca->slots[ca->chosen].pair;
+
     if (good) {
-        yk_ca_list_names(names, authority.certificate);
+        yk_ca_list_names(names, authority->certificate);
     }
-    good = good && yk_key_pair_make(&page, &authority, YK_CA_PAGE_DAYS, extensions, why) &&
+    good = good && yk_key_pair_make(&page, authority, YK_CA_PAGE_DAYS, extensions, why) &&
            yk_pem_files_write(&files, &page, YK_PEM_PAGE_KEY, why);
     yk_pem_files_close(&files);
     if (good) {
@@ -210,41 +212,37 @@ static bool issue(const struct yk_web_config *config,
                  "with \"yoke control --renew-certificate\".",
                  YK_X509_DATE(time(NULL)));
     }
-    yk_key_pair_free(&authority);
     yk_key_pair_free(&page);
     return good;
 }
 
-bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *why)
+bool yk_certificate_make(struct yk_ca_files *ca, struct yk_refusal *why)
 {
-    bool keeps = config->follows != NULL && !yk_web_has_names(config);
+    bool keeps = ca->config->follows != NULL && !yk_web_has_names(ca->config);
 
-    return issue(config, keeps ? yk_ca_get_usable : yk_ca_get_exact, why);
+    return issue(ca, keeps ? yk_ca_use_any : yk_ca_use_exact, why);
 }
 
 /* ---- renewing */
 
-/* What the files of the page and of its authority contain. */
+/* What the files of the page contain. */
 struct survey {
-    enum yk_pem_cause cause; /* of the page's files */
+    enum yk_pem_cause cause;
     enum yk_maker maker;
     bool was_interrupted, has_certificate;
-    enum yk_ca_state authority;
     bool is_signed; /* by the authority that a renewal would use */
     bool has_unfit_dates;
 };
 
-/* `why` explains bad files of the page, or else an unreadable authority. */
-static struct survey survey_files(const struct yk_web_config *config, struct yk_refusal *why)
+static struct survey survey_files(const struct yk_ca_files *ca, struct yk_refusal *why)
 {
     static struct yk_certificate texts; /* too large for the stack */
-    struct yk_key_pair authority = {NULL, NULL}, page = {NULL, NULL};
-    enum yk_ca_state state = yk_ca_read(&authority, config, why);
-    bool is_usable = state == YK_CA_USABLE;
+    const struct yk_web_config *config = ca->config;
+    struct yk_key_pair authority = ca->slots[ca->chosen].pair, page = {NULL, NULL};
+    bool is_usable = ca->state == YK_CA_USABLE;
     struct survey survey = {
         .was_interrupted = yk_file_is_there(marker_path((char[YK_PATH_MAX + 16]){0}, config)),
-        .cause = yk_key_pair_read(&page, &texts, config->certificate, config->key, why),
-        .authority = state};
+        .cause = yk_key_pair_read(&page, &texts, config->certificate, config->key, why)};
 
     survey.maker = texts.maker;
     if (page.certificate != NULL) {
@@ -253,14 +251,14 @@ static struct survey survey_files(const struct yk_web_config *config, struct yk_
         survey.has_unfit_dates = yk_x509_has_unfit_dates(page.certificate) ||
                                  (is_usable && yk_x509_has_unfit_dates(authority.certificate));
     }
-    yk_key_pair_free(&authority);
     yk_key_pair_free(&page);
     return survey;
 }
 
-bool yk_certificate_is_due(const struct yk_web_config *config)
+bool yk_certificate_is_due(const struct yk_ca_files *ca)
 {
-    struct survey survey = config->has_tls ? survey_files(config, &(struct yk_refusal){0})
+    const struct yk_web_config *config = ca->config;
+    struct survey survey = config->has_tls ? survey_files(ca, &(struct yk_refusal){0})
                                            : (struct survey){.maker = YK_MAKER_FOREIGN};
 
     if (survey.maker != YK_MAKER_BUILT_IN) { /* nobody could repair a first box's damaged file */
@@ -269,32 +267,36 @@ bool yk_certificate_is_due(const struct yk_web_config *config)
     }
     /* If the authority's key is lost, tablets can use the certificate until it ends. */
     return survey.was_interrupted || survey.cause != YK_PEM_GOOD || survey.has_unfit_dates ||
-           (survey.authority >= YK_CA_UNSUITABLE && !survey.is_signed);
+           (ca->state >= YK_CA_UNSUITABLE && !survey.is_signed);
 }
 
 /* False if a renewal would change the authority, or replace a key that is not the certificate's. */
-static bool check_renewal(const struct yk_web_config *config, struct yk_refusal *why)
+static bool check_renewal(const struct yk_ca_files *ca, struct yk_refusal *why)
 {
-    struct survey survey = survey_files(config, why);
+    struct survey survey = survey_files(ca, why);
 
     if (survey.cause != YK_PEM_GOOD && !(survey.was_interrupted && survey.has_certificate)) {
-        return add_remedy(config, survey.cause, survey.maker, why);
+        return add_remedy(ca->config, survey.cause, survey.maker, why);
     }
-    return survey.authority != YK_CA_UNREADABLE &&
-           (survey.is_signed || yk_ca_refuse_missing(config, why));
+    return yk_ca_check_readable(ca, why) &&
+           (survey.is_signed ||
+            yk_refuse(why, YK_EXIT_NO,
+                      "%s: not renewed, because its CA (authority.crt and authority.key) is "
+                      "missing or unusable; restore both files with root as their owner, "
+                      "or " YK_CERTIFICATE_REMEDY
+                      " and install the new CA certificate on every tablet",
+                      ca->config->certificate));
 }
 
-bool yk_certificate_renew(const struct yk_web_config *config, bool keeps_authority,
-                          struct yk_refusal *why)
+bool yk_certificate_renew(struct yk_ca_files *ca, bool keeps_authority, struct yk_refusal *why)
 {
-    return keeps_authority ? check_renewal(config, why) && issue(config, yk_ca_get_existing, why)
-                           : issue(config, yk_ca_get_usable, why);
+    return (!keeps_authority || check_renewal(ca, why)) && issue(ca, yk_ca_use_any, why);
 }
 
-bool yk_certificate_replace_authority(const struct yk_web_config *config, struct yk_refusal *why)
+bool yk_certificate_replace_authority(struct yk_ca_files *ca, struct yk_refusal *why)
 {
-    return survey_files(config, &(struct yk_refusal){0}).maker == YK_MAKER_BUILT_IN
-               ? issue(config, yk_ca_get_new, why)
+    return survey_files(ca, &(struct yk_refusal){0}).maker == YK_MAKER_BUILT_IN
+               ? issue(ca, yk_ca_use_new, why)
                : yk_refuse(why, YK_EXIT_CONFIG,
                            "the web UI does not use the built-in certificate, so nothing was "
                            "changed; " YK_CHANGE_TO_BUILT_IN);

@@ -2,8 +2,7 @@
  * (docs/control/tls-and-proxies.md). */
 #pragma once
 
-#include "control/configuration.h"
-#include "control/key_pair.h"
+#include "control/built_in_ca.h"
 
 /* Reads the configured files. False and `why` unless they are a certificate and its key. */
 bool yk_certificate_load(struct yk_certificate *certificate, const struct yk_web_config *config,
@@ -30,13 +29,12 @@ bool yk_certificate_has_files(const struct yk_web_config *config);
  * there is one for the same names and addresses. A first box keeps any authority that is still of
  * use. Keeps a copy of files that yoke did not make, and outside YK_CERTIFICATE_FOLDER refuses to
  * replace them. Prints what it has done. False and `why` on an error. */
-bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *why);
+bool yk_certificate_make(struct yk_ca_files *ca, struct yk_refusal *why);
 /* The same, but keeps any authority that is still of use on every host. With `keeps_authority`, it
  * fails instead of creating one, or of replacing a key that is not the certificate's. */
-bool yk_certificate_renew(const struct yk_web_config *config, bool keeps_authority,
-                          struct yk_refusal *why);
+bool yk_certificate_renew(struct yk_ca_files *ca, bool keeps_authority, struct yk_refusal *why);
 /* The same, but with a new authority. Refuses if the certificate is not built in. */
-bool yk_certificate_replace_authority(const struct yk_web_config *config, struct yk_refusal *why);
+bool yk_certificate_replace_authority(struct yk_ca_files *ca, struct yk_refusal *why);
 /* True when the built-in certificate is damaged, is not valid yet, ends within 60 days, or is not
  * from the authority that yk_certificate_renew would use. */
-bool yk_certificate_is_due(const struct yk_web_config *config);
+bool yk_certificate_is_due(const struct yk_ca_files *ca);

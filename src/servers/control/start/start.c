@@ -98,8 +98,16 @@ static bool has_port(const json_t *state, uint16_t port)
 static bool provide_certificate(struct yk_certificate *certificate, const struct yk_web_config *web,
                                 struct yk_refusal *why)
 {
-    return !web->has_tls || ((yk_certificate_has_files(web) || yk_certificate_make(web, why)) &&
-                             yk_certificate_load(certificate, web, why));
+    bool good = true;
+
+    if (web->has_tls && !yk_certificate_has_files(web)) {
+        struct yk_ca_files ca;
+
+        yk_ca_read(&ca, web);
+        good = yk_certificate_make(&ca, why);
+        yk_ca_free(&ca);
+    }
+    return good && (!web->has_tls || yk_certificate_load(certificate, web, why));
 }
 
 static bool check_served(struct yk_refusal *why)
