@@ -127,12 +127,8 @@ static enum owner find_owner(void)
     enum owner owner = json_is_array(accounts) ? OWNER_NONE : OWNER_UNKNOWN;
 
     for (size_t i = 0; i < json_array_size(accounts); i++) {
-        const json_t *account = json_array_get(accounts, i);
-
-        if (strcmp(yk_client_text(account, "role", ""), "admin") == 0 &&
-            json_is_null(json_object_get(account, "rooms")) &&
-            (json_is_true(json_object_get(account, "has_password")) ||
-             json_is_true(json_object_get(account, "has_token")))) {
+        /* An older server, which runs until an upgrade restarts it, lacks the member. */
+        if (!json_is_false(json_object_get(json_array_get(accounts, i), "site_owner"))) {
             owner = OWNER_EXISTS;
         }
     }
