@@ -157,6 +157,7 @@ static void explain_failure(const struct session *session, CURLcode code,
     size_t size = sizeof result->problem;
 
     result->is_unreachable = yk_transfer_is_unreachable(code);
+    result->is_unsent = result->is_unreachable && session->stage < LOGIN;
     if (code == CURLE_OPERATION_TIMEDOUT) {
         yk_append(out, size, "", "the mail server %s did not respond within %u s; %s",
                   session->server, session->account->timeout_s,

@@ -27,6 +27,18 @@ static size_t collect(char *data, size_t size, size_t count, void *context)
     return reason->is_cut ? 0 : size * count;
 }
 
+/* libcurl calls this when it has connected, also through a proxy and TLS, and is about to send. */
+// NOLINTNEXTLINE(readability-non-const-parameter): libcurl defines the type
+static int note_connected(void *is_connected, char *ip, char *own_ip, int port, int own_port)
+{
+    (void)ip;
+    (void)own_ip;
+    (void)port;
+    (void)own_port;
+    *(bool *)is_connected = true;
+    return CURL_PREREQFUNC_OK;
+}
+
 /* libcurl's detailed messages name the host, so only its fixed ones are used. */
 static void explain(struct yk_send_result *result, const struct wording *words, CURLcode code,
                     const struct yk_webhook_reason *reason)
@@ -73,6 +85,7 @@ static void perform(const struct yk_webhook_request *request, const struct wordi
     struct curl_slist *headers = curl_slist_append(NULL, request->headers[0]);
     CURLcode code = CURLE_OUT_OF_MEMORY;
     struct yk_webhook_reason reason = {0};
+    bool is_connected = false;
 
     if (curl != NULL && headers != NULL &&
         (request->headers[1] == NULL || curl_slist_append(headers, request->headers[1]) != NULL)) {
@@ -84,6 +97,8 @@ static void perform(const struct yk_webhook_request *request, const struct wordi
         }
         curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, collect);
         curl_easy_setopt(curl, CURLOPT_WRITEDATA, &reason);
+        curl_easy_setopt(curl, CURLOPT_PREREQFUNCTION, note_connected);
+        curl_easy_setopt(curl, CURLOPT_PREREQDATA, &is_connected);
         code = curl_easy_perform(curl);
         curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &result->status);
     }
@@ -98,6 +113,7 @@ static void perform(const struct yk_webhook_request *request, const struct wordi
     if (!yk_transfer_explain_refusal(&transfer, words->subject, words == &webhook, result)) {
         explain(result, words, code, &reason);
     }
+    result->is_unsent = result->is_unreachable && !is_connected;
     curl_easy_cleanup(curl);
     curl_slist_free_all(headers);
 }

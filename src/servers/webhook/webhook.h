@@ -39,6 +39,7 @@ struct yk_send_result {
     long status;         /* of HTTP; 0: none */
     bool is_permanent;   /* the same request would fail again */
     bool is_unreachable; /* no connection, or no response in time */
+    bool is_unsent;      /* unreachable, before any part of the message or a login was sent */
     bool is_partial;     /* in spite of the problem, some recipients have it */
 };
 

@@ -124,7 +124,8 @@ static void on_sent(void *owner)
                                                       .receipt = result.receipt,
                                                       .is_permanent = result.is_permanent,
                                                       .is_partial = result.is_partial,
-                                                      .is_unreachable = result.is_unreachable});
+                                                      .is_unreachable = result.is_unreachable,
+                                                      .is_unsent = result.is_unsent});
 }
 
 static struct yk_appliances find_appliances(const struct yk_control *control)

@@ -45,6 +45,7 @@ struct yk_post_result {
     bool is_permanent;   /* the same message would fail again */
     bool is_partial;     /* some recipients have it, so it must not be sent again */
     bool is_unreachable; /* no connection, or no response in time */
+    bool is_unsent;      /* unreachable, and it has certainly received nothing */
 };
 
 struct yk_control_options {

@@ -222,6 +222,54 @@ START_TEST(a_destination_that_stays_unreachable_is_given_up)
 }
 END_TEST
 
+/* Lets minutes pass in which each attempt has another problem than the one before. */
+static void fail_in_turns(int minutes, bool is_unsent)
+{
+    for (int i = 0; i < minutes; i++) {
+        set_results(ended[YK_CHANNEL_MAIL] % 2 == 0 ? "unknown name" : "timeout", true);
+        results[YK_CHANNEL_WEBHOOK].is_unsent = results[YK_CHANNEL_MAIL].is_unsent = is_unsent;
+        bar.now += 59 * YK_SECOND;
+        pass(2 * YK_SECOND);
+    }
+}
+
+START_TEST(an_attempt_that_sent_nothing_is_repeated_each_minute_without_more_log_lines)
+{
+    unsigned logged[2];
+
+    for (int is_unsent = 0; is_unsent < 2; is_unsent++) {
+        open_site();
+        results[YK_CHANNEL_WEBHOOK].problem = results[YK_CHANNEL_MAIL].problem = NULL;
+        bar_power("pc", false);
+        pass(NOTICED);
+        bar.logged = 0;
+        fail_in_turns(300, is_unsent);
+        logged[is_unsent] = bar.logged;
+        for (enum yk_channel channel = 0; channel < YK_MESSAGE_CHANNELS; channel++) {
+            ck_assert(is_unsent ? ended[channel] >= 290 : ended[channel] <= 30);
+        }
+    }
+    ck_assert_uint_le(logged[true], logged[false]);
+    set_results("", false);
+    pass(61 * YK_SECOND);
+    ck_assert_int_eq(queued(), 0);
+    ck_assert_ptr_null(problem());
+}
+END_TEST
+
+START_TEST(attempts_that_sent_nothing_also_end_after_three_days)
+{
+    open_site();
+    fail_in_turns(1, true);
+    bar_power("pc", false);
+    fail_in_turns(3 * 24 * 60, true);
+    ck_assert_int_eq(queued(), YK_MESSAGE_CHANNELS);
+    fail_in_turns(6 * 60, true);
+    ck_assert_int_eq(queued(), 0);
+    MENTIONS(problem(), "(1 dropped)");
+}
+END_TEST
+
 START_TEST(messages_are_sent_once_without_a_database)
 {
     for (int is_open = 0; is_open < 2; is_open++) {
@@ -294,16 +342,19 @@ END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {a_stalled_channel_neither_blocks_nor_repeats_the_other,
-                                  the_note_names_each_channel_that_fails_until_it_works,
-                                  a_mail_that_some_recipients_have_is_reported_and_not_repeated,
-                                  a_flood_of_messages_does_not_repeat_a_rejected_login_more_often,
-                                  messages_outlast_three_days_without_a_line_and_say_when_it_began,
-                                  a_destination_that_stays_unreachable_is_given_up,
-                                  messages_are_sent_once_without_a_database,
-                                  the_messages_of_a_channel_that_was_turned_off_are_dropped,
-                                  a_test_has_a_result_for_each_channel_also_if_one_stalls,
-                                  NULL};
+    const TTest *const tests[] = {
+        a_stalled_channel_neither_blocks_nor_repeats_the_other,
+        the_note_names_each_channel_that_fails_until_it_works,
+        a_mail_that_some_recipients_have_is_reported_and_not_repeated,
+        a_flood_of_messages_does_not_repeat_a_rejected_login_more_often,
+        messages_outlast_three_days_without_a_line_and_say_when_it_began,
+        a_destination_that_stays_unreachable_is_given_up,
+        an_attempt_that_sent_nothing_is_repeated_each_minute_without_more_log_lines,
+        attempts_that_sent_nothing_also_end_after_three_days,
+        messages_are_sent_once_without_a_database,
+        the_messages_of_a_channel_that_was_turned_off_are_dropped,
+        a_test_has_a_result_for_each_channel_also_if_one_stalls,
+        NULL};
 
     return suite_main("control delivery", tests);
 }

@@ -9,9 +9,11 @@
 #include "control/core/alerts/alert_text.h"
 #include "control/core/alerts/destinations.h"
 #include "control/core/calls/views.h"
+#include "core/wire/times.h"
 
 #define PAUSE_MIN (5 * YK_SECOND)
 #define PAUSE_MAX (900 * YK_SECOND)
+#define UNSENT_PAUSE_MAX (60 * YK_SECOND)
 #define REJECTED_ATTEMPTS_MAX 3
 #define LATE_MS (5 * YK_MINUTE_MS)
 
@@ -190,23 +192,32 @@ void yk_alert_queue_advance(struct yk_control *control, struct yk_alert_queue *q
 /* ---- results */
 
 /* The pause grows across messages, so that a flood of them does not repeat a rejected login until
- * the account is locked. */
-static void retry_or_drop(struct yk_control *control, struct yk_alert_lane *lane,
+ * the account is locked. An attempt that has sent nothing does no harm, so it is repeated within
+ * the pause. False if the result is not worth a note: each new cause would be logged. */
+static bool retry_or_drop(struct yk_control *control, struct yk_alert_lane *lane,
                           const struct yk_post_result *result)
 {
-    unsigned *count = result->is_unreachable ? &lane->attempts.unreached : &lane->attempts.others;
-    unsigned limit = result->is_unreachable ? YK_ALERT_UNREACHED_MAX
-                     : result->is_permanent ? REJECTED_ATTEMPTS_MAX
-                                            : YK_ALERT_ATTEMPTS_MAX;
+    bool begins_pause = control->now >= lane->pause_ends_at;
+    yk_time longest = result->is_unsent ? UNSENT_PAUSE_MAX : PAUSE_MAX;
+    unsigned limit = result->is_permanent ? REJECTED_ATTEMPTS_MAX : YK_ALERT_ATTEMPTS_MAX;
 
-    lane->pause = lane->pause == 0 ? PAUSE_MIN : 2 * lane->pause;
-    lane->pause = lane->pause < PAUSE_MAX ? lane->pause : PAUSE_MAX;
-    lane->retry_at = control->now + lane->pause;
-    if (++*count >= limit &&
-        json_object_get(waiting(control, result->channel), lane->key) != NULL) {
+    if (begins_pause) {
+        lane->pause = yk_earlier(lane->pause == 0 ? PAUSE_MIN : 2 * lane->pause, PAUSE_MAX);
+        lane->pause_ends_at = control->now + lane->pause;
+    }
+    lane->retry_at = control->now + yk_earlier(lane->pause, longest);
+    lane->attempts.unreached += result->is_unreachable ? longest : 0;
+    lane->attempts.others += !result->is_unreachable;
+
+    bool is_last = result->is_unreachable
+                       ? lane->attempts.unreached >= YK_ALERT_UNREACHED_MAX * PAUSE_MAX
+                       : lane->attempts.others >= limit;
+
+    if (is_last && json_object_get(waiting(control, result->channel), lane->key) != NULL) {
         yk_record_drop(control, tables[result->channel], lane->key);
         lane->dropped++;
     }
+    return begins_pause || is_last;
 }
 
 static void forget_failures(const struct yk_control *control, struct yk_alert_lane *lane)
@@ -214,7 +225,7 @@ static void forget_failures(const struct yk_control *control, struct yk_alert_la
     lane->dropped = 0;
     lane->has_overflowed = false;
     lane->pause = 0;
-    lane->retry_at = control->now;
+    lane->retry_at = lane->pause_ends_at = control->now;
 }
 
 static void update_note(struct yk_control *control, struct yk_alert_queue *queue,
@@ -278,8 +289,8 @@ void yk_alert_queue_posted(struct yk_control *control, struct yk_alert_queue *qu
         yk_alert_lane_end_test(lane, result->problem, result->receipt);
     } else if (is_sent) {
         yk_record_drop(control, tables[result->channel], lane->key);
-    } else {
-        retry_or_drop(control, lane, result);
+    } else if (!retry_or_drop(control, lane, result)) {
+        return;
     }
     if (!is_test || result->problem[0] == 0) {
         update_note(control, queue, result);

@@ -9,16 +9,18 @@
 
 #define YK_ALERT_QUEUE_MAX 100 /* for each channel */
 #define YK_ALERT_ATTEMPTS_MAX 20
-#define YK_ALERT_UNREACHED_MAX 300 /* with their pauses, a little over three days */
+#define YK_ALERT_UNREACHED_MAX 300 /* with the longest pause, a little over three days */
 
 /* The state of one channel. */
 struct yk_alert_lane {
     enum { YK_POSTING_NOTHING, YK_POSTING_ALERT, YK_POSTING_TEST } posting;
     char key[24]; /* of the message that was posted last */
     struct yk_alert_attempts {
-        unsigned unreached, others;
+        yk_time unreached; /* each counts as its longest pause */
+        unsigned others;
     } attempts;    /* that have failed for it */
     yk_time pause; /* after the last failure; 0: the last attempt succeeded */
+    yk_time pause_ends_at;
     yk_time retry_at;
     unsigned dropped;             /* messages, since the last delivery */
     bool has_overflowed;          /* since the last delivery */
