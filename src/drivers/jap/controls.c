@@ -262,9 +262,12 @@ bool yk_jap_controls_next(struct yk_jap_controls *controls, yk_time now, enum yk
     struct yk_jap_job *power = &controls->jobs[YK_JAP_POWER];
     bool is_found = false;
 
-    /* Selecting the input expires too, because it wakes many TVs. */
+    /* Selecting the input expires too, because it wakes many TVs. An "off" expires only while the
+     * device is offline, usually because it has lost its power together with the TV. */
     if (power->progress == YK_JAP_WORKING && now >= controls->power_expires_at) {
-        power->progress = controls->is_power_taken ? YK_JAP_DONE : YK_JAP_FAILED;
+        power->progress = controls->is_power_taken ? YK_JAP_DONE
+                          : controls->is_on        ? YK_JAP_FAILED
+                                                   : YK_JAP_UNUSED;
     }
     for (size_t i = 0; i < YK_JAP_CONTROL_END; i++) {
         struct yk_jap_job *job = &controls->jobs[i];

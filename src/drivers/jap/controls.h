@@ -67,7 +67,8 @@ struct yk_jap_controls {
 
 void yk_jap_controls_init(struct yk_jap_controls *controls, uint8_t hdmi_input);
 
-/* Switches the TV, even if the last command was the same. Fails if it is not sent in time. */
+/* Switches the TV, even if the last command was the same. If it is not sent in time, "on" fails
+ * and "off" is dropped. */
 void yk_jap_controls_power(struct yk_jap_controls *controls, bool is_on, yk_time expires_at);
 /* Withdraws that command, or forgets that it failed. */
 void yk_jap_controls_cancel_power(struct yk_jap_controls *controls);

@@ -155,9 +155,11 @@ START_TEST(power_is_pending_until_the_device_takes_it_and_nothing_is_sent_after_
     ck_assert(!yk_jap_controls_next(&controls, ++now, &asked, body));
     expect_end(YK_JAP_POWER, YK_JAP_DONE);
 
-    yk_jap_controls_power(&controls, false, now);
-    ck_assert(!yk_jap_controls_next(&controls, now, &asked, body));
-    expect_end(YK_JAP_POWER, YK_JAP_FAILED);
+    for (int is_on = 0; is_on < 2; is_on++) {
+        yk_jap_controls_power(&controls, is_on, now);
+        ck_assert(!yk_jap_controls_next(&controls, now, &asked, body));
+        expect_end(YK_JAP_POWER, is_on ? YK_JAP_FAILED : YK_JAP_UNUSED);
+    }
 }
 END_TEST
 
