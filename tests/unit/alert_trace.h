@@ -5,6 +5,10 @@
 #include "core/wire/node_event.h"
 #include "schedule_trace.h"
 
+#define MINUTE (60 * YK_SECOND)
+#define POWER(screens, value)                                                                    \
+    bar_wait(bar_call("root POST /switch {'screens':['" screens "'],'set':{'power':'" value "'}" \
+                      "}"))
 #define AFTER (10 * YK_SECOND)
 #define NOTICED (YK_PEER_TIMEOUT + AFTER + 3 * YK_SECOND)
 /* The messages since the last look: "EVENT CODE NODES / SCREENS". */
@@ -80,6 +84,19 @@ static inline void power_tvs(bool on)
     bar_power("tv-1", on);
     bar_power("tv-2", on);
     bar_power("tv-10", on);
+}
+
+static inline void power_all(bool on)
+{
+    for (size_t i = 0; i < BAR_NODES; i++) {
+        bar_power(bar.nodes[i].id, on);
+    }
+}
+
+static inline void run_at(const char *utc)
+{
+    trace_leap(utc);
+    pass(MINUTE);
 }
 
 /* Gives control an event about a node from the host 10.0.0.HOST. */

@@ -6,6 +6,7 @@ import pathlib
 import case
 import servers
 from case import equal, exits, true
+from clock import Clock
 from control import Control, many_screens
 from lab import Host, Lab, wait_for
 from webhook import DIRECT, SECRET, Webhook
@@ -126,3 +127,26 @@ def test_without_a_webhook_nothing_is_loaded_and_a_bad_one_is_not_repeated(lab: 
         result = control.yoke("control", "--config", path)
         case.refused(result, 78, text)
         true(SECRET not in result.err, result)
+
+
+def test_a_clock_that_was_set_back_is_named_until_its_host_really_dies(lab: Lab) -> None:
+    office, wall = lab.host("office"), lab.host("wall")
+    webhook, clock = Webhook(office), Clock(lab, "site", 3 * 3600)
+    screens = many_screens(wall, 2, clock.env)
+    source = case.encoder(lab, "sat", lab.host("rack"), start=False).start(env=clock.env)
+    control = Control(office, alerts={"webhook": webhook.url, "after_s": 5}).start({**DIRECT, **clock.env})
+    control.wait_heard("sat", "tv-1", "tv-2")
+    equal(control.process.end(), 0, "the server's exit status")
+    for node in (source, *screens):
+        node.kill()
+        node.start(wait=False)
+    control.start(DIRECT)
+    cause = 'its clock was over an hour ahead of the control server\'s; run "yoke list" on its host for instructions'
+    problem = webhook.next()["alert"]
+    true(f": {cause}; for other hosts, check the devices' power" in problem["remedy"], problem)
+    equal(control.devices()["tv-1"]["why"], cause, "the screen's reason")
+    answer = control.call("POST", "/switch", {"screens": ["tv-1"], "source": None, "partial": True})
+    equal(answer["results"][0]["text"], cause, "the answer to a switch")
+    true("--commission" in screens[0].yoke("list").err, "the instructions")
+    screens[0].kill()
+    wait_for("the usual reason", lambda: control.devices()["tv-1"]["why"] == "offline", 60)

@@ -121,7 +121,7 @@ function askForHeartbeat(saved, save) {
   const about = make(
     "p",
     "",
-    "In a service such as Healthchecks.io, add a check with a period of 1 minute and a grace time of 10 minutes.",
+    "In Healthchecks.io, add a check with a period of 1 minute and a grace time of 10 minutes. In Uptime Kuma, add a Push monitor with an interval of 600 seconds.",
   );
   openDialog(
     "Heartbeat",

@@ -98,7 +98,7 @@
   );
   const waitRow = settingsRow(
     "Ignore unused sources",
-    "An offline source counts only while a TV that is on shows it. For sources that are off at night.",
+    "A source that is offline or has no signal counts only while a TV that is on shows it. For sources that are off at night.",
     waits,
   );
 

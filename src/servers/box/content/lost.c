@@ -1,8 +1,9 @@
 #include "box/content/lost.h"
 
-#include "box/content/opening.h"
 #include <assert.h>
 #include <string.h>
+
+#include "box/content/opening.h"
 
 static struct yk_content_item *find_name(struct yk_content_list *list, const char *name)
 {

@@ -309,6 +309,46 @@ START_TEST(an_alert_has_the_room_the_unit_and_the_address)
 }
 END_TEST
 
+/* The node's clock is right again, but its sequence numbers are three hours ahead. */
+static void announce_high(const char *id, yk_time time)
+{
+    for (yk_time until = bar.now + time; bar.now < until; pass(YK_SECOND)) {
+        const struct yk_frame frame = {
+            .type = YK_TYPE_ANN,
+            .origin = yk_id_from(id),
+            .seq = (uint64_t)yk_control_wall_ms(bar.control) * YK_MS + 3 * YK_HOUR,
+            .ts_ms = yk_control_wall_ms(bar.control),
+            .as.ann = {.role = YK_ROLE_CONSUMER, .kind = YK_KIND_HDMI, .state = YK_STATE_IDLE}};
+        uint8_t bytes[YK_FRAME_MAX];
+        size_t size = yk_frame_encode(&frame, &(struct yk_auth){0}, bytes);
+
+        bar_step((struct yk_control_input){.kind = YK_CONTROL_DATAGRAM,
+                                           .as.datagram.bytes = {bytes, size}});
+    }
+}
+
+START_TEST(refused_frames_change_the_remedy_of_their_host_only_while_they_arrive)
+{
+    static const char *const clock =
+        "; its clock was over an hour ahead of the control server's; run";
+
+    open_site();
+    bar_power("patio", false);
+    announce_high("patio", NOTICED);
+    POSTED("problem offline patio / patio");
+    MENTIONS(last_text(), clock);
+    power_tvs(false);
+    announce_high("tv-2", NOTICED);
+    POSTED("problem host-down tv-1 tv-2 tv-10 / tv-1 tv-2 tv-10");
+    MENTIONS(last_text(), clock);
+    announce_high("pc", YK_SECOND);
+    bar_power("pc", false);
+    announce_high("patio", NOTICED);
+    POSTED("problem offline pc / ");
+    MENTIONS(last_text(), "offline; check its power");
+}
+END_TEST
+
 START_TEST(only_a_removal_from_its_own_host_ends_the_alerts_of_a_node)
 {
     open_site();
@@ -376,6 +416,7 @@ int main(void)
         a_test_alert_is_answered_with_its_result,
         names_stay_text_in_a_chat,
         an_alert_has_the_room_the_unit_and_the_address,
+        refused_frames_change_the_remedy_of_their_host_only_while_they_arrive,
         only_a_removal_from_its_own_host_ends_the_alerts_of_a_node,
         a_disk_that_silences_the_only_host_is_one_alert_with_its_cause,
         an_alert_is_resolved_even_if_control_crashes_as_it_is_sent,

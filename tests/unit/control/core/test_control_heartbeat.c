@@ -1,7 +1,6 @@
 /* The heartbeat is sent only while the server could raise an alert. */
 #include "unit/alert_trace.h"
 
-#define MINUTE (60 * YK_SECOND)
 #define SET "root PUT /alerts/heartbeat {'url':'https://ping.example/s3cret'}"
 #define TEST "root POST /alerts/test {'channel':'heartbeat'}"
 

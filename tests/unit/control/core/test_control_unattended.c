@@ -1,10 +1,6 @@
 /* Failures that nobody at the site sees: a deaf screen, the server's link, and its restarts. */
 #include "unit/alert_trace.h"
 
-#define MINUTE (60 * YK_SECOND)
-#define POWER(screens, value)                                                                    \
-    bar_wait(bar_call("root POST /switch {'screens':['" screens "'],'set':{'power':'" value "'}" \
-                      "}"))
 #define NO_CARRIER "interface \"eth0\": has no carrier; check the cable and the switch"
 
 /* ---- a screen that does not respond to a schedule */
@@ -18,12 +14,6 @@ static void open_closed_site(void)
     CALL("root PUT /salvos/News {'lines':[{'screen':'room:Bar','source':'news'}]}", "ok");
     CALL("root PUT /schedules/open {'salvo':'On','times':['10:00'],'days':['fri']}", "ok");
     CALL("root PUT /schedules/news {'salvo':'News','times':['11:00']," DAILY "}", "ok");
-}
-
-static void run_at(const char *utc)
-{
-    trace_leap(utc);
-    pass(MINUTE);
 }
 
 static bool is_incomplete(void)
@@ -209,13 +199,6 @@ START_TEST(a_screen_that_dies_just_before_the_run_is_only_offline)
 END_TEST
 
 /* ---- the server's link */
-
-static void power_all(bool on)
-{
-    for (size_t i = 0; i < BAR_NODES; i++) {
-        bar_power(bar.nodes[i].id, on);
-    }
-}
 
 /* Only the source pc stays in reach, as if it ran on the server's host. */
 static void set_link(bool is_up)

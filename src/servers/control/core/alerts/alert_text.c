@@ -202,8 +202,7 @@ static json_t *describe_cause(struct yk_control *control, struct common all, con
         !yk_text_is(code, yk_fault_info(YK_FAULT_STATE_NOT_SAVED)->code)) {
         yk_append(summary, sizeof summary, "", "the control server receives nothing from %s",
                   names);
-        return cause_of("all-offline", summary,
-                        "check the network switch, and the server's network cable and clock", NULL);
+        return cause_of("all-offline", summary, YK_ALL_OFFLINE_REMEDY, NULL);
     }
     yk_append(summary, sizeof summary, "", "%zu devices (%s): %s", count, names,
               detail != NULL ? detail : "several faults");
@@ -212,6 +211,30 @@ static json_t *describe_cause(struct yk_control *control, struct common all, con
                     : all.on_box != NULL ? "open Devices in the web UI"
                                          : "run yoke list",
                     host);
+}
+
+/* A node whose frames are being refused has power and a cable. The site remembers only some of
+ * these nodes, so one stands for its host. A wrong clock of the server has its own alert. */
+static void blame_clock(json_t *alert, const struct yk_control *control,
+                        const struct yk_problem_report *report, bool is_one_host)
+{
+    char cause[YK_REFUSAL_MAX];
+
+    for (size_t i = 0; i < report->count && control->clocks.verdict != YK_CLOCK_DISPUTED; i++) {
+        const struct yk_device *device =
+            yk_device_find(control, yk_problem_key(report->members[i]));
+
+        if (device != NULL && report->members[i]->found.is_offline &&
+            yk_site_refused(&control->observer.site, &device->entry.id, control->now) != NULL &&
+            yk_clock_explain(control, &device->entry.id, cause, sizeof cause)) {
+            json_object_set_new(alert, "remedy",
+                                is_one_host ? json_string(cause)
+                                            : json_sprintf("%s: %s; for other hosts, %s",
+                                                           yk_device_name(device), cause,
+                                                           yk_text_of(alert, "remedy")));
+            return;
+        }
+    }
 }
 
 static bool is_one_switcher(const struct yk_problem_report *report)
@@ -246,6 +269,7 @@ static json_t *describe_nodes(struct yk_control *control, const struct yk_proble
                         ? describe_switcher(control, yk_problem_key(first), all, nodes)
                         : describe_cause(control, all, nodes);
 
+    blame_clock(alert, control, report, report->count == 1 || all.host != NULL);
     json_object_set_new(alert, "nodes", nodes);
     return alert;
 }

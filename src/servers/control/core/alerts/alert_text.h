@@ -3,6 +3,9 @@
 
 #include "control/core/alerts/reports.h"
 
+#define YK_ALL_OFFLINE_REMEDY \
+    "check the devices' power, then the network switch, and the server's network cable and clock"
+
 #define YK_ALERTS "alerts" /* the table; see alerts.h */
 
 /* Returns a new alert with code, summary, remedy, host, nodes and screens, and with `subject` if

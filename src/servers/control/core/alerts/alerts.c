@@ -99,7 +99,7 @@ static void continue_alert(struct yk_control *control, struct yk_problem_report 
 static void close_alert(struct yk_control *control, struct yk_problem_report *report)
 {
     json_t *alert = view_alert(yk_record(control, YK_ALERTS, YK_KEY_OF(report->id)));
-    json_t *remaining = yk_report_remaining(report);
+    json_t *remaining = yk_report_remaining(report, YK_OUTLET_ALERTS);
     char text[YK_REFUSAL_MAX];
 
     yk_alert_end_text(text, alert, remaining);

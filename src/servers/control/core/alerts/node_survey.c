@@ -3,7 +3,7 @@
 #include "control/core/model/device_status.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/outages.h"
-#include "control/core/schedules/scheduler_state.h"
+#include "control/core/schedules/run_power.h"
 #include "diagnosis/audience.h"
 
 /* Unlike in lists, the offline nodes of one host are one problem even if other nodes there are
@@ -62,6 +62,11 @@ static void note_verdict(struct yk_control *control, struct yk_tracker *tracker,
     if (yk_verdict_is_problem(verdict) && device->role == YK_ROLE_CONSUMER) {
         json_array_append_new(finding->screens, json_string(yk_device_id(device)));
     }
+}
+
+static bool is_dark_source(const struct yk_device *device, enum yk_fault fault)
+{
+    return device->role == YK_ROLE_PRODUCER && yk_fault_is(fault, YK_IS_DARK_INPUT);
 }
 
 /* A disk needs a person even if the picture is intact, or the TV is off. */
@@ -141,13 +146,17 @@ static void recall_silent_sources(struct yk_control *control, const struct yk_tr
 static void mark_unneeded(const struct yk_control *control, const struct yk_tracker *tracker)
 {
     for (size_t i = 0; i < tracker->count; i++) {
-        struct yk_alert_finding *finding = &tracker->list[i]->found;
-        const struct yk_device *device = yk_device_find(control, yk_problem_key(tracker->list[i]));
+        struct yk_tracked *problem = tracker->list[i];
+        struct yk_alert_finding *finding = &problem->found;
+        const struct yk_device *device = yk_device_find(control, yk_problem_key(problem));
 
-        finding->is_unneeded = device != NULL && device->role == YK_ROLE_PRODUCER &&
-                               (finding->is_offline || device->is_unplugged ||
-                                finding->fault == YK_FAULT_SOURCE_SILENT) &&
-                               json_array_size(finding->screens) == 0;
+        if (device != NULL && device->role == YK_ROLE_PRODUCER &&
+            json_array_size(finding->screens) == 0) {
+            bool is_dark = is_dark_source(device, finding->fault);
+
+            finding->is_unneeded = finding->is_offline || device->is_unplugged || is_dark;
+            finding->is_idle = is_dark && !problem->awaits_stream;
+        }
     }
 }
 
@@ -163,8 +172,8 @@ static bool needs_link(const struct yk_alert_finding *finding)
 }
 
 /* The lost link replaces the problems of the nodes, so its alert is due only if one of theirs
- * would be, or if it holds up a schedule. */
-static void blame_own_link(const struct yk_control *control, struct yk_tracker *tracker)
+ * would be, or if it holds up a run that does more than switch off. */
+static void blame_own_link(struct yk_control *control, struct yk_tracker *tracker)
 {
     const char *note = yk_text_of(control->notes, "network");
 
@@ -178,7 +187,7 @@ static void blame_own_link(const struct yk_control *control, struct yk_tracker *
     link->code = "server-network";
     link->summary = json_string("control server: cut off from the site's network");
     link->remedy = json_string(note);
-    link->is_unneeded = !control->scheduler->is_delayed;
+    link->is_unneeded = yk_waiting_runs_only_switch_off(control);
     for (size_t i = 0; i < tracker->count; i++) {
         struct yk_tracked *problem = tracker->list[i];
 
@@ -203,7 +212,11 @@ void yk_survey_nodes(struct yk_control *control, struct yk_tracker *tracker, boo
         if (verdict.fault != YK_FAULT_NONE && !yk_is_removed(control, verdict.node.text)) {
             note_verdict(control, tracker, *at, &verdict);
         }
-        note_disk(control, tracker, *at, &verdict);
+        /* A fault whose alert may wait must not hide the disk. */
+        note_disk(control, tracker, *at,
+                  waits_for_screen && is_dark_source(*at, verdict.fault)
+                      ? &(struct yk_node_verdict){0}
+                      : &verdict);
     }
     ignore_empty_sources(tracker);
     keep_silent_sources(control, tracker);

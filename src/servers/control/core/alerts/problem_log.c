@@ -241,7 +241,7 @@ static void close_entry(struct yk_control *control, struct yk_problem_report *re
     }
     set_end(control, problem, report->entry.began_ms, ms_of(ended),
             ms_of(yk_report_tally(report, YK_OUTLET_LOG).down));
-    json_object_set_new(problem, "remaining", yk_report_remaining(report));
+    json_object_set_new(problem, "remaining", yk_report_remaining(report, YK_OUTLET_LOG));
     if (report->entry.is_end_unseen) {
         json_object_set(problem, "end_unseen", json_true());
     }

@@ -100,12 +100,18 @@ struct yk_alert_tally yk_report_tally(const struct yk_problem_report *report,
     return all;
 }
 
-json_t *yk_report_remaining(const struct yk_problem_report *report)
+static bool has_ended(const struct yk_tracked *problem, enum yk_alert_outlet outlet)
+{
+    return problem->state == YK_PROBLEM_RECOVERED ||
+           (outlet == YK_OUTLET_ALERTS && problem->found.is_idle);
+}
+
+json_t *yk_report_remaining(const struct yk_problem_report *report, enum yk_alert_outlet outlet)
 {
     json_t *keys = json_array();
 
     for (size_t i = 0; i < report->count; i++) {
-        if (report->members[i]->state != YK_PROBLEM_RECOVERED) {
+        if (!has_ended(report->members[i], outlet)) {
             json_array_append_new(keys, json_string(yk_problem_key(report->members[i])));
         }
     }
@@ -123,16 +129,17 @@ static bool is_over(const struct yk_reports *reports, const struct yk_problem_re
     yk_time usual = reports->recovery;
 
     for (size_t i = 0; i < report->count; i++) {
-        recovered += report->members[i]->state == YK_PROBLEM_RECOVERED;
+        recovered += has_ended(report->members[i], reports->outlet);
     }
     if (recovered < report->count && reports->after > usual) {
         usual = reports->after;
     }
     for (size_t i = 0; i < report->count; i++) {
         const struct yk_tracked *problem = report->members[i];
+        yk_time ended_at = problem->found.is_idle ? problem->busy_at : problem->recovered_at;
 
-        if (problem->state == YK_PROBLEM_RECOVERED &&
-            now - problem->recovered_at < yk_problem_hold(problem, usual)) {
+        if (has_ended(problem, reports->outlet) &&
+            now - ended_at < yk_problem_hold(problem, usual)) {
             return false;
         }
     }
@@ -147,6 +154,8 @@ static void release_members(const struct yk_problem_report *report, enum yk_aler
         problem->is_reported[outlet] = false;
         if (problem->state == YK_PROBLEM_RECOVERED) {
             problem->tallies[outlet] = (struct yk_alert_tally){0};
+        } else if (has_ended(problem, outlet)) {
+            problem->tallies[outlet].down = 0; /* it goes on, and gets the whole delay again */
         }
     }
 }
@@ -327,7 +336,7 @@ static bool is_timing(const struct yk_tracker *tracker, const struct yk_tracked 
         return outlet == YK_OUTLET_LOG || !problem->found.is_unneeded;
     }
     return problem->state == YK_PROBLEM_SETTLING ||
-           (problem->state == YK_PROBLEM_RECOVERED && problem->is_reported[outlet]);
+           (has_ended(problem, outlet) && problem->is_reported[outlet]);
 }
 
 bool yk_reports_review(struct yk_control *control, struct yk_reports *reports,

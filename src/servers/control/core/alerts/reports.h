@@ -47,4 +47,4 @@ bool yk_reports_review(struct yk_control *control, struct yk_reports *reports,
 struct yk_alert_tally yk_report_tally(const struct yk_problem_report *report,
                                       enum yk_alert_outlet outlet);
 /* Returns a new list with the keys of the members that have not recovered. */
-json_t *yk_report_remaining(const struct yk_problem_report *report);
+json_t *yk_report_remaining(const struct yk_problem_report *report, enum yk_alert_outlet outlet);

@@ -6,10 +6,12 @@
 #include "control/core/model/device_status.h"
 #include "control/core/schedules/lost_screens.h"
 #include "control/core/schedules/run_channels.h"
+#include "control/core/schedules/run_power.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/unanswered.h"
 
-#define SCHEDULE_KEY "schedule "             /* and its serial */
+#define SCHEDULE_KEY "schedule " /* and its serial */
+#define WAITING_KEY "waiting runs"
 #define LAST_RUN_MS (24 * 60 * YK_MINUTE_MS) /* how long a failure counts if no run follows it */
 
 static bool has_result(const json_t *last, enum yk_run_result result)
@@ -85,6 +87,31 @@ static bool is_overdue(const struct yk_control *control, double ran_ms, yk_time 
     return age >= (double)after && age > (double)(control->now - control->started_at);
 }
 
+/* True if the screen has had power since then, and nothing has switched it. */
+static bool has_stayed_on(const struct yk_control *control, const struct yk_device *screen,
+                          json_int_t since_ms)
+{
+    return yk_device_is_live(control, screen) && screen->started_ms < since_ms &&
+           yk_device_verdict(control, screen).off == YK_OFF_NO &&
+           screen->position.request < since_ms &&
+           screen->setting_state.origins[YK_SETTING_POWER].request < since_ms;
+}
+
+/* A missed run that only switches off does no harm unless it has left a TV on. */
+static bool is_harmless_miss(struct yk_control *control, const char *name, const json_t *last)
+{
+    json_int_t due_ms = (json_int_t)json_number_value(json_object_get(last, "due")) * 1000;
+    json_t *powers = yk_schedule_powers(control, name), *power = NULL;
+    bool is_harmless = json_object_size(powers) > 0 && yk_powers_are_off(powers);
+    const char *id = NULL;
+
+    json_object_foreach (powers, id, power) {
+        is_harmless = is_harmless && !has_stayed_on(control, yk_device_find(control, id), due_ms);
+    }
+    json_decref(powers);
+    return is_harmless;
+}
+
 /* A partial run is a failure only if it was incomplete. Otherwise its screens were locked, changed
  * by hand, or have problems of their own. */
 static void survey_schedule(struct yk_control *control, struct yk_tracker *tracker,
@@ -97,7 +124,8 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
     bool is_incomplete = incomplete != NULL || json_array_size(missed) > 0;
     bool is_running = has_result(last, YK_RUN_RUNNING);
     bool is_partial = has_result(last, YK_RUN_PARTIAL);
-    bool has_failed = has_result(last, YK_RUN_FAILED) || has_result(last, YK_RUN_MISSED);
+    bool has_failed = has_result(last, YK_RUN_FAILED) ||
+                      (has_result(last, YK_RUN_MISSED) && !is_harmless_miss(control, name, last));
     /* Locked or unresponsive screens are reported by themselves. */
     bool is_due_to_screens =
         json_equal(json_object_get(progress, "locked_run"), json_object_get(last, "request"));
@@ -206,6 +234,42 @@ static void survey_unanswered(const struct yk_control *control, struct yk_tracke
     }
 }
 
+/* No run starts while no node is heard, so the screens that it would switch on stay off on purpose.
+ * The problem lasts until runs can start, even if this one has become too old by then. */
+static void survey_waiting(struct yk_control *control, struct yk_tracker *tracker)
+{
+    if (yk_scheduler_delay(control) == NULL) {
+        return;
+    }
+
+    struct yk_alert_finding *finding =
+        yk_tracker_note(tracker, WAITING_KEY, YK_SUBJECT_SCHEDULE, YK_PROBLEM_EXCUSED);
+
+    if (control->observer.site.peers.live_count > 0 ||
+        json_object_get(control->notes, "network") != NULL) {
+        return;
+    }
+
+    struct yk_waiting_runs waiting = yk_waiting_runs(control);
+
+    for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
+        const char *id = yk_device_id(*at);
+
+        if (yk_integer_of(waiting.powers, id) == YK_POWER_ON &&
+            yk_device_verdict(control, *at).off != YK_OFF_NO &&
+            !yk_is_device_silenced(control, id)) {
+            json_array_append_new(finding->screens, json_string(id));
+        }
+    }
+    if (json_array_size(finding->screens) > 0) {
+        note_run(tracker, WAITING_KEY, true,
+                 json_sprintf("schedule %s could not run at %s: no device is online",
+                              waiting.opening, YK_LOCAL_TEXT(waiting.due)),
+                 json_string(YK_ALL_OFFLINE_REMEDY));
+    }
+    json_decref(waiting.powers);
+}
+
 void yk_survey_schedules(struct yk_control *control, struct yk_tracker *tracker, yk_time after)
 {
     struct yk_rights root = yk_rights_of(control, YK_CONTROL_ROOT);
@@ -219,4 +283,5 @@ void yk_survey_schedules(struct yk_control *control, struct yk_tracker *tracker,
         survey_unanswered(control, tracker, name, yk_integer_of(record, "serial"));
         json_decref(missed);
     }
+    survey_waiting(control, tracker);
 }

@@ -185,6 +185,7 @@ static void advance(const struct yk_tracker *tracker, struct yk_tracked *problem
         problem->recovered_at = now;
     }
     problem->state = next;
+    problem->busy_at = problem->found.is_idle ? problem->busy_at : now;
 }
 
 static bool is_worth_keeping(const struct yk_tracked *problem, yk_time now)

@@ -36,6 +36,7 @@ struct yk_alert_finding {
     enum yk_fault cause; /* see yk_verdict_cause */
     bool is_offline;     /* and its host may be too */
     bool is_shown;       /* a screen is paired with it, even one that is off */
+    bool is_idle;        /* an unneeded input without a signal, which is no fault for alerts */
 
     /* Other subjects only. */
     const char *code; /* static */
@@ -58,6 +59,7 @@ struct yk_tracked {
     struct yk_alert_finding found;
     enum yk_problem_state state;
     yk_time failed_at, recovered_at; /* most recently */
+    yk_time busy_at;                 /* the last survey in which it was not idle */
     unsigned failures;
     yk_time longest_gap; /* between two of them */
     bool was_unneeded;   /* in the previous survey */

@@ -197,12 +197,14 @@ bool yk_clock_explain(const struct yk_control *control, const struct yk_id *node
     }
 
     bool is_on_box = yk_box_of(control, node->text) != NULL;
-    bool was_ahead = is_on_box && refused != NULL && refused->why == YK_REFUSED_HIGH;
+    bool was_ahead = refused != NULL && refused->why == YK_REFUSED_HIGH;
 
     if (is_ahead || is_behind || was_ahead) {
         snprintf(out, capacity, "its clock %s over an hour %s the control server's; %s",
                  was_ahead ? "was" : "is", is_ahead || was_ahead ? "ahead of" : "behind",
-                 is_on_box ? YK_CLOCK_BOX_REMEDY : "set the time on its host (\"timedatectl\")");
+                 is_on_box   ? YK_CLOCK_BOX_REMEDY
+                 : was_ahead ? "run \"yoke list\" on its host for instructions"
+                             : "set the time on its host (\"timedatectl\")");
     }
     return is_ahead || is_behind || was_ahead;
 }

@@ -7,7 +7,8 @@ static bool asks_for_source(const struct yk_control *control, const struct yk_as
     return yk_is_asked(control, asked) && asked->position.source.size > 0;
 }
 
-/* An offline screen is off on purpose if its newest setting says so, whether or not it got that. */
+/* An offline screen is off on purpose if its newest setting says so, whether or not it got that,
+ * unless its display was last seen to contradict that setting. */
 static enum yk_off off_while_offline(const struct yk_control *control,
                                      const struct yk_device *screen, enum yk_off announced)
 {
@@ -15,7 +16,7 @@ static enum yk_off off_while_offline(const struct yk_control *control,
     const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &screen->entry.id);
     enum yk_power power = state->newest.power;
 
-    if (peer != NULL && yk_has_power_fault(peer) &&
+    if (peer != NULL && (yk_has_power_fault(peer) || peer->traits.display == YK_DISPLAY_ON) &&
         yk_setting_compare(&state->newest, &state->confirmed, YK_SETTING_POWER) == 0) {
         return YK_OFF_NO;
     }

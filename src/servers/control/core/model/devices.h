@@ -41,7 +41,8 @@ struct yk_device {
     bool is_heard;        /* since the start */
     enum yk_fault fault;  /* of its verdict, at the last review */
     yk_time fault_since;
-    yk_time ask_box_at; /* see yk_box_nodes_review */
+    json_int_t started_ms; /* its agent has run at least since then; 0: not known */
+    yk_time ask_box_at;    /* see yk_box_nodes_review */
 
     /* As last announced, also while it is offline. */
     bool has_traits; /* false: it was not heard since control keeps them */

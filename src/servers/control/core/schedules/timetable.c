@@ -126,8 +126,12 @@ static void add_targets(struct yk_targets *targets, const struct yk_switch_line 
     }
     if (line->set == NULL) {
         targets->list[targets->count++] =
-            (struct yk_target){screen, YK_TARGET_SOURCE, line->wall, checksum_picture(line),
-                               yk_device_find(line->of->control, line->wanted.source.text)};
+            (struct yk_target){screen,
+                               YK_TARGET_SOURCE,
+                               line->wall,
+                               checksum_picture(line),
+                               yk_device_find(line->of->control, line->wanted.source.text),
+                               YK_POWER_UNSET};
         return;
     }
 
@@ -137,7 +141,8 @@ static void add_targets(struct yk_targets *targets, const struct yk_switch_line 
     YK_EACH_SETTING (key, line->set->keys) {
         json_int_t value = yk_checksum(0, yk_slice_of(yk_setting_format(&values, key, text)));
 
-        targets->list[targets->count++] = (struct yk_target){screen, key, 0, value, NULL};
+        targets->list[targets->count++] =
+            (struct yk_target){screen, key, 0, value, NULL, values.power};
     }
 }
 

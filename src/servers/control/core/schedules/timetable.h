@@ -17,6 +17,7 @@ struct yk_target {
     unsigned wall;                  /* as in a line of a switch */
     json_int_t value;               /* a checksum */
     const struct yk_device *source; /* that YK_TARGET_SOURCE gives; otherwise NULL */
+    enum yk_power power;            /* that YK_SETTING_POWER gives */
 };
 
 struct yk_targets {

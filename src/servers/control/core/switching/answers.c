@@ -506,6 +506,9 @@ void yk_answers_receive(struct yk_control *control, const struct yk_frame *frame
     const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &frame->origin);
     struct yk_device *device = yk_table_find(&control->devices, &frame->origin);
 
+    if (device != NULL) { /* a node counts up from the time of its start, in nanoseconds */
+        device->started_ms = (json_int_t)(frame->seq / YK_MS);
+    }
     if (frame->type == YK_TYPE_ANN && peer != NULL) {
         on_announcement(control, peer);
     } else if (frame->type == YK_TYPE_ACK && device != NULL) {
