@@ -117,6 +117,12 @@ venue-test: ## test: test appliance racks, screen settings, displays, schedules 
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/pjlink/node_modules $(TEST_PRELOADS)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/venue/run $(TESTS)
 
+.PHONY: week-test
+week-test: ## test: compare all alerts of a bar's week, with boxes and with appliances
+	$(Q)tools/deps control-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(TEST_PRELOADS)
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/week/run $(TESTS)
+
 relay-test: ## test: test relays between routed networks with mosquitto; TESTS=basics runs the quick ones
 	$(Q)tools/deps relay-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/preload/clock.so

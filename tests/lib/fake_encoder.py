@@ -75,6 +75,19 @@ def read_warning() -> str:
     return "ok\n"
 
 
+def read_fault() -> tuple[str, str] | None:
+    """Likewise, the code of a fault of the input."""
+    with contextlib.suppress(OSError):
+        if code := pathlib.Path(__file__).with_name("fault").read_text():
+            return code, ""
+    return None
+
+
+def write_status(fault: tuple[str, str] | None) -> int:
+    status = ("waiting", *fault) if fault else ("sending", "ok", "")
+    return os.write(0, "\n".join([*status, read_warning()]).encode())
+
+
 def main(first: str) -> None:
     if first == "--probe-file":
         probe_file(os.read(0, 24))
@@ -83,9 +96,8 @@ def main(first: str) -> None:
     fault = next((fault for word, fault in SOURCE_FAULTS.items() if word in source and "://" in source), None)
     former = source.partition("\nformer_certificate=")[2]
     if first != "--probe":
-        status = ("waiting", *fault) if fault else ("sending", "ok", "")
         with contextlib.suppress(ConnectionError):
-            while os.write(0, "\n".join([*status, read_warning()]).encode()):
+            while write_status(fault or read_fault()):
                 time.sleep(1)
     elif source.startswith(("rtsps:", "page:https://127.0.0.1:8443")) and FINGERPRINT not in (*sys.argv[3:], former):
         refuse("server-error", "the TLS certificate is untrusted or expired", FINGERPRINT)

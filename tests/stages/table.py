@@ -482,6 +482,14 @@ STAGES = [
         **suite("tests/clients", has_pauses=False),
     ),
     Stage(
+        "week",
+        "make week-test TESTS='{tests}'",
+        "control-test",
+        f"{CODE} {RIGS} tests/week/*",
+        long=True,
+        **suite("tests/week", has_pauses=False),
+    ),
+    Stage(
         "sandbox-on-armhf",
         "make devices-armhf",
         "devices-armhf",
