@@ -11,10 +11,10 @@ import contextlib
 import json
 import os
 import pathlib
+import select
 import signal
 import struct
 import sys
-import time
 
 JPEG = base64.b64decode(
     "/9j/4AAQSkZJRgABAgAAAQABAAD/2wBDAAg+Pkk+SVVVVVVVVWRdZGhoaGRkZGRoaGhwcHCDg4NwcHBoaHBwfHyDg4+Tj4eHg4eTk5ubm7q6sr"
@@ -98,7 +98,7 @@ def main(first: str) -> None:
     if first != "--probe":
         with contextlib.suppress(ConnectionError):
             while write_status(fault or read_fault()):
-                time.sleep(1)
+                select.select([], [], [], 1)  # sleep() would wait for a shifted clock
     elif source.startswith(("rtsps:", "page:https://127.0.0.1:8443")) and FINGERPRINT not in (*sys.argv[3:], former):
         refuse("server-error", "the TLS certificate is untrusted or expired", FINGERPRINT)
     elif source.startswith("page:") and "/visitors" in source and "\nshow_as_is=1" not in source:

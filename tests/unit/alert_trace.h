@@ -93,7 +93,7 @@ static inline void power_all(bool on)
     }
 }
 
-static inline void run_at(const char *utc)
+static inline void pass_from(const char *utc)
 {
     trace_leap(utc);
     pass(MINUTE);

@@ -132,10 +132,10 @@ def test_without_a_webhook_nothing_is_loaded_and_a_bad_one_is_not_repeated(lab: 
 def test_a_clock_that_was_set_back_is_named_until_its_host_really_dies(lab: Lab) -> None:
     office, wall = lab.host("office"), lab.host("wall")
     webhook, clock = Webhook(office), Clock(lab, "site", 3 * 3600)
-    screens = many_screens(wall, 2, clock.env)
+    screens = many_screens(wall, 20, clock.env)  # more than the server remembers as refused
     source = case.encoder(lab, "sat", lab.host("rack"), start=False).start(env=clock.env)
     control = Control(office, alerts={"webhook": webhook.url, "after_s": 5}).start({**DIRECT, **clock.env})
-    control.wait_heard("sat", "tv-1", "tv-2")
+    control.wait_heard("sat", *(screen.id for screen in screens))
     equal(control.process.end(), 0, "the server's exit status")
     for node in (source, *screens):
         node.kill()
@@ -144,9 +144,10 @@ def test_a_clock_that_was_set_back_is_named_until_its_host_really_dies(lab: Lab)
     cause = 'its clock was over an hour ahead of the control server\'s; run "yoke list" on its host for instructions'
     problem = webhook.next()["alert"]
     true(f": {cause}; for other hosts, check the devices' power" in problem["remedy"], problem)
-    equal(control.devices()["tv-1"]["why"], cause, "the screen's reason")
+    equal({view["why"] for node, view in control.devices().items() if node != "sat"}, {cause}, "the screens' reasons")
     answer = control.call("POST", "/switch", {"screens": ["tv-1"], "source": None, "partial": True})
     equal(answer["results"][0]["text"], cause, "the answer to a switch")
     true("--commission" in screens[0].yoke("list").err, "the instructions")
-    screens[0].kill()
+    for screen in screens:
+        screen.kill()
     wait_for("the usual reason", lambda: control.devices()["tv-1"]["why"] == "offline", 60)

@@ -126,7 +126,6 @@ class Boxes(Bar):
         self.program = pathlib.Path(agent.public_yoke(self.guest.host))
         self.programs = self.guest.host.root / self.program.parent.relative_to("/")
         fake_encoder.install(self.programs)
-        case.send_stream(self.guest)
         self.agents.append(self.guest)
         self.plug_laptop(False)
         self.switch_power(True)

@@ -4,7 +4,7 @@ import os
 
 from bars import NOTICED_S, Appliances, Bar, Boxes
 from case import equal
-from lab import Lab, wait_for
+from lab import PATIENCE, Lab, wait_for
 
 
 def wait_tvs(bar: Bar, is_on: bool) -> None:
@@ -94,7 +94,7 @@ def dark_tv(place: str) -> list[str]:
     return [
         f"Fri 21 h  Bar: {summary}; affects 1 screen (TV 1); check the cable and the device connected to the input "
         f"(guest {place})",
-        f"Fri 22 h  Bar: resolved: {summary}",
+        f"Fri 22 h  Bar: resolved: {summary}; no TV shows it any more",
     ]
 
 
@@ -119,3 +119,6 @@ def test_with_appliances(lab: Lab) -> None:
     ]
     found = run_week(Appliances(lab))
     equal(sorted(found), sorted(wanted), "the messages")  # the receivers are noticed in any order
+
+
+test_with_boxes.limit_s = test_with_appliances.limit_s = 1800 * PATIENCE

@@ -349,6 +349,19 @@ START_TEST(refused_frames_change_the_remedy_of_their_host_only_while_they_arrive
 }
 END_TEST
 
+START_TEST(a_dead_opening_names_the_clock_if_frames_are_refused)
+{
+    open_site();
+    POWER("room:Bar", "off");
+    CALL("root PUT /salvos/On {'lines':[{'screen':'room:Bar','set':{'power':'on'}}]}", "ok");
+    CALL("root PUT /schedules/open {'salvo':'On','times':['08:05']," DAILY "}", "ok");
+    power_all(false);
+    announce_high("tv-2", 6 * MINUTE);
+    MENTIONS(last_text(),
+             "no device is online; affects 3 screens (TV 1, TV 2, TV 10); its clock was");
+}
+END_TEST
+
 START_TEST(only_a_removal_from_its_own_host_ends_the_alerts_of_a_node)
 {
     open_site();
@@ -416,6 +429,7 @@ int main(void)
         a_test_alert_is_answered_with_its_result,
         names_stay_text_in_a_chat,
         an_alert_has_the_room_the_unit_and_the_address,
+        a_dead_opening_names_the_clock_if_frames_are_refused,
         refused_frames_change_the_remedy_of_their_host_only_while_they_arrive,
         only_a_removal_from_its_own_host_ends_the_alerts_of_a_node,
         a_disk_that_silences_the_only_host_is_one_alert_with_its_cause,

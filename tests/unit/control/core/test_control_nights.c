@@ -64,7 +64,8 @@ START_TEST(a_dark_input_counts_only_while_a_tv_that_is_on_shows_it)
             bar_wait(bar_call(SWITCH("anna", "tv-1", "sat")));
             pass(2 * AFTER);
             MENTIONS(list_posts(), "resolved ");
-            ck_assert_ptr_null(strstr(last_text(), "partly"));
+            MENTIONS(last_text(), ": resolved: source PC");
+            MENTIONS(last_text(), "; no TV shows it any more");
         }
     }
 }
@@ -142,20 +143,39 @@ START_TEST(a_dead_opening_is_one_alert_until_the_power_returns)
     CALL("marc PUT /schedules/again {'salvo':'Open','times':['10:00']," DAILY "}", "ok");
     close_and_cut_power();
     POSTED("");
-    run_at(OPENING);
+    pass_from(OPENING);
     POSTED(DEAD_OPENING);
     MENTIONS(last_text(), "schedule open could not run at 2027-01-15 10:00: no device is online; "
                           "affects 3 screens (TV 1, TV 2, TV 10); check the devices' power");
     trace_restart();
-    run_at("2027-01-15T23:00:00Z"); /* too late to catch up */
-    run_at(CLOSING);
-    run_at("2027-01-16T10:00:00Z");
+    pass_from("2027-01-15T23:00:00Z"); /* too late to catch up */
+    pass_from(CLOSING);
+    pass_from("2027-01-16T10:00:00Z");
     POSTED("");
     power_all(true);
     pass(3 * MINUTE);
     POSTED("resolved schedule-failed  / tv-1 tv-2 tv-10");
     ck_assert_str_eq(LAST("open", "result"), "ok");
     ck_assert_uint_eq(json_array_size(trace_get("root GET /alerts", "alerts")), 0);
+}
+END_TEST
+
+START_TEST(an_opening_that_a_dead_site_has_missed_raises_no_second_alert)
+{
+    open_bar();
+    trace_add_schedules();
+    close_and_cut_power();
+    pass_from(OPENING);
+    POSTED(DEAD_OPENING);
+    pass_from("2027-01-16T08:00:00Z");
+    power_all(true);
+    pass(3 * MINUTE);
+    ck_assert_str_eq(LAST("open", "result"), "missed");
+    trace_restart();
+    pass(MINUTE);
+    POSTED("");
+    pass_from("2027-01-16T10:00:00Z");
+    POSTED("resolved schedule-failed  / tv-1 tv-2 tv-10");
 }
 END_TEST
 
@@ -176,7 +196,7 @@ START_TEST(a_source_opens_a_tv_with_automatic_power_and_no_other)
         }
         power_all(false);
         pass(MINUTE);
-        run_at(OPENING);
+        pass_from(OPENING);
         POSTED(is_auto ? DEAD_OPENING : "");
     }
 }
@@ -201,10 +221,11 @@ START_TEST(an_opening_that_nobody_expects_raises_nothing)
             ck_assert_ptr_null(yk_text_of(bar_wait(bar_call("%s", calls[i][n])), "error"));
         }
         close_and_cut_power();
-        run_at(OPENING);
+        pass_from(OPENING);
         POSTED("");
-        run_at("2027-01-15T12:00:00Z");
+        pass_from("2027-01-15T12:00:00Z");
         POSTED(i == 1 ? DEAD_OPENING : "");
+        ck_assert(i != 1 || strstr(last_text(), "at 2027-01-15 12:00") != NULL);
     }
 }
 END_TEST
@@ -275,14 +296,14 @@ END_TEST
 START_TEST(a_lost_link_is_needed_for_the_opening_but_not_for_the_close)
 {
     open_bar();
-    run_at("2027-01-15T23:00:00Z");
+    pass_from("2027-01-15T23:00:00Z");
     trace_add_schedules();
     close_and_cut_power();
     bar_step(
         (struct yk_control_input){.kind = YK_CONTROL_NETWORK, .as.network_problem = "no carrier"});
-    run_at(CLOSING);
+    pass_from(CLOSING);
     POSTED("");
-    run_at("2027-01-16T10:00:00Z");
+    pass_from("2027-01-16T10:00:00Z");
     POSTED("problem server-network  / ");
 }
 END_TEST
@@ -296,6 +317,7 @@ int main(void)
         only_a_tv_that_was_last_seen_on_counts_against_its_setting,
         a_close_after_the_failure_still_excuses_it,
         a_dead_opening_is_one_alert_until_the_power_returns,
+        an_opening_that_a_dead_site_has_missed_raises_no_second_alert,
         a_source_opens_a_tv_with_automatic_power_and_no_other,
         an_opening_that_nobody_expects_raises_nothing,
         devices_get_the_usual_delay_after_a_restart_and_a_missing_one_is_reported_alone,

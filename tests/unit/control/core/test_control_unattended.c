@@ -25,13 +25,13 @@ START_TEST(deaf_screens_are_one_alert_through_further_runs_until_they_respond)
 {
     open_closed_site();
     bar_node("tv-1")->is_deaf = bar_node("tv-2")->is_deaf = true;
-    run_at("2027-01-15T10:00:00Z");
+    pass_from("2027-01-15T10:00:00Z");
     POSTED("problem schedule-failed  / tv-1 tv-2");
     MENTIONS(last_text(), "schedule open was incomplete at 2027-01-15 10:00");
     MENTIONS(last_text(), "(TV 1, TV 2); check that the network passes multicast");
     ck_assert_str_eq(LAST("open", "result"), "partial");
     ck_assert(is_incomplete());
-    run_at("2027-01-15T11:00:00Z");
+    pass_from("2027-01-15T11:00:00Z");
     bar_control(true);
     pass(MINUTE);
     bar_node("tv-1")->is_deaf = false;
@@ -48,10 +48,10 @@ START_TEST(a_screen_that_goes_deaf_later_has_its_own_alert)
 {
     open_closed_site();
     bar_node("tv-1")->is_deaf = true;
-    run_at("2027-01-15T10:00:00Z");
+    pass_from("2027-01-15T10:00:00Z");
     POWER("tv-2", "off");
     bar_node("tv-2")->is_deaf = true;
-    run_at("2027-01-15T11:00:00Z");
+    pass_from("2027-01-15T11:00:00Z");
     POSTED("problem schedule-failed  / tv-1, problem schedule-failed  / tv-2");
     CALL("root PUT /schedules/news {'enabled':false}", "ok");
     pass(MINUTE);
@@ -64,8 +64,8 @@ START_TEST(a_command_that_was_given_up_does_not_end_the_alert)
     open_closed_site();
     CALL("root DELETE /schedules/news", "ok");
     bar_node("tv-1")->is_deaf = true;
-    run_at("2027-01-15T10:00:00Z");
-    run_at("2027-01-16T09:55:00Z");
+    pass_from("2027-01-15T10:00:00Z");
+    pass_from("2027-01-16T09:55:00Z");
     pass(10 * MINUTE);
     POSTED("problem schedule-failed  / tv-1");
     bar_node("tv-1")->is_deaf = false;
@@ -79,8 +79,8 @@ START_TEST(runs_that_fail_because_all_screens_are_deaf_have_the_same_alert)
 {
     open_closed_site();
     bar_node("tv-1")->is_deaf = bar_node("tv-2")->is_deaf = bar_node("tv-10")->is_deaf = true;
-    run_at("2027-01-15T10:00:00Z");
-    run_at("2027-01-15T11:00:00Z");
+    pass_from("2027-01-15T10:00:00Z");
+    pass_from("2027-01-15T11:00:00Z");
     POSTED("problem schedule-failed  / tv-1 tv-2 tv-10");
     MENTIONS(last_text(), "open failed at 2027-01-15 10:00: 0 of 3 screens; 3 no response");
     ck_assert_str_eq(LAST("news", "result"), "failed");
@@ -109,10 +109,10 @@ START_TEST(a_screen_that_was_offline_is_reported_again_only_if_it_returns_deaf)
         CALL("root DELETE /schedules/news", "ok");
         bar_power("tv-1", false);
         bar_power("tv-2", false);
-        run_at("2027-01-15T10:00:00Z");
+        pass_from("2027-01-15T10:00:00Z");
         POSTED("problem offline tv-1 tv-2 / tv-1 tv-2");
         ck_assert(!is_incomplete());
-        run_at(days > 0 ? "2027-01-17T10:00:00Z" : "2027-01-15T11:00:00Z");
+        pass_from(days > 0 ? "2027-01-17T10:00:00Z" : "2027-01-15T11:00:00Z");
         bar_node("tv-1")->is_deaf = days == 0;
         bar_power("tv-1", true);
         bar_power("tv-2", true);
@@ -128,7 +128,7 @@ START_TEST(a_command_that_expired_while_the_site_was_off_raises_nothing)
     CALL("root DELETE /schedules/news", "ok");
     CALL("root PUT /salvos/On {'lines':[{'screen':'room:Bar','source':'news'}]}", "ok");
     bar_power("tv-1", false);
-    run_at("2027-01-15T10:00:00Z");
+    pass_from("2027-01-15T10:00:00Z");
     bar_control(false);
     bar.now += 48 * YK_HOUR;
     bar_power("tv-1", true);
@@ -142,7 +142,7 @@ START_TEST(a_screen_that_cannot_save_is_not_called_deaf)
 {
     open_closed_site();
     bar_node("tv-1")->is_disk_full = true;
-    run_at("2027-01-15T10:00:00Z");
+    pass_from("2027-01-15T10:00:00Z");
     POSTED("problem settings-not-saved tv-1 / ");
 }
 END_TEST
@@ -177,7 +177,7 @@ START_TEST(a_removed_silenced_or_offline_screen_adds_no_alert)
     CALL("root PUT /rooms/Bar {'screens':['tv-*','patio']}", "ok");
     pass(NOTICED);
     POSTED("problem offline tv-10 / tv-10");
-    run_at("2027-01-15T10:00:00Z");
+    pass_from("2027-01-15T10:00:00Z");
     POSTED("");
     CALL("root DELETE /silences/tv-1", "ok");
     pass(NOTICED);
@@ -257,7 +257,7 @@ START_TEST(a_link_that_was_lost_at_night_is_reported_when_the_opening_is_due)
     set_link(false);
     pass(3 * MINUTE);
     POSTED("");
-    run_at("2027-01-15T10:00:00Z");
+    pass_from("2027-01-15T10:00:00Z");
     POSTED("problem server-network  / ");
 }
 END_TEST

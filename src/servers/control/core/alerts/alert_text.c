@@ -213,25 +213,20 @@ static json_t *describe_cause(struct yk_control *control, struct common all, con
                     host);
 }
 
-/* A node whose frames are being refused has power and a cable. The site remembers only some of
- * these nodes, so one stands for its host. A wrong clock of the server has its own alert. */
 static void blame_clock(json_t *alert, const struct yk_control *control,
                         const struct yk_problem_report *report, bool is_one_host)
 {
     char cause[YK_REFUSAL_MAX];
 
-    for (size_t i = 0; i < report->count && control->clocks.verdict != YK_CLOCK_DISPUTED; i++) {
-        const struct yk_device *device =
-            yk_device_find(control, yk_problem_key(report->members[i]));
+    for (size_t i = 0; i < report->count; i++) {
+        const struct yk_id id = yk_id_from(yk_problem_key(report->members[i]));
 
-        if (device != NULL && report->members[i]->found.is_offline &&
-            yk_site_refused(&control->observer.site, &device->entry.id, control->now) != NULL &&
-            yk_clock_explain(control, &device->entry.id, cause, sizeof cause)) {
+        if (report->members[i]->found.is_offline &&
+            yk_clock_explain_refusal(control, &id, cause, sizeof cause)) {
             json_object_set_new(alert, "remedy",
                                 is_one_host ? json_string(cause)
-                                            : json_sprintf("%s: %s; for other hosts, %s",
-                                                           yk_device_name(device), cause,
-                                                           yk_text_of(alert, "remedy")));
+                                            : json_sprintf("%s: %s; for other hosts, %s", id.text,
+                                                           cause, yk_text_of(alert, "remedy")));
             return;
         }
     }

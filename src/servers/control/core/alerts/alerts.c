@@ -103,6 +103,9 @@ static void close_alert(struct yk_control *control, struct yk_problem_report *re
     char text[YK_REFUSAL_MAX];
 
     yk_alert_end_text(text, alert, remaining);
+    if (report->members[0]->found.is_idle) {
+        yk_append(text, sizeof text, "; ", "no TV shows it any more");
+    }
     json_object_set_new(alert, "remaining", remaining);
     publish(control, "resolved", text, alert);
     yk_record_drop(control, YK_ALERTS, YK_KEY_OF(report->id));

@@ -148,10 +148,15 @@ static void survey_schedule(struct yk_control *control, struct yk_tracker *track
     }
     yk_append(key, sizeof key, "", SCHEDULE_KEY "%" JSON_INTEGER_FORMAT, serial);
     if (is_running || has_failed) {
-        struct yk_alert_finding *failure = note_run(
-            tracker, key_of_run(control, serial, last, key), has_failed && !is_due_to_screens,
-            json_sprintf("schedule %s failed at %s: %s", name, due, text),
-            json_sprintf("run the preset %s by hand if it is still needed", preset));
+        const struct yk_tracked *waiting = yk_problem_find(tracker, WAITING_KEY);
+        /* The alert of a dead site continues for the runs that it has missed. */
+        bool is_known = has_result(last, YK_RUN_MISSED) && waiting != NULL &&
+                        waiting->is_reported[YK_OUTLET_ALERTS];
+        struct yk_alert_finding *failure =
+            note_run(tracker, key_of_run(control, serial, last, is_known ? WAITING_KEY : key),
+                     has_failed && !is_due_to_screens,
+                     json_sprintf("schedule %s failed at %s: %s", name, due, text),
+                     json_sprintf("run the preset %s by hand if it is still needed", preset));
 
         failure->is_urgent = is_overdue(control, ran_ms, after);
     }
@@ -251,6 +256,7 @@ static void survey_waiting(struct yk_control *control, struct yk_tracker *tracke
     }
 
     struct yk_waiting_runs waiting = yk_waiting_runs(control);
+    char remedy[YK_REFUSAL_MAX] = YK_ALL_OFFLINE_REMEDY;
 
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
         const char *id = yk_device_id(*at);
@@ -259,13 +265,14 @@ static void survey_waiting(struct yk_control *control, struct yk_tracker *tracke
             yk_device_verdict(control, *at).off != YK_OFF_NO &&
             !yk_is_device_silenced(control, id)) {
             json_array_append_new(finding->screens, json_string(id));
+            yk_clock_explain_refusal(control, &(*at)->entry.id, remedy, sizeof remedy);
         }
     }
     if (json_array_size(finding->screens) > 0) {
         note_run(tracker, WAITING_KEY, true,
                  json_sprintf("schedule %s could not run at %s: no device is online",
                               waiting.opening, YK_LOCAL_TEXT(waiting.due)),
-                 json_string(YK_ALL_OFFLINE_REMEDY));
+                 json_string(remedy));
     }
     json_decref(waiting.powers);
 }

@@ -56,3 +56,7 @@ void yk_clock_annotate(const struct yk_control *control, json_t *object);
  * and the remedy and returns true. */
 bool yk_clock_explain(const struct yk_control *control, const struct yk_id *node, char *out,
                       size_t capacity);
+/* The same, but only while the node's frames arrive and are refused, and the server's clock is not
+ * in doubt. Such a node has power and a cable. */
+bool yk_clock_explain_refusal(const struct yk_control *control, const struct yk_id *node, char *out,
+                              size_t capacity);

@@ -55,7 +55,7 @@ static void add_run(struct yk_waiting_runs *waiting, struct yk_control *control,
         }
         if (json_integer_value(power) == YK_POWER_ON) {
             waiting->opening = run->name;
-            waiting->due = run->due;
+            waiting->due = run->due + run->delay_ms / YK_MINUTE_MS;
         }
         if (json_integer_value(power) != YK_POWER_UNSET ||
             json_object_get(waiting->powers, id) == NULL) {

@@ -7,7 +7,7 @@
 struct yk_waiting_runs {
     json_t *powers;      /* {SCREEN: a yk_power}, as yk_schedule_powers; the last run counts */
     const char *opening; /* the last schedule that switches a TV on; NULL: none */
-    yk_local_time due;   /* of that one */
+    yk_local_time due;   /* of that one, with its delay */
 };
 
 /* Returns a new object with all that a schedule sets: {ID: YK_POWER_ON, YK_POWER_OFF, or else
